@@ -1,7 +1,13 @@
 // `dcosctl recover`: brings a cluster back after its masters were lost.
 import { Flags } from '@oclif/core'
 import { stringArgumentWithoutStdin } from '../src/cli/argument.ts'
-import { buildAcceptRiskFlags, buildStoreFlag, planAndRunFlags, runExitCodesHelp } from '../src/cli/run-flags.ts'
+import {
+  applicationFlags,
+  buildAcceptRiskFlags,
+  buildStoreFlag,
+  planAndRunFlags,
+  runExitCodesHelp,
+} from '../src/cli/run-flags.ts'
 import { DiagnosingCommand } from '../src/health/diagnosing-command.ts'
 
 export default class Recover extends DiagnosingCommand {
@@ -40,6 +46,7 @@ ${runExitCodesHelp}`
     }),
     identity: Flags.string({ description: 'age identity file to decrypt the backup', helpValue: 'FILE' }),
     ...buildStoreFlag('the one that has it'),
+    ...applicationFlags,
     ...buildAcceptRiskFlags(),
   }
 

@@ -2,6 +2,7 @@
 import { Flags } from '@oclif/core'
 import { stringArgumentWithoutStdin } from '../src/cli/argument.ts'
 import {
+  applicationFlags,
   buildAcceptRiskFlags,
   buildStoreFlag,
   listExplicitFlags,
@@ -86,6 +87,7 @@ ${runExitCodesHelp}`
     }),
     identity: Flags.string({ description: 'age identity file to decrypt the backup', helpValue: 'FILE' }),
     ...buildStoreFlag('the one that has it'),
+    ...applicationFlags,
     ...buildAcceptRiskFlags(),
   }
 

@@ -1,7 +1,8 @@
 // Gates that several runbooks use.
 
-import { gate } from '../src/plan/builders.ts'
-import type { Check, ClusterBaseline } from '../src/plan/checks.ts'
+import { formatFullList } from '../src/base/text/format-list.ts'
+import { forbidOverride, gate } from '../src/plan/builders.ts'
+import type { Check, ClusterBaseline, StoppedApplication } from '../src/plan/checks.ts'
 import type { AgentFacts, ClusterFacts } from '../src/plan/facts/facts.ts'
 import type { Gate, GateTiming, NodeName } from '../src/plan/types.ts'
 
@@ -109,3 +110,20 @@ export const agentKeepsAttributesGate = (
     { ask: 'attributes-kept', node, version, reinstalls },
     patience,
   )
+
+/** Stands right before the step that writes, so that a resume asks it again. Returns no gate for no applications. */
+export function applicationsStoppedGates(
+  applications: readonly StoppedApplication[],
+  patience: GateTiming,
+): CheckGate[] {
+  if (applications.length === 0) return []
+  const names = formatFullList(applications.map(({ name }) => name))
+  const title = `${names} ${applications.length === 1 ? 'is' : 'are'} still stopped`
+  const check = { ask: 'applications-stopped', applications } as const
+  return [
+    forbidOverride(
+      'the plan was made for the data of stopped servers',
+      gate('applications-stopped', title, check, { ...patience, steady: 0 }),
+    ),
+  ]
+}

@@ -3,7 +3,7 @@ import type { Action } from '../src/plan/actions.ts'
 import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { NodeName, Step } from '../src/plan/types.ts'
-import { zookeeperQuorumGate } from './gates.ts'
+import { applicationsStoppedGates, zookeeperQuorumGate } from './gates.ts'
 import {
   buildCommonZookeeperRestoreFields,
   buildStopReplaceDataStartBlock,
@@ -37,6 +37,7 @@ export function buildRestoreEnsemblePlan(options: RestoreEnsembleOptions): DcosP
         ...withoutUnit.map(installZookeeperUnitStep),
       ]),
       stage('swap', 'Stop ZooKeeper and switch to the restored data', [
+        ...applicationsStoppedGates(options.stopped ?? [], patience.cluster),
         buildStopReplaceDataStartBlock('zookeeper', 'ZooKeeper', options),
       ]),
       stage('after', 'Check the restored ensemble', [

@@ -2,9 +2,10 @@
 
 import type { SubtreeRestore } from '../src/plan/actions.ts'
 import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
+import type { StoppedApplication } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { AcceptedRisk, GateTiming, NodeName } from '../src/plan/types.ts'
-import { zookeeperQuorumGate } from './gates.ts'
+import { applicationsStoppedGates, zookeeperQuorumGate } from './gates.ts'
 
 export interface ClusterAndMasterNames {
   readonly cluster: DcosPlan['cluster']
@@ -17,6 +18,7 @@ export function buildRestoreSubtreePlan(
   preview: readonly string[],
   accepted: readonly AcceptedRisk[],
   patience: GateTiming,
+  stopped: readonly StoppedApplication[] = [],
 ): DcosPlan {
   const { path, into, source } = subtree
   const what = into === path ? path : `${path} into ${into}`
@@ -32,6 +34,7 @@ export function buildRestoreSubtreePlan(
     stages: nonEmptyStages(
       stage('preflight', 'Check that ZooKeeper has a quorum', [zookeeperQuorumGate(masters, patience)]),
       stage('subtree', 'Restore the subtree', [
+        ...applicationsStoppedGates(stopped, patience),
         step('restore', `Restore ${what}`, { do: 'restore-subtree', ...subtree }),
         gate('as-backup', `${into} matches the backup`, { ask: 'subtree-as-backup', ...subtree }, patience),
       ]),

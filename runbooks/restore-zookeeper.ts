@@ -2,10 +2,10 @@
 
 import type { Action, RestoredDataKind } from '../src/plan/actions.ts'
 import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
-import type { Check } from '../src/plan/checks.ts'
+import type { Check, StoppedApplication } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { AcceptedRisk, Gate, GateTiming } from '../src/plan/types.ts'
-import { exhibitorAllServingGate, mesosHealthyGates, zookeeperQuorumGate } from './gates.ts'
+import { applicationsStoppedGates, exhibitorAllServingGate, mesosHealthyGates, zookeeperQuorumGate } from './gates.ts'
 
 export interface ReplaceMasterDataOptions {
   readonly cluster: { readonly name: string; readonly id: string }
@@ -21,6 +21,7 @@ export interface ReplaceMasterDataOptions {
 
 export interface RestoreZookeeperOptions extends ReplaceMasterDataOptions {
   readonly lay: Extract<Action, { do: 'lay-zookeeper-image' }>
+  readonly stopped?: readonly StoppedApplication[]
   readonly sample: readonly { readonly path: string; readonly czxid: string }[]
 }
 
@@ -43,6 +44,7 @@ export function buildRestoreZookeeperPlan(options: RestoreZookeeperOptions): Dco
         step('image', 'Copy the same data to every master', lay),
       ]),
       stage('swap', 'Stop ZooKeeper and switch to the restored data', [
+        ...applicationsStoppedGates(options.stopped ?? [], patience.cluster),
         buildStopReplaceDataStartBlock('zookeeper', 'ZooKeeper', options),
       ]),
       stage('after', 'Check the restored cluster', [

@@ -53,6 +53,21 @@ export const buildAcceptRiskFlags = (names?: readonly string[]) => ({
   }),
 })
 
+/** The flags that change what a restore of ZooKeeper writes for Kafka. */
+export const applicationFlags = {
+  'kafka-replicas': Flags.string({
+    description: "take Kafka's leaders from this list of the brokers' replicas; see `inspect kafka-script`",
+    helpValue: 'FILE',
+  }),
+  'keep-kafka-messages': Flags.boolean({
+    description: "keep the live retention of Kafka's topics, and make it unlimited where it is lost",
+  }),
+  exact: Flags.boolean({
+    description: "restore Kafka's znodes byte for byte, without moving its ids and epochs forward",
+    exclusive: ['kafka-replicas', 'keep-kafka-messages'],
+  }),
+}
+
 /** Returns the names of the flags that the user typed, leaving out those set by a default. */
 export const listExplicitFlags = (
   flags: Readonly<Record<string, unknown>>,

@@ -111,6 +111,17 @@ const retention = z.strictObject({
 })
 export type RetentionRules = Immutable<z.infer<typeof retention>>
 
+/** What a restore writes in place of the backup's znodes, so that an application works afterwards. */
+const znodeEditsSchema = z.strictObject({
+  /** Written in every mode, and created if the backup lacks them. */
+  set: z.array(z.strictObject({ path: znodePathSchema, data: z.string().max(64 * 1024 * 1024) })),
+  /** Treated as if the backup lacked them, with all below them. */
+  leaveOut: z.array(znodePathSchema),
+  /** Left as they are now, with all below them. */
+  keep: z.array(znodePathSchema),
+})
+export type ZnodeEdits = Immutable<z.infer<typeof znodeEditsSchema>>
+
 /** A part of ZooKeeper that is restored through its API. */
 export const subtreeRestoreFields = {
   source: backupSource,
@@ -128,6 +139,7 @@ export const subtreeRestoreFields = {
   skipCountersAbove: z.int().min(0).exactOptional(),
   /** With `mirror`, znodes created after this zxid are kept, because they were not in the plan. */
   removesUpTo: zxidSchema,
+  edits: znodeEditsSchema.exactOptional(),
 }
 const subtreeRestoreSchema = z.strictObject(subtreeRestoreFields)
 export type SubtreeRestore = Immutable<z.infer<typeof subtreeRestoreSchema>>
@@ -427,6 +439,7 @@ export const actionSchema = z.discriminatedUnion('do', [
     leaveOut,
     /** Lines that replace the backup's /zookeeper/config. */
     config: lines.exactOptional(),
+    edits: znodeEditsSchema.exactOptional(),
     room,
   }),
   /** Copies the backup's replicated logs to every master, beside its own. Without `source`, it stages empty logs. */

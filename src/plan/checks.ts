@@ -11,6 +11,7 @@ import {
 import type { Immutable } from './types.ts'
 import {
   appIdSchema,
+  applicationNameSchema,
   mesosIdSchema,
   nodeNameSchema,
   sha256Schema,
@@ -45,6 +46,18 @@ const baseline = z.strictObject({
   apps: z.array(appBaseline),
 })
 export type ClusterBaseline = Immutable<z.infer<typeof baseline>>
+
+/** An application that keeps its state in ZooKeeper below these roots. */
+const stoppedApplication = z.strictObject({
+  id: applicationNameSchema,
+  name: applicationNameSchema,
+  roots: z.array(znodePathSchema),
+  /** True if ZooKeeper could not be read for the plan, and the operator has said that the application is stopped. */
+  mayBeUnreadable: z.boolean(),
+  /** Znodes that change when it starts, each with its values before and after the restore. */
+  startCounters: z.array(z.strictObject({ path: znodePathSchema, values: z.array(z.int()) })),
+})
+export type StoppedApplication = Immutable<z.infer<typeof stoppedApplication>>
 
 export const checkSchema = z.discriminatedUnion('ask', [
   /**
@@ -134,6 +147,8 @@ export const checkSchema = z.discriminatedUnion('ask', [
   z.strictObject({ ask: z.literal('store-writable'), store: singleLineSchema }),
   /** The newest backup was verified by reading it back, and is at most `atMost` seconds old. */
   z.strictObject({ ask: z.literal('backup-fresh'), atMost: z.number() }),
+  /** No server of these applications runs, or has run since the plan was made. */
+  z.strictObject({ ask: z.literal('applications-stopped'), applications: z.array(stoppedApplication) }),
   /** The subtree matches the backup as far as `how` requires, and no sequence number would be used twice. */
   z.strictObject({ ask: z.literal('subtree-as-backup'), ...subtreeRestoreFields }),
   z.strictObject({

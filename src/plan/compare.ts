@@ -72,7 +72,12 @@ function workDifferences(
   saved: Sequence['work'][number],
   now: Sequence['work'][number] | undefined,
 ): readonly string[] {
-  if (now && 'action' in saved && 'action' in now) return differences(saved.id, saved.action, now.action)
+  if (now && 'action' in saved && 'action' in now) {
+    // Unlike other new fields, edits change what is written.
+    if ('edits' in now.action && !('edits' in saved.action))
+      return [`${saved.id} writes the backup's bytes in the plan, and would adjust them for an application now`]
+    return differences(saved.id, saved.action, now.action)
+  }
   if (now && 'rolling' in saved && 'rolling' in now) return rollingDifferences(saved.rolling, now.rolling)
   return [`${saved.id} is in the plan, and would be ${now?.id ?? 'nothing'} now`]
 }

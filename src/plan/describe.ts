@@ -1,6 +1,6 @@
 // Describes an action in the text of a plan.
 
-import type { Action, ActionOf, PinnedBackupObject } from './actions.ts'
+import type { Action, ActionOf, PinnedBackupObject, ZnodeEdits } from './actions.ts'
 import { formatTimeLimit } from './format-time-limit.ts'
 
 export function describeAction(action: Action): readonly string[] {
@@ -55,6 +55,7 @@ export function describeAction(action: Action): readonly string[] {
         `from ${source.object} of ${source.backup} in ${source.store}`,
         `sha256 ${source.sha256}`,
         ...(at === null ? [] : [`the state at ${at}`]),
+        ...describeEdits(action.edits),
       ]
     }
     case 'take-backup':
@@ -85,7 +86,7 @@ export function describeAction(action: Action): readonly string[] {
     case 'discard-uploads':
       return action.keys
     case 'lay-zookeeper-image':
-      return [...describeSource(action.source), `the state at ${action.at}`]
+      return [...describeSource(action.source), `the state at ${action.at}`, ...describeEdits(action.edits)]
     case 'lay-log-image':
       return action.source ? describeSource(action.source) : []
     case 'lay-etcd-image':
@@ -132,6 +133,9 @@ const describeSource = ({ store, backup, object, sha256 }: PinnedBackupObject): 
   `${object} of ${backup} in ${store}`,
   `sha256 ${sha256}`,
 ]
+
+const describeEdits = (edits: ZnodeEdits | undefined): readonly string[] =>
+  edits ? ['with the changes for applications that the notes name'] : []
 
 const describeEncryption = ({ encryption }: ActionOf<'take-backup' | 'take-second-backup'>): string =>
   encryption === 'none'

@@ -134,6 +134,9 @@ export const planCommandLineOptionsSchema = z.discriminatedUnion('command', [
     skipCountersAbove: z.int().min(0).exactOptional(),
     /** The store's name in the cluster file, if `--store` was given. */
     store: singleLineSchema.exactOptional(),
+    exact: z.literal(true).exactOptional(),
+    keepKafkaMessages: z.literal(true).exactOptional(),
+    kafkaReplicas: singleLineSchema.startsWith('/').exactOptional(),
   }),
 ])
 export type PlanCommandLineOptions = Immutable<z.infer<typeof planCommandLineOptionsSchema>>

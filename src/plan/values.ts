@@ -39,6 +39,7 @@ export const mesosIdSchema = patternSchema(/^[\w.-]+$/, 'an id of Mesos')
 /** The name of an object in a store: a relative path without `..`, such as `nodes/m1.tar`. */
 export const storeObjectNameSchema = patternSchema(/^(?!\.)[\w.-]+(\/(?!\.)[\w.-]+)*$/, 'the name of an object')
 export const znodePathSchema = patternSchema(/^\/[^\p{Cc}]*$/u, 'the path of a znode')
+export const applicationNameSchema = patternSchema(/^[A-Za-z]+$/, 'the name of an application')
 export const zxidSchema = patternSchema(/^0x[0-9a-f]{1,16}$/, 'a zxid')
 /** An absolute path on the bootstrap host. */
 export const bootstrapHostPathSchema = patternSchema(/^(?!.*\/\.\.(\/|$))\/[\w@.+=,/-]+$/, 'an absolute path')

@@ -8,6 +8,7 @@ import { appGetsMarathonLbTrafficCheck } from '../operations/apps/deploy/gets-tr
 import { waitForCanaryApprovalCheck } from '../operations/apps/deploy/operator-agrees.ts'
 import { sdkPlansCompleteCheck } from '../operations/frameworks/plans-complete.ts'
 import { agentsReturnedCheck, marathonKnowsTasksCheck, marathonRecoveredCheck } from '../operations/recover/checks.ts'
+import { applicationsStoppedCheck } from '../operations/restore/applications/applications-stopped.ts'
 import { etcdRestoredCheck } from '../operations/restore/etcd/etcd-restored.ts'
 import { iamAnswersCheck, iamRestoredCheck } from '../operations/restore/iam/checks.ts'
 import { subtreeMatchesBackupCheck } from '../operations/restore/subtree/subtree-matches-backup.ts'
@@ -23,6 +24,7 @@ export const gateChecks: GateCheckerMap<Check, ClusterContext> = {
   'plans-complete': sdkPlansCompleteCheck,
   'gets-traffic': appGetsMarathonLbTrafficCheck,
   'operator-agrees': waitForCanaryApprovalCheck,
+  'applications-stopped': applicationsStoppedCheck,
   'subtree-as-backup': subtreeMatchesBackupCheck,
   'restored-data-serves': restoredDataServedCheck,
   'etcd-restored': etcdRestoredCheck,

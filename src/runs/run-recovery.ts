@@ -14,12 +14,13 @@ import { allowAcceptedMachines, isRecoveryRisk } from '../operations/recover/acc
 import { checkBackupForRecovery } from '../operations/recover/check-backup.ts'
 import { trustNewMasterHostKeys } from '../operations/recover/identify-masters.ts'
 import { planRecovery } from '../operations/recover/plan-recovery.ts'
+import { type ApplicationFlags, toApplicationChoices } from '../operations/restore/applications/options.ts'
 import { isBackupTrustRisk, loadTrustedBackup } from '../operations/restore/trusted-backup.ts'
 import type { PlanRunFlags, showOrRunPlan } from './plan-and-run.ts'
 import { showOrRunRestorePlan } from './run-restore.ts'
 import { retryAfterReleasingStaleLock } from './stale-locks.ts'
 
-export interface RecoverFlags extends PlanRunFlags, ConfigFlag {
+export interface RecoverFlags extends PlanRunFlags, ConfigFlag, ApplicationFlags {
   readonly fingerprint?: readonly string[] | undefined
   readonly 'script-url'?: string | undefined
   readonly identity?: string | undefined
@@ -53,7 +54,7 @@ export async function runRecovery(
     const { backup } = manifest
     const checked = await checkBackupForRecovery(ctx, manifest, { identity, store, accepted: acceptable })
     const request = { identity, scriptUrl: flags['script-url'], damaged: checked.damaged, accepted: acceptable }
-    const planned = await planRecovery(ctx, manifest, request)
+    const planned = await planRecovery(ctx, manifest, { ...request, forApplications: toApplicationChoices(flags) })
     if (!flags.plan) await retryAfterReleasingStaleLock(opened, () => refuseWhileLocked(opened))
     const plan = {
       ...planned,

@@ -47,8 +47,7 @@ test('eight branches on the kind remain outside its implementations', () => {
     'src/operations/init/discover.ts', // recognizes the kind of a host
     'src/operations/init/from-store.ts', // only an ensemble's backups can be taken over
     'src/operations/init/init.ts', // chooses the file to write
-    'src/operations/restore/subtree/plan-subtree.ts', // no branch: it passes `isDcos` to the next one
-    'src/operations/restore/subtree/preview.ts', // warns about the znodes of DC/OS' services
+    'src/operations/restore/subtree/plan-subtree.ts', // warns about the znodes of DC/OS' services
     'src/runs/aftermath.ts', // looks for the steps of a lost run on DC/OS only
     'src/store/restorable.ts', // recognizes the kind of a backup
   ])

@@ -200,6 +200,18 @@ const checks: { readonly [A in Check['ask']]: Extract<Check, { ask: A }> } = {
   'script-reachable': { ask: 'script-reachable', nodes: ['m1'], script },
   'store-writable': { ask: 'store-writable', store: 's3://backups' },
   'backup-fresh': { ask: 'backup-fresh', atMost: 3600 },
+  'applications-stopped': {
+    ask: 'applications-stopped',
+    applications: [
+      {
+        id: 'kafka',
+        name: 'Kafka',
+        roots: ['/kafka'],
+        mayBeUnreadable: false,
+        startCounters: [{ path: '/kafka/controller_epoch', values: [1] }],
+      },
+    ],
+  },
   'subtree-as-backup': { ask: 'subtree-as-backup', ...subtree },
   'apps-no-worse': { ask: 'apps-no-worse', node: 'a1', baseline: [] },
   'as-before': {

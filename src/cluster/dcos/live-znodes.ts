@@ -1,4 +1,5 @@
-// Warns about restoring znodes that running services of DC/OS write to.
+// Warns about restoring znodes that running services of DC/OS write to. Mesos and Marathon, which also run without
+// DC/OS, are in operations/restore/applications/.
 import type { ByteString } from '../../formats/zookeeper/jute.ts'
 import { isAtOrBelow } from '../../formats/zookeeper/znode-path.ts'
 import { serviceZnodePrefix } from './service-name.ts'
@@ -11,16 +12,6 @@ interface LiveZnodeTree {
 }
 
 const liveZnodeTrees: readonly LiveZnodeTree[] = [
-  {
-    top: '/mesos',
-    whose: 'the election of the Mesos masters',
-    first: `systemctl stop ${dcosUnits.mesosMaster} on all masters`,
-  },
-  {
-    top: '/marathon',
-    whose: "Marathon's apps, instances and election",
-    first: `systemctl stop ${dcosUnits.marathon} on all masters`,
-  },
   { top: '/metronome', whose: "Metronome's jobs", first: `systemctl stop ${dcosUnits.metronome} on all masters` },
   { top: '/cosmos', whose: "Cosmos' repositories", first: 'systemctl stop dcos-cosmos on all masters' },
   {

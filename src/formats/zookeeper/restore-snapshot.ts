@@ -1,13 +1,13 @@
 // Builds the snapshot from which a restore starts every member of an ensemble. It leaves out ephemeral znodes and
 // dcosctl's own, and adds the znodes of the restoring run.
 
-import { OPEN_ACL } from './acl.ts'
+import { type Acl, OPEN_ACL } from './acl.ts'
 import { AclIdTable } from './acl-ids.ts'
 import type { DataTree } from './data-tree.ts'
 import type { ReplayRulesVersion } from './replay.ts'
-import { CONTAINER_OWNER, getClientVisibleOwner, type Znode } from './tree.ts'
+import { CONTAINER_OWNER, getClientVisibleOwner, getParentKey, type Znode } from './tree.ts'
 import { encodeSnapshot } from './write-snapshot.ts'
-import { dcosctlZnodePath, isAtOrBelow } from './znode-path.ts'
+import { dcosctlZnodePath, isAtOrBelow, isAtOrBelowAny } from './znode-path.ts'
 
 /** A znode that is added to those in the backup. */
 export interface ZnodeAddedByRestore {
@@ -38,6 +38,8 @@ export interface RestoreSnapshotOptions {
   readonly config?: Buffer
   /** Znodes to leave out, with all below them. */
   readonly leaveOut?: readonly string[]
+  /** Data that replaces the backup's. A znode that the backup lacks is added, with the ACL of its parent. */
+  readonly edited?: ReadonlyMap<string, Buffer | null>
 }
 
 /** The numbers of znodes that a restore leaves out, keeps, or may make persistent. */
@@ -92,21 +94,40 @@ async function* restoreSnapshotZnodes(
   state: DataTree,
   options: RestoreSnapshotOptions,
 ): AsyncGenerator<readonly (readonly [string, Znode])[]> {
-  for await (const batch of state.parentsFirst()) yield kept(batch, state.rules, options)
+  const { edited = new Map<string, Buffer | null>() } = options
+  const leaveOut = new Set(options.leaveOut)
+  /** The edited znodes and their ancestors, each with its ACL once it is in the snapshot. */
+  const acls = new Map<string, readonly Acl[] | undefined>([['', OPEN_ACL]])
+  for (const path of edited.keys())
+    for (let key = path; !acls.has(key); key = getParentKey(key)) acls.set(key, undefined)
+  for await (const batch of state.parentsFirst()) {
+    const znodes = kept(batch, state.rules, leaveOut, options)
+    for (const [key, { acl }] of znodes) if (acls.has(key)) acls.set(key, acl ?? OPEN_ACL)
+    yield znodes
+  }
+  const added = [...acls.keys()].filter(key => !acls.get(key)).sort()
+  yield added.map(key => {
+    const acl = acls.get(getParentKey(key)) ?? OPEN_ACL
+    acls.set(key, acl)
+    return [key, { ...ownZnode({ data: edited.get(key) ?? null, children: 0 }, options), acl }] as const
+  })
   yield options.own.map(one => [one.path, ownZnode(one, options)] as const)
 }
 
 function kept(
   batch: readonly (readonly [string, Znode])[],
   rules: ReplayRulesVersion,
-  { marks, config, leaveOut = [] }: RestoreSnapshotOptions,
+  leaveOut: ReadonlySet<string>,
+  { marks, config, edited }: RestoreSnapshotOptions,
 ): readonly (readonly [string, Znode])[] {
   return batch
     .filter(([key, { ephemeralOwner }]) => !isOwn(key) && !isEphemeral(ephemeralOwner, rules))
-    .filter(([key]) => !leaveOut.some(path => isAtOrBelow(key, path)))
+    .filter(([key]) => !isAtOrBelowAny(key, leaveOut))
     .map(entry => {
       const [key, znode] = entry
       if (config && key === '/zookeeper/config') return [key, { ...znode, data: config }] as const
+      const data = edited?.get(key)
+      if (data !== undefined) return [key, { ...znode, data, ephemeralOwner: 0n }] as const
       if (znode.ephemeralOwner === 0n || knows(marks, znode.ephemeralOwner)) return entry
       return [key, { ...znode, ephemeralOwner: 0n }] as const
     })
@@ -115,7 +136,7 @@ function kept(
 const knows = (marks: SupportedZnodeKinds, owner: bigint): boolean =>
   marks === 'containers-and-ttl' || (marks === 'containers' && owner === CONTAINER_OWNER)
 
-function ownZnode({ data, children }: ZnodeAddedByRestore, { epoch, now }: RestoreSnapshotOptions): Znode {
+function ownZnode({ data, children }: Pick<Znode, 'data' | 'children'>, { epoch, now }: RestoreSnapshotOptions): Znode {
   const zxid = epoch << 32n
   return {
     data,

@@ -6,6 +6,15 @@ export const dcosctlZnodePath = '/dcosctl'
 
 /** The root counts as its own parent. */
 export const getParentZnodePath = (path: ByteString): ByteString => path.slice(0, path.lastIndexOf('/')) || '/'
+export const pathToByteString = (path: string): ByteString => Buffer.from(path, 'utf8').toString('latin1')
 
 export const isAtOrBelow = (path: ByteString, top: ByteString): boolean =>
   path === top || top === '/' || path.startsWith(`${top}/`)
+
+/** True if the path or one of its ancestors below the root is in the set. */
+export function isAtOrBelowAny(path: ByteString, tops: ReadonlySet<ByteString>): boolean {
+  if (tops.size === 0) return false
+  for (let end = path.length; end > 0; end = path.lastIndexOf('/', end - 1))
+    if (tops.has(path.slice(0, end))) return true
+  return false
+}

@@ -6,6 +6,7 @@ import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { type AcceptedRisk, isAccepted } from '../../plan/types.ts'
+import { applicationRiskNames } from '../restore/applications/risk-names.ts'
 
 /** Use the backup, although masters have newer data. */
 export const loseNewerDataRisk = 'lose-newer-data'
@@ -30,6 +31,7 @@ export const isRecoveryRisk = (name: string): boolean =>
     loseNewerUsersRisk,
     damagedBackupRisk,
     endNewerTasksRisk,
+    ...applicationRiskNames,
   ].includes(name) || name.startsWith(clusterIdPrefix)
 
 /** Lets dcosctl log in to the empty masters and other cluster ids that the operator has accepted. */

@@ -9,6 +9,8 @@ import { openZookeeperArchive } from '../../formats/zookeeper/open-archive.ts'
 import type { PinnedBackupObject } from '../../plan/actions.ts'
 import type { ObjectContent, ObjectContentOfKind } from '../../store/content.ts'
 import { hasObjectKind, type Manifest } from '../../store/manifest.ts'
+import { collectApplicationZnodes } from '../restore/applications/read-znodes.ts'
+import type { ApplicationZnodeCollector } from '../restore/applications/znodes.ts'
 import { readEtcdSource } from '../restore/etcd/stage-etcd-data.ts'
 import { summarizeBackedUpIam } from '../restore/iam/dumps.ts'
 import { findBestLogCopy } from '../restore/replicated-log/plan-replicated-log.ts'
@@ -51,7 +53,7 @@ export async function readBackupData(
   ctx: ClusterContext,
   backup: Manifest,
   { identity, damaged }: BackupAccess,
-): Promise<BackupData> {
+): Promise<BackupData & { readonly applications: ApplicationZnodeCollector }> {
   const { where } = await ctx.store()
   const pinIfThere = (kind: ObjectContent['kind']) =>
     backup.objects.some(object => hasObjectKind(object, kind) && !damaged.has(object.name))
@@ -60,9 +62,9 @@ export async function readBackupData(
   const { source, object } = pinFirstBackupObjectOfKind(where, backup, 'zookeeper-files', { identity })
   const { content } = object
   const files = await openZookeeperArchive((await openBackupObjectPinnedByDigest(ctx, source)).plain)
-  const data = await describeZookeeper(
-    await readExactBackupState(files, { zxid: BigInt(content.exactAt), fuzzEnd: BigInt(content.fuzzEnd) }, source),
-  )
+  const at = { zxid: BigInt(content.exactAt), fuzzEnd: BigInt(content.fuzzEnd) }
+  const tree = await readExactBackupState(files, at, source)
+  const data = await describeZookeeper(tree)
   if (data.clusterId !== ctx.file.cluster.id)
     throw refusedError(
       `ZooKeeper in ${backup.backup} has the cluster id ${data.clusterId ?? 'none'}, not ${ctx.file.cluster.id}: it had lost its data already.`,
@@ -74,6 +76,7 @@ export async function readBackupData(
   const frameworks = state ? stateSchema.parse(await readBackupJson(ctx, state)).frameworks : []
   return {
     zookeeper: { source, content, data },
+    applications: await collectApplicationZnodes(tree.state),
     logs: { source: logs.source, data: describeLogs(logs.images) },
     etcd: etcd && { source: etcd, data: describeEtcd(await readEtcdSource(ctx, etcd)) },
     iam,

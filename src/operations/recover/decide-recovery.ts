@@ -5,7 +5,7 @@ import { formatFullList } from '../../base/text/format-list.ts'
 import { exhibitorTlsFolder } from '../../cluster/dcos/exhibitor.ts'
 import type { InstalledDcos } from '../../cluster/dcos/installed-dcos.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
-import type { ActionOf, RestoredDataKind } from '../../plan/actions.ts'
+import type { ActionOf, RestoredDataKind, ZnodeEdits } from '../../plan/actions.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import { type AcceptedRisk, isAccepted, type NodeName } from '../../plan/types.ts'
 import { sha256Hex } from '../../store/bytes.ts'
@@ -149,7 +149,12 @@ export function chooseMasterFiles(facts: RecoveryFacts, sources: DataSources): R
 type DataSteps = Pick<RecoveryOptions, 'data' | 'saves' | 'startsEmpty' | 'zookeeperServes'>
 
 /** @param keepsIam true if the IAM database still works, and so is newer than the backup's */
-export function buildDataSteps(facts: RecoveryFacts, sources: DataSources, keepsIam: boolean): DataSteps {
+export function buildDataSteps(
+  facts: RecoveryFacts,
+  sources: DataSources,
+  keepsIam: boolean,
+  edits?: ZnodeEdits,
+): DataSteps {
   const { backup } = facts
   const masters = facts.masters.map(({ node }) => node)
   const hasEtcd = sources.etcd.from === 'survivors' || backup.etcd !== undefined
@@ -192,6 +197,7 @@ export function buildDataSteps(facts: RecoveryFacts, sources: DataSources, keeps
         marks,
         leaveOut,
         room: data.roomKib,
+        ...(edits && { edits }),
       },
       logs: logs ?? { do: 'lay-log-image', masters, source: backup.logs.source, room: backup.logs.data.roomKib },
       etcd:
@@ -209,7 +215,9 @@ export function buildDataSteps(facts: RecoveryFacts, sources: DataSources, keeps
       masters,
       image: zookeeper?.image ?? `${source.sha256}@${at}`,
       // The databases create their znodes again.
-      sample: sample.filter(({ path }) => !leaveOut.some(root => `${path}/`.startsWith(`${root}/`))),
+      sample: sample.filter(
+        ({ path }) => ![...leaveOut, ...(edits?.leaveOut ?? [])].some(root => `${path}/`.startsWith(`${root}/`)),
+      ),
     },
   }
 }

@@ -9,6 +9,8 @@ import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
 import { type AcceptedRisk, isAccepted } from '../../plan/types.ts'
 import type { Manifest } from '../../store/manifest.ts'
+import { addApplicationNotes, assessApplications } from '../restore/applications/assess.ts'
+import { type ApplicationChoices, loadApplicationOptions } from '../restore/applications/options.ts'
 import { iamAnswersCheck } from '../restore/iam/checks.ts'
 import { endNewerTasksRisk, getClusterIdRisk, loseNewerDataRisk, type Risk, requireAccepted } from './acceptances.ts'
 import { readBackedUpMasters } from './backed-up-masters.ts'
@@ -31,6 +33,7 @@ import { type SurveyedMaster, surveyMasters } from './survey-masters.ts'
 
 export interface RecoveryRequest extends BackupAccess {
   readonly scriptUrl: string | undefined
+  readonly forApplications?: ApplicationChoices
   /** `allowAcceptedMachines` must have been called with them. */
   readonly accepted: readonly AcceptedRisk[]
 }
@@ -42,7 +45,7 @@ export interface RecoveryRequest extends BackupAccess {
 export async function planRecovery(
   ctx: ClusterContext,
   manifest: Manifest,
-  { scriptUrl, accepted, ...access }: RecoveryRequest,
+  { scriptUrl, accepted, forApplications, ...access }: RecoveryRequest,
 ): Promise<DcosPlan> {
   const { cluster } = ctx.file
   await requireAllMasters(ctx, accepted)
@@ -87,10 +90,19 @@ export async function planRecovery(
     ...(mayEndTasks ? [{ name: endNewerTasksRisk, description: '' }] : []),
   ]
   const needed = requireAccepted(risks, accepted)
+  // The survivors' ZooKeeper takes no application back in time.
+  const applications =
+    sources.zookeeper.from === 'backup'
+      ? assessApplications(
+          { backup: backup.applications, live: [], top: '/', how: 'whole' },
+          await loadApplicationOptions(manifest.started, forApplications),
+          accepted,
+        )
+      : undefined
 
   const { version, packages, resolvers } = installation
   const hasTemporaryId = needed.some(({ what }) => what.startsWith(getClusterIdRisk('')))
-  return buildRecoveryPlan({
+  const plan = buildRecoveryPlan({
     cluster,
     title: `Recover ${cluster.name} from ${manifest.backup}`,
     summary: [
@@ -102,7 +114,7 @@ export async function planRecovery(
       ...describeMasters(facts, toInstall),
       ...describeAgents(agents, new Set(registry.agents.map(({ id }) => id)), cluster.id, mayEndTasks),
     ],
-    accepted: needed,
+    accepted: [...needed, ...(applications?.accepted ?? [])],
     version,
     packages,
     holds: masters.map(({ node, status }) => ({ do: 'hold-master', node, hadClusterId: status.clusterId ?? null })),
@@ -123,7 +135,7 @@ export async function planRecovery(
           ]
         : [],
     ),
-    ...buildDataSteps(facts, sources, keepsIam),
+    ...buildDataSteps(facts, sources, keepsIam, applications?.edits),
     iam: keepsIam ? undefined : backup.iam,
     resets: agents.flatMap(({ node, address, installed }) =>
       hasTemporaryId && installed ? [{ do: 'reset-cluster-id', node, address } as const] : [],
@@ -139,6 +151,7 @@ export async function planRecovery(
     },
     patience: getGateTimeouts(ctx.file),
   })
+  return applications ? addApplicationNotes(plan, applications) : plan
 }
 
 const listRegisteredHosts = (masters: readonly SurveyedMaster[]): readonly string[] =>

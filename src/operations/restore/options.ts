@@ -4,6 +4,7 @@ import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import type { AcceptedRisk, RestoreMode } from '../../plan/types.ts'
 import type { Manifest } from '../../store/manifest.ts'
+import type { ApplicationChoices } from './applications/options.ts'
 
 /** The part of a backup to restore, as given by `--only`. */
 export type RestoreScope =
@@ -28,7 +29,11 @@ export interface RestoreOptions {
   readonly node: string | undefined
   /** Path of an age identity file. */
   readonly identity: string | undefined
+  /** The acceptances of the risks that the backup has. */
   readonly accepted: readonly AcceptedRisk[]
+  /** All that the operator has accepted. */
+  readonly acceptable?: readonly AcceptedRisk[]
+  readonly forApplications?: ApplicationChoices
 }
 
 /** Parses `--only` into the part of a backup to restore. @throws DcosctlError USAGE for an unknown value */

@@ -13,6 +13,7 @@ import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import type { AcceptedRisk, PlanCommandLineOptions, RestoreMode } from '../../plan/types.ts'
 import { clusterFeatureByRestoreKind } from '../../store/restorable.ts'
 import { toRestoreAttempt } from './alternatives.ts'
+import { type ApplicationFlags, rejectApplicationChoices, toApplicationChoices } from './applications/options.ts'
 import { checkBackupRestorable, explainRestoreFailure, withRestoreAlternatives } from './bad-backup.ts'
 import { planEtcdRestore } from './etcd/plan-etcd.ts'
 import { planIamRestore } from './iam/plan-iam.ts'
@@ -38,7 +39,7 @@ export const restorePlanners: { readonly [W in RestoreScope['what']]: RestorePla
   metronome: planMetronomeRestore,
 }
 
-export interface RestoreFlags {
+export interface RestoreFlags extends ApplicationFlags {
   readonly only?: string | undefined
   readonly at?: string | undefined
   readonly into?: string | undefined
@@ -84,6 +85,7 @@ export async function planRestore(
       node,
       identity: identity === undefined ? null : resolve(identity),
       ...(flags.store !== undefined && { store: flags.store }),
+      ...toApplicationChoices(flags),
     },
     accept.map(what => ({ what, by: user, reason })),
   )
@@ -107,6 +109,7 @@ export async function planRestoreFromRequest(
   const at = from.at === null ? undefined : parseAtFlag(from.at)
   const [into, node, identity] = [from.into ?? undefined, from.node ?? undefined, from.identity ?? undefined]
   const options = { only, at, into, how: from.how, skipCountersAbove, node, identity, accepted: acceptable }
+  if ((only.what !== 'zookeeper' && only.what !== 'path') || node !== undefined) rejectApplicationChoices(from)
   const rebuilt = await planRebuildFromOtherMasters(ctx, from.backup, options)
   if (rebuilt) return { ...rebuilt, madeFrom: { ...from, backup: null } }
   if (from.backup === null) {
@@ -129,6 +132,8 @@ export async function planRestoreFromRequest(
   const planned = await planner(ctx, backup, {
     ...options,
     accepted: [...accepted, ...forPlanner],
+    acceptable,
+    forApplications: from,
   }).catch(async (error: unknown) => {
     throw await explainRestoreFailure(ctx, attempt, backup, error)
   })

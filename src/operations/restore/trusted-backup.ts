@@ -6,6 +6,7 @@ import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { type AcceptedRisk, isAccepted } from '../../plan/types.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import { checkBackupSignature, formatSignatureStatus, type SignatureStatus } from '../../store/signed.ts'
+import { applicationRiskNames } from './applications/risk-names.ts'
 import { unhealthyMasterAcceptFlagValue } from './zookeeper/rebuild-sources.ts'
 
 interface Risk {
@@ -21,7 +22,12 @@ const trustRisks = ['unsigned-backup', 'unknown-signer', 'bad-signature', 'plain
 
 export const isBackupTrustRisk = (name: string): boolean => trustRisks.includes(name)
 
-const acceptableRisks = [...trustRisks, unhealthyMasterAcceptFlagValue, unsavedIamAcceptFlagValue]
+const acceptableRisks = [
+  ...trustRisks,
+  unhealthyMasterAcceptFlagValue,
+  unsavedIamAcceptFlagValue,
+  ...applicationRiskNames,
+]
 
 /**
  * Returns a warning about unknown `--accept` values, or undefined. They have no effect; 0.1.0 accepted them silently.

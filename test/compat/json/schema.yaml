@@ -177,6 +177,15 @@
   .config: array
   .config[]: string
   .do: '"lay-zookeeper-image"'
+  .edits: object
+  .edits.keep: array
+  .edits.keep[]: string
+  .edits.leaveOut: array
+  .edits.leaveOut[]: string
+  .edits.set: array
+  .edits.set[]: object
+  .edits.set[].data: string
+  .edits.set[].path: string
   .fuzzEnd: null | string
   .leaveOut: array
   .leaveOut[]: string
@@ -373,6 +382,15 @@
   .: object
   .at: null | string
   .do: '"restore-subtree"'
+  .edits: object
+  .edits.keep: array
+  .edits.keep[]: string
+  .edits.leaveOut: array
+  .edits.leaveOut[]: string
+  .edits.set: array
+  .edits.set[]: object
+  .edits.set[].data: string
+  .edits.set[].path: string
   .how: '"merge" | "mirror" | "overwrite"'
   .into: string
   .path: string
@@ -555,6 +573,21 @@
   .ask: '"all-serving"'
   .masters: array
   .masters[]: string
+<check applications-stopped>:
+  .: object
+  .applications: array
+  .applications[]: object
+  .applications[].id: string
+  .applications[].mayBeUnreadable: boolean
+  .applications[].name: string
+  .applications[].roots: array
+  .applications[].roots[]: string
+  .applications[].startCounters: array
+  .applications[].startCounters[]: object
+  .applications[].startCounters[].path: string
+  .applications[].startCounters[].values: array
+  .applications[].startCounters[].values[]: number
+  .ask: '"applications-stopped"'
 <check apps-no-worse>:
   .: object
   .ask: '"apps-no-worse"'
@@ -769,6 +802,15 @@
   .: object
   .ask: '"subtree-as-backup"'
   .at: null | string
+  .edits: object
+  .edits.keep: array
+  .edits.keep[]: string
+  .edits.leaveOut: array
+  .edits.leaveOut[]: string
+  .edits.set: array
+  .edits.set[]: object
+  .edits.set[].data: string
+  .edits.set[].path: string
   .how: '"merge" | "mirror" | "overwrite"'
   .into: string
   .path: string
@@ -1017,15 +1059,15 @@
 <gate>:
   .: object
   .check: <check agent-joined> | <check agent-not-awaited> | <check agent-registered> | <check agent-standing> | <check
-    agents-registered> | <check agents-returned> | <check all-serving> | <check apps-no-worse> | <check apps-settled> |
-    <check as-before> | <check attributes-kept> | <check backup-fresh> | <check databases-healthy> | <check
-    etcd-restored> | <check gets-traffic> | <check hosts-ready> | <check iam-answers> | <check iam-restored> | <check
-    marathon-answers> | <check marathon-connected> | <check marathon-knows-tasks> | <check marathon-recovered> | <check
-    member-is-filled> | <check members-ready> | <check no-deployments> | <check no-running-step> | <check node-is-well>
-    | <check one-mesos-leader> | <check one-version> | <check operator-agrees> | <check others-are-well> | <check
-    others-can-fill> | <check plans-complete> | <check ready-for-swap> | <check registrar-recovered> | <check
-    restored-data-serves> | <check script-reachable> | <check service-answers> | <check store-writable> | <check
-    subtree-as-backup> | <check zookeeper-at-rest> | <check zookeeper-quorum> | object
+    agents-registered> | <check agents-returned> | <check all-serving> | <check applications-stopped> | <check
+    apps-no-worse> | <check apps-settled> | <check as-before> | <check attributes-kept> | <check backup-fresh> | <check
+    databases-healthy> | <check etcd-restored> | <check gets-traffic> | <check hosts-ready> | <check iam-answers> |
+    <check iam-restored> | <check marathon-answers> | <check marathon-connected> | <check marathon-knows-tasks> | <check
+    marathon-recovered> | <check member-is-filled> | <check members-ready> | <check no-deployments> | <check
+    no-running-step> | <check node-is-well> | <check one-mesos-leader> | <check one-version> | <check operator-agrees> |
+    <check others-are-well> | <check others-can-fill> | <check plans-complete> | <check ready-for-swap> | <check
+    registrar-recovered> | <check restored-data-serves> | <check script-reachable> | <check service-answers> | <check
+    store-writable> | <check subtree-as-backup> | <check zookeeper-at-rest> | <check zookeeper-quorum> | object
   .check.ask: string
   .id: string
   .kind: '"gate"'
@@ -1183,9 +1225,12 @@
   .madeFrom.at: null | string
   .madeFrom.backup: null | string
   .madeFrom.command: '"restore" | "upgrade"'
+  .madeFrom.exact: boolean
   .madeFrom.how: '"merge" | "mirror" | "overwrite"'
   .madeFrom.identity: null | string
   .madeFrom.into: null | string
+  .madeFrom.kafkaReplicas: string
+  .madeFrom.keepKafkaMessages: boolean
   .madeFrom.node: null | string
   .madeFrom.only: string
   .madeFrom.scriptUrl: string
@@ -2384,6 +2429,9 @@ init:
   .servers[].address: string
   .servers[].mode: string
   .servers[].name: string
+inspect kafka-script:
+  .: object
+  .script: string
 inspect replicated-log:
   .: object
   .begin: number

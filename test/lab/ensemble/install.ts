@@ -97,7 +97,7 @@ function ensurePackages(): string {
   return folder
 }
 
-function copyFiles(from: string, { disk }: LabHost, to: string): void {
+export function copyFiles(from: string, { disk }: LabHost, to: string): void {
   mkdirSync(join(disk, to), { recursive: true })
   for (const name of readdirSync(from)) copyFileSync(join(from, name), join(disk, to, name))
 }

@@ -1,5 +1,6 @@
 // All mutations. The part of a name before its slash is its group.
 import { apiCopyMutations } from './list/api-copy.ts'
+import { applicationMutations } from './list/applications.ts'
 import { backupMutations } from './list/backups.ts'
 import { clusterMutations } from './list/cluster.ts'
 import { connectionStringMutations } from './list/connection-string.ts'
@@ -24,6 +25,7 @@ export const mutations: readonly Mutation[] = [
   ...extractMutations,
   ...clusterMutations,
   ...recoverMutations,
+  ...applicationMutations,
   ...databaseMutations,
   ...runMutations,
   ...trustMutations,

@@ -18,6 +18,7 @@ import type { WalkedZnode } from '../../../clients/zookeeper/walk/walk.ts'
 import type { Acl } from '../../../formats/zookeeper/acl.ts'
 import { isSameZnodeData } from '../../../formats/zookeeper/diff-states.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
+import { isAtOrBelowAny } from '../../../formats/zookeeper/znode-path.ts'
 import type { RestoreMode } from '../../../plan/types.ts'
 import { type CounterGap, type PlannedCounters, planCounters } from './counters.ts'
 import type { DesiredSubtree, DesiredZnode } from './desired-subtree.ts'
@@ -100,7 +101,8 @@ export class SubtreeComparer {
 
   /** True if the walk over the live tree should read this znode, because it can be restored. */
   wants(path: ByteString): boolean {
-    return isRestorablePath(path, this.#wanted.chroot)
+    const { chroot, kept } = this.#wanted
+    return isRestorablePath(path, chroot) && !(kept && isAtOrBelowAny(path, kept))
   }
 
   see({ path, data, acl, stat }: WalkedZnode): void {
@@ -126,8 +128,10 @@ export class SubtreeComparer {
     else if (!isAcl && hasMaskedAclPasswordDigest(acl)) this.#unseen.push(path)
     else if (!isAcl && this.#rule.how !== 'merge')
       this.#acls.push({ path, acl: wanted.acl, version: readAclVersion(stat) })
-    if (!isSet && this.#rule.how !== 'merge') this.#sets.push({ znode: wanted, version: readDataVersion(stat) })
-    if (this.#rule.how === 'merge' && (!isSet || !(isAcl || isAclOfUnfinishedRestore(acl)))) this.#differing++
+    if (!isSet && (this.#rule.how !== 'merge' || wanted.isEdited))
+      this.#sets.push({ znode: wanted, version: readDataVersion(stat) })
+    if (this.#rule.how === 'merge' && ((!isSet && !wanted.isEdited) || !(isAcl || isAclOfUnfinishedRestore(acl))))
+      this.#differing++
   }
 
   /** Returns the diff. `unreadable` lists the paths that the walk could not read. */

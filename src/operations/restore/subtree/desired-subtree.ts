@@ -14,6 +14,8 @@ export interface DesiredZnode {
   readonly kind: 'persistent' | 'container'
   /** The number of children ever created, which is also the next sequential child's number. */
   readonly created: number
+  /** Set if an application needs this data, so that a merge writes it too. */
+  readonly isEdited?: true
 }
 
 export interface DesiredSubtree {
@@ -28,6 +30,8 @@ export interface DesiredSubtree {
   readonly above: readonly DesiredZnode[]
   /** Paths that are ephemeral in the backup. They are never created, and never removed if they exist. */
   readonly ephemerals: ReadonlySet<ByteString>
+  /** Znodes that stay as they are, with all below them. */
+  readonly kept?: ReadonlySet<ByteString>
   /** The number of TTL znodes, which are restored as persistent ones. */
   readonly ttls: number
   /** The number of membership znodes of Mesos' replicated logs, which are never restored. */
@@ -105,7 +109,7 @@ function listAncestors(path: ByteString): readonly ByteString[] {
   return names.map((_, at) => `/${names.slice(0, at + 1).join('/')}`)
 }
 
-function rebasePath(path: ByteString, from: ByteString, to: ByteString): ByteString {
+export function rebasePath(path: ByteString, from: ByteString, to: ByteString): ByteString {
   const rest = from === '/' ? (path === '/' ? '' : path) : path.slice(from.length)
   return to === '/' ? rest || '/' : `${to}${rest}`
 }

@@ -4,7 +4,7 @@ import { buildRestoreSubtreePlan } from '../../../../runbooks/restore-subtree.ts
 import { openBackupObjectPinnedByDigest } from '../../../backup/read/open-pinned-object.ts'
 import { type DigestPinnedBackupObject, pinFirstBackupObjectOfKind } from '../../../backup/read/pinned-object.ts'
 import { errorMessage, refusedError, usageError } from '../../../base/errors.ts'
-import { isRestorablePath, mesosLogReplicaZnodePaths } from '../../../clients/zookeeper/protected-paths.ts'
+import { isRestorablePath } from '../../../clients/zookeeper/protected-paths.ts'
 import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
 import { hasZookeeperUser } from '../../../cluster/config/zookeeper-secrets.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
@@ -14,22 +14,21 @@ import { withBatchClient } from '../../../cluster/discovery/zookeeper-batch-clie
 import { findOldestZookeeperVersion } from '../../../cluster/discovery/zookeeper-server.ts'
 import { getMaxBufferBytes } from '../../../cluster/ensemble/installation.ts'
 import { formatHex } from '../../../formats/zookeeper/damage.ts'
-import { isAtOrBelow } from '../../../formats/zookeeper/znode-path.ts'
+import { pathToByteString } from '../../../formats/zookeeper/znode-path.ts'
 import type { PinnedBackupObject, SubtreeRestore } from '../../../plan/actions.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
 import { formatDisagreement, hasDivergedMembers, type MemberComparison } from '../../../plan/facts/member-comparison.ts'
 import { defaultMaxBufferBytes } from '../../../plan/facts/zookeeper-server.ts'
 import type { BackupObjectOfKind, Manifest } from '../../../store/manifest.ts'
+import { addApplicationNotes } from '../applications/assess.ts'
+import { dcosInstallations, warnOfDcosServices } from '../applications/dcos-services.ts'
+import { refuseMesosLogMembers } from '../applications/mesos.ts'
+import { loadApplicationOptions } from '../applications/options.ts'
 import { type RestoreOptions, rejectInapplicableRestoreOptions } from '../options.ts'
 import { readRestorePointFromLogs } from '../zookeeper/restore-point.ts'
+import { SubtreePlanComparer } from './compare-for-plan.ts'
 import { previewSubtreeRestore } from './preview.ts'
-import {
-  openBackedUpZookeeperFiles,
-  pathToByteString,
-  readBackedUpSubtree,
-  StateNotInBackupError,
-} from './read-subtree.ts'
-import { compareSubtree } from './reconcile-subtree.ts'
+import { openBackedUpZookeeperFiles, readBackedUpSubtree, StateNotInBackupError } from './read-subtree.ts'
 import { toRestoreModeAndCutoff } from './restore-subtree.ts'
 
 /**
@@ -51,13 +50,17 @@ export async function planSubtreeRestore(
   const skipping = options.skipCountersAbove === undefined ? {} : { skipCountersAbove: options.skipCountersAbove }
   const unread = { source, at: null, path, into: to, how, removesUpTo: '0x0', ...skipping } as const
   const at = await resolveTargetZxid(ctx, source, object, options)
-  const { wanted, of } = await readBackedUpSubtree(ctx, { ...unread, at }).catch((error: unknown) => {
-    if (!(error instanceof StateNotInBackupError)) throw error
-    throw refusedError(
-      `${backup.backup} doesn't have this state: ${errorMessage(error)}.`,
-      'look at another one:  dcosctl backup list',
-    )
-  })
+  const forApplications = await loadApplicationOptions(backup.started, options.forApplications)
+  const comparer = new SubtreePlanComparer(unread)
+  const { wanted, of } = await readBackedUpSubtree(ctx, { ...unread, at }, comparer.seeBackedUpZnode).catch(
+    (error: unknown) => {
+      if (!(error instanceof StateNotInBackupError)) throw error
+      throw refusedError(
+        `${backup.backup} doesn't have this state: ${errorMessage(error)}.`,
+        'look at another one:  dcosctl backup list',
+      )
+    },
+  )
   if (wanted.znodes.size === 0) {
     throw refusedError(
       `${backup.backup} has nothing to restore at ${path}, in ${of}${wanted.ephemerals.size > 0 ? `: only ${wanted.ephemerals.size} ephemeral znodes, whose sessions are gone` : ''}.`,
@@ -70,10 +73,16 @@ export async function planSubtreeRestore(
     findOldestZookeeperVersion(ctx),
     compareMembersAsFarAsPossible(ctx, listMasterNames(ctx)),
   ])
+  const dcos = isEnsemble(ctx)
+    ? undefined
+    : { known: dcosInstallations, warnings: warnOfDcosServices(wanted.top, wanted.znodes.keys()) }
   const everything = toRestoreModeAndCutoff({ ...unread, removesUpTo: formatHex((1n << 63n) - 1n) })
-  const { difference, upTo } = await withBatchClient(ctx, pipe => compareSubtree(pipe, wanted, everything))
-  const subtree: SubtreeRestore = { ...unread, at, removesUpTo: formatHex(upTo) }
   const hasCredentials = hasZookeeperUser(ctx.file.zookeeper)
+  const { difference, upTo, applications } = await withBatchClient(ctx, pipe =>
+    comparer.compare(pipe, wanted, everything, forApplications, options.acceptable ?? [], dcos?.known),
+  )
+  const { edits } = applications
+  const subtree: SubtreeRestore = { ...unread, at, removesUpTo: formatHex(upTo), ...(edits && { edits }) }
   const limits = [...(ctx.setupAtLogin?.values() ?? [])].flatMap(setup => getMaxBufferBytes(setup) ?? [])
   const preview = previewSubtreeRestore({
     subtree,
@@ -83,16 +92,18 @@ export async function planSubtreeRestore(
     hasCredentials,
     version,
     maxBufferBytes: limits.length > 0 ? Math.min(...limits) : defaultMaxBufferBytes,
-    isDcos: !isEnsemble(ctx),
+    warnings: dcos?.warnings ?? [],
   })
   const { cluster } = ctx.file
-  return buildRestoreSubtreePlan(
+  const plan = buildRestoreSubtreePlan(
     { cluster: { name: cluster.name, id: cluster.id }, masters: listMasterNames(ctx) },
     subtree,
     hasDivergedMembers(compared) ? [formatDisagreementNote(compared), ...preview] : preview,
-    accepted,
+    [...accepted, ...applications.accepted],
     getGateTimeouts(ctx.file).cluster,
+    applications.stopped,
   )
+  return addApplicationNotes(plan, applications)
 }
 
 const formatDisagreementNote = (compared: MemberComparison): string =>
@@ -114,13 +125,7 @@ function validateZnodePath(flag: string, path: string): string {
 function refuseProtectedPaths(path: string, to: string): void {
   for (const each of new Set([path, to])) {
     const key = pathToByteString(each)
-    const member = mesosLogReplicaZnodePaths.find(top => isAtOrBelow(key, top))
-    if (member !== undefined) {
-      throw refusedError(
-        `${each} lists the members of Mesos' replicated log. The masters write it themselves, so it can't be restored.`,
-        'restore the log itself:  dcosctl restore BACKUP --only replicated-log',
-      )
-    }
+    refuseMesosLogMembers(each)
     if (each !== '/' && !isRestorablePath(key))
       throw refusedError(
         `${each} is ${each.startsWith('/dcosctl') ? "dcosctl's own" : "the ZooKeeper server's own"}, and is never restored.`,

@@ -1,11 +1,11 @@
 // Describes what the restore of a subtree would change.
 
 import { formatCount, formatShortList } from '../../../base/text/format-list.ts'
-import { findZnodeInUseWarnings } from '../../../cluster/dcos/live-znodes.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import { znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
 import type { SubtreeRestore } from '../../../plan/actions.ts'
 import { omitFalse } from '../../../plan/builders.ts'
+import { formatSessions } from '../applications/sessions.ts'
 import { supportsContainerZnodes } from './changes.ts'
 import { getDiffEntryPath, isSubtreeDiffEmpty, type SubtreeDiff, type SubtreeDiffEntry } from './compare.ts'
 import { describeCounters } from './counters.ts'
@@ -17,7 +17,8 @@ export interface SubtreePreviewInput {
   /** A description of which state the backup holds. */
   readonly of: string
   readonly difference: SubtreeDiff
-  readonly isDcos: boolean
+  /** What to stop first. */
+  readonly warnings: readonly string[]
   readonly hasCredentials: boolean
   /** The ZooKeeper version of the oldest server. */
   readonly version: string | undefined
@@ -76,19 +77,13 @@ function describeKept({ subtree, wanted, difference }: SubtreePreviewInput): rea
   )
 }
 
-function clientWarnings({ subtree, wanted, difference, isDcos }: SubtreePreviewInput): readonly string[] {
+function clientWarnings({ difference, warnings }: SubtreePreviewInput): readonly string[] {
   const { ephemerals } = difference.current
   const sessions = new Set(ephemerals.values())
-  const warnings = isDcos
-    ? findZnodeInUseWarnings(Buffer.from(subtree.into).toString('latin1'), wanted.znodes.keys())
-    : []
   return omitFalse(
-    ...warnings.map(
-      ({ path, whose, first }) =>
-        `${znodeKeyToPath(path)} is ${whose}. Stop this first, or it will overwrite the restored data: ${first}.`,
-    ),
+    ...warnings,
     sessions.size > 0 &&
-      `${formatCount(sessions.size, 'client')} with ephemeral znodes there will see the changes one by one (${formatPaths([...ephemerals.keys()])}).`,
+      `${formatCount(sessions.size, 'client')} with ephemeral znodes there will see the changes one by one. Their sessions: ${formatSessions(ephemerals)}.`,
   )
 }
 

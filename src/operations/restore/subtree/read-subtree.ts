@@ -12,9 +12,11 @@ import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import { openZookeeperArchive } from '../../../formats/zookeeper/open-archive.ts'
 import type { ReplayRulesVersion } from '../../../formats/zookeeper/replay.ts'
 import { CONTAINER_OWNER, getClientVisibleOwner, type Znode } from '../../../formats/zookeeper/tree.ts'
+import { pathToByteString } from '../../../formats/zookeeper/znode-path.ts'
 import type { SubtreeRestore } from '../../../plan/actions.ts'
 import { bytesToStream, readStreamToBuffer } from '../../../store/bytes.ts'
 import { type DesiredSubtree, DesiredSubtreeBuilder } from './desired-subtree.ts'
+import { editDesiredSubtree } from './edit-subtree.ts'
 
 interface SubtreeRead {
   readonly wanted: DesiredSubtree
@@ -26,7 +28,8 @@ export class StateNotInBackupError extends OperationError {
   override readonly name = 'StateNotInBackupError'
 }
 
-export const pathToByteString = (path: string): ByteString => Buffer.from(path, 'utf8').toString('latin1')
+/** Is shown every znode of the backup. `read` may be called only during the call. */
+type ZnodeObserver = (path: ByteString, read: () => BackedUpZnode) => void
 
 /**
  * Reads the znodes to restore.
@@ -34,26 +37,25 @@ export const pathToByteString = (path: string): ByteString => Buffer.from(path, 
  */
 export async function readBackedUpSubtree(
   ctx: ClusterContext,
-  { source, at, path, into }: SubtreeRestore,
+  { source, at, path, into, edits }: SubtreeRestore,
+  observe?: ZnodeObserver,
 ): Promise<SubtreeRead> {
   const opened = await openBackupObjectPinnedByDigest(ctx, source)
   const wanted = new DesiredSubtreeBuilder(pathToByteString(path), pathToByteString(into))
+  const see: ZnodeObserver = (key, read) => {
+    observe?.(key, read)
+    if (wanted.wants(key)) wanted.add(read())
+  }
   const { content } = opened.object
   const of =
     content.kind === 'zookeeper-files'
-      ? await fromFiles(
-          opened,
-          { fuzzEnd: BigInt(content.fuzzEnd), upTo: at === null ? undefined : BigInt(at) },
-          wanted,
-        )
-      : await fromZnodes(opened, wanted)
-  return { wanted: wanted.result(), of }
+      ? await fromFiles(opened, { fuzzEnd: BigInt(content.fuzzEnd), upTo: at === null ? undefined : BigInt(at) }, see)
+      : await fromZnodes(opened, see)
+  return { wanted: editDesiredSubtree(wanted.result(), edits), of }
 }
 
-async function fromZnodes({ plain }: OpenedBackupObject, wanted: DesiredSubtreeBuilder): Promise<string> {
-  const { zxid, claim } = await parseZnodeApiDump(plain(), znode => {
-    if (wanted.wants(znode.path)) wanted.add(znode)
-  })
+async function fromZnodes({ plain }: OpenedBackupObject, see: ZnodeObserver): Promise<string> {
+  const { zxid, claim } = await parseZnodeApiDump(plain(), znode => see(znode.path, () => znode))
   if (claim === 'exact') return `the state at ${zxid}, copied through the API`
   const how = claim === 'except' ? `the state at ${zxid}, some znodes somewhat later or earlier` : 'no one state'
   return `${how}: it was copied through the API while it changed`
@@ -74,7 +76,7 @@ export async function openBackedUpZookeeperFiles({ object, plain }: OpenedBackup
 async function fromFiles(
   opened: OpenedBackupObject,
   range: { readonly fuzzEnd: bigint; readonly upTo: bigint | undefined },
-  wanted: DesiredSubtreeBuilder,
+  see: ZnodeObserver,
 ): Promise<string> {
   const { upTo } = range
   const found = await rebuildAndVerifyZookeeperTree(await openBackedUpZookeeperFiles(opened), range)
@@ -89,7 +91,7 @@ async function fromFiles(
     )
   for await (const [key, znode] of found.state.znodes()) {
     const path = key === '' ? '/' : key
-    if (wanted.wants(path)) wanted.add(toBackedUpZnode(path, znode, found.state.rules))
+    see(path, () => toBackedUpZnode(path, znode, found.state.rules))
   }
   return `the state at ${formatHex(found.zxid)}`
 }

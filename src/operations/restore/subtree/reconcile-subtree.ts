@@ -5,7 +5,7 @@ import { opCodes, readAcl } from '../../../clients/zookeeper/batch/protocol.ts'
 import { readAclVersion } from '../../../clients/zookeeper/batch/stat.ts'
 import { NoAuthError, NoNodeError } from '../../../clients/zookeeper/session/errors.ts'
 import { isAclOfUnfinishedRestore } from '../../../clients/zookeeper/temporary-acl.ts'
-import { walkZnodes } from '../../../clients/zookeeper/walk/walk.ts'
+import { type WalkedZnode, walkZnodes } from '../../../clients/zookeeper/walk/walk.ts'
 import { type ApplySubtreeOptions, applySubtreeDiff, ConcurrentZnodeChangeError } from './apply.ts'
 import {
   type AncestorZnodeState,
@@ -20,6 +20,8 @@ export interface SubtreeComparison {
   readonly difference: SubtreeDiff
   /** Znodes that were created after this zxid were not compared. */
   readonly upTo: bigint
+  /** The paths that our credentials may not read. */
+  readonly unreadable: readonly string[]
 }
 
 /** Compares the wanted znodes with ZooKeeper, without changing anything. */
@@ -27,15 +29,19 @@ export async function compareSubtree(
   pipe: BatchClient,
   wanted: DesiredSubtree,
   rule: SubtreeRestoreModeAndCutoff,
+  onZnode?: (znode: WalkedZnode) => void,
 ): Promise<SubtreeComparison> {
   await pipe.sync()
   const above = await Promise.all(wanted.above.map(async znode => inspectAncestor(pipe, znode)))
   const comparison = new SubtreeComparer(wanted, rule)
   const { bounds, unreadable } = await walkZnodes(pipe, wanted.top, {
     wanted: path => comparison.wants(path),
-    onZnode: znode => comparison.see(znode),
+    onZnode: znode => {
+      comparison.see(znode)
+      onZnode?.(znode)
+    },
   })
-  return { difference: comparison.result(unreadable, above), upTo: bounds.last }
+  return { difference: comparison.result(unreadable, above), upTo: bounds.last, unreadable }
 }
 
 /**

@@ -13,8 +13,6 @@ export interface TreeRestoreChanges {
   readonly created: PathCountWithExamples
   readonly set: PathCountWithExamples
   readonly deleted: PathCountWithExamples
-  /** Marathon instances that exist only now or only in the backup (mesosphere/marathon InstanceRepository). */
-  readonly instances: { readonly onlyNow: PathCountWithExamples; readonly onlyThen: PathCountWithExamples }
 }
 
 const emptyCount = (): PathCountWithExamples => ({ count: 0, first: [] })
@@ -26,15 +24,9 @@ function add(to: PathCountWithExamples, path: string): void {
 }
 
 const isRestored = (key: string): boolean => !/^\/(zookeeper|dcosctl)(\/|$)/.test(key)
-const instancePath = /^\/marathon\/state\/instances\/[^/]+\/[^/]+$/
 
 export async function countTreeRestoreChanges(backup: DataTree, current: DataTree): Promise<TreeRestoreChanges> {
-  const found = {
-    created: emptyCount(),
-    set: emptyCount(),
-    deleted: emptyCount(),
-    instances: { onlyNow: emptyCount(), onlyThen: emptyCount() },
-  }
+  const found = { created: emptyCount(), set: emptyCount(), deleted: emptyCount() }
   // Pass the backup as the second tree: that one is read in fewer passes, and the store may be remote.
   for await (const { path, change, before, after } of diffDataTrees(current, backup, isRestored)) {
     const [isNow, isThen] = [before?.isEphemeral === false, after?.isEphemeral === false]
@@ -42,7 +34,6 @@ export async function countTreeRestoreChanges(backup: DataTree, current: DataTre
       if (change !== 'stat') add(found.set, path)
     } else if (isNow || isThen) {
       add(isThen ? found.created : found.deleted, path)
-      if (instancePath.test(path)) add(isThen ? found.instances.onlyThen : found.instances.onlyNow, path)
     }
   }
   return found

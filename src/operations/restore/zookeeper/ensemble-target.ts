@@ -94,7 +94,7 @@ async function createEnsembleRestoreTarget(
   return {
     marks: () => (keepsContainers ? newMarks : 'none'),
     notes: omitFalse(
-      'All clients lose their sessions. Those that remember what they read, such as Kafka and Solr, should be stopped before, and started again afterwards.',
+      'All clients lose their sessions. Those that remember what they read, such as Solr, should be stopped before, and started again afterwards.',
       !isSame &&
         'Members that are only in the backup are not touched. Stop them and their nightly backups, and point the clients to the new ones.',
       withoutUnit.length > 0 && formatTemporarySystemdUnitNote(withoutUnit),

@@ -12,8 +12,13 @@ import type { ZookeeperDataFiles } from '../../../formats/zookeeper/data-files.t
 import { type InspectedZookeeperState, rebuildAndVerifyZookeeperTree } from '../../../formats/zookeeper/inspect.ts'
 import { openZookeeperArchive } from '../../../formats/zookeeper/open-archive.ts'
 import { measureRestoreSnapshot } from '../../../formats/zookeeper/restore-snapshot.ts'
+import { dcosctlZnodePath, isAtOrBelow } from '../../../formats/zookeeper/znode-path.ts'
 import type { PinnedBackupObject } from '../../../plan/actions.ts'
 import { getBackupConnectionString } from '../../../store/restorable.ts'
+import { addApplicationNotes, assessApplications } from '../applications/assess.ts'
+import { loadApplicationOptions } from '../applications/options.ts'
+import { collectApplicationZnodes, readLiveInstallations } from '../applications/read-znodes.ts'
+import { formatSessions } from '../applications/sessions.ts'
 import { type RestorePlanner, rejectInapplicableRestoreOptions } from '../options.ts'
 import { planRestoreIntoEmptyEnsemble } from '../through-client-port.ts'
 import { readCurrentMemberZnodeTrees } from './current-tree.ts'
@@ -42,14 +47,29 @@ export const planZookeeperRestore: RestorePlanner = async (ctx, backup, options)
     members,
     differences: await countTreeRestoreChanges(proven.state, state),
   }))
+  const ephemerals = new Map<string, bigint>()
+  const addEphemeral = (path: string, session: bigint) => {
+    if (!isAtOrBelow(path, dcosctlZnodePath)) ephemerals.set(path, session)
+  }
+  const backedUp = await collectApplicationZnodes(proven.state)
+  const live =
+    trees.length > 0
+      ? await mapParallel(trees, 1, ({ state }) => collectApplicationZnodes(state, addEphemeral))
+      : await readLiveInstallations(ctx, backedUp)
+  const { edits, ...applications } = assessApplications(
+    { backup: backedUp, live, top: '/', how: 'whole' },
+    await loadApplicationOptions(backup.started, options.forApplications),
+    options.acceptable ?? [],
+  )
   const patience = getGateTimeouts(ctx.file)
-  return target.runbook({
+  const plan = target.runbook({
     cluster: ctx.file.cluster,
     masters,
     room,
-    accepted: options.accepted,
+    accepted: [...options.accepted, ...applications.accepted],
+    stopped: applications.stopped,
     patience,
-    sample: await pickZnodeSample(proven.state),
+    sample: await pickZnodeSample(proven.state, new Set(edits?.leaveOut)),
     lay: {
       do: 'lay-zookeeper-image',
       masters,
@@ -58,18 +78,21 @@ export const planZookeeperRestore: RestorePlanner = async (ctx, backup, options)
       fuzzEnd: at.fuzzEnd === undefined ? null : formatHex(at.fuzzEnd),
       marks,
       room,
+      ...(edits && { edits }),
     },
     notes: previewZookeeperRestore({
       at,
       leftOut,
       marks,
       node: getMasterOrMemberNoun(ctx),
+      sessions: formatSessions(ephemerals),
       consequences: target.notes,
       changes,
       ...ofMembers,
       backAfterSeconds: patience.master.within,
     }),
   })
+  return addApplicationNotes(plan, applications)
 }
 
 /**

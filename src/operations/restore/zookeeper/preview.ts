@@ -23,6 +23,8 @@ export interface ZookeeperRestorePreviewInput {
   readonly disagreement: string | undefined
   readonly unread: UnreadableMembers | undefined
   readonly node: 'master' | 'member'
+  /** The live sessions with ephemeral znodes, if there are any. */
+  readonly sessions?: string
   readonly consequences: readonly string[]
   readonly backAfterSeconds: number
 }
@@ -46,6 +48,7 @@ export function previewZookeeperRestore(preview: ZookeeperRestorePreviewInput): 
     ...describeLostZnodeTypes(preview),
     `ZooKeeper is stopped on all ${node}s for a short time. If dcosctl dies meanwhile, each ${node} starts it again after ${formatDuration(backAfter)}.`,
     ...consequences,
+    Boolean(preview.sessions) && `Sessions with ephemeral znodes now: ${preview.sessions}.`,
     unread !== undefined &&
       (changes.length === 0
         ? `ZooKeeper can't be read now (${unread.why}), so the differences are unknown.`
@@ -58,20 +61,16 @@ export function previewZookeeperRestore(preview: ZookeeperRestorePreviewInput): 
  * Describes what the restore changes.
  * @param where names the members; empty if all have the same data
  */
-function describeChanges({ created, set, deleted, instances }: TreeRestoreChanges, where: string): readonly string[] {
+function describeChanges({ created, set, deleted }: TreeRestoreChanges, where: string): readonly string[] {
   if (created.count + set.count + deleted.count === 0)
     return [
       where
         ? `Compared with now${where}: the data and ACLs are the same.`
         : 'The data and ACLs are the same as now: nothing would change.',
     ]
-  const { onlyNow, onlyThen } = instances
-  return omitFalse(
+  return [
     `Compared with now${where}: ${formatCountedPaths(created, 'created')}; ${formatCountedPaths(set, 'changed')}; ${formatCountedPaths(deleted, 'deleted')}.`,
-    onlyNow.count > 0 &&
-      `${onlyNow.count} instances were started since then. Marathon will not know them and will kill their tasks.`,
-    onlyThen.count > 0 && `${onlyThen.count} instances have ended since then. Marathon will start them again.`,
-  )
+  ]
 }
 
 const formatCountedPaths = ({ count, first }: PathCountWithExamples, done: string): string => {

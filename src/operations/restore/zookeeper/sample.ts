@@ -4,11 +4,13 @@ import { formatHex } from '../../../formats/zookeeper/damage.ts'
 import type { DataTree } from '../../../formats/zookeeper/data-tree.ts'
 import { znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
 import { getClientVisibleOwner } from '../../../formats/zookeeper/tree.ts'
+import { isAtOrBelowAny } from '../../../formats/zookeeper/znode-path.ts'
 
 const maxSampleSize = 20
 
 export async function pickZnodeSample(
   state: DataTree,
+  leaveOut: ReadonlySet<string> = new Set(),
 ): Promise<readonly { readonly path: string; readonly czxid: string }[]> {
   const every = Math.max(1, Math.floor(state.totals.znodes / maxSampleSize))
   const found: { readonly path: string; readonly czxid: string }[] = []
@@ -18,7 +20,7 @@ export async function pickZnodeSample(
       const counts =
         getClientVisibleOwner(ephemeralOwner, state.rules) === 0n && !/^(\/(zookeeper|dcosctl)(\/.*)?)?$/.test(key)
       // Skip paths that aren't printable ASCII: a client can't request them as they are written.
-      if (!counts || !/^[\x20-\x7e]+$/.test(key)) continue
+      if (!counts || isAtOrBelowAny(key, leaveOut) || !/^[\x20-\x7e]+$/.test(key)) continue
       if (at++ % every === 0 && found.length < maxSampleSize)
         found.push({ path: znodeKeyToPath(key), czxid: formatHex(czxid) })
     }

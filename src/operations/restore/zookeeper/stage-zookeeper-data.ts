@@ -18,9 +18,11 @@ import {
   getRestoreSnapshotFileName,
   type RestoreSnapshotOptions,
 } from '../../../formats/zookeeper/restore-snapshot.ts'
+import { pathToByteString } from '../../../formats/zookeeper/znode-path.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { bytesToStream } from '../../../store/bytes.ts'
+import { toEditedZnodeData } from '../applications/edits.ts'
 import { readHighestEpochScript } from '../swap/moves.ts'
 import {
   type DataStagingRequest,
@@ -57,7 +59,7 @@ export const stageRestoredZookeeperDataHandler: ActionHandler<'lay-zookeeper-ima
 }
 
 type StagingOptions = Pick<DataStagingRequest, 'masters' | 'room' | 'image'> &
-  Partial<Pick<ActionOf<'lay-zookeeper-image'>, 'marks' | 'config' | 'leaveOut'>>
+  Partial<Pick<ActionOf<'lay-zookeeper-image'>, 'marks' | 'config' | 'leaveOut' | 'edits'>>
 
 /** Stages one snapshot of the tree on every master, and returns the step's evidence. */
 export async function stageZookeeperTree(
@@ -66,7 +68,7 @@ export async function stageZookeeperTree(
   { state, zxid }: InspectedZookeeperState,
   stepContext: StepContext,
 ): Promise<string> {
-  const { masters, room, image, marks = 'none', config, leaveOut = [] } = options
+  const { masters, room, image, marks = 'none', config, leaveOut = [], edits } = options
   const known = await Promise.all(masters.map(node => readHighestEpoch(ctx, node)))
   const epoch = [zxid >> 32n, ...known].reduce(maxZxid) + spareEpochs
   const own = await buildLockZnodesForRestoredData(ctx, stepContext)
@@ -75,7 +77,8 @@ export async function stageZookeeperTree(
     own,
     now: Date.now(),
     marks,
-    leaveOut,
+    leaveOut: [...leaveOut, ...(edits?.leaveOut ?? [])].map(pathToByteString),
+    edited: toEditedZnodeData(edits),
     ...(config && { config: Buffer.from(config.join('\n')) }),
   })
   const bytes = await stageDataOnMasters(ctx, { what: 'zookeeper', masters, image, room, epoch }, files, stepContext)

@@ -5,11 +5,15 @@ import { readBackupData } from '../../../../src/operations/recover/backup-data.t
 import { planRecovery } from '../../../../src/operations/recover/plan-recovery.ts'
 import { surveyAgents } from '../../../../src/operations/recover/survey-agents.ts'
 import { surveyMasters } from '../../../../src/operations/recover/survey-masters.ts'
+import { knownApplications } from '../../../../src/operations/restore/applications/index.ts'
+import { collectApplicationZnodes } from '../../../../src/operations/restore/applications/read-znodes.ts'
+import { ApplicationZnodeCollector } from '../../../../src/operations/restore/applications/znodes.ts'
 import { iamAnswersCheck } from '../../../../src/operations/restore/iam/checks.ts'
 import { parsePlan } from '../../../../src/plan/dcos-plan.ts'
 import { formatPlan } from '../../../../src/plan/text.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { manifestOf } from '../../health/seen-cluster.ts'
+import { readRecordedTree } from '../restore/applications/recordings.ts'
 
 vi.mock('../../../../src/operations/recover/backed-up-masters.ts')
 vi.mock('../../../../src/operations/recover/backup-data.ts')
@@ -107,6 +111,7 @@ async function plan(
     etcd: { source: pinned('etcd/etcd.tar.gz.zst'), data: { position: 100n, roomKib: 1 } },
     iam: pinned('iam/iam.sql.zst'),
     tasks: new Set(['kafka-0']),
+    applications: new ApplicationZnodeCollector(knownApplications),
     ...backup,
   } as never)
   const accepted = accept.map(what => ({ what, by: 'ann', reason: 'fire' }))
@@ -313,5 +318,19 @@ test('Marathon waits for agents that the plan does not know, unless ending their
 test('an empty master whose certificates are not in the backup is refused', async () => {
   expect(await refusal(plan(allEmpty, ['empty-machine'], { saved: ['m1', 'm2'] }))).toContain(
     'lacks the certificates of m3',
+  )
+})
+
+test("Kafka's rules hold if ZooKeeper comes from the backup, and not if it comes from a survivor", async () => {
+  const backup = { applications: await collectApplicationZnodes(await readRecordedTree('backup')) }
+  const ofKafka = ['kafka-is-stopped', 'unknown-kafka-leaders', 'shorter-kafka-retention']
+  const all = ['empty-machine', ...ofKafka, 'clickhouse-is-stopped', 'lose-clickhouse-parts']
+
+  expect(await refusal(plan(allEmpty, ['empty-machine'], { backup }))).toMatch(/REFUSED Is Kafka stopped/)
+  expect((await plan(allEmpty, all, { backup })).of('lay-zookeeper-image')).toMatchObject([
+    { edits: { set: [{ path: '/kafka/controller_epoch', data: '1001' }, {}] } },
+  ])
+  expect((await plan([empty('m1'), empty('m2'), survivor('m3')], ['empty-machine'], { backup })).text).not.toContain(
+    'Kafka',
   )
 })

@@ -32,11 +32,3 @@ test("ZooKeeper's own znodes and dcosctl's are left out", async () => {
     created: { count: 1, first: ['/dcosctl-like'] },
   })
 })
-
-test('instances of Marathon are told apart, for their tasks start or end', async () => {
-  const [then, now] = ['/marathon/state/instances/1/then', '/marathon/state/instances/1/now']
-
-  const { instances } = await countTreeRestoreChanges(await stateOf({ [then]: 'x' }), await stateOf({ [now]: 'x' }))
-
-  expect(instances).toMatchObject({ onlyThen: { count: 1, first: [then] }, onlyNow: { count: 1, first: [now] } })
-})

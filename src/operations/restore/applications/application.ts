@@ -1,0 +1,96 @@
+// What a restore must know of an application that keeps its state in ZooKeeper.
+
+import type { ZnodeEdits } from '../../../plan/actions.ts'
+import type { RestoreMode } from '../../../plan/types.ts'
+import type { KafkaLogDirReport } from './kafka/replica-report.ts'
+
+export interface ApplicationZnode {
+  /** Undefined if our credentials may not read it. */
+  readonly text: string | undefined
+  readonly isEphemeral: boolean
+  /** When its data was last written, in epoch milliseconds. 0 if unknown. */
+  readonly mtimeMs: number
+}
+
+/** The znodes of one installation, by their path below its root, such as `brokers/ids/1`. */
+export type ApplicationZnodes = ReadonlyMap<string, ApplicationZnode>
+
+export interface KnownInstallation {
+  readonly root: string
+  /** How to stop it. */
+  readonly stop: string
+}
+
+/** One installation of an application, whose data a restore touches. */
+export interface RestoredInstallation {
+  /** The path below which it keeps its znodes. */
+  readonly root: string
+  /** How to stop it, if it is a part of the cluster. */
+  readonly stop: string | undefined
+  readonly backup: ApplicationZnodes
+  /** Empty if ZooKeeper can't be read. */
+  readonly live: ApplicationZnodes
+  /** True if the members of ZooKeeper disagree about these znodes. */
+  readonly isLiveDisputed: boolean
+  /** `whole` replaces all of ZooKeeper. */
+  readonly how: RestoreMode | 'whole'
+  /** True if this path below the root is part of the restore. The root itself is ''. */
+  covers(path: string): boolean
+  /** The path below the root at which the restore begins; '' if it covers the root. */
+  readonly beginsAt: string
+}
+
+/** The operator's choices, and the times against which they are checked. */
+export interface ApplicationOptions {
+  readonly isExact: boolean
+  readonly keepsKafkaMessages: boolean
+  readonly kafkaReplicas: readonly KafkaLogDirReport[]
+  readonly backupTimeMs: number
+  readonly nowMs: number
+}
+
+export interface ApplicationRisk {
+  /** The `--accept` value. */
+  readonly name: string
+  readonly description: string
+  /** The ways to avoid the risk, then how to accept it. */
+  readonly next: readonly string[]
+}
+
+export interface ApplicationFindings {
+  readonly notes?: readonly string[]
+  readonly risks?: readonly ApplicationRisk[]
+  /** What is written in place of the backup's bytes, with whole paths. */
+  readonly edits?: Partial<ZnodeEdits>
+  /** What to do after the restore. */
+  readonly afterwards?: readonly string[]
+}
+
+export interface Application {
+  /** Names it in plans and in `--accept` values. */
+  readonly id: string
+  readonly name: string
+  /** A path is the root of an installation if all of these exist below it. */
+  readonly markers: readonly string[]
+  /** DC/OS' own installation, which needs no markers. */
+  readonly onDcos?: KnownInstallation
+  /**
+   * The znodes to read, where `*` is any name. All below the first name of a pattern counts as the application's data.
+   */
+  readonly znodes: readonly string[]
+  /** The pattern of the ephemeral znodes that its running servers have. */
+  readonly serverZnodes: string
+  /** Returns the name of the server that owns such a znode. */
+  nameServer(path: string, znodes: ApplicationZnodes): string
+  /** Set if a restore under running servers loses data, and is refused. */
+  readonly mustBeStopped?: {
+    /** What happens otherwise. */
+    readonly because: string
+    /** False if the live znodes are not those that its servers would register in. */
+    showsServers(installation: RestoredInstallation): boolean
+    /** A znode that changes whenever its servers start. A plan that was made before that is void. */
+    readonly startCounter?: string
+  }
+  /** @throws DcosctlError REFUSED if this restore can't be made safe */
+  assess(installations: readonly RestoredInstallation[], options: ApplicationOptions): readonly ApplicationFindings[]
+}

@@ -1,0 +1,255 @@
+// Finds the applications whose data a restore touches, and turns their rules into notes, edits and refusals. Pure.
+
+import { DcosctlError } from '../../../base/errors.ts'
+import { formatShortList } from '../../../base/text/format-list.ts'
+import { isAtOrBelow } from '../../../formats/zookeeper/znode-path.ts'
+import type { ZnodeEdits } from '../../../plan/actions.ts'
+import { omitFalse } from '../../../plan/builders.ts'
+import type { StoppedApplication } from '../../../plan/checks.ts'
+import type { DcosPlan } from '../../../plan/dcos-plan.ts'
+import { type AcceptedRisk, isAccepted } from '../../../plan/types.ts'
+import type {
+  Application,
+  ApplicationFindings,
+  ApplicationOptions,
+  ApplicationRisk,
+  ApplicationZnodes,
+  KnownInstallation,
+  RestoredInstallation,
+} from './application.ts'
+import { mergeZnodeEdits } from './edits.ts'
+import { knownApplications } from './index.ts'
+import { getIsStoppedRiskName, getRunningRiskName } from './risk-names.ts'
+import {
+  type ApplicationZnodeCollector,
+  getRestoredZnode,
+  joinZnodePath,
+  listOwnedNames,
+  listServers,
+  parseZnodeCounter,
+} from './znodes.ts'
+
+export interface ZookeeperRestoreFacts {
+  readonly backup: ApplicationZnodeCollector
+  /** One for each group of members with the same data, the largest first. None if ZooKeeper can't be read. */
+  readonly live: readonly ApplicationZnodeCollector[]
+  /** The path that is written. */
+  readonly top: string
+  readonly how: RestoredInstallation['how']
+  /** For a merge, the paths that it would change. Other restores may change all below `top`. */
+  readonly changedPaths?: readonly string[]
+  /** True if the znodes are restored to another path. */
+  readonly isCopy?: boolean
+  /** The installations that are a part of the cluster, by the id of their application. */
+  readonly known?: ReadonlyMap<string, KnownInstallation>
+}
+
+export interface ApplicationsAssessment {
+  readonly notes: readonly string[]
+  readonly afterwards: readonly string[]
+  readonly edits: ZnodeEdits | undefined
+  /** The applications that must still be stopped when the restore writes. */
+  readonly stopped: readonly StoppedApplication[]
+  /** The acceptances of the risks that this restore has. */
+  readonly accepted: readonly AcceptedRisk[]
+}
+
+/** @throws DcosctlError REFUSED with all risks that are not accepted */
+export function assessApplications(
+  facts: ZookeeperRestoreFacts,
+  options: ApplicationOptions,
+  acceptable: readonly AcceptedRisk[],
+): ApplicationsAssessment {
+  const found = knownApplications.map(application => ({
+    application,
+    ...findInstallations(application, facts, options),
+  }))
+  const touched = found.filter(({ installations }) => installations.length > 0)
+  const running = touched.flatMap(({ application, installations }) =>
+    findRunningRisk(application, installations, facts),
+  )
+  // All else may look different once the servers have stopped.
+  refuseOpenRisks(running, acceptable)
+  const mayRun = ({ id }: Application) => isAccepted(acceptable, getRunningRiskName(id))
+  const findings = touched.flatMap(({ application, installations }): readonly ApplicationFindings[] => [
+    { risks: askWhetherStopped(application, installations, mayRun(application)) },
+    ...application.assess(installations, options),
+  ])
+  const risks = [...running, ...findings.flatMap(({ risks = [] }) => risks)]
+  refuseOpenRisks(risks, acceptable)
+  const edits = mergeZnodeEdits(
+    findings.flatMap(({ edits }) => edits ?? []),
+    facts.how === 'whole' ? touched.flatMap(({ installations }) => installations) : undefined,
+  )
+  const guarded = touched.filter(({ application }) => application.mustBeStopped)
+  return {
+    notes: [
+      ...running.map(({ description }) => description),
+      ...findings.flatMap(({ notes = [] }) => notes),
+      ...found.flatMap(({ application, copies }) => describeCopies(application, copies)),
+    ],
+    afterwards: findings.flatMap(({ afterwards = [] }) => afterwards),
+    edits,
+    stopped: guarded
+      .filter(({ application }) => !mayRun(application))
+      .map(({ application, installations }) => toStoppedApplication(application, installations, facts, edits)),
+    accepted: acceptable.filter(
+      ({ what }) =>
+        risks.some(({ name }) => name === what) ||
+        guarded.some(({ application }) => what === getRunningRiskName(application.id)),
+    ),
+  }
+}
+
+/** Adds the notes to the plan, and what to do afterwards also to the report of its run. */
+export const addApplicationNotes = (
+  plan: DcosPlan,
+  { notes, afterwards }: Pick<ApplicationsAssessment, 'notes' | 'afterwards'>,
+): DcosPlan => ({
+  ...plan,
+  notes: [...plan.notes, ...notes, ...afterwards.map(text => `Afterwards: ${text}`)],
+  ...(afterwards.length > 0 && { reportNotes: [...(plan.reportNotes ?? []), ...afterwards] }),
+})
+
+function findInstallations(
+  application: Application,
+  facts: ZookeeperRestoreFacts,
+  { kafkaReplicas }: ApplicationOptions,
+): { readonly installations: readonly RestoredInstallation[]; readonly copies: readonly string[] } {
+  const { backup, live, top, how, changedPaths, isCopy } = facts
+  const liveRoots = new Set(live.flatMap(tree => tree.listRoots(application)))
+  const known = facts.known?.get(application.id)
+  const onDcos = known ? [known.root] : []
+  const owned = listOwnedNames(application)
+  const changedRoots = changedPaths && listRootsOfPaths(changedPaths, owned)
+  const isTouched = (root: string) => {
+    const overlaps = isAtOrBelow(root, top) || isAtOrBelow(top, root)
+    if (!overlaps || (!application.mustBeStopped && root !== '/')) return overlaps
+    if (changedRoots) return changedRoots.has(root)
+    return isAtOrBelow(root, top) || owned.some(name => isAtOrBelow(top, joinZnodePath(root, name)))
+  }
+  const roots = [...new Set([...backup.listRoots(application), ...liveRoots, ...onDcos])].filter(isTouched).sort()
+  // Nobody runs on a new copy, unless the operator lists its brokers.
+  const isUnusedCopy = (root: string) =>
+    isCopy &&
+    !liveRoots.has(root) &&
+    !onDcos.includes(root) &&
+    !(application.id === 'kafka' && kafkaReplicas.length > 0)
+  const isReplacing = how === 'mirror' || how === 'whole'
+  const installations = roots
+    .filter(root => !isUnusedCopy(root))
+    // Only a mirror or a whole restore changes an installation that the backup lacks.
+    .filter(root => isReplacing || isCopy || onDcos.includes(root) || backup.get(application, root).size > 0)
+    .map((root): RestoredInstallation => {
+      const [first = new Map(), ...others] = live.map(tree => tree.get(application, root))
+      return {
+        root,
+        stop: root === known?.root ? known.stop : undefined,
+        backup: backup.get(application, root),
+        live: first,
+        isLiveDisputed: others.some(other => !isSameZnodes(first, other)),
+        how,
+        covers: path => isAtOrBelow(joinZnodePath(root, path), top),
+        beginsAt: isAtOrBelow(root, top) ? '' : top.slice(root === '/' ? 1 : root.length + 1),
+      }
+    })
+  return { installations, copies: roots.filter(isUnusedCopy) }
+}
+
+/** Returns every path that has one of these names as a child, on the way to one of the paths. */
+function listRootsOfPaths(paths: readonly string[], owned: readonly string[]): ReadonlySet<string> {
+  const names = new RegExp(`/(${owned.join('|')})(?=/|$)`, 'g')
+  return new Set(paths.flatMap(path => [...path.matchAll(names)].map(({ index }) => path.slice(0, index) || '/')))
+}
+
+const isSameZnodes = (one: ApplicationZnodes, other: ApplicationZnodes): boolean =>
+  one.size === other.size && [...one].every(([path, { text }]) => other.has(path) && other.get(path)?.text === text)
+
+const describeCopies = ({ name, mustBeStopped }: Application, roots: readonly string[]): readonly string[] =>
+  omitFalse(
+    mustBeStopped !== undefined &&
+      roots.length > 0 &&
+      `${formatShortList(roots)} will be an exact copy of ${name}'s data. Start no server on it that has run since the backup.`,
+  )
+
+const formatRoots = (installations: readonly RestoredInstallation[]): string =>
+  formatShortList(installations.map(({ root }) => root))
+
+function findRunningRisk(
+  application: Application,
+  installations: readonly RestoredInstallation[],
+  { live }: ZookeeperRestoreFacts,
+): readonly ApplicationRisk[] {
+  const { id, name, mustBeStopped } = application
+  const listRunning = ({ root }: RestoredInstallation) =>
+    live.flatMap(tree => listServers(application, tree.get(application, root)))
+  const running = mustBeStopped ? installations.filter(installation => listRunning(installation).length > 0) : []
+  if (running.length === 0) return []
+  const servers = [...new Set(running.flatMap(listRunning))].join(', ')
+  return [
+    {
+      name: getRunningRiskName(id),
+      description: `${name} runs on the data in ${formatRoots(running)}: ${servers}. ${mustBeStopped?.because}`,
+      next: [
+        `stop ${name} on these servers, and try again. A killed one is listed until its session expires`,
+        `or add:  --accept ${getRunningRiskName(id)}`,
+      ],
+    },
+  ]
+}
+
+function askWhetherStopped(
+  application: Application,
+  installations: readonly RestoredInstallation[],
+  mayRun: boolean,
+): readonly ApplicationRisk[] {
+  const { id, name, mustBeStopped } = application
+  const unseen = mustBeStopped && !mayRun ? installations.filter(one => !mustBeStopped.showsServers(one)) : []
+  if (unseen.length === 0) return []
+  const servers = [...new Set(unseen.flatMap(({ backup }) => listServers(application, backup)))]
+  const then = servers.length > 0 ? ` At the time of the backup it had ${servers.join(', ')}.` : ''
+  return [
+    {
+      name: getIsStoppedRiskName(id),
+      description: `Is ${name} stopped? ZooKeeper no longer knows who uses ${formatRoots(unseen)}.${then}`,
+      next: [`stop ${name} on all its servers, then add:  --accept ${getIsStoppedRiskName(id)}`],
+    },
+  ]
+}
+
+function refuseOpenRisks(risks: readonly ApplicationRisk[], acceptable: readonly AcceptedRisk[]): void {
+  const open = risks.filter(({ name }) => !isAccepted(acceptable, name))
+  if (open.length === 0) return
+  throw new DcosctlError('REFUSED', {
+    what: open.map(({ description }) => description),
+    state: 'Nothing was changed.',
+    next: [
+      ...new Set(open.flatMap(({ next }) => next)),
+      ...omitFalse(acceptable.length === 0 && "with --accept, also add:  --reason '…'"),
+    ],
+  })
+}
+
+function toStoppedApplication(
+  application: Application,
+  installations: readonly RestoredInstallation[],
+  { live }: ZookeeperRestoreFacts,
+  edits: ZnodeEdits | undefined,
+): StoppedApplication {
+  const { id, name, mustBeStopped } = application
+  const counter = mustBeStopped?.startCounter
+  return {
+    id,
+    name,
+    roots: installations.map(({ root }) => root),
+    mayBeUnreadable: live.length === 0,
+    startCounters: installations.flatMap(installation => {
+      if (counter === undefined) return []
+      const path = joinZnodePath(installation.root, counter)
+      const restored =
+        edits?.set.find(edit => edit.path === path)?.data ?? getRestoredZnode(installation, counter)?.text
+      const now = live.map(tree => tree.get(application, installation.root).get(counter)?.text)
+      return [{ path, values: [...new Set([...now, restored].flatMap(text => parseZnodeCounter(text) ?? []))] }]
+    }),
+  }
+}

@@ -1,0 +1,73 @@
+// ClickHouse. Each replicated table has a root of its own, which lists the parts of each replica. At its start, a
+// server sets aside the parts on its disk that the list lacks (ClickHouse StorageReplicatedMergeTree::checkParts).
+
+import { formatCount, formatShortList } from '../../../base/text/format-list.ts'
+import type { Application, RestoredInstallation } from './application.ts'
+import { applicationRisks } from './risk-names.ts'
+import { getRestoredZnode, getZnodeName, hasMarkers, listMatchingPaths } from './znodes.ts'
+
+const parts = 'replicas/*/parts/*'
+const rebuildMetadata = 'SYSTEM RESTORE REPLICA db.table'
+
+export const clickhouseApplication: Application = {
+  id: 'clickhouse',
+  name: 'ClickHouse',
+  markers: ['replicas', 'block_numbers', 'metadata'],
+  znodes: [
+    parts,
+    'replicas/*/is_active',
+    'replicas/*/host',
+    ...'block_numbers blocks columns leader_election log metadata mutations quorum temp'.split(' '),
+  ],
+  serverZnodes: 'replicas/*/is_active',
+  nameServer(path, znodes) {
+    const replica = path.slice(0, path.lastIndexOf('/'))
+    const host = /^host: (.+)$/m.exec(znodes.get(`${replica}/host`)?.text ?? '')?.[1]
+    return `replica ${getZnodeName(replica)}${host === undefined ? '' : ` on ${host}`}`
+  },
+  mustBeStopped: {
+    because: 'It would give new rows the numbers of parts that it has already.',
+    showsServers: ({ live }) => hasMarkers(clickhouseApplication, live),
+  },
+  assess(tables) {
+    const roots = formatShortList(tables.map(({ root }) => root))
+    const description = `This restores the metadata of ${formatCount(tables.length, 'ClickHouse table')} (${roots}). ${describeNewerParts(tables)} ClickHouse moves such parts to detached/, so their rows are missing from the table. If they are many, it does not start until force_restore_data is set.`
+    return [
+      {
+        notes: [
+          description,
+          `ClickHouse 21.7 and later can instead rebuild lost metadata from the parts, and keep all rows: ${rebuildMetadata}.`,
+        ],
+        risks: [
+          {
+            name: applicationRisks.loseClickhouseParts,
+            description,
+            next: [
+              `to keep all rows, leave these paths out. If they are lost, run on each replica (21.7 and later):  ${rebuildMetadata}`,
+              'or, before 21.7, create the replicated table again and attach its parts',
+              `or add:  --accept ${applicationRisks.loseClickhouseParts}`,
+            ],
+          },
+        ],
+        afterwards: [
+          'Start ClickHouse, and look for newer parts in the folder detached/ of each table. To add one again, remove unexpected_ from its name, then:  ALTER TABLE db.table ATTACH PART',
+        ],
+      },
+    ]
+  },
+}
+
+function describeNewerParts(tables: readonly RestoredInstallation[]): string {
+  if (!tables.every(({ live }) => hasMarkers(clickhouseApplication, live)))
+    return 'It lacks all parts that were written since the backup.'
+  const forgotten = tables.flatMap(table => [
+    ...new Set(
+      listMatchingPaths(table.live, parts)
+        .filter(path => !getRestoredZnode(table, path))
+        .map(getZnodeName),
+    ),
+  ])
+  return forgotten.length > 0
+    ? `It lacks ${formatCount(forgotten.length, 'newer part')} (${formatShortList(forgotten)}).`
+    : 'It may not fit parts that were written or merged since the backup.'
+}

@@ -1,0 +1,18 @@
+// The services of DC/OS, which a restore knows by their paths alone.
+
+import { findZnodeInUseWarnings } from '../../../cluster/dcos/live-znodes.ts'
+import type { ByteString } from '../../../formats/zookeeper/jute.ts'
+import { znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
+import type { KnownInstallation } from './application.ts'
+import { knownApplications } from './index.ts'
+import { formatStopFirstNote } from './znodes.ts'
+
+export const dcosInstallations: ReadonlyMap<string, KnownInstallation> = new Map(
+  knownApplications.flatMap(({ id, onDcos }) => (onDcos ? [[id, onDcos]] : [])),
+)
+
+/** Returns warnings for the services that have no file here, and that write at, above or below `top`. */
+export const warnOfDcosServices = (top: ByteString, below: Iterable<ByteString>): readonly string[] =>
+  findZnodeInUseWarnings(top, below).map(({ path, whose, first }) =>
+    formatStopFirstNote(znodeKeyToPath(path), whose, first),
+  )

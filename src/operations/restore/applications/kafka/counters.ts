@@ -1,0 +1,85 @@
+// Moves Kafka's producer ids and its controller's epoch forward.
+
+import { omitFalse } from '../../../../plan/builders.ts'
+import type { ApplicationFindings, ApplicationOptions, RestoredInstallation } from '../application.ts'
+import { joinZnodePath, listMatchingPaths } from '../znodes.ts'
+import type { KafkaLogDirReport } from './replica-report.ts'
+import { isLiveKafkaCurrent, readControllerEpoch, readLastProducerId } from './znodes.ts'
+
+/** How far an epoch is raised above the highest that is known. Each election takes one. */
+export const kafkaEpochMargin = 1000
+const producerIdBlockSize = 1000n
+const producerIdsPastLive = 1_000_000n
+const producerIdsPastBackup = 1_000_000_000n
+/** The margin grows with time, so that a second restore of the same backup does not repeat the ids of the first. */
+const producerIdsPerSecond = 1_000_000n
+/** The default of reserved.broker.max.id, above which Kafka generates the ids of brokers. */
+const maxConfiguredBrokerId = 1000
+
+interface Counter {
+  readonly path: string
+  readonly data: string
+  readonly note: string
+}
+
+/** Returns the edits, and the controller's epoch after the restore. */
+export function advanceKafkaCounters(
+  kafka: RestoredInstallation,
+  replicas: readonly KafkaLogDirReport[],
+  options: ApplicationOptions,
+): ApplicationFindings & { readonly controllerEpoch: number } {
+  const { root, backup, live, covers } = kafka
+  const epoch = advanceControllerEpoch(kafka)
+  const counters = [advanceProducerIds(kafka, replicas, options), epoch].flatMap(counter => counter ?? [])
+  const hasGeneratedIds = listMatchingPaths(backup, 'brokers/ids/*').some(
+    path => Number(path.slice('brokers/ids/'.length)) > maxConfiguredBrokerId,
+  )
+  return {
+    controllerEpoch: epoch ? Number(epoch.data) : (readControllerEpoch(live) ?? 0),
+    edits: { set: counters.map(({ path, data }) => ({ path: joinZnodePath(root, path), data })) },
+    notes: counters.map(({ note }) => `Kafka in ${root}: ${note}.`),
+    afterwards: omitFalse(
+      hasGeneratedIds &&
+        covers('brokers/seqid') &&
+        `Set broker.id for each broker that you add to Kafka in ${root}: it may generate an id that is in use.`,
+    ),
+  }
+}
+
+function advanceControllerEpoch(kafka: RestoredInstallation): Counter | undefined {
+  const path = 'controller_epoch'
+  const [then, now] = [readControllerEpoch(kafka.backup), readControllerEpoch(kafka.live)]
+  const isCurrent = isLiveKafkaCurrent(kafka)
+  if (!kafka.covers(path) || !kafka.backup.has(path) || (isCurrent && kafka.how === 'merge')) return undefined
+  const next = Math.max(then ?? 0, now ?? 0) + kafkaEpochMargin
+  const past = isCurrent ? `past the live ${now}` : `a margin of ${kafkaEpochMargin}, since the last one is unknown`
+  return {
+    path,
+    data: String(next),
+    note: `the controller's epoch moves from the backup's ${then} to ${next}, ${past}`,
+  }
+}
+
+function advanceProducerIds(
+  kafka: RestoredInstallation,
+  replicas: readonly KafkaLogDirReport[],
+  { backupTimeMs }: ApplicationOptions,
+): Counter | undefined {
+  const path = 'latest_producer_id_block'
+  const [then = -1n, now] = [readLastProducerId(kafka.backup), readLastProducerId(kafka.live)]
+  const isKnown = isLiveKafkaCurrent(kafka) && now !== undefined && now >= then
+  if (!kafka.covers(path) || !kafka.backup.has(path) || (isKnown && kafka.how === 'merge')) return undefined
+  // Take the time of the list of replicas, which unlike the clock is the same when a saved plan is made again.
+  const elapsedMs = Math.max(0, ...replicas.map(({ timeMs }) => timeMs - backupTimeMs))
+  const margin = isKnown
+    ? producerIdsPastLive
+    : producerIdsPastBackup + producerIdsPerSecond * BigInt(Math.ceil(elapsedMs / 1000))
+  const last = (now !== undefined && now > then ? now : then) + margin
+  const block = { version: 1, broker: -1, block_start: `${last - producerIdBlockSize + 1n}`, block_end: `${last}` }
+  const past = isKnown ? `past the live ${now + 1n}` : `a margin of ${margin}, since the last one is unknown`
+  return {
+    path,
+    data: JSON.stringify(block),
+    note: `the next producer id moves from the backup's ${then + 1n} to ${last + 1n}, ${past}`,
+  }
+}

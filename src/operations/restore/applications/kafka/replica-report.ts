@@ -1,0 +1,104 @@
+// Reads the operator's list of what the brokers have on their disks, as `replica-script.ts` prints it.
+
+import { errorMessage, OperationError, refusedError, usageError } from '../../../../base/errors.ts'
+import { readValidTextFile } from '../../../../base/files/text-file.ts'
+
+export interface KafkaReplica {
+  readonly broker: number
+  readonly topic: string
+  readonly partition: number
+  /** Undefined before Kafka 2.8. */
+  readonly topicId: string | undefined
+  /** The last leader epoch in its log, or -1. */
+  readonly epoch: number
+  /** The offset after its last message. */
+  readonly endOffset: bigint
+}
+
+/** One folder of a broker's log.dirs. */
+export interface KafkaLogDirReport {
+  readonly broker: number
+  readonly clusterId: string | undefined
+  readonly timeMs: number
+  readonly replicas: readonly KafkaReplica[]
+}
+
+export const listKafkaReplicasCommand = 'dcosctl inspect kafka-script | ssh BROKER sudo sh -s LOG_DIRS >>replicas.txt'
+export const listKafkaReplicasHints: readonly string[] = [
+  `for each stopped broker, with the value of its log.dirs:  ${listKafkaReplicasCommand}`,
+  'then add:  --kafka-replicas replicas.txt',
+]
+const listAgainHints = ['delete the file', ...listKafkaReplicasHints]
+
+const brokerLine = /^broker (\d{1,10}) cluster ([\w-]{1,64}) time (\d{1,11})$/
+const replicaLine = /^([\w.-]{1,249})-(\d{1,9}) id ([\w-]{1,64}) epoch (-1|\d{1,10}) end (\d{1,19})$/
+const unlessDash = (word: string | undefined): string | undefined => (word === '-' ? undefined : word)
+
+/** @throws OperationError with the number of the line */
+export function parseKafkaReplicaReport(text: string): readonly KafkaLogDirReport[] {
+  const reports: KafkaLogDirReport[] = []
+  const seen = new Set<string>()
+  let open: (KafkaLogDirReport & { readonly replicas: KafkaReplica[] }) | undefined
+  for (const [at, line] of text.split(/\r?\n/).entries()) {
+    if (line === '') continue
+    const [head, replica] = [brokerLine.exec(line), replicaLine.exec(line)]
+    if (head && !open) {
+      open = { broker: Number(head[1]), clusterId: unlessDash(head[2]), timeMs: Number(head[3]) * 1000, replicas: [] }
+    } else if (replica && open) {
+      const [, topic = '', partition, id, epoch, end = ''] = replica
+      const { broker, clusterId } = open
+      const key = `${clusterId} ${broker} ${topic}-${partition}`
+      if (seen.has(key))
+        throw new OperationError(`line ${at + 1} lists ${topic}-${partition} of broker ${broker} again`)
+      seen.add(key)
+      open.replicas.push({
+        broker,
+        topic,
+        partition: Number(partition),
+        topicId: unlessDash(id),
+        epoch: Number(epoch),
+        endOffset: BigInt(end),
+      })
+    } else if (line === 'done' && open) {
+      reports.push(open)
+      open = undefined
+    } else if (head && open) break
+    else throw new OperationError(`line ${at + 1} is not from the script`)
+  }
+  if (open) throw new OperationError(`the list of broker ${open.broker} was cut off`)
+  if (reports.length === 0) throw new OperationError('it is empty')
+  return reports
+}
+
+/** A million replicas. */
+const maxReportBytes = 128 * 1024 * 1024
+
+/** @throws DcosctlError USAGE */
+export async function readKafkaReplicaReport(path: string): Promise<readonly KafkaLogDirReport[]> {
+  try {
+    return parseKafkaReplicaReport(await readValidTextFile(path, maxReportBytes))
+  } catch (error) {
+    throw usageError(`${path} can't be read as a list of Kafka's replicas: ${errorMessage(error)}.`, ...listAgainHints)
+  }
+}
+
+const maxReportAgeMs = 24 * 3_600_000
+
+/**
+ * Refuses a list from before the brokers last ran, which could name a leader that has fallen behind since.
+ * @param lastRanMs the latest time at which Kafka is known to have run
+ * @throws DcosctlError REFUSED
+ */
+export function refuseOldReplicaReport(reports: readonly KafkaLogDirReport[], lastRanMs: number, nowMs: number): void {
+  // The script rounds its time down to a second.
+  const old = reports.find(({ timeMs }) => timeMs + 1000 <= lastRanMs || timeMs < nowMs - maxReportAgeMs)
+  if (!old) return
+  const why =
+    old.timeMs + 1000 <= lastRanMs
+      ? `before the backup or Kafka's last change in ZooKeeper, at ${new Date(lastRanMs).toISOString()}`
+      : 'more than a day ago'
+  throw refusedError(
+    `The replicas of broker ${old.broker} were listed at ${new Date(old.timeMs).toISOString()}, ${why}.`,
+    ...listAgainHints,
+  )
+}

@@ -1,0 +1,145 @@
+// Names the settings of Kafka that a restore takes back, and finds those with which brokers would delete messages.
+
+import { formatCount, formatShortList } from '../../../../base/text/format-list.ts'
+import { omitFalse } from '../../../../plan/builders.ts'
+import type { ApplicationFindings, ApplicationOptions, RestoredInstallation } from '../application.ts'
+import { applicationRisks } from '../risk-names.ts'
+import { formatNamesForNote, getRestoredZnode, joinZnodePath, listMatchingPaths } from '../znodes.ts'
+import { encodeKafkaConfig, isLiveKafkaCurrent, type KafkaConfig, readKafkaConfig } from './znodes.ts'
+
+/** The settings of a topic. Those of brokers have `log.` in front. */
+const retentionKeys = ['retention.ms', 'retention.bytes', 'cleanup.policy'] as const
+const unlimited = '-1'
+
+/** An unset limit is the broker's own, which ZooKeeper doesn't know. */
+function mayDeleteMore(key: string, now: string | undefined, restored: string | undefined): boolean {
+  if (key.endsWith('cleanup.policy')) return listPolicies(restored).some(policy => !listPolicies(now).includes(policy))
+  if (restored === now || restored === unlimited) return false
+  return now === unlimited || !(Number(restored) >= Number(now))
+}
+
+const listPolicies = (value = 'delete'): readonly string[] => value.split(',').map(policy => policy.trim())
+
+const hasLimit = (config: KafkaConfig): boolean =>
+  listPolicies(config['cleanup.policy']).includes('delete') &&
+  (config['retention.ms'] !== unlimited || (config['retention.bytes'] ?? unlimited) !== unlimited)
+
+const formatChange = (key: string, now: KafkaConfig, restored: KafkaConfig): string =>
+  `${key} from ${now[key] ?? 'the default'} to ${restored[key] ?? 'the default'}`
+
+interface TopicSettings {
+  readonly topic: string
+  /** Undefined if ZooKeeper has lost them. */
+  readonly now: KafkaConfig | undefined
+  readonly restored: KafkaConfig
+  /** Set if `restored` is not the backup's, so that no message is deleted. */
+  readonly isEdited: boolean
+}
+
+export function compareKafkaSettings(
+  kafka: RestoredInstallation,
+  topics: readonly string[],
+  { keepsKafkaMessages }: ApplicationOptions,
+): ApplicationFindings {
+  const { root } = kafka
+  const isCurrent = isLiveKafkaCurrent(kafka)
+  const all = topics.flatMap(topic => readTopicSettings(kafka, topic, isCurrent, keepsKafkaMessages) ?? [])
+  const listChanges = (isListed: typeof mayDeleteMore, keys?: readonly string[]) =>
+    all.flatMap(({ topic, now, restored }) => {
+      if (!now) return []
+      const changed = (keys ?? Object.keys({ ...now, ...restored })).filter(key =>
+        isListed(key, now[key], restored[key]),
+      )
+      return changed.map(key => `${topic}: ${formatChange(key, now, restored)}`)
+    })
+  const changes = listChanges((_, now, restored) => now !== restored)
+  const shorter = [...listChanges(mayDeleteMore, retentionKeys), ...(isCurrent ? listShorterDefaults(kafka) : [])]
+  const unknown = all.filter(({ now, restored }) => !now && hasLimit(restored)).map(({ topic }) => topic)
+  const edited = all.filter(({ isEdited }) => isEdited)
+  const madeUnlimited = edited.filter(({ now }) => !now).map(({ topic }) => topic)
+  const keptLive = edited.filter(({ now }) => now).map(({ topic }) => topic)
+  const others = isCurrent ? listOtherChanges(kafka) : []
+  const dangers = omitFalse(
+    shorter.length > 0 &&
+      `Kafka in ${root} may delete messages at once, since its retention goes back (${formatShortList(shorter, '; ')}).`,
+    unknown.length > 0 &&
+      `Kafka in ${root} has lost the retention of ${formatCount(unknown.length, 'topic')} (${formatShortList(unknown)}). If it was raised since the backup, the brokers delete messages at once.`,
+  )
+  const name = applicationRisks.shorterKafkaRetention
+  const canKeep = !keepsKafkaMessages && kafka.covers('config/topics')
+  const next = omitFalse(
+    canKeep && 'to keep the live retention, or set none where it is lost, add:  --keep-kafka-messages',
+    `${canKeep ? 'or' : 'if that does no harm,'} add:  --accept ${name}`,
+  )
+  return {
+    edits: {
+      set: edited.map(({ topic, restored }) => ({
+        path: joinZnodePath(root, `config/topics/${topic}`),
+        data: encodeKafkaConfig(restored),
+      })),
+    },
+    risks: dangers.map(description => ({ name, description, next })),
+    notes: omitFalse(
+      changes.length > 0 && `Settings of topics that go back: ${formatNamesForNote(changes, '; ')}.`,
+      others.length > 0 && `Other settings, users and ACLs of Kafka that go back: ${formatNamesForNote(others)}.`,
+      !isCurrent && `All settings, users and ACLs of Kafka in ${root} go back to those of the backup.`,
+      keptLive.length > 0 && `These topics keep their live retention: ${formatNamesForNote(keptLive)}.`,
+      madeUnlimited.length > 0 && `These topics get an unlimited retention: ${formatNamesForNote(madeUnlimited)}.`,
+      ...dangers,
+    ),
+    afterwards: omitFalse(
+      madeUnlimited.length > 0 &&
+        `Set retention.ms and retention.bytes of ${formatShortList(madeUnlimited)} again with kafka-configs.sh, before the disks fill up. Both are unlimited now.`,
+      all.some(({ restored }) => restored['unclean.leader.election.enable'] === 'true') &&
+        'Some topics allow unclean elections. Start the brokers that lead them first, or one that lags takes over.',
+    ),
+  }
+}
+
+function readTopicSettings(
+  kafka: RestoredInstallation,
+  topic: string,
+  isCurrent: boolean,
+  keepsMessages: boolean,
+): TopicSettings | undefined {
+  const { live, covers } = kafka
+  const [path, topicPath] = [`config/topics/${topic}`, `brokers/topics/${topic}`]
+  if (!covers(path) && !covers(topicPath)) return undefined
+  const hasDefaults = !live.has(path) && live.has(topicPath)
+  const now = isCurrent ? (hasDefaults ? {} : readKafkaConfig(live.get(path))) : undefined
+  const restored = readKafkaConfig(getRestoredZnode(kafka, path)) ?? {}
+  // Kafka gives its own topics their settings.
+  if (topic.startsWith('__') && !kafka.backup.has(path)) return undefined
+  const unedited = { topic, now, restored, isEdited: false }
+  if (!keepsMessages || !covers(path)) return unedited
+  if (!now) {
+    const endless = { ...restored, 'retention.ms': unlimited, 'retention.bytes': unlimited }
+    return hasLimit(restored) ? { ...unedited, restored: endless, isEdited: true } : unedited
+  }
+  const kept: readonly string[] = retentionKeys.filter(key => mayDeleteMore(key, now[key], restored[key]))
+  const entries = [
+    ...Object.entries(restored).filter(([key]) => !kept.includes(key)),
+    ...Object.entries(now).filter(([key]) => kept.includes(key)),
+  ]
+  return { ...unedited, restored: Object.fromEntries(entries), isEdited: kept.length > 0 }
+}
+
+const listPathsThenOrNow = ({ backup, live }: RestoredInstallation, pattern: string): readonly string[] => [
+  ...new Set([...listMatchingPaths(backup, pattern), ...listMatchingPaths(live, pattern)]),
+]
+
+const listShorterDefaults = (kafka: RestoredInstallation): readonly string[] =>
+  listPathsThenOrNow(kafka, 'config/brokers/*').flatMap(path => {
+    const [now = {}, restored = {}] = [kafka.live.get(path), getRestoredZnode(kafka, path)].map(readKafkaConfig)
+    return retentionKeys
+      .map(key => `log.${key}`)
+      .filter(key => mayDeleteMore(key, now[key], restored[key]))
+      .map(key => `${path}: ${formatChange(key, now, restored)}`)
+  })
+
+/** Returns only paths, because the values hold passwords. */
+const listOtherChanges = (kafka: RestoredInstallation): readonly string[] =>
+  ['config/*/*', 'kafka-acl/*/*', 'kafka-acl-extended/*/*/*']
+    .flatMap(pattern => listPathsThenOrNow(kafka, pattern))
+    .filter(path => !path.startsWith('config/topics/'))
+    .filter(path => kafka.live.get(path)?.text !== getRestoredZnode(kafka, path)?.text)

@@ -1,0 +1,116 @@
+// Decides where the id, the assignment, the leaders and the in-sync replicas of one topic come from.
+// A leader epoch is raised only together with a leader from the brokers' disks. With the backup's leader, which may have
+// fallen behind, the better replica would truncate its log.
+
+import type { RestoredInstallation } from '../application.ts'
+import { kafkaEpochMargin } from './counters.ts'
+import { findMostCompleteReplicas, fitAssignmentToDisks } from './leaders.ts'
+import type { KafkaReplica } from './replica-report.ts'
+import { type KafkaTopic, readKafkaTopic, readLeaderEpoch } from './znodes.ts'
+
+export interface KafkaTopicFacts {
+  readonly kafka: RestoredInstallation
+  readonly isLiveCurrent: boolean
+  /** The brokers whose disks the operator has listed. */
+  readonly listedBrokers: ReadonlySet<number>
+  readonly controllerEpoch: number
+}
+
+export interface KafkaPartitionPlan {
+  /** Such as `orders-0`. */
+  readonly name: string
+  readonly leaderFrom: 'live' | 'disks' | 'backup'
+  /** The assigned brokers that may have a better copy than those that were listed. */
+  readonly missingBrokers: readonly number[]
+  readonly leader?: number
+}
+
+export interface KafkaTopicPlan {
+  readonly partitions: readonly KafkaPartitionPlan[]
+  /** The data of the topic's znodes by their paths below Kafka's root, or `live` if all stay as they are. */
+  readonly znodes: ReadonlyMap<string, string> | 'live'
+  /** True if the brokers' disks have another id or assignment than the backup. */
+  readonly followsDisks: boolean
+}
+
+/** More partitions than any cluster with ZooKeeper has. A higher number is not from Kafka. */
+const maxPartitions = 200_000
+
+export function planKafkaTopic(name: string, onDisks: readonly KafkaReplica[], facts: KafkaTopicFacts): KafkaTopicPlan {
+  const { kafka, listedBrokers, controllerEpoch } = facts
+  const path = `brokers/topics/${name}`
+  const { base, isLive, id } = chooseTopic(name, onDisks, facts)
+  const source = isLive ? kafka.live : kafka.backup
+  const isSameTopic = base.topic_id === readKafkaTopic(kafka.backup, name)?.topic_id
+  const replicas = Map.groupBy(
+    onDisks.filter(
+      ({ topicId, partition }) => (id === undefined || (topicId ?? id) === id) && partition < maxPartitions,
+    ),
+    ({ partition }) => partition,
+  )
+  const numbers = [...Object.keys(base.partitions).map(Number), ...replicas.keys()]
+  const count = Math.min(maxPartitions, 1 + numbers.reduce((a, b) => Math.max(a, b), -1))
+  const znodes = new Map([[`${path}/partitions`, '']])
+  const assignment: Record<string, readonly number[]> = {}
+
+  const partitions = Array.from({ length: count }, (_, number): KafkaPartitionPlan => {
+    const statePath = `${path}/partitions/${number}/state`
+    const setState = (state: string) => znodes.set(`${path}/partitions/${number}`, '').set(statePath, state)
+    const copies = replicas.get(number) ?? []
+    const holders = copies.map(({ broker }) => broker)
+    // A partition that was added since the backup has as many replicas as the first.
+    const assigned = base.partitions[number] ?? fitAssignmentToDisks(base.partitions[0] ?? [], holders)
+    const brokers = fitAssignmentToDisks(assigned, holders)
+    const missingBrokers = [...new Set([...assigned, ...brokers])].filter(
+      broker => !holders.includes(broker) && (brokers.includes(broker) || !listedBrokers.has(broker)),
+    )
+    const [then = -1, now = -1] = [kafka.backup, kafka.live].map(tree => readLeaderEpoch(tree.get(statePath)))
+    const hasLiveState = isLive && now >= 0 && (now >= then || !isSameTopic)
+    const plan = { name: `${name}-${number}`, missingBrokers: [] }
+    if (copies.length === 0 || (hasLiveState && (kafka.how === 'merge' || missingBrokers.length > 0))) {
+      assignment[number] = assigned
+      const state = (hasLiveState ? kafka.live : kafka.backup).get(statePath)?.text
+      if (state !== undefined) setState(state)
+      return { ...plan, leaderFrom: hasLiveState ? 'live' : 'backup' }
+    }
+    const complete = findMostCompleteReplicas(copies).map(({ broker }) => broker)
+    const isr = brokers.filter(broker => complete.includes(broker))
+    const [leader = -1] = isr
+    const epoch = Math.max(then, now, 0, ...copies.map(copy => copy.epoch)) + kafkaEpochMargin
+    assignment[number] = brokers
+    setState(JSON.stringify({ controller_epoch: controllerEpoch, leader, version: 1, leader_epoch: epoch, isr }))
+    return { ...plan, leaderFrom: 'disks', missingBrokers, leader }
+  })
+
+  if (isLive && partitions.every(({ leaderFrom }) => leaderFrom === 'live'))
+    return { partitions, znodes: 'live', followsDisks: false }
+  const followsDisks = id !== base.topic_id || JSON.stringify(assignment) !== JSON.stringify(base.partitions)
+  // A reassignment of the backup's time has ended since, and would remove replicas if it went on.
+  const settled = { adding_replicas: {}, removing_replicas: {} }
+  const isMoving = !isLive && replicas.size > 0 && /"(adding|removing)_replicas":\{"/.test(source.get(path)?.text ?? '')
+  const rewritten = JSON.stringify({ ...base, ...settled, partitions: assignment, topic_id: id })
+  znodes.set(path, followsDisks || isMoving ? rewritten : (source.get(path)?.text ?? rewritten))
+  return { partitions, znodes, followsDisks }
+}
+
+/**
+ * Chooses between the live topic and the backup's. If their ids differ, it was created again: either after Kafka had
+ * deleted its files, or only after its znodes were lost. The disks tell which, and brokers refuse any other id.
+ */
+function chooseTopic(
+  name: string,
+  onDisks: readonly KafkaReplica[],
+  { kafka, isLiveCurrent }: KafkaTopicFacts,
+): { readonly base: KafkaTopic; readonly isLive: boolean; readonly id: string | undefined } {
+  const then = readKafkaTopic(kafka.backup, name)
+  const now = isLiveCurrent ? readKafkaTopic(kafka.live, name) : undefined
+  const ids = [...new Set(onDisks.flatMap(({ topicId }) => topicId ?? []))]
+  const isSame = then?.topic_id === undefined || then.topic_id === now?.topic_id
+  const hasOnlyLiveId = ids.length === 1 && ids[0] === now?.topic_id
+  if (now && (isSame || hasOnlyLiveId || kafka.how === 'merge')) return { base: now, isLive: true, id: now.topic_id }
+  const id = ids.length === 1 ? ids[0] : then?.topic_id
+  if (!then) return { base: { version: 3, partitions: {} }, isLive: false, id }
+  // A topic that was created again may have fewer partitions.
+  const partitions = id === then.topic_id ? then.partitions : { 0: then.partitions[0] ?? [] }
+  return { base: { ...then, partitions }, isLive: false, id }
+}

@@ -1,0 +1,155 @@
+// Plans all topics of a Kafka cluster, and says which vanish and where the leaders come from.
+
+import { formatCount, formatShortList } from '../../../../base/text/format-list.ts'
+import type { ZnodeEdits } from '../../../../plan/actions.ts'
+import { omitFalse } from '../../../../plan/builders.ts'
+import type {
+  ApplicationFindings,
+  ApplicationOptions,
+  ApplicationRisk,
+  ApplicationZnodes,
+  RestoredInstallation,
+} from '../application.ts'
+import { applicationRisks } from '../risk-names.ts'
+import { formatNamesForNote, getRestoredZnode, getZnodeName, joinZnodePath, listMatchingPaths } from '../znodes.ts'
+import { type KafkaLogDirReport, listKafkaReplicasCommand, listKafkaReplicasHints } from './replica-report.ts'
+import { type KafkaPartitionPlan, type KafkaTopicPlan, planKafkaTopic } from './topic.ts'
+import { encodeKafkaConfig, isLiveKafkaCurrent } from './znodes.ts'
+
+/**
+ * These never vanish. Kafka would create them again under a new id, which its brokers refuse, and no consumer group or
+ * transaction would work.
+ */
+const internalTopics: readonly string[] = ['__consumer_offsets', '__transaction_state']
+
+const listTopics = (znodes: ApplicationZnodes): readonly string[] =>
+  listMatchingPaths(znodes, 'brokers/topics/*').map(getZnodeName)
+
+/** `withMessages` names the topics that exist after the restore, and whose brokers may have messages. */
+export function planKafkaTopics(
+  kafka: RestoredInstallation,
+  reports: readonly KafkaLogDirReport[],
+  controllerEpoch: number,
+  { isExact }: ApplicationOptions,
+): ApplicationFindings & { readonly withMessages: readonly string[] } {
+  const { root, backup, live, covers } = kafka
+  const isLiveCurrent = isLiveKafkaCurrent(kafka)
+  const onDisks = Map.groupBy(
+    reports.flatMap(({ replicas }) => replicas),
+    ({ topic }) => topic,
+  )
+  const existing = new Set([...listTopics(live), ...onDisks.keys()])
+  const keptInternal = internalTopics.filter(
+    name =>
+      !isExact &&
+      backup.has('brokers/topics') &&
+      (onDisks.has(name) || (isLiveCurrent && live.has(`brokers/topics/${name}`))),
+  )
+  const names = [...new Set([...listTopics(backup), ...keptInternal])].filter(name => covers(`brokers/topics/${name}`))
+  const remains = (name: string) => keptInternal.includes(name) || getRestoredZnode(kafka, `brokers/topics/${name}`)
+  const vanishing = [...existing].filter(name => covers(`brokers/topics/${name}`) && !remains(name)).sort()
+  const listedBrokers = new Set(reports.map(({ broker }) => broker))
+  const facts = { kafka, isLiveCurrent, listedBrokers, controllerEpoch }
+  const plans = new Map(
+    (isExact ? [] : names).map(name => [name, planKafkaTopic(name, onDisks.get(name) ?? [], facts)]),
+  )
+  const partitions = [...plans.values()].flatMap(plan => plan.partitions)
+  const followDisks = [...plans].flatMap(([name, { followsDisks }]) => (followsDisks ? [name] : []))
+  const risks = findLeaderRisks(root, partitions, reports.length > 0)
+  const mayHideTopics = !isLiveCurrent && reports.length === 0 && covers('brokers/topics')
+  return {
+    withMessages: [...new Set([...listTopics(backup), ...listTopics(live)])].filter(
+      name => remains(name) && (reports.length === 0 || existing.has(name)),
+    ),
+    edits: toEdits(kafka, plans),
+    risks,
+    notes: [
+      ...describeLeaders(root, partitions, reports),
+      ...risks.map(({ description }) => description),
+      ...omitFalse(
+        followDisks.length > 0 &&
+          `These topics get the id, partitions and brokers that are on the disks: ${formatNamesForNote(followDisks)}.`,
+        vanishing.length > 0 &&
+          `Kafka in ${root} loses ${formatCount(vanishing.length, 'topic')} that the backup lacks: ${formatNamesForNote(vanishing)}. The files stay on the brokers.`,
+        mayHideTopics && `Kafka in ${root} loses all topics that were created since the backup.`,
+      ),
+    ],
+    afterwards: omitFalse(
+      (vanishing.length > 0 || mayHideTopics) &&
+        `Before you create ${vanishing.length > 0 ? formatShortList(vanishing) : 'a lost topic'} again, move its folders out of log.dirs while the brokers are stopped. They refuse a topic whose id differs from that on their disks.`,
+    ),
+  }
+}
+
+function toEdits(kafka: RestoredInstallation, plans: ReadonlyMap<string, KafkaTopicPlan>): ZnodeEdits {
+  const { root, backup, live, how, covers } = kafka
+  const [set, keep]: [[string, string][], string[]] = [[], []]
+  for (const [name, { znodes }] of plans) {
+    if (znodes === 'live') keep.push(`brokers/topics/${name}`)
+    else
+      for (const [path, data] of znodes)
+        if (data !== backup.get(path)?.text || (how === 'merge' && data !== (live.get(path)?.text ?? data)))
+          set.push([path, data])
+    const config = `config/topics/${name}`
+    if (!internalTopics.includes(name) || backup.has(config) || !covers(config)) continue
+    if (live.has(config)) keep.push(config)
+    else set.push([config, encodeKafkaConfig({ 'cleanup.policy': 'compact' })])
+  }
+  const leaveOut = listMatchingPaths(backup, 'brokers/topics/*/partitions/*').filter(path => {
+    const znodes = plans.get(path.split('/')[2] ?? '')?.znodes
+    return znodes !== undefined && znodes !== 'live' && !znodes.has(path) && backup.has(`${path}/state`)
+  })
+  return {
+    set: set.map(([path, data]) => ({ path: joinZnodePath(root, path), data })),
+    keep: keep.map(path => joinZnodePath(root, path)),
+    leaveOut: leaveOut.map(path => joinZnodePath(root, path)),
+  }
+}
+
+function describeLeaders(
+  root: string,
+  partitions: readonly KafkaPartitionPlan[],
+  reports: readonly KafkaLogDirReport[],
+): readonly string[] {
+  const { live = [], disks = [] } = Object.groupBy(partitions, ({ leaderFrom }) => leaderFrom)
+  const leaders = [...Map.groupBy(disks, ({ leader }) => leader)].map(
+    ([leader, led]) => `broker ${leader} leads ${formatShortList(led.map(({ name }) => name))}`,
+  )
+  const listed = () => new Date(Math.min(...reports.map(({ timeMs }) => timeMs))).toISOString()
+  return omitFalse(
+    live.length > 0 &&
+      `Kafka in ${root} keeps the live leaders, in-sync replicas and epochs of ${formatCount(live.length, 'partition')}.`,
+    disks.length > 0 &&
+      `Kafka in ${root} gets new leader epochs for ${formatCount(disks.length, 'partition')}, and as leaders the most complete replicas of ${listed()}: ${formatNamesForNote(leaders, '; ')}.`,
+  )
+}
+
+function findLeaderRisks(
+  root: string,
+  partitions: readonly KafkaPartitionPlan[],
+  hasReports: boolean,
+): readonly ApplicationRisk[] {
+  const { unknownKafkaLeaders, missingKafkaReplicas } = applicationRisks
+  const list = (some: readonly KafkaPartitionPlan[]) =>
+    `${formatCount(some.length, 'partition')} of Kafka in ${root} (${formatShortList(some.map(({ name }) => name))})`
+  const completeList = `for each broker or folder that the list lacks:  ${listKafkaReplicasCommand}`
+  const unknown = partitions.filter(({ leaderFrom }) => leaderFrom === 'backup')
+  const partial = partitions.filter(({ missingBrokers }) => missingBrokers.length > 0)
+  const brokers = [...new Set(partial.flatMap(({ missingBrokers }) => missingBrokers))].map(id => `broker ${id}`)
+  const risks: readonly (ApplicationRisk | false)[] = [
+    unknown.length > 0 && {
+      name: unknownKafkaLeaders,
+      description: `${hasReports ? 'No listed broker has' : 'Only the brokers know which of them has all messages of'} ${list(unknown)}. The backup's leaders and epochs may be stale: followers would drop messages, or stay out of sync.`,
+      next: [
+        ...(hasReports ? [completeList] : listKafkaReplicasHints),
+        `or, if no broker has these messages, add:  --accept ${unknownKafkaLeaders}`,
+      ],
+    },
+    partial.length > 0 && {
+      name: missingKafkaReplicas,
+      description: `The list lacks the replicas on ${formatShortList(brokers)} of ${list(partial)}. Messages that are only there would be deleted.`,
+      next: [completeList, `or, if those disks are lost, add:  --accept ${missingKafkaReplicas}`],
+    },
+  ]
+  return risks.filter(risk => risk !== false)
+}

@@ -1,0 +1,72 @@
+// Reads the JSON in Kafka's znodes. What is damaged counts as missing.
+
+import { z } from 'zod'
+import type { ApplicationZnode, ApplicationZnodes, RestoredInstallation } from '../application.ts'
+import { parseZnodeCounter } from '../znodes.ts'
+
+function parseJson<T>(schema: z.ZodType<T>, znode: ApplicationZnode | undefined): T | undefined {
+  try {
+    return schema.safeParse(JSON.parse(znode?.text ?? '')).data
+  } catch {
+    return undefined
+  }
+}
+
+const brokerSchema = z.object({ host: z.string().nullish(), endpoints: z.array(z.string()).optional() })
+
+export function nameKafkaBroker(id: string, znodes: ApplicationZnodes): string {
+  const broker = parseJson(brokerSchema, znodes.get(`brokers/ids/${id}`))
+  const address = broker?.endpoints?.[0]?.split('://')[1] ?? broker?.host
+  return `broker ${id}${address ? ` on ${address}` : ''}`
+}
+
+const clusterIdZnodeSchema = z.object({ id: z.string() })
+export const readKafkaClusterId = (znodes: ApplicationZnodes): string | undefined =>
+  parseJson(clusterIdZnodeSchema, znodes.get('cluster/id'))?.id
+
+export const readControllerEpoch = (znodes: ApplicationZnodes): number | undefined =>
+  parseZnodeCounter(znodes.get('controller_epoch')?.text)
+
+const producerIdBlockSchema = z.object({ block_end: z.string().regex(/^\d{1,19}$/) })
+
+/** Returns the last producer id that was given out, or -1 if the znode is still empty. */
+export function readLastProducerId(znodes: ApplicationZnodes): bigint | undefined {
+  const znode = znodes.get('latest_producer_id_block')
+  if (znode?.text === '') return -1n
+  const end = parseJson(producerIdBlockSchema, znode)?.block_end
+  return end === undefined ? undefined : BigInt(end)
+}
+
+const topicSchema = z.looseObject({
+  topic_id: z.string().optional(),
+  partitions: z.record(z.string().regex(/^\d{1,9}$/), z.array(z.int())),
+})
+export type KafkaTopic = z.output<typeof topicSchema>
+
+export const readKafkaTopic = (znodes: ApplicationZnodes, topic: string): KafkaTopic | undefined =>
+  parseJson(topicSchema, znodes.get(`brokers/topics/${topic}`))
+
+const stateSchema = z.object({ leader: z.int(), leader_epoch: z.int().min(0), isr: z.array(z.int()) })
+
+/** Returns the leader epoch in the state of a partition. */
+export const readLeaderEpoch = (znode: ApplicationZnode | undefined): number | undefined =>
+  parseJson(stateSchema, znode)?.leader_epoch
+
+const configSchema = z.object({ config: z.record(z.string(), z.string()) })
+export type KafkaConfig = Readonly<Record<string, string>>
+
+export const readKafkaConfig = (znode: ApplicationZnode | undefined): KafkaConfig | undefined =>
+  parseJson(configSchema, znode)?.config
+
+export const encodeKafkaConfig = (config: KafkaConfig): string => JSON.stringify({ version: 1, config })
+
+export function isSameKafkaCluster({ backup, live }: RestoredInstallation): boolean {
+  const id = readKafkaClusterId(backup)
+  return id === undefined || id === readKafkaClusterId(live)
+}
+
+/** True if the live tree is the one that the brokers used last, and not a new or an older one. */
+export const isLiveKafkaCurrent = (kafka: RestoredInstallation): boolean =>
+  !kafka.isLiveDisputed &&
+  isSameKafkaCluster(kafka) &&
+  (readControllerEpoch(kafka.live) ?? -1) >= (readControllerEpoch(kafka.backup) ?? 0)

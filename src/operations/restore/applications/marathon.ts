@@ -1,0 +1,50 @@
+// Marathon. It keeps each item in state/CATEGORY/BUCKET/ID (mesosphere/marathon core/storage/store/impl/zk), and reads
+// them only when it becomes the leader.
+
+import { dcosUnits } from '../../../cluster/dcos/units.ts'
+import { omitFalse } from '../../../plan/builders.ts'
+import type { Application, ApplicationZnodes, RestoredInstallation } from './application.ts'
+import { formatStopFirstNote, getZnodeName, listMatchingPaths, listServers } from './znodes.ts'
+
+const instances = 'state/instance/*/*'
+
+export const marathonApplication: Application = {
+  id: 'marathon',
+  name: 'Marathon',
+  // Metronome has a framework id and instances too, but no groups.
+  markers: ['state/framework-id', 'state/group'],
+  onDcos: { root: '/marathon', stop: `systemctl stop ${dcosUnits.marathon} on all masters` },
+  znodes: [instances, 'state/framework-id', 'state/group', 'leader-curator/*', 'leader'],
+  serverZnodes: 'leader-curator/*',
+  nameServer: (path, znodes) => znodes.get(path)?.text || getZnodeName(path),
+  assess: installations =>
+    installations.map(installation => ({
+      notes: installation.how === 'whole' ? describeInstances(installation) : [askToStop(installation)],
+    })),
+}
+
+const askToStop = ({ root, stop, live }: RestoredInstallation): string =>
+  formatStopFirstNote(
+    root,
+    "Marathon's apps, instances and election",
+    stop ?? 'every server of this Marathon',
+    listServers(marathonApplication, live),
+  )
+
+/** Marathon deletes an item by emptying its znode. */
+const listInstances = (znodes: ApplicationZnodes): ReadonlySet<string> =>
+  new Set(listMatchingPaths(znodes, instances).filter(path => znodes.get(path)?.text))
+
+const countMissing = (paths: ReadonlySet<string>, from: ReadonlySet<string>): number =>
+  [...paths].filter(path => !from.has(path)).length
+
+function describeInstances({ backup, live }: RestoredInstallation): readonly string[] {
+  if (live.size === 0) return []
+  const [then, now] = [listInstances(backup), listInstances(live)]
+  const [started, ended] = [countMissing(now, then), countMissing(then, now)]
+  return omitFalse(
+    started > 0 &&
+      `${started} instances were started since then. Marathon will not know them and will kill their tasks.`,
+    ended > 0 && `${ended} instances have ended since then. Marathon will start them again.`,
+  )
+}

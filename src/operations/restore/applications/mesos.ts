@@ -1,0 +1,46 @@
+// The masters of Mesos. They keep only their election and the members of their replicated logs in ZooKeeper
+// (apache/mesos zookeeper/group.cpp).
+
+import { refusedError } from '../../../base/errors.ts'
+import { mesosLogReplicaZnodePaths } from '../../../clients/zookeeper/protected-paths.ts'
+import { dcosUnits } from '../../../cluster/dcos/units.ts'
+import { isAtOrBelow } from '../../../formats/zookeeper/znode-path.ts'
+import type { Application } from './application.ts'
+import { formatStopFirstNote, getZnodeName, listServers } from './znodes.ts'
+
+export const mesosApplication: Application = {
+  id: 'mesos',
+  name: 'Mesos',
+  markers: ['log_replicas'],
+  onDcos: { root: '/mesos', stop: `systemctl stop ${dcosUnits.mesosMaster} on all masters` },
+  znodes: ['log_replicas/*', 'overlay_log_replicas'],
+  serverZnodes: 'log_replicas/*',
+  // The data is the address of a process, such as log-replica(1)@10.0.0.11:5050.
+  nameServer: (path, znodes) => znodes.get(path)?.text?.split('@')[1] ?? getZnodeName(path),
+  // After a whole restore the masters elect a leader again by themselves.
+  assess: installations =>
+    installations
+      .filter(({ how }) => how !== 'whole')
+      .map(({ root, stop, live }) => ({
+        notes: [
+          formatStopFirstNote(
+            root,
+            'the election of the Mesos masters',
+            stop ?? 'every master of this Mesos',
+            listServers(mesosApplication, live),
+          ),
+        ],
+      })),
+}
+
+/**
+ * A restored member of a replicated log would count towards the quorum, but never answer.
+ * @throws DcosctlError REFUSED for a path in a list of members
+ */
+export function refuseMesosLogMembers(path: string): void {
+  if (mesosLogReplicaZnodePaths.some(top => isAtOrBelow(path, top)))
+    throw refusedError(
+      `${path} lists the members of Mesos' replicated log. The masters write it themselves, so it can't be restored.`,
+      'restore the log itself:  dcosctl restore BACKUP --only replicated-log',
+    )
+}

@@ -1,0 +1,102 @@
+// Reads the znodes of applications, from a tree of files or through the ZooKeeper client.
+
+import { ignoreMissing } from '../../../base/errors.ts'
+import type { BatchClient } from '../../../clients/zookeeper/batch/client.ts'
+import { readEphemeralOwner, readMtime } from '../../../clients/zookeeper/batch/stat.ts'
+import { NoZookeeperServerError } from '../../../clients/zookeeper/session/errors.ts'
+import { type WalkedZnode, walkZnodes } from '../../../clients/zookeeper/walk/walk.ts'
+import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
+import { withBatchClient } from '../../../cluster/discovery/zookeeper-batch-client.ts'
+import type { DataTree } from '../../../formats/zookeeper/data-tree.ts'
+import type { ByteString } from '../../../formats/zookeeper/jute.ts'
+import { znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
+import { getClientVisibleOwner } from '../../../formats/zookeeper/tree.ts'
+import { pathToByteString } from '../../../formats/zookeeper/znode-path.ts'
+import type { Application } from './application.ts'
+import { knownApplications } from './index.ts'
+import { ApplicationZnodeCollector, joinZnodePath, leadsToPattern, listOwnedNames } from './znodes.ts'
+
+/** @param onEphemeral called with the path and the session of every ephemeral znode */
+export async function collectApplicationZnodes(
+  tree: Pick<DataTree, 'parentsFirst' | 'rules'>,
+  onEphemeral?: (path: ByteString, session: bigint) => void,
+): Promise<ApplicationZnodeCollector> {
+  const found = new ApplicationZnodeCollector(knownApplications)
+  for await (const batch of tree.parentsFirst()) {
+    for (const [key, { data, ephemeralOwner, mtime }] of batch) {
+      const session = getClientVisibleOwner(ephemeralOwner, tree.rules)
+      if (session !== 0n) onEphemeral?.(key, session)
+      found.add(znodeKeyToPath(key), () => ({
+        text: data?.toString() ?? '',
+        isEphemeral: session !== 0n,
+        mtimeMs: mtime,
+      }))
+    }
+  }
+  return found
+}
+
+export const addWalkedZnode = (to: ApplicationZnodeCollector, { path, data, stat }: WalkedZnode): void =>
+  to.add(znodeKeyToPath(path), () => ({
+    text: data?.toString() ?? '',
+    isEphemeral: readEphemeralOwner(stat) !== 0n,
+    mtimeMs: readMtime(stat),
+  }))
+
+export function addUnreadableZnodes(to: ApplicationZnodeCollector, paths: readonly ByteString[]): void {
+  for (const path of paths) to.add(znodeKeyToPath(path), () => ({ text: undefined, isEphemeral: false, mtimeMs: 0 }))
+}
+
+/** Reads the live znodes that match these patterns below each root. */
+export async function readZnodesByPatterns(
+  pipe: BatchClient,
+  roots: readonly string[],
+  patterns: readonly string[],
+  to: ApplicationZnodeCollector,
+): Promise<void> {
+  const prefixes = new Set(roots.map(root => (root === '/' ? '' : pathToByteString(root))))
+  const names = [...new Set(patterns.map(pattern => pattern.split('/')[0] ?? ''))]
+  const wanted = (path: ByteString) =>
+    [...path.matchAll(/\//g)].some(
+      ({ index }) =>
+        prefixes.has(path.slice(0, index)) && patterns.some(pattern => leadsToPattern(path.slice(index + 1), pattern)),
+    )
+  const from = roots.flatMap(root => names.map(name => pathToByteString(joinZnodePath(root, name))))
+  const { unreadable } = await walkZnodes(pipe, from, { wanted, onZnode: znode => addWalkedZnode(to, znode) })
+  addUnreadableZnodes(to, unreadable)
+}
+
+/** Reads the live znodes of the installations that `top` is a part of. */
+export async function readEnclosingInstallations(
+  pipe: BatchClient,
+  top: string,
+  to: ApplicationZnodeCollector,
+): Promise<void> {
+  const names = top.split('/')
+  const listRoots = (application: Application) =>
+    names.flatMap((name, at) =>
+      listOwnedNames(application).includes(name) ? [names.slice(0, at).join('/') || '/'] : [],
+    )
+  for (const application of knownApplications) {
+    const roots = listRoots(application)
+    if (roots.length > 0) await readZnodesByPatterns(pipe, roots, application.znodes, to)
+  }
+}
+
+/**
+ * Reads the live znodes of the backup's applications that must be stopped. A whole restore needs this if it can't read
+ * the members' files. Returns nothing if no server answers.
+ */
+export async function readLiveInstallations(
+  ctx: ClusterContext,
+  backup: ApplicationZnodeCollector,
+): Promise<readonly ApplicationZnodeCollector[]> {
+  const found = knownApplications.filter(one => one.mustBeStopped && backup.listRoots(one).length > 0)
+  if (found.length === 0) return []
+  const live = new ApplicationZnodeCollector(knownApplications)
+  const read = withBatchClient(ctx, async pipe => {
+    for (const one of found) await readZnodesByPatterns(pipe, backup.listRoots(one), one.znodes, live)
+    return [live]
+  })
+  return (await ignoreMissing(read, error => error instanceof NoZookeeperServerError)) ?? []
+}

@@ -1,0 +1,18 @@
+// The `--accept` values for the risks that a restore has for applications.
+
+export const getRunningRiskName = (applicationId: string): string => `running-${applicationId}`
+/** The operator's answer where ZooKeeper doesn't show whether the servers run. */
+export const getIsStoppedRiskName = (applicationId: string): string => `${applicationId}-is-stopped`
+
+export const applicationRisks = {
+  unknownKafkaLeaders: 'unknown-kafka-leaders',
+  missingKafkaReplicas: 'missing-kafka-replicas',
+  shorterKafkaRetention: 'shorter-kafka-retention',
+  kraftMigration: 'kraft-migration',
+  loseClickhouseParts: 'lose-clickhouse-parts',
+} as const
+
+export const applicationRiskNames: readonly string[] = [
+  ...['kafka', 'clickhouse'].flatMap(id => [getRunningRiskName(id), getIsStoppedRiskName(id)]),
+  ...Object.values(applicationRisks),
+]

@@ -1,0 +1,112 @@
+// Picks the znodes of applications out of a tree, and finds their installations. Pure.
+
+import { formatShortList } from '../../../base/text/format-list.ts'
+import type { Application, ApplicationZnode, ApplicationZnodes, RestoredInstallation } from './application.ts'
+
+export const joinZnodePath = (root: string, below: string): string =>
+  below === '' ? root : `${root === '/' ? '' : root}/${below}`
+
+/** True if the path matches the pattern, or leads to paths that do. */
+export function leadsToPattern(path: string, pattern: string): boolean {
+  const [names, wanted] = [path.split('/'), pattern.split('/')]
+  return names.length <= wanted.length && names.every((name, at) => wanted[at] === '*' || wanted[at] === name)
+}
+
+/** Returns the paths that match a pattern, in which `*` is any name. */
+export function listMatchingPaths(znodes: ApplicationZnodes, pattern: string): readonly string[] {
+  const expression = new RegExp(`^${pattern.replaceAll('*', '[^/]+')}$`)
+  return [...znodes.keys()].filter(path => expression.test(path)).sort()
+}
+
+export const getZnodeName = (path: string): string => path.slice(path.lastIndexOf('/') + 1)
+
+/** Returns the names of the children of a root that belong to the application. */
+export const listOwnedNames = ({ znodes }: Application): readonly string[] => [
+  ...new Set(znodes.map(pattern => pattern.split('/')[0] ?? '')),
+]
+
+export const parseZnodeCounter = (text = ''): number | undefined => (/^\d{1,10}$/.test(text) ? Number(text) : undefined)
+
+export const hasMarkers = ({ markers }: Application, znodes: ApplicationZnodes): boolean =>
+  markers.every(path => znodes.has(path))
+
+/** Returns the names of the servers that have registered. One whose znode can't be read counts too. */
+export const listServers = (application: Application, znodes: ApplicationZnodes): readonly string[] =>
+  listMatchingPaths(znodes, application.serverZnodes)
+    .filter(path => znodes.get(path)?.isEphemeral || znodes.get(path)?.text === undefined)
+    .map(path => application.nameServer(path, znodes))
+
+/** Returns a znode as it would be after a restore without edits. */
+export function getRestoredZnode(
+  { backup, live, how, covers }: RestoredInstallation,
+  path: string,
+): ApplicationZnode | undefined {
+  if (!covers(path)) return live.get(path)
+  if (how === 'merge') return live.get(path) ?? backup.get(path)
+  return how === 'overwrite' ? (backup.get(path) ?? live.get(path)) : backup.get(path)
+}
+
+/** The most names in a note. Unlike an error, a plan need not fit on the screen. */
+const maxNamesInNote = 200
+
+export const formatNamesForNote = (names: readonly string[], between = ', '): string =>
+  names.length > maxNamesInNote
+    ? `${names.slice(0, maxNamesInNote).join(between)} and ${names.length - maxNamesInNote} more`
+    : names.join(between)
+
+/** Returns the warning for an application that would write its memory over the restored znodes. */
+export function formatStopFirstNote(
+  root: string,
+  whose: string,
+  stop: string,
+  servers: readonly string[] = [],
+): string {
+  const running = servers.length > 0 ? ` It runs on ${formatShortList(servers)}.` : ''
+  return `${root} is ${whose}. Stop this first, or it will overwrite the restored data: ${stop}.${running}`
+}
+
+const noZnodes: ApplicationZnodes = new Map()
+
+/** Collects znodes under every root that they may belong to, since only the whole tree shows which roots are real. */
+export class ApplicationZnodeCollector {
+  readonly #byOwnedName = new Map<string, Application[]>()
+  readonly #ownedNames: RegExp
+  readonly #found = new Map<Application, Map<string, Map<string, ApplicationZnode>>>()
+  readonly #wantsRoot: (root: string) => boolean
+
+  constructor(applications: readonly Application[], wantsRoot: (root: string) => boolean = () => true) {
+    for (const application of applications) {
+      this.#found.set(application, new Map())
+      for (const name of listOwnedNames(application))
+        this.#byOwnedName.set(name, [...(this.#byOwnedName.get(name) ?? []), application])
+    }
+    this.#ownedNames = new RegExp(`/(${[...this.#byOwnedName.keys()].join('|')})(?=/|$)`, 'g')
+    this.#wantsRoot = wantsRoot
+  }
+
+  /** @param read called only if the znode is kept */
+  add(path: string, read: () => ApplicationZnode): void {
+    for (const { 1: name = '', index } of path.matchAll(this.#ownedNames)) {
+      const [root, below] = [path.slice(0, index) || '/', path.slice(index + 1)]
+      if (!this.#wantsRoot(root)) continue
+      for (const application of this.#byOwnedName.get(name) ?? []) {
+        const roots = this.#found.get(application)
+        if (!roots || !application.znodes.some(pattern => leadsToPattern(below, pattern))) continue
+        const znode = read()
+        // The children of an unreadable marker are unknown, and must not look like none.
+        if (znode.text === undefined && application.markers.includes(below)) continue
+        roots.set(root, (roots.get(root) ?? new Map<string, ApplicationZnode>()).set(below, znode))
+      }
+    }
+  }
+
+  get(application: Application, root: string): ApplicationZnodes {
+    return this.#found.get(application)?.get(root) ?? noZnodes
+  }
+
+  listRoots(application: Application): readonly string[] {
+    return [...(this.#found.get(application) ?? [])].flatMap(([root, znodes]) =>
+      hasMarkers(application, znodes) ? [root] : [],
+    )
+  }
+}

@@ -1,0 +1,86 @@
+// Compares a subtree for its plan, with the rules of the applications that own it.
+
+import type { BatchClient } from '../../../clients/zookeeper/batch/client.ts'
+import type { BackedUpZnode } from '../../../clients/zookeeper/walk/read-znodes.ts'
+import { znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
+import { isAtOrBelow } from '../../../formats/zookeeper/znode-path.ts'
+import type { SubtreeRestore } from '../../../plan/actions.ts'
+import type { AcceptedRisk } from '../../../plan/types.ts'
+import type { ApplicationOptions, KnownInstallation } from '../applications/application.ts'
+import { type ApplicationsAssessment, assessApplications } from '../applications/assess.ts'
+import { knownApplications } from '../applications/index.ts'
+import { addUnreadableZnodes, addWalkedZnode, readEnclosingInstallations } from '../applications/read-znodes.ts'
+import { ApplicationZnodeCollector } from '../applications/znodes.ts'
+import { getDiffEntryPath, type SubtreeRestoreModeAndCutoff } from './compare.ts'
+import { type DesiredSubtree, rebasePath } from './desired-subtree.ts'
+import { editDesiredSubtree } from './edit-subtree.ts'
+import { compareSubtree, type SubtreeComparison } from './reconcile-subtree.ts'
+
+export class SubtreePlanComparer {
+  readonly #path: string
+  readonly #into: string
+  readonly #backup: ApplicationZnodeCollector
+
+  constructor({ path, into }: Pick<SubtreeRestore, 'path' | 'into'>) {
+    this.#path = path
+    this.#into = into
+    this.#backup = this.#createCollector()
+  }
+
+  /** Takes every znode of the backup, since an application's rules may need those beside the subtree. */
+  readonly seeBackedUpZnode = (key: string, read: () => BackedUpZnode): void => {
+    const path = this.#toTargetPath(znodeKeyToPath(key))
+    if (path === undefined) return
+    this.#backup.add(path, () => {
+      const { data, lifetime } = read()
+      return { text: data?.toString() ?? '', isEphemeral: lifetime === 'ephemeral', mtimeMs: 0 }
+    })
+  }
+
+  /** @throws DcosctlError REFUSED */
+  async compare(
+    pipe: BatchClient,
+    wanted: DesiredSubtree,
+    rule: SubtreeRestoreModeAndCutoff,
+    options: ApplicationOptions,
+    acceptable: readonly AcceptedRisk[],
+    known: ReadonlyMap<string, KnownInstallation> = new Map(),
+  ): Promise<SubtreeComparison & { readonly applications: ApplicationsAssessment }> {
+    const live = this.#createCollector()
+    const unedited = await compareSubtree(pipe, wanted, rule, znode => addWalkedZnode(live, znode))
+    addUnreadableZnodes(live, unedited.unreadable)
+    await readEnclosingInstallations(pipe, this.#into, live)
+    const { creates, acls, counters } = unedited.difference
+    const changedPaths = [...creates, ...acls, ...counters].map(entry => znodeKeyToPath(getDiffEntryPath(entry)))
+    const applications = assessApplications(
+      {
+        backup: this.#backup,
+        live: [live],
+        known,
+        top: this.#into,
+        how: rule.how,
+        isCopy: this.#path !== this.#into,
+        ...(rule.how === 'merge' && { changedPaths }),
+      },
+      options,
+      acceptable,
+    )
+    const { edits } = applications
+    if (!edits) return { ...unedited, applications }
+    const { difference } = await compareSubtree(pipe, editDesiredSubtree(wanted, edits), rule)
+    // The notes name what the first look saw, so a mirror may delete nothing newer.
+    return { ...unedited, difference: { ...difference, current: unedited.difference.current }, applications }
+  }
+
+  #createCollector(): ApplicationZnodeCollector {
+    const top = this.#into
+    return new ApplicationZnodeCollector(knownApplications, root => isAtOrBelow(root, top) || isAtOrBelow(top, root))
+  }
+
+  /** In a copy, only the subtree itself counts. */
+  #toTargetPath(path: string): string | undefined {
+    if (this.#path === this.#into) return path
+    if (!isAtOrBelow(path, this.#path)) return undefined
+    return rebasePath(path, this.#path, this.#into)
+  }
+}

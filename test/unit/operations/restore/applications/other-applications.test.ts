@@ -1,0 +1,64 @@
+// What a restore says of ClickHouse, Marathon and Mesos.
+import { expect, test } from 'vitest'
+import { dcosInstallations } from '../../../../../src/operations/restore/applications/dcos-services.ts'
+import { formatSessions } from '../../../../../src/operations/restore/applications/sessions.ts'
+import { assess, change, empty, refusalOf, running, stopped } from './recordings.ts'
+
+const clickhouse = { top: '/ch', how: 'mirror' } as const
+
+test.for(['/ch', '/ch/t', '/ch/t/replicas/r1/parts'])('a running ClickHouse refuses %s', top => {
+  expect(refusalOf({ ...clickhouse, top, live: [running] })).toContain(
+    'ClickHouse runs on the data in /ch/t: replica r1 on localhost.',
+  )
+})
+
+test('a stopped ClickHouse needs an acceptance, with its newer parts and its own remedy named', () => {
+  const restore = { ...clickhouse, live: [stopped] }
+
+  expect(refusalOf(restore)).toMatch(
+    /1 newer part \(2_0_0_0\).*detached.*SYSTEM RESTORE REPLICA.*lose-clickhouse-parts/s,
+  )
+  const found = assess({ ...restore, accept: ['lose-clickhouse-parts'] })
+  expect(found.text).toMatch(/2_0_0_0.*SYSTEM RESTORE REPLICA/s)
+  expect(found.stopped).toMatchObject([{ id: 'clickhouse', roots: ['/ch/t'] }])
+})
+
+test('after a total loss, the operator is asked whether ClickHouse is stopped', () => {
+  expect(refusalOf({ ...clickhouse, live: [empty], accept: ['lose-clickhouse-parts'] })).toMatch(
+    /Is ClickHouse stopped\?.*replica r1 on localhost.*--accept clickhouse-is-stopped/s,
+  )
+})
+
+// The categories are those of mesosphere/marathon ZkStoreSerialization.scala.
+const marathon = (...instances: readonly string[]) =>
+  change(empty, {
+    '/prod/state/framework-id': '',
+    '/prod/state/group': '',
+    '/prod/state/instance/1/deleted': '',
+    ...Object.fromEntries(instances.map(id => [`/prod/state/instance/1/${id}`, '{}'])),
+  })
+
+test('a whole restore counts the instances that Marathon will kill and start', () => {
+  const { text } = assess({ top: '/', how: 'whole', from: marathon('a', 'deleted'), live: [marathon('a', 'b', 'c')] })
+
+  expect(text).toMatch(/2 instances were started.*\n1 instances have ended/)
+})
+
+test('Marathon and Mesos get a warning: anywhere by their znodes, and on DC/OS at their usual paths', () => {
+  const leader = { text: 'm1:8080', isEphemeral: true, mtimeMs: 0 }
+  const live = [new Map(marathon()).set('/prod/leader-curator/latch-0', leader)]
+  const onDcos = (top: string) => assess({ top, from: empty, live: [empty], known: dcosInstallations }).text
+
+  expect(assess({ top: '/prod/state', from: marathon(), live }).text).toMatch(/^\/prod is Marathon's.*runs on m1:8080/)
+  expect(assess({ top: '/m', from: change(empty, { '/m/log_replicas': '' }), live }).text).toMatch(
+    /^\/m is the election/,
+  )
+  expect(onDcos('/')).toMatch(/systemctl stop dcos-mesos-master.*systemctl stop dcos-marathon/s)
+  expect(onDcos('/shop')).toBe('')
+})
+
+test('sessions are named with their znodes', () => {
+  const ephemerals = new Map(Object.entries({ '/a/2': 0x1an, '/a/1': 0x1an, '/b': -1n }))
+
+  expect(formatSessions(ephemerals)).toBe('0x1a (/a/1 and 1 more), 0xffffffffffffffff (/b)')
+})
