@@ -10,6 +10,8 @@ export const newMembers = ['zk4', 'zk5', 'zk6']
 /** Bash scripts for the workstation. `$1` is the file of one backup. */
 export interface Tool {
   readonly backup: string
+  /** Runs once, before the first restore. */
+  readonly prepareRestore?: string
   readonly restore: string
 }
 
@@ -20,6 +22,7 @@ const onNewMembers = (line: string) =>
 
 export const dcosctlTool = (program: string): Tool => ({
   backup: `${program} backup; ls backups/lab | grep ^2 | tail -n 1 >"$1"`,
+  prepareRestore: `${program} init --zookeeper zk4 --from ./backups --config new.yaml`,
   restore: `${program} restore "$(cat "$1")" --only zookeeper --config new.yaml --confirm lab@zk4`,
 })
 
@@ -41,14 +44,31 @@ export const snapshotTool: Tool = {
   ),
 }
 
+export const inNetworkOf = ({ description }: Lab, host: string) =>
+  `nsenter --net=/proc/${description.supervisor}/root/run/netns/${host}`
+
+/** dcosctl with a connection string. Like zk-shell, it runs in a member's own network. */
+export function connectionStringTool(lab: Lab, program: string): Tool & { readonly init: string } {
+  const run = (host: string, words: string) =>
+    `${inNetworkOf(lab, host)} ${program} ${words} --config port-${host}.yaml`
+  const init = (host: string, more: string) =>
+    run(host, `init --connect 127.0.0.1:2181 --digest-file "$PWD/digest" ${more}`)
+  return {
+    init: `umask 077; echo ${credentials} >digest; ${init('zk2', '--name port --store "$PWD/port-backups" --no-encryption')}`,
+    backup: `${run('zk2', 'backup')}; ls port-backups/port | grep ^2 | tail -n 1 >"$1"`,
+    prepareRestore: init('zk4', '--from "$PWD/port-backups"'),
+    restore: run('zk4', 'restore "$(cat "$1")" --only zookeeper --confirm port'),
+  }
+}
+
 /** Installs it from PyPI into that folder. It runs in a member's own network, without SSH. */
-export function zkShellTool({ description }: Lab, folder: string): Tool {
+export function zkShellTool(lab: Lab, folder: string): Tool {
   execFileSync('python3', ['-m', 'venv', folder], { stdio: 'pipe' })
   execFileSync(join(folder, 'bin/pip'), ['install', 'zk-shell==1.3.4', 'kazoo==2.11.0'], { stdio: 'pipe' })
   const [server, file] = [`zk://digest:${credentials}@127.0.0.1:2181${top}`, `json://$1${top}`]
   // Its exit status does not tell whether it has copied everything.
   const copy = (host: string, from: string, to: string) =>
-    `nsenter --net=/proc/${description.supervisor}/root/run/netns/${host} ${folder}/bin/zk-shell --run-once "cp ${from} ${to} true true" >zk-shell.out
+    `${inNetworkOf(lab, host)} ${folder}/bin/zk-shell --run-once "cp ${from} ${to} true true" >zk-shell.out
 grep -q 'Copying took' zk-shell.out || { cat zk-shell.out >&2; false; }`
   return { backup: copy('zk2', server, file), restore: copy('zk4', file, server) }
 }

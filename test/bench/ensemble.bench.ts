@@ -1,7 +1,9 @@
 // Backups of a busy ensemble, restored into an empty one: how fast and how correct. Usage: ensemble.bench.ts [THOUSAND_ZNODES [ROUNDS]]
+import { spawn } from 'node:child_process'
 import { appendFileSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
+import { createInterface } from 'node:readline'
 import { isDeepStrictEqual } from 'node:util'
 import { type Ensemble, startEnsemble } from '../lab/ensemble/ensemble.ts'
 import { asRoot } from '../lab/ensemble/install.ts'
@@ -19,12 +21,23 @@ import {
 import { repository } from '../lab/paths.ts'
 import { workstationOf } from '../lab/workstation.ts'
 import { built } from './bench-desk.ts'
-import { dcosctlTool, newMembers, oldMembers, snapshotTool, type Tool, tarTool, zkShellTool } from './ensemble-tools.ts'
+import {
+  connectionStringTool,
+  dcosctlTool,
+  inNetworkOf,
+  newMembers,
+  oldMembers,
+  snapshotTool,
+  type Tool,
+  tarTool,
+  zkShellTool,
+} from './ensemble-tools.ts'
 import { inTurn } from './in-turn.ts'
 import { missing } from './measure.ts'
-import { figure, log, median, target } from './report.ts'
+import { atMost, figure, log, median, target } from './report.ts'
 
 const bench = 'ensemble'
+const portName = 'dcosctl through the port'
 const [ballast = 10, rounds = 3] = process.argv.slice(2).map(Number)
 // The server would allow one snapshot in five minutes.
 const layout = { settings: ['admin.rateLimiterIntervalInMS=1'], javaOptions: ['-Xmx1g'] }
@@ -50,21 +63,31 @@ async function compare(lab: Lab, folder: string): Promise<void> {
     if (exit !== 0) throw new Error(`exit ${exit}: ${stderr.slice(-600)}`)
     return (performance.now() - began) / 1000
   }
-  const tools = toolsOn(lab, folder)
+  const program = built(repository, join(folder, 'today'))
+  const throughPort = connectionStringTool(lab, program)
+  const tools: Readonly<Record<string, Tool>> = {
+    dcosctl: dcosctlTool(program),
+    [portName]: throughPort,
+    ...otherTools(lab, folder),
+  }
   const old = await startEnsemble(lab, oldMembers, layout)
   await shell('dcosctl init --zookeeper zk1 --name lab')
   appendFileSync(clusterFile, `store: { directory: ${cwd}/backups }\nencryption: none\n`)
-  const { backups, record } = await takeBackups(old, tools, shell)
+  const { backups, record } = await takeBackups(old, tools, shell, throughPort.init)
   await old.stop()
 
   const next = await startEnsemble(lab, newMembers, layout)
-  await shell('dcosctl init --zookeeper zk4 --from ./backups --config new.yaml')
-  const times = new Map<string, { backup: number; restore: number }>()
+  const times = new Map<string, { backup: number; restore: number; outage: number }>()
   for (const [name, tool] of Object.entries(tools)) {
     const taken = backups.get(name) ?? []
     const results = []
+    if (tool.prepareRestore) await shell(tool.prepareRestore)
     for (const { file } of taken) results.push(await restoreInto(next, () => shell(tool.restore, file), record))
-    const time = { backup: median(taken.map(each => each.seconds)), restore: median(results.map(each => each.seconds)) }
+    const time = {
+      backup: median(taken.map(each => each.seconds)),
+      restore: median(results.map(each => each.seconds)),
+      outage: median(results.map(each => each.outageSeconds)),
+    }
     times.set(name, time)
     for (const [what, seconds] of Object.entries(time)) figure(bench, `${name}: ${what}`, seconds, 's')
     for (const quality of Object.keys(results[0]?.qualities ?? {}))
@@ -75,14 +98,18 @@ async function compare(lab: Lab, folder: string): Promise<void> {
         `of ${results.length}`,
       )
   }
-  const ours = times.get('dcosctl')
+  const [ours, port, tar, zkShell] = ['dcosctl', portName, 'tar', 'zk-shell'].map(name => times.get(name))
   for (const [name, time] of times)
     for (const what of ['backup', 'restore'] as const)
-      if (ours && time !== ours) target(bench, `speed of ${what} beside ${name}`, time[what] / ours[what], 1)
+      if (ours && time !== ours && time !== port)
+        target(bench, `speed of ${what} beside ${name}`, time[what] / ours[what], 1)
+  if (port && zkShell)
+    target(bench, 'speed of backup through the port beside zk-shell', zkShell.backup / port.backup, 10)
+  if (ours && tar) atMost(bench, 'outage of a whole restore beside tar', ours.outage / tar.outage, 1.5)
 }
 
-function toolsOn(lab: Lab, folder: string): Readonly<Record<string, Tool>> {
-  const tools = { dcosctl: dcosctlTool(built(repository, join(folder, 'today'))), tar: tarTool, snapshot: snapshotTool }
+function otherTools(lab: Lab, folder: string): Readonly<Record<string, Tool>> {
+  const tools = { tar: tarTool, snapshot: snapshotTool }
   try {
     return { ...tools, 'zk-shell': zkShellTool(lab, join(folder, 'python')) }
   } catch {
@@ -92,7 +119,7 @@ function toolsOn(lab: Lab, folder: string): Readonly<Record<string, Tool>> {
 }
 
 /** A tool that finishes none under load takes one afterwards, so that its restore is measured too. */
-async function takeBackups(ensemble: Ensemble, tools: Readonly<Record<string, Tool>>, shell: Shell) {
+async function takeBackups(ensemble: Ensemble, tools: Readonly<Record<string, Tool>>, shell: Shell, init: string) {
   const take = async (tool: Tool, file: string): Promise<Taken> => ({ file, seconds: await shell(tool.backup, file) })
   const tries = Object.entries(tools).map(
     ([name, tool]) =>
@@ -102,6 +129,7 @@ async function takeBackups(ensemble: Ensemble, tools: Readonly<Record<string, To
       ] as const,
   )
   const load = await startLoad(ensemble, { ballast })
+  await shell(init)
   const [before, began] = [load.record().length, performance.now()]
   const underLoad = await inTurn(rounds, Object.fromEntries(tries))
   figure(bench, 'load', ((load.record().length - before) / (performance.now() - began)) * 1000, 'writes/s')
@@ -117,11 +145,28 @@ async function takeBackups(ensemble: Ensemble, tools: Readonly<Record<string, To
 
 async function restoreInto(ensemble: Ensemble, restore: () => Promise<unknown>, record: readonly Transaction[]) {
   await empty(ensemble)
+  const stopProbe = await startOutageProbe(ensemble)
   const began = performance.now()
   await restore()
   await ensemble.untilServing()
   const seconds = (performance.now() - began) / 1000
-  return { seconds, qualities: qualitiesOf(await servedTree(ensemble), record) }
+  return { seconds, outageSeconds: await stopProbe(), qualities: qualitiesOf(await servedTree(ensemble), record) }
+}
+
+/** Returns a function that ends it, and returns the longest time in which no member served a client. */
+async function startOutageProbe({ lab, layout, names }: Ensemble): Promise<() => Promise<number>> {
+  const servers = [String(layout.clientPort), ...names.map(name => lab.node(name).address)]
+  const [enter = '', ...words] = inNetworkOf(lab, names[0] ?? '').split(' ')
+  const script = join(import.meta.dirname, 'outage-probe.ts')
+  const probe = spawn(enter, [...words, process.execPath, script, ...servers], { stdio: ['pipe', 'pipe', 'inherit'] })
+  const lines = createInterface(probe.stdout)[Symbol.asyncIterator]()
+  await lines.next()
+  return async () => {
+    probe.stdin.end()
+    const { value } = await lines.next()
+    if (value === undefined) throw new Error('No member serves after the restore.')
+    return Number(value)
+  }
 }
 
 async function empty(ensemble: Ensemble): Promise<void> {

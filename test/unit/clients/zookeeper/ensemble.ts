@@ -57,6 +57,8 @@ export interface EnsembleOptions {
   readonly jvmFlags?: readonly string[]
   /** Default: Debian's jars. */
   readonly classPath?: readonly string[]
+  /** Default: 64. */
+  readonly heapMb?: number
 }
 
 /** Starts an ensemble in a folder of its own and waits until it serves. Never asks the disk to sync: for tests only. */
@@ -93,6 +95,7 @@ export async function startEnsemble(options: EnsembleOptions): Promise<Ensemble>
       ]
       await writeFile(config, `${lines.join('\n')}\n`)
       return member(`zk${n + 1}`, at(n * 3 + 2), dataDir, [
+        `-Xmx${options.heapMb ?? 64}m`,
         ...(options.jvmFlags ?? []),
         ...jvm,
         '-cp',
@@ -159,7 +162,6 @@ function member(name: string, port: number, dataDir: string, args: readonly stri
 /** Small and quick to start: interpreter and first compiler only, little memory. */
 const jvm = [
   '-Xms16m',
-  '-Xmx64m',
   '-Xss256k',
   '-Xshare:auto',
   '-XX:+UseSerialGC',
