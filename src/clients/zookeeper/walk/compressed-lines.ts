@@ -5,7 +5,7 @@ import { type SpilledBytes, SpillFile } from './spill-file.ts'
 
 const pieceBytes = 256 * 1024
 /** Compressed lines beyond this size go to a temporary file. */
-const defaultMaxHeldBytes = 32 * 1024 * 1024
+const defaultMaxHeldBytes = 8 * 1024 * 1024
 const newline = 10
 
 const decompress = promisify(zstdDecompress)
