@@ -7,7 +7,13 @@ import type { ClusterContext } from '../../../cluster/context/cluster-context.ts
 import type { StepContext } from '../../../engine/ports.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 import type { NodeName } from '../../../plan/types.ts'
-import { readSwapStates, runOnEachMaster, runOnMastersAndCollectFailures, runSwapScript } from './masters.ts'
+import {
+  type MasterDataSwapState,
+  readSwapStates,
+  runOnEachMaster,
+  runOnMastersAndCollectFailures,
+  runSwapScript,
+} from './masters.ts'
 import { commitSwapScript, prepareSwapCommitScript, swapDataScript } from './scripts.ts'
 import { armSwapRestartTimer } from './stop-for-swap.ts'
 import { getSwappedServiceUnitName } from './swap-targets.ts'
@@ -34,7 +40,7 @@ export const swapDataHandler: ActionHandler<'swap-data'> = {
       const unmarked = masters.filter((_, at) => !states[at]?.mark)
       if (unmarked.length === 0) return `the new data is in place on ${masters.join(', ')}`
       try {
-        await swapAndPrepare(action, unmarked, ctx, stepContext)
+        await swapAndPrepare(action, unmarked, states, ctx, stepContext)
       } catch (error) {
         if (unmarked.length === masters.length || left === 1) throw error
         continue
@@ -52,14 +58,14 @@ const getPreparedLimitSeconds = ({ backAfter }: ActionOf<'swap-data'>): number =
   Math.min(maxPreparedSeconds, Math.floor(backAfter / 2))
 
 async function swapAndPrepare(
-  { what, backAfter }: ActionOf<'swap-data'>,
+  { what, backAfter, masters: all }: ActionOf<'swap-data'>,
   masters: readonly NodeName[],
+  states: readonly MasterDataSwapState[],
   ctx: ClusterContext,
   stepContext: StepContext,
 ): Promise<void> {
   await runOnEachMaster(masters, async node => {
-    const [state] = await readSwapStates(ctx, [node], what, stepContext.run)
-    const epoch = /epoch=(\d+)/.exec(state?.laid ?? '')?.[1] ?? 'none'
+    const epoch = /epoch=(\d+)/.exec(states[all.indexOf(node)]?.laid ?? '')?.[1] ?? 'none'
     await runSwapScript(ctx, node, what, stepContext, swapDataScript, epoch)
   })
   stepContext.log(`switched on ${masters.join(', ')}`)
