@@ -152,9 +152,10 @@ describe('a copy with a watch', unless(ensembleUnavailable), () => {
   })
 
   test.each([
-    ['an ACL', toSetAcl('/late', readable(2))],
-    ['data', toSet('/late', 'later')],
-  ])('is exact if %s is set between the cut and the last read of a znode', async (_what, late) => {
+    ['gets an ACL', toSetAcl('/late', readable(2))],
+    ['gets data', toSet('/late', 'later')],
+    ['is replaced', toMulti([toDelete('/late'), toCreate('/late', 'another')])],
+  ])('is exact if a znode %s between the cut and the last read', async (_what, late) => {
     await write(writer, toCreate('/late'))
     let step = 0
 
