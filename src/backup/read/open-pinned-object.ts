@@ -5,11 +5,12 @@ import { loadAgeDecrypter } from '../../cluster/config/identity-file.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { openStoreNamedInPlan } from '../../cluster/context/planned-store.ts'
 import type { PinnedBackupObject } from '../../plan/actions.ts'
-import { type BackupObject, manifestDigest } from '../../store/manifest.ts'
+import { type BackupObject, type Manifest, manifestDigest } from '../../store/manifest.ts'
 import { readBackupObject } from '../../store/open-object.ts'
 import { readManifest } from '../../store/read-manifest.ts'
 
 export interface OpenedBackupObject {
+  readonly manifest: Manifest
   readonly object: BackupObject
   /** Streams the object from the store, again on every call. @throws StoreError at the end if the bytes were changed */
   plain(): AsyncIterable<Uint8Array>
@@ -37,6 +38,7 @@ export async function openBackupObjectPinnedByDigest(
     )
   const decrypt = source.identity === null ? undefined : await loadAgeDecrypter(source.identity)
   return {
+    manifest: seen.manifest,
     object,
     plain: () => readBackupObject({ store, cluster: cluster.name, backup: source.backup }, object, decrypt),
   }

@@ -12,8 +12,12 @@ export function describeUnprovenZnodes(content: ObjectContentOfKind<'zookeeper-z
   const more = count > named.length ? ` and ${count - named.length} more` : ''
   const which = named.length > 0 ? `: ${named.join(', ')}${more}` : ''
   return [
-    `Unproven: ${formatCount(count, 'znode')} may be older, newer or missing${which}.`,
-    ...(method === 'watch' ? ['They changed faster than they could be read. Try again at a quieter time.'] : []),
+    `Unproven: ${formatCount(count, 'znode')} of the backup may be older, newer or missing${which}.`,
+    ...(method === 'watch'
+      ? [
+          'They changed faster than they could be read. A backup at a quieter time, or from nearer the servers, can be exact.',
+        ]
+      : []),
     ...(method === 'reread'
       ? [
           'So may their new children. This server has no recursive watches (ZooKeeper 3.6), which an exact copy of a busy tree needs.',

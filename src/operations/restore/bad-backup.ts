@@ -1,5 +1,6 @@
 // Explains why a backup can't be restored, and suggests one that can.
 
+import { describeUnprovenZnodes } from '../../backup/read/unproven-znodes.ts'
 import { DcosctlError, ignoreMissing } from '../../base/errors.ts'
 import { toUserFacingError } from '../../cli/operator-error.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
@@ -7,7 +8,7 @@ import { addStoreFlagToHints } from '../../cluster/context/stores.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import { formatDamagedObject, getRestoreVerdict } from '../../store/assessment.ts'
-import type { Manifest } from '../../store/manifest.ts'
+import { hasObjectKind, type Manifest } from '../../store/manifest.ts'
 import { WrongIdentityError } from '../../store/open-object.ts'
 import { getObjectsForRestore, lacksZookeeperMajority } from '../../store/restorable.ts'
 import { findShrinkageSinceEarlierBackups, formatShrinkWarning } from '../../store/shrink-warning.ts'
@@ -76,6 +77,9 @@ export async function checkBackupRestorable(
     (what === 'zookeeper' || what === 'path') &&
       lacksZookeeperMajority(backup) &&
       `The backup ${getRestoreVerdict(entry, 'path').but ?? 'may lack data'}.`,
+    ...getObjectsForRestore(backup, what).flatMap(object =>
+      hasObjectKind(object, 'zookeeper-znodes') ? describeUnprovenZnodes(object.content).join(' ') || [] : [],
+    ),
   )
 }
 

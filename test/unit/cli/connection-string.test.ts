@@ -117,6 +117,15 @@ describe('an ensemble without SSH', options, () => {
     expect(await app.get('/apps/solr/books')).toBe('first')
   })
 
+  test('below a chroot, /zookeeper is a znode like any other', async () => {
+    const restore = 'restore latest --only path:/books --into /zookeeper --confirm solr'
+
+    await expectRun(restore, 0)
+
+    expect(await app.get('/apps/solr/zookeeper')).toBe('first')
+    await app.delete('/apps/solr/zookeeper')
+  })
+
   test('everything is restored only where nothing is', async () => {
     await expectRun('restore latest --only zookeeper --confirm solr', 10, /only into an empty ensemble.*--how mirror/)
   })

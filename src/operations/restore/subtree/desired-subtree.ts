@@ -43,13 +43,15 @@ export class DesiredSubtreeBuilder {
   readonly #from: ByteString
   readonly #to: ByteString
   readonly #chroot: string
+  readonly #backupChroot: string
   readonly #znodes = new Map<ByteString, DesiredZnode>()
   readonly #above = new Map<ByteString, DesiredZnode>()
   readonly #ephemerals = new Set<ByteString>()
   #ttls = 0
   #members = 0
 
-  constructor(from: ByteString, to: ByteString, chroot = '') {
+  constructor(from: ByteString, to: ByteString, chroot = '', backupChroot = chroot) {
+    this.#backupChroot = backupChroot
     this.#chroot = chroot
     this.#from = from
     this.#to = to
@@ -73,7 +75,7 @@ export class DesiredSubtreeBuilder {
       return
     }
     const target = rebasePath(path, this.#from, this.#to)
-    if (!isRestorablePath(path, this.#chroot) || !isRestorablePath(target, this.#chroot)) return
+    if (!isRestorablePath(path, this.#backupChroot) || !isRestorablePath(target, this.#chroot)) return
     if (lifetime === 'ephemeral') {
       this.#ephemerals.add(target)
       return

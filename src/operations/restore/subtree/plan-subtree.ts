@@ -25,6 +25,7 @@ import { dcosInstallations, warnOfDcosServices } from '../applications/dcos-serv
 import { refuseMesosLogMembers } from '../applications/mesos.ts'
 import { loadApplicationOptions } from '../applications/options.ts'
 import { type RestoreOptions, rejectInapplicableRestoreOptions } from '../options.ts'
+import { getBackupChroot } from '../other-members.ts'
 import { readRestorePointFromLogs } from '../zookeeper/restore-point.ts'
 import { SubtreePlanComparer } from './compare-for-plan.ts'
 import { previewSubtreeRestore } from './preview.ts'
@@ -45,7 +46,7 @@ export async function planSubtreeRestore(
   rejectInapplicableRestoreOptions(options, ['node'])
   const path = validateZnodePath('--only path:', only.path)
   const to = into === undefined ? path : validateZnodePath('--into ', into)
-  refuseProtectedPaths(path, to)
+  refuseProtectedPaths(path, to, getBackupChroot(backup), ctx.file.connect?.chroot)
   const { source, object } = await findZookeeperObject(ctx, backup, options)
   const skipping = options.skipCountersAbove === undefined ? {} : { skipCountersAbove: options.skipCountersAbove }
   const unread = { source, at: null, path, into: to, how, removesUpTo: '0x0', ...skipping } as const
@@ -122,11 +123,11 @@ function validateZnodePath(flag: string, path: string): string {
   throw usageError(`${flag}${path} is not the path of a znode.`, 'for example:  --only path:/marathon/state')
 }
 
-function refuseProtectedPaths(path: string, to: string): void {
-  for (const each of new Set([path, to])) {
+function refuseProtectedPaths(path: string, to: string, ...chroots: readonly (string | undefined)[]): void {
+  for (const [at, each] of [path, to].entries()) {
     const key = pathToByteString(each)
     refuseMesosLogMembers(each)
-    if (each !== '/' && !isRestorablePath(key))
+    if (each !== '/' && !isRestorablePath(key, chroots[at]))
       throw refusedError(
         `${each} is ${each.startsWith('/dcosctl') ? "dcosctl's own" : "the ZooKeeper server's own"}, and is never restored.`,
       )

@@ -15,6 +15,7 @@ import { CONTAINER_OWNER, getClientVisibleOwner, type Znode } from '../../../for
 import { pathToByteString } from '../../../formats/zookeeper/znode-path.ts'
 import type { SubtreeRestore } from '../../../plan/actions.ts'
 import { bytesToStream, readStreamToBuffer } from '../../../store/bytes.ts'
+import { getBackupChroot } from '../other-members.ts'
 import { type DesiredSubtree, DesiredSubtreeBuilder } from './desired-subtree.ts'
 import { editDesiredSubtree } from './edit-subtree.ts'
 
@@ -41,7 +42,12 @@ export async function readBackedUpSubtree(
   observe?: ZnodeObserver,
 ): Promise<SubtreeRead> {
   const opened = await openBackupObjectPinnedByDigest(ctx, source)
-  const wanted = new DesiredSubtreeBuilder(pathToByteString(path), pathToByteString(into))
+  const wanted = new DesiredSubtreeBuilder(
+    pathToByteString(path),
+    pathToByteString(into),
+    ctx.file.connect?.chroot ?? '/',
+    getBackupChroot(opened.manifest),
+  )
   const see: ZnodeObserver = (key, read) => {
     observe?.(key, read)
     if (wanted.wants(key)) wanted.add(read())
