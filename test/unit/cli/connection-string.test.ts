@@ -149,8 +149,10 @@ describe('an ensemble without SSH', options, () => {
       expect(await dcosctl('backup --quiet', pod(night))).toMatchObject({ exit: 0, said: ' ' })
     await expectRun('backup prune', 0, '', pod('wednesday'))
 
-    const { verified } = JSON.parse(await expectRun('backup list --json', 0, '', pod('thursday')))
-    expect(verified).toMatchObject([{ signed: { by: 'trusted' } }])
+    const { whole } = JSON.parse(await expectRun('backup list --json', 0, '', pod('thursday')))
+    expect(whole).toHaveLength(1)
+    const { signed } = JSON.parse(await expectRun('backup show --json', 0, '', pod('friday')))
+    expect(signed).toMatchObject({ by: 'trusted' })
   })
 
   test('a user who may only read gets a backup without a lock, and no restore', async () => {
