@@ -52,7 +52,9 @@ async function prepare(znodes: number, heapMb: number) {
         .at(-1) ?? ''
     const lines = await toLines(decompressStream(createReadStream(join(backups, newest, 'zookeeper/znodes.jsonl.zst'))))
     const { claim, zxid, unchecked } = JSON.parse(lines[0] ?? '')
-    const differences = await findDifferencesFromFiles(lines, ensemble.members[2]?.dataDir ?? '')
+    const fromFiles = await findDifferencesFromFiles(lines, ensemble.members[2]?.dataDir ?? '')
+    // Each member writes this znode when it starts, without a transaction.
+    const differences = fromFiles.filter(path => path !== '/zookeeper/config')
     const peakMb = (Number(readFileSync(join(folder, 'peak-kib'), 'utf8')) * 1024) / 1e6
     const result = { claim, zxid, znodes: lines.length - 1, unchecked, differences, rate, peakMb }
     console.info(JSON.stringify(result))
