@@ -23,7 +23,7 @@ export interface CutLimits {
   readonly timeoutMs: number
 }
 
-export const defaultCutLimits: CutLimits = { maxZnodesAtOnce: 2000, minRounds: 10, maxRounds: 500, timeoutMs: 20_000 }
+export const defaultCutLimits: CutLimits = { maxZnodesAtOnce: 2000, minRounds: 10, maxRounds: 500, timeoutMs: 60_000 }
 
 /** A server drops a client whose request exceeds jute.maxbuffer, which is 1 MiB unless it was changed. */
 const maxRequestBytes = 128 * 1024
