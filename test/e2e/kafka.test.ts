@@ -164,7 +164,7 @@ describe('applications on an ensemble', { ...unless(labUnavailable({ s3: false }
 
     expect(refusals).toContain(`Kafka runs on the data in /kafka: broker 2 on ${kafka.hosts[1]?.address}:9092.`)
     expect(refusals).toContain('pay: retention.ms from -1 to the default')
-    expect(plan).toMatch(/keeps the live leaders.*/)
+    expect(plan).toContain('keeps the live leaders')
     expect(plan).toContain('past the live')
     await kafka.start([1])
     await kafka.start([2])
@@ -198,8 +198,8 @@ describe('applications on an ensemble', { ...unless(labUnavailable({ s3: false }
 
     await clickhouse.start()
     expect(await clickhouse.query('select count() from t')).toBe('1000')
-    expect(unwrap(report)).toMatch(/remove unexpected_ from its name.*ATTACH PART/)
-    await onNode(site.lab, 'zk4', `cd ${clickhouseDataDir}/data/default/t/detached && mv unexpected_2_0_0_0 2_0_0_0`)
+    expect(unwrap(report)).toMatch(/such as ignored_, from its name.*ATTACH PART/)
+    await onNode(site.lab, 'zk4', `cd ${clickhouseDataDir}/data/default/t/detached && mv ignored_2_0_0_0 2_0_0_0`)
     await clickhouse.query("alter table t attach part '2_0_0_0'")
     expect(await clickhouse.query('select count() from t')).toBe('1100')
   })

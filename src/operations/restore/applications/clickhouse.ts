@@ -50,7 +50,7 @@ export const clickhouseApplication: Application = {
           },
         ],
         afterwards: [
-          'Start ClickHouse, and look for newer parts in the folder detached/ of each table. To add one again, remove unexpected_ from its name, then:  ALTER TABLE db.table ATTACH PART',
+          'Start ClickHouse, and look for newer parts in the folder detached/ of each table. To add one again, remove the prefix, such as ignored_, from its name, then:  ALTER TABLE db.table ATTACH PART',
         ],
       },
     ]

@@ -45,6 +45,10 @@ const every: { readonly [K in Check['ask']]: Extract<Check, { ask: K }> } = {
   'store-writable': { ask: 'store-writable', store: '/nowhere' },
   'backup-fresh': { ask: 'backup-fresh', atMost: 60 },
   'subtree-as-backup': { ask: 'subtree-as-backup', ...subtree },
+  'applications-stopped': {
+    ask: 'applications-stopped',
+    applications: [{ id: 'kafka', name: 'Kafka', roots: ['/'], mayBeUnreadable: false, startCounters: [] }],
+  },
   'apps-no-worse': { ask: 'apps-no-worse', node: 'a1', baseline: [] },
   'as-before': { ask: 'as-before', baseline },
   'restored-data-serves': {
@@ -93,7 +97,18 @@ const ofTwoVersions: readonly Check['ask'][] = ['gets-traffic', 'operator-agrees
 const ofDatabases: readonly Check['ask'][] = ['etcd-restored', 'iam-answers', 'iam-restored']
 /** test/unit/operations/recover/found.test.ts */
 const ofRecovery: readonly Check['ask'][] = ['marathon-knows-tasks', 'marathon-recovered']
-const testedElsewhere = [ofNoNode, ofRealNodes, ofTwoVersions, ofScheduler, ofNoQuorum, ofDatabases, ofRecovery].flat()
+/** test/unit/operations/restore/applications */
+const ofApplications: Check['ask'] = 'applications-stopped'
+const testedElsewhere = [
+  ofNoNode,
+  ofApplications,
+  ofRealNodes,
+  ofTwoVersions,
+  ofScheduler,
+  ofNoQuorum,
+  ofDatabases,
+  ofRecovery,
+].flat()
 
 test.each(checks.filter(({ ask }) => !testedElsewhere.includes(ask)))(
   '$ask is well on a cluster that is well',

@@ -76,7 +76,7 @@ export function planKafkaTopics(
     ],
     afterwards: omitFalse(
       (vanishing.length > 0 || mayHideTopics) &&
-        `Before you create ${vanishing.length > 0 ? formatShortList(vanishing) : 'a lost topic'} again, move its folders out of log.dirs while the brokers are stopped. They refuse a topic whose id differs from that on their disks.`,
+        `Before you create a lost topic${vanishing.length > 0 ? ` (${formatShortList(vanishing)})` : ''} again, move its folders out of log.dirs while the brokers are stopped. They refuse a topic whose id differs from that on their disks.`,
     ),
   }
 }

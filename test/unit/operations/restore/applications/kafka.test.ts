@@ -319,3 +319,21 @@ test('a copy at a path that nobody uses is exact', () => {
 
   expect(found).toMatchObject({ edits: undefined, stopped: [], text: expect.stringContaining('an exact copy') })
 })
+
+test('thousands of partitions get their leaders, and the notes stay short', () => {
+  const names = Array.from({ length: 500 }, (_, at) => `t${at}`)
+  const numbers = [0, 1, 2, 3, 4, 5, 6, 7]
+  const assignment = JSON.stringify({ topic_id: 'id', partitions: Object.fromEntries(numbers.map(at => [at, [1, 2]])) })
+  const from = change(backup, Object.fromEntries(names.map(name => [`${topics}/${name}`, assignment])))
+  const more = (broker: number) =>
+    names.flatMap(name => numbers.map(at => `${name}-${at} id id epoch 0 end ${(at + broker) % 2}\n`)).join('')
+  const replicas = [listOfBroker1, listOfBroker2]
+    .map((list, at) => list.replace('done', `${more(at + 1)}done`))
+    .join('')
+
+  const found = assess({ ...afterLoss, from, replicas })
+
+  expect([6, 7].map(at => written(found, state('t499', at)))).toMatchObject([{ isr: [1] }, { isr: [2] }])
+  expect(found.text).toContain('new leader epochs for 4005 partitions')
+  expect(found.text.length).toBeLessThan(3000)
+})
