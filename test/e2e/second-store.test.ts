@@ -81,7 +81,7 @@ describe('a second store', unless(labUnavailable()), () => {
 
     expect(await succeeds('backup list')).toContain('lacks iam/iam.sql')
     const plan = await succeeds('backup prune --plan')
-    expect(plan.match(/0 of 2 will be deleted|newest that has iam-database/g)).toHaveLength(4)
+    expect(plan.match(/0 of 2 will be deleted|newest that restores the IAM database/g)).toHaveLength(4)
   })
 
   test('with the main store down, the backup goes to the other, and the next one fills the gap', async () => {

@@ -63,6 +63,8 @@ describe('hosts of the lab', unless(why), () => {
 
   test('every node comes up with real systemd and no failed unit', async () => {
     for (const { name } of lab.description.nodes) {
+      // Their timer fires at each full minute, and they fail if the services are just starting. Now they must pass.
+      expect(await lab.node(name).exec('systemctl start --wait dcos-checks-poststart')).toMatchObject({ exit: 0 })
       const waited = await lab
         .node(name)
         .exec('systemctl is-system-running --wait; systemctl --failed --plain --no-legend')
