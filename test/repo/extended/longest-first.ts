@@ -3,13 +3,14 @@
 /** The longest first. `npm run test:extended -- --status` shows today's durations. */
 export const longestFiles: readonly string[] = [
   'test/e2e/released.test.ts',
+  'test/e2e/recover-cases.test.ts',
   'test/e2e/on-call-upgrades.test.ts',
-  'test/e2e/diagnosis.test.ts',
   'test/e2e/ensemble-versions.test.ts',
   'test/e2e/ensemble-trouble.test.ts',
-  'test/e2e/recover-cases.test.ts',
+  'test/e2e/diagnosis.test.ts',
   'test/e2e/on-call.test.ts',
   'test/e2e/diverged-members.test.ts',
+  'test/e2e/ensemble-settings.test.ts',
   'test/e2e/reinstall.test.ts',
 ]
 
