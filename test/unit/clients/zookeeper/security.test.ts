@@ -67,7 +67,10 @@ describe('a server with TLS and SASL', unless(securedUnavailable), () => {
         const channel = new Duplex({
           read() {},
           write: (chunk, _, done) => void socket.write(chunk, () => done()),
-          destroy: (_, done) => done(void socket.destroy() ?? null),
+          destroy(error, done) {
+            socket.destroy()
+            done(error)
+          },
         })
         socket.on('data', chunk => channel.push(chunk)).on('close', () => channel.push(null))
         return channel
