@@ -15,7 +15,11 @@ import {
 } from '../clients/ssh/errors.ts'
 import { EmptyMasterError, OtherClusterIdError } from '../cluster/context/dcos-kind.ts'
 import { provesServiceDown } from '../cluster/discovery/outage.ts'
-import { AwaitingQuorumError, ZookeeperDownError } from '../cluster/discovery/zookeeper-server.ts'
+import {
+  AwaitingQuorumError,
+  ZookeeperDownError,
+  ZookeeperUnaskableError,
+} from '../cluster/discovery/zookeeper-server.ts'
 import { StoreError } from '../store/store.ts'
 import type { QueryResult } from './cluster-status.ts'
 
@@ -105,6 +109,7 @@ export async function captureQueryResultOrError<T>(question: () => Promise<T>): 
       trouble: errorMessage(error),
       ...(provesServiceDown(error) && { isDown: true }),
       ...(error instanceof StoreError && error.remedy !== undefined && { remedy: error.remedy }),
+      ...(error instanceof ZookeeperUnaskableError && error.next[0] !== undefined && { remedy: error.next[0] }),
       ...(lacksQuorum && { lacksQuorum }),
       ...((error instanceof NodeTimeoutError || (error instanceof ZookeeperDownError && !lacksQuorum)) && {
         isSilent: true,

@@ -121,9 +121,9 @@ describe('a secured ensemble', unless(labUnavailable({ s3: false })), () => {
       500,
     )
 
-    expect(await type('check')).toEqual(says(3, /takes only TLS/))
+    expect(await type('check')).toEqual(says(3, /takes only TLS.*Try this: \* add to the cluster file/))
     setInClusterFile('zookeeper.tls', { ca: ca.cert })
-    expect(await type('backup')).toEqual({ exit: 0, text: '' })
+    expect(await type('backup')).toEqual(says(0, /could not be asked over TLS/))
     expect(await type(restoreAll('latest').join(' '))).toEqual(says(10, /refused the TLS connection/))
 
     setInClusterFile('zookeeper', parseDocument(readFileSync(newFile, 'utf8')).toJS().zookeeper)

@@ -1,5 +1,6 @@
 // Diagnosis rules for ZooKeeper, Mesos and Marathon, checked in that order because each depends on the previous one.
 
+import { formatShortList } from '../../base/text/format-list.ts'
 import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
 import { zookeeperDataLocation } from '../../cluster/dcos/service-data.ts'
 import { buildSudoExecCommand } from '../../cluster/dcos/units.ts'
@@ -79,6 +80,24 @@ const zookeeperStandalone = ruleForUnits(
     },
 )
 
+/** Only a refusal of TLS comes with a remedy. Members that are refused alike are one cause. */
+const zookeeperTlsRefused: DiagnosisRule<HostEvidence> = {
+  id: 'zookeeper-tls',
+  find({ masters }, open) {
+    const refused = masters.flatMap(({ name, zookeeper }) =>
+      'trouble' in zookeeper && zookeeper.remedy !== undefined && open.has(`zookeeper:${name}`)
+        ? [{ name, trouble: zookeeper.trouble, remedy: zookeeper.remedy }]
+        : [],
+    )
+    return [...Map.groupBy(refused, ({ remedy }) => remedy)].map(([remedy, alike]) => {
+      const nodes = alike.map(({ name }) => name)
+      const others = nodes.length > 1 ? `. The same goes for ${formatShortList(nodes.slice(1))}` : ''
+      const explains = nodes.map(node => `zookeeper:${node}` as const)
+      return { nodes, says: `${alike[0]?.trouble}${others}`, next: [remedy], explains }
+    })
+  },
+}
+
 const zookeeperCutOff = ruleForUnits(
   'zookeeper-cut-off',
   ['zookeeper'],
@@ -150,6 +169,7 @@ const agentTwice: DiagnosisRule = {
 }
 
 export const zookeeperCauseRules: readonly DiagnosisRule<HostEvidence>[] = [
+  zookeeperTlsRefused,
   zookeeperStandalone,
   wrongOwner,
   zookeeperDamaged,

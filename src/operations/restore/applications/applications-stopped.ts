@@ -3,7 +3,7 @@
 import { errorMessage } from '../../../base/errors.ts'
 import { formatFullList, formatShortList } from '../../../base/text/format-list.ts'
 import type { BatchClient } from '../../../clients/zookeeper/batch/client.ts'
-import { NoZookeeperServerError } from '../../../clients/zookeeper/session/errors.ts'
+import { NoZookeeperServerError, ZookeeperRefusedError } from '../../../clients/zookeeper/session/errors.ts'
 import { withBatchClient } from '../../../cluster/discovery/zookeeper-batch-client.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import type { StoppedApplication } from '../../../plan/checks.ts'
@@ -23,6 +23,10 @@ export const applicationsStoppedCheck: GateCheck<'applications-stopped'> = async
     const problem = await withBatchClient(ctx, pipe => findFirstProblem(pipe, applications), { signal })
     return problem ? { well: false, wanted, ...problem } : { well: true, wanted, saw: `no server of ${names} runs` }
   } catch (error) {
+    if (error instanceof ZookeeperRefusedError) {
+      const remedy = `let dcosctl log in; or stop ${names}, then ZooKeeper, and ${planAgain}`
+      return { well: false, unknown: true, wanted, saw: errorMessage(error), remedy }
+    }
     if (!(error instanceof NoZookeeperServerError)) throw error
     return applications.every(({ mayBeUnreadable }) => mayBeUnreadable)
       ? { well: true, wanted, saw: 'ZooKeeper still does not answer; the plan has your word' }

@@ -28,6 +28,7 @@ import { makeLockVisibleOnDisks } from '../../../../src/cluster/lock/visible-on-
 import { ClusterBusyError, ClusterLockedError } from '../../../../src/cluster/lock/zookeeper/errors.ts'
 import { lockZookeeperAndDisks, relockZookeeperAndDisks } from '../../../../src/cluster/lock/zookeeper-and-disks.ts'
 import { runHealthChecks, selectHealthChecks } from '../../../../src/health/check.ts'
+import { applicationsStoppedCheck } from '../../../../src/operations/restore/applications/applications-stopped.ts'
 import { restoredDataServedCheck } from '../../../../src/operations/restore/swap/restored-data-serves.ts'
 import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
 import { startRun } from '../../../../src/runs/start.ts'
@@ -294,6 +295,15 @@ describe('where SASL is required', unless(securedUnavailable), () => {
     expect(await ask(open(), 0)).toMatchObject({ well: true, saw: expect.stringContaining('no znode was compared') })
     expect(await ask(open(), 1)).toMatchObject({ well: false, saw: 'zk1 serves older data' })
     expect(await ask(open(asKafka), 0)).toMatchObject({ well: false, saw: expect.stringContaining('1 deleted since') })
+  })
+
+  test('without a login, nobody takes Kafka for stopped', async () => {
+    const applications = [{ id: 'kafka', name: 'Kafka', roots: ['/'], startCounters: [], mayBeUnreadable: true }]
+    const ask = (ctx: ClusterContext) =>
+      applicationsStoppedCheck({ ask: 'applications-stopped', applications }, ctx, contextOf().signal)
+
+    expect(await ask(open())).toMatchObject({ well: false, remedy: expect.stringContaining('then ZooKeeper') })
+    expect(await ask(open(asKafka))).toMatchObject({ well: true })
   })
 
   test('a restore of a path shows itself on the disks to those who can not log in', async () => {
