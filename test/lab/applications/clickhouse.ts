@@ -1,6 +1,6 @@
 // Debian's ClickHouse on a plain host of a lab.
 import { execFileSync } from 'node:child_process'
-import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
+import { copyFileSync, existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { shellQuote } from '../../../src/base/text/shell-quote.ts'
 import { until } from '../deadline.ts'
@@ -24,8 +24,10 @@ function ensurePackages(host: LabHost): string {
   if (existsSync(folder)) return folder
   const building = `${folder}.building-${process.pid}`
   mkdirSync(join(building, 'partial'), { recursive: true })
+  // apt can't resolve a path through /proc.
+  copyFileSync(join(host.disk, 'var/lib/dpkg/status'), join(building, 'status'))
   const options = [
-    `Dir::State::status=${join(host.disk, 'var/lib/dpkg/status')}`,
+    `Dir::State::status=${join(building, 'status')}`,
     `Dir::Cache::archives=${building}`,
     'Dir::Cache::pkgcache=',
     'Debug::NoLocking=true',
