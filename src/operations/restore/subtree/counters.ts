@@ -41,7 +41,7 @@ export function planCounters(
   }
 }
 
-/** A plan may not write, so it can't measure. Three members on two cores were this fast, overloaded and idle. */
+/** A plan may not write, so it can't measure. On two cores, three overloaded members were slow, and one idle server fast. */
 const stepsPerSecond = { slow: 2_000, fast: 20_000 }
 /** What a step adds to the transaction log, besides the parent's path twice. */
 const logBytesPerStep = 100
