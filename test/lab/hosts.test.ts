@@ -63,7 +63,9 @@ describe('hosts of the lab', unless(why), () => {
 
   test('every node comes up with real systemd and no failed unit', async () => {
     for (const { name } of lab.description.nodes) {
-      // Their timer fires at each full minute, and they fail if the services are just starting. Now they must pass.
+      // Their timer fires at each full minute, and they fail while the services start. Once those are up, they must pass.
+      const checks = '/opt/mesosphere/bin/dcos-shell dcos-check-runner check node-poststart'
+      await until(`the services of ${name} are up`, 60, async () => (await lab.node(name).exec(checks)).exit === 0)
       expect(await lab.node(name).exec('systemctl start --wait dcos-checks-poststart')).toMatchObject({ exit: 0 })
       const waited = await lab
         .node(name)
