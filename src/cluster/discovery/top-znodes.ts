@@ -33,17 +33,14 @@ export async function createChrootIfMissing(ctx: ClusterContext): Promise<void> 
   })
 }
 
-/** Returns the `server.N` lines that one server has. Before ZooKeeper 3.5, and on a standalone server, there are none. */
-export const readServerLines = (ctx: ClusterContext, name: string): Promise<readonly string[]> =>
-  withSession(
-    withoutChroot({ ...ctx, file: { ...ctx.file, masters: ctx.file.masters.filter(one => one.name === name) } }),
-    async session => {
-      const config = (await session.exists('/zookeeper/config')) && (await session.get('/zookeeper/config'))
-      return String(config?.data ?? '')
-        .split('\n')
-        .filter(line => line.startsWith('server.'))
-    },
-  )
+/** Returns the ensemble's `server.N` lines. Before ZooKeeper 3.5, and on a standalone server, there are none. */
+export const readServerLines = (ctx: ClusterContext): Promise<readonly string[]> =>
+  withSession(withoutChroot(ctx), async session => {
+    const config = (await session.exists('/zookeeper/config')) && (await session.get('/zookeeper/config'))
+    return String(config?.data ?? '')
+      .split('\n')
+      .filter(line => line.startsWith('server.'))
+  })
 
 const withoutChroot = (ctx: ClusterContext): ClusterContext => ({
   ...ctx,

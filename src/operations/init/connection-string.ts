@@ -44,13 +44,14 @@ export async function askServersOfConnectionString(
   const file = connectionStringFileSchema.parse({ kind: 'zookeeper', cluster, connect, zookeeper })
   const ctx = createClusterContext(file, process.env)
   const servers = await askEveryServer(ctx)
+  assertOneEnsemble(servers)
   if (!(await listTopLevelZnodes(ctx)) && !mayBeEmpty)
     throw refusedError(
       `${parsed.chroot} does not exist on these servers.`,
       'check the end of the connection string',
       'or, to restore it from a backup, add:  --from STORE',
     )
-  const members = await countMembers(ctx, servers)
+  const members = (await readServerLines(ctx).catch(() => [])).length
   const note = `The ensemble has ${members} servers. dcosctl checks only those that you name.`
   return { connect, servers, notes: members > servers.length ? [note] : [] }
 }
@@ -79,17 +80,12 @@ async function askEveryServer(ctx: ClusterContext): Promise<readonly ConnectedSe
   )
 }
 
-/**
- * Returns the number of servers in the ensemble's own configuration, or 0 if that can't be read.
- * @throws DcosctlError REFUSED if the servers are not one ensemble
- */
-async function countMembers(ctx: ClusterContext, servers: readonly ConnectedServer[]): Promise<number> {
+/** @throws DcosctlError REFUSED */
+function assertOneEnsemble(servers: readonly ConnectedServer[]): void {
   const heads = servers.filter(({ mode }) => mode === 'leader' || mode === 'standalone')
   if (servers.length > 1 && (heads.length > 1 || heads.some(({ mode }) => mode === 'standalone')))
     throw refusedError(
       `These servers are not one ensemble: ${servers.map(({ address, mode }) => `${address} is ${mode}`).join(', ')}.`,
       'name the servers of one ensemble, each once',
     )
-  const [first] = servers
-  return first ? (await readServerLines(ctx, first.name).catch(() => [])).length : 0
 }
