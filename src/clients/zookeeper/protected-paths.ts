@@ -26,3 +26,7 @@ export function isRestorablePath(path: ByteString, chroot = ''): boolean {
 /** True for quota counters, which servers write without transactions (DataTree.java, updateQuotaForPath). */
 export const isQuotaStatsPath = (path: ByteString, chroot = ''): boolean =>
   toServerPath(path, chroot).startsWith(quotas) && path.endsWith(quotaCounts)
+
+/** True for `/zookeeper` and `/zookeeper/quota`. They are not restored, but a walk has to pass them to see the quotas. */
+export const isAboveQuotas = (path: ByteString, chroot = ''): boolean =>
+  quotas.startsWith(`${toServerPath(path, chroot)}/`)

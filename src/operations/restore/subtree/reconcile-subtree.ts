@@ -3,6 +3,7 @@ import { errorMessage, OperationError } from '../../../base/errors.ts'
 import type { BatchClient } from '../../../clients/zookeeper/batch/client.ts'
 import { opCodes, readAcl } from '../../../clients/zookeeper/batch/protocol.ts'
 import { readAclVersion } from '../../../clients/zookeeper/batch/stat.ts'
+import { isAboveQuotas } from '../../../clients/zookeeper/protected-paths.ts'
 import { NoAuthError, NoNodeError } from '../../../clients/zookeeper/session/errors.ts'
 import { isAclOfUnfinishedRestore } from '../../../clients/zookeeper/temporary-acl.ts'
 import { type WalkedZnode, walkZnodes } from '../../../clients/zookeeper/walk/walk.ts'
@@ -35,7 +36,7 @@ export async function compareSubtree(
   const above = await Promise.all(wanted.above.map(async znode => inspectAncestor(pipe, znode)))
   const comparison = new SubtreeComparer(wanted, rule)
   const { bounds, unreadable } = await walkZnodes(pipe, wanted.top, {
-    wanted: path => comparison.wants(path),
+    wanted: path => comparison.wants(path) || isAboveQuotas(path, wanted.chroot),
     onZnode: znode => {
       comparison.see(znode)
       onZnode?.(znode)
