@@ -28,7 +28,12 @@ export async function planRebuildFromOtherMasters(
   const { node, only, accepted } = options
   const rebuild = node === undefined ? undefined : rebuilds[only.what]
   if (node === undefined || !rebuild) return undefined
-  assertClusterHasFeature(ctx.file, 'shell', '--node', formatManualRebuild(node))
+  assertClusterHasFeature(
+    ctx.file,
+    'shell',
+    '--node',
+    ...(ctx.file.masters.length > 2 ? [formatManualRebuild(node)] : []),
+  )
   rejectInapplicableRestoreOptions(options, ['at', 'into'])
   const masters = listMasterNames(ctx)
   if (!masters.includes(node))

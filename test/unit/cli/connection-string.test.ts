@@ -50,6 +50,7 @@ describe('an ensemble without SSH', options, () => {
     servers = ensemble.members.map(({ port }) => `127.0.0.1:${port}`)
     app = await connectAsApplication(ensemble.members)
     for (const path of ['/other', '/apps', '/apps/solr', '/apps/solr/queue']) await app.create(path)
+    await app.set('/apps/solr', 'root')
     await app.create('/apps/solr/books', 'first')
     await app.create('/apps/solr/leader', 'me', 'ephemeral')
     for (let item = 0; item < 3; item++) await app.delete(await app.create('/apps/solr/queue/item-', '', 'sequential'))
@@ -185,7 +186,8 @@ describe('an ensemble without SSH', options, () => {
     await expectRun(`${init} ${named} --sasl-user kafka --sasl-password-file password`, 0, '', env)
     await expectRun('check', 0, 'under the lock in ZooKeeper', env)
     await expectRun('backup', 0, '', env)
-    await expectRun('restore latest --only zookeeper --confirm secured', 0, '', env)
+    await expectRun('restore latest --only path:/ --confirm secured', 0, '', env)
+    await expectRun('restore latest --only zookeeper --confirm secured', 10, "holds no application's data", env)
   })
 
   test('a server that is down is named, and the others are backed up', async () => {
@@ -224,5 +226,11 @@ describe('an ensemble without SSH', options, () => {
     expect(await app.create('/apps/solr/queue/item-', '', 'sequential')).toBe('/apps/solr/queue/item-0000000003')
     await expect(app.get('/other')).rejects.toThrow()
     await expectRun('check --config new.yaml', 0)
+
+    await expectRun(
+      `restore latest --only path:/ --config moved.yaml --confirm solr@127.0.0.1-${ensemble.members[0]?.port}`,
+      0,
+    )
+    expect(await app.get('/elsewhere')).toBe('root')
   })
 })

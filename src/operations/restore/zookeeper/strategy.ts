@@ -3,8 +3,7 @@
 import { shellRequiredError } from '../../../cli/cluster-kinds.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { selectByClusterKind } from '../../../plan/facts/cluster-kind.ts'
-import { planSubtreeRestore } from '../subtree/plan-subtree.ts'
-import { planRestoreIntoEmptyEnsemble, withServersShown } from '../through-client-port.ts'
+import { planPathRestoreBelowChroot, planRestoreIntoEmptyEnsemble, withServersShown } from '../through-client-port.ts'
 import { dcosZookeeperRestoreStrategy } from './dcos-target.ts'
 import { ensembleRestoreStrategy } from './ensemble-target.ts'
 import type { ClusterKindRestoreStrategy } from './target.ts'
@@ -16,7 +15,10 @@ const createConnectionStringStrategy = (cluster: string): ClusterKindRestoreStra
   }
   return {
     exampleScope: 'path:/',
-    planners: { path: withServersShown(planSubtreeRestore), zookeeper: withServersShown(planRestoreIntoEmptyEnsemble) },
+    planners: {
+      path: withServersShown(planPathRestoreBelowChroot),
+      zookeeper: withServersShown(planRestoreIntoEmptyEnsemble),
+    },
     createTarget: refuse,
     estimateSnapshotBytes: refuse,
     describeRestart: refuse,
