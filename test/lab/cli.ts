@@ -1,5 +1,6 @@
 // `npm run lab -- …`: the lab from the command line.
 import { parseArgs } from 'node:util'
+import { ensureArchive } from './archive/archive.ts'
 import { ensembleFlags, ensembleUsage, layoutOfFlags } from './ensemble/command-line.ts'
 import { startEnsemble } from './ensemble/ensemble.ts'
 import { installEtcdOfDcos } from './etcd-programs.ts'
@@ -15,6 +16,7 @@ import { down } from './start-supervisor.ts'
 import { type MesosKind, mesosKinds } from './topology.ts'
 import { ensureClusterFile, workstationOf } from './workstation.ts'
 import { ensureZookeeper } from './zookeeper-of-dcos.ts'
+import { releases } from './zookeeper-releases.ts'
 
 const usage = `A small DC/OS cluster of real hosts on this machine (Linux, Debian, root).
 
@@ -23,6 +25,7 @@ const usage = `A small DC/OS cluster of real hosts on this machine (Linux, Debia
                     [--profile el7,a1=coreos+noexec-tmp]   simulated hosts: for all nodes, and for one
   npm run lab -- up --hosts 6 [--no-s3]    plain hosts zk1, zk2, … with nothing of DC/OS
   npm run lab -- ensemble HOST… [FLAGS]    installs and starts ZooKeeper on them
+  npm run lab -- archive VERSION [--broken]   prints the flags for dcosctl upgrade
   npm run lab -- shell [-- COMMAND…]       where dcosctl, ssh m1 and curl m1:8080 just work
   npm run lab -- exec -- COMMAND…          on the operator's workstation: this machine's files, the lab's network
   npm run lab -- ssh NODE [-- COMMAND…]    into a node, as the operator would
@@ -66,6 +69,7 @@ async function run(): Promise<number> {
       'no-s3': { type: 'boolean', default: false },
       mesos: { type: 'string', default: 'simulated' },
       databases: { type: 'boolean', default: false },
+      broken: { type: 'boolean', default: false },
       profile: { type: 'string' },
       json: { type: 'boolean', default: false },
       unit: { type: 'string' },
@@ -98,6 +102,8 @@ async function run(): Promise<number> {
       await startEnsemble(wantLab(values.dir), words, layoutOfFlags(values))
       process.stdout.write(`ZooKeeper serves on ${words.join(', ')}.\n`)
       return 0
+    case 'archive':
+      return printArchive(wantWord(words, 'VERSION'), values.broken)
     case 'shell':
       return shell(wantLab(values.dir))
     case 'exec':
@@ -125,6 +131,14 @@ async function run(): Promise<number> {
     default:
       throw new Usage(`There is no '${verb}'.`)
   }
+}
+
+function printArchive(version: string, isBroken: boolean): number {
+  const release = releases.find(each => each === version)
+  if (release === undefined) throw new Usage(`There are archives of ${releases.join(', ')}, not of '${version}'.`)
+  const { file, sha512 } = ensureArchive(release, { isBroken })
+  process.stdout.write(`--to ${release} --archive ${file} --sha512 ${sha512}\n`)
+  return 0
 }
 
 async function shell(lab: Lab): Promise<number> {

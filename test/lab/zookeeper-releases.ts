@@ -67,6 +67,9 @@ export const ensureJarsForTls = (): string =>
     ),
   )
 
+/** Returns the folder of the jars that 3.5.10 and 3.8.6 need in addition to run the AdminServer. */
+export const ensureJarsForAdminServer = (): string => ensureJars(join(cache, 'zookeeper-admin-server'), adminServer)
+
 /** Like `ensureRelease`, for any user on any Linux. New jars go below `cacheFolder`. */
 export const downloadRelease = async (release: Release, cacheFolder: string): Promise<string> =>
   existsSync(releaseFolder(release))

@@ -52,6 +52,14 @@ public class KafkaClient {
           long time = System.currentTimeMillis() - ageMs;
           return producer.send(new ProducerRecord<>(topic, Integer.valueOf(words[2]), time, "", words[3])).get().offset();
         }
+      case "produce": // TOPIC:STOP_FILE; prints each number that was acknowledged, until the file exists
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+          for (int number = 1; !new java.io.File(words[2]).exists(); number++, Thread.sleep(100)) {
+            producer.send(new ProducerRecord<>(topic, "" + number, "" + number)).get();
+            System.out.println(number);
+          }
+        }
+        return "stopped";
       case "read": // TOPIC[:GROUP]; a group goes on where it stopped
         return String.join(" ", read(topic, words.length > 2 ? words[2] : null));
       case "in-sync": // TOPIC

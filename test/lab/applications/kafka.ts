@@ -1,5 +1,5 @@
 // Real Kafka brokers on plain hosts of a lab, one on each, and a client for them.
-import { copyFileSync, writeFileSync } from 'node:fs'
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { shellQuote } from '../../../src/base/text/shell-quote.ts'
 import { until } from '../deadline.ts'
@@ -59,6 +59,11 @@ async function installBroker(host: LabHost, id: number, zookeeper: string, broke
   await asRoot(host, `systemctl daemon-reload; ${id === 1 ? compile : ''}`)
 }
 
+export interface Producer {
+  /** Reads the topic, and returns the acknowledged messages that it lacks. Throws if a message was ever refused. */
+  stop(): Promise<{ readonly acknowledged: number; readonly unread: readonly string[] }>
+}
+
 export class Kafka {
   readonly hosts: readonly LabHost[]
   readonly ids: readonly number[]
@@ -91,10 +96,41 @@ export class Kafka {
 
   /** Runs commands of KafkaClient.java, and returns the answer to each. Throws if one fails. */
   async run(...commands: readonly string[]): Promise<readonly string[]> {
+    return (await asRoot(this.#host(1), this.#clientLine(commands))).split('\n').slice(0, -1)
+  }
+
+  /** Sends ten messages a second to a topic that exists, and ends once some are acknowledged. */
+  async startProducer(topic: string): Promise<Producer> {
+    const host = this.#host(1)
+    const unit = `lab-producer-${Date.now()}`
+    const [output, stopFile] = [`/var/lib/lab/${unit}.out`, `/var/lib/lab/${unit}.stop`]
+    const line = `exec ${this.#clientLine([`produce:${topic}:${stopFile}`])} >>${output}`
+    await asRoot(host, `: >${output}; systemd-run --quiet --unit=${unit} sh -c ${shellQuote(line)}`)
+    const lines = () => readFileSync(join(host.disk, output), 'utf8').split('\n').slice(0, -1)
+    const untilMore = async () => {
+      const wanted = lines().length + 10
+      const expectRunning = `systemctl is-active ${unit} || { journalctl -u ${unit} -n 30 >&2; false; }`
+      const look = async () => lines().length >= wanted || void (await asRoot(host, expectRunning))
+      await until('Kafka acknowledges more messages', 90, look, 500)
+    }
+    await untilMore()
+    return {
+      stop: async () => {
+        await untilMore()
+        await asRoot(host, `touch ${stopFile}`)
+        await until('the producer stops', 90, () => lines().at(-1) === 'stopped', 200)
+        const acknowledged = lines().slice(0, -1)
+        const [texts = ''] = await this.run(`read:${topic}`)
+        const read = new Set(texts.split(' '))
+        return { acknowledged: acknowledged.length, unread: acknowledged.filter(text => !read.has(text)) }
+      },
+    }
+  }
+
+  #clientLine(commands: readonly string[]): string {
     const servers = this.hosts.map(({ address }) => `${address}:9092`).join(',')
     const quiet = '-Dorg.slf4j.simpleLogger.defaultLogLevel=error'
-    const line = `${java} ${quiet} KafkaClient ${servers} ${commands.map(shellQuote).join(' ')}`
-    return (await asRoot(this.#host(1), line)).split('\n').slice(0, -1)
+    return `${java} ${quiet} KafkaClient ${servers} ${commands.map(shellQuote).join(' ')}`
   }
 
   #host(id: number): LabHost {

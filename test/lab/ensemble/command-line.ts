@@ -6,11 +6,15 @@ import type { Layout } from './layout.ts'
 export const ensembleUsage = `Flags of ensemble (one host is a standalone server):
   --version ${releases.join('|')}|debian
   --start unit|nohup, with debian also zookeeperd|zkServer.sh
+  --archive link|folder  --owner root|user  --own-jar; then --start unit|forking|zkServer.sh
   --unit NAME  --user NAME  --client-port PORT  --data-dir DIR  --data-log-dir DIR
   --dynamic  --by-address  --observer HOST  --set KEY=VALUE`
 
 export const ensembleFlags = {
   start: { type: 'string' },
+  archive: { type: 'string' },
+  owner: { type: 'string' },
+  'own-jar': { type: 'boolean' },
   user: { type: 'string' },
   'client-port': { type: 'string' },
   'data-dir': { type: 'string' },
@@ -24,6 +28,7 @@ export const ensembleFlags = {
 export const layoutOfFlags = (flags: Readonly<Record<string, unknown>>): Layout =>
   parseLayout({
     ...flags,
+    ownJar: flags['own-jar'],
     clientPort: flags['client-port'],
     dataDir: flags['data-dir'],
     dataLogDir: flags['data-log-dir'],

@@ -74,12 +74,15 @@ export class Ensemble {
 
 function commandsOf(layout: Layout): { readonly start: string; readonly stop: string } {
   const { start, unit, user } = layout
-  if (start === 'unit' || start === 'zookeeperd')
+  if (start === 'unit' || start === 'forking' || start === 'zookeeperd')
     return { start: `sudo systemctl start ${unit}`, stop: `sudo systemctl stop ${unit}` }
+  const byScript = layout.archive
+    ? `cd ${home}; bin/zkServer.sh start`
+    : 'cd /; /usr/share/zookeeper/bin/zkServer.sh start'
   const line =
     start === 'nohup'
       ? `cd ${home}; nohup java ${javaOptionsOf(layout)} -cp 'conf:lib/*' ${mainClass} conf/zoo.cfg >logs/out 2>&1 </dev/null &`
-      : 'cd /; /usr/share/zookeeper/bin/zkServer.sh start'
+      : byScript
   // Such hosts are containers, and see only their own processes.
   const stop = `for pid in $(pgrep -u ${user} -x java); do sudo kill $pid; sudo tail --pid=$pid -s 0.1 -f /dev/null; done`
   return { start: `sudo -u ${user} sh -c ${shellQuote(line)}`, stop }

@@ -1,18 +1,21 @@
 // Installs a ZooKeeper server on a plain host, as its administrator would.
 import { execFileSync } from 'node:child_process'
-import { copyFileSync, existsSync, mkdirSync, readdirSync } from 'node:fs'
+import { copyFileSync, existsSync, lstatSync, mkdirSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { shellQuote } from '../../../src/base/text/shell-quote.ts'
+import { type Archive, ensureArchive } from '../archive/archive.ts'
+import { logSettings } from '../archive/log-settings.ts'
+import { ensureOwnJar, ownJarName } from '../archive/own-jar.ts'
 import { cache, keepFirst } from '../debian-tree.ts'
 import type { LabHost } from '../lab.ts'
 import { ensureRelease } from '../zookeeper-releases.ts'
 import {
+  cheapJava,
   configFolder,
   home,
   isPackaged,
   javaOptionsOf,
   type Layout,
-  logSettings,
   memberLines,
   unitFile,
   zkCli,
@@ -34,9 +37,10 @@ export async function installServer(layout: Layout, host: LabHost, hosts: readon
   const { user, dataDir, dataLogDir = dataDir } = layout
   const conf = configFolder(layout)
   const folders = [dataDir, dataLogDir].map(shellQuote).join(' ')
-  if (existsSync(join(host.disk, home))) throw new Error(`${host.name} has a ZooKeeper server already.`)
+  if (lstatSync(join(host.disk, home), { throwIfNoEntry: false }))
+    throw new Error(`${host.name} has a ZooKeeper server already.`)
   const script = [
-    ...(isPackaged(layout) ? fromPackages(layout, host) : fromJars(layout, host)),
+    ...(isPackaged(layout) ? fromPackages(layout, host) : fromRelease(layout, host)),
     write(`${conf}/zoo.cfg`, ...zooCfg(layout, host, hosts)),
     `mkdir -p ${folders}`,
     `chown ${user}: ${folders}`,
@@ -46,13 +50,13 @@ export async function installServer(layout: Layout, host: LabHost, hosts: readon
     ...(layout.dynamic
       ? [write(`${conf}/zoo.cfg.dynamic`, ...memberLines(layout, hosts)), `chown -R ${user}: ${conf}/`]
       : []),
+    ...(layout.owner === 'user' ? [`chown -hR ${user}: ${home} ${home}/`] : []),
   ]
   await asRoot(host, script.join('\n'))
 }
 
-function fromJars(layout: Layout, host: LabHost): readonly string[] {
-  const { version, user, unit } = layout
-  if (version !== 'debian') copyFiles(ensureRelease(version), host, `${home}/lib`)
+function fromRelease(layout: Layout, host: LabHost): readonly string[] {
+  const { version, user, unit, archive, start } = layout
   const service = [
     write(`/etc/systemd/system/${unit}.service`, unitFile(layout)),
     `ln -s ../${unit}.service /etc/systemd/system/multi-user.target.wants/`,
@@ -60,13 +64,39 @@ function fromJars(layout: Layout, host: LabHost): readonly string[] {
   ]
   return [
     `id ${user} || useradd --system --user-group --home-dir ${home} --shell /usr/sbin/nologin ${user}`,
+    ...(archive && version !== 'debian' ? fromArchive(layout, ensureArchive(version), host) : fromJars(layout, host)),
+    write('/usr/bin/zkcli', '#!/bin/sh', `exec ${zkCli(layout, host)} "$@"`),
+    'chmod +x /usr/bin/zkcli',
+    ...(start === 'unit' || start === 'forking' ? service : []),
+  ]
+}
+
+function fromJars({ version, user }: Layout, host: LabHost): readonly string[] {
+  if (version !== 'debian') copyFiles(ensureRelease(version), host, `${home}/lib`)
+  return [
     `mkdir -p ${home}/conf ${home}/lib`,
     `install -d -o ${user} ${home}/logs`,
     ...(version === 'debian' ? [`ln -s /usr/share/java/zookeeper.jar ${home}/lib/`] : []),
-    write('/usr/bin/zkcli', '#!/bin/sh', `exec ${zkCli(layout, host)} "$@"`),
-    'chmod +x /usr/bin/zkcli',
-    ...Object.entries(logSettings).map(([name, text]) => write(`${home}/conf/${name}`, text)),
-    ...(layout.start === 'unit' ? service : []),
+    ...Object.entries(logSettings('WARN')).map(([name, text]) => write(`${home}/conf/${name}`, text)),
+  ]
+}
+
+function fromArchive(layout: Layout, { file, topFolder }: Archive, { disk }: LabHost): readonly string[] {
+  const { archive, owner, ownJar, user, javaOptions } = layout
+  mkdirSync(join(disk, 'opt'), { recursive: true })
+  execFileSync('tar', ['-xzf', file, '--no-same-owner', '-C', join(disk, 'opt')])
+  if (ownJar) copyFileSync(ensureOwnJar(), join(disk, 'opt', topFolder, 'lib', ownJarName))
+  const agent = ownJar ? [`-javaagent:${home}/lib/${ownJarName}`] : []
+  // The heap is left to the scripts, as most sites do.
+  const options = [...cheapJava.filter(option => !option.startsWith('-Xmx')), ...agent, ...javaOptions]
+  const logs = [
+    `install -d -o ${user} /var/log/zookeeper`,
+    write(`${home}/conf/zookeeper-env.sh`, 'ZOO_LOG_DIR=/var/log/zookeeper'),
+  ]
+  return [
+    archive === 'link' ? `ln -s ${topFolder} ${home}` : `mv /opt/${topFolder} ${home}`,
+    write(`${home}/conf/java.env`, `SERVER_JVMFLAGS="${options.join(' ')}"`, 'JMXDISABLE=true'),
+    ...(owner === 'root' ? logs : []),
   ]
 }
 

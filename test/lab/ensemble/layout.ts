@@ -7,8 +7,17 @@ export const layoutSchema = z
   .object({
     /** A release is a folder of jars; `debian` are the jars of Debian's package. */
     version: z.enum([...releases, 'debian']).default('3.9.5'),
-    /** `zookeeperd` and `zkServer.sh` install Debian's packages. The last two are typed into an ssh session. */
-    start: z.enum(['unit', 'zookeeperd', 'zkServer.sh', 'nohup']).optional(),
+    /** Installs the release's archive. /opt/zookeeper is a `link` to the archive's folder beside it, or that `folder`. */
+    archive: z.enum(['link', 'folder']).optional(),
+    /** Whose the archive's files are: root's, or those of the server's user. */
+    owner: z.enum(['root', 'user']).default('root'),
+    /** Adds a jar to the archive's lib/, without which the server does not start. */
+    ownJar: z.boolean().default(false),
+    /**
+     * With an archive, `unit` calls `zkServer.sh start-foreground`, and `forking` is a unit that calls `zkServer.sh start`.
+     * Without one, `zookeeperd` and `zkServer.sh` install Debian's packages. The last two are typed into an ssh session.
+     */
+    start: z.enum(['unit', 'forking', 'zookeeperd', 'zkServer.sh', 'nohup']).optional(),
     unit: z.string().default('zookeeper'),
     user: z.string().default('zookeeper'),
     clientPort: z.coerce.number().int().default(2181),
@@ -26,6 +35,14 @@ export const layoutSchema = z
   .transform(layout => ({ ...layout, start: layout.start ?? (layout.version === 'debian' ? 'zookeeperd' : 'unit') }))
   .refine(({ version, dynamic }) => !(dynamic && version === '3.4.14'), 'ZooKeeper 3.4 has no dynamicConfigFile')
   .refine(
+    ({ archive, version, start }) => !archive || (version !== 'debian' && start !== 'zookeeperd' && start !== 'nohup'),
+    'An archive is that of a release, and starts with unit, forking or zkServer.sh',
+  )
+  .refine(
+    ({ archive, owner, ownJar, start }) => archive || (owner === 'root' && !ownJar && start !== 'forking'),
+    'An owner, an own jar and a forking unit need an archive',
+  )
+  .refine(
     layout =>
       !isPackaged(layout) ||
       (layout.version === 'debian' && layout.unit === 'zookeeper' && layout.user === 'zookeeper'),
@@ -38,8 +55,13 @@ export type Layout = z.output<typeof layoutSchema>
 export const home = '/opt/zookeeper'
 export const mainClass = 'org.apache.zookeeper.server.quorum.QuorumPeerMain'
 
-export const isPackaged = ({ start }: { readonly start: string }): boolean =>
-  start === 'zookeeperd' || start === 'zkServer.sh'
+export const isPackaged = ({
+  start,
+  archive,
+}: {
+  readonly start: string
+  readonly archive?: string | undefined
+}): boolean => start === 'zookeeperd' || (start === 'zkServer.sh' && !archive)
 export const configFolder = (layout: Layout): string => (isPackaged(layout) ? '/etc/zookeeper/conf' : `${home}/conf`)
 
 /** Many servers share one machine. */
@@ -70,13 +92,22 @@ export const zooCfg = (layout: Layout, host: NodeSpec, hosts: readonly NodeSpec[
   ...layout.settings,
 ]
 
+function execLines(layout: Layout): string {
+  if (!layout.archive)
+    return `ExecStart=/usr/bin/java ${javaOptionsOf(layout)} -cp "${home}/conf:${home}/lib/*" ${mainClass} ${home}/conf/zoo.cfg`
+  const script = `${home}/bin/zkServer.sh`
+  return layout.start === 'forking'
+    ? `Type=forking\nWorkingDirectory=${home}\nExecStart=${script} start\nExecStop=${script} stop`
+    : `ExecStart=${script} start-foreground`
+}
+
 export const unitFile = (layout: Layout): string => `[Unit]
 Description=Apache ZooKeeper
 After=network.target
 
 [Service]
 User=${layout.user}
-ExecStart=/usr/bin/java ${javaOptionsOf(layout)} -cp "${home}/conf:${home}/lib/*" ${mainClass} ${home}/conf/zoo.cfg
+${execLines(layout)}
 SuccessExitStatus=143
 Restart=on-failure
 
@@ -85,17 +116,4 @@ WantedBy=multi-user.target`
 
 /** ZooKeeper's own client, as zkCli.sh starts it. */
 export const zkCli = ({ clientPort }: Layout, { name }: NodeSpec): string =>
-  `java ${cheapJava.join(' ')} -cp '${home}/conf:${home}/lib/*:/usr/share/java/commons-cli.jar' org.apache.zookeeper.ZooKeeperMain -server ${name}:${clientPort}`
-
-/** Without them, log4j says nothing and logback everything. */
-export const logSettings: Readonly<Record<string, string>> = {
-  'log4j.properties': `log4j.rootLogger=WARN, console
-log4j.appender.console=org.apache.log4j.ConsoleAppender
-log4j.appender.console.layout=org.apache.log4j.SimpleLayout`,
-  'logback.xml': `<configuration>
-  <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
-    <encoder><pattern>%level %logger{0} - %msg%n</pattern></encoder>
-  </appender>
-  <root level="WARN"><appender-ref ref="console"/></root>
-</configuration>`,
-}
+  `java ${cheapJava.join(' ')} -cp '${home}/conf:${home}/*:${home}/lib/*:/usr/share/java/commons-cli.jar' org.apache.zookeeper.ZooKeeperMain -server ${name}:${clientPort}`

@@ -76,6 +76,12 @@ export async function servedTree(ensemble: Ensemble, member?: string, path = top
   return new Map(JSON.parse(await asRoot(host, `${program} read ${path}`)))
 }
 
+/** The paths directly below a znode, as a member serves them. */
+export async function servedChildren(ensemble: Ensemble, member: string, path: string): Promise<readonly string[]> {
+  const { host, program } = clientOn(ensemble, member)
+  return JSON.parse(await asRoot(host, `${program} list ${path}`))
+}
+
 /** One transaction, which is in no record. */
 export async function writeTo(ensemble: Ensemble, ...changes: readonly Change[]): Promise<Transaction> {
   const { host, program } = clientOn(ensemble)

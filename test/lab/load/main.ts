@@ -1,4 +1,4 @@
-// Runs on a host of the lab, for load.ts. Usage: main.ts ADDRESS PORT (load JSON | read PATH | write JSON)
+// Runs on a host of the lab, for load.ts. Usage: main.ts ADDRESS PORT (load JSON | read PATH | list PATH | write JSON)
 import { Client } from './client.ts'
 import type { Znode } from './record.ts'
 import { writeUntil } from './writer.ts'
@@ -22,6 +22,9 @@ if (verb === 'load') {
   const stop = new AbortController()
   process.on('SIGTERM', () => stop.abort())
   await writeUntil(stop.signal, client, JSON.parse(argument))
+} else if (verb === 'list') {
+  console.log(JSON.stringify(await client.children(argument)))
+  await client.close()
 } else {
   console.log(JSON.stringify(await (verb === 'read' ? read(argument) : client.write(JSON.parse(argument)))))
   await client.close()
