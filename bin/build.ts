@@ -32,6 +32,11 @@ const groups = [
   // Nothing of ours: a group takes in all that its modules import, and then every command would load the SDK.
   { name: 'aws-sdk', test: /node_modules\/@(aws-sdk|smithy)\//, priority: 3 },
   { name: 'config', test: /node_modules\/(zod|yaml)\/|\/src\/cluster\/config\/load/, priority: 2 },
+  // Each of these is the modules that it names, and what they import but the groups above lack.
+  { name: 'base', test: /\/src\/(base\/|cli\/(run-flags|argument|table))/, priority: 1.4 },
+  { name: 'inspect', test: /\/src\/backup\/inspect\/zookeeper\.ts/, priority: 1.3 },
+  { name: 'cluster', test: /\/src\/(cluster\/open|backup\/copy\/list)\.ts/, priority: 1.2 },
+  { name: 'runs', test: /\/src\/runs\/(start|report)\.ts/, priority: 1.1 },
 ]
 
 /** `import 'node:http'` also loads Node's WebSocket client, which takes 50 ms. `getBuiltinModule` does not. */
@@ -47,6 +52,8 @@ async function bundle(): Promise<RolldownOutput> {
     input: entries(),
     platform: 'node',
     plugins: [lightHttp],
+    // A dynamic import still saves a checkout from loading the module.
+    checks: { ineffectiveDynamicImport: false },
     resolve: { mainFields: ['module', 'main'] },
     // Optional native parts of ssh2: it does without them.
     external: [/\.node$/, 'cpu-features'],

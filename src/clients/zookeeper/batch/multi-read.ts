@@ -9,6 +9,9 @@ import type { FrameWriter } from './frame-writer.ts'
 import { opCodes } from './protocol.ts'
 import { statBytes } from './stat.ts'
 
+/** What a request needs for each znode, besides its path. */
+export const requestBytesPerZnode = 14
+
 export interface ReadZnode {
   readonly path: ByteString
   /** 0, or the reason why there is neither data nor a stat. */
@@ -33,11 +36,7 @@ export function readZnodesAtOnce<T>(
   onAnswer: () => T,
 ): Promise<MultiReadResult<T>> {
   const { promise, resolve, reject } = Promise.withResolvers<MultiReadResult<T>>()
-  const write = (to: FrameWriter) => {
-    for (const path of paths) to.int(opCodes.getData).boolean(false).int(-1).string(path).boolean(false)
-    to.int(-1).boolean(true).int(-1)
-  }
-  client.ask(opCodes.multiRead, write, (error, body, zxid) => {
+  client.ask(opCodes.multiRead, encodeRequest(paths), (error, body, zxid) => {
     if (error !== 0) return reject(toZookeeperError(error, `read of ${paths.length} znodes`, client.why ?? ''))
     try {
       resolve({ zxid, znodes: paths.map(path => readPart(body, path)), atAnswer: onAnswer() })
@@ -48,11 +47,31 @@ export function readZnodesAtOnce<T>(
   return promise
 }
 
+export interface QueuedRead {
+  readonly path: ByteString
+  /** Called once, before any later event or response is handled. `zxid` is the state from which the znode was read. */
+  readonly onRead: (znode: ReadZnode, zxid: bigint) => void
+}
+
+/** An error of the whole request is reported to each read. */
+export function askMultiRead(client: BatchClient, reads: readonly QueuedRead[]): void {
+  client.ask(opCodes.multiRead, encodeRequest(reads.map(({ path }) => path)), (error, body, zxid) => {
+    for (const { path, onRead } of reads) onRead(error === 0 ? readPart(body, path) : toFailedRead(path, error), zxid)
+  })
+}
+
+const encodeRequest = (paths: readonly ByteString[]) => (to: FrameWriter) => {
+  for (const path of paths) to.int(opCodes.getData).boolean(false).int(-1).string(path).boolean(false)
+  to.int(-1).boolean(true).int(-1)
+}
+
+const toFailedRead = (path: ByteString, error: number): ReadZnode => ({ path, error, data: null, stat: Buffer.of() })
+
 function readPart(from: JuteReader, path: ByteString): ReadZnode {
   const type = from.int()
   const isEnd = from.boolean()
   const error = from.int()
-  if (!isEnd && type === opCodes.error && error !== 0) return { path, error: from.int(), data: null, stat: Buffer.of() }
+  if (!isEnd && type === opCodes.error && error !== 0) return toFailedRead(path, from.int())
   const data = type === opCodes.getData ? from.buffer() : undefined
   if (isEnd || data === undefined || from.left < statBytes)
     throw new ZookeeperProtocolError(`the answer to a multiRead lacks ${path}`)

@@ -21,6 +21,7 @@ export const readAclVersion = (stat: Buffer): number => stat.readInt32BE(40)
  * Returns the owning session, or 0. Containers and TTL znodes also give 0, because the API shows them as persistent.
  */
 export const readEphemeralOwner = (stat: Buffer): bigint => stat.readBigUInt64BE(44)
+export const readDataLength = (stat: Buffer): number => stat.readInt32BE(52)
 export const readChildCount = (stat: Buffer): number => stat.readInt32BE(56)
 
 /**

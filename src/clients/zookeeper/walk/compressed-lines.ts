@@ -1,6 +1,6 @@
 // Buffers output lines in compressed form until all of them are known.
 import { promisify } from 'node:util'
-import { zstdCompressSync, zstdDecompress } from 'node:zlib'
+import { constants, zstdCompressSync, zstdDecompress } from 'node:zlib'
 import { type SpilledBytes, SpillFile } from './spill-file.ts'
 
 const pieceBytes = 256 * 1024
@@ -8,6 +8,7 @@ const pieceBytes = 256 * 1024
 const defaultMaxHeldBytes = 8 * 1024 * 1024
 const newline = 10
 
+const quickly = { params: { [constants.ZSTD_c_compressionLevel]: 1 } }
 const decompress = promisify(zstdDecompress)
 
 export class CompressedLineBuffer {
@@ -37,7 +38,7 @@ export class CompressedLineBuffer {
 
   #flush(): void {
     if (this.#piece.length === 0) return
-    const compressed = zstdCompressSync(`${this.#piece.join('\n')}\n`)
+    const compressed = zstdCompressSync(`${this.#piece.join('\n')}\n`, quickly)
     const spilled = this.#heldBytes + compressed.length > this.#maxHeldBytes ? this.#file.write(compressed) : undefined
     if (!spilled) this.#heldBytes += compressed.length
     this.#pieces.push(spilled ?? compressed)

@@ -4,7 +4,7 @@
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import { dcosctlZnodePath, getParentZnodePath } from '../../../formats/zookeeper/znode-path.ts'
 import type { BatchClient } from '../batch/client.ts'
-import { type ReadZnode, readZnodesAtOnce } from '../batch/multi-read.ts'
+import { type ReadZnode, readZnodesAtOnce, requestBytesPerZnode } from '../batch/multi-read.ts'
 import { opCodes, readAcl } from '../batch/protocol.ts'
 import { readAclVersion, readCzxid } from '../batch/stat.ts'
 import { toZookeeperError, zookeeperErrorCodes } from '../session/errors.ts'
@@ -27,7 +27,6 @@ export const defaultCutLimits: CutLimits = { maxZnodesAtOnce: 2000, minRounds: 1
 
 /** A server drops a client whose request exceeds jute.maxbuffer, which is 1 MiB unless it was changed. */
 const maxRequestBytes = 128 * 1024
-const requestBytesPerZnode = 14
 /** The server builds an answer in memory, and holds up all writes meanwhile. */
 const maxResponseBytes = 4 * 1024 * 1024
 const maxCatchUpPasses = 5
@@ -90,7 +89,7 @@ export class WatchedCopier {
   async run(first: bigint): Promise<CopyResult> {
     this.#client.onWatchEvent = (type, path) => this.#log.record(type, path)
     try {
-      await this.#copy.read(this.#client, ['/'])
+      await this.#copy.read(this.#client, ['/'], { hasMultiRead: true })
       for (let audits = 1; ; audits++) {
         const cut = await this.#findCut()
         if (cut.zxid === first) return { first, zxid: first, unproven: [...cut.missed], unchecked: 0 }
@@ -211,7 +210,10 @@ export class WatchedCopier {
 
   /** Finds the znodes whose stat the events do not explain: their ACL was set, or they have children hidden from us. */
   async #audit({ missed, hasDcosctlZnode }: Cut) {
-    const { changed, gone, unchecked } = await findChangedZnodes(this.#client, this.#copy, this.#log.changes)
+    const { changed, gone, unchecked } = await findChangedZnodes(this.#client, this.#copy, {
+      expected: this.#log.changes,
+      hasMultiRead: true,
+    })
     const parentsOfMissed = new Set([...missed].map(getParentZnodePath))
     const miscounted = this.#copy.findWrongChildCounts(Number(hasDcosctlZnode))
     const suspects = new Set([...changed, ...gone, ...miscounted.filter(path => !parentsOfMissed.has(path))])

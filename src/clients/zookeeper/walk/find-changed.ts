@@ -1,9 +1,10 @@
-// Finds the znodes that changed since they were read, with one small request each. Every change raises a version or
-// leaves a new zxid.
+// Finds the znodes that changed since they were read, by their stats. Every change raises a version or leaves a new zxid.
 
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import type { BatchClient } from '../batch/client.ts'
+import type { ReadZnode } from '../batch/multi-read.ts'
 import { opCodes } from '../batch/protocol.ts'
+import { ZnodeReadQueue } from '../batch/read-queue.ts'
 import { statBytes } from '../batch/stat.ts'
 import { toZookeeperError, zookeeperErrorCodes } from '../session/errors.ts'
 import type { ChangesByPath, ZnodeChanges } from './change-log.ts'
@@ -35,42 +36,63 @@ export function isStatAsExpected(copied: CopiedZnode, stat: Buffer, changes?: Re
   )
 }
 
+interface RecheckOptions {
+  /** Changes that do not count. They may grow meanwhile, and are consulted at each answer. */
+  readonly expected?: ChangesByPath
+  /** True if the server is known to be 3.6 or later. */
+  readonly hasMultiRead?: boolean
+}
+
+/** multiRead gives no stat without the data. Up to this size, that still costs less than a request for the stat. */
+const maxRereadBytes = 1024
+/** The most znodes that are asked for and not answered yet, which bounds the answers that wait in the server. */
+const maxPendingZnodes = 2000
+
 /**
- * Checks every znode of the copy again, and returns those that have changed or are gone. The changes in `expected` do
- * not count. It may grow meanwhile, and is consulted at each answer.
+ * Checks every znode of the copy again, and returns those that have changed or are gone.
  * @throws ZookeeperConnectionLostError, ZooKeeperError
  */
 export async function findChangedZnodes(
   client: BatchClient,
   copy: ZnodeCopy,
-  expected: ChangesByPath = new Map(),
+  { expected = new Map(), hasMultiRead = false }: RecheckOptions = {},
 ): Promise<ZnodeRecheckResult> {
   await client.sync()
   const changed: ByteString[] = []
   const gone: ByteString[] = []
   let unchecked = 0
   let last = 0n
+  let pending = 0
   const paths = copy.paths()
+  const queue = new ZnodeReadQueue(client)
   let hasMore = true
   const { promise, resolve, reject } = Promise.withResolvers<void>()
-  const look = (path: ByteString) =>
-    client.askPath(opCodes.exists, path, (error, body, zxid) => {
-      if (zxid > last) last = zxid
-      const changes = expected.get(path)
-      if (error !== 0 && error !== zookeeperErrorCodes.noNode && error !== zookeeperErrorCodes.noAuth)
-        return reject(toZookeeperError(error, `exists ${path} on ${client.to}`, client.why ?? ''))
-      const copied = copy.get(path)
-      if (changes?.wasDeleted) unchecked++
-      else if (error === zookeeperErrorCodes.noNode) gone.push(path)
-      else if (error !== 0 || !copied) changed.push(path)
-      else if (!isStatAsExpected(copied, body.bytes.subarray(body.at, body.at + statBytes), changes)) changed.push(path)
-    })
+  const compare = ({ path, error, stat }: Omit<ReadZnode, 'data'>, zxid: bigint) => {
+    pending--
+    if (zxid > last) last = zxid
+    const changes = expected.get(path)
+    if (error !== 0 && error !== zookeeperErrorCodes.noNode && error !== zookeeperErrorCodes.noAuth)
+      return reject(toZookeeperError(error, `exists ${path} on ${client.to}`, client.why ?? ''))
+    const copied = copy.get(path)
+    if (changes?.wasDeleted) unchecked++
+    else if (error === zookeeperErrorCodes.noNode) gone.push(path)
+    else if (error !== 0 || !copied || !isStatAsExpected(copied, stat, changes)) changed.push(path)
+  }
+  const look = (path: ByteString) => {
+    pending++
+    const dataBytes = copy.getDataBytes(path)
+    if (hasMultiRead && dataBytes <= maxRereadBytes) return queue.add(path, dataBytes, compare)
+    client.askPath(opCodes.exists, path, (error, body, zxid) =>
+      compare({ path, error, stat: body.bytes.subarray(body.at, body.at + statBytes) }, zxid),
+    )
+  }
   const goOn = () => {
-    while (hasMore && client.room > 0) {
+    while (hasMore && client.room > 0 && pending < maxPendingZnodes) {
       const next = paths.next()
       if (next.done) hasMore = false
       else look(next.value)
     }
+    if (!hasMore) queue.flush()
     client.send()
     if (!hasMore && client.outstanding === 0) resolve()
   }

@@ -1,12 +1,20 @@
 // Reads a subtree of ZooKeeper, with hundreds of requests at once. A leaf needs only two requests, because its stat
 // shows that it has no children. If a child is created later, the parent's pzxid shows it, and the znode counts as
-// changed.
+// changed. With multiRead, only its ACL needs a request of its own.
 
 import type { Acl } from '../../../formats/zookeeper/acl.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import type { BatchClient, BatchReplyHandler } from '../batch/client.ts'
 import { opCodes, readAcl } from '../batch/protocol.ts'
-import { hasZnodeChangedAfterZxid, readAclVersion, readChildCount, readCzxid, statBytes } from '../batch/stat.ts'
+import { ZnodeReadQueue } from '../batch/read-queue.ts'
+import {
+  hasZnodeChangedAfterZxid,
+  readAclVersion,
+  readChildCount,
+  readCzxid,
+  readDataLength,
+  statBytes,
+} from '../batch/stat.ts'
 import { toZookeeperError, ZookeeperConnectionLostError, zookeeperErrorCodes } from '../session/errors.ts'
 import { ConsistencyTracker } from './consistency.ts'
 import { PathStack } from './path-stack.ts'
@@ -25,6 +33,8 @@ export interface WalkOptions {
   readonly wanted?: (path: ByteString) => boolean
   /** Reads only the given znodes, without their children, and without waiting for the server to catch up. */
   readonly isShallow?: boolean
+  /** True if the server is known to be 3.6 or later. An older one hangs up on a multiRead. */
+  readonly hasMultiRead?: boolean
   /**
    * Called for each znode, parents before children. Data and stat are views into a shared buffer, so copy what you
    * keep.
@@ -48,12 +58,13 @@ const refillDivisor = 4
 export async function walkZnodes(
   client: BatchClient,
   from: ByteString | readonly ByteString[],
-  { wanted, isShallow = false, onZnode }: WalkOptions,
+  { wanted, isShallow = false, hasMultiRead = false, onZnode }: WalkOptions,
 ): Promise<ZnodeWalkResult> {
   if (!isShallow) await client.sync()
   const bounds = new ConsistencyTracker()
   const unreadable: ByteString[] = []
   const waiting = new PathStack(typeof from === 'string' ? [from] : from, wanted)
+  const queue = new ZnodeReadQueue(client)
   const { promise, resolve, reject } = Promise.withResolvers<void>()
 
   const refused = (what: string, path: ByteString, error: number): void => {
@@ -66,7 +77,12 @@ export async function walkZnodes(
     } else reject(toZookeeperError(error, `${what} ${path}`, client.why ?? ''))
   }
 
-  function read(path: ByteString): void {
+  function gotData(path: ByteString, stat: Buffer): void {
+    if (hasZnodeChangedAfterZxid(stat, bounds.first)) bounds.changed(path)
+    if (!isShallow && readChildCount(stat) > 0) client.askPath(opCodes.getChildren2, path, children(path))
+  }
+
+  function readInTwoRequests(path: ByteString): void {
     let data: Buffer | null = null
     let stat: Buffer | undefined
     client.askPath(opCodes.getData, path, (error, body, zxid) => {
@@ -74,8 +90,7 @@ export async function walkZnodes(
       if (error !== 0) return refused('get', path, error)
       data = body.buffer()
       stat = body.bytes.subarray(body.at, body.at + statBytes)
-      if (hasZnodeChangedAfterZxid(stat, bounds.first)) bounds.changed(path)
-      if (!isShallow && readChildCount(stat) > 0) client.askPath(opCodes.getChildren2, path, children(path))
+      gotData(path, stat)
     })
     client.askPath(opCodes.getAcl, path, (error, body, zxid) => {
       bounds.heard(zxid)
@@ -83,8 +98,7 @@ export async function walkZnodes(
       if (error !== 0) return refused('getAcl', path, error)
       const acl = readAcl(body)
       const later = body.bytes.subarray(body.end - statBytes, body.end)
-      // The znode was deleted and recreated between the two responses, or got another ACL, so read both again.
-      if (readCzxid(later) !== readCzxid(stat) || readAclVersion(later) !== readAclVersion(stat)) {
+      if (!haveSameAcl(stat, later)) {
         bounds.changed(path)
         waiting.push(path)
         return
@@ -92,6 +106,29 @@ export async function walkZnodes(
       onZnode({ path, data, acl, stat })
     })
   }
+
+  // The ACL comes first, because its stat tells how much data the multiRead will bring.
+  function readAclAndQueue(path: ByteString): void {
+    client.askPath(opCodes.getAcl, path, (error, body, zxid) => {
+      bounds.heard(zxid)
+      if (error !== 0) return refused('getAcl', path, error)
+      const stat = body.bytes.subarray(body.end - statBytes, body.end)
+      const acl = readAcl(body)
+      queue.add(path, readDataLength(stat), ({ error, data, stat: later }, zxid) => {
+        bounds.heard(zxid)
+        if (error !== 0) return refused('get', path, error)
+        if (!haveSameAcl(stat, later)) {
+          bounds.changed(path)
+          // Two requests in one packet leave a busy znode less time to change again.
+          return readInTwoRequests(path)
+        }
+        gotData(path, later)
+        onZnode({ path, data, acl, stat: later })
+      })
+    })
+  }
+
+  const read = hasMultiRead ? readAclAndQueue : readInTwoRequests
 
   const children =
     (path: ByteString): BatchReplyHandler =>
@@ -112,8 +149,13 @@ export async function walkZnodes(
       }
       client.send()
     }
+    if (queue.size >= client.outstanding) queue.flush()
     if (client.outstanding === 0 && waiting.isEmpty) resolve()
   }
   await client.pumpRequests(goOn, promise)
   return { bounds, unreadable }
 }
+
+/** False if the znode was deleted and created again between the two stats, or got another ACL. */
+const haveSameAcl = (earlier: Buffer, later: Buffer): boolean =>
+  readCzxid(later) === readCzxid(earlier) && readAclVersion(later) === readAclVersion(earlier)

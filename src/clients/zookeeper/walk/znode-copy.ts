@@ -79,11 +79,11 @@ export class ZnodeCopy {
   async read(
     client: BatchClient,
     paths: readonly ByteString[],
-    { isShallow = false, onZnode }: Partial<Pick<WalkOptions, 'isShallow' | 'onZnode'>> = {},
+    { onZnode, ...options }: Partial<Omit<WalkOptions, 'wanted'>> = {},
   ): Promise<ConsistencyTracker> {
     const masked: ByteString[] = []
     const { bounds, unreadable } = await walkZnodes(client, paths, {
-      isShallow,
+      ...options,
       wanted: path => path !== dcosctlZnodePath && !this.has(path),
       onZnode: znode => {
         if (hasMaskedAclPasswordDigest(znode.acl)) masked.push(znode.path)

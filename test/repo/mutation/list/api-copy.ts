@@ -33,6 +33,15 @@ export const apiCopyMutations: readonly Mutation[] = [
     testTitle: 'which fires no event',
   },
   {
+    name: 'api-copy/acl-of-other-znode',
+    rule: 'An ACL is stored only with the data of the same znode.',
+    file: 'src/clients/zookeeper/walk/walk.ts',
+    find: 'if (!haveSameAcl(stat, later)) {\n          bounds.changed(path)\n          //',
+    replace: 'if (false) {\n          //',
+    tests,
+    testTitle: 'between the reads of its ACL and its data',
+  },
+  {
     name: 'api-copy/hidden-child',
     rule: 'A child that fired no event is found by the count in its parent.',
     file: copier,

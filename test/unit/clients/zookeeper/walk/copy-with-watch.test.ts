@@ -27,8 +27,11 @@ import {
   write,
 } from './write-load.ts'
 
+/** What the first request of a packet is for. */
+type Step = 'watch' | 'sync' | 'acls' | 'data' | 'cut' | 'audit' | 'other'
+
 /** Runs before a packet of requests reaches the server. It may change the packet. */
-type Interference = (firstType: number, packet: Buffer, line: Duplex) => Promise<unknown> | undefined
+type Interference = (step: Step, packet: Buffer, line: Duplex) => Promise<unknown> | undefined
 
 interface CopyOptions {
   readonly limits?: Partial<CutLimits>
@@ -40,8 +43,18 @@ const typeOffset = 8
 const hidden = [{ perms: 31, scheme: 'digest', id: digestOf('operator:secret') }]
 const readable = (mark: number) => [...open, { perms: 1, scheme: 'ip', id: `10.0.0.${mark}` }]
 
-/** Interferes before the first packet of that type. */
-function once(type: number, act: (line: Duplex) => Promise<unknown> | undefined): Interference {
+function getStep(packet: Buffer, previous: Step): Step {
+  const type = packet.readInt32BE(typeOffset)
+  if (type === opCodes.addWatch) return 'watch'
+  if (type === opCodes.sync) return 'sync'
+  if (type === opCodes.getAcl) return 'acls'
+  if (type !== opCodes.multiRead && type !== opCodes.exists) return 'other'
+  if (packet.includes('/dcosctl')) return 'cut'
+  return previous === 'sync' || previous === 'audit' ? 'audit' : 'data'
+}
+
+/** Interferes before the first packet of that step. */
+function once(type: Step, act: (line: Duplex) => Promise<unknown> | undefined): Interference {
   let isDone = false
   return (seen, _packet, line) => {
     if (seen !== type || isDone) return undefined
@@ -59,10 +72,12 @@ describe('a copy with a watch', unless(ensembleUnavailable), () => {
 
   async function connect(interfere: Interference, timeoutMs: number): Promise<Duplex> {
     const far = await server.member.connect(timeoutMs)
+    let step: Step = 'other'
     const near: Duplex = new Duplex({
       read() {},
       write(packet: Buffer, _encoding, done) {
-        Promise.resolve(interfere(packet.readInt32BE(typeOffset), packet, near)).then(() => {
+        step = getStep(packet, step)
+        Promise.resolve(interfere(step, packet, near)).then(() => {
           far.write(packet)
           done()
         }, done)
@@ -123,7 +138,7 @@ describe('a copy with a watch', unless(ensembleUnavailable), () => {
     await write(writer, toCreate('/box', '', createFlags.container))
 
     await expectExact(
-      once(opCodes.multiRead, async () => {
+      once('cut', async () => {
         await leaving.close()
         await write(writer, toCreate('/box/thing'), toCreate('/dcosctl'), toCreate('/dcosctl/claim'))
       }),
@@ -135,17 +150,17 @@ describe('a copy with a watch', unless(ensembleUnavailable), () => {
     await write(writer, toCreate('/long'), ...paths.map(path => toCreate(path)))
     const twice = [...paths, ...paths].map(path => toSet(path, 'new'))
 
-    await expectExact(once(opCodes.getData, () => write(writer, ...twice)))
+    await expectExact(once('acls', () => write(writer, ...twice)))
 
     await write(writer, ...paths.map(toDelete))
   })
 
   test.each([
-    ['before the cut', opCodes.multiRead],
-    ['after the cut', opCodes.exists],
-  ])('has the right ACL if one is set %s, which fires no event', async (_when, type) => {
+    ['before the cut', 'cut'],
+    ['after the cut', 'audit'],
+  ] as const)('has the right ACL if one is set %s, which fires no event', async (_when, type) => {
     await write(writer, toCreate(`/acl-${type}`))
-    const elsewhere = once(opCodes.getData, () => write(writer, toSet('/', 'busy')))
+    const elsewhere = once('acls', () => write(writer, toSet('/', 'busy')))
     const setAcl = once(type, () => write(writer, toSetAcl(`/acl-${type}`, readable(1))))
 
     await expectExact((...packet) => elsewhere(...packet) ?? setAcl(...packet))
@@ -160,11 +175,40 @@ describe('a copy with a watch', unless(ensembleUnavailable), () => {
     let step = 0
 
     await expectExact(type => {
-      if (step === 0 && type === opCodes.multiRead) return ++step ? write(writer, toSet('/late', 'changed')) : undefined
+      if (step === 0 && type === 'cut') return ++step ? write(writer, toSet('/late', 'changed')) : undefined
       return step === 1 && ++step ? write(writer, late) : undefined
     })
 
     await write(writer, toDelete('/late'))
+  })
+
+  test.each([
+    ['gets an ACL', toSetAcl('/early', readable(4))],
+    ['is replaced', toMulti([toDelete('/early'), toCreate('/early', 'another', 0, readable(5))])],
+    ['gets a child', toCreate('/early/child')],
+    ['is deleted', toDelete('/early')],
+  ])('is exact if a znode %s between the reads of its ACL and its data', async (_what, change) => {
+    await write(writer, toCreate('/early'))
+    let isChanged = false
+
+    await expectExact((step, packet) => {
+      if (isChanged || step !== 'data' || !packet.includes('/early')) return undefined
+      isChanged = true
+      return write(writer, change)
+    })
+
+    expect(isChanged).toBe(true)
+    for (const path of ['/early/child', '/early']) await write(writer, toDelete(path)).catch(() => {})
+  })
+
+  test('has the right ACL of a large znode, whose data the last pass does not read again', async () => {
+    await write(writer, toCreate('/large', 'x'.repeat(200_000)))
+    const elsewhere = once('acls', () => write(writer, toSet('/', 'busy')))
+    const setAcl = once('cut', () => write(writer, toSetAcl('/large', readable(6))))
+
+    await expectExact((...packet) => elsewhere(...packet) ?? setAcl(...packet))
+
+    await write(writer, toDelete('/large'))
   })
 
   test('is exact if a lock is deleted and created again before every packet', async () => {
@@ -181,21 +225,19 @@ describe('a copy with a watch', unless(ensembleUnavailable), () => {
   test('names a znode whose ACL is set again and again', async () => {
     await write(writer, toCreate('/restless'))
 
-    const copied = await copy(type =>
-      type === opCodes.multiRead ? write(writer, toSetAcl('/restless', readable(3))) : undefined,
-    )
+    const copied = await copy(type => (type === 'cut' ? write(writer, toSetAcl('/restless', readable(3))) : undefined))
 
     expect(copied.unproven).toEqual(['/restless'])
   })
 
   test('counts the znodes that were deleted before their ACL was checked', async () => {
     await write(writer, toCreate('/brief'))
-    const elsewhere = once(opCodes.getData, () => write(writer, toSet('/', 'busy')))
+    const elsewhere = once('acls', () => write(writer, toSet('/', 'busy')))
     let hasCut = false
-    const remove = once(opCodes.sync, () => write(writer, toDelete('/brief')))
+    const remove = once('sync', () => write(writer, toDelete('/brief')))
 
     const copied = await expectExact((type, ...rest) => {
-      hasCut ||= type === opCodes.multiRead
+      hasCut ||= type === 'cut'
       return hasCut ? remove(type, ...rest) : elsewhere(type, ...rest)
     })
 
@@ -208,7 +250,7 @@ describe('a copy with a watch', unless(ensembleUnavailable), () => {
   ])('fails if an unreadable znode is created during it, %s', async (_how, more) => {
     await write(writer, toCreate('/secrets'))
     try {
-      const creating = once(opCodes.multiRead, () => write(writer, toCreate('/secrets/new', '', 0, hidden), ...more))
+      const creating = once('cut', () => write(writer, toCreate('/secrets/new', '', 0, hidden), ...more))
 
       await expect(copy(creating)).rejects.toThrow("/secrets/new can't be read")
     } finally {
@@ -225,11 +267,11 @@ describe('a copy with a watch', unless(ensembleUnavailable), () => {
     }
   })
 
-  test.each([opCodes.addWatch, opCodes.getData, opCodes.multiRead, opCodes.exists])(
-    'gives no copy if the connection is lost at a request of type %i',
+  test.each(['watch', 'acls', 'data', 'cut', 'audit'] as const)(
+    'gives no copy if the connection is lost at the step %s',
     async type => {
       const lose = once(type, line => void line.destroy())
-      const busy = once(opCodes.sync, () => write(writer, toSet('/', 'busy')))
+      const busy = once('sync', () => write(writer, toSet('/', 'busy')))
 
       await expect(copy((...packet) => lose(...packet) ?? busy(...packet))).rejects.toThrow(
         ZookeeperConnectionLostError,
@@ -240,9 +282,7 @@ describe('a copy with a watch', unless(ensembleUnavailable), () => {
   test('reads again instead, if the server does not know the request for a watch', async () => {
     const unknownType = 999
 
-    const copied = await copy(
-      (type, packet) => void (type === opCodes.addWatch && packet.writeInt32BE(unknownType, typeOffset)),
-    )
+    const copied = await copy((type, packet) => void (type === 'watch' && packet.writeInt32BE(unknownType, typeOffset)))
 
     expect([copied.method, copied.claim.claim, await differences(copied)]).toEqual(['reread', 'exact', []])
   })
@@ -266,6 +306,25 @@ describe('a copy with a watch', unless(ensembleUnavailable), () => {
 
     for (const maxZnodesAtOnce of [2000, 2000, 2000, 12, 3, 0])
       await expectExact(() => load.step(load.random(7)), { limits: { maxZnodesAtOnce } })
+  })
+
+  test('needs little more than one request for each small znode', async () => {
+    const paths = Array.from({ length: 2000 }, (_, at) => `/many/${at}`)
+    await write(writer, toCreate('/many'), ...paths.map(path => toCreate(path, 'small')))
+    const busy = once('acls', () => write(writer, toSet('/many', 'busy')))
+    let requests = 0
+
+    const { znodes } = await copy(
+      (step, packet, line) => {
+        for (let at = 0; at < packet.length; at += 4 + packet.readInt32BE(at)) requests++
+        return busy(step, packet, line)
+      },
+      { chroot: '/many' },
+    )
+
+    expect(znodes).toBe(2001)
+    expect(requests).toBeLessThan(2200)
+    await write(writer, ...paths.map(toDelete))
   })
 
   test('is exact while a client writes as fast as the server answers', async () => {

@@ -1,0 +1,46 @@
+// Packs many getData requests into one multiRead (ZooKeeper 3.6). A server passes each request between several threads,
+// which costs it ten times as much as reading a small znode.
+
+import type { ByteString } from '../../../formats/zookeeper/jute.ts'
+import type { BatchClient } from './client.ts'
+import { askMultiRead, type QueuedRead, requestBytesPerZnode } from './multi-read.ts'
+
+/** The server holds up all writes while it answers a request, and builds the answer in memory. */
+const maxZnodes = 100
+const maxRequestBytes = 32 * 1024
+const maxDataBytes = 128 * 1024
+
+export class ZnodeReadQueue {
+  readonly #client: BatchClient
+  #reads: QueuedRead[] = []
+  #requestBytes = 0
+  #dataBytes = 0
+
+  constructor(client: BatchClient) {
+    this.#client = client
+  }
+
+  /** The number of znodes that were not asked for yet. */
+  get size(): number {
+    return this.#reads.length
+  }
+
+  /** `dataBytes` is the size that the znode's data had when it was last seen. */
+  add(path: ByteString, dataBytes: number, onRead: QueuedRead['onRead']): void {
+    const requestBytes = requestBytesPerZnode + this.#client.chroot.length + path.length
+    const fits = this.#requestBytes + requestBytes <= maxRequestBytes && this.#dataBytes + dataBytes <= maxDataBytes
+    if (!fits || this.size === maxZnodes) this.flush()
+    this.#reads.push({ path, onRead })
+    this.#requestBytes += requestBytes
+    this.#dataBytes += dataBytes
+  }
+
+  flush(): void {
+    const reads = this.#reads
+    if (reads.length === 0) return
+    this.#reads = []
+    this.#requestBytes = 0
+    this.#dataBytes = 0
+    askMultiRead(this.#client, reads)
+  }
+}
