@@ -29,7 +29,7 @@ export interface Site {
   close(): Promise<void>
 }
 
-export async function openSite(hosts: number): Promise<Site> {
+export async function openSite(hosts: number, { withinSeconds = 90 } = {}): Promise<Site> {
   const root = mkdtempSync(join(tmpdir(), 'dcosctl-ensemble-'))
   const [store, auth] = [join(root, 'store'), join(root, 'auth')]
   mkdirSync(store)
@@ -45,7 +45,7 @@ export async function openSite(hosts: number): Promise<Site> {
     await succeeds(operator, 'init', '--zookeeper', lab.node(member).address, ...login, ...flags)
     return operator
   }
-  const limit = { within: '90s', every: '1s', steady: '0s' }
+  const limit = { within: `${withinSeconds}s`, every: '1s', steady: '0s' }
   const settings = {
     store: { directory: store },
     encryption: 'none',

@@ -38,6 +38,16 @@ export function ensureArchive(release: Release, { isBroken = false } = {}): Arch
   return { release, file, topFolder, sha512: createHash('sha512').update(readFileSync(file)).digest('hex') }
 }
 
+/** Returns why the archives of these releases can't be built here, or undefined. */
+export function archivesUnavailable(...wanted: readonly Release[]): string | undefined {
+  try {
+    for (const release of wanted) ensureArchive(release)
+    return undefined
+  } catch (error) {
+    return `ZooKeeper ${wanted.join(' and ')} can't be downloaded: ${error instanceof Error ? error.message : error}`
+  }
+}
+
 function listJars(release: Release): readonly string[] {
   const lacksAdminServer = release === '3.5.10' || release === '3.8.6'
   const folders = [ensureRelease(release), ...(lacksAdminServer ? [ensureJarsForAdminServer()] : [])]
@@ -54,7 +64,15 @@ function listTexts(release: Release): Readonly<Record<string, string>> {
     'bin/zkServer.sh': script('zkServer.sh'),
     'conf/zoo_sample.cfg': 'tickTime=2000\ninitLimit=10\nsyncLimit=5\ndataDir=/tmp/zookeeper\nclientPort=2181\n',
     [`conf/${logFile}`]: `${logSettings('INFO')[logFile]}\n`,
-    [`${release === '3.4.14' ? 'zookeeper-docs' : 'docs'}/index.html`]: note,
+    'lib/slf4j.LICENSE.txt': note,
+    // 3.4 has more files that are named like its jar.
+    ...(release === '3.4.14'
+      ? {
+          'zookeeper-docs/index.html': note,
+          'zookeeper-3.4.14.jar.md5': note,
+          'dist-maven/zookeeper-3.4.14-sources.jar': '',
+        }
+      : { 'docs/index.html': note }),
   }
 }
 

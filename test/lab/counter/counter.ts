@@ -9,7 +9,7 @@ import { servedChildren } from '../load/load.ts'
 import { counterPath, type Summary, summarize, type TimedEvent } from './events.ts'
 import type { CounterSettings } from './main.ts'
 
-interface CounterReport extends Summary {
+export interface CounterReport extends Summary {
   /** Acknowledged writes that a member does not serve, such as `zk2 lacks /counter/17`. */
   readonly lost: readonly string[]
 }

@@ -8,19 +8,24 @@ import { home, javaOptionsOf, type Layout, type LayoutOptions, layoutSchema, mai
 
 const serveSeconds = 90
 
-/** Installs and starts it, and ends once every member serves. */
+/** Installs and starts it, and ends once every member serves. `exceptions` are the options in which single members differ. */
 export async function startEnsemble(
   lab: Lab,
   names: readonly string[],
   options: LayoutOptions = {},
+  exceptions: Readonly<Record<string, LayoutOptions>> = {},
 ): Promise<Ensemble> {
-  const ensemble = new Ensemble(lab, names, parseLayout(options))
-  const { layout, hosts } = ensemble
+  const layouts = new Map(Object.entries(exceptions).map(([name, own]) => [name, parseLayout({ ...options, ...own })]))
+  const ensemble = new Ensemble(lab, names, parseLayout(options), layouts)
+  const { hosts } = ensemble
   // Light nodes share one network.
   const own = ({ address }: LabHost) =>
     lab.description.light ? [`clientPortAddress=${address}`, 'admin.enableServer=false'] : []
   await Promise.all(
-    hosts.map(host => installServer({ ...layout, settings: [...own(host), ...layout.settings] }, host, hosts)),
+    hosts.map(host => {
+      const layout = ensemble.layoutOf(host.name)
+      return installServer({ ...layout, settings: [...own(host), ...layout.settings] }, host, hosts)
+    }),
   )
   await ensemble.start()
   await ensemble.untilServing()
@@ -38,20 +43,26 @@ export class Ensemble {
   readonly names: readonly string[]
   readonly hosts: readonly LabHost[]
   readonly layout: Layout
+  readonly #exceptions: ReadonlyMap<string, Layout>
 
-  constructor(lab: Lab, names: readonly string[], layout: Layout) {
+  constructor(lab: Lab, names: readonly string[], layout: Layout, exceptions: ReadonlyMap<string, Layout> = new Map()) {
     this.lab = lab
     this.names = names
     this.hosts = names.map(name => lab.node(name))
     this.layout = layout
+    this.#exceptions = exceptions
+  }
+
+  layoutOf(name: string): Layout {
+    return this.#exceptions.get(name) ?? this.layout
   }
 
   async start(names = this.names): Promise<void> {
-    await Promise.all(names.map(name => this.#type(name, commandsOf(this.layout).start)))
+    await Promise.all(names.map(name => this.#type(name, commandsOf(this.layoutOf(name)).start)))
   }
 
   async stop(names = this.names): Promise<void> {
-    await Promise.all(names.map(name => this.#type(name, commandsOf(this.layout).stop)))
+    await Promise.all(names.map(name => this.#type(name, commandsOf(this.layoutOf(name)).stop)))
   }
 
   /** `leader`, `follower`, `observer` or `standalone`; undefined while it does not serve. */
