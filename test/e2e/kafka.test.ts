@@ -7,6 +7,7 @@ import { shellQuote } from '../../src/base/text/shell-quote.ts'
 import { clickhouseDataDir, startClickhouse } from '../lab/applications/clickhouse.ts'
 import { type Kafka, kafkaLogDir, startKafka } from '../lab/applications/kafka.ts'
 import { type Ensemble, startEnsemble } from '../lab/ensemble/ensemble.ts'
+import { home, zkCli } from '../lab/ensemble/layout.ts'
 import { labUnavailable } from '../lab/lab.ts'
 import { unless } from '../utils/needs.ts'
 import { chooseRounds } from '../utils/rounds.ts'
@@ -169,6 +170,33 @@ describe('applications on an ensemble', { ...unless(labUnavailable({ s3: false }
     await kafka.start([1])
     await kafka.start([2])
     await use('send:pay:0', 'send:pay:0', 'create:after:2,1', 'send:after:0')
+    await expectEveryMessage()
+  })
+
+  test("one topic is deleted from ZooKeeper, which then requires a login that dcosctl doesn't have", async () => {
+    await use('create:locked:1,2', 'send:locked:0')
+    const backup = await backUp()
+    await kafka.stop([1])
+    await use('set:locked:retention.ms:-1', 'send:locked:0')
+    const remove = ['brokers', 'config'].map(name => `'deleteall /kafka/${name}/topics/locked'`).join(' ')
+    await onNode(site.lab, 'zk1', `printf '%s\\n' ${remove} quit | ${zkCli(ensemble.layout, site.lab.node('zk1'))}`)
+    await kafka.stop([2])
+    async function restartWith(script: string): Promise<void> {
+      await ensemble.stop()
+      for (const name of members) await onNode(site.lab, name, `${script} ${home}/conf/zoo.cfg`)
+      await ensemble.start().then(() => ensemble.untilServing())
+    }
+    const provider = 'authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider'
+    await restartWith(`printf '%s\\n' ${provider} sessionRequireClientSASLAuth=true >>`)
+
+    const { plan } = await restoreAsAdvised([backup, '--only', 'zookeeper'], () => kafka.kill())
+
+    expect(plan).toContain('broker 2 leads')
+    expect(plan).toMatch(/unlimited retention: .*locked/)
+    await restartWith('sed -i /SASL/d')
+    await kafka.start([1])
+    await kafka.start([2])
+    await use('send:locked:0')
     await expectEveryMessage()
   })
 

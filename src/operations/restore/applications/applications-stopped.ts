@@ -1,26 +1,32 @@
 // Checks right before a restore writes that the applications are stopped, and have not run since the plan was made.
 
 import { errorMessage } from '../../../base/errors.ts'
+import { mapParallel } from '../../../base/parallel.ts'
 import { formatFullList, formatShortList } from '../../../base/text/format-list.ts'
 import type { BatchClient } from '../../../clients/zookeeper/batch/client.ts'
 import { NoZookeeperServerError, ZookeeperRefusedError } from '../../../clients/zookeeper/session/errors.ts'
+import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
+import { listMastersWithShell } from '../../../cluster/context/kind.ts'
 import { withBatchClient } from '../../../cluster/discovery/zookeeper-batch-client.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import type { StoppedApplication } from '../../../plan/checks.ts'
 import type { CheckVerdict } from '../../../plan/types.ts'
+import { readCurrentMemberZnodeTrees } from '../zookeeper/current-tree.ts'
+import type { Application } from './application.ts'
 import { knownApplications } from './index.ts'
-import { readZnodesByPatterns } from './read-znodes.ts'
+import { collectApplicationZnodes, readZnodesByPatterns } from './read-znodes.ts'
 import { ApplicationZnodeCollector, joinZnodePath, listServers, parseZnodeCounter } from './znodes.ts'
 
 type Problem = Pick<CheckVerdict, 'saw'> & { readonly remedy: string }
 
-const planAgain = 'make a new plan, after:  dcosctl run abandon'
+const planAgain = "make a new plan, after:  dcosctl run abandon --reason '…'"
 
 export const applicationsStoppedCheck: GateCheck<'applications-stopped'> = async ({ applications }, ctx, signal) => {
   const names = formatFullList(applications.map(({ name }) => name))
   const wanted = `${names} stopped`
   try {
-    const problem = await withBatchClient(ctx, pipe => findFirstProblem(pipe, applications), { signal })
+    const trees = await readLiveTrees(ctx, applications, signal)
+    const [problem] = trees.flatMap(live => applications.flatMap(stopped => findProblem(live, stopped) ?? []))
     return problem ? { well: false, wanted, ...problem } : { well: true, wanted, saw: `no server of ${names} runs` }
   } catch (error) {
     if (error instanceof ZookeeperRefusedError) {
@@ -34,22 +40,50 @@ export const applicationsStoppedCheck: GateCheck<'applications-stopped'> = async
   }
 }
 
-/** Asks one after the other, because a client can serve only one walk at a time. */
-async function findFirstProblem(pipe: BatchClient, all: readonly StoppedApplication[]): Promise<Problem | undefined> {
-  for (const application of all) {
-    const problem = await findProblem(pipe, application)
-    if (problem) return problem
+/**
+ * Asks ZooKeeper. If it refuses the login, which a whole restore does not need, reads the members' files as the plan did.
+ * @returns one tree for each group of members with the same data
+ */
+async function readLiveTrees(
+  ctx: ClusterContext,
+  all: readonly StoppedApplication[],
+  signal: AbortSignal,
+): Promise<readonly ApplicationZnodeCollector[]> {
+  try {
+    return [await askZookeeper(ctx, all, signal)]
+  } catch (error) {
+    if (!(error instanceof ZookeeperRefusedError) || listMastersWithShell(ctx).length === 0) throw error
+    const { trees } = await readCurrentMemberZnodeTrees(ctx)
+    if (trees.length === 0) throw error
+    return mapParallel(trees, 1, ({ state }) => collectApplicationZnodes(state))
   }
-  return undefined
 }
 
-async function findProblem(pipe: BatchClient, stopped: StoppedApplication): Promise<Problem | undefined> {
+function askZookeeper(
+  ctx: ClusterContext,
+  all: readonly StoppedApplication[],
+  signal: AbortSignal,
+): Promise<ApplicationZnodeCollector> {
+  const read = async (pipe: BatchClient) => {
+    const live = new ApplicationZnodeCollector(knownApplications)
+    // A client can serve only one walk at a time.
+    for (const { id, roots } of all) {
+      const application = findApplication(id)
+      const patterns = [application?.serverZnodes, application?.mustBeStopped?.startCounter].flatMap(one => one ?? [])
+      await readZnodesByPatterns(pipe, roots, patterns, live)
+    }
+    return live
+  }
+  return withBatchClient(ctx, read, { signal })
+}
+
+const findApplication = (id: string): Application | undefined => knownApplications.find(known => known.id === id)
+
+function findProblem(live: ApplicationZnodeCollector, stopped: StoppedApplication): Problem | undefined {
   const { id, name, roots, startCounters } = stopped
-  const application = knownApplications.find(known => known.id === id)
+  const application = findApplication(id)
   if (!application) return { saw: `this version of dcosctl does not know ${name}`, remedy: planAgain }
   const counter = application.mustBeStopped?.startCounter
-  const live = new ApplicationZnodeCollector([application])
-  await readZnodesByPatterns(pipe, roots, [application.serverZnodes, ...(counter ? [counter] : [])], live)
   const servers = [...new Set(roots.flatMap(root => listServers(application, live.get(application, root))))]
   if (servers.length > 0)
     return {

@@ -1,13 +1,20 @@
 // Kafka up to 3.9 (apache/kafka core/src/main/scala/kafka/zk/ZkData.scala). README.md says what each number guards.
 
 import { refusedError } from '../../../base/errors.ts'
+import { formatShortList } from '../../../base/text/format-list.ts'
 import { shellQuoteIfNeeded } from '../../../base/text/shell-quote.ts'
 import type { Application, ApplicationFindings, ApplicationOptions, RestoredInstallation } from './application.ts'
 import { advanceKafkaCounters } from './kafka/counters.ts'
 import { type KafkaLogDirReport, refuseOldReplicaReport } from './kafka/replica-report.ts'
 import { compareKafkaSettings } from './kafka/settings.ts'
 import { planKafkaTopics } from './kafka/topics.ts'
-import { isLiveKafkaCurrent, isSameKafkaCluster, nameKafkaBroker, readKafkaClusterId } from './kafka/znodes.ts'
+import {
+  isLiveKafkaCurrent,
+  isSameKafkaCluster,
+  nameKafkaBroker,
+  readKafkaClusterId,
+  readLastProducerId,
+} from './kafka/znodes.ts'
 import { applicationRisks } from './risk-names.ts'
 import { getZnodeName, joinZnodePath, listMatchingPaths } from './znodes.ts'
 
@@ -36,7 +43,39 @@ export const kafkaApplication: Application = {
     showsServers: kafka => isSameKafkaCluster(kafka) && kafka.live.has('brokers/ids'),
     startCounter: 'controller_epoch',
   },
-  assess: (installations, options) => installations.flatMap(kafka => assessKafka(kafka, options)),
+  assess(installations, options) {
+    refuseListOfOtherCluster(installations, options.kafkaReplicas)
+    return installations.flatMap(kafka => assessKafka(kafka, options))
+  },
+}
+
+const getRestoredClusterId = ({ backup, live }: RestoredInstallation): string | undefined =>
+  readKafkaClusterId(backup) ?? readKafkaClusterId(live)
+
+/**
+ * A broker that is started on an empty ZooKeeper writes a new cluster id and no topics, and then ends. The next backup
+ * has only that.
+ * @throws DcosctlError REFUSED if no listed broker could start on the restored data
+ */
+function refuseListOfOtherCluster(
+  installations: readonly RestoredInstallation[],
+  reports: readonly KafkaLogDirReport[],
+): void {
+  const ids = installations.flatMap(kafka => getRestoredClusterId(kafka) ?? [])
+  const listed = [...new Set(reports.map(({ clusterId }) => clusterId))]
+  if (ids.length === 0 || listed.length === 0 || listed.some(id => id === undefined || ids.includes(id))) return
+  throw refusedError(
+    `The listed brokers have the cluster id ${formatShortList(listed.map(String))}, but the restored Kafka has ${formatShortList(ids)}. They would not start on it.`,
+    'if this backup was taken after the loss, choose an older one:  dcosctl backup list',
+    'or list the replicas of the brokers that belong to it',
+  )
+}
+
+function describeNewClusterId(kafka: RestoredInstallation): ApplicationFindings {
+  const [then, now] = [readKafkaClusterId(kafka.backup), readKafkaClusterId(kafka.live)]
+  if (now === undefined || isSameKafkaCluster(kafka) || !kafka.covers('cluster/id')) return {}
+  const note = `Kafka in ${kafka.root} gets the cluster id ${then} in place of ${now}. Only brokers with that id in their meta.properties start.`
+  return { notes: [note] }
 }
 
 function assessKafka(kafka: RestoredInstallation, options: ApplicationOptions): readonly ApplicationFindings[] {
@@ -49,6 +88,7 @@ function assessKafka(kafka: RestoredInstallation, options: ApplicationOptions): 
   const exactNote = `Kafka in ${root} gets the backup's exact bytes. If its brokers have run since the backup, they will drop messages that they acknowledge.`
   return [
     findMigration(kafka),
+    describeNewClusterId(kafka),
     ...(options.isExact ? [{ notes: [exactNote] }] : [counters, leaveOutPendingRequests(kafka)]),
     topics,
     settings,
@@ -58,7 +98,7 @@ function assessKafka(kafka: RestoredInstallation, options: ApplicationOptions): 
 
 /** Returns the lists of this cluster's brokers. @throws DcosctlError REFUSED if Kafka has run since */
 function selectKafkaReplicas(kafka: RestoredInstallation, options: ApplicationOptions): readonly KafkaLogDirReport[] {
-  const id = readKafkaClusterId(kafka.backup) ?? readKafkaClusterId(kafka.live)
+  const id = getRestoredClusterId(kafka)
   const reports = options.kafkaReplicas.filter(({ clusterId }) => clusterId === undefined || clusterId === id)
   const lastRanMs = [...(isSameKafkaCluster(kafka) ? kafka.live : [])]
     .filter(([path]) => path === 'controller_epoch' || path.startsWith('brokers/'))
@@ -83,9 +123,10 @@ function refuseUnsafeScope(kafka: RestoredInstallation): void {
       `Kafka in ${root} has the cluster id ${readKafkaClusterId(live)} now, and ${readKafkaClusterId(backup)} in the backup. A broker makes a new id when it finds none.`,
       `to replace it, use:  ${use('')} --how overwrite`,
     )
-  if (beginsAt.startsWith('brokers') && !isLiveKafkaCurrent(kafka))
+  const hasOldProducerIds = (readLastProducerId(live) ?? -1n) < (readLastProducerId(backup) ?? -1n)
+  if (beginsAt.startsWith('brokers') && (!isLiveKafkaCurrent(kafka) || hasOldProducerIds))
     throw refusedError(
-      `Kafka in ${root} has lost more than its topics: its cluster id or its controller's epoch is missing or old.`,
+      `Kafka in ${root} has lost more than its topics: its cluster id, its controller's epoch or its last producer id is missing or old.`,
       `restore all of it:  ${use('')}`,
     )
 }

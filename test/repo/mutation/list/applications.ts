@@ -49,6 +49,20 @@ export const applicationMutations: readonly Mutation[] = [
     'false &&',
   ),
   mutation(
+    'settings-first',
+    'A topic does not come back without its settings.',
+    'kafka/settings.ts',
+    'if (topics.length === 0) return []',
+    'if (true) return []',
+  ),
+  mutation(
+    'other-cluster',
+    'A backup on which the listed brokers would not start is refused.',
+    'kafka.ts',
+    'if (ids.length === 0 ||',
+    'if (true ||',
+  ),
+  mutation(
     'has-run',
     'A plan is void once Kafka has run.',
     'applications-stopped.ts',

@@ -8,7 +8,7 @@ export const kafkaReplicaScript = String.raw`#!/bin/sh
 set -eu
 export LC_ALL=C
 fail() { echo "$*" >&2; exit 1; }
-[ $# -gt 0 ] || fail "Name the folders of the broker's log.dirs."
+[ -n "$*" ] || fail "Name the folders of the broker's log.dirs."
 
 # Prints the position of the last batch that the segment's index names.
 last_indexed() {
@@ -85,7 +85,7 @@ list_folder() (
 
 for folders; do
   echo "$folders" | tr , '\n' | while read -r folder; do
-    list_folder "$folder"
+    [ -z "$folder" ] || list_folder "$folder"
   done
 done
 `

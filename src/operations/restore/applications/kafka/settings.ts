@@ -1,8 +1,9 @@
 // Names the settings of Kafka that a restore takes back, and finds those with which brokers would delete messages.
 
 import { formatCount, formatShortList } from '../../../../base/text/format-list.ts'
+import { shellQuoteIfNeeded } from '../../../../base/text/shell-quote.ts'
 import { omitFalse } from '../../../../plan/builders.ts'
-import type { ApplicationFindings, ApplicationOptions, RestoredInstallation } from '../application.ts'
+import type { ApplicationFindings, ApplicationOptions, ApplicationRisk, RestoredInstallation } from '../application.ts'
 import { applicationRisks } from '../risk-names.ts'
 import { formatNamesForNote, getRestoredZnode, joinZnodePath, listMatchingPaths } from '../znodes.ts'
 import { encodeKafkaConfig, isLiveKafkaCurrent, type KafkaConfig, readKafkaConfig } from './znodes.ts'
@@ -43,7 +44,10 @@ export function compareKafkaSettings(
 ): ApplicationFindings {
   const { root } = kafka
   const isCurrent = isLiveKafkaCurrent(kafka)
-  const all = topics.flatMap(topic => readTopicSettings(kafka, topic, isCurrent, keepsKafkaMessages) ?? [])
+  const bare = new Set(topics.filter(topic => comesWithoutSettings(kafka, topic)))
+  const all = topics.flatMap(topic =>
+    bare.has(topic) ? [] : (readTopicSettings(kafka, topic, isCurrent, keepsKafkaMessages) ?? []),
+  )
   const listChanges = (isListed: typeof mayDeleteMore, keys?: readonly string[]) =>
     all.flatMap(({ topic, now, restored }) => {
       if (!now) return []
@@ -66,11 +70,12 @@ export function compareKafkaSettings(
       `Kafka in ${root} has lost the retention of ${formatCount(unknown.length, 'topic')} (${formatShortList(unknown)}). If it was raised since the backup, the brokers delete messages at once.`,
   )
   const name = applicationRisks.shorterKafkaRetention
-  const canKeep = !keepsKafkaMessages && kafka.covers('config/topics')
+  const canKeep = !keepsKafkaMessages && all.some(({ topic }) => kafka.covers(`config/topics/${topic}`))
   const next = omitFalse(
     canKeep && 'to keep the live retention, or set none where it is lost, add:  --keep-kafka-messages',
     `${canKeep ? 'or' : 'if that does no harm,'} add:  --accept ${name}`,
   )
+  const risks = [...dangers.map(description => ({ name, description, next })), ...findBareTopicRisks(kafka, [...bare])]
   return {
     edits: {
       set: edited.map(({ topic, restored }) => ({
@@ -78,14 +83,14 @@ export function compareKafkaSettings(
         data: encodeKafkaConfig(restored),
       })),
     },
-    risks: dangers.map(description => ({ name, description, next })),
+    risks,
     notes: omitFalse(
       changes.length > 0 && `Settings of topics that go back: ${formatNamesForNote(changes, '; ')}.`,
       others.length > 0 && `Other settings, users and ACLs of Kafka that go back: ${formatNamesForNote(others)}.`,
       !isCurrent && `All settings, users and ACLs of Kafka in ${root} go back to those of the backup.`,
       keptLive.length > 0 && `These topics keep their live retention: ${formatNamesForNote(keptLive)}.`,
       madeUnlimited.length > 0 && `These topics get an unlimited retention: ${formatNamesForNote(madeUnlimited)}.`,
-      ...dangers,
+      ...risks.map(({ description }) => description),
     ),
     afterwards: omitFalse(
       madeUnlimited.length > 0 &&
@@ -94,6 +99,28 @@ export function compareKafkaSettings(
         'Some topics allow unclean elections. Start the brokers that lead them first, or one that lags takes over.',
     ),
   }
+}
+
+/** True if the restore covers the topic, but not its settings, which ZooKeeper has lost. */
+function comesWithoutSettings({ backup, live, covers }: RestoredInstallation, topic: string): boolean {
+  const path = `config/topics/${topic}`
+  return covers(`brokers/topics/${topic}`) && !covers(path) && backup.has(path) && !live.has(path)
+}
+
+function findBareTopicRisks({ root }: RestoredInstallation, topics: readonly string[]): readonly ApplicationRisk[] {
+  if (topics.length === 0) return []
+  const name = applicationRisks.shorterKafkaRetention
+  const path = joinZnodePath(root, topics.length === 1 ? `config/topics/${topics[0]}` : 'config/topics')
+  return [
+    {
+      name,
+      description: `Kafka in ${root} has lost the settings of ${formatCount(topics.length, 'topic')} (${formatShortList(topics)}), and this restore leaves them out. The brokers would delete messages by their default retention.`,
+      next: [
+        `first restore the settings:  --only ${shellQuoteIfNeeded(`path:${path}`)} --keep-kafka-messages`,
+        `or add:  --accept ${name}`,
+      ],
+    },
+  ]
 }
 
 function readTopicSettings(
@@ -105,7 +132,8 @@ function readTopicSettings(
   const { live, covers } = kafka
   const [path, topicPath] = [`config/topics/${topic}`, `brokers/topics/${topic}`]
   if (!covers(path) && !covers(topicPath)) return undefined
-  const hasDefaults = !live.has(path) && live.has(topicPath)
+  // Kafka writes this znode for every topic, so one that only the backup has was lost.
+  const hasDefaults = !live.has(path) && !kafka.backup.has(path) && live.has(topicPath)
   const now = isCurrent ? (hasDefaults ? {} : readKafkaConfig(live.get(path))) : undefined
   const restored = readKafkaConfig(getRestoredZnode(kafka, path)) ?? {}
   // Kafka gives its own topics their settings.

@@ -25,7 +25,7 @@ const internalTopics: readonly string[] = ['__consumer_offsets', '__transaction_
 const listTopics = (znodes: ApplicationZnodes): readonly string[] =>
   listMatchingPaths(znodes, 'brokers/topics/*').map(getZnodeName)
 
-/** `withMessages` names the topics that exist after the restore, and whose brokers may have messages. */
+/** `withMessages` names the topics whose brokers may have messages, except those that this restore removes. */
 export function planKafkaTopics(
   kafka: RestoredInstallation,
   reports: readonly KafkaLogDirReport[],
@@ -59,7 +59,8 @@ export function planKafkaTopics(
   const mayHideTopics = !isLiveCurrent && reports.length === 0 && covers('brokers/topics')
   return {
     withMessages: [...new Set([...listTopics(backup), ...listTopics(live)])].filter(
-      name => remains(name) && (reports.length === 0 || existing.has(name)),
+      // A lost topic that this restore leaves out may come back with the next one, which takes its settings for live ones.
+      name => (remains(name) || !covers(`brokers/topics/${name}`)) && (reports.length === 0 || existing.has(name)),
     ),
     edits: toEdits(kafka, plans),
     risks,

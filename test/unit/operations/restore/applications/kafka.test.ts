@@ -210,9 +210,20 @@ describe('after a total loss', () => {
   })
 
   test('the list of another cluster does not count', () => {
-    expect(refusalOf({ ...afterLoss, replicas: replicaList.replaceAll(clusterId, 'other') })).toContain(
-      'Only the brokers',
-    )
+    const other = listOfBroker2.replace(clusterId, 'other')
+
+    expect(refusalOf({ ...afterLoss, replicas: listOfBroker1 + other })).toContain('lacks the replicas on broker 2')
+    expect(refusalOf({ ...afterLoss, replicas: other })).toContain(`id other, but the restored Kafka has ${clusterId}`)
+  })
+
+  test('a backup of what a broker wrote into the empty ZooKeeper is refused', () => {
+    const from = change(empty, {
+      '/kafka/brokers/ids': '',
+      '/kafka/brokers/topics': '',
+      '/kafka/cluster/id': '{"version":"1","id":"new"}',
+    })
+
+    expect(refusalOf({ ...afterLoss, from, live: [from] })).toMatch(/restored Kafka has new\..*choose an older one/s)
   })
 
   test.for([
@@ -231,10 +242,13 @@ describe('after a total loss', () => {
 
     expect(refusalOf({ ...afterLoss, live, how: 'merge' })).toContain('--only path:/kafka --how overwrite')
     expect(refusalOf({ live })).toContain('Is Kafka stopped?')
+    expect(assess({ ...afterLoss, live }).text).toContain(`gets the cluster id ${clusterId} in place of new.`)
   })
 
   test('topics are not restored without the rest', () => {
     expect(refusalOf({ ...afterLoss, top: topics })).toContain('restore all of it:  --only path:/kafka')
+    const live = [change(stopped, { '/kafka/latest_producer_id_block': null })]
+    expect(refusalOf({ ...whileStopped, live, top: topics })).toContain('restore all of it')
     expect(refusalOf({ ...whileStopped, top: state('orders', 0) })).toContain(`--only path:${topics}/orders`)
   })
 })
@@ -279,6 +293,30 @@ describe('settings', () => {
     const found = assess({ ...restore, accept: [retention] })
     expect(found.text).toContain('go back: config/brokers/<default>.')
     expect(JSON.stringify(found)).not.toContain('hunter2')
+  })
+
+  test.for([
+    ['with its topic', { [audit]: null, [`${topics}/audit`]: null }],
+    ['alone', { [audit]: null }],
+  ] as const)('a retention that was lost %s needs a decision, also if only it is restored', ([, lost]) => {
+    const from = change(backup, { [audit]: config({}) })
+    const restore: Restore = { from, live: [change(stopped, lost)], top: audit, how: 'merge', changedPaths: [audit] }
+
+    expect(refusalOf(restore)).toMatch(/lost the retention of 1 topic \(audit\).*--keep-kafka-messages/s)
+    expect(written(assess({ ...restore, options: { keepsKafkaMessages: true } }), audit)).toMatchObject({
+      config: { 'retention.ms': '-1' },
+    })
+  })
+
+  test('a topic whose settings are lost too is told to get them first', () => {
+    const top = `${topics}/audit`
+    const live = change(stopped, { [audit]: null, [top]: null })
+    const restore = { top, replicas: replicaList }
+
+    expect(refusalOf({ ...restore, live: [live] })).toContain(`:  --only path:${audit} --keep-kafka-messages`)
+    expect(assess({ ...restore, live: [change(live, { [audit]: config({ 'retention.ms': '-1' }) })] }).text).toContain(
+      'broker 2 leads audit-0',
+    )
   })
 
   test('a lost retention needs an acceptance, or becomes unlimited', () => {

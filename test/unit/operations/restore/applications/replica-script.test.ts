@@ -22,7 +22,7 @@ function unpackBrokers() {
 }
 
 test('it finds the offsets that Kafka has acknowledged, on a stopped and on a killed broker', () => {
-  const { status, stdout, stderr } = unpackBrokers().list('broker1,broker2')
+  const { status, stdout, stderr } = unpackBrokers().list('broker1, broker2,')
 
   expect({ status, stderr }).toEqual({ status: 0, stderr: '' })
   expect(stdout.replaceAll(/time \d+/g, `time ${listedAtSeconds}`)).toBe(replicaList)
@@ -48,6 +48,7 @@ test.for([
 test('it fails for a wrong folder, and while a broker holds the lock', async () => {
   const { cwd, list } = unpackBrokers()
   expect(list('broker1/orders-0,broker2')).toMatchObject({ status: 1, stdout: '' })
+  expect(list('')).toMatchObject({ status: 1, stderr: expect.stringContaining('Name the folders') })
   const broker = spawn('flock', ['-F', 'broker2/.lock', 'sh', '-c', 'echo; read -r line', 'kafka.Kafka'], { cwd })
   onTestFinished(() => void broker.kill())
   await once(broker.stdout, 'data')

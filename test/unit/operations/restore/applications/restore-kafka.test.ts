@@ -6,6 +6,7 @@ import type { Duplex } from 'node:stream'
 import { gunzipSync } from 'node:zlib'
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { opCodes } from '../../../../../src/clients/zookeeper/batch/protocol.ts'
+import { toZookeeperError, zookeeperErrorCodes } from '../../../../../src/clients/zookeeper/session/errors.ts'
 import type { ClusterContext } from '../../../../../src/cluster/context/cluster-context.ts'
 import { rebuildAndVerifyZookeeperTree } from '../../../../../src/formats/zookeeper/inspect.ts'
 import { planRestore, type RestoreFlags } from '../../../../../src/operations/restore/plan-restore.ts'
@@ -174,14 +175,14 @@ describe('by path', unless(ensembleUnavailable), () => {
 })
 
 describe('all of ZooKeeper', () => {
+  const treesOf = async (live: 'running' | 'stopped' | undefined) =>
+    live ? [{ members: ['zk1'], znodes: 0, serverVersion: '3.8.6', state: await readRecordedTree(live) }] : []
+
   async function plan(live: 'running' | 'stopped' | undefined, flags: Partial<RestoreFlags>) {
     const ctx = connectingTo(await withBackup(fakeEnsemble().ctx), () =>
       Promise.reject(new Error('connection refused')),
     )
-    const trees = live
-      ? [{ members: ['zk1'], znodes: 0, serverVersion: '3.8.6', state: await readRecordedTree(live) }]
-      : []
-    mockMemberTrees(trees)
+    mockMemberTrees(await treesOf(live))
     return {
       ctx,
       planned: await planRestore(ctx, backup, { only: 'zookeeper', how: 'merge', reason: 'test', ...flags }),
@@ -222,6 +223,20 @@ describe('all of ZooKeeper', () => {
       { check: { ask: 'applications-stopped' } },
       { kind: 'during' },
     ])
+  })
+
+  test.for([
+    ['stopped', { well: true }],
+    ['running', { well: false, saw: expect.stringContaining('Kafka runs: broker 2') }],
+    [undefined, { well: false, unknown: true, remedy: expect.stringContaining('run abandon --reason') }],
+  ] as const)("without a login, the gate reads the members' files: %s", async ([live, verdict]) => {
+    const { ctx, planned } = await plan('stopped', { accept: ['lose-clickhouse-parts', 'shorter-kafka-retention'] })
+    const refusing = connectingTo(ctx, () =>
+      Promise.reject(toZookeeperError(zookeeperErrorCodes.loginRequired, 'sync', '')),
+    )
+    mockMemberTrees(await treesOf(live))
+
+    expect(await askWhetherStopped(planned, refusing)).toMatchObject(verdict)
   })
 
   test.for([
