@@ -1,6 +1,6 @@
 // Loads the files that `zookeeper.tls` names: PEM or PKCS #12, told apart by their content.
 
-import { X509Certificate } from 'node:crypto'
+import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto'
 import type { SecureContext, SecureContextOptions } from 'node:tls'
 import { type DcosctlError, errorMessage, hasErrorCode, usageError } from '../../base/errors.ts'
 import { readSmallFileBytes } from '../../base/files/small-file.ts'
@@ -23,7 +23,7 @@ interface TlsFile {
   readonly key: keyof typeof fileKeys
   readonly path: string
   readonly bytes: Buffer
-  /** Undefined for PKCS #12. */
+  /** Undefined for PKCS #12. A certificate in DER is converted. */
   readonly pem: string | undefined
 }
 
@@ -33,13 +33,33 @@ const unusableError = ({ key, path }: Pick<TlsFile, 'key' | 'path'>, why: string
 const passwordError = (file: TlsFile): DcosctlError =>
   unusableError(file, 'its password is missing or wrong', `set ${fileKeys[file.key].password}`)
 
-function oldCipherError(file: TlsFile): DcosctlError {
-  const [what, to] = file.key === 'ca' ? ['-nokeys', 'ca.pem'] : ['-aes256', 'client.pem']
-  return unusableError(
+/** Names the new file after the old one, so that it replaces no ca.pem or client.pem. */
+const suggestConversion = ({ path }: Pick<TlsFile, 'path'>, command: string): string =>
+  `convert it, and name the new file:  openssl ${command} -in ${shellQuoteIfNeeded(path)} -out ${shellQuoteIfNeeded(`${path}.pem`)}`
+
+const suggestPkcs12Conversion = (file: TlsFile): string =>
+  suggestConversion(file, `pkcs12 -legacy ${file.key === 'ca' ? '-nokeys' : '-aes256'}`)
+
+const oldCipherError = (file: TlsFile): DcosctlError =>
+  unusableError(
     file,
     'it is encrypted with an outdated cipher, such as RC2',
-    `convert it to PEM:  openssl pkcs12 -legacy ${what} -in ${shellQuoteIfNeeded(file.path)} -out ${to}`,
+    file.pem === undefined
+      ? suggestPkcs12Conversion(file)
+      : suggestConversion(file, 'pkey -provider legacy -provider default -aes256'),
   )
+
+/** Other programs than OpenSSL and Java may write PKCS #12 in BER, which only OpenSSL reads. */
+const damagedError = (file: TlsFile): DcosctlError =>
+  unusableError(file, 'it is damaged, or neither PEM nor PKCS #12', `if it is whole, ${suggestPkcs12Conversion(file)}`)
+
+/** `keytool -exportcert` and Windows write DER unless they are told otherwise. */
+function convertDerCertificate(bytes: Buffer): string | undefined {
+  try {
+    return new X509Certificate(bytes).toString()
+  } catch {
+    return undefined
+  }
 }
 
 /** The first four bytes of Java's own key stores. */
@@ -63,7 +83,7 @@ async function readTlsFile(key: TlsFile['key'], path: string): Promise<TlsFile> 
   }
   const { text } = decodeText(bytes)
   if (text.includes('-----BEGIN ')) return { key, path, bytes, pem: text }
-  if (bytes[0] === 0x30) return { key, path, bytes, pem: undefined }
+  if (bytes[0] === 0x30) return { key, path, bytes, pem: convertDerCertificate(bytes) }
   throw unusableError({ key, path }, 'it is neither PEM nor PKCS #12')
 }
 
@@ -78,21 +98,56 @@ function listCertificates(file: TlsFile, password: string | undefined): readonly
           )
   } catch (error) {
     if (!(error instanceof Pkcs12Error)) throw unusableError(file, 'a certificate in it is damaged')
-    if (error.reason === 'damaged') throw unusableError(file, 'it is damaged, or neither PEM nor PKCS #12')
+    if (error.reason === 'damaged') throw damagedError(file)
     throw error.reason === 'password' ? passwordError(file) : oldCipherError(file)
   }
-  if (found.length === 0) throw unusableError(file, 'it has no certificate')
-  return found
+  if (found.length > 0) return found
+  if (file.pem?.includes('BEGIN PKCS7'))
+    throw unusableError(file, 'it is a PKCS #7 file', suggestConversion(file, 'pkcs7 -print_certs'))
+  // Such a certificate may also say what it is not to be trusted for, which would be lost silently.
+  if (file.pem?.includes('BEGIN TRUSTED CERTIFICATE'))
+    throw unusableError(file, "it has OpenSSL's trust settings", suggestConversion(file, 'x509'))
+  throw unusableError(file, 'it has no certificate')
+}
+
+/** Returns the chain, with the certificate of the key first. OpenSSL itself overlooks a key of another type. */
+function listClientChain(cert: TlsFile, key: TlsFile, passphrase: string): readonly string[] {
+  const all = listCertificates(cert, undefined)
+  let privateKey: KeyObject
+  try {
+    privateKey = createPrivateKey({ key: key.pem ?? '', passphrase })
+  } catch (error) {
+    throw explainKeyFailure(error, key)
+  }
+  const own = all.find(pem => new X509Certificate(pem).checkPrivateKey(privateKey))
+  if (own === undefined) throw unusableError(key, 'its key does not belong to the certificate')
+  return [own, ...all.filter(pem => pem !== own)]
 }
 
 function explainKeyFailure(error: unknown, file: TlsFile): DcosctlError {
   const message = errorMessage(error)
   if (/mac verify failure|bad decrypt|bad password|interrupted or cancelled/i.test(message)) return passwordError(file)
-  if (hasErrorCode(error, 'ERR_CRYPTO_UNSUPPORTED_OPERATION')) return oldCipherError(file)
-  if (/key values mismatch|different key types/i.test(message))
-    return unusableError(file, 'its key does not belong to the certificate')
+  if (hasErrorCode(error, 'ERR_CRYPTO_UNSUPPORTED_OPERATION') || /envelope routines::unsupported/.test(message))
+    return oldCipherError(file)
+  // Now and then a wrong password gives valid padding, and the error is about what follows.
+  if (file.pem?.includes('ENCRYPTED')) return passwordError(file)
+  if (/Unable to load (private key|certificate)/.test(message))
+    return unusableError(
+      file,
+      'it has no private key with a certificate',
+      'name the key store here. A trust store is zookeeper.tls.ca, or --tls-ca',
+    )
+  if (file.pem === undefined && /not enough data|too long|wrong tag|asn1/i.test(message)) return damagedError(file)
   return unusableError(file, `its key can't be loaded (${message})`)
 }
+
+const suggestKey = (file: TlsFile): readonly string[] =>
+  file.pem === undefined
+    ? [
+        'if it is PKCS #12, name it as the certificate:  zookeeper.tls.cert, or --tls-cert',
+        `if it is a key in DER, ${suggestConversion(file, 'pkey -inform DER')}`,
+      ]
+    : ['name the key:  zookeeper.tls.key, or --tls-key']
 
 async function createContext(settings: ZookeeperTlsSettings, environment: NodeJS.ProcessEnv): Promise<SecureContext> {
   const { createSecureContext } = await import('node:tls')
@@ -102,6 +157,8 @@ async function createContext(settings: ZookeeperTlsSettings, environment: NodeJS
   if (settings.ca !== undefined) {
     const password = await readPassword('caPassword', settings.caPassword)
     options.ca = [...listCertificates(await readTlsFile('ca', settings.ca), password)]
+    // As in Java, an intermediate CA or the server's own certificate is enough.
+    options.allowPartialTrustChain = true
   }
   if (settings.cert === undefined) return createSecureContext(options)
   const cert = await readTlsFile('cert', settings.cert)
@@ -109,10 +166,12 @@ async function createContext(settings: ZookeeperTlsSettings, environment: NodeJS
   if (key !== cert && cert.pem === undefined)
     throw unusableError(key, `${cert.path} is a PKCS #12 file, which has its own key`, 'leave it out')
   if (cert.pem !== undefined && !key.pem?.includes('PRIVATE KEY-----'))
-    throw unusableError(key, 'it has no private key in PEM', 'name the key:  zookeeper.tls.key, or --tls-key')
-  const identity =
-    key.pem === undefined ? { pfx: cert.bytes } : { cert: listCertificates(cert, undefined).join(''), key: key.pem }
+    throw unusableError(key, 'it has no private key in PEM', ...suggestKey(key))
   const passphrase = (await readPassword('keyPassword', settings.keyPassword)) ?? ''
+  const identity =
+    key.pem === undefined
+      ? { pfx: cert.bytes }
+      : { cert: listClientChain(cert, key, passphrase).join(''), key: key.pem }
   try {
     return createSecureContext({ ...options, ...identity, passphrase })
   } catch (error) {

@@ -9,9 +9,11 @@ import {
   AwaitingQuorumError,
   fetchZookeeperState,
   ZookeeperDownError,
+  ZookeeperUnaskableError,
 } from '../../cluster/discovery/zookeeper-server.ts'
 import { formatConnectionString, parseConnectionString } from '../../formats/zookeeper/connection-string.ts'
-import type { ZookeeperSecuritySettings } from './zookeeper-security.ts'
+import { omitFalse } from '../../plan/builders.ts'
+import { adviseFlagsInPlaceOfKeys, type ZookeeperSecuritySettings } from './zookeeper-security.ts'
 
 interface ConnectedServer {
   readonly name: string
@@ -43,9 +45,9 @@ export async function askServersOfConnectionString(
   const cluster = { name: 'zookeeper', id: '00000000-0000-0000-0000-000000000000' }
   const file = connectionStringFileSchema.parse({ kind: 'zookeeper', cluster, connect, zookeeper })
   const ctx = createClusterContext(file, process.env)
-  const servers = await askEveryServer(ctx)
+  const servers = await askEveryServer(ctx).catch(withFlags)
   assertOneEnsemble(servers)
-  if (!(await listTopLevelZnodes(ctx)) && !mayBeEmpty)
+  if (!(await listTopLevelZnodes(ctx).catch(withFlags)) && !mayBeEmpty)
     throw refusedError(
       `${parsed.chroot} does not exist on these servers.`,
       'check the end of the connection string',
@@ -54,6 +56,10 @@ export async function askServersOfConnectionString(
   const members = (await readServerLines(ctx).catch(() => [])).length
   const note = `The ensemble has ${members} servers. dcosctl checks only those that you name.`
   return { connect, servers, notes: members > servers.length ? [note] : [] }
+}
+
+function withFlags(error: unknown): never {
+  throw adviseFlagsInPlaceOfKeys(error)
 }
 
 async function askEveryServer(ctx: ClusterContext): Promise<readonly ConnectedServer[]> {
@@ -71,12 +77,15 @@ async function askEveryServer(ctx: ClusterContext): Promise<readonly ConnectedSe
   throw refusedError(
     [...new Set(errors.map(error => `${errorMessage(error).replace(/\.$/, '')}.`))],
     ...new Set(advice),
-    // A port for TLS hangs up on anything else.
-    ...(!ctx.file.zookeeper.tls &&
-    errors.some(error => error instanceof ZookeeperDownError && !(error instanceof AwaitingQuorumError))
-      ? ['if the port takes TLS, add:  --tls-ca FILE --tls-cert FILE --tls-key FILE']
-      : []),
-    'init needs every server that you name: correct the connection string, or start the server',
+    ...omitFalse(
+      // A port hangs up on the protocol that it does not speak.
+      errors.some(error => error instanceof ZookeeperDownError && !(error instanceof AwaitingQuorumError)) &&
+        (ctx.file.zookeeper.tls
+          ? "name the servers' secureClientPort, or leave out the flags for TLS"
+          : 'if the port takes TLS, add:  --tls-ca FILE --tls-cert FILE --tls-key FILE'),
+      !errors.every(error => error instanceof ZookeeperUnaskableError) &&
+        'init needs every server that you name: correct the connection string, or start the server',
+    ),
   )
 }
 

@@ -1,7 +1,8 @@
 // Turns the flags for a secured ZooKeeper into the `zookeeper` key of the cluster file.
 
 import { resolve } from 'node:path'
-import { usageError } from '../../base/errors.ts'
+import { DcosctlError, usageError } from '../../base/errors.ts'
+import { toUserFacingError } from '../../cli/operator-error.ts'
 import type { zookeeperSecurityFlags } from '../../cli/zookeeper-security-flags.ts'
 import { type ClusterFile, clusterFileSchema } from '../../cluster/config/schema.ts'
 import { readSecret } from '../../cluster/config/secret-source.ts'
@@ -20,6 +21,24 @@ const requiredFlags: readonly (readonly [flag: TextFlag, needs: TextFlag])[] = [
   ['sasl-user', 'sasl-password-file'],
   ['sasl-password-file', 'sasl-user'],
 ]
+
+const flagsForKeys: readonly (readonly [RegExp, string])[] = [
+  [/ (in|to|from) the cluster file|(?<=look at) the cluster file:/g, ''],
+  [/zookeeper: \{ sasl: .*/g, '--sasl-user USER --sasl-password-file FILE'],
+  [/zookeeper\.tls\.serverName/g, '--tls-server-name NAME'],
+  [/zookeeper\.tls\.(ca|cert)\b/g, '--tls-$1'],
+  [/zookeeper\.sasl/g, '--sasl-user'],
+  [/zookeeper\.auth/g, '--digest-file'],
+]
+
+/** Rewrites the advice of a refusal, which names keys of a cluster file that `init` has not written yet. */
+export function adviseFlagsInPlaceOfKeys(thrown: unknown): Error {
+  const error = toUserFacingError(thrown)
+  if (!(error instanceof DcosctlError) || error.code !== 'REFUSED') return error
+  const next = error.next.map(line => flagsForKeys.reduce((text, [key, flag]) => text.replaceAll(key, flag), line))
+  const { message: what, state } = error
+  return new DcosctlError(error.code, { what, ...(state !== undefined && { state }), next, cause: error })
+}
 
 /**
  * Returns the value of the `zookeeper` key, ready for YAML, or undefined without such flags. It has absolute paths and

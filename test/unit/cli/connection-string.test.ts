@@ -181,8 +181,9 @@ describe('an ensemble without SSH', options, () => {
     const named = `${tls} --tls-server-name zk1.example.com`
 
     await expectRun(init, 10, '--tls', env)
-    await expectRun(`${init} ${tls}`, 10, 'zk1.example.com', env)
-    await expectRun(`${init} ${named}`, 10, 'SASL', env)
+    await expectRun(`${init} ${tls}`, 10, /zk1.example.com.*set its name: +--tls-server-name/s, env)
+    await expectRun(`${init} ${named}`, 10, /SASL.*add: +--sasl-user USER/s, env)
+    await expectRun(`init --connect ${servers[0]} ${named}`, 10, 'secureClientPort', env)
     await expectRun(`${init} ${named} --sasl-user kafka --sasl-password-file password`, 0, '', env)
     await expectRun('check', 0, 'under the lock in ZooKeeper', env)
     await expectRun('backup', 0, '', env)

@@ -168,12 +168,18 @@ export function toZookeeperError(error: number, what: string, lossReason: string
   return create(`${what}: ZooKeeper answered ${words}`)
 }
 
+/** A TLS alert does not say what the server dislikes. The connection adds what it knows of its own certificate. */
+export const clientCertificateFaults = new WeakMap<Error, { readonly what: string; readonly remedy: string }>()
+
 /** Returns the refusal that an error of a connection stands for, or undefined if the connection just failed. */
 export function findRefusal(error: unknown): ZookeeperRefusedError | undefined {
   if (error instanceof ZookeeperRefusedError) return error
   const code = error instanceof Error && 'code' in error ? String(error.code) : ''
   const alert = /^ERR_SSL_.*ALERT_(\w+)$/.exec(code)?.[1]?.toLowerCase().replaceAll('_', ' ')
   if (alert === undefined || alert === 'internal error') return undefined
+  const fault = error instanceof Error && /certificate|unknown ca/.test(alert) && clientCertificateFaults.get(error)
+  if (fault)
+    return new ZookeeperTlsError(`the server refused the TLS connection (${alert}): ${fault.what}`, fault.remedy)
   return new ZookeeperTlsError(
     `the server refused the TLS connection (${alert})`,
     alert === 'protocol version'

@@ -1,11 +1,12 @@
 // Starts TLS on an open connection to a ZooKeeper server, and verifies the server.
 
+import type { X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
 import type { Duplex } from 'node:stream'
 import type { PeerCertificate, SecureContext } from 'node:tls'
 import { errorMessage, OperationError } from '../../../base/errors.ts'
 import { withTimeLimit } from '../../../base/time-limit.ts'
-import { findRefusal, ZookeeperTlsError } from './errors.ts'
+import { clientCertificateFaults, findRefusal, ZookeeperTlsError } from './errors.ts'
 
 export interface TlsOptions {
   readonly context: SecureContext
@@ -34,6 +35,8 @@ export async function startTls(plain: Duplex, { context, hostNames, timeoutMs }:
         ? undefined
         : wrongNameError(certificate, hostNames),
   })
+  const own = socket.getX509Certificate()
+  if (own) socket.on('error', error => clientCertificateFaults.set(error, findLikelyFault(own)))
   const { promise, resolve, reject } = Promise.withResolvers<void>()
   socket.once('secureConnect', resolve).on('error', reject)
   socket.once('close', () => {
@@ -52,6 +55,24 @@ export async function startTls(plain: Duplex, { context, hostNames, timeoutMs }:
         ? untrustedError(error)
         : new OperationError(`the TLS handshake did not finish, as on a port without TLS: ${errorMessage(error)}`))
     )
+  }
+}
+
+const clientAuthUsage = '1.3.6.1.5.5.7.3.2'
+const formatName = (name: string | undefined): string => (name ?? '').replaceAll('\n', ', ').slice(0, 200)
+
+function findLikelyFault({ subject, issuer, validFromDate, validToDate, keyUsage }: X509Certificate) {
+  const name = `the client certificate ${formatName(subject)}`
+  const replace = (words: string) => `${words}, and name it in the cluster file:  zookeeper.tls.cert`
+  if (validToDate.getTime() < Date.now())
+    return { what: `${name} expired at ${validToDate.toISOString()}`, remedy: replace('get a new one') }
+  if (validFromDate.getTime() > Date.now())
+    return { what: `${name} is valid only from ${validFromDate.toISOString()}`, remedy: 'wait, or correct the clocks' }
+  if (keyUsage && !keyUsage.includes(clientAuthUsage))
+    return { what: `${name} is not for clients`, remedy: replace('get one with the extended key usage clientAuth') }
+  return {
+    what: `it may not trust ${formatName(issuer)}, which signed ${name}`,
+    remedy: "add the intermediate CAs to the file of zookeeper.tls.cert, or that CA to the servers' ssl.trustStore",
   }
 }
 

@@ -95,7 +95,7 @@ export class ZnodeCopy {
     if (first === undefined) return bounds
     const more = others.length > 0 ? ` and ${others.length} more` : ''
     throw new UnreadableZnodesError(
-      `${znodeKeyToPath(first)}${more} can't be read, or their ACLs not seen whole: zookeeper.auth in the cluster file must be a user that may`,
+      `${znodeKeyToPath(first)}${more} can't be read, or their ACLs not seen whole: log in as a user that may, with zookeeper.auth, sasl or tls.cert in the cluster file`,
     )
   }
 

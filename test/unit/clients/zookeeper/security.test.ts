@@ -1,7 +1,7 @@
 // TLS and SASL against a real server that requires SASL, from the cluster file to both clients.
 // @module-tag heavy
 import { execFileSync } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import type { Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -49,6 +49,12 @@ describe('a server with TLS and SASL', unless(securedUnavailable), () => {
   }
   const sasl = (user = 'kafka', password = saslPasswords.kafka) => ({ user, password: secret(password) })
   const tls = (more = {}) => ({ ca: server.ca.cert, cert: server.client.cert, key: server.client.key, ...more })
+  function signedAgain(...flags: readonly string[]) {
+    const [request, cert] = [join(folder, 'again.csr'), join(folder, 'again.crt')]
+    openssl('req', '-new', '-key', server.client.key, '-subj', '/CN=client', '-out', request)
+    openssl('x509', '-req', '-in', request, '-CA', server.ca.cert, '-CAkey', server.ca.key, '-out', cert, ...flags)
+    return tls({ cert })
+  }
 
   /** Each name in `knownAs` is a member, and all lead to the one server, over a stream that is no socket, as with SSH. */
   function connect(zookeeper: { tls?: object; sasl?: object }, knownAs = ['zk1.example.com']) {
@@ -187,9 +193,17 @@ describe('a server with TLS and SASL', unless(securedUnavailable), () => {
     [
       'a client certificate of another CA',
       () => ({ ca: server.ca.cert, cert: makeCertificate(folder, 'stranger').both }),
-      /refused the TLS connection/,
+      /refused the TLS connection.*may not trust CN=stranger/,
       /tls\.cert/,
     ],
+    ['an expired client certificate', () => signedAgain('-days', '0'), /CN=client expired at 2/, /get a new one/],
+    [
+      'a client certificate for servers only',
+      () => signedAgain('-extfile', secret('extendedKeyUsage=serverAuth').file),
+      /CN=client is not for clients/,
+      /clientAuth/,
+    ],
+    ["the client's certificate as the CA", () => tls({ ca: server.client.cert }), /not trusted/, /tls\.ca/],
     ['a server of another CA', () => tls({ ca: makeCertificate(folder, 'other').cert }), /not trusted/, /tls\.ca/],
     ['a server of no public CA', () => tls({ ca: undefined }), /not trusted/, /tls\.ca/],
     [
@@ -277,11 +291,45 @@ describe('a server with TLS and SASL', unless(securedUnavailable), () => {
       expect((await refusalOf(tls({ key: at('locked.key') }))).message).toMatch(/password is missing or wrong/)
     })
 
-    test('a file with an outdated cipher gets the line that converts it', async () => {
-      exportClient('old.p12', '-legacy')
+    test("certificates may be in DER, a chain in any order, and the server's own may stand for its CA", async () => {
+      for (const name of ['server', 'client'])
+        openssl('x509', '-in', at(`${name}.crt`), '-outform', 'DER', '-out', at(`${name}.der`))
+      writeFileSync(at('reversed.pem'), [server.ca.cert, server.client.cert].map(path => readFileSync(path)).join(''))
 
-      for (const settings of [{ cert: at('old.p12'), keyPassword: secret('key-secret') }, { ca: at('old.p12') }])
-        expect((await refusalOf(settings)).next).toEqual([expect.stringContaining('openssl pkcs12 -legacy')])
+      for (const files of [{ ca: at('server.der'), cert: at('client.der') }, { cert: at('reversed.pem') }])
+        await connect({ tls: tls(files), sasl: sasl() }).sync()
+    })
+
+    const [passIn, passOut] = ['-passin pass:key-secret', '-passout pass:key-secret']
+    const legacy = '-provider legacy -provider default'
+    test.each([
+      ['cert', `pkcs12 -export -legacy -in client.pem ${passOut}`, `${passIn} ${passOut}`],
+      ['ca', `pkcs12 -export -legacy -nokeys -in ca.crt ${passOut}`, passIn],
+      ['ca', 'crl2pkcs7 -nocrl -certfile ca.crt', ''],
+      ['ca', 'x509 -in ca.crt -trustout -addtrust serverAuth', ''],
+      ['key', `pkcs8 -topk8 -v1 PBE-MD5-DES ${legacy} -in client.key ${passOut}`, `${passIn} ${passOut}`],
+      ['key', 'pkey -in client.key -outform DER', ''],
+    ])('as %s, a file of "openssl %s" works after the printed line', async (key, made, typed) => {
+      const run = (line: string) => execFileSync('openssl', line.trim().split(' '), { cwd: folder, stdio: 'pipe' })
+      const naming = (name: string) =>
+        tls({ ...(key === 'cert' && { key: undefined }), [key]: at(name), keyPassword: secret('key-secret') })
+      run(`${made} -out odd`)
+
+      const { next } = await refusalOf(naming('odd'))
+      run(`${next.at(-1)?.split('  openssl ')[1]} ${typed}`)
+
+      await connect({ tls: naming('odd.pem'), sasl: sasl() }).sync()
+    })
+
+    test('a key store that is cut, a trust store in its place, and a key of another type are named', async () => {
+      writeFileSync(at('cut.p12'), readFileSync(at('client.p12')).subarray(0, 500))
+      exportClient('keyless.p12', '-nokeys')
+      openssl('genpkey', '-algorithm', 'ed25519', '-out', at('ed25519.key'))
+      const keyPassword = secret('key-secret')
+
+      expect((await refusalOf({ cert: at('cut.p12'), keyPassword })).message).toContain('it is damaged')
+      expect((await refusalOf({ cert: at('keyless.p12'), keyPassword })).next.join()).toContain('A trust store is')
+      expect((await refusalOf(tls({ key: at('ed25519.key') }))).message).toContain('does not belong')
     })
 
     test.each([
