@@ -15,13 +15,13 @@ export interface UpgradeRehearsalOptions {
   readonly notes: readonly string[]
 }
 
-const singleAttempt: GateTiming = { within: 0, every: 1, steady: 0 }
+export const singleAttempt: GateTiming = { within: 0, every: 1, steady: 0 }
 
 /**
  * The most nodes that are rehearsed at once. Each needs a second login, and a jump host's sshd starts dropping logins
  * at 10 concurrent ones (MaxStartups).
  */
-const maxNodesAtOnce = 8
+export const maxNodesAtOnce = 8
 
 export function buildUpgradeRehearsalPlan({
   cluster,

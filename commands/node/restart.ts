@@ -5,10 +5,11 @@ import { progressAndConfirmFlags, runExitCodesHelp, showPlanOnlyFlag } from '../
 import { DiagnosingCommand } from '../../src/health/diagnosing-command.ts'
 
 export default class NodeRestart extends DiagnosingCommand {
-  static override needs = 'dcos' as const
-  static override summary = 'Restart DC/OS on masters or agents, a few at a time.'
+  static override needs = 'shell' as const
+  static override summary = 'Restart DC/OS or ZooKeeper on nodes, without an outage.'
   static override description =
     `Restarts the DC/OS services, not the machine. Masters go one at a time, leaders last. Of the agents, no more are down at once than \`upgrade.agents.atMost\` in the cluster file; their tasks keep running.
+The members of an ensemble go one at a time: observers, followers, the leader last.
 After each node the same checks as during an upgrade have to pass. If one doesn't, the run pauses; \`dcosctl run resume\` continues it.
 
 ${runExitCodesHelp}`
@@ -18,6 +19,7 @@ ${runExitCodesHelp}`
       command: '<%= config.bin %> node restart --masters --plan',
     },
     "<%= config.bin %> node restart a1 a2 --reason 'more memory for Mesos'",
+    "<%= config.bin %> node restart --members --reason 'new certificates'",
   ]
   static override strict = false
   static override args = {
@@ -25,7 +27,7 @@ ${runExitCodesHelp}`
   }
   static override flags = {
     ...progressAndConfirmFlags,
-    masters: Flags.boolean({ description: 'all masters' }),
+    masters: Flags.boolean({ description: 'all masters; in an ensemble: --members', aliases: ['members'] }),
     agents: Flags.boolean({ description: 'all agents that Mesos lists' }),
     service: Flags.option({
       options: ['zookeeper', 'mesos', 'marathon', 'agent'] as const,
@@ -36,8 +38,8 @@ ${runExitCodesHelp}`
     }),
     ...showPlanOnlyFlag,
     accept: Flags.string({
-      description: 'accept that the cluster is down while its only master restarts',
-      options: ['single-master-outage'],
+      description: 'accept that the cluster is down while its only master restarts; in an ensemble: outage',
+      options: ['single-master-outage', 'outage'],
       multiple: true,
       multipleNonGreedy: true,
     }),
@@ -46,8 +48,10 @@ ${runExitCodesHelp}`
   async run() {
     const { argv, flags } = await this.parse(NodeRestart)
     const { whoami } = await import('../../src/cli/whoami.ts')
-    const { planNodeRestart } = await import('../../src/operations/nodes/plan-restart.ts')
+    const { getRolloutStrategy } = await import('../../src/runs/rollout-strategy.ts')
     const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
-    return planAndRun(this, flags, ctx => planNodeRestart(ctx, { ...flags, names: argv.map(String) }, whoami().user))
+    return planAndRun(this, flags, ctx =>
+      getRolloutStrategy(ctx).planRestart(ctx, { ...flags, names: argv.map(String) }, whoami().user),
+    )
   }
 }

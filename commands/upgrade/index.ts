@@ -12,11 +12,12 @@ import {
 import { DiagnosingCommand } from '../../src/health/diagnosing-command.ts'
 
 export default class Upgrade extends DiagnosingCommand {
-  static override needs = 'dcos' as const
-  static override summary = 'Upgrade DC/OS: masters one at a time, then the agents.'
+  static override needs = 'shell' as const
+  static override summary = 'Upgrade DC/OS or ZooKeeper, node by node.'
   static override description =
     `Run it with --plan first to see every step. The upgrade takes a backup, checks each node before moving on, and pauses if anything is unhealthy. It then tells you why and what to do; \`dcosctl run resume\` continues it.
-The versions come from the node upgrade script that \`dcosctl upgrade prepare\` or you generated on the bootstrap node. A script for the version that is running installs your new config.yaml.
+DC/OS: masters go one at a time, then the agents. The versions come from the node upgrade script that \`dcosctl upgrade prepare\` or you generated on the bootstrap node. A script for the version that is running installs your new config.yaml.
+ZooKeeper: members go one at a time, the leader last. Name the version, and Apache's archive or your own command. \`dcosctl run rollback\` undoes an upgrade from an archive.
 
 ${runExitCodesHelp}`
   static override examples = [
@@ -33,6 +34,10 @@ ${runExitCodesHelp}`
       description: 'Run it from a script, without a prompt:',
       command: '<%= config.bin %> upgrade plan.json --confirm orchard',
     },
+    {
+      description: "Upgrade ZooKeeper from Apache's archive:",
+      command: '<%= config.bin %> upgrade --to 3.9.5 --archive zk.tar.gz --sha512 HEX --plan',
+    },
   ]
   static override args = {
     planfile: stringArgumentWithoutStdin({ description: 'plan file saved with --out (default: make a new plan)' }),
@@ -40,6 +45,8 @@ ${runExitCodesHelp}`
   static override usage = [
     'upgrade [--script-url URL] [--plan [--out FILE]]',
     'upgrade --rehearse [--script-url URL] [--plan]',
+    'upgrade --to VERSION --archive URL|FILE --sha512 HEX [--plan]',
+    'upgrade --to VERSION --install-command COMMAND [--plan]',
     'upgrade PLANFILE [--confirm CLUSTER]',
   ]
   static override flags = {
@@ -49,18 +56,34 @@ ${runExitCodesHelp}`
       description: 'run a harmless step on every node, and list all problems (exit 3); stops nothing',
       exclusive: ['out', 'accept'],
     }),
-    to: Flags.string({ description: 'fail if the script upgrades to any other version', helpValue: 'VERSION' }),
+    to: Flags.string({
+      description: 'the version of ZooKeeper; for DC/OS, fail if the script upgrades to another',
+      helpValue: 'VERSION',
+    }),
     'script-url': Flags.string({
       description: 'URL of the node upgrade script (default: upgrade.scriptUrl in the cluster file)',
       helpValue: 'URL',
     }),
-    ...buildAcceptRiskFlags(['undocumented-path', 'single-master-outage']),
+    archive: Flags.string({
+      description: "Apache's binary release of ZooKeeper, which this host reads",
+      helpValue: 'URL|FILE',
+      dependsOn: ['sha512'],
+      exclusive: ['install-command'],
+    }),
+    sha512: Flags.string({ description: "the archive's SHA-512", helpValue: 'HEX', dependsOn: ['archive'] }),
+    'install-command': Flags.string({
+      description:
+        'run this as root on each member while its ZooKeeper is stopped (default: upgrade.installCommand in the cluster file)',
+      helpValue: 'COMMAND',
+    }),
+    ...buildAcceptRiskFlags(['undocumented-path', 'single-master-outage', 'outage']),
   }
 
   async run() {
     const { args, flags, metadata } = await this.parse(Upgrade)
     const { withCluster } = await import('../../src/cluster/open.ts')
-    const { planUpgradeRehearsal, planUpgrade } = await import('../../src/operations/upgrade/plan.ts')
+    const { getRolloutStrategy } = await import('../../src/runs/rollout-strategy.ts')
+    const { assertClusterHasFeature } = await import('../../src/cli/cluster-kinds.ts')
     const { replanAndCompare, readSavedPlanForCommand } = await import('../../src/runs/saved-plan.ts')
     const { showOrRunPlan } = await import('../../src/runs/plan-and-run.ts')
     const { ensureSigningKey } = await import('../../src/backup/create/signature-notes.ts')
@@ -73,18 +96,24 @@ ${runExitCodesHelp}`
     const saved =
       args.planfile && (await readSavedPlanForCommand(args.planfile, 'upgrade', listExplicitFlags(flags, metadata)))
     return withCluster(flags, async ctx => {
+      if (flags['script-url'] !== undefined) assertClusterHasFeature(ctx.file, 'dcos', '--script-url')
+      for (const flag of ['archive', 'install-command'] as const)
+        if (flags[flag] !== undefined) assertClusterHasFeature(ctx.file, 'member-hosts', `--${flag}`)
       assertValidRecipients(ctx.file)
       if (!flags.plan) await retryAfterReleasingStaleLock(ctx, () => refuseWhileRunIsActiveOrPaused(ctx))
-      const options = { ...flags, scriptUrl: flags['script-url'] }
+      const options = { ...flags, scriptUrl: flags['script-url'], installCommand: flags['install-command'] }
+      const strategy = getRolloutStrategy(ctx)
       if (flags.rehearse) {
-        const plan = await planUpgradeRehearsal(ctx, options)
+        const plan = await strategy.planRehearsal(ctx, options)
         const { runUpgradeRehearsal } = await import('../../src/runs/run-rehearsal.ts')
         if (flags.plan) return showOrRunPlan(this, ctx, plan, flags)
         const report = await runUpgradeRehearsal(ctx, plan, flags)
         if (report.error) this.printResult(report.text)
         return this.report(report)
       }
-      const plan = saved ? await replanAndCompare(ctx, saved) : await planUpgrade(ctx, options, whoami().user)
+      const plan = saved
+        ? await replanAndCompare(ctx, saved, options.installCommand)
+        : await strategy.planUpgrade(ctx, options, whoami().user)
       const hasWork = plan.estimates?.some(({ nodes }) => nodes > 0)
       if (flags.plan && hasWork && !this.jsonEnabled())
         this.printResult(`${describeUpgradeReadiness(await findUpgradeBlockers(plan, ctx))}\n\n`)

@@ -1,6 +1,7 @@
 // Schemas of all actions that a plan can contain.
 import { z } from 'zod'
 import { backupObjectKinds, backupPurposeSchema } from './backup-objects.ts'
+import { memberActionSchemas } from './member-actions.ts'
 import { type Immutable, restoreModeSchema } from './types.ts'
 import {
   appIdSchema,
@@ -218,6 +219,7 @@ const marks = z.enum(['none', 'containers', 'containers-and-ttl'])
 const leaveOut = z.array(znodePathSchema).exactOptional()
 
 export const actionSchema = z.discriminatedUnion('do', [
+  ...memberActionSchemas,
   /** Takes a backup, which gets the name of the run. */
   z.strictObject({
     do: z.literal('take-backup'),

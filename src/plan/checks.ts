@@ -8,6 +8,7 @@ import {
   subtreeRestoreFields,
   upgradeScriptSchema,
 } from './actions.ts'
+import { programSwitchSchema } from './member-actions.ts'
 import type { Immutable } from './types.ts'
 import {
   appIdSchema,
@@ -19,6 +20,7 @@ import {
   stagedDataDigestSchema,
   versionSchema,
   znodePathSchema,
+  zookeeperVersionSchema,
   zxidSchema,
 } from './values.ts'
 
@@ -185,6 +187,19 @@ export const checkSchema = z.discriminatedUnion('ask', [
   }),
   /** Every member of an ensemble can be reached, stopped and started, and has `room` KiB free. */
   z.strictObject({ ask: z.literal('members-ready'), members: names, room: z.int().min(0) }),
+  /** The other members are in sync, agree on their data, and keep a quorum unless the outage was accepted. */
+  z.strictObject({ ask: z.literal('member-can-stop'), node: nodeNameSchema, isOutageAccepted: z.boolean() }),
+  /** These members serve, have caught up with the leader, have the data of the majority, and report this version. */
+  z.strictObject({ ask: z.literal('members-serve'), members: names, version: zookeeperVersionSchema.exactOptional() }),
+  /** Nothing that is known keeps these members from starting with the version `to`. */
+  z.strictObject({
+    ask: z.literal('members-can-upgrade'),
+    to: zookeeperVersionSchema,
+    members: z.array(z.strictObject({ node: nodeNameSchema, programs: programSwitchSchema.exactOptional() })),
+  }),
+  z.strictObject({ ask: z.literal('member-has-snapshot'), node: nodeNameSchema }),
+  /** This older version can load the member's snapshot, and replay its logs. */
+  z.strictObject({ ask: z.literal('version-reads-data'), node: nodeNameSchema, version: zookeeperVersionSchema }),
   /** The other ZooKeeper servers have a quorum without this one, and are in sync. */
   z.strictObject({ ask: z.literal('others-can-fill'), node: nodeNameSchema, others: names }),
   /** ZooKeeper on this master has everything that the others have, and an id of its own. */

@@ -2,6 +2,7 @@
 
 import type { Action, ActionOf, PinnedBackupObject, ZnodeEdits } from './actions.ts'
 import { formatTimeLimit } from './format-time-limit.ts'
+import type { PinnedArchive } from './member-actions.ts'
 
 export function describeAction(action: Action): readonly string[] {
   switch (action.do) {
@@ -13,6 +14,31 @@ export function describeAction(action: Action): readonly string[] {
         `sha256 ${action.script.sha256}`,
         'ask whether its packages are served and fit on the disk; then clean up',
       ]
+    case 'restart-member':
+      return []
+    case 'stage-archive':
+      return [...describeArchive(action.archive), `into ${action.programs.to.folder}`]
+    case 'rehearse-member':
+      return action.staging ? [...describeArchive(action.staging.archive), 'unpack it; then clean up'] : []
+    case 'switch-programs': {
+      const { home, isLink, from, to } = action.programs
+      return [
+        isLink ? `the link ${home} gets the target ${to.folder}` : `${home} gets the programs in ${to.folder}`,
+        `the programs of ${from.version} are kept in ${from.folder}`,
+      ]
+    }
+    case 'run-install-command':
+      return [
+        'as root:',
+        ...action.command
+          .trimEnd()
+          .split('\n')
+          .map(line => `$ ${line}`),
+      ]
+    case 'add-settings':
+      return [...action.lines, ...(action.logback ? ['a logback.xml that prints from INFO on, if there is none'] : [])]
+    case 'remove-settings':
+      return action.lines
     case 'put-app':
     case 'put-job':
     case 'remove-app':
@@ -126,6 +152,11 @@ function describeItems({ node, items }: ActionOf<'free-disk'>['nodes'][number]):
   const more = names.length > 3 ? ` and ${names.length - 3} more` : ''
   return `${node}: ${items.length}, ${mebibytes} MiB: ${names.slice(0, 3).join(', ')}${more}`
 }
+
+const describeArchive = ({ source, sha512 }: PinnedArchive): readonly string[] => [
+  source,
+  `sha512 ${sha512.slice(0, 32)}…`,
+]
 
 const onlyOne = ([first, ...others]: readonly string[]): string | undefined => (others.length === 0 ? first : undefined)
 

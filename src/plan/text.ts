@@ -8,7 +8,7 @@ import { describeAction } from './describe.ts'
 import { describePlanEstimate } from './estimate.ts'
 import { formatTimeLimit } from './format-time-limit.ts'
 import { collapseNameRanges } from './ranges.ts'
-import type { Gate, LanePart, PlanPart, RollingPart } from './types.ts'
+import type { Gate, Lane, LanePart, PlanPart, RollingPart } from './types.ts'
 
 export const formatPlanSummary = ({ summary }: DcosPlan): readonly string[] =>
   summary ? [summary.title, ...summary.lines.flatMap(bullet), ''] : []
@@ -38,15 +38,29 @@ export function formatPlan(plan: DcosPlan): string {
 
 function partLines(part: PlanPart<Action, Check>): readonly string[] {
   if (part.kind !== 'rolling') return lanePartLines(part, '   ')
-  const [first, ...others] = part.lanes
-  if (!first) return []
-  const lines = [...wrapText(`   ${describeRolling(part)}`, defaultWrapColumns, '   ')]
-  lines.push(
-    ...wrapText(`   ${collapseNameRanges(part.lanes.map(({ node }) => node)).join(', ')}`, defaultWrapColumns, '   '),
-    `   ${others.length > 0 ? `Steps for each node, here for ${first.node}` : `Steps for ${first.node}`}:`,
-  )
-  for (const inner of first.parts) lines.push(...lanePartLines(inner, '     '))
-  return lines
+  if (part.lanes.length === 0) return []
+  const names = (lanes: readonly Lane[]) => collapseNameRanges(lanes.map(({ node }) => node)).join(', ')
+  const groups = groupLanesThatLookAlike(part)
+  return [
+    ...wrapText(`   ${describeRolling(part)}`, defaultWrapColumns, '   '),
+    ...wrapText(`   ${names(part.lanes)}`, defaultWrapColumns, '   '),
+    ...groups.flatMap(([first, ...others]) => {
+      if (!first) return []
+      const which =
+        others.length === 0 ? '' : `${groups.length === 1 ? 'each node' : names([first, ...others])}, here for `
+      return [
+        ...wrapText(`   Steps for ${which}${first.node}:`, defaultWrapColumns, '   '),
+        ...first.parts.flatMap(inner => lanePartLines(inner, '     ')),
+      ]
+    }),
+  ]
+}
+
+/** The members of an ensemble may differ in their folders and settings. Gates, and ids in actions, are not compared. */
+function groupLanesThatLookAlike({ lanes }: RollingPart<Action, Check>): readonly (readonly Lane<Action, Check>[])[] {
+  const describeSteps = ({ parts }: Lane<Action, Check>) =>
+    parts.flatMap(part => (part.kind === 'step' ? [part.action.do, ...describeAction(part.action)] : [])).join('\n')
+  return [...Map.groupBy(lanes, describeSteps).values()]
 }
 
 function describeRolling(part: RollingPart): string {

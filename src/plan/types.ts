@@ -1,6 +1,14 @@
 // The types of a plan: plain data, printed, journaled whole, and executed exactly.
 import { z } from 'zod'
-import { nodeNameSchema, singleLineSchema, storeObjectNameSchema, webUrlSchema, znodePathSchema } from './values.ts'
+import {
+  nodeNameSchema,
+  sha512Schema,
+  singleLineSchema,
+  storeObjectNameSchema,
+  webUrlSchema,
+  znodePathSchema,
+  zookeeperVersionSchema,
+} from './values.ts'
 
 /** Makes a type deeply read-only. The plan is shared by everything that observes a run, so nothing may change it. */
 export type Immutable<T> = T extends object ? { readonly [K in keyof T]: Immutable<T[K]> } : T
@@ -121,6 +129,12 @@ export type RestoreMode = z.infer<typeof restoreModeSchema>
 /** The command-line options that produced a plan, so that it can be made again. */
 export const planCommandLineOptionsSchema = z.discriminatedUnion('command', [
   z.strictObject({ command: z.literal('upgrade'), scriptUrl: webUrlSchema }),
+  /** `dcosctl upgrade` of an ensemble. Without an archive, the operator's command must be given again. */
+  z.strictObject({
+    command: z.literal('upgrade-ensemble'),
+    to: zookeeperVersionSchema,
+    archive: z.strictObject({ source: singleLineSchema, sha512: sha512Schema }).nullable(),
+  }),
   z.strictObject({
     command: z.literal('restore'),
     /** The backup to restore from, or null if the restore reads none. */

@@ -47,3 +47,10 @@ export const bootstrapHostPathSchema = patternSchema(/^(?!.*\/\.\.(\/|$))\/[\w@.
 export const diskPathOrDockerIdSchema = patternSchema(/^[\w@.+:~=,%/-]+$/, 'the name of something on a disk')
 /** Text without control characters, for display or for names that no shell reads. */
 export const singleLineSchema = patternSchema(/^[^\p{Cc}]*$/u, 'one line of text')
+export const sha512Schema = patternSchema(/^[0-9a-f]{128}$/, 'a SHA-512 digest')
+export const zookeeperVersionSchema = patternSchema(/^\d{1,3}\.\d{1,3}\.\d{1,3}$/, 'a version of ZooKeeper')
+/** The absolute path of a folder with ZooKeeper's programs. */
+export const installationPathSchema = patternSchema(/^(\/(?!\.\.?(\/|$))[\w.@+=,~-]+)+$/, 'the path of an installation')
+export const zooCfgLineSchema = patternSchema(/^[\w.-]+=[\w.,-]+$/, 'a line of zoo.cfg')
+/** A shell script of the operator. It has no character that could hide a part of it in a printed plan. */
+export const installCommandSchema = patternSchema(/^(?=\s*\S)([^\p{C}\p{Zl}\p{Zp}]|[\n\t])+$/u, 'a command')

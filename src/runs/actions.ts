@@ -22,6 +22,15 @@ import { freeDiskHandler } from '../operations/disk/free-disk.ts'
 import { deleteServiceZnodesHandler } from '../operations/frameworks/delete-service-znodes.ts'
 import { destroyVolumesHandler, unreserveResourcesHandler } from '../operations/frameworks/free-reserved-resources.ts'
 import { addSdkPlanStateToStallErrors } from '../operations/frameworks/plans-complete.ts'
+import {
+  addSettingsHandler,
+  rehearseMemberHandler,
+  removeSettingsHandler,
+  restartMemberHandler,
+  runInstallCommandHandler,
+  stageArchiveHandler,
+  switchProgramsHandler,
+} from '../operations/members/steps.ts'
 import { activateAgentHandler, deactivateAgentHandler, drainAgentHandler } from '../operations/nodes/drain-agent.ts'
 import { markAgentGoneHandler } from '../operations/nodes/mark-agent-gone.ts'
 import { restoreExhibitorTlsHandler } from '../operations/nodes/reinstall/exhibitor-tls.ts'
@@ -71,6 +80,13 @@ export const actionHandlers: ActionHandlerMap<Action, ClusterContext> = {
   'upgrade-node': withNodeFactsRecorded(upgradeNodeHandler, ({ node }) => [node]),
   'rehearse-node': rehearseNodeHandler,
   'restart-node': withNodeFactsRecorded(restartNodeServicesHandler, ({ node }) => [node]),
+  'restart-member': withNodeFactsRecorded(restartMemberHandler, ({ node }) => [node]),
+  'stage-archive': stageArchiveHandler,
+  'rehearse-member': rehearseMemberHandler,
+  'switch-programs': withNodeFactsRecorded(switchProgramsHandler, ({ node }) => [node]),
+  'run-install-command': withNodeFactsRecorded(runInstallCommandHandler, ({ node }) => [node]),
+  'add-settings': addSettingsHandler,
+  'remove-settings': removeSettingsHandler,
   'install-node': withNodeFactsRecorded(installNodeHandler, ({ node }) => [node]),
   'restore-exhibitor-tls': restoreExhibitorTlsHandler,
   'hold-master': holdMasterHandler,

@@ -42,7 +42,10 @@ export async function findUpgradeBlockers(plan: DcosPlan, ctx: ClusterContext): 
         saw: held ? describeLockHolder(held) : '',
       })),
     ],
-    ['no-running-step', 'No step of an earlier run still runs', ask({ ask: 'no-running-step' })],
+    // An ensemble's plan has no agents to ask.
+    ...(plan.madeFrom?.command === 'upgrade-ensemble'
+      ? []
+      : [['no-running-step', 'No step of an earlier run still runs', ask({ ask: 'no-running-step' })] as const]),
     ['store', 'The store can be read', findNewestBackup(ctx).then(() => ({ well: true, saw: '' }))],
   ]
   const found = questions.map(async ([id, title, answer]) => {

@@ -7,6 +7,13 @@ import { appsDeployedAndHealthyCheck } from '../operations/apps/deploy/apps-depl
 import { appGetsMarathonLbTrafficCheck } from '../operations/apps/deploy/gets-traffic.ts'
 import { waitForCanaryApprovalCheck } from '../operations/apps/deploy/operator-agrees.ts'
 import { sdkPlansCompleteCheck } from '../operations/frameworks/plans-complete.ts'
+import {
+  memberCanStopCheck,
+  memberHasSnapshotCheck,
+  membersCanUpgradeCheck,
+  membersServeCheck,
+  versionReadsDataCheck,
+} from '../operations/members/checks.ts'
 import { agentsReturnedCheck, marathonKnowsTasksCheck, marathonRecoveredCheck } from '../operations/recover/checks.ts'
 import { applicationsStoppedCheck } from '../operations/restore/applications/applications-stopped.ts'
 import { etcdRestoredCheck } from '../operations/restore/etcd/etcd-restored.ts'
@@ -31,6 +38,11 @@ export const gateChecks: GateCheckerMap<Check, ClusterContext> = {
   'iam-answers': iamAnswersCheck,
   'iam-restored': iamRestoredCheck,
   'members-ready': membersReadyForRestoreCheck,
+  'member-can-stop': memberCanStopCheck,
+  'members-serve': membersServeCheck,
+  'members-can-upgrade': membersCanUpgradeCheck,
+  'member-has-snapshot': memberHasSnapshotCheck,
+  'version-reads-data': versionReadsDataCheck,
   'ready-for-swap': mastersReadyForDataSwapCheck,
   'member-is-filled': rebuiltMemberSyncedCheck,
   'agents-returned': agentsReturnedCheck,

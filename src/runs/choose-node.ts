@@ -3,7 +3,6 @@
 import { formatShortList } from '../base/text/format-list.ts'
 import { type ClusterContext, listMasterNames } from '../cluster/context/cluster-context.ts'
 import { findNodesRunningSteps } from '../cluster/discovery/busy-nodes.ts'
-import { findLeadersByMaster } from '../cluster/discovery/leaders.ts'
 import { fetchAgents, getAgentName } from '../cluster/discovery/mesos-leader.ts'
 import { formatRunningStep, runningStepsHint } from '../cluster/discovery/running-steps.ts'
 import { findUndrainedUnreachableAgents } from '../cluster/discovery/unreachable-agents.ts'
@@ -11,44 +10,20 @@ import { listAgentsAbsentTooLong, resetAgentUnreachableTimer } from '../cluster/
 import type { EnginePorts, LaneOverview, NextLaneChoice } from '../engine/ports.ts'
 import type { Action } from '../plan/actions.ts'
 import type { Check } from '../plan/checks.ts'
-import { describeLeaderRoles, sortLeadersLast } from '../plan/facts/ranks.ts'
 import type { NodeName, RollingPart } from '../plan/types.ts'
 
 export const chooseNextNode: EnginePorts<Action, Check, ClusterContext>['choose'] = async (rolling, lanes, ctx) => {
   switch (rolling.order) {
-    case 'by-rank':
-      return await chooseMasterByRank(lanes.waiting, ctx)
+    case 'by-rank': {
+      // A backup should not load the planning of upgrades.
+      const { getRolloutStrategy } = await import('./rollout-strategy.ts')
+      return await getRolloutStrategy(ctx).chooseByRank(lanes.waiting, ctx)
+    }
     case 'as-listed':
       return await chooseAgentInOrder(rolling, lanes, ctx)
     case 'any':
       return { start: lanes.waiting[0] ?? '', because: 'next in the list' }
   }
-}
-
-async function chooseMasterByRank(waiting: readonly NodeName[], ctx: ClusterContext): Promise<NextLaneChoice> {
-  const [only, ...others] = waiting
-  if (only && others.length === 0) return chooseLast(only, ctx)
-  const leads = await findLeadersByMaster(ctx)
-  // Wait for a leader before ranking: a new leader that is still recovering would look like a standby.
-  if (![...leads.values()].some(what => what.includes('mesos'))) return { wait: 'no Mesos master is leading' }
-  const ranked = sortLeadersLast(waiting.map(name => ({ name, leads: leads.get(name) ?? [] })))
-  const [next, ...later] = ranked
-  if (!next) return { wait: 'no node is waiting' }
-  const rest =
-    later.length > 0
-      ? `; ${later.map(({ name, leads: what }) => `${name} ${describeLeaderRoles(what)}`).join(', ')}`
-      : ''
-  return { start: next.name, because: `${describeLeaderRoles(next.leads)}${rest}` }
-}
-
-/**
- * Chooses the only master that is left, without ranking. It may be unhealthy after a failed attempt, but its gates
- * check that.
- */
-async function chooseLast(node: NodeName, ctx: ClusterContext): Promise<NextLaneChoice> {
-  const leads = await findLeadersByMaster(ctx).catch(() => undefined)
-  const what = leads?.get(node)
-  return { start: node, because: what ? `${describeLeaderRoles(what)}; the last master` : 'the last master' }
 }
 
 /**

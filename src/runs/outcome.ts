@@ -5,6 +5,7 @@ import { formatShortList } from '../base/text/format-list.ts'
 import type { RunOutcome, RunStopReason } from '../engine/events.ts'
 import { findGate } from '../engine/plan-parts.ts'
 import type { RunState } from '../engine/state.ts'
+import { canRollBack } from '../operations/members/plan-rollback.ts'
 import { describeSwapOutcome } from '../operations/restore/swap/outcome.ts'
 import { isAbandonHint } from '../plan/abandon-advice.ts'
 import type { Check } from '../plan/checks.ts'
@@ -150,7 +151,8 @@ export function buildPausedRunHints(
   const isReplaced =
     hasCause && !isAbandonHint(stop.remedy) && (serviceChecks.includes(check) || pointsToOverview(stop.remedy ?? ''))
   const first = stop.remedy === undefined || stop.why === 'in-doubt' || isReplaced ? [] : [stop.remedy]
-  return [...first, ...aboutAgents.next, ...next[stop.why], abandon]
+  const rollBack = canRollBack(state) ? ['or return to the old version:  dcosctl run rollback'] : []
+  return [...first, ...aboutAgents.next, ...next[stop.why], ...rollBack, abandon]
 }
 
 /** The checks that keep a second master from going down while one is out of ZooKeeper's or Mesos' quorum. */
@@ -159,6 +161,8 @@ const quorumChecks: readonly string[] = [
   'zookeeper-quorum',
   'registrar-recovered',
   'others-are-well',
+  'member-can-stop',
+  'members-serve',
 ] satisfies Check['ask'][]
 
 /** The checks that only see that a service fails. A diagnosis knows better what to do. */

@@ -22,9 +22,17 @@ export async function savePlan(path: string, plan: DcosPlan): Promise<void> {
   } catch (error) {
     throw usageError(`The plan can't be saved: ${errorMessage(error)}.`)
   }
-  const command = plan.madeFrom?.command ?? 'restore'
-  writeStderr(`Saved the plan to ${path}. Run it with:  dcosctl ${command} ${shellQuoteIfNeeded(path)}\n`)
+  const command = getCommandName(plan.madeFrom)
+  const again = needsInstallCommand(plan.madeFrom) ? " --install-command '…'" : ''
+  writeStderr(`Saved the plan to ${path}. Run it with:  dcosctl ${command} ${shellQuoteIfNeeded(path)}${again}\n`)
 }
+
+const getCommandName = (madeFrom: PlanCommandLineOptions | undefined): 'upgrade' | 'restore' =>
+  madeFrom === undefined || madeFrom.command === 'restore' ? 'restore' : 'upgrade'
+
+/** A plan file alone never makes dcosctl run a command: the plan is made again with the one that the operator gives. */
+const needsInstallCommand = (madeFrom: PlanCommandLineOptions | undefined): boolean =>
+  madeFrom?.command === 'upgrade-ensemble' && madeFrom.archive === null
 
 export interface SavedPlan {
   readonly path: string
@@ -92,7 +100,7 @@ const flagsAllowedWithPlanFile: ReadonlySet<string> = new Set([
  */
 export async function readSavedPlanForCommand(
   path: string,
-  command: PlanCommandLineOptions['command'],
+  command: 'upgrade' | 'restore',
   given: readonly string[],
 ): Promise<SavedPlan> {
   const plan = await readPlanFile(path, command)
@@ -105,12 +113,16 @@ export async function readSavedPlanForCommand(
       `${path} does not say which options it was made from.`,
       `make a new plan:  dcosctl ${command} … --plan --out FILE`,
     )
-  if (madeFrom.command !== command)
+  if (getCommandName(madeFrom) !== command)
     throw usageError(
-      `${path} is a plan of dcosctl ${madeFrom.command}.`,
-      `run it:  dcosctl ${madeFrom.command} ${shellQuoteIfNeeded(path)}`,
+      `${path} is a plan of dcosctl ${getCommandName(madeFrom)}.`,
+      `run it:  dcosctl ${getCommandName(madeFrom)} ${shellQuoteIfNeeded(path)}`,
     )
-  const unfit = given.filter(flag => !flagsAllowedWithPlanFile.has(flag)).map(flag => `--${flag}`)
+  const unfit = given
+    .filter(
+      flag => !flagsAllowedWithPlanFile.has(flag) && !(flag === 'install-command' && needsInstallCommand(madeFrom)),
+    )
+    .map(flag => `--${flag}`)
   if (unfit.length > 0)
     throw usageError(
       `${unfit.join(' and ')} can't be used with a saved plan, which holds its options.`,
@@ -126,19 +138,25 @@ export async function readSavedPlanForCommand(
 export async function replanAndCompare(
   ctx: ClusterContext,
   { path, plan: saved, madeFrom }: SavedPlan,
+  installCommand?: string,
 ): Promise<DcosPlan> {
   const { cluster } = ctx.file
-  const again = `make a new plan:  dcosctl ${madeFrom[0]?.command ?? 'restore'} … --plan --out FILE`
+  const again = `make a new plan:  dcosctl ${getCommandName(madeFrom[0])} … --plan --out FILE`
   if (saved.cluster.id !== cluster.id) {
     throw refusedError(
       `The plan is for another cluster: ${saved.cluster.name} (${saved.cluster.id}), not ${cluster.name} (${cluster.id}).`,
       again,
     )
   }
+  if (needsInstallCommand(madeFrom[0]) && (installCommand ?? ctx.file.upgrade.installCommand) === undefined)
+    throw usageError(
+      `${path} runs a command, and a plan file alone never makes dcosctl run one.`,
+      `give the same command again:  dcosctl upgrade ${shellQuoteIfNeeded(path)} --install-command '…'`,
+    )
   if (madeFrom.length === 0) return { ...saved, lock: 'none', stages: [] }
   let differences: readonly string[] = []
   for (const options of madeFrom) {
-    const now = omitStepsNewerThanSavedPlan(saved, await planFrom(ctx, options, saved))
+    const now = omitStepsNewerThanSavedPlan(saved, await planFrom(ctx, options, saved, installCommand))
     const found = listPlanDifferences(saved, now)
     if (found.length === 0) return limitZnodeDeletionsToSavedPlan(saved, now)
     if (differences.length === 0 || found.length < differences.length) differences = found
@@ -153,14 +171,24 @@ export async function replanAndCompare(
 
 const maxShownDifferences = 10
 
-async function planFrom(ctx: ClusterContext, from: PlanCommandLineOptions, saved: DcosPlan): Promise<DcosPlan> {
+async function planFrom(
+  ctx: ClusterContext,
+  from: PlanCommandLineOptions,
+  saved: DcosPlan,
+  installCommand: string | undefined,
+): Promise<DcosPlan> {
   const { accepted } = saved
   if (from.command === 'restore') {
     const { planRestoreFromRequest } = await import('../operations/restore/plan-restore.ts')
     return planRestoreFromRequest(ctx, from, accepted)
   }
-  const { planUpgrade } = await import('../operations/upgrade/plan.ts')
   const { whoami } = await import('../cli/whoami.ts')
+  if (from.command === 'upgrade-ensemble') {
+    const { planEnsembleUpgrade } = await import('../operations/members/plan-upgrade.ts')
+    const { source: archive, sha512 } = from.archive ?? {}
+    return planEnsembleUpgrade(ctx, { to: from.to, archive, sha512, installCommand, accepted }, whoami().user)
+  }
+  const { planUpgrade } = await import('../operations/upgrade/plan.ts')
   // A plan of a release before 0.4, or of another cluster file, does not touch the bootstrap host.
   const withoutBundle = !listActionAndCheckNames(saved).has('serve-bundle')
   return planUpgrade(ctx, { scriptUrl: from.scriptUrl, accepted, withoutBundle }, whoami().user)

@@ -63,6 +63,7 @@ test('each module has at most one table by kind', () => {
     'src/health/strategy.ts',
     'src/operations/restore/zookeeper/strategy.ts',
     'src/plan/facts/cluster-kind.ts',
+    'src/runs/rollout-strategy.ts',
     'src/store/restorable.ts',
   ])
 })

@@ -25,6 +25,14 @@ const subtree: SubtreeRestore = {
 }
 const rules = { keep: { last: 1, daily: 0, weekly: 0, monthly: 0, yearly: 0 }, zone: 'UTC' }
 
+const archive = { source: 'https://mirror.example/zk.tar.gz', sha512: 'ab'.repeat(64) }
+const programs = {
+  home: '/opt/zookeeper',
+  isLink: true,
+  from: { version: '3.8.6', folder: '/opt/apache-zookeeper-3.8.6-bin' },
+  to: { version: '3.9.5', folder: '/opt/apache-zookeeper-3.9.5-bin' },
+}
+
 const actions: { readonly [D in Action['do']]: Extract<Action, { do: D }> } = {
   'take-backup': {
     do: 'take-backup',
@@ -34,6 +42,13 @@ const actions: { readonly [D in Action['do']]: Extract<Action, { do: D }> } = {
     objects: [{ name: 'zookeeper/files.tar', what: 'zookeeper-files', from: 'm1', orElse: ['m1'] }],
     absent: [{ what: 'etcd', why: 'there is none' }],
   },
+  'restart-member': { do: 'restart-member', node: 'm1' },
+  'stage-archive': { do: 'stage-archive', node: 'm1', archive, programs },
+  'rehearse-member': { do: 'rehearse-member', node: 'm1', staging: { archive, programs } },
+  'switch-programs': { do: 'switch-programs', node: 'm1', programs },
+  'run-install-command': { do: 'run-install-command', node: 'm1', from: '3.8.6', to: '3.9.5', command: 'make install' },
+  'add-settings': { do: 'add-settings', node: 'm1', lines: ['fips-mode=false'], logback: true },
+  'remove-settings': { do: 'remove-settings', node: 'm1', lines: ['fips-mode=false'] },
   'take-second-backup': { do: 'take-second-backup', store: 's3://backups', encryption: ['age1qqqq'] },
   'copy-backup': { do: 'copy-backup', to: ['offsite'], takenBy: 'backup-2/take' },
   'copy-stopped': { do: 'copy-stopped', node: 'm1', service: 'zookeeper' },
@@ -175,6 +190,11 @@ const checks: { readonly [A in Check['ask']]: Extract<Check, { ask: A }> } = {
   'one-mesos-leader': { ask: 'one-mesos-leader', masters },
   'registrar-recovered': { ask: 'registrar-recovered', masters },
   'zookeeper-quorum': { ask: 'zookeeper-quorum', masters },
+  'member-can-stop': { ask: 'member-can-stop', node: 'm1', isOutageAccepted: false },
+  'members-serve': { ask: 'members-serve', members: masters, version: '3.4.14' },
+  'members-can-upgrade': { ask: 'members-can-upgrade', to: '3.9.5', members: [{ node: 'm1', programs }] },
+  'member-has-snapshot': { ask: 'member-has-snapshot', node: 'm1' },
+  'version-reads-data': { ask: 'version-reads-data', node: 'm1', version: '3.4.14' },
   'zookeeper-at-rest': { ask: 'zookeeper-at-rest', masters },
   'no-deployments': { ask: 'no-deployments' },
   'plans-complete': { ask: 'plans-complete', app: '/kafka' },

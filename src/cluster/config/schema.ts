@@ -298,17 +298,25 @@ const dcosOnlyKeys = {
   thresholds: true,
 } as const
 
+const ensembleUpgradeSchema = z.strictObject({
+  installCommand: z.string().min(1).optional(),
+  /** Variables for the install command, by name. */
+  secrets: z.record(z.string().regex(/^[A-Za-z_]\w*$/, 'is not the name of a variable'), secretSourceSchema).optional(),
+  /** `USER:PASSWORD` for the server that has the archive. */
+  archiveLogin: secretSourceSchema.optional(),
+})
+
 export const ensembleFileSchema = clusterFileSchema
   .omit(dcosOnlyKeys)
   .extend({
     kind: z.literal('zookeeper', 'must be zookeeper in a file with members'),
     members: z.array(ensembleMemberSchema).min(1).max(255),
+    upgrade: ensembleUpgradeSchema.optional(),
   })
-  .transform(file => ({
-    ...clusterFileSchema.pick(dcosOnlyKeys).omit({ masters: true }).parse({}),
-    ...file,
-    masters: file.members,
-  }))
+  .transform(file => {
+    const defaults = clusterFileSchema.pick(dcosOnlyKeys).omit({ masters: true }).parse({})
+    return { ...defaults, ...file, upgrade: { ...defaults.upgrade, ...file.upgrade }, masters: file.members }
+  })
 
 export const connectionStringFileSchema = clusterFileSchema
   .omit({ ...dcosOnlyKeys, ssh: true })
@@ -334,6 +342,7 @@ export type ClusterFile = Omit<z.output<typeof clusterFileSchema>, 'kind'> & {
   kind?: ClusterKindName | undefined
   members?: readonly EnsembleMember[]
   connect?: ConnectionString
+  upgrade: z.output<typeof ensembleUpgradeSchema>
 }
 export type SecretSource = z.output<typeof secretSourceSchema>
 export type UrlOrSecretSource = z.output<typeof address>

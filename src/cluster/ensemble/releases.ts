@@ -41,7 +41,7 @@ const knownBugs: readonly KnownBug[] = [
 /** A recommended release for each series. An upgrade within a series needs no other change. */
 const goodReleases: readonly string[] = ['3.4.14', '3.5.10', '3.6.4', '3.8.6', '3.9.5']
 
-const isOlder = (a: string, b: string): boolean => a.localeCompare(b, 'en', { numeric: true }) < 0
+export const isOlder = (a: string, b: string): boolean => a.localeCompare(b, 'en', { numeric: true }) < 0
 
 /** Describes a known data-loss bug of this version, or returns undefined if there is none. */
 export function describeKnownDataLossBug(version: string): string | undefined {

@@ -49,7 +49,7 @@ $as test -s "$file" || refuse "ZooKeeper does not run, and the cluster file does
 umask 022
 cat >"/etc/systemd/system/$unit" <<END
 [Unit]
-Description=ZooKeeper, for a restore by dcosctl
+Description=ZooKeeper, as started by dcosctl
 [Service]
 User=$2
 ExecStart=/bin/sh $file

@@ -27,14 +27,19 @@ export interface NodeRestartFlags extends NodeSelection {
 
 const outage = 'single-master-outage'
 
+/** @throws DcosctlError USAGE */
+export function getRestartReason({ reason, plan }: NodeRestartFlags): string {
+  if (reason !== undefined || plan) return reason ?? 'not given yet'
+  throw usageError('A restart needs a reason, for the journal.', "say why:  --reason '…'")
+}
+
 /**
  * Returns the plan for `node restart`, without changing anything.
  * @throws DcosctlError USAGE or REFUSED
  */
 export async function planNodeRestart(ctx: ClusterContext, flags: NodeRestartFlags, by: string): Promise<DcosPlan> {
   if (flags.service) return planRestartServiceOnNode(ctx, flags, flags.service, flags.reason)
-  const reason = flags.reason ?? (flags.plan ? 'not given yet' : undefined)
-  if (reason === undefined) throw usageError('A restart needs a reason, for the journal.', "say why:  --reason '…'")
+  const reason = getRestartReason(flags)
   const chosen = new Set(await resolveNodeSelection(ctx, flags))
   const { file } = ctx
   const allMasters = listMasterNames(ctx)

@@ -22,7 +22,7 @@ export const createRiskAcceptanceChecker =
     const before = flags.accepted?.find(acceptance => acceptance.what === what)
     if (before) return before
     if (flags.accept?.includes(what) && flags.reason) return { what, by, reason: flags.reason }
-    const how = what === 'single-master-outage' ? 'accept the outage' : 'or accept the risk'
+    const how = what.endsWith('outage') ? 'accept the outage' : 'or accept the risk'
     throw refusedError(refusal, ...instead, `${how}:  --accept ${what} --reason '…'`)
   }
 

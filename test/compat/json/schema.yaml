@@ -10,6 +10,13 @@
   .do: '"activate-agent"'
   .id: string
   .node: string
+<action add-settings>:
+  .: object
+  .do: '"add-settings"'
+  .lines: array
+  .lines[]: string
+  .logback: boolean
+  .node: string
 <action cancel-deployment>:
   .: object
   .changes: array
@@ -268,6 +275,23 @@
   .source.store: string
   .was: array
   .was[]: string
+<action rehearse-member>:
+  .: object
+  .do: '"rehearse-member"'
+  .node: string
+  .staging: object
+  .staging.archive: object
+  .staging.archive.sha512: string
+  .staging.archive.source: string
+  .staging.programs: object
+  .staging.programs.from: object
+  .staging.programs.from.folder: string
+  .staging.programs.from.version: string
+  .staging.programs.home: string
+  .staging.programs.isLink: boolean
+  .staging.programs.to: object
+  .staging.programs.to.folder: string
+  .staging.programs.to.version: string
 <action rehearse-node>:
   .: object
   .do: '"rehearse-node"'
@@ -332,10 +356,20 @@
   .do: '"remove-named-backup"'
   .manifest: string
   .store: string
+<action remove-settings>:
+  .: object
+  .do: '"remove-settings"'
+  .lines: array
+  .lines[]: string
+  .node: string
 <action reset-cluster-id>:
   .: object
   .address: string
   .do: '"reset-cluster-id"'
+  .node: string
+<action restart-member>:
+  .: object
+  .do: '"restart-member"'
   .node: string
 <action restart-node>:
   .: object
@@ -410,6 +444,13 @@
   .kind: '"app" | "pod"'
   .version: string
   .within: number
+<action run-install-command>:
+  .: object
+  .command: string
+  .do: '"run-install-command"'
+  .from: string
+  .node: string
+  .to: string
 <action save-iam>:
   .: object
   .do: '"save-iam"'
@@ -439,6 +480,22 @@
   .do: '"sign-backup"'
   .manifest: string
   .store: string
+<action stage-archive>:
+  .: object
+  .archive: object
+  .archive.sha512: string
+  .archive.source: string
+  .do: '"stage-archive"'
+  .node: string
+  .programs: object
+  .programs.from: object
+  .programs.from.folder: string
+  .programs.from.version: string
+  .programs.home: string
+  .programs.isLink: boolean
+  .programs.to: object
+  .programs.to.folder: string
+  .programs.to.version: string
 <action start-after-swap>:
   .: object
   .do: '"start-after-swap"'
@@ -487,6 +544,19 @@
   .masters: array
   .masters[]: string
   .what: '"etcd" | "replicated-log" | "zookeeper"'
+<action switch-programs>:
+  .: object
+  .do: '"switch-programs"'
+  .node: string
+  .programs: object
+  .programs.from: object
+  .programs.from.folder: string
+  .programs.from.version: string
+  .programs.home: string
+  .programs.isLink: boolean
+  .programs.to: object
+  .programs.to.folder: string
+  .programs.to.version: string
 <action take-backup>:
   .: object
   .absent: array
@@ -693,18 +763,49 @@
   .ask: '"marathon-recovered"'
   .frameworkId: null | string
   .instances: number
+<check member-can-stop>:
+  .: object
+  .ask: '"member-can-stop"'
+  .isOutageAccepted: boolean
+  .node: string
+<check member-has-snapshot>:
+  .: object
+  .ask: '"member-has-snapshot"'
+  .node: string
 <check member-is-filled>:
   .: object
   .ask: '"member-is-filled"'
   .node: string
   .others: array
   .others[]: string
+<check members-can-upgrade>:
+  .: object
+  .ask: '"members-can-upgrade"'
+  .members: array
+  .members[]: object
+  .members[].node: string
+  .members[].programs: object
+  .members[].programs.from: object
+  .members[].programs.from.folder: string
+  .members[].programs.from.version: string
+  .members[].programs.home: string
+  .members[].programs.isLink: boolean
+  .members[].programs.to: object
+  .members[].programs.to.folder: string
+  .members[].programs.to.version: string
+  .to: string
 <check members-ready>:
   .: object
   .ask: '"members-ready"'
   .members: array
   .members[]: string
   .room: number
+<check members-serve>:
+  .: object
+  .ask: '"members-serve"'
+  .members: array
+  .members[]: string
+  .version: string
 <check no-deployments>:
   .: object
   .ask: '"no-deployments"'
@@ -823,6 +924,11 @@
   .source.object: string
   .source.sha256: string
   .source.store: string
+<check version-reads-data>:
+  .: object
+  .ask: '"version-reads-data"'
+  .node: string
+  .version: string
 <check zookeeper-at-rest>:
   .: object
   .ask: '"zookeeper-at-rest"'
@@ -1063,11 +1169,13 @@
     apps-no-worse> | <check apps-settled> | <check as-before> | <check attributes-kept> | <check backup-fresh> | <check
     databases-healthy> | <check etcd-restored> | <check gets-traffic> | <check hosts-ready> | <check iam-answers> |
     <check iam-restored> | <check marathon-answers> | <check marathon-connected> | <check marathon-knows-tasks> | <check
-    marathon-recovered> | <check member-is-filled> | <check members-ready> | <check no-deployments> | <check
+    marathon-recovered> | <check member-can-stop> | <check member-has-snapshot> | <check member-is-filled> | <check
+    members-can-upgrade> | <check members-ready> | <check members-serve> | <check no-deployments> | <check
     no-running-step> | <check node-is-well> | <check one-mesos-leader> | <check one-version> | <check operator-agrees> |
     <check others-are-well> | <check others-can-fill> | <check plans-complete> | <check ready-for-swap> | <check
     registrar-recovered> | <check restored-data-serves> | <check script-reachable> | <check service-answers> | <check
-    store-writable> | <check subtree-as-backup> | <check zookeeper-at-rest> | <check zookeeper-quorum> | object
+    store-writable> | <check subtree-as-backup> | <check version-reads-data> | <check zookeeper-at-rest> | <check
+    zookeeper-quorum> | object
   .check.ask: string
   .id: string
   .kind: '"gate"'
@@ -1222,9 +1330,12 @@
   .kind: '"changing" | "reading"'
   .lock: '"changing" | "changing-without-zookeeper" | "none" | "reading" | "reading-without-zookeeper"'
   .madeFrom: object
+  .madeFrom.archive: null | object
+  .madeFrom.archive.sha512: string
+  .madeFrom.archive.source: string
   .madeFrom.at: null | string
   .madeFrom.backup: null | string
-  .madeFrom.command: '"restore" | "upgrade"'
+  .madeFrom.command: '"restore" | "upgrade" | "upgrade-ensemble"'
   .madeFrom.exact: boolean
   .madeFrom.how: '"merge" | "mirror" | "overwrite"'
   .madeFrom.identity: null | string
@@ -1236,6 +1347,7 @@
   .madeFrom.scriptUrl: string
   .madeFrom.skipCountersAbove: number
   .madeFrom.store: string
+  .madeFrom.to: string
   .notes: array
   .notes[]: string
   .onFailure: '"end" | "pause"'
@@ -1275,20 +1387,22 @@
   .title: string
 <step>:
   .: object
-  .action: <action activate-agent> | <action cancel-deployment> | <action copy-backup> | <action copy-stopped> | <action
-    deactivate-agent> | <action delete-service-znodes> | <action destroy-volumes> | <action discard-uploads> | <action
-    drain-agent> | <action free-disk> | <action generate-bundle> | <action give-zookeeper-unit> | <action hold-master> |
-    <action install-node> | <action keep-config> | <action lay-empty-zookeeper> | <action lay-etcd-image> | <action
-    lay-log-image> | <action lay-survivor-data> | <action lay-zookeeper-image> | <action mark-agent-gone> | <action
-    prepare-data-folders> | <action protect-served-files> | <action put-app> | <action put-data-in-place> | <action
-    put-group> | <action put-job> | <action rehearse-node> | <action release-services> | <action reload-iam> | <action
-    remove-app> | <action remove-backup> | <action remove-group> | <action remove-job> | <action remove-leftover> |
-    <action remove-named-backup> | <action reset-cluster-id> | <action restart-node> | <action restore-exhibitor-tls> |
-    <action restore-iam> | <action restore-master-files> | <action restore-subtree> | <action return-to-version> |
-    <action save-iam> | <action save-master-data> | <action scale-app> | <action serve-bundle> | <action sign-backup> |
+  .action: <action activate-agent> | <action add-settings> | <action cancel-deployment> | <action copy-backup> | <action
+    copy-stopped> | <action deactivate-agent> | <action delete-service-znodes> | <action destroy-volumes> | <action
+    discard-uploads> | <action drain-agent> | <action free-disk> | <action generate-bundle> | <action
+    give-zookeeper-unit> | <action hold-master> | <action install-node> | <action keep-config> | <action
+    lay-empty-zookeeper> | <action lay-etcd-image> | <action lay-log-image> | <action lay-survivor-data> | <action
+    lay-zookeeper-image> | <action mark-agent-gone> | <action prepare-data-folders> | <action protect-served-files> |
+    <action put-app> | <action put-data-in-place> | <action put-group> | <action put-job> | <action rehearse-member> |
+    <action rehearse-node> | <action release-services> | <action reload-iam> | <action remove-app> | <action
+    remove-backup> | <action remove-group> | <action remove-job> | <action remove-leftover> | <action
+    remove-named-backup> | <action remove-settings> | <action reset-cluster-id> | <action restart-member> | <action
+    restart-node> | <action restore-exhibitor-tls> | <action restore-iam> | <action restore-master-files> | <action
+    restore-subtree> | <action return-to-version> | <action run-install-command> | <action save-iam> | <action
+    save-master-data> | <action scale-app> | <action serve-bundle> | <action sign-backup> | <action stage-archive> |
     <action start-after-swap> | <action start-again> | <action start-beside> | <action stop-for-swap> | <action
-    swap-data> | <action take-backup> | <action take-second-backup> | <action unreserve> | <action upgrade-node> |
-    object
+    swap-data> | <action switch-programs> | <action take-backup> | <action take-second-backup> | <action unreserve> |
+    <action upgrade-node> | object
   .action.do: string
   .id: string
   .kind: '"step"'
@@ -2941,6 +3055,37 @@ run resolve:
     step-named> | <event step-started>
 run resume:
   .: object
+  .behind: array
+  .behind[]: object
+  .behind[].lostId: string
+  .behind[].node: string
+  .behind[].saw: string
+  .dropped: array
+  .dropped[]: string
+  .run: string
+  .running: object
+  .running.steps: array
+  .running.steps[]: object
+  .running.steps[].ageSeconds: number
+  .running.steps[].node: string
+  .running.steps[].part: string
+  .running.steps[].run: string
+  .running.steps[].silentSeconds: number
+  .running.steps[].since: number
+  .running.steps[].unit: string
+  .running.unknown: array
+  .running.unknown[]: object
+  .running.unknown[].node: string
+  .running.unknown[].reason: string
+  .secondBackup: string
+  .status: '"abandoned" | "failed" | "finished" | "paused"'
+  .stop: <stop>
+  .warnings: array
+  .warnings[]: object
+  .warnings[].error: string
+  .warnings[].part: string
+run rollback:
+  .: <plan> | object
   .behind: array
   .behind[]: object
   .behind[].lostId: string

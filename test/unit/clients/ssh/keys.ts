@@ -13,7 +13,7 @@ export interface KeyPair {
 
 export async function temporaryFolder(): Promise<{ readonly path: string; remove(): Promise<void> }> {
   const path = await mkdtemp(join(tmpdir(), 'dcosctl-ssh-'))
-  return { path, remove: () => rm(path, { recursive: true, force: true }) }
+  return { path, remove: () => rm(path, { recursive: true, force: true, maxRetries: 10 }) }
 }
 
 export async function makeKey(folder: string, name: string, passphrase?: string): Promise<KeyPair> {

@@ -1,0 +1,136 @@
+// Takes down one member of an ensemble at a time, and checks the others in between. Also the plan of a restart.
+import { formatFullList } from '../src/base/text/format-list.ts'
+import type { Action } from '../src/plan/actions.ts'
+import { gate, lane, nonEmptyStages, omitFalse, rolling, stage, step } from '../src/plan/builders.ts'
+import type { Check } from '../src/plan/checks.ts'
+import type { DcosPlan } from '../src/plan/dcos-plan.ts'
+import {
+  type AcceptedRisk,
+  type Gate,
+  isAccepted,
+  type NodeName,
+  type RollingPart,
+  type Step,
+} from '../src/plan/types.ts'
+import type { GateTimeouts } from './node-by-node.ts'
+import { installZookeeperUnitStep } from './restore-ensemble.ts'
+
+/** The risk of stopping a server without which there is no quorum. */
+export const outageRisk = 'outage'
+
+export interface MemberRolloutOptions {
+  readonly cluster: DcosPlan['cluster']
+  readonly withoutUnit: readonly NodeName[]
+  readonly patience: GateTimeouts
+  readonly accepted: readonly AcceptedRisk[]
+}
+
+type Parts = readonly (Step<Action> | Gate<Check>)[]
+
+export interface MemberWork {
+  readonly node: NodeName
+  /** The version that it must report afterwards, if that is known. */
+  readonly version: string | undefined
+  /** What follows the check of the others, and ends with the restart. */
+  readonly parts: Parts
+  /** What follows once it serves again. */
+  readonly afterwards?: Parts
+}
+
+/** A server is back within seconds, and `srvr` costs it nothing. */
+const maxPollSeconds = 1
+
+export const buildMemberRollout = (
+  members: readonly MemberWork[],
+  { patience, accepted }: MemberRolloutOptions,
+): RollingPart<Action, Check> =>
+  rolling(
+    'members',
+    'Members',
+    { order: 'by-rank', atMost: 1, canaries: 0, soak: 0, budget: { failures: 0 }, patience: patience.cluster },
+    members.map(({ node, version, parts, afterwards = [] }) =>
+      lane(node, [
+        gate(
+          'can-stop',
+          `The others agree, are in sync, and can do without ${node}`,
+          { ask: 'member-can-stop', node, isOutageAccepted: isAccepted(accepted, outageRisk) },
+          patience.cluster,
+        ),
+        ...parts,
+        gate(
+          'serves',
+          `${node} serves${version === undefined ? '' : ` with ${version},`} and has caught up`,
+          { ask: 'members-serve', members: [node], ...(version !== undefined && { version }) },
+          { ...patience.master, every: Math.min(patience.master.every, maxPollSeconds) },
+        ),
+        ...afterwards,
+      ]),
+    ),
+  )
+
+/** @param room the KiB that each needs beside its data */
+export const membersReadyGate = (
+  members: readonly NodeName[],
+  room: number,
+  { cluster }: Pick<GateTimeouts, 'cluster'>,
+): Gate<Check> =>
+  gate(
+    'ready',
+    'ZooKeeper can be stopped and started, and has disk space',
+    { ask: 'members-ready', members, room },
+    cluster,
+  )
+
+export const membersServeGate = (
+  members: readonly NodeName[],
+  { cluster }: Pick<GateTimeouts, 'cluster'>,
+  version?: string,
+): Gate<Check> =>
+  gate(
+    'all-serve',
+    `Every member serves${version === undefined ? '' : ` with ${version}`}, is in sync and has the same data`,
+    { ask: 'members-serve', members, ...(version !== undefined && { version }) },
+    cluster,
+  )
+
+/** The lock is on the disks too, since ZooKeeper may refuse it, or be down when the run must go on. */
+export const buildCommonMemberPlanFields = ({ cluster, accepted }: MemberRolloutOptions) =>
+  ({ format: 1, lock: 'changing-without-zookeeper', onFailure: 'pause', cluster, accepted }) as const
+
+export const buildMemberRolloutNotes = ({ withoutUnit, accepted }: MemberRolloutOptions): readonly string[] =>
+  omitFalse(
+    isAccepted(accepted, outageRisk)
+      ? 'Clients have no service while a server is down without which there is no quorum.'
+      : 'Clients keep their sessions and move to another member. When the leader stops, all wait for an election.',
+    withoutUnit.length > 0 &&
+      `ZooKeeper on ${formatFullList(withoutUnit)} has no systemd unit. It runs in one of dcosctl afterwards, which does not start at boot.`,
+  )
+
+export const rolloutOrderTitle = 'one at a time: observers, followers, the leader last'
+
+export function buildMemberRestartPlan(
+  members: readonly Pick<MemberWork, 'node' | 'version'>[],
+  reason: string,
+  options: MemberRolloutOptions,
+): DcosPlan {
+  const names = members.map(({ node }) => node)
+  const work = members.map(({ node, version }) => ({
+    node,
+    version,
+    parts: [step('restart', `Restart ZooKeeper on ${node}`, { do: 'restart-member', node })],
+  }))
+  return {
+    ...buildCommonMemberPlanFields(options),
+    runbook: 'restart-members',
+    title: `Restart ZooKeeper on ${formatFullList(names)} of ${options.cluster.name}`,
+    notes: [`Reason: ${reason}`, ...buildMemberRolloutNotes(options)],
+    stages: nonEmptyStages(
+      stage('preflight', 'Check the hosts', [
+        membersReadyGate(names, 0, options.patience),
+        ...options.withoutUnit.map(installZookeeperUnitStep),
+      ]),
+      stage('members', `Restart ${rolloutOrderTitle}`, [buildMemberRollout(work, options)]),
+      stage('after', 'Check the ensemble', [membersServeGate(names, options.patience)]),
+    ),
+  }
+}

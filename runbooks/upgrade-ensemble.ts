@@ -1,0 +1,220 @@
+// Upgrades the members of an ensemble one at a time, rehearses that, and rolls it back.
+import { formatFullList } from '../src/base/text/format-list.ts'
+import type { Action } from '../src/plan/actions.ts'
+import { forbidOverride, gate, lane, nonEmptyStages, rolling, stage, step } from '../src/plan/builders.ts'
+import type { Check } from '../src/plan/checks.ts'
+import type { DcosPlan } from '../src/plan/dcos-plan.ts'
+import type { PinnedArchive, ProgramSwitch } from '../src/plan/member-actions.ts'
+import type { Gate, GateTiming, NodeName, PlanPart, RollingPart, Step } from '../src/plan/types.ts'
+import { storeWritableGate } from './gates.ts'
+import {
+  buildCommonMemberPlanFields,
+  buildMemberRollout,
+  buildMemberRolloutNotes,
+  type MemberRolloutOptions,
+  type MemberWork,
+  membersReadyGate,
+  membersServeGate,
+  rolloutOrderTitle,
+} from './member-by-member.ts'
+import { maxNodesAtOnce, singleAttempt } from './rehearse-upgrade.ts'
+import { installZookeeperUnitStep } from './restore-ensemble.ts'
+
+/** Lets 3.5 load the logs of a 3.4 that never wrote a snapshot. If it stayed, it would hide a lost snapshot. */
+export const trustEmptySnapshotLine = 'snapshot.trust.empty=true'
+
+export interface MemberUpgrade {
+  readonly node: NodeName
+  readonly from: string
+  /** The lines that zoo.cfg needs for the new version. */
+  readonly lines: readonly string[]
+  readonly needsLogback: boolean
+  readonly install: { readonly archive: PinnedArchive; readonly programs: ProgramSwitch } | { readonly command: string }
+}
+
+export interface EnsembleUpgradeOptions extends MemberRolloutOptions {
+  readonly to: string
+  /** The members that run another version. */
+  readonly members: readonly MemberUpgrade[]
+  readonly allMembers: readonly NodeName[]
+  /** The KiB that one more snapshot takes. */
+  readonly room: number
+  readonly notes: readonly string[]
+}
+
+export function buildEnsembleUpgradePlan(
+  options: EnsembleUpgradeOptions,
+  backup: readonly PlanPart<Action, Check>[],
+): DcosPlan {
+  const { to, members, allMembers, patience } = options
+  const staging = members.flatMap(({ node, install }) =>
+    'archive' in install
+      ? [{ node, work: step('stage', `Verify and unpack ${to} on ${node}`, { do: 'stage-archive', node, ...install }) }]
+      : [],
+  )
+  return {
+    ...buildCommonMemberPlanFields(options),
+    runbook: 'upgrade-ensemble',
+    title: `Upgrade ${describeVersionStep(options)}`,
+    notes: [...options.notes, ...buildMemberRolloutNotes(options)],
+    stages: nonEmptyStages(
+      stage('preflight', 'Check that the ensemble is healthy and can be upgraded', preflightGates(options)),
+      stage('backup', 'Take a backup', backup),
+      stage('stage', 'Prepare every member, without stopping any', [
+        atOnce('archives', 'Unpacking', staging, 0, patience.cluster),
+        ...options.withoutUnit.map(installZookeeperUnitStep),
+      ]),
+      stage('members', `Upgrade ${rolloutOrderTitle}`, [
+        buildMemberRollout(
+          members.map(member => upgradeWork(member, options)),
+          options,
+        ),
+      ]),
+      stage('after', 'Check the ensemble', [membersServeGate(allMembers, patience, to)]),
+    ),
+  }
+}
+
+const describeVersionStep = ({ cluster, members, to }: EnsembleUpgradeOptions): string =>
+  `${cluster.name} from ZooKeeper ${formatFullList([...new Set(members.map(({ from }) => from))])} to ${to}`
+
+function preflightGates(
+  { to, members, allMembers, room, patience }: EnsembleUpgradeOptions,
+  cluster = patience.cluster,
+): readonly Gate<Check>[] {
+  const upgraded = members.map(({ node, install }) => ({
+    node,
+    ...('programs' in install && { programs: install.programs }),
+  }))
+  return [
+    membersServeGate(allMembers, { cluster }),
+    membersReadyGate(allMembers, room, { cluster }),
+    gate(
+      'can-upgrade',
+      `Java, ports, settings and folders fit ${to}`,
+      { ask: 'members-can-upgrade', to, members: upgraded },
+      cluster,
+    ),
+  ]
+}
+
+const atOnce = (
+  id: string,
+  title: string,
+  steps: readonly { readonly node: NodeName; readonly work: Step<Action> }[],
+  failures: number,
+  patience: GateTiming,
+): RollingPart<Action, Check> =>
+  rolling(
+    id,
+    title,
+    { order: 'any', atMost: maxNodesAtOnce, canaries: 0, soak: 0, budget: { failures }, patience },
+    steps.map(({ node, work }) => lane(node, [work])),
+  )
+
+function upgradeWork(
+  { node, from, lines, needsLogback: logback, install }: MemberUpgrade,
+  { to, patience }: EnsembleUpgradeOptions,
+): MemberWork {
+  const settings = step('settings', `Add settings on ${node}`, { do: 'add-settings', node, lines, logback })
+  const upgrade: Action =
+    'programs' in install
+      ? { do: 'switch-programs', node, programs: install.programs }
+      : { do: 'run-install-command', node, from, to, command: install.command }
+  const untrust = [
+    gate('has-snapshot', `${node} has written a snapshot`, { ask: 'member-has-snapshot', node }, patience.cluster),
+    removeSettingsStep(node, [trustEmptySnapshotLine]),
+  ]
+  return {
+    node,
+    version: to,
+    parts: [
+      ...(lines.length > 0 || logback ? [settings] : []),
+      step('upgrade', `Stop ${node}, install ${to}, and start it`, upgrade),
+    ],
+    afterwards: lines.includes(trustEmptySnapshotLine) ? untrust : [],
+  }
+}
+
+const removeSettingsStep = (node: NodeName, lines: readonly string[]): Step<Action> =>
+  step('remove-settings', `Remove settings on ${node}`, { do: 'remove-settings', node, lines })
+
+export function buildEnsembleRehearsalPlan(options: EnsembleUpgradeOptions, store: string): DcosPlan {
+  const steps = options.members.map(({ node, install }) => ({
+    node,
+    work: step('rehearse', `Rehearse ${node}`, {
+      do: 'rehearse-member',
+      node,
+      ...('archive' in install && { staging: install }),
+    }),
+  }))
+  return {
+    ...buildCommonMemberPlanFields(options),
+    runbook: 'rehearse-upgrade',
+    onFailure: 'end',
+    keepGoing: true,
+    accepted: [],
+    title: `Rehearse the upgrade of ${describeVersionStep(options)}`,
+    notes: options.accepted.map(({ what }) => `The upgrade will need --accept ${what}.`),
+    stages: nonEmptyStages(
+      stage('cluster', 'Check the ensemble and the store', [
+        ...preflightGates(options, singleAttempt),
+        storeWritableGate(store, singleAttempt),
+      ]),
+      stage('nodes', 'Run a step on every member that stops and installs nothing', [
+        atOnce('nodes', 'Members', steps, steps.length, singleAttempt),
+      ]),
+    ),
+  }
+}
+
+export interface MemberRollback {
+  readonly node: NodeName
+  /** The lines that the upgrade has added to zoo.cfg. */
+  readonly lines: readonly string[]
+  /** The way back. Undefined if the upgrade has changed only the member's settings. */
+  readonly programs: ProgramSwitch | undefined
+}
+
+export function buildEnsembleRollbackPlan(
+  members: readonly MemberRollback[],
+  { run, notes }: { readonly run: string; readonly notes: readonly string[] },
+  options: MemberRolloutOptions,
+): DcosPlan {
+  const { cluster, patience } = options
+  const work = members.map(({ node, lines, programs }): MemberWork => {
+    const settings = lines.length > 0 ? [removeSettingsStep(node, lines)] : []
+    if (!programs) return { node, version: undefined, parts: settings }
+    const { version } = programs.to
+    const reads = forbidOverride(
+      `${version} would not start, or lose what it can't read`,
+      gate(
+        'reads-data',
+        `${version} can read the data of ${node}`,
+        { ask: 'version-reads-data', node, version },
+        patience.cluster,
+      ),
+    )
+    const back = step('roll-back', `Stop ${node}, return to ${version}, and start it`, {
+      do: 'switch-programs',
+      node,
+      programs,
+    })
+    return { node, version, parts: [reads, ...settings, back] }
+  })
+  const names = members.map(({ node }) => node)
+  return {
+    ...buildCommonMemberPlanFields(options),
+    runbook: 'roll-back-ensemble',
+    title: `Roll back upgrade ${run} of ${cluster.name} on ${formatFullList(names)}`,
+    notes: [...notes, ...buildMemberRolloutNotes(options)],
+    stages: nonEmptyStages(
+      stage('preflight', 'Check the hosts', [
+        membersReadyGate(names, 0, patience),
+        ...options.withoutUnit.map(installZookeeperUnitStep),
+      ]),
+      stage('members', `Roll back ${rolloutOrderTitle}`, [buildMemberRollout(work, options)]),
+      stage('after', 'Check the ensemble', [membersServeGate(names, patience)]),
+    ),
+  }
+}

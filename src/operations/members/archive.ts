@@ -1,0 +1,127 @@
+// Gets a release of ZooKeeper onto the control host, and checks what is in it. Writes nothing.
+import { createHash } from 'node:crypto'
+import { Readable } from 'node:stream'
+import { createGunzip } from 'node:zlib'
+import { errorMessage, OperationError, refusedError } from '../../base/errors.ts'
+import { readSmallFileBytes } from '../../base/files/small-file.ts'
+import { withWaitIndicator } from '../../base/text/waiting.ts'
+import { defaultProxyEnvironmentOptions } from '../../clients/http/outbound.ts'
+import { sendSmallRequest } from '../../clients/http/small-request.ts'
+import { readSecret } from '../../cluster/config/secret-source.ts'
+import type { ContextWithClusterFile } from '../../cluster/context/cluster-kind.ts'
+import { readTarEntries } from '../../formats/tar.ts'
+import type { PinnedArchive } from '../../plan/member-actions.ts'
+
+/** Apache's archives have 10 to 40 MB. */
+const maxArchiveBytes = 256 * 2 ** 20
+const maxUnpackedBytes = 2 ** 30
+const downloadTimeoutMs = 20 * 60_000
+const maxRedirects = 5
+
+export const isWebUrl = (source: string): boolean => /^https?:\/\//i.test(source)
+
+/** The members of a run share one download. */
+const loaded = new WeakMap<object, Map<string, Promise<Buffer>>>()
+
+/**
+ * Returns the archive's bytes.
+ * @throws DcosctlError REFUSED if it can't be had, has another digest, or is not a binary release of this version
+ */
+export function loadArchive(
+  { file }: ContextWithClusterFile,
+  archive: PinnedArchive,
+  version: string,
+): Promise<Buffer> {
+  const known = loaded.get(file) ?? new Map<string, Promise<Buffer>>()
+  const key = `${archive.sha512} ${version}`
+  const bytes = known.get(key) ?? readAndCheck({ file }, archive, version)
+  loaded.set(file, known.set(key, bytes))
+  return bytes
+}
+
+async function readAndCheck(ctx: ContextWithClusterFile, { source, sha512 }: PinnedArchive, version: string) {
+  const reading = isWebUrl(source)
+    ? withWaitIndicator('the download from', new URL(source).host, download(ctx, new URL(source)))
+    : readSmallFileBytes(source, maxArchiveBytes)
+  const bytes = await reading.catch((error: unknown) => {
+    throw refusedError(`${source} can't be read: ${errorMessage(error).replace(/\.$/, '')}.`)
+  })
+  const digest = createHash('sha512').update(bytes).digest('hex')
+  if (digest !== sha512)
+    throw refusedError(
+      `${source} is not the archive with this SHA-512: its digest begins ${digest.slice(0, 16)}, not ${sha512.slice(0, 16)}.`,
+      'download it again, and take the digest from the .sha512 file of the release',
+    )
+  const problem = await findArchiveProblem(bytes, version).catch(
+    (error: unknown) => `it is not a whole .tar.gz (${errorMessage(error)})`,
+  )
+  if (problem === undefined) return bytes
+  throw refusedError(`${source} can't be installed: ${problem}.`, `take ${getReleaseFolderName(version)}.tar.gz`)
+}
+
+/** The folder in Apache's archive. */
+export const getReleaseFolderName = (version: string): string =>
+  version.startsWith('3.4.') ? `zookeeper-${version}` : `apache-zookeeper-${version}-bin`
+
+/** Links are refused, because a later entry could be written through one. Apache's archives have none. */
+export async function findArchiveProblem(bytes: Buffer, version: string): Promise<string | undefined> {
+  const tops = new Set<string>()
+  const versions = new Set<string>()
+  let unpackedBytes = 0
+  for await (const entry of readTarEntries(Readable.from([bytes]).pipe(createGunzip()))) {
+    const { name, type, size = 0 } = entry.header
+    entry.resume()
+    const [top = '', ...below] = name.split('/').filter(part => part !== '' && part !== '.')
+    if (name.startsWith('/') || [top, ...below].includes('..')) return `its entry ${name} leaves the folder`
+    if (type !== 'file' && type !== 'directory') return `its entry ${name} is no file or folder, but a ${type}`
+    unpackedBytes += 512 + size
+    if (unpackedBytes > maxUnpackedBytes) return 'it unpacks to more than 1 GiB'
+    // macOS adds files that begin with `._`.
+    if (top !== '' && !top.startsWith('._')) tops.add(top)
+    const [, jarVersion] = /^(?:lib\/)?zookeeper-(\d+\.\d+\.\d+)\.jar$/.exec(below.join('/')) ?? []
+    if (jarVersion) versions.add(jarVersion)
+  }
+  if (tops.size !== 1) return 'it does not hold exactly one folder'
+  if (versions.size === 0) return 'it has no jar of ZooKeeper, like the archive of its source'
+  return versions.size === 1 && versions.has(version)
+    ? undefined
+    : `it holds ${[...versions].join(' and ')}, not ${version}`
+}
+
+/** The login goes only to the server that the operator named. */
+async function download({ file }: ContextWithClusterFile, first: URL): Promise<Buffer> {
+  const source = file.upgrade.archiveLogin
+  const login = source && (await readSecret('upgrade.archiveLogin', source, process.env))
+  let url = new URL(first)
+  for (let redirects = 0; redirects <= maxRedirects; redirects++) {
+    const target = new URL(url)
+    if (login && url.origin === first.origin) {
+      const [user = '', password = ''] = login.reveal().split(/:(.*)/s, 2)
+      Object.assign(target, { username: encodeURIComponent(user), password: encodeURIComponent(password) })
+    }
+    const request = { method: 'GET', timeoutMs: downloadTimeoutMs, isFromServer: () => false } as const
+    const { status, response, discard } = (await sendSmallRequest(target, request, defaultProxyEnvironmentOptions))
+      .answer
+    if (status === 200) return readBody(response)
+    discard()
+    const { location } = response.headers
+    if (status < 300 || status >= 400 || !location) {
+      const hint =
+        status === 401 || status === 403 ? '; a login goes into upgrade.archiveLogin in the cluster file' : ''
+      throw new OperationError(`${url.host} answered ${status}${hint}`)
+    }
+    url = new URL(location, url)
+  }
+  throw new OperationError(`it redirects more than ${maxRedirects} times`)
+}
+
+async function readBody(body: AsyncIterable<Buffer>): Promise<Buffer> {
+  const chunks: Buffer[] = []
+  let bytes = 0
+  for await (const chunk of body) {
+    bytes += chunk.length
+    if (bytes > maxArchiveBytes) throw new OperationError('it is larger than 256 MiB')
+    chunks.push(chunk)
+  }
+  return Buffer.concat(chunks)
+}

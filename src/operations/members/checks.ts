@@ -1,0 +1,158 @@
+// The checks before and after a member of an ensemble is taken down.
+import { errorMessage } from '../../base/errors.ts'
+import { formatOutputTail } from '../../clients/ssh/errors.ts'
+import { assertNodeCanRunSteps } from '../../clients/ssh/node-step.ts'
+import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
+import { getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
+import { buildZookeeperLogsCommand, listZookeeperVoters } from '../../cluster/context/kind.ts'
+import { compareMemberZnodeCounts } from '../../cluster/discovery/compare-members.ts'
+import { checkNoRunningSteps } from '../../cluster/discovery/running-steps.ts'
+import { fetchZookeeperMembers } from '../../cluster/discovery/zookeeper-members.ts'
+import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts'
+import { measureMemberDiskAndClock } from '../../cluster/ensemble/upkeep.ts'
+import type { GateCheck } from '../../cluster/gates/checker.ts'
+import { checkMembersHaveSameData } from '../../cluster/gates/members-agree.ts'
+import { prefixWithAbandonHint } from '../../plan/abandon-advice.ts'
+import {
+  findDivergedMembers,
+  formatDisagreement,
+  hasDivergedMembers,
+  suggestDisagreementFix,
+} from '../../plan/facts/member-comparison.ts'
+import { hasQuorumWithout } from '../../plan/facts/quorum.ts'
+import {
+  findQuorumProblem,
+  findQuorumProblemWithout,
+  type ZookeeperMemberStatus,
+} from '../../plan/facts/zookeeper-members.ts'
+import type { ProgramSwitch } from '../../plan/member-actions.ts'
+import type { CheckVerdict, NodeName } from '../../plan/types.ts'
+import { inspectServer } from './inspect-server.ts'
+import { findDataThatVersionCannotRead } from './old-version-reads.ts'
+import { buildCheckProgramsScript } from './program-scripts.ts'
+import { buildEditSettingsScript } from './server-scripts.ts'
+import { findVersionStepNeeds } from './version-steps.ts'
+
+export const memberCanStopCheck: GateCheck<'member-can-stop'> = async ({ node, isOutageAccepted }, ctx) => {
+  const all = listMasterNames(ctx)
+  const others = all.filter(name => name !== node)
+  const wanted = 'all others in sync, and a quorum of them'
+  const [members, steps] = await Promise.all([
+    fetchZookeeperMembers(ctx, all),
+    checkNoRunningSteps(ctx, others, 'pass'),
+  ])
+  if (steps) return steps
+  if (!hasQuorumWithout(listZookeeperVoters(ctx), node)) {
+    const saw = `without ${node}, there is no quorum`
+    if (!isOutageAccepted) return { well: false, saw, wanted }
+    // The others can't serve before it is back.
+    if (members.some(({ name, stands }) => name === node && stands === 'out')) return { well: true, saw, wanted }
+  }
+  const problem = findQuorumProblemWithout(node, members)
+  if (problem !== undefined)
+    return explainProblem(
+      ctx,
+      problem,
+      wanted,
+      members.filter(({ name }) => name !== node),
+    )
+  const saw = others.length === 0 ? 'it is the only server' : `${others.join(', ')} in sync`
+  return (await checkMembersHaveSameData(ctx, node, others, 'restart')) ?? { well: true, saw, wanted }
+}
+
+function explainProblem(
+  ctx: ClusterContext,
+  saw: string,
+  wanted: string,
+  members: readonly ZookeeperMemberStatus[],
+): CheckVerdict {
+  const named = (...standings: readonly string[]) =>
+    members.flatMap(({ name, stands }) => (standings.includes(stands) ? [name] : []))
+  const [down, unknown] = [named('out', 'behind'), named('unknown')]
+  if (down.length === 0 && unknown.length > 0)
+    return { well: false, unknown: true, saw, wanted, remedy: `bring ${unknown.join(' and ')} back, or within reach` }
+  return { well: false, saw, wanted, remedy: `see why:  ${buildZookeeperLogsCommand(ctx, ...down)}` }
+}
+
+export const membersServeCheck: GateCheck<'members-serve'> = async ({ members: names, version }, ctx) => {
+  const wanted = `${names.join(', ')} in sync${version === undefined ? '' : `, with ${version}`}`
+  const all = await fetchZookeeperMembers(ctx, listMasterNames(ctx))
+  const members = all.filter(({ name, stands }) => names.includes(name) || stands === 'leads')
+  const problem = findQuorumProblem(members)
+  if (problem !== undefined) return explainProblem(ctx, problem, wanted, members)
+  const states = await Promise.all(names.map(async name => ({ name, ...(await fetchZookeeperState(ctx, name)) })))
+  // A leader with leaderServes=no tells nothing. Among several, it has told its version as a follower.
+  const other = states.filter(
+    state => version !== undefined && state.version !== version && !(state.takesNoClients && names.length > 1),
+  )
+  if (other.length > 0) {
+    const saw = other.map(state => `${state.name} runs ${state.version ?? 'an unknown version'}`).join('; ')
+    return { well: false, saw, wanted }
+  }
+  const serving = all.flatMap(({ name, stands }) => (stands === 'leads' || stands === 'in-sync' ? [name] : []))
+  const compared = await compareMemberZnodeCounts(ctx, serving)
+  const odd = compared.hasMajority ? findDivergedMembers(compared) : names
+  if (hasDivergedMembers(compared) && odd.some(name => names.includes(name))) {
+    const remedy = prefixWithAbandonHint(suggestDisagreementFix(compared, compared.leader))
+    return { well: false, saw: formatDisagreement(compared), wanted, remedy }
+  }
+  return { well: true, saw: states.map(({ name, mode }) => `${name} ${mode}`).join(', '), wanted }
+}
+
+export const membersCanUpgradeCheck: GateCheck<'members-can-upgrade'> = async ({ to, members }, ctx) => {
+  const found = await Promise.all(
+    members.map(async ({ node, programs }) => {
+      const problems = await findUpgradeProblems(ctx, node, to, programs).catch((error: unknown) => [
+        errorMessage(error),
+      ])
+      return problems.map(problem => `${node}: ${problem}`)
+    }),
+  )
+  const saw = found.flat().join('; ')
+  return {
+    well: saw === '',
+    saw: saw || `${members.length} of ${members.length} members`,
+    wanted: `members that start with ${to}`,
+  }
+}
+
+async function findUpgradeProblems(
+  ctx: ClusterContext,
+  node: NodeName,
+  to: string,
+  programs: ProgramSwitch | undefined,
+): Promise<readonly string[]> {
+  const host = await ctx.hosts.host(node)
+  const [server] = await Promise.all([inspectServer(ctx, node), assertNodeCanRunSteps(host)])
+  const { problems, lines, needsLogback } = findVersionStepNeeds(server, to)
+  const { config } = getEnsembleMember(ctx, node)
+  const edits = lines.length > 0 || (needsLogback && programs !== undefined)
+  const scripts = [
+    ...(programs ? [buildCheckMemberProgramsScript(ctx, node, programs)] : []),
+    ...(edits ? [buildEditSettingsScript(config, 'check', [])] : []),
+  ]
+  const results = await Promise.all(
+    scripts.map(script => host.run(script, { purpose: 'checking its folders', as: 'root', timeoutMs: 60_000 })),
+  )
+  return [
+    ...problems,
+    ...(edits && server.config !== config ? [`it reads ${server.config}, and the cluster file names ${config}`] : []),
+    ...results.flatMap(({ exit, stderr }) => (exit === 0 ? [] : [formatOutputTail(stderr)])),
+  ]
+}
+
+export function buildCheckMemberProgramsScript(ctx: ClusterContext, node: NodeName, programs: ProgramSwitch): string {
+  const { config, dataDir, dataLogDir = dataDir } = getEnsembleMember(ctx, node)
+  return buildCheckProgramsScript(programs, [config, dataDir, dataLogDir])
+}
+
+export const memberHasSnapshotCheck: GateCheck<'member-has-snapshot'> = async ({ node }, ctx) => {
+  const { snapshotBytes } = await measureMemberDiskAndClock(await ctx.hosts.host(node), getEnsembleMember(ctx, node))
+  return { well: snapshotBytes > 0, saw: snapshotBytes > 0 ? `${snapshotBytes} bytes` : 'none', wanted: 'a snapshot' }
+}
+
+export const versionReadsDataCheck: GateCheck<'version-reads-data'> = async ({ node, version }, ctx) => {
+  const problem = await findDataThatVersionCannotRead(ctx, node, version)
+  const wanted = `only files that ${version} reads`
+  return { well: problem === undefined, saw: problem ?? wanted, wanted }
+}

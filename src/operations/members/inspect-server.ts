@@ -1,0 +1,99 @@
+// Reads what an upgrade must know about a running server. Changes nothing.
+import { dirname, resolve } from 'node:path/posix'
+import { OperationError } from '../../base/errors.ts'
+import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
+import { inspectMemberHost } from '../../cluster/discovery/ensemble.ts'
+import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts'
+import { getZookeeperProperty } from '../../cluster/ensemble/installation.ts'
+import type { ZookeeperProcess } from '../../cluster/ensemble/processes.ts'
+import type { NodeName } from '../../plan/types.ts'
+import { programShellFunctions } from './program-scripts.ts'
+import type { ServerFacts } from './version-steps.ts'
+
+export interface ClassPathFacts {
+  /** The folder whose `lib` or top has ZooKeeper's jar. */
+  readonly home: string
+  /** `script`: Apache's zkEnv.sh lists the jars at each start. `wildcard`: Java takes all of `lib`. */
+  readonly madeBy: 'script' | 'wildcard' | 'hand'
+}
+
+/** Returns undefined if the class path does not show an installation from an archive. */
+export function readClassPath({
+  command,
+  folder,
+}: Pick<ZookeeperProcess, 'command' | 'folder'>): ClassPathFacts | undefined {
+  const at = command.findLastIndex(word => ['-cp', '-classpath', '--class-path'].includes(word))
+  const entries = at === -1 ? [] : (command[at + 1] ?? '').split(':')
+  const jar = entries.find(entry => /(^|\/)zookeeper-\d[\d.]*\.jar$/.test(entry))
+  const wildcard = entries.find(entry => /(^|\/)lib\/\*$/.test(entry))
+  const found = jar ?? wildcard
+  if (found === undefined) return undefined
+  const home = dirname(resolve(folder, found)).replace(/\/lib$/, '')
+  if (found.includes('/bin/../')) return { home, madeBy: 'script' }
+  return { home, madeBy: wildcard !== undefined && resolve(folder, wildcard) === `${home}/lib/*` ? 'wildcard' : 'hand' }
+}
+
+/** Runs as the server's user, who has chosen this Java and these paths. $1: pid, $2: dataDir, $3: JAAS file, $4: home. */
+const inspectScript = `${programShellFunctions}
+timeout 20 /proc/$1/exe -Xmx16m -version 2>&1 | sed -n 's/^[a-z]* version "/java /p'
+ls -l /proc/$1/fd | sed -n 's/.*socket:\\[\\([0-9]*\\)\\]$/socket \\1/p; s,.*/zookeeper-\\([0-9.]*\\)\\.jar.*,jar \\1,p'
+cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | awk '$4 == "0A" { sub(/.*:/, "", $2); print "listens", $2, $10 }'
+find "$2/version-2/" -maxdepth 1 -name 'snapshot.*' -size +0 -printf 'snapshot %k\\n'
+[ -z "$3" ] || (cd /proc/$1/cwd && [ -r "$3" ] && ! grep -q DigestLoginModule "$3") || echo digest used
+[ -n "$4" ] || exit 0
+echo "real $(readlink -f "$4")"
+[ ! -L "$4" ] || echo link yes
+for path in "$4"/lib/*; do ! isThere "$path" || ! isOwnJar "\${path##*/}" || echo "own \${path##*/}"; done`
+
+export interface InspectedServer extends ServerFacts {
+  readonly node: NodeName
+  readonly config: string
+  readonly snapshotKib: number
+  readonly installation:
+    | (ClassPathFacts & { readonly realFolder: string; readonly isLink: boolean; readonly ownJars: readonly string[] })
+    | undefined
+}
+
+/** @throws OperationError or NodeError if it does not serve */
+export async function inspectServer(ctx: ClusterContext, node: NodeName): Promise<InspectedServer> {
+  const [state, setup] = await Promise.all([fetchZookeeperState(ctx, node), inspectMemberHost(ctx, node)])
+  const { process } = setup
+  const { runAs } = getEnsembleMember(ctx, node)
+  if (!process) throw new OperationError(`${runAs} runs no ZooKeeper on ${node}`)
+  const classPath = readClassPath(process)
+  const jaas = setup.properties?.get('java.security.auth.login.config')?.replace(/^=?(file:)?/, '') ?? ''
+  const output = await runScriptOrThrow(await ctx.hosts.host(node), 'looking at its installation', inspectScript, {
+    as: { user: runAs },
+    args: [String(process.pid), setup.dataDir, jaas, classPath?.home ?? ''],
+    timeoutMs: 60_000,
+  })
+  const all = (key: string) =>
+    output.split('\n').flatMap(line => (line.startsWith(`${key} `) ? [line.slice(key.length + 1)] : []))
+  // A leader with leaderServes=no does not tell its version.
+  const version = state.version ?? all('jar')[0]
+  if (version === undefined) throw new OperationError(`ZooKeeper on ${node} does not tell its version`)
+  const sockets = new Set(all('socket'))
+  const [, javaMajor] = /^(?:1\.)?(\d+)/.exec(all('java')[0] ?? '') ?? []
+  return {
+    node,
+    version,
+    config: setup.config,
+    getSetting: name => getZookeeperProperty(setup, name),
+    javaMajor: javaMajor === undefined ? undefined : Number(javaMajor),
+    portsOfOthers: all('listens')
+      .map(line => line.split(' '))
+      .flatMap(([port = '', socket = '']) => (sockets.has(socket) ? [] : [Number.parseInt(port, 16)])),
+    hasSnapshot: all('snapshot').length > 0,
+    snapshotKib: all('snapshot').reduce((most, kib) => Math.max(most, Number(kib) || 0), 0),
+    mayUseDigestMd5: all('digest').length > 0 || setup.properties === undefined,
+    hasHeapLimit: process.command.some(word => word.startsWith('-Xmx')),
+    installation: classPath && {
+      ...classPath,
+      realFolder: all('real')[0] ?? classPath.home,
+      isLink: all('link').length > 0,
+      ownJars: all('own'),
+    },
+  }
+}

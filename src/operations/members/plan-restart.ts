@@ -1,0 +1,61 @@
+// Plans `node restart` for an ensemble, and what its upgrades and rollbacks share with that.
+import { buildMemberRestartPlan, type MemberRolloutOptions, outageRisk } from '../../../runbooks/member-by-member.ts'
+import { refusedError } from '../../base/errors.ts'
+import { useSudoHint } from '../../clients/ssh/sudo.ts'
+import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
+import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
+import { getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
+import { listZookeeperVoters } from '../../cluster/context/kind.ts'
+import { addTimeEstimates } from '../../cluster/discovery/estimates.ts'
+import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { hasQuorumWithout } from '../../plan/facts/quorum.ts'
+import type { NodeName } from '../../plan/types.ts'
+import { createRiskAcceptanceChecker, type RiskAcceptanceChecker } from '../upgrade/risks.ts'
+import { sortMembersByRole } from './order.ts'
+
+/** @throws DcosctlError REFUSED */
+export function assertSudoIsOn({ file }: ClusterContext): void {
+  if (file.ssh.sudo === false)
+    throw refusedError('Stopping ZooKeeper needs sudo, and the cluster file has `sudo: false`.', useSudoHint)
+}
+
+/**
+ * Call it after a login to a member, which shows the weights.
+ * @throws DcosctlError REFUSED for an outage that was not accepted
+ */
+export function getRolloutOptions(
+  ctx: ClusterContext,
+  names: readonly NodeName[],
+  accept: RiskAcceptanceChecker,
+): MemberRolloutOptions {
+  const needed = names.filter(node => !hasQuorumWithout(listZookeeperVoters(ctx), node))
+  const why =
+    listMasterNames(ctx).length === 1
+      ? 'There is only one server: while it is down, its clients have no service.'
+      : `Without ${needed.join(' or ')} there is no quorum: meanwhile, clients have no service.`
+  return {
+    cluster: ctx.file.cluster,
+    withoutUnit: names.filter(node => getEnsembleMember(ctx, node).unit === undefined),
+    patience: getGateTimeouts(ctx.file),
+    accepted: needed.length > 0 ? [accept(outageRisk, why)] : [],
+  }
+}
+
+/** Only the restarts take a time worth telling. */
+export async function addMemberTimeEstimate(plan: DcosPlan): Promise<DcosPlan> {
+  const { estimates = [] } = await addTimeEstimates(plan)
+  return { ...plan, estimates: estimates.filter(({ of }) => of === 'members') }
+}
+
+/** @throws DcosctlError REFUSED */
+export async function planMemberRestart(
+  ctx: ClusterContext,
+  names: readonly NodeName[],
+  flags: { readonly reason: string; readonly accept?: readonly string[] | undefined },
+  by: string,
+): Promise<DcosPlan> {
+  assertSudoIsOn(ctx)
+  const members = await sortMembersByRole(ctx, names)
+  const options = getRolloutOptions(ctx, names, createRiskAcceptanceChecker(flags, by))
+  return addMemberTimeEstimate(buildMemberRestartPlan(members, flags.reason, options))
+}

@@ -1,0 +1,95 @@
+// Plans the way back from an ensemble's upgrade, from that run's journal.
+import { buildEnsembleRollbackPlan, type MemberRollback } from '../../../runbooks/upgrade-ensemble.ts'
+import { refusedError } from '../../base/errors.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import type { RunState } from '../../engine/state.ts'
+import { omitFalse } from '../../plan/builders.ts'
+import { type DcosPlan, parsePlan } from '../../plan/dcos-plan.ts'
+import { createRiskAcceptanceChecker } from '../upgrade/risks.ts'
+import { findDataThatVersionCannotRead } from './old-version-reads.ts'
+import { sortMembersByRole } from './order.ts'
+import { addMemberTimeEstimate, assertSudoIsOn, getRolloutOptions } from './plan-restart.ts'
+import { describeRollbackLimit } from './version-steps.ts'
+
+/** Returns what the run has begun to change on each member. A step that was only started may be half done. */
+function listChangedMembers(plan: DcosPlan, { steps }: RunState) {
+  const lanes = plan.stages.flatMap(({ parts }) =>
+    parts.flatMap(part => (part.kind === 'rolling' && part.id === 'members' ? part.lanes : [])),
+  )
+  return lanes.flatMap(({ node, parts }) => {
+    const begun = parts.filter(part => part.kind === 'step').filter(({ id }) => steps.get(id)?.is !== 'not-started')
+    const lines = begun.flatMap(({ action }) => (action.do === 'add-settings' ? action.lines : []))
+    const [switched] = begun.flatMap(({ id, action }) =>
+      action.do === 'switch-programs' ? [{ ...action.programs, isFinished: steps.get(id)?.is === 'finished' }] : [],
+    )
+    return switched || lines.length > 0 ? [{ node, lines, switched }] : []
+  })
+}
+
+/** True for an upgrade from an archive that has changed a member. */
+export const canRollBack = ({ plan, steps }: RunState): boolean =>
+  plan.madeFrom?.command === 'upgrade-ensemble' &&
+  plan.madeFrom.archive !== null &&
+  [...steps].some(([id, { is }]) => id.startsWith('members/') && is !== 'not-started')
+
+/** @throws DcosctlError REFUSED */
+export async function planEnsembleRollback(ctx: ClusterContext, state: RunState, by: string): Promise<DcosPlan> {
+  assertSudoIsOn(ctx)
+  const { run } = state
+  const plan = parsePlan(state.plan)
+  if (plan.madeFrom?.command !== 'upgrade-ensemble' || plan.cluster.id !== ctx.file.cluster.id)
+    throw refusedError(`Run ${run} is not an upgrade of this ensemble.`, 'see all runs:  dcosctl run list')
+  if (plan.madeFrom.archive === null)
+    throw refusedError(
+      `Run ${run} has installed ${plan.madeFrom.to} with your command, so dcosctl has not kept the old programs.`,
+      'install them again on one member at a time, and then:  dcosctl node restart MEMBER',
+    )
+  const changed = listChangedMembers(plan, state)
+  const members: MemberRollback[] = []
+  for (const { node, version } of await sortMembersByRole(
+    ctx,
+    changed.map(({ node }) => node),
+  )) {
+    const { lines = [], switched } = changed.find(member => member.node === node) ?? {}
+    if (!switched) {
+      members.push({ node, lines, programs: undefined })
+      continue
+    }
+    const { home, isLink, from, to, isFinished } = switched
+    if (isFinished && version === from.version) continue
+    if (version !== undefined && version !== from.version && version !== to.version)
+      throw refusedError(
+        `${node} runs ${version} now, not the ${to.version} of run ${run}.`,
+        'roll back the later upgrade first; see:  dcosctl run list',
+      )
+    const problem = await findDataThatVersionCannotRead(ctx, node, from.version)
+    if (problem !== undefined)
+      throw refusedError(
+        `${from.version} can no longer read the data of ${node}: ${problem}.`,
+        `stay on ${to.version}; or set up a new ensemble with ${from.version}, and restore into it:  dcosctl restore latest --only zookeeper --config new.yaml`,
+      )
+    members.push({ node, lines, programs: { home, isLink, from: to, to: from } })
+  }
+  const isOpen = state.status.is === 'paused' || state.status.is === 'running'
+  if (members.length === 0)
+    throw refusedError(
+      `No member has anything of run ${run} to roll back.`,
+      ...omitFalse(isOpen && "end that run:  dcosctl run abandon --reason '…'"),
+    )
+  // The upgrade's acceptance of an outage holds for its way back.
+  const accept = createRiskAcceptanceChecker({ accepted: plan.accepted }, by)
+  const limits = members.flatMap(({ programs }) =>
+    programs ? [`It is possible ${describeRollbackLimit(programs.to.version, programs.from.version)}.`] : [],
+  )
+  const notes = omitFalse(
+    isOpen && `Run ${run} is abandoned first.`,
+    'Only programs and settings go back. The data stays as it is now.',
+    ...new Set(limits),
+  )
+  const options = getRolloutOptions(
+    ctx,
+    members.map(({ node }) => node),
+    accept,
+  )
+  return addMemberTimeEstimate(buildEnsembleRollbackPlan(members, { run, notes }, options))
+}

@@ -1,0 +1,181 @@
+// Plans the upgrade of an ensemble, and its rehearsal.
+import { basename, dirname } from 'node:path/posix'
+import { buildEnsembleBackupPlan } from '../../../runbooks/backup.ts'
+import { outageRisk } from '../../../runbooks/member-by-member.ts'
+import {
+  buildEnsembleRehearsalPlan,
+  buildEnsembleUpgradePlan,
+  type EnsembleUpgradeOptions,
+} from '../../../runbooks/upgrade-ensemble.ts'
+import { addSigningKeyNoteToPlan } from '../../backup/create/signature-notes.ts'
+import { DcosctlError, errorMessage, refusedError } from '../../base/errors.ts'
+import { formatFullList } from '../../base/text/format-list.ts'
+import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
+import { getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
+import { discoverEnsembleFacts } from '../../cluster/discovery/ensemble.ts'
+import { omitFalse } from '../../plan/builders.ts'
+import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { type ProgramSwitch, programSwitchSchema } from '../../plan/member-actions.ts'
+import type { NodeName } from '../../plan/types.ts'
+import { createRiskAcceptanceChecker } from '../upgrade/risks.ts'
+import { getReleaseFolderName, loadArchive } from './archive.ts'
+import { type InspectedServer, inspectServer } from './inspect-server.ts'
+import { sortMembersByRole } from './order.ts'
+import { addMemberTimeEstimate, assertSudoIsOn, getRolloutOptions } from './plan-restart.ts'
+import { type EnsembleUpgradeFlags, parseUpgradeRequest, type UpgradeRequest } from './upgrade-request.ts'
+import { checkVersionStep, describeRollbackLimit, findVersionStepNeeds } from './version-steps.ts'
+
+/** @throws DcosctlError USAGE or REFUSED */
+export async function planEnsembleUpgrade(
+  ctx: ClusterContext,
+  flags: EnsembleUpgradeFlags,
+  by: string,
+): Promise<DcosPlan> {
+  const request = parseUpgradeRequest(ctx.file, flags)
+  const { where: store } = await ctx.store()
+  const options = await gatherOptions(ctx, request, flags, by)
+  const backup = buildEnsembleBackupPlan(
+    await discoverEnsembleFacts(ctx, 'files'),
+    { store, encryption: ctx.file.encryption ?? 'none', way: 'files', purpose: 'before-upgrade' },
+    options.patience.cluster,
+  )
+  // Without their stage's prefix, which they get again.
+  const backupParts = (backup.stages.at(-1)?.parts ?? []).map(part => ({ ...part, id: basename(part.id) }))
+  const plan = await addMemberTimeEstimate(buildEnsembleUpgradePlan(options, backupParts))
+  const archive = 'archive' in request ? request.archive : null
+  return addSigningKeyNoteToPlan(ctx, { ...plan, madeFrom: { command: 'upgrade-ensemble', to: request.to, archive } })
+}
+
+/** @throws DcosctlError USAGE or REFUSED */
+export async function planEnsembleRehearsal(ctx: ClusterContext, flags: EnsembleUpgradeFlags): Promise<DcosPlan> {
+  const request = parseUpgradeRequest(ctx.file, flags)
+  const { where: store } = await ctx.store()
+  const risks = { accept: ['undocumented-path', outageRisk], reason: 'only rehearsed' }
+  return buildEnsembleRehearsalPlan(await gatherOptions(ctx, request, risks, 'nobody'), store)
+}
+
+async function gatherOptions(
+  ctx: ClusterContext,
+  request: UpgradeRequest,
+  flags: EnsembleUpgradeFlags,
+  by: string,
+): Promise<EnsembleUpgradeOptions> {
+  assertSudoIsOn(ctx)
+  const { to } = request
+  const allMembers = listMasterNames(ctx)
+  const ordered = await sortMembersByRole(ctx, allMembers)
+  const all = await Promise.all(ordered.map(({ node }) => inspectOrRefuse(ctx, node)))
+  const servers = all.filter(({ version }) => version !== to)
+  if (servers.length === 0) throw refusedError(`Every member of ${ctx.file.cluster.name} runs ${to} already.`)
+  const accept = createRiskAcceptanceChecker(flags, by)
+  const versions = [...new Set(servers.map(({ version }) => version))]
+  const skips = versions.flatMap(from => checkVersionStep(from, to, accept)).slice(0, 1)
+  const rollout = getRolloutOptions(
+    ctx,
+    servers.map(({ node }) => node),
+    accept,
+  )
+  const members = servers.map(server => {
+    assertStartFindsNewJars(ctx, server)
+    const { lines, needsLogback } = findVersionStepNeeds(server, to)
+    const install =
+      'archive' in request
+        ? { archive: request.archive, programs: planProgramSwitch(server, to) }
+        : { command: request.command }
+    return {
+      node: server.node,
+      from: server.version,
+      lines,
+      needsLogback: needsLogback && 'archive' in request,
+      install,
+    }
+  })
+  if ('archive' in request) await loadArchive(ctx, request.archive, to)
+  const done = all.filter(({ version }) => version === to).map(({ node }) => node)
+  return {
+    ...rollout,
+    accepted: [...skips, ...rollout.accepted],
+    to,
+    members,
+    allMembers,
+    room: Math.max(...all.map(({ snapshotKib }) => snapshotKib)),
+    notes: omitFalse(
+      done.length > 0 && `Not touched, because on ${to} already: ${formatFullList(done)}.`,
+      ...mergeByMember(servers, server => [
+        ...findVersionStepNeeds(server, to).notes,
+        ...('archive' in request
+          ? describeArchiveUpgrade(server, to)
+          : ["dcosctl can't roll back what your command installs."]),
+      ]),
+    ),
+  }
+}
+
+const inspectOrRefuse = (ctx: ClusterContext, node: NodeName): Promise<InspectedServer> =>
+  inspectServer(ctx, node).catch((cause: unknown) => {
+    const what = `An upgrade needs every member: ${errorMessage(cause).replace(/\.$/, '')}.`
+    throw new DcosctlError('REFUSED', { what, state: 'Nothing was changed.', next: ['see why:  dcosctl check'], cause })
+  })
+
+/** The plan prints the steps of one member, so the notes say on which members each difference is. */
+function mergeByMember(
+  servers: readonly InspectedServer[],
+  describe: (server: InspectedServer) => readonly string[],
+): readonly string[] {
+  const notes = servers.flatMap(server => describe(server).map(note => ({ note, node: server.node })))
+  return [...Map.groupBy(notes, ({ note }) => note)].map(([note, same]) =>
+    same.length === servers.length ? note : `On ${formatFullList(same.map(({ node }) => node))}: ${note}`,
+  )
+}
+
+function describeArchiveUpgrade(server: InspectedServer, to: string): readonly string[] {
+  const { home, isLink, from } = planProgramSwitch(server, to)
+  const ownJars = server.installation?.ownJars ?? []
+  return omitFalse(
+    `In ${home}, bin, lib and docs are replaced; edits to ZooKeeper's own scripts are not carried over. All else is kept.`,
+    ownJars.length > 0 && `Your jars are kept: ${ownJars.join(', ')}.`,
+    isLink &&
+      `Settings and data in ${from.folder} move to the new folder, and links to them stay behind. Before you delete it, see that no setting names it.`,
+    `\`dcosctl run rollback\` returns to ${from.version} ${describeRollbackLimit(from.version, to)}.`,
+  )
+}
+
+/** Without a unit, dcosctl repeats the command of the running process, which may name the old jars. */
+function assertStartFindsNewJars(ctx: ClusterContext, { node, installation }: InspectedServer): void {
+  const { unit, start } = getEnsembleMember(ctx, node)
+  if (unit !== undefined || start !== undefined || !installation || installation.madeBy === 'wildcard') return
+  throw refusedError(
+    `ZooKeeper on ${node} has no systemd unit, and its command names the old jars.`,
+    `say how it starts, with any variables that it needs; add to each such member in the cluster file:  start: ${installation.home}/bin/zkServer.sh start-foreground`,
+  )
+}
+
+/** @throws DcosctlError REFUSED */
+export function planProgramSwitch(
+  { node, version, installation }: Pick<InspectedServer, 'node' | 'version' | 'installation'>,
+  to: string,
+): ProgramSwitch {
+  const refuse = (why: string) =>
+    refusedError(
+      `ZooKeeper on ${node} can't be upgraded from an archive: ${why}.`,
+      `use your packages or a script:  dcosctl upgrade --to ${to} --install-command '…'`,
+    )
+  if (!installation) throw refuse('its class path shows no folder of one')
+  const { home, realFolder, madeBy } = installation
+  if (madeBy === 'hand') throw refuse(`its class path names single jars in ${home}, and is not made by bin/zkServer.sh`)
+  // A link without a version in its target only puts the folder on another disk.
+  const isLink = installation.isLink && /\d\.\d/.test(basename(realFolder))
+  const planned = programSwitchSchema.safeParse({
+    home,
+    isLink,
+    from: { version, folder: isLink ? realFolder : `${home}/.dcosctl/${version}` },
+    to: {
+      version: to,
+      folder: isLink
+        ? `${dirname(realFolder).replace(/\/$/, '')}/${getReleaseFolderName(to)}`
+        : `${home}/.dcosctl/${to}`,
+    },
+  })
+  if (planned.success) return planned.data
+  throw refuse(`the path ${isLink ? realFolder : home} has unusual characters`)
+}

@@ -1,0 +1,161 @@
+// The steps that restart a member, install another version on it, and change its settings.
+import { Readable } from 'node:stream'
+import { OperationError } from '../../base/errors.ts'
+import { dcosctlDataDirOnNode } from '../../base/node-data-dir.ts'
+import { shellQuote } from '../../base/text/shell-quote.ts'
+import { removeNodeStep } from '../../clients/ssh/node-step.ts'
+import { rootOnlyFolderShellFunctions } from '../../clients/ssh/other-user.ts'
+import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
+import { readSecret } from '../../cluster/config/secret-source.ts'
+import type { ActionHandler } from '../../cluster/context/action-handler.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
+import { getZookeeperServerSettings } from '../../cluster/context/kind.ts'
+import {
+  describeScriptFailure,
+  formatLastScriptOutput,
+  getNodeStepName,
+  probeNodeScript,
+  probeNodeScriptState,
+  runNodeScriptOrThrow,
+  runOrReattachNodeScript,
+} from '../../cluster/context/node-script.ts'
+import { uploadInChunks } from '../../cluster/context/upload-chunks.ts'
+import type { StepContext } from '../../engine/ports.ts'
+import type { ActionOf } from '../../plan/actions.ts'
+import type { NodeName } from '../../plan/types.ts'
+import { loadArchive } from './archive.ts'
+import { buildCheckMemberProgramsScript } from './checks.ts'
+import {
+  buildBeforeSwitchScript,
+  buildSwitchScript,
+  buildTrialUnpackScript,
+  buildUnpackScript,
+} from './program-scripts.ts'
+import {
+  buildEditSettingsScript,
+  buildInstallCommandScript,
+  buildRestartScript,
+  installSecretsFile,
+  type ServerToRestart,
+} from './server-scripts.ts'
+
+function getServer(ctx: ClusterContext, node: NodeName): ServerToRestart {
+  const { unit, port } = getZookeeperServerSettings(ctx, node)
+  return { unit, port, config: ctx.setupAtLogin?.get(node)?.config ?? getEnsembleMember(ctx, node).config }
+}
+
+const hasScriptStarted = async (ctx: ClusterContext, node: NodeName, stepContext: StepContext): Promise<boolean> =>
+  !['absent', 'claimed'].includes((await probeNodeScriptState(ctx, node, stepContext)).state)
+
+export const restartMemberHandler: ActionHandler<'restart-member'> = {
+  probe: probeNodeScript,
+  async perform({ node }, ctx, stepContext) {
+    const server = getServer(ctx, node)
+    await runNodeScriptOrThrow(ctx, { node, script: buildRestartScript(server), says: 'restart' }, stepContext)
+    return `${server.unit} was restarted`
+  },
+}
+
+export const switchProgramsHandler: ActionHandler<'switch-programs'> = {
+  probe: probeNodeScript,
+  async perform({ node, programs }, ctx, stepContext) {
+    const script =
+      buildBeforeSwitchScript(programs) + buildRestartScript(getServer(ctx, node), buildSwitchScript(programs))
+    await runNodeScriptOrThrow(ctx, { node, script, says: `switch to ${programs.to.version}` }, stepContext)
+    return `${programs.home} holds ${programs.to.version}`
+  },
+}
+
+export const runInstallCommandHandler: ActionHandler<'run-install-command'> = {
+  probe: probeNodeScript,
+  async perform({ node, from, to, command }, ctx, stepContext) {
+    const secrets = await Promise.all(
+      Object.entries(ctx.file.upgrade.secrets ?? {}).map(async ([name, source]) => ({
+        name,
+        value: (await readSecret(`upgrade.secrets.${name}`, source, process.env)).reveal(),
+      })),
+    )
+    if (!(await hasScriptStarted(ctx, node, stepContext))) {
+      const exports = secrets.map(({ name, value }) => `export ${name}=${shellQuote(value)}\n`).join('')
+      await (await ctx.hosts.host(node)).put(installSecretsFile, Buffer.from(exports), { as: 'root', mode: 0o600 })
+    }
+    const hidden = secrets.flatMap(({ value }) => value.split(/\r?\n/)).filter(line => line.trim() !== '')
+    const mask = (line: string) => hidden.reduce((text, secret) => text.replaceAll(secret, '***'), line)
+    const says = 'installation'
+    const script = buildInstallCommandScript(getServer(ctx, node), command, from, to)
+    const ended = await runOrReattachNodeScript(
+      ctx,
+      { node, script, says },
+      { ...stepContext, log: line => stepContext.log(mask(line)) },
+    )
+    if (ended.state === 'ended' && ended.exit === 0) return 'the command has ended with exit 0'
+    throw new OperationError(
+      `${describeScriptFailure(says, ended)}.${formatLastScriptOutput({ ...ended, tail: ended.tail.map(mask) })}`,
+    )
+  },
+}
+
+/** Runs `buildScript` with the archive in root's own folder. */
+async function runWithArchive(
+  { node, archive, programs }: Omit<ActionOf<'stage-archive'>, 'do'>,
+  buildScript: typeof buildUnpackScript,
+  ctx: ClusterContext,
+  stepContext: StepContext,
+): Promise<string> {
+  const path = `${dcosctlDataDirOnNode}/zookeeper-${getEnsembleMember(ctx, node).clientPort}.tar.gz`
+  if (!(await hasScriptStarted(ctx, node, stepContext))) {
+    const bytes = await loadArchive(ctx, archive, programs.to.version)
+    const host = () => ctx.hosts.host(node)
+    const prepare = `${rootOnlyFolderShellFunctions}rootsFolder ${dcosctlDataDirOnNode}`
+    await runScriptOrThrow(await host(), 'making its folder', prepare, { as: 'root', timeoutMs: 30_000 })
+    await uploadInChunks([{ host, as: 'root', path }], Readable.from([bytes]), stepContext.signal)
+  }
+  const script = `trap ${shellQuote(`rm -f ${path}`)} EXIT${buildCheckMemberProgramsScript(ctx, node, programs)}${buildScript(programs, path, archive.sha512)}`
+  return (await runNodeScriptOrThrow(ctx, { node, script, says: 'unpacking' }, stepContext)).at(-1) ?? ''
+}
+
+export const stageArchiveHandler: ActionHandler<'stage-archive'> = {
+  probe: probeNodeScript,
+  perform: (action, ctx, stepContext) => runWithArchive(action, buildUnpackScript, ctx, stepContext),
+}
+
+export const rehearseMemberHandler: ActionHandler<'rehearse-member'> = {
+  /** A rehearsal leaves no trace on the member, so it can never be found already done. */
+  probe: async () => 'absent',
+  async perform({ node, staging }, ctx, stepContext) {
+    try {
+      if (staging) return await runWithArchive({ node, ...staging }, buildTrialUnpackScript, ctx, stepContext)
+      await runNodeScriptOrThrow(ctx, { node, script: 'command -v bash', says: 'rehearsal' }, stepContext)
+      return 'a step can run; the command was not tried'
+    } finally {
+      await removeNodeStep(await ctx.hosts.host(node), getNodeStepName(ctx, node, stepContext))
+    }
+  },
+}
+
+async function editSettings(
+  ctx: ClusterContext,
+  node: NodeName,
+  how: 'add' | 'remove',
+  lines: readonly string[],
+  logback = false,
+): Promise<string> {
+  const { config } = getEnsembleMember(ctx, node)
+  const script = buildEditSettingsScript(config, how, lines, logback)
+  await runScriptOrThrow(await ctx.hosts.host(node), `editing ${config}`, script, { as: 'root', timeoutMs: 120_000 })
+  return lines.length === 0
+    ? 'there is a logback.xml'
+    : `${config} has ${how === 'add' ? '' : 'none of '}${lines.map(line => line.split('=')[0]).join(', ')}`
+}
+
+/** Both edits replace the file at once, and change nothing if they are repeated. */
+export const addSettingsHandler: ActionHandler<'add-settings'> = {
+  probe: async () => 'absent',
+  perform: ({ node, lines, logback }, ctx) => editSettings(ctx, node, 'add', lines, logback),
+}
+
+export const removeSettingsHandler: ActionHandler<'remove-settings'> = {
+  probe: async () => 'absent',
+  perform: ({ node, lines }, ctx) => editSettings(ctx, node, 'remove', lines),
+}

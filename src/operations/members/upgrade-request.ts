@@ -1,0 +1,64 @@
+// Checks the flags of `dcosctl upgrade` for an ensemble, before anything is asked of it.
+import { resolve } from 'node:path'
+import { usageError } from '../../base/errors.ts'
+import type { ClusterFile } from '../../cluster/config/schema.ts'
+import type { PinnedArchive } from '../../plan/member-actions.ts'
+import { installCommandSchema, sha512Schema, webUrlSchema, zookeeperVersionSchema } from '../../plan/values.ts'
+import type { AcceptRiskFlagValues } from '../upgrade/risks.ts'
+import { isWebUrl } from './archive.ts'
+
+export interface EnsembleUpgradeFlags extends AcceptRiskFlagValues {
+  readonly to?: string | undefined
+  readonly archive?: string | undefined
+  readonly sha512?: string | undefined
+  readonly installCommand?: string | undefined
+}
+
+export type UpgradeRequest = { readonly to: string } & (
+  | { readonly archive: PinnedArchive }
+  | { readonly command: string }
+)
+
+const ways = [
+  'from an archive:  dcosctl upgrade --to VERSION --archive URL --sha512 HEX',
+  "with packages:  dcosctl upgrade --to VERSION --install-command '…'",
+]
+
+/** @throws DcosctlError USAGE */
+export function parseUpgradeRequest(
+  file: ClusterFile,
+  { to, archive, sha512, installCommand }: EnsembleUpgradeFlags,
+): UpgradeRequest {
+  if (to === undefined) throw usageError('Say which version of ZooKeeper to install, and how.', ...ways)
+  if (!zookeeperVersionSchema.safeParse(to).success) throw usageError(`--to takes a version such as 3.9.5, not ${to}.`)
+  if (archive !== undefined) return { to, archive: { source: parseSource(archive), sha512: parseDigest(sha512 ?? '') } }
+  const command = installCommand ?? file.upgrade.installCommand
+  if (command === undefined) throw usageError(`Say how ${to} is installed.`, ...ways)
+  if (!installCommandSchema.safeParse(command).success)
+    throw usageError('The install command is empty, has invisible characters, or has more than 4096.')
+  if (/:\/\/[^/\s:@]+:[^/\s@$][^/\s@]*@/.test(command))
+    throw usageError(
+      'The install command has a password in a URL. Plan and journal would keep it.',
+      'use $PASSWORD there, and add to the cluster file:  upgrade: { secrets: { PASSWORD: { env: PASSWORD } } }',
+    )
+  return { to, command }
+}
+
+function parseSource(source: string): string {
+  if (!/^\w+:\/\//.test(source)) return resolve(source)
+  if (/^\w+:\/\/[^/]*@|\?/.test(source))
+    throw usageError(
+      'The URL of the archive has a login or a query. Plan and journal would keep it.',
+      'name the login in the cluster file:  upgrade: { archiveLogin: { env: LOGIN } }',
+      'or download the archive, and name the file',
+    )
+  if (isWebUrl(source) && webUrlSchema.safeParse(source).success && URL.canParse(source)) return source
+  throw usageError(`${source} is not an http or https URL.`)
+}
+
+/** Also takes the whole line of a .sha512 file. */
+function parseDigest(text: string): string {
+  const [digest = ''] = text.trim().toLowerCase().split(/\s/)
+  if (sha512Schema.safeParse(digest).success) return digest
+  throw usageError('--sha512 takes 128 hexadecimal digits.', "take them from the release's .sha512 file")
+}

@@ -1,0 +1,51 @@
+// Schemas of the actions that restart and upgrade the members of an ensemble.
+import { z } from 'zod'
+import type { Immutable } from './types.ts'
+import {
+  installationPathSchema,
+  installCommandSchema,
+  nodeNameSchema,
+  sha512Schema,
+  singleLineSchema,
+  zooCfgLineSchema,
+  zookeeperVersionSchema,
+} from './values.ts'
+
+/** A release of ZooKeeper: a URL without credentials, or an absolute path on the control host. */
+export const pinnedArchiveSchema = z.strictObject({ source: singleLineSchema, sha512: sha512Schema })
+export type PinnedArchive = Immutable<z.infer<typeof pinnedArchiveSchema>>
+
+/** A change of the programs in `home`, which is a link to a versioned folder, or a plain folder. */
+export const programSwitchSchema = z.strictObject({
+  home: installationPathSchema,
+  isLink: z.boolean(),
+  /** Each version, and the folder that has its programs. In a plain `home`, only while it is not the one in use. */
+  from: z.strictObject({ version: zookeeperVersionSchema, folder: installationPathSchema }),
+  to: z.strictObject({ version: zookeeperVersionSchema, folder: installationPathSchema }),
+})
+export type ProgramSwitch = Immutable<z.infer<typeof programSwitchSchema>>
+
+const node = nodeNameSchema
+const staging = { archive: pinnedArchiveSchema, programs: programSwitchSchema }
+const zooCfgLines = z.array(zooCfgLineSchema)
+
+export const memberActionSchemas = [
+  z.strictObject({ do: z.literal('restart-member'), node }),
+  /** Copies the archive to the member, verifies it there, and unpacks it beside the programs in use. */
+  z.strictObject({ do: z.literal('stage-archive'), node, ...staging }),
+  /** Runs a step on the member that stops nothing, and leaves nothing behind. */
+  z.strictObject({ do: z.literal('rehearse-member'), node, staging: z.strictObject(staging).exactOptional() }),
+  /** Stops the server, switches its programs, and starts it. */
+  z.strictObject({ do: z.literal('switch-programs'), node, programs: programSwitchSchema }),
+  /** Stops the server, runs the operator's command as root, and starts it. */
+  z.strictObject({
+    do: z.literal('run-install-command'),
+    node,
+    from: zookeeperVersionSchema,
+    to: zookeeperVersionSchema,
+    command: installCommandSchema,
+  }),
+  /** Appends lines to zoo.cfg. With `logback`, also writes a logback.xml beside it if there is none. */
+  z.strictObject({ do: z.literal('add-settings'), node, lines: zooCfgLines, logback: z.boolean() }),
+  z.strictObject({ do: z.literal('remove-settings'), node, lines: zooCfgLines }),
+] as const
