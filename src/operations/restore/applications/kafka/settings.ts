@@ -62,6 +62,7 @@ export function compareKafkaSettings(
   const edited = all.filter(({ isEdited }) => isEdited)
   const madeUnlimited = edited.filter(({ now }) => !now).map(({ topic }) => topic)
   const keptLive = edited.filter(({ now }) => now).map(({ topic }) => topic)
+  const stillLost = all.map(({ topic }) => topic).filter(topic => !getRestoredZnode(kafka, `brokers/topics/${topic}`))
   const others = isCurrent ? listOtherChanges(kafka) : []
   const dangers = omitFalse(
     shorter.length > 0 &&
@@ -93,6 +94,8 @@ export function compareKafkaSettings(
       ...risks.map(({ description }) => description),
     ),
     afterwards: omitFalse(
+      stillLost.length > 0 &&
+        `${formatCount(stillLost.length, 'topic')} (${formatShortList(stillLost)}) will have only settings. Unless that is meant, restore ${formatOnlyFlag(root, 'brokers/topics', stillLost)} before you start the brokers.`,
       madeUnlimited.length > 0 &&
         `Set retention.ms and retention.bytes of ${formatShortList(madeUnlimited)} again with kafka-configs.sh, before the disks fill up. Both are unlimited now.`,
       all.some(({ restored }) => restored['unclean.leader.election.enable'] === 'true') &&
@@ -107,16 +110,18 @@ function comesWithoutSettings({ backup, live, covers }: RestoredInstallation, to
   return covers(`brokers/topics/${topic}`) && !covers(path) && backup.has(path) && !live.has(path)
 }
 
+const formatOnlyFlag = (root: string, parent: string, topics: readonly string[]): string =>
+  `--only ${shellQuoteIfNeeded(`path:${joinZnodePath(root, topics.length === 1 ? `${parent}/${topics[0]}` : parent)}`)}`
+
 function findBareTopicRisks({ root }: RestoredInstallation, topics: readonly string[]): readonly ApplicationRisk[] {
   if (topics.length === 0) return []
   const name = applicationRisks.shorterKafkaRetention
-  const path = joinZnodePath(root, topics.length === 1 ? `config/topics/${topics[0]}` : 'config/topics')
   return [
     {
       name,
       description: `Kafka in ${root} has lost the settings of ${formatCount(topics.length, 'topic')} (${formatShortList(topics)}), and this restore leaves them out. The brokers would delete messages by their default retention.`,
       next: [
-        `first restore the settings:  --only ${shellQuoteIfNeeded(`path:${path}`)} --keep-kafka-messages`,
+        `first restore the settings:  ${formatOnlyFlag(root, 'config/topics', topics)} --keep-kafka-messages`,
         `or add:  --accept ${name}`,
       ],
     },

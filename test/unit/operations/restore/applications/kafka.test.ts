@@ -314,6 +314,10 @@ describe('settings', () => {
     const restore = { top, replicas: replicaList }
 
     expect(refusalOf({ ...restore, live: [live] })).toContain(`:  --only path:${audit} --keep-kafka-messages`)
+    expect(assess({ live: [live], top: audit, options: { keepsKafkaMessages: true } }).text).toContain(
+      `restore --only path:${top} before you start the brokers`,
+    )
+    expect(assess(whileStopped).text).not.toContain('before you start')
     expect(assess({ ...restore, live: [change(live, { [audit]: config({ 'retention.ms': '-1' }) })] }).text).toContain(
       'broker 2 leads audit-0',
     )
