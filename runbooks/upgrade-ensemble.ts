@@ -23,7 +23,7 @@ import { installZookeeperUnitStep } from './restore-ensemble.ts'
 /** Lets 3.5 load the logs of a 3.4 that never wrote a snapshot. If it stayed, it would hide a lost snapshot. */
 export const trustEmptySnapshotLine = 'snapshot.trust.empty=true'
 
-export interface MemberUpgrade {
+interface MemberUpgrade {
   readonly node: NodeName
   readonly from: string
   /** The lines that zoo.cfg needs for the new version. */

@@ -95,7 +95,7 @@ function rollingDifferences(saved: DcosRolling, now: DcosRolling): readonly stri
   const limits = ({ order, atMost, canaries, soak, budget }: DcosRolling) => ({ order, atMost, canaries, soak, budget })
   // Ignore the order of masters: it is decided during the run, as leaders change.
   const lanes = ({ order, lanes }: DcosRolling) =>
-    order === 'by-rank' ? lanes.toSorted((a, b) => (a.node < b.node ? -1 : 1)) : lanes
+    order === 'as-listed' ? lanes : lanes.toSorted((a, b) => (a.node < b.node ? -1 : 1))
   const nodes = (rolling: DcosRolling) => lanes(rolling).map(({ node }) => node)
   const others = listDifferences(saved.id, nodes(saved), nodes(now))
   return [

@@ -12,7 +12,7 @@ import {
 } from './values.ts'
 
 /** A release of ZooKeeper: a URL without credentials, or an absolute path on the control host. */
-export const pinnedArchiveSchema = z.strictObject({ source: singleLineSchema, sha512: sha512Schema })
+const pinnedArchiveSchema = z.strictObject({ source: singleLineSchema, sha512: sha512Schema })
 export type PinnedArchive = Immutable<z.infer<typeof pinnedArchiveSchema>>
 
 /** A change of the programs in `home`, which is a link to a versioned folder, or a plain folder. */

@@ -72,6 +72,7 @@ const modules = [
   'src/operations/upgrade/',
   'src/operations/init/',
   'src/operations/nodes/',
+  'src/operations/members/',
   'src/operations/frameworks/',
   'src/operations/disk/',
   'src/operations/recover/',

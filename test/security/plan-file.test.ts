@@ -126,7 +126,7 @@ describe('a hostile string', () => {
   const hostile = "x'; touch /owned; '"
   /** Read by people and by dcosctl alone; the next test shows that they reach no shell unquoted either. */
   const isProse =
-    /notes|title|reason|because|why|store|runbook|\.id$|accepted|encryption|identity|keys|zone|\.was|\.(path|into|framework)$|roles|\.roots\.|madeFrom|what$|action\.backup$/
+    /notes|title|reason|because|why|store|runbook|\.id$|accepted|encryption|identity|keys|zone|\.was|\.(path|into|framework)$|roles|\.roots\.|madeFrom|what$|action\.(backup|command)$|archive\.source$/
 
   test('is refused in every value of a plan but words for people', () => {
     expect(parsePlan(everyPart)).toEqual(everyPart)

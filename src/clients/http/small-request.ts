@@ -1,6 +1,7 @@
 // Sends a small request to a server outside the cluster.
 import http from 'node:http'
 import https from 'node:https'
+import { OperationError } from '../../base/errors.ts'
 import { type OutboundAnswer, type OutboundResult, type ProxyEnvironmentOptions, sendOutbound } from './outbound.ts'
 import { urlToDestination } from './proxy-variables.ts'
 import { addressRequest, basicAuthHeader, createRouteAgent } from './routes.ts'
@@ -9,6 +10,8 @@ export interface SmallRequest {
   readonly method: 'GET' | 'HEAD' | 'POST'
   readonly json?: object
   readonly timeoutMs: number
+  /** A shorter limit for the beginning of the answer. */
+  readonly answerTimeoutMs?: number
   /** Recognizes an answer that can't be the proxy's refusal. */
   readonly isFromServer: (headers: OutboundAnswer['headers']) => boolean
 }
@@ -21,7 +24,7 @@ type SmallAnswer = OutboundAnswer & { readonly response: http.IncomingMessage }
  */
 export function sendSmallRequest(
   url: URL,
-  { method, json, timeoutMs, isFromServer }: SmallRequest,
+  { method, json, timeoutMs, answerTimeoutMs, isFromServer }: SmallRequest,
   outbound: ProxyEnvironmentOptions,
 ): Promise<OutboundResult<SmallAnswer>> {
   const authorization = basicAuthHeader(url)
@@ -36,7 +39,7 @@ export function sendSmallRequest(
     const agent = createRouteAgent(url.protocol, route)
     return new Promise<SmallAnswer>((resolve, reject) => {
       const client = url.protocol === 'https:' ? https : http
-      client
+      const request = client
         .request(url.origin, { method, path, headers: { ...ownHeaders, ...headers }, agent, signal })
         .on('error', reject)
         .on('response', response =>
@@ -49,6 +52,12 @@ export function sendSmallRequest(
           }),
         )
         .end(json && JSON.stringify(json))
+      if (answerTimeoutMs === undefined) return
+      const late = setTimeout(
+        () => request.destroy(new OperationError(`no answer within ${answerTimeoutMs / 1000} s`)),
+        answerTimeoutMs,
+      )
+      for (const event of ['response', 'close']) request.once(event, () => clearTimeout(late))
     })
   })
 }

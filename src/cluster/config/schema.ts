@@ -302,8 +302,13 @@ const ensembleUpgradeSchema = z.strictObject({
   installCommand: z.string().min(1).optional(),
   /** Variables for the install command, by name. */
   secrets: z.record(z.string().regex(/^[A-Za-z_]\w*$/, 'is not the name of a variable'), secretSourceSchema).optional(),
-  /** `USER:PASSWORD` for the server that has the archive. */
-  archiveLogin: secretSourceSchema.optional(),
+  /** `login` is USER:PASSWORD. It goes to this server alone, since a plan file may name any other. */
+  archiveServer: z
+    .strictObject({
+      url: z.url({ protocol: /^https?$/, error: 'is not an http or https URL' }),
+      login: secretSourceSchema,
+    })
+    .optional(),
 })
 
 export const ensembleFileSchema = clusterFileSchema
@@ -315,7 +320,12 @@ export const ensembleFileSchema = clusterFileSchema
   })
   .transform(file => {
     const defaults = clusterFileSchema.pick(dcosOnlyKeys).omit({ masters: true }).parse({})
-    return { ...defaults, ...file, upgrade: { ...defaults.upgrade, ...file.upgrade }, masters: file.members }
+    return {
+      ...defaults,
+      ...file,
+      masters: file.members,
+      upgrade: { ...defaults.upgrade, ...file.upgrade },
+    }
   })
 
 export const connectionStringFileSchema = clusterFileSchema

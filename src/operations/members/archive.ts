@@ -16,6 +16,7 @@ import type { PinnedArchive } from '../../plan/member-actions.ts'
 const maxArchiveBytes = 256 * 2 ** 20
 const maxUnpackedBytes = 2 ** 30
 const downloadTimeoutMs = 20 * 60_000
+const answerTimeoutMs = 30_000
 const maxRedirects = 5
 
 export const isWebUrl = (source: string): boolean => /^https?:\/\//i.test(source)
@@ -44,7 +45,8 @@ async function readAndCheck(ctx: ContextWithClusterFile, { source, sha512 }: Pin
     ? withWaitIndicator('the download from', new URL(source).host, download(ctx, new URL(source)))
     : readSmallFileBytes(source, maxArchiveBytes)
   const bytes = await reading.catch((error: unknown) => {
-    throw refusedError(`${source} can't be read: ${errorMessage(error).replace(/\.$/, '')}.`)
+    const instead = isWebUrl(source) ? ['this host downloads it; or get it another way, and name the file'] : []
+    throw refusedError(`${source} can't be read: ${errorMessage(error).replace(/\.$/, '')}.`, ...instead)
   })
   const digest = createHash('sha512').update(bytes).digest('hex')
   if (digest !== sha512)
@@ -88,26 +90,25 @@ export async function findArchiveProblem(bytes: Buffer, version: string): Promis
     : `it holds ${[...versions].join(' and ')}, not ${version}`
 }
 
-/** The login goes only to the server that the operator named. */
 async function download({ file }: ContextWithClusterFile, first: URL): Promise<Buffer> {
-  const source = file.upgrade.archiveLogin
-  const login = source && (await readSecret('upgrade.archiveLogin', source, process.env))
+  const server = file.upgrade.archiveServer
   let url = new URL(first)
   for (let redirects = 0; redirects <= maxRedirects; redirects++) {
     const target = new URL(url)
-    if (login && url.origin === first.origin) {
+    if (server && url.origin === new URL(server.url).origin) {
+      const login = await readSecret('upgrade.archiveServer.login', server.login, process.env)
       const [user = '', password = ''] = login.reveal().split(/:(.*)/s, 2)
       Object.assign(target, { username: encodeURIComponent(user), password: encodeURIComponent(password) })
     }
     const request = { method: 'GET', timeoutMs: downloadTimeoutMs, isFromServer: () => false } as const
-    const { status, response, discard } = (await sendSmallRequest(target, request, defaultProxyEnvironmentOptions))
-      .answer
+    const sending = sendSmallRequest(target, { ...request, answerTimeoutMs }, defaultProxyEnvironmentOptions)
+    const { status, response, discard } = (await sending).answer
     if (status === 200) return readBody(response)
     discard()
     const { location } = response.headers
     if (status < 300 || status >= 400 || !location) {
       const hint =
-        status === 401 || status === 403 ? '; a login goes into upgrade.archiveLogin in the cluster file' : ''
+        status === 401 || status === 403 ? '; a login goes into upgrade.archiveServer in the cluster file' : ''
       throw new OperationError(`${url.host} answered ${status}${hint}`)
     }
     url = new URL(location, url)

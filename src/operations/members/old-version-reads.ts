@@ -33,7 +33,7 @@ export async function findUnreadableData(
   if (!snapshot) return undefined
   for await (const part of decodeSnapshot(await open(snapshot.file))) {
     const found = part.kind === 'znodes' && part.znodes.find(({ ephemeralOwner }) => hasNewKind(ephemeralOwner))
-    if (found) return `${found.path} in ${snapshot.file} is a container or TTL znode`
+    if (found) return `${Buffer.from(found.key, 'latin1')} in ${snapshot.file} is a container or TTL znode`
   }
   return undefined
 }

@@ -94,6 +94,8 @@ async function gatherOptions(
   const done = all.filter(({ version }) => version === to).map(({ node }) => node)
   return {
     ...rollout,
+    // A saved plan compares the order of these steps, and another member may lead by then.
+    withoutUnit: allMembers.filter(node => rollout.withoutUnit.includes(node)),
     accepted: [...skips, ...rollout.accepted],
     to,
     members,

@@ -49,7 +49,7 @@ function parseSource(source: string): string {
   if (/^\w+:\/\/[^/]*@|\?/.test(source))
     throw usageError(
       'The URL of the archive has a login or a query. Plan and journal would keep it.',
-      'name the login in the cluster file:  upgrade: { archiveLogin: { env: LOGIN } }',
+      'name the login in the cluster file:  upgrade: { archiveServer: { url: URL, login: { env: LOGIN } } }',
       'or download the archive, and name the file',
     )
   if (isWebUrl(source) && webUrlSchema.safeParse(source).success && URL.canParse(source)) return source

@@ -31,7 +31,7 @@ describe.each(pages.map(each => [each.path, each] as const))('%s', (_, each) => 
   })
 
   test('flags that it names exist', () => {
-    const named = codeSpans(each).flatMap(code => /^--([a-z-]+)/.exec(code)?.[1] ?? [])
+    const named = codeSpans(each).flatMap(code => /^--([a-z][a-z\d-]*)/.exec(code)?.[1] ?? [])
     const known = new Set(['help', ...config.commands.flatMap(({ flags }) => Object.keys(flags))])
     expect(named.filter(flag => !known.has(flag))).toEqual([])
   })

@@ -8,6 +8,7 @@ import { databaseMutations } from './list/databases.ts'
 import { diagnosisMutations } from './list/diagnosis.ts'
 import { extractMutations } from './list/extract.ts'
 import { inputMutations } from './list/input.ts'
+import { memberMutations } from './list/members.ts'
 import { nodeMutations } from './list/nodes.ts'
 import { pruneMutations } from './list/prune.ts'
 import { recoverMutations } from './list/recover.ts'
@@ -33,5 +34,6 @@ export const mutations: readonly Mutation[] = [
   ...connectionStringMutations,
   ...sshConfigMutations,
   ...nodeMutations,
+  ...memberMutations,
   ...inputMutations,
 ]

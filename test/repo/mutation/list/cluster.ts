@@ -120,7 +120,7 @@ export const clusterMutations: readonly Mutation[] = [
   {
     name: 'masters/leader-last',
     rule: 'The leader goes last, whoever leads by then.',
-    file: 'src/runs/choose-node.ts',
+    file: 'src/runs/choose-master.ts',
     find: 'leads: leads.get(name) ?? []',
     replace: 'leads: []',
     tests: ['test/unit/runs/choose-node.test.ts'],

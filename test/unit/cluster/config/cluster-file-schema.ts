@@ -87,6 +87,11 @@ const descriptions: Readonly<Record<string, string>> = {
   'retention.keep.yearly': 'The newest backup of each year.',
   'retention.zone': 'The time zone in which days begin, such as Europe/Berlin.',
   'retention.leftoversAfter': 'When leftovers of interrupted backups are deleted. At least 1d.',
+  'upgrade.installCommand': 'Ensembles: what root runs on a stopped member to install another version.',
+  'upgrade.secrets': 'Ensembles: variables for that command, each with where its value is read from.',
+  'upgrade.archiveServer': 'Ensembles: a server with archives of ZooKeeper that wants a login.',
+  'upgrade.archiveServer.url': 'Its URL. No other server gets the login.',
+  'upgrade.archiveServer.login': 'Where user:password is read from.',
   schedule: 'Defaults for the options of `dcosctl backup schedule`.',
   'schedule.cron': "When to back up, as a cron expression such as '0 4 * * *'.",
   'schedule.system': 'What starts the backup. Default: cron if /etc/cron.d exists.',
@@ -101,7 +106,7 @@ const descriptions: Readonly<Record<string, string>> = {
   'notify.ping.failure': 'Requested when a backup failed. Default: URL/fail.',
   'notify.textfile': 'A file for the textfile collector of the Prometheus node exporter. Its name must end in .prom.',
   url: 'An http or https URL, or where it is read from if it contains a token.',
-  upgrade: 'How DC/OS is upgraded.',
+  upgrade: 'How DC/OS or ZooKeeper is upgraded.',
   'upgrade.scriptUrl': 'The URL of dcos_node_upgrade.sh on the bootstrap host.',
   'upgrade.agents': 'How agents are upgraded.',
   'upgrade.agents.atMost': 'How many agents may be down at the same time.',
@@ -133,6 +138,10 @@ export function clusterFileJsonSchema(): object {
     kind: z.enum(['dcos', 'zookeeper']).optional(),
     members: ensembleFileSchema.in.shape.members.optional(),
     connect: z.string().optional(),
+    upgrade: clusterFileSchema.shape.upgrade
+      .unwrap()
+      .extend(ensembleFileSchema.in.shape.upgrade.unwrap().shape)
+      .prefault({}),
   })
   const schema = z.toJSONSchema(ofBothKinds, {
     io: 'input',

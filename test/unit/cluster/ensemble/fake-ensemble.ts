@@ -7,6 +7,7 @@ import { ensembleFileSchema } from '../../../../src/cluster/config/schema.ts'
 import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
 import { inspectMember, type ZookeeperSetup } from '../../../../src/cluster/ensemble/installation.ts'
 import { zookeeperProcessesScript } from '../../../../src/cluster/ensemble/processes.ts'
+import { FakeSteps } from '../../../utils/fake-steps.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 
 export const usualProcess = {
@@ -50,6 +51,9 @@ export interface FakeMember {
   /** What systemd shows of its unit. */
   unitProperties?: string
   version: string
+  zxid?: string
+  /** Answers a script in place of the usual answers. */
+  answer?(script: string): ScriptResult | undefined
   znodes: number
   freeKib: number
   clockAhead: number
@@ -58,6 +62,8 @@ export interface FakeMember {
 export interface FakeEnsemble {
   readonly ctx: ClusterContext
   member(id: number): FakeMember
+  /** The steps of all members. */
+  readonly steps: FakeSteps
   /** Reads the settings of all members, as real logins do. */
   logIn(): Promise<void>
 }
@@ -104,16 +110,22 @@ export function fakeEnsemble(size = 3, voters = size): FakeEnsemble {
     ssh: {},
   })
   const setupAtLogin = new Map<string, ZookeeperSetup>()
+  const steps = new FakeSteps()
   const host = async (name: string): Promise<Host> => ({
     ...node('m1').host,
     name,
-    run: async (script, { args = [] }) => answer(member(Number(name.slice(2))), script, args[0] ?? ''),
+    async run(script, options) {
+      const asked = member(Number(name.slice(2)))
+      const ofSteps = steps.answer(node('m1'), script, options)
+      if (ofSteps !== undefined) return { exit: 0, stdout: ofSteps, stderr: '' }
+      return asked.answer?.(script) ?? answer(asked, script, options.args?.[0] ?? '')
+    },
     connect: async () => srvr(name, member(Number(name.slice(2)))),
   })
   async function logIn(): Promise<void> {
     for (const each of file.members) setupAtLogin.set(each.name, await inspectMember(await host(each.name), each))
   }
-  return { member, logIn, ctx: { ...ctx, file, setupAtLogin, hosts: { ...ctx.hosts, host } } }
+  return { member, steps, logIn, ctx: { ...ctx, file, setupAtLogin, hosts: { ...ctx.hosts, host } } }
 }
 
 function answer(
@@ -134,7 +146,7 @@ function answer(
     : prints(files[path])
 }
 
-function srvr(name: string, { process, version, mode, znodes }: FakeMember): Duplex {
+function srvr(name: string, { process, version, mode, znodes, zxid = '0x100000005' }: FakeMember): Duplex {
   if (!process) throw new PortClosedError(name, { what: 'nothing listens' })
   return Duplex.from(async function* (asked: AsyncIterable<Buffer>) {
     for await (const word of asked) {
@@ -146,7 +158,7 @@ function srvr(name: string, { process, version, mode, znodes }: FakeMember): Dup
         ['hidden', 'looking'].includes(mode)
           ? 'This ZooKeeper instance is not currently serving requests\n'
           : String(word) === 'srvr'
-            ? `Zookeeper version: ${version}-abc\nZxid: 0x100000005\nMode: ${mode}\nNode count: ${znodes}\n`
+            ? `Zookeeper version: ${version}-abc\nZxid: ${zxid}\nMode: ${mode}\nNode count: ${znodes}\n`
             : `${word} is not executed because it is not in the whitelist.\n`,
       )
     }

@@ -104,7 +104,10 @@ const ofDatabases: readonly Check['ask'][] = ['etcd-restored', 'iam-answers', 'i
 const ofRecovery: readonly Check['ask'][] = ['marathon-knows-tasks', 'marathon-recovered']
 /** test/unit/operations/restore/applications */
 const ofApplications: Check['ask'] = 'applications-stopped'
+/** test/unit/operations/members */
+const ofMembers: readonly Check['ask'][] = ['members-can-upgrade', 'member-has-snapshot', 'version-reads-data']
 const testedElsewhere = [
+  ofMembers,
   ofNoNode,
   ofApplications,
   ofRealNodes,

@@ -1,0 +1,355 @@
+// What restarts, upgrades and rollbacks of an ensemble plan, check and refuse.
+import { join } from 'node:path'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { getEnsembleMember } from '../../../../src/cluster/context/ensemble-kind.ts'
+import type { RunEvent } from '../../../../src/engine/events.ts'
+import { replayRunEvents } from '../../../../src/engine/state.ts'
+import { chooseNextMember } from '../../../../src/operations/members/order.ts'
+import { planMemberRestart } from '../../../../src/operations/members/plan-restart.ts'
+import { planEnsembleRollback } from '../../../../src/operations/members/plan-rollback.ts'
+import { planEnsembleRehearsal, planEnsembleUpgrade } from '../../../../src/operations/members/plan-upgrade.ts'
+import { runInstallCommandHandler } from '../../../../src/operations/members/steps.ts'
+import type { Check } from '../../../../src/plan/checks.ts'
+import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
+import { listRollingParts } from '../../../../src/plan/estimate.ts'
+import { formatPlan } from '../../../../src/plan/text.ts'
+import { gateChecks } from '../../../../src/runs/checks.ts'
+import { buildPausedRunHints } from '../../../../src/runs/outcome.ts'
+import { readSavedPlanForCommand, replanAndCompare, savePlan } from '../../../../src/runs/saved-plan.ts'
+import { createDirectoryStore } from '../../../../src/store/directory.ts'
+import { scratch } from '../../../utils/scratch.ts'
+import { fakeEnsemble, usualProcess } from '../../cluster/ensemble/fake-ensemble.ts'
+import { archiveOf } from './archives.ts'
+
+const prints = (stdout: string) => ({ exit: 0, stdout, stderr: '' })
+
+/** zk1 leads. Each was started by the zkServer.sh behind a link. */
+function ensemble(version = '3.8.6', size = 3, voters = size) {
+  const fake = fakeEnsemble(size, voters)
+  const store = createDirectoryStore(scratch())
+  const hosts = Array.from({ length: size }, (_, at) => {
+    const host = { java: '11.0.2"', snapshots: 'snapshot 4\n', files: '/data/version-2/snapshot.5' }
+    Object.assign(fake.member(at + 1), {
+      version,
+      process: {
+        ...usualProcess,
+        words: ['java', '-Xmx1g', '-cp', `/opt/zk/bin/../lib/zookeeper-${version}.jar`, ...usualProcess.words.slice(1)],
+      },
+      answer(script: string) {
+        if (script.includes('/exe '))
+          return prints(`java ${host.java}\n${host.snapshots}real /opt/zk-${version}\nlink yes\nown agent.jar\n`)
+        return script.includes('-type f -size +0') ? prints(host.files) : undefined
+      },
+    })
+    return host
+  })
+  const ctx = { ...fake.ctx, store: async () => store }
+  const ask = <A extends Check['ask']>(check: Extract<Check, { ask: A }>) =>
+    gateChecks[check.ask](check, ctx, new AbortController().signal)
+  const host = (id: number) => hosts[id - 1] ?? expect.unreachable()
+  return { ...fake, ctx, ask, host }
+}
+
+async function fromArchive(to = '3.9.5') {
+  const { source: archive, sha512 } = await archiveOf(to)
+  return { to, archive, sha512 }
+}
+
+const lanesOf = (plan: DcosPlan) =>
+  listRollingParts(plan)
+    .filter(({ id }) => id === 'members')
+    .flatMap(({ lanes }) =>
+      lanes.map(({ node, parts }) => `${node}: ${parts.map(({ id }) => id.split('/').at(-1)).join(' ')}`),
+    )
+
+describe('the next member', () => {
+  const all = ['zk1', 'zk2', 'zk3', 'zk4']
+
+  test('is an observer, then a follower, and the leader last, whoever leads by then', async () => {
+    const { ctx, member } = ensemble('3.8.6', 4, 3)
+
+    expect(await chooseNextMember(all, ctx)).toEqual({
+      start: 'zk4',
+      because: 'observer; zk2 follower; zk3 follower; zk1 leader',
+    })
+    expect(await chooseNextMember(['zk1', 'zk2'], ctx)).toMatchObject({ start: 'zk2' })
+    member(1).mode = 'follower'
+    member(2).mode = 'leader'
+    expect(await chooseNextMember(['zk1', 'zk2'], ctx)).toMatchObject({ start: 'zk1' })
+  })
+
+  test('is one that is down, but none during an election', async () => {
+    const { ctx, member } = ensemble('3.8.6', 4, 3)
+    member(3).process = undefined
+
+    expect(await chooseNextMember(all, ctx)).toMatchObject({ start: 'zk3' })
+    for (const id of [1, 2, 4]) member(id).mode = 'looking'
+    expect(await chooseNextMember(all, ctx)).toHaveProperty('wait')
+  })
+})
+
+describe('a member', () => {
+  const canStop = { ask: 'member-can-stop', node: 'zk2', isOutageAccepted: false } as const
+
+  test('may stop while the others are well, also if it is down itself', async () => {
+    const { ask, member } = ensemble()
+
+    expect(await ask(canStop)).toMatchObject({ well: true })
+    member(2).process = undefined
+    expect(await ask(canStop)).toMatchObject({ well: true })
+  })
+
+  test.each([
+    [{ process: undefined }, 'zk3 is not in the quorum'],
+    [{ zxid: '0x100000004' }, 'zk3 has not caught up'],
+    [{ znodes: 11 }, 'zk3'],
+  ])('may not stop while another has %j', async (trouble, saw) => {
+    const { ask, member } = ensemble()
+    Object.assign(member(3), trouble)
+
+    expect(await ask(canStop)).toMatchObject({ well: false, saw: expect.stringContaining(saw) })
+  })
+
+  test('that outweighs the others stops only if the outage is accepted', async () => {
+    const { ctx, ask, member, logIn } = ensemble()
+    for (const id of [1, 2, 3]) member(id).files['/etc/zoo.cfg'] += '\ngroup.1=1:2:3\nweight.2=5'
+    await logIn()
+
+    expect(await ask(canStop)).toMatchObject({ well: false, saw: 'without zk2, there is no quorum' })
+    expect(await ask({ ...canStop, isOutageAccepted: true })).toMatchObject({ well: true })
+    await expect(planMemberRestart(ctx, ['zk1', 'zk2'], { reason: 'x' }, 'ann')).rejects.toThrow(
+      'Without zk2 there is no quorum',
+    )
+    expect((await planMemberRestart(ctx, ['zk1'], { reason: 'x' }, 'ann')).accepted).toEqual([])
+  })
+
+  test.each([
+    [{ version: '3.8.6' }, 'zk2 runs 3.8.6'],
+    [{ mode: 'looking' }, 'zk2 is not in the quorum'],
+    [{ mode: 'standalone' }, '2 servers lead'],
+    [{ zxid: '0x100000004' }, 'zk2 has not caught up'],
+    [{ znodes: 3 }, 'zk2'],
+  ])('is not done with %j', async (trouble, saw) => {
+    const { ask, member } = ensemble('3.9.5')
+    const serves = { ask: 'members-serve', members: ['zk2'], version: '3.9.5' } as const
+
+    expect(await ask(serves)).toMatchObject({ well: true })
+    Object.assign(member(2), trouble)
+    expect(await ask(serves)).toMatchObject({ well: false, saw: expect.stringContaining(saw) })
+  })
+})
+
+test('the restart of a standalone server is an outage, accepted by name', async () => {
+  const { ctx } = ensemble('3.8.6', 1)
+
+  await expect(planMemberRestart(ctx, ['zk1'], { reason: 'x' }, 'ann')).rejects.toMatchObject({
+    next: ["accept the outage:  --accept outage --reason '…'"],
+  })
+  const plan = await planMemberRestart(ctx, ['zk1'], { reason: 'x', accept: ['outage'] }, 'ann')
+  expect(plan.accepted).toEqual([{ what: 'outage', by: 'ann', reason: 'x' }])
+})
+
+describe('an upgrade', () => {
+  test('checks, backs up and unpacks everywhere before the first stop', async () => {
+    const plan = await planEnsembleUpgrade(ensemble().ctx, await fromArchive(), 'ann')
+
+    expect(parsePlan(plan)).toEqual(plan)
+    expect(plan.stages.map(({ parts }) => parts.map(({ id }) => id))).toEqual([
+      ['preflight/all-serve', 'preflight/ready', 'preflight/can-upgrade'],
+      ['backup/store-writable', 'backup/take', 'backup/fresh'],
+      ['archives'],
+      ['members'],
+      ['after/all-serve'],
+    ])
+    expect(lanesOf(plan)).toEqual(['zk2', 'zk3', 'zk1'].map(node => `${node}: can-stop upgrade serves`))
+    expect(formatPlan(plan)).toContain('the link /opt/zk gets the target /opt/apache-zookeeper-3.9.5-bin')
+    expect(formatPlan(plan)).toContain('Your jars are kept: agent.jar.')
+  })
+
+  test('shows a setting that only the last member needs, and removes it once there is a snapshot', async () => {
+    const { ctx, host } = ensemble('3.4.14')
+    host(1).snapshots = ''
+
+    const plan = await planEnsembleUpgrade(ctx, await fromArchive('3.5.10'), 'ann')
+
+    expect(lanesOf(plan).at(-1)).toBe('zk1: can-stop settings upgrade serves has-snapshot remove-settings')
+    expect(formatPlan(plan)).toMatch(/Steps for zk1:\n.*\n.*Add settings on zk1\n +snapshot.trust.empty=true/s)
+  })
+
+  test('leaves out the members that have the version, and is refused if all have it', async () => {
+    const { ctx, member } = ensemble()
+    member(2).version = '3.9.5'
+
+    expect(lanesOf(await planEnsembleUpgrade(ctx, await fromArchive(), 'ann'))).toHaveLength(2)
+    await expect(planEnsembleUpgrade(ensemble('3.9.5').ctx, await fromArchive(), 'ann')).rejects.toThrow(
+      'runs 3.9.5 already',
+    )
+  })
+
+  test('is refused with a member down, a wrong archive, or a start that names the old jars', async () => {
+    const [down, byHand] = [ensemble(), ensemble()]
+    down.member(3).process = undefined
+    getEnsembleMember(byHand.ctx, 'zk3').unit = undefined
+    const flags = await fromArchive()
+
+    await expect(planEnsembleUpgrade(down.ctx, flags, 'ann')).rejects.toThrow('An upgrade needs every member')
+    await expect(
+      planEnsembleUpgrade(ensemble().ctx, { ...(await fromArchive('3.9.4')), to: '3.9.5' }, 'ann'),
+    ).rejects.toThrow('it holds 3.9.4')
+    await expect(planEnsembleUpgrade(byHand.ctx, flags, 'ann')).rejects.toMatchObject({
+      next: [expect.stringContaining('start: /opt/zk/bin/zkServer.sh start-foreground')],
+    })
+  })
+
+  test('waits at its first checks for a member with an old Java', async () => {
+    const { ask, host } = ensemble()
+    const check = { ask: 'members-can-upgrade', to: '3.9.5', members: [{ node: 'zk1' }, { node: 'zk2' }] } as const
+
+    expect(await ask(check)).toMatchObject({ well: true })
+    host(2).java = '1.7.0_80"'
+    expect(await ask(check)).toMatchObject({ well: false, saw: 'zk2: it has Java 7, and 3.9.5 needs 8' })
+  })
+
+  test('is rehearsed without a step that stops anything', async () => {
+    const plan = await planEnsembleRehearsal(ensemble('3.4.14').ctx, await fromArchive())
+
+    expect(new Set(JSON.stringify(parsePlan(plan)).match(/"do":"[\w-]+"/g))).toEqual(
+      new Set(['"do":"rehearse-member"']),
+    )
+    expect(plan.notes).toEqual(['The upgrade will need --accept undocumented-path.'])
+  })
+})
+
+describe('a saved plan', () => {
+  async function savedWith(flags: object) {
+    const fake = ensemble()
+    const path = join(scratch(), 'plan.json')
+    const plan = await planEnsembleUpgrade(fake.ctx, { to: '3.9.5', ...flags }, 'ann')
+    await savePlan(path, plan)
+    const run = async (command?: string) =>
+      replanAndCompare(
+        fake.ctx,
+        await readSavedPlanForCommand(path, 'upgrade', command ? ['install-command'] : []),
+        command,
+      )
+    return { ...fake, plan, run }
+  }
+
+  test('with an archive runs after another member has come to lead', async () => {
+    const { member, run } = await savedWith(await fromArchive())
+    member(1).mode = 'follower'
+    member(2).mode = 'leader'
+
+    expect(lanesOf(await run()).at(-1)).toMatch(/^zk2:/)
+    await expect(run('reboot')).rejects.toThrow("--install-command can't be used")
+  })
+
+  test('alone runs no command: it must be given again, or stand in the cluster file', async () => {
+    const command = 'apt-get install -y \\\n  zookeeper'
+    const { ctx, plan, run } = await savedWith({ installCommand: command })
+
+    expect(formatPlan(plan)).toMatch(/\$ apt-get install -y \\\n +\$ {3}zookeeper\n/)
+    await expect(run()).rejects.toThrow('a plan file alone never makes dcosctl run one')
+    await expect(run('reboot')).rejects.toThrow('no longer fits')
+    expect((await run(command)).stages).toEqual(plan.stages)
+    ctx.file.upgrade.installCommand = command
+    expect((await run()).stages).toEqual(plan.stages)
+  })
+})
+
+test("the install command's secrets are in no script, output or error", async () => {
+  const { ctx, steps } = ensemble()
+  ctx.file.upgrade.secrets = { TOKEN: { env: 'TOKEN' } }
+  vi.stubEnv('TOKEN', 'sesame')
+  onTestFinished(() => void vi.unstubAllEnvs())
+  steps.becomes = { exit: 22, output: 'refused: sesame\n' }
+  const put = vi.fn(async () => {})
+  const hosts = { ...ctx.hosts, host: async (name: string) => ({ ...(await ctx.hosts.host(name)), put }) }
+  const said: string[] = []
+  const stepContext = {
+    run: 'r',
+    part: 'p',
+    attempt: 1,
+    token: 1,
+    signal: new AbortController().signal,
+    log: (line: string) => said.push(line),
+  }
+  const action = { do: 'run-install-command', node: 'zk1', from: '3.8.6', to: '3.9.5', command: 'get $TOKEN' } as const
+
+  await expect(runInstallCommandHandler.perform(action, { ...ctx, hosts }, stepContext)).rejects.toThrow(
+    /refused: \*\*\*$/,
+  )
+
+  expect(said).toContain('refused: ***')
+  expect(JSON.stringify([...steps.begun.values()].map(({ script }) => script))).not.toContain('sesame')
+  expect(put).toHaveBeenCalledWith(expect.stringMatching(/^\/run\//), Buffer.from("export TOKEN='sesame'\n"), {
+    as: 'root',
+    mode: 0o600,
+  })
+})
+
+describe('a rollback', () => {
+  /** zk2 is upgraded, and zk3 does not start. */
+  async function paused(from = '3.8.6', to = '3.9.5', flags?: object) {
+    const fake = ensemble(from)
+    const plan = await planEnsembleUpgrade(fake.ctx, { to, ...(flags ?? (await fromArchive(to))) }, 'ann')
+    const stop = { part: 'members/zk3/upgrade', why: 'step', reason: 'it failed' } as const
+    const stepsOf = (node: string) => [
+      ...(plan.notes.some(note => note.includes('logback')) ? [`members/${node}/settings`] : []),
+      `members/${node}/upgrade`,
+    ]
+    const finished = (part: string) => [
+      { event: 'step-started', part },
+      { event: 'step-finished', part, found: 'absent', evidence: '' },
+    ]
+    const events = [
+      { event: 'run-started', run: 'r1', plan, by: { user: 'ann', host: 'h', pid: 1, token: 1 } },
+      ...stepsOf('zk2').flatMap(finished),
+      { event: 'step-started', part: stop.part },
+      { event: 'run-paused', stop },
+    ] as RunEvent[]
+    fake.member(2).version = to
+    fake.member(3).process = undefined
+    const state = replayRunEvents(events) ?? expect.unreachable()
+    return { ...fake, stop, state, plan: () => planEnsembleRollback(fake.ctx, state, 'ann') }
+  }
+
+  test('is offered at a pause, and takes the member that is down first, and none that was not touched', async () => {
+    const { plan, stop, state } = await paused()
+
+    const back = await plan()
+
+    expect(buildPausedRunHints(stop, state)).toContain('or return to the old version:  dcosctl run rollback')
+    expect(parsePlan(back)).toEqual(back)
+    expect(lanesOf(back)).toEqual(['zk3', 'zk2'].map(node => `${node}: can-stop reads-data roll-back serves`))
+    expect(formatPlan(back)).toContain('the link /opt/zk gets the target /opt/zk-3.8.6')
+    expect(formatPlan(back)).toMatch(/3.8.6 can read the data of zk3 \(.*no override\)/)
+  })
+
+  test('leaves out a member that is back, and refuses one that has gone further', async () => {
+    const { plan, member } = await paused()
+
+    member(2).version = '3.8.6'
+    expect(lanesOf(await plan())).toHaveLength(1)
+    member(2).version = '3.9.6'
+    await expect(plan()).rejects.toThrow('zk2 runs 3.9.6 now')
+  })
+
+  test("is refused, and stops at its gate, once the old version can't read the data", async () => {
+    const { plan, host, ask } = await paused('3.5.10', '3.8.6')
+    const reads = { ask: 'version-reads-data', node: 'zk2', version: '3.5.10' } as const
+
+    expect((await plan()).notes).toContain('It is possible until you turn on snapshot.compression.method.')
+    expect(await ask(reads)).toMatchObject({ well: true })
+    host(2).files += '\n/data/version-2/snapshot.9.snappy'
+    await expect(plan()).rejects.toThrow('3.5.10 can no longer read the data of zk2')
+    expect(await ask(reads)).toMatchObject({ well: false })
+  })
+
+  test("is neither offered nor planned after the operator's command", async () => {
+    const { plan, stop, state } = await paused('3.8.6', '3.9.5', { installCommand: 'make' })
+
+    expect(buildPausedRunHints(stop, state).join()).not.toContain('rollback')
+    await expect(plan()).rejects.toThrow('has not kept the old programs')
+  })
+})

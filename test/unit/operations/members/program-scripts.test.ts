@@ -1,0 +1,214 @@
+// Unpacking and switching programs in real folders, also when that is cut off at any move.
+// @module-tag slow
+import { execFileSync } from 'node:child_process'
+import {
+  chmodSync,
+  existsSync,
+  lstatSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, test } from 'vitest'
+import { planProgramSwitch } from '../../../../src/operations/members/plan-upgrade.ts'
+import {
+  buildBeforeSwitchScript,
+  buildCheckProgramsScript,
+  buildSwitchScript,
+  buildTrialUnpackScript,
+  buildUnpackScript,
+} from '../../../../src/operations/members/program-scripts.ts'
+import { unless } from '../../../utils/needs.ts'
+import { archiveOf, programsOf, topOf } from './archives.ts'
+import { openFolder, shellWith, whyNoRoot, writeFiles } from './shell.ts'
+
+const kept = {
+  'conf/zoo.cfg': 'mine',
+  'data/version-2/log.1': 'data',
+  '.profile': 'mine',
+  'lib/site-agent-1.0.jar': 'mine',
+  'bin/my-cleanup': 'mine',
+}
+
+/** Fails the nth call among all programs that have it, and all later ones, as a power cut would. */
+const cutOff = (name: string) =>
+  `[ -z "\${CALLS-}" ] || { echo >>"$CALLS"; [ $(wc -l <"$CALLS") -lt $CUT ] || exit 1; }; exec /bin/${name} "$@"`
+
+async function installation(layout: 'link' | 'folder', programs: Record<string, string> = {}) {
+  const opt = openFolder()
+  const home = join(opt, 'zookeeper')
+  const real = layout === 'link' ? join(opt, topOf('3.8.6')) : home
+  writeFiles(real, { ...Object.fromEntries(programsOf('3.8.6').map(name => [name, '3.8.6'])), ...kept })
+  if (layout === 'link') symlinkSync(topOf('3.8.6'), home)
+  const found = { home, realFolder: real, isLink: layout === 'link', madeBy: 'script', ownJars: [] } as const
+  const forth = planProgramSwitch({ node: 'zk1', version: '3.8.6', installation: found }, '3.9.5')
+  const back = { ...forth, from: forth.to, to: forth.from }
+  const archive = await archiveOf('3.9.5')
+  const sh = shellWith({ mv: cutOff('mv'), ln: cutOff('ln'), rmdir: cutOff('rmdir'), ...programs })
+  const check = (paths = [`${home}/conf/zoo.cfg`, `${home}/data`]) => buildCheckProgramsScript(forth, paths)
+  return {
+    opt,
+    home,
+    real,
+    forth,
+    check: (paths?: string[]) => sh(check(paths)),
+    unpack: (sha512 = archive.sha512) => sh(check() + buildUnpackScript(forth, archive.source, sha512)),
+    rehearse: () => sh(check() + buildTrialUnpackScript(forth, archive.source, archive.sha512)),
+    switchTo(version: string, variables = {}) {
+      const programs = version === '3.9.5' ? forth : back
+      return sh(buildBeforeSwitchScript(programs) + buildSwitchScript(programs), variables)
+    },
+  }
+}
+
+function expectWhole(home: string, version: string) {
+  for (const name of programsOf(version)) expect(readFileSync(join(home, name), 'utf8')).toBe(version)
+  for (const [name, text] of Object.entries(kept)) expect(readFileSync(join(home, name), 'utf8')).toBe(text)
+  expect(readdirSync(join(home, 'lib')).toSorted()).toEqual([
+    'site-agent-1.0.jar',
+    `slf4j-api-${version}.jar`,
+    `zookeeper-${version}.jar`,
+  ])
+  expect(lstatSync(join(home, 'data')).isDirectory()).toBe(true)
+}
+
+const listAll = (folder: string) =>
+  execFileSync('find', [folder, '-printf', '%p %y %l\\n'], { encoding: 'utf8' }).split('\n').toSorted()
+const ok = { exit: 0, said: '' }
+
+describe.each(['link', 'folder'] as const)('a %s', layout => {
+  test('keeps settings, data, own jars and scripts, there and back and there again', async () => {
+    const { home, unpack, switchTo } = await installation(layout)
+    const inode = statSync(join(home, 'data/version-2/log.1')).ino
+
+    for (const round of [1, 2]) {
+      expect(unpack(), `round ${round}`).toMatchObject({ exit: 0 })
+      expectWhole(home, '3.8.6')
+      for (const version of ['3.9.5', '3.9.5', '3.8.6']) {
+        expect(switchTo(version)).toEqual(ok)
+        expectWhole(home, version)
+      }
+    }
+    expect(statSync(join(home, 'data/version-2/log.1')).ino).toBe(inode)
+  })
+
+  test.each(['3.9.5', '3.8.6'])(
+    'that is cut off at any move never starts wrong, and can go on to %s',
+    async version => {
+      let cut = 1
+      for (; ; cut++) {
+        const { home, unpack, switchTo } = await installation(layout)
+        unpack()
+        if (switchTo('3.9.5', { CALLS: join(openFolder(), 'calls'), CUT: String(cut) }).exit === 0) break
+
+        if (existsSync(join(home, 'lib'))) {
+          expect(readFileSync(join(home, 'data/version-2/log.1'), 'utf8')).toBe('data')
+          const versions = ['bin/zkServer.sh', 'docs/index.html', 'README.md']
+            .filter(name => existsSync(join(home, name)))
+            .map(name => readFileSync(join(home, name), 'utf8'))
+          for (const each of versions) expect(existsSync(join(home, `lib/zookeeper-${each}.jar`))).toBe(true)
+        }
+        expect(switchTo(version), `cut at ${cut}`).toEqual(ok)
+        expectWhole(home, version)
+      }
+      expect(cut).toBeGreaterThan(8)
+    },
+  )
+
+  test('is the same after a check, a rehearsal, and an archive that arrived damaged', async () => {
+    const { opt, check, rehearse, unpack } = await installation(layout)
+    const before = listAll(opt)
+
+    expect(check()).toEqual(ok)
+    expect(rehearse()).toEqual({ exit: 0, said: '3.9.5 can be unpacked' })
+    expect(unpack('0'.repeat(128))).toEqual({ exit: 8, said: 'the archive has arrived damaged' })
+    expect(listAll(opt)).toEqual(before)
+  })
+
+  test('is not switched to programs that have vanished', async () => {
+    const { home, forth, unpack, switchTo } = await installation(layout)
+    unpack()
+    rmSync(join(forth.to.folder, 'lib'), { recursive: true })
+
+    expect(switchTo('3.9.5').said).toBe(`the programs of 3.9.5 are not in ${forth.to.folder}`)
+    expectWhole(home, '3.8.6')
+  })
+
+  test('of another user is unpacked and switched by that user', unless(whyNoRoot), async () => {
+    const { home, real, unpack, switchTo } = await installation(layout)
+    execFileSync('chown', ['-R', '4321:4321', real])
+
+    expect(unpack()).toMatchObject({ exit: 0 })
+    expect(switchTo('3.9.5')).toEqual(ok)
+
+    expectWhole(home, '3.9.5')
+    expect(execFileSync('find', [realpathSync(home), '!', '-uid', '4321'], { encoding: 'utf8' })).toBe('')
+  })
+})
+
+test('behind a link, the old path still leads to the data, and deleting the old folder loses nothing', async () => {
+  const { home, real, unpack, switchTo } = await installation('link')
+  unpack()
+  switchTo('3.9.5')
+
+  expect(realpathSync(join(real, 'data'))).toBe(realpathSync(join(home, 'data')))
+  rmSync(real, { recursive: true })
+  expectWhole(home, '3.9.5')
+})
+
+test('data in the new folder is never replaced, also not by unpacking again', async () => {
+  const { home, forth, unpack, switchTo } = await installation('link')
+  unpack()
+  writeFiles(forth.to.folder, { 'data/precious': 'other' })
+
+  for (const { said } of [switchTo('3.9.5'), unpack()]) expect(said).toMatch(/^both .*data and .*data exist/)
+  expect(readFileSync(join(forth.to.folder, 'data/precious'), 'utf8')).toBe('other')
+  expectWhole(home, '3.8.6')
+})
+
+describe('an installation is refused', () => {
+  test('with data among its programs', async () => {
+    const { home, check } = await installation('folder')
+
+    expect(check([`${home}/bin/../lib/data`]).said).toContain('is among the programs')
+  })
+
+  test('that a package has installed', async () => {
+    expect((await installation('folder', { rpm: 'exit 0' })).check().said).toContain('a package has installed')
+  })
+
+  test('that shares its folder, like /usr/local', async () => {
+    const { home, check } = await installation('folder')
+    writeFiles(home, { 'share/man/x': '' })
+
+    expect(check().said).toContain('holds other software too')
+  })
+
+  test('that holds another version', async () => {
+    const { home, check } = await installation('folder')
+    renameSync(join(home, 'lib/zookeeper-3.8.6.jar'), join(home, 'lib/zookeeper-3.8.4.jar'))
+
+    expect(check().said).toContain('does not hold ZooKeeper 3.8.6')
+  })
+
+  test('if somebody else has made the new folder', async () => {
+    const { forth, check } = await installation('link')
+    writeFiles(forth.to.folder, { 'lib/theirs.jar': '' })
+
+    expect(check().said).toContain('is in the way')
+  })
+
+  test('in which root would work where others can write', async () => {
+    const { home, check, unpack } = await installation('folder')
+    writeFileSync(join(home, 'lib/x'), '')
+    chmodSync(join(home, 'lib'), 0o777)
+
+    for (const { said } of [check(), unpack()]) expect(said).toContain(`others can write to ${home}/lib`)
+  })
+})

@@ -1,0 +1,148 @@
+// Restarting a server and editing its zoo.cfg, in a real shell with a simulated systemctl.
+// @module-tag slow
+import { execFileSync } from 'node:child_process'
+import { once } from 'node:events'
+import { chmodSync, existsSync, lstatSync, readdirSync, readFileSync, statSync, symlinkSync } from 'node:fs'
+import { type AddressInfo, createServer } from 'node:net'
+import { join } from 'node:path'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { parseZooCfg } from '../../../../src/formats/zookeeper/zoo-cfg.ts'
+import {
+  buildEditSettingsScript,
+  buildInstallCommandScript,
+  buildRestartScript,
+  installSecretsFile,
+} from '../../../../src/operations/members/server-scripts.ts'
+import { unless } from '../../../utils/needs.ts'
+import { openFolder, shellWith, whyNoRoot, writeFiles } from './shell.ts'
+
+async function unit({ listens = true } = {}) {
+  const folder = openFolder()
+  const listener = createServer().listen(0, '127.0.0.1')
+  await once(listener, 'listening')
+  onTestFinished(() => void listener.close())
+  const server = {
+    unit: 'zk.service',
+    config: join(folder, 'zoo.cfg'),
+    port: listens ? (listener.address() as AddressInfo).port : 1,
+  }
+  const sh = shellWith({
+    systemctl: `echo "$*" >>${folder}/calls; [ "$1" != show ] || echo "MainPID=$(wc -l <${folder}/calls)"`,
+    journalctl: 'echo starting; echo java.lang.NoClassDefFoundError: X; echo java.lang.NoClassDefFoundError: X',
+  })
+  const calls = () =>
+    readFileSync(join(folder, 'calls'), 'utf8')
+      .split('\n')
+      .filter(call => /^(stop|start|work)/.test(call))
+  return { folder, server, sh, calls }
+}
+
+test('the work is done between stop and start', async () => {
+  const { folder, server, sh, calls } = await unit()
+
+  expect(sh(buildRestartScript(server, `echo work >>${folder}/calls`)).exit).toBe(0)
+  expect(calls()).toEqual(['stop zk.service', 'work', 'start zk.service'])
+})
+
+test.each(['exit 3', 'kill $$; sleep 0'])('the server is started again after `%s`', async work => {
+  const { server, sh, calls } = await unit()
+
+  expect(sh(buildRestartScript(server, work)).exit).not.toBe(0)
+  expect(calls()).toEqual(['stop zk.service', 'start --no-block zk.service'])
+})
+
+test('a server that ends again fails the script at once, with its error', async () => {
+  const { server, sh } = await unit({ listens: false })
+
+  expect(sh(buildRestartScript(server))).toEqual({
+    exit: 1,
+    said: expect.stringMatching(
+      /\nstarting zk.service\njava.lang.NoClassDefFoundError: X\nzk.service has ended right after its start$/,
+    ),
+  })
+})
+
+test('the install command gets its secrets and both versions, and its failure is that of the script', async () => {
+  const { folder, server, sh, calls } = await unit()
+  writeFiles(folder, { secrets: "export TOKEN='a b'\n" })
+  const command = `echo "work $DCOSCTL_FROM $DCOSCTL_TO $TOKEN it's" >>${folder}/calls\nexit 7`
+  const script = buildInstallCommandScript(server, command, '3.8.6', '3.9.5').replaceAll(
+    installSecretsFile,
+    join(folder, 'secrets'),
+  )
+
+  expect(sh(script).exit).toBe(7)
+  expect(calls()).toEqual(['stop zk.service', "work 3.8.6 3.9.5 a b it's", 'start --no-block zk.service'])
+  expect(existsSync(join(folder, 'secrets'))).toBe(false)
+})
+
+describe('zoo.cfg', () => {
+  const lines = ['fips-mode=false', 'admin.enableServer=false']
+  function settings(text: string) {
+    const folder = openFolder()
+    writeFiles(folder, { 'zoo.cfg': text })
+    const config = join(folder, 'zoo.cfg')
+    const sh = shellWith()
+    const edit = (how: 'add' | 'remove', logback = false, path = config) =>
+      sh(buildEditSettingsScript(path, how, lines, logback))
+    return { folder, config, edit, read: () => readFileSync(config, 'utf8') }
+  }
+
+  test.each(['a=1\n', 'a=1', 'a=1\r\n# ü\r\n', 'a=1\\\n', 'a=1\\'])(
+    '%j gets each line once, and keeps its own',
+    text => {
+      const { edit, read } = settings(text)
+
+      for (const _ of [1, 2]) expect(edit('add')).toEqual({ exit: 0, said: '' })
+
+      expect(Object.fromEntries(parseZooCfg(read()))).toEqual({
+        a: '1',
+        'fips-mode': 'false',
+        'admin.enableServer': 'false',
+      })
+      expect(read().match(/fips/g)).toHaveLength(1)
+    },
+  )
+
+  test('is as it was once they are removed, with its mode and its link', () => {
+    const text = '# fips-mode=false\na=1\n'
+    const { folder, config, edit, read } = settings(text)
+    chmodSync(config, 0o440)
+    symlinkSync(config, join(folder, 'link.cfg'))
+
+    for (const how of ['add', 'remove', 'remove'] as const)
+      expect(edit(how, false, join(folder, 'link.cfg')).exit).toBe(0)
+
+    expect(read()).toBe(text)
+    expect(statSync(config).mode & 0o777).toBe(0o440)
+    expect(lstatSync(join(folder, 'link.cfg')).isSymbolicLink()).toBe(true)
+    expect(readdirSync(folder).toSorted()).toEqual(['link.cfg', 'zoo.cfg'])
+  })
+
+  test("gets a logback.xml beside it, but the operator's stays", () => {
+    const { folder, edit } = settings('a=1\n')
+    const logback = () => readFileSync(join(folder, 'logback.xml'), 'utf8')
+
+    edit('add', true)
+    expect(logback()).toContain('<root level="INFO">')
+    writeFiles(folder, { 'logback.xml': 'mine' })
+    edit('add', true)
+    expect(logback()).toBe('mine')
+  })
+
+  test(
+    "in another user's folder is edited by that user, so a link there leads to no file of root",
+    unless(whyNoRoot),
+    () => {
+      const { config, read } = settings('a=1\n')
+      const theirs = settings('b=2\n')
+      symlinkSync(config, join(theirs.folder, 'link.cfg'))
+      execFileSync('chown', ['-hR', '4321:4321', theirs.folder])
+
+      expect(theirs.edit('add', false, join(theirs.folder, 'link.cfg')).exit).toBe(8)
+      expect(read()).toBe('a=1\n')
+      expect(theirs.edit('add').exit).toBe(0)
+      expect(statSync(theirs.config).uid).toBe(4321)
+    },
+  )
+})
