@@ -87,3 +87,14 @@ test('a file that does not load, a run that breaks, and a report that was never 
     '1 passed, 4 failed, 0 skipped',
   ])
 })
+
+test('a file that fails outside of its tests is named with its error', () => {
+  const path = join(scratch(), 'report.json')
+  const file = { name: 'a.test.ts', status: 'failed', message: 'ENOTEMPTY', assertionResults: [one('a', 'passed')] }
+  writeFileSync(path, JSON.stringify({ success: false, testResults: [file] }))
+
+  expect(summaryOf([path], { runsEverything: true }).lines).toEqual([
+    'failed: a.test.ts: ENOTEMPTY',
+    '1 passed, 1 failed, 0 skipped',
+  ])
+})

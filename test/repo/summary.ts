@@ -11,6 +11,7 @@ const report = z.object({
     z.object({
       name: z.string(),
       status: z.string(),
+      message: z.string().optional(),
       assertionResults: z.array(
         z.object({
           fullName: z.string(),
@@ -81,9 +82,9 @@ export function summaryOf(paths: readonly string[], options: SummaryOptions): Su
 
 /** A file that could not be loaded, or a run that broke outside of any test, is a failure too. */
 function failuresIn({ success, testResults }: z.infer<typeof report>): readonly string[] {
-  const named = testResults.flatMap(({ name, status, assertionResults }) => {
+  const named = testResults.flatMap(({ name, status, message, assertionResults }) => {
     const failed = assertionResults.filter(test => test.status === 'failed').map(({ fullName }) => fullName)
-    return status === 'failed' && failed.length === 0 ? [name] : failed
+    return status === 'failed' && failed.length === 0 ? [message ? `${name}: ${message}` : name] : failed
   })
   return success || named.length > 0 ? named : ['the test run itself: see its output above']
 }

@@ -56,6 +56,8 @@ describe('a step on a node, simulated systemd', unless(whyNoSshd), () => {
   afterAll(async () => {
     await hosts.close()
     await sshd.stop()
+    // A step that writes its exit meanwhile would keep its folder from being removed.
+    await systemd.untilAllEnded()
     await folder.remove()
   })
 
