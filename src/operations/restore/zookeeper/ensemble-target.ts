@@ -6,7 +6,6 @@ import { refusedError } from '../../../base/errors.ts'
 import { useSudoHint } from '../../../clients/ssh/sudo.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
-import { inspectMemberHost } from '../../../cluster/discovery/ensemble.ts'
 import { findOldestZookeeperVersion } from '../../../cluster/discovery/zookeeper-server.ts'
 import {
   getMaxBufferBytes,
@@ -24,6 +23,7 @@ import { isBackupFromOtherMembers } from '../other-members.ts'
 import { supportsContainerZnodes } from '../subtree/changes.ts'
 import { formatTemporarySystemdUnitNote, membersReadyForRestoreCheck } from './members-ready.ts'
 import type { ClusterKindRestoreStrategy, RestoreNotesAndPlanBuilder } from './target.ts'
+import { inspectAllMembers } from './unreachable-members.ts'
 
 const hasNoUnit = (ctx: ClusterContext, node: NodeName): boolean => getEnsembleMember(ctx, node).unit === undefined
 
@@ -69,7 +69,7 @@ async function createEnsembleRestoreTarget(
 ): Promise<RestoreNotesAndPlanBuilder> {
   assertSudoIsOn(ctx, 'A restore of all data')
   const { members = [] } = ctx.file
-  const hosts = await Promise.all(members.map(async ({ name }) => ({ name, ...(await inspectMemberHost(ctx, name)) })))
+  const hosts = await inspectAllMembers(ctx)
   for (const { name, privatePath } of hosts)
     if (privatePath !== undefined)
       throw refusedError(

@@ -1,12 +1,17 @@
 // What backups and restores of an ensemble plan, and what they refuse.
-import { expect, test } from 'vitest'
+import { execFileSync } from 'node:child_process'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { describe, expect, test } from 'vitest'
 import { planBackupByMethod } from '../../../../src/backup/create/backup-method.ts'
+import { NodeUnreachableError } from '../../../../src/clients/ssh/errors.ts'
 import { parseClusterFile } from '../../../../src/cluster/config/load.ts'
 import { getEnsembleMember } from '../../../../src/cluster/context/ensemble-kind.ts'
 import { planRestore } from '../../../../src/operations/restore/plan-restore.ts'
 import { membersReadyForRestoreCheck } from '../../../../src/operations/restore/zookeeper/members-ready.ts'
+import { inspectAllMembers } from '../../../../src/operations/restore/zookeeper/unreachable-members.ts'
 import { formatPlan } from '../../../../src/plan/text.ts'
 import { fenced, page } from '../../../repo/manual/pages.ts'
+import { scratch } from '../../../utils/scratch.ts'
 import { fakeEnsemble, usualProcess } from './fake-ensemble.ts'
 
 const options = { store: '/backups', encryption: 'none' } as const
@@ -86,4 +91,35 @@ test.each([
   ['unit', 'zookeeper.service', 'x;id;.service'],
 ])('a %s that would be more than a name on the node is a mistake', (key, good, bad) => {
   expect(parseClusterFile(example.replace(good, bad))).toMatchObject({ findings: [{ path: `members[0].${key}` }] })
+})
+
+describe('a whole restore with a host that is switched off', () => {
+  function refusal(size: number, ...off: string[]) {
+    const { ctx } = fakeEnsemble(size)
+    const host = (name: string) =>
+      off.includes(name)
+        ? Promise.reject(new NodeUnreachableError(name, { what: `${name} can't be reached` }))
+        : ctx.hosts.host(name)
+    return inspectAllMembers({ ...ctx, hosts: { ...ctx.hosts, host } }).then(
+      () => expect.unreachable(),
+      error => error,
+    )
+  }
+
+  test('prints a command that takes only that member out of the settings', async () => {
+    const { next } = await refusal(3, 'zk2')
+    const config = `${scratch()}/zoo.cfg`
+    writeFileSync(config, 'server.1=a\nserver.2 = b\nserver.20=c\n')
+
+    const [, command = ''] = next[1].split(':  dcosctl node exec zk1 zk3 --sudo -- ')
+    execFileSync('sh', ['-c', `sh -c ${command.replace('/etc/zoo.cfg', config)}`])
+
+    expect(readFileSync(config, 'utf8')).toBe('server.1=a\nserver.20=c\n')
+    expect(next[0]).toContain('switch zk2 on')
+  })
+
+  test('advises a new ensemble if one voter is left, and nothing of that if no host answers', async () => {
+    expect((await refusal(3, 'zk1', 'zk2')).next[1]).toContain('set up a new ensemble')
+    expect(await refusal(3, 'zk1', 'zk2', 'zk3')).toBeInstanceOf(NodeUnreachableError)
+  })
 })
