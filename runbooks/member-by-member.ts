@@ -52,7 +52,7 @@ export const buildMemberRollout = (
       lane(node, [
         gate(
           'can-stop',
-          `The others agree, are in sync, and can do without ${node}`,
+          `${node} can stop: the others agree and are in sync`,
           { ask: 'member-can-stop', node, isOutageAccepted: isAccepted(accepted, outageRisk) },
           patience.cluster,
         ),
@@ -110,20 +110,20 @@ export const rolloutOrderTitle = 'one at a time: observers, followers, the leade
 
 export function buildMemberRestartPlan(
   members: readonly Pick<MemberWork, 'node' | 'version'>[],
-  reason: string,
+  notes: readonly string[],
   options: MemberRolloutOptions,
 ): DcosPlan {
   const names = members.map(({ node }) => node)
   const work = members.map(({ node, version }) => ({
     node,
     version,
-    parts: [step('restart', `Restart ZooKeeper on ${node}`, { do: 'restart-member', node })],
+    parts: [step('restart', `Restart ${node}`, { do: 'restart-member', node })],
   }))
   return {
     ...buildCommonMemberPlanFields(options),
     runbook: 'restart-members',
     title: `Restart ZooKeeper on ${formatFullList(names)} of ${options.cluster.name}`,
-    notes: [`Reason: ${reason}`, ...buildMemberRolloutNotes(options)],
+    notes: [...notes, ...buildMemberRolloutNotes(options)],
     stages: nonEmptyStages(
       stage('preflight', 'Check the hosts', [
         membersReadyGate(names, 0, options.patience),

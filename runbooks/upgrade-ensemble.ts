@@ -49,7 +49,7 @@ export function buildEnsembleUpgradePlan(
   const { to, members, allMembers, patience } = options
   const staging = members.flatMap(({ node, install }) =>
     'archive' in install
-      ? [{ node, work: step('stage', `Verify and unpack ${to} on ${node}`, { do: 'stage-archive', node, ...install }) }]
+      ? [{ node, work: step('stage', `Prepare ${node}`, { do: 'stage-archive', node, ...install }) }]
       : [],
   )
   return {
@@ -60,7 +60,7 @@ export function buildEnsembleUpgradePlan(
     stages: nonEmptyStages(
       stage('preflight', 'Check that the ensemble is healthy and can be upgraded', preflightGates(options)),
       stage('backup', 'Take a backup', backup),
-      stage('stage', 'Prepare every member, without stopping any', [
+      stage('stage', 'Prepare the members, without stopping any', [
         atOnce('archives', 'Unpacking', staging, 0, patience.cluster),
         ...options.withoutUnit.map(installZookeeperUnitStep),
       ]),
@@ -108,7 +108,14 @@ const atOnce = (
   rolling(
     id,
     title,
-    { order: 'any', atMost: maxNodesAtOnce, canaries: 0, soak: 0, budget: { failures }, patience },
+    {
+      order: 'any',
+      atMost: Math.max(1, Math.min(maxNodesAtOnce, steps.length)),
+      canaries: 0,
+      soak: 0,
+      budget: { failures },
+      patience,
+    },
     steps.map(({ node, work }) => lane(node, [work])),
   )
 
@@ -116,7 +123,7 @@ function upgradeWork(
   { node, from, lines, needsLogback: logback, install }: MemberUpgrade,
   { to, patience }: EnsembleUpgradeOptions,
 ): MemberWork {
-  const settings = step('settings', `Add settings on ${node}`, { do: 'add-settings', node, lines, logback })
+  const settings = step('settings', `Configure ${node}`, { do: 'add-settings', node, lines, logback })
   const upgrade: Action =
     'programs' in install
       ? { do: 'switch-programs', node, programs: install.programs }
@@ -128,16 +135,13 @@ function upgradeWork(
   return {
     node,
     version: to,
-    parts: [
-      ...(lines.length > 0 || logback ? [settings] : []),
-      step('upgrade', `Stop ${node}, install ${to}, and start it`, upgrade),
-    ],
+    parts: [...(lines.length > 0 || logback ? [settings] : []), step('upgrade', `Upgrade ${node}`, upgrade)],
     afterwards: lines.includes(trustEmptySnapshotLine) ? untrust : [],
   }
 }
 
 const removeSettingsStep = (node: NodeName, lines: readonly string[]): Step<Action> =>
-  step('remove-settings', `Remove settings on ${node}`, { do: 'remove-settings', node, lines })
+  step('remove-settings', `Reconfigure ${node}`, { do: 'remove-settings', node, lines })
 
 export function buildEnsembleRehearsalPlan(options: EnsembleUpgradeOptions, store: string): DcosPlan {
   const steps = options.members.map(({ node, install }) => ({
@@ -190,12 +194,12 @@ export function buildEnsembleRollbackPlan(
       `${version} would not start, or lose what it can't read`,
       gate(
         'reads-data',
-        `${version} can read the data of ${node}`,
+        `${node} has only data that ${version} can read`,
         { ask: 'version-reads-data', node, version },
         patience.cluster,
       ),
     )
-    const back = step('roll-back', `Stop ${node}, return to ${version}, and start it`, {
+    const back = step('roll-back', `Roll back ${node}`, {
       do: 'switch-programs',
       node,
       programs,
@@ -206,8 +210,8 @@ export function buildEnsembleRollbackPlan(
   return {
     ...buildCommonMemberPlanFields(options),
     runbook: 'roll-back-ensemble',
-    title: `Roll back upgrade ${run} of ${cluster.name} on ${formatFullList(names)}`,
-    notes: [...notes, ...buildMemberRolloutNotes(options)],
+    title: `Roll back ${formatFullList(names)} of ${cluster.name}`,
+    notes: [`This undoes the upgrade of run ${run}.`, ...notes, ...buildMemberRolloutNotes(options)],
     stages: nonEmptyStages(
       stage('preflight', 'Check the hosts', [
         membersReadyGate(names, 0, patience),

@@ -17,28 +17,32 @@ export function describeAction(action: Action): readonly string[] {
     case 'restart-member':
       return []
     case 'stage-archive':
-      return [...describeArchive(action.archive), `into ${action.programs.to.folder}`]
+      return [...describeArchive(action.archive), `verify it, and unpack it into ${action.programs.to.folder}`]
     case 'rehearse-member':
       return action.staging ? [...describeArchive(action.staging.archive), 'unpack it; then clean up'] : []
     case 'switch-programs': {
       const { home, isLink, from, to } = action.programs
       return [
+        'stop ZooKeeper, switch its programs, and start it',
         isLink ? `the link ${home} gets the target ${to.folder}` : `${home} gets the programs in ${to.folder}`,
         `the programs of ${from.version} are kept in ${from.folder}`,
       ]
     }
     case 'run-install-command':
       return [
-        'as root:',
+        'stop ZooKeeper, run this as root, and start it:',
         ...action.command
           .trimEnd()
           .split('\n')
           .map(line => `$ ${line}`),
       ]
     case 'add-settings':
-      return [...action.lines, ...(action.logback ? ['a logback.xml that prints from INFO on, if there is none'] : [])]
+      return [
+        ...action.lines.map(line => `add ${line}`),
+        ...(action.logback ? ['write a logback.xml that prints from INFO on, if there is none'] : []),
+      ]
     case 'remove-settings':
-      return action.lines
+      return action.lines.map(line => `remove ${line}`)
     case 'put-app':
     case 'put-job':
     case 'remove-app':

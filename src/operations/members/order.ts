@@ -37,3 +37,6 @@ export async function chooseNextMember(waiting: readonly NodeName[], ctx: Cluste
     return { wait: `none of ${waiting.join(', ')} serves`, remedy: 'see why:  dcosctl check' }
   return { start: next.node, because: [next.role, ...later.map(({ node, role }) => `${node} ${role}`)].join('; ') }
 }
+
+export const describeRoles = (members: readonly MemberWithRole[]): string =>
+  `Now: ${members.map(({ node, role }) => `${node} ${role}`).join(', ')}. dcosctl asks again at each turn.`

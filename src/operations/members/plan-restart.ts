@@ -11,7 +11,7 @@ import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { hasQuorumWithout } from '../../plan/facts/quorum.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { createRiskAcceptanceChecker, type RiskAcceptanceChecker } from '../upgrade/risks.ts'
-import { sortMembersByRole } from './order.ts'
+import { describeRoles, sortMembersByRole } from './order.ts'
 
 /** @throws DcosctlError REFUSED */
 export function assertSudoIsOn({ file }: ClusterContext): void {
@@ -57,5 +57,7 @@ export async function planMemberRestart(
   assertSudoIsOn(ctx)
   const members = await sortMembersByRole(ctx, names)
   const options = getRolloutOptions(ctx, names, createRiskAcceptanceChecker(flags, by))
-  return addMemberTimeEstimate(buildMemberRestartPlan(members, flags.reason, options))
+  return addMemberTimeEstimate(
+    buildMemberRestartPlan(members, [`Reason: ${flags.reason}`, describeRoles(members)], options),
+  )
 }

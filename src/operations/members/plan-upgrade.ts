@@ -20,7 +20,7 @@ import type { NodeName } from '../../plan/types.ts'
 import { createRiskAcceptanceChecker } from '../upgrade/risks.ts'
 import { getReleaseFolderName, loadArchive } from './archive.ts'
 import { type InspectedServer, inspectServer } from './inspect-server.ts'
-import { sortMembersByRole } from './order.ts'
+import { describeRoles, sortMembersByRole } from './order.ts'
 import { addMemberTimeEstimate, assertSudoIsOn, getRolloutOptions } from './plan-restart.ts'
 import { type EnsembleUpgradeFlags, parseUpgradeRequest, type UpgradeRequest } from './upgrade-request.ts'
 import { checkVersionStep, describeRollbackLimit, findVersionStepNeeds } from './version-steps.ts'
@@ -102,6 +102,7 @@ async function gatherOptions(
     allMembers,
     room: Math.max(...all.map(({ snapshotKib }) => snapshotKib)),
     notes: omitFalse(
+      describeRoles(ordered),
       done.length > 0 && `Not touched, because on ${to} already: ${formatFullList(done)}.`,
       ...mergeByMember(servers, server => [
         ...findVersionStepNeeds(server, to).notes,
@@ -137,7 +138,7 @@ function describeArchiveUpgrade(server: InspectedServer, to: string): readonly s
     `In ${home}, bin, lib and docs are replaced; edits to ZooKeeper's own scripts are not carried over. All else is kept.`,
     ownJars.length > 0 && `Your jars are kept: ${ownJars.join(', ')}.`,
     isLink &&
-      `Settings and data in ${from.folder} move to the new folder, and links to them stay behind. Before you delete it, see that no setting names it.`,
+      `All else in ${from.folder}, such as conf, moves to the new folder, and links to it stay behind. Before you delete it, see that no setting names it.`,
     `\`dcosctl run rollback\` returns to ${from.version} ${describeRollbackLimit(from.version, to)}.`,
   )
 }

@@ -173,7 +173,7 @@ describe('an upgrade', () => {
     const plan = await planEnsembleUpgrade(ctx, await fromArchive('3.5.10'), 'ann')
 
     expect(lanesOf(plan).at(-1)).toBe('zk1: can-stop settings upgrade serves has-snapshot remove-settings')
-    expect(formatPlan(plan)).toMatch(/Steps for zk1:\n.*\n.*Add settings on zk1\n +snapshot.trust.empty=true/s)
+    expect(formatPlan(plan)).toMatch(/Steps for zk1:\n.*\n.*Configure zk1\n +add snapshot.trust.empty=true/s)
   })
 
   test('leaves out the members that have the version, and is refused if all have it', async () => {
@@ -323,7 +323,7 @@ describe('a rollback', () => {
     expect(parsePlan(back)).toEqual(back)
     expect(lanesOf(back)).toEqual(['zk3', 'zk2'].map(node => `${node}: can-stop reads-data roll-back serves`))
     expect(formatPlan(back)).toContain('the link /opt/zk gets the target /opt/zk-3.8.6')
-    expect(formatPlan(back)).toMatch(/3.8.6 can read the data of zk3 \(.*no override\)/)
+    expect(formatPlan(back)).toMatch(/zk3 has only data that 3.8.6 can read \(.*no\s+override\)/)
   })
 
   test('leaves out a member that is back, and refuses one that has gone further', async () => {
