@@ -1,19 +1,33 @@
 // Shell scripts that restart a member's server, and edit its zoo.cfg.
 import { shellQuote } from '../../base/text/shell-quote.ts'
-import { switchUserShellFunctions } from '../../clients/ssh/other-user.ts'
+import { switchUserShellFunctions, wrapScriptAsUser } from '../../clients/ssh/other-user.ts'
 import { zookeeperPidsShellFunction } from '../../cluster/ensemble/processes.ts'
 
 export interface ServerToRestart {
   readonly unit: string
   readonly config: string
   readonly port: number
+  readonly user: string
 }
+
+/**
+ * `zkServer.sh start` sends the server's output to a file, not to the journal. Prints that of a start since $1, from
+ * the folders that follow. Each new start by systemd empties the file for a moment.
+ */
+const printOutFileScript = `since=$(($1 - 1))
+shift
+file=$(find "$@" -maxdepth 1 -type f -name 'zookeeper*.out' -newermt "@$since" -printf '%T@ %p\\n' | sort -n | tail -n 1)
+[ -n "$file" ] || exit 0
+for try in 1 2 3 4 5 6 7 8 9 10; do
+  tail -c 65536 "\${file#* }" | grep -aE 'Error|Exception' && exit
+  sleep 0.3
+done`
 
 /**
  * Stops the server, runs `whileStopped`, and starts it however that ends. Some units only send a signal, so it waits
  * for the process. It fails at once if the server ends again; whether it serves is left to the gate.
  */
-export const buildRestartScript = ({ unit, config, port }: ServerToRestart, whileStopped = ''): string => `
+export const buildRestartScript = ({ unit, config, port, user }: ServerToRestart, whileStopped = ''): string => `
 unit=${shellQuote(unit)} config=${shellQuote(config)}${zookeeperPidsShellFunction}
 runs() {
   for pid in $(servers); do
@@ -23,10 +37,13 @@ runs() {
 }
 start() { systemctl reset-failed "$unit" 2>/dev/null; systemctl start "$@" "$unit"; }
 failed() {
-  journalctl -u "$unit" --since "@$began" -o cat 2>/dev/null | grep -E 'Error|Exception' | cut -c 1-200 | awk '!seen[$0]++' | head -n 2
+  { /bin/sh -c ${shellQuote(wrapScriptAsUser({ user }, printOutFileScript))} dcosctl "$began" "$logs" "\${config%/*}/../logs/"
+    journalctl -u "$unit" --since "@$began" -o cat; } 2>/dev/null | grep -E 'Error|Exception' | cut -c 1-200 | awk '!seen[$0]++' | head -n 2
   echo "$unit $1"
   exit 1
 }
+logs=$(runs && readlink /proc/$pid/fd/1 | sed -n 's,^\\(/.*/\\)zookeeper[^/]*[.]out$,\\1,p')
+[ -n "$logs" ] || logs=/var/log/zookeeper/
 trap 'start --no-block' EXIT
 trap 'exit 143' HUP INT TERM
 echo "stopping $unit"

@@ -42,7 +42,8 @@ import {
 
 function getServer(ctx: ClusterContext, node: NodeName): ServerToRestart {
   const { unit, port } = getZookeeperServerSettings(ctx, node)
-  return { unit, port, config: ctx.setupAtLogin?.get(node)?.config ?? getEnsembleMember(ctx, node).config }
+  const { config, runAs: user } = getEnsembleMember(ctx, node)
+  return { unit, port, user, config: ctx.setupAtLogin?.get(node)?.config ?? config }
 }
 
 const hasScriptStarted = async (ctx: ClusterContext, node: NodeName, stepContext: StepContext): Promise<boolean> =>

@@ -2,8 +2,9 @@
 // @module-tag slow
 import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'
-import { chmodSync, existsSync, lstatSync, readdirSync, readFileSync, statSync, symlinkSync } from 'node:fs'
+import { chmodSync, existsSync, lstatSync, readdirSync, readFileSync, statSync, symlinkSync, utimesSync } from 'node:fs'
 import { type AddressInfo, createServer } from 'node:net'
+import { userInfo } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { parseZooCfg } from '../../../../src/formats/zookeeper/zoo-cfg.ts'
@@ -23,6 +24,7 @@ async function unit({ listens = true } = {}) {
   onTestFinished(() => void listener.close())
   const server = {
     unit: 'zk.service',
+    user: userInfo().username,
     config: join(folder, 'zoo.cfg'),
     port: listens ? (listener.address() as AddressInfo).port : 1,
   }
@@ -60,6 +62,18 @@ test('a server that ends again fails the script at once, with its error', async 
       /\nstarting zk.service\njava.lang.NoClassDefFoundError: X\nzk.service has ended right after its start$/,
     ),
   })
+})
+
+test('an error that zkServer.sh has sent to a file is shown, and one from an earlier start is not', async () => {
+  const { folder, server, sh } = await unit({ listens: false })
+  writeFiles(folder, { 'conf/zoo.cfg': '', 'logs/zookeeper.out': 'java.io.IOException: earlier\n' })
+  utimesSync(join(folder, 'logs/zookeeper.out'), 1, 1)
+  const restart = (work = '') => sh(buildRestartScript({ ...server, config: join(folder, 'conf/zoo.cfg') }, work)).said
+
+  expect(restart()).not.toContain('earlier')
+  const file = join(folder, 'logs/zookeeper-zk-server-zk1.out')
+  // Dated ahead, since the start that would write it is simulated.
+  expect(restart(`echo Error: now >${file}; touch -d tomorrow ${file}`)).toContain('\nError: now\n')
 })
 
 test('the install command gets its secrets and both versions, and its failure is that of the script', async () => {
