@@ -54,7 +54,7 @@ The exit code is 0 if the command succeeded everywhere, else 200 plus the number
       const nodes = await resolveNodeSelection(ctx, { ...flags, names: argv.map(String) })
       const results = await execOnNodes(ctx, nodes, order, executed => {
         if ('error' in executed || this.jsonEnabled()) return
-        this.printResult(prefixLinesWithNode(executed.node, executed.stdout))
+        this.printVerbatim(prefixLinesWithNode(executed.node, executed.stdout))
         writeStderr(prefixLinesWithNode(executed.node, executed.stderr))
       })
       const output = formatExecFailures(results)

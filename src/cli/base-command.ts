@@ -4,6 +4,7 @@ import { Command, Flags, type Interfaces } from '@oclif/core'
 import { showDebugLog } from '../base/debug-log.ts'
 import { type DcosctlError, type ErrorCode, exitCodes } from '../base/errors.ts'
 import { exitEvenIfStoreCallsHang } from '../base/pending-calls.ts'
+import { addConfigFlagToHints, setConfigFlagForHints } from '../base/text/config-flag.ts'
 import { writeStderr, writeStdout } from '../base/text/terminal.ts'
 import type { ClusterFeature } from '../plan/facts/cluster-kind.ts'
 import { requiredClusterFeatureKey } from './cluster-kinds.ts'
@@ -68,6 +69,9 @@ export abstract class BaseCommand extends Command {
     Object.assign(parsed.flags, {
       [requiredClusterFeatureKey]: { command: `dcosctl ${id.replaceAll(':', ' ')}`, needs },
     })
+    const { config } = parsed.flags as ParsedValues
+    const topics = this.config.commandIDs.map(each => each.replace(/:.*/, ''))
+    await setConfigFlagForHints(typeof config === 'string' ? config : undefined, topics)
     return parsed
   }
 
@@ -80,11 +84,16 @@ export abstract class BaseCommand extends Command {
   }
 
   printResult(text: string): void {
+    this.printVerbatim(addConfigFlagToHints(text))
+  }
+
+  /** Prints a result that is data, such as a node's output or a script. What looks like advice in it stays as it is. */
+  printVerbatim(text: string): void {
     if (text !== '' && !this.jsonEnabled()) writeStdout(text.endsWith('\n') ? text : `${text}\n`)
   }
 
   /** Prints a line to stderr, separate from the command's result. */
-  readonly printNote = (text: string): void => writeStderr(`${text}\n`)
+  readonly printNote = (text: string): void => writeStderr(`${addConfigFlagToHints(text)}\n`)
 
   hasColours(): boolean {
     return supportsColours(process.stdout, process.env)

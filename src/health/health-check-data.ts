@@ -1,7 +1,7 @@
 // Fetches the data that health checks need, each item only once however many checks use it.
 
 import { getStoreHealthStatuses } from '../backup/copy/store-states.ts'
-import { errorMessage } from '../base/errors.ts'
+import { errorMessage, OperationError } from '../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../base/parallel.ts'
 import { fetchAppStatuses, fetchDeployments } from '../clients/marathon/marathon.ts'
 import { fetchLaunchQueue } from '../clients/marathon/queue.ts'
@@ -27,6 +27,9 @@ import { sampleAgents } from '../cluster/discovery/sample-agents.ts'
 import { fetchZookeeperMntrCounters, fetchZookeeperState } from '../cluster/discovery/zookeeper-server.ts'
 import { measureMemberDiskAndClock } from '../cluster/ensemble/upkeep.ts'
 import { type ClusterCheck, clusterGateChecks } from '../cluster/gates/index.ts'
+import { findLockHolder } from '../cluster/lock/lock-holder.ts'
+import { readLockFromFirstServingMember } from '../cluster/lock/session.ts'
+import type { LockState } from '../cluster/lock/zookeeper/lock-state.ts'
 import type { NodeName } from '../plan/types.ts'
 import type { AssessedBackup, BackupCatalog } from '../store/catalog.ts'
 import { findVersionedBucketUndeleteHint } from '../store/deleted-backups.ts'
@@ -67,6 +70,12 @@ export function createHealthCheckDataSource(
     const { agents, drained: _, ...rest } = await sampleAgents(ctx)
     return { active: agents.flatMap(({ name, standing }) => (standing === 'active' ? [name] : [])), ...rest }
   })
+  const servers = onMasters(master => fetchZookeeperState(ctx, master))
+  /** Asks only the servers that serve, so that no check waits for a session. */
+  async function readLock(): Promise<LockState> {
+    if (!(await servers()).some(answer => 'value' in answer)) throw new OperationError('no server serves')
+    return readLockFromFirstServingMember(ctx)
+  }
   const catalog = memoize(() => getBackupCatalog(ctx))
   const ask = <A extends ClusterCheck['ask']>(check: Extract<ClusterCheck, { ask: A }>) =>
     clusterGateChecks[check.ask](check, ctx, signal)
@@ -74,7 +83,9 @@ export function createHealthCheckDataSource(
     ctx,
     masters,
     /** The `srvr` output of each ZooKeeper server. */
-    servers: onMasters(master => fetchZookeeperState(ctx, master)),
+    servers,
+    /** The run that holds the lock. */
+    lockHolder: memoize(() => findLockHolder(ctx, readLock)),
     /** Each member's settings, process, disks and clock. Only for ensembles. */
     memberHosts: onMasters(async name => {
       const [host, member] = [await ctx.hosts.host(name), getEnsembleMember(ctx, name)]

@@ -3,6 +3,7 @@
 
 import { z } from 'zod'
 import { formatShortList } from '../base/text/format-list.ts'
+import { type ConnectionString, parseConnectionString } from '../formats/zookeeper/connection-string.ts'
 import {
   type ClusterFeature,
   type HasClusterKind,
@@ -68,6 +69,28 @@ export const getEnsembleMembers = ({
 export const getBackupConnectionString = ({ objects }: Manifest): string | undefined =>
   objects.find(object => hasObjectKind(object, 'cluster-file'))?.content.connect
 
+export function parseBackupConnectionString(backup: Manifest): ConnectionString | undefined {
+  const parsed = parseConnectionString(getBackupConnectionString(backup) ?? '')
+  return 'servers' in parsed ? parsed : undefined
+}
+
+/** Returns the chroot that the backup's paths are below. Empty if there is none. */
+export const getBackupChroot = (backup: Manifest): string => parseBackupConnectionString(backup)?.chroot ?? ''
+
+/**
+ * True if a backup by connection string has only its chroot, or the znodes of a new server. That is what a night's
+ * backup finds after a loss.
+ */
+export function isBackupOfEmptyTree(backup: Manifest): boolean {
+  const content = backup.objects.find(object => hasObjectKind(object, 'zookeeper-znodes'))?.content
+  const chroot = parseBackupConnectionString(backup)?.chroot
+  if (!content || chroot === undefined) return false
+  const ofNewServer = content.serverVersion.startsWith('3.4.') ? 3 : 4
+  return content.znodes <= (chroot === '' ? ofNewServer : 1)
+}
+
+export const emptyTreeText = 'holds no znode of an application'
+
 /** Returns the masters' versions: several during an upgrade, and none if the manifest is too old to record them. */
 export const getBackupDcosVersions = ({ objects }: Manifest): readonly string[] => [
   ...new Set(
@@ -88,6 +111,7 @@ export function checkRestorableIfIntact(
 ): RestoreVerdict {
   if (getObjectsForRestore(backup, what).length === 0) return { can: 'absent' }
   if (what === 'marathon' || what === 'metronome') return { can: 'yes' }
+  if (isBackupOfEmptyTree(backup)) return { can: 'no', why: emptyTreeText }
   if (isDatabase(what)) return checkDcosVersionAllowsRestore(now, then)
   const data = what === 'replicated-log' ? checkReplicatedLogsRestorable(backup) : restorableZookeeper(backup)
   if (data.can === 'no' || what === 'path') return data

@@ -53,6 +53,27 @@ test('eight branches on the kind remain outside its implementations', () => {
   ])
 })
 
+// These ask the adapter what the cluster can do, which a fourth kind would answer without a change here.
+test('few places ask whether there is a shell, or whether all servers are known', () => {
+  const asking = findLines(
+    /listMastersWithShell\(.*\)\.length [=>]/,
+    /knowsAllServers.*Adapter|Adapter.*knowsAllServers/,
+  )
+
+  expect(asking).toEqual([
+    'src/cluster/discovery/compare-members.ts', // without a shell, members are compared by their counts
+    'src/cluster/discovery/zookeeper-members.ts', // any server may be an observer
+    'src/cluster/gates/zookeeper-quorum.ts', // the leader may be a server that is not named
+    'src/cluster/lock/rights.ts', // says why there is no lock on the disks
+    'src/health/checks/ensemble.ts', // the leader may be a server that is not named
+    'src/operations/restore/applications/applications-stopped.ts', // without a login, it reads the members' files
+  ])
+})
+
+test('the chroot is read in one place', () => {
+  expect(findLines(/connect\??\.chroot/)).toEqual(['src/cluster/config/connect.ts'])
+})
+
 test('each module has at most one table by kind', () => {
   expect(findLines(/\bselectByClusterKind\(/)).toEqual([
     'src/backup/create/backup-strategy.ts',

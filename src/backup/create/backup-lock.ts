@@ -6,7 +6,7 @@ import { ZookeeperAnswerError, ZookeeperRefusedError } from '../../clients/zooke
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getMasterOrMemberNoun } from '../../cluster/context/kind.ts'
 import { readDiskLocks } from '../../cluster/lock/disks/disk-access.ts'
-import { findWhyDisksCannotBeLocked, findZookeeperLockProblem } from '../../cluster/lock/rights.ts'
+import { findWhyDisksCannotBeLocked, findZookeeperLockProblem, type LockProbe } from '../../cluster/lock/rights.ts'
 import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
 
 /**
@@ -16,8 +16,9 @@ import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
 export async function chooseBackupLockFallback(
   ctx: ClusterContext,
   way: 'files' | 'api',
+  probeLock: LockProbe = findZookeeperLockProblem,
 ): Promise<BackupLockFallback | undefined> {
-  const refusal = await findZookeeperLockProblem(ctx)
+  const refusal = await probeLock(ctx)
   // The run waits longer for a session, so an outage is no reason for another lock.
   if (!(refusal instanceof ZookeeperAnswerError)) return undefined
   if (way === 'api' && refusal instanceof ZookeeperRefusedError)

@@ -6,6 +6,7 @@ import { buildNoQuorumBackupPlan } from '../../../runbooks/backup-without-quorum
 import { type DcosctlError, errorMessage, findErrorSuggestion, refusedError } from '../../base/errors.ts'
 import { pollUntil } from '../../base/poll.ts'
 import { assertClusterHasFeature } from '../../cli/cluster-kinds.ts'
+import type { ProgressOutputFormat } from '../../cli/run-flags.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { getMasterOrMemberNoun } from '../../cluster/context/kind.ts'
@@ -20,7 +21,7 @@ import {
 } from '../../cluster/discovery/zookeeper-on-disk.ts'
 import { loginToAnyMaster } from '../../cluster/discovery/zookeeper-session.ts'
 import { readDiskLocks } from '../../cluster/lock/disks/disk-access.ts'
-import { findWhyDisksCannotBeLocked } from '../../cluster/lock/rights.ts'
+import { findWhyDisksCannotBeLocked, type LockProbe } from '../../cluster/lock/rights.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { hasDivergedMembers } from '../../plan/facts/member-comparison.ts'
 import { hasReadableMemberDisk } from '../../plan/facts/member-on-disk.ts'
@@ -35,8 +36,11 @@ export interface BackupMethodFlags {
   readonly accept?: readonly string[] | undefined
   readonly reason?: string | undefined
   readonly quiet?: boolean | undefined
+  readonly progress?: ProgressOutputFormat | undefined
   /** False to plan for the cluster as it is now. */
   readonly waitsForQuorum?: false
+  /** For a caller that needs the answer too. */
+  readonly probeLock?: LockProbe
 }
 
 /**
@@ -81,7 +85,7 @@ export async function planBackupByMethod(
   const strategy = getBackupStrategyForClusterKind(ctx)
   const way = flags.way === 'api' ? 'api' : strategy.defaultWay
   if (quorum === 'serves') {
-    const lockFallback = await chooseBackupLockFallback(ctx, way)
+    const lockFallback = await chooseBackupLockFallback(ctx, way, flags.probeLock)
     return strategy.planOnline(ctx, { ...options, way, lockFallback }, patience.cluster, {
       timeoutSeconds,
       waiting,

@@ -10,6 +10,7 @@ import {
 } from '../../../runbooks/backup.ts'
 import { refusedError } from '../../base/errors.ts'
 import { pollUntil } from '../../base/poll.ts'
+import { getChroot } from '../../cluster/config/connect.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { compareMemberZnodeCounts } from '../../cluster/discovery/compare-members.ts'
 import { discoverCluster } from '../../cluster/discovery/discover.ts'
@@ -95,11 +96,9 @@ const connectionStringBackups: BackupStrategy = {
 /** @throws DcosctlError REFUSED if the chroot is missing; the errors of `discoverEnsembleFacts` */
 async function discoverConnectedServers(ctx: ClusterContext): Promise<EnsembleBackupSources> {
   const facts = await discoverEnsembleFacts(ctx, 'api')
-  if (ctx.file.connect?.chroot === undefined || (await listTopLevelZnodes(ctx))) return facts
-  throw refusedError(
-    `${ctx.file.connect.chroot}, the chroot of the connection string, does not exist.`,
-    missingChrootHint,
-  )
+  const chroot = getChroot(ctx.file)
+  if (chroot === '' || (await listTopLevelZnodes(ctx))) return facts
+  throw refusedError(`${chroot}, the chroot of the connection string, does not exist.`, missingChrootHint)
 }
 
 export const getBackupStrategyForClusterKind = ({ file }: ClusterContext): BackupStrategy =>

@@ -1,6 +1,7 @@
 // Plans a backup, and shows what it waits for.
 
 import { createProgressLine } from '../../base/text/progress-line.ts'
+import { writeStderr } from '../../base/text/terminal.ts'
 import { whoami } from '../../cli/whoami.ts'
 import { formatDuration } from '../../cluster/config/duration.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
@@ -14,8 +15,12 @@ export async function planBackup(ctx: ClusterContext, ways: BackupMethodFlags = 
   const store = await ctx.store()
   const { encryption = 'none' } = ctx.file
   const line = createProgressLine(process.stderr)
+  let awaited: string | undefined
   const waiting: WaitingCallback = (what, left) => {
-    if (!ways.quiet) line.show(`Waiting for ${what} (at most ${formatDuration(left)})`)
+    const text = `Waiting for ${what} (at most ${formatDuration(left)})`
+    if (ways.progress !== 'plain' && !ways.quiet) line.show(text)
+    if (ways.progress === 'plain' && what !== awaited) writeStderr(`${text}\n`)
+    awaited = what
   }
   const plan = planBackupByMethod(ctx, { store: store.where, encryption, mayLack: true }, ways, whoami().user, waiting)
   const [planned] = await Promise.all([plan, refuseWhileRecoveryIsUnfinished(ctx)]).finally(() => line.close())

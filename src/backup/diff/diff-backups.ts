@@ -6,9 +6,12 @@ import type { Writable } from 'node:stream'
 import { DcosctlError, usageError } from '../../base/errors.ts'
 import { withScratchFolder } from '../../base/files/scratch-folder.ts'
 import { createProgressLine } from '../../base/text/progress-line.ts'
+import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
 import { writeStderr } from '../../base/text/terminal.ts'
+import { wrapReportLine } from '../../base/text/wrap.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { addStoreFlagToHints, getContextForStore } from '../../cluster/context/stores.ts'
+import { findPathWithoutChroot } from '../../formats/zookeeper/chroot.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
 import { diffDataTrees, type ZnodeDifference } from '../../formats/zookeeper/diff-states.ts'
 import { subtreeMatcher } from '../inspect/subtree.ts'
@@ -102,13 +105,20 @@ async function* znodeDifferences([before, after]: Sides, path: string | undefine
   )
 }
 
+const isBelowChroot = (sides: Sides): boolean => sides.some(({ chroot }) => chroot)
+
 const resourceChanges = ([before, after]: Sides, { path }: DiffFlags): readonly ResourceChange[] =>
   path === undefined ? diffResources(before.resources, after.resources) : []
 
 async function writeText(ctx: ClusterContext, sides: Sides, flags: DiffFlags, out: Writable): Promise<boolean> {
   const { all, stat, path } = flags
   const [before, after] = sides
-  const summary = new ZnodeDiffSummary({ path, stat, keep: all ? Number.POSITIVE_INFINITY : maxShownNames })
+  const summary = new ZnodeDiffSummary({
+    path,
+    stat,
+    isBelowChroot: isBelowChroot(sides),
+    keep: all ? Number.POSITIVE_INFINITY : maxShownNames,
+  })
   const deleted = new Set<string>()
   for await (const difference of znodeDifferences(sides, path)) {
     const isLost = summary.add(difference) && difference.change === 'deleted' && !difference.ephemeral
@@ -126,6 +136,11 @@ async function writeText(ctx: ClusterContext, sides: Sides, flags: DiffFlags, ou
     mostResources: all ? Number.POSITIVE_INFINITY : maxShownResources,
   })
   await writeLines([text], out)
+  const meant = path && summary.groups.length === 0 && findPathWithoutChroot(path, after.chroot ?? '')
+  if (meant) {
+    const advice = `Paths are below the chroot, so you may have to leave out ${after.chroot}:  --path ${shellQuoteIfNeeded(meant)}`
+    writeStderr(`\n${wrapReportLine(advice).join('\n')}\n`)
+  }
   const isWithCluster = after.name === live && before.name !== live
   const hint =
     isWithCluster && !flags.exitCode && (await suggestStepsAfterDiff(ctx, before.name, { deleted, changes }, flags))
@@ -136,7 +151,12 @@ async function writeText(ctx: ClusterContext, sides: Sides, flags: DiffFlags, ou
 /** Writes the two sides first, then each difference as it is found. */
 async function writeJson(sides: Sides, flags: DiffFlags, out: Writable): Promise<boolean> {
   const changes = resourceChanges(sides, flags)
-  const summary = new ZnodeDiffSummary({ path: flags.path, stat: flags.stat, keep: 0 })
+  const summary = new ZnodeDiffSummary({
+    path: flags.path,
+    stat: flags.stat,
+    keep: 0,
+    isBelowChroot: isBelowChroot(sides),
+  })
   async function* lines() {
     yield JSON.stringify(sidesJson(sides))
     for (const change of changes) yield JSON.stringify(change)

@@ -43,6 +43,10 @@ export interface DiffSource {
   /** The backup's name, or `live`. */
   readonly name: string
   readonly says: string
+  /** Who signed it, if it is a backup. */
+  readonly signature?: string | undefined
+  /** The chroot that its paths are below. */
+  readonly chroot?: string
   readonly objects: readonly DiffSourceObject[]
   /** Versions by product name, such as `DC/OS` or `Mesos`. */
   readonly versions: Readonly<Record<string, string | undefined>>
@@ -60,6 +64,8 @@ interface OpenedState {
 export interface LoadedDiffSide {
   readonly name: string
   readonly says: string
+  readonly signature?: string | undefined
+  readonly chroot?: string
   readonly zookeeper: OpenedState | undefined
   readonly resources: readonly NamedResourcesOfOneKind[]
 }
@@ -84,11 +90,13 @@ export async function loadDiffSide(
       throw damagedObjectError(source, object, error)
     }
   }
-  const { name, says, versions } = source
+  const { name, says, signature, chroot = '', versions } = source
   const ZooKeeper = zookeeper?.serverVersion
   return {
     name,
     says,
+    signature,
+    chroot,
     zookeeper,
     resources: [...versionsToDiffableResources({ ...versions, ZooKeeper }), ...resources],
   }

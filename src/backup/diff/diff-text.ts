@@ -27,8 +27,8 @@ export function formatDiffReport(report: DiffReport): string {
   const { before, after, hasResources } = report
   const alone = hasResources ? findResourceKindsOnOneSideOnly(before.resources, after.resources) : []
   return [
-    `From ${before.says}`,
-    `to   ${after.says}`,
+    ...describeSide('From', before),
+    ...describeSide('to  ', after),
     '',
     ...(hasResources ? changedResources(report) : []),
     ...(alone.length > 0 ? [`Not compared, because only one side has them: ${alone.join(', ')}.`] : []),
@@ -38,6 +38,11 @@ export function formatDiffReport(report: DiffReport): string {
     ),
   ].join('\n')
 }
+
+const describeSide = (label: string, { says, signature }: LoadedDiffSide): readonly string[] => [
+  `${label} ${says}`,
+  ...(signature === undefined ? [] : wrapText(signature, defaultWrapColumns - 5).map(line => `     ${line}`)),
+]
 
 const signs = { added: '+', removed: '-', changed: '~' } as const
 

@@ -3,16 +3,18 @@
 import { usageError } from '../../base/errors.ts'
 import { fetchMarathonInfo } from '../../clients/marathon/marathon.ts'
 import { fetchMesosVersion } from '../../clients/mesos/master.ts'
+import { getChroot } from '../../cluster/config/connect.ts'
 import { loadAgeDecrypter } from '../../cluster/config/identity-file.ts'
 import { type ClusterContext, createNodeServiceHttpClient } from '../../cluster/context/cluster-context.ts'
 import type { PlannedBackupObject } from '../../plan/actions.ts'
 import { hasObjectKind, type Manifest } from '../../store/manifest.ts'
 import { readBackupObject } from '../../store/open-object.ts'
+import { getBackupChroot } from '../../store/restorable.ts'
 import { checkBackupSignature, formatSignatureStatus } from '../../store/signed.ts'
 import type { Store } from '../../store/store.ts'
 import { getBackupStrategyForClusterKind } from '../create/backup-strategy.ts'
 import { openObjectSource } from '../objects/open-and-decode.ts'
-import { loadBackupManifest } from '../read/find-backup.ts'
+import { loadBackupManifest, passOverEmptyBackups } from '../read/find-backup.ts'
 import { comparedObjectKinds, type DiffSource, type DiffSourceObject } from './diff-side.ts'
 
 /**
@@ -26,7 +28,7 @@ export async function openBackupDiffSource(
   identity: string | undefined,
 ): Promise<DiffSource> {
   const { cluster } = ctx.file
-  const manifest = await loadBackupManifest(ctx, named)
+  const manifest = await loadBackupManifest(ctx, await passOverEmptyBackups(ctx, named))
   const name = manifest.backup
   if (manifest.encryption !== 'none' && identity === undefined) {
     throw usageError(
@@ -38,7 +40,9 @@ export async function openBackupDiffSource(
   const decrypt = identity === undefined ? undefined : await loadAgeDecrypter(identity)
   return {
     name,
-    says: `${name}, taken ${manifest.finished}, ${formatSignatureStatus(signed)}`,
+    says: `${name}, taken ${manifest.finished}`,
+    signature: formatSignatureStatus(signed),
+    chroot: getBackupChroot(manifest),
     versions: versionsIn(manifest),
     objects: manifest.objects
       .map(
@@ -74,6 +78,7 @@ export async function openLiveDiffSource(ctx: ClusterContext, signal: AbortSigna
   return {
     name: 'live',
     says: `the cluster now, ${new Date().toISOString()}`,
+    chroot: getChroot(ctx.file),
     versions: {
       Mesos: mesos && (await fetchMesosVersion(createNodeServiceHttpClient(ctx, mesos, 'mesos'))),
       Marathon: marathon && (await fetchMarathonInfo(createNodeServiceHttpClient(ctx, marathon, 'marathon'))).version,

@@ -24,6 +24,8 @@ export interface ZnodeSummaryOptions {
   readonly keep: number
   /** True if a znode counts as changed when only its metadata (`stat`) differs. */
   readonly stat: boolean
+  /** Below a chroot, `/zookeeper` belongs to an application. */
+  readonly isBelowChroot?: boolean
 }
 
 export class ZnodeDiffSummary {
@@ -38,7 +40,7 @@ export class ZnodeDiffSummary {
   /** Adds a difference to the summary. Returns false if it is ignored. */
   add(difference: ZnodeDifference): boolean {
     if (difference.change === 'stat' && !this.#options.stat) return false
-    const separate = separateGroupOf(difference)
+    const separate = separateGroupOf(difference, this.#options)
     const group = separate
       ? groupIn(this.#separate, separate)
       : groupIn(this.#groups, subtreeOf(difference.path, this.#options.path))
@@ -67,9 +69,12 @@ function groupIn<K extends string>(groups: Map<K, SubtreeChanges>, key: K): Subt
 export const countSubtreeChanges = ({ created, deleted, data, acl, stat }: SubtreeChanges): number =>
   created + deleted + data + acl + stat
 
-function separateGroupOf({ path, ephemeral }: ZnodeDifference): SeparateGroup | undefined {
+function separateGroupOf(
+  { path, ephemeral }: ZnodeDifference,
+  { isBelowChroot }: ZnodeSummaryOptions,
+): SeparateGroup | undefined {
   if (isAtOrBelow(path, '/dcosctl')) return '/dcosctl'
-  if (isAtOrBelow(path, '/zookeeper')) return '/zookeeper'
+  if (!isBelowChroot && isAtOrBelow(path, '/zookeeper')) return '/zookeeper'
   return ephemeral ? 'ephemeral znodes' : undefined
 }
 

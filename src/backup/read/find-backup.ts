@@ -1,12 +1,15 @@
 // Finds the backup that a command is about: the named one, or the newest.
 
 import { DcosctlError } from '../../base/errors.ts'
+import { writeStderr } from '../../base/text/terminal.ts'
+import { wrapReportLine } from '../../base/text/wrap.ts'
 import type { BackupStoreContext } from '../../cluster/context/cluster-context.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { type AssessedBackup, type BackupCatalog, findNewestCatalogEntry } from '../../store/catalog.ts'
 import { findVersionedBucketUndeleteHint, type VersionedBucketUndeleteHint } from '../../store/deleted-backups.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import { type ClusterNameAndId, readManifest } from '../../store/read-manifest.ts'
+import { emptyTreeText, isBackupOfEmptyTree } from '../../store/restorable.ts'
 import type { Store } from '../../store/store.ts'
 
 /**
@@ -23,6 +26,22 @@ export async function resolveBackupName(
   if (newest) return newest.backup
   const store = await ctx.store()
   throw noBackupError(store, ctx.file.cluster, await findVersionedBucketUndeleteHint(store))
+}
+
+/** Returns the name as given, unless `latest` holds an empty tree and an earlier backup does not. */
+export async function passOverEmptyBackups(ctx: BackupStoreContext, named: string): Promise<string> {
+  if (named !== 'latest') return named
+  let newest: string | undefined
+  for await (const entry of (await getBackupCatalog(ctx)).newestFirst()) {
+    newest ??= entry.backup
+    if (entry.is === 'whole' && isBackupOfEmptyTree(entry.manifest)) continue
+    if (entry.backup !== newest)
+      writeStderr(
+        `${wrapReportLine(`Using ${entry.backup}: the newest backup, ${newest}, ${emptyTreeText}.`).join('\n')}\n`,
+      )
+    return entry.backup
+  }
+  return named
 }
 
 export const noBackupError = (

@@ -4,6 +4,7 @@ import { DcosctlError } from '../../base/errors.ts'
 import { formatBytes } from '../../base/text/bytes.ts'
 import { formatCount } from '../../base/text/format-list.ts'
 import { capitalize, toPrintableLine } from '../../base/text/one-line.ts'
+import { wrapReportLine } from '../../base/text/wrap.ts'
 import { formatTable } from '../../cli/table.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
 import type { BackupAssessment } from '../../store/assessment.ts'
@@ -18,7 +19,7 @@ export function formatVerification(one: BackupVerificationResult): string {
   const is = signed?.by === 'trusted' ? 'is intact' : 'matches its manifest'
   return [
     `Backup ${backup} ${is}: ${objects} objects, ${formatBytes(bytes)}, ${level}.`,
-    ...detailsOf(one),
+    ...detailsOf(one).flatMap(wrapReportLine),
     ...(signed ? [`${capitalize(formatSignatureStatus(signed))}.`] : []),
   ].join('\n')
 }
@@ -32,7 +33,8 @@ function detailsOf({ zookeeper, drilled, etcdDrill, remarks, manifest }: BackupV
       : []),
     ...(drilled
       ? [
-          `A scratch ZooKeeper ${drilled.version} ${drilled.place} started from it: ${drilled.znodes} znodes compared, ${drilled.differing === 0 ? 'no difference' : `${drilled.differing} differ`}.`,
+          `A scratch ZooKeeper ${drilled.version} ${drilled.place} started from it.`,
+          `${drilled.znodes} znodes compared, ${drilled.differing === 0 ? 'no difference' : `${drilled.differing} differ`}.`,
           ...(drilled.excluded.length > 0
             ? [`Not compared, because the server changes it: ${drilled.excluded.join(', ')}.`]
             : []),

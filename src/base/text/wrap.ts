@@ -1,5 +1,7 @@
 // Wraps text.
+
 import { withoutLineBreaks } from '../line-breaks.ts'
+import { addConfigFlagToHints } from './config-flag.ts'
 
 /** The default line width, which fits change tickets, mails and narrow terminals. */
 export const defaultWrapColumns = 80
@@ -20,7 +22,8 @@ export function wrapText(text: string, columns: number, indent = ''): readonly s
 }
 
 /** Wraps a long line. A command after `:  ` gets its own line, so that it can be copied. */
-export function wrapWithoutBreakingCommand(line: string, columns = defaultWrapColumns): readonly string[] {
+export function wrapWithoutBreakingCommand(text: string, columns = defaultWrapColumns): readonly string[] {
+  const line = addConfigFlagToHints(text)
   if (line.length <= columns) return [line]
   const command = line.indexOf(':  ') + 1
   if (command === 0) return wrapText(line, columns, '    ')

@@ -13,20 +13,26 @@ const quotaCounts = '/zookeeper_stats'
  */
 export const mesosLogReplicaZnodePaths: readonly ByteString[] = ['/mesos/log_replicas', '/mesos/overlay_log_replicas']
 
-const toServerPath = (path: ByteString, chroot: string): ByteString => (chroot === '/' ? path : `${chroot}${path}`)
-
 /** `path` is relative to `chroot`, where the lock is too. Below a chroot, `/zookeeper` is an ordinary znode. */
 export function isRestorablePath(path: ByteString, chroot = ''): boolean {
   if (isAtOrBelow(path, dcosctlZnodePath)) return false
-  const onServer = toServerPath(path, chroot)
+  const onServer = chroot + path
   if (isAtOrBelow(onServer, zookeeperSystemPath)) return onServer.startsWith(quotas)
   return !mesosLogReplicaZnodePaths.some(top => path !== top && isAtOrBelow(path, top))
 }
 
+export const belongsToQuota = (path: ByteString, chroot = ''): boolean => (chroot + path).startsWith(quotas)
+
+/**
+ * True for the counter of a lock that belongs to a cluster file with a longer chroot, such as `/solr/dcosctl/token`. Its
+ * parent is then that lock.
+ */
+export const isTokenOfOtherLock = (path: ByteString, data: Buffer | null): boolean =>
+  path.endsWith(`${dcosctlZnodePath}/token`) && /^\d+$/.test(String(data))
+
 /** True for quota counters, which servers write without transactions (DataTree.java, updateQuotaForPath). */
 export const isQuotaStatsPath = (path: ByteString, chroot = ''): boolean =>
-  toServerPath(path, chroot).startsWith(quotas) && path.endsWith(quotaCounts)
+  belongsToQuota(path, chroot) && path.endsWith(quotaCounts)
 
 /** True for `/zookeeper` and `/zookeeper/quota`. They are not restored, but a walk has to pass them to see the quotas. */
-export const isAboveQuotas = (path: ByteString, chroot = ''): boolean =>
-  quotas.startsWith(`${toServerPath(path, chroot)}/`)
+export const isAboveQuotas = (path: ByteString, chroot = ''): boolean => quotas.startsWith(`${chroot}${path}/`)

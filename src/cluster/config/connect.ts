@@ -22,6 +22,10 @@ export const connectionStringSchema = z.string().transform((text, context): Conn
   return z.NEVER
 })
 
+/** Returns what the server's paths have in front of ours. Empty if there is no chroot. */
+export const getChroot = ({ connect }: { readonly connect?: ConnectionString | undefined }): string =>
+  connect?.chroot ?? ''
+
 const toNodeName = (text: string): string => text.replaceAll(/[^a-z0-9.]+/gi, '-').replaceAll(/^[-.]+|[-.]+$/g, '')
 
 /** Ways to name servers, shortest first. */

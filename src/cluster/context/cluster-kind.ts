@@ -34,13 +34,15 @@ export interface ClusterKindAdapter {
   readonly knowsAllServers: boolean
   /** Returns the masters on which dcosctl can run scripts. */
   listMastersWithShell(ctx: ContextWithClusterFile): readonly NodeName[]
+  /** Waits for the login that the way to the node's client port needs, if any. @throws NodeError */
+  logIn(ctx: ContextWithSshHosts, node: NodeName): Promise<unknown>
   getClientPort(ctx: ContextWithSshHosts, node: NodeName): ZookeeperClientPort
-  /** Returns how these nodes are reached, and the identity check that follows each login. */
+  /** Returns how these nodes are reached, and the identity check that follows each login; undefined without SSH. */
   getLogins(
     file: ClusterFile,
     nodes: readonly ClusterNode[],
     records: LoginRecords,
-  ): Pick<HostPoolOptions, 'nodes' | 'afterLogin'>
+  ): Pick<HostPoolOptions, 'nodes' | 'afterLogin'> | undefined
   /** Returns the id that ZooKeeper's /cluster-id must hold, if there is one. */
   getExpectedClusterId(ctx: ContextWithClusterFile): string | undefined
   /** Returns the masters that can be asked for their version of DC/OS. */
@@ -62,6 +64,8 @@ export interface ClusterKindAdapter {
   findZookeeperProcess(ctx: ContextWithSshHosts, node: NodeName): Promise<ZookeeperProcess | undefined>
   /** Returns the command that shows ZooKeeper's log on these nodes, or on all. */
   buildZookeeperLogsCommand(ctx: ContextWithClusterFile, nodes: readonly NodeName[]): string
+  /** Advice for a follower that lags behind. */
+  readonly lagHint: string
   /** Returns advice for servers that are out of the quorum. It never suggests restarting one that only waits. */
   suggestZookeeperFix(
     ctx: ContextWithSshHosts,

@@ -12,13 +12,15 @@ function refuseWithoutShell({ file }: ContextWithClusterFile): never {
 
 export const connectionStringAdapter: ClusterKindAdapter = {
   knowsAllServers: false,
+  lagHint: 'look at the load and the disks',
   listMastersWithShell: () => [],
+  logIn: async () => {},
   getClientPort({ file }, node) {
     const { host, port } = file.masters.find(({ name }) => name === node) ?? {}
     if (host !== undefined && port !== undefined) return createDirectClientPort(node, { host, port })
     throw refusedError(`There is no server ${node} in the connection string of ${file.cluster.name}.`)
   },
-  getLogins: file => refuseWithoutShell({ file }),
+  getLogins: () => undefined,
   getExpectedClusterId: () => undefined,
   listDcosMasters: () => [],
   assertDiscoverable: refuseWithoutShell,

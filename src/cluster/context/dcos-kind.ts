@@ -25,7 +25,9 @@ import { suggestDiskOrClockFix } from './host-faults.ts'
 
 export const dcosClusterAdapter: ClusterKindAdapter = {
   knowsAllServers: true,
+  lagHint: 'look at the load and the disks:  dcosctl node exec --masters -- vmstat 1 3',
   listMastersWithShell: listMasterNames,
+  logIn: ({ hosts }, node) => hosts.host(node),
   getClientPort: (ctx, node) => createTunnelledClientPort(ctx, node, dcosZookeeperServerSettings),
   getLogins: (file, nodes, { atLogin, mayBeEmpty, temporaryClusterIds }) => ({
     nodes: nodes.map(node => getSshTarget(file, node)),

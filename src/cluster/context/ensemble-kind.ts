@@ -23,7 +23,9 @@ export function getEnsembleMember({ file }: ContextWithClusterFile, node: NodeNa
 
 export const zookeeperEnsembleAdapter: ClusterKindAdapter = {
   knowsAllServers: true,
+  lagHint: 'look at the load and the disks:  dcosctl node exec --members -- vmstat 1 3',
   listMastersWithShell: listMasterNames,
+  logIn: ({ hosts }, node) => hosts.host(node),
   getClientPort(ctx, node) {
     const member = getEnsembleMember(ctx, node)
     return createTunnelledClientPort(ctx, node, getMemberServerSettings(member), member.knownAs)

@@ -13,7 +13,7 @@ import { readSecret } from '../config/secret-source.ts'
 import { durationToSeconds } from '../config/time-limits.ts'
 import type { ZookeeperSetup } from '../ensemble/installation.ts'
 import { bootstrapHostName, type ClusterContext, type ClusterNode, type NodeStatusAtLogin } from './cluster-context.ts'
-import { getClusterKindAdapter, listMastersWithShell } from './kind.ts'
+import { getClusterKindAdapter } from './kind.ts'
 import { openAccountSigningKeys, openStore } from './open-store.ts'
 
 /** Creates the context without connecting. Each node is connected when it is first needed. */
@@ -28,16 +28,11 @@ export function createClusterContext(file: ClusterFile, environment: NodeJS.Proc
     for (const { name, address } of found) refuseDuplicateName(name, address, nodes.get(name)?.address ?? address)
     const fresh = found.filter(({ name }) => !nodes.has(name))
     for (const node of fresh) nodes.set(node.name, node)
-    if (fresh.length === 0 || listMastersWithShell({ file }).length === 0) return
-    const hosts = createHostPool({
-      ...getClusterKindAdapter({ file }).getLogins(file, fresh, {
-        atLogin,
-        setupAtLogin,
-        mayBeEmpty,
-        temporaryClusterIds,
-      }),
-      ...getLoginOptions(file, environment),
-    })
+    if (fresh.length === 0) return
+    const records = { atLogin, setupAtLogin, mayBeEmpty, temporaryClusterIds }
+    const logins = getClusterKindAdapter({ file }).getLogins(file, fresh, records)
+    if (!logins) return
+    const hosts = createHostPool({ ...logins, ...getLoginOptions(file, environment) })
     for (const { name } of fresh) reached.set(name, hosts)
   }
   learn(file.masters.map(({ name, address }) => ({ name, address, role: 'master' })))

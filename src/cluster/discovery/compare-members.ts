@@ -102,11 +102,13 @@ export async function compareMemberCountsAndDigests(
 }
 
 /** Compares each znode if the members' files can be read, and else their counts. */
-export const compareMembersAsFarAsPossible = (
+export async function compareMembersAsFarAsPossible(
   ctx: HostsContext,
   names: readonly NodeName[],
-): Promise<MemberComparisonResult> =>
-  (listMastersWithShell(ctx).length > 0 ? compareMembersZnodeByZnode : compareMemberZnodeCounts)(ctx, names)
+): Promise<MemberComparisonResult> {
+  const counts = await compareMemberZnodeCounts(ctx, names)
+  return counts.isWithoutShell ? counts : addTreeComparison(ctx, counts)
+}
 
 /** Copies the files of every member, and compares each znode. */
 export const compareMembersZnodeByZnode = async (

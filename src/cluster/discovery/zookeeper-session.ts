@@ -1,16 +1,20 @@
 // Connects to ZooKeeper through the masters' SSH connections, or directly by a connection string.
+
 import { setTimeout as pause } from 'node:timers/promises'
+import { withWaitIndicator } from '../../base/text/waiting.ts'
 import { bootTimeClock } from '../../clients/zookeeper/session/clock.ts'
 import type { SessionOptions } from '../../clients/zookeeper/session/connection.ts'
 import { NoZookeeperServerError } from '../../clients/zookeeper/session/errors.ts'
 import { withSaslLogin } from '../../clients/zookeeper/session/sasl.ts'
+import { openZookeeperSession, type ZookeeperSession } from '../../clients/zookeeper/session/session.ts'
 import { containsQuorum } from '../../plan/facts/quorum.ts'
 import type { NodeName } from '../../plan/types.ts'
+import { getChroot } from '../config/connect.ts'
 import { readSecret } from '../config/secret-source.ts'
 import { durationToSeconds } from '../config/time-limits.ts'
 import { loadZookeeperTlsContext } from '../config/zookeeper-tls.ts'
 import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
-import { listMastersWithShell, listZookeeperVoters } from '../context/kind.ts'
+import { getClusterKindAdapter, listZookeeperVoters } from '../context/kind.ts'
 import { isKnownDiverged } from './diverged-members.ts'
 import { isConnectionFailure } from './outage.ts'
 import { openZookeeperSocket } from './zookeeper-socket.ts'
@@ -20,9 +24,8 @@ import { openZookeeperSocket } from './zookeeper-socket.ts'
  * @throws NodeError if none of them can be reached
  */
 export async function loginToAnyMaster(ctx: ClusterContext, masters: readonly NodeName[]): Promise<void> {
-  if (listMastersWithShell(ctx).length === 0) return
   try {
-    await Promise.any(masters.map(async name => ctx.hosts.host(name)))
+    await Promise.any(masters.map(async name => getClusterKindAdapter(ctx).logIn(ctx, name)))
   } catch (error) {
     throw error instanceof AggregateError ? error.errors[0] : error
   }
@@ -50,7 +53,7 @@ export async function buildZookeeperConnectionOptions(ctx: ClusterContext, maste
       },
     })),
     timeoutMs: durationToSeconds(sessionTimeout) * 1000,
-    ...(ctx.file.connect?.chroot !== undefined && { chroot: ctx.file.connect.chroot }),
+    chroot: getChroot(ctx.file),
     ...(auth ? { auth: await readSecret('The ZooKeeper credentials', auth, process.env) } : {}),
   }
 }
@@ -79,7 +82,7 @@ export async function openSessionOrReportTunnelFailure<T>(
   try {
     return await open(options)
   } catch (error) {
-    if (!(error instanceof NoZookeeperServerError) || listMastersWithShell(ctx).length === 0) throw error
+    if (!(error instanceof NoZookeeperServerError)) throw error
     const ways = await Promise.all(listMasterNames(ctx).map(name => probeZookeeperPort(ctx, name)))
     const unasked = ways.filter(way => way !== 'works')
     const broken = unasked.find(way => way !== 'no-login')
@@ -89,6 +92,27 @@ export async function openSessionOrReportTunnelFailure<T>(
     throw error
   }
 }
+
+/** Runs `work` with a new session, and closes that afterwards. */
+export async function withZookeeperSession<T>(
+  ctx: ClusterContext,
+  work: (session: ZookeeperSession) => Promise<T>,
+  options: Partial<Pick<SessionOptions, 'chroot' | 'triesEachServerOnce'>> = {},
+): Promise<T> {
+  const session = await openNewSession(ctx, options)
+  try {
+    return await work(session)
+  } finally {
+    await session.close()
+  }
+}
+
+export const openNewSession = (ctx: ClusterContext, more: Partial<SessionOptions> = {}): Promise<ZookeeperSession> =>
+  withWaitIndicator(
+    'a session in',
+    'ZooKeeper',
+    openSessionOrReportTunnelFailure(ctx, options => openZookeeperSession({ ...options, ...more })),
+  )
 
 async function probeZookeeperPort(
   ctx: ClusterContext,

@@ -2,6 +2,7 @@
 
 import { DcosctlError, errorMessage } from '../../base/errors.ts'
 import { pollUntil } from '../../base/poll.ts'
+import { withWaitIndicator } from '../../base/text/waiting.ts'
 import { whoami } from '../../cli/whoami.ts'
 import {
   isAccessDenied,
@@ -26,7 +27,7 @@ import {
   refuseIfRunIsActiveInZookeeper,
 } from './session.ts'
 import { ClusterLockedError, LockNotHeldError } from './zookeeper/errors.ts'
-import type { LockRecord, ReadLockRecord } from './zookeeper/format.ts'
+import type { LockOwner, LockRecord, ReadLockRecord } from './zookeeper/format.ts'
 import { listReadLocks, readLockState } from './zookeeper/lock-state.ts'
 import { acquireReadLock } from './zookeeper/read-lock.ts'
 import { raiseFencingTokenTo } from './zookeeper/token.ts'
@@ -103,12 +104,10 @@ function readLockHeldError(reader: ReadLockRecord): DcosctlError {
  * sessions.
  */
 function listLiveReaders(ctx: ClusterContext, session: ZookeeperSession): Promise<readonly ReadLockRecord[]> {
-  const { host } = whoami()
-  const isGhost = ({ who }: ReadLockRecord) => who.host === host && !isProcessAlive(who.pid)
   return pollUntil(
     getSessionExpiryWaitSeconds(ctx),
     () => listReadLocks(session),
-    found => !found.some(isGhost),
+    found => !found.some(isDeadOnThisHost),
   )
 }
 
@@ -226,13 +225,28 @@ export async function releaseLockOfLostRun(ctx: ClusterContext, run: string): Pr
     process.emitWarning(`Can't check ZooKeeper for a lock of the run: ${errorMessage(error)}`)
   })
   try {
-    if (session) await (await adoptZookeeperLock(buildLockOptions(session, run))).release()
+    if (!session) return
+    await waitForSessionOfDeadProcess(ctx, session, run)
+    await (await adoptZookeeperLock(buildLockOptions(session, run))).release()
   } catch (error) {
     if (!(onDisks && (error instanceof LockNotHeldError || isAccessDenied(error)))) throw error
   } finally {
     await session?.close()
   }
 }
+
+/** ZooKeeper takes a killed process for alive until its session expires. Only its own host knows better. */
+function waitForSessionOfDeadProcess(ctx: ClusterContext, session: ZookeeperSession, run: string): Promise<unknown> {
+  const expiry = pollUntil(
+    getSessionExpiryWaitSeconds(ctx),
+    () => readLockState(session),
+    ({ holder }) => holder?.node.run !== run || !isDeadOnThisHost(holder.node),
+  )
+  return withWaitIndicator('the end of the session of', run, expiry)
+}
+
+const isDeadOnThisHost = ({ who }: { readonly who: LockOwner }): boolean =>
+  who.host === whoami().host && !isProcessAlive(who.pid)
 
 function getRestoreTarget({ madeFrom: from }: DcosPlan): LockRecord['restores'] {
   if (from?.command !== 'restore' || from.backup === null) return undefined

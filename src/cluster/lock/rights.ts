@@ -23,6 +23,8 @@ export function findWhyDisksCannotBeLocked({ file }: ContextWithClusterFile): st
   return file.ssh.sudo === false && file.ssh.user !== 'root' ? 'the lock on the disks needs sudo' : undefined
 }
 
+export type LockProbe = typeof findZookeeperLockProblem
+
 /**
  * Returns why a read lock could not be taken in ZooKeeper, or undefined if it could. A ZookeeperAnswerError is a refusal;
  * any other is an outage.

@@ -4,7 +4,6 @@ import { chmod, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { z } from 'zod'
 import { ignoreMissing, OperationError, refusedError } from '../../base/errors.ts'
-import { withWaitIndicator } from '../../base/text/waiting.ts'
 import { whoami } from '../../cli/whoami.ts'
 import { PortClosedError } from '../../clients/ssh/errors.ts'
 import { bootTimeClock } from '../../clients/zookeeper/session/clock.ts'
@@ -27,7 +26,12 @@ import { getExpectedClusterId } from '../context/kind.ts'
 import { recoverHint } from '../dcos/recovery-hold.ts'
 import { provesServiceDown } from '../discovery/outage.ts'
 import { fetchZookeeperState } from '../discovery/zookeeper-server.ts'
-import { buildZookeeperSessionOptions, openSessionOrReportTunnelFailure } from '../discovery/zookeeper-session.ts'
+import {
+  buildZookeeperSessionOptions,
+  openNewSession,
+  openSessionOrReportTunnelFailure,
+  withZookeeperSession,
+} from '../discovery/zookeeper-session.ts'
 import { readDiskLocks } from './disks/disk-access.ts'
 import { refuseIfLockedOnDisks } from './disks/disk-lock.ts'
 import { isDiskLockActive, listConfirmedDiskLocks } from './disks/majority.ts'
@@ -41,7 +45,7 @@ import { type LockState, readLockState, readLockStateWithoutSync } from './zooke
  * @throws DcosctlError REFUSED if ZooKeeper has a different /cluster-id; NoZookeeperServerError if no server answers
  */
 export async function openLockSession(ctx: ClusterContext, folder: string | undefined): Promise<ZookeeperSession> {
-  const session = await newSession(ctx)
+  const session = await openNewSession(ctx)
   try {
     return await verifySessionCluster(ctx, session, folder)
   } catch (error) {
@@ -101,13 +105,17 @@ export async function isZookeeperStoppedOnMajority(ctx: ClusterContext): Promise
  * @throws ClusterBusyError while a run changes the cluster, ClusterLockedError if its process has died
  */
 export async function refuseWhileRunIsActive(ctx: ClusterContext): Promise<void> {
-  const driven = listConfirmedDiskLocks(await readDiskLocks(ctx)).find(
+  const disks = await readDiskLocks(ctx)
+  const driven = listConfirmedDiskLocks(disks).find(
     // A restore of a path may have a read lock here, see visible-on-disks.ts.
     claim => (claim.node.kind === 'changing' || claim.node.runbook.startsWith('restore')) && isDiskLockActive(claim),
   )
   if (driven) throw new ClusterBusyError({ ...driven.node, state: 'running' })
   // Ignore a ZooKeeper without a quorum, or one that refuses us: backups then use the lock that was checked above.
-  const asked = withSession(ctx, session => assertNoActiveRun(() => readLockStateWithoutSync(session)))
+  const asked = withZookeeperSession(ctx, session => assertNoActiveRun(() => readLockStateWithoutSync(session)), {
+    // Without disks, whatever follows needs a quorum and waits for it, so the wait would be doubled.
+    ...(disks.masters === 0 && { triesEachServerOnce: true }),
+  })
   await ignoreMissing(asked, isAccessDenied).catch(ignoreDown)
 }
 
@@ -155,7 +163,8 @@ export async function refuseWhileRunIsActiveOrPaused(ctx: ClusterContext): Promi
 }
 
 /** Returns the state of the lock in ZooKeeper. */
-export const readZookeeperLock = (ctx: ClusterContext): Promise<LockState> => withSession(ctx, readLockStateWithoutSync)
+export const readZookeeperLock = (ctx: ClusterContext): Promise<LockState> =>
+  withZookeeperSession(ctx, readLockStateWithoutSync)
 
 /**
  * Reads the lock from the first server that reports that it is serving, without waiting for an election or a frozen
@@ -171,18 +180,6 @@ export async function readLockFromFirstServingMember(ctx: ClusterContext): Promi
     return masters
   })
   return readZookeeperLock({ ...ctx, file: { ...ctx.file, masters: serving } })
-}
-
-const newSession = async (ctx: ClusterContext): Promise<ZookeeperSession> =>
-  withWaitIndicator('a session in', 'ZooKeeper', openSessionOrReportTunnelFailure(ctx, openZookeeperSession))
-
-async function withSession<T>(ctx: ClusterContext, question: (session: ZookeeperSession) => Promise<T>): Promise<T> {
-  const session = await newSession(ctx)
-  try {
-    return await question(session)
-  } finally {
-    await session.close()
-  }
 }
 
 async function verifySessionCluster(

@@ -10,8 +10,8 @@ export interface ZookeeperAddress {
 
 export interface ConnectionString {
   readonly servers: readonly ZookeeperAddress[]
-  /** The znode that clients see as `/`. */
-  readonly chroot: string | undefined
+  /** The znode that clients see as `/`. Empty if there is none. */
+  readonly chroot: string
 }
 
 const defaultPort = 2181
@@ -36,7 +36,7 @@ export function parseConnectionString(text: string): ConnectionString | { readon
     servers.set(formatZookeeperAddress(server).toLowerCase(), server)
   }
   const chroot = text.slice(slash).trimEnd()
-  if (chroot === '' || chroot === '/') return { servers: [...servers.values()], chroot: undefined }
+  if (chroot === '' || chroot === '/') return { servers: [...servers.values()], chroot: '' }
   const problem = findChrootProblem(chroot)
   return problem === undefined ? { servers: [...servers.values()], chroot } : { problem }
 }
@@ -66,5 +66,5 @@ function findChrootProblem(chroot: string): string | undefined {
 export const formatZookeeperAddress = ({ host, port }: ZookeeperAddress): string =>
   `${host.includes(':') ? `[${host}]` : host}:${port}`
 
-export const formatConnectionString = ({ servers, chroot = '' }: ConnectionString): string =>
+export const formatConnectionString = ({ servers, chroot }: ConnectionString): string =>
   servers.map(formatZookeeperAddress).join() + chroot

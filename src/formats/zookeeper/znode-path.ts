@@ -8,6 +8,12 @@ export const dcosctlZnodePath = '/dcosctl'
 export const getParentZnodePath = (path: ByteString): ByteString => path.slice(0, path.lastIndexOf('/')) || '/'
 export const pathToByteString = (path: string): ByteString => Buffer.from(path, 'utf8').toString('latin1')
 
+/** Returns `/a` and `/a/b` for `/a/b/c`. The root is left out because it always exists. */
+export function listAncestors(path: ByteString): readonly ByteString[] {
+  const names = path.split('/').slice(1, -1)
+  return names.map((_, at) => `/${names.slice(0, at + 1).join('/')}`)
+}
+
 export const isAtOrBelow = (path: ByteString, top: ByteString): boolean =>
   path === top || top === '/' || path.startsWith(`${top}/`)
 

@@ -3,13 +3,14 @@ import { planBackupByMethod } from '../../backup/create/backup-method.ts'
 import { DcosctlError, errorMessage, findErrorSuggestion } from '../../base/errors.ts'
 import { AuthFailedError, ZookeeperAnswerError } from '../../clients/zookeeper/session/errors.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { findZookeeperLockProblem } from '../../cluster/lock/rights.ts'
+import type { LockHolderInfo } from '../../cluster/lock/lock-holder.ts'
+import { findZookeeperLockProblem, type LockProbe } from '../../cluster/lock/rights.ts'
 import type { HealthCheck, HealthFinding } from '../health-check.ts'
 
 const wanted = 'a backup under a lock'
 
-const planBackup = (ctx: ClusterContext, way?: 'api') =>
-  planBackupByMethod(ctx, { store: 'its store', encryption: 'none' }, { way, waitsForQuorum: false }, '')
+const planBackup = (ctx: ClusterContext, probeLock: LockProbe, way?: 'api') =>
+  planBackupByMethod(ctx, { store: 'its store', encryption: 'none' }, { way, waitsForQuorum: false, probeLock }, '')
 
 export const backupPossibleHealthCheck: HealthCheck = {
   id: 'backup-possible',
@@ -19,15 +20,18 @@ export const backupPossibleHealthCheck: HealthCheck = {
   isBasic: true,
   why: 'A healthy ensemble may still refuse a login or the lock. This plans a backup, and changes nothing. It does not look at the store.',
   source: 'https://zookeeper.apache.org/doc/current/zookeeperProgrammers.html (access control)',
-  async ask({ ctx, servers }) {
-    const plan = await planBackup(ctx).catch((error: unknown) => {
+  async ask({ ctx, lockHolder }) {
+    // A lock that can't be read shows in the plan too.
+    const holder = await lockHolder().catch(() => undefined)
+    if (holder?.state === 'running' && !['backup', 'prune'].includes(holder.runbook)) return describeHeldLock(holder)
+    let probed: ReturnType<LockProbe> | undefined
+    const probeLock: LockProbe = () => (probed ??= findZookeeperLockProblem(ctx))
+    const plan = await planBackup(ctx, probeLock).catch((error: unknown) => {
       if (error instanceof DcosctlError) return error
       throw error
     })
-    if (plan instanceof DcosctlError) return describeRefusedBackup(ctx, plan)
-    const problem = (await servers()).some(answer => 'value' in answer)
-      ? await findZookeeperLockProblem(ctx)
-      : undefined
+    if (plan instanceof DcosctlError) return describeRefusedBackup(ctx, probeLock, plan)
+    const problem = await probed
     if (plan.lock === 'reading')
       return problem
         ? { well: false, unknown: true, saw: `can't tell: ${problem.message}`, wanted }
@@ -42,8 +46,21 @@ export const backupPossibleHealthCheck: HealthCheck = {
   },
 }
 
-async function describeRefusedBackup(ctx: ClusterContext, error: DcosctlError): Promise<HealthFinding> {
-  const hasOtherWay = await planBackup(ctx, 'api').then(Boolean, () => false)
+/** Backups are taken beside a paused run, wait for an active one, and are refused after one has died. */
+const describeHeldLock = ({ runbook, run, driver }: LockHolderInfo): HealthFinding => ({
+  well: false,
+  saw: `not now: ${runbook} ${run} holds the lock${driver ? '' : ', and its process is gone'}`,
+  wanted,
+  remedy: `see ${driver ? 'how far it is' : 'how to continue or end it'}:  dcosctl status`,
+  ...(driver && { severity: 'note' }),
+})
+
+async function describeRefusedBackup(
+  ctx: ClusterContext,
+  probeLock: LockProbe,
+  error: DcosctlError,
+): Promise<HealthFinding> {
+  const hasOtherWay = await planBackup(ctx, probeLock, 'api').then(Boolean, () => false)
   const remedy = findErrorSuggestion(error)
   return {
     well: false,

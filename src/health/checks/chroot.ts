@@ -1,6 +1,9 @@
 // Checks that the chroot of a connection string exists.
+
 import { formatCount } from '../../base/text/format-list.ts'
+import { getChroot } from '../../cluster/config/connect.ts'
 import { listTopLevelZnodes, missingChrootHint } from '../../cluster/discovery/top-znodes.ts'
+import { formatChroot } from '../../formats/zookeeper/chroot.ts'
 import type { HealthCheck } from '../health-check.ts'
 
 export const clientCanReadHealthCheck: HealthCheck = {
@@ -12,7 +15,7 @@ export const clientCanReadHealthCheck: HealthCheck = {
   source: 'https://zookeeper.apache.org/doc/current/zookeeperProgrammers.html#ch_zkSessions',
   why: 'Servers that say they are healthy may still refuse the login, or have lost the chroot of the connection string.',
   async ask({ ctx, servers }) {
-    const root = ctx.file.connect?.chroot ?? '/'
+    const root = formatChroot(getChroot(ctx.file))
     const wanted = `a session that can read ${root}`
     if (!(await servers()).some(answer => 'value' in answer))
       return { well: false, unknown: true, saw: "can't tell: no server serves", wanted }

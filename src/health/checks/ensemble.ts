@@ -4,7 +4,7 @@ import { type NodeCheckProblem, notMeasuredWarning } from '../../base/node-probl
 import { pollUntil } from '../../base/poll.ts'
 import { formatBytes } from '../../base/text/bytes.ts'
 import { formatCount, formatShortList } from '../../base/text/format-list.ts'
-import { getClusterKindAdapter, listMastersWithShell, listZookeeperVoters } from '../../cluster/context/kind.ts'
+import { getClusterKindAdapter, listZookeeperVoters } from '../../cluster/context/kind.ts'
 import { fetchZookeeperMembers } from '../../cluster/discovery/zookeeper-members.ts'
 import { describePrivatePath } from '../../cluster/ensemble/private-mounts.ts'
 import { describeKnownDataLossBug } from '../../cluster/ensemble/releases.ts'
@@ -100,10 +100,10 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
       const wanted = 'every member at the zxid of the leader'
       if (trouble === undefined)
         return { well: true, saw: `${serving.length} of ${masters.length} serve, and none of them lags behind`, wanted }
-      const command = listMastersWithShell(ctx).length > 0 ? ':  dcosctl node exec --members -- vmstat 1 3' : ''
+      const { lagHint, knowsAllServers } = getClusterKindAdapter(ctx)
       if (members.some(({ stands }) => stands === 'leads'))
-        return { well: false, saw: trouble, wanted, remedy: `look at the load and the disks${command}` }
-      return serving.length === masters.length && !getClusterKindAdapter(ctx).knowsAllServers
+        return { well: false, saw: trouble, wanted, remedy: lagHint }
+      return serving.length === masters.length && !knowsAllServers
         ? {
             well: false,
             unknown: true,

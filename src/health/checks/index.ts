@@ -22,6 +22,7 @@ import {
   overlayLogRecoveredHealthCheck,
 } from './masters.ts'
 import { agentHealthChecks } from './mesos-agents.ts'
+import { restoreFinishedHealthCheck } from './restore-finished.ts'
 import { compareEveryZnodeHealthCheck } from './same-data.ts'
 import { securityHealthChecks } from './security.ts'
 import { backupStoreHealthChecks } from './stores.ts'
@@ -30,7 +31,7 @@ import { znodeSizeHealthCheck, zookeeperInSyncHealthCheck, zookeeperLoadHealthCh
 
 const allHealthChecks: readonly WithRequiredClusterFeature<HealthCheck>[] = [
   ...defaultHealthChecks,
-  ...markAllAsRequiringFeature('plain-zookeeper', [backupPossibleHealthCheck]),
+  ...markAllAsRequiringFeature('plain-zookeeper', [backupPossibleHealthCheck, restoreFinishedHealthCheck]),
   { ...compareEveryZnodeHealthCheck, needs: 'shell' },
   ...markAllAsRequiringFeature('dcos', [
     masterCountHealthCheck,

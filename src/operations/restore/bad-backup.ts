@@ -1,7 +1,7 @@
 // Explains why a backup can't be restored, and suggests one that can.
 
 import { describeUnprovenZnodes } from '../../backup/read/unproven-znodes.ts'
-import { DcosctlError, ignoreMissing } from '../../base/errors.ts'
+import { DcosctlError, ignoreMissing, refusedError } from '../../base/errors.ts'
 import { toUserFacingError } from '../../cli/operator-error.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { addStoreFlagToHints } from '../../cluster/context/stores.ts'
@@ -10,7 +10,12 @@ import { omitFalse } from '../../plan/builders.ts'
 import { formatDamagedObject, getRestoreVerdict } from '../../store/assessment.ts'
 import { hasObjectKind, type Manifest } from '../../store/manifest.ts'
 import { WrongIdentityError } from '../../store/open-object.ts'
-import { getObjectsForRestore, lacksZookeeperMajority } from '../../store/restorable.ts'
+import {
+  emptyTreeText,
+  getObjectsForRestore,
+  isBackupOfEmptyTree,
+  lacksZookeeperMajority,
+} from '../../store/restorable.ts'
 import { findShrinkageSinceEarlierBackups, formatShrinkWarning } from '../../store/shrink-warning.ts'
 import { StoreError } from '../../store/store.ts'
 import { type DamagedObject, findDamagedObjects } from '../../store/verify-backup.ts'
@@ -47,13 +52,17 @@ const damageError = ({ backup }: Manifest, damaged: readonly DamagedObject[], ca
  * Checks that the store still has what the restore needs, and returns warnings for the plan. A failed verification only
  * warns: the object may have been repaired since, and the restore checks every byte that it reads. A key that may not
  * list the store can still restore.
- * @throws DcosctlError REFUSED if the store has lost what this restore needs
+ * @throws DcosctlError REFUSED if the store has lost what this restore needs, or everything is to be restored from an empty tree
  */
 export async function checkBackupRestorable(
   ctx: ClusterContext,
   asked: RestoreAttempt,
   backup: Manifest,
 ): Promise<readonly string[]> {
+  const isEmpty = isBackupOfEmptyTree(backup)
+  const emptyText = `${backup.backup} ${emptyTreeText}. It may have been taken after the loss.`
+  if (isEmpty && asked.what === 'zookeeper')
+    throw await withRestoreAlternatives(ctx, asked, refusedError(emptyText), backup.backup)
   const isDenied = (error: unknown) => error instanceof StoreError && error.trouble === 'denied'
   const catalog = await ignoreMissing(getBackupCatalog(ctx), isDenied)
   const entry = await catalog?.get(backup.backup)
@@ -71,6 +80,7 @@ export async function checkBackupRestorable(
     error => error instanceof StoreError,
   )
   return omitFalse(
+    isEmpty && emptyText,
     ...(losses ?? []).map(loss => formatShrinkWarning(backup.backup, loss)),
     entry.problem?.kind === 'damaged' && `The backup is damaged: ${entry.problem.why}.`,
     entry.misdated !== undefined && 'The time in the name of the backup is wrong: see  dcosctl backup list',

@@ -1,29 +1,19 @@
 // Warns when a backup is restored to other machines, or below another chroot, than it was taken from.
 
+import { getChroot } from '../../cluster/config/connect.ts'
 import type { ClusterFile } from '../../cluster/config/schema.ts'
-import {
-  formatConnectionString,
-  formatZookeeperAddress,
-  parseConnectionString,
-} from '../../formats/zookeeper/connection-string.ts'
+import { formatChroot } from '../../formats/zookeeper/chroot.ts'
+import { formatConnectionString, formatZookeeperAddress } from '../../formats/zookeeper/connection-string.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import type { Manifest } from '../../store/manifest.ts'
-import { getBackupConnectionString, getEnsembleMembers } from '../../store/restorable.ts'
+import { getBackupChroot, getEnsembleMembers, parseBackupConnectionString } from '../../store/restorable.ts'
 
 type Members = NonNullable<ReturnType<typeof getEnsembleMembers>>
-
-function parseBackupConnectionString(backup: Manifest): ClusterFile['connect'] {
-  const parsed = parseConnectionString(getBackupConnectionString(backup) ?? '')
-  return 'servers' in parsed ? parsed : undefined
-}
-
-/** Returns the znode that is `/` in the backup. */
-export const getBackupChroot = (backup: Manifest): string => parseBackupConnectionString(backup)?.chroot ?? '/'
 
 /** Returns a text that is the same for the same servers in any order. */
 function identify(members: Members = [], connect: ClusterFile['connect']): string {
   const addresses = connect?.servers.map(formatZookeeperAddress) ?? members.map(({ address }) => address)
-  return addresses.toSorted().join() + (connect?.chroot ?? '')
+  return addresses.toSorted().join() + getChroot({ connect })
 }
 
 const formatPlace = (members: Members = [], connect: ClusterFile['connect']): string =>
@@ -34,7 +24,7 @@ export const isBackupFromOtherMembers = (backup: Manifest, { members, connect }:
 
 export function withDifferentEnsembleWarning(plan: DcosPlan, backup: Manifest, file: ClusterFile): DcosPlan {
   if (!isBackupFromOtherMembers(backup, file)) return plan
-  const [then, now] = [getBackupChroot(backup), file.connect?.chroot ?? '/']
+  const [then, now] = [getBackupChroot(backup), getChroot(file)].map(formatChroot)
   return {
     ...plan,
     summary: {

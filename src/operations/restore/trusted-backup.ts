@@ -1,6 +1,6 @@
 // Finds the backup to restore, and refuses it unless it can be trusted.
 
-import { loadBackupManifest } from '../../backup/read/find-backup.ts'
+import { loadBackupManifest, passOverEmptyBackups } from '../../backup/read/find-backup.ts'
 import { DcosctlError } from '../../base/errors.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { type AcceptedRisk, isAccepted } from '../../plan/types.ts'
@@ -55,7 +55,7 @@ export async function loadTrustedBackup(
 ): Promise<TrustedBackup> {
   const { cluster } = ctx.file
   const store = await ctx.store()
-  const manifest = await loadBackupManifest(ctx, named)
+  const manifest = await loadBackupManifest(ctx, await passOverEmptyBackups(ctx, named))
   const signed = await checkBackupSignature(store, cluster.name, manifest, await ctx.signing.trusted())
   const lacks = [
     ...getSignatureRisks(signed),

@@ -1,6 +1,6 @@
 // The life of an ensemble that dcosctl knows by its connection string alone: whole commands, on real servers.
 // @module-tag heavy
-import { execFile, execFileSync } from 'node:child_process'
+import { execFileSync } from 'node:child_process'
 import {
   chmodSync,
   existsSync,
@@ -14,12 +14,12 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
-import { repository } from '../../lab/paths.ts'
 import { hangLimitMs } from '../../utils/hang-limit.ts'
 import { notInstalled, unless } from '../../utils/needs.ts'
 import { type Ensemble, ensembleUnavailable, startEnsemble } from '../clients/zookeeper/ensemble.ts'
 import { connectAsApplication } from '../clients/zookeeper/plain-client.ts'
 import { saslPasswords, securedUnavailable, startSecuredServer } from '../clients/zookeeper/secured.ts'
+import { commandsIn } from './commands-in-folder.ts'
 
 const options = { ...unless(ensembleUnavailable ?? notInstalled(['ssh-keygen'])), timeout: 4 * hangLimitMs }
 
@@ -28,21 +28,7 @@ describe('an ensemble without SSH', options, () => {
   let folder: string
   let servers: string[]
   let app: Awaited<ReturnType<typeof connectAsApplication>>
-
-  /** `said` is all output on one line. */
-  const dcosctl = (line: string, env = {}) =>
-    new Promise<{ exit: unknown; stdout: string; said: string }>(resolve => {
-      const all = { PATH: process.env.PATH, HOME: folder, NO_COLOR: '1', ...env }
-      execFile(join(repository, 'bin/dcosctl'), line.split(' '), { cwd: folder, env: all }, (error, stdout, stderr) =>
-        resolve({ exit: error?.code ?? 0, stdout, said: `${stdout} ${stderr}`.replaceAll(/\s+/g, ' ') }),
-      )
-    })
-  async function expectRun(line: string, exit: number, words: string | RegExp = '', env = {}): Promise<string> {
-    const result = await dcosctl(line, env)
-    expect(result.exit, result.said).toBe(exit)
-    expect(result.said).toMatch(words)
-    return result.stdout
-  }
+  const { dcosctl, expectRun } = commandsIn(() => folder)
 
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'dcosctl-connect-'))
@@ -90,19 +76,22 @@ describe('an ensemble without SSH', options, () => {
       .map(line => JSON.parse(line))
     expect(header).toMatchObject({ claim: 'exact', ephemerals: 1 })
     expect(znodes.map(({ path }) => path)).toEqual(['/', '/books', '/leader', '/queue'])
-    await expectRun('backup verify --drill', 0, '4 znodes')
+    const drill = await expectRun('backup verify --drill', 0, '4 znodes compared')
+    expect(drill.split('\n').filter(line => /scratch|compared/.test(line) && line.length > 80)).toEqual([])
     await expectRun('backup diff latest --exit-code', 0, 'no difference')
     await app.set('/apps/solr/books', 'second')
     await expectRun('backup diff latest --exit-code', 3, '/books')
   })
 
-  test.each([
-    'node exec --members -- true',
-    'backup --way files',
-    'backup verify --drill-on x',
-    'restore --only zookeeper --node x',
-  ])('%s says that it needs a shell', async line => {
-    await expectRun(line, 2, 'needs a shell on the servers, and solr is reached by its connection string alone.')
+  test.each(['node exec --members -- true', 'backup --way files', 'backup verify --drill-on x'])(
+    '%s says that it needs a shell',
+    async line => {
+      await expectRun(line, 2, 'needs a shell on the servers, and solr is reached by its connection string alone.')
+    },
+  )
+
+  test('restore --node says how to rebuild one of three servers by hand', async () => {
+    await expectRun('restore --only zookeeper --node x', 2, /needs a shell.*while the others serve, stop x/)
   })
 
   test('a restore shows the servers and what they hold, and asks', async () => {
@@ -188,7 +177,7 @@ describe('an ensemble without SSH', options, () => {
     await expectRun('check', 0, 'under the lock in ZooKeeper', env)
     await expectRun('backup', 0, '', env)
     await expectRun('restore latest --only path:/ --confirm secured', 0, '', env)
-    await expectRun('restore latest --only zookeeper --confirm secured', 10, "holds no application's data", env)
+    await expectRun('restore latest --only zookeeper --confirm secured', 10, 'holds no znode of an application', env)
   })
 
   test('a server that is down is named, and the others are backed up', async () => {

@@ -7,8 +7,8 @@ import { FrameWriter } from './frame-writer.ts'
 import { opCodes } from './protocol.ts'
 import { statBytes } from './stat.ts'
 
-/** Returns the prefix for all paths: the chroot's bytes without a trailing slash, which is empty if there is none. */
-export const toChrootPrefix = (chroot = ''): ByteString => Buffer.from(chroot.replace(/\/$/, '')).toString('latin1')
+/** Returns the prefix for all paths: the chroot's bytes, which is empty if there is none. */
+export const toChrootPrefix = (chroot = ''): ByteString => Buffer.from(chroot).toString('latin1')
 
 const addChroot = (prefix: ByteString, path: ByteString): ByteString =>
   path === '/' && prefix !== '' ? prefix : `${prefix}${path}`

@@ -37,8 +37,11 @@ export const isAccessDenied = (error: unknown): boolean =>
   error instanceof ZookeeperRefusedError || error instanceof NoAuthError
 
 const digestRemedy = 'look at the cluster file: zookeeper.auth'
-const logInRemedy =
+export const logInRemedy =
   'log in as a user whom the ACL allows: set zookeeper.auth (digest), zookeeper.sasl or zookeeper.tls.cert in the cluster file'
+
+export const adminRemedy =
+  "log in as a user who has the admin right (a) there, or as the servers' super user: set zookeeper.auth or zookeeper.sasl in the cluster file"
 
 export const digestRefusedError = (): AuthFailedError =>
   new AuthFailedError('ZooKeeper did not accept the user and password', digestRemedy)
@@ -165,6 +168,11 @@ export function toZookeeperError(error: number, what: string, lossReason: string
   if (error === zookeeperErrorCodes.connectionLoss)
     return new ZookeeperConnectionLostError(`${what}: the connection was lost (${lossReason})`, true)
   const [words, create] = answers.get(error) ?? [`error ${error}, which is newer than this dcosctl`, readLog]
+  if (error === zookeeperErrorCodes.noAuth && what.startsWith('setAcl '))
+    return new NoAuthError(
+      `${what}: ZooKeeper answered ${words}; only the admin right lets a user change an ACL`,
+      adminRemedy,
+    )
   return create(`${what}: ZooKeeper answered ${words}`)
 }
 

@@ -65,7 +65,7 @@ export class ZookeeperSocketClient {
     })
     const { connectionManager } = this.client
     connectionManager.connect = () => {}
-    if (chroot !== undefined && chroot !== '/') connectionManager.chrootPath = chroot
+    if (chroot) connectionManager.chrootPath = chroot
     if (resume) connectionManager.zxid = Buffer.from(resume.lastZxid, 'hex')
     this.client.on('state', state => {
       if (state.code === State.SYNC_CONNECTED.code) events.granted(this.client.getSessionTimeout())

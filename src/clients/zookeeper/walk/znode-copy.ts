@@ -10,6 +10,7 @@ import type { LargestZnode } from '../../../formats/zookeeper/znode-sizes.ts'
 import { type Znode, type ZnodeHandle, ZnodeTable } from '../../../formats/zookeeper/znode-table.ts'
 import type { BatchClient } from '../batch/client.ts'
 import { readChildCount, readCreatedChildCount, readPzxid, sharedStatBytes } from '../batch/stat.ts'
+import { adminRemedy, logInRemedy } from '../session/errors.ts'
 import { hasMaskedAclPasswordDigest } from '../temporary-acl.ts'
 import { CompressedLineBuffer } from './compressed-lines.ts'
 import type { ConsistencyTracker } from './consistency.ts'
@@ -21,7 +22,15 @@ import { formatApiZnodeLine } from './znode-line.ts'
  */
 export class UnreadableZnodesError extends OperationError {
   override readonly name = 'UnreadableZnodesError'
+  readonly remedy: string
+  constructor(message: string, remedy: string) {
+    super(message)
+    this.remedy = remedy
+  }
 }
+
+const formatPaths = ([first = '', ...others]: readonly ByteString[]): string =>
+  znodeKeyToPath(first) + (others.length > 0 ? ` and ${others.length} more` : '')
 
 /** What is known of a copied znode without unpacking its line. */
 export type CopiedZnode = Omit<Znode, 'data'>
@@ -91,12 +100,14 @@ export class ZnodeCopy {
         this.put(znode)
       },
     })
-    const [first, ...others] = [...unreadable, ...masked]
-    if (first === undefined) return bounds
-    const more = others.length > 0 ? ` and ${others.length} more` : ''
-    throw new UnreadableZnodesError(
-      `${znodeKeyToPath(first)}${more} can't be read, or their ACLs not seen whole: log in as a user that may, with zookeeper.auth, sasl or tls.cert in the cluster file`,
-    )
+    if (unreadable.length > 0)
+      throw new UnreadableZnodesError(`${formatPaths(unreadable)} can't be read (NoAuth)`, logInRemedy)
+    if (masked.length > 0)
+      throw new UnreadableZnodesError(
+        `the ACL of ${formatPaths(masked)} can't be read whole: ZooKeeper shows its digests only to a user with the admin right`,
+        adminRemedy,
+      )
+    return bounds
   }
 
   /** Returns the znodes whose stat counts other children than the copy has. The root has `leftOut` more. */

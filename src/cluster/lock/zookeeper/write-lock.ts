@@ -82,7 +82,11 @@ export async function adoptZookeeperLock(driving: ZookeeperLockOptions): Promise
     if (!claim) throw new LockNotHeldError(run)
     if (claim.node.run !== run) throw new ClusterLockedError(claim.node, holder?.node)
     if (holder && holder.stat.ephemeralOwner !== session.id) {
-      throw new ClusterLockedError(claim.node, holder.node, 'Its process was active a moment ago.')
+      throw new ClusterLockedError(
+        claim.node,
+        holder.node,
+        'Its process was active a moment ago; if it has died since, repeat this command in a minute.',
+      )
     }
     return claim.node
   })

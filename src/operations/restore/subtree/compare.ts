@@ -7,7 +7,12 @@ import {
   readDataVersion,
   readEphemeralOwner,
 } from '../../../clients/zookeeper/batch/stat.ts'
-import { isQuotaStatsPath, isRestorablePath } from '../../../clients/zookeeper/protected-paths.ts'
+import {
+  belongsToQuota,
+  isQuotaStatsPath,
+  isRestorablePath,
+  isTokenOfOtherLock,
+} from '../../../clients/zookeeper/protected-paths.ts'
 import {
   canAnyoneChangeChildren,
   hasMaskedAclPasswordDigest,
@@ -18,7 +23,7 @@ import type { WalkedZnode } from '../../../clients/zookeeper/walk/walk.ts'
 import type { Acl } from '../../../formats/zookeeper/acl.ts'
 import { isSameZnodeData } from '../../../formats/zookeeper/diff-states.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
-import { isAtOrBelowAny } from '../../../formats/zookeeper/znode-path.ts'
+import { getParentZnodePath, isAtOrBelowAny } from '../../../formats/zookeeper/znode-path.ts'
 import type { RestoreMode } from '../../../plan/types.ts'
 import { type CounterGap, type PlannedCounters, planCounters } from './counters.ts'
 import type { DesiredSubtree, DesiredZnode } from './desired-subtree.ts'
@@ -66,8 +71,6 @@ export type SubtreeDiffEntry = { readonly path: ByteString } | { readonly znode:
 export const getDiffEntryPath = (change: SubtreeDiffEntry): ByteString =>
   'znode' in change ? change.znode.path : change.path
 
-const getParentPath = (path: ByteString): ByteString => path.slice(0, path.lastIndexOf('/')) || '/'
-
 /** The state of an ancestor of the subtree. `waiting` is the version of a temporary ACL that a restore gave it. */
 export interface AncestorZnodeState {
   readonly znode: DesiredZnode
@@ -91,6 +94,7 @@ export class SubtreeComparer {
   readonly #ephemerals = new Map<ByteString, bigint>()
   readonly #inTheWay: ByteString[] = []
   readonly #unseen: ByteString[] = []
+  readonly #otherLocks = new Set<ByteString>()
   #differing = 0
   #current = 0
 
@@ -111,7 +115,10 @@ export class SubtreeComparer {
     const owner = readEphemeralOwner(stat)
     if (owner !== 0n) this.#ephemerals.set(path, owner)
     const wanted = this.#wanted.znodes.get(path)
+    if (isTokenOfOtherLock(path, data)) this.#otherLocks.add(getParentZnodePath(path))
     if (!wanted) {
+      // A quota is the server's setting, so only a mirror that names it deletes it.
+      if (this.#wanted.top === '/' && belongsToQuota(path, this.#wanted.chroot)) return
       if (!this.#wanted.ephemerals.has(path))
         this.#unknown.push({ path, version: readDataVersion(stat), czxid: readCzxid(stat), isEphemeral: owner !== 0n })
       return
@@ -143,7 +150,7 @@ export class SubtreeComparer {
       .sort((a, b) => (a.path < b.path ? -1 : 1))
     const all = [...above.filter(({ is }) => is === 'missing').map(({ znode }) => znode), ...missing]
     const made = new Map<ByteString, number>()
-    for (const { path } of all) made.set(getParentPath(path), (made.get(getParentPath(path)) ?? 0) + 1)
+    for (const { path } of all) made.set(getParentZnodePath(path), (made.get(getParentZnodePath(path)) ?? 0) + 1)
     const gaps: CounterGap[] = []
     for (const { path, created } of this.#wanted.znodes.values()) {
       if (isUnder(blocked, path, this.#wanted.top)) continue
@@ -177,27 +184,26 @@ export class SubtreeComparer {
 
   #removals(): Pick<SubtreeDiff, 'removes' | 'stays'> {
     const differing = this.#differing
+    const unknown = this.#unknown.filter(({ path }) => !isAtOrBelowAny(path, this.#otherLocks))
     if (this.#rule.how !== 'mirror')
-      return { removes: [], stays: { differing, unknown: this.#unknown.length, later: [], ephemeral: 0 } }
+      return { removes: [], stays: { differing, unknown: unknown.length, later: [], ephemeral: 0 } }
     const isLater = ({ czxid, isEphemeral }: ExtraZnode) => !isEphemeral && czxid > this.#rule.removesUpTo
     const staying = new Set<ByteString>()
-    for (const one of this.#unknown) {
-      if (!one.isEphemeral && !isLater(one)) continue
-      for (let path = one.path; path !== '/' && !staying.has(path); path = getParentPath(path)) staying.add(path)
+    const keepWithParents = (kept: ByteString) => {
+      for (let path = kept; path !== '/' && !staying.has(path); path = getParentZnodePath(path)) staying.add(path)
     }
+    for (const one of unknown) if (one.isEphemeral || isLater(one)) keepWithParents(one.path)
+    for (const lock of this.#otherLocks) keepWithParents(lock)
     // Ephemeral znodes of the backup stay if they exist, and so do their parents.
-    for (const ephemeral of this.#wanted.ephemerals) {
-      if (this.#ephemerals.has(ephemeral))
-        for (let path = ephemeral; path !== '/' && !staying.has(path); path = getParentPath(path)) staying.add(path)
-    }
-    const removes = this.#unknown.filter(({ path }) => !staying.has(path)).reverse()
+    for (const ephemeral of this.#wanted.ephemerals) if (this.#ephemerals.has(ephemeral)) keepWithParents(ephemeral)
+    const removes = unknown.filter(({ path }) => !staying.has(path)).reverse()
     return {
       removes: removes.map(({ path, version }) => ({ path, version })),
       stays: {
         differing,
-        unknown: this.#unknown.length - removes.length,
-        later: this.#unknown.filter(isLater).map(({ path }) => path),
-        ephemeral: this.#unknown.filter(({ isEphemeral }) => isEphemeral).length,
+        unknown: unknown.length - removes.length,
+        later: unknown.filter(isLater).map(({ path }) => path),
+        ephemeral: unknown.filter(({ isEphemeral }) => isEphemeral).length,
       },
     }
   }
@@ -205,7 +211,7 @@ export class SubtreeComparer {
 
 function isUnder(tops: ReadonlySet<ByteString>, path: ByteString, upTo: ByteString): boolean {
   if (tops.size === 0) return false
-  for (let at = path; ; at = getParentPath(at)) {
+  for (let at = path; ; at = getParentZnodePath(at)) {
     if (tops.has(at)) return true
     if (at === upTo || at === '/') return false
   }

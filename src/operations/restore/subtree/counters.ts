@@ -3,7 +3,7 @@
 
 import { formatBytes } from '../../../base/text/bytes.ts'
 import { formatCount, formatShortList } from '../../../base/text/format-list.ts'
-import { formatDuration } from '../../../cluster/config/duration.ts'
+import { formatRoughDuration } from '../../../cli/progress/durations.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import { znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
 import { getParentZnodePath } from '../../../formats/zookeeper/znode-path.ts'
@@ -28,7 +28,8 @@ export function planCounters(
   { znodes }: DesiredSubtree,
   maxSteps = Infinity,
 ): PlannedCounters {
-  const parents = new Set(gaps.length > 0 ? znodes.keys().map(getParentZnodePath) : [])
+  const hasContainers = gaps.some(({ path }) => znodes.get(path)?.kind === 'container')
+  const parents = new Set(hasContainers ? znodes.keys().map(getParentZnodePath) : [])
   const needed = gaps.flatMap(({ path, by }) => {
     const znode = znodes.get(path)
     if (znode?.kind !== 'container' || parents.has(path)) return [{ path, by }]
@@ -50,12 +51,6 @@ const quickSteps = 100_000
 
 const formatGaps = (gaps: readonly CounterGap[]): string =>
   formatShortList(gaps.toSorted((a, b) => b.by - a.by).map(({ path, by }) => `${znodeKeyToPath(path)} (${by})`))
-
-/** Rounds to whole hours, minutes or seconds. */
-const formatRoughDuration = (seconds: number): string => {
-  const unit = [3600, 60].find(each => seconds >= 2 * each) ?? 1
-  return formatDuration(Math.max(1, Math.round(seconds / unit)) * unit)
-}
 
 /** Returns the notes of the plan. */
 export function describeCounters({ counters, skippedCounters }: PlannedCounters): readonly string[] {
@@ -91,7 +86,7 @@ export function createProgressReporter(
   let loggedAtMs = now()
   return (done, of) => {
     const atMs = now()
-    // After a conflict the changes are counted anew.
+    // After a conflict the changes are counted again.
     if (start?.of !== of || done < start.done) start = { atMs, done, of }
     const elapsedMs = atMs - start.atMs
     const intervalMs = Math.min(progressIntervalMs.most, Math.max(progressIntervalMs.least, elapsedMs / 10))

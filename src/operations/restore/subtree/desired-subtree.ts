@@ -1,11 +1,21 @@
 // Collects the znodes of a backup's subtree that can be restored.
 
-import { isRestorablePath, mesosLogReplicaZnodePaths } from '../../../clients/zookeeper/protected-paths.ts'
+import {
+  belongsToQuota,
+  isRestorablePath,
+  isTokenOfOtherLock,
+  mesosLogReplicaZnodePaths,
+} from '../../../clients/zookeeper/protected-paths.ts'
 import type { BackedUpZnode } from '../../../clients/zookeeper/walk/read-znodes.ts'
 import type { Acl } from '../../../formats/zookeeper/acl.ts'
 import { OPEN_ACL } from '../../../formats/zookeeper/acl.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
-import { isAtOrBelow } from '../../../formats/zookeeper/znode-path.ts'
+import {
+  getParentZnodePath,
+  isAtOrBelow,
+  isAtOrBelowAny,
+  listAncestors,
+} from '../../../formats/zookeeper/znode-path.ts'
 
 export interface DesiredZnode {
   readonly path: ByteString
@@ -47,6 +57,7 @@ export class DesiredSubtreeBuilder {
   readonly #znodes = new Map<ByteString, DesiredZnode>()
   readonly #above = new Map<ByteString, DesiredZnode>()
   readonly #ephemerals = new Set<ByteString>()
+  readonly #otherLocks = new Set<ByteString>()
   #ttls = 0
   #members = 0
 
@@ -76,6 +87,9 @@ export class DesiredSubtreeBuilder {
     }
     const target = rebasePath(path, this.#from, this.#to)
     if (!isRestorablePath(path, this.#backupChroot) || !isRestorablePath(target, this.#chroot)) return
+    // In a copy of `/`, quotas would lack their parents, which are the server's own.
+    if (this.#from === '/' && belongsToQuota(path, this.#backupChroot) && !belongsToQuota(target, this.#chroot)) return
+    if (isTokenOfOtherLock(path, data)) this.#otherLocks.add(getParentZnodePath(target))
     if (lifetime === 'ephemeral') {
       this.#ephemerals.add(target)
       return
@@ -85,6 +99,9 @@ export class DesiredSubtreeBuilder {
   }
 
   result(): DesiredSubtree {
+    // An old claim would lock the other cluster file out, and an old token would let a stale run write.
+    if (this.#otherLocks.size > 0)
+      for (const path of this.#znodes.keys()) if (isAtOrBelowAny(path, this.#otherLocks)) this.#znodes.delete(path)
     return {
       top: this.#to,
       chroot: this.#chroot,
@@ -104,12 +121,6 @@ const emptyZnode = (path: ByteString): DesiredZnode => ({
   kind: 'persistent',
   created: 0,
 })
-
-/** Returns `/a` and `/a/b` for `/a/b/c`. The root is left out because it always exists. */
-function listAncestors(path: ByteString): readonly ByteString[] {
-  const names = path.split('/').slice(1, -1)
-  return names.map((_, at) => `/${names.slice(0, at + 1).join('/')}`)
-}
 
 export function rebasePath(path: ByteString, from: ByteString, to: ByteString): ByteString {
   const rest = from === '/' ? (path === '/' ? '' : path) : path.slice(from.length)

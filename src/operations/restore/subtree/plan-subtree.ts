@@ -4,7 +4,9 @@ import { buildRestoreSubtreePlan } from '../../../../runbooks/restore-subtree.ts
 import { openBackupObjectPinnedByDigest } from '../../../backup/read/open-pinned-object.ts'
 import { type DigestPinnedBackupObject, pinFirstBackupObjectOfKind } from '../../../backup/read/pinned-object.ts'
 import { errorMessage, refusedError, usageError } from '../../../base/errors.ts'
+import { shellQuoteIfNeeded } from '../../../base/text/shell-quote.ts'
 import { isRestorablePath } from '../../../clients/zookeeper/protected-paths.ts'
+import { getChroot } from '../../../cluster/config/connect.ts'
 import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
 import { hasZookeeperUser } from '../../../cluster/config/zookeeper-secrets.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
@@ -13,6 +15,7 @@ import { compareMembersAsFarAsPossible } from '../../../cluster/discovery/compar
 import { withBatchClient } from '../../../cluster/discovery/zookeeper-batch-client.ts'
 import { findOldestZookeeperVersion } from '../../../cluster/discovery/zookeeper-server.ts'
 import { getMaxBufferBytes } from '../../../cluster/ensemble/installation.ts'
+import { findPathWithoutChroot } from '../../../formats/zookeeper/chroot.ts'
 import { formatHex } from '../../../formats/zookeeper/damage.ts'
 import { pathToByteString } from '../../../formats/zookeeper/znode-path.ts'
 import type { PinnedBackupObject, SubtreeRestore } from '../../../plan/actions.ts'
@@ -20,12 +23,12 @@ import type { DcosPlan } from '../../../plan/dcos-plan.ts'
 import { formatDisagreement, hasDivergedMembers, type MemberComparison } from '../../../plan/facts/member-comparison.ts'
 import { defaultMaxBufferBytes } from '../../../plan/facts/zookeeper-server.ts'
 import type { BackupObjectOfKind, Manifest } from '../../../store/manifest.ts'
+import { getBackupChroot } from '../../../store/restorable.ts'
 import { addApplicationNotes } from '../applications/assess.ts'
 import { dcosInstallations, warnOfDcosServices } from '../applications/dcos-services.ts'
 import { refuseMesosLogMembers } from '../applications/mesos.ts'
 import { loadApplicationOptions } from '../applications/options.ts'
 import { type RestoreOptions, rejectInapplicableRestoreOptions } from '../options.ts'
-import { getBackupChroot } from '../other-members.ts'
 import { readRestorePointFromLogs } from '../zookeeper/restore-point.ts'
 import { SubtreePlanComparer } from './compare-for-plan.ts'
 import { previewSubtreeRestore } from './preview.ts'
@@ -46,7 +49,8 @@ export async function planSubtreeRestore(
   rejectInapplicableRestoreOptions(options, ['node'])
   const path = validateZnodePath('--only path:', only.path)
   const to = into === undefined ? path : validateZnodePath('--into ', into)
-  refuseProtectedPaths(path, to, getBackupChroot(backup), ctx.file.connect?.chroot)
+  const [backupChroot, chroot] = [getBackupChroot(backup), getChroot(ctx.file)]
+  refuseProtectedPaths(path, to, backupChroot, chroot)
   const { source, object } = await findZookeeperObject(ctx, backup, options)
   const skipping = options.skipCountersAbove === undefined ? {} : { skipCountersAbove: options.skipCountersAbove }
   const unread = { source, at: null, path, into: to, how, removesUpTo: '0x0', ...skipping } as const
@@ -63,8 +67,12 @@ export async function planSubtreeRestore(
     },
   )
   if (wanted.znodes.size === 0) {
+    const meant = findPathWithoutChroot(path, backupChroot)
     throw refusedError(
       `${backup.backup} has nothing to restore at ${path}, in ${of}${wanted.ephemerals.size > 0 ? `: only ${wanted.ephemerals.size} ephemeral znodes, whose sessions are gone` : ''}.`,
+      ...(meant
+        ? [`paths are below the chroot, so leave out ${backupChroot}:  --only path:${shellQuoteIfNeeded(meant)}`]
+        : []),
       `see what it holds:  dcosctl backup show ${backup.backup}`,
     )
   }
@@ -93,7 +101,10 @@ export async function planSubtreeRestore(
     hasCredentials,
     version,
     maxBufferBytes: limits.length > 0 ? Math.min(...limits) : defaultMaxBufferBytes,
-    warnings: dcos?.warnings ?? [],
+    warnings: [
+      ...(dcos?.warnings ?? []),
+      ...(findPathWithoutChroot(to, chroot) ? [`Paths are below the chroot, so this writes to ${chroot}${to}.`] : []),
+    ],
   })
   const { cluster } = ctx.file
   const plan = buildRestoreSubtreePlan(
@@ -123,7 +134,7 @@ function validateZnodePath(flag: string, path: string): string {
   throw usageError(`${flag}${path} is not the path of a znode.`, 'for example:  --only path:/marathon/state')
 }
 
-function refuseProtectedPaths(path: string, to: string, ...chroots: readonly (string | undefined)[]): void {
+function refuseProtectedPaths(path: string, to: string, ...chroots: readonly string[]): void {
   for (const [at, each] of [path, to].entries()) {
     const key = pathToByteString(each)
     refuseMesosLogMembers(each)

@@ -64,7 +64,7 @@ function describeKept({ subtree, wanted, difference }: SubtreePreviewInput): rea
       `Created since the backup, and kept: ${formatCount(stays.unknown, 'znode')}. --how mirror would delete them.`,
     stays.unknown > 0 &&
       how === 'mirror' &&
-      `Not in the backup, not deleted: ${formatCount(stays.unknown, 'znode')}, because clients have ephemeral znodes there.`,
+      `Not in the backup, not deleted: ${formatCount(stays.unknown, 'znode')}, because clients have ephemeral znodes or a lock of dcosctl there.`,
     how === 'mirror' && 'Znodes that are created after this plan was made are not deleted.',
     inTheWay.length > 0 &&
       `NOT restored, with everything below: ${formatPaths(inTheWay)}. A client has an ephemeral znode there; stop that client first.`,

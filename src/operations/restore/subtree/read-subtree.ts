@@ -4,6 +4,7 @@ import { type OpenedBackupObject, openBackupObjectPinnedByDigest } from '../../.
 import { OperationError } from '../../../base/errors.ts'
 import type { BackedUpZnode } from '../../../clients/zookeeper/walk/read-znodes.ts'
 import { parseZnodeApiDump } from '../../../clients/zookeeper/walk/read-znodes.ts'
+import { getChroot } from '../../../cluster/config/connect.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { formatHex } from '../../../formats/zookeeper/damage.ts'
 import type { ZookeeperDataFiles } from '../../../formats/zookeeper/data-files.ts'
@@ -15,7 +16,7 @@ import { CONTAINER_OWNER, getClientVisibleOwner, type Znode } from '../../../for
 import { pathToByteString } from '../../../formats/zookeeper/znode-path.ts'
 import type { SubtreeRestore } from '../../../plan/actions.ts'
 import { bytesToStream, readStreamToBuffer } from '../../../store/bytes.ts'
-import { getBackupChroot } from '../other-members.ts'
+import { getBackupChroot } from '../../../store/restorable.ts'
 import { type DesiredSubtree, DesiredSubtreeBuilder } from './desired-subtree.ts'
 import { editDesiredSubtree } from './edit-subtree.ts'
 
@@ -45,7 +46,7 @@ export async function readBackedUpSubtree(
   const wanted = new DesiredSubtreeBuilder(
     pathToByteString(path),
     pathToByteString(into),
-    ctx.file.connect?.chroot ?? '/',
+    getChroot(ctx.file),
     getBackupChroot(opened.manifest),
   )
   const see: ZnodeObserver = (key, read) => {

@@ -3,7 +3,7 @@
 import { shellRequiredError } from '../../../cli/cluster-kinds.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { selectByClusterKind } from '../../../plan/facts/cluster-kind.ts'
-import { planPathRestoreBelowChroot, planRestoreIntoEmptyEnsemble, withServersShown } from '../through-client-port.ts'
+import { planPathRestoreBelowChroot, planRestoreIntoEmptyEnsemble } from '../through-client-port.ts'
 import { dcosZookeeperRestoreStrategy } from './dcos-target.ts'
 import { ensembleRestoreStrategy } from './ensemble-target.ts'
 import type { ClusterKindRestoreStrategy } from './target.ts'
@@ -16,8 +16,8 @@ const createConnectionStringStrategy = (cluster: string): ClusterKindRestoreStra
   return {
     exampleScope: 'path:/',
     planners: {
-      path: withServersShown(planPathRestoreBelowChroot),
-      zookeeper: withServersShown(planRestoreIntoEmptyEnsemble),
+      path: planPathRestoreBelowChroot,
+      zookeeper: planRestoreIntoEmptyEnsemble,
     },
     createTarget: refuse,
     estimateSnapshotBytes: refuse,

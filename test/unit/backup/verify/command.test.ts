@@ -41,7 +41,7 @@ test.for([
   expect(text).toEqual({
     exit: 3,
     stdout: '',
-    stderr: `Error: ${what}\nNothing was changed.\nCode: CHECK_FAILED (exit 3)\nTry this:\n  * take a backup:  dcosctl backup\n`,
+    stderr: `Error: ${what}\nNothing was changed.\nCode: CHECK_FAILED (exit 3)\nTry this:\n  * take a backup:  dcosctl backup --config ${join(directory, '../dcosctl.yaml')}\n`,
   })
   expect(json).toMatchObject({ exit: 3 })
   expect(JSON.parse(json.stdout)).toMatchObject({

@@ -261,7 +261,7 @@ describe('a copy with a watch', unless(ensembleUnavailable), () => {
   test('fails if the server masks the digest in an ACL', async () => {
     await write(writer, toCreate('/masked', '', 0, [...hidden, { perms: 1, scheme: 'world', id: 'anyone' }]))
     try {
-      await expect(copy(() => undefined)).rejects.toThrow("/masked can't be read, or their ACLs not seen whole")
+      await expect(copy(() => undefined)).rejects.toThrow("the ACL of /masked can't be read whole")
     } finally {
       await write(writer, toDelete('/masked'))
     }

@@ -18,7 +18,7 @@ test('the plan gives the time and the log that 100 million steps take, and the f
 
   const text = describeCounters({ counters, skippedCounters: [] }).join('\n')
 
-  expect(text).toMatch(/TAKES 1 h 23 min TO 14 h, and writes about 1\d[.\d]* Gi?B of log/)
+  expect(text).toMatch(/TAKES 1 h 23 min TO 13 h 53 min, and writes about 1\d[.\d]* Gi?B of log/)
   expect(text).toContain('/locks (100000000), /small (7)')
   expect(text).toContain('--skip-counters-above 100000')
   expect(describeCounters({ counters: counters.slice(0, 1), skippedCounters: [] })).toHaveLength(1)
@@ -34,7 +34,7 @@ test('progress names the time left at the measured speed, at first every 3 s and
 
   for (; seconds < 3600; seconds++) report(seconds * 5000, 100_000_000)
 
-  expect(lines[0]).toEqual([3, '15000 of 100000000 changes done, about 6 h left'])
+  expect(lines[0]).toEqual([3, '15000 of 100000000 changes done, about 5 h 33 min left'])
   expect((lines.at(-1)?.[0] ?? 0) - (lines.at(-2)?.[0] ?? 0)).toBe(60)
 })
 

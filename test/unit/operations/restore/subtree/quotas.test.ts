@@ -5,7 +5,7 @@ import { isSubtreeDiffEmpty } from '../../../../../src/operations/restore/subtre
 import { compareSubtree } from '../../../../../src/operations/restore/subtree/reconcile-subtree.ts'
 import { unless } from '../../../../utils/needs.ts'
 import { ensembleUnavailable } from '../../../clients/zookeeper/ensemble.ts'
-import { mirror, realServer, restored, wantedOf, znode } from './real-tree.ts'
+import { create, held, mirror, realServer, restored, wantedOf, znode } from './real-tree.ts'
 
 describe('a restore of /', unless(ensembleUnavailable), () => {
   const server = realServer()
@@ -25,5 +25,22 @@ describe('a restore of /', unless(ensembleUnavailable), () => {
     expect(await restored(pipe, wanted, mirror)).toMatchObject({ created: 4, removed: 0 })
 
     expect(isSubtreeDiffEmpty((await compareSubtree(pipe, wanted, mirror)).difference)).toBe(true)
+  })
+
+  test('keeps a quota that the backup lacks, which only a mirror of the quota itself deletes', async () => {
+    const [pipe, top] = [await server.pipe(), '/zookeeper/quota/newer']
+    for (const path of [top, `${top}/child`]) await create(pipe, path)
+
+    await restored(pipe, wantedOf([znode('/')], '/'), mirror)
+    expect((await held(pipe, top)).size).toBe(2)
+
+    await restored(pipe, wantedOf([znode(top)], top), mirror)
+    expect((await held(pipe, top)).size).toBe(1)
+  })
+
+  test('into another path leaves them out', () => {
+    const all = ['/', '/app', '/zookeeper', '/zookeeper/quota', '/zookeeper/quota/app'].map(path => znode(path))
+
+    expect([...wantedOf(all, '/', '/copy').znodes.keys()]).toEqual(['/copy', '/copy/app'])
   })
 })
