@@ -35,7 +35,7 @@ const groups = [
   // Each of these is the modules that it names, and what they import but the groups above lack.
   { name: 'base', test: /\/src\/(base\/|cli\/(run-flags|argument|table))/, priority: 1.4 },
   { name: 'inspect', test: /\/src\/backup\/inspect\/zookeeper\.ts/, priority: 1.3 },
-  { name: 'cluster', test: /\/src\/(cluster\/open|backup\/copy\/list)\.ts/, priority: 1.2 },
+  { name: 'cluster', test: /\/src\/(cluster\/open\.ts|backup\/copy\/list\.ts|clients\/http\/)/, priority: 1.2 },
   { name: 'runs', test: /\/src\/runs\/(start|report)\.ts/, priority: 1.1 },
 ]
 
