@@ -40,6 +40,8 @@ export interface EnsembleUpgradeOptions extends MemberRolloutOptions {
   /** The KiB that one more snapshot takes. */
   readonly room: number
   readonly notes: readonly string[]
+  /** Notes that the final report repeats. */
+  readonly warnings: readonly string[]
 }
 
 export function buildEnsembleUpgradePlan(
@@ -56,7 +58,8 @@ export function buildEnsembleUpgradePlan(
     ...buildCommonMemberPlanFields(options),
     runbook: 'upgrade-ensemble',
     title: `Upgrade ${describeVersionStep(options)}`,
-    notes: [...options.notes, ...buildMemberRolloutNotes(options)],
+    notes: [...options.notes, ...options.warnings, ...buildMemberRolloutNotes(options)],
+    ...(options.warnings.length > 0 && { reportNotes: options.warnings }),
     stages: nonEmptyStages(
       stage('preflight', 'Check that the ensemble is healthy and can be upgraded', preflightGates(options)),
       stage('backup', 'Take a backup', backup),
@@ -204,7 +207,8 @@ export function buildEnsembleRollbackPlan(
       node,
       programs,
     })
-    return { node, version, parts: [reads, ...settings, back] }
+    // The old version ignores the settings, and the new one needs them until it is gone.
+    return { node, version, parts: [reads, back], afterwards: settings }
   })
   const names = members.map(({ node }) => node)
   return {

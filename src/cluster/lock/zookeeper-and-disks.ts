@@ -3,6 +3,7 @@
 // The run relies on the disks. The lock in ZooKeeper, while it answers, keeps out other operators.
 
 import { errorMessage, ignoreMissing, OperationError } from '../../base/errors.ts'
+import { withTimeLimit } from '../../base/time-limit.ts'
 import { whoami } from '../../cli/whoami.ts'
 import {
   isAccessDenied,
@@ -123,6 +124,9 @@ const getTokenAboveLostCounter = (): number => Math.floor(Date.now() / 1000)
 
 const toTokenFloor = (first: AcquiredLock | undefined) => (first ? { above: first.hold.token } : {})
 
+/** Longer than an election. */
+const markPausedTimeoutMs = 10_000
+
 interface ZookeeperLock {
   readonly session: ZookeeperSession | undefined
   readonly first: AcquiredLock | undefined
@@ -146,7 +150,12 @@ function combineLocks(
         if (how === 'waits') {
           // Mark the ZooKeeper lock as paused. This fails while ZooKeeper is down, which is fine: a resume expects
           // that.
-          if (first && !first.hold.lost.aborted) await first.release('waits').catch(() => {})
+          if (first && !first.hold.lost.aborted)
+            await withTimeLimit(
+              markPausedTimeoutMs,
+              first.release('waits'),
+              () => new OperationError('no answer'),
+            ).catch(() => {})
           return disks.leave()
         }
         try {

@@ -51,6 +51,8 @@ export interface InspectedServer extends ServerFacts {
   readonly node: NodeName
   readonly config: string
   readonly snapshotKib: number
+  /** Returns the settings whose value is a path in this folder. */
+  findMentions(folder: string): readonly string[]
   readonly installation:
     | (ClassPathFacts & { readonly realFolder: string; readonly isLink: boolean; readonly ownJars: readonly string[] })
     | undefined
@@ -80,6 +82,10 @@ export async function inspectServer(ctx: ClusterContext, node: NodeName): Promis
     node,
     version,
     config: setup.config,
+    findMentions: folder =>
+      [...setup.settings, ['its command line', process.command.join(' ')] as const].flatMap(([name, value]) =>
+        `${value}/`.includes(`${folder}/`) ? [name] : [],
+      ),
     getSetting: name => getZookeeperProperty(setup, name),
     javaMajor: javaMajor === undefined ? undefined : Number(javaMajor),
     portsOfOthers: all('listens')

@@ -1,14 +1,18 @@
 // Plans the way back from an ensemble's upgrade, from that run's journal.
 import { buildEnsembleRollbackPlan, type MemberRollback } from '../../../runbooks/upgrade-ensemble.ts'
 import { refusedError } from '../../base/errors.ts'
+import { formatOutputTail } from '../../clients/ssh/errors.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import type { RunState } from '../../engine/state.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import { type DcosPlan, parsePlan } from '../../plan/dcos-plan.ts'
+import type { ProgramSwitch } from '../../plan/member-actions.ts'
+import type { NodeName } from '../../plan/types.ts'
 import { createRiskAcceptanceChecker } from '../upgrade/risks.ts'
 import { findDataThatVersionCannotRead } from './old-version-reads.ts'
 import { sortMembersByRole } from './order.ts'
 import { addMemberTimeEstimate, assertSudoIsOn, getRolloutOptions } from './plan-restart.ts'
+import { buildBeforeSwitchScript } from './program-scripts.ts'
 import { describeRollbackLimit } from './version-steps.ts'
 
 /** Returns what the run has begun to change on each member. A step that was only started may be half done. */
@@ -68,7 +72,9 @@ export async function planEnsembleRollback(ctx: ClusterContext, state: RunState,
         `${from.version} can no longer read the data of ${node}: ${problem}.`,
         `stay on ${to.version}; or set up a new ensemble with ${from.version}, and restore into it:  dcosctl restore latest --only zookeeper --config new.yaml`,
       )
-    members.push({ node, lines, programs: { home, isLink, from: to, to: from } })
+    const programs = { home, isLink, from: to, to: from }
+    await assertCanSwitch(ctx, node, programs)
+    members.push({ node, lines, programs })
   }
   const isOpen = state.status.is === 'paused' || state.status.is === 'running'
   if (members.length === 0)
@@ -92,4 +98,10 @@ export async function planEnsembleRollback(ctx: ClusterContext, state: RunState,
     accept,
   )
   return addMemberTimeEstimate(buildEnsembleRollbackPlan(members, { run, notes }, options))
+}
+
+async function assertCanSwitch(ctx: ClusterContext, node: NodeName, programs: ProgramSwitch): Promise<void> {
+  const options = { purpose: 'checking its folders', as: 'root', timeoutMs: 60_000 } as const
+  const { exit, stderr } = await (await ctx.hosts.host(node)).run(buildBeforeSwitchScript(programs), options)
+  if (exit !== 0) throw refusedError(`${node} can't be rolled back: ${formatOutputTail(stderr)}.`)
 }

@@ -22,7 +22,12 @@ import { getReleaseFolderName, loadArchive } from './archive.ts'
 import { type InspectedServer, inspectServer } from './inspect-server.ts'
 import { describeRoles, sortMembersByRole } from './order.ts'
 import { addMemberTimeEstimate, assertSudoIsOn, getRolloutOptions } from './plan-restart.ts'
-import { type EnsembleUpgradeFlags, parseUpgradeRequest, type UpgradeRequest } from './upgrade-request.ts'
+import {
+  type EnsembleUpgradeFlags,
+  parseUpgradeRequest,
+  readInstallSecrets,
+  type UpgradeRequest,
+} from './upgrade-request.ts'
 import { checkVersionStep, describeRollbackLimit, findVersionStepNeeds } from './version-steps.ts'
 
 /** @throws DcosctlError USAGE or REFUSED */
@@ -90,7 +95,7 @@ async function gatherOptions(
       install,
     }
   })
-  if ('archive' in request) await loadArchive(ctx, request.archive, to)
+  await ('archive' in request ? loadArchive(ctx, request.archive, to) : readInstallSecrets(ctx.file))
   const done = all.filter(({ version }) => version === to).map(({ node }) => node)
   return {
     ...rollout,
@@ -100,6 +105,7 @@ async function gatherOptions(
     to,
     members,
     allMembers,
+    warnings: 'archive' in request ? mergeByMember(servers, server => warnOfOldFolderInUse(server, to)) : [],
     room: Math.max(...all.map(({ snapshotKib }) => snapshotKib)),
     notes: omitFalse(
       describeRoles(ordered),
@@ -137,9 +143,18 @@ function describeArchiveUpgrade(server: InspectedServer, to: string): readonly s
   return omitFalse(
     `In ${home}, bin, lib and docs are replaced; edits to ZooKeeper's own scripts are not carried over. All else is kept.`,
     ownJars.length > 0 && `Your jars are kept: ${ownJars.join(', ')}.`,
-    isLink &&
-      `All else in ${from.folder}, such as conf, moves to the new folder, and links to it stay behind. Before you delete it, see that no setting names it.`,
+    isLink && `All else in ${from.folder}, such as conf, moves to the new folder, and links to it stay behind.`,
     `\`dcosctl run rollback\` returns to ${from.version} ${describeRollbackLimit(from.version, to)}.`,
+  )
+}
+
+/** The server would not start, or start empty, once the old folder with its links is deleted. */
+function warnOfOldFolderInUse(server: InspectedServer, to: string): readonly string[] {
+  const { home, isLink, from } = planProgramSwitch(server, to)
+  const names = isLink ? server.findMentions(from.folder) : []
+  return omitFalse(
+    names.length > 0 &&
+      `Don't delete ${from.folder} afterwards: it is named in ${formatFullList(names)}. First write ${home} there, also in the cluster file, and restart.`,
   )
 }
 

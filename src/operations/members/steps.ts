@@ -1,12 +1,12 @@
 // The steps that restart a member, install another version on it, and change its settings.
 import { Readable } from 'node:stream'
-import { OperationError } from '../../base/errors.ts'
+import { DcosctlError, OperationError } from '../../base/errors.ts'
 import { dcosctlDataDirOnNode } from '../../base/node-data-dir.ts'
+import { pollUntil } from '../../base/poll.ts'
 import { shellQuote } from '../../base/text/shell-quote.ts'
 import { removeNodeStep } from '../../clients/ssh/node-step.ts'
 import { rootOnlyFolderShellFunctions } from '../../clients/ssh/other-user.ts'
 import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
-import { readSecret } from '../../cluster/config/secret-source.ts'
 import type { ActionHandler } from '../../cluster/context/action-handler.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
@@ -21,6 +21,7 @@ import {
   runOrReattachNodeScript,
 } from '../../cluster/context/node-script.ts'
 import { uploadInChunks } from '../../cluster/context/upload-chunks.ts'
+import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts'
 import type { StepContext } from '../../engine/ports.ts'
 import type { ActionOf } from '../../plan/actions.ts'
 import type { NodeName } from '../../plan/types.ts'
@@ -39,6 +40,7 @@ import {
   installSecretsFile,
   type ServerToRestart,
 } from './server-scripts.ts'
+import { readInstallSecrets } from './upgrade-request.ts'
 
 function getServer(ctx: ClusterContext, node: NodeName): ServerToRestart {
   const { unit, port } = getZookeeperServerSettings(ctx, node)
@@ -68,15 +70,13 @@ export const switchProgramsHandler: ActionHandler<'switch-programs'> = {
   },
 }
 
+/** A server that takes longer is left to the gate. */
+const startSeconds = 60
+
 export const runInstallCommandHandler: ActionHandler<'run-install-command'> = {
   probe: probeNodeScript,
   async perform({ node, from, to, command }, ctx, stepContext) {
-    const secrets = await Promise.all(
-      Object.entries(ctx.file.upgrade.secrets ?? {}).map(async ([name, source]) => ({
-        name,
-        value: (await readSecret(`upgrade.secrets.${name}`, source, process.env)).reveal(),
-      })),
-    )
+    const secrets = await readInstallSecrets(ctx.file)
     if (!(await hasScriptStarted(ctx, node, stepContext))) {
       const exports = secrets.map(({ name, value }) => `export ${name}=${shellQuote(value)}\n`).join('')
       await (await ctx.hosts.host(node)).put(installSecretsFile, Buffer.from(exports), { as: 'root', mode: 0o600 })
@@ -90,10 +90,18 @@ export const runInstallCommandHandler: ActionHandler<'run-install-command'> = {
       { node, script, says },
       { ...stepContext, log: line => stepContext.log(mask(line)) },
     )
-    if (ended.state === 'ended' && ended.exit === 0) return 'the command has ended with exit 0'
-    throw new OperationError(
-      `${describeScriptFailure(says, ended)}.${formatLastScriptOutput({ ...ended, tail: ended.tail.map(mask) })}`,
-    )
+    const output = formatLastScriptOutput({ ...ended, tail: ended.tail.map(mask) })
+    if (ended.state !== 'ended' || ended.exit !== 0)
+      throw new OperationError(`${describeScriptFailure(says, ended)}.${output}`)
+    // As a failed step, and not at the gate, it is tried again by a resume.
+    const ask = () => fetchZookeeperState(ctx, node).catch(() => undefined)
+    const state = await pollUntil(startSeconds, ask, answer => answer !== undefined || stepContext.signal.aborted)
+    if (state?.version === undefined || state.version === to) return 'the command has ended with exit 0'
+    throw new DcosctlError('FAILED', {
+      what: `the command has ended with exit 0, but ${node} runs ${state.version}, not ${to}`,
+      state: '',
+      next: ['make the command work there, and a resume runs it again; for another command, abandon this run'],
+    })
   },
 }
 

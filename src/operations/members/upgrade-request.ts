@@ -2,6 +2,7 @@
 import { resolve } from 'node:path'
 import { usageError } from '../../base/errors.ts'
 import type { ClusterFile } from '../../cluster/config/schema.ts'
+import { readSecret } from '../../cluster/config/secret-source.ts'
 import type { PinnedArchive } from '../../plan/member-actions.ts'
 import { installCommandSchema, sha512Schema, webUrlSchema, zookeeperVersionSchema } from '../../plan/values.ts'
 import type { AcceptRiskFlagValues } from '../upgrade/risks.ts'
@@ -62,3 +63,14 @@ function parseDigest(text: string): string {
   if (sha512Schema.safeParse(digest).success) return digest
   throw usageError('--sha512 takes 128 hexadecimal digits.', "take them from the release's .sha512 file")
 }
+
+/** @throws DcosctlError USAGE */
+export const readInstallSecrets = ({
+  upgrade,
+}: ClusterFile): Promise<readonly { readonly name: string; readonly value: string }[]> =>
+  Promise.all(
+    Object.entries(upgrade.secrets ?? {}).map(async ([name, source]) => ({
+      name,
+      value: (await readSecret(`upgrade.secrets.${name}`, source, process.env)).reveal(),
+    })),
+  )

@@ -210,6 +210,26 @@ describe('an upgrade', () => {
     expect(await ask(check)).toMatchObject({ well: false, saw: 'zk2: it has Java 7, and 3.9.5 needs 8' })
   })
 
+  test('names the settings that lead into the old folder, also in its report', async () => {
+    const { ctx, member } = ensemble()
+    member(3).files['/etc/zoo.cfg'] += '\nssl.keyStore.location=/opt/zk-3.8.6/conf/keys\nother=/opt/zk-3.8.66'
+
+    const { reportNotes } = await planEnsembleUpgrade(ctx, await fromArchive(), 'ann')
+
+    expect(reportNotes).toEqual([
+      expect.stringMatching(/^On zk3: Don't delete \/opt\/zk-3.8.6 .* in ssl.keyStore.location\. /),
+    ])
+  })
+
+  test('with a command is refused if one of its secrets is missing', async () => {
+    const { ctx } = ensemble()
+    ctx.file.upgrade.secrets = { TOKEN: { env: 'NOT_SET' } }
+
+    await expect(planEnsembleUpgrade(ctx, { to: '3.9.5', installCommand: 'make' }, 'ann')).rejects.toThrow(
+      'upgrade.secrets.TOKEN is empty',
+    )
+  })
+
   test('is rehearsed without a step that stops anything', async () => {
     const plan = await planEnsembleRehearsal(ensemble('3.4.14').ctx, await fromArchive())
 
@@ -288,6 +308,21 @@ test("the install command's secrets are in no script, output or error", async ()
   })
 })
 
+test('an install command that ends with 0 and has installed nothing is a failed step', async () => {
+  const { ctx, member } = ensemble()
+  const stepContext = { run: 'r', part: 'p', attempt: 1, token: 1, signal: new AbortController().signal, log: () => {} }
+  const action = { do: 'run-install-command', node: 'zk1', from: '3.8.6', to: '3.9.5', command: 'true' } as const
+  const hosts = {
+    ...ctx.hosts,
+    host: async (name: string) => ({ ...(await ctx.hosts.host(name)), put: async () => {} }),
+  }
+  const perform = () => runInstallCommandHandler.perform(action, { ...ctx, hosts }, stepContext)
+
+  await expect(perform()).rejects.toThrow('but zk1 runs 3.8.6, not 3.9.5')
+  member(1).version = '3.9.5'
+  expect(await perform()).toBe('the command has ended with exit 0')
+})
+
 describe('a rollback', () => {
   /** zk2 is upgraded, and zk3 does not start. */
   async function paused(from = '3.8.6', to = '3.9.5', flags?: object) {
@@ -295,7 +330,7 @@ describe('a rollback', () => {
     const plan = await planEnsembleUpgrade(fake.ctx, { to, ...(flags ?? (await fromArchive(to))) }, 'ann')
     const stop = { part: 'members/zk3/upgrade', why: 'step', reason: 'it failed' } as const
     const stepsOf = (node: string) => [
-      ...(plan.notes.some(note => note.includes('logback')) ? [`members/${node}/settings`] : []),
+      ...(lanesOf(plan).join().includes('settings') ? [`members/${node}/settings`] : []),
       `members/${node}/upgrade`,
     ]
     const finished = (part: string) => [
@@ -324,6 +359,16 @@ describe('a rollback', () => {
     expect(lanesOf(back)).toEqual(['zk3', 'zk2'].map(node => `${node}: can-stop reads-data roll-back serves`))
     expect(formatPlan(back)).toContain('the link /opt/zk gets the target /opt/zk-3.8.6')
     expect(formatPlan(back)).toMatch(/zk3 has only data that 3.8.6 can read \(.*no\s+override\)/)
+  })
+
+  test('is refused if the old programs are gone, and removes settings only after the new version', async () => {
+    const { plan, member } = await paused('3.4.14', '3.5.10')
+    for (const id of [2, 3]) member(id).answer = script => (script.includes('-size +0') ? prints('') : undefined)
+
+    expect(lanesOf(await plan()).at(-1)).toBe('zk2: can-stop reads-data roll-back serves remove-settings')
+    member(3).answer = script =>
+      script.includes('are not in') ? { exit: 8, stdout: '', stderr: 'they are gone' } : undefined
+    await expect(plan()).rejects.toThrow("zk3 can't be rolled back: they are gone")
   })
 
   test('leaves out a member that is back, and refuses one that has gone further', async () => {
