@@ -78,6 +78,17 @@ export function buildEnsembleUpgradePlan(
   }
 }
 
+/** A script may run the same upgrade again. Its runbook has another name, so that no rollback takes it for an upgrade. */
+export const buildNothingToUpgradePlan = (options: EnsembleUpgradeOptions): DcosPlan => ({
+  ...buildCommonMemberPlanFields(options),
+  runbook: 'check-members',
+  lock: 'none',
+  onFailure: 'end',
+  title: `Check ${options.cluster.name}, whose members all run ${options.to} already`,
+  notes: [],
+  stages: [stage('after', 'Check the ensemble', [membersServeGate(options.allMembers, options.patience, options.to)])],
+})
+
 const describeVersionStep = ({ cluster, members, to }: EnsembleUpgradeOptions): string =>
   `${cluster.name} from ZooKeeper ${formatFullList([...new Set(members.map(({ from }) => from))])} to ${to}`
 

@@ -249,6 +249,7 @@ const failureTextsByRunbook: { readonly backup: FailureTexts; readonly [runbook:
     state: 'New nodes may still get the old bundle.',
     again: 'dcosctl upgrade finish',
   },
+  'check-members': { what: 'The ensemble is not healthy', state: 'Nothing was changed.', again: 'dcosctl status' },
   'restart-service': {
     what: 'The restart did not succeed',
     state: 'No other service was touched.',

@@ -198,7 +198,7 @@ async function lockAgain(
   hasEnded: boolean,
   plan?: DcosPlan,
 ): Promise<LockWithZookeeperSession> {
-  if (lock === 'changing-without-zookeeper') return relockZookeeperAndDisks(ctx, folder, run, how, hasEnded)
+  if (lock === 'changing-without-zookeeper') return relockZookeeperAndDisks(ctx, folder, run, how, hasEnded, plan)
   const { open, take } = resumeAndAdoptLockFunctions[how]
   const session = await open(ctx, folder)
   try {

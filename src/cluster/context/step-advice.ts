@@ -23,7 +23,9 @@ export function getRunningStepHints(step: StepName & { readonly node: NodeName }
 /** Describes the harm of stopping the step, judging by its id, which names its purpose. */
 function describeDamage({ node, part }: StepName & { readonly node: NodeName }): string {
   if (node === bootstrapHostName) return 'what is served stays as it is'
-  if (isRehearsalStep(part)) return 'that is harmless'
+  if (isRehearsalStep(part) || part.startsWith('archives/')) return 'that is harmless'
+  if (part.startsWith('members/'))
+    return `ZooKeeper on ${node} is stopped until then, and starts with whatever is installed`
   return /\/(restart|copy)(\/try-\d+)?$/.test(part)
     ? `that can leave services on ${node} stopped`
     : `while it replaces packages, that leaves DC/OS on ${node} stopped and half installed`

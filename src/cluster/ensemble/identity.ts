@@ -11,6 +11,7 @@ import {
   type InspectedMemberHost,
   type InspectionUser,
   inspectMember,
+  UnreadableDynamicConfigError,
   UnreadableZookeeperSettingsError,
 } from './installation.ts'
 
@@ -62,8 +63,10 @@ export async function verifyMemberIdentity(
     throw refuse(
       `The machine that answers as ${expected.name} can't be identified: ${error.message}.`,
       as === 'login' && 'let the login user read zoo.cfg and myid: the sudo password is sent only to the right machine',
-      expected.id !== undefined &&
-        `if ${expected.name} has lost its disk, write ${expected.id} into ${expected.dataDir}/myid there, as ${expected.runAs}`,
+      error instanceof UnreadableDynamicConfigError
+        ? `if that file has moved, as after an upgrade, correct dynamicConfigFile in ${expected.config} there`
+        : expected.id !== undefined &&
+            `if ${expected.name} has lost its disk, write ${expected.id} into ${expected.dataDir}/myid there, as ${expected.runAs}`,
       compare,
     )
   })

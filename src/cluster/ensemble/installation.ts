@@ -62,6 +62,8 @@ export const hasClientPort = ({ clientPort, secureClientPort }: ZookeeperSetup, 
 
 export class UnreadableZookeeperSettingsError extends OperationError {}
 
+export class UnreadableDynamicConfigError extends UnreadableZookeeperSettingsError {}
+
 const timeoutMs = 30_000
 
 export const listZookeeperProcesses = async (host: Host, as: InspectionUser): Promise<ZookeeperProcessesOnHost> =>
@@ -112,7 +114,13 @@ async function readInstallation(
     read(`${dataDir}/myid`).catch((error: unknown) => {
       throw privatePath === undefined ? error : new UnreadableZookeeperSettingsError(describePrivatePath(privatePath))
     })
-  const listed = parseZooCfgServers(dynamicConfig === undefined ? settings : parseZooCfg(await read(dynamicConfig)))
+  const readDynamic = (path: string) =>
+    read(path).catch((error: unknown) => {
+      throw error instanceof UnreadableZookeeperSettingsError ? new UnreadableDynamicConfigError(error.message) : error
+    })
+  const listed = parseZooCfgServers(
+    dynamicConfig === undefined ? settings : parseZooCfg(await readDynamic(dynamicConfig)),
+  )
   const isStandalone = listed.length <= 1 && settings.get('standaloneEnabled') !== 'false'
   const myid = isStandalone ? undefined : Number.parseInt(await readMyid(), 10)
   if (Number.isNaN(myid)) throw new UnreadableZookeeperSettingsError(`${dataDir}/myid holds no number`)

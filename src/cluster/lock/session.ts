@@ -91,7 +91,7 @@ export const isZookeeperDownError = (error: unknown): boolean =>
   )
 
 /**
- * True if ZooKeeper is not running on most masters. A recovery then does not wait for a session, as others do to sit
+ * True if ZooKeeper is not running on most masters. Some runs then do not wait for a session, as others do to sit
  * out an election.
  */
 export async function isZookeeperStoppedOnMajority(ctx: ClusterContext): Promise<boolean> {

@@ -41,6 +41,12 @@ export interface LockWithZookeeperSession {
   readonly lock: AcquiredLock
 }
 
+/** These runs are what ends an outage, so they don't wait for a ZooKeeper that does not run. */
+const runbooksForOutages = ['recover', 'restart-members', 'upgrade-ensemble', 'roll-back-ensemble']
+
+const needsNoSession = async (ctx: ClusterContext, plan: DcosPlan | undefined): Promise<boolean> =>
+  plan !== undefined && runbooksForOutages.includes(plan.runbook) && (await isZookeeperStoppedOnMajority(ctx))
+
 /**
  * Takes the lock on the masters' disks, and the one in ZooKeeper if that answers and allows it.
  * @throws ClusterLockedError or DcosctlError, in which case no lock is held
@@ -52,13 +58,12 @@ export async function lockZookeeperAndDisks(
   folder: string,
 ): Promise<LockWithZookeeperSession> {
   const isRecovery = plan.runbook === 'recover'
-  const session =
-    isRecovery && (await isZookeeperStoppedOnMajority(ctx))
-      ? undefined
-      : await ignoreMissing(
-          openLockSession(ctx, folder),
-          error => isZookeeperDownError(error) || isLoginOrAclRefusal(error),
-        )
+  const session = (await needsNoSession(ctx, plan))
+    ? undefined
+    : await ignoreMissing(
+        openLockSession(ctx, folder),
+        error => isZookeeperDownError(error) || isLoginOrAclRefusal(error),
+      )
   let first: AcquiredLock | undefined
   try {
     first = session && (await ignoreMissing(lockForChanges(ctx, session, plan, run), isLoginOrAclRefusal))
@@ -98,9 +103,12 @@ export async function relockZookeeperAndDisks(
   run: string,
   how: ResumeOrAdopt,
   hasEnded: boolean,
+  plan?: DcosPlan,
 ): Promise<LockWithZookeeperSession> {
   const { open, take, takeOnDisks } = resumeAndAdoptLockFunctions[how]
-  const session = await ignoreMissing(open(ctx, folder), error => isZookeeperDownError(error) || isAccessDenied(error))
+  const session = (await needsNoSession(ctx, plan))
+    ? undefined
+    : await ignoreMissing(open(ctx, folder), error => isZookeeperDownError(error) || isAccessDenied(error))
   try {
     const first = session && (await ignoreMissing(take(ctx, session, run), isLockAbsent))
     try {

@@ -80,7 +80,9 @@ export async function planEnsembleRollback(ctx: ClusterContext, state: RunState,
   if (members.length === 0)
     throw refusedError(
       `No member has anything of run ${run} to roll back.`,
-      ...omitFalse(isOpen && "end that run:  dcosctl run abandon --reason '…'"),
+      isOpen
+        ? "end that run:  dcosctl run abandon --reason '…'"
+        : 'to undo an earlier upgrade, name its run; see them:  dcosctl run list',
     )
   // The upgrade's acceptance of an outage holds for its way back.
   const accept = createRiskAcceptanceChecker({ accepted: plan.accepted }, by)

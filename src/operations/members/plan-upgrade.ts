@@ -5,6 +5,7 @@ import { outageRisk } from '../../../runbooks/member-by-member.ts'
 import {
   buildEnsembleRehearsalPlan,
   buildEnsembleUpgradePlan,
+  buildNothingToUpgradePlan,
   type EnsembleUpgradeOptions,
 } from '../../../runbooks/upgrade-ensemble.ts'
 import { addSigningKeyNoteToPlan } from '../../backup/create/signature-notes.ts'
@@ -39,6 +40,12 @@ export async function planEnsembleUpgrade(
   const request = parseUpgradeRequest(ctx.file, flags)
   const { where: store } = await ctx.store()
   const options = await gatherOptions(ctx, request, flags, by)
+  const madeFrom = {
+    command: 'upgrade-ensemble',
+    to: request.to,
+    archive: 'archive' in request ? request.archive : null,
+  } as const
+  if (options.members.length === 0) return { ...buildNothingToUpgradePlan(options), madeFrom }
   const backup = buildEnsembleBackupPlan(
     await discoverEnsembleFacts(ctx, 'files'),
     { store, encryption: ctx.file.encryption ?? 'none', way: 'files', purpose: 'before-upgrade' },
@@ -47,8 +54,7 @@ export async function planEnsembleUpgrade(
   // Without their stage's prefix, which they get again.
   const backupParts = (backup.stages.at(-1)?.parts ?? []).map(part => ({ ...part, id: basename(part.id) }))
   const plan = await addMemberTimeEstimate(buildEnsembleUpgradePlan(options, backupParts))
-  const archive = 'archive' in request ? request.archive : null
-  return addSigningKeyNoteToPlan(ctx, { ...plan, madeFrom: { command: 'upgrade-ensemble', to: request.to, archive } })
+  return addSigningKeyNoteToPlan(ctx, { ...plan, madeFrom })
 }
 
 /** @throws DcosctlError USAGE or REFUSED */
@@ -56,7 +62,9 @@ export async function planEnsembleRehearsal(ctx: ClusterContext, flags: Ensemble
   const request = parseUpgradeRequest(ctx.file, flags)
   const { where: store } = await ctx.store()
   const risks = { accept: ['undocumented-path', outageRisk], reason: 'only rehearsed' }
-  return buildEnsembleRehearsalPlan(await gatherOptions(ctx, request, risks, 'nobody'), store)
+  const options = await gatherOptions(ctx, request, risks, 'nobody')
+  if (options.members.length === 0) throw refusedError(`There is nothing to rehearse: every member runs ${request.to}.`)
+  return buildEnsembleRehearsalPlan(options, store)
 }
 
 async function gatherOptions(
@@ -71,7 +79,6 @@ async function gatherOptions(
   const ordered = await sortMembersByRole(ctx, allMembers)
   const all = await Promise.all(ordered.map(({ node }) => inspectOrRefuse(ctx, node)))
   const servers = all.filter(({ version }) => version !== to)
-  if (servers.length === 0) throw refusedError(`Every member of ${ctx.file.cluster.name} runs ${to} already.`)
   const accept = createRiskAcceptanceChecker(flags, by)
   const versions = [...new Set(servers.map(({ version }) => version))]
   const skips = versions.flatMap(from => checkVersionStep(from, to, accept)).slice(0, 1)

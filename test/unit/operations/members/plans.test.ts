@@ -2,6 +2,8 @@
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { getEnsembleMember } from '../../../../src/cluster/context/ensemble-kind.ts'
+import { getRunningStepHints } from '../../../../src/cluster/context/step-advice.ts'
+import { verifyMemberIdentity } from '../../../../src/cluster/ensemble/identity.ts'
 import type { RunEvent } from '../../../../src/engine/events.ts'
 import { replayRunEvents } from '../../../../src/engine/state.ts'
 import { chooseNextMember } from '../../../../src/operations/members/order.ts'
@@ -176,14 +178,13 @@ describe('an upgrade', () => {
     expect(formatPlan(plan)).toMatch(/Steps for zk1:\n.*\n.*Configure zk1\n +add snapshot.trust.empty=true/s)
   })
 
-  test('leaves out the members that have the version, and is refused if all have it', async () => {
+  test('leaves out the members that have the version, and only checks if all have it', async () => {
     const { ctx, member } = ensemble()
     member(2).version = '3.9.5'
 
     expect(lanesOf(await planEnsembleUpgrade(ctx, await fromArchive(), 'ann'))).toHaveLength(2)
-    await expect(planEnsembleUpgrade(ensemble('3.9.5').ctx, await fromArchive(), 'ann')).rejects.toThrow(
-      'runs 3.9.5 already',
-    )
+    const { stages } = await planEnsembleUpgrade(ensemble('3.9.5').ctx, await fromArchive(), 'ann')
+    expect(stages.flatMap(({ parts }) => parts.map(({ id }) => id))).toEqual(['after/all-serve'])
   })
 
   test('is refused with a member down, a wrong archive, or a start that names the old jars', async () => {
@@ -321,6 +322,23 @@ test('an install command that ends with 0 and has installed nothing is a failed 
   await expect(perform()).rejects.toThrow('but zk1 runs 3.8.6, not 3.9.5')
   member(1).version = '3.9.5'
   expect(await perform()).toBe('the command has ended with exit 0')
+})
+
+test('the advice for a step that hangs says that ZooKeeper is stopped', () => {
+  expect(getRunningStepHints({ node: 'zk1', run: 'r', part: 'members/zk1/upgrade' })[1]).toContain(
+    'ZooKeeper on zk1 is stopped until then',
+  )
+})
+
+test('a member whose dynamic file has vanished with the old folder is not taken for one that lost its disk', async () => {
+  const { ctx, member } = ensemble()
+  member(1).files['/etc/zoo.cfg'] += '\ndynamicConfigFile=/opt/zk-3.8.6/conf/zoo.cfg.dynamic'
+
+  await expect(
+    verifyMemberIdentity(await ctx.hosts.host('zk1'), getEnsembleMember(ctx, 'zk1'), [], 'root'),
+  ).rejects.toMatchObject({
+    next: [expect.stringContaining('correct dynamicConfigFile in /etc/zoo.cfg'), expect.any(String)],
+  })
 })
 
 describe('a rollback', () => {
