@@ -23,6 +23,8 @@ export interface MemberRolloutOptions {
   readonly withoutUnit: readonly NodeName[]
   readonly patience: GateTimeouts
   readonly accepted: readonly AcceptedRisk[]
+  /** The zxid of a standalone server that serves. */
+  readonly standaloneZxid?: string | undefined
 }
 
 type Parts = readonly (Step<Action> | Gate<Check>)[]
@@ -42,7 +44,7 @@ const maxPollSeconds = 1
 
 export const buildMemberRollout = (
   members: readonly MemberWork[],
-  { patience, accepted }: MemberRolloutOptions,
+  { patience, accepted, standaloneZxid: zxid }: MemberRolloutOptions,
 ): RollingPart<Action, Check> =>
   rolling(
     'members',
@@ -63,6 +65,16 @@ export const buildMemberRollout = (
           { ask: 'members-serve', members: [node], ...(version !== undefined && { version }) },
           { ...patience.master, every: Math.min(patience.master.every, maxPollSeconds) },
         ),
+        ...(zxid === undefined
+          ? []
+          : [
+              gate(
+                'kept-data',
+                `${node} still has its data`,
+                { ask: 'server-kept-data', node, zxid },
+                { ...patience.cluster, within: 0 },
+              ),
+            ]),
         ...afterwards,
       ]),
     ),

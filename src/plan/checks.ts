@@ -197,6 +197,8 @@ export const checkSchema = z.discriminatedUnion('ask', [
     to: zookeeperVersionSchema,
     members: z.array(z.strictObject({ node: nodeNameSchema, programs: programSwitchSchema.exactOptional() })),
   }),
+  /** A standalone server has reached this zxid, which it had before. It has no leader to be compared with. */
+  z.strictObject({ ask: z.literal('server-kept-data'), node: nodeNameSchema, zxid: zxidSchema }),
   z.strictObject({ ask: z.literal('member-has-snapshot'), node: nodeNameSchema }),
   /** This older version can load the member's snapshot, and replay its logs. */
   z.strictObject({ ask: z.literal('version-reads-data'), node: nodeNameSchema, version: zookeeperVersionSchema }),

@@ -12,6 +12,7 @@ import {
   memberHasSnapshotCheck,
   membersCanUpgradeCheck,
   membersServeCheck,
+  serverKeptDataCheck,
   versionReadsDataCheck,
 } from '../operations/members/checks.ts'
 import { agentsReturnedCheck, marathonKnowsTasksCheck, marathonRecoveredCheck } from '../operations/recover/checks.ts'
@@ -41,6 +42,7 @@ export const gateChecks: GateCheckerMap<Check, ClusterContext> = {
   'member-can-stop': memberCanStopCheck,
   'members-serve': membersServeCheck,
   'members-can-upgrade': membersCanUpgradeCheck,
+  'server-kept-data': serverKeptDataCheck,
   'member-has-snapshot': memberHasSnapshotCheck,
   'version-reads-data': versionReadsDataCheck,
   'ready-for-swap': mastersReadyForDataSwapCheck,

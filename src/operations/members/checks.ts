@@ -12,6 +12,7 @@ import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts
 import { measureMemberDiskAndClock } from '../../cluster/ensemble/upkeep.ts'
 import type { GateCheck } from '../../cluster/gates/checker.ts'
 import { checkMembersHaveSameData } from '../../cluster/gates/members-agree.ts'
+import { formatHex } from '../../formats/zookeeper/damage.ts'
 import { prefixWithAbandonHint } from '../../plan/abandon-advice.ts'
 import {
   findDivergedMembers,
@@ -144,6 +145,15 @@ async function findUpgradeProblems(
 export function buildCheckMemberProgramsScript(ctx: ClusterContext, node: NodeName, programs: ProgramSwitch): string {
   const { config, dataDir, dataLogDir = dataDir } = getEnsembleMember(ctx, node)
   return buildCheckProgramsScript(programs, [config, dataDir, dataLogDir])
+}
+
+export const serverKeptDataCheck: GateCheck<'server-kept-data'> = async ({ node, zxid }, ctx) => {
+  const now = (await fetchZookeeperState(ctx, node)).zxid
+  const [saw, wanted] = [`zxid ${formatHex(now)}`, `at least ${zxid}, as before`]
+  if (now >= BigInt(zxid)) return { well: true, saw, wanted }
+  const { dataDir } = getEnsembleMember(ctx, node)
+  const remedy = `stop it, put its data back into ${dataDir}, and start it; or abandon this run, and then:  dcosctl restore latest --only zookeeper`
+  return { well: false, saw: `it has started without its data, at ${saw}`, wanted, remedy }
 }
 
 export const memberHasSnapshotCheck: GateCheck<'member-has-snapshot'> = async ({ node }, ctx) => {

@@ -7,6 +7,8 @@ import { type ClusterContext, listMasterNames } from '../../cluster/context/clus
 import { getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
 import { listZookeeperVoters } from '../../cluster/context/kind.ts'
 import { addTimeEstimates } from '../../cluster/discovery/estimates.ts'
+import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts'
+import { formatHex } from '../../formats/zookeeper/damage.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { hasQuorumWithout } from '../../plan/facts/quorum.ts'
 import type { NodeName } from '../../plan/types.ts'
@@ -23,19 +25,24 @@ export function assertSudoIsOn({ file }: ClusterContext): void {
  * Call it after a login to a member, which shows the weights.
  * @throws DcosctlError REFUSED for an outage that was not accepted
  */
-export function getRolloutOptions(
+export async function getRolloutOptions(
   ctx: ClusterContext,
   names: readonly NodeName[],
   accept: RiskAcceptanceChecker,
-): MemberRolloutOptions {
+): Promise<MemberRolloutOptions> {
+  const [only, ...others] = listMasterNames(ctx)
+  const alone =
+    only !== undefined && others.length === 0 ? await fetchZookeeperState(ctx, only).catch(() => undefined) : undefined
   const needed = names.filter(node => !hasQuorumWithout(listZookeeperVoters(ctx), node))
   const why =
-    listMasterNames(ctx).length === 1
+    others.length === 0
       ? 'There is only one server: while it is down, its clients have no service.'
       : `Without ${needed.join(' or ')} there is no quorum: meanwhile, clients have no service.`
   return {
     cluster: ctx.file.cluster,
     withoutUnit: names.filter(node => getEnsembleMember(ctx, node).unit === undefined),
+    // A server that has written nothing reports 0 or -1.
+    standaloneZxid: alone?.mode === 'standalone' && alone.zxid > 0n ? formatHex(alone.zxid) : undefined,
     patience: getGateTimeouts(ctx.file),
     accepted: needed.length > 0 ? [accept(outageRisk, why)] : [],
   }
@@ -56,7 +63,7 @@ export async function planMemberRestart(
 ): Promise<DcosPlan> {
   assertSudoIsOn(ctx)
   const members = await sortMembersByRole(ctx, names)
-  const options = getRolloutOptions(ctx, names, createRiskAcceptanceChecker(flags, by))
+  const options = await getRolloutOptions(ctx, names, createRiskAcceptanceChecker(flags, by))
   return addMemberTimeEstimate(
     buildMemberRestartPlan(members, [`Reason: ${flags.reason}`, describeRoles(members)], options),
   )

@@ -94,7 +94,7 @@ export async function planEnsembleRollback(ctx: ClusterContext, state: RunState,
     'Only programs and settings go back. The data stays as it is now.',
     ...new Set(limits),
   )
-  const options = getRolloutOptions(
+  const options = await getRolloutOptions(
     ctx,
     members.map(({ node }) => node),
     accept,

@@ -82,7 +82,7 @@ async function gatherOptions(
   const accept = createRiskAcceptanceChecker(flags, by)
   const versions = [...new Set(servers.map(({ version }) => version))]
   const skips = versions.flatMap(from => checkVersionStep(from, to, accept)).slice(0, 1)
-  const rollout = getRolloutOptions(
+  const rollout = await getRolloutOptions(
     ctx,
     servers.map(({ node }) => node),
     accept,
@@ -119,9 +119,7 @@ async function gatherOptions(
       done.length > 0 && `Not touched, because on ${to} already: ${formatFullList(done)}.`,
       ...mergeByMember(servers, server => [
         ...findVersionStepNeeds(server, to).notes,
-        ...('archive' in request
-          ? describeArchiveUpgrade(server, to)
-          : ["dcosctl can't roll back what your command installs."]),
+        ...('archive' in request ? describeArchiveUpgrade(server, to) : describeCommandUpgrade(ctx, server)),
       ]),
     ),
   }
@@ -141,6 +139,18 @@ function mergeByMember(
   const notes = servers.flatMap(server => describe(server).map(note => ({ note, node: server.node })))
   return [...Map.groupBy(notes, ({ note }) => note)].map(([note, same]) =>
     same.length === servers.length ? note : `On ${formatFullList(same.map(({ node }) => node))}: ${note}`,
+  )
+}
+
+function describeCommandUpgrade(ctx: ClusterContext, { node, installation }: InspectedServer): readonly string[] {
+  const { dataDir, dataLogDir = dataDir } = getEnsembleMember(ctx, node)
+  const inside = [...new Set([dataDir, dataLogDir])].filter(
+    folder => installation && folder.startsWith(`${installation.home}/`),
+  )
+  return omitFalse(
+    inside.length > 0 &&
+      `The data is inside the installation. Your command must leave it at ${formatFullList(inside)}.`,
+    "dcosctl can't roll back what your command installs.",
   )
 }
 

@@ -53,6 +53,14 @@ export const memberMutations: readonly Mutation[] = [
     tests: [`${folder}/plans.test.ts`],
   },
   {
+    name: 'rollout/kept-data',
+    rule: 'A standalone server that comes back empty is not done.',
+    file: 'src/operations/members/checks.ts',
+    find: 'now >= BigInt(zxid)',
+    replace: 'true',
+    tests: [`${folder}/plans.test.ts`],
+  },
+  {
     name: 'rollout/data-loss',
     rule: 'A release that loses data is refused.',
     file: 'src/operations/members/version-steps.ts',

@@ -28,6 +28,7 @@ const every: { readonly [K in Check['ask']]: Extract<Check, { ask: K }> } = {
   'member-can-stop': { ask: 'member-can-stop', node: 'm1', isOutageAccepted: false },
   'members-serve': { ask: 'members-serve', members: masters, version: '3.4.14' },
   'members-can-upgrade': { ask: 'members-can-upgrade', to: '3.9.5', members: [{ node: 'm1' }] },
+  'server-kept-data': { ask: 'server-kept-data', node: 'm1', zxid: '0x1' },
   'member-has-snapshot': { ask: 'member-has-snapshot', node: 'm1' },
   'version-reads-data': { ask: 'version-reads-data', node: 'm1', version: '3.4.14' },
   'zookeeper-at-rest': { ask: 'zookeeper-at-rest', masters },

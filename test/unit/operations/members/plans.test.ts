@@ -151,6 +151,19 @@ test('the restart of a standalone server is an outage, accepted by name', async 
   expect(plan.accepted).toEqual([{ what: 'outage', by: 'ann', reason: 'x' }])
 })
 
+test('a standalone server that comes back empty is not done', async () => {
+  const { ctx, ask, member } = ensemble('3.8.6', 1)
+  Object.assign(member(1), { mode: 'standalone', zxid: '0xd7' })
+  const plan = await planMemberRestart(ctx, ['zk1'], { reason: 'x', accept: ['outage'] }, 'ann')
+  const last = listRollingParts(plan)[0]?.lanes[0]?.parts.at(-1)
+  const check = { ask: 'server-kept-data', node: 'zk1', zxid: '0xd7' } as const
+
+  expect(last).toMatchObject({ check })
+  expect(await ask(check)).toMatchObject({ well: true })
+  member(1).zxid = '0x6'
+  expect(await ask(check)).toMatchObject({ well: false, saw: 'it has started without its data, at zxid 0x6' })
+})
+
 describe('an upgrade', () => {
   test('checks, backs up and unpacks everywhere before the first stop', async () => {
     const plan = await planEnsembleUpgrade(ensemble().ctx, await fromArchive(), 'ann')
