@@ -33,8 +33,11 @@ export interface MemberWork {
   readonly node: NodeName
   /** The version that it must report afterwards, if that is known. */
   readonly version: string | undefined
-  /** What follows the check of the others, and ends with the restart. */
-  readonly parts: Parts
+  /** Steps that stop nothing. */
+  readonly before?: Parts
+  readonly gates?: readonly Gate<Check>[]
+  /** The step that stops the server. A resume repeats only the gates directly before it, so no other step is between. */
+  readonly restart: Step<Action> | undefined
   /** What follows once it serves again. */
   readonly afterwards?: Parts
 }
@@ -50,15 +53,17 @@ export const buildMemberRollout = (
     'members',
     'Members',
     { order: 'by-rank', atMost: 1, canaries: 0, soak: 0, budget: { failures: 0 }, patience: patience.cluster },
-    members.map(({ node, version, parts, afterwards = [] }) =>
+    members.map(({ node, version, before = [], gates = [], restart, afterwards = [] }) =>
       lane(node, [
+        ...before,
         gate(
           'can-stop',
           `${node} can stop: the others agree and are in sync`,
           { ask: 'member-can-stop', node, isOutageAccepted: isAccepted(accepted, outageRisk) },
           patience.cluster,
         ),
-        ...parts,
+        ...gates,
+        ...(restart ? [restart] : []),
         gate(
           'serves',
           `${node} serves${version === undefined ? '' : ` with ${version},`} and has caught up`,
@@ -129,7 +134,7 @@ export function buildMemberRestartPlan(
   const work = members.map(({ node, version }) => ({
     node,
     version,
-    parts: [step('restart', `Restart ${node}`, { do: 'restart-member', node })],
+    restart: step('restart', `Restart ${node}`, { do: 'restart-member', node }),
   }))
   return {
     ...buildCommonMemberPlanFields(options),

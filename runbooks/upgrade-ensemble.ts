@@ -149,7 +149,8 @@ function upgradeWork(
   return {
     node,
     version: to,
-    parts: [...(lines.length > 0 || logback ? [settings] : []), step('upgrade', `Upgrade ${node}`, upgrade)],
+    before: lines.length > 0 || logback ? [settings] : [],
+    restart: step('upgrade', `Upgrade ${node}`, upgrade),
     afterwards: lines.includes(trustEmptySnapshotLine) ? untrust : [],
   }
 }
@@ -196,13 +197,13 @@ export interface MemberRollback {
 
 export function buildEnsembleRollbackPlan(
   members: readonly MemberRollback[],
-  { run, notes }: { readonly run: string; readonly notes: readonly string[] },
+  { run, notes, warnings }: { readonly run: string } & Pick<EnsembleUpgradeOptions, 'notes' | 'warnings'>,
   options: MemberRolloutOptions,
 ): DcosPlan {
   const { cluster, patience } = options
   const work = members.map(({ node, lines, programs }): MemberWork => {
     const settings = lines.length > 0 ? [removeSettingsStep(node, lines)] : []
-    if (!programs) return { node, version: undefined, parts: settings }
+    if (!programs) return { node, version: undefined, before: settings, restart: undefined }
     const { version } = programs.to
     const reads = forbidOverride(
       `${version} would not start, or lose what it can't read`,
@@ -219,14 +220,15 @@ export function buildEnsembleRollbackPlan(
       programs,
     })
     // The old version ignores the settings, and the new one needs them until it is gone.
-    return { node, version, parts: [reads, back], afterwards: settings }
+    return { node, version, gates: [reads], restart: back, afterwards: settings }
   })
   const names = members.map(({ node }) => node)
   return {
     ...buildCommonMemberPlanFields(options),
     runbook: 'roll-back-ensemble',
     title: `Roll back ${formatFullList(names)} of ${cluster.name}`,
-    notes: [`This undoes the upgrade of run ${run}.`, ...notes, ...buildMemberRolloutNotes(options)],
+    notes: [`This undoes the upgrade of run ${run}.`, ...notes, ...warnings, ...buildMemberRolloutNotes(options)],
+    ...(warnings.length > 0 && { reportNotes: warnings }),
     stages: nonEmptyStages(
       stage('preflight', 'Check the hosts', [
         membersReadyGate(names, 0, patience),

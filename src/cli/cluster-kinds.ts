@@ -19,7 +19,7 @@ export interface FlagsWithRequiredClusterFeature {
 
 export const formatClusterKindsWithFeature = (needs: ClusterFeature | undefined): string =>
   [...new Set(listClusterKindsWithFeature(needs).map(({ plural }) => plural))].join(' and ') +
-  (needs === 'shell' ? ', over SSH' : '')
+  (needs === 'shell' || needs === 'member-hosts' ? ', over SSH' : '')
 
 /** @param what the command or flag that needs the shell */
 export const shellRequiredError = (cluster: string, what: string, ...next: readonly string[]): DcosctlError =>
@@ -39,7 +39,8 @@ export function assertClusterHasFeature(
 ): void {
   const kind = getClusterKindLabelsAndFeatures(file)
   if (listClusterKindsWithFeature(needs).includes(kind)) return
-  if (needs === 'shell') throw shellRequiredError(file.cluster.name, what, ...withoutShell)
+  if (needs === 'shell' || (needs === 'member-hosts' && kind.features.includes('plain-zookeeper')))
+    throw shellRequiredError(file.cluster.name, what, ...withoutShell)
   throw usageError(
     `${what} is for ${formatClusterKindsWithFeature(needs)}, and ${file.cluster.name} is ${kind.singular}.`,
   )

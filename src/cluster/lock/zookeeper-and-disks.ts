@@ -23,7 +23,7 @@ import {
 } from './acquire.ts'
 import { acquireDiskLock, adoptDiskLock, resumeDiskLock } from './disks/disk-lock.ts'
 import type { HeldLock } from './held-lock.ts'
-import { releaseLockWithNewSession } from './release.ts'
+import { hasRunReleasedDiskLock, releaseLockWithNewSession } from './release.ts'
 import {
   isLoginOrAclRefusal,
   isZookeeperDownError,
@@ -31,7 +31,7 @@ import {
   openLockSession,
   reopenLockSession,
 } from './session.ts'
-import { LockNotHeldError } from './zookeeper/errors.ts'
+import { ClusterLockedError, LockNotHeldError } from './zookeeper/errors.ts'
 
 export interface LockWithZookeeperSession {
   /**
@@ -110,7 +110,7 @@ export async function relockZookeeperAndDisks(
     ? undefined
     : await ignoreMissing(open(ctx, folder), error => isZookeeperDownError(error) || isAccessDenied(error))
   try {
-    const first = session && (await ignoreMissing(take(ctx, session, run), isLockAbsent))
+    const first = session && (await takeAfterEndedRun(ctx, () => ignoreMissing(take(ctx, session, run), isLockAbsent)))
     try {
       const disks = await takeOnDisks(ctx, { run, who: whoami(), ...toTokenFloor(first) })
       return combineLocks(ctx, run, { session, first }, disks)
@@ -121,6 +121,18 @@ export async function relockZookeeperAndDisks(
   } catch (error) {
     session?.detach() // Don't close the session: it may belong to a process that is still running.
     throw error
+  }
+}
+
+/** A run that ended while ZooKeeper was down has left its lock there. It could not be released while ours is on the disks. */
+async function takeAfterEndedRun<T>(ctx: ClusterContext, take: () => Promise<T>): Promise<T> {
+  try {
+    return await take()
+  } catch (error) {
+    const other = error instanceof ClusterLockedError ? error.claim?.run : undefined
+    if (other === undefined || !(await hasRunReleasedDiskLock(ctx, other))) throw error
+    if (!(await releaseLockWithNewSession(ctx, other))) throw error
+    return take()
   }
 }
 
@@ -184,6 +196,7 @@ async function releaseInZookeeper(ctx: ClusterContext, run: string, { session, f
   try {
     if (first) return await first.release('ended')
     await session?.close()
+    if (!session && (await isZookeeperStoppedOnMajority(ctx))) throw new OperationError('it does not run')
     if (!(await releaseLockWithNewSession(ctx, run))) throw new OperationError('it does not answer')
   } catch (error) {
     // The restored data has the lock, but this account can't log in to remove it. Nothing is left to do for it.

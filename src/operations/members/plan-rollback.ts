@@ -1,8 +1,9 @@
 // Plans the way back from an ensemble's upgrade, from that run's journal.
 import { buildEnsembleRollbackPlan, type MemberRollback } from '../../../runbooks/upgrade-ensemble.ts'
 import { refusedError } from '../../base/errors.ts'
+import { formatFullList } from '../../base/text/format-list.ts'
 import { formatOutputTail } from '../../clients/ssh/errors.ts'
-import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import type { RunState } from '../../engine/state.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import { type DcosPlan, parsePlan } from '../../plan/dcos-plan.ts'
@@ -45,7 +46,7 @@ export async function planEnsembleRollback(ctx: ClusterContext, state: RunState,
     throw refusedError(`Run ${run} is not an upgrade of this ensemble.`, 'see all runs:  dcosctl run list')
   if (plan.madeFrom.archive === null)
     throw refusedError(
-      `Run ${run} has installed ${plan.madeFrom.to} with your command, so dcosctl has not kept the old programs.`,
+      `Run ${run} has used your install command, so dcosctl has not kept the old programs.`,
       'install them again on one member at a time, and then:  dcosctl node restart MEMBER',
     )
   const changed = listChangedMembers(plan, state)
@@ -94,12 +95,19 @@ export async function planEnsembleRollback(ctx: ClusterContext, state: RunState,
     'Only programs and settings go back. The data stays as it is now.',
     ...new Set(limits),
   )
+  const { to } = plan.madeFrom
+  const untouched = listMasterNames(ctx).filter(name => !changed.some(({ node }) => node === name))
+  const ahead = (await sortMembersByRole(ctx, untouched)).flatMap(({ node, version }) => (version === to ? [node] : []))
+  const warnings = omitFalse(
+    ahead.length > 0 &&
+      `Still on ${to}, from an earlier run: ${formatFullList(ahead)}. Find that run with \`dcosctl run list\`, and roll it back by its name.`,
+  )
   const options = await getRolloutOptions(
     ctx,
     members.map(({ node }) => node),
     accept,
   )
-  return addMemberTimeEstimate(buildEnsembleRollbackPlan(members, { run, notes }, options))
+  return addMemberTimeEstimate(buildEnsembleRollbackPlan(members, { run, notes, warnings }, options))
 }
 
 async function assertCanSwitch(ctx: ClusterContext, node: NodeName, programs: ProgramSwitch): Promise<void> {

@@ -128,7 +128,15 @@ async function gatherOptions(
 const inspectOrRefuse = (ctx: ClusterContext, node: NodeName): Promise<InspectedServer> =>
   inspectServer(ctx, node).catch((cause: unknown) => {
     const what = `An upgrade needs every member: ${errorMessage(cause).replace(/\.$/, '')}.`
-    throw new DcosctlError('REFUSED', { what, state: 'Nothing was changed.', next: ['see why:  dcosctl check'], cause })
+    throw new DcosctlError('REFUSED', {
+      what,
+      state: 'Nothing was changed.',
+      next: [
+        'see why:  dcosctl check',
+        `if an installation has left it broken, repair and start it by hand first:  dcosctl node exec ${node} --sudo -- '…'`,
+      ],
+      cause,
+    })
   })
 
 /** The plan prints the steps of one member, so the notes say on which members each difference is. */
@@ -171,7 +179,7 @@ function warnOfOldFolderInUse(server: InspectedServer, to: string): readonly str
   const names = isLink ? server.findMentions(from.folder) : []
   return omitFalse(
     names.length > 0 &&
-      `Don't delete ${from.folder} afterwards: it is named in ${formatFullList(names)}. First write ${home} there, also in the cluster file, and restart.`,
+      `Don't delete ${from.folder} afterwards: it is named in ${formatFullList(names)}. First write ${home} there and wherever the cluster file has that folder, and restart.`,
   )
 }
 

@@ -50,7 +50,7 @@ asOwnerOf() {
   [ -z "$theirs" ] || refuse "$1 belongs to root, but others can write to \${theirs%/.}; give both to one user"
 }
 real=$(readlink -f "$home") && [ -d "$real" ] || refuse "$home is no folder"
-asOwnerOf "$real" "$real/lib" "$real/bin"
+asOwnerOf "$real" "$real/lib" "$real/bin" "$old/lib" "$old/bin" "$old" "$new/lib" "$new/bin" "$new"
 owner=$as
 `
 
@@ -91,6 +91,8 @@ for path in ${kept.map(shellQuote).join(' ')}; do
   inside=$(readlink -m "$path") && inside=\${inside#"$real"/}
   ! isProgram "\${inside%%/*}" || refuse "$path is among the programs, which are replaced"
 done
+room=$(du -skc "$real/lib" "$real/docs" 2>/dev/null | awk 'END { print 2 * $1 + 30000 }')
+[ "$(df -Pk "$real" | awk 'NR == 2 { print $4 }')" -ge "$room" ] || refuse "the disk of $real needs $((room / 1024)) MiB free"
 if $isLink; then
   [ "$real" = "$old" ] || refuse "$home leads to $real, not to $old"
   [ "$new" != "$old" ] || refuse "$old holds $from, but has the name for $to"
@@ -102,7 +104,7 @@ fi
 ${asOwner(programs, checkMovesScript)} || exit
 `
 
-/** Reads the archive from stdin. The jars and scripts that the operator has added go along. */
+/** Reads the archive from stdin. */
 const unpackScript = `
 mkdir -p "$new"
 if $isLink; then : >"$new/$ours"; else setState "$from"; rm -rf "$old"; fi
@@ -114,11 +116,6 @@ tar -xzf - -C "$work" --no-same-owner --no-same-permissions
 set -- "$work"/*/
 hasJarOf "$1" "$to" || refuse "the archive has no jar of $to"
 mkdir -p "$1/bin" "$1/lib"
-for path in "$home"/lib/* "$home"/bin/*; do
-  name=\${path#"$home"/}
-  case $name in lib/*) isOwnJar "\${name#lib/}" ;; bin/zk*) false ;; esac && isThere "$path" && ! isThere "$1/$name" || continue
-  cp -a "$path" "$1/$name"
-done
 removePrograms "$new"
 movePrograms "$1" "$new"
 sync`
@@ -172,11 +169,23 @@ fi || refuse "the programs of $to are not in $new"`,
 )} || exit
 `
 
+/** The jars and scripts that the operator has added go along, in both directions. */
+const copyOwnScript = `
+for path in "$home"/lib/* "$home"/bin/*; do
+  name=\${path#"$home"/}
+  case $name in lib/*) isOwnJar "\${name#lib/}" ;; bin/zk*) false ;; esac || continue
+  isThere "$path" && [ -d "$new/\${name%/*}" ] && ! isThere "$new/$name" || continue
+  rm -rf "$new/.dcosctl-copy"
+  cp -a "$path" "$new/.dcosctl-copy"
+  sync
+  mv -T "$new/.dcosctl-copy" "$new/$name"
+done`
+
 /**
  * Moves settings and data to the new folder, and leaves links to them, since zoo.cfg may name the old one. Meanwhile
  * `lib` is aside: a server that started without its data would begin empty.
  */
-const carryOverScript = `
+const carryOverScript = `${copyOwnScript}
 inUse=$(readlink -f "$home")
 [ ! -d "$inUse/lib" ] || mv -T "$inUse/lib" "$inUse/$aside"
 for path in "$old"/* "$old"/.[!.]*; do
@@ -195,7 +204,7 @@ for folder in "$old" "$new"; do [ ! -d "$folder/$aside" ] || mv -T "$folder/$asi
 
 /** The state names the version whose programs are in the folder, so that two versions are never mixed there. */
 const exchangeScript = `
-if [ "$(cat "$state")" != "$to" ]; then
+if [ "$(cat "$state")" != "$to" ]; then${copyOwnScript}
   mkdir -p "$old"
   movePrograms "$home" "$old"
   setState "$to"

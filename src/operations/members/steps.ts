@@ -51,11 +51,26 @@ function getServer(ctx: ClusterContext, node: NodeName): ServerToRestart {
 const hasScriptStarted = async (ctx: ClusterContext, node: NodeName, stepContext: StepContext): Promise<boolean> =>
   !['absent', 'claimed'].includes((await probeNodeScriptState(ctx, node, stepContext)).state)
 
+/** Runs a script that stops the server. `mask` hides secrets in its output. */
+async function runRestartScript(
+  ctx: ClusterContext,
+  script: { readonly node: NodeName; readonly script: string; readonly says: string },
+  stepContext: StepContext,
+  mask = (line: string): string => line,
+): Promise<void> {
+  const ended = await runOrReattachNodeScript(ctx, script, { ...stepContext, log: line => stepContext.log(mask(line)) })
+  if (ended.state === 'ended' && ended.exit === 0) return
+  if (ended.state === 'lost')
+    throw new OperationError(`${ended.why}, so ZooKeeper may be down on ${script.node}. A resume repeats the step`)
+  const output = formatLastScriptOutput({ ...ended, tail: ended.tail.map(mask) })
+  throw new OperationError(`${describeScriptFailure(script.says, ended)}.${output}`)
+}
+
 export const restartMemberHandler: ActionHandler<'restart-member'> = {
   probe: probeNodeScript,
   async perform({ node }, ctx, stepContext) {
     const server = getServer(ctx, node)
-    await runNodeScriptOrThrow(ctx, { node, script: buildRestartScript(server), says: 'restart' }, stepContext)
+    await runRestartScript(ctx, { node, script: buildRestartScript(server), says: 'restart' }, stepContext)
     return `${server.unit} was restarted`
   },
 }
@@ -65,7 +80,7 @@ export const switchProgramsHandler: ActionHandler<'switch-programs'> = {
   async perform({ node, programs }, ctx, stepContext) {
     const script =
       buildBeforeSwitchScript(programs) + buildRestartScript(getServer(ctx, node), buildSwitchScript(programs))
-    await runNodeScriptOrThrow(ctx, { node, script, says: `switch to ${programs.to.version}` }, stepContext)
+    await runRestartScript(ctx, { node, script, says: `switch to ${programs.to.version}` }, stepContext)
     return `${programs.home} holds ${programs.to.version}`
   },
 }
@@ -83,16 +98,8 @@ export const runInstallCommandHandler: ActionHandler<'run-install-command'> = {
     }
     const hidden = secrets.flatMap(({ value }) => value.split(/\r?\n/)).filter(line => line.trim() !== '')
     const mask = (line: string) => hidden.reduce((text, secret) => text.replaceAll(secret, '***'), line)
-    const says = 'installation'
     const script = buildInstallCommandScript(getServer(ctx, node), command, from, to)
-    const ended = await runOrReattachNodeScript(
-      ctx,
-      { node, script, says },
-      { ...stepContext, log: line => stepContext.log(mask(line)) },
-    )
-    const output = formatLastScriptOutput({ ...ended, tail: ended.tail.map(mask) })
-    if (ended.state !== 'ended' || ended.exit !== 0)
-      throw new OperationError(`${describeScriptFailure(says, ended)}.${output}`)
+    await runRestartScript(ctx, { node, script, says: 'installation' }, stepContext, mask)
     // As a failed step, and not at the gate, it is tried again by a resume.
     const ask = () => fetchZookeeperState(ctx, node).catch(() => undefined)
     const state = await pollUntil(startSeconds, ask, answer => answer !== undefined || stepContext.signal.aborted)

@@ -77,7 +77,8 @@ export function findVersionStepNeeds(facts: ServerFacts, to: string): VersionSte
 
   const settings: readonly (readonly [isNeeded: boolean, line: string, why: string])[] = [
     [
-      reaches('3.5.0') && !facts.hasSnapshot && !isOn('snapshot.trust.empty'),
+      // An abandoned run may have set it, and then this one removes it.
+      reaches('3.5.0') && (!facts.hasSnapshot || isOn('snapshot.trust.empty')),
       trustEmptySnapshotLine,
       `${to} does not start from logs without a snapshot; it is removed once there is one`,
     ],

@@ -8,6 +8,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFin
 import { planBackupByMethod } from '../../../../src/backup/create/backup-method.ts'
 import { takeBackupHandler } from '../../../../src/backup/create/take-backup.ts'
 import { formatBackupDetails } from '../../../../src/backup/read/report.ts'
+import { PortClosedError } from '../../../../src/clients/ssh/errors.ts'
 import type { Host } from '../../../../src/clients/ssh/host.ts'
 import { opCodes, writeAcl } from '../../../../src/clients/zookeeper/batch/protocol.ts'
 import { ZookeeperTlsError } from '../../../../src/clients/zookeeper/session/errors.ts'
@@ -127,6 +128,32 @@ async function takeBackup(ctx: ClusterContext, plan: DcosPlan) {
   for await (const entry of (await getBackupCatalog(ctx)).newestFirst()) if (entry.is === 'whole') return entry
   throw new Error('there is no backup')
 }
+
+describe('while a standalone server is down', unless(securedUnavailable), () => {
+  const open = useServer([])
+
+  test('a run ends and the next one begins without it, and that one removes the lock that was left', async () => {
+    const up = open()
+    const connect = () => Promise.reject(new PortClosedError('zk1', { what: 'nothing listens' }))
+    const down = {
+      ...up,
+      hosts: { ...up.hosts, host: async (name: string) => ({ ...(await up.hosts.host(name)), connect }) },
+    }
+    const plan = { ...restorePlan(up, 'changing-without-zookeeper'), runbook: 'restart-members' }
+    const [first, second] = [scratch(), scratch()]
+    const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
+    const paused = await lockZookeeperAndDisks(up, plan, backupRun, first)
+    await paused.lock.release('waits')
+    await paused.session?.close()
+
+    await (await relockZookeeperAndDisks(down, first, backupRun, 'resume', false, plan)).lock.release('ended')
+    await (await lockZookeeperAndDisks(down, plan, restoreRun, second)).lock.release('waits')
+    expect(warn).toHaveBeenCalledWith(expect.stringContaining('may still hold its lock in ZooKeeper: it does not run'))
+    await (await relockZookeeperAndDisks(up, second, restoreRun, 'resume', false, plan)).lock.release('ended')
+
+    await expect(refuseWhileRunIsActiveOrPaused(up)).resolves.toBeUndefined()
+  })
+})
 
 describe('where only a SASL user may write below /', unless(securedUnavailable), () => {
   const open = useServer([])

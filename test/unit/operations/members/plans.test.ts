@@ -5,12 +5,13 @@ import { getEnsembleMember } from '../../../../src/cluster/context/ensemble-kind
 import { getRunningStepHints } from '../../../../src/cluster/context/step-advice.ts'
 import { verifyMemberIdentity } from '../../../../src/cluster/ensemble/identity.ts'
 import type { RunEvent } from '../../../../src/engine/events.ts'
+import { listRemainingParts } from '../../../../src/engine/resume-point.ts'
 import { replayRunEvents } from '../../../../src/engine/state.ts'
 import { chooseNextMember } from '../../../../src/operations/members/order.ts'
 import { planMemberRestart } from '../../../../src/operations/members/plan-restart.ts'
 import { planEnsembleRollback } from '../../../../src/operations/members/plan-rollback.ts'
 import { planEnsembleRehearsal, planEnsembleUpgrade } from '../../../../src/operations/members/plan-upgrade.ts'
-import { runInstallCommandHandler } from '../../../../src/operations/members/steps.ts'
+import { restartMemberHandler, runInstallCommandHandler } from '../../../../src/operations/members/steps.ts'
 import type { Check } from '../../../../src/plan/checks.ts'
 import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
 import { listRollingParts } from '../../../../src/plan/estimate.ts'
@@ -187,8 +188,26 @@ describe('an upgrade', () => {
 
     const plan = await planEnsembleUpgrade(ctx, await fromArchive('3.5.10'), 'ann')
 
-    expect(lanesOf(plan).at(-1)).toBe('zk1: can-stop settings upgrade serves has-snapshot remove-settings')
-    expect(formatPlan(plan)).toMatch(/Steps for zk1:\n.*\n.*Configure zk1\n +add snapshot.trust.empty=true/s)
+    expect(lanesOf(plan).at(-1)).toBe('zk1: settings can-stop upgrade serves has-snapshot remove-settings')
+    expect(formatPlan(plan)).toMatch(/Steps for zk1:\n +> Configure zk1\n +add snapshot.trust.empty=true/s)
+  })
+
+  test('asks the others again when it resumes after the settings', async () => {
+    const plan = await planEnsembleUpgrade(ensemble('3.4.14').ctx, await fromArchive('3.5.10'), 'ann')
+    const part = 'members/zk2/settings'
+    const state =
+      replayRunEvents([
+        { event: 'run-started', run: 'r1', plan, by: { user: 'ann', host: 'h', pid: 1, token: 1 } },
+        { event: 'step-started', part },
+        { event: 'step-finished', part, found: 'absent', evidence: '' },
+      ]) ?? expect.unreachable()
+
+    const left = listRemainingParts(listRollingParts(plan).at(-1)?.lanes[0]?.parts ?? [], {
+      state,
+      underWay: new Set(),
+    })
+
+    expect(left.slice(0, 2).map(({ id }) => id)).toEqual(['members/zk2/can-stop', 'members/zk2/upgrade'])
   })
 
   test('leaves out the members that have the version, and only checks if all have it', async () => {
@@ -337,6 +356,16 @@ test('an install command that ends with 0 and has installed nothing is a failed 
   expect(await perform()).toBe('the command has ended with exit 0')
 })
 
+test('a restart that a reboot has cut off says so', async () => {
+  const { ctx, steps } = ensemble()
+  steps.becomes = { exit: 0, output: '', ends: 'cut-off' }
+  const stepContext = { run: 'r', part: 'p', attempt: 1, token: 1, signal: new AbortController().signal, log: () => {} }
+
+  await expect(restartMemberHandler.perform({ do: 'restart-member', node: 'zk1' }, ctx, stepContext)).rejects.toThrow(
+    'the node restarted while the step was running, so ZooKeeper may be down on zk1',
+  )
+})
+
 test('the advice for a step that hangs says that ZooKeeper is stopped', () => {
   expect(getRunningStepHints({ node: 'zk1', run: 'r', part: 'members/zk1/upgrade' })[1]).toContain(
     'ZooKeeper on zk1 is stopped until then',
@@ -400,6 +429,14 @@ describe('a rollback', () => {
     member(3).answer = script =>
       script.includes('are not in') ? { exit: 8, stdout: '', stderr: 'they are gone' } : undefined
     await expect(plan()).rejects.toThrow("zk3 can't be rolled back: they are gone")
+  })
+
+  test('says which members an earlier run has upgraded', async () => {
+    const { plan, member } = await paused()
+
+    expect((await plan()).reportNotes).toBeUndefined()
+    member(1).version = '3.9.5'
+    expect((await plan()).reportNotes).toEqual([expect.stringContaining('Still on 3.9.5, from an earlier run: zk1.')])
   })
 
   test('leaves out a member that is back, and refuses one that has gone further', async () => {

@@ -1,5 +1,5 @@
 // Unpacking and switching programs in real folders, also when that is cut off at any move.
-// @module-tag slow
+// @module-tag heavy
 import { execFileSync } from 'node:child_process'
 import {
   chmodSync,
@@ -131,6 +131,24 @@ describe.each(['link', 'folder'] as const)('a %s', layout => {
     expect(listAll(opt)).toEqual(before)
   })
 
+  test('takes a jar back that was added after the upgrade', async () => {
+    const { home, unpack, switchTo } = await installation(layout)
+    unpack()
+    switchTo('3.9.5')
+    writeFiles(home, { 'lib/exporter.jar': 'later' })
+
+    expect(switchTo('3.8.6')).toEqual(ok)
+    expect(readFileSync(join(home, 'lib/exporter.jar'), 'utf8')).toBe('later')
+  })
+
+  test('is not switched by root to a folder that others can write to', async () => {
+    const { forth, unpack, switchTo } = await installation(layout)
+    unpack()
+    chmodSync(forth.to.folder, 0o777)
+
+    expect(switchTo('3.9.5').said).toContain(`others can write to ${forth.to.folder}`)
+  })
+
   test('is not switched to programs that have vanished', async () => {
     const { home, forth, unpack, switchTo } = await installation(layout)
     unpack()
@@ -177,6 +195,10 @@ describe('an installation is refused', () => {
     const { home, check } = await installation('folder')
 
     expect(check([`${home}/bin/../lib/data`]).said).toContain('is among the programs')
+  })
+
+  test('on a full disk', async () => {
+    expect((await installation('link', { df: 'echo; echo disk 9 9 2048' })).check().said).toMatch(/needs \d+ MiB free/)
   })
 
   test('that a package has installed', async () => {

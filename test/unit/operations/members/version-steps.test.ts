@@ -60,6 +60,9 @@ describe('from 3.4', () => {
 
   test('logs without a snapshot are trusted', () => {
     expect(needs('3.4.14', '3.5.10', { hasSnapshot: false }).lines).toContain('snapshot.trust.empty=true')
+    expect(needs('3.4.14', '3.5.10', {}, { 'snapshot.trust.empty': 'true' }).lines).toContain(
+      'snapshot.trust.empty=true',
+    )
     expect(needs('3.5.10', '3.8.6', { hasSnapshot: false }).lines).toEqual([])
   })
 
