@@ -8,6 +8,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFin
 import { planBackupByMethod } from '../../../../src/backup/create/backup-method.ts'
 import { takeBackupHandler } from '../../../../src/backup/create/take-backup.ts'
 import { formatBackupDetails } from '../../../../src/backup/read/report.ts'
+import { OperationError } from '../../../../src/base/errors.ts'
 import { PortClosedError } from '../../../../src/clients/ssh/errors.ts'
 import type { Host } from '../../../../src/clients/ssh/host.ts'
 import { opCodes, writeAcl } from '../../../../src/clients/zookeeper/batch/protocol.ts'
@@ -324,12 +325,20 @@ describe('where SASL is required', unless(securedUnavailable), () => {
     expect(await ask(open(asKafka), 0)).toMatchObject({ well: false, saw: expect.stringContaining('1 deleted since') })
   })
 
-  test('without a login, nobody takes Kafka for stopped', async () => {
+  test('without a login and without the files, nobody takes Kafka for stopped', async () => {
     const applications = [{ id: 'kafka', name: 'Kafka', roots: ['/'], startCounters: [], mayBeUnreadable: true }]
     const ask = (ctx: ClusterContext) =>
       applicationsStoppedCheck({ ask: 'applications-stopped', applications }, ctx, contextOf().signal)
 
-    expect(await ask(open())).toMatchObject({ well: false, remedy: expect.stringContaining('then ZooKeeper') })
+    const blind = open()
+    const stream = () => Promise.reject(new OperationError('the files are unreadable'))
+    const host = async (name: string) => ({ ...(await blind.hosts.host(name)), stream })
+
+    expect(await ask({ ...blind, hosts: { ...blind.hosts, host } })).toMatchObject({
+      well: false,
+      remedy: expect.stringContaining('then ZooKeeper'),
+    })
+    expect(await ask(open())).toMatchObject({ well: true })
     expect(await ask(open(asKafka))).toMatchObject({ well: true })
   })
 
