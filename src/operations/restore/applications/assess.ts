@@ -211,7 +211,7 @@ function askWhetherStopped(
   return [
     {
       name: getIsStoppedRiskName(id),
-      description: `Is ${name} stopped? ZooKeeper no longer knows who uses ${formatRoots(unseen)}.${then}`,
+      description: `Is ${name} stopped? ZooKeeper does not show who uses ${formatRoots(unseen)}.${then}`,
       next: [`stop ${name} on all its servers, then add:  --accept ${getIsStoppedRiskName(id)}`],
     },
   ]
