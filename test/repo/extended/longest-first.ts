@@ -7,6 +7,7 @@ export const longestFiles: readonly string[] = [
   'test/e2e/on-call-upgrades.test.ts',
   'test/e2e/ensemble-versions.test.ts',
   'test/e2e/ensemble-trouble.test.ts',
+  'test/e2e/ensemble-upgrade-trouble.test.ts',
   'test/e2e/diagnosis.test.ts',
   'test/e2e/on-call.test.ts',
   'test/e2e/diverged-members.test.ts',
