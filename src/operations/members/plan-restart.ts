@@ -48,10 +48,17 @@ export async function getRolloutOptions(
   }
 }
 
+/** The time to stop and start a server with a small tree. */
+const usualRestartSeconds = 10
+
 /** Only the restarts take a time worth telling. */
-export async function addMemberTimeEstimate(plan: DcosPlan): Promise<DcosPlan> {
+export async function addMemberTimeEstimate(plan: DcosPlan, { patience }: MemberRolloutOptions): Promise<DcosPlan> {
   const { estimates = [] } = await addTimeEstimates(plan)
-  return { ...plan, estimates: estimates.filter(({ of }) => of === 'members') }
+  const guess = { each: usualRestartSeconds + patience.master.steady }
+  return {
+    ...plan,
+    estimates: estimates.flatMap(each => (each.of === 'members' ? [{ ...each, ...(!each.run && guess) }] : [])),
+  }
 }
 
 /** @throws DcosctlError REFUSED */
@@ -66,5 +73,6 @@ export async function planMemberRestart(
   const options = await getRolloutOptions(ctx, names, createRiskAcceptanceChecker(flags, by))
   return addMemberTimeEstimate(
     buildMemberRestartPlan(members, [`Reason: ${flags.reason}`, describeRoles(members)], options),
+    options,
   )
 }

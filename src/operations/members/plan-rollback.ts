@@ -107,7 +107,7 @@ export async function planEnsembleRollback(ctx: ClusterContext, state: RunState,
     members.map(({ node }) => node),
     accept,
   )
-  return addMemberTimeEstimate(buildEnsembleRollbackPlan(members, { run, notes, warnings }, options))
+  return addMemberTimeEstimate(buildEnsembleRollbackPlan(members, { run, notes, warnings }, options), options)
 }
 
 async function assertCanSwitch(ctx: ClusterContext, node: NodeName, programs: ProgramSwitch): Promise<void> {

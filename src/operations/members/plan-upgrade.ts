@@ -53,7 +53,7 @@ export async function planEnsembleUpgrade(
   )
   // Without their stage's prefix, which they get again.
   const backupParts = (backup.stages.at(-1)?.parts ?? []).map(part => ({ ...part, id: basename(part.id) }))
-  const plan = await addMemberTimeEstimate(buildEnsembleUpgradePlan(options, backupParts))
+  const plan = await addMemberTimeEstimate(buildEnsembleUpgradePlan(options, backupParts), options)
   return addSigningKeyNoteToPlan(ctx, { ...plan, madeFrom })
 }
 

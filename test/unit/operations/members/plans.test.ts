@@ -179,6 +179,7 @@ describe('an upgrade', () => {
     ])
     expect(lanesOf(plan)).toEqual(['zk2', 'zk3', 'zk1'].map(node => `${node}: can-stop upgrade serves`))
     expect(formatPlan(plan)).toContain('the link /opt/zk gets the target /opt/apache-zookeeper-3.9.5-bin')
+    expect(plan.estimates).toEqual([{ of: 'members', nodes: 3, each: 20 }])
     expect(formatPlan(plan)).toContain('Your jars are kept: agent.jar.')
   })
 
