@@ -889,6 +889,11 @@
   .script.sha256: string
   .script.to: string
   .script.url: string
+<check server-kept-data>:
+  .: object
+  .ask: '"server-kept-data"'
+  .node: string
+  .zxid: string
 <check service-answers>:
   .: object
   .answers: boolean
@@ -1173,9 +1178,9 @@
     members-can-upgrade> | <check members-ready> | <check members-serve> | <check no-deployments> | <check
     no-running-step> | <check node-is-well> | <check one-mesos-leader> | <check one-version> | <check operator-agrees> |
     <check others-are-well> | <check others-can-fill> | <check plans-complete> | <check ready-for-swap> | <check
-    registrar-recovered> | <check restored-data-serves> | <check script-reachable> | <check service-answers> | <check
-    store-writable> | <check subtree-as-backup> | <check version-reads-data> | <check zookeeper-at-rest> | <check
-    zookeeper-quorum> | object
+    registrar-recovered> | <check restored-data-serves> | <check script-reachable> | <check server-kept-data> | <check
+    service-answers> | <check store-writable> | <check subtree-as-backup> | <check version-reads-data> | <check
+    zookeeper-at-rest> | <check zookeeper-quorum> | object
   .check.ask: string
   .id: string
   .kind: '"gate"'

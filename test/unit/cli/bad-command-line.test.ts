@@ -93,7 +93,9 @@ test.each([
 ])('%j is refused by name', async (args, says) => expectUsage(args, [says]))
 
 test.each([
-  ['dcosctl node restart', ['node', 'restart', 'zk1', '--reason', 'test', '--plan']],
+  ['dcosctl node drain', ['node', 'drain', 'zk1', '--reason', 'test', '--plan']],
+  ['--service', ['node', 'restart', 'zk1', '--service', 'zookeeper', '--plan']],
+  ['--script-url', ['upgrade', '--script-url', 'http://127.0.0.1/x.sh', '--plan']],
   ['dcosctl apps lint', ['apps', 'lint', '--live']],
   ['--agents', ['node', 'logs', '--agents', '--unit', 'zookeeper']],
 ])('%s is refused for an ensemble in one sentence', async (what, args) => {

@@ -197,6 +197,7 @@ export function observed(seen: Seen): HealthCheckDataSource {
     ctx: fakeContext({ masters: 5 }).ctx,
     masters,
     servers: async () => ofEach({ mode: 'follower', zxid: 1n, version: '3.4.14', znodes: Number(mntr.zk_znode_count) }),
+    lockHolder: async () => undefined,
     memberHosts: async () => [],
     zookeeper: async () => ofEach(parseMntr(text.join(''))),
     mesos: async () => ofEach(metrics),
