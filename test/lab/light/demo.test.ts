@@ -16,9 +16,10 @@ test('the demo of ZooKeeper tells its story in the light lab', unless(lightLabUn
   onTestFinished(() => down(dir).then(() => rmSync(dir, { recursive: true })))
   const demo = [process.execPath, join(repository, 'test/lab/demo.ts'), '--light', '--zookeeper', '--dir', dir] as const
 
-  const { exit, stdout, stderr } = await command(demo, { seconds: 120 })
+  const { exit, stdout, stderr } = await command(demo, { seconds: 180 })
 
   expect(exit, stdout + stderr).toBe(0)
+  expect(stdout).toMatch(/versions now: +3.9.5, 3.9.5, 3.9.5\n.*changes of the leader: +1\n/s)
   expect(stdout).toMatch(/Created \/load\/queue\/item-0*[1-9]/)
   expect((await command(['pgrep', '--full', dir], { seconds: 10 })).stdout).toBe('')
 })

@@ -22,6 +22,8 @@ mkdir -p dev etc/apt etc/default etc/ssh etc/systemd/system home opt/lab/bin opt
   proc/sys/kernel/random proc/net proc/self root run/sshd run/lock tmp var/{cache,empty,lib,log,tmp}
 chmod 1777 proc tmp var/tmp
 chmod 700 root
+rm -f etc/mtab
+echo '/dev/root / ext4 rw 0 0' | tee proc/self/mounts >etc/mtab
 
 # Without the privilege to make devices we have that to mount the machine's.
 if mknod -m 666 dev/null c 1 3 2>/dev/null; then

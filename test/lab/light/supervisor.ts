@@ -104,7 +104,10 @@ class Supervisor {
     const roots = this.#nodes.map(({ root }) => root)
     writeMachine(roots)
     forgetEnded(roots)
-    for (const { systemd } of this.#nodes) writeJavaProcesses(systemd)
+    for (const { systemd, root, spec } of this.#nodes) {
+      writeJavaProcesses(systemd)
+      writeConnections(root, spec.address)
+    }
   }
 
   #describe(nodes: readonly NodeSpec[], bootstrapUrl: string): LabDescription {
