@@ -29,7 +29,7 @@ export interface Site {
   close(): Promise<void>
 }
 
-export async function openSite(hosts: number, { withinSeconds = 90 } = {}): Promise<Site> {
+export async function openSite(hosts: number, { withinSeconds = 90, steadySeconds = 0 } = {}): Promise<Site> {
   const root = mkdtempSync(join(tmpdir(), 'dcosctl-ensemble-'))
   const [store, auth] = [join(root, 'store'), join(root, 'auth')]
   mkdirSync(store)
@@ -53,7 +53,7 @@ export async function openSite(hosts: number, { withinSeconds = 90 } = {}): Prom
     zookeeper: { sessionTimeout: '8s', auth: { file: auth } },
     // The disks are those of this machine.
     checks: { limits: { 'disk-space': 0 } },
-    patience: { cluster: limit, master: limit },
+    patience: { cluster: limit, master: { ...limit, steady: `${steadySeconds}s` } },
   }
   return {
     lab,

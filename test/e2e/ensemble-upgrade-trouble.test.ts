@@ -15,7 +15,15 @@ import { servedChildren, writeTo } from '../lab/load/load.ts'
 import { create, remove } from '../lab/load/writer.ts'
 import { unless } from '../utils/needs.ts'
 import { openSite, restoreAll, type Site, succeeds } from './ensemble-site.ts'
-import { archiveFlags, confirm, expectNoHarm, expectRounds, unwrap, upgradeTo } from './ensemble-upgrades.ts'
+import {
+  archiveFlags,
+  confirm,
+  expectNoHarm,
+  expectRounds,
+  steadySeconds,
+  unwrap,
+  upgradeTo,
+} from './ensemble-upgrades.ts'
 import type { Operator, Typed } from './operator.ts'
 import { all, drive, untilTold } from './run-story.ts'
 import { suggestionsIn } from './suggestions.ts'
@@ -29,7 +37,7 @@ describe('an upgrade in trouble', unless(labUnavailable({ s3: false })), () => {
   let counter: Counter
 
   beforeAll(async () => {
-    site = await openSite(4, { withinSeconds: 30 })
+    site = await openSite(4, { withinSeconds: 30, steadySeconds })
     ensemble = await startEnsemble(
       site.lab,
       ['zk1', 'zk2', 'zk3'],

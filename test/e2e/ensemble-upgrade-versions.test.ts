@@ -13,7 +13,7 @@ import { type Ensemble, startEnsemble } from '../lab/ensemble/ensemble.ts'
 import { labUnavailable } from '../lab/lab.ts'
 import { unless } from '../utils/needs.ts'
 import { openSite, type Site, succeeds } from './ensemble-site.ts'
-import { archiveFlags, confirm, expectNoHarm, expectRounds, upgradeTo } from './ensemble-upgrades.ts'
+import { archiveFlags, confirm, expectNoHarm, expectRounds, steadySeconds, upgradeTo } from './ensemble-upgrades.ts'
 import { onNode } from './lab-cluster.ts'
 import type { Operator } from './operator.ts'
 
@@ -26,7 +26,7 @@ describe('an ensemble of four layouts', unless(labUnavailable({ s3: false })), (
   let counter: Counter
 
   beforeAll(async () => {
-    site = await openSite(4)
+    site = await openSite(4, { steadySeconds })
     ensemble = await startEnsemble(
       site.lab,
       ['zk1', 'zk2', 'zk3', 'zk4'],

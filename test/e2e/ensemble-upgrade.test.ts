@@ -6,14 +6,14 @@ import { startEnsemble } from '../lab/ensemble/ensemble.ts'
 import { labUnavailable } from '../lab/lab.ts'
 import { unless } from '../utils/needs.ts'
 import { openSite, succeeds } from './ensemble-site.ts'
-import { expectRounds, upgradeTo } from './ensemble-upgrades.ts'
+import { expectRounds, steadySeconds, upgradeTo } from './ensemble-upgrades.ts'
 import { onNode } from './lab-cluster.ts'
 
 test('from 3.8.6 to 3.9.5, no write is lost, no session expires, one member is down at most, and the leader changes once', {
   timeout: 900_000,
   ...unless(labUnavailable({ s3: false }) ?? archivesUnavailable('3.8.6', '3.9.5')),
 }, async () => {
-  const site = await openSite(3)
+  const site = await openSite(3, { steadySeconds })
   onTestFinished(() => site.close())
   const ensemble = await startEnsemble(
     site.lab,

@@ -5,6 +5,9 @@ import type { Counter, CounterReport } from '../lab/counter/counter.ts'
 import type { Ensemble } from '../lab/ensemble/ensemble.ts'
 import type { Release } from '../lab/zookeeper-releases.ts'
 
+/** Lets the watcher see a member serve before the next one stops, also on a busy machine. */
+export const steadySeconds = 1
+
 export const confirm = ['--confirm', 'lab']
 
 export const archiveFlags = ({ release, file, sha512 }: Archive, source = file): readonly string[] => [
