@@ -6,10 +6,11 @@ import type { ProgramSwitch } from '../../plan/member-actions.ts'
 
 /** The libraries that a release from 3.4 to 3.9 has had. An old one would clash with those of the new release. */
 const bundledLibraries = [
-  ...['zookeeper', 'netty', 'jetty', 'slf4j', 'logback', 'simpleclient'].map(family => `${family}[-_]*`),
+  ...['netty', 'jetty', 'slf4j', 'simpleclient'].map(family => `${family}[-_]*`),
   ...`audience-annotations commons-cli commons-collections commons-io commons-lang jackson-annotations jackson-core
     jackson-core-asl jackson-databind jackson-mapper-asl javax.servlet-api jline json-simple log4j metrics-core reload4j
-    servlet-api snappy-java`
+    logback-classic logback-core servlet-api snappy-java zookeeper zookeeper-client zookeeper-jute
+    zookeeper-prometheus-metrics`
     .split(/\s+/)
     .map(name => `${name}-[0-9]*`),
 ]

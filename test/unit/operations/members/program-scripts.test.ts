@@ -32,7 +32,7 @@ const kept = {
   'conf/zoo.cfg': 'mine',
   'data/version-2/log.1': 'data',
   '.profile': 'mine',
-  'lib/site-agent-1.0.jar': 'mine',
+  'lib/zookeeper-auth-1.0.jar': 'mine',
   'bin/my-cleanup': 'mine',
 }
 
@@ -71,9 +71,9 @@ function expectWhole(home: string, version: string) {
   for (const name of programsOf(version)) expect(readFileSync(join(home, name), 'utf8')).toBe(version)
   for (const [name, text] of Object.entries(kept)) expect(readFileSync(join(home, name), 'utf8')).toBe(text)
   expect(readdirSync(join(home, 'lib')).toSorted()).toEqual([
-    'site-agent-1.0.jar',
     `slf4j-api-${version}.jar`,
     `zookeeper-${version}.jar`,
+    'zookeeper-auth-1.0.jar',
   ])
   expect(lstatSync(join(home, 'data')).isDirectory()).toBe(true)
 }
