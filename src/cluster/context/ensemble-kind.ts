@@ -1,6 +1,7 @@
 // A ZooKeeper ensemble without DC/OS: the cluster file says where each member's server is.
 
 import { refusedError, usageError } from '../../base/errors.ts'
+import { useSudoHint } from '../../clients/ssh/sudo.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { EnsembleMember } from '../config/schema.ts'
 import { verifyMemberIdentity } from '../ensemble/identity.ts'
@@ -19,6 +20,15 @@ export function getEnsembleMember({ file }: ContextWithClusterFile, node: NodeNa
   const member = file.members?.find(({ name }) => name === node)
   if (member) return member
   throw refusedError(`There is no member ${node} in ${file.cluster.name}.`)
+}
+
+/** @throws DcosctlError REFUSED */
+export function assertSudoIsOn({ file }: ContextWithClusterFile, what: string): void {
+  if (file.ssh.sudo === false)
+    throw refusedError(
+      `${what} stops ZooKeeper, which needs sudo, and the cluster file has \`sudo: false\`.`,
+      useSudoHint,
+    )
 }
 
 export const zookeeperEnsembleAdapter: ClusterKindAdapter = {

@@ -1,10 +1,8 @@
 // Plans `node restart` for an ensemble, and what its upgrades and rollbacks share with that.
 import { buildMemberRestartPlan, type MemberRolloutOptions, outageRisk } from '../../../runbooks/member-by-member.ts'
-import { refusedError } from '../../base/errors.ts'
-import { useSudoHint } from '../../clients/ssh/sudo.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
-import { getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
+import { assertSudoIsOn, getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
 import { listZookeeperVoters } from '../../cluster/context/kind.ts'
 import { addTimeEstimates } from '../../cluster/discovery/estimates.ts'
 import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts'
@@ -14,12 +12,6 @@ import { hasQuorumWithout } from '../../plan/facts/quorum.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { createRiskAcceptanceChecker, type RiskAcceptanceChecker } from '../upgrade/risks.ts'
 import { describeRoles, sortMembersByRole } from './order.ts'
-
-/** @throws DcosctlError REFUSED */
-export function assertSudoIsOn({ file }: ClusterContext): void {
-  if (file.ssh.sudo === false)
-    throw refusedError('Stopping ZooKeeper needs sudo, and the cluster file has `sudo: false`.', useSudoHint)
-}
 
 /**
  * Call it after a login to a member, which shows the weights.
@@ -68,7 +60,7 @@ export async function planMemberRestart(
   flags: { readonly reason: string; readonly accept?: readonly string[] | undefined },
   by: string,
 ): Promise<DcosPlan> {
-  assertSudoIsOn(ctx)
+  assertSudoIsOn(ctx, 'A restart')
   const members = await sortMembersByRole(ctx, names)
   const options = await getRolloutOptions(ctx, names, createRiskAcceptanceChecker(flags, by))
   return addMemberTimeEstimate(

@@ -4,6 +4,7 @@ import { refusedError } from '../../base/errors.ts'
 import { formatFullList } from '../../base/text/format-list.ts'
 import { formatOutputTail } from '../../clients/ssh/errors.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
+import { assertSudoIsOn } from '../../cluster/context/ensemble-kind.ts'
 import type { RunState } from '../../engine/state.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import { type DcosPlan, parsePlan } from '../../plan/dcos-plan.ts'
@@ -12,7 +13,7 @@ import type { NodeName } from '../../plan/types.ts'
 import { createRiskAcceptanceChecker } from '../upgrade/risks.ts'
 import { findDataThatVersionCannotRead } from './old-version-reads.ts'
 import { sortMembersByRole } from './order.ts'
-import { addMemberTimeEstimate, assertSudoIsOn, getRolloutOptions } from './plan-restart.ts'
+import { addMemberTimeEstimate, getRolloutOptions } from './plan-restart.ts'
 import { buildBeforeSwitchScript } from './program-scripts.ts'
 import { describeRollbackLimit } from './version-steps.ts'
 
@@ -39,7 +40,7 @@ export const canRollBack = ({ plan, steps }: RunState): boolean =>
 
 /** @throws DcosctlError REFUSED */
 export async function planEnsembleRollback(ctx: ClusterContext, state: RunState, by: string): Promise<DcosPlan> {
-  assertSudoIsOn(ctx)
+  assertSudoIsOn(ctx, 'A rollback')
   const { run } = state
   const plan = parsePlan(state.plan)
   if (plan.madeFrom?.command !== 'upgrade-ensemble' || plan.cluster.id !== ctx.file.cluster.id)

@@ -12,7 +12,7 @@ import { addSigningKeyNoteToPlan } from '../../backup/create/signature-notes.ts'
 import { DcosctlError, errorMessage, refusedError } from '../../base/errors.ts'
 import { formatFullList } from '../../base/text/format-list.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
-import { getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
+import { assertSudoIsOn, getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
 import { discoverEnsembleFacts } from '../../cluster/discovery/ensemble.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
@@ -22,7 +22,7 @@ import { createRiskAcceptanceChecker } from '../upgrade/risks.ts'
 import { getReleaseFolderName, loadArchive } from './archive.ts'
 import { type InspectedServer, inspectServer } from './inspect-server.ts'
 import { describeRoles, sortMembersByRole } from './order.ts'
-import { addMemberTimeEstimate, assertSudoIsOn, getRolloutOptions } from './plan-restart.ts'
+import { addMemberTimeEstimate, getRolloutOptions } from './plan-restart.ts'
 import {
   type EnsembleUpgradeFlags,
   parseUpgradeRequest,
@@ -73,7 +73,7 @@ async function gatherOptions(
   flags: EnsembleUpgradeFlags,
   by: string,
 ): Promise<EnsembleUpgradeOptions> {
-  assertSudoIsOn(ctx)
+  assertSudoIsOn(ctx, 'An upgrade')
   const { to } = request
   const allMembers = listMasterNames(ctx)
   const ordered = await sortMembersByRole(ctx, allMembers)

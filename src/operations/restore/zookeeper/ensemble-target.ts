@@ -3,9 +3,8 @@
 import { buildEnsembleMemberRebuildPlan } from '../../../../runbooks/rebuild-zookeeper.ts'
 import { buildRestoreEnsemblePlan } from '../../../../runbooks/restore-ensemble.ts'
 import { refusedError } from '../../../base/errors.ts'
-import { useSudoHint } from '../../../clients/ssh/sudo.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
-import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
+import { assertSudoIsOn, getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
 import { findOldestZookeeperVersion } from '../../../cluster/discovery/zookeeper-server.ts'
 import {
   getMaxBufferBytes,
@@ -26,14 +25,6 @@ import type { ClusterKindRestoreStrategy, RestoreNotesAndPlanBuilder } from './t
 import { inspectAllMembers } from './unreachable-members.ts'
 
 const hasNoUnit = (ctx: ClusterContext, node: NodeName): boolean => getEnsembleMember(ctx, node).unit === undefined
-
-function assertSudoIsOn({ file }: ClusterContext, what: string): void {
-  if (file.ssh.sudo === false)
-    throw refusedError(
-      `${what} stops ZooKeeper, which needs sudo, and the cluster file has \`sudo: false\`.`,
-      useSudoHint,
-    )
-}
 
 export const ensembleRestoreStrategy: ClusterKindRestoreStrategy = {
   exampleScope: 'zookeeper',

@@ -152,6 +152,16 @@ test('the restart of a standalone server is an outage, accepted by name', async 
   expect(plan.accepted).toEqual([{ what: 'outage', by: 'ann', reason: 'x' }])
 })
 
+test('without sudo, nothing is planned', async () => {
+  const { ctx } = ensemble()
+  ctx.file.ssh.sudo = false
+
+  await expect(planMemberRestart(ctx, ['zk1'], { reason: 'x' }, 'ann')).rejects.toThrow(
+    'A restart stops ZooKeeper, which needs sudo',
+  )
+  await expect(planEnsembleUpgrade(ctx, await fromArchive(), 'ann')).rejects.toThrow('needs sudo')
+})
+
 test('a standalone server that comes back empty is not done', async () => {
   const { ctx, ask, member } = ensemble('3.8.6', 1)
   Object.assign(member(1), { mode: 'standalone', zxid: '0xd7' })
