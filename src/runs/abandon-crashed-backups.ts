@@ -6,6 +6,8 @@ import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { ClusterLockedError, LockNotHeldError } from '../cluster/lock/zookeeper/errors.ts'
 import { getRunsFolder, listRuns } from '../engine/runs.ts'
 import { markJournalAbandoned } from './close-journal.ts'
+import type { LoadedRun } from './find-run.ts'
+import { cleanUpOrStop } from './interruption.ts'
 import { abandonRun } from './resume.ts'
 
 export const processDiedReason = 'its process died, and backups are not resumed'
@@ -15,19 +17,22 @@ export async function abandonCrashedBackups(ctx: ClusterContext): Promise<void> 
   const runs = await listRuns(getRunsFolder(process.env, ctx.file.cluster.name))
   for (const listed of runs) {
     if (!('state' in listed)) continue
-    const { run, folder, state } = listed
-    const { plan, status } = state
-    if (plan.lock !== 'changing' || plan.onFailure !== 'end' || status.is !== 'running') continue
-    try {
-      const { outcome } = await abandonRun(ctx, run, processDiedReason, { quiet: true })
-      if (outcome.run === 'failed') throw new OperationError(outcome.stop.reason)
-    } catch (error) {
-      if (error instanceof ClusterLockedError) continue // The backup's process is still alive.
-      // The backup may have stopped the only ZooKeeper, which a timer on its node will restart.
-      if (error instanceof NoZookeeperServerError) continue
-      // The lock is gone and the services are running. Close the journal, or every later backup would try this again.
-      if (error instanceof LockNotHeldError) await markJournalAbandoned(folder, state, processDiedReason)
-      else process.emitWarning(`Backup ${run} was interrupted and can't be cleaned up: ${errorMessage(error)}`)
-    }
+    const { plan, status } = listed.state
+    if (plan.lock === 'changing' && plan.onFailure === 'end' && status.is === 'running')
+      await cleanUpOrStop(() => abandonCrashedBackup(ctx, listed))
+  }
+}
+
+async function abandonCrashedBackup(ctx: ClusterContext, { run, folder, state }: LoadedRun): Promise<void> {
+  try {
+    const { outcome } = await abandonRun(ctx, run, processDiedReason, { quiet: true })
+    if (outcome.run === 'failed') throw new OperationError(outcome.stop.reason)
+  } catch (error) {
+    if (error instanceof ClusterLockedError) return // The backup's process is still alive.
+    // The backup may have stopped the only ZooKeeper, which a timer on its node will restart.
+    if (error instanceof NoZookeeperServerError) return
+    // The lock is gone and the services are running. Close the journal, or every later backup would try this again.
+    if (error instanceof LockNotHeldError) await markJournalAbandoned(folder, state, processDiedReason)
+    else process.emitWarning(`Backup ${run} was interrupted and can't be cleaned up: ${errorMessage(error)}`)
   }
 }

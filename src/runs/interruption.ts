@@ -1,4 +1,5 @@
 // Handles Ctrl-C and other signals. The first stops the run at the next safe point, and the second exits at once.
+import { DcosctlError } from '../base/errors.ts'
 import { isSighupIgnored } from '../base/nohup.ts'
 import type { InterruptSignals } from '../engine/ports.ts'
 
@@ -48,4 +49,20 @@ export function listenForInterrupts(): InterruptListener {
       for (const signal of signals) process.off(signal, onSignal)
     },
   }
+}
+
+/**
+ * Runs the clean-up of an earlier run. That handles signals itself and goes on to its end, so without this, the command
+ * would then start its own run as if none had come.
+ * @throws DcosctlError INTERRUPTED
+ */
+export async function cleanUpOrStop(cleanUp: () => Promise<unknown>): Promise<void> {
+  const interruption = listenForInterrupts()
+  await cleanUp().finally(interruption.off)
+  if (!interruption.stop.aborted) return
+  throw new DcosctlError('INTERRUPTED', {
+    what: `${interruption.reason ?? 'You pressed Ctrl-C'} while an earlier run was being ended.`,
+    state: 'No new run was started.',
+    next: ['see that run:  dcosctl run list', 'to go on, run this command again'],
+  })
 }

@@ -1,8 +1,9 @@
 // Finds the upgrade that `run rollback` means, and ends it.
-import { usageError } from '../base/errors.ts'
+import { DcosctlError, usageError } from '../base/errors.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { getRunsFolder, listRuns } from '../engine/runs.ts'
 import { type LoadedRun, loadRun } from './find-run.ts'
+import { cleanUpOrStop } from './interruption.ts'
 import { assertJournalIsPrivate } from './journal-owner.ts'
 import { abandonRun } from './resume.ts'
 
@@ -23,8 +24,19 @@ export async function loadUpgradeToRollBack({ file }: ClusterContext, named: str
   return loaded
 }
 
-/** A paused or interrupted upgrade holds the lock that its rollback needs. */
-export async function endUpgradeForRollback(ctx: ClusterContext, { run, state }: LoadedRun): Promise<void> {
-  if (state.status.is === 'paused' || state.status.is === 'running')
-    await abandonRun(ctx, run, 'it is rolled back', { quiet: true })
+/**
+ * Abandons an unfinished upgrade, which holds the lock that its rollback needs.
+ * @throws DcosctlError REFUSED if it was resumed after `planned` was read; INTERRUPTED
+ */
+export async function endUpgradeForRollback(ctx: ClusterContext, { run, state: planned }: LoadedRun): Promise<void> {
+  if (planned.status.is !== 'paused' && planned.status.is !== 'running') return
+  await cleanUpOrStop(() => abandonRun(ctx, run, 'it is rolled back', { quiet: true }))
+  const { state } = await loadRun(ctx.file.cluster.name, run)
+  if ([...state.steps].every(([id, { is }]) => is === 'not-started' || planned.steps.get(id)?.is !== 'not-started'))
+    return
+  throw new DcosctlError('REFUSED', {
+    what: `Run ${run} has gone on since the plan of its rollback was made.`,
+    state: 'It is abandoned now. No member was rolled back.',
+    next: [`make a new plan:  dcosctl run rollback ${run}`],
+  })
 }

@@ -10,12 +10,18 @@ import { findLockHolder } from '../../../../src/cluster/lock/lock-holder.ts'
 import { lockZnodePaths } from '../../../../src/cluster/lock/zookeeper/format.ts'
 import { readLockState } from '../../../../src/cluster/lock/zookeeper/lock-state.ts'
 import { acquireZookeeperLock } from '../../../../src/cluster/lock/zookeeper/write-lock.ts'
-import { getRunsFolder, listRuns } from '../../../../src/engine/runs.ts'
+import type { RunEvent } from '../../../../src/engine/events.ts'
+import { createJournal } from '../../../../src/engine/journal-file.ts'
+import { getRunFolder, getRunsFolder, listRuns } from '../../../../src/engine/runs.ts'
+import { systemClock } from '../../../../src/engine/system-clock.ts'
+import { stage, step } from '../../../../src/plan/builders.ts'
 import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
+import { abandonCrashedBackups } from '../../../../src/runs/abandon-crashed-backups.ts'
 import { loadRun } from '../../../../src/runs/find-run.ts'
 import { pickRunToContinue } from '../../../../src/runs/pick-run.ts'
 import { buildRunReport, toRunTableRows } from '../../../../src/runs/report.ts'
 import { abandonRun, resumeRun } from '../../../../src/runs/resume.ts'
+import { endUpgradeForRollback } from '../../../../src/runs/rollback.ts'
 import { startRun } from '../../../../src/runs/start.ts'
 import { describeLockForRunList } from '../../../../src/runs/unlisted-lock.ts'
 import { unless } from '../../../utils/needs.ts'
@@ -176,3 +182,56 @@ test(
     expect((await loadRun(ctx.file.cluster.name, run)).state.status).toMatchObject({ is: 'abandoned' })
   },
 )
+
+/** dcosctl gets SIGTERM at its first login. */
+function worldWithSignal() {
+  const ctx = worldAt(port)
+  const host = vi.fn(ctx.hosts.host).mockImplementationOnce(name => {
+    process.emit('SIGTERM', 'SIGTERM')
+    return ctx.hosts.host(name)
+  })
+  return { ...ctx, hosts: { ...ctx.hosts, host } }
+}
+
+test(
+  'no rollback follows a signal that came while its upgrade was abandoned',
+  unless(ensembleUnavailable),
+  async () => {
+    await killed(started.after, upgrade)
+
+    await expect(endUpgradeForRollback(worldWithSignal(), await loadRun('orchard', undefined))).rejects.toMatchObject({
+      code: 'INTERRUPTED',
+    })
+    expect(await isLocked()).toBe(false)
+  },
+)
+
+test(
+  'no backup follows a signal that came while a killed one was cleaned up',
+  unless(ensembleUnavailable),
+  async () => {
+    await killed(started.after, backup)
+
+    await expect(abandonCrashedBackups(worldWithSignal())).rejects.toMatchObject({ code: 'INTERRUPTED' })
+    expect(await isLocked()).toBe(false)
+  },
+)
+
+test('no rollback starts if its upgrade has gone on since the plan', unless(ensembleUnavailable), async () => {
+  const ctx = worldAt(port)
+  const restart = step('restart', 'Restart', { do: 'restart-member', node: 'm1' })
+  const plan = { ...planFor(ctx, upgrade), stages: [stage('members', 'Members', [restart])] }
+  async function planRollback(run: string, ...later: RunEvent[]) {
+    const journal = await createJournal(getRunFolder(getRunsFolder(process.env, 'orchard'), run), systemClock)
+    await journal.append([{ event: 'run-started', run, plan, by: { user: 'ann', host: 'h', pid: 1, token: 1 } }])
+    const planned = await loadRun('orchard', run)
+    await journal.append(later)
+    await journal.close()
+    return planned
+  }
+  const same = await planRollback('2026-11-20T020000Z-0001')
+  const resumed = await planRollback('2026-11-20T020000Z-0002', { event: 'step-started', part: 'members/restart' })
+
+  await expect(endUpgradeForRollback(ctx, same)).resolves.toBeUndefined()
+  await expect(endUpgradeForRollback(ctx, resumed)).rejects.toThrow('has gone on since the plan')
+})
