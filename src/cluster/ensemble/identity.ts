@@ -2,7 +2,7 @@
 
 import { DcosctlError } from '../../base/errors.ts'
 import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
-import type { Host } from '../../clients/ssh/host.ts'
+import type { Host, RunScriptOptions } from '../../clients/ssh/host.ts'
 import { isLoopbackHost, isWildcardAddress, normalizeHost, type ZooCfgServer } from '../../formats/zookeeper/zoo-cfg.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import type { EnsembleMember } from '../config/schema.ts'
@@ -14,6 +14,22 @@ import {
   UnreadableDynamicConfigError,
   UnreadableZookeeperSettingsError,
 } from './installation.ts'
+import { findPendingLinkCommand } from './pending-link.ts'
+
+/** Returns the data folders, by the names in the cluster file if those lead to them, as they do after an upgrade. */
+async function matchFolderNames(
+  host: Host,
+  found: InspectedMemberHost,
+  { dataDir, dataLogDir = dataDir }: EnsembleMember,
+  options: RunScriptOptions,
+): Promise<Pick<InspectedMemberHost, 'dataDir' | 'dataLogDir'>> {
+  const match = async (its: string, ours: string): Promise<string> => {
+    if (its === ours) return ours
+    const { stdout } = await host.run('[ "$1" -ef "$2" ] && printf same', { ...options, args: [its, ours] })
+    return stdout === 'same' ? ours : its
+  }
+  return { dataDir: await match(found.dataDir, dataDir), dataLogDir: await match(found.dataLogDir, dataLogDir) }
+}
 
 /** Returns how the machine differs from the expected member, or nothing if it matches. */
 function findMemberMismatches(
@@ -58,8 +74,20 @@ export async function verifyMemberIdentity(
   const refuse = (what: string, ...next: readonly (string | false)[]) =>
     new DcosctlError('REFUSED', { what, state: 'Nothing was changed on it.', next: omitFalse(...next) })
   const compare = `if the ensemble has changed, copy \`members\` from a new file; with your SSH flags:  dcosctl init --zookeeper ${shellQuoteIfNeeded(expected.host ?? expected.address)} --config new.yaml`
-  const found = await inspectMember(host, expected, as).catch((error: unknown) => {
+  const options: RunScriptOptions = {
+    purpose: "following the links to ZooKeeper's files",
+    as: as === 'root' ? { user: expected.runAs } : as,
+    timeoutMs: 30_000,
+  }
+  const found = await inspectMember(host, expected, as).catch(async (error: unknown) => {
     if (!(error instanceof UnreadableZookeeperSettingsError)) throw error
+    const mend = error.path && (await findPendingLinkCommand(host, error.path, options))
+    if (mend)
+      throw refuse(
+        `A switch of versions was cut off on ${expected.name} while it moved files: ${error.message}.`,
+        `put the link to them in place, as root on ${expected.name}:  ${mend}`,
+        'then repeat this command',
+      )
     throw refuse(
       `The machine that answers as ${expected.name} can't be identified: ${error.message}.`,
       as === 'login' && 'let the login user read zoo.cfg and myid: the sudo password is sent only to the right machine',
@@ -70,7 +98,8 @@ export async function verifyMemberIdentity(
       compare,
     )
   })
-  const wrong = findMemberMismatches(found, expected, all)
+  const folders = await matchFolderNames(host, found, expected, options)
+  const wrong = findMemberMismatches({ ...found, ...folders }, expected, all)
   if (wrong.length === 0) return found
   throw refuse(
     `The machine that answers as ${expected.name} is not the one in the cluster file: ${wrong.join('; ')}.`,

@@ -60,7 +60,15 @@ export const getMaxBufferBytes = ({ properties }: ZookeeperSetup): number | unde
 export const hasClientPort = ({ clientPort, secureClientPort }: ZookeeperSetup, port: number): boolean =>
   port === clientPort || port === secureClientPort
 
-export class UnreadableZookeeperSettingsError extends OperationError {}
+export class UnreadableZookeeperSettingsError extends OperationError {
+  /** The file that could not be opened, if that is the reason. */
+  readonly path: string | undefined
+
+  constructor(message: string, path?: string) {
+    super(message)
+    this.path = path
+  }
+}
 
 export class UnreadableDynamicConfigError extends UnreadableZookeeperSettingsError {}
 
@@ -99,6 +107,7 @@ async function readInstallation(
     if (exit === 0) return stdout
     throw new UnreadableZookeeperSettingsError(
       `${path} can't be read (${formatOutputTail(stderr).replace(/^.*: /s, '')})`,
+      path,
     )
   }
   const settings = parseZooCfg(await read(config))
@@ -116,7 +125,9 @@ async function readInstallation(
     })
   const readDynamic = (path: string) =>
     read(path).catch((error: unknown) => {
-      throw error instanceof UnreadableZookeeperSettingsError ? new UnreadableDynamicConfigError(error.message) : error
+      throw error instanceof UnreadableZookeeperSettingsError
+        ? new UnreadableDynamicConfigError(error.message, path)
+        : error
     })
   const listed = parseZooCfgServers(
     dynamicConfig === undefined ? settings : parseZooCfg(await readDynamic(dynamicConfig)),

@@ -112,7 +112,7 @@ async function gatherOptions(
     to,
     members,
     allMembers,
-    warnings: 'archive' in request ? mergeByMember(servers, server => warnOfOldFolderInUse(server, to)) : [],
+    warnings: 'archive' in request ? mergeByMember(servers, server => warnOfOldFolderInUse(ctx, server, to)) : [],
     room: Math.max(...all.map(({ snapshotKib }) => snapshotKib)),
     notes: omitFalse(
       describeRoles(ordered),
@@ -174,12 +174,17 @@ function describeArchiveUpgrade(server: InspectedServer, to: string): readonly s
 }
 
 /** The server would not start, or start empty, once the old folder with its links is deleted. */
-function warnOfOldFolderInUse(server: InspectedServer, to: string): readonly string[] {
+function warnOfOldFolderInUse(ctx: ClusterContext, server: InspectedServer, to: string): readonly string[] {
   const { home, isLink, from } = planProgramSwitch(server, to)
   const names = isLink ? server.findMentions(from.folder) : []
+  const { config, dataDir, dataLogDir = dataDir } = getEnsembleMember(ctx, server.node)
+  const isInClusterFile = isLink && [config, dataDir, dataLogDir].some(path => path.startsWith(`${from.folder}/`))
   return omitFalse(
     names.length > 0 &&
       `Don't delete ${from.folder} afterwards: it is named in ${formatFullList(names)}. First write ${home} there and wherever the cluster file has that folder, and restart.`,
+    names.length === 0 &&
+      isInClusterFile &&
+      `Don't delete ${from.folder} afterwards: the cluster file names it. First write ${home} there.`,
   )
 }
 

@@ -2,6 +2,7 @@
 // folder to its owner. Each can be repeated, and a switch can be reversed, after it was cut off at any point.
 import { shellQuote } from '../../base/text/shell-quote.ts'
 import { switchUserShellFunctions } from '../../clients/ssh/other-user.ts'
+import { pendingLinkName } from '../../cluster/ensemble/pending-link.ts'
 import type { ProgramSwitch } from '../../plan/member-actions.ts'
 
 /** The libraries that a release from 3.4 to 3.9 has had. An old one would clash with those of the new release. */
@@ -14,6 +15,12 @@ const bundledLibraries = [
     .split(/\s+/)
     .map(name => `${name}-[0-9]*`),
 ]
+
+/** The scripts that a release from 3.4 to 3.9 has had. */
+const bundledScripts = `zkCleanup zkCli zkEnv zkServer zkServer-initialize zkSnapShotToolkit zkSnapshotComparer
+  zkSnapshotRecursiveSummaryToolkit zkTxnLogToolkit`
+  .split(/\s+/)
+  .flatMap(name => [`bin/${name}.sh`, `bin/${name}.cmd`])
 
 /** Only programs are replaced. Everything else in the folder is the operator's. */
 export const programShellFunctions = `
@@ -34,9 +41,16 @@ const ownerPrelude = (programs: ProgramSwitch): string => `set -eu
 umask 022
 ${declare(programs)}${programShellFunctions}
 refuse() { echo "$*" >&2; exit 8; }
-ours=.dcosctl-unpacked aside=.dcosctl-lib state=$home/.dcosctl/version
+ours=.dcosctl-unpacked aside=.dcosctl-lib pending=${pendingLinkName} state=$home/.dcosctl/version
 isKept() { isThere "$1" && ! isProgram "\${1##*/}" && case \${1##*/} in .dcosctl-*) false ;; esac; }
 leadsTo() { [ -L "$1" ] && [ "$(readlink "$1")" = "$2" ]; }
+isLeftBehind() { leadsTo "$1" "$2" || { [ -L "$1" ] && [ ! -L "$2" ] && [ "$1" -ef "$2" ]; }; }
+isOwnFile() {
+  case $1 in
+    lib/*.jar) isOwnJar "\${1#lib/}" ;;
+    lib/*LICENSE.txt | lib/cobertura | lib/jdiff | bin/README.txt | ${bundledScripts.join(' | ')}) false ;;
+  esac
+}
 movePrograms() { for path in "$1"/*; do if isThere "$path" && isProgram "\${path##*/}"; then mv -T "$path" "$2/\${path##*/}"; fi; done; }
 removePrograms() { for path in "$1"/*; do if isProgram "\${path##*/}"; then rm -rf "$path"; fi; done; }
 setState() { echo "$1" >"$state.new"; sync; mv -f "$state.new" "$state"; }
@@ -58,20 +72,32 @@ owner=$as
 const asOwner = (programs: ProgramSwitch, script: string): string =>
   `$owner /bin/sh -c ${shellQuote(ownerPrelude(programs) + script)}`
 
-/** Fails unless the owner can move everything that a switch moves. `mv` would copy from one disk to another. */
+/** Begins a loop over the files that the operator has added to the programs, and that the new ones lack. */
+const forOwnFilesScript = `
+for path in "$home"/lib/* "$home"/lib/.[!.]* "$home"/bin/* "$home"/bin/.[!.]*; do
+  name=\${path#"$home"/}
+  isOwnFile "$name" && isThere "$path" && ! isThere "$new/$name" || continue`
+
+/** Fails unless the owner can move and copy all that a switch does. `mv` would copy from one disk to another. */
 const checkMovesScript = `
 if $isLink; then here=$old; else here=$home; fi
 [ -w "$here" ] || refuse "the owner of $here can't write to it"
+refuseMountsIn() {
+  mount=$(awk -v path="$(readlink -m "$1")/" '{ gsub(/\\\\040/, " ", $2) } index($2 "/", path) == 1 { print $2; exit }' /proc/self/mounts)
+  [ -z "$mount" ] || refuse "$mount is a mount point, and files can't move with it or across it; mount it elsewhere and link to it, or use --install-command"
+}
+if $isLink; then refuseMountsIn "$old"; refuseMountsIn "$new"; fi
 for path in "$here"/* "$here"/.[!.]*; do
   if $isLink; then isKept "$path"; else isThere "$path" && isProgram "\${path##*/}"; fi || continue
   there=$new/\${path##*/}
-  if $isLink && isThere "$there" && ! leadsTo "$there" "$path" && ! leadsTo "$path" "$there"; then
+  if $isLink && isThere "$there" && ! isLeftBehind "$there" "$path" && ! leadsTo "$path" "$there"; then
     refuse "both $path and $there exist; keep one of them"
   fi
   [ -d "$path" ] && [ ! -L "$path" ] || continue
   [ -w "$path" ] || refuse "the owner of $here can't move $path, which is not theirs"
-  ! awk -v path="$(readlink -f "$path")" '$2 == path { found = 1 } END { exit !found }' /proc/self/mounts ||
-    refuse "$path is a mount point, and can't move to the new folder"
+  refuseMountsIn "$path"
+done${forOwnFilesScript}
+  [ -z "$(find "$path" ! -type l ! -readable 2>&1)" ] || refuse "the owner of $here can't read $path to copy it"
 done`
 
 /**
@@ -170,12 +196,9 @@ fi || refuse "the programs of $to are not in $new"`,
 )} || exit
 `
 
-/** The jars and scripts that the operator has added go along, in both directions. */
-const copyOwnScript = `
-for path in "$home"/lib/* "$home"/bin/*; do
-  name=\${path#"$home"/}
-  case $name in lib/*) isOwnJar "\${name#lib/}" ;; bin/zk*) false ;; esac || continue
-  isThere "$path" && [ -d "$new/\${name%/*}" ] && ! isThere "$new/$name" || continue
+/** The files that the operator has added go along, in both directions. */
+const copyOwnScript = `${forOwnFilesScript}
+  [ -d "$new/\${name%/*}" ] || continue
   rm -rf "$new/.dcosctl-copy"
   cp -a "$path" "$new/.dcosctl-copy"
   sync
@@ -184,7 +207,8 @@ done`
 
 /**
  * Moves settings and data to the new folder, and leaves links to them, since zoo.cfg may name the old one. Meanwhile
- * `lib` is aside: a server that started without its data would begin empty.
+ * `lib` is aside: a server that started without its data would begin empty. While a name is missing in one of the two
+ * folders, the pending link there leads to its files, so that a login can say how to mend it.
  */
 const carryOverScript = `${copyOwnScript}
 inUse=$(readlink -f "$home")
@@ -192,16 +216,37 @@ inUse=$(readlink -f "$home")
 for path in "$old"/* "$old"/.[!.]*; do
   there=$new/\${path##*/}
   isKept "$path" && ! leadsTo "$path" "$there" || continue
-  if leadsTo "$there" "$path"; then rm "$there"; fi
+  ln -sfT "$there" "$old/$pending"
+  if isLeftBehind "$there" "$path"; then mv -fT "$there" "$new/$pending"; fi
   mv -T "$path" "$there"
-  ln -s "$there" "$path"
+  mv -T "$old/$pending" "$path"
 done
 for there in "$new"/* "$new"/.[!.]*; do
   path=$old/\${there##*/}
   if isKept "$there" && ! isThere "$path" && ! leadsTo "$there" "$path"; then ln -s "$there" "$path"; fi
 done
+rm -f "$old/$pending" "$new/$pending"
 sync
 for folder in "$old" "$new"; do [ ! -d "$folder/$aside" ] || mv -T "$folder/$aside" "$folder/lib"; done`
+
+/** $1: a folder, $2 and $3: the old and the new one. Each link is replaced at once. */
+const relinkScript = `set -eu
+for link in "$1"/* "$1"/.[!.]*; do
+  [ "$(readlink "$link")" = "$2/\${link##*/}" ] || continue
+  ln -sfT "$3/\${link##*/}" "$1/.dcosctl-relink"
+  mv -fT "$1/.dcosctl-relink" "$link"
+done`
+
+/**
+ * Settings may still name the folder of an earlier version. Its links must not lead through the old folder, which the
+ * operator may delete. They don't name `home`, since they would loop if that were pointed back by hand.
+ */
+const relinkEarlierFoldersScript = `
+for earlier in "\${old%/*}"/*[0-9].[0-9]*; do
+  [ "$earlier" != "$new" ] && [ -n "$(find "$earlier" -mindepth 1 -maxdepth 1 -lname "$old/*" 2>/dev/null)" ] || continue
+  asOwnerOf "$earlier"
+  $as /bin/sh -c ${shellQuote(relinkScript)} dcosctl "$earlier" "$old" "$new" && sync || exit
+done`
 
 /** The state names the version whose programs are in the folder, so that two versions are never mixed there. */
 const exchangeScript = `
@@ -218,5 +263,5 @@ export const buildSwitchScript = (programs: ProgramSwitch): string =>
   programs.isLink
     ? `${asOwner(programs, carryOverScript)} || exit
 asOwnerOf "\${home%/*}/"
-$as ln -sfT "$new" "$home.dcosctl" && $as mv -fT "$home.dcosctl" "$home" && sync || exit`
+$as ln -sfT "$new" "$home.dcosctl" && $as mv -fT "$home.dcosctl" "$home" && sync || exit${relinkEarlierFoldersScript}`
     : `${asOwner(programs, exchangeScript)} && sync || exit`

@@ -265,6 +265,17 @@ describe('an upgrade', () => {
     ])
   })
 
+  test('warns if only the cluster file names the old folder', async () => {
+    const { ctx } = ensemble()
+    Object.assign(getEnsembleMember(ctx, 'zk3'), { dataDir: '/opt/zk-3.8.6/data' })
+
+    const { reportNotes } = await planEnsembleUpgrade(ctx, await fromArchive(), 'ann')
+
+    expect(reportNotes).toEqual([
+      expect.stringMatching(/^On zk3: Don't delete \/opt\/zk-3.8.6 .* cluster file names it/),
+    ])
+  })
+
   test('with a command is refused if one of its secrets is missing', async () => {
     const { ctx } = ensemble()
     ctx.file.upgrade.secrets = { TOKEN: { env: 'NOT_SET' } }

@@ -1,6 +1,6 @@
 // Unpacking and switching programs in real folders, also when that is cut off at any move.
 // @module-tag heavy
-import { execFileSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
 import {
   chmodSync,
   existsSync,
@@ -14,8 +14,12 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import { DcosctlError } from '../../../../src/base/errors.ts'
+import { getEnsembleMember } from '../../../../src/cluster/context/ensemble-kind.ts'
+import { verifyMemberIdentity } from '../../../../src/cluster/ensemble/identity.ts'
+import { zookeeperProcessesScript } from '../../../../src/cluster/ensemble/processes.ts'
 import { planProgramSwitch } from '../../../../src/operations/members/plan-upgrade.ts'
 import {
   buildBeforeSwitchScript,
@@ -24,7 +28,9 @@ import {
   buildTrialUnpackScript,
   buildUnpackScript,
 } from '../../../../src/operations/members/program-scripts.ts'
+import type { ProgramSwitch } from '../../../../src/plan/member-actions.ts'
 import { unless } from '../../../utils/needs.ts'
+import { fakeEnsemble, usualProcess } from '../../cluster/ensemble/fake-ensemble.ts'
 import { archiveOf, programsOf, topOf } from './archives.ts'
 import { openFolder, shellWith, whyNoRoot, writeFiles } from './shell.ts'
 
@@ -57,6 +63,19 @@ async function installation(layout: 'link' | 'folder', programs: Record<string, 
     home,
     real,
     forth,
+    /** From whichever version the link names now. Returns the rollback. */
+    async upgrade(from: string, to: string) {
+      const now = { ...found, realFolder: realpathSync(home) }
+      const programs = planProgramSwitch({ node: 'zk1', version: from, installation: now }, to)
+      const { source, sha512 } = await archiveOf(to)
+      const switchBy = (each: ProgramSwitch) =>
+        expect(sh(buildBeforeSwitchScript(each) + buildSwitchScript(each))).toEqual(ok)
+      expect(sh(buildCheckProgramsScript(programs, []) + buildUnpackScript(programs, source, sha512))).toMatchObject({
+        exit: 0,
+      })
+      switchBy(programs)
+      return () => switchBy({ ...programs, from: programs.to, to: programs.from })
+    },
     check: (paths?: string[]) => sh(check(paths)),
     unpack: (sha512 = archive.sha512) => sh(check() + buildUnpackScript(forth, archive.source, sha512)),
     rehearse: () => sh(check() + buildTrialUnpackScript(forth, archive.source, archive.sha512)),
@@ -141,6 +160,25 @@ describe.each(['link', 'folder'] as const)('a %s', layout => {
     expect(readFileSync(join(home, 'lib/exporter.jar'), 'utf8')).toBe('later')
   })
 
+  test('keeps own files of any kind in lib and bin, but not those of the old release', async () => {
+    const { home, unpack, switchTo } = await installation(layout)
+    const own = ['lib/jetty-ssl.xml', 'lib/ext/agent.jar', 'lib/libx.so', 'bin/zk-start.sh', 'bin/.env']
+    const apaches = ['lib/slf4j-1.7.25.LICENSE.txt', 'lib/jdiff/zookeeper_3.1.1.xml', 'bin/zkSnapshotComparer.sh']
+    writeFiles(home, Object.fromEntries([...own, ...apaches].map(name => [name, ''])))
+    unpack()
+
+    expect(switchTo('3.9.5')).toEqual(ok)
+    expect([...own, ...apaches].filter(name => existsSync(join(home, name)))).toEqual(own)
+  })
+
+  test('is refused with an own file that its owner could not copy', unless(whyNoRoot), async () => {
+    const { home, real, check } = await installation(layout)
+    execFileSync('chown', ['-R', '4321:4321', real])
+    writeFileSync(join(home, 'lib/jmx.yaml'), '', { mode: 0o600 })
+
+    expect(check().said).toMatch(/can't read .*lib\/jmx.yaml/)
+  })
+
   test('is not switched by root to a folder that others can write to', async () => {
     const { forth, unpack, switchTo } = await installation(layout)
     unpack()
@@ -180,6 +218,97 @@ test('behind a link, the old path still leads to the data, and deleting the old 
   expectWhole(home, '3.9.5')
 })
 
+describe('behind a link, after several upgrades', () => {
+  test('the first folder still leads to the data when the second is deleted', async () => {
+    const { opt, home, real, upgrade } = await installation('link')
+    await upgrade('3.8.6', '3.9.4')
+    await upgrade('3.9.4', '3.9.5')
+
+    rmSync(join(opt, topOf('3.9.4')), { recursive: true })
+
+    for (const name of ['data', 'conf', '.profile'])
+      expect(realpathSync(join(real, name))).toBe(realpathSync(join(home, name)))
+  })
+
+  test.each(['directly', 'by way of the first folder'])(
+    'a version that was rolled back can be installed again if its links lead to the data %s',
+    async how => {
+      const { home, real, forth, upgrade } = await installation('link')
+      const rollBack = await upgrade('3.8.6', '3.9.5')
+      rollBack()
+      await upgrade('3.8.6', '3.8.7')
+      if (how === 'directly') rmSync(real, { recursive: true })
+      else execFileSync('ln', ['-sfT', join(real, 'data'), join(forth.to.folder, 'data')])
+
+      await upgrade('3.8.7', '3.9.5')
+
+      expectWhole(home, '3.9.5')
+    },
+  )
+})
+
+describe('behind a link, the login', () => {
+  const settings = (dataDir: string) => `dataDir=${dataDir}\nclientPort=2181\nstandaloneEnabled=false\nserver.1=zk1:1:2`
+
+  /** Only the list of processes is made up. Returns the error, if there is one. */
+  async function logIn(config: string, dataDir: string, cwd?: string) {
+    const { ctx, member } = fakeEnsemble(1)
+    member(1).process = cwd ? { ...usualProcess, words: ['java', config], cwd } : undefined
+    const fake = await ctx.hosts.host('zk1')
+    const run: typeof fake.run = async (script, options) => {
+      if (script === zookeeperProcessesScript) return fake.run(script, options)
+      const words = ['-c', script, 'sh', ...(options.args ?? [])]
+      const { status, stdout, stderr } = spawnSync('/bin/sh', words, { encoding: 'utf8' })
+      return { exit: status ?? 1, stdout, stderr }
+    }
+    const expected = { ...getEnsembleMember(ctx, 'zk1'), config, dataDir, unit: undefined }
+    return verifyMemberIdentity({ ...fake, run }, expected, [expected], 'root').then(
+      () => undefined,
+      (error: unknown) => (error instanceof DcosctlError ? error : Promise.reject(error)),
+    )
+  }
+
+  test('knows a relative dataDir in the new folder, and tells it from a copy', async () => {
+    const { opt, home, real, forth, unpack, switchTo } = await installation('link')
+    writeFiles(home, { 'conf/zoo.cfg': settings('./data'), 'data/myid': '1' })
+    writeFiles(opt, { 'copy/data/myid': '1' })
+    unpack()
+    switchTo('3.9.5')
+    const logInWith = (cwd: string) => logIn(`${home}/conf/zoo.cfg`, `${real}/data`, cwd)
+
+    expect(await logInWith(forth.to.folder)).toBeUndefined()
+    expect((await logInWith(`${opt}/copy`))?.message).toContain(`its dataDir is ${opt}/copy/data`)
+  })
+
+  test.each([
+    ['an upgrade', '3.9.5'],
+    ['a rollback', '3.8.6'],
+  ])('says how to mend %s that was cut off', async (_, version) => {
+    let mended = 0
+    for (let cut = 1; ; cut++) {
+      const { home, real, unpack, switchTo } = await installation('link')
+      const [config, dataDir] = [`${home}/conf/zoo.cfg`, `${real}/data`]
+      writeFiles(home, { 'conf/zoo.cfg': settings(dataDir), 'data/myid': '1' })
+      unpack()
+      if (version === '3.8.6') switchTo('3.9.5')
+      if (switchTo(version, { CALLS: join(openFolder(), 'calls'), CUT: String(cut) }).exit === 0) break
+      // As zkServer.sh does when systemd tries to start it.
+      if (existsSync(dirname(config))) writeFiles(dataDir, { 'zookeeper_server.pid': '' })
+
+      const refusal = await logIn(config, dataDir)
+      if (!refusal) continue
+      expect(refusal.next.join(), `cut at ${cut}`).not.toContain('lost its disk')
+      execFileSync('/bin/sh', ['-c', refusal.next[0]?.split(':  ')[1] ?? 'false'])
+      mended++
+
+      expect(await logIn(config, dataDir)).toBeUndefined()
+      expect(switchTo(version), `cut at ${cut}`).toEqual(ok)
+      expect(readFileSync(join(home, 'data/version-2/log.1'), 'utf8')).toBe('data')
+    }
+    expect(mended).toBeGreaterThan(1)
+  })
+})
+
 test('data in the new folder is never replaced, also not by unpacking again', async () => {
   const { home, forth, unpack, switchTo } = await installation('link')
   unpack()
@@ -195,6 +324,25 @@ describe('an installation is refused', () => {
     const { home, check } = await installation('folder')
 
     expect(check([`${home}/bin/../lib/data`]).said).toContain('is among the programs')
+  })
+
+  test.each([
+    ['link', topOf('3.8.6'), true],
+    ['link', `${topOf('3.8.6')}/data`, true],
+    ['link', `${topOf('3.8.6')}/data/txlog`, true],
+    ['link', topOf('3.9.5'), true],
+    ['link', `${topOf('3.8.6')}-data`, false],
+    ['folder', 'zookeeper/lib/ext', true],
+    ['folder', 'zookeeper', false],
+    ['folder', 'zookeeper/data', false],
+  ] as const)('as a %s with a mount at %s: %s', async (layout, mount, isRefused) => {
+    const mounts = join(openFolder(), 'mounts')
+    const awk = `for word; do shift; [ "$word" != /proc/self/mounts ] || word=${mounts}; set -- "$@" "$word"; done
+exec /usr/bin/awk "$@"`
+    const { opt, check } = await installation(layout, { awk })
+    writeFileSync(mounts, `/dev/a / ext4 rw 0 0\n/dev/b ${opt}/${mount} ext4 rw 0 0\n`)
+
+    expect(check().said.split(',')[0]).toBe(isRefused ? `${opt}/${mount} is a mount point` : '')
   })
 
   test('on a full disk', async () => {
