@@ -1,6 +1,7 @@
 // Shell scripts that restart a member's server, and edit its zoo.cfg.
 import { shellQuote } from '../../base/text/shell-quote.ts'
 import { switchUserShellFunctions, wrapScriptAsUser } from '../../clients/ssh/other-user.ts'
+import { keepDependentUnitsOption } from '../../cluster/ensemble/dependent-units.ts'
 import { zookeeperPidsShellFunction } from '../../cluster/ensemble/processes.ts'
 
 export interface ServerToRestart {
@@ -9,6 +10,9 @@ export interface ServerToRestart {
   readonly port: number
   readonly user: string
 }
+
+/** Matches what Java or the start script prints when the server can't start. */
+const errorPattern = 'Error|Exception|Permission denied'
 
 /**
  * `zkServer.sh start` sends the server's output to a file, not to the journal. Prints that of a start since $1, from
@@ -19,7 +23,7 @@ shift
 file=$(find "$@" -maxdepth 1 -type f -name 'zookeeper*.out' -newermt "@$since" -printf '%T@ %p\\n' | sort -n | tail -n 1)
 [ -n "$file" ] || exit 0
 for try in 1 2 3 4 5 6 7 8 9 10; do
-  tail -c 65536 "\${file#* }" | grep -aE 'Error|Exception' && exit
+  tail -c 65536 "\${file#* }" | grep -aE '${errorPattern}' && exit
   sleep 0.3
 done`
 
@@ -38,7 +42,7 @@ runs() {
 start() { systemctl reset-failed "$unit" 2>/dev/null; systemctl start "$@" "$unit"; }
 failed() {
   { /bin/sh -c ${shellQuote(wrapScriptAsUser({ user }, printOutFileScript))} dcosctl "$began" "$logs" "\${config%/*}/../logs/"
-    journalctl -u "$unit" --since "@$began" -o cat; } 2>/dev/null | grep -E 'Error|Exception' | cut -c 1-200 | awk '!seen[$0]++' | head -n 2
+    journalctl -u "$unit" --since "@$began" -o cat; } 2>/dev/null | grep -E '${errorPattern}' | cut -c 1-200 | awk '!seen[$0]++' | head -n 2
   echo "$unit $1"
   exit 1
 }
@@ -47,7 +51,7 @@ logs=$(runs && readlink /proc/$pid/fd/1 | sed -n 's,^\\(/.*/\\)zookeeper[^/]*[.]
 trap 'start --no-block' EXIT
 trap 'exit 143' HUP INT TERM
 echo "stopping $unit"
-systemctl stop "$unit" || exit
+systemctl stop "$unit" ${keepDependentUnitsOption} || exit
 tries=0
 while runs; do
   [ $((tries += 1)) -le 300 ] || { echo "ZooKeeper still runs after $unit has stopped"; exit 1; }

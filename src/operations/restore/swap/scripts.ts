@@ -9,6 +9,7 @@
 import { dcosctlDataDirOnNode } from '../../../base/node-data-dir.ts'
 import { shellQuote } from '../../../base/text/shell-quote.ts'
 import { switchUserShellFunctions } from '../../../clients/ssh/other-user.ts'
+import { keepDependentUnitsOption } from '../../../cluster/ensemble/dependent-units.ts'
 import { isListeningShellFunction } from '../../../cluster/host/listening-port.ts'
 import { migrateLegacySwapStateScript } from './legacy-state.ts'
 import { moveDataFoldersScript, readHighestEpochScript } from './moves.ts'
@@ -76,8 +77,7 @@ case $seen in '' | *[!0-9]*) seen=0;; esac
 [ "$seen" -le "$token" ] || fail "${laterRunTookOverMessage} $by, whose token $seen is higher than our $token"
 [ "$seen" = "$token" ] || keep "$base/token" "$token $run"
 uptime() { read -r seconds rest </proc/uptime; echo "\${seconds%.*}"; }
-# Units of clients such as Kafka require that of a plain ZooKeeper. They would stop with it, and never start again.
-stopUnit() { systemctl stop "$unit" \${runsAs:+--job-mode=ignore-dependencies}; }
+stopUnit() { systemctl stop "$unit" \${runsAs:+${keepDependentUnitsOption}}; }
 ${isListeningShellFunction}
 isStopped() {
   case $(systemctl show -p ActiveState "$unit") in *=inactive | *=failed) ;; *) return 1;; esac

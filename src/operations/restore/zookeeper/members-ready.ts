@@ -9,6 +9,7 @@ import { getZookeeperServerSettings } from '../../../cluster/context/kind.ts'
 import { inspectMemberHost } from '../../../cluster/discovery/ensemble.ts'
 import { isConnectionFailure } from '../../../cluster/discovery/outage.ts'
 import { fetchZookeeperState } from '../../../cluster/discovery/zookeeper-server.ts'
+import { findBoundUnitsProblem } from '../../../cluster/ensemble/dependent-units.ts'
 import { describePrivatePath } from '../../../cluster/ensemble/private-mounts.ts'
 import { findWhyZookeeperCannotBeStopped } from '../../../cluster/ensemble/server.ts'
 import { getMemberStartScriptPath, installUnitForHandStartedServer } from '../../../cluster/ensemble/stand-in-unit.ts'
@@ -46,7 +47,11 @@ async function findObstacle(ctx: ClusterContext, node: NodeName, room: number): 
   const free = disks[0]?.freeKib ?? 0
   if (free < room) return `only ${free} KiB free in ${dataDir}`
   if (!(await passes('command -v systemd-run'))) return 'it has no systemd'
-  if (process) return findWhyZookeeperCannotBeStopped(member, process)
+  if (process)
+    return (
+      findWhyZookeeperCannotBeStopped(member, process) ??
+      (unit === undefined ? undefined : findBoundUnitsProblem(host, unit))
+    )
   const isClosed = await fetchZookeeperState(ctx, node).then(
     () => false,
     (error: unknown) => {

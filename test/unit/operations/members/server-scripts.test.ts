@@ -17,6 +17,9 @@ import {
 import { unless } from '../../../utils/needs.ts'
 import { openFolder, shellWith, whyNoRoot, writeFiles } from './shell.ts'
 
+/** Units that require the server keep running. */
+const stop = 'stop zk.service --job-mode=ignore-dependencies'
+
 async function unit({ listens = true } = {}) {
   const folder = openFolder()
   const listener = createServer().listen(0, '127.0.0.1')
@@ -43,14 +46,14 @@ test('the work is done between stop and start', async () => {
   const { folder, server, sh, calls } = await unit()
 
   expect(sh(buildRestartScript(server, `echo work >>${folder}/calls`)).exit).toBe(0)
-  expect(calls()).toEqual(['stop zk.service', 'work', 'start zk.service'])
+  expect(calls()).toEqual([stop, 'work', 'start zk.service'])
 })
 
 test.each(['exit 3', 'kill $$; sleep 0'])('the server is started again after `%s`', async work => {
   const { server, sh, calls } = await unit()
 
   expect(sh(buildRestartScript(server, work)).exit).not.toBe(0)
-  expect(calls()).toEqual(['stop zk.service', 'start --no-block zk.service'])
+  expect(calls()).toEqual([stop, 'start --no-block zk.service'])
 })
 
 test('a server that ends again fails the script at once, with its error', async () => {
@@ -76,6 +79,14 @@ test('an error that zkServer.sh has sent to a file is shown, and one from an ear
   expect(restart(`echo Error: now >${file}; touch -d tomorrow ${file}`)).toContain('\nError: now\n')
 })
 
+test('a file that the start script could not open is shown as the cause', async () => {
+  const { server } = await unit({ listens: false })
+  const denied = 'zkServer.sh: line 1: /opt/zk/logs/zookeeper.out: Permission denied'
+  const sh = shellWith({ systemctl: '[ "$1" != start ]', journalctl: `echo starting; echo '${denied}'` })
+
+  expect(sh(buildRestartScript(server)).said).toContain(`\n${denied}\nzk.service did not start`)
+})
+
 test('the install command gets its secrets and both versions, and its failure is that of the script', async () => {
   const { folder, server, sh, calls } = await unit()
   writeFiles(folder, { secrets: "export TOKEN='a b'\n" })
@@ -86,7 +97,7 @@ test('the install command gets its secrets and both versions, and its failure is
   )
 
   expect(sh(script).exit).toBe(7)
-  expect(calls()).toEqual(['stop zk.service', "work 3.8.6 3.9.5 a b it's", 'start --no-block zk.service'])
+  expect(calls()).toEqual([stop, "work 3.8.6 3.9.5 a b it's", 'start --no-block zk.service'])
   expect(existsSync(join(folder, 'secrets'))).toBe(false)
 })
 

@@ -1,0 +1,29 @@
+// Keeps units that depend on ZooKeeper's, such as Kafka's, from stopping with it: its start would not bring them back.
+import type { Host } from '../../clients/ssh/host.ts'
+import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
+
+/** With this option of a stop, units with `Requires=` or `PartOf=` keep running. Those with `BindsTo=` don't. */
+export const keepDependentUnitsOption = '--job-mode=ignore-dependencies'
+
+/** Prints the running units that are bound to $1, except those that start with it. */
+const listBoundUnitsScript = `
+startsToo=" $({ systemctl show -p Wants "$1"; systemctl show -p Requires "$1"; } | tr '=\\n' '  ')"
+for bound in $(systemctl show -p BoundBy "$1" | cut -d= -f2); do
+  case $startsToo in *" $bound "*) continue;; esac
+  case $(systemctl show -p ActiveState "$bound") in *=inactive | *=failed) ;; *) echo "$bound";; esac
+done`
+
+/**
+ * Returns which units a stop of `unit` would leave stopped, or undefined if none. dcosctl does not restart them, since
+ * it can't tell when a broker is ready for the next one to stop.
+ */
+export async function findBoundUnitsProblem(host: Host, unit: string): Promise<string | undefined> {
+  const output = await runScriptOrThrow(host, 'listing the units that depend on ZooKeeper', listBoundUnitsScript, {
+    as: 'root',
+    args: [unit],
+    timeoutMs: 15_000,
+  })
+  const bound = output.split('\n').filter(Boolean)
+  if (bound.length === 0) return undefined
+  return `${bound.join(', ')} would stop with ${unit}, and stay down; stop that first, or change its BindsTo= to Requires= and run systemctl daemon-reload`
+}

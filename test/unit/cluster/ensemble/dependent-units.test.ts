@@ -1,0 +1,41 @@
+// Units that systemd would stop with ZooKeeper, in a real shell with a simulated systemctl.
+// @module-tag slow
+import { expect, test } from 'vitest'
+import { membersReadyForRestoreCheck } from '../../../../src/operations/restore/zookeeper/members-ready.ts'
+import { shellWith } from '../../operations/members/shell.ts'
+import { fakeEnsemble } from './fake-ensemble.ts'
+
+function checkWith(boundBy: string) {
+  const { ctx, member } = fakeEnsemble()
+  const sh = shellWith({
+    systemctl: `case "$3 $4" in
+      'BoundBy zookeeper.service') echo 'BoundBy=${boundBy}' ;;
+      'Wants zookeeper.service') echo Wants=kafka.service.x.service exporter.service ;;
+      'Requires zookeeper.service') echo Requires=agent.service system.slice ;;
+      'ActiveState stopped.service') echo ActiveState=inactive ;;
+      'ActiveState broken.service') echo ActiveState=failed ;;
+      *) echo ActiveState=active ;;
+    esac`,
+  })
+  member(2).answer = script => {
+    if (!script.includes('BoundBy')) return undefined
+    const { exit, said } = sh(`set -- zookeeper.service\n${script}`)
+    return { exit: exit ?? 1, stdout: said, stderr: '' }
+  }
+  const check = { ask: 'members-ready', members: ['zk1', 'zk2'], room: 0 } as const
+  return membersReadyForRestoreCheck({ ...check, members: [...check.members] }, ctx, new AbortController().signal)
+}
+
+test('a member is not stopped while that would stop a bound unit for good', async () => {
+  expect(await checkWith('exporter.service kafka.service')).toMatchObject({
+    well: false,
+    saw: expect.stringMatching(/^zk2: kafka.service would stop with zookeeper.service.*BindsTo= to Requires=/),
+  })
+})
+
+test.each(['', 'stopped.service broken.service', 'exporter.service agent.service'])(
+  'bound units that are down, or that start with ZooKeeper, are no obstacle: %j',
+  async boundBy => {
+    expect(await checkWith(boundBy)).toMatchObject({ well: true })
+  },
+)
