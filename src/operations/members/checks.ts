@@ -32,7 +32,7 @@ import { inspectServer } from './inspect-server.ts'
 import { findDataThatVersionCannotRead } from './old-version-reads.ts'
 import { buildCheckProgramsScript } from './program-scripts.ts'
 import { buildEditSettingsScript } from './server-scripts.ts'
-import { findVersionStepNeeds } from './version-steps.ts'
+import { findVersionStepNeeds, type VersionStepNeeds } from './version-steps.ts'
 
 export const memberCanStopCheck: GateCheck<'member-can-stop'> = async ({ node, isOutageAccepted }, ctx) => {
   const all = listMasterNames(ctx)
@@ -103,17 +103,20 @@ export const membersServeCheck: GateCheck<'members-serve'> = async ({ members: n
 export const membersCanUpgradeCheck: GateCheck<'members-can-upgrade'> = async ({ to, members }, ctx) => {
   const found = await Promise.all(
     members.map(async ({ node, programs }) => {
-      const problems = await findUpgradeProblems(ctx, node, to, programs).catch((error: unknown) => [
-        errorMessage(error),
-      ])
-      return problems.map(problem => `${node}: ${problem}`)
+      const { problems, remedy } = await findUpgradeProblems(ctx, node, to, programs).catch((error: unknown) => ({
+        problems: [errorMessage(error)],
+        remedy: undefined,
+      }))
+      return { problems: problems.map(problem => `${node}: ${problem}`), remedy }
     }),
   )
-  const saw = found.flat().join('; ')
+  const saw = found.flatMap(({ problems }) => problems).join('; ')
+  const remedy = found.find(each => each.remedy !== undefined)?.remedy
   return {
     well: saw === '',
     saw: saw || `${members.length} of ${members.length} members`,
     wanted: `members that start with ${to}`,
+    ...(remedy !== undefined && { remedy }),
   }
 }
 
@@ -122,10 +125,10 @@ async function findUpgradeProblems(
   node: NodeName,
   to: string,
   programs: ProgramSwitch | undefined,
-): Promise<readonly string[]> {
+): Promise<Pick<VersionStepNeeds, 'problems' | 'remedy'>> {
   const host = await ctx.hosts.host(node)
   const [server] = await Promise.all([inspectServer(ctx, node), assertNodeCanRunSteps(host)])
-  const { problems, lines, needsLogback } = findVersionStepNeeds(server, to)
+  const { problems, archiveProblems, remedy, lines, needsLogback } = findVersionStepNeeds(server, to)
   const { config } = getEnsembleMember(ctx, node)
   const edits = lines.length > 0 || (needsLogback && programs !== undefined)
   const scripts = [
@@ -135,11 +138,13 @@ async function findUpgradeProblems(
   const results = await Promise.all(
     scripts.map(script => host.run(script, { purpose: 'checking its folders', as: 'root', timeoutMs: 60_000 })),
   )
-  return [
+  const all = [
     ...problems,
+    ...(programs ? archiveProblems : []),
     ...(edits && server.config !== config ? [`it reads ${server.config}, and the cluster file names ${config}`] : []),
     ...results.flatMap(({ exit, stderr }) => (exit === 0 ? [] : [formatOutputTail(stderr)])),
   ]
+  return { problems: all, remedy }
 }
 
 export function buildCheckMemberProgramsScript(ctx: ClusterContext, node: NodeName, programs: ProgramSwitch): string {

@@ -19,13 +19,17 @@ export interface ClassPathFacts {
   readonly madeBy: 'script' | 'wildcard' | 'hand'
 }
 
+function listClassPath(command: readonly string[]): readonly string[] {
+  const at = command.findLastIndex(word => ['-cp', '-classpath', '--class-path'].includes(word))
+  return at === -1 ? [] : (command[at + 1] ?? '').split(':')
+}
+
 /** Returns undefined if the class path does not show an installation from an archive. */
 export function readClassPath({
   command,
   folder,
 }: Pick<ZookeeperProcess, 'command' | 'folder'>): ClassPathFacts | undefined {
-  const at = command.findLastIndex(word => ['-cp', '-classpath', '--class-path'].includes(word))
-  const entries = at === -1 ? [] : (command[at + 1] ?? '').split(':')
+  const entries = listClassPath(command)
   const jar = entries.find(entry => /(^|\/)zookeeper-\d[\d.]*\.jar$/.test(entry))
   const wildcard = entries.find(entry => /(^|\/)lib\/\*$/.test(entry))
   const found = jar ?? wildcard
@@ -35,7 +39,10 @@ export function readClassPath({
   return { home, madeBy: wildcard !== undefined && resolve(folder, wildcard) === `${home}/lib/*` ? 'wildcard' : 'hand' }
 }
 
-/** Runs as the server's user, who has chosen this Java and these paths. $1: pid, $2: dataDir, $3: JAAS file, $4: home. */
+/**
+ * Runs as the server's user, who has chosen this Java and these paths. $1: pid, $2: dataDir, $3: JAAS file, $4: home,
+ * $5: the folder of zoo.cfg, then the folders of the class path.
+ */
 const inspectScript = `${programShellFunctions}
 timeout 20 /proc/$1/exe -Xmx16m -version 2>&1 | sed -n 's/^[a-z]* version "/java /p'
 ls -l /proc/$1/fd | sed -n 's/.*socket:\\[\\([0-9]*\\)\\]$/socket \\1/p; s,.*/zookeeper-\\([0-9.]*\\)\\.jar.*,jar \\1,p'
@@ -45,7 +52,16 @@ find "$2/version-2/" -maxdepth 1 -name 'snapshot.*' -size +0 -printf 'snapshot %
 [ -n "$4" ] || exit 0
 echo "real $(readlink -f "$4")"
 [ ! -L "$4" ] || echo link yes
-for path in "$4"/lib/*; do ! isThere "$path" || ! isOwnJar "\${path##*/}" || echo "own \${path##*/}"; done`
+for path in "$4"/lib/*; do ! isThere "$path" || ! isOwnJar "\${path##*/}" || echo "own \${path##*/}"; done
+case $(readlink /proc/$1/fd/1) in */zookeeper.out*) echo daemon yes;; esac
+if isThere "$4/logs"; then [ -w "$4/logs" ]; else [ -w "$4" ]; fi || echo logs unwritable
+settings=$5
+shift 5
+for path; do
+  [ ! "$path" -ef "$settings" ] && [ ! -e "$path/logback.xml" ] || exit 0
+  [ ! -d "$path" ] || echo "searched $path"
+done
+echo logback unseen`
 
 export interface InspectedServer extends ServerFacts {
   readonly node: NodeName
@@ -62,13 +78,17 @@ export interface InspectedServer extends ServerFacts {
 export async function inspectServer(ctx: ClusterContext, node: NodeName): Promise<InspectedServer> {
   const [state, setup] = await Promise.all([fetchZookeeperState(ctx, node), inspectMemberHost(ctx, node)])
   const { process } = setup
-  const { runAs } = getEnsembleMember(ctx, node)
+  const { runAs, unit, start } = getEnsembleMember(ctx, node)
   if (!process) throw new OperationError(`${runAs} runs no ZooKeeper on ${node}`)
   const classPath = readClassPath(process)
   const jaas = setup.properties?.get('java.security.auth.login.config')?.replace(/^=?(file:)?/, '') ?? ''
+  // An empty entry is the working folder.
+  const classFolders = listClassPath(process.command)
+    .filter(entry => !/(\.jar|\*)$/.test(entry))
+    .map(entry => resolve(process.folder, entry))
   const output = await runScriptOrThrow(await ctx.hosts.host(node), 'looking at its installation', inspectScript, {
     as: { user: runAs },
-    args: [String(process.pid), setup.dataDir, jaas, classPath?.home ?? ''],
+    args: [String(process.pid), setup.dataDir, jaas, classPath?.home ?? '', dirname(setup.config), ...classFolders],
     timeoutMs: 60_000,
   })
   const all = (key: string) =>
@@ -78,6 +98,9 @@ export async function inspectServer(ctx: ClusterContext, node: NodeName): Promis
   if (version === undefined) throw new OperationError(`ZooKeeper on ${node} does not tell its version`)
   const sockets = new Set(all('socket'))
   const [, javaMajor] = /^(?:1\.)?(\d+)/.exec(all('java')[0] ?? '') ?? []
+  const staysDaemon = all('daemon').length > 0 && (unit !== undefined || !start?.includes('start-foreground'))
+  const hasDefaultLogDir = classPath?.madeBy === 'script' && setup.properties?.get('zookeeper.log.dir') === '.'
+  const missesLogback = all('logback').length > 0 && !setup.properties?.has('logback.configurationFile')
   return {
     node,
     version,
@@ -95,6 +118,11 @@ export async function inspectServer(ctx: ClusterContext, node: NodeName): Promis
     snapshotKib: all('snapshot').reduce((most, kib) => Math.max(most, Number(kib) || 0), 0),
     mayUseDigestMd5: all('digest').length > 0 || setup.properties === undefined,
     hasHeapLimit: process.command.some(word => word.startsWith('-Xmx')),
+    unwritableLogs:
+      staysDaemon && hasDefaultLogDir && all('logs').length > 0
+        ? { folder: `${classPath.home}/logs`, user: runAs }
+        : undefined,
+    foldersWithoutLogback: missesLogback ? all('searched') : undefined,
     installation: classPath && {
       ...classPath,
       realFolder: all('real')[0] ?? classPath.home,

@@ -1,7 +1,9 @@
 // What each step from one version of ZooKeeper to another needs, from its release notes and its source. Pure.
 import { trustEmptySnapshotLine } from '../../../runbooks/upgrade-ensemble.ts'
 import { refusedError } from '../../base/errors.ts'
+import { shellQuote } from '../../base/text/shell-quote.ts'
 import { describeKnownDataLossBug, isOlder } from '../../cluster/ensemble/releases.ts'
+import { prefixWithAbandonHint } from '../../plan/abandon-advice.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import type { AcceptedRisk } from '../../plan/types.ts'
 import type { RiskAcceptanceChecker } from '../upgrade/risks.ts'
@@ -47,6 +49,10 @@ export interface ServerFacts {
   /** Also true if its JAAS file can't be read. */
   readonly mayUseDigestMd5: boolean
   readonly hasHeapLimit: boolean
+  /** Set if `zkServer.sh start` runs it without ZOO_LOG_DIR, and its user can't write to the default of 3.5. */
+  readonly unwritableLogs?: { readonly folder: string; readonly user: string } | undefined
+  /** The folders of its class path, if logback would find no settings there, not even those beside zoo.cfg. */
+  readonly foldersWithoutLogback?: readonly string[] | undefined
 }
 
 export interface VersionStepNeeds {
@@ -54,6 +60,10 @@ export interface VersionStepNeeds {
   readonly lines: readonly string[]
   /** What only the operator can change. */
   readonly problems: readonly string[]
+  /** Problems with the scripts and files of Apache's archive. An install command may bring others. */
+  readonly archiveProblems: readonly string[]
+  /** What to do if a resume can't see the repair. */
+  readonly remedy: string | undefined
   readonly notes: readonly string[]
   readonly needsLogback: boolean
 }
@@ -62,7 +72,7 @@ export interface VersionStepNeeds {
 const wordsOf34 = 'conf,cons,crst,dump,envi,gtmk,isro,mntr,ruok,srst,srvr,stat,stmk,wchs'
 
 export function findVersionStepNeeds(facts: ServerFacts, to: string): VersionStepNeeds {
-  const { getSetting, javaMajor } = facts
+  const { getSetting, javaMajor, unwritableLogs, foldersWithoutLogback } = facts
   const reaches = (version: string) => isOlder(facts.version, version) && !isOlder(to, version)
   const isUnset = (name: string) => getSetting(name) === undefined
   const isOn = (name: string) => getSetting(name)?.toLowerCase() === 'true'
@@ -110,6 +120,25 @@ export function findVersionStepNeeds(facts: ServerFacts, to: string): VersionSte
       losesDigestMd5 && isOn('fips-mode') && `with fips-mode=true, ${to} does not use DIGEST-MD5; set it to false`,
       reaches('3.6.0') && isOn('multiAddress.enabled') && 'multiAddress.enabled splits the ensemble; set it afterwards',
     ),
+    archiveProblems: omitFalse(
+      reaches('3.5.0') &&
+        unwritableLogs !== undefined &&
+        `${to} does not start unless it can write to its logs folder; run there: install -d -o ${shellQuote(unwritableLogs.user)} ${shellQuote(unwritableLogs.folder)}`,
+      reaches('3.8.0') &&
+        foldersWithoutLogback !== undefined &&
+        `${to} would find no logback.xml, and log every request; ${
+          foldersWithoutLogback[0] === undefined
+            ? 'add the folder of zoo.cfg to its class path, and restart it'
+            : `put one into ${foldersWithoutLogback[0]}`
+        }`,
+    ),
+    // The Java is that of the running process, whose files an update may have removed.
+    remedy:
+      (javaMajor ?? 0) < neededJava
+        ? prefixWithAbandonHint(
+            `install Java ${neededJava} or later, restart with it, and upgrade again:  dcosctl node restart --members --reason 'new Java'`,
+          )
+        : undefined,
     notes: omitFalse(
       ...needed.map(([, line, why]) => `${line.split('=')[0]} is set, because ${why}.`),
       reaches('3.5.0') &&

@@ -251,7 +251,11 @@ describe('an upgrade', () => {
 
     expect(await ask(check)).toMatchObject({ well: true })
     host(2).java = '1.7.0_80"'
-    expect(await ask(check)).toMatchObject({ well: false, saw: 'zk2: it has Java 7, and 3.9.5 needs 8' })
+    expect(await ask(check)).toMatchObject({
+      well: false,
+      saw: 'zk2: it has Java 7, and 3.9.5 needs 8',
+      remedy: expect.stringContaining('dcosctl node restart --members'),
+    })
   })
 
   test('names the settings that lead into the old folder, also in its report', async () => {

@@ -78,7 +78,10 @@ describe('from 3.4', () => {
   })
 })
 
-test('Java must be new enough', () => {
+test('Java must be new enough, and the server restarted with it', () => {
+  const restart = expect.stringMatching(/abandon this run.*dcosctl node restart --members/)
+  for (const javaMajor of [7, undefined]) expect(needs('3.4.14', '3.5.10', { javaMajor }).remedy).toEqual(restart)
+  expect(needs('3.4.14', '3.5.10').remedy).toBeUndefined()
   expect(needs('3.4.14', '3.5.10', { javaMajor: 7 }).problems).toEqual(['it has Java 7, and 3.5.10 needs 8'])
   expect(needs('3.9.5', '3.10.0').problems).toEqual(['it has Java 11, and 3.10.0 needs 17'])
   expect(needs('3.8.6', '3.9.5', { javaMajor: undefined }).problems).toHaveLength(1)
