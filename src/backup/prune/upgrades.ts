@@ -1,7 +1,7 @@
 // Finds the backups taken before upgrades, and how long they must be kept. Pure.
 import { mayBeRestorable } from '../../store/assessment.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
-import { lacksMasterFiles } from '../../store/gaps.ts'
+import { getComponentsThatFailedToCopy, lacksMasterFiles } from '../../store/gaps.ts'
 import { hasObjectKind } from '../../store/manifest.ts'
 import { compareBackupsOldestFirst } from '../../store/order.ts'
 import { getBackupDcosVersions } from '../../store/restorable.ts'
@@ -11,8 +11,8 @@ const daysKeptAfterUpgrade = 30
 
 export interface UpgradeRestorePoint extends ProtectedRestorePoint {
   /**
-   * The first later backup with all masters on one version. The retention period counts from that backup, so it must be
-   * kept just as long.
+   * The first later backup that shows the upgrade to be over. The retention period counts from that backup, so it must
+   * be kept just as long.
    */
   readonly settledBy: string | undefined
 }
@@ -27,10 +27,15 @@ export function findUpgradeRestorePoints(
 ): readonly UpgradeRestorePoint[] {
   const signed = assessed.filter(({ signed: { by }, misdated }) => by === 'trusted' && misdated !== 'too-late')
   return [...new Set([...signed.filter(isMarked), ...lastOfTheirVersion(signed)])].flatMap(before => {
-    const settled = signed.find(one => compareBackupsOldestFirst(one, before) > 0 && showsOneVersion(one))
+    // An ensemble's backups don't record the version of each member.
+    const [showsEnd, event] =
+      versionsOf(before) === ''
+        ? [isComplete, 'the next complete backup']
+        : [showsOneVersion, 'all masters run one version']
+    const settled = signed.find(one => compareBackupsOldestFirst(one, before) > 0 && showsEnd(one))
     const until = settled && new Date(settled.takenAt.getTime() + daysKeptAfterUpgrade * 86_400_000)
     if (until && until <= now) return []
-    const end = until?.toISOString().slice(0, 10) ?? `${daysKeptAfterUpgrade} days after all masters run one version`
+    const end = until?.toISOString().slice(0, 10) ?? `${daysKeptAfterUpgrade} days after ${event}`
     const candidates = signed.filter(
       one =>
         !one.problem &&
@@ -47,6 +52,8 @@ const isMarked = ({ manifest }: AssessedBackup): boolean =>
   manifest.objects.some(object => hasObjectKind(object, 'cluster-file') && object.content.purpose === 'before-upgrade')
 
 const versionsOf = ({ manifest }: AssessedBackup): string => getBackupDcosVersions(manifest).toSorted().join(' ')
+
+const isComplete = ({ manifest }: AssessedBackup): boolean => getComponentsThatFailedToCopy(manifest).length === 0
 
 const showsOneVersion = ({ manifest }: AssessedBackup): boolean =>
   getBackupDcosVersions(manifest).length === 1 && !lacksMasterFiles(manifest)

@@ -19,6 +19,8 @@ export interface Night {
   readonly versions?: readonly string[]
   /** Kinds of objects whose service was down. */
   readonly lacks?: readonly string[]
+  /** The members of an ensemble, whose files name no version. Replaces `versions`. */
+  readonly members?: readonly string[]
   readonly apps?: number
   readonly zxid?: number
   readonly noMajority?: boolean
@@ -31,7 +33,7 @@ export interface Night {
 const sha256 = (bytes: Buffer | string) => createHash('sha256').update(bytes).digest('hex')
 
 function contentsOf(night: Night, zxid: string) {
-  const { way, versions = ['2.1.1'], apps = 10, noMajority, isOfUpgrade } = night
+  const { way, members, versions = members ? [] : ['2.1.1'], apps = 10, noMajority, isOfUpgrade } = night
   const from = 'm1'
   const zookeeper = { from, serverVersion: '3.4.14', znodes: 100, ...(noMajority && { noMajority }) }
   return {
@@ -49,7 +51,14 @@ function contentsOf(night: Night, zxid: string) {
     'replicated-log/m1.tar': { kind: 'replicated-logs', from, logs: {} },
     'marathon/groups.json': { kind: 'marathon-groups', from, apps },
     'iam/iam.sql': { kind: 'iam-database', from },
-    'control/dcosctl.yaml': { kind: 'cluster-file', ...(isOfUpgrade && { purpose: 'before-upgrade' }) },
+    'control/dcosctl.yaml': {
+      kind: 'cluster-file',
+      ...(isOfUpgrade && { purpose: 'before-upgrade' }),
+      ...(members && { members: members.map((name, at) => ({ name, address: `192.0.2.${at + 1}` })) }),
+    },
+    ...Object.fromEntries(
+      members?.map(name => [`nodes/${name}.tar`, { kind: 'node-files', from: name, files: 1 }]) ?? [],
+    ),
     ...Object.fromEntries(
       versions.map((version, at) => [
         `nodes/m${at + 1}.tar`,

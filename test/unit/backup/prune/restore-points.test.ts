@@ -123,6 +123,33 @@ describe.each([true, false])("an upgrade's backup (marked: %s)", isOfUpgrade => 
   })
 })
 
+describe("the backup before an ensemble's upgrade", () => {
+  const members = ['zk1', 'zk2', 'zk3']
+
+  test('is kept for 30 days after the next complete backup', async () => {
+    const { take, prune } = nightlyStore({ last: 1 })
+    const [before, first] = [take({ members, isOfUpgrade: true }), take({ members })]
+    vi.setSystemTime(Date.now() + 28 * dayMs)
+
+    const onDay29 = take({ members })
+    expect(await prune()).toEqual([before, first, onDay29])
+    const onDay30 = take({ members })
+    expect(await prune()).toEqual([onDay30])
+  })
+
+  test('stays while later backups lack a member', async () => {
+    const { take, ctx } = nightlyStore({ last: 1 })
+    take({ members, isOfUpgrade: true })
+    take({ members, lacks: ['files of zk3'] })
+    vi.setSystemTime(Date.now() + 60 * dayMs)
+    take({ members, lacks: ['files of zk3'] })
+
+    expect((await planPrune(ctx, new Date())).decisions[0]?.because).toContain(
+      'the way back from an upgrade: kept until 30 days after the next complete backup',
+    )
+  })
+})
+
 test('the backup before a new configuration is kept, although the version stays', async () => {
   const { take, prune } = nightlyStore({ last: 1 })
   const [, before, first, , newest] = [take(), take({ isOfUpgrade: true }), take(), take(), take()]
