@@ -1,8 +1,11 @@
 // Records the metrics that `check --since` and `disk` compare with, after a nightly backup.
 
+import { withTimeLimit } from '../base/time-limit.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import type { StateFolderEnvironment } from '../cluster/context/history-file.ts'
+import { discoverAgents } from '../cluster/discovery/mesos-leader.ts'
 import { recordFreeSpace } from '../operations/disk/growth.ts'
+import type { NodeName } from '../plan/types.ts'
 import { createHealthCheckDataSource } from './health-check-data.ts'
 import { metricsHistoryFile } from './history.ts'
 import { takeMetricsReading } from './metrics-readings.ts'
@@ -22,6 +25,17 @@ export async function recordMetricsAndFreeSpace(
   environment: StateFolderEnvironment,
 ): Promise<void> {
   const observed = createHealthCheckDataSource(ctx, AbortSignal.timeout(timeoutMs), { past: [], periodSeconds: 0 })
-  await metricsHistoryFile.record(environment, ctx.file.cluster.name, await takeMetricsReading(observed))
-  await recordFreeSpace(ctx, [...ctx.nodes.keys()], environment)
+  const known = [...ctx.nodes.keys()]
+  const [reading, agents] = await Promise.all([takeMetricsReading(observed), listConnectedAgents(ctx)])
+  await metricsHistoryFile.record(environment, ctx.file.cluster.name, reading)
+  await recordFreeSpace(ctx, [...new Set([...known, ...agents])], environment)
 }
+
+const agentListTimeoutMs = 15_000
+
+/** Returns none if Mesos fails. Leaves out agents that it has lost, since a login there would likely time out. */
+const listConnectedAgents = (ctx: ClusterContext): Promise<readonly NodeName[]> =>
+  withTimeLimit(agentListTimeoutMs, discoverAgents(ctx), () => new Error('Mesos has not listed its agents')).then(
+    agents => agents.flatMap(({ name, standing }) => (standing === 'not active' ? [] : [name])),
+    () => [],
+  )

@@ -26,6 +26,9 @@ const freeSpaceScript = `df -Pkl 2>/dev/null | awk '
 /** The most output accepted from one node, so that it can't push the other nodes' data out of the history file. */
 const maxOutputBytes = 64 * 1024
 
+/** No more nodes are asked after this long, so that many silent ones can't hold up a scheduled backup. */
+const maxAskingMs = 60_000
+
 /** Records the nodes' free space on this host. Nodes that don't answer are left out. */
 export async function recordFreeSpace(
   ctx: Pick<ClusterContext, 'file' | 'hosts'>,
@@ -33,7 +36,10 @@ export async function recordFreeSpace(
   environment: StateFolderEnvironment,
   now = new Date(),
 ): Promise<void> {
-  const free = await mapParallel(nodes, maxParallelNodes, node => measureFreeSpace(ctx, node).catch(() => []))
+  const deadlineMs = performance.now() + maxAskingMs
+  const free = await mapParallel(nodes, maxParallelNodes, async node =>
+    performance.now() < deadlineMs ? measureFreeSpace(ctx, node).catch(() => []) : [],
+  )
   const reading = { at: now.toISOString(), free: Object.fromEntries(free.flat()) }
   await freeSpaceHistoryFile.record(environment, ctx.file.cluster.name, reading)
 }
