@@ -5,6 +5,7 @@ import { type ClusterContext, listMasterNames } from '../cluster/context/cluster
 import { listMastersWithShell } from '../cluster/context/kind.ts'
 import { compareMemberZnodeCounts } from '../cluster/discovery/compare-members.ts'
 import { enableLongerResponseCaching } from '../cluster/discovery/request-cache.ts'
+import { findRunningSteps, listMembersThatRunSteps } from '../cluster/discovery/running-steps.ts'
 import { fetchZookeeperState } from '../cluster/discovery/zookeeper-server.ts'
 import { formatHex } from '../formats/zookeeper/damage.ts'
 import {
@@ -71,6 +72,8 @@ export function createEnsembleStatusCollector(
         ? asking(() => collectNodeEvidence(ctx, name), shortMaxAgeMs)
         : undefined,
     })),
+    // Each member is asked separately, so that a hung one doesn't hide the others.
+    steps: listMembersThatRunSteps(ctx).map(name => asking(() => findRunningSteps(ctx, [name]), shortMaxAgeMs)),
     compared: asking(() => compareMemberZnodeCounts(ctx, listMasterNames(ctx))),
     lock: asking(() => getLockSummary(ctx), shortMaxAgeMs),
     backup: asking(() => getBackupStatus(ctx, Promise.resolve([])), longMaxAgeMs),
@@ -79,13 +82,14 @@ export function createEnsembleStatusCollector(
   }
   return async now => {
     const diagnose = startDiagnosis(now, false)
-    const [rows, compared, held, backup, stores, nightly] = await Promise.all([
+    const [rows, onMembers, compared, held, backup, stores, nightly] = await Promise.all([
       Promise.all(
         ask.members.map(async member => {
           const [server, host] = await Promise.all([member.server(now), member.host?.(now)])
           return { ...member, server, host }
         }),
       ),
+      Promise.all(ask.steps.map(find => find(now))),
       ask.compared(now).then(getQueryValueIfAnswered),
       ask.lock(now),
       ask.backup(now),
@@ -93,7 +97,7 @@ export function createEnsembleStatusCollector(
       ask.nightly(now),
     ])
     const serving = rows.flatMap(({ server }) => getQueryValueIfAnswered(server) ?? [])
-    const run = getQueryValueIfAnswered(held)?.run
+    const { run, followed } = getQueryValueIfAnswered(held) ?? {}
     const diagnosis = await diagnose({
       masters: rows.map(({ name, server }) => ({ name, zookeeper: mapQueryResult(server, ({ mode }) => mode) })),
       nodes: new Map(rows.flatMap(({ name, host }) => (host ? [[name, host]] : []))),
@@ -101,6 +105,8 @@ export function createEnsembleStatusCollector(
       backup,
       compared,
       run,
+      followed,
+      steps: onMembers.flatMap(answer => getQueryValueIfAnswered(answer)?.steps ?? []),
       now,
     })
     const upkeep = [

@@ -7,6 +7,7 @@ import { discoverAgents } from '../cluster/discovery/mesos-leader.ts'
 import {
   findRunningSteps,
   formatRunningStep,
+  listMembersThatRunSteps,
   type RunningStepSearchResult,
 } from '../cluster/discovery/running-steps.ts'
 import { updateAgentsNeedingAttention } from '../cluster/discovery/watched-agents.ts'
@@ -73,7 +74,7 @@ function nodesWithUnfinishedStep({ plan, steps, dropped }: RunState): readonly N
  * was working.
  */
 export async function findStepsOfLostRun(ctx: ClusterContext): Promise<RunningStepSearchResult> {
-  if (isEnsemble(ctx)) return { steps: [], unknown: [] }
+  if (isEnsemble(ctx)) return findRunningSteps(ctx, listMembersThatRunSteps(ctx))
   const found = await discoverAgents(ctx).then(
     agents => ({ agents: agents.map(({ name }) => name), unknown: [] }),
     (error: unknown) => ({ agents: [], unknown: [{ node: 'the agents', reason: errorMessage(error) }] }),

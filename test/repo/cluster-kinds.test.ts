@@ -48,7 +48,7 @@ test('eight branches on the kind remain outside its implementations', () => {
     'src/operations/init/from-store.ts', // only an ensemble's backups can be taken over
     'src/operations/init/init.ts', // chooses the file to write
     'src/operations/restore/subtree/plan-subtree.ts', // warns about the znodes of DC/OS' services
-    'src/runs/aftermath.ts', // looks for the steps of a lost run on DC/OS only
+    'src/runs/aftermath.ts', // looks for the steps of a lost run on agents too, on DC/OS
     'src/store/restorable.ts', // recognizes the kind of a backup
   ])
 })

@@ -7,6 +7,7 @@ import { findRunningStep } from '../../clients/ssh/node-step.ts'
 import type { RunningStep } from '../../clients/ssh/step-state.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
+import { listMastersWithShell } from '../context/kind.ts'
 
 export interface RunningStepWithNode extends RunningStep {
   readonly node: NodeName
@@ -32,6 +33,10 @@ export async function findRunningSteps(
   })
   return { steps: answers.flatMap(({ steps }) => steps), unknown: answers.flatMap(({ unknown }) => unknown) }
 }
+
+/** Returns the members of an ensemble on which a step can run, and be looked for. Both need a shell and sudo. */
+export const listMembersThatRunSteps = (ctx: Pick<ClusterContext, 'file'>): readonly NodeName[] =>
+  listMastersWithShell(ctx).filter(() => ctx.file.ssh.sudo !== false)
 
 export const runningStepsHint = 'see how to wait for it or end it:  dcosctl status'
 

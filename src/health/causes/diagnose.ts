@@ -1,5 +1,6 @@
 // Turns evidence into causes and suggested commands, worst first. To add a cause, add a rule to its topic's file.
 import { formatShortList } from '../../base/text/format-list.ts'
+import type { NodeName } from '../../plan/types.ts'
 import { pointsToOverview } from '../../runs/overview-hints.ts'
 import {
   activeRunCauseId,
@@ -16,7 +17,9 @@ import {
   type DiagnosisRule,
   findUnhealthyUnits,
   type HostEvidence,
+  listInspectedNodes,
   mayRunHaveStopped,
+  suggestReadingLog,
   type UnhealthyUnit,
 } from './cause.ts'
 import { describeUnexplainedChecks, failedCheckCauseId } from './failed-checks.ts'
@@ -47,25 +50,36 @@ const noAnswerYetRule: DiagnosisRule = {
 }
 
 /** Never points to `dcosctl check`, which knows no more than this. */
-const unexplainedSymptomsRule: DiagnosisRule<HostEvidence> = {
+const createUnexplainedSymptomsRule = (
+  suggestLogs: (evidence: HostEvidence, nodes: readonly NodeName[]) => string | undefined,
+): DiagnosisRule<HostEvidence> => ({
   id: unexplainedCauseId,
   find(evidence, open) {
     const remedies = (evidence.failedChecks ?? []).flatMap(({ remedy }) =>
       remedy && !pointsToOverview(remedy) ? [remedy] : [],
     )
-    const logs =
-      evidence.nodes.size > 0 ? 'collect the logs of the cluster:  dcosctl support' : "read the servers' logs"
-    const next = remedies.length > 0 ? remedies : [logs]
     const symptoms = [...findSymptoms(evidence)].filter(([symptom, saw]) => open.has(symptom) && saw)
     return [...Map.groupBy(symptoms, ([, saw = '']) => saw)].map(([says, alike]) => {
       const explains = alike.map(([symptom]) => symptom)
       const nodes = [...new Set(explains.flatMap(symptom => symptom.split(':').slice(1)))].filter(node =>
         evidence.nodes.has(node),
       )
+      const next = remedies.length > 0 ? remedies : [suggestLogs(evidence, nodes) ?? "read the servers' logs"]
       return { says, nodes, next, explains }
     })
   },
-}
+})
+
+const unexplainedSymptomsRule = createUnexplainedSymptomsRule(({ nodes }) =>
+  nodes.size > 0 ? 'collect the logs of the cluster:  dcosctl support' : undefined,
+)
+
+/** `dcosctl support` is only for DC/OS. This names one member's log, since each may have another unit. */
+const unexplainedOnMembersRule = createUnexplainedSymptomsRule((evidence, nodes) => {
+  const member = listInspectedNodes(evidence).find(({ node }) => nodes.includes(node))
+  const unit = member?.units.find(({ service }) => service === 'zookeeper')
+  return member && unit && suggestReadingLog(unit, [member.node])
+})
 
 const rulesWithoutRun: readonly DiagnosisRule[] = [
   mastersLostRule,
@@ -146,14 +160,16 @@ export function diagnoseCluster(evidence: ClusterEvidence): readonly DiagnosedCa
   return [...causes, ...apply(mayBackUp ? backupCauseRules : [backupLostRule])]
 }
 
-type EnsembleEvidence = HostEvidence & Pick<ClusterEvidence, 'backup' | 'compared' | 'znodes' | 'zxid'>
+type EnsembleEvidence = HostEvidence &
+  Pick<ClusterEvidence, 'backup' | 'compared' | 'znodes' | 'zxid' | 'steps' | 'followed'>
 
 export function diagnoseEnsemble(evidence: EnsembleEvidence): readonly DiagnosedCause[] {
   const { apply, diagnoseBesideRun, addFailedChecks } = startDiagnosis(evidence)
+  const ofHosts = [stepStillRunningRule, ...hostCauseRules]
   // The data is not compared beside a run: a restore changes the tree on purpose.
-  if (evidence.run) return diagnoseBesideRun(hostCauseRules, zookeeperCauseRules)
+  if (evidence.run) return diagnoseBesideRun(ofHosts, zookeeperCauseRules)
   const ofData = [zookeeperMembersDisagreeRule, znodesLostRule, backupShrunkRule]
-  return addFailedChecks(apply([...hostCauseRules, ...zookeeperCauseRules, unexplainedSymptomsRule, ...ofData]))
+  return addFailedChecks(apply([...ofHosts, ...zookeeperCauseRules, unexplainedOnMembersRule, ...ofData]))
 }
 
 /** Converts findings made outside `diagnoseCluster` into causes that explain no symptom. */

@@ -2,9 +2,9 @@
 import { formatShortList } from '../../base/text/format-list.ts'
 import { getRunningStepHints } from '../../cluster/context/step-advice.ts'
 import { formatRunningStep, reportStepSilenceAfterSeconds } from '../../cluster/discovery/running-steps.ts'
-import type { DiagnosisRule } from './cause.ts'
+import type { ClusterEvidence, DiagnosisRule } from './cause.ts'
 
-export const stepStillRunningRule: DiagnosisRule = {
+export const stepStillRunningRule: DiagnosisRule<Pick<ClusterEvidence, 'steps' | 'followed'>> = {
   id: 'step-running',
   find: ({ steps = [], followed }) =>
     steps

@@ -7,7 +7,7 @@ import {
   hasZookeeperQuorum,
   type NodeEvidenceWithClockOffset,
 } from '../../../src/health/causes/cause.ts'
-import { allDiagnosisRuleIds, diagnoseCluster } from '../../../src/health/causes/diagnose.ts'
+import { allDiagnosisRuleIds, diagnoseCluster, diagnoseEnsemble } from '../../../src/health/causes/diagnose.ts'
 import { formatCauseSentences, listSuggestedCommandsForCauses } from '../../../src/health/causes/format-causes.ts'
 import type { AgentsSummary, AppsSummary, MasterStatusRow, QueryResult } from '../../../src/health/cluster-status.ts'
 import fc from '../../utils/fast-check.ts'
@@ -652,4 +652,13 @@ test('a server that runs standalone is a quorum only if it is the only one', () 
 
   expect(hasZookeeperQuorum(evidence)).toBe(false)
   expect(hasZookeeperQuorum({ ...evidence, masters: rows.masters.slice(0, 1) })).toBe(true)
+})
+
+test.each([
+  ['zookeeper.service', 'read its log:  dcosctl node logs m2 --unit zookeeper.service --since 5m'],
+  [undefined, 'read its log on m2'],
+])('an unexplained failure in an ensemble points to the log, since `support` is for DC/OS (unit: %s)', (unit, hint) => {
+  const found = diagnoseEnsemble({ ...healthy, ...zookeeperOfM2({ unit }, { trouble: 'a strange answer' }) })
+
+  expect(found).toMatchObject([{ id: 'unexplained', next: [hint] }])
 })

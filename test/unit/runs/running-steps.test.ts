@@ -6,6 +6,7 @@ import { fetchNodeStatus } from '../../../src/cluster/discovery/node.ts'
 import { invalidateRequestCache } from '../../../src/cluster/discovery/request-cache.ts'
 import { updateAgentsNeedingAttention } from '../../../src/cluster/discovery/watched-agents.ts'
 import { StepStillRunningError } from '../../../src/engine/errors.ts'
+import { getEnsembleStatus } from '../../../src/health/ensemble-status.ts'
 import {
   findRunningStepsAndOutdatedAgents,
   findRunningStepsOnMaster,
@@ -18,6 +19,7 @@ import { chooseNextNode } from '../../../src/runs/choose-node.ts'
 import { createDirectoryStore } from '../../../src/store/directory.ts'
 import { type FakeContext, fakeContext } from '../../utils/fake-world.ts'
 import { scratch } from '../../utils/scratch.ts'
+import { fakeEnsemble } from '../cluster/ensemble/fake-ensemble.ts'
 import { verdictOf } from '../cluster/gates/verdict.ts'
 import { contextOf } from '../operations/restore/restore-backup.ts'
 
@@ -176,6 +178,42 @@ test('the steps of a lost run are named, and status finds them afterwards', asyn
   `)
   expect(await findRunningStepsOnMaster(fake.ctx, 'm1')).toMatchObject([{ run: 'old' }])
   expect((await findRunningStepsAndOutdatedAgents(fake.ctx, [])).steps).toMatchObject([{ node: 'a77' }])
+})
+
+describe('on an ensemble', () => {
+  /** Has one member, because the fake members share their steps. */
+  async function ensembleWithStep() {
+    const fake = fakeEnsemble(1)
+    const step = { run: 'old', part: 'members/zk1/upgrade', script: 'sleep infinity', token: 1 }
+    await startNodeStep(await fake.ctx.hosts.host('zk1'), step)
+    return fake
+  }
+
+  test('the step of a lost run is named', async () => {
+    const { ctx } = await ensembleWithStep()
+
+    expect(await findStepsOfLostRun(ctx)).toMatchObject({ steps: [{ node: 'zk1', run: 'old' }], unknown: [] })
+  })
+
+  test('status names it as the reason why ZooKeeper is stopped', async () => {
+    const { ctx, member } = await ensembleWithStep()
+    member(1).process = undefined
+
+    const { causes, next } = await getEnsembleStatus(ctx, {})
+
+    expect(causes).toMatchObject([{ id: 'step-running', nodes: ['zk1'], explains: ['zookeeper:zk1'] }])
+    expect(next[0]).toContain('dcosctl node exec zk1 --sudo -- tail')
+  })
+
+  test.each([
+    ['sudo', { ssh: { sudo: false } }],
+    ['a shell', { kind: 'connection-string' }],
+  ])('without %s, nobody is asked and nothing is reported', async (_, change) => {
+    const { ctx } = await ensembleWithStep()
+    const file = { ...ctx.file, ...change } as typeof ctx.file
+
+    expect(await findStepsOfLostRun({ ...ctx, file })).toEqual({ steps: [], unknown: [] })
+  })
 })
 
 test('a silent step is reported each minute, and let go at the limit', async () => {
