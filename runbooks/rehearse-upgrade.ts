@@ -3,8 +3,8 @@ import type { PinnedUpgradeScript } from '../src/plan/actions.ts'
 import { lane, nonEmptyStages, rolling, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { GateTiming, NodeName } from '../src/plan/types.ts'
-import { agentKeepsAttributesGate, clocksDisksAndDatabasesHealthyGate, storeWritableGate } from './gates.ts'
-import { clusterHealthyGates } from './node-by-node.ts'
+import { agentKeepsAttributesGate, storeWritableGate } from './gates.ts'
+import { readyForUpgradeGates } from './upgrade.ts'
 
 export interface UpgradeRehearsalOptions {
   readonly cluster: DcosPlan['cluster']
@@ -49,8 +49,7 @@ export function buildUpgradeRehearsalPlan({
     accepted: [],
     stages: nonEmptyStages(
       stage('cluster', 'Check the cluster and the store', [
-        ...clusterHealthyGates(masters, 'all-known', singleAttempt),
-        clocksDisksAndDatabasesHealthyGate(masters, singleAttempt),
+        ...readyForUpgradeGates(masters, singleAttempt),
         storeWritableGate(store, singleAttempt),
       ]),
       stage('nodes', 'Run a step on every node that stops and installs nothing', [

@@ -2,11 +2,11 @@
 
 import type { Action, NodeRole, PinnedUpgradeScript } from '../src/plan/actions.ts'
 import { gate, nonEmptyStages, optionalStep, stage, step } from '../src/plan/builders.ts'
-import type { ClusterBaseline } from '../src/plan/checks.ts'
+import type { Check, ClusterBaseline } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { ClusterFacts } from '../src/plan/facts/facts.ts'
 import { compareNamesNaturally, sortLeadersLast } from '../src/plan/facts/ranks.ts'
-import type { AcceptedRisk, PartId, Step } from '../src/plan/types.ts'
+import type { AcceptedRisk, Gate, GateTiming, NodeName, PartId, Step } from '../src/plan/types.ts'
 import { type BackupPlanOptions, buildBackupSteps, type PlannedBackupContents } from './backup.ts'
 import { clocksDisksAndDatabasesHealthyGate, healthyAsBeforeGate, marathonConnectedGate } from './gates.ts'
 import { type BundleLocation, buildServeBundleSteps } from './install-bundle.ts'
@@ -62,9 +62,7 @@ export function buildUpgradePlan(facts: ClusterFacts, options: UpgradeOptions): 
     accepted: options.accepted,
     stages: nonEmptyStages(
       stage('preflight', 'Check that the cluster is healthy', [
-        ...clusterHealthyGates(masters, 'all-known', patience.cluster),
-        marathonConnectedGate('Marathon: it runs on every master, and can launch tasks', masters, patience.cluster),
-        clocksDisksAndDatabasesHealthyGate(masters, patience.cluster),
+        ...readyForUpgradeGates(masters, patience.cluster),
         gate(
           'script-reachable',
           'Every node can download the upgrade script',
@@ -108,6 +106,13 @@ export function buildUpgradePlan(facts: ClusterFacts, options: UpgradeOptions): 
     ),
   }
 }
+
+/** The first checks of an upgrade, and of its rehearsal. */
+export const readyForUpgradeGates = (masters: readonly NodeName[], patience: GateTiming): readonly Gate<Check>[] => [
+  ...clusterHealthyGates(masters, 'all-known', patience),
+  marathonConnectedGate('Marathon: it runs on every master, and can launch tasks', masters, patience),
+  clocksDisksAndDatabasesHealthyGate(masters, patience),
+]
 
 const secondBackupSteps = ({ backup: { store, encryption }, copies }: UpgradeOptions): readonly Step<Action>[] => [
   optionalStep(step('take', `Back up to ${store}`, { do: 'take-second-backup', store, encryption })),

@@ -1,4 +1,4 @@
-// Checks the nodes' hosts before an upgrade. Warnings don't stop it, errors do.
+// Checks the nodes' hosts and ZooKeeper's data before an upgrade. Warnings don't stop it, errors do.
 
 import type { NodeCheckProblem } from '../../base/node-problem.ts'
 import { formatShortList } from '../../base/text/format-list.ts'
@@ -17,6 +17,7 @@ import { fetchBasicHostFacts, findWhyNodeCannotRunSteps } from '../discovery/hos
 import { sampleAgents } from '../discovery/sample-agents.ts'
 import type { GateCheck } from './checker.ts'
 import { checkEveryNode, formatNOfNNodes } from './every-node.ts'
+import { checkAllMembersHaveSameData } from './members-agree.ts'
 
 export const hostsReadyForUpgradeCheck: GateCheck<'hosts-ready'> = async ({ masters }, ctx) => {
   const { agents, rest } = await sampleAgents(ctx)
@@ -38,7 +39,10 @@ export const hostsReadyForUpgradeCheck: GateCheck<'hosts-ready'> = async ({ mast
     warnings.push(...mild.map(({ says }) => `${node} ${says}`))
     return errors.length === 0 ? undefined : errors.map(({ says }) => says).join(', ')
   })
+  const disagreement = await checkAllMembersHaveSameData(ctx, masters)
+  if (disagreement && verdict.well) return disagreement
   const more = [
+    ...(disagreement ? [disagreement.saw] : []),
     ...(warnings.length > 0 ? [`warnings: ${formatShortList(warnings, '; ')}`] : []),
     ...(rest ? [rest] : []),
   ]

@@ -40,13 +40,26 @@ export async function checkMembersHaveSameData(
   ...asked: Parameters<typeof findDataMismatchBlockingRestart>
 ): Promise<CheckVerdict | undefined> {
   const found = await findDataMismatchBlockingRestart(...asked)
-  return (
-    found && {
-      well: false,
-      saw: `ZooKeeper: ${formatDisagreement(found)}`,
-      wanted: 'the same data on all that stay up',
-      // Suggest abandoning the run first, because a paused run keeps the lock that a restore needs.
-      remedy: prefixWithAbandonHint(suggestDisagreementFix(found, found.leader)),
-    }
-  )
+  return found && toFailingVerdict(found, 'the same data on all that stay up')
 }
+
+/**
+ * Returns a failing gate verdict if any of the members disagree. An upgrade asks this first, because it could take
+ * down a diverged master, but no other one after that.
+ */
+export async function checkAllMembersHaveSameData(
+  ctx: ClusterContext,
+  members: readonly NodeName[],
+): Promise<CheckVerdict | undefined> {
+  if (members.length < 2) return undefined
+  const compared = await compareMemberCountsAndDigests(ctx, members.toSorted(compareNamesNaturally))
+  return hasDivergedMembers(compared) ? toFailingVerdict(compared, 'the same data on all members') : undefined
+}
+
+const toFailingVerdict = (found: MemberComparisonResult, wanted: string): CheckVerdict => ({
+  well: false,
+  saw: `ZooKeeper: ${formatDisagreement(found)}`,
+  wanted,
+  // Suggest abandoning the run first, because a paused run keeps the lock that a restore needs.
+  remedy: prefixWithAbandonHint(suggestDisagreementFix(found, found.leader)),
+})

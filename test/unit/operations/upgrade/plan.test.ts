@@ -8,6 +8,7 @@ import { reportWhetherUpgradeCanStart } from '../../../../src/runs/before-upgrad
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
+import { verdictOf } from '../../cluster/gates/verdict.ts'
 
 const url = 'http://bootstrap.example/upgrade/0123/dcos_node_upgrade.sh'
 const scriptFor = (from: string, to: string, packages = '') =>
@@ -140,4 +141,24 @@ test.each([
   const source = object && (await openObjectSource(fakeContext().ctx, object, new AbortController().signal, 'r1'))
 
   expect(source?.content()).toEqual({ kind: 'cluster-file', purpose: 'before-upgrade' })
+})
+
+test('a master with other data stops an upgrade at its first checks, but may still be restarted', async () => {
+  const fake = fakeContext({ store: createDirectoryStore(scratch()), file: { zookeeper: { sessionTimeout: '0.2s' } } })
+  fake.node('m1').script = scriptFor('2.1.1', '2.2.1')
+  fake.node('m1').znodes -= 5
+
+  const { json } = await reportWhetherUpgradeCanStart(fake.ctx, url)
+
+  expect(await verdictOf(fake, { ask: 'others-are-well', node: 'm1', others: ['m2', 'm3'] })).toMatchObject({
+    well: true,
+  })
+  expect(await verdictOf(fake, { ask: 'others-are-well', node: 'm2', others: ['m1', 'm3'] })).toMatchObject({
+    well: false,
+  })
+  expect(json.obstacles).toContainEqual({
+    id: 'hosts-ready',
+    says: expect.stringContaining('m1 has 5 znodes fewer'),
+    remedy: expect.stringContaining('dcosctl restore --only zookeeper --node m1'),
+  })
 })

@@ -5,9 +5,9 @@ import type { withSeparateSshConnection } from '../../../../src/cluster/context/
 import { executePlan } from '../../../../src/engine/engine.ts'
 import { replayRunEvents } from '../../../../src/engine/state.ts'
 import { systemClock } from '../../../../src/engine/system-clock.ts'
-import { planUpgradeRehearsal } from '../../../../src/operations/upgrade/plan.ts'
+import { planUpgrade, planUpgradeRehearsal } from '../../../../src/operations/upgrade/plan.ts'
 import { reportRehearsal } from '../../../../src/operations/upgrade/rehearsal/report.ts'
-import { parsePlan } from '../../../../src/plan/dcos-plan.ts'
+import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
 import { actionHandlers } from '../../../../src/runs/actions.ts'
 import { gateChecks } from '../../../../src/runs/checks.ts'
 import { chooseNextNode } from '../../../../src/runs/choose-node.ts'
@@ -67,6 +67,17 @@ test('it ends the step that a killed rehearsal has left, and no other', async ()
 
   expect(json.problems.map(({ node }) => node)).toEqual(['a2'])
   expect(['a1', 'a2'].map(name => fake.node(name).steps.begun.size)).toEqual([0, 1])
+})
+
+test('it begins with the same checks as the upgrade', async () => {
+  const { fake } = await rehearse()
+  const flags = { scriptUrl: 'http://bootstrap.example/upgrade.sh' }
+  const firstChecks = ({ stages }: DcosPlan) =>
+    stages[0]?.parts.flatMap(part => (part.kind === 'gate' ? [part.check.ask] : [])) ?? []
+  // The rehearsal's own step downloads the script.
+  const ofUpgrade = firstChecks(await planUpgrade(fake.ctx, flags, 'ann')).filter(ask => ask !== 'script-reachable')
+
+  expect(firstChecks(await planUpgradeRehearsal(fake.ctx, flags))).toEqual(expect.arrayContaining(ofUpgrade))
 })
 
 test('it lists the problems of the cluster and of all nodes at once, and exits with 3', async () => {
