@@ -273,11 +273,10 @@ export const buildBackupSteps = (
 
 function describeMethod({ way, isWithoutSsh }: OnlineBackupOptions): readonly string[] {
   if (isWithoutSsh) return ['Nothing is stopped: the znodes are read through the client port.']
-  const files = 'Nothing is stopped: the files are copied from running servers.'
-  if (way === 'files') return [files]
+  if (way === 'files') return ['Nothing is stopped: the files are copied from running servers.']
   return [
-    files,
-    'ZooKeeper is read through its API. Such a backup can restore parts of ZooKeeper, but not all of it: that needs a backup of its files.',
+    'Nothing is stopped: ZooKeeper is read through its API.',
+    'Such a backup can restore parts of ZooKeeper, but not all of it: that needs a backup of its files.',
   ]
 }
 

@@ -179,3 +179,10 @@ test("a bootstrap host that can't be reached costs only genconf", async () => {
   expect(objects).toContain('marathon/groups.json')
   expect(absent).toContainEqual(expect.stringMatching(/^bootstrap genconf: .*it is off/))
 })
+
+test('the plan of a backup through the API does not say that ZooKeeper is copied as files', async () => {
+  const { notes } = await planBackupByMethod(fakeContext().ctx, options, { way: 'api' }, 'ana')
+
+  expect(notes[0]).toBe('Nothing is stopped: ZooKeeper is read through its API.')
+  expect(notes.join('\n')).not.toContain('files are copied')
+})
