@@ -1,5 +1,6 @@
 // Records the metrics that `check --since` and `disk` compare with, after a nightly backup.
 
+import { OperationError } from '../base/errors.ts'
 import { withTimeLimit } from '../base/time-limit.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import type { StateFolderEnvironment } from '../cluster/context/history-file.ts'
@@ -35,7 +36,11 @@ const agentListTimeoutMs = 15_000
 
 /** Returns none if Mesos fails. Leaves out agents that it has lost, since a login there would likely time out. */
 const listConnectedAgents = (ctx: ClusterContext): Promise<readonly NodeName[]> =>
-  withTimeLimit(agentListTimeoutMs, discoverAgents(ctx), () => new Error('Mesos has not listed its agents')).then(
+  withTimeLimit(
+    agentListTimeoutMs,
+    discoverAgents(ctx),
+    () => new OperationError('Mesos has not listed its agents'),
+  ).then(
     agents => agents.flatMap(({ name, standing }) => (standing === 'not active' ? [] : [name])),
     () => [],
   )
