@@ -23,8 +23,10 @@ export interface MemberRolloutOptions {
   readonly withoutUnit: readonly NodeName[]
   readonly patience: GateTimeouts
   readonly accepted: readonly AcceptedRisk[]
-  /** The zxid of a standalone server that serves. */
+  /** The zxid of the only server, if it serves. */
   readonly standaloneZxid?: string | undefined
+  /** Set for a restart or rollback, which must also work with several members down. `always` if none serves. */
+  readonly ifDown?: 'beside-a-quorum' | 'always'
 }
 
 type Parts = readonly (Step<Action> | Gate<Check>)[]
@@ -32,7 +34,7 @@ type Parts = readonly (Step<Action> | Gate<Check>)[]
 export interface MemberWork {
   readonly node: NodeName
   /** The version that it must report afterwards, if that is known. */
-  readonly version: string | undefined
+  readonly version?: string
   /** Steps that stop nothing. */
   readonly before?: Parts
   readonly gates?: readonly Gate<Check>[]
@@ -45,9 +47,17 @@ export interface MemberWork {
 /** A server is back within seconds, and `srvr` costs it nothing. */
 const maxPollSeconds = 1
 
+const memberServesGate = (node: NodeName, version: string | undefined, { master }: GateTimeouts): Gate<Check> =>
+  gate(
+    'serves',
+    `${node} serves${version === undefined ? '' : ` with ${version},`} and has caught up`,
+    { ask: 'members-serve', members: [node], ...(version !== undefined && { version }) },
+    { ...master, every: Math.min(master.every, maxPollSeconds) },
+  )
+
 export const buildMemberRollout = (
   members: readonly MemberWork[],
-  { patience, accepted, standaloneZxid: zxid }: MemberRolloutOptions,
+  { patience, accepted, standaloneZxid: zxid, ifDown }: MemberRolloutOptions,
 ): RollingPart<Action, Check> =>
   rolling(
     'members',
@@ -56,20 +66,21 @@ export const buildMemberRollout = (
     members.map(({ node, version, before = [], gates = [], restart, afterwards = [] }) =>
       lane(node, [
         ...before,
+        ...gates,
         gate(
           'can-stop',
           `${node} can stop: the others agree and are in sync`,
-          { ask: 'member-can-stop', node, isOutageAccepted: isAccepted(accepted, outageRisk) },
+          {
+            ask: 'member-can-stop',
+            node,
+            isOutageAccepted: isAccepted(accepted, outageRisk),
+            ...(ifDown && { ifDown }),
+          },
           patience.cluster,
         ),
-        ...gates,
         ...(restart ? [restart] : []),
-        gate(
-          'serves',
-          `${node} serves${version === undefined ? '' : ` with ${version},`} and has caught up`,
-          { ask: 'members-serve', members: [node], ...(version !== undefined && { version }) },
-          { ...patience.master, every: Math.min(patience.master.every, maxPollSeconds) },
-        ),
+        // Without a quorum, a member can't serve before the next ones are back.
+        ...(ifDown === 'always' && members.length > 1 ? [] : [memberServesGate(node, version, patience)]),
         ...(zxid === undefined
           ? []
           : [
@@ -114,11 +125,13 @@ export const membersServeGate = (
 export const buildCommonMemberPlanFields = ({ cluster, accepted }: MemberRolloutOptions) =>
   ({ format: 1, lock: 'changing-without-zookeeper', onFailure: 'pause', cluster, accepted }) as const
 
-export const buildMemberRolloutNotes = ({ withoutUnit, accepted }: MemberRolloutOptions): readonly string[] =>
+export const buildMemberRolloutNotes = ({ withoutUnit, accepted, ifDown }: MemberRolloutOptions): readonly string[] =>
   omitFalse(
-    isAccepted(accepted, outageRisk)
-      ? 'Clients have no service while a server is down without which there is no quorum.'
-      : 'Clients keep their sessions and move to another member. When the leader stops, all wait for an election.',
+    ifDown === 'always'
+      ? 'No member serves now. So one that does not serve stops without waiting for the others.'
+      : isAccepted(accepted, outageRisk)
+        ? 'Clients have no service while a server is down without which there is no quorum.'
+        : 'Clients keep their sessions and move to another member. When the leader stops, all wait for an election.',
     withoutUnit.length > 0 &&
       `ZooKeeper on ${formatFullList(withoutUnit)} has no systemd unit. It runs in one of dcosctl afterwards, which does not start at boot.`,
   )
@@ -126,14 +139,13 @@ export const buildMemberRolloutNotes = ({ withoutUnit, accepted }: MemberRollout
 export const rolloutOrderTitle = 'one at a time: observers, followers, the leader last'
 
 export function buildMemberRestartPlan(
-  members: readonly Pick<MemberWork, 'node' | 'version'>[],
+  names: readonly NodeName[],
   notes: readonly string[],
   options: MemberRolloutOptions,
 ): DcosPlan {
-  const names = members.map(({ node }) => node)
-  const work = members.map(({ node, version }) => ({
+  // Any version will do: the restart may be what puts other programs to use.
+  const work = names.map(node => ({
     node,
-    version,
     restart: step('restart', `Restart ${node}`, { do: 'restart-member', node }),
   }))
   return {

@@ -19,6 +19,7 @@ import {
 } from './member-by-member.ts'
 import { maxNodesAtOnce, singleAttempt } from './rehearse-upgrade.ts'
 import { installZookeeperUnitStep } from './restore-ensemble.ts'
+import { copyBackupSteps } from './upgrade.ts'
 
 /** Lets 3.5 load the logs of a 3.4 that never wrote a snapshot. If it stayed, it would hide a lost snapshot. */
 export const trustEmptySnapshotLine = 'snapshot.trust.empty=true'
@@ -37,6 +38,8 @@ export interface EnsembleUpgradeOptions extends MemberRolloutOptions {
   /** The members that run another version. */
   readonly members: readonly MemberUpgrade[]
   readonly allMembers: readonly NodeName[]
+  /** The other stores, which get a copy of the backup. */
+  readonly copies: readonly string[]
   /** The KiB that one more snapshot takes. */
   readonly room: number
   readonly notes: readonly string[]
@@ -62,7 +65,7 @@ export function buildEnsembleUpgradePlan(
     ...(options.warnings.length > 0 && { reportNotes: options.warnings }),
     stages: nonEmptyStages(
       stage('preflight', 'Check that the ensemble is healthy and can be upgraded', preflightGates(options)),
-      stage('backup', 'Take a backup', backup),
+      stage('backup', 'Take a backup', [...backup, ...copyBackupSteps(options.copies)]),
       stage('stage', 'Prepare the members, without stopping any', [
         atOnce('archives', 'Unpacking', staging, 0, patience.cluster),
         ...options.withoutUnit.map(installZookeeperUnitStep),
@@ -203,7 +206,7 @@ export function buildEnsembleRollbackPlan(
   const { cluster, patience } = options
   const work = members.map(({ node, lines, programs }): MemberWork => {
     const settings = lines.length > 0 ? [removeSettingsStep(node, lines)] : []
-    if (!programs) return { node, version: undefined, before: settings, restart: undefined }
+    if (!programs) return { node, before: settings, restart: undefined }
     const { version } = programs.to
     const reads = forbidOverride(
       `${version} would not start, or lose what it can't read`,
@@ -223,6 +226,7 @@ export function buildEnsembleRollbackPlan(
     return { node, version, gates: [reads], restart: back, afterwards: settings }
   })
   const names = members.map(({ node }) => node)
+  const [version, ...otherVersions] = new Set(work.map(each => each.version))
   return {
     ...buildCommonMemberPlanFields(options),
     runbook: 'roll-back-ensemble',
@@ -235,7 +239,9 @@ export function buildEnsembleRollbackPlan(
         ...options.withoutUnit.map(installZookeeperUnitStep),
       ]),
       stage('members', `Roll back ${rolloutOrderTitle}`, [buildMemberRollout(work, options)]),
-      stage('after', 'Check the ensemble', [membersServeGate(names, patience)]),
+      stage('after', 'Check the ensemble', [
+        membersServeGate(names, patience, otherVersions.length === 0 ? version : undefined),
+      ]),
     ),
   }
 }

@@ -119,7 +119,7 @@ const secondBackupSteps = ({ backup: { store, encryption }, copies }: UpgradeOpt
   ...copyBackupSteps(copies, { takenBy: 'backup-2/take' }),
 ]
 
-const copyBackupSteps = (
+export const copyBackupSteps = (
   to: readonly string[] = [],
   which: { readonly takenBy?: PartId } = {},
 ): readonly Step<Action>[] =>

@@ -188,7 +188,13 @@ export const checkSchema = z.discriminatedUnion('ask', [
   /** Every member of an ensemble can be reached, stopped and started, and has `room` KiB free. */
   z.strictObject({ ask: z.literal('members-ready'), members: names, room: z.int().min(0) }),
   /** The other members are in sync, agree on their data, and keep a quorum unless the outage was accepted. */
-  z.strictObject({ ask: z.literal('member-can-stop'), node: nodeNameSchema, isOutageAccepted: z.boolean() }),
+  z.strictObject({
+    ask: z.literal('member-can-stop'),
+    node: nodeNameSchema,
+    isOutageAccepted: z.boolean(),
+    /** When a member that does not serve may stop although others are down too. */
+    ifDown: z.enum(['beside-a-quorum', 'always']).exactOptional(),
+  }),
   /** These members serve, have caught up with the leader, have the data of the majority, and report this version. */
   z.strictObject({ ask: z.literal('members-serve'), members: names, version: zookeeperVersionSchema.exactOptional() }),
   /** Nothing that is known keeps these members from starting with the version `to`. */

@@ -150,8 +150,20 @@ describe('an upgrade in trouble', unless(labUnavailable({ s3: false })), () => {
     await kafka.kill()
   })
 
-  test('a whole restore with one host powered off is refused, and works once its advice is followed', async () => {
+  test('all members are down after an upgrade: a rollback brings them back with their data', async () => {
     await counter.stop()
+    await writeTo(ensemble, create('/kept'), create('/kept/new'))
+    for (const name of ensemble.names)
+      await succeeds(operator, 'node', 'exec', name, '--sudo', '--', 'systemctl stop zookeeper')
+
+    await succeeds(operator, 'run', 'rollback', ...confirm)
+
+    for (const name of ensemble.names) expect(await servedChildren(ensemble, name, '/kept')).toEqual(['/kept/new'])
+    const { members } = JSON.parse((await operator.dcosctl(['status', '--json'])).stdout)
+    expect(JSON.stringify(members).match(/"version":"3\.8\.6"/g)).toHaveLength(3)
+  })
+
+  test('a whole restore with one host powered off is refused, and works once its advice is followed', async () => {
     await writeTo(ensemble, create('/shop'), create('/shop/before'))
     await succeeds(operator, 'backup')
     await writeTo(ensemble, remove('/shop/before'), create('/shop/after'))

@@ -6,6 +6,7 @@ import { type ClusterContext, listMasterNames } from '../../cluster/context/clus
 import { getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
 import { buildZookeeperLogsCommand, listZookeeperVoters } from '../../cluster/context/kind.ts'
 import { compareMemberZnodeCounts } from '../../cluster/discovery/compare-members.ts'
+import { provesServiceDown } from '../../cluster/discovery/outage.ts'
 import { checkNoRunningSteps } from '../../cluster/discovery/running-steps.ts'
 import { fetchZookeeperMembers } from '../../cluster/discovery/zookeeper-members.ts'
 import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts'
@@ -20,7 +21,7 @@ import {
   hasDivergedMembers,
   suggestDisagreementFix,
 } from '../../plan/facts/member-comparison.ts'
-import { hasQuorumWithout } from '../../plan/facts/quorum.ts'
+import { containsQuorum, hasQuorumWithout } from '../../plan/facts/quorum.ts'
 import {
   findQuorumProblem,
   findQuorumProblemWithout,
@@ -34,7 +35,7 @@ import { buildCheckProgramsScript } from './program-scripts.ts'
 import { buildEditSettingsScript } from './server-scripts.ts'
 import { findVersionStepNeeds, type VersionStepNeeds } from './version-steps.ts'
 
-export const memberCanStopCheck: GateCheck<'member-can-stop'> = async ({ node, isOutageAccepted }, ctx) => {
+export const memberCanStopCheck: GateCheck<'member-can-stop'> = async ({ node, isOutageAccepted, ifDown }, ctx) => {
   const all = listMasterNames(ctx)
   const others = all.filter(name => name !== node)
   const wanted = 'all others in sync, and a quorum of them'
@@ -43,6 +44,10 @@ export const memberCanStopCheck: GateCheck<'member-can-stop'> = async ({ node, i
     checkNoRunningSteps(ctx, others, 'pass'),
   ])
   if (steps) return steps
+  const mayPassIfDown =
+    ifDown === 'always' || (ifDown && containsQuorum(listZookeeperVoters(ctx), listServing(members)))
+  if (mayPassIfDown && (await fetchZookeeperState(ctx, node).then(() => false, provesServiceDown)))
+    return { well: true, saw: `${node} does not serve anyway`, wanted }
   if (!hasQuorumWithout(listZookeeperVoters(ctx), node)) {
     const saw = `without ${node}, there is no quorum`
     if (!isOutageAccepted) return { well: false, saw, wanted }
@@ -60,6 +65,9 @@ export const memberCanStopCheck: GateCheck<'member-can-stop'> = async ({ node, i
   const saw = others.length === 0 ? 'it is the only server' : `${others.join(', ')} in sync`
   return (await checkMembersHaveSameData(ctx, node, others, 'restart')) ?? { well: true, saw, wanted }
 }
+
+const listServing = (members: readonly ZookeeperMemberStatus[]): readonly NodeName[] =>
+  members.flatMap(({ name, stands }) => (stands === 'leads' || stands === 'in-sync' ? [name] : []))
 
 function explainProblem(
   ctx: ClusterContext,
@@ -90,8 +98,7 @@ export const membersServeCheck: GateCheck<'members-serve'> = async ({ members: n
     const saw = other.map(state => `${state.name} runs ${state.version ?? 'an unknown version'}`).join('; ')
     return { well: false, saw, wanted }
   }
-  const serving = all.flatMap(({ name, stands }) => (stands === 'leads' || stands === 'in-sync' ? [name] : []))
-  const compared = await compareMemberZnodeCounts(ctx, serving)
+  const compared = await compareMemberZnodeCounts(ctx, listServing(all))
   const odd = compared.hasMajority ? findDivergedMembers(compared) : names
   if (hasDivergedMembers(compared) && odd.some(name => names.includes(name))) {
     const remedy = prefixWithAbandonHint(suggestDisagreementFix(compared, compared.leader))

@@ -1,4 +1,6 @@
 // The order in which the members of an ensemble are taken down.
+import { pollUntil } from '../../base/poll.ts'
+import { PortClosedError } from '../../clients/ssh/errors.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts'
 import type { NextLaneChoice } from '../../engine/ports.ts'
@@ -6,7 +8,7 @@ import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import type { NodeName } from '../../plan/types.ts'
 
 /** A member that is down takes nothing away, and the others wait for it. The leader goes last, for a single election. */
-const roles = ['does not serve', 'observer', 'follower', 'leader', 'standalone']
+const roles = ['is stopped', 'does not serve', 'observer', 'follower', 'leader', 'standalone']
 
 export interface MemberWithRole {
   readonly node: NodeName
@@ -19,22 +21,35 @@ export async function sortMembersByRole(
   names: readonly NodeName[],
 ): Promise<readonly MemberWithRole[]> {
   const members = await Promise.all(
-    names.map(async node => {
-      const state = await fetchZookeeperState(ctx, node).catch(() => undefined)
-      return { node, role: roles.find(role => role === state?.mode) ?? 'does not serve', version: state?.version }
-    }),
+    names.map(node =>
+      fetchZookeeperState(ctx, node).then(
+        ({ mode, version }) => ({ node, role: roles.includes(mode) ? mode : 'does not serve', version }),
+        error => ({
+          node,
+          role: error instanceof PortClosedError ? 'is stopped' : 'does not serve',
+          version: undefined,
+        }),
+      ),
+    ),
   )
   return members.toSorted(
     (a, b) => roles.indexOf(a.role) - roles.indexOf(b.role) || compareNamesNaturally(a.node, b.node),
   )
 }
 
+export const isServing = ({ role }: MemberWithRole): boolean => role !== 'is stopped' && role !== 'does not serve'
+
+/** An election takes a few seconds at most. If nobody serves for longer, the member's own gate decides. */
+const maxElectionSeconds = 10
+
+/** During an election, the next leader looks like a member that is down. */
+const mayBeElecting = (members: readonly MemberWithRole[]): boolean =>
+  members.length > 1 && members.every(({ role }) => role === 'does not serve')
+
 export async function chooseNextMember(waiting: readonly NodeName[], ctx: ClusterContext): Promise<NextLaneChoice> {
-  const [next, ...later] = await sortMembersByRole(ctx, waiting)
+  const ask = () => sortMembersByRole(ctx, waiting)
+  const [next, ...later] = await pollUntil(maxElectionSeconds, ask, members => !mayBeElecting(members))
   if (!next) return { wait: 'no member is waiting' }
-  // During an election, the next leader looks like a member that is down.
-  if (later.length > 0 && later.every(({ role }) => role === 'does not serve'))
-    return { wait: `none of ${waiting.join(', ')} serves`, remedy: 'see why:  dcosctl check' }
   return { start: next.node, because: [next.role, ...later.map(({ node, role }) => `${node} ${role}`)].join('; ') }
 }
 

@@ -11,7 +11,7 @@ import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { hasQuorumWithout } from '../../plan/facts/quorum.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { createRiskAcceptanceChecker, type RiskAcceptanceChecker } from '../upgrade/risks.ts'
-import { describeRoles, sortMembersByRole } from './order.ts'
+import { describeRoles, isServing, sortMembersByRole } from './order.ts'
 
 /**
  * Call it after a login to a member, which shows the weights.
@@ -34,9 +34,22 @@ export async function getRolloutOptions(
     cluster: ctx.file.cluster,
     withoutUnit: names.filter(node => getEnsembleMember(ctx, node).unit === undefined),
     // A server that has written nothing reports 0 or -1.
-    standaloneZxid: alone?.mode === 'standalone' && alone.zxid > 0n ? formatHex(alone.zxid) : undefined,
+    standaloneZxid: alone && alone.zxid > 0n ? formatHex(alone.zxid) : undefined,
     patience: getGateTimeouts(ctx.file),
     accepted: needed.length > 0 ? [accept(outageRisk, why)] : [],
+  }
+}
+
+/** Like `getRolloutOptions`, for a restart or rollback: those are also the way out when several members are down. */
+export async function getRepairOptions(
+  ctx: ClusterContext,
+  names: readonly NodeName[],
+  accept: RiskAcceptanceChecker,
+): Promise<MemberRolloutOptions> {
+  const all = await sortMembersByRole(ctx, listMasterNames(ctx))
+  return {
+    ...(await getRolloutOptions(ctx, names, accept)),
+    ifDown: all.some(isServing) ? 'beside-a-quorum' : 'always',
   }
 }
 
@@ -62,9 +75,13 @@ export async function planMemberRestart(
 ): Promise<DcosPlan> {
   assertSudoIsOn(ctx, 'A restart')
   const members = await sortMembersByRole(ctx, names)
-  const options = await getRolloutOptions(ctx, names, createRiskAcceptanceChecker(flags, by))
+  const options = await getRepairOptions(ctx, names, createRiskAcceptanceChecker(flags, by))
   return addMemberTimeEstimate(
-    buildMemberRestartPlan(members, [`Reason: ${flags.reason}`, describeRoles(members)], options),
+    buildMemberRestartPlan(
+      members.map(({ node }) => node),
+      [`Reason: ${flags.reason}`, describeRoles(members)],
+      options,
+    ),
     options,
   )
 }

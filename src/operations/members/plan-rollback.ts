@@ -13,7 +13,7 @@ import type { NodeName } from '../../plan/types.ts'
 import { createRiskAcceptanceChecker } from '../upgrade/risks.ts'
 import { findDataThatVersionCannotRead } from './old-version-reads.ts'
 import { sortMembersByRole } from './order.ts'
-import { addMemberTimeEstimate, getRolloutOptions } from './plan-restart.ts'
+import { addMemberTimeEstimate, getRepairOptions } from './plan-restart.ts'
 import { buildBeforeSwitchScript } from './program-scripts.ts'
 import { describeRollbackLimit } from './version-steps.ts'
 
@@ -28,7 +28,10 @@ function listChangedMembers(plan: DcosPlan, { steps }: RunState) {
     const [switched] = begun.flatMap(({ id, action }) =>
       action.do === 'switch-programs' ? [{ ...action.programs, isFinished: steps.get(id)?.is === 'finished' }] : [],
     )
-    return switched || lines.length > 0 ? [{ node, lines, switched }] : []
+    const [oldVersion] = parts.flatMap(part =>
+      part.kind === 'step' && part.action.do === 'switch-programs' ? [part.action.programs.from.version] : [],
+    )
+    return switched || lines.length > 0 ? [{ node, lines, switched, oldVersion }] : []
   })
 }
 
@@ -56,9 +59,10 @@ export async function planEnsembleRollback(ctx: ClusterContext, state: RunState,
     ctx,
     changed.map(({ node }) => node),
   )) {
-    const { lines = [], switched } = changed.find(member => member.node === node) ?? {}
+    const { lines = [], switched, oldVersion } = changed.find(member => member.node === node) ?? {}
     if (!switched) {
-      members.push({ node, lines, programs: undefined })
+      // If a later run has upgraded it, it needs the settings.
+      if (version === oldVersion) members.push({ node, lines, programs: undefined })
       continue
     }
     const { home, isLink, from, to, isFinished } = switched
@@ -97,13 +101,15 @@ export async function planEnsembleRollback(ctx: ClusterContext, state: RunState,
     ...new Set(limits),
   )
   const { to } = plan.madeFrom
-  const untouched = listMasterNames(ctx).filter(name => !changed.some(({ node }) => node === name))
+  const untouched = listMasterNames(ctx).filter(
+    name => !changed.some(({ node, switched }) => node === name && switched),
+  )
   const ahead = (await sortMembersByRole(ctx, untouched)).flatMap(({ node, version }) => (version === to ? [node] : []))
   const warnings = omitFalse(
     ahead.length > 0 &&
-      `Still on ${to}, from an earlier run: ${formatFullList(ahead)}. Find that run with \`dcosctl run list\`, and roll it back by its name.`,
+      `Still on ${to}, from another run: ${formatFullList(ahead)}. Find that run with \`dcosctl run list\`, and roll it back by its name.`,
   )
-  const options = await getRolloutOptions(
+  const options = await getRepairOptions(
     ctx,
     members.map(({ node }) => node),
     accept,

@@ -13,6 +13,7 @@ import { DcosctlError, errorMessage, refusedError } from '../../base/errors.ts'
 import { formatFullList } from '../../base/text/format-list.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { assertSudoIsOn, getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
+import { listCopyStoreNames } from '../../cluster/context/stores.ts'
 import { discoverEnsembleFacts } from '../../cluster/discovery/ensemble.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
@@ -112,6 +113,7 @@ async function gatherOptions(
     to,
     members,
     allMembers,
+    copies: listCopyStoreNames(ctx),
     warnings: 'archive' in request ? mergeByMember(servers, server => warnOfOldFolderInUse(ctx, server, to)) : [],
     room: Math.max(...all.map(({ snapshotKib }) => snapshotKib)),
     notes: omitFalse(

@@ -89,7 +89,13 @@ export const switchProgramsHandler: ActionHandler<'switch-programs'> = {
 const startSeconds = 60
 
 export const runInstallCommandHandler: ActionHandler<'run-install-command'> = {
-  probe: probeNodeScript,
+  /** A command that has ended while dcosctl was away is followed once more, which checks the version. */
+  async probe(action, ctx, stepContext) {
+    const found = await probeNodeScript(action, ctx, stepContext)
+    if (found !== 'in-place') return found
+    const state = await fetchZookeeperState(ctx, action.node).catch(() => undefined)
+    return state?.version === undefined || state.version === action.to ? found : 'under-way'
+  },
   async perform({ node, from, to, command }, ctx, stepContext) {
     const secrets = await readInstallSecrets(ctx.file)
     if (!(await hasScriptStarted(ctx, node, stepContext))) {

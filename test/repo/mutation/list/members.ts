@@ -21,6 +21,14 @@ export const memberMutations: readonly Mutation[] = [
     tests: [`${folder}/plans.test.ts`],
   },
   {
+    name: 'rollout/down-only',
+    rule: 'Beside a member that is down, only one that does not serve may stop.',
+    file: 'src/operations/members/checks.ts',
+    find: '.then(() => false, provesServiceDown)',
+    replace: '.then(() => true, provesServiceDown)',
+    tests: [`${folder}/plans.test.ts`],
+  },
+  {
     name: 'rollout/others-agree',
     rule: 'No member stops while the others disagree.',
     file: 'src/operations/members/checks.ts',

@@ -133,27 +133,34 @@ async function takeBackup(ctx: ClusterContext, plan: DcosPlan) {
 describe('while a standalone server is down', unless(securedUnavailable), () => {
   const open = useServer([])
 
-  test('a run ends and the next one begins without it, and that one removes the lock that was left', async () => {
-    const up = open()
-    const connect = () => Promise.reject(new PortClosedError('zk1', { what: 'nothing listens' }))
-    const down = {
-      ...up,
-      hosts: { ...up.hosts, host: async (name: string) => ({ ...(await up.hosts.host(name)), connect }) },
-    }
-    const plan = { ...restorePlan(up, 'changing-without-zookeeper'), runbook: 'restart-members' }
-    const [first, second] = [scratch(), scratch()]
-    const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
-    const paused = await lockZookeeperAndDisks(up, plan, backupRun, first)
-    await paused.lock.release('waits')
-    await paused.session?.close()
+  const runbooks = ['restart-members', 'upgrade-ensemble', 'roll-back-ensemble']
 
-    await (await relockZookeeperAndDisks(down, first, backupRun, 'resume', false, plan)).lock.release('ended')
-    await (await lockZookeeperAndDisks(down, plan, restoreRun, second)).lock.release('waits')
-    expect(warn).toHaveBeenCalledWith(expect.stringContaining('may still hold its lock in ZooKeeper: it does not run'))
-    await (await relockZookeeperAndDisks(up, second, restoreRun, 'resume', false, plan)).lock.release('ended')
+  test.each(runbooks)(
+    '%s ends and the next run begins without it, and that one removes the lock that was left',
+    async runbook => {
+      const up = open()
+      const connect = () => Promise.reject(new PortClosedError('zk1', { what: 'nothing listens' }))
+      const down = {
+        ...up,
+        hosts: { ...up.hosts, host: async (name: string) => ({ ...(await up.hosts.host(name)), connect }) },
+      }
+      const plan = { ...restorePlan(up, 'changing-without-zookeeper'), runbook }
+      const [first, second] = [scratch(), scratch()]
+      const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
+      const paused = await lockZookeeperAndDisks(up, plan, backupRun, first)
+      await paused.lock.release('waits')
+      await paused.session?.close()
 
-    await expect(refuseWhileRunIsActiveOrPaused(up)).resolves.toBeUndefined()
-  })
+      await (await relockZookeeperAndDisks(down, first, backupRun, 'resume', false, plan)).lock.release('ended')
+      await (await lockZookeeperAndDisks(down, plan, restoreRun, second)).lock.release('waits')
+      expect(warn).toHaveBeenCalledWith(
+        expect.stringContaining('may still hold its lock in ZooKeeper: it does not run'),
+      )
+      await (await relockZookeeperAndDisks(up, second, restoreRun, 'resume', false, plan)).lock.release('ended')
+
+      await expect(refuseWhileRunIsActiveOrPaused(up)).resolves.toBeUndefined()
+    },
+  )
 })
 
 describe('where only a SASL user may write below /', unless(securedUnavailable), () => {

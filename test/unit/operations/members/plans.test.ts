@@ -1,5 +1,6 @@
 // What restarts, upgrades and rollbacks of an ensemble plan, check and refuse.
 import { join } from 'node:path'
+import { setTimeout as pause } from 'node:timers/promises'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { getEnsembleMember } from '../../../../src/cluster/context/ensemble-kind.ts'
 import { getRunningStepHints } from '../../../../src/cluster/context/step-advice.ts'
@@ -23,6 +24,8 @@ import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { fakeEnsemble, usualProcess } from '../../cluster/ensemble/fake-ensemble.ts'
 import { archiveOf } from './archives.ts'
+
+vi.mock('node:timers/promises', { spy: true })
 
 const prints = (stdout: string) => ({ exit: 0, stdout, stderr: '' })
 
@@ -81,13 +84,30 @@ describe('the next member', () => {
     expect(await chooseNextMember(['zk1', 'zk2'], ctx)).toMatchObject({ start: 'zk1' })
   })
 
-  test('is one that is down, but none during an election', async () => {
+  test('is one that is stopped, also if none serves', async () => {
     const { ctx, member } = ensemble('3.8.6', 4, 3)
     member(3).process = undefined
 
     expect(await chooseNextMember(all, ctx)).toMatchObject({ start: 'zk3' })
     for (const id of [1, 2, 4]) member(id).mode = 'looking'
-    expect(await chooseNextMember(all, ctx)).toHaveProperty('wait')
+    expect(await chooseNextMember(all, ctx)).toMatchObject({ start: 'zk3' })
+  })
+
+  test('is chosen after an election, or once that has taken too long', async () => {
+    const { ctx, member } = ensemble()
+    const voters = all.slice(0, 3)
+    const setModes = (...modes: string[]) => modes.map((mode, at) => Object.assign(member(at + 1), { mode }))
+
+    setModes('looking', 'looking', 'looking')
+    vi.mocked(pause).mockImplementationOnce(async () => setModes('leader', 'follower', 'follower'))
+    expect(await chooseNextMember(voters, ctx)).toMatchObject({ start: 'zk2' })
+
+    setModes('looking', 'looking', 'looking')
+    vi.mocked(pause).mockImplementationOnce(async () => {
+      const now = vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 11_000)
+      onTestFinished(() => now.mockRestore())
+    })
+    expect(await chooseNextMember(voters, ctx)).toMatchObject({ start: 'zk1' })
   })
 })
 
@@ -111,6 +131,22 @@ describe('a member', () => {
     Object.assign(member(3), trouble)
 
     expect(await ask(canStop)).toMatchObject({ well: false, saw: expect.stringContaining(saw) })
+  })
+
+  test('that is down may be repaired beside another one, but not upgraded', async () => {
+    const { ask, member } = ensemble('3.8.6', 5)
+    const [beside, always] = [
+      { ...canStop, ifDown: 'beside-a-quorum' } as const,
+      { ...canStop, ifDown: 'always' } as const,
+    ]
+    const verdicts = () => Promise.all([canStop, beside, always].map(async check => (await ask(check)).well))
+
+    member(3).process = undefined
+    expect(await verdicts()).toEqual([false, false, false])
+    member(2).process = undefined
+    expect(await verdicts()).toEqual([false, true, true])
+    for (const id of [1, 4, 5]) member(id).mode = 'looking'
+    expect(await verdicts()).toEqual([false, false, true])
   })
 
   test('that outweighs the others stops only if the outage is accepted', async () => {
@@ -152,6 +188,18 @@ test('the restart of a standalone server is an outage, accepted by name', async 
   expect(plan.accepted).toEqual([{ what: 'outage', by: 'ann', reason: 'x' }])
 })
 
+test('a restart accepts any version afterwards, and waits for no quorum if there is none', async () => {
+  const { ctx, member } = ensemble()
+  const plan = () => planMemberRestart(ctx, ['zk1', 'zk2', 'zk3'], { reason: 'x' }, 'ann')
+
+  expect(JSON.stringify(await plan())).not.toContain('3.8.6')
+  expect(lanesOf(await plan())).toContain('zk1: can-stop restart serves')
+  member(1).mode = 'looking'
+  for (const id of [2, 3]) member(id).process = undefined
+  expect(lanesOf(await plan())).toEqual(['zk2', 'zk3', 'zk1'].map(node => `${node}: can-stop restart`))
+  expect(JSON.stringify(parsePlan(await plan()))).toContain('"ifDown":"always"')
+})
+
 test('without sudo, nothing is planned', async () => {
   const { ctx } = ensemble()
   ctx.file.ssh.sudo = false
@@ -162,9 +210,9 @@ test('without sudo, nothing is planned', async () => {
   await expect(planEnsembleUpgrade(ctx, await fromArchive(), 'ann')).rejects.toThrow('needs sudo')
 })
 
-test('a standalone server that comes back empty is not done', async () => {
+test.each(['standalone', 'leader'])('a single server in mode %s that comes back empty is not done', async mode => {
   const { ctx, ask, member } = ensemble('3.8.6', 1)
-  Object.assign(member(1), { mode: 'standalone', zxid: '0xd7' })
+  Object.assign(member(1), { mode, zxid: '0xd7' })
   const plan = await planMemberRestart(ctx, ['zk1'], { reason: 'x', accept: ['outage'] }, 'ann')
   const last = listRollingParts(plan)[0]?.lanes[0]?.parts.at(-1)
   const check = { ask: 'server-kept-data', node: 'zk1', zxid: '0xd7' } as const
@@ -191,6 +239,16 @@ describe('an upgrade', () => {
     expect(formatPlan(plan)).toContain('the link /opt/zk gets the target /opt/apache-zookeeper-3.9.5-bin')
     expect(plan.estimates).toEqual([{ of: 'members', nodes: 3, each: 20 }])
     expect(formatPlan(plan)).toContain('Your jars are kept: agent.jar.')
+    expect(JSON.stringify(plan)).not.toContain('ifDown')
+  })
+
+  test('copies its backup to the other stores', async () => {
+    const { ctx } = ensemble()
+    Object.assign(ctx.file, { copies: { offsite: { directory: scratch() } } })
+
+    const { stages } = await planEnsembleUpgrade(ctx, await fromArchive(), 'ann')
+
+    expect(stages[1]?.parts.at(-1)).toMatchObject({ action: { do: 'copy-backup', to: ['offsite'] } })
   })
 
   test('shows a setting that only the last member needs, and removes it once there is a snapshot', async () => {
@@ -378,7 +436,11 @@ test('an install command that ends with 0 and has installed nothing is a failed 
   const perform = () => runInstallCommandHandler.perform(action, { ...ctx, hosts }, stepContext)
 
   await expect(perform()).rejects.toThrow('but zk1 runs 3.8.6, not 3.9.5')
+  // As after a kill during the command.
+  const probe = () => runInstallCommandHandler.probe(action, ctx, stepContext)
+  expect(await probe()).toBe('under-way')
   member(1).version = '3.9.5'
+  expect(await probe()).toBe('in-place')
   expect(await perform()).toBe('the command has ended with exit 0')
 })
 
@@ -442,7 +504,7 @@ describe('a rollback', () => {
 
     expect(buildPausedRunHints(stop, state)).toContain('or return to the old version:  dcosctl run rollback')
     expect(parsePlan(back)).toEqual(back)
-    expect(lanesOf(back)).toEqual(['zk3', 'zk2'].map(node => `${node}: can-stop reads-data roll-back serves`))
+    expect(lanesOf(back)).toEqual(['zk3', 'zk2'].map(node => `${node}: reads-data can-stop roll-back serves`))
     expect(formatPlan(back)).toContain('the link /opt/zk gets the target /opt/zk-3.8.6')
     expect(formatPlan(back)).toMatch(/zk3 has only data that 3.8.6 can read \(.*no\s+override\)/)
   })
@@ -451,7 +513,7 @@ describe('a rollback', () => {
     const { plan, member } = await paused('3.4.14', '3.5.10')
     for (const id of [2, 3]) member(id).answer = script => (script.includes('-size +0') ? prints('') : undefined)
 
-    expect(lanesOf(await plan()).at(-1)).toBe('zk2: can-stop reads-data roll-back serves remove-settings')
+    expect(lanesOf(await plan()).at(-1)).toBe('zk2: reads-data can-stop roll-back serves remove-settings')
     member(3).answer = script =>
       script.includes('are not in') ? { exit: 8, stdout: '', stderr: 'they are gone' } : undefined
     await expect(plan()).rejects.toThrow("zk3 can't be rolled back: they are gone")
@@ -462,7 +524,29 @@ describe('a rollback', () => {
 
     expect((await plan()).reportNotes).toBeUndefined()
     member(1).version = '3.9.5'
-    expect((await plan()).reportNotes).toEqual([expect.stringContaining('Still on 3.9.5, from an earlier run: zk1.')])
+    expect((await plan()).reportNotes).toEqual([expect.stringContaining('Still on 3.9.5, from another run: zk1.')])
+  })
+
+  test('with two members down waits for a quorum only at its end', async () => {
+    const { plan, member } = await paused()
+    member(1).mode = 'looking'
+    member(2).process = undefined
+
+    const back = await plan()
+
+    expect(lanesOf(back)).toEqual(['zk2', 'zk3'].map(node => `${node}: reads-data can-stop roll-back`))
+    expect(back.stages.at(-1)?.parts).toMatchObject([{ check: { members: ['zk2', 'zk3'], version: '3.8.6' } }])
+  })
+
+  test('removes the settings of a member that was not switched, unless a later run has upgraded it', async () => {
+    const { plan, member, state } = await paused('3.4.14', '3.5.10')
+    for (const id of [2, 3]) member(id).answer = script => (script.includes('-size +0') ? prints('') : undefined)
+    Object.assign(state.steps.get('members/zk1/settings') ?? expect.unreachable(), { is: 'finished' })
+
+    expect(lanesOf(await plan()).at(-1)).toMatch(/^zk1: remove-settings/)
+    member(1).version = '3.5.10'
+    expect(lanesOf(await plan()).join()).not.toContain('zk1')
+    expect((await plan()).reportNotes).toEqual([expect.stringContaining('Still on 3.5.10, from another run: zk1.')])
   })
 
   test('leaves out a member that is back, and refuses one that has gone further', async () => {
