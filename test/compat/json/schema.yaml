@@ -766,6 +766,7 @@
 <check member-can-stop>:
   .: object
   .ask: '"member-can-stop"'
+  .ifDown: '"always" | "beside-a-quorum"'
   .isOutageAccepted: boolean
   .node: string
 <check member-has-snapshot>:
