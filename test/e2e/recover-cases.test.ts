@@ -8,7 +8,7 @@ import { bestMesos } from '../lab/real-mesos/install.ts'
 import { upgradeScriptPath } from '../lab/services/upgrade-script-path.ts'
 import { unless } from '../utils/needs.ts'
 import { deleteApp, putApp } from './lab-apps.ts'
-import { appsOf, mastersOf, upgradeByHand, versionOn, word } from './lab-cluster.ts'
+import { appsOf, leadersOf, mastersOf, upgradeByHand, versionOn, word } from './lab-cluster.ts'
 import { untilWell } from './operator.ts'
 import { recoverySite } from './recovery-site.ts'
 import { all, drive, untilTold } from './run-story.ts'
@@ -77,6 +77,9 @@ describe(`with ${bestMesos()} Mesos, three masters`, unless(labUnavailable({ s3:
   )
 
   test('two were installed by hand beside the survivor, and `status` leads to the recovery', long, async () => {
+    // A master that started last lacks the registry's last write until the next one, and would be behind the backup.
+    const { mesos = '' } = await leadersOf(site.lab)
+    await on(mesos, `curl -fsS -d '{"windows":[]}' http://${site.lab.node(mesos).address}:5050/maintenance/schedule`)
     await type('backup')
     const [tasks, databases] = [await site.readTasks(), await site.readDatabases()]
     const fingerprints = await site.lose('m1', 'm2')
