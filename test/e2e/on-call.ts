@@ -44,8 +44,10 @@ export async function spendNight(
   const transcript: string[] = []
   const repairs: string[] = []
 
-  const answer = (screen: string) =>
-    screen.endsWith('fingerprint:') ? fingerprint?.() : /Type `([^`]+)` to [^:]*:$/.exec(screen)?.[1]
+  function answer(screen: string): string | undefined {
+    if (screen.startsWith('Press Enter to ')) return ''
+    return screen.endsWith('fingerprint:') ? fingerprint?.() : /Type `([^`]+)` to [^:]*:$/.exec(screen)?.[1]
+  }
 
   async function type(line: string, on?: string): Promise<Printed> {
     if (commands.length >= mostCommands) throw new Error(`${mostCommands} commands did not help`)

@@ -69,9 +69,10 @@ describe(`with ${bestMesos()} Mesos, reinstalling`, unless(labUnavailable({ s3: 
   test('a wiped master is refused until its key is compared and its emptiness accepted', async () => {
     await lab.fault('wipe', 'm2')
     const refusal = async () => (await operator.dcosctl(`node reinstall m2 ${empty} --plan`.split(' '))).stderr
-    await until('the others have elected leaders', 90, async () => (await refusal()).includes('dcosctl node trust m2'))
+    await until('its new key is refused', 90, async () => (await refusal()).includes('dcosctl node trust m2'))
 
     await trust('m2')
+    await until('the others have elected leaders', 90, async () => !(await refusal()).includes('masters are healthy'))
 
     expect(await type('node reinstall m2 --confirm lab', 10)).toContain('--accept empty-machine')
     expect(await type('status')).toContain('dcosctl node reinstall m2')
