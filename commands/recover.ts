@@ -14,7 +14,7 @@ export default class Recover extends DiagnosingCommand {
   static override needs = 'dcos' as const
   static override summary = 'Bring the cluster back after losing most or all masters.'
   static override description =
-    `Installs the backup's version of DC/OS on empty or newly installed masters at the old addresses. Puts back the cluster id, the masters' own files, ZooKeeper, the replicated logs, etcd and the users, and waits for the agents. Tasks keep running, and nothing is deleted.
+    `Installs the backup's version of DC/OS on empty or newly installed masters. Puts back the cluster id, the masters' own files, ZooKeeper, the replicated logs, etcd and the users, and waits for the agents. Tasks keep running, and nothing is deleted.
 If a master has survived, its newer data is used. With the backup from before an upgrade, it returns the masters to the old version, as long as no agent is upgraded. See "Disaster recovery" in the manual.
 
 ${runExitCodesHelp}`
@@ -22,6 +22,10 @@ ${runExitCodesHelp}`
     {
       description: 'Show what would come back on new, empty machines:',
       command: "<%= config.bin %> recover latest --accept empty-machine --reason 'fire' --plan",
+    },
+    {
+      description: 'Recover on machines with other addresses:',
+      command: '<%= config.bin %> recover latest --new-address m1=10.0.5.11,m2=10.0.5.12,m3=10.0.5.13',
     },
     {
       description: 'Go back after an upgrade that failed on the masters:',
@@ -39,6 +43,12 @@ ${runExitCodesHelp}`
       multiple: true,
       multipleNonGreedy: true,
       exclusive: ['plan'],
+    }),
+    'new-address': Flags.string({
+      description: 'of a master, which is also written to the cluster file (can be repeated)',
+      helpValue: 'NAME=ADDRESS',
+      multiple: true,
+      multipleNonGreedy: true,
     }),
     'script-url': Flags.string({
       description: "where dcos_install.sh is served (default: where the backup's masters were installed from)",

@@ -138,3 +138,6 @@ export function applicationsStoppedGates(
     ),
   ]
 }
+
+export const overlaySubnetsGate = (patience: GateTiming): CheckGate =>
+  gate('overlay', 'Agents use their own overlay subnets', { ask: 'overlay-subnets' }, patience)

@@ -4,7 +4,12 @@ import { gate, lane, nonEmptyStages, rolling, stage, step } from '../src/plan/bu
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { GateTiming, NodeName, Stage } from '../src/plan/types.ts'
-import { exhibitorAllServingGate, mesosRegistryWritableGates, zookeeperQuorumGate } from './gates.ts'
+import {
+  exhibitorAllServingGate,
+  mesosRegistryWritableGates,
+  overlaySubnetsGate,
+  zookeeperQuorumGate,
+} from './gates.ts'
 import { type GateTimeouts, nodeHealthyGate } from './node-by-node.ts'
 import { buildCalicoStage, etcdRestoredGate } from './restore-etcd.ts'
 import { buildRestoreIamParts } from './restore-iam.ts'
@@ -30,6 +35,9 @@ export interface RecoveryOptions extends Pick<DcosPlan, 'cluster' | 'title' | 'n
   readonly zookeeperServes: CheckOf<'restored-data-serves'>
   /** Undefined before DC/OS 2.1. Only the backup's etcd has the keys of the v2 API, also if a survivor's data is used. */
   readonly calico: { readonly source: PinnedBackupObject | undefined } | undefined
+  /** The addresses that masters had in the backup, and that none has now. */
+  readonly formerAddresses: readonly string[]
+  readonly masterLists: readonly ActionOf<'write-master-list'>[]
   readonly iam: PinnedBackupObject | undefined
   /** The agents that may have taken the id of a newly installed cluster. */
   readonly resets: readonly ActionOf<'reset-cluster-id'>[]
@@ -49,6 +57,8 @@ const dataServices: readonly HeldService[] = ['zookeeper', 'etcd', 'iamDatabase'
 const frontServices: readonly HeldService[] = ['marathon', 'metronome', 'adminRouter']
 
 const maxNodesAtOnce = 8
+/** For a step that only writes one small file. */
+const maxAgentsAtOnce = 64
 
 /** The longest that an agent waits between two tries to register (apache/mesos REGISTER_RETRY_INTERVAL_MAX). */
 const maxRegistrationBackoffSeconds = 60
@@ -59,8 +69,9 @@ function onEachNode(
   title: string,
   actions: readonly (Action & { readonly node: NodeName })[],
   patience: GateTiming,
+  limit = maxNodesAtOnce,
 ): Stage<Action, Check> {
-  const atMost = Math.min(actions.length, maxNodesAtOnce) || 1
+  const atMost = Math.min(actions.length, limit) || 1
   const rules = { order: 'any', atMost, canaries: 0, soak: 0, budget: { failures: 0 }, patience } as const
   const lanes = actions.map(action => lane(action.node, [step(id, title, action)]))
   return stage(id, title, [rolling(id, title, rules, lanes)])
@@ -71,6 +82,7 @@ export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
   const masters = options.holds.map(({ node }) => node)
   const [first = ''] = masters
   const { frameworkId } = options.marathon
+  const addresses = options.formerAddresses
   const steady = Math.min(maxRegistrationBackoffSeconds, patience.master.within / 4)
   const lateAgentsTiming = { ...patience.cluster, within: patience.cluster.within + steady, steady }
   const each = (id: string, name: string, actions: Parameters<typeof onEachNode>[2]) =>
@@ -113,6 +125,21 @@ export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
           step(`${what}/switch`, `Switch to ${name}`, { do: 'put-data-in-place', what, masters }),
         ),
       ]),
+      stage(
+        'old-masters',
+        'Check the old addresses',
+        addresses.length > 0
+          ? [gate('silent', 'No old master has come back', { ask: 'old-masters-silent', addresses }, patience.cluster)]
+          : [],
+      ),
+      // Mesos gives up on an agent that has not returned in time, so it starts only once all can find it.
+      onEachNode(
+        'master-list',
+        'Give the agents the new list of masters',
+        options.masterLists,
+        patience.cluster,
+        maxAgentsAtOnce,
+      ),
       each('start', 'Start ZooKeeper, the databases and Mesos', release(dataServices)),
       stage('masters', 'Wait for the masters', [
         exhibitorAllServingGate(masters, patience.master),
@@ -165,6 +192,7 @@ export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
           { ask: 'databases-healthy', masters },
           patience.master,
         ),
+        overlaySubnetsGate(patience.cluster),
       ]),
     ),
   }

@@ -2,7 +2,13 @@
 import type { Action } from '../src/plan/actions.ts'
 import { forbidOverride, gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import { mesosHealthyGates, oneMesosLeaderGate, registrarRecoveredGate, zookeeperQuorumGate } from './gates.ts'
+import {
+  mesosHealthyGates,
+  oneMesosLeaderGate,
+  overlaySubnetsGate,
+  registrarRecoveredGate,
+  zookeeperQuorumGate,
+} from './gates.ts'
 import { buildStopReplaceDataStartBlock, type ReplaceMasterDataOptions } from './restore-zookeeper.ts'
 
 type StageLogAction = Extract<Action, { do: 'lay-log-image' }>
@@ -31,6 +37,7 @@ export function buildRestoreReplicatedLogsPlan(options: RestoreReplicatedLogsOpt
       stage('after', 'Check the restored cluster', [
         restoredGate(options),
         ...mesosHealthyGates(masters, 'all-known', patience.master),
+        overlaySubnetsGate(patience.cluster),
       ]),
     ),
   }

@@ -338,12 +338,15 @@ export const actionSchema = z.discriminatedUnion('do', [
     image: sha256Schema,
     marks: marks.exactOptional(),
     leaveOut,
+    edits: znodeEditsSchema.exactOptional(),
     room,
   }),
   /** Moves the prepared data into place while `hold-master` keeps the services stopped. */
   z.strictObject({ do: z.literal('put-data-in-place'), ...swap }),
   /** Gives an agent the cluster's id, if it has taken that of newly installed masters. */
   z.strictObject({ do: z.literal('reset-cluster-id'), node: nodeNameSchema, address: z.ipv4() }),
+  /** Writes the masters' addresses from the cluster file into an agent's static list. */
+  z.strictObject({ do: z.literal('write-master-list'), node: nodeNameSchema, address: z.ipv4() }),
   z.strictObject({ do: z.literal('restore-exhibitor-tls'), node: nodeNameSchema, source: backupSource }),
   /** Ends the agent's tasks, giving each at most `grace` seconds. Null means no limit. */
   z.strictObject({ do: z.literal('drain-agent'), ...agent, grace: z.number().nullable() }),

@@ -209,6 +209,10 @@ export const checkSchema = z.discriminatedUnion('ask', [
   z.strictObject({ ask: z.literal('etcd-restored'), masters: names }),
   /** This master's etcd has Docker's Calico network, if the cluster ever had one. */
   z.strictObject({ ask: z.literal('calico-network'), node: nodeNameSchema }),
+  /** No master answers at the addresses that masters had before a recovery. */
+  z.strictObject({ ask: z.literal('old-masters-silent'), addresses: z.array(z.ipv4()).min(1) }),
+  /** Every agent uses the overlay subnets that the leading master has on record for it. */
+  z.strictObject({ ask: z.literal('overlay-subnets') }),
   /** The IAM database has its tables, and can be dumped through this master. */
   z.strictObject({ ask: z.literal('iam-answers'), node: nodeNameSchema }),
   /** Every table of the IAM database has the rows of the backup. */

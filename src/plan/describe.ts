@@ -1,5 +1,6 @@
 // Describes an action in the text of a plan.
 
+import { formatShortList } from '../base/text/format-list.ts'
 import type { Action, ActionOf, PinnedBackupObject, ZnodeEdits } from './actions.ts'
 import { formatTimeLimit } from './format-time-limit.ts'
 import type { PinnedArchive } from './member-actions.ts'
@@ -65,6 +66,7 @@ export function describeAction(action: Action): readonly string[] {
     case 'hold-master':
     case 'release-services':
     case 'reset-cluster-id':
+    case 'write-master-list':
     case 'put-data-in-place':
       return []
     case 'save-master-data':
@@ -72,7 +74,7 @@ export function describeAction(action: Action): readonly string[] {
     case 'prepare-data-folders':
       return action.startsEmpty.map(name => `move the database of ${name === 'iam' ? 'IAM' : name} aside`)
     case 'lay-survivor-data':
-      return [`the newest that is saved on ${action.survivors.join(', ')}`]
+      return [`the newest that is saved on ${action.survivors.join(', ')}`, ...describeEdits(action.edits)]
     case 'restore-master-files':
     case 'restore-exhibitor-tls':
       return describeSource(action.source)
@@ -171,8 +173,11 @@ const describeSource = ({ store, backup, object, sha256 }: PinnedBackupObject): 
   `sha256 ${sha256}`,
 ]
 
-const describeEdits = (edits: ZnodeEdits | undefined): readonly string[] =>
-  edits ? ['with the changes for applications that the notes name'] : []
+function describeEdits(edits: ZnodeEdits | undefined): readonly string[] {
+  if (!edits) return []
+  const paths = [...edits.set.map(({ path }) => path), ...edits.leaveOut, ...edits.keep]
+  return [`with changes that applications need, in ${formatShortList(paths)}`]
+}
 
 const describeEncryption = ({ encryption }: ActionOf<'take-backup' | 'take-second-backup'>): string =>
   encryption === 'none'

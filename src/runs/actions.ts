@@ -39,6 +39,7 @@ import { restartNodeServicesHandler } from '../operations/nodes/restart-node-ser
 import { resetClusterIdHandler } from '../operations/recover/cluster-id.ts'
 import { holdMasterHandler, releaseServicesHandler } from '../operations/recover/hold-services.ts'
 import { saveMasterDataHandler } from '../operations/recover/master-data.ts'
+import { writeMasterListHandler } from '../operations/recover/master-list.ts'
 import { prepareDataFoldersHandler } from '../operations/recover/prepare-folders.ts'
 import { putDataInPlaceHandler } from '../operations/recover/put-data-in-place.ts'
 import { restoreMasterFilesHandler } from '../operations/recover/restore-master-files.ts'
@@ -99,6 +100,7 @@ export const actionHandlers: ActionHandlerMap<Action, ClusterContext> = {
   'lay-survivor-data': stageSurvivorDataHandler,
   'put-data-in-place': putDataInPlaceHandler,
   'reset-cluster-id': resetClusterIdHandler,
+  'write-master-list': writeMasterListHandler,
   'drain-agent': drainAgentHandler,
   'deactivate-agent': deactivateAgentHandler,
   'activate-agent': activateAgentHandler,

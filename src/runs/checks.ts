@@ -18,6 +18,7 @@ import {
 import { sameServerCheck } from '../operations/members/same-server.ts'
 import { membersCanStartCheck } from '../operations/members/trial/check.ts'
 import { agentsReturnedCheck, marathonKnowsTasksCheck, marathonRecoveredCheck } from '../operations/recover/checks.ts'
+import { oldMastersSilentCheck } from '../operations/recover/old-masters.ts'
 import { applicationsStoppedCheck } from '../operations/restore/applications/applications-stopped.ts'
 import { calicoNetworkCheck } from '../operations/restore/etcd/calico.ts'
 import { etcdRestoredCheck } from '../operations/restore/etcd/etcd-restored.ts'
@@ -40,6 +41,7 @@ export const gateChecks: GateCheckerMap<Check, ClusterContext> = {
   'restored-data-serves': restoredDataServedCheck,
   'etcd-restored': etcdRestoredCheck,
   'calico-network': calicoNetworkCheck,
+  'old-masters-silent': oldMastersSilentCheck,
   'iam-answers': iamAnswersCheck,
   'iam-restored': iamRestoredCheck,
   'members-ready': membersReadyForRestoreCheck,

@@ -4,8 +4,9 @@ import { findStoreThatHasBackup } from '../backup/read/locate-backup.ts'
 import { usageError } from '../base/errors.ts'
 import type { BaseCommand } from '../cli/base-command.ts'
 import { whoami } from '../cli/whoami.ts'
+import { changeMasterAddresses } from '../cluster/config/master-addresses.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
-import { type ConfigFlag, loadConfig } from '../cluster/context/open-store.ts'
+import { type ConfigFlag, loadConfigWithPath } from '../cluster/context/open-store.ts'
 import { getContextForStore } from '../cluster/context/stores.ts'
 import { refuseIfLockedOnDisks } from '../cluster/lock/disks/disk-lock.ts'
 import { isZookeeperStoppedOnMajority, refuseWhileRunIsActiveOrPaused } from '../cluster/lock/session.ts'
@@ -22,6 +23,7 @@ import { retryAfterReleasingStaleLock } from './stale-locks.ts'
 
 export interface RecoverFlags extends PlanRunFlags, ConfigFlag, ApplicationFlags {
   readonly fingerprint?: readonly string[] | undefined
+  readonly 'new-address'?: readonly string[] | undefined
   readonly 'script-url'?: string | undefined
   readonly identity?: string | undefined
   readonly store?: string | undefined
@@ -40,7 +42,9 @@ export async function runRecovery(
     throw usageError(`There is no risk called ${unknown}.`, 'leave out --accept: the refusal names the risks')
   const acceptable = accept.map(what => ({ what, by: whoami().user, reason }))
   const identity = flags.identity === undefined ? undefined : resolve(flags.identity)
-  const file = await loadConfig(flags)
+  const loaded = await loadConfigWithPath(flags)
+  const edited = await changeMasterAddresses(loaded, flags['new-address'] ?? [])
+  const { file } = edited ?? loaded
   if (!flags.plan) {
     const trusted = await withClusterFromFile(file, ctx => trustNewMasterHostKeys(ctx, fingerprint))
     for (const { node, saved } of trusted) if (saved) command.printNote(`The new key of ${node} is in ${saved.file}.`)
@@ -58,10 +62,11 @@ export async function runRecovery(
     if (!flags.plan) await retryAfterReleasingStaleLock(opened, () => refuseWhileLocked(opened))
     const plan = {
       ...planned,
-      notes: [...checked.warnings, ...planned.notes],
+      notes: [...checked.warnings, ...(edited ? [edited.note] : []), ...planned.notes],
       accepted: [...accepted, ...checked.accepted, ...planned.accepted],
     }
-    return showOrRunRestorePlan(command, opened, plan, flags, { backup, only: 'recover', store })
+    // The file is written before the run starts, because `run resume` finds the masters by it.
+    return showOrRunRestorePlan(command, opened, plan, flags, { backup, only: 'recover', store }, edited?.save)
   })
 }
 

@@ -63,12 +63,14 @@ export function showOrRunRestorePlan(
   plan: DcosPlan,
   flags: PlanRunFlags,
   { backup, only, store }: { readonly backup: string; readonly only: string; readonly store?: string | undefined },
+  before?: () => Promise<void>,
 ): ReturnType<typeof showOrRunPlan> {
   const note = `The store gets a record of this restore, so that prune keeps the backup for ${daysKeptAfterRestore} days.`
   // Failing to write the record is only a warning, because a restore must work with read-only credentials.
   const recordIn = async (name: string) =>
     recordBackupUsedForRestore(await getContextForStore(ctx, name).store(), plan.cluster.name, backup, only)
   const record = async () => {
+    await before?.()
     await recordIn(store ?? mainStoreName).catch(error =>
       command.printNote(
         `Warning: prune may delete ${backup}, since its record can't be written: ${errorMessage(error)}`,

@@ -53,6 +53,18 @@ export function recoverySite(options: LabOptions, file: (folder: string) => Part
   async function lose(...masters: readonly string[]): Promise<string> {
     await Promise.all(masters.map(node => site.lab.fault('power-cut', node)))
     for (const node of masters) await site.lab.fault('power-cut', node, 'off').then(() => site.lab.fault('wipe', node))
+    return readFingerprints(masters)
+  }
+
+  /** Like `lose`, but the new machines have new addresses. Also returns the flags that name these. */
+  async function move(...masters: readonly string[]): Promise<string> {
+    await Promise.all(masters.map(node => site.lab.fault('power-cut', node)))
+    for (const node of masters) await site.lab.fault('new-address', node)
+    const addresses = masters.map(node => `${node}=${site.lab.node(node).address}`)
+    return `${await readFingerprints(masters)} --new-address ${addresses.join(',')}`
+  }
+
+  async function readFingerprints(masters: readonly string[]): Promise<string> {
     const keys = await Promise.all(masters.map(node => on(node, showHostKeysCommand)))
     return keys.map(line => `--fingerprint ${line.split(' ')[1]}`).join(' ')
   }
@@ -82,5 +94,5 @@ export function recoverySite(options: LabOptions, file: (folder: string) => Part
     await type('backup')
   }
 
-  return Object.assign(site, { on, type, lose, readTasks, readDatabases, expectWorkingCluster })
+  return Object.assign(site, { on, type, lose, move, readTasks, readDatabases, expectWorkingCluster })
 }

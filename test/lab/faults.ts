@@ -1,10 +1,14 @@
 // What can go wrong in the lab, by name. Each fault can be switched on and, but for `reboot`, off again.
-import { mkdir, readdir, rm, writeFile } from 'node:fs/promises'
+import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { must } from './command.ts'
 import { type LabNode, nameOfProcess } from './lab-node.ts'
 import { acceptSsh, refuseSsh, setCable, setOperatorsLine } from './network.ts'
+import { writeNodeFiles } from './node-files.ts'
 import { faultsFolder, serviceFaults } from './services/faults.ts'
+import { labFilesOf } from './services/install.ts'
+import type { NodeConfig } from './services/node-config.ts'
+import { newAddressOf } from './topology.ts'
 
 interface HostFault {
   readonly says: string
@@ -71,6 +75,10 @@ const hostFaults: Readonly<Record<string, HostFault>> = {
     says: 'the node loses its power, and boots as a new machine: another host key, no DC/OS, no data; stays',
     on: wipe,
   },
+  'new-address': {
+    says: 'as wipe, but the master boots at another address, from 10.77.0.221 on; stays',
+    on: moveMaster,
+  },
   leftovers: {
     says: 'Docker images, sandboxes, packages and files of ZooKeeper that nothing uses any more lie beside some that are in use; stays',
     on: node => inNode(node, '/opt/lab/repo/test/lab/leftovers.sh'),
@@ -113,6 +121,16 @@ export async function switchServiceFault(name: string, root: string, on: boolean
   const file = join(folder, name)
   if (on) await writeFile(file, '')
   else await rm(file, { force: true })
+}
+
+/** The machine knows only its own address. It learns those of the other masters from what is installed on it. */
+async function moveMaster(node: LabNode): Promise<void> {
+  const address = newAddressOf(node.spec.name)
+  await node.cutPower()
+  await node.changeAddress(address)
+  const config: NodeConfig = { ...JSON.parse(await readFile(join(node.root, 'etc/lab/node.json'), 'utf8')), address }
+  await writeNodeFiles(node.root, labFilesOf(config))
+  await wipe(node)
 }
 
 /** What belongs to the lab stays, such as the drop-in of real Mesos and the bootstrap host's genconf. */

@@ -21,7 +21,7 @@ const endedByBoot = ['power-cut', 'freeze', 'zookeeper-frozen', 'disk-full']
 const withoutSsh = ['cut', 'operator-cut', 'refuse-ssh']
 
 export class LabNode {
-  readonly spec: NodeSpec
+  spec: NodeSpec
   readonly faults = new Set<string>()
   /** The node's root directory as the supervisor sees it; whole also while the node is off. */
   readonly root: string
@@ -53,6 +53,13 @@ export class LabNode {
 
   plugIn(): Promise<void> {
     return plugIn(this.spec.name, this.spec.address)
+  }
+
+  /** The node must be off. */
+  async changeAddress(address: string): Promise<void> {
+    await unplug(this.spec.name)
+    this.spec = { ...this.spec, address }
+    await this.plugIn()
   }
 
   /** A disk as new over the image, with these files on it. */

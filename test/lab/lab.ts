@@ -2,13 +2,13 @@
 import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process'
 import { isDeepStrictEqual } from 'node:util'
 import { type Argv, command, type Ended } from './command.ts'
-import { type LabDescription, readDescription } from './description.ts'
+import { type LabDescription, readDescription, writeDescription } from './description.ts'
 import { parseProfiles } from './host-profiles.ts'
 import { defaultDirectory, type LabPaths, labPaths } from './paths.ts'
 import { type Say, sayOnStderr } from './say.ts'
 import { needsSimulatedMesos } from './services/faults.ts'
 import { down, supervisorOf, up } from './start-supervisor.ts'
-import type { LabSpec, Role } from './topology.ts'
+import { type LabSpec, newAddressOf, type Role } from './topology.ts'
 import { ask, endedSchema, type LabStatus, statusSchema } from './wire.ts'
 
 export { labUnavailable } from './requirements.ts'
@@ -39,13 +39,25 @@ export async function labUp(options: LabOptions = {}): Promise<Lab> {
     version = '2.1.1',
     light = false,
     databases = false,
+    loadBalancer = false,
     mesos = process.env.LAB_MESOS === 'real' && !light && masters > 0 ? 'real' : 'simulated',
     profiles = parseProfiles(light ? '' : (process.env.LAB_PROFILE ?? '')),
     dir = defaultDirectory,
     log = sayOnStderr,
   } = options
-  const spec = { masters, agents, hosts, version, s3: options.s3 ?? !light, light, mesos, databases, profiles }
-  const running = options.reuse ? attach(dir) : undefined
+  const spec = {
+    masters,
+    agents,
+    hosts,
+    version,
+    s3: options.s3 ?? !light,
+    light,
+    mesos,
+    databases,
+    loadBalancer,
+    profiles,
+  }
+  const running = options.reuse && !loadBalancer ? attach(dir) : undefined
   if (running?.matches(spec)) return running
   await up(dir, spec, log)
   const lab = attach(dir)
@@ -145,6 +157,9 @@ export class Lab {
     if (this.description.mesos === 'real' && needsSimulatedMesos(fault))
       throw new Error(`The fault '${fault}' needs the simulated Mesos, and this lab has the real one.`)
     await ask(this.paths.socket, { ask: 'fault', fault, node, on: state === 'on' }, { seconds: faultSeconds })
+    if (fault !== 'new-address') return
+    for (const each of this.description.nodes) if (each.name === node) each.address = newAddressOf(node)
+    writeDescription(this.paths.description, this.description)
   }
 
   async status(): Promise<LabStatus> {

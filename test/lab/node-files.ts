@@ -111,6 +111,8 @@ function hostsFile(nodes: readonly NodeSpec[]): string {
     `${operatorAddress} operator`,
     `${servicesAddress} bootstrap`,
     ...nodes.map(({ name, address }) => `${address} ${name}`),
+    // As dcos-net serves them.
+    ...nodes.filter(({ role }) => role === 'master').map(({ address }, index) => `${address} zk-${index + 1}.zk`),
   ]
   return lines.join('\n') + '\n'
 }

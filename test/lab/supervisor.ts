@@ -30,6 +30,7 @@ const orderSchema = z.object({
   s3: z.boolean(),
   mesos: z.enum(mesosKinds),
   databases: z.boolean().default(false),
+  loadBalancer: z.boolean().default(false),
   profiles: profilesSchema.default({}),
   image: z.string(),
 })
@@ -119,6 +120,7 @@ class Supervisor {
       mesos: this.#order.mesos,
       databases: this.#order.databases,
       clusterId: this.#clusterId,
+      loadBalancer: this.#order.loadBalancer,
       bootstrapUrl,
     }
   }

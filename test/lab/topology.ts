@@ -22,6 +22,8 @@ export interface LabSpec {
   readonly mesos: MesosKind
   /** Whether the masters run a real etcd and a simulated CockroachDB. Not in the light lab. */
   readonly databases?: boolean
+  /** Whether agents find the masters through a (simulated) load balancer, and not through a static list. */
+  readonly loadBalancer?: boolean
   /** The light lab has none. */
   readonly profiles?: NodeProfiles
 }
@@ -65,6 +67,9 @@ export function nodesOf({
     ...numbered(hosts).map(n => ({ name: `zk${n}`, role: 'host' as const, address: `10.77.0.${230 + n}` })),
   ]
 }
+
+/** Where the fault `new-address` puts a master: between the agents and the plain hosts. */
+export const newAddressOf = (master: string): string => `10.77.0.${220 + Number(master.slice(1))}`
 
 const numbered = (count: number) => Array.from({ length: count }, (_, index) => index + 1)
 

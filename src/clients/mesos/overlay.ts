@@ -1,20 +1,37 @@
-// Asks the leading master which subnets agents have in overlay networks.
+// Asks the leading master and the agents about their subnets in overlay networks (dcos/dcos-mesos-modules overlay/).
 import { z } from 'zod'
 import { type HttpService, parseJsonResponse } from '../http/service.ts'
 
-const path = '/overlay-master/state'
-const stateSchema = z.object({
-  agents: z
+const agentSchema = z.object({
+  ip: z.string(),
+  overlays: z
     .array(
       z.object({
-        ip: z.string(),
-        overlays: z
-          .array(z.object({ info: z.object({ name: z.string() }), subnet: z.string().nullable().default(null) }))
-          .default([]),
+        /** `subnet` is the range from which all agents get theirs. */
+        info: z.object({ name: z.string(), subnet: z.string().optional() }),
+        subnet: z.string().nullable().default(null),
+        backend: z.object({ vxlan: z.object({ vtep_ip: z.string() }).optional() }).optional(),
       }),
     )
     .default([]),
 })
+export type OverlayAgent = z.output<typeof agentSchema>
+
+const stateSchema = z.object({ agents: z.array(agentSchema).default([]) })
+
+/** Returns what the master has given each agent, or undefined if the overlay network is disabled. */
+export async function fetchOverlayAgents(master: HttpService): Promise<readonly OverlayAgent[] | undefined> {
+  const path = '/overlay-master/state'
+  const answer = await master.request({ path, big: true })
+  return answer.status === 404 ? undefined : parseJsonResponse(master, path, answer, stateSchema).agents
+}
+
+/** Returns what an agent has configured, or undefined if it has no overlay module. */
+export async function fetchOverlaysOfAgent(agent: HttpService): Promise<OverlayAgent | undefined> {
+  const path = '/overlay-agent/overlay'
+  const answer = await agent.request({ path })
+  return answer.status === 404 ? undefined : parseJsonResponse(agent, path, answer, agentSchema)
+}
 
 export interface AgentSubnets {
   readonly ip: string
@@ -22,12 +39,8 @@ export interface AgentSubnets {
 }
 
 /** Returns each agent's subnets, or an empty list if the overlay network is disabled. @throws UnexpectedResponseError */
-export async function fetchOverlaySubnets(master: HttpService): Promise<readonly AgentSubnets[]> {
-  const answer = await master.request({ path, big: true })
-  if (answer.status === 404) return []
-  const { agents } = parseJsonResponse(master, path, answer, stateSchema)
-  return agents.map(({ ip, overlays }) => ({
+export const fetchOverlaySubnets = async (master: HttpService): Promise<readonly AgentSubnets[]> =>
+  ((await fetchOverlayAgents(master)) ?? []).map(({ ip, overlays }) => ({
     ip,
     subnets: overlays.map(({ info, subnet }) => ({ overlay: info.name, subnet })),
   }))
-}

@@ -66,8 +66,8 @@ export interface OfferedHostKey {
 
 /** No key for this host in known_hosts. */
 export class HostKeyUnknownError extends NodeError {
-  readonly offered: OfferedHostKey
-  constructor(node: string, offered: OfferedHostKey, details: ErrorDetails) {
+  readonly offered: HostKeyToTrust
+  constructor(node: string, offered: HostKeyToTrust, details: ErrorDetails) {
     super(node, details)
     this.offered = offered
   }
@@ -88,6 +88,12 @@ export interface HostKeyToTrust extends OfferedHostKey {
   readonly file: string
   readonly oldIn: readonly string[]
 }
+
+/** Returns the key that the node itself offered, and not a jump host before it, if that key is unknown or has changed. */
+export const getUntrustedHostKey = (node: string, error: unknown): HostKeyToTrust | undefined =>
+  (error instanceof HostKeyChangedError || error instanceof HostKeyUnknownError) && error.node === node
+    ? error.offered
+    : undefined
 
 export const showHostKeysCommand = 'cat /etc/ssh/ssh_host_*_key.pub | ssh-keygen -lf -'
 

@@ -17,7 +17,7 @@ export function findHostKeyError(target: SshTarget, key: Buffer): NodeError | un
     case 'known':
       return undefined
     case 'unknown': {
-      const offered = { ...target.knownAs, key }
+      const offered = { ...target.knownAs, key, file: target.knownHostsFile, oldIn: [] }
       const authority = target.known.find(({ marker }) => marker === 'cert-authority')
       if (authority)
         return new HostKeyUnknownError(target.name, offered, {

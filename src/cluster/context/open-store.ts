@@ -25,12 +25,16 @@ export interface ConfigFlag extends FlagsWithRequiredClusterFeature {
  * Loads the cluster file and prints its warnings to stderr.
  * @throws DcosctlError USAGE with all mistakes, or if the cluster lacks what the command needs
  */
-export async function loadConfig(flags: ConfigFlag): Promise<ClusterFile> {
-  const { file, warnings } = await loadClusterFile(listConfigLocations(flags.config, process.env, process.cwd()))
+export const loadConfig = async (flags: ConfigFlag): Promise<ClusterFile> => (await loadConfigWithPath(flags)).file
+
+export async function loadConfigWithPath(
+  flags: ConfigFlag,
+): Promise<{ readonly path: string; readonly file: ClusterFile }> {
+  const { path, file, warnings } = await loadClusterFile(listConfigLocations(flags.config, process.env, process.cwd()))
   for (const warning of warnings) writeStderr(`${warning}\n`)
   const running = flags[requiredClusterFeatureKey]
   if (running) assertClusterHasFeature(file, running.needs, running.command)
-  return file
+  return { path, file }
 }
 
 export const openAccountSigningKeys = (

@@ -2,7 +2,8 @@
 import { isIPv4 } from 'node:net'
 import { z } from 'zod'
 import { versionSchema } from '../../plan/values.ts'
-import { dcosVersionFile, expandedConfigFile } from './master-files.ts'
+import { configYamlFile, dcosVersionFile, expandedConfigFile } from './master-files.ts'
+import { type DcosSettings, parseDcosSettings } from './parse-config-yaml.ts'
 import { hashPackageIds } from './upgrade-script.ts'
 
 /** The DC/OS that a node runs. */
@@ -13,7 +14,13 @@ export interface InstalledDcos {
   readonly packages: string | undefined
   readonly bootstrapUrl: string | undefined
   readonly resolvers: readonly string[]
+  /** The masters' addresses. Undefined if the agents find them through a load balancer. */
+  readonly masterList?: readonly string[] | undefined
+  readonly settings?: DcosSettings | undefined
 }
+
+/** The files that `parseInstalledDcos` reads. */
+export const installedDcosFiles: readonly string[] = [dcosVersionFile, expandedConfigFile, configYamlFile]
 
 const jsonText = <T>(schema: z.ZodType<T>) =>
   z
@@ -36,12 +43,14 @@ const configFileSchema = jsonText(
     bootstrap_url: z.string().optional().catch(undefined),
     cluster_packages: jsonText(z.array(z.string()).min(1)).optional().catch(undefined),
     resolvers: jsonText(z.array(z.string())).catch([]),
+    master_discovery: z.string().optional().catch(undefined),
+    master_list: jsonText(z.array(z.ipv4()).min(1)).optional().catch(undefined),
   }),
 )
 
 /**
  * Returns undefined if the files don't name a version.
- * @param facts the texts of `dcosVersionFile` and `expandedConfigFile`, by path
+ * @param facts the texts of `installedDcosFiles`, by path
  */
 export function parseInstalledDcos(facts: ReadonlyMap<string, string>): InstalledDcos | undefined {
   const file = versionFileSchema.safeParse(facts.get(dcosVersionFile)).data
@@ -54,6 +63,22 @@ export function parseInstalledDcos(facts: ReadonlyMap<string, string>): Installe
       bootstrapUrl: config?.bootstrap_url,
       // resolv.conf supports only port 53.
       resolvers: (config?.resolvers ?? []).map(each => each.replace(/:53$/, '')).filter(isIPv4),
+      masterList: config?.master_discovery === 'static' ? config.master_list : undefined,
+      settings: parseInstalledSettings(facts),
     }
   )
+}
+
+/**
+ * Returns what the operator gave the installer: config.yaml, and the files beside it, such as ip-detect. The installer
+ * keeps each of those as a setting NAME_contents (dcos/dcos gen/calc.py).
+ */
+export function parseInstalledSettings(facts: ReadonlyMap<string, string>): DcosSettings | undefined {
+  const expanded = jsonText(z.record(z.string(), z.unknown())).safeParse(facts.get(expandedConfigFile)).data ?? {}
+  const files = Object.entries(expanded).filter(([key]) => key.endsWith('_contents'))
+  try {
+    return new Map([...files, ...parseDcosSettings(Buffer.from(facts.get(configYamlFile) ?? ''))])
+  } catch {
+    return undefined
+  }
 }

@@ -3,6 +3,10 @@
 export const clusterIdFile = 'var/lib/dcos/cluster-id'
 export const dcosVersionFile = 'opt/mesosphere/etc/dcos-version.json'
 export const expandedConfigFile = 'opt/mesosphere/etc/expanded.config.json'
+export const configYamlFile = 'opt/mesosphere/etc/user.config.full.yaml'
+
+/** With `master_discovery: static`, every node has the masters' addresses in this file, as a JSON list. */
+export const masterListFile = '/opt/mesosphere/etc/master_list'
 
 /** The files of a master that no installer provides. A recovery puts back these, and those in `masterOwnFolders`. */
 export const masterOwnFiles: readonly string[] = [
@@ -24,7 +28,7 @@ export const masterOwnFolders: readonly string[] = [
 export const masterConfigFiles = [
   'etc/mesosphere',
   'opt/mesosphere/etc/user.config.yaml',
-  'opt/mesosphere/etc/user.config.full.yaml',
+  configYamlFile,
   expandedConfigFile,
   dcosVersionFile,
   'opt/mesosphere/active.buildinfo.full.json',

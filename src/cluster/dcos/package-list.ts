@@ -14,33 +14,42 @@ function readSetupFlag(script: string, name: string): string | undefined {
   return at < 0 ? undefined : lines[at + 1]?.trim()
 }
 
+export interface InstallerPackages {
+  readonly ids: readonly string[]
+  /** The URL below which nodes download them. */
+  readonly repository: string
+}
+
 /**
- * Returns the SHA-256 of the ids of the packages that the script installs, comparable to `NodeStatus.packages`. `url`
- * is the script's URL.
+ * Returns the packages that the script installs. `url` is the script's URL.
  * @throws OperationError if the script names no list or the list can't be read; also any error from `download`
  */
-export async function hashInstallerPackageIds(
+export async function listInstallerPackages(
   script: string,
   url: string,
   download: (url: string) => Promise<string>,
-): Promise<string> {
-  // Up to 1.10.4, the list itself is in the script.
-  const inline = readSetupFlag(script, 'cluster-packages.json')
-  if (inline !== undefined) return hashList(inline, `the list in ${url}`)
-  const id = readSetupFlag(script, 'cluster-package-list')
-  if (!id || !/^\w{1,128}$/.test(id)) throw new OperationError(`${url} names no package list`)
+): Promise<InstallerPackages> {
   // Use the repository that the node will use (pkgpanda/actions.py), unless it is a file: URL, which only the node can
   // read.
   const repository = webUrlSchema.safeParse(readSetupFlag(script, 'repository-url')).data ?? url.replace(/\/[^/]*$/, '')
+  // Up to 1.10.4, the list itself is in the script.
+  const inline = readSetupFlag(script, 'cluster-packages.json')
+  if (inline !== undefined) return { ids: parseList(inline, `the list in ${url}`), repository }
+  const id = readSetupFlag(script, 'cluster-package-list')
+  if (!id || !/^\w{1,128}$/.test(id)) throw new OperationError(`${url} names no package list`)
   const listUrl = `${repository}/package_lists/${id}.package_list.json`
-  return hashList(await download(listUrl), listUrl)
+  return { ids: parseList(await download(listUrl), listUrl), repository }
 }
+
+/** Returns the SHA-256 of the ids of those packages, comparable to `NodeStatus.packages`. */
+export const hashInstallerPackageIds = async (...source: Parameters<typeof listInstallerPackages>): Promise<string> =>
+  hashPackageIds((await listInstallerPackages(...source)).ids)
 
 const packageIdsSchema = z.array(z.string().regex(/^\S+--\S+$/)).min(1)
 
-function hashList(text: string, name: string): string {
+function parseList(text: string, name: string): readonly string[] {
   try {
-    return hashPackageIds(packageIdsSchema.parse(JSON.parse(text)))
+    return packageIdsSchema.parse(JSON.parse(text))
   } catch {
     throw new OperationError(`${name} is not a list of packages`)
   }

@@ -6,7 +6,7 @@ import type { ClusterContext } from '../context/cluster-context.ts'
 import { discoverAgents, getAgentName } from './mesos-leader.ts'
 
 /** In a cluster with more agents than this, checks log in to only a sample. */
-const maxSampledAgents = 50
+export const maxSampledAgents = 50
 
 /**
  * Samples agents from each Mesos version, since each version of DC/OS has its own. Returns none if no master leads,

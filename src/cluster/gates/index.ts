@@ -1,4 +1,5 @@
 // The checks of this folder, by name. Health checks use these without loading those of the operations.
+
 import type { GateCheckerMap } from '../../engine/ports.ts'
 import type { Check } from '../../plan/checks.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
@@ -24,6 +25,7 @@ import { oneMesosLeaderCheck } from './one-mesos-leader.ts'
 import { sameVersionCheck } from './one-version.ts'
 import { otherMastersHealthyCheck } from './other-masters-healthy.ts'
 import { otherMembersInSyncCheck } from './others-can-resync.ts'
+import { overlaySubnetsCheck } from './overlay-subnets.ts'
 import { registrarRecoveredCheck } from './registrar-recovered.ts'
 import { upgradeScriptReachableCheck } from './script-reachable.ts'
 import { serviceAnswersCheck } from './service-answers.ts'
@@ -53,6 +55,7 @@ const checks = {
   'agent-not-awaited': agentNotAwaitingReregistrationCheck,
   'agent-joined': reinstalledAgentJoinedCheck,
   'databases-healthy': databasesHealthyCheck,
+  'overlay-subnets': overlaySubnetsCheck,
   'agent-standing': agentDrainStateCheck,
   'hosts-ready': hostsReadyForUpgradeCheck,
   'script-reachable': upgradeScriptReachableCheck,

@@ -100,6 +100,10 @@ export interface RegistrySummary {
 export const summarizeRegistryVariable = (variable: LogVariable): RegistrySummary =>
   toRegistrySummary(registryIn(variable))
 
+/** Returns the id of the leader that wrote the registry. Each process of a master draws its own. */
+export const readRegistryLeaderId = (variable: LogVariable): string | undefined =>
+  decodeVariableMessage(variable, registryVariableName).message(1, 'master')?.message(1, 'info')?.text(1)
+
 /**
  * Decodes the registry. The field numbers are from apache/mesos src/master/registry.proto, include/mesos/mesos.proto
  * and include/mesos/quota/quota.proto.

@@ -3,8 +3,10 @@
 import { notMeasuredWarning } from '../../base/node-problem.ts'
 import { formatShortList } from '../../base/text/format-list.ts'
 import type { MesosAgentSummary, ResourceAmounts } from '../../clients/mesos/cluster-summary.ts'
+import { maxSampledAgents } from '../../cluster/discovery/sample-agents.ts'
+import { compareOverlaySubnets } from '../../cluster/gates/overlay-subnets.ts'
 import { evaluateRespondingNodes, findMesosLeaderMetrics } from '../answers.ts'
-import type { HealthCheck } from '../health-check.ts'
+import { type HealthCheck, suggestionsToRemedyFields } from '../health-check.ts'
 import { runLoginCheckHint } from '../host-checks.ts'
 
 const monitoringDocsUrl = 'https://mesos.apache.org/documentation/latest/monitoring/'
@@ -39,6 +41,27 @@ export const agentHealthChecks: readonly HealthCheck[] = [
       const remedy = 'see which:  dcosctl check agents-registered'
       const grew = off + lost > before ? `; at the last reading, ${before} were not connected` : ''
       return { well: false, saw: saw + grew, wanted, remedy, ...(isMild && { severity: 'warning' }) }
+    },
+  },
+  {
+    id: 'overlay-subnets',
+    title: 'Agents: each uses its own overlay subnet',
+    category: 'agents',
+    severity: 'error',
+    why: 'After a restore, the master can give an agent another subnet than the one that it uses. Containers on two agents then get the same addresses.',
+    source: 'https://github.com/dcos/dcos-mesos-modules/blob/master/overlay/master.cpp',
+    async ask({ ctx }) {
+      const { node, isComplete, ...verdict } = await compareOverlaySubnets(ctx, maxSampledAgents)
+      if (node === undefined)
+        return isComplete
+          ? verdict
+          : { ...verdict, well: false, unknown: true, severity: 'warning', remedy: runLoginCheckHint }
+      const next = [
+        `move the tasks off each such agent:  dcosctl node drain ${node} --reason '…'`,
+        `remove its overlay networks from Docker, and reboot it:  dcosctl node exec ${node} --sudo -- 'docker network rm dcos dcos6; reboot'`,
+        `give it work again:  dcosctl node activate ${node}`,
+      ]
+      return { ...verdict, ...suggestionsToRemedyFields(next) }
     },
   },
   {

@@ -2,7 +2,7 @@
 import { refusedError } from '../../base/errors.ts'
 import { wrapWithoutBreakingCommand } from '../../base/text/wrap.ts'
 import { promptUser } from '../../cli/prompt-user.ts'
-import { HostKeyChangedError, showHostKeysCommand } from '../../clients/ssh/errors.ts'
+import { getUntrustedHostKey, showHostKeysCommand } from '../../clients/ssh/errors.ts'
 import { getSshKeyType } from '../../clients/ssh/known-hosts.ts'
 import { replaceHostKey } from '../../clients/ssh/replace-host-key.ts'
 import { bootstrapHostName, type ClusterContext } from '../../cluster/context/cluster-context.ts'
@@ -16,7 +16,7 @@ export interface TrustNodeResult {
 }
 
 /**
- * Verifies and saves a changed host key. Nothing is sent to the machine until then.
+ * Verifies and saves a new or changed host key. Nothing is sent to the machine until then.
  * @throws DcosctlError REFUSED
  */
 export async function trustNodeHostKey(
@@ -28,7 +28,8 @@ export async function trustNodeHostKey(
   const offered = await ctx.hosts.host(node).then(
     () => undefined,
     (error: unknown) => {
-      if (error instanceof HostKeyChangedError && error.offered && error.node === node) return error.offered
+      const key = getUntrustedHostKey(node, error)
+      if (key) return key
       throw error
     },
   )

@@ -17,6 +17,10 @@ export const loseNewerUsersRisk = 'lose-newer-users'
 export const damagedBackupRisk = 'damaged-backup'
 /** Let schedulers end the tasks that the recovered data does not know. */
 export const endNewerTasksRisk = 'end-newer-tasks'
+/** Go on, although the machines at the masters' former addresses may only be switched off. */
+export const oldMastersGoneRisk = 'old-masters-gone'
+/** Change `master_list`, which DC/OS' vendor does not support. */
+export const newMasterListRisk = 'new-master-list'
 
 const clusterIdPrefix = 'cluster-id:'
 /** Take over masters that have this other cluster id. */
@@ -30,6 +34,8 @@ export const isRecoveryRisk = (name: string): boolean =>
     loseNewerUsersRisk,
     damagedBackupRisk,
     endNewerTasksRisk,
+    oldMastersGoneRisk,
+    newMasterListRisk,
     taskLossRisk,
     ...applicationRiskNames,
   ].includes(name) || name.startsWith(clusterIdPrefix)

@@ -11,11 +11,9 @@ import type { Manifest } from '../../store/manifest.ts'
 import type { BackupAccess } from './backup-data.ts'
 import { type MasterArchive, readMasterArchive } from './master-archive.ts'
 
-export interface BackedUpMaster extends Pick<MasterArchive, 'skipped'> {
+export interface BackedUpMaster extends Pick<MasterArchive, 'files' | 'skipped'> {
   readonly node: NodeName
   readonly source: PinnedBackupObject
-  /** The paths of the files that a recovery puts back. */
-  readonly paths: readonly string[]
 }
 
 /** @throws DcosctlError REFUSED unless all masters in the backup ran the same, known DC/OS */
@@ -32,8 +30,7 @@ export async function readBackedUpMasters(
         const { files, facts, skipped } = await readMasterArchive(
           (await openBackupObjectPinnedByDigest(ctx, source)).plain(),
         )
-        const paths = files.map(({ path }) => path)
-        return { node: object.content.from, source, paths, skipped, installation: parseInstalledDcos(facts) }
+        return { node: object.content.from, source, files, skipped, installation: parseInstalledDcos(facts) }
       }),
   )
   const installation = masters[0]?.installation

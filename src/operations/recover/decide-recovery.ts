@@ -4,6 +4,8 @@ import { refusedError } from '../../base/errors.ts'
 import { formatFullList } from '../../base/text/format-list.ts'
 import { exhibitorTlsFolder } from '../../cluster/dcos/exhibitor.ts'
 import type { InstalledDcos } from '../../cluster/dcos/installed-dcos.ts'
+import { withCurrentMembers } from '../../cluster/dcos/member-lists.ts'
+import { hasInstalled } from '../../cluster/dcos/node.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
 import type { ActionOf, RestoredDataKind, ZnodeEdits } from '../../plan/actions.ts'
 import { omitFalse } from '../../plan/builders.ts'
@@ -15,7 +17,7 @@ import { loseDamagedDataRisk, loseNewerDataRisk, loseNewerUsersRisk } from './ac
 import type { BackedUpMaster } from './backed-up-masters.ts'
 import type { BackupData } from './backup-data.ts'
 import { chooseData, type DataChoice, type DataOnMaster } from './choose-data.ts'
-import type { LogsDescription, SizedData, ZookeeperDescription } from './describe-data.ts'
+import { type LogsDescription, onlyLagsBehind, type SizedData, type ZookeeperDescription } from './describe-data.ts'
 import type { SurveyedMaster } from './survey-masters.ts'
 
 export interface RecoveryFacts {
@@ -24,6 +26,8 @@ export interface RecoveryFacts {
   readonly installation: InstalledDcos
   readonly backedUpMasters: readonly BackedUpMaster[]
   readonly masters: readonly SurveyedMaster[]
+  /** The masters' addresses in the cluster file. */
+  readonly addresses: readonly string[]
   readonly accepted: readonly AcceptedRisk[]
 }
 
@@ -68,9 +72,14 @@ export function chooseDataSources(facts: RecoveryFacts): DataSources {
       own.flatMap(master => doubtIfBehind(master, pick(master), inBackup) ?? []),
       inBackup?.position,
     )
+  const isLagging = (logs: SurveyedMaster['logs']) =>
+    logs &&
+    'data' in logs &&
+    logs.data.position < backup.logs.data.position &&
+    onlyLagsBehind(logs.data, backup.logs.data)
   const found = {
     zookeeper: choose(({ zookeeper }) => zookeeper, backup.zookeeper.data),
-    logs: choose(({ logs }) => logs, backup.logs.data),
+    logs: choose(({ logs }) => (isLagging(logs) ? undefined : logs), backup.logs.data),
     etcd: choose(({ etcd }) => etcd, backup.etcd?.data),
   }
   const others = listMastersOfOtherVersion(facts).map(({ node, status }) => `${node} (${status.version})`)
@@ -105,26 +114,28 @@ export function findUsersRisk(facts: RecoveryFacts): readonly Risk[] {
   return nodes.length > 0 ? [{ name: loseNewerUsersRisk, description }] : []
 }
 
-/** Returns the masters that lack the backup's packages. */
-export const listMastersToInstall = ({ masters, installation }: RecoveryFacts): readonly NodeName[] =>
-  masters.flatMap(({ node, status }) =>
-    status.version !== installation.version ||
-    status.brokenSwap ||
-    (installation.packages ?? status.packages) !== status.packages
-      ? [node]
-      : [],
-  )
+/** Returns the masters that lack this version, or these packages. */
+export const listMastersToInstall = (
+  masters: readonly SurveyedMaster[],
+  wanted: Pick<InstalledDcos, 'version' | 'packages'>,
+): readonly NodeName[] =>
+  masters.flatMap(({ node, status }) => (hasInstalled(status, wanted) && !status.brokenSwap ? [] : [node]))
 
 /**
  * Returns the steps that put the masters' own files back. A master with this cluster's data keeps those that it has. It may
  * still lack some, if it was installed by hand and has copied ZooKeeper's data from a survivor.
+ * @param withNewCertificates these keep theirs too
  * @throws DcosctlError REFUSED if a master would lack the certificates that the others use
  */
-export function chooseMasterFiles(facts: RecoveryFacts, sources: DataSources): RecoveryOptions['files'] {
+export function chooseMasterFiles(
+  facts: RecoveryFacts,
+  sources: DataSources,
+  withNewCertificates: readonly NodeName[],
+): RecoveryOptions['files'] {
   const keepsFiles = ({ clusterId, status, zookeeper }: SurveyedMaster) =>
     clusterId === facts.clusterId && status.version !== undefined && zookeeper !== undefined && !sources.goesBack
-  const usesTls = facts.backedUpMasters.some(({ paths }) =>
-    paths.some(path => `/${path}`.startsWith(`${exhibitorTlsFolder}/`)),
+  const usesTls = facts.backedUpMasters.some(({ files }) =>
+    files.some(({ path }) => `/${path}`.startsWith(`${exhibitorTlsFolder}/`)),
   )
   return facts.masters.flatMap(master => {
     const { node } = master
@@ -134,13 +145,13 @@ export function chooseMasterFiles(facts: RecoveryFacts, sources: DataSources): R
         `Exhibitor uses TLS, and ${facts.backup.name} lacks the certificates of ${node}.`,
         `choose a backup that has nodes/${node}.tar:  dcosctl backup list`,
       )
-    return saved && saved.paths.length > 0
+    return saved && saved.files.length > 0
       ? [
           {
             do: 'restore-master-files',
             node,
             source: saved.source,
-            ...(keepsFiles(master) && { onlyMissing: true }),
+            ...((keepsFiles(master) || withNewCertificates.includes(node)) && { onlyMissing: true }),
           } as const,
         ]
       : []
@@ -154,7 +165,7 @@ export function buildDataSteps(
   facts: RecoveryFacts,
   sources: DataSources,
   keepsIam: boolean,
-  edits?: ZnodeEdits,
+  forApplications?: ZnodeEdits,
 ): DataSteps {
   const { backup } = facts
   const masters = facts.masters.map(({ node }) => node)
@@ -162,6 +173,11 @@ export function buildDataSteps(
   const startsEmpty = [...(keepsIam ? [] : ['iam' as const]), ...(hasEtcd ? [] : ['etcd' as const])]
   // A database forms a new cluster only while ZooKeeper lists no members of it (dcos/dcos register.py, etcd_discovery.py).
   const leaveOut = startsEmpty.map(name => (name === 'iam' ? '/cockroach' : '/etcd'))
+  const { sample, memberLists } =
+    sources.zookeeper.from === 'survivors' ? sources.zookeeper.data : backup.zookeeper.data
+  const isKept = (path: string, roots: readonly string[]) => !roots.some(root => `${path}/`.startsWith(`${root}/`))
+  const keptLists = memberLists.filter(({ path }) => isKept(path, leaveOut))
+  const edits = withCurrentMembers(forApplications, keptLists, facts.addresses)
   const marks = supportsContainerZnodes(backup.zookeeper.content.serverVersion) ? 'containers' : 'none'
   const fromSurvivors = (
     what: RestoredDataKind,
@@ -177,7 +193,7 @@ export function buildDataSteps(
           minPosition: formatHex(choice.data.position),
           image: sha256Hex(`${what} of ${choice.nodes[0]} at ${choice.data.position}`),
           room: choice.data.roomKib,
-          ...(what === 'zookeeper' && { marks, leaveOut }),
+          ...(what === 'zookeeper' && { marks, leaveOut, ...(edits && { edits }) }),
         }
   const [zookeeper, logs, etcd] = [
     fromSurvivors('zookeeper', sources.zookeeper),
@@ -186,7 +202,6 @@ export function buildDataSteps(
   ]
   const { source, content, data } = backup.zookeeper
   const at = formatHex(data.position)
-  const { sample } = sources.zookeeper.from === 'survivors' ? sources.zookeeper.data : data
   return {
     data: {
       zookeeper: zookeeper ?? {
@@ -216,9 +231,7 @@ export function buildDataSteps(
       masters,
       image: zookeeper?.image ?? `${source.sha256}@${at}`,
       // The databases create their znodes again.
-      sample: sample.filter(
-        ({ path }) => ![...leaveOut, ...(edits?.leaveOut ?? [])].some(root => `${path}/`.startsWith(`${root}/`)),
-      ),
+      sample: sample.filter(({ path }) => isKept(path, [...leaveOut, ...(edits?.leaveOut ?? [])])),
     },
   }
 }

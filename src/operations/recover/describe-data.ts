@@ -1,8 +1,14 @@
 // Reduces a copy of ZooKeeper, of the replicated logs or of etcd to what the plan of a recovery needs.
+import { type MemberList, readMemberLists } from '../../cluster/dcos/member-lists.ts'
 import { summarizeEtcdSnapshot } from '../../formats/etcd/snapshot.ts'
+import { diffRegistries } from '../../formats/replicated-log/compare-registries.ts'
 import { type AgentOutOfService, listAgentsOutOfService } from '../../formats/replicated-log/out-of-service.ts'
 import { getRegistryLogEnd, type PreparedLogs } from '../../formats/replicated-log/prepare-for-restore.ts'
-import type { RegistrySummary } from '../../formats/replicated-log/registry.ts'
+import {
+  type RegistrySummary,
+  readRegistryLeaderId,
+  registryVariableName,
+} from '../../formats/replicated-log/registry.ts'
 import type { InspectedZookeeperState } from '../../formats/zookeeper/inspect.ts'
 import { measureRestoreSnapshot } from '../../formats/zookeeper/restore-snapshot.ts'
 import { getEtcdRoomKib } from '../restore/etcd/plan-etcd.ts'
@@ -18,11 +24,14 @@ export interface SizedData extends Positioned {
 
 export interface ZookeeperDescription extends SizedData, ZookeeperTreeSummary {
   readonly sample: Awaited<ReturnType<typeof pickZnodeSample>>
+  readonly memberLists: readonly MemberList[]
 }
 
 export interface LogsDescription extends SizedData {
   readonly agents: RegistrySummary['agents']
   readonly outOfService: readonly AgentOutOfService[]
+  readonly registry: RegistrySummary | undefined
+  readonly leaderId: string | undefined
 }
 
 const spareKib = 64 * 1024
@@ -32,10 +41,12 @@ export const describeZookeeper = async ({ zxid, state }: InspectedZookeeperState
   position: zxid,
   roomKib: (await measureRestoreSnapshot(state)).kib,
   sample: await pickZnodeSample(state),
+  memberLists: await readMemberLists(state),
 })
 
 export function describeLogs(logs: PreparedLogs): LogsDescription {
   const registry = summarizeRegistryInLogs(logs)
+  const variable = logs.get('replicated_log')?.replica.variables.get(registryVariableName)
   const bytes = [...logs.values()]
     .flatMap(({ files }) => [...files.values()])
     .reduce((sum, file) => sum + file.length, 0)
@@ -44,7 +55,19 @@ export function describeLogs(logs: PreparedLogs): LogsDescription {
     roomKib: Math.ceil(bytes / 1024) + spareKib,
     agents: registry?.agents ?? [],
     outOfService: registry ? listAgentsOutOfService(registry) : [],
+    registry,
+    leaderId: variable && readRegistryLeaderId(variable),
   }
+}
+
+/**
+ * Returns true if a copy of the logs at a lower position has nothing that the backup lacks. A standby learns of a missed
+ * write only with the next one, so that is an ordinary state. A restore would have brought another leader.
+ */
+export function onlyLagsBehind(copy: LogsDescription, backup: LogsDescription): boolean {
+  if (!copy.registry || !backup.registry) return false
+  const { lacks, keeps } = diffRegistries(copy.registry, backup.registry)
+  return lacks.length + keeps.length === 0 || (copy.leaderId !== undefined && copy.leaderId === backup.leaderId)
 }
 
 export function describeEtcd(database: Buffer): SizedData {

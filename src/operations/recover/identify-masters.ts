@@ -2,7 +2,7 @@
 import { emptyMachineAcceptFlagValue } from '../../../runbooks/reinstall.ts'
 import { DcosctlError, errorMessage, refusedError } from '../../base/errors.ts'
 import { formatFullList } from '../../base/text/format-list.ts'
-import { HostKeyChangedError, NodeError, showHostKeysCommand } from '../../clients/ssh/errors.ts'
+import { getUntrustedHostKey, NodeError, showHostKeysCommand } from '../../clients/ssh/errors.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { EmptyMasterError, OtherClusterIdError } from '../../cluster/context/dcos-kind.ts'
 import type { AcceptedRisk, NodeName } from '../../plan/types.ts'
@@ -43,8 +43,7 @@ export async function trustNewMasterHostKeys(
   return trusted
 }
 
-const hasNewHostKey = ({ node, error }: FailedLogin): boolean =>
-  error instanceof HostKeyChangedError && error.offered !== undefined && error.node === node
+const hasNewHostKey = ({ node, error }: FailedLogin): boolean => getUntrustedHostKey(node, error) !== undefined
 
 const newHostKeysError = (nodes: readonly NodeName[], ...next: readonly string[]): DcosctlError =>
   refusedError(
@@ -64,7 +63,7 @@ export async function requireAllMasters(ctx: ClusterContext, accepted: readonly 
     throw newHostKeysError(
       changed,
       '--plan saves nothing; leave it out, and you are asked for them before you see the plan',
-      `or save each key first:  dcosctl node trust ${changed[0]}`,
+      `or save each key first, for the addresses in the cluster file:  dcosctl node trust ${changed[0]}`,
     )
   const [other] = failed.filter(
     ({ error }) => !(error instanceof EmptyMasterError || error instanceof OtherClusterIdError),
@@ -74,7 +73,10 @@ export async function requireAllMasters(ctx: ClusterContext, accepted: readonly 
     throw new DcosctlError('REFUSED', {
       what: `A recovery needs every master, since any may have the newest data: ${errorMessage(other.error).replace(/\.$/, '')}.`,
       state: 'Nothing was changed.',
-      next: [`start ${other.node}, or put a new machine at its address`],
+      next: [
+        `start ${other.node}, or put a new machine at its address`,
+        `or name the address of its new machine:  --new-address ${other.node}=ADDRESS`,
+      ],
       cause: other.error,
     })
   const found = failed.map(({ node, error }) => ({

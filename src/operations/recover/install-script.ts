@@ -1,31 +1,46 @@
 // Finds the dcos_install.sh that installs the backup's version and configuration.
 import { errorMessage, refusedError, usageError } from '../../base/errors.ts'
 import { redactUrl } from '../../base/redact-url.ts'
+import { formatShortList } from '../../base/text/format-list.ts'
+import type { Host } from '../../clients/ssh/host.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { parseInstallScriptCommit } from '../../cluster/dcos/install-script.ts'
 import type { InstalledDcos } from '../../cluster/dcos/installed-dcos.ts'
-import { hashInstallerPackageIds } from '../../cluster/dcos/package-list.ts'
-import { fetchScriptViaNode } from '../../cluster/dcos/upgrade-script.ts'
+import { listInstallerPackages } from '../../cluster/dcos/package-list.ts'
+import { fetchScriptViaNode, hashPackageIds } from '../../cluster/dcos/upgrade-script.ts'
 import { queryNodesUntilOneAnswers } from '../../cluster/discovery/first-that-answers.ts'
 import { webUrlSchema } from '../../plan/values.ts'
 import { sha256Hex } from '../../store/bytes.ts'
 import { hasObjectKind, type Manifest } from '../../store/manifest.ts'
+import { fetchInstallerSettings, listUnwantedChanges } from './installer-settings.ts'
 
-/** @throws DcosctlError USAGE, or REFUSED with the way to a new bootstrap host */
+export interface PinnedInstallScript {
+  readonly url: string
+  readonly sha256: string
+  /** The SHA-256 of the ids of its packages. Undefined if the backup has none to compare them with. */
+  readonly packages: string | undefined
+}
+
+/**
+ * @param newMasterList given if the installer must differ from the backup's in this list, and in nothing else
+ * @throws DcosctlError USAGE, or REFUSED with the way to a new bootstrap host
+ */
 export async function pinInstallScript(
   ctx: ClusterContext,
   backup: Manifest,
-  { version, commit, packages, bootstrapUrl }: InstalledDcos,
+  { version, commit, packages, bootstrapUrl, settings }: InstalledDcos,
   given: string | undefined,
-): Promise<{ readonly url: string; readonly sha256: string }> {
+  newMasterList?: readonly string[],
+): Promise<PinnedInstallScript> {
   const url = given ?? `${bootstrapUrl}/dcos_install.sh`
   const next = buildBootstrapHints(backup, version)
   if (!webUrlSchema.safeParse(url).success)
     throw given === undefined
       ? refusedError(`${backup.backup} does not say from which web server its masters were installed.`, ...next)
       : usageError(`${redactUrl(url)} is not an http or https URL.`)
-  const download = (from: string) =>
-    queryNodesUntilOneAnswers(listMasterNames(ctx), async node => fetchScriptViaNode(await ctx.hosts.host(node), from))
+  const onAnyMaster = <T>(ask: (host: Host) => Promise<T>) =>
+    queryNodesUntilOneAnswers(listMasterNames(ctx), async node => ask(await ctx.hosts.host(node)))
+  const download = (from: string) => onAnyMaster(host => fetchScriptViaNode(host, from))
   const refuse = (error: unknown): never => {
     throw refusedError(
       `The masters can't get the installer of DC/OS ${version}: ${errorMessage(error).replace(/\.$/, '')}.`,
@@ -38,12 +53,29 @@ export async function pinInstallScript(
   if (found === undefined) throw refusedError(`${shown} is not a dcos_install.sh.`, ...next)
   if (found !== commit)
     throw refusedError(`${shown} does not install DC/OS ${version}, which the backup was taken from.`, ...next)
-  if (packages !== undefined && (await hashInstallerPackageIds(text, url, download).catch(refuse)) !== packages)
+  const script = { url, sha256: sha256Hex(text) }
+  if (packages === undefined && !newMasterList) return { ...script, packages }
+  const served = await listInstallerPackages(text, url, download).catch(refuse)
+  if (newMasterList) {
+    if (!settings)
+      throw refusedError(
+        `${backup.backup} lacks the masters' config.yaml, so an installer with a new master_list can't be checked.`,
+        'give the new machines the old addresses',
+      )
+    const installer = await onAnyMaster(host => fetchInstallerSettings(host, served)).catch(refuse)
+    const changed = listUnwantedChanges(settings, installer, newMasterList)
+    if (changed.length > 0)
+      throw refusedError(
+        `${shown} must have the new master_list, and otherwise the backup's settings. It has a wrong ${formatShortList(changed)}.`,
+        `in genconf/config.yaml, change only this:  master_list: [${newMasterList.join(', ')}]`,
+        ...next,
+      )
+  } else if (hashPackageIds(served.ids) !== packages)
     throw refusedError(
       `${shown} installs another configuration than the backup's masters ran: it was generated for another cluster, or from another config.yaml.`,
       ...next,
     )
-  return { url, sha256: sha256Hex(text) }
+  return { ...script, packages: hashPackageIds(served.ids) }
 }
 
 function buildBootstrapHints({ backup, objects, encryption }: Manifest, version: string): readonly string[] {

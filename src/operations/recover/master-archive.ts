@@ -1,12 +1,8 @@
 // Takes the files that a recovery puts back out of `nodes/NAME.tar`. The archive was made on a node, so it is not
 // trusted: only names on a fixed list are taken, and no links, owners or special modes.
 import { OperationError } from '../../base/errors.ts'
-import {
-  dcosVersionFile,
-  expandedConfigFile,
-  masterOwnFiles,
-  masterOwnFolders,
-} from '../../cluster/dcos/master-files.ts'
+import { installedDcosFiles } from '../../cluster/dcos/installed-dcos.ts'
+import { masterOwnFiles, masterOwnFolders } from '../../cluster/dcos/master-files.ts'
 import { readTarEntries } from '../../formats/tar.ts'
 import { readStreamToBuffer } from '../../store/bytes.ts'
 
@@ -43,7 +39,7 @@ export async function readMasterArchive(tar: AsyncIterable<unknown>): Promise<Ma
   for await (const entry of readTarEntries(tar)) {
     const { name, type, mode = 0o600 } = entry.header
     const path = name.replace(/^\.\//, '').replace(/\/$/, '')
-    const isFact = path === dcosVersionFile || path === expandedConfigFile
+    const isFact = installedDcosFiles.includes(path)
     if (files.size + skipped.length + closedFolders.length > maxFiles)
       throw new OperationError(`the archive of a master has more than ${maxFiles} files to put back`)
     if (type === 'file' && (isFact || (isListed(path) && isOrdinaryPath(path)))) {

@@ -10,7 +10,8 @@ export const listAgentsInRecovery = ({
   stages
     .flatMap(({ parts }) => parts)
     .flatMap(part => (part.kind === 'rolling' ? part.lanes.flatMap(({ parts }) => parts) : []))
-    .flatMap(part => (part.kind === 'step' && part.action.do === 'reset-cluster-id' ? [part.action] : []))
+    .flatMap(part => (part.kind === 'step' ? [part.action] : []))
+    .filter(action => action.do === 'reset-cluster-id' || action.do === 'write-master-list')
 
 const isLaneDone = ({ is }: { readonly is: string }): boolean => is === 'finished'
 

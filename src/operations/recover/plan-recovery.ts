@@ -12,11 +12,13 @@ import { type AcceptedRisk, isAccepted } from '../../plan/types.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import { addApplicationNotes, assessApplications } from '../restore/applications/assess.ts'
 import { type ApplicationChoices, loadApplicationOptions } from '../restore/applications/options.ts'
+import { calicoForgetsAddressesNote } from '../restore/etcd/plan-etcd.ts'
 import { iamAnswersCheck } from '../restore/iam/checks.ts'
 import { type Risk, requireAccepted } from '../restore/risks.ts'
 import { endNewerTasksRisk, getClusterIdRisk, loseNewerDataRisk } from './acceptances.ts'
 import { readBackedUpMasters } from './backed-up-masters.ts'
 import { type BackupAccess, readBackupData } from './backup-data.ts'
+import { requireNewCertificates } from './certificates.ts'
 import {
   buildDataSteps,
   chooseDataSources,
@@ -29,6 +31,8 @@ import {
 import { listIdentityRisks, requireAllMasters } from './identify-masters.ts'
 import { pinInstallScript } from './install-script.ts'
 import { judgeTasks, refuseOtherCluster, refuseUpgradedAgents } from './judge-agents.ts'
+import { assessAddressChange } from './new-addresses.ts'
+import { findFormerAddresses } from './old-masters.ts'
 import { describeAgents, describeDataSources, describeMasters } from './preview.ts'
 import { surveyAgents } from './survey-agents.ts'
 import { type SurveyedMaster, surveyMasters } from './survey-masters.ts'
@@ -58,10 +62,23 @@ export async function planRecovery(
     started: manifest.started,
   }
   const masters = await surveyMasters(ctx)
-  const facts: RecoveryFacts = { clusterId: cluster.id, backup, installation, backedUpMasters, masters, accepted }
+  const addresses = ctx.file.masters.map(({ address }) => address)
+  const facts: RecoveryFacts = {
+    clusterId: cluster.id,
+    backup,
+    installation,
+    backedUpMasters,
+    masters,
+    addresses,
+    accepted,
+  }
+  const lists = backup.zookeeper.data.memberLists
+  const former = await findFormerAddresses(ctx, manifest, installation, { identity: access.identity, lists })
+  const hasStaticList = installation.masterList !== undefined
+  const hasNewList = hasStaticList && former.length > 0
   const sources = chooseDataSources(facts)
   const mayWork = !sources.goesBack && hasUntouchedMajority(facts)
-  if (mayWork) await refuseWorkingCluster(ctx, manifest.backup)
+  if (mayWork) await refuseWorkingCluster(ctx, manifest.backup, former.length > 0)
 
   const own = listOwnMasters(facts)
   const others = masters.filter(master => !own.includes(master))
@@ -78,9 +95,15 @@ export async function planRecovery(
     inBackup: sources.zookeeper.from === 'backup' ? backup.tasks : undefined,
     outOfService: sources.logs.from === 'backup' ? registry.outOfService : [],
   })
-  const files = chooseMasterFiles(facts, sources)
-  const toInstall = listMastersToInstall(facts)
-  const script = toInstall.length > 0 ? await pinInstallScript(ctx, manifest, installation, scriptUrl) : undefined
+  const files = chooseMasterFiles(facts, sources, await requireNewCertificates(ctx, backedUpMasters, former))
+  const script =
+    hasNewList || listMastersToInstall(masters, installation).length > 0
+      ? await pinInstallScript(ctx, manifest, installation, scriptUrl, hasNewList ? addresses : undefined)
+      : undefined
+  const { version, resolvers } = installation
+  const packages = script?.packages ?? installation.packages
+  const toInstall = listMastersToInstall(masters, { version, packages })
+  const move = assessAddressChange({ former, current: addresses, hasStaticList }, agents)
   const keepsIam = mayWork && (await isIamAnswering(ctx, own))
   const losses = [...sources.risks, ...(keepsIam || sources.goesBack ? [] : findUsersRisk(facts))]
   // This also counts for agents that the plan can't know of.
@@ -89,6 +112,7 @@ export async function planRecovery(
   const risks: readonly Risk[] = [
     ...listIdentityRisks(otherIds.masters, cluster.id),
     ...otherIds.ofAgents,
+    ...move.risks,
     ...losses,
     ...tasks.risks,
     ...(mayEndTasks ? [{ name: endNewerTasksRisk, description: '' }] : []),
@@ -104,19 +128,20 @@ export async function planRecovery(
         )
       : undefined
 
-  const { version, packages, resolvers } = installation
   const hasTemporaryId = needed.some(({ what }) => what.startsWith(getClusterIdRisk('')))
   const plan = buildRecoveryPlan({
     cluster,
     title: `Recover ${cluster.name} from ${manifest.backup}`,
     summary: [
       ...describeDataSources(facts, sources, keepsIam),
-      ...losses.map(({ description }) => description),
+      ...[...move.risks, ...losses].map(({ description }) => description),
       ...tasks.lines,
     ],
     notes: [
+      ...move.notes,
       ...describeMasters(facts, toInstall),
-      ...describeAgents(agents, new Set(registry.agents.map(({ id }) => id)), cluster.id, mayEndTasks),
+      ...describeAgents(agents, registry.agents, cluster.id, mayEndTasks),
+      ...(hasCalico(version) && sources.etcd.from === 'backup' ? [calicoForgetsAddressesNote] : []),
     ],
     accepted: [...needed, ...(applications?.accepted ?? [])],
     version,
@@ -132,7 +157,8 @@ export async function planRecovery(
               address,
               role: 'master',
               version,
-              ...script,
+              url: script.url,
+              sha256: script.sha256,
               resolvers,
               inRecovery: true,
             } as const,
@@ -140,6 +166,10 @@ export async function planRecovery(
         : [],
     ),
     ...buildDataSteps(facts, sources, keepsIam, applications?.edits),
+    formerAddresses: former,
+    masterLists: agents.flatMap(({ node, address, installed }) =>
+      hasNewList && installed ? [{ do: 'write-master-list', node, address } as const] : [],
+    ),
     calico: hasCalico(version) ? { source: backup.etcd?.source } : undefined,
     iam: keepsIam ? undefined : backup.iam,
     resets: agents.flatMap(({ node, address, installed }) =>
@@ -186,9 +216,15 @@ const hasUntouchedMajority = (facts: RecoveryFacts): boolean =>
   !facts.masters.some(({ status }) => status.isHeld)
 
 /** @throws DcosctlError REFUSED if Mesos has a leader, since a recovery would stop a cluster that works */
-async function refuseWorkingCluster(ctx: ClusterContext, backup: string): Promise<void> {
+async function refuseWorkingCluster(ctx: ClusterContext, backup: string, hasMoved: boolean): Promise<void> {
   const leader = await findLeadingMaster(ctx).catch(() => undefined)
   if (leader === undefined) return
+  if (hasMoved)
+    throw refusedError(
+      `${leader} leads Mesos, and most masters have their data. A master can't move to a new address while the others run.`,
+      `give the new machine the old address, then:  dcosctl node reinstall MASTER --accept ${emptyMachineAcceptFlagValue} --reason '…'`,
+      `or take a new backup, and stop all masters to recover from it; add:  --accept ${loseNewerDataRisk} --reason '…'`,
+    )
   throw refusedError(
     `${ctx.file.cluster.name} needs no recovery: most masters have their data, and ${leader} leads Mesos.`,
     'see what is wrong:  dcosctl status',

@@ -4,8 +4,10 @@ import { oldInstallDir } from '../../cluster/dcos/install-script.ts'
 import { dcosUnits } from '../../cluster/dcos/units.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import type { NodeName } from '../../plan/types.ts'
+import { describeDeactivatedAgents } from '../restore/replicated-log/preview.ts'
 import type { DataChoice, Positioned } from './choose-data.ts'
 import { type DataSources, listMastersOfOtherVersion, type RecoveryFacts } from './decide-recovery.ts'
+import type { LogsDescription } from './describe-data.ts'
 import type { SurveyedAgent } from './survey-agents.ts'
 
 export function describeDataSources(
@@ -62,21 +64,25 @@ export function describeMasters(facts: RecoveryFacts, installs: readonly NodeNam
   )
 }
 
-/** @param registered the ids of the agents in the recovered registry */
+/** @param registry the agents in the recovered registry */
 export function describeAgents(
   agents: readonly SurveyedAgent[],
-  registered: ReadonlySet<string>,
+  registry: LogsDescription['agents'],
   clusterId: string,
   mayEndTasks: boolean,
 ): readonly string[] {
   const names = (those: readonly SurveyedAgent[]) => formatShortList(those.map(({ node }) => node))
+  const registered = new Set(registry.map(({ id }) => id))
+  const deactivated = registry.flatMap(({ hostname, deactivated }) => (deactivated ? [hostname] : []))
   const newer = agents.filter(({ mesos }) => 'id' in mesos && mesos.id !== undefined && !registered.has(mesos.id))
   const renamed = agents.filter(({ installed }) => (installed?.clusterId ?? clusterId) !== clusterId)
   const silent = agents.flatMap(({ node, mesos }) =>
     'why' in mesos ? [`${node} (${mesos.why.replace(/\.$/, '')})`] : [],
   )
   return omitFalse(
-    newer.length > 0 && `The recovered registry lacks ${names(newer)}. Mesos admits them again.`,
+    newer.length > 0 &&
+      `The recovered registry lacks ${names(newer)}. Mesos admits them again, but may give them another overlay subnet than they use. The last check finds that; they then need a drain and a reboot.`,
+    deactivated.length > 0 && describeDeactivatedAgents(deactivated),
     renamed.length > 0 &&
       `The new cluster id has reached ${names(renamed)}. They get the old one back, and their ${dcosUnits.dns} and Telegraf restart.`,
     silent.length > 0 && `Not waited for: ${formatShortList(silent, '; ')}.`,

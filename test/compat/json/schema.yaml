@@ -169,6 +169,15 @@
 <action lay-survivor-data>:
   .: object
   .do: '"lay-survivor-data"'
+  .edits: object
+  .edits.keep: array
+  .edits.keep[]: string
+  .edits.leaveOut: array
+  .edits.leaveOut[]: string
+  .edits.set: array
+  .edits.set[]: object
+  .edits.set[].data: string
+  .edits.set[].path: string
   .image: string
   .leaveOut: array
   .leaveOut[]: string
@@ -633,6 +642,11 @@
   .script.sha256: string
   .script.to: string
   .script.url: string
+<action write-master-list>:
+  .: object
+  .address: string
+  .do: '"write-master-list"'
+  .node: string
 <check agent-joined>:
   .: object
   .ask: '"agent-joined"'
@@ -888,6 +902,11 @@
   .packages: string
   .role: '"agent" | "master"'
   .version: string
+<check old-masters-silent>:
+  .: object
+  .addresses: array
+  .addresses[]: string
+  .ask: '"old-masters-silent"'
 <check one-mesos-leader>:
   .: object
   .ask: '"one-mesos-leader"'
@@ -918,6 +937,9 @@
   .node: string
   .others: array
   .others[]: string
+<check overlay-subnets>:
+  .: object
+  .ask: '"overlay-subnets"'
 <check plans-complete>:
   .: object
   .app: string
@@ -1292,12 +1314,12 @@
     marathon-knows-tasks> | <check marathon-recovered> | <check masters-can-lead> | <check masters-can-start> | <check
     member-can-stop> | <check member-has-snapshot> | <check member-is-filled> | <check members-can-start> | <check
     members-can-upgrade> | <check members-ready> | <check members-serve> | <check no-deployments> | <check
-    no-running-step> | <check node-is-well> | <check one-mesos-leader> | <check one-version> | <check operator-agrees> |
-    <check others-are-well> | <check others-can-fill> | <check plans-complete> | <check ready-for-swap> | <check
-    registrar-recovered> | <check restored-data-serves> | <check same-server> | <check script-reachable> | <check
-    server-kept-data> | <check service-answers> | <check store-writable> | <check subtree-as-backup> | <check
-    tasks-kept> | <check tasks-survive> | <check version-reads-data> | <check zookeeper-at-rest> | <check
-    zookeeper-quorum> | object
+    no-running-step> | <check node-is-well> | <check old-masters-silent> | <check one-mesos-leader> | <check
+    one-version> | <check operator-agrees> | <check others-are-well> | <check others-can-fill> | <check overlay-subnets>
+    | <check plans-complete> | <check ready-for-swap> | <check registrar-recovered> | <check restored-data-serves> |
+    <check same-server> | <check script-reachable> | <check server-kept-data> | <check service-answers> | <check
+    store-writable> | <check subtree-as-backup> | <check tasks-kept> | <check tasks-survive> | <check
+    version-reads-data> | <check zookeeper-at-rest> | <check zookeeper-quorum> | object
   .check.ask: string
   .id: string
   .kind: '"gate"'
@@ -1525,7 +1547,7 @@
     run-install-command> | <action save-iam> | <action save-master-data> | <action scale-app> | <action serve-bundle> |
     <action sign-backup> | <action stage-archive> | <action start-after-swap> | <action start-again> | <action
     start-beside> | <action stop-for-swap> | <action swap-data> | <action switch-programs> | <action take-backup> |
-    <action take-second-backup> | <action unreserve> | <action upgrade-node> | object
+    <action take-second-backup> | <action unreserve> | <action upgrade-node> | <action write-master-list> | object
   .action.do: string
   .id: string
   .kind: '"step"'

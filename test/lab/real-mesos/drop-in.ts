@@ -7,8 +7,12 @@ import type { NodeConfig } from '../services/node-config.ts'
 /** Where nodes have the installed Mesos. */
 export const realMesosOfNode = '/opt/lab/mesos'
 
+const zookeeperUrl = ({ masters }: NodeConfig): string =>
+  `zk://${masters.map((_, index) => `zk-${index + 1}.zk:2181`).join(',')}/mesos`
+
 const ofMaster = (config: NodeConfig): JsonObject => ({
   ...masterFlags(config),
+  zk: zookeeperUrl(config),
   // Mesos refuses less.
   agent_reregister_timeout: '10mins',
 })
@@ -16,7 +20,7 @@ const ofMaster = (config: NodeConfig): JsonObject => ({
 const ofAgent = (config: NodeConfig): JsonObject => ({
   ip: config.address,
   port: '5051',
-  master: textAt(masterFlags(config), 'zk'),
+  master: zookeeperUrl(config),
   zk_session_timeout: textAt(masterFlags(config), 'zk_session_timeout'),
   runtime_dir: '/run/mesos',
   // Executors that are slower to come back are killed. The usual 2 s are too few on a busy machine.

@@ -15,16 +15,26 @@ export interface ClusterSpec {
   readonly version: string
   readonly masters: readonly { readonly address: string }[]
   readonly bootstrapUrl: string
+  readonly loadBalancer?: boolean
 }
 
 /** Returns what the lab was installed from. */
-export const readLabGenconf = async ({ masters, bootstrapUrl }: ClusterSpec): Promise<Genconf> => ({
+export const readLabGenconf = async ({ masters, bootstrapUrl, loadBalancer }: ClusterSpec): Promise<Genconf> => ({
   settings: {
     bootstrap_url: bootstrapUrl,
     cluster_name: 'lab',
-    exhibitor_storage_backend: 'static',
-    master_discovery: 'static',
-    master_list: masters.map(({ address }) => address),
+    ...(loadBalancer
+      ? {
+          exhibitor_storage_backend: 'shared_filesystem',
+          master_discovery: 'master_http_loadbalancer',
+          exhibitor_address: 'masters.lab',
+          num_masters: String(masters.length),
+        }
+      : {
+          exhibitor_storage_backend: 'static',
+          master_discovery: 'static',
+          master_list: masters.map(({ address }) => address),
+        }),
   },
   ipDetect: await readFile(new URL('node-files/detect_ip.sh', import.meta.url), 'utf8'),
 })
@@ -49,7 +59,14 @@ export function configurePackages(packages: readonly Package[], { settings, ipDe
     { path: 'bin/detect_ip_public', content: ipDetect, mode: 0o755 },
     { path: 'etc/user.config.yaml', content: config, mode: 0o644 },
     { path: 'etc/user.config.full.yaml', content: config, mode: 0o600 },
-    { path: 'etc/expanded.config.json', content: expandedConfig(settings, configured), mode: 0o644 },
+    {
+      path: 'etc/expanded.config.json',
+      content: expandedConfig({ ...settings, ip_detect_contents: ipDetect }, configured),
+      mode: 0o644,
+    },
+    ...(settings.master_discovery === 'static'
+      ? [{ path: 'etc/master_list', content: `${JSON.stringify(settings.master_list)}\n`, mode: 0o644 }]
+      : []),
   ]
   return configured.map(each => (each.name === 'dcos-config' ? { ...each, files: [...each.files, ...own] } : each))
 }

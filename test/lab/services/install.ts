@@ -26,6 +26,7 @@ export type NodeSpec = {
   /** Simulated unless said. */
   readonly mesos?: MesosKind
   readonly databases?: boolean
+  readonly loadBalancer?: boolean
   /** Time-outs that differ from the lab's. */
   readonly timing?: Partial<Timing>
   /** Folder that stands for `/`, where the services run without a node of their own. */
@@ -107,6 +108,13 @@ function cloudRoles({ name, role, masters, agents }: NodeSpec): readonly string[
   return role === 'agent' && name === agents[0]?.name ? ['aws'] : []
 }
 
+/** What tells the lab's programs which node they run on. */
+export const labFilesOf = (config: NodeConfig): readonly NodeFile[] => [
+  { path: '/etc/lab/node.json', content: `${JSON.stringify(config, null, 2)}\n` },
+  { path: '/etc/lab/address', content: `${config.address}\n` },
+  ...(config.mesos === 'real' ? [realMesosDropIn(config)] : []),
+]
+
 function identity(spec: NodeSpec, packages: readonly Package[], role: string): readonly NodeFile[] {
   const { name, address, masters, agents, clusterId, bootstrapUrl } = spec
   const config: NodeConfig = {
@@ -123,9 +131,7 @@ function identity(spec: NodeSpec, packages: readonly Package[], role: string): r
     timing: { ...labTiming, ...spec.timing },
   }
   return [
-    { path: '/etc/lab/node.json', content: `${JSON.stringify(config, null, 2)}\n` },
-    ...(config.mesos === 'real' ? [realMesosDropIn(config)] : []),
-    { path: '/etc/lab/address', content: `${address}\n` },
+    ...labFilesOf(config),
     ...[role, ...cloudRoles(spec)].map(each => ({ path: `/etc/mesosphere/roles/${each}`, content: '' })),
     { path: '/etc/mesosphere/setup-flags/repository-url', content: `${bootstrapUrl}\n` },
     { path: '/etc/mesosphere/setup-flags/cluster-package-list', content: `${buildPackageList(packages).id}\n` },
@@ -152,11 +158,11 @@ async function genconf(spec: NodeSpec): Promise<readonly NodeFile[]> {
 }
 
 /** The process that serves the bootstrap host's http: to be run in a network that has the URL's address. */
-export function bootstrapCommand(spec: Pick<NodeSpec, 'version' | 'masters' | 'bootstrapUrl'>): {
+export function bootstrapCommand(spec: Pick<NodeSpec, 'version' | 'masters' | 'bootstrapUrl' | 'loadBalancer'>): {
   argv: string[]
   env: Record<string, string>
 } {
-  const { version, masters, bootstrapUrl } = spec
-  const env = { LAB_BOOTSTRAP: JSON.stringify({ version, masters, bootstrapUrl }) }
+  const { version, masters, bootstrapUrl, loadBalancer } = spec
+  const env = { LAB_BOOTSTRAP: JSON.stringify({ version, masters, bootstrapUrl, loadBalancer }) }
   return { argv: [process.execPath, fileURLToPath(new URL('bootstrap.ts', import.meta.url))], env }
 }

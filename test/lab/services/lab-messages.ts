@@ -16,6 +16,7 @@ export type FromAgent =
 export type ToAgent =
   | { readonly kind: 'registered'; readonly id: string }
   | { readonly kind: 'ping' }
+  | { readonly kind: 'overlay'; readonly agent: JsonObject }
   | { readonly kind: 'launch'; readonly task: Task }
   | { readonly kind: 'kill'; readonly taskId: string }
   | { readonly kind: 'reserve'; readonly reserved: readonly JsonObject[] }

@@ -90,7 +90,7 @@ export class Leading {
     setInterval(() => this.#tellFrameworks(), 500)
     setTimeout(() => this.#giveUpRecovered(), timing.agentReregister)
     await overlay.recover()
-    for (const { info } of this.#agents.values()) await overlay.admit(info.hostname)
+    for (const { info } of this.#agents.values()) await this.#giveSubnet(info)
   }
 
   /** Registry writes that fail end the master, as in Mesos. */
@@ -204,7 +204,13 @@ export class Leading {
     this.#takeTasks(info.id, tasks)
     this.#endTasks(info.id)
     this.#tell(link, { kind: 'registered', id: info.id })
-    await this.#setup.overlay.admit(info.hostname)
+    await this.#giveSubnet(info)
+  }
+
+  async #giveSubnet({ id, hostname }: AgentInfo): Promise<void> {
+    const agent = await this.#setup.overlay.admit(hostname)
+    const link = this.#agentLinks.get(id)
+    if (agent && link) this.#tell(link, { kind: 'overlay', agent })
   }
 
   #takeTasks(agentId: string, tasks: readonly Task[]): void {

@@ -4,7 +4,7 @@ import { AgentMemory } from './agent-memory.ts'
 import { agentFlags, agentMetrics, agentState } from './agent-views.ts'
 import { faultIsOn } from './faults.ts'
 import { type Answer, empty, json, type Request, serve, unauthorized } from './http.ts'
-import { isObject, parseJson, textAt } from './json.ts'
+import { isObject, type JsonObject, parseJson, textAt } from './json.ts'
 import { messageOf, type ToAgent } from './lab-messages.ts'
 import { dial, type Link } from './link.ts'
 import type { AgentInfo, Task } from './mesos-model.ts'
@@ -40,6 +40,8 @@ function attributesIn(text: string): Readonly<Record<string, string>> {
 
 let link: Link | undefined
 let registered = false
+/** The overlay module keeps the first answer of a master until the agent ends (dcos-mesos-modules overlay/agent.cpp). */
+let overlay: JsonObject | undefined
 let leader = ''
 let dialing = false
 let lastPing = Date.now()
@@ -64,6 +66,8 @@ function receive(message: ToAgent): void {
     console.log(`Registered with ${leader} as ${message.id}`)
   } else if (message.kind === 'ping') {
     link?.send({ kind: 'pong' })
+  } else if (message.kind === 'overlay') {
+    overlay ??= message.agent
   } else if (message.kind === 'reserve') {
     memory.reserve(message.reserved)
   } else {
@@ -119,7 +123,7 @@ async function findLeader(session: ZookeeperSession): Promise<void> {
 
 function watchLeader(): void {
   const session = new ZookeeperSession(
-    config.masters.map(master => `${master.address}:2181`),
+    () => readNodeConfig().masters.map(master => `${master.address}:2181`),
     timing.mesosSession,
   )
   session.on('connected', () => findLeader(session))
@@ -135,6 +139,7 @@ async function answer({ path }: Request): Promise<Answer> {
   if (path === '/flags') return json({ flags: agentFlags(facts) })
   if (path === '/metrics/snapshot') return json(agentMetrics(facts))
   if (path === '/state' || path === '/slave(1)/state') return json(agentState(facts))
+  if (path === '/overlay-agent/overlay') return json(overlay ?? { ip: address, configuration_attempts: 0 })
   return empty(404)
 }
 

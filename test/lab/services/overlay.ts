@@ -1,6 +1,6 @@
 // DC/OS' overlay module of a leading Mesos master: which subnet each agent has, kept in its own replicated log.
 // Shapes: dcos/dcos-mesos-modules overlay/{overlay.proto,master.cpp}; addresses: dcos/dcos gen/calc.py.
-import { type JsonObject, listAt, textAt } from './json.ts'
+import { isObject, type JsonObject, listAt, textAt } from './json.ts'
 import type { Registrar } from './registrar.ts'
 
 const overlay: JsonObject = { name: 'dcos', subnet: '9.0.0.0/8', prefix: 24, enabled: true }
@@ -48,13 +48,17 @@ export class Overlay {
     await this.#registrar.recover(found => ({ ...found, network }))
   }
 
-  /** Gives an agent that is not known yet its subnet. */
-  async admit(ip: string): Promise<void> {
-    const known = () => listAt(this.#registrar.value, 'agents').some(agent => textAt(agent, 'ip') === ip)
-    if (this.#registrar.value === undefined || known()) return
-    await this.#registrar.update(state => {
-      const agents = listAt(state, 'agents')
-      return known() ? state : { ...state, agents: [...agents, agentOf(ip, agents.length)] }
-    })
+  /** Gives an agent that is not known yet the lowest free subnet. Returns its entry, unless the log is not recovered. */
+  async admit(ip: string): Promise<JsonObject | undefined> {
+    const find = (state: JsonObject | undefined) =>
+      listAt(state, 'agents')
+        .filter(isObject)
+        .find(agent => textAt(agent, 'ip') === ip)
+    if (this.#registrar.value !== undefined && !find(this.#registrar.value))
+      await this.#registrar.update(state => {
+        const agents = listAt(state, 'agents')
+        return find(state) ? state : { ...state, agents: [...agents, agentOf(ip, agents.length)] }
+      })
+    return find(this.#registrar.value)
   }
 }

@@ -77,7 +77,7 @@ const units: readonly Unit[] = [
   },
   {
     name: 'dcos-net',
-    command: '/bin/sleep infinity',
+    command: '/opt/mesosphere/bin/bootstrap run-dcos-net',
     description: 'DC/OS Net',
     // Mesos waits for it, so every second counts in the start of a lab.
     options: ['RestartSec=1', waits('dcos-net')],

@@ -43,7 +43,7 @@ type Events = { connected: []; disconnected: []; expired: []; changed: [path: st
  * by the server's word or because no server was reached for the session time-out); after `expired` the object is dead.
  */
 export class ZookeeperSession extends EventEmitter<Events> {
-  readonly #servers: readonly string[]
+  readonly #servers: () => readonly string[]
   readonly #timeout: number
   #id: Buffer<ArrayBufferLike> = Buffer.alloc(8)
   #password: Buffer<ArrayBufferLike> = Buffer.alloc(16)
@@ -59,9 +59,9 @@ export class ZookeeperSession extends EventEmitter<Events> {
   #ticker: NodeJS.Timeout
 
   /** `servers` as host:port, the first one is tried first; `timeout` in milliseconds. */
-  constructor(servers: readonly string[], timeout: number) {
+  constructor(servers: readonly string[] | (() => readonly string[]), timeout: number) {
     super()
-    this.#servers = servers
+    this.#servers = typeof servers === 'function' ? servers : () => servers
     this.#timeout = timeout
     this.#next = 0
     this.#connect()
@@ -169,7 +169,8 @@ export class ZookeeperSession extends EventEmitter<Events> {
   }
 
   #connect(): void {
-    const [host = '127.0.0.1', port = '2181'] = (this.#servers[this.#next % this.#servers.length] ?? '').split(':')
+    const servers = this.#servers()
+    const [host = '127.0.0.1', port = '2181'] = (servers[this.#next % servers.length] ?? '').split(':')
     this.#next++
     this.#received = Buffer.alloc(0)
     const socket = connect({ host, port: Number(port), timeout: 0 })

@@ -35,11 +35,14 @@ export const planEtcdRestore: RestorePlanner = async (ctx, backup, options) => {
       ...previewEtcdRestore(backup.started, summarizeEtcdSnapshot(snapshot), current),
       formatRestoreVersionNote(versions),
       `etcd is stopped on all masters for a short time. Tasks keep running, but none can join a Calico network. If dcosctl dies meanwhile, each master starts etcd again after ${formatDuration(patience.master.within)}.`,
-      'Calico forgets the addresses of tasks that are newer than the backup, so restart those tasks afterwards.',
+      calicoForgetsAddressesNote,
       'The old data is kept on each master in .dcosctl-restore-RUN/old, next to the new. Delete it when you no longer need it.',
     ],
   })
 }
+
+export const calicoForgetsAddressesNote =
+  'Calico forgets the addresses of tasks that are newer than the backup, so restart those tasks afterwards.'
 
 const maxComparedKeys = 100_000
 

@@ -43,6 +43,9 @@ export function describeTaskLoss(
 export const describeAgentsOutOfService = (why: string, names: readonly string[]): string =>
   `All tasks end on ${formatShortList(names)}, which the backup has as ${why}.`
 
+export const describeDeactivatedAgents = (names: readonly string[]): string =>
+  `Deactivated in the restored registry, and given no new tasks until \`dcosctl node activate\`: ${formatShortList(names)}.`
+
 export function previewLogRestore({ taken, images, current }: LogRestorePreviewInput): readonly string[] {
   const registry = summarizeRegistryInLogs(images)
   return omitFalse(
@@ -77,10 +80,19 @@ function describeAgentChanges({ agents, gone }: RegistrySummary, current: Regist
   const missing = [...now].filter(id => !then.has(id))
   const returning = agents.filter(({ id }) => !now.has(id))
   const pardoned = [...idsOf(current.gone)].filter(id => !idsOf(gone).has(id))
+  const listSetAside = (list: typeof agents, other: typeof agents) => {
+    const working = idsOf(other.filter(({ deactivated }) => !deactivated))
+    return list.flatMap(({ id, hostname, deactivated }) => (deactivated && working.has(id) ? [hostname] : []))
+  }
+  const [deactivated, activated] = [listSetAside(agents, current.agents), listSetAside(current.agents, agents)]
   return omitFalse(
     missing.length + returning.length === 0
       ? `The registry has the same ${now.size} agents as now.`
       : `${missing.length} current agents are not in it and will register again. ${returning.length} agents in it are not registered now (${formatShortList(returning.map(({ hostname }) => hostname)) || 'none'}): Mesos will wait for them, then mark them unreachable.`,
+    missing.length > 0 &&
+      'Agents that register again may get another overlay subnet than they use. The last check finds them; they then need a drain and a reboot.',
+    deactivated.length > 0 && describeDeactivatedAgents(deactivated),
+    activated.length > 0 && `Deactivated or drained since then, and given tasks again: ${formatShortList(activated)}.`,
     pardoned.length > 0 &&
       `${pardoned.length} agents have been marked gone since then, and can register again: ${formatShortList(pardoned)}.`,
   )

@@ -4,6 +4,7 @@ import { buildMasterZookeeperRebuildPlan } from '../../../../runbooks/rebuild-zo
 import { buildRestoreZookeeperPlan } from '../../../../runbooks/restore-zookeeper.ts'
 import { refusedError } from '../../../base/errors.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
+import { readMemberLists, withCurrentMembers } from '../../../cluster/dcos/member-lists.ts'
 import { zookeeperDataLocation, zookeeperIdFile } from '../../../cluster/dcos/service-data.ts'
 import { fetchNodeStatus } from '../../../cluster/discovery/node.ts'
 import { fetchZookeeperMntrCounters } from '../../../cluster/discovery/zookeeper-server.ts'
@@ -20,7 +21,11 @@ export const dcosZookeeperRestoreStrategy: ClusterKindRestoreStrategy = {
   exampleScope: 'path:/marathon',
   hasIdentityInTree: true,
   createTarget: async (ctx, backup, { serverVersion }, identity) =>
-    createDcosRestoreTarget(await requireMatchingDcosVersion(ctx, backup, identity), serverVersion),
+    createDcosRestoreTarget(
+      await requireMatchingDcosVersion(ctx, backup, identity),
+      serverVersion,
+      ctx.file.masters.map(({ address }) => address),
+    ),
   async estimateSnapshotBytes(ctx, leader) {
     const counters = await fetchZookeeperMntrCounters(ctx, leader)
     const counted = (name: string) => Number(counters.get(name) ?? 0)
@@ -43,6 +48,7 @@ export const dcosZookeeperRestoreStrategy: ClusterKindRestoreStrategy = {
 const createDcosRestoreTarget = (
   versions: CurrentAndBackupDcosVersions,
   taken: string,
+  addresses: readonly string[],
 ): RestoreNotesAndPlanBuilder => ({
   // Restore containers if the servers support them, but never TTL znodes: those need a setting that DC/OS never
   // enables.
@@ -52,6 +58,7 @@ const createDcosRestoreTarget = (
     'Agents stay registered: Mesos keeps them in its replicated logs, which are not restored here.',
     formatRestoreVersionNote(versions),
   ],
+  editTree: async (tree, edits) => withCurrentMembers(edits, await readMemberLists(tree), addresses),
   runbook: options => buildRestoreZookeeperPlan({ ...options, version: versions.now }),
 })
 

@@ -56,11 +56,12 @@ export const planZookeeperRestore: RestorePlanner = async (ctx, backup, options)
     trees.length > 0
       ? await mapParallel(trees, 1, ({ state }) => collectApplicationZnodes(state, addEphemeral))
       : await readLiveInstallations(ctx, backedUp)
-  const { edits, ...applications } = assessApplications(
+  const applications = assessApplications(
     { backup: backedUp, live, top: '/', how: 'whole' },
     await loadApplicationOptions(backup.started, options.forApplications),
     options.acceptable ?? [],
   )
+  const edits = (await target.editTree?.(proven.state, applications.edits)) ?? applications.edits
   const patience = getGateTimeouts(ctx.file)
   const plan = target.runbook({
     cluster: ctx.file.cluster,

@@ -3,7 +3,9 @@
 import type { buildMasterZookeeperRebuildPlan } from '../../../../runbooks/rebuild-zookeeper.ts'
 import type { RestoreZookeeperOptions } from '../../../../runbooks/restore-zookeeper.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
+import type { DataTree } from '../../../formats/zookeeper/data-tree.ts'
 import type { SupportedZnodeKinds } from '../../../formats/zookeeper/restore-snapshot.ts'
+import type { ZnodeEdits } from '../../../plan/actions.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import type { ObjectContentOfKind } from '../../../store/content.ts'
@@ -18,6 +20,8 @@ export interface RestoreNotesAndPlanBuilder {
   marks(running: string | undefined): SupportedZnodeKinds
   /** Notes on how the restore affects the cluster and its clients. */
   readonly notes: readonly string[]
+  /** Adds the edits that the cluster itself needs in the restored tree. */
+  editTree?(tree: DataTree, edits: ZnodeEdits | undefined): Promise<ZnodeEdits | undefined>
   runbook(options: Omit<RestoreZookeeperOptions, 'version'>): DcosPlan
 }
 

@@ -39,6 +39,22 @@ need_mesos_leader() {
     fail 'ping: leader.mesos: Name or service not known'
 }
 
+# Makes the lab's programs and the names zk-N.zk follow the installed list of masters. Without a static list, a file
+# stands for the load balancer and for the storage that Exhibitors share.
+follow_masters() {
+    local file=/opt/mesosphere/etc/master_list list number=0 master
+    [ -e $file ] || file=/etc/lab/load-balancer
+    [ -e $file ] && read -r list <$file && [ "$list" != "${followed-}" ] || return 0
+    followed=$list
+    [ "$(masters | tr -d '\n')" != "${list//[!0-9.]/}" ] || return 0
+    jq --argjson list "$list" '.masters |= [to_entries[] | .value.address = $list[.key] | .value]' \
+        /etc/lab/node.json >/etc/lab/node.json.$$ && mv /etc/lab/node.json.$$ /etc/lab/node.json
+    {
+        sed '/ zk-.*\.zk$/d' /etc/hosts
+        for master in $(masters); do echo "$master zk-$((++number)).zk"; done
+    } >/etc/hosts.$$ && mv /etc/hosts.$$ /etc/hosts
+}
+
 take_cluster_id() {
     if [ -e /etc/mesosphere/roles/master ]; then
         need_zookeeper
@@ -52,13 +68,17 @@ take_cluster_id() {
 }
 
 case "$1" in
-    # As set_exhibitor_file_permissions.py does.
+    # As start_exhibitor.py and set_exhibitor_file_permissions.py do.
     dcos-exhibitor)
+        follow_masters
+        masters | grep -qxF "$address" || fail "$address is not in the list of masters"
         for store in /var/lib/dcos/exhibitor-tls-artifacts/*.jks; do
             if [ -e "$store" ]; then chown root:dcos_exhibitor "$store" && chmod 640 "$store"; fi
         done ;;
     zookeeper-listens) until : <"/dev/tcp/$address/2181"; do sleep 1; done 2>/dev/null ;;
-    dcos-net) take_cluster_id ;;
+    dcos-net) follow_masters; take_cluster_id ;;
+    # The real one looks every two minutes.
+    run-dcos-net) while sleep 5; do follow_masters; done ;;
     dcos-mesos-master) need_zookeeper; need_dcos_net ;;
     dcos-marathon | dcos-metronome) need_mesos_leader; need_zookeeper; need_dcos_net ;;
     dcos-mesos-slave) need_mesos_leader; need_dcos_net ;;

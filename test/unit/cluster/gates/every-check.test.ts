@@ -92,6 +92,8 @@ const every: { readonly [K in Check['ask']]: Extract<Check, { ask: K }> } = {
   'marathon-answers': { ask: 'marathon-answers' },
   'etcd-restored': { ask: 'etcd-restored', masters },
   'calico-network': { ask: 'calico-network', node: 'm1' },
+  'old-masters-silent': { ask: 'old-masters-silent', addresses: ['127.0.0.99'] },
+  'overlay-subnets': { ask: 'overlay-subnets' },
   'iam-answers': { ask: 'iam-answers', node: 'm1' },
   'iam-restored': { ask: 'iam-restored', node: 'm1', source: subtree.source },
   'agents-returned': { ask: 'agents-returned', agents: [{ node: 'a1', address: '127.0.0.21', id: '68f22737-S0' }] },
@@ -119,8 +121,8 @@ const ofScheduler: Check['ask'] = 'plans-complete'
 const ofTwoVersions: readonly Check['ask'][] = ['gets-traffic', 'operator-agrees']
 /** test/unit/operations/restore/databases */
 const ofDatabases: readonly Check['ask'][] = ['etcd-restored', 'calico-network', 'iam-answers', 'iam-restored']
-/** test/unit/operations/recover/found.test.ts */
-const ofRecovery: readonly Check['ask'][] = ['marathon-knows-tasks', 'marathon-recovered']
+/** test/unit/operations/recover */
+const ofRecovery: readonly Check['ask'][] = ['marathon-knows-tasks', 'marathon-recovered', 'old-masters-silent']
 /** test/unit/operations/restore/applications */
 const ofApplications: Check['ask'] = 'applications-stopped'
 /** test/unit/operations/members */

@@ -2,6 +2,8 @@
 import { expect, test, vi } from 'vitest'
 import { readBackedUpMasters } from '../../../../src/operations/recover/backed-up-masters.ts'
 import { readBackupData } from '../../../../src/operations/recover/backup-data.ts'
+import { requireNewCertificates } from '../../../../src/operations/recover/certificates.ts'
+import { findFormerAddresses } from '../../../../src/operations/recover/old-masters.ts'
 import { planRecovery } from '../../../../src/operations/recover/plan-recovery.ts'
 import { surveyAgents } from '../../../../src/operations/recover/survey-agents.ts'
 import { surveyMasters } from '../../../../src/operations/recover/survey-masters.ts'
@@ -17,11 +19,17 @@ import { readRecordedTree } from '../restore/applications/recordings.ts'
 
 vi.mock('../../../../src/operations/recover/backed-up-masters.ts')
 vi.mock('../../../../src/operations/recover/backup-data.ts')
+vi.mock('../../../../src/operations/recover/certificates.ts')
+vi.mock('../../../../src/operations/recover/old-masters.ts')
 vi.mock('../../../../src/operations/recover/survey-agents.ts')
 vi.mock('../../../../src/operations/recover/survey-masters.ts')
 vi.mock('../../../../src/operations/restore/iam/checks.ts')
 vi.mock('../../../../src/operations/recover/install-script.ts', () => ({
-  pinInstallScript: async () => ({ url: 'http://bootstrap.example/dcos_install.sh', sha256: 'cd'.repeat(32) }),
+  pinInstallScript: async (...[, , , , newList]: unknown[]) => ({
+    url: 'http://bootstrap.example/dcos_install.sh',
+    sha256: 'cd'.repeat(32),
+    packages: (newList ? '12' : 'ef').repeat(32),
+  }),
 }))
 
 const ours = 'aa11bb22-0000-4000-8000-00000000cafe'
@@ -49,6 +57,7 @@ const tree = (position: bigint, more = {}) => ({
     { path: '/marathon', czxid: '0x3' },
     { path: '/cockroach/nodes', czxid: '0x4' },
   ],
+  memberLists: [],
   ...more,
 })
 const logs = (position: bigint, agents = registered) => ({ position, roomKib: 1, agents, outOfService: [] })
@@ -85,19 +94,37 @@ const allEmpty = names.map(empty)
 async function plan(
   masters: readonly object[],
   accept: string[],
-  { agents = [agent()] as unknown[], mesosLeads = false, iamAnswers = false, backup = {}, saved = names } = {},
+  {
+    agents = [agent()] as unknown[],
+    mesosLeads = false,
+    iamAnswers = false,
+    backup = {},
+    saved = names,
+    former = [] as string[],
+    hasStaticList = true,
+    withNewCertificates = [] as string[],
+  } = {},
 ) {
   const cluster = fakeContext({ agents: 1 })
   if (!mesosLeads) for (const name of names) cluster.node(name).mesos = 'standby'
   vi.mocked(surveyMasters).mockResolvedValue(masters as never)
+  vi.mocked(findFormerAddresses).mockResolvedValue(former)
+  vi.mocked(requireNewCertificates).mockResolvedValue(withNewCertificates)
   vi.mocked(surveyAgents).mockResolvedValue(agents as never)
   vi.mocked(iamAnswersCheck).mockResolvedValue({ well: iamAnswers, saw: '', wanted: '' })
   vi.mocked(readBackedUpMasters).mockResolvedValue({
-    installation: { version: '2.1.1', commit: 'abc', packages, bootstrapUrl: '', resolvers: [] },
+    installation: {
+      version: '2.1.1',
+      commit: 'abc',
+      packages,
+      bootstrapUrl: '',
+      resolvers: [],
+      masterList: hasStaticList ? former : undefined,
+    },
     masters: saved.map(node => ({
       node,
       source: pinned(`nodes/${node}.tar.zst`),
-      paths: ['var/lib/dcos/exhibitor-tls-artifacts/a.jks'],
+      files: [{ path: 'var/lib/dcos/exhibitor-tls-artifacts/a.jks', mode: 0o600, bytes: Buffer.alloc(0) }],
       skipped: [],
     })),
   })
@@ -345,5 +372,88 @@ test("Kafka's rules hold if ZooKeeper comes from the backup, and not if it comes
   ])
   expect((await plan([empty('m1'), empty('m2'), survivor('m3')], ['empty-machine'], { backup })).text).not.toContain(
     'Kafka',
+  )
+})
+
+test.each([
+  ['has the same leader as the backup', { leaderId: 'one', weights: [] }, 'no refusal'],
+  ['has the same registry as the backup', { leaderId: 'two', weights: [{ role: 'a', weight: 2 }] }, 'no refusal'],
+  ['has another leader and registry', { leaderId: 'two', weights: [] }, '--accept lose-damaged-data'],
+])("a survivor's log that is behind, and %s", async (_, own, expected) => {
+  const logsWith = (position: bigint, { leaderId, weights }: { leaderId: string; weights: object[] }) => ({
+    ...logs(position),
+    leaderId,
+    registry: { agents: registered, unreachable: [], gone: [], quotas: [], weights, maintenance: [], machines: [] },
+  })
+  const data = logsWith(100n, { leaderId: 'one', weights: [{ role: 'a', weight: 2 }] })
+  const masters = [empty('m1'), empty('m2'), { ...survivor('m3'), logs: { node: 'm3', data: logsWith(98n, own) } }]
+  const backup = { logs: { source: pinned('mesos/logs.tar.zst'), data } }
+
+  expect(await refusal(plan(masters, ['empty-machine'], { backup }))).toContain(expected)
+})
+
+const former = ['127.0.7.1', '127.0.7.2']
+const ofNewList = ['empty-machine', 'old-masters-gone', 'new-master-list']
+
+test('a new static list needs two acceptances, and a third for an agent that is out of reach', async () => {
+  const agents = [agent(), { node: 'a2', address: '127.0.0.22', mesos: { why: 'no route' } }]
+
+  expect(await refusal(plan(allEmpty, ['empty-machine'], { former }))).toMatch(
+    /does not support.*--accept old-masters-gone --accept new-master-list$/s,
+  )
+  expect(await refusal(plan(allEmpty, [...ofNewList, 'end-newer-tasks'], { former, agents }))).toMatch(
+    /a2 can't be reached.*--accept task-loss$/s,
+  )
+})
+
+test('agents get the new list before Mesos starts, and a survivor gets the new packages', async () => {
+  const { ids, of } = await plan([empty('m1'), empty('m2'), survivor('m3')], ofNewList, { former })
+
+  expect(ids.slice(ids.indexOf('data/zookeeper/switch') + 1).slice(0, 3)).toEqual([
+    'old-masters/silent',
+    'master-list/a1/master-list',
+    'start/m1/start',
+  ])
+  expect(of('install-node')).toHaveLength(3)
+})
+
+test('behind a load balancer, agents and survivors stay as they are', async () => {
+  const masters = [empty('m1'), empty('m2'), survivor('m3')]
+  const { of, notes } = await plan(masters, ['empty-machine', 'old-masters-gone'], { former, hasStaticList: false })
+
+  expect([of('write-master-list').length, of('install-node').length]).toEqual([0, 2])
+  expect(notes[0]).toContain("Point the masters' load balancer at 127.0.0.11, 127.0.0.12 and 127.0.0.13")
+})
+
+test("etcd's members are rewritten in the backup's ZooKeeper and in a survivor's", async () => {
+  const memberLists = ['/cockroach/nodes', '/etcd/nodes'].map(path => ({ path, addresses: former }))
+  const zookeeper = {
+    source: pinned('zk'),
+    content: { serverVersion: '3.4.14', fuzzEnd: '0x1' },
+    data: tree(100n, { memberLists }),
+  }
+  const kept = { ...survivor('m3'), zookeeper: { node: 'm3', data: tree(105n, { memberLists }) } }
+  const edits = { set: [{ path: '/etcd/nodes', data: '{"nodes":["127.0.0.11","127.0.0.12","127.0.0.13"]}' }] }
+
+  const fromBackup = await plan(allEmpty, ofNewList, { former, backup: { zookeeper } })
+  const fromSurvivor = await plan([empty('m1'), empty('m2'), kept], ofNewList, { former })
+
+  expect([fromBackup.of('lay-zookeeper-image')[0], fromSurvivor.of('lay-survivor-data')[2]]).toMatchObject([
+    { edits },
+    { edits },
+  ])
+})
+
+test("the operator's new certificates are not replaced", async () => {
+  const { of } = await plan(allEmpty, ofNewList, { former, withNewCertificates: ['m2'] })
+
+  expect(of('restore-master-files').map(action => 'onlyMissing' in action)).toEqual([false, true, false])
+})
+
+test('one master at a new address is refused while the others work, with the ways on', async () => {
+  const masters = [empty('m1'), survivor('m2'), survivor('m3')]
+
+  expect(await refusal(plan(masters, ofNewList, { former, mesosLeads: true }))).toMatch(
+    /can't move to a new address.*the old address.*--accept lose-newer-data/s,
   )
 })

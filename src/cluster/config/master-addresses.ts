@@ -1,0 +1,87 @@
+// Gives masters new addresses in the cluster file, and changes no other byte of it.
+import { constants } from 'node:fs'
+import { access, readFile, realpath, stat } from 'node:fs/promises'
+import { isIPv4 } from 'node:net'
+import { dirname } from 'node:path'
+import { isScalar, parseDocument } from 'yaml'
+import { errorMessage, OperationError, refusedError, usageError } from '../../base/errors.ts'
+import { writeFileAtomically } from '../../base/files/atomic-write.ts'
+import { formatFullList } from '../../base/text/format-list.ts'
+import type { NodeName } from '../../plan/types.ts'
+import { getClusterFileText, parseClusterFile } from './load.ts'
+import type { ClusterFile } from './schema.ts'
+
+export interface EditedClusterFile {
+  readonly file: ClusterFile
+  /** The sentence for the plan. */
+  readonly note: string
+  save(): Promise<void>
+}
+
+/**
+ * Returns the cluster file with the new addresses, or undefined if it has them already. Nothing is written yet.
+ * @param values those of `--new-address`: `m1=10.0.0.5`, also several with commas between them
+ * @throws DcosctlError USAGE; REFUSED if the file can't be rewritten
+ */
+export async function changeMasterAddresses(
+  { path, file }: { readonly path: string; readonly file: ClusterFile },
+  values: readonly string[],
+): Promise<EditedClusterFile | undefined> {
+  const wanted = parseNewAddresses(values, file)
+  const changes = file.masters.flatMap(({ name, address: from }, index) => {
+    const to = wanted.get(name) ?? from
+    return to === from ? [] : [{ name, index, from, to }]
+  })
+  if (changes.length === 0) return undefined
+  const before = getClusterFileText(file)
+  const findWritable = async () => {
+    const target = await realpath(path)
+    await Promise.all([target, dirname(target)].map(each => access(each, constants.W_OK)))
+    if ((await readFile(target, 'utf8')) !== before)
+      throw new OperationError('it has just changed, or is not plain UTF-8')
+    return target
+  }
+  const refuse = (error: unknown): never => {
+    throw refusedError(
+      `The new addresses can't be written to ${path}: ${errorMessage(error)}.`,
+      'write them into a copy of the cluster file yourself, and leave out --new-address',
+    )
+  }
+  await findWritable().catch(refuse)
+
+  const document = parseDocument(before)
+  const text = changes.reduceRight((edited, { name, index, to }) => {
+    const node = document.getIn(['masters', index, 'address'], true)
+    if (!isScalar(node) || !node.range) return refuse(new OperationError(`the address of ${name} is an alias`))
+    return edited.slice(0, node.range[0]) + to + edited.slice(node.range[1])
+  }, before)
+  const parsed = parseClusterFile(text)
+  if ('findings' in parsed)
+    throw usageError(
+      `With --new-address, the cluster file is wrong: ${parsed.findings.map(each => `${each.path} ${each.says}`).join('; ')}.`,
+    )
+  return {
+    file: parsed.file,
+    note: `In ${path}, ${formatFullList(changes.map(({ name, from, to }) => `${name} moves from ${from} to ${to}`))}. Change any other copy of that file yourself.`,
+    async save() {
+      const target = await findWritable().catch(refuse)
+      await writeFileAtomically(target, text, (await stat(target)).mode & 0o777).catch(refuse)
+    },
+  }
+}
+
+function parseNewAddresses(values: readonly string[], { masters }: ClusterFile): ReadonlyMap<NodeName, string> {
+  const names = masters.map(({ name }) => name)
+  const wanted = new Map<NodeName, string>()
+  for (const value of values.flatMap(each => each.split(','))) {
+    const [name = '', address = '', ...rest] = value.trim().split('=')
+    if (!names.includes(name) || !isIPv4(address) || rest.length > 0)
+      throw usageError(
+        `--new-address ${value} is not a master's name and an IPv4 address. The masters are ${formatFullList(names)}.`,
+        `for example:  --new-address ${names[0]}=10.0.5.11`,
+      )
+    if (wanted.has(name)) throw usageError(`--new-address names ${name} twice.`)
+    wanted.set(name, address)
+  }
+  return wanted
+}

@@ -1,0 +1,32 @@
+// The znodes in which etcd and CockroachDB list their members. A master without data joins those that are listed
+// (dcos/dcos etcd_discovery.py, register.py).
+import type { DataTree } from '../../formats/zookeeper/data-tree.ts'
+import type { ZnodeEdits } from '../../plan/actions.ts'
+
+const memberListPaths: readonly string[] = ['/cockroach/nodes', '/etcd/nodes']
+
+export interface MemberList {
+  readonly path: string
+  readonly addresses: readonly string[]
+}
+
+export async function readMemberLists(tree: Pick<DataTree, 'parentsFirst'>): Promise<readonly MemberList[]> {
+  const lists: MemberList[] = []
+  for await (const batch of tree.parentsFirst())
+    for (const [path, { data }] of batch)
+      if (memberListPaths.includes(path))
+        lists.push({ path, addresses: data?.toString().match(/\d+(\.\d+){3}/g) ?? [] })
+  return lists
+}
+
+/** Adds an edit for each list that names another address than those of `masters`. */
+export function withCurrentMembers(
+  edits: ZnodeEdits | undefined,
+  lists: readonly MemberList[],
+  masters: readonly string[],
+): ZnodeEdits | undefined {
+  const set = lists
+    .filter(({ addresses }) => addresses.some(address => !masters.includes(address)))
+    .map(({ path }) => ({ path, data: JSON.stringify({ nodes: masters }) }))
+  return set.length === 0 ? edits : { leaveOut: [], keep: [], ...edits, set: [...(edits?.set ?? []), ...set] }
+}

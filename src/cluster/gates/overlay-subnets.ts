@@ -1,0 +1,96 @@
+// Checks that agents use the overlay subnets that the master has on record for them. After a restore they may not: the
+// master gives an agent that it has forgotten the lowest free subnet, and the agent keeps its old one.
+import { BlockList, isIPv4 } from 'node:net'
+import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
+import { formatCount, formatShortList } from '../../base/text/format-list.ts'
+import { fetchOverlayAgents, fetchOverlaysOfAgent, type OverlayAgent } from '../../clients/mesos/overlay.ts'
+import { omitFalse } from '../../plan/builders.ts'
+import { gateOverrideCommandTemplate } from '../../plan/override.ts'
+import type { CheckVerdict } from '../../plan/types.ts'
+import { type ClusterContext, createNodeServiceHttpClient } from '../context/cluster-context.ts'
+import { discoverAgents, getMesosLeaderClient, type NamedAgent } from '../discovery/mesos-leader.ts'
+import { fetchNodeStatus, maxNodeStatusAgeForPlanningMs } from '../discovery/node.ts'
+import type { GateCheck } from './checker.ts'
+
+function isInSubnet(address: string, subnet: string | null | undefined): boolean {
+  const [network = '', bits] = subnet?.split('/') ?? []
+  if (!isIPv4(address) || !isIPv4(network)) return false
+  const list = new BlockList()
+  list.addSubnet(network, Number(bits))
+  return list.check(address)
+}
+
+/**
+ * Returns how an agent differs from the master's record, if it does.
+ * @param addresses those of its interfaces. A restarted agent takes the master's subnet, but Docker's bridge keeps the old
+ */
+export function findOverlayMismatch(
+  agent: OverlayAgent,
+  recorded: OverlayAgent | undefined,
+  addresses: readonly string[],
+): string | undefined {
+  return agent.overlays.flatMap(({ info, subnet, backend }) => {
+    const given = recorded?.overlays.find(overlay => overlay.info.name === info.name)
+    if (!given) return [`uses ${subnet ?? info.name}, of which the master has no record`]
+    if (subnet !== given.subnet) return [`uses ${subnet}, not ${given.subnet}`]
+    const [vtep, givenVtep] = [backend, given.backend].map(each => each?.vxlan?.vtep_ip)
+    if (vtep !== givenVtep) return [`has the VTEP ${vtep}, not ${givenVtep}`]
+    return addresses
+      .filter(address => address !== agent.ip && isInSubnet(address, info.subnet) && !isInSubnet(address, subnet))
+      .map(address => `has a bridge at ${address}, outside its ${subnet}`)
+  })[0]
+}
+
+export interface OverlayVerdict extends CheckVerdict {
+  /** The first agent that differs. */
+  readonly node?: string
+  readonly isComplete: boolean
+}
+
+/** @param atMost asks only this many agents: those that got their subnets last, as the forgotten ones do */
+export async function compareOverlaySubnets(ctx: ClusterContext, atMost = Infinity): Promise<OverlayVerdict> {
+  const wanted = 'the subnets that the master has on record'
+  const recorded = await fetchOverlayAgents(await getMesosLeaderClient(ctx))
+  if (!recorded) return { well: true, saw: 'this cluster has no overlay network', wanted, isComplete: true }
+  const byAddress = new Map(recorded.map((agent, order) => [agent.ip, { ...agent, order }]))
+  const compare = async (node: string) => {
+    const agent = await fetchOverlaysOfAgent(createNodeServiceHttpClient(ctx, node, 'agent'))
+    const { addresses } = await fetchNodeStatus(ctx, node, maxNodeStatusAgeForPlanningMs)
+    return agent && findOverlayMismatch(agent, byAddress.get(agent.ip), addresses)
+  }
+  const getOrder = ({ address }: NamedAgent) => byAddress.get(address)?.order ?? recorded.length
+  const connected = (await discoverAgents(ctx)).filter(({ standing }) => standing !== 'not active')
+  const chosen = connected.toSorted((a, b) => getOrder(a) - getOrder(b)).slice(-atMost)
+  const answers = await mapParallel(chosen, maxParallelNodes, ({ name }) =>
+    compare(name).then(
+      mismatch => ({ name, mismatch, hasAnswered: true }),
+      () => ({ name, mismatch: undefined, hasAnswered: false }),
+    ),
+  )
+  const wrong = answers.filter(({ mismatch }) => mismatch !== undefined)
+  const silent = answers.flatMap(({ name, hasAnswered }) => (hasAnswered ? [] : [name]))
+  const saw = omitFalse(
+    wrong.length > 0
+      ? formatShortList(
+          wrong.map(({ name, mismatch }) => `${name} ${mismatch}`),
+          '; ',
+        )
+      : `right on ${formatCount(answers.length - silent.length, 'agent')}`,
+    silent.length > 0 && `${formatShortList(silent)} can't be asked`,
+    chosen.length < connected.length && `${formatCount(connected.length - chosen.length, 'older agent')} not checked`,
+  ).join('; ')
+  return {
+    well: wrong.length === 0,
+    saw,
+    wanted,
+    isComplete: silent.length === 0,
+    ...(wrong[0] && { node: wrong[0].name }),
+  }
+}
+
+/** An agent that can't be asked is named, but does not keep a restore from finishing. */
+export const overlaySubnetsCheck: GateCheck<'overlay-subnets'> = async (_, ctx) => {
+  const { well, saw, wanted } = await compareOverlaySubnets(ctx)
+  const remedy = `the repair needs a run of its own, which \`dcosctl check overlay-subnets\` names; first end this one:  ${gateOverrideCommandTemplate}`
+  return { well, saw, wanted, ...(!well && { remedy }) }
+}

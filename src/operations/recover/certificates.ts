@@ -1,0 +1,54 @@
+// Keeps certificates for the masters' old addresses off their new machines.
+import { refusedError } from '../../base/errors.ts'
+import { formatShortList } from '../../base/text/format-list.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { runAsRootOnNode } from '../../cluster/discovery/node.ts'
+import type { NodeName } from '../../plan/types.ts'
+import type { BackedUpMaster } from './backed-up-masters.ts'
+
+/**
+ * Returns true if the file has a certificate for this IPv4 address. It looks for the bytes of that alternative name
+ * (RFC 5280, GeneralName), which also finds it in a Java key store: that encrypts only the keys.
+ */
+export function hasCertificateFor(file: Buffer, address: string): boolean {
+  const name = Buffer.from([0x87, 4, ...address.split('.').map(Number)])
+  const blocks = [...file.toString('latin1').matchAll(/-----BEGIN CERTIFICATE-----([^-]*)/g)]
+  return [file, ...blocks.map(([, base64 = '']) => Buffer.from(base64, 'base64'))].some(bytes => bytes.includes(name))
+}
+
+/** Prints a line for each file: its bytes in base64, or nothing if it is missing. */
+const readFilesScript = 'for file; do [ ! -f "$file" ] || head -c 1048576 "$file" | base64 -w 0; echo; done'
+
+/**
+ * Returns the masters on which the operator has put new certificates in place of the backup's.
+ * @throws DcosctlError REFUSED if a master would get a certificate that names only a former address
+ */
+export async function requireNewCertificates(
+  ctx: ClusterContext,
+  backedUp: readonly BackedUpMaster[],
+  former: readonly string[],
+): Promise<readonly NodeName[]> {
+  const masters = await Promise.all(
+    ctx.file.masters.map(async ({ name, address }) => {
+      const paths = (backedUp.find(({ node }) => node === name)?.files ?? [])
+        .filter(({ bytes }) => former.some(old => hasCertificateFor(bytes, old)) && !hasCertificateFor(bytes, address))
+        .map(({ path }) => `/${path}`)
+      const options = { purpose: 'reading its certificates', args: paths, timeoutMs: 30_000 }
+      const lines = paths.length > 0 ? (await runAsRootOnNode(ctx, name, readFilesScript, options)).split('\n') : []
+      const missing = paths.filter((_, at) => !hasCertificateFor(Buffer.from(lines[at] ?? '', 'base64'), address))
+      return { name, address, paths, missing }
+    }),
+  )
+  const lacking = masters.filter(({ missing }) => missing.length > 0)
+  if (lacking.length > 0)
+    throw refusedError(
+      [
+        'Certificates in the backup name the old addresses, so the masters would not trust each other.',
+        ...lacking.map(
+          ({ name, address, missing }) => `${name} needs new ones for ${address}: ${formatShortList(missing)}.`,
+        ),
+      ],
+      'issue them, and put them at those paths with their keys and trust stores; the recovery keeps what it finds there',
+    )
+  return masters.flatMap(({ name, paths }) => (paths.length > 0 ? [name] : []))
+}

@@ -1,0 +1,42 @@
+// Compares the configuration in an installer with the one that the backup's masters ran.
+import { OperationError } from '../../base/errors.ts'
+import { redactUrl } from '../../base/redact-url.ts'
+import type { Host } from '../../clients/ssh/host.ts'
+import { listChangedSettings } from '../../cluster/dcos/config-yaml.ts'
+import { parseInstalledSettings } from '../../cluster/dcos/installed-dcos.ts'
+import { configYamlFile, expandedConfigFile } from '../../cluster/dcos/master-files.ts'
+import type { InstallerPackages } from '../../cluster/dcos/package-list.ts'
+import type { DcosSettings } from '../../cluster/dcos/parse-config-yaml.ts'
+
+/** Prints the file `$2` of the package at the URL `$1`. */
+const readFromPackageScript = 'curl -fsSL --max-time 50 "$1" | tar -xJOf - "./$2"'
+
+/**
+ * Downloads the settings from the package dcos-config, through a node.
+ * @throws OperationError
+ */
+export async function fetchInstallerSettings(
+  host: Pick<Host, 'run'>,
+  { ids, repository }: InstallerPackages,
+): Promise<DcosSettings> {
+  const id = ids.find(each => each.startsWith('dcos-config--'))
+  if (id === undefined) throw new OperationError('it has no package dcos-config')
+  const url = `${repository}/packages/dcos-config/${id}.tar.xz`
+  const read = async (path: string) => {
+    const args = [url, path.replace('opt/mesosphere/', '')]
+    const options = { purpose: "reading the installer's settings", as: 'login', args, timeoutMs: 60_000 } as const
+    const { exit, stdout, stderr } = await host.run(readFromPackageScript, options)
+    if (exit !== 0) throw new OperationError(`${redactUrl(url)} can't be read: ${stderr.trim().split('\n')[0]}`)
+    return [path, stdout] as const
+  }
+  const settings = parseInstalledSettings(new Map(await Promise.all([configYamlFile, expandedConfigFile].map(read))))
+  if (!settings) throw new OperationError(`${redactUrl(url)} has no readable settings`)
+  return settings
+}
+
+/** Returns the names of the settings that differ from the backup's, with `masters` as its master_list. */
+export const listUnwantedChanges = (
+  backup: DcosSettings,
+  installer: DcosSettings,
+  masters: readonly string[],
+): readonly string[] => listChangedSettings(new Map([...backup, ['master_list', masters]]), installer)

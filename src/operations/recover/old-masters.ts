@@ -1,0 +1,101 @@
+// Finds the addresses that masters had in the backup, and makes sure that no master is left there.
+import { openBackupObjectPinnedByDigest } from '../../backup/read/open-pinned-object.ts'
+import { pinFirstBackupObjectOfKind } from '../../backup/read/pinned-object.ts'
+import { refusedError } from '../../base/errors.ts'
+import { formatCount, formatFullList } from '../../base/text/format-list.ts'
+import { mesosMasterPort } from '../../clients/mesos/master.ts'
+import { parseClusterFile } from '../../cluster/config/load.ts'
+import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
+import { createClusterContext } from '../../cluster/context/open.ts'
+import { exhibitorEndpoint } from '../../cluster/dcos/exhibitor.ts'
+import type { InstalledDcos } from '../../cluster/dcos/installed-dcos.ts'
+import type { MemberList } from '../../cluster/dcos/member-lists.ts'
+import { dcosZookeeperServerSettings } from '../../cluster/dcos/service-data.ts'
+import { runAsRootOnNode } from '../../cluster/discovery/node.ts'
+import type { GateCheck } from '../../cluster/gates/checker.ts'
+import { parseHostNetwork, probePortsCommand, toProbeArgument } from '../../cluster/host/port-probes.ts'
+import { readStreamToBuffer } from '../../store/bytes.ts'
+import { hasObjectKind, type Manifest } from '../../store/manifest.ts'
+import { findDamagedObjects } from '../../store/verify-backup.ts'
+
+const maxClusterFileBytes = 32 * 1024 * 1024
+
+/** Behind a load balancer, only the backup's cluster file has the addresses. */
+async function readAddressesInBackup(
+  ctx: ClusterContext,
+  backup: Manifest,
+  identity: string | undefined,
+): Promise<readonly string[] | undefined> {
+  const [store, object] = [await ctx.store(), backup.objects.find(each => hasObjectKind(each, 'cluster-file'))]
+  if (!object || (await findDamagedObjects(store, ctx.file.cluster.name, backup, [object])).length > 0) return undefined
+  const { source } = pinFirstBackupObjectOfKind(store.where, backup, 'cluster-file', { identity })
+  const { plain } = await openBackupObjectPinnedByDigest(ctx, source)
+  const parsed = parseClusterFile((await readStreamToBuffer(plain(), maxClusterFileBytes)).toString())
+  return 'file' in parsed ? parsed.file.masters.map(({ address }) => address) : undefined
+}
+
+/**
+ * Returns the addresses of the backup's masters that no master has now.
+ * @throws DcosctlError REFUSED if the number of masters has changed, or a master still answers at such an address
+ */
+export async function findFormerAddresses(
+  ctx: ClusterContext,
+  backup: Manifest,
+  { masterList }: InstalledDcos,
+  { identity, lists }: { readonly identity: string | undefined; readonly lists: readonly MemberList[] },
+): Promise<readonly string[]> {
+  const now = ctx.file.masters.map(({ address }) => address)
+  const then = masterList ?? (await readAddressesInBackup(ctx, backup, identity))
+  if (then && then.length !== now.length)
+    throw refusedError(
+      `The backup is of ${formatCount(then.length, 'master')}, and the cluster file has ${now.length}. DC/OS can't change their number.`,
+      `list ${formatCount(then.length, 'machine')} under \`masters\` in the cluster file`,
+    )
+  // The databases' lists come last, because they also keep masters that were replaced long ago.
+  const former = [...new Set(then ?? lists.flatMap(({ addresses }) => addresses))].filter(each => !now.includes(each))
+  const answering = await listAnsweringMasters(ctx, former)
+  if (answering.length > 0)
+    throw refusedError(
+      `A master still answers at ${formatFullList(answering)}. It may have newer data than the backup, and agents may follow it.`,
+      'to use its data, leave that master at its old address',
+      'or shut that machine down for good',
+    )
+  return former
+}
+
+const masterPorts = [dcosZookeeperServerSettings.port, mesosMasterPort, ...exhibitorEndpoint.ports]
+
+/** A login finds a master whose services are stopped. The ports find one that only the cluster's network reaches. */
+async function listAnsweringMasters(ctx: ClusterContext, addresses: readonly string[]): Promise<readonly string[]> {
+  if (addresses.length === 0) return []
+  const targets = addresses.flatMap(host => masterPorts.map(port => ({ host, port })))
+  const probe = async (node: string) => {
+    const options = { purpose: 'looking for the old masters', args: targets.map(toProbeArgument), timeoutMs: 30_000 }
+    const network = parseHostNetwork(node, await runAsRootOnNode(ctx, node, probePortsCommand, options))
+    return targets.flatMap(target => (network.getOutcome(target) === 'open' ? [target.host] : []))
+  }
+  const old = createClusterContext(
+    { ...ctx.file, masters: addresses.map(address => ({ name: address, address })) },
+    process.env,
+  )
+  // It succeeds only with the old host key, the role of a master, and this cluster's id.
+  const logIn = (address: string) =>
+    old.hosts.host(address).then(
+      () => [address],
+      () => [],
+    )
+  try {
+    const found = (await Promise.all([...listMasterNames(ctx).map(probe), ...addresses.map(logIn)])).flat()
+    return addresses.filter(address => found.includes(address))
+  } finally {
+    await old.close()
+  }
+}
+
+export const oldMastersSilentCheck: GateCheck<'old-masters-silent'> = async ({ addresses }, ctx) => {
+  const answering = await listAnsweringMasters(ctx, addresses)
+  const wanted = `no master at ${formatFullList(addresses)}`
+  if (answering.length === 0) return { well: true, saw: 'none answers', wanted }
+  const saw = `a master answers at ${formatFullList(answering)}`
+  return { well: false, saw, wanted, remedy: 'shut that machine down for good' }
+}
