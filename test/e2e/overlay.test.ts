@@ -39,9 +39,7 @@ describe('with simulated Mesos', unless(labUnavailable({ s3: false })), () => {
       'm1',
       'systemctl stop dcos-mesos-master; rm -r /var/lib/dcos/mesos/master/*; systemctl start dcos-mesos-master',
     )
-    await until('Mesos leads again', 90, async () =>
-      (await type('check one-mesos-leader marathon-connected')).startsWith('0'),
-    )
+    await until('Mesos leads again', 90, async () => (await type('check marathon-connected')).startsWith('0'))
     expect(await type('backup')).toMatch(/^0 /)
     for (const agent of ['a1', 'a2']) await start(agent)
     await untilWell(operator)

@@ -6,13 +6,13 @@ import type { Host } from '../../clients/ssh/host.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { parseInstallScriptCommit } from '../../cluster/dcos/install-script.ts'
 import type { InstalledDcos } from '../../cluster/dcos/installed-dcos.ts'
+import { fetchInstallerSettings, listUnwantedChanges } from '../../cluster/dcos/installer-settings.ts'
 import { listInstallerPackages } from '../../cluster/dcos/package-list.ts'
 import { fetchScriptViaNode, hashPackageIds } from '../../cluster/dcos/upgrade-script.ts'
 import { queryNodesUntilOneAnswers } from '../../cluster/discovery/first-that-answers.ts'
 import { webUrlSchema } from '../../plan/values.ts'
 import { sha256Hex } from '../../store/bytes.ts'
 import { hasObjectKind, type Manifest } from '../../store/manifest.ts'
-import { fetchInstallerSettings, listUnwantedChanges } from './installer-settings.ts'
 
 export interface PinnedInstallScript {
   readonly url: string

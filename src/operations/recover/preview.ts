@@ -4,7 +4,7 @@ import { oldInstallDir } from '../../cluster/dcos/install-script.ts'
 import { dcosUnits } from '../../cluster/dcos/units.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { describeDeactivatedAgents } from '../restore/replicated-log/preview.ts'
+import { describeAgentsWithoutOffers } from '../restore/replicated-log/preview.ts'
 import type { DataChoice, Positioned } from './choose-data.ts'
 import { type DataSources, listMastersOfOtherVersion, type RecoveryFacts } from './decide-recovery.ts'
 import type { LogsDescription } from './describe-data.ts'
@@ -82,7 +82,7 @@ export function describeAgents(
   return omitFalse(
     newer.length > 0 &&
       `The recovered registry lacks ${names(newer)}. Mesos admits them again, but may give them another overlay subnet than they use. The last check finds that; they then need a drain and a reboot.`,
-    deactivated.length > 0 && describeDeactivatedAgents(deactivated),
+    deactivated.length > 0 && describeAgentsWithoutOffers(deactivated),
     renamed.length > 0 &&
       `The new cluster id has reached ${names(renamed)}. They get the old one back, and their ${dcosUnits.dns} and Telegraf restart.`,
     silent.length > 0 && `Not waited for: ${formatShortList(silent, '; ')}.`,

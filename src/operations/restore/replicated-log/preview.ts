@@ -43,7 +43,7 @@ export function describeTaskLoss(
 export const describeAgentsOutOfService = (why: string, names: readonly string[]): string =>
   `All tasks end on ${formatShortList(names)}, which the backup has as ${why}.`
 
-export const describeDeactivatedAgents = (names: readonly string[]): string =>
+export const describeAgentsWithoutOffers = (names: readonly string[]): string =>
   `Deactivated in the restored registry, and given no new tasks until \`dcosctl node activate\`: ${formatShortList(names)}.`
 
 export function previewLogRestore({ taken, images, current }: LogRestorePreviewInput): readonly string[] {
@@ -91,7 +91,7 @@ function describeAgentChanges({ agents, gone }: RegistrySummary, current: Regist
       : `${missing.length} current agents are not in it and will register again. ${returning.length} agents in it are not registered now (${formatShortList(returning.map(({ hostname }) => hostname)) || 'none'}): Mesos will wait for them, then mark them unreachable.`,
     missing.length > 0 &&
       'Agents that register again may get another overlay subnet than they use. The last check finds them; they then need a drain and a reboot.',
-    deactivated.length > 0 && describeDeactivatedAgents(deactivated),
+    deactivated.length > 0 && describeAgentsWithoutOffers(deactivated),
     activated.length > 0 && `Deactivated or drained since then, and given tasks again: ${formatShortList(activated)}.`,
     pardoned.length > 0 &&
       `${pardoned.length} agents have been marked gone since then, and can register again: ${formatShortList(pardoned)}.`,

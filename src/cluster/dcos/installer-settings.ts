@@ -1,12 +1,12 @@
-// Compares the configuration in an installer with the one that the backup's masters ran.
+// Reads the settings from which an installer was generated.
 import { OperationError } from '../../base/errors.ts'
 import { redactUrl } from '../../base/redact-url.ts'
 import type { Host } from '../../clients/ssh/host.ts'
-import { listChangedSettings } from '../../cluster/dcos/config-yaml.ts'
-import { parseInstalledSettings } from '../../cluster/dcos/installed-dcos.ts'
-import { configYamlFile, expandedConfigFile } from '../../cluster/dcos/master-files.ts'
-import type { InstallerPackages } from '../../cluster/dcos/package-list.ts'
-import type { DcosSettings } from '../../cluster/dcos/parse-config-yaml.ts'
+import { listChangedSettings } from './config-yaml.ts'
+import { parseInstalledSettings } from './installed-dcos.ts'
+import { configYamlFile, expandedConfigFile } from './master-files.ts'
+import type { InstallerPackages } from './package-list.ts'
+import type { DcosSettings } from './parse-config-yaml.ts'
 
 /** Prints the file `$2` of the package at the URL `$1`. */
 const readFromPackageScript = 'curl -fsSL --max-time 50 "$1" | tar -xJOf - "./$2"'
