@@ -11,7 +11,7 @@ import { onNode } from './lab-cluster.ts'
 import { operatorOf, untilWell } from './operator.ts'
 
 describe('with simulated Mesos', unless(labUnavailable({ s3: false })), () => {
-  test('a restore and `check` name the agent that the master has given the subnet of another', {
+  test("a restore and `check` name the agents that the master has given each other's subnets", {
     timeout: 600_000,
   }, async () => {
     const folder = mkdtempSync(join(tmpdir(), 'dcosctl-overlay-'))
@@ -46,12 +46,20 @@ describe('with simulated Mesos', unless(labUnavailable({ s3: false })), () => {
     expect(await type('check overlay-subnets')).toMatch(/^0 .*right on 2 agents/)
     await lab.fault('agent-does-not-re-register', 'a1')
 
-    const restore = await type('restore latest --only replicated-log --confirm lab')
+    const restoring = type('restore latest --only replicated-log --confirm lab')
+    await until('a2 is the first to return', 120, async () => {
+      const record = await readRecord()
+      return record.includes(lab.node('a2').address) && !record.includes(lab.node('a1').address)
+    })
+    await lab.fault('agent-does-not-re-register', 'a1', 'off')
+    const restore = await restoring
 
     expect(restore).toMatch(/^[1-9]\d* .*a2 uses 9.0.1.0\/24, not 9.0.0.0\/24.*--override after\/overlay/)
     expect(await type('run resume --override after/overlay --reason later')).toMatch(/^0 /)
-    expect(await type('check overlay-subnets')).toMatch(/^[1-9].*node drain a2.*docker network rm/)
-    await lab.fault('reboot', 'a2')
-    await until('a2 is right again', 60, async () => (await type('check overlay-subnets')).includes('right on 1 agent'))
+    expect(await type('check overlay-subnets')).toMatch(/^[1-9].*node drain a\d.*docker network rm/)
+    for (const agent of ['a1', 'a2']) await lab.fault('reboot', agent)
+    await until('both are right again', 60, async () =>
+      (await type('check overlay-subnets')).includes('right on 2 agents'),
+    )
   })
 })

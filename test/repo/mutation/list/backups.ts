@@ -86,7 +86,7 @@ export const backupMutations: readonly Mutation[] = [
     name: 'signing/restore',
     rule: 'A backup without a trusted signature must be accepted by name.',
     file: 'src/operations/restore/trusted-backup.ts',
-    find: '...getSignatureRisks(signed), ',
+    find: '...getSignatureRisks(signed),',
     replace: '',
     tests: ['test/security/store.test.ts'],
   },

@@ -111,8 +111,8 @@ export const recoverMutations: readonly Mutation[] = [
     'configuration',
     "The installer must have the backup's configuration.",
     'install-script.ts',
-    'packages !== undefined &&',
-    'false &&',
+    'hashPackageIds(served.ids) !== packages',
+    'false',
     'identity',
   ),
   mutation(
