@@ -1,8 +1,8 @@
 // @module-tag extended
 // Docker's Calico network after a restore of a real etcd, and after a recovery. Calico's plugin is simulated.
 import { describe, expect, test } from 'vitest'
+import { databasesMissing } from '../lab/cockroach-program.ts'
 import { until } from '../lab/deadline.ts'
-import { etcdMissing } from '../lab/etcd-programs.ts'
 import { labUnavailable } from '../lab/lab.ts'
 import { unless } from '../utils/needs.ts'
 import { recoverySite } from './recovery-site.ts'
@@ -11,7 +11,7 @@ const plugin = 'dcos-calico-libnetwork-plugin'
 const turnOn = 'mkdir -p /opt/mesosphere/etc/calico && touch /opt/mesosphere/etc/calico/calico_enabled'
 const long = { timeout: 600_000 }
 
-describe("Docker's Calico network", unless(labUnavailable({ s3: false }) ?? etcdMissing()), () => {
+describe("Docker's Calico network", unless(labUnavailable({ s3: false }) ?? databasesMissing()), () => {
   const site = recoverySite({ masters: 1, agents: 1 })
   const { type, on } = site
   const listNetworks = () =>

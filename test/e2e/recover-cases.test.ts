@@ -3,6 +3,7 @@
 import { describe, expect, test } from 'vitest'
 import { addIamUser, putEtcdKey } from '../lab/databases.ts'
 import { until } from '../lab/deadline.ts'
+import { databasesMissing } from '../lab/cockroach-program.ts'
 import { labUnavailable } from '../lab/lab.ts'
 import { bestMesos } from '../lab/real-mesos/install.ts'
 import { upgradeScriptPath } from '../lab/services/upgrade-script-path.ts'
@@ -16,7 +17,7 @@ import { all, drive, untilTold } from './run-story.ts'
 const app = { cmd: 'sleep 1000000', cpus: 0.1, mem: 32, instances: 1 }
 const long = { timeout: 900_000 }
 
-describe(`with ${bestMesos()} Mesos, three masters`, unless(labUnavailable({ s3: false })), () => {
+describe(`with ${bestMesos()} Mesos, three masters`, unless(labUnavailable({ s3: false }) ?? databasesMissing()), () => {
   const site = recoverySite({ masters: 3, agents: 2 })
   const { type, on } = site
   const znode = (node: string) =>
@@ -172,7 +173,7 @@ describe(`with ${bestMesos()} Mesos, three masters`, unless(labUnavailable({ s3:
   })
 })
 
-describe(`with ${bestMesos()} Mesos, the only master`, unless(labUnavailable({ s3: false })), () => {
+describe(`with ${bestMesos()} Mesos, the only master`, unless(labUnavailable({ s3: false }) ?? databasesMissing()), () => {
   const site = recoverySite({ masters: 1, agents: 1, profiles: { m1: ['el7'] } })
 
   test('is lost on CentOS 7, and comes back', long, async () => {

@@ -13,9 +13,9 @@ import { releasedDcosctl, releaseUnavailable } from '../compat/released-dcosctl.
 import { releasedSites } from '../compat/releases.ts'
 import type { Site } from '../compat/sites.ts'
 import { archivesUnavailable, ensureArchive } from '../lab/archive/archive.ts'
+import { databasesMissing } from '../lab/cockroach-program.ts'
 import { getEtcdKey, listIamUsers } from '../lab/databases.ts'
 import { startEnsemble } from '../lab/ensemble/ensemble.ts'
-import { etcdMissing } from '../lab/etcd-programs.ts'
 import { type LabOptions, labUnavailable, labUp } from '../lab/lab.ts'
 import { servedTree, writeTo } from '../lab/load/load.ts'
 import { create, remove } from '../lab/load/writer.ts'
@@ -162,7 +162,7 @@ describe.each(releasesWith('connect'))('what %s began', needing(), release => {
   })
 })
 
-describe.each(releasesWith('recovery'))('what %s began', needing(etcdMissing()), release => {
+describe.each(releasesWith('recovery'))('what %s began', needing(databasesMissing()), release => {
   test('a killed recovery', async () => {
     const { lab, host, recorder, type } = await openSite(release, { masters: 1, agents: 1, databases: true })
     await backUpWithDatabases(lab, recorder)

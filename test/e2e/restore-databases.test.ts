@@ -1,19 +1,19 @@
 // @module-tag extended
-// A real etcd and the simulated IAM database are restored on real hosts. Each test goes on where the one before it left the cluster.
+// A real etcd and a real CockroachDB are restored on real hosts. Each test goes on where the one before it left the cluster.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { databasesMissing } from '../lab/cockroach-program.ts'
 import { addIamUser, getEtcdKey, listIamUsers, putEtcdKey, untilDatabasesServe } from '../lab/databases.ts'
 import { until } from '../lab/deadline.ts'
-import { etcdMissing } from '../lab/etcd-programs.ts'
 import { type Lab, labUnavailable, labUp } from '../lab/lab.ts'
 import { unless } from '../utils/needs.ts'
 import { mastersOf, onNode } from './lab-cluster.ts'
 import { expectSuccess, type Operator, operatorOf, untilWell } from './operator.ts'
 import { all, drive, untilTold } from './run-story.ts'
 
-describe('restores of etcd and IAM', unless(labUnavailable({ s3: false }) ?? etcdMissing()), () => {
+describe('restores of etcd and IAM', unless(labUnavailable({ s3: false }) ?? databasesMissing()), () => {
   let root = ''
   let lab: Lab
   let operator: Operator

@@ -1,6 +1,8 @@
 // `npm run lab -- …`: the lab from the command line.
 import { parseArgs } from 'node:util'
+import { ensureConda } from '../utils/conda.ts'
 import { ensureArchive } from './archive/archive.ts'
+import { cockroachProgram } from './cockroach-program.ts'
 import { ensembleFlags, ensembleUsage, layoutOfFlags } from './ensemble/command-line.ts'
 import { startEnsemble } from './ensemble/ensemble.ts'
 import { installEtcdOfDcos } from './etcd-programs.ts'
@@ -21,7 +23,7 @@ import { releases } from './zookeeper-releases.ts'
 const usage = `A small DC/OS cluster of real hosts on this machine (Linux, Debian, root).
 
   npm run lab -- up [--masters 3] [--agents 3] [--version 2.1.1] [--no-s3] [--mesos real]
-                    [--databases]          real etcd, simulated CockroachDB and IAM
+                    [--databases]          real etcd and CockroachDB, simulated IAM
                     [--profile el7,a1=coreos+noexec-tmp]   simulated hosts: for all nodes, and for one
   npm run lab -- up --hosts 6 [--no-s3]    plain hosts zk1, zk2, … with nothing of DC/OS
   npm run lab -- ensemble HOST… [FLAGS]    installs and starts ZooKeeper on them
@@ -125,7 +127,10 @@ async function run(): Promise<number> {
       process.stdout.write(`${ensureImage(sayOnStderr)}\n`)
       ensureZookeeper(sayOnStderr)
       if (wantMesos(values.mesos) === 'real') ensureRealMesos(sayOnStderr)
-      if (values.databases) installEtcdOfDcos(sayOnStderr)
+      if (values.databases) {
+        ensureConda(cockroachProgram, sayOnStderr)
+        installEtcdOfDcos(sayOnStderr)
+      }
       return 0
     }
     default:

@@ -1,5 +1,4 @@
 // Reads and writes the etcd and the IAM database of a lab that was started with `databases`.
-import { randomInt } from 'node:crypto'
 import { until } from './deadline.ts'
 import type { Lab } from './lab.ts'
 import { buildAddUserSql } from './services/first-databases.ts'
@@ -11,8 +10,7 @@ async function run(lab: Lab, master: string, script: string, input = ''): Promis
 }
 
 const etcdctl = '/opt/mesosphere/bin/etcdctl'
-const cockroach = (verb: string) =>
-  `timeout 20 /opt/mesosphere/bin/cockroach ${verb} --insecure --host=$(cat /etc/lab/address)`
+const sql = 'timeout 20 /opt/mesosphere/bin/cockroach sql --insecure --host=$(cat /etc/lab/address)'
 const quote = (word: string) => `'${word.replaceAll("'", "'\\''")}'`
 
 export async function putEtcdKey(lab: Lab, key: string, value: string, master = 'm1'): Promise<void> {
@@ -26,19 +24,19 @@ export async function getEtcdKey(lab: Lab, key: string, master = 'm1'): Promise<
 }
 
 export async function addIamUser(lab: Lab, uid: string, master = 'm1'): Promise<void> {
-  await run(lab, master, `${cockroach('sql')} --database=iam`, buildAddUserSql(randomInt(2, 2 ** 40), uid))
+  await run(lab, master, `${sql} --database=iam`, buildAddUserSql(uid))
 }
 
 /** Sorted. A lab starts with `bootstrapuser`, a new cluster with nobody. */
 export async function listIamUsers(lab: Lab, master = 'm1'): Promise<readonly string[]> {
-  const dump = await run(lab, master, `${cockroach('dump')} iam`)
-  return [...dump.matchAll(/^\t\(\d+, '([^']*)'/gm)].map(([, uid = '']) => uid).toSorted()
+  const rows = await run(lab, master, `${sql} --format=tsv -e 'SELECT uid FROM iam.users ORDER BY uid'`)
+  return rows.split('\n').slice(1, -1)
 }
 
 /** Waits until etcd, the IAM database and the units that need them serve on every master. */
 export async function untilDatabasesServe(lab: Lab, seconds = 120): Promise<void> {
   const script = `systemctl is-active dcos-adminrouter && { [ ! -e ${etcdctl} ] || ${etcdctl} endpoint health; } &&
-    ${cockroach('sql')} -e 'SHOW TABLES FROM iam'`
+    ${sql} -e 'SHOW TABLES FROM iam'`
   for (const { name, role } of lab.description.nodes)
     if (role === 'master')
       await until(

@@ -2,7 +2,9 @@
 import { spawn } from 'node:child_process'
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { ensureConda } from '../utils/conda.ts'
 import { sweep } from './cgroups.ts'
+import { cockroachProgram } from './cockroach-program.ts'
 import { killQuietly } from './command.ts'
 import { until } from './deadline.ts'
 import { etcdPrograms, installEtcdOfDcos } from './etcd-programs.ts'
@@ -64,6 +66,7 @@ function prepareForContainers(spec: LabSpec, log: Say): string {
   raiseInotifyLimit(log)
   if (spec.mesos === 'real') ensureRealMesos(log)
   if (spec.databases) {
+    ensureConda(cockroachProgram, log)
     installEtcdOfDcos(log)
     log(`etcd is ${etcdPrograms().etcd}`)
   }

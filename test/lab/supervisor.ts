@@ -2,8 +2,10 @@
 import { randomUUID } from 'node:crypto'
 import { mkdirSync, readFileSync, statfsSync } from 'node:fs'
 import { z } from 'zod'
+import { condaFolder } from '../utils/conda.ts'
 import { startBootstrap } from './bootstrap-host.ts'
 import { makeCgroup, mountHierarchy, moveInto } from './cgroups.ts'
+import { cockroachProgram } from './cockroach-program.ts'
 import { must } from './command.ts'
 import { type LabDescription, profilesSchema, sshAccess, writeDescription } from './description.ts'
 import { etcdPrograms } from './etcd-programs.ts'
@@ -18,7 +20,7 @@ import { realMesosFolder } from './real-mesos/install.ts'
 import { startS3 } from './s3.ts'
 import type { Say } from './say.ts'
 import { nodeFiles, type NodeSpec as ServicesSpec } from './services/install.ts'
-import { etcdOfNode } from './services/units.ts'
+import { cockroachOfNode, etcdOfNode } from './services/units.ts'
 import { bootstrapUrl, clusterName, mesosKinds, nodesOf, operatorAddress } from './topology.ts'
 import { type LabStatus, listen, type Request } from './wire.ts'
 
@@ -71,6 +73,7 @@ class Supervisor {
     const shared = [
       ...(order.mesos === 'real' ? [`${realMesosFolder}:${realMesosOfNode}`] : []),
       ...etcd.map(([name, path]) => `${path}:${etcdOfNode}/${name}`),
+      ...(order.databases ? [`${condaFolder(cockroachProgram)}:${cockroachOfNode}`] : []),
     ]
     this.#nodes = nodesOf(order).map(spec => new LabNode(spec, paths, shared))
     this.#s3 = order.s3 ? 'starting' : 'none'

@@ -20,7 +20,7 @@ export interface LabSpec {
   /** Nodes as folders on loopback addresses, for machines that allow no containers. */
   readonly light?: boolean
   readonly mesos: MesosKind
-  /** Whether the masters run a real etcd and a simulated CockroachDB. Not in the light lab. */
+  /** Whether the masters run a real etcd and a real CockroachDB. Not in the light lab. */
   readonly databases?: boolean
   /** Whether agents find the masters through a (simulated) load balancer, and not through a static list. */
   readonly loadBalancer?: boolean

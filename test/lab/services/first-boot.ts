@@ -2,7 +2,6 @@
 import { once } from 'node:events'
 import { rmSync } from 'node:fs'
 import { createClusterIdZnode } from './cluster-id.ts'
-import { cockroachMemberList } from './cockroach-store.ts'
 import { etcdMemberList } from './etcd-discovery.ts'
 import { keepFirstApps, marathonSettingsOf } from './marathon-store.ts'
 import { formatMemberList } from './member-list.ts'
@@ -18,8 +17,6 @@ export async function fillZookeeper(config: NodeConfig): Promise<void> {
     await createClusterIdZnode(session, config.clusterId)
     const masters = config.masters.map(({ address }) => address)
     const version = installedVersion(config)
-    if (config.databases && isSince(version, 1, 13))
-      await session.ensure(cockroachMemberList, formatMemberList(masters))
     if (config.databases && isSince(version, 2, 1)) await session.ensure(etcdMemberList, formatMemberList(masters))
     if (config.address === masters[0]) {
       await keepFirstApps(session, new Date(), marathonSettingsOf(config))

@@ -1,46 +1,27 @@
-// What the masters of a lab with databases hold of them before their first boot: all are members already.
+// What the masters of a lab with databases hold of them before their first boot.
 import type { NodeFile } from '../node-files.ts'
-import { type Databases, execute, splitStatements } from './cockroach-sql.ts'
-import { cockroachStoreFile, type Store } from './cockroach-store.ts'
 import { etcdPaths, formatInitialCluster } from './etcd-discovery.ts'
 import type { NodeSpec } from './install.ts'
 import { isSince } from './node-config.ts'
 
-/** Much less than the IAM's own. */
-export const iamSchema = `CREATE TABLE users (
-\tid INT NOT NULL DEFAULT unique_rowid(),
-\tuid STRING NOT NULL,
-\tpasswordhash STRING NULL,
-\tCONSTRAINT "primary" PRIMARY KEY (id ASC),
-\tFAMILY "primary" (id, uid, passwordhash)
-);
-
-CREATE TABLE acls (
-\tid INT NOT NULL DEFAULT unique_rowid(),
-\trid STRING NOT NULL,
-\tCONSTRAINT "primary" PRIMARY KEY (id ASC),
-\tFAMILY "primary" (id, rid)
-);
+/** Much less than the IAM's own. Several masters may load it at once, and `users` comes last, as the sign that all is there. */
+export const iamSchema = `CREATE TABLE IF NOT EXISTS acls (id SERIAL PRIMARY KEY, rid STRING NOT NULL);
+CREATE TABLE IF NOT EXISTS users (id SERIAL PRIMARY KEY, uid STRING NOT NULL UNIQUE, passwordhash STRING);
 `
 
-export const buildAddUserSql = (id: number, uid: string): string =>
-  `INSERT INTO users (id, uid, passwordhash) VALUES\n\t(${id}, '${uid}', '$6$rounds=656000$simulated');\n`
+export const buildAddUserSql = (uid: string): string =>
+  `INSERT INTO users (uid, passwordhash) VALUES ('${uid}', '$6$rounds=656000$simulated');\n`
 
-export function firstDatabaseFiles({ address, masters, version, clusterId }: NodeSpec): readonly NodeFile[] {
-  const addresses = masters.map(master => master.address)
-  const databases = splitStatements(iamSchema + buildAddUserSql(1, 'bootstrapuser')).reduce<Databases>(
-    (before, statement) => execute(before, 'iam', statement).databases,
-    { iam: {} },
-  )
-  const members = addresses.map(each => ({ nodeId: each, address: each }))
-  const store: Store = { clusterId, nodeId: address, replica: { revision: 0, members, databases } }
+export function firstDatabaseFiles({ name, masters, version }: NodeSpec): readonly NodeFile[] {
+  const users = { path: '/var/lib/dcos/bouncer/first-users.sql', content: buildAddUserSql('bootstrapuser') }
+  // All are members of etcd already. CockroachDB forms its cluster as after an installation.
   const etcd = [
     { path: etcdPaths.data, folderOf: 'dcos_etcd', mode: 0o700 },
-    { path: etcdPaths.initialNodes, content: formatInitialCluster(addresses) },
+    { path: etcdPaths.initialNodes, content: formatInitialCluster(masters.map(master => master.address)) },
     { path: etcdPaths.initialState, content: 'new' },
   ]
   return [
-    ...(isSince(version, 1, 13) ? [{ path: cockroachStoreFile, content: JSON.stringify(store) }] : []),
+    ...(isSince(version, 1, 13) && name === masters[0]?.name ? [users] : []),
     ...(isSince(version, 2, 1) ? etcd : []),
   ]
 }

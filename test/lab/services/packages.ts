@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises'
 import { zookeeperFiles } from '../zookeeper-of-dcos.ts'
 import { iamSchema } from './first-databases.ts'
 import { componentsOf, isSince } from './node-config.ts'
-import { poststartService, poststartTimer, unitFile } from './units.ts'
+import { cockroachConfigService, cockroachConfigTimer, poststartService, poststartTimer, unitFile } from './units.ts'
 
 type PackageFile = { readonly path: string; readonly content: string | Buffer; readonly mode: number }
 export type Package = { readonly name: string; readonly id: string; readonly files: readonly PackageFile[] }
@@ -97,10 +97,14 @@ const iam = async (): Promise<readonly Contents[]> => [
   {
     name: 'cockroach',
     files: [
-      await script('bin/cockroach', 'cockroach.sh'),
+      await script('bin/cockroach', 'real-cockroach.sh'),
+      await script('bin/cockroach.sh', 'cockroach.sh'),
+      await script('cockroach-config.sh', 'cockroach-config.sh'),
       await script('bin/iam-database-backup', 'iam-database-backup.sh'),
       await script('bin/iam-database-restore', 'iam-database-restore.sh'),
       unit(withDatabases, 'dcos-cockroach'),
+      data(`${withDatabases}/dcos-cockroachdb-config-change.service`, cockroachConfigService),
+      data(`${withDatabases}/dcos-cockroachdb-config-change.timer`, cockroachConfigTimer),
     ],
   },
   {

@@ -9,6 +9,9 @@ export const compileCacheOfNode = '/var/tmp/lab-compile-cache'
 /** Where nodes have the real etcd and etcdctl. */
 export const etcdOfNode = '/opt/lab/etcd'
 
+/** Where nodes have the real CockroachDB, with its libraries. */
+export const cockroachOfNode = '/opt/lab/cockroach'
+
 type Unit = {
   readonly name: string
   readonly command: string
@@ -17,6 +20,8 @@ type Unit = {
   readonly user?: `dcos_${string}`
   /** The unit that it is started after, if both are started together. */
   readonly after?: string
+  /** A unit that is started with it. */
+  readonly wants?: string
   readonly options: readonly string[]
 }
 
@@ -97,11 +102,12 @@ const units: readonly Unit[] = [
   },
   {
     name: 'dcos-cockroach',
-    command: simulated('cockroach'),
-    description: 'CockroachDB',
+    command: '/opt/mesosphere/active/cockroach/bin/cockroach.sh',
+    description: 'The start of the real CockroachDB',
     user: 'dcos_cockroach',
     after: 'dcos-exhibitor',
-    options: [triesAgain, waits('dcos-cockroach')],
+    wants: 'dcos-cockroachdb-config-change',
+    options: [triesAgain, 'Type=notify', 'TimeoutStartSec=60', 'LimitNOFILE=16384', waits('dcos-cockroach')],
   },
   {
     name: 'dcos-bouncer',
@@ -126,12 +132,13 @@ const asUser = (user: string): readonly string[] => [
   `ExecStartPre=/usr/bin/install -d -o ${user} -g ${user} ${compileCacheOfNode}/${user}`,
 ]
 
-function text({ command, description, user, after, options }: Unit): string {
+function text({ command, description, user, after, wants, options }: Unit): string {
   return [
     '[Unit]',
     `Description=${description}: simulated by the dcosctl lab`,
     'StartLimitIntervalSec=0',
     ...(after === undefined ? [] : [`After=${after}.service`]),
+    ...(wants === undefined ? [] : [`Wants=${wants}.service`]),
     '[Service]',
     'Restart=always',
     ...options,
@@ -166,6 +173,18 @@ export const poststartTimer = [
     'AccuracySec=10',
     '',
   ],
+].join('\n')
+
+/** Runs after each start of CockroachDB, and by its timer. */
+export const cockroachConfigService = [
+  ...['[Unit]', 'Description=Sets the number of copies in CockroachDB (simulated)', 'After=dcos-cockroach.service'],
+  ...['[Service]', 'Type=oneshot', 'User=dcos_cockroach', 'TimeoutSec=300'],
+  ...['ExecStart=/opt/mesosphere/active/cockroach/cockroach-config.sh', ''],
+].join('\n')
+
+export const cockroachConfigTimer = [
+  ...['[Unit]', 'Description=Sets the number of copies in CockroachDB again (simulated)'],
+  ...['[Timer]', 'OnUnitActiveSec=10min', ''],
 ].join('\n')
 
 /** Started at boot; wants every unit linked in /etc/systemd/system/dcos.target.wants. */

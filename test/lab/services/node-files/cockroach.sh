@@ -1,25 +1,11 @@
 #!/bin/bash
-# Simulated client of CockroachDB: `sql` with -e or statements on stdin, and `dump DATABASE`.
-verb=${1:-} host=localhost database='' secure=true
-shift
-while [ $# -gt 0 ]; do
-    case $1 in
-        --insecure) secure=false ;;
-        --host=*) host=${1#*=} ;;
-        --database=*) database=${1#*=} ;;
-        -e | --execute) sql=$2; shift ;;
-        -*) echo "Error: the simulated cockroach does not know $1" >&2; exit 1 ;;
-        *) database=$1 ;;
-    esac
-    shift
-done
-case $verb in sql) ;; dump) sql='' ;; *) echo 'Error: the simulated cockroach knows sql and dump' >&2; exit 1 ;; esac
-if $secure; then echo 'Error: there are no certificates; open DC/OS needs --insecure' >&2; exit 1; fi
-[ -n "${sql+set}" ] || sql=$(cat)
-
-answer=$(printf %s "$sql" | curl -s --data-binary @- -w '%{http_code}' "http://$host:26257/$verb?database=$database")
-case $answer in
-    *200) printf %s "${answer%???}" ;;
-    *000) echo "Error: nothing answers at $host:26257" >&2; exit 1 ;;
-    *) printf %s "${answer%???}" >&2; exit 1 ;;
-esac
+# Starts the real CockroachDB with the flags that open DC/OS gives it (dcos/dcos packages/cockroach/extra).
+set -e
+address=$(/opt/mesosphere/bin/detect_ip)
+run=/run/dcos/cockroach
+# This release ends unless it can write to its working folder.
+cd $run
+[ "${1:-}" = --without-join ] || join=--join=$(cat $run/nodes)
+exec /opt/mesosphere/active/cockroach/bin/cockroach start --insecure --store=/var/lib/dcos/cockroach --cache=100MiB \
+    "--listen-addr=$address:26257" "--advertise-addr=$address" --http-addr=127.0.0.1:8090 \
+    --logtostderr --log-dir= --pid-file=$run/cockroach.pid ${join:+"$join"}

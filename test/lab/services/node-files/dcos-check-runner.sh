@@ -19,7 +19,7 @@ says() { status=$1; output="$2"; }
 components() {
     local unit state down=""
     for unit in $(ls /etc/systemd/system/dcos.target.wants); do
-        case $unit in dcos-checks-poststart.*) continue ;; esac
+        case $unit in dcos-checks-poststart.* | dcos-cockroachdb-config-change.*) continue ;; esac
         state=$(systemctl show -p ActiveState "$unit")
         [ "$state" = ActiveState=active ] || down="$down$unit: $state; "
     done
@@ -29,6 +29,11 @@ metric_is_one() { # url metric
     local value
     value="$(curl -fsS -m 3 "$1/metrics/snapshot" 2>/dev/null | jq -r --arg m "$2" '.[$m]')" || value=unknown
     [ "$value" = 1 ] || says 2 "$2 is $value, expected 1"
+}
+# It adds up the last report of every node that ever was a member (dcos/dcos-checks, cockroachdb).
+ranges_without_copies() {
+    curl -fs -m 5 127.0.0.1:8090/_status/nodes |
+        jq '[.nodes[].storeStatuses[].metrics | .["ranges.unavailable"] + .["ranges.underreplicated"]] | add'
 }
 
 run_check() {
@@ -41,8 +46,7 @@ run_check() {
         mesos_master_replog_synchronized) metric_is_one "http://$ip:5050" registrar/log/recovered ;;
         mesos_agent_registered_with_masters) metric_is_one "http://$ip:5051" slave/registered ;;
         cockroachdb_replication)
-            [ ! -e /etc/lab/databases ] || curl -fsS -m 5 127.0.0.1:8090/_status/vars 2>&1 | grep -q '^ranges_underreplicated.* 0$' ||
-                says 2 'CockroachDB does not answer, or lacks copies' ;;
+            [ ! -e /etc/lab/databases ] || [ "$(ranges_without_copies)" = 0 ] || says 2 'CockroachDB does not answer, or lacks copies' ;;
         clock_sync | docker | journald_dir_permissions) ;;
     esac
     if [ -e /var/lib/lab/faults/checks-fail ] && [ "$1" = "$first_check" ]; then says 2 "made to fail by the lab"; fi
