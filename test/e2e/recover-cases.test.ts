@@ -1,9 +1,9 @@
 // @module-tag extended
 // Recoveries beside a survivor, on masters that were installed by hand, and after a failed upgrade. Told in order.
 import { describe, expect, test } from 'vitest'
+import { databasesMissing } from '../lab/cockroach-program.ts'
 import { addIamUser, putEtcdKey } from '../lab/databases.ts'
 import { until } from '../lab/deadline.ts'
-import { databasesMissing } from '../lab/cockroach-program.ts'
 import { labUnavailable } from '../lab/lab.ts'
 import { bestMesos } from '../lab/real-mesos/install.ts'
 import { upgradeScriptPath } from '../lab/services/upgrade-script-path.ts'
@@ -15,9 +15,10 @@ import { recoverySite } from './recovery-site.ts'
 import { all, drive, untilTold } from './run-story.ts'
 
 const app = { cmd: 'sleep 1000000', cpus: 0.1, mem: 32, instances: 1 }
+const missing = labUnavailable({ s3: false }) ?? databasesMissing()
 const long = { timeout: 900_000 }
 
-describe(`with ${bestMesos()} Mesos, three masters`, unless(labUnavailable({ s3: false }) ?? databasesMissing()), () => {
+describe(`with ${bestMesos()} Mesos, three masters`, unless(missing), () => {
   const site = recoverySite({ masters: 3, agents: 2 })
   const { type, on } = site
   const znode = (node: string) =>
@@ -173,7 +174,7 @@ describe(`with ${bestMesos()} Mesos, three masters`, unless(labUnavailable({ s3:
   })
 })
 
-describe(`with ${bestMesos()} Mesos, the only master`, unless(labUnavailable({ s3: false }) ?? databasesMissing()), () => {
+describe(`with ${bestMesos()} Mesos, the only master`, unless(missing), () => {
   const site = recoverySite({ masters: 1, agents: 1, profiles: { m1: ['el7'] } })
 
   test('is lost on CentOS 7, and comes back', long, async () => {

@@ -23,13 +23,17 @@ export async function getEtcdKey(lab: Lab, key: string, master = 'm1'): Promise<
   return said === '' ? undefined : said.slice(key.length + 1, -1)
 }
 
+/** Returns the answers, with tabs between their columns. */
+export const runIamSql = (lab: Lab, statements: string, master = 'm1'): Promise<string> =>
+  run(lab, master, `${sql} --database=iam --format=tsv`, statements)
+
 export async function addIamUser(lab: Lab, uid: string, master = 'm1'): Promise<void> {
-  await run(lab, master, `${sql} --database=iam`, buildAddUserSql(uid))
+  await runIamSql(lab, buildAddUserSql(uid), master)
 }
 
 /** Sorted. A lab starts with `bootstrapuser`, a new cluster with nobody. */
 export async function listIamUsers(lab: Lab, master = 'm1'): Promise<readonly string[]> {
-  const rows = await run(lab, master, `${sql} --format=tsv -e 'SELECT uid FROM iam.users ORDER BY uid'`)
+  const rows = await runIamSql(lab, 'SELECT uid FROM users ORDER BY uid;', master)
   return rows.split('\n').slice(1, -1)
 }
 
@@ -45,4 +49,15 @@ export async function untilDatabasesServe(lab: Lab, seconds = 120): Promise<void
         async () => (await lab.node(name).exec(script)).exit === 0,
         1000,
       )
+}
+
+/** Waits until each master holds a copy of every range, and DC/OS' check knows that. */
+export async function untilIamHasAllCopies(lab: Lab, seconds = 240): Promise<void> {
+  const masters = lab.description.nodes.filter(({ role }) => role === 'master').length
+  const lacking = `SELECT count(*) FROM crdb_internal.ranges_no_leases WHERE ${masters} > (
+    SELECT count(*) FROM crdb_internal.gossip_nodes WHERE is_live AND node_id = ANY replicas);`
+  const check = '/opt/mesosphere/bin/dcos-check-runner check node-poststart cockroachdb_replication'
+  const hasAll = async () =>
+    (await runIamSql(lab, lacking).catch(() => '')) === 'count\n0\n' && (await lab.node('m1').exec(check)).exit === 0
+  await until('CockroachDB has all copies', seconds, hasAll, 2000)
 }

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Simulated: the real one asks CockroachDB. The dump on stdout or in the named file, its log on stderr (dcos/dcos packages/cockroach/extra).
+# Simulated. It asks CockroachDB where the lab has one. The dump on stdout or in the named file, its log on stderr (dcos/dcos packages/cockroach/extra).
 [ $# -eq 0 ] || exec >"$1" || exit 1
 echo "[INFO] asking CockroachDB on $(/opt/mesosphere/bin/detect_ip)" >&2
 echo '[INFO] dumping (simulated by the dcosctl lab)' >&2
