@@ -28,6 +28,16 @@ const kernelLogPatterns = [
   'SLUB: Unable to allocate memory on node -1',
 ]
 
+/**
+ * Turns CockroachDB's metrics into the value of `iamRanges`. Only the first live holder of a range counts it as lacking
+ * copies. So a member that holds nothing reports 0, and without a majority, where nobody is live, all members do.
+ */
+export const summarizeIamMetricsCommand = `awk '
+  /^ranges_(unavailable|underreplicated)/ { sum += $2; seen = 1 }
+  /^liveness_livenodes[{ ]/ && $2 == 0 { alone = 1 }
+  /^replicas[{ ]/ && $2 == 0 { empty = 1 }
+  END { print (!seen ? "silent" : alone ? "no-majority" : empty ? "no-copies" : sum) }'`
+
 /** Collects only the facts that an upgrade needs. It reads no journals, so it takes a second. */
 export const hostFactsForUpgradeScript = `
 ${printKeyValueShellFunction}
@@ -39,7 +49,7 @@ for folder in / /var/lib/dcos ${zookeeperTransactionsDir} /opt/mesosphere /var/l
   [ -d "$folder" ] && say "disk $folder" "$(timeout 5 df -Pk "$folder" 2>/dev/null | awk 'NR == 2 { print $2, $4, $6 }')"
 done
 [ -d /var/lib/dcos/cockroach ] && say iam "$(curl -fskLm 5 http://127.0.0.1:8090/_status/vars 2>/dev/null |
-  awk '/^ranges_(unavailable|underreplicated)/ { sum += $2; seen = 1 } END { if (seen) print sum; else print "silent" }')"
+  ${summarizeIamMetricsCommand})"
 say clock "$(timeout 5 timedatectl 2>/dev/null | sed -n 's/^.*synchronized: *//p')"
 ${findCheckRunnerScript}
 say clock-check "$([ "$runner" = none ] || timeout 10 /opt/mesosphere/bin/dcos-shell "$runner" check node-poststart clock_sync 2>/dev/null)"
@@ -172,8 +182,8 @@ export interface HostFacts {
   readonly dockerAnswers: boolean | undefined
   /** Folders with secrets that every user of the host can read. */
   readonly readable: readonly string[]
-  /** The number of ranges of the IAM database that lack replicas; undefined if there is no such database. */
-  readonly iamRanges: number | 'silent' | undefined
+  /** The number of ranges of the IAM database that lack replicas, or why this master can't count them; undefined if there is no such database. */
+  readonly iamRanges: number | 'silent' | 'no-majority' | 'no-copies' | undefined
   /** The round-trip time to each other master in milliseconds, by address. */
   readonly trips: Readonly<Record<string, number>>
   readonly starts: Readonly<Record<string, UnitStarts>>
@@ -223,7 +233,8 @@ export function parseHostFacts(output: string): HostFacts {
     isDockerHeld: is('docker-held', 'yes'),
     dockerAnswers: is('docker-answers', 'yes'),
     readable: words('readable'),
-    iamRanges: iam === undefined ? undefined : (parseInteger(iam) ?? 'silent'),
+    iamRanges:
+      iam === undefined || iam === 'no-majority' || iam === 'no-copies' ? iam : (parseInteger(iam) ?? 'silent'),
     trips: Object.fromEntries(
       below('trip').flatMap(([address, value]) => (/^[\d.]+$/.test(value) ? [[address, Number(value)]] : [])),
     ),

@@ -35,6 +35,8 @@ export const findInterruptedPackageSwap = ({ brokenSwap }: HostFacts): NodeCheck
 
 export function findIamReplicationProblem({ iamRanges }: HostFacts): NodeCheckProblem {
   if (iamRanges === 'silent') return notMeasuredWarning('if copies are missing: the database does not answer')
+  if (iamRanges === 'no-majority') return 'no contact with a majority of its members'
+  if (iamRanges === 'no-copies') return 'no copies on this master yet'
   return iamRanges ? `${iamRanges} ranges without enough copies` : undefined
 }
 

@@ -23,6 +23,9 @@ export const databasesHealthyCheck: GateCheck<'databases-healthy'> = ({ masters 
       return 'has not recovered its overlay log'
     const { iamRanges } = await fetchBasicHostFacts(ctx, node)
     if (iamRanges === 'silent') return 'gets no answer from CockroachDB'
+    if (iamRanges === 'no-majority') return 'has no contact with a majority of CockroachDB'
+    if (iamRanges === 'no-copies')
+      return "has no copies of CockroachDB's data yet (those of a lost disk are replaced after five minutes)"
     if (iamRanges && wantsAllCopies) return `has ${iamRanges} ranges of CockroachDB without enough copies`
     const host = await ctx.hosts.host(node)
     const { exit, stdout } = await host.run(diagnoseEtcdScript, {

@@ -1,7 +1,11 @@
 // What a node's host says of itself, as the script prints it on real ones.
 import { execFileSync } from 'node:child_process'
 import { describe, expect, test } from 'vitest'
-import { allHostFactsScript, parseHostFacts } from '../../../../src/cluster/dcos/host-facts.ts'
+import {
+  allHostFactsScript,
+  parseHostFacts,
+  summarizeIamMetricsCommand,
+} from '../../../../src/cluster/dcos/host-facts.ts'
 import { listMissingHostRequirements } from '../../../../src/cluster/dcos/host-problems.ts'
 
 /** A certificate made for this test; the script turns line breaks into spaces. */
@@ -131,5 +135,28 @@ describe('a /tmp without exec', () => {
 
   test('does not excuse the folders of DC/OS', () => {
     expect(missing('2.2.1', ['/tmp', '/var/lib/dcos'])).toEqual(['nothing can be executed in /var/lib/dcos'])
+  })
+})
+
+describe('the metrics of CockroachDB', () => {
+  /** These lines are as 19.2.7 prints them. */
+  const metrics = (liveNodes: number, underreplicated: number, copies = 26) => `# TYPE liveness_livenodes gauge
+liveness_livenodes ${liveNodes}.0
+replicas{store="3"} ${copies}.0
+replicas_leaders{store="3"} 0.0
+ranges_unavailable{store="3"} 0.0
+ranges_underreplicated{store="3"} ${underreplicated}.0
+`
+
+  test.each([
+    ['all members run', metrics(3, 0), 0],
+    ['one is down', metrics(2, 26), 26],
+    ['two are down, so that nobody counts', metrics(0, 0), 'no-majority'],
+    ['this one has joined with an empty disk', metrics(3, 0, 0), 'no-copies'],
+    ['nothing answers', '', 'silent'],
+  ])('are summarized when %s', (_, input, wanted) => {
+    const summary = execFileSync('/bin/sh', ['-c', summarizeIamMetricsCommand], { input, encoding: 'utf8' })
+
+    expect(parseHostFacts(`iam=${summary}`).iamRanges).toBe(wanted)
   })
 })

@@ -256,6 +256,12 @@ describe('afterwards', () => {
   test.each<[string, Partial<FakeNode>, boolean]>([
     ['has not recovered its overlay log', { overlayRecovered: 0 }, false],
     ['gets no answer from CockroachDB', { hostSays: ['iam=silent'] }, false],
+    ['has no contact with a majority of CockroachDB', { hostSays: ['iam=no-majority'] }, false],
+    [
+      "has no copies of CockroachDB's data yet (those of a lost disk are replaced after five minutes)",
+      { hostSays: ['iam=no-copies'] },
+      false,
+    ],
     [
       'has no healthy etcd: Error: unhealthy cluster',
       { etcd: { exit: 1, stdout: 'Error: unhealthy cluster\n' } },
