@@ -167,7 +167,7 @@ export const checkSchema = z.discriminatedUnion('ask', [
   }),
   /** The agent is registered under the id on its disk, which may be new. */
   z.strictObject({ ask: z.literal('agent-joined'), node: nodeNameSchema }),
-  /** The overlay log, CockroachDB and etcd are healthy. If all masters are listed, no replica may be missing. */
+  /** The overlay log, CockroachDB and etcd are healthy. If CockroachDB works on all masters, no replica may be missing. */
   z.strictObject({ ask: z.literal('databases-healthy'), masters: names }),
   z.strictObject({ ask: z.literal('agent-not-awaited'), id: mesosIdSchema }),
   z.strictObject({ ask: z.literal('agent-registered'), node: nodeNameSchema, id: mesosIdSchema }),

@@ -8,10 +8,19 @@ import { fetchBasicHostFacts } from '../discovery/host-facts.ts'
 import type { GateCheck } from './checker.ts'
 import { checkEveryNode, formatNOfNNodes } from './every-node.ts'
 
-export const databasesHealthyCheck: GateCheck<'databases-healthy'> = ({ masters }, ctx) => {
+export const databasesHealthyCheck: GateCheck<'databases-healthy'> = async ({ masters }, ctx) => {
   const members = ctx.file.masters.filter(({ name }) => masters.includes(name))
-  // Require all replicas only if all masters are checked, since those of an excluded master may be missing.
-  const wantsAllCopies = members.length === ctx.file.masters.length
+  // The copies of an excluded master may be missing. But while its CockroachDB works, it may hold one of the last two.
+  const excluded = await Promise.all(
+    ctx.file.masters
+      .filter(({ name }) => !masters.includes(name))
+      .map(async ({ name }) => ({
+        name,
+        ranges: (await fetchBasicHostFacts(ctx, name).catch(() => undefined))?.iamRanges,
+      })),
+  )
+  const wantsAllCopies = excluded.every(({ ranges }) => typeof ranges === 'number')
+  const needed = wantsAllCopies ? excluded.find(({ ranges }) => ranges !== 0) : undefined
   const words = {
     well: `on ${formatNOfNNodes(masters, 'master')}`,
     wanted: 'overlay log recovered, CockroachDB and etcd healthy',
@@ -27,6 +36,8 @@ export const databasesHealthyCheck: GateCheck<'databases-healthy'> = ({ masters 
     if (iamRanges === 'no-copies')
       return "has no copies of CockroachDB's data yet (those of a lost disk are replaced after five minutes)"
     if (iamRanges && wantsAllCopies) return `has ${iamRanges} ranges of CockroachDB without enough copies`
+    if (needed)
+      return `still needs ${needed.name}, which has ${needed.ranges} ranges of CockroachDB without enough copies`
     const host = await ctx.hosts.host(node)
     const { exit, stdout } = await host.run(diagnoseEtcdScript, {
       purpose: 'checking etcd',

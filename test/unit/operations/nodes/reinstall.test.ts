@@ -276,6 +276,18 @@ describe('afterwards', () => {
     expect(await ask('m1', 'm3')).toMatchObject({ well: passesWithoutM2 })
   })
 
+  test.each([
+    ['iam=4', 'iam=0', false],
+    ['iam=0', 'iam=4', false],
+    ['iam=4', 'iam=silent', true],
+    ['iam=4', 'iam=no-copies', true],
+    ['iam=0', 'iam=0', true],
+  ])('with %s on m1 and %s on m2, the others can do without m2: %s', async (onM1, onM2, well) => {
+    const fake = cluster({ m1: { hostSays: [onM1] }, m2: { hostSays: [onM2] } })
+
+    expect(await verdictOf(fake, { ask: 'databases-healthy', masters: ['m1', 'm3'] })).toMatchObject({ well })
+  })
+
   test('an agent is back when Mesos lists its new id, and no longer its old one', async () => {
     const fake = cluster({ a1: { idOnDisk: 'new' } })
     const ask = () => {
