@@ -55,6 +55,12 @@ export const buildAcceptRiskFlags = (names?: readonly string[]) => ({
 
 /** The flags that change what a restore of ZooKeeper writes for Kafka. */
 export const applicationFlags = {
+  'kafka-brokers': Flags.string({
+    description:
+      "take Kafka's leaders from the disks of these stopped brokers, over SSH; HOST:/DIR,/DIR names log.dirs",
+    helpValue: 'HOST,…',
+    exclusive: ['kafka-replicas', 'exact'],
+  }),
   'kafka-replicas': Flags.string({
     description: "take Kafka's leaders from this list of the brokers' replicas; see `inspect kafka-script`",
     helpValue: 'FILE',

@@ -1,5 +1,7 @@
 // The types of a plan: plain data, printed, journaled whole, and executed exactly.
+
 import { z } from 'zod'
+import { parseKafkaBrokers } from './kafka-brokers.ts'
 import {
   nodeNameSchema,
   sha512Schema,
@@ -152,6 +154,7 @@ export const planCommandLineOptionsSchema = z.discriminatedUnion('command', [
     otherCluster: nodeNameSchema.exactOptional(),
     exact: z.literal(true).exactOptional(),
     keepKafkaMessages: z.literal(true).exactOptional(),
+    kafkaBrokers: z.string().refine(parseKafkaBrokers, 'is not a list of brokers').exactOptional(),
     kafkaReplicas: singleLineSchema.startsWith('/').exactOptional(),
   }),
 ])

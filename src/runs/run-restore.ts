@@ -38,7 +38,10 @@ export async function runRestore(
     const [named, asked] = [found?.backup ?? source, { ...flags, store: found?.store ?? flags.store }]
     const hint = () =>
       !isOwn || command.jsonEnabled() ? undefined : printEarlierStates(ctx, named, asked, command.printNote)
-    const plan = await (saved ? replanAndCompare(ctx, saved) : planRestore(ctx, named, asked)).catch(async error => {
+    const planning = saved
+      ? replanAndCompare(ctx, saved, undefined, flags['kafka-brokers'])
+      : planRestore(ctx, named, asked)
+    const plan = await planning.catch(async error => {
       if (error instanceof DcosctlError && error.code === 'REFUSED' && !isTransientOutage(error)) await hint()
       throw error
     })

@@ -27,6 +27,9 @@ export async function savePlan(path: string, plan: DcosPlan): Promise<void> {
   writeStderr(`Saved the plan to ${path}. Run it with:  dcosctl ${command} ${shellQuoteIfNeeded(path)}${again}\n`)
 }
 
+const getKafkaBrokers = (madeFrom: PlanCommandLineOptions | undefined): string | undefined =>
+  madeFrom?.command === 'restore' ? madeFrom.kafkaBrokers : undefined
+
 const getCommandName = (madeFrom: PlanCommandLineOptions | undefined): 'upgrade' | 'restore' =>
   madeFrom === undefined || madeFrom.command === 'restore' ? 'restore' : 'upgrade'
 
@@ -120,7 +123,10 @@ export async function readSavedPlanForCommand(
     )
   const unfit = given
     .filter(
-      flag => !flagsAllowedWithPlanFile.has(flag) && !(flag === 'install-command' && needsInstallCommand(madeFrom)),
+      flag =>
+        !flagsAllowedWithPlanFile.has(flag) &&
+        !(flag === 'kafka-brokers' && getKafkaBrokers(madeFrom) !== undefined) &&
+        !(flag === 'install-command' && needsInstallCommand(madeFrom)),
     )
     .map(flag => `--${flag}`)
   if (unfit.length > 0)
@@ -139,6 +145,7 @@ export async function replanAndCompare(
   ctx: ClusterContext,
   { path, plan: saved, madeFrom }: SavedPlan,
   installCommand?: string,
+  kafkaBrokers?: string,
 ): Promise<DcosPlan> {
   const { cluster } = ctx.file
   const again = `make a new plan:  dcosctl ${getCommandName(madeFrom[0])} … --plan --out FILE`
@@ -153,6 +160,7 @@ export async function replanAndCompare(
       `${path} runs a command, and a plan file alone never makes dcosctl run one.`,
       `give the same command again:  dcosctl upgrade ${shellQuoteIfNeeded(path)} --install-command '…'`,
     )
+  requireTypedBrokers(ctx, getKafkaBrokers(madeFrom[0]), kafkaBrokers)
   if (madeFrom.length === 0) return { ...saved, lock: 'none', stages: [] }
   let differences: readonly string[] = []
   for (const options of madeFrom) {
@@ -170,6 +178,20 @@ export async function replanAndCompare(
 }
 
 const maxShownDifferences = 10
+
+/**
+ * Keeps a plan file from sending the sudo password to a host of its own choice.
+ * @throws DcosctlError USAGE unless the operator has typed the plan's brokers, where that is needed
+ */
+function requireTypedBrokers(ctx: ClusterContext, planned: string | undefined, typed: string | undefined): void {
+  if (planned === undefined || planned === typed || (typed === undefined && !ctx.file.ssh.sudoPassword)) return
+  throw usageError(
+    typed === undefined
+      ? 'The plan names brokers, and a plan file alone never makes dcosctl send the sudo password to a host.'
+      : 'The plan was made with other brokers.',
+    `if these are your brokers, add:  --kafka-brokers ${shellQuoteIfNeeded(planned)}`,
+  )
+}
 
 async function planFrom(
   ctx: ClusterContext,

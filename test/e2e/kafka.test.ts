@@ -78,7 +78,9 @@ describe('applications on an ensemble', { ...unless(labUnavailable({ s3: false }
       expect(exit, stderr).toBe(10)
       refusals.push(stderr)
       for (const { words, command = '' } of suggestionsIn(stderr.split('\n'))) {
-        if (/^or\b/.test(words)) continue
+        // This operator makes the list by hand; kafka-brokers.test.ts takes the other way.
+        if (command.startsWith('--kafka-brokers')) continue
+        if (/^or\b/.test(words) && !command.includes('ssh BROKER')) continue
         if (words.startsWith('stop Kafka')) await stopKafka()
         if (command.startsWith('--reason') && ![...flags].some(flag => flag.startsWith('--accept'))) continue
         if (command.startsWith('--')) flags.add(command)

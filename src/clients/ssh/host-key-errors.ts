@@ -2,7 +2,13 @@
 
 import { shellQuote, shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
 import { sshKeyFingerprint } from '../../formats/ssh-key.ts'
-import { HostKeyChangedError, HostKeyUnknownError, type NodeError, showHostKeysCommand } from './errors.ts'
+import {
+  HostKeyChangedError,
+  type HostKeyToTrust,
+  HostKeyUnknownError,
+  type NodeError,
+  showHostKeysCommand,
+} from './errors.ts'
 import { expandTilde } from './identities.ts'
 import { formatKnownHostsName, getSshKeyType, type KnownHostKey, verifyHostKey } from './known-hosts.ts'
 import { describeStateBeforeLogin, describeTarget, type SshTarget } from './target.ts'
@@ -56,7 +62,6 @@ function hostKeyChangedError(target: SshTarget, how: string, key?: Buffer): Host
     ...new Set(target.known.filter(({ marker }) => marker === 'none').map(({ where }) => where.replace(/:\d+$/, ''))),
   ]
   const [file = target.knownHostsFile] = oldIn
-  const byHand = `ssh-keygen -R ${shellQuote(formatKnownHostsName(host, port))} -f ${shellQuoteIfNeeded(expandTilde(file))}`
   const [nothingWasRun, ...notes] = describeStateBeforeLogin(target, 'host key')
   const details = {
     what: `the host key of ${describeTarget(target)} changed: ${how}`,
@@ -70,14 +75,21 @@ function hostKeyChangedError(target: SshTarget, how: string, key?: Buffer): Host
       // `node trust` needs a node name, which a jump host never has, and no host has before `init`.
       ...(key && name !== target.host
         ? []
-        : [
-            `${key ? 'or ' : ''}on ${name}, read its keys:  ${showHostKeysCommand}`,
-            `if they have changed, remove the old one and try again:  ${byHand}`,
-          ]),
+        : suggestRemovingHostKey(name, { host, port, file }).map((hint, at) =>
+            key && at === 0 ? `or ${hint}` : hint,
+          )),
     ],
   }
   return new HostKeyChangedError(name, details, key && { host, port, key, file, oldIn })
 }
+
+export const suggestRemovingHostKey = (
+  name: string,
+  { host, port, file }: Pick<HostKeyToTrust, 'host' | 'port' | 'file'>,
+): readonly string[] => [
+  `on ${name}, read its keys:  ${showHostKeysCommand}`,
+  `if they have changed, remove the old one and try again:  ssh-keygen -R ${shellQuote(formatKnownHostsName(host, port))} -f ${shellQuoteIfNeeded(expandTilde(file))}`,
+]
 
 function listKeys(keys: readonly KnownHostKey[]): string {
   return [

@@ -332,16 +332,15 @@ export const ensembleFileSchema = clusterFileSchema
   })
 
 export const connectionStringFileSchema = clusterFileSchema
-  .omit({ ...dcosOnlyKeys, ssh: true })
+  .omit(dcosOnlyKeys)
   .extend({
+    /** Only for --kafka-brokers. */
+    ssh: clusterFileSchema.shape.ssh.prefault({}),
     kind: z.literal('zookeeper', 'must be zookeeper in a file with connect'),
     connect: connectionStringSchema,
   })
   .transform(file => ({
-    ...clusterFileSchema
-      .pick({ ...dcosOnlyKeys, ssh: true })
-      .omit({ masters: true })
-      .parse({ ssh: {} }),
+    ...clusterFileSchema.pick(dcosOnlyKeys).omit({ masters: true }).parse({}),
     ...file,
     kind: 'connection-string' as const,
     masters: nameServers(file.connect.servers),

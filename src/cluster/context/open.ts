@@ -6,6 +6,7 @@ import { withWaitIndicator } from '../../base/text/waiting.ts'
 import { shellRequiredError } from '../../cli/cluster-kinds.ts'
 import type { HostPool } from '../../clients/ssh/host.ts'
 import { createHostPool, defaultLoginTimeoutAndKeepalive, type HostPoolOptions } from '../../clients/ssh/host-pool.ts'
+import type { NodeSshAddress } from '../../clients/ssh/route.ts'
 import { getRunsFolder } from '../../engine/runs.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ClusterFile } from '../config/schema.ts'
@@ -36,7 +37,11 @@ export function createClusterContext(file: ClusterFile, environment: NodeJS.Proc
     for (const { name } of fresh) reached.set(name, hosts)
   }
   learn(file.masters.map(({ name, address }) => ({ name, address, role: 'master' })))
-  if (file.bootstrap) reached.set(bootstrapHostName, openBootstrapHosts(file, file.bootstrap, environment))
+  if (file.bootstrap) {
+    const { host, port, user, jump } = file.bootstrap
+    const target = { name: bootstrapHostName, address: host, host, port, user, jump }
+    reached.set(bootstrapHostName, openOtherHost(file, target, environment))
+  }
   return {
     file,
     nodes,
@@ -90,16 +95,12 @@ function getLoginOptions(
 }
 
 /**
- * Creates the SSH connection pool for the bootstrap host. It has no role or cluster id to check: only its host key
- * identifies it.
+ * Creates the SSH connection pool for a host that is no node, such as the bootstrap host. It has no role or cluster id
+ * to check: only its host key identifies it.
  */
-function openBootstrapHosts(
-  file: ClusterFile,
-  { host, port, user, jump }: NonNullable<ClusterFile['bootstrap']>,
-  environment: NodeJS.ProcessEnv,
-): HostPool {
+export function openOtherHost(file: ClusterFile, target: NodeSshAddress, environment: NodeJS.ProcessEnv): HostPool {
   return createHostPool({
-    nodes: [{ name: bootstrapHostName, address: host, host, port, user, jump }],
+    nodes: [target],
     ...getLoginOptions(file, environment),
     afterLogin: async () => {},
   })

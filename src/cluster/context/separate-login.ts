@@ -1,9 +1,13 @@
-// Opens a second SSH connection to a node, separate from the shared one.
+// Opens SSH connections beside the shared ones: a second one to a node, or one to a host outside the cluster.
 
+import { refusedError } from '../../base/errors.ts'
+import { HostKeyChangedError } from '../../clients/ssh/errors.ts'
 import type { Host } from '../../clients/ssh/host.ts'
+import { suggestRemovingHostKey } from '../../clients/ssh/host-key-errors.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from './cluster-context.ts'
-import { createClusterContext } from './open.ts'
+import { listMastersWithShell } from './kind.ts'
+import { createClusterContext, openOtherHost } from './open.ts'
 
 /** Runs `work` on a new connection, and then cuts it as if the network had failed. */
 export async function withSeparateSshConnection<T>(
@@ -18,5 +22,24 @@ export async function withSeparateSshConnection<T>(
     return await work(await separate.hosts.host(name))
   } finally {
     await separate.close()
+  }
+}
+
+/** Runs `work` on a host that the operator has named. A master is identified as always, any other by its host key. */
+export async function withAnyHost<T>(ctx: ClusterContext, name: string, work: (host: Host) => Promise<T>): Promise<T> {
+  const { file } = ctx
+  const master = file.masters.find(one => one.name === name || one.address === name)
+  if (master && listMastersWithShell(ctx).includes(master.name)) return work(await ctx.hosts.host(master.name))
+  const address = Object.keys(file.nodes).find(key => file.nodes[key]?.name === name) ?? name
+  const { host = address, port, user, jump } = file.nodes[address] ?? {}
+  const pool = openOtherHost(file, { name, address, host, port, user, jump }, process.env)
+  try {
+    return await work(await pool.host(name))
+  } catch (error) {
+    if (!(error instanceof HostKeyChangedError) || !error.offered) throw error
+    // `node trust`, which the error suggests, knows only the cluster's nodes.
+    throw refusedError(error.message, ...suggestRemovingHostKey(name, error.offered))
+  } finally {
+    await pool.close()
   }
 }

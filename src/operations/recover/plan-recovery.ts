@@ -123,7 +123,7 @@ export async function planRecovery(
     sources.zookeeper.from === 'backup'
       ? assessApplications(
           { backup: backup.applications, live: [], top: '/', how: 'whole' },
-          await loadApplicationOptions(manifest.started, forApplications),
+          await loadApplicationOptions(ctx, manifest.started, forApplications),
           accepted,
         )
       : undefined

@@ -1484,6 +1484,7 @@
   .madeFrom.how: '"merge" | "mirror" | "overwrite"'
   .madeFrom.identity: null | string
   .madeFrom.into: null | string
+  .madeFrom.kafkaBrokers: string
   .madeFrom.kafkaReplicas: string
   .madeFrom.keepKafkaMessages: boolean
   .madeFrom.node: null | string

@@ -88,6 +88,8 @@ export interface Application {
     readonly because: string
     /** False if the live znodes are not those that its servers would register in. */
     showsServers(installation: RestoredInstallation): boolean
+    /** True if dcosctl has seen on their hosts that the backup's servers are stopped. */
+    wasSeenStopped?(installation: RestoredInstallation, options: ApplicationOptions): boolean
     /** A znode that changes whenever its servers start. A plan that was made before that is void. */
     readonly startCounter?: string
   }

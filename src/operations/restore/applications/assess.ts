@@ -72,7 +72,7 @@ export function assessApplications(
   refuseOpenRisks(running, acceptable)
   const mayRun = ({ id }: Application) => isAccepted(acceptable, getRunningRiskName(id))
   const findings = touched.flatMap(({ application, installations }): readonly ApplicationFindings[] => [
-    { risks: askWhetherStopped(application, installations, mayRun(application)) },
+    { risks: askWhetherStopped(application, installations, mayRun(application), options) },
     ...application.assess(installations, options),
   ])
   const risks = [...running, ...findings.flatMap(({ risks = [] }) => risks)]
@@ -202,9 +202,13 @@ function askWhetherStopped(
   application: Application,
   installations: readonly RestoredInstallation[],
   mayRun: boolean,
+  options: ApplicationOptions,
 ): readonly ApplicationRisk[] {
   const { id, name, mustBeStopped } = application
-  const unseen = mustBeStopped && !mayRun ? installations.filter(one => !mustBeStopped.showsServers(one)) : []
+  const unseen =
+    mustBeStopped && !mayRun
+      ? installations.filter(one => !mustBeStopped.showsServers(one) && !mustBeStopped.wasSeenStopped?.(one, options))
+      : []
   if (unseen.length === 0) return []
   const servers = [...new Set(unseen.flatMap(({ backup }) => listServers(application, backup)))]
   const then = servers.length > 0 ? ` At the time of the backup it had ${servers.join(', ')}.` : ''

@@ -41,10 +41,17 @@ export const kafkaApplication: Application = {
   mustBeStopped: {
     because: 'Its brokers remember newer epochs, and would ignore their controller or lose messages.',
     showsServers: kafka => isSameKafkaCluster(kafka) && kafka.live.has('brokers/ids'),
+    wasSeenStopped(kafka, options) {
+      const seen = listOwnReports(kafka, options).flatMap(({ broker, source }) =>
+        source ? `brokers/ids/${broker}` : [],
+      )
+      return seen.length > 0 && listMatchingPaths(kafka.backup, 'brokers/ids/*').every(path => seen.includes(path))
+    },
     startCounter: 'controller_epoch',
   },
   assess(installations, options) {
-    refuseListOfOtherCluster(installations, options.kafkaReplicas)
+    for (const reports of Map.groupBy(options.kafkaReplicas, ({ source }) => source?.host).values())
+      refuseListOfOtherCluster(installations, reports)
     return installations.flatMap(kafka => assessKafka(kafka, options))
   },
 }
@@ -64,10 +71,13 @@ function refuseListOfOtherCluster(
   const ids = installations.flatMap(kafka => getRestoredClusterId(kafka) ?? [])
   const listed = [...new Set(reports.map(({ clusterId }) => clusterId))]
   if (ids.length === 0 || listed.length === 0 || listed.some(id => id === undefined || ids.includes(id))) return
+  const host = reports[0]?.source?.host
   throw refusedError(
-    `The listed brokers have the cluster id ${formatShortList(listed.map(String))}, but the restored Kafka has ${formatShortList(ids)}. They would not start on it.`,
+    `The listed brokers${host === undefined ? '' : ` on ${host}`} have the cluster id ${formatShortList(listed.map(String))}, but the restored Kafka has ${formatShortList(ids)}. They would not start on it.`,
     'if this backup was taken after the loss, choose an older one:  dcosctl backup list',
-    'or list the replicas of the brokers that belong to it',
+    host === undefined
+      ? 'or list the replicas of the brokers that belong to it'
+      : 'or give --kafka-brokers only the hosts and folders that belong to it',
   )
 }
 
@@ -89,6 +99,7 @@ function assessKafka(kafka: RestoredInstallation, options: ApplicationOptions): 
   return [
     findMigration(kafka),
     describeNewClusterId(kafka),
+    describeListedFolders(replicas),
     ...(options.isExact ? [{ notes: [exactNote] }] : [counters, leaveOutPendingRequests(kafka)]),
     topics,
     settings,
@@ -96,10 +107,21 @@ function assessKafka(kafka: RestoredInstallation, options: ApplicationOptions): 
   ]
 }
 
+function listOwnReports(kafka: RestoredInstallation, options: ApplicationOptions): readonly KafkaLogDirReport[] {
+  const id = getRestoredClusterId(kafka)
+  return options.kafkaReplicas.filter(({ clusterId }) => clusterId === undefined || clusterId === id)
+}
+
+const describeListedFolders = (reports: readonly KafkaLogDirReport[]): ApplicationFindings => ({
+  notes: [...Map.groupBy(reports, ({ broker }) => broker)].flatMap(([broker, own]) => {
+    const [host, paths] = [own[0]?.source?.host, own.map(({ source }) => source?.path)]
+    return host === undefined ? [] : `Broker ${broker} on ${host} is stopped. Its log.dirs are ${paths.join(',')}.`
+  }),
+})
+
 /** Returns the lists of this cluster's brokers. @throws DcosctlError REFUSED if Kafka has run since */
 function selectKafkaReplicas(kafka: RestoredInstallation, options: ApplicationOptions): readonly KafkaLogDirReport[] {
-  const id = getRestoredClusterId(kafka)
-  const reports = options.kafkaReplicas.filter(({ clusterId }) => clusterId === undefined || clusterId === id)
+  const reports = listOwnReports(kafka, options)
   const lastRanMs = [...(isSameKafkaCluster(kafka) ? kafka.live : [])]
     .filter(([path]) => path === 'controller_epoch' || path.startsWith('brokers/'))
     .reduce((latest, [, { mtimeMs }]) => Math.max(latest, mtimeMs), options.backupTimeMs)

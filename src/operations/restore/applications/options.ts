@@ -2,13 +2,16 @@
 
 import { resolve } from 'node:path'
 import { usageError } from '../../../base/errors.ts'
+import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import type { ApplicationOptions } from './application.ts'
+import { listReplicasOfBrokers } from './kafka/brokers.ts'
 import { readKafkaReplicaReport } from './kafka/replica-report.ts'
 
 /** The flags that change what a restore writes for applications, as saved plans record them. */
 export interface ApplicationChoices {
   readonly exact?: true
   readonly keepKafkaMessages?: true
+  readonly kafkaBrokers?: string
   /** An absolute path. */
   readonly kafkaReplicas?: string
 }
@@ -16,32 +19,45 @@ export interface ApplicationChoices {
 export interface ApplicationFlags {
   readonly exact?: boolean | undefined
   readonly 'keep-kafka-messages'?: boolean | undefined
+  readonly 'kafka-brokers'?: string | undefined
   readonly 'kafka-replicas'?: string | undefined
 }
 
 export const toApplicationChoices = (flags: ApplicationFlags): ApplicationChoices => ({
   ...(flags.exact && { exact: true }),
   ...(flags['keep-kafka-messages'] && { keepKafkaMessages: true }),
+  ...(flags['kafka-brokers'] !== undefined && { kafkaBrokers: flags['kafka-brokers'] }),
   ...(flags['kafka-replicas'] !== undefined && { kafkaReplicas: resolve(flags['kafka-replicas']) }),
 })
 
 /** @throws DcosctlError USAGE if one was given */
-export function rejectApplicationChoices({ exact, keepKafkaMessages, kafkaReplicas }: ApplicationChoices): void {
-  if (exact || keepKafkaMessages || kafkaReplicas !== undefined)
+export function rejectApplicationChoices({
+  exact,
+  keepKafkaMessages,
+  kafkaBrokers,
+  kafkaReplicas,
+}: ApplicationChoices): void {
+  if (exact || keepKafkaMessages || kafkaBrokers !== undefined || kafkaReplicas !== undefined)
     throw usageError(
-      '--exact, --kafka-replicas and --keep-kafka-messages are only for restoring znodes from a backup.',
+      '--exact, --kafka-brokers, --kafka-replicas and --keep-kafka-messages are only for restoring znodes from a backup.',
       'see:  dcosctl restore --help',
     )
 }
 
-/** @throws DcosctlError USAGE if the list of replicas can't be read */
+/** @throws DcosctlError USAGE if the list of replicas can't be read; REFUSED if a broker can't be listed */
 export const loadApplicationOptions = async (
+  ctx: ClusterContext,
   backupStarted: string,
-  { exact, keepKafkaMessages, kafkaReplicas }: ApplicationChoices = {},
+  { exact, keepKafkaMessages, kafkaBrokers, kafkaReplicas }: ApplicationChoices = {},
 ): Promise<ApplicationOptions> => ({
   isExact: exact === true,
   keepsKafkaMessages: keepKafkaMessages === true,
-  kafkaReplicas: kafkaReplicas === undefined ? [] : await readKafkaReplicaReport(kafkaReplicas),
+  kafkaReplicas:
+    kafkaBrokers !== undefined
+      ? await listReplicasOfBrokers(ctx, kafkaBrokers)
+      : kafkaReplicas !== undefined
+        ? await readKafkaReplicaReport(kafkaReplicas)
+        : [],
   backupTimeMs: Date.parse(backupStarted),
   nowMs: Date.now(),
 })

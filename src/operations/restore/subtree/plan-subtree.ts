@@ -56,7 +56,7 @@ export async function planSubtreeRestore(
   const skipping = options.skipCountersAbove === undefined ? {} : { skipCountersAbove: options.skipCountersAbove }
   const unread = { source, at: null, path, into: to, how, removesUpTo: '0x0', ...skipping } as const
   const at = await resolveTargetZxid(ctx, source, object, options)
-  const forApplications = await loadApplicationOptions(backup.started, options.forApplications)
+  const forApplications = await loadApplicationOptions(ctx, backup.started, options.forApplications)
   const comparer = new SubtreePlanComparer(unread)
   const { wanted, of } = await readBackedUpSubtree(ctx, { ...unread, at }, comparer.seeBackedUpZnode).catch(
     (error: unknown) => {

@@ -58,7 +58,7 @@ export const planZookeeperRestore: RestorePlanner = async (ctx, backup, options)
       : await readLiveInstallations(ctx, backedUp)
   const applications = assessApplications(
     { backup: backedUp, live, top: '/', how: 'whole' },
-    await loadApplicationOptions(backup.started, options.forApplications),
+    await loadApplicationOptions(ctx, backup.started, options.forApplications),
     options.acceptable ?? [],
   )
   const edits = (await target.editTree?.(proven.state, applications.edits)) ?? applications.edits

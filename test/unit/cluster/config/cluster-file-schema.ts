@@ -6,7 +6,7 @@ import { clusterFileSchema, ensembleFileSchema } from '../../../../src/cluster/c
 const descriptions: Readonly<Record<string, string>> = {
   kind: 'dcos (default), or zookeeper for an ensemble without DC/OS.',
   members: 'All servers of a ZooKeeper ensemble, in place of masters.',
-  connect: 'The connection string of an ensemble, in place of members and ssh: zk1:2181,zk2:2181/chroot.',
+  connect: 'The connection string of an ensemble, in place of members: zk1:2181,zk2:2181/chroot.',
   'members.name': 'A short name for this member, such as zk1.',
   'members.address': 'An IPv4 address of its host.',
   'members.id': 'Its myid. A standalone server has none.',

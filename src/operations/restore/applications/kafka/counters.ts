@@ -69,8 +69,9 @@ function advanceProducerIds(
   const [then = -1n, now] = [readLastProducerId(kafka.backup), readLastProducerId(kafka.live)]
   const isKnown = isLiveKafkaCurrent(kafka) && now !== undefined && now >= then
   if (!kafka.covers(path) || !kafka.backup.has(path) || (isKnown && kafka.how === 'merge')) return undefined
-  // Take the time of the list of replicas, which unlike the clock is the same when a saved plan is made again.
-  const elapsedMs = Math.max(0, ...replicas.map(({ timeMs }) => timeMs - backupTimeMs))
+  // Unlike the clock, these times are the same when a saved plan is made again. A folder's is later after each run of
+  // its broker, so a saved plan is refused rather than giving out the same ids twice.
+  const elapsedMs = Math.max(0, ...replicas.map(({ timeMs, source }) => (source?.changedMs ?? timeMs) - backupTimeMs))
   const margin = isKnown
     ? producerIdsPastLive
     : producerIdsPastBackup + producerIdsPerSecond * BigInt(Math.ceil(elapsedMs / 1000))

@@ -21,14 +21,18 @@ export interface KafkaLogDirReport {
   readonly clusterId: string | undefined
   readonly timeMs: number
   readonly replicas: readonly KafkaReplica[]
+  /** Set if dcosctl has listed the folder itself, and has seen that its broker is stopped. */
+  readonly source?: { readonly host: string; readonly path: string; readonly changedMs: number }
 }
 
 export const listKafkaReplicasCommand = 'dcosctl inspect kafka-script | ssh BROKER sudo sh -s LOG_DIRS >>replicas.txt'
+export const kafkaBrokersHint = 'name all brokers, so that dcosctl looks at them over SSH:  --kafka-brokers HOST,…'
 export const listKafkaReplicasHints: readonly string[] = [
-  `for each stopped broker, with the value of its log.dirs:  ${listKafkaReplicasCommand}`,
-  'then add:  --kafka-replicas replicas.txt',
+  kafkaBrokersHint,
+  `or, for each stopped broker, with the value of its log.dirs:  ${listKafkaReplicasCommand}`,
+  'and with that list, add:  --kafka-replicas replicas.txt',
 ]
-const listAgainHints = ['delete the file', ...listKafkaReplicasHints]
+const listAgainHints = ['delete the file, and leave out --kafka-replicas', ...listKafkaReplicasHints]
 
 const brokerLine = /^broker (\d{1,10}) cluster ([\w-]{1,64}) time (\d{1,11})$/
 const replicaLine = /^([\w.-]{1,249})-(\d{1,9}) id ([\w-]{1,64}) epoch (-1|\d{1,10}) end (\d{1,19})$/
@@ -71,7 +75,7 @@ export function parseKafkaReplicaReport(text: string): readonly KafkaLogDirRepor
 }
 
 /** A million replicas. */
-const maxReportBytes = 128 * 1024 * 1024
+export const maxReportBytes = 128 * 1024 * 1024
 
 /** @throws DcosctlError USAGE */
 export async function readKafkaReplicaReport(path: string): Promise<readonly KafkaLogDirReport[]> {
@@ -99,6 +103,8 @@ export function refuseOldReplicaReport(reports: readonly KafkaLogDirReport[], la
       : 'more than a day ago'
   throw refusedError(
     `The replicas of broker ${old.broker} were listed at ${new Date(old.timeMs).toISOString()}, ${why}.`,
-    ...listAgainHints,
+    ...(old.source
+      ? [`make sure that Kafka stays stopped and that the clock of ${old.source.host} is right, and try again`]
+      : listAgainHints),
   )
 }

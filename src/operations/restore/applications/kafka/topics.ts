@@ -15,6 +15,7 @@ import { formatNamesForNote, getRestoredZnode, getZnodeName, joinZnodePath, list
 import {
   type KafkaLogDirReport,
   type KafkaReplica,
+  kafkaBrokersHint,
   listKafkaReplicasCommand,
   listKafkaReplicasHints,
 } from './replica-report.ts'
@@ -84,7 +85,7 @@ export function planKafkaTopics(
   const followDisks = [...plans].flatMap(([name, { followsDisks }]) =>
     followsDisks && !rebuilt.includes(name) ? [name] : [],
   )
-  const risks = findLeaderRisks(root, partitions, reports.length > 0)
+  const risks = findLeaderRisks(root, partitions, reports)
   const mayHideTopics = !isLiveCurrent && reports.length === 0 && covers('brokers/topics')
   return {
     withMessages: [...new Set([...listTopics(backup), ...listTopics(live)])].filter(
@@ -169,12 +170,18 @@ function describeLeaders(
 function findLeaderRisks(
   root: string,
   partitions: readonly KafkaPartitionPlan[],
-  hasReports: boolean,
+  reports: readonly KafkaLogDirReport[],
 ): readonly ApplicationRisk[] {
+  const hasReports = reports.length > 0
   const { unknownKafkaLeaders, missingKafkaReplicas } = applicationRisks
   const list = (some: readonly KafkaPartitionPlan[]) =>
     `${formatCount(some.length, 'partition')} of Kafka in ${root} (${formatShortList(some.map(({ name }) => name))})`
-  const completeList = `for each broker or folder that the list lacks:  ${listKafkaReplicasCommand}`
+  const completeList = reports.some(({ source }) => source)
+    ? ['add the brokers and folders that are missing to --kafka-brokers']
+    : [
+        `in place of the list, ${kafkaBrokersHint}`,
+        `or, for each broker or folder that the list lacks:  ${listKafkaReplicasCommand}`,
+      ]
   const unknown = partitions.filter(({ leaderFrom }) => leaderFrom === 'backup')
   const partial = partitions.filter(({ missingBrokers }) => missingBrokers.length > 0)
   const brokers = [...new Set(partial.flatMap(({ missingBrokers }) => missingBrokers))].map(id => `broker ${id}`)
@@ -183,14 +190,14 @@ function findLeaderRisks(
       name: unknownKafkaLeaders,
       description: `${hasReports ? 'No listed broker has' : 'Only the brokers know which of them has all messages of'} ${list(unknown)}. The backup's leaders and epochs may be stale: followers would drop messages, or stay out of sync.`,
       next: [
-        ...(hasReports ? [completeList] : listKafkaReplicasHints),
+        ...(hasReports ? completeList : listKafkaReplicasHints),
         `or, if no broker has these messages, add:  --accept ${unknownKafkaLeaders}`,
       ],
     },
     partial.length > 0 && {
       name: missingKafkaReplicas,
       description: `The list lacks the replicas on ${formatShortList(brokers)} of ${list(partial)}. Messages that are only there would be deleted.`,
-      next: [completeList, `or, if those disks are lost, add:  --accept ${missingKafkaReplicas}`],
+      next: [...completeList, `or, if those disks are lost, add:  --accept ${missingKafkaReplicas}`],
     },
   ]
   return risks.filter(risk => risk !== false)

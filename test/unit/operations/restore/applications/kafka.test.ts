@@ -1,6 +1,7 @@
 // What a restore writes for Kafka, and what it refuses.
 import { describe, expect, test } from 'vitest'
 import type { ApplicationsAssessment } from '../../../../../src/operations/restore/applications/assess.ts'
+import { parseKafkaReplicaReport } from '../../../../../src/operations/restore/applications/kafka/replica-report.ts'
 import {
   assess,
   backup,
@@ -128,6 +129,49 @@ describe('with the live tree', () => {
     expect(
       written(assess({ ...restore, replicas: replicaList.replaceAll(ordersId, 'other') }), `${topics}/orders`),
     ).toMatchObject({ topic_id: 'other' })
+  })
+})
+
+describe('with --kafka-brokers', () => {
+  function seen(list: string, { timeMs = listedAtSeconds * 1000, changedMs = listedAtSeconds * 1000 } = {}): Restore {
+    const kafkaReplicas = parseKafkaReplicaReport(list).map(report => ({
+      ...report,
+      timeMs,
+      source: { host: `k${report.broker}`, path: '/data', changedMs },
+    }))
+    return { live: [empty], accept: [retention], options: { kafkaReplicas } }
+  }
+
+  test('it is offered before the list', () => {
+    expect(refusalOf({ live: [empty] })).toMatch(/--kafka-brokers.*--kafka-replicas/s)
+  })
+
+  test("nobody is asked whether Kafka is stopped, once all of the backup's brokers were seen", () => {
+    expect(assess(seen(replicaList)).text).toContain('Broker 2 on k2 is stopped. Its log.dirs are /data.')
+    expect(refusalOf(seen(listOfBroker1))).toMatch(/Is Kafka stopped.*missing to --kafka-brokers/s)
+    expect(refusalOf({ ...afterLoss, accept: [retention] })).toContain('Is Kafka stopped')
+    expect(
+      refusalOf({
+        live: [empty],
+        from: change(backup, { '/kafka/brokers/ids/1': null, '/kafka/brokers/ids/2': null }),
+      }),
+    ).toContain('Is Kafka stopped')
+  })
+
+  test('a later plan writes the same, unless a broker has run since', () => {
+    const laterMs = (listedAtSeconds + 30) * 1000
+    const { edits } = assess(seen(replicaList))
+
+    expect(assess(seen(replicaList, { timeMs: laterMs })).edits).toEqual(edits)
+    expect(
+      written(assess(seen(replicaList, { timeMs: laterMs, changedMs: laterMs })), '/kafka/latest_producer_id_block'),
+    ).toMatchObject({ block_start: '1630000000' })
+  })
+
+  test("a host that has only another cluster's data is refused", () => {
+    expect(refusalOf(seen(`${replicaList}broker 3 cluster other time 1\ndone\n`))).toContain(
+      'The listed brokers on k3 have the cluster id other',
+    )
   })
 })
 

@@ -9,6 +9,8 @@ import { opCodes } from '../../../../../src/clients/zookeeper/batch/protocol.ts'
 import { toZookeeperError, zookeeperErrorCodes } from '../../../../../src/clients/zookeeper/session/errors.ts'
 import type { ClusterContext } from '../../../../../src/cluster/context/cluster-context.ts'
 import { rebuildAndVerifyZookeeperTree } from '../../../../../src/formats/zookeeper/inspect.ts'
+import * as brokers from '../../../../../src/operations/restore/applications/kafka/brokers.ts'
+import { parseKafkaReplicaReport } from '../../../../../src/operations/restore/applications/kafka/replica-report.ts'
 import { planRestore, type RestoreFlags } from '../../../../../src/operations/restore/plan-restore.ts'
 import * as staging from '../../../../../src/operations/restore/swap/stage-data.ts'
 import * as currentTree from '../../../../../src/operations/restore/zookeeper/current-tree.ts'
@@ -17,7 +19,7 @@ import { listPlanDifferences } from '../../../../../src/plan/compare.ts'
 import { type DcosPlan, parsePlan } from '../../../../../src/plan/dcos-plan.ts'
 import { actionHandlers } from '../../../../../src/runs/actions.ts'
 import { gateChecks } from '../../../../../src/runs/checks.ts'
-import { replanAndCompare } from '../../../../../src/runs/saved-plan.ts'
+import { readSavedPlanForCommand, replanAndCompare } from '../../../../../src/runs/saved-plan.ts'
 import { createBackupWriter } from '../../../../../src/store/backup-writer.ts'
 import { bytesToStream, readStreamToBuffer } from '../../../../../src/store/bytes.ts'
 import { createDirectoryStore } from '../../../../../src/store/directory.ts'
@@ -194,6 +196,29 @@ describe('all of ZooKeeper', () => {
 
   test('is refused while Kafka and ClickHouse run', async () => {
     await expect(plan('running', {})).rejects.toThrow(/Kafka runs on.*ClickHouse runs on/s)
+  })
+
+  test('a saved plan lists the brokers again, and with a sudo password only if they are typed again', async () => {
+    const source = { host: 'k1', path: '/data', changedMs: Date.now() }
+    let timeMs = Date.now()
+    const list = vi.spyOn(brokers, 'listReplicasOfBrokers').mockImplementation(async () => {
+      timeMs += 5000
+      return parseKafkaReplicaReport(replicaList).map(report => ({ ...report, timeMs, source }))
+    })
+    const accept = ['clickhouse-is-stopped', 'lose-clickhouse-parts', 'shorter-kafka-retention']
+    const { ctx, planned } = await plan(undefined, { accept, 'kafka-brokers': 'k1' })
+    const path = join(scratch(), 'plan.json')
+    writeFileSync(path, JSON.stringify(planned))
+    const saved = await readSavedPlanForCommand(path, 'restore', ['kafka-brokers'])
+    const withPassword = { ...ctx, file: { ...ctx.file, ssh: { ...ctx.file.ssh, sudoPassword: { env: 'PASSWORD' } } } }
+
+    await expect(replanAndCompare(withPassword, saved)).rejects.toThrow('sudo password')
+    await expect(replanAndCompare(ctx, saved, undefined, 'k2')).rejects.toThrow('other brokers')
+    expect(list).toHaveBeenCalledTimes(1)
+    expect(actionsOf(await replanAndCompare(ctx, saved))).toEqual(actionsOf(planned))
+    expect(actionsOf(await replanAndCompare(withPassword, saved, undefined, 'k1'))).toEqual(actionsOf(planned))
+    source.changedMs += 5000
+    await expect(replanAndCompare(ctx, saved)).rejects.toThrow('latest_producer_id_block')
   })
 
   test('gets a snapshot with the live leaders, after a gate', async () => {

@@ -1,0 +1,87 @@
+// Lists the replicas of stopped brokers over SSH, for --kafka-brokers. It only reads.
+
+import { DcosctlError, errorMessage, OperationError, refusedError, usageError } from '../../../../base/errors.ts'
+import { mapParallel, maxParallelNodes } from '../../../../base/parallel.ts'
+import { formatScriptFailureReason } from '../../../../clients/ssh/errors.ts'
+import { runScriptOrThrow } from '../../../../clients/ssh/run-or-throw.ts'
+import type { ClusterContext } from '../../../../cluster/context/cluster-context.ts'
+import { withAnyHost } from '../../../../cluster/context/separate-login.ts'
+import { parseKafkaBrokers } from '../../../../plan/kafka-brokers.ts'
+import { type BrokerShell, brokerScriptOptions, checkKafkaLogDirs, findKafkaLogDirs } from './log-dirs.ts'
+import { type KafkaLogDirReport, maxReportBytes, parseKafkaReplicaReport } from './replica-report.ts'
+import { kafkaReplicaScript } from './replica-script.ts'
+
+/**
+ * @param value the value of --kafka-brokers
+ * @throws DcosctlError USAGE; REFUSED with every host that can't be listed
+ */
+export async function listReplicasOfBrokers(ctx: ClusterContext, value: string): Promise<readonly KafkaLogDirReport[]> {
+  const hosts = parseKafkaBrokers(value)
+  if (!hosts)
+    throw usageError(
+      `--kafka-brokers ${value} does not name each host once, alone or with its log.dirs.`,
+      'for example:  --kafka-brokers kafka1,kafka2:/data/1,/data/2',
+    )
+  const results = await mapParallel(hosts, maxParallelNodes, async ({ host, folders }) => {
+    try {
+      return { host, reports: await withAnyHost(ctx, host, shell => listReplicas(shell, folders)) }
+    } catch (error) {
+      if (error instanceof DcosctlError || error instanceof OperationError) return { host, error }
+      throw error
+    }
+  })
+  const failures = results.flatMap(({ host, error }) => (error ? [{ host, error }] : []))
+  if (failures.length > 0)
+    throw refusedError(
+      failures.map(
+        ({ host, error }) => `Kafka's replicas on ${host} can't be listed: ${errorMessage(error).replace(/\.$/, '')}.`,
+      ),
+      ...new Set(failures.flatMap(({ error }) => (error instanceof DcosctlError ? error.next : []))),
+      'if a broker is lost with its disks, leave it out of --kafka-brokers',
+      'without SSH, make the list for --kafka-replicas yourself:  dcosctl inspect kafka-script --help',
+    )
+  const reports = results.flatMap(({ reports = [] }) => reports)
+  refuseRepeatedBroker(reports)
+  return reports
+}
+
+/** Prints the processes of brokers, each with the inodes that it has locked. */
+const processScript = String.raw`for file in $(grep -lsxzE 'kafka\.Kafka|io\.confluent\..*Kafka' /proc/[0-9]*/cmdline || :); do
+  pid=$(basename "$(dirname "$file")")
+  echo "$pid" $(awk -v pid="$pid" '$5 == pid { sub(/.*:/, "", $6); print $6 }' /proc/locks)
+done`
+
+async function listReplicas(host: BrokerShell, named: readonly string[]): Promise<readonly KafkaLogDirReport[]> {
+  const stop = `stop Kafka on ${host.name}, so that nothing starts it again`
+  // A broker locks its folders only after it has reached ZooKeeper. The script finds one that has, so that a broker of
+  // another cluster may run beside named folders.
+  const running = await runScriptOrThrow(host, "looking for Kafka's processes", processScript, brokerScriptOptions)
+  const [, pid] = (named.length === 0 ? /^(\d+)/m : /^(\d+)$/m).exec(running) ?? []
+  if (pid !== undefined) throw refusedError(`a broker runs, as process ${pid}`, stop)
+  const folders = await (named.length === 0 ? findKafkaLogDirs(host) : checkKafkaLogDirs(host, named))
+  const result = await host.run(kafkaReplicaScript, {
+    ...brokerScriptOptions,
+    purpose: "listing Kafka's replicas",
+    args: folders.map(({ path }) => path),
+    maxBytes: maxReportBytes,
+  })
+  if (result.exit !== 0) throw refusedError(formatScriptFailureReason(result))
+  const reports = parseKafkaReplicaReport(result.stdout)
+  return folders.map(({ path, changedMs }, at) => {
+    const report = reports[at]
+    if (!report) throw new OperationError(`the list lacks ${path}`)
+    return { ...report, source: { host: host.name, path, changedMs } }
+  })
+}
+
+/** One of the two would be an old copy, or the same machine under another name. */
+function refuseRepeatedBroker(reports: readonly KafkaLogDirReport[]): void {
+  for (const same of Map.groupBy(reports, ({ clusterId, broker }) => `${clusterId} ${broker}`).values()) {
+    const hosts = [...new Set(same.map(({ source }) => source?.host))]
+    if (hosts.length > 1)
+      throw refusedError(
+        `The data of broker ${same[0]?.broker} is on ${hosts.join(' and ')}.`,
+        'give --kafka-brokers only the host on which it runs',
+      )
+  }
+}

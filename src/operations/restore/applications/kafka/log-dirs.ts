@@ -1,0 +1,114 @@
+// Finds the log.dirs of a stopped broker, however it was installed. Its disks are searched for Kafka's data and for
+// settings, and the two must agree: the data alone could be a copy or lack a disk, and the settings could be a sample.
+
+import { dirname } from 'node:path/posix'
+import { refusedError } from '../../../../base/errors.ts'
+import { formatShortList } from '../../../../base/text/format-list.ts'
+import { shellQuoteIfNeeded } from '../../../../base/text/shell-quote.ts'
+import type { Host } from '../../../../clients/ssh/host.ts'
+import { runScriptOrThrow } from '../../../../clients/ssh/run-or-throw.ts'
+import { parseProperties } from '../../../../formats/java/properties.ts'
+import { splitKafkaLogDirs } from '../../../../plan/kafka-brokers.ts'
+
+export type BrokerShell = Pick<Host, 'name' | 'run'>
+
+export interface KafkaLogDir {
+  readonly path: string
+  /** Its device and inode, which are the same through every link and mount. */
+  readonly inode: string
+  /** A running broker replaces a checkpoint in it every few seconds. */
+  readonly changedMs: number
+}
+
+export const brokerScriptOptions = { as: 'root-if-allowed', timeoutMs: 600_000 } as const
+
+/** Prints the path of each file, and indented the lines of these keys. Other lines may hold passwords. */
+const searchScript = String.raw`df -l --output=target 2>/dev/null | while IFS= read -r top; do
+  case $top in /*) ;; *) continue ;; esac
+  find "$top" -xdev -name '*
+*' -prune -o -name '*.properties' -type f -size -1024k -readable -exec awk '
+    FNR == 1 { more = 0; named = 0 }
+    { sub(/\r$/, "") }
+    more || /^[ \t\f]*(log\.dirs?|broker\.id|node\.id|cluster\.id)[ \t\f=:]/ {
+      if (!named++) print FILENAME
+      print " " $0
+      more = /\\$/ }' {} + 2>/dev/null || :
+done`
+
+/** Prints a line for each argument. */
+const statScript = `for folder; do
+  [ -f "$folder/meta.properties" ] && stat -L -c '%d:%i %Y' "$folder" || echo -
+done`
+
+/** Returns those of the paths that hold a broker's data. */
+async function statLogDirs(host: BrokerShell, paths: readonly string[]): Promise<ReadonlyMap<string, KafkaLogDir>> {
+  const args = [...new Set(paths)].filter(path => /^\/\P{Cc}*$/u.test(path))
+  const output = await runScriptOrThrow(host, "looking at Kafka's folders", statScript, {
+    ...brokerScriptOptions,
+    args,
+  })
+  const lines = output.split('\n')
+  return new Map(
+    args.flatMap((path, at) => {
+      const [, inode, seconds] = /^(\d+:\d+) (\d{1,11})$/.exec(lines[at] ?? '') ?? []
+      return inode === undefined ? [] : [[path, { path, inode, changedMs: Number(seconds) * 1000 }]]
+    }),
+  )
+}
+
+const withoutAliases = <T extends KafkaLogDir>(folders: readonly T[]): readonly T[] => [
+  ...new Map(folders.map(folder => [folder.inode, folder])).values(),
+]
+
+const suggestNaming = ({ name }: BrokerShell): string =>
+  `give --kafka-brokers the log.dirs of all brokers on ${name}:  ${name}:/DIR,/DIR`
+
+/** Returns the folders that the operator has named. @throws DcosctlError REFUSED if one has no data */
+export async function checkKafkaLogDirs(host: BrokerShell, paths: readonly string[]): Promise<readonly KafkaLogDir[]> {
+  const folders = await statLogDirs(host, paths)
+  const empty = paths.filter(path => !folders.has(path))
+  if (empty.length === 0) return withoutAliases([...folders.values()])
+  throw refusedError(`there is no readable meta.properties in ${formatShortList(empty)}`, suggestNaming(host))
+}
+
+async function searchDisks(host: BrokerShell) {
+  const output = await runScriptOrThrow(host, "searching for Kafka's folders", searchScript, brokerScriptOptions)
+  const files = output.split(/\n(?=\/)/).map(text => {
+    const [path = '', ...lines] = text.split('\n')
+    return { path, values: parseProperties(lines.join('\n')) }
+  })
+  return {
+    settings: files.map(({ path, values }) => ({
+      path,
+      folders: splitKafkaLogDirs(values.get('log.dirs') ?? values.get('log.dir') ?? ''),
+    })),
+    data: files.flatMap(({ path, values }) => {
+      const id = values.get('broker.id') ?? values.get('node.id')
+      const owner = `broker ${id} of cluster ${values.get('cluster.id') ?? 'unknown'}`
+      return path.endsWith('/meta.properties') && id !== undefined ? [{ path: dirname(path), owner }] : []
+    }),
+  }
+}
+
+/**
+ * Returns the folders of the host's broker, if all settings that name any of Kafka's data there name exactly all of it.
+ * @throws DcosctlError REFUSED with what was found otherwise
+ */
+export async function findKafkaLogDirs(host: BrokerShell): Promise<readonly KafkaLogDir[]> {
+  const { settings, data } = await searchDisks(host)
+  const folders = await statLogDirs(host, [...data.map(({ path }) => path), ...settings.flatMap(file => file.folders)])
+  const all = withoutAliases([...folders.values()])
+  if (all.length === 0) throw refusedError("no folder with Kafka's data was found", suggestNaming(host))
+  const used = settings.filter(file => file.folders.some(path => folders.has(path)))
+  const namesAll = (paths: readonly string[]) =>
+    paths.every(path => folders.has(path)) && new Set(paths.map(path => folders.get(path)?.inode)).size === all.length
+  if (used.length > 0 && used.every(file => namesAll(file.folders))) return all
+  const findOwner = ({ inode }: KafkaLogDir) => data.find(({ path }) => folders.get(path)?.inode === inode)?.owner
+  const found = all.map(folder => `${folder.path} (${findOwner(folder) ?? 'not on a local disk'})`)
+  const named = used.map(file => `${file.path} names ${file.folders.join(',')}`)
+  const value = shellQuoteIfNeeded(`${host.name}:${all.map(({ path }) => path).join(',')}`)
+  throw refusedError(
+    `its log.dirs are not certain. Kafka's data is in ${formatShortList(found)}, and ${formatShortList(named, '; ') || 'no settings name it'}`,
+    `if no disk is missing on ${host.name}, give --kafka-brokers those of these folders that are in use:  ${value}`,
+  )
+}
