@@ -52,6 +52,27 @@ public class KafkaClient {
           long time = System.currentTimeMillis() - ageMs;
           return producer.send(new ProducerRecord<>(topic, Integer.valueOf(words[2]), time, "", words[3])).get().offset();
         }
+      case "fill": // TOPIC:PREFIX:COUNT; sends PREFIX0 and so on to the partitions in turn, with one producer id
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+          int partitions = producer.partitionsFor(topic).size();
+          var sent = new ArrayList<java.util.concurrent.Future<RecordMetadata>>();
+          for (int number = 0; number < Integer.parseInt(words[3]); number++)
+            sent.add(producer.send(new ProducerRecord<>(topic, number % partitions, "", words[2] + number)));
+          for (var one : sent) one.get();
+        }
+        return "filled";
+      case "delete": // TOPIC
+        admin.deleteTopics(List.of(topic)).all().get();
+        // The name is free only once the controller has removed the topic's znodes.
+        var again = List.of(new NewTopic(topic, 1, (short) 1));
+        for (int tries = 0; ; tries++, Thread.sleep(100)) {
+          try {
+            admin.createTopics(again, new CreateTopicsOptions().validateOnly(true)).all().get();
+            return "deleted";
+          } catch (java.util.concurrent.ExecutionException error) {
+            if (tries == 600) throw error;
+          }
+        }
       case "produce": // TOPIC:STOP_FILE; prints each number that was acknowledged, until the file exists
         try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
           for (int number = 1; !new java.io.File(words[2]).exists(); number++, Thread.sleep(100)) {
