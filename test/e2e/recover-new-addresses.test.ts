@@ -2,6 +2,7 @@
 // @module-tag extended
 import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
+import { databasesMissing } from '../lab/cockroach-program.ts'
 import { untilDatabasesServe } from '../lab/databases.ts'
 import { type Lab, labUnavailable } from '../lab/lab.ts'
 import { bestMesos } from '../lab/real-mesos/install.ts'
@@ -10,9 +11,12 @@ import { genconf, installerPath, setUpBootstrapHost } from './bootstrap-host.ts'
 import { agentsOf, mastersOf } from './lab-cluster.ts'
 import { recoverySite } from './recovery-site.ts'
 
-const needs = { ...unless(labUnavailable({ s3: false })), timeout: 900_000 }
+const needs = { ...unless(labUnavailable({ s3: false }) ?? databasesMissing()), timeout: 900_000 }
 const recover = 'recover latest --confirm lab --reason fire --accept empty-machine'
 const addressesOf = (lab: Lab) => mastersOf(lab).map(node => lab.node(node).address)
+
+/** CockroachDB takes that long to give a replaced master its copies. */
+const patient = () => ({ patience: { master: { within: '5m', every: '1s', steady: '1s' } } })
 
 type Site = ReturnType<typeof recoverySite>
 
@@ -23,7 +27,7 @@ async function generateInstaller({ lab, on }: Site, more = ''): Promise<void> {
 }
 
 describe(`with ${bestMesos()} Mesos and a static list`, needs, () => {
-  const site = recoverySite({ masters: 3, agents: 2 })
+  const site = recoverySite({ masters: 3, agents: 2 }, patient)
   const { type, on } = site
 
   test('three masters come back at three new addresses, and the agents keep their tasks', async () => {
@@ -83,7 +87,7 @@ describe(`with ${bestMesos()} Mesos and a static list`, needs, () => {
 })
 
 describe(`with ${bestMesos()} Mesos and a load balancer`, needs, () => {
-  const site = recoverySite({ masters: 3, agents: 1, loadBalancer: true })
+  const site = recoverySite({ masters: 3, agents: 1, loadBalancer: true }, patient)
   const { type, on } = site
 
   test('two masters come back at new addresses beside a survivor, with its newer data', async () => {

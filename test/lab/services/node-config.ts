@@ -46,7 +46,7 @@ export type NodeConfig = {
   readonly root: string
   readonly timing: Timing
   readonly mesos: MesosKind
-  /** Whether the masters run etcd and the simulated CockroachDB. */
+  /** Whether the masters run etcd and CockroachDB. */
   readonly databases: boolean
 }
 
