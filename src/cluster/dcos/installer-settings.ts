@@ -1,12 +1,12 @@
 // Reads the settings from which an installer was generated.
 import { OperationError } from '../../base/errors.ts'
 import { redactUrl } from '../../base/redact-url.ts'
-import type { Host } from '../../clients/ssh/host.ts'
 import { listChangedSettings } from './config-yaml.ts'
 import { parseInstalledSettings } from './installed-dcos.ts'
 import { configYamlFile, expandedConfigFile } from './master-files.ts'
 import type { InstallerPackages } from './package-list.ts'
 import type { DcosSettings } from './parse-config-yaml.ts'
+import type { ScriptRunner } from './upgrade-script.ts'
 
 /** Prints the file `$2` of the package at the URL `$1`. */
 const readFromPackageScript = 'curl -fsSL --max-time 50 "$1" | tar -xJOf - "./$2"'
@@ -16,7 +16,7 @@ const readFromPackageScript = 'curl -fsSL --max-time 50 "$1" | tar -xJOf - "./$2
  * @throws OperationError
  */
 export async function fetchInstallerSettings(
-  host: Pick<Host, 'run'>,
+  host: ScriptRunner,
   { ids, repository }: InstallerPackages,
 ): Promise<DcosSettings> {
   const id = ids.find(each => each.startsWith('dcos-config--'))

@@ -35,7 +35,7 @@ export const hashPackageIds = (ids: readonly string[]): string =>
     .update(`${ids.toSorted().join('\n')}\n`)
     .digest('hex')
 
-interface ScriptRunner {
+export interface ScriptRunner {
   run(
     script: string,
     options: {

@@ -1,6 +1,7 @@
 // Says what a recovery at new addresses risks, and what the operator has to do for it. Pure.
 import { formatFullList, formatShortList } from '../../base/text/format-list.ts'
 import { masterListFile } from '../../cluster/dcos/master-files.ts'
+import { dcosUnits } from '../../cluster/dcos/units.ts'
 import { taskLossRisk } from '../../plan/facts/tasks.ts'
 import type { Risk } from '../restore/risks.ts'
 import { newMasterListRisk, oldMastersGoneRisk } from './acceptances.ts'
@@ -34,8 +35,7 @@ export function assessAddressChange(
       gone,
       {
         name: newMasterListRisk,
-        description:
-          "Every agent gets the new master_list. DC/OS' vendor does not support changing that list, and dcosctl's tests have only a simulated dcos-net.",
+        description: `Every agent gets the new master_list. DC/OS' vendor does not support changing that list, and dcosctl's tests have only a simulated ${dcosUnits.dns}.`,
       },
       ...(unreached.length > 0 ? [{ name: taskLossRisk, description: lost }] : []),
     ],
