@@ -24,10 +24,11 @@ import { getMesosLeaderClient } from '../cluster/discovery/mesos-leader.ts'
 import { getBackupCatalog } from '../cluster/discovery/newest-backup.ts'
 import { isPortOpenWithoutLogin } from '../cluster/discovery/open-port.ts'
 import { provesServiceDown } from '../cluster/discovery/outage.ts'
-import { sampleAgents } from '../cluster/discovery/sample-agents.ts'
+import { maxSampledAgents, sampleAgents } from '../cluster/discovery/sample-agents.ts'
 import { fetchZookeeperMntrCounters, fetchZookeeperState } from '../cluster/discovery/zookeeper-server.ts'
 import { measureMemberDiskAndClock } from '../cluster/ensemble/upkeep.ts'
 import { type ClusterCheck, clusterGateChecks } from '../cluster/gates/index.ts'
+import { compareOverlaySubnets } from '../cluster/gates/overlay-subnets.ts'
 import { findLockHolder } from '../cluster/lock/lock-holder.ts'
 import { readLockFromFirstServingMember } from '../cluster/lock/session.ts'
 import type { LockState } from '../cluster/lock/zookeeper/lock-state.ts'
@@ -97,6 +98,8 @@ export function createHealthCheckDataSource(
     zookeeper: onMasters(master => fetchZookeeperMntrCounters(ctx, master)),
     /** `/metrics/snapshot` of each master's Mesos. */
     mesos: onMasters(master => fetchMasterMetrics(createNodeServiceHttpClient(ctx, master, 'mesos'))),
+    /** How the agents' overlay subnets differ from the master's record. */
+    overlay: () => compareOverlaySubnets(ctx, maxSampledAgents),
     /** Flags of the leading Mesos master. */
     mesosFlags: memoize(async () => fetchMesosFlags(await leader())),
     /** A summary of the agents and frameworks, from the leading Mesos master. */

@@ -58,7 +58,11 @@ export async function runRecovery(
     const { backup } = manifest
     const checked = await checkBackupForRecovery(ctx, manifest, { identity, store, accepted: acceptable })
     const request = { identity, scriptUrl: flags['script-url'], damaged: checked.damaged, accepted: acceptable }
-    const planned = await planRecovery(ctx, manifest, { ...request, forApplications: toApplicationChoices(flags) })
+    const planned = await planRecovery(ctx, manifest, {
+      ...request,
+      replaced: edited?.replaced,
+      forApplications: toApplicationChoices(flags),
+    })
     if (!flags.plan) await retryAfterReleasingStaleLock(opened, () => refuseWhileLocked(opened))
     const plan = {
       ...planned,

@@ -1,6 +1,6 @@
 // Gives masters new addresses in the cluster file, and changes no other byte of it.
 import { constants } from 'node:fs'
-import { access, readFile, realpath, stat } from 'node:fs/promises'
+import { access, chown, readFile, realpath, stat } from 'node:fs/promises'
 import { isIPv4 } from 'node:net'
 import { dirname } from 'node:path'
 import { isScalar, parseDocument } from 'yaml'
@@ -13,6 +13,7 @@ import type { ClusterFile } from './schema.ts'
 
 export interface EditedClusterFile {
   readonly file: ClusterFile
+  readonly replaced: readonly string[]
   /** The sentence for the plan. */
   readonly note: string
   save(): Promise<void>
@@ -44,7 +45,7 @@ export async function changeMasterAddresses(
   const refuse = (error: unknown): never => {
     throw refusedError(
       `The new addresses can't be written to ${path}: ${errorMessage(error)}.`,
-      'write them into a copy of the cluster file yourself, and leave out --new-address',
+      'change the cluster file yourself, or a copy of it, and leave out --new-address',
     )
   }
   await findWritable().catch(refuse)
@@ -60,12 +61,21 @@ export async function changeMasterAddresses(
     throw usageError(
       `With --new-address, the cluster file is wrong: ${parsed.findings.map(each => `${each.path} ${each.says}`).join('; ')}.`,
     )
+  const replaced = changes.map(({ from }) => from)
+  const { masters, ...rest } = parsed.file
+  const words = JSON.stringify([rest, masters.map(({ host, jump }) => [host, jump])]).split(/[^\d.]/)
+  const left = replaced.find(address => words.includes(address))
+  if (left) refuse(new OperationError(`it has ${left} in another place too, such as \`host\` or \`jump\``))
   return {
     file: parsed.file,
+    replaced,
     note: `In ${path}, ${formatFullList(changes.map(({ name, from, to }) => `${name} moves from ${from} to ${to}`))}. Change any other copy of that file yourself.`,
     async save() {
       const target = await findWritable().catch(refuse)
-      await writeFileAtomically(target, text, (await stat(target)).mode & 0o777).catch(refuse)
+      const { mode, uid, gid } = await stat(target)
+      await writeFileAtomically(target, text, mode & 0o777).catch(refuse)
+      // Only root can give a file away, and only root needs to.
+      await chown(target, uid, gid).catch(() => {})
     },
   }
 }

@@ -3,8 +3,6 @@
 import { notMeasuredWarning } from '../../base/node-problem.ts'
 import { formatShortList } from '../../base/text/format-list.ts'
 import type { MesosAgentSummary, ResourceAmounts } from '../../clients/mesos/cluster-summary.ts'
-import { maxSampledAgents } from '../../cluster/discovery/sample-agents.ts'
-import { compareOverlaySubnets } from '../../cluster/gates/overlay-subnets.ts'
 import { evaluateRespondingNodes, findMesosLeaderMetrics } from '../answers.ts'
 import { type HealthCheck, suggestionsToRemedyFields } from '../health-check.ts'
 import { runLoginCheckHint } from '../host-checks.ts'
@@ -50,8 +48,8 @@ export const agentHealthChecks: readonly HealthCheck[] = [
     severity: 'error',
     why: 'After a restore, the master can give an agent another subnet than the one that it uses. Containers on two agents then get the same addresses.',
     source: 'https://github.com/dcos/dcos-mesos-modules/blob/master/overlay/master.cpp',
-    async ask({ ctx }) {
-      const { node, isComplete, ...verdict } = await compareOverlaySubnets(ctx, maxSampledAgents)
+    async ask({ overlay }) {
+      const { node, isComplete, ...verdict } = await overlay()
       if (node === undefined)
         return isComplete
           ? verdict

@@ -28,10 +28,12 @@ export async function requireNewCertificates(
   backedUp: readonly BackedUpMaster[],
   former: readonly string[],
 ): Promise<readonly NodeName[]> {
+  // A new machine may also have got the old address of another master.
+  const old = former.length > 0 ? [...former, ...ctx.file.masters.map(({ address }) => address)] : []
   const masters = await Promise.all(
     ctx.file.masters.map(async ({ name, address }) => {
       const paths = (backedUp.find(({ node }) => node === name)?.files ?? [])
-        .filter(({ bytes }) => former.some(old => hasCertificateFor(bytes, old)) && !hasCertificateFor(bytes, address))
+        .filter(({ bytes }) => old.some(each => hasCertificateFor(bytes, each)) && !hasCertificateFor(bytes, address))
         .map(({ path }) => `/${path}`)
       const options = { purpose: 'reading its certificates', args: paths, timeoutMs: 30_000 }
       const lines = paths.length > 0 ? (await runAsRootOnNode(ctx, name, readFilesScript, options)).split('\n') : []

@@ -134,6 +134,14 @@ export function chooseMasterFiles(
 ): RecoveryOptions['files'] {
   const keepsFiles = ({ clusterId, status, zookeeper }: SurveyedMaster) =>
     clusterId === facts.clusterId && status.version !== undefined && zookeeper !== undefined && !sources.goesBack
+  const renamed = facts.backedUpMasters.flatMap(({ node, files }) =>
+    files.length > 0 && !facts.masters.some(master => master.node === node) ? [node] : [],
+  )
+  if (renamed.length > 0)
+    throw refusedError(
+      `${facts.backup.name} has the own files of ${formatFullList(renamed)}, and the cluster file has no such master.`,
+      'give the masters their old names in the cluster file until they are recovered',
+    )
   const usesTls = facts.backedUpMasters.some(({ files }) =>
     files.some(({ path }) => `/${path}`.startsWith(`${exhibitorTlsFolder}/`)),
   )

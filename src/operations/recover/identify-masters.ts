@@ -63,7 +63,7 @@ export async function requireAllMasters(ctx: ClusterContext, accepted: readonly 
     throw newHostKeysError(
       changed,
       '--plan saves nothing; leave it out, and you are asked for them before you see the plan',
-      `or save each key first, for the addresses in the cluster file:  dcosctl node trust ${changed[0]}`,
+      `or write any new addresses into the cluster file, and save each key first:  dcosctl node trust ${changed[0]}`,
     )
   const [other] = failed.filter(
     ({ error }) => !(error instanceof EmptyMasterError || error instanceof OtherClusterIdError),

@@ -15,10 +15,12 @@ import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { etcdDataLocation, zookeeperDataLocation } from '../../cluster/dcos/service-data.ts'
 import { findMesosMasterDataLocation } from '../../cluster/discovery/mesos-data.ts'
 import { buildLogCopyScript } from '../../formats/replicated-log/hot-copy.ts'
+import { parseDataFileNames } from '../../formats/zookeeper/choose-files.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
 import type { ZookeeperDataFiles } from '../../formats/zookeeper/data-files.ts'
 import { zookeeperCopyScript } from '../../formats/zookeeper/hot-copy.ts'
 import { type InspectedZookeeperState, rebuildAndVerifyZookeeperTree } from '../../formats/zookeeper/inspect.ts'
+import { dcosctlZnodePath } from '../../formats/zookeeper/znode-path.ts'
 import type { ActionOf, RestoredDataKind } from '../../plan/actions.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { readStreamToBuffer } from '../../store/bytes.ts'
@@ -106,9 +108,24 @@ echo "saved in $saved"`
 
 export const saveMasterDataHandler: ActionHandler<'save-master-data'> = createNodeScriptHandler(buildSaveScript)
 
+/**
+ * Returns the state in a snapshot that an abandoned recovery has put in place, and on which no server has started. No log
+ * can prove it, but none is needed: dcosctl wrote it whole, with its own znode at the snapshot's zxid.
+ */
+async function readUnstartedTree(files: ZookeeperDataFiles): Promise<InspectedZookeeperState | undefined> {
+  const { snapshots, logs } = parseDataFileNames(files.names)
+  const zxid = snapshots.at(-1)?.zxid
+  if (logs.length > 0 || zxid === undefined || zxid % 2n ** 32n !== 0n) return undefined
+  const found = await rebuildAndVerifyZookeeperTree(files, { fuzzEnd: zxid })
+  if (found.claim !== 'exact') return undefined
+  for await (const batch of found.state.parentsFirst())
+    if (batch.some(([path, { czxid }]) => path === dcosctlZnodePath && czxid === zxid)) return found
+  return undefined
+}
+
 /** @throws OperationError unless the files give an exact state up to their last transaction */
 export async function readExactTree(files: ZookeeperDataFiles): Promise<InspectedZookeeperState> {
-  const found = await rebuildAndVerifyZookeeperTree(files)
+  const found = (await readUnstartedTree(files)) ?? (await rebuildAndVerifyZookeeperTree(files))
   if (found.claim === 'exact') return found
   throw new OperationError(
     found.claim === 'none' ? found.reason : `its files are damaged after ${formatHex(found.zxid)}`,

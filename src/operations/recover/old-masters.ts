@@ -35,14 +35,22 @@ async function readAddressesInBackup(
 }
 
 /**
- * Returns the addresses of the backup's masters that no master has now.
+ * Returns the addresses of the backup's masters, and those that were just replaced, that no master has now.
  * @throws DcosctlError REFUSED if the number of masters has changed, or a master still answers at such an address
  */
 export async function findFormerAddresses(
   ctx: ClusterContext,
   backup: Manifest,
   { masterList }: InstalledDcos,
-  { identity, lists }: { readonly identity: string | undefined; readonly lists: readonly MemberList[] },
+  {
+    identity,
+    lists,
+    replaced,
+  }: {
+    readonly replaced: readonly string[]
+    readonly identity: string | undefined
+    readonly lists: readonly MemberList[]
+  },
 ): Promise<readonly string[]> {
   const now = ctx.file.masters.map(({ address }) => address)
   const then = masterList ?? (await readAddressesInBackup(ctx, backup, identity))
@@ -52,7 +60,9 @@ export async function findFormerAddresses(
       `list ${formatCount(then.length, 'machine')} under \`masters\` in the cluster file`,
     )
   // The databases' lists come last, because they also keep masters that were replaced long ago.
-  const former = [...new Set(then ?? lists.flatMap(({ addresses }) => addresses))].filter(each => !now.includes(each))
+  const former = [...new Set([...(then ?? lists.flatMap(({ addresses }) => addresses)), ...replaced])].filter(
+    each => !now.includes(each),
+  )
   const answering = await listAnsweringMasters(ctx, former)
   if (answering.length > 0)
     throw refusedError(

@@ -39,6 +39,8 @@ import { type SurveyedMaster, surveyMasters } from './survey-masters.ts'
 
 export interface RecoveryRequest extends BackupAccess {
   readonly scriptUrl: string | undefined
+  /** The addresses that `--new-address` takes out of the cluster file. */
+  readonly replaced?: readonly string[] | undefined
   readonly forApplications?: ApplicationChoices
   /** `allowAcceptedMachines` must have been called with them. */
   readonly accepted: readonly AcceptedRisk[]
@@ -51,7 +53,7 @@ export interface RecoveryRequest extends BackupAccess {
 export async function planRecovery(
   ctx: ClusterContext,
   manifest: Manifest,
-  { scriptUrl, accepted, forApplications, ...access }: RecoveryRequest,
+  { scriptUrl, replaced = [], accepted, forApplications, ...access }: RecoveryRequest,
 ): Promise<DcosPlan> {
   const { cluster } = ctx.file
   await requireAllMasters(ctx, accepted)
@@ -73,7 +75,7 @@ export async function planRecovery(
     accepted,
   }
   const lists = backup.zookeeper.data.memberLists
-  const former = await findFormerAddresses(ctx, manifest, installation, { identity: access.identity, lists })
+  const former = await findFormerAddresses(ctx, manifest, installation, { identity: access.identity, lists, replaced })
   const hasStaticList = installation.masterList !== undefined
   const hasNewList = hasStaticList && former.length > 0
   const sources = chooseDataSources(facts)

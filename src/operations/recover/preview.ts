@@ -48,7 +48,7 @@ export function describeMasters(facts: RecoveryFacts, installs: readonly NodeNam
   return omitFalse(
     `${[...byState].map(([state, those]) => `${formatFullList(those.map(({ node }) => node))}: ${state}`).join('; ')}.`,
     listMastersOfOtherVersion(facts).length > 0 &&
-      `DC/OS documents no downgrade. This is a reinstallation of ${installation.version} with a restore. It was tested from 2.2.1 back to 2.1.1, with real ZooKeeper, Mesos and etcd, but a simulated installer, Marathon and CockroachDB.`,
+      `DC/OS documents no downgrade. This is a reinstallation of ${installation.version} with a restore. It was tested from 2.2.1 back to 2.1.1, with real ZooKeeper, Mesos, etcd and CockroachDB, but a simulated installer and Marathon.`,
     ...[...emptyMarathons].map(
       id =>
         `An empty Marathon has registered as framework ${id}. It is stopped, and the recovered Mesos does not know it.`,

@@ -54,6 +54,7 @@ const broken: Readonly<Record<string, Partial<Seen>>> = {
   'mesos-quorum': { flags: { quorum: '2' } },
   'masters-stay-up': metric({ 'master/uptime_secs': 12 }),
   'overlay-recovered': metric({ 'overlay/master/log/recovered': 0 }),
+  'overlay-subnets': { wrongOverlayOn: 'a2' },
   'frameworks-connected': { lostFrameworks: ['marathon'] },
   'agents-connected': metric({ 'master/slaves_unreachable': 1 }),
   'agent-attributes': { agents: [...healthy.agents, { ...agent('10.0.0.4', 1), attributes: [] }] },

@@ -13,6 +13,7 @@ import { assessed } from '../store/list-backups.ts'
 
 /** What a test says of the cluster: answers of real servers, shortened. */
 export interface Seen extends Omit<Answers, 'masterHosts'> {
+  readonly wrongOverlayOn?: string
   readonly mntr: Readonly<Record<string, string | number>>
   readonly metrics: Readonly<Record<string, number>>
   readonly flags: Readonly<Record<string, string>>
@@ -201,6 +202,13 @@ export function observed(seen: Seen): HealthCheckDataSource {
     memberHosts: async () => [],
     zookeeper: async () => ofEach(parseMntr(text.join(''))),
     mesos: async () => ofEach(metrics),
+    overlay: async () => ({
+      well: !seen.wrongOverlayOn,
+      saw: 'subnets',
+      wanted: 'its own',
+      isComplete: true,
+      ...(seen.wrongOverlayOn && { node: seen.wrongOverlayOn }),
+    }),
     mesosFlags: async () => flags,
     inBrief: async () => ({ agents, lostFrameworks }),
     rolesInUse: async () => seen.rolesInUse,

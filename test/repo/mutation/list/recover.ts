@@ -39,8 +39,8 @@ export const recoverMutations: readonly Mutation[] = [
     'new-address-risks',
     'New addresses need acceptances.',
     'plan-recovery.ts',
-    '    ...move.risks,\n',
-    '',
+    '...move.risks, ...losses, ...tasks.risks,',
+    '...losses, ...tasks.risks,',
     'plan',
   ),
   mutation(

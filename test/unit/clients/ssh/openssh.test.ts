@@ -260,7 +260,13 @@ describe('on the real sshd', unless(whyNoSshd), () => {
     const wire = Buffer.from(hostKey.public.split(' ')[1] ?? '', 'base64')
     const fingerprint = createHash('sha256').update(wire).digest('base64').replace(/=+$/, '')
     expect(refusal.message).toContain(`ssh-ed25519 SHA256:${fingerprint}`)
-    expect(refusal.offered).toEqual({ host: '127.0.0.1', port: plain.port, key: wire })
+    expect(refusal.offered).toEqual({
+      host: '127.0.0.1',
+      port: plain.port,
+      key: wire,
+      file: expect.stringMatching(/known_hosts$/),
+      oldIn: [],
+    })
     const line = `[127.0.0.1]:${plain.port} ${hostKey.public.split(' ').slice(0, 2).join(' ').trim()}`
     expect(refusal.next.at(-1)).toContain(`echo '${line}' >>${own.path}/known_hosts`)
     await strict.close()

@@ -90,6 +90,13 @@ ssh: {}\r
     expect(await refusal(change([value]))).toMatch(why)
   })
 
+  test('that has an old address in another place is left to the operator', async () => {
+    const withJump = (host: string) => change(['m1=10.0.5.1'], text.replace('ssh: {}', `ssh: { jump: core@${host} }`))
+
+    expect(await refusal(withJump('10.0.0.1'))).toContain('it has 10.0.0.1 in another place too')
+    expect(await refusal(withJump('10.0.0.10'))).toBe('no refusal')
+  })
+
   test('in UTF-16 is left to the operator', async () => {
     expect(await refusal(change(['m1=10.0.5.1'], Buffer.from(`\uFEFF${text}`, 'utf16le')))).toContain('not plain UTF-8')
   })
@@ -104,12 +111,17 @@ describe('the old masters', () => {
     vi.mocked(createClusterContext).mockReturnValue({ hosts: { host }, close() {} } as never)
     return ctx
   }
-  const find = (answers = {}, masterList = old) =>
-    findFormerAddresses(context(answers), manifestOf(), { masterList } as never, { identity: undefined, lists: [] })
+  const find = (answers = {}, masterList = old, replaced: string[] = []) =>
+    findFormerAddresses(context(answers), manifestOf(), { masterList } as never, {
+      identity: undefined,
+      lists: [],
+      replaced,
+    })
 
   test('are those in the backup that the cluster file lacks', async () => {
     expect(await find({}, ['127.0.7.1', '127.0.0.13', '127.0.0.11'])).toEqual(['127.0.7.1'])
     expect(await find({}, current)).toEqual([])
+    expect(await find({}, current, ['127.0.8.1'])).toEqual(['127.0.8.1'])
   })
 
   test.each([{ open: '127.0.7.2/5050' }, { logsIn: '127.0.7.2' }])('are refused if one answers: %o', async answers => {
@@ -157,6 +169,7 @@ describe('certificates', () => {
     expect(await refusal(ask())).toContain('m1 needs new ones')
     writeFileSync(join(folder, 'm1-tls-cert.pem'), issue(folder, 'new', '127.0.0.11'))
     expect(await ask()).toEqual(['m1'])
+    expect(await refusal(requireNewCertificates(ctx, [saved('m2', '127.0.0.11')] as never, old))).toContain('m2 needs')
   })
 })
 

@@ -457,3 +457,9 @@ test('one master at a new address is refused while the others work, with the way
     /can't move to a new address.*the old address.*--accept lose-newer-data/s,
   )
 })
+
+test('a master that was renamed in the cluster file is refused, since it would lack its own files', async () => {
+  expect(await refusal(plan(allEmpty, ['empty-machine'], { saved: ['m1', 'm2', 'ip-13'] }))).toMatch(
+    /own files of ip-13.*their old names/s,
+  )
+})
