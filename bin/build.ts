@@ -1,9 +1,10 @@
 // Builds what is installed: one folder with a chunk per command, so that a start loads only what it needs.
 // Usage: node bin/build.ts [FOLDER]     (dist)
 import { copyFileSync, cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import { Plugin as Commands } from '@oclif/core'
 import { type Plugin, type RolldownOutput, rolldown } from 'rolldown'
+import { readScript } from '../src/base/shell/script.ts'
 import { licencesOf } from './licences.ts'
 
 const root = resolve(import.meta.dirname, '..')
@@ -46,12 +47,27 @@ const lightHttp: Plugin = {
   load: id => (id === '\0http' ? "module.exports = process.getBuiltinModule('node:http')" : null),
 }
 
+/** Replaces each call of `readScript` with the script, since the bundle has no .sh files. */
+const embedScripts: Plugin = {
+  name: 'embed-scripts',
+  transform: {
+    filter: { id: /\/src\/(?!base\/shell\/)/, code: 'readScript(' },
+    handler(code, id) {
+      const embedded = code.replaceAll(/readScript\(\s*import\.meta,\s*'([^']+)',?\s*\)/g, (_, name: string) =>
+        JSON.stringify(readScript({ dirname: dirname(id) }, name)),
+      )
+      if (/\breadScript\(/.test(embedded)) throw new Error(`${id} calls readScript with a name that is no literal`)
+      return embedded
+    },
+  },
+}
+
 async function bundle(): Promise<RolldownOutput> {
   const build = await rolldown({
     cwd: root,
     input: entries(),
     platform: 'node',
-    plugins: [lightHttp],
+    plugins: [lightHttp, embedScripts],
     // A dynamic import still saves a checkout from loading the module.
     checks: { ineffectiveDynamicImport: false },
     resolve: { mainFields: ['module', 'main'] },

@@ -75,7 +75,7 @@ async function serveScript(channel: ServerChannel, node: FakeNode, command: stri
     const end = (header?.length ?? 0) + Number(length)
     return header && bytes.length >= end ? bytes.toString('utf8', header.length, end) : undefined
   })
-  const { exit = 0, stdout = '' } = await answerScript(node, parseScriptBody(body, token))
+  const { exit = 0, stdout = '' } = await answerScript(node, parseScriptBody(body))
   channel.write(`${stdout}\n${token} exit ${exit}\n`)
   channel.exit(0)
   channel.end()

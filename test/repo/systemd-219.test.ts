@@ -7,7 +7,7 @@ const root = join(import.meta.dirname, '../..')
 const facts = readFileSync(join(root, 'test/lab/profiles/systemd-219.env'), 'utf8')
 const known = (list: string) => new RegExp(`^${list}='([^']+)'`, 'm').exec(facts)?.[1]?.split(/\s+/) ?? []
 
-const calls = globSync(['src/**/*.ts', 'runbooks/*.ts'], { cwd: root }).flatMap(file =>
+const calls = globSync(['src/**/*.{ts,sh}', 'runbooks/*.ts'], { cwd: root }).flatMap(file =>
   [...readFileSync(join(root, file), 'utf8').matchAll(/\b(systemctl|systemd-run|journalctl) ([^|;&\n`]*)/g)].map(
     ([, program = '', words = '']) => ({ file, program, words }),
   ),
@@ -33,7 +33,7 @@ test('properties, but where the exit of systemctl is ignored', () => {
   )
 
   expect(unknown.toSorted()).toEqual([
-    'src/clients/ssh/step-scripts.ts InvocationID',
+    'src/clients/ssh/scripts/steps.sh InvocationID',
     'src/cluster/dcos/host-facts.ts NRestarts',
     'src/cluster/host/node-diagnostics.ts NRestarts',
   ])

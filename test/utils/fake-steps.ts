@@ -52,30 +52,28 @@ export class FakeSteps {
   onStart: ((step: FakeStep, unit: string) => void) | undefined
 
   /** Undefined for a script that has nothing to do with steps. */
-  answer(node: FakeNode, script: string, { args = [], stdin }: RunScriptOptions): string | undefined {
+  answer(node: FakeNode, script: string, { variables, stdin }: RunScriptOptions): string | undefined {
+    const { base = '', runFolder, folder = '', unit = '', offset } = (variables ?? {}) as Record<string, string>
     if (script === stepStateScript) {
-      const [folder = '', unit = '', base] = args
       return this.#sent(node, 'look', this.#look(folder) + (base && !this.#other(base, unit) ? 'other=none\n' : ''))
     }
     if (script === checkNodeCanRunStepsScript) {
       if (this.problem !== undefined) throw new ScriptFailedError(node.name, 4, this.problem, 'looking at a step')
-      return this.#look(args[1] ?? '')
+      return this.#look(folder)
     }
     if (script === removeStepScript) {
-      for (const folder of this.begun.keys()) if (folder.startsWith(`${args[1]}/`)) this.begun.delete(folder)
+      for (const each of this.begun.keys()) if (each.startsWith(`${runFolder}/`)) this.begun.delete(each)
       return ''
     }
-    if (script === findOtherRunningStepScript) return this.#other(args[0] ?? '', args[1] ?? '')
+    if (script === findOtherRunningStepScript) return this.#other(base, unit)
     if (script === startStepScript) {
       if (this.isDiskFull) throw new ScriptFailedError(node.name, 1, 'sh: 51: printf: printf: I/O error', 'starting')
-      const [base = '', , folder = '', unit = ''] = args
       const busy = this.begun.has(folder) ? '' : this.#other(base, unit)
       if (busy) return this.#sent(node, 'start', busy)
       const start = this.#start(folder, unit, Buffer.from(stdin ?? []).toString('utf8'))
       return this.#sent(node, 'start', `start=${start}\n${this.#look(folder)}`)
     }
-    if (script === followStepScript)
-      return this.#sent(node, 'follow', this.#follow(node, args[0] ?? '', Number(args[2])))
+    if (script === followStepScript) return this.#sent(node, 'follow', this.#follow(node, folder, Number(offset)))
     return undefined
   }
 

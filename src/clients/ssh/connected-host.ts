@@ -3,6 +3,7 @@
 import { basename, dirname } from 'node:path/posix'
 import { Duplex, PassThrough, type Readable } from 'node:stream'
 import { formatErrorForLog, logOperation, runAndLogOperation } from '../../base/debug-log.ts'
+import { readScript, withVariables } from '../../base/shell/script.ts'
 import { withWaitIndicator } from '../../base/text/waiting.ts'
 import type { ServiceResponse } from '../http/service.ts'
 import type { SshConnection } from './connection.ts'
@@ -24,21 +25,7 @@ const defaultMaxOutputBytes = 4 * 1024 * 1024
  */
 const putTimeoutMs = 60_000
 
-/**
- * Replaces the file atomically. Compares the size, because to `dd` a dropped connection looks like
- * the end of the file. `sync FILE` on EL7 (coreutils 8.22) syncs everything, which is fine too.
- */
-const putScript = `
-set -eu; umask 077
-temporary="$1/.$2.$$.dcosctl"
-trap 'rm -f "$temporary"' EXIT
-trap '' PIPE HUP
-dd of="$temporary" bs=65536 conv=fsync status=none
-size=$(wc -c <"$temporary")
-[ "$size" -eq "$4" ] || { echo "only $size of $4 bytes arrived" >&2; exit 1; }
-chmod "$3" "$temporary"
-mv -f "$temporary" "$1/$2"
-sync "$1"`
+const putScript = readScript(import.meta, 'scripts/put-file.sh')
 
 export class ConnectedHost implements Host {
   readonly name: string
@@ -96,7 +83,7 @@ export class ConnectedHost implements Host {
     const { purpose, as, args = [], signal, idleTimeoutMs } = options
     const invocation = {
       purpose,
-      script,
+      script: withVariables(script, options.variables),
       as,
       args,
       stdin,
@@ -160,15 +147,16 @@ export class ConnectedHost implements Host {
     bytes: Uint8Array,
     { as, mode }: { readonly as: RunAs; readonly mode: number },
   ): Promise<void> {
-    const args = [dirname(path), basename(path), mode.toString(8).padStart(4, '0'), String(bytes.length)]
-    await runScriptOrThrow(this, `writing ${path}`, putScript, { as, args, stdin: bytes, timeoutMs: putTimeoutMs })
+    const octal = mode.toString(8).padStart(4, '0')
+    const variables = { folder: dirname(path), name: basename(path), mode: octal, bytes: bytes.length }
+    await runScriptOrThrow(this, `writing ${path}`, putScript, { as, variables, stdin: bytes, timeoutMs: putTimeoutMs })
   }
 
   async #collect(script: string, options: RunScriptOptions): Promise<ScriptResult> {
     const { purpose, as, args = [], stdin, timeoutMs, signal, maxBytes = defaultMaxOutputBytes } = options
     const invocation = {
       purpose,
-      script,
+      script: withVariables(script, options.variables),
       as,
       args,
       stdin,

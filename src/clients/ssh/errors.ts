@@ -2,7 +2,6 @@
 
 import { DcosctlError, type ErrorDetails } from '../../base/errors.ts'
 import { joinLines } from '../../base/line-breaks.ts'
-import type { FailedProgram } from './failed-program.ts'
 import type { ScriptResult } from './host.ts'
 import type { RunningStep } from './step-state.ts'
 
@@ -120,9 +119,9 @@ export class TooMuchOutputError extends NodeError {}
 export class ScriptFailedError extends NodeError {
   readonly exit: number
   readonly stderr: string
-  constructor(node: string, exit: number, stderr: string, what: string, failedProgram?: FailedProgram) {
+  constructor(node: string, exit: number, stderr: string, what: string) {
     super(node, {
-      what: `${what} on ${node} ended with exit ${exit}${stderr.trim() ? `: ${formatOutputTail(stderr)}` : ''}${formatFailedProgram(stderr, failedProgram)}`,
+      what: `${what} on ${node} ended with exit ${exit}${stderr.trim() ? `: ${formatOutputTail(stderr)}` : ''}`,
       // dash prints "I/O error" when a disk is full.
       ...(/no space left on device|I\/O error/i.test(stderr) && {
         next: [`free space on the disk that is full:  dcosctl node exec ${node} -- df -h`],
@@ -170,15 +169,8 @@ export function formatOutputTail(text: string): string {
 }
 
 /** Returns the reason why a script failed, as a phrase to embed in a sentence. */
-export const formatScriptFailureReason = ({ exit, stderr, failedProgram }: Omit<ScriptResult, 'stdout'>): string =>
-  (formatOutputTail(stderr) || `exit ${exit}`) + formatFailedProgram(stderr, failedProgram)
-
-/** Names the program that failed last. Returns '' if the output already names it. */
-function formatFailedProgram(stderr: string, program: FailedProgram | undefined): string {
-  if (!program || formatOutputTail(stderr).includes(`${program.name}: `)) return ''
-  return ` (last failed program: ${program.name}, exit ${program.exit})`
-}
+export const formatScriptFailureReason = ({ exit, stderr }: Omit<ScriptResult, 'stdout'>): string =>
+  formatOutputTail(stderr) || `exit ${exit}`
 
 /** Formats the exit status for the debug log, without any of the script's output. */
-export const formatScriptExit = ({ exit, failedProgram }: Pick<ScriptResult, 'exit' | 'failedProgram'>): string =>
-  `exit ${exit}${formatFailedProgram('', failedProgram)}`
+export const formatScriptExit = ({ exit }: Pick<ScriptResult, 'exit'>): string => `exit ${exit}`

@@ -1,8 +1,8 @@
 // The interface of a node: run scripts, stream, connect, HTTP, and write files.
 
 import type { Duplex, Readable } from 'node:stream'
+import type { ScriptVariables } from '../../base/shell/script.ts'
 import type { ServiceResponse } from '../http/service.ts'
-import type { FailedProgram } from './failed-program.ts'
 import type { ServiceDataLocation } from './other-user.ts'
 
 /**
@@ -18,15 +18,14 @@ export interface ScriptResult {
   readonly exit: number
   readonly stdout: string
   readonly stderr: string
-  /** The last program that failed, if the script failed and the program is known. */
-  readonly failedProgram?: FailedProgram
 }
 
 export interface RunScriptOptions {
   /** A description for the debug log, such as `reading its version`. It must not contain secrets. */
   readonly purpose: string
   readonly as: RunAs
-  /** `$1`, `$2`, … of the script. They travel on stdin, so `ps` does not show them. */
+  readonly variables?: ScriptVariables
+  /** A list, which the script has in `"$@"`. */
   readonly args?: readonly string[]
   /** The script's stdin. Empty by default. */
   readonly stdin?: Uint8Array
@@ -44,6 +43,7 @@ export interface StreamScriptOptions {
   /** A description of the script for the debug log. It must not contain secrets. */
   readonly purpose: string
   readonly as: RunAs
+  readonly variables?: ScriptVariables
   readonly args?: readonly string[]
   readonly signal?: AbortSignal
   /** The stream fails with `NodeTimeoutError` if no byte arrives for this long while the reader wants more. */

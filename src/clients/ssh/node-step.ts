@@ -3,6 +3,7 @@ import { StringDecoder } from 'node:string_decoder'
 import { setTimeout as wait } from 'node:timers/promises'
 import { errorMessage } from '../../base/errors.ts'
 import { dcosctlDataDirOnNode } from '../../base/node-data-dir.ts'
+import type { ScriptVariables } from '../../base/shell/script.ts'
 import {
   AnotherStepRunningError,
   LoginRefusedError,
@@ -74,7 +75,7 @@ export type EndedStep = Exclude<NodeStepState, { state: 'running' }> & { readonl
 /** Returns the state of a step on the node. Changes nothing. */
 export async function getNodeStepState(host: Host, name: StepName): Promise<NodeStepState> {
   const { folder, unit } = getStepFoldersAndUnit(name)
-  return (await runStepScript(host, stepStateScript, [folder, unit], 'looking at a step')).step
+  return (await runStepScript(host, stepStateScript, { base: '', folder, unit }, 'looking at a step')).step
 }
 
 /** Returns the state of a step on the node and, if it is not running, any other step that is. Changes nothing. */
@@ -83,7 +84,7 @@ export async function getStepStateAndOtherRunningStep(
   name: StepName,
 ): Promise<{ readonly step: NodeStepState; readonly other?: RunningStep | undefined }> {
   const { base, folder, unit } = getStepFoldersAndUnit(name)
-  const { step, rest } = await runStepScript(host, stepStateScript, [folder, unit, base], 'looking at a step')
+  const { step, rest } = await runStepScript(host, stepStateScript, { base, folder, unit }, 'looking at a step')
   if (step.state === 'running' || rest === 'other=none\n') return { step }
   return { step, other: await findOtherRunningStep(host, name) }
 }
@@ -94,7 +95,7 @@ export async function getStepStateAndOtherRunningStep(
  */
 export async function assertNodeCanRunSteps(host: Host, place: Pick<StepName, 'base'> = {}): Promise<void> {
   const { base, folder, unit } = getStepFoldersAndUnit({ ...place, run: 'probe', part: 'probe' })
-  await runStepScript(host, checkNodeCanRunStepsScript, [base, folder, unit], 'looking at a step')
+  await runStepScript(host, checkNodeCanRunStepsScript, { base, folder, unit }, 'looking at a step')
 }
 
 /** Removes the unit of a run's only step, and all that the run has left on the node. */
@@ -102,7 +103,7 @@ export async function removeNodeStep(host: Host, name: StepName): Promise<void> 
   const { base, runFolder, unit } = getStepFoldersAndUnit(name)
   await runScriptOrThrow(host, `removing ${name.part}`, removeStepScript, {
     as: 'root',
-    args: [base, runFolder, unit],
+    variables: { base, runFolder, unit },
     timeoutMs: requestTimeoutMs,
   })
 }
@@ -113,7 +114,7 @@ async function findOtherRunningStep(host: Host, name: StepName): Promise<Running
   return await runAndParse(
     host,
     findOtherRunningStepScript,
-    [base, unit],
+    { base, unit },
     'asking for a step at work',
     parseRunningStep,
   )
@@ -124,7 +125,7 @@ export const findRunningStep = (host: Host): Promise<RunningStep | undefined> =>
   runAndParse(
     host,
     findOtherRunningStepScript,
-    [dcosctlDataDirOnNode, ''],
+    { base: dcosctlDataDirOnNode, unit: '' },
     'asking for a step at work',
     parseRunningStep,
   )
@@ -141,27 +142,28 @@ export async function startNodeStep(
   const { base, runFolder, folder, unit } = getStepFoldersAndUnit(order)
   if (!Number.isSafeInteger(order.token) || order.token < 0) throw new RangeError(`${order.token} is no fencing token`)
   const script = Buffer.from(`${order.script}\n`)
-  const args = [
+  const { token, run } = order
+  const variables = {
     base,
     runFolder,
     folder,
     unit,
-    String(order.token),
-    order.run,
-    String(script.length),
-    stepSystemdWrapperScript,
-  ]
+    token,
+    run,
+    bytes: script.length,
+    unitScript: stepSystemdWrapperScript,
+  }
   const { fenced, busy, start, step } = await runStepScript(
     host,
     startStepScript,
-    args,
+    variables,
     `starting ${order.part}`,
     script,
   )
   if (fenced !== undefined) {
-    const [token, run] = fenced.split(' ')
+    const [laterToken, laterRun] = fenced.split(' ')
     throw new StaleFencingTokenError(host.name, {
-      what: `${host.name} obeys run ${run}, whose token ${token} is higher than our ${order.token}`,
+      what: `${host.name} obeys run ${laterRun}, whose token ${laterToken} is higher than our ${token}`,
       state: `${order.part} was not started.`,
       next: [
         'see who holds the lock:  dcosctl status',
@@ -195,11 +197,11 @@ export async function followNodeStep(
   for (;;) {
     try {
       const host = await reach()
-      const args = [folder, unit, String(offset), String(maxPolls)]
+      const variables = { folder, unit, offset, polls: maxPolls }
       const { step, rest } = await runStepScript(
         host,
         followStepScript,
-        args,
+        variables,
         `following ${name.part}`,
         undefined,
         signal,
@@ -237,23 +239,23 @@ function isTransient(error: unknown): boolean {
 const runStepScript = (
   host: Host,
   script: string,
-  args: readonly string[],
+  variables: ScriptVariables,
   what: string,
   stdin?: Uint8Array,
   signal?: AbortSignal,
-): Promise<StepScriptOutput> => runAndParse(host, script, args, what, parseStepScriptOutput, stdin, signal)
+): Promise<StepScriptOutput> => runAndParse(host, script, variables, what, parseStepScriptOutput, stdin, signal)
 
 async function runAndParse<T>(
   host: Host,
   script: string,
-  args: readonly string[],
+  variables: ScriptVariables,
   what: string,
   read: (printed: string) => T,
   stdin?: Uint8Array,
   signal?: AbortSignal,
 ): Promise<T> {
   const limits = { timeoutMs: requestTimeoutMs, ...(signal ? { signal } : {}), ...(stdin ? { stdin } : {}) }
-  const printed = await runScriptOrThrow(host, what, script, { as: 'root', args, ...limits })
+  const printed = await runScriptOrThrow(host, what, script, { as: 'root', variables, ...limits })
   try {
     return read(printed)
   } catch (cause) {

@@ -12,7 +12,7 @@ export async function runScriptOrThrow(
   script: string,
   options: Omit<RunScriptOptions, 'purpose'>,
 ): Promise<string> {
-  const { exit, stdout, stderr, failedProgram } = await host.run(script, { ...options, purpose: doing })
+  const { exit, stdout, stderr } = await host.run(script, { ...options, purpose: doing })
   if (exit === 0) return stdout
-  throw new ScriptFailedError(host.name, exit, stderr, doing, failedProgram)
+  throw new ScriptFailedError(host.name, exit, stderr, doing)
 }

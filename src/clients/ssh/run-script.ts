@@ -4,11 +4,6 @@ import { Readable } from 'node:stream'
 import type { SshConnection, SshWaitOptions } from './connection.ts'
 import { type ExtendableDeadline, minBytesToExtendDeadline, startExtendableDeadline } from './deadline.ts'
 import { formatOutputTail, type NodeError, NodeProtocolError, NoShellError, ScriptFailedError } from './errors.ts'
-import {
-  extractFailedProgramFromStderr,
-  type FailedProgram,
-  instrumentScriptToNameFailedProgram,
-} from './failed-program.ts'
 import { buildScriptPayload, createScriptOutputParser, hasSudoPromptedTwice } from './framing.ts'
 import type { RunAs, ScriptResult } from './host.ts'
 import { wrapScriptAsUser } from './other-user.ts'
@@ -63,7 +58,6 @@ export async function startRemoteScript(
   const err = createScriptOutputParser(token, false)
   let noise = Buffer.alloc(0)
   let stderr: Buffer = Buffer.alloc(0)
-  let lastFailed: FailedProgram | undefined
   let over = false
   let idle: ExtendableDeadline | undefined
   let sent = (_bytes: number): void => {}
@@ -114,11 +108,9 @@ export async function startRemoteScript(
       stdout.destroy(error)
       return
     }
-    const failedProgram =
-      exit !== 0 && lastFailed ? { name: lastFailed.name, exit: lastFailed.exit || exit } : undefined
-    ended.resolve({ exit, stderr: stderr.toString(), ...(failedProgram && { failedProgram }) })
+    ended.resolve({ exit, stderr: stderr.toString() })
     if (request.strict && exit !== 0)
-      stdout.destroy(new ScriptFailedError(connection.node, exit, stderr.toString(), request.purpose, failedProgram))
+      stdout.destroy(new ScriptFailedError(connection.node, exit, stderr.toString(), request.purpose))
     else stdout.push(null)
   }
   const forget = connection.onDrop(finish)
@@ -127,8 +119,7 @@ export async function startRemoteScript(
     const begun = out.begun
     const bytes = out.take(chunk)
     if (!begun && out.begun) {
-      const reporting = instrumentScriptToNameFailedProgram(request.script, token)
-      const script = typeof request.as === 'string' ? reporting : wrapScriptAsUser(request.as, reporting)
+      const script = typeof request.as === 'string' ? request.script : wrapScriptAsUser(request.as, request.script)
       if (stdin instanceof Readable) {
         channel.write(buildScriptPayload(token, `trap 'kill -9 $$' EXIT\n(\n${script}\n)`, request.args))
         stdin.pipe(channel)
@@ -147,9 +138,7 @@ export async function startRemoteScript(
   })
   channel.stderr.on('data', (chunk: Buffer) => {
     if (!err.begun) noise = Buffer.concat([noise, chunk]).subarray(-maxStderrBytes)
-    const { rest, last } = extractFailedProgramFromStderr(Buffer.concat([stderr, err.take(chunk)]), token)
-    stderr = rest.subarray(-maxStderrBytes)
-    lastFailed = last ?? lastFailed
+    stderr = Buffer.concat([stderr, err.take(chunk)]).subarray(-maxStderrBytes)
     // Close stdin, or sudo would wait for another password.
     if (!err.begun && hasSudoPromptedTwice(noise.toString())) channel.end()
   })

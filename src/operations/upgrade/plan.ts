@@ -51,7 +51,7 @@ export async function planUpgrade(ctx: ClusterContext, flags: UpgradeFlags, by: 
   const url = getScriptUrl(ctx, flags)
   const facts = await discoverClusterWithAgents(ctx)
   const store = await ctx.store()
-  const script = await readScript(ctx, facts.masters[0]?.name ?? '', url, flags.to)
+  const script = await fetchUpgradeScript(ctx, facts.masters[0]?.name ?? '', url, flags.to)
   const accepted = checkScript(facts, script, flags, by)
   const isUpgraded = (version: string | undefined): boolean => version === script.to && script.from !== script.to
   const stopped = facts.agents.filter(({ version }) => !isUpgraded(version))
@@ -96,7 +96,7 @@ export async function planUpgradeRehearsal(ctx: ClusterContext, flags: UpgradeFl
   const [agents, store, script] = await Promise.all([
     discoverAgents(ctx),
     ctx.store(),
-    queryNodesUntilOneAnswers(masters, node => readScript(ctx, node, url, flags.to)).catch((error: unknown) => {
+    queryNodesUntilOneAnswers(masters, node => fetchUpgradeScript(ctx, node, url, flags.to)).catch((error: unknown) => {
       throw error instanceof AggregateError ? error.errors[0] : error
     }),
   ])
@@ -130,7 +130,7 @@ function getScriptUrl({ file }: ClusterContext, flags: UpgradeFlags): string {
 }
 
 /** Downloads the upgrade script and reads its versions. `to` is the version that the operator expects, if any. */
-async function readScript(
+async function fetchUpgradeScript(
   ctx: ClusterContext,
   node: string,
   url: string,

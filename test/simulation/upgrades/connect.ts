@@ -1,7 +1,7 @@
 // Opens the simulated cluster for one command of dcosctl. Every question takes time, and its answer may be lost.
 import { refusedError } from '../../../src/base/errors.ts'
 import { NodeUnreachableError, SshConnectionLostError } from '../../../src/clients/ssh/errors.ts'
-import type { Host } from '../../../src/clients/ssh/host.ts'
+import type { Host, RunScriptOptions } from '../../../src/clients/ssh/host.ts'
 import { followStepScript } from '../../../src/clients/ssh/step-scripts.ts'
 import type { ClusterContext, ClusterNode } from '../../../src/cluster/context/cluster-context.ts'
 import { startDcosServicesCommand } from '../../../src/cluster/dcos/interrupted-swap.ts'
@@ -50,8 +50,11 @@ function hostOf(simulation: Simulation, machine: Machine, name: string): Host {
     throw new NodeUnreachableError(name, { what: `${name} can't be reached: no answer` })
   }
 
-  async function waitForNews([folder = '', , offset]: readonly string[], signal?: AbortSignal): Promise<void> {
-    const step = steps.begun.get(folder)
+  async function waitForNews(
+    { folder = '', offset }: NonNullable<RunScriptOptions['variables']>,
+    signal?: AbortSignal,
+  ): Promise<void> {
+    const step = steps.begun.get(String(folder))
     if (step?.state === 'running' && step.output.length <= Number(offset))
       await sleep(followSeconds * 1000, undefined, { signal })
   }
@@ -62,7 +65,7 @@ function hostOf(simulation: Simulation, machine: Machine, name: string): Host {
     connect: (...args) => send(() => host.connect(...args)),
     http: request => send(() => host.http(request)),
     async run(script, options) {
-      if (script === followStepScript) await waitForNews(options.args ?? [], options.signal)
+      if (script === followStepScript) await waitForNews(options.variables ?? {}, options.signal)
       const result = await send(async () => {
         if (script === startDcosServicesCommand) machine.startServices()
         return host.run(script, options)

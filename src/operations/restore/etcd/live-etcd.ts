@@ -10,7 +10,13 @@ const maxAnswerBytes = 64 * 1024 * 1024
 
 async function runEtcdctl(ctx: ClusterContext, node: NodeName, ...args: readonly string[]): Promise<string> {
   const host = await ctx.hosts.host(node)
-  const options = { as: 'root', args: [host.address, ...args], timeoutMs: 30_000, maxBytes: maxAnswerBytes } as const
+  const options = {
+    as: 'root',
+    variables: { address: host.address },
+    args,
+    timeoutMs: 30_000,
+    maxBytes: maxAnswerBytes,
+  } as const
   return runScriptOrThrow(host, 'asking etcd', etcdctlScript, options)
 }
 

@@ -71,7 +71,7 @@ export async function runSwapScript(
   const target = await targetArgs(ctx, node, what, run)
   const settle = `set -- ${target.map(shellQuote).join(' ')}\n${ensureAllOldOrNewDataScript}`
   const args = [...target, String(token), run, settle, ...more]
-  const { exit, stdout, stderr, failedProgram } = await host.run(script, {
+  const { exit, stdout, stderr } = await host.run(script, {
     purpose: 'restoring its data',
     as: 'root',
     args,
@@ -80,7 +80,7 @@ export async function runSwapScript(
   if (exit === 0) return stdout
   if (stderr.includes(laterRunTookOverMessage))
     throw new StaleFencingTokenError(node, { what: `${node}: ${formatOutputTail(stderr)}` })
-  throw new ScriptFailedError(node, exit, stderr, 'restoring its data', failedProgram)
+  throw new ScriptFailedError(node, exit, stderr, 'restoring its data')
 }
 
 /**

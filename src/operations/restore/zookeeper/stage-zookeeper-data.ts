@@ -96,14 +96,14 @@ async function readHighestEpoch(ctx: ClusterContext, node: NodeName): Promise<bi
   const host = await ctx.hosts.host(node)
   const server = getZookeeperServerSettings(ctx, node)
   const args = [`${server.dataDir}/version-2`, `${server.dataLogDir}/version-2`]
-  const { exit, stdout, stderr, failedProgram } = await host.run(readHighestEpochScript, {
+  const { exit, stdout, stderr } = await host.run(readHighestEpochScript, {
     purpose: 'reading its epochs',
     as: server,
     args,
     timeoutMs: 30_000,
   })
   if (exit !== 0 || !/^\d+\n$/.test(stdout))
-    throw new ScriptFailedError(node, exit, stderr || stdout, 'reading its epochs', failedProgram)
+    throw new ScriptFailedError(node, exit, stderr || stdout, 'reading its epochs')
   const epoch = BigInt(stdout.trim())
   if (epoch < maxEpoch) return epoch
   throw new OperationError(`ZooKeeper's files of ${node} are named after epoch ${epoch}, which no ensemble reaches`)

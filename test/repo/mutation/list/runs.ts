@@ -185,7 +185,7 @@ export const runMutations: readonly Mutation[] = [
   {
     name: 'node/started-once',
     rule: 'A step on a node is never started twice.',
-    file: 'src/clients/ssh/step-scripts.ts',
+    file: 'src/clients/ssh/scripts/start-step.sh',
     find: 'if [ $begun = yes ] || [ -f "$folder/started" ] || [ -f "$folder/exit" ]; then',
     replace: 'if false; then',
     tests: ['test/unit/clients/ssh/node-step.test.ts'],

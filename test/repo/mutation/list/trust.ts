@@ -62,7 +62,7 @@ export const trustMutations: readonly Mutation[] = [
   {
     name: 'root/own-folder',
     rule: 'Root keeps nothing in a folder that others can write to.',
-    file: 'src/clients/ssh/other-user.ts',
+    file: 'src/base/shell/root-only.sh',
     find: 'theirs=$(foreign "$1")',
     replace: 'theirs=',
     tests: ['test/unit/clients/ssh/other-user.test.ts'],
@@ -70,7 +70,7 @@ export const trustMutations: readonly Mutation[] = [
   {
     name: 'root/as-service-user',
     rule: "A service's files are read and written as the user that runs it.",
-    file: 'src/clients/ssh/other-user.ts',
+    file: 'src/clients/ssh/scripts/as-other-user.sh',
     find: 'exec $as /bin/sh',
     replace: 'exec /bin/sh',
     tests: ['test/unit/clients/ssh/other-user.test.ts'],
@@ -284,7 +284,7 @@ export const trustMutations: readonly Mutation[] = [
   {
     name: 'root/service-of-root',
     rule: 'Root works for a service of root only where nobody else can write.',
-    file: 'src/clients/ssh/other-user.ts',
+    file: 'src/base/shell/switch-user.sh',
     find: 'theirs=$(foreign "$2" "$2"/*/',
     replace: 'theirs=$(true "$2" "$2"/*/',
     tests: ['test/unit/clients/ssh/other-user.test.ts'],
@@ -293,7 +293,7 @@ export const trustMutations: readonly Mutation[] = [
   {
     name: 'root/private-folder',
     rule: "Only root can read dcosctl's folder on a node.",
-    file: 'src/clients/ssh/other-user.ts',
+    file: 'src/base/shell/root-only.sh',
     find: 'chmod go-rwx "$1"',
     replace: '',
     tests: ['test/unit/clients/ssh/other-user.test.ts'],

@@ -1,10 +1,12 @@
 // Masters that are folders of this machine, each with a loopback address of its own. Scripts run there for real; systemd is simulated.
+
 import { execFileSync, spawn } from 'node:child_process'
 import { randomInt } from 'node:crypto'
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { userInfo } from 'node:os'
 import { dirname, join } from 'node:path'
 import { Readable } from 'node:stream'
+import { withVariables } from '../../../../../src/base/shell/script.ts'
 import { ScriptFailedError } from '../../../../../src/clients/ssh/errors.ts'
 import type { Host, RunScriptOptions, ScriptResult } from '../../../../../src/clients/ssh/host.ts'
 import { wrapScriptAsUser } from '../../../../../src/clients/ssh/other-user.ts'
@@ -113,10 +115,14 @@ function makeMaster(root: string, address: string, fake: Host): { master: Folder
     mkdirSync(dirname(path(inside)), { recursive: true })
     writeFileSync(path(inside), text)
   }
-  async function run(script: string, { as, args = [], stdin, purpose }: Omit<RunScriptOptions, 'timeoutMs'>) {
+  async function run(text: string, { as, variables, args = [], stdin, purpose }: Omit<RunScriptOptions, 'timeoutMs'>) {
     // Uploads are data. Whatever else arrives on stdin is a script, whose announced length changes with its paths.
     const input = stdin && !/^writing|drill/.test(purpose) ? Buffer.from(within(Buffer.from(stdin).toString())) : stdin
     const words = args.map(word => (word === String(stdin?.length) ? String(input?.length) : within(word)))
+    const script = withVariables(text, {
+      ...variables,
+      ...(variables?.bytes !== undefined && input && { bytes: input.length }),
+    })
     const whole = within(typeof as === 'string' ? script : wrapScriptAsUser(as, script))
     const result = await runShell(whole, words, `${path('/usr/local/sbin')}:${process.env.PATH}`, input)
     return { ...result, stderr: result.stderr.replaceAll(root, '') }

@@ -1,0 +1,27 @@
+// Reads shell scripts from their files, and gives them their variables. README.md beside this file has the rules.
+import { readFileSync } from 'node:fs'
+import { dirname, resolve } from 'node:path'
+import { shellQuote } from '../text/shell-quote.ts'
+
+export type ScriptVariables = Readonly<Record<string, string | number>>
+
+/**
+ * Returns the script with its libraries in place of the lines that include them, each only once. The build replaces
+ * every call with its result, so both arguments must be written as in `readScript(import.meta, 'name.sh')`.
+ */
+export function readScript(module: Pick<ImportMeta, 'dirname'>, name: string): string {
+  const included = new Set<string>()
+  const read = (path: string): string => {
+    if (included.has(path)) return ''
+    included.add(path)
+    const text = readFileSync(path, 'utf8')
+    return text.replaceAll(/^\. (\.\.?\/\S+\.sh)\n/gm, (_, library: string) => read(resolve(dirname(path), library)))
+  }
+  return read(resolve(module.dirname, name))
+}
+
+/** Returns the script with an assignment for each variable before it. */
+export const withVariables = (script: string, variables: ScriptVariables = {}): string =>
+  Object.entries(variables)
+    .map(([name, value]) => `${name}=${shellQuote(String(value))}\n`)
+    .join('') + script
