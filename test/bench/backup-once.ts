@@ -31,7 +31,7 @@ try {
   const stdout = await host.stream(zookeeperCopyScript, {
     purpose: 'a test',
     as: 'root',
-    args: [node.files],
+    variables: { root: node.files },
     idleTimeoutMs: 60_000,
   })
   const { plain, result } = decodeWhileCopying(stdout, copy => decodeZookeeperArchive(copy, { fuzzEnd: 0n }))

@@ -115,7 +115,7 @@ const pureText = ['src/base/text/format-list.ts', 'src/base/text/format-time.ts'
 
 /** Modules that work without the rest: what each may import beside itself. */
 const apart: readonly (readonly [folder: string, may: readonly string[]])[] = [
-  ['src/formats/', ['node:', 'zod', 'tar-stream', 'croner', 'yaml']],
+  ['src/formats/', ['src/base/shell/', 'node:', 'zod', 'tar-stream', 'croner', 'yaml']],
   ['src/plan/', ['zod', 'src/base/line-breaks.ts', ...pureText]],
   ['runbooks/', ['src/plan/', ...pureText]],
   ['src/engine/', ['src/plan/', 'src/base/errors.ts', 'node:', 'zod']],

@@ -5,15 +5,8 @@ import { pipeline, Readable } from 'node:stream'
 import { createGunzip } from 'node:zlib'
 import { OperationError } from '../../base/errors.ts'
 import { dcosctlDataDirOnNode } from '../../base/node-data-dir.ts'
-import { rootOnlyFolderShellFunctions } from '../../clients/ssh/other-user.ts'
-import {
-  etcdBackupCommand,
-  etcdHostName,
-  etcdV2ShellFunction,
-  resolveEtcdHostCommand,
-  runWithTimeoutShellFunctions,
-  timeoutExitCode,
-} from '../../cluster/dcos/programs.ts'
+import { readScript } from '../../base/shell/script.ts'
+import { dcosShell, etcdBackupCommand, etcdHostName } from '../../cluster/dcos/programs.ts'
 import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
 import { type EtcdV2Key, parseEtcdV2Keys } from '../../formats/etcd/v2-keys.ts'
 import { readTarEntries } from '../../formats/tar.ts'
@@ -22,61 +15,29 @@ import type { ObjectContentOfKind } from '../../store/content.ts'
 import { decodeWhileCopying } from './decode-while-copying.ts'
 import { exportIdleTimeoutMs, exportTimeoutSeconds, type ObjectSourceOpener } from './object-source.ts'
 
-/**
- * If etcd's host name does not resolve, the export still gets this short time limit, because dcos-net may be
- * restarting.
- */
-const unresolvedTimeoutSeconds = 10
-
 /** The keys of etcd's v2 API, which a snapshot lacks. They are added to DC/OS' archive if there are any. */
 const v2KeysName = 'etcd_v2_keys.json'
 const maxV2KeysBytes = 64 * 1024 * 1024
 
-/**
- * Exports etcd to a file and streams it to stdout. dcos/dcos packages/etcd/extra/etcdctl/dcos_etcdctl.py writes a file
- * that must not exist yet. It is unlinked once open, so a lost connection leaves nothing on the node. A timer cleans up
- * if the script is killed before that. The program's temporary copy goes into the same folder. `$1` is the master's address.
- */
-const script = `set -u
-umask 077
-${rootOnlyFolderShellFunctions}${runWithTimeoutShellFunctions}${etcdV2ShellFunction}
-rootsFolder ${dcosctlDataDirOnNode}
-staging=$(mktemp -d ${dcosctlDataDirOnNode}/etcd.XXXXXX) || exit 2
-timer=dcosctl-\${staging##*/}
-cleanUp() { stopLimited; rm -rf "$staging"; runLimited 10 systemctl stop "$timer.timer" >/dev/null 2>&1; }
-trap cleanUp EXIT
-trap 'exit 143' HUP INT PIPE TERM
-runLimited 10 systemd-run --on-active=3600 --unit="$timer" /bin/rm -rf "$staging" >/dev/null 2>&1
-
-seconds=${exportTimeoutSeconds} advice='see why:  ${buildNodeLogsCommand('etcd')}'
-runLimited 5 ${resolveEtcdHostCommand} >/dev/null 2>&1
-case $? in 2 | ${timeoutExitCode})
-  seconds=${unresolvedTimeoutSeconds} advice="${etcdHostName} does not resolve, see why:  ${buildNodeLogsCommand('dns')}" ;;
-esac
-export TMPDIR="$staging"
-runLimited "$seconds" ${etcdBackupCommand} "$staging/etcd.tar.gz" >&2
-case $? in
-  0) ;;
-  ${timeoutExitCode}) echo "the export did not finish within $seconds s; $advice" >&2; exit ${timeoutExitCode} ;;
-  *) exit 3 ;;
-esac
-v2=$staging/${v2KeysName}
-if etcdV2 "$1" '/?recursive=true&quorum=true' --fail >"$v2" 2>/dev/null && grep -q '"value"' "$v2" &&
-  [ "$(wc -c <"$v2")" -le ${maxV2KeysBytes} ]; then
-  (cd "$staging" && gzip -d etcd.tar.gz && tar -rf etcd.tar ${v2KeysName} && gzip -1 etcd.tar) || exit 3
-fi
-exec 3<"$staging/etcd.tar.gz" || exit 3
-trap - EXIT
-cleanUp
-cat <&3
-`
+const script = readScript(import.meta, 'scripts/export-etcd.sh')
 
 export const openEtcdSource: ObjectSourceOpener = async (ctx, { from }, signal) => {
   const host = await ctx.hosts.host(from)
   const stdout = await host.stream(script, {
     purpose: 'backing up etcd',
     as: 'root',
-    args: [host.address],
+    variables: {
+      v2KeysName,
+      maxV2KeysBytes,
+      address: host.address,
+      base: dcosctlDataDirOnNode,
+      dcosShell,
+      exportCommand: etcdBackupCommand,
+      etcdHost: etcdHostName,
+      timeoutSeconds: exportTimeoutSeconds,
+      etcdLogsCommand: buildNodeLogsCommand('etcd'),
+      dnsLogsCommand: buildNodeLogsCommand('dns'),
+    },
     idleTimeoutMs: exportIdleTimeoutMs,
     signal,
   })

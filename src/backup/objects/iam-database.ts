@@ -2,24 +2,14 @@
 
 import type { Readable } from 'node:stream'
 import { OperationError } from '../../base/errors.ts'
+import { readScript } from '../../base/shell/script.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { iamBackupCommand, runWithTimeoutShellFunctions, timeoutExitCode } from '../../cluster/dcos/programs.ts'
+import { iamBackupCommand } from '../../cluster/dcos/programs.ts'
 import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
 import { decodeWhileCopying } from './decode-while-copying.ts'
 import { exportIdleTimeoutMs, exportTimeoutSeconds, type ObjectSourceOpener } from './object-source.ts'
 
-/**
- * Dumps the IAM database to stdout. The dump is buffered in memory, so that a slow connection does not count against
- * the time limit. The appended dot preserves its last line break.
- */
-const script = `${runWithTimeoutShellFunctions}
-dump=$(runLimited ${exportTimeoutSeconds} ${iamBackupCommand} && echo .)
-code=$?
-[ "$code" -ne ${timeoutExitCode} ] ||
-  echo 'the dump did not finish within ${exportTimeoutSeconds} s; see why:  ${buildNodeLogsCommand('iamDatabase')}' >&2
-[ "$code" -eq 0 ] || exit "$code"
-printf %s "\${dump%.}"
-`
+const script = readScript(import.meta, 'scripts/dump-iam.sh')
 
 /** Streams a dump of the IAM database through a master. */
 export async function openIamDump(ctx: ClusterContext, node: string, signal?: AbortSignal): Promise<Readable> {
@@ -27,6 +17,11 @@ export async function openIamDump(ctx: ClusterContext, node: string, signal?: Ab
   return host.stream(script, {
     purpose: 'dumping the IAM database',
     as: 'root',
+    variables: {
+      dumpCommand: iamBackupCommand,
+      timeoutSeconds: exportTimeoutSeconds,
+      logsCommand: buildNodeLogsCommand('iamDatabase'),
+    },
     idleTimeoutMs: exportIdleTimeoutMs,
     ...(signal && { signal }),
   })

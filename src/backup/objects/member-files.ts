@@ -1,5 +1,7 @@
 // Backs up the files needed to rebuild a member of an ensemble: settings, myid and systemd unit.
+
 import { dirname } from 'node:path/posix'
+import { readScript } from '../../base/shell/script.ts'
 import { getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
 import { inspectMemberHost } from '../../cluster/discovery/ensemble.ts'
 import { decodeWhileCopying } from './decode-while-copying.ts'
@@ -9,26 +11,12 @@ import { type ObjectSourceOpener, streamIdleTimeoutMs } from './object-source.ts
 /** The files next to zoo.cfg that zkEnv.sh, Debian's init script and the loggers read. */
 const extraConfigFiles = ['java.env', 'zookeeper-env.sh', 'environment', 'log4j.properties', 'logback.xml']
 
-/**
- * Packs the files of the unit `$1`, and those named by the other arguments. Missing files are skipped. tar exits with 1
- * if a file changed while it was read.
- */
-const script = `set -uf
-unit=$1
-shift
-[ -z "$unit" ] || set -- "$@" /etc/default/\${unit%.service} /etc/sysconfig/\${unit%.service} \\
-  $(for key in FragmentPath DropInPaths; do systemctl show -p $key "$unit" 2>/dev/null | cut -d = -f 2-; done)
-for file; do
-  shift
-  if [ -f "$file" ] && [ -r "$file" ]; then set -- "$@" ".$file"; fi
-done
-tar -C / -h --hard-dereference -cf - "$@" || [ $? -eq 1 ]`
+const script = readScript(import.meta, 'scripts/pack-member-files.sh')
 
 export const openMemberConfigFilesSource: ObjectSourceOpener = async (ctx, { from }, signal) => {
   const { unit = '', runAs: user } = getEnsembleMember(ctx, from)
   const { config, dynamicConfig = [], dataDir } = ctx.setupAtLogin?.get(from) ?? (await inspectMemberHost(ctx, from))
   const args = [
-    unit,
     config,
     dynamicConfig,
     `${dataDir}/myid`,
@@ -39,6 +27,7 @@ export const openMemberConfigFilesSource: ObjectSourceOpener = async (ctx, { fro
     await host.stream(script, {
       purpose: 'copying its settings',
       as: { user },
+      variables: { unit },
       args,
       idleTimeoutMs: streamIdleTimeoutMs,
       signal,

@@ -55,7 +55,7 @@ export async function streamCopyTakenWhileStopped(
   const options = {
     purpose: 'reading the stopped copy',
     as: data,
-    args: [data.copy],
+    variables: { folder: data.copy },
     idleTimeoutMs: streamIdleTimeoutMs,
     signal,
   }

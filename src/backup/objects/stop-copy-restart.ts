@@ -3,10 +3,9 @@
 // timer on the node starts it if that script dies.
 
 import { OperationError } from '../../base/errors.ts'
-import { shellQuote } from '../../base/text/shell-quote.ts'
+import { readScript, withVariables } from '../../base/shell/script.ts'
 import type { Host } from '../../clients/ssh/host.ts'
 import { followNodeStep, getNodeStepState, startNodeStep } from '../../clients/ssh/node-step.ts'
-import { switchUserShellFunctions } from '../../clients/ssh/other-user.ts'
 import { armRestartTimer, disarmRestartTimer } from '../../clients/ssh/restart-timer.ts'
 import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
 import { getStepFoldersAndUnit, partIdForAttempt } from '../../clients/ssh/step-name.ts'
@@ -36,10 +35,9 @@ export const stopCopyAndRestartServiceHandler: ActionHandler<'copy-stopped'> = {
     if ((await getNodeStepState(host, { run, part: partIdForAttempt(part, attempt) })).state === 'running')
       return 'under-way'
     const { unit, root, copy } = await getServiceUnitAndCopyFolder(ctx, node, service, run)
-    const args = [unit, root, copy]
     const seen = await runScriptOrThrow(host, `looking at ${unit}`, probeScript, {
       as: 'root',
-      args,
+      variables: { unit, root, folder: copy },
       timeoutMs: requestTimeoutMs,
     })
     return seen.trim() === 'active copied' ? 'in-place' : 'absent'
@@ -54,7 +52,7 @@ export const stopCopyAndRestartServiceHandler: ActionHandler<'copy-stopped'> = {
     await armRestartTimer(host, {
       run,
       part: restartTimerName(service),
-      script: `systemctl start ${unit}`,
+      script: withVariables('systemctl start "$unit"', { unit }),
       seconds: maxDowntimeSeconds,
     })
     const name = { run, part: partIdForAttempt(part, attempt) }
@@ -84,7 +82,7 @@ export const startServiceAfterCopyHandler: ActionHandler<'start-again'> = {
     for (const { part, attempt } of mustEndFirst) await endStep(host, { run, part: partIdForAttempt(part, attempt) })
     await runScriptOrThrow(host, `starting ${unit}`, startScript, {
       as: 'root',
-      args: [unit],
+      variables: { unit },
       timeoutMs: requestTimeoutMs * 2,
     })
     const timer = await disarmRestartTimer(host, { run, part: restartTimerName(service) })
@@ -94,14 +92,7 @@ export const startServiceAfterCopyHandler: ActionHandler<'start-again'> = {
 
 const restartTimerName = (service: ServiceStoppedForBackup): string => `stopped/${service}`
 
-/**
- * Prints the unit's state, and whether the copy exists. $1: the unit, $2: its data folder, $3: the folder of the copy.
- */
-const probeScript = `${switchUserShellFunctions}
-asOwner "$1" "$2"
-state=$(systemctl is-active "$1") || :
-! $as test -d "$3" || copied=copied
-echo "$state \${copied-}"`
+const probeScript = readScript(import.meta, 'scripts/probe-stopped-copy.sh')
 
 /** Ends a copy script that is still running. Otherwise it could stop the service after we have started it. */
 async function endStep(host: Host, name: { readonly run: string; readonly part: string }): Promise<void> {
@@ -114,43 +105,27 @@ async function endStep(host: Host, name: { readonly run: string; readonly part: 
   })
 }
 
-/** Starts the unit `$1`, and fails unless it is then active. */
-const startScript = `
-systemctl start "$1" || exit
-systemctl is-active --quiet "$1"`
+const startScript = readScript(import.meta, 'scripts/start-unit.sh')
 
-/**
- * Builds the script that stops, copies and restarts. The copy is valid only if the service was down throughout. Copies
- * of earlier runs are removed first, and a timer removes this one if nobody fetches it.
- */
+const stopAndCopyScript = readScript(import.meta, 'scripts/stop-and-copy.sh')
+
 function buildCopyScript(
   service: ServiceStoppedForBackup,
   { unit, root, copy: folder }: ServiceUnitAndCopyFolder,
 ): string {
-  const copy =
+  const copyScript =
     service === 'zookeeper'
-      ? `sh -c ${shellQuote(zookeeperCopyScript)} hot-copy ${shellQuote(root)} keep ${shellQuote(folder)}`
-      : `sh -c ${shellQuote(buildLogCopyScript({ root, timeoutSeconds: maxDowntimeSeconds, keep: folder }))}`
-  return `set -u
-${switchUserShellFunctions}
-unit=${unit} folder=${shellQuote(folder)}
-asOwner "$unit" ${shellQuote(root)}
-$as sh -c 'rm -rf -- "$1".*' forget ${shellQuote(`${root}/${stoppedCopyFolderPrefix.slice(0, -1)}`)}
-isDown() { case $(systemctl show -p ActiveState "$unit") in *=inactive | *=failed) ;; *) return 1;; esac; }
-code=0
-began=$(date +%s)
-systemctl stop "$unit" || code=$?
-if [ $code = 0 ]; then
-  isDown || { echo "$unit does not stay stopped"; code=20; }
-fi
-if [ $code = 0 ]; then
-  timeout -k 5 ${maxDowntimeSeconds} $as ${copy} || code=$?
-  isDown || { echo "$unit was started by somebody else while its files were copied"; code=21; }
-fi
-systemctl start "$unit" || { echo "$unit does not start"; [ $code != 0 ] || code=22; }
-echo "down for $(($(date +%s) - began)) s"
-[ $code = 0 ] || $as rm -rf -- "$folder"
-systemd-run --on-active=${keepCopySeconds} --unit="dcosctl-forget-${service}-$$" $as rm -rf -- "$folder" >/dev/null 2>&1 || :
-exit $code
-`
+      ? withVariables(zookeeperCopyScript, { root, keepIn: folder })
+      : buildLogCopyScript({ root, timeoutSeconds: maxDowntimeSeconds, keep: folder })
+  const earlierCopies = `${root}/${stoppedCopyFolderPrefix}`
+  return withVariables(stopAndCopyScript, {
+    service,
+    unit,
+    root,
+    folder,
+    earlierCopies,
+    copyScript,
+    maxDowntimeSeconds,
+    keepCopySeconds,
+  })
 }

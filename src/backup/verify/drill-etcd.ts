@@ -1,10 +1,12 @@
 // Starts a scratch etcd from a backup's snapshot, on this machine or on a master, and compares every key.
+
 import { spawn } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { once } from 'node:events'
 import { dirname } from 'node:path/posix'
 import { text } from 'node:stream/consumers'
 import { errorMessage } from '../../base/errors.ts'
+import { readScript, type ScriptVariables, withVariables } from '../../base/shell/script.ts'
 import { formatOutputTail } from '../../clients/ssh/errors.ts'
 import type { ScriptResult } from '../../clients/ssh/host.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
@@ -21,59 +23,17 @@ export type EtcdDrillResult = { readonly place: string } & (
   | { readonly is: 'skipped'; readonly why: string }
 )
 
-/** `$1` is a folder to search first for etcd's programs, `$2` the folder for temporary files. */
-const prologueScript = `set -u
-umask 077
-fail() { echo "$*" >&2; exit 4; }
-[ -z "$1" ] || PATH=$1:$PATH
-temporary=$2
-shift 2
-# Variables such as ETCD_DATA_DIR or ETCDCTL_ENDPOINTS must not lead to a real etcd.
-clean() { env -i PATH="$PATH" ETCDCTL_API=3 "$@"; }
-`
-
-/** Prints etcd's version, if there is room for it. `$1` and `$2` are the KiB needed on disk and in memory. */
-const checkPlaceScript = `${prologueScript}
-version=$(clean etcd --version 2>/dev/null) && command -v etcdctl >/dev/null || fail 'etcd and etcdctl are not installed there'
-[ "$(df -Pk "$temporary" | awk 'NR == 2 { print $4 }')" -ge "$1" ] || fail "$temporary has less than $1 KiB free"
-[ "$(awk '/^MemAvailable:/ { print $2 }' /proc/meminfo)" -ge "$2" ] || fail "less than $2 KiB of memory are available"
-echo "$version" | sed -n '1s/.* //p'`
+const checkPlaceScript = readScript(import.meta, 'scripts/check-etcd-host.sh')
 
 const maxServerSeconds = 600
 
-/**
- * Restores the snapshot on stdin, and prints the digest of all keys and values at the revision `$1`. The server opens
- * no port: these URLs are sockets in its private folder. The script cleans up by itself, also if dcosctl is gone.
- */
-const loadSnapshotScript = `${prologueScript}
-folder=$(mktemp -d "$temporary/dcosctl-etcd.XXXXXXXX") && cd "$folder" || exit
-server=''
-trap '[ -z "$server" ] || { kill "$server" 2>/dev/null; wait "$server"; }; cd /; rm -rf "$folder"' EXIT
-trap 'exit 143' HUP INT PIPE TERM
-client=unix://localhost:1 peer=unix://localhost:2
-member="--name=drill --data-dir=data --initial-cluster=drill=$peer --initial-advertise-peer-urls=$peer"
-cat >snapshot.db || exit
-# Since 3.6, only etcdutl restores.
-restorer=$(command -v etcdutl || command -v etcdctl)
-clean nice -n 19 "$restorer" snapshot restore snapshot.db $member >log 2>&1 || fail "$(tail -n 1 log)"
-env -i PATH="$PATH" timeout -k 5 ${maxServerSeconds} nice -n 19 etcd $member --listen-peer-urls=$peer \\
-  --listen-client-urls=$client --advertise-client-urls=$client </dev/null >log 2>&1 &
-server=$!
-ask() { clean etcdctl --endpoints=$client "$@" 2>error; }
-due=$(($(date +%s) + 120))
-until ask --command-timeout=2s get dcosctl >/dev/null; do
-  ! grep -q 'user name' error || fail 'it starts, but shows its keys only after a login'
-  kill -0 "$server" 2>/dev/null && [ "$(date +%s)" -lt "$due" ] || fail "etcd does not serve: $(tail -n 1 log)"
-  sleep 1
-done
-digest=$({ ask --command-timeout=300s get '' --from-key --rev="$1" || : >failed; } | sha256sum)
-[ ! -e failed ] || fail "$(tail -n 1 error)"
-echo "\${digest%% *}"`
+const loadSnapshotScript = readScript(import.meta, 'scripts/load-etcd-snapshot.sh')
 
-type RunScript = (script: string, args: readonly string[], stdin?: Uint8Array) => Promise<ScriptResult>
+type RunScript = (script: string, variables: ScriptVariables, stdin?: Uint8Array) => Promise<ScriptResult>
 
-const runLocally: RunScript = async (script, args, stdin) => {
-  const child = spawn('/bin/sh', ['-c', script, 'dcosctl-drill', '', process.env.TMPDIR || '/tmp', ...args])
+const runLocally: RunScript = async (script, variables, stdin) => {
+  const whole = withVariables(script, { ...variables, programs: '', temporary: process.env.TMPDIR || '/tmp' })
+  const child = spawn('/bin/sh', ['-c', whole, 'dcosctl-drill'])
   child.stdin.on('error', () => {}) // A script that ends early says why.
   child.stdin.end(stdin)
   const [stdout, stderr, [exit]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')])
@@ -82,11 +42,11 @@ const runLocally: RunScript = async (script, args, stdin) => {
 
 const runOnMaster =
   (ctx: ClusterContext, node: string): RunScript =>
-  async (script, args, stdin) =>
+  async (script, variables, stdin) =>
     (await ctx.hosts.host(node)).run(script, {
       purpose: 'a drill of etcd',
       as: etcdDataLocation,
-      args: [dirname(etcdctlPath), '/var/tmp', ...args],
+      variables: { ...variables, programs: dirname(etcdctlPath), temporary: '/var/tmp' },
       timeoutMs: (maxServerSeconds + 120) * 1000,
       ...(stdin && { stdin }),
     })
@@ -106,7 +66,7 @@ export async function runEtcdDrill(ctx: ClusterContext, request: EtcdDrillReques
   const skipped = ({ stderr }: ScriptResult) => ({ place, is: 'skipped', why: formatOutputTail(stderr) }) as const
   // Besides what the drill needs, a gigabyte of disk and half a gigabyte of memory must stay free.
   const sizeKib = Math.ceil(snapshotBytes / 1024)
-  const found = await run(checkPlaceScript, [2 * sizeKib + 1200 * 1024, 4 * sizeKib + 600 * 1024].map(String))
+  const found = await run(checkPlaceScript, { diskKib: 2 * sizeKib + 1200 * 1024, memoryKib: 4 * sizeKib + 600 * 1024 })
   if (found.exit !== 0) return skipped(found)
   const snapshot = await request.readSnapshot()
   let summary: EtcdSnapshotSummary
@@ -115,7 +75,7 @@ export async function runEtcdDrill(ctx: ClusterContext, request: EtcdDrillReques
   } catch (error) {
     return { place, is: error instanceof EtcdSnapshotDamageError ? 'failed' : 'skipped', why: errorMessage(error) }
   }
-  const loaded = await run(loadSnapshotScript, [String(summary.revision)], snapshot)
+  const loaded = await run(loadSnapshotScript, { revision: summary.revision, seconds: maxServerSeconds }, snapshot)
   if (loaded.exit !== 0) return skipped(loaded)
   if (loaded.stdout.trim() !== digestAsEtcdctlPrints(summary))
     return { place, is: 'failed', why: 'etcd serves other keys or values than the snapshot holds' }

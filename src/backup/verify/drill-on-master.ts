@@ -7,12 +7,11 @@ import { createReadStream } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { DcosctlError, OperationError } from '../../base/errors.ts'
 import { dcosctlDataDirOnNode } from '../../base/node-data-dir.ts'
+import { readScript, withVariables } from '../../base/shell/script.ts'
 import { formatBytes } from '../../base/text/bytes.ts'
-import { shellQuote } from '../../base/text/shell-quote.ts'
 import { formatScriptFailureReason } from '../../clients/ssh/errors.ts'
-import type { Host, RunAs } from '../../clients/ssh/host.ts'
+import type { Host, RunScriptOptions } from '../../clients/ssh/host.ts'
 import type { ServiceDataLocation } from '../../clients/ssh/other-user.ts'
-import { switchUserShellFunctions } from '../../clients/ssh/other-user.ts'
 import { armRestartTimer, disarmRestartTimer } from '../../clients/ssh/restart-timer.ts'
 import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
@@ -43,45 +42,16 @@ const timeoutMs = 60_000
 const reservedDiskBytes = 1024 * 1024 * 1024
 const reservedMemoryMb = 512
 
-/** Prints free disk space and memory. */
-const freeResourcesScript = `set -eu
-df -Pk /var/tmp | awk 'NR == 2 { print $4 }'
-awk '/^MemAvailable:/ { print int($2 / 1024) }' /proc/meminfo`
+const freeResourcesScript = readScript(import.meta, 'scripts/free-resources.sh')
 
-/** Creates the working folder in /var/tmp, which is on disk and which systemd-tmpfiles eventually cleans. */
-const folderScript = `set -eu
-umask 077
-folder=$(mktemp -d /var/tmp/dcosctl-drill.XXXXXXXX)
-for part in snapshot transactions; do mkdir -p "$folder/$part/version-2"; done
-echo "$folder"`
+const folderScript = readScript(import.meta, 'scripts/make-drill-folder.sh')
 
-/** Starts the scratch server. $1: unit, $2: user, $3: folder, $4: time limit in seconds, then the command. */
-const startScript = `set -eu
-unit=$1 user=$2 folder=$3 seconds=$4
-shift 4
-run='folder=$1; seconds=$2; shift 2
-echo 1000 >/proc/self/oom_score_adj 2>/dev/null
-trap "rm -rf -- \\"$folder\\"/*; exit 143" TERM INT HUP
-idle=$(command -v ionice >/dev/null && echo ionice -c 3)
-timeout "$seconds" nice -n 19 $idle "$@" </dev/null >"$folder/${scratchLogFileName}" 2>&1
-[ $? -ne 124 ] || rm -rf -- "$folder"/*'
-systemd-run --quiet --unit="$unit" --uid="$user" /bin/sh -c "$run" dcosctl-drill "$folder" "$seconds" "$@" >&2`
+const serverUnitScript = readScript(import.meta, 'scripts/drill-server-unit.sh')
+const startScript = readScript(import.meta, 'scripts/start-drill-server.sh')
 
-/** Prints `ended` and the log's tail if the server has exited. $1: unit, $2: folder, $3: user. */
-const endedScript = `${switchUserShellFunctions}
-case $(systemctl show -p ActiveState "$1.service") in
-  ActiveState=active|ActiveState=activating|ActiveState=deactivating) exit 0;;
-esac
-echo ended
-asUser "$3"
-$as tail -n 40 "$2/${scratchLogFileName}" 2>/dev/null || true`
+const endedScript = readScript(import.meta, 'scripts/drill-server-ended.sh')
 
-/** Stops the server and removes its folder. $1: unit, $2: folder, $3: user. */
-const stopScript = `${switchUserShellFunctions}
-systemctl stop "$1.service" 2>/dev/null
-systemctl reset-failed "$1.service" 2>/dev/null
-asUser "$3"
-$as rm -rf -- "$2"`
+const stopScript = readScript(import.meta, 'scripts/stop-drill-server.sh')
 
 export interface TrialRestoreHostOnMaster extends TrialRestoreHost {
   /** Stops the server and removes its files. */
@@ -108,17 +78,17 @@ export async function prepareTrialRestoreOnMaster(
   const name = { run: `verify-${id}`, part: 'drill' }
   const unit = `dcosctl-drill-${id}`
   const seconds = 1800 + Math.ceil(files.bytes / 100_000)
-  const folder = (await runStep(host, folderScript, [], { user })).trim()
+  const folder = (await runStep(host, folderScript, { as: { user } })).trim()
   if (!/^\/var\/tmp\/dcosctl-drill\.\w+$/.test(folder))
     throw new OperationError(`${host.name} made no folder for the drill`)
-  const stop = async () => void (await runStep(host, stopScript, [unit, folder, user]))
+  const stop = async () => void (await runStep(host, stopScript, { variables: { unit, folder, user } }))
   const close = async () => {
     await stop()
     await disarmRestartTimer(host, name)
-    await runStep(host, `rm -rf -- "${dcosctlDataDirOnNode}/$1"`, [name.run])
+    await runStep(host, 'rm -rf -- "$folder"', { variables: { folder: `${dcosctlDataDirOnNode}/${name.run}` } })
   }
   try {
-    const script = `set -- ${[unit, folder, user].map(shellQuote).join(' ')}\n${stopScript}`
+    const script = withVariables(stopScript, { unit, folder, user })
     await armRestartTimer(host, { ...name, script, seconds: seconds + 60 })
     const to = { host: async () => host, as: { user } }
     for (const file of files.names)
@@ -159,7 +129,7 @@ async function findServerOn(host: Host, home: string | undefined): Promise<Zooke
   const { stdout, ...ended } = await host.run(findZookeeperInstallScript, {
     purpose: 'looking for ZooKeeper',
     as: 'root',
-    args: [home ?? ''],
+    variables: { home: home ?? '' },
     timeoutMs,
   })
   if (ended.exit === 0) return parseZookeeperInstall(stdout)
@@ -171,7 +141,7 @@ async function findServerOn(host: Host, home: string | undefined): Promise<Zooke
 }
 
 async function assertEnoughDiskAndMemory(host: Host, files: UnpackedFiles): Promise<void> {
-  const [disk = '', memory = ''] = (await runStep(host, freeResourcesScript, [])).split('\n')
+  const [disk = '', memory = ''] = (await runStep(host, freeResourcesScript)).split('\n')
   const refuse = (what: string) =>
     new DcosctlError('REFUSED', {
       what: `${host.name} has too little room for a drill: ${what}.`,
@@ -193,7 +163,8 @@ async function assertEnoughDiskAndMemory(host: Host, files: UnpackedFiles): Prom
 async function unprivilegedUser(host: Host, server: ServiceDataLocation): Promise<string> {
   const { stdout } = await host.run('id -un', { purpose: 'reading the login user', as: 'login', timeoutMs })
   if (stdout.trim() !== 'root') return stdout.trim()
-  const shown = server.owner ?? (await runStep(host, 'systemctl show -p User "$1"', [server.unit]))
+  const shown =
+    server.owner ?? (await runStep(host, 'systemctl show -p User "$unit"', { variables: { unit: server.unit } }))
   const owner = shown.trim().replace(/^User=/, '')
   return owner === '' || owner === 'root' ? 'nobody' : owner
 }
@@ -219,17 +190,20 @@ async function startOn(host: Host, order: Order): Promise<ScratchServer> {
   const config = `${folder}/${scratchConfigFileName}`
   await host.put(config, Buffer.from(buildScratchConfig(order)), { as: { user }, mode: 0o600 })
   const command = [java, ...buildScratchJavaOptions(order), '-cp', classPath, zookeeperMainClass, config]
-  await runStep(host, startScript, [unit, user, folder, String(seconds), ...command])
+  const log = `${folder}/${scratchLogFileName}`
+  const args = [folder, String(seconds), log, ...command]
+  await runStep(host, startScript, { variables: { unit, user, unitScript: serverUnitScript }, args })
   return {
     dial: () => host.connect(port, { timeoutMs, loopback: true }),
     async hasEnded() {
-      const [state, ...log] = (await runStep(host, endedScript, [unit, folder, user])).split('\n')
-      return state === 'ended' ? log.join('\n') : undefined
+      const [state, ...lines] = (await runStep(host, endedScript, { variables: { unit, log, user } })).split('\n')
+      return state === 'ended' ? lines.join('\n') : undefined
     },
     // Stop only the unit. The folder is removed later, when the trial restore's host is closed.
-    stop: async () => void (await runStep(host, 'systemctl stop "$1.service" 2>/dev/null; true', [unit])),
+    stop: async () =>
+      void (await runStep(host, 'systemctl stop "$unit.service" 2>/dev/null; true', { variables: { unit } })),
   }
 }
 
-const runStep = (host: Host, script: string, args: readonly string[], as: RunAs = 'root'): Promise<string> =>
-  runScriptOrThrow(host, 'a step of the drill', script, { as, args, timeoutMs })
+const runStep = (host: Host, script: string, options: Partial<RunScriptOptions> = {}): Promise<string> =>
+  runScriptOrThrow(host, 'a step of the drill', script, { as: 'root', timeoutMs, ...options })

@@ -29,3 +29,9 @@ export function wrapScriptAsUser(other: ServiceDataLocation | { readonly user: s
   const { unit, root, owner = '', logRoot = '' } = other
   return withVariables(asOtherUserScript, { script, user: '', unit, root, owner, logRoot })
 }
+
+const asWriterScript = readScript(import.meta, 'scripts/as-writer.sh')
+
+/** Wraps a script for root, so that it runs as another user if that one can write to the folder. */
+export const wrapScriptAsWriter = (folder: string, script: string): string =>
+  withVariables(asWriterScript, { folder, script })

@@ -1,7 +1,7 @@
 // Paths of the DC/OS programs that we run on nodes, and a shell function that limits their run time.
 import { readScript } from '../../base/shell/script.ts'
 
-const shell = '/opt/mesosphere/bin/dcos-shell'
+export const dcosShell = '/opt/mesosphere/bin/dcos-shell'
 
 /** The exit code of `runLimited` on a timeout, the same as that of timeout(1). */
 export const timeoutExitCode = 124
@@ -12,33 +12,29 @@ export const runWithTimeoutShellFunctions = readScript(import.meta, 'scripts/run
  * The command that dumps the IAM database to stdout, and logs to stderr (dcos/dcos
  * packages/cockroach/extra/iam-database-backup.py).
  */
-export const iamBackupCommand = `${shell} iam-database-backup`
+export const iamBackupCommand = `${dcosShell} iam-database-backup`
 
 /** The command that replaces the IAM database. It takes the name of a dump as its argument. */
-export const iamRestoreCommand = `${shell} iam-database-restore`
+export const iamRestoreCommand = `${dcosShell} iam-database-restore`
 
 /** etcd's own client, which DC/OS ships since 2.1. */
 export const etcdctlPath = '/opt/mesosphere/bin/etcdctl'
 
-export const etcdV2ShellFunction = readScript(import.meta, 'scripts/etcd-client.sh')
 export const etcdctlScript = readScript(import.meta, 'scripts/etcdctl.sh')
 
 /**
  * The command that backs up etcd. It takes the name of a new file as its argument (dcos/dcos
  * packages/etcd/extra/etcdctl/dcos_etcdctl.py).
  */
-export const etcdBackupCommand = `${shell} dcos-etcdctl backup`
+export const etcdBackupCommand = `${dcosShell} dcos-etcdctl backup`
 
 /** `etcdBackupCommand` connects to this name, which dcos-net serves, and hangs forever if it can't. */
 export const etcdHostName = 'master.dcos.thisdcos.directory'
 
-/** A command that looks up etcd's host name, and exits with 2 if it does not resolve. */
-export const resolveEtcdHostCommand = `${shell} getent ahosts ${etcdHostName}`
-
 /** Prints etcd's members as JSON, and fails unless this master's etcd is healthy. Prints `none` before DC/OS 2.1. */
 export const diagnoseEtcdScript = `[ -e /opt/mesosphere/bin/dcos-etcdctl ] || exec echo none
 ${runWithTimeoutShellFunctions}
-runLimited 50 ${shell} dcos-etcdctl diagnostic 2>&1 && exit
+runLimited 50 ${dcosShell} dcos-etcdctl diagnostic 2>&1 && exit
 [ "$code" -ne ${timeoutExitCode} ] || echo 'dcos-etcdctl did not answer within 50 s'
 exit "$code"`
 

@@ -14,7 +14,7 @@ import type { NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { getZookeeperServerSettings, listMastersWithShell, listZookeeperVoters } from '../context/kind.ts'
 import { rememberDivergedMembers } from './diverged-members.ts'
-import { prependDataFolderVariables } from './in-data-folders.ts'
+import { getDataFolderVariables } from './in-data-folders.ts'
 import type { TreeComparison } from './member-trees.ts'
 import { fetchZookeeperMntrCounters, fetchZookeeperState } from './zookeeper-server.ts'
 
@@ -150,10 +150,14 @@ async function findDigestDoubt(ctx: HostsContext, name: NodeName): Promise<reado
       : undefined
   const inFiles = async () => {
     const server = getZookeeperServerSettings(ctx, name)
-    const script = prependDataFolderVariables(server, printDataFileHeadsAndTailsScript)
-    const options = { as: server, args: [server.root], timeoutMs: 15_000 }
+    const options = { as: server, variables: getDataFolderVariables(server), timeoutMs: 15_000 }
     return findSignsOfDivergenceFromLeader(
-      await runScriptOrThrow(await ctx.hosts.host(name), 'reading its tree digest', script, options),
+      await runScriptOrThrow(
+        await ctx.hosts.host(name),
+        'reading its tree digest',
+        printDataFileHeadsAndTailsScript,
+        options,
+      ),
     )
   }
   const found = await Promise.allSettled([inCounters(), inFiles()])

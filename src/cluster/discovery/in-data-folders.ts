@@ -1,10 +1,10 @@
-// Passes a ZooKeeper server's data folders to a script from `formats/zookeeper/hot-copy.ts`.
-
-import { shellQuote } from '../../base/text/shell-quote.ts'
+// Tells a script where a ZooKeeper server keeps its data.
+import type { ScriptVariables } from '../../base/shell/script.ts'
 import type { ZookeeperServerSettings } from '../../plan/facts/zookeeper-server.ts'
 
-export const prependDataFolderVariables = (
-  { dataDir, dataLogDir, logRoot }: ZookeeperServerSettings,
-  script: string,
-): string =>
-  `dataDir=${shellQuote(dataDir)} dataLogDir=${shellQuote(dataLogDir)} logRoot=${shellQuote(logRoot)}\n${script}`
+export const getDataFolderVariables = ({
+  root,
+  dataDir,
+  dataLogDir,
+  logRoot,
+}: ZookeeperServerSettings): ScriptVariables => ({ root, dataDir, dataLogDir, logRoot })

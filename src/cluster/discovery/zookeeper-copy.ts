@@ -8,13 +8,13 @@ import { openZookeeperArchive } from '../../formats/zookeeper/open-archive.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { getZookeeperServerSettings } from '../context/kind.ts'
-import { prependDataFolderVariables } from './in-data-folders.ts'
+import { getDataFolderVariables } from './in-data-folders.ts'
 
 const idleTimeoutMs = 60_000
 
 /**
  * Returns the server's data files as a tar stream.
- * @param anyEpoch see `zookeeperCopyScript`
+ * @param anyEpoch see hot-copy.sh
  */
 export async function streamZookeeperHotCopy(
   ctx: Pick<ClusterContext, 'hosts' | 'file'>,
@@ -27,14 +27,11 @@ export async function streamZookeeperHotCopy(
   const options = {
     purpose: "copying ZooKeeper's files",
     as: server,
-    args: [server.root],
+    variables: { ...getDataFolderVariables(server), anyEpoch: anyEpoch ? 'yes' : '' },
     idleTimeoutMs,
     ...(signal && { signal }),
   }
-  return host.stream(
-    prependDataFolderVariables(server, `anyEpoch=${anyEpoch ? 'yes' : ''}\n${zookeeperCopyScript}`),
-    options,
-  )
+  return host.stream(zookeeperCopyScript, options)
 }
 
 /**

@@ -13,7 +13,7 @@ import type { ZookeeperServerSettings } from '../../plan/facts/zookeeper-server.
 import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
 import { getMasterOrMemberNoun, getZookeeperServerSettings, isObserver, listZookeeperVoters } from '../context/kind.ts'
 import { describePrivatePath } from '../ensemble/private-mounts.ts'
-import { prependDataFolderVariables } from './in-data-folders.ts'
+import { getDataFolderVariables } from './in-data-folders.ts'
 import { isTransientOutage, provesServiceDown } from './outage.ts'
 import { fetchZookeeperState, ReadOnlyModeError, ZookeeperUnaskableError } from './zookeeper-server.ts'
 
@@ -83,10 +83,10 @@ async function readMemberFromDisk(
   host: Host,
   server: ZookeeperServerSettings,
 ): Promise<{ readonly epoch: number; readonly lastZxid: bigint }> {
-  const { stdout, ...ended } = await host.run(prependDataFolderVariables(server, listEpochsAndDataFilesScript), {
+  const { stdout, ...ended } = await host.run(listEpochsAndDataFilesScript, {
     purpose: "listing ZooKeeper's files",
     as: server,
-    args: [server.root],
+    variables: getDataFolderVariables(server),
     timeoutMs: scriptTimeoutMs,
   })
   const lines = stdout.split('\n')
@@ -113,10 +113,10 @@ async function findLastLoggedZxid(
   logs: readonly string[],
 ): Promise<bigint | undefined> {
   for (const name of logs.toReversed()) {
-    const stdout = await host.stream(prependDataFolderVariables(server, printLogWithoutPaddingScript), {
+    const stdout = await host.stream(printLogWithoutPaddingScript, {
       purpose: "reading ZooKeeper's log",
       as: server,
-      args: [server.root, name],
+      variables: { ...getDataFolderVariables(server), logName: name },
       idleTimeoutMs,
     })
     const last = await findLastZxidInLog(stdout)

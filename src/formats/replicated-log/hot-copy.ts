@@ -1,5 +1,7 @@
 // Makes the script that copies replicated logs on a running master.
-import { replicatedLogHotCopyScriptBody } from './hot-copy-script.ts'
+import { readScript, withVariables } from '../../base/shell/script.ts'
+
+const hotCopyScript = readScript(import.meta, 'scripts/hot-copy.sh')
 
 export interface LogCopyOptions {
   /** The absolute path of the folder that contains `replicated_log` and `overlay_replicated_log`. */
@@ -22,14 +24,7 @@ export function buildLogCopyScript({ root, timeoutSeconds, keep }: LogCopyOption
   if (!root.startsWith('/')) throw new RangeError(`the folder of the replicated logs must be absolute, not "${root}"`)
   if (!Number.isInteger(timeoutSeconds) || timeoutSeconds < 1)
     throw new RangeError(`${timeoutSeconds} is no number of seconds to wait`)
-  const kept = keep === undefined ? '' : `keep=${quoted(keep)}\n`
-  return `root=${quoted(root)}\nwithin=${timeoutSeconds}\n${kept}${replicatedLogHotCopyScriptBody}`
+  return withVariables(hotCopyScript, { root, timeoutSeconds, keepIn: keep ?? '' })
 }
 
-/** `sh -c SCRIPT kept FOLDER` prints the copy that `keep` left there as a tar stream. */
-export const streamSavedLogsScript = `set -eu
-set -- "$1" $(cd "$1" && ls -d ./replicated_log ./overlay_replicated_log 2>/dev/null || :)
-tar -cf - -C "$@" || [ $? -eq 1 ]
-`
-
-const quoted = (path: string): string => `'${path.replaceAll("'", "'\\''")}'`
+export const streamSavedLogsScript = readScript(import.meta, 'scripts/print-kept-copy.sh')

@@ -1,55 +1,13 @@
 // Looks for signs of lost transactions in the first and last bytes of a member's files.
+import { readScript } from '../../base/shell/script.ts'
 import { adler32 } from './adler32.ts'
 import { isNextZxid, maxZxid, parseDataFileNames } from './choose-files.ts'
 import { DamagedFileError, formatHex } from './damage.ts'
 import { getDigestAfterTransaction, matchesLeaderDigest, type TreeDigestAtZxid } from './digest-tracker.ts'
-import {
-  isSnapshotCompleteScript,
-  listDataFilesScript,
-  setDataFolderVariablesScript,
-  shellTemplate,
-} from './hot-copy.ts'
 import { decodeTransaction, type Transaction } from './transaction.ts'
 import { isSupportedDigestVersion } from './tree-digest.ts'
 
-const EDGE_BYTES = 16_384
-
-/**
- * `sh -c SCRIPT edges ROOT` prints lines of `NAME BASE64`. They hold the end of the newest snapshot, and the beginning
- * of the log with its zxid and of every later log. For all logs but the newest, they also hold the last records.
- */
-export const printDataFileHeadsAndTailsScript = shellTemplate`set -eu
-LC_ALL=C
-export LC_ALL
-${setDataFolderVariablesScript}${listDataFilesScript}${isSnapshotCompleteScript}
-# Bisects between records and padding, which can be 64 MiB long.
-last_records() {
-  low=0 high=$(stat -c %s "$1")
-  while [ $((high - low)) -gt 8192 ]; do
-    at=$(((low + high) / 2))
-    case $(od -An -tx1 -j "$at" -N 2048 "$1") in *[1-9a-f]*) low=$at ;; *) high=$at ;; esac
-  done
-  tail -c +$((low > ${String(EDGE_BYTES)} ? low - ${String(EDGE_BYTES)} : 1)) "$1" | head -c ${String(2 * EDGE_BYTES)}
-}
-
-newest=
-for name in $(named "$snapshots" snapshot | cut -d' ' -f2 | tac); do
-  if complete "$snapshots/$name"; then newest=$name && break; fi
-done
-[ -n "$newest" ] || exit 0
-echo "$newest $(tail -c 64 "$snapshots/$newest" | base64 -w 0)"
-digits=$\{newest#*.}
-base=$((0x$\{digits%%.*}))
-needed=
-for name in $(named "$logs" log | cut -d' ' -f2); do
-  if [ $((0x$\{name#*.})) -le "$base" ]; then needed=$name; else needed="$needed $name"; fi
-done
-set -- $needed
-while [ $# -gt 0 ]; do
-  echo "$1 $(head -c ${String(EDGE_BYTES)} "$logs/$1" | base64 -w 0) $([ $# = 1 ] || last_records "$logs/$1" | base64 -w 0)"
-  shift
-done
-`
+export const printDataFileHeadsAndTailsScript = readScript(import.meta, 'scripts/print-edges.sh')
 
 /**
  * Returns a sign that the member's tree differs from its leader's, if there is one. That is no proof: compare the trees

@@ -6,7 +6,7 @@ import type { DiskUsagePaths } from '../../cluster/dcos/disk-paths.ts'
 import { defaultMesosWorkDirs, mesosWorkDirShellFunction } from '../../cluster/dcos/mesos-folders.ts'
 import { zookeeperDataLocation } from '../../cluster/dcos/service-data.ts'
 import { pathsInUseScript, unusedPackagesScript, unusedSandboxesScript } from '../../cluster/dcos/unused-folders.ts'
-import { listObsoleteFilesScript } from '../../formats/zookeeper/old-files.ts'
+import { listObsoleteFilesScript } from '../../formats/zookeeper/hot-copy.ts'
 
 const formatAssignments = (places: DiskUsagePaths): string =>
   Object.entries(places)

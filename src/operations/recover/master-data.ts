@@ -3,12 +3,8 @@
 import { maxEtcdSnapshotBytes } from '../../backup/objects/etcd.ts'
 import { OperationError } from '../../base/errors.ts'
 import { dcosctlDataDirOnNode } from '../../base/node-data-dir.ts'
-import { shellQuote } from '../../base/text/shell-quote.ts'
-import {
-  rootOnlyFolderShellFunctions,
-  type ServiceDataLocation,
-  wrapScriptAsUser,
-} from '../../clients/ssh/other-user.ts'
+import { readScript, withVariables } from '../../base/shell/script.ts'
+import { type ServiceDataLocation, wrapScriptAsUser } from '../../clients/ssh/other-user.ts'
 import { escapeUnitName } from '../../clients/ssh/step-name.ts'
 import type { ActionHandler } from '../../cluster/context/action-handler.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
@@ -30,7 +26,7 @@ export const etcdDatabaseFile = `${etcdDataLocation.root}/default.etcd/member/sn
 
 const idleTimeoutMs = 60_000
 
-/** Returns the script that prints one kind of data, and the folder that it takes as `$1`. */
+/** Returns the script that prints one kind of data, and the folder whose user runs it. */
 async function getCopyScript(
   ctx: ClusterContext,
   node: NodeName,
@@ -42,8 +38,12 @@ async function getCopyScript(
     location: { ...location, owner: 'root' },
     script,
   })
-  if (what === 'zookeeper') return asWriter(zookeeperDataLocation, `anyEpoch=yes\n${zookeeperCopyScript}`)
-  if (what === 'etcd') return asWriter(etcdDataLocation, `cat ${etcdDatabaseFile}`)
+  if (what === 'zookeeper')
+    return asWriter(
+      zookeeperDataLocation,
+      withVariables(zookeeperCopyScript, { root: zookeeperDataLocation.root, anyEpoch: 'yes' }),
+    )
+  if (what === 'etcd') return asWriter(etcdDataLocation, withVariables('cat "$file"', { file: etcdDatabaseFile }))
   const location = await findMesosMasterDataLocation(ctx, node)
   return asWriter(location, buildLogCopyScript({ root: location.root, timeoutSeconds: 600 }))
 }
@@ -56,7 +56,7 @@ export async function* streamMasterData(
 ): AsyncGenerator<Uint8Array> {
   const { location, script } = await getCopyScript(ctx, node, what)
   const host = await ctx.hosts.host(node)
-  yield* await host.stream(script, { purpose: 'reading its data', as: location, args: [location.root], idleTimeoutMs })
+  yield* await host.stream(script, { purpose: 'reading its data', as: location, idleTimeoutMs })
 }
 
 const getSavedDataFolder = (run: string): string => `${dcosctlDataDirOnNode}/${escapeUnitName(run)}/saved`
@@ -84,26 +84,17 @@ async function buildSaveScript(
   ctx: ClusterContext,
   run: string,
 ): Promise<string> {
-  const copies = await Promise.all(
-    kinds.map(async what => {
-      const { location, script } = await getCopyScript(ctx, node, what)
-      return `save ${savedFileNames[what]} ${shellQuote(wrapScriptAsUser(location, script))} ${shellQuote(location.root)}`
-    }),
-  )
-  return `set -eu
-umask 077
-${rootOnlyFolderShellFunctions}
-saved=${shellQuote(getSavedDataFolder(run))}
-rootsFolder "$saved"
-save() {
-  [ ! -e "$saved/$1" ] || return 0
-  /bin/sh -c "$2" dcosctl "$3" </dev/null >"$saved/$1.new"
-  sync
-  mv "$saved/$1.new" "$saved/$1"
-}
-${copies.join('\n')}
-sync
-echo "saved in $saved"`
+  const buildCopyScript = async (what: RestoredDataKind) => {
+    if (!kinds.includes(what)) return ''
+    const { location, script } = await getCopyScript(ctx, node, what)
+    return wrapScriptAsUser(location, script)
+  }
+  return withVariables(readScript(import.meta, 'scripts/save-data.sh'), {
+    saved: getSavedDataFolder(run),
+    zookeeperScript: await buildCopyScript('zookeeper'),
+    logsScript: await buildCopyScript('replicated-log'),
+    etcdScript: await buildCopyScript('etcd'),
+  })
 }
 
 export const saveMasterDataHandler: ActionHandler<'save-master-data'> = createNodeScriptHandler(buildSaveScript)

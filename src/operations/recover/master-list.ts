@@ -2,13 +2,7 @@
 import type { ActionHandler } from '../../cluster/context/action-handler.ts'
 import { masterListFile } from '../../cluster/dcos/master-files.ts'
 import { runAsRootOnNode } from '../../cluster/discovery/node.ts'
-import { sha256Hex } from '../../store/bytes.ts'
-import { restoreFileScript } from './restore-master-files.ts'
-
-/** The file is a link into a package. Writing there makes the list survive an activation of the same packages. */
-const writeThroughLinkScript = `target=$(readlink -e "$1") || { echo "$1 is missing" >&2; exit 1; }
-set -- "$target" "$2" "$3"
-${restoreFileScript}`
+import { buildRestoreFileScript } from './restore-master-files.ts'
 
 /**
  * Nothing is restarted: dcos-net reads the file every two minutes (dcos/dcos-net dcos_dns_config_loader_server.erl), and
@@ -21,12 +15,10 @@ export const writeMasterListHandler: ActionHandler<'write-master-list'> = {
   async perform({ node }, ctx) {
     const addresses = ctx.file.masters.map(({ address }) => address)
     const bytes = Buffer.from(`${JSON.stringify(addresses)}\n`)
-    await runAsRootOnNode(ctx, node, writeThroughLinkScript, {
-      purpose: 'writing the list of masters',
-      args: [masterListFile, '644', sha256Hex(bytes)],
-      stdin: bytes,
-      timeoutMs: 60_000,
-    })
+    const options = { purpose: 'writing the list of masters', timeoutMs: 60_000 }
+    // The file is a link into a package. Writing there makes the list survive an activation of the same packages.
+    const target = await runAsRootOnNode(ctx, node, 'readlink -ve "$1"', { ...options, args: [masterListFile] })
+    await runAsRootOnNode(ctx, node, buildRestoreFileScript(target.trim(), 0o644, bytes), { ...options, stdin: bytes })
     return `it lists ${addresses.join(', ')}`
   },
 }

@@ -19,9 +19,9 @@ export const putDataInPlaceHandler: ActionHandler<'put-data-in-place'> = {
       throw new OperationError('the masters no longer have the same staged data: abandon this run, and plan again')
     const epoch = /epoch=(\d+)/.exec(laid)?.[1] ?? 'none'
     await runOnEachMaster(masters, async node => {
-      await runSwapScript(ctx, node, what, stepContext, swapDataScript, epoch)
+      await runSwapScript(ctx, node, what, stepContext, swapDataScript, { newEpoch: epoch })
       await runSwapScript(ctx, node, what, stepContext, prepareSwapCommitScript)
-      await runSwapScript(ctx, node, what, stepContext, commitSwapScript, String(maxPreparedSeconds))
+      await runSwapScript(ctx, node, what, stepContext, commitSwapScript, { maxSeconds: maxPreparedSeconds })
     })
     return `the data is in place on ${masters.join(', ')}`
   },

@@ -1,8 +1,9 @@
 // Finds out what each master holds: nothing, this cluster's data, or that of a newly installed cluster.
+
 import { errorMessage } from '../../base/errors.ts'
+import { readScript } from '../../base/shell/script.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { parseKeyValues } from '../../cluster/dcos/key-values.ts'
-import { mesosWorkDirShellFunction } from '../../cluster/dcos/mesos-folders.ts'
 import type { NodeStatus } from '../../cluster/dcos/node.ts'
 import { dcosZookeeperServerSettings, iamDataLocation } from '../../cluster/dcos/service-data.ts'
 import { fetchNodeStatus, runAsRootOnNode } from '../../cluster/discovery/node.ts'
@@ -34,14 +35,7 @@ export interface SurveyedMaster {
 
 const { dataDir, dataLogDir } = dcosZookeeperServerSettings
 
-/** Prints the kinds of data that have files on this master. */
-const listDataKindsScript = `${mesosWorkDirShellFunction}
-has() { kind=$1; shift; for file; do [ ! -e "$file" ] || { echo "$kind=yes"; return; }; done; }
-has zookeeper ${dataDir}/version-2/snapshot.*[1-9a-f]* ${dataLogDir}/version-2/log.*
-has replicated-log "$(mesosFolder master)/replicated_log/CURRENT"
-has etcd ${etcdDatabaseFile}
-has iam ${iamDataLocation.root}/*
-:`
+const listDataKindsScript = readScript(import.meta, 'scripts/list-data.sh')
 
 const maxZookeeperBytes = 2 * 1024 ** 3
 
@@ -55,7 +49,11 @@ export async function surveyMasters(ctx: ClusterContext): Promise<readonly Surve
 async function surveyMaster(ctx: ClusterContext, node: NodeName): Promise<SurveyedMaster> {
   const [status, listed] = await Promise.all([
     fetchNodeStatus(ctx, node),
-    runAsRootOnNode(ctx, node, listDataKindsScript, { purpose: 'listing its data', timeoutMs: 30_000 }),
+    runAsRootOnNode(ctx, node, listDataKindsScript, {
+      purpose: 'listing its data',
+      variables: { dataDir, dataLogDir, etcdDatabaseFile, iamRoot: iamDataLocation.root },
+      timeoutMs: 30_000,
+    }),
   ])
   const { value } = parseKeyValues(listed)
   const read = async <D extends Positioned>(

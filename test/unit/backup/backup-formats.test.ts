@@ -1,5 +1,6 @@
 // ZooKeeper's files and the replicated logs as a backup takes them: recorded ones, through a fake node into a real directory.
 // @module-tag slow
+
 import { execFileSync } from 'node:child_process'
 import { readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -8,6 +9,7 @@ import { buffer } from 'node:stream/consumers'
 import { pack } from 'tar-stream'
 import { expect, test } from 'vitest'
 import { takeBackupHandler } from '../../../src/backup/create/take-backup.ts'
+import { withVariables } from '../../../src/base/shell/script.ts'
 import { zookeeperCopyScript } from '../../../src/formats/zookeeper/hot-copy.ts'
 import type { PlannedBackupObject } from '../../../src/plan/actions.ts'
 import type { ObjectContent } from '../../../src/store/content.ts'
@@ -152,7 +154,9 @@ test('logs that begin in a later epoch, with no snapshot, are refused unless the
   const root = unpackedFixture('no-snapshot')
   const logs = join(root, 'transactions/version-2')
   for (const name of readdirSync(logs)) if (name.startsWith('log.1')) rmSync(join(logs, name))
-  const archive = execFileSync('sh', ['-c', `anyEpoch=yes\n${zookeeperCopyScript}`, 'copy', root], { stdio: 'pipe' })
+  const archive = execFileSync('sh', ['-c', withVariables(zookeeperCopyScript, { root, anyEpoch: 'yes' })], {
+    stdio: 'pipe',
+  })
 
   await expect(taken('zookeeper-files', archive)).rejects.toThrow("from 0x200000001 on don't make the znodes")
 })

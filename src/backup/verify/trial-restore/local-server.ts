@@ -7,6 +7,7 @@ import { connect } from 'node:net'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { OperationError } from '../../../base/errors.ts'
+import { readScript, withVariables } from '../../../base/shell/script.ts'
 import { findZookeeperInstallScript, parseZookeeperInstall, type ZookeeperInstall } from './find-server.ts'
 import {
   buildScratchConfig,
@@ -20,25 +21,14 @@ import {
 
 /** Finds java and ZooKeeper's jars on this machine. @throws Error that says what is missing */
 export async function findLocalZookeeperInstall(home: string | undefined): Promise<ZookeeperInstall> {
-  const ran = promisify(execFile)('/bin/sh', ['-c', findZookeeperInstallScript, 'find-server', home ?? ''])
+  const ran = promisify(execFile)('/bin/sh', ['-c', withVariables(findZookeeperInstallScript, { home: home ?? '' })])
   const { stdout } = await ran.catch((error: Error & { readonly stderr?: string }) => {
     throw new OperationError(error.stderr?.trim() || error.message)
   })
   return parseZookeeperInstall(stdout)
 }
 
-/** Runs the server and kills it when stdin closes, even if dcosctl is killed. $1: the folder, then the command. */
-const supervisorScript = `
-folder=$1
-shift
-exec 3<&0
-"$@" </dev/null 3<&- >"$folder/${scratchLogFileName}" 2>&1 &
-server=$!
-{ cat <&3 >/dev/null; [ -e "$folder/ended" ] || kill "$server" 2>/dev/null; } &
-exec 3<&-
-wait "$server"
-echo "$?" >"$folder/ended"
-wait`
+const supervisorScript = readScript(import.meta, 'supervise.sh')
 
 export async function startLocalScratchServer(
   { java, classPath }: ZookeeperInstall,
@@ -59,7 +49,8 @@ export async function startLocalScratchServer(
     zookeeperMainClass,
     config,
   ]
-  const guarded = spawn('/bin/sh', ['-c', supervisorScript, 'dcosctl-drill', folder, ...command], {
+  const script = withVariables(supervisorScript, { folder, log: join(folder, scratchLogFileName) })
+  const guarded = spawn('/bin/sh', ['-c', script, 'dcosctl-drill', ...command], {
     stdio: ['pipe', 'ignore', 'ignore'],
     detached: true, // Ctrl-C goes to dcosctl, which stops the server.
   })

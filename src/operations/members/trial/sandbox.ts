@@ -179,7 +179,7 @@ export class Sandbox {
 
   /** Returns the copy of the data, as a tar. */
   streamData(): Promise<Readable> {
-    const script = `${scripts.holdLeaseScript}dataDir=$dir/data/snapshots dataLogDir=$dir/data/logs anyEpoch=yes\n${zookeeperCopyScript}`
+    const script = `${scripts.holdLeaseScript}root=$1 dataDir=$dir/data/snapshots dataLogDir=$dir/data/logs anyEpoch=yes\n${zookeeperCopyScript}`
     const options = { as: 'root', args: [this.folder], idleTimeoutMs: timeoutMs, signal: this.#signal } as const
     return this.#host.stream(script, { ...options, purpose: "reading a trial's data" })
   }

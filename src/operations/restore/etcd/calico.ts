@@ -1,6 +1,8 @@
 // Makes Calico work again after etcd has gone back in time.
+
 import { OperationError } from '../../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../../base/parallel.ts'
+import { readScript } from '../../../base/shell/script.ts'
 import { formatCount, formatShortList } from '../../../base/text/format-list.ts'
 import { runScriptOrThrow } from '../../../clients/ssh/run-or-throw.ts'
 import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
@@ -12,16 +14,13 @@ import {
   calicoUnits,
   dockerNetworksEtcdKey,
 } from '../../../cluster/dcos/calico.ts'
-import { etcdV2ShellFunction } from '../../../cluster/dcos/programs.ts'
 import { discoverAgents } from '../../../cluster/discovery/mesos-leader.ts'
 import { withZookeeperSession } from '../../../cluster/discovery/zookeeper-session.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import { parseEtcdV2Keys } from '../../../formats/etcd/v2-keys.ts'
 import type { NodeName } from '../../../plan/types.ts'
 
-const networksScript = `[ -e ${calicoEnabledFile} ] || exec echo off
-${etcdV2ShellFunction}
-etcdV2 "$1" '${dockerNetworksEtcdKey}?recursive=true&quorum=true'`
+const networksScript = readScript(import.meta, 'scripts/docker-networks.sh')
 
 /** etcd's answer if there is no such key. */
 const notFound = /^\{"errorCode":100,/
@@ -32,7 +31,11 @@ async function findDockerNetwork(
   master: NodeName,
 ): Promise<'calico-is-off' | 'found' | 'missing'> {
   const host = await ctx.hosts.host(master)
-  const options = { as: 'root', args: [host.address], timeoutMs: 30_000 } as const
+  const options = {
+    as: 'root',
+    variables: { address: host.address, key: dockerNetworksEtcdKey, calicoEnabledFile },
+    timeoutMs: 30_000,
+  } as const
   const answer = await runScriptOrThrow(host, "asking etcd for Docker's networks", networksScript, options)
   if (answer.trim() === 'off') return 'calico-is-off'
   const networks = notFound.test(answer) ? [] : parseEtcdV2Keys(answer)
@@ -40,15 +43,10 @@ async function findDockerNetwork(
   return networks.some(({ value }) => value?.includes('"name":"calico"')) ? 'found' : 'missing'
 }
 
-/** Does not wait: the plugin's start can take minutes, and systemd repeats it until it works. */
-const restartScript = `for unit in ${calicoUnits.join(' ')}; do
-  case $(systemctl show -p ActiveState "$unit") in
-    *=active | *=activating) systemctl restart --no-block "$unit" || exit 1 ;;
-  esac
-done`
+const restartScript = readScript(import.meta, 'scripts/restart-running.sh')
 
 async function restartOn(ctx: ClusterContext, node: NodeName, signal: AbortSignal): Promise<void> {
-  const options = { as: 'root', timeoutMs: 30_000, signal } as const
+  const options = { as: 'root', args: calicoUnits, timeoutMs: 30_000, signal } as const
   await runScriptOrThrow(await ctx.hosts.host(node), 'restarting Calico', restartScript, options)
 }
 

@@ -1,18 +1,14 @@
 // Writes the backup's keys of etcd's v2 API into the restored etcd. Docker keeps its Calico network there.
+
 import { readV2KeysFromEtcdArchive } from '../../../backup/objects/etcd.ts'
 import { openBackupObjectPinnedByDigest } from '../../../backup/read/open-pinned-object.ts'
+import { readScript } from '../../../base/shell/script.ts'
 import { formatCount } from '../../../base/text/format-list.ts'
 import { runScriptOrThrow } from '../../../clients/ssh/run-or-throw.ts'
 import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
-import { etcdV2ShellFunction } from '../../../cluster/dcos/programs.ts'
 import type { EtcdV2Key } from '../../../formats/etcd/v2-keys.ts'
 
-/** Reads lines of `PATH FORM`. A key that a client has written since the restore stays: etcd answers 412. */
-const script = `${etcdV2ShellFunction}
-while read -r path form; do
-  status=$(printf %s "$form" | etcdV2 "$1" "$path?prevExist=false" -X PUT --data-binary @- -o /dev/null -w '%{http_code}')
-  case $status in 201 | 412) ;; *) echo "etcd answers $status to a write" >&2; exit 1 ;; esac
-done`
+const script = readScript(import.meta, 'scripts/write-v2-keys.sh')
 
 const formatRequest = ({ key, value }: EtcdV2Key): string =>
   `${key.split('/').map(encodeURIComponent).join('/')} ${value === undefined ? 'dir=true' : `value=${encodeURIComponent(value)}`}\n`
@@ -26,7 +22,7 @@ export const restoreEtcdV2KeysHandler: ActionHandler<'restore-etcd-v2-keys'> = {
     const host = await ctx.hosts.host(node)
     await runScriptOrThrow(host, 'writing keys to etcd', script, {
       as: 'root',
-      args: [host.address],
+      variables: { address: host.address },
       stdin: Buffer.from(keys.map(formatRequest).join('')),
       timeoutMs: 60_000 + 200 * keys.length,
       signal,

@@ -3,6 +3,7 @@
 import { readSnapshotFromEtcdArchive } from '../../../backup/objects/etcd.ts'
 import { openBackupObjectPinnedByDigest } from '../../../backup/read/open-pinned-object.ts'
 import { OperationError } from '../../../base/errors.ts'
+import { readScript, withVariables } from '../../../base/shell/script.ts'
 import { formatCount } from '../../../base/text/format-list.ts'
 import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
@@ -27,21 +28,7 @@ export async function readEtcdSource(ctx: ClusterContext, source: EtcdSource): P
   return readSnapshotFromEtcdArchive(plain())
 }
 
-/**
- * Builds the member in `new/`, from `snapshot.db` beside it. With the two files, etcd_discovery.py takes the member as
- * initialized, and does not try to join it to the members that ZooKeeper lists. `$1` is the digest, `$2` all members,
- * `$3` and `$4` this member's name and peer URL, `$5` the token, `$6` whether etcd's own digest is missing.
- */
-const buildMemberScript = buildStagedDataScript(`
-trap 'rm -f snapshot.db' EXIT
-printf '%s  snapshot.db\\n' "$1" | sha256sum -c --status - || fail "the snapshot did not arrive as it was sent"
-rmdir new/default.etcd new/initial-nodes new/initial-state
-said=$(env -i ETCDCTL_API=3 ${etcdctlPath} snapshot restore snapshot.db --data-dir="$PWD/new/default.etcd" \\
-  --initial-cluster="$2" --name="$3" --initial-advertise-peer-urls="$4" --initial-cluster-token="$5" \\
-  --skip-hash-check="$6" 2>&1) || fail "etcdctl can't restore the snapshot: $(printf '%s\\n' "$said" | tail -n 1)"
-[ -s new/default.etcd/member/snap/db ] || fail "etcdctl has made no member"
-printf %s "$2" >new/initial-nodes
-printf new >new/initial-state`)
+const buildMemberScript = readScript(import.meta, 'scripts/build-member.sh')
 
 /** Peers talk TLS in open DC/OS too (dcos/dcos packages/etcd/extra/systemd/etcd.sh). */
 function describeMember({ file }: ClusterContext, node: NodeName): { readonly name: string; readonly url: string } {
@@ -75,17 +62,27 @@ export async function stageEtcdSnapshot(
     token,
   )
   await runOnEachMaster(masters, node =>
-    runSwapScript(ctx, node, 'etcd', stepContext, prepareStagingFolderScript, String(room)),
+    runSwapScript(ctx, node, 'etcd', stepContext, prepareStagingFolderScript, { requiredKib: room }),
   )
-  const path = `${getSwapDataFolder('etcd', stepContext.run)}/snapshot.db`
+  const folder = getSwapDataFolder('etcd', stepContext.run)
+  const path = `${folder}/snapshot.db`
   const as = getDefaultSwappedServiceAndFolders('etcd')
   const targets = masters.map(node => ({ host: () => ctx.hosts.host(node), as, path }))
   const sent = await uploadInChunks(targets, bytesToStream(snapshot), stepContext.signal)
   const laid = `image=${image} epoch=none bytes=${sent.bytes} cluster=${clusterId} revision=${revision} keys=${keys.size}`
   await runOnEachMaster(masters, node => {
     const { name, url } = describeMember(ctx, node)
-    const args = [laid, sent.sha256, initialCluster, name, url, token, String(!hasDigest)]
-    return runSwapScript(ctx, node, 'etcd', stepContext, buildMemberScript, ...args)
+    const buildScript = withVariables(buildMemberScript, {
+      folder,
+      etcdctl: etcdctlPath,
+      sha256: sent.sha256,
+      members: initialCluster,
+      name,
+      peerUrl: url,
+      clusterToken: token,
+      lacksOwnDigest: String(!hasDigest),
+    })
+    return runSwapScript(ctx, node, 'etcd', stepContext, buildStagedDataScript, { buildScript, description: laid })
   })
   return `${formatCount(keys.size, 'key')} at revision ${revision}, on ${masters.join(', ')}`
 }

@@ -1,4 +1,5 @@
 // The steps of a restore of the IAM database. Each runs on a master, and outlives the connection.
+import { withVariables } from '../../../base/shell/script.ts'
 import { armRestartTimer, disarmRestartTimer } from '../../../clients/ssh/restart-timer.ts'
 import { runScriptOrThrow } from '../../../clients/ssh/run-or-throw.ts'
 import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
@@ -60,7 +61,11 @@ async function uploadDump(
   const host = () => ctx.hosts.host(node)
   const asRoot = { as: 'root', timeoutMs: 30_000 } as const
   await runScriptOrThrow(await host(), 'preparing a folder for the dump', prepareUploadFolderScript, asRoot)
-  const timer = { ...getCleanUpTimerName(stepContext), script: `rm -f ${path}`, seconds: removeDumpAfterSeconds }
+  const timer = {
+    ...getCleanUpTimerName(stepContext),
+    script: withVariables('rm -f "$path"', { path }),
+    seconds: removeDumpAfterSeconds,
+  }
   await armRestartTimer(await host(), timer)
   return (await uploadInChunks([{ host, as: 'root', path }], bytesToStream(dump), stepContext.signal)).sha256
 }

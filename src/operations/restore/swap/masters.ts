@@ -1,19 +1,15 @@
 // Runs the scripts of a data swap on the masters.
 
 import { errorMessage, OperationError } from '../../../base/errors.ts'
-import { shellQuote } from '../../../base/text/shell-quote.ts'
+import { dcosctlDataDirOnNode } from '../../../base/node-data-dir.ts'
+import { type ScriptVariables, withVariables } from '../../../base/shell/script.ts'
 import { formatOutputTail, ScriptFailedError, StaleFencingTokenError } from '../../../clients/ssh/errors.ts'
 import { runScriptOrThrow } from '../../../clients/ssh/run-or-throw.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import type { StepContext } from '../../../engine/ports.ts'
 import type { RestoredDataKind } from '../../../plan/actions.ts'
 import type { NodeName } from '../../../plan/types.ts'
-import {
-  ensureAllOldOrNewDataScript,
-  fenceAndReadSwapStateScript,
-  laterRunTookOverMessage,
-  readSwapStateScript,
-} from './scripts.ts'
+import { ensureAllOldOrNewDataScript, moveDataFoldersScript, readSwapStateScript } from './scripts.ts'
 import { getSwapDataFolder, getSwapStateFolder, resolveSwappedServiceAndFolders } from './swap-targets.ts'
 
 /**
@@ -21,6 +17,9 @@ import { getSwapDataFolder, getSwapStateFolder, resolveSwappedServiceAndFolders 
  * after 90 s.
  */
 const timeoutMs = 310_000
+
+/** The scripts end with it if a later run has taken over. */
+const laterRunExitCode = 9
 
 export interface MasterDataSwapState {
   /** The description of the staged data (source, epoch and size); empty if staging is not complete. */
@@ -33,26 +32,27 @@ export interface MasterDataSwapState {
   readonly active: boolean
 }
 
-/** Returns the arguments that every swap script takes first. */
-async function targetArgs(
+/** Returns the variables that every swap script takes. */
+async function getTargetVariables(
   ctx: ClusterContext,
   node: NodeName,
   what: RestoredDataKind,
   run: string,
-): Promise<readonly string[]> {
+): Promise<ScriptVariables> {
   const target = await resolveSwappedServiceAndFolders(ctx, node, what)
   const { root, unit, port, waits, folders, owner = '' } = target
-  const lines = folders.map(place => [place.at, place.name, place.root ?? []].flat().join(' ')).join('\n')
-  return [
+  const places = folders.map(place => [place.at, place.name, place.root ?? []].flat().join(' ')).join('\n')
+  return {
     root,
-    getSwapDataFolder(what, run, target),
-    getSwapStateFolder(what, run),
+    beside: getSwapDataFolder(what, run, target),
+    folder: getSwapStateFolder(what, run),
     unit,
-    String(port),
-    waits ? 'yes' : 'no',
-    lines,
-    owner,
-  ]
+    port,
+    waits: waits ? 'yes' : 'no',
+    places,
+    moveScript: moveDataFoldersScript,
+    runsAs: owner,
+  }
 }
 
 /**
@@ -65,20 +65,19 @@ export async function runSwapScript(
   what: RestoredDataKind,
   { run, token }: Pick<StepContext, 'run' | 'token'>,
   script: string,
-  ...more: readonly string[]
+  own: ScriptVariables = {},
 ): Promise<string> {
   const host = await ctx.hosts.host(node)
-  const target = await targetArgs(ctx, node, what, run)
-  const settle = `set -- ${target.map(shellQuote).join(' ')}\n${ensureAllOldOrNewDataScript}`
-  const args = [...target, String(token), run, settle, ...more]
+  const target = await getTargetVariables(ctx, node, what, run)
+  const settle = withVariables(ensureAllOldOrNewDataScript, target)
   const { exit, stdout, stderr } = await host.run(script, {
     purpose: 'restoring its data',
     as: 'root',
-    args,
+    variables: { ...target, base: dcosctlDataDirOnNode, token, run, settle, ...own },
     timeoutMs,
   })
   if (exit === 0) return stdout
-  if (stderr.includes(laterRunTookOverMessage))
+  if (exit === laterRunExitCode)
     throw new StaleFencingTokenError(node, { what: `${node}: ${formatOutputTail(stderr)}` })
   throw new ScriptFailedError(node, exit, stderr, 'restoring its data')
 }
@@ -112,9 +111,13 @@ async function readSwapState(
   run: string,
 ): Promise<MasterDataSwapState> {
   const host = await ctx.hosts.host(node)
-  const args = await targetArgs(ctx, node, what, run)
+  const variables = { ...(await getTargetVariables(ctx, node, what, run)), fence: '' }
   return parseState(
-    await runScriptOrThrow(host, 'looking at its data', readSwapStateScript, { as: 'root', args, timeoutMs: 30_000 }),
+    await runScriptOrThrow(host, 'looking at its data', readSwapStateScript, {
+      as: 'root',
+      variables,
+      timeoutMs: 30_000,
+    }),
   )
 }
 
@@ -129,7 +132,7 @@ export const fenceAndReadSwapState = async (
   what: RestoredDataKind,
   stepContext: Pick<StepContext, 'run' | 'token'>,
 ): Promise<MasterDataSwapState> =>
-  parseState(await runSwapScript(ctx, node, what, stepContext, fenceAndReadSwapStateScript))
+  parseState(await runSwapScript(ctx, node, what, stepContext, readSwapStateScript, { fence: 'yes' }))
 
 function parseState(stdout: string): MasterDataSwapState {
   const answer = new Map(stdout.split('\n').map(line => [line.replace(/=.*/, ''), line.replace(/^[^=]*=/, '')]))

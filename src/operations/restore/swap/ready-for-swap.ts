@@ -1,6 +1,7 @@
 // Checks that every master is ready for a swap: DC/OS version and free space.
 
 import { errorMessage } from '../../../base/errors.ts'
+import { readScript } from '../../../base/shell/script.ts'
 import { formatScriptFailureReason } from '../../../clients/ssh/errors.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import { fetchNodeStatus } from '../../../cluster/discovery/node.ts'
@@ -9,12 +10,7 @@ import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import type { RestoredDataKind } from '../../../plan/actions.ts'
 import { resolveSwappedServiceAndFolders } from './swap-targets.ts'
 
-/** Prints the free KiB in the data root `$1`, after checking that it and the unit `$2` exist. */
-const freeSpaceScript = `
-set -eu
-[ -d "$1" ] || { echo "it has no $1" >&2; exit 4; }
-systemctl cat "$2" >/dev/null 2>&1 || { echo "it has no $2" >&2; exit 4; }
-df -Pk "$1" | awk 'NR == 2 { print $4 }'`
+const freeSpaceScript = readScript(import.meta, 'scripts/free-space.sh')
 
 export const mastersReadyForDataSwapCheck: GateCheck<'ready-for-swap'> = async (
   { what, masters, version, room },
@@ -46,7 +42,7 @@ async function findProblem(
     const { stdout, ...ended } = await host.run(freeSpaceScript, {
       purpose: 'checking it for a restore',
       as: 'root',
-      args: [root, unit],
+      variables: { root, unit },
       timeoutMs: 15_000,
     })
     if (ended.exit !== 0) return formatScriptFailureReason(ended)

@@ -1,6 +1,7 @@
 // Checks that every master serves the restored data.
 
 import { dcosctlDataDirOnNode } from '../../../base/node-data-dir.ts'
+import { readScript } from '../../../base/shell/script.ts'
 import { NoAuthError, NoNodeError, ZookeeperRefusedError } from '../../../clients/zookeeper/session/errors.ts'
 import { openZookeeperSession } from '../../../clients/zookeeper/session/session.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
@@ -14,16 +15,7 @@ import type { CheckVerdict } from '../../../plan/types.ts'
 
 type RestoredDataServes = Extract<Check, { ask: 'restored-data-serves' }>
 
-/**
- * The script that prints the ZooKeeper epoch of the restored data that was swapped in. `$1` is the base folder, `$2`
- * the id of the staged data, `$3` the kind of data.
- */
-const restoredEpochScript = `
-for folder in "$1"/*/restore-"$3"; do
-  [ -f "$folder/mark" ] && [ -f "$folder/laid" ] || continue
-  read -r laid <"$folder/laid"
-  case $laid in "image=$2 "*) echo "$laid" | sed 's/.* epoch=\\([^ ]*\\).*/\\1/';; esac
-done`
+const restoredEpochScript = readScript(import.meta, 'scripts/restored-epoch.sh')
 
 export const restoredDataServedCheck: GateCheck<'restored-data-serves'> = async (check, ctx) => {
   const { what, masters, image } = check
@@ -53,7 +45,7 @@ async function readRestoredEpoch(
   const { stdout } = await host.run(restoredEpochScript, {
     purpose: 'reading the restored epoch',
     as: 'root',
-    args: [dcosctlDataDirOnNode, image, what],
+    variables: { base: dcosctlDataDirOnNode, kind: what, image },
     timeoutMs: 15_000,
   })
   return stdout.trim().split('\n').at(-1) || undefined

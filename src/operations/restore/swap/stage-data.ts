@@ -45,7 +45,7 @@ export async function stageDataOnMasters(
   stepContext: StepContext,
 ): Promise<number> {
   await runOnEachMaster(masters, node =>
-    runSwapScript(ctx, node, what, stepContext, prepareStagingFolderScript, String(room)),
+    runSwapScript(ctx, node, what, stepContext, prepareStagingFolderScript, { requiredKib: room }),
   )
   const sums: string[] = []
   let bytes = 0
@@ -66,7 +66,10 @@ export async function stageDataOnMasters(
   }
   const laid = `image=${image} epoch=${epoch ?? 'none'} bytes=${bytes}`
   await runOnEachMaster(masters, node =>
-    runSwapScript(ctx, node, what, stepContext, verifyStagedDataScript, sums.join('\n'), laid),
+    runSwapScript(ctx, node, what, stepContext, verifyStagedDataScript, {
+      checksums: sums.join('\n'),
+      description: laid,
+    }),
   )
   return bytes
 }

@@ -22,9 +22,9 @@ export const startServiceAfterSwapHandler: ActionHandler<'start-after-swap'> = {
   async perform(action, ctx, stepContext) {
     const { what, masters } = action
     const data = await chooseData(action, ctx, stepContext)
-    const quorum = getDefaultSwappedServiceAndFolders(what).startsOnlyWithQuorum ? 'may-lack-quorum' : ''
+    const mayLackQuorum = getDefaultSwappedServiceAndFolders(what).startsOnlyWithQuorum ? 'yes' : ''
     await runOnEachMaster(masters, async node => {
-      await runSwapScript(ctx, node, what, stepContext, startServiceAfterSwapScript, data, quorum)
+      await runSwapScript(ctx, node, what, stepContext, startServiceAfterSwapScript, { want: data, mayLackQuorum })
       await disarmRestartTimer(
         await ctx.hosts.host(node),
         getSwapRestartTimerName(getSwappedServiceUnitName(ctx, what, node), stepContext.run),

@@ -1,5 +1,6 @@
 // Stops the services whose data will be replaced, after arming timers that start them again.
 
+import { withVariables } from '../../../base/shell/script.ts'
 import { armRestartTimer } from '../../../clients/ssh/restart-timer.ts'
 import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
@@ -45,7 +46,7 @@ export async function armSwapRestartTimer(
 ): Promise<void> {
   await armRestartTimer(await ctx.hosts.host(node), {
     ...getSwapRestartTimerName(unit, run),
-    script: `systemctl start ${unit}`,
+    script: withVariables('systemctl start "$unit"', { unit }),
     seconds,
   })
 }

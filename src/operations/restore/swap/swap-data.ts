@@ -47,7 +47,7 @@ export const swapDataHandler: ActionHandler<'swap-data'> = {
       }
       stepContext.signal.throwIfAborted() // This is the last chance to abort before committing.
       const failed = await runOnMastersAndCollectFailures(unmarked, node =>
-        runSwapScript(ctx, node, what, stepContext, commitSwapScript, String(getPreparedLimitSeconds(action))),
+        runSwapScript(ctx, node, what, stepContext, commitSwapScript, { maxSeconds: getPreparedLimitSeconds(action) }),
       )
       if (failed.length > 0 && left === 1) throw new OperationError(failed.join('; '))
     }
@@ -66,7 +66,7 @@ async function swapAndPrepare(
 ): Promise<void> {
   await runOnEachMaster(masters, async node => {
     const epoch = /epoch=(\d+)/.exec(states[all.indexOf(node)]?.laid ?? '')?.[1] ?? 'none'
-    await runSwapScript(ctx, node, what, stepContext, swapDataScript, epoch)
+    await runSwapScript(ctx, node, what, stepContext, swapDataScript, { newEpoch: epoch })
   })
   stepContext.log(`switched on ${masters.join(', ')}`)
   await runOnEachMaster(masters, node =>

@@ -23,7 +23,7 @@ import type { ActionOf } from '../../../plan/actions.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { bytesToStream } from '../../../store/bytes.ts'
 import { toEditedZnodeData } from '../applications/edits.ts'
-import { readHighestEpochScript } from '../swap/moves.ts'
+import { readHighestEpochScript } from '../swap/scripts.ts'
 import {
   type DataStagingRequest,
   type FileToStage,
@@ -95,11 +95,11 @@ const identifyImage = ({ masters, source, at }: ActionOf<'lay-zookeeper-image'>)
 async function readHighestEpoch(ctx: ClusterContext, node: NodeName): Promise<bigint> {
   const host = await ctx.hosts.host(node)
   const server = getZookeeperServerSettings(ctx, node)
-  const args = [`${server.dataDir}/version-2`, `${server.dataLogDir}/version-2`]
+  const variables = { snapshots: `${server.dataDir}/version-2`, logs: `${server.dataLogDir}/version-2` }
   const { exit, stdout, stderr } = await host.run(readHighestEpochScript, {
     purpose: 'reading its epochs',
     as: server,
-    args,
+    variables,
     timeoutMs: 30_000,
   })
   if (exit !== 0 || !/^\d+\n$/.test(stdout))

@@ -1,9 +1,10 @@
 // Files of a service get into the backup whatever they are called: root's tar takes no name for an option or a path.
+
 import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
-import { packNodeFilesScript } from '../../../../src/backup/objects/node-files.ts'
+import { readScript } from '../../../../src/base/shell/script.ts'
 import { scratch } from '../../../utils/scratch.ts'
 
 test('names that are options or escapes to tar are only names', () => {
@@ -22,9 +23,19 @@ test('names that are options or escapes to tar are only names', () => {
   writeFileSync(join(folder, 'secret'), 'only for root')
   writeFileSync(join(folder, 'own'), 'of root')
 
-  const made = spawnSync('sh', ['-c', `set -uf; got=$1; shift; ${packNodeFilesScript}`, 'sh', got, './own'], {
-    cwd: folder,
-  })
+  const made = spawnSync(
+    'sh',
+    [
+      '-c',
+      `${readScript(import.meta, '../../../../src/backup/objects/scripts/pack-files.sh')}set -uf; packFiles "$@"`,
+      'sh',
+      got,
+      './own',
+    ],
+    {
+      cwd: folder,
+    },
+  )
 
   expect({ status: made.status, stderr: made.stderr.toString() }).toEqual({ status: 0, stderr: '' })
   expect(existsSync(join(folder, 'ran'))).toBe(false)

@@ -24,7 +24,7 @@ function nodeWhere(fake: FakeContext, answers: { copied?: boolean; active?: bool
       for (const step of fake.node('m2').steps.begun.values()) step.state = 'lost'
       return ''
     }
-    if (script.includes('systemctl start "$1"')) return ''
+    if (script.includes('systemctl start "$unit"')) return ''
     return undefined
   }
   const ctx = {
@@ -47,7 +47,7 @@ function nodeWhere(fake: FakeContext, answers: { copied?: boolean; active?: bool
                   ? 'disarm'
                   : script.includes('systemctl stop')
                     ? 'end step'
-                    : script.includes('systemctl start "$1"')
+                    : script.includes('systemctl start "$unit"')
                       ? 'start'
                       : 'look',
             )
@@ -91,8 +91,8 @@ test('the timer is armed before the service is stopped, and how long it was down
   expect(evidence).toBe('ZooKeeper on m2 was stopped for 3 s')
   expect(ran).toEqual(['arm'])
   const { script } = fake.node('m2').steps
-  expect(script.indexOf('systemctl stop "$unit"')).toBeLessThan(script.indexOf('hot-copy'))
-  expect(script.indexOf('hot-copy')).toBeLessThan(script.indexOf('systemctl start "$unit"'))
+  expect(script.indexOf('systemctl stop "$unit"')).toBeLessThan(script.indexOf('sh -c "$copyScript"'))
+  expect(script.indexOf('sh -c "$copyScript"')).toBeLessThan(script.indexOf('systemctl start "$unit"'))
 })
 
 test('a service that somebody started meanwhile makes the copy worth nothing', async () => {

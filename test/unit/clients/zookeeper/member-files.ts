@@ -1,8 +1,10 @@
 // Fake masters whose ZooKeeper has recorded files of real servers, on which the real scripts run.
+
 import { execFileSync } from 'node:child_process'
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
+import { withVariables } from '../../../../src/base/shell/script.ts'
 import { adler32 } from '../../../../src/formats/zookeeper/adler32.ts'
 import { printDataFileHeadsAndTailsScript } from '../../../../src/formats/zookeeper/file-edges.ts'
 import { zookeeperCopyScript } from '../../../../src/formats/zookeeper/hot-copy.ts'
@@ -14,10 +16,10 @@ import { unpackedFixture } from '../../formats/zookeeper/run-hot-copy.ts'
 export const recordings = { '3.4.14': 0x20000028fn, '3.8.0': 0x83en } as const
 
 export const copyOf = (root: string): Buffer =>
-  execFileSync('sh', ['-c', zookeeperCopyScript, 'hot-copy', root], { maxBuffer: 1 << 26 })
+  execFileSync('sh', ['-c', withVariables(zookeeperCopyScript, { root })], { maxBuffer: 1 << 26 })
 
 export const edgesOf = (root: string): string =>
-  execFileSync('sh', ['-c', printDataFileHeadsAndTailsScript, 'edges', root], { encoding: 'utf8' })
+  execFileSync('sh', ['-c', withVariables(printDataFileHeadsAndTailsScript, { root })], { encoding: 'utf8' })
 
 /** The files of a healthy 3.8.0, in the folders of DC/OS. */
 export function filesOf38(...without: readonly string[]): string {

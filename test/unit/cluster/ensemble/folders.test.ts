@@ -1,12 +1,14 @@
 // Data folders that are missing or linked, for real on this machine.
+
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import { withVariables } from '../../../../src/base/shell/script.ts'
 import type { Host } from '../../../../src/clients/ssh/host.ts'
 import { getEnsembleMember } from '../../../../src/cluster/context/ensemble-kind.ts'
 import { measureMemberDiskAndClock } from '../../../../src/cluster/ensemble/upkeep.ts'
-import { moveDataFoldersScript } from '../../../../src/operations/restore/swap/moves.ts'
+import { moveDataFoldersScript } from '../../../../src/operations/restore/swap/scripts.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { fakeEnsemble } from './fake-ensemble.ts'
 
@@ -22,13 +24,15 @@ async function badFolder(dataDir: string, dataLogDir = dataDir): Promise<string 
 }
 
 const makeRoom = (dataDir: string, dataLogDir: string) =>
-  sh(moveDataFoldersScript, [
-    'makeRoom',
-    dataDir,
-    `${dataDir}/.swap`,
-    `version-2 snapshot\nversion-2 transactions ${dataLogDir}`,
-    '1',
-  ])
+  sh(
+    withVariables(moveDataFoldersScript, {
+      verb: 'makeRoom',
+      firstRoot: dataDir,
+      firstFolder: `${dataDir}/.swap`,
+      places: `version-2 snapshot\nversion-2 transactions ${dataLogDir}`,
+      more: 1,
+    }),
+  )
 
 function linkTo(folder: string, link = join(scratch(), 'link')): string {
   symlinkSync(folder, link)

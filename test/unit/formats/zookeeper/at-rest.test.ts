@@ -5,7 +5,8 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { appendFileSync, readdirSync, readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { prependDataFolderVariables } from '../../../../src/cluster/discovery/in-data-folders.ts'
+import { withVariables } from '../../../../src/base/shell/script.ts'
+import { getDataFolderVariables } from '../../../../src/cluster/discovery/in-data-folders.ts'
 import { decodeZookeeperArchive } from '../../../../src/formats/zookeeper/decode-archive.ts'
 import {
   listEpochsAndDataFilesScript,
@@ -25,7 +26,7 @@ const newestLog = (root: string): string => {
   return newest
 }
 const logBytes = (root: string, name: string): Buffer =>
-  execFileSync('sh', ['-c', printLogWithoutPaddingScript, 'log', root, name])
+  execFileSync('sh', ['-c', withVariables(printLogWithoutPaddingScript, { root, logName: name })])
 const atRest = async (archive: Buffer) => decodeZookeeperArchive(inPieces(archive), { fuzzEnd: 'at rest' })
 
 test('a log that ends in its padding makes the copy exact, though nobody said how far the snapshot reaches', async () => {
@@ -83,7 +84,7 @@ test('a member names its epochs, its snapshots and its logs, oldest first', () =
   const root = unpackedFixture('3.4.14-small')
   writeFileSync(join(root, 'snapshot/version-2/currentEpoch'), '2')
 
-  const said = execFileSync('sh', ['-c', listEpochsAndDataFilesScript, 'member', root], { encoding: 'utf8' })
+  const said = execFileSync('sh', ['-c', withVariables(listEpochsAndDataFilesScript, { root })], { encoding: 'utf8' })
 
   expect(said.split('\n')).toContain('currentEpoch 2')
   expect(said).toMatch(/^log log\.[0-9a-f]+$/m)
@@ -94,11 +95,13 @@ test('a member names its epochs, its snapshots and its logs, oldest first', () =
 test('a copy that is kept is what would have been shipped, and stays as it is when a server writes to the logs again', async () => {
   const root = unpackedFixture('3.4.14-small')
   const folder = join(root, '.dcosctl-stopped-copy.r1')
-  const kept = spawnSync('sh', ['-c', zookeeperCopyScript, 'hot-copy', root, 'keep', folder], { encoding: 'utf8' })
+  const kept = spawnSync('sh', ['-c', withVariables(zookeeperCopyScript, { root, keepIn: folder })], {
+    encoding: 'utf8',
+  })
   const log = join(logsOf(root), newestLog(root))
   truncateSync(log, 20)
 
-  const archive = execFileSync('sh', ['-c', streamSavedZookeeperCopyScript, 'kept', folder])
+  const archive = execFileSync('sh', ['-c', withVariables(streamSavedZookeeperCopyScript, { folder })])
 
   expect(kept).toMatchObject({ status: 0, stdout: '' })
   expect(await atRest(archive)).toMatchObject({ exactAt: last })
@@ -119,9 +122,7 @@ test.each(['beside the snapshots', 'in a folder of their own'])(
 
     const archive = execFileSync('sh', [
       '-c',
-      prependDataFolderVariables(server, zookeeperCopyScript),
-      'hot-copy',
-      dataDir,
+      withVariables(zookeeperCopyScript, { ...getDataFolderVariables(server), root: dataDir }),
     ])
 
     expect(await atRest(archive)).toMatchObject({ exactAt: last })

@@ -6,7 +6,6 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, truncateSync,
 import { join } from 'node:path'
 import { describe, expect, test, vi } from 'vitest'
 import { decodeZookeeperArchive } from '../../../../src/formats/zookeeper/decode-archive.ts'
-import { STAGING_PREFIX } from '../../../../src/formats/zookeeper/hot-copy.ts'
 import { rebuildAndVerifyZookeeperTree } from '../../../../src/formats/zookeeper/inspect.ts'
 import { openFolderOrArchive } from '../../../../src/formats/zookeeper/open-files.ts'
 import { readTransactionTimeline } from '../../../../src/formats/zookeeper/time-to-zxid.ts'
@@ -27,6 +26,7 @@ function filesUnder(folder: string): Map<string, string> {
   )
 }
 
+const STAGING_PREFIX = '.dcosctl-hot-copy.'
 const staging = (root: string) => readdirSync(root).filter(name => name.startsWith(STAGING_PREFIX))
 
 test.each(['3.4.14-hot-partial-snapshot', '3.4.14-hot', '3.4.14-stopped', '3.4.14-small', '3.8.0-hot'])(
@@ -154,12 +154,12 @@ test('data behind megabytes of zeros is shipped', async () => {
 
 test('a folder that a killed copy left is removed by the next one, that of a running copy is not', async () => {
   const root = unpackedFixture('3.4.14-small')
-  const running = start(root, 'ask')
+  const running = start(root, { waitsForProof: 'yes' })
   await vi.waitUntil(
     () => staging(root).length === 1 && existsSync(join(root, staging(root)[0] ?? '', 'owner')),
     hangLimitMs,
   )
-  const killed = start(root, 'ask')
+  const killed = start(root, { waitsForProof: 'yes' })
   await vi.waitUntil(
     () => existsSync(join(root, `${STAGING_PREFIX}${killed.pid}`, 'zookeeper/snapshot/version-2')),
     hangLimitMs,
@@ -181,7 +181,7 @@ test('a folder that a killed copy left is removed by the next one, that of a run
 
 test.each(['SIGTERM', 'SIGINT', 'SIGHUP'] as const)('%s leaves no folder behind', async signal => {
   const root = unpackedFixture('3.4.14-small')
-  const script = start(root, 'ask')
+  const script = start(root, { waitsForProof: 'yes' })
   script.stderr?.resume()
   await vi.waitUntil(() => staging(root).length === 1, hangLimitMs)
   script.kill(signal)

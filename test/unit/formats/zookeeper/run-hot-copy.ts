@@ -5,7 +5,8 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
-import { SNAPSHOT_LINKED_MARKER, zookeeperCopyScript } from '../../../../src/formats/zookeeper/hot-copy.ts'
+import { withVariables } from '../../../../src/base/shell/script.ts'
+import { zookeeperCopyScript } from '../../../../src/formats/zookeeper/hot-copy.ts'
 import { fixture } from './fixtures.ts'
 
 /** A folder that goes when the test ends. */
@@ -28,20 +29,22 @@ export interface Copy {
   readonly stderr: string
 }
 
-export function start(root: string, ...more: string[]): ChildProcess {
-  return spawn('sh', ['-c', zookeeperCopyScript, 'hot-copy', root, ...more], { stdio: ['pipe', 'pipe', 'pipe'] })
+export function start(root: string, variables = {}): ChildProcess {
+  return spawn('sh', ['-c', withVariables(zookeeperCopyScript, { root, ...variables })], {
+    stdio: ['pipe', 'pipe', 'pipe'],
+  })
 }
 
 /** `onLinked` is awaited between the linking of the snapshot and that of the logs. */
 export async function hotCopy(root: string, onLinked: () => Promise<unknown> = async () => {}): Promise<Copy> {
-  const script = start(root, 'ask')
+  const script = start(root, { waitsForProof: 'yes' })
   const pieces: Buffer[] = []
   let stderr = ''
   let asked = false
   script.stdout?.on('data', (piece: Buffer) => pieces.push(piece))
   script.stderr?.setEncoding('utf8').on('data', (text: string) => {
     stderr += text
-    if (asked || !stderr.includes(SNAPSHOT_LINKED_MARKER)) return
+    if (asked || !stderr.includes('dcosctl-hot-copy: linked')) return
     asked = true
     onLinked().then(
       () => script.stdin?.end('\n'),

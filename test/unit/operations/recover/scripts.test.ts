@@ -16,9 +16,8 @@ import { expect, test } from 'vitest'
 import { detectRecoveryHoldScript } from '../../../../src/cluster/dcos/recovery-hold.ts'
 import { buildHoldScript, buildReleaseScript } from '../../../../src/operations/recover/hold-services.ts'
 import { buildPrepareFoldersScript } from '../../../../src/operations/recover/prepare-folders.ts'
-import { restoreFileScript } from '../../../../src/operations/recover/restore-master-files.ts'
+import { buildRestoreFileScript } from '../../../../src/operations/recover/restore-master-files.ts'
 import { type HeldService, heldServices } from '../../../../src/plan/actions.ts'
-import { sha256Hex } from '../../../../src/store/bytes.ts'
 import { unless } from '../../../utils/needs.ts'
 import { scratch } from '../../../utils/scratch.ts'
 
@@ -100,10 +99,11 @@ test('a database that starts empty is moved aside, but never while it runs', () 
 
 test('a file that is put back keeps another one beside it, and one that arrives damaged changes nothing', () => {
   const { root, write, run, read } = master()
-  const put = (input: string) => run(restoreFileScript, [join(root, 'pki/key'), '600', sha256Hex('new')], input).status
+  const put = (input: string) =>
+    run(buildRestoreFileScript(join(root, 'pki/key'), 0o600, Buffer.from('new')), [], input).status
   write('pki/key', 'old')
 
-  run(restoreFileScript, [join(root, 'pki/key'), '600', sha256Hex('new'), 'keep'], 'new')
+  run(buildRestoreFileScript(join(root, 'pki/key'), 0o600, Buffer.from('new'), true), [], 'new')
   expect([put('cut'), read('pki/key')]).toEqual([1, 'old'])
   expect([put('new'), put('new')]).toEqual([0, 0])
 
@@ -122,7 +122,7 @@ test(
     write('marathon/other', '')
     chownSync(join(root, 'marathon'), 4321, 4321)
 
-    run(restoreFileScript, [join(root, 'marathon/environment'), '644', sha256Hex('new')], 'new')
+    run(buildRestoreFileScript(join(root, 'marathon/environment'), 0o644, Buffer.from('new')), [], 'new')
 
     expect(statSync(join(root, 'marathon/environment')).uid).toBe(4321)
   },

@@ -123,7 +123,9 @@ describe('a restore of etcd', unless(etcdMissing()), () => {
     const steps = stepsOf(cluster.ctx, await cluster.plan())
     await steps.stage()
     await steps.stop()
-    await runOnEachMaster(['m1'], node => runSwapScript(cluster.ctx, node, 'etcd', step, swapDataScript, 'none'))
+    await runOnEachMaster(['m1'], node =>
+      runSwapScript(cluster.ctx, node, 'etcd', step, swapDataScript, { newEpoch: 'none' }),
+    )
     // Without a quorum, `systemctl start` fails while systemd keeps trying.
     m1.write('/run/dcos/units/dcos-etcd.start', `${m1.read('/run/dcos/units/dcos-etcd.start')}exit 1\n`)
 

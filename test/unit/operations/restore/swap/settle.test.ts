@@ -1,10 +1,15 @@
 // The shell that settles a swap before a unit starts, from every state in which power may have gone: all of the old data, or all of the new.
 // @module-tag slow
+
 import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { ensureAllOldOrNewDataScript } from '../../../../../src/operations/restore/swap/scripts.ts'
+import { withVariables } from '../../../../../src/base/shell/script.ts'
+import {
+  ensureAllOldOrNewDataScript,
+  moveDataFoldersScript,
+} from '../../../../../src/operations/restore/swap/scripts.ts'
 import { scratch } from '../../../../utils/scratch.ts'
 
 interface Swapping {
@@ -56,8 +61,9 @@ function settle({ root, beside, folder, logRoot }: Swapping, waits: 'yes' | 'no'
     'snapshot/version-2 snapshot',
     `transactions/version-2 transactions${logRoot === root ? '' : ` ${logRoot}`}`,
   ]
-  const args = [root, beside, folder, 'dcos-exhibitor.service', '2181', waits, places.join('\n'), '']
-  return spawnSync('sh', ['-c', ensureAllOldOrNewDataScript, 'settle', ...args], { env }).status
+  const target = { root, beside, folder, unit: 'dcos-exhibitor.service', port: 2181, waits, runsAs: '' }
+  const variables = { ...target, places: places.join('\n'), moveScript: moveDataFoldersScript }
+  return spawnSync('sh', ['-c', withVariables(ensureAllOldOrNewDataScript, variables)], { env }).status
 }
 
 const inPlace = ({ root, logRoot }: Swapping): readonly string[] =>

@@ -1,8 +1,10 @@
 // Three masters that are folders of this machine: the scripts of a swap run there for real, on a systemd that only remembers what it was told.
+
 import { execFileSync, spawn } from 'node:child_process'
 import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { userInfo } from 'node:os'
 import { join } from 'node:path'
+import { withVariables } from '../../../../../src/base/shell/script.ts'
 import { NodeUnreachableError } from '../../../../../src/clients/ssh/errors.ts'
 import type { Host, RunScriptOptions, ScriptResult } from '../../../../../src/clients/ssh/host.ts'
 import type { ClusterContext } from '../../../../../src/cluster/context/cluster-context.ts'
@@ -134,9 +136,13 @@ function program(master: string, name: string, body: string): void {
 }
 
 /** As on a machine whose root is `master`. */
-function runIn(master: string, script: string, { args = [], stdin }: RunScriptOptions): Promise<ScriptResult> {
+function runIn(
+  master: string,
+  script: string,
+  { variables, args = [], stdin }: RunScriptOptions,
+): Promise<ScriptResult> {
   const within = (text: string) => text.replaceAll(/\/(?=(?:var\/lib|etc\/systemd|proc\/net)\/)/g, `${master}/`)
-  const child = spawn('sh', ['-c', within(script), 'sh', ...args.map(within)], {
+  const child = spawn('sh', ['-c', within(withVariables(script, variables)), 'sh', ...args.map(within)], {
     env: { PATH: `${join(master, 'bin')}:${process.env.PATH}` },
   })
   const said = { stdout: '', stderr: '' }

@@ -28,7 +28,7 @@ const close = (stepContext: typeof first) => ({
 
 const stop = ({ ctx }: SwapMasters) => stopServiceForSwapHandler.perform(steps.stop, ctx, first)
 const swapped = ({ ctx }: SwapMasters, which: readonly string[] = masters) =>
-  runOnEachMaster(which, node => runSwapScript(ctx, node, what, first, swapDataScript, 'none'))
+  runOnEachMaster(which, node => runSwapScript(ctx, node, what, first, swapDataScript, { newEpoch: 'none' }))
 const prepared = ({ ctx }: SwapMasters) =>
   runOnEachMaster(masters, node => runSwapScript(ctx, node, what, first, prepareSwapCommitScript))
 async function readyForMarks(): Promise<SwapMasters> {
@@ -39,7 +39,7 @@ async function readyForMarks(): Promise<SwapMasters> {
   return swap
 }
 const mark = ({ ctx }: SwapMasters, master: string, stepContext = first) =>
-  runSwapScript(ctx, master, what, stepContext, commitSwapScript, '30')
+  runSwapScript(ctx, master, what, stepContext, commitSwapScript, { maxSeconds: 30 })
 const start = ({ ctx }: SwapMasters, stepContext = second) =>
   startServiceAfterSwapHandler.perform(steps.start, ctx, close(stepContext))
 const dataOfAll = (swap: SwapMasters) => masters.map(master => swap.data(master).join())
@@ -153,7 +153,9 @@ test('what was found to be old everywhere may be swapped, and go back, once more
   const swap = await readyForMarks()
   await start(swap)
   await stopServiceForSwapHandler.perform(steps.stop, swap.ctx, second)
-  await runOnEachMaster(masters, node => runSwapScript(swap.ctx, node, what, second, swapDataScript, 'none'))
+  await runOnEachMaster(masters, node =>
+    runSwapScript(swap.ctx, node, what, second, swapDataScript, { newEpoch: 'none' }),
+  )
   swap.cutOff('m1')
 
   await expect(start(swap)).rejects.toThrow(/m1.*can't be reached/)

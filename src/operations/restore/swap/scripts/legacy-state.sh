@@ -1,15 +1,11 @@
-// Continues a restore that dcosctl 0.1.0 began. That version kept its state files in a root-owned folder next to the
-// data. They mean the same today, so each master migrates them once.
+# Library: continues a restore that dcosctl 0.1.0 began. That version kept its state files in $beside, next to the data.
+# They mean the same today, so each master migrates them once. The service's user owns the parent of that folder and
+# could replace it, so the functions enter it first, then check its real path and owner.
+. ./swap.sh
 
-/**
- * Shell functions that migrate the state files of a restore begun by 0.1.0, for scripts that take a swap's arguments.
- * The service's user owns the parent of their folder `$beside` and could replace it, so the functions enter it first,
- * then check its real path and owner.
- */
-export const migrateLegacySwapStateScript = `
 enterFirst() {
   cd -P "$beside" 2>/dev/null || return 1
-  [ "$(pwd -P)" = "$(readlink -f "$root")/\${beside##*/}" ] && [ "$(stat -c %u .)" = 0 ] && [ -f laid ] && return 0
+  [ "$(pwd -P)" = "$(readlink -f "$root")/${beside##*/}" ] && [ "$(stat -c %u .)" = 0 ] && [ -f laid ] && return 0
   cd /
   return 1
 }
@@ -24,20 +20,19 @@ takeOver() (
   exec 7>lock 8>"$folder/lock"
   flock -w 60 7 && flock -w 60 8 || fail "another dcosctl has been moving data in $beside for 60 s"
   if [ ! -f "$folder/laid" ]; then
-    keep "$folder/settle" "$settle"
+    keep "$folder/settle" "${settle?}"
     for mark in ready prepared mark laid; do
       [ ! -f $mark ] || keep "$folder/$mark" "$(cat $mark)"
     done
   fi
-  guard=/etc/systemd/system/dcosctl-settle-\${unit%.service}.service
+  guard=/etc/systemd/system/dcosctl-settle-${unit%.service}.service
   if [ -f "$guard" ] && ! grep -qF "$folder/settle" "$guard"; then
     sed "s|^ExecStart=.*|ExecStart=/bin/sh $folder/settle|" "$guard" >"$guard.new"
     mv -f "$guard.new" "$guard"
     systemctl daemon-reload
   fi
-  for name in new old; do [ ! -d $name ] || chown -h "\${owner:-root}" $name; done
-  chown "\${owner:-root}" .
+  for name in new old; do [ ! -d $name ] || chown -h "${owner:-root}" $name; done
+  chown "${owner:-root}" .
   cd /
   asService rm -f "$beside/laid"
 )
-`

@@ -1,23 +1,19 @@
-// Shell functions that move data folders, run as the service's own user.
-// `.dcosctl-restore-RUN` is on the file system of the data, so a swap consists of renames: data
-// goes from `new/NAME` into place, and the old data to `old/NAME`, which we never delete.
-
-/**
- * The script that moves data folders between `new/`, `old/` and their real place. Run it as `sh -c SCRIPT dcosctl VERB
- * ROOT FOLDER PLACES [MORE]`; each line of PLACES is `AT NAME [ROOT]`. A place with its own root, such as on another
- * disk, has a folder of the same name there. Interrupted renames can be completed in both directions.
- */
-export const moveDataFoldersScript = `
+# Moves data folders between new/, old/ and their real place, as the service's own user. $firstFolder is on the file
+# system of the data, so a swap consists of renames: data goes from new/NAME into place, and the old data to old/NAME,
+# which we never delete. Interrupted renames can be completed in both directions.
+#
+# $verb is a function below, and $more its argument. Each line of $places is AT NAME [ROOT]. A place with its own root,
+# such as on another disk, has a folder of the same name there.
+# shellcheck disable=SC2317,SC2030,SC2031 # The functions are called by name, inside the pipeline of `each`.
+: "${verb?}" "${firstRoot?}" "${firstFolder?}" "${places?}" "${more?}"
 set -eu
 umask 077
-LC_ALL=C
-export LC_ALL
-verb=$1 firstRoot=$2 firstFolder=$3 places=$4 more=\${5-}
-fail() { echo "$*" >&2; exit 4; }
+export LC_ALL=C
+. ../../../../base/shell/common.sh
 each() {
-  printf '%s\\n' "$places" | while read -r at name root; do
-    root=\${root:-$firstRoot}
-    folder=$root/\${firstFolder##*/}
+  printf '%s\n' "$places" | while read -r at name root; do
+    root=${root:-$firstRoot}
+    folder=$root/${firstFolder##*/}
     "$@" || exit
   done
 }
@@ -52,6 +48,7 @@ hasNoOld() { each noOld; }
 
 empty() { rm -rf "$folder" && mkdir "$folder" "$folder/new"; }
 make() {
+  # shellcheck disable=SC3013 # dash and bash both have -ef.
   [ "$root" = "$firstRoot" ] || [ ! "$root" -ef "$firstRoot" ] || fail "$root and $firstRoot are the same folder"
   mkdir "$folder/new/$name" || return
   [ -e "$root/$at" ] || return 0
@@ -59,7 +56,7 @@ make() {
   [ -f "$root/$at" ] || [ -w "$root/$at" ] || fail "$root/$at does not belong to $(id -un), who runs the service: chown it"
   [ "$(stat -c %d "$root/$at")" = "$(stat -Lc %d "$root")" ] || fail "$root/$at is on another file system than $root"
 }
-# MORE: KiB needed.
+# $more: KiB needed.
 makeRoom() {
   each empty
   free=$(df -Pk "$firstRoot" | awk 'NR == 2 { print $4 }')
@@ -70,37 +67,14 @@ makeRoom() {
 # Modes become those of what is replaced.
 like() {
   model=$root/$at
-  [ -e "$model" ] || model=$root/\${at%%/*}
+  [ -e "$model" ] || model=$root/${at%%/*}
   [ -e "$model" ] || model=$root
   chmod --reference="$model" "$folder/new/$name"
 }
-# MORE: what sha256sum -c reads.
+# $more: what sha256sum -c reads.
 complete() {
   cd "$firstFolder/new"
-  [ -z "$more" ] || printf '%s\\n' "$more" | sha256sum -c --status - || fail "the image did not arrive as it was sent"
+  [ -z "$more" ] || printf '%s\n' "$more" | sha256sum -c --status - || fail "the image did not arrive as it was sent"
   each like
 }
-"$verb"`
-
-/**
- * Prints the highest epoch in ZooKeeper's files, or 0 if there are none. `$1` and `$2` are the `version-2` folders of
- * the snapshots and the logs.
- */
-export const readHighestEpochScript = `
-set -eu
-LC_ALL=C
-export LC_ALL
-top=0
-higher() { [ "$1" -le "$top" ] || top=$1; }
-for file in "$1"/snapshot.* "$2"/log.*; do
-  hex=\${file##*/}; hex=\${hex#*.}; hex=\${hex%%.*}
-  case $hex in '' | *[!0-9a-f]*) continue;; esac
-  [ "\${#hex}" -gt 8 ] || continue
-  higher "$(printf %d "0x\${hex%????????}")"
-done
-for file in acceptedEpoch currentEpoch updatingEpoch currentEpoch.tmp; do
-  [ -f "$1/$file" ] || continue
-  read -r epoch <"$1/$file" || :
-  case $epoch in '' | *[!0-9]*) ;; *) higher "$epoch";; esac
-done
-echo "$top"`
+"$verb"

@@ -1,0 +1,42 @@
+# Exports etcd, adds the keys of its v2 API, and prints the archive. DC/OS' program writes a file that must not exist
+# yet (dcos/dcos packages/etcd/extra/etcdctl/dcos_etcdctl.py). It is unlinked once open, so a lost connection leaves
+# nothing on the node. A timer cleans up if the script is killed before that. The program's temporary copy goes into the
+# same folder. The program connects to $etcdHost, and hangs for ever if dcos-net does not serve that name.
+: "${address?}" "${base?}" "${dcosShell?}" "${exportCommand?}" "${etcdHost?}" "${timeoutSeconds?}"
+: "${etcdLogsCommand?}" "${dnsLogsCommand?}" "${v2KeysName?}" "${maxV2KeysBytes?}"
+set -u
+umask 077
+. ../../../base/shell/root-only.sh
+. ../../../cluster/dcos/scripts/run-limited.sh
+. ../../../cluster/dcos/scripts/etcd-client.sh
+rootsFolder "$base"
+staging=$(mktemp -d "$base/etcd.XXXXXX") || exit 2
+timer=dcosctl-${staging##*/}
+cleanUp() { stopLimited; rm -rf "$staging"; runLimited 10 systemctl stop "$timer.timer" >/dev/null 2>&1; }
+trap cleanUp EXIT
+trap 'exit 143' HUP INT PIPE TERM
+runLimited 10 systemd-run --on-active=3600 --unit="$timer" /bin/rm -rf "$staging" >/dev/null 2>&1
+
+seconds=$timeoutSeconds advice="see why:  $etcdLogsCommand"
+runLimited 5 "$dcosShell" getent ahosts "$etcdHost" >/dev/null 2>&1
+# The export still gets a short time then, because dcos-net may be restarting.
+case $? in 2 | 124)
+  seconds=10 advice="$etcdHost does not resolve, see why:  $dnsLogsCommand" ;;
+esac
+export TMPDIR="$staging"
+# shellcheck disable=SC2086 # A command with arguments.
+runLimited "$seconds" $exportCommand "$staging/etcd.tar.gz" >&2
+case $? in
+  0) ;;
+  124) echo "the export did not finish within $seconds s; $advice" >&2; exit 124 ;;
+  *) exit 3 ;;
+esac
+v2=$staging/$v2KeysName
+if etcdV2 "$address" '/?recursive=true&quorum=true' --fail >"$v2" 2>/dev/null && grep -q '"value"' "$v2" &&
+  [ "$(wc -c <"$v2")" -le "$maxV2KeysBytes" ]; then
+  (cd "$staging" && gzip -d etcd.tar.gz && tar -rf etcd.tar "$v2KeysName" && gzip -1 etcd.tar) || exit 3
+fi
+exec 3<"$staging/etcd.tar.gz" || exit 3
+trap - EXIT
+cleanUp
+cat <&3

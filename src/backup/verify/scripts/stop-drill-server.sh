@@ -1,0 +1,7 @@
+# Stops the server, and removes its folder.
+: "${unit?}" "${folder?}" "${user?}"
+. ../../../base/shell/switch-user.sh
+systemctl stop "$unit.service" 2>/dev/null
+systemctl reset-failed "$unit.service" 2>/dev/null
+asUser "$user"
+$as rm -rf -- "$folder"

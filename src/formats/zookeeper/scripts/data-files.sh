@@ -1,0 +1,46 @@
+# Library: finds and measures ZooKeeper's snapshots and logs.
+# Sets $snapshots, $logs and $logRoot. Unless $dataDir and $dataLogDir are set, the layout below $root is that of a backup.
+# shellcheck disable=SC2034 # The caller reads them.
+setDataFolders() {
+  snapshots=${dataDir:-${root?}/snapshot}/version-2
+  logs=${dataLogDir:-$root/transactions}/version-2
+  logRoot=${logRoot:-$root}
+}
+
+# "zxid name" of the files named so, oldest first. Names are hex without padding: the shorter one is the lesser.
+named() {
+  for file in "$1/$2".*; do
+    [ -f "$file" ] || continue
+    name=${file##*/}
+    digits=${name#*.}
+    [ "$2" = log ] || { digits=${digits%.gz}; digits=${digits%.snappy}; }
+    case $digits in '' | *[!0-9a-f]*) continue ;; esac
+    echo "${#digits} $digits $name"
+  done | sort -k1,1n -k2,2 | cut -d' ' -f2-
+}
+
+# A snapshot is written straight to its name; its last five bytes are a length of 1 and "/".
+isComplete() {
+  case $1 in
+    *.snappy) return 0 ;;
+    *.gz) end=$(gzip -dc < "$1" 2>/dev/null | tail -c 5 | od -An -tx1 | tr -d ' \n') ;;
+    *) end=$(tail -c 5 "$1" | od -An -tx1 | tr -d ' \n') ;;
+  esac
+  [ "$end" = 000000012f ]
+}
+
+# How many bytes of a log to ship: all that are not padding, and some padding, which shows that nothing was cut off.
+# Looked for from the end, in ever smaller blocks; a sparse file's holes cost no disk.
+data_end() {
+  size=$(stat -c %s "$1")
+  end=$size
+  for block in 4194304 262144 16384; do
+    while [ "$end" -gt 0 ]; do
+      at=$(((end - 1) / block))
+      [ "$(dd if="$1" bs="$block" skip="$at" count=1 2>/dev/null | tr -d '\000' | wc -c)" -eq 0 ] || break
+      end=$((at * block))
+    done
+  done
+  end=$((end + 4096))
+  if [ "$end" -lt "$size" ]; then echo "$end"; else echo "$size"; fi
+}

@@ -1,0 +1,7 @@
+# Makes the staged data on the master itself, by running $buildScript as the service's user, and records it as complete.
+: "${buildScript?}" "${description?}"
+. ./exclusive.sh
+openSwapExclusively
+asService /bin/sh -c "$buildScript" dcosctl
+sync
+keep "$folder/laid" "$description"

@@ -1,0 +1,9 @@
+# Prepares this master to commit the swap. The master then waits for its mark, but only for a limited time.
+. ./exclusive.sh
+openSwapExclusively
+[ ! -f "$folder/mark" ] || exit 0
+lockData
+isStopped || fail "$unit is not stopped"
+move areForward || fail "the new data is not in place"
+keep "$folder/ready" "$run"
+keep "$folder/prepared" "$(uptime)"
