@@ -1,27 +1,12 @@
 // Keeps units that depend on ZooKeeper's, such as Kafka's, from stopping with it: its start would not bring them back.
+import { readScript } from '../../base/shell/script.ts'
 import type { Host } from '../../clients/ssh/host.ts'
 import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
 
 /** With this option of a stop, units with `Requires=` or `PartOf=` keep running. Those with `BindsTo=` don't. */
 export const keepDependentUnitsOption = '--job-mode=ignore-dependencies'
 
-/**
- * Defines the shell function `listDependentUnits UNIT PROPERTY…`, which prints the running units that those properties
- * name, except the ones that start with the unit.
- */
-export const listDependentUnitsShellFunction = `
-listDependentUnits() {
-  of=$1
-  shift
-  startsToo=" $({ systemctl show -p Wants "$of"; systemctl show -p Requires "$of"; } | tr '=\\n' '  ')"
-  for dependent in $(for property; do systemctl show -p "$property" "$of"; done | cut -d= -f2); do
-    case $startsToo in *" $dependent "*) continue;; esac
-    case $(systemctl show -p ActiveState "$dependent") in *=inactive | *=failed) ;; *) echo "$dependent";; esac
-  done
-}`
-
-const listBoundUnitsScript = `${listDependentUnitsShellFunction}
-listDependentUnits "$1" BoundBy`
+const listBoundUnitsScript = readScript(import.meta, 'scripts/list-bound-units.sh')
 
 /**
  * Returns which units a stop of `unit` would leave stopped, or undefined if none. dcosctl does not restart them, since
@@ -30,7 +15,7 @@ listDependentUnits "$1" BoundBy`
 export async function findBoundUnitsProblem(host: Host, unit: string): Promise<string | undefined> {
   const output = await runScriptOrThrow(host, 'listing the units that depend on ZooKeeper', listBoundUnitsScript, {
     as: 'root',
-    args: [unit],
+    variables: { unit },
     timeoutMs: 15_000,
   })
   const bound = output.split('\n').filter(Boolean)

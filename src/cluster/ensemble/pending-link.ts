@@ -1,18 +1,12 @@
 // Finds the link that a switch of versions had not yet put in place when it was cut off.
+import { readScript } from '../../base/shell/script.ts'
 import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
 import type { Host, RunScriptOptions } from '../../clients/ssh/host.ts'
 
 /** While settings or data move between two versioned folders, this link in the one leads to them in the other. */
 export const pendingLinkName = '.dcosctl-link'
 
-/** Prints the part of the path `$1` in whose place the pending link would lead to that file. */
-const findGapScript = `file=$(readlink -m -- "$1") && [ ! -e "$file" ] || exit 0
-gap=$file
-while [ -n "$gap" ]; do
-  link=\${gap%/*}/${pendingLinkName}
-  target=$(readlink -- "$link") && [ "\${target##*/}" = "\${gap##*/}" ] && [ -f "$link\${file#"$gap"}" ] && exec printf %s "$gap"
-  gap=\${gap%/*}
-done`
+const findGapScript = readScript(import.meta, 'scripts/find-gap.sh')
 
 /** Returns the command that brings a missing file back, if a switch has moved it and left no link. */
 export async function findPendingLinkCommand(
@@ -20,7 +14,7 @@ export async function findPendingLinkCommand(
   path: string,
   options: RunScriptOptions,
 ): Promise<string | undefined> {
-  const { stdout: gap } = await host.run(findGapScript, { ...options, args: [path] })
+  const { stdout: gap } = await host.run(findGapScript, { ...options, variables: { path, pending: pendingLinkName } })
   if (!gap.startsWith('/')) return undefined
   const link = `${gap.slice(0, gap.lastIndexOf('/'))}/${pendingLinkName}`
   // zkServer.sh may have made an empty dataDir in the gap since.

@@ -1,4 +1,5 @@
 // Finds paths at which a server sees other files than we do, because its unit has mounts of its own.
+import { readScript, type ScriptVariables } from '../../base/shell/script.ts'
 import type { Host, RunScriptOptions } from '../../clients/ssh/host.ts'
 import { parseKeyValues } from '../dcos/key-values.ts'
 import type { ZookeeperProcess } from './processes.ts'
@@ -6,27 +7,8 @@ import type { ZookeeperProcess } from './processes.ts'
 export const describePrivatePath = (path: string): string =>
   `the server has private mounts (PrivateTmp or BindPaths in its unit), so its ${path} is not the one that others see`
 
-/** Prints the position of the first path that leads to another file for the process `$1` than for us. */
-const compareWithProcessScript = `root=/proc/$1/root at=0
-shift
-for path; do
-  real=$(readlink -m -- "$path")
-  [ ! -e "$root$real" ] || [ "$root$real" -ef "$real" ] || exec echo $at
-  at=$((at + 1))
-done`
-
-/**
- * Prints all properties of the unit `$1`, since older versions of systemd lack some, and where its mounts and the paths
- * lead.
- */
-export const showUnitMountsScript = `set -f
-mounts=$(timeout 10 systemctl show -- "$1" 2>/dev/null | grep -E '^(PrivateTmp|Bind(ReadOnly)?Paths)=')
-printf '%s\\n' "$mounts"
-for word in $(printf %s "$mounts" | sed 's/[= ]-*/ /g; s/:/ /g'); do
-  case $word in /*) echo "real $word=$(readlink -m -- "$word")" ;; esac
-done
-shift
-for path; do echo "path=$(readlink -m -- "$path")"; done`
+const compareWithProcessScript = readScript(import.meta, 'scripts/compare-mounts.sh')
+export const showUnitMountsScript = readScript(import.meta, 'scripts/show-unit-mounts.sh')
 
 /** Returns the first such path. It asks the running process, or else the unit. */
 export async function findPrivatePath(
@@ -35,13 +17,13 @@ export async function findPrivatePath(
   paths: readonly string[],
   options: RunScriptOptions,
 ): Promise<string | undefined> {
-  const run = async (script: string, first: string) =>
-    (await host.run(script, { ...options, args: [first, ...paths] })).stdout
+  const run = async (script: string, variables: ScriptVariables) =>
+    (await host.run(script, { ...options, variables, args: paths })).stdout
   if (process)
     return process.hasOwnMounts
-      ? paths[Number.parseInt(await run(compareWithProcessScript, `${process.pid}`), 10)]
+      ? paths[Number.parseInt(await run(compareWithProcessScript, { pid: process.pid }), 10)]
       : undefined
-  return unit === undefined ? undefined : paths[findPathBelowPrivateMount(await run(showUnitMountsScript, unit))]
+  return unit === undefined ? undefined : paths[findPathBelowPrivateMount(await run(showUnitMountsScript, { unit }))]
 }
 
 /** Returns the position of the first path, or -1. Of the mounts above a path, the deepest decides. */

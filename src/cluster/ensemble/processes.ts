@@ -1,49 +1,15 @@
 // Finds the ZooKeeper servers that run on a host, and what has started each.
 
 import { resolve } from 'node:path/posix'
-import { listIpAddressesCommand } from '../../base/addresses-command.ts'
+import { readScript, withVariables } from '../../base/shell/script.ts'
 import { type JvmStart, jvmOptionVariables } from '../../formats/java/jvm-options.ts'
 
 /** Returns the name of the systemd unit that dcosctl creates for a server that has none. */
 export const getStandInUnitName = (port: number): string => `dcosctl-zookeeper-${port}.service`
 
-/**
- * Defines the shell function `servers`, which prints the pids of ZooKeeper servers. It skips shells that only mention
- * the class, and processes in containers.
- */
-export const zookeeperPidsShellFunction = `
-servers() {
-  for file in $(grep -lszxE 'org\\.apache\\.zookeeper\\.server\\.(quorum\\.QuorumPeerMain|ZooKeeperServerMain)' /proc/[0-9]*/cmdline); do
-    process=\${file%/*}
-    case $(tr '\\0' '\\n' <"$file" 2>/dev/null | head -n 1) in java | */java) ;; *) continue;; esac
-    if [ ! -e "$process/root" ] || [ "$process/root" -ef / ]; then echo "\${process##*/}"; fi
-  done
-}
-`
-
-/**
- * Prints the host's addresses, then a line per server. Each field is base64, because any user can start a process that
- * looks like a server.
- */
-export const zookeeperProcessesScript = `${zookeeperPidsShellFunction}
-field() { printf ' %s' "$(head -c 262144 | base64 -w 0)"; }
-echo $(${listIpAddressesCommand})
-for pid in $(servers | head -n 10); do
-  parent=$(awk '/^PPid:/ { print $2 }' /proc/$pid/status)
-  unit=$(sed -n 's,^\\(0:\\|.*name=systemd\\):.*/\\([A-Za-z0-9][A-Za-z0-9_.@-]*\\.service\\)$,\\2,p' /proc/$pid/cgroup | head -n 1)
-  printf '%s %s' "$pid" "$parent"
-  id -un -- "$(awk '/^Uid:/ { print $2 }' /proc/$pid/status)" | field
-  cat /proc/$pid/cmdline | field
-  readlink /proc/$pid/cwd | field
-  cat /proc/$parent/comm | field
-  echo "$unit" | field
-  { [ -z "$unit" ] || { systemctl show -p MainPID "$unit"; systemctl show -p Transient "$unit"; }; } | field
-  grep -zE '^(CLASSPATH|${jvmOptionVariables.join('|')})=' /proc/$pid/environ | field
-  { grep -qE '/lib/modules$' /proc/$pid/maps || ! grep -q 'rt[.]jar$' /proc/$pid/maps || echo java8
-    log=$(find /proc/$pid/fd -lname '*/version-2/log.*' -print -quit) && [ -z "$log" ] && [ -e /proc/$pid/root ] && echo idle
-    [ "$(readlink /proc/$pid/ns/mnt)" = "$(readlink /proc/self/ns/mnt)" ] || [ ! -e /proc/$pid/root ] || echo mounts; } | field
-  echo
-done 2>/dev/null`
+export const zookeeperProcessesScript = withVariables(readScript(import.meta, 'scripts/list-processes.sh'), {
+  optionVariables: jvmOptionVariables.join('|'),
+})
 
 export interface ZookeeperProcess extends JvmStart {
   readonly pid: number

@@ -3,6 +3,7 @@
 import { lookup } from 'node:dns/promises'
 import { isIP, isIPv4, isIPv6 } from 'node:net'
 import { DcosctlError, errorMessage } from '../../base/errors.ts'
+import { readScript } from '../../base/shell/script.ts'
 import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
 import type { Host } from '../../clients/ssh/host.ts'
 import { type EnsembleMember, ensembleMemberSchema } from '../../cluster/config/schema.ts'
@@ -200,11 +201,7 @@ function noServerError(
   )
 }
 
-/** Prints the IPv4 addresses of a name, or of the name of an IPv6 address. Then it prints the IPv6 addresses. */
-const resolveScript = `case $1 in
-  *:*) for name in $(getent hosts -- "$1" | cut -d ' ' -f 2-); do getent ahostsv4 -- "$name"; done; echo "$1" ;;
-  *) getent ahostsv4 -- "$1" || getent ahostsv6 -- "$1" ;;
-esac`
+const resolveScript = readScript(import.meta, 'resolve-name.sh')
 
 /** Resolves a name on the member itself, because this host may not know the name. It prefers IPv4. */
 async function resolveOnHost(host: Host, name: string): Promise<string> {
@@ -212,7 +209,7 @@ async function resolveOnHost(host: Host, name: string): Promise<string> {
   const { stdout } = await host.run(resolveScript, {
     purpose: "resolving a member's name",
     as: 'login',
-    args: [name],
+    variables: { name },
     timeoutMs,
   })
   const [address = ''] = stdout.split(/\s/)

@@ -152,7 +152,7 @@ async function findUpgradeProblems(
   const { config } = getEnsembleMember(ctx, node)
   const edits = lines.length > 0 || (needsLogback && programs !== undefined)
   const scripts = [
-    ...(programs ? [buildCheckMemberProgramsScript(ctx, node, programs)] : []),
+    ...(programs ? [buildCheckProgramsScript(programs, listKeptPaths(ctx, node))] : []),
     ...(edits ? [buildEditSettingsScript(config, 'check', [])] : []),
   ]
   const results = await Promise.all(
@@ -166,9 +166,10 @@ async function findUpgradeProblems(
   ]
 }
 
-export function buildCheckMemberProgramsScript(ctx: ClusterContext, node: NodeName, programs: ProgramSwitch): string {
+/** Returns the member's settings and data folders, which must not be among its programs. */
+export function listKeptPaths(ctx: ClusterContext, node: NodeName): readonly string[] {
   const { config, dataDir, dataLogDir = dataDir } = getEnsembleMember(ctx, node)
-  return buildCheckProgramsScript(programs, [config, dataDir, dataLogDir])
+  return [config, dataDir, dataLogDir]
 }
 
 export const serverKeptDataCheck: GateCheck<'server-kept-data'> = async ({ node, zxid }, ctx) => {

@@ -1,6 +1,8 @@
 // Reads what an upgrade must know about a running server. Changes nothing.
+
 import { dirname, resolve } from 'node:path/posix'
 import { OperationError } from '../../base/errors.ts'
+import { readScript } from '../../base/shell/script.ts'
 import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
@@ -9,8 +11,7 @@ import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts
 import { getZookeeperProperty } from '../../cluster/ensemble/installation.ts'
 import { listClassPath, type ZookeeperProcess } from '../../cluster/ensemble/processes.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { listSocketsShellFunction, parseListeningSockets } from './listening-sockets.ts'
-import { programShellFunctions } from './program-scripts.ts'
+import { parseListeningSockets } from './listening-sockets.ts'
 import type { ServerFacts } from './version-steps.ts'
 
 export interface ClassPathFacts {
@@ -35,26 +36,7 @@ export function readClassPath(
   return { home, madeBy: wildcard !== undefined && resolve(folder, wildcard) === `${home}/lib/*` ? 'wildcard' : 'hand' }
 }
 
-/**
- * Runs as the server's user, who has chosen these paths. $1: pid, $2: dataDir, $3: JAAS file, $4: home,
- * $5: the folder of zoo.cfg, then the folders of the class path.
- */
-const inspectScript = `${programShellFunctions}${listSocketsShellFunction}
-listSockets "$1"
-ls -l /proc/$1/fd | sed -n 's,.*/zookeeper-\\([0-9.]*\\)\\.jar.*,jar \\1,p'
-find "$2/version-2/" -maxdepth 1 -name 'snapshot.*' -size +0 -printf 'snapshot %k\\n'
-[ -z "$3" ] || (cd /proc/$1/cwd && [ -r "$3" ] && ! grep -q DigestLoginModule "$3") || echo digest used
-[ -n "$4" ] || exit 0
-echo "real $(readlink -f "$4")"
-[ ! -L "$4" ] || echo link yes
-for path in "$4"/lib/*; do ! isThere "$path" || ! isOwnJar "\${path##*/}" || echo "own \${path##*/}"; done
-settings=$5
-shift 5
-for path; do
-  [ ! "$path" -ef "$settings" ] && [ ! -e "$path/logback.xml" ] || exit 0
-  [ ! -d "$path" ] || echo "searched $path"
-done
-echo logback unseen`
+const inspectScript = readScript(import.meta, 'scripts/inspect-server.sh')
 
 export interface InspectedServer extends ServerFacts {
   readonly node: NodeName
@@ -81,7 +63,14 @@ export async function inspectServer(ctx: ClusterContext, node: NodeName): Promis
     .map(entry => resolve(process.folder, entry))
   const output = await runScriptOrThrow(await ctx.hosts.host(node), 'looking at its installation', inspectScript, {
     as: { user: runAs },
-    args: [String(process.pid), setup.dataDir, jaas, classPath?.home ?? '', dirname(setup.config), ...classFolders],
+    variables: {
+      pid: process.pid,
+      dataDir: setup.dataDir,
+      jaasFile: jaas,
+      home: classPath?.home ?? '',
+      configFolder: dirname(setup.config),
+    },
+    args: classFolders,
     timeoutMs: 60_000,
   })
   const all = (key: string) =>

@@ -1,18 +1,4 @@
-// Lists the TCP ports on which a host listens, and which of them belong to one process.
-
-/**
- * Defines the shell function `listSockets PID`, which looks into the network of that process, or without one into ours.
- * The kernel lists the sockets that listen (state 0A) before all others.
- */
-export const listSocketsShellFunction = `
-listSockets() {
-  echo "random $(cat /proc/sys/net/ipv4/ip_local_port_range)"
-  [ -z "$1" ] || ls -l "/proc/$1/fd" 2>/dev/null | sed -n 's/.*socket:\\[\\([0-9]*\\)\\]$/own \\1/p'
-  for file in tcp tcp6; do
-    awk 'NR == 1 { next } $4 != "0A" { exit } { print "listens", $2, $10 }' "/proc/\${1:-self}/net/$file" 2>/dev/null
-  done
-  true
-}`
+// Parses what scripts/sockets.sh prints: the TCP ports on which a host listens, and which of them belong to one process.
 
 export interface ListeningSocket {
   readonly port: number

@@ -1,6 +1,8 @@
 // Plans the way back from an ensemble's upgrade, from that run's journal.
+
 import { buildEnsembleRollbackPlan, type MemberRollback } from '../../../runbooks/upgrade-ensemble.ts'
 import { ignoreMissing, refusedError } from '../../base/errors.ts'
+import { readScript } from '../../base/shell/script.ts'
 import { formatFullList } from '../../base/text/format-list.ts'
 import { formatOutputTail } from '../../clients/ssh/errors.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
@@ -15,9 +17,11 @@ import { createRiskAcceptanceChecker } from '../upgrade/risks.ts'
 import { findDataThatVersionCannotRead } from './old-version-reads.ts'
 import { isServing, type MemberWithRole, sortMembersByRole } from './order.ts'
 import { addMemberTimeEstimate, getRepairOptions } from './plan-restart.ts'
-import { buildBeforeSwitchScript, holdsVersionScript } from './program-scripts.ts'
+import { buildCheckSwitchScript } from './program-scripts.ts'
 import { describeLeftOutTrials } from './trial/check.ts'
 import { describeRollbackLimit } from './version-steps.ts'
+
+const holdsVersionScript = readScript(import.meta, 'scripts/holds-version.sh')
 
 /** Returns what the run has begun to change on each member. A step that was only started may be half done. */
 function listChangedMembers(plan: DcosPlan, { steps }: RunState) {
@@ -136,7 +140,8 @@ async function hasOldVersion(
   { home, from }: ProgramSwitch,
 ): Promise<boolean | undefined> {
   if (version !== undefined) return version === from.version
-  const options = { purpose: 'finding its version', as: 'root', args: [home, from.version], timeoutMs: 60_000 } as const
+  const variables = { home, version: from.version }
+  const options = { purpose: 'finding its version', as: 'root', variables, timeoutMs: 60_000 } as const
   const asked = ctx.hosts.host(node).then(host => host.run(holdsVersionScript, options))
   const { exit } = (await ignoreMissing(asked, isTransientOutage)) ?? {}
   return exit === 0 || exit === 1 ? exit === 0 : undefined
@@ -144,6 +149,6 @@ async function hasOldVersion(
 
 async function assertCanSwitch(ctx: ClusterContext, node: NodeName, programs: ProgramSwitch): Promise<void> {
   const options = { purpose: 'checking its folders', as: 'root', timeoutMs: 60_000 } as const
-  const { exit, stderr } = await (await ctx.hosts.host(node)).run(buildBeforeSwitchScript(programs), options)
+  const { exit, stderr } = await (await ctx.hosts.host(node)).run(buildCheckSwitchScript(programs), options)
   if (exit !== 0) throw refusedError(`${node} can't be rolled back: ${formatOutputTail(stderr)}.`)
 }

@@ -1,7 +1,8 @@
 // Notes a member's traits before it stops, and compares them once it is back.
+
 import { errorMessage } from '../../base/errors.ts'
 import { dcosctlDataDirOnNode } from '../../base/node-data-dir.ts'
-import { rootOnlyFolderShellFunctions } from '../../clients/ssh/other-user.ts'
+import { readScript } from '../../base/shell/script.ts'
 import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
@@ -15,9 +16,7 @@ import { listTraitDifferences, readServerTraits, serverTraitsSchema } from './se
 const getTraitsFile = (ctx: ClusterContext, node: NodeName): string =>
   `${dcosctlDataDirOnNode}/zookeeper-${getEnsembleMember(ctx, node).clientPort}.before`
 
-/** $1: file, $2: run, $3: traits. A step that is repeated keeps what it saw first. */
-const noteScript = `${rootOnlyFolderShellFunctions}rootsFolder ${dcosctlDataDirOnNode}
-[ "$(head -n 1 "$1" 2>/dev/null)" = "$2" ] || { printf '%s\\n' "$2" "$3" >"$1.new" && mv -f "$1.new" "$1"; }`
+const noteScript = readScript(import.meta, 'scripts/note-traits.sh')
 
 /** Never fails, since a server that can't be asked must still be restarted. */
 export async function noteServerTraits(ctx: ClusterContext, node: NodeName, { run, log }: StepContext): Promise<void> {
@@ -26,7 +25,7 @@ export async function noteServerTraits(ctx: ClusterContext, node: NodeName, { ru
     if (!traits) return
     await runScriptOrThrow(await ctx.hosts.host(node), 'noting how its server runs', noteScript, {
       as: 'root',
-      args: [getTraitsFile(ctx, node), run, JSON.stringify(traits)],
+      variables: { base: dcosctlDataDirOnNode, file: getTraitsFile(ctx, node), run, traits: JSON.stringify(traits) },
       timeoutMs: 30_000,
     })
   } catch (error) {
@@ -39,10 +38,10 @@ export const sameServerCheck: GateCheck<'same-server'> = async ({ node, onlyRepo
   const noted = await runScriptOrThrow(
     await ctx.hosts.host(node),
     'reading how its server ran',
-    '[ ! -e "$1" ] || cat "$1"',
+    '[ ! -e "$file" ] || cat "$file"',
     {
       as: 'root',
-      args: [getTraitsFile(ctx, node)],
+      variables: { file: getTraitsFile(ctx, node) },
       timeoutMs: 30_000,
     },
   )

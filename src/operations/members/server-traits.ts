@@ -1,6 +1,8 @@
 // Reads what clients and operators rely on in a running server, to see whether it is still the same after a restart.
+
 import { createHash } from 'node:crypto'
 import { z } from 'zod'
+import { readScript } from '../../base/shell/script.ts'
 import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
 import { isDigestMd5Offered } from '../../clients/zookeeper/session/sasl.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
@@ -8,11 +10,10 @@ import { getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
 import { getZookeeperServerSettings } from '../../cluster/context/kind.ts'
 import { inspectMemberHost } from '../../cluster/discovery/ensemble.ts'
 import { openZookeeperSocket } from '../../cluster/discovery/zookeeper-socket.ts'
-import { listDependentUnitsShellFunction } from '../../cluster/ensemble/dependent-units.ts'
 import { getZookeeperProperty, type ZookeeperSetup } from '../../cluster/ensemble/installation.ts'
 import type { ZookeeperProcess } from '../../cluster/ensemble/processes.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { listSocketsShellFunction, parseListeningSockets } from './listening-sockets.ts'
+import { parseListeningSockets } from './listening-sockets.ts'
 import type { LogbackOptions } from './server-scripts.ts'
 
 const texts = z.array(z.string())
@@ -27,13 +28,7 @@ export const serverTraitsSchema = z.object({
 })
 export type ServerTraits = z.infer<typeof serverTraitsSchema>
 
-/** $1: pid, $2: unit. Standard output and error are no log files: their names are the start script's business. */
-const traitsScript = `${listSocketsShellFunction}${listDependentUnitsShellFunction}
-listSockets "$1"
-find "/proc/$1/fd" -lname '/*' -perm -200 ! -name 1 ! -name 2 -xtype f -printf 'writes %l\\n' 2>/dev/null
-for unit in $(listDependentUnits "$2" RequiredBy BoundBy ConsistsOf | grep -v '[.]target$'); do
-  echo "dependent $unit $(systemctl show -p ActiveEnterTimestampMonotonic -- "$unit")"
-done`
+const traitsScript = readScript(import.meta, 'scripts/server-traits.sh')
 
 /** Returns undefined if the server does not run. */
 export async function readServerTraits(ctx: ClusterContext, node: NodeName): Promise<ServerTraits | undefined> {
@@ -42,7 +37,7 @@ export async function readServerTraits(ctx: ClusterContext, node: NodeName): Pro
   if (!process) return undefined
   const output = await runScriptOrThrow(await ctx.hosts.host(node), 'looking at its server', traitsScript, {
     as: 'root',
-    args: [String(process.pid), getZookeeperServerSettings(ctx, node).unit],
+    variables: { pid: process.pid, unit: getZookeeperServerSettings(ctx, node).unit },
     timeoutMs: 30_000,
   })
   // These are open only while the server leads, or follows.

@@ -1,11 +1,12 @@
 // The steps that restart a member, install another version on it, and change its settings.
+
 import { Readable } from 'node:stream'
 import { DcosctlError, OperationError } from '../../base/errors.ts'
 import { dcosctlDataDirOnNode } from '../../base/node-data-dir.ts'
 import { pollUntil } from '../../base/poll.ts'
+import { readScript } from '../../base/shell/script.ts'
 import { shellQuote } from '../../base/text/shell-quote.ts'
 import { removeNodeStep } from '../../clients/ssh/node-step.ts'
-import { rootOnlyFolderShellFunctions } from '../../clients/ssh/other-user.ts'
 import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
 import type { ActionHandler } from '../../cluster/context/action-handler.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
@@ -26,13 +27,8 @@ import type { StepContext } from '../../engine/ports.ts'
 import type { ActionOf } from '../../plan/actions.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { loadArchive } from './archive.ts'
-import { buildCheckMemberProgramsScript } from './checks.ts'
-import {
-  buildBeforeSwitchScript,
-  buildSwitchScript,
-  buildTrialUnpackScript,
-  buildUnpackScript,
-} from './program-scripts.ts'
+import { listKeptPaths } from './checks.ts'
+import { buildSwitchAndRestartScript, buildUnpackScript } from './program-scripts.ts'
 import { noteServerTraits } from './same-server.ts'
 import {
   buildEditSettingsScript,
@@ -43,6 +39,8 @@ import {
 } from './server-scripts.ts'
 import { findLogbackOptions } from './server-traits.ts'
 import { readInstallSecrets } from './upgrade-request.ts'
+
+const makeOwnFolderScript = readScript(import.meta, 'scripts/make-own-folder.sh')
 
 function getServer(ctx: ClusterContext, node: NodeName): ServerToRestart {
   const { unit, port } = getZookeeperServerSettings(ctx, node)
@@ -81,8 +79,7 @@ export const restartMemberHandler: ActionHandler<'restart-member'> = {
 export const switchProgramsHandler: ActionHandler<'switch-programs'> = {
   probe: probeNodeScript,
   async perform({ node, programs }, ctx, stepContext) {
-    const script =
-      buildBeforeSwitchScript(programs) + buildRestartScript(getServer(ctx, node), buildSwitchScript(programs))
+    const script = buildSwitchAndRestartScript(programs, getServer(ctx, node))
     await runRestartScript(ctx, { node, script, says: `switch to ${programs.to.version}` }, stepContext)
     return `${programs.home} holds ${programs.to.version}`
   },
@@ -125,10 +122,10 @@ export const runInstallCommandHandler: ActionHandler<'run-install-command'> = {
   },
 }
 
-/** Runs `buildScript` with the archive in root's own folder. */
-async function runWithArchive(
+/** Brings the archive to root's own folder, and unpacks it from there. */
+async function unpackArchive(
   { node, archive, programs }: Omit<ActionOf<'stage-archive'>, 'do'>,
-  buildScript: typeof buildUnpackScript,
+  { isRehearsal }: { readonly isRehearsal: boolean },
   ctx: ClusterContext,
   stepContext: StepContext,
 ): Promise<string> {
@@ -136,17 +133,18 @@ async function runWithArchive(
   if (!(await hasScriptStarted(ctx, node, stepContext))) {
     const bytes = await loadArchive(ctx, archive, programs.to.version)
     const host = () => ctx.hosts.host(node)
-    const prepare = `${rootOnlyFolderShellFunctions}rootsFolder ${dcosctlDataDirOnNode}`
-    await runScriptOrThrow(await host(), 'making its folder', prepare, { as: 'root', timeoutMs: 30_000 })
+    const options = { as: 'root', variables: { base: dcosctlDataDirOnNode }, timeoutMs: 30_000 } as const
+    await runScriptOrThrow(await host(), 'making its folder', makeOwnFolderScript, options)
     await uploadInChunks([{ host, as: 'root', path }], Readable.from([bytes]), stepContext.signal)
   }
-  const script = `trap ${shellQuote(`rm -f ${path}`)} EXIT${buildCheckMemberProgramsScript(ctx, node, programs)}${buildScript(programs, path, archive.sha512)}`
+  const unpacking = { archive: path, sha512: archive.sha512, isRehearsal, removesArchive: true }
+  const script = buildUnpackScript(programs, listKeptPaths(ctx, node), unpacking)
   return (await runNodeScriptOrThrow(ctx, { node, script, says: 'unpacking' }, stepContext)).at(-1) ?? ''
 }
 
 export const stageArchiveHandler: ActionHandler<'stage-archive'> = {
   probe: probeNodeScript,
-  perform: (action, ctx, stepContext) => runWithArchive(action, buildUnpackScript, ctx, stepContext),
+  perform: (action, ctx, stepContext) => unpackArchive(action, { isRehearsal: false }, ctx, stepContext),
 }
 
 export const rehearseMemberHandler: ActionHandler<'rehearse-member'> = {
@@ -154,7 +152,7 @@ export const rehearseMemberHandler: ActionHandler<'rehearse-member'> = {
   probe: async () => 'absent',
   async perform({ node, staging }, ctx, stepContext) {
     try {
-      if (staging) return await runWithArchive({ node, ...staging }, buildTrialUnpackScript, ctx, stepContext)
+      if (staging) return await unpackArchive({ node, ...staging }, { isRehearsal: true }, ctx, stepContext)
       await runNodeScriptOrThrow(ctx, { node, script: 'command -v bash', says: 'rehearsal' }, stepContext)
       return 'a step can run; the command was not tried'
     } finally {

@@ -12,12 +12,12 @@ import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import type { MemberTrial } from '../../../plan/member-actions.ts'
 import type { CheckVerdict, NodeName } from '../../../plan/types.ts'
 import { loadArchive } from '../archive.ts'
-import { buildCheckMemberProgramsScript } from '../checks.ts'
-import { buildBeforeSwitchScript, buildSwitchScript, buildUnpackScript } from '../program-scripts.ts'
+import { listKeptPaths } from '../checks.ts'
+import { buildSwitchScript, buildUnpackScript } from '../program-scripts.ts'
 import { buildEditSettingsScript } from '../server-scripts.ts'
 import { findLogbackOptions } from '../server-traits.ts'
 import { inspectHostForTrial } from './inspect-host.ts'
-import { folderInTrial } from './scripts.ts'
+import { folderInTrial } from './sandbox.ts'
 import { type TrialResult, tryStart } from './try-start.ts'
 
 /** The size limit for the data of all members together, which the control host holds in memory. */
@@ -81,10 +81,10 @@ async function prepareChanges(
       Readable.from([bytes]),
       signal,
     )
-    const unpack = buildUnpackScript(programs, `${folderInTrial}/archive`, archive.sha512)
-    changes.push(buildCheckMemberProgramsScript(ctx, node, programs) + unpack)
+    const unpacking = { archive: `${folderInTrial}/archive`, sha512: archive.sha512 }
+    changes.push(buildUnpackScript(programs, listKeptPaths(ctx, node), unpacking))
   }
-  return [...changes, buildBeforeSwitchScript(programs) + buildSwitchScript(programs)]
+  return [...changes, buildSwitchScript(programs)]
 }
 
 /** Members with the same text share it. */

@@ -1,5 +1,7 @@
 // Finds out what a trial start on a member would run, and whether its host has room for one. Changes nothing.
+
 import { estimateScratchHeapMb } from '../../../backup/verify/trial-restore/scratch-server.ts'
+import { readScript } from '../../../base/shell/script.ts'
 import { formatBytes } from '../../../base/text/bytes.ts'
 import { runScriptOrThrow } from '../../../clients/ssh/run-or-throw.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
@@ -8,7 +10,7 @@ import { inspectMemberHost } from '../../../cluster/discovery/ensemble.ts'
 import type { InspectedMemberHost } from '../../../cluster/ensemble/installation.ts'
 import { parseShownUnits } from '../../../formats/systemd/show.ts'
 import type { NodeName } from '../../../plan/types.ts'
-import { type ListeningSocket, listSocketsShellFunction, parseListeningSockets } from '../listening-sockets.ts'
+import { type ListeningSocket, parseListeningSockets } from '../listening-sockets.ts'
 import {
   describeStartByHand,
   describeStartByUnit,
@@ -17,54 +19,8 @@ import {
   type ServerStart,
   type UnitFacts,
 } from './next-start.ts'
-import { chooseDataFilesShellFunction } from './scripts.ts'
 
-/** Prints lines `KIND BASE64 [KEY]`. $1: unit or empty, $2: user, $3: pid or empty, $4: dataDir, $5: dataLogDir. */
-const inspectScript = `${chooseDataFilesShellFunction}${listSocketsShellFunction}
-PATH=$PATH:/usr/sbin:/sbin
-emit() { printf '%s ' "$1"; head -c 1048576 | base64 -w 0; printf ' %s\\n' "\${2-}"; }
-unit=$1 user=$2 pid=$3
-{
-  for program in unshare nsenter ip bash; do command -v $program >/dev/null || echo "it has no $program"; done
-  unshare -m -n -p -f true 2>/dev/null || echo 'it allows no namespaces'
-  grep -qw overlay /proc/filesystems || modinfo overlay >/dev/null 2>&1 || echo 'its kernel has no overlayfs'
-} | emit lacks
-{
-  awk '/^MemAvailable:/ { print $2 }' /proc/meminfo | grep . || echo 0
-  awk '/^VmRSS:/ { print $2 }' "/proc/$pid/status" 2>/dev/null | grep . || echo 0
-  df -Pk /var/tmp | awk 'NR == 2 { print $4 }'
-  chooseDataFiles "$4" "$5" | xargs -r -d '\\n' du -kL | awk '{ all += $1 } /snapshot[.][^/]*$/ && $1 > most { most = $1 } END { print all + 0, most + 0 }'
-} 2>/dev/null | emit sizes
-stat -f -c %T /var/tmp | emit scratch
-listSockets "$pid" | emit sockets
-[ -z "$pid" ] || emit environment <"/proc/$pid/environ"
-systemctl show -p Version | emit systemd
-systemctl show-environment | emit defaults
-if [ -n "$unit" ]; then
-  values() { printf '%s\\n' "$shown" | sed -n "s/^$1=//p"; }
-  describe() (
-    IFS='
-'
-    printf '%s\\n' "$shown" | emit unit "$1"
-    systemctl cat -- "$1" 2>/dev/null | emit files "$1"
-    for pattern in $(values 'EnvironmentFiles*' | sed 's/ (ignore_errors=[a-z]*)$//; s/^/=/'); do
-      pattern=\${pattern#=}
-      for file in $pattern; do [ ! -f "$file" ] || emit file "$pattern" <"$file"; done
-    done
-  )
-  shown=$(systemctl show -- "$unit")
-  user=$(values User)
-  describe "$unit"
-  # Newer versions quote a name that has a backslash.
-  for needed in $(for kind in Requires Requisite BindsTo; do values $kind; done | tr -d '"' | tr -s '\\\\'); do
-    systemctl is-active --quiet -- "$needed" && continue
-    shown=$(systemctl show -- "$needed")
-    printf %s "$needed" | emit needed
-    describe "$needed"
-  done
-fi
-[ -z "$user" ] || getent passwd "$user" | emit account
-true`
+const inspectScript = readScript(import.meta, 'scripts/inspect-host.sh')
 
 const mebibyte = 1024 * 1024
 
@@ -96,7 +52,7 @@ export async function inspectHostForTrial(ctx: ClusterContext, node: NodeName): 
   const { process, dataDir, dataLogDir } = setup
   const output = await runScriptOrThrow(host, 'looking at its next start', inspectScript, {
     as: 'root',
-    args: [unitName, runAs, String(process?.pid ?? ''), dataDir, dataLogDir],
+    variables: { unit: unitName, user: runAs, pid: process?.pid ?? '', dataDir, dataLogDir },
     timeoutMs: 60_000,
   })
   const sections = Map.groupBy([...output.matchAll(/^(\w+) (\S*) (.*)$/gm)], ([, kind, , key]) =>

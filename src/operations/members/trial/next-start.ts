@@ -1,8 +1,12 @@
 // Turns what systemd says about a member's unit into scripts that start the server as systemd would. Pure.
+import { readScript, withVariables } from '../../../base/shell/script.ts'
 import { shellQuote } from '../../../base/text/shell-quote.ts'
 import { listUnitFileValues, resolveCommandLine } from '../../../formats/systemd/command-line.ts'
 import { parseEnvironmentFile } from '../../../formats/systemd/environment-file.ts'
 import type { ShownUnit } from '../../../formats/systemd/show.ts'
+
+const runCommandScript = readScript(import.meta, 'scripts/run-command.sh')
+const requirePathScript = readScript(import.meta, 'scripts/require-path.sh')
 
 export interface StartCommand {
   /** A shell script. It may hold secrets. */
@@ -85,18 +89,14 @@ function listCommands(facts: UnitFacts): readonly StartCommand[] {
   const umask = unit.get('UMask').replace(/^[1-9]\d*$/, decimal => Number(decimal).toString(8))
   return unit.commands.map(command => {
     const { argv, isPrivileged } = resolveCommandLine(command, files, variables)
-    const enter = `cd ${folder === '~' ? '' : shellQuote(folder)} || ${mayLackFolder ? ':' : 'exit'}`
-    const run = argv.map(shellQuote).join(' ')
-    // Its arguments may hold secrets.
-    const complain = `code=$?; echo ${shellQuote(`${command.program} of ${unit.get('Id')} exits with`)} $code; exit $code`
     const isServer = command.setting === 'ExecStart' && unit.get('Type') !== 'oneshot'
     return {
-      script: [
-        exportAll(variables),
-        `umask ${umask || '022'}`,
-        enter,
-        command.mayFail ? `${run} || :` : isServer ? `exec ${run}` : `${run} || { ${complain}; }`,
-      ].join('\n'),
+      script: buildCommandScript(variables, folder, argv, {
+        trialUmask: umask || '022',
+        trialMayLackFolder: String(mayLackFolder !== undefined),
+        trialKind: command.mayFail ? 'optional' : isServer ? 'server' : 'required',
+        trialTitle: `${command.program} of ${unit.get('Id')}`,
+      }),
       isPrivileged: isPrivileged || (command.setting === 'ExecStartPre' && unit.get('PermissionsStartOnly') === 'yes'),
     }
   })
@@ -168,8 +168,8 @@ const listOutputFiles = (files: string): readonly StartCommand[] =>
     return folder ? [requirePath('-d', folder, `${setting}= of the unit needs the folder ${folder}`)] : []
   })
 
-const requirePath = (test: string, path: string, otherwise: string): StartCommand => ({
-  script: `[ ${test} ${shellQuote(path)} ] || { echo ${shellQuote(`Error: ${otherwise}`)}; exit 1; }`,
+const requirePath = (condition: string, path: string, otherwise: string): StartCommand => ({
+  script: withVariables(requirePathScript, { condition, path, otherwise }),
   isPrivileged: true,
 })
 
@@ -181,15 +181,24 @@ export const describeStartByHand = (
   argv: readonly string[],
 ): ServerStart => ({
   ...{ user, group: '', groups: '', limits: [], ownFolders: [], readOnly: [], writable: [], hidden: [], before: [] },
-  start: {
-    script: `${exportAll(new Map(variables))}\ncd ${shellQuote(folder)} || exit\nexec ${argv.map(shellQuote).join(' ')}`,
-    isPrivileged: false,
-  },
+  start: { script: buildCommandScript(new Map(variables), folder, argv), isPrivileged: false },
   kind: 'foreground',
   unitsNotTried: [],
 })
 
-const exportAll = (variables: ReadonlyMap<string, string>): string =>
-  [...variables]
-    .flatMap(([name, value]) => (/^[A-Za-z_]\w*$/.test(name) ? [`command export ${name}=${shellQuote(value)}`] : []))
-    .join('\n')
+const asServer = { trialUmask: '', trialMayLackFolder: 'false', trialKind: 'server', trialTitle: '' }
+
+const buildCommandScript = (
+  variables: ReadonlyMap<string, string>,
+  folder: string,
+  argv: readonly string[],
+  how = asServer,
+): string =>
+  withVariables(runCommandScript, {
+    ...how,
+    trialVariables: [...variables]
+      .flatMap(([name, value]) => (/^[A-Za-z_]\w*$/.test(name) ? [shellQuote(`${name}=${value}`)] : []))
+      .join(' '),
+    trialFolder: folder,
+    trialCommand: argv.map(shellQuote).join(' '),
+  })

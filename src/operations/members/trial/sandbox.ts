@@ -1,16 +1,34 @@
 // Drives one trial on a member: a copy of the server that is cut off from its host.
+
 import { randomBytes } from 'node:crypto'
 import type { Duplex, Readable } from 'node:stream'
 import { OperationError } from '../../../base/errors.ts'
-import { shellQuote } from '../../../base/text/shell-quote.ts'
+import { readScript, type ScriptVariables, withVariables } from '../../../base/shell/script.ts'
 import type { Host } from '../../../clients/ssh/host.ts'
 import { runScriptOrThrow } from '../../../clients/ssh/run-or-throw.ts'
 import { zookeeperCopyScript } from '../../../formats/zookeeper/hot-copy.ts'
 import { type ListeningSocket, parseListeningSockets } from '../listening-sockets.ts'
 import { reservedDiskBytes, type TrialPreconditions } from './inspect-host.ts'
 import type { StartCommand } from './next-start.ts'
-import * as scripts from './scripts.ts'
 import { isCausedByIsolation, quoteServerError } from './server-error.ts'
+
+/** Where the trial's folder is within the trial. */
+export const folderInTrial = '/.dcosctl-trial'
+
+/** Root runs them. They share one folder, `$dir`, which README.md describes. */
+const scripts = {
+  makeFolder: readScript(import.meta, 'scripts/make-folder.sh'),
+  begin: readScript(import.meta, 'scripts/begin.sh'),
+  supervise: readScript(import.meta, 'scripts/supervise.sh'),
+  isolate: readScript(import.meta, 'scripts/isolate.sh'),
+  init: readScript(import.meta, 'scripts/init-trial.sh'),
+  launch: readScript(import.meta, 'scripts/launch.sh'),
+  wait: readScript(import.meta, 'scripts/wait.sh'),
+  order: readScript(import.meta, 'scripts/order.sh'),
+  relay: readScript(import.meta, 'scripts/relay.sh'),
+  streamData: readScript(import.meta, 'scripts/stream-data.sh'),
+  end: readScript(import.meta, 'scripts/end.sh'),
+}
 
 /** The trial shows that the server would not come back. */
 export class TrialFailedError extends OperationError {}
@@ -43,9 +61,7 @@ export class Sandbox {
   /** Makes its folder. The caller must `close` it. */
   static async create(host: Host, signal: AbortSignal): Promise<Sandbox> {
     const options = { as: 'root', timeoutMs } as const
-    const folder = (
-      await runScriptOrThrow(host, 'making a folder for a trial', scripts.makeFolderScript, options)
-    ).trim()
+    const folder = (await runScriptOrThrow(host, 'making a folder for a trial', scripts.makeFolder, options)).trim()
     if (!/^\/var\/tmp\/dcosctl-trial\.\w+$/.test(folder)) throw new OperationError(`${host.name} made no folder`)
     return new Sandbox(host, folder, signal)
   }
@@ -61,7 +77,7 @@ export class Sandbox {
     const { config, dataDir, dataLogDir, process, servers, clientHost, secureClientHost } = setup
     const livePid = String(process?.pid ?? '')
     const variables = {
-      ...{ config, dataDir, dataLogDir, livePid, kind: start.kind, limits: start.limits.join(' ') },
+      ...{ folderInTrial, config, dataDir, dataLogDir, livePid, kind: start.kind, limits: start.limits.join(' ') },
       ...{ ownFolders: start.ownFolders.join('\n'), hidden: start.hidden.join('\n') },
       ...{ readOnly: start.readOnly.join('\n'), writable: start.writable.join('\n') },
       // Below the limit of the control group, so that the supervisor can name the cause.
@@ -74,34 +90,27 @@ export class Sandbox {
       script,
     ]
     const files = [
-      [
-        'variables',
-        Object.entries(variables)
-          .map(([name, value]) => `${name}=${shellQuote(value)}`)
-          .join('\n'),
-      ],
-      ['supervise', scripts.superviseScript],
-      ['isolate', scripts.isolateScript],
-      ['init-trial', scripts.initScript],
-      ['launch', scripts.launchScript],
+      ['variables', withVariables('', variables)],
+      ['supervise', scripts.supervise],
+      ['isolate', scripts.isolate],
+      ['init-trial', scripts.init],
+      ['launch', scripts.launch],
       ...changes.map((script, at) => [`prepare-${numbered(at)}`, script]),
       ...start.before.map((command, at) => fileOf(`before-${numbered(at)}`, command)),
       fileOf('start', start.start),
     ]
-    const properties =
+    const unitOptions =
       systemdVersion >= 232
         ? `-p MemoryMax=${memoryLimitBytes} -p MemorySwapMax=0 -p CPUWeight=1 -p IOWeight=1`
         : `-p MemoryLimit=${memoryLimitBytes}`
     const names = [...servers.flatMap(server => [server.host, server.clientHost]), clientHost, secureClientHost]
     const hostNames = [...new Set(names)].filter(name => /^\w[\w.-]*$/.test(name ?? '')).join(' ')
     const { user, group, groups } = start
-    await this.#run('starting a trial', scripts.beginScript, [
-      ...[this.#unit, properties, hostNames, user, group, groups, livePid],
-      ...files.flat(),
-    ])
+    const beginning = { unit: this.#unit, unitOptions, hostNames, user, group, groups, livePid }
+    await this.#run('starting a trial', scripts.begin, beginning, files.flat())
     this.#renewal = setInterval(
       // If this fails for long, the trial ends, and the next question says so.
-      () => void this.#run('keeping a trial alive', 'touch -c "$1/lease"').catch(() => {}),
+      () => void this.#run('keeping a trial alive', 'touch -c "$dir/lease"').catch(() => {}),
       leaseRenewalMs,
     ).unref()
     await this.#wait([], false)
@@ -117,9 +126,8 @@ export class Sandbox {
     mustReturn: boolean,
     voterLines: readonly string[] = [],
   ): Promise<readonly ListeningSocket[]> {
-    await this.#run('starting the server of a trial', scripts.orderScript, [
-      voterLines.map(line => `${line}\n`).join(''),
-    ])
+    const order = voterLines.map(line => `${line}\n`).join('')
+    await this.#run('starting the server of a trial', scripts.order, { order })
     return this.#wait(ports, mustReturn)
   }
 
@@ -141,7 +149,7 @@ export class Sandbox {
 
   /** Stops the server, and throws with its last error. */
   async fail(what: string): Promise<never> {
-    await this.#run('stopping the server of a trial', scripts.orderScript, ['stop'])
+    await this.#run('stopping the server of a trial', scripts.order, { order: 'stop' })
     for (;;) await this.#look([0], false, 50, what)
   }
 
@@ -160,11 +168,11 @@ export class Sandbox {
 
   async #look(ports: readonly number[], mustReturn: boolean, maxTenths = 50, failure = 'ends at its start') {
     const inHex = ports.map(port => port.toString(16).toUpperCase().padStart(4, '0')).join(' ')
-    const output = await this.#run('watching a trial', scripts.waitScript, [
-      inHex,
-      mustReturn ? 'yes' : '',
-      String(maxTenths),
-    ])
+    const output = await this.#run('watching a trial', scripts.wait, {
+      ports: inHex,
+      mustReturn: String(mustReturn),
+      maxTenths,
+    })
     const [, state = '', detail = ''] = /^state (\S*) ?(.*)$/m.exec(output) ?? []
     if (state === 'left-out') throw new TrialLeftOutError(detail)
     if (state === 'ended') {
@@ -179,24 +187,31 @@ export class Sandbox {
 
   /** Returns the copy of the data, as a tar. */
   streamData(): Promise<Readable> {
-    const script = `${scripts.holdLeaseScript}root=$1 dataDir=$dir/data/snapshots dataLogDir=$dir/data/logs anyEpoch=yes\n${zookeeperCopyScript}`
-    const options = { as: 'root', args: [this.folder], idleTimeoutMs: timeoutMs, signal: this.#signal } as const
-    return this.#host.stream(script, { ...options, purpose: "reading a trial's data" })
+    const dir = this.folder
+    const folders = { root: dir, dataDir: `${dir}/data/snapshots`, dataLogDir: `${dir}/data/logs` }
+    const variables = { dir, copyScript: withVariables(zookeeperCopyScript, { ...folders, anyEpoch: 'yes' }) }
+    const options = { as: 'root', variables, idleTimeoutMs: timeoutMs, signal: this.#signal } as const
+    return this.#host.stream(scripts.streamData, { ...options, purpose: "reading a trial's data" })
   }
 
   connect(address: string, port: number): Promise<Duplex> {
-    const options = { as: 'root', args: [this.folder, address, String(port)], idleTimeoutMs: 2 * timeoutMs } as const
-    return this.#host.converse(scripts.relayScript, { ...options, purpose: 'connecting to a trial' })
+    const options = {
+      as: 'root',
+      variables: { dir: this.folder, address, port },
+      idleTimeoutMs: 2 * timeoutMs,
+    } as const
+    return this.#host.converse(scripts.relay, { ...options, purpose: 'connecting to a trial' })
   }
 
   async close(): Promise<void> {
     clearInterval(this.#renewal)
-    const options = { as: 'root', args: [this.folder, this.#unit], timeoutMs: 3 * timeoutMs } as const
-    await runScriptOrThrow(this.#host, 'removing a trial', scripts.endScript, options)
+    const options = { as: 'root', variables: { dir: this.folder, unit: this.#unit }, timeoutMs: 3 * timeoutMs } as const
+    await runScriptOrThrow(this.#host, 'removing a trial', scripts.end, options)
   }
 
-  #run(purpose: string, script: string, args: readonly string[] = []): Promise<string> {
-    const options = { as: 'root', args: [this.folder, ...args], timeoutMs, signal: this.#signal } as const
+  #run(purpose: string, script: string, more: ScriptVariables = {}, args: readonly string[] = []): Promise<string> {
+    const variables = { dir: this.folder, ...more }
+    const options = { as: 'root', variables, args, timeoutMs, signal: this.#signal } as const
     return runScriptOrThrow(this.#host, purpose, script, options)
   }
 }

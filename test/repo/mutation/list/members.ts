@@ -127,7 +127,7 @@ export const memberMutations: readonly Mutation[] = [
   {
     name: 'rollout/verified-on-member',
     rule: 'Each member verifies the archive.',
-    file: 'src/operations/members/program-scripts.ts',
+    file: 'src/operations/members/scripts/unpack.sh',
     find: "refuse 'the archive has arrived damaged'",
     replace: ':',
     tests: [`${folder}/program-scripts.test.ts`],
@@ -136,16 +136,16 @@ export const memberMutations: readonly Mutation[] = [
   {
     name: 'rollout/as-owner',
     rule: "The installation's owner unpacks and switches.",
-    file: 'src/operations/members/program-scripts.ts',
-    find: 'owner=$as',
-    replace: 'owner=',
+    file: 'src/operations/members/scripts/programs.sh',
+    find: 'asHomeOwner=$as',
+    replace: 'asHomeOwner=',
     tests: [`${folder}/program-scripts.test.ts`],
     testTitle: 'of another user',
   },
   {
     name: 'rollout/foreign-folder',
     rule: 'Root works in no folder of others.',
-    file: 'src/operations/members/program-scripts.ts',
+    file: 'src/operations/members/scripts/programs.sh',
     find: '[ -z "$theirs" ] || refuse',
     replace: 'true || refuse',
     tests: [`${folder}/program-scripts.test.ts`],
@@ -154,7 +154,7 @@ export const memberMutations: readonly Mutation[] = [
   {
     name: 'rollout/lib-aside',
     rule: "A server can't start while its data moves.",
-    file: 'src/operations/members/program-scripts.ts',
+    file: 'src/operations/members/scripts/as-owner/carry-over.sh',
     find: '[ ! -d "$inUse/lib" ] ||',
     replace: 'true ||',
     tests: [`${folder}/program-scripts.test.ts`],
@@ -163,7 +163,7 @@ export const memberMutations: readonly Mutation[] = [
   {
     name: 'rollout/settings-as-writer',
     rule: 'zoo.cfg is edited by the owner of its folder.',
-    file: 'src/operations/members/server-scripts.ts',
+    file: 'src/operations/members/scripts/edit-settings.sh',
     find: '[ -z "$theirs" ] || asWriter',
     replace: 'true || asWriter',
     tests: [`${folder}/server-scripts.test.ts`],
@@ -171,7 +171,7 @@ export const memberMutations: readonly Mutation[] = [
   {
     name: 'rollout/starts-again',
     rule: 'A stopped server is started again.',
-    file: 'src/operations/members/server-scripts.ts',
+    file: 'src/operations/members/scripts/server.sh',
     find: "trap 'start --no-block' EXIT",
     replace: ':',
     tests: [`${folder}/server-scripts.test.ts`],

@@ -1,6 +1,8 @@
 // Units that systemd would stop with ZooKeeper, in a real shell with a simulated systemctl.
 // @module-tag slow
+
 import { expect, test } from 'vitest'
+import { withVariables } from '../../../../src/base/shell/script.ts'
 import { membersReadyForRestoreCheck } from '../../../../src/operations/restore/zookeeper/members-ready.ts'
 import { shellWith } from '../../operations/members/shell.ts'
 import { fakeEnsemble } from './fake-ensemble.ts'
@@ -19,7 +21,7 @@ function checkWith(boundBy: string) {
   })
   member(2).answer = script => {
     if (!script.includes('BoundBy')) return undefined
-    const { exit, said } = sh(`set -- zookeeper.service\n${script}`)
+    const { exit, said } = sh(withVariables(script, { unit: 'zookeeper.service' }))
     return { exit: exit ?? 1, stdout: said, stderr: '' }
   }
   const check = { ask: 'members-ready', members: ['zk1', 'zk2'], room: 0 } as const

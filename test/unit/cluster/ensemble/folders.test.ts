@@ -19,7 +19,10 @@ function sh(script: string, args: readonly string[] = []) {
 
 async function badFolder(dataDir: string, dataLogDir = dataDir): Promise<string | undefined> {
   const { ctx } = fakeEnsemble()
-  const host: Host = { ...(await ctx.hosts.host('zk1')), run: async (script, { args }) => sh(script, args) }
+  const host: Host = {
+    ...(await ctx.hosts.host('zk1')),
+    run: async (script, { variables }) => sh(withVariables(script, variables)),
+  }
   return (await measureMemberDiskAndClock(host, { ...getEnsembleMember(ctx, 'zk1'), dataDir, dataLogDir })).badFolder
 }
 

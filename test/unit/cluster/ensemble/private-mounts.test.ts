@@ -1,9 +1,11 @@
 // The unit of a stopped server shows whether its data is where others see it.
+
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import { withVariables } from '../../../../src/base/shell/script.ts'
 import { readMemberZxidsFromDisk } from '../../../../src/cluster/discovery/zookeeper-on-disk.ts'
 import { findPathBelowPrivateMount, showUnitMountsScript } from '../../../../src/cluster/ensemble/private-mounts.ts'
 import { fakeEnsemble } from './fake-ensemble.ts'
@@ -38,7 +40,8 @@ test.each([
   const properties = `BindPaths=-${folder}/${source}:${folder}/link:rbind`
   writeFileSync(join(folder, 'systemctl'), `#!/bin/sh\necho ${properties}\n`, { mode: 0o755 })
 
-  const output = execFileSync('sh', ['-c', showUnitMountsScript, 'sh', 'zookeeper.service', `${folder}/data/zk`], {
+  const script = withVariables(showUnitMountsScript, { unit: 'zookeeper.service' })
+  const output = execFileSync('sh', ['-c', script, 'sh', `${folder}/data/zk`], {
     env: { PATH: `${folder}:${process.env.PATH}` },
   })
 

@@ -1,4 +1,5 @@
 // The proof that a server runs as before an edit, on a real process that listens and keeps a log open.
+
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, utimesSync, writeFileSync } from 'node:fs'
@@ -7,6 +8,7 @@ import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { expect, onTestFinished, test } from 'vitest'
 import { z } from 'zod'
+import { withVariables } from '../../../../src/base/shell/script.ts'
 import { runsAsBeforeScript } from '../../../../src/cluster/ensemble/running-server.ts'
 import { scratch } from '../../../utils/scratch.ts'
 
@@ -26,8 +28,9 @@ async function startServer() {
   await pause(100)
   const write = (folder: string) => writeFileSync(join(folder, 'version-2/currentEpoch'), '1')
   write(used)
+  const script = withVariables(runsAsBeforeScript, { pid: `${child.pid}`, config, dynamicConfig: config })
   const isProven = ({ at = port, logs = used, data = used } = {}): boolean =>
-    spawnSync('/bin/sh', ['-c', runsAsBeforeScript, 'sh', `${child.pid}`, at, logs, config, config, data], {
+    spawnSync('/bin/sh', ['-c', withVariables(script, { clientPort: at, dataLogDir: logs }), 'sh', data], {
       encoding: 'utf8',
     }).stdout === 'yes\n'
   return { other, write, isProven, edit: () => writeFileSync(config, 'edited') }

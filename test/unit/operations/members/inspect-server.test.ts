@@ -1,10 +1,12 @@
 // What the first checks find in the folders of a running process, with the real script in a real shell.
 // @module-tag slow
+
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
+import { withVariables } from '../../../../src/base/shell/script.ts'
 import type { Host } from '../../../../src/clients/ssh/host.ts'
 import { getEnsembleMember } from '../../../../src/cluster/context/ensemble-kind.ts'
 import { membersCanUpgradeCheck } from '../../../../src/operations/members/checks.ts'
@@ -31,7 +33,7 @@ async function server(version: string, { options = [] as string[] } = {}) {
   const fake = await ctx.hosts.host('zk1')
   const run: Host['run'] = async (script, how) => {
     if (!script.includes('echo link yes')) return fake.run(script, how)
-    const args = ['-c', script, 'sh', String(child.pid), ...(how.args ?? []).slice(1)]
+    const args = ['-c', withVariables(script, { ...how.variables, pid: String(child.pid) }), 'sh', ...(how.args ?? [])]
     const { status, stdout, stderr } = spawnSync('/bin/sh', args, { ...user, cwd: '/', encoding: 'utf8' })
     return { exit: status ?? 1, stdout, stderr }
   }

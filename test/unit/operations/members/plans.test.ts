@@ -664,7 +664,8 @@ describe('a rollback', () => {
     Object.assign(state.steps.get('members/zk1/settings') ?? expect.unreachable(), { is: 'finished' })
     member(1).process = undefined
     const planIfScriptEndsWith = (exit: number) => {
-      member(1).answer = script => (script.endsWith('hasJarOf "$1" "$2"') ? { ...prints(''), exit } : undefined)
+      member(1).answer = script =>
+        script.includes('hasJarOf "$home" "$version"') ? { ...prints(''), exit } : undefined
       return plan()
     }
 

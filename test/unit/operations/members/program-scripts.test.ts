@@ -1,5 +1,6 @@
 // Unpacking and switching programs in real folders, also when that is cut off at any move.
 // @module-tag heavy
+
 import { execFileSync, spawnSync } from 'node:child_process'
 import {
   chmodSync,
@@ -17,15 +18,14 @@ import {
 import { dirname, join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { DcosctlError } from '../../../../src/base/errors.ts'
+import { withVariables } from '../../../../src/base/shell/script.ts'
 import { getEnsembleMember } from '../../../../src/cluster/context/ensemble-kind.ts'
 import { verifyMemberIdentity } from '../../../../src/cluster/ensemble/identity.ts'
 import { zookeeperProcessesScript } from '../../../../src/cluster/ensemble/processes.ts'
 import { planProgramSwitch } from '../../../../src/operations/members/plan-upgrade.ts'
 import {
-  buildBeforeSwitchScript,
   buildCheckProgramsScript,
   buildSwitchScript,
-  buildTrialUnpackScript,
   buildUnpackScript,
 } from '../../../../src/operations/members/program-scripts.ts'
 import type { ProgramSwitch } from '../../../../src/plan/member-actions.ts'
@@ -57,7 +57,7 @@ async function installation(layout: 'link' | 'folder', programs: Record<string, 
   const back = { ...forth, from: forth.to, to: forth.from }
   const archive = await archiveOf('3.9.5')
   const sh = shellWith({ mv: cutOff('mv'), ln: cutOff('ln'), rmdir: cutOff('rmdir'), ...programs })
-  const check = (paths = [`${home}/conf/zoo.cfg`, `${home}/data`]) => buildCheckProgramsScript(forth, paths)
+  const keptPaths = [`${home}/conf/zoo.cfg`, `${home}/data`]
   return {
     opt,
     home,
@@ -68,20 +68,20 @@ async function installation(layout: 'link' | 'folder', programs: Record<string, 
       const now = { ...found, realFolder: realpathSync(home) }
       const programs = planProgramSwitch({ node: 'zk1', version: from, installation: now }, to)
       const { source, sha512 } = await archiveOf(to)
-      const switchBy = (each: ProgramSwitch) =>
-        expect(sh(buildBeforeSwitchScript(each) + buildSwitchScript(each))).toEqual(ok)
-      expect(sh(buildCheckProgramsScript(programs, []) + buildUnpackScript(programs, source, sha512))).toMatchObject({
+      const switchBy = (each: ProgramSwitch) => expect(sh(buildSwitchScript(each))).toEqual(ok)
+      expect(sh(buildUnpackScript(programs, [], { archive: source, sha512 }))).toMatchObject({
         exit: 0,
       })
       switchBy(programs)
       return () => switchBy({ ...programs, from: programs.to, to: programs.from })
     },
-    check: (paths?: string[]) => sh(check(paths)),
-    unpack: (sha512 = archive.sha512) => sh(check() + buildUnpackScript(forth, archive.source, sha512)),
-    rehearse: () => sh(check() + buildTrialUnpackScript(forth, archive.source, archive.sha512)),
+    check: (paths = keptPaths) => sh(buildCheckProgramsScript(forth, paths)),
+    unpack: (sha512 = archive.sha512) => sh(buildUnpackScript(forth, keptPaths, { archive: archive.source, sha512 })),
+    rehearse: () =>
+      sh(buildUnpackScript(forth, keptPaths, { archive: archive.source, sha512: archive.sha512, isRehearsal: true })),
     switchTo(version: string, variables = {}) {
       const programs = version === '3.9.5' ? forth : back
-      return sh(buildBeforeSwitchScript(programs) + buildSwitchScript(programs), variables)
+      return sh(buildSwitchScript(programs), variables)
     },
   }
 }
@@ -257,7 +257,7 @@ describe('behind a link, the login', () => {
     const fake = await ctx.hosts.host('zk1')
     const run: typeof fake.run = async (script, options) => {
       if (script === zookeeperProcessesScript) return fake.run(script, options)
-      const words = ['-c', script, 'sh', ...(options.args ?? [])]
+      const words = ['-c', withVariables(script, options.variables), 'sh', ...(options.args ?? [])]
       const { status, stdout, stderr } = spawnSync('/bin/sh', words, { encoding: 'utf8' })
       return { exit: status ?? 1, stdout, stderr }
     }

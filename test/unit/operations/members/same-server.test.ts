@@ -51,9 +51,9 @@ test('a lost option pauses an upgrade until it was accepted on one member, and a
   const host = async (name: string) => {
     const fake = await real.hosts.host(name)
     const run: typeof fake.run = async (script, options) => {
-      const [file, ...lines] = options.args ?? []
-      if (!file?.endsWith('.before')) return fake.run(script, options)
-      noted ||= lines.join('\n')
+      const { file, run, traits } = options.variables ?? {}
+      if (!String(file).endsWith('.before')) return fake.run(script, options)
+      if (traits) noted ||= `${run}\n${traits}`
       return { exit: 0, stdout: noted, stderr: '' }
     }
     return { ...fake, run }

@@ -1,5 +1,6 @@
 // Restarting a server and editing its zoo.cfg, in a real shell with a simulated systemctl.
 // @module-tag slow
+
 import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'
 import { chmodSync, existsSync, lstatSync, readdirSync, readFileSync, statSync, symlinkSync, utimesSync } from 'node:fs'
@@ -7,18 +8,25 @@ import { type AddressInfo, createServer } from 'node:net'
 import { userInfo } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
+import { readScript, withVariables } from '../../../../src/base/shell/script.ts'
 import { parseZooCfg } from '../../../../src/formats/zookeeper/zoo-cfg.ts'
 import {
   buildEditSettingsScript,
   buildInstallCommandScript,
   buildRestartScript,
+  getServerVariables,
   installSecretsFile,
+  type ServerToRestart,
 } from '../../../../src/operations/members/server-scripts.ts'
 import { unless } from '../../../utils/needs.ts'
 import { openFolder, shellWith, whyNoRoot, writeFiles } from './shell.ts'
 
 /** Units that require the server keep running. */
 const stop = 'stop zk.service --job-mode=ignore-dependencies'
+
+const library = readScript(import.meta, '../../../../src/operations/members/scripts/server.sh')
+const restartAround = (server: ServerToRestart, work: string) =>
+  withVariables(`${library}\nstopServer\n${work}\nstartServer`, getServerVariables(server))
 
 async function unit({ listens = true } = {}) {
   const folder = openFolder()
@@ -45,14 +53,14 @@ async function unit({ listens = true } = {}) {
 test('the work is done between stop and start', async () => {
   const { folder, server, sh, calls } = await unit()
 
-  expect(sh(buildRestartScript(server, `echo work >>${folder}/calls`)).exit).toBe(0)
+  expect(sh(restartAround(server, `echo work >>${folder}/calls`)).exit).toBe(0)
   expect(calls()).toEqual([stop, 'work', 'start zk.service'])
 })
 
 test.each(['exit 3', 'kill $$; sleep 0'])('the server is started again after `%s`', async work => {
   const { server, sh, calls } = await unit()
 
-  expect(sh(buildRestartScript(server, work)).exit).not.toBe(0)
+  expect(sh(restartAround(server, work)).exit).not.toBe(0)
   expect(calls()).toEqual([stop, 'start --no-block zk.service'])
 })
 
@@ -71,7 +79,7 @@ test('an error that zkServer.sh has sent to a file is shown, and one from an ear
   const { folder, server, sh } = await unit({ listens: false })
   writeFiles(folder, { 'conf/zoo.cfg': '', 'logs/zookeeper.out': 'java.io.IOException: earlier\n' })
   utimesSync(join(folder, 'logs/zookeeper.out'), 1, 1)
-  const restart = (work = '') => sh(buildRestartScript({ ...server, config: join(folder, 'conf/zoo.cfg') }, work)).said
+  const restart = (work = '') => sh(restartAround({ ...server, config: join(folder, 'conf/zoo.cfg') }, work)).said
 
   expect(restart()).not.toContain('earlier')
   const file = join(folder, 'logs/zookeeper-zk-server-zk1.out')
@@ -99,6 +107,16 @@ test('the install command gets its secrets and both versions, and its failure is
   expect(sh(script).exit).toBe(7)
   expect(calls()).toEqual([stop, "work 3.8.6 3.9.5 a b it's", 'start --no-block zk.service'])
   expect(existsSync(join(folder, 'secrets'))).toBe(false)
+})
+
+test("a secret may have the name of one of the script's variables", async () => {
+  const { folder, server, sh, calls } = await unit()
+  writeFiles(folder, { secrets: 'export command=a timeLimit=b to=c\n' })
+  const command = `echo "work $command $timeLimit $to $DCOSCTL_TO" >>${folder}/calls`
+  const script = buildInstallCommandScript(server, { command, to: '3.9.5' })
+
+  expect(sh(script.replaceAll(installSecretsFile, join(folder, 'secrets'))).exit).toBe(0)
+  expect(calls()).toEqual([stop, 'work a b c 3.9.5', 'start zk.service'])
 })
 
 test('an install command that hangs is ended with all that it has started, and the server is started', async () => {

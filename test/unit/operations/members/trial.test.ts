@@ -1,6 +1,8 @@
 // The pure parts of a trial start. test/e2e/trial-start.test.ts has real ones.
+
 import { execFileSync } from 'node:child_process'
 import { describe, expect, test } from 'vitest'
+import { readScript } from '../../../../src/base/shell/script.ts'
 import { parseShownUnits } from '../../../../src/formats/systemd/show.ts'
 import type { Znode } from '../../../../src/formats/zookeeper/tree.ts'
 import { isSameEndpoint, parseListeningSockets } from '../../../../src/operations/members/listening-sockets.ts'
@@ -11,7 +13,6 @@ import {
   findSettingNotImitated,
   findWhyUnitDoesNotStart,
 } from '../../../../src/operations/members/trial/next-start.ts'
-import { chooseDataFilesShellFunction } from '../../../../src/operations/members/trial/scripts.ts'
 import { describeZnodeDifference } from '../../../../src/operations/members/trial/served-tree.ts'
 import { isCausedByIsolation, quoteServerError } from '../../../../src/operations/members/trial/server-error.ts'
 import { hasRetreatedToLoopback } from '../../../../src/operations/members/trial/try-start.ts'
@@ -104,7 +105,8 @@ test('the copy has the three newest snapshots, and the logs that the oldest of t
   ]
   writeFiles(folder, Object.fromEntries(names.map(name => [`version-2/${name}`, 'x'])))
 
-  const chosen = sh(`${chooseDataFilesShellFunction}\nchooseDataFiles "$1" "$1"`, folder)
+  const library = readScript(import.meta, '../../../../src/operations/members/trial/scripts/choose-data-files.sh')
+  const chosen = sh(`${library}\nchooseDataFiles "$1" "$1"`, folder)
 
   expect(chosen.match(/[^/]+(?=\n)/g)).toEqual([
     'currentEpoch',

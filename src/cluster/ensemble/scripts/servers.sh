@@ -1,0 +1,19 @@
+# Library: finds the processes of ZooKeeper servers.
+
+# Prints their pids. It skips shells that only mention the class, and processes in containers.
+servers() {
+  # shellcheck disable=SC2013 # These paths have no spaces.
+  for file in $(grep -lszxE 'org\.apache\.zookeeper\.server\.(quorum\.QuorumPeerMain|ZooKeeperServerMain)' /proc/[0-9]*/cmdline); do
+    process=${file%/*}
+    case $(tr '\0' '\n' <"$file" 2>/dev/null | head -n 1) in java | */java) ;; *) continue ;; esac
+    if [ ! -e "$process/root" ] || [ "$process/root" -ef / ]; then echo "${process##*/}"; fi
+  done
+}
+
+# findServer CONFIG: sets $pid to the server that runs with this zoo.cfg, or fails.
+findServer() {
+  for pid in $(servers); do
+    (cd "/proc/$pid/cwd" && [ "$(tr '\0' '\n' <"/proc/$pid/cmdline" | tail -n 1)" -ef "$1" ]) 2>/dev/null && return
+  done
+  return 1
+}

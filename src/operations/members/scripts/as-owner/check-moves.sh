@@ -1,0 +1,3 @@
+# Fails unless the owner can move and copy all that a switch does. It takes the variables of folders.sh.
+. ./folders.sh
+checkMoves

@@ -1,0 +1,43 @@
+# Library: stops and starts a member's server. $errorPattern matches what it prints when it can't start, and
+# $outFileScript is print-out-file.sh as the server's user.
+: "${unit?}" "${config?}" "${port?}" "${errorPattern?}" "${outFileScript?}"
+. ../../../base/shell/common.sh
+. ../../../cluster/ensemble/scripts/servers.sh
+
+# shellcheck disable=SC2120 # The trap passes an option.
+start() { systemctl reset-failed "$unit" 2>/dev/null; systemctl start "$@" "$unit"; }
+failed() {
+  { /bin/sh -c "$outFileScript" dcosctl "$began" "$logs" "${config%/*}/../logs/"
+    journalctl -u "$unit" --since "@$began" -o cat; } 2>/dev/null | grep -E "$errorPattern" | cut -c 1-200 | awk '!seen[$0]++' | head -n 2
+  echo "$unit $1"
+  exit 1
+}
+
+# From here on, the server is started however the script ends. Some units only send a signal, so it waits for the process.
+stopServer() {
+  logs=$(findServer "$config" && readlink "/proc/$pid/fd/1" | sed -n 's,^\(/.*/\)zookeeper[^/]*[.]out$,\1,p')
+  [ -n "$logs" ] || logs=/var/log/zookeeper/
+  trap 'start --no-block' EXIT
+  trap 'exit 143' HUP INT TERM
+  echo "stopping $unit"
+  # With this option, units with Requires= or PartOf=, such as Kafka's, keep running.
+  must systemctl stop "$unit" --job-mode=ignore-dependencies || exit
+  tries=0
+  while findServer "$config"; do
+    [ $((tries += 1)) -le 300 ] || { echo "ZooKeeper still runs after $unit has stopped"; exit 1; }
+    sleep 0.2
+  done
+}
+
+# Exits at once if the server ends again. Whether it serves is left to the gate.
+startServer() {
+  trap - EXIT
+  echo "starting $unit"
+  began=$(date +%s)
+  start || failed 'did not start'
+  first=$(systemctl show -p MainPID "$unit") tries=0
+  until isListening "$port" || [ $((tries += 1)) -gt 150 ]; do
+    sleep 0.2
+    [ "$(systemctl show -p MainPID "$unit")" = "$first" ] || [ "$first" = MainPID=0 ] || failed 'has ended right after its start'
+  done
+}

@@ -1,0 +1,73 @@
+# Runs within the trial. It prepares the files, and then starts and stops the server whenever there is an order.
+[ $$ = 1 ] || exit
+. ../../../../base/shell/switch-user.sh
+dir=${0%/*}
+# shellcheck source=/dev/null
+. "$dir/variables"
+: "${config?}" "${dataDir?}" "${dataLogDir?}" "${ownFolders?}" "${kind?}"
+trap exit TERM
+setState() { echo "$*" >"$dir/state.new"; mv "$dir/state.new" "$dir/state"; }
+stop() { kill -s KILL -- -1 2>/dev/null; wait; while kill -s 0 -- -1 2>/dev/null; do sleep 0.05; done; }
+# endWith EXIT: collects the logs for dcosctl, and never returns.
+endWith() {
+  stop
+  find "$dir"/layers/*/upper -type f -name '*.hprof' -delete
+  find "$dir"/layers/*/upper -type f -newer "$dir/began" ! -path '*/hsperfdata*' ! -name '*.cfg*' ! -name '*.pid' -exec grep -Iq . {} \; -exec tail -c 32768 {} \; >"$dir/logs" 2>/dev/null
+  [ "$(df -Pk "$dir/layers" | awk 'NR == 2 { print $4 }')" -gt 1024 ] || refuse 'it wrote more than 256 MiB beside its data'
+  setState "ended $1"
+  while :; do sleep 1; done
+}
+run() { unshare -m /bin/sh "$dir/launch" "$1" </dev/null >>"$dir/output" 2>&1; }
+
+mkdir "$dir/bin"
+echo '#!/bin/sh' >"$dir/bin/sync"
+chmod +x "$dir/bin/sync"
+! notify=$(command -v systemd-notify) || cat "$dir/bin/sync" >"$notify"
+cat "$dir/hosts" /etc/hosts >"$dir/all-hosts" 2>/dev/null
+cat "$dir/all-hosts" >/etc/hosts
+for file in passwd group; do grep -vxFf /etc/$file "$dir/$file" >"$dir/more"; [ ! -s "$dir/more" ] || cat "$dir/more" >>/etc/$file; done 2>/dev/null
+# The live server's logs begin empty: an overlay copies a whole file before it appends to it.
+[ ! -f "$dir/written" ] || while read -r file; do
+  case $file in */version-2/* | /dev/* | /proc/*) continue ;; esac
+  [ ! -f "$file" ] || { cp -a --attributes-only "$file" "$file.dcosctl" && mv -f "$file.dcosctl" "$file"; }
+done <"$dir/written" 2>/dev/null
+rm -f "$dataDir/zookeeper_server.pid"
+for script in "$dir"/prepare-*; do
+  [ ! -f "$script" ] || PATH=$dir/bin:$PATH /bin/sh "$script" >/dev/null </dev/null || exit
+done
+[ ! -d "$dir/data/snapshots/version-2" ] || mount --bind "$dir/data/snapshots/version-2" "$dataDir/version-2" || exit
+[ -L "$dir/data/logs" ] || [ ! -d "$dir/data/logs/version-2" ] || mount --bind "$dir/data/logs/version-2" "$dataLogDir/version-2" || exit
+
+: >"$dir/began"
+[ ! -s "$dir/output" ] || endWith 1
+printf '%s\n' "$ownFolders" | while read -r folder; do
+  [ -z "$folder" ] || { mkdir -p "$folder" && chown "$(cut -d: -f3,4 "$dir/passwd")" "$folder"; }
+done
+for script in "$dir"/before-*; do [ ! -f "$script" ] || run "$script" || endWith $?; done
+setState ready
+while :; do
+  until [ -e "$dir/order" ]; do
+    sleep 0.05
+    [ -e "$dir/running" ] || continue
+    code=$(cat "$dir/returned" 2>/dev/null)
+    case $kind:$code in
+      *: | daemon:0 | either:0) ;;
+      foreground:0) echo 'Error: the start command returns, and systemd then ends a unit without Type=forking' >>"$dir/output"; endWith 0 ;;
+      *) endWith "$code" ;;
+    esac
+    kill -s 0 -- -1 2>/dev/null || endWith "$code"
+  done
+  stop
+  [ "$(cat "$dir/order")" != stop ] || endWith 0
+  if [ -s "$dir/order" ]; then
+    grep -avE '^[[:space:]]*((server|group|weight)[.]|(dynamicConfigFile|peerType|oraclePath)[^.[:alnum:]])' "$config" >"$dir/zoo.cfg"
+    { echo; echo; cat "$dir/order"; } >>"$dir/zoo.cfg"
+    cat "$dir/zoo.cfg" >"$config" || exit
+    rm -f "$dataDir/zookeeper_server.pid"
+    : >"$dir/output"
+  fi
+  : >"$dir/running"
+  setState running
+  rm -f "$dir/returned" "$dir/order"
+  { run "$dir"/start*; echo $? >"$dir/returned"; } &
+done

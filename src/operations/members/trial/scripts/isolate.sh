@@ -1,0 +1,76 @@
+# The first process of the new namespaces. It copies the data into the folder $1, and builds a root in which each disk is
+# the lower layer of an overlay: sockets there lead nowhere, and writes go to memory.
+set -eu
+[ $$ = 1 ]
+dir=$1 root=$1/root
+cd "$dir"
+read -r outside _ </proc/self/stat
+echo "$outside" >init
+# shellcheck source=/dev/null
+. ./variables
+: "${folderInTrial?}" "${dataDir?}" "${dataLogDir?}" "${livePid?}"
+. ./choose-data-files.sh
+mount() { command mount -n "$@"; }
+mount --make-rprivate /
+ip link set lo up
+while read -r address; do ip addr add "$address" dev lo 2>/dev/null || :; done <addresses
+
+# Older files are there too, but empty. A file that is purged meanwhile is not missed.
+mkdir -p data/snapshots data/logs root layers
+[ ! "$dataDir" -ef "$dataLogDir" ] || { rmdir data/logs; ln -s snapshots data/logs; }
+copyNames() {
+  [ -d "$1/version-2" ] && [ ! -e "$2/version-2" ] || return 0
+  cp -a --attributes-only "$1/version-2/." "$2/version-2" || :
+  find "$2/version-2" -mindepth 1 -type l -delete
+}
+copyNames "$dataDir" data/snapshots
+copyNames "$dataLogDir" data/logs
+chooseDataFiles "$dataDir" "$dataLogDir" >chosen 2>/dev/null
+while read -r file; do
+  case $file in "$dataDir"/version-2/*) to=data/snapshots ;; *) to=data/logs ;; esac
+  cp -aL --remove-destination --sparse=always "$file" "$to/version-2/" || [ ! -e "$file" ]
+done <chosen
+
+cat /proc/self/mounts >mounts
+mount -t tmpfs -o size=256m,mode=700 layers layers
+awk '$2 == "/" || $3 ~ /^(ext[234]|xfs|btrfs|zfs|f2fs|nfs4?|tmpfs)$/ { seen[$2] = $4 } END { for (path in seen) print path, seen[path] }' mounts |
+  grep -vE '^/(proc|sys|dev|run|var/lib/(docker|kubelet|containerd))[/ ]' | LC_ALL=C sort >disks
+count=0
+while read -r path options; do
+  path=$(printf %b "$path") layer=$dir/layers/$((count += 1))
+  [ -e "$root$path" ] || continue
+  flags=$(echo "$options" | tr , '\n' | grep -xE 'ro|noexec|nosuid' | tr '\n' ,)nodev
+  mkdir "$layer" "$layer/upper" "$layer/work" "$layer/lower"
+  if [ -d "$path" ]; then
+    chown --reference="$path" "$layer/upper"
+    chmod --reference="$path" "$layer/upper"
+    mount --bind "$path" "$layer/lower"
+    layers=lowerdir=$layer/lower,upperdir=$layer/upper,workdir=$layer/work
+    mount -t overlay -o "$flags,$layers,redirect_dir=on" overlay "$root$path" 2>/dev/null ||
+      mount -t overlay -o "$flags,$layers" overlay "$root$path"
+  else
+    [ "$(stat -c %s "$path")" -gt 1048576 ] || { cp -a "$path" "$layer/file" && mount --bind "$layer/file" "$root$path"; }
+  fi
+done <disks
+[ -x "$root/bin/sh" ] || [ -L "$root/bin/sh" ]
+
+mkdir layers/run layers/dev layers/dev/shm "$root$folderInTrial"
+chmod 755 layers/run layers/dev
+chmod 1777 layers/dev/shm
+(cd /run && find . -maxdepth 4 \( -path './systemd/*' ! -path './systemd/resolve*' -o -regex './\(udev\|log\|user\|docker\|containerd\|netns\)' \) -prune -o \
+  \( -type d -o -type l -o -type f -size -64k \) -print0 | tar --null --no-recursion -T - -cf -) 2>/dev/null | tar -C layers/run -xpf - 2>/dev/null || :
+mount --bind layers/run "$root/run"
+mount --bind layers/dev "$root/dev"
+for name in null zero random urandom; do : >"$root/dev/$name"; mount --bind "/dev/$name" "$root/dev/$name"; done
+ln -s /proc/self/fd "$root/dev/fd"
+for pair in 0/stdin 1/stdout 2/stderr; do ln -s "/proc/self/fd/${pair%/*}" "$root/dev/${pair#*/}"; done
+mount -t proc proc "$root/proc"
+# The live server's pid file must not name one of the trial's processes.
+echo "${livePid:-1}" 2>/dev/null >"$root/proc/sys/kernel/ns_last_pid" || :
+for path in sys sysrq-trigger; do
+  [ ! -e "$root/proc/$path" ] || { mount --bind "$root/proc/$path" "$root/proc/$path"; mount -o remount,bind,ro "$root/proc/$path"; }
+done
+mount -t sysfs -o ro sysfs "$root/sys" 2>/dev/null || :
+mount --bind "$dir" "$root$folderInTrial"
+mount --bind layers "$root$folderInTrial/layers"
+exec chroot "$root" /bin/sh "$folderInTrial/init-trial"

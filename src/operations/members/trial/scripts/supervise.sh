@@ -1,0 +1,27 @@
+# Starts the trial in the folder $1, ends it at a limit, and removes the folder once dcosctl has not shown itself for 30 s.
+dir=$1
+# shellcheck source=/dev/null
+cd "$dir" && . ./variables || exit
+: "${folderInTrial?}" "${memoryKib?}" "${diskKib?}"
+PATH=$PATH:/usr/sbin:/sbin
+end() { [ ! -s init ] || kill -9 "$(cat init)" 2>/dev/null; rm -f init; }
+trap 'end; cd /; rm -rf --one-file-system -- "$dir"' EXIT
+trap exit HUP INT TERM
+leaveOut() { end; echo "left-out $*" >state; }
+(
+  echo 1000 >/proc/self/oom_score_adj
+  [ ! -e /proc/self/autogroup ] || echo 19 >/proc/self/autogroup
+  # shellcheck disable=SC2046 # A command with its options, or nothing.
+  nice -n 19 $(command -v ionice >/dev/null && echo ionice -c 3) unshare -m -n -p -f /bin/sh "$dir/isolate" "$dir" 2>>problems
+  rm -f init
+  grep -qs ^left-out state || echo "left-out $(tail -n 1 problems | grep . || echo it was killed)" >state
+) &
+while [ -n "$(find lease -newermt '30 seconds ago' 2>/dev/null)" ]; do
+  sleep 0.25
+  # shellcheck disable=SC2094 # The variable only has the name of the file.
+  [ -s init ] && read -r init <init || continue
+  [ "$(df -Pk . | awk 'NR == 2 { print $4 }')" -ge "$diskKib" ] || leaveOut '/var/tmp was filling up'
+  [ -d "/proc/$init/root$folderInTrial" ] || continue
+  used=$(cat "/proc/$init/root/proc"/[0-9]*/status 2>/dev/null | awk '/^VmRSS:/ { kib += $2 } END { print kib + 0 }')
+  [ "$used" -le "$memoryKib" ] || leaveOut "it needed more than $((memoryKib / 1024)) MiB of memory"
+done
