@@ -1,6 +1,7 @@
 // The operator's scripts that the installer copies from genconf to every node (dcos/dcos gen/calc.py, gen/dcos-config.yaml).
+
 import { posix } from 'node:path'
-import { printKeyValueShellFunction } from './key-values.ts'
+import { readScript } from '../../base/shell/script.ts'
 import type { DcosSettings } from './parse-config-yaml.ts'
 
 export interface GenconfDetectScript {
@@ -52,14 +53,4 @@ export const listDetectScripts = (settings: DcosSettings): readonly GenconfDetec
     ]
   })
 
-/**
- * Defines the shell function `hashScript FILE`. It turns CRLF into LF first, like the installer, which reads the
- * scripts as text.
- */
-export const hashScriptShellFunction = `hashScript() { [ ! -f "$1" ] || sed 's/\\r$//' "$1" | sha256sum | cut -d ' ' -f 1; }`
-
-/** Prints `N=DIGEST` for argument N, counted from 0. The digest is empty if there is no such file. */
-export const printScriptHashesScript = `${printKeyValueShellFunction}
-${hashScriptShellFunction}
-at=0
-for file; do say "$at" "$(hashScript "$file")"; at=$((at + 1)); done`
+export const printScriptHashesScript = readScript(import.meta, 'scripts/print-script-hashes.sh')

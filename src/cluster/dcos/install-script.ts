@@ -1,4 +1,5 @@
 // The script that moves an old DC/OS aside and installs a new one. Needs only EL7.
+import { readScript } from '../../base/shell/script.ts'
 
 export const dcosInstallDir = '/opt/mesosphere'
 
@@ -11,66 +12,4 @@ export function parseInstallScriptCommit(text: string): string | undefined {
   return text.includes('--disable-preflight') ? /^# {3}dcos image commit: (\w+)$/m.exec(text)?.[1] : undefined
 }
 
-/**
- * A script that moves the old DC/OS aside and runs dcos_install.sh, as root. Needs `rootOnlyFolderShellFunctions`, a
- * private `$folder`, `$kept`, and the fields of `install-node` as variables. For what the installer refuses and
- * overwrites, see dcos/dcos gen/build_deploy/bash.py and gen/cloud-config.yaml. The role files stay, so that the
- * machine is still recognized if this is interrupted.
- */
-export const installDcosScript = `
-systemd=/etc/systemd/system
-
-# keep mv|'cp -a' PATH...
-keep() {
-  how=$1; shift
-  for each; do
-    [ -e "$each" ] || [ -L "$each" ] || continue
-    rootsFolder "$kept"
-    mkdir -p "$kept\${each%/*}"
-    $how "$each" "$kept\${each%/*}/"
-  done
-}
-# Without dcos-net no name resolves. DC/OS falls back alike, and switches back by itself (gen_resolvconf.py).
-useResolvers() {
-  set -- $resolvers
-  [ $# -gt 0 ] && grep -qs '^nameserver 198\\.51\\.100\\.' /etc/resolv.conf || return 0
-  keep 'cp -a' /etc/resolv.conf
-  { sed '/^nameserver /d' /etc/resolv.conf; printf 'nameserver %s\\n' "$@"; } >"$folder/resolvers"
-  cat "$folder/resolvers" >/etc/resolv.conf
-}
-download() (ulimit -f 32768 && exec curl -fsSL --max-time 300 -o "$folder/dcos_install.sh" "$url")
-
-download || { [ $? -ne 6 ] || useResolvers; download; } ||
-  refuse "can't download $(printf %s "$url" | sed 's,//[^/]*@,//,; s,?.*,,')"
-printf '%s  %s\\n' "$sha256" "$folder/dcos_install.sh" | sha256sum -c --status - ||
-  refuse 'the script is not the one that the plan pinned'
-[ -z "$(foreign "$kept" /opt/mesosphere)" ] || refuse 'users other than root can write to /opt/mesosphere or beside it'
-
-# Operators may have units of their own whose names begin with dcos-.
-units=$(for wants in $systemd/dcos.target.wants*; do ls "$wants" 2>/dev/null || true; done | sort -u)
-[ -n "$units" ] || units=$(cd $systemd && grep -ls /opt/mesosphere/ dcos-*.service) || true
-units="dcos-setup.service dcos-download.service dcos-link-env.service dcos.target $units"
-# It fails for units that are missing.
-systemctl stop $units 2>/dev/null || true
-for unit in $units; do
-  case $(systemctl show -p ActiveState "$unit") in *=inactive | *=failed) ;; *) refuse "$unit does not stop" ;; esac
-done
-useResolvers
-
-# The preflight takes connections that have just been closed for ports in use.
-options=''
-[ ! -e $systemd/dcos.target ] || options=--disable-preflight
-keep 'cp -a' /etc/mesosphere/docker_credentials /etc/rexray/config.yml /etc/systemd/journald.conf.d/dcos.conf
-for unit in $units; do keep mv "$systemd/multi-user.target.wants/$unit" "$systemd/$unit" "$systemd/$unit.unit.new"; done
-keep mv $systemd/dcos.target.wants* /etc/mesosphere/setup-* /opt/mesosphere/* /opt/mesosphere/.[!.]*
-# 1.10 refuses even an empty one. A mount point stays.
-rmdir /opt/mesosphere 2>/dev/null || true
-systemctl daemon-reload
-[ ! -d "$kept" ] || echo "the old installation is in $kept"
-
-{ bash "$folder/dcos_install.sh" $options "$role" 2>&1 && touch "$folder/done"; } | tee "$folder/output"
-[ ! -e "$folder/done" ] || exit 0
-# The reason, as the last lines.
-grep FAIL "$folder/output" || journalctl -q -n 3 -o cat -u dcos-download -u dcos-setup
-exit 1
-`
+export const installDcosScript = readScript(import.meta, 'scripts/install-dcos.sh')

@@ -76,11 +76,5 @@ async function fetchThrough(host: ScriptRunner, script: string, url: string): Pr
   return ran.stdout
 }
 
-/**
- * Removes DC/OS' libltdl before an agent is upgraded, because Docker must not load it (DC/OS docs 1.10 to 2.2, in-place
- * upgrade of agents).
- */
-export const removeLibltdlBeforeAgentUpgradeScript = 'rm -f /opt/mesosphere/lib/libltdl.so.7\n'
-
 /** The folder in which pkgpanda unpacks packages, one subfolder per id. */
 export const packagesFolder = '/opt/mesosphere/packages'

@@ -1,95 +1,23 @@
-// Shell functions that find what may be deleted on a node. Planning and deleting use the same ones.
-
-import { shellQuote } from '../../base/text/shell-quote.ts'
-import { switchUserShellFunctions } from '../../clients/ssh/other-user.ts'
-import type { DiskUsagePaths } from '../../cluster/dcos/disk-paths.ts'
-import { defaultMesosWorkDirs, mesosWorkDirShellFunction } from '../../cluster/dcos/mesos-folders.ts'
+// The variables with which planning and deleting find what may be deleted on a node.
+import type { ScriptVariables } from '../../base/shell/script.ts'
+import { diskUsagePaths } from '../../cluster/dcos/disk-paths.ts'
 import { zookeeperDataLocation } from '../../cluster/dcos/service-data.ts'
-import { pathsInUseScript, unusedPackagesScript, unusedSandboxesScript } from '../../cluster/dcos/unused-folders.ts'
 import { listObsoleteFilesScript } from '../../formats/zookeeper/hot-copy.ts'
+import type { DiskPruneLimits } from '../../plan/actions.ts'
 
-const formatAssignments = (places: DiskUsagePaths): string =>
-  Object.entries(places)
-    .map(([name, folder]) => `${name}=${shellQuote(folder)}`)
-    .join('\n')
-
-/**
- * Returns shell functions (POSIX sh, for the tools of EL7) that list what may be deleted on a node. `$1` to `$3` are
- * the minimum ages in seconds of packages, containers and journal files; `$4` is how many ZooKeeper snapshots to keep.
- * One function per kind prints `IDENTITY TAB NAME` for each unused item that is old enough. The identity changes
- * whenever the item does.
- */
-export const buildFindDeletableScript = (places: DiskUsagePaths): string => `${switchUserShellFunctions}
-set -u
-umask 077
-LC_ALL=C
-export LC_ALL
-${formatAssignments(places)}
-${mesosWorkDirShellFunction}
-[ "$agent" != ${defaultMesosWorkDirs.agent} ] || agent=$(mesosFolder agent)
-packages_after=$1 containers_after=$2 journal_after=$3 snapshots=$4
-shift 4
-now=$(date +%s)
-tab=$(printf '\\t')
-# Of a path with other characters nothing is deleted.
-unusual='*[!A-Za-z0-9_@.+:~=,%/-]*'
-printed='%i-%s-%C@\\t%P\\n'
-# Everybody else on the node goes first.
-renice -n 10 -p $$ >/dev/null 2>&1
-ionice -c 2 -n 7 -p $$ 2>/dev/null
-
-# Reads "used TAB NAME" and "TIME TAB IDENTITY TAB PATH". Keeps what has no used name and is $1 seconds old.
-unused() {
-  case $1 in '' | *[!0-9]*) refuse "an age of '$1' seconds" ;; esac
-  awk -F '\\t' -v now="$now" -v age="$1" '
-    $1 == "used" { used[$2]; next }
-    { name = $3; sub(".*/", "", name) }
-    !(name in used) && now - int($1) >= age { print $2 "\\t" $3 }'
-}
-
-# A daemon that hangs must not hold us up.
-docker() { timeout 60 docker "$@" 2>/dev/null; }
-
-# Mesos names its containers mesos-ID and deletes them after a while. Others belong to somebody else.
-containers() {
-  ended=$(docker ps -aq --no-trunc --filter status=exited --filter status=dead) || return 0
-  [ -n "$ended" ] || return 0
-  docker inspect --type container -f '{{.State.FinishedAt}} {{.Id}} {{.Name}}' $ended |
-    while read -r finished id name; do
-      case $name in /mesos-*) printf '%s\\t%s\\t%s\\n' "$(date -d "$finished" +%s)" "$finished" "$id" ;; esac
-    done | unused "$containers_after"
-}
-
-# An image that came from a registry has a digest; one that was loaded by hand may be the only copy.
-images() {
-  all=$(docker ps -aq --no-trunc) || return 0
-  users=
-  [ -z "$all" ] || users=$(docker inspect --type container -f '{{.Id}} {{.Image}}' $all) || return 0
-  found=$(docker images -q --no-trunc) || return 0
-  [ -n "$found" ] || return 0
-  {
-    containers | sed "s/^.*$tab/gone /"
-    [ -z "$users" ] || printf '%s\\n' "$users" | sed 's/^/user /'
-    docker inspect --type image -f 'image {{.Id}} {{len .RepoDigests}}' $found | sort -u
-  } | awk '
-    $1 == "gone" { gone[$2] }
-    $1 == "user" && !($2 in gone) { used[$3] }
-    $1 == "image" && $3 > 0 && !($2 in used) { print $2 "\\t" $2 }'
-}
-
-${pathsInUseScript}${unusedSandboxesScript}${unusedPackagesScript}
-# journald has closed the files with an @ in their name.
-journal() {
-  [ -d "$journal" ] || return 0
-  find "$journal" -mindepth 2 -maxdepth 2 -type f \\( -name '*@*.journal' -o -name '*@*.journal~' \\) \\
-    ! -path "$unusual" -printf "%T@\\t$printed" | unused "$journal_after"
-}
-
-zookeeper() (
-  [ -d "$zookeeper/snapshot/version-2" ] || exit 0
-  asOwner ${shellQuote(zookeeperDataLocation.unit)} "$zookeeper"
-  # That user can make it print anything.
-  timeout 60 $as /bin/sh -c ${shellQuote(listObsoleteFilesScript)} old "$zookeeper" "$snapshots" </dev/null | head -c 1000000 |
-    grep -axE "[0-9-]+$tab(snapshot|transactions)/version-2/(snapshot|log)[.][0-9a-z.]+"
-)
-`
+/** Returns the variables of scripts/deletable.sh. */
+export const getDeletableVariables = ({
+  packages,
+  containers,
+  journal,
+  snapshots,
+}: DiskPruneLimits): ScriptVariables => ({
+  ...diskUsagePaths,
+  defaultAgent: diskUsagePaths.agent,
+  zookeeperUnit: zookeeperDataLocation.unit,
+  packagesAfter: packages,
+  containersAfter: containers,
+  journalAfter: journal,
+  snapshots,
+  obsoleteFilesScript: listObsoleteFilesScript,
+})

@@ -2,16 +2,18 @@
 
 import { errorMessage, OperationError } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
+import { readScript } from '../../base/shell/script.ts'
 import { formatBytes } from '../../base/text/bytes.ts'
 import { formatCount, formatShortList } from '../../base/text/format-list.ts'
 import type { ActionHandler } from '../../cluster/context/action-handler.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { runAsRootOnNode } from '../../cluster/discovery/node.ts'
 import type { ActionOf } from '../../plan/actions.ts'
-import { deleteFromDiskScript, parseItemsNotDeleted } from './delete-script.ts'
-import { pruneLimitsToScriptArgs } from './measure-disks.ts'
+import { getDeletableVariables } from './deletable.ts'
 
 type NodeItems = ActionOf<'free-disk'>['nodes'][number]
+
+const deleteFromDiskScript = readScript(import.meta, 'scripts/delete.sh')
 
 const timeoutsMs = { look: 60_000, delete: 30 * 60_000 } as const
 
@@ -71,9 +73,11 @@ async function runDeleteScript(
 ): Promise<readonly string[]> {
   const left = await runAsRootOnNode(ctx, node, deleteFromDiskScript, {
     purpose: 'deleting unused files',
-    args: [...pruneLimitsToScriptArgs(limits), kind, how],
+    variables: { ...getDeletableVariables(limits), kind, how },
     stdin: Buffer.from(items.map(({ identity, name }) => `${identity}\t${name}\n`).join('')),
     timeoutMs: timeoutsMs[how],
   })
-  return parseItemsNotDeleted(left)
+  const lines = left.split('\n').filter(line => line !== '')
+  if (lines.at(-1) !== 'end') throw new OperationError('the script that deletes from its disks did not finish')
+  return lines.slice(0, -1)
 }

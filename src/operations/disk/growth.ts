@@ -1,7 +1,9 @@
 // Estimates when a disk will be full, from the free space that scheduled backups and `check --record` save on this
 // host.
+
 import { z } from 'zod'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
+import { readScript } from '../../base/shell/script.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { MeasurementHistoryFile, type StateFolderEnvironment } from '../../cluster/context/history-file.ts'
 import type { NodeName } from '../../plan/types.ts'
@@ -18,10 +20,7 @@ export const freeSpaceHistoryFile = new MeasurementHistoryFile('disks.jsonl', di
 
 const diskKey = (node: string, mount: string): string => `${node} ${mount}`
 
-/** Prints `KIB MOUNT` for each local file system, except those of containers, which come and go. */
-const freeSpaceScript = `df -Pkl 2>/dev/null | awk '
-  $1 ~ /^(tmpfs|devtmpfs|shm|overlay)$/ && $6 != "/" { next }
-  NR > 1 { free = $4; for (field = 1; field <= 5; field++) sub(/^[^ ]+ +/, ""); print free, $0 }'`
+const freeSpaceScript = readScript(import.meta, 'scripts/free-space.sh')
 
 /** The most output accepted from one node, so that it can't push the other nodes' data out of the history file. */
 const maxOutputBytes = 64 * 1024

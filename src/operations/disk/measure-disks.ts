@@ -2,6 +2,7 @@
 
 import { errorMessage } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
+import type { ScriptVariables } from '../../base/shell/script.ts'
 import { formatCount } from '../../base/text/format-list.ts'
 import { createProgressLine } from '../../base/text/progress-line.ts'
 import { durationToSeconds } from '../../cluster/config/time-limits.ts'
@@ -10,7 +11,12 @@ import { runAsRootOnNode } from '../../cluster/discovery/node.ts'
 import type { DiskPruneLimits } from '../../plan/actions.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { type NodeSelection, resolveNodeSelection } from '../nodes/choose-nodes.ts'
-import { measureDisksScript, type NodeDisksAndDeletableItems, parseNodeDisks } from './node-disks.ts'
+import {
+  getMeasureVariables,
+  measureDisksScript,
+  type NodeDisksAndDeletableItems,
+  parseNodeDisks,
+} from './node-disks.ts'
 
 /** A node's disks, or in `error` the reason why they couldn't be measured. */
 type MeasuredNode = { readonly node: NodeName } & (NodeDisksAndDeletableItems | { readonly error: string })
@@ -28,14 +34,6 @@ export function getDiskPruneLimits({ file }: Pick<ClusterContext, 'file'>): Disk
   }
 }
 
-/** Returns the limits as the first arguments of the disk scripts. */
-export const pruneLimitsToScriptArgs = ({
-  packages,
-  containers,
-  journal,
-  snapshots,
-}: DiskPruneLimits): readonly string[] => [packages, containers, journal, snapshots].map(String)
-
 export interface DiskMeasurements {
   readonly nodes: readonly MeasuredNode[]
   /** The reason why the agents couldn't be listed when all nodes were requested. A full disk may be the cause. */
@@ -52,13 +50,13 @@ export async function measureDisks(ctx: ClusterContext, flags: NodeSelection): P
 }
 
 async function measureNodes(ctx: ClusterContext, nodes: readonly NodeName[]): Promise<readonly MeasuredNode[]> {
-  const args = pruneLimitsToScriptArgs(getDiskPruneLimits(ctx))
+  const variables = getMeasureVariables(getDiskPruneLimits(ctx))
   const line = createProgressLine(process.stderr)
   let answered = 0
   const emit = () => line.show(`Measuring disks: ${answered++} of ${formatCount(nodes.length, 'node')}`)
   emit()
   const surveyed = await mapParallel(nodes, maxParallelNodes, async (node): Promise<MeasuredNode> => {
-    const disks = await measureNode(ctx, node, args).catch((error: unknown) => ({ error: errorMessage(error) }))
+    const disks = await measureNode(ctx, node, variables).catch((error: unknown) => ({ error: errorMessage(error) }))
     emit()
     return { node, ...disks }
   })
@@ -69,8 +67,8 @@ async function measureNodes(ctx: ClusterContext, nodes: readonly NodeName[]): Pr
 const measureNode = async (
   ctx: ClusterContext,
   node: NodeName,
-  args: readonly string[],
+  variables: ScriptVariables,
 ): Promise<NodeDisksAndDeletableItems> =>
   parseNodeDisks(
-    await runAsRootOnNode(ctx, node, measureDisksScript, { purpose: 'measuring its disks', args, timeoutMs }),
+    await runAsRootOnNode(ctx, node, measureDisksScript, { purpose: 'measuring its disks', variables, timeoutMs }),
   )

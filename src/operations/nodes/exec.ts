@@ -1,6 +1,8 @@
 // Runs one command on many nodes in parallel.
+
 import { errorMessage } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
+import { readScript } from '../../base/shell/script.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import type { NodeName } from '../../plan/types.ts'
 
@@ -18,15 +20,7 @@ export type NodeExecResult = { readonly node: NodeName } & (
   | { readonly error: string }
 )
 
-/**
- * The script that runs a command with a timeout. `$1` is the timeout in seconds, followed by the command. The node
- * enforces it even if the connection is lost.
- */
-const execScript = `
-limit=$1
-shift
-[ "$#" -gt 1 ] || set -- /bin/sh -c "$1"
-exec timeout -k 5 "$limit" "$@"`
+const execScript = readScript(import.meta, 'scripts/exec.sh')
 
 /** The exit codes of coreutils' `timeout`; 137 means that the command had to be killed. */
 const timeoutExitCodes: readonly number[] = [124, 137]
@@ -56,11 +50,11 @@ async function execOn(
   try {
     const host = await hosts.host(node)
     const begun = performance.now()
-    const args = [String(timeoutSeconds), ...command]
     const ran = await host.run(execScript, {
       purpose: 'running your command',
       as,
-      args,
+      variables: { timeoutSeconds },
+      args: command,
       timeoutMs: timeoutSeconds * 1000 + graceMs,
     })
     const timedOut = timeoutExitCodes.includes(ran.exit) && performance.now() - begun >= timeoutSeconds * 1000

@@ -1,5 +1,7 @@
 // Reads a unit's new entries from one node's systemd journal.
+
 import { z } from 'zod'
+import { readScript } from '../../base/shell/script.ts'
 import type { Host } from '../../clients/ssh/host.ts'
 import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
 import { dcosUnitPrefix } from '../../cluster/dcos/units.ts'
@@ -26,23 +28,7 @@ export interface SystemdJournalBatch {
 /** The most entries to read from one node at a time. */
 export const maxJournalEntriesPerRead = 20_000
 
-/**
- * The script that prints the node's time, then a unit's journal entries as JSON. It takes the unit, the start position
- * and the maximum number of entries. It queries the unit with and without the `dcos-` prefix, which an operator may
- * leave out. systemd before 236 has no `--output-fields` and prints all fields. With `--since`, `-n` keeps the oldest
- * entries, and in systemd 219 it doesn't work with `--reverse`, so `head` sets the limit.
- */
-const readJournalScript = `
-date +%s%6N
-fields=--output-fields=MESSAGE
-journalctl "$fields" -n 0 >/dev/null 2>&1 || fields=--quiet
-entries() { journalctl -o json --all --no-pager --quiet "$fields" --unit="$unit" --unit="${dcosUnitPrefix}$unit" "$@"; }
-unit=$1
-case $2 in --since=*) ;; *) entries "$2" -n "$3"; exit ;; esac
-exec 3>&1
-code=$({ { entries "$2" --reverse; echo $? >&4; } | head -n "$3" | tac >&3; } 4>&1)
-# 141 is SIGPIPE: head has enough.
-[ "$code" = 141 ] || exit "$code"`
+const readJournalScript = readScript(import.meta, 'scripts/read-journal.sh')
 
 const readTimeoutMs = 60_000
 const maxBytes = 128 * 1024 * 1024
@@ -72,7 +58,8 @@ export const buildJournalctlSinceFlag = (seconds: number): string => `--since=-$
  * @throws NodeError
  */
 export async function readNodeJournal(host: Host, unit: string, from: string): Promise<SystemdJournalBatch> {
-  const options = { args: [unit, from, String(maxJournalEntriesPerRead)], timeoutMs: readTimeoutMs, maxBytes }
+  const variables = { unit, prefix: dcosUnitPrefix, from, limit: maxJournalEntriesPerRead }
+  const options = { variables, timeoutMs: readTimeoutMs, maxBytes }
   const read = await runScriptOrThrow(host, 'reading the journal', readJournalScript, { as: 'root', ...options })
   const [clock = '', ...lines] = read.trimEnd().split('\n', maxJournalEntriesPerRead + 1)
   const found = lines.filter(line => line.startsWith('{')).map(line => entrySchema.parse(JSON.parse(line)))

@@ -5,6 +5,7 @@
 import { setTimeout as wait } from 'node:timers/promises'
 import { OperationError } from '../../base/errors.ts'
 import { dcosctlDataDirOnNode } from '../../base/node-data-dir.ts'
+import { readScript, withVariables } from '../../base/shell/script.ts'
 import type { ActionHandler } from '../../cluster/context/action-handler.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import {
@@ -13,14 +14,18 @@ import {
   probeNodeScriptState,
   runOrReattachNodeScript,
 } from '../../cluster/context/node-script.ts'
-import { packageSwapRecoveryShellFunctions, startDcosServicesCommand } from '../../cluster/dcos/interrupted-swap.ts'
+import { startDcosServicesCommand } from '../../cluster/dcos/interrupted-swap.ts'
 import { hasInstalled, type NodeStatus } from '../../cluster/dcos/node.ts'
-import { removeLibltdlBeforeAgentUpgradeScript } from '../../cluster/dcos/upgrade-script.ts'
 import { fetchNodeStatus, runAsRootOnNode } from '../../cluster/discovery/node.ts'
 import { StepInDoubtError } from '../../engine/errors.ts'
 import type { StepContext } from '../../engine/ports.ts'
-import type { ActionOf, NodeRole } from '../../plan/actions.ts'
-import { buildUpgradeDownloadScript, downloadedScriptPath } from './download-script.ts'
+import type { ActionOf } from '../../plan/actions.ts'
+import { getDownloadVariables } from './download-script.ts'
+
+const upgradeScript = readScript(import.meta, 'scripts/upgrade.sh')
+const repairScript = withVariables(readScript(import.meta, 'scripts/repair.sh'), {
+  startServicesScript: startDcosServicesCommand,
+})
 
 export const upgradeNodeHandler: ActionHandler<'upgrade-node'> = {
   async probe({ node, script }, ctx, stepContext) {
@@ -49,7 +54,8 @@ export const upgradeNodeHandler: ActionHandler<'upgrade-node'> = {
       }
     }
     const says = 'upgrade script'
-    const text = stepContext.repairs ? buildRepairScript(role, script) : buildUpgradeScript(role, script)
+    const variables = { base: dcosctlDataDirOnNode, role, ...getDownloadVariables(script) }
+    const text = withVariables(stepContext.repairs ? repairScript : upgradeScript, variables)
     const ended = await runOrReattachNodeScript(ctx, { node, script: text, says }, stepContext)
     const wasCutOff = ended.state === 'lost'
     const answer = await (wasCutOff ? waitForBootRecovery(ctx, node, stepContext) : fetchNodeStatus(ctx, node))
@@ -107,25 +113,3 @@ const formatInterruptedInstall = (node: string, sign: string): string =>
   `the installation of packages was interrupted on ${node} (${sign}), and its services are stopped. dcosctl can repair it`
 
 type Script = ActionOf<'upgrade-node'>['script']
-
-/**
- * Returns the script that repairs an interrupted installation. If nothing was moved yet, it reruns the upgrade script
- * (pkgpanda starts over) without its checks, which would fail while the services are stopped. Otherwise it finishes the
- * remaining moves.
- */
-const buildRepairScript = (role: NodeRole, script: Script): string => `${packageSwapRecoveryShellFunctions}
-if isTorn && ! isUnmoved; then
-  finishSwap && ${startDcosServicesCommand}
-  exit
-fi
-${buildUpgradeScript(role, script, '--skip-checks')}`
-
-/** Returns the script that root runs on the node to download and run the upgrade script. */
-function buildUpgradeScript(role: NodeRole, script: Script, flags = ''): string {
-  return `set -eu
-umask 022
-folder=$(mktemp -d ${dcosctlDataDirOnNode}/script.XXXXXX)
-trap 'rm -rf "$folder"' EXIT${buildUpgradeDownloadScript(script)}
-${role === 'agent' ? removeLibltdlBeforeAgentUpgradeScript : ''}bash ${downloadedScriptPath} ${flags}
-`
-}

@@ -1,9 +1,10 @@
 // Restores a master's Exhibitor TLS files from a backup. Without them Exhibitor starts without TLS, and can't reach the
 // other masters (dcos/dcos bootstrap_exhibitor_tls.py).
+
 import { openBackupObjectPinnedByDigest } from '../../../backup/read/open-pinned-object.ts'
 import { pinBackupObjectByName } from '../../../backup/read/pinned-object.ts'
 import { refusedError } from '../../../base/errors.ts'
-import { rootOnlyFolderShellFunctions } from '../../../clients/ssh/other-user.ts'
+import { readScript } from '../../../base/shell/script.ts'
 import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { exhibitorKeyStores, exhibitorTlsFolder } from '../../../cluster/dcos/exhibitor.ts'
@@ -64,17 +65,21 @@ export async function extractTlsFiles(tar: AsyncIterable<unknown>): Promise<Read
  */
 const stagingFolder = `${exhibitorTlsFolder}.new`
 
+const makeFolderScript = readScript(import.meta, '../scripts/make-tls-folder.sh')
+const placeFolderScript = readScript(import.meta, '../scripts/place-tls-folder.sh')
+
 export const restoreExhibitorTlsHandler: ActionHandler<'restore-exhibitor-tls'> = {
   probe: async ({ node }, ctx) => ((await fetchNodeDcosInventory(ctx, node)).hasTls ? 'in-place' : 'absent'),
 
   async perform({ node, source }, ctx) {
     const files = await extractTlsFiles((await openBackupObjectPinnedByDigest(ctx, source)).plain())
     const run = (script: string) =>
-      runAsRootOnNode(ctx, node, `set -e; umask 022\n${script}`, {
+      runAsRootOnNode(ctx, node, script, {
         purpose: "installing Exhibitor's certificates",
+        variables: { staging: stagingFolder, folder: exhibitorTlsFolder },
         timeoutMs: 60_000,
       })
-    await run(`${rootOnlyFolderShellFunctions}rootsFolder ${stagingFolder}`)
+    await run(makeFolderScript)
     const host = await ctx.hosts.host(node)
     // Write the files as root. Exhibitor's unit gives the key stores to its group, which may not exist yet.
     for (const [name, bytes] of files)
@@ -82,7 +87,7 @@ export const restoreExhibitorTlsHandler: ActionHandler<'restore-exhibitor-tls'> 
         as: 'root',
         mode: name.endsWith('-cert.pem') ? 0o644 : 0o600,
       })
-    await run(`chmod 755 ${stagingFolder}; mv -T --backup=numbered ${stagingFolder} ${exhibitorTlsFolder}; sync`)
+    await run(placeFolderScript)
     return `${files.size} files from backup ${source.backup}`
   },
 }

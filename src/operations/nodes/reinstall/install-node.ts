@@ -1,8 +1,8 @@
 // Moves the old DC/OS of a node aside, and runs the vendor's dcos_install.sh.
+
 import { OperationError } from '../../../base/errors.ts'
 import { dcosctlDataDirOnNode } from '../../../base/node-data-dir.ts'
-import { shellQuote } from '../../../base/text/shell-quote.ts'
-import { rootOnlyFolderShellFunctions } from '../../../clients/ssh/other-user.ts'
+import { withVariables } from '../../../base/shell/script.ts'
 import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import {
@@ -51,10 +51,12 @@ async function isInstalled(ctx: ClusterContext, { node, version }: Install): Pro
   return status.version === version && !status.brokenSwap
 }
 
-export const buildInstallScript = ({ role, url, sha256, resolvers }: Install, kept: string): string => `set -eu
-umask 022
-${rootOnlyFolderShellFunctions}
-kept=${shellQuote(kept)} role=${shellQuote(role)} url=${shellQuote(url)} sha256=${shellQuote(sha256)} resolvers=${shellQuote(resolvers.join(' '))}
-folder=$(mktemp -d ${dcosctlDataDirOnNode}/script.XXXXXX)
-trap 'rm -rf "$folder"' EXIT
-${installDcosScript}`
+export const buildInstallScript = ({ role, url, sha256, resolvers }: Install, kept: string): string =>
+  withVariables(installDcosScript, {
+    base: dcosctlDataDirOnNode,
+    kept,
+    role,
+    url,
+    sha256,
+    resolvers: resolvers.join(' '),
+  })

@@ -1,11 +1,14 @@
 // Runs scripts on the bootstrap host, and lists the bundles that were prepared there.
+
 import { posix } from 'node:path'
 import { usageError } from '../../../base/errors.ts'
+import { readScript, type ScriptVariables } from '../../../base/shell/script.ts'
 import { bootstrapHostName, type ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { parseKeyValues } from '../../../cluster/dcos/key-values.ts'
 import { runAsRootOnNode } from '../../../cluster/discovery/node.ts'
 import { bootstrapHostPathSchema, runNameSchema, webUrlSchema } from '../../../plan/values.ts'
-import { listBundlesScript } from './scripts.ts'
+
+const listBundlesScript = readScript(import.meta, 'scripts/list-bundles.sh')
 
 export interface PreparedBundle {
   readonly genconf: string
@@ -19,10 +22,10 @@ export interface PreparedBundle {
  * Runs a script as root. The timeout allows for reading an installer of more than a gigabyte.
  * @throws the same errors as `runAsRootOnNode`
  */
-export const runOnBootstrapHost = (ctx: ClusterContext, script: string, ...args: readonly string[]): Promise<string> =>
+export const runOnBootstrapHost = (ctx: ClusterContext, script: string, variables: ScriptVariables): Promise<string> =>
   runAsRootOnNode(ctx, bootstrapHostName, script, {
     purpose: 'working on the install bundle',
-    args,
+    variables,
     timeoutMs: 180_000,
   })
 
@@ -54,7 +57,7 @@ export function validateBootstrapPath(path: string): string {
 export async function listPreparedBundles(ctx: ClusterContext): Promise<readonly PreparedBundle[]> {
   if (!bootstrapHostPathSchema.safeParse(ctx.file.bootstrap?.genconf).success) return []
   const genconf = getGenconfPath(ctx)
-  return parseKeyValues(await runOnBootstrapHost(ctx, listBundlesScript, genconf))
+  return parseKeyValues(await runOnBootstrapHost(ctx, listBundlesScript, { genconf }))
     .said.filter(([name, url]) => runNameSchema.safeParse(name).success && webUrlSchema.safeParse(url).success)
     .map(([name, url]) => ({ genconf, name, url }))
     .toReversed()

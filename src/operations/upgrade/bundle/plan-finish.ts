@@ -47,7 +47,8 @@ async function getVersionIfInstalled(
   ctx: ClusterContext,
   { genconf, url }: PreparedBundle,
 ): Promise<string | undefined> {
-  const script = await runOnBootstrapHost(ctx, '[ ! -e "$1" ] || cat "$1"', `${genconf}/serve/${scriptPath(url)}`)
+  const file = `${genconf}/serve/${scriptPath(url)}`
+  const script = await runOnBootstrapHost(ctx, '[ ! -e "$file" ] || cat "$file"', { file })
   const packages = hashUpgradeScriptPackageIds(script)
   const masters = await Promise.all(listMasterNames(ctx).map(name => fetchNodeStatus(ctx, name)))
   return packages && masters.every(master => master.packages === packages) ? masters[0]?.version : undefined

@@ -3,6 +3,7 @@
 import { buildPrepareBundlePlan } from '../../../../runbooks/install-bundle.ts'
 import { errorMessage, OperationError, refusedError } from '../../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../../base/parallel.ts'
+import { readScript } from '../../../base/shell/script.ts'
 import { formatShortList } from '../../../base/text/format-list.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import { readInstalledConfigYamlScript } from '../../../cluster/dcos/config-yaml.ts'
@@ -27,7 +28,8 @@ import {
 import { getGenconfPath, runOnBootstrapHost, validateBootstrapPath } from './bootstrap-host.ts'
 import { compareNodeDetectScriptsWithGenconf } from './compare-scripts.ts'
 import { compareSettings } from './compare-settings.ts'
-import { inspectBootstrapHostScript } from './scripts.ts'
+
+const inspectBootstrapHostScript = readScript(import.meta, 'scripts/inspect-host.sh')
 
 export interface UpgradePrepareFlags extends AcceptRiskFlagValues {
   readonly to: string
@@ -100,7 +102,7 @@ const variants = new Map([
 ])
 
 async function inspectBootstrapHost(ctx: ClusterContext, genconf: string, installer: string) {
-  const answer = await runOnBootstrapHost(ctx, inspectBootstrapHostScript, genconf, installer).catch(
+  const answer = await runOnBootstrapHost(ctx, inspectBootstrapHostScript, { genconf, installer }).catch(
     (error: unknown) => {
       throw error instanceof OperationError
         ? refusedError(`The bootstrap host is not ready: ${errorMessage(error)}.`)

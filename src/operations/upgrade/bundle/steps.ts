@@ -1,5 +1,7 @@
 // The steps on the bootstrap host: keep the old configuration, generate a bundle, serve it.
+
 import { OperationError, refusedError } from '../../../base/errors.ts'
+import { readScript, withVariables } from '../../../base/shell/script.ts'
 import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
 import { bootstrapHostName } from '../../../cluster/context/cluster-context.ts'
 import {
@@ -9,24 +11,24 @@ import {
   runOrReattachNodeScript,
 } from '../../../cluster/context/node-script.ts'
 import { readInstalledConfigYamlScript } from '../../../cluster/dcos/config-yaml.ts'
+import { bootstrapCaProgram } from '../../../cluster/dcos/programs.ts'
 import { fetchScriptViaNode, parseUpgradeScriptVersions } from '../../../cluster/dcos/upgrade-script.ts'
 import { runAsRootOnNode } from '../../../cluster/discovery/node.ts'
 import { listPreparedBundles, runOnBootstrapHost } from './bootstrap-host.ts'
-import {
-  buildGenerateBundleScript,
-  findFilesWritableByOthersScript,
-  listOutdatedServedFilesScript,
-  refusePathsWritableByOthersScript,
-  removeOthersWritePermissionScript,
-  switchServedBundleScript,
-} from './scripts.ts'
+
+const findUnprotectedScript = readScript(import.meta, 'scripts/find-unprotected.sh')
+const protectScript = readScript(import.meta, 'scripts/protect.sh')
+const refuseWritableScript = readScript(import.meta, 'scripts/refuse-writable.sh')
+const generateScript = readScript(import.meta, 'scripts/generate.sh')
+const listOutdatedScript = readScript(import.meta, 'scripts/list-outdated.sh')
+const serveScript = readScript(import.meta, 'scripts/serve.sh')
 
 export const removeOthersWritePermissionHandler: ActionHandler<'protect-served-files'> = {
   probe: async ({ genconf }, ctx) =>
-    (await runOnBootstrapHost(ctx, findFilesWritableByOthersScript, genconf)) ? 'absent' : 'in-place',
+    (await runOnBootstrapHost(ctx, findUnprotectedScript, { genconf })) ? 'absent' : 'in-place',
 
   async perform({ genconf }, ctx) {
-    await runOnBootstrapHost(ctx, removeOthersWritePermissionScript, genconf)
+    await runOnBootstrapHost(ctx, protectScript, { genconf })
     return `other users can't write to ${genconf}/serve`
   },
 }
@@ -37,14 +39,16 @@ export const removeOthersWritePermissionHandler: ActionHandler<'protect-served-f
  */
 export const saveRunningConfigHandler: ActionHandler<'keep-config'> = {
   probe: async ({ genconf, name }, ctx) =>
-    (await runOnBootstrapHost(ctx, '[ ! -e "$1" ] || echo there', `${genconf}/${name}`)) ? 'in-place' : 'absent',
+    (await runOnBootstrapHost(ctx, '[ ! -e "$file" ] || echo there', { file: `${genconf}/${name}` }))
+      ? 'in-place'
+      : 'absent',
 
   async perform({ master, genconf, name }, ctx) {
     const text = await runAsRootOnNode(ctx, master, readInstalledConfigYamlScript, {
       purpose: 'reading its configuration',
       timeoutMs: 30_000,
     })
-    await runOnBootstrapHost(ctx, refusePathsWritableByOthersScript, genconf, genconf)
+    await runOnBootstrapHost(ctx, refuseWritableScript, { genconf, target: genconf })
     const host = await ctx.hosts.host(bootstrapHostName)
     await host.put(`${genconf}/${name}`, Buffer.from(text), { as: 'root', mode: 0o600 })
     return `${genconf}/${name}`
@@ -60,9 +64,14 @@ export const generateBundleHandler: ActionHandler<'generate-bundle'> = {
   },
 
   async perform(action, ctx, stepContext) {
-    const { master, genconf, installer, from, to } = action
-    await runOnBootstrapHost(ctx, refusePathsWritableByOthersScript, genconf, installer)
-    const script = buildGenerateBundleScript(action, stepContext.run)
+    const { master, genconf, installer, installerSha256, configSha256, scripts = [], from, to } = action
+    await runOnBootstrapHost(ctx, refuseWritableScript, { genconf, target: installer })
+    const script = withVariables(generateScript, {
+      ...{ genconf, installer, installerSha256, configSha256, from, to },
+      pinnedScripts: scripts.map(({ file, sha256 }) => `${file}:${sha256}`).join(' '),
+      run: stepContext.run,
+      caProgram: bootstrapCaProgram,
+    })
     const ended = await runOrReattachNodeScript(
       ctx,
       { node: bootstrapHostName, script, says: 'installer' },
@@ -88,8 +97,8 @@ export const generateBundleHandler: ActionHandler<'generate-bundle'> = {
 
 export const serveBundleToNewNodesHandler: ActionHandler<'serve-bundle'> = {
   probe: async ({ genconf, bundle }, ctx) =>
-    (await runOnBootstrapHost(ctx, listOutdatedServedFilesScript, genconf, bundle)).trim() ? 'absent' : 'in-place',
+    (await runOnBootstrapHost(ctx, listOutdatedScript, { genconf, bundle })).trim() ? 'absent' : 'in-place',
 
   perform: async ({ genconf, bundle }, ctx) =>
-    `exchanged ${(await runOnBootstrapHost(ctx, switchServedBundleScript, genconf, bundle)).trim()}`,
+    `exchanged ${(await runOnBootstrapHost(ctx, serveScript, { genconf, bundle })).trim()}`,
 }

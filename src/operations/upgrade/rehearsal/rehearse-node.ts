@@ -1,5 +1,7 @@
 // Runs a harmless step on one node as an upgrade would: starts it, loses the connection, finds it again.
+
 import { errorMessage, OperationError } from '../../../base/errors.ts'
+import { readScript, withVariables } from '../../../base/shell/script.ts'
 import type { Host } from '../../../clients/ssh/host.ts'
 import { findRunningStep, getNodeStepState, removeNodeStep, startNodeStep } from '../../../clients/ssh/node-step.ts'
 import { getStepFoldersAndUnit } from '../../../clients/ssh/step-name.ts'
@@ -12,11 +14,20 @@ import {
 } from '../../../cluster/context/node-script.ts'
 import { withSeparateSshConnection } from '../../../cluster/context/separate-login.ts'
 import { isRehearsalStep } from '../../../cluster/context/step-advice.ts'
+import { packagesFolder } from '../../../cluster/dcos/upgrade-script.ts'
 import { findWhyNodeCannotRunSteps } from '../../../cluster/discovery/host-facts.ts'
 import { fetchNodeStatus } from '../../../cluster/discovery/node.ts'
 import type { StepContext } from '../../../engine/ports.ts'
-import type { ActionOf } from '../../../plan/actions.ts'
-import { buildRehearsalScript, reconnectedMarkerFile } from './script.ts'
+import type { ActionOf, PinnedUpgradeScript } from '../../../plan/actions.ts'
+import { getDownloadVariables } from '../download-script.ts'
+
+/** A marker file in the step's folder. The step waits for it, which proves that the step outlives its connection. */
+export const reconnectedMarkerFile = 'reconnected'
+
+const rehearseScript = readScript(import.meta, '../scripts/rehearse.sh')
+
+export const buildRehearsalScript = (script: PinnedUpgradeScript, packages = packagesFolder): string =>
+  withVariables(rehearseScript, { ...getDownloadVariables(script), marker: reconnectedMarkerFile, packages })
 
 export const rehearseNodeHandler: ActionHandler<'rehearse-node'> = {
   /** A rehearsal leaves no trace on the node, so it can never be found already done. */

@@ -5,7 +5,7 @@ export const nodeMutations: readonly Mutation[] = [
   {
     name: 'disk/own-folder',
     rule: 'Root deletes nothing in a folder that others can write to.',
-    file: 'src/operations/disk/delete-script.ts',
+    file: 'src/operations/disk/scripts/delete.sh',
     find: 'theirs=$(foreign "$1")',
     replace: 'theirs=',
     tests: ['test/unit/operations/disk/free-disk.test.ts'],
@@ -14,7 +14,7 @@ export const nodeMutations: readonly Mutation[] = [
   {
     name: 'disk/open-in-trash',
     rule: 'What a process still has open stays in the trash folder.',
-    file: 'src/operations/disk/delete-script.ts',
+    file: 'src/operations/disk/scripts/delete.sh',
     find: 'case "$newline$used$newline" in',
     replace: 'case "" in',
     tests: ['test/unit/operations/disk/free-disk.test.ts'],
@@ -23,7 +23,7 @@ export const nodeMutations: readonly Mutation[] = [
   {
     name: 'disk/whole-process-list',
     rule: 'If the list of processes is not whole, everything counts as used.',
-    file: 'src/cluster/dcos/unused-folders.ts',
+    file: 'src/cluster/dcos/scripts/unused-folders.sh',
     find: '[ "$ended" = 0 ]',
     replace: 'true',
     tests: ['test/unit/operations/disk/free-disk.test.ts'],
@@ -32,7 +32,7 @@ export const nodeMutations: readonly Mutation[] = [
   {
     name: 'disk/own-lock',
     rule: 'No process can hold the lock that root needs to delete.',
-    file: 'src/operations/disk/delete-script.ts',
+    file: 'src/operations/disk/scripts/delete.sh',
     find: 'exec 9>"$run/dcosctl-disk.lock"\nflock -w 600 9',
     replace: 'exec 9<"$top"\n    flock -w 1 9',
     tests: ['test/unit/operations/disk/free-disk.test.ts'],
@@ -41,7 +41,7 @@ export const nodeMutations: readonly Mutation[] = [
   {
     name: 'disk/time-limit',
     rule: 'Measuring has a time limit.',
-    file: 'src/operations/disk/node-disks.ts',
+    file: 'src/operations/disk/scripts/measure.sh',
     find: 'hasTime() { [',
     replace: 'hasTime() { true || [',
     tests: ['test/unit/operations/disk/free-disk.test.ts'],

@@ -1,11 +1,12 @@
 // A package installation that was cut off is finished from every state that pkgpanda leaves, and may itself be killed at every command.
 // @module-tag heavy
 // The states: test/fixtures/dcos/pkgpanda-states.md.
+
 import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { packageSwapRecoveryShellFunctions } from '../../../../src/cluster/dcos/interrupted-swap.ts'
+import { readScript } from '../../../../src/base/shell/script.ts'
 import { scratch } from '../../../utils/scratch.ts'
 
 const dcos = 'opt/mesosphere'
@@ -51,7 +52,7 @@ function finish(root: string, dieAt = 0) {
     writeFileSync(join(bin, command), text, { mode: 0o755 })
   }
   writeFileSync(join(bin, 'systemctl'), '#!/bin/sh\necho ActiveState=inactive\n', { mode: 0o755 })
-  const script = packageSwapRecoveryShellFunctions
+  const script = readScript(import.meta, '../../../../src/cluster/dcos/scripts/interrupted-swap.sh')
     .replace('dcos=/opt/mesosphere', `dcos=${join(root, dcos)}`)
     .replace('systemd=/etc/systemd/system', `systemd=${join(root, systemd)}`)
   const shell = `${script}\nisTorn || exit 0\nif isUnmoved; then echo unmoved; else finishSwap; fi`

@@ -16,7 +16,7 @@ import {
   recordFreeSpace,
 } from '../../../../src/operations/disk/growth.ts'
 import { measureDisks } from '../../../../src/operations/disk/measure-disks.ts'
-import { buildMeasureDisksScript, parseNodeDisks } from '../../../../src/operations/disk/node-disks.ts'
+import { getMeasureVariables, measureDisksScript, parseNodeDisks } from '../../../../src/operations/disk/node-disks.ts'
 import { planFreeDisk } from '../../../../src/operations/disk/plan-free-disk.ts'
 import type { Action } from '../../../../src/plan/actions.ts'
 import { parsePlan } from '../../../../src/plan/dcos-plan.ts'
@@ -202,7 +202,8 @@ test("ZooKeeper's user can make root read no more than names", async () => {
 
 test('what nobody has time to measure can be deleted all the same', () => {
   const node = usedNode()
-  const { stdout } = node.run(buildMeasureDisksScript(node.places, 0), ['0', '86400', '2592000', '3'])
+  const variables = getMeasureVariables({ packages: 0, containers: 86400, journal: 2592000, snapshots: 3 })
+  const { stdout } = node.run(measureDisksScript, { ...variables, seconds: 0 })
 
   expect(parseNodeDisks(stdout).deletable.get('packages')).toMatchObject([{ bytes: 0 }, { bytes: 0 }])
 })

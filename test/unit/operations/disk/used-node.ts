@@ -1,12 +1,12 @@
 // The disk of a node that was used for years, in a folder: see `test/lab/leftovers.sh`.
+
 import { execFileSync, spawnSync } from 'node:child_process'
 import { chmodSync, mkdirSync, rmSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { type ScriptVariables, withVariables } from '../../../../src/base/shell/script.ts'
 import type { Host } from '../../../../src/clients/ssh/host.ts'
 import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
 import { type DiskUsagePaths, diskUsagePaths } from '../../../../src/cluster/dcos/disk-paths.ts'
-import { buildDeleteFromDiskScript, deleteFromDiskScript } from '../../../../src/operations/disk/delete-script.ts'
-import { buildMeasureDisksScript, measureDisksScript } from '../../../../src/operations/disk/node-disks.ts'
 import { scratch } from '../../../utils/scratch.ts'
 
 export const runs = 'S0/frameworks/marathon/executors/web.1/runs'
@@ -91,25 +91,22 @@ export class UsedNode {
   }
 
   /** As root would there, but without the line. */
-  run(script: string, args: readonly string[], input = '') {
+  run(script: string, variables: ScriptVariables, input = '') {
     const env = {
       PATH: `${this.top}/usr/bin:${process.env.PATH}`,
       SIMULATED_DOCKER: join(this.top, 'var/lib/simulated-docker'),
     }
-    return spawnSync('setsid', ['--wait', 'sh', '-c', script, 'sh', ...args], { env, encoding: 'utf8', input })
+    const here = withVariables(script, { ...variables, ...this.places })
+    return spawnSync('setsid', ['--wait', 'sh', '-c', here], { env, encoding: 'utf8', input })
   }
 
   /** In a fake cluster it is a1, and the only node with a disk. */
   in(ctx: ClusterContext): ClusterContext {
-    const scripts = new Map([
-      [measureDisksScript, buildMeasureDisksScript(this.places)],
-      [deleteFromDiskScript, buildDeleteFromDiskScript(this.places)],
-    ])
     const host = async (name: string): Promise<Host> => ({
       ...(await ctx.hosts.host(name)),
-      run: async (script, { args = [], stdin }) => {
+      run: async (script, { variables = {}, stdin }) => {
         if (name !== 'a1') throw new Error(`there is no disk on ${name}`)
-        const ran = this.run(scripts.get(script) ?? script, args, Buffer.from(stdin ?? []).toString())
+        const ran = this.run(script, variables, Buffer.from(stdin ?? []).toString())
         return { exit: ran.status ?? 255, stdout: ran.stdout, stderr: ran.stderr }
       },
     })

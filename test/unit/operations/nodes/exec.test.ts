@@ -49,7 +49,10 @@ test('a command runs as the login user unless root is asked for, with a time lim
   await execOnNodes(hostsThatExit(asked), ['n0'], order, () => {})
   await execOnNodes(hostsThatExit(asked), ['n0'], { ...order, as: 'root' }, () => {})
 
-  expect(asked).toMatchObject([{ as: 'login', args: ['60', 'uptime', '-p'] }, { as: 'root' }])
+  expect(asked).toMatchObject([
+    { as: 'login', variables: { timeoutSeconds: 60 }, args: ['uptime', '-p'] },
+    { as: 'root' },
+  ])
 })
 
 test('failures are counted in the exit code, and named', async () => {

@@ -1,7 +1,9 @@
 // @module-tag slow
 // Journals of several nodes become one, by time, without losing or repeating an entry while they are followed.
+
 import { expect, test } from 'vitest'
 import { NodeUnreachableError } from '../../../../src/clients/ssh/errors.ts'
+import type { RunScriptOptions } from '../../../../src/clients/ssh/host.ts'
 import {
   createMergedJournalReader,
   formatJournalEntry,
@@ -30,9 +32,9 @@ async function journalsOf(all: Readonly<Record<string, FakeJournal>>) {
   const host = async (node: string) => {
     const journal = all[node]
     if (!journal || journal.isDown) throw new NodeUnreachableError(node, { what: `${node} can't be reached` })
-    const run = async (_: string, { args = [] }: { readonly args?: readonly string[] }) => ({
+    const run = async (_: string, { variables }: RunScriptOptions) => ({
       exit: 0,
-      stdout: journal.print(args[1] ?? ''),
+      stdout: journal.print(String(variables?.from)),
       stderr: '',
     })
     return { ...model, name: node, run }

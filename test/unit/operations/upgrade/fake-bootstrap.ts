@@ -1,8 +1,10 @@
 // A fake cluster whose bootstrap host is a folder: scripts really run there, with the simulated installer.
+
 import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { stringify } from 'yaml'
+import { withVariables } from '../../../../src/base/shell/script.ts'
 import type { Host, ScriptResult } from '../../../../src/clients/ssh/host.ts'
 import { startStepScript } from '../../../../src/clients/ssh/step-scripts.ts'
 import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
@@ -84,7 +86,7 @@ export async function fakeBootstrap() {
         m1.steps.becomes = { exit, output: stdout + stderr }
       }
       const answer = m1.steps.answer(m1, script, options)
-      return answer === undefined ? sh(script, options.args) : printed(answer)
+      return answer === undefined ? sh(withVariables(script, options.variables), options.args) : printed(answer)
     },
   }
   const master: Host = {

@@ -4,7 +4,10 @@ import { spawnSync } from 'node:child_process'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
-import { buildRehearsalScript, reconnectedMarkerFile } from '../../../../src/operations/upgrade/rehearsal/script.ts'
+import {
+  buildRehearsalScript,
+  reconnectedMarkerFile,
+} from '../../../../src/operations/upgrade/rehearsal/rehearse-node.ts'
 import { sha256Hex } from '../../../../src/store/bytes.ts'
 import { scratch } from '../../../utils/scratch.ts'
 

@@ -2,7 +2,7 @@
 // @module-tag slow
 import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { chmodSync, readFileSync, writeFileSync } from 'node:fs'
+import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { StepInDoubtError } from '../../../../src/engine/errors.ts'
@@ -271,7 +271,7 @@ describe('what the node is sent', () => {
     const here = script.replaceAll('/var/lib/dcosctl', bin).replaceAll('/opt/mesosphere', `${bin}/opt`)
     const shell = () =>
       execFileSync('/bin/sh', ['-c', here], { env: { PATH: `${bin}:${process.env.PATH ?? ''}` }, encoding: 'utf8' })
-    return { shell, asked: () => readFileSync(join(bin, 'asked'), 'utf8') }
+    return { shell, bin, asked: () => readFileSync(join(bin, 'asked'), 'utf8') }
   }
 
   test('a script with another digest is not run, and the url arrives as it is', async () => {
@@ -291,12 +291,21 @@ describe('what the node is sent', () => {
     expect(runIt(sent, body).shell).toThrow(expect.objectContaining({ stdout: 'I was run\n', status: 3 }))
   })
 
-  test("agents lose DC/OS' libltdl before, masters do not", async () => {
-    const line = 'rm -f /opt/mesosphere/lib/libltdl.so.7'
-    const toAgent = await sentTo('a1', 'agent')
+  test("agents lose DC/OS' libltdl between the download and the script, masters do not", async () => {
+    const body = 'echo "$(dirname "$0")"/../opt/lib/*\n'
+    async function isKeptOn(name: string, role: 'master' | 'agent', served = body) {
+      const sent = (await sentTo(name, role)).replace('ab'.repeat(32), createHash('sha256').update(body).digest('hex'))
+      const { shell, bin } = runIt(sent, served)
+      const library = join(bin, 'opt/lib/libltdl.so.7')
+      mkdirSync(join(bin, 'opt/lib'), { recursive: true })
+      writeFileSync(library, '')
+      if (served === body) return shell().includes('libltdl')
+      expect(shell).toThrow()
+      return existsSync(library)
+    }
 
-    expect(toAgent.indexOf(line)).toBeGreaterThan(toAgent.indexOf('sha256sum -c'))
-    expect(toAgent.indexOf(line)).toBeLessThan(toAgent.indexOf('bash "$folder'))
-    expect(await sentTo('m1', 'master')).not.toContain('libltdl')
+    expect(await isKeptOn('a1', 'agent')).toBe(false)
+    expect(await isKeptOn('a1', 'agent', 'another script')).toBe(true)
+    expect(await isKeptOn('m1', 'master')).toBe(true)
   })
 })
