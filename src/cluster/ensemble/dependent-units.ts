@@ -3,9 +3,6 @@ import { readScript } from '../../base/shell/script.ts'
 import type { Host } from '../../clients/ssh/host.ts'
 import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
 
-/** With this option of a stop, units with `Requires=` or `PartOf=` keep running. Those with `BindsTo=` don't. */
-export const keepDependentUnitsOption = '--job-mode=ignore-dependencies'
-
 const listBoundUnitsScript = readScript(import.meta, 'scripts/list-bound-units.sh')
 
 /**

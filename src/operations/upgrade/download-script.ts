@@ -3,7 +3,7 @@ import { redactUrl } from '../../base/redact-url.ts'
 import type { ScriptVariables } from '../../base/shell/script.ts'
 import type { PinnedUpgradeScript } from '../../plan/actions.ts'
 
-/** Returns the variables of scripts/node-upgrade-script.sh. */
+/** Returns the variables of cluster/dcos/scripts/node-upgrade-script.sh. */
 export const getDownloadVariables = ({ url, sha256 }: PinnedUpgradeScript): ScriptVariables => ({
   scriptUrl: url,
   shownScriptUrl: redactUrl(url),

@@ -20,7 +20,7 @@ stopServer() {
   trap 'start --no-block' EXIT
   trap 'exit 143' HUP INT TERM
   echo "stopping $unit"
-  # With this option, units with Requires= or PartOf=, such as Kafka's, keep running.
+  # With this option, units with Requires= or PartOf=, such as Kafka's, keep running. Those with BindsTo= don't.
   must systemctl stop "$unit" --job-mode=ignore-dependencies || exit
   tries=0
   while findServer "$config"; do

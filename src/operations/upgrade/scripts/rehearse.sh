@@ -2,7 +2,7 @@
 # fails if there is any. First it waits for the file $marker beside it. $packages is pkgpanda's folder.
 : "${scriptUrl?}" "${shownScriptUrl?}" "${sha256?}" "${marker?}" "${packages?}"
 set -uf
-. ./node-upgrade-script.sh
+. ../../../cluster/dcos/scripts/node-upgrade-script.sh
 folder=${0%/*}
 tries=300
 until [ -e "$folder/$marker" ]; do

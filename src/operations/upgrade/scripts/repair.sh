@@ -2,7 +2,7 @@
 # script (pkgpanda starts over) without its checks, which would fail while the services are stopped.
 : "${base?}" "${role?}" "${scriptUrl?}" "${shownScriptUrl?}" "${sha256?}" "${startServicesScript?}"
 . ../../../cluster/dcos/scripts/interrupted-swap.sh
-. ./node-upgrade-script.sh
+. ../../../cluster/dcos/scripts/node-upgrade-script.sh
 if isTorn && ! isUnmoved; then
   finishSwap && /bin/sh -c "$startServicesScript"
   exit

@@ -1,5 +1,5 @@
 # Upgrades a node with DC/OS' own script.
 : "${base?}" "${role?}" "${scriptUrl?}" "${shownScriptUrl?}" "${sha256?}"
-. ./node-upgrade-script.sh
+. ../../../cluster/dcos/scripts/node-upgrade-script.sh
 # shellcheck disable=SC2119 # It gets no options.
 runUpgrade
