@@ -304,7 +304,7 @@ const hostOf = ({ freeKib, swap, role, hostSays }: FakeNode, masters: readonly s
 
 function streamOf(node: FakeNode, script: string, options: StreamScriptOptions): Readable {
   if (!node.reachable) throw unreachable(node.name)
-  const asked = [script, ...(options.args ?? [])].join('\n')
+  const asked = [script, ...Object.values(options.variables ?? {}), ...(options.args ?? [])].join('\n')
   const found = node.streams.find(({ word }) => asked.includes(word))
   if (!found) throw new Error(`the fake ${node.name} has no such stream: ${script.slice(0, 60)}`)
   return found.next()

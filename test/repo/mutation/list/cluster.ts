@@ -228,7 +228,7 @@ export const clusterMutations: readonly Mutation[] = [
   {
     name: 'restore/all-or-nothing',
     rule: 'After an interrupted restore, a master without the mark goes back to the old data.',
-    file: 'src/operations/restore/swap/scripts.ts',
+    file: 'src/operations/restore/swap/scripts/settle.sh',
     find: 'rm -f "$folder/prepared"\n  move goBack',
     replace: 'rm -f "$folder/prepared"',
     tests: ['test/unit/operations/restore/swap/settle.test.ts'],

@@ -23,7 +23,7 @@ export const databaseMutations: readonly Mutation[] = [
   {
     name: 'etcd/member-built',
     rule: 'Nothing counts as staged unless etcdctl has made a member.',
-    file: 'src/operations/restore/etcd/stage-etcd-data.ts',
+    file: 'src/operations/restore/etcd/scripts/build-member.sh',
     find: '[ -s new/default.etcd/member/snap/db ] ||',
     replace: 'true ||',
     tests: ['test/unit/operations/restore/databases/etcd.test.ts'],
@@ -86,7 +86,7 @@ export const databaseMutations: readonly Mutation[] = [
   {
     name: 'iam/whole-dump',
     rule: 'Only the dump that was sent is loaded.',
-    file: 'src/operations/restore/iam/scripts.ts',
+    file: 'src/operations/restore/iam/scripts/save-and-load.sh',
     find: '|| fail "the dump did not arrive as it was sent"',
     replace: '',
     tests: ['test/unit/operations/restore/databases/iam.test.ts'],
@@ -95,17 +95,17 @@ export const databaseMutations: readonly Mutation[] = [
   {
     name: 'iam/private-file',
     rule: 'Only root can read the saved database.',
-    file: 'src/operations/restore/iam/scripts.ts',
-    find: '`set -u\numask 077',
-    replace: '`set -u\numask 022',
+    file: 'src/operations/restore/iam/scripts/save-and-load.sh',
+    find: 'set -u\numask 077',
+    replace: 'set -u\numask 022',
     tests: ['test/unit/operations/restore/databases/iam.test.ts'],
     testTitle: 'for root alone',
   },
   {
     name: 'iam/remove-dump',
     rule: 'The dump is removed from the master.',
-    file: 'src/operations/restore/iam/scripts.ts',
-    find: 'trap \'rm -f "$dump"\' EXIT',
+    file: 'src/operations/restore/iam/scripts/save-and-load.sh',
+    find: 'trap \'[ -z "$dump" ] || rm -f "$dump"\' EXIT',
     replace: '',
     tests: ['test/unit/operations/restore/databases/iam.test.ts'],
     testTitle: 'for root alone',
@@ -113,7 +113,7 @@ export const databaseMutations: readonly Mutation[] = [
   {
     name: 'iam/quiet-errors',
     rule: 'No row that an error quotes reaches the journal.',
-    file: 'src/operations/restore/iam/scripts.ts',
+    file: 'src/operations/restore/iam/scripts/save-and-load.sh',
     find: '"$dump" >"$log" 2>&1',
     replace: '"$dump"',
     tests: ['test/unit/operations/restore/databases/iam.test.ts'],
@@ -122,7 +122,7 @@ export const databaseMutations: readonly Mutation[] = [
   {
     name: 'iam/cached-key',
     rule: 'Bouncer does not keep the old signing key.',
-    file: 'src/operations/restore/iam/scripts.ts',
+    file: 'src/operations/restore/iam/scripts/reload.sh',
     find: 'if [ -e "$key" ]; then',
     replace: 'if false; then',
     tests: ['test/unit/operations/restore/databases/iam.test.ts'],
@@ -131,7 +131,7 @@ export const databaseMutations: readonly Mutation[] = [
   {
     name: 'iam/router-is-back',
     rule: 'The next master waits until Admin Router is back.',
-    file: 'src/operations/restore/iam/scripts.ts',
+    file: 'src/operations/restore/iam/scripts/reload.sh',
     find: '[ ! -e "$served" ] ||',
     replace: 'true ||',
     tests: ['test/unit/operations/restore/databases/iam.test.ts'],

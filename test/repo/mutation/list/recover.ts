@@ -167,7 +167,7 @@ export const recoverMutations: readonly Mutation[] = [
   mutation(
     'hold',
     'A service stays stopped until its data is back.',
-    'hold-services.ts',
+    'src/operations/recover/scripts/hold.sh',
     'ConditionPathExists=!',
     'ConditionPathExists=',
     'scripts',
@@ -175,7 +175,7 @@ export const recoverMutations: readonly Mutation[] = [
   mutation(
     'changed-since-plan',
     'A master that has changed since the plan is left alone.',
-    'hold-services.ts',
+    'src/operations/recover/scripts/hold.sh',
     '[ "$now" = "$planned" ]',
     'true',
     'scripts',
@@ -183,7 +183,7 @@ export const recoverMutations: readonly Mutation[] = [
   mutation(
     'file-as-writer',
     "Root writes no file in a service's folder.",
-    'restore-master-files.ts',
+    'src/clients/ssh/scripts/as-writer.sh',
     'exec $as /bin/sh',
     'exec /bin/sh',
     'scripts',

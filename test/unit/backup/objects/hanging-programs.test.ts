@@ -1,4 +1,5 @@
 // Programs of DC/OS that hang during a backup: the real scripts in a real shell, on the lab's simulations.
+import { withVariables } from '../../../../src/base/shell/script.ts'
 import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -52,10 +53,10 @@ function masters(faults: Readonly<Record<string, string>>, onExport = () => {}) 
   const fake = fakeContext()
   const host = async (name: string): Promise<Host> => ({
     ...fake.node(name).host,
-    async stream(script) {
+    async stream(script, { variables }) {
       exports.push(name)
       onExport()
-      const { status, stdout, stderr } = sh(name, script)
+      const { status, stdout, stderr } = sh(name, withVariables(script, variables))
       async function* output() {
         yield stdout
         if (status !== 0) throw new ScriptFailedError(name, status ?? -1, String(stderr), 'a script')
