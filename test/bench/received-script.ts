@@ -11,21 +11,24 @@ export interface ReceivedScript {
   readonly args: readonly string[]
 }
 
+const quotedWord = String.raw`'[^']*'(?:\\''[^']*')*`
+const unquote = (word: string): string => word.slice(1, -1).replaceAll(String.raw`'\''`, "'")
+
 /** The names of all texts that these folders export. */
 const names = new Map<string, string>()
 for (const file of globSync(join(repository, 'src/{clients/ssh,cluster,health}/**/*.ts')))
   for (const [name, script] of Object.entries(await import(file)))
     if (typeof script === 'string') names.set(script, name)
 
-const quotedWord = String.raw`'[^']*'(?:\\''[^']*')*`
-const unquote = (word: string): string => word.slice(1, -1).replaceAll(String.raw`'\''`, "'")
-
-/** Undoes `withVariables` and `wrapScriptAsUser`. */
-function splitVariables(text: string): Pick<ReceivedScript, 'script' | 'variables'> {
-  const assignments = [...text.matchAll(new RegExp(`(\\w+)=(${quotedWord})\n`, 'gy'))]
-  const variables = Object.fromEntries(assignments.map(([, name, word = '']) => [name, unquote(word)]))
-  if ('script' in variables && 'logRoot' in variables) return splitVariables(variables.script)
-  return { script: text.slice(assignments.map(([line]) => line).join('').length), variables }
+/** Undoes `withVariables` and `wrapScriptAsUser`. Variables that are part of an exported script stay in it. */
+function splitVariables(
+  script: string,
+  variables: Record<string, string> = {},
+): Pick<ReceivedScript, 'script' | 'variables'> {
+  const [line, name, word] = new RegExp(`^(\\w+)=(${quotedWord})\n`).exec(script) ?? []
+  if (line && !names.has(script))
+    return splitVariables(script.slice(line.length), { ...variables, [name]: unquote(word) })
+  return 'script' in variables && 'logRoot' in variables ? splitVariables(variables.script) : { script, variables }
 }
 
 /** Undoes `buildScriptPayload`. */

@@ -14,7 +14,7 @@ function listOpenPorts({ role, zookeeper, faults, flags, closedPorts }: FakeNode
 
 export function answerElectionScript(node: FakeNode, all: readonly FakeNode[], args: readonly string[]): string {
   const isMaster = node.role === 'master'
-  const probes = args.slice(isMaster ? 1 : 0).map(target => {
+  const probes = args.map(target => {
     const [host, port] = target.split('/')
     // A new machine may have taken the address of an earlier one.
     const other = all.findLast(({ address }) => address === host)

@@ -2,6 +2,7 @@
 
 import type { Duplex } from 'node:stream'
 import type { DcosctlError } from '../../base/errors.ts'
+import type { ScriptVariables } from '../../base/shell/script.ts'
 import type { HostPoolOptions } from '../../clients/ssh/host-pool.ts'
 import type { ZooCfgServer } from '../../formats/zookeeper/zoo-cfg.ts'
 import type { ZookeeperServerSettings } from '../../plan/facts/zookeeper-server.ts'
@@ -65,7 +66,7 @@ export interface ClusterKindAdapter {
   /** Returns the voters as this node's settings name them, itself included. Call it after the login. */
   listZookeeperPeers(ctx: Pick<ClusterContext, 'file' | 'setupAtLogin'>, node: NodeName): readonly ZookeeperPeer[]
   /** Returns the beginning of a script that names the node's services and data folders. */
-  getServiceLayout(ctx: Pick<ClusterContext, 'file' | 'setupAtLogin'>, node: NodeName): string
+  getServiceLayout(ctx: Pick<ClusterContext, 'file' | 'setupAtLogin'>, node: NodeName): ScriptVariables
   /** Returns true if the node is a ZooKeeper observer, which has all the data but no vote. */
   isObserver(ctx: ContextWithClusterFile, node: NodeName): boolean
   /**

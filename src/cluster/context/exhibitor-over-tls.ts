@@ -18,11 +18,11 @@ export async function queryExhibitorOverTls(
   path: string,
   timeoutMs: number,
 ): Promise<ServiceResponse | undefined> {
-  const args = [host.address, path, String(timeoutMs / 1000)]
+  const variables = { address: host.address, path, seconds: timeoutMs / 1000 }
   const ran = await host.run(exhibitorTlsRequestScript, {
     purpose: 'asking Exhibitor over TLS',
     as: 'root',
-    args,
+    variables,
     timeoutMs: timeoutMs + 5_000,
   })
   if (ran.exit === noClientCertificateExitCode) return undefined

@@ -1,20 +1,17 @@
 // Looks for faults of a DC/OS master's host that keep ZooKeeper down.
 
+import { readScript, withVariables } from '../../base/shell/script.ts'
 import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { parseKeyValues, printKeyValueShellFunction } from '../dcos/key-values.ts'
+import { parseKeyValues } from '../dcos/key-values.ts'
 import { dcosDataDir } from '../dcos/service-data.ts'
-import { buildJournalctlCommand, buildSudoExecCommand } from '../dcos/units.ts'
+import { buildSudoExecCommand, dcosUnits } from '../dcos/units.ts'
 import type { ContextWithSshHosts } from './cluster-kind.ts'
 
-/**
- * A script that looks for two reasons why ZooKeeper is down: a disk with under 1 MB free, and a clock out of sync,
- * which keeps the unit from starting (dcos/dcos#3594).
- */
-export const detectFullDiskOrUnsyncedClockScript = `${printKeyValueShellFunction}
-say full "$(df -Pk ${dcosDataDir} / | awk 'NR > 1 && $4 < 1024 { print $6; exit }')"
-say clock "$(timeout 5 ${buildJournalctlCommand('zookeeper')} --quiet --no-pager --output=cat --since='2 minutes ago' 2>/dev/null |
-  tail -n 20 | grep -m 1 'Time is not synchronized')"`
+export const detectFullDiskOrUnsyncedClockScript = withVariables(readScript(import.meta, 'host-faults.sh'), {
+  dataDir: dcosDataDir,
+  unit: dcosUnits.zookeeper,
+})
 
 /** Returns a suggestion if the host itself is at fault, in which case neither a restart nor a rebuild helps. */
 export async function suggestDiskOrClockFix(

@@ -1,5 +1,7 @@
 // Uploads a file to several nodes at once, in chunks, so that retries stay cheap.
+
 import { setTimeout as wait } from 'node:timers/promises'
+import { readScript } from '../../base/shell/script.ts'
 import { NodeTimeoutError, NodeUnreachableError, SshConnectionLostError } from '../../clients/ssh/errors.ts'
 import type { Host, RunAs } from '../../clients/ssh/host.ts'
 import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
@@ -38,18 +40,7 @@ export async function uploadInChunks(
   return soFar()
 }
 
-/**
- * Appends stdin to the file `$1`. `$2` is its length so far (anything beyond is truncated), and `$3` its expected new
- * length.
- */
-const appendChunkScript = `
-set -eu
-umask 077
-touch "$1"
-truncate -s "$2" "$1"
-cat >>"$1"
-size=$(stat -c %s "$1")
-[ "$size" -eq "$3" ] || { echo "$1 has $size bytes, wanted $3" >&2; exit 1; }`
+const appendChunkScript = readScript(import.meta, 'append-chunk.sh')
 
 async function uploadChunk(
   { host: hostOf, as, path }: RemoteFile,
@@ -60,8 +51,8 @@ async function uploadChunk(
   for (let left = maxAttempts; ; left--) {
     try {
       const host = await hostOf()
-      const args = [path, String(at), String(at + piece.length)]
-      const options = { as, args, stdin: piece, timeoutMs: chunkTimeoutMs, ...(signal ? { signal } : {}) }
+      const variables = { path, from: at, to: at + piece.length }
+      const options = { as, variables, stdin: piece, timeoutMs: chunkTimeoutMs, ...(signal ? { signal } : {}) }
       await runScriptOrThrow(host, `writing ${path}`, appendChunkScript, options)
       return
     } catch (error) {

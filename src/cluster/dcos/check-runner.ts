@@ -1,24 +1,9 @@
 // Runs DC/OS' own checks on a node: the upgrade script ignores their results since 1.12.
+
 import { z } from 'zod'
+import { readScript } from '../../base/shell/script.ts'
 
-/**
- * Sets the shell variable `runner` to the check runner, found the same way as in the upgrade script (dcos/dcos
- * dcos_installer/upgrade.py). DC/OS 1.10 and 1.11 have it in dcos-diagnostics, if at all.
- */
-export const findCheckRunnerScript = `runner=none
-if [ -f /opt/mesosphere/bin/dcos-check-runner ]; then runner=dcos-check-runner
-elif [ -f /opt/mesosphere/etc/dcos-diagnostics-runner-config.json ]; then runner=dcos-diagnostics; fi`
-
-/** Runs the node and cluster checks, and prints one line of JSON for each kind. */
-export const runDcosChecksScript = `
-${findCheckRunnerScript}
-echo "runner=$runner"
-[ "$runner" = none ] || for kind in node-poststart cluster; do
-  printf '%s=' "$kind"
-  /opt/mesosphere/bin/dcos-shell "$runner" check "$kind" 2>/dev/null | tr '\\n' ' '
-  echo
-done
-`
+export const runDcosChecksScript = readScript(import.meta, 'scripts/run-checks.sh')
 
 /** Returns true if the node has DC/OS' own check runner. */
 export const hasDcosCheckRunner = (output: string): boolean => !/^runner=none$/m.test(output)

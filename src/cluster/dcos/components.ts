@@ -1,20 +1,10 @@
 // Finds out which optional components a master and the bootstrap host have.
-import { OperationError } from '../../base/errors.ts'
-import { componentNotInstalledReason } from '../../plan/facts/omissions.ts'
-import { dcosUnits } from './units.ts'
 
-/**
- * A script that reports whether a master has Metronome, and the data and backup programs of IAM and etcd. dcos/dcos
- * links units below /etc/systemd/system; cockroach and etcd come as packages.
- */
-export const detectOptionalMasterComponentsScript = `
-has() { if "$@" >/dev/null 2>&1; then echo "$name=yes"; else echo "$name=no"; fi; }
-name=metronome has systemctl cat ${dcosUnits.metronome}.service
-name=iam-program has test -x /opt/mesosphere/bin/iam-database-backup
-name=iam-data has test -d /var/lib/dcos/cockroach
-name=etcd-program has test -x /opt/mesosphere/bin/dcos-etcdctl
-name=etcd-data has test -d /var/lib/dcos/etcd
-`
+import { OperationError } from '../../base/errors.ts'
+import { readScript } from '../../base/shell/script.ts'
+import { componentNotInstalledReason } from '../../plan/facts/omissions.ts'
+
+export const detectOptionalMasterComponentsScript = readScript(import.meta, 'scripts/optional-components.sh')
 
 export interface OptionalMasterComponents {
   readonly metronome: boolean
@@ -46,11 +36,7 @@ export function parseMasterComponents(output: string): OptionalMasterComponents 
   }
 }
 
-/** Prints whether `$1` is a genconf folder, and the size of its `serve` subfolder in bytes. */
-export const inspectGenconfScript = `
-[ -f "$1/config.yaml" ] && echo genconf=yes || echo genconf=no
-[ -d "$1/serve" ] && echo "serve=$(du -s -B1 "$1/serve" | cut -f1)" || echo serve=0
-`
+export const inspectGenconfScript = readScript(import.meta, 'scripts/inspect-genconf.sh')
 
 export interface GenconfInfo {
   readonly isGenconf: boolean

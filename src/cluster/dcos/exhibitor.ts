@@ -1,5 +1,7 @@
 // Asks Exhibitor about ZooKeeper. Beware: some of its GETs (`/cluster/restart`) change state.
+
 import { z } from 'zod'
+import { readScript } from '../../base/shell/script.ts'
 import { fetchServiceJson, type HttpService, parseJsonResponse } from '../../clients/http/service.ts'
 import { nodeNameSchema } from '../../plan/values.ts'
 
@@ -42,17 +44,7 @@ export async function isExhibitorRollInProgress(service: HttpService): Promise<b
     : parseJsonResponse(service, path, answer, configStateSchema).config.rollInProgress
 }
 
-/**
- * Queries Exhibitor with curl on the master. With mutual TLS (DC/OS Enterprise 2.0 and later) Exhibitor needs a
- * certificate that only root there can read, and the key never leaves the master. `$1` is the master's address, `$2`
- * the path, `$3` the timeout in seconds. Prints the body, then the status on the last line. DC/OS puts `localhost` into
- * the server's certificate (dcos/dcos start_exhibitor.py). Works with curl 7.29 (EL7).
- */
-export const exhibitorTlsRequestScript = `
-folder=${exhibitorTlsFolder}
-[ -r "$folder/client-key.pem" ] || exit 90
-exec curl -q -sS -g --noproxy '*' --max-time "$3" -w '\\n%{http_code}' --cacert "$folder/root-cert.pem" \
-  --cert "$folder/client-cert.pem" --key "$folder/client-key.pem" --resolve "localhost:${exhibitorEndpoint.ports[0]}:$1" "https://localhost:${exhibitorEndpoint.ports[0]}$2"`
+export const exhibitorTlsRequestScript = readScript(import.meta, 'scripts/exhibitor-tls-request.sh')
 
 /** The exit code of `exhibitorTlsRequestScript` if the master has no client certificate. */
 export const noClientCertificateExitCode = 90

@@ -1,23 +1,14 @@
 // One script that reads a node's version, role, identity and units, and its parser.
+
 import { isIPv4 } from 'node:net'
 import { z } from 'zod'
-import { listIpAddressesCommand } from '../../base/addresses-command.ts'
 import type { ErrorDetails } from '../../base/errors.ts'
 import { dcosctlDataDirOnNode } from '../../base/node-data-dir.ts'
+import { readScript, withVariables } from '../../base/shell/script.ts'
 import type { ScheduledReboot } from '../../plan/facts/scheduled-reboot.ts'
 import { versionSchema } from '../../plan/values.ts'
-import { fullDisksShellFunction } from './full-disks.ts'
-import { parseKeyValues, printKeyValueShellFunction } from './key-values.ts'
-import { clusterIdFile, dcosVersionFile } from './master-files.ts'
-import { mesosWorkDirShellFunction } from './mesos-folders.ts'
-import { detectRecoveryHoldScript } from './recovery-hold.ts'
-import { detectScheduledRebootScript, parseScheduledReboots } from './scheduled-reboot.ts'
-import { dcosUnits } from './units.ts'
-import { hashActivePackagesScript } from './upgrade-script.ts'
-
-/** Detects the traces that an interrupted package swap leaves (dcos/dcos pkgpanda). Needs the shell function `say`. */
-export const detectInterruptedInstallScript = `[ -e /opt/mesosphere/install_progress ] && say swap install_progress
-[ -e /opt/mesosphere/active ] || say swap 'active is missing'`
+import { parseKeyValues } from './key-values.ts'
+import { parseScheduledReboots } from './scheduled-reboot.ts'
 
 export const detectIpFile = '/opt/mesosphere/bin/detect_ip'
 
@@ -34,43 +25,10 @@ export const detectIpTimeoutSeconds = 20
 export const describeBadDetectIpOutput = (printed: string | undefined): string =>
   printed === undefined ? 'nothing' : `${JSON.stringify(printed.slice(0, 60))}, not an IPv4 address`
 
-/**
- * A script that prints a node's address, role, cluster id, version and running units. Upgrades replace
- * `/opt/mesosphere` and keep `/var/lib/dcos` (dcos/dcos).
- */
-export const nodeStatusScript = `
-${printKeyValueShellFunction}
-# KILL goes to the whole process group: a child that is left would keep the output open.
-{ detected=$(timeout -s KILL ${detectIpTimeoutSeconds} ${detectIpFile} </dev/null); } 2>/dev/null
-if [ $? -eq 137 ]; then say detect_ip_hangs yes; else say detect_ip "$detected"; fi
-say addresses "$(${listIpAddressesCommand})"
-# These start no process, since the script runs at every login.
-roles=
-for role in /etc/mesosphere/roles/*; do roles="$roles \${role##*/}"; done
-say roles "$roles"
-sayFile() {
-  text=
-  { while read -r line || [ -n "$line" ]; do text="$text $line" line=; done <"$2"; } 2>/dev/null
-  printf '%s=%s\\n' "$1" "$text"
-}
-sayFile cluster_id /${clusterIdFile}
-sayFile version /${dcosVersionFile}
-say packages "$(${hashActivePackagesScript})"
-${detectInterruptedInstallScript}
-set -- ${dcosUnits.mesosMaster} ${dcosUnits.agent} ${dcosUnits.publicAgent}
-for state in $(systemctl is-active "$@" 2>/dev/null); do
-  case $state in active) active="$active $1" ;; activating) starting="$starting $1" ;; esac
-  shift
-done
-say units "$active"
-say starting "$starting"
-{ read -r unit place <${dcosctlDataDirOnNode}/last && [ -d "${dcosctlDataDirOnNode}/$place" ] && [ ! -f "${dcosctlDataDirOnNode}/$place/exit" ] && echo step=open; } 2>/dev/null
-${detectRecoveryHoldScript}
-${detectScheduledRebootScript}
-${fullDisksShellFunction}
-${mesosWorkDirShellFunction}
-echo full=$([ -e /etc/mesosphere/roles/master ] && fullDisks || fullDisks "$(mesosFolder agent)")
-`
+export const nodeStatusScript = withVariables(readScript(import.meta, 'scripts/node-status.sh'), {
+  base: dcosctlDataDirOnNode,
+  detectIpSeconds: detectIpTimeoutSeconds,
+})
 
 export interface NodeStatus {
   /** The output of detect_ip; undefined if an interrupted upgrade has removed the program. */

@@ -31,12 +31,7 @@ export const etcdBackupCommand = `${dcosShell} dcos-etcdctl backup`
 /** `etcdBackupCommand` connects to this name, which dcos-net serves, and hangs forever if it can't. */
 export const etcdHostName = 'master.dcos.thisdcos.directory'
 
-/** Prints etcd's members as JSON, and fails unless this master's etcd is healthy. Prints `none` before DC/OS 2.1. */
-export const diagnoseEtcdScript = `[ -e /opt/mesosphere/bin/dcos-etcdctl ] || exec echo none
-${runWithTimeoutShellFunctions}
-runLimited 50 ${dcosShell} dcos-etcdctl diagnostic 2>&1 && exit
-[ "$code" -ne ${timeoutExitCode} ] || echo 'dcos-etcdctl did not answer within 50 s'
-exit "$code"`
+export const diagnoseEtcdScript = readScript(import.meta, 'scripts/diagnose-etcd.sh')
 
 /** The folder in which DC/OS installs ZooKeeper (dcos/dcos packages/exhibitor). */
 export const dcosZookeeperHome = '/opt/mesosphere/active/exhibitor/usr/zookeeper'

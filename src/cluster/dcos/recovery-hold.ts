@@ -9,6 +9,3 @@ const holdFileName = 'dcosctl-recover.conf'
 
 export const getHoldFile = (service: HeldService): string =>
   `/etc/systemd/system/${dcosUnits[service]}.service.d/${holdFileName}`
-
-/** Prints `held=yes` if a recovery keeps any service of this node stopped. */
-export const detectRecoveryHoldScript = `for hold in /etc/systemd/system/dcos-*.service.d/${holdFileName}; do [ ! -e "$hold" ] || { echo held=yes; break; }; done`

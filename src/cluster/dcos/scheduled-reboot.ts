@@ -3,21 +3,6 @@ import type { ScheduledReboot } from '../../plan/facts/scheduled-reboot.ts'
 import type { parseKeyValues } from './key-values.ts'
 
 /**
- * A script that reports a scheduled shutdown or a pending reboot for an update. Needs the shell function `say`. systemd
- * keeps its file until the shutdown is cancelled (219: shutdownd.c, 252: logind-dbus.c). update_engine leaves its
- * marker once an update is installed (update_attempter.cc). locksmithd then reboots the host, unless it is switched
- * off, in which case it exits at startup.
- */
-export const detectScheduledRebootScript = `if [ -r /run/systemd/shutdown/scheduled ]; then
-  while IFS== read -r field text; do
-    case $field in USEC | MODE | DRY_RUN) say "shutdown $field" "$text" ;; esac
-  done </run/systemd/shutdown/scheduled
-fi
-if [ -e /run/update_engine_autoupdate_completed ] && systemctl is-active locksmithd.service >/dev/null 2>&1; then
-  say locksmithd pending
-fi`
-
-/**
  * Returns the reboots and shutdowns that the script reported. systemd 219 flags `shutdown -k`, which only warns, as a
  * dry run. systemd 252 does not, so there it counts as a real shutdown.
  */

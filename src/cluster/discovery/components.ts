@@ -1,6 +1,7 @@
 // Finds out which components this cluster has to back up, and why the others are absent.
 
 import { refusedError } from '../../base/errors.ts'
+import type { ScriptVariables } from '../../base/shell/script.ts'
 import { formatBytes } from '../../base/text/bytes.ts'
 import { formatScriptFailureReason } from '../../clients/ssh/errors.ts'
 import type {
@@ -58,7 +59,7 @@ export async function discoverComponentsToBackUp(
   else if (whyNoBootstrap !== undefined) lacks('bootstrap genconf', whyNoBootstrap)
   else {
     const seen = parseGenconfInfo(
-      await runScriptAsRoot(ctx, bootstrapHostName, inspectGenconfScript, [bootstrap.genconf]),
+      await runScriptAsRoot(ctx, bootstrapHostName, inspectGenconfScript, { folder: bootstrap.genconf }),
     )
     if (!seen.isGenconf) throw missingGenconfError(bootstrap.genconf)
     from.genconf = bootstrapHostName
@@ -74,13 +75,13 @@ async function runScriptAsRoot(
   ctx: ClusterContext,
   node: NodeName,
   script: string,
-  args: readonly string[] = [],
+  variables: ScriptVariables = {},
 ): Promise<string> {
   const host = await ctx.hosts.host(node)
   const { stdout, ...ended } = await host.run(script, {
     purpose: 'listing what it holds',
     as: 'root',
-    args,
+    variables,
     timeoutMs: scriptTimeoutMs,
   })
   if (ended.exit === 0) return stdout

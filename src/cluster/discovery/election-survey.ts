@@ -1,6 +1,8 @@
 // Tries on the masters and the sampled agents what they will need after the next election, with one script on each.
+
 import { isIPv4, isIPv6 } from 'node:net'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
+import type { ScriptVariables } from '../../base/shell/script.ts'
 import { agentPort } from '../../clients/mesos/agents.ts'
 import { mesosMasterPort } from '../../clients/mesos/master.ts'
 import { fetchMesosFlags } from '../../clients/mesos/master-metrics.ts'
@@ -104,12 +106,13 @@ export async function surveyElection(
       ...connections.filter(({ from }) => from === name),
       ...(master ? listZookeeperServers(master).filter(({ host }) => !isIPv4(host)) : []),
     ]
-    const [script, ...args] = chooseScript(master, hasMesos)
+    const [script, variables] = chooseScript(master, hasMesos)
     try {
       const output = await runAsRootOnNode(ctx, name, script, {
         purpose: 'trying what an election needs',
         as: 'root-if-allowed',
-        args: [...args, ...new Set(targets.map(toProbeArgument))],
+        variables,
+        args: [...new Set(targets.map(toProbeArgument))],
         timeoutMs: 40_000,
       })
       // A server with private mounts has other folders than we see.
@@ -124,13 +127,13 @@ export async function surveyElection(
   return { hasMesos, masters, agents: agents.map(({ name }) => name), rest: sample.rest, connections, reports, errors }
 }
 
-/** Returns the script for a node, and its first arguments. */
-function chooseScript(master: ElectionCandidate | undefined, hasMesos: boolean): readonly [string, ...string[]] {
-  if (!master) return [agentElectionScript]
+/** Returns the script for a node, and its variables. */
+function chooseScript(master: ElectionCandidate | undefined, hasMesos: boolean): readonly [string, ScriptVariables] {
+  if (!master) return [agentElectionScript, {}]
   const { port, dataDir, dataLogDir } = master.zookeeper
   return hasMesos
-    ? [masterElectionScript, master.flags.work_dir ?? '']
-    : [memberElectionScript, `${port}`, dataDir, dataLogDir]
+    ? [masterElectionScript, { workDir: master.flags.work_dir ?? '' }]
+    : [memberElectionScript, { clientPort: port, dataDir, dataLogDir }]
 }
 
 /** Returns the connections of the other ZooKeeper servers to this one. */

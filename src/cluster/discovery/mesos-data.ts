@@ -1,14 +1,14 @@
 // Finds where the Mesos master of a node keeps its data.
 
 import { OperationError } from '../../base/errors.ts'
+import { readScript } from '../../base/shell/script.ts'
 import type { ServiceDataLocation } from '../../clients/ssh/other-user.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
-import { mesosWorkDirShellFunction } from '../dcos/mesos-folders.ts'
 import { defaultMesosMasterDataLocation } from '../dcos/service-data.ts'
 import { runAsRootOnNode } from './node.ts'
 
-export const masterWorkDirScript = `${mesosWorkDirShellFunction}\nmesosFolder master`
+export const masterWorkDirScript = readScript(import.meta, '../dcos/scripts/master-work-dir.sh')
 
 /** Caches each master's data location, since a restore needs it at every step. */
 const answers = new WeakMap<ClusterContext['hosts'], Map<NodeName, Promise<ServiceDataLocation>>>()

@@ -1,21 +1,15 @@
 // A script and its parser that find out on an agent's host why Mesos rejects the agent.
 
-import { parseKeyValues, printKeyValueShellFunction } from '../dcos/key-values.ts'
-import { mesosWorkDirShellFunction } from '../dcos/mesos-folders.ts'
+import { readScript, withVariables } from '../../base/shell/script.ts'
+import { parseKeyValues } from '../dcos/key-values.ts'
 import { dcosUnits } from '../dcos/units.ts'
-import { parseUnitJournal, unitJournalShellFunction } from './unit-journal.ts'
+import { journalVariables, parseUnitJournal } from './unit-journal.ts'
 
-/** A script that prints the agent's id and its journal. */
-export const diagnoseRejectedAgentScript = `${printKeyValueShellFunction}
-${mesosWorkDirShellFunction}
-${unitJournalShellFunction}
-latest=$(mesosFolder agent)/meta/slaves/latest
-say latest "$latest"
-say id "$(basename "$(readlink "$latest")")"
-read -r up rest </proc/uptime
-say uptime "$up"
-if [ -e /etc/mesosphere/roles/slave_public ]; then journal ${dcosUnits.publicAgent} journal; else journal ${dcosUnits.agent} journal; fi
-`
+export const diagnoseRejectedAgentScript = withVariables(readScript(import.meta, 'scripts/agent-refusal.sh'), {
+  ...journalVariables,
+  agentUnit: dcosUnits.agent,
+  publicAgentUnit: dcosUnits.publicAgent,
+})
 
 export interface RejectedAgentDiagnosis {
   readonly id: string | undefined

@@ -1,9 +1,6 @@
 // Finds out whether iptables rejects a connection. To the client, that looks the same as a port that is not open.
 import { BlockList, isIPv4 } from 'node:net'
 
-/** Prints the table `filter` as lines of `rule=`. With `-t filter`, iptables-save would load a kernel module. */
-export const firewallRulesScript = `PATH=$PATH:/usr/sbin:/sbin timeout 3 iptables-save 2>/dev/null | sed -n '/^[*]filter/,/^COMMIT/s/^/rule=/p; 5000q'`
-
 interface Rule {
   readonly chain: string
   readonly conditions: readonly { readonly isNegated: boolean; readonly option: string; readonly value: string }[]

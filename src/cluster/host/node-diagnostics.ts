@@ -1,97 +1,14 @@
 // A quick script and its parser that find out why a node's services don't run.
 
-import { fullDisksShellFunction } from '../dcos/full-disks.ts'
+import { readScript, type ScriptVariables, withVariables } from '../../base/shell/script.ts'
 import { parseCertificateBundle } from '../dcos/host-facts.ts'
-import { type KeyValues, parseKeyValues, printKeyValueShellFunction } from '../dcos/key-values.ts'
-import { detectRecoveryHoldScript } from '../dcos/recovery-hold.ts'
+import { type KeyValues, parseKeyValues } from '../dcos/key-values.ts'
 import { dcosDataDir, zookeeperDataLocation } from '../dcos/service-data.ts'
-import { isListeningShellFunction } from './listening-port.ts'
-import { type FailingUnit, otherUnitsScript, parseFailingUnits } from './other-units.ts'
-import { type DiagnosedServiceName, diagnosedServices, useServiceShellFunction } from './service-layout.ts'
-import { exitWindowSeconds, type ProcessExit, parseUnitJournal, unitJournalShellFunction } from './unit-journal.ts'
+import { type FailingUnit, parseFailingUnits } from './other-units.ts'
+import { type DiagnosedServiceName, diagnosedServices } from './service-layout.ts'
+import { exitWindowSeconds, journalVariables, type ProcessExit, parseUnitJournal } from './unit-journal.ts'
 
 const certificates = ['root', 'client'].map(name => `${dcosDataDir}/exhibitor-tls-artifacts/${name}-cert.pem`)
-
-/** "Foreign" files are stray files beside ZooKeeper's data, and dumps and archives beside the data of other DC/OS services. */
-const fullDisksScript = `
-fullDisks \${workDir:+"$workDir"} \${dataDir:+"$dataDir" "$logDir"} | while read -r lacking mount; do
-  say "full $mount" "$lacking"
-  for folder in \${dataDir:+"$dataDir" "$logDir"}; do
-    [ "$(df -P "$folder" 2>/dev/null | awk 'NR == 2 { print $6 }')" = "$mount" ] || continue
-    say "zookeeper $mount" yes
-    case $mount in ${dcosDataDir}/*) from=$mount ;; *) from=${dcosDataDir} ;; esac
-    timeout 3 find "$from/" -xdev \\( -name 'version-2*' -o -name '*dcosctl*' -o -name '*[![:print:]]*' \\) -prune -o -type f -size +1024k \\
-      \\( -path '${zookeeperDataLocation.root}/*' ! -name 'log.*' ! -name 'snapshot.*' -o -name '*.hprof' -o -name core -o -name 'core.[0-9]*' -o -name '*.tar' -o -name '*.tgz' -o -name '*.tar.*' \\) \\
-      -printf '%s %u %p\\n' 2>/dev/null | sort -rn | head -n 10 | while read -r file; do say "foreign $mount" "$file"; done
-    say room "$(df -Pk /root | awk 'NR == 2 { print $4 }')"
-    break
-  done
-done`
-
-/** Reads the journal only of a service that does not listen on its port, or that may have just been restarted. */
-const servicesScript = `${useServiceShellFunction}
-${isListeningShellFunction}
-frozen=$(grep -ls '^State:.[Tt]' /proc/[0-9]*/status)
-for each in $services; do
-  useService $each
-  say "service $service" "$port $unit"
-  listens=$pid
-  [ -n "$pid" ] || ! isListening $port || listens=yes
-  if [ -n "$unit" ] && [ -e "/proc/$pid/cgroup" ] && ! isInUnit $pid; then
-    say "taken $service" "$port $pid $(cat /proc/$pid/comm)"
-    listens=
-  fi
-  say "listens $service" "$listens"
-  shown=
-  [ -z "$unit" ] || shown=$(timeout 3 systemctl show -p User,ActiveState,SubState,NRestarts,ExecMainStartTimestampMonotonic,InactiveEnterTimestampMonotonic "$unit" 2>/dev/null)
-  echo "unit $service="$shown
-  for status in $frozen; do
-    [ "$status" != "/proc/$listens/status" ] && ! grep -qs "/$unit.service" "\${status%/*}/cgroup" || say "frozen $service" yes
-  done
-  if [ $service = zookeeper ] && [ -z "$listens" ]; then
-    user=\${owner:-$(echo "$shown" | sed -n 's/^User=//p')}
-    say user "$user"
-    say folder "$dataDir"
-    say folder "$logDir"
-    # The slashes make find follow a link to another disk.
-    [ -z "$user" ] || say owner "$(timeout 3 find "$dataDir/" "$logDir/" \\( -name lost+found -o -name '*dcosctl*' \\) -prune -o ! -user "$user" \\( -path '*/version-2' -o -path '*/version-2/*' -o ! -perm -004 -o -type d \\) -printf %u -quit 2>/dev/null)"
-  fi
-  [ -n "$unit" ] || continue
-  [ -z "$listens" ] || for property in $shown; do
-    case $property in
-      NRestarts=0) continue 2 ;;
-      ExecMainStart*=[0-9]*) [ $((\${up%.*} - \${property#*=} / 1000000)) -le ${exitWindowSeconds} ] || continue 2 ;;
-    esac
-  done
-  journal "$unit" "journal $service"
-done`
-
-/**
- * Returns a read-only script that reports a node's full disks, service states, journals and certificates.
- * @param layout see `service-layout.ts`
- * @param skipsServices leaves out ZooKeeper, Mesos and Marathon, which take most of its time
- */
-export const buildNodeDiagnosticsScript = (layout: string, skipsServices = false): string => `${layout}
-${detectRecoveryHoldScript}
-${printKeyValueShellFunction}
-${fullDisksShellFunction}
-${unitJournalShellFunction}
-export LC_ALL=C
-echo "now=$(date +%s)"
-read -r up rest </proc/uptime
-echo "uptime=$up"
-case $services in *mesosMaster*)
-  # LevelDB creates its other files when Mesos starts. These get their first byte when the log joins the others.
-  data=$(find "$workDir/replicated_log/" -maxdepth 1 \\( -name '*.log' -o -name '*.ldb' -o -name '*.sst' \\) ! -empty 2>&1)
-  case $data in '' | *'No such file or directory') say empty_log yes ;; esac
-esac
-${fullDisksScript}
-${skipsServices ? '' : servicesScript}
-${otherUnitsScript}
-for file in /run/dcos/pki/CA/ca-bundle.crt ${certificates.join(' ')}; do
-  [ ! -f $file ] || say "certificate $file" "$(head -c 65536 $file)"
-done
-`
 
 export interface FullDisk {
   readonly mount: string
@@ -208,3 +125,15 @@ function parseUnitEvidence(
     owners: found && wanted ? { found, wanted, folders: [...new Set(values('folder'))] } : undefined,
   }
 }
+
+/** @param skipsServices leaves out ZooKeeper, Mesos and Marathon, which take most of the script's time */
+export const buildNodeDiagnosticsScript = (layout: ScriptVariables, skipsServices = false): string =>
+  withVariables(readScript(import.meta, 'scripts/diagnostics.sh'), {
+    ...layout,
+    ...journalVariables,
+    skipsServices: skipsServices ? 'yes' : '',
+    youngSeconds: exitWindowSeconds,
+    certificates: certificates.join(' '),
+    dcosDataDir,
+    zookeeperRoot: zookeeperDataLocation.root,
+  })

@@ -2,26 +2,6 @@
 import type { KeyValues } from '../dcos/key-values.ts'
 import { type ProcessExit, parseUnitJournal } from './unit-journal.ts'
 
-/**
- * Reads the journal of the units in `others` that are installed and don't run. A masked unit's file is /dev/null.
- * A unit whose condition is not met is not meant to run, like etcd without Calico (dcos/dcos dcos-etcd.service).
- */
-export const otherUnitsScript = `set --
-for unit in $others; do
-  for folder in /etc/systemd/system /usr/lib/systemd/system /lib/systemd/system /run/systemd/system; do
-    [ -e $folder/$unit.service ] || continue
-    [ ! -f $folder/$unit.service ] || set -- "$@" $unit
-    break
-  done
-done
-[ $# -eq 0 ] || for state in $(timeout 3 systemctl is-active "$@" 2>/dev/null); do
-  [ $state != inactive ] || case $(timeout 3 systemctl show -p ConditionResult,ConditionTimestampMonotonic "$1" 2>/dev/null) in
-    *ConditionResult=no*Monotonic=[1-9]*) state=skipped ;;
-  esac
-  [ $state = active ] || [ $state = skipped ] || { say other "$1 $state"; journal "$1" "journal $1"; }
-  shift
-done`
-
 export interface FailingUnit {
   readonly unit: string
   readonly isStopped: boolean

@@ -1,45 +1,5 @@
-// Opens new TCP connections from a host, and tells a port that is blocked from one on which nothing listens.
-import { listIpAddressesCommand } from '../../base/addresses-command.ts'
 import { parseKeyValues } from '../dcos/key-values.ts'
 import { type FirewallRules, isRejectedByFirewall, parseFirewallRules } from './firewall-rules.ts'
-
-/** Long enough for a lost SYN to be sent again twice, which Linux does after one and three seconds. */
-const probeTimeoutSeconds = 4
-
-/**
- * Prints `listening=PORT:UID` for each TCP socket that listens, with the port in hex, and keeps those lines in
- * `$listening`. The kernel lists these sockets (state 0A) before all others, of which a master has thousands.
- */
-export const listeningPortsScript = `listening=$(for file in /proc/net/tcp /proc/net/tcp6; do
-  LC_ALL=C sed -nr '1d; / 0A /!q; s/^[^:]*:[^:]*:([0-9A-F]+)( +[^ ]+){5} +([0-9]+) .*/listening=\\1:\\3/p' $file
-done 2>/dev/null)
-echo "$listening"`
-
-/** Prints `program on PORT=NAME` for the ports that listen. Only root sees those of other users. */
-export const listeningProgramsScript = `PATH=$PATH:/usr/sbin:/sbin timeout 3 ss -ltnp 2>/dev/null |
-  sed -nr 's/.*:([0-9]+) .*users:[(][(]"([^"]*)".*/program on \\1=\\2/p'`
-
-/** Connects to all arguments, `HOST/PORT[/GREETING]`, at once. Bash reports a failure as `… /dev/tcp/HOST/PORT: WHY`. */
-export const probePortsCommand = `LC_ALL=C timeout ${probeTimeoutSeconds} bash --norc -c 'for target; do
-  host=\${target%%/*} port=\${target#*/} greeting=
-  case $port in */*) greeting=\${port#*/} port=\${port%/*} ;; esac
-  echo "/dev/tcp/$host/$port: no answer"
-  { echo "/dev/tcp/$host/$port: open"; [ -z "$greeting" ] || { printf %s "$greeting" >&3; read -r -t 1 <&3; }; } 3<>"/dev/tcp/$host/$port" &
-done; wait' bash "$@" </dev/null 2>&1 || true`
-
-/**
- * Prints the host's own addresses, and those of the names in the arguments of `probePortsCommand`. An address is
- * `unused` if the host has no connection with it, so run this before the probes.
- */
-export const resolveNamesScript = `echo own=$(${listIpAddressesCommand})
-connected=$(PATH=$PATH:/usr/sbin:/sbin timeout 3 ss -tn state established 2>/dev/null | sed -r 's/:[0-9]+ *$//; s/.* //; s/[][]//g; s/^::ffff://' | sort -u)
-for name in $(printf '%s\\n' "$@" | sed 's,/.*,,' | sort -u); do
-  for address in $(timeout ${probeTimeoutSeconds} getent ahosts "$name" | cut -d ' ' -f 1 | sort -u); do
-    echo "address of $name=$address"
-    [ -z "$connected" ] || echo "$connected" | grep -qxF "$address" || echo "unused=$address"
-  done &
-done </dev/null
-wait`
 
 export interface ProbeTarget {
   readonly host: string

@@ -1,4 +1,5 @@
 // Finds the errors that a node's journal has logged in the last minutes, one of each kind.
+import { readScript, withVariables } from '../../base/shell/script.ts'
 import { parseKeyValues } from '../dcos/key-values.ts'
 import { knownFaultPatterns, probedPortPattern } from './log-patterns.ts'
 import { toQuote } from './unit-journal.ts'
@@ -10,29 +11,12 @@ const troublePattern =
 /** These log our own logins and scripts, and units that wait for each other by failing. */
 const ignoredPrograms = 'sshd|sshd-session|sudo|su|runuser|systemd-logind|systemd'
 
-/**
- * A read-only script that prints `error=FIRST COUNT PROGRAM: TEXT` for each kind of recent error. FIRST is how many
- * seconds ago that kind first appeared, as far as the script has read. Lines are of one kind if they differ only in
- * numbers. With arguments, it reads only lines that contain one of these IPv4 addresses.
- */
-export const recentErrorsScript = `export LC_ALL=C
-read -r up rest </proc/uptime
-timeout 5 journalctl --quiet --no-pager --boot --output=short-monotonic --reverse 2>/dev/null |
-  awk -v up="$up" -v addresses="$*" '
-    BEGIN { gsub(/[.]/, "[.]", addresses); gsub(/ /, "|", addresses); if (addresses != "") about = "[^0-9.](" addresses ")([^0-9]|$)" }
-    NR > 50000 { exit }
-    !/^[[][ 0-9.]+] / || !/${[troublePattern, ...knownFaultPatterns].join('|').replaceAll('/', '\\/')}/ || (about != "" && $0 !~ about) { next }
-    {
-      age = up - substr($0, 2, index($0, "]") - 2)
-      line = substr($0, 1, 2000); sub(/^[^]]*] [^ ]+ /, "", line)
-      if (line ~ /^(${ignoredPrograms})(:|[[])/ || line ~ /^[^ ]+: ([ \\t]|at |@ )/) next
-      if (line ~ /${probedPortPattern.replaceAll('/', '\\/')}|^[^ ]+: java[.]io[.]EOFException(: null)?$/) next
-      kind = line; gsub(/[0-9a-f]*[0-9][0-9a-f]*/, "", kind); kind = substr(kind, 1, 160)
-      if (age <= ${windowSeconds} && !(kind in text) && n < 200) { text[kind] = line; kinds[++n] = kind }
-      if (kind in text) { first[kind] = age; if (age <= ${windowSeconds}) count[kind]++ }
-    }
-    END { for (i = 1; i <= n; i++) printf "error=%d %d %s\\n", first[kinds[i]], count[kinds[i]], text[kinds[i]] }'
-`
+export const recentErrorsScript = withVariables(readScript(import.meta, 'scripts/recent-errors.sh'), {
+  trouble: [troublePattern, ...knownFaultPatterns].join('|'),
+  ignoredPrograms,
+  probedPort: probedPortPattern,
+  windowSeconds,
+})
 
 export interface RecentError {
   readonly program: string

@@ -2,20 +2,6 @@
 // ids nor a restart counter, so this goes by systemd's own messages (src/core/service.c, in 219 and 252).
 import { anyErrorPattern, knownFaultPatterns, probedPortPattern } from './log-patterns.ts'
 
-/**
- * Defines the shell function `journal UNIT NAME`. It prints entries as `NAME=ENTRY`, newest first: systemd's own, and
- * between them the last lines of the newest processes and older lines with known words. Journals may drop the
- * indentation of stack frames, so those are also recognized by their first word.
- */
-export const unitJournalShellFunction = `journal() {
-  timeout 3 journalctl --quiet --no-pager --boot --output=short-monotonic --reverse -u "$1" 2>/dev/null |
-    awk -v name="$2" -v known='${knownFaultPatterns.join('|')}' '
-      NR > 20000 { exit }
-      /^[[][ 0-9.]+] [^ ]+ systemd[[]1]: / { if (++own > 300) exit; if (n) blocks++; n = extra = 0; print name "=" substr($0, 1, 300); next }
-      !/^[[]/ || /^[[][ 0-9.]+] [^ ]+ [^ ]+: ([ \\t]|at |@ )/ || blocks > 5 { next }
-      ++n <= 40 || ($0 ~ known && ++extra <= 15) { print name "=" substr($0, 1, 2000) }'
-}`
-
 /** An end of the unit's process that nobody asked for. */
 export interface ProcessExit {
   /** `exit 1` or `signal KILL`. */
@@ -202,3 +188,6 @@ export function toQuote(texts: readonly string[], maxLength = maxQuoteLength): s
     .map(text => (text.length > 2 * half ? `${text.slice(0, half)} … ${text.slice(-half)}` : text))
     .join(' | ')
 }
+
+/** What scripts/journal.sh needs. */
+export const journalVariables = { knownFaults: knownFaultPatterns.join('|') }

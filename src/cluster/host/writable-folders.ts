@@ -1,47 +1,10 @@
 // Finds out, without writing, whether a service could write to a folder of ZooKeeper or LevelDB.
 // A running server keeps its log open, and so notices nothing until it needs a new file.
-import { shellQuote, shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
-import { switchUserShellFunctions } from '../../clients/ssh/other-user.ts'
+import { readScript } from '../../base/shell/script.ts'
+import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
 import type { KeyValues } from '../dcos/key-values.ts'
 
-/**
- * ZooKeeper replaces its epoch files by renaming NAME.tmp (AtomicFileOutputStream.java), so their owner does not
- * matter, but their attributes do. The same goes for LevelDB's CURRENT, and it appends to its log and manifest.
- */
-export const inspectFoldersScript = `export LC_ALL=C
-inspect() {
-  printf '%s=%s\\n' "$1 user" "$user" "$1 path" "$2"
-  cd "$2" 2>/dev/null || { echo "$1 closed=yes"; return; }
-  [ -w . ] && [ -r . ] || echo "$1 denied=$(stat -c %U .) ."
-  [ -w . ] || echo "$1 mount=$(findmnt -no OPTIONS -T . 2>/dev/null | tail -n 1)"
-  for file in snapshot.* log.* *Epoch; do
-    [ -r "$file" ] || [ ! -f "$file" ] || echo "$1 denied=$(stat -c '%U %n' "$file")"
-    case $file in snapshot.*) [ ! -f "$file" ] || hasSnapshots=$1 ;; esac
-  done
-  for file in ./*Epoch.tmp; do
-    [ -w "$file" ] || [ ! -f "$file" ] || echo "$1 denied=$(stat -c %U "$file") \${file#./}"
-  done
-  [ "$hasSnapshots" != "$1" ] || stat -c "$1 snapshot=%Y %s" snapshot.* 2>/dev/null
-  echo "$1 attributes="$(lsattr -d . ./*Epoch ./CURRENT ./MANIFEST-* ./*.log 2>/dev/null)
-  stat -f -c "$1 free=%a %S %d %c" .
-}
-user=$1
-shift
-while [ $# -gt 0 ]; do inspect "$1" "$2"; shift 2; done`
-
-/**
- * Defines the shell function `inspectFolders PORT NAME FOLDER [NAME FOLDER…]`, which looks as the user whose process
- * listens on that port. Only root and that user get an answer. Call it after `listeningPortsScript`.
- */
-export const inspectFoldersShellFunction = `${switchUserShellFunctions}
-inspectFolders() (
-  hex=$(printf %04X "$1")
-  shift
-  case $listening in *"=$hex:"*) uid=\${listening#*"=$hex:"} ;; *) exit 0 ;; esac
-  uid=\${uid%%[!0-9]*}
-  user=$(getent passwd "$uid") && user=\${user%%:*} && asUser "$user" || exit 0
-  timeout 5 $as /bin/sh -c ${shellQuote(inspectFoldersScript)} sh "$user" "$@"
-)`
+export const inspectFoldersScript = readScript(import.meta, 'scripts/inspect-folders.sh')
 
 export interface FolderProblem {
   /** Continues a sentence about the service: `can't write to …`. */

@@ -4,72 +4,22 @@ import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { gunzipSync } from 'node:zlib'
 import { OperationError } from '../../base/errors.ts'
+import { readScript, withVariables } from '../../base/shell/script.ts'
 import { shellQuote } from '../../base/text/shell-quote.ts'
 import { formatScriptFailureReason } from '../../clients/ssh/errors.ts'
 import type { Host } from '../../clients/ssh/host.ts'
-import { switchUserShellFunctions } from '../../clients/ssh/other-user.ts'
 import type { FolderContents } from '../../formats/mesos/checkpoints.ts'
 import { readTarEntries } from '../../formats/tar.ts'
-import { probePortsCommand } from '../host/port-probes.ts'
 import { inspectFoldersScript } from '../host/writable-folders.ts'
 
 /** Of executors that have ended, an agent keeps the checkpoints for days. No more than this many are read. */
 const maxEndedExecutors = 1000
 const maxAnswerBytes = 256 * 1024 * 1024
 
-/** Each argument is the call of a function. For each, it prints one line: the output and the exit code, in Base64. */
-export const hostProbesScript = `${switchUserShellFunctions}
-probePorts() { ${probePortsCommand}; }
-export LC_ALL=C
-readFile() { [ -f "$1" ] && timeout 5 head -c 1048576 "$1"; }
-listFolder() { [ -d "$1" ] && timeout 5 ls -A "$1/"; }
-fileMatches() { [ -f "$1" ] && timeout 5 grep -q -e "$2" "$1"; }
-exists() { [ -e "$1" ]; }
-isMounted() { path=$(readlink -e "$1") && cut -d ' ' -f 2 /proc/mounts | grep -Fqx "$path"; }
-showUnits() { timeout 5 systemctl show -p Id,LoadState,ActiveState "$@"; }
-lookUp() { timeout 5 getent "$1" "$2"; }
-measureDisks() { timeout 5 df -Pk "$@"; }
-measureHost() { echo "$(getconf _NPROCESSORS_ONLN) $(sed -n 's/^MemTotal: *\\([0-9]*\\).*/\\1/p' /proc/meminfo)"; }
-inspectFolder() {
-  folder=$2
-  while [ ! -e "$folder" ] && [ ! -L "$folder" ]; do folder=$(dirname "$folder"); done
-  asUser "$1"
-  timeout 5 $as /bin/sh -c ${shellQuote(inspectFoldersScript)} sh "$1" folder "$folder"
-}
-# USER SCRIPT. The script travels on stdin, since it may hold secrets, and since only the user may set its variables.
-runAs() {
-  asUser "$1"
-  printf '%s\\n' "$2" | timeout -s KILL 20 $as env -i /bin/sh
-}
-# USER PROGRAM SEARCH-PATH. Prints why it can't be executed.
-findProgramFault() {
-  asUser "$1"
-  case $2 in /*) program=$2 ;; *) program=$(PATH=$3; command -v "$2") || exec echo 'is not on its PATH' ;; esac
-  [ -f "$program" ] || exec echo 'is missing'
-  [ -s "$program" ] || exec echo 'is empty'
-  $as test -x "$program" || exec echo "can't be executed by $1"
-  interpreter=$($as head -c 200 "$program" | sed -n '1s/^#! *\\([^ ]*\\).*/\\1/p')
-  [ -z "$interpreter" ] || [ -x "$interpreter" ] || echo "needs $interpreter, which is missing"
-}
-pack() { timeout 60 tar --null --ignore-failed-read -cf - -T - | gzip -1; }
-packFolder() { cd "$1" && find . -maxdepth 1 -type f ! -name 'LOG*' -printf '%P\\0' | pack; }
-# Recovery reads the pid only of a nested container, such as one of a pod.
-packContainers() { cd "$1" && find containers -type f \\( -name config -o -path '*/containers/*/pid' \\) -print0 | pack; }
-packCheckpoints() {
-  cd "$1" || return
-  agent=slaves/$(basename "$(readlink -e slaves/latest || echo none)")
-  ended=0
-  { printf '%s\\0' boot_id resources "$agent/slave.info" "$agent/resource_provider_registry" "$agent"/frameworks/*/framework.*
-    for executor in "$agent"/frameworks/*/executors/*; do
-      [ ! -e "$executor/runs/latest/executor.sentinel" ] || [ $((ended += 1)) -le ${maxEndedExecutors} ] || continue
-      printf '%s\\0' "$executor"
-    done
-  } | pack
-}
-for call; do
-  { (eval "$call") </dev/null 2>/dev/null; printf '%4d' $?; } | base64 -w 0
-  echo
-done`
+export const hostProbesScript = withVariables(readScript(import.meta, 'probes.sh'), {
+  inspectFoldersScript,
+  maxEndedExecutors,
+})
 
 type ProbeName =
   | 'readFile'

@@ -1,4 +1,5 @@
 // A script and its parser that read how systemd will start a node's services next, and how they run now.
+import { readScript, withVariables } from '../../base/shell/script.ts'
 import { parseEnvironmentFile } from '../../formats/systemd/environment-file.ts'
 import { parseShownUnits, type ShownUnit } from '../../formats/systemd/show.ts'
 import { dcosUnits } from '../dcos/units.ts'
@@ -6,29 +7,7 @@ import { dcosUnits } from '../dcos/units.ts'
 /** A public agent has the last of these. */
 export const mesosUnitNames: readonly string[] = [dcosUnits.mesosMaster, dcosUnits.agent, dcosUnits.publicAgent]
 
-/** Prints lines `KIND BASE64 KEY`. The processes of an agent's unit may be tasks, so only their ids are printed. */
-export const unitStartsScript = `emit() { printf '%s ' "$1"; head -c 1048576 | base64 -w 0; printf ' %s\\n' "\${2-}"; }
-cd /etc/systemd/system/dcos.target.wants || exit
-shown=$(timeout 20 systemctl show -p Id,LoadState,Restart,MainPID,User,Group,WorkingDirectory,KillMode,LimitNOFILE,NeedDaemonReload,Requires,Requisite,FragmentPath,DropInPaths,Environment,EnvironmentFiles,ExecStartPre,ExecStart *.service)
-values() { printf '%s\\n' "$shown" | sed -n "s/^$1=//p"; }
-printf '%s\\n' "$shown" | emit units
-systemctl show -p Version | emit systemd
-emit boot </proc/sys/kernel/random/boot_id
-grep -Hs -e '^ConditionPath' -e '^AssertPath' /dev/null $(values FragmentPath) $(values DropInPaths) | emit conditions
-IFS='
-'
-values 'EnvironmentFiles*' | sed 's/ (ignore_errors=[a-z]*)$//' | sort -u | while read -r pattern; do
-  for file in $pattern; do [ ! -f "$file" ] || emit file "$pattern" <"$file"; done
-done
-members=$(grep -Hs -E '(name=systemd|^0:):.*/dcos-[^/]*[.]service' /proc/[0-9]*/cgroup)
-printf '%s\\n' "$members" | emit members
-for pid in $({ values MainPID; printf '%s\\n' "$members" | grep -v /${dcosUnits.agent} | cut -d / -f 3; } | sort -u); do
-  [ -e "/proc/$pid/environ" ] || continue
-  set -- "/proc/$pid/fd"/*
-  { printf '%s\\0' $# "$(cat "/proc/$pid/comm")"; cat "/proc/$pid/cmdline"; } | emit process "$pid"
-  cat "/proc/$pid/environ" | emit environment "$pid"
-done 2>/dev/null
-true`
+export const unitStartsScript = withVariables(readScript(import.meta, 'units.sh'), { agentUnit: dcosUnits.agent })
 
 export interface Setting {
   readonly value: string

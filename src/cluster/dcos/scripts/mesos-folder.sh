@@ -15,3 +15,8 @@ mesosFolder() {
         /run/dcos/etc/mesos-slave /etc/mesosphere/mesos/agent.env 2>/dev/null ;;
   esac | sed -n "s/^MESOS_WORK_DIR=[\"']*\(\/[^\"']*\).*/\1/p" | tail -n 1
 }
+
+# Prints the agent's Mesos id, if it has one. The link latest leads to a folder of that name (apache/mesos src/slave/paths.hpp).
+agentId() {
+  latest=$(readlink "$(mesosFolder agent)/meta/slaves/latest") && basename "$latest" || true
+}

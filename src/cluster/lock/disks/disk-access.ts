@@ -1,6 +1,8 @@
 // Reads or changes the lock files on all masters' disks at once.
+
 import { errorMessage } from '../../../base/errors.ts'
 import { dcosctlDataDirOnNode } from '../../../base/node-data-dir.ts'
+import type { ScriptVariables } from '../../../base/shell/script.ts'
 import { NodeProtocolError } from '../../../clients/ssh/errors.ts'
 import { runScriptOrThrow } from '../../../clients/ssh/run-or-throw.ts'
 import type { NodeName } from '../../../plan/types.ts'
@@ -41,14 +43,16 @@ export interface DiskLockStateOfAllMasters {
  * @throws DcosctlError REFUSED if a lock can't be parsed
  */
 export const readDiskLocks = (ctx: DiskLockContext): Promise<DiskLockStateOfAllMasters> =>
-  queryDisks(ctx, listMastersWithShell(ctx), async master => runLockScript(ctx, master, readDiskLockScript, []))
+  queryDisks(ctx, listMastersWithShell(ctx), async master => runLockScript(ctx, master, readDiskLockScript, {}))
 
 /**
  * Refreshes the lock with this text on every master that has it.
  * @throws DcosctlError REFUSED
  */
 export const refreshDiskLocks = (ctx: DiskLockContext, text: string): Promise<DiskLockStateOfAllMasters> =>
-  queryDisks(ctx, listMastersWithShell(ctx), async master => runLockScript(ctx, master, refreshDiskLockScript, [text]))
+  queryDisks(ctx, listMastersWithShell(ctx), async master =>
+    runLockScript(ctx, master, refreshDiskLockScript, { expected: text }),
+  )
 
 export interface DiskLockChange {
   readonly master: NodeName
@@ -74,12 +78,12 @@ export const changeDiskLocks = (
   const of = new Map(changes.map(change => [change.master, change]))
   return queryDisks(ctx, [...of.keys()], async master => {
     const { from = '', to = '', token, released = '' } = of.get(master) ?? {}
-    return runLockScript(ctx, master, changeDiskLockScript, [
-      from,
-      to,
-      token ? `${token.token} ${token.run}` : '',
+    return runLockScript(ctx, master, changeDiskLockScript, {
+      expected: from,
+      next: to,
+      remember: token ? `${token.token} ${token.run}` : '',
       released,
-    ])
+    })
   })
 }
 
@@ -110,12 +114,12 @@ async function runLockScript(
   { hosts }: DiskLockContext,
   master: NodeName,
   script: string,
-  args: readonly string[],
+  variables: ScriptVariables,
 ): Promise<string> {
   const host = await hosts.host(master)
   const output = await runScriptOrThrow(host, 'asking for the claim', script, {
     as: 'root',
-    args: [dcosctlDataDirOnNode, ...args],
+    variables: { base: dcosctlDataDirOnNode, ...variables },
     timeoutMs,
   })
   if (output.endsWith('end=look\n')) return output

@@ -14,7 +14,7 @@ test('one that hangs is ended with its children, and named; the node counts as u
   const bin = scratch()
   const shell = await localShell(bin, { detect_ip: `trap '' TERM; sleep 600 | cat`, systemctl: 'exit 3' })
   const shortened = (script: string) =>
-    script.replace(`${detectIpTimeoutSeconds} ${detectIpFile}`, `1 ${join(bin, 'detect_ip')}`)
+    script.replace(`Seconds='${detectIpTimeoutSeconds}'`, 'Seconds=1').replace(detectIpFile, join(bin, 'detect_ip'))
   const host: Host = { ...shell, run: (script, options) => shell.run(shortened(script), options) }
   const node = { name: 'm1', address: '192.0.2.11', role: 'master' } as const
 

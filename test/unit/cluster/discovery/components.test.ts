@@ -80,8 +80,8 @@ describe('genconf', () => {
         if (name !== bootstrapHostName) return ctx.hosts.host(name)
         const host: Host = {
           ...(await ctx.hosts.host('m1')),
-          async run(script, { args }) {
-            expect([script, args]).toEqual([inspectGenconfScript, ['/srv/genconf']])
+          async run(script, { variables }) {
+            expect([script, variables]).toEqual([inspectGenconfScript, { folder: '/srv/genconf' }])
             return { exit: 0, stdout, stderr: '' }
           },
         }

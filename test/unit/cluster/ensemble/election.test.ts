@@ -19,7 +19,8 @@ async function open(ensemble: FakeEnsemble, says: Readonly<Record<string, readon
     const run: Host['run'] = async (script, options) => {
       if (script !== memberElectionScript) return real.run(script, options)
       expect(options.as).toBe('root-if-allowed')
-      const [port, dataDir, dataLogDir, ...targets] = options.args ?? []
+      const { clientPort: port, dataDir, dataLogDir } = options.variables ?? {}
+      const targets = [...(options.args ?? [])]
       probes.set(name, targets)
       const lines = [
         ...[port, 3888].map(each => `listening=${Number(each).toString(16)}:999`),

@@ -1,5 +1,6 @@
 // @module-tag slow
 // Runs the scripts that try ports, folders and etcd, on this machine's loopback and in folders of the test.
+
 import { execFile } from 'node:child_process'
 import { once } from 'node:events'
 import { chmodSync, mkdtempSync, readdirSync, rmSync, truncateSync, utimesSync, writeFileSync } from 'node:fs'
@@ -8,6 +9,7 @@ import { tmpdir, uptime, userInfo } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { describe, expect, onTestFinished, test } from 'vitest'
+import { readScript, withVariables } from '../../../../src/base/shell/script.ts'
 import { parseKeyValues } from '../../../../src/cluster/dcos/key-values.ts'
 import {
   agentElectionScript,
@@ -15,7 +17,7 @@ import {
   memberElectionScript,
 } from '../../../../src/cluster/discovery/election-scripts.ts'
 import { parseHostNetwork, toProbeArgument } from '../../../../src/cluster/host/port-probes.ts'
-import { findFolderProblem, inspectFoldersShellFunction } from '../../../../src/cluster/host/writable-folders.ts'
+import { findFolderProblem, inspectFoldersScript } from '../../../../src/cluster/host/writable-folders.ts'
 import { runHealthChecks, selectHealthChecks } from '../../../../src/health/check.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { fakeHost } from './fake-host.ts'
@@ -68,11 +70,15 @@ describe('a probe', () => {
 })
 
 test("a member's script tells which addresses of a name it has no connection with", async () => {
-  const output = await run(memberElectionScript, ['1', '/nowhere', '/nowhere', 'zk2/2888', 'zk2/3888'], {
-    getent: 'printf "%s STREAM\\n" 192.0.2.2 192.0.2.22 fd00::2',
-    ss: 'echo "0 0 [::ffff:192.0.2.1]:3888 [::ffff:192.0.2.22]:4000 "; echo 0 0 fd00::1:3888 fd00::2:4000',
-    bash: 'exit 127',
-  })
+  const output = await run(
+    withVariables(memberElectionScript, { clientPort: 1, dataDir: '/nowhere', dataLogDir: '/nowhere' }),
+    ['zk2/2888', 'zk2/3888'],
+    {
+      getent: 'printf "%s STREAM\\n" 192.0.2.2 192.0.2.22 fd00::2',
+      ss: 'echo "0 0 [::ffff:192.0.2.1]:3888 [::ffff:192.0.2.22]:4000 "; echo 0 0 fd00::1:3888 fd00::2:4000',
+      bash: 'exit 127',
+    },
+  )
   const { values } = parseKeyValues(output)
 
   expect([values('address of zk2'), values('unused')]).toEqual([['192.0.2.2', '192.0.2.22', 'fd00::2'], ['192.0.2.2']])
@@ -93,7 +99,10 @@ describe('a data folder', () => {
   }
 
   async function inspect(folder: string, programs?: Record<string, string>, listener = uid) {
-    const script = `${inspectFoldersShellFunction}\nlistening='listening=0016:0\nlistening=0885:${listener}'\ninspectFolders "$@"`
+    const library = withVariables(readScript(import.meta, '../../../../src/cluster/discovery/scripts/election.sh'), {
+      inspectFoldersScript,
+    })
+    const script = `${library}\nlistening='listening=0016:0\nlistening=0885:${listener}'\ninspectFolders "$@"`
     return findFolderProblem(parseKeyValues(await run(script, ['2181', 'data', folder], programs)), 'data')
   }
 
@@ -178,7 +187,7 @@ test.each([
     `#!/bin/sh\ncase $* in is-active*) echo ${state} ;; *Condition*) echo '${shown}' ;; *ExecMain*) echo Monotonic=${Math.round(uptime())}000000 ;; esac\n`,
   )
   const fake = fakeContext()
-  fake.node('m2').electionSays = host.run(`set -- /nowhere\n${masterElectionScript}`).split('\n')
+  fake.node('m2').electionSays = host.run(withVariables(masterElectionScript, { workDir: '/nowhere' })).split('\n')
 
   const checks = await runHealthChecks(fake.ctx, selectHealthChecks(undefined, false))
 

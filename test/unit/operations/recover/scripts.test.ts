@@ -1,5 +1,6 @@
 // @module-tag slow
 // The scripts of a recovery, run in a folder that stands for a master's disk, with a systemctl that only takes notes.
+
 import { spawnSync } from 'node:child_process'
 import {
   chmodSync,
@@ -13,13 +14,15 @@ import {
 } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
-import { detectRecoveryHoldScript } from '../../../../src/cluster/dcos/recovery-hold.ts'
+import { readScript } from '../../../../src/base/shell/script.ts'
 import { buildHoldScript, buildReleaseScript } from '../../../../src/operations/recover/hold-services.ts'
 import { buildPrepareFoldersScript } from '../../../../src/operations/recover/prepare-folders.ts'
 import { buildRestoreFileScript } from '../../../../src/operations/recover/restore-master-files.ts'
 import { type HeldService, heldServices } from '../../../../src/plan/actions.ts'
 import { unless } from '../../../utils/needs.ts'
 import { scratch } from '../../../utils/scratch.ts'
+
+const detectRecoveryHoldScript = `${readScript(import.meta, '../../../../src/cluster/dcos/scripts/node-state.sh')}sayRecoveryHold`
 
 function master() {
   const root = scratch()

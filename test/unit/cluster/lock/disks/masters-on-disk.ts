@@ -1,10 +1,12 @@
 // Masters for tests of the claim on their disks: no machine and no SSH, but the real scripts in a real shell over a folder per master.
+
 import { execFile } from 'node:child_process'
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, utimesSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { onTestFinished } from 'vitest'
+import { withVariables } from '../../../../../src/base/shell/script.ts'
 import { NodeUnreachableError } from '../../../../../src/clients/ssh/errors.ts'
 import type { Host, RunScriptOptions } from '../../../../../src/clients/ssh/host.ts'
 import { clusterFileSchema } from '../../../../../src/cluster/config/schema.ts'
@@ -74,10 +76,11 @@ function hostOf(name: string, folder: string, masters: MastersOnDisk): Host {
   return {
     name,
     address: name,
-    async run(script: string, { args = [] }: RunScriptOptions) {
+    async run(script: string, { variables = {} }: RunScriptOptions) {
+      const args = Object.values(variables).map(String)
       masters.before(name, args)
-      const here = args.map(arg => (arg === base ? folder : arg))
-      const ran = await promisify(execFile)('sh', ['-c', script, 'sh', ...here]).catch(error => error)
+      const here = withVariables(script, { ...variables, ...(variables.base === base && { base: folder }) })
+      const ran = await promisify(execFile)('sh', ['-c', here]).catch(error => error)
       masters.after(name, args)
       return { exit: ran.code ?? 0, stdout: ran.stdout, stderr: ran.stderr }
     },

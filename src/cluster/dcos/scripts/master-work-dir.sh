@@ -1,0 +1,3 @@
+# Prints the Mesos master's work directory.
+. ./mesos-folder.sh
+mesosFolder master

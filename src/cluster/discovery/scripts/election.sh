@@ -1,0 +1,25 @@
+# Library: what the scripts of masters and members share.
+. ../../../base/shell/switch-user.sh
+. ../../host/scripts/ports.sh
+
+# inspectFolders PORT NAME FOLDER [NAME FOLDER...]: looks as the user whose process listens on that port. Only root and
+# that user get an answer.
+inspectFolders() (
+  hex=$(printf %04X "$1")
+  shift
+  case $listening in *"=$hex:"*) uid=${listening#*"=$hex:"} ;; *) exit 0 ;; esac
+  uid=${uid%%[!0-9]*}
+  user=$(getent passwd "$uid") && user=${user%%:*} && asUser "$user" || exit 0
+  # shellcheck disable=SC2086 # $as is a command with arguments.
+  timeout 5 $as env user="$user" /bin/sh -c "${inspectFoldersScript?}" sh "$@"
+)
+
+# Tries the ports in the arguments while it runs the caller's function `inspect`.
+probeAndInspect() {
+  sayListeningPorts
+  # The pipe keeps the lines of the probes apart from those that are printed meanwhile.
+  probePorts "$@" | {
+    { sayFirewallRules; sayListeningPrograms; inspect; } </dev/null
+    cat
+  }
+}

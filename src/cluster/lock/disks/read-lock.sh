@@ -1,0 +1,5 @@
+# Prints the lock without changing anything.
+: "${base?}"
+set -u
+. ./look.sh
+look
