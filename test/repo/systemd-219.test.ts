@@ -34,7 +34,7 @@ test('properties, but where the exit of systemctl is ignored', () => {
 
   expect(unknown.toSorted()).toEqual([
     'src/clients/ssh/scripts/steps.sh InvocationID',
-    'src/cluster/dcos/host-facts.ts NRestarts',
-    'src/cluster/host/node-diagnostics.ts NRestarts',
+    'src/cluster/dcos/scripts/host-facts.sh NRestarts',
+    'src/cluster/host/scripts/diagnostics.sh NRestarts',
   ])
 })

@@ -14,9 +14,6 @@ export interface ServiceDataLocation {
   readonly logRoot?: string
 }
 
-export const rootOnlyFolderShellFunctions = readScript(import.meta, '../../base/shell/root-only.sh')
-export const switchUserShellFunctions = readScript(import.meta, '../../base/shell/switch-user.sh')
-
 const asOtherUserScript = readScript(import.meta, 'scripts/as-other-user.sh')
 
 /**

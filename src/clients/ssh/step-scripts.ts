@@ -1,7 +1,6 @@
 // The scripts with which steps on nodes are started, followed and removed.
 import { readScript } from '../../base/shell/script.ts'
 
-export const atomicWriteShellFunctions = readScript(import.meta, '../../base/shell/atomic-write.sh')
 export const checkNodeCanRunStepsScript = readScript(import.meta, 'scripts/can-run-steps.sh')
 export const findOtherRunningStepScript = readScript(import.meta, 'scripts/other-step.sh')
 export const stepStateScript = readScript(import.meta, 'scripts/step-state.sh')

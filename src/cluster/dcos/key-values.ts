@@ -1,13 +1,4 @@
-// Prints and parses the `name=value` lines that scripts on nodes report.
-
-/**
- * Defines the shell function `say NAME TEXT`, which prints `NAME=TEXT` on one line. It starts a process only if TEXT
- * has several lines.
- */
-export const printKeyValueShellFunction = `say() {
-  case $2 in *[[:cntrl:]]*) set -- "$1" "$(printf '%s' "$2" | tr '\\n' ' ')" ;; esac
-  printf '%s=%s\\n' "$1" "$2"
-}`
+// Parses the `name=value` lines that scripts on nodes report.
 
 export type KeyValues = ReturnType<typeof parseKeyValues>
 

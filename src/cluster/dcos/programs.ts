@@ -1,12 +1,10 @@
-// Paths of the DC/OS programs that we run on nodes, and a shell function that limits their run time.
+// Paths of the DC/OS programs that we run on nodes.
 import { readScript } from '../../base/shell/script.ts'
 
 export const dcosShell = '/opt/mesosphere/bin/dcos-shell'
 
 /** The exit code of `runLimited` on a timeout, the same as that of timeout(1). */
 export const timeoutExitCode = 124
-
-export const runWithTimeoutShellFunctions = readScript(import.meta, 'scripts/run-limited.sh')
 
 /**
  * The command that dumps the IAM database to stdout, and logs to stderr (dcos/dcos

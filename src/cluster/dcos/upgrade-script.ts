@@ -16,7 +16,7 @@ export function parseUpgradeScriptVersions(text: string): UpgradeScriptVersions 
 }
 
 /**
- * Returns the hash of the packages that the script activates, comparable to the output of `hashActivePackagesScript`, or
+ * Returns the hash of the packages that the script activates, comparable to `NodeStatus.packages`, or
  * undefined if it names none.
  */
 export function hashUpgradeScriptPackageIds(text: string): string | undefined {
@@ -25,11 +25,7 @@ export function hashUpgradeScriptPackageIds(text: string): string | undefined {
   return ids.length > 0 ? hashPackageIds(ids) : undefined
 }
 
-/** Prints the SHA-256 of the active package ids, sorted and one per line (dcos/dcos pkgpanda). */
-export const hashActivePackagesScript =
-  "readlink /opt/mesosphere/active/* 2>/dev/null | sed 's,.*/,,' | LC_ALL=C sort | sha256sum | cut -d ' ' -f 1"
-
-/** Returns what `hashActivePackagesScript` prints on a node with exactly these packages. */
+/** Returns the SHA-256 of the ids, sorted and one on each line, as node-status.sh computes it from the active packages. */
 export const hashPackageIds = (ids: readonly string[]): string =>
   createHash('sha256')
     .update(`${ids.toSorted().join('\n')}\n`)

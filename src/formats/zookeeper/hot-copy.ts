@@ -2,8 +2,6 @@
 import { readScript, withVariables } from '../../base/shell/script.ts'
 import { buildEmptySnapshot } from './write-snapshot.ts'
 
-export const listDataFilesScript = readScript(import.meta, 'scripts/data-files.sh')
-
 export const listEpochsAndDataFilesScript = readScript(import.meta, 'scripts/list-files.sh')
 
 export const printLogWithoutPaddingScript = readScript(import.meta, 'scripts/print-log.sh')
@@ -14,6 +12,3 @@ export const zookeeperCopyScript = withVariables(readScript(import.meta, 'script
 
 export const streamSavedZookeeperCopyScript = readScript(import.meta, 'scripts/print-kept-copy.sh')
 export const listObsoleteFilesScript = readScript(import.meta, 'scripts/old-files.sh')
-
-export const shellTemplate = (text: TemplateStringsArray, ...values: readonly string[]): string =>
-  String.raw(text, ...values).replaceAll('$\\{', '$' + '{')

@@ -1,5 +1,5 @@
 // Programs of DC/OS that hang during a backup: the real scripts in a real shell, on the lab's simulations.
-import { withVariables } from '../../../../src/base/shell/script.ts'
+
 import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -7,6 +7,7 @@ import { Readable } from 'node:stream'
 import { afterEach, describe, expect, test, vi } from 'vitest'
 import { copyBackupObject } from '../../../../src/backup/create/copy-object.ts'
 import { dcosctlDataDirOnNode } from '../../../../src/base/node-data-dir.ts'
+import { withVariables } from '../../../../src/base/shell/script.ts'
 import { ScriptFailedError } from '../../../../src/clients/ssh/errors.ts'
 import type { Host } from '../../../../src/clients/ssh/host.ts'
 import { diagnoseEtcdScript } from '../../../../src/cluster/dcos/programs.ts'

@@ -1,4 +1,5 @@
 // Root among folders of others, for real on this machine: as whom a script runs, and where root refuses to work.
+
 import { spawnSync } from 'node:child_process'
 import {
   chmodSync,
@@ -12,7 +13,8 @@ import {
 } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { rootOnlyFolderShellFunctions, wrapScriptAsUser } from '../../../../src/clients/ssh/other-user.ts'
+import { readScript } from '../../../../src/base/shell/script.ts'
+import { wrapScriptAsUser } from '../../../../src/clients/ssh/other-user.ts'
 import { unless } from '../../../utils/needs.ts'
 import { scratch } from '../../../utils/scratch.ts'
 
@@ -28,7 +30,8 @@ function run(script: string, { owner = '', args = [] }: { owner?: string; args?:
 }
 
 /** What others than root can write to, of this folder and all above it. */
-const foreign = (folder: string) => run(`${rootOnlyFolderShellFunctions}foreign "$1"`, { args: [folder] }).stdout.trim()
+const library = readScript(import.meta, '../../../../src/base/shell/root-only.sh')
+const foreign = (folder: string) => run(`${library}foreign "$1"`, { args: [folder] }).stdout.trim()
 
 describe('root among folders of others', unless(why), () => {
   const unit = 'x.service'
@@ -88,14 +91,14 @@ describe('root among folders of others', unless(why), () => {
   test('root makes no folder of its own in one of others', () => {
     const theirs = scratch()
     chownSync(theirs, nobody, 0)
-    const { status } = run(`${rootOnlyFolderShellFunctions}rootsFolder "$1"`, { args: [join(theirs, 'dcosctl')] })
+    const { status } = run(`${library}rootsFolder "$1"`, { args: [join(theirs, 'dcosctl')] })
     expect(status).toBe(8)
     expect(existsSync(join(theirs, 'dcosctl'))).toBe(false)
   })
 
   test('only root can read its own folder', () => {
     const folder = join(scratch(), 'dcosctl')
-    run(`umask 022\n${rootOnlyFolderShellFunctions}rootsFolder "$1"`, { args: [folder] })
+    run(`umask 022\n${library}rootsFolder "$1"`, { args: [folder] })
     expect(statSync(folder).mode & 0o777).toBe(0o700)
   })
 

@@ -1,11 +1,9 @@
 // What a node's host says of itself, as the script prints it on real ones.
+
 import { execFileSync } from 'node:child_process'
 import { describe, expect, test } from 'vitest'
-import {
-  allHostFactsScript,
-  parseHostFacts,
-  summarizeIamMetricsCommand,
-} from '../../../../src/cluster/dcos/host-facts.ts'
+import { readScript } from '../../../../src/base/shell/script.ts'
+import { allHostFactsScript, parseHostFacts } from '../../../../src/cluster/dcos/host-facts.ts'
 import { listMissingHostRequirements } from '../../../../src/cluster/dcos/host-problems.ts'
 
 /** A certificate made for this test; the script turns line breaks into spaces. */
@@ -155,7 +153,11 @@ ranges_underreplicated{store="3"} ${underreplicated}.0
     ['this one has joined with an empty disk', metrics(3, 0, 0), 'no-copies'],
     ['nothing answers', '', 'silent'],
   ])('are summarized when %s', (_, input, wanted) => {
-    const summary = execFileSync('/bin/sh', ['-c', summarizeIamMetricsCommand], { input, encoding: 'utf8' })
+    const summary = execFileSync(
+      '/bin/sh',
+      ['-c', `${readScript(import.meta, '../../../../src/cluster/dcos/scripts/node-state.sh')}summarizeIamMetrics`],
+      { input, encoding: 'utf8' },
+    )
 
     expect(parseHostFacts(`iam=${summary}`).iamRanges).toBe(wanted)
   })

@@ -2,6 +2,7 @@
 
 import { DcosctlError, errorMessage, OperationError, refusedError, usageError } from '../../../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../../../base/parallel.ts'
+import { readScript } from '../../../../base/shell/script.ts'
 import { formatScriptFailureReason } from '../../../../clients/ssh/errors.ts'
 import { runScriptOrThrow } from '../../../../clients/ssh/run-or-throw.ts'
 import type { ClusterContext } from '../../../../cluster/context/cluster-context.ts'
@@ -45,11 +46,7 @@ export async function listReplicasOfBrokers(ctx: ClusterContext, value: string):
   return reports
 }
 
-/** Prints the processes of brokers, each with the inodes that it has locked. */
-const processScript = String.raw`for file in $(grep -lsxzE 'kafka\.Kafka|io\.confluent\..*Kafka' /proc/[0-9]*/cmdline || :); do
-  pid=$(basename "$(dirname "$file")")
-  echo "$pid" $(awk -v pid="$pid" '$5 == pid { sub(/.*:/, "", $6); print $6 }' /proc/locks)
-done`
+const processScript = readScript(import.meta, 'scripts/processes.sh')
 
 async function listReplicas(host: BrokerShell, named: readonly string[]): Promise<readonly KafkaLogDirReport[]> {
   const stop = `stop Kafka on ${host.name}, so that nothing starts it again`

@@ -3,6 +3,7 @@
 
 import { dirname } from 'node:path/posix'
 import { refusedError } from '../../../../base/errors.ts'
+import { readScript } from '../../../../base/shell/script.ts'
 import { formatShortList } from '../../../../base/text/format-list.ts'
 import { shellQuoteIfNeeded } from '../../../../base/text/shell-quote.ts'
 import type { Host } from '../../../../clients/ssh/host.ts'
@@ -22,23 +23,9 @@ export interface KafkaLogDir {
 
 export const brokerScriptOptions = { as: 'root-if-allowed', timeoutMs: 600_000 } as const
 
-/** Prints the path of each file, and indented the lines of these keys. Other lines may hold passwords. */
-const searchScript = String.raw`df -l --output=target 2>/dev/null | while IFS= read -r top; do
-  case $top in /*) ;; *) continue ;; esac
-  find "$top" -xdev -name '*
-*' -prune -o -name '*.properties' -type f -size -1024k -readable -exec awk '
-    FNR == 1 { more = 0; named = 0 }
-    { sub(/\r$/, "") }
-    more || /^[ \t\f]*(log\.dirs?|broker\.id|node\.id|cluster\.id)[ \t\f=:]/ {
-      if (!named++) print FILENAME
-      print " " $0
-      more = /\\$/ }' {} + 2>/dev/null || :
-done`
+const searchScript = readScript(import.meta, 'scripts/search-settings.sh')
 
-/** Prints a line for each argument. */
-const statScript = `for folder; do
-  [ -f "$folder/meta.properties" ] && stat -L -c '%d:%i %Y' "$folder" || echo -
-done`
+const statScript = readScript(import.meta, 'scripts/stat-folders.sh')
 
 /** Returns those of the paths that hold a broker's data. */
 async function statLogDirs(host: BrokerShell, paths: readonly string[]): Promise<ReadonlyMap<string, KafkaLogDir>> {
