@@ -46,6 +46,17 @@ function buildDocuments(apps: readonly ReturnType<typeof appStatus>[], pods: rea
   }
 }
 
+const buildOverlayAgent = (ip: string, index: number) => ({
+  ip,
+  overlays: [{ info: { name: 'dcos', subnet: '9.0.0.0/8' }, subnet: `9.${index >> 8}.${index % 256}.0/24` }],
+})
+
+const toResponse = (value: unknown): ServiceResponse => ({
+  status: value === null ? 404 : 200,
+  headers: {},
+  body: Buffer.from(JSON.stringify(value)),
+})
+
 /** Its functions throw on a script or request that nobody has taught them. */
 export function simulateCluster(agents: number) {
   const sizes = sizesOf(agents)
@@ -56,12 +67,14 @@ export function simulateCluster(agents: number) {
     TASK_RUNNING: tasksOfApp * (apps.length + pods.flatMap(({ spec }) => spec.containers).length),
   }
 
+  const overlays = new Map(fake.agents.map(({ name, address }, index) => [name, buildOverlayAgent(address, index)]))
+
   // Each answer is made once: what the cluster does is not what is measured.
   const documents = new Map(
-    Object.entries(buildDocuments(apps, pods)).map(([key, value]) => [
-      key,
-      { status: value === null ? 404 : 200, headers: {}, body: Buffer.from(JSON.stringify(value)) },
-    ]),
+    Object.entries({
+      ...buildDocuments(apps, pods),
+      '5050 /overlay-master/state': { agents: [...overlays.values()] },
+    }).map(([key, value]) => [key, toResponse(value)]),
   )
   const responses = new Map<string, ServiceResponse>()
 
@@ -71,6 +84,7 @@ export function simulateCluster(agents: number) {
     if (method !== 'GET') throw unknown
     const known = documents.get(key) ?? responses.get(`${node.name} ${key}`)
     if (known) return known
+    if (key === '5051 /overlay-agent/overlay') return toResponse(overlays.get(node.name))
     const response = await node.host.http({ port, path, timeoutMs: 1000 }).catch(() => undefined)
     if (!response || response.status === 404) throw unknown
     responses.set(`${node.name} ${key}`, response)

@@ -9,6 +9,7 @@ import { planBackupByMethod } from '../../../../src/backup/create/backup-method.
 import { takeBackupHandler } from '../../../../src/backup/create/take-backup.ts'
 import { formatBackupDetails } from '../../../../src/backup/read/report.ts'
 import { OperationError } from '../../../../src/base/errors.ts'
+import { withVariables } from '../../../../src/base/shell/script.ts'
 import { PortClosedError } from '../../../../src/clients/ssh/errors.ts'
 import type { Host } from '../../../../src/clients/ssh/host.ts'
 import { opCodes, writeAcl } from '../../../../src/clients/zookeeper/batch/protocol.ts'
@@ -99,7 +100,8 @@ function useServer(settings: readonly string[]) {
     const host = async (name: string): Promise<Host> => ({
       ...(await disks.ctx.hosts.host(name)),
       connect: port => dialLoopback(port, 5000),
-      stream: async (script, { args = [] }) => spawn('sh', ['-c', script, 'sh', ...args]).stdout,
+      stream: async (script, { args = [], variables }) =>
+        spawn('sh', ['-c', withVariables(script, variables), 'sh', ...args]).stdout,
     })
     return { ...ctx, file, hosts: { ...ctx.hosts, host } }
   }
