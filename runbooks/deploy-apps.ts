@@ -5,6 +5,7 @@ import type { ActionOf, AppDefinitionSource } from '../src/plan/actions.ts'
 import { gate, nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import { sortByDependencies } from '../src/plan/facts/dependencies.ts'
+import type { RunbookName } from '../src/plan/runbooks.ts'
 import type { AcceptedRisk, GateTiming, RestoreMode } from '../src/plan/types.ts'
 import { type BlueGreenOptions, buildBlueGreenSteps } from './deploy-blue-green.ts'
 import { noDeploymentsGate } from './gates.ts'
@@ -41,7 +42,7 @@ export interface GroupChangesAroundDeployment {
 export interface DeployAppsOptions {
   readonly groups?: GroupChangesAroundDeployment
   readonly cluster: { readonly name: string; readonly id: string }
-  readonly runbook: string
+  readonly runbook: RunbookName
   readonly title: string
   /** The source of the definitions, as shown in messages, such as `the backup`. */
   readonly origin: string

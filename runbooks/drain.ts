@@ -6,6 +6,7 @@ import type { AppTaskCountBaseline, Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { AgentStatus } from '../src/plan/facts/agent-status.ts'
 import { collapseNameRanges } from '../src/plan/ranges.ts'
+import type { RunbookName } from '../src/plan/runbooks.ts'
 import type { Gate, GateTiming, NodeName, Step } from '../src/plan/types.ts'
 import { mesosRegistryWritableGates } from './gates.ts'
 
@@ -138,5 +139,5 @@ export function buildActivateAgentsPlan(options: ActivateAgentsOptions): DcosPla
   }
 }
 
-const commonPlanFields = ({ cluster }: CommonOptions, runbook: string, title: string) =>
+const commonPlanFields = ({ cluster }: CommonOptions, runbook: RunbookName, title: string) =>
   ({ format: 1, runbook, lock: 'changing', onFailure: 'pause', cluster, title, accepted: [] }) as const

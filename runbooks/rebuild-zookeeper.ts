@@ -4,6 +4,7 @@ import type { Action } from '../src/plan/actions.ts'
 import { forbidOverride, gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
+import type { RunbookName } from '../src/plan/runbooks.ts'
 import type { Gate, Step } from '../src/plan/types.ts'
 import { registrarRecoveredGate } from './gates.ts'
 import { installZookeeperUnitStep } from './restore-ensemble.ts'
@@ -54,7 +55,7 @@ export function buildEnsembleMemberRebuildPlan(options: CommonOptions & { readon
 
 /** The parts of the plan that differ between DC/OS and a standalone ensemble. */
 interface KindSpecifics {
-  readonly runbook: string
+  readonly runbook: RunbookName
   readonly word: 'master' | 'member'
   readonly gates: readonly Gate<Check>[]
   readonly steps: readonly Step<Action>[]

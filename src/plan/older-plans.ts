@@ -2,7 +2,8 @@
 import { z } from 'zod'
 import type { Action } from './actions.ts'
 import type { Check } from './checks.ts'
-import type { Gate, LanePart, Plan, PlanPart, RequiredLockKind, Step } from './types.ts'
+import { getRunbookTraits } from './runbooks.ts'
+import type { Gate, LanePart, Plan, PlanPart, Step } from './types.ts'
 
 // Redeclared to avoid an import cycle: dcos-plan.ts needs this file to read a plan.
 type DcosPlan = Plan<Action, Check>
@@ -79,18 +80,5 @@ export function addLockFieldToOldPlan(json: unknown): unknown {
   if (!parsed.success || 'lock' in parsed.data) return json
   const { kind, ...plan } = parsed.data
   const isAtRest = kind === 'reading' && JSON.stringify(plan.stages).includes('"zookeeper-files-at-rest"')
-  return { ...plan, lock: isAtRest ? 'reading-without-zookeeper' : lockOfRunbook(plan.runbook, kind) }
-}
-
-function lockOfRunbook(runbook: string, otherwise: 'changing' | 'reading'): RequiredLockKind {
-  switch (runbook) {
-    case 'restore-zookeeper':
-      return 'changing-without-zookeeper'
-    case 'prune':
-    case 'sign-backup':
-    case 'remove-named-backup':
-      return 'none'
-    default:
-      return otherwise
-  }
+  return { ...plan, lock: isAtRest ? 'reading-without-zookeeper' : (getRunbookTraits(plan).lockInOlderPlans ?? kind) }
 }

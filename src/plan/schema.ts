@@ -1,6 +1,7 @@
 // Validates the structure of a plan, for any set of actions and checks.
 import { z } from 'zod'
 import { addLockFieldToOldPlan } from './older-plans.ts'
+import { storedRunbookNameSchema } from './runbooks.ts'
 import {
   type ActionData,
   acceptedRiskSchema,
@@ -73,7 +74,7 @@ export function createPlanSchema<A extends ActionData, C extends CheckData>(
   } satisfies Fields<Stage<A, C>>)
   const plan = z.strictObject({
     format: z.literal(1),
-    runbook: singleLineSchema,
+    runbook: storedRunbookNameSchema,
     lock: requiredLockKindSchema,
     onFailure: z.enum(['pause', 'end']),
     keepGoing: z.literal(true).exactOptional(),

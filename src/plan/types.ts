@@ -2,6 +2,7 @@
 
 import { z } from 'zod'
 import { parseKafkaBrokers } from './kafka-brokers.ts'
+import type { RunbookName, StoredRunbookName } from './runbooks.ts'
 import {
   nodeNameSchema,
   sha512Schema,
@@ -13,7 +14,7 @@ import {
 } from './values.ts'
 
 /** Makes a type deeply read-only. The plan is shared by everything that observes a run, so nothing may change it. */
-export type Immutable<T> = T extends object ? { readonly [K in keyof T]: Immutable<T[K]> } : T
+export type Immutable<T> = T extends string ? T : T extends object ? { readonly [K in keyof T]: Immutable<T[K]> } : T
 
 /** A unique id that names the part's purpose, such as `masters/m2/upgrade`, never its position in the plan. */
 export type PartId = string
@@ -191,7 +192,7 @@ export interface RollingTimeEstimate {
 export interface Plan<A extends ActionData = ActionData, C extends CheckData = CheckData> {
   /** The version of the plan format. Readers refuse versions that they don't know. */
   readonly format: 1
-  readonly runbook: string
+  readonly runbook: RunbookName | StoredRunbookName
   readonly lock: RequiredLockKind
   /** After a failure, `pause` waits for the operator, and `end` cleans up and ends the run. */
   readonly onFailure: 'pause' | 'end'

@@ -13,6 +13,7 @@ import {
 import { updateAgentsNeedingAttention } from '../cluster/discovery/watched-agents.ts'
 import { visitPlan } from '../engine/plan-parts.ts'
 import type { RunState } from '../engine/state.ts'
+import { getRunbookTraits } from '../plan/runbooks.ts'
 import type { NodeName } from '../plan/types.ts'
 import type { RunResult } from './drive.ts'
 import { describeSettingsDrift } from './settings-drift.ts'
@@ -54,7 +55,7 @@ export async function addSettingsDriftAndRunningSteps(
 
 /** Returns the nodes on which a service that is stopped now may have been stopped by this run. */
 export const listNodesThatRunMayHaveStopped = (state: RunState): readonly NodeName[] | 'all' =>
-  state.plan.runbook === 'recover' || [...state.durings.values()].includes('open')
+  getRunbookTraits(state.plan).holdsServices || [...state.durings.values()].includes('open')
     ? 'all'
     : nodesWithUnfinishedStep(state)
 

@@ -24,6 +24,7 @@ import type { Action, PinnedUpgradeScript } from '../plan/actions.ts'
 import type { Check, ClusterBaseline } from '../plan/checks.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { listRollingParts } from '../plan/estimate.ts'
+import { getRunbookTraits } from '../plan/runbooks.ts'
 
 export const mesosAgentMembershipProvider: NodeMembershipProvider<Action, Check, ClusterContext> = {
   async findMissing(plan, ctx) {
@@ -84,8 +85,7 @@ async function findLostNewcomers(
  * since it marks old ids gone itself.
  */
 function plannedAgents(plan: DcosPlan): ClusterBaseline['agents'] | undefined {
-  // A restart plan has no `rolling` if Mesos had lost all agents.
-  const isNodeByNode = listRollingParts(plan).length > 0 || plan.runbook === 'restart-nodes'
+  const isNodeByNode = listRollingParts(plan).length > 0 || getRunbookTraits(plan).isAlwaysNodeByNode
   return isNodeByNode && listBaselines(plan).length > 0 ? listAgentsInPlan(plan) : undefined
 }
 

@@ -13,6 +13,7 @@ import { compareNamesNaturally } from '../plan/facts/ranks.ts'
 import { formatAcceptFlags } from '../plan/format-accepted.ts'
 import { buildGateOverrideCommand, hintOffersOverride } from '../plan/override.ts'
 import { collapseNameRanges } from '../plan/ranges.ts'
+import { getFailureTexts, getRunbookTraits } from '../plan/runbooks.ts'
 import type { PartId, Plan } from '../plan/types.ts'
 import type { PauseDiagnosis, RunResultWithDetails } from './aftermath.ts'
 import { buildMissingAgentHints, nodesJoinedDuringRunError } from './missing-agents.ts'
@@ -185,7 +186,7 @@ function canOverride({ plan }: RunState, part: PartId): boolean {
 function failedError({ stop }: Extract<RunOutcome, { run: 'failed' }>, { plan, durings }: RunState): DcosctlError {
   const down = [...durings.values()].includes('open')
   const code = stop.why === 'interrupted' ? 'INTERRUPTED' : 'FAILED'
-  const { what, state, again } = failureTextsByRunbook[plan.runbook] ?? failureTextsByRunbook.backup
+  const { what, state, again } = getFailureTexts(plan)
   return new DcosctlError(code, {
     what: `${what}: ${stop.reason}.`.replace(/\.\.$/, '.'),
     state: down ? leftDown : state,
@@ -201,77 +202,16 @@ function failedError({ stop }: Extract<RunOutcome, { run: 'failed' }>, { plan, d
  * Returns the `--way` and `--accept` flags for a retry, which would otherwise take another kind of backup or be
  * refused.
  */
-function formatRetryFlags({ runbook, stages, accepted }: Plan): string {
-  if (runbook !== 'backup') return ''
-  const ways = stages
+function formatRetryFlags(plan: Plan): string {
+  if (!getRunbookTraits(plan).isBackup) return ''
+  const ways = plan.stages
     .flatMap(({ parts }) => parts)
     .flatMap(part => (part.kind === 'step' && 'way' in part.action ? [part.action.way] : []))
     .flatMap(way => (way === 'files' ? [] : ` --way ${way}`))
-  return ways.join('') + formatAcceptFlags(accepted)
+  return ways.join('') + formatAcceptFlags(plan.accepted)
 }
 
 const leftDown = 'A service may still be stopped; its node starts it again within 5 min. Earlier backups are unchanged.'
-
-/** The messages for a run that failed, by runbook. */
-const failureTextsByRunbook: { readonly backup: FailureTexts; readonly [runbook: string]: FailureTexts | undefined } = {
-  backup: {
-    what: 'The backup failed',
-    state: 'No service is left stopped. Earlier backups are unchanged.',
-    again: 'dcosctl backup',
-  },
-  prune: {
-    what: 'Pruning failed',
-    state: 'Some backups may have been deleted already; all others are unchanged. The next prune continues.',
-    again: 'dcosctl backup prune',
-  },
-  'sign-backup': {
-    what: 'The backup is not signed',
-    state: 'It is as it was.',
-    again: "dcosctl backup sign NAME --reason '…'",
-  },
-  'remove-named-backup': {
-    what: 'The backup was not completely deleted',
-    state: 'Either nothing was deleted, or what is left is no longer a backup.',
-    again: 'dcosctl backup prune',
-  },
-  'prepare-upgrade': {
-    what: 'The upgrade is not prepared',
-    state: 'No node was changed, and new nodes get the same bundle as before.',
-    again: 'dcosctl upgrade prepare --to VERSION --installer PATH',
-  },
-  'rehearse-upgrade': {
-    what: 'The rehearsal did not come to its end',
-    state: 'Nothing was stopped or installed.',
-    again: 'dcosctl upgrade --rehearse',
-  },
-  'finish-upgrade': {
-    what: 'The files were not all exchanged',
-    state: 'New nodes may still get the old bundle.',
-    again: 'dcosctl upgrade finish',
-  },
-  'check-members': { what: 'The ensemble is not healthy', state: 'Nothing was changed.', again: 'dcosctl status' },
-  'restart-service': {
-    what: 'The restart did not succeed',
-    state: 'No other service was touched.',
-    again: 'dcosctl status',
-  },
-  'cancel-deployment': {
-    what: 'Cancelling did not succeed',
-    state: 'What Marathon has begun, it continues.',
-    again: 'dcosctl status',
-  },
-  'forget-agent': {
-    what: 'The agent was not removed',
-    state: 'Nothing else was changed.',
-    again: 'dcosctl agent forget ID',
-  },
-}
-
-interface FailureTexts {
-  readonly what: string
-  readonly state: string
-  readonly again: string
-}
 
 const formatNodes = (nodes: readonly string[]): string =>
   formatShortList(collapseNameRanges(nodes.toSorted(compareNamesNaturally)))
@@ -281,7 +221,7 @@ function describeNodeStates(state: RunState): string {
   const { plan, rollings } = state
   const data = describeSwapOutcome(state)
   if (data) return data
-  if (plan.runbook === 'recover') return describeDoneSteps(state)
+  if (getRunbookTraits(plan).holdsServices) return describeDoneSteps(state)
   const sentences = plan.stages
     .flatMap(({ parts }) => parts)
     .flatMap(part => {

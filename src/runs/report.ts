@@ -15,6 +15,7 @@ import type { RunState } from '../engine/state.ts'
 import { describeSavedIamDatabase } from '../operations/restore/outcome.ts'
 import { describeSwapOutcome } from '../operations/restore/swap/outcome.ts'
 import { toPlanJson } from '../plan/plan-json.ts'
+import { getRunbookTraits } from '../plan/runbooks.ts'
 import type { LanePart, NodeName, PlanPart } from '../plan/types.ts'
 import { explainRunningSteps, type RunResultWithDetails } from './aftermath.ts'
 import type { RunResult } from './drive.ts'
@@ -81,7 +82,7 @@ export function formatRunTable(runs: readonly RunRow[], colours: boolean): strin
 function listFollowUpHints(run: string, state: RunState): readonly string[] {
   const deleted = [...state.gates.values()].flatMap(({ verdict }) => verdict?.deleted ?? [])
   const backup = hasRunTakenBackup(state) ? run : 'latest'
-  const isUpgrade = state.plan.runbook === 'upgrade'
+  const { installsDcosVersion, followUps = [] } = getRunbookTraits(state.plan)
   const gone = listGoneNodes(state)
   return [
     ...(gone.length > 0
@@ -90,11 +91,8 @@ function listFollowUpHints(run: string, state: RunState): readonly string[] {
         ]
       : []),
     ...(deleted.length > 0 ? [`restore ${formatShortList(deleted)}:  dcosctl restore ${backup} --only marathon`] : []),
-    ...(isUpgrade && findBackupAfterMasterUpgrade(state) === undefined ? [takeNewBackupHint] : []),
-    ...(state.plan.runbook === 'recover'
-      ? ['see whether all apps are healthy:  dcosctl status', 'take a new backup:  dcosctl backup']
-      : []),
-    ...(isUpgrade ? ['see which packages to upgrade:  dcosctl frameworks upgrade'] : []),
+    ...(installsDcosVersion && findBackupAfterMasterUpgrade(state) === undefined ? [takeNewBackupHint] : []),
+    ...followUps,
   ]
 }
 

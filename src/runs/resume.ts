@@ -26,6 +26,7 @@ import { allowAcceptedMachines } from '../operations/recover/acceptances.ts'
 import { listAgentsInRecovery } from '../operations/recover/outcome.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { parsePlan } from '../plan/dcos-plan.ts'
+import { getRunbookTraits } from '../plan/runbooks.ts'
 import { isAccepted, type RequiredLockKind } from '../plan/types.ts'
 import { runNameSchema } from '../plan/values.ts'
 import { addSettingsDriftAndRunningSteps, type RunResultWithDetails } from './aftermath.ts'
@@ -241,7 +242,7 @@ function addPlanNodesToContext(ctx: ClusterContext, plan: DcosPlan): void {
       if (isAccepted(plan.accepted, emptyMachineAcceptFlagValue)) ctx.mayBeEmpty?.add(name)
     }
   }
-  if (plan.runbook === 'recover') allowAcceptedMachines(ctx, plan.accepted)
+  if (getRunbookTraits(plan).replacesMasters) allowAcceptedMachines(ctx, plan.accepted)
   const agents = [...listAgentsInPlan(plan), ...listAgentsInRecovery(plan)]
   ctx.addAgents(agents.map(({ node, address }) => ({ name: node, address })))
   for (const { node, address } of agents) ctx.plannedNames?.set(address, node)

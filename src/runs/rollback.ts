@@ -2,6 +2,7 @@
 import { DcosctlError, usageError } from '../base/errors.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { getRunsFolder, listRuns } from '../engine/runs.ts'
+import { getRunbookTraits } from '../plan/runbooks.ts'
 import { type LoadedRun, loadRun } from './find-run.ts'
 import { cleanUpOrStop } from './interruption.ts'
 import { assertJournalIsPrivate } from './journal-owner.ts'
@@ -15,7 +16,7 @@ export async function loadUpgradeToRollBack({ file }: ClusterContext, named: str
   const { name } = file.cluster
   const runs = named === undefined ? await listRuns(getRunsFolder(process.env, name)) : []
   // Names sort only by the second.
-  const upgrades = runs.filter(run => 'state' in run).filter(({ state }) => state.plan.runbook === 'upgrade-ensemble')
+  const upgrades = runs.filter(run => 'state' in run).filter(({ state }) => getRunbookTraits(state.plan).hasRollback)
   const run = named ?? upgrades.toSorted((a, b) => a.startedAt.localeCompare(b.startedAt)).at(-1)?.run
   if (run === undefined)
     throw usageError(`There is no upgrade of ${name} on this host.`, 'see all runs:  dcosctl run list')

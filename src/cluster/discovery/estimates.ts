@@ -6,6 +6,7 @@ import { readJournal } from '../../engine/journal-file.ts'
 import { getRunsFolder } from '../../engine/runs.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { listRollingParts } from '../../plan/estimate.ts'
+import { getRunbookTraits } from '../../plan/runbooks.ts'
 import type { NodeName, PartId, RollingPart, RollingTimeEstimate } from '../../plan/types.ts'
 
 /** Returns the plan with time estimates. `onlyChecked` lists the nodes whose work is already done. */
@@ -19,7 +20,7 @@ export async function addTimeEstimates(
     (rolling): RollingTimeEstimate => ({
       of: rolling.id,
       nodes: rolling.lanes.filter(({ node }) => !onlyChecked.has(node)).length,
-      ...(measured.get(rolling.id) ?? { each: guessSecondsPerNode(rolling, plan.runbook) }),
+      ...(measured.get(rolling.id) ?? { each: guessSecondsPerNode(rolling, plan) }),
     }),
   )
   return { ...plan, estimates }
@@ -29,9 +30,9 @@ export async function addTimeEstimates(
  * Guesses the time per node as a fraction of its longest gate timeout, which allows for the worst case. A restart is
  * faster than an upgrade: it downloads and unpacks nothing.
  */
-function guessSecondsPerNode({ lanes: [first] }: RollingPart, runbook: string): number {
+function guessSecondsPerNode({ lanes: [first] }: RollingPart, plan: DcosPlan): number {
   const limits = (first?.parts ?? []).map(part => (part.kind === 'gate' ? part.patience.within : 0))
-  return Math.round(Math.max(0, ...limits) / (runbook === 'upgrade' ? 3 : 8))
+  return Math.round(Math.max(0, ...limits) / (getRunbookTraits(plan).installsDcosVersion ? 3 : 8))
 }
 
 type Measured = Pick<RollingTimeEstimate, 'each' | 'run'>

@@ -13,6 +13,7 @@ import type { ZookeeperSession } from '../../clients/zookeeper/session/session.t
 import { LockLostError } from '../../engine/errors.ts'
 import type { LockHandle } from '../../engine/ports.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { getRunbookTraits } from '../../plan/runbooks.ts'
 import { isAccepted } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { createChrootIfMissing } from '../discovery/top-znodes.ts'
@@ -197,7 +198,7 @@ export async function takeReadLockOnMasterDisks(
   const enough = isAccepted(plan.accepted, 'no-majority-lock') ? 'reachable' : 'majority'
   const { hold, release } = await acquireDiskLock(ctx, { ...buildDiskLockOptions(plan, run), kind: 'reading', enough })
   // A run that locks only in ZooKeeper may have begun before. From now on, it sees this lock.
-  if (plan.runbook === 'backup')
+  if (getRunbookTraits(plan).isBackup)
     await refuseIfRunIsActiveInZookeeper(ctx).catch(async (error: unknown) => {
       await release()
       throw error

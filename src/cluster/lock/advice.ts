@@ -8,6 +8,7 @@ import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
 import { whoami } from '../../cli/whoami.ts'
 import { getJournalPath } from '../../engine/journal-file.ts'
 import { getRunFolder, getRunsFolder } from '../../engine/runs.ts'
+import { getRunbookTraits } from '../../plan/runbooks.ts'
 import { describeLockPurpose } from './lock-holder.ts'
 import { isProcessAlive } from './process-alive.ts'
 import { ClusterBusyError, ClusterLockedError } from './zookeeper/errors.ts'
@@ -70,7 +71,7 @@ function buildHintsSafestFirst(held: Run, here: WorkstationInfo, good: string | 
 /** Returns suggestions for a run that no process is executing. */
 function buildInactiveRunHints({ run, runbook, who }: Run, here: WorkstationInfo): readonly string[] {
   const lost = `dcosctl run abandon ${run} --lost --reason '…'`
-  const isBackup = runbook === 'backup'
+  const { isBackup } = getRunbookTraits({ runbook })
   const isFromHere = who.host === here.host
   if (here.hasJournal) {
     const abandon = `dcosctl run abandon ${run} --reason '…'`
@@ -128,14 +129,6 @@ export function addLockHints(error: unknown, cluster: { readonly name: string; r
     claim.cluster === cluster.id
       ? buildLockHints(claim, driver, getWorkstationInfo(cluster.name, claim.run))
       : buildOtherClusterLockHints(claim)
-  const output = [state, driver ? undefined : abandonConsequences[claim.runbook]].filter(each => each !== undefined)
+  const output = [state, driver ? undefined : getRunbookTraits(claim).ifAbandoned].filter(each => each !== undefined)
   return new DcosctlError(code, { what: message, state: output.join('\n'), next, cause: refused })
-}
-
-/** The consequences of abandoning a run, by runbook, for an operator who can't wait for it. */
-const abandonConsequences: Readonly<Record<string, string | undefined>> = {
-  upgrade:
-    'If this is urgent, abandon the upgrade: each node keeps the version that it has now, and `dcosctl upgrade` does the rest later.',
-  reconfigure:
-    'If this is urgent, abandon it: each node keeps the configuration that it has now, and `dcosctl upgrade` does the rest later.',
 }

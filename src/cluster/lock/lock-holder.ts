@@ -2,6 +2,7 @@
 
 import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
 import { whoami } from '../../cli/whoami.ts'
+import { getRunbookTraits } from '../../plan/runbooks.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { readDiskLocks } from './disks/disk-access.ts'
 import { isDiskLockActive, listConfirmedDiskLocks } from './disks/majority.ts'
@@ -66,14 +67,9 @@ const pickLockFields = <S extends string>({
   ...(restores && { restores }),
 })
 
-const runbookNouns = new Map([
-  ['rehearse-upgrade', 'rehearsal'],
-  ['recover', 'recovery'],
-])
-
 /** Returns text like `upgrade` or `restore of path:/shop from BACKUP with --how mirror`. */
 export function describeLockPurpose({ runbook, restores }: Pick<LockRecord, 'runbook' | 'restores'>): string {
-  if (!restores) return runbookNouns.get(runbook) ?? runbook
+  if (!restores) return getRunbookTraits({ runbook }).noun ?? runbook
   const { only, backup, how } = restores
   return `restore of ${shellQuoteIfNeeded(only)} from ${backup}${how === 'merge' ? '' : ` with --how ${how}`}`
 }

@@ -21,6 +21,7 @@ import {
   resumeOrOpenSession,
   type ZookeeperSession,
 } from '../../clients/zookeeper/session/session.ts'
+import { isRestoreRunbook } from '../../plan/runbooks.ts'
 import { durationToSeconds } from '../config/time-limits.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { getExpectedClusterId } from '../context/kind.ts'
@@ -115,7 +116,7 @@ export async function refuseWhileRunIsActive(ctx: ClusterContext): Promise<void>
   const [disks, { isReadOnly }] = await Promise.all([readDiskLocks(ctx), probeQuorumAndReadOnlyMode(ctx)])
   const driven = listConfirmedDiskLocks(disks).find(
     // A restore of a path may have a read lock here, see visible-on-disks.ts.
-    claim => (claim.node.kind === 'changing' || claim.node.runbook.startsWith('restore')) && isDiskLockActive(claim),
+    claim => (claim.node.kind === 'changing' || isRestoreRunbook(claim.node.runbook)) && isDiskLockActive(claim),
   )
   if (driven) throw new ClusterBusyError({ ...driven.node, state: 'running' })
   // Ignore a ZooKeeper without a quorum, or one that refuses us: backups then use the lock that was checked above.

@@ -12,6 +12,7 @@ import {
 } from '../../clients/zookeeper/session/errors.ts'
 import type { ZookeeperSession } from '../../clients/zookeeper/session/session.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { getRunbookTraits } from '../../plan/runbooks.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import {
   type AcquiredLock,
@@ -41,11 +42,8 @@ export interface LockWithZookeeperSession {
   readonly lock: AcquiredLock
 }
 
-/** These runs are what ends an outage, so they don't wait for a ZooKeeper that does not run. */
-const runbooksForOutages = ['recover', 'restart-members', 'upgrade-ensemble', 'roll-back-ensemble']
-
 const needsNoSession = async (ctx: ClusterContext, plan: DcosPlan | undefined): Promise<boolean> =>
-  plan !== undefined && runbooksForOutages.includes(plan.runbook) && (await isZookeeperStoppedOnMajority(ctx))
+  plan !== undefined && getRunbookTraits(plan).endsOutage === true && (await isZookeeperStoppedOnMajority(ctx))
 
 /**
  * Takes the lock on the masters' disks, and the one in ZooKeeper if that answers and allows it.
@@ -57,7 +55,7 @@ export async function lockZookeeperAndDisks(
   run: string,
   folder: string,
 ): Promise<LockWithZookeeperSession> {
-  const isRecovery = plan.runbook === 'recover'
+  const { replacesMasters } = getRunbookTraits(plan)
   const session = (await needsNoSession(ctx, plan))
     ? undefined
     : await ignoreMissing(
@@ -67,7 +65,7 @@ export async function lockZookeeperAndDisks(
   let first: AcquiredLock | undefined
   try {
     first = session && (await ignoreMissing(lockForChanges(ctx, session, plan, run), isLoginOrAclRefusal))
-    const above = Math.max(first?.hold.token ?? 0, isRecovery ? getTokenAboveLostCounter() : 0)
+    const above = Math.max(first?.hold.token ?? 0, replacesMasters ? getTokenAboveLostCounter() : 0)
     const claiming = { ...buildDiskLockOptions(plan, run), kind: 'changing', above } as const
     const disks = await acquireDiskLock(ctx, claiming)
     if (session && !first)

@@ -6,6 +6,7 @@ import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import type { LockHolderInfo } from '../../cluster/lock/lock-holder.ts'
 import { findZookeeperLockProblem, type LockProbe } from '../../cluster/lock/rights.ts'
 import { isZookeeperRefusal } from '../../cluster/lock/session.ts'
+import { getRunbookTraits } from '../../plan/runbooks.ts'
 import type { HealthCheck, HealthFinding } from '../health-check.ts'
 
 const wanted = 'a backup under a lock'
@@ -24,7 +25,7 @@ export const backupPossibleHealthCheck: HealthCheck = {
   async ask({ ctx, lockHolder }) {
     // A lock that can't be read shows in the plan too.
     const holder = await lockHolder().catch(() => undefined)
-    if (holder?.state === 'running' && !['backup', 'prune'].includes(holder.runbook)) return describeHeldLock(holder)
+    if (holder?.state === 'running' && !getRunbookTraits(holder).allowsBackup) return describeHeldLock(holder)
     let probed: ReturnType<LockProbe> | undefined
     const probeLock: LockProbe = () => (probed ??= findZookeeperLockProblem(ctx))
     const plan = await planBackup(ctx, probeLock).catch((error: unknown) => {

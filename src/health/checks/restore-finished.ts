@@ -2,6 +2,7 @@
 import { errorMessage } from '../../base/errors.ts'
 import { buildLockHints, buildOtherClusterLockHints, getWorkstationInfo } from '../../cluster/lock/advice.ts'
 import { describeLockHolder, type LockHolderInfo } from '../../cluster/lock/lock-holder.ts'
+import { isRestoreRunbook } from '../../plan/runbooks.ts'
 import { type HealthCheck, suggestionsToRemedyFields } from '../health-check.ts'
 
 const wanted = 'no restore that has begun and not ended'
@@ -22,7 +23,7 @@ export const restoreFinishedHealthCheck: HealthCheck = {
       // Other checks fail if there is no quorum or no login.
       return { well: false, unknown: true, severity: 'note', saw: `can't tell: ${errorMessage(error)}`, wanted }
     }
-    if (!lock?.runbook.startsWith('restore')) return { well: true, saw: 'no restore holds the lock', wanted }
+    if (!lock || !isRestoreRunbook(lock.runbook)) return { well: true, saw: 'no restore holds the lock', wanted }
     const { name, id } = ctx.file.cluster
     const next =
       lock.cluster === id

@@ -1,6 +1,7 @@
 // Reads from the plan and state of a recovery what other commands need to know.
 import type { RunState } from '../../engine/state.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { getRunbookTraits } from '../../plan/runbooks.ts'
 import type { NodeName } from '../../plan/types.ts'
 
 /** Returns the agents that a recovery has steps for. There is no Mesos to discover them from when it is resumed. */
@@ -17,7 +18,7 @@ const isLaneDone = ({ is }: { readonly is: string }): boolean => is === 'finishe
 
 /** Returns undefined unless the run is a recovery that holds services. */
 export function describeHeldServices({ plan, rollings }: RunState): string | undefined {
-  if (plan.runbook !== 'recover') return undefined
+  if (!getRunbookTraits(plan).holdsServices) return undefined
   const lanes = (id: string) => [...(rollings.get(id)?.lanes.values() ?? [])]
   const isDone = (id: string) => lanes(id).length > 0 && lanes(id).every(isLaneDone)
   if (isDone('open') || lanes('stop').every(({ is }) => is === 'waiting')) return undefined

@@ -1,4 +1,6 @@
 // Plans for tests of the engine, in few words.
+
+import { storedRunbookNameSchema } from '../../../src/plan/runbooks.ts'
 import type {
   Gate,
   GateTiming,
@@ -81,7 +83,7 @@ export function stage(id: string, ...parts: readonly ToyPart[]): Stage<Toy, ToyC
 export function plan(...stages: readonly Stage<Toy, ToyCheck>[]): ToyPlan {
   return {
     format: 1,
-    runbook: 'toy',
+    runbook: storedRunbookNameSchema.parse('toy'),
     lock: 'changing',
     onFailure: 'pause',
     cluster: { name: 'fake', id: 'fake-id' },

@@ -3,6 +3,7 @@
 import { basename } from 'node:path/posix'
 import type { RunState } from '../../../engine/state.ts'
 import { type RestoredDataKind, restoredDataKindSchema } from '../../../plan/actions.ts'
+import { getRunbookTraits } from '../../../plan/runbooks.ts'
 import type { DuringBlock } from '../../../plan/types.ts'
 import {
   getDefaultSwappedServiceAndFolders,
@@ -20,19 +21,20 @@ export function describeSwapOutcome(state: RunState): string | undefined {
   if (during?.kind !== 'during' || !swap || !what) return undefined
   if (durings.get(during.id) === 'open') return 'Services that were stopped for the restore may still be stopped.'
   if (!isRestored(state, during, swap.id)) return 'The old data is in use, unchanged.'
-  if (plan.runbook === 'restore-ensemble')
+  const { swap: purpose } = getRunbookTraits(plan)
+  if (purpose === 'restores-members')
     return [
       `The restored data is in use. Each member keeps the old data in ${basename(getSwapDataFolder(what, run))}/old, in its dataDir and dataLogDir.`,
       'To go back and lose everything written since, stop ZooKeeper on all members, replace each version-2 with the folder in old, and start it again.',
     ].join('\n')
   const place = what === 'replicated-log' ? ' (or below mesos_master_work_dir, if config.yaml has one)' : ''
   const kept = `${getSwapDataFolder(what, run)}/old${place}`
-  if (plan.runbook === 'empty-replicated-log') {
+  if (purpose === 'empties-log') {
     return `The old logs are in ${kept}. Never put them back: the master has learned from the others since. Delete them once \`dcosctl check\` is healthy.`
   }
-  if (plan.runbook === 'rebuild-zookeeper' || plan.runbook === 'rebuild-member') {
+  if (purpose === 'rebuilds-master' || purpose === 'rebuilds-member') {
     const [others, folder] =
-      plan.runbook === 'rebuild-member'
+      purpose === 'rebuilds-member'
         ? ['members', `${basename(getSwapDataFolder(what, run))}/old, in dataDir and dataLogDir`]
         : ['masters', kept]
     const node = swap.kind === 'step' && 'masters' in swap.action ? String(swap.action.masters) : ''

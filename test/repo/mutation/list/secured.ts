@@ -35,7 +35,7 @@ export const securedZookeeperMutations: readonly Mutation[] = [
     name: 'secured/backup-sees-zookeeper',
     rule: 'A backup that locks the disks looks for a run in ZooKeeper.',
     file: 'src/cluster/lock/acquire.ts',
-    find: "plan.runbook === 'backup'",
+    find: 'getRunbookTraits(plan).isBackup',
     replace: 'false',
     tests: withLocks,
     testTitle: 'keeps out those who can only read it',

@@ -32,7 +32,7 @@ test('masters take as long as in the last upgrade; agents, which it never reache
 test('runs of another kind, or on another cluster of that name, say nothing', async () => {
   const { plan, runs } = stored()
 
-  for (const other of [{ runbook: 'restart' }, { cluster: { name: 'lab', id: 'other' } }]) {
+  for (const other of [{ runbook: 'restart-nodes' as const }, { cluster: { name: 'lab', id: 'other' } }]) {
     const { estimates } = await addTimeEstimates({ ...plan, ...other }, new Set(), runs)
     expect(estimates?.map(({ run }) => run)).toEqual([undefined, undefined])
   }

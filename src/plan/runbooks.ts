@@ -1,0 +1,188 @@
+// The table of runbooks: their names, and how the runs of each are treated differently.
+import type { z } from 'zod'
+import { singleLineSchema } from './values.ts'
+
+interface FailureTexts {
+  readonly what: string
+  readonly state: string
+  readonly again: string
+}
+
+interface RunbookTraits {
+  /** The messages for a run that failed, or `pauses` if its plans have `onFailure: 'pause'`. */
+  readonly failure: FailureTexts | 'pauses'
+  /** What a run is called in a sentence, if not by the name of its runbook. */
+  readonly noun?: string
+  /** The consequences of abandoning a run, for an operator who can't wait for it. */
+  readonly ifAbandoned?: string
+  /** Suggestions after a run has finished. */
+  readonly followUps?: readonly string[]
+  /** The lock of a plan from before the `lock` field, if its `kind` does not give it. */
+  readonly lockInOlderPlans?: 'none' | 'changing-without-zookeeper'
+  /** What its swap does, unless it restores the data of all masters of DC/OS. */
+  readonly swap?: 'restores-members' | 'empties-log' | 'rebuilds-master' | 'rebuilds-member'
+  /** It only takes a backup, and so is repeated instead of resumed. */
+  readonly isBackup?: true
+  /** `check` still tries to plan a backup while such a run holds the lock. */
+  readonly allowsBackup?: true
+  /** It is what ends an outage, so it does not wait for a ZooKeeper that does not run. */
+  readonly endsOutage?: true
+  /** The masters are new: they may have another cluster id, and have lost the counter of fencing tokens. */
+  readonly replacesMasters?: true
+  /** Services stay stopped while it is paused. */
+  readonly holdsServices?: true
+  /** A node takes longer than for a restart, and earlier backups don't fit it afterwards. */
+  readonly installsDcosVersion?: true
+  readonly isAlwaysNodeByNode?: true
+  readonly hasRollback?: true
+}
+
+const backupFailureTexts: FailureTexts = {
+  what: 'The backup failed',
+  state: 'No service is left stopped. Earlier backups are unchanged.',
+  again: 'dcosctl backup',
+}
+
+const runbooks = {
+  backup: { failure: backupFailureTexts, isBackup: true, allowsBackup: true },
+  prune: {
+    failure: {
+      what: 'Pruning failed',
+      state: 'Some backups may have been deleted already; all others are unchanged. The next prune continues.',
+      again: 'dcosctl backup prune',
+    },
+    allowsBackup: true,
+    lockInOlderPlans: 'none',
+  },
+  'sign-backup': {
+    failure: {
+      what: 'The backup is not signed',
+      state: 'It is as it was.',
+      again: "dcosctl backup sign NAME --reason '…'",
+    },
+    lockInOlderPlans: 'none',
+  },
+  'remove-named-backup': {
+    failure: {
+      what: 'The backup was not completely deleted',
+      state: 'Either nothing was deleted, or what is left is no longer a backup.',
+      again: 'dcosctl backup prune',
+    },
+    lockInOlderPlans: 'none',
+  },
+
+  restore: { failure: 'pauses' },
+  'restore-zookeeper': { failure: 'pauses', lockInOlderPlans: 'changing-without-zookeeper' },
+  'restore-ensemble': { failure: 'pauses', swap: 'restores-members' },
+  'restore-replicated-log': { failure: 'pauses' },
+  'restore-etcd': { failure: 'pauses' },
+  'restore-iam': { failure: 'pauses' },
+  'restore-marathon': { failure: 'pauses' },
+  'restore-metronome': { failure: 'pauses' },
+  'empty-replicated-log': { failure: 'pauses', swap: 'empties-log' },
+  'rebuild-zookeeper': { failure: 'pauses', swap: 'rebuilds-master' },
+  'rebuild-member': { failure: 'pauses', swap: 'rebuilds-member' },
+  recover: {
+    failure: 'pauses',
+    noun: 'recovery',
+    endsOutage: true,
+    replacesMasters: true,
+    holdsServices: true,
+    followUps: ['see whether all apps are healthy:  dcosctl status', 'take a new backup:  dcosctl backup'],
+  },
+
+  'prepare-upgrade': {
+    failure: {
+      what: 'The upgrade is not prepared',
+      state: 'No node was changed, and new nodes get the same bundle as before.',
+      again: 'dcosctl upgrade prepare --to VERSION --installer PATH',
+    },
+  },
+  'rehearse-upgrade': {
+    failure: {
+      what: 'The rehearsal did not come to its end',
+      state: 'Nothing was stopped or installed.',
+      again: 'dcosctl upgrade --rehearse',
+    },
+    noun: 'rehearsal',
+  },
+  upgrade: {
+    failure: 'pauses',
+    installsDcosVersion: true,
+    followUps: ['see which packages to upgrade:  dcosctl frameworks upgrade'],
+    ifAbandoned:
+      'If this is urgent, abandon the upgrade: each node keeps the version that it has now, and `dcosctl upgrade` does the rest later.',
+  },
+  reconfigure: {
+    failure: 'pauses',
+    ifAbandoned:
+      'If this is urgent, abandon it: each node keeps the configuration that it has now, and `dcosctl upgrade` does the rest later.',
+  },
+  'finish-upgrade': {
+    failure: {
+      what: 'The files were not all exchanged',
+      state: 'New nodes may still get the old bundle.',
+      again: 'dcosctl upgrade finish',
+    },
+  },
+  'upgrade-ensemble': { failure: 'pauses', endsOutage: true, hasRollback: true },
+  'roll-back-ensemble': { failure: 'pauses', endsOutage: true },
+  'check-members': {
+    failure: { what: 'The ensemble is not healthy', state: 'Nothing was changed.', again: 'dcosctl status' },
+  },
+
+  'restart-members': { failure: 'pauses', endsOutage: true },
+  // Its plan has no `rolling` if Mesos had lost all agents.
+  'restart-nodes': { failure: 'pauses', isAlwaysNodeByNode: true },
+  'restart-service': {
+    failure: {
+      what: 'The restart did not succeed',
+      state: 'No other service was touched.',
+      again: 'dcosctl status',
+    },
+  },
+  'reinstall-node': { failure: 'pauses' },
+  'drain-agents': { failure: 'pauses' },
+  'activate-agents': { failure: 'pauses' },
+  'forget-agent': {
+    failure: {
+      what: 'The agent was not removed',
+      state: 'Nothing else was changed.',
+      again: 'dcosctl agent forget ID',
+    },
+  },
+  'free-disk': { failure: 'pauses' },
+
+  'apply-apps': { failure: 'pauses' },
+  'roll-back-app': { failure: 'pauses' },
+  'cancel-deployment': {
+    failure: {
+      what: 'Cancelling did not succeed',
+      state: 'What Marathon has begun, it continues.',
+      again: 'dcosctl status',
+    },
+  },
+  'upgrade-package': { failure: 'pauses' },
+  'clean-up-framework': { failure: 'pauses' },
+} satisfies Record<string, RunbookTraits>
+
+export type RunbookName = keyof typeof runbooks
+
+/** A name that was read from a journal or a saved plan. Another release may have written one that is not in the table. */
+export const storedRunbookNameSchema = singleLineSchema.brand('StoredRunbookName')
+export type StoredRunbookName = z.output<typeof storedRunbookNameSchema>
+
+const traitsByName: ReadonlyMap<string, RunbookTraits> = new Map(Object.entries(runbooks))
+
+/** Returns the row for a plan or a lock. An unknown runbook has no traits. */
+export const getRunbookTraits = ({ runbook }: { readonly runbook: string }): Partial<RunbookTraits> =>
+  traitsByName.get(runbook) ?? {}
+
+/** Returns the messages for a run that failed. An unknown runbook gets those of a backup. */
+export function getFailureTexts(plan: { readonly runbook: string }): FailureTexts {
+  const { failure } = getRunbookTraits(plan)
+  return failure === undefined || failure === 'pauses' ? backupFailureTexts : failure
+}
+
+/** Goes by the name instead of the table, so that the lock of a newer release's restore counts too. */
+export const isRestoreRunbook = (runbook: string): boolean => runbook.startsWith('restore')
