@@ -1,4 +1,4 @@
-// Runs a backup for cron or a user: waits for its turn, and sends notifications about the result.
+// Implements `dcosctl backup`, for cron or a user. `backUp` shows what happens in which order.
 
 import { setTimeout as pause } from 'node:timers/promises'
 import type { BackupMethodFlags } from '../../backup/create/backup-method.ts'
@@ -10,9 +10,11 @@ import { planBackup } from '../../backup/create/plan.ts'
 import { ensureSigningKey } from '../../backup/create/signature-notes.ts'
 import { DcosctlError, errorMessage, findErrorSuggestion } from '../../base/errors.ts'
 import type { CommandReport } from '../../cli/base-command.ts'
+import { toUserFacingError } from '../../cli/operator-error.ts'
+import { ZooKeeperError } from '../../clients/zookeeper/session/errors.ts'
 import { assertValidRecipients } from '../../cluster/config/age-recipient.ts'
 import { listConfigLocations, loadClusterFile } from '../../cluster/config/load.ts'
-import { type ClusterFile, mainStoreName } from '../../cluster/config/schema.ts'
+import type { ClusterFile } from '../../cluster/config/schema.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import type { ConfigFlag } from '../../cluster/context/open-store.ts'
 import {
@@ -27,15 +29,14 @@ import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { toPlanJson } from '../../plan/plan-json.ts'
 import { formatPlan } from '../../plan/text.ts'
 import { abandonCrashedBackups } from '../../runs/abandon-crashed-backups.ts'
-import type { RunDisplayFlags } from '../../runs/drive.ts'
+import type { RunDisplayFlags, RunResult } from '../../runs/drive.ts'
 import { buildRunReport, type RunOutcomeJson } from '../../runs/report.ts'
-import { retryIfLockWasLost } from '../../runs/retry-lost-lock.ts'
 import { startRun } from '../../runs/start.ts'
 import { createNoActiveRunAssertion, runWhenNotBusy } from '../../runs/when-not-busy.ts'
 import { backUpToFirstWorkingStore } from './fail-over.ts'
-import { type BackupNotifyOptions, type CompletedBackupOutcome, withBackupNotifications } from './notify-result.ts'
+import { type BackupNotifyOptions, openBackupNotifier } from './notify-result.ts'
 import { getStartDelaySeconds, isQuietRun, parseBusyPolicy, type ScheduledBackupFlags } from './options.ts'
-import { planAndStartBackup } from './plan-and-start.ts'
+import { assessAndCopyBackup, type BackupOutcome } from './shortfall.ts'
 import { assertCanRunUnattended } from './unattended.ts'
 
 interface BackupFlags extends BackupMethodFlags, ScheduledBackupFlags, RunDisplayFlags, ConfigFlag {
@@ -51,7 +52,7 @@ interface BackupJson extends RunOutcomeJson {
 }
 
 /**
- * Implements `dcosctl backup`.
+ * Prints the plan with `--plan`; otherwise takes the backup and reports it.
  * @param saveMeasurements called after an unattended backup
  */
 export async function runBackupCommand(
@@ -69,23 +70,92 @@ export async function runBackupCommand(
     return { text: formatPlan(plan), json: toPlanJson(plan), error: undefined }
   }
   const quiet = isQuietRun(flags)
-  const watching = { file, configPath: path, environment, skipBeside: flags.unattended, warn }
-  const { left: result, error: failure, own } = await backUpAndNotify(watching, { ...flags, quiet })
+  const options = { file, configPath: path, environment, skipBeside: flags.unattended, warn }
+  const { result, backup, error } = await backUp(options, { ...flags, quiet })
   // The backup is stored and the notifications are sent, so a failure here loses only the measurements.
   if (flags.unattended)
     await withClusterFromFile(file, saveMeasurements).catch(error =>
       warn(`The numbers for dcosctl check --since could not be saved: ${errorMessage(error)}.`),
     )
   const { text, json } = buildRunReport(result)
-  const { used = mainStoreName, others = [] } = result.stores ?? {}
-  const copied = others.map(name => `Copied to ${name}.`)
-  const disagreement = own && findZookeeperDisagreementInManifest(own.manifest)
+  const copied = result.stores.others.map(name => `Copied to ${name}.`)
+  const disagreement = backup && findZookeeperDisagreementInManifest(backup.manifest)
   return {
     text: quiet ? '' : [text, ...copied].join('\n'),
-    json: { ...json, store: used, ...(disagreement && { disagreement }) },
-    error: failure,
+    json: { ...json, store: result.stores.used, ...(disagreement && { disagreement }) },
+    error,
   }
 }
+
+/**
+ * Does everything that belongs to one backup, in order. `error` is undefined if a complete new backup is in every store.
+ * @throws the error of a backup that never began
+ */
+async function backUp(
+  options: BackupNotifyOptions,
+  flags: BackupFlags,
+): Promise<BackupOutcome & { readonly error: DcosctlError | undefined }> {
+  const { file, environment, warn } = options
+  const busyPolicy = parseBusyPolicy(flags)
+  await pause(getStartDelaySeconds(flags, file.cluster.id) * 1000)
+  const notifier = await openBackupNotifier(options)
+  try {
+    assertValidRecipients(file)
+    if (flags.unattended) await assertCanRunUnattended(file, environment)
+
+    const result = await withClusterFromFile(file, async ctx => {
+      const hasOneStore = flags.store !== undefined || listCopyStoreNames(ctx).length === 0
+      if (!flags.unattended && hasOneStore) await requireCredentials(getContextForStore(ctx, flags.store))
+      await abandonCrashedBackups(ctx)
+      const attempt = () =>
+        runWhenNotBusy(busyPolicy, createNoActiveRunAssertion(ctx), () => {
+          notifier.sendStart()
+          return backUpToFirstWorkingStore(ctx, flags.store, storeCtx => planAndStartBackup(storeCtx, flags, warn))
+        })
+      const first = await attempt()
+      return hasLostReadLock(first) ? attempt() : first
+    })
+
+    const outcome = await assessAndCopyBackup(file, environment, result, warn)
+    return { ...outcome, error: await notifier.sendResult(outcome) }
+  } catch (error) {
+    throw await notifier.sendFailure(toUserFacingError(error))
+  } finally {
+    notifier.close()
+  }
+}
+
+/**
+ * Plans and runs the backup, and does so once more if ZooKeeper does not give it the planned lock. The rehearsal of the
+ * lock can't foresee every answer: a server may be overloaded a moment later, and it does not add up the creates of a
+ * multi for a quota. The second plan goes by the real answer.
+ * @param start throws only while it takes the lock; a step that fails is a result
+ */
+export async function planAndStartBackup(
+  ctx: ClusterContext,
+  flags: BackupMethodFlags & RunDisplayFlags,
+  warn: (line: string) => void,
+  start: typeof startRun = startRun,
+): Promise<RunResult> {
+  const run = async (plan: DcosPlan) => {
+    await ensureSigningKey(ctx, warn, { isQuiet: flags.unattended ?? false })
+    return start(ctx, plan, flags)
+  }
+  const plan = await planBackup(ctx, flags)
+  try {
+    return await run(plan)
+  } catch (error) {
+    if (plan.lock !== 'reading' || !(error instanceof ZooKeeperError)) throw error
+    return run(await planBackup(ctx, { ...flags, probeLock: async () => error }))
+  }
+}
+
+/**
+ * A read lock ends with its ZooKeeper session, for example during a long election. The backup has changed nothing, so
+ * it can start again, unless another run has begun in the meantime.
+ */
+const hasLostReadLock = ({ outcome, state }: RunResult): boolean =>
+  state.plan.lock.startsWith('reading') && outcome.run === 'failed' && outcome.stop.why === 'claim-lost'
 
 /** Builds the plan, and tests the keys and stores that an unattended backup needs. */
 async function planOnly(file: ClusterFile, flags: BackupFlags, environment: NodeJS.ProcessEnv): Promise<DcosPlan> {
@@ -104,37 +174,6 @@ async function planOnly(file: ClusterFile, flags: BackupFlags, environment: Node
       notes: [...plan.notes, ...listCopyStoreNames(ctx).map(name => `Afterwards it is copied to ${name}.`)],
     }
   })
-}
-
-/**
- * Waits for its turn, takes the backup and sends the notifications.
- * @throws the error of a backup that never began
- */
-async function backUpAndNotify(watching: BackupNotifyOptions, flags: BackupFlags): Promise<CompletedBackupOutcome> {
-  const { file, environment, warn } = watching
-  const busy = parseBusyPolicy(flags)
-  await pause(getStartDelaySeconds(flags, file.cluster.id) * 1000)
-  const watched = await withBackupNotifications(watching, async begin => {
-    assertValidRecipients(file)
-    if (flags.unattended) await assertCanRunUnattended(file, environment)
-    return withClusterFromFile(file, async ctx => {
-      const hasOneStore = flags.store !== undefined || listCopyStoreNames(ctx).length === 0
-      if (!flags.unattended && hasOneStore) await requireCredentials(getContextForStore(ctx, flags.store))
-      await abandonCrashedBackups(ctx)
-      const takeIn = (one: ClusterContext) =>
-        planAndStartBackup(one, flags, async plan => {
-          await ensureSigningKey(one, warn, { isQuiet: flags.unattended })
-          return startRun(one, plan, flags)
-        })
-      const take = () => {
-        begin()
-        return backUpToFirstWorkingStore(ctx, flags.store, takeIn)
-      }
-      return retryIfLockWasLost(() => runWhenNotBusy(busy, createNoActiveRunAssertion(ctx), take))
-    })
-  })
-  if (!watched.left) throw watched.error
-  return watched
 }
 
 /**

@@ -21,11 +21,7 @@ export interface StoreFailoverResult {
 }
 
 export interface BackupRunResult extends RunResult {
-  /**
-   * The stores that were used, that failed, and that need a copy. If missing, the backup went to the main store, and
-   * all others should get a copy.
-   */
-  readonly stores?: StoreFailoverResult
+  readonly stores: StoreFailoverResult
 }
 
 /**

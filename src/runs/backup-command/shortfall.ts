@@ -1,4 +1,4 @@
-// Copies a new backup to the other stores, and reports what it lacks and which stores lack it.
+// Assesses a new backup, copies it to the other stores, and reports what it lacks and which stores lack it.
 
 import {
   type BackupCopyResult,
@@ -9,16 +9,72 @@ import {
 } from '../../backup/copy/copy.ts'
 import { findAndDescribeLostBackups, type StoreProblem } from '../../backup/copy/lost-backups.ts'
 import { recordPendingCopyToMainStore } from '../../backup/copy/written-backups.ts'
+import { describeBackupWarnings } from '../../backup/read/restorable-text.ts'
 import { DcosctlError } from '../../base/errors.ts'
 import { type ClusterFile, mainStoreName } from '../../cluster/config/schema.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getContextForStore } from '../../cluster/context/stores.ts'
+import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { withClusterFromFile } from '../../cluster/open.ts'
 import type { BackupAssessment, ManifestWithIntegrityInfo } from '../../store/assessment.ts'
+import type { AssessedBackup } from '../../store/catalog.ts'
 import { describeBackupGaps } from '../../store/gaps.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import { lacksZookeeperMajority } from '../../store/restorable.ts'
-import type { StoreFailoverResult } from './fail-over.ts'
+import { findShrinkageSinceEarlierBackups, formatShrinkWarning } from '../../store/shrink-warning.ts'
+import type { BackupShrinkage } from '../../store/shrunk.ts'
+import { getRunError } from '../outcome.ts'
+import type { BackupRunResult, StoreFailoverResult } from './fail-over.ts'
+
+export interface BackupOutcome {
+  readonly result: BackupRunResult
+  /** Set if the run did not finish. */
+  readonly runError?: DcosctlError
+  /** The new backup, if it could be read. */
+  readonly backup?: AssessedBackup | undefined
+  readonly warnings: readonly string[]
+  /** Set if the backup lacks a part, or a store lacks the backup. */
+  readonly shortfall?: DcosctlError | undefined
+}
+
+/** If the run has finished, prints the warnings about its backup and copies it to the other stores. */
+export async function assessAndCopyBackup(
+  file: ClusterFile,
+  environment: NodeJS.ProcessEnv,
+  result: BackupRunResult,
+  warn: (line: string) => void,
+): Promise<BackupOutcome> {
+  const runError = getRunError(result)
+  if (runError) return { result, runError, warnings: [] }
+  const { backup, losses = [] } = await assessNewBackup(file, environment, result)
+  const warnings = backup
+    ? [...describeBackupWarnings(backup.manifest), ...losses.map(loss => formatShrinkWarning(backup.backup, loss))]
+    : []
+  for (const warning of warnings) warn(warning)
+  const shortfall = await copyBackupAndReportGaps(file, environment, backup, result.stores)
+  return { result, backup, warnings, shortfall }
+}
+
+/**
+ * Reads the new backup from the store, and finds what has shrunk since earlier ones. Returns an empty result if the
+ * store does not answer, since the run has already reported that the backup exists.
+ */
+async function assessNewBackup(
+  file: ClusterFile,
+  environment: NodeJS.ProcessEnv,
+  { run, stores }: BackupRunResult,
+): Promise<{ readonly backup?: AssessedBackup; readonly losses?: readonly BackupShrinkage[] }> {
+  const assess = async (ctx: ClusterContext) => {
+    const catalog = await getBackupCatalog(getContextForStore(ctx, stores.used))
+    const backup = await catalog.get(run)
+    if (backup?.is !== 'whole') return {}
+    return {
+      backup,
+      losses: await findShrinkageSinceEarlierBackups(catalog, backup, file.checks.limits).catch(() => []),
+    }
+  }
+  return withClusterFromFile(file, assess, environment).catch(() => ({}))
+}
 
 /**
  * Copies a new backup to the other stores. Returns an error, or undefined if the backup is complete and in every store.

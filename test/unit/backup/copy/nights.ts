@@ -12,12 +12,12 @@ import type { ClusterContext } from '../../../../src/cluster/context/cluster-con
 import { createClusterContext } from '../../../../src/cluster/context/open.ts'
 import { createInitialRunState } from '../../../../src/engine/state.ts'
 import { backUpToFirstWorkingStore } from '../../../../src/runs/backup-command/fail-over.ts'
-import { withBackupNotifications } from '../../../../src/runs/backup-command/notify-result.ts'
 import type { RunResult } from '../../../../src/runs/drive.ts'
 import type { Store } from '../../../../src/store/store.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { hasKeyAlready } from '../../../utils/signing.ts'
 import { factsOf } from '../../runbooks/facts.ts'
+import { withBackupNotifications } from '../../runs/backup-command/around-run.ts'
 import { backupAt, takeBackupAt } from '../../store/history.ts'
 
 const cluster = { name: 'lab', id: '0b767f2a-77c7-4076-9e05-c6ad8e28c8a0' }

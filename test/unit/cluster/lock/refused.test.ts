@@ -34,7 +34,7 @@ import { runHealthChecks, selectHealthChecks } from '../../../../src/health/chec
 import { applicationsStoppedCheck } from '../../../../src/operations/restore/applications/applications-stopped.ts'
 import { restoredDataServedCheck } from '../../../../src/operations/restore/swap/restored-data-serves.ts'
 import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
-import { planAndStartBackup } from '../../../../src/runs/backup-command/plan-and-start.ts'
+import { planAndStartBackup } from '../../../../src/runs/backup-command/back-up.ts'
 import { startRun } from '../../../../src/runs/start.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
@@ -284,10 +284,9 @@ describe('whatever a server answers to a write', unless(securedUnavailable), () 
   }
   /** Returns the lock that a backup has got. */
   const lockBackup = (ctx: ClusterContext) =>
-    planAndStartBackup(ctx, {}, async plan => {
-      await startRun(ctx, { ...plan, stages: [] }, { quiet: true })
-      return plan.lock
-    })
+    planAndStartBackup(ctx, {}, vi.fn(), (_, plan) => startRun(ctx, { ...plan, stages: [] }, { quiet: true })).then(
+      ({ state }) => state.plan.lock,
+    )
 
   test.each(codes)('%i: a backup locks the disks, whether or not the rehearsal has shown it', async code => {
     refuse(code, 'create')
@@ -326,7 +325,7 @@ describe('under a hard quota on /dcosctl', unless(securedUnavailable), () => {
     })
     const locks: string[] = []
 
-    await planAndStartBackup(ctx, {}, plan => {
+    await planAndStartBackup(ctx, {}, vi.fn(), (_, plan) => {
       locks.push(plan.lock)
       return startRun(ctx, { ...plan, stages: [] }, { quiet: true })
     })

@@ -1,30 +1,48 @@
-// What `dcosctl backup --json` says of the backup that it took.
+// What `dcosctl backup --json` says of the backup that it took, and when it tries again.
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { buildOnlineBackupPlan as planBackup } from '../../../../runbooks/backup.ts'
-import { createInitialRunState } from '../../../../src/engine/state.ts'
+import { buildUpgradePlan } from '../../../../runbooks/upgrade.ts'
+import { refusedError } from '../../../../src/base/errors.ts'
+import type { RunStopReason } from '../../../../src/engine/events.ts'
+import { createInitialRunState, replayRunEvents } from '../../../../src/engine/state.ts'
+import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
 import { runBackupCommand } from '../../../../src/runs/backup-command/back-up.ts'
-import { retryIfLockWasLost } from '../../../../src/runs/retry-lost-lock.ts'
+import type { BackupRunResult } from '../../../../src/runs/backup-command/fail-over.ts'
+import { getLastBackupRecordPath, readLastBackupRecord } from '../../../../src/runs/backup-command/record.ts'
+import { runWhenNotBusy } from '../../../../src/runs/when-not-busy.ts'
 import { createBackupWriter } from '../../../../src/store/backup-writer.ts'
 import { bytesToStream } from '../../../../src/store/bytes.ts'
 import { ownKey } from '../../../utils/signing.ts'
 import { nameOn, site } from '../../backup/copy/nights.ts'
-import { factsOf } from '../../runbooks/facts.ts'
+import { factsOf, optionsFor } from '../../runbooks/facts.ts'
 import { contentOf } from '../../store/content-of.ts'
 import { circumstances } from '../../store/sample-backup.ts'
 
 // Stands in for the run.
-vi.mock(import('../../../../src/runs/retry-lost-lock.ts'))
+vi.mock(import('../../../../src/runs/when-not-busy.ts'))
+
+const run = nameOn(20)
+const stores = { used: 'main', failed: [], others: [] }
+
+function setUp() {
+  const { ctx, main } = site({ hasCopy: false })
+  vi.stubEnv('XDG_STATE_HOME', join(main, '../desk'))
+  onTestFinished(() => {
+    vi.unstubAllEnvs()
+    vi.mocked(runWhenNotBusy).mockReset()
+  })
+  return { ctx, main, flags: { config: join(main, '../dcosctl.yaml'), unattended: false, plan: false } }
+}
 
 test.each([
   [{}, undefined],
   [{ oddMembers: ['m2'] }, { hasMajority: true, oddMembers: ['m2'] }],
   [{ noMajority: true as const }, { hasMajority: false, oddMembers: [] }],
 ])('a copy of ZooKeeper with %j', async (marks, disagreement) => {
-  const { ctx, main } = site({ hasCopy: false })
-  vi.stubEnv('XDG_STATE_HOME', join(main, '../desk'))
-  onTestFinished(() => void vi.unstubAllEnvs())
-  const [store, { cluster }, run] = [await ctx.store(), ctx.file, nameOn(20)]
+  const { ctx, main, flags } = setUp()
+  const store = await ctx.store()
+  const { cluster } = ctx.file
   const writer = createBackupWriter({
     store,
     cluster,
@@ -43,10 +61,60 @@ test.each([
     plan,
     by: { user: 'ana', host: 'desk', pid: 1, token: 1 },
   })
-  vi.mocked(retryIfLockWasLost).mockResolvedValue({ run, state, outcome: { run: 'finished' } })
-  const flags = { config: join(main, '../dcosctl.yaml'), unattended: false, plan: false }
+  vi.mocked(runWhenNotBusy).mockResolvedValue({ run, state, outcome: { run: 'finished' }, stores })
 
   const { json } = await runBackupCommand(flags, vi.fn(), vi.fn())
 
   expect(json).toEqual({ run, status: 'finished', store: 'main', disagreement })
+})
+
+const facts = factsOf({ masters: 3, agents: 1 })
+const patience = { within: 30, every: 1, steady: 0 }
+const ofBackup = planBackup(facts, { store: '/backups', encryption: 'none', way: 'files' }, patience)
+
+function left(plan: DcosPlan, why?: RunStopReason['why']): BackupRunResult {
+  const state = replayRunEvents([
+    { event: 'run-started', run, plan, by: { user: 'ann', host: 'desk', pid: 7, token: 1 } },
+  ])
+  if (!state) throw new Error('a run that was started has a state')
+  const outcome = why
+    ? ({ run: 'failed', stop: { part: 'backup/take', why, reason: 'no quorum' } } as const)
+    : undefined
+  return { run, outcome: outcome ?? { run: 'finished' }, state, stores }
+}
+
+test.each<[string, readonly [BackupRunResult, ...BackupRunResult[]], number, BackupRunResult['outcome']['run']]>([
+  ['that lost its lock is taken again', [left(ofBackup, 'claim-lost'), left(ofBackup)], 2, 'finished'],
+  ['that loses its lock again has failed', [left(ofBackup, 'claim-lost')], 2, 'failed'],
+  ['that failed for another reason is not taken again', [left(ofBackup, 'step')], 1, 'failed'],
+  ['that finished is enough', [left(ofBackup)], 1, 'finished'],
+  [
+    'for which something was stopped waits for a look',
+    [left(buildUpgradePlan(facts, optionsFor(facts)), 'claim-lost')],
+    1,
+    'failed',
+  ],
+])('a backup %s', async (_what, ends, attempts, outcome) => {
+  let tries = 0
+  vi.mocked(runWhenNotBusy).mockImplementation(async () => ends[Math.min(tries++, ends.length - 1)] ?? ends[0])
+
+  const { json } = await runBackupCommand(setUp().flags, vi.fn(), vi.fn())
+
+  expect(tries).toBe(attempts)
+  expect(json).toMatchObject({ status: outcome })
+})
+
+test('a backup that never began is recorded as failed, and no longer listens for crashes', async () => {
+  const { ctx, flags } = setUp()
+  const { name, id } = ctx.file.cluster
+  const listeners = process.listenerCount('uncaughtException')
+  vi.mocked(runWhenNotBusy).mockRejectedValue(refusedError('m1 is down.'))
+
+  const backup = runBackupCommand(flags, vi.fn(), vi.fn())
+
+  await expect(backup).rejects.toMatchObject({ code: 'REFUSED', state: expect.stringContaining('Cluster file: ') })
+  expect(await readLastBackupRecord(getLastBackupRecordPath(process.env, name), id)).toMatchObject({
+    ended: { code: 'REFUSED' },
+  })
+  expect(process.listenerCount('uncaughtException')).toBe(listeners)
 })

@@ -13,7 +13,7 @@ import { DcosctlError } from '../../../../src/base/errors.ts'
 import { parseClusterFile } from '../../../../src/cluster/config/load.ts'
 import type { ClusterFile } from '../../../../src/cluster/config/schema.ts'
 import { createInitialRunState } from '../../../../src/engine/state.ts'
-import { withBackupNotifications } from '../../../../src/runs/backup-command/notify-result.ts'
+import { openBackupNotifier } from '../../../../src/runs/backup-command/notify-result.ts'
 import { getProcessFingerprint } from '../../../../src/runs/backup-command/previous-backup.ts'
 import {
   getLastBackupRecordPath,
@@ -28,8 +28,10 @@ import { hasKeyAlready, ownKey } from '../../../utils/signing.ts'
 import { factsOf } from '../../runbooks/facts.ts'
 import { contentOf } from '../../store/content-of.ts'
 import { circumstances } from '../../store/sample-backup.ts'
+import { withBackupNotifications } from './around-run.ts'
 
 const cluster = { name: 'lab', id: '0b767f2a-77c7-4076-9e05-c6ad8e28c8a0' }
+const stores = { used: 'main', failed: [], others: [] }
 const good = {
   backup: '2026-11-26T020000Z-7f3a',
   started: '2026-11-26T02:00:01.000Z',
@@ -163,7 +165,7 @@ test('a backup that lacks something is kept, and the webhook hears what it lacks
   const tonight = await night(url => ({ webhook: { url } }))
   const { run, state } = await takenIn(tonight, [{ what: 'Metronome jobs', why: 'no Metronome leads' }])
 
-  await withBackupNotifications(tonight.watching, async () => ({ run, outcome: { run: 'finished' }, state }))
+  await withBackupNotifications(tonight.watching, async () => ({ run, outcome: { run: 'finished' }, state, stores }))
 
   expect(tonight.heard).toEqual([expect.stringMatching(/"failure".* is incomplete on .* lacks Metronome jobs/)])
   expect(await readLastBackupRecord(tonight.record, cluster.id)).toMatchObject({
@@ -182,6 +184,7 @@ test('a backup whose manifest was written before somebody left is told as there'
     run,
     outcome: { run: 'failed', stop },
     state,
+    stores,
   }))
 
   expect(error?.message).toBe(`Backup ${run} is complete, but then: you stopped it.`)
@@ -246,7 +249,7 @@ test('a crash of dcosctl itself is told, too, and exits 1', async () => {
   const root = resolve(import.meta.dirname, '../../../..')
   const script = `
 import { parseClusterFile } from '${root}/src/cluster/config/load.ts'
-import { withBackupNotifications } from '${root}/src/runs/backup-command/notify-result.ts'
+import { withBackupNotifications } from '${root}/test/unit/runs/backup-command/around-run.ts'
 const { file } = parseClusterFile(${JSON.stringify(text)})
 await withBackupNotifications({ file, configPath: '/c', environment: process.env, skipBeside: false, warn: line => process.stderr.write(line + '\\n') },
   () => new Promise(() => { setTimeout(() => { throw new TypeError('a fault of ours') }, 1); setTimeout(() => {}, 60000) }))`
@@ -302,8 +305,9 @@ test('one that has hung for a day is told as a failure, each night, and none is 
   await writeLastBackupRecord(record, hung)
 
   for (const _ of ['the first night', 'the second']) {
-    const { error } = await withBackupNotifications({ ...watching, skipBeside: true }, () =>
-      Promise.reject(new Error('it began')),
+    const error = await openBackupNotifier({ ...watching, skipBeside: true }).then(
+      () => undefined,
+      (thrown: Error) => thrown,
     )
 
     expect(error).toMatchObject({ code: 'REFUSED', exitCode: 10 })
