@@ -28,9 +28,8 @@ export default class RunAbandon extends BaseCommand {
   async run() {
     const { args, flags } = await this.parse(RunAbandon)
     const { withCluster } = await import('../../src/cluster/open.ts')
-    const { abandonRun } = await import('../../src/runs/resume.ts')
+    const { abandonRun, pickRunToContinue } = await import('../../src/runs/resume.ts')
     const { releaseLockOfLostRun } = await import('../../src/cluster/lock/acquire.ts')
-    const { pickRunToContinue } = await import('../../src/runs/pick-run.ts')
     const { requireLostRunName } = await import('../../src/runs/find-run.ts')
     const { findStepsOfLostRun } = await import('../../src/runs/aftermath.ts')
     const { formatLostRunLockReleased, buildRunReport } = await import('../../src/runs/report.ts')

@@ -33,10 +33,9 @@ export default class RunResume extends DiagnosingCommand {
     const { args, flags } = await this.parse(RunResume)
     const { withCluster } = await import('../../src/cluster/open.ts')
     const { loadRun } = await import('../../src/runs/find-run.ts')
-    const { resumeRun } = await import('../../src/runs/resume.ts')
+    const { pickRunToContinue, resumeRun } = await import('../../src/runs/resume.ts')
     const { offerRepairAndResume } = await import('../../src/runs/repair-if-agreed.ts')
     const { reportRun } = await import('../../src/runs/plan-and-run.ts')
-    const { pickRunToContinue } = await import('../../src/runs/pick-run.ts')
     const { createGateOverrideByCurrentUser } = await import('../../src/runs/record-decision.ts')
     return withCluster(flags, async ctx => {
       const known = await loadRun(ctx.file.cluster.name, await pickRunToContinue(ctx, args.run))

@@ -92,7 +92,7 @@ ${runExitCodesHelp}`
     const { getRolloutStrategy } = await import('../../src/runs/rollout-strategy.ts')
     const { assertClusterHasFeature } = await import('../../src/cli/cluster-kinds.ts')
     const { replanAndCompare, readSavedPlanForCommand } = await import('../../src/runs/saved-plan.ts')
-    const { showOrRunPlan } = await import('../../src/runs/plan-and-run.ts')
+    const { runUpgradeRehearsal, showOrRunPlan } = await import('../../src/runs/plan-and-run.ts')
     const { ensureSigningKey } = await import('../../src/backup/create/signature-notes.ts')
     const { findUpgradeBlockers, describeUpgradeReadiness } = await import('../../src/runs/before-upgrade.ts')
     const { whoami } = await import('../../src/cli/whoami.ts')
@@ -112,7 +112,6 @@ ${runExitCodesHelp}`
       const strategy = getRolloutStrategy(ctx)
       if (flags.rehearse) {
         const plan = await strategy.planRehearsal(ctx, options)
-        const { runUpgradeRehearsal } = await import('../../src/runs/run-rehearsal.ts')
         if (flags.plan) return showOrRunPlan(this, ctx, plan, flags)
         const report = await runUpgradeRehearsal(ctx, plan, flags)
         if (report.error) this.printResult(report.text)

@@ -8,8 +8,7 @@ import { addConfigFlagToHints, setConfigFlagForHints } from '../base/text/config
 import { writeStderr, writeStdout } from '../base/text/terminal.ts'
 import type { ClusterFeature } from '../plan/facts/cluster-kind.ts'
 import { requiredClusterFeatureKey } from './cluster-kinds.ts'
-import { supportsColours } from './colours.ts'
-import { type ErrorDisplayOptions, formatErrorText, getExitCode, toErrorJson } from './failure.ts'
+import { type ErrorDisplayOptions, formatErrorText, getExitCode, supportsColours, toErrorJson } from './failure.ts'
 
 /** A command's result as text and as JSON, with the error if it failed. */
 export interface CommandReport<Json> {

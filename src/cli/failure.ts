@@ -66,3 +66,6 @@ export function formatErrorText(error: Error, { colours, width }: ErrorDisplayOp
   if (code === 'BUG' && process.env.DCOSCTL_DEBUG && error.stack) lines.push(error.stack)
   return `${lines.join('\n')}\n`
 }
+
+export const supportsColours = (stream: { readonly isTTY?: boolean }, environment: NodeJS.ProcessEnv): boolean =>
+  stream.isTTY === true && !environment.NO_COLOR && environment.TERM !== 'dumb'

@@ -5,10 +5,9 @@ import { NoZookeeperServerError } from '../clients/zookeeper/session/errors.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { ClusterLockedError, LockNotHeldError } from '../cluster/lock/zookeeper/errors.ts'
 import { getRunsFolder, listRuns } from '../engine/runs.ts'
-import { markJournalAbandoned } from './close-journal.ts'
 import type { LoadedRun } from './find-run.ts'
 import { cleanUpOrStop } from './interruption.ts'
-import { abandonRun } from './resume.ts'
+import { abandonRun, markJournalAbandoned } from './resume.ts'
 
 export const processDiedReason = 'its process died, and backups are not resumed'
 

@@ -5,10 +5,15 @@ import { withRecordingOfBackupRemoval } from '../backup/copy/remove.ts'
 import { takeBackupHandler } from '../backup/create/take-backup.ts'
 import { startServiceAfterCopyHandler, stopCopyAndRestartServiceHandler } from '../backup/objects/stop-copy-restart.ts'
 import { abortStaleUploadsHandler } from '../backup/prune/discard-uploads.ts'
-import { removeExpiredBackupHandler, removeNamedBackupHandler } from '../backup/prune/remove-backup.ts'
-import { removeIncompleteBackupHandler } from '../backup/prune/remove-incomplete-backup.ts'
+import {
+  removeExpiredBackupHandler,
+  removeIncompleteBackupHandler,
+  removeNamedBackupHandler,
+} from '../backup/prune/remove-backup.ts'
 import { signBackupHandler } from '../backup/sign/sign-backup.ts'
+import type { ActionHandler } from '../cluster/context/action-handler.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
+import { recordNodeFacts } from '../cluster/discovery/node-records.ts'
 import type { ActionHandlerMap } from '../engine/ports.ts'
 import { cancelDeploymentHandler } from '../operations/apps/cancel-deployment.ts'
 import { putGroupHandler, removeGroupHandler } from '../operations/apps/deploy/change-group.ts'
@@ -66,8 +71,20 @@ import {
 } from '../operations/upgrade/bundle/steps.ts'
 import { rehearseNodeHandler } from '../operations/upgrade/rehearsal/rehearse-node.ts'
 import { upgradeNodeHandler } from '../operations/upgrade/upgrade-node.ts'
-import type { Action } from '../plan/actions.ts'
-import { withNodeFactsRecorded } from './record-before-step.ts'
+import type { Action, ActionOf } from '../plan/actions.ts'
+import type { NodeName } from '../plan/types.ts'
+
+/** Records the facts of nodes before a step takes their services down, so that a pause can say what has changed. */
+export const withNodeFactsRecorded = <D extends Action['do']>(
+  handler: ActionHandler<D>,
+  listNodes: (action: ActionOf<D>) => readonly NodeName[],
+): ActionHandler<D> => ({
+  ...handler,
+  async perform(action, ctx, stepContext) {
+    if (ctx.stateFolder !== undefined) await Promise.all(listNodes(action).map(node => recordNodeFacts(ctx, node)))
+    return handler.perform(action, ctx, stepContext)
+  },
+})
 
 export const actionHandlers: ActionHandlerMap<Action, ClusterContext> = {
   'take-backup': withRecordingOfWrittenBackup(takeBackupHandler),

@@ -4,9 +4,13 @@ import { basename, dirname } from 'node:path'
 import { runAndLogOperation } from '../base/debug-log.ts'
 import { DcosctlError, errorMessage } from '../base/errors.ts'
 import { startDebugLogFile } from '../base/files/debug-log-file.ts'
+import { canRedrawTerminal } from '../base/text/terminal.ts'
 import { hideWaitIndicator } from '../base/text/waiting.ts'
 import { dcosctlVersion } from '../base/version.ts'
+import { createJsonRenderer } from '../cli/progress/json-renderer.ts'
+import { createPlainRenderer } from '../cli/progress/plain-renderer.ts'
 import type { RunRenderer } from '../cli/progress/renderer.ts'
+import { createWriterIgnoringStreamErrors } from '../cli/progress/stream-failure.ts'
 import type { ProgressOutputFormat } from '../cli/run-flags.ts'
 import { whoami } from '../cli/whoami.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
@@ -24,7 +28,6 @@ import { gateChecks } from './checks.ts'
 import { chooseNextNode } from './choose-node.ts'
 import type { InterruptListener } from './interruption.ts'
 import { mesosAgentMembershipProvider } from './membership.ts'
-import { createRenderer } from './renderers.ts'
 
 export interface RunDisplayFlags {
   readonly progress?: ProgressOutputFormat | undefined
@@ -125,3 +128,20 @@ export const hasRunStarted = async ({ path }: JournalFile): Promise<boolean> =>
     records => records.length > 0,
     () => true,
   )
+
+const silent: RunRenderer = { emit: () => undefined, replay: () => undefined, close: async () => undefined }
+
+async function createRenderer(asked: ProgressOutputFormat | undefined, quiet: boolean): Promise<RunRenderer> {
+  if (quiet) return silent
+  const write = createWriterIgnoringStreamErrors(process.stderr)
+  switch (asked ?? (canRedrawTerminal(process.stderr) ? 'tty' : 'plain')) {
+    case 'jsonl':
+      return createJsonRenderer(write)
+    case 'plain':
+      return createPlainRenderer(write)
+    case 'tty': {
+      const { createScreenRenderer } = await import('../cli/progress/screen-renderer.ts')
+      return createScreenRenderer(process.stderr)
+    }
+  }
+}

@@ -1,11 +1,13 @@
 // Runs a command that makes a plan: shows it, or asks you and carries it out.
 
-import type { BaseCommand } from '../cli/base-command.ts'
+import type { BaseCommand, CommandReport } from '../cli/base-command.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import type { ConfigFlag } from '../cluster/context/open-store.ts'
 import { refuseIfSettingsChanged } from '../cluster/discovery/changed-settings.ts'
 import { noDeploymentsCheck } from '../cluster/gates/no-deployments.ts'
 import { withCluster } from '../cluster/open.ts'
+import { haltsWholeRun } from '../engine/keep-going.ts'
+import { type RehearsalResult, reportRehearsal } from '../operations/upgrade/rehearsal/report.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { type PlanJson, toPlanJson } from '../plan/plan-json.ts'
 import { formatPlan } from '../plan/text.ts'
@@ -85,4 +87,15 @@ async function warnOfDeployments(
   )
   if (verdict?.well === false)
     emit(`Warning: this can't start beside Marathon's deployments: ${verdict.saw}.\nFirst ${verdict.remedy}`)
+}
+
+/** Runs the rehearsal of an upgrade. Asks for no confirmation because, like a backup, it stops nothing. */
+export async function runUpgradeRehearsal(
+  ctx: ClusterContext,
+  plan: DcosPlan,
+  flags: RunDisplayFlags,
+): Promise<CommandReport<RehearsalResult | RunOutcomeJson>> {
+  const result = await startRun(ctx, plan, flags)
+  const wasCutShort = 'stop' in result.outcome && haltsWholeRun(result.outcome.stop)
+  return wasCutShort ? buildRunReport(result) : reportRehearsal(result.state)
 }

@@ -3,11 +3,13 @@
 import { emptyMachineAcceptFlagValue } from '../../runbooks/reinstall.ts'
 import { errorMessage, refusedError } from '../base/errors.ts'
 import { shellQuoteIfNeeded } from '../base/text/shell-quote.ts'
-import { formatUserAtHost } from '../cli/whoami.ts'
+import { formatUserAtHost, whoami } from '../cli/whoami.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { refuseIfSettingsChanged } from '../cluster/discovery/changed-settings.ts'
 import { readDiskLocks } from '../cluster/lock/disks/disk-access.ts'
 import { listConfirmedDiskLocks } from '../cluster/lock/disks/majority.ts'
+import { findLockHolder } from '../cluster/lock/lock-holder.ts'
+import { isProcessAlive } from '../cluster/lock/process-alive.ts'
 import { makeLockVisibleOnDisks } from '../cluster/lock/visible-on-disks.ts'
 import { LockNotHeldError } from '../cluster/lock/zookeeper/errors.ts'
 import {
@@ -20,6 +22,7 @@ import { cleanUpAndAbandonRun, executeResumedRun } from '../engine/engine.ts'
 import type { RunEvent, RunOutcome } from '../engine/events.ts'
 import { type JournalFile, openJournal, readJournal, salvageJournal } from '../engine/journal-file.ts'
 import type { EnginePorts } from '../engine/ports.ts'
+import { findLatestUnfinishedRun, getRunsFolder, readRun } from '../engine/runs.ts'
 import { type RunState, replayRunEvents } from '../engine/state.ts'
 import { systemClock } from '../engine/system-clock.ts'
 import { allowAcceptedMachines } from '../operations/recover/acceptances.ts'
@@ -30,7 +33,6 @@ import { getRunbookTraits } from '../plan/runbooks.ts'
 import { isAccepted, type RequiredLockKind } from '../plan/types.ts'
 import { runNameSchema } from '../plan/values.ts'
 import { addSettingsDriftAndRunningSteps, type RunResultWithDetails } from './aftermath.ts'
-import { markJournalAbandoned } from './close-journal.ts'
 import { executeRunAndReleaseLock, type RunDisplayFlags } from './drive.ts'
 import { type LoadedRun, loadRunAllowingDamage } from './find-run.ts'
 import { listenForInterrupts } from './interruption.ts'
@@ -246,4 +248,31 @@ function addPlanNodesToContext(ctx: ClusterContext, plan: DcosPlan): void {
   const agents = [...listAgentsInPlan(plan), ...listAgentsInRecovery(plan)]
   ctx.addAgents(agents.map(({ node, address }) => ({ name: node, address })))
   for (const { node, address } of agents) ctx.plannedNames?.set(address, node)
+}
+
+/**
+ * Ends the journal of a run whose lock was released elsewhere, so that nobody is told to resume it. Returns false, and
+ * writes nothing, if a process of this host may still be writing to the journal.
+ */
+export async function markJournalAbandoned(
+  folder: string,
+  { drivers, status }: RunState,
+  reason: string,
+): Promise<boolean> {
+  const last = drivers.at(-1)
+  if (status.is === 'running' && last?.host === whoami().host && isProcessAlive(last.pid)) return false
+  const journal = await openJournal(folder, systemClock)
+  await journal.append([{ event: 'run-abandoned', by: formatUserAtHost(), reason }]).finally(() => journal.close())
+  return true
+}
+
+/**
+ * Returns the named run, or one that ended here but still holds the lock because its process died. Undefined means the
+ * latest unfinished run.
+ */
+export async function pickRunToContinue(ctx: ClusterContext, named: string | undefined): Promise<string | undefined> {
+  const runs = getRunsFolder(process.env, ctx.file.cluster.name)
+  if (named !== undefined || (await findLatestUnfinishedRun(runs))) return named
+  const lock = await findLockHolder(ctx).catch(() => undefined)
+  return lock && 'state' in (await readRun(runs, lock.run)) ? lock.run : undefined
 }

@@ -1,6 +1,6 @@
 // Writes a schedule as a crontab or as systemd units. Pure.
 
-import type { CronExpression } from '../formats/cron-expression.ts'
+import type { CronExpression, CronField } from '../formats/cron-expression.ts'
 import { hungBackupThresholdHours } from '../runs/backup-command/previous-backup.ts'
 import {
   buildScheduledArgv,
@@ -12,7 +12,6 @@ import {
   UnwritableScheduleValueError,
 } from './command-line.ts'
 import { addChecksumAndMetadataHeader, type ScheduleMetadata } from './managed-file.ts'
-import { cronToOnCalendar } from './on-calendar.ts'
 
 export interface Schedule {
   readonly facts: ScheduleMetadata
@@ -115,3 +114,20 @@ export function parseScheduleEnvironment(text: string): Readonly<Record<string, 
     : [...text.matchAll(/^(\w+=)(.*)$/gm)].map(([, name, value = '']) => name + unquoted(value))
   return Object.fromEntries(settings.map(setting => setting.split(/=(.*)/s, 2)))
 }
+
+const weekdayNames = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat']
+
+/**
+ * Translates a cron expression to systemd `OnCalendar` lines. systemd fires when any line matches, and only once if
+ * several do. So cron's rule that either the day of the month or the day of the week may match translates exactly.
+ */
+export function cronToOnCalendar({ minutes, hours, days, months, weekdays }: CronExpression): readonly string[] {
+  const time = `${formatField(hours)}:${formatField(minutes)}:00`
+  const line = (weekday: string, day: string) => `${weekday}*-${formatField(months)}-${day} ${time}`
+  const byWeekday = line(`${weekdays.values.map(value => weekdayNames[value]).join(',')} `, '*')
+  if (weekdays.every) return [line('', formatField(days))]
+  return days.every ? [byWeekday] : [line('', formatField(days)), byWeekday]
+}
+
+const formatField = ({ every, values }: CronField): string =>
+  every ? '*' : values.map(value => String(value).padStart(2, '0')).join(',')

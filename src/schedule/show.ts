@@ -1,7 +1,7 @@
 // Reports a cluster's schedule: whether it works, the next run, and the last.
 
 import { existsSync } from 'node:fs'
-import { stat } from 'node:fs/promises'
+import { readdir, readFile, stat } from 'node:fs/promises'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { DcosctlError, errorMessage } from '../base/errors.ts'
@@ -14,10 +14,9 @@ import {
   findNewestGoodBackupInAllStores,
   type NewestBackupLookup,
 } from '../runs/backup-command/newest-good.ts'
+import { computeStaggerSeconds } from '../runs/backup-command/options.ts'
 import { getPreviousBackupState, type PreviousBackupState } from '../runs/backup-command/previous-backup.ts'
 import { getLastBackupRecordPath, type LastBackupRecord, readLastBackupRecord } from '../runs/backup-command/record.ts'
-import { computeStaggerSeconds } from '../runs/backup-command/stagger.ts'
-import { isCronDaemonRunning } from './cron-daemon.ts'
 import { getScheduleUnitName } from './files.ts'
 import { findInstalledSchedules, getScheduleMetadata, type InstalledSchedule } from './installed.ts'
 import type { ScheduleMetadata } from './managed-file.ts'
@@ -244,4 +243,14 @@ export function scheduleProblemsError({ problems, next, cluster }: ScheduleRepor
     state: 'Nothing was changed.',
     next,
   })
+}
+
+/** The process names of the cron daemon: cron on Debian, crond on Red Hat. */
+const cronProcessNames = ['cron', 'crond']
+
+async function isCronDaemonRunning(): Promise<boolean> {
+  const pids = (await readdir('/proc')).filter(name => /^\d+$/.test(name))
+  // Processes may end while we look.
+  const seen = await Promise.all(pids.map(pid => readFile(`/proc/${pid}/comm`, 'utf8').catch(() => '')))
+  return seen.some(name => cronProcessNames.includes(name.trim()))
 }

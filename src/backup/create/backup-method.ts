@@ -1,5 +1,6 @@
 // Chooses the backup method: while everything runs, with one service stopped, or without a quorum.
 
+import type { BackupLockFallback } from '../../../runbooks/backup.ts'
 import { type BackupPlanOptions, buildOnlineBackupPlan } from '../../../runbooks/backup.ts'
 import { buildStopAndCopyBackupPlan } from '../../../runbooks/backup-stopped.ts'
 import { buildNoQuorumBackupPlan } from '../../../runbooks/backup-without-quorum.ts'
@@ -7,6 +8,7 @@ import { type DcosctlError, errorMessage, findErrorSuggestion, refusedError } fr
 import { pollUntil } from '../../base/poll.ts'
 import { assertClusterHasFeature } from '../../cli/cluster-kinds.ts'
 import type { ProgressOutputFormat } from '../../cli/run-flags.ts'
+import { ZookeeperRefusedError } from '../../clients/zookeeper/session/errors.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { getMasterOrMemberNoun } from '../../cluster/context/kind.ts'
@@ -21,13 +23,14 @@ import {
 } from '../../cluster/discovery/zookeeper-on-disk.ts'
 import { loginToAnyMaster } from '../../cluster/discovery/zookeeper-session.ts'
 import { readDiskLocks } from '../../cluster/lock/disks/disk-access.ts'
-import { findWhyDisksCannotBeLocked, type LockProbe } from '../../cluster/lock/rights.ts'
+import { findWhyDisksCannotBeLocked, findZookeeperLockProblem, type LockProbe } from '../../cluster/lock/rights.ts'
+import { isZookeeperRefusal } from '../../cluster/lock/session.ts'
+import { omitFalse } from '../../plan/builders.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { hasDivergedMembers } from '../../plan/facts/member-comparison.ts'
 import { hasReadableMemberDisk } from '../../plan/facts/member-on-disk.ts'
 import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
 import type { AcceptedRisk } from '../../plan/types.ts'
-import { chooseBackupLockFallback } from './backup-lock.ts'
 import { getBackupStrategyForClusterKind } from './backup-strategy.ts'
 
 export interface BackupMethodFlags {
@@ -190,5 +193,32 @@ async function acceptMissingLock(
     `No ZooKeeper server that answers has a quorum, and ${asked.length} of ${masters} ${getMasterOrMemberNoun(ctx)}s can be reached. That is too few for a lock, so others could change the cluster during the backup.`,
     `make sure that you can reach another ${getMasterOrMemberNoun(ctx)} by SSH`,
     `or take the backup without a lock:  dcosctl backup --accept ${what} --reason '…'`,
+  )
+}
+
+/**
+ * Chooses the lock of a backup that stops nothing: in ZooKeeper, else on the disks, else none. Returns undefined for
+ * the usual lock in ZooKeeper. Call this while there is a quorum.
+ * @throws DcosctlError REFUSED if too few disks can be reached, or `api` gets no session
+ */
+async function chooseBackupLockFallback(
+  ctx: ClusterContext,
+  way: 'files' | 'api',
+  probeLock: LockProbe = findZookeeperLockProblem,
+): Promise<BackupLockFallback | undefined> {
+  const refusal = await probeLock(ctx)
+  // The run waits longer for a session, so an outage is no reason for another lock.
+  if (!isZookeeperRefusal(refusal)) return undefined
+  if (way === 'api' && refusal instanceof ZookeeperRefusedError)
+    throw refusedError(`ZooKeeper can't be read through its port: ${refusal.message}.`, refusal.remedy)
+  const noDisks = findWhyDisksCannotBeLocked(ctx)
+  if (noDisks !== undefined) return { on: 'nothing', why: `${refusal.message}, and ${noDisks}` }
+  const { masters, asked } = await readDiskLocks(ctx)
+  if (asked.length >= getQuorumSize(masters)) return { on: 'disks', why: refusal.message }
+  const noun = getMasterOrMemberNoun(ctx)
+  throw refusedError(
+    `The lock in ZooKeeper is refused (${refusal.message}), and ${asked.length} of ${masters} ${noun}s are too few for the lock on their disks.`,
+    `make sure that you can reach another ${noun} by SSH`,
+    ...omitFalse(findErrorSuggestion(refusal) ?? false),
   )
 }

@@ -8,7 +8,7 @@ import { withScratchFolder } from '../../base/files/scratch-folder.ts'
 import { createProgressLine } from '../../base/text/progress-line.ts'
 import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
 import { writeStderr } from '../../base/text/terminal.ts'
-import { wrapReportLine } from '../../base/text/wrap.ts'
+import { formatBulletPoints, wrapReportLine } from '../../base/text/wrap.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { addStoreFlagToHints, getContextForStore } from '../../cluster/context/stores.ts'
 import { findPathWithoutChroot } from '../../formats/zookeeper/chroot.ts'
@@ -19,7 +19,7 @@ import { writeLines } from '../inspect/write-lines.ts'
 import { findStoreThatHasBackup } from '../read/locate-backup.ts'
 import { type DiffSource, type LoadedDiffSide, loadDiffSide } from './diff-side.ts'
 import { formatDiffReport } from './diff-text.ts'
-import { suggestStepsAfterDiff } from './next-steps.ts'
+import { describeLastBackupsBeforeChange } from './earlier-states.ts'
 import { openBackupDiffSource, openLiveDiffSource } from './open-diff-source.ts'
 import { diffResources, findResourceKindsOnOneSideOnly, type ResourceChange } from './resources.ts'
 import { ZnodeDiffSummary } from './znode-summary.ts'
@@ -190,4 +190,32 @@ function znodeJson({ path, change, ephemeral, before, after }: ZnodeDifference) 
     return { bytes, version, mzxid: formatHex(mzxid), mtime }
   }
   return { kind: 'znode', path, change, ephemeral, before: short(before), after: short(after) }
+}
+
+/** Matches the root znodes of services that delete their own znodes all the time. */
+const serviceRootPattern = /^\/(marathon|metronome|mesos|dcosctl|zookeeper)$/
+
+/**
+ * Returns suggestions for restoring what is missing, or '' if there are none. `deleted` holds the top-level paths under
+ * which znodes were deleted.
+ */
+async function suggestStepsAfterDiff(
+  ctx: ClusterContext,
+  backup: string,
+  { deleted, changes }: { readonly deleted: ReadonlySet<string>; readonly changes: readonly ResourceChange[] },
+  { path, identity }: { readonly path?: string | undefined; readonly identity?: string | undefined },
+): Promise<string> {
+  if (path !== undefined)
+    return deleted.size > 0 ? '' : describeLastBackupsBeforeChange(ctx, backup, { path }, identity)
+  const lacksApps = changes.some(({ name, change }) => name.startsWith('/') && change === 'removed')
+  const lost = [
+    ...[...deleted].filter(top => !serviceRootPattern.test(top)).map(top => `path:${top}`),
+    ...(lacksApps ? ['marathon'] : []),
+  ]
+  if (lost.length === 0) return describeLastBackupsBeforeChange(ctx, backup, { group: '/' }, identity)
+  const next = lost.map(
+    only =>
+      `unless it was meant to go, restore what is missing:  dcosctl restore ${backup} --only ${shellQuoteIfNeeded(only)}`,
+  )
+  return ['Try this:', ...formatBulletPoints(next)].join('\n')
 }

@@ -1,6 +1,7 @@
 // Implements `backup extract`: objects are verified in a hidden folder, and get their names only when all have passed.
 import { mkdtemp, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { basename, dirname } from 'node:path/posix'
 import { pipeline } from 'node:stream/promises'
 import { createGunzip } from 'node:zlib'
 import { DcosctlError, errorMessage, hasErrorCode, OperationError, usageError } from '../../base/errors.ts'
@@ -14,7 +15,6 @@ import { loadAgeDecrypter } from '../../cluster/config/identity-file.ts'
 import { type BackupObject, getPlainObjectName, type Manifest } from '../../store/manifest.ts'
 import { type DecryptStream, readBackupObject, WrongIdentityError } from '../../store/open-object.ts'
 import { type Store, StoreError } from '../../store/store.ts'
-import { getUnpackedName, isArchive, selectObjects } from './select-objects.ts'
 import { assertNameIsFree, moveIntoPlace, openTargetFolder } from './target-folder.ts'
 import { privateFileMode, type UnpackedTar, unpackTar } from './unpack-tar.ts'
 
@@ -141,4 +141,41 @@ function explainFailure(error: unknown, backup: string, { object }: Extraction):
     ],
     cause: error,
   })
+}
+
+const archiveSuffix = /\.tar(\.gz)?$/
+
+const isArchive = (object: BackupObject): boolean => archiveSuffix.test(getPlainObjectName(object))
+
+/** Returns the name without any suffix, such as `nodes/m1`. A node's name may contain dots. */
+const getShortName = (object: BackupObject): string =>
+  getPlainObjectName(object).replace(/\.(tar\.gz|tar|jsonl?|sql|yaml)$/, '')
+
+/** Returns the folder that an archive is unpacked into. The installer of DC/OS wants `genconf` in its own folder. */
+function getUnpackedName(object: BackupObject): string {
+  const name = getPlainObjectName(object).replace(archiveSuffix, '')
+  return name === 'bootstrap/genconf' || name === 'etcd/etcd' ? basename(name) : name
+}
+
+function listNamesOf(object: BackupObject): readonly string[] {
+  const [plain, short] = [getPlainObjectName(object), getShortName(object)]
+  return [object.name, plain, short, basename(plain), basename(short), dirname(plain), object.content.kind]
+}
+
+/**
+ * Returns the objects that have one of these names, kinds or folders, or all if no name is given.
+ * @throws DcosctlError USAGE for a name that matches none
+ */
+export function selectObjects({ backup, objects }: Manifest, names: readonly string[]): readonly BackupObject[] {
+  const matches = (object: BackupObject, name: string) => listNamesOf(object).includes(name.replace(/\/$/, ''))
+  const unknown = names.filter(name => !objects.some(object => matches(object, name)))
+  if (unknown.length > 0)
+    throw usageError(
+      [
+        `${backup} contains no ${unknown.join(' and no ')}.`,
+        ...wrapReportLine(`It contains ${objects.map(getShortName).join(', ')}.`),
+      ],
+      `see what it lacks, and why:  dcosctl backup show ${backup}`,
+    )
+  return objects.filter(object => names.length === 0 || names.some(name => matches(object, name)))
 }

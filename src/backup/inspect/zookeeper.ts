@@ -2,11 +2,13 @@
 
 import { existsSync } from 'node:fs'
 import type { Writable } from 'node:stream'
+import { setFlagsFromString } from 'node:v8'
 import { DcosctlError, errorMessage, usageError } from '../../base/errors.ts'
 import { readLoggedChanges } from '../../formats/zookeeper/changes.ts'
 import { type DamageNote, formatHex } from '../../formats/zookeeper/damage.ts'
 import type { DataTree } from '../../formats/zookeeper/data-tree.ts'
 import type { InspectedZookeeperState, ZookeeperInspection } from '../../formats/zookeeper/inspect.ts'
+import { rebuildAndVerifyZookeeperTree } from '../../formats/zookeeper/inspect.ts'
 import { formatZnodeLineBatches } from '../../formats/zookeeper/print-large.ts'
 import {
   formatJsonHeaderLine,
@@ -15,9 +17,7 @@ import {
 } from '../../formats/zookeeper/print-tree.ts'
 import { getClientVisibleOwner } from '../../formats/zookeeper/tree.ts'
 import { isBackupId } from '../../store/manifest.ts'
-import { disableV8Pretenuring } from './no-pretenuring.ts'
-import { BrokenArchiveError, openFolderOrArchiveForInspect } from './open.ts'
-import { rebuildZookeeperStateFromFiles } from './read-state.ts'
+import { BrokenArchiveError, openFolderOrArchiveForInspect, readArchiveManifestInfo } from './open.ts'
 import { computeZnodeStats } from './sizes.ts'
 import type { ConfigAndIdentityFlags, StoredZookeeperFiles } from './stored.ts'
 import { subtreeMatcher } from './subtree.ts'
@@ -26,7 +26,6 @@ import { writeLines } from './write-lines.ts'
 import { formatZnodeDetails } from './znode-text.ts'
 import { inexactZookeeperStateError, missingTransactionsError, noSuchZnodeError } from './zookeeper-errors.ts'
 import { formatInspectionHeader, formatZnodeStats, formatZookeeperSummary } from './zookeeper-text.ts'
-import { parseZxidFlag } from './zxid-flag.ts'
 
 export interface InspectZookeeperFlags extends ConfigAndIdentityFlags {
   readonly files: string
@@ -188,4 +187,48 @@ async function writeChanges(
     })
   }
   return missingTransactionsError(files, gaps)
+}
+
+/**
+ * Disables pretenuring, with which V8 would put short-lived znodes into the old space: 50 MB for a million znodes. The
+ * flag is set at run time, because on Node's command line it disables Node's compiled code (40 ms per start).
+ */
+const disableV8Pretenuring = (): void => setFlagsFromString('--no-allocation-site-pretenuring')
+
+/**
+ * Parses a zxid. The 0x prefix is required to avoid confusion: file names use hex without it, and mntr uses decimal.
+ * @throws DcosctlError USAGE
+ */
+function parseZxidFlag(flag: string, text: string | undefined): bigint | undefined {
+  if (text === undefined) return undefined
+  if (/^0x[0-9a-f]{1,16}$/i.test(text)) return BigInt(text)
+  throw usageError(`--${flag} ${text} is not a zxid. Write it in hexadecimal, such as 0x20000028f.`)
+}
+
+interface ReadZookeeperStateOptions {
+  readonly upTo: bigint | undefined
+  /** The value of `--fuzz-end`, which overrides the one in a manifest. */
+  readonly fuzzEnd: bigint | undefined
+  readonly stored: StoredZookeeperFiles | undefined
+}
+
+/** Rebuilds ZooKeeper's state from its files. @throws DcosctlError USAGE if `path` can't be inspected; disk errors */
+export async function rebuildZookeeperStateFromFiles(
+  path: string,
+  { upTo, fuzzEnd: answer, stored }: ReadZookeeperStateOptions,
+): Promise<ZookeeperInspection> {
+  if (stored) {
+    const found = await rebuildAndVerifyZookeeperTree(await stored.open(), { upTo, fuzzEnd: answer ?? stored.fuzzEnd })
+    if (!stored.apiCopy || found.claim === 'none') return found
+    return { ...found, base: 'a copy through the API', claim: stored.apiCopy.isExact ? found.claim : 'unproven' }
+  }
+  try {
+    const files = await openFolderOrArchiveForInspect(path)
+    const recorded = await readArchiveManifestInfo(path)
+    const inspection = await rebuildAndVerifyZookeeperTree(files, { upTo, fuzzEnd: answer ?? recorded.fuzzEnd })
+    return { ...inspection, notes: [...recorded.notes, ...inspection.notes] }
+  } catch (error) {
+    if (!(error instanceof BrokenArchiveError)) throw error
+    return { claim: 'none', reason: errorMessage(error), notes: [] }
+  }
 }

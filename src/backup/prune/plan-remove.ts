@@ -1,18 +1,24 @@
 // Plans `backup remove`.
 import { buildRemoveBackupPlan } from '../../../runbooks/sign-or-remove-backups.ts'
 import { DcosctlError } from '../../base/errors.ts'
+import { formatFullList } from '../../base/text/format-list.ts'
 import { wrapReportLine } from '../../base/text/wrap.ts'
 import { whoami } from '../../cli/whoami.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { addStoreFlagToHints, getStoreName } from '../../cluster/context/stores.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { mayBeRestorable } from '../../store/assessment.ts'
 import { hashStoredManifestFile } from '../../store/backup-folder.ts'
+import type { AssessedBackup } from '../../store/catalog.ts'
 import { readManifest } from '../../store/read-manifest.ts'
+import { allRestoreKinds } from '../../store/restorable.ts'
 import { backupShrinkCheckIdAndDefault } from '../../store/shrunk.ts'
 import { resolveBackupName } from '../read/find-backup.ts'
 import { formatBackupDetails } from '../read/report.ts'
-import { describeRemovalImpact } from './describe-removal.ts'
+import { restoreTargetLabels } from '../read/restorable-text.ts'
+import { findProtectedRestorePoints } from './restore-points.ts'
+import { findUpgradeRestorePoints } from './upgrades.ts'
 
 /**
  * Plans the removal of one backup. `preview` describes it, and `warning` is empty if other backups can replace it.
@@ -71,4 +77,36 @@ async function digestOf(ctx: ClusterContext, backup: string): Promise<string> {
     state: 'Nothing was changed.',
     next: ['see all:  dcosctl backup list'],
   })
+}
+
+/**
+ * Returns warnings about removing the backup, or none if other backups can replace it.
+ * @param assessed all backups in the store, oldest first
+ */
+function describeRemovalImpact(
+  removed: AssessedBackup,
+  assessed: readonly AssessedBackup[],
+  shrinkLimit: number | undefined,
+  now: Date,
+): readonly string[] {
+  const { backup, problem } = removed
+  const good = assessed.filter(one => !one.problem)
+  const others = good.filter(one => one !== removed)
+  if (!problem && others.length === 0) return [`${backup} is the ONLY good backup in this store.`]
+  const newest = good.at(-1) === removed ? [`${backup} is the NEWEST good backup in this store.`] : []
+  const last = `${newest.length > 0 ? 'It' : backup} is the LAST WAY BACK in this store:`
+  const lost = allRestoreKinds.filter(
+    what => mayBeRestorable(removed, what) && !others.some(one => mayBeRestorable(one, what)),
+  )
+  if (lost.length > 0)
+    return [
+      ...newest,
+      `${last} no other good backup restores ${formatFullList(lost.map(what => restoreTargetLabels[what]))}.`,
+    ]
+  // Find a protected restore point that depends on this backup. The newest backup is the best candidate for nearly
+  // every one, so it counts only if it is the sole candidate.
+  const way = [...findUpgradeRestorePoints(assessed, now), ...findProtectedRestorePoints(good, shrinkLimit)].find(
+    ({ candidates }) => candidates[0] === removed && (newest.length === 0 || candidates.length === 1),
+  )
+  return way ? [...newest, `${last} prune keeps it (${way.because}).`] : newest
 }

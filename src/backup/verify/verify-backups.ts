@@ -14,6 +14,7 @@ import { refuseWhileRunIsActive } from '../../cluster/lock/session.ts'
 import { ClusterBusyError } from '../../cluster/lock/zookeeper/errors.ts'
 import { assessBackup } from '../../store/assessment.ts'
 import { getBackupFolder } from '../../store/backup-folder.ts'
+import type { BackupListing } from '../../store/catalog.ts'
 import { isBackupId } from '../../store/manifest.ts'
 import { WrongIdentityError } from '../../store/open-object.ts'
 import { isObjectArchivedError } from '../../store/store.ts'
@@ -23,7 +24,6 @@ import { noBackupError, resolveBackupName } from '../read/find-backup.ts'
 import { describeRestorability } from '../read/restorable-text.ts'
 import { readBackupDcosVersions } from '../read/version-of-backup.ts'
 import { fetchMasterDcosVersions } from '../read/versions-of-masters.ts'
-import { orderBackupsToVerify } from './verify-all.ts'
 import { type VerifyBackupRequest, verifyAndRecordBackup } from './verify-one.ts'
 import {
   type AssessedVerificationResult,
@@ -220,4 +220,18 @@ async function refuseDuringRun(ctx: ClusterContext): Promise<void> {
       cause: error,
     })
   }
+}
+
+/**
+ * Returns backup names in the order to verify them: damaged backups first, then those whose last verification at this
+ * level is oldest.
+ */
+function orderBackupsToVerify(
+  { assessed, damaged, archived }: BackupListing,
+  level: VerificationLevel,
+): readonly string[] {
+  const byTime = assessed
+    .map(({ backup, verification }) => ({ backup, at: verification?.reached[level] ?? '' }))
+    .sort((a, b) => Number(a.at > b.at) - Number(a.at < b.at))
+  return [...damaged, ...byTime, ...archived].map(({ backup }) => backup)
 }

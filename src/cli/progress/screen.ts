@@ -2,8 +2,11 @@
 // The engine runs the parts, not listr2: gates can repeat, and lanes start in any order. So the
 // tasks never run; each frame sets their titles, states and subtasks from the rows.
 
+import { styleText } from 'node:util'
 import {
   DefaultRenderer,
+  ListrDefaultRendererLogLevels as Icon,
+  type ListrDefaultRendererOptions,
   type ListrDefaultRendererTask,
   ListrEventManager,
   ListrLogger,
@@ -14,7 +17,6 @@ import { bufferDebugLines } from '../../base/debug-log.ts'
 import { toPrintableLine } from '../../base/text/one-line.ts'
 import { wrapText } from '../../base/text/wrap.ts'
 import type { ProgressScreenContent } from './rows.ts'
-import { createIconColours, screenIcons } from './screen-style.ts'
 import { updateListrTasksFromRows } from './screen-tasks.ts'
 
 const frameIntervalMs = 200
@@ -127,3 +129,30 @@ export class ProgressScreen extends DefaultRenderer {
     return [...head.flatMap(line), super.create(options), ...foot.flatMap(whole)].join('\n')
   }
 }
+
+const screenIcons: NonNullable<ListrDefaultRendererOptions['icon']> = {
+  [Icon.WAITING]: '·',
+  [Icon.FAILED_WITH_FAILED_SUBTASKS]: '✖',
+  [Icon.COMPLETED_WITH_FAILED_SUBTASKS]: '✔',
+  [Icon.CANCELLED]: '‖',
+}
+
+type Colour = Parameters<typeof styleText>[0]
+
+/** Our own icon colours, because listr2 checks whether stdout is a terminal, but this screen is on stderr. */
+const colours: { readonly [I in Icon]?: Colour } = {
+  [Icon.PENDING]: 'yellow',
+  [Icon.COMPLETED]: 'green',
+  [Icon.FAILED]: 'red',
+  [Icon.FAILED_WITH_FAILED_SUBTASKS]: 'red',
+  [Icon.CANCELLED]: 'yellow',
+  [Icon.WAITING]: 'dim',
+}
+
+const createIconColours = (wanted: boolean): NonNullable<ListrDefaultRendererOptions['color']> =>
+  Object.fromEntries(
+    Object.values(Icon).map(icon => {
+      const colour = wanted ? colours[icon] : undefined
+      return [icon, (text = '') => (colour ? styleText(colour, text, { validateStream: false }) : text)]
+    }),
+  )

@@ -2,10 +2,6 @@
 
 import { setTimeout as pause } from 'node:timers/promises'
 import type { BackupMethodFlags } from '../../backup/create/backup-method.ts'
-import {
-  findZookeeperDisagreementInManifest,
-  type ZookeeperDataDisagreement,
-} from '../../backup/create/disagreement.ts'
 import { planBackup } from '../../backup/create/plan.ts'
 import { ensureSigningKey } from '../../backup/create/signature-notes.ts'
 import { DcosctlError, errorMessage, findErrorSuggestion } from '../../base/errors.ts'
@@ -33,6 +29,8 @@ import type { RunDisplayFlags, RunResult } from '../../runs/drive.ts'
 import { buildRunReport, type RunOutcomeJson } from '../../runs/report.ts'
 import { startRun } from '../../runs/start.ts'
 import { createNoActiveRunAssertion, runWhenNotBusy } from '../../runs/when-not-busy.ts'
+import { hasObjectKind, type Manifest } from '../../store/manifest.ts'
+import { lacksZookeeperMajority } from '../../store/restorable.ts'
 import { backUpToFirstWorkingStore } from './fail-over.ts'
 import { type BackupNotifyOptions, openBackupNotifier } from './notify-result.ts'
 import { getStartDelaySeconds, isQuietRun, parseBusyPolicy, type ScheduledBackupFlags } from './options.ts'
@@ -185,4 +183,21 @@ async function requireCredentials(ctx: ClusterContext): Promise<void> {
     const next = [findErrorSuggestion(cause) ?? []].flat()
     throw new DcosctlError('FAILED', { what: `${errorMessage(cause)}.`, state: 'No backup was taken.', next, cause })
   })
+}
+
+interface ZookeeperDataDisagreement {
+  /** Whether the backup has the data of a majority. */
+  readonly hasMajority: boolean
+  /** The members whose data differs from the majority's. */
+  readonly oddMembers: readonly string[]
+}
+
+function findZookeeperDisagreementInManifest(manifest: Manifest): ZookeeperDataDisagreement | undefined {
+  const oddMembers = manifest.objects.flatMap(object =>
+    hasObjectKind(object, 'zookeeper-files') || hasObjectKind(object, 'zookeeper-znodes')
+      ? (object.content.oddMembers ?? [])
+      : [],
+  )
+  const hasMajority = !lacksZookeeperMajority(manifest)
+  return hasMajority && oddMembers.length === 0 ? undefined : { hasMajority, oddMembers }
 }

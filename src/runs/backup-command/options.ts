@@ -1,10 +1,10 @@
 // Parses the flags of automatic backups.
 
+import { createHash } from 'node:crypto'
 import { hostname } from 'node:os'
 import { parseDurationFlag } from '../../cluster/config/duration-flag.ts'
 import type { RunDisplayFlags } from '../../runs/drive.ts'
 import type { BusyPolicy } from '../../runs/when-not-busy.ts'
-import { computeStaggerSeconds } from './stagger.ts'
 
 export interface ScheduledBackupFlags {
   readonly 'skip-if-busy'?: boolean | undefined
@@ -36,3 +36,9 @@ export function getStartDelaySeconds(flags: ScheduledBackupFlags, clusterId: str
 /** Returns true if only failures are printed: with `--quiet`, or by default without a terminal, as in cron. */
 export const isQuietRun = ({ quiet, progress }: RunDisplayFlags): boolean =>
   quiet || (progress === undefined && process.stderr.isTTY !== true)
+
+/** Returns a delay that differs by host and cluster. It is the same every night, so that backups stay a day apart. */
+export function computeStaggerSeconds(clusterId: string, host: string, maxDelaySeconds: number): number {
+  const digest = createHash('sha256').update(`${clusterId}\0${host}`).digest()
+  return Math.floor((digest.readUInt32BE(0) / 2 ** 32) * maxDelaySeconds)
+}

@@ -3,7 +3,7 @@
 import { execFileSync } from 'node:child_process'
 import { describe, expect, test } from 'vitest'
 import { getNextCronRuns, parseCron } from '../../../src/formats/cron-expression.ts'
-import { cronToOnCalendar } from '../../../src/schedule/on-calendar.ts'
+import { cronToOnCalendar } from '../../../src/schedule/files.ts'
 import fc from '../../utils/fast-check.ts'
 import { notInstalled, unless } from '../../utils/needs.ts'
 

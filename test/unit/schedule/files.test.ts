@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process'
 import { describe, expect, test } from 'vitest'
 import { parseCron } from '../../../src/formats/cron-expression.ts'
-import { computeStaggerSeconds } from '../../../src/runs/backup-command/stagger.ts'
+import { computeStaggerSeconds } from '../../../src/runs/backup-command/options.ts'
 import { escapeCronCommand, quoteShellCommand } from '../../../src/schedule/command-line.ts'
 import {
   getCronFilePath,

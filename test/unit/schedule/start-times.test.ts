@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process'
 import { afterEach, expect, test, vi } from 'vitest'
 import { parseCron } from '../../../src/formats/cron-expression.ts'
-import { cronToOnCalendar } from '../../../src/schedule/on-calendar.ts'
+import { cronToOnCalendar } from '../../../src/schedule/files.ts'
 import { getNextStarts, getPreviousStarts, warnOfLeftOutStart } from '../../../src/schedule/start-times.ts'
 import { notInstalled, unless } from '../../utils/needs.ts'
 

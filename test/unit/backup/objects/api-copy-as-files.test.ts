@@ -1,6 +1,6 @@
 // A copy through the API, read as a snapshot.
 import { expect, test } from 'vitest'
-import { rebuildZookeeperStateFromFiles } from '../../../../src/backup/inspect/read-state.ts'
+import { rebuildZookeeperStateFromFiles } from '../../../../src/backup/inspect/zookeeper.ts'
 import { inexactZookeeperStateError } from '../../../../src/backup/inspect/zookeeper-errors.ts'
 import { convertApiCopyToFiles } from '../../../../src/backup/objects/api-copy-as-files.ts'
 import { replayZookeeperApiCopy } from '../../../../src/backup/verify/open-zookeeper.ts'

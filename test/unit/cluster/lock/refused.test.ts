@@ -136,7 +136,7 @@ async function takeBackup(ctx: ClusterContext, plan: DcosPlan) {
 describe('while a standalone server is down', unless(securedUnavailable), () => {
   const open = useServer([])
 
-  const runbooks = ['restart-members', 'upgrade-ensemble', 'roll-back-ensemble']
+  const runbooks = ['restart-members', 'upgrade-ensemble', 'roll-back-ensemble'] as const
 
   test.each(runbooks)(
     '%s ends and the next run begins without it, and that one removes the lock that was left',

@@ -4,8 +4,7 @@ import { once } from 'node:events'
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import { expect, onTestFinished, test } from 'vitest'
 import { Secret } from '../../../../src/base/secret.ts'
-import { classifyAnswer } from '../../../../src/runs/notify/answer.ts'
-import { sendHttpNotification } from '../../../../src/runs/notify/http-notification.ts'
+import { classifyAnswer, sendHttpNotification } from '../../../../src/runs/notify/http-notification.ts'
 import { sendTestNotifications } from '../../../../src/runs/notify/notify.ts'
 
 const quick = { timeoutMs: 10_000, pauses: [1, 1] }

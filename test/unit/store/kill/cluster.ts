@@ -7,8 +7,10 @@ import {
   abortStaleUploadsHandler,
   findUploadsOutsideIncompleteBackups,
 } from '../../../../src/backup/prune/discard-uploads.ts'
-import { removeExpiredBackupHandler } from '../../../../src/backup/prune/remove-backup.ts'
-import { removeIncompleteBackupHandler } from '../../../../src/backup/prune/remove-incomplete-backup.ts'
+import {
+  removeExpiredBackupHandler,
+  removeIncompleteBackupHandler,
+} from '../../../../src/backup/prune/remove-backup.ts'
 import type { StepContext } from '../../../../src/engine/ports.ts'
 import type { Store } from '../../../../src/store/store.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
