@@ -4,6 +4,7 @@ import type { Action } from './actions.ts'
 import type { Check } from './checks.ts'
 import type { DcosPlan } from './dcos-plan.ts'
 import type { Gate, PartId, PlanPart, RollingPart } from './types.ts'
+import { listTopLevelParts } from './types.ts'
 
 /**
  * Describes the differences. There are none if the new plan keeps the saved one's promises: the same actions, values
@@ -14,13 +15,11 @@ export const listPlanDifferences = (saved: DcosPlan, now: DcosPlan): readonly st
   ...differences('the plan: cluster', { id: saved.cluster.id }, { id: now.cluster.id }),
   ...differences('the plan: on failure', saved.onFailure, now.onFailure),
   ...listDifferences('the plan: accepted', saved.accepted, now.accepted),
-  ...sequenceDifferences('the plan', partsOf(saved), partsOf(now)),
+  ...sequenceDifferences('the plan', listTopLevelParts(saved), listTopLevelParts(now)),
 ]
 
 type DcosPart = PlanPart<Action, Check>
 type DcosRolling = RollingPart<Action, Check>
-
-const partsOf = ({ stages }: DcosPlan): readonly DcosPart[] => stages.flatMap(({ parts }) => parts)
 
 /** A plan's steps and `rolling` parts in order, and the gates between them. */
 interface Sequence {
@@ -184,7 +183,7 @@ const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
 /** Caps deletions at the saved plan's limit, because nobody has reviewed znodes created since then. */
 export function limitZnodeDeletionsToSavedPlan(saved: DcosPlan, now: DcosPlan): DcosPlan {
   const limits = new Map<string, string>()
-  for (const part of saved.stages.flatMap(({ parts }) => parts)) {
+  for (const part of listTopLevelParts(saved)) {
     const limit = limitOf(part)
     if (limit !== undefined) limits.set(part.id, limit)
   }

@@ -1,8 +1,9 @@
 // Estimates how long a node-by-node plan will take, and explains the estimate.
 import type { Plan, RollingPart, RollingTimeEstimate } from './types.ts'
+import { listTopLevelParts } from './types.ts'
 
-export const listRollingParts = ({ stages }: Pick<Plan, 'stages'>): readonly RollingPart[] =>
-  stages.flatMap(({ parts }) => parts).filter(part => part.kind === 'rolling')
+export const listRollingParts = (plan: Pick<Plan, 'stages'>): readonly RollingPart[] =>
+  listTopLevelParts(plan).filter(part => part.kind === 'rolling')
 
 /**
  * Estimates the duration of a node-by-node part. Assumes that the canaries run one at a time, then the soak, then the

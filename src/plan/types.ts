@@ -219,6 +219,14 @@ export interface Plan<A extends ActionData = ActionData, C extends CheckData = C
   readonly madeFrom?: PlanCommandLineOptions
 }
 
+/** Returns the parts of all stages, without those inside a `rolling` or a `during`. */
+export const listTopLevelParts = <A extends ActionData, C extends CheckData>({
+  stages,
+}: Pick<Plan<A, C>, 'stages'>): readonly PlanPart<A, C>[] => stages.flatMap(({ parts }) => parts)
+
+export const listTopLevelSteps = <A extends ActionData>(plan: Plan<A>): readonly Step<A>[] =>
+  listTopLevelParts(plan).filter(part => part.kind === 'step')
+
 export const checkVerdictSchema = z.object({
   well: z.boolean(),
   saw: z.string(),

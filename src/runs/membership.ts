@@ -25,6 +25,7 @@ import type { Check, ClusterBaseline } from '../plan/checks.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { listRollingParts } from '../plan/estimate.ts'
 import { getRunbookTraits } from '../plan/runbooks.ts'
+import { listTopLevelParts } from '../plan/types.ts'
 
 export const mesosAgentMembershipProvider: NodeMembershipProvider<Action, Check, ClusterContext> = {
   async findMissing(plan, ctx) {
@@ -89,20 +90,18 @@ function plannedAgents(plan: DcosPlan): ClusterBaseline['agents'] | undefined {
   return isNodeByNode && listBaselines(plan).length > 0 ? listAgentsInPlan(plan) : undefined
 }
 
-const listBaselines = ({ stages }: DcosPlan): readonly ClusterBaseline[] =>
-  stages
-    .flatMap(({ parts }) => parts)
-    .flatMap(part => (part.kind === 'gate' && part.check.ask === 'as-before' ? [part.check.baseline] : []))
+const listBaselines = (plan: DcosPlan): readonly ClusterBaseline[] =>
+  listTopLevelParts(plan).flatMap(part =>
+    part.kind === 'gate' && part.check.ask === 'as-before' ? [part.check.baseline] : [],
+  )
 
 /** Returns the agents that the plan works on, and those that its gates only wait for. */
 export const listAgentsInPlan = (plan: DcosPlan): ClusterBaseline['agents'] =>
   listBaselines(plan).flatMap(({ agents, otherAgents = [] }) => [...agents, ...otherAgents])
 
 /** Returns the script of a plan that upgrades or reconfigures nodes. */
-export function findUpgradeScriptInPlan({ stages }: DcosPlan): PinnedUpgradeScript | undefined {
-  const steps = stages
-    .flatMap(({ parts }) => parts)
-    .flatMap(part => (part.kind === 'rolling' ? (part.lanes[0]?.parts ?? []) : []))
+export function findUpgradeScriptInPlan(plan: DcosPlan): PinnedUpgradeScript | undefined {
+  const steps = listTopLevelParts(plan).flatMap(part => (part.kind === 'rolling' ? (part.lanes[0]?.parts ?? []) : []))
   return steps.flatMap(step =>
     step.kind === 'step' && step.action.do === 'upgrade-node' ? [step.action.script] : [],
   )[0]

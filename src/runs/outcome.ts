@@ -9,12 +9,14 @@ import { canRollBack } from '../operations/members/plan-rollback.ts'
 import { describeSwapOutcome } from '../operations/restore/swap/outcome.ts'
 import { isAbandonHint } from '../plan/abandon-advice.ts'
 import type { Check } from '../plan/checks.ts'
+import { listRollingParts } from '../plan/estimate.ts'
 import { compareNamesNaturally } from '../plan/facts/ranks.ts'
 import { formatAcceptFlags } from '../plan/format-accepted.ts'
 import { buildGateOverrideCommand, hintOffersOverride } from '../plan/override.ts'
 import { collapseNameRanges } from '../plan/ranges.ts'
 import { getFailureTexts, getRunbookTraits } from '../plan/runbooks.ts'
 import type { PartId, Plan } from '../plan/types.ts'
+import { listTopLevelSteps } from '../plan/types.ts'
 import type { PauseDiagnosis, RunResultWithDetails } from './aftermath.ts'
 import { buildMissingAgentHints, nodesJoinedDuringRunError } from './missing-agents.ts'
 import { pointsToCheck, pointsToOverview } from './overview-hints.ts'
@@ -55,9 +57,7 @@ export function getRunError({
  * complete.
  */
 export const hasRunTakenBackup = ({ plan, steps }: RunState): boolean =>
-  plan.stages
-    .flatMap(({ parts }) => parts)
-    .some(part => part.kind === 'step' && part.action.do === 'take-backup' && steps.get(part.id)?.is === 'finished')
+  listTopLevelSteps(plan).some(({ id, action }) => action.do === 'take-backup' && steps.get(id)?.is === 'finished')
 
 /** Creates the error for a run that stopped after its backup was complete. */
 export function runStoppedAfterBackupError(run: string, { why, reason }: RunStopReason): DcosctlError {
@@ -204,9 +204,8 @@ function failedError({ stop }: Extract<RunOutcome, { run: 'failed' }>, { plan, d
  */
 function formatRetryFlags(plan: Plan): string {
   if (!getRunbookTraits(plan).isBackup) return ''
-  const ways = plan.stages
-    .flatMap(({ parts }) => parts)
-    .flatMap(part => (part.kind === 'step' && 'way' in part.action ? [part.action.way] : []))
+  const ways = listTopLevelSteps(plan)
+    .flatMap(({ action }) => ('way' in action ? [action.way] : []))
     .flatMap(way => (way === 'files' ? [] : ` --way ${way}`))
   return ways.join('') + formatAcceptFlags(plan.accepted)
 }
@@ -222,26 +221,21 @@ function describeNodeStates(state: RunState): string {
   const data = describeSwapOutcome(state)
   if (data) return data
   if (getRunbookTraits(plan).holdsServices) return describeDoneSteps(state)
-  const sentences = plan.stages
-    .flatMap(({ parts }) => parts)
-    .flatMap(part => {
-      const rolling = part.kind === 'rolling' ? rollings.get(part.id) : undefined
-      if (!rolling || part.kind !== 'rolling') return []
-      const by = (is: string) => [...rolling.lanes].filter(([, lane]) => lane.is === is).map(([node]) => node)
-      const [done, begun, waiting] = [by('finished'), [...by('stopped'), ...by('under-way')], by('waiting')]
-      if (done.length + begun.length === 0) return []
-      const output = [
-        ...(done.length > 0 ? [`done: ${formatNodes(done)}`] : []),
-        ...(begun.length > 0 ? [`started: ${formatNodes(begun)}`] : []),
-        ...(by('dropped').length > 0 ? [`gone: ${formatNodes(by('dropped'))}`] : []),
-        ...(waiting.length > 0 ? [`not started: ${formatNodes(waiting)}`] : []),
-      ]
-      return [`${part.title} ${output.join('; ')}.`]
-    })
+  const parts = listRollingParts(plan)
+  const sentences = parts.flatMap(({ id, title }) => {
+    const lanes = [...(rollings.get(id)?.lanes ?? [])]
+    const by = (is: string) => lanes.filter(([, lane]) => lane.is === is).map(([node]) => node)
+    const done = by('finished')
+    const started = [...by('stopped'), ...by('under-way')]
+    if (done.length + started.length === 0) return []
+    const groups = Object.entries({ done, started, gone: by('dropped'), 'not started': by('waiting') })
+    const texts = groups
+      .filter(([, nodes]) => nodes.length > 0)
+      .map(([label, nodes]) => `${label}: ${formatNodes(nodes)}`)
+    return [`${title} ${texts.join('; ')}.`]
+  })
   if (sentences.length > 0) return sentences.join('\n')
-  return plan.stages.some(({ parts }) => parts.some(({ kind }) => kind === 'rolling'))
-    ? 'No node was changed.'
-    : describeDoneSteps(state)
+  return parts.length > 0 ? 'No node was changed.' : describeDoneSteps(state)
 }
 
 /** Counts the finished steps, for plans that don't go node by node. */

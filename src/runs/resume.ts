@@ -30,7 +30,7 @@ import { listAgentsInRecovery } from '../operations/recover/outcome.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { parsePlan } from '../plan/dcos-plan.ts'
 import { getRunbookTraits } from '../plan/runbooks.ts'
-import { isAccepted, type RequiredLockKind } from '../plan/types.ts'
+import { isAccepted, listTopLevelSteps, type RequiredLockKind } from '../plan/types.ts'
 import { runNameSchema } from '../plan/values.ts'
 import { addSettingsDriftAndRunningSteps, type RunResultWithDetails } from './aftermath.ts'
 import { executeRunAndReleaseLock, type RunDisplayFlags } from './drive.ts'
@@ -235,11 +235,10 @@ type CheckedState = RunState & { readonly plan: DcosPlan }
  * empty.
  */
 function addPlanNodesToContext(ctx: ClusterContext, plan: DcosPlan): void {
-  for (const part of plan.stages.flatMap(({ parts }) => parts)) {
-    if (part.kind === 'step' && part.action.do === 'free-disk')
-      ctx.addAgents(part.action.nodes.map(({ node, address }) => ({ name: node, address })))
-    if (part.kind === 'step' && part.action.do === 'install-node') {
-      const { node: name, address, role } = part.action
+  for (const { action } of listTopLevelSteps(plan)) {
+    if (action.do === 'free-disk') ctx.addAgents(action.nodes.map(({ node, address }) => ({ name: node, address })))
+    if (action.do === 'install-node') {
+      const { node: name, address, role } = action
       if (role !== 'master') ctx.addAgents([{ name, address }])
       if (isAccepted(plan.accepted, emptyMachineAcceptFlagValue)) ctx.mayBeEmpty?.add(name)
     }

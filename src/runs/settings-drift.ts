@@ -9,6 +9,7 @@ import type { RunState } from '../engine/state.ts'
 import { type DcosPlan, parsePlan } from '../plan/dcos-plan.ts'
 import { listRollingParts } from '../plan/estimate.ts'
 import type { CheckData } from '../plan/types.ts'
+import { listTopLevelSteps } from '../plan/types.ts'
 import { findUpgradeScriptInPlan } from './membership.ts'
 
 type Setting = readonly [key: string, inRun: string | number, inFile: string | number]
@@ -81,10 +82,9 @@ function timeoutSettings(plan: DcosPlan, file: ClusterFile): readonly Setting[] 
 }
 
 function backupSettings(plan: DcosPlan, state: RunState, { encryption = 'none' }: ClusterFile): readonly Setting[] {
-  return plan.stages
-    .flatMap(({ parts }) => parts)
+  return listTopLevelSteps(plan)
     .flatMap((part): readonly Setting[] => {
-      if (part.kind !== 'step' || !('encryption' in part.action)) return []
+      if (!('encryption' in part.action)) return []
       if (state.steps.get(part.id)?.is === 'finished' || isOptionalStepFinishedOrFailed(part, state)) return []
       return [['encryption', [part.action.encryption].flat().join(', '), [encryption].flat().join(', ')]]
     })

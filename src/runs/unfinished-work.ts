@@ -8,7 +8,7 @@ import { describeHeldServices } from '../operations/recover/outcome.ts'
 import { type Action, actionSchema } from '../plan/actions.ts'
 import { omitFalse } from '../plan/builders.ts'
 import { formatAcceptFlags } from '../plan/format-accepted.ts'
-import { isAccepted } from '../plan/types.ts'
+import { isAccepted, listTopLevelSteps } from '../plan/types.ts'
 
 export interface UnfinishedWork {
   readonly state: string
@@ -30,8 +30,7 @@ function describeUnfinishedRecovery(state: RunState): readonly UnfinishedWork[] 
 }
 
 function findStepByAction({ plan, steps }: RunState, what: Action['do']) {
-  const all = plan.stages.flatMap(({ parts }) => parts).filter(part => part.kind === 'step')
-  const step = all.find(each => each.action.do === what)
+  const step = listTopLevelSteps(plan).find(each => each.action.do === what)
   const is = step && steps.get(step.id)?.is
   return {
     action: actionSchema.safeParse(step?.action).data,

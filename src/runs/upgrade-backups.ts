@@ -1,17 +1,16 @@
 // Reports the results of an upgrade's second backup, and of copying both backups.
 import type { RunState } from '../engine/state.ts'
 import type { PartId } from '../plan/types.ts'
+import { listTopLevelSteps } from '../plan/types.ts'
 
 export interface FailedOptionalStep {
   readonly part: PartId
   readonly error: string
 }
 
-const stepsOf = ({ plan }: RunState) => plan.stages.flatMap(({ parts }) => parts).filter(part => part.kind === 'step')
-
 /** Returns the name of the second backup, if it was taken and passed its check. */
 export function findBackupAfterMasterUpgrade(state: RunState): string | undefined {
-  const step = stepsOf(state).find(({ action }) => action.do === 'take-second-backup')
+  const step = listTopLevelSteps(state.plan).find(({ action }) => action.do === 'take-second-backup')
   return step && state.steps.get(step.id)?.is === 'finished' ? state.names.get(step.id) : undefined
 }
 
@@ -23,7 +22,7 @@ export function collectRunWarnings(state: RunState): {
   readonly text: readonly string[]
   readonly next: readonly string[]
 } {
-  const failed = stepsOf(state).flatMap(({ id: part, optional, action }) => {
+  const failed = listTopLevelSteps(state.plan).flatMap(({ id: part, optional, action }) => {
     const step = state.steps.get(part)
     return optional && step?.is === 'failed' ? [{ part, error: step.error, isCopy: action.do === 'copy-backup' }] : []
   })

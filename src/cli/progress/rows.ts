@@ -1,7 +1,7 @@
 // Makes the rows of a run's screen. `screen.ts` draws them.
 import type { RunStopReason } from '../../engine/events.ts'
 import { getPartOrThrow } from '../../engine/state.ts'
-import type { LanePart, PartId, PlanPart } from '../../plan/types.ts'
+import type { Gate, LanePart, PartId, PlanPart, Step } from '../../plan/types.ts'
 import { formatPartTimer, formatRoughDuration } from './durations.ts'
 import { buildRollingProgressRow } from './lanes.ts'
 import {
@@ -79,9 +79,9 @@ function partRow(part: PlanPart, mark: StatusMark, watch: ProgressTracker, room:
     case 'during':
       return duringRow(part, mark, watch, room)
     case 'step':
-      return { mark, lines: stepLines(part.id, part.title, mark, watch, room.now), rows: [] }
+      return { mark, lines: stepLines(part, mark, watch, room.now), rows: [] }
     case 'gate':
-      return { mark, lines: gateLines(part.id, part.title, mark, watch, room.now), rows: [] }
+      return { mark, lines: gateLines(part, mark, watch, room.now), rows: [] }
   }
 }
 
@@ -95,37 +95,26 @@ function duringRow(
   return { mark, lines: [title], rows: partRows(shown, watch, { ...room, turn: mark === 'under-way' }) }
 }
 
-function stepLines(
-  id: PartId,
-  title: string,
-  mark: StatusMark,
-  watch: ProgressTracker,
-  now: number,
-): readonly string[] {
+function stepLines(part: Step, mark: StatusMark, watch: ProgressTracker, now: number): readonly string[] {
+  const { id, title } = part
   const step = getPartOrThrow(watch.state.steps, id)
   if (step.is === 'finished') return [appendDetailsToTitle(title, step.evidence)]
   if (mark === 'stopped' && step.is === 'failed') return [`${title} failed`, step.error]
   if (mark === 'stopped' && step.is === 'in-doubt') return [title, step.reason]
-  return linesUnderWay(id, title, mark, watch, now)
+  return linesUnderWay(part, mark, watch, now)
 }
 
-function gateLines(
-  id: PartId,
-  title: string,
-  mark: StatusMark,
-  watch: ProgressTracker,
-  now: number,
-): readonly string[] {
+function gateLines(part: Gate, mark: StatusMark, watch: ProgressTracker, now: number): readonly string[] {
+  const { id, title } = part
   const gate = getPartOrThrow(watch.state.gates, id)
   if (mark === 'done' && gate.verdict) return [appendDetailsToTitle(title, gate.verdict.saw)]
   const stop = getPauseOrFailureReason(watch.state)
   if (mark === 'stopped' && stop?.part === id) return [title, ...formatVerdictLines(gate.verdict)]
-  return linesUnderWay(id, title, mark, watch, now)
+  return linesUnderWay(part, mark, watch, now)
 }
 
 function linesUnderWay(
-  id: PartId,
-  title: string,
+  { id, title }: Step | Gate,
   mark: StatusMark,
   watch: ProgressTracker,
   now: number,
