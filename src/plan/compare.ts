@@ -52,7 +52,8 @@ function sequenceDifferences(
   savedParts: readonly DcosPart[],
   nowParts: readonly DcosPart[],
 ): readonly string[] {
-  const [saved, now] = [sequenceOf(savedParts), sequenceOf(nowParts)]
+  const saved = sequenceOf(savedParts)
+  const now = sequenceOf(nowParts)
   const ids = ({ work }: Sequence) =>
     work.map(({ id, ...done }) => ({ id, ...('action' in done && { do: done.action.do }) }))
   if (saved.work.length !== now.work.length) {
@@ -130,9 +131,10 @@ const sortedNames = (names: unknown): unknown => (Array.isArray(names) ? names.t
 
 /** Compares the objects to back up, ignoring which master they are read from. Additional objects are fine. */
 function objectDifferences(saved: unknown, now: unknown): readonly string[] {
-  const [before, after] = [saved, now].map(list => new Map((Array.isArray(list) ? list : []).map(withoutItsMaster)))
-  return [...(before ?? [])].flatMap(([name, what]) =>
-    after?.has(name) ? differences(name, what, after.get(name)) : [`${name} is in the plan, and would not be now`],
+  const toMap = (list: unknown) => new Map((Array.isArray(list) ? list : []).map(withoutItsMaster))
+  const after = toMap(now)
+  return [...toMap(saved)].flatMap(([name, what]) =>
+    after.has(name) ? differences(name, what, after.get(name)) : [`${name} is in the plan, and would not be now`],
   )
 }
 
@@ -147,7 +149,8 @@ function withoutItsMaster(object: unknown): readonly [string, unknown] {
 }
 
 function listDifferences(where: string, saved: readonly unknown[], now: readonly unknown[]): readonly string[] {
-  const [before, after] = [byName(saved), byName(now)]
+  const before = byName(saved)
+  const after = byName(now)
   const hasParts = [...saved, ...now].some(isRecord)
   const its = (name: string) => (hasParts ? name : `${where}: ${name}`)
   const found = [
@@ -188,7 +191,8 @@ export function limitZnodeDeletionsToSavedPlan(saved: DcosPlan, now: DcosPlan): 
     if (limit !== undefined) limits.set(part.id, limit)
   }
   const hold = (part: PlanPart<Action, Check>): PlanPart<Action, Check> => {
-    const [then, current] = [limits.get(part.id), limitOf(part)]
+    const then = limits.get(part.id)
+    const current = limitOf(part)
     if (then === undefined || current === undefined || BigInt(then) >= BigInt(current)) return part
     if (part.kind === 'step' && part.action.do === 'restore-subtree')
       return { ...part, action: { ...part.action, removesUpTo: then } }

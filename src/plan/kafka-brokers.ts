@@ -13,7 +13,8 @@ export function parseKafkaBrokers(value: string): readonly KafkaBrokerHost[] | u
   for (const entry of entries) {
     if (!entry) return undefined
     const [, host = '', list = ''] = entry
-    const [earlier, folders] = [hosts.get(host), splitKafkaLogDirs(list)]
+    const earlier = hosts.get(host)
+    const folders = splitKafkaLogDirs(list)
     if (earlier && (earlier.length === 0 || folders.length === 0)) return undefined
     hosts.set(host, [...(earlier ?? []), ...folders])
   }

@@ -58,7 +58,7 @@ function restore(
   only: string,
   more: Partial<Pick<Restore, 'at' | 'into' | 'how' | 'node'>> = {},
 ): Restore {
-  const [backup, identity] = [source?.backup ?? null, source?.identity ?? null]
+  const { backup = null, identity = null } = source ?? {}
   return { command: 'restore', backup, identity, only, at: null, into: null, how: 'merge', node: null, ...more }
 }
 

@@ -13,7 +13,8 @@ interface Run {
  * and `n-10.dc1`.
  */
 function findIncrementedPart(name: string, next: string): number | undefined {
-  const [a, b] = [name.split(/(\d+)/), next.split(/(\d+)/)]
+  const a = name.split(/(\d+)/)
+  const b = next.split(/(\d+)/)
   const different = a.flatMap((part, index) => (part === b[index] ? [] : [index]))
   const [index, ...others] = different
   if (index === undefined || others.length > 0 || a.length !== b.length || index % 2 === 0) return undefined

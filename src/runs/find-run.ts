@@ -33,7 +33,8 @@ export async function loadRunAllowingDamage(cluster: string, named: string | und
   if (!(unreadable instanceof DamagedJournalError)) throw unreadable
   const { readable } = unreadable
   const state = replayRunEvents(readable.map(({ event }) => event))
-  const [first, last] = [readable.at(0), readable.at(-1)]
+  const first = readable.at(0)
+  const last = readable.at(-1)
   if (state && first && last) return { run, folder, state, startedAt: first.at, lastAt: last.at }
   throw refusedError(
     `The journal of run ${run} can't be read: ${unreadable.message}`,

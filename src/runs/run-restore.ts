@@ -35,7 +35,8 @@ export async function runRestore(
     await refuseIfSettingsChanged(ctx)
     const isOwn = !saved && flags.from === undefined
     const found = isOwn && source !== undefined ? await findStoreThatHasBackup(ctx, source, flags.store) : undefined
-    const [named, asked] = [found?.backup ?? source, { ...flags, store: found?.store ?? flags.store }]
+    const named = found?.backup ?? source
+    const asked = { ...flags, store: found?.store ?? flags.store }
     const hint = () =>
       !isOwn || command.jsonEnabled() ? undefined : printEarlierStates(ctx, named, asked, command.printNote)
     const planning = saved

@@ -157,7 +157,8 @@ export async function findScheduleProblems(
   installed: InstalledSchedule,
   now: Date,
 ): Promise<readonly ScheduleProblem[]> {
-  const [problems, facts] = [await findSetupProblems(installed), getScheduleMetadata(installed)]
+  const problems = await findSetupProblems(installed)
+  const facts = getScheduleMetadata(installed)
   // Skip the check if TZ is set: it hides the host's time zone, which the schedule follows.
   if (problems.length > 0 || !facts || process.env.TZ !== undefined) return problems
   const last = await readLastBackupRecord(

@@ -82,7 +82,8 @@ export async function copyMissedBackupsToMainStore(
   { plan = false, newBackup }: { readonly plan?: boolean; readonly newBackup?: string },
 ): Promise<readonly SourcedResult[]> {
   if (sources.length === 0 || (await findLostBackup(ctx))?.isHidden === false) return []
-  const [store, { awaited }] = [await ctx.store(), await readWrittenBackupsStateFile(ctx)]
+  const store = await ctx.store()
+  const { awaited } = await readWrittenBackupsStateFile(ctx)
   const { assessed } = await listBackupsInStore(ctx, mainStoreName)
   const newest = assessed.findLast(({ backup, problem }) => !problem && backup !== newBackup)
   const results: SourcedResult[] = []

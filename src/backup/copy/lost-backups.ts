@@ -40,7 +40,8 @@ export interface LostBackup {
  * @throws StoreError
  */
 export async function findLostBackup(ctx: BackupStoreContext, newBackup?: string): Promise<LostBackup | undefined> {
-  const [store, { cluster }] = [await ctx.store(), ctx.file]
+  const store = await ctx.store()
+  const { cluster } = ctx.file
   const has = (backup: string) => storeHasObject(store, getBackupFolder(cluster, backup) + manifestFileName)
   const isRemoved = (backup: string) => wasBackupRemovedOnPurpose(store, cluster.name, backup)
   const written = (await readWrittenBackupsStateFile(ctx)).stores[store.where]
@@ -109,7 +110,8 @@ export async function describeLostBackup(
   { backup, isHidden }: LostBackup,
   isBeingFilled = false,
 ): Promise<StoreProblem> {
-  const [store, name] = [await ctx.store(), getStoreName(ctx)]
+  const store = await ctx.store()
+  const name = getStoreName(ctx)
   const place = listCopyStoreNames(ctx).length > 0 ? `store ${name} (${store.where})` : store.where
   const says = `Backup ${backup}, which this host wrote, is no longer in ${place}.`
   if (isHidden)

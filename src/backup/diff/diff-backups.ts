@@ -50,12 +50,12 @@ export async function diffBackups(
 ): Promise<DcosctlError | undefined> {
   if (flags.path !== undefined && !flags.path.startsWith('/'))
     throw usageError(`--path ${flags.path}: a path starts with /.`)
-  const first = await resolveDiffSource(ctx, names[0], flags)
-  const [before, after] = [first.source, (await resolveDiffSource(ctx, names[1], flags)).source]
+  const { source: before, ctx: beforeCtx } = await resolveDiffSource(ctx, names[0], flags)
+  const { source: after } = await resolveDiffSource(ctx, names[1], flags)
   const line = createProgressLine(process.stderr)
   const differ = await withScratchFolder(estimateScratchBytes([before, after]), async folder => {
     const sides = await openBoth([before, after], folder, line.show).finally(() => line.close())
-    return flags.json ? writeJson(sides, flags, out) : writeText(first.ctx, sides, flags, out)
+    return flags.json ? writeJson(sides, flags, out) : writeText(beforeCtx, sides, flags, out)
   })
   if (!differ || !flags.exitCode) return undefined
   return new DcosctlError('CHECK_FAILED', {

@@ -86,7 +86,8 @@ function formatFieldChange({ field, before, after }: FieldChange): string {
 }
 
 function zookeeperLines({ before, after, groups, separate, stat }: DiffReport): readonly string[] {
-  const [old, now] = [before.zookeeper, after.zookeeper]
+  const old = before.zookeeper
+  const now = after.zookeeper
   if (!old || !now) return ['', 'ZooKeeper was not compared: one side has none of its files.']
   const head = `ZooKeeper: ${formatHex(old.zxid)} to ${formatHex(now.zxid)}, ${old.znodes} znodes and ${now.znodes}`
   const separateLines = separate.map(group => `Not counted above: ${group.subtree}: ${formatSubtreeCounts(group)}.`)

@@ -43,7 +43,8 @@ export function findResourceKindsOnOneSideOnly(
   after: readonly NamedResourcesOfOneKind[],
 ): readonly string[] {
   const kinds = (side: readonly NamedResourcesOfOneKind[]) => side.map(({ kind }) => kind)
-  const [olds, news] = [kinds(before), kinds(after)]
+  const olds = kinds(before)
+  const news = kinds(after)
   return [...olds.filter(kind => !news.includes(kind)), ...news.filter(kind => !olds.includes(kind))]
 }
 

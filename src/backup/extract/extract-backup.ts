@@ -158,7 +158,8 @@ function getUnpackedName(object: BackupObject): string {
 }
 
 function listNamesOf(object: BackupObject): readonly string[] {
-  const [plain, short] = [getPlainObjectName(object), getShortName(object)]
+  const plain = getPlainObjectName(object)
+  const short = getShortName(object)
   return [object.name, plain, short, basename(plain), basename(short), dirname(plain), object.content.kind]
 }
 

@@ -40,7 +40,8 @@ export async function openStoredZookeeperFiles(
   const main = { file, signing, store: () => openStore(file) }
   const found = await findStoreThatHasBackup(main, named)
   const ctx = getContextForStore(main, found.store)
-  const [store, manifest] = [await ctx.store(), await loadBackupManifest(ctx, found.backup)]
+  const store = await ctx.store()
+  const manifest = await loadBackupManifest(ctx, found.backup)
   const place = { store, cluster: file.cluster.name, backup: manifest.backup }
   const signed = await checkBackupSignature(store, place.cluster, manifest, await signing.trusted())
   if (signed.by !== 'trusted') writeStderr(`Warning: ${place.backup} is ${formatSignatureStatus(signed)}.\n`)

@@ -19,7 +19,9 @@ export async function convertApiCopyToFiles(plain: AsyncIterable<Uint8Array>): P
   const snapshot = new SnapshotBuilder()
   let newest = 0n
   const header = await parseZnodeApiDump(plain, ({ path, data, acl, created }, stat) => {
-    const [czxid, mzxid, pzxid] = [BigInt(stat.czxid), BigInt(stat.mzxid), BigInt(stat.pzxid)]
+    const czxid = BigInt(stat.czxid)
+    const mzxid = BigInt(stat.mzxid)
+    const pzxid = BigInt(stat.pzxid)
     // A server marks /zookeeper/config with -1, which is printed without its sign.
     for (const zxid of [czxid, mzxid, pzxid]) newest = maxZxid(newest, BigInt.asIntN(64, zxid))
     const ephemeralOwner = BigInt(stat.ephemeralOwner)

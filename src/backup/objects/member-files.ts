@@ -15,13 +15,9 @@ const script = readScript(import.meta, 'scripts/pack-member-files.sh')
 
 export const openMemberConfigFilesSource: ObjectSourceOpener = async (ctx, { from }, signal) => {
   const { unit = '', runAs: user } = getEnsembleMember(ctx, from)
-  const { config, dynamicConfig = [], dataDir } = ctx.setupAtLogin?.get(from) ?? (await inspectMemberHost(ctx, from))
-  const args = [
-    config,
-    dynamicConfig,
-    `${dataDir}/myid`,
-    extraConfigFiles.map(name => `${dirname(config)}/${name}`),
-  ].flat()
+  const { config, dynamicConfig, dataDir } = ctx.setupAtLogin?.get(from) ?? (await inspectMemberHost(ctx, from))
+  const extraFiles = extraConfigFiles.map(name => `${dirname(config)}/${name}`)
+  const args = [config, ...(dynamicConfig === undefined ? [] : [dynamicConfig]), `${dataDir}/myid`, ...extraFiles]
   const host = await ctx.hosts.host(from)
   const { plain, result } = decodeWhileCopying(
     await host.stream(script, {

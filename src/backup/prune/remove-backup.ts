@@ -12,8 +12,7 @@ import {
   hashStoredManifestFile,
 } from '../../store/backup-folder.ts'
 import { listBackupFolders } from '../../store/folders.ts'
-import type { ClusterNameAndId } from '../../store/read-manifest.ts'
-import { readManifest } from '../../store/read-manifest.ts'
+import { type ClusterNameAndId, readManifest } from '../../store/read-manifest.ts'
 import type { Store } from '../../store/store.ts'
 import { recheckReasonToKeepBackup } from './read-back.ts'
 
@@ -40,7 +39,8 @@ export const removeExpiredBackupHandler: ActionHandler<'remove-backup'> = {
       if (kept !== undefined) return `not deleted after all: ${kept}`
     } else if (!seen.missing) throw new OperationError(`${backup} is not deleted: ${seen.problem}`)
     // If the manifest is already gone, an earlier removal, here or on another host, was left unfinished.
-    return removeBackupUnlessLocked(store, cluster, backup)
+    const removal = await removeBackupUnlessLocked(store, cluster, backup)
+    return removal.is === 'locked' ? removal.reason : `${removal.objects} objects, ${formatBytes(removal.bytes)}`
   },
 }
 
@@ -53,11 +53,9 @@ export const removeNamedBackupHandler: ActionHandler<'remove-named-backup'> = {
     const seen = await hashStoredManifestFile(store, cluster, backup)
     // If the manifest is gone, we removed it before we were interrupted.
     if (seen !== undefined && seen !== manifest) throw backupReplacedSincePlanningError(backup)
-    const keys = (await Array.fromAsync(store.list(getBackupFolder(cluster, backup)))).map(({ key }) => key)
-    const kept = await findObjectLockReason(store, keys)
-    if (kept !== undefined) throw new OperationError(`${backup} is ${kept}`)
-    await deleteBackup(store, cluster, backup)
-    return `${keys.length} objects`
+    const removal = await removeBackupUnlessLocked(store, cluster, backup)
+    if (removal.is === 'locked') throw new OperationError(`${backup} is ${removal.reason}`)
+    return `${removal.objects} objects`
   },
 }
 
@@ -80,24 +78,22 @@ export const removeIncompleteBackupHandler: ActionHandler<'remove-leftover'> = {
     if (left === undefined) return 'gone'
     if (Date.now() - left.lastWrite.getTime() < olderThan * 1000)
       return `not deleted: something was written to it at ${left.lastWrite.toISOString()}`
-    return removeBackupUnlessLocked(store, cluster, backup, left.bytes)
+    const removal = await removeBackupUnlessLocked(store, cluster, backup)
+    // The folder's size includes unfinished uploads.
+    return removal.is === 'locked' ? removal.reason : `${removal.objects} objects, ${formatBytes(left.bytes)}`
   },
 }
 
-/**
- * Returns a summary of what was removed, or the reason why nothing was. `bytes` is the size including unfinished
- * uploads.
- */
-async function removeBackupUnlessLocked(
-  store: Store,
-  cluster: ClusterNameAndId,
-  backup: string,
-  bytes?: number,
-): Promise<string> {
+type Removal =
+  | { readonly is: 'removed'; readonly objects: number; readonly bytes: number }
+  | { readonly is: 'locked'; readonly reason: string }
+
+/** Removes the folder of a backup, unless the store itself protects it from deletion. */
+async function removeBackupUnlessLocked(store: Store, cluster: ClusterNameAndId, backup: string): Promise<Removal> {
   const listed = await Array.fromAsync(store.list(getBackupFolder(cluster, backup)))
   const keys = listed.map(({ key }) => key)
-  const kept = await findObjectLockReason(store, keys)
-  if (kept !== undefined) return kept
+  const reason = await findObjectLockReason(store, keys)
+  if (reason !== undefined) return { is: 'locked', reason }
   await deleteBackup(store, cluster, backup)
-  return `${keys.length} objects, ${formatBytes(bytes ?? listed.reduce((sum, one) => sum + one.bytes, 0))}`
+  return { is: 'removed', objects: keys.length, bytes: listed.reduce((sum, { bytes }) => sum + bytes, 0) }
 }

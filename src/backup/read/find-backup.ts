@@ -60,7 +60,8 @@ export const noBackupError = (
  * @throws DcosctlError CHECK_FAILED if the backup is missing, damaged or from another cluster
  */
 export async function loadBackupManifest(ctx: BackupStoreContext, named: string | undefined): Promise<Manifest> {
-  const [store, { cluster }] = [await ctx.store(), ctx.file]
+  const store = await ctx.store()
+  const { cluster } = ctx.file
   const backup = await resolveBackupName(ctx, named)
   const seen = await readManifest(store, cluster.name, backup)
   if (!('manifest' in seen))

@@ -20,7 +20,7 @@ export function buildRollingProgressRow(
 ): ScreenRow {
   const state = getPartOrThrow(watch.state.rollings, rolling.id)
   const left = isRunInProgress(watch.state) ? watch.timeLeft.formatTimeLeft(rolling, now) : undefined
-  const text = [`${rolling.title}: ${[formatLaneCounts(rolling, state, watch), left ?? []].flat().join(', ')}`]
+  const text = [`${rolling.title}: ${formatLaneCounts(rolling, state, watch)}${left === undefined ? '' : `, ${left}`}`]
   if (mark === 'done' || mark === 'not-begun') return { mark, lines: text, rows: [] }
 
   const waits = watch.sights.get(rolling.id)

@@ -122,7 +122,7 @@ function decisionTable(events: readonly JournaledEvent[], { plan }: RunState): H
   const titles = getPartLabels(plan)
   const title = (part: string): string => {
     const named = titles.get(part)
-    return [named?.lane?.node ?? [], named?.title ?? part].flat().join(': ')
+    return named?.lane ? `${named.lane.node}: ${named.title}` : (named?.title ?? part)
   }
   const made = events.flatMap((event): readonly (readonly string[])[] => {
     const at = formatUtcTime(Date.parse(event.at))

@@ -47,14 +47,16 @@ export function createTimeLeftEstimator(): TimeLeftEstimator {
   }
 
   const left = (rolling: RollingPart, now: number): string | undefined => {
-    const [times, each] = [rollings.get(rolling.id), measured(rolling.id) ?? planned(rolling.id)?.each]
+    const times = rollings.get(rolling.id)
+    const each = measured(rolling.id) ?? planned(rolling.id)?.each
     const seconds = times && each !== undefined ? secondsLeft(rolling, times, each, now) : undefined
     if (seconds === undefined) return undefined
     const later = listRollingParts(plan).reduce((sum, other) => {
       const estimate = planned(other.id)
       return estimate && !rollings.has(other.id) ? sum + estimateRollingSeconds(other, estimate) : sum
     }, 0)
-    const [own, all] = [formatApproximateDuration(seconds), formatApproximateDuration(seconds + later)]
+    const own = formatApproximateDuration(seconds)
+    const all = formatApproximateDuration(seconds + later)
     return `${own} left${all === own ? '' : `, ${all.replace('about ', '')} in all`}`
   }
 
@@ -63,7 +65,8 @@ export function createTimeLeftEstimator(): TimeLeftEstimator {
     measured,
     formatProgress(rolling, now) {
       const done = `${rollings.get(rolling.id)?.finished ?? 0} of ${rolling.lanes.length} done`
-      return [done, left(rolling, now) ?? []].flat().join(', ')
+      const timeLeft = left(rolling, now)
+      return timeLeft === undefined ? done : `${done}, ${timeLeft}`
     },
     handleEvent(event) {
       const at = Date.parse(event.at)

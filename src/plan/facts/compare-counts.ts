@@ -75,7 +75,8 @@ export function compareZnodeCounts(rounds: readonly ZnodeCountRound[], voters: r
 /** Returns how many more znodes `a` had than `b`, in each round that found them in the same state. */
 function listGaps(rounds: readonly ZnodeCountRound[], a: NodeName, b: NodeName): readonly number[] {
   return rounds.flatMap((round, at) => {
-    const [one, other] = [a, b].map(name => round.find(sample => sample.name === name))
+    const one = round.find(({ name }) => name === a)
+    const other = round.find(({ name }) => name === b)
     if (!one || !other) return []
     const gap = one.znodes - other.znodes
     if (one.zxid === other.zxid) return [gap]

@@ -138,7 +138,8 @@ export function* differingFields(znode: Znode, served: Znode | undefined, rules:
   const sizeOf = (bytes: Buffer | null) => (bytes === null ? 'null' : `${bytes.length} B`)
   if (!isSameZnodeData(served.data, znode.data))
     yield { field: 'data', saw: sizeOf(served.data), wanted: `${sizeOf(znode.data)} of other bytes` }
-  const [acl, wantedAcl] = [formatAcl(served.acl), formatAcl(znode.acl)]
+  const acl = formatAcl(served.acl)
+  const wantedAcl = formatAcl(znode.acl)
   if (acl !== wantedAcl) yield { field: 'ACL', saw: acl, wanted: wantedAcl }
   const wanted = { ...znode, ephemeralOwner: getClientVisibleOwner(znode.ephemeralOwner, rules) }
   for (const field of znodeStatFields)
