@@ -13,7 +13,12 @@ import { type MesosRegistry, mesosRegistrySchema } from '../../formats/replicate
 import { listAgentsInReplicatedLog } from '../verify/compare-agents.ts'
 import type { NamedResourcesOfOneKind } from './resources.ts'
 
-const all = () => true
+/** @param shown whether the value of a field may be printed */
+const toResources = (
+  kind: string,
+  items: Iterable<readonly [name: string, value: unknown]>,
+  shown: NamedResourcesOfOneKind['shown'] = () => true,
+): NamedResourcesOfOneKind => ({ kind, items: new Map(items), shown })
 
 /** The fields whose values may be printed. Other fields may contain secrets, so we show only that they changed. */
 const plainFields = new Set([
@@ -29,64 +34,47 @@ const plainFields = new Set([
 
 /** Extracts apps and pods from a `/v2/groups` response. */
 export function parseMarathonResources(body: unknown): readonly NamedResourcesOfOneKind[] {
-  const held = listAppsAndPods(marathonGroupSchema.parse(body))
-  const resources = (kind: string, which: AppOrPodKind): NamedResourcesOfOneKind => ({
-    kind,
-    items: new Map(
-      held
-        .filter(each => each.kind === which)
-        .map(({ id, definition }) => [id, normalizeDefinition(which, definition)]),
-    ),
-    shown: field => plainFields.has(field),
-  })
-  return [resources('Marathon apps', 'app'), resources('Marathon pods', 'pod')]
+  const appsAndPods = listAppsAndPods(marathonGroupSchema.parse(body))
+  const listDefinitions = (kind: AppOrPodKind) =>
+    appsAndPods
+      .filter(each => each.kind === kind)
+      .map(({ id, definition }) => [id, normalizeDefinition(kind, definition)] as const)
+  return [
+    toResources('Marathon apps', listDefinitions('app'), field => plainFields.has(field)),
+    toResources('Marathon pods', listDefinitions('pod'), field => plainFields.has(field)),
+  ]
 }
 
 /** Extracts jobs from a response of Metronome's `/v1/jobs`. */
-export const parseMetronomeResources = (body: unknown): readonly NamedResourcesOfOneKind[] => [
-  {
-    kind: 'Metronome jobs',
-    items: new Map(
-      metronomeJobsSchema
-        .parse(body)
-        .map(job => [
-          job.id,
-          { ...getJobWithoutSchedulesAndRuns(job), schedules: Object.fromEntries(getJobSchedules(job)) },
-        ]),
-    ),
-    shown: field => plainFields.has(field.replace(/^run\./, '')),
-  },
-]
+export function parseMetronomeResources(body: unknown): readonly NamedResourcesOfOneKind[] {
+  const jobs = metronomeJobsSchema.parse(body).map(job => {
+    const schedules = Object.fromEntries(getJobSchedules(job))
+    return [job.id, { ...getJobWithoutSchedulesAndRuns(job), schedules }] as const
+  })
+  return [toResources('Metronome jobs', jobs, field => plainFields.has(field.replace(/^run\./, '')))]
+}
 
 /** Extracts agents, quotas and so on from a response of the leading master's `/registrar(1)/registry`. */
 export function parseMesosRegistryResources(body: unknown): readonly NamedResourcesOfOneKind[] {
-  const seen = mesosRegistrySchema.parse(body)
-  const list = (kind: string, items: readonly (readonly [string, unknown])[]): NamedResourcesOfOneKind => ({
-    kind,
-    items: new Map(items),
-    shown: all,
-  })
-  const ids = ({ slaves }: MesosRegistry['gone']) => slaves.map(({ id }) => [id.value, {}] as const)
+  const registry = mesosRegistrySchema.parse(body)
+  const agents = registry.slaves.slaves.map(
+    ({ info }) => [agentName(info.id.value, info.hostname), { attributes: info.attributes }] as const,
+  )
+  const listIds = ({ slaves }: MesosRegistry['gone']) => slaves.map(({ id }) => [id.value, {}] as const)
+  const quotas = [...registry.quotas.map(({ info }) => info), ...registry.quota_configs].map(
+    quota => [quota.role, quota] as const,
+  )
+  const weights = registry.weights.map(({ info }) => [info.role, { weight: info.weight }] as const)
+  const machines = registry.schedules.flatMap(({ windows }) => windows).flatMap(machinesOf)
+  const capabilities = registry.minimum_capabilities.map(({ capability }) => [capability, {}] as const)
   return [
-    list(
-      'Mesos agents',
-      seen.slaves.slaves.map(({ info }) => [agentName(info.id.value, info.hostname), { attributes: info.attributes }]),
-    ),
-    list('Unreachable agents', ids(seen.unreachable)),
-    list('Agents marked gone', ids(seen.gone)),
-    list('Quotas', [
-      ...seen.quotas.map(({ info }) => [info.role, info] as const),
-      ...seen.quota_configs.map(each => [each.role, each] as const),
-    ]),
-    list(
-      'Weights',
-      seen.weights.map(({ info }) => [info.role, { weight: info.weight }]),
-    ),
-    list('Machines under maintenance', seen.schedules.flatMap(({ windows }) => windows).flatMap(machinesOf)),
-    list(
-      'Minimum capabilities',
-      seen.minimum_capabilities.map(({ capability }) => [capability, {}]),
-    ),
+    toResources('Mesos agents', agents),
+    toResources('Unreachable agents', listIds(registry.unreachable)),
+    toResources('Agents marked gone', listIds(registry.gone)),
+    toResources('Quotas', quotas),
+    toResources('Weights', weights),
+    toResources('Machines under maintenance', machines),
+    toResources('Minimum capabilities', capabilities),
   ]
 }
 
@@ -105,8 +93,8 @@ export function extractReplicatedLogAgents(
   verdicts: readonly ReplicatedLogCheckResult[],
 ): readonly NamedResourcesOfOneKind[] {
   const agents = listAgentsInReplicatedLog('', verdicts).flatMap(({ agents }) => [...agents])
-  const items = new Map(agents.map(([id, hostname]) => [agentName(id, hostname), {}]))
-  return [{ kind: 'Agents in the replicated log', items, shown: all }]
+  const items = agents.map(([id, hostname]) => [agentName(id, hostname), {}] as const)
+  return [toResources('Agents in the replicated log', items)]
 }
 
 /**
@@ -133,8 +121,6 @@ export function parseMesosFlagResources(body: unknown): readonly NamedResourcesO
 export function versionsToDiffableResources(
   versions: Readonly<Record<string, string | undefined>>,
 ): readonly NamedResourcesOfOneKind[] {
-  const known = Object.entries(versions).flatMap(([name, version]) =>
-    version === undefined ? [] : [[name, version] as const],
-  )
-  return known.length === 0 ? [] : [{ kind: 'Versions', items: new Map(known), shown: all }]
+  const known = Object.entries(versions).filter(([, version]) => version !== undefined)
+  return known.length === 0 ? [] : [toResources('Versions', known)]
 }

@@ -7,7 +7,6 @@ import { formatErrorText } from '../../cli/failure.ts'
 import { toUserFacingError } from '../../cli/operator-error.ts'
 import type { ClusterFile } from '../../cluster/config/schema.ts'
 import { listCopyStoreNames, listStoreNames } from '../../cluster/context/stores.ts'
-import type { RunResult } from '../../runs/drive.ts'
 import { runStoppedAfterBackupError } from '../../runs/outcome.ts'
 import type { BackupEndedNotice, BackupStartedNotice, GoodBackupSummary } from '../notify/backup-notice.ts'
 import { defaultRetryPolicy } from '../notify/http-notification.ts'
@@ -60,7 +59,10 @@ export async function openBackupNotifier(options: BackupNotifyOptions): Promise<
   const { pid } = process
   const mark = await getProcessFingerprint(pid)
   const path = getLastBackupRecordPath(environment, file.cluster.name)
-  const before = await readLastBackupRecord(path, file.cluster.id).catch(error => warnRecordNotSaved(warn, error))
+  const warnNotSaved = (error: unknown): undefined => {
+    warn(`The result of this backup can't be saved on this host: ${errorMessage(error)}.`)
+  }
+  const before = await readLastBackupRecord(path, file.cluster.id).catch(warnNotSaved)
   const hangError = options.skipBeside ? await checkPreviousBackupEnded(before, new Date(started)) : undefined
   const lastSuccess = before?.lastSuccess ?? undefined
   const previous = before?.ended && { started: before.started, ended: before.ended.at, exit: before.ended.exit }
@@ -72,6 +74,7 @@ export async function openBackupNotifier(options: BackupNotifyOptions): Promise<
     stores: cachedMetrics,
     ...(previous ? { previous } : {}),
   }
+  const describeNewest = ({ newest }: InspectedStores) => describeNewestBackup(newest, lastSuccess, new Date())
   let sendingStart: Promise<void> = Promise.resolve()
 
   async function send(
@@ -94,7 +97,7 @@ export async function openBackupNotifier(options: BackupNotifyOptions): Promise<
       process: mark ? { pid, mark } : null,
       ended,
       lastSuccess: success ?? null,
-    }).catch(error => warnRecordNotSaved(warn, error))
+    }).catch(warnNotSaved)
   }
 
   async function recordAndSendEnd(
@@ -117,23 +120,22 @@ export async function openBackupNotifier(options: BackupNotifyOptions): Promise<
     const newest = getGoodBackup(stores.newest)
     const stored = newest?.backup === result.run ? newest : undefined
     let error = shortfall && addContextToError(shortfall, options)
-    if (runError)
-      error = addContextToError(
-        stored ? adjustErrorForStoredBackup(result, runError) : runError,
-        options,
-        ...describeFailedStores(result.stores),
-        describeNewestBackup(stores.newest, lastSuccess, new Date()),
-      )
+    if (runError) {
+      // After a second Ctrl-C the last bytes may still arrive, unknown to the journal: the backup is there after all.
+      const cause =
+        stored && result.outcome.run === 'failed'
+          ? runStoppedAfterBackupError(result.run, result.outcome.stop)
+          : runError
+      error = addContextToError(cause, options, ...describeFailedStores(result.stores), describeNewest(stores))
+    }
     await recordAndSendEnd(error, stores, warnings, stored ?? lastSuccess)
     return error
   }
 
   async function sendFailure(failure: Error): Promise<Error> {
     const stores = await findNewestGoodBackupInAllStores(file, environment)
-    const error =
-      failure instanceof DcosctlError && failure.code !== 'SKIPPED'
-        ? addContextToError(failure, options, describeNewestBackup(stores.newest, lastSuccess, new Date()))
-        : failure
+    const needsContext = failure instanceof DcosctlError && failure.code !== 'SKIPPED'
+    const error = needsContext ? addContextToError(failure, options, describeNewest(stores)) : failure
     await recordAndSendEnd(error, stores, [], lastSuccess)
     return error
   }
@@ -183,18 +185,6 @@ async function inspectStores(
     newest,
     states: file.notify.textfile === undefined ? [] : (await findNewestGoodBackupInAllStores(file, environment)).states,
   }
-}
-
-/**
- * Corrects the error if the backup is in the store after all. After a second Ctrl-C the last bytes may still arrive,
- * unknown to the journal.
- */
-const adjustErrorForStoredBackup = ({ run, outcome }: RunResult, error: DcosctlError): DcosctlError =>
-  outcome.run === 'failed' ? runStoppedAfterBackupError(run, outcome.stop) : error
-
-const warnRecordNotSaved = (warn: BackupNotifyOptions['warn'], error: unknown): undefined => {
-  warn(`The result of this backup can't be saved on this host: ${errorMessage(error)}.`)
-  return undefined
 }
 
 /** Adds the age of the newest good backup, the host and the cluster file, for readers on another machine. */
