@@ -171,7 +171,7 @@ const ownMistakes = [
   'src/operations/restore/etcd/etcd-restored.ts',
   'src/operations/restore/iam/plan-iam.ts',
   'src/cli/progress/run-page.ts',
-  'src/cli/progress/screen-tasks.ts',
+  'src/cli/progress/screen.ts',
   // Whoever reads the plan says where it stands.
   'src/plan/dcos-plan.ts',
   'src/runs/drive.ts',

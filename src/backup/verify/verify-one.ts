@@ -29,8 +29,8 @@ import { decodeAndValidateBackupObject } from '../objects/open-and-decode.ts'
 import { createBackupContentVerifier, type DeepVerificationFindings } from './deep-verifier.ts'
 import { runTrialRestore, type TrialRestoreResult } from './drill.ts'
 import { type EtcdDrillResult, runEtcdDrill } from './drill-etcd.ts'
-import { prepareLocalTrialRestore } from './drill-locally.ts'
 import { prepareTrialRestoreOnMaster } from './drill-on-master.ts'
+import { prepareLocalTrialRestore } from './trial-restore/local-server.ts'
 import { estimateScratchDiskBytes } from './trial-restore/scratch-server.ts'
 
 export interface VerifyBackupRequest {

@@ -6,18 +6,20 @@ import { styleText } from 'node:util'
 import {
   DefaultRenderer,
   ListrDefaultRendererLogLevels as Icon,
+  Listr,
   type ListrDefaultRendererOptions,
   type ListrDefaultRendererTask,
   ListrEventManager,
   ListrLogger,
+  ListrTaskState,
   ProcessOutput,
   Spinner,
 } from 'listr2'
 import { bufferDebugLines } from '../../base/debug-log.ts'
 import { toPrintableLine } from '../../base/text/one-line.ts'
 import { wrapText } from '../../base/text/wrap.ts'
+import type { ScreenRow, StatusMark } from './marks.ts'
 import type { ProgressScreenContent } from './rows.ts'
-import { updateListrTasksFromRows } from './screen-tasks.ts'
 
 const frameIntervalMs = 200
 
@@ -156,3 +158,39 @@ const createIconColours = (wanted: boolean): NonNullable<ListrDefaultRendererOpt
       return [icon, (text = '') => (colour ? styleText(colour, text, { validateStream: false }) : text)]
     }),
   )
+
+const taskStateByMark: { readonly [M in StatusMark]: ListrTaskState } = {
+  'not-begun': ListrTaskState.WAITING,
+  'under-way': ListrTaskState.STARTED,
+  done: ListrTaskState.COMPLETED,
+  stopped: ListrTaskState.FAILED,
+  stands: ListrTaskState.CANCELLED,
+}
+
+/** Turns rows into tasks that are only displayed, never run. `columns` shrinks by two per nesting level. */
+function updateListrTasksFromRows(
+  tasks: ListrDefaultRendererTask[],
+  rows: readonly ScreenRow[],
+  columns: number,
+): void {
+  tasks.length = Math.min(tasks.length, rows.length)
+  rows.forEach(({ mark, lines, rows: inner }, index) => {
+    const task = tasks[index] ?? newTask()
+    tasks[index] = task
+    task.title = lines.flatMap(line => wrapText(toPrintableLine(line), columns)).join('\n')
+    task.state = taskStateByMark[mark]
+    task.subtasks ??= []
+    updateListrTasksFromRows(task.subtasks, inner, columns - 2)
+  })
+}
+
+function newTask(): ListrDefaultRendererTask {
+  const list = new Listr<unknown, 'default', 'silent'>([{ title: '', task: () => undefined }], {
+    registerSignalListeners: false,
+    exitOnError: false,
+  })
+  const [task] = list.tasks
+  if (!task) throw new Error('listr2 made no task')
+  task.isEnabled = () => true
+  return task
+}

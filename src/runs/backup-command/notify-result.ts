@@ -1,14 +1,24 @@
 // Records how a backup ends and sends the notifications.
 
 import { hostname } from 'node:os'
+import type { StoreHealthStatus } from '../../backup/copy/store-states.ts'
+import { readWrittenBackupsStateFile } from '../../backup/copy/written-backups.ts'
 import { DcosctlError, errorMessage, exitCodes, getLegacyErrorCode } from '../../base/errors.ts'
 import { formatBytes } from '../../base/text/bytes.ts'
 import { formatErrorText } from '../../cli/failure.ts'
 import { toUserFacingError } from '../../cli/operator-error.ts'
 import type { ClusterFile } from '../../cluster/config/schema.ts'
-import { listCopyStoreNames, listStoreNames } from '../../cluster/context/stores.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { getContextForStore, listCopyStoreNames, listStoreNames } from '../../cluster/context/stores.ts'
+import { withClusterFromFile } from '../../cluster/open.ts'
 import { runStoppedAfterBackupError } from '../../runs/outcome.ts'
-import type { BackupEndedNotice, BackupStartedNotice, GoodBackupSummary } from '../notify/backup-notice.ts'
+import { parseBackupIdTime } from '../../store/manifest.ts'
+import type {
+  BackupEndedNotice,
+  BackupStartedNotice,
+  GoodBackupSummary,
+  StoreMetrics,
+} from '../notify/backup-notice.ts'
 import { defaultRetryPolicy } from '../notify/http-notification.ts'
 import { sendNotifications } from '../notify/notify.ts'
 import {
@@ -25,7 +35,6 @@ import {
   writeLastBackupRecord,
 } from './record.ts'
 import { type BackupOutcome, describeFailedStores } from './shortfall.ts'
-import { buildStoreMetrics, readCachedStoreMetrics } from './store-metrics.ts'
 
 export interface BackupNotifyOptions {
   readonly file: ClusterFile
@@ -223,3 +232,29 @@ function buildEndNotification(
   const { code, exitCode: exit, message: what, state, next } = failure
   return { ...over, exit, code, what, ...(state === undefined ? {} : { state }), next }
 }
+
+/** Returns the values that this host has saved, for use during a backup and for a store that does not answer. */
+function readCachedStoreMetrics(file: ClusterFile, environment: NodeJS.ProcessEnv): Promise<readonly StoreMetrics[]> {
+  const remember = async (ctx: ClusterContext, name: string): Promise<StoreMetrics> => {
+    const written = (await readWrittenBackupsStateFile(ctx)).stores[(await getContextForStore(ctx, name).store()).where]
+    return {
+      name,
+      newestAt: written && parseBackupIdTime(written.newest).toISOString(),
+      hasLost: written?.lost !== undefined,
+    }
+  }
+  const rememberAll = (ctx: ClusterContext) =>
+    Promise.all(listStoreNames(ctx).map(name => remember(ctx, name).catch(() => ({ name }))))
+  return file.notify.textfile === undefined ? Promise.resolve([]) : withClusterFromFile(file, rememberAll, environment)
+}
+
+const buildStoreMetrics = (
+  states: readonly StoreHealthStatus[],
+  remembered: readonly StoreMetrics[],
+): readonly StoreMetrics[] =>
+  states.map(({ name, newest, problem }) => {
+    if (newest !== undefined)
+      return { name, isUp: true, newestAt: newest?.finished ?? null, hasLost: problem?.kind === 'lost' }
+    const before = remembered.find(one => one.name === name)
+    return { ...before, name, isUp: false, newestAt: before?.newestAt ?? null }
+  })

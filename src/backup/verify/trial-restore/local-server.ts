@@ -6,12 +6,16 @@ import { readFile, rm, writeFile } from 'node:fs/promises'
 import { connect } from 'node:net'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { OperationError } from '../../../base/errors.ts'
+import { errorMessage, OperationError, refusedError } from '../../../base/errors.ts'
 import { readScript, withVariables } from '../../../base/shell/script.ts'
+import { formatBytes } from '../../../base/text/bytes.ts'
+import type { UnpackedFiles } from '../../../formats/zookeeper/unpack-files.ts'
+import type { TrialRestoreHost } from '../drill.ts'
 import { findZookeeperInstallScript, parseZookeeperInstall, type ZookeeperInstall } from './find-server.ts'
 import {
   buildScratchConfig,
   buildScratchJavaOptions,
+  estimateScratchHeapMb,
   type ScratchServer,
   type ScratchServerOptions,
   scratchConfigFileName,
@@ -79,4 +83,29 @@ const textOf = async (path: string): Promise<string | undefined> => {
   } catch {
     return undefined // The file does not exist yet.
   }
+}
+
+const mebibyte = 1024 * 1024
+
+/**
+ * Checks that this machine can run the scratch ZooKeeper of a trial restore, and returns a way to start it.
+ * @throws DcosctlError REFUSED if java, ZooKeeper or memory is missing
+ */
+export async function prepareLocalTrialRestore(
+  files: UnpackedFiles,
+  home: string | undefined,
+): Promise<TrialRestoreHost> {
+  const refuse = (what: string) =>
+    refusedError(
+      `No scratch ZooKeeper can be started on this host: ${what}.`,
+      'say where it is:  --zookeeper-home DIR',
+      "use a master's own:  dcosctl backup verify --drill-on MASTER",
+    )
+  const found = await findLocalZookeeperInstall(home).catch(error => {
+    throw refuse(errorMessage(error))
+  })
+  const wanted = estimateScratchHeapMb(files.snapshotBytes) * mebibyte
+  if (process.availableMemory() < wanted)
+    throw refuse(`${formatBytes(process.availableMemory())} of memory available, wanted ${formatBytes(wanted)}`)
+  return { says: 'on this host', start: order => startLocalScratchServer(found, { ...order, folder: files.folder }) }
 }

@@ -5,10 +5,12 @@ import { join } from 'node:path'
 import { createGunzip } from 'node:zlib'
 import { expect, onTestFinished, test } from 'vitest'
 import { runTrialRestore } from '../../../../src/backup/verify/drill.ts'
-import { prepareLocalTrialRestore } from '../../../../src/backup/verify/drill-locally.ts'
 import type { ReplayedZookeeperFiles } from '../../../../src/backup/verify/open-zookeeper.ts'
 import { compareScratchZookeeperWithBackup } from '../../../../src/backup/verify/trial-restore/compare-server.ts'
-import { findLocalZookeeperInstall } from '../../../../src/backup/verify/trial-restore/local-server.ts'
+import {
+  findLocalZookeeperInstall,
+  prepareLocalTrialRestore,
+} from '../../../../src/backup/verify/trial-restore/local-server.ts'
 import {
   pickScratchPort,
   waitUntilScratchServerServes,

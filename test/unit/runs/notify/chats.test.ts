@@ -4,8 +4,7 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { json } from 'node:stream/consumers'
 import { expect, onTestFinished, test } from 'vitest'
-import { buildWebhookBody } from '../../../../src/runs/notify/chats.ts'
-import { sendTestNotifications } from '../../../../src/runs/notify/notify.ts'
+import { buildWebhookBody, sendTestNotifications } from '../../../../src/runs/notify/notify.ts'
 
 const message = { format: 1, text: 'The backup failed.' }
 const workflow = '/workflows/3f05/triggers/manual/paths/invoke?api-version=1&sig=x'
