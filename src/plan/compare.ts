@@ -3,8 +3,7 @@
 import type { Action } from './actions.ts'
 import type { Check } from './checks.ts'
 import type { DcosPlan } from './dcos-plan.ts'
-import type { Gate, PartId, PlanPart, RollingPart } from './types.ts'
-import { listTopLevelParts } from './types.ts'
+import { type Gate, listTopLevelParts, type PartId, type PlanPart, type RollingPart } from './types.ts'
 
 /**
  * Describes the differences. There are none if the new plan keeps the saved one's promises: the same actions, values

@@ -1,6 +1,5 @@
 // Estimates how long a node-by-node plan will take, and explains the estimate.
-import type { Plan, RollingPart, RollingTimeEstimate } from './types.ts'
-import { listTopLevelParts } from './types.ts'
+import { listTopLevelParts, type Plan, type RollingPart, type RollingTimeEstimate } from './types.ts'
 
 export const listRollingParts = (plan: Pick<Plan, 'stages'>): readonly RollingPart[] =>
   listTopLevelParts(plan).filter(part => part.kind === 'rolling')

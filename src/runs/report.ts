@@ -63,15 +63,11 @@ export function getRunStatusLabel({ status, drivers }: RunState): string {
 }
 
 export function formatRunTable(runs: readonly RunRow[], colours: boolean): string {
-  const rows = runs.map(({ run, status, title }) => [
-    run,
-    status === 'finished'
-      ? colourize.green(status, colours)
-      : status === 'paused'
-        ? colourize.red(status, colours)
-        : status,
-    title,
-  ])
+  const formatStatus = (status: string): string => {
+    if (status === 'finished') return colourize.green(status, colours)
+    return status === 'paused' ? colourize.red(status, colours) : status
+  }
+  const rows = runs.map(({ run, status, title }) => [run, formatStatus(status), title])
   return formatTable(['run', 'status', 'what'], rows, [23, 11], colours)
 }
 

@@ -8,8 +8,7 @@ import { isOptionalStepFinishedOrFailed } from '../engine/resume-point.ts'
 import type { RunState } from '../engine/state.ts'
 import { type DcosPlan, parsePlan } from '../plan/dcos-plan.ts'
 import { listRollingParts } from '../plan/estimate.ts'
-import type { CheckData } from '../plan/types.ts'
-import { listTopLevelSteps } from '../plan/types.ts'
+import { type CheckData, listTopLevelSteps } from '../plan/types.ts'
 import { findUpgradeScriptInPlan } from './membership.ts'
 
 type Setting = readonly [key: string, inRun: string | number, inFile: string | number]

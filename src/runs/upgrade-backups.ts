@@ -1,7 +1,6 @@
 // Reports the results of an upgrade's second backup, and of copying both backups.
 import type { RunState } from '../engine/state.ts'
-import type { PartId } from '../plan/types.ts'
-import { listTopLevelSteps } from '../plan/types.ts'
+import { listTopLevelSteps, type PartId } from '../plan/types.ts'
 
 export interface FailedOptionalStep {
   readonly part: PartId

@@ -1,7 +1,6 @@
 // Chooses the backup method: while everything runs, with one service stopped, or without a quorum.
 
-import type { BackupLockFallback } from '../../../runbooks/backup.ts'
-import { type BackupPlanOptions, buildOnlineBackupPlan } from '../../../runbooks/backup.ts'
+import { type BackupLockFallback, type BackupPlanOptions, buildOnlineBackupPlan } from '../../../runbooks/backup.ts'
 import { buildStopAndCopyBackupPlan } from '../../../runbooks/backup-stopped.ts'
 import { buildNoQuorumBackupPlan } from '../../../runbooks/backup-without-quorum.ts'
 import { type DcosctlError, errorMessage, findErrorSuggestion, refusedError } from '../../base/errors.ts'

@@ -54,7 +54,9 @@ interface InspectResult {
  */
 export async function inspectZookeeper(wanted: InspectZookeeperFlags, out: Writable): Promise<InspectResult> {
   const { path, json } = wanted
-  disableV8Pretenuring()
+  // With pretenuring, V8 would put short-lived znodes into the old space: 50 MB for a million znodes. The flag is set
+  // at run time, because on Node's command line it disables Node's compiled code (40 ms per start).
+  setFlagsFromString('--no-allocation-site-pretenuring')
   const upTo = parseZxidFlag('at', wanted.at)
   const fuzzEnd = parseZxidFlag('fuzz-end', wanted.fuzzEnd)
   requireAbsolutePath(path)
@@ -188,12 +190,6 @@ async function writeChanges(
   }
   return missingTransactionsError(files, gaps)
 }
-
-/**
- * Disables pretenuring, with which V8 would put short-lived znodes into the old space: 50 MB for a million znodes. The
- * flag is set at run time, because on Node's command line it disables Node's compiled code (40 ms per start).
- */
-const disableV8Pretenuring = (): void => setFlagsFromString('--no-allocation-site-pretenuring')
 
 /**
  * Parses a zxid. The 0x prefix is required to avoid confusion: file names use hex without it, and mntr uses decimal.

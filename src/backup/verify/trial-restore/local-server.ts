@@ -34,7 +34,7 @@ export async function findLocalZookeeperInstall(home: string | undefined): Promi
 
 const supervisorScript = readScript(import.meta, 'supervise.sh')
 
-export async function startLocalScratchServer(
+async function startLocalScratchServer(
   { java, classPath }: ZookeeperInstall,
   order: ScratchServerOptions,
 ): Promise<ScratchServer> {
