@@ -53,7 +53,15 @@ const plainKinds: readonly (readonly [TypeFlags, string])[] = [
   [TypeFlags.Any | TypeFlags.Unknown, 'any'],
 ]
 
+const isBrandedString = (type: Type): boolean =>
+  type.isIntersectionType() && type.getTypes().some(({ flags }) => flags & TypeFlags.String)
+
+/** Such as the known runbooks and those of other releases: in JSON, that is any string. */
+const isOpenSetOfWords = (types: readonly Type[]): boolean =>
+  types.some(isBrandedString) && types.every(type => isBrandedString(type) || type.isStringLiteralType())
+
 function plainKind(type: Type): string | undefined {
+  if (isOpenSetOfWords(type.isUnionType() ? type.getTypes() : [type])) return 'string'
   if (type.isStringLiteralType()) return JSON.stringify(type.value)
   return (
     plainKinds.find(([flags]) => type.flags & flags)?.[1] ?? (type.getSymbol()?.name === 'Date' ? 'string' : undefined)
