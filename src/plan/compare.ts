@@ -3,7 +3,7 @@
 import type { Action } from './actions.ts'
 import type { Check } from './checks.ts'
 import type { DcosPlan } from './dcos-plan.ts'
-import type { Gate, PartId, PlanPart, RollingPart } from './types.ts'
+import { type Gate, listTopLevelParts, type PartId, type PlanPart, type RollingPart } from './types.ts'
 
 /**
  * Describes the differences. There are none if the new plan keeps the saved one's promises: the same actions, values
@@ -14,13 +14,11 @@ export const listPlanDifferences = (saved: DcosPlan, now: DcosPlan): readonly st
   ...differences('the plan: cluster', { id: saved.cluster.id }, { id: now.cluster.id }),
   ...differences('the plan: on failure', saved.onFailure, now.onFailure),
   ...listDifferences('the plan: accepted', saved.accepted, now.accepted),
-  ...sequenceDifferences('the plan', partsOf(saved), partsOf(now)),
+  ...sequenceDifferences('the plan', listTopLevelParts(saved), listTopLevelParts(now)),
 ]
 
 type DcosPart = PlanPart<Action, Check>
 type DcosRolling = RollingPart<Action, Check>
-
-const partsOf = ({ stages }: DcosPlan): readonly DcosPart[] => stages.flatMap(({ parts }) => parts)
 
 /** A plan's steps and `rolling` parts in order, and the gates between them. */
 interface Sequence {
@@ -53,7 +51,8 @@ function sequenceDifferences(
   savedParts: readonly DcosPart[],
   nowParts: readonly DcosPart[],
 ): readonly string[] {
-  const [saved, now] = [sequenceOf(savedParts), sequenceOf(nowParts)]
+  const saved = sequenceOf(savedParts)
+  const now = sequenceOf(nowParts)
   const ids = ({ work }: Sequence) =>
     work.map(({ id, ...done }) => ({ id, ...('action' in done && { do: done.action.do }) }))
   if (saved.work.length !== now.work.length) {
@@ -131,9 +130,10 @@ const sortedNames = (names: unknown): unknown => (Array.isArray(names) ? names.t
 
 /** Compares the objects to back up, ignoring which master they are read from. Additional objects are fine. */
 function objectDifferences(saved: unknown, now: unknown): readonly string[] {
-  const [before, after] = [saved, now].map(list => new Map((Array.isArray(list) ? list : []).map(withoutItsMaster)))
-  return [...(before ?? [])].flatMap(([name, what]) =>
-    after?.has(name) ? differences(name, what, after.get(name)) : [`${name} is in the plan, and would not be now`],
+  const toMap = (list: unknown) => new Map((Array.isArray(list) ? list : []).map(withoutItsMaster))
+  const after = toMap(now)
+  return [...toMap(saved)].flatMap(([name, what]) =>
+    after.has(name) ? differences(name, what, after.get(name)) : [`${name} is in the plan, and would not be now`],
   )
 }
 
@@ -148,7 +148,8 @@ function withoutItsMaster(object: unknown): readonly [string, unknown] {
 }
 
 function listDifferences(where: string, saved: readonly unknown[], now: readonly unknown[]): readonly string[] {
-  const [before, after] = [byName(saved), byName(now)]
+  const before = byName(saved)
+  const after = byName(now)
   const hasParts = [...saved, ...now].some(isRecord)
   const its = (name: string) => (hasParts ? name : `${where}: ${name}`)
   const found = [
@@ -184,12 +185,13 @@ const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
 /** Caps deletions at the saved plan's limit, because nobody has reviewed znodes created since then. */
 export function limitZnodeDeletionsToSavedPlan(saved: DcosPlan, now: DcosPlan): DcosPlan {
   const limits = new Map<string, string>()
-  for (const part of saved.stages.flatMap(({ parts }) => parts)) {
+  for (const part of listTopLevelParts(saved)) {
     const limit = limitOf(part)
     if (limit !== undefined) limits.set(part.id, limit)
   }
   const hold = (part: PlanPart<Action, Check>): PlanPart<Action, Check> => {
-    const [then, current] = [limits.get(part.id), limitOf(part)]
+    const then = limits.get(part.id)
+    const current = limitOf(part)
     if (then === undefined || current === undefined || BigInt(then) >= BigInt(current)) return part
     if (part.kind === 'step' && part.action.do === 'restore-subtree')
       return { ...part, action: { ...part.action, removesUpTo: then } }

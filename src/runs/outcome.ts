@@ -9,11 +9,13 @@ import { canRollBack } from '../operations/members/plan-rollback.ts'
 import { describeSwapOutcome } from '../operations/restore/swap/outcome.ts'
 import { isAbandonHint } from '../plan/abandon-advice.ts'
 import type { Check } from '../plan/checks.ts'
+import { listRollingParts } from '../plan/estimate.ts'
 import { compareNamesNaturally } from '../plan/facts/ranks.ts'
 import { formatAcceptFlags } from '../plan/format-accepted.ts'
 import { buildGateOverrideCommand, hintOffersOverride } from '../plan/override.ts'
 import { collapseNameRanges } from '../plan/ranges.ts'
-import type { PartId, Plan } from '../plan/types.ts'
+import { getFailureTexts, getRunbookTraits } from '../plan/runbooks.ts'
+import { listTopLevelSteps, type PartId, type Plan } from '../plan/types.ts'
 import type { PauseDiagnosis, RunResultWithDetails } from './aftermath.ts'
 import { buildMissingAgentHints, nodesJoinedDuringRunError } from './missing-agents.ts'
 import { pointsToCheck, pointsToOverview } from './overview-hints.ts'
@@ -54,9 +56,7 @@ export function getRunError({
  * complete.
  */
 export const hasRunTakenBackup = ({ plan, steps }: RunState): boolean =>
-  plan.stages
-    .flatMap(({ parts }) => parts)
-    .some(part => part.kind === 'step' && part.action.do === 'take-backup' && steps.get(part.id)?.is === 'finished')
+  listTopLevelSteps(plan).some(({ id, action }) => action.do === 'take-backup' && steps.get(id)?.is === 'finished')
 
 /** Creates the error for a run that stopped after its backup was complete. */
 export function runStoppedAfterBackupError(run: string, { why, reason }: RunStopReason): DcosctlError {
@@ -185,7 +185,7 @@ function canOverride({ plan }: RunState, part: PartId): boolean {
 function failedError({ stop }: Extract<RunOutcome, { run: 'failed' }>, { plan, durings }: RunState): DcosctlError {
   const down = [...durings.values()].includes('open')
   const code = stop.why === 'interrupted' ? 'INTERRUPTED' : 'FAILED'
-  const { what, state, again } = failureTextsByRunbook[plan.runbook] ?? failureTextsByRunbook.backup
+  const { what, state, again } = getFailureTexts(plan)
   return new DcosctlError(code, {
     what: `${what}: ${stop.reason}.`.replace(/\.\.$/, '.'),
     state: down ? leftDown : state,
@@ -201,77 +201,15 @@ function failedError({ stop }: Extract<RunOutcome, { run: 'failed' }>, { plan, d
  * Returns the `--way` and `--accept` flags for a retry, which would otherwise take another kind of backup or be
  * refused.
  */
-function formatRetryFlags({ runbook, stages, accepted }: Plan): string {
-  if (runbook !== 'backup') return ''
-  const ways = stages
-    .flatMap(({ parts }) => parts)
-    .flatMap(part => (part.kind === 'step' && 'way' in part.action ? [part.action.way] : []))
+function formatRetryFlags(plan: Plan): string {
+  if (!getRunbookTraits(plan).isBackup) return ''
+  const ways = listTopLevelSteps(plan)
+    .flatMap(({ action }) => ('way' in action ? [action.way] : []))
     .flatMap(way => (way === 'files' ? [] : ` --way ${way}`))
-  return ways.join('') + formatAcceptFlags(accepted)
+  return ways.join('') + formatAcceptFlags(plan.accepted)
 }
 
 const leftDown = 'A service may still be stopped; its node starts it again within 5 min. Earlier backups are unchanged.'
-
-/** The messages for a run that failed, by runbook. */
-const failureTextsByRunbook: { readonly backup: FailureTexts; readonly [runbook: string]: FailureTexts | undefined } = {
-  backup: {
-    what: 'The backup failed',
-    state: 'No service is left stopped. Earlier backups are unchanged.',
-    again: 'dcosctl backup',
-  },
-  prune: {
-    what: 'Pruning failed',
-    state: 'Some backups may have been deleted already; all others are unchanged. The next prune continues.',
-    again: 'dcosctl backup prune',
-  },
-  'sign-backup': {
-    what: 'The backup is not signed',
-    state: 'It is as it was.',
-    again: "dcosctl backup sign NAME --reason '…'",
-  },
-  'remove-named-backup': {
-    what: 'The backup was not completely deleted',
-    state: 'Either nothing was deleted, or what is left is no longer a backup.',
-    again: 'dcosctl backup prune',
-  },
-  'prepare-upgrade': {
-    what: 'The upgrade is not prepared',
-    state: 'No node was changed, and new nodes get the same bundle as before.',
-    again: 'dcosctl upgrade prepare --to VERSION --installer PATH',
-  },
-  'rehearse-upgrade': {
-    what: 'The rehearsal did not come to its end',
-    state: 'Nothing was stopped or installed.',
-    again: 'dcosctl upgrade --rehearse',
-  },
-  'finish-upgrade': {
-    what: 'The files were not all exchanged',
-    state: 'New nodes may still get the old bundle.',
-    again: 'dcosctl upgrade finish',
-  },
-  'check-members': { what: 'The ensemble is not healthy', state: 'Nothing was changed.', again: 'dcosctl status' },
-  'restart-service': {
-    what: 'The restart did not succeed',
-    state: 'No other service was touched.',
-    again: 'dcosctl status',
-  },
-  'cancel-deployment': {
-    what: 'Cancelling did not succeed',
-    state: 'What Marathon has begun, it continues.',
-    again: 'dcosctl status',
-  },
-  'forget-agent': {
-    what: 'The agent was not removed',
-    state: 'Nothing else was changed.',
-    again: 'dcosctl agent forget ID',
-  },
-}
-
-interface FailureTexts {
-  readonly what: string
-  readonly state: string
-  readonly again: string
-}
 
 const formatNodes = (nodes: readonly string[]): string =>
   formatShortList(collapseNameRanges(nodes.toSorted(compareNamesNaturally)))
@@ -281,27 +219,22 @@ function describeNodeStates(state: RunState): string {
   const { plan, rollings } = state
   const data = describeSwapOutcome(state)
   if (data) return data
-  if (plan.runbook === 'recover') return describeDoneSteps(state)
-  const sentences = plan.stages
-    .flatMap(({ parts }) => parts)
-    .flatMap(part => {
-      const rolling = part.kind === 'rolling' ? rollings.get(part.id) : undefined
-      if (!rolling || part.kind !== 'rolling') return []
-      const by = (is: string) => [...rolling.lanes].filter(([, lane]) => lane.is === is).map(([node]) => node)
-      const [done, begun, waiting] = [by('finished'), [...by('stopped'), ...by('under-way')], by('waiting')]
-      if (done.length + begun.length === 0) return []
-      const output = [
-        ...(done.length > 0 ? [`done: ${formatNodes(done)}`] : []),
-        ...(begun.length > 0 ? [`started: ${formatNodes(begun)}`] : []),
-        ...(by('dropped').length > 0 ? [`gone: ${formatNodes(by('dropped'))}`] : []),
-        ...(waiting.length > 0 ? [`not started: ${formatNodes(waiting)}`] : []),
-      ]
-      return [`${part.title} ${output.join('; ')}.`]
-    })
+  if (getRunbookTraits(plan).holdsServices) return describeDoneSteps(state)
+  const parts = listRollingParts(plan)
+  const sentences = parts.flatMap(({ id, title }) => {
+    const lanes = [...(rollings.get(id)?.lanes ?? [])]
+    const by = (is: string) => lanes.filter(([, lane]) => lane.is === is).map(([node]) => node)
+    const done = by('finished')
+    const started = [...by('stopped'), ...by('under-way')]
+    if (done.length + started.length === 0) return []
+    const groups = Object.entries({ done, started, gone: by('dropped'), 'not started': by('waiting') })
+    const texts = groups
+      .filter(([, nodes]) => nodes.length > 0)
+      .map(([label, nodes]) => `${label}: ${formatNodes(nodes)}`)
+    return [`${title} ${texts.join('; ')}.`]
+  })
   if (sentences.length > 0) return sentences.join('\n')
-  return plan.stages.some(({ parts }) => parts.some(({ kind }) => kind === 'rolling'))
-    ? 'No node was changed.'
-    : describeDoneSteps(state)
+  return parts.length > 0 ? 'No node was changed.' : describeDoneSteps(state)
 }
 
 /** Counts the finished steps, for plans that don't go node by node. */

@@ -1,6 +1,7 @@
-// Removes a backup: either one that the rules, applied again, don't keep, or one that the operator named.
+// Removes a backup: one that the rules, applied again, don't keep, one that the operator named, or an incomplete one.
 
 import { OperationError } from '../../base/errors.ts'
+import { formatBytes } from '../../base/text/bytes.ts'
 import type { ActionHandler } from '../../cluster/context/action-handler.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { backupReplacedSincePlanningError, openStoreNamedInPlan } from '../../cluster/context/planned-store.ts'
@@ -10,9 +11,10 @@ import {
   getBackupFolder,
   hashStoredManifestFile,
 } from '../../store/backup-folder.ts'
-import { readManifest } from '../../store/read-manifest.ts'
+import { listBackupFolders } from '../../store/folders.ts'
+import { type ClusterNameAndId, readManifest } from '../../store/read-manifest.ts'
+import type { Store } from '../../store/store.ts'
 import { recheckReasonToKeepBackup } from './read-back.ts'
-import { removeBackupUnlessLocked } from './remove-unless-locked.ts'
 
 async function probeBackupFolder(
   { backup, store: meant }: { readonly backup: string; readonly store: string },
@@ -37,7 +39,8 @@ export const removeExpiredBackupHandler: ActionHandler<'remove-backup'> = {
       if (kept !== undefined) return `not deleted after all: ${kept}`
     } else if (!seen.missing) throw new OperationError(`${backup} is not deleted: ${seen.problem}`)
     // If the manifest is already gone, an earlier removal, here or on another host, was left unfinished.
-    return removeBackupUnlessLocked(store, cluster, backup)
+    const removal = await removeBackupUnlessLocked(store, cluster, backup)
+    return removal.is === 'locked' ? removal.reason : `${removal.objects} objects, ${formatBytes(removal.bytes)}`
   },
 }
 
@@ -50,10 +53,47 @@ export const removeNamedBackupHandler: ActionHandler<'remove-named-backup'> = {
     const seen = await hashStoredManifestFile(store, cluster, backup)
     // If the manifest is gone, we removed it before we were interrupted.
     if (seen !== undefined && seen !== manifest) throw backupReplacedSincePlanningError(backup)
-    const keys = (await Array.fromAsync(store.list(getBackupFolder(cluster, backup)))).map(({ key }) => key)
-    const kept = await findObjectLockReason(store, keys)
-    if (kept !== undefined) throw new OperationError(`${backup} is ${kept}`)
-    await deleteBackup(store, cluster, backup)
-    return `${keys.length} objects`
+    const removal = await removeBackupUnlessLocked(store, cluster, backup)
+    if (removal.is === 'locked') throw new OperationError(`${backup} is ${removal.reason}`)
+    return `${removal.objects} objects`
   },
+}
+
+export const removeIncompleteBackupHandler: ActionHandler<'remove-leftover'> = {
+  async probe({ backup, store: meant }, ctx) {
+    const store = await openStoreNamedInPlan(ctx, meant)
+    const folder = getBackupFolder(ctx.file.cluster, backup)
+    for await (const _ of store.list(folder)) return 'absent'
+    for await (const _ of store.unfinished(folder)) return 'absent'
+    return 'in-place'
+  },
+
+  async perform({ backup, store: meant, olderThan }, ctx) {
+    const store = await openStoreNamedInPlan(ctx, meant)
+    const { cluster } = ctx.file
+    // Ask for the manifest itself, because listings may lag behind.
+    const seen = await readManifest(store, cluster.name, backup)
+    if ('manifest' in seen || !seen.missing) return 'not deleted: it is a complete backup'
+    const left = (await listBackupFolders(store, cluster.name)).find(one => one.backup === backup && !one.written)
+    if (left === undefined) return 'gone'
+    if (Date.now() - left.lastWrite.getTime() < olderThan * 1000)
+      return `not deleted: something was written to it at ${left.lastWrite.toISOString()}`
+    const removal = await removeBackupUnlessLocked(store, cluster, backup)
+    // The folder's size includes unfinished uploads.
+    return removal.is === 'locked' ? removal.reason : `${removal.objects} objects, ${formatBytes(left.bytes)}`
+  },
+}
+
+type Removal =
+  | { readonly is: 'removed'; readonly objects: number; readonly bytes: number }
+  | { readonly is: 'locked'; readonly reason: string }
+
+/** Removes the folder of a backup, unless the store itself protects it from deletion. */
+async function removeBackupUnlessLocked(store: Store, cluster: ClusterNameAndId, backup: string): Promise<Removal> {
+  const listed = await Array.fromAsync(store.list(getBackupFolder(cluster, backup)))
+  const keys = listed.map(({ key }) => key)
+  const reason = await findObjectLockReason(store, keys)
+  if (reason !== undefined) return { is: 'locked', reason }
+  await deleteBackup(store, cluster, backup)
+  return { is: 'removed', objects: keys.length, bytes: listed.reduce((sum, { bytes }) => sum + bytes, 0) }
 }

@@ -2,20 +2,24 @@
 // The engine runs the parts, not listr2: gates can repeat, and lanes start in any order. So the
 // tasks never run; each frame sets their titles, states and subtasks from the rows.
 
+import { styleText } from 'node:util'
 import {
   DefaultRenderer,
+  ListrDefaultRendererLogLevels as Icon,
+  Listr,
+  type ListrDefaultRendererOptions,
   type ListrDefaultRendererTask,
   ListrEventManager,
   ListrLogger,
+  ListrTaskState,
   ProcessOutput,
   Spinner,
 } from 'listr2'
 import { bufferDebugLines } from '../../base/debug-log.ts'
 import { toPrintableLine } from '../../base/text/one-line.ts'
 import { wrapText } from '../../base/text/wrap.ts'
+import type { ScreenRow, StatusMark } from './marks.ts'
 import type { ProgressScreenContent } from './rows.ts'
-import { createIconColours, screenIcons } from './screen-style.ts'
-import { updateListrTasksFromRows } from './screen-tasks.ts'
 
 const frameIntervalMs = 200
 
@@ -126,4 +130,67 @@ export class ProgressScreen extends DefaultRenderer {
     const whole = (text: string): string[] => wrapText(toPrintableLine(text), this.#stream.columns - 2).flatMap(line)
     return [...head.flatMap(line), super.create(options), ...foot.flatMap(whole)].join('\n')
   }
+}
+
+const screenIcons: NonNullable<ListrDefaultRendererOptions['icon']> = {
+  [Icon.WAITING]: '·',
+  [Icon.FAILED_WITH_FAILED_SUBTASKS]: '✖',
+  [Icon.COMPLETED_WITH_FAILED_SUBTASKS]: '✔',
+  [Icon.CANCELLED]: '‖',
+}
+
+type Colour = Parameters<typeof styleText>[0]
+
+/** Our own icon colours, because listr2 checks whether stdout is a terminal, but this screen is on stderr. */
+const colours: { readonly [I in Icon]?: Colour } = {
+  [Icon.PENDING]: 'yellow',
+  [Icon.COMPLETED]: 'green',
+  [Icon.FAILED]: 'red',
+  [Icon.FAILED_WITH_FAILED_SUBTASKS]: 'red',
+  [Icon.CANCELLED]: 'yellow',
+  [Icon.WAITING]: 'dim',
+}
+
+const createIconColours = (wanted: boolean): NonNullable<ListrDefaultRendererOptions['color']> =>
+  Object.fromEntries(
+    Object.values(Icon).map(icon => {
+      const colour = wanted ? colours[icon] : undefined
+      return [icon, (text = '') => (colour ? styleText(colour, text, { validateStream: false }) : text)]
+    }),
+  )
+
+const taskStateByMark: { readonly [M in StatusMark]: ListrTaskState } = {
+  'not-begun': ListrTaskState.WAITING,
+  'under-way': ListrTaskState.STARTED,
+  done: ListrTaskState.COMPLETED,
+  stopped: ListrTaskState.FAILED,
+  stands: ListrTaskState.CANCELLED,
+}
+
+/** Turns rows into tasks that are only displayed, never run. `columns` shrinks by two per nesting level. */
+function updateListrTasksFromRows(
+  tasks: ListrDefaultRendererTask[],
+  rows: readonly ScreenRow[],
+  columns: number,
+): void {
+  tasks.length = Math.min(tasks.length, rows.length)
+  rows.forEach(({ mark, lines, rows: inner }, index) => {
+    const task = tasks[index] ?? newTask()
+    tasks[index] = task
+    task.title = lines.flatMap(line => wrapText(toPrintableLine(line), columns)).join('\n')
+    task.state = taskStateByMark[mark]
+    task.subtasks ??= []
+    updateListrTasksFromRows(task.subtasks, inner, columns - 2)
+  })
+}
+
+function newTask(): ListrDefaultRendererTask {
+  const list = new Listr<unknown, 'default', 'silent'>([{ title: '', task: () => undefined }], {
+    registerSignalListeners: false,
+    exitOnError: false,
+  })
+  const [task] = list.tasks
+  if (!task) throw new Error('listr2 made no task')
+  task.isEnabled = () => true
+  return task
 }

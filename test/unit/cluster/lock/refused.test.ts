@@ -35,7 +35,7 @@ import { runHealthChecks, selectHealthChecks } from '../../../../src/health/chec
 import { applicationsStoppedCheck } from '../../../../src/operations/restore/applications/applications-stopped.ts'
 import { restoredDataServedCheck } from '../../../../src/operations/restore/swap/restored-data-serves.ts'
 import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
-import { planAndStartBackup } from '../../../../src/runs/backup-command/plan-and-start.ts'
+import { planAndStartBackup } from '../../../../src/runs/backup-command/back-up.ts'
 import { startRun } from '../../../../src/runs/start.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
@@ -138,7 +138,7 @@ async function takeBackup(ctx: ClusterContext, plan: DcosPlan) {
 describe('while a standalone server is down', unless(securedUnavailable), () => {
   const open = useServer([])
 
-  const runbooks = ['restart-members', 'upgrade-ensemble', 'roll-back-ensemble']
+  const runbooks = ['restart-members', 'upgrade-ensemble', 'roll-back-ensemble'] as const
 
   test.each(runbooks)(
     '%s ends and the next run begins without it, and that one removes the lock that was left',
@@ -286,10 +286,9 @@ describe('whatever a server answers to a write', unless(securedUnavailable), () 
   }
   /** Returns the lock that a backup has got. */
   const lockBackup = (ctx: ClusterContext) =>
-    planAndStartBackup(ctx, {}, async plan => {
-      await startRun(ctx, { ...plan, stages: [] }, { quiet: true })
-      return plan.lock
-    })
+    planAndStartBackup(ctx, {}, vi.fn(), (_, plan) => startRun(ctx, { ...plan, stages: [] }, { quiet: true })).then(
+      ({ state }) => state.plan.lock,
+    )
 
   test.each(codes)('%i: a backup locks the disks, whether or not the rehearsal has shown it', async code => {
     refuse(code, 'create')
@@ -328,7 +327,7 @@ describe('under a hard quota on /dcosctl', unless(securedUnavailable), () => {
     })
     const locks: string[] = []
 
-    await planAndStartBackup(ctx, {}, plan => {
+    await planAndStartBackup(ctx, {}, vi.fn(), (_, plan) => {
       locks.push(plan.lock)
       return startRun(ctx, { ...plan, stages: [] }, { quiet: true })
     })
