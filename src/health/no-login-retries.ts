@@ -12,5 +12,5 @@ export function withoutLoginRetries(ctx: ClusterContext): ClusterContext {
       throw error
     })
   }
-  return { ...ctx, hosts: { ...ctx.hosts, host } }
+  return { ...ctx, hosts: { ...ctx.hosts, host }, cache: new Map() }
 }

@@ -168,6 +168,7 @@ export function fakeContext({ masters = 3, agents = 3, file = {}, store }: Size 
         host: async name => node(name).host,
         close: async () => {},
       },
+      cache: new Map(),
       addAgents(more) {
         for (const { name, address } of more) if (!known.has(name)) known.set(name, { name, address, role: 'agent' })
       },

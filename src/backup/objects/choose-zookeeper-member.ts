@@ -2,6 +2,7 @@
 
 import { writeStderr } from '../../base/text/terminal.ts'
 import { defaultWrapColumns, formatBulletPoints, wrapText } from '../../base/text/wrap.ts'
+import { oncePerContext } from '../../cluster/context/cache.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import {
   compareMembersZnodeByZnode,
@@ -31,13 +32,7 @@ interface EarlierTries {
   readonly warnings: Set<string>
 }
 
-const earlierTries = new WeakMap<ClusterContext['hosts'], EarlierTries>()
-
-function getEarlierTries({ hosts }: ClusterContext): EarlierTries {
-  const tries = earlierTries.get(hosts) ?? { rejected: new Set(), warnings: new Set() }
-  earlierTries.set(hosts, tries)
-  return tries
-}
+const getEarlierTries = oncePerContext((): EarlierTries => ({ rejected: new Set(), warnings: new Set() }))
 
 /**
  * Marks a member as a bad source. The next attempt prefers other members, and first finds out which ones have the right

@@ -1,5 +1,6 @@
 // Backs up the Mesos replicated logs of a master, a standby if possible.
 
+import { oncePerContext } from '../../cluster/context/cache.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { findMesosMasterDataLocation } from '../../cluster/discovery/mesos-data.ts'
 import { buildLogCopyScript } from '../../formats/replicated-log/hot-copy.ts'
@@ -17,14 +18,14 @@ export const openReplicatedLogsSource: ObjectSourceOpener = async (ctx, { from, 
  * The leader's registry from before the master was stopped. Memory is enough: a backup that stops a service is never
  * resumed in another process.
  */
-const beforeStop = new WeakMap<ClusterContext, LeaderRegistryResult>()
+const getBeforeStop = oncePerContext((): { registry?: LeaderRegistryResult } => ({}))
 
 /**
  * Remembers the leader's registry, to compare with the copy that is fetched later. Call this before stopping the
  * master.
  */
 export async function rememberLeaderRegistryBeforeStop(ctx: ClusterContext): Promise<void> {
-  beforeStop.set(ctx, await fetchLeaderRegistry(ctx))
+  getBeforeStop(ctx).registry = await fetchLeaderRegistry(ctx)
 }
 
 /**
@@ -33,7 +34,7 @@ export async function rememberLeaderRegistryBeforeStop(ctx: ClusterContext): Pro
  */
 export const openStoppedReplicatedLogsSource: ObjectSourceOpener = async (ctx, { from }, signal, run) => {
   const others = listMasterNames(ctx).filter(name => name !== from)
-  const before = beforeStop.get(ctx) ?? (await fetchLeaderRegistry(ctx))
+  const before = getBeforeStop(ctx).registry ?? (await fetchLeaderRegistry(ctx))
   return copyNewestReplicatedLogs(ctx, before, [from, ...others], node =>
     node === from ? streamCopyTakenWhileStopped(ctx, node, 'mesos-master', run, signal) : hotCopy(ctx, node, signal),
   )

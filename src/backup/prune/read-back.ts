@@ -2,6 +2,7 @@
 // on.
 import { errorMessage } from '../../base/errors.ts'
 import { formatShortList } from '../../base/text/format-list.ts'
+import { getOrCreate, oncePerContext } from '../../cluster/context/cache.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import type { RetentionRules } from '../../plan/actions.ts'
@@ -24,13 +25,10 @@ interface PruneCache {
   storeTime?: Promise<Date | undefined>
 }
 
-const caches = new WeakMap<ClusterContext, PruneCache>()
+const getCachesByStore = oncePerContext(() => new Map<ClusterContext['store'], PruneCache>())
 
-function getCache(ctx: ClusterContext): PruneCache {
-  const memory = caches.get(ctx) ?? { known: createBackupMetadataCache(), readBacks: new Map() }
-  caches.set(ctx, memory)
-  return memory
-}
+const getCache = (ctx: ClusterContext): PruneCache =>
+  getOrCreate(getCachesByStore(ctx), ctx.store, () => ({ known: createBackupMetadataCache(), readBacks: new Map() }))
 
 export const getPruneRules = ({ file }: Pick<ClusterContext, 'file'>, rules: RetentionRules): PruneRules => ({
   keep: rules.keep,

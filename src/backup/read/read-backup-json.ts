@@ -1,25 +1,20 @@
 // Reads a JSON object of a backup once for all steps of a run.
 
+import { getOrCreate, getOrFetch, oncePerContext } from '../../cluster/context/cache.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import type { PinnedBackupObject } from '../../plan/actions.ts'
 import { parseJsonStream } from '../objects/parse-json.ts'
 import { openBackupObjectPinnedByDigest } from './open-pinned-object.ts'
 
-const cache = new WeakMap<ClusterContext, Map<string, Promise<unknown>>>()
+const getParsedByStore = oncePerContext(() => new Map<ClusterContext['store'], Map<string, Promise<unknown>>>())
 
 /**
  * Reads and parses a JSON object of a backup, and caches the result.
  * @throws Error if it is not the backup that was planned
  */
 export function readBackupJson(ctx: ClusterContext, source: PinnedBackupObject): Promise<unknown> {
-  const known = cache.get(ctx) ?? new Map<string, Promise<unknown>>()
-  cache.set(ctx, known)
-  const before = known.get(source.sha256)
-  if (before) return before
-  const parsed = parse(ctx, source)
-  known.set(source.sha256, parsed)
-  parsed.catch(() => known.delete(source.sha256)) // Don't cache a failure, so that the next step tries again.
-  return parsed
+  const parsed = getOrCreate(getParsedByStore(ctx), ctx.store, () => new Map())
+  return getOrFetch(parsed, source.sha256, () => parse(ctx, source))
 }
 
 async function parse(ctx: ClusterContext, source: PinnedBackupObject): Promise<unknown> {

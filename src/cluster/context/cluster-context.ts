@@ -18,6 +18,7 @@ import type { SigningKeys } from '../config/signing.ts'
 import { exhibitorEndpoint } from '../dcos/exhibitor.ts'
 import type { NodeStatus } from '../dcos/node.ts'
 import type { ZookeeperSetup } from '../ensemble/installation.ts'
+import type { ContextCache } from './cache.ts'
 import { isLikelyTlsPortError, queryExhibitorOverTls } from './exhibitor-over-tls.ts'
 
 export interface ClusterNode {
@@ -34,6 +35,7 @@ export interface NodeStatusAtLogin {
 export interface ClusterContext {
   readonly file: ClusterFile
   readonly hosts: HostPool
+  readonly cache: ContextCache
   /** The masters from the cluster file, plus agents that were discovered or named by a plan. */
   readonly nodes: ReadonlyMap<NodeName, ClusterNode>
   /** Adds agents that were discovered. */
@@ -60,6 +62,9 @@ export interface ClusterContext {
   readonly plannedNames?: Map<string, NodeName>
   close(): Promise<void>
 }
+
+/** The part of the context that is needed to ask nodes, and to share their answers. */
+export type NodeQueryContext = Pick<ClusterContext, 'hosts' | 'cache'>
 
 /** The part of the context that is needed to read backups. */
 export type BackupStoreContext = Pick<ClusterContext, 'file' | 'signing' | 'store' | 'copy' | 'stateFolder'>

@@ -50,6 +50,7 @@ export function createClusterContext(file: ClusterFile, environment: NodeJS.Proc
     mayBeEmpty,
     temporaryClusterIds,
     plannedNames: new Map(),
+    cache: new Map(),
     hosts: {
       host(name, rootScripts) {
         const hosts = reached.get(name)

@@ -3,6 +3,7 @@
 import { maxClockSkewMs } from '../../store/order.ts'
 import { readStoreClock } from '../../store/store-clock.ts'
 import { formatAge } from '../config/duration.ts'
+import { oncePerContext } from '../context/cache.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { findNewestBackup } from './newest-backup.ts'
 
@@ -34,14 +35,8 @@ export function chooseClockOffsetMs({ mastersMs, storeMs, isBucket, newestBackup
   return earlierMs > newestBackupMs ? earlierMs : Math.max(0, mastersMs)
 }
 
-const offsets = new WeakMap<ClusterContext['hosts'], Promise<number>>()
-
 /** Returns the correction to add to this host's clock, which is 0 unless the clock is wrong. */
-function getClockOffsetMs(ctx: ClusterContext): Promise<number> {
-  const offset = offsets.get(ctx.hosts) ?? findOffsetMs(ctx)
-  offsets.set(ctx.hosts, offset)
-  return offset
-}
+const getClockOffsetMs = oncePerContext(findOffsetMs)
 
 export const getSkewCorrectedBackupTime = async (ctx: ClusterContext): Promise<Date> =>
   new Date((await getClockOffsetMs(ctx)) + Date.now())

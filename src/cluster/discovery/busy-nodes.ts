@@ -1,5 +1,6 @@
 // Finds the running steps that matter before an agent goes down, without asking every agent each time.
 import type { NodeName } from '../../plan/types.ts'
+import { oncePerContext } from '../context/cache.ts'
 import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
 import { listNodesWithUnfinishedStep } from './node.ts'
 import { findRunningSteps, type RunningStepWithNode } from './running-steps.ts'
@@ -14,10 +15,10 @@ interface BusyNodeCache {
   /** The step that each node was running when it last answered. */
   readonly steps: Map<NodeName, RunningStepWithNode>
   /** Nodes that have not answered yet. The value is true if a run is known to have left something there. */
-  readonly unanswered: Map<NodeName, boolean>
+  unanswered?: Map<NodeName, boolean>
 }
 
-const caches = new WeakMap<ClusterContext['hosts'], BusyNodeCache>()
+const getBusyNodeCache = oncePerContext((): BusyNodeCache => ({ steps: new Map() }))
 
 export interface NodesRunningSteps {
   readonly steps: readonly RunningStepWithNode[]
@@ -36,8 +37,8 @@ export async function findNodesRunningSteps(
   agents: { readonly again: readonly NodeName[]; readonly up: ReadonlySet<NodeName> },
 ): Promise<NodesRunningSteps> {
   const masters = listMasterNames(ctx)
-  const memory = caches.get(ctx.hosts) ?? { steps: new Map(), unanswered: await listNodesToAsk(ctx) }
-  caches.set(ctx.hosts, memory)
+  const memory = getBusyNodeCache(ctx)
+  memory.unanswered ??= await listNodesToAsk(ctx)
   const { steps: known, unanswered } = memory
   for (const node of agents.again) unanswered.set(node, true)
   const open = [...known.keys()]
@@ -55,7 +56,7 @@ export async function findNodesRunningSteps(
   return { steps: [...known.values()], unknown: asked.filter(node => unanswered.get(node) && !known.has(node)) }
 }
 
-async function listNodesToAsk(ctx: ClusterContext): Promise<BusyNodeCache['unanswered']> {
+async function listNodesToAsk(ctx: ClusterContext): Promise<Map<NodeName, boolean>> {
   const [{ agents }, watched] = await Promise.all([sampleAgents(ctx), readAgentsNeedingAttention(ctx)])
   const masters = listMasterNames(ctx)
   return new Map([

@@ -18,7 +18,7 @@ import { getDataFolderVariables } from './in-data-folders.ts'
 import type { TreeComparison } from './member-trees.ts'
 import { fetchZookeeperMntrCounters, fetchZookeeperState } from './zookeeper-server.ts'
 
-type HostsContext = Pick<ClusterContext, 'hosts' | 'file'>
+type HostsContext = Pick<ClusterContext, 'hosts' | 'cache' | 'file'>
 
 export interface MemberComparisonResult extends MemberComparison {
   readonly leader: NodeName | undefined

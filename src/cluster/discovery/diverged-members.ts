@@ -1,23 +1,20 @@
 // Remembers which ZooKeeper members this process has found to differ from the majority.
 import type { MemberComparison } from '../../plan/facts/member-comparison.ts'
 import type { NodeName } from '../../plan/types.ts'
-import type { ClusterContext } from '../context/cluster-context.ts'
+import { type ContextWithCache, oncePerContext } from '../context/cache.ts'
 
-const divergedMembers = new WeakMap<ClusterContext['hosts'], ReadonlySet<NodeName>>()
+const getDivergedMembers = oncePerContext(() => new Set<NodeName>())
 
-export const isKnownDiverged = ({ hosts }: Pick<ClusterContext, 'hosts'>, name: NodeName): boolean =>
-  divergedMembers.get(hosts)?.has(name) === true
+export const isKnownDiverged = (ctx: ContextWithCache, name: NodeName): boolean => getDivergedMembers(ctx).has(name)
 
 /**
  * Records which ZooKeeper members a comparison found to differ. Without a majority, all members outside the best group
  * count. A member stays diverged until it is seen agreeing with a majority.
  */
-export function rememberDivergedMembers<C extends MemberComparison>(
-  { hosts }: Pick<ClusterContext, 'hosts'>,
-  comparison: C,
-): C {
-  const majority = (comparison.hasMajority && comparison.groups[0]) || []
-  const still = [...(divergedMembers.get(hosts) ?? [])].filter(name => !majority.includes(name))
-  divergedMembers.set(hosts, new Set([...still, ...comparison.groups.slice(1).flat()]))
+export function rememberDivergedMembers<C extends MemberComparison>(ctx: ContextWithCache, comparison: C): C {
+  const diverged = getDivergedMembers(ctx)
+  const [best = [], ...others] = comparison.groups
+  if (comparison.hasMajority) for (const name of best) diverged.delete(name)
+  for (const name of others.flat()) diverged.add(name)
   return comparison
 }

@@ -14,7 +14,7 @@ import { fetchNextStart } from './next-start.ts'
 
 /** @param tasks those that run on the agent. List them first, since a later task may lack its checkpoint here. */
 export async function findEndingTasks(
-  ctx: Pick<ClusterContext, 'hosts'>,
+  ctx: Pick<ClusterContext, 'hosts' | 'cache'>,
   node: NodeName,
   tasks: readonly TaskRecord[],
   reinstalls: boolean,

@@ -2,6 +2,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { errorMessage, OperationError } from '../../base/errors.ts'
 import type { NodeName } from '../../plan/types.ts'
+import { oncePerContext } from '../context/cache.ts'
 import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
 import { NoLeaderError, provesServiceDown } from './outage.ts'
 
@@ -15,7 +16,7 @@ interface LeaderQuery<T> {
 }
 
 /** The master that led each service when it was last asked. */
-const lastLeaders = new WeakMap<ClusterContext['hosts'], Map<string, NodeName>>()
+const getLastLeaders = oncePerContext(() => new Map<string, NodeName>())
 /** How long the last leader has to answer before the others are asked too. */
 const headStartMs = 500
 
@@ -27,8 +28,7 @@ export async function findLeader<T>(
   ctx: ClusterContext,
   { ask, leads: isLeader, who, how = '', next }: LeaderQuery<T>,
 ): Promise<T> {
-  const known = lastLeaders.get(ctx.hosts) ?? new Map<string, NodeName>()
-  lastLeaders.set(ctx.hosts, known)
+  const known = getLastLeaders(ctx)
   const names = listMasterNames(ctx)
   const last = names.find(name => name === known.get(who))
   const ofLast = last === undefined ? undefined : ask(last)

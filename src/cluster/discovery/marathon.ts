@@ -2,17 +2,17 @@
 
 import { fetchMarathonInfo, getLeaderHost, pingMarathon } from '../../clients/marathon/marathon.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { type ClusterContext, createNodeServiceHttpClient } from '../context/cluster-context.ts'
+import { type ClusterContext, createNodeServiceHttpClient, type NodeQueryContext } from '../context/cluster-context.ts'
 import { buildNodeLogsCommand } from '../dcos/units.ts'
 import { findLeader } from './find-leader.ts'
 import { sharePendingRequest } from './request-cache.ts'
 
 /** Pings this master's own Marathon: unlike other requests, a ping is not forwarded to the leader. */
-export const pingMarathonOnNode = sharePendingRequest((ctx: Pick<ClusterContext, 'hosts'>, node: NodeName) =>
+export const pingMarathonOnNode = sharePendingRequest((ctx: NodeQueryContext, node: NodeName) =>
   pingMarathon(createNodeServiceHttpClient(ctx, node, 'marathon')),
 )
 
-export const fetchMarathonInfoFromNode = sharePendingRequest((ctx: Pick<ClusterContext, 'hosts'>, node: NodeName) =>
+export const fetchMarathonInfoFromNode = sharePendingRequest((ctx: NodeQueryContext, node: NodeName) =>
   fetchMarathonInfo(createNodeServiceHttpClient(ctx, node, 'marathon')),
 )
 

@@ -18,7 +18,7 @@ import { listZookeeperVoters } from '../context/kind.ts'
 import { loadDataFilesInMemory, streamZookeeperHotCopy } from './zookeeper-copy.ts'
 import { fetchZookeeperState } from './zookeeper-server.ts'
 
-type HostsContext = Pick<ClusterContext, 'hosts' | 'file'>
+type HostsContext = Pick<ClusterContext, 'hosts' | 'cache' | 'file'>
 
 export interface MembersWithSameTree extends MembersWithSameData {
   readonly state: DataTree

@@ -3,29 +3,24 @@ import { OperationError } from '../../base/errors.ts'
 import { withTimeLimit } from '../../base/time-limit.ts'
 import { type AssessedBackup, type BackupCatalog, type CatalogOptions, openCatalog } from '../../store/catalog.ts'
 import { findNewestGoodBackup, type NewestGoodBackupResult } from '../../store/newest-good.ts'
+import { type ContextWithCache, getOrCreate, oncePerContext } from '../context/cache.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { isLongerResponseCachingEnabled } from './request-cache.ts'
 
-const listings = new WeakMap<ClusterContext['store'], Promise<BackupCatalog>>()
+const getPendingListings = oncePerContext(() => new Map<ClusterContext['store'], Promise<BackupCatalog>>())
 
 /**
  * Lists the backups. Concurrent callers in `status` and `check` share one listing.
  * @throws StoreError
  */
 export function getBackupCatalog(
-  {
-    file,
-    signing,
-    store,
-    hosts,
-  }: Pick<ClusterContext, 'file' | 'signing' | 'store'> & Partial<Pick<ClusterContext, 'hosts'>>,
+  { file, signing, store, cache }: Pick<ClusterContext, 'file' | 'signing' | 'store'> & Partial<ContextWithCache>,
   options?: Omit<CatalogOptions, 'trusted'>,
 ): Promise<BackupCatalog> {
   const open = async () => openCatalog(await store(), file.cluster, { ...options, trusted: await signing.trusted() })
-  if (options || !hosts || !isLongerResponseCachingEnabled({ hosts })) return open()
-  const listing = listings.get(store) ?? open().finally(() => listings.delete(store))
-  listings.set(store, listing)
-  return listing
+  if (options || !cache || !isLongerResponseCachingEnabled({ cache })) return open()
+  const listings = getPendingListings({ cache })
+  return getOrCreate(listings, store, () => open().finally(() => listings.delete(store)))
 }
 
 /**

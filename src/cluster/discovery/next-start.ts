@@ -1,6 +1,6 @@
 // Asks a node how its services will start next. The gates before one step share the answer.
 import type { NodeName } from '../../plan/types.ts'
-import type { ClusterContext } from '../context/cluster-context.ts'
+import type { NodeQueryContext } from '../context/cluster-context.ts'
 import { type NextStart, readNextStart } from '../next-start/next-start.ts'
 import { createNodeCache } from './request-cache.ts'
 
@@ -11,7 +11,7 @@ const afterRestart = cacheFor(false)
 const afterReinstall = cacheFor(true)
 
 export const fetchNextStart = (
-  ctx: Pick<ClusterContext, 'hosts'>,
+  ctx: NodeQueryContext,
   node: NodeName,
   reinstalls: boolean,
 ): Promise<NextStart | undefined> => (reinstalls ? afterReinstall : afterRestart)(ctx, node)

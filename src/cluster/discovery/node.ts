@@ -4,7 +4,8 @@ import { OperationError, refusedError } from '../../base/errors.ts'
 import { formatScriptFailureReason } from '../../clients/ssh/errors.ts'
 import type { RunScriptOptions } from '../../clients/ssh/host.ts'
 import type { NodeName } from '../../plan/types.ts'
-import type { ClusterContext } from '../context/cluster-context.ts'
+import { oncePerContext } from '../context/cache.ts'
+import type { ClusterContext, NodeQueryContext } from '../context/cluster-context.ts'
 import { type NodeStatus, nodeStatusScript, parseNodeStatus } from '../dcos/node.ts'
 import { isLongerResponseCachingEnabled } from './request-cache.ts'
 
@@ -36,7 +37,7 @@ export async function runAsRootOnNode(
  * @throws DcosctlError REFUSED with the node's name if the script fails
  */
 export async function fetchNodeStatus(
-  ctx: Pick<ClusterContext, 'hosts' | 'atLogin'>,
+  ctx: Pick<ClusterContext, 'hosts' | 'cache' | 'atLogin'>,
   name: NodeName,
   maxAgeMs = isLongerResponseCachingEnabled(ctx) ? maxLoginAnswerAgeMs : 0,
 ): Promise<NodeStatus> {
@@ -46,19 +47,19 @@ export async function fetchNodeStatus(
   const ran = await host.run(nodeStatusScript, { purpose: 'reading its state', as: 'root', timeoutMs: scriptTimeoutMs })
   if (ran.exit !== 0) throw refusedError(`Can't find out the state of ${name}: ${formatScriptFailureReason(ran)}.`)
   const status = parseNodeStatus(ran.stdout)
-  if (status.hasOpenStep) openSteps.set(ctx.hosts, new Set(openSteps.get(ctx.hosts)).add(name))
+  if (status.hasOpenStep) getNodesWithOpenStep(ctx).add(name)
   return status
 }
 
-const openSteps = new WeakMap<ClusterContext['hosts'], ReadonlySet<NodeName>>()
+const getNodesWithOpenStep = oncePerContext(() => new Set<NodeName>())
 
 /** Returns the nodes that have reported an unfinished step to `fetchNodeStatus` at any time. */
-export const listNodesWithUnfinishedStep = ({ hosts }: Pick<ClusterContext, 'hosts'>): readonly NodeName[] => [
-  ...(openSteps.get(hosts) ?? []),
+export const listNodesWithUnfinishedStep = (ctx: NodeQueryContext): readonly NodeName[] => [
+  ...getNodesWithOpenStep(ctx),
 ]
 
 /** Returns the node's DC/OS version, or undefined if the node can't be queried. */
-export const fetchNodeVersion = (ctx: Pick<ClusterContext, 'hosts'>, name: NodeName): Promise<string | undefined> =>
+export const fetchNodeVersion = (ctx: NodeQueryContext, name: NodeName): Promise<string | undefined> =>
   fetchNodeStatus(ctx, name).then(
     ({ version }) => version,
     () => undefined,

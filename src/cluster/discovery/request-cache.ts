@@ -1,7 +1,8 @@
 // Shares one response from Mesos or Marathon among callers that ask at about the same time.
 import type { HttpService } from '../../clients/http/service.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { type ClusterContext, createNodeServiceHttpClient } from '../context/cluster-context.ts'
+import { type ContextWithCache, getOrCreate, oncePerContext } from '../context/cache.ts'
+import { createNodeServiceHttpClient, type NodeQueryContext } from '../context/cluster-context.ts'
 
 interface CachedRequest<T> {
   readonly askedAt: number
@@ -9,25 +10,23 @@ interface CachedRequest<T> {
   answeredAt?: number
 }
 
-/** The time of the last invalidation, for each set of connections. */
-const invalidatedAt = new WeakMap<ClusterContext['hosts'], number>()
+const getCachePolicy = oncePerContext(() => ({ invalidatedAt: Number.NEGATIVE_INFINITY, reusesLonger: false }))
 
 /** Discards the answers to all earlier requests. Called after a step has changed the cluster. */
-export const invalidateRequestCache = ({ hosts }: Pick<ClusterContext, 'hosts'>): void =>
-  void invalidatedAt.set(hosts, performance.now())
-
-const reusingContexts = new WeakSet<ClusterContext['hosts']>()
+export function invalidateRequestCache(ctx: ContextWithCache): void {
+  getCachePolicy(ctx).invalidatedAt = performance.now()
+}
 
 /**
  * Lets the read-only commands `check` and `status` reuse more answers: an answer's age counts from its arrival, not
  * from before the login, and a node's status from the login is not fetched again. Never call this on the context of a
  * run.
  */
-export const enableLongerResponseCaching = ({ hosts }: Pick<ClusterContext, 'hosts'>): void =>
-  void reusingContexts.add(hosts)
+export function enableLongerResponseCaching(ctx: ContextWithCache): void {
+  getCachePolicy(ctx).reusesLonger = true
+}
 
-export const isLongerResponseCachingEnabled = ({ hosts }: Pick<ClusterContext, 'hosts'>): boolean =>
-  reusingContexts.has(hosts)
+export const isLongerResponseCachingEnabled = (ctx: ContextWithCache): boolean => getCachePolicy(ctx).reusesLonger
 
 /** Caches the answers of a service on the masters. */
 export const createCachedRequest = <T>(
@@ -39,18 +38,14 @@ export const createCachedRequest = <T>(
 /**
  * Wraps `ask` in a per-node cache. A request in flight is shared too, so that slow ones don't pile up on the master.
  */
-export function createNodeCache<T>(
-  ask: (ctx: Pick<ClusterContext, 'hosts'>, node: NodeName) => Promise<T>,
-  maxAgeMs: number,
-) {
-  const answers = new WeakMap<ClusterContext['hosts'], Map<NodeName, CachedRequest<T>>>()
-  return (ctx: Pick<ClusterContext, 'hosts'>, node: NodeName): Promise<T> => {
-    const known = answers.get(ctx.hosts) ?? new Map<NodeName, CachedRequest<T>>()
-    answers.set(ctx.hosts, known)
+export function createNodeCache<T>(ask: (ctx: NodeQueryContext, node: NodeName) => Promise<T>, maxAgeMs: number) {
+  const getAnswers = oncePerContext(() => new Map<NodeName, CachedRequest<T>>())
+  return (ctx: NodeQueryContext, node: NodeName): Promise<T> => {
+    const known = getAnswers(ctx)
     const last = known.get(node)
     const now = performance.now()
-    const isValid = last && last.askedAt > (invalidatedAt.get(ctx.hosts) ?? Number.NEGATIVE_INFINITY)
-    if (isValid && getCacheAgeMs(last, now, isLongerResponseCachingEnabled(ctx)) < maxAgeMs) return last.answer
+    const { invalidatedAt, reusesLonger } = getCachePolicy(ctx)
+    if (last && last.askedAt > invalidatedAt && getCacheAgeMs(last, now, reusesLonger) < maxAgeMs) return last.answer
     // A rollout asks thousands of nodes, each only for a moment.
     for (const [other, { answeredAt = now }] of known) if (now - answeredAt >= maxAgeMs) known.delete(other)
     const answer = ask(ctx, node)
@@ -69,16 +64,14 @@ export function createNodeCache<T>(
  * Lets `check` and `status` join a request to the same node that has not been answered yet. Answers are never kept, so
  * a caller that asks twice gets two samples.
  */
-export function sharePendingRequest<C extends Pick<ClusterContext, 'hosts'>, T>(
+export function sharePendingRequest<C extends NodeQueryContext, T>(
   ask: (ctx: C, node: NodeName) => Promise<T>,
 ): (ctx: C, node: NodeName) => Promise<T> {
-  const requests = new WeakMap<ClusterContext['hosts'], Map<NodeName, Promise<T>>>()
+  const getPending = oncePerContext(() => new Map<NodeName, Promise<T>>())
   return (ctx, node) => {
     if (!isLongerResponseCachingEnabled(ctx)) return ask(ctx, node)
-    const pending = requests.get(ctx.hosts) ?? new Map<NodeName, Promise<T>>()
-    const answer = pending.get(node) ?? ask(ctx, node).finally(() => pending.delete(node))
-    requests.set(ctx.hosts, pending.set(node, answer))
-    return answer
+    const pending = getPending(ctx)
+    return getOrCreate(pending, node, () => ask(ctx, node).finally(() => pending.delete(node)))
   }
 }
 

@@ -8,6 +8,7 @@ import type { UnreachableOrGoneAgent } from '../../formats/replicated-log/regist
 import { isIpv4Address } from '../../plan/facts/node-name.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { sanitizeName } from '../../plan/values.ts'
+import { getOrCreate, oncePerContext } from '../context/cache.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { findAgentHostsInBackups, findAgentHostsInJournals } from './agent-hosts.ts'
 import { fetchAgents, getAgentName, getMesosLeaderClient } from './mesos-leader.ts'
@@ -71,19 +72,15 @@ interface HostLookup {
 }
 
 /** Caches the hosts found for unreachable agents, since gates poll every few seconds and the store may be slow. */
-const answers = new WeakMap<ClusterContext['hosts'], Map<string, Promise<HostLookup>>>()
+const getHostLookups = oncePerContext(() => new Map<string, Promise<HostLookup>>())
 
 function lookUpHostsCached(
   ctx: ClusterContext,
   lost: readonly UnreachableOrGoneAgent[],
   identity: string | undefined,
 ): Promise<HostLookup> {
-  const asked = answers.get(ctx.hosts) ?? new Map<string, Promise<HostLookup>>()
-  answers.set(ctx.hosts, asked)
   const key = [identity, ...lost.map(({ id }) => id)].join()
-  const answer = asked.get(key) ?? lookUpHosts(ctx, lost, identity)
-  asked.set(key, answer)
-  return answer
+  return getOrCreate(getHostLookups(ctx), key, () => lookUpHosts(ctx, lost, identity))
 }
 
 async function lookUpHosts(

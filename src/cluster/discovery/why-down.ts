@@ -2,7 +2,7 @@
 
 import { setTimeout as pause } from 'node:timers/promises'
 import type { NodeName } from '../../plan/types.ts'
-import type { ContextWithSshHosts } from '../context/cluster-kind.ts'
+import type { ClusterContext } from '../context/cluster-context.ts'
 import { getClusterKindAdapter } from '../context/kind.ts'
 import { AwaitingQuorumError, fetchZookeeperState } from './zookeeper-server.ts'
 
@@ -13,7 +13,7 @@ import { AwaitingQuorumError, fetchZookeeperState } from './zookeeper-server.ts'
 const answerTimeoutMs = 2000
 
 /** Returns true if the server is running and only lacks a quorum. */
-export const isWaitingForQuorum = (ctx: ContextWithSshHosts, node: NodeName): Promise<boolean> =>
+export const isWaitingForQuorum = (ctx: ClusterContext, node: NodeName): Promise<boolean> =>
   Promise.race([
     fetchZookeeperState(ctx, node).then(
       () => false,
@@ -26,5 +26,5 @@ export const isWaitingForQuorum = (ctx: ContextWithSshHosts, node: NodeName): Pr
  * Suggests a fix for ZooKeeper servers that are out of the quorum. Never suggests restarting one that only lacks a
  * quorum, like the third server when two of three are down.
  */
-export const suggestZookeeperFix = (ctx: ContextWithSshHosts, out: readonly NodeName[]): Promise<string> =>
+export const suggestZookeeperFix = (ctx: ClusterContext, out: readonly NodeName[]): Promise<string> =>
   getClusterKindAdapter(ctx).suggestZookeeperFix(ctx, out, node => isWaitingForQuorum(ctx, node))

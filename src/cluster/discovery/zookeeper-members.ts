@@ -9,7 +9,7 @@ import { getClusterKindAdapter, isObserver } from '../context/kind.ts'
 import { provesServiceDown } from './outage.ts'
 import { fetchZookeeperState } from './zookeeper-server.ts'
 
-type HostsContext = Pick<ClusterContext, 'hosts' | 'file'>
+type HostsContext = Pick<ClusterContext, 'hosts' | 'cache' | 'file'>
 type ProbeResult =
   | Awaited<ReturnType<typeof fetchZookeeperState>>
   | { readonly why: string; readonly stands: 'out' | 'unknown' }

@@ -51,7 +51,7 @@ export const isTlsRefused = (quorum: QuorumStatus): boolean =>
   quorum.unknown.some(error => error instanceof ZookeeperUnaskableError) &&
   quorum.unknown.every(error => error instanceof ZookeeperUnaskableError || isTransientOutage(error))
 
-export const probeQuorum = async (ctx: Pick<ClusterContext, 'hosts' | 'file'>): Promise<QuorumStatus> =>
+export const probeQuorum = async (ctx: Pick<ClusterContext, 'hosts' | 'cache' | 'file'>): Promise<QuorumStatus> =>
   (await probeQuorumAndReadOnlyMode(ctx)).quorum
 
 /**
@@ -59,7 +59,7 @@ export const probeQuorum = async (ctx: Pick<ClusterContext, 'hosts' | 'file'>): 
  * `isReadOnly` tells an outage from an election: a server turns read-only once it has waited for one (QuorumPeer.java).
  */
 export async function probeQuorumAndReadOnlyMode(
-  ctx: Pick<ClusterContext, 'hosts' | 'file'>,
+  ctx: Pick<ClusterContext, 'hosts' | 'cache' | 'file'>,
 ): Promise<{ readonly quorum: QuorumStatus; readonly isReadOnly: boolean }> {
   try {
     await Promise.any(listMasterNames(ctx).map(name => fetchZookeeperState(ctx, name)))
@@ -130,7 +130,7 @@ async function findLastLoggedZxid(
  * Logs of a later epoch prove nothing, since a new leader may have undone it.
  */
 export async function describeWhetherZxidWasCommitted(
-  ctx: Pick<ClusterContext, 'hosts' | 'file'>,
+  ctx: Pick<ClusterContext, 'hosts' | 'cache' | 'file'>,
   zxid: bigint,
 ): Promise<string> {
   const voters = listZookeeperVoters(ctx)

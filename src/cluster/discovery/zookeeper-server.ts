@@ -42,7 +42,7 @@ export class ZookeeperUnaskableError extends NodeError {}
  * @throws ZookeeperDownError, ZookeeperHangsUpError, and errors of the connection to the node
  */
 export async function fetchZookeeperState(
-  ctx: Pick<ClusterContext, 'hosts' | 'file' | 'setupAtLogin'>,
+  ctx: Pick<ClusterContext, 'hosts' | 'cache' | 'file' | 'setupAtLogin'>,
   node: NodeName,
 ): Promise<ZookeeperServerState> {
   const state = await fetchZookeeperStateEvenIfReadOnly(ctx, node)
@@ -53,7 +53,7 @@ export async function fetchZookeeperState(
 
 /** For tables that show a server's mode. To decide anything, use `fetchZookeeperState`. */
 export const fetchZookeeperStateEvenIfReadOnly = (
-  ctx: Pick<ClusterContext, 'hosts' | 'file' | 'setupAtLogin'>,
+  ctx: Pick<ClusterContext, 'hosts' | 'cache' | 'file' | 'setupAtLogin'>,
   node: NodeName,
 ): Promise<ZookeeperServerState> =>
   sendSrvr(ctx, node).catch(async (error: unknown) => {
@@ -64,7 +64,7 @@ export const fetchZookeeperStateEvenIfReadOnly = (
   })
 
 const sendSrvr = sharePendingRequest(
-  (ctx: Pick<ClusterContext, 'hosts' | 'file'>, node: NodeName): Promise<ZookeeperServerState> =>
+  (ctx: Pick<ClusterContext, 'hosts' | 'cache' | 'file'>, node: NodeName): Promise<ZookeeperServerState> =>
     runAndLogOperation(
       { kind: 'zk', node, purpose: 'srvr' },
       () => sendFourLetterWord(ctx, node, sendSrvrCommand),

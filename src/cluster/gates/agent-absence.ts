@@ -2,23 +2,16 @@
 
 import type { NodeName } from '../../plan/types.ts'
 import { durationToSeconds } from '../config/time-limits.ts'
+import { getOrCreate, oncePerContext } from '../context/cache.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 
-const since = new WeakMap<ClusterContext, Map<NodeName, number>>()
-
-const getAbsences = (ctx: ClusterContext): Map<NodeName, number> => {
-  const known = since.get(ctx) ?? new Map<NodeName, number>()
-  since.set(ctx, known)
-  return known
-}
+/** When each agent was first seen unreachable. */
+const getAbsences = oncePerContext(() => new Map<NodeName, number>())
 
 /** Returns the seconds since this process first saw the agent unreachable. */
 function secondsUnavailable(ctx: ClusterContext, node: NodeName): number {
-  const known = getAbsences(ctx)
   const now = performance.now()
-  const first = known.get(node) ?? now
-  known.set(node, first)
-  return (now - first) / 1000
+  return (now - getOrCreate(getAbsences(ctx), node, () => now)) / 1000
 }
 
 export const resetAgentUnreachableTimer = (ctx: ClusterContext, node: NodeName): void =>

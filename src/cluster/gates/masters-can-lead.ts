@@ -4,6 +4,7 @@ import { errorMessage, findErrorSuggestion } from '../../base/errors.ts'
 import { formatCount } from '../../base/text/format-list.ts'
 import { UnexpectedResponseError } from '../../clients/http/service.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
+import { oncePerContext } from '../context/cache.ts'
 import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
 import { getMasterOrMemberNoun } from '../context/kind.ts'
 import { type ElectionScope, findElectionProblems, isRunning, listSurveyGaps } from '../discovery/election-problems.ts'
@@ -24,10 +25,10 @@ const maxPassAgeMs = 20_000
 /** Once the whole sample has passed, a few agents show whether a master's side has changed since. */
 const maxAgentsAfterPass = 3
 
-const lastPasses = new WeakMap<ClusterContext['hosts'], { check: object; at: number; verdict: CheckVerdict }>()
+const getMemory = oncePerContext((): { lastPass?: { check: object; at: number; verdict: CheckVerdict } } => ({}))
 
 export const mastersCanLeadCheck: GateCheck<'masters-can-lead'> = async (check, ctx, _signal, again) => {
-  const last = lastPasses.get(ctx.hosts)
+  const last = getMemory(ctx).lastPass
   if (last?.check === check && performance.now() - last.at < maxPassAgeMs) return last.verdict
   const { masters = listMasterNames(ctx), stopping } = check
   const at = performance.now()
@@ -48,7 +49,7 @@ export const mastersCanLeadCheck: GateCheck<'masters-can-lead'> = async (check, 
     const error = survey.errors.get(node) ?? (mayHang ? undefined : findFlagsOutage(survey, node))
     if (error) return describeSilentMaster(ctx, node, error)
   }
-  lastPasses.set(ctx.hosts, { check, at, verdict })
+  getMemory(ctx).lastPass = { check, at, verdict }
   return verdict
 }
 

@@ -6,9 +6,12 @@ import type { GateCheck } from './checker.ts'
 
 const checksTimeoutMs = 120_000
 
-export const nodeHealthyCheck: GateCheck<'node-is-well'> = async ({ node, role, version, packages }, { hosts }) => {
+export const nodeHealthyCheck: GateCheck<'node-is-well'> = async (
+  { node, role, version, packages },
+  { hosts, cache },
+) => {
   const wanted = `DC/OS ${version}, services running, DC/OS' own checks passing`
-  const answer = await fetchNodeStatus({ hosts }, node)
+  const answer = await fetchNodeStatus({ hosts, cache }, node)
   const wrong: string[] = []
   if (answer.brokenSwap) wrong.push(`a package installation was interrupted (${answer.brokenSwap})`)
   if (answer.version !== version) wrong.push(`it runs ${answer.version ?? 'an unknown version'}`)

@@ -4,6 +4,7 @@ import { mapParallel } from '../../base/parallel.ts'
 import { redactSecrets } from '../../base/text/redact-secrets.ts'
 import { fetchLastTaskFailures, type TaskFailure } from '../../clients/marathon/failed-tasks.ts'
 import { listKnownSecrets } from '../../cluster/config/known-secrets.ts'
+import { oncePerContext } from '../../cluster/context/cache.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getClusterKindAdapter } from '../../cluster/context/kind.ts'
 import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
@@ -43,13 +44,13 @@ export async function collectNodeEvidence(
 }
 
 /** Read once, since a secret may come from a command that asks the operator. */
-const knownSecrets = new WeakMap<ClusterContext['hosts'], Promise<readonly string[] | undefined>>()
+const getKnownSecrets = oncePerContext(({ file }: ClusterContext) =>
+  listKnownSecrets(file, process.env).catch(() => undefined),
+)
 
 /** Returns a function that removes secrets from a text. If those of the cluster file can't be read, it removes all. */
-export async function getRedactor({ file, hosts }: ClusterContext): Promise<(text: string) => string> {
-  const reading = knownSecrets.get(hosts) ?? listKnownSecrets(file, process.env).catch(() => undefined)
-  knownSecrets.set(hosts, reading)
-  const secrets = await reading
+export async function getRedactor(ctx: ClusterContext): Promise<(text: string) => string> {
+  const secrets = await getKnownSecrets(ctx)
   return text => (secrets ? redactSecrets(text, secrets).text : '')
 }
 

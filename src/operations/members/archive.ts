@@ -8,6 +8,7 @@ import { withWaitIndicator } from '../../base/text/waiting.ts'
 import { defaultProxyEnvironmentOptions } from '../../clients/http/outbound.ts'
 import { sendSmallRequest } from '../../clients/http/small-request.ts'
 import { readSecret } from '../../cluster/config/secret-source.ts'
+import { type ContextWithCache, getOrCreate, oncePerContext } from '../../cluster/context/cache.ts'
 import type { ContextWithClusterFile } from '../../cluster/context/cluster-kind.ts'
 import { readTarEntries } from '../../formats/tar.ts'
 import type { PinnedArchive } from '../../plan/member-actions.ts'
@@ -22,22 +23,18 @@ const maxRedirects = 5
 export const isWebUrl = (source: string): boolean => /^https?:\/\//i.test(source)
 
 /** The members of a run share one download. */
-const loaded = new WeakMap<object, Map<string, Promise<Buffer>>>()
+const getLoadedArchives = oncePerContext(() => new Map<string, Promise<Buffer>>())
 
 /**
  * Returns the archive's bytes.
  * @throws DcosctlError REFUSED if it can't be had, has another digest, or is not a binary release of this version
  */
 export function loadArchive(
-  { file }: ContextWithClusterFile,
+  ctx: ContextWithClusterFile & ContextWithCache,
   archive: PinnedArchive,
   version: string,
 ): Promise<Buffer> {
-  const known = loaded.get(file) ?? new Map<string, Promise<Buffer>>()
-  const key = `${archive.sha512} ${version}`
-  const bytes = known.get(key) ?? readAndCheck({ file }, archive, version)
-  loaded.set(file, known.set(key, bytes))
-  return bytes
+  return getOrCreate(getLoadedArchives(ctx), `${archive.sha512} ${version}`, () => readAndCheck(ctx, archive, version))
 }
 
 async function readAndCheck(ctx: ContextWithClusterFile, { source, sha512 }: PinnedArchive, version: string) {

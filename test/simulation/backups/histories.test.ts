@@ -82,7 +82,7 @@ function startModel(keep: object) {
   const { ctx } = fakeContext({ store: stores.main, file: { ...file, encryption: 'none' }, agents: 0 })
   return {
     stores,
-    worldOf: (name: StoreName): ClusterContext => ({ ...getContextForStore(ctx, name) }),
+    worldOf: (name: StoreName): ClusterContext => ({ ...getContextForStore(ctx, name), cache: new Map() }),
     cluster: ctx.file.cluster,
     /** Oldest first. */
     taken: [] as string[],

@@ -134,7 +134,7 @@ export function nightlyStore(keep: object) {
       return writeNight([store], ctx.file.cluster, ++count, night)
     },
     /** Returns what is left, by name. */
-    async prune(asContext: ClusterContext = { ...ctx }): Promise<string[]> {
+    async prune(asContext: ClusterContext = { ...ctx, cache: new Map() }): Promise<string[]> {
       await pruneOnce(asContext)
       return backupsIn(store)
     },

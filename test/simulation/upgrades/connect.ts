@@ -32,6 +32,7 @@ export function connect(simulation: Simulation): ClusterContext {
       },
       close: async () => {},
     },
+    cache: new Map(),
     addAgents(agents) {
       for (const { name, address } of agents) if (!nodes.has(name)) nodes.set(name, { name, address, role: 'agent' })
     },

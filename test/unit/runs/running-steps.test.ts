@@ -141,7 +141,7 @@ describe('before an agent goes down', () => {
     await fetchNodeStatus(fake.ctx, 'a77')
 
     expect(await next(fake, ['a1'])).toHaveProperty('wait')
-    const resumed = { ...fake, ctx: { ...fake.ctx, hosts: { ...fake.ctx.hosts } } }
+    const resumed = { ...fake, ctx: { ...fake.ctx, cache: new Map() } }
     expect(await next(resumed, ['a1'])).toHaveProperty('wait')
   })
 })

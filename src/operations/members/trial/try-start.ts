@@ -169,7 +169,7 @@ const listOnlyVoterLines = (ownLine: string | undefined): readonly string[] => [
 function throughSandbox(ctx: ClusterContext, host: Host, sandbox: Sandbox): ClusterContext {
   const connect: Host['connect'] = (port, { loopback }) => sandbox.connect(loopback ? '127.0.0.1' : host.address, port)
   const trialHost: Host = Object.create(host, { connect: { value: connect } })
-  return { ...ctx, hosts: { host: async () => trialHost, close: async () => {} } }
+  return { ...ctx, hosts: { host: async () => trialHost, close: async () => {} }, cache: new Map() }
 }
 
 const logIn = async (ctx: ClusterContext, node: NodeName): Promise<BatchClient> =>

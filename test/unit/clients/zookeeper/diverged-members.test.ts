@@ -271,7 +271,7 @@ describe('a backup', () => {
   test('is restored by path by what the majority has, although the counts agree', async () => {
     const { fake } = clusterWithFiles('3.4.14', withLostLog(), healthy(), healthy())
     await take(fake)
-    const ctx = { ...fake.ctx, hosts: { ...fake.ctx.hosts } }
+    const ctx = { ...fake.ctx, cache: new Map() }
     const pipe = vi.spyOn(zookeeperPipe, 'withBatchClient').mockRejectedValue(new Error('far enough'))
     onTestFinished(() => pipe.mockRestore())
 

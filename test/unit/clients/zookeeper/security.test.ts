@@ -82,7 +82,7 @@ describe('a server with TLS and SASL', unless(securedUnavailable), () => {
         return channel
       },
     }
-    const ctx = { file, hosts: { host: async () => host } } as unknown as ClusterContext
+    const ctx = { file, hosts: { host: async () => host }, cache: new Map() } as unknown as ClusterContext
     const open = async (more = {}) => {
       const session = await openZookeeperSession({ ...(await buildZookeeperSessionOptions(ctx)), ...more })
       onTestFinished(() => session.close())

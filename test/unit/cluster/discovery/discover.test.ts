@@ -233,9 +233,9 @@ test('a node that ran no script to its end is named with what it said', async ()
   const { host } = node('m1')
   const refusing = { ...host, run: async () => ({ exit: 1, stdout: '', stderr: 'sh: not allowed\n' }) }
 
-  await expect(fetchNodeStatus({ hosts: { host: async () => refusing, close: ctx.close } }, 'm1')).rejects.toThrow(
-    "Can't find out the state of m1: sh: not allowed.",
-  )
+  await expect(
+    fetchNodeStatus({ ...ctx, hosts: { host: async () => refusing, close: ctx.close } }, 'm1'),
+  ).rejects.toThrow("Can't find out the state of m1: sh: not allowed.")
 })
 
 test('the first that answers speaks; when none does, all reasons are said, each once', async () => {

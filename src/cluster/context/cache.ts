@@ -1,0 +1,29 @@
+// What a command remembers about the cluster for as long as it is open.
+
+/** Derived contexts share it. One that reaches the nodes in another way gets an empty one. */
+export type ContextCache = Map<symbol, unknown>
+
+export interface ContextWithCache {
+  readonly cache: ContextCache
+}
+
+/** Returns the value of `key`, and creates it if there is none. */
+export function getOrCreate<K, V>(values: Map<K, V>, key: K, create: () => V): V {
+  if (!values.has(key)) values.set(key, create())
+  return values.get(key) as V
+}
+
+/** Returns a function that calls `create` once for each opened cluster, and from then on returns the same value. */
+export function oncePerContext<T, C extends ContextWithCache = ContextWithCache>(create: (ctx: C) => T): (ctx: C) => T {
+  const key = Symbol()
+  return ctx => getOrCreate(ctx.cache, key, () => create(ctx)) as T
+}
+
+/** Like `getOrCreate`, but forgets a failure, so that the next caller tries again. */
+export function getOrFetch<K, V>(answers: Map<K, Promise<V>>, key: K, fetch: () => Promise<V>): Promise<V> {
+  return getOrCreate(answers, key, () => {
+    const answer = fetch()
+    answer.catch(() => answers.delete(key))
+    return answer
+  })
+}
