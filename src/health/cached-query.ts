@@ -22,7 +22,7 @@ import {
 } from '../cluster/discovery/zookeeper-server.ts'
 import { ZookeeperHangsUpError } from '../cluster/discovery/zookeeper-socket.ts'
 import { StoreError } from '../store/store.ts'
-import type { QueryResult } from './cluster-status.ts'
+import type { QueryFailure, QueryResult } from './cluster-status.ts'
 
 /** The timing of a cached query, in milliseconds. */
 interface QueryTiming {
@@ -122,11 +122,11 @@ export async function captureQueryResultOrError<T>(question: () => Promise<T>): 
   }
 }
 
-export function mapQueryResult<T, S>(answer: QueryResult<T>, say: (value: T) => S): QueryResult<S> {
-  if ('value' in answer) return { value: say(answer.value) }
-  const { last, ...trouble } = answer
-  return last ? { ...trouble, last: { value: say(last.value), at: last.at } } : trouble
-}
+export const mapQueryResult = <T, S>(answer: QueryResult<T>, map: (value: T) => S): QueryResult<S> =>
+  'value' in answer ? { value: map(answer.value) } : mapQueryFailure(answer, map)
+
+export const mapQueryFailure = <T, S>({ last, ...failure }: QueryFailure<T>, map: (value: T) => S): QueryFailure<S> =>
+  last ? { ...failure, last: { value: map(last.value), at: last.at } } : failure
 
 const awaitWithTimeout = <T>(answer: Promise<T>, timeoutMs: number): Promise<T | undefined> =>
   Number.isFinite(timeoutMs) ? Promise.race([answer, pause(timeoutMs, undefined, { ref: false })]) : answer

@@ -11,29 +11,39 @@ import type { BackupScheduleStatus, BackupStatus } from './backup-status.ts'
 import type { StuckDeployment } from './stuck-deployments.ts'
 
 /** A query's value, or the reason it is unavailable together with the last known value. */
-export type QueryResult<T> =
-  | { readonly value: T }
-  | {
-      readonly trouble: string
-      /** True if the service is certainly down. Otherwise it may be healthy but unreachable. */
-      readonly isDown?: true
-      readonly remedy?: string
-      /** True if the answer may still arrive. */
-      readonly isPending?: true
-      /** True if the service accepted the request but didn't respond. */
-      readonly isSilent?: true
-      /** True if a ZooKeeper server is running but has no quorum. */
-      readonly lacksQuorum?: true
-      /** Suggested fixes, set if the login or sudo failed. */
-      readonly noLogin?: readonly string[]
-      /** Set if the machine has a new host key, no DC/OS, or another cluster id. */
-      readonly isReplaced?: true
-      readonly last?: { readonly value: T; readonly at: Date }
-    }
+export type QueryResult<T> = { readonly value: T } | QueryFailure<T>
+
+export interface QueryFailure<T> {
+  readonly trouble: string
+  /** True if the service is certainly down. Otherwise it may be healthy but unreachable. */
+  readonly isDown?: true
+  readonly remedy?: string
+  /** True if the answer may still arrive. */
+  readonly isPending?: true
+  /** True if the service accepted the request but didn't respond. */
+  readonly isSilent?: true
+  /** True if a ZooKeeper server is running but has no quorum. */
+  readonly lacksQuorum?: true
+  /** Suggested fixes, set if the login or sudo failed. */
+  readonly noLogin?: readonly string[]
+  /** Set if the machine has a new host key, no DC/OS, or another cluster id. */
+  readonly isReplaced?: true
+  readonly last?: { readonly value: T; readonly at: Date }
+}
 
 /** Returns the query's value, or undefined if the query failed or is pending. */
 export const getQueryValueIfAnswered = <T>(answer: QueryResult<T>): T | undefined =>
   'value' in answer ? answer.value : undefined
+
+/** A Mesos master's role. It is `not-recovered` until it has recovered its registrar log, or as the leader its registry. */
+export type MesosMasterState =
+  | MasterHealth['standing']
+  | 'leading-without-quorum'
+  | 'leading-not-recovered'
+  | 'standby-not-recovered'
+
+export const isNotRecovered = (state: MesosMasterState | undefined): boolean =>
+  state === 'elected-not-recovered' || state === 'leading-not-recovered' || state === 'standby-not-recovered'
 
 export interface MasterStatusRow {
   readonly name: NodeName
@@ -41,9 +51,8 @@ export interface MasterStatusRow {
   readonly version: QueryResult<string>
   readonly leads: readonly ServiceWithLeader[]
   readonly zookeeper: QueryResult<string>
-  readonly mesos: QueryResult<string>
-  /** The role of the master's Marathon: `leader` or `standby`. */
-  readonly marathon: QueryResult<string>
+  readonly mesos: QueryResult<MesosMasterState>
+  readonly marathon: QueryResult<'leading' | 'standby'>
 }
 
 export interface AgentsSummary {
@@ -145,9 +154,3 @@ export interface ClusterStatus extends ClusterQueryResults {
   /** Suggested next commands; empty if everything is healthy. */
   readonly next: readonly string[]
 }
-
-/**
- * The text in a master's `mesos` field of `status --json` while its registrar log is not recovered. Scripts depend on
- * it, so don't change it.
- */
-export const registrarNotRecoveredLabel = 'not recovered'

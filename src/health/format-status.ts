@@ -11,12 +11,11 @@ import {
   type AgentsSummary,
   type AppsSummary,
   type DiagnosedCause,
-  getQueryValueIfAnswered,
   type HealthChecksSummary,
+  isNotRecovered,
   isStandaloneAmongOthers,
   type MasterStatusRow,
   type QueryResult,
-  registrarNotRecoveredLabel,
   unexplainedCauseId,
 } from './cluster-status.ts'
 
@@ -58,21 +57,23 @@ export function formatMasterQueryFailures(
  * unreachable masters count as unknown.
  */
 export function formatQuorumStatus(masters: readonly MasterStatusRow[]): StatusParagraphs {
-  const count = (answers: readonly QueryResult<string>[], takesPart: (output: string) => boolean) => {
-    const output = answers.flatMap(answer => getQueryValueIfAnswered(answer) ?? []).filter(takesPart)
+  function count<T>(answers: readonly QueryResult<T>[], takesPart: (role: T) => boolean, leads: (role: T) => boolean) {
+    const roles = answers.flatMap(answer => ('value' in answer && takesPart(answer.value) ? [answer.value] : []))
     const unknown = answers.filter(answer => 'trouble' in answer && !answer.isDown).length
-    const hasQuorum = output.length > masters.length / 2 && output.some(isLeaderMode)
-    const mayHave = unknown > 0 && output.length + unknown > masters.length / 2
-    const lacking = output.length > masters.length / 2 ? ', NO LEADER' : ', NO QUORUM'
-    return `${output.length} of ${masters.length}${hasQuorum ? '' : mayHave ? `, ${unknown} unknown` : lacking}`
+    const hasQuorum = roles.length > masters.length / 2 && roles.some(leads)
+    const mayHave = unknown > 0 && roles.length + unknown > masters.length / 2
+    const lacking = roles.length > masters.length / 2 ? ', NO LEADER' : ', NO QUORUM'
+    return `${roles.length} of ${masters.length}${hasQuorum ? '' : mayHave ? `, ${unknown} unknown` : lacking}`
   }
   const zookeeper = count(
     masters.map(master => master.zookeeper),
     value => !isStandaloneAmongOthers({ value }, masters),
+    isLeaderMode,
   )
   const mesos = count(
     masters.map(master => master.mesos),
-    output => !output.includes(registrarNotRecoveredLabel),
+    state => !isNotRecovered(state),
+    state => state === 'leading',
   )
   return [`ZooKeeper ${zookeeper}; Mesos ${mesos}`]
 }

@@ -1,7 +1,14 @@
 // Builds the output of `check --json` and `status --json`, including the field names of 0.1.0 and 0.2.0. Programs read
 // it, so fields may be added but never renamed or removed.
 
-import { type ClusterStatus, type DiagnosedCause, getQueryValueIfAnswered, type QueryResult } from './cluster-status.ts'
+import { mapQueryFailure, mapQueryResult } from './cached-query.ts'
+import {
+  type ClusterStatus,
+  type DiagnosedCause,
+  getQueryValueIfAnswered,
+  type MesosMasterState,
+  type QueryResult,
+} from './cluster-status.ts'
 import type { HealthCheckResult } from './health-check.ts'
 
 export const toCheckCommandJson = (
@@ -23,7 +30,11 @@ export function toStatusJson(status: ClusterStatus) {
   const ofNewest = { backup: newest?.backup, finished: newest?.finished }
   return {
     ...status,
-    masters: masters.map(master => ({ ...master, mesos: withLegacyState(master.mesos) })),
+    masters: masters.map(master => ({
+      ...master,
+      mesos: withLegacyLabel(master.mesos),
+      marathon: labelRole(master.marathon),
+    })),
     apps: 'value' in apps ? { value: { ...apps.value, notWell: apps.value.unhealthy } } : apps,
     claim: lock,
     backup:
@@ -33,10 +44,26 @@ export function toStatusJson(status: ClusterStatus) {
   }
 }
 
-const legacyMesosStates: Readonly<Record<string, string>> = {
-  leader: 'leading',
-  'standby, not recovered': 'standby, registrar log not recovered',
+/** Scripts depend on these texts, so don't change them. The page shows the same. */
+const roleLabels: Readonly<Record<MesosMasterState, string>> = {
+  leading: 'leader',
+  'leading-without-quorum': 'leader, no quorum',
+  'leading-not-recovered': 'leader, not recovered',
+  'elected-not-recovered': 'not recovered',
+  standby: 'standby',
+  'standby-not-recovered': 'standby, not recovered',
 }
 
-const withLegacyState = (answer: QueryResult<string>) =>
-  'value' in answer ? { ...answer, was: legacyMesosStates[answer.value] ?? answer.value } : answer
+const legacyRoleLabels: Readonly<Record<MesosMasterState, string>> = {
+  ...roleLabels,
+  leading: 'leading',
+  'standby-not-recovered': 'standby, registrar log not recovered',
+}
+
+export const labelRole = (answer: QueryResult<MesosMasterState>): QueryResult<string> =>
+  mapQueryResult(answer, state => roleLabels[state])
+
+const withLegacyLabel = (answer: QueryResult<MesosMasterState>) =>
+  'value' in answer
+    ? { value: roleLabels[answer.value], was: legacyRoleLabels[answer.value] }
+    : mapQueryFailure(answer, state => roleLabels[state])

@@ -14,6 +14,7 @@ import {
   listNodesWithoutLogin,
   type StatusParagraphs,
 } from './format-status.ts'
+import { labelRole } from './json.ts'
 import { formatStatusBackupSection, formatStoreStates, listStoreProblems } from './store-status.ts'
 
 type Section = readonly [name: string, paragraphs: StatusParagraphs]
@@ -41,14 +42,12 @@ export function buildClusterStatusLayout(status: ClusterStatus, now: Date): Stat
     isLockedOut && 'trouble' in answer ? { ...answer, trouble: 'no master can be asked' } : answer
   const [agents, apps, lock] = [shorten(status.agents), shorten(status.apps), shorten(status.lock)]
   const rows = masters.map(({ name, address, version, zookeeper, mesos, marathon }) => [
-    ...[
-      name,
-      address,
-      formatCell(version),
-      formatCell(zookeeper),
-      formatCell(mesos),
-      formatCellWithoutStaleValue(marathon),
-    ],
+    name,
+    address,
+    formatCell(version),
+    formatCell(zookeeper),
+    formatCell(labelRole(mesos)),
+    formatCellWithoutStaleValue(labelRole(marathon)),
   ])
   const head = ['master', 'address', 'DC/OS', 'ZooKeeper', 'Mesos', 'Marathon']
   return {

@@ -27,8 +27,8 @@ import {
   type ClusterStatus,
   getQueryValueIfAnswered,
   type MasterStatusRow,
+  type MesosMasterState,
   type QueryResult,
-  registrarNotRecoveredLabel,
 } from './cluster-status.ts'
 import { createDiagnoser, type DiagnosisOptions } from './complete-diagnosis.ts'
 import { getAgentsSummary, getAppsSummary, getFrameworksSummary, getLockSummary } from './status-parts.ts'
@@ -210,24 +210,16 @@ function createMasterQuery(
       version,
       leads,
       zookeeper,
-      mesos: mapQueryResult(mesos, health => formatMesosHealth(health, masters)),
-      marathon: mapQueryResult(marathon, () => (leadsMarathon ? 'leader' : 'standby')),
+      mesos: mapQueryResult(mesos, health => getMesosMasterState(health, masters)),
+      marathon: mapQueryResult(marathon, () => (leadsMarathon ? 'leading' : 'standby')),
     }
   }
 }
 
 const isKnown = (version: string): boolean => version !== unknownVersion
 
-const standingLabels: { readonly [S in MasterHealth['standing']]: string } = {
-  leading: 'leader',
-  standby: 'standby',
-  'elected-not-recovered': registrarNotRecoveredLabel,
-}
-
-function formatMesosHealth(health: MasterHealth, masters: number): string {
+function getMesosMasterState(health: MasterHealth, masters: number): MesosMasterState {
   const { standing, recovered } = health
-  if (standing === 'leading' && hasLostReplicatedLogQuorum(health, masters)) return 'leader, no quorum'
-  return recovered || standing === 'elected-not-recovered'
-    ? standingLabels[standing]
-    : `${standingLabels[standing]}, ${registrarNotRecoveredLabel}`
+  if (standing === 'leading' && hasLostReplicatedLogQuorum(health, masters)) return 'leading-without-quorum'
+  return recovered || standing === 'elected-not-recovered' ? standing : `${standing}-not-recovered`
 }

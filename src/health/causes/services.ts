@@ -127,7 +127,7 @@ const logDamaged = ruleForUnits(
     masters.length > 1 &&
     masters.every(
       ({ name, mesos }) =>
-        name === node || ['leader', 'standby'].includes((mesos && getQueryValueIfAnswered(mesos)) ?? ''),
+        name === node || (mesos && 'value' in mesos && (mesos.value === 'leading' || mesos.value === 'standby')),
     ) && {
       says: `${who} can't read its replicated log: "${log}".`,
       next: [`rebuild it from the other masters:  ${formatRepairLogsCommand(node)}`],

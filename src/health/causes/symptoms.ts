@@ -2,9 +2,9 @@
 import { describeDisconnectedMarathon } from '../../cluster/discovery/frameworks.ts'
 import {
   getQueryValueIfAnswered,
+  isNotRecovered,
   isStandaloneAmongOthers,
   type QueryResult,
-  registrarNotRecoveredLabel,
   type Symptom,
 } from '../cluster-status.ts'
 import { type ClusterEvidence, type HostEvidence, hasZookeeperQuorum, listInspectedNodes } from './cause.ts'
@@ -12,7 +12,7 @@ import { type ClusterEvidence, type HostEvidence, hasZookeeperQuorum, listInspec
 type Evidence = HostEvidence & Partial<Pick<ClusterEvidence, 'agents' | 'apps' | 'frameworks'>>
 
 const hasLeader = ({ masters }: HostEvidence, service: 'mesos' | 'marathon'): boolean =>
-  masters.some(({ [service]: answer }) => answer && getQueryValueIfAnswered(answer) === 'leader')
+  masters.some(({ [service]: answer }) => answer && getQueryValueIfAnswered(answer) === 'leading')
 
 /** True if every Mesos master is known not to lead. */
 export const hasNoMesosLeader = (evidence: HostEvidence): boolean =>
@@ -36,7 +36,7 @@ export function findSymptoms(evidence: Evidence): ReadonlyMap<Symptom, string | 
     if (isStandaloneAmongOthers(zookeeper, masters)) found.set(`zookeeper:${name}`, `${name} runs standalone`)
     note(`mesos:${name}`, mesos)
     note(`marathon:${name}`, marathon)
-    if (mesos && getQueryValueIfAnswered(mesos)?.includes(registrarNotRecoveredLabel))
+    if (mesos && isNotRecovered(getQueryValueIfAnswered(mesos)))
       found.set(`mesos:${name}`, `${name} has not recovered its registrar log`)
   }
   note('agents', agents)

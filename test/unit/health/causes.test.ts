@@ -28,8 +28,8 @@ const masters = (changes: Record<string, Partial<MasterStatusRow>> = {}): Pick<C
     leads: [],
     version: { value: '2.1.1' },
     zookeeper: { value: at === 0 ? 'leader' : 'follower' },
-    mesos: { value: at === 0 ? 'leader' : 'standby' },
-    marathon: { value: at === 0 ? 'leader' : 'standby' },
+    mesos: { value: at === 0 ? 'leading' : 'standby' },
+    marathon: { value: at === 0 ? 'leading' : 'standby' },
     ...changes[name],
   })),
 })
@@ -377,7 +377,7 @@ test('what was not looked at, or has a fault of its own, is not explained away',
 
   expect(ids(withM1({ trouble: 'the script failed' }))).toContain('unexplained')
   expect(ids(withM1(host({}, { service: 'marathon', is: 'stopped' })))).toEqual(['zookeeper-disk-full', 'stopped'])
-  expect(ids(masters({ m3: { mesos: { value: 'standby, not recovered' } } }))).toEqual(['unexplained'])
+  expect(ids(masters({ m3: { mesos: { value: 'standby-not-recovered' } } }))).toEqual(['unexplained'])
   expect(ids({ apps: { trouble: 'Marathon does not answer' } })).toEqual(['unexplained'])
 })
 
@@ -398,7 +398,7 @@ test('a server is rebuilt only if it reports damage, and all others are known to
 })
 
 test('a replicated log is emptied only if all other masters are known to have theirs', () => {
-  for (const mesos of [down, pending, { value: 'standby, not recovered' }])
+  for (const mesos of [down, pending, { value: 'standby-not-recovered' } as const])
     expect(next({ ...corruptLog, ...masters({ m2: { mesos: down }, m3: { mesos } }) })).not.toContain('restore')
 })
 
@@ -529,7 +529,7 @@ test('a crash loop is never "wait a minute", even while the process runs', () =>
 test('masters that fail in turn are one cause, which says that none leads', () => {
   const failed = (count: number, quote: string) => host({}, { service: 'mesosMaster', ...exit(count, quote) })
   const evidence = {
-    ...masters({ m1: { mesos: down }, m2: { mesos: { value: 'not recovered' } } }),
+    ...masters({ m1: { mesos: down }, m2: { mesos: { value: 'elected-not-recovered' } } }),
     ...nodes({ m1: failed(2, 'At 10.0.0.1: no quorum'), m3: failed(1, 'At 10.0.0.3: no quorum') }),
     agents: down,
   }

@@ -24,6 +24,7 @@ test.each(releases)('nothing that %s printed about a paused upgrade is gone', re
 test('the old names have the old meaning', () => {
   const { cluster, healthy, checks } = answer('b3218cff', 'check')
   const status = answer('b3218cff', 'status')
+  status.masters[0].mesos.value = 'leading'
 
   expect(toCheckCommandJson(cluster, healthy, checks)).toMatchObject({
     well: false,

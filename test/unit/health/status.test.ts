@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { expect, test, vi } from 'vitest'
 import { runHealthChecks, selectHealthChecks } from '../../../src/health/check.ts'
 import type { ClusterStatus } from '../../../src/health/cluster-status.ts'
+import { toStatusJson } from '../../../src/health/json.ts'
 import { getClusterStatus, startStatusQuery } from '../../../src/health/status.ts'
 import { formatStatusPage } from '../../../src/health/status-page.ts'
 import { gateChecks } from '../../../src/runs/checks.ts'
@@ -27,8 +28,8 @@ const master: ClusterStatus['masters'][number] = {
   leads: ['zookeeper', 'marathon', 'mesos'],
   version: { value: '2.1.1' },
   zookeeper: { value: 'leader' },
-  mesos: { value: 'leader' },
-  marathon: { value: 'leader' },
+  mesos: { value: 'leading' },
+  marathon: { value: 'leading' },
 }
 const used = { cpus: 0.175, memory: 0.05, disk: 0 }
 const well: ClusterStatus = {
@@ -107,7 +108,7 @@ test('a master that refuses the login may lead: nobody says that there is no quo
   if (!m1 || !m2) throw new Error('there are two masters')
   const trouble = { trouble: 'm2 takes none of our keys' }
   const refused = { ...m2, version: trouble, zookeeper: trouble, mesos: trouble }
-  const asked = { ...m1, mesos: { value: 'standby' } }
+  const asked = { ...m1, mesos: { value: 'standby' } } as const
 
   const page = formatStatusPage({ ...well, masters: [asked, { ...asked, name: 'm3' }, refused] }, now)
 
@@ -248,7 +249,7 @@ test('an elected master whose registry is not recovered does not lead, and its l
   fake.node('m2').recovered = false
   for (const name of fake.masters) fake.node(name).zookeeper = 'closed'
 
-  const { masters } = await getClusterStatus(fake.ctx)
+  const { masters } = toStatusJson(await getClusterStatus(fake.ctx))
 
   expect(masters[0]).toMatchObject({ leads: ['marathon'], mesos: { value: 'not recovered' } })
   expect(masters[1]).toMatchObject({ leads: [], mesos: { value: 'standby, not recovered' } })
