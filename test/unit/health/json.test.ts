@@ -10,12 +10,22 @@ import { lost } from '../../compat/shapes.ts'
 const answer = (release: string, name: string) =>
   JSON.parse(readFileSync(join(releasesFolder, release, 'json-paused', `${name}.json`), 'utf8'))
 
+/** The code works with the states of masters, where a release printed their labels. */
+function statusOf(release: string) {
+  const status = answer(release, 'status')
+  for (const master of status.masters) {
+    master.marathon ??= { value: 'standby' }
+    for (const role of [master.mesos, master.marathon]) if (role.value === 'leader') role.value = 'leading'
+  }
+  return status
+}
+
 test.each(releases)('nothing that %s printed about a paused upgrade is gone', release => {
   const input = ['1bc8f62', 'f30737d7'].includes(release) ? 'b3218cff' : release
   const { cluster, healthy, checks } = answer(input, 'check')
 
   expect(lost(answer(release, 'check'), toCheckCommandJson(cluster, healthy, checks))).toEqual([])
-  expect(lost(answer(release, 'status'), toStatusJson(answer(input, 'status')))).toEqual(
+  expect(lost(answer(release, 'status'), toStatusJson(statusOf(input)))).toEqual(
     // A number in 0.2.0, a list with the reasons since 0.3.0.
     release === 'f30737d7' ? ['.backup.value.passedOver was number, is array'] : [],
   )
@@ -23,8 +33,7 @@ test.each(releases)('nothing that %s printed about a paused upgrade is gone', re
 
 test('the old names have the old meaning', () => {
   const { cluster, healthy, checks } = answer('b3218cff', 'check')
-  const status = answer('b3218cff', 'status')
-  status.masters[0].mesos.value = 'leading'
+  const status = statusOf('b3218cff')
 
   expect(toCheckCommandJson(cluster, healthy, checks)).toMatchObject({
     well: false,
