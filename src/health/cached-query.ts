@@ -13,6 +13,7 @@ import {
   NoShellError,
   SudoRefusedError,
 } from '../clients/ssh/errors.ts'
+import { getOrCreate } from '../cluster/context/cache.ts'
 import { EmptyMasterError, OtherClusterIdError } from '../cluster/context/dcos-kind.ts'
 import { provesServiceDown } from '../cluster/discovery/outage.ts'
 import {
@@ -24,67 +25,61 @@ import { ZookeeperHangsUpError } from '../cluster/discovery/zookeeper-socket.ts'
 import { StoreError } from '../store/store.ts'
 import type { QueryFailure, QueryResult } from './cluster-status.ts'
 
-/** The timing of a cached query, in milliseconds. */
-interface QueryTiming {
-  /** How long one call waits for an answer. A later call picks up an answer that arrives late. */
-  readonly timeoutMs: number
-  /** How long a cached answer is reused before the query runs again. */
-  readonly maxAgeMs: number
-}
-
-export type CachedQuery<T, About extends unknown[] = []> = (now: Date, ...about: About) => Promise<QueryResult<T>>
-
-/** Creates a query. `maxAgeMs` matters only if the status is collected more than once. */
-export type QueryFactory = <T, About extends unknown[]>(
-  question: (...about: About) => Promise<T>,
-  maxAgeMs?: number,
-) => CachedQuery<T, About>
+/**
+ * Asks for one fact. It never rejects, so queries can be started before any is awaited.
+ * @param name identifies the fact from one round to the next
+ * @param maxAgeMs how long its answer is reused before it is asked again
+ */
+export type Query = <T>(name: string, question: () => Promise<T>, maxAgeMs?: number) => Promise<QueryResult<T>>
 
 /** The cache time for queries that run scripts as root or open a ZooKeeper session. */
 export const shortMaxAgeMs = 15_000
 /** The cache time for queries that read the store or log in to agents. */
 export const longMaxAgeMs = 60_000
 
-export function createCachedQuery<T, About extends unknown[] = []>(
-  question: (...about: About) => Promise<T>,
-  { timeoutMs, maxAgeMs }: QueryTiming,
-): CachedQuery<T, About> {
-  let last: { readonly value: T; readonly at: Date } | undefined
-  let failure: { readonly trouble: string; readonly isDown?: true } | undefined
-  let inFlight: Promise<QueryResult<T>> | undefined
+interface CachedFact<T> {
+  last?: { readonly value: T; readonly at: Date }
+  failure?: QueryFailure<T> | undefined
+  inFlight?: Promise<QueryResult<T>> | undefined
+}
 
-  const ask = async (now: Date, about: About): Promise<QueryResult<T>> => {
-    const answer = await captureQueryResultOrError(() => question(...about))
-    inFlight = undefined
-    failure = 'trouble' in answer ? answer : undefined
-    if ('value' in answer) last = { value: answer.value, at: now }
-    return answer
+export class QueryCache {
+  readonly #facts = new Map<string, CachedFact<unknown>>()
+
+  /** @param timeoutMs how long the round waits for an answer. A later round picks up one that arrives late. */
+  startRound(now: Date, timeoutMs = Number.POSITIVE_INFINITY): Query {
+    return async <T>(name: string, question: () => Promise<T>, maxAgeMs = 0): Promise<QueryResult<T>> => {
+      const fact = this.#getFact<T>(name)
+      const ageMs = fact.last ? now.getTime() - fact.last.at.getTime() : Number.POSITIVE_INFINITY
+      if (fact.last && !fact.failure && ageMs < maxAgeMs) return { value: fact.last.value }
+      fact.inFlight ??= refresh(fact, question, now)
+      const answer = await awaitWithTimeout(fact.inFlight, timeoutMs)
+      if (answer && 'value' in answer) return answer
+      const { last, failure } = fact
+      // The query is still running, so keep using the cached value for a while: a store that always takes ten seconds is
+      // not a failure.
+      if (!answer && last && !failure && ageMs < maxAgeMs + 3 * timeoutMs) return { value: last.value }
+      return { ...(answer ?? failure ?? pending), ...(last && { last }) }
+    }
   }
 
-  return async (now, ...about) => {
-    const age = last ? now.getTime() - last.at.getTime() : Number.POSITIVE_INFINITY
-    if (last && failure === undefined && age < maxAgeMs) return { value: last.value }
-    inFlight ??= ask(now, about)
-    const answer = await awaitWithTimeout(inFlight, timeoutMs)
-    if (answer && 'value' in answer) return answer
-    // The query is still running, so keep using the cached value for a while: a store that always takes ten seconds is
-    // not a failure.
-    if (!answer && last && failure === undefined && age < maxAgeMs + 3 * timeoutMs) return { value: last.value }
-    return { ...(answer ?? failure ?? pending), ...(last ? { last } : {}) }
+  /** Asks nothing, and returns the answer that has arrived. */
+  readonly peek: Query = async <T>(name: string): Promise<QueryResult<T>> => {
+    const { last, failure } = this.#getFact<T>(name)
+    return failure ?? (last ? { value: last.value } : pending)
+  }
+
+  #getFact<T>(name: string): CachedFact<T> {
+    return getOrCreate(this.#facts, name, () => ({})) as CachedFact<T>
   }
 }
 
-/** Runs the query only once. The first caller waits for it; later callers get the answer or `pending`. */
-export function createOneTimeQuery<T, About extends unknown[] = []>(
-  question: (...about: About) => Promise<T>,
-): CachedQuery<T, About> {
-  let answer: QueryResult<T> | undefined
-  return async (_now, ...about) => {
-    if (answer) return answer
-    answer = pending
-    answer = await captureQueryResultOrError(() => question(...about))
-    return answer
-  }
+async function refresh<T>(fact: CachedFact<T>, question: () => Promise<T>, now: Date): Promise<QueryResult<T>> {
+  const answer = await captureQueryResultOrError(question)
+  fact.inFlight = undefined
+  fact.failure = 'trouble' in answer ? answer : undefined
+  if ('value' in answer) fact.last = { value: answer.value, at: now }
+  return answer
 }
 
 const pending = { trouble: 'no answer yet', isPending: true } as const
@@ -101,7 +96,9 @@ const loginErrors = [
 
 const replacedMachineErrors = [HostKeyChangedError, EmptyMasterError, OtherClusterIdError]
 
-export async function captureQueryResultOrError<T>(question: () => Promise<T>): Promise<QueryResult<T>> {
+export async function captureQueryResultOrError<T>(
+  question: () => Promise<T>,
+): Promise<{ readonly value: T } | QueryFailure<never>> {
   try {
     return { value: await question() }
   } catch (error) {

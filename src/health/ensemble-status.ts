@@ -1,20 +1,14 @@
 // Collects what `dcosctl status` shows for a ZooKeeper ensemble. If one part fails, the others still appear.
 
-import { getStoreHealthStatuses, type StoreHealthStatus } from '../backup/copy/store-states.ts'
-import { type ClusterContext, listMasterNames } from '../cluster/context/cluster-context.ts'
+import type { StoreHealthStatus } from '../backup/copy/store-states.ts'
+import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { listMastersWithShell } from '../cluster/context/kind.ts'
-import { compareMemberZnodeCounts } from '../cluster/discovery/compare-members.ts'
 import { enableLongerResponseCaching } from '../cluster/discovery/request-cache.ts'
 import { findRunningSteps, listMembersThatRunSteps } from '../cluster/discovery/running-steps.ts'
 import { fetchZookeeperStateEvenIfReadOnly } from '../cluster/discovery/zookeeper-server.ts'
 import { formatHex } from '../formats/zookeeper/damage.ts'
-import {
-  type BackupScheduleStatus,
-  type BackupStatus,
-  getBackupStatus,
-  getLocalScheduleStatus,
-} from './backup-status.ts'
-import { createOneTimeQuery, longMaxAgeMs, mapQueryResult, type QueryFactory, shortMaxAgeMs } from './cached-query.ts'
+import type { BackupScheduleStatus, BackupStatus } from './backup-status.ts'
+import { mapQueryResult, QueryCache, shortMaxAgeMs } from './cached-query.ts'
 import { collectNodeEvidence } from './causes/collect-evidence.ts'
 import { diagnoseEnsemble } from './causes/diagnose.ts'
 import { listSuggestedCommandsForCauses } from './causes/format-causes.ts'
@@ -24,8 +18,8 @@ import {
   type HealthChecksSummary,
   type QueryResult,
 } from './cluster-status.ts'
-import { createDiagnoser, type DiagnosisOptions } from './complete-diagnosis.ts'
-import { getLockSummary } from './status-parts.ts'
+import { fullDiagnosis, startChecksForDiagnosis } from './complete-diagnosis.ts'
+import { awaitFields, queryCommonFacts } from './status-facts.ts'
 import { listStoreProblems } from './store-status.ts'
 import { getLargestZnodeTreeSize } from './znodes-lost.ts'
 
@@ -49,87 +43,62 @@ export interface EnsembleStatus {
   readonly next: readonly string[]
 }
 
-export const getEnsembleStatus = (
+export async function getEnsembleStatus(
   ctx: ClusterContext,
-  options: DiagnosisOptions = { checks: 'all', findsChanges: true },
-): Promise<EnsembleStatus> => createEnsembleStatusCollector(ctx, createOneTimeQuery, options)(new Date())
-
-/** Returns a function that collects the whole status each time it is called. */
-export function createEnsembleStatusCollector(
-  ctx: ClusterContext,
-  asking: QueryFactory,
-  options: DiagnosisOptions,
-): (now: Date) => Promise<EnsembleStatus> {
+  now = new Date(),
+  { query = new QueryCache().startRound(now), ...options } = fullDiagnosis,
+): Promise<EnsembleStatus> {
   enableLongerResponseCaching(ctx)
-  const { cluster, masters } = ctx.file
-  const startDiagnosis = createDiagnoser(ctx, asking, diagnoseEnsemble, options)
-  const ask = {
-    members: masters.map(({ name, address }) => ({
+  const diagnose = startChecksForDiagnosis(ctx, query, diagnoseEnsemble, options)
+  const queryMember = ({ name, address }: Pick<MemberRow, 'name' | 'address'>) =>
+    awaitFields({
       name,
       address,
-      server: asking(() => fetchZookeeperStateEvenIfReadOnly(ctx, name)),
-      host: listMastersWithShell(ctx).includes(name)
-        ? asking(() => collectNodeEvidence(ctx, name), shortMaxAgeMs)
-        : undefined,
-    })),
-    // Each member is asked separately, so that a hung one doesn't hide the others.
-    steps: listMembersThatRunSteps(ctx).map(name => asking(() => findRunningSteps(ctx, [name]), shortMaxAgeMs)),
-    compared: asking(() => compareMemberZnodeCounts(ctx, listMasterNames(ctx))),
-    lock: asking(() => getLockSummary(ctx), shortMaxAgeMs),
-    backup: asking(() => getBackupStatus(ctx, Promise.resolve([])), longMaxAgeMs),
-    stores: asking(() => getStoreHealthStatuses(ctx), longMaxAgeMs),
-    nightly: asking(() => getLocalScheduleStatus(cluster.name), longMaxAgeMs),
-  }
-  return async now => {
-    const diagnose = startDiagnosis(now, false)
-    const [rows, onMembers, compared, held, backup, stores, nightly] = await Promise.all([
-      Promise.all(
-        ask.members.map(async member => {
-          const [server, host] = await Promise.all([member.server(now), member.host?.(now)])
-          return { ...member, server, host }
-        }),
-      ),
-      Promise.all(ask.steps.map(find => find(now))),
-      ask.compared(now).then(getQueryValueIfAnswered),
-      ask.lock(now),
-      ask.backup(now),
-      ask.stores(now),
-      ask.nightly(now),
-    ])
-    const serving = rows.flatMap(({ server }) => getQueryValueIfAnswered(server) ?? [])
-    const { run, followed } = getQueryValueIfAnswered(held) ?? {}
-    const diagnosis = await diagnose({
-      masters: rows.map(({ name, server }) => ({ name, zookeeper: mapQueryResult(server, ({ mode }) => mode) })),
-      nodes: new Map(rows.flatMap(({ name, host }) => (host ? [[name, host]] : []))),
-      ...getLargestZnodeTreeSize(serving),
-      backup,
-      compared,
-      run,
-      followed,
-      steps: onMembers.flatMap(answer => getQueryValueIfAnswered(answer)?.steps ?? []),
-      now,
+      server: query(`zookeeper ${name}`, () => fetchZookeeperStateEvenIfReadOnly(ctx, name)),
+      host:
+        listMastersWithShell(ctx).includes(name) &&
+        query(`evidence ${name}`, () => collectNodeEvidence(ctx, name), shortMaxAgeMs),
     })
-    const upkeep = [
-      ...listStoreProblems(stores).flatMap(problem => problem.next),
-      ...(getQueryValueIfAnswered(nightly)?.next ?? []),
-    ]
-    return {
-      kind: 'zookeeper',
-      cluster,
-      members: rows.map(({ name, address, server }) => ({
-        name,
-        address,
-        server: mapQueryResult(server, ({ mode, zxid, version = null }) => ({ mode, zxid: formatHex(zxid), version })),
-      })),
-      lock: mapQueryResult(held, lock => lock?.says ?? null),
-      backup,
-      stores,
-      nightly,
-      ...diagnosis,
-      next: [
-        ...listSuggestedCommandsForCauses(diagnosis.causes),
-        ...(serving.length === rows.length && !run ? upkeep : []),
-      ],
-    }
+  // Each member is asked separately, so that a hung one doesn't hide the others.
+  const querySteps = (name: string) => query(`steps ${name}`, () => findRunningSteps(ctx, [name]), shortMaxAgeMs)
+  const { rows, steps, compared, lock, backup, stores, nightly } = await awaitFields({
+    rows: Promise.all(ctx.file.masters.map(queryMember)),
+    steps: Promise.all(listMembersThatRunSteps(ctx).map(querySteps)),
+    ...queryCommonFacts(ctx, query, Promise.resolve([])),
+  })
+  const serving = rows.flatMap(({ server }) => getQueryValueIfAnswered(server) ?? [])
+  const { run, followed } = getQueryValueIfAnswered(lock) ?? {}
+  const diagnosis = await diagnose({
+    masters: rows.map(({ name, server }) => ({ name, zookeeper: mapQueryResult(server, ({ mode }) => mode) })),
+    nodes: new Map(rows.flatMap(({ name, host }) => (host ? [[name, host]] : []))),
+    ...getLargestZnodeTreeSize(serving),
+    backup,
+    compared,
+    run,
+    followed,
+    steps: steps.flatMap(answer => getQueryValueIfAnswered(answer)?.steps ?? []),
+    now,
+  })
+  const upkeep = [
+    ...listStoreProblems(stores).flatMap(problem => problem.next),
+    ...(getQueryValueIfAnswered(nightly)?.next ?? []),
+  ]
+  return {
+    kind: 'zookeeper',
+    cluster: ctx.file.cluster,
+    members: rows.map(({ name, address, server }) => ({
+      name,
+      address,
+      server: mapQueryResult(server, ({ mode, zxid, version = null }) => ({ mode, zxid: formatHex(zxid), version })),
+    })),
+    lock: mapQueryResult(lock, held => held?.says ?? null),
+    backup,
+    stores,
+    nightly,
+    ...diagnosis,
+    next: [
+      ...listSuggestedCommandsForCauses(diagnosis.causes),
+      ...(serving.length === rows.length && !run ? upkeep : []),
+    ],
   }
 }

@@ -16,6 +16,6 @@ export async function findCausesWithoutBackups(
     store: () => Promise.reject(new OperationError('it was not asked')),
   }
   const { collect } = await getHealthStrategyForClusterKind(ctx).loadStatusCollector()
-  const { json } = await collect(withoutStore, { findsChanges })
+  const { json } = await collect(withoutStore, new Date(), { findsChanges })
   return json.causes.filter(cause => !backupCauseRules.some(({ id }) => id === cause.id))
 }

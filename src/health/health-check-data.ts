@@ -1,7 +1,7 @@
 // Fetches the data that health checks need, each item only once however many checks use it.
 
 import { getStoreHealthStatuses } from '../backup/copy/store-states.ts'
-import { errorMessage, OperationError } from '../base/errors.ts'
+import { OperationError } from '../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../base/parallel.ts'
 import { fetchAppStatuses, fetchDeployments } from '../clients/marathon/marathon.ts'
 import { fetchLaunchQueue } from '../clients/marathon/queue.ts'
@@ -23,7 +23,6 @@ import { findMarathonLeader } from '../cluster/discovery/marathon.ts'
 import { getMesosLeaderClient } from '../cluster/discovery/mesos-leader.ts'
 import { getBackupCatalog } from '../cluster/discovery/newest-backup.ts'
 import { isPortOpenWithoutLogin } from '../cluster/discovery/open-port.ts'
-import { provesServiceDown } from '../cluster/discovery/outage.ts'
 import { maxSampledAgents, sampleAgents } from '../cluster/discovery/sample-agents.ts'
 import { fetchZookeeperMntrCounters, fetchZookeeperState } from '../cluster/discovery/zookeeper-server.ts'
 import { measureMemberDiskAndClock } from '../cluster/ensemble/upkeep.ts'
@@ -38,13 +37,12 @@ import { findVersionedBucketUndeleteHint } from '../store/deleted-backups.ts'
 import { findEarlierBackupsForShrinkCheck, findNewestGoodBackup } from '../store/newest-good.ts'
 import { assessBackupStoreSafety } from './backup-location.ts'
 import { getLocalScheduleStatus } from './backup-status.ts'
+import { captureQueryResultOrError } from './cached-query.ts'
+import type { QueryFailure } from './cluster-status.ts'
 import type { MetricsReading } from './history.ts'
 
 /** The answer of one node, or why there is none. */
-export type PerNodeResult<T> = { readonly node: NodeName } & (
-  | { readonly value: T }
-  | { readonly trouble: string; readonly isDown?: boolean }
-)
+export type PerNodeResult<T> = { readonly node: NodeName } & ({ readonly value: T } | QueryFailure<never>)
 
 /** The earlier readings that `--since` compares with. */
 export interface PastMetricsReadings {
@@ -159,13 +157,7 @@ const queryEach = <T>(
   nodes: readonly NodeName[],
   ask: (node: NodeName) => Promise<T>,
 ): Promise<readonly PerNodeResult<T>[]> =>
-  mapParallel(nodes, maxParallelNodes, async (node): Promise<PerNodeResult<T>> => {
-    try {
-      return { node, value: await ask(node) }
-    } catch (error) {
-      return { node, trouble: errorMessage(error), isDown: provesServiceDown(error) }
-    }
-  })
+  mapParallel(nodes, maxParallelNodes, async node => ({ node, ...(await captureQueryResultOrError(() => ask(node))) }))
 
 /** Read-only endpoints, used to test whether a service is open to anybody. */
 const readOnlyEndpoints = {

@@ -1,13 +1,16 @@
 // Collects the status of a DC/OS cluster or a ZooKeeper ensemble, in one shape for the page, `--watch` and `--html`.
+import { canRedrawTerminal, showTransientLines, writeStderr } from '../base/text/terminal.ts'
+import { hideWaitIndicator } from '../base/text/waiting.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
-import type { QueryFactory } from './cached-query.ts'
+import { QueryCache } from './cached-query.ts'
+import { formatCauseLines } from './causes/format-causes.ts'
 import type { ClusterStatus } from './cluster-status.ts'
-import type { DiagnosisOptions } from './complete-diagnosis.ts'
-import { createEnsembleStatusCollector, type EnsembleStatus, getEnsembleStatus } from './ensemble-status.ts'
+import { fullDiagnosis, type StatusOptions } from './complete-diagnosis.ts'
+import { type EnsembleStatus, getEnsembleStatus } from './ensemble-status.ts'
 import { toStatusJson } from './json.ts'
-import { getStatusWithProgress } from './show-status.ts'
-import { createStatusCollector, getClusterStatus } from './status.ts'
+import { getClusterStatus } from './status.ts'
 import { buildClusterStatusLayout, buildEnsembleStatusLayout, type StatusLayout } from './status-layout.ts'
+import { formatStatusPage } from './status-page.ts'
 
 export interface CollectedStatus {
   readonly json: ReturnType<typeof toStatusJson> | EnsembleStatus
@@ -15,14 +18,10 @@ export interface CollectedStatus {
 }
 
 export interface StatusCollector {
-  /** Asks each question once. */
-  collect(ctx: ClusterContext, options?: DiagnosisOptions): Promise<CollectedStatus>
+  collect(ctx: ClusterContext, now?: Date, options?: StatusOptions): Promise<CollectedStatus>
   /** Like `collect`, and may show on stderr what is known so far. */
   collectWithProgress(ctx: ClusterContext): Promise<CollectedStatus>
-  createPoller(ctx: ClusterContext, asking: QueryFactory): (now: Date) => Promise<CollectedStatus>
 }
-
-const repeated: DiagnosisOptions = { checks: 'repeated', findsChanges: true }
 
 const ofCluster = (status: ClusterStatus): CollectedStatus => ({
   json: toStatusJson(status),
@@ -30,24 +29,58 @@ const ofCluster = (status: ClusterStatus): CollectedStatus => ({
 })
 
 export const dcosStatusCollector: StatusCollector = {
-  collect: (ctx, options) => getClusterStatus(ctx, new Date(), options).then(ofCluster),
+  collect: (ctx, now, options) => getClusterStatus(ctx, now, options).then(ofCluster),
   collectWithProgress: ctx => getStatusWithProgress(ctx).then(ofCluster),
-  createPoller(ctx, asking) {
-    const collect = createStatusCollector(ctx, asking, repeated)
-    return now => collect(now).then(ofCluster)
-  },
 }
 
-const ofEnsemble = (status: EnsembleStatus): CollectedStatus => ({
-  json: status,
-  layOut: now => buildEnsembleStatusLayout(status, now),
-})
+const collectEnsemble: StatusCollector['collect'] = async (ctx, now, options) => {
+  const status = await getEnsembleStatus(ctx, now, options)
+  return { json: status, layOut: shownAt => buildEnsembleStatusLayout(status, shownAt) }
+}
 
 export const ensembleStatusCollector: StatusCollector = {
-  collect: (ctx, options) => getEnsembleStatus(ctx, options).then(ofEnsemble),
-  collectWithProgress: ctx => getEnsembleStatus(ctx).then(ofEnsemble),
-  createPoller(ctx, asking) {
-    const collect = createEnsembleStatusCollector(ctx, asking, repeated)
-    return now => collect(now).then(ofEnsemble)
-  },
+  collect: collectEnsemble,
+  collectWithProgress: collectEnsemble,
+}
+
+/**
+ * Starts all queries of `dcosctl status`, each once. `whole` waits for all answers. `soFar` returns those that have
+ * arrived, without changes, since it may not know all sick nodes yet.
+ */
+export function startStatusQuery(
+  ctx: ClusterContext,
+  now = new Date(),
+): { whole: Promise<ClusterStatus>; soFar(): Promise<ClusterStatus> } {
+  const cache = new QueryCache()
+  return {
+    whole: getClusterStatus(ctx, now, { ...fullDiagnosis, query: cache.startRound(now) }),
+    soFar: () => getClusterStatus(ctx, now, { checks: 'all', query: cache.peek }),
+  }
+}
+
+const redrawIntervalMs = 500
+const printDelayMs = 5000
+
+/**
+ * Collects the status, showing progress on stderr. A terminal is redrawn; otherwise the causes that are known are
+ * printed once if it takes long.
+ */
+async function getStatusWithProgress(ctx: ClusterContext): Promise<ClusterStatus> {
+  const { whole, soFar } = startStatusQuery(ctx)
+  const page = async (): Promise<string> => formatStatusPage(await soFar(), new Date())
+  const showWaiting = hideWaitIndicator()
+  const timer = canRedrawTerminal(process.stderr)
+    ? setInterval(async () => showTransientLines((await page()).split('\n')), redrawIntervalMs)
+    : setTimeout(
+        async () =>
+          writeStderr(`${[...formatCauseLines((await soFar()).causes), 'Waiting for the rest …'].join('\n')}\n\n`),
+        printDelayMs,
+      )
+  try {
+    return await whole
+  } finally {
+    clearTimeout(timer)
+    showTransientLines([])
+    showWaiting()
+  }
 }

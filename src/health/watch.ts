@@ -8,7 +8,7 @@ import { parseDurationFlag } from '../cluster/config/duration-flag.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { awaitUnlessAborted } from '../engine/countdown.ts'
 import { type InterruptListener, listenForInterrupts } from '../runs/interruption.ts'
-import { createCachedQuery } from './cached-query.ts'
+import { QueryCache } from './cached-query.ts'
 import type { CollectedStatus } from './status-collectors.ts'
 import { buildStatusBlocks, fitBlocksToHeight } from './status-page.ts'
 import { getHealthStrategyForClusterKind } from './strategy.ts'
@@ -33,8 +33,10 @@ export async function watchStatus(
 ): Promise<CollectedStatus | undefined> {
   const stop = AbortSignal.any([interrupted, watchForWriteFailure(stream)])
   const timeoutMs = intervalSeconds * 1000
-  const { createPoller } = await getHealthStrategyForClusterKind(ctx).loadStatusCollector()
-  const ask = createPoller(ctx, (question, maxAgeMs = 0) => createCachedQuery(question, { timeoutMs, maxAgeMs }))
+  const { collect } = await getHealthStrategyForClusterKind(ctx).loadStatusCollector()
+  const cache = new QueryCache()
+  const ask = (now: Date) =>
+    collect(ctx, now, { checks: 'repeated', findsChanges: true, query: cache.startRound(now, timeoutMs) })
   const screen = openFullScreenDisplay(stream)
   let last: CollectedStatus | undefined
 

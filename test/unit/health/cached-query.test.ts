@@ -1,9 +1,14 @@
 // Parts of `dcosctl status --watch` that are slow, fail, or are good for a while.
 import { expect, test } from 'vitest'
-import { createCachedQuery } from '../../../src/health/cached-query.ts'
+import { QueryCache } from '../../../src/health/cached-query.ts'
 
 const at = (seconds: number) => new Date(Date.UTC(2026, 10, 20, 5, 0, seconds))
 const quick = { timeoutMs: 50, maxAgeMs: 0 }
+
+function createCachedQuery<T>(question: () => Promise<T>, { timeoutMs, maxAgeMs }: typeof quick) {
+  const cache = new QueryCache()
+  return (now: Date) => cache.startRound(now, timeoutMs)('fact', question, maxAgeMs)
+}
 
 test('what can no longer be had is shown as it was, with its time and the reason', async () => {
   const answers = [async () => 'leader', async () => Promise.reject(new Error('m1 is down'))]
@@ -52,4 +57,18 @@ test('an answer is asked for again when it is too old, and at once after a failu
   expect(await ask(at(60))).toEqual({ value: 'second' })
   expect(await ask(at(120))).toMatchObject({ trouble: 'no store', last: { value: 'second' } })
   expect(await ask(at(125))).toEqual({ value: 'third' })
+})
+
+test('a look at what has arrived asks nothing', async () => {
+  const cache = new QueryCache()
+  const slow = Promise.withResolvers<string>()
+  const unasked = () => expect.unreachable()
+  const answer = cache.startRound(at(0))('slow', () => slow.promise)
+  await cache.startRound(at(0))('broken', () => Promise.reject(new Error('m1 is down')))
+
+  expect(await cache.peek('slow', unasked)).toEqual({ trouble: 'no answer yet', isPending: true })
+  expect(await cache.peek('broken', unasked)).toEqual({ trouble: 'm1 is down' })
+  slow.resolve('follower')
+  await answer
+  expect(await cache.peek('slow', unasked)).toEqual({ value: 'follower' })
 })

@@ -6,7 +6,8 @@ import { expect, test, vi } from 'vitest'
 import { runHealthChecks, selectHealthChecks } from '../../../src/health/check.ts'
 import type { ClusterStatus } from '../../../src/health/cluster-status.ts'
 import { toStatusJson } from '../../../src/health/json.ts'
-import { getClusterStatus, startStatusQuery } from '../../../src/health/status.ts'
+import { getClusterStatus } from '../../../src/health/status.ts'
+import { startStatusQuery } from '../../../src/health/status-collectors.ts'
 import { formatStatusPage } from '../../../src/health/status-page.ts'
 import { gateChecks } from '../../../src/runs/checks.ts'
 import { createBackupWriter } from '../../../src/store/backup-writer.ts'
@@ -129,7 +130,7 @@ test('the cause and what to type stand first, and its symptom is marked below', 
 })
 
 test('a majority without a leader is not called "no quorum"', () => {
-  const masters = [{ value: 'standby' }, { value: 'standby' }, { trouble: 'refused', isDown: true as const }]
+  const masters = [{ value: 'standby' }, { value: 'standby' }, { trouble: 'refused', isDown: true }] as const
 
   expect(formatStatusPage({ ...well, masters: masters.map(mesos => ({ ...master, mesos })) }, now)).toContain(
     'Mesos 2 of 3, NO LEADER',

@@ -199,7 +199,7 @@ describe('on an ensemble', () => {
     const { ctx, member } = await ensembleWithStep()
     member(1).process = undefined
 
-    const { causes, next } = await getEnsembleStatus(ctx, {})
+    const { causes, next } = await getEnsembleStatus(ctx, new Date(), {})
 
     expect(causes).toMatchObject([{ id: 'step-running', nodes: ['zk1'], explains: ['zookeeper:zk1'] }])
     expect(next[0]).toContain('dcosctl node exec zk1 --sudo -- tail')
