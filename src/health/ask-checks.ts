@@ -1,7 +1,9 @@
 // Runs health checks in parallel, each with its own time limit.
 
+import { setTimeout as pause } from 'node:timers/promises'
 import { errorMessage, findErrorSuggestion, OperationError, truncateMessage } from '../base/errors.ts'
 import { maxParallelNodes } from '../base/parallel.ts'
+import { withWaitIndicator } from '../base/text/waiting.ts'
 import { type ClusterContext, listMasterNames } from '../cluster/context/cluster-context.ts'
 import { discoverAgents } from '../cluster/discovery/mesos-leader.ts'
 import { provesServiceDown } from '../cluster/discovery/outage.ts'
@@ -10,7 +12,6 @@ import { awaitUnlessAborted } from '../engine/countdown.ts'
 import { keepItemsSupportedByCluster } from '../plan/facts/cluster-kind.ts'
 import type { CheckHistory, HealthCheck, HealthCheckResult, HealthFinding } from './health-check.ts'
 import { createHealthCheckDataSource } from './health-check-data.ts'
-import { runCheckWithRetries, type WaitBeforeRecheck } from './retry-check.ts'
 
 /** Returns the timeout for one check: a minute, plus three seconds for each batch of nodes. */
 export const getCheckTimeoutMs = (nodes: number): number => 60_000 + Math.floor(nodes / maxParallelNodes) * 3_000
@@ -77,3 +78,29 @@ async function awaitFinding(asked: Promise<HealthFinding>, signal: AbortSignal):
     return { well: false, ...unknown, saw: errorMessage(error), wanted: 'an answer', ...(remedy && { remedy }) }
   }
 }
+
+/** Waits the given number of seconds before check `id` is repeated. */
+type WaitBeforeRecheck = (seconds: number, id: string) => Promise<void>
+
+/**
+ * Runs a check until it passes or runs out of attempts, and returns the last finding: an election takes seconds, and a
+ * queue may clear in a minute.
+ * @param wait undefined to disable retries
+ */
+async function runCheckWithRetries(
+  { id, looks }: Pick<HealthCheck, 'id' | 'looks'>,
+  look: (isFirst: boolean) => Promise<HealthFinding>,
+  wait: WaitBeforeRecheck | undefined,
+): Promise<HealthFinding> {
+  let last = await look(true)
+  if (last.well || !looks || !wait) return last
+  for (let looked = 1; !last.well && looked < looks.times; looked++) {
+    await wait(looks.apart, id)
+    last = await look(false)
+  }
+  if (last.well) return last
+  return { ...last, saw: `${last.saw}, ${looks.times} times in ${(looks.times - 1) * looks.apart} s` }
+}
+
+export const waitBeforeRecheck: WaitBeforeRecheck = (seconds, id) =>
+  withWaitIndicator('a second look at', id, pause(seconds * 1000))

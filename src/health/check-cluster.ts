@@ -1,28 +1,33 @@
 // Runs `dcosctl check`.
 
 import { setTimeout as pause } from 'node:timers/promises'
-import { usageError } from '../base/errors.ts'
+import { refusedError, usageError } from '../base/errors.ts'
 import type { Severity } from '../base/severity.ts'
 import { formatBulletPoints } from '../base/text/wrap.ts'
 import type { CommandReport } from '../cli/base-command.ts'
 import { assertClusterHasFeature } from '../cli/cluster-kinds.ts'
+import { NodeUnreachableError } from '../clients/ssh/errors.ts'
+import { parseDuration } from '../cluster/config/duration.ts'
 import { listConfigLocations, loadClusterFile } from '../cluster/config/load.ts'
 import type { ClusterFile } from '../cluster/config/schema.ts'
+import type { ClusterContext } from '../cluster/context/cluster-context.ts'
+import type { StateFolderEnvironment } from '../cluster/context/history-file.ts'
 import { type ConfigFlag, loadConfig } from '../cluster/context/open-store.ts'
 import { startAgentLoginsInBackground } from '../cluster/discovery/sample-agents.ts'
 import { withCluster, withClusterFromFile } from '../cluster/open.ts'
 import { recordFreeSpace } from '../operations/disk/growth.ts'
 import type { reportWhetherUpgradeCanStart } from '../runs/before-upgrade.ts'
+import { waitBeforeRecheck } from './ask-checks.ts'
 import { formatCauseSection, listSuggestedCommandsForCauses } from './causes/format-causes.ts'
 import { runHealthChecks, selectHealthChecks } from './check.ts'
 import { runChecksWithDiagnosis } from './check-causes.ts'
-import type { HealthCheck } from './health-check.ts'
+import type { CheckHistory, HealthCheck } from './health-check.ts'
+import type { HealthCheckDataSource } from './health-check-data.ts'
+import { metricsHistoryFile } from './history.ts'
 import { toCheckCommandJson } from './json.ts'
-import { loadCheckHistory } from './load-history.ts'
 import { formatChecksAsJunit, formatChecksAsPrometheus } from './machine-formats.ts'
-import { withoutLoginRetries } from './no-login-retries.ts'
+import { takeMetricsReading } from './metrics-readings.ts'
 import { failedChecksError, formatCheckTable, formatFailedChecksPage } from './report.ts'
-import { waitBeforeRecheck } from './retry-check.ts'
 import { findUnnoticedLossAndBackupFailures } from './silent-failures.ts'
 import { getHealthStrategyForClusterKind } from './strategy.ts'
 
@@ -123,4 +128,42 @@ export async function checkUpgradeReadiness(flags: CheckFlags): ReturnType<typeo
     assertClusterHasFeature(ctx.file, 'dcos', '--before upgrade')
     return before.reportWhetherUpgradeCanStart(ctx, flags.scriptUrl)
   })
+}
+
+/** Returns a context that never waits twice for an unreachable node. Use it only for a single pass of checks. */
+export function withoutLoginRetries(ctx: ClusterContext): ClusterContext {
+  const failures = new Map<string, NodeUnreachableError>()
+  const host: ClusterContext['hosts']['host'] = async name => {
+    if (failures.has(name)) throw failures.get(name)
+    return ctx.hosts.host(name).catch((error: unknown) => {
+      if (error instanceof NodeUnreachableError) failures.set(name, error)
+      throw error
+    })
+  }
+  return { ...ctx, hosts: { ...ctx.hosts, host }, cache: new Map() }
+}
+
+const defaultPeriod = '24h'
+
+/**
+ * Returns the history for `--since` and `--record`.
+ * @throws DcosctlError USAGE for an invalid duration, REFUSED if there is nothing to compare with
+ */
+export async function loadCheckHistory(
+  cluster: string,
+  { since, record }: { readonly since?: string | undefined; readonly record: boolean },
+  environment: StateFolderEnvironment,
+): Promise<CheckHistory> {
+  const periodSeconds = parseDuration(since ?? defaultPeriod)
+  if (!periodSeconds) throw usageError(`${since} is not a duration such as 90m, 24h or 7d.`)
+  const past = await metricsHistoryFile.read(environment, cluster)
+  if (since !== undefined && !record && past.length === 0)
+    throw refusedError(
+      `No numbers of ${cluster} were recorded on this host yet, so there is nothing to compare with.`,
+      'nightly backups record them:  dcosctl backup schedule --help',
+      'or record them now, and compare later:  dcosctl check --record',
+    )
+  const keep = async (seen: HealthCheckDataSource) =>
+    metricsHistoryFile.record(environment, cluster, await takeMetricsReading(seen))
+  return { past, periodSeconds, ...(record ? { keep } : {}) }
 }

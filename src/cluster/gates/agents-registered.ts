@@ -1,21 +1,27 @@
 // Checks that all known agents, except those drained or in maintenance, are registered with the leading master and active.
 
+import { OperationError } from '../../base/errors.ts'
 import { formatShortList } from '../../base/text/format-list.ts'
+import { withTimeLimit } from '../../base/time-limit.ts'
 import { describeDeactivatedAgents, describeMaintenance, isAgentDeactivated } from '../../plan/facts/agent-status.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
+import { getRunningStepHints } from '../context/step-advice.ts'
+import { interruptedInstallHint } from '../dcos/interrupted-swap.ts'
 import { buildRestartUnitHint } from '../dcos/units.ts'
 import { findAgentsInMaintenance } from '../discovery/maintenance.ts'
 import { fetchAgents, getAgentName } from '../discovery/mesos-leader.ts'
+import { fetchNodeStatus } from '../discovery/node.ts'
 import { findRefusedAgents } from '../discovery/refused-agents.ts'
+import { findRunningSteps } from '../discovery/running-steps.ts'
 import {
+  type AgentHost,
   describeUnreachableAgent,
   findUnreachableAgents,
   suggestForgettingAgent,
   type UnreachableAgent,
 } from '../discovery/unreachable-agents.ts'
 import type { GateCheck } from './checker.ts'
-import { suggestLostAgentFix } from './lost-agent-advice.ts'
 
 export const allAgentsRegisteredCheck: GateCheck<'agents-registered'> = async (
   { wanted: asked },
@@ -79,3 +85,34 @@ const listConfiguredAgents = (ctx: ClusterContext): readonly NodeName[] =>
   Object.entries(ctx.file.nodes).flatMap(([address, { name }]) =>
     name ? [getAgentName(ctx, { address, id: address })] : [],
   )
+
+/**
+ * The most unreachable agents to log in to. A login to a host that is off takes long, and gates poll every few seconds.
+ */
+const maxAsked = 10
+const timeoutMs = 10_000
+
+/**
+ * Returns a suggestion for the first agent that an upgrade left down, since restarting it would not help. Skips hosts
+ * that can't be reached.
+ */
+async function suggestLostAgentFix(
+  ctx: ClusterContext,
+  lost: readonly UnreachableAgent[],
+): Promise<string | undefined> {
+  const hosts = lost.flatMap(({ host, newId }) => ('node' in host && !newId ? [host] : [])).slice(0, maxAsked)
+  const advice = await Promise.all(
+    hosts.map(host =>
+      withTimeLimit(timeoutMs, suggestFix(ctx, host), () => new OperationError('no answer')).catch(() => undefined),
+    ),
+  )
+  return advice.find(text => text !== undefined)
+}
+
+async function suggestFix(ctx: ClusterContext, { node, address }: AgentHost): Promise<string | undefined> {
+  ctx.addAgents([{ name: node, address }])
+  const { brokenSwap, hasOpenStep } = await fetchNodeStatus(ctx, node)
+  const [step] = hasOpenStep ? (await findRunningSteps(ctx, [node])).steps : []
+  if (step) return `a step still runs on ${node}; wait for it, ${getRunningStepHints(step).at(-1)}`
+  return brokenSwap && `${node} is half installed: ${interruptedInstallHint}`
+}

@@ -3,9 +3,11 @@
 import type { GateCheckerMap } from '../../engine/ports.ts'
 import type { Check } from '../../plan/checks.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
-import { reinstalledAgentJoinedCheck } from './agent-joined.ts'
-import { agentNotAwaitingReregistrationCheck } from './agent-not-awaited.ts'
-import { agentRegisteredCheck } from './agent-registered.ts'
+import {
+  agentNotAwaitingReregistrationCheck,
+  agentRegisteredCheck,
+  reinstalledAgentJoinedCheck,
+} from './agent-registered.ts'
 import { agentDrainStateCheck } from './agent-standing.ts'
 import { allAgentsRegisteredCheck } from './agents-registered.ts'
 import { exhibitorAllServingCheck } from './all-serving.ts'
@@ -15,8 +17,7 @@ import { freshBackupCheck } from './backup-fresh.ts'
 import { agentCanStartCheck, mastersCanStartCheck } from './can-start.ts'
 import { databasesHealthyCheck } from './databases-healthy.ts'
 import { hostsReadyForUpgradeCheck } from './hosts-ready.ts'
-import { marathonAnswersCheck } from './marathon-answers.ts'
-import { marathonConnectedCheck } from './marathon-connected.ts'
+import { marathonAnswersCheck, marathonConnectedCheck } from './marathon.ts'
 import { mastersCanLeadCheck } from './masters-can-lead.ts'
 import { noDeploymentsCheck } from './no-deployments.ts'
 import { noRunningStepCheck } from './no-running-step.ts'

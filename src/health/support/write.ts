@@ -1,14 +1,19 @@
 // Collects the support files, lists them for the operator, and writes the archive.
 import { join } from 'node:path'
 import { Encrypter } from 'age-encryption'
+import { pack } from 'tar-stream'
 import { errorMessage, refusedError, usageError } from '../../base/errors.ts'
 import { writeFileAtomically } from '../../base/files/atomic-write.ts'
+import { formatBytes } from '../../base/text/bytes.ts'
 import { writeStderr } from '../../base/text/terminal.ts'
 import { promptUser } from '../../cli/prompt-user.ts'
+import { formatTable } from '../../cli/table.ts'
 import { listKnownSecrets } from '../../cluster/config/known-secrets.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { formatArchiveContents, packSupportArchive } from './archive.ts'
-import { collectSupportFiles, type LogPeriod } from './collect.ts'
+import { createAgeEncrypter } from '../../store/age.ts'
+import { bytesToStream, readStreamToBuffer } from '../../store/bytes.ts'
+import { compressStream } from '../../store/compress.ts'
+import { collectSupportFiles, type LogPeriod, type SupportFile } from './collect.ts'
 
 /**
  * Writes the support archive and returns its path.
@@ -57,5 +62,36 @@ function assertValidRecipients(recipients: readonly string[]): void {
         'it begins with age1; see that of a key:  age-keygen -y FILE',
       )
     }
+  }
+}
+
+export function formatArchiveContents(files: readonly SupportFile[]): string {
+  const rows = files.map(({ name, text, trouble, removed }) => [
+    name,
+    formatBytes(Buffer.byteLength(text)),
+    trouble ??
+      [...removed].map(([what, count]) => `removed: ${what}${count === 1 ? '' : ` (${count} times)`}`).join(', '),
+  ])
+  return formatTable(['file', 'size', ''], rows, [32, 9], false)
+}
+
+/** The size limit for a support archive in memory. It is only a safeguard: the collected files are far smaller. */
+const maxArchiveBytes = 1024 * 1024 * 1024
+
+/** Packs the files, encrypted if there are recipients. */
+async function packSupportArchive(
+  files: readonly SupportFile[],
+  folder: string,
+  recipients: readonly string[],
+  now: Date,
+): Promise<{ readonly ending: string; readonly bytes: Uint8Array }> {
+  const tar = pack()
+  for (const { name, text } of files) tar.entry({ name: `${folder}/${name}`, mode: 0o600, mtime: now }, text)
+  tar.finalize()
+  const small = compressStream(bytesToStream(await readStreamToBuffer(tar, maxArchiveBytes)))
+  if (recipients.length === 0) return { ending: '.tar.zst', bytes: await readStreamToBuffer(small, maxArchiveBytes) }
+  return {
+    ending: '.tar.zst.age',
+    bytes: await readStreamToBuffer(createAgeEncrypter(recipients)(small), maxArchiveBytes),
   }
 }

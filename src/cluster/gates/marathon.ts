@@ -1,11 +1,12 @@
-// Checks that Marathon answers on each master, and that its leader can launch tasks.
+// Checks that Marathon works.
 import { errorMessage } from '../../base/errors.ts'
 import { buildNodeLogsCommand } from '../dcos/units.ts'
 import { describeDisconnectedMarathon, findRegisteredFrameworks } from '../discovery/frameworks.ts'
-import { pingMarathonOnNode } from '../discovery/marathon.ts'
+import { findMarathonLeader, pingMarathonOnNode } from '../discovery/marathon.ts'
 import { provesServiceDown } from '../discovery/outage.ts'
 import type { GateCheck } from './checker.ts'
 
+/** Passes if Marathon answers on each master, and its leader can launch tasks. */
 export const marathonConnectedCheck: GateCheck<'marathon-connected'> = async ({ masters }, ctx) => {
   const wanted = 'Marathon answering, and connected to Mesos'
   const pings = masters.map(node =>
@@ -30,4 +31,14 @@ export const marathonConnectedCheck: GateCheck<'marathon-connected'> = async ({ 
   const problem = describeDisconnectedMarathon(frameworks)
   if (problem === undefined) return { well: true, saw: 'it answers, and is connected to Mesos', wanted }
   return { well: false, saw: problem, wanted, remedy: suggestLog(frameworks.marathonLeader) }
+}
+
+/** Passes if Marathon has a leader that answers. */
+export const marathonAnswersCheck: GateCheck<'marathon-answers'> = async (_check, ctx) => {
+  const { info } = await findMarathonLeader(ctx)
+  return {
+    well: true,
+    saw: `framework ${info.frameworkId ?? 'without an id'} answers`,
+    wanted: 'an answer from the Marathon leader',
+  }
 }
