@@ -15,10 +15,11 @@ interface FindingTexts {
   readonly remedy: string
 }
 
-interface NodeTrouble {
+interface NodeProblem {
   readonly node: NodeName
   readonly says: string
-  readonly severity: Severity | undefined
+  /** Undefined for the health check's own severity, which is the upper limit. */
+  readonly severity?: Severity | undefined
   readonly isUnknown?: boolean
 }
 
@@ -29,35 +30,42 @@ interface NodeTrouble {
 export function combineNodeAnswers<T>(
   answers: readonly PerNodeResult<T>[],
   { saw, wanted, remedy }: FindingTexts,
-  complaint: (value: T, node: NodeName) => NodeCheckProblem,
+  findProblem: (value: T, node: NodeName) => NodeCheckProblem,
 ): HealthFinding {
-  const wrong = answers.flatMap((answer): readonly NodeTrouble[] => {
-    if (!('value' in answer))
-      return [{ node: answer.node, says: stripNodeName(answer), severity: undefined, isUnknown: !answer.isDown }]
-    const found = complaint(answer.value, answer.node)
-    if (found === undefined) return []
-    return [{ node: answer.node, ...(typeof found === 'string' ? { says: found, severity: undefined } : found) }]
-  })
-  if (wrong.length === 0) return { well: true, saw, wanted }
-  const output = [...Map.groupBy(wrong, ({ says }) => says)].map(
-    ([says, those]) => `${formatShortList(those.map(({ node }) => node))}: ${says}`,
+  const problems: NodeProblem[] = []
+  for (const answer of answers) {
+    const { node } = answer
+    if ('value' in answer) {
+      const problem = findProblem(answer.value, node)
+      if (typeof problem === 'string') problems.push({ node, says: problem })
+      else if (problem) problems.push({ node, ...problem })
+    } else problems.push({ node, says: stripNodeName(answer), isUnknown: !answer.isDown })
+  }
+  if (problems.length === 0) return { well: true, saw, wanted }
+  const descriptions = [...Map.groupBy(problems, ({ says }) => says)].map(
+    ([says, alike]) => `${formatNodes(alike)}: ${says}`,
   )
-  const unknown = wrong.every(({ isUnknown }) => isUnknown) && ({ unknown: true } as const)
-  const severity = findWorstSeverity(wrong.map(each => each.severity))
-  return { well: false, ...unknown, saw: formatShortList(output, '; '), wanted, remedy, ...severity }
+  const unknown = problems.every(({ isUnknown }) => isUnknown)
+  const severity = findWorstSeverity(problems)
+  return {
+    well: false,
+    ...(unknown && { unknown }),
+    saw: formatShortList(descriptions, '; '),
+    wanted,
+    remedy,
+    ...(severity && { severity }),
+  }
 }
+
+const formatNodes = (items: readonly { readonly node: NodeName }[]): string =>
+  formatShortList(items.map(({ node }) => node))
 
 const stripNodeName = ({ node, trouble }: { readonly node: string; readonly trouble: string }): string =>
   trouble.startsWith(`${node} `) ? trouble.slice(node.length + 1) : trouble
 
-/**
- * Returns the worst of the severities. An undefined entry stands for the health check's own severity, which is the
- * upper limit.
- */
-function findWorstSeverity(severities: readonly (Severity | undefined)[]): Pick<HealthFinding, 'severity'> {
-  const mild = severities.flatMap(severity => severity ?? [])
-  const [worst] = mild.toSorted(compareWorstFirst)
-  return worst === undefined || mild.length < severities.length ? {} : { severity: worst }
+function findWorstSeverity(problems: readonly NodeProblem[]): Severity | undefined {
+  const severities = problems.map(({ severity }) => severity)
+  return severities.every(severity => severity !== undefined) ? severities.toSorted(compareWorstFirst)[0] : undefined
 }
 
 /**
@@ -68,26 +76,18 @@ export function evaluateRespondingNodes<T>(
   answers: readonly PerNodeResult<T>[],
   { saw, wanted, remedy }: FindingTexts,
   next: string,
-  complaint: (value: T, node: NodeName) => NodeCheckProblem,
+  findProblem: (value: T, node: NodeName) => NodeCheckProblem,
 ): HealthFinding {
-  const silent = answers.flatMap(answer => ('value' in answer ? [] : [answer]))
+  const answered = answers.filter(answer => 'value' in answer)
+  const silent = answers.filter(answer => 'trouble' in answer)
   const [first] = silent
-  if (first && silent.length === answers.length) {
-    const unknown = silent.some(({ isDown }) => !isDown) && ({ unknown: true } as const)
-    return {
-      well: false,
-      ...unknown,
-      saw: `no node answers; ${first.node}: ${stripNodeName(first)}`,
-      wanted,
-      remedy: next,
-    }
+  if (first && answered.length === 0) {
+    const unknown = silent.some(({ isDown }) => !isDown)
+    const reason = `no node answers; ${first.node}: ${stripNodeName(first)}`
+    return { well: false, ...(unknown && { unknown }), saw: reason, wanted, remedy: next }
   }
-  const output = silent.length === 0 ? saw : `${saw}; no answer from ${formatShortList(silent.map(({ node }) => node))}`
-  return combineNodeAnswers(
-    answers.filter(answer => 'value' in answer),
-    { saw: output, wanted, remedy },
-    complaint,
-  )
+  const sawIfHealthy = first ? `${saw}; no answer from ${formatNodes(silent)}` : saw
+  return combineNodeAnswers(answered, { saw: sawIfHealthy, wanted, remedy }, findProblem)
 }
 
 export const getSuccessfulAnswerValues = <T>(answers: readonly PerNodeResult<T>[]): readonly T[] =>

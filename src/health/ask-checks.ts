@@ -45,7 +45,8 @@ export async function askHealthChecks(
       const limit = limits[id] ?? check.limit?.usual ?? 0
       const ask = (isFirst: boolean) => (isFirst ? first : look()).answer(check, limit)
       const { well: healthy, ...finding } = await runCheckWithRetries(check, ask, wait)
-      const [saw, remedy] = [truncateMessage(finding.saw), finding.remedy ?? null]
+      const saw = truncateMessage(finding.saw)
+      const remedy = finding.remedy ?? null
       const seconds = Math.round(performance.now() - began) / 1000
       return { id, title, category, severity, healthy, ...finding, saw, remedy, source, seconds }
     }),

@@ -92,7 +92,7 @@ export function formatAgentsSummary({
   const away = inactive.length > 0 ? `, not active: ${formatShortList(inactive)}` : ''
   const versions = Object.entries(mesos).map(([version, count]) => `${count} run Mesos ${version}`)
   const mixed = versions.length > 1 ? formatShortList(versions) : ''
-  const output = [
+  const parts = [
     `${active} active${away}`,
     missing.length > 0 ? `not in Mesos: ${formatShortList(missing)}` : '',
     describeDeactivatedAgents(deactivated),
@@ -101,7 +101,7 @@ export function formatAgentsSummary({
     formatShortList(unreachable.map(describeUnreachableAgent), '; '),
     formatShortList(refused, '; '),
   ]
-  return [output.filter(Boolean).join('; '), formatUsage(used)]
+  return [parts.filter(Boolean).join('; '), formatUsage(used)]
 }
 
 const percent = (share: number): string => `${Math.round(share * 100)}%`

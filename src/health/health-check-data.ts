@@ -88,7 +88,8 @@ export function createHealthCheckDataSource(
     lockHolder: memoize(() => findLockHolder(ctx, readLock)),
     /** Each member's settings, process, disks and clock. Only for ensembles. */
     memberHosts: onMasters(async name => {
-      const [host, member] = [await ctx.hosts.host(name), getEnsembleMember(ctx, name)]
+      const host = await ctx.hosts.host(name)
+      const member = getEnsembleMember(ctx, name)
       const [found, upkeep] = await Promise.all([inspectMemberHost(ctx, name), measureMemberDiskAndClock(host, member)])
       return { member, ...found, ...upkeep }
     }),

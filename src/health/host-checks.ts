@@ -10,7 +10,7 @@ interface HostCheck extends Omit<HealthCheck, 'ask'> {
   readonly saw: string
   readonly wanted: string
   readonly remedy: string
-  complaint(host: HostFacts, limit: number, now: number): NodeCheckProblem
+  findProblem(host: HostFacts, limit: number, now: number): NodeCheckProblem
 }
 
 type HostsQuery = (
@@ -19,14 +19,14 @@ type HostsQuery = (
 
 const defineHostCheck =
   (hostsOf: HostsQuery) =>
-  ({ saw, wanted, remedy, complaint, ...check }: HostCheck): HealthCheck => ({
+  ({ saw, wanted, remedy, findProblem, ...check }: HostCheck): HealthCheck => ({
     ...check,
     remedy,
     async ask(cluster, limit) {
       const { hosts, rest } = await hostsOf(cluster)
       const words = { saw, wanted, remedy }
       return appendSkippedNote(
-        evaluateRespondingNodes(hosts, words, runLoginCheckHint, host => complaint(host, limit, cluster.now)),
+        evaluateRespondingNodes(hosts, words, runLoginCheckHint, host => findProblem(host, limit, cluster.now)),
         rest,
       )
     },

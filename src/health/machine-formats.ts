@@ -38,7 +38,8 @@ export function formatChecksAsJunit(cluster: string, checks: readonly HealthChec
     const { id, category, healthy, severity, unknown, saw, wanted, remedy, seconds } = check
     const head = `  <testcase classname="${escapeXml(`${cluster}.${category}`)}" name="${escapeXml(id)}" time="${seconds}"`
     if (healthy) return `${head}/>`
-    const [kind, type] = isFailure(check) ? ['failure', ` type="${severity}"`] : ['skipped', '']
+    const kind = isFailure(check) ? 'failure' : 'skipped'
+    const type = isFailure(check) ? ` type="${severity}"` : ''
     const says = [`${unknown ? 'unknown' : severity}: ${saw} (wanted: ${wanted})`, remedy ?? []].flat().join('; ')
     return `${head}>\n    <${kind}${type} message="${escapeXml(says)}"/>\n  </testcase>`
   })

@@ -4,8 +4,8 @@ import type { HealthCheckDataSource } from './health-check-data.ts'
 import type { MetricsReading } from './history.ts'
 
 /** Returns the value as a count, or 0 if the server sent anything else. */
-const parseCount = (output: number | string | undefined): number => {
-  const count = Number(output)
+const parseCount = (reported: number | string | undefined): number => {
+  const count = Number(reported)
   return count >= 0 && count <= Number.MAX_SAFE_INTEGER ? count : 0
 }
 
@@ -14,16 +14,22 @@ export async function takeMetricsReading(cluster: HealthCheckDataSource): Promis
   const leaders = mesos.flatMap(answer => {
     if (!('value' in answer) || answer.value['master/elected'] !== 1) return []
     const of = (name: string) => parseCount(answer.value[`master/${name}`])
-    const lost = of('tasks_lost') + of('tasks_error')
-    const [failed, killed] = [of('tasks_failed'), of('tasks_killed')]
-    const [removed, returned] = [of('slave_removals'), of('slave_reregistrations')]
-    const away = of('slaves_disconnected') + of('slaves_unreachable')
-    return [{ master: answer.node, seconds: of('uptime_secs'), failed, lost, killed, removed, returned, away }]
+    return {
+      master: answer.node,
+      seconds: of('uptime_secs'),
+      failed: of('tasks_failed'),
+      lost: of('tasks_lost') + of('tasks_error'),
+      killed: of('tasks_killed'),
+      removed: of('slave_removals'),
+      returned: of('slave_reregistrations'),
+      away: of('slaves_disconnected') + of('slaves_unreachable'),
+    }
   })
   const sizes = zookeeper.flatMap(answer => {
     const of = (name: string) => ('value' in answer ? parseCount(answer.value.get(name)) : 0)
     const znodes = of('zk_znode_count')
-    const [clients, watches] = [of('zk_num_alive_connections'), of('zk_watch_count')]
+    const clients = of('zk_num_alive_connections')
+    const watches = of('zk_watch_count')
     return znodes > 0 ? [{ znodes, bytes: of('zk_approximate_data_size'), clients, watches }] : []
   })
   const [largest] = sizes.toSorted((a, b) => b.znodes - a.znodes)
@@ -78,7 +84,8 @@ export function countTaskOrAgentEvents(
 
 /** Returns how many tasks failed, were lost or were killed between the first and last reading. */
 export function countFailedTasks(readings: readonly MetricsReading[], isKilledCounted: boolean): number | undefined {
-  const [failed, lost] = [countTaskOrAgentEvents(readings, 'failed'), countTaskOrAgentEvents(readings, 'lost')]
+  const failed = countTaskOrAgentEvents(readings, 'failed')
+  const lost = countTaskOrAgentEvents(readings, 'lost')
   const killed = isKilledCounted ? countTaskOrAgentEvents(readings, 'killed') : 0
   return failed === undefined || lost === undefined || killed === undefined ? undefined : failed + lost + killed
 }

@@ -103,7 +103,8 @@ export function failedChecksError(
 /** Summarizes the failures. Checks that got no answer are counted separately from failed ones. */
 function summarizeFailures(cluster: string, wrong: readonly HealthCheckResult[], all: number): readonly string[] {
   const idsOf = (checks: readonly HealthCheckResult[]) => checks.map(({ id }) => id).join(', ')
-  const [failed, open] = [wrong.filter(({ unknown }) => !unknown), wrong.filter(({ unknown }) => unknown)]
+  const failed = wrong.filter(({ unknown }) => !unknown)
+  const open = wrong.filter(({ unknown }) => unknown)
   return [
     failed.length > 0 ? `${failed.length} of ${all} checks failed on ${cluster}: ${idsOf(failed)}.` : [],
     open.length > 0 ? `${open.length} of ${all} checks got no answer from ${cluster}: ${idsOf(open)}.` : [],

@@ -40,7 +40,9 @@ export function buildClusterStatusLayout(status: ClusterStatus, now: Date): Stat
   const isLockedOut = masters.every(({ name }) => listNodesWithoutLogin(causes).includes(name))
   const shorten = <T>(answer: QueryResult<T>): QueryResult<T> =>
     isLockedOut && 'trouble' in answer ? { ...answer, trouble: 'no master can be asked' } : answer
-  const [agents, apps, lock] = [shorten(status.agents), shorten(status.apps), shorten(status.lock)]
+  const agents = shorten(status.agents)
+  const apps = shorten(status.apps)
+  const lock = shorten(status.lock)
   const rows = masters.map(({ name, address, version, zookeeper, mesos, marathon }) => [
     name,
     address,

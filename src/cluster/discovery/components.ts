@@ -34,38 +34,43 @@ export async function discoverComponentsToBackUp(
   leads: ReadonlyMap<NodeName, readonly ServiceWithLeader[]>,
   whyNoBootstrap?: string,
 ): Promise<OptionalComponentSources> {
-  const ranked = sortLeadersLast([...leads].map(([name, of]) => ({ name, leads: of })))
+  const ranked = sortLeadersLast([...leads].map(([name, services]) => ({ name, leads: services })))
   const standby = ranked[0]?.name ?? ''
-  const leader = ranked.find(({ leads: of }) => of.includes('mesos'))?.name ?? standby
+  const leader = ranked.find(master => master.leads.includes('mesos'))?.name ?? standby
   const from: { [W in OptionalComponent]?: NodeName } = {}
   const absent: ComponentAbsentFromBackup[] = []
-  const lacks = (what: string, why: string) => absent.push({ what, why })
+  const markAbsent = (what: string, why: string) => absent.push({ what, why })
 
+  // Each of `iam` and `etcd` is true, or the reason why the cluster lacks it.
   const { metronome, iam, etcd } = parseMasterComponents(
     await runScriptAsRoot(ctx, leader, detectOptionalMasterComponentsScript),
   )
   if (metronome) from.metronome = await findMetronomeNode(ctx, standby)
-  else lacks('Metronome jobs', `${componentNotInstalledReason} (there is no ${dcosUnits.metronome}.service)`)
+  else markAbsent('Metronome jobs', `${componentNotInstalledReason} (there is no ${dcosUnits.metronome}.service)`)
   if (iam === true) from.iam = standby
-  else lacks('IAM database', iam)
+  else markAbsent('IAM database', iam)
   // The documentation says to back up etcd on the leading Mesos master.
   if (etcd === true) from.etcd = leader
-  else lacks('etcd', etcd)
+  else markAbsent('etcd', etcd)
   if (await hasOverlay(ctx, leader)) from.overlay = leader
-  else lacks('overlay state', `${componentNotInstalledReason} (the Mesos master answers 404 to /overlay-master/state)`)
+  else
+    markAbsent(
+      'overlay state',
+      `${componentNotInstalledReason} (the Mesos master answers 404 to /overlay-master/state)`,
+    )
 
   const { bootstrap } = ctx.file
-  if (!bootstrap) lacks('bootstrap genconf', noBootstrapHostReason)
-  else if (whyNoBootstrap !== undefined) lacks('bootstrap genconf', whyNoBootstrap)
+  if (!bootstrap) markAbsent('bootstrap genconf', noBootstrapHostReason)
+  else if (whyNoBootstrap !== undefined) markAbsent('bootstrap genconf', whyNoBootstrap)
   else {
-    const seen = parseGenconfInfo(
+    const genconf = parseGenconfInfo(
       await runScriptAsRoot(ctx, bootstrapHostName, inspectGenconfScript, { folder: bootstrap.genconf }),
     )
-    if (!seen.isGenconf) throw missingGenconfError(bootstrap.genconf)
+    if (!genconf.isGenconf) throw missingGenconfError(bootstrap.genconf)
     from.genconf = bootstrapHostName
-    if (!bootstrap.serve && seen.serveBytes > 0) {
-      const why = `${formatBytes(seen.serveBytes)} that can be generated again; \`serve: true\` in the cluster file includes it`
-      lacks(genconfServeLabel, why)
+    if (!bootstrap.serve && genconf.serveBytes > 0) {
+      const why = `${formatBytes(genconf.serveBytes)} that can be generated again; \`serve: true\` in the cluster file includes it`
+      markAbsent(genconfServeLabel, why)
     }
   }
   return { from, absent }
@@ -78,14 +83,14 @@ async function runScriptAsRoot(
   variables: ScriptVariables = {},
 ): Promise<string> {
   const host = await ctx.hosts.host(node)
-  const { stdout, ...ended } = await host.run(script, {
+  const result = await host.run(script, {
     purpose: 'listing what it holds',
     as: 'root',
     variables,
     timeoutMs: scriptTimeoutMs,
   })
-  if (ended.exit === 0) return stdout
-  throw refusedError(`Can't find out what ${node} has: ${formatScriptFailureReason(ended)}.`)
+  if (result.exit === 0) return result.stdout
+  throw refusedError(`Can't find out what ${node} has: ${formatScriptFailureReason(result)}.`)
 }
 
 /**

@@ -90,7 +90,8 @@ async function call<T>(
   schema: z.ZodType<T>,
   format = 1,
 ): Promise<T> {
-  const [path, type] = [`/${endpoint}`, `application/vnd.dcos.${endpoint.replace('/', '.')}`]
+  const path = `/${endpoint}`
+  const type = `application/vnd.dcos.${endpoint.replace('/', '.')}`
   const headers = {
     'content-type': `${type}-request+json;charset=utf-8;version=v1`,
     accept: `${type}-response+json;charset=utf-8;version=v${format}`,

@@ -166,7 +166,8 @@ function findBlockedConnections(survey: ElectionSurvey, scope: ElectionScope): r
 
 function findConnectionFailure(survey: ElectionSurvey, connection: NeededConnection): string | undefined {
   const { from, to, service, port } = connection
-  const [source, destination] = [from, to].map(node => survey.reports.get(node)?.network)
+  const source = survey.reports.get(from)?.network
+  const destination = survey.reports.get(to)?.network
   if (!source || !destination || !isRunning(survey, to, service) || describeWrongName(survey, connection))
     return undefined
   if (service === 'zookeeper' && port !== getServicePort(survey, to, service))
@@ -243,7 +244,8 @@ function findFlagProblems({ masters, reports }: ElectionSurvey, master: Election
     says: `Mesos on ${name} ${says}`,
     remedy: suggestCorrectingFlags(name, variable),
   })
-  const [quorum, wanted] = [Number(flags.quorum), getQuorumSize(masters.length)]
+  const quorum = Number(flags.quorum)
+  const wanted = getQuorumSize(masters.length)
   const servers = listZookeeperServers(master)
   const only = masters.find(({ address }) => servers.length > 0 && servers.every(({ host }) => host === address))
   const unresolved = servers

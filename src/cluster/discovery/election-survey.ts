@@ -83,7 +83,8 @@ export async function surveyElection(
           () => ({}),
           (error: unknown) => void errors.set(name, error),
         ))
-    const [zookeeper, peers] = [adapter.getZookeeperServer(ctx, name), adapter.listZookeeperPeers(ctx, name)]
+    const zookeeper = adapter.getZookeeperServer(ctx, name)
+    const peers = adapter.listZookeeperPeers(ctx, name)
     return { name, address, zookeeper, peers, flags: {}, ...mesos }
   }
   const [sample, masters] = await Promise.all([

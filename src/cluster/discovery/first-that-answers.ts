@@ -28,7 +28,7 @@ export async function queryNodesUntilOneAnswers<T>(
     return await Promise.any(asked)
   } catch (error) {
     const errors: readonly unknown[] = error instanceof AggregateError ? error.errors : [error]
-    const output = [...new Set(errors.map(errorMessage))]
-    throw new AggregateError(errors, `none of ${nodes.join(', ')} answers: ${output.join('; ')}`)
+    const reasons = [...new Set(errors.map(errorMessage))]
+    throw new AggregateError(errors, `none of ${nodes.join(', ')} answers: ${reasons.join('; ')}`)
   }
 }

@@ -64,17 +64,17 @@ export const allAgentsRegisteredCheck: GateCheck<'agents-registered'> = async (
   const isExplained = (name: NodeName) =>
     refused.some(({ node }) => node === name) || lost.some(agent => getNodeName(agent) === name)
   const others = missing.filter(name => !isExplained(name))
-  const output = refused.map(({ why }) => why)
-  if (others.length > 0) output.push(`${formatShortList(others)} not active`)
-  if (lost.length > 0) output.push(formatShortList(lost.map(describeUnreachableAgent), '; '))
-  else if (noHost > 0) output.push(`${noHost} unreachable`)
+  const problems = refused.map(({ why }) => why)
+  if (others.length > 0) problems.push(`${formatShortList(others)} not active`)
+  if (lost.length > 0) problems.push(formatShortList(lost.map(describeUnreachableAgent), '; '))
+  else if (noHost > 0) problems.push(`${noHost} unreachable`)
   const [first] = [...missing, ...lost.flatMap(agent => getNodeName(agent) ?? [])]
   const isOnlyInFile = asked === 'all-known' && unreachable === 0 && !named.some(({ name }) => name === first)
   const ifRetired = isOnlyInFile ? `if ${first} is retired, remove it from \`nodes\` in the cluster file; else ` : ''
   const check = first === undefined ? undefined : `${ifRetired}${buildRestartUnitHint(first, 'agent')}`
   const remedy = refused[0]?.remedy ?? leftDown ?? (others.length > 0 ? check : (suggestForgettingAgent(lost) ?? check))
   const none = unreachable > 0 ? `${wanted}, none unreachable` : wanted
-  return { well: false, saw: output.join('; '), wanted: none, ...(remedy && { remedy }) }
+  return { well: false, saw: problems.join('; '), wanted: none, ...(remedy && { remedy }) }
 }
 
 /** Returns the agent's node, or undefined if its host is unknown. */

@@ -53,12 +53,12 @@ export async function compareNodeVersions(
         : `on ${formatNOfNNodes(nodes, 'node')}`
     return { verdict: { well: true, saw, wanted }, versions: 1 }
   }
-  const output = [...found].map(
+  const descriptions = [...found].map(
     ([what, where]) => `${what} on ${formatShortList(collapseNameRanges(where.toSorted(compareNamesNaturally)))}`,
   )
   const remedy =
     version === undefined
       ? 'if no upgrade is running, finish the last one:  dcosctl upgrade'
       : 'see all masters:  dcosctl status'
-  return { verdict: { well: false, saw: output.join('; '), wanted, remedy }, versions: versions.length }
+  return { verdict: { well: false, saw: descriptions.join('; '), wanted, remedy }, versions: versions.length }
 }

@@ -33,7 +33,8 @@ export function findOverlayMismatch(
     const given = recorded?.overlays.find(overlay => overlay.info.name === info.name)
     if (!given) return [`uses ${subnet ?? info.name}, of which the master has no record`]
     if (subnet !== given.subnet) return [`uses ${subnet}, not ${given.subnet}`]
-    const [vtep, givenVtep] = [backend, given.backend].map(each => each?.vxlan?.vtep_ip)
+    const vtep = backend?.vxlan?.vtep_ip
+    const givenVtep = given.backend?.vxlan?.vtep_ip
     if (vtep !== givenVtep) return [`has the VTEP ${vtep}, not ${givenVtep}`]
     return addresses
       .filter(address => address !== agent.ip && isInSubnet(address, info.subnet) && !isInSubnet(address, subnet))

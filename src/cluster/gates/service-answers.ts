@@ -9,7 +9,8 @@ import type { GateCheck } from './checker.ts'
 
 export const serviceAnswersCheck: GateCheck<'service-answers'> = async ({ node, service, answers }, ctx) => {
   const silence = await explainNoAnswer(ctx, node, service)
-  const [saw, wanted] = [silence ?? 'it answers', answers ? 'an answer' : 'no answer']
+  const saw = silence ?? 'it answers'
+  const wanted = answers ? 'an answer' : 'no answer'
   if (answers === (silence === undefined)) return { well: true, saw, wanted }
   const safely = `if you still want to, restart all its services, with health checks:  dcosctl node restart ${node} --reason '…'`
   return { well: false, saw, wanted, remedy: answers ? 'find the cause:  dcosctl status' : safely }

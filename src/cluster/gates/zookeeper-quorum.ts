@@ -54,16 +54,16 @@ export const zookeeperQuorumCheck: GateCheck<'zookeeper-quorum'> = async (
   }
   if (out.length === 0 && leaders.length === 0 && !knowsAllServers)
     return { well: true, saw: `${masters.join(', ')} in the quorum; the leader is another server`, wanted }
-  const output = out.map(
+  const problems = out.map(
     ({ name, why, isUnknown }) =>
       `${name} ${isUnknown ? "can't be checked" : 'is not in the quorum'}${why ? ` (${why})` : ''}`,
   )
   const mayLead =
     leaders.length === 0 && (out.some(({ isUnknown }) => isUnknown) || (!knowsAllServers && out.length < rows.length))
-  if (leaders.length !== 1 && !mayLead) output.push(`${leaders.length} leaders`)
+  if (leaders.length !== 1 && !mayLead) problems.push(`${leaders.length} leaders`)
   const down = out.filter(({ isUnknown }) => !isUnknown).map(({ name }) => name)
   const unasked = out.find(({ isUnknown }) => isUnknown)
   const remedy = unasked?.remedy ?? (unasked && down.length === 0 ? undefined : await suggestZookeeperFix(ctx, down))
   const unknown = leaders.length <= 1 && out.length > 0 && out.every(({ isUnknown }) => isUnknown)
-  return { well: false, ...(unknown && { unknown }), saw: output.join('; '), wanted, ...(remedy && { remedy }) }
+  return { well: false, ...(unknown && { unknown }), saw: problems.join('; '), wanted, ...(remedy && { remedy }) }
 }

@@ -25,37 +25,42 @@ export function compareNodeFacts(
   after: readonly NodeFact[],
   { isPeer, hasSameKey }: CompareOptions,
 ): readonly FactChange[] {
-  const [old, present] = [before, after].map(facts => new Map(facts.map(fact => [fact.name, fact])))
-  const [oldRelease, release] = [before, after].map(facts => facts.find(({ kind }) => kind === 'release')?.value)
-  const changes = [...new Map([...(old ?? []), ...(present ?? [])]).values()].flatMap(
-    ({ kind, name, file }): FactChange[] => {
-      const [then, now] = [old?.get(name), present?.get(name)]
-      const both = [then ?? [], now ?? []].flat()
-      if (then?.value === now?.value || (isPeer && both.some(({ isPerNode }) => isPerNode))) return []
-      if (!hasSameKey && then?.isHidden && now?.isHidden) return []
-      const isExpected =
-        kind === 'release' ||
-        (oldRelease !== release && both.every(({ isOfRelease }) => isOfRelease)) ||
-        (both.length === 1 && (kind === 'limit' || (kind === 'listener' && !now)))
-      const show = (fact: NodeFact | undefined) => (fact ? (fact.isHidden ? hidden : fact.value) : null)
-      return [
-        { kind, name, before: show(then), after: show(now), ...(file && { file }), ...(isExpected && { isExpected }) },
-      ]
-    },
-  )
+  const oldFacts = indexByName(before)
+  const newFacts = indexByName(after)
+  const isOtherRelease = findRelease(before) !== findRelease(after)
+  const changes: FactChange[] = []
+  for (const { kind, name, file } of indexByName([...before, ...after]).values()) {
+    const oldFact = oldFacts.get(name)
+    const newFact = newFacts.get(name)
+    const existing = [oldFact, newFact].filter(fact => fact !== undefined)
+    if (oldFact?.value === newFact?.value) continue
+    if (isPeer && existing.some(({ isPerNode }) => isPerNode)) continue
+    if (!hasSameKey && oldFact?.isHidden && newFact?.isHidden) continue
+    const isOfUpgrade = kind === 'release' || (isOtherRelease && existing.every(({ isOfRelease }) => isOfRelease))
+    const isOfStoppedService = (kind === 'limit' && existing.length === 1) || (kind === 'listener' && !newFact)
+    const isExpected = isOfUpgrade || isOfStoppedService
+    const values = { before: showValue(oldFact), after: showValue(newFact) }
+    changes.push({ kind, name, ...values, ...(file && { file }), ...(isExpected && { isExpected }) })
+  }
   const rank = ({ kind, isExpected }: FactChange) =>
     (isExpected ? nodeFactKinds.length : 0) + nodeFactKinds.indexOf(kind)
   return changes.toSorted((a, b) => rank(a) - rank(b))
 }
 
+const indexByName = (facts: readonly NodeFact[]) => new Map(facts.map(fact => [fact.name, fact]))
+
+const findRelease = (facts: readonly NodeFact[]) => facts.find(({ kind }) => kind === 'release')?.value
+
 const hidden = '***'
+
+const showValue = (fact: NodeFact | undefined): string | null => (fact?.isHidden ? hidden : (fact?.value ?? null))
 
 /** @param peer the node that `before` is of; undefined for an earlier record of the same node */
 export function describeFactChange({ name, before, after, file }: FactChange, peer: string | undefined): string {
   const where = file === undefined ? '' : ` (${file})`
   if (before === '' || after === '') {
-    const [added, removed] = peer === undefined ? ['new', 'gone'] : [`not on ${peer}`, `only on ${peer}`]
-    return `${after === '' ? added : removed}: ${name}`
+    if (peer === undefined) return `${after === '' ? 'new' : 'gone'}: ${name}`
+    return `${after === '' ? 'not' : 'only'} on ${peer}: ${name}`
   }
   if (before === hidden && after === hidden)
     return `${name} ${peer === undefined ? 'has changed' : `differs from ${peer}`}${where}`

@@ -12,7 +12,8 @@ import { findSymptoms } from './symptoms.ts'
 const appsLostRule: DiagnosisRule = {
   id: 'apps-lost',
   find({ masters, apps, backup }) {
-    const [now, then] = [getQueryValueIfAnswered(apps)?.all, getQueryValueIfAnswered(backup)?.apps]
+    const now = getQueryValueIfAnswered(apps)?.all
+    const then = getQueryValueIfAnswered(backup)?.apps
     if (!then || now === undefined || now >= then.count) return []
     const says = `Marathon has ${now} of the ${then.count} apps that it had in backup ${then.backup}.`
     const restore = `dcosctl restore ${then.backup} --only`

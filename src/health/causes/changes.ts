@@ -82,7 +82,7 @@ export function addChangesToCauses(
     lines += height
     return true
   })
-  const [{ node } = { node: undefined }] = all
+  const node = all[0]?.node
   if (!cause || node === undefined) return causes
   const removals = shown.flatMap(({ nodes, removal }) =>
     removal === undefined ? [] : [`if that rule is a mistake, remove it:  ${buildSudoExecCommand(nodes, removal)}`],

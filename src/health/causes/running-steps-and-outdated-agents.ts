@@ -25,7 +25,8 @@ export const outdatedAgentsRule: DiagnosisRule = {
     [...Map.groupBy(behind, ({ version }) => version)].map(([version, agents]) => {
       const nodes = agents.map(({ node }) => node)
       const ofMasters = agents[0]?.ofMasters
-      const [has, runs] = nodes.length === 1 ? ['has', 'runs'] : ['have', 'run']
+      const has = nodes.length === 1 ? 'has' : 'have'
+      const runs = nodes.length === 1 ? 'runs' : 'run'
       const differs =
         version === ofMasters
           ? `${has} another configuration than the masters`

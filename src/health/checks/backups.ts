@@ -158,10 +158,8 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
       const wanted = 'about as many znodes as in the newest backup, or more'
       const [[newest], answers] = await Promise.all([newestBackups(), servers()])
       if (!newest) return noBackupFinding(wanted)
-      const [live, then] = [
-        getLargestZnodeTreeSize(getSuccessfulAnswerValues(answers)),
-        getBackedUpZnodeTreeSize(newest),
-      ]
+      const live = getLargestZnodeTreeSize(getSuccessfulAnswerValues(answers))
+      const then = getBackedUpZnodeTreeSize(newest)
       if (live.znodes === undefined || then.znodes === undefined) {
         const why = then.znodes === undefined ? `${then.backup} has no znodes` : 'no server says how many znodes it has'
         return { well: false, unknown: true, severity: 'note', saw: `can't tell: ${why}`, wanted }

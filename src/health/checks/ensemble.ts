@@ -27,19 +27,19 @@ interface PerMemberCheck<T>
   readonly remedy: string
   /** Returns the text to report if no member has a problem. */
   saw(all: readonly T[]): string
-  complaint(one: T, limit: number, all: readonly T[]): NodeCheckProblem
+  findProblem(one: T, limit: number, all: readonly T[]): NodeCheckProblem
 }
 
 const perMemberCheck =
   <T>(answersOf: (cluster: HealthCheckDataSource) => Promise<readonly PerNodeResult<T>[]>) =>
-  ({ saw, wanted, complaint, ...check }: PerMemberCheck<T>): HealthCheck => ({
+  ({ saw, wanted, findProblem, ...check }: PerMemberCheck<T>): HealthCheck => ({
     ...checkDefaults,
     ...check,
     async ask(cluster, limit) {
       const answers = await answersOf(cluster)
       const all = getSuccessfulAnswerValues(answers)
       const words = { saw: all.length > 0 ? saw(all) : '', wanted, remedy: check.remedy }
-      return evaluateRespondingNodes(answers, words, 'see why:  dcosctl check', one => complaint(one, limit, all))
+      return evaluateRespondingNodes(answers, words, 'see why:  dcosctl check', one => findProblem(one, limit, all))
     },
   })
 
@@ -172,16 +172,18 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     wanted: 'more room for snapshots and logs',
     remedy:
       'delete old snapshots and logs with zkCleanup.sh, never by hand; and look for .dcosctl-restore-* in the data folders',
-    complaint({ disks, snapshotBytes }, limit) {
+    findProblem({ disks, snapshotBytes }, limit) {
       if (disks.length < 2) return notMeasuredWarning('how full its disks are')
       const below = (percent: number) =>
         disks.find(
           ({ kib, freeKib }) =>
             freeKib * 100 < kib * percent || freeKib * 1024 < 2 * (snapshotBytes + logPreallocBytes),
         )
-      const [bad, low = bad] = [below(limit / 2), below(limit)]
-      const says = low && `${formatBytes((bad ?? low).freeKib * 1024)} free on ${(bad ?? low).mount}`
-      return says && (bad ? says : { says, severity: 'warning' })
+      const nearlyFull = below(limit / 2)
+      const disk = nearlyFull ?? below(limit)
+      if (!disk) return undefined
+      const says = `${formatBytes(disk.freeKib * 1024)} free on ${disk.mount}`
+      return nearlyFull ? says : { says, severity: 'warning' }
     },
   }),
   hostCheck({
@@ -191,7 +193,7 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     saw: all => `in ${[...new Set(all.map(({ dataDir }) => dataDir))].join(', ')}`,
     wanted: 'folders that survive a reboot',
     remedy: 'one member at a time: stop it, move the folder, and change zoo.cfg and the cluster file',
-    complaint: ({ dataDir, dataLogDir }) =>
+    findProblem: ({ dataDir, dataLogDir }) =>
       [dataDir, dataLogDir].find(folder => /^\/(tmp|var\/tmp|run|dev\/shm)(\/|$)/.test(folder)),
   }),
   hostCheck({
@@ -201,7 +203,7 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     saw: () => 'on every member',
     wanted: 'autopurge, or zkCleanup.sh in cron',
     remedy: 'add to zoo.cfg, and restart one member at a time:  autopurge.purgeInterval=1',
-    complaint: ({ settings, isPurgedByCron, snapshots }) =>
+    findProblem: ({ settings, isPurgedByCron, snapshots }) =>
       isPurgedByCron || Number(settings.get('autopurge.purgeInterval')) > 0
         ? undefined
         : `never purged${snapshots > 10 ? ` (${snapshots} snapshots)` : ''}`,
@@ -214,7 +216,7 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     saw: () => 'none is ahead of the others',
     wanted: 'clocks that NTP keeps in sync',
     remedy: 'see which is right:  dcosctl node exec --members -- timedatectl',
-    complaint({ ahead }, limit, all) {
+    findProblem({ ahead }, limit, all) {
       const by = ahead.least - Math.min(...all.map(other => other.ahead.most))
       if (Number.isNaN(by)) return notMeasuredWarning('what time it is')
       return by > limit ? `${(by / 1000).toFixed(1)} s ahead of another member` : undefined
@@ -227,7 +229,7 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     saw: all => [...new Set(all.map(({ member }) => member.unit ?? 'without a unit'))].join(', '),
     wanted: 'servers that run as the cluster file says',
     remedy: 'start it through a systemd unit, and name that in the cluster file',
-    complaint: ({ member, process, otherUser }) =>
+    findProblem: ({ member, process, otherUser }) =>
       process
         ? findWhyZookeeperCannotBeStopped(member, process)
         : otherUser && `ZooKeeper runs as ${otherUser}, not as ${member.runAs}`,
@@ -239,7 +241,7 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     saw: () => 'a restore can replace them',
     wanted: 'folders in which a restore can work',
     remedy: 'change the folders before you need a restore',
-    complaint: ({ badFolder, privatePath }) =>
+    findProblem: ({ badFolder, privatePath }) =>
       privatePath === undefined ? badFolder : describePrivatePath(privatePath),
   }),
   serverCheck({
@@ -250,7 +252,7 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     saw: all => `${Math.max(...all.map(({ znodes = 0 }) => znodes))} znodes`,
     wanted: 'fewer znodes',
     remedy: findLargeZnodesHint,
-    complaint({ znodes }, limit) {
+    findProblem({ znodes }, limit) {
       if (znodes === undefined) return notMeasuredWarning('how many there are')
       return znodes > limit ? `${znodes} znodes` : undefined
     },
@@ -266,7 +268,7 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
         : 'no snapshot yet',
     wanted: 'less data',
     remedy: findLargeZnodesHint,
-    complaint: ({ snapshotBytes }, limit) =>
+    findProblem: ({ snapshotBytes }, limit) =>
       snapshotBytes > limit * 1024 * 1024 ? `a snapshot of ${formatBytes(snapshotBytes)}` : undefined,
   }),
   serverCheck({
@@ -277,7 +279,7 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     saw: all => [...new Set(all.map(({ version }) => version))].join(', '),
     wanted: 'a release with the fix',
     remedy: 'take a backup, then upgrade one member at a time, the leader last',
-    complaint: ({ version }) =>
+    findProblem: ({ version }) =>
       version === undefined ? notMeasuredWarning('its version') : describeKnownDataLossBug(version),
   }),
 ]

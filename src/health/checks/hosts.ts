@@ -38,7 +38,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     saw: 'in sync on every node',
     wanted: 'a clock that NTP keeps in sync',
     remedy: 'see why on that node:  timedatectl',
-    complaint: findClockSyncProblem,
+    findProblem: findClockSyncProblem,
   }),
   defineMasterHostCheck({
     id: 'no-swapping',
@@ -50,7 +50,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     saw: 'neither is swapped out',
     wanted: 'neither of them in swap space',
     remedy: 'free memory on that master, then switch swap off:  sudo swapoff -a',
-    complaint({ swappedKib }) {
+    findProblem({ swappedKib }) {
       if (swappedKib === undefined) return notMeasuredWarning('what is swapped out')
       return swappedKib > 0 ? `${Math.ceil(swappedKib / 1024)} MB swapped out` : undefined
     },
@@ -66,7 +66,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     saw: 'enough on every file system',
     wanted: 'more free space for DC/OS, its packages, logs and containers',
     remedy: 'see what fills it:  dcosctl disk',
-    complaint: findLowDiskSpaceProblem,
+    findProblem: findLowDiskSpaceProblem,
   }),
   defineMasterHostCheck({
     id: 'zookeeper-own-disk',
@@ -78,7 +78,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     saw: 'on a separate disk on every master',
     wanted: `${dcosDataDir} on a file system of its own`,
     remedy: `mount a fast disk at ${dcosDataDir}, one master at a time`,
-    complaint({ disks }) {
+    findProblem({ disks }) {
       const mount = disks.find(({ folder }) => folder === zookeeperTransactionsDir)?.mount
       if (mount === undefined) return "can't tell where its data is"
       return mount === '/' ? 'its data is on /' : undefined
@@ -95,7 +95,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     saw: 'no master had more than the limit',
     wanted: 'a disk that keeps up',
     remedy: `see when, and what else wrote then:  ${buildNodeLogsCommand('zookeeper')} --since 24h | grep fsync-ing`,
-    complaint: ({ slowSyncs }, limit) => checkJournalCount(slowSyncs, limit, found => `${found} slow writes`),
+    findProblem: ({ slowSyncs }, limit) => checkJournalCount(slowSyncs, limit, found => `${found} slow writes`),
   }),
   defineMasterHostCheck({
     id: 'zookeeper-too-large',
@@ -107,7 +107,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     saw: 'none refused in the last 24 hours',
     wanted: 'no request above jute.maxbuffer (1 MB)',
     remedy: 'find the large znode:  dcosctl inspect zookeeper FILE --stats',
-    complaint: ({ tooLarge }) => checkJournalCount(tooLarge, 0, found => `${found} refused`),
+    findProblem: ({ tooLarge }) => checkJournalCount(tooLarge, 0, found => `${found} refused`),
   }),
   defineMasterAndAgentHostCheck({
     id: 'out-of-memory',
@@ -119,7 +119,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     saw: 'none in the last 24 hours',
     wanted: 'enough memory for all',
     remedy: "see what was killed, on that node:  journalctl -k | grep -A 30 'invoked oom-killer'",
-    complaint: ({ outOfMemory }) => checkJournalCount(outOfMemory, 0, found => `${found} killed`),
+    findProblem: ({ outOfMemory }) => checkJournalCount(outOfMemory, 0, found => `${found} killed`),
   }),
   defineMasterAndAgentHostCheck({
     id: 'kernel-healthy',
@@ -131,7 +131,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     saw: 'nothing in the last 24 hours',
     wanted: 'no blocked processes, and enough kernel memory',
     remedy: "see which, on that node:  journalctl -k | grep -e 'blocked for more' -e SLUB",
-    complaint({ blocked, kernelMemory }) {
+    findProblem({ blocked, kernelMemory }) {
       const slub = checkJournalCount(kernelMemory, 0, () => 'out of kernel memory')
       return checkJournalCount(blocked, 0, found => `processes blocked for minutes, ${found} times`) ?? slub
     },
@@ -150,7 +150,7 @@ export const masterLatencyHealthCheck: HealthCheck = {
   async ask({ masterHosts, ctx }, limit) {
     const answers = await masterHosts()
     const there = answers.flatMap(answer => ('value' in answer ? [answer.node] : []))
-    const complaint = ({ trips }: HostFacts, node: NodeName): NodeCheckProblem => {
+    const findProblem = ({ trips }: HostFacts, node: NodeName): NodeCheckProblem => {
       const ways = there
         .filter(other => other !== node)
         .map(other => ({ other, ms: trips[ctx.nodes.get(other)?.address ?? other] }))
@@ -166,6 +166,6 @@ export const masterLatencyHealthCheck: HealthCheck = {
       wanted: `at most ${limit} ms between any two masters`,
       remedy: 'look for a slow connection, a firewall or an overloaded host between them',
     }
-    return evaluateRespondingNodes(answers, words, runLoginCheckHint, complaint)
+    return evaluateRespondingNodes(answers, words, runLoginCheckHint, findProblem)
   },
 }

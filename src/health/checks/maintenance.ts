@@ -37,7 +37,7 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
     saw: 'every node has all its packages',
     wanted: 'no interrupted installation',
     remedy: interruptedInstallHint,
-    complaint: findInterruptedPackageSwap,
+    findProblem: findInterruptedPackageSwap,
   }),
   defineMasterAndAgentHostCheck({
     id: 'requirements',
@@ -49,7 +49,7 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
     saw: `executable folders, ipset and systemd ${minSystemdVersion} on every node`,
     wanted: 'all of these',
     remedy: 'mount those folders without noexec, and install what is missing',
-    complaint(host) {
+    findProblem(host) {
       const missing = listMissingHostRequirements(host)
       if (missing.length > 0) return missing.join(', ')
       return host.systemd === undefined ? notMeasuredWarning('which systemd it has') : undefined
@@ -65,7 +65,7 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
     saw: 'the kernels and config.yaml agree',
     wanted: 'IPv6 on, or switched off in config.yaml too',
     remedy: 'set enable_ipv6 to false in config.yaml before the next upgrade, or switch IPv6 on',
-    complaint({ lacksIpv6 }) {
+    findProblem({ lacksIpv6 }) {
       if (lacksIpv6 === undefined) return notMeasuredWarning('if IPv6 is on')
       return lacksIpv6 ? 'IPv6 is off, but DC/OS uses it' : undefined
     },
@@ -80,7 +80,7 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
     saw: 'supported on every node',
     wanted: 'RHEL, CentOS, Oracle Linux, CoreOS or Flatcar',
     remedy: 'try each upgrade on a test cluster with the same distribution first',
-    complaint({ os }) {
+    findProblem({ os }) {
       if (os === undefined) return "can't tell which distribution it runs"
       return supportedDistributions.includes(os) ? undefined : os
     },
@@ -95,7 +95,7 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
     saw: 'no copies are missing',
     wanted: 'no unavailable and no underreplicated ranges',
     remedy: `wait until CockroachDB has copied them; if it does not:  ${buildNodeLogsCommand('iamDatabase')}`,
-    complaint: findIamReplicationProblem,
+    findProblem: findIamReplicationProblem,
   }),
   defineMasterAndAgentHostCheck({
     id: 'no-automatic-updates',
@@ -107,7 +107,7 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
     saw: 'no automatic updates',
     wanted: 'updates only when you install them',
     remedy: 'switch them off on all nodes',
-    complaint: ({ updates, systemd }) => {
+    findProblem: ({ updates, systemd }) => {
       if (updates.length > 0) return updates.join(' and ')
       return systemd === undefined ? notMeasuredWarning('which services run') : undefined
     },
@@ -122,7 +122,7 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
     saw: 'all are off',
     wanted: 'none of them running',
     remedy: 'switch it off on that node:  sudo systemctl disable --now SERVICE',
-    complaint: ({ unwanted, systemd }) => {
+    findProblem: ({ unwanted, systemd }) => {
       if (unwanted.length > 0) return `${unwanted.join(' and ')} running`
       return systemd === undefined ? notMeasuredWarning('which services run') : undefined
     },
@@ -137,7 +137,7 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
     saw: 'it answers on every node',
     wanted: 'an answer to docker info within 10 s',
     remedy: 'see why on that node:  journalctl -u docker',
-    complaint({ dockerAnswers }) {
+    findProblem({ dockerAnswers }) {
       if (dockerAnswers === undefined) return 'Docker is not installed'
       return dockerAnswers ? undefined : 'Docker does not answer'
     },
@@ -153,10 +153,10 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
       const { hosts, rest } = await nodeHosts()
       const wanted = 'the same version on all nodes, its package held'
       const versions = [...Map.groupBy(getSuccessfulAnswerValues(hosts), ({ docker }) => docker ?? 'no Docker')]
-      const output = versions.map(([version, those]) => `${version} on ${formatCount(those.length, 'node')}`).toSorted()
+      const counts = versions.map(([version, those]) => `${version} on ${formatCount(those.length, 'node')}`).toSorted()
       const loose = hosts.flatMap(host => ('value' in host && isDockerUnpinned(host.value) ? [host.node] : []))
       const notHeld = loose.length > 0 ? `not held on ${formatShortList(loose)}` : []
-      const saw = [formatShortList(output), notHeld, rest ?? []].flat().join('; ')
+      const saw = [formatShortList(counts), notHeld, rest ?? []].flat().join('; ')
       if (versions.length === 0) return { well: false, saw: 'no node answers', wanted, remedy: 'dcosctl check' }
       if (versions.length > 1)
         return { well: false, saw, wanted, remedy: 'install one version everywhere, and hold its package' }

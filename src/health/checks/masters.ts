@@ -38,7 +38,8 @@ export const mesosQuorumHealthCheck: HealthCheck = {
   async ask({ masters, mesosFlags }) {
     const quorum = getQuorumSize(masters.length)
     const seen = (await mesosFlags()).quorum
-    const [saw, wanted] = [`quorum ${seen ?? 'not set'}`, `quorum ${quorum} of ${masters.length} masters`]
+    const saw = `quorum ${seen ?? 'not set'}`
+    const wanted = `quorum ${quorum} of ${masters.length} masters`
     if (Number(seen) === quorum) return { well: true, saw, wanted }
     return { well: false, saw, wanted, remedy: 'compare the masters in config.yaml and in the cluster file' }
   },
@@ -63,14 +64,14 @@ export const masterRestartsHealthCheck: HealthCheck = {
     const words = { saw: `all run for more than ${limit} s`, wanted: `running for at least ${limit} s`, remedy }
     const [answers, hosts] = await Promise.all([mesos(), masterHosts()])
     const starts = new Map(hosts.map(host => [host.node, 'value' in host ? host.value.mesosStarts : undefined]))
-    const complaint = (metrics: MesosMetrics, node: NodeName): NodeCheckProblem => {
+    const findProblem = (metrics: MesosMetrics, node: NodeName): NodeCheckProblem => {
       const often = starts.get(node) ?? 0
       if (often > maxRecentStarts) return `started ${often} times in 10 minutes`
       const seconds = metrics['master/uptime_secs']
       if (seconds === undefined) return notMeasuredWarning('how long it has been running')
       return seconds < limit ? { says: `running for only ${Math.round(seconds)} s`, severity: 'warning' } : undefined
     }
-    return evaluateRespondingNodes(answers, words, 'dcosctl check one-mesos-leader', complaint)
+    return evaluateRespondingNodes(answers, words, 'dcosctl check one-mesos-leader', findProblem)
   },
 }
 

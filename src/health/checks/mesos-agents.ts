@@ -129,13 +129,13 @@ export const agentHealthChecks: readonly HealthCheck[] = [
     async ask({ inBrief }, limit) {
       const { agents } = await inBrief()
       const shares = resourceKinds.map(what => {
-        const [all, held] = [{ sum: 0 }, { sum: 0 }]
+        let total = 0
+        let held = 0
         for (const { has, reserved } of agents) {
-          all.sum += has[what]
-          for (const [role, amounts] of Object.entries(reserved))
-            if (role !== publicAgentRole) held.sum += amounts[what]
+          total += has[what]
+          for (const [role, amounts] of Object.entries(reserved)) if (role !== publicAgentRole) held += amounts[what]
         }
-        return { what, percent: all.sum > 0 ? (held.sum / all.sum) * 100 : 0 }
+        return { what, percent: total > 0 ? (held / total) * 100 : 0 }
       })
       const saw = shares
         .map(({ what, percent }) => `${Math.round(percent)} % of the ${resourceLabels[what]}`)
@@ -213,9 +213,9 @@ function describeShortage(
     largest = Math.max(largest, has[what])
   }
   if (used === 0) return []
-  const output = `${Math.round((used / all) * 100)} % of the ${resourceLabels[what]} in use`
-  if (used * 100 > all * limit) return [output]
-  return all - used < largest ? [`${output}, less free than the largest agent has`] : []
+  const usage = `${Math.round((used / all) * 100)} % of the ${resourceLabels[what]} in use`
+  if (used * 100 > all * limit) return [usage]
+  return all - used < largest ? [`${usage}, less free than the largest agent has`] : []
 }
 
 function countOccurrences(names: readonly string[]): ReadonlyMap<string, number> {

@@ -68,7 +68,7 @@ export const securityHealthChecks: readonly HealthCheck[] = [
     saw: 'no master uses it',
     wanted: 'your own zk_super_credentials in config.yaml',
     remedy: "keep everybody but the nodes away from port 2181: the password can't be changed later",
-    complaint({ hasUsualPassword }) {
+    findProblem({ hasUsualPassword }) {
       if (hasUsualPassword === undefined) return notMeasuredWarning('while ZooKeeper does not run')
       return hasUsualPassword ? 'super:secret' : undefined
     },
@@ -84,7 +84,7 @@ export const securityHealthChecks: readonly HealthCheck[] = [
     wanted: 'security: strict in config.yaml',
     remedy:
       'if you can do without dcosctl, which does not support strict mode yet, give each service an account, then make `security` in config.yaml one step stricter',
-    complaint: ({ mode }) => (mode === 'permissive' || mode === 'disabled' ? mode : undefined),
+    findProblem: ({ mode }) => (mode === 'permissive' || mode === 'disabled' ? mode : undefined),
   }),
   defineMasterHostCheck({
     id: 'secrets-private',
@@ -96,7 +96,7 @@ export const securityHealthChecks: readonly HealthCheck[] = [
     saw: 'only their owner can read them',
     wanted: 'folders that only their owner can read',
     remedy: 'on that master:  sudo chmod o-rwx FOLDER',
-    complaint: ({ readable }) => (readable.length > 0 ? `every user can read ${readable.join(' and ')}` : undefined),
+    findProblem: ({ readable }) => (readable.length > 0 ? `every user can read ${readable.join(' and ')}` : undefined),
   }),
   {
     id: 'certificate',
@@ -129,7 +129,7 @@ export const securityHealthChecks: readonly HealthCheck[] = [
     saw: 'none expires soon',
     wanted: 'a certificate authority that is valid for longer',
     remedy: 'plan its replacement with your vendor',
-    complaint({ authorities }, limit, now) {
+    findProblem({ authorities }, limit, now) {
       const first = authorities.toSorted((a, b) => a.until.getTime() - b.until.getTime())[0]
       return first && first.until.getTime() - now < limit * dayMs ? formatExpiry(first.until, now) : undefined
     },

@@ -31,7 +31,8 @@ export const backupStoreHealthChecks: readonly HealthCheck[] = [
     why: 'If a share is not mounted, new backups go to the disk under it, and the older ones are out of reach. This host remembers the newest backup that it wrote to each store. One that was pruned or removed with dcosctl is not missed.',
     source,
     async ask({ stores }) {
-      const [states, wanted] = [await stores(), 'the newest backup that this host wrote, in each store']
+      const states = await stores()
+      const wanted = 'the newest backup that this host wrote, in each store'
       const unknown = findStoreProblem(states, ['unreachable'], wanted)
       const saw = 'none that this host wrote is missing'
       return (
@@ -48,7 +49,8 @@ export const backupStoreHealthChecks: readonly HealthCheck[] = [
     why: 'A second store helps only if it can be read, and has the backup that you need.',
     source,
     async ask({ stores }) {
-      const [states, wanted] = [await stores(), 'the newest good backup in every store']
+      const states = await stores()
+      const wanted = 'the newest good backup in every store'
       if (states.length < 2) return { well: true, saw: 'there is no second store', wanted }
       const saw = `no store is behind: ${states.map(({ name }) => name).join(', ')}`
       return findStoreProblem(states, ['unreachable', 'behind', 'lost'], wanted) ?? { well: true, saw, wanted }
@@ -62,7 +64,8 @@ export const backupStoreHealthChecks: readonly HealthCheck[] = [
     why: 'A backup that does not start notifies nobody, and the last result stays that of the last good night.',
     source,
     async ask({ nightly }) {
-      const [found, wanted] = [await nightly(), 'a schedule that works, if this host has one']
+      const found = await nightly()
+      const wanted = 'a schedule that works, if this host has one'
       if (!found) return { well: true, saw: 'none is installed on this host', wanted }
       if (found.problems.length === 0) return { well: true, saw: `scheduled: ${found.cron}`, wanted }
       return {

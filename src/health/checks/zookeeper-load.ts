@@ -125,10 +125,8 @@ export const zookeeperLoadHealthChecks: readonly HealthCheck[] = [
     source: `${adminGuideUrl} (our own limit)`,
     limit: { usual: 80, unit: '% of its file descriptors' },
     of: state => {
-      const [open, most] = [
-        readCounter('zk_open_file_descriptor_count')(state),
-        readCounter('zk_max_file_descriptor_count')(state),
-      ]
+      const open = readCounter('zk_open_file_descriptor_count')(state)
+      const most = readCounter('zk_max_file_descriptor_count')(state)
       return open === undefined || !most ? undefined : Math.round((open / most) * 100)
     },
     wanted: 'in use',
