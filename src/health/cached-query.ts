@@ -27,7 +27,7 @@ import type { QueryFailure, QueryResult } from './cluster-status.ts'
 
 /**
  * Asks for one fact. It never rejects, so queries can be started before any is awaited.
- * @param name identifies the fact from one round to the next
+ * @param name identifies the fact from one round to the next; no other fact may have it
  * @param maxAgeMs how long its answer is reused before it is asked again
  */
 export type Query = <T>(name: string, question: () => Promise<T>, maxAgeMs?: number) => Promise<QueryResult<T>>

@@ -41,7 +41,9 @@ export async function getClusterStatus(
 ): Promise<ClusterStatus> {
   enableLongerResponseCaching(ctx)
   const { cluster, schedule, store } = ctx.file
-  const marathonLeader = query('marathon leader', () => fetchMarathonLeaderAddress(ctx)).then(getQueryValueIfAnswered)
+  const marathonLeader = query('leader of Marathon', () => fetchMarathonLeaderAddress(ctx)).then(
+    getQueryValueIfAnswered,
+  )
   const rows = Promise.all(ctx.file.masters.map(master => queryMaster(ctx, query, master, marathonLeader)))
   const versions = rows.then(all =>
     [...new Set(all.flatMap(({ version }) => getQueryValueIfAnswered(version) ?? []))].filter(isKnown).toSorted(),
