@@ -1,23 +1,16 @@
 // Collects what `dcosctl status` shows for a ZooKeeper ensemble. If one part fails, the others still appear.
 
-import type { StoreHealthStatus } from '../backup/copy/store-states.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { listMastersWithShell } from '../cluster/context/kind.ts'
 import { enableLongerResponseCaching } from '../cluster/discovery/request-cache.ts'
 import { findRunningSteps, listMembersThatRunSteps } from '../cluster/discovery/running-steps.ts'
 import { fetchZookeeperStateEvenIfReadOnly } from '../cluster/discovery/zookeeper-server.ts'
 import { formatHex } from '../formats/zookeeper/damage.ts'
-import type { BackupScheduleStatus, BackupStatus } from './backup-status.ts'
 import { mapQueryResult, QueryCache, shortMaxAgeMs } from './cached-query.ts'
 import { collectNodeEvidence } from './causes/collect-evidence.ts'
 import { diagnoseEnsemble } from './causes/diagnose.ts'
 import { listSuggestedCommandsForCauses } from './causes/format-causes.ts'
-import {
-  type DiagnosedCause,
-  getQueryValueIfAnswered,
-  type HealthChecksSummary,
-  type QueryResult,
-} from './cluster-status.ts'
+import { type ClusterStatus, getQueryValueIfAnswered, type QueryResult } from './cluster-status.ts'
 import { fullDiagnosis, startChecksForDiagnosis } from './complete-diagnosis.ts'
 import { awaitFields, queryCommonFacts } from './status-facts.ts'
 import { listStoreProblems } from './store-status.ts'
@@ -29,18 +22,9 @@ interface MemberRow {
   readonly server: QueryResult<{ readonly mode: string; readonly zxid: string; readonly version: string | null }>
 }
 
-export interface EnsembleStatus {
+export interface EnsembleStatus extends Omit<ClusterStatus, 'masters' | 'lostLogs' | 'agents' | 'apps'> {
   readonly kind: 'zookeeper'
-  readonly cluster: { readonly name: string; readonly id: string }
   readonly members: readonly MemberRow[]
-  readonly lock: QueryResult<string | null>
-  readonly backup: QueryResult<BackupStatus>
-  readonly stores?: QueryResult<readonly StoreHealthStatus[]>
-  readonly nightly: QueryResult<BackupScheduleStatus>
-  readonly causes: readonly DiagnosedCause[]
-  /** The results of the `dcosctl check` checks. Only `status --watch` shows them. */
-  readonly checks?: QueryResult<HealthChecksSummary>
-  readonly next: readonly string[]
 }
 
 export async function getEnsembleStatus(

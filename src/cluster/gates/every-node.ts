@@ -35,8 +35,8 @@ export async function checkEveryNode(
     '; ',
   )
   const remedy = findErrorSuggestion(first.error) ?? words.remedy?.(first.node)
-  const unknown = wrong.every(({ isUnknown }) => isUnknown) && ({ unknown: true } as const)
-  return { well: false, ...unknown, saw, wanted: words.wanted, ...(remedy && { remedy }) }
+  const unknown = wrong.every(({ isUnknown }) => isUnknown)
+  return { well: false, ...(unknown && { unknown }), saw, wanted: words.wanted, ...(remedy && { remedy }) }
 }
 
 /** Returns text like `3 of 3 masters`. */
