@@ -11,12 +11,11 @@ import {
   type AgentsSummary,
   type AppsSummary,
   type DiagnosedCause,
-  getQueryValueIfAnswered,
   type HealthChecksSummary,
+  isNotRecovered,
   isStandaloneAmongOthers,
   type MasterStatusRow,
   type QueryResult,
-  registrarNotRecoveredLabel,
   unexplainedCauseId,
 } from './cluster-status.ts'
 
@@ -58,21 +57,23 @@ export function formatMasterQueryFailures(
  * unreachable masters count as unknown.
  */
 export function formatQuorumStatus(masters: readonly MasterStatusRow[]): StatusParagraphs {
-  const count = (answers: readonly QueryResult<string>[], takesPart: (output: string) => boolean) => {
-    const output = answers.flatMap(answer => getQueryValueIfAnswered(answer) ?? []).filter(takesPart)
+  function count<T>(answers: readonly QueryResult<T>[], takesPart: (role: T) => boolean, leads: (role: T) => boolean) {
+    const roles = answers.flatMap(answer => ('value' in answer && takesPart(answer.value) ? [answer.value] : []))
     const unknown = answers.filter(answer => 'trouble' in answer && !answer.isDown).length
-    const hasQuorum = output.length > masters.length / 2 && output.some(isLeaderMode)
-    const mayHave = unknown > 0 && output.length + unknown > masters.length / 2
-    const lacking = output.length > masters.length / 2 ? ', NO LEADER' : ', NO QUORUM'
-    return `${output.length} of ${masters.length}${hasQuorum ? '' : mayHave ? `, ${unknown} unknown` : lacking}`
+    const hasQuorum = roles.length > masters.length / 2 && roles.some(leads)
+    const mayHave = unknown > 0 && roles.length + unknown > masters.length / 2
+    const lacking = roles.length > masters.length / 2 ? ', NO LEADER' : ', NO QUORUM'
+    return `${roles.length} of ${masters.length}${hasQuorum ? '' : mayHave ? `, ${unknown} unknown` : lacking}`
   }
   const zookeeper = count(
     masters.map(master => master.zookeeper),
     value => !isStandaloneAmongOthers({ value }, masters),
+    isLeaderMode,
   )
   const mesos = count(
     masters.map(master => master.mesos),
-    output => !output.includes(registrarNotRecoveredLabel),
+    state => !isNotRecovered(state),
+    state => state === 'leading',
   )
   return [`ZooKeeper ${zookeeper}; Mesos ${mesos}`]
 }
@@ -91,7 +92,7 @@ export function formatAgentsSummary({
   const away = inactive.length > 0 ? `, not active: ${formatShortList(inactive)}` : ''
   const versions = Object.entries(mesos).map(([version, count]) => `${count} run Mesos ${version}`)
   const mixed = versions.length > 1 ? formatShortList(versions) : ''
-  const output = [
+  const parts = [
     `${active} active${away}`,
     missing.length > 0 ? `not in Mesos: ${formatShortList(missing)}` : '',
     describeDeactivatedAgents(deactivated),
@@ -100,7 +101,7 @@ export function formatAgentsSummary({
     formatShortList(unreachable.map(describeUnreachableAgent), '; '),
     formatShortList(refused, '; '),
   ]
-  return [output.filter(Boolean).join('; '), formatUsage(used)]
+  return [parts.filter(Boolean).join('; '), formatUsage(used)]
 }
 
 const percent = (share: number): string => `${Math.round(share * 100)}%`

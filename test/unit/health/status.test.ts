@@ -5,7 +5,9 @@ import { join } from 'node:path'
 import { expect, test, vi } from 'vitest'
 import { runHealthChecks, selectHealthChecks } from '../../../src/health/check.ts'
 import type { ClusterStatus } from '../../../src/health/cluster-status.ts'
-import { getClusterStatus, startStatusQuery } from '../../../src/health/status.ts'
+import { toStatusJson } from '../../../src/health/json.ts'
+import { getClusterStatus } from '../../../src/health/status.ts'
+import { startStatusQuery } from '../../../src/health/status-collectors.ts'
 import { formatStatusPage } from '../../../src/health/status-page.ts'
 import { gateChecks } from '../../../src/runs/checks.ts'
 import { createBackupWriter } from '../../../src/store/backup-writer.ts'
@@ -27,8 +29,8 @@ const master: ClusterStatus['masters'][number] = {
   leads: ['zookeeper', 'marathon', 'mesos'],
   version: { value: '2.1.1' },
   zookeeper: { value: 'leader' },
-  mesos: { value: 'leader' },
-  marathon: { value: 'leader' },
+  mesos: { value: 'leading' },
+  marathon: { value: 'leading' },
 }
 const used = { cpus: 0.175, memory: 0.05, disk: 0 }
 const well: ClusterStatus = {
@@ -107,7 +109,7 @@ test('a master that refuses the login may lead: nobody says that there is no quo
   if (!m1 || !m2) throw new Error('there are two masters')
   const trouble = { trouble: 'm2 takes none of our keys' }
   const refused = { ...m2, version: trouble, zookeeper: trouble, mesos: trouble }
-  const asked = { ...m1, mesos: { value: 'standby' } }
+  const asked = { ...m1, mesos: { value: 'standby' } } as const
 
   const page = formatStatusPage({ ...well, masters: [asked, { ...asked, name: 'm3' }, refused] }, now)
 
@@ -128,7 +130,7 @@ test('the cause and what to type stand first, and its symptom is marked below', 
 })
 
 test('a majority without a leader is not called "no quorum"', () => {
-  const masters = [{ value: 'standby' }, { value: 'standby' }, { trouble: 'refused', isDown: true as const }]
+  const masters = [{ value: 'standby' }, { value: 'standby' }, { trouble: 'refused', isDown: true }] as const
 
   expect(formatStatusPage({ ...well, masters: masters.map(mesos => ({ ...master, mesos })) }, now)).toContain(
     'Mesos 2 of 3, NO LEADER',
@@ -248,7 +250,7 @@ test('an elected master whose registry is not recovered does not lead, and its l
   fake.node('m2').recovered = false
   for (const name of fake.masters) fake.node(name).zookeeper = 'closed'
 
-  const { masters } = await getClusterStatus(fake.ctx)
+  const { masters } = toStatusJson(await getClusterStatus(fake.ctx))
 
   expect(masters[0]).toMatchObject({ leads: ['marathon'], mesos: { value: 'not recovered' } })
   expect(masters[1]).toMatchObject({ leads: [], mesos: { value: 'standby, not recovered' } })

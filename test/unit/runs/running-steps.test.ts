@@ -141,7 +141,7 @@ describe('before an agent goes down', () => {
     await fetchNodeStatus(fake.ctx, 'a77')
 
     expect(await next(fake, ['a1'])).toHaveProperty('wait')
-    const resumed = { ...fake, ctx: { ...fake.ctx, hosts: { ...fake.ctx.hosts } } }
+    const resumed = { ...fake, ctx: { ...fake.ctx, cache: new Map() } }
     expect(await next(resumed, ['a1'])).toHaveProperty('wait')
   })
 })
@@ -199,7 +199,7 @@ describe('on an ensemble', () => {
     const { ctx, member } = await ensembleWithStep()
     member(1).process = undefined
 
-    const { causes, next } = await getEnsembleStatus(ctx, {})
+    const { causes, next } = await getEnsembleStatus(ctx, new Date(), {})
 
     expect(causes).toMatchObject([{ id: 'step-running', nodes: ['zk1'], explains: ['zookeeper:zk1'] }])
     expect(next[0]).toContain('dcosctl node exec zk1 --sudo -- tail')
