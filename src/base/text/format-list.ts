@@ -12,4 +12,5 @@ export const formatShortList = (things: readonly string[], between = ', '): stri
 export const formatCount = (amount: number, what: string): string => `${amount} ${what}${amount === 1 ? '' : 's'}`
 
 /** Lists all items: `a, b and c`. */
-export const formatFullList = (things: readonly string[]): string => things.join(', ').replace(/, ([^,]*)$/, ' and $1')
+export const formatFullList = (things: readonly string[]): string =>
+  things.length > 1 ? `${things.slice(0, -1).join(', ')} and ${things.at(-1)}` : things.join('')

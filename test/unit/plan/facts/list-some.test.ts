@@ -1,6 +1,6 @@
 // Lists of nodes are short enough to be read.
 import { expect, test } from 'vitest'
-import { formatShortList } from '../../../../src/base/text/format-list.ts'
+import { formatFullList, formatShortList } from '../../../../src/base/text/format-list.ts'
 
 test('up to five are named, more are counted', () => {
   expect(formatShortList([])).toBe('')
@@ -12,4 +12,13 @@ test('up to five are named, more are counted', () => {
       '; ',
     ),
   ).toBe('a1 is ill; a2 is ill; a3 is ill; a4 is ill; a5 is ill and 9995 more')
+})
+
+test.each([
+  [[], ''],
+  [['a, b'], 'a, b'],
+  [['a', 'b'], 'a and b'],
+  [['a', 'b', 'c (slow, full)'], 'a, b and c (slow, full)'],
+])('a full list has "and" only before its last item: %o', (items, text) => {
+  expect(formatFullList(items)).toBe(text)
 })
