@@ -35,7 +35,7 @@ export interface RecoveryOptions extends Pick<DcosPlan, 'cluster' | 'title' | 'n
   readonly zookeeperServes: CheckOf<'restored-data-serves'>
   /** Undefined before DC/OS 2.1. Only the backup's etcd has the keys of the v2 API, also if a survivor's data is used. */
   readonly calico: { readonly source: PinnedBackupObject | undefined } | undefined
-  /** The addresses that masters had in the backup, and that none has now. */
+  /** The addresses that masters have had, and that none has now. */
   readonly formerAddresses: readonly string[]
   readonly masterLists: readonly ActionOf<'write-master-list'>[]
   readonly iam: PinnedBackupObject | undefined

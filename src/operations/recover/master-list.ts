@@ -1,8 +1,22 @@
-// Gives an agent the new static list of masters.
+// Reads an agent's static list of masters, and gives it the new one.
+import { z } from 'zod'
 import type { ActionHandler } from '../../cluster/context/action-handler.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { masterListFile } from '../../cluster/dcos/master-files.ts'
 import { runAsRootOnNode } from '../../cluster/discovery/node.ts'
+import type { NodeName } from '../../plan/types.ts'
 import { buildRestoreFileScript } from './restore-master-files.ts'
+
+/** Returns undefined if the file can't be read, or can't be a list of this cluster's masters. */
+export async function fetchMasterList(ctx: ClusterContext, agent: NodeName): Promise<readonly string[] | undefined> {
+  const options = { purpose: 'reading the list of masters', args: [masterListFile], timeoutMs: 30_000 }
+  try {
+    const text = await runAsRootOnNode(ctx, agent, 'head -c 4096 "$1"', options)
+    return z.array(z.ipv4()).max(ctx.file.masters.length).parse(JSON.parse(text))
+  } catch {
+    return undefined
+  }
+}
 
 /**
  * Nothing is restarted: dcos-net reads the file every two minutes (dcos/dcos-net dcos_dns_config_loader_server.erl), and

@@ -8,7 +8,7 @@ import { newMasterListRisk, oldMastersGoneRisk } from './acceptances.ts'
 import type { SurveyedAgent } from './survey-agents.ts'
 
 export interface AddressChange {
-  /** The addresses of the backup's masters that no master has now. */
+  /** The addresses that masters have had, and that none has now. */
   readonly former: readonly string[]
   readonly current: readonly string[]
   /** False if the agents find the masters through a load balancer. */

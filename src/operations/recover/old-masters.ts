@@ -1,8 +1,9 @@
-// Finds the addresses that masters had in the backup, and makes sure that no master is left there.
+// Finds the addresses that masters had before, and makes sure that no master is left there.
 
 import { openBackupObjectPinnedByDigest } from '../../backup/read/open-pinned-object.ts'
 import { pinFirstBackupObjectOfKind } from '../../backup/read/pinned-object.ts'
 import { refusedError } from '../../base/errors.ts'
+import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { readScript } from '../../base/shell/script.ts'
 import { formatCount, formatFullList } from '../../base/text/format-list.ts'
 import { mesosMasterPort } from '../../clients/mesos/master.ts'
@@ -16,9 +17,11 @@ import { dcosZookeeperServerSettings } from '../../cluster/dcos/service-data.ts'
 import { runAsRootOnNode } from '../../cluster/discovery/node.ts'
 import type { GateCheck } from '../../cluster/gates/checker.ts'
 import { parseHostNetwork, toProbeArgument } from '../../cluster/host/port-probes.ts'
+import type { NodeName } from '../../plan/types.ts'
 import { readStreamToBuffer } from '../../store/bytes.ts'
 import { hasObjectKind, type Manifest } from '../../store/manifest.ts'
 import { findDamagedObjects } from '../../store/verify-backup.ts'
+import { fetchMasterList } from './master-list.ts'
 
 const maxClusterFileBytes = 32 * 1024 * 1024
 
@@ -65,14 +68,35 @@ export async function findFormerAddresses(
   const former = [...new Set([...(then ?? lists.flatMap(({ addresses }) => addresses)), ...replaced])].filter(
     each => !now.includes(each),
   )
-  const answering = await listAnsweringMasters(ctx, former)
+  await refuseAnsweringMasters(ctx, former)
+  return former
+}
+
+/**
+ * Returns the other addresses at which agents look for masters. Only they know of a move since the backup.
+ * @param known the result of `findFormerAddresses`
+ * @throws DcosctlError REFUSED if a master still answers at one
+ */
+export async function findAddressesOnAgents(
+  ctx: ClusterContext,
+  agents: readonly NodeName[],
+  known: readonly string[],
+): Promise<readonly string[]> {
+  const lists = await mapParallel(agents, maxParallelNodes, agent => fetchMasterList(ctx, agent))
+  const skipped = [...known, ...ctx.file.masters.map(({ address }) => address)]
+  const others = [...new Set(lists.flatMap(list => list ?? []))].filter(each => !skipped.includes(each))
+  await refuseAnsweringMasters(ctx, others)
+  return others
+}
+
+async function refuseAnsweringMasters(ctx: ClusterContext, addresses: readonly string[]): Promise<void> {
+  const answering = await listAnsweringMasters(ctx, addresses)
   if (answering.length > 0)
     throw refusedError(
       `A master still answers at ${formatFullList(answering)}. It may have newer data than the backup, and agents may follow it.`,
       'to use its data, leave that master at its old address',
       'or shut that machine down for good',
     )
-  return former
 }
 
 const probeScript = readScript(import.meta, 'scripts/probe-ports.sh')

@@ -32,7 +32,7 @@ import { listIdentityRisks, requireAllMasters } from './identify-masters.ts'
 import { pinInstallScript } from './install-script.ts'
 import { judgeTasks, refuseOtherCluster, refuseUpgradedAgents } from './judge-agents.ts'
 import { assessAddressChange } from './new-addresses.ts'
-import { findFormerAddresses } from './old-masters.ts'
+import { findAddressesOnAgents, findFormerAddresses } from './old-masters.ts'
 import { describeAgents, describeDataSources, describeMasters } from './preview.ts'
 import { surveyAgents } from './survey-agents.ts'
 import { type SurveyedMaster, surveyMasters } from './survey-masters.ts'
@@ -75,12 +75,11 @@ export async function planRecovery(
     accepted,
   }
   const lists = backup.zookeeper.data.memberLists
-  const former = await findFormerAddresses(ctx, manifest, installation, { identity: access.identity, lists, replaced })
+  const moved = await findFormerAddresses(ctx, manifest, installation, { identity: access.identity, lists, replaced })
   const hasStaticList = installation.masterList !== undefined
-  const hasNewList = hasStaticList && former.length > 0
   const sources = chooseDataSources(facts)
   const mayWork = !sources.goesBack && hasUntouchedMajority(facts)
-  if (mayWork) await refuseWorkingCluster(ctx, manifest.backup, former.length > 0)
+  if (mayWork) await refuseWorkingCluster(ctx, manifest.backup, moved.length > 0)
 
   const own = listOwnMasters(facts)
   const others = masters.filter(master => !own.includes(master))
@@ -89,6 +88,9 @@ export async function planRecovery(
   const agents = await surveyAgents(ctx, [...knownHosts, ...listRegisteredHosts(others)])
   refuseOtherCluster(others, agents, new Set([...knownHosts, ...Object.keys(ctx.file.nodes)]), cluster.id)
   refuseUpgradedAgents(agents, installation.version)
+  const reached = agents.filter(({ installed }) => installed)
+  const withList = hasStaticList ? reached.map(({ node }) => node) : []
+  const former = [...moved, ...(await findAddressesOnAgents(ctx, withList, moved))]
 
   const zookeeper = sources.zookeeper.from === 'survivors' ? sources.zookeeper.data : backup.zookeeper.data
   const registry = sources.logs.from === 'survivors' ? sources.logs.data : backup.logs.data
@@ -97,10 +99,11 @@ export async function planRecovery(
     inBackup: sources.zookeeper.from === 'backup' ? backup.tasks : undefined,
     outOfService: sources.logs.from === 'backup' ? registry.outOfService : [],
   })
-  const files = chooseMasterFiles(facts, sources, await requireNewCertificates(ctx, backedUpMasters, former))
+  const files = chooseMasterFiles(facts, sources, await requireNewCertificates(ctx, backedUpMasters, moved))
+  const newList = hasStaticList && moved.length > 0 ? addresses : undefined
   const script =
-    hasNewList || listMastersToInstall(masters, installation).length > 0
-      ? await pinInstallScript(ctx, manifest, installation, scriptUrl, hasNewList ? addresses : undefined)
+    newList || listMastersToInstall(masters, installation).length > 0
+      ? await pinInstallScript(ctx, manifest, installation, scriptUrl, newList)
       : undefined
   const { version, resolvers } = installation
   const packages = script?.packages ?? installation.packages
@@ -169,14 +172,13 @@ export async function planRecovery(
     ),
     ...buildDataSteps(facts, sources, keepsIam, applications?.edits),
     formerAddresses: former,
-    masterLists: agents.flatMap(({ node, address, installed }) =>
-      hasNewList && installed ? [{ do: 'write-master-list', node, address } as const] : [],
-    ),
+    masterLists:
+      hasStaticList && former.length > 0
+        ? reached.map(({ node, address }) => ({ do: 'write-master-list', node, address }))
+        : [],
     calico: hasCalico(version) ? { source: backup.etcd?.source } : undefined,
     iam: keepsIam ? undefined : backup.iam,
-    resets: agents.flatMap(({ node, address, installed }) =>
-      hasTemporaryId && installed ? [{ do: 'reset-cluster-id', node, address } as const] : [],
-    ),
+    resets: hasTemporaryId ? reached.map(({ node, address }) => ({ do: 'reset-cluster-id', node, address })) : [],
     agents: agents.flatMap(({ node, address, mesos }) =>
       'id' in mesos && mesos.id !== undefined ? [{ node, address, id: mesos.id }] : [],
     ),

@@ -28,6 +28,22 @@ export const recoverMutations: readonly Mutation[] = [
     'new-addresses',
   ),
   mutation(
+    'lists-on-agents',
+    'Agents that look for masters at other addresses get the new list.',
+    'plan-recovery.ts',
+    '...(await findAddressesOnAgents(ctx, withList, moved))',
+    '',
+    'plan',
+  ),
+  mutation(
+    'master-of-agents-answers',
+    'No recovery while a master answers at an address that an agent lists.',
+    'old-masters.ts',
+    'await refuseAnsweringMasters(ctx, others)',
+    '',
+    'new-addresses',
+  ),
+  mutation(
     'number-of-masters',
     'The number of masters stays.',
     'old-masters.ts',

@@ -13,7 +13,11 @@ import { hashPackageIds } from '../../../../src/cluster/dcos/upgrade-script.ts'
 import { hasCertificateFor, requireNewCertificates } from '../../../../src/operations/recover/certificates.ts'
 import { pinInstallScript } from '../../../../src/operations/recover/install-script.ts'
 import { writeMasterListHandler } from '../../../../src/operations/recover/master-list.ts'
-import { findFormerAddresses, oldMastersSilentCheck } from '../../../../src/operations/recover/old-masters.ts'
+import {
+  findAddressesOnAgents,
+  findFormerAddresses,
+  oldMastersSilentCheck,
+} from '../../../../src/operations/recover/old-masters.ts'
 import { makeCertificate, openssl } from '../../../utils/certificates.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
@@ -131,6 +135,32 @@ describe('the old masters', () => {
     expect(await oldMastersSilentCheck(check, context(answers), AbortSignal.timeout(9000))).toMatchObject({
       well: false,
     })
+  })
+
+  /** @param lists the text of master_list on each agent; undefined if it has none */
+  function findOnAgents(lists: readonly (string | undefined)[], answers = {}) {
+    const [ctx, folder] = [context(answers), scratch()]
+    const [masters, agents] = [ctx.hosts.host, contextWithShell((_, node) => join(folder, node)).hosts.host]
+    ctx.hosts.host = node => (node.startsWith('a') ? agents(node) : masters(node))
+    for (const [at, list] of lists.entries()) if (list !== undefined) writeFileSync(join(folder, `a${at}`), list)
+    return findAddressesOnAgents(
+      ctx,
+      lists.map((_, at) => `a${at}`),
+      ['127.0.7.3'],
+    )
+  }
+
+  test('are also those that only an agent lists', async () => {
+    const lists = [current.toReversed(), old, old].map(list => JSON.stringify(list))
+
+    expect(await findOnAgents(lists)).toEqual(['127.0.7.1', '127.0.7.2'])
+    expect(await refusal(findOnAgents(lists, { open: '127.0.7.2/5050' }))).toContain('still answers at 127.0.7.2.')
+  })
+
+  test("are not taken from an agent's file that is no list of this cluster's masters", async () => {
+    const tooMany = JSON.stringify([...old, '127.0.7.4'])
+
+    expect(await findOnAgents([undefined, '', '["127.0.7.1", "$(id)"]', tooMany])).toEqual([])
   })
 
   test('must be as many as the new ones', async () => {
