@@ -7,6 +7,7 @@ import { buildRestartUnitHint } from '../cluster/dcos/units.ts'
 import type { RunStopReason } from '../engine/events.ts'
 import { findGate } from '../engine/plan-parts.ts'
 import type { RunState } from '../engine/state.ts'
+import { listFailedAgentsOfRecovery } from '../operations/recover/outcome.ts'
 import { listRollingParts } from '../plan/estimate.ts'
 import { formatAcceptFlags } from '../plan/format-accepted.ts'
 import type { NodeName } from '../plan/types.ts'
@@ -40,6 +41,16 @@ export function buildMissingAgentHints(
   const atRolling = listRollingParts(state.plan).find(({ id }) => id === stop.part)
   const held = [...state.held.keys()].filter(node => atRolling?.lanes.some(lane => lane.node === node))
   const aboutHeld = held.slice(0, maxNamed).map(node => `when ${node} is ready:  dcosctl run release ${node}`)
+
+  const failed = listFailedAgentsOfRecovery(state)
+  if (failed.length > 0) {
+    const names = formatShortList(failed)
+    // `agent forget` needs Mesos, and a hold would keep the masters stopped.
+    const wayOn = `if ${names} ${failed.length === 1 ? 'is' : 'are'} gone, give up the tasks there. Abandon this run, and start another:  dcosctl recover BACKUP${formatAcceptFlags(state.plan.accepted)}`
+    return stop.why === 'step'
+      ? { next: [wayOn, `otherwise repair ${names}`, ...(stop.remedy ? [stop.remedy] : [])], explainsPause: true }
+      : { next: [wayOn, ...aboutHeld], explainsPause: aboutHeld.length > 0 }
+  }
 
   const inLane = absent.find(({ node }) => {
     const lane = laneOf(state, node)

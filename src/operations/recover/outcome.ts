@@ -13,6 +13,14 @@ export const listAgentsInRecovery = ({
     .flatMap(part => (part.kind === 'step' ? [part.action] : []))
     .filter(action => action.do === 'reset-cluster-id' || action.do === 'write-master-list')
 
+/** Returns the agents whose step in a recovery has failed. Only masters have a lane in its first stage. */
+export function listFailedAgentsOfRecovery({ plan, rollings }: RunState): readonly NodeName[] {
+  if (plan.runbook !== 'recover') return []
+  return [...rollings.values()]
+    .flatMap(({ lanes }) => [...lanes])
+    .flatMap(([node, { is }]) => (is === 'stopped' && !rollings.get('stop')?.lanes.has(node) ? [node] : []))
+}
+
 const isLaneDone = ({ is }: { readonly is: string }): boolean => is === 'finished'
 
 /** Returns undefined unless the run is a recovery that holds services. */

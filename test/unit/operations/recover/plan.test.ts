@@ -1,9 +1,10 @@
 // What `dcosctl recover` plans and refuses, given what it found on the masters, on the agents and in the backup.
 import { expect, test, vi } from 'vitest'
+import { createInitialRunState, createRunStateTracker } from '../../../../src/engine/state.ts'
 import { readBackedUpMasters } from '../../../../src/operations/recover/backed-up-masters.ts'
 import { readBackupData } from '../../../../src/operations/recover/backup-data.ts'
 import { requireNewCertificates } from '../../../../src/operations/recover/certificates.ts'
-import { findFormerAddresses } from '../../../../src/operations/recover/old-masters.ts'
+import { findAddressesOnAgents, findFormerAddresses } from '../../../../src/operations/recover/old-masters.ts'
 import { planRecovery } from '../../../../src/operations/recover/plan-recovery.ts'
 import { surveyAgents } from '../../../../src/operations/recover/survey-agents.ts'
 import { surveyMasters } from '../../../../src/operations/recover/survey-masters.ts'
@@ -11,8 +12,9 @@ import { knownApplications } from '../../../../src/operations/restore/applicatio
 import { collectApplicationZnodes } from '../../../../src/operations/restore/applications/read-znodes.ts'
 import { ApplicationZnodeCollector } from '../../../../src/operations/restore/applications/znodes.ts'
 import { iamAnswersCheck } from '../../../../src/operations/restore/iam/checks.ts'
-import { parsePlan } from '../../../../src/plan/dcos-plan.ts'
+import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
 import { formatPlan } from '../../../../src/plan/text.ts'
+import { buildPausedRunHints } from '../../../../src/runs/outcome.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { manifestOf } from '../../health/seen-cluster.ts'
 import { readRecordedTree } from '../restore/applications/recordings.ts'
@@ -101,6 +103,7 @@ async function plan(
     backup = {},
     saved = names,
     former = [] as string[],
+    onAgents = [] as string[],
     hasStaticList = true,
     withNewCertificates = [] as string[],
   } = {},
@@ -109,6 +112,7 @@ async function plan(
   if (!mesosLeads) for (const name of names) cluster.node(name).mesos = 'standby'
   vi.mocked(surveyMasters).mockResolvedValue(masters as never)
   vi.mocked(findFormerAddresses).mockResolvedValue(former)
+  vi.mocked(findAddressesOnAgents).mockResolvedValue(onAgents)
   vi.mocked(requireNewCertificates).mockResolvedValue(withNewCertificates)
   vi.mocked(surveyAgents).mockResolvedValue(agents as never)
   vi.mocked(iamAnswersCheck).mockResolvedValue({ well: iamAnswers, saw: '', wanted: '' })
@@ -415,6 +419,58 @@ test('agents get the new list before Mesos starts, and a survivor gets the new p
     'start/m1/start',
   ])
   expect(of('install-node')).toHaveLength(3)
+})
+
+test("masters that return to the backup's addresses take the agents along, with the backup's installer", async () => {
+  const masters = [empty('m1'), empty('m2'), survivor('m3')]
+  expect(await refusal(plan(masters, ['empty-machine'], { onAgents: former }))).toMatch(
+    /No master answers at 127.0.7.1 and 127.0.7.2.*--accept old-masters-gone --accept new-master-list$/s,
+  )
+
+  const { ids, of } = await plan(masters, ofNewList, { onAgents: former })
+
+  expect(ids).toEqual(expect.arrayContaining(['old-masters/silent', 'master-list/a1/master-list']))
+  expect(of('install-node')).toHaveLength(2)
+})
+
+function startRun(made: DcosPlan) {
+  const by = { user: 'ann', host: 'control', pid: 1, token: 1 }
+  return createRunStateTracker(createInitialRunState({ event: 'run-started', run: 'r1', plan: made, by }))
+}
+
+test.each(['master-list', 'cluster-id'])(
+  'a pause for an agent in the stage %s offers to go on without it',
+  async id => {
+    const accept = [...ofNewList, `cluster-id:${other}`]
+    const made = await plan(allEmpty, accept, { former, agents: [agent({ clusterId: other })] })
+    const { state, applyEvent } = startRun(made)
+    const rolling = made.stages.find(stage => stage.id === id)?.parts[0]?.id ?? ''
+    const stop = { part: `${id}/a1/${id}`, why: 'step', reason: 'no route' } as const
+    const wayOn = expect.stringMatching(/^if a1 is gone.*: {2}dcosctl recover BACKUP .*--accept new-master-list/)
+
+    applyEvent({ event: 'lane-stopped', rolling, node: 'a1', stop })
+
+    expect(buildPausedRunHints(stop, state)).toEqual([
+      wayOn,
+      expect.stringContaining('repair a1'),
+      expect.stringContaining('dcosctl run resume'),
+      expect.stringContaining('dcosctl run abandon'),
+    ])
+    // A hold only puts the agent off, and the run pauses for it again.
+    applyEvent({ event: 'held', node: 'a1', by: 'ann', reason: 'dead' })
+    expect(buildPausedRunHints({ part: rolling, why: 'gate', reason: 'on hold' }, state)).toEqual(
+      expect.arrayContaining([wayOn, expect.stringContaining('dcosctl run release a1')]),
+    )
+  },
+)
+
+test('a pause for a master does not offer to go on without it', async () => {
+  const { state, applyEvent } = startRun(await plan(allEmpty, ofNewList, { former }))
+  const stop = { part: 'install/m1/install', why: 'step', reason: 'no route' } as const
+
+  applyEvent({ event: 'lane-stopped', rolling: 'install', node: 'm1', stop })
+
+  expect(buildPausedRunHints(stop, state).join()).not.toContain('is gone')
 })
 
 test('behind a load balancer, agents and survivors stay as they are', async () => {
