@@ -1,6 +1,7 @@
 // @module-tag extended
 // Recoveries beside a survivor, on masters that were installed by hand, and after a failed upgrade. Told in order.
 import { describe, expect, test } from 'vitest'
+import { startKafkaOn } from '../lab/applications/kafka.ts'
 import { databasesMissing } from '../lab/cockroach-program.ts'
 import { addIamUser, putEtcdKey } from '../lab/databases.ts'
 import { until } from '../lab/deadline.ts'
@@ -186,5 +187,26 @@ describe(`with ${bestMesos()} Mesos, the only master`, unless(missing), () => {
 
     expect([await site.readTasks(), await site.readDatabases()]).toEqual([tasks, databases])
     await site.expectWorkingCluster('/new')
+  })
+})
+
+describe('with Kafka on an agent', unless(missing), () => {
+  const site = recoverySite({ masters: 1, agents: 1, mesos: 'simulated' })
+
+  test('--kafka-brokers brings back every message, also of a topic that is newer than the backup', long, async () => {
+    const { lab, type } = site
+    const kafka = await startKafkaOn([lab.node('a1')], `${lab.node('m1').address}:2181/kafka`)
+    await kafka.run('create:old:1', 'fill:old:before:2')
+    await type('backup')
+    await kafka.run('fill:old:after:1', 'create:newer:1', 'fill:newer:after:2')
+    const command = `recover latest --confirm lab --reason fire --accept empty-machine ${await site.lose('m1')} --kafka-brokers a1 --keep-kafka-messages`
+    expect(await type(command, 10)).toContain('a broker runs')
+    await kafka.kill()
+
+    await type(command)
+
+    await kafka.start()
+    const answers = await kafka.run('fill:newer:last:1', 'read:old', 'read:newer')
+    expect(answers.slice(1)).toEqual(['before0 before1 after0', 'after0 after1 last0'])
   })
 })

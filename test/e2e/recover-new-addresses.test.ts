@@ -1,6 +1,6 @@
 // Masters are lost, and their new machines have other addresses.
 // @module-tag extended
-import { readFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { databasesMissing } from '../lab/cockroach-program.ts'
 import { untilDatabasesServe } from '../lab/databases.ts'
@@ -10,6 +10,7 @@ import { unless } from '../utils/needs.ts'
 import { genconf, installerPath, setUpBootstrapHost } from './bootstrap-host.ts'
 import { agentsOf, mastersOf } from './lab-cluster.ts'
 import { recoverySite } from './recovery-site.ts'
+import { drive, untilTold } from './run-story.ts'
 
 const needs = { ...unless(labUnavailable({ s3: false }) ?? databasesMissing()), timeout: 900_000 }
 const recover = 'recover latest --confirm lab --reason fire --accept empty-machine'
@@ -116,18 +117,60 @@ describe(`with ${bestMesos()} Mesos and a load balancer`, needs, () => {
 })
 
 describe('with simulated Mesos and a static list', needs, () => {
-  const site = recoverySite({ masters: 1, agents: 1, mesos: 'simulated' })
+  const site = recoverySite({ masters: 1, agents: 2, mesos: 'simulated' })
+  const { type, on } = site
+  const ofNewList = '--accept old-masters-gone --accept new-master-list'
+  const listOn = async (agent: string) => JSON.parse(await on(agent, 'cat /opt/mesosphere/etc/master_list'))
 
   test('the only master comes back at a new address', async () => {
     await setUpBootstrapHost(site.lab)
-    await site.type('backup')
+    await type('backup')
     const tasks = await site.readTasks()
     const moved = await site.move('m1')
     await generateInstaller(site)
 
-    await site.type(`${recover} ${moved} --accept old-masters-gone --accept new-master-list`)
+    await type(`${recover} ${moved} ${ofNewList}`)
 
     expect(await site.readTasks()).toEqual(tasks)
     await site.expectWorkingCluster('/new')
+  })
+
+  test("it returns to the first backup's address by an edited cluster file, and the agents follow", async () => {
+    const { lab, operator } = site
+    const [first = ''] = operator.runs()
+    const [fingerprint] = (await site.move('m1')).split(' --new-address')
+    const file = readFileSync(operator.configPath, 'utf8')
+    writeFileSync(operator.configPath, file.replace('10.77.0.221', '10.77.0.11'))
+    await generateInstaller(site)
+    const back = `${recover.replace('latest', first)} ${fingerprint} --accept end-newer-tasks`
+
+    expect(await type(back, 10)).toContain('No master answers at 10.77.0.221.')
+    await type(`${back} ${ofNewList}`)
+
+    for (const agent of agentsOf(lab)) expect(await listOn(agent)).toEqual(['10.77.0.11'])
+    await site.expectWorkingCluster('/back')
+  })
+
+  test('an agent dies before it has the new list, and the way that the pause offers leads on', async () => {
+    const { lab, operator } = site
+    const backup = operator.runs().at(-1) ?? ''
+    const moved = await site.move('m1')
+    await generateInstaller(site)
+    const typed = drive(operator, `${recover} ${moved} ${ofNewList}`.split(' '))
+    await untilTold(typed, 'step-started', undefined, 240)
+    await lab.fault('power-cut', 'a2')
+
+    const { exit, stdout, stderr } = await typed.ended
+    const [, offered = ''] = /if a2 is gone.*?dcosctl (recover BACKUP.*?) --reason/s.exec(stderr) ?? []
+    expect([exit, offered], stdout + stderr).toEqual([21, expect.stringContaining('new-master-list')])
+    await type('run abandon --reason gone')
+    const again = `${offered.replaceAll(/\s+/g, ' ').replace('BACKUP', backup)} --reason gone --confirm lab`
+    expect(await type(again, 10)).toMatch(/a2 can't be reached.*--accept task-loss/)
+    await type(`${again} --accept task-loss`)
+
+    expect(await listOn('a1')).toEqual(['10.77.0.221'])
+    await lab.fault('power-cut', 'a2', 'off')
+    await on('a2', `echo '["10.77.0.221"]' >/opt/mesosphere/etc/master_list`)
+    await site.expectWorkingCluster('/again')
   })
 })

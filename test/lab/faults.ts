@@ -76,7 +76,7 @@ const hostFaults: Readonly<Record<string, HostFault>> = {
     on: wipe,
   },
   'new-address': {
-    says: 'as wipe, but the master boots at another address, from 10.77.0.221 on; stays',
+    says: 'as wipe, but the master boots at another address, from 10.77.0.221 on, and the next time at its first one; stays',
     on: moveMaster,
   },
   leftovers: {
@@ -125,7 +125,7 @@ export async function switchServiceFault(name: string, root: string, on: boolean
 
 /** The machine knows only its own address. It learns those of the other masters from what is installed on it. */
 async function moveMaster(node: LabNode): Promise<void> {
-  const address = newAddressOf(node.spec.name)
+  const address = newAddressOf(node.spec)
   await node.cutPower()
   await node.changeAddress(address)
   const config: NodeConfig = { ...JSON.parse(await readFile(join(node.root, 'etc/lab/node.json'), 'utf8')), address }

@@ -158,7 +158,7 @@ export class Lab {
       throw new Error(`The fault '${fault}' needs the simulated Mesos, and this lab has the real one.`)
     await ask(this.paths.socket, { ask: 'fault', fault, node, on: state === 'on' }, { seconds: faultSeconds })
     if (fault !== 'new-address') return
-    for (const each of this.description.nodes) if (each.name === node) each.address = newAddressOf(node)
+    for (const each of this.description.nodes) if (each.name === node) each.address = newAddressOf(each)
     writeDescription(this.paths.description, this.description)
   }
 

@@ -68,8 +68,11 @@ export function nodesOf({
   ]
 }
 
-/** Where the fault `new-address` puts a master: between the agents and the plain hosts. */
-export const newAddressOf = (master: string): string => `10.77.0.${220 + Number(master.slice(1))}`
+/** Where the fault `new-address` puts a master: between the agents and the plain hosts, or from there back. */
+export function newAddressOf({ name, address }: { readonly name: string; readonly address: string }): string {
+  const from = (base: number) => `10.77.0.${base + Number(name.slice(1))}`
+  return address === from(220) ? from(10) : from(220)
+}
 
 const numbered = (count: number) => Array.from({ length: count }, (_, index) => index + 1)
 

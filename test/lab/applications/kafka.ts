@@ -14,10 +14,18 @@ const java = `/usr/bin/java -Xmx300m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -c
 export const kafkaLogDir = '/var/lib/kafka'
 
 /** Installs and starts it. A broker's id is the place of its host among `names`, from 1. */
-export async function startKafka(ensemble: Ensemble, names: readonly string[], chroot = '/kafka'): Promise<Kafka> {
-  const kafka = new Kafka(names.map(name => ensemble.lab.node(name)))
+export function startKafka(ensemble: Ensemble, names: readonly string[], chroot = '/kafka'): Promise<Kafka> {
   const servers = ensemble.hosts.map(({ address }) => `${address}:${ensemble.layout.clientPort}`).join(',')
-  await Promise.all(kafka.hosts.map((host, at) => installBroker(host, at + 1, servers + chroot, names.length)))
+  return startKafkaOn(
+    names.map(name => ensemble.lab.node(name)),
+    servers + chroot,
+  )
+}
+
+/** Like `startKafka`, with any ZooKeeper, such as that of the masters. */
+export async function startKafkaOn(hosts: readonly LabHost[], connectionString: string): Promise<Kafka> {
+  const kafka = new Kafka(hosts)
+  await Promise.all(hosts.map((host, at) => installBroker(host, at + 1, connectionString, hosts.length)))
   await kafka.start()
   return kafka
 }
