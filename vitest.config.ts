@@ -20,7 +20,7 @@ export default defineConfig({
           name: 'unit',
           include: ['test/**/*.test.ts'],
           exclude: ['test/lab/**', 'test/e2e/**', 'test/security/nodes.test.ts'],
-          setupFiles: 'test/utils/fresh-start.ts',
+          setupFiles: ['test/utils/fresh-start.ts', 'test/utils/suggestions-as-text.ts'],
           // They catch what hangs, also where the machine has much else to do.
           testTimeout: 5 * hangLimitMs,
           hookTimeout: 5 * hangLimitMs,
@@ -32,6 +32,7 @@ export default defineConfig({
         test: {
           name: 'lab',
           include: ['test/lab/**/*.test.ts', 'test/e2e/**/*.test.ts', 'test/security/nodes.test.ts'],
+          setupFiles: 'test/utils/suggestions-as-text.ts',
           globalSetup: 'test/e2e/build-dcosctl.ts',
           testTimeout: 300_000,
           hookTimeout: 600_000,

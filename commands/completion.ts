@@ -22,7 +22,7 @@ export default class Completion extends BaseCommand {
       this.config.commands.map(({ id, flags }) => ({ words: id.split(':'), flags: Object.keys(flags) })),
       dcosHealthChecks.map(({ id }) => id),
     )
-    this.printVerbatim(script)
+    this.printResult(script)
     return { script }
   }
 }

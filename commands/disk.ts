@@ -1,5 +1,7 @@
 // `dcosctl disk`: shows the disk usage of the nodes, and deletes unused files.
+
 import { Flags } from '@oclif/core'
+import { suggest } from '../src/base/text/suggestion.ts'
 import { stringArgumentWithoutStdin } from '../src/cli/argument.ts'
 import { BaseCommand } from '../src/cli/base-command.ts'
 import { progressAndConfirmFlags, runExitCodesHelp } from '../src/cli/run-flags.ts'
@@ -54,7 +56,7 @@ ${runExitCodesHelp}`
       const plan = planFreeDisk(ctx, surveyed, flags.mount)
       if (plan) return showOrRunPlan(this, ctx, plan, flags)
       this.printResult(
-        'Nothing can be deleted. The limits are under `disk` in the cluster file.\nSee what fills the disks:  dcosctl disk',
+        suggest`Nothing can be deleted. The limits are under \`disk\` in the cluster file.\nSee what fills the disks:  dcosctl disk`,
       )
       return { stages: [] }
     })

@@ -27,7 +27,7 @@ export default class AppsDiff extends BaseCommand {
     const { diffAppSources, formatAppsDiff, isAppsDiffEmpty } = await import('../../src/operations/apps/diff.ts')
     const { exitCodes } = await import('../../src/base/errors.ts')
     const diff = await diffAppSources(args.before, args.after, flags)
-    this.printVerbatim(formatAppsDiff(diff, [args.before, args.after], this.hasColours()))
+    this.printResult(formatAppsDiff(diff, [args.before, args.after], this.hasColours()))
     if (flags['exit-code'] && !isAppsDiffEmpty(diff)) process.exitCode = exitCodes.CHECK_FAILED.exit
     return diff
   }

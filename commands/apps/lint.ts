@@ -64,7 +64,7 @@ ${formatExitCodeHelp({ CHECK_FAILED: 'there are findings at or above --fail-on' 
       : await lintAppFiles(files, flags)
     const { formatLintReport, toSarifReport } = await import('../../src/operations/apps/lint/report.ts')
     const { dcosctlVersion } = await import('../../src/base/version.ts')
-    if (flags.format === 'sarif') this.printVerbatim(JSON.stringify(toSarifReport(findings, dcosctlVersion), null, 2))
+    if (flags.format === 'sarif') this.printResult(JSON.stringify(toSarifReport(findings, dcosctlVersion), null, 2))
     else this.printResult(formatLintReport(findings, workloads, this.hasColours()))
     const failure = lintFindingsError(findings, flags['fail-on'])
     if (failure) this.showFailure(failure)

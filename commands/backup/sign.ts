@@ -1,6 +1,7 @@
 // `dcosctl backup sign`: signs backups that have no trusted signature.
 
 import { Flags } from '@oclif/core'
+import { suggest } from '../../src/base/text/suggestion.ts'
 import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
 import { buildStoreFlag, progressAndConfirmFlags } from '../../src/cli/run-flags.ts'
@@ -35,7 +36,7 @@ With --all it opens every unsigned backup, and shows how it differs from the nex
     const { withCluster } = await import('../../src/cluster/open.ts')
     const wanted = { reason: flags.reason, identity: flags.identity }
     if ((args.backup === undefined) !== Boolean(flags.all))
-      throw usageError('Name one backup, or use --all.', 'see them all:  dcosctl backup list')
+      throw usageError('Name one backup, or use --all.', suggest`see them all:  dcosctl backup list`)
     const { getContextForStore } = await import('../../src/cluster/context/stores.ts')
     return withCluster(flags, async opened => {
       const ctx = getContextForStore(opened, flags.store)

@@ -1,5 +1,7 @@
 // `dcosctl frameworks cleanup`: frees what a removed framework left behind.
+
 import { Flags } from '@oclif/core'
+import { suggest } from '../../src/base/text/suggestion.ts'
 import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
 import { planAndRunFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
@@ -31,14 +33,13 @@ ${runExitCodesHelp}`
   async run() {
     const { args, flags } = await this.parse(FrameworksCleanup)
     const { usageError } = await import('../../src/base/errors.ts')
-    const { shellQuoteIfNeeded } = await import('../../src/base/text/shell-quote.ts')
     const { planFrameworkCleanup } = await import('../../src/operations/frameworks/plan-cleanup.ts')
     const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
     if (!flags.plan && !flags.reason?.trim())
       throw usageError(
         `Only you know whether ${args.name} was removed for good.`,
-        `see what would be deleted:  dcosctl frameworks cleanup ${shellQuoteIfNeeded(args.name)} --plan`,
-        `say why it never comes back:  dcosctl frameworks cleanup ${shellQuoteIfNeeded(args.name)} --reason '…'`,
+        suggest`see what would be deleted:  dcosctl frameworks cleanup ${args.name} --plan`,
+        suggest`say why it never comes back:  dcosctl frameworks cleanup ${args.name} --reason '…'`,
       )
     return planAndRun(this, flags, ctx => planFrameworkCleanup(ctx, args.name, flags.reason))
   }

@@ -1,5 +1,7 @@
 // `dcosctl frameworks upgrade`: lists packages, or upgrades one.
+
 import { Flags } from '@oclif/core'
+import { suggest } from '../../src/base/text/suggestion.ts'
 import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
 import { buildAcceptRiskFlags, planAndRunFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
@@ -47,7 +49,7 @@ ${runExitCodesHelp}`
       return planAndRun(this, flags, ctx => planPackageUpgrade(ctx, app, flags))
     }
     if (flags.to || flags.options || flags.timeout || flags.accept || flags.confirm)
-      throw usageError('Say which app to upgrade.', 'see all packages:  dcosctl frameworks upgrade')
+      throw usageError('Say which app to upgrade.', suggest`see all packages:  dcosctl frameworks upgrade`)
     const { withCluster } = await import('../../src/cluster/open.ts')
     const { listInstalledPackages, formatPackageList } = await import(
       '../../src/operations/frameworks/list-packages.ts'

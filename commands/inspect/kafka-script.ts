@@ -12,7 +12,7 @@ export default class InspectKafkaScript extends BaseCommand {
   async run() {
     await this.parse(InspectKafkaScript)
     const { kafkaReplicaScript } = await import('../../src/operations/restore/applications/kafka/replica-script.ts')
-    this.printVerbatim(kafkaReplicaScript)
+    this.printResult(kafkaReplicaScript)
     return { script: kafkaReplicaScript }
   }
 }

@@ -1,5 +1,7 @@
 // `dcosctl node exec`: runs a command on many nodes in parallel.
+
 import { Flags } from '@oclif/core'
+import { suggest } from '../../src/base/text/suggestion.ts'
 import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
 
@@ -46,7 +48,7 @@ The exit code is 0 if the command succeeded everywhere, else 200 plus the number
     const { prefixLinesWithNode, formatExecFailures } = await import('../../src/operations/nodes/exec-text.ts')
     const { writeStderr } = await import('../../src/base/text/terminal.ts')
     if (command.length === 0)
-      throw usageError('There is no command to run.', 'put it after two dashes:  dcosctl node exec m1 -- uptime')
+      throw usageError('There is no command to run.', suggest`put it after two dashes:  dcosctl node exec m1 -- uptime`)
     // Use at least 1 second, because the node treats a timeout of 0 as no limit.
     const timeoutSeconds = Math.max(1, parseDurationFlag('timeout', flags.timeout))
     const order = { command, as: flags.sudo ? 'root' : 'login', timeoutSeconds } as const
@@ -54,7 +56,7 @@ The exit code is 0 if the command succeeded everywhere, else 200 plus the number
       const nodes = await resolveNodeSelection(ctx, { ...flags, names: argv.map(String) })
       const results = await execOnNodes(ctx, nodes, order, executed => {
         if ('error' in executed || this.jsonEnabled()) return
-        this.printVerbatim(prefixLinesWithNode(executed.node, executed.stdout))
+        this.printResult(prefixLinesWithNode(executed.node, executed.stdout))
         writeStderr(prefixLinesWithNode(executed.node, executed.stderr))
       })
       const output = formatExecFailures(results)

@@ -1,4 +1,5 @@
 // `dcosctl node list`: lists every master and agent with its state.
+import { suggest } from '../../src/base/text/suggestion.ts'
 import { BaseCommand, formatExitCodeHelp } from '../../src/cli/base-command.ts'
 
 export default class NodeList extends BaseCommand {
@@ -31,7 +32,7 @@ ${formatExitCodeHelp({ CHECK_FAILED: 'the agents are missing, because no Mesos m
       this.printResult(formatNodeTables(nodes, this.hasColours()))
       if (agents.status === 'fulfilled') return { cluster: ctx.file.cluster, nodes }
       const what = `The agents can't be listed: ${errorMessage(agents.reason)}.`
-      const error = new DcosctlError('CHECK_FAILED', { what, next: ['see what is wrong:  dcosctl check'] })
+      const error = new DcosctlError('CHECK_FAILED', { what, next: [suggest`see what is wrong:  dcosctl check`] })
       this.showFailure(error)
       return { cluster: ctx.file.cluster, nodes, ...toErrorJson(error) }
     })

@@ -61,7 +61,7 @@ export default class NodeLogs extends BaseCommand {
             // Print entries one by one: joined, they could exceed the maximum string length.
             for (const entry of fresh) {
               if (flags.json) entries.push(entry)
-              else this.printVerbatim(formatJournalEntry(entry))
+              else this.printResult(formatJournalEntry(entry))
             }
           },
           note: this.printNote,

@@ -1,5 +1,7 @@
 // `dcosctl node trust`: replaces the host key of a node that was reinstalled.
+
 import { Flags } from '@oclif/core'
+import { suggest } from '../../src/base/text/suggestion.ts'
 import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
 
@@ -24,7 +26,7 @@ export default class NodeTrust extends BaseCommand {
     const { node, saved } = result
     this.printResult(
       saved
-        ? `The new key of ${node} is in ${saved.file}.\nLook again:  dcosctl status`
+        ? suggest`The new key of ${node} is in ${saved.file}.\nLook again:  dcosctl status`
         : `The key of ${node} has not changed.`,
     )
     return result

@@ -1,5 +1,7 @@
 // `dcosctl run hold`: keeps one node out of a paused upgrade until it is released.
+
 import { Flags } from '@oclif/core'
+import { suggest } from '../../src/base/text/suggestion.ts'
 import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
 
@@ -26,7 +28,10 @@ export default class RunHold extends BaseCommand {
       createHoldNodeEvent(state, args.node, by, flags.reason),
     )
     this.printResult(
-      `${args.node} is on hold. Continue with the other nodes:  dcosctl run resume\nWhen it is ready:  dcosctl run release ${args.node}`,
+      [
+        suggest`${args.node} is on hold. Continue with the other nodes:  dcosctl run resume`,
+        suggest`When it is ready:  dcosctl run release ${args.node}`,
+      ].join('\n'),
     )
     return { run: known.run, ...event }
   }

@@ -1,5 +1,6 @@
 // `dcosctl run release`: ends a hold, so that the upgrade includes the node again.
 
+import { suggest } from '../../src/base/text/suggestion.ts'
 import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
 
@@ -18,7 +19,7 @@ export default class RunRelease extends BaseCommand {
     const { createReleaseNodeHoldEvent } = await import('../../src/engine/operator-decisions.ts')
     const known = await loadRunFromFlags(flags, args.run)
     const event = await journalOperatorDecision(known, (state, by) => createReleaseNodeHoldEvent(state, args.node, by))
-    this.printResult(`${args.node} is no longer on hold. Continue with:  dcosctl run resume`)
+    this.printResult(suggest`${args.node} is no longer on hold. Continue with:  dcosctl run resume`)
     return { run: known.run, ...event }
   }
 }

@@ -1,6 +1,8 @@
 // `dcosctl run resolve`: records whether a step completed, as the operator says, when dcosctl can't find that out
 // itself.
+
 import { Flags } from '@oclif/core'
+import { suggest } from '../../src/base/text/suggestion.ts'
 import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
 
@@ -36,7 +38,7 @@ export default class RunResolve extends BaseCommand {
       createValidatedResolveStepEvent(state, args.part, flags.as, by, flags.reason),
     )
     const recorded = { done: 'is done', 'not-done': 'is not done', repair: 'will be repaired' }[flags.as]
-    this.printResult(`Recorded: ${args.part} ${recorded}. Continue with:  dcosctl run resume`)
+    this.printResult(suggest`Recorded: ${args.part} ${recorded}. Continue with:  dcosctl run resume`)
     return { run: known.run, ...event }
   }
 }

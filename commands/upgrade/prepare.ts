@@ -1,5 +1,7 @@
 // `dcosctl upgrade prepare`: generates the install bundle on the bootstrap host.
+
 import { Flags } from '@oclif/core'
+import { suggest } from '../../src/base/text/suggestion.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
 import { buildAcceptRiskFlags, planAndRunFlags } from '../../src/cli/run-flags.ts'
 
@@ -32,7 +34,6 @@ Exits with 10 or 11 if it is refused, and with 4 if the installer fails.`
     const { whoami } = await import('../../src/cli/whoami.ts')
     const { withCluster } = await import('../../src/cluster/open.ts')
     const { showOrRunPlan } = await import('../../src/runs/plan-and-run.ts')
-    const { shellQuoteIfNeeded } = await import('../../src/base/text/shell-quote.ts')
     const { listPreparedBundles } = await import('../../src/operations/upgrade/bundle/bootstrap-host.ts')
     const { planUpgradePrepare } = await import('../../src/operations/upgrade/bundle/plan-prepare.ts')
     return withCluster(flags, async ctx => {
@@ -40,7 +41,7 @@ Exits with 10 or 11 if it is refused, and with 4 if the installer fails.`
       if (!('run' in result)) return result
       const bundles = result.status === 'finished' ? await listPreparedBundles(ctx) : []
       const scriptUrl = bundles.find(({ name }) => name === result.run)?.url ?? null
-      if (scriptUrl) this.printResult(`Next:  dcosctl upgrade --plan --script-url ${shellQuoteIfNeeded(scriptUrl)}`)
+      if (scriptUrl) this.printResult(suggest`Next:  dcosctl upgrade --plan --script-url ${scriptUrl}`)
       return { ...result, scriptUrl }
     })
   }

@@ -1,5 +1,7 @@
 // The table of exit codes, and the error class that says what happened, what state things are in and what to do next.
+
 import { joinLines, withoutLineBreaks } from './line-breaks.ts'
+import { isSuggestion, type Suggestion, toSingleLineSuggestion } from './text/suggestion.ts'
 
 /**
  * The error codes and their exit statuses. A command's `--help` and runbooks/exit-codes.md print this table. `was` is
@@ -44,7 +46,7 @@ export interface ErrorDetails {
   /** The current state of the cluster, the store or the file. */
   readonly state?: Lines
   /** Suggested commands or actions, one per line. */
-  readonly next?: readonly string[]
+  readonly next?: readonly Suggestion[]
   readonly cause?: unknown
 }
 
@@ -53,7 +55,7 @@ export class DcosctlError extends Error {
   readonly code: ErrorCode
   readonly exitCode: number
   readonly state: string | undefined
-  readonly next: readonly string[]
+  readonly next: readonly Suggestion[]
   /** The exit status, in the form that the oclif CLI framework reads. */
   readonly oclif: { readonly exit: number }
 
@@ -63,8 +65,19 @@ export class DcosctlError extends Error {
     this.code = code
     this.exitCode = exitCodes[code].exit
     this.state = details.state && linesToText(details.state)
-    this.next = (details.next ?? []).map(withoutLineBreaks)
+    this.next = (details.next ?? []).map(toSingleLineSuggestion)
     this.oclif = { exit: this.exitCode }
+  }
+
+  /** Returns the same error with other suggestions. */
+  withSuggestions(next: readonly Suggestion[]): DcosctlError {
+    const { code, message, state, cause } = this
+    return new DcosctlError(code, {
+      what: message.split('\n'),
+      ...(state && { state: state.split('\n') }),
+      next,
+      cause,
+    })
   }
 }
 
@@ -78,7 +91,7 @@ export class OperationError extends Error {
 
 const createErrorFactory =
   (code: 'REFUSED' | 'USAGE') =>
-  (what: Lines, ...next: readonly string[]): DcosctlError =>
+  (what: Lines, ...next: readonly Suggestion[]): DcosctlError =>
     new DcosctlError(code, { what, state: 'Nothing was changed.', next })
 
 /** Creates a REFUSED error from the reason and any suggestions, for a command that has changed nothing. */
@@ -121,8 +134,8 @@ export const ignoreMissing = <T>(asked: Promise<T>, isMissing = isNoSuchFile): P
   })
 
 /** Returns the first suggested fix from the error or one of its causes, if there is any. */
-export function findErrorSuggestion(thrown: unknown): string | undefined {
+export function findErrorSuggestion(thrown: unknown): Suggestion | undefined {
   if (!(thrown instanceof Error)) return undefined
   if (thrown instanceof DcosctlError && thrown.next[0] !== undefined) return thrown.next[0]
-  return 'remedy' in thrown && typeof thrown.remedy === 'string' ? thrown.remedy : findErrorSuggestion(thrown.cause)
+  return 'remedy' in thrown && isSuggestion(thrown.remedy) ? thrown.remedy : findErrorSuggestion(thrown.cause)
 }

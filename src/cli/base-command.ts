@@ -4,7 +4,7 @@ import { Command, Flags, type Interfaces } from '@oclif/core'
 import { showDebugLog } from '../base/debug-log.ts'
 import { type DcosctlError, type ErrorCode, exitCodes } from '../base/errors.ts'
 import { exitEvenIfStoreCallsHang } from '../base/pending-calls.ts'
-import { addConfigFlagToHints, setConfigFlagForHints } from '../base/text/config-flag.ts'
+import { type Suggestion, setSuggestedConfig } from '../base/text/suggestion.ts'
 import { writeStderr, writeStdout } from '../base/text/terminal.ts'
 import type { ClusterFeature } from '../plan/facts/cluster-kind.ts'
 import { requiredClusterFeatureKey } from './cluster-kinds.ts'
@@ -69,8 +69,7 @@ export abstract class BaseCommand extends Command {
       [requiredClusterFeatureKey]: { command: `dcosctl ${id.replaceAll(':', ' ')}`, needs },
     })
     const { config } = parsed.flags as ParsedValues
-    const topics = this.config.commandIDs.map(each => each.replace(/:.*/, ''))
-    await setConfigFlagForHints(typeof config === 'string' ? config : undefined, topics)
+    setSuggestedConfig(typeof config === 'string' ? config : undefined)
     return parsed
   }
 
@@ -82,17 +81,13 @@ export abstract class BaseCommand extends Command {
     writeStdout(`${JSON.stringify(json, null, 2)}\n`)
   }
 
-  printResult(text: string): void {
-    this.printVerbatim(addConfigFlagToHints(text))
-  }
-
-  /** Prints a result that is data, such as a node's output or a script. What looks like advice in it stays as it is. */
-  printVerbatim(text: string): void {
+  printResult(result: Suggestion): void {
+    const text = String(result)
     if (text !== '' && !this.jsonEnabled()) writeStdout(text.endsWith('\n') ? text : `${text}\n`)
   }
 
   /** Prints a line to stderr, separate from the command's result. */
-  readonly printNote = (text: string): void => writeStderr(`${addConfigFlagToHints(text)}\n`)
+  readonly printNote = (text: Suggestion): void => writeStderr(`${text}\n`)
 
   hasColours(): boolean {
     return supportsColours(process.stdout, process.env)

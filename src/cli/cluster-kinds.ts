@@ -1,5 +1,7 @@
 // Refuses commands and flags that need a feature that the cluster lacks.
+
 import { type DcosctlError, usageError } from '../base/errors.ts'
+import type { Suggestion } from '../base/text/suggestion.ts'
 import {
   type ClusterFeature,
   getClusterKindLabelsAndFeatures,
@@ -22,7 +24,7 @@ export const formatClusterKindsWithFeature = (needs: ClusterFeature | undefined)
   (needs === 'shell' || needs === 'member-hosts' ? ', over SSH' : '')
 
 /** @param what the command or flag that needs the shell */
-export const shellRequiredError = (cluster: string, what: string, ...next: readonly string[]): DcosctlError =>
+export const shellRequiredError = (cluster: string, what: string, ...next: readonly Suggestion[]): DcosctlError =>
   usageError(`${what} needs a shell on the servers, and ${cluster} is reached by its connection string alone.`, ...next)
 
 /**
@@ -35,7 +37,7 @@ export function assertClusterHasFeature(
   file: HasClusterKind & { readonly cluster: { readonly name: string } },
   needs: ClusterFeature | undefined,
   what: string,
-  ...withoutShell: readonly string[]
+  ...withoutShell: readonly Suggestion[]
 ): void {
   const kind = getClusterKindLabelsAndFeatures(file)
   if (listClusterKindsWithFeature(needs).includes(kind)) return

@@ -1,5 +1,7 @@
 // Suggests the command or flag that you meant to type.
+
 import { type DcosctlError, usageError } from '../base/errors.ts'
+import { type Suggestion, suggest } from '../base/text/suggestion.ts'
 
 /** Returns the known word with the smallest edit distance, or undefined if none is close. A swap counts as one edit. */
 export function findClosestWord(typed: string, known: readonly string[]): string | undefined {
@@ -38,8 +40,8 @@ export function unknownCommandError(typed: readonly string[], ids: readonly stri
   const meant = findClosestWord(typed.join(' '), [...new Set(topics)])
   return usageError(
     `There is no command "${typed.join(' ')}".`,
-    ...(meant === undefined ? [] : [`did you mean this?  dcosctl ${meant}`]),
-    'see all commands:  dcosctl --help',
+    ...(meant === undefined ? [] : [suggest`did you mean this?  dcosctl ${meant.split(' ')}`]),
+    suggest`see all commands:  dcosctl --help`,
   )
 }
 
@@ -60,8 +62,8 @@ interface CommandInfo {
 
 /** Rewords oclif's errors about unknown or missing flags and extra arguments. Returns undefined for other errors. */
 export function toMistypedInputError(error: Error, { id, flags, ids }: CommandInfo): DcosctlError | undefined {
-  const help = `see:  dcosctl ${id.replaceAll(':', ' ')} --help`
-  const usage = (what: string, ...next: readonly string[]) => usageError(what, ...next, help)
+  const help = suggest`see:  dcosctl ${id.split(':')} --help`
+  const usage = (what: string, ...next: readonly Suggestion[]) => usageError(what, ...next, help)
   // Recognize the errors by their messages, because bundling renames classes.
   if ('flags' in error && Array.isArray(error.flags) && error.message.startsWith('Nonexistent flag')) {
     const unknown = error.flags.map(String)

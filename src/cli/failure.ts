@@ -1,5 +1,7 @@
 // Shows an error: what happened, the state of the cluster, what to type next.
+
 import { DcosctlError, type ErrorCode, errorMessage, exitCodes, getLegacyErrorCode } from '../base/errors.ts'
+import { type Suggestion, suggest } from '../base/text/suggestion.ts'
 import { colourize } from '../base/text/terminal.ts'
 import { formatBulletPoints, wrapText } from '../base/text/wrap.ts'
 
@@ -8,7 +10,7 @@ interface ErrorDescription {
   readonly exit: number
   readonly what: string
   readonly state: string | undefined
-  readonly next: readonly string[]
+  readonly next: readonly Suggestion[]
 }
 
 /** Returns true for oclif's own usage errors (unknown flag, missing argument), which have an `oclif` property. */
@@ -28,7 +30,7 @@ export function describeFailure(error: Error): ErrorDescription {
     state: undefined,
     next: [
       'this is a bug in dcosctl; for details, put DCOSCTL_DEBUG=1 before the command',
-      'see how a run ended:  dcosctl run list',
+      suggest`see how a run ended:  dcosctl run list`,
     ],
   }
 }

@@ -2,6 +2,7 @@
 
 import { DcosctlError, errorMessage, OperationError } from '../base/errors.ts'
 import { capitalize } from '../base/text/one-line.ts'
+import { type Suggestion, suggest } from '../base/text/suggestion.ts'
 import { UnexpectedResponseError } from '../clients/http/service.ts'
 import { NodeError } from '../clients/ssh/errors.ts'
 import {
@@ -23,15 +24,20 @@ const unchanged = 'Nothing was changed.'
 const isFileError = (error: Error): error is Error & { readonly code: string; readonly path?: string } =>
   'code' in error && typeof error.code === 'string' && /^E[A-Z]+$/.test(error.code) && 'syscall' in error
 
-const runCheckHint = 'find out what is wrong:  dcosctl check'
+const runCheckHint = suggest`find out what is wrong:  dcosctl check`
 
 export function toUserFacingError(thrown: unknown): Error {
   const error = thrown instanceof Error ? thrown : new Error(String(thrown))
-  const refusal = (what: string, ...next: readonly string[]) =>
+  const refusal = (what: string, ...next: readonly Suggestion[]) =>
     new DcosctlError('REFUSED', { what, state: unchanged, next, cause: error })
   if (error instanceof NodeError && error.next.length === 0) {
     const { code, message, state = unchanged } = error
-    return new DcosctlError(code, { what: message, state, next: ['see what is wrong:  dcosctl check'], cause: error })
+    return new DcosctlError(code, {
+      what: message,
+      state,
+      next: [suggest`see what is wrong:  dcosctl check`],
+      cause: error,
+    })
   }
   if (error instanceof DcosctlError) return error
   if (error instanceof StoreError)
@@ -41,8 +47,8 @@ export function toUserFacingError(thrown: unknown): Error {
       what: "The backup is intact, but the key in the --identity file can't open it.",
       state: unchanged,
       next: [
-        `use the key that belongs to it; see which ones do:  dcosctl backup show ${error.backup ?? 'NAME'}`,
-        'see the public key of a file:  age-keygen -y FILE',
+        suggest`use the key that belongs to it; see which ones do:  dcosctl backup show ${error.backup ?? 'NAME'}`,
+        suggest`see the public key of a file:  age-keygen -y FILE`,
       ],
       cause: error,
     })

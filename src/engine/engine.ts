@@ -1,5 +1,7 @@
 // Runs a plan from its start, resumes it, or abandons it.
+
 import { errorMessage } from '../base/errors.ts'
+import { suggest } from '../base/text/suggestion.ts'
 import type { DuringBlock, Plan, Step } from '../plan/types.ts'
 import { createRunDriver, type RunDriver } from './driver.ts'
 import { RunRefusedError } from './errors.ts'
@@ -181,6 +183,6 @@ function assertResumable({ plan, status, run }: RunState, ports: EnginePorts): v
   assertRunnablePlan(plan, ports)
   if (status.is === 'finished' || status.is === 'abandoned' || status.is === 'failed')
     throw new RunRefusedError(`Run ${run} is ${status.is}; there is nothing to continue.`, [
-      'see all runs:  dcosctl run list',
+      suggest`see all runs:  dcosctl run list`,
     ])
 }

@@ -1,5 +1,7 @@
 // The errors that action handlers, the lock and the journal report to the engine.
+
 import { DcosctlError, errorMessage, OperationError } from '../base/errors.ts'
+import { type Suggestion, suggest } from '../base/text/suggestion.ts'
 
 /** Thrown by an action handler when only a person can tell whether the step is done (`dcosctl run resolve`). */
 export class StepInDoubtError extends OperationError {
@@ -7,7 +9,7 @@ export class StepInDoubtError extends OperationError {
   /** True if the step can repair its partial work, provided that the operator agrees. */
   readonly canRepair: boolean
   /** Suggested commands, if the cause is another step that is still running on the node. */
-  readonly stillRuns: readonly string[] | undefined
+  readonly stillRuns: readonly Suggestion[] | undefined
 
   constructor(
     message: string,
@@ -29,7 +31,7 @@ export class LockLostError extends DcosctlError {
     super('PAUSED_LOCK', {
       what: `The lock on the cluster was lost: ${reason}.`,
       state: 'No new step was started. Steps already running on nodes finish on their own.',
-      next: ['see who holds the lock:  dcosctl status', `then continue:  dcosctl run resume ${run}`],
+      next: [suggest`see who holds the lock:  dcosctl status`, suggest`then continue:  dcosctl run resume ${run}`],
       ...(cause === undefined ? {} : { cause }),
     })
     this.name = 'LockLostError'
@@ -41,7 +43,7 @@ export class JournalWriteError extends DcosctlError {
     super('PAUSED_STEP', {
       what: `The journal of run ${run} can't be written: ${errorMessage(cause)}`,
       state: 'No further step was started. Services that the run had stopped were started again, or are named above.',
-      next: ['free disk space for the journal, or fix its disk', 'then continue:  dcosctl run resume'],
+      next: ['free disk space for the journal, or fix its disk', suggest`then continue:  dcosctl run resume`],
       cause,
     })
   }
@@ -49,7 +51,7 @@ export class JournalWriteError extends DcosctlError {
 
 /** The engine can't run this plan, or do what was asked; nothing was touched. */
 export class RunRefusedError extends DcosctlError {
-  constructor(what: string, next: readonly string[] = []) {
+  constructor(what: string, next: readonly Suggestion[] = []) {
     super('REFUSED', { what, state: 'Nothing was changed.', next })
   }
 }
@@ -58,9 +60,9 @@ export class RunRefusedError extends DcosctlError {
 export class StepStillRunningError extends OperationError {
   override readonly name = 'StepStillRunningError'
   /** Suggested commands for dealing with the step. */
-  readonly advice: readonly string[]
+  readonly advice: readonly Suggestion[]
 
-  constructor(message: string, advice: readonly string[]) {
+  constructor(message: string, advice: readonly Suggestion[]) {
     super(message)
     this.advice = advice
   }

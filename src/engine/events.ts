@@ -1,7 +1,14 @@
 // The events of a run. `RunEvent`s go to the journal, `RunProgressEvent` only to renderers.
 import { z } from 'zod'
 import { createPlanSchema } from '../plan/schema.ts'
-import { type CheckVerdict, checkVerdictSchema, type Immutable, type PartId, type Plan } from '../plan/types.ts'
+import {
+  type CheckVerdict,
+  checkVerdictSchema,
+  type Immutable,
+  type PartId,
+  type Plan,
+  storedSuggestionSchema,
+} from '../plan/types.ts'
 
 const text = z.string()
 const node = text
@@ -36,11 +43,11 @@ const stop = z.object({
   /** The cause of the stop, in one or two sentences. */
   reason: text,
   /** A suggested fix, if the check or action has one. */
-  remedy: text.exactOptional(),
+  remedy: storedSuggestionSchema.exactOptional(),
   /** Set if a step in doubt can repair its partial work (`run resolve PART --as repair`). */
   canRepair: z.literal(true).exactOptional(),
   /** Suggested commands, set if the step has not failed, but it or another step is still running on its node. */
-  stillRuns: z.array(text).exactOptional(),
+  stillRuns: z.array(storedSuggestionSchema).exactOptional(),
   /** Nodes that were missing from the cluster at that time, but not yet marked gone. */
   absent: z.array(z.object({ node, id: text })).exactOptional(),
 })

@@ -1,7 +1,7 @@
 // Polls checks until they have been healthy for long enough, or pauses the run.
 import { errorMessage, findErrorSuggestion, truncateMessage } from '../base/errors.ts'
 import { formatTimeLimit } from '../plan/format-time-limit.ts'
-import { fillGateIdInHint } from '../plan/override.ts'
+import { fillInGateId } from '../plan/override.ts'
 import type { ActionData, CheckData, CheckVerdict, Gate, PartId } from '../plan/types.ts'
 import { type PollCountdown, startPollCountdown } from './countdown.ts'
 import type { RunDriver } from './driver.ts'
@@ -90,7 +90,7 @@ async function runCheck<C extends CheckData>(
     const answer = await patience.ask(signal => checker(check, ports.ctx, signal, wasStepStarted(state, id), info))
     if (answer === undefined) return undefined
     const { saw, remedy } = answer.got
-    return { ...answer.got, saw: truncateMessage(saw), ...(remedy && { remedy: fillGateIdInHint(remedy, id) }) }
+    return { ...answer.got, saw: truncateMessage(saw), ...(remedy && { remedy: fillInGateId(remedy, id) }) }
   } catch (error) {
     const remedy = findErrorSuggestion(error)
     const saw = `the check failed to run: ${errorMessage(error)}`

@@ -1,6 +1,8 @@
 // Encodes and decodes the records of a journal: one JSON line each, with a checksum.
+
 import { createHash } from 'node:crypto'
 import { DcosctlError } from '../base/errors.ts'
+import { suggest } from '../base/text/suggestion.ts'
 import { type RunEvent, runEventSchema } from './events.ts'
 
 const version = 1
@@ -21,7 +23,7 @@ export class DamagedJournalError extends DcosctlError {
       what: `${where} is damaged at line ${line}: ${what}. The ${readable.length} records before it are intact.`,
       state: 'The journal was not changed. What the run did after that line is not recorded.',
       next: [
-        "start again what the run had stopped, and end it:  dcosctl run abandon --reason '…'",
+        suggest`start again what the run had stopped, and end it:  dcosctl run abandon --reason '…'`,
         'then start a new run: it skips what is already done',
       ],
     })

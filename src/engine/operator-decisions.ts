@@ -1,4 +1,5 @@
 // Validates an operator's decisions about a paused run (override, resolve, hold, release) and turns them into events.
+import { suggest } from '../base/text/suggestion.ts'
 import type { NodeName, PartId } from '../plan/types.ts'
 import { RunRefusedError } from './errors.ts'
 import type { RunEvent } from './events.ts'
@@ -26,7 +27,8 @@ export function createResolveStepEvent(
 ): RunEvent {
   assertUnfinished(state)
   const stands = state.steps.get(step)
-  if (!stands) throw new RunRefusedError(`Run ${state.run} has no step ${step}.`, ['see its steps:  dcosctl run show'])
+  if (!stands)
+    throw new RunRefusedError(`Run ${state.run} has no step ${step}.`, [suggest`see its steps:  dcosctl run show`])
   if (stands.is === 'finished')
     throw new RunRefusedError(`${step} is finished (${stands.evidence}); it needs no answer.`)
   if (stands.is === 'not-started')
@@ -61,14 +63,16 @@ export function createReleaseNodeHoldEvent(state: RunState, node: NodeName, by: 
 function assertUnfinished({ run, status }: RunState): void {
   if (status.is !== 'running' && status.is !== 'paused')
     throw new RunRefusedError(`Run ${run} is ${status.is}; it can't be changed any more.`, [
-      'see all runs:  dcosctl run list',
+      suggest`see all runs:  dcosctl run list`,
     ])
 }
 
 function requireReason(reason: string): string {
   const output = reason.trim()
   if (output === '')
-    throw new RunRefusedError('Give a reason, which is recorded in the journal.', ["add to the command:  --reason '…'"])
+    throw new RunRefusedError('Give a reason, which is recorded in the journal.', [
+      suggest`add to the command:  --reason '…'`,
+    ])
   return output
 }
 

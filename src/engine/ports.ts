@@ -1,4 +1,5 @@
 // The engine's dependencies: action handlers, gate checks, a journal, a clock and the lock.
+import type { Suggestion } from '../base/text/suggestion.ts'
 import type { ActionData, CheckData, CheckVerdict, NodeName, PartId, Plan, RollingPart } from '../plan/types.ts'
 import type { NodeMissedByRun, RunEvent, RunProcessIdentity, RunStopReason, TimestampedRunEvent } from './events.ts'
 
@@ -88,7 +89,7 @@ export type GateCheckerMap<C extends CheckData, W> = {
 
 export type NextLaneChoice =
   | { readonly start: NodeName; readonly because: string }
-  | { readonly wait: string; readonly remedy?: string }
+  | { readonly wait: string; readonly remedy?: Suggestion }
 
 /** The state of the lanes of a `rolling`, as passed to the function that chooses the next one. */
 export interface LaneOverview {

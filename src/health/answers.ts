@@ -3,6 +3,7 @@
 import type { NodeCheckProblem } from '../base/node-problem.ts'
 import { compareWorstFirst, type Severity } from '../base/severity.ts'
 import { formatShortList } from '../base/text/format-list.ts'
+import type { Suggestion } from '../base/text/suggestion.ts'
 import type { MesosMetrics } from '../clients/mesos/master-metrics.ts'
 import type { NodeName } from '../plan/types.ts'
 import type { HealthFinding } from './health-check.ts'
@@ -12,7 +13,7 @@ interface FindingTexts {
   /** The text to report if no node has a problem. */
   readonly saw: string
   readonly wanted: string
-  readonly remedy: string
+  readonly remedy: Suggestion
 }
 
 interface NodeProblem {
@@ -75,7 +76,7 @@ function findWorstSeverity(problems: readonly NodeProblem[]): Severity | undefin
 export function evaluateRespondingNodes<T>(
   answers: readonly PerNodeResult<T>[],
   { saw, wanted, remedy }: FindingTexts,
-  next: string,
+  next: Suggestion,
   findProblem: (value: T, node: NodeName) => NodeCheckProblem,
 ): HealthFinding {
   const answered = answers.filter(answer => 'value' in answer)

@@ -1,6 +1,7 @@
 // Collects and formats the backup and schedule sections of `dcosctl status`.
 
 import { describeWhatCannotBeRestored } from '../backup/read/restorable-text.ts'
+import type { Suggestion } from '../base/text/suggestion.ts'
 import { defaultWrapColumns, wrapText } from '../base/text/wrap.ts'
 import { formatAge } from '../cluster/config/duration.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
@@ -139,7 +140,7 @@ export function formatBackupStatus({ newest, passedOver, deletedHint }: BackupSt
 export type BackupScheduleStatus = {
   readonly cron: string
   readonly problems: readonly string[]
-  readonly next?: readonly string[]
+  readonly next?: readonly Suggestion[]
 } | null
 
 export async function getLocalScheduleStatus(cluster: string): Promise<BackupScheduleStatus> {

@@ -3,6 +3,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { refusedError, usageError } from '../base/errors.ts'
 import type { Severity } from '../base/severity.ts'
+import { suggest } from '../base/text/suggestion.ts'
 import { formatBulletPoints } from '../base/text/wrap.ts'
 import type { CommandReport } from '../cli/base-command.ts'
 import { assertClusterHasFeature } from '../cli/cluster-kinds.ts'
@@ -121,7 +122,7 @@ export async function checkUpgradeReadiness(flags: CheckFlags): ReturnType<typeo
   if (flags.name !== undefined || flags.format !== 'text')
     throw usageError(
       '--before takes no name of a check and no --format.',
-      'for a script:  dcosctl check --before upgrade --json',
+      suggest`for a script:  dcosctl check --before upgrade --json`,
     )
   const before = await import('../runs/before-upgrade.ts')
   return withCluster(flags, ctx => {
@@ -160,8 +161,8 @@ export async function loadCheckHistory(
   if (since !== undefined && !record && past.length === 0)
     throw refusedError(
       `No numbers of ${cluster} were recorded on this host yet, so there is nothing to compare with.`,
-      'nightly backups record them:  dcosctl backup schedule --help',
-      'or record them now, and compare later:  dcosctl check --record',
+      suggest`nightly backups record them:  dcosctl backup schedule --help`,
+      suggest`or record them now, and compare later:  dcosctl check --record`,
     )
   const keep = async (seen: HealthCheckDataSource) =>
     metricsHistoryFile.record(environment, cluster, await takeMetricsReading(seen))

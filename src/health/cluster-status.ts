@@ -1,6 +1,7 @@
 // The types of the data that `dcosctl status` collects about a cluster.
 
 import type { StoreHealthStatus } from '../backup/copy/store-states.ts'
+import type { Suggestion } from '../base/text/suggestion.ts'
 import type { MasterHealth } from '../clients/mesos/master.ts'
 import type { RefusedAgent } from '../cluster/discovery/refused-agents.ts'
 import type { UnreachableAgent } from '../cluster/discovery/unreachable-agents.ts'
@@ -17,7 +18,7 @@ export interface QueryFailure<T> {
   readonly trouble: string
   /** True if the service is certainly down. Otherwise it may be healthy but unreachable. */
   readonly isDown?: true
-  readonly remedy?: string
+  readonly remedy?: Suggestion
   /** True if the answer may still arrive. */
   readonly isPending?: true
   /** True if the service accepted the request but didn't respond. */
@@ -25,7 +26,7 @@ export interface QueryFailure<T> {
   /** True if a ZooKeeper server is running but has no quorum. */
   readonly lacksQuorum?: true
   /** Suggested fixes, set if the login or sudo failed. */
-  readonly noLogin?: readonly string[]
+  readonly noLogin?: readonly Suggestion[]
   /** Set if the machine has a new host key, no DC/OS, or another cluster id. */
   readonly isReplaced?: true
   readonly last?: { readonly value: T; readonly at: Date }
@@ -109,7 +110,7 @@ export interface DiagnosedCause {
   /** The nodes that have the fault. */
   readonly nodes: readonly NodeName[]
   readonly says: string
-  readonly next: readonly string[]
+  readonly next: readonly Suggestion[]
   readonly explains: readonly Symptom[]
   /** What has changed on these nodes, or differs from a healthy one. None of it is proven to be the cause. */
   readonly changes?: readonly string[]
@@ -152,5 +153,5 @@ export interface ClusterStatus extends ClusterQueryResults {
   /** The results of the `dcosctl check` checks. Only `status --watch` shows them. */
   readonly checks?: QueryResult<HealthChecksSummary>
   /** Suggested next commands; empty if everything is healthy. */
-  readonly next: readonly string[]
+  readonly next: readonly Suggestion[]
 }

@@ -1,6 +1,7 @@
 // The types of a health check and its result. Add new checks to the list of their topic in `checks/`.
 
 import type { Severity } from '../base/severity.ts'
+import { type Suggestion, toStoredSuggestion } from '../base/text/suggestion.ts'
 import type { CheckVerdict } from '../plan/types.ts'
 import type { HealthCheckDataSource, PastMetricsReadings } from './health-check-data.ts'
 
@@ -10,11 +11,11 @@ export interface HealthFinding extends CheckVerdict {
   /** Set if this finding is less severe than the check's own `severity`. */
   readonly severity?: Severity
   /** The suggested fix (`remedy`) as a list of separate steps, if it has several. */
-  readonly next?: readonly string[]
+  readonly next?: readonly Suggestion[]
 }
 
-export const suggestionsToRemedyFields = (next: readonly string[]): Pick<HealthFinding, 'remedy' | 'next'> => ({
-  remedy: next.join('; '),
+export const suggestionsToRemedyFields = (next: readonly Suggestion[]): Pick<HealthFinding, 'remedy' | 'next'> => ({
+  remedy: next.map(toStoredSuggestion).join('; '),
   next,
 })
 
@@ -35,7 +36,7 @@ export interface HealthCheck {
   /** The source of the check's recommendation or limit, usually a documentation URL. */
   readonly source: string
   /** The usual fix, if it doesn't depend on the finding. */
-  readonly remedy?: string
+  readonly remedy?: Suggestion
   /** Retries: the check only fails after `times` failed attempts in a row, `apart` seconds apart. */
   readonly looks?: { readonly times: number; readonly apart: number }
   /** The default limit and its unit. `checks.limits` in the cluster file overrides it. */
@@ -52,9 +53,9 @@ export interface HealthCheckResult extends Omit<CheckVerdict, 'well' | 'remedy'>
   readonly severity: Severity
   readonly healthy: boolean
   /** The suggested fix; null if nothing is wrong or no fix is known. */
-  readonly remedy: string | null
+  readonly remedy: Suggestion | null
   /** The suggested fix (`remedy`) as a list of separate steps, if it has several. */
-  readonly next?: readonly string[]
+  readonly next?: readonly Suggestion[]
   /** The id of the cause that explains the failure. */
   readonly cause?: string
   readonly source: string

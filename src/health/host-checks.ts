@@ -1,5 +1,7 @@
 // Helpers for health checks of hosts. An unreachable host fails one check, not all of them.
+
 import type { NodeCheckProblem } from '../base/node-problem.ts'
+import { type Suggestion, suggest } from '../base/text/suggestion.ts'
 import type { HostFacts } from '../cluster/dcos/host-facts.ts'
 import { combineNodeAnswers, evaluateRespondingNodes } from './answers.ts'
 import type { HealthCheck, HealthFinding } from './health-check.ts'
@@ -9,7 +11,7 @@ interface HostCheck extends Omit<HealthCheck, 'ask'> {
   /** The text to report if no host has a problem. */
   readonly saw: string
   readonly wanted: string
-  readonly remedy: string
+  readonly remedy: Suggestion
   findProblem(host: HostFacts, limit: number, now: number): NodeCheckProblem
 }
 
@@ -40,7 +42,7 @@ export const defineMasterAndAgentHostCheck = defineHostCheck(async ({ nodeHosts 
 const appendSkippedNote = (finding: HealthFinding, rest: string | undefined): HealthFinding =>
   rest === undefined ? finding : { ...finding, saw: `${finding.saw}; ${rest}` }
 
-export const runLoginCheckHint = 'see why:  dcosctl check hosts-answer'
+export const runLoginCheckHint = suggest`see why:  dcosctl check hosts-answer`
 
 export const canLogInToNodesHealthCheck: HealthCheck = {
   id: 'hosts-answer',
@@ -51,7 +53,7 @@ export const canLogInToNodesHealthCheck: HealthCheck = {
   source: 'https://docs.d2iq.com/mesosphere/dcos/2.2/installing/production/system-requirements/',
   async ask({ nodeHosts }) {
     const { hosts, rest } = await nodeHosts()
-    const remedy = 'log in as dcosctl does, on this host:  ssh NODE sudo true'
+    const remedy = suggest`log in as dcosctl does, on this host:  ssh NODE sudo true`
     const words = {
       saw: `${hosts.length} of ${hosts.length} can be reached`,
       wanted: 'a login and sudo on every node',
@@ -76,7 +78,7 @@ export const canRunStepsOnNodesHealthCheck: HealthCheck = {
     const words = {
       saw: 'systemd answers, and all programs are there',
       wanted: 'no error',
-      remedy: 'fix that on the node, then try a whole step:  dcosctl upgrade --rehearse',
+      remedy: suggest`fix that on the node, then try a whole step:  dcosctl upgrade --rehearse`,
     }
     return appendSkippedNote(
       evaluateRespondingNodes(problems, words, runLoginCheckHint, problem => problem),

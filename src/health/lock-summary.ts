@@ -1,6 +1,7 @@
 // Describes the run that holds the lock, for `dcosctl status`.
 
 import { formatUtcMinute } from '../base/text/format-time.ts'
+import { suggest } from '../base/text/suggestion.ts'
 import { describeNodeProgress } from '../cli/progress/node-progress.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { findLastBackupBefore } from '../cluster/discovery/newest-backup.ts'
@@ -43,7 +44,10 @@ async function describeLockingRun(ctx: ClusterContext, lock: LockHolderInfo, lis
   const cluster = ctx.file.cluster.name
   const which = `The ${describeLockPurpose(lock)} that ${who.user}@${who.host} began at ${formatUtcMinute(since)}`
   if (driver)
-    return { says: `${which} is running.`, next: ['wait until it pauses or ends, then look again:  dcosctl status'] }
+    return {
+      says: `${which} is running.`,
+      next: [suggest`wait until it pauses or ends, then look again:  dcosctl status`],
+    }
   if ('state' in listed && listed.state.status.is === 'paused') {
     const { stop } = listed.state.status
     const held = describeHeldServices(listed.state)
@@ -54,7 +58,9 @@ async function describeLockingRun(ctx: ClusterContext, lock: LockHolderInfo, lis
       ...frozen,
     ].join(' ')
     const listHints = (hasCause: boolean) =>
-      buildPausedRunHints(stop, listed.state, frozen.length > 0, hasCause).filter(line => line !== runningStepsHint)
+      buildPausedRunHints(stop, listed.state, frozen.length > 0, hasCause).filter(
+        line => String(line) !== String(runningStepsHint),
+      )
     const mayHaveStopped = listNodesThatRunMayHaveStopped(listed.state)
     return { says, next: listHints(false), paused: { mayHaveStopped, nextAfterCause: listHints(true) } }
   }

@@ -1,6 +1,7 @@
 // Suggests rebuilding ZooKeeper if it is broken on a single master.
 
 import { ignoreMissing } from '../base/errors.ts'
+import { type Suggestion, suggest } from '../base/text/suggestion.ts'
 import { type ClusterContext, listMasterNames } from '../cluster/context/cluster-context.ts'
 import { suggestDiskOrClockFix } from '../cluster/context/host-faults.ts'
 import { fetchNodeStatus } from '../cluster/discovery/node.ts'
@@ -19,7 +20,7 @@ import type { HealthCheckResult } from './health-check.ts'
 export async function suggestZookeeperRebuild(
   ctx: ClusterContext,
   checks: readonly HealthCheckResult[],
-): Promise<readonly string[]> {
+): Promise<readonly Suggestion[]> {
   const isAbout = ({ id, healthy }: HealthCheckResult) =>
     !healthy && (id === 'zookeeper-quorum' || id === 'all-serving')
   if (!checks.some(isAbout)) return []
@@ -40,5 +41,5 @@ export async function suggestZookeeperRebuild(
  * Returns the suggestion to rebuild ZooKeeper on `node`. A run that holds the lock must end first, because it may have
  * stopped the server.
  */
-const formatRebuildHint = (node: NodeName, isLocked: boolean): string =>
-  `if ZooKeeper on ${node} reports damaged files, ${isLocked ? 'finish or abandon the current run, then ' : ''}rebuild it:  dcosctl restore --only zookeeper --node ${node}`
+const formatRebuildHint = (node: NodeName, isLocked: boolean): Suggestion =>
+  suggest`if ZooKeeper on ${node} reports damaged files, ${isLocked ? 'finish or abandon the current run, then ' : ''}rebuild it:  dcosctl restore --only zookeeper --node ${node}`

@@ -3,6 +3,14 @@
 import { DcosctlError } from '../base/errors.ts'
 import { compareWorstFirst, isSeverityAtLeast, type Severity } from '../base/severity.ts'
 import { formatShortList } from '../base/text/format-list.ts'
+import {
+  prefixSuggestion,
+  type Suggestion,
+  shell,
+  suggest,
+  suggestsCommand,
+  uniqueSuggestions,
+} from '../base/text/suggestion.ts'
 import { colourize } from '../base/text/terminal.ts'
 import { formatBulletPoints } from '../base/text/wrap.ts'
 import { formatTable } from '../cli/table.ts'
@@ -47,11 +55,12 @@ export function formatFailedChecksPage(
   return [
     ...(found.length > 0 ? [formatCheckTable(found, colours), ''] : []),
     ...formatAdviceForNonFatalFindings(found, least, 'What to do about the others:'),
-    `${checks.length - wrong.length} of ${checks.length} checks passed. Why one matters:  dcosctl check --explain CHECK`,
+    suggest`${checks.length - wrong.length} of ${checks.length} checks passed. Why one matters:  dcosctl check --explain CHECK`,
   ].join('\n')
 }
 
-const getSuggestions = ({ remedy, next }: HealthCheckResult): readonly string[] => (remedy ? (next ?? [remedy]) : [])
+const getSuggestions = ({ remedy, next }: HealthCheckResult): readonly Suggestion[] =>
+  remedy ? (next ?? [remedy]) : []
 
 /** Returns suggestions for findings that don't fail the command, or nothing if there are none. */
 export function formatAdviceForNonFatalFindings(
@@ -60,7 +69,9 @@ export function formatAdviceForNonFatalFindings(
   heading: string,
 ): readonly string[] {
   const todo = checks.flatMap(check =>
-    isSeverityAtLeast(check.severity, least) ? [] : getSuggestions(check).map(point => `${check.id}: ${point}`),
+    isSeverityAtLeast(check.severity, least)
+      ? []
+      : getSuggestions(check).map(point => prefixSuggestion(`${check.id}: `, point)),
   )
   return todo.length > 0 ? [heading, ...formatBulletPoints(todo), ''] : []
 }
@@ -70,7 +81,7 @@ export function failedChecksError(
   cluster: string,
   checks: readonly HealthCheckResult[],
   least: Severity,
-  advice: readonly string[] = [],
+  advice: readonly Suggestion[] = [],
   reason?: string,
   causes: readonly DiagnosedCause[] = [],
 ): DcosctlError | undefined {
@@ -79,13 +90,13 @@ export function failedChecksError(
   if (wrong.length + full.length === 0) return undefined
   const unasked = listNodesWithoutLogin(causes)
   // Collect the suggested fixes. The set may be empty: a check that timed out has no suggestion.
-  const remedies = new Set([
+  const remedies = uniqueSuggestions([
     ...listSuggestedCommandsForCauses(causes),
     ...wrong.flatMap(check => (check.cause ? [] : getSuggestions(check))),
   ])
   // Drop suggestions to run the checks that the user has just run.
-  const here = ['', ...checks.map(({ id }) => ` ${id}`)].map(id => `:  dcosctl check${id}`)
-  const next = [...[...remedies].filter(remedy => !here.some(end => remedy.endsWith(end))), ...advice]
+  const here = [shell`dcosctl check`, ...checks.map(({ id }) => shell`dcosctl check ${id}`)]
+  const next = [...remedies.filter(remedy => !suggestsCommand(remedy, ...here)), ...advice]
   return new DcosctlError('CHECK_FAILED', {
     what: [
       ...summarizeFailures(cluster, wrong, checks.length),
@@ -96,7 +107,7 @@ export function failedChecksError(
       reason ?? [],
     ].flat(),
     state: 'Nothing was changed: checks only read.',
-    next: next.length > 0 ? next : ['see the whole cluster:  dcosctl status'],
+    next: next.length > 0 ? next : [suggest`see the whole cluster:  dcosctl status`],
   })
 }
 
@@ -115,7 +126,7 @@ export const explainHealthCheck = ({ id, title, severity, why, source, limit, re
   [
     `${title} (${id}, ${severity})`,
     why,
-    ...(remedy === undefined ? [] : [`What to do: ${remedy}`]),
+    ...(remedy === undefined ? [] : [prefixSuggestion('What to do: ', remedy)]),
     ...(limit ? [`Limit: ${limit.usual} ${limit.unit}; yours goes into the cluster file: checks.limits.${id}`] : []),
     `Source: ${source}`,
   ].join('\n')

@@ -1,6 +1,7 @@
 // Renders the page of `dcosctl status --html`.
 
 import { formatUtcMinute } from '../base/text/format-time.ts'
+import type { Suggestion } from '../base/text/suggestion.ts'
 import { type Html, html, htmlDefinitionList, htmlList, htmlPage, htmlTable } from '../cli/progress/html.ts'
 import { formatCauseSentences, listClues } from './causes/format-causes.ts'
 import type { StatusLayout } from './status-layout.ts'
@@ -29,11 +30,6 @@ ${htmlDefinitionList(sections.filter(([, paragraphs]) => paragraphs.length > 0))
   )
 }
 
-/**
- * Renders a suggestion as HTML. Its command, which follows a colon and two spaces, is shown as code so that it is easy
- * to copy.
- */
-function renderAdvice(advice: string): Html {
-  const [what = '', command] = advice.split(/(?<=:) {2}/)
-  return command === undefined ? html`${what}` : html`${what} <code>${command}</code>`
-}
+/** Renders a suggestion as HTML. Its command is shown as code so that it is easy to copy. */
+const renderAdvice = (advice: Suggestion): Html =>
+  typeof advice === 'string' ? html`${advice}` : html`${advice.text} <code>${String(advice.command)}</code>`

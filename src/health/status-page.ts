@@ -1,7 +1,7 @@
 // Formats the text page of `dcosctl status`.
 
-import { withoutLineBreaks } from '../base/line-breaks.ts'
-import { defaultWrapColumns, wrapWithoutBreakingCommand } from '../base/text/wrap.ts'
+import type { Suggestion } from '../base/text/suggestion.ts'
+import { defaultWrapColumns, formatBulletPoints, wrapWithoutBreakingCommand } from '../base/text/wrap.ts'
 import { formatTable } from '../cli/table.ts'
 import { formatLabeledParagraph } from './backup-status.ts'
 import { formatCauseLines } from './causes/format-causes.ts'
@@ -46,10 +46,8 @@ const fixedBlock = (lines: readonly string[]): StatusPageBlock => ({ lines, leas
 const shrinkableBlock = (lines: readonly string[]): StatusPageBlock => ({ lines, least: Math.min(1, lines.length) })
 
 /** Formats suggestions the same way as errors do, so that people recognize them. */
-const suggestionBlocks = (next: readonly string[]): readonly StatusPageBlock[] =>
-  next.length > 0
-    ? [fixedBlock(['Try this:']), { lines: next.map(each => `  * ${withoutLineBreaks(each)}`), least: 2 }]
-    : []
+const suggestionBlocks = (next: readonly Suggestion[]): readonly StatusPageBlock[] =>
+  next.length > 0 ? [fixedBlock(['Try this:']), { lines: formatBulletPoints(next), least: 2 }] : []
 
 /** Fits the page into `height` lines by cutting the ends off the longest blocks. */
 export function fitBlocksToHeight(blocks: readonly StatusPageBlock[], height: number): readonly string[] {

@@ -2,6 +2,7 @@
 // its code lazily, so that a backup loads neither.
 
 import type { Severity } from '../base/severity.ts'
+import type { Suggestion } from '../base/text/suggestion.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import type { StateFolderEnvironment } from '../cluster/context/history-file.ts'
 import { startAgentLoginsInBackground } from '../cluster/discovery/sample-agents.ts'
@@ -22,7 +23,7 @@ interface HealthStrategy {
   explainFailures(
     ctx: ClusterContext,
     checks: readonly HealthCheckResult[],
-  ): Promise<[advice: readonly string[], reason: string | undefined]>
+  ): Promise<[advice: readonly Suggestion[], reason: string | undefined]>
   /** Returns the lines below the table of a `check` that passed. */
   formatWarnings(checks: readonly HealthCheckResult[], failOn: Severity): Promise<readonly string[]>
 }

@@ -1,6 +1,8 @@
 // `dcosctl status --watch`: refreshes and redraws the status page until the operator quits.
+
 import { setTimeout as pause } from 'node:timers/promises'
 import { usageError } from '../base/errors.ts'
+import { suggest } from '../base/text/suggestion.ts'
 import { defaultWrapColumns } from '../base/text/wrap.ts'
 import { openFullScreenDisplay } from '../cli/progress/full-screen.ts'
 import { watchForWriteFailure } from '../cli/progress/stream-failure.ts'
@@ -18,9 +20,10 @@ import { getHealthStrategyForClusterKind } from './strategy.ts'
  * @throws DcosctlError USAGE
  */
 export function parseWatchIntervalSeconds(stream: { readonly isTTY?: boolean }, text: string): number {
-  if (!stream.isTTY) throw usageError('--watch needs a terminal.', 'print the page once:  dcosctl status')
+  if (!stream.isTTY) throw usageError('--watch needs a terminal.', suggest`print the page once:  dcosctl status`)
   const intervalSeconds = parseDurationFlag('every', text)
-  if (intervalSeconds < 1) throw usageError(`--every ${text} is too often.`, 'ask once a second at most:  --every 1s')
+  if (intervalSeconds < 1)
+    throw usageError(`--every ${text} is too often.`, suggest`ask once a second at most:  --every 1s`)
   return intervalSeconds
 }
 

@@ -1,6 +1,7 @@
 // Detects that ZooKeeper has lost many znodes since a backup, for example by restarting empty.
 
 import { formatUtcMinute } from '../base/text/format-time.ts'
+import { suggest } from '../base/text/suggestion.ts'
 import type { ZookeeperServerState } from '../clients/zookeeper/session/four-letter.ts'
 import { type ClusterContext, listMasterNames } from '../cluster/context/cluster-context.ts'
 import { fetchZookeeperState } from '../cluster/discovery/zookeeper-server.ts'
@@ -50,11 +51,11 @@ export function describeZnodeLoss(
     {
       says: isZxidLower ? counts + zxids : counts,
       next: [
-        `see what is missing:  dcosctl backup diff ${then.backup}`,
+        suggest`see what is missing:  dcosctl backup diff ${then.backup}`,
         ...(isZxidLower
-          ? [`see what a restore would do:  dcosctl restore ${then.backup} --only zookeeper --plan`]
+          ? [suggest`see what a restore would do:  dcosctl restore ${then.backup} --only zookeeper --plan`]
           : []),
-        'or, if that is meant, take a backup:  dcosctl backup',
+        suggest`or, if that is meant, take a backup:  dcosctl backup`,
       ],
     },
   ]

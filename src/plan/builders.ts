@@ -62,4 +62,5 @@ export const nonEmptyStages = (...all: readonly Stage<Action, Check>[]): readonl
   all.filter(({ parts }) => parts.some(part => part.kind !== 'rolling' || part.lanes.length > 0))
 
 /** Drops the texts whose condition is false: `omitFalse(count > 0 && 'some failed')`. */
-export const omitFalse = (...all: readonly (string | false)[]): readonly string[] => all.filter(note => note !== false)
+export const omitFalse = <T>(...all: readonly (T | false)[]): readonly T[] =>
+  all.filter((note): note is T => note !== false)

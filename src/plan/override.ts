@@ -1,15 +1,27 @@
 // The command that overrides a gate, for use in suggestions.
 
-const commandStart = 'dcosctl run resume --override '
+import {
+  changeSuggestedCommand,
+  getSuggestedArgs,
+  type ShellCommand,
+  type Suggestion,
+  shell,
+} from '../base/text/suggestion.ts'
 
-export const buildGateOverrideCommand = (gate: string): string => `${commandStart}${gate} --reason '…'`
+export const buildGateOverrideCommand = (gate: string): ShellCommand =>
+  shell`dcosctl run resume --override ${gate} --reason '…'`
 
-/**
- * A placeholder for a check's suggestion, since a check does not know its gate's id. `fillGateIdInHint` fills it in.
- */
-export const gateOverrideCommandTemplate = buildGateOverrideCommand('GATE')
+/** Stands for the id of the gate in a check's suggestion, since a check does not know it. */
+const gatePlaceholder = 'GATE'
 
-export const fillGateIdInHint = (remedy: string, gate: string): string =>
-  remedy.replace(gateOverrideCommandTemplate, () => buildGateOverrideCommand(gate))
+export const gateOverrideCommandTemplate = buildGateOverrideCommand(gatePlaceholder)
 
-export const hintOffersOverride = (remedy: string | undefined): boolean => remedy?.includes(commandStart) ?? false
+export const fillInGateId = (suggestion: Suggestion, gate: string): Suggestion =>
+  offersOverride(suggestion)
+    ? changeSuggestedCommand(suggestion, args =>
+        args.flatMap(arg => (arg === gatePlaceholder ? shell`${gate}`.args : arg)),
+      )
+    : suggestion
+
+export const offersOverride = (suggestion: Suggestion | undefined): boolean =>
+  getSuggestedArgs(suggestion).includes('--override')

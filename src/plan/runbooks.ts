@@ -1,11 +1,13 @@
 // The table of runbooks: their names, and how the runs of each are treated differently.
+
 import type { z } from 'zod'
+import { type ShellCommand, type Suggestion, shell, suggest } from '../base/text/suggestion.ts'
 import { singleLineSchema } from './values.ts'
 
 interface FailureTexts {
   readonly what: string
   readonly state: string
-  readonly again: string
+  readonly again: ShellCommand
 }
 
 interface RunbookTraits {
@@ -16,7 +18,7 @@ interface RunbookTraits {
   /** The consequences of abandoning a run, for an operator who can't wait for it. */
   readonly ifAbandoned?: string
   /** Suggestions after a run has finished. */
-  readonly followUps?: readonly string[]
+  readonly followUps?: readonly Suggestion[]
   /** The lock of a plan from before the `lock` field, if its `kind` does not give it. */
   readonly lockInOlderPlans?: 'none' | 'changing-without-zookeeper'
   /** What its swap does, unless it restores the data of all masters of DC/OS. */
@@ -40,7 +42,7 @@ interface RunbookTraits {
 const backupFailureTexts: FailureTexts = {
   what: 'The backup failed',
   state: 'No service is left stopped. Earlier backups are unchanged.',
-  again: 'dcosctl backup',
+  again: shell`dcosctl backup`,
 }
 
 const runbooks = {
@@ -49,7 +51,7 @@ const runbooks = {
     failure: {
       what: 'Pruning failed',
       state: 'Some backups may have been deleted already; all others are unchanged. The next prune continues.',
-      again: 'dcosctl backup prune',
+      again: shell`dcosctl backup prune`,
     },
     allowsBackup: true,
     lockInOlderPlans: 'none',
@@ -58,7 +60,7 @@ const runbooks = {
     failure: {
       what: 'The backup is not signed',
       state: 'It is as it was.',
-      again: "dcosctl backup sign NAME --reason '…'",
+      again: shell`dcosctl backup sign NAME --reason '…'`,
     },
     lockInOlderPlans: 'none',
   },
@@ -66,7 +68,7 @@ const runbooks = {
     failure: {
       what: 'The backup was not completely deleted',
       state: 'Either nothing was deleted, or what is left is no longer a backup.',
-      again: 'dcosctl backup prune',
+      again: shell`dcosctl backup prune`,
     },
     lockInOlderPlans: 'none',
   },
@@ -88,28 +90,31 @@ const runbooks = {
     endsOutage: true,
     replacesMasters: true,
     holdsServices: true,
-    followUps: ['see whether all apps are healthy:  dcosctl status', 'take a new backup:  dcosctl backup'],
+    followUps: [
+      suggest`see whether all apps are healthy:  dcosctl status`,
+      suggest`take a new backup:  dcosctl backup`,
+    ],
   },
 
   'prepare-upgrade': {
     failure: {
       what: 'The upgrade is not prepared',
       state: 'No node was changed, and new nodes get the same bundle as before.',
-      again: 'dcosctl upgrade prepare --to VERSION --installer PATH',
+      again: shell`dcosctl upgrade prepare --to VERSION --installer PATH`,
     },
   },
   'rehearse-upgrade': {
     failure: {
       what: 'The rehearsal did not come to its end',
       state: 'Nothing was stopped or installed.',
-      again: 'dcosctl upgrade --rehearse',
+      again: shell`dcosctl upgrade --rehearse`,
     },
     noun: 'rehearsal',
   },
   upgrade: {
     failure: 'pauses',
     installsDcosVersion: true,
-    followUps: ['see which packages to upgrade:  dcosctl frameworks upgrade'],
+    followUps: [suggest`see which packages to upgrade:  dcosctl frameworks upgrade`],
     ifAbandoned:
       'If this is urgent, abandon the upgrade: each node keeps the version that it has now, and `dcosctl upgrade` does the rest later.',
   },
@@ -122,13 +127,13 @@ const runbooks = {
     failure: {
       what: 'The files were not all exchanged',
       state: 'New nodes may still get the old bundle.',
-      again: 'dcosctl upgrade finish',
+      again: shell`dcosctl upgrade finish`,
     },
   },
   'upgrade-ensemble': { failure: 'pauses', endsOutage: true, hasRollback: true },
   'roll-back-ensemble': { failure: 'pauses', endsOutage: true },
   'check-members': {
-    failure: { what: 'The ensemble is not healthy', state: 'Nothing was changed.', again: 'dcosctl status' },
+    failure: { what: 'The ensemble is not healthy', state: 'Nothing was changed.', again: shell`dcosctl status` },
   },
 
   'restart-members': { failure: 'pauses', endsOutage: true },
@@ -138,7 +143,7 @@ const runbooks = {
     failure: {
       what: 'The restart did not succeed',
       state: 'No other service was touched.',
-      again: 'dcosctl status',
+      again: shell`dcosctl status`,
     },
   },
   'reinstall-node': { failure: 'pauses' },
@@ -148,7 +153,7 @@ const runbooks = {
     failure: {
       what: 'The agent was not removed',
       state: 'Nothing else was changed.',
-      again: 'dcosctl agent forget ID',
+      again: shell`dcosctl agent forget ID`,
     },
   },
   'free-disk': { failure: 'pauses' },
@@ -159,7 +164,7 @@ const runbooks = {
     failure: {
       what: 'Cancelling did not succeed',
       state: 'What Marathon has begun, it continues.',
-      again: 'dcosctl status',
+      again: shell`dcosctl status`,
     },
   },
   'upgrade-package': { failure: 'pauses' },

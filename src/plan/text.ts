@@ -1,5 +1,6 @@
 // Prints a plan in at most 80 columns, fit for a change ticket.
 
+import { parseStoredSuggestion } from '../base/text/suggestion.ts'
 import { defaultWrapColumns, wrapText } from '../base/text/wrap.ts'
 import type { Action } from './actions.ts'
 import type { Check } from './checks.ts'
@@ -28,7 +29,7 @@ export function formatPlan(plan: DcosPlan): string {
   }
   if (plan.notes.length > 0) {
     lines.push('Notes')
-    for (const note of plan.notes) lines.push(...bullet(note))
+    for (const note of plan.notes) lines.push(...bullet(String(parseStoredSuggestion(note))))
     lines.push('')
   }
   const estimate = describePlanEstimate(plan)

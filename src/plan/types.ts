@@ -1,6 +1,7 @@
 // The types of a plan: plain data, printed, journaled whole, and executed exactly.
 
 import { z } from 'zod'
+import { type CommandSuggestion, parseStoredSuggestion } from '../base/text/suggestion.ts'
 import { parseKafkaBrokers } from './kafka-brokers.ts'
 import type { RunbookName, StoredRunbookName } from './runbooks.ts'
 import {
@@ -14,7 +15,11 @@ import {
 } from './values.ts'
 
 /** Makes a type deeply read-only. The plan is shared by everything that observes a run, so nothing may change it. */
-export type Immutable<T> = T extends string ? T : T extends object ? { readonly [K in keyof T]: Immutable<T[K]> } : T
+export type Immutable<T> = T extends string | CommandSuggestion
+  ? T
+  : T extends object
+    ? { readonly [K in keyof T]: Immutable<T[K]> }
+    : T
 
 /** A unique id that names the part's purpose, such as `masters/m2/upgrade`, never its position in the plan. */
 export type PartId = string
@@ -227,6 +232,8 @@ export const listTopLevelParts = <A extends ActionData, C extends CheckData>({
 export const listTopLevelSteps = <A extends ActionData>(plan: Plan<A>): readonly Step<A>[] =>
   listTopLevelParts(plan).filter(part => part.kind === 'step')
 
+export const storedSuggestionSchema = z.string().transform(parseStoredSuggestion)
+
 export const checkVerdictSchema = z.object({
   well: z.boolean(),
   saw: z.string(),
@@ -234,7 +241,7 @@ export const checkVerdictSchema = z.object({
   /** Set if the check could not find out. `well` is then false, although there may be no problem. */
   unknown: z.literal(true).exactOptional(),
   /** A suggested fix, which may contain `gateOverrideCommandTemplate`. */
-  remedy: z.string().exactOptional(),
+  remedy: storedSuggestionSchema.exactOptional(),
   /** Apps that existed when the plan was made, and have been deleted since. */
   deleted: z.array(z.string()).exactOptional(),
   /** The ids of what would be harmed. An override covers only those that the operator has seen. */

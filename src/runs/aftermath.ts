@@ -1,5 +1,7 @@
 // Finds the loose ends that a paused or ended run leaves for its operator.
+
 import { errorMessage } from '../base/errors.ts'
+import type { Suggestion } from '../base/text/suggestion.ts'
 import { type ClusterContext, listMasterNames } from '../cluster/context/cluster-context.ts'
 import { isEnsemble } from '../cluster/context/kind.ts'
 import { getRunningStepHints } from '../cluster/context/step-advice.ts'
@@ -20,7 +22,7 @@ import { describeSettingsDrift } from './settings-drift.ts'
 
 export interface PauseDiagnosis {
   readonly lines: readonly string[]
-  readonly next: readonly string[]
+  readonly next: readonly Suggestion[]
 }
 
 interface Aftermath {
@@ -92,7 +94,7 @@ const maxShown = 3
 
 export function explainRunningSteps({ steps, unknown }: RunningStepSearchResult): {
   readonly state: readonly string[]
-  readonly next: readonly string[]
+  readonly next: readonly Suggestion[]
 } {
   const hidden = Math.max(0, steps.length - maxShown) + Math.max(0, unknown.length - maxShown)
   return {

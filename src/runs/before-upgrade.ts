@@ -1,5 +1,7 @@
 // Answers "can we upgrade now?" by running an upgrade's initial checks once. Changes nothing.
+
 import { DcosctlError, errorMessage, findErrorSuggestion, OperationError } from '../base/errors.ts'
+import { type Suggestion, suggest, uniqueSuggestions } from '../base/text/suggestion.ts'
 import { formatBulletPoints } from '../base/text/wrap.ts'
 import type { CommandReport } from '../cli/base-command.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
@@ -10,14 +12,14 @@ import { planUpgrade } from '../operations/upgrade/plan.ts'
 import type { Check } from '../plan/checks.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { taskLossRisk } from '../plan/facts/tasks.ts'
-import { hintOffersOverride } from '../plan/override.ts'
+import { offersOverride } from '../plan/override.ts'
 import type { CheckVerdict } from '../plan/types.ts'
 import { gateChecks } from './checks.ts'
 
 export interface UpgradeBlocker {
   readonly id: string
   readonly says: string
-  readonly remedy: string | null
+  readonly remedy: Suggestion | null
 }
 
 /** The time limit for all checks before an upgrade. It is long because every node downloads the script. */
@@ -58,7 +60,7 @@ export async function findUpgradeBlockers(plan: DcosPlan, ctx: ClusterContext): 
     // Drop a suggestion to override the gate, which only makes sense during a run.
     return well
       ? []
-      : [{ id, says: `"${title}" fails: ${saw}`, remedy: hintOffersOverride(remedy) ? null : (remedy ?? null) }]
+      : [{ id, says: `"${title}" fails: ${saw}`, remedy: offersOverride(remedy) ? null : (remedy ?? null) }]
   })
   return (await Promise.all(found)).flat()
 }
@@ -95,12 +97,15 @@ export async function reportWhetherUpgradeCanStart(
     },
   )
   const ready = obstacles.length === 0
-  const next = ['find the cause:  dcosctl status', ...new Set(obstacles.flatMap(({ remedy }) => remedy ?? []))]
+  const next = [
+    suggest`find the cause:  dcosctl status`,
+    ...uniqueSuggestions(obstacles.flatMap(({ remedy }) => remedy ?? [])),
+  ]
   const what = `${ctx.file.cluster.name} is not ready for an upgrade.`
   return {
     text: [
       describeUpgradeReadiness(obstacles),
-      ...toAccept.map(risk => `You will have to accept a risk:  --accept ${risk}`),
+      ...toAccept.map(risk => suggest`You will have to accept a risk:  --accept ${risk}`),
     ].join('\n'),
     json: { ready, obstacles, toAccept },
     error: ready

@@ -1,6 +1,7 @@
 // Asks you to type the cluster's name before a run changes anything.
 
 import { refusedError } from '../base/errors.ts'
+import { suggest } from '../base/text/suggestion.ts'
 import { writeStderr } from '../base/text/terminal.ts'
 import { promptUser } from '../cli/prompt-user.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
@@ -15,7 +16,7 @@ export async function confirmPlan(plan: DcosPlan, given: string | undefined): Pr
   if (confirmWith !== undefined && given === cluster.name)
     throw refusedError(
       `${summary?.title}: ${summary?.lines.join('; ')}.`,
-      `if you mean that:  --confirm ${confirmWith}`,
+      suggest`if you mean that:  --confirm ${confirmWith}`,
     )
   await confirmByTypingName(confirmWith ?? cluster.name, plan.title, given, `${formatPlan(plan)}\n`)
 }
@@ -47,7 +48,7 @@ export async function confirmByTypingName(
   if (!willAsk) {
     throw refusedError(
       `${what}: this needs your confirmation, and there is no terminal to ask on.`,
-      `add this to the command:  --confirm ${cluster}`,
+      suggest`add this to the command:  --confirm ${cluster}`,
     )
   }
   const typed = await promptUser(`${what}.\nType \`${cluster}\` to continue: `)

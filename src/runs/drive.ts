@@ -4,6 +4,7 @@ import { basename, dirname } from 'node:path'
 import { runAndLogOperation } from '../base/debug-log.ts'
 import { DcosctlError, errorMessage } from '../base/errors.ts'
 import { startDebugLogFile } from '../base/files/debug-log-file.ts'
+import { suggest } from '../base/text/suggestion.ts'
 import { canRedrawTerminal } from '../base/text/terminal.ts'
 import { hideWaitIndicator } from '../base/text/waiting.ts'
 import { dcosctlVersion } from '../base/version.ts'
@@ -93,7 +94,7 @@ function lockNotReleasedError({ path }: JournalFile, { run: ended }: RunOutcome,
   return new DcosctlError('PAUSED_LOCK', {
     what: `Run ${run} is ${ended}, but its lock on the cluster could not be released: ${errorMessage(cause)}.`,
     state: 'What the run did is done.',
-    next: [`release the lock:  dcosctl run resume ${run}`],
+    next: [suggest`release the lock:  dcosctl run resume ${run}`],
     cause,
   })
 }

@@ -1,6 +1,7 @@
 // Finds the run that a command means: the named one, or the latest unfinished one.
 
 import { DcosctlError, refusedError, usageError } from '../base/errors.ts'
+import { type ShellCommand, shell, suggest } from '../base/text/suggestion.ts'
 import { type ConfigFlag, loadConfig } from '../cluster/context/open-store.ts'
 import { DamagedJournalError } from '../engine/journal.ts'
 import { findLatestUnfinishedRun, getRunsFolder, type ListedRun, readRun } from '../engine/runs.ts'
@@ -38,8 +39,8 @@ export async function loadRunAllowingDamage(cluster: string, named: string | und
   if (state && first && last) return { run, folder, state, startedAt: first.at, lastAt: last.at }
   throw refusedError(
     `The journal of run ${run} can't be read: ${unreadable.message}`,
-    `check the cluster:  dcosctl check`,
-    `then release the lock:  ${buildReleaseCommand(run)}`,
+    suggest`check the cluster:  dcosctl check`,
+    suggest`then release the lock:  ${buildReleaseCommand(run)}`,
   )
 }
 
@@ -54,14 +55,14 @@ async function find(cluster: string, named: string | undefined) {
         : `There is no run ${named} of ${cluster} on this host.`,
     state: 'Nothing was changed.',
     next: [
-      'see all runs:  dcosctl run list',
+      suggest`see all runs:  dcosctl run list`,
       // The run may be on another workstation, or may have died before it wrote to its journal.
-      'see who holds the lock, and how to continue:  dcosctl status',
+      suggest`see who holds the lock, and how to continue:  dcosctl status`,
     ],
   })
 }
 
-const buildReleaseCommand = (run: string): string => `dcosctl run abandon ${run} --lost --reason …`
+const buildReleaseCommand = (run: string): ShellCommand => shell`dcosctl run abandon ${run} --lost --reason …`
 
 /**
  * Returns the name given for `run abandon --lost`. A lost run has no journal here, so the operator must name it.
@@ -71,7 +72,7 @@ export function requireLostRunName(named: string | undefined): string {
   if (named !== undefined) return named
   throw usageError(
     'Name the run that is lost.',
-    'see who holds the lock:  dcosctl status',
-    'then:  dcosctl run abandon RUN --lost --reason …',
+    suggest`see who holds the lock:  dcosctl status`,
+    suggest`then:  dcosctl run abandon RUN --lost --reason …`,
   )
 }

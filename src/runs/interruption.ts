@@ -1,6 +1,8 @@
 // Handles Ctrl-C and other signals. The first stops the run at the next safe point, and the second exits at once.
+
 import { DcosctlError } from '../base/errors.ts'
 import { isSighupIgnored } from '../base/nohup.ts'
+import { suggest } from '../base/text/suggestion.ts'
 import type { InterruptSignals } from '../engine/ports.ts'
 
 /** The reason to report for each signal. Ctrl-C needs none, since it is the operator's own decision. */
@@ -63,6 +65,6 @@ export async function cleanUpOrStop(cleanUp: () => Promise<unknown>): Promise<vo
   throw new DcosctlError('INTERRUPTED', {
     what: `${interruption.reason ?? 'You pressed Ctrl-C'} while an earlier run was being ended.`,
     state: 'No new run was started.',
-    next: ['see that run:  dcosctl run list', 'to go on, run this command again'],
+    next: [suggest`see that run:  dcosctl run list`, 'to go on, run this command again'],
   })
 }

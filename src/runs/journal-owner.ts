@@ -3,7 +3,7 @@
 import { lstat, stat } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { type DcosctlError, refusedError } from '../base/errors.ts'
-import { shellQuoteIfNeeded } from '../base/text/shell-quote.ts'
+import { type ShellCommand, shell, suggest } from '../base/text/suggestion.ts'
 import { getCurrentUser } from '../cluster/config/file-trust.ts'
 import { getJournalPath } from '../engine/journal-file.ts'
 
@@ -23,13 +23,13 @@ export async function assertJournalIsPrivate(runFolder: string): Promise<void> {
   for (const path of paths) {
     const [itself, target] = await Promise.all([lstat(path), stat(path)])
     const owner = [itself.uid, target.uid].find(each => each !== 0 && each !== uid)
-    if (owner !== undefined) throw refusal(path, `belongs to user ${owner}`, `chown ${uid}`)
-    if (target.mode & othersWriteMask) throw refusal(path, 'can be written by others', 'chmod go-w')
+    if (owner !== undefined) throw refusal(path, `belongs to user ${owner}`, shell`chown ${String(uid)}`)
+    if (target.mode & othersWriteMask) throw refusal(path, 'can be written by others', shell`chmod go-w`)
   }
 }
 
-const refusal = (path: string, why: string, cure: string): DcosctlError =>
+const refusal = (path: string, why: string, cure: ShellCommand): DcosctlError =>
   refusedError(
     `The run can't be continued from its journal: ${path} ${why}. Somebody could have changed what the run does on the nodes.`,
-    `if you know that nobody changed it:  ${cure} ${shellQuoteIfNeeded(path)}`,
+    suggest`if you know that nobody changed it:  ${cure} ${path}`,
   )

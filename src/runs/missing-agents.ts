@@ -1,8 +1,9 @@
 // Suggests what to do about agents that are missing, on hold, or new since the run was planned.
+
 import { DcosctlError } from '../base/errors.ts'
 import { redactUrl } from '../base/redact-url.ts'
 import { formatShortList } from '../base/text/format-list.ts'
-import { shellQuoteIfNeeded } from '../base/text/shell-quote.ts'
+import { type ShellCommand, type Suggestion, shell, suggest } from '../base/text/suggestion.ts'
 import { buildRestartUnitHint } from '../cluster/dcos/units.ts'
 import type { RunStopReason } from '../engine/events.ts'
 import { findGate } from '../engine/plan-parts.ts'
@@ -15,8 +16,8 @@ import { collectRunWarnings } from './upgrade-backups.ts'
 
 const maxNamed = 2
 
-const forgetCommand = (id: string): string =>
-  `dcosctl agent forget ${shellQuoteIfNeeded(id)} --accept agent-may-return --reason '…'`
+const forgetCommand = (id: string): ShellCommand =>
+  shell`dcosctl agent forget ${id} --accept agent-may-return --reason '…'`
 
 const laneOf = ({ rollings }: RunState, node: NodeName) =>
   [...rollings.values()].flatMap(({ lanes }) => lanes.get(node) ?? [])[0]
@@ -28,25 +29,25 @@ const laneOf = ({ rollings }: RunState, node: NodeName) =>
 export function buildMissingAgentHints(
   stop: RunStopReason,
   state: RunState,
-): { readonly next: readonly string[]; readonly explainsPause: boolean } {
+): { readonly next: readonly Suggestion[]; readonly explainsPause: boolean } {
   const absent = (stop.absent ?? []).filter(({ node, id }) => state.dropped.get(node) !== id)
   const canBeHeld = (node: NodeName) =>
     !state.held.has(node) && ['waiting', 'stopped'].includes(laneOf(state, node)?.is ?? '')
   const aboutAbsent = absent
     .slice(0, maxNamed)
     .flatMap(({ node, id }) => [
-      `if ${node} is gone for good, ${laneOf(state, node) ? 'it leaves the run' : 'remove its id'}:  ${forgetCommand(id)}`,
-      ...(canBeHeld(node) ? [`or leave ${node} for later:  dcosctl run hold ${node} --reason '…'`] : []),
+      suggest`if ${node} is gone for good, ${laneOf(state, node) ? 'it leaves the run' : 'remove its id'}:  ${forgetCommand(id)}`,
+      ...(canBeHeld(node) ? [suggest`or leave ${node} for later:  dcosctl run hold ${node} --reason '…'`] : []),
     ])
   const atRolling = listRollingParts(state.plan).find(({ id }) => id === stop.part)
   const held = [...state.held.keys()].filter(node => atRolling?.lanes.some(lane => lane.node === node))
-  const aboutHeld = held.slice(0, maxNamed).map(node => `when ${node} is ready:  dcosctl run release ${node}`)
+  const aboutHeld = held.slice(0, maxNamed).map(node => suggest`when ${node} is ready:  dcosctl run release ${node}`)
 
   const failed = listFailedAgentsOfRecovery(state)
   if (failed.length > 0) {
     const names = formatShortList(failed)
     // `agent forget` needs Mesos, and a hold would keep the masters stopped.
-    const wayOn = `if ${names} ${failed.length === 1 ? 'is' : 'are'} gone, give up the tasks there. Abandon this run, and start another:  dcosctl recover BACKUP${formatAcceptFlags(state.plan.accepted)}`
+    const wayOn = suggest`if ${names} ${failed.length === 1 ? 'is' : 'are'} gone, give up the tasks there. Abandon this run, and start another:  dcosctl recover BACKUP ${formatAcceptFlags(state.plan.accepted)}`
     return stop.why === 'step'
       ? { next: [wayOn, `otherwise repair ${names}`, ...(stop.remedy ? [stop.remedy] : [])], explainsPause: true }
       : { next: [wayOn, ...aboutHeld], explainsPause: aboutHeld.length > 0 }
@@ -78,7 +79,7 @@ export function nodesJoinedDuringRunError(state: RunState): DcosctlError | undef
     ([saw, nodes]) => `${formatShortList(nodes.map(({ node }) => node))}: ${saw}`,
   )
   const url = plan.madeFrom?.command === 'upgrade' ? plan.madeFrom.scriptUrl : undefined
-  const shownUrl = url !== undefined && url === redactUrl(url) ? shellQuoteIfNeeded(url) : 'URL'
+  const shownUrl = url !== undefined && url === redactUrl(url) ? url : 'URL'
   const [agents, them] = behind.length === 1 ? ['an agent has', 'it'] : [`${behind.length} agents have`, 'them']
   const warned = collectRunWarnings(state)
   return new DcosctlError('CHECK_FAILED', {
@@ -88,10 +89,10 @@ export function nodesJoinedDuringRunError(state: RunState): DcosctlError | undef
       ...warned.next,
       ...behind
         .flatMap(({ node, lostId }) =>
-          lostId === undefined ? [] : `bring ${node} back; or if it is gone for good:  ${forgetCommand(lostId)}`,
+          lostId === undefined ? [] : suggest`bring ${node} back; or if it is gone for good:  ${forgetCommand(lostId)}`,
         )
         .slice(0, maxNamed),
-      `upgrade ${them}; all others are skipped:  dcosctl upgrade --script-url ${shownUrl}${formatAcceptFlags(plan.accepted)}`,
+      suggest`upgrade ${them}; all others are skipped:  dcosctl upgrade --script-url ${shownUrl} ${formatAcceptFlags(plan.accepted)}`,
     ],
   })
 }

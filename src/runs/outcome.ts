@@ -2,17 +2,24 @@
 
 import { DcosctlError, type ErrorCode } from '../base/errors.ts'
 import { formatShortList } from '../base/text/format-list.ts'
+import {
+  abandonsRun,
+  type ShellCommand,
+  type Suggestion,
+  shell,
+  suggest,
+  uniqueSuggestions,
+} from '../base/text/suggestion.ts'
 import type { RunOutcome, RunStopReason } from '../engine/events.ts'
 import { findGate } from '../engine/plan-parts.ts'
 import type { RunState } from '../engine/state.ts'
 import { canRollBack } from '../operations/members/plan-rollback.ts'
 import { describeSwapOutcome } from '../operations/restore/swap/outcome.ts'
-import { isAbandonHint } from '../plan/abandon-advice.ts'
 import type { Check } from '../plan/checks.ts'
 import { listRollingParts } from '../plan/estimate.ts'
 import { compareNamesNaturally } from '../plan/facts/ranks.ts'
 import { formatAcceptFlags } from '../plan/format-accepted.ts'
-import { buildGateOverrideCommand, hintOffersOverride } from '../plan/override.ts'
+import { buildGateOverrideCommand, offersOverride } from '../plan/override.ts'
 import { collapseNameRanges } from '../plan/ranges.ts'
 import { getFailureTexts, getRunbookTraits } from '../plan/runbooks.ts'
 import { listTopLevelSteps, type PartId, type Plan } from '../plan/types.ts'
@@ -63,7 +70,7 @@ export function runStoppedAfterBackupError(run: string, { why, reason }: RunStop
   return new DcosctlError(why === 'interrupted' ? 'INTERRUPTED' : 'FAILED', {
     what: `Backup ${run} is complete, but then: ${reason}.`.replace(/\.\.$/, '.'),
     state: 'The new backup is in the store. Only its last check is missing.',
-    next: [`check it:  dcosctl backup verify ${run}`],
+    next: [suggest`check it:  dcosctl backup verify ${run}`],
   })
 }
 
@@ -82,12 +89,10 @@ const pausedError = (
       ...collectRunWarnings(state).text,
       ...frozen,
     ],
-    next: [
-      ...new Set([
-        ...(diagnosis?.next ?? []),
-        ...buildPausedRunHints(stop, state, frozen.length > 0, diagnosis !== undefined),
-      ]),
-    ],
+    next: uniqueSuggestions([
+      ...(diagnosis?.next ?? []),
+      ...buildPausedRunHints(stop, state, frozen.length > 0, diagnosis !== undefined),
+    ]),
   })
 
 /**
@@ -100,17 +105,17 @@ export function buildPausedRunHints(
   state: RunState,
   hasFrozenSettings = false,
   hasCause = false,
-): readonly string[] {
-  const resume = isAbandonHint(stop.remedy)
-    ? 'or keep this run, and continue once the check passes:  dcosctl run resume'
-    : 'then continue:  dcosctl run resume'
+): readonly Suggestion[] {
+  const resume = abandonsRun(stop.remedy)
+    ? suggest`or keep this run, and continue once the check passes:  dcosctl run resume`
+    : suggest`then continue:  dcosctl run resume`
   const abandon = hasFrozenSettings
-    ? "to use the cluster file's values, end this run, and start a new one:  dcosctl run abandon --reason '…'"
-    : "or give up:  dcosctl run abandon --reason '…'"
+    ? suggest`to use the cluster file's values, end this run, and start a new one:  dcosctl run abandon --reason '…'`
+    : suggest`or give up:  dcosctl run abandon --reason '…'`
   if (stop.stillRuns)
     return [
       ...stop.stillRuns,
-      'then continue; after a step was ended, the first resume may only report that:  dcosctl run resume',
+      suggest`then continue; after a step was ended, the first resume may only report that:  dcosctl run resume`,
       abandon,
     ]
   const aboutAgents = buildMissingAgentHints(stop, state)
@@ -119,39 +124,39 @@ export function buildPausedRunHints(
   const check = findGate(state.plan, stop.part)?.check.ask ?? ''
   if (check === 'operator-agrees')
     return [
-      `let the new version replace the old one:  ${buildGateOverrideCommand(stop.part)}`,
+      suggest`let the new version replace the old one:  ${buildGateOverrideCommand(stop.part)}`,
       ...(stop.remedy === undefined ? [] : [stop.remedy]),
     ]
-  const findOut = hasCause || pointsToCheck(stop.remedy ?? '') ? [] : ['find out more:  dcosctl check']
+  const findOut = hasCause || pointsToCheck(stop.remedy) ? [] : [suggest`find out more:  dcosctl check`]
   const override = quorumChecks.includes(check)
     ? 'or continue although the check fails, which endangers the quorum'
     : 'or continue although the check fails'
-  const next: { readonly [W in RunStopReason['why']]: readonly string[] } = {
+  const next: { readonly [W in RunStopReason['why']]: readonly Suggestion[] } = {
     gate: [
       ...findOut,
       resume,
       // Offer an override only at a real gate. If no node can go next, the run stops at the `rolling` instead.
-      ...(canOverride(state, stop.part) && !hintOffersOverride(stop.remedy)
-        ? [`${override}:  ${buildGateOverrideCommand(stop.part)}`]
+      ...(canOverride(state, stop.part) && !offersOverride(stop.remedy)
+        ? [suggest`${override}:  ${buildGateOverrideCommand(stop.part)}`]
         : []),
     ],
     step: [...(stop.remedy === undefined ? findOut : []), resume],
     'in-doubt': stop.canRepair
-      ? [`let dcosctl repair it:  dcosctl run resolve ${stop.part} --as repair --reason '…'`, resume]
+      ? [suggest`let dcosctl repair it:  dcosctl run resolve ${stop.part} --as repair --reason '…'`, resume]
       : [
-          `if you see on the node that the step was completed:  dcosctl run resolve ${stop.part} --as done --reason '…'`,
-          `or if it was not:  dcosctl run resolve ${stop.part} --as not-done --reason '…'`,
+          suggest`if you see on the node that the step was completed:  dcosctl run resolve ${stop.part} --as done --reason '…'`,
+          suggest`or if it was not:  dcosctl run resolve ${stop.part} --as not-done --reason '…'`,
           resume,
         ],
-    budget: ['see which nodes failed:  dcosctl run show', resume],
-    'claim-lost': ['see who holds the lock:  dcosctl status', resume],
-    interrupted: ['continue:  dcosctl run resume'],
+    budget: [suggest`see which nodes failed:  dcosctl run show`, resume],
+    'claim-lost': [suggest`see who holds the lock:  dcosctl status`, resume],
+    interrupted: [suggest`continue:  dcosctl run resume`],
   }
   // For a step in doubt, the suggestion is the command that is printed below anyway.
   const isReplaced =
-    hasCause && !isAbandonHint(stop.remedy) && (serviceChecks.includes(check) || pointsToOverview(stop.remedy ?? ''))
+    hasCause && !abandonsRun(stop.remedy) && (serviceChecks.includes(check) || pointsToOverview(stop.remedy))
   const first = stop.remedy === undefined || stop.why === 'in-doubt' || isReplaced ? [] : [stop.remedy]
-  const rollBack = canRollBack(state) ? ['or return to the old version:  dcosctl run rollback'] : []
+  const rollBack = canRollBack(state) ? [suggest`or return to the old version:  dcosctl run rollback`] : []
   return [...first, ...aboutAgents.next, ...next[stop.why], ...rollBack, abandon]
 }
 
@@ -192,7 +197,7 @@ function failedError({ stop }: Extract<RunOutcome, { run: 'failed' }>, { plan, d
     next: [
       ...(stop.stillRuns ?? []),
       ...(stop.remedy === undefined ? [] : [stop.remedy]),
-      `then ${again === 'dcosctl status' ? 'look' : 'try'} again:  ${again}${formatRetryFlags(plan)}`,
+      suggest`then ${again.args[1] === 'status' ? 'look' : 'try'} again:  ${again} ${formatRetryFlags(plan)}`,
     ],
   })
 }
@@ -201,12 +206,12 @@ function failedError({ stop }: Extract<RunOutcome, { run: 'failed' }>, { plan, d
  * Returns the `--way` and `--accept` flags for a retry, which would otherwise take another kind of backup or be
  * refused.
  */
-function formatRetryFlags(plan: Plan): string {
-  if (!getRunbookTraits(plan).isBackup) return ''
+function formatRetryFlags(plan: Plan): ShellCommand[] {
+  if (!getRunbookTraits(plan).isBackup) return []
   const ways = listTopLevelSteps(plan)
     .flatMap(({ action }) => ('way' in action ? [action.way] : []))
-    .flatMap(way => (way === 'files' ? [] : ` --way ${way}`))
-  return ways.join('') + formatAcceptFlags(plan.accepted)
+    .flatMap(way => (way === 'files' ? [] : shell`--way ${String(way)}`))
+  return [...ways, ...formatAcceptFlags(plan.accepted)]
 }
 
 const leftDown = 'A service may still be stopped; its node starts it again within 5 min. Earlier backups are unchanged.'

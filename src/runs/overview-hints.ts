@@ -1,5 +1,9 @@
 // Recognizes suggestions that only lead to an overview of the cluster. Beside a diagnosis, they lead in a circle.
 
-export const pointsToCheck = (hint: string): boolean => hint.endsWith(':  dcosctl check')
+import { type Suggestion, shell, suggestsCommand } from '../base/text/suggestion.ts'
 
-export const pointsToOverview = (hint: string): boolean => pointsToCheck(hint) || hint.endsWith(':  dcosctl status')
+export const pointsToCheck = (suggestion: Suggestion | undefined): boolean =>
+  suggestsCommand(suggestion, shell`dcosctl check`)
+
+export const pointsToOverview = (suggestion: Suggestion | undefined): boolean =>
+  suggestsCommand(suggestion, shell`dcosctl check`, shell`dcosctl status`)

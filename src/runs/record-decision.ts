@@ -1,6 +1,7 @@
 // Records an operator's decision about a paused run in its journal.
 
 import { refusedError } from '../base/errors.ts'
+import { suggest } from '../base/text/suggestion.ts'
 import { formatUserAtHost } from '../cli/whoami.ts'
 import type { RunEvent } from '../engine/events.ts'
 import { openJournal } from '../engine/journal-file.ts'
@@ -28,7 +29,7 @@ export function createValidatedResolveStepEvent(
   if (as !== 'repair' || findStep(state.plan, part)?.action.do === 'upgrade-node') return event
   throw refusedError(
     `${part} has nothing that dcosctl can repair.`,
-    `say whether it was completed:  dcosctl run resolve ${part} --as done|not-done --reason '…'`,
+    suggest`say whether it was completed:  dcosctl run resolve ${part} --as done|not-done --reason '…'`,
   )
 }
 
@@ -62,7 +63,7 @@ function assertPaused(run: string, { status }: RunState): void {
     ...(status.is === 'running'
       ? [
           'if it is still running, pause it with Ctrl-C in its terminal',
-          'if its process has died, continue it first:  dcosctl run resume',
+          suggest`if its process has died, continue it first:  dcosctl run resume`,
         ]
       : ['dcosctl run list']),
   )

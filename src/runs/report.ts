@@ -1,6 +1,8 @@
 // Formats runs: as a table, in detail, and after they end.
+
 import { buildMaintenanceNotes } from '../../runbooks/upgrade-notes.ts'
 import { formatShortList } from '../base/text/format-list.ts'
+import { parseStoredSuggestion, type Suggestion, suggest, uniqueSuggestions } from '../base/text/suggestion.ts'
 import { colourize } from '../base/text/terminal.ts'
 import { defaultWrapColumns, formatBulletPoints, wrapText, wrapWithoutBreakingCommand } from '../base/text/wrap.ts'
 import type { CommandReport } from '../cli/base-command.ts'
@@ -75,7 +77,7 @@ export function formatRunTable(runs: readonly RunRow[], colours: boolean): strin
  * Suggests a new backup after an upgrade, since ZooKeeper and Mesos files fit only the version that wrote them. Also
  * suggests restoring deleted apps, which the next backup would lack.
  */
-function listFollowUpHints(run: string, state: RunState): readonly string[] {
+function listFollowUpHints(run: string, state: RunState): readonly Suggestion[] {
   const deleted = [...state.gates.values()].flatMap(({ verdict }) => verdict?.deleted ?? [])
   const backup = hasRunTakenBackup(state) ? run : 'latest'
   const { installsDcosVersion, followUps = [] } = getRunbookTraits(state.plan)
@@ -86,7 +88,9 @@ function listFollowUpHints(run: string, state: RunState): readonly string[] {
           `remove ${formatShortList(gone)} from \`nodes\` in the cluster file, or \`dcosctl check\` misses ${gone.length === 1 ? 'it' : 'them'}`,
         ]
       : []),
-    ...(deleted.length > 0 ? [`restore ${formatShortList(deleted)}:  dcosctl restore ${backup} --only marathon`] : []),
+    ...(deleted.length > 0
+      ? [suggest`restore ${formatShortList(deleted)}:  dcosctl restore ${backup} --only marathon`]
+      : []),
     ...(installsDcosVersion && findBackupAfterMasterUpgrade(state) === undefined ? [takeNewBackupHint] : []),
     ...followUps,
   ]
@@ -108,8 +112,8 @@ export interface RunOutcomeJson {
   readonly warnings?: readonly FailedOptionalStep[]
 }
 
-const wrapProse = (line: string): readonly string[] =>
-  line.includes(':  ') ? wrapWithoutBreakingCommand(line) : wrapText(line, defaultWrapColumns)
+const wrapProse = (line: Suggestion): readonly string[] =>
+  typeof line === 'string' ? wrapText(line, defaultWrapColumns) : wrapWithoutBreakingCommand(line)
 
 /** Returns the output for a run that has ended or paused, with an error if it did not succeed. */
 export function buildRunReport(result: RunResultWithDetails): CommandReport<RunOutcomeJson> {
@@ -134,7 +138,7 @@ export function buildRunReport(result: RunResultWithDetails): CommandReport<RunO
     `${state.plan.title}: ${outcome.run}. Run ${run}.`,
     ...(data?.split('\n') ?? []),
     ...describeSavedIamDatabase(state),
-    ...(state.plan.reportNotes ?? []),
+    ...(state.plan.reportNotes ?? []).map(parseStoredSuggestion),
     ...unfinished.map(work => work.state),
     ...(dropped.length > 0
       ? [
@@ -148,7 +152,7 @@ export function buildRunReport(result: RunResultWithDetails): CommandReport<RunO
   ]
   const next =
     outcome.run === 'finished' ? listFollowUpHints(run, state) : [...steps.next, ...unfinished.map(work => work.next)]
-  const allNext = [...new Set([...warned.next, ...next])]
+  const allNext = uniqueSuggestions([...warned.next, ...next])
   const advice = allNext.length > 0 ? ['Try this:', ...formatBulletPoints(allNext)] : []
   const text = error ? '' : [...prose.flatMap(wrapProse), ...advice].join('\n')
   const stop = 'stop' in outcome ? { stop: outcome.stop } : {}
@@ -172,8 +176,8 @@ export function buildRunReport(result: RunResultWithDetails): CommandReport<RunO
 export function formatLostRunLockReleased(run: string, running: RunningStepSearchResult): string {
   const { state, next } = explainRunningSteps(running)
   return [
-    `The lock of run ${run} is released. See what it has left:  dcosctl status`,
-    'See what the run has changed:  dcosctl backup diff latest',
+    suggest`The lock of run ${run} is released. See what it has left:  dcosctl status`,
+    suggest`See what the run has changed:  dcosctl backup diff latest`,
     ...state.flatMap(line => wrapText(line, defaultWrapColumns)),
     ...(next.length > 0 ? ['Try this:', ...formatBulletPoints(next)] : []),
   ].join('\n')
@@ -230,10 +234,10 @@ export function formatRunDetails({ run, state, startedAt, lastAt }: LoadedRun, p
  * Returns commands for continuing a paused or interrupted run. A backup gets none: backups are never continued, and the
  * next one cleans up.
  */
-function listNextHints(state: RunState): readonly string[] {
+function listNextHints(state: RunState): readonly Suggestion[] {
   if (state.status.is === 'paused') return buildPausedRunHints(state.status.stop, state)
   return getRunStatusLabel(state) === 'interrupted' && state.plan.onFailure === 'pause'
-    ? ['continue it:  dcosctl run resume']
+    ? [suggest`continue it:  dcosctl run resume`]
     : []
 }
 

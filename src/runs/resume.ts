@@ -2,7 +2,7 @@
 
 import { emptyMachineAcceptFlagValue } from '../../runbooks/reinstall.ts'
 import { errorMessage, refusedError } from '../base/errors.ts'
-import { shellQuoteIfNeeded } from '../base/text/shell-quote.ts'
+import { suggest } from '../base/text/suggestion.ts'
 import { formatUserAtHost, whoami } from '../cli/whoami.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { refuseIfSettingsChanged } from '../cluster/discovery/changed-settings.ts'
@@ -124,7 +124,7 @@ async function continueRun(
     if (!(error instanceof LockNotHeldError && getFinalOutcome(state))) throw error
     throw refusedError(
       `Run ${run} is ${state.status.is}, and its lock is released. There is nothing to continue.`,
-      'see all runs:  dcosctl run list',
+      suggest`see all runs:  dcosctl run list`,
     )
   }
   const { session, lock: taken } = both
@@ -222,7 +222,7 @@ function validateState(state: RunState): CheckedState {
     throw refusedError(
       `The journal of run ${state.run} is not used: ${errorMessage(error)}.`,
       'continue with the version of dcosctl that started it',
-      `if that is impossible, release the lock:  dcosctl run abandon ${shellQuoteIfNeeded(state.run)} --lost --reason …`,
+      suggest`if that is impossible, release the lock:  dcosctl run abandon ${state.run} --lost --reason …`,
     )
   }
 }

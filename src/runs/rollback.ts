@@ -1,5 +1,7 @@
 // Finds the upgrade that `run rollback` means, and ends it.
+
 import { DcosctlError, usageError } from '../base/errors.ts'
+import { suggest } from '../base/text/suggestion.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { getRunsFolder, listRuns } from '../engine/runs.ts'
 import { getRunbookTraits } from '../plan/runbooks.ts'
@@ -19,7 +21,7 @@ export async function loadUpgradeToRollBack({ file }: ClusterContext, named: str
   const upgrades = runs.filter(run => 'state' in run).filter(({ state }) => getRunbookTraits(state.plan).hasRollback)
   const run = named ?? upgrades.toSorted((a, b) => a.startedAt.localeCompare(b.startedAt)).at(-1)?.run
   if (run === undefined)
-    throw usageError(`There is no upgrade of ${name} on this host.`, 'see all runs:  dcosctl run list')
+    throw usageError(`There is no upgrade of ${name} on this host.`, suggest`see all runs:  dcosctl run list`)
   const loaded = await loadRun(name, run)
   await assertJournalIsPrivate(loaded.folder)
   return loaded
@@ -38,6 +40,6 @@ export async function endUpgradeForRollback(ctx: ClusterContext, { run, state: p
   throw new DcosctlError('REFUSED', {
     what: `Run ${run} has gone on since the plan of its rollback was made.`,
     state: 'It is abandoned now. No member was rolled back.',
-    next: [`make a new plan:  dcosctl run rollback ${run}`],
+    next: [suggest`make a new plan:  dcosctl run rollback ${run}`],
   })
 }

@@ -1,8 +1,9 @@
 // Saves plans, and runs saved ones by making them again from the same options and comparing the result.
+
 import { writeFile } from 'node:fs/promises'
 import { errorMessage, hasErrorCode, OperationError, refusedError, usageError } from '../base/errors.ts'
 import { readValidTextFile } from '../base/files/text-file.ts'
-import { shellQuoteIfNeeded } from '../base/text/shell-quote.ts'
+import { shell, suggest } from '../base/text/suggestion.ts'
 import { writeStderr } from '../base/text/terminal.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { limitZnodeDeletionsToSavedPlan, listPlanDifferences } from '../plan/compare.ts'
@@ -23,8 +24,8 @@ export async function savePlan(path: string, plan: DcosPlan): Promise<void> {
     throw usageError(`The plan can't be saved: ${errorMessage(error)}.`)
   }
   const command = getCommandName(plan.madeFrom)
-  const again = needsInstallCommand(plan.madeFrom) ? " --install-command '…'" : ''
-  writeStderr(`Saved the plan to ${path}. Run it with:  dcosctl ${command} ${shellQuoteIfNeeded(path)}${again}\n`)
+  const again = needsInstallCommand(plan.madeFrom) ? shell`--install-command '…'` : []
+  writeStderr(`${suggest`Saved the plan to ${path}. Run it with:  dcosctl ${command} ${path} ${again}`}\n`)
 }
 
 const getKafkaBrokers = (madeFrom: PlanCommandLineOptions | undefined): string | undefined =>
@@ -76,12 +77,12 @@ export async function readPlanFile(path: string, command = 'upgrade'): Promise<D
     if (hasErrorCode(error, 'ENOENT'))
       throw usageError(
         `There is no plan file ${path}.`,
-        `did you mean this?  dcosctl ${command} --plan`,
-        `to save one:  dcosctl ${command} --plan --out ${shellQuoteIfNeeded(path)}`,
+        suggest`did you mean this?  dcosctl ${command} --plan`,
+        suggest`to save one:  dcosctl ${command} --plan --out ${path}`,
       )
     throw usageError(
       `${path} can't be read as a plan: ${errorMessage(error)}.`,
-      `make a new plan:  dcosctl ${command} --plan --out plan.json`,
+      suggest`make a new plan:  dcosctl ${command} --plan --out plan.json`,
     )
   }
 }
@@ -114,12 +115,12 @@ export async function readSavedPlanForCommand(
   if (!madeFrom)
     throw usageError(
       `${path} does not say which options it was made from.`,
-      `make a new plan:  dcosctl ${command} … --plan --out FILE`,
+      suggest`make a new plan:  dcosctl ${command} … --plan --out FILE`,
     )
   if (getCommandName(madeFrom) !== command)
     throw usageError(
       `${path} is a plan of dcosctl ${getCommandName(madeFrom)}.`,
-      `run it:  dcosctl ${getCommandName(madeFrom)} ${shellQuoteIfNeeded(path)}`,
+      suggest`run it:  dcosctl ${getCommandName(madeFrom)} ${path}`,
     )
   const unfit = given
     .filter(
@@ -132,7 +133,7 @@ export async function readSavedPlanForCommand(
   if (unfit.length > 0)
     throw usageError(
       `${unfit.join(' and ')} can't be used with a saved plan, which holds its options.`,
-      `make another plan:  dcosctl ${command} … --plan --out FILE`,
+      suggest`make another plan:  dcosctl ${command} … --plan --out FILE`,
     )
   return { path, plan, madeFrom: [madeFrom, ...others] }
 }
@@ -148,7 +149,7 @@ export async function replanAndCompare(
   kafkaBrokers?: string,
 ): Promise<DcosPlan> {
   const { cluster } = ctx.file
-  const again = `make a new plan:  dcosctl ${getCommandName(madeFrom[0])} … --plan --out FILE`
+  const again = suggest`make a new plan:  dcosctl ${getCommandName(madeFrom[0])} … --plan --out FILE`
   if (saved.cluster.id !== cluster.id) {
     throw refusedError(
       `The plan is for another cluster: ${saved.cluster.name} (${saved.cluster.id}), not ${cluster.name} (${cluster.id}).`,
@@ -158,7 +159,7 @@ export async function replanAndCompare(
   if (needsInstallCommand(madeFrom[0]) && (installCommand ?? ctx.file.upgrade.installCommand) === undefined)
     throw usageError(
       `${path} runs a command, and a plan file alone never makes dcosctl run one.`,
-      `give the same command again:  dcosctl upgrade ${shellQuoteIfNeeded(path)} --install-command '…'`,
+      suggest`give the same command again:  dcosctl upgrade ${path} --install-command '…'`,
     )
   requireTypedBrokers(ctx, getKafkaBrokers(madeFrom[0]), kafkaBrokers)
   if (madeFrom.length === 0) return { ...saved, lock: 'none', stages: [] }
@@ -189,7 +190,7 @@ function requireTypedBrokers(ctx: ClusterContext, planned: string | undefined, t
     typed === undefined
       ? 'The plan names brokers, and a plan file alone never makes dcosctl send the sudo password to a host.'
       : 'The plan was made with other brokers.',
-    `if these are your brokers, add:  --kafka-brokers ${shellQuoteIfNeeded(planned)}`,
+    suggest`if these are your brokers, add:  --kafka-brokers ${planned}`,
   )
 }
 

@@ -1,7 +1,9 @@
 // Starts a run: creates its journal, takes the lock, and starts the engine.
+
 import { randomBytes } from 'node:crypto'
 import { rm } from 'node:fs/promises'
 import { DcosctlError, errorMessage, refusedError } from '../base/errors.ts'
+import { suggest } from '../base/text/suggestion.ts'
 import { writeStderr } from '../base/text/terminal.ts'
 import type { ZookeeperSession } from '../clients/zookeeper/session/session.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
@@ -60,7 +62,7 @@ function assertPlanParses(plan: DcosPlan): void {
   } catch (error) {
     throw refusedError(
       `The plan can't be run, since its journal could not be read back: ${errorMessage(error)}.`,
-      'see the whole plan:  the same command with --plan --json',
+      suggest`see the whole plan:  the same command with --plan --json`,
     )
   }
 }
@@ -136,7 +138,7 @@ function journalFailureError(error: JournalWriteError, { onFailure }: DcosPlan, 
   return new DcosctlError('FAILED', {
     what: error.message,
     state,
-    next: [...next, 'see:  dcosctl backup list'],
+    next: [...next, suggest`see:  dcosctl backup list`],
     cause: error,
   })
 }

@@ -1,6 +1,7 @@
 // Says what an unfinished reinstallation, upgrade or recovery leaves behind, and how to go on without its run.
 
 import { emptyMachineAcceptFlagValue } from '../../runbooks/reinstall.ts'
+import { type Suggestion, shell, suggest } from '../base/text/suggestion.ts'
 import { oldInstallDir } from '../cluster/dcos/install-script.ts'
 import type { RunState } from '../engine/state.ts'
 import { loseNewerDataRisk } from '../operations/recover/acceptances.ts'
@@ -13,7 +14,7 @@ import { isAccepted, listTopLevelSteps } from '../plan/types.ts'
 export interface UnfinishedWork {
   readonly state: string
   /** A command that finishes the work without resuming the run. */
-  readonly next: string
+  readonly next: Suggestion
 }
 
 export const listUnfinishedWork = (state: RunState): readonly UnfinishedWork[] => [
@@ -26,7 +27,9 @@ function describeUnfinishedRecovery(state: RunState): readonly UnfinishedWork[] 
   const held = describeHeldServices(state)
   // Without it, a new recovery would take the data of a failed upgrade for a survivor's.
   const goesBack = formatAcceptFlags(state.plan.accepted.filter(({ what }) => what === loseNewerDataRisk))
-  return held === undefined ? [] : [{ state: held, next: `start a new recovery:  dcosctl recover BACKUP${goesBack}` }]
+  return held === undefined
+    ? []
+    : [{ state: held, next: suggest`start a new recovery:  dcosctl recover BACKUP ${goesBack}` }]
 }
 
 function findStepByAction({ plan, steps }: RunState, what: Action['do']) {
@@ -49,17 +52,17 @@ function describeUnfinishedReinstall(state: RunState): readonly UnfinishedWork[]
   const { node, role } = install.action
   const wasEmpty = isAccepted(state.plan.accepted, emptyMachineAcceptFlagValue)
   const again = omitFalse(
-    `dcosctl node reinstall ${node}`,
-    wasEmpty && role !== 'master' && `--agent ${role === 'slave' ? 'private' : 'public'}`,
-    wasEmpty && `--accept ${emptyMachineAcceptFlagValue} --reason '…'`,
+    shell`dcosctl node reinstall ${node}`,
+    wasEmpty && role !== 'master' && shell`--agent ${role === 'slave' ? 'private' : 'public'}`,
+    wasEmpty && shell`--accept ${emptyMachineAcceptFlagValue} --reason '…'`,
   )
   const down = {
     state: `The installation has not finished: expect DC/OS on ${node} to be down. Any old programs that it moved are in ${oldInstallDir}/${state.run}.* there.`,
-    next: `install it again:  ${again.join(' ')}`,
+    next: suggest`install it again:  ${again}`,
   }
   const drained = {
     state: `${node} gets no new tasks until it is activated.`,
-    next: `once it is back:  dcosctl node activate ${node}`,
+    next: suggest`once it is back:  dcosctl node activate ${node}`,
   }
   return [
     ...(install.hasBegun && install.isOpen ? [down] : []),
@@ -73,6 +76,6 @@ function describeUnservedBundle(state: RunState): readonly UnfinishedWork[] {
   const [masters] = state.rollings.values()
   const areUpgraded = masters && [...masters.lanes.values()].every(({ is }) => is === 'finished')
   if (!areUpgraded || !findStepByAction(state, 'serve-bundle').isOpen) return []
-  const next = 'serve the one that the masters run:  dcosctl upgrade finish'
+  const next = suggest`serve the one that the masters run:  dcosctl upgrade finish`
   return [{ state: 'New nodes may still get the old bundle.', next }]
 }

@@ -1,4 +1,5 @@
 // Reports the results of an upgrade's second backup, and of copying both backups.
+import { type Suggestion, suggest, uniqueSuggestions } from '../base/text/suggestion.ts'
 import type { RunState } from '../engine/state.ts'
 import { listTopLevelSteps, type PartId } from '../plan/types.ts'
 
@@ -13,25 +14,25 @@ export function findBackupAfterMasterUpgrade(state: RunState): string | undefine
   return step && state.steps.get(step.id)?.is === 'finished' ? state.names.get(step.id) : undefined
 }
 
-export const takeNewBackupHint = "take a new backup; older ones can't restore everything:  dcosctl backup"
+export const takeNewBackupHint = suggest`take a new backup; older ones can't restore everything:  dcosctl backup`
 
 /** Returns a warning for each optional step that failed. `text` and `next` are the messages and hints to print. */
 export function collectRunWarnings(state: RunState): {
   readonly warnings: readonly FailedOptionalStep[]
   readonly text: readonly string[]
-  readonly next: readonly string[]
+  readonly next: readonly Suggestion[]
 } {
   const failed = listTopLevelSteps(state.plan).flatMap(({ id: part, optional, action }) => {
     const step = state.steps.get(part)
     return optional && step?.is === 'failed' ? [{ part, error: step.error, isCopy: action.do === 'copy-backup' }] : []
   })
-  const copy = 'fill the other stores:  dcosctl backup copy'
+  const copy = suggest`fill the other stores:  dcosctl backup copy`
   return {
     warnings: failed.map(({ part, error }) => ({ part, error })),
     text: failed.map(
       ({ error, isCopy }) =>
         `Warning: ${isCopy ? 'a copy of a backup' : 'the backup of the upgraded masters'} failed: ${error.replace(/\.?$/, '.')}`,
     ),
-    next: [...new Set(failed.map(({ isCopy }) => (isCopy ? copy : takeNewBackupHint)))],
+    next: uniqueSuggestions(failed.map(({ isCopy }) => (isCopy ? copy : takeNewBackupHint))),
   }
 }

@@ -1,8 +1,9 @@
 // Installs a schedule, after showing it, testing it and asking you.
+
 import { existsSync } from 'node:fs'
 import { diff } from 'node:util'
 import { refusedError } from '../base/errors.ts'
-import { shellQuoteIfNeeded } from '../base/text/shell-quote.ts'
+import { suggest } from '../base/text/suggestion.ts'
 import { confirmByTypingName } from '../runs/confirm.ts'
 import type { UserAccount } from './account.ts'
 import { getScheduleUnitName, type ScheduleFile } from './files.ts'
@@ -55,18 +56,18 @@ async function assertCanInstall({ schedule: { facts } }: RenderedSchedule): Prom
   if (process.getuid?.() !== 0)
     throw refusedError(
       `Only root can install a schedule.`,
-      'to see what would be installed, add:  --plan',
-      `to install it:  sudo ${shellQuoteIfNeeded(facts.launcher)} backup schedule --config ${shellQuoteIfNeeded(facts.config)} …`,
+      suggest`to see what would be installed, add:  --plan`,
+      suggest`to install it:  sudo ${facts.launcher} backup schedule --config ${facts.config} …`,
     )
   if (facts.system === 'cron' && !existsSync('/etc/cron.d'))
-    throw refusedError('There is no /etc/cron.d on this host.', 'install cron, or use:  --system systemd')
+    throw refusedError('There is no /etc/cron.d on this host.', suggest`install cron, or use:  --system systemd`)
   if (facts.system === 'systemd' && !isSystemdRunning())
-    throw refusedError('This host does not run systemd.', 'use:  --system cron')
+    throw refusedError('This host does not run systemd.', suggest`use:  --system cron`)
   const other = (await findInstalledSchedules(facts.cluster)).find(({ system }) => system !== facts.system)
   if (other)
     throw refusedError(
       `${facts.cluster} is already scheduled with ${other.system}: ${other.files.map(({ path }) => path).join(', ')}.`,
-      'remove that schedule first:  dcosctl backup schedule remove',
+      suggest`remove that schedule first:  dcosctl backup schedule remove`,
     )
 }
 

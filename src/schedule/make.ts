@@ -1,7 +1,9 @@
 // Makes a schedule from flags and the cluster file.
+
 import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { usageError } from '../base/errors.ts'
+import { suggest } from '../base/text/suggestion.ts'
 import { parseDurationFlag } from '../cluster/config/duration-flag.ts'
 import type { ClusterFile } from '../cluster/config/schema.ts'
 import { InvalidCronExpressionError, parseCron } from '../formats/cron-expression.ts'
@@ -43,7 +45,7 @@ export function buildSchedule(
   if (text === undefined)
     throw usageError(
       'Say when to back up.',
-      "for example, every night at four:  --cron '0 4 * * *'",
+      suggest`for example, every night at four:  --cron '0 4 * * *'`,
       'or add  schedule: { cron: … }  to the cluster file',
     )
   const jitter = flags.jitter ?? file.schedule.jitter
@@ -54,7 +56,7 @@ export function buildSchedule(
     throw usageError(
       'systemd sends no mail.',
       'use `notify:` in the cluster file instead of --mail',
-      'or use:  --system cron',
+      suggest`or use:  --system cron`,
     )
   const seconds = parseDurationFlag('jitter', jitter)
   const launcher = join(root, 'bin', 'dcosctl')

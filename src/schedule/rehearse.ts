@@ -1,7 +1,9 @@
 // Tries a schedule's command with --plan, as its user and in cron's environment.
+
 import { spawn } from 'node:child_process'
 import { userInfo } from 'node:os'
 import { DcosctlError, exitCodes } from '../base/errors.ts'
+import { suggest } from '../base/text/suggestion.ts'
 import type { UserAccount } from './account.ts'
 import { buildScheduledArgv, quoteShellCommand } from './command-line.ts'
 import type { Schedule } from './files.ts'
@@ -20,7 +22,10 @@ export async function dryRunScheduledCommand({ line, environment }: Schedule, ac
   throw new DcosctlError('REFUSED', {
     what: [`The backup command fails when cron runs it as ${account.name} (exit ${exit}):`, '', ...indented(told), ''],
     state: 'Nothing was installed.',
-    next: ['fix that, then try again', `or try it as ${account.name}:  env -i ${assignments(environment)} ${shell}`],
+    next: [
+      'fix that, then try again',
+      suggest`or try it as ${account.name}:  env -i ${assignments(environment)} ${buildScheduledArgv(line)} --plan`,
+    ],
   })
 }
 
@@ -70,5 +75,5 @@ const buildSetprivArgs = ({ uid, gid }: UserAccount): readonly string[] => [
 
 const indented = (text: string): readonly string[] => text.split('\n').map(line => `    ${line}`.trimEnd())
 
-const assignments = (environment: Schedule['environment']): string =>
-  quoteShellCommand(Object.entries(environment).map(([name, value]) => `${name}=${value}`))
+const assignments = (environment: Schedule['environment']): string[] =>
+  Object.entries(environment).map(([name, value]) => `${name}=${value}`)

@@ -1,5 +1,6 @@
 // Checks that scheduled backups succeed, from the last result and the age of the newest good backup. Pure.
 
+import { type Suggestion, shell, suggest } from '../base/text/suggestion.ts'
 import { formatAge } from '../cluster/config/duration.ts'
 import { explainNoGoodBackup, type NewestBackupLookup } from '../runs/backup-command/newest-good.ts'
 import type { PreviousBackupState } from '../runs/backup-command/previous-backup.ts'
@@ -9,10 +10,10 @@ import { getPreviousStarts } from './start-times.ts'
 
 export interface ScheduleProblem {
   readonly what: string
-  readonly next: string
+  readonly next: Suggestion
 }
 
-const takeBackupHint = 'take one, and see why it fails:  dcosctl backup'
+const takeBackupHint = suggest`take one, and see why it fails:  dcosctl backup`
 
 export function findLastBackupProblem(
   { started, ended }: LastBackupRecord,
@@ -22,7 +23,7 @@ export function findLastBackupProblem(
     case 'ended':
       if (!ended || ended.exit === 0 || ended.code === 'SKIPPED') return undefined
       if (ended.code === 'CHECK_FAILED')
-        return { what: 'the last backup lacks a part or a copy', next: 'see which:  dcosctl backup list' }
+        return { what: 'the last backup lacks a part or a copy', next: suggest`see which:  dcosctl backup list` }
       return { what: `the last backup failed (${ended.code}, exit ${ended.exit})`, next: takeBackupHint }
     case 'killed':
       return {
@@ -32,7 +33,7 @@ export function findLastBackupProblem(
     case 'hangs':
       return {
         what: `the last backup, started ${started}, seems to hang (process ${stands.pid})`,
-        next: `end it, then take a new one:  kill ${stands.pid}`,
+        next: suggest`end it, then take a new one:  kill ${stands.pid}`,
       }
     case 'at work':
     case 'unknown':
@@ -63,7 +64,7 @@ export function findBackupAgeProblem(
   if ('unknown' in newest)
     return {
       what: `the age of the newest good backup is unknown (${newest.unknown})`,
-      next: 'find out why the store does not answer:  dcosctl backup list',
+      next: suggest`find out why the store does not answer:  dcosctl backup list`,
     }
   const { good } = newest
   const [latest, before] = listDueTimes(scheduled, until)
@@ -89,10 +90,10 @@ export function findMissedScheduledBackup(
 ): ScheduleProblem | undefined {
   const [due] = listDueTimes(scheduled, now)
   if (!due || !ended || Date.parse(ended.at) >= due.getTime()) return undefined
-  const log = scheduled.facts.system === 'cron' ? '-t CRON -t CROND -t crond' : "-u 'dcosctl-backup-*'"
+  const log = scheduled.facts.system === 'cron' ? shell`-t CRON -t CROND -t crond` : shell`-u 'dcosctl-backup-*'`
   return {
     what: `the backup that was due ${due.toISOString()} did not start`,
-    next: `if this host was on, see why:  sudo journalctl ${log}`,
+    next: suggest`if this host was on, see why:  sudo journalctl ${log}`,
   }
 }
 

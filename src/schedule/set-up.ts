@@ -1,5 +1,6 @@
 // Implements `backup schedule`: shows a schedule, or installs it.
 
+import { suggest } from '../base/text/suggestion.ts'
 import type { CommandReport } from '../cli/base-command.ts'
 import { assertValidRecipients } from '../cluster/config/age-recipient.ts'
 import { listConfigLocations, loadClusterFile } from '../cluster/config/load.ts'
@@ -39,14 +40,14 @@ export async function setUpSchedule(
   const account = await lookUpAccount(flags.user, environment)
   const made = buildSchedule(flags, account, { file, configPath: path, root, environment })
   const warning = warnOfLeftOutStart(made.schedule.facts, new Date())
-  if (warning) show(warning)
+  if (warning) show(String(warning))
   const next = getNextStarts(made.schedule.facts, 3, new Date()).map(moment => moment.toISOString())
   const status = flags.plan ? 'planned' : await installSchedule(made, account, { confirm: flags.confirm, show })
   const paths = made.files.map(each => each.path).join(', ')
   const texts = {
     planned: formatSchedulePreview(made),
-    installed: `Installed ${paths}. Check it with:  dcosctl backup schedule show`,
+    installed: suggest`Installed ${paths}. Check it with:  dcosctl backup schedule show`,
     'was there': `Already installed: ${paths}.`,
   }
-  return { text: texts[status], json: { status, files: made.files, next }, error: undefined }
+  return { text: String(texts[status]), json: { status, files: made.files, next }, error: undefined }
 }

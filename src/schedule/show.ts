@@ -5,7 +5,7 @@ import { readdir, readFile, stat } from 'node:fs/promises'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { DcosctlError, errorMessage } from '../base/errors.ts'
-import { shellQuoteIfNeeded } from '../base/text/shell-quote.ts'
+import { type Suggestion, suggest, uniqueSuggestions } from '../base/text/suggestion.ts'
 import { defaultWrapColumns, wrapText } from '../base/text/wrap.ts'
 import { formatAge, formatDuration } from '../cluster/config/duration.ts'
 import type { ClusterFile } from '../cluster/config/schema.ts'
@@ -46,7 +46,7 @@ export interface ScheduleReport {
   /** The reasons why the next backup can't be relied on. Empty if all is well. */
   readonly problems: readonly string[]
   /** Suggested commands to fix the problems. */
-  readonly next: readonly string[]
+  readonly next: readonly Suggestion[]
 }
 
 export const getScheduleReport = async (file: ClusterFile, now: Date): Promise<ScheduleReport> =>
@@ -94,7 +94,7 @@ export async function buildScheduleReport(
     lastIs: begun?.stands.is ?? null,
     newest,
     problems: problems.map(({ what }) => what),
-    next: [...new Set(problems.map(({ next }) => next))],
+    next: uniqueSuggestions(problems.map(({ next }) => next)),
   }
 }
 
@@ -125,13 +125,13 @@ async function getLastWriteTime({ files }: InstalledSchedule): Promise<Date> {
 
 const nothingScheduled = (cluster: string): ScheduleProblem => ({
   what: `nothing is scheduled for ${cluster} on ${hostname()}`,
-  next: "schedule it:  sudo dcosctl backup schedule --cron '0 4 * * *'",
+  next: suggest`schedule it:  sudo dcosctl backup schedule --cron '0 4 * * *'`,
 })
 
 /** Finds files that are missing or edited, a daemon that is not running, or a backup that does not start. */
 async function findSetupProblems(installed: InstalledSchedule): Promise<readonly ScheduleProblem[]> {
   const facts = getScheduleMetadata(installed)
-  const again = `install it again:  sudo dcosctl backup schedule --cron ${shellQuoteIfNeeded(facts?.cron ?? '0 4 * * *')}`
+  const again = suggest`install it again:  sudo dcosctl backup schedule --cron ${facts?.cron ?? '0 4 * * *'}`
   const problems: ScheduleProblem[] = installed.files.flatMap(({ path, seen }) => {
     if (seen.is === 'absent') return [{ what: `${path} is missing`, next: again }]
     if (seen.is === 'edited') return [{ what: `${path} was edited by hand`, next: again }]
@@ -143,11 +143,11 @@ async function findSetupProblems(installed: InstalledSchedule): Promise<readonly
   if (installed.system === 'cron' && !(await isCronDaemonRunning()))
     problems.push({
       what: 'no cron daemon is running on this host',
-      next: 'start it:  sudo systemctl enable --now cron || sudo systemctl enable --now crond',
+      next: suggest`start it:  sudo systemctl enable --now cron || sudo systemctl enable --now crond`,
     })
   const timer = `${getScheduleUnitName(facts.cluster)}.timer`
   if (installed.system === 'systemd' && !(await isUnitActive(timer)))
-    problems.push({ what: `${timer} is not active`, next: `start it:  sudo systemctl enable --now ${timer}` })
+    problems.push({ what: `${timer} is not active`, next: suggest`start it:  sudo systemctl enable --now ${timer}` })
   const notStarted = gone.length > 0 ? undefined : await findWhyScheduledBackupCannotStart(installed, facts)
   return notStarted ? [...problems, notStarted] : problems
 }

@@ -1,6 +1,8 @@
 // Finds out why a scheduled backup does not start. Such a backup records nothing and notifies nobody.
+
 import { userInfo } from 'node:os'
 import { exitCodes, truncateMessage } from '../base/errors.ts'
+import { changeSuggestedCommand, prefixSuggestion, suggest } from '../base/text/suggestion.ts'
 import { lookUpAccount } from './account.ts'
 import { quoteShellCommand } from './command-line.ts'
 import { getScheduleUnitName, parseScheduleEnvironment } from './files.ts'
@@ -33,8 +35,12 @@ async function tryStart({ files }: InstalledSchedule, facts: ScheduleMetadata): 
   const { uid, username } = userInfo()
   if (environment.PATH === undefined || (uid !== 0 && username !== facts.user)) return undefined
   const account = await lookUpAccount(facts.user, {}).catch(() => undefined)
-  const again = `install it again:  sudo dcosctl backup schedule --cron ${quoteShellCommand([facts.cron])}`
-  if (!account) return { what: `its user ${facts.user} no longer exists`, next: `${again} --user NAME` }
+  const again = suggest`install it again:  sudo dcosctl backup schedule --cron ${facts.cron}`
+  if (!account)
+    return {
+      what: `its user ${facts.user} no longer exists`,
+      next: changeSuggestedCommand(again, args => [...args, '--user', 'NAME']),
+    }
   const words = ['backup', 'schedule', '--plan', '--cron', facts.cron, '--user', facts.user, '--config', facts.config]
   const shell = quoteShellCommand([facts.launcher, ...words])
   const tried = await runShellAsAccount(account, shell, environment, trialTimeoutMs).catch(() => undefined)
@@ -42,7 +48,7 @@ async function tryStart({ files }: InstalledSchedule, facts: ScheduleMetadata): 
   if (!tried || tried.exit === 0 || tried.hasTimedOut || tried.said.startsWith('setpriv:')) return undefined
   return {
     what: `the scheduled backup can't start: ${extractFirstError(tried.said) ?? `exit ${tried.exit}`}`,
-    next: `fix that, or ${again}`,
+    next: prefixSuggestion('fix that, or ', again),
   }
 }
 
@@ -58,7 +64,7 @@ async function findUnitFailure({ cluster }: ScheduleMetadata): Promise<ScheduleP
   const output = extractFirstError(await last.output())
   return {
     what: `the last start of ${unit} failed (${how})${output === undefined ? '' : `: ${output}`}`,
-    next: `see why (sudo journalctl -u ${unit}), fix it, then:  sudo systemctl start ${unit}`,
+    next: suggest`see why (sudo journalctl -u ${unit}), fix it, then:  sudo systemctl start ${unit}`,
   }
 }
 

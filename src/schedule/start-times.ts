@@ -1,5 +1,6 @@
 // When a schedule starts. In the night when the clocks go forward, cron makes up for a time that does not exist, and
 // systemd leaves it out (systemd/systemd#5595).
+import { type Suggestion, suggest } from '../base/text/suggestion.ts'
 import { getNextCronRuns, getPreviousCronRuns, parseCron } from '../formats/cron-expression.ts'
 import type { ScheduleMetadata } from './managed-file.ts'
 
@@ -30,7 +31,7 @@ export const getPreviousStarts = (timing: Timing, count: number, before: Date): 
   listStarts(getPreviousCronRuns, timing, count, before)
 
 /** Returns a warning if systemd will leave out a start within a year. One of several a day is no loss. */
-export function warnOfLeftOutStart(timing: Timing, now: Date): string | undefined {
+export function warnOfLeftOutStart(timing: Timing, now: Date): Suggestion | undefined {
   const { hours, minutes } = parseCron(timing.cron)
   if (timing.system === 'cron' || hours.values.length > 1) return undefined
   const inAYear = now.getTime() + 366 * 24 * 3600 * 1000
@@ -38,5 +39,5 @@ export function warnOfLeftOutStart(timing: Timing, now: Date): string | undefine
   const lost = getNextCronRuns({ text: daily }, 366, now).find(isLeftOutBy(timing))
   if (!lost || lost.getTime() > inAYear) return undefined
   const day = lost.toLocaleDateString('sv')
-  return `Warning: the clocks skip this time on ${day}, so systemd will take no backup\nthat night. Choose another hour, such as:  --cron '0 4 * * *'`
+  return suggest`Warning: the clocks skip this time on ${day}, so systemd will take no backup\nthat night. Choose another hour, such as:  --cron '0 4 * * *'`
 }

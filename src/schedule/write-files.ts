@@ -1,7 +1,9 @@
 // Writes and activates the files of a schedule, or restores the previous ones.
+
 import { rm } from 'node:fs/promises'
 import { DcosctlError, errorMessage } from '../base/errors.ts'
 import { writeFileAtomically } from '../base/files/atomic-write.ts'
+import { type Suggestion, suggest } from '../base/text/suggestion.ts'
 import { toUserFacingError } from '../cli/operator-error.ts'
 import type { ScheduleFile } from './files.ts'
 import { inspectManagedFile } from './managed-file.ts'
@@ -47,7 +49,7 @@ async function readIfExists(path: string): Promise<string | undefined> {
 
 interface RollbackResult {
   readonly state: string
-  readonly next: readonly string[]
+  readonly next: readonly Suggestion[]
 }
 
 /** Puts the previous schedule back. Never throws: what could not be restored is part of the result. */
@@ -62,7 +64,7 @@ async function restorePrevious(
   if (troubles.length > 0)
     return {
       state: `The previous files could not be put back: ${troubles.join('; ')}.`,
-      next: ['fix that, then:  dcosctl backup schedule'],
+      next: [suggest`fix that, then:  dcosctl backup schedule`],
     }
   if (isNew) {
     // Ignore a failure here, since the first error already says what is wrong.
@@ -76,7 +78,7 @@ async function restorePrevious(
   } catch (error) {
     return {
       state: `The previous files are installed again, but systemd could not load them: ${errorMessage(error)}`,
-      next: [`load them:  systemctl daemon-reload && systemctl enable --now ${timer.unit}`],
+      next: [suggest`load them:  systemctl daemon-reload && systemctl enable --now ${timer.unit}`],
     }
   }
 }

@@ -1,9 +1,10 @@
 // Hints that a versioned bucket may still hold the backups that it no longer lists.
+import type { Suggestion } from '../base/text/suggestion.ts'
 import type { Store } from './store.ts'
 
 export interface VersionedBucketUndeleteHint {
   readonly says: string
-  readonly next: string
+  readonly next: Suggestion
 }
 
 /**

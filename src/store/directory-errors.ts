@@ -2,6 +2,7 @@
 
 import { hasErrorCode } from '../base/errors.ts'
 import { shellQuoteIfNeeded } from '../base/text/shell-quote.ts'
+import { suggest } from '../base/text/suggestion.ts'
 import { StoreError } from './store.ts'
 
 /**
@@ -14,7 +15,7 @@ export function directoryStoreError(where: string, what: string, error: unknown,
   const cause = error
   const quoted = shellQuoteIfNeeded(where)
   if (hasErrorCode(error, 'ENOSPC', 'EDQUOT', 'EFBIG')) {
-    const remedy = 'make room there, then start again; what is there:  dcosctl backup list'
+    const remedy = suggest`make room there, then start again; what is there:  dcosctl backup list`
     return new StoreError('no-space', where, `${what}: no room left`, { remedy, cause })
   }
   if (hasErrorCode(error, 'EACCES', 'EPERM', 'EROFS')) {

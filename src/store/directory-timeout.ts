@@ -1,5 +1,7 @@
 // Times out all of this process's calls to a directory whose mount hangs.
+
 import { trackPendingStoreCall } from '../base/pending-calls.ts'
+import { suggest } from '../base/text/suggestion.ts'
 import { StoreError } from './store.ts'
 
 /**
@@ -45,7 +47,7 @@ export function createHungMountGuard(where: string, everyMs = tickMs): HungMount
 
   const silent = () =>
     new StoreError('unreachable', where, `the file system has not answered for ${maxSilentTicks} s`, {
-      remedy: 'see what is mounted there, and repair its server or disk:  findmnt',
+      remedy: suggest`see what is mounted there, and repair its server or disk:  findmnt`,
     })
   const tick = () => {
     if (running === 0) {

@@ -1,5 +1,7 @@
 // Reads, decrypts and decompresses one object of a backup, and verifies its digests.
+
 import { errorMessage, OperationError } from '../base/errors.ts'
+import { suggest } from '../base/text/suggestion.ts'
 import { createMeasuredStream, limitStreamSize } from './bytes.ts'
 import { decompressStream } from './compress.ts'
 import type { BackupObject } from './manifest.ts'
@@ -33,7 +35,7 @@ export async function* readBackupObject(
   decrypt: DecryptStream | undefined,
 ): AsyncGenerator<Uint8Array> {
   const key = `${cluster}/${backup}/${object.name}`
-  const remedy = 'see the other backups:  dcosctl backup list'
+  const remedy = suggest`see the other backups:  dcosctl backup list`
   const damaged = (problem: string) => new StoreError('damaged', store.where, `${key} ${problem}`, { remedy })
   const encrypted = object.name.endsWith('.age')
   if (encrypted && decrypt === undefined) throw damaged('is encrypted, and no identity was given')

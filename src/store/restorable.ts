@@ -3,6 +3,7 @@
 
 import { z } from 'zod'
 import { formatShortList } from '../base/text/format-list.ts'
+import { type ShellCommand, shell } from '../base/text/suggestion.ts'
 import { type ConnectionString, parseConnectionString } from '../formats/zookeeper/connection-string.ts'
 import {
   type ClusterFeature,
@@ -157,8 +158,8 @@ const concernsOf = ({ logs }: BackupObjectOfKind<'replicated-logs'>['content']):
 export const getMastersWithIncompleteLogs = ({ objects }: Pick<Manifest, 'objects'>) =>
   objects.flatMap(object => (hasObjectKind(object, 'replicated-logs') ? (object.content.incomplete ?? []) : []))
 
-export const formatRepairLogsCommand = (master: string): string =>
-  `dcosctl restore --only replicated-log --node ${master}`
+export const formatRepairLogsCommand = (master: string): ShellCommand =>
+  shell`dcosctl restore --only replicated-log --node ${master}`
 
 /**
  * Checks the backup's DC/OS versions (`then`) against the running ones (`now`). Files and databases can be

@@ -1,7 +1,7 @@
 // Explains errors of S3 servers and of the network.
 
 import { OperationError } from '../base/errors.ts'
-import { shellQuoteIfNeeded } from '../base/text/shell-quote.ts'
+import { prefixSuggestion, type Suggestion, suggest } from '../base/text/suggestion.ts'
 import { OutboundConnectionError } from '../clients/http/outbound.ts'
 import { isS3Answer, type ProxyInUse } from './s3-proxy.ts'
 import { StoreError } from './store.ts'
@@ -85,10 +85,10 @@ const networkTroubles = new Set([
 interface Explained {
   readonly trouble: StoreError['trouble']
   readonly why?: string
-  readonly remedy?: string
+  readonly remedy?: Suggestion
 }
 
-const setClock = 'see why, then set it:  timedatectl'
+const setClock = suggest`see why, then set it:  timedatectl`
 
 /** The TLS errors that mean that the certificate's CA is unknown. */
 const unknownCaErrorCodes = new Set([
@@ -100,7 +100,7 @@ const unknownCaErrorCodes = new Set([
 
 function explainClass({ storageClass }: S3ErrorContext, name: string): Explained | undefined {
   if (name === 'InvalidObjectState') {
-    const remedy = 'retrieve every object of the backup first, which takes hours:  aws s3api restore-object'
+    const remedy = suggest`retrieve every object of the backup first, which takes hours:  aws s3api restore-object`
     return { trouble: 'archived', why: 'it is archived', remedy }
   }
   // Ceph reports an unknown storage class only as InvalidArgument.
@@ -119,11 +119,11 @@ function explainProxyOrHostName({ bucket, endpoint }: S3ErrorContext, error: unk
       why: 'no way leads there',
       remedy: 'correct HTTPS_PROXY, HTTP_PROXY or NO_PROXY, or have the proxy allow this server',
     }
-  const server = URL.parse(endpoint ?? '')?.hostname
+  const server = URL.parse(endpoint ?? '')?.hostname ?? 'the endpoint'
   const host = `${bucket}.${server}`
   const { name, message } = getS3ErrorInfo(error)
   if (!message.includes(host)) return undefined
-  const remedy = `if ${server} is the right name, write beside the endpoint in the cluster file:  pathStyle: true`
+  const remedy = suggest`if ${server} is the right name, write beside the endpoint in the cluster file:  pathStyle: true`
   if (name === 'ENOTFOUND' || name === 'EAI_AGAIN')
     return { trouble: 'unreachable', why: `this host can't resolve the name ${host}`, remedy }
   if (name !== 'ERR_TLS_CERT_ALTNAME_INVALID') return undefined
@@ -141,11 +141,11 @@ function mayComeFromProxy(error: unknown): boolean {
 function mentionProxy({ proxy }: S3ErrorContext, explained: Explained): Explained {
   if (!proxy) return explained
   const { trouble, why = 'the server refused', remedy } = explained
-  const otherwise = remedy === undefined ? '' : `; if it is not the cause, ${remedy}`
+  const allow = `have the proxy allow ${proxy.server}, or add that to NO_PROXY`
   return {
     trouble,
     why: `${why}, unless the proxy ${proxy.address} is the cause`,
-    remedy: `have the proxy allow ${proxy.server}, or add that to NO_PROXY${otherwise}`,
+    remedy: remedy === undefined ? allow : prefixSuggestion(`${allow}; if it is not the cause, `, remedy),
   }
 }
 
@@ -210,17 +210,17 @@ function explain(place: S3ErrorContext, name: string, status: number | undefined
 function explainNetwork(place: S3ErrorContext, name: string): Explained {
   const { endpoint } = place
   const [at, url] = [endpoint ?? "Amazon's S3", endpoint ?? 'https://s3.amazonaws.com']
-  const unreachable = (why: string, remedy: string): Explained => ({ trouble: 'unreachable', why, remedy })
+  const unreachable = (why: string, remedy: Suggestion): Explained => ({ trouble: 'unreachable', why, remedy })
   const { hostname } = new URL(url)
   if (name === 'ENOTFOUND' || name === 'EAI_AGAIN')
     return unreachable(
       `this host can't resolve the name ${hostname}`,
-      `see what DNS says:  getent hosts ${shellQuoteIfNeeded(hostname)}`,
+      suggest`see what DNS says:  getent hosts ${hostname}`,
     )
   if (name === 'CERT_HAS_EXPIRED')
     return unreachable(
       `the certificate of ${at} has expired, or this host's clock is wrong`,
-      `if the clock is right, renew the certificate on the server; see its dates:  curl -vkI ${shellQuoteIfNeeded(url)}`,
+      suggest`if the clock is right, renew the certificate on the server; see its dates:  curl -vkI ${url}`,
     )
   if (name === 'CERT_NOT_YET_VALID')
     return unreachable(`the certificate of ${at} is not valid yet, or this host's clock is wrong`, setClock)
@@ -232,9 +232,8 @@ function explainNetwork(place: S3ErrorContext, name: string): Explained {
   if (unknownCaErrorCodes.has(name))
     return unreachable(
       `this host does not trust the certificate of ${at}`,
-      'if its CA is your own, pass it to dcosctl:  export NODE_EXTRA_CA_CERTS=/path/to/ca.pem',
+      suggest`if its CA is your own, pass it to dcosctl:  export NODE_EXTRA_CA_CERTS=/path/to/ca.pem`,
     )
-  if (networkTroubles.has(name))
-    return unreachable(`${at} does not answer`, `see why:  curl -v ${shellQuoteIfNeeded(url)}`)
+  if (networkTroubles.has(name)) return unreachable(`${at} does not answer`, suggest`see why:  curl -v ${url}`)
   return { trouble: 'other' }
 }

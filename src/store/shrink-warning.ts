@@ -1,4 +1,5 @@
 // Compares a backup in a store with those before it.
+import { type Suggestion, suggest } from '../base/text/suggestion.ts'
 import type { AssessedBackup, BackupCatalog } from './catalog.ts'
 import { findEarlierBackupsForShrinkCheck } from './newest-good.ts'
 import { type BackupShrinkage, backupShrinkCheckIdAndDefault, findBackupShrinkage } from './shrunk.ts'
@@ -17,5 +18,5 @@ export async function findShrinkageSinceEarlierBackups(
   return findBackupShrinkage(backup.manifest, earlier, limits[backupShrinkCheckIdAndDefault.id])
 }
 
-export const formatShrinkWarning = (backup: string, { before, says }: BackupShrinkage): string =>
-  `Backup ${backup} is far smaller than an earlier one: it has ${says}. See what is missing:  dcosctl backup diff ${before} ${backup}`
+export const formatShrinkWarning = (backup: string, { before, says }: BackupShrinkage): Suggestion =>
+  suggest`Backup ${backup} is far smaller than an earlier one: it has ${says}. See what is missing:  dcosctl backup diff ${before} ${backup}`

@@ -1,5 +1,7 @@
 // The interface of all stores. Directories and S3 pass the same suite of tests.
+
 import { OperationError } from '../base/errors.ts'
+import type { Suggestion } from '../base/text/suggestion.ts'
 
 /** The size and SHA-256 (lower-case hex) of an object. */
 export interface SizeAndDigest {
@@ -106,13 +108,13 @@ export type StoreErrorKind =
 /** An error of a store. It says what happened, where, and what to do. */
 export class StoreError extends OperationError {
   readonly trouble: StoreErrorKind
-  readonly remedy: string | undefined
+  readonly remedy: Suggestion | undefined
 
   constructor(
     trouble: StoreErrorKind,
     where: string,
     message: string,
-    more: { remedy?: string; cause?: unknown } = {},
+    more: { remedy?: Suggestion; cause?: unknown } = {},
   ) {
     super(`${where}: ${message}`, { cause: more.cause })
     this.name = 'StoreError'

@@ -111,14 +111,19 @@ test('a module uses only the modules below it', () => {
   expect(upwards).toEqual([])
 })
 
-const pureText = ['src/base/text/format-list.ts', 'src/base/text/format-time.ts', 'src/base/text/wrap.ts']
+const pureText = [
+  'src/base/text/format-list.ts',
+  'src/base/text/format-time.ts',
+  'src/base/text/suggestion.ts',
+  'src/base/text/wrap.ts',
+]
 
 /** Modules that work without the rest: what each may import beside itself. */
 const apart: readonly (readonly [folder: string, may: readonly string[]])[] = [
   ['src/formats/', ['src/base/shell/', 'node:', 'zod', 'tar-stream', 'croner', 'yaml']],
   ['src/plan/', ['zod', 'src/base/line-breaks.ts', ...pureText]],
   ['runbooks/', ['src/plan/', ...pureText]],
-  ['src/engine/', ['src/plan/', 'src/base/errors.ts', 'node:', 'zod']],
+  ['src/engine/', ['src/plan/', 'src/base/errors.ts', 'src/base/text/suggestion.ts', 'node:', 'zod']],
   [
     'src/cli/progress/',
     ['src/plan/', 'src/engine/', 'src/base/errors.ts', 'src/base/debug-log.ts', 'src/base/text/', 'node:', 'listr2'],
@@ -193,6 +198,8 @@ test('a command file loads nothing but oclif and its flags until it runs', () =>
   const light = [
     '@oclif/core',
     'src/cli/base-command.ts',
+    // Which that one loads anyway.
+    'src/base/text/suggestion.ts',
     'src/health/diagnosing-command.ts',
     'src/cli/run-flags.ts',
     'src/cli/zookeeper-security-flags.ts',

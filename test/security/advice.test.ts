@@ -112,5 +112,10 @@ test('the path of a cluster file is quoted: whoever made the folder chose its na
   const error = await loadClusterFile([{ path, isFound: true }]).catch((thrown: unknown) => thrown)
 
   const next = error instanceof DcosctlError ? error.next : []
-  expect(next.filter(line => line.includes(folder)).map(line => line.includes(shellQuote(path)))).toEqual([true, true])
+  expect(
+    next
+      .map(String)
+      .filter(line => line.includes(folder))
+      .map(line => line.includes(shellQuote(path))),
+  ).toEqual([true, true])
 })

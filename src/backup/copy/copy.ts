@@ -2,16 +2,17 @@
 
 import { DcosctlError, errorMessage, findErrorSuggestion, usageError } from '../../base/errors.ts'
 import { createProgressLine } from '../../base/text/progress-line.ts'
+import { type Suggestion, suggest, toFlags, uniqueSuggestions } from '../../base/text/suggestion.ts'
 import { formatBulletPoints, wrapReportLine } from '../../base/text/wrap.ts'
 import type { CommandReport } from '../../cli/base-command.ts'
 import { mainStoreName } from '../../cluster/config/schema.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import {
-  addStoreFlagToHints,
   getContextForStore,
   getStoreName,
   listCopyStoreNames,
   listStoreNames,
+  suggestInStore,
 } from '../../cluster/context/stores.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import type { AssessedBackup, BackupListing } from '../../store/catalog.ts'
@@ -41,7 +42,7 @@ export interface BackupCopyResult {
   readonly backup?: string
   readonly status: 'planned' | 'copied' | 'failed'
   readonly why?: string
-  readonly remedy?: string | undefined
+  readonly remedy?: Suggestion | undefined
 }
 
 type SourcedResult = BackupCopyResult & { readonly from: string }
@@ -123,7 +124,7 @@ export async function copyMissingBackups(
   if (listCopyStoreNames(ctx).length === 0)
     throw usageError(
       'The cluster file names no second store.',
-      'add one:  copies: { offsite: { directory: /mnt/offsite } }',
+      suggest`add one:  copies: { offsite: { directory: /mnt/offsite } }`,
     )
   const isChosen = flags.from !== undefined
   const lost = isChosen ? [] : await findLostBackupOfEachStore(ctx)
@@ -149,12 +150,12 @@ export async function copyMissingBackups(
     ...[...getProblemsByBackup(source)].flatMap(([backup, why]) => wrapReportLine(`${backup} is not copied: ${why}.`)),
     ...(source.assessed.some(({ signed }) => signed.by === 'nobody')
       ? wrapReportLine(
-          addStoreFlagToHints(from, "If they are yours, sign them:  dcosctl backup sign --all --reason '…'"),
+          suggestInStore(from, suggest`If they are yours, sign them:  dcosctl backup sign --all --reason '…'`),
         )
       : []),
   ]
   const { what, next } = describeFailedCopies(results)
-  const again = `then try again:  dcosctl backup copy${from === mainStoreName ? '' : ` --from ${from}`}`
+  const again = suggest`then try again:  dcosctl backup copy ${toFlags({ from: from !== mainStoreName && from })}`
   const error =
     what.length === 0
       ? undefined
@@ -198,7 +199,7 @@ async function copyMissingToStore(
         backup,
         status: 'failed',
         why: `the one that is there is ${inTheWay.get(backup)}`,
-        remedy: `replace it:  dcosctl backup remove ${backup} --store ${to} --reason '…' && dcosctl backup copy --from ${from}`,
+        remedy: suggest`replace it:  dcosctl backup remove ${backup} --store ${to} --reason '…' && dcosctl backup copy --from ${from}`,
       }),
     )
   const free = missing.filter(({ backup }) => !inTheWay.has(backup))
@@ -241,7 +242,7 @@ async function copySequentially(
     } catch (error) {
       const isOfThisBackup = error instanceof StoreError && ['damaged', 'not-found', 'archived'].includes(error.trouble)
       const look = isOfThisBackup
-        ? addStoreFlagToHints(from, `see what is wrong:  dcosctl backup verify ${backup}`)
+        ? suggestInStore(from, suggest`see what is wrong:  dcosctl backup verify ${backup}`)
         : undefined
       results.push({ ...toFailedCopyResult(to, error, look), backup })
       if (!isOfThisBackup) break
@@ -256,7 +257,7 @@ async function copySequentially(
   return results
 }
 
-export const toFailedCopyResult = (to: string, error: unknown, otherwise?: string): BackupCopyResult => ({
+export const toFailedCopyResult = (to: string, error: unknown, otherwise?: Suggestion): BackupCopyResult => ({
   to,
   status: 'failed',
   why: errorMessage(error),
@@ -265,13 +266,13 @@ export const toFailedCopyResult = (to: string, error: unknown, otherwise?: strin
 
 export function describeFailedCopies(results: readonly BackupCopyResult[]): {
   readonly what: readonly string[]
-  readonly next: readonly string[]
+  readonly next: readonly Suggestion[]
 } {
   const failed = results.filter(({ status }) => status === 'failed')
   return {
     what: failed.map(
       ({ backup, to, why }) => `${backup ? `Backup ${backup} was not` : 'Nothing was'} copied to ${to}: ${why}.`,
     ),
-    next: [...new Set(failed.flatMap(({ remedy }) => remedy ?? []))],
+    next: uniqueSuggestions(failed.flatMap(({ remedy }) => remedy ?? [])),
   }
 }

@@ -3,14 +3,21 @@
 import { errorMessage } from '../../base/errors.ts'
 import { mapParallel } from '../../base/parallel.ts'
 import { formatShortList } from '../../base/text/format-list.ts'
+import {
+  prefixSuggestion,
+  type Suggestion,
+  suggest,
+  toFlags,
+  whileSuggestingStore,
+} from '../../base/text/suggestion.ts'
 import { defaultWrapColumns, formatBulletPoints, wrapText } from '../../base/text/wrap.ts'
 import { mainStoreName } from '../../cluster/config/schema.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import {
-  addStoreFlagToHints,
   addTryOtherStoreHints,
   getContextForStore,
   listCopyStoreNames,
+  toStoreFlag,
 } from '../../cluster/context/stores.ts'
 import { assessBackup } from '../../store/assessment.ts'
 import type { BackupListing } from '../../store/catalog.ts'
@@ -82,31 +89,31 @@ export async function buildBackupListReport(ctx: ClusterContext, only: string | 
   const hint = assessed.length === 0 ? await findVersionedBucketUndeleteHint(store) : undefined
   const hinted = hint ? [hint.says, ...formatBulletPoints([hint.next])] : []
   const text = [
-    addStoreFlagToHints(only, formatBackupTable(backups, now)),
+    await whileSuggestingStore(toStoreFlag(only), () => formatBackupTable(backups, now)),
     ...hinted,
     ...copies.flatMap(formatCopyState),
   ].join('\n')
   return { text, json, error: undefined }
 }
 
-function formatCopyState(copy: CopyState): readonly string[] {
+function formatCopyState(copy: CopyState): readonly Suggestion[] {
   const lines = (text: string) => wrapText(text, defaultWrapColumns, '  ')
   if ('unknown' in copy) return lines(`Store ${copy.name} can't be read: ${copy.unknown}`)
   const { name, backups, missing, onlyThere, removed } = copy
-  const lacks = (store: string, names: readonly string[], flags: string) =>
+  const lacks = (store: string, names: readonly string[], from?: string) =>
     names.length === 0
       ? []
       : [
           ...lines(`Store ${store} lacks a good copy of ${formatShortList(names)}`),
-          `  fill the gap:  dcosctl backup copy${flags}`,
+          prefixSuggestion('  ', suggest`fill the gap:  dcosctl backup copy ${toFlags({ from })}`),
         ]
   return [
     `Backups in store ${name}: ${backups}`,
-    ...lacks(name, missing, ''),
+    ...lacks(name, missing),
     ...lacks(
       mainStoreName,
       onlyThere.filter(backup => !removed.includes(backup)),
-      ` --from ${name}`,
+      name,
     ),
     ...(removed.length > 0
       ? lines(`Removed from ${mainStoreName}, but still in ${name}: ${formatShortList(removed)}`)

@@ -1,15 +1,16 @@
 // Detects that a store has lost the newest backup that this host wrote, for example because a share is not mounted.
+
 import { errorMessage } from '../../base/errors.ts'
-import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import type { ActionHandler } from '../../cluster/context/action-handler.ts'
 import type { BackupStoreContext } from '../../cluster/context/cluster-context.ts'
 import {
-  addStoreFlagToHints,
   getContextForStore,
   getStoreName,
   getStoreSettings,
   listCopyStoreNames,
   listStoreNames,
+  suggestInStore,
   withStoreTimeLimit,
 } from '../../cluster/context/stores.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
@@ -98,7 +99,7 @@ export async function clearLostBackupRecord(ctx: BackupStoreContext): Promise<vo
 
 export interface StoreProblem {
   readonly says: string
-  readonly next: readonly string[]
+  readonly next: readonly Suggestion[]
 }
 
 /**
@@ -117,21 +118,24 @@ export async function describeLostBackup(
   if (isHidden)
     return {
       says: `${says} It was written while the store was away, and may be in the folder under the mount.`,
-      next: ['take a new backup:  dcosctl backup'],
+      next: [suggest`take a new backup:  dcosctl backup`],
     }
   const isDirectory = 'directory' in (getStoreSettings(ctx) ?? {})
   const hint = await findVersionedBucketUndeleteHint(store)
   const [other] = listStoreNames(ctx).filter(each => each !== name)
   const repairs = [
-    ...(other === undefined ? [] : [`if the store was emptied, fill it again:  dcosctl backup copy --from ${other}`]),
-    addStoreFlagToHints(name, `if the backup is gone for good, say so:  dcosctl backup remove ${backup} --reason '…'`),
+    ...(other === undefined
+      ? []
+      : [suggest`if the store was emptied, fill it again:  dcosctl backup copy --from ${other}`]),
+    suggestInStore(
+      name,
+      suggest`if the backup is gone for good, say so:  dcosctl backup remove ${backup} --reason '…'`,
+    ),
   ]
   return {
     says: [says, ...(isDirectory ? ['Is it mounted?'] : []), ...(hint ? [hint.says] : [])].join(' '),
     next: [
-      ...(isDirectory
-        ? [`if it is a share, mount it; see what is there now:  findmnt -T ${shellQuoteIfNeeded(store.where)}`]
-        : []),
+      ...(isDirectory ? [suggest`if it is a share, mount it; see what is there now:  findmnt -T ${store.where}`] : []),
       ...(hint ? [hint.next] : []),
       ...(isBeingFilled ? [] : repairs),
     ],

@@ -1,13 +1,10 @@
 // Checks every store: whether it answers, its newest good backup, and which backups it lacks or has lost.
+
 import { errorMessage, findErrorSuggestion } from '../../base/errors.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { mainStoreName } from '../../cluster/config/schema.ts'
 import type { BackupStoreContext } from '../../cluster/context/cluster-context.ts'
-import {
-  addStoreFlagToHints,
-  getContextForStore,
-  listStoreNames,
-  withStoreTimeLimit,
-} from '../../cluster/context/stores.ts'
+import { getContextForStore, listStoreNames, suggestInStore, withStoreTimeLimit } from '../../cluster/context/stores.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
 import { findNewestGoodBackup, type NewestGoodBackupResult } from '../../store/newest-good.ts'
@@ -79,7 +76,9 @@ const isNewer = (one: AssessedBackup | undefined, than: AssessedBackup | undefin
 async function toStoreState(ctx: BackupStoreContext, look: StoreProbe, best: StoreProbe): Promise<StoreHealthStatus> {
   const { name } = look
   if ('error' in look) {
-    const next = [findErrorSuggestion(look.error) ?? addStoreFlagToHints(name, 'see what to do:  dcosctl backup list')]
+    const next = [
+      findErrorSuggestion(look.error) ?? suggestInStore(name, suggest`see what to do:  dcosctl backup list`),
+    ]
     return {
       name,
       problem: { kind: 'unreachable', says: `Store ${name} can't be read: ${errorMessage(look.error)}.`, next },
@@ -94,5 +93,5 @@ async function toStoreState(ctx: BackupStoreContext, look: StoreProbe, best: Sto
   )
     return { name, newest, problem: null }
   const says = `Store ${name} lacks a good copy of the newest backup, ${lacked}, which is in ${best.name}.`
-  return { name, newest, problem: { kind: 'behind', says, next: ['fill the gap:  dcosctl backup copy'] } }
+  return { name, newest, problem: { kind: 'behind', says, next: [suggest`fill the gap:  dcosctl backup copy`] } }
 }

@@ -5,6 +5,7 @@ import { buildStopAndCopyBackupPlan } from '../../../runbooks/backup-stopped.ts'
 import { buildNoQuorumBackupPlan } from '../../../runbooks/backup-without-quorum.ts'
 import { type DcosctlError, errorMessage, findErrorSuggestion, refusedError } from '../../base/errors.ts'
 import { pollUntil } from '../../base/poll.ts'
+import { suggest, uniqueSuggestions } from '../../base/text/suggestion.ts'
 import { assertClusterHasFeature } from '../../cli/cluster-kinds.ts'
 import type { ProgressOutputFormat } from '../../cli/run-flags.ts'
 import { ZookeeperRefusedError } from '../../clients/zookeeper/session/errors.ts'
@@ -96,7 +97,10 @@ export async function planBackupByMethod(
     })
   }
   if (strategy.defaultWay === 'api' && quorum === 'none')
-    throw refusedError("No server of ZooKeeper has a quorum, so its znodes can't be read.", 'see why:  dcosctl status')
+    throw refusedError(
+      "No server of ZooKeeper has a quorum, so its znodes can't be read.",
+      suggest`see why:  dcosctl status`,
+    )
   if (way === 'api') throw quorumRequiredError(way, quorum)
   return planAtRest(ctx, options, flags, by, quorum)
 }
@@ -122,7 +126,7 @@ async function planAtRest(
     throw refusedError(
       `${unaskable ?? 'ZooKeeper has no quorum'}, and its files can't be read on any ${getMasterOrMemberNoun(ctx)}: ${why.join('; ')}.`,
       `make sure that you can reach a ${getMasterOrMemberNoun(ctx)} by SSH`,
-      'if the data is lost on all of them:  dcosctl restore latest --only zookeeper --plan',
+      suggest`if the data is lost on all of them:  dcosctl restore latest --only zookeeper --plan`,
     )
   }
   const noDisks = findWhyDisksCannotBeLocked(ctx)
@@ -142,7 +146,7 @@ const quorumRequiredError = (way: string, quorum: NoQuorum): DcosctlError =>
   quorum === 'none'
     ? refusedError(
         `--way ${way} needs a ZooKeeper quorum, and there is none.`,
-        'back up the files on the disks instead:  dcosctl backup',
+        suggest`back up the files on the disks instead:  dcosctl backup`,
       )
     : quorumUnknownError(quorum)
 
@@ -156,7 +160,7 @@ function quorumUnknownError({ unknown }: Exclude<NoQuorum, 'none'>): DcosctlErro
   const why = [...new Set(unknown.map(errorMessage))].map(reason => reason.replace(/\.$/, ''))
   return refusedError(
     `dcosctl can't find out whether ZooKeeper has a quorum: ${why.join('; ')}.`,
-    ...new Set(unknown.flatMap(reason => findErrorSuggestion(reason) ?? [])),
+    ...uniqueSuggestions(unknown.flatMap(reason => findErrorSuggestion(reason) ?? [])),
   )
 }
 
@@ -165,8 +169,8 @@ function acceptOutage({ accept, reason }: BackupMethodFlags, by: string): Accept
   if (accept?.includes(what) && reason) return { what, by, reason }
   throw refusedError(
     'There is only one master: while its ZooKeeper is stopped, the cluster has none.',
-    'take a backup without stopping anything:  dcosctl backup',
-    `or accept the outage:  --accept ${what} --reason '…'`,
+    suggest`take a backup without stopping anything:  dcosctl backup`,
+    suggest`or accept the outage:  --accept ${what} --reason '…'`,
   )
 }
 
@@ -191,7 +195,7 @@ async function acceptMissingLock(
   throw refusedError(
     `No ZooKeeper server that answers has a quorum, and ${asked.length} of ${masters} ${getMasterOrMemberNoun(ctx)}s can be reached. That is too few for a lock, so others could change the cluster during the backup.`,
     `make sure that you can reach another ${getMasterOrMemberNoun(ctx)} by SSH`,
-    `or take the backup without a lock:  dcosctl backup --accept ${what} --reason '…'`,
+    suggest`or take the backup without a lock:  dcosctl backup --accept ${what} --reason '…'`,
   )
 }
 

@@ -10,6 +10,7 @@ import {
 } from '../../../runbooks/backup.ts'
 import { refusedError } from '../../base/errors.ts'
 import { pollUntil } from '../../base/poll.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { getChroot } from '../../cluster/config/connect.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { compareMemberZnodeCounts } from '../../cluster/discovery/compare-members.ts'
@@ -118,7 +119,7 @@ async function planFromAvailableMasters(
   patience: GateTiming,
 ): Promise<DcosPlan> {
   const { ctx: serving, unavailable } = await excludeUnavailableMasters(ctx)
-  const look = 'find out more:  dcosctl check'
+  const look = suggest`find out more:  dcosctl check`
   try {
     const [facts, compared] = await Promise.all([discoverCluster(serving), compareAvailable(ctx, unavailable)])
     if (!zookeeperMayLead(facts.masters, unavailable)) throw new NoLeaderError('No ZooKeeper server leads.', look)

@@ -4,6 +4,7 @@
 import { hostname } from 'node:os'
 import { errorMessage, OperationError } from '../../base/errors.ts'
 import { formatBytes } from '../../base/text/bytes.ts'
+import { toStoredSuggestion } from '../../base/text/suggestion.ts'
 import { dcosctlVersion } from '../../base/version.ts'
 import type { ActionHandler } from '../../cluster/context/action-handler.ts'
 import { openStoreNamedInPlan } from '../../cluster/context/planned-store.ts'
@@ -63,7 +64,7 @@ export const takeBackupHandler: ActionHandler<'take-backup'> = {
         if (hasObjectKind(facts, 'zookeeper-znodes'))
           for (const line of describeUnprovenZnodes(facts.content)) log(line)
         if (hasObjectKind(facts, 'replicated-logs'))
-          for (const line of describeReplicatedLogProblems({ objects: [facts] })) log(line)
+          for (const line of describeReplicatedLogProblems({ objects: [facts] })) log(toStoredSuggestion(line))
       }
       const finished = (await getSkewCorrectedBackupTime(ctx)).toISOString()
       await writer.commit({

@@ -6,11 +6,11 @@ import type { Writable } from 'node:stream'
 import { DcosctlError, usageError } from '../../base/errors.ts'
 import { withScratchFolder } from '../../base/files/scratch-folder.ts'
 import { createProgressLine } from '../../base/text/progress-line.ts'
-import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { writeStderr } from '../../base/text/terminal.ts'
 import { formatBulletPoints, wrapReportLine } from '../../base/text/wrap.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { addStoreFlagToHints, getContextForStore } from '../../cluster/context/stores.ts'
+import { getContextForStore, suggestInStore } from '../../cluster/context/stores.ts'
 import { findPathWithoutChroot } from '../../formats/zookeeper/chroot.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
 import { diffDataTrees, type ZnodeDifference } from '../../formats/zookeeper/diff-states.ts'
@@ -138,13 +138,13 @@ async function writeText(ctx: ClusterContext, sides: Sides, flags: DiffFlags, ou
   await writeLines([text], out)
   const meant = path && summary.groups.length === 0 && findPathWithoutChroot(path, after.chroot ?? '')
   if (meant) {
-    const advice = `Paths are below the chroot, so you may have to leave out ${after.chroot}:  --path ${shellQuoteIfNeeded(meant)}`
+    const advice = suggest`Paths are below the chroot, so you may have to leave out ${after.chroot ?? ''}:  --path ${meant}`
     writeStderr(`\n${wrapReportLine(advice).join('\n')}\n`)
   }
   const isWithCluster = after.name === live && before.name !== live
   const hint =
     isWithCluster && !flags.exitCode && (await suggestStepsAfterDiff(ctx, before.name, { deleted, changes }, flags))
-  if (hint) writeStderr(`\n${addStoreFlagToHints(flags.store, hint)}\n`)
+  if (hint) writeStderr(`\n${suggestInStore(flags.store, hint)}\n`)
   return changes.length + summary.groups.length > 0
 }
 
@@ -214,8 +214,7 @@ async function suggestStepsAfterDiff(
   ]
   if (lost.length === 0) return describeLastBackupsBeforeChange(ctx, backup, { group: '/' }, identity)
   const next = lost.map(
-    only =>
-      `unless it was meant to go, restore what is missing:  dcosctl restore ${backup} --only ${shellQuoteIfNeeded(only)}`,
+    only => suggest`unless it was meant to go, restore what is missing:  dcosctl restore ${backup} --only ${only}`,
   )
   return ['Try this:', ...formatBulletPoints(next)].join('\n')
 }

@@ -3,6 +3,7 @@
 import { mkdtemp } from 'node:fs/promises'
 import { join } from 'node:path'
 import { DcosctlError, errorMessage, OperationError } from '../../base/errors.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { NodeError } from '../../clients/ssh/errors.ts'
 import { decodeLogArchive } from '../../formats/replicated-log/archive.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
@@ -124,8 +125,8 @@ function damagedObjectError({ name }: DiffSource, object: DiffSourceObject, erro
     state: 'Nothing was changed.',
     next:
       object.sources === undefined
-        ? ['find out more:  dcosctl backup verify --open', 'take another one:  dcosctl backup list']
-        : ['find out more:  dcosctl check'],
+        ? [suggest`find out more:  dcosctl backup verify --open`, suggest`take another one:  dcosctl backup list`]
+        : [suggest`find out more:  dcosctl check`],
     cause: error,
   })
 }

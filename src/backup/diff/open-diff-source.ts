@@ -1,6 +1,7 @@
 // Opens the inputs of `backup diff`: backups, or the live cluster.
 
 import { usageError } from '../../base/errors.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { fetchMarathonInfo } from '../../clients/marathon/marathon.ts'
 import { fetchMesosVersion } from '../../clients/mesos/master.ts'
 import { getChroot } from '../../cluster/config/connect.ts'
@@ -33,7 +34,7 @@ export async function openBackupDiffSource(
   if (manifest.encryption !== 'none' && identity === undefined) {
     throw usageError(
       `${name} is encrypted, and no identity was given to open it.`,
-      'name the file that age-keygen wrote:  --identity FILE',
+      suggest`name the file that age-keygen wrote:  --identity FILE`,
     )
   }
   const signed = await checkBackupSignature(store, cluster.name, manifest, await ctx.signing.trusted())

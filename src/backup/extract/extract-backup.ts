@@ -1,4 +1,5 @@
 // Implements `backup extract`: objects are verified in a hidden folder, and get their names only when all have passed.
+
 import { mkdtemp, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { basename, dirname } from 'node:path/posix'
@@ -9,6 +10,7 @@ import { removeFolderAfter } from '../../base/files/scratch-folder.ts'
 import { formatBytes } from '../../base/text/bytes.ts'
 import { formatCount, formatShortList } from '../../base/text/format-list.ts'
 import { toPrintableLine } from '../../base/text/one-line.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { wrapReportLine } from '../../base/text/wrap.ts'
 import { formatTable } from '../../cli/table.ts'
 import { loadAgeDecrypter } from '../../cluster/config/identity-file.ts'
@@ -86,7 +88,10 @@ async function loadDecrypter(
 ): Promise<DecryptStream | undefined> {
   if (identity !== undefined) return loadAgeDecrypter(identity)
   if (!extractions.some(({ object }) => object.name.endsWith('.age'))) return undefined
-  throw usageError(`${backup} is encrypted. Pass the age identity file that decrypts it.`, 'with:  --identity FILE')
+  throw usageError(
+    `${backup} is encrypted. Pass the age identity file that decrypts it.`,
+    suggest`with:  --identity FILE`,
+  )
 }
 
 const isGzipped = ({ object, isUnpacked }: Extraction): boolean =>
@@ -136,8 +141,8 @@ function explainFailure(error: unknown, backup: string, { object }: Extraction):
     what: `${getPlainObjectName(object)} of ${backup} can't be extracted: ${errorMessage(error)}.`,
     state: 'Nothing was extracted.',
     next: [
-      `see which objects are intact, and name only those:  dcosctl backup verify ${backup} --level stored`,
-      ...(isDamaged ? [] : ['if this one is intact, get it as an archive:  --no-unpack']),
+      suggest`see which objects are intact, and name only those:  dcosctl backup verify ${backup} --level stored`,
+      ...(isDamaged ? [] : [suggest`if this one is intact, get it as an archive:  --no-unpack`]),
     ],
     cause: error,
   })
@@ -176,7 +181,7 @@ export function selectObjects({ backup, objects }: Manifest, names: readonly str
         `${backup} contains no ${unknown.join(' and no ')}.`,
         ...wrapReportLine(`It contains ${objects.map(getShortName).join(', ')}.`),
       ],
-      `see what it lacks, and why:  dcosctl backup show ${backup}`,
+      suggest`see what it lacks, and why:  dcosctl backup show ${backup}`,
     )
   return objects.filter(object => names.length === 0 || names.some(name => matches(object, name)))
 }

@@ -1,12 +1,14 @@
 // The folder that `backup extract` writes to. Nobody else can swap a path in it, and nothing in it is replaced.
+
 import type { Stats } from 'node:fs'
 import { link, lstat, mkdir, realpath, rename, statfs } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { ignoreMissing, refusedError } from '../../base/errors.ts'
 import { formatBytes } from '../../base/text/bytes.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { privateFolderMode } from './unpack-tar.ts'
 
-const newFolderHint = 'name a folder that does not exist yet:  --to FOLDER'
+const newFolderHint = suggest`name a folder that does not exist yet:  --to FOLDER`
 const stickyBit = 0o1000
 
 /** In a sticky folder such as /tmp, others can add names, but can't replace ours. */

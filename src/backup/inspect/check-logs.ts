@@ -1,6 +1,8 @@
 // Finds and checks the replicated logs in a folder or an archive.
+
 import { basename, resolve } from 'node:path'
 import { DcosctlError } from '../../base/errors.ts'
+import type { Suggestion } from '../../base/text/suggestion.ts'
 import { defaultMesosMasterDataLocation } from '../../cluster/dcos/service-data.ts'
 import {
   checkReplicatedLog,
@@ -51,7 +53,7 @@ export async function checkReplicatedLogsAtPath(
   )
 }
 
-const checkFailedError = (what: string, next: string) =>
+const checkFailedError = (what: string, next: Suggestion) =>
   new DcosctlError('CHECK_FAILED', { what, state: 'Nothing was changed.', next: [next] })
 
 /**

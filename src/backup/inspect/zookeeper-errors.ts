@@ -1,6 +1,7 @@
 // Explains why `inspect zookeeper` exits with 3.
+
 import { DcosctlError } from '../../base/errors.ts'
-import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { type DamageNote, formatHex } from '../../formats/zookeeper/damage.ts'
 import type { UnverifiableStateReport, VerifiedStateAtZxid } from '../../formats/zookeeper/data-files.ts'
 import { inexactApiCopyText } from '../objects/api-copy-as-files.ts'
@@ -29,7 +30,7 @@ export function inexactZookeeperStateError(
       next: [
         ...(fuzz
           ? [
-              `if you know what srvr said once the snapshot was written:  dcosctl inspect zookeeper ${shellQuoteIfNeeded(path)} --fuzz-end ZXID`,
+              suggest`if you know what srvr said once the snapshot was written:  dcosctl inspect zookeeper ${path} --fuzz-end ZXID`,
             ]
           : []),
         another,
@@ -40,7 +41,7 @@ export function inexactZookeeperStateError(
     return new DcosctlError('CHECK_FAILED', {
       what: `${path} ${inexactApiCopyText}.`,
       state: 'What was printed is all that is in it. Nothing was changed.',
-      next: [`see what is unproven:  dcosctl backup show ${path}`],
+      next: [suggest`see what is unproven:  dcosctl backup show ${path}`],
     })
   const reached = formatHex(inspection.zxid)
   const what =
@@ -69,7 +70,7 @@ export function noSuchZnodeError(path: string, znode: string, { zxid }: { readon
     what: `There is no ${znode} in ${path} at ${formatHex(zxid)}.`,
     state: 'Nothing was changed.',
     next: [
-      `see whether it was deleted, when and by whom:  dcosctl inspect zookeeper ${shellQuoteIfNeeded(path)} --log --path ${shellQuoteIfNeeded(znode)}`,
+      suggest`see whether it was deleted, when and by whom:  dcosctl inspect zookeeper ${path} --log --path ${znode}`,
     ],
   })
 }

@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs'
 import type { Writable } from 'node:stream'
 import { setFlagsFromString } from 'node:v8'
 import { DcosctlError, errorMessage, usageError } from '../../base/errors.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { readLoggedChanges } from '../../formats/zookeeper/changes.ts'
 import { type DamageNote, formatHex } from '../../formats/zookeeper/damage.ts'
 import type { DataTree } from '../../formats/zookeeper/data-tree.ts'
@@ -65,7 +66,7 @@ export async function inspectZookeeper(wanted: InspectZookeeperFlags, out: Writa
     throw usageError(
       `${files} was taken through the API, so it has one state and no transactions.`,
       'leave out --log, --at and --fuzz-end',
-      `see what changed since:  dcosctl backup diff ${files}`,
+      suggest`see what changed since:  dcosctl backup diff ${files}`,
     )
   if (wanted.log) return { error: await writeChanges(wanted, stored, upTo, out) }
   const inspection = await rebuildZookeeperStateFromFiles(files, { upTo, fuzzEnd, stored })

@@ -71,8 +71,8 @@ export async function chooseZookeeperMemberToCopyFrom(
 function warnOnce(ctx: ClusterContext, compared: MemberComparisonResult): void {
   const { warnings } = getEarlierTries(ctx)
   const advice = suggestDisagreementFix(compared, compared.leader)
-  if (warnings.has(advice)) return
-  warnings.add(advice)
+  if (warnings.has(String(advice))) return
+  warnings.add(String(advice))
   const warning = wrapText(
     `Warning: ZooKeeper's members disagree: ${formatDisagreement(compared)}.`,
     defaultWrapColumns,

@@ -20,7 +20,7 @@ export async function openIamDump(ctx: ClusterContext, node: string, signal?: Ab
     variables: {
       dumpCommand: iamBackupCommand,
       timeoutSeconds: exportTimeoutSeconds,
-      logsCommand: buildNodeLogsCommand('iamDatabase'),
+      logsCommand: String(buildNodeLogsCommand('iamDatabase')),
     },
     idleTimeoutMs: exportIdleTimeoutMs,
     ...(signal && { signal }),

@@ -1,6 +1,7 @@
 // Backs up the state of Mesos, Marathon and Metronome as the JSON of their APIs.
 
 import { z } from 'zod'
+import { suggest } from '../../base/text/suggestion.ts'
 import { type HttpService, parseJsonResponse } from '../../clients/http/service.ts'
 import { listAppsAndPods } from '../../clients/marathon/apps-in-groups.ts'
 import { marathonGroupSchema, marathonGroupsPath } from '../../clients/marathon/groups.ts'
@@ -56,7 +57,7 @@ const leaders = {
  */
 async function assertStillLeader(master: HttpService): Promise<void> {
   if ((await fetchMasterLeadershipAndRecovery(master)).standing === 'leading') return
-  throw new NoLeaderError(`${master.says} stopped leading in the meantime`, 'find out more:  dcosctl check')
+  throw new NoLeaderError(`${master.says} stopped leading in the meantime`, suggest`find out more:  dcosctl check`)
 }
 
 const registrySchema = z

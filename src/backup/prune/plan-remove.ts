@@ -1,11 +1,13 @@
 // Plans `backup remove`.
+
 import { buildRemoveBackupPlan } from '../../../runbooks/sign-or-remove-backups.ts'
 import { DcosctlError } from '../../base/errors.ts'
 import { formatFullList } from '../../base/text/format-list.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { wrapReportLine } from '../../base/text/wrap.ts'
 import { whoami } from '../../cli/whoami.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { addStoreFlagToHints, getStoreName } from '../../cluster/context/stores.ts'
+import { getStoreName, suggestInStore } from '../../cluster/context/stores.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { mayBeRestorable } from '../../store/assessment.ts'
@@ -58,7 +60,7 @@ export async function planRemoveBackup(
     losses.length > 0
       ? [
           `Warning: ${losses.join(' ')}`,
-          addStoreFlagToHints(getStoreName(ctx), 'See what is left:  dcosctl backup list'),
+          suggestInStore(getStoreName(ctx), suggest`See what is left:  dcosctl backup list`),
         ]
       : []
   const warning = lines
@@ -75,7 +77,7 @@ async function digestOf(ctx: ClusterContext, backup: string): Promise<string> {
   throw new DcosctlError('CHECK_FAILED', {
     what: `There is no backup ${backup} in ${store.where}.`,
     state: 'Nothing was changed.',
-    next: ['see all:  dcosctl backup list'],
+    next: [suggest`see all:  dcosctl backup list`],
   })
 }
 

@@ -5,6 +5,7 @@ import { DcosctlError } from '../../base/errors.ts'
 import { mapParallel } from '../../base/parallel.ts'
 import { formatBytes } from '../../base/text/bytes.ts'
 import { formatShortList } from '../../base/text/format-list.ts'
+import { parseStoredSuggestion, suggest } from '../../base/text/suggestion.ts'
 import { wrapReportLine } from '../../base/text/wrap.ts'
 import { formatTable } from '../../cli/table.ts'
 import { formatAge, parseDuration } from '../../cluster/config/duration.ts'
@@ -43,7 +44,7 @@ export async function planPrune(ctx: ClusterContext, now: Date): Promise<PrunePl
     throw new DcosctlError('USAGE', {
       what: 'The cluster file has no `retention` section, so dcosctl does not know which backups to keep.',
       state: 'Nothing was deleted.',
-      next: ['add one, for example:  retention: { keep: { last: 3, daily: 14, weekly: 8, monthly: 12 } }'],
+      next: [suggest`add one, for example:  retention: { keep: { last: 3, daily: 14, weekly: 8, monthly: 12 } }`],
     })
   }
   const { keep, zone } = retention
@@ -161,7 +162,9 @@ export function formatPruneTable({ plan, decisions, takenAt, inDoubt }: PrunePla
     inDoubt.has(backup) ? `${because}; only if the store's clock agrees` : because,
   ])
   const rest = plan.stages.flatMap(({ id, parts }) => (id === 'clear' ? parts.map(({ title }) => title) : []))
-  const lines = [...rest, ...plan.notes].flatMap(line => wrapReportLine(line.includes(':  ') ? line : `${line}.`))
+  const lines = [...rest, ...plan.notes.map(parseStoredSuggestion)].flatMap(line =>
+    wrapReportLine(typeof line === 'string' ? `${line}.` : line),
+  )
   const head = `${plan.title}: ${inDoubt.size > 0 ? 'up to ' : ''}${rows.filter(([what]) => what === 'delete').length} of ${rows.length} will be deleted.`
   return [
     head,

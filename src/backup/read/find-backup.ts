@@ -1,6 +1,7 @@
 // Finds the backup that a command is about: the named one, or the newest.
 
 import { DcosctlError } from '../../base/errors.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { writeStderr } from '../../base/text/terminal.ts'
 import { wrapReportLine } from '../../base/text/wrap.ts'
 import type { BackupStoreContext } from '../../cluster/context/cluster-context.ts'
@@ -52,7 +53,7 @@ export const noBackupError = (
   new DcosctlError('CHECK_FAILED', {
     what: `There is no backup of ${cluster.name} in ${store.where}.${hint ? ` ${hint.says}` : ''}`,
     state: 'Nothing was changed.',
-    next: [...(hint ? [hint.next] : []), 'take a backup:  dcosctl backup'],
+    next: [...(hint ? [hint.next] : []), suggest`take a backup:  dcosctl backup`],
   })
 
 /**
@@ -89,5 +90,5 @@ const unusableBackupError = (store: Store, what: string, hint?: VersionedBucketU
   new DcosctlError('CHECK_FAILED', {
     what: hint ? `${what} ${hint.says}` : what,
     state: `Nothing was changed in ${store.where}.`,
-    next: ['see all backups:  dcosctl backup list', ...(hint ? [hint.next] : [])],
+    next: [suggest`see all backups:  dcosctl backup list`, ...(hint ? [hint.next] : [])],
   })

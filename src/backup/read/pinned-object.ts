@@ -1,6 +1,8 @@
 // Pins objects of a backup by digest, so that later runs read the same bytes.
+
 import { resolve } from 'node:path'
 import { refusedError, usageError } from '../../base/errors.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import type { PinnedBackupObject } from '../../plan/actions.ts'
 import type { ObjectContent } from '../../store/content.ts'
 import {
@@ -39,7 +41,7 @@ export function pinBackupObjectsOfKind<K extends ObjectContent['kind']>(
     .map((object): DigestPinnedBackupObject<K> => ({ source: sourceOf(store, manifest, object, options), object }))
   const [first, ...others] = found
   if (first) return [first, ...others]
-  throw refusedError(`${backup} contains no ${kind}.`, `see what it contains:  dcosctl backup show ${backup}`)
+  throw refusedError(`${backup} contains no ${kind}.`, suggest`see what it contains:  dcosctl backup show ${backup}`)
 }
 
 /**
@@ -58,8 +60,8 @@ export function pinBackupObjectByName(
   const why = absent.map(({ what, why: because }) => `${what}: ${because}`).join('; ')
   throw refusedError(
     `${backup} contains no ${name}${why ? ` (not included: ${why})` : ''}.`,
-    `see what it contains:  dcosctl backup show ${backup}`,
-    'see the others:  dcosctl backup list',
+    suggest`see what it contains:  dcosctl backup show ${backup}`,
+    suggest`see the others:  dcosctl backup list`,
   )
 }
 
@@ -85,7 +87,10 @@ const sourceOf = (
 function identityFrom(object: string, { identity }: PinOptions): string | null {
   if (!object.endsWith('.age')) return null
   if (identity !== undefined) return resolve(identity)
-  throw usageError(`${object} is encrypted. Pass the age identity file that decrypts it.`, 'with:  --identity FILE')
+  throw usageError(
+    `${object} is encrypted. Pass the age identity file that decrypts it.`,
+    suggest`with:  --identity FILE`,
+  )
 }
 
 /**

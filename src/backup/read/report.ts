@@ -3,6 +3,7 @@
 import { formatBytes } from '../../base/text/bytes.ts'
 import { formatCount, formatFullList } from '../../base/text/format-list.ts'
 import { capitalize, toPrintableLine } from '../../base/text/one-line.ts'
+import { prefixSuggestion, type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { wrapReportLine } from '../../base/text/wrap.ts'
 import { formatTable } from '../../cli/table.ts'
 import { formatAge } from '../../cluster/config/duration.ts'
@@ -73,10 +74,10 @@ function formatProblems(assessed: AssessedBackup): readonly string[] {
  * Warns if the store's clock was behind. Only the newest backup is checked, because the clock may have been fixed since
  * the older ones.
  */
-function formatStoreClockWarning(newest: AssessedBackup | undefined): readonly string[] {
+function formatStoreClockWarning(newest: AssessedBackup | undefined): readonly Suggestion[] {
   if (!newest || newest.misdated || !isAheadOfStoreClock(newest)) return []
   const behind = formatAge(newest.written, newest.takenAt, 1)
-  return [`The store's clock was ${behind} behind that of the newest backup. Compare the clocks:  timedatectl`]
+  return [suggest`The store's clock was ${behind} behind that of the newest backup. Compare the clocks:  timedatectl`]
 }
 
 const maxNamed = 3
@@ -115,10 +116,10 @@ export function formatBackupTable(
       : archived.length > 0
         ? 'No backup can be read.'
         : 'There are no backups.'
-  const lines: string[] = []
+  const lines: Suggestion[] = []
   const newest = assessed.at(-1)?.finished
   if (newest !== undefined && now.getTime() - Date.parse(newest) > twoDaysMs)
-    lines.push(`No backup for ${formatAge(newest, now, 1)}. See why:  dcosctl backup schedule show`)
+    lines.push(suggest`No backup for ${formatAge(newest, now, 1)}. See why:  dcosctl backup schedule show`)
   lines.push(...assessed.flatMap(({ manifest }) => describeBackupGaps(manifest)))
   lines.push(...limitLines(assessed), ...signerLines(assessed))
   for (const { backup } of archived) lines.push(`Archived: ${backup}, can't be read until you retrieve it`)
@@ -140,13 +141,15 @@ function formatRecipients({ objects }: Manifest): string {
 }
 
 /** Returns one line per signer. Lines for untrusted signers also name their backups. */
-function signerLines(assessed: readonly AssessedBackup[]): readonly string[] {
+function signerLines(assessed: readonly AssessedBackup[]): readonly Suggestion[] {
   const bySaying = Map.groupBy(assessed, ({ signed }) => formatSignatureStatus(signed))
   return [...bySaying].flatMap(([says, backups]) => {
     const isTrusted = backups.every(({ signed }) => signed.by === 'trusted')
     const which = isTrusted ? formatCount(backups.length, 'backup') : backups.map(({ backup }) => backup).join(', ')
     const isUnsigned = backups.some(({ signed }) => signed.by === 'nobody')
-    const advice = isUnsigned ? ["  if they are yours, sign them:  dcosctl backup sign --all --reason '…'"] : []
+    const advice = isUnsigned
+      ? [prefixSuggestion('  ', suggest`if they are yours, sign them:  dcosctl backup sign --all --reason '…'`)]
+      : []
     return [`${capitalize(says)}: ${which}`, ...advice]
   })
 }

@@ -2,6 +2,7 @@
 
 import { formatFullList, formatShortList } from '../../base/text/format-list.ts'
 import { capitalize, toPrintableLine } from '../../base/text/one-line.ts'
+import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { selectByClusterKind } from '../../plan/facts/cluster-kind.ts'
 import type { BackupAssessment, ManifestWithIntegrityInfo, RestoreVerdicts } from '../../store/assessment.ts'
 import type { Manifest } from '../../store/manifest.ts'
@@ -89,29 +90,29 @@ export function explainRestoresColumn(backup: BackupAssessment & ManifestWithInt
  * Describes problems with the backup's replicated logs, regardless of the version that the masters run now. Usually
  * empty.
  */
-export const describeReplicatedLogProblems = (backup: Pick<Manifest, 'objects'>): readonly string[] => [
+export const describeReplicatedLogProblems = (backup: Pick<Manifest, 'objects'>): readonly Suggestion[] => [
   ...describeWhatCannotBeRestored([{ what: 'replicated-log', ...checkReplicatedLogsRestorable(backup) }]),
   ...describeIncompleteReplicatedLogs(backup),
 ]
 
 /** Returns the warnings that the operator should see about a new backup, even though it is complete. */
-export const describeBackupWarnings = (backup: Manifest): readonly string[] =>
+export const describeBackupWarnings = (backup: Manifest): readonly Suggestion[] =>
   selectByClusterKind(getClusterKindOfBackup(backup), {
     dcos: describeReplicatedLogProblems,
     zookeeper: describeMissingQuorum,
     'connection-string': () => [],
   })(backup)
 
-function describeMissingQuorum(backup: Pick<Manifest, 'objects' | 'backup'>): readonly string[] {
+function describeMissingQuorum(backup: Pick<Manifest, 'objects' | 'backup'>): readonly Suggestion[] {
   return backup.objects.flatMap(({ content }) =>
     content.kind === 'zookeeper-files' && content.atRest === true
-      ? `ZooKeeper ${content.tlsRefused === true ? 'could not be asked over TLS' : 'had no quorum'}, so ${backup.backup} was read from its disks. See why:  dcosctl check`
+      ? suggest`ZooKeeper ${content.tlsRefused === true ? 'could not be asked over TLS' : 'had no quorum'}, so ${backup.backup} was read from its disks. See why:  dcosctl check`
       : [],
   )
 }
 
-export const describeIncompleteReplicatedLogs = (backup: Pick<Manifest, 'objects'>): readonly string[] =>
+export const describeIncompleteReplicatedLogs = (backup: Pick<Manifest, 'objects'>): readonly Suggestion[] =>
   getMastersWithIncompleteLogs(backup).map(
     ({ from, why }) =>
-      `The logs of ${from} are incomplete (${toPrintableLine(why)}). Repair them:  ${formatRepairLogsCommand(from)}`,
+      suggest`The logs of ${from} are incomplete (${toPrintableLine(why)}). Repair them:  ${formatRepairLogsCommand(from)}`,
   )

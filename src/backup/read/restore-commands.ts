@@ -1,4 +1,5 @@
 // Names the command that gets each object of a backup back.
+import { addOperatorFlags, splitCommand } from '../../base/text/suggestion.ts'
 import { defaultWrapColumns, wrapText } from '../../base/text/wrap.ts'
 import { type ClusterFeature, keepItemsSupportedByCluster } from '../../plan/facts/cluster-kind.ts'
 import { type BackupObject, getPlainObjectName, type Manifest } from '../../store/manifest.ts'
@@ -33,6 +34,6 @@ export function getRestoreCommand(manifest: Manifest, { content }: BackupObject)
 /** Returns each command, and below it the objects that it is for. */
 export const formatRestoreCommands = (manifest: Manifest): readonly string[] =>
   [...Map.groupBy(manifest.objects, object => getRestoreCommand(manifest, object))].flatMap(([command, objects]) => [
-    `  ${command}`,
+    `  ${addOperatorFlags(splitCommand(command))}`,
     ...wrapText(objects.map(getPlainObjectName).join(', '), defaultWrapColumns - 6).map(line => `      ${line}`),
   ])

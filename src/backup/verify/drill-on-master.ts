@@ -9,6 +9,7 @@ import { DcosctlError, OperationError } from '../../base/errors.ts'
 import { dcosctlDataDirOnNode } from '../../base/node-data-dir.ts'
 import { readScript, withVariables } from '../../base/shell/script.ts'
 import { formatBytes } from '../../base/text/bytes.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { formatScriptFailureReason } from '../../clients/ssh/errors.ts'
 import type { Host, RunScriptOptions } from '../../clients/ssh/host.ts'
 import type { ServiceDataLocation } from '../../clients/ssh/other-user.ts'
@@ -136,7 +137,7 @@ async function findServerOn(host: Host, home: string | undefined): Promise<Zooke
   throw new DcosctlError('REFUSED', {
     what: `No scratch ZooKeeper can be started on ${host.name}: ${formatScriptFailureReason(ended)}.`,
     state: 'Nothing was written there.',
-    next: ['say where it is:  --zookeeper-home DIR'],
+    next: [suggest`say where it is:  --zookeeper-home DIR`],
   })
 }
 
@@ -146,7 +147,7 @@ async function assertEnoughDiskAndMemory(host: Host, files: UnpackedFiles): Prom
     new DcosctlError('REFUSED', {
       what: `${host.name} has too little room for a drill: ${what}.`,
       state: 'Nothing was written there.',
-      next: ['drill on this host:  dcosctl backup verify --drill'],
+      next: [suggest`drill on this host:  dcosctl backup verify --drill`],
     })
   const needs = estimateScratchDiskBytes(files) + reservedDiskBytes
   if (!(Number(disk) * 1024 >= needs))

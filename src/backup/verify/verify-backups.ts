@@ -2,6 +2,7 @@
 
 import { DcosctlError, ignoreMissing, usageError } from '../../base/errors.ts'
 import { createProgressLine } from '../../base/text/progress-line.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { writeStderr } from '../../base/text/terminal.ts'
 import { wrapReportLine } from '../../base/text/wrap.ts'
 import { assertClusterHasFeature } from '../../cli/cluster-kinds.ts'
@@ -84,7 +85,7 @@ async function refuseIfNotCopied(ctx: ClusterContext, backup: string): Promise<v
     what: `There is no copy of ${backup}.`,
     state: 'Nothing was verified.',
     next: [
-      'copy what your retention rules keep:  dcosctl backup copy',
+      suggest`copy what your retention rules keep:  dcosctl backup copy`,
       'or verify only the original: use  --store main',
     ],
   })
@@ -169,7 +170,7 @@ export async function verifyBackups(
 const allArchivedError = (where: string): DcosctlError =>
   new DcosctlError('CHECK_FAILED', {
     what: `Nothing was verified: every backup in ${where} is archived.`,
-    next: ['take a backup:  dcosctl backup'],
+    next: [suggest`take a backup:  dcosctl backup`],
   })
 
 function levelIn({ level, open, drill, drillOn }: VerifyFlags): VerificationLevel {
@@ -189,7 +190,8 @@ function refuseConflictingFlags(
     throw usageError('--drill uses this host, --drill-on a master; pass only one of them.')
   if (zookeeperHome !== undefined && level !== 'drilled')
     throw usageError('--zookeeper-home needs --drill or --drill-on.')
-  if (drillOn !== undefined) assertClusterHasFeature(ctx.file, 'shell', '--drill-on', 'start it on this host:  --drill')
+  if (drillOn !== undefined)
+    assertClusterHasFeature(ctx.file, 'shell', '--drill-on', suggest`start it on this host:  --drill`)
   if (drillOn !== undefined && !listMasterNames(ctx).includes(drillOn))
     throw usageError(
       `There is no ${getMasterOrMemberNoun(ctx)} ${drillOn} in ${ctx.file.cluster.name}.`,
@@ -216,7 +218,7 @@ async function refuseDuringRun(ctx: ClusterContext): Promise<void> {
     throw new DcosctlError('REFUSED', {
       what: `${error.message}. No scratch ZooKeeper can start on a master until then.`,
       state: 'Nothing was changed.',
-      next: ['start it on this host instead:  dcosctl backup verify --drill'],
+      next: [suggest`start it on this host instead:  dcosctl backup verify --drill`],
       cause: error,
     })
   }

@@ -2,6 +2,7 @@
 
 import { errorMessage, usageError } from '../../base/errors.ts'
 import { withScratchFolder } from '../../base/files/scratch-folder.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { loadAgeDecrypter } from '../../cluster/config/identity-file.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getExpectedClusterId } from '../../cluster/context/kind.ts'
@@ -81,7 +82,7 @@ export async function verifyAndRecordBackup(
   if (isEncrypted && asked.identity === undefined && deep) {
     throw usageError(
       `${backup} is encrypted. Pass the age identity file that decrypts it.`,
-      'with the file that age-keygen wrote:  --identity FILE',
+      suggest`with the file that age-keygen wrote:  --identity FILE`,
     )
   }
   const decrypt = isEncrypted && asked.identity !== undefined ? await loadAgeDecrypter(asked.identity) : undefined

@@ -4,6 +4,7 @@ import { DcosctlError } from '../../base/errors.ts'
 import { formatBytes } from '../../base/text/bytes.ts'
 import { formatCount } from '../../base/text/format-list.ts'
 import { capitalize, toPrintableLine } from '../../base/text/one-line.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { wrapReportLine } from '../../base/text/wrap.ts'
 import { formatTable } from '../../cli/table.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
@@ -84,7 +85,7 @@ export function backupDamageError(where: string, all: readonly BackupVerificatio
   return new DcosctlError('CHECK_FAILED', {
     what: output,
     state: `The backup in ${where} was not changed.`,
-    next: ['take a new backup:  dcosctl backup', 'see the others:  dcosctl backup list'],
+    next: [suggest`take a new backup:  dcosctl backup`, suggest`see the others:  dcosctl backup list`],
   })
 }
 
@@ -101,8 +102,8 @@ function trustError(where: string, all: readonly BackupVerificationResult[]): Dc
     state: `Its files match its manifest, but anybody who can write to ${where} can change both.`,
     next: [
       strange.filter(({ signed }) => signed.by === 'nobody').length > 1
-        ? "version 0.1 signed nothing; see what differs in its backups, and sign them:  dcosctl backup sign --all --reason '…'"
-        : `if you know that it is yours, sign it:  dcosctl backup sign ${first.backup} --reason '…'`,
+        ? suggest`version 0.1 signed nothing; see what differs in its backups, and sign them:  dcosctl backup sign --all --reason '…'`
+        : suggest`if you know that it is yours, sign it:  dcosctl backup sign ${first.backup} --reason '…'`,
       'if another host of yours took it, add its key to `signers` in the cluster file',
     ],
   })

@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import { DcosctlError } from '../errors.ts'
 import { readScript, withVariables } from '../shell/script.ts'
 import { formatBytes } from '../text/bytes.ts'
+import { suggest } from '../text/suggestion.ts'
 
 const cleanupScript = readScript(import.meta, 'remove-folder.sh')
 
@@ -18,7 +19,7 @@ export async function withScratchFolder<T>(requiredBytes: number, work: (folder:
     throw new DcosctlError('REFUSED', {
       what: `${tmpdir()} has ${formatBytes(bavail * bsize)} free, and ZooKeeper's files need ${formatBytes(requiredBytes)} for a moment.`,
       state: 'Nothing was written.',
-      next: ['use a larger disk: put this before the command:  TMPDIR=/var/tmp'],
+      next: [suggest`use a larger disk: put this before the command:  TMPDIR=/var/tmp`],
     })
   }
   return removeFolderAfter(await mkdtemp(join(tmpdir(), 'dcosctl-scratch-')), work)

@@ -1,7 +1,7 @@
 // Wraps text.
 
 import { withoutLineBreaks } from '../line-breaks.ts'
-import { addConfigFlagToHints } from './config-flag.ts'
+import { addOperatorFlags, prefixSuggestion, type Suggestion } from './suggestion.ts'
 
 /** The default line width, which fits change tickets, mails and narrow terminals. */
 export const defaultWrapColumns = 80
@@ -21,21 +21,21 @@ export function wrapText(text: string, columns: number, indent = ''): readonly s
   return [...lines, line]
 }
 
-/** Wraps a long line. A command after `:  ` gets its own line, so that it can be copied. */
-export function wrapWithoutBreakingCommand(text: string, columns = defaultWrapColumns): readonly string[] {
-  const line = addConfigFlagToHints(text)
-  if (line.length <= columns) return [line]
-  const command = line.indexOf(':  ') + 1
-  if (command === 0) return wrapText(line, columns, '    ')
-  return [...wrapText(line.slice(0, command), columns, '    '), `      ${line.slice(command).trim()}`]
+/** Wraps a long line. The command of a suggestion gets its own line, so that it can be copied. */
+export function wrapWithoutBreakingCommand(line: Suggestion, columns = defaultWrapColumns): readonly string[] {
+  const whole = withoutLineBreaks(String(line))
+  if (whole.length <= columns) return [whole]
+  if (typeof line === 'string') return wrapText(line, columns, '    ')
+  return [...wrapText(line.text, columns, '    '), `      ${withoutLineBreaks(String(addOperatorFlags(line.command)))}`]
 }
 
 /** Wraps an unindented line of a report. */
-export function wrapReportLine(text: string): readonly string[] {
-  const line = withoutLineBreaks(text)
-  return line.includes(':  ') ? wrapWithoutBreakingCommand(line) : wrapText(line, defaultWrapColumns, '  ')
-}
+export const wrapReportLine = (line: Suggestion): readonly string[] =>
+  typeof line === 'string' ? wrapText(line, defaultWrapColumns, '  ') : wrapWithoutBreakingCommand(line)
 
 /** Formats suggestions as the bullet list that follows `Try this:`. */
-export const formatBulletPoints = (advice: readonly string[], columns = defaultWrapColumns): readonly string[] =>
-  advice.flatMap(each => wrapWithoutBreakingCommand(`  * ${withoutLineBreaks(each)}`, columns))
+export const formatBulletPoints = (
+  suggestions: readonly Suggestion[],
+  columns = defaultWrapColumns,
+): readonly string[] =>
+  suggestions.flatMap(suggestion => wrapWithoutBreakingCommand(prefixSuggestion('  * ', suggestion), columns))

@@ -1,6 +1,7 @@
 // Renders the report of a run as an HTML page, from its journal alone. Pure.
 
 import { toPrintableLine } from '../../base/text/one-line.ts'
+import { toStoredSuggestion } from '../../base/text/suggestion.ts'
 import type { RunState } from '../../engine/state.ts'
 import { describeRunEvent } from './describe-event.ts'
 import { formatRoughDuration } from './durations.ts'
@@ -65,7 +66,7 @@ function stopBox({ status }: RunState): Html {
   if (status.is === 'abandoned') return html`<div class="box bad">${status.by} gave up the run: ${status.reason}</div>`
   if (status.is !== 'paused' && status.is !== 'failed') return html``
   const { reason, remedy } = status.stop
-  return html`<div class="box bad"><p>${reason}</p>${remedy ? html`<p>${remedy}</p>` : ''}</div>`
+  return html`<div class="box bad"><p>${reason}</p>${remedy ? html`<p>${toStoredSuggestion(remedy)}</p>` : ''}</div>`
 }
 
 const notStarted = ({ rollings }: RunState): readonly string[] =>

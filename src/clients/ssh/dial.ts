@@ -1,9 +1,11 @@
 // Connects to an SSH server: TCP, a tunnel or a ProxyCommand, host key, login.
+
 import { connect } from 'node:net'
 import type { Duplex } from 'node:stream'
 import ssh2, { type Algorithms, type ServerHostKeyAlgorithm } from 'ssh2'
 import { errorMessage, hasErrorCode } from '../../base/errors.ts'
 import { redactSecrets } from '../../base/text/redact-secrets.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { coalesceWrites } from './coalesce-writes.ts'
 import { SshConnection } from './connection.ts'
 import {
@@ -89,7 +91,7 @@ function tunnelError(target: SshTarget, jump: string, error: unknown): NodeUnrea
     state: describeStateBeforeLogin(target, 'route'),
     next: [
       ...(error instanceof ForwardingRefusedError ? [allow] : []),
-      `on ${jump}, see why:  ${buildSshTestCommand(target)}`,
+      suggest`on ${jump}, see why:  ${buildSshTestCommand(target)}`,
     ],
   })
 }
@@ -100,7 +102,7 @@ function unreachableError(target: SshTarget, socket: Duplex, why: string, cause:
   const what = `${describeTarget(target)} can't be reached by SSH`
   const state = describeStateBeforeLogin(target, 'route')
   const next = [
-    `see why:  ${buildSshTestCommand(target)}`,
+    suggest`see why:  ${buildSshTestCommand(target)}`,
     ...(hasErrorCode(cause, 'ECONNRESET') ? [afterPenalty] : []),
   ]
   if (!(socket instanceof ProxyProcess))

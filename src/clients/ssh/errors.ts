@@ -2,6 +2,7 @@
 
 import { DcosctlError, type ErrorDetails } from '../../base/errors.ts'
 import { joinLines } from '../../base/line-breaks.ts'
+import { shell, suggest } from '../../base/text/suggestion.ts'
 import type { ScriptResult } from './host.ts'
 import type { RunningStep } from './step-state.ts'
 
@@ -94,7 +95,7 @@ export const getUntrustedHostKey = (node: string, error: unknown): HostKeyToTrus
     ? error.offered
     : undefined
 
-export const showHostKeysCommand = 'cat /etc/ssh/ssh_host_*_key.pub | ssh-keygen -lf -'
+export const showHostKeysCommand = shell`cat /etc/ssh/ssh_host_*_key.pub | ssh-keygen -lf -`
 
 /** The machine has the node's host key and address, but no role or no cluster id. */
 export class MachineLacksRoleOrClusterIdError extends NodeError {}
@@ -124,7 +125,7 @@ export class ScriptFailedError extends NodeError {
       what: `${what} on ${node} ended with exit ${exit}${stderr.trim() ? `: ${formatOutputTail(stderr)}` : ''}`,
       // dash prints "I/O error" when a disk is full.
       ...(/no space left on device|I\/O error/i.test(stderr) && {
-        next: [`free space on the disk that is full:  dcosctl node exec ${node} -- df -h`],
+        next: [suggest`free space on the disk that is full:  dcosctl node exec ${node} -- df -h`],
       }),
     })
     this.exit = exit

@@ -1,6 +1,6 @@
 // Explains why a server's host key is not accepted, and what to do about it.
 
-import { shellQuote, shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { prefixSuggestion, type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { sshKeyFingerprint } from '../../formats/ssh-key.ts'
 import {
   HostKeyChangedError,
@@ -68,15 +68,13 @@ function hostKeyChangedError(target: SshTarget, how: string, key?: Buffer): Host
     state: [`It may be another machine, a reinstalled one, or an attack. ${nothingWasRun}`, ...notes],
     next: [
       ...(key
-        ? [
-            `if the node was reinstalled, compare its key and replace it:  dcosctl node trust ${shellQuoteIfNeeded(name)}`,
-          ]
+        ? [suggest`if the node was reinstalled, compare its key and replace it:  dcosctl node trust ${name}`]
         : []),
       // `node trust` needs a node name, which a jump host never has, and no host has before `init`.
       ...(key && name !== target.host
         ? []
         : suggestRemovingHostKey(name, { host, port, file }).map((hint, at) =>
-            key && at === 0 ? `or ${hint}` : hint,
+            key && at === 0 ? prefixSuggestion('or ', hint) : hint,
           )),
     ],
   }
@@ -86,9 +84,9 @@ function hostKeyChangedError(target: SshTarget, how: string, key?: Buffer): Host
 export const suggestRemovingHostKey = (
   name: string,
   { host, port, file }: Pick<HostKeyToTrust, 'host' | 'port' | 'file'>,
-): readonly string[] => [
-  `on ${name}, read its keys:  ${showHostKeysCommand}`,
-  `if they have changed, remove the old one and try again:  ssh-keygen -R ${shellQuote(formatKnownHostsName(host, port))} -f ${shellQuoteIfNeeded(expandTilde(file))}`,
+): readonly Suggestion[] => [
+  suggest`on ${name}, read its keys:  ${showHostKeysCommand}`,
+  suggest`if they have changed, remove the old one and try again:  ssh-keygen -R ${formatKnownHostsName(host, port)} -f ${expandTilde(file)}`,
 ]
 
 function listKeys(keys: readonly KnownHostKey[]): string {
@@ -99,11 +97,11 @@ function listKeys(keys: readonly KnownHostKey[]): string {
   ].join(', ')
 }
 
-function trustKey({ name, knownAs: { host, port }, knownHostsFile }: SshTarget, key: Buffer): readonly string[] {
+function trustKey({ name, knownAs: { host, port }, knownHostsFile }: SshTarget, key: Buffer): readonly Suggestion[] {
   const wire = key.toString('base64')
-  const line = shellQuote(`${formatKnownHostsName(host, port)} ${getSshKeyType(wire)} ${wire}`)
+  const line = `${formatKnownHostsName(host, port)} ${getSshKeyType(wire)} ${wire}`
   return [
-    `on ${name}, compare that with its own keys:  ${showHostKeysCommand}`,
-    `then, if it is one of them, trust it:  echo ${line} >>${shellQuoteIfNeeded(expandTilde(knownHostsFile))}`,
+    suggest`on ${name}, compare that with its own keys:  ${showHostKeysCommand}`,
+    suggest`then, if it is one of them, trust it:  echo ${line} >>${expandTilde(knownHostsFile)}`,
   ]
 }

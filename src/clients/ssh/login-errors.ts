@@ -1,6 +1,6 @@
 // Explains why a server has refused a login, and names a way that works.
 
-import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { prefixSuggestion, type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
 import { LoginRefusedError } from './errors.ts'
 import { getSshKeyType } from './known-hosts.ts'
 import type { LoginRecord } from './login.ts'
@@ -9,7 +9,7 @@ import { buildSshTestCommand, describeStateBeforeLogin, describeTarget, type Ssh
 interface Explanation {
   /** Follows the server's name. */
   readonly why: string
-  readonly next: readonly string[]
+  readonly next: readonly Suggestion[]
 }
 
 /** @param hasHungUp true if the server ended the login because of too many refused keys */
@@ -53,7 +53,7 @@ function explainRefusedKeys(target: SshTarget, record: LoginRecord, hasHungUp: b
     ...record.tried,
     ...(certificate ? [`dcosctl does not support SSH certificates, such as the one in ${certificate}`] : []),
   ].join('; ')
-  const findKey = `find a user and key that work, then set ssh.user and ssh.identities:  ${buildSshTestCommand(target)}`
+  const findKey = suggest`find a user and key that work, then set ssh.user and ssh.identities:  ${buildSshTestCommand(target)}`
   // Adding the bare key to authorized_keys would bypass the site's certificate authority.
   const plainKey = [
     `ask whoever runs ${name} to allow a plain key for dcosctl, and name it in ssh.identities`,
@@ -62,12 +62,12 @@ function explainRefusedKeys(target: SshTarget, record: LoginRecord, hasHungUp: b
   if (hasHungUp)
     return {
       why: `hung up after ${record.refusedKeys + 1} keys for ${user} (its MaxAuthTries): ${reasons}`,
-      next: [`offer the right key first: ${findKey}`, ...(certificate ? plainKey : [])],
+      next: [prefixSuggestion('offer the right key first: ', findKey), ...(certificate ? plainKey : [])],
     }
   const ways = certificate ? plainKey : suggestAuthorizedKey(target)
   return {
     why: `accepts none of your keys for ${user}: ${reasons || 'there was no key to offer'}`,
-    next: [...ways, ways.length > 0 ? `or ${findKey}` : findKey],
+    next: [...ways, ways.length > 0 ? prefixSuggestion('or ', findKey) : findKey],
   }
 }
 
@@ -78,18 +78,21 @@ function findCertificate({ identities, certificateFile }: SshTarget, record: Log
 }
 
 /** On a jump host, dcosctl needs only tunnels. A connection of the real ssh can carry them, however that logged in. */
-function suggestSharedSsh({ isJumpHost, alias, port, user }: SshTarget): readonly string[] {
+function suggestSharedSsh({ isJumpHost, alias, port, user }: SshTarget): readonly Suggestion[] {
   if (!isJumpHost) return []
-  const [socket, host] = ['~/.ssh/jump.sock', shellQuoteIfNeeded(alias)]
+  const socket = shell`~/.ssh/jump.sock`
+  const host = shell`${alias}`
   return [
-    `or log in there with ssh:  ssh -fNM -S ${socket} -p ${port} -l ${shellQuoteIfNeeded(user)} ${host}`,
+    suggest`or log in there with ssh:  ssh -fNM -S ${socket} -p ${port} -l ${user} ${host}`,
     `and give the nodes this line in ~/.ssh/config, in place of their jump host: \`ProxyCommand ssh -S ${socket} -W %h:%p ${host}\``,
   ]
 }
 
 /** Suggests a command that adds our key to authorized_keys, as ssh-copy-id would. */
-function suggestAuthorizedKey({ name, user, identities }: SshTarget): readonly string[] {
+function suggestAuthorizedKey({ name, user, identities }: SshTarget): readonly Suggestion[] {
   const wire = identities.find(({ key }) => key)?.publicKey
   if (wire === undefined || !/^[a-z_][\w-]*$/i.test(user)) return []
-  return [`on ${name}, accept the key again:  echo '${getSshKeyType(wire)} ${wire}' >>~${user}/.ssh/authorized_keys`]
+  return [
+    suggest`on ${name}, accept the key again:  echo ${`${getSshKeyType(wire)} ${wire}`} >>~${user}/.ssh/authorized_keys`,
+  ]
 }

@@ -1,9 +1,11 @@
 // Runs a step on a node so that it survives a lost connection.
+
 import { StringDecoder } from 'node:string_decoder'
 import { setTimeout as wait } from 'node:timers/promises'
 import { errorMessage } from '../../base/errors.ts'
 import { dcosctlDataDirOnNode } from '../../base/node-data-dir.ts'
 import type { ScriptVariables } from '../../base/shell/script.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import {
   AnotherStepRunningError,
   LoginRefusedError,
@@ -166,7 +168,7 @@ export async function startNodeStep(
       what: `${host.name} obeys run ${laterRun}, whose token ${laterToken} is higher than our ${token}`,
       state: `${order.part} was not started.`,
       next: [
-        'see who holds the lock:  dcosctl status',
+        suggest`see who holds the lock:  dcosctl status`,
         `if ZooKeeper was set back since, remove ${base}/token on ${host.name}`,
       ],
     })

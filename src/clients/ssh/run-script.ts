@@ -1,6 +1,7 @@
 // Runs one script over SSH: starts it, streams its output, and reports its exit.
 
 import { Readable } from 'node:stream'
+import { suggest } from '../../base/text/suggestion.ts'
 import type { SshConnection, SshWaitOptions } from './connection.ts'
 import { type ExtendableDeadline, minBytesToExtendDeadline, startExtendableDeadline } from './deadline.ts'
 import { formatOutputTail, type NodeError, NodeProtocolError, NoShellError, ScriptFailedError } from './errors.ts'
@@ -187,8 +188,8 @@ function noShell(node: string, noise: string): NoShellError {
     what: `the login on ${node} ended before dcosctl's script began${output}`,
     next: [
       /password has expired|change your password|account has expired/i.test(noise)
-        ? 'renew the password of that user there, or as root let it never expire:  chage -M -1 -E -1 USER'
-        : `see whether a login shell such as nologin or a forced command is in the way:  ssh ${node} true`,
+        ? suggest`renew the password of that user there, or as root let it never expire:  chage -M -1 -E -1 USER`
+        : suggest`see whether a login shell such as nologin or a forced command is in the way:  ssh ${node} true`,
     ],
   })
 }

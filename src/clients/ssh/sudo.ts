@@ -1,6 +1,7 @@
 // Decides whether a script needs sudo, and explains sudo's errors.
+
 import type { Secret } from '../../base/secret.ts'
-import { shellQuote } from '../../base/text/shell-quote.ts'
+import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { SudoRefusedError } from './errors.ts'
 import { hasSudoPromptedTwice, type SudoMode } from './framing.ts'
 import type { RunAs } from './host.ts'
@@ -41,10 +42,10 @@ export function detectSudoError(
   output: string,
 ): SudoRefusedError | undefined {
   if (sudo === 'none') return undefined
-  const refuse = (what: string, ...next: string[]) =>
+  const refuse = (what: string, ...next: Suggestion[]) =>
     new SudoRefusedError(node, { what, state: 'Nothing was run there.', next })
   // sudo reads these files in alphabetical order and the last matching line wins, hence the `zz-` prefix.
-  const put = (line: string) => `on ${node}, as root, allow it:  echo ${shellQuote(line)} >>/etc/sudoers.d/zz-dcosctl`
+  const put = (line: string) => suggest`on ${node}, as root, allow it:  echo ${line} >>/etc/sudoers.d/zz-dcosctl`
   const allow = put(`${user} ALL=(ALL) NOPASSWD: ALL`)
   if (/not in the sudoers file|may not run sudo|is not allowed to (execute|run)/i.test(output))
     return refuse(`${user} may not use sudo on ${node}`, allow)

@@ -1,6 +1,6 @@
 // The settings for one SSH server, and how messages refer to it.
 
-import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { type ShellCommand, shell } from '../../base/text/suggestion.ts'
 import type { SshConfigNote } from './config/applicable-lines.ts'
 import type { SshConcern } from './config/keywords.ts'
 import type { ProxyCommand } from './config/proxy-command.ts'
@@ -42,10 +42,9 @@ export function describeTarget({ name, host, port }: SshTarget): string {
 }
 
 /** Returns a command that tries the same server with ssh. With a ProxyCommand, ssh must find the same Host block. */
-export function buildSshTestCommand({ alias, host, port, user, proxyCommand, configFile }: SshTarget): string {
+export function buildSshTestCommand({ alias, host, port, user, proxyCommand, configFile }: SshTarget): ShellCommand {
   const config = proxyCommand && configFile !== '~/.ssh/config' ? ['-F', expandTilde(configFile)] : []
-  const words = ['ssh', ...config, '-p', `${port}`, `${user}@${proxyCommand ? alias : host}`, 'true']
-  return words.map(shellQuoteIfNeeded).join(' ')
+  return shell`ssh ${config} -p ${port} ${`${user}@${proxyCommand ? alias : host}`} true`
 }
 
 /** Returns the `state` of an error before the login, with the lines of ~/.ssh/config that may explain it. */

@@ -1,8 +1,9 @@
 // Reads the age identities that decrypt backups: one per line, as in age(1).
+
 import { errorMessage, usageError } from '../../base/errors.ts'
 import { readTextFile } from '../../base/files/text-file.ts'
 import { Secret } from '../../base/secret.ts'
-import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import type { DecryptStream } from '../../store/open-object.ts'
 
 const maxFileBytes = 1024 * 1024
@@ -13,7 +14,7 @@ const maxFileBytes = 1024 * 1024
  */
 export async function loadAgeDecrypter(path: string): Promise<DecryptStream> {
   const { createAgeDecrypter, isValidAgeIdentity } = await import('../../store/age.ts')
-  const refuse = (why: string, ...next: readonly string[]) =>
+  const refuse = (why: string, ...next: readonly Suggestion[]) =>
     usageError(`${path} can't be used as an age identity: ${why}.`, ...next)
   const { text } = await readTextFile(path, maxFileBytes).catch((error: unknown) => {
     throw refuse(errorMessage(error))
@@ -25,14 +26,11 @@ export async function loadAgeDecrypter(path: string): Promise<DecryptStream> {
   if (usable.length > 0) return createAgeDecrypter(...usable)
   if (keys.length > 0) throw refuse('its key has a typo or is incomplete')
   if (/^(age-encryption\.org\/|-----BEGIN AGE ENCRYPTED FILE)/.test(text))
-    throw refuse(
-      'it is encrypted itself',
-      `decrypt it first:  (umask 077; age -d -o plain.key ${shellQuoteIfNeeded(path)})`,
-    )
+    throw refuse('it is encrypted itself', suggest`decrypt it first:  (umask 077; age -d -o plain.key ${path})`)
   if (lines.some(line => line.startsWith('AGE-PLUGIN-')))
     throw refuse(
       "its key needs a plugin of age, which dcosctl can't run",
-      'see for which other keys the backup is encrypted:  dcosctl backup show NAME',
+      suggest`see for which other keys the backup is encrypted:  dcosctl backup show NAME`,
     )
   throw refuse('it has no line that begins with AGE-SECRET-KEY-')
 }

@@ -1,4 +1,5 @@
 // Reads and checks the cluster file, and reports all mistakes at once.
+
 import { constants } from 'node:fs'
 import { lstat, open } from 'node:fs/promises'
 import { isAbsolute, join, resolve } from 'node:path'
@@ -7,7 +8,7 @@ import type { z } from 'zod'
 import { DcosctlError, errorMessage, hasErrorCode, usageError } from '../../base/errors.ts'
 import { readWithSizeLimit } from '../../base/files/small-file.ts'
 import { type DecodedText, decodeText } from '../../base/files/text-file.ts'
-import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { formatValuePath, parseYamlWithLocations, type ValuePath } from '../../formats/located-text.ts'
 import { withUnicodeSpaceErrors } from '../../formats/unicode-spaces.ts'
 import { maxWaitDurationText } from './duration.ts'
@@ -159,8 +160,8 @@ export async function loadClusterFile(
   }
   throw usageError(
     `There is no cluster file: looked for ${places.map(({ path }) => path).join(' and ')}.`,
-    'write one:  dcosctl init --master HOST',
-    'or name it:  --config FILE',
+    suggest`write one:  dcosctl init --master HOST`,
+    suggest`or name it:  --config FILE`,
   )
 }
 
@@ -199,8 +200,8 @@ async function readIfExists({ path, isFound }: ConfigLocation, account: CurrentU
 const unsafeFileError = (path: string, why: string, isFound: boolean, isOpen: boolean): DcosctlError =>
   usageError(
     `The cluster file ${path} is not used: ${why}. It can name commands that dcosctl runs as you.`,
-    ...(isOpen ? [`read it, then keep others from writing it:  chmod go-w ${shellQuoteIfNeeded(path)}`] : []),
-    ...(isFound ? [`read it, then name it:  --config ${shellQuoteIfNeeded(path)}`, 'or go to another folder'] : []),
+    ...(isOpen ? [suggest`read it, then keep others from writing it:  chmod go-w ${path}`] : []),
+    ...(isFound ? [suggest`read it, then name it:  --config ${path}`, 'or go to another folder'] : []),
   )
 
 /** Converts a zod issue to messages. A union reports errors for every variant, so only the closest match is used. */

@@ -1,4 +1,5 @@
 // Gives masters new addresses in the cluster file, and changes no other byte of it.
+
 import { constants } from 'node:fs'
 import { access, chown, readFile, realpath, stat } from 'node:fs/promises'
 import { isIPv4 } from 'node:net'
@@ -7,6 +8,7 @@ import { isScalar, parseDocument } from 'yaml'
 import { errorMessage, OperationError, refusedError, usageError } from '../../base/errors.ts'
 import { writeFileAtomically } from '../../base/files/atomic-write.ts'
 import { formatFullList } from '../../base/text/format-list.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { getClusterFileText, parseClusterFile } from './load.ts'
 import type { ClusterFile } from './schema.ts'
@@ -88,7 +90,7 @@ function parseNewAddresses(values: readonly string[], { masters }: ClusterFile):
     if (!names.includes(name) || !isIPv4(address) || rest.length > 0)
       throw usageError(
         `--new-address ${value} is not a master's name and an IPv4 address. The masters are ${formatFullList(names)}.`,
-        `for example:  --new-address ${names[0]}=10.0.5.11`,
+        suggest`for example:  --new-address ${names[0] ?? 'MASTER'}=10.0.5.11`,
       )
     if (wanted.has(name)) throw usageError(`--new-address names ${name} twice.`)
     wanted.set(name, address)

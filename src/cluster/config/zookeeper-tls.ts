@@ -5,7 +5,7 @@ import type { SecureContext, SecureContextOptions } from 'node:tls'
 import { type DcosctlError, errorMessage, hasErrorCode, usageError } from '../../base/errors.ts'
 import { readSmallFileBytes } from '../../base/files/small-file.ts'
 import { decodeText } from '../../base/files/text-file.ts'
-import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { prefixSuggestion, type ShellCommand, type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
 import { expandTilde } from '../../clients/ssh/identities.ts'
 import { Pkcs12Error, readPkcs12Certificates } from '../../formats/pkcs12.ts'
 import type { SecretSource, ZookeeperTlsSettings } from './schema.ts'
@@ -27,18 +27,18 @@ interface TlsFile {
   readonly pem: string | undefined
 }
 
-const unusableError = ({ key, path }: Pick<TlsFile, 'key' | 'path'>, why: string, ...next: readonly string[]) =>
+const unusableError = ({ key, path }: Pick<TlsFile, 'key' | 'path'>, why: string, ...next: readonly Suggestion[]) =>
   usageError(`${path} can't be used as zookeeper.tls.${key} (${fileKeys[key].flag}): ${why}.`, ...next)
 
 const passwordError = (file: TlsFile): DcosctlError =>
   unusableError(file, 'its password is missing or wrong', `set ${fileKeys[file.key].password}`)
 
 /** Names the new file after the old one, so that it replaces no ca.pem or client.pem. */
-const suggestConversion = ({ path }: Pick<TlsFile, 'path'>, command: string): string =>
-  `convert it, and name the new file:  openssl ${command} -in ${shellQuoteIfNeeded(path)} -out ${shellQuoteIfNeeded(`${path}.pem`)}`
+const suggestConversion = ({ path }: Pick<TlsFile, 'path'>, command: ShellCommand): Suggestion =>
+  suggest`convert it, and name the new file:  openssl ${command} -in ${path} -out ${`${path}.pem`}`
 
-const suggestPkcs12Conversion = (file: TlsFile): string =>
-  suggestConversion(file, `pkcs12 -legacy ${file.key === 'ca' ? '-nokeys' : '-aes256'}`)
+const suggestPkcs12Conversion = (file: TlsFile): Suggestion =>
+  suggestConversion(file, shell`pkcs12 -legacy ${file.key === 'ca' ? '-nokeys' : '-aes256'}`)
 
 const oldCipherError = (file: TlsFile): DcosctlError =>
   unusableError(
@@ -46,12 +46,16 @@ const oldCipherError = (file: TlsFile): DcosctlError =>
     'it is encrypted with an outdated cipher, such as RC2',
     file.pem === undefined
       ? suggestPkcs12Conversion(file)
-      : suggestConversion(file, 'pkey -provider legacy -provider default -aes256'),
+      : suggestConversion(file, shell`pkey -provider legacy -provider default -aes256`),
   )
 
 /** Other programs than OpenSSL and Java may write PKCS #12 in BER, which only OpenSSL reads. */
 const damagedError = (file: TlsFile): DcosctlError =>
-  unusableError(file, 'it is damaged, or neither PEM nor PKCS #12', `if it is whole, ${suggestPkcs12Conversion(file)}`)
+  unusableError(
+    file,
+    'it is damaged, or neither PEM nor PKCS #12',
+    prefixSuggestion('if it is whole, ', suggestPkcs12Conversion(file)),
+  )
 
 /** `keytool -exportcert` and Windows write DER unless they are told otherwise. */
 function convertDerCertificate(bytes: Buffer): string | undefined {
@@ -74,11 +78,11 @@ async function readTlsFile(key: TlsFile['key'], path: string): Promise<TlsFile> 
   })
   const type = javaStoreTypes.get(bytes.subarray(0, 4).toString('hex'))
   if (type) {
-    const [from, to] = [path, `${path.replace(/\.(jks|jceks)$/i, '')}.p12`].map(name => shellQuoteIfNeeded(name))
+    const to = `${path.replace(/\.(jks|jceks)$/i, '')}.p12`
     throw unusableError(
       { key, path },
       `it is a ${type} file, and dcosctl reads PEM and PKCS #12`,
-      `convert it:  keytool -importkeystore -srckeystore ${from} -srcstoretype ${type} -destkeystore ${to} -deststoretype PKCS12`,
+      suggest`convert it:  keytool -importkeystore -srckeystore ${path} -srcstoretype ${type} -destkeystore ${to} -deststoretype PKCS12`,
     )
   }
   const { text } = decodeText(bytes)
@@ -103,10 +107,10 @@ function listCertificates(file: TlsFile, password: string | undefined): readonly
   }
   if (found.length > 0) return found
   if (file.pem?.includes('BEGIN PKCS7'))
-    throw unusableError(file, 'it is a PKCS #7 file', suggestConversion(file, 'pkcs7 -print_certs'))
+    throw unusableError(file, 'it is a PKCS #7 file', suggestConversion(file, shell`pkcs7 -print_certs`))
   // Such a certificate may also say what it is not to be trusted for, which would be lost silently.
   if (file.pem?.includes('BEGIN TRUSTED CERTIFICATE'))
-    throw unusableError(file, "it has OpenSSL's trust settings", suggestConversion(file, 'x509'))
+    throw unusableError(file, "it has OpenSSL's trust settings", suggestConversion(file, shell`x509`))
   throw unusableError(file, 'it has no certificate')
 }
 
@@ -141,13 +145,13 @@ function explainKeyFailure(error: unknown, file: TlsFile): DcosctlError {
   return unusableError(file, `its key can't be loaded (${message})`)
 }
 
-const suggestKey = (file: TlsFile): readonly string[] =>
+const suggestKey = (file: TlsFile): readonly Suggestion[] =>
   file.pem === undefined
     ? [
-        'if it is PKCS #12, name it as the certificate:  zookeeper.tls.cert, or --tls-cert',
-        `if it is a key in DER, ${suggestConversion(file, 'pkey -inform DER')}`,
+        suggest`if it is PKCS #12, name it as the certificate:  zookeeper.tls.cert, or --tls-cert`,
+        prefixSuggestion('if it is a key in DER, ', suggestConversion(file, shell`pkey -inform DER`)),
       ]
-    : ['name the key:  zookeeper.tls.key, or --tls-key']
+    : [suggest`name the key:  zookeeper.tls.key, or --tls-key`]
 
 async function createContext(settings: ZookeeperTlsSettings, environment: NodeJS.ProcessEnv): Promise<SecureContext> {
   const { createSecureContext } = await import('node:tls')

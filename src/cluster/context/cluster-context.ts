@@ -1,5 +1,6 @@
 // The context that actions and checks work with: cluster file, nodes, services and store.
 
+import { suggest } from '../../base/text/suggestion.ts'
 import { withWaitIndicator } from '../../base/text/waiting.ts'
 import type { HttpService } from '../../clients/http/service.ts'
 import { haproxyStatsPort } from '../../clients/marathon/load-balancer.ts'
@@ -107,7 +108,7 @@ const services = {
 export const serviceNotRunningError = (says: string, node: NodeName, ...ports: readonly number[]): PortClosedError =>
   new PortClosedError(node, {
     what: `${says} is not running on ${node}: nothing listens on port ${ports.join(' or ')}`,
-    next: ['see what is wrong:  dcosctl check'],
+    next: [suggest`see what is wrong:  dcosctl check`],
   })
 
 /**

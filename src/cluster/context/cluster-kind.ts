@@ -3,6 +3,7 @@
 import type { Duplex } from 'node:stream'
 import type { DcosctlError } from '../../base/errors.ts'
 import type { ScriptVariables } from '../../base/shell/script.ts'
+import type { ShellCommand, Suggestion } from '../../base/text/suggestion.ts'
 import type { HostPoolOptions } from '../../clients/ssh/host-pool.ts'
 import type { ZooCfgServer } from '../../formats/zookeeper/zoo-cfg.ts'
 import type { ZookeeperServerSettings } from '../../plan/facts/zookeeper-server.ts'
@@ -74,15 +75,15 @@ export interface ClusterKindAdapter {
    */
   findZookeeperProcess(ctx: ContextWithSshHosts, node: NodeName): Promise<ZookeeperProcess | undefined>
   /** Returns the command that shows ZooKeeper's log on these nodes, or on all. */
-  buildZookeeperLogsCommand(ctx: ContextWithClusterFile, nodes: readonly NodeName[]): string
+  buildZookeeperLogsCommand(ctx: ContextWithClusterFile, nodes: readonly NodeName[]): ShellCommand
   /** Advice for a follower that lags behind. */
-  readonly lagHint: string
+  readonly lagHint: Suggestion
   /** Returns advice for servers that are out of the quorum. It never suggests restarting one that only waits. */
   suggestZookeeperFix(
     ctx: ContextWithSshHosts,
     out: readonly NodeName[],
     isWaiting: (node: NodeName) => Promise<boolean>,
-  ): Promise<string>
+  ): Promise<Suggestion>
   /** Returns the lines of a report about top-level znodes that DC/OS did not create. */
   describeForeignZnodes(paths: readonly string[]): readonly string[]
 }

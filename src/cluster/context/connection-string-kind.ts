@@ -2,6 +2,7 @@
 
 import { refusedError } from '../../base/errors.ts'
 import { formatFullList } from '../../base/text/format-list.ts'
+import { shell } from '../../base/text/suggestion.ts'
 import { shellRequiredError } from '../../cli/cluster-kinds.ts'
 import { createDirectClientPort } from './client-port.ts'
 import type { ClusterKindAdapter, ContextWithClusterFile } from './cluster-kind.ts'
@@ -30,7 +31,7 @@ export const connectionStringAdapter: ClusterKindAdapter = {
   getServiceLayout: refuseWithoutShell,
   isObserver: () => false,
   findZookeeperProcess: async () => undefined,
-  buildZookeeperLogsCommand: () => 'dcosctl status',
+  buildZookeeperLogsCommand: () => shell`dcosctl status`,
   async suggestZookeeperFix({ file }, out, isWaiting) {
     if (out.length === 0)
       return 'name the servers of one ensemble alone in the connection string, and check their zoo.cfg'

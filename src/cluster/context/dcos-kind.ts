@@ -2,6 +2,7 @@
 
 import { isIPv4 } from 'node:net'
 import { DcosctlError, type ErrorDetails, usageError } from '../../base/errors.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { MachineLacksRoleOrClusterIdError, NodeTimeoutError, NodeUnreachableError } from '../../clients/ssh/errors.ts'
 import type { Host } from '../../clients/ssh/host.ts'
 import type { ClusterFile } from '../config/schema.ts'
@@ -25,7 +26,7 @@ import { suggestDiskOrClockFix } from './host-faults.ts'
 
 export const dcosClusterAdapter: ClusterKindAdapter = {
   knowsAllServers: () => true,
-  lagHint: 'look at the load and the disks:  dcosctl node exec --masters -- vmstat 1 3',
+  lagHint: suggest`look at the load and the disks:  dcosctl node exec --masters -- vmstat 1 3`,
   listMastersWithShell: listMasterNames,
   logIn: ({ hosts }, node) => hosts.host(node),
   getClientPort: (ctx, node) => createTunnelledClientPort(ctx, node, dcosZookeeperServerSettings),
@@ -43,7 +44,7 @@ export const dcosClusterAdapter: ClusterKindAdapter = {
   // Accept every name: it may belong to an agent that is not discovered yet.
   assertDiscoverable: () => {},
   noNodesChosenError: () =>
-    usageError('Name the nodes, or say --masters or --agents.', 'see all nodes:  dcosctl node list'),
+    usageError('Name the nodes, or say --masters or --agents.', suggest`see all nodes:  dcosctl node list`),
   getZookeeperServer: () => dcosZookeeperServerSettings,
   // Source: dcos/dcos packages/exhibitor/extra/start_exhibitor.py.
   listZookeeperPeers: ({ file }) =>
@@ -61,7 +62,7 @@ export const dcosClusterAdapter: ClusterKindAdapter = {
     )
     const down = servers.find(({ waits }) => !waits)
     if (down) return down.advice ?? buildRestartUnitHint(down.node, 'zookeeper')
-    const look = `ZooKeeper runs; see why it can't agree on a leader (ports 2888 and 3888):  ${buildNodeLogsCommand('zookeeper', ...out)}`
+    const look = suggest`ZooKeeper runs; see why it can't agree on a leader (ports 2888 and 3888):  ${buildNodeLogsCommand('zookeeper', ...out)}`
     return servers.find(({ advice }) => advice)?.advice ?? look
   },
   describeForeignZnodes: describeNonDcosZnodes,
@@ -113,7 +114,7 @@ export async function verifyNodeIdentity(
     next: [
       status.detectIp === undefined || isIPv4(status.detectIp)
         ? 'compare the cluster file with the machine: masters, nodes, cluster.id'
-        : `log in to ${node.name}, and make that script print only ${node.address}:  sh -x ${detectIpFile}`,
+        : suggest`log in to ${node.name}, and make that script print only ${node.address}:  sh -x ${detectIpFile}`,
     ],
   }
   if (findIdentityProblems(status, { ...meant, clusterId, mayBeEmpty: true }).length > 0)
@@ -123,7 +124,7 @@ export async function verifyNodeIdentity(
       ...details,
       next: [...details.next, ...(node.role === 'master' ? [recoverHint] : [])],
     })
-  const reinstall = `if its disk was replaced:  dcosctl node reinstall ${node.name} --accept empty-machine --reason '…'`
+  const reinstall = suggest`if its disk was replaced:  dcosctl node reinstall ${node.name} --accept empty-machine --reason '…'`
   const next = [reinstall, ...details.next]
   if (node.role !== 'master') throw new MachineLacksRoleOrClusterIdError(node.name, { ...details, next })
   const what = `The machine that answers as ${node.name} is empty, or is not the one in the cluster file: ${wrong.join('; ')}`

@@ -1,6 +1,7 @@
 // A ZooKeeper ensemble without DC/OS: the cluster file says where each member's server is.
 
 import { refusedError, usageError } from '../../base/errors.ts'
+import { shell, suggest } from '../../base/text/suggestion.ts'
 import { useSudoHint } from '../../clients/ssh/sudo.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { EnsembleMember } from '../config/schema.ts'
@@ -34,7 +35,7 @@ export function assertSudoIsOn({ file }: ContextWithClusterFile, what: string): 
 export const zookeeperEnsembleAdapter: ClusterKindAdapter = {
   knowsAllServers: ({ file: { members = [] }, setupAtLogin }) =>
     [...(setupAtLogin?.values() ?? [])].every(setup => describeSettingsDifference(setup, members) === undefined),
-  lagHint: 'look at the load and the disks:  dcosctl node exec --members -- vmstat 1 3',
+  lagHint: suggest`look at the load and the disks:  dcosctl node exec --members -- vmstat 1 3`,
   listMastersWithShell: listMasterNames,
   logIn: ({ hosts }, node) => hosts.host(node),
   getClientPort(ctx, node) {
@@ -58,7 +59,7 @@ export const zookeeperEnsembleAdapter: ClusterKindAdapter = {
   getExpectedClusterId: () => undefined,
   listDcosMasters: () => [],
   assertDiscoverable: (ctx, name) => void getEnsembleMember(ctx, name),
-  noNodesChosenError: () => usageError('Name the members, or say --members.', 'see them:  dcosctl status'),
+  noNodesChosenError: () => usageError('Name the members, or say --members.', suggest`see them:  dcosctl status`),
   getZookeeperServer: (ctx, node) => getMemberServerSettings(getEnsembleMember(ctx, node)),
   listZookeeperPeers: ({ file: { members = [] }, setupAtLogin }, node) =>
     (setupAtLogin?.get(node)?.servers ?? []).flatMap(server =>
@@ -71,7 +72,7 @@ export const zookeeperEnsembleAdapter: ClusterKindAdapter = {
     (await inspectMember(await ctx.hosts.host(node), getEnsembleMember(ctx, node))).process,
   buildZookeeperLogsCommand(ctx, nodes) {
     const first = nodes[0] ?? listMasterNames(ctx).find(name => !zookeeperEnsembleAdapter.isObserver(ctx, name)) ?? ''
-    return `dcosctl node logs ${nodes.join(' ') || '--members'} --unit ${zookeeperEnsembleAdapter.getZookeeperServer(ctx, first).unit}`
+    return shell`dcosctl node logs ${nodes.length > 0 ? nodes : '--members'} --unit ${zookeeperEnsembleAdapter.getZookeeperServer(ctx, first).unit}`
   },
   async suggestZookeeperFix(ctx, out, isWaiting) {
     const waiting = await Promise.all(out.map(isWaiting))

@@ -2,6 +2,7 @@
 
 import { readScript, withVariables } from '../../base/shell/script.ts'
 import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { parseKeyValues } from '../dcos/key-values.ts'
 import { dcosDataDir } from '../dcos/service-data.ts'
@@ -17,7 +18,7 @@ export const detectFullDiskOrUnsyncedClockScript = withVariables(readScript(impo
 export async function suggestDiskOrClockFix(
   { hosts }: ContextWithSshHosts,
   node: NodeName,
-): Promise<string | undefined> {
+): Promise<Suggestion | undefined> {
   try {
     const host = await hosts.host(node)
     const { value } = parseKeyValues(
@@ -31,10 +32,10 @@ export async function suggestDiskOrClockFix(
     )
     const full = value('full')
     if (full?.startsWith('/'))
-      return `free space on ${node}, since ${shellQuoteIfNeeded(full)} is full; what fills it:  dcosctl disk ${node}`
+      return suggest`free space on ${node}, since ${shellQuoteIfNeeded(full)} is full; what fills it:  dcosctl disk ${node}`
     return (
       value('clock') &&
-      `synchronize the clock of ${node}, and ZooKeeper starts by itself:  ${buildSudoExecCommand([node], 'timedatectl set-ntp true')}`
+      suggest`synchronize the clock of ${node}, and ZooKeeper starts by itself:  ${buildSudoExecCommand([node], shell`timedatectl set-ntp true`)}`
     )
   } catch {
     return undefined // Other checks report why the node can't be reached.

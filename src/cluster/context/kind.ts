@@ -1,6 +1,7 @@
 // Chooses the adapter for a DC/OS cluster or a ZooKeeper ensemble, and has shortcuts for its most used methods. Shared
 // code calls all nodes that run ZooKeeper `masters`; in an ensemble they are members.
 
+import type { ShellCommand } from '../../base/text/suggestion.ts'
 import { getClusterKindLabelsAndFeatures, selectByClusterKind } from '../../plan/facts/cluster-kind.ts'
 import type { Voter } from '../../plan/facts/quorum.ts'
 import type { ZookeeperServerSettings } from '../../plan/facts/zookeeper-server.ts'
@@ -45,7 +46,7 @@ export function listZookeeperVoters(ctx: Pick<ClusterContext, 'file' | 'setupAtL
     })
 }
 
-export const buildZookeeperLogsCommand = (ctx: ContextWithClusterFile, ...nodes: readonly NodeName[]): string =>
+export const buildZookeeperLogsCommand = (ctx: ContextWithClusterFile, ...nodes: readonly NodeName[]): ShellCommand =>
   getClusterKindAdapter(ctx).buildZookeeperLogsCommand(ctx, nodes)
 
 export const getExpectedClusterId = (ctx: ContextWithClusterFile): string | undefined =>

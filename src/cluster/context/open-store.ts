@@ -3,6 +3,7 @@
 import { hostname } from 'node:os'
 import { join, resolve } from 'node:path'
 import { usageError } from '../../base/errors.ts'
+import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { writeStderr } from '../../base/text/terminal.ts'
 import { withWaitIndicator } from '../../base/text/waiting.ts'
 import { getUserName } from '../../base/user-name.ts'
@@ -85,7 +86,7 @@ const addWaitIndicator = (store: Store): Store => ({
 const toServerSideEncryption = (asked: 'AES256' | { readonly kmsKey: string }) =>
   asked === 'AES256' ? ({ kind: 'AES256' } as const) : ({ kind: 'aws:kms', keyId: asked.kmsKey } as const)
 
-export const storeSetupHints: readonly string[] = [
-  'add to the cluster file where backups go:  store: { directory: /srv/backups }  or  store: { s3: { bucket: NAME } }',
-  'and who can read them:  encryption: none  or  encryption: [age1…]',
+export const storeSetupHints: readonly Suggestion[] = [
+  suggest`add to the cluster file where backups go:  store: { directory: /srv/backups } or store: { s3: { bucket: NAME } }`,
+  suggest`and who can read them:  encryption: none or encryption: [age1…]`,
 ]

@@ -2,6 +2,7 @@
 
 import { dirname } from 'node:path'
 import { refusedError } from '../../base/errors.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { withWaitIndicator } from '../../base/text/waiting.ts'
 import { shellRequiredError } from '../../cli/cluster-kinds.ts'
 import type { HostPool } from '../../clients/ssh/host.ts'
@@ -78,7 +79,7 @@ function refuseDuplicateName(name: NodeName, address: string, known: string): vo
   if (address === known) return
   throw refusedError(
     `Two nodes are called ${name}: ${known} and ${address}.`,
-    `give one of them another name in the cluster file:  nodes: { ${address}: { name: … } }`,
+    suggest`give one of them another name in the cluster file:  nodes: { ${address}: { name: … } }`,
   )
 }
 

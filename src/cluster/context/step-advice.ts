@@ -1,22 +1,22 @@
 // Suggests commands for a step that is still running on a node. dcosctl itself never kills a vendor's script.
 
-import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { type ShellCommand, type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
 import { getStepFoldersAndUnit, type StepName } from '../../clients/ssh/step-name.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { buildSudoExecCommand } from '../dcos/units.ts'
 import { bootstrapHostName } from './cluster-context.ts'
 
 /** Returns two suggestions: how to watch the step until it ends, and how to stop it. */
-export function getRunningStepHints(step: StepName & { readonly node: NodeName }): readonly string[] {
+export function getRunningStepHints(step: StepName & { readonly node: NodeName }): readonly Suggestion[] {
   const { node } = step
   const { folder, unit } = getStepFoldersAndUnit(step)
-  const onNode = (command: string) =>
-    node === bootstrapHostName ? `sudo ${command}` : buildSudoExecCommand([node], command)
+  const onNode = (command: ShellCommand) =>
+    node === bootstrapHostName ? shell`sudo ${command}` : buildSudoExecCommand([node], command)
   const where = node === bootstrapHostName ? ', on the bootstrap host' : ''
   const damage = describeDamage(step)
   return [
-    `wait until it ends; see what it does${where}:  ${onNode(`tail ${shellQuoteIfNeeded(`${folder}/output`)}`)}`,
-    `or end it${where}; ${damage}:  ${onNode(`systemctl stop ${unit}.service`)}`,
+    suggest`wait until it ends; see what it does${where}:  ${onNode(shell`tail ${`${folder}/output`}`)}`,
+    suggest`or end it${where}; ${damage}:  ${onNode(shell`systemctl stop ${unit}.service`)}`,
   ]
 }
 

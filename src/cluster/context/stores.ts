@@ -2,6 +2,13 @@
 
 import { DcosctlError, OperationError, usageError } from '../../base/errors.ts'
 import { trackPendingStoreCall } from '../../base/pending-calls.ts'
+import {
+  addStoreFlag,
+  type Suggestion,
+  suggest,
+  uniqueSuggestions,
+  whileSuggestingStore,
+} from '../../base/text/suggestion.ts'
 import { withTimeLimit } from '../../base/time-limit.ts'
 import type { CommandReport } from '../../cli/base-command.ts'
 import { toErrorJson } from '../../cli/failure.ts'
@@ -86,9 +93,7 @@ export async function runInEveryStore<Json extends object>(
   const failure = combineStoreErrors(all, isChanging)
   if (!first.report) throw failure
   const copies = all.slice(1).map(({ name, json }) => ({ name, ...json }))
-  const text = all
-    .flatMap(({ name, report }) => (report?.text ? `Store ${name}\n${addStoreFlagToHints(name, report.text)}` : []))
-    .join('\n\n')
+  const text = all.flatMap(({ name, report }) => (report?.text ? `Store ${name}\n${report.text}` : [])).join('\n\n')
   return { text, json: { ...first.report.json, copies }, error: failure }
 }
 
@@ -105,7 +110,7 @@ async function attempt<Json>(
   work: (ctx: ClusterContext) => Promise<CommandReport<Json>>,
 ): Promise<Attempt<Json>> {
   try {
-    const report = await work(ctx)
+    const report = await whileSuggestingStore(toStoreFlag(name), () => work(ctx))
     return { name, report, json: report.json, error: report.error }
   } catch (error) {
     const failure = toUserFacingError(error)
@@ -124,36 +129,25 @@ function combineStoreErrors(all: readonly Attempt<unknown>[], isChanging: boolea
   return new DcosctlError(first.code === 'REFUSED' && hasBegun ? 'FAILED' : first.code, {
     what: failed.flatMap(({ name, error }) => about(name, error.message)),
     state: all.flatMap(({ name, error }) => about(name, error ? (error.state ?? 'Failed.') : 'Succeeded.')),
-    next: [...new Set(failed.flatMap(({ name, error }) => error.next.map(line => addStoreFlagToHints(name, line))))],
+    next: uniqueSuggestions(failed.flatMap(({ name, error }) => error.next.map(line => suggestInStore(name, line)))),
     cause: first.cause,
   })
 }
 
-/**
- * Adds `--store NAME` to suggested commands, so that advice about a copy can't act on the main store, where the same
- * backup may be good.
- */
-export const addStoreFlagToHints = (store: string | undefined, text: string): string =>
-  store === undefined || store === mainStoreName
-    ? text
-    : text.replaceAll(
-        /dcosctl (?:backup (?:list|show|verify|prune|remove|sign|diff)|restore)\b/g,
-        `$& --store ${store}`,
-      )
+/** Returns the value of `--store` that a command needs for this store, if it needs one. */
+export const toStoreFlag = (store: string | undefined): string | undefined =>
+  store === mainStoreName ? undefined : store
+
+export const suggestInStore = (store: string | undefined, suggestion: Suggestion): Suggestion =>
+  addStoreFlag(toStoreFlag(store), suggestion)
 
 /** Adds suggestions to try the other stores to the error for a backup that one store can't provide. */
 export function addTryOtherStoreHints(ctx: ClusterContext, used: string | undefined, error: unknown): unknown {
   const others = listStoreNames(ctx).filter(name => name !== (used ?? mainStoreName))
   const failure = toUserFacingError(error)
   if (others.length === 0 || !(failure instanceof DcosctlError)) return error
-  const { code, message, state, next, cause } = failure
-  return new DcosctlError(code, {
-    what: message.split('\n'),
-    state: state?.split('\n') ?? [],
-    next: [
-      ...others.map(name => `use another store: add  --store ${name}`),
-      ...next.map(line => addStoreFlagToHints(used, line)),
-    ],
-    cause,
-  })
+  return failure.withSuggestions([
+    ...others.map(name => suggest`use another store: add  --store ${name}`),
+    ...failure.next.map(suggestion => suggestInStore(used, suggestion)),
+  ])
 }

@@ -1,5 +1,7 @@
 // What to do about a node whose package installation was interrupted. scripts/interrupted-swap.sh repairs it.
+
 import { readScript } from '../../base/shell/script.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 
 export const startDcosServicesCommand = readScript(import.meta, 'scripts/start-services.sh')
 
@@ -7,5 +9,4 @@ export const startDcosServicesCommand = readScript(import.meta, 'scripts/start-s
  * The hint for a node that no run is repairing. A reboot does not help: at best it finishes the installation, and
  * starts nothing.
  */
-export const interruptedInstallHint =
-  'see "An installation was interrupted" in runbooks/troubleshooting.md; if the upgrade that did it is only paused, continue it:  dcosctl run resume'
+export const interruptedInstallHint = suggest`see "An installation was interrupted" in runbooks/troubleshooting.md; if the upgrade that did it is only paused, continue it:  dcosctl run resume`

@@ -5,6 +5,7 @@ import { z } from 'zod'
 import type { ErrorDetails } from '../../base/errors.ts'
 import { dcosctlDataDirOnNode } from '../../base/node-data-dir.ts'
 import { readScript, withVariables } from '../../base/shell/script.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import type { ScheduledReboot } from '../../plan/facts/scheduled-reboot.ts'
 import { versionSchema } from '../../plan/values.ts'
 import { parseKeyValues } from './key-values.ts'
@@ -93,7 +94,7 @@ export function parseNodeStatus(output: string): NodeStatus {
  */
 export const describeHangingDetectIp = (node: string): ErrorDetails => ({
   what: `${detectIpFile} on ${node} did not end within ${detectIpTimeoutSeconds} s`,
-  next: [`log in to ${node} and see what it waits for:  sh -x ${detectIpFile}`],
+  next: [suggest`log in to ${node} and see what it waits for:  sh -x ${detectIpFile}`],
 })
 
 /** Returns the version from the text of dcos-version.json, or undefined if the text is not valid. */

@@ -1,5 +1,7 @@
 // The names of DC/OS' systemd units (dcos/dcos packages), and commands to suggest when one fails.
 
+import { type ShellCommand, type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
+
 /** The prefix of all DC/OS units. Operators may omit it when they name a unit. */
 export const dcosUnitPrefix = 'dcos-'
 
@@ -20,27 +22,24 @@ export const dcosUnits = {
 type Unit = keyof typeof dcosUnits
 
 /** Returns the command that shows a unit's log, for someone logged in to the node. */
-export const buildJournalctlCommand = (unit: Unit): string => `journalctl -u ${dcosUnits[unit]}`
+export const buildJournalctlCommand = (unit: Unit): ShellCommand => shell`journalctl -u ${dcosUnits[unit]}`
 
 /** Returns the dcosctl command that shows a unit's log on these nodes, or on all masters. */
-export const buildNodeLogsCommand = (unit: Unit, ...nodes: readonly string[]): string =>
-  `dcosctl node logs ${nodes.join(' ') || '--masters'} --unit ${dcosUnits[unit]}`
+export const buildNodeLogsCommand = (unit: Unit, ...nodes: readonly string[]): ShellCommand =>
+  shell`dcosctl node logs ${nodes.length > 0 ? nodes : '--masters'} --unit ${dcosUnits[unit]}`
 
 /**
  * Returns a hint with a command that restarts a unit. The command prints the log first, because a restart often helps
  * but would bury the cause in new log lines.
  */
-export const buildRestartUnitHint = (node: string, unit: Unit): string =>
-  `see why ${dcosUnits[unit]} is down on ${node}, and restart it:  ${buildSudoExecCommand([node], `'${buildJournalctlCommand(unit)} -n 20; systemctl restart --no-block ${dcosUnits[unit]}'`)}`
+export const buildRestartUnitHint = (node: string, unit: Unit): Suggestion =>
+  suggest`see why ${dcosUnits[unit]} is down on ${node}, and restart it:  ${buildSudoExecCommand([node], `${buildJournalctlCommand(unit)} -n 20; systemctl restart --no-block ${dcosUnits[unit]}`)}`
 
-export const marathonLogsHint = `see why Marathon does not start:  ${buildNodeLogsCommand('marathon')}`
+export const marathonLogsHint = suggest`see why Marathon does not start:  ${buildNodeLogsCommand('marathon')}`
 
-/**
- * Returns the dcosctl command that runs `command` as root on these nodes. The caller must quote untrusted words in
- * `command`.
- */
-export const buildSudoExecCommand = (nodes: readonly string[], command: string): string =>
-  `dcosctl node exec ${nodes.join(' ')} --sudo -- ${command}`
+/** Returns the dcosctl command that runs `command` as root on these nodes. A string is one argument, for their shell. */
+export const buildSudoExecCommand = (nodes: readonly string[], command: ShellCommand | string): ShellCommand =>
+  shell`dcosctl node exec ${nodes} --sudo -- ${command}`
 
 /** The units of an agent that read the cluster id when they start (dcos/dcos dcos_internal_utils/cli.py). */
 export const agentUnitsThatReadClusterId: readonly string[] = [

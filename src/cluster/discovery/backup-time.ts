@@ -1,5 +1,6 @@
 // Chooses the timestamp of a new backup, so that a wrong clock on this host can't put it out of order.
 
+import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { maxClockSkewMs } from '../../store/order.ts'
 import { readStoreClock } from '../../store/store-clock.ts'
 import { formatAge } from '../config/duration.ts'
@@ -42,11 +43,11 @@ export const getSkewCorrectedBackupTime = async (ctx: ClusterContext): Promise<D
   new Date((await getClockOffsetMs(ctx)) + Date.now())
 
 /** Returns a warning that this host's clock is wrong, or undefined if that clock is used. */
-export async function describeClockSkew(ctx: ClusterContext): Promise<string | undefined> {
+export async function describeClockSkew(ctx: ClusterContext): Promise<Suggestion | undefined> {
   const offsetMs = await getClockOffsetMs(ctx)
   if (offsetMs === 0) return undefined
   const how = `${formatAge(new Date(0), new Date(Math.round(Math.abs(offsetMs) / 60_000) * 60_000))} ${offsetMs > 0 ? 'behind' : 'ahead of'}`
-  return `This host's clock is ${how} that of the servers, so the backup is dated by theirs. Set the clock that is wrong; see:  timedatectl`
+  return suggest`This host's clock is ${how} that of the servers, so the backup is dated by theirs. Set the clock that is wrong; see:  timedatectl`
 }
 
 async function findOffsetMs(ctx: ClusterContext): Promise<number> {

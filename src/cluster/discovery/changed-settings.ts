@@ -1,13 +1,15 @@
 // Says where the settings on the members' disks differ from the cluster file. Only commands that read go on then.
+
 import { DcosctlError } from '../../base/errors.ts'
 import { formatFullList } from '../../base/text/format-list.ts'
+import { prefixSuggestion, type Suggestion } from '../../base/text/suggestion.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { describeSettingsDifference, suggestRenewingMembers } from '../ensemble/identity.ts'
 
 export interface ChangedSettings {
   readonly saw: string
-  readonly next: readonly string[]
+  readonly next: readonly Suggestion[]
 }
 
 /** Compares the members that were logged in to. Other kinds of clusters have none. */
@@ -23,7 +25,10 @@ export function findChangedSettings(ctx: ClusterContext): ChangedSettings | unde
   const saw = [...Map.groupBy(changed, ({ says }) => says)]
     .map(([says, alike]) => `${formatFullList(alike.map(({ member }) => member.name))}: ${says}`)
     .join('; ')
-  const renew = `if the change is meant, ${first.setup?.pendingEdit ? 'finish it by hand, then ' : ''}${suggestRenewingMembers(first.member)}`
+  const renew = prefixSuggestion(
+    `if the change is meant, ${first.setup?.pendingEdit ? 'finish it by hand, then ' : ''}`,
+    suggestRenewingMembers(first.member),
+  )
   return { saw, next: [renew, `or undo the edit of ${first.setup?.config}`] }
 }
 

@@ -1,9 +1,10 @@
 // Asks Cosmos, the package manager of DC/OS. Read-only. Source: dcos/cosmos, handler/.
+
 import { z } from 'zod'
 import { type DcosctlError, errorMessage, refusedError } from '../../base/errors.ts'
 import type { Secret } from '../../base/secret.ts'
 import { formatShortList } from '../../base/text/format-list.ts'
-import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { type HttpService, parseJsonResponse, tryParseJson } from '../../clients/http/service.ts'
 import { type AppDefinition, appDefinitionSchema } from '../../clients/marathon/groups.ts'
 import { versionSchema } from '../../plan/values.ts'
@@ -20,7 +21,7 @@ export const createCosmosClient = (ctx: ClusterContext): HttpService => ({
     queryNodesUntilOneAnswers(listMasterNames(ctx), node =>
       createNodeServiceHttpClient(ctx, node, 'cosmos').request(request),
     ).catch(error => {
-      throw refusedError(`Cosmos can't be asked: ${errorMessage(error)}.`, 'see what is wrong:  dcosctl check')
+      throw refusedError(`Cosmos can't be asked: ${errorMessage(error)}.`, suggest`see what is wrong:  dcosctl check`)
     }),
 })
 
@@ -139,12 +140,12 @@ function cosmosError({ type, data }: z.output<typeof failureSchema>, otherwise: 
   if (broken)
     return refusedError(
       `Cosmos can't read the repository ${broken.name}, and so uses none at all.`,
-      `if it is gone for good:  dcos package repo remove ${shellQuoteIfNeeded(broken.name)}`,
+      suggest`if it is gone for good:  dcos package repo remove ${broken.name}`,
     )
   if (type === 'PackageNotFound' || type === 'VersionNotFound')
     return refusedError(
       `No repository of the cluster has this ${type === 'PackageNotFound' ? 'package' : 'version'}.`,
-      'add one that does:  dcos package repo add NAME URL',
+      suggest`add one that does:  dcos package repo add NAME URL`,
     )
   if (!data.errors?.length) return refusedError(`${otherwise} (${type}).`)
   const fields = data.errors.map(
@@ -153,6 +154,6 @@ function cosmosError({ type, data }: z.output<typeof failureSchema>, otherwise: 
   )
   return refusedError(
     `The options don't fit this version of the package: ${formatShortList(fields)}.`,
-    'write all your options into a JSON file, and add:  --options FILE',
+    suggest`write all your options into a JSON file, and add:  --options FILE`,
   )
 }

@@ -2,6 +2,7 @@
 
 import { DcosctlError, errorMessage } from '../../base/errors.ts'
 import { pollUntil } from '../../base/poll.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import type { ClusterFactsWithoutAgents } from '../../plan/facts/facts.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { discoverCluster } from './discover.ts'
@@ -26,7 +27,10 @@ export async function discoverWhenHealthy(
   throw new DcosctlError('REFUSED', {
     what: `--way stopped needs all masters to be healthy, and they are not: ${errorMessage(seen.trouble).replace(/\.$/, '')}.`,
     state: 'Nothing was changed.',
-    next: ['find out more:  dcosctl check', 'or take a backup without stopping anything:  dcosctl backup'],
+    next: [
+      suggest`find out more:  dcosctl check`,
+      suggest`or take a backup without stopping anything:  dcosctl backup`,
+    ],
     cause: seen.trouble,
   })
 }

@@ -2,6 +2,7 @@
 
 import { withoutLineBreaks } from '../../base/line-breaks.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { fetchAppStatuses, type MarathonAppStatus } from '../../clients/marathon/marathon.ts'
 import type { AppTaskCountBaseline } from '../../plan/checks.ts'
 import type {
@@ -28,7 +29,7 @@ import { NoLeaderError } from './outage.ts'
 export async function discoverCluster(ctx: ClusterContext): Promise<ClusterFactsWithoutAgents> {
   const leads = await findLeadersByMaster(ctx)
   if (![...leads.values()].some(what => what.includes('mesos'))) {
-    throw new NoLeaderError('No Mesos master leads with a recovered registry.', 'find out more:  dcosctl check')
+    throw new NoLeaderError('No Mesos master leads with a recovered registry.', suggest`find out more:  dcosctl check`)
   }
   const [masters, marathon, holds] = await Promise.all([
     discoverMasters(ctx, leads),

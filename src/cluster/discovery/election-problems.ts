@@ -1,6 +1,8 @@
 // Finds in a survey what would keep a running master from leading. A service that is down is left to other checks.
+
 import { isIP, isIPv4 } from 'node:net'
 import { formatShortList } from '../../base/text/format-list.ts'
+import { type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
 import { agentPort } from '../../clients/mesos/agents.ts'
 import { mesosMasterPort } from '../../clients/mesos/master.ts'
 import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
@@ -23,7 +25,7 @@ const serviceNames = { zookeeper: 'ZooKeeper', mesos: 'Mesos', agent: 'Mesos age
 
 export interface ElectionProblem {
   readonly says: string
-  readonly remedy: string
+  readonly remedy: Suggestion
 }
 
 export interface ElectionScope {
@@ -113,7 +115,7 @@ function findWrongNames(survey: ElectionSurvey, scope: ElectionScope): readonly 
     const sources = [...new Set(all.map(({ from }) => from))]
     return {
       says: `on ${formatShortList(sources)}, the name ${host} ${how}`,
-      remedy: `correct it in DNS or /etc/hosts; see what it resolves to:  dcosctl node exec ${sources.join(' ')} -- getent ahosts ${host}`,
+      remedy: suggest`correct it in DNS or /etc/hosts; see what it resolves to:  dcosctl node exec ${sources} -- getent ahosts ${host}`,
     }
   })
 }
@@ -159,7 +161,7 @@ function findBlockedConnections(survey: ElectionSurvey, scope: ElectionScope): r
       says: `${formatShortList(sources)} can't connect to ${what} of ${formatShortList(all.map(({ to }) => to))}: ${failure}`,
       remedy: isByFlag
         ? suggestCorrectingFlags(to, 'MESOS_HOSTNAME or MESOS_ADVERTISE_IP')
-        : `allow new connections to that port; see the firewall's rules:  ${buildSudoExecCommand(suspects, 'iptables-save')}`,
+        : suggest`allow new connections to that port; see the firewall's rules:  ${buildSudoExecCommand(suspects, shell`iptables-save`)}`,
     }
   })
 }
@@ -193,7 +195,7 @@ async function findListenerProblems(
     return [
       {
         says: `ZooKeeper on ${node} serves, but does not listen on its election port ${electionPort}`,
-        remedy: `restart it:  dcosctl node restart ${node}`,
+        remedy: suggest`restart it:  dcosctl node restart ${node}`,
       },
     ]
   // A proxy in front of the server, such as Docker's, always has both ports.
@@ -208,7 +210,7 @@ async function findListenerProblems(
   return [
     {
       says: `ZooKeeper on ${node} needs port ${quorumPort} to lead, but ${program} listens there`,
-      remedy: `stop that program; find it:  ${buildSudoExecCommand([node], 'ss -ltnp')}`,
+      remedy: suggest`stop that program; find it:  ${buildSudoExecCommand([node], shell`ss -ltnp`)}`,
     },
   ]
 }
@@ -231,8 +233,8 @@ function findFolderProblems(survey: ElectionSurvey, service: ElectedService, nod
     return {
       says: `${serviceNames[service]} on ${formatShortList(alike)} ${says}`,
       remedy: fix
-        ? `${fix[0]}:  ${buildSudoExecCommand(listNodes(found.filter(other => other.fix?.[1] === fix[1])), fix[1])}`
-        : `see what fills the disk:  dcosctl ${survey.hasMesos ? `disk ${alike.join(' ')}` : `node exec ${alike.join(' ')} -- df -h`}`,
+        ? suggest`${fix[0]}:  ${buildSudoExecCommand(listNodes(found.filter(other => String(other.fix?.[1]) === String(fix[1]))), fix[1])}`
+        : suggest`see what fills the disk:  dcosctl ${survey.hasMesos ? shell`disk ${alike}` : shell`node exec ${alike} -- df -h`}`,
     }
   })
 }
@@ -258,15 +260,15 @@ function findFlagProblems({ masters, reports }: ElectionSurvey, master: Election
       ? [
           {
             says: `Mesos on ${name} can't resolve ${formatShortList(unresolved)}, where it looks for ZooKeeper`,
-            remedy: `see whether DNS works there:  dcosctl node logs ${name} --unit ${dcosUnits.dns} --since 5m`,
+            remedy: suggest`see whether DNS works there:  dcosctl node logs ${name} --unit ${dcosUnits.dns} --since 5m`,
           },
         ]
       : []),
   ]
 }
 
-const suggestCorrectingFlags = (node: NodeName, variable: string): string =>
-  `correct ${variable} on ${node}, then restart it:  dcosctl node restart ${node}`
+const suggestCorrectingFlags = (node: NodeName, variable: string): Suggestion =>
+  suggest`correct ${variable} on ${node}, then restart it:  dcosctl node restart ${node}`
 
 const groupBy = <T>(items: readonly T[], key: (item: T) => unknown) =>
   [...Map.groupBy(items, item => JSON.stringify(key(item))).values()].flatMap(all =>

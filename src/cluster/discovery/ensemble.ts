@@ -1,5 +1,7 @@
 // Collects the facts that a plan needs from the members of an ensemble. Read-only.
+
 import { errorMessage, refusedError } from '../../base/errors.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import type { EnsembleBackupSources } from '../../plan/facts/facts.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
@@ -55,12 +57,12 @@ export async function discoverEnsembleFacts(ctx: ClusterContext, way: 'files' | 
   if (from === undefined && first)
     throw refusedError(
       `The files of ZooKeeper on ${first.name} can't be copied: ${describePrivatePath(privatePathOf(first.name) ?? '')}.`,
-      'until its data is in a folder that is not private, read it through its port:  dcosctl backup --way api',
+      suggest`until its data is in a folder that is not private, read it through its port:  dcosctl backup --way api`,
     )
   if (from === undefined)
     throw new NoLeaderError(
       `No member serves: ${unavailable.map(({ why }) => why).join('; ')}.`,
-      'find out more:  dcosctl check',
+      suggest`find out more:  dcosctl check`,
     )
   const notCopied = sources.map(({ name }) => name).filter(name => name !== from && !orElse.includes(name))
   return { cluster: ctx.file.cluster, from, orElse, notCopied, unavailable }

@@ -1,6 +1,8 @@
 // Asks the masters which one leads, without waiting for silent ones.
+
 import { setTimeout as pause } from 'node:timers/promises'
 import { errorMessage, OperationError } from '../../base/errors.ts'
+import type { Suggestion } from '../../base/text/suggestion.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { oncePerContext } from '../context/cache.ts'
 import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
@@ -12,7 +14,7 @@ interface LeaderQuery<T> {
   /** The service's name in messages, such as `Marathon`. */
   readonly who: string
   readonly how?: string
-  readonly next: string
+  readonly next: Suggestion
 }
 
 /** The master that led each service when it was last asked. */

@@ -1,6 +1,8 @@
 // Finds masters on which an unfinished recovery keeps services stopped.
+
 import { refusedError } from '../../base/errors.ts'
 import { formatFullList } from '../../base/text/format-list.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { getClusterKindAdapter } from '../context/kind.ts'
 import { fetchNodeStatus } from './node.ts'
@@ -20,6 +22,6 @@ export async function refuseWhileRecoveryIsUnfinished(ctx: ClusterContext): Prom
   if (held.length === 0) return
   throw refusedError(
     `A recovery has not finished on ${formatFullList(held)}, so the cluster's data may not be back yet.`,
-    'see how to finish it:  dcosctl status',
+    suggest`see how to finish it:  dcosctl status`,
   )
 }

@@ -1,4 +1,5 @@
 // Finds masters whose replicated logs are empty and can't recover by themselves.
+import { shell, suggest } from '../../base/text/suggestion.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
 import { getMasterHealth } from './master-health.ts'
@@ -34,5 +35,5 @@ export async function findMastersWithLostReplicatedLogs(ctx: ClusterContext): Pr
 export const describeLostReplicatedLogs = (lost: readonly NodeName[]): string =>
   `${lost.join(' and ')} ${lost.length === 1 ? 'has' : 'have'} no replicated log to recover from`
 
-const restoreCommand = 'dcosctl restore latest --only replicated-log'
-export const restoreReplicatedLogsHint = `restore the logs of all masters:  ${restoreCommand}`
+const restoreCommand = shell`dcosctl restore latest --only replicated-log`
+export const restoreReplicatedLogsHint = suggest`restore the logs of all masters:  ${restoreCommand}`

@@ -1,6 +1,7 @@
 // Finds the agents whose machines are down for maintenance. Mesos has removed them, and refuses them until it ends.
+
 import { refusedError } from '../../base/errors.ts'
-import { shellQuote } from '../../base/text/shell-quote.ts'
+import { type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
 import { fetchMachinesInMaintenance } from '../../clients/mesos/agents.ts'
 import { mesosMasterPort } from '../../clients/mesos/master.ts'
 import type { NodeName } from '../../plan/types.ts'
@@ -12,7 +13,7 @@ export interface AgentInMaintenance {
   readonly node: NodeName
   readonly address: string
   /** How to end the maintenance. The agent then joins by itself. */
-  readonly remedy: string
+  readonly remedy: Suggestion
 }
 
 export async function findAgentsInMaintenance(ctx: ClusterContext): Promise<readonly AgentInMaintenance[]> {
@@ -24,8 +25,8 @@ export async function findAgentsInMaintenance(ctx: ClusterContext): Promise<read
     const node = getAgentName(ctx, { address, id: address })
     const body = JSON.stringify([{ hostname: hostname && sanitizeName(hostname), ip: ip && sanitizeName(ip) }])
     // `node exec` passes its words to a shell on the node.
-    const command = `dcosctl node exec ${leader} -- ${shellQuote(`curl -sS ${url} -d ${JSON.stringify(body)}`)}`
-    return { node, address, remedy: `when ${node} is ready, end its maintenance:  ${command}` }
+    const command = shell`dcosctl node exec ${leader} -- ${`curl -sS ${url} -d ${JSON.stringify(body)}`}`
+    return { node, address, remedy: suggest`when ${node} is ready, end its maintenance:  ${command}` }
   })
 }
 

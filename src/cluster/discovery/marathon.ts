@@ -1,5 +1,6 @@
 // Asks the Marathon of each master, and finds the one that leads.
 
+import { suggest } from '../../base/text/suggestion.ts'
 import { fetchMarathonInfo, getLeaderHost, pingMarathon } from '../../clients/marathon/marathon.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { type ClusterContext, createNodeServiceHttpClient, type NodeQueryContext } from '../context/cluster-context.ts'
@@ -30,5 +31,5 @@ export const findMarathonLeader = (ctx: ClusterContext) =>
     // LeaderProxyFilter).
     leads: ({ node, info }) => getLeaderHost(info.leader) === ctx.nodes.get(node)?.address,
     who: 'Marathon',
-    next: `see why:  ${buildNodeLogsCommand('marathon')}`,
+    next: suggest`see why:  ${buildNodeLogsCommand('marathon')}`,
   })

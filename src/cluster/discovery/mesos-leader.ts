@@ -1,5 +1,6 @@
 // Finds the leading Mesos master and reads its list of agents.
 
+import { suggest } from '../../base/text/suggestion.ts'
 import type { HttpService } from '../../clients/http/service.ts'
 import { fetchRegisteredAgents, type MesosAgent } from '../../clients/mesos/agents.ts'
 import { isIpv4Address } from '../../plan/facts/node-name.ts'
@@ -39,7 +40,7 @@ export async function findLeadingMaster(ctx: ClusterContext): Promise<NodeName> 
     leads: ({ health }) => health.standing === 'leading',
     who: 'Mesos master',
     how: ' with a recovered registry',
-    next: 'find out more:  dcosctl check',
+    next: suggest`find out more:  dcosctl check`,
   })
   return name
 }

@@ -1,5 +1,6 @@
 // Finds the leading Metronome. The other instances only forward requests to it.
 
+import { suggest } from '../../base/text/suggestion.ts'
 import { isMetronomeLeader } from '../../clients/metronome/metronome.ts'
 import { type ClusterContext, createNodeServiceHttpClient } from '../context/cluster-context.ts'
 import { buildNodeLogsCommand } from '../dcos/units.ts'
@@ -17,5 +18,5 @@ export const findMetronomeLeader = (ctx: ClusterContext) =>
     },
     leads: ({ leads }) => leads,
     who: 'Metronome',
-    next: `see why:  ${buildNodeLogsCommand('metronome')}`,
+    next: suggest`see why:  ${buildNodeLogsCommand('metronome')}`,
   })

@@ -1,5 +1,7 @@
 // Classifies errors: outages that may end on their own, such as a restart, and proof that a service is down.
+
 import { DcosctlError } from '../../base/errors.ts'
+import type { Suggestion } from '../../base/text/suggestion.ts'
 import { UnexpectedResponseError } from '../../clients/http/service.ts'
 import {
   ForwardingRefusedError,
@@ -22,7 +24,7 @@ import { ZookeeperDownError } from './zookeeper-server.ts'
 export class NoLeaderError extends DcosctlError {
   /** The errors from instances that could not be asked. One of those instances may be the leader. */
   readonly unasked: readonly unknown[]
-  constructor(what: string, next: string, unasked: readonly unknown[] = []) {
+  constructor(what: string, next: Suggestion, unasked: readonly unknown[] = []) {
     super('REFUSED', { what, state: 'Nothing was changed.', next: [next] })
     this.unasked = unasked
   }

@@ -2,9 +2,10 @@
 
 import { OperationError } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
-import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
 import { withTimeLimit } from '../../base/time-limit.ts'
 import { fetchRegistry } from '../../clients/mesos/registry.ts'
+import { omitFalse } from '../../plan/builders.ts'
 import { isIpv4Address } from '../../plan/facts/node-name.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { sanitizeName } from '../../plan/values.ts'
@@ -19,7 +20,7 @@ export interface RefusedAgent {
   readonly node: NodeName
   readonly why: string
   /** A suggestion for getting the agent to join again. */
-  readonly remedy: string
+  readonly remedy: Suggestion
 }
 
 /**
@@ -60,17 +61,15 @@ export async function findRefusedAgents(
         {
           node,
           why,
-          remedy: `let it join with a new id:  ${buildSudoExecCommand([node], `rm ${shellQuoteIfNeeded(disk.latest)}`)}`,
+          remedy: suggest`let it join with a new id:  ${buildSudoExecCommand([node], shell`rm ${disk.latest}`)}`,
         },
       ]
     }
     if (disk?.refusal === undefined) return []
-    const remedy = `on ${node}, undo that change:  sudo vi ${agentSettingsFiles.attributes}`
-    const orResources =
-      /resource/i.test(disk.refusal) || disk.refusal.startsWith('Incompatible')
-        ? ` ${agentSettingsFiles.resources}`
-        : ''
-    return [{ node, why: `${node} does not start: "${disk.refusal}"`, remedy: remedy + orResources }]
+    const mayBeResources = /resource/i.test(disk.refusal) || disk.refusal.startsWith('Incompatible')
+    const files = omitFalse<string>(agentSettingsFiles.attributes, mayBeResources && agentSettingsFiles.resources)
+    const remedy = suggest`on ${node}, undo that change:  sudo vi ${files}`
+    return [{ node, why: `${node} does not start: "${disk.refusal}"`, remedy }]
   })
 }
 

@@ -1,7 +1,9 @@
 // Finds steps that still run on nodes, whichever run started them.
+
 import { errorMessage } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { formatShortList } from '../../base/text/format-list.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { formatRoughDuration } from '../../cli/progress/durations.ts'
 import { findRunningStep } from '../../clients/ssh/node-step.ts'
 import type { RunningStep } from '../../clients/ssh/step-state.ts'
@@ -38,7 +40,7 @@ export async function findRunningSteps(
 export const listMembersThatRunSteps = (ctx: Pick<ClusterContext, 'file'>): readonly NodeName[] =>
   listMastersWithShell(ctx).filter(() => ctx.file.ssh.sudo !== false)
 
-export const runningStepsHint = 'see how to wait for it or end it:  dcosctl status'
+export const runningStepsHint = suggest`see how to wait for it or end it:  dcosctl status`
 
 /** A step is reported as silent only after this long without output. */
 export const reportStepSilenceAfterSeconds = 60

@@ -1,6 +1,7 @@
 // Reads the top of the tree, and creates the chroot of a connection string where it is missing.
 
 import { ignoreMissing } from '../../base/errors.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { NodeExistsError } from '../../clients/zookeeper/session/errors.ts'
 import { listAncestors } from '../../formats/zookeeper/znode-path.ts'
 import { getChroot } from '../config/connect.ts'
@@ -19,7 +20,7 @@ export async function listTopLevelZnodes(ctx: ClusterContext): Promise<readonly 
 
 const withSessionAtRoot: typeof withZookeeperSession = (ctx, work) => withZookeeperSession(ctx, work, { chroot: '' })
 
-export const missingChrootHint = 'if its data is lost:  dcosctl restore latest --only zookeeper --plan'
+export const missingChrootHint = suggest`if its data is lost:  dcosctl restore latest --only zookeeper --plan`
 
 /** The lock is below the chroot, so a restore into an empty ensemble has to create that first. */
 export async function createChrootIfMissing(ctx: ClusterContext): Promise<void> {

@@ -1,7 +1,7 @@
 // Lists unreachable agents, their hosts, and whether those have new ids now.
 
 import { errorMessage, OperationError } from '../../base/errors.ts'
-import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { withTimeLimit } from '../../base/time-limit.ts'
 import { fetchRegistry } from '../../clients/mesos/registry.ts'
 import type { UnreachableOrGoneAgent } from '../../formats/replicated-log/registry.ts'
@@ -115,13 +115,10 @@ export function describeUnreachableAgent({ id: itsId, since, host, newId }: Unre
 }
 
 /** Returns a hint to run `agent forget`, or undefined if the agents' hosts are expected to come back. */
-export function suggestForgettingAgent(lost: readonly UnreachableAgent[]): string | undefined {
+export function suggestForgettingAgent(lost: readonly UnreachableAgent[]): Suggestion | undefined {
   const replaced = lost.find(({ newId }) => newId !== undefined)
   const stranger = lost.find(({ host }) => 'unknown' in host)
   if (replaced)
-    return `if its disk was wiped or replaced, remove the old id:  dcosctl agent forget ${shellQuoteIfNeeded(replaced.id)}`
-  return (
-    stranger &&
-    `if that agent is gone for good, remove its id:  dcosctl agent forget ${shellQuoteIfNeeded(stranger.id)}`
-  )
+    return suggest`if its disk was wiped or replaced, remove the old id:  dcosctl agent forget ${replaced.id}`
+  return stranger && suggest`if that agent is gone for good, remove its id:  dcosctl agent forget ${stranger.id}`
 }

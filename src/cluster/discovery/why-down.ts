@@ -1,6 +1,7 @@
 // Suggests what to do about ZooKeeper servers that are out of the quorum.
 
 import { setTimeout as pause } from 'node:timers/promises'
+import type { Suggestion } from '../../base/text/suggestion.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { getClusterKindAdapter } from '../context/kind.ts'
@@ -26,5 +27,5 @@ export const isWaitingForQuorum = (ctx: ClusterContext, node: NodeName): Promise
  * Suggests a fix for ZooKeeper servers that are out of the quorum. Never suggests restarting one that only lacks a
  * quorum, like the third server when two of three are down.
  */
-export const suggestZookeeperFix = (ctx: ClusterContext, out: readonly NodeName[]): Promise<string> =>
+export const suggestZookeeperFix = (ctx: ClusterContext, out: readonly NodeName[]): Promise<Suggestion> =>
   getClusterKindAdapter(ctx).suggestZookeeperFix(ctx, out, node => isWaitingForQuorum(ctx, node))

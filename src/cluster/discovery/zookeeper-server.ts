@@ -3,6 +3,7 @@
 import type { Duplex } from 'node:stream'
 import { runAndLogOperation } from '../../base/debug-log.ts'
 import { errorMessage, OperationError } from '../../base/errors.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { withWaitIndicator } from '../../base/text/waiting.ts'
 import { NodeError, PortClosedError } from '../../clients/ssh/errors.ts'
 import { withSshFailureDetection } from '../../clients/ssh/tunnels.ts'
@@ -32,7 +33,7 @@ export class AwaitingQuorumError extends ZookeeperDownError {}
 /** With readonlymode.enabled, a server without a quorum answers `srvr`, but gives dcosctl no session. */
 export class ReadOnlyModeError extends AwaitingQuorumError {}
 
-const quorumHint = 'see why:  dcosctl check zookeeper-quorum'
+const quorumHint = suggest`see why:  dcosctl check zookeeper-quorum`
 
 /** The server runs, but TLS keeps us from asking it anything. */
 export class ZookeeperUnaskableError extends NodeError {}

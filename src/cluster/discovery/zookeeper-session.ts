@@ -2,6 +2,7 @@
 
 import { setTimeout as pause } from 'node:timers/promises'
 import { refusedError } from '../../base/errors.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { withWaitIndicator } from '../../base/text/waiting.ts'
 import { bootTimeClock } from '../../clients/zookeeper/session/clock.ts'
 import type { SessionOptions } from '../../clients/zookeeper/session/connection.ts'
@@ -41,7 +42,7 @@ function refuseIfWriteEndsQuorum(ctx: ClusterContext): void {
   if (ending.length === 0 || containsQuorum(listZookeeperVoters(ctx), others)) return
   throw refusedError(
     `ZooKeeper on ${ending.join(', ')} can't create its log in version-2, and would end at the next write, even at a new session.`,
-    'see how to repair the folders:  dcosctl check members-can-lead',
+    suggest`see how to repair the folders:  dcosctl check members-can-lead`,
   )
 }
 

@@ -1,6 +1,7 @@
 // Opens a socket to the client port of one ZooKeeper server. Sessions and four-letter words all start here.
 
 import type { Duplex } from 'node:stream'
+import { shell, suggest } from '../../base/text/suggestion.ts'
 import { NodeError, NodeUnreachableError } from '../../clients/ssh/errors.ts'
 import {
   getTunnelSshConnection,
@@ -68,12 +69,12 @@ const wasResetAtOnce = (error: unknown): boolean =>
   /(: Broken pipe|: Connection reset by peer|ECONNRESET.*)$/.test(error.message)
 
 function hangsUpError(node: NodeName, { port, connectOtherWay: isOnNode }: ZookeeperClientPort): ZookeeperHangsUpError {
-  const command = `ss -tnp dport = :${port}`
+  const command = shell`ss -tnp dport = :${port}`
   const causes = `at maxClientCnxns${isOnNode ? '' : ', or if only one side uses TLS'}`
   return new ZookeeperHangsUpError(node, {
     what: `ZooKeeper on ${node} can't be asked: it closes connections without an answer, as it does ${causes}`,
     next: [
-      `see which program holds the connections, and restart that:  ${isOnNode ? `dcosctl node exec ${node} --sudo -- ${command}` : command}`,
+      suggest`see which program holds the connections, and restart that:  ${isOnNode ? shell`dcosctl node exec ${node} --sudo -- ${command}` : command}`,
     ],
   })
 }
@@ -104,7 +105,7 @@ function assertPortFitsTlsSetting(ctx: SocketContext, node: NodeName, port: numb
   if (!tls && port === setup.secureClientPort)
     throw new ZookeeperTlsError(
       `port ${port} takes only TLS`,
-      'add to the cluster file:  zookeeper: { tls: { ca: FILE, cert: FILE, key: FILE } }',
+      suggest`add to the cluster file:  zookeeper: { tls: { ca: FILE, cert: FILE, key: FILE } }`,
     )
   // A stopped server has no properties, and one of them may turn TLS on.
   if (
@@ -117,6 +118,6 @@ function assertPortFitsTlsSetting(ctx: SocketContext, node: NodeName, port: numb
       `port ${port} takes no TLS`,
       setup.secureClientPort === undefined
         ? 'remove zookeeper.tls from the cluster file'
-        : `set for ${node} in the cluster file:  clientPort: ${setup.secureClientPort}`,
+        : suggest`set for ${node} in the cluster file:  clientPort: ${setup.secureClientPort}`,
     )
 }

@@ -1,7 +1,7 @@
 // Verifies that a machine is the member named in the cluster file, even while its server is stopped.
 
 import { DcosctlError } from '../../base/errors.ts'
-import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { prefixSuggestion, type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import type { Host, RunScriptOptions } from '../../clients/ssh/host.ts'
 import { isLoopbackHost, isWildcardAddress, normalizeHost, type ZooCfgServer } from '../../formats/zookeeper/zoo-cfg.ts'
 import { omitFalse } from '../../plan/builders.ts'
@@ -40,8 +40,8 @@ export function describeSettingsDifference(found: ZookeeperSetup, all: readonly 
   return `its members are ${its}, not ${ours}`
 }
 
-export const suggestRenewingMembers = ({ host, address }: EnsembleMember): string =>
-  `copy \`members\` from a new file; with your SSH flags:  dcosctl init --zookeeper ${shellQuoteIfNeeded(host ?? address)} --config new.yaml`
+export const suggestRenewingMembers = ({ host, address }: EnsembleMember): Suggestion =>
+  suggest`copy \`members\` from a new file; with your SSH flags:  dcosctl init --zookeeper ${host ?? address} --config new.yaml`
 
 /**
  * Checks that the machine's address, myid, folders and port match the cluster file, and returns its setup. Of a running
@@ -54,9 +54,9 @@ export async function verifyMemberIdentity(
   all: readonly EnsembleMember[],
   as: InspectionUser,
 ): Promise<InspectedMemberHost> {
-  const refuse = (what: string, ...next: readonly (string | false)[]) =>
+  const refuse = (what: string, ...next: readonly (Suggestion | false)[]) =>
     new DcosctlError('REFUSED', { what, state: 'Nothing was changed on it.', next: omitFalse(...next) })
-  const compare = `if the ensemble has changed, ${suggestRenewingMembers(expected)}`
+  const compare = prefixSuggestion('if the ensemble has changed, ', suggestRenewingMembers(expected))
   const options: RunScriptOptions = {
     purpose: "following the links to ZooKeeper's files",
     as: as === 'root' ? { user: expected.runAs } : as,
@@ -68,7 +68,7 @@ export async function verifyMemberIdentity(
     if (mend)
       throw refuse(
         `A switch of versions was cut off on ${expected.name} while it moved files: ${error.message}.`,
-        `put the link to them in place, as root on ${expected.name}:  ${mend}`,
+        suggest`put the link to them in place, as root on ${expected.name}:  ${mend}`,
         'then repeat this command',
       )
     throw refuse(

@@ -1,6 +1,7 @@
 // Finds the link that a switch of versions had not yet put in place when it was cut off.
+
 import { readScript } from '../../base/shell/script.ts'
-import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { type ShellCommand, shell } from '../../base/text/suggestion.ts'
 import type { Host, RunScriptOptions } from '../../clients/ssh/host.ts'
 
 /** While settings or data move between two versioned folders, this link in the one leads to them in the other. */
@@ -13,10 +14,10 @@ export async function findPendingLinkCommand(
   host: Host,
   path: string,
   options: RunScriptOptions,
-): Promise<string | undefined> {
+): Promise<ShellCommand | undefined> {
   const { stdout: gap } = await host.run(findGapScript, { ...options, variables: { path, pending: pendingLinkName } })
   if (!gap.startsWith('/')) return undefined
   const link = `${gap.slice(0, gap.lastIndexOf('/'))}/${pendingLinkName}`
   // zkServer.sh may have made an empty dataDir in the gap since.
-  return `mv -T --backup=numbered ${shellQuoteIfNeeded(link)} ${shellQuoteIfNeeded(gap)}`
+  return shell`mv -T --backup=numbered ${link} ${gap}`
 }

@@ -1,4 +1,5 @@
 // Describes how a member's server is stopped and started, and where its data is. Pure.
+import { type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
 import type { ZookeeperServerSettings } from '../../plan/facts/zookeeper-server.ts'
 import type { EnsembleMember } from '../config/schema.ts'
 import { getStandInUnitName, type ZookeeperProcess } from './processes.ts'
@@ -26,7 +27,7 @@ export function findWhyZookeeperCannotBeStopped(
 }
 
 /** Returns a suggestion for a server that does not answer. */
-export function suggestMemberFix({ name, unit, runAs }: EnsembleMember): string {
+export function suggestMemberFix({ name, unit, runAs }: EnsembleMember): Suggestion {
   if (unit === undefined) return `read the log of ZooKeeper on ${name}, and start it there as ${runAs}`
-  return `see why ZooKeeper is down on ${name}, and restart it:  dcosctl node exec ${name} --sudo -- 'journalctl -u ${unit} -n 20; systemctl restart --no-block ${unit}'`
+  return suggest`see why ZooKeeper is down on ${name}, and restart it:  dcosctl node exec ${name} --sudo -- ${String(shell`journalctl -u ${unit} -n 20; systemctl restart --no-block ${unit}`)}`
 }

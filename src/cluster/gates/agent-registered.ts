@@ -1,5 +1,6 @@
 // Checks how Mesos lists one agent.
 
+import { suggest } from '../../base/text/suggestion.ts'
 import { isAwaitingReregistration } from '../../clients/mesos/agents.ts'
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
 import { agentIdScript } from '../dcos/agent-id.ts'
@@ -29,7 +30,7 @@ export const agentRegisteredCheck: GateCheck<'agent-registered'> = async ({ node
     well: false,
     saw: `${node} is ${found.standing}, but with the new id ${found.id}: its tasks are lost`,
     wanted,
-    remedy: `to accept that:  ${gateOverrideCommandTemplate}`,
+    remedy: suggest`to accept that:  ${gateOverrideCommandTemplate}`,
   }
 }
 
@@ -42,7 +43,7 @@ export const reinstalledAgentJoinedCheck: GateCheck<'agent-joined'> = async ({ n
   const listed = (await fetchAgents(ctx)).agents.filter(agent => getAgentName(ctx, agent) === node)
   const standing = listed.find(agent => agent.id === id)?.standing ?? 'not registered'
   if (standing === 'not registered' || standing === 'not active')
-    return { well: false, saw: `${node} is ${standing}`, wanted, remedy: 'find the cause:  dcosctl status' }
+    return { well: false, saw: `${node} is ${standing}`, wanted, remedy: suggest`find the cause:  dcosctl status` }
   const old = listed.find(agent => agent.id !== id)
   if (!old) return { well: true, saw: `${standing}, ${id}`, wanted }
   const remedy = 'wait: Mesos gives up on it within ten minutes'

@@ -1,5 +1,7 @@
 // Checks that an agent is drained, or active again, and says what its drain waits for.
+
 import { formatCount, formatShortList } from '../../base/text/format-list.ts'
+import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { parseMarathonTaskId } from '../../clients/marathon/task-id.ts'
 import { fetchRegisteredAgents } from '../../clients/mesos/agents.ts'
 import { fetchMesosTasks, type MesosTask } from '../../clients/mesos/tasks.ts'
@@ -19,7 +21,7 @@ export const agentDrainStateCheck: GateCheck<'agent-standing'> = async ({ node, 
   }
   const saw = `${node} is ${standing ?? 'not registered'}`
   const isDown = standing === undefined || standing === 'not active'
-  const leave = "if somebody else wanted that, end this run:  dcosctl run abandon --reason '…'"
+  const leave = suggest`if somebody else wanted that, end this run:  dcosctl run abandon --reason '…'`
   return { well: false, saw, wanted, remedy: isDown ? buildRestartUnitHint(node, 'agent') : leave }
 }
 
@@ -30,14 +32,14 @@ export const agentDrainStateCheck: GateCheck<'agent-standing'> = async ({ node, 
 function describeRemainingDrain(
   node: NodeName,
   tasks: readonly MesosTask[],
-): { readonly saw: string; readonly remedy: string } {
+): { readonly saw: string; readonly remedy: Suggestion } {
   const names = (of: readonly MesosTask[]) =>
     formatShortList([...new Set(of.map(({ id, framework }) => parseMarathonTaskId(id)?.app ?? framework.name))])
   const running = tasks.filter(({ hasEnded }) => !hasEnded)
   if (running.length > 0)
     return {
       saw: `${formatCount(running.length, 'task')} still running on ${node}: ${names(running)}`,
-      remedy: `see why they don't end:  ${buildNodeLogsCommand('agent', node)} --since 30m`,
+      remedy: suggest`see why they don't end:  ${buildNodeLogsCommand('agent', node)} --since 30m`,
     }
   const silent = tasks.filter(({ framework }) => !framework.connected)
   if (silent.length > 0) {
@@ -51,6 +53,6 @@ function describeRemainingDrain(
   // registers again.
   return {
     saw: `no task is left on ${node}, but Mesos still calls it draining`,
-    remedy: `restart its agent:  dcosctl node exec ${node} --sudo -- systemctl restart '${dcosUnits.agent}*'`,
+    remedy: suggest`restart its agent:  dcosctl node exec ${node} --sudo -- systemctl restart ${`${dcosUnits.agent}*`}`,
   }
 }

@@ -2,6 +2,7 @@
 
 import { OperationError } from '../../base/errors.ts'
 import { formatShortList } from '../../base/text/format-list.ts'
+import { prefixSuggestion, type Suggestion } from '../../base/text/suggestion.ts'
 import { withTimeLimit } from '../../base/time-limit.ts'
 import { describeDeactivatedAgents, describeMaintenance, isAgentDeactivated } from '../../plan/facts/agent-status.ts'
 import type { NodeName } from '../../plan/types.ts'
@@ -71,7 +72,7 @@ export const allAgentsRegisteredCheck: GateCheck<'agents-registered'> = async (
   const [first] = [...missing, ...lost.flatMap(agent => getNodeName(agent) ?? [])]
   const isOnlyInFile = asked === 'all-known' && unreachable === 0 && !named.some(({ name }) => name === first)
   const ifRetired = isOnlyInFile ? `if ${first} is retired, remove it from \`nodes\` in the cluster file; else ` : ''
-  const check = first === undefined ? undefined : `${ifRetired}${buildRestartUnitHint(first, 'agent')}`
+  const check = first === undefined ? undefined : prefixSuggestion(`${ifRetired}`, buildRestartUnitHint(first, 'agent'))
   const remedy = refused[0]?.remedy ?? leftDown ?? (others.length > 0 ? check : (suggestForgettingAgent(lost) ?? check))
   const none = unreachable > 0 ? `${wanted}, none unreachable` : wanted
   return { well: false, saw: problems.join('; '), wanted: none, ...(remedy && { remedy }) }
@@ -99,7 +100,7 @@ const timeoutMs = 10_000
 async function suggestLostAgentFix(
   ctx: ClusterContext,
   lost: readonly UnreachableAgent[],
-): Promise<string | undefined> {
+): Promise<Suggestion | undefined> {
   const hosts = lost.flatMap(({ host, newId }) => ('node' in host && !newId ? [host] : [])).slice(0, maxAsked)
   const advice = await Promise.all(
     hosts.map(host =>
@@ -109,10 +110,11 @@ async function suggestLostAgentFix(
   return advice.find(text => text !== undefined)
 }
 
-async function suggestFix(ctx: ClusterContext, { node, address }: AgentHost): Promise<string | undefined> {
+async function suggestFix(ctx: ClusterContext, { node, address }: AgentHost): Promise<Suggestion | undefined> {
   ctx.addAgents([{ name: node, address }])
   const { brokenSwap, hasOpenStep } = await fetchNodeStatus(ctx, node)
   const [step] = hasOpenStep ? (await findRunningSteps(ctx, [node])).steps : []
-  if (step) return `a step still runs on ${node}; wait for it, ${getRunningStepHints(step).at(-1)}`
-  return brokenSwap && `${node} is half installed: ${interruptedInstallHint}`
+  const endIt = step && getRunningStepHints(step).at(-1)
+  if (endIt) return prefixSuggestion(`a step still runs on ${node}; wait for it, `, endIt)
+  return brokenSwap && prefixSuggestion(`${node} is half installed: `, interruptedInstallHint)
 }

@@ -1,5 +1,6 @@
 // Checks that a good backup is recent enough. During a run, it must be the run's own backup or a later one.
 
+import { suggest } from '../../base/text/suggestion.ts'
 import type { CheckVerdict } from '../../plan/types.ts'
 import type { AssessedBackup, BackupCatalog } from '../../store/catalog.ts'
 import { findNewestGoodBackup, getReasonBackupIsNotGood } from '../../store/newest-good.ts'
@@ -70,7 +71,7 @@ const isUnsignedForLackOfKey = ({ problem, manifest }: AssessedBackup, hasKey: b
  */
 function checkBackupAge(found: AssessedBackup | string, atMostSeconds: number, now: Date): CheckVerdict {
   const wanted = `a verified backup at most ${formatDuration(atMostSeconds)} old`
-  const remedy = 'take a backup:  dcosctl backup'
+  const remedy = suggest`take a backup:  dcosctl backup`
   if (typeof found === 'string') return { well: false, saw: found, wanted, remedy }
   const { backup, finished, manifest, signed } = found
   const age = (now.getTime() - Date.parse(finished)) / 1000

@@ -1,6 +1,8 @@
 // Checks that a node's services can start again, before they are stopped.
+
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { formatShortList } from '../../base/text/format-list.ts'
+import { shell } from '../../base/text/suggestion.ts'
 import { agentPort } from '../../clients/mesos/agents.ts'
 import { mesosMasterPort } from '../../clients/mesos/master.ts'
 import { fetchMesosFlags } from '../../clients/mesos/master-metrics.ts'
@@ -65,7 +67,7 @@ async function findBlockedRegistration(
     probeConnections(probes, [{ host: leaderAddress, port: mesosMasterPort }]),
     ctx.hosts.host(leader).then(host => probeConnections(new HostProbes(host), [{ host: address, port }])),
   ])
-  const fix = { words: "see the firewall's rules", command: 'iptables-save' }
+  const fix = { words: "see the firewall's rules", command: shell`iptables-save` }
   if (outbound !== 'open')
     return { message: `it can't connect to port ${mesosMasterPort} of ${leader}: ${outbound}`, fix }
   return inbound !== 'open' && { message: `${leader} can't connect to its port ${port}: ${inbound}`, fix }

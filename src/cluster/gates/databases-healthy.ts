@@ -1,5 +1,6 @@
 // Checks the overlay log, CockroachDB and etcd on masters, as far as the cluster has them.
 
+import { shell, suggest } from '../../base/text/suggestion.ts'
 import { fetchMasterMetrics, getOverlayLogRecoveredMetric } from '../../clients/mesos/master-metrics.ts'
 import { createNodeServiceHttpClient } from '../context/cluster-context.ts'
 import { diagnoseEtcdScript } from '../dcos/programs.ts'
@@ -25,7 +26,7 @@ export const databasesHealthyCheck: GateCheck<'databases-healthy'> = async ({ ma
     well: `on ${formatNOfNNodes(masters, 'master')}`,
     wanted: 'overlay log recovered, CockroachDB and etcd healthy',
     remedy: (node: string) =>
-      `see why:  ${buildSudoExecCommand([node], `${buildJournalctlCommand('iamDatabase')} -u ${dcosUnits.etcd} -n 30`)}`,
+      suggest`see why:  ${buildSudoExecCommand([node], shell`${buildJournalctlCommand('iamDatabase')} -u ${dcosUnits.etcd} -n 30`)}`,
   }
   return checkEveryNode(masters, words, async node => {
     if (getOverlayLogRecoveredMetric(await fetchMasterMetrics(createNodeServiceHttpClient(ctx, node, 'mesos'))) === 0)

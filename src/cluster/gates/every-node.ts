@@ -3,6 +3,7 @@
 import { errorMessage, findErrorSuggestion } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { formatCount, formatShortList } from '../../base/text/format-list.ts'
+import type { Suggestion } from '../../base/text/suggestion.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
 import { provesServiceDown } from '../discovery/outage.ts'
 
@@ -15,7 +16,7 @@ type Problem = string | undefined
  */
 export async function checkEveryNode(
   nodes: readonly NodeName[],
-  words: { readonly well: string; readonly wanted: string; readonly remedy?: (first: NodeName) => string },
+  words: { readonly well: string; readonly wanted: string; readonly remedy?: (first: NodeName) => Suggestion },
   ask: (node: NodeName) => Promise<Problem>,
 ): Promise<CheckVerdict> {
   const complaints = await mapParallel(nodes, maxParallelNodes, async node => {

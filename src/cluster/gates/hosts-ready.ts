@@ -2,6 +2,7 @@
 
 import type { NodeCheckProblem } from '../../base/node-problem.ts'
 import { formatShortList } from '../../base/text/format-list.ts'
+import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { fetchMasterMetrics, getOverlayLogRecoveredMetric } from '../../clients/mesos/master-metrics.ts'
 import { formatCancelRebootCommand, formatScheduledReboot } from '../../plan/facts/scheduled-reboot.ts'
 import type { NodeName } from '../../plan/types.ts'
@@ -24,12 +25,12 @@ export const hostsReadyForUpgradeCheck: GateCheck<'hosts-ready'> = async ({ mast
   const active = agents.flatMap(({ name, standing }) => (standing === 'active' ? [name] : []))
   const nodes = [...masters, ...active]
   const warnings: string[] = []
-  const remedies = new Map<NodeName, string | undefined>()
+  const remedies = new Map<NodeName, Suggestion | undefined>()
   const words = {
     well: `on ${formatNOfNNodes(nodes, 'node')}`,
     wanted:
       'hosts that can run steps, clocks in sync, free disk space, complete installations, no scheduled reboot of a master, and databases with all their copies',
-    remedy: (first: NodeName) => remedies.get(first) ?? 'see what to do about it:  dcosctl check --all',
+    remedy: (first: NodeName) => remedies.get(first) ?? suggest`see what to do about it:  dcosctl check --all`,
   }
   const verdict = await checkEveryNode(nodes, words, async node => {
     const complaints = await findHostProblems(ctx, node, masters.includes(node))
@@ -52,7 +53,7 @@ export const hostsReadyForUpgradeCheck: GateCheck<'hosts-ready'> = async ({ mast
 interface HostProblem {
   readonly isError: boolean
   readonly says: string
-  readonly remedy?: string
+  readonly remedy?: Suggestion
 }
 
 async function findHostProblems(
@@ -78,7 +79,7 @@ async function findHostProblems(
   const reboots = (isMaster ? host.reboots : []).map(reboot => ({
     isError: true,
     says: formatScheduledReboot(reboot),
-    remedy: `cancel it:  ${formatCancelRebootCommand(node, reboot)}`,
+    remedy: suggest`cancel it:  ${formatCancelRebootCommand(node, reboot)}`,
   }))
   const steps = stepProblem === undefined ? [] : [{ isError: true, says: `can't run steps: ${stepProblem}` }]
   return [...reboots, ...steps, ...complaints]

@@ -1,5 +1,7 @@
 // Checks that Marathon works.
+
 import { errorMessage } from '../../base/errors.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { buildNodeLogsCommand } from '../dcos/units.ts'
 import { describeDisconnectedMarathon, findRegisteredFrameworks } from '../discovery/frameworks.ts'
 import { findMarathonLeader, pingMarathonOnNode } from '../discovery/marathon.ts'
@@ -18,7 +20,7 @@ export const marathonConnectedCheck: GateCheck<'marathon-connected'> = async ({ 
   const registered = findRegisteredFrameworks(ctx)
   await registered.catch(() => {})
   const failed = (await Promise.all(pings)).flat()
-  const suggestLog = (...nodes: readonly string[]) => `see why:  ${buildNodeLogsCommand('marathon', ...nodes)}`
+  const suggestLog = (...nodes: readonly string[]) => suggest`see why:  ${buildNodeLogsCommand('marathon', ...nodes)}`
   if (failed.length > 0)
     return {
       well: false,

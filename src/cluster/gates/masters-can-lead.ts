@@ -2,6 +2,7 @@
 
 import { errorMessage, findErrorSuggestion } from '../../base/errors.ts'
 import { formatCount } from '../../base/text/format-list.ts'
+import { type Suggestion, uniqueSuggestions } from '../../base/text/suggestion.ts'
 import { UnexpectedResponseError } from '../../clients/http/service.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
 import { oncePerContext } from '../context/cache.ts'
@@ -58,13 +59,13 @@ export async function judgeElection(
   ctx: ClusterContext,
   survey: ElectionSurvey,
   scope: ElectionScope,
-): Promise<CheckVerdict & { readonly next?: readonly string[] }> {
+): Promise<CheckVerdict & { readonly next?: readonly Suggestion[] }> {
   const asked = scope.masters.filter(node => survey.reports.has(node))
   const [first = ''] = scope.masters
   if (asked.length === 0) return describeSilentMaster(ctx, first, survey.errors.get(first))
   const wanted = describeWanted(ctx)
   const problems = await findElectionProblems(ctx, survey, scope)
-  const next = [...new Set(problems.map(({ remedy }) => remedy))]
+  const next = uniqueSuggestions(problems.map(({ remedy }) => remedy))
   const [remedy] = next
   if (remedy) return { well: false, saw: problems.map(({ says }) => says).join('; '), wanted, remedy, next }
   const agents = survey.agents.filter(node => survey.reports.has(node))

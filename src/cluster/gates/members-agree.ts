@@ -1,6 +1,6 @@
 // Blocks taking a ZooKeeper member down while the remaining members have different data.
 
-import { prefixWithAbandonHint } from '../../plan/abandon-advice.ts'
+import { afterAbandoningRun } from '../../base/text/suggestion.ts'
 import {
   findDivergedMembers,
   formatDisagreement,
@@ -61,5 +61,5 @@ const toFailingVerdict = (found: MemberComparisonResult, wanted: string): CheckV
   saw: `ZooKeeper: ${formatDisagreement(found)}`,
   wanted,
   // Suggest abandoning the run first, because a paused run keeps the lock that a restore needs.
-  remedy: prefixWithAbandonHint(suggestDisagreementFix(found, found.leader)),
+  remedy: afterAbandoningRun(suggestDisagreementFix(found, found.leader)),
 })

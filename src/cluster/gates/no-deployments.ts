@@ -1,7 +1,7 @@
 // Checks that Marathon deploys nothing: upgrades during a deployment have broken its migrations.
 
 import { formatShortList } from '../../base/text/format-list.ts'
-import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { fetchDeployments } from '../../clients/marathon/marathon.ts'
 import { findWaitingDeployments, formatDeploymentWaitReasons } from '../../clients/marathon/waiting-deployments.ts'
 import { createNodeServiceHttpClient, listMasterNames } from '../context/cluster-context.ts'
@@ -28,6 +28,6 @@ export const noDeploymentsCheck: GateCheck<'no-deployments'> = async (_check, ct
     well: false,
     saw: `${found.length} running${reasons || (apps.length > 0 ? `, for ${formatShortList(apps)}` : '')}`,
     wanted,
-    remedy: `wait for the deployment, or roll it back:  dcosctl apps cancel ${shellQuoteIfNeeded((waiting[0] ?? found[0])?.id ?? 'ID')}`,
+    remedy: suggest`wait for the deployment, or roll it back:  dcosctl apps cancel ${(waiting[0] ?? found[0])?.id ?? 'ID'}`,
   }
 }

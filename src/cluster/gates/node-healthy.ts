@@ -1,4 +1,5 @@
 // Checks a node after its upgrade: version, packages, Mesos, and DC/OS' own checks.
+import { shell, suggest } from '../../base/text/suggestion.ts'
 import { hasDcosCheckRunner, parseFailedDcosChecks, runDcosChecksScript } from '../dcos/check-runner.ts'
 import { buildRestartUnitHint, buildSudoExecCommand, dcosUnits } from '../dcos/units.ts'
 import { fetchNodeStatus } from '../discovery/node.ts'
@@ -35,8 +36,8 @@ export const nodeHealthyCheck: GateCheck<'node-is-well'> = async (
   const remedy = isDown
     ? buildRestartUnitHint(node, unit)
     : hasOtherVersion
-      ? `the plan no longer fits ${node}; end this run, and start a new one:  dcosctl run abandon --reason '…'`
-      : `look for the reason:  ${buildSudoExecCommand([node], 'journalctl -n 30 -b -p warning')}`
+      ? suggest`the plan no longer fits ${node}; end this run, and start a new one:  dcosctl run abandon --reason '…'`
+      : suggest`look for the reason:  ${buildSudoExecCommand([node], shell`journalctl -n 30 -b -p warning`)}`
   return wrong.length === 0
     ? { well: true, saw: `DC/OS ${version}, ${passed}`, wanted }
     : { well: false, saw: wrong.join('; '), wanted, remedy }

@@ -1,5 +1,6 @@
 // Checks that all masters name the same Mesos leader, and that it has recovered.
 
+import { suggest } from '../../base/text/suggestion.ts'
 import { fetchReportedLeader, hasLostReplicatedLogQuorum } from '../../clients/mesos/master.ts'
 import { createNodeServiceHttpClient } from '../context/cluster-context.ts'
 import { buildNodeLogsCommand } from '../dcos/units.ts'
@@ -21,7 +22,7 @@ export const oneMesosLeaderCheck: GateCheck<'one-mesos-leader'> = async ({ maste
   const leaders = rows.filter(({ standing }) => standing === 'leading')
   const unrecovered = rows.filter(({ standing }) => standing === 'elected-not-recovered')
   const [leader] = leaders
-  const remedy = `see why, in the logs of the masters:  ${buildNodeLogsCommand('mesosMaster')}`
+  const remedy = suggest`see why, in the logs of the masters:  ${buildNodeLogsCommand('mesosMaster')}`
   if (unrecovered.length > 0) {
     const saw = `${unrecovered.map(({ name }) => name).join(' and ')} is elected but has not recovered its registry`
     return { well: false, saw, wanted, remedy }
@@ -31,7 +32,7 @@ export const oneMesosLeaderCheck: GateCheck<'one-mesos-leader'> = async ({ maste
   }
   if (hasLostReplicatedLogQuorum(leader, masters.length)) {
     const saw = `${leader.name} leads, but reaches only ${leader.logMembers} of ${masters.length} replicated logs: it will stop soon`
-    return { well: false, saw, wanted, remedy: 'check the other masters:  dcosctl status' }
+    return { well: false, saw, wanted, remedy: suggest`check the other masters:  dcosctl status` }
   }
   const address = ctx.nodes.get(leader.name)?.address
   const astray = rows.filter(({ names }) => names !== address && names !== leader.name)

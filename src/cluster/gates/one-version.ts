@@ -1,5 +1,7 @@
 // Checks that all nodes run the same version of DC/OS.
+
 import { formatShortList } from '../../base/text/format-list.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import type { Check } from '../../plan/checks.ts'
 import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import { collapseNameRanges } from '../../plan/ranges.ts'
@@ -58,7 +60,7 @@ export async function compareNodeVersions(
   )
   const remedy =
     version === undefined
-      ? 'if no upgrade is running, finish the last one:  dcosctl upgrade'
-      : 'see all masters:  dcosctl status'
+      ? suggest`if no upgrade is running, finish the last one:  dcosctl upgrade`
+      : suggest`see all masters:  dcosctl status`
   return { verdict: { well: false, saw: descriptions.join('; '), wanted, remedy }, versions: versions.length }
 }

@@ -1,5 +1,6 @@
 // Checks that a master can go down: the others are healthy, agree, and remain a quorum.
 
+import { suggest } from '../../base/text/suggestion.ts'
 import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
@@ -52,12 +53,12 @@ export const otherMastersHealthyCheck: GateCheck<'others-are-well'> = async (
   if (wrong.some(({ remedy }) => remedy === restoreReplicatedLogsHint))
     return { well: false, saw, wanted, remedy: restoreReplicatedLogsHint }
   if (ofOthers.length > 0)
-    return { well: false, saw, wanted, remedy: `${node} was not changed; fix the others first:  dcosctl check` }
+    return { well: false, saw, wanted, remedy: suggest`${node} was not changed; fix the others first:  dcosctl check` }
   return {
     well: false,
     saw: `${node} itself is not healthy: ${saw}`,
     wanted: `${node} and all other masters healthy`,
-    remedy: `${node} was not changed; see what is wrong with it:  dcosctl check`,
+    remedy: suggest`${node} was not changed; see what is wrong with it:  dcosctl check`,
   }
 }
 

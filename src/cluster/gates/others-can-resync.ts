@@ -1,5 +1,6 @@
 // Checks that the other ZooKeeper servers have all data and can do without this one.
 
+import { suggest } from '../../base/text/suggestion.ts'
 import { hasQuorumWithout } from '../../plan/facts/quorum.ts'
 import { findQuorumProblemWithout } from '../../plan/facts/zookeeper-members.ts'
 import { buildZookeeperLogsCommand, listZookeeperVoters } from '../context/kind.ts'
@@ -20,5 +21,5 @@ export const otherMembersInSyncCheck: GateCheck<'others-can-fill'> = async ({ no
   const trouble = findQuorumProblemWithout(node, members)
   if (trouble === undefined)
     return (await checkMembersHaveSameData(ctx, node, others, 'rebuild')) ?? { well: true, saw: wanted, wanted }
-  return { well: false, saw: trouble, wanted, remedy: `see why:  ${buildZookeeperLogsCommand(ctx, ...others)}` }
+  return { well: false, saw: trouble, wanted, remedy: suggest`see why:  ${buildZookeeperLogsCommand(ctx, ...others)}` }
 }

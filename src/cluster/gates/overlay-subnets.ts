@@ -1,8 +1,10 @@
 // Checks that agents use the overlay subnets that the master has on record for them. After a restore they may not: the
 // master gives an agent that it has forgotten the lowest free subnet, and the agent keeps its old one.
+
 import { BlockList, isIPv4 } from 'node:net'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { formatCount, formatShortList } from '../../base/text/format-list.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { fetchOverlayAgents, fetchOverlaysOfAgent, type OverlayAgent } from '../../clients/mesos/overlay.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
@@ -92,6 +94,6 @@ export async function compareOverlaySubnets(ctx: ClusterContext, atMost = Infini
 /** An agent that can't be asked is named, but does not keep a restore from finishing. */
 export const overlaySubnetsCheck: GateCheck<'overlay-subnets'> = async (_, ctx) => {
   const { well, saw, wanted } = await compareOverlaySubnets(ctx)
-  const remedy = `the repair needs a run of its own, which \`dcosctl check overlay-subnets\` names; first end this one:  ${gateOverrideCommandTemplate}`
+  const remedy = suggest`the repair needs a run of its own, which \`dcosctl check overlay-subnets\` names; first end this one:  ${gateOverrideCommandTemplate}`
   return { well, saw, wanted, ...(!well && { remedy }) }
 }

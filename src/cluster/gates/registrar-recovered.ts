@@ -1,4 +1,5 @@
 // Checks that the registry's log has recovered (VOTING) on each master.
+import { shell, suggest } from '../../base/text/suggestion.ts'
 import { buildJournalctlCommand, buildSudoExecCommand } from '../dcos/units.ts'
 import {
   describeLostReplicatedLogs,
@@ -22,7 +23,7 @@ export const registrarRecoveredCheck: GateCheck<'registrar-recovered'> = async (
       well: `recovered on ${formatNOfNNodes(masters, 'master')}`,
       wanted,
       remedy: node =>
-        `see why, and don't restart other masters:  ${buildSudoExecCommand([node], `${buildJournalctlCommand('mesosMaster')} -n 20`)}`,
+        suggest`see why, and don't restart other masters:  ${buildSudoExecCommand([node], shell`${buildJournalctlCommand('mesosMaster')} -n 20`)}`,
     },
     async node => {
       const { recovered } = await getMasterHealth(ctx, node)

@@ -1,7 +1,7 @@
 // Checks that every node can fetch the upgrade script, and gets the expected version.
 
 import { redactUrl } from '../../base/redact-url.ts'
-import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { fetchScriptDigest } from '../dcos/upgrade-script.ts'
 import type { GateCheck } from './checker.ts'
 import { checkEveryNode, formatNOfNNodes } from './every-node.ts'
@@ -19,7 +19,7 @@ export const upgradeScriptReachableCheck: GateCheck<'script-reachable'> = (
     {
       well: `on ${formatNOfNNodes(nodes, 'node')}`,
       wanted: `the script with sha256 ${script.sha256.slice(0, 12)}…`,
-      remedy: () => `check the bootstrap server:  curl -fsI ${shellQuoteIfNeeded(redactUrl(script.url))}`,
+      remedy: () => suggest`check the bootstrap server:  curl -fsI ${redactUrl(script.url)}`,
     },
     async node => {
       const digest = await fetchScriptDigest(await ctx.hosts.host(node), script.url)

@@ -1,5 +1,7 @@
 // Checks whether one service on one node answers at all: healthy or not, leading or not.
+
 import { errorMessage } from '../../base/errors.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { NodeTimeoutError, PortClosedError } from '../../clients/ssh/errors.ts'
 import type { NodeService } from '../../plan/actions.ts'
 import type { NodeName } from '../../plan/types.ts'
@@ -12,8 +14,8 @@ export const serviceAnswersCheck: GateCheck<'service-answers'> = async ({ node, 
   const saw = silence ?? 'it answers'
   const wanted = answers ? 'an answer' : 'no answer'
   if (answers === (silence === undefined)) return { well: true, saw, wanted }
-  const safely = `if you still want to, restart all its services, with health checks:  dcosctl node restart ${node} --reason '…'`
-  return { well: false, saw, wanted, remedy: answers ? 'find the cause:  dcosctl status' : safely }
+  const safely = suggest`if you still want to, restart all its services, with health checks:  dcosctl node restart ${node} --reason '…'`
+  return { well: false, saw, wanted, remedy: answers ? suggest`find the cause:  dcosctl status` : safely }
 }
 
 /**

@@ -1,6 +1,8 @@
 // Checks that no framework has lost a task, and tells a lost task from one that has ended by itself.
+
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { formatCount, formatShortList } from '../../base/text/format-list.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { fetchTasksFromAgent, fetchTasksFromMaster } from '../../clients/mesos/task-records.ts'
 import type { Check } from '../../plan/checks.ts'
 import {
@@ -58,7 +60,7 @@ export const tasksKeptCheck: GateCheck<'tasks-kept'> = async (check, ctx, _signa
       saw: `Mesos has lost ${formatCount(lost.length, 'task')}: ${formatShortList(describeTasks(lost), '; ')}`,
       wanted,
       affected: listFrameworkIds(lost),
-      remedy: `start them again if their framework doesn't, then go on:  ${gateOverrideCommandTemplate}`,
+      remedy: suggest`start them again if their framework doesn't, then go on:  ${gateOverrideCommandTemplate}`,
     }
   const outcomes = [
     ...tasks.map(({ task }) => getTaskOutcome(task)),

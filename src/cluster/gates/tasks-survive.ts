@@ -1,5 +1,7 @@
 // Checks right before an agent goes down that no task ends which the operator has not accepted.
+
 import { formatCount, formatShortList } from '../../base/text/format-list.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { fetchTasksFromAgent, fetchTasksFromMaster } from '../../clients/mesos/task-records.ts'
 import {
   describeTasks,
@@ -49,8 +51,8 @@ export const tasksSurviveCheck: GateCheck<'tasks-survive'> = async (check, ctx) 
     wanted,
     affected: listFrameworkIds(ending),
     remedy: isRehearsal
-      ? `wait until they have finished, or accept their end:  --accept ${taskLossRisk} --reason '…'`
-      : `resume when they have finished, or let them end:  ${gateOverrideCommandTemplate}`,
+      ? suggest`wait until they have finished, or accept their end:  --accept ${taskLossRisk} --reason '…'`
+      : suggest`resume when they have finished, or let them end:  ${gateOverrideCommandTemplate}`,
   }
 }
 

@@ -1,5 +1,7 @@
 // Checks that ZooKeeper has no quorum, and that a member's files are readable.
+
 import { errorMessage } from '../../base/errors.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
 import { hasReadableMemberDisk } from '../../plan/facts/member-on-disk.ts'
 import { listMasterNames } from '../context/cluster-context.ts'
@@ -11,7 +13,12 @@ export const offlineBackupPossibleCheck: GateCheck<'zookeeper-at-rest'> = async 
   const wanted = 'no quorum, and a master whose files can be read'
   const quorum = await probeQuorum(ctx)
   if (quorum === 'serves') {
-    return { well: false, saw: 'ZooKeeper has a quorum again', wanted, remedy: 'take a normal backup:  dcosctl backup' }
+    return {
+      well: false,
+      saw: 'ZooKeeper has a quorum again',
+      wanted,
+      remedy: suggest`take a normal backup:  dcosctl backup`,
+    }
   }
   const isUnaskable = isTlsRefused(quorum)
   // Masters that are switched off are fine, but at least one server must be seen not to serve.

@@ -1,7 +1,8 @@
 // Finds out, without writing, whether a service could write to a folder of ZooKeeper or LevelDB.
 // A running server keeps its log open, and so notices nothing until it needs a new file.
+
 import { readScript } from '../../base/shell/script.ts'
-import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { type ShellCommand, shell } from '../../base/text/suggestion.ts'
 import type { KeyValues } from '../dcos/key-values.ts'
 
 export const inspectFoldersScript = readScript(import.meta, 'scripts/inspect-folders.sh')
@@ -10,7 +11,7 @@ export interface FolderProblem {
   /** Continues a sentence about the service: `can't write to …`. */
   readonly says: string
   /** What to do, and the command that root runs for it. A lack of room has none. */
-  readonly fix?: readonly [words: string, command: string]
+  readonly fix?: readonly [words: string, command: ShellCommand]
 }
 
 const mebibyte = 1024 * 1024
@@ -30,15 +31,14 @@ export function findFolderProblem(
 ): FolderProblem | 'unknown' | undefined {
   const [path, user] = [value(`${name} path`), value(`${name} user`)]
   if (path === undefined || user === undefined) return 'unknown'
-  const folder = shellQuoteIfNeeded(path)
-  const folders = [...new Set(all.flatMap(each => value(`${each} path`) ?? []))].map(shellQuoteIfNeeded).join(' ')
+  const folders = [...new Set(all.flatMap(each => value(`${each} path`) ?? []))]
   const within = (file = '.') => (file === '.' ? path : `${path}/${file}`)
   if (value(`${name} closed`))
-    return { says: `can't open ${path} as ${user}`, fix: ['see what is missing or closed', `namei -l ${folder}`] }
+    return { says: `can't open ${path} as ${user}`, fix: ['see what is missing or closed', shell`namei -l ${path}`] }
   if (/^ro(,|$)/.test(value(`${name} mount`) ?? ''))
     return {
       says: `can't write to ${path}: it is mounted read-only`,
-      fix: ['see the mount, and look for disk errors in dmesg', `findmnt -T ${folder}`],
+      fix: ['see the mount, and look for disk errors in dmesg', shell`findmnt -T ${path}`],
     }
 
   const [, attribute, marked] =
@@ -46,7 +46,7 @@ export function findFolderProblem(
   if (attribute)
     return {
       says: `can't change ${within(marked || '.')}: it is ${attribute === 'i' ? 'immutable' : 'append-only'}`,
-      fix: ['remove that attribute', `chattr -R -${attribute} ${folders}`],
+      fix: ['remove that attribute', shell`chattr -R -${attribute} ${folders}`],
     }
 
   const [owner, denied] = values(`${name} denied`)[0]?.split(' ') ?? []
@@ -55,8 +55,8 @@ export function findFolderProblem(
       says: `can't ${denied === '.' ? 'write to' : 'use'} ${within(denied)} as ${user}`,
       fix:
         owner === user
-          ? ['correct the permissions', `chmod -R u+rwX ${folders}`]
-          : [`give it back to ${user}`, `chown -R ${shellQuoteIfNeeded(`${user}:`)} ${folders}`],
+          ? ['correct the permissions', shell`chmod -R u+rwX ${folders}`]
+          : [`give it back to ${user}`, shell`chown -R ${`${user}:`} ${folders}`],
     }
 
   const [blocks, blockBytes = 0, freeInodes = 0, inodes = 0] = toNumbers(value(`${name} free`))

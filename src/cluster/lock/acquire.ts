@@ -2,6 +2,7 @@
 
 import { DcosctlError, errorMessage } from '../../base/errors.ts'
 import { pollUntil } from '../../base/poll.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { withWaitIndicator } from '../../base/text/waiting.ts'
 import { whoami } from '../../cli/whoami.ts'
 import {
@@ -96,7 +97,7 @@ function readLockHeldError(reader: ReadLockRecord): DcosctlError {
   return new DcosctlError('LOCKED', {
     what: `Run ${reader.run} (${reader.runbook}) by ${reader.who.user}@${reader.who.host} has held a read lock on this cluster since ${reader.since}. Nothing can be changed until it has ended.`,
     state: 'Nothing was changed.',
-    next: ['see whether it has ended:  dcosctl status'],
+    next: [suggest`see whether it has ended:  dcosctl status`],
   })
 }
 

@@ -4,7 +4,7 @@ import { statSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { dirname, relative } from 'node:path'
 import { DcosctlError } from '../../base/errors.ts'
-import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { type ShellCommand, type Suggestion, shell, suggest, toFlags } from '../../base/text/suggestion.ts'
 import { whoami } from '../../cli/whoami.ts'
 import { getJournalPath } from '../../engine/journal-file.ts'
 import { getRunFolder, getRunsFolder } from '../../engine/runs.ts'
@@ -41,61 +41,67 @@ export function buildLockHints(
   driver: LockOwner | undefined,
   here: WorkstationInfo,
   good?: string,
-): readonly string[] {
+): readonly Suggestion[] {
   if (!driver) return buildHintsSafestFirst(held, here, good)
   const { user, host, pid } = driver
   if (host !== here.host)
-    return [`wait for it, or ask ${user} on ${host}`, 'if that process is dead, try again in a minute:  dcosctl status']
-  if (here.isAlive(pid)) return ['wait for it:  dcosctl status', `or stop it at a safe point:  kill ${pid}`]
+    return [
+      `wait for it, or ask ${user} on ${host}`,
+      suggest`if that process is dead, try again in a minute:  dcosctl status`,
+    ]
+  if (here.isAlive(pid))
+    return [suggest`wait for it:  dcosctl status`, suggest`or stop it at a safe point:  kill ${pid}`]
   return buildHintsSafestFirst(held, here, good)
 }
 
 /** Suggests reviewing a destructive restore before resuming it, because that restore may have been a mistake. */
-function buildHintsSafestFirst(held: Run, here: WorkstationInfo, good: string | undefined): readonly string[] {
+function buildHintsSafestFirst(held: Run, here: WorkstationInfo, good: string | undefined): readonly Suggestion[] {
   const usual = buildInactiveRunHints(held, here)
   if (!isDestructiveRestore(held.restores)) return usual
   const { only, how } = held.restores
-  const path = only.startsWith('path:') ? ` --path ${shellQuoteIfNeeded(only.slice('path:'.length))}` : ''
+  const path = only.startsWith('path:') && only.slice('path:'.length)
   const isHere = here.hasJournal && held.who.host === here.host
   const harm = how === 'mirror' ? 'deletes and overwrites' : 'overwrites'
   return [
-    `the ${describeLockPurpose(held)} ${harm}; first see what it did:  dcosctl backup diff ${good ?? 'latest'}${path}`,
-    `unless that was meant, end it:  dcosctl run abandon ${held.run}${isHere ? '' : ' --lost'} --reason '…'`,
+    suggest`the ${describeLockPurpose(held)} ${harm}; first see what it did:  dcosctl backup diff ${good ?? 'latest'} ${toFlags({ path })}`,
+    suggest`unless that was meant, end it:  dcosctl run abandon ${held.run} ${isHere ? [] : '--lost'} --reason '…'`,
     good === undefined
-      ? 'then see which backup was the last before it:  dcosctl backup list'
-      : `then restore only what is missing:  dcosctl restore ${good} --only ${shellQuoteIfNeeded(only)}`,
-    `or let it go on, so that it ${harm} the rest${here.hasJournal ? '' : `, on ${held.who.host}`}:  dcosctl run ${here.hasJournal && !isHere ? 'adopt' : 'resume'} ${held.run}`,
+      ? suggest`then see which backup was the last before it:  dcosctl backup list`
+      : suggest`then restore only what is missing:  dcosctl restore ${good} --only ${only}`,
+    suggest`or let it go on, so that it ${harm} the rest${here.hasJournal ? '' : `, on ${held.who.host}`}:  dcosctl run ${here.hasJournal && !isHere ? 'adopt' : 'resume'} ${held.run}`,
   ]
 }
 
 /** Returns suggestions for a run that no process is executing. */
-function buildInactiveRunHints({ run, runbook, who }: Run, here: WorkstationInfo): readonly string[] {
-  const lost = `dcosctl run abandon ${run} --lost --reason '…'`
+function buildInactiveRunHints({ run, runbook, who }: Run, here: WorkstationInfo): readonly Suggestion[] {
+  const abandon = shell`dcosctl run abandon ${run} --reason '…'`
+  const lost = shell`dcosctl run abandon ${run} --lost --reason '…'`
   const { isBackup } = getRunbookTraits({ runbook })
   const isFromHere = who.host === here.host
   if (here.hasJournal) {
-    const abandon = `dcosctl run abandon ${run} --reason '…'`
-    if (isBackup && isFromHere) return [`end it:  ${abandon}`]
-    if (isFromHere) return [`continue it:  dcosctl run resume ${run}`, `or give up:  ${abandon}`]
-    return [`if ${who.host} no longer works on it, take it over:  dcosctl run adopt ${run}`]
+    if (isBackup && isFromHere) return [suggest`end it:  ${abandon}`]
+    if (isFromHere) return [suggest`continue it:  dcosctl run resume ${run}`, suggest`or give up:  ${abandon}`]
+    return [suggest`if ${who.host} no longer works on it, take it over:  dcosctl run adopt ${run}`]
   }
-  if (isFromHere && who.user === here.user) return [`its journal is not on this host, so release the lock:  ${lost}`]
+  if (isFromHere && who.user === here.user)
+    return [suggest`its journal is not on this host, so release the lock:  ${lost}`]
   const there = isFromHere ? `as ${who.user}` : `on ${who.host}`
-  const abandon = `dcosctl run abandon ${run} --reason '…'`
   return [
     ...(isBackup
-      ? [`${there}:  ${abandon}`]
-      : [`${there}:  dcosctl run resume ${run}`, `or ${there}, give up:  ${abandon}`]),
+      ? [suggest`${there}:  ${abandon}`]
+      : [suggest`${there}:  dcosctl run resume ${run}`, suggest`or ${there}, give up:  ${abandon}`]),
     ...(isFromHere || isBackup
       ? []
-      : [`or here, with a copy of its journal:  ${buildCopyJournalCommand(who, here)} && dcosctl run adopt ${run}`]),
-    `if its journal is lost, release the lock:  ${lost}`,
+      : [
+          suggest`or here, with a copy of its journal:  ${buildCopyJournalCommand(who, here)} && dcosctl run adopt ${run}`,
+        ]),
+    suggest`if its journal is lost, release the lock:  ${lost}`,
   ]
 }
 
-function buildCopyJournalCommand({ user, host }: LockOwner, { journal }: WorkstationInfo): string {
-  const folder = shellQuoteIfNeeded(dirname(journal.here))
-  return `mkdir -p ${folder} && scp -rp ${shellQuoteIfNeeded(`${user}@${host}:${journal.there}`)} ${folder}`
+function buildCopyJournalCommand({ user, host }: LockOwner, { journal }: WorkstationInfo): ShellCommand {
+  const folder = dirname(journal.here)
+  return shell`mkdir -p ${folder} && scp -rp ${`${user}@${host}:${journal.there}`} ${folder}`
 }
 
 /** Collects the facts about this workstation that the suggestions depend on. */
@@ -114,9 +120,9 @@ export function getWorkstationInfo(cluster: string, run: string): WorkstationInf
 export const buildOtherClusterLockHints = ({
   cluster,
   run,
-}: Pick<LockRecord, 'cluster' | 'run'>): readonly string[] => [
-  `that run belongs to the cluster file with the id ${cluster}; see what to do:  dcosctl status --config FILE`,
-  `only if that file is lost, release the lock:  dcosctl run abandon ${run} --lost --reason '…'`,
+}: Pick<LockRecord, 'cluster' | 'run'>): readonly Suggestion[] => [
+  suggest`that run belongs to the cluster file with the id ${cluster}; see what to do:  dcosctl status --config FILE`,
+  suggest`only if that file is lost, release the lock:  dcosctl run abandon ${run} --lost --reason '…'`,
 ]
 
 /** Adds suggestions for this workstation to a lock error. Other errors are returned unchanged. */

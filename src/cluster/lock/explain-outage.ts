@@ -1,5 +1,7 @@
 // Adds a note to an error if another run that is restarting masters may have caused it.
+
 import { DcosctlError, errorMessage } from '../../base/errors.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { isTransientOutage } from '../discovery/outage.ts'
 import { refuseWhileRunIsActive } from './session.ts'
@@ -34,7 +36,7 @@ export async function explainOutageByActiveRun(
   return new DcosctlError('REFUSED', {
     what: `${output.replace(/\.$/, '')}. The reason may be run ${run} (${runbook}) by ${who.user}@${who.host}: it is active and restarts services.`,
     state: (error instanceof DcosctlError ? error.state : undefined) ?? 'Nothing was changed.',
-    next: ['try again when that run is paused or has ended', 'see how far it is:  dcosctl status'],
+    next: ['try again when that run is paused or has ended', suggest`see how far it is:  dcosctl status`],
     cause: error,
   })
 }

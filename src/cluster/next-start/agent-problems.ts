@@ -1,5 +1,7 @@
 // Finds the reasons besides its identity for which an agent would not start or recover.
-import { shellQuote, shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+
+import { shellQuote } from '../../base/text/shell-quote.ts'
+import { shell } from '../../base/text/suggestion.ts'
 import { type DamagedCheckpoint, findDamagedCheckpoints } from '../../formats/mesos/checkpoints.ts'
 import { builtInIsolators } from '../../formats/mesos/flags.ts'
 import type { AgentStart } from './agent-identity.ts'
@@ -116,7 +118,7 @@ async function findDockerProblem({ flags, probes, unit }: MesosStart): Promise<F
   )
   if (succeeds) return undefined
   const message = `\`docker ps\` fails: ${output.split('\n')[0] || 'no answer within 20 s'}`
-  return { message, fix: { words: 'see why', command: 'systemctl status docker' } }
+  return { message, fix: { words: 'see why', command: shell`systemctl status docker` } }
 }
 
 /** Mesos 1.11 knows only version 1 of control groups. It mounts a controller itself if nothing else has taken it. */
@@ -147,7 +149,7 @@ async function findRecoveryProblems(start: AgentStart, meta: string, id: string 
       .filter(({ isAlwaysFatal }) => isAlwaysFatal || isStrict)
       .map(({ path }) => ({
         message: `its checkpoint ${folder}/${path} is damaged`,
-        fix: { words: 'look at it', command: `ls -l ${shellQuoteIfNeeded(`${folder}/${path}`)}` },
+        fix: { words: 'look at it', command: shell`ls -l ${`${folder}/${path}`}` },
       }))
   const unreadable = [...toProblems(meta, damaged), ...toProblems(runtimeDir, findDamagedCheckpoints(containers))]
   const registryDamage = findLevelDbDamage(`${meta}/slaves/latest/resource_provider_registry`, providerRegistry)
@@ -158,6 +160,6 @@ async function findRecoveryProblems(start: AgentStart, meta: string, id: string 
     return blame('work_dir', `is no longer ${running.get('work_dir')}, ${loss}`)
   return {
     message: `${meta}/slaves/latest does not hold its id ${id}, ${loss}`,
-    fix: { words: 'see whether its disk is mounted', command: `ls -l ${shellQuoteIfNeeded(`${meta}/slaves`)}` },
+    fix: { words: 'see whether its disk is mounted', command: shell`ls -l ${`${meta}/slaves`}` },
   }
 }

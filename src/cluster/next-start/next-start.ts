@@ -1,6 +1,7 @@
 // Reads how a node's services will start next, and finds every reason against it that can be known beforehand.
+
 import { OperationError } from '../../base/errors.ts'
-import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
 import { formatScriptFailureReason } from '../../clients/ssh/errors.ts'
 import type { Host } from '../../clients/ssh/host.ts'
 import { type AgentCheckpoints, readAgentCheckpoints } from '../../formats/mesos/checkpoints.ts'
@@ -85,14 +86,14 @@ export async function findStartProblems(
   return [...new Map(all.map(problem => [`${problem.unit} ${problem.message}`, problem])).values()]
 }
 
-export function suggestStartFix(node: NodeName, { unit, fix }: UnitProblem): string {
-  if (fix === 'free-space') return `see what fills the disk:  dcosctl disk ${node}`
+export function suggestStartFix(node: NodeName, { unit, fix }: UnitProblem): Suggestion {
+  if (fix === 'free-space') return suggest`see what fills the disk:  dcosctl disk ${node}`
   if (fix === 'rebuild-log')
-    return `end this run, and rebuild it from the other masters:  ${formatRepairLogsCommand(node)}`
-  if (fix && 'edit' in fix) return `on ${node}, correct it:  sudo vi ${shellQuoteIfNeeded(fix.edit)}`
+    return suggest`end this run, and rebuild it from the other masters:  ${formatRepairLogsCommand(node)}`
+  if (fix && 'edit' in fix) return suggest`on ${node}, correct it:  sudo vi ${fix.edit}`
   const { words, command } = fix ?? {
     words: 'see how it is started',
-    command: `systemctl cat ${shellQuoteIfNeeded(unit)}`,
+    command: shell`systemctl cat ${unit}`,
   }
-  return `${words}:  ${buildSudoExecCommand([node], command)}`
+  return suggest`${words}:  ${buildSudoExecCommand([node], command)}`
 }

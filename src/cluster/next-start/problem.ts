@@ -1,5 +1,7 @@
 // A reason why a service would not start again, and the means that all rules use to find one.
+
 import { shellQuote } from '../../base/text/shell-quote.ts'
+import type { ShellCommand } from '../../base/text/suggestion.ts'
 import { readLevelDb } from '../../formats/leveldb/directory.ts'
 import { ReplicatedLogDamageError } from '../../formats/replicated-log/damage.ts'
 import { parseKeyValues } from '../dcos/key-values.ts'
@@ -12,7 +14,7 @@ export interface StartProblem {
   /** What helps. Without it, the operator is shown the unit. */
   readonly fix?:
     | { readonly edit: string }
-    | { readonly words: string; readonly command: string }
+    | { readonly words: string; readonly command: ShellCommand }
     | 'free-space'
     | 'rebuild-log'
     | undefined

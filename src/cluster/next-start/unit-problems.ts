@@ -1,6 +1,8 @@
 // Finds out why systemd could not start a running service again: its unit, its user, its programs.
+
 import { posix } from 'node:path'
 import { shellQuote, shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { shell, splitCommand } from '../../base/text/suggestion.ts'
 import { parseShownUnits, type UnitCommand } from '../../formats/systemd/show.ts'
 import type { HostProbes } from './probes.ts'
 import {
@@ -30,7 +32,7 @@ export async function findUnitProblems(
       reloads &&
         get('NeedDaemonReload') === 'yes' && {
           message: "its unit files have changed, and can't be checked until systemd has read them",
-          fix: { words: 'let systemd read them', command: 'systemctl daemon-reload' },
+          fix: { words: 'let systemd read them', command: shell`systemctl daemon-reload` },
         },
       unit.missingFiles.map(file => ({ message: `its environment file ${file} is missing` })),
       /^\d+$/.test(get('LimitNOFILE')) &&
@@ -64,7 +66,7 @@ async function findFailedDependencies(probes: HostProbes, { get }: UnitStart): P
   return parseShownUnits((await probes.ask('showUnits', ...needed)) ?? '').flatMap(other => {
     const state = other.get('LoadState') === 'loaded' ? other.get('ActiveState') : other.get('LoadState')
     if (state === 'active' || state === 'inactive') return []
-    const command = `systemctl status ${shellQuoteIfNeeded(other.get('Id'))}`
+    const command = shell`systemctl status ${other.get('Id')}`
     return { message: `it requires ${other.get('Id')}, which is ${state}`, fix: { words: 'see why', command } }
   })
 }
@@ -85,7 +87,7 @@ async function findCommandProblem(probes: HostProbes, unit: UnitStart, command: 
   const ran = isTried ? runLikeUnit(probes, { ...unit, user: 'root', variables }, line) : undefined
   const [problem, tried] = await Promise.all([missing, ran])
   if (problem || tried?.succeeds !== false) return problem
-  return { message: `it waits for \`${line}\`, which fails`, fix: { words: 'see why', command: line } }
+  return { message: `it waits for \`${line}\`, which fails`, fix: { words: 'see why', command: splitCommand(line) } }
 }
 
 /** A unit's command often only starts another program. Whatever runs in the unit now must be there to run again. */

@@ -2,7 +2,7 @@
 
 import { formatShortList } from '../../base/text/format-list.ts'
 import { formatUtcMinute } from '../../base/text/format-time.ts'
-import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { shell, suggest } from '../../base/text/suggestion.ts'
 import { buildSudoExecCommand, dcosUnits } from '../../cluster/dcos/units.ts'
 import { getQueryValueIfAnswered } from '../cluster-status.ts'
 import { describeZnodeLoss, znodesLostCauseId } from '../znodes-lost.ts'
@@ -16,20 +16,20 @@ const appsLostRule: DiagnosisRule = {
     const then = getQueryValueIfAnswered(backup)?.apps
     if (!then || now === undefined || now >= then.count) return []
     const says = `Marathon has ${now} of the ${then.count} apps that it had in backup ${then.backup}.`
-    const restore = `dcosctl restore ${then.backup} --only`
+    const restore = shell`dcosctl restore ${then.backup} --only`
     const { cannotRestore = [] } = then
     if (now > 0 || cannotRestore.includes('path')) {
       if (!cannotRestore.includes('marathon'))
-        return [{ says, next: [`unless it was meant to go, restore what is missing:  ${restore} marathon`] }]
-      const next = ['look for a backup that can, in each store:  dcosctl backup list']
+        return [{ says, next: [suggest`unless it was meant to go, restore what is missing:  ${restore} marathon`] }]
+      const next = [suggest`look for a backup that can, in each store:  dcosctl backup list`]
       return [{ says: `${says} That backup can't restore them.`, next }]
     }
     // Restore Marathon's znodes so that it adopts the old tasks. Recreated apps would run beside them.
     const all = masters.map(({ name }) => name)
     const next = [
-      `unless they were meant to go, stop Marathon:  ${buildSudoExecCommand(all, `systemctl stop ${dcosUnits.marathon}`)}`,
-      `then restore its znodes:  ${restore} path:/marathon --how overwrite`,
-      `then start it:  ${buildSudoExecCommand(all, `systemctl start ${dcosUnits.marathon}`)}`,
+      suggest`unless they were meant to go, stop Marathon:  ${buildSudoExecCommand(all, shell`systemctl stop ${dcosUnits.marathon}`)}`,
+      suggest`then restore its znodes:  ${restore} path:/marathon --how overwrite`,
+      suggest`then start it:  ${buildSudoExecCommand(all, shell`systemctl start ${dcosUnits.marathon}`)}`,
     ]
     return [{ says, next }]
   },
@@ -52,7 +52,7 @@ const tasksFailingRule: DiagnosisRule = {
       const hosts = formatShortList([...new Set(alike.map(({ host }) => host))])
       return {
         says: `The last task of ${formatShortList(alike.map(({ app }) => app))} failed on ${hosts}: "${message}".`,
-        next: newest ? [`see whether the app was changed:  dcosctl apps diff ${newest}`] : [],
+        next: newest ? [suggest`see whether the app was changed:  dcosctl apps diff ${newest}`] : [],
       }
     })
   },
@@ -66,8 +66,8 @@ const appsUnhealthyRule: DiagnosisRule = {
     if (ids.length === 0) return []
     const newest = getQueryValueIfAnswered(backup)?.newest?.backup
     const next = [
-      'see what they lack:  dcosctl check apps-healthy',
-      ...(newest ? [`see what was changed, and when:  dcosctl backup diff ${newest}`] : []),
+      suggest`see what they lack:  dcosctl check apps-healthy`,
+      ...(newest ? [suggest`see what was changed, and when:  dcosctl backup diff ${newest}`] : []),
     ]
     return [{ says: `Instances of ${formatShortList(ids)} are missing or fail their health checks.`, next }]
   },
@@ -83,9 +83,9 @@ export const deploymentStuckRule: DiagnosisRule = {
       return {
         says: `The deployment of ${formatShortList(ids)} has been stuck since ${formatUtcMinute(since)}${reason ? `: ${reason}` : ''}.${good ? ` The last backup before it is ${good}.` : ''}`,
         next: [
-          ...(good ? [`see what was changed:  dcosctl apps diff ${good}`] : []),
-          `roll it back:  dcosctl apps cancel ${shellQuoteIfNeeded(id)}`,
-          'then look again:  dcosctl status',
+          ...(good ? [suggest`see what was changed:  dcosctl apps diff ${good}`] : []),
+          suggest`roll it back:  dcosctl apps cancel ${id}`,
+          suggest`then look again:  dcosctl status`,
         ],
       }
     }),
@@ -107,8 +107,8 @@ export const backupShrunkRule = {
       {
         says,
         next: [
-          `see what is missing:  dcosctl backup diff ${shrunk.before}`,
-          'then, when nothing is, take a backup:  dcosctl backup',
+          suggest`see what is missing:  dcosctl backup diff ${shrunk.before}`,
+          suggest`then, when nothing is, take a backup:  dcosctl backup`,
         ],
       },
     ]
@@ -129,8 +129,8 @@ const appsLostEarlierRule: DiagnosisRule = {
       {
         says: `Marathon has ${now} of the ${before.count} apps that it had in backup ${before.backup}. The newest backup lacks the rest, too.`,
         next: [
-          `see what is missing:  dcosctl backup diff ${before.backup}`,
-          'or, if that is meant, take a backup:  dcosctl backup',
+          suggest`see what is missing:  dcosctl backup diff ${before.backup}`,
+          suggest`or, if that is meant, take a backup:  dcosctl backup`,
         ],
       },
     ]

@@ -1,6 +1,7 @@
 // Types and helpers for diagnosis rules: the evidence they receive and the causes they return.
 
 import { formatFullList } from '../../base/text/format-list.ts'
+import { type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
 import type { TaskFailure } from '../../clients/marathon/failed-tasks.ts'
 import { buildSudoExecCommand, dcosUnitPrefix } from '../../cluster/dcos/units.ts'
 import type { MemberComparisonResult } from '../../cluster/discovery/compare-members.ts'
@@ -30,7 +31,7 @@ export interface RunEvidence extends Pick<DiagnosedCause, 'says' | 'next'> {
     /** The nodes on which the run may have stopped services on purpose. */
     readonly mayHaveStopped: readonly NodeName[] | 'all'
     /** Replaces `next` if a failing service was diagnosed. */
-    readonly nextAfterCause: readonly string[]
+    readonly nextAfterCause: readonly Suggestion[]
   }
 }
 
@@ -130,18 +131,18 @@ export const hasZookeeperQuorum = ({ masters }: HostEvidence): boolean =>
 export const isDcosUnit = ({ unit }: SystemdUnitDiagnostics): boolean => unit?.startsWith(dcosUnitPrefix) ?? false
 
 /** @param what the words before the command */
-export function suggestRestart(what: string, found: UnhealthyUnit): string {
+export function suggestRestart(what: string, found: UnhealthyUnit): Suggestion {
   const { node, service, unit } = found
   if (unit === undefined) return `${what} on ${node}, the way it was started there`
   return isDcosUnit(found)
-    ? `${what}:  dcosctl node restart ${node} --service ${services[service][0]}`
-    : `${what}:  ${buildSudoExecCommand([node], `systemctl restart --no-block ${unit}`)}`
+    ? suggest`${what}:  dcosctl node restart ${node} --service ${services[service][0]}`
+    : suggest`${what}:  ${buildSudoExecCommand([node], shell`systemctl restart --no-block ${unit}`)}`
 }
 
 export const suggestReadingLog = (
   { unit }: Pick<SystemdUnitDiagnostics, 'unit'>,
   nodes: readonly NodeName[],
-): string =>
+): Suggestion =>
   unit === undefined
     ? `read its log on ${formatFullList(nodes)}`
-    : `read its log:  dcosctl node logs ${nodes.slice(0, 5).join(' ')} --unit ${unit} --since 5m`
+    : suggest`read its log:  dcosctl node logs ${nodes.slice(0, 5)} --unit ${unit} --since 5m`

@@ -2,6 +2,7 @@
 
 import { formatFullList } from '../../base/text/format-list.ts'
 import { formatUtcMinute } from '../../base/text/format-time.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { buildSudoExecCommand } from '../../cluster/dcos/units.ts'
 import { findNodeChanges, type NodeComparison } from '../../cluster/discovery/node-changes.ts'
@@ -85,9 +86,11 @@ export function addChangesToCauses(
   const node = all[0]?.node
   if (!cause || node === undefined) return causes
   const removals = shown.flatMap(({ nodes, removal }) =>
-    removal === undefined ? [] : [`if that rule is a mistake, remove it:  ${buildSudoExecCommand(nodes, removal)}`],
+    removal === undefined
+      ? []
+      : [suggest`if that rule is a mistake, remove it:  ${buildSudoExecCommand(nodes, removal)}`],
   )
-  const more = shown.length < described.length ? [`see all that has changed:  dcosctl node diff ${node}`] : []
+  const more = shown.length < described.length ? [suggest`see all that has changed:  dcosctl node diff ${node}`] : []
   const extended = { ...cause, changes: shown.map(({ line }) => line), next: [...removals, ...cause.next, ...more] }
   return causes.map(other => (other === cause ? extended : other))
 }

@@ -1,5 +1,7 @@
 // Turns evidence into causes and suggested commands, worst first. To add a cause, add a rule to its topic's file.
+
 import { formatShortList } from '../../base/text/format-list.ts'
+import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { pointsToOverview } from '../../runs/overview-hints.ts'
 import {
@@ -51,7 +53,7 @@ const noAnswerYetRule: DiagnosisRule = {
 
 /** Never points to `dcosctl check`, which knows no more than this. */
 const createUnexplainedSymptomsRule = (
-  suggestLogs: (evidence: HostEvidence, nodes: readonly NodeName[]) => string | undefined,
+  suggestLogs: (evidence: HostEvidence, nodes: readonly NodeName[]) => Suggestion | undefined,
 ): DiagnosisRule<HostEvidence> => ({
   id: unexplainedCauseId,
   find(evidence, open) {
@@ -71,7 +73,7 @@ const createUnexplainedSymptomsRule = (
 })
 
 const unexplainedSymptomsRule = createUnexplainedSymptomsRule(({ nodes }) =>
-  nodes.size > 0 ? 'collect the logs of the cluster:  dcosctl support' : undefined,
+  nodes.size > 0 ? suggest`collect the logs of the cluster:  dcosctl support` : undefined,
 )
 
 /** `dcosctl support` is only for DC/OS. This names one member's log, since each may have another unit. */

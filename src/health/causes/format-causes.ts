@@ -1,4 +1,5 @@
 // Formats causes for people: one sentence each, plus suggested commands.
+import { type Suggestion, suggest, uniqueSuggestions } from '../../base/text/suggestion.ts'
 import { defaultWrapColumns, wrapText } from '../../base/text/wrap.ts'
 import { pointsToCheck, pointsToOverview } from '../../runs/overview-hints.ts'
 import { activeRunCauseId, type DiagnosedCause } from '../cluster-status.ts'
@@ -32,12 +33,12 @@ export const formatCauseSentences = (causes: readonly DiagnosedCause[]): readonl
  * Returns the suggested commands, without any that lead to `dcosctl check`, which has the same diagnosis. After a fix on
  * a node, it adds the suggestion to run `dcosctl status` again, unless a run is to be resumed, which checks by itself.
  */
-export function listSuggestedCommandsForCauses(causes: readonly DiagnosedCause[]): readonly string[] {
+export function listSuggestedCommandsForCauses(causes: readonly DiagnosedCause[]): readonly Suggestion[] {
   const all = groupByKind(causes).flatMap(alike => alike.slice(0, maxShownPerKind).flatMap(cause => cause.next))
-  const next = [...new Set(all)].filter(hint => !pointsToCheck(hint))
+  const next = uniqueSuggestions(all).filter(hint => !pointsToCheck(hint))
   const leadsOn = pointsToOverview(next.at(-1) ?? '') || causes.at(-1)?.id === activeRunCauseId
   const isOnNodes = causes.some(({ nodes, next }) => nodes.length > 0 && next.length > 0)
-  return isOnNodes && !leadsOn ? [...next, 'then look again:  dcosctl status'] : next
+  return isOnNodes && !leadsOn ? [...next, suggest`then look again:  dcosctl status`] : next
 }
 
 /** Returns the causes and their clues as wrapped lines. */

@@ -1,5 +1,7 @@
 // Diagnosis rules that compare what schedulers believe with what Mesos has.
+
 import { formatCount, formatShortList } from '../../base/text/format-list.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
 import { describeDisconnectedMarathon, type RegisteredFrameworks } from '../../cluster/discovery/frameworks.ts'
 import { sanitizeName } from '../../plan/values.ts'
@@ -15,7 +17,7 @@ const frameworkDisconnected: DiagnosisRule = {
     const { marathonLeader, others } = frameworks
     const says = describeDisconnectedMarathon(frameworks)
     if (says !== undefined) {
-      const next = [`read its log:  ${buildNodeLogsCommand('marathon', marathonLeader)} --since 5m`]
+      const next = [suggest`read its log:  ${buildNodeLogsCommand('marathon', marathonLeader)} --since 5m`]
       return open.has('frameworks') ? [{ nodes: [marathonLeader], says, next, explains: ['frameworks'] }] : []
     }
     const names = others
@@ -25,7 +27,7 @@ const frameworkDisconnected: DiagnosisRule = {
     return [
       {
         says: `Mesos has lost the scheduler of ${formatShortList(names)}. Its tasks keep running, but none is replaced.`,
-        next: ['see its state; if it was removed, clean up after it:  dcosctl frameworks list'],
+        next: [suggest`see its state; if it was removed, clean up after it:  dcosctl frameworks list`],
       },
     ]
   },
@@ -49,7 +51,9 @@ const ghostTasks: DiagnosisRule = {
       {
         nodes: [node],
         says: `Marathon counts ${formatCount(count, 'running task')} that Mesos does not have, and so replaces none of them.`,
-        next: [`if that lasts, restart it, so that it asks Mesos again:  dcosctl node restart ${node} --reason '…'`],
+        next: [
+          suggest`if that lasts, restart it, so that it asks Mesos again:  dcosctl node restart ${node} --reason '…'`,
+        ],
       },
     ]
   },

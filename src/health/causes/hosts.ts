@@ -5,7 +5,7 @@ import { basename } from 'node:path/posix'
 import { formatBytes } from '../../base/text/bytes.ts'
 import { formatFullList, formatShortList } from '../../base/text/format-list.ts'
 import { formatUtcMinute } from '../../base/text/format-time.ts'
-import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
 import { buildSudoExecCommand } from '../../cluster/dcos/units.ts'
 import { logShowsUnsyncedClock } from '../../cluster/host/log-patterns.ts'
 import type { FullDisk, NodeDiagnostics } from '../../cluster/host/node-diagnostics.ts'
@@ -52,27 +52,24 @@ function suggestFreeingSpace({
   mount,
   foreign,
   units,
-}: FullDisk & Pick<NodeDiagnostics, 'room' | 'units'> & { readonly node: string }): string {
+}: FullDisk & Pick<NodeDiagnostics, 'room' | 'units'> & { readonly node: string }): Suggestion {
   const bytes = foreign.reduce((sum, file) => sum + file.bytes, 0)
   if (foreign.length === 0) return suggestDiskPrune(node, mount, units)
   const move = (to: string) =>
-    buildSudoExecCommand(
-      [node],
-      `mv --backup=numbered -t ${to} ${foreign.map(({ path }) => shellQuoteIfNeeded(path)).join(' ')}`,
-    )
+    buildSudoExecCommand([node], shell`mv --backup=numbered -t ${to} ${foreign.map(({ path }) => path)}`)
   // Suggest /root only if the files take less than half of its free space, so that it doesn't fill up next.
   return bytes < room / 2
-    ? `move those files to /root on ${node}:  ${move('/root')}`
-    : `move those files to a FOLDER on ${node} that has ${formatBytes(bytes)} free:  ${move('FOLDER')}`
+    ? suggest`move those files to /root on ${node}:  ${move('/root')}`
+    : suggest`move those files to a FOLDER on ${node} that has ${formatBytes(bytes)} free:  ${move('FOLDER')}`
 }
 
-const suggestDiskPrune = (node: string, mount: string, units: NodeDiagnostics['units']): string =>
+const suggestDiskPrune = (node: string, mount: string, units: NodeDiagnostics['units']): Suggestion =>
   units.every(isDcosUnit)
-    ? `free space there; it shows first what it would delete:  dcosctl disk ${node} --prune --mount ${shellQuoteIfNeeded(mount)}`
-    : `see what fills it:  ${buildSudoExecCommand([node], `du -xh -d 2 -t 100M ${shellQuoteIfNeeded(mount)}`)}`
+    ? suggest`free space there; it shows first what it would delete:  dcosctl disk ${node} --prune --mount ${mount}`
+    : suggest`see what fills it:  ${buildSudoExecCommand([node], shell`du -xh -d 2 -t 100M ${mount}`)}`
 
-const suggestCountingFiles = (node: string, mount: string): string =>
-  `see which folders have the most:  ${buildSudoExecCommand([node], `du -x --inodes -S -t 1000 ${shellQuoteIfNeeded(mount)}`)}`
+const suggestCountingFiles = (node: string, mount: string): Suggestion =>
+  suggest`see which folders have the most:  ${buildSudoExecCommand([node], shell`du -x --inodes -S -t 1000 ${mount}`)}`
 
 const diskFull: DiagnosisRule<HostEvidence> = {
   id: 'disk-full',
@@ -157,7 +154,7 @@ const clock: DiagnosisRule<HostEvidence> = {
       const stops = units.some(({ service, log }) => service === 'zookeeper' && logShowsUnsyncedClock(log))
       if (!stops && off < maxClockOffsetSeconds) return []
       const how = stops ? 'is not synchronized, so ZooKeeper does not start there' : `is ${Math.round(off)} s off`
-      const next = [`let it synchronize:  ${buildSudoExecCommand([node], 'timedatectl set-ntp true')}`]
+      const next = [suggest`let it synchronize:  ${buildSudoExecCommand([node], shell`timedatectl set-ntp true`)}`]
       return [
         { nodes: [node], says: `The clock of ${node} ${how}.`, next, explains: stops ? [`zookeeper:${node}`] : [] },
       ]
@@ -175,7 +172,7 @@ const certificate: DiagnosisRule<HostEvidence> = {
           nodes: [node],
           says: `The certificate ${path} on ${node} expired at ${formatUtcMinute(until)}.`,
           next: [
-            `have it renewed; see who issued it:  ${buildSudoExecCommand([node], `openssl x509 -noout -issuer -in ${shellQuoteIfNeeded(path)}`)}`,
+            suggest`have it renewed; see who issued it:  ${buildSudoExecCommand([node], shell`openssl x509 -noout -issuer -in ${path}`)}`,
           ],
         })),
     ),

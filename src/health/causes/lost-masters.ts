@@ -1,5 +1,7 @@
 // Diagnosis rules whose answer is `dcosctl recover`.
+
 import { formatFullList } from '../../base/text/format-list.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import {
   canRecoverEmptyReplicatedLogs,
   describeLostReplicatedLogs,
@@ -32,7 +34,7 @@ export const mastersLostRule: DiagnosisRule = {
         nodes,
         says: `${subject}: a new host key, no DC/OS, or another cluster id. Too few masters are left to run the cluster.`,
         next: [
-          'if they were lost and replaced; it shows a plan first:  dcosctl recover latest',
+          suggest`if they were lost and replaced; it shows a plan first:  dcosctl recover latest`,
           'else compare the cluster file with the machines: masters, cluster.id',
         ],
         explains: listClusterSymptoms(evidence, nodes),
@@ -48,7 +50,12 @@ export const recoveryUnfinishedRule: DiagnosisRule = {
     if (nodes.length === 0) return []
     const says = `A recovery that was abandoned keeps services stopped on ${formatFullList(nodes)}, since their data may not be back.`
     return [
-      { nodes, says, next: ['start a new one:  dcosctl recover latest'], explains: listClusterSymptoms(evidence, []) },
+      {
+        nodes,
+        says,
+        next: [suggest`start a new one:  dcosctl recover latest`],
+        explains: listClusterSymptoms(evidence, []),
+      },
     ]
   },
 }
@@ -76,7 +83,7 @@ export const replicatedLogsLostRule: DiagnosisRule = {
         says: `Mesos has no majority: ${describeLostReplicatedLogs(nodes)}.`,
         next: [
           restoreReplicatedLogsHint,
-          'or, if they were installed again, also etcd and the users:  dcosctl recover latest',
+          suggest`or, if they were installed again, also etcd and the users:  dcosctl recover latest`,
         ],
         explains: evidence.masters.map(({ name }): Symptom => `mesos:${name}`),
       },

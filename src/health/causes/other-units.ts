@@ -1,5 +1,7 @@
 // Diagnosis rules for the services of DC/OS besides ZooKeeper, Mesos and Marathon.
+
 import { formatShortList } from '../../base/text/format-list.ts'
+import { shell, suggest } from '../../base/text/suggestion.ts'
 import { etcdctlPath } from '../../cluster/dcos/programs.ts'
 import { buildSudoExecCommand } from '../../cluster/dcos/units.ts'
 import { unitFailingCauseId } from '../cluster-status.ts'
@@ -23,7 +25,7 @@ const unitFailing: DiagnosisRule = {
       if (!first) return []
       const { unit, isStopped, exit } = first
       const nodes = [first, ...rest].map(({ node }) => node)
-      const start = `start it:  ${buildSudoExecCommand(nodes, `systemctl start --no-block ${unit}`)}`
+      const start = suggest`start it:  ${buildSudoExecCommand(nodes, shell`systemctl start --no-block ${unit}`)}`
       return {
         nodes,
         says: `${unit} on ${formatShortList(nodes)} ${isStopped ? 'is stopped' : 'fails each time it starts'}${exit ? describeExit(exit) : ''}.`,
@@ -42,7 +44,7 @@ const etcdUnhealthy: DiagnosisRule = {
           {
             nodes: [node],
             says: `etcd on ${node} reports that it is not healthy: it has an alarm, or no leader.`,
-            next: [`see its alarms:  ${buildSudoExecCommand([node], `${etcdctlPath} alarm list`)}`],
+            next: [suggest`see its alarms:  ${buildSudoExecCommand([node], shell`${etcdctlPath} alarm list`)}`],
           },
         ],
 }

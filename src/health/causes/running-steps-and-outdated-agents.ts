@@ -1,5 +1,7 @@
 // Diagnosis rules for what runs left behind: steps that still run, and outdated agents.
+
 import { formatShortList } from '../../base/text/format-list.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { getRunningStepHints } from '../../cluster/context/step-advice.ts'
 import { formatRunningStep, reportStepSilenceAfterSeconds } from '../../cluster/discovery/running-steps.ts'
 import type { ClusterEvidence, DiagnosisRule } from './cause.ts'
@@ -34,7 +36,7 @@ export const outdatedAgentsRule: DiagnosisRule = {
       return {
         nodes,
         says: `${formatShortList(nodes)} ${differs}`,
-        next: ['upgrade the nodes that are behind; all others are skipped:  dcosctl upgrade'],
+        next: [suggest`upgrade the nodes that are behind; all others are skipped:  dcosctl upgrade`],
       }
     }),
 }

@@ -1,7 +1,7 @@
 // Diagnosis rules for ZooKeeper, Mesos and Marathon, checked in that order because each depends on the previous one.
 
 import { formatShortList } from '../../base/text/format-list.ts'
-import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
 import { zookeeperDataLocation } from '../../cluster/dcos/service-data.ts'
 import { buildSudoExecCommand } from '../../cluster/dcos/units.ts'
 import { describeUnreachableAgent, suggestForgettingAgent } from '../../cluster/discovery/unreachable-agents.ts'
@@ -31,9 +31,9 @@ const zookeeperDamaged = ruleForUnits('zookeeper-damaged', ['zookeeper'], (unit,
     logShowsCorruption(unit.log) && {
       says: `${unit.who} can't read its files: "${unit.log}".`,
       next: othersServe
-        ? [`rebuild it from the other masters:  dcosctl restore --only zookeeper --node ${unit.node}`]
+        ? [suggest`rebuild it from the other masters:  dcosctl restore --only zookeeper --node ${unit.node}`]
         : [
-            'if no majority can be started, see what a restore would do:  dcosctl restore latest --only zookeeper --plan',
+            suggest`if no majority can be started, see what a restore would do:  dcosctl restore latest --only zookeeper --plan`,
           ],
     }
   )
@@ -47,16 +47,13 @@ const wrongOwner = ruleForUnits('wrong-owner', ['zookeeper'], unit => {
   const { who, node, log, owners, is } = unit
   if (owners === undefined || !logShowsPermissionDenied(log)) return false
   const folders = isDcosUnit(unit) ? [zookeeperDataLocation.root] : owners.folders
-  const chown = buildSudoExecCommand(
-    [node],
-    `chown -RP -- ${[`${owners.wanted}:`, ...folders].map(shellQuoteIfNeeded).join(' ')}`,
-  )
+  const chown = buildSudoExecCommand([node], shell`chown -RP -- ${`${owners.wanted}:`} ${folders}`)
   return {
     says: `${who} can't use its files: some belong to ${owners.found}, not to ${owners.wanted}.`,
     next:
       is === 'stopped'
-        ? [`give them back:  ${chown}`, suggestRestart('then start it', unit)]
-        : [`give them back; it then starts by itself:  ${chown}`],
+        ? [suggest`give them back:  ${chown}`, suggestRestart('then start it', unit)]
+        : [suggest`give them back; it then starts by itself:  ${chown}`],
   }
 })
 
@@ -64,8 +61,8 @@ const wrongOwner = ruleForUnits('wrong-owner', ['zookeeper'], unit => {
  * Returns a command that shows the routes and firewall rules of the node and the masters, because the blockage may be
  * at either end.
  */
-const suggestNetworkCheck = ({ node }: UnhealthyUnit, { masters }: HostEvidence): string =>
-  `look for a route or a firewall rule in the way:  ${buildSudoExecCommand([...new Set([node, ...masters.map(({ name }) => name)])], `'ip route; iptables -S | sed -nr "/DROP|REJECT/p"'`)}`
+const suggestNetworkCheck = ({ node }: UnhealthyUnit, { masters }: HostEvidence): Suggestion =>
+  suggest`look for a route or a firewall rule in the way:  ${buildSudoExecCommand([...new Set([node, ...masters.map(({ name }) => name)])], 'ip route; iptables -S | sed -nr "/DROP|REJECT/p"')}`
 
 const zookeeperStandalone = ruleForUnits(
   'zookeeper-standalone',
@@ -74,8 +71,8 @@ const zookeeperStandalone = ruleForUnits(
     masters.some(({ name, zookeeper }) => name === node && isStandaloneAmongOthers(zookeeper, masters)) && {
       says: `${who} runs standalone: it has no server lines. The others never get what is written to it.`,
       next: [
-        `see what has changed, and give it its server lines back:  dcosctl node diff ${node}`,
-        `then restart it, and see whether its data differs:  dcosctl check ${treeComparisonCheckId}`,
+        suggest`see what has changed, and give it its server lines back:  dcosctl node diff ${node}`,
+        suggest`then restart it, and see whether its data differs:  dcosctl check ${treeComparisonCheckId}`,
       ],
     },
 )
@@ -89,11 +86,16 @@ const zookeeperTlsRefused: DiagnosisRule<HostEvidence> = {
         ? [{ name, trouble: zookeeper.trouble, remedy: zookeeper.remedy }]
         : [],
     )
-    return [...Map.groupBy(refused, ({ remedy }) => remedy)].map(([remedy, alike]) => {
+    return [...Map.groupBy(refused, ({ remedy }) => String(remedy)).values()].map(alike => {
       const nodes = alike.map(({ name }) => name)
       const others = nodes.length > 1 ? `. The same goes for ${formatShortList(nodes.slice(1))}` : ''
       const explains = nodes.map(node => `zookeeper:${node}` as const)
-      return { nodes, says: `${alike[0]?.trouble}${others}`, next: [remedy], explains }
+      return {
+        nodes,
+        says: `${alike[0]?.trouble}${others}`,
+        next: alike.slice(0, 1).map(({ remedy }) => remedy),
+        explains,
+      }
     })
   },
 }
@@ -130,7 +132,7 @@ const logDamaged = ruleForUnits(
         name === node || (mesos && 'value' in mesos && (mesos.value === 'leading' || mesos.value === 'standby')),
     ) && {
       says: `${who} can't read its replicated log: "${log}".`,
-      next: [`rebuild it from the other masters:  ${formatRepairLogsCommand(node)}`],
+      next: [suggest`rebuild it from the other masters:  ${formatRepairLogsCommand(node)}`],
     },
 )
 
@@ -163,7 +165,7 @@ const agentTwice: DiagnosisRule = {
     (getQueryValueIfAnswered(agents)?.twice ?? []).map(node => ({
       nodes: [node],
       says: `${node} has a new id in Mesos, which still waits for its old one.`,
-      next: ['wait some minutes until Mesos gives that up, then look again:  dcosctl status'],
+      next: [suggest`wait some minutes until Mesos gives that up, then look again:  dcosctl status`],
       explains: [`agent:${node}`],
     })),
 }

@@ -1,6 +1,7 @@
 // Diagnosis rules that hold for any service: what its unit, its port and its journal show.
 
 import { formatUtcMinute } from '../../base/text/format-time.ts'
+import { shell, suggest } from '../../base/text/suggestion.ts'
 import { formatRoughDuration } from '../../cli/progress/durations.ts'
 import { buildSudoExecCommand } from '../../cluster/dcos/units.ts'
 import { logShowsPermanentFault, logShowsPortInUse } from '../../cluster/host/log-patterns.ts'
@@ -70,7 +71,7 @@ const stopped: UnitRule = (found, { now }) => {
     seconds === undefined ? 'is stopped' : `has been stopped since ${formatUtcMinute(now.getTime() - seconds * 1000)}`
   return {
     says: `${who} ${since}${exit ? ` (${exit.how})${quote(log)}` : ''}.`,
-    next: [`start it:  ${buildSudoExecCommand([node], `systemctl start --no-block ${unit}`)}`],
+    next: [suggest`start it:  ${buildSudoExecCommand([node], shell`systemctl start --no-block ${unit}`)}`],
   }
 }
 
@@ -83,8 +84,8 @@ const portTaken: UnitRule = ({ who, node, log, takenBy }) =>
   logShowsPortInUse(log) && {
     says: `${who} can't start: process ${takenBy.pid} (${takenBy.name}) has its port ${takenBy.port}.`,
     next: [
-      `see what that is:  ${buildSudoExecCommand([node], `systemctl status ${takenBy.pid}`)}`,
-      `then, if nobody needs it, end it:  ${buildSudoExecCommand([node], `kill ${takenBy.pid}`)}`,
+      suggest`see what that is:  ${buildSudoExecCommand([node], shell`systemctl status ${takenBy.pid}`)}`,
+      suggest`then, if nobody needs it, end it:  ${buildSudoExecCommand([node], shell`kill ${takenBy.pid}`)}`,
     ],
   }
 
@@ -120,7 +121,7 @@ const starting: UnitRule = (unit, evidence) => {
     what !== false &&
     !getServiceFailure(unit, evidence)?.isPending && {
       says: `${unit.who} ${what}, and is not ready yet.`,
-      next: ['wait a minute, then look again:  dcosctl status'],
+      next: [suggest`wait a minute, then look again:  dcosctl status`],
     }
   )
 }

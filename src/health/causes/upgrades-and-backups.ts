@@ -1,6 +1,7 @@
 // Diagnosis rules for problems that do no harm yet: an abandoned upgrade, and unreliable backups.
 
 import { formatUtcMinute } from '../../base/text/format-time.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { storeSetupHints } from '../../cluster/context/open-store.ts'
 import { getPreviousCronRuns } from '../../formats/cron-expression.ts'
 import type { BackupScheduleStatus } from '../backup-status.ts'
@@ -14,7 +15,7 @@ export const mixedMasterVersionsRule: DiagnosisRule = {
     const versions = new Set(masters.flatMap(({ version }) => getQueryValueIfAnswered(version) ?? []))
     versions.delete('unknown')
     const says = `The masters run different versions: ${[...versions].toSorted().join(' and ')}.`
-    return versions.size > 1 ? [{ says, next: ['finish the upgrade:  dcosctl upgrade'] }] : []
+    return versions.size > 1 ? [{ says, next: [suggest`finish the upgrade:  dcosctl upgrade`] }] : []
   },
 }
 
@@ -27,8 +28,8 @@ const storeUnusable: DiagnosisRule = {
       {
         says: `The backups can't be read: ${backup.trouble}`,
         next: backup.remedy
-          ? [backup.remedy, 'then take a backup:  dcosctl backup']
-          : ['see what to do:  dcosctl backup list'],
+          ? [backup.remedy, suggest`then take a backup:  dcosctl backup`]
+          : [suggest`see what to do:  dcosctl backup list`],
       },
     ]
   },
@@ -49,7 +50,9 @@ const backupFailed: DiagnosisRule = {
     if (!lastTry || !('value' in backup) || ['DONE', 'SKIPPED', 'INTERRUPTED', 'LOCKED'].includes(lastTry.code))
       return []
     if (Date.parse(backup.value.newest?.finished ?? '') > Date.parse(lastTry.at)) return []
-    return [{ says: `At ${formatUtcMinute(lastTry.at)}: ${lastTry.what}`, next: ['take a backup:  dcosctl backup'] }]
+    return [
+      { says: `At ${formatUtcMinute(lastTry.at)}: ${lastTry.what}`, next: [suggest`take a backup:  dcosctl backup`] },
+    ]
   },
 }
 
@@ -75,15 +78,15 @@ const backupMissing: DiagnosisRule = {
     if (newest === undefined || hasMainStoreProblem(evidence)) return []
     if (newest && Date.parse(newest.finished) >= getSecondLastDueTime(evidence)) {
       const says = "The newest backup can't restore everything."
-      return newest.isOutdated ? [{ says, next: ['take a new backup:  dcosctl backup'] }] : []
+      return newest.isOutdated ? [{ says, next: [suggest`take a new backup:  dcosctl backup`] }] : []
     }
     const there = newest && newest.host !== here.host ? `on ${newest.host}, ` : ''
     const next = [
       ...(deletedHint ? [deletedHint.next] : []),
-      'take a backup:  dcosctl backup',
+      suggest`take a backup:  dcosctl backup`,
       there === '' && getQueryValueIfAnswered(nightly) === null
-        ? `then take one every night:  sudo dcosctl backup schedule --cron '${here.cron ?? '0 4 * * *'}'`
-        : `then ${there}see why none was taken at night:  dcosctl backup schedule show`,
+        ? suggest`then take one every night:  sudo dcosctl backup schedule --cron ${here.cron ?? '0 4 * * *'}`
+        : suggest`then ${there}see why none was taken at night:  dcosctl backup schedule show`,
     ]
     return [
       { says: newest ? `No backup since ${formatUtcMinute(newest.finished)}.` : 'There is no good backup.', next },
@@ -97,8 +100,8 @@ const backupUnusable: DiagnosisRule = {
     (getQueryValueIfAnswered(evidence.backup)?.passedOver ?? []).slice(0, 1).map(({ backup, why, isRestorable }) => ({
       says: `Backup ${backup} ${isRestorable ? 'can be restored, but does not count as good' : 'is not usable'}: ${why}.`,
       next: [
-        `see why newer backups are not ${isRestorable ? 'good' : 'usable'}:  dcosctl backup list`,
-        ...(hasMainStoreProblem(evidence) ? [] : ['take a backup:  dcosctl backup']),
+        suggest`see why newer backups are not ${isRestorable ? 'good' : 'usable'}:  dcosctl backup list`,
+        ...(hasMainStoreProblem(evidence) ? [] : [suggest`take a backup:  dcosctl backup`]),
       ],
     })),
 }
@@ -106,7 +109,7 @@ const backupUnusable: DiagnosisRule = {
 export const describeBackupScheduleProblem = (nightly: BackupScheduleStatus | undefined): readonly CauseFoundByRule[] =>
   (nightly?.problems ?? []).slice(0, 1).map(problem => ({
     says: `Backups are scheduled on this host, but ${problem}`,
-    next: ['see what is wrong with the schedule:  dcosctl backup schedule show'],
+    next: [suggest`see what is wrong with the schedule:  dcosctl backup schedule show`],
   }))
 
 export const backupScheduleBrokenRule: DiagnosisRule = {

@@ -1,6 +1,8 @@
 // Checks that a backup can be taken, by planning one.
+
 import { planBackupByMethod } from '../../backup/create/backup-method.ts'
 import { DcosctlError, errorMessage, findErrorSuggestion } from '../../base/errors.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { AuthFailedError } from '../../clients/zookeeper/session/errors.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import type { LockHolderInfo } from '../../cluster/lock/lock-holder.ts'
@@ -54,7 +56,7 @@ const describeHeldLock = ({ runbook, run, driver }: LockHolderInfo): HealthFindi
   well: false,
   saw: `not now: ${runbook} ${run} holds the lock${driver ? '' : ', and its process is gone'}`,
   wanted,
-  remedy: `see ${driver ? 'how far it is' : 'how to continue or end it'}:  dcosctl status`,
+  remedy: suggest`see ${driver ? 'how far it is' : 'how to continue or end it'}:  dcosctl status`,
   ...(driver && { severity: 'note' }),
 })
 

@@ -1,6 +1,7 @@
 // Checks that a recent backup exists and contains everything needed for a restore.
 
 import { formatShortList } from '../../base/text/format-list.ts'
+import { prefixSuggestion, suggest } from '../../base/text/suggestion.ts'
 import type { WithRequiredClusterFeature } from '../../plan/facts/cluster-kind.ts'
 import { getRestoreVerdict } from '../../store/assessment.ts'
 import { getFailedAndExcludedComponents } from '../../store/gaps.ts'
@@ -22,7 +23,7 @@ const noBackupFinding = (wanted: string): HealthFinding => ({
   well: false,
   saw: 'there is no backup',
   wanted,
-  remedy: 'take a backup:  dcosctl backup',
+  remedy: suggest`take a backup:  dcosctl backup`,
   severity: 'note',
 })
 
@@ -45,11 +46,11 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
     async ask({ gate, deletedBackupsHint, newestBackups }, limit) {
       const verdict = await gate({ ask: 'backup-fresh', atMost: limit * 3600 })
       const hint = verdict.well || (await newestBackups()).length > 0 ? undefined : await deletedBackupsHint()
-      if (!hint) return verdict
+      if (!hint || !verdict.remedy) return verdict
       return {
         ...verdict,
         saw: `${verdict.saw}. ${hint.says}`,
-        ...suggestionsToRemedyFields([hint.next, `else ${verdict.remedy}`]),
+        ...suggestionsToRemedyFields([hint.next, prefixSuggestion('else ', verdict.remedy)]),
       }
     },
   },
@@ -65,7 +66,7 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
       const wanted = 'no damaged backup after the newest good one'
       const [newest] = damaged
       if (newest === undefined) return { well: true, saw: 'no new one is damaged', wanted }
-      const remedy = `see what is damaged (dcosctl backup verify ${newest.backup}), then take a new one:  dcosctl backup`
+      const remedy = suggest`see what is damaged (dcosctl backup verify ${newest.backup}), then take a new one:  dcosctl backup`
       const saw = `damaged: ${formatShortList(damaged.map(({ backup }) => backup))} (${newest.why})`
       return { well: false, saw, wanted, remedy }
     },
@@ -95,7 +96,7 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
         well: false,
         saw: `${newest.backup} lacks ${missing.join(', ')}`,
         wanted,
-        remedy: `see why:  dcosctl backup show ${newest.backup}`,
+        remedy: suggest`see why:  dcosctl backup show ${newest.backup}`,
       }
     },
   },
@@ -118,7 +119,7 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
         well: false,
         saw,
         wanted,
-        remedy: `repair them, then take a new backup:  ${formatRepairLogsCommand(first.from)}`,
+        remedy: suggest`repair them, then take a new backup:  ${formatRepairLogsCommand(first.from)}`,
       }
     },
   },
@@ -143,7 +144,7 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
       )
       const [first] = losses
       if (!first) return { well: true, saw: `${newest.backup} has as much as ${before.backup}`, wanted }
-      const remedy = `see what is missing:  dcosctl backup diff ${first.before} ${newest.backup}`
+      const remedy = suggest`see what is missing:  dcosctl backup diff ${first.before} ${newest.backup}`
       return { well: false, saw: `${newest.backup} has ${losses.map(({ says }) => says).join(', ')}`, wanted, remedy }
     },
   },

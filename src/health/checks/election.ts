@@ -2,6 +2,7 @@
 
 import { errorMessage } from '../../base/errors.ts'
 import type { NodeCheckProblem } from '../../base/node-problem.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import type { KeyValues } from '../../cluster/dcos/key-values.ts'
 import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
 import { listElectedServices } from '../../cluster/discovery/election-survey.ts'
@@ -57,7 +58,7 @@ const etcdRunsHealthCheck: HealthCheck = {
     const words = {
       saw: hasEtcd ? 'it has not crashed or stopped' : 'this cluster has no etcd',
       wanted: 'running on every master',
-      remedy: `read its log:  ${buildNodeLogsCommand('etcd', ...failing)} --since 5m`,
+      remedy: suggest`read its log:  ${buildNodeLogsCommand('etcd', ...failing)} --since 5m`,
     }
     return evaluateRespondingNodes(answers, words, runLoginCheckHint, findEtcdProblem)
   },

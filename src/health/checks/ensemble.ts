@@ -1,9 +1,11 @@
 // Health checks for a ZooKeeper ensemble. They only send `srvr`: since 3.5.3, servers refuse the other four-letter
 // commands by default.
+
 import { type NodeCheckProblem, notMeasuredWarning } from '../../base/node-problem.ts'
 import { pollUntil } from '../../base/poll.ts'
 import { formatBytes } from '../../base/text/bytes.ts'
 import { formatCount, formatShortList } from '../../base/text/format-list.ts'
+import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { getClusterKindAdapter, listZookeeperVoters } from '../../cluster/context/kind.ts'
 import { findChangedSettings } from '../../cluster/discovery/changed-settings.ts'
 import { fetchZookeeperMembers } from '../../cluster/discovery/zookeeper-members.ts'
@@ -24,7 +26,7 @@ interface PerMemberCheck<T>
   extends Pick<HealthCheck, 'id' | 'title' | 'why'>,
     Partial<Pick<HealthCheck, 'limit' | 'severity' | 'source'>> {
   readonly wanted: string
-  readonly remedy: string
+  readonly remedy: Suggestion
   /** Returns the text to report if no member has a problem. */
   saw(all: readonly T[]): string
   findProblem(one: T, limit: number, all: readonly T[]): NodeCheckProblem
@@ -39,7 +41,9 @@ const perMemberCheck =
       const answers = await answersOf(cluster)
       const all = getSuccessfulAnswerValues(answers)
       const words = { saw: all.length > 0 ? saw(all) : '', wanted, remedy: check.remedy }
-      return evaluateRespondingNodes(answers, words, 'see why:  dcosctl check', one => findProblem(one, limit, all))
+      return evaluateRespondingNodes(answers, words, suggest`see why:  dcosctl check`, one =>
+        findProblem(one, limit, all),
+      )
     },
   })
 
@@ -56,7 +60,7 @@ const serverCheck = perMemberCheck(async ({ servers }) =>
 const catchUpTimeoutSeconds = 3
 /** The size by which a ZooKeeper transaction log grows at a time (preAllocSize). */
 const logPreallocBytes = 64 * 1024 * 1024
-const findLargeZnodesHint = 'see what is large:  dcosctl inspect zookeeper latest --stats'
+const findLargeZnodesHint = suggest`see what is large:  dcosctl inspect zookeeper latest --stats`
 
 export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthCheck>[] = [
   {
@@ -72,7 +76,7 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
       const words = {
         saw,
         wanted: 'a login on every member, with sudo or as the user of the server',
-        remedy: 'see the whole error:  dcosctl node exec --members --sudo -- true',
+        remedy: suggest`see the whole error:  dcosctl node exec --members --sudo -- true`,
       }
       return combineNodeAnswers(await memberHosts(), words, () => undefined)
     },
@@ -202,7 +206,7 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     why: 'By default ZooKeeper deletes nothing, until the disk is full.',
     saw: () => 'on every member',
     wanted: 'autopurge, or zkCleanup.sh in cron',
-    remedy: 'add to zoo.cfg, and restart one member at a time:  autopurge.purgeInterval=1',
+    remedy: suggest`add to zoo.cfg, and restart one member at a time:  autopurge.purgeInterval=1`,
     findProblem: ({ settings, isPurgedByCron, snapshots }) =>
       isPurgedByCron || Number(settings.get('autopurge.purgeInterval')) > 0
         ? undefined
@@ -215,7 +219,7 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     limit: { usual: 1000, unit: 'ms' },
     saw: () => 'none is ahead of the others',
     wanted: 'clocks that NTP keeps in sync',
-    remedy: 'see which is right:  dcosctl node exec --members -- timedatectl',
+    remedy: suggest`see which is right:  dcosctl node exec --members -- timedatectl`,
     findProblem({ ahead }, limit, all) {
       const by = ahead.least - Math.min(...all.map(other => other.ahead.most))
       if (Number.isNaN(by)) return notMeasuredWarning('what time it is')

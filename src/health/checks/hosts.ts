@@ -1,6 +1,7 @@
 // Health checks for the nodes' hosts: clock, memory, disks, and errors in the systemd journal.
 
 import { type NodeCheckProblem, notMeasuredWarning } from '../../base/node-problem.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import type { HostFacts } from '../../cluster/dcos/host-facts.ts'
 import { findClockSyncProblem, findLowDiskSpaceProblem, freeDiskSpaceLimit } from '../../cluster/dcos/host-problems.ts'
 import { dcosDataDir, zookeeperTransactionsDir } from '../../cluster/dcos/service-data.ts'
@@ -37,7 +38,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     source: 'https://github.com/dcos/dcos-checks',
     saw: 'in sync on every node',
     wanted: 'a clock that NTP keeps in sync',
-    remedy: 'see why on that node:  timedatectl',
+    remedy: suggest`see why on that node:  timedatectl`,
     findProblem: findClockSyncProblem,
   }),
   defineMasterHostCheck({
@@ -49,7 +50,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     source: `${zookeeperAdminUrl}#sc_commonProblems`,
     saw: 'neither is swapped out',
     wanted: 'neither of them in swap space',
-    remedy: 'free memory on that master, then switch swap off:  sudo swapoff -a',
+    remedy: suggest`free memory on that master, then switch swap off:  sudo swapoff -a`,
     findProblem({ swappedKib }) {
       if (swappedKib === undefined) return notMeasuredWarning('what is swapped out')
       return swappedKib > 0 ? `${Math.ceil(swappedKib / 1024)} MB swapped out` : undefined
@@ -65,7 +66,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     limit: { usual: freeDiskSpaceLimit.usual, unit: '% free' },
     saw: 'enough on every file system',
     wanted: 'more free space for DC/OS, its packages, logs and containers',
-    remedy: 'see what fills it:  dcosctl disk',
+    remedy: suggest`see what fills it:  dcosctl disk`,
     findProblem: findLowDiskSpaceProblem,
   }),
   defineMasterHostCheck({
@@ -94,7 +95,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     limit: { usual: 1, unit: 'slow writes in 24 hours' },
     saw: 'no master had more than the limit',
     wanted: 'a disk that keeps up',
-    remedy: `see when, and what else wrote then:  ${buildNodeLogsCommand('zookeeper')} --since 24h | grep fsync-ing`,
+    remedy: suggest`see when, and what else wrote then:  ${buildNodeLogsCommand('zookeeper')} --since 24h | grep fsync-ing`,
     findProblem: ({ slowSyncs }, limit) => checkJournalCount(slowSyncs, limit, found => `${found} slow writes`),
   }),
   defineMasterHostCheck({
@@ -106,7 +107,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     source: bunChecksUrl,
     saw: 'none refused in the last 24 hours',
     wanted: 'no request above jute.maxbuffer (1 MB)',
-    remedy: 'find the large znode:  dcosctl inspect zookeeper FILE --stats',
+    remedy: suggest`find the large znode:  dcosctl inspect zookeeper FILE --stats`,
     findProblem: ({ tooLarge }) => checkJournalCount(tooLarge, 0, found => `${found} refused`),
   }),
   defineMasterAndAgentHostCheck({
@@ -118,7 +119,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     source: bunChecksUrl,
     saw: 'none in the last 24 hours',
     wanted: 'enough memory for all',
-    remedy: "see what was killed, on that node:  journalctl -k | grep -A 30 'invoked oom-killer'",
+    remedy: suggest`see what was killed, on that node:  journalctl -k | grep -A 30 'invoked oom-killer'`,
     findProblem: ({ outOfMemory }) => checkJournalCount(outOfMemory, 0, found => `${found} killed`),
   }),
   defineMasterAndAgentHostCheck({
@@ -130,7 +131,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     source: bunChecksUrl,
     saw: 'nothing in the last 24 hours',
     wanted: 'no blocked processes, and enough kernel memory',
-    remedy: "see which, on that node:  journalctl -k | grep -e 'blocked for more' -e SLUB",
+    remedy: suggest`see which, on that node:  journalctl -k | grep -e 'blocked for more' -e SLUB`,
     findProblem({ blocked, kernelMemory }) {
       const slub = checkJournalCount(kernelMemory, 0, () => 'out of kernel memory')
       return checkJournalCount(blocked, 0, found => `processes blocked for minutes, ${found} times`) ?? slub

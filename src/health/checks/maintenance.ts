@@ -3,6 +3,7 @@
 
 import { notMeasuredWarning } from '../../base/node-problem.ts'
 import { formatCount, formatShortList } from '../../base/text/format-list.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import type { HostFacts } from '../../cluster/dcos/host-facts.ts'
 import {
   findIamReplicationProblem,
@@ -94,7 +95,7 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
     source: upgradeDocsUrl,
     saw: 'no copies are missing',
     wanted: 'no unavailable and no underreplicated ranges',
-    remedy: `wait until CockroachDB has copied them; if it does not:  ${buildNodeLogsCommand('iamDatabase')}`,
+    remedy: suggest`wait until CockroachDB has copied them; if it does not:  ${buildNodeLogsCommand('iamDatabase')}`,
     findProblem: findIamReplicationProblem,
   }),
   defineMasterAndAgentHostCheck({
@@ -121,7 +122,7 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
     source: requirementsUrl,
     saw: 'all are off',
     wanted: 'none of them running',
-    remedy: 'switch it off on that node:  sudo systemctl disable --now SERVICE',
+    remedy: suggest`switch it off on that node:  sudo systemctl disable --now SERVICE`,
     findProblem: ({ unwanted, systemd }) => {
       if (unwanted.length > 0) return `${unwanted.join(' and ')} running`
       return systemd === undefined ? notMeasuredWarning('which services run') : undefined
@@ -136,7 +137,7 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
     source: 'https://github.com/mesosphere/bun/blob/master/checks/search_checks.yaml',
     saw: 'it answers on every node',
     wanted: 'an answer to docker info within 10 s',
-    remedy: 'see why on that node:  journalctl -u docker',
+    remedy: suggest`see why on that node:  journalctl -u docker`,
     findProblem({ dockerAnswers }) {
       if (dockerAnswers === undefined) return 'Docker is not installed'
       return dockerAnswers ? undefined : 'Docker does not answer'

@@ -1,7 +1,7 @@
 // Health checks for Marathon's apps, deployments and launch queue.
 
 import { formatShortList } from '../../base/text/format-list.ts'
-import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { formatDuration } from '../../cluster/config/duration.ts'
 import { blueGreenReplacedVersionLabel } from '../../operations/apps/deploy/side-by-side.ts'
 import { isUnpinnedImage } from '../../operations/apps/lint/rules/images.ts'
@@ -51,7 +51,7 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
       })
       const wanted = `every deployment ends within ${limit} min`
       if (stuck.length === 0) return { well: true, saw: 'none is stuck', wanted }
-      const remedy = 'see what it waits for, and how to roll it back:  dcosctl status'
+      const remedy = suggest`see what it waits for, and how to roll it back:  dcosctl status`
       return { well: false, saw: formatShortList(stuck, '; '), wanted, remedy }
     },
   },
@@ -69,7 +69,7 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
       const wanted = 'no app runs beside its old version'
       const [first] = left
       if (first === undefined) return { well: true, saw: 'none was', wanted }
-      const remedy = `continue (dcosctl run resume), or go back:  dcosctl apps rollback ${shellQuoteIfNeeded(first.replace(/-next$/, ''))}`
+      const remedy = suggest`continue (dcosctl run resume), or go back:  dcosctl apps rollback ${first.replace(/-next$/, '')}`
       return { well: false, saw: `unfinished: ${formatShortList(left)}`, wanted, remedy }
     },
   },
@@ -87,7 +87,7 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
       )
       const wanted = `no app waits longer than ${limit} min for an offer`
       if (waiting.length === 0) return { well: true, saw: 'none waits for long', wanted }
-      const remedy = 'see what no agent has:  dcosctl apps lint --live'
+      const remedy = suggest`see what no agent has:  dcosctl apps lint --live`
       return { well: false, saw: `waiting: ${formatShortList(waiting.map(({ id }) => id))}`, wanted, remedy }
     },
   },
@@ -122,7 +122,7 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
       const wanted = 'no image without a tag, or tagged latest'
       const moving = (await apps()).filter(({ images }) => images.some(isUnpinnedImage)).map(({ id }) => id)
       if (moving.length === 0) return { well: true, saw: 'every image has one', wanted }
-      const remedy = 'see what to change in them:  dcosctl apps lint --live'
+      const remedy = suggest`see what to change in them:  dcosctl apps lint --live`
       return { well: false, saw: `can change at any time: ${formatShortList(moving)}`, wanted, remedy }
     },
   },

@@ -2,6 +2,7 @@
 
 import { type NodeCheckProblem, notMeasuredWarning } from '../../base/node-problem.ts'
 import { formatCount, formatShortList } from '../../base/text/format-list.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { getOverlayLogRecoveredMetric, type MesosMetrics } from '../../clients/mesos/master-metrics.ts'
 import { buildNodeLogsCommand, marathonLogsHint } from '../../cluster/dcos/units.ts'
 import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
@@ -60,7 +61,7 @@ export const masterRestartsHealthCheck: HealthCheck = {
   source: 'https://docs.d2iq.com/mesosphere/dcos/2.2/monitoring/performance-monitoring/',
   limit: { usual: 300, unit: 's' },
   async ask({ mesos, masterHosts }, limit) {
-    const remedy = `see why it ended:  ${buildNodeLogsCommand('mesosMaster')}`
+    const remedy = suggest`see why it ended:  ${buildNodeLogsCommand('mesosMaster')}`
     const words = { saw: `all run for more than ${limit} s`, wanted: `running for at least ${limit} s`, remedy }
     const [answers, hosts] = await Promise.all([mesos(), masterHosts()])
     const starts = new Map(hosts.map(host => [host.node, 'value' in host ? host.value.mesosStarts : undefined]))
@@ -88,7 +89,7 @@ export const frameworksConnectedHealthCheck: HealthCheck = {
     if (lostFrameworks.length === 0) return { well: true, saw: 'all are connected', wanted }
     const saw = `not connected: ${formatShortList(lostFrameworks)}`
     if (lostFrameworks.includes('marathon')) return { well: false, saw, wanted, remedy: marathonLogsHint }
-    const remedy = 'see why its scheduler does not run; if it was removed, clean up after it:  dcosctl frameworks list'
+    const remedy = suggest`see why its scheduler does not run; if it was removed, clean up after it:  dcosctl frameworks list`
     return { well: false, saw, wanted, remedy, severity: 'warning' }
   },
 }
@@ -101,7 +102,7 @@ export const overlayLogRecoveredHealthCheck: HealthCheck = {
   why: 'Without this log, new agents get no subnet of the overlay network, and their containers do not start.',
   source: 'https://github.com/dcos/dcos-mesos-modules/blob/master/overlay/master.cpp',
   async ask({ mesos }) {
-    const remedy = `see what it waits for:  ${buildNodeLogsCommand('mesosMaster')} --since 24h | grep overlay`
+    const remedy = suggest`see what it waits for:  ${buildNodeLogsCommand('mesosMaster')} --since 24h | grep overlay`
     const answers = await mesos()
     const wanted = 'recovered on every master'
     // Without the overlay module no master has the metric. With it, every master must have it.

@@ -2,6 +2,7 @@
 
 import { notMeasuredWarning } from '../../base/node-problem.ts'
 import { formatShortList } from '../../base/text/format-list.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import type { MesosAgentSummary, ResourceAmounts } from '../../clients/mesos/cluster-summary.ts'
 import { evaluateRespondingNodes, findMesosLeaderMetrics } from '../answers.ts'
 import { type HealthCheck, suggestionsToRemedyFields } from '../health-check.ts'
@@ -36,7 +37,7 @@ export const agentHealthChecks: readonly HealthCheck[] = [
       if (registered.well) return { well: true, saw: registered.saw, wanted }
       const before = past.findLast(({ leader }) => leader?.away !== undefined)?.leader?.away ?? off + lost
       const isMild = off + lost <= before && (off + lost) * 100 < (here + off + lost) * limit
-      const remedy = 'see which:  dcosctl check agents-registered'
+      const remedy = suggest`see which:  dcosctl check agents-registered`
       const grew = off + lost > before ? `; at the last reading, ${before} were not connected` : ''
       return { well: false, saw: saw + grew, wanted, remedy, ...(isMild && { severity: 'warning' }) }
     },
@@ -55,9 +56,9 @@ export const agentHealthChecks: readonly HealthCheck[] = [
           ? verdict
           : { ...verdict, well: false, unknown: true, severity: 'warning', remedy: runLoginCheckHint }
       const next = [
-        `move the tasks off each such agent:  dcosctl node drain ${node} --reason '…'`,
-        `remove its overlay networks from Docker, and reboot it:  dcosctl node exec ${node} --sudo -- 'docker network rm dcos dcos6; reboot'`,
-        `give it work again:  dcosctl node activate ${node}`,
+        suggest`move the tasks off each such agent:  dcosctl node drain ${node} --reason '…'`,
+        suggest`remove its overlay networks from Docker, and reboot it:  dcosctl node exec ${node} --sudo -- 'docker network rm dcos dcos6; reboot'`,
+        suggest`give it work again:  dcosctl node activate ${node}`,
       ]
       return { ...verdict, ...suggestionsToRemedyFields(next) }
     },
@@ -114,7 +115,7 @@ export const agentHealthChecks: readonly HealthCheck[] = [
         well: false,
         saw,
         wanted,
-        remedy: 'see what is reserved, and how to free it:  dcosctl frameworks list',
+        remedy: suggest`see what is reserved, and how to free it:  dcosctl frameworks list`,
       }
     },
   },
@@ -142,7 +143,7 @@ export const agentHealthChecks: readonly HealthCheck[] = [
         .join(', ')
       const wanted = `at most ${limit} % reserved`
       if (shares.every(({ percent }) => percent <= limit)) return { well: true, saw, wanted }
-      return { well: false, saw, wanted, remedy: 'see for whom:  dcosctl frameworks list' }
+      return { well: false, saw, wanted, remedy: suggest`see for whom:  dcosctl frameworks list` }
     },
   },
   /**

@@ -1,5 +1,7 @@
 // Checks that all members of ZooKeeper have the same data.
+
 import { formatFullList } from '../../base/text/format-list.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import {
   compareMemberCountsAndDigests,
   compareMembersZnodeByZnode,
@@ -40,7 +42,7 @@ export const membersHaveSameDataHealthCheck: HealthCheck = {
         severity: 'note',
         remedy: compared.isWithoutShell
           ? 'check again when there are fewer writes'
-          : `compare every znode:  dcosctl check ${treeComparisonCheckId}`,
+          : suggest`compare every znode:  dcosctl check ${treeComparisonCheckId}`,
       }
     // Only name the members that didn't answer; other checks report why.
     const missing = `no answer from ${formatFullList(silent)}`

@@ -1,6 +1,7 @@
 // Security checks: endpoints without a login, default passwords and expiring certificates. All are read-only.
 
 import { notMeasuredWarning } from '../../base/node-problem.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
 import { evaluateRespondingNodes } from '../answers.ts'
 import type { HealthCheck } from '../health-check.ts'
@@ -95,7 +96,7 @@ export const securityHealthChecks: readonly HealthCheck[] = [
     source: 'https://docs.d2iq.com/mesosphere/dcos/1.12/release-notes/1.12.3/',
     saw: 'only their owner can read them',
     wanted: 'folders that only their owner can read',
-    remedy: 'on that master:  sudo chmod o-rwx FOLDER',
+    remedy: suggest`on that master:  sudo chmod o-rwx FOLDER`,
     findProblem: ({ readable }) => (readable.length > 0 ? `every user can read ${readable.join(' and ')}` : undefined),
   }),
   {
@@ -109,7 +110,7 @@ export const securityHealthChecks: readonly HealthCheck[] = [
     async ask({ certificates, now }, limit) {
       const all = await certificates()
       const remedy = all.some(answer => 'value' in answer && typeof answer.value === 'string')
-        ? `see why:  ${buildNodeLogsCommand('adminRouter')}`
+        ? suggest`see why:  ${buildNodeLogsCommand('adminRouter')}`
         : 'install a new certificate for Admin Router on the masters'
       const words = { saw: `valid for more than ${limit} days`, wanted: `valid for at least ${limit} days`, remedy }
       return evaluateRespondingNodes(all, words, runLoginCheckHint, found => {

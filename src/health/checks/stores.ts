@@ -1,5 +1,7 @@
 // Checks that backups reach every store, stay there, and are still being taken.
+
 import type { StoreHealthStatus } from '../../backup/copy/store-states.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { type HealthCheck, type HealthFinding, suggestionsToRemedyFields } from '../health-check.ts'
 
 const source = 'https://docs.d2iq.com/mesosphere/dcos/2.2/administering-clusters/backup-and-restore/ (our advice)'
@@ -72,7 +74,7 @@ export const backupStoreHealthChecks: readonly HealthCheck[] = [
         well: false,
         saw: found.problems.join('; '),
         wanted,
-        remedy: found.next?.[0] ?? 'see why:  dcosctl backup schedule show',
+        remedy: found.next?.[0] ?? suggest`see why:  dcosctl backup schedule show`,
       }
     },
   },

@@ -1,5 +1,7 @@
 // Health checks that compare current metrics with earlier readings recorded on this host.
+
 import { formatShortList } from '../../base/text/format-list.ts'
+import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { formatDuration } from '../../cluster/config/duration.ts'
 import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
 import type { HealthCheck } from '../health-check.ts'
@@ -19,7 +21,7 @@ interface TrendResult {
 
 interface TrendCheck extends Omit<HealthCheck, 'ask' | 'overTime'> {
   readonly wanted: string
-  readonly remedy: string
+  readonly remedy: Suggestion
   /**
    * Decides whether the metric got worse.
    * @param since the readings of the period: at least two, ending with the current one
@@ -37,7 +39,7 @@ const defineTrendCheck = ({ wanted, remedy, judge, ...check }: TrendCheck): Heal
     const { since, earlier } = await splitReadingsByPeriod(cluster)
     const judged = since.length < 2 ? undefined : judge(since, limit, earlier)
     if (!judged) {
-      const how = 'nightly backups record the numbers; to record them now:  dcosctl check --record'
+      const how = suggest`nightly backups record the numbers; to record them now:  dcosctl check --record`
       return { well: false, saw: 'nothing to compare with', wanted, remedy: how, severity: 'note' }
     }
     const saw = `${judged.saw} in ${formatDuration(Math.round(getMinutesBetweenReadings(since)) * 60)}`
@@ -84,7 +86,7 @@ export const trendHealthChecks: readonly HealthCheck[] = [
     source: `${monitoringDocsUrl} (our own limit)`,
     limit: { usual: 5, unit: 'tasks a minute, and three times the recent median' },
     wanted: 'about as many failed, lost and killed tasks as before',
-    remedy: 'see which apps fail:  dcosctl check apps-stay-up',
+    remedy: suggest`see which apps fail:  dcosctl check apps-stay-up`,
     judge(since, limit, earlier) {
       const { ended, now, usual } = measureTaskFailures(since, earlier)
       if (ended === undefined) return undefined
@@ -100,7 +102,7 @@ export const trendHealthChecks: readonly HealthCheck[] = [
     source: monitoringDocsUrl,
     limit: { usual: 0, unit: 'lost tasks' },
     wanted: 'no lost tasks',
-    remedy: 'look for agents that come and go:  dcosctl check agents-connected',
+    remedy: suggest`look for agents that come and go:  dcosctl check agents-connected`,
     judge: limitEventCount('lost', count => `${count} tasks lost`),
   }),
   defineTrendCheck({
@@ -112,7 +114,7 @@ export const trendHealthChecks: readonly HealthCheck[] = [
     source: monitoringDocsUrl,
     limit: { usual: 0, unit: 'lost agents' },
     wanted: 'no lost agents, unless you took them down',
-    remedy: `look for its address in the log of the leading master:  ${buildNodeLogsCommand('mesosMaster')} --since 24h | grep -i removing`,
+    remedy: suggest`look for its address in the log of the leading master:  ${buildNodeLogsCommand('mesosMaster')} --since 24h | grep -i removing`,
     judge: limitEventCount('removed', count => `${count} agents lost`),
   }),
   defineTrendCheck({
@@ -124,7 +126,7 @@ export const trendHealthChecks: readonly HealthCheck[] = [
     source: `${monitoringDocsUrl} (our own limit)`,
     limit: { usual: 0, unit: 'agents that came back' },
     wanted: 'no agents that came back, unless you restarted them',
-    remedy: `look for its address in the log of the leading master:  ${buildNodeLogsCommand('mesosMaster')} --since 24h | grep -i re-registered`,
+    remedy: suggest`look for its address in the log of the leading master:  ${buildNodeLogsCommand('mesosMaster')} --since 24h | grep -i re-registered`,
     judge: limitEventCount('returned', count => `agents came back ${count} times`),
   }),
   defineTrendCheck({
@@ -136,7 +138,7 @@ export const trendHealthChecks: readonly HealthCheck[] = [
     source: 'https://docs.d2iq.com/mesosphere/dcos/2.2/monitoring/performance-monitoring/ (our own limit)',
     limit: { usual: 2, unit: 'restarts of one service' },
     wanted: 'services that keep running',
-    remedy: 'see why it ended, on that master:  journalctl -u SERVICE',
+    remedy: suggest`see why it ended, on that master:  journalctl -u SERVICE`,
     judge(since, limit) {
       if (since.filter(({ starts }) => Object.keys(starts).length > 0).length < 2) return undefined
       const often = [...countServiceRestarts(since)].filter(([, count]) => count > limit)
@@ -153,7 +155,7 @@ export const trendHealthChecks: readonly HealthCheck[] = [
     source: 'our own limit; growth below 1,000 znodes does not count',
     limit: { usual: 20, unit: '% more znodes a day' },
     wanted: 'about as many znodes as before',
-    remedy: 'find who makes them:  dcosctl inspect zookeeper FILE --stats',
+    remedy: suggest`find who makes them:  dcosctl inspect zookeeper FILE --stats`,
     judge(since, limit) {
       const [first, last] = getFirstAndLast(since, 'znodes')
       if (first === undefined || last === undefined) return undefined
@@ -172,7 +174,7 @@ export const trendHealthChecks: readonly HealthCheck[] = [
     source: 'our own limit; fewer than 100 more do not count',
     limit: { usual: 2, unit: 'times as many connections or watches' },
     wanted: 'about as many connections and watches as before',
-    remedy: 'see whose they are:  echo cons | nc MASTER 2181',
+    remedy: suggest`see whose they are:  echo cons | nc MASTER 2181`,
     judge(since, limit) {
       const answer = (['clients', 'watches'] as const).map(what => {
         const [first, last] = getFirstAndLast(since, what)

@@ -1,6 +1,7 @@
 // Checks ZooKeeper's load: its metrics against their usual limits.
 
 import { notMeasuredWarning } from '../../base/node-problem.ts'
+import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import type { MntrCounters } from '../../clients/zookeeper/session/four-letter.ts'
 import { buildNodeLogsCommand, dcosUnits } from '../../cluster/dcos/units.ts'
 import { evaluateRespondingNodes, getSuccessfulAnswerValues } from '../answers.ts'
@@ -13,7 +14,7 @@ interface LoadCheck extends Omit<HealthCheck, 'ask' | 'category'> {
   readonly of: (counters: MntrCounters) => number | undefined
   /** The words after the limit in the message that states the healthy value, as in "at most 50 ms on average". */
   readonly wanted: string
-  readonly remedy: string
+  readonly remedy: Suggestion
 }
 
 /** Returns a check that fails if the metric exceeds the limit on any server. */
@@ -37,7 +38,7 @@ const defineLoadCheck = ({ of, wanted, ...check }: LoadCheck): HealthCheck => ({
   },
 })
 
-const slowServerHint = `look at the disk and the load of the master:  ${buildNodeLogsCommand('zookeeper')} --since 24h | grep fsync`
+const slowServerHint = suggest`look at the disk and the load of the master:  ${buildNodeLogsCommand('zookeeper')} --since 24h | grep fsync`
 
 const readCounter =
   (key: string) =>
@@ -90,7 +91,7 @@ export const zookeeperLoadHealthChecks: readonly HealthCheck[] = [
     limit: { usual: 1_000_000, unit: 'znodes' },
     of: readCounter('zk_znode_count'),
     wanted: '',
-    remedy: 'find who makes them:  dcosctl inspect zookeeper FILE --stats',
+    remedy: suggest`find who makes them:  dcosctl inspect zookeeper FILE --stats`,
   }),
   defineLoadCheck({
     id: 'zookeeper-size',
@@ -104,7 +105,7 @@ export const zookeeperLoadHealthChecks: readonly HealthCheck[] = [
       return bytes === undefined ? undefined : Math.round(bytes / 1024 / 1024)
     },
     wanted: 'of data',
-    remedy: 'find who writes it:  dcosctl inspect zookeeper FILE --stats',
+    remedy: suggest`find who writes it:  dcosctl inspect zookeeper FILE --stats`,
   }),
   defineLoadCheck({
     id: 'zookeeper-watches',
@@ -115,7 +116,7 @@ export const zookeeperLoadHealthChecks: readonly HealthCheck[] = [
     limit: { usual: 20_000, unit: 'watches' },
     of: readCounter('zk_watch_count'),
     wanted: '',
-    remedy: 'see how many clients hold them:  echo wchs | nc MASTER 2181',
+    remedy: suggest`see how many clients hold them:  echo wchs | nc MASTER 2181`,
   }),
   defineLoadCheck({
     id: 'zookeeper-files',
@@ -152,12 +153,12 @@ export const znodeSizeHealthCheck: HealthCheck = {
       .toSorted((a, b) => b.bytes - a.bytes)
     if (!largest) {
       const saw = "can't tell: there is no backup that says it"
-      return { well: false, saw, wanted, remedy: 'take a backup:  dcosctl backup', severity: 'note' }
+      return { well: false, saw, wanted, remedy: suggest`take a backup:  dcosctl backup`, severity: 'note' }
     }
     const kib = largest.bytes / 1024
     const saw = `${Math.floor(kib)} KB in ${largest.path}`
     if (kib <= limit) return { well: true, saw, wanted }
-    const remedy = 'see what else is large there:  dcosctl inspect zookeeper FILE --stats'
+    const remedy = suggest`see what else is large there:  dcosctl inspect zookeeper FILE --stats`
     return { well: false, saw, wanted, remedy, ...(kib < 2 * limit && { severity: 'warning' }) }
   },
 }
@@ -177,7 +178,7 @@ export const zookeeperInSyncHealthCheck: HealthCheck = {
     const others = masters.length - 1
     const wanted = `${others} followers in sync, no pending syncs`
     if (others === 0) return { well: true, saw: 'there is one server', wanted }
-    const remedy = 'see which master lags behind:  dcosctl check zookeeper-quorum'
+    const remedy = suggest`see which master lags behind:  dcosctl check zookeeper-quorum`
     const [synced, waiting] = ['zk_synced_followers', 'zk_pending_syncs'].map(key => leader && readCounter(key)(leader))
     if (synced === undefined || waiting === undefined)
       return { well: false, saw: leader ? 'the leader does not report it' : 'no server leads', wanted, remedy }

@@ -1,10 +1,12 @@
 // Collects the support files, lists them for the operator, and writes the archive.
+
 import { join } from 'node:path'
 import { Encrypter } from 'age-encryption'
 import { pack } from 'tar-stream'
 import { errorMessage, refusedError, usageError } from '../../base/errors.ts'
 import { writeFileAtomically } from '../../base/files/atomic-write.ts'
 import { formatBytes } from '../../base/text/bytes.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { writeStderr } from '../../base/text/terminal.ts'
 import { promptUser } from '../../cli/prompt-user.ts'
 import { formatTable } from '../../cli/table.ts'
@@ -59,7 +61,7 @@ function assertValidRecipients(recipients: readonly string[]): void {
     } catch {
       throw usageError(
         `${recipient} is not an age recipient.`,
-        'it begins with age1; see that of a key:  age-keygen -y FILE',
+        suggest`it begins with age1; see that of a key:  age-keygen -y FILE`,
       )
     }
   }

@@ -7,6 +7,7 @@ import {
   getNextVersionAppId,
 } from '../../../runbooks/deploy-blue-green.ts'
 import { refusedError, usageError } from '../../base/errors.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { type AppOrPod, addOwnAndInheritedDependencies } from '../../clients/marathon/apps-in-groups.ts'
 import { isWithinGroup } from '../../clients/marathon/ids.ts'
 import { withEnforceRoleOfGroups } from '../../clients/marathon/rules/settings.ts'
@@ -112,8 +113,8 @@ function assertNoUnfinishedDeployment(concerned: readonly AppOrPod[], current: r
   const { id } = unfinished
   throw refusedError(
     `The last deployment of ${id} is not finished: ${getNextVersionAppId(id)} still runs beside it.`,
-    'finish it, if its run is paused:  dcosctl run resume',
-    `or return to the old version:  dcosctl apps rollback ${id}`,
+    suggest`finish it, if its run is paused:  dcosctl run resume`,
+    suggest`or return to the old version:  dcosctl apps rollback ${id}`,
   )
 }
 

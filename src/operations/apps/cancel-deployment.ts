@@ -1,6 +1,8 @@
 // Plans `apps cancel`, and implements its only step.
+
 import { buildCancelDeploymentPlan } from '../../../runbooks/cancel-deployment.ts'
 import { OperationError, refusedError } from '../../base/errors.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { cancelDeploymentWithoutRollback, rollBackDeployment } from '../../clients/marathon/apps.ts'
 import { fetchDeployments, type MarathonDeployment } from '../../clients/marathon/marathon.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
@@ -24,7 +26,10 @@ async function findDeployment(ctx: ClusterContext, named: string): Promise<Marat
 export async function planCancelDeployment(ctx: ClusterContext, named: string, onlyStop: boolean): Promise<DcosPlan> {
   const found = await findDeployment(ctx, named)
   if (!found)
-    throw refusedError(`No deployment of ${named} is running.`, 'see those that are:  dcosctl check no-deployments')
+    throw refusedError(
+      `No deployment of ${named} is running.`,
+      suggest`see those that are:  dcosctl check no-deployments`,
+    )
   return buildCancelDeploymentPlan(ctx.file.cluster, {
     do: 'cancel-deployment',
     deployment: found.id,

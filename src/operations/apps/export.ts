@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path'
 import { usageError } from '../../base/errors.ts'
 import { writeFileAtomically } from '../../base/files/atomic-write.ts'
 import { resolvesOutsideFolder } from '../../base/files/resolves-outside.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { isWithinGroup } from '../../clients/marathon/ids.ts'
 import type { MarathonAppsGroupsAndSettings } from '../../clients/marathon/live-settings.ts'
 import { stripDefinitionDefaults } from '../../clients/marathon/without-defaults.ts'
@@ -46,7 +47,7 @@ async function assertNoEscapingLinks(folder: string, path: string): Promise<void
 export async function exportApps(ctx: ClusterContext, folder: string, group: string): Promise<readonly string[]> {
   const files = buildAppExportFiles(await fetchLiveMarathonState(ctx), group)
   if (files.length === 0)
-    throw usageError(`Marathon has no app and no pod in ${group}.`, 'see all apps:  dcos marathon app list')
+    throw usageError(`Marathon has no app and no pod in ${group}.`, suggest`see all apps:  dcos marathon app list`)
   for (const { path, text } of files) {
     const file = join(folder, path)
     await assertNoEscapingLinks(folder, path)

@@ -3,7 +3,7 @@
 import { getNextVersionAppId } from '../../../runbooks/deploy-blue-green.ts'
 import { buildAppRollbackPlan } from '../../../runbooks/roll-back-app.ts'
 import { refusedError } from '../../base/errors.ts'
-import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import {
   fetchCurrentDefinition,
   fetchDefinitionAtVersion,
@@ -29,8 +29,8 @@ export async function planAppRollback(ctx: ClusterContext, app: string): Promise
   if (!beside || version === undefined)
     throw refusedError(
       `${app} has no unfinished deployment.`,
-      `return to its version in a backup:  dcosctl restore BACKUP --only ${shellQuoteIfNeeded(`marathon:${app}`)} --how overwrite --plan`,
-      'or deploy its file:  dcosctl apps apply FILE',
+      suggest`return to its version in a backup:  dcosctl restore BACKUP --only ${`marathon:${app}`} --how overwrite --plan`,
+      suggest`or deploy its file:  dcosctl apps apply FILE`,
     )
   const balancers = findMarathonLbApps(await fetchLiveApps(ctx))
   const underWay = await findDeploymentsAffecting(marathon, 'app', getNextVersionAppId(app))

@@ -2,6 +2,7 @@
 
 import { formatBytes } from '../../base/text/bytes.ts'
 import { formatCount } from '../../base/text/format-list.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { colourize } from '../../base/text/terminal.ts'
 import { defaultWrapColumns, wrapText } from '../../base/text/wrap.ts'
 import { formatRoughDuration } from '../../cli/progress/durations.ts'
@@ -39,17 +40,19 @@ export function formatDiskReport({ disks, deletable, hasHistory }: DiskReport, c
       ? []
       : [
           "dcosctl can't tell yet how soon a disk is full: it needs free space that was recorded on this host more than an hour ago.",
-          'Record the free space now, and again from time to time:  dcosctl check --record',
+          suggest`Record the free space now, and again from time to time:  dcosctl check --record`,
         ]),
     ...(deletable.length > 0
-      ? [`Up to ${formatBytes(bytes)} on ${formatCount(nodes, 'node')} can be deleted:  dcosctl disk --prune --plan`]
+      ? [
+          suggest`Up to ${formatBytes(bytes)} on ${formatCount(nodes, 'node')} can be deleted:  dcosctl disk --prune --plan`,
+        ]
       : ['Nothing can be deleted. The limits are under `disk` in the cluster file.']),
   ]
   const head = ['node', 'disk', 'used', 'free', 'full in', 'filled by']
   return [
     formatTable(head, rows, [15, 12, 4, 9, 7], colours),
     '',
-    ...notes.flatMap(note => wrapText(note, defaultWrapColumns)),
+    ...notes.flatMap(note => wrapText(String(note), defaultWrapColumns)),
   ].join('\n')
 }
 

@@ -3,6 +3,7 @@
 import { buildFreeDiskPlan } from '../../../runbooks/free-disk.ts'
 import { refusedError } from '../../base/errors.ts'
 import { formatShortList } from '../../base/text/format-list.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
@@ -24,7 +25,7 @@ export function planFreeDisk(
   if (noAgents !== undefined)
     throw refusedError(
       `The agents can't be listed: ${noAgents}.`,
-      'free the masters only:  dcosctl disk --prune --masters',
+      suggest`free the masters only:  dcosctl disk --prune --masters`,
     )
   const all = nodes.flatMap(each => {
     const address = ctx.nodes.get(each.node)?.address
@@ -69,7 +70,7 @@ function filterByMount<N extends NodeDisksAndDeletableItems>(mount: string, node
   if (!mounts.has(mount))
     throw refusedError(
       `dcosctl knows nothing to delete on ${mount}, only on ${formatShortList([...mounts]) || 'nodes that answer'}.`,
-      'see the disks:  dcosctl disk',
+      suggest`see the disks:  dcosctl disk`,
     )
   return nodes.map(node => ({
     ...node,

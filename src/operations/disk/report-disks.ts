@@ -2,6 +2,7 @@
 
 import { DcosctlError } from '../../base/errors.ts'
 import { formatShortList } from '../../base/text/format-list.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { estimateSecondsUntilFull, type FreeSpaceReading } from './growth.ts'
 import type { DiskMeasurements } from './measure-disks.ts'
 
@@ -43,5 +44,8 @@ export function incompleteDiskReportError({ failed, noAgents }: DiskReport): Dco
         ]),
   ]
   if (missing.length === 0) return undefined
-  return new DcosctlError('CHECK_FAILED', { what: missing.join(' '), next: ['see what is wrong:  dcosctl check'] })
+  return new DcosctlError('CHECK_FAILED', {
+    what: missing.join(' '),
+    next: [suggest`see what is wrong:  dcosctl check`],
+  })
 }

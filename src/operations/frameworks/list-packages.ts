@@ -1,7 +1,9 @@
 // Lists installed packages, and the upgrades that each allows. Reads only.
+
 import { errorMessage, findErrorSuggestion, refusedError, usageError } from '../../base/errors.ts'
 import { mapParallel } from '../../base/parallel.ts'
 import { formatShortList } from '../../base/text/format-list.ts'
+import { type Suggestion, suggest, uniqueSuggestions } from '../../base/text/suggestion.ts'
 import { defaultWrapColumns, formatBulletPoints, wrapText } from '../../base/text/wrap.ts'
 import { formatTable } from '../../cli/table.ts'
 import { fetchAppStatuses } from '../../clients/marathon/marathon.ts'
@@ -31,7 +33,7 @@ export interface InstalledPackage {
 interface UnknownUpgrades {
   readonly upgradesTo: null
   readonly problem: string
-  readonly remedy: string | null
+  readonly remedy: Suggestion | null
 }
 
 export interface PackageList {
@@ -102,11 +104,11 @@ export function formatPackageList({ dcos, packages }: PackageList, colours: bool
   const problems = [...Map.groupBy(failed, ({ problem }) => problem)].flatMap(([problem, all]) =>
     wrapText(`${formatShortList(all.map(({ app }) => app))}: ${problem}`, defaultWrapColumns),
   )
-  const next = new Set(failed.flatMap(({ remedy }) => remedy ?? []))
+  const next = uniqueSuggestions(failed.flatMap(({ remedy }) => remedy ?? []))
   if (packages.some(each => each.upgradesTo && each.newer.length > 0))
-    next.add('see what an upgrade changes:  dcosctl frameworks upgrade APP --plan')
+    next.push(suggest`see what an upgrade changes:  dcosctl frameworks upgrade APP --plan`)
   const head = ['app', 'package', 'upgrades to', `needed for DC/OS ${dcos ?? ''}`]
-  const advice = next.size > 0 ? ['Try this:', ...formatBulletPoints([...next])] : []
+  const advice = next.length > 0 ? ['Try this:', ...formatBulletPoints(next)] : []
   return [formatTable(head, rows, [17, 23, 24], colours), '', ...problems, ...advice].join('\n').trimEnd()
 }
 

@@ -2,6 +2,7 @@
 
 import { formatBytes } from '../../base/text/bytes.ts'
 import { formatCount, formatShortList } from '../../base/text/format-list.ts'
+import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { defaultWrapColumns, wrapText } from '../../base/text/wrap.ts'
 import { formatTable } from '../../cli/table.ts'
 import { omitFalse } from '../../plan/builders.ts'
@@ -22,7 +23,7 @@ export function formatFrameworkList(
     formatReserved(each.reservations),
     each.znodes ? formatServiceZnodeSummary(each.znodes) : '-',
   ])
-  const below = omitFalse(
+  const below = omitFalse<Suggestion>(
     clean > 0 && `Not shown: ${formatCount(clean, 'removed framework')} that left nothing behind.`,
     agentsAway > 0 && `${formatCount(agentsAway, 'agent')} can't be reached now. Reservations there are not included.`,
     znodes.unreadable.length > 0 &&
@@ -30,15 +31,17 @@ export function formatFrameworkList(
     shown.some(({ state }) => state === 'unknown') &&
       'unknown: Mesos does not know the framework. It was removed, or its scheduler is down and may come back.',
     shown.some(each => each.state !== 'registered' && hasReservationsOrZnodes(each)) &&
-      'Free what a removed framework left behind:  dcosctl frameworks cleanup NAME',
+      suggest`Free what a removed framework left behind:  dcosctl frameworks cleanup NAME`,
   )
   const lines =
     rows.length > 0
       ? formatTable(['framework', 'state', 'tasks', 'reserved', 'in ZooKeeper'], rows, [20, 10, 5, 19], colours)
       : 'There are no frameworks.'
-  return [lines, ...(below.length > 0 ? [''] : []), ...below.flatMap(note => wrapText(note, defaultWrapColumns))].join(
-    '\n',
-  )
+  return [
+    lines,
+    ...(below.length > 0 ? [''] : []),
+    ...below.flatMap(note => wrapText(String(note), defaultWrapColumns)),
+  ].join('\n')
 }
 
 export const hasReservationsOrZnodes = ({ reservations, znodes }: FrameworkSummary): boolean =>

@@ -6,6 +6,7 @@ import { addSigningKeyNoteToPlan } from '../../backup/create/signature-notes.ts'
 import { refusedError } from '../../base/errors.ts'
 import { formatCount } from '../../base/text/format-list.ts'
 import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { whoami } from '../../cli/whoami.ts'
 import { fetchCurrentDefinition } from '../../clients/marathon/apps.ts'
 import { assertValidRecipients } from '../../cluster/config/age-recipient.ts'
@@ -46,7 +47,7 @@ export async function planFrameworkCleanup(
   return framework.znodes ? addSigningKeyNoteToPlan(ctx, plan) : plan
 }
 
-const listHint = 'see all frameworks:  dcosctl frameworks list'
+const listHint = suggest`see all frameworks:  dcosctl frameworks list`
 
 /**
  * Returns the named framework, if there is no sign that it is still alive.
@@ -58,9 +59,7 @@ export function findRemovableFramework({ frameworks, znodes }: DiscoveredFramewo
   if (found.isConnected)
     throw refusedError(
       `${found.name} is connected to Mesos. Only a removed framework can be cleaned up.`,
-      ...(found.znodes
-        ? [`to remove it:  dcos package uninstall PACKAGE --app-id=${shellQuoteIfNeeded(getAppId(found))}`]
-        : []),
+      ...(found.znodes ? [suggest`to remove it:  dcos package uninstall PACKAGE --app-id=${getAppId(found)}`] : []),
     )
   if (found.tasks > 0)
     throw refusedError(`Mesos still has ${formatCount(found.tasks, 'task')} of ${found.name}.`, listHint)
@@ -88,7 +87,7 @@ async function assertNotInMarathon(ctx: ClusterContext, framework: FrameworkSumm
   if (await fetchCurrentDefinition(marathon, 'app', id))
     throw refusedError(
       `Marathon still has the app ${id}, which may start the scheduler of ${framework.name} again.`,
-      `remove it first:  dcos marathon app remove ${shellQuoteIfNeeded(id)}`,
+      suggest`remove it first:  dcos marathon app remove ${id}`,
     )
 }
 

@@ -1,4 +1,5 @@
 // Plans the upgrade of one package. Changes nothing.
+
 import { resolve } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { buildPackageUpgradePlan } from '../../../runbooks/upgrade-package.ts'
@@ -8,7 +9,7 @@ import { withoutLineBreaks } from '../../base/line-breaks.ts'
 import { mapParallel } from '../../base/parallel.ts'
 import { isObject } from '../../base/same-json.ts'
 import { formatShortList } from '../../base/text/format-list.ts'
-import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { shell, suggest } from '../../base/text/suggestion.ts'
 import { whoami } from '../../cli/whoami.ts'
 import { tryParseJson } from '../../clients/http/service.ts'
 import { diffDefinitionFields, normalizeDefinition } from '../../clients/marathon/definition.ts'
@@ -46,7 +47,7 @@ export interface PackageUpgradeFlags {
   readonly reason?: string | undefined
 }
 
-const listHint = 'see all packages:  dcosctl frameworks upgrade'
+const listHint = suggest`see all packages:  dcosctl frameworks upgrade`
 
 /**
  * Returns the plan for `frameworks upgrade APP`.
@@ -74,7 +75,7 @@ export async function planPackageUpgrade(
   if (needed && facts.masters.some(master => !master.version || isOlderVersion(master.version, needed)))
     throw refusedError(
       `${formatPackageNameAndVersion(target)} needs DC/OS ${needed} or newer.`,
-      'upgrade DC/OS first:  dcosctl upgrade --plan',
+      suggest`upgrade DC/OS first:  dcosctl upgrade --plan`,
     )
 
   const { definition, source, options } = await renderAppFromPackage(
@@ -121,24 +122,23 @@ async function chooseRelease(
       `${app} runs ${name} ${version}. Newer versions in the repositories: ${formatShortList(newer) || 'none'}.`,
       ...(unclear.length > 0
         ? [
-            `version and release order disagree for ${formatShortList(unclear)}; if you know that one is newer, name it:  --to VERSION`,
+            suggest`version and release order disagree for ${formatShortList(unclear)}; if you know that one is newer, name it:  --to VERSION`,
           ]
         : []),
       listHint,
     )
   if (upgradesTo.includes(to) || anyPath) return describe(to)
   const steps = findUpgradePath(version, to, await mapParallel(newer, maxConcurrentCosmosRequests, describe))
-  const command = (step: string) =>
-    `dcosctl frameworks upgrade ${shellQuoteIfNeeded(app)} --to ${shellQuoteIfNeeded(step)}`
+  const command = (step: string) => shell`dcosctl frameworks upgrade ${app} --to ${step}`
   if (steps.length > 0)
     throw refusedError(
       `${name} allows no direct step from ${version} to ${to}.`,
-      ...steps.map((step, at) => `${at === 0 ? 'first' : 'then'}:  ${command(step)}`),
+      ...steps.map((step, at) => suggest`${at === 0 ? 'first' : 'then'}:  ${command(step)}`),
     )
   throw refusedError(
     `${name} allows no step from ${version} to ${to}, and the repositories have no way around.`,
-    'add the versions in between:  dcos package repo add NAME URL',
-    `or, if you know that it works:  ${command(to)} --accept undocumented-path --reason '…'`,
+    suggest`add the versions in between:  dcos package repo add NAME URL`,
+    suggest`or, if you know that it works:  ${command(to)} --accept undocumented-path --reason '…'`,
   )
 }
 
@@ -148,7 +148,7 @@ function assertSameFrameworkName(current: AppDefinition, wanted: AppDefinition):
   if (before && after !== undefined && normalizeServiceName(before) !== normalizeServiceName(after))
     throw refusedError(
       `The framework ${before} would be renamed to ${after}, and no longer find its data.`,
-      'set its name, usually service.name, in a file with all your options:  --options FILE',
+      suggest`set its name, usually service.name, in a file with all your options:  --options FILE`,
     )
 }
 

@@ -1,8 +1,9 @@
 // Asks the scheduler of an SDK service for its plans. Source: mesosphere/dcos-commons, PlansQueries.
+
 import { z } from 'zod'
 import { OperationError } from '../../base/errors.ts'
 import { formatShortList } from '../../base/text/format-list.ts'
-import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { type ShellCommand, shell, suggest } from '../../base/text/suggestion.ts'
 import { fetchServiceJson, type HttpService, parseJsonResponse } from '../../clients/http/service.ts'
 import { fetchCurrentDefinition, fetchRunningTasks } from '../../clients/marathon/apps.ts'
 import type { AppDefinition } from '../../clients/marathon/groups.ts'
@@ -40,7 +41,7 @@ export const sdkPlansCompleteCheck: GateCheck<'plans-complete'> = async ({ app }
         well: false,
         saw: `the plan ${name} ${obstacle}`,
         wanted,
-        remedy: `see the plan:  ${command} plan status ${name}`,
+        remedy: suggest`see the plan:  ${command} plan status ${name}`,
       }
   }
   return { well: true, saw: wanted, wanted }
@@ -60,7 +61,10 @@ function findObstacle({ status, errors, phases }: z.output<typeof servicePlanSch
 }
 
 /** Finds the scheduler the way Admin Router routes `/service/NAME` after a login (dcos/dcos adminrouter, cache.lua). */
-async function findScheduler(ctx: ClusterContext, id: string): Promise<{ scheduler: HttpService; command: string }> {
+async function findScheduler(
+  ctx: ClusterContext,
+  id: string,
+): Promise<{ scheduler: HttpService; command: ShellCommand }> {
   const { marathon } = await findMarathonLeader(ctx)
   const [app, [task, other], agents] = await Promise.all([
     fetchCurrentDefinition(marathon, 'app', id),
@@ -73,10 +77,10 @@ async function findScheduler(ctx: ClusterContext, id: string): Promise<{ schedul
   if (!agent) throw new OperationError(`the agent of the scheduler of ${id} is not registered`)
   const port = task.ports[Number(getAppLabel(app, 'DCOS_SERVICE_PORT_INDEX'))]
   if (!port) throw new OperationError(`the scheduler of ${id} has no port on ${agent.name}`)
-  const word = (label: string) => shellQuoteIfNeeded(getAppLabel(app, label) ?? id)
+  const word = (label: string) => getAppLabel(app, label) ?? id
   return {
     scheduler: createNodeServiceHttpClient(ctx, agent.name, { ports: [port], says: `The scheduler of ${id}` }),
-    command: `dcos ${word('DCOS_PACKAGE_NAME')} --name=${word('DCOS_SERVICE_NAME')}`,
+    command: shell`dcos ${word('DCOS_PACKAGE_NAME')} --name=${word('DCOS_SERVICE_NAME')}`,
   }
 }
 

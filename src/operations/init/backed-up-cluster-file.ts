@@ -1,5 +1,7 @@
 // Reads the cluster file and known_hosts from a signer's newest backup in which both are intact.
+
 import { DcosctlError } from '../../base/errors.ts'
+import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { loadAgeDecrypter } from '../../cluster/config/identity-file.ts'
 import { formatDamagedObject } from '../../store/assessment.ts'
 import { readStreamToBuffer } from '../../store/bytes.ts'
@@ -15,7 +17,7 @@ import { findDamagedObjects } from '../../store/verify-backup.ts'
 export const nothingWrittenError = (
   code: 'USAGE' | 'REFUSED' | 'CHECK_FAILED',
   what: string | readonly string[],
-  ...next: readonly string[]
+  ...next: readonly Suggestion[]
 ): DcosctlError => new DcosctlError(code, { what, state: 'Nothing was written.', next })
 
 interface Access {
@@ -36,7 +38,7 @@ interface ControlFiles {
   readonly skipped: readonly string[]
 }
 
-const askClusterHint = 'ask the cluster instead:  dcosctl init --master HOST'
+const askClusterHint = suggest`ask the cluster instead:  dcosctl init --master HOST`
 
 /** The size limit for a cluster file or known_hosts read from a backup. It is enough for ten thousand agents. */
 const maxFileBytes = 32 * 1024 * 1024
@@ -104,7 +106,7 @@ async function readText(
     throw nothingWrittenError(
       'USAGE',
       `${backup} is encrypted.`,
-      'name the file that age-keygen wrote:  --age-identity FILE',
+      suggest`name the file that age-keygen wrote:  --age-identity FILE`,
     )
   const decrypt = isEncrypted && identity !== undefined ? await loadAgeDecrypter(identity) : undefined
   const plain = readBackupObject({ store, cluster: manifest.cluster.name, backup }, object, decrypt)

@@ -5,7 +5,7 @@ import { dirname, resolve } from 'node:path'
 import { errorMessage, usageError } from '../../base/errors.ts'
 import { fsyncFolder } from '../../base/files/atomic-write.ts'
 import { Secret } from '../../base/secret.ts'
-import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { findRecipientProblem } from '../../cluster/config/age-recipient.ts'
 import { type StoreAndEncryptionSettings, writeNewPrivateFile } from './cluster-file.ts'
 import {
@@ -49,13 +49,13 @@ export async function planBackupSetup(flags: BackupSetupFlags, path: string): Pr
   const isEncrypted = recipients.length > 0 || keyFile !== undefined
   if (!hasBackupSetupFlags(flags)) return undefined
   if (flags.store === undefined)
-    throw usageError('Say where the backups go, too.', 'add:  --store DIRECTORY  or  --store s3://BUCKET/PREFIX')
+    throw usageError('Say where the backups go, too.', suggest`add:  --store DIRECTORY or --store s3://BUCKET/PREFIX`)
   if (isEncrypted === isPlain)
     throw usageError(
       isPlain ? '--no-encryption contradicts --encrypt-to and --new-age-key.' : 'Say who can read the backups.',
-      'whoever has a new key:  --new-age-key FILE',
-      'whoever has a key that exists:  --encrypt-to age1…',
-      'or everybody who can read the store:  --no-encryption',
+      suggest`whoever has a new key:  --new-age-key FILE`,
+      suggest`whoever has a key that exists:  --encrypt-to age1…`,
+      suggest`or everybody who can read the store:  --no-encryption`,
     )
   for (const recipient of recipients) checkRecipient(recipient)
   const store = parseStoreFlag(flags.store, flags)
@@ -79,7 +79,7 @@ function checkRecipient(text: string): void {
   if (!/^age1\w+$/.test(text))
     throw usageError(
       '--encrypt-to takes the public key of age, which begins with age1.',
-      'print it from a key file:  age-keygen -y FILE',
+      suggest`print it from a key file:  age-keygen -y FILE`,
     )
   const why = findRecipientProblem(text)
   if (why !== undefined) throw usageError(`--encrypt-to ${text} ${why}`)
@@ -88,22 +88,25 @@ function checkRecipient(text: string): void {
 /** Validates the path for a new age key, and returns it as an absolute path. */
 async function checkKeyFile(typed: string, store: StoreSetting, clusterFile: string): Promise<string> {
   if (typed.trim() === '' || typed === '-' || typed.endsWith('/') || /^[^/]*:/.test(typed))
-    throw usageError('--new-age-key takes the name of a new file on this host.', 'for example:  --new-age-key age.key')
+    throw usageError(
+      '--new-age-key takes the name of a new file on this host.',
+      suggest`for example:  --new-age-key age.key`,
+    )
   assertNoLeadingTilde('--new-age-key', typed)
   const path = resolve(typed)
   if ('directory' in store && (await isPathInsideFolder(store.directory, path)))
     throw usageError(
       `${path} is in the store ${store.directory}. Whoever gets the backups would get their key, too.`,
-      'choose a file outside the store:  --new-age-key FILE',
+      suggest`choose a file outside the store:  --new-age-key FILE`,
     )
   for (const own of [clusterFile, `${clusterFile}.known_hosts`])
     if (await isSameFile(path, own))
-      throw usageError(`init needs ${own} for itself.`, 'choose another:  --new-age-key FILE')
+      throw usageError(`init needs ${own} for itself.`, suggest`choose another:  --new-age-key FILE`)
   if (await pathOrLinkExists(path))
     throw usageError(
       `${path} already exists, and init never overwrites a key.`,
-      'choose another file:  --new-age-key FILE',
-      `or, if it is an age key, use it:  --encrypt-to "$(age-keygen -y ${shellQuoteIfNeeded(path)})"`,
+      suggest`choose another file:  --new-age-key FILE`,
+      suggest`or, if it is an age key, use it:  --encrypt-to "$(age-keygen -y ${path})"`,
     )
   await assertPathCreatable(path)
   return path

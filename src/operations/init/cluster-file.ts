@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs'
 import { open, rm } from 'node:fs/promises'
 import { stringify } from 'yaml'
 import { errorMessage, usageError } from '../../base/errors.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { parseClusterFile } from '../../cluster/config/load.ts'
 import type { DiscoveredCluster } from './discover.ts'
 import type { DiscoveredEnsemble } from './ensemble.ts'
@@ -37,7 +38,7 @@ export function assertNoClusterFile(path: string): void {
   if (!existsSync(path)) return
   throw usageError(
     `${path} already exists, and init never overwrites a cluster file.`,
-    'choose another file:  --config FILE',
+    suggest`choose another file:  --config FILE`,
   )
 }
 

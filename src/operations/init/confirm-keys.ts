@@ -1,5 +1,7 @@
 // Asks whether to trust new host keys, as ssh does.
+
 import { DcosctlError } from '../../base/errors.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { promptUser } from '../../cli/prompt-user.ts'
 import type { OfferedHostKey } from '../../clients/ssh/errors.ts'
 import { formatKnownHostsName, getSshKeyType } from '../../clients/ssh/known-hosts.ts'
@@ -19,7 +21,7 @@ export async function confirmHostKeys(keys: readonly OfferedHostKey[], log: (tex
     throw new DcosctlError('REFUSED', {
       what: 'New host keys need your confirmation, and there is no terminal to ask on.',
       state,
-      next: ['run the command on a terminal', 'or pass a file that contains them:  --known-hosts FILE'],
+      next: ['run the command on a terminal', suggest`or pass a file that contains them:  --known-hosts FILE`],
     })
   }
   const unconfirmed = new Set(keys.map(({ key }) => sshKeyFingerprint(key)))

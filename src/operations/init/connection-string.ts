@@ -1,6 +1,7 @@
 // Asks the servers of a connection string for `init --connect`, before the cluster file is written.
 
 import { errorMessage, findErrorSuggestion, refusedError, usageError } from '../../base/errors.ts'
+import { type Suggestion, suggest, uniqueSuggestions } from '../../base/text/suggestion.ts'
 import { connectionStringFileSchema } from '../../cluster/config/schema.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { createClusterContext } from '../../cluster/context/open.ts'
@@ -41,7 +42,7 @@ export async function askServersOfConnectionString(
 ): Promise<ConnectedEnsemble> {
   const parsed = parseConnectionString(text)
   if ('problem' in parsed)
-    throw usageError(`--connect ${parsed.problem}.`, 'for example:  --connect zk1:2181,zk2:2181/solr')
+    throw usageError(`--connect ${parsed.problem}.`, suggest`for example:  --connect zk1:2181,zk2:2181/solr`)
   const connect = formatConnectionString(parsed)
   const cluster = { name: 'zookeeper', id: '00000000-0000-0000-0000-000000000000' }
   const file = connectionStringFileSchema.parse({ kind: 'zookeeper', cluster, connect, zookeeper })
@@ -52,7 +53,7 @@ export async function askServersOfConnectionString(
     throw refusedError(
       `${parsed.chroot} does not exist on these servers.`,
       'check the end of the connection string',
-      'or, to restore it from a backup, add:  --from STORE',
+      suggest`or, to restore it from a backup, add:  --from STORE`,
     )
   const members = (await readServerLines(ctx).catch(() => [])).length
   const note = `The ensemble has ${members} servers. dcosctl checks only those that you name.`
@@ -76,8 +77,8 @@ async function askEveryServer(ctx: ClusterContext): Promise<readonly ConnectedSe
   const advice = errors.flatMap(error => findErrorSuggestion(error) ?? [])
   throw refusedError(
     [...new Set(errors.map(error => `${errorMessage(error).replace(/\.$/, '')}.`))],
-    ...new Set(advice),
-    ...omitFalse(
+    ...uniqueSuggestions(advice),
+    ...omitFalse<Suggestion>(
       // A port hangs up on the protocol that it does not speak.
       errors.some(
         error =>
@@ -86,7 +87,7 @@ async function askEveryServer(ctx: ClusterContext): Promise<readonly ConnectedSe
       ) &&
         (ctx.file.zookeeper.tls
           ? "name the servers' secureClientPort, or leave out the flags for TLS"
-          : 'if the port takes TLS, add:  --tls-ca FILE --tls-cert FILE --tls-key FILE'),
+          : suggest`if the port takes TLS, add:  --tls-ca FILE --tls-cert FILE --tls-key FILE`),
       errors.some(error => error instanceof AwaitingQuorumError) &&
         'start the other servers of the ensemble, or make sure that they reach each other',
       !errors.every(error => error instanceof ZookeeperUnaskableError || error instanceof AwaitingQuorumError) &&

@@ -3,6 +3,7 @@
 import { isIPv4 } from 'node:net'
 import { DcosctlError, errorMessage } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
+import type { Suggestion } from '../../base/text/suggestion.ts'
 import { fetchRegisteredAgents } from '../../clients/mesos/agents.ts'
 import { fetchMesosClusterName, fetchReportedLeader } from '../../clients/mesos/master.ts'
 import { SudoRefusedError } from '../../clients/ssh/errors.ts'
@@ -197,5 +198,5 @@ async function identifyMaster(
 const wrongAddressError = (node: string, printed: string): DcosctlError =>
   refusedError(`detect_ip on ${node} prints ${printed}.`, `on ${node}, correct ${detectIpFile}`)
 
-const refusedError = (what: string, ...next: readonly string[]): DcosctlError =>
+const refusedError = (what: string, ...next: readonly Suggestion[]): DcosctlError =>
   new DcosctlError('REFUSED', { what, state: 'Nothing was written.', next })

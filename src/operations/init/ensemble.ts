@@ -4,7 +4,7 @@ import { lookup } from 'node:dns/promises'
 import { isIP, isIPv4, isIPv6 } from 'node:net'
 import { DcosctlError, errorMessage } from '../../base/errors.ts'
 import { readScript } from '../../base/shell/script.ts'
-import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import type { Host } from '../../clients/ssh/host.ts'
 import { type EnsembleMember, ensembleMemberSchema } from '../../cluster/config/schema.ts'
 import {
@@ -37,7 +37,7 @@ interface RunningServer extends ZookeeperSetup {
 
 const timeoutMs = 30_000
 
-const refusedError = (what: string, ...next: readonly string[]): DcosctlError =>
+const refusedError = (what: string, ...next: readonly Suggestion[]): DcosctlError =>
   new DcosctlError('REFUSED', { what, state: 'Nothing was written.', next })
 
 /**
@@ -170,7 +170,7 @@ function chooseClientPort(
   if (secureClientPort === undefined) throw refusedError(`ZooKeeper on ${name} has no client port.`)
   throw refusedError(
     `ZooKeeper on ${name} takes clients only with TLS.`,
-    'name its CA, and a client certificate:  --tls-ca FILE --tls-cert FILE --tls-key FILE',
+    suggest`name its CA, and a client certificate:  --tls-ca FILE --tls-cert FILE --tls-key FILE`,
   )
 }
 
@@ -197,7 +197,7 @@ function noServerError(
   )
   return refusedError(
     `${fitting === 0 ? 'The server that is meant does not run' : 'Several servers run'} on ${name}. ZooKeeper is on ${servers.join(' and ')} there.`,
-    `${fitting === 0 ? 'start it, or name another' : 'name one'}:  dcosctl init --zookeeper ${shellQuoteIfNeeded(`${name}:PORT`)}`,
+    suggest`${fitting === 0 ? 'start it, or name another' : 'name one'}:  dcosctl init --zookeeper ${`${name}:PORT`}`,
   )
 }
 

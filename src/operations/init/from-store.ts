@@ -5,6 +5,7 @@
 import { rm } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import { isMap, parseDocument } from 'yaml'
+import { suggest } from '../../base/text/suggestion.ts'
 import { parseClusterFile } from '../../cluster/config/load.ts'
 import type { ClusterFile } from '../../cluster/config/schema.ts'
 import { isEnsemble } from '../../cluster/context/kind.ts'
@@ -144,7 +145,7 @@ async function findClusterName(store: Store, named: string | undefined): Promise
   throw nothingWrittenError(
     'USAGE',
     `${store.where} has backups of ${[...names].join(', ')}.`,
-    'choose one:  --name CLUSTER',
+    suggest`choose one:  --name CLUSTER`,
   )
 }
 

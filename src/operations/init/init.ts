@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { usageError } from '../../base/errors.ts'
 import { formatCount } from '../../base/text/format-list.ts'
-import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { suggest, toFlags } from '../../base/text/suggestion.ts'
 import { openAccountSigningKeys } from '../../cluster/context/open-store.ts'
 import { sshKeyFingerprint } from '../../formats/ssh-key.ts'
 import { nodeNamePattern } from '../../plan/facts/node-name.ts'
@@ -59,7 +59,7 @@ interface InitResult {
       } & (Pick<DiscoveredEnsemble, 'members'> | Pick<ConnectedEnsemble, 'connect' | 'servers'>))
 }
 
-const nextStepHint = 'Next, check the cluster:  dcosctl check'
+const nextStepHint = suggest`Next, check the cluster:  dcosctl check`
 
 /**
  * Runs `dcosctl init`.
@@ -113,9 +113,9 @@ async function createClusterFile(
   }
   await applyBackupSetup(backups, write)
   const report = await reportBackupSetup(backups)
-  const config = path === resolve('dcosctl.yaml') ? '' : ` --config ${shellQuoteIfNeeded(path)}`
+  const config = path !== resolve('dcosctl.yaml') && path
   return {
-    text: [text, report.text, `Next, take the first backup:  dcosctl backup${config}`].join('\n'),
+    text: [text, report.text, suggest`Next, take the first backup:  dcosctl backup ${toFlags({ config })}`].join('\n'),
     notice: report.text,
     json: { ...json, backups: report.json },
   }
@@ -183,10 +183,10 @@ function createdCluster(path: string, { masters, agents, clusterId }: Discovered
 const missingSourceError = () =>
   usageError(
     'Name either a master, a ZooKeeper server, or a store with backups and the fingerprint of their signer.',
-    'for a running cluster:  dcosctl init --master HOST',
-    'for ZooKeeper without DC/OS:  dcosctl init --zookeeper HOST',
-    'for ZooKeeper without SSH:  dcosctl init --connect HOST:PORT,HOST:PORT',
-    'or from a backup:  dcosctl init --from STORE --signer FINGERPRINT',
+    suggest`for a running cluster:  dcosctl init --master HOST`,
+    suggest`for ZooKeeper without DC/OS:  dcosctl init --zookeeper HOST`,
+    suggest`for ZooKeeper without SSH:  dcosctl init --connect HOST:PORT,HOST:PORT`,
+    suggest`or from a backup:  dcosctl init --from STORE --signer FINGERPRINT`,
   )
 
 /** Returns the options for `--from`. Without `--signer`, the backups must be signed with this account's key. */
@@ -210,7 +210,7 @@ async function parseRecoveryFlags({
   if (own.is === 'usable') return { ...store, signer: sshKeyFingerprint(own.key.publicKey) }
   throw usageError(
     '--from needs to know who signed the backups.',
-    'add the fingerprint that init or the first backup printed:  --signer SHA256:…',
+    suggest`add the fingerprint that init or the first backup printed:  --signer SHA256:…`,
   )
 }
 
@@ -225,7 +225,7 @@ async function onNewControlHost(
     `Created ${path}${json.knownHosts === undefined ? '' : ` and ${json.knownHosts}`} from backup ${json.backup} of ${json.cluster}.`,
     ...json.notes,
     'Backups contain no SSH keys or other secrets. Copy the files that the cluster file names to this host.',
-    'Next, see what state the cluster is in:  dcosctl status',
+    suggest`Next, see what state the cluster is in:  dcosctl status`,
   ]
   return { text: lines.join('\n'), json }
 }
@@ -241,7 +241,7 @@ async function takeOver(
   const lines = [
     `They take over the id and the backups of ${file.cluster.name} (${file.masters.map(({ name }) => name).join(', ')}).`,
     ...notes,
-    `Next, see what a restore would do:  dcosctl restore ${backup} --only zookeeper --plan --config ${shellQuoteIfNeeded(path)}`,
+    suggest`Next, see what a restore would do:  dcosctl restore ${backup} --only zookeeper --plan --config ${path}`,
   ]
   const { text, json } = describe(file.cluster.id)
   return { text: [text, ...lines].join('\n'), json }

@@ -3,7 +3,7 @@
 import { access, constants, lstat, realpath, stat } from 'node:fs/promises'
 import { basename, dirname } from 'node:path'
 import { errorMessage, hasErrorCode, usageError } from '../../base/errors.ts'
-import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 
 /**
  * Rejects a path that starts with `~`, which shells don't expand in `--flag=~/x`.
@@ -23,10 +23,7 @@ export async function assertWritableFolder(folder: string): Promise<void> {
     })
     .catch((error: unknown) => {
       throw hasErrorCode(error, 'ENOENT')
-        ? usageError(
-            `There is no folder ${folder}.`,
-            `correct the path, or create it:  mkdir -p ${shellQuoteIfNeeded(folder)}`,
-          )
+        ? usageError(`There is no folder ${folder}.`, suggest`correct the path, or create it:  mkdir -p ${folder}`)
         : usageError(`You can't write to ${folder}: ${errorMessage(error)}.`, 'choose another folder, or ask its owner')
     })
   if (!isFolder) throw usageError(`${folder} is not a folder.`, 'choose another path')

@@ -2,6 +2,7 @@
 
 import { resolve } from 'node:path'
 import { errorMessage, refusedError, usageError } from '../../base/errors.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { openStore } from '../../cluster/context/open-store.ts'
 import { findMissingMount, readLocalMounts } from '../../store/mounts.ts'
 import { StoreError } from '../../store/store.ts'
@@ -23,7 +24,7 @@ interface BucketFlags {
   readonly region: string | undefined
 }
 
-const storeExamples = ['a folder:  --store /srv/backups', 'or a bucket:  --store s3://BUCKET/PREFIX']
+const storeExamples = [suggest`a folder:  --store /srv/backups`, suggest`or a bucket:  --store s3://BUCKET/PREFIX`]
 
 /**
  * Parses `--store`. Errors never quote the URL, because it may contain a password.
@@ -45,14 +46,14 @@ function parseBucket(text: string, { endpoint, region }: BucketFlags): Bucket {
   if (!/^[A-Za-z0-9][\w.-]{2,254}$/.test(bucket))
     throw usageError(
       '--store names no bucket: a name has 3 or more letters, digits, dots and dashes.',
-      'name the bucket first, and its server separately:  --store s3://BUCKET/PREFIX --endpoint URL',
+      suggest`name the bucket first, and its server separately:  --store s3://BUCKET/PREFIX --endpoint URL`,
     )
   if (region !== undefined && !/^[\w-]+$/.test(region))
-    throw usageError(`--region ${region} is not a region.`, 'for example:  --region eu-central-1')
+    throw usageError(`--region ${region} is not a region.`, suggest`for example:  --region eu-central-1`)
   if (endpoint !== undefined && !(/^https?:\/\/[^@\s]+$/.test(endpoint) && URL.canParse(endpoint)))
     throw usageError(
       '--endpoint must be an http:// or https:// URL without credentials.',
-      'for example:  --endpoint https://s3.example.com',
+      suggest`for example:  --endpoint https://s3.example.com`,
     )
   return {
     bucket,

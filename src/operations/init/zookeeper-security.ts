@@ -2,6 +2,7 @@
 
 import { resolve } from 'node:path'
 import { DcosctlError, usageError } from '../../base/errors.ts'
+import { parseStoredSuggestion, toStoredSuggestion } from '../../base/text/suggestion.ts'
 import { toUserFacingError } from '../../cli/operator-error.ts'
 import type { zookeeperSecurityFlags } from '../../cli/zookeeper-security-flags.ts'
 import { type ClusterFile, clusterFileSchema } from '../../cluster/config/schema.ts'
@@ -35,9 +36,8 @@ const flagsForKeys: readonly (readonly [RegExp, string])[] = [
 export function adviseFlagsInPlaceOfKeys(thrown: unknown): Error {
   const error = toUserFacingError(thrown)
   if (!(error instanceof DcosctlError) || error.code !== 'REFUSED') return error
-  const next = error.next.map(line => flagsForKeys.reduce((text, [key, flag]) => text.replaceAll(key, flag), line))
-  const { message: what, state } = error
-  return new DcosctlError(error.code, { what, ...(state !== undefined && { state }), next, cause: error })
+  const rename = (line: string): string => flagsForKeys.reduce((text, [key, flag]) => text.replaceAll(key, flag), line)
+  return error.withSuggestions(error.next.map(toStoredSuggestion).map(rename).map(parseStoredSuggestion))
 }
 
 /**

@@ -1,6 +1,8 @@
 // The checks before and after a member of an ensemble is taken down.
+
 import { errorMessage } from '../../base/errors.ts'
 import { pollUntil } from '../../base/poll.ts'
+import { afterAbandoningRun, suggest } from '../../base/text/suggestion.ts'
 import { formatOutputTail } from '../../clients/ssh/errors.ts'
 import { assertNodeCanRunSteps } from '../../clients/ssh/node-step.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
@@ -15,7 +17,6 @@ import { measureMemberDiskAndClock } from '../../cluster/ensemble/upkeep.ts'
 import type { GateCheck } from '../../cluster/gates/checker.ts'
 import { checkMembersHaveSameData } from '../../cluster/gates/members-agree.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
-import { prefixWithAbandonHint } from '../../plan/abandon-advice.ts'
 import {
   findDivergedMembers,
   formatDisagreement,
@@ -91,7 +92,7 @@ function explainProblem(
   const [down, unknown] = [named('out', 'behind'), named('unknown')]
   if (down.length === 0 && unknown.length > 0)
     return { well: false, unknown: true, saw, wanted, remedy: `bring ${unknown.join(' and ')} back, or within reach` }
-  return { well: false, saw, wanted, remedy: `see why:  ${buildZookeeperLogsCommand(ctx, ...down)}` }
+  return { well: false, saw, wanted, remedy: suggest`see why:  ${buildZookeeperLogsCommand(ctx, ...down)}` }
 }
 
 export const membersServeCheck: GateCheck<'members-serve'> = async (
@@ -117,7 +118,7 @@ export const membersServeCheck: GateCheck<'members-serve'> = async (
   const compared = await compareMemberZnodeCounts(ctx, listServing(all))
   const odd = compared.hasMajority ? findDivergedMembers(compared) : names
   if (hasDivergedMembers(compared) && odd.some(name => names.includes(name))) {
-    const remedy = prefixWithAbandonHint(suggestDisagreementFix(compared, compared.leader))
+    const remedy = afterAbandoningRun(suggestDisagreementFix(compared, compared.leader))
     return { well: false, saw: formatDisagreement(compared), wanted, remedy }
   }
   return { well: true, saw: states.map(({ name, mode }) => `${name} ${mode}`).join(', '), wanted }
@@ -177,7 +178,7 @@ export const serverKeptDataCheck: GateCheck<'server-kept-data'> = async ({ node,
   const [saw, wanted] = [`zxid ${formatHex(now)}`, `at least ${zxid}, as before`]
   if (now >= BigInt(zxid)) return { well: true, saw, wanted }
   const { dataDir } = getEnsembleMember(ctx, node)
-  const remedy = `stop it, put its data back into ${dataDir}, and start it; or abandon this run, and then:  dcosctl restore latest --only zookeeper`
+  const remedy = suggest`stop it, put its data back into ${dataDir}, and start it; or abandon this run, and then:  dcosctl restore latest --only zookeeper`
   return { well: false, saw: `it has started without its data, at ${saw}`, wanted, remedy }
 }
 

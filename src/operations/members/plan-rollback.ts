@@ -4,6 +4,7 @@ import { buildEnsembleRollbackPlan, type MemberRollback } from '../../../runbook
 import { ignoreMissing, refusedError } from '../../base/errors.ts'
 import { readScript } from '../../base/shell/script.ts'
 import { formatFullList } from '../../base/text/format-list.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { formatOutputTail } from '../../clients/ssh/errors.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { assertSudoIsOn } from '../../cluster/context/ensemble-kind.ts'
@@ -53,11 +54,11 @@ export async function planEnsembleRollback(ctx: ClusterContext, state: RunState,
   const { run } = state
   const plan = parsePlan(state.plan)
   if (plan.madeFrom?.command !== 'upgrade-ensemble' || plan.cluster.id !== ctx.file.cluster.id)
-    throw refusedError(`Run ${run} is not an upgrade of this ensemble.`, 'see all runs:  dcosctl run list')
+    throw refusedError(`Run ${run} is not an upgrade of this ensemble.`, suggest`see all runs:  dcosctl run list`)
   if (plan.madeFrom.archive === null)
     throw refusedError(
       `Run ${run} has used your install command, so dcosctl has not kept the old programs.`,
-      'install them again on one member at a time, and then:  dcosctl node restart MEMBER',
+      suggest`install them again on one member at a time, and then:  dcosctl node restart MEMBER`,
     )
   const changed = listChangedMembers(plan, state)
   const members: MemberRollback[] = []
@@ -80,13 +81,13 @@ export async function planEnsembleRollback(ctx: ClusterContext, state: RunState,
     if (version !== undefined && version !== from.version && version !== to.version)
       throw refusedError(
         `${node} runs ${version} now, not the ${to.version} of run ${run}.`,
-        'roll back the later upgrade first; see:  dcosctl run list',
+        suggest`roll back the later upgrade first; see:  dcosctl run list`,
       )
     const problem = await findDataThatVersionCannotRead(ctx, node, from.version)
     if (problem !== undefined)
       throw refusedError(
         `${from.version} can no longer read the data of ${node}: ${problem}.`,
-        `stay on ${to.version}; or set up a new ensemble with ${from.version}, and restore into it:  dcosctl restore latest --only zookeeper --config new.yaml`,
+        suggest`stay on ${to.version}; or set up a new ensemble with ${from.version}, and restore into it:  dcosctl restore latest --only zookeeper --config new.yaml`,
       )
     const programs = { home, isLink, from: to, to: from }
     await assertCanSwitch(ctx, node, programs)
@@ -97,8 +98,8 @@ export async function planEnsembleRollback(ctx: ClusterContext, state: RunState,
     throw refusedError(
       `No member ${unknown.length > 0 ? 'that can be asked ' : ''}has anything of run ${run} to roll back.`,
       isOpen
-        ? "end that run:  dcosctl run abandon --reason '…'"
-        : 'to undo an earlier upgrade, name its run; see them:  dcosctl run list',
+        ? suggest`end that run:  dcosctl run abandon --reason '…'`
+        : suggest`to undo an earlier upgrade, name its run; see them:  dcosctl run list`,
     )
   // The upgrade's acceptance of an outage holds for its way back.
   const accept = createRiskAcceptanceChecker({ accepted: plan.accepted }, by)

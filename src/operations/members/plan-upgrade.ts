@@ -1,4 +1,5 @@
 // Plans the upgrade of an ensemble, and its rehearsal.
+
 import { basename, dirname } from 'node:path/posix'
 import { buildEnsembleBackupPlan } from '../../../runbooks/backup.ts'
 import { outageRisk } from '../../../runbooks/member-by-member.ts'
@@ -11,6 +12,7 @@ import {
 import { addSigningKeyNoteToPlan } from '../../backup/create/signature-notes.ts'
 import { DcosctlError, errorMessage, refusedError } from '../../base/errors.ts'
 import { formatFullList } from '../../base/text/format-list.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { assertSudoIsOn, getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
 import { listCopyStoreNames } from '../../cluster/context/stores.ts'
@@ -140,8 +142,8 @@ const inspectOrRefuse = (ctx: ClusterContext, node: NodeName): Promise<Inspected
       what,
       state: 'Nothing was changed.',
       next: [
-        'see why:  dcosctl check',
-        `if an installation has left it broken, repair and start it by hand first:  dcosctl node exec ${node} --sudo -- '…'`,
+        suggest`see why:  dcosctl check`,
+        suggest`if an installation has left it broken, repair and start it by hand first:  dcosctl node exec ${node} --sudo -- '…'`,
       ],
       cause,
     })
@@ -201,7 +203,7 @@ function assertStartFindsNewJars(ctx: ClusterContext, { node, installation }: In
   if (unit !== undefined || start !== undefined || !installation || installation.madeBy === 'wildcard') return
   throw refusedError(
     `ZooKeeper on ${node} has no systemd unit, and its command names the old jars.`,
-    `say how it starts, with any variables that it needs; add to each such member in the cluster file:  start: ${installation.home}/bin/zkServer.sh start-foreground`,
+    suggest`say how it starts, with any variables that it needs; add to each such member in the cluster file:  start: ${installation.home}/bin/zkServer.sh start-foreground`,
   )
 }
 
@@ -213,7 +215,7 @@ export function planProgramSwitch(
   const refuse = (why: string) =>
     refusedError(
       `ZooKeeper on ${node} can't be upgraded from an archive: ${why}.`,
-      `use your packages or a script:  dcosctl upgrade --to ${to} --install-command '…'`,
+      suggest`use your packages or a script:  dcosctl upgrade --to ${to} --install-command '…'`,
     )
   if (!installation) throw refuse('its class path shows no folder of one')
   const { home, realFolder, madeBy } = installation

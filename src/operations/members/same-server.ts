@@ -3,6 +3,7 @@
 import { errorMessage } from '../../base/errors.ts'
 import { dcosctlDataDirOnNode } from '../../base/node-data-dir.ts'
 import { readScript } from '../../base/shell/script.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
@@ -56,6 +57,6 @@ export const sameServerCheck: GateCheck<'same-server'> = async ({ node, onlyRepo
   )
   const saw = differences.join('; ') || 'nothing has changed'
   if (onlyReports || differences.every(difference => accepted.includes(difference))) return { well: true, saw, wanted }
-  const remedy = `repair that and restart ${node} by hand, or accept it for all members:  ${gateOverrideCommandTemplate}`
+  const remedy = suggest`repair that and restart ${node} by hand, or accept it for all members:  ${gateOverrideCommandTemplate}`
   return { well: false, saw, wanted, remedy, affected: differences }
 }

@@ -1,7 +1,9 @@
 // Checks the flags of `dcosctl upgrade` for an ensemble, before anything is asked of it.
+
 import { resolve } from 'node:path'
 import type { InstallCommand } from '../../../runbooks/member-by-member.ts'
 import { usageError } from '../../base/errors.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import type { ClusterFile } from '../../cluster/config/schema.ts'
 import { readSecret } from '../../cluster/config/secret-source.ts'
 import { durationToSeconds } from '../../cluster/config/time-limits.ts'
@@ -20,8 +22,8 @@ export interface EnsembleUpgradeFlags extends AcceptRiskFlagValues {
 export type UpgradeRequest = { readonly to: string } & ({ readonly archive: PinnedArchive } | InstallCommand)
 
 const ways = [
-  'from an archive:  dcosctl upgrade --to VERSION --archive URL --sha512 HEX',
-  "with packages:  dcosctl upgrade --to VERSION --install-command '…'",
+  suggest`from an archive:  dcosctl upgrade --to VERSION --archive URL --sha512 HEX`,
+  suggest`with packages:  dcosctl upgrade --to VERSION --install-command '…'`,
 ]
 
 /** @throws DcosctlError USAGE */
@@ -44,7 +46,7 @@ export function parseInstallCommand(file: ClusterFile, command: string): Install
   if (/:\/\/[^/\s:@]+:[^/\s@$][^/\s@]*@/.test(command))
     throw usageError(
       'The install command has a password in a URL. Plan and journal would keep it.',
-      'use $PASSWORD there, and add to the cluster file:  upgrade: { secrets: { PASSWORD: { env: PASSWORD } } }',
+      suggest`use $PASSWORD there, and add to the cluster file:  upgrade: { secrets: { PASSWORD: { env: PASSWORD } } }`,
     )
   return { command, timeLimit: Math.max(1, Math.ceil(durationToSeconds(file.patience.install))) }
 }
@@ -54,7 +56,7 @@ function parseSource(source: string): string {
   if (/^\w+:\/\/[^/]*@|\?/.test(source))
     throw usageError(
       'The URL of the archive has a login or a query. Plan and journal would keep it.',
-      'name the login in the cluster file:  upgrade: { archiveServer: { url: URL, login: { env: LOGIN } } }',
+      suggest`name the login in the cluster file:  upgrade: { archiveServer: { url: URL, login: { env: LOGIN } } }`,
       'or download the archive, and name the file',
     )
   if (isWebUrl(source) && webUrlSchema.safeParse(source).success && URL.canParse(source)) return source

@@ -1,7 +1,9 @@
 // What each step from one version of ZooKeeper to another needs, from its release notes and its source. Pure.
 // A rule belongs here only if it writes a setting, or knows what a trial start can't show or can't advise.
+
 import { trustEmptySnapshotLine } from '../../../runbooks/upgrade-ensemble.ts'
 import { refusedError } from '../../base/errors.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { describeNewDataLossBug, isOlder, knowsCreate2InMulti, lastReleases } from '../../cluster/ensemble/releases.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import type { AcceptedRisk } from '../../plan/types.ts'
@@ -25,7 +27,10 @@ const isDocumented = (from: string, to: string): boolean =>
 /** @throws DcosctlError REFUSED for a downgrade, and for a skip or a new data-loss bug that was not accepted */
 export function checkVersionStep(from: string, to: string, accept: RiskAcceptanceChecker): readonly AcceptedRisk[] {
   if (isOlder(to, from))
-    throw refusedError(`${to} is older than ${from}.`, 'to undo an upgrade from an archive:  dcosctl run rollback')
+    throw refusedError(
+      `${to} is older than ${from}.`,
+      suggest`to undo an upgrade from an archive:  dcosctl run rollback`,
+    )
   const bug = describeNewDataLossBug(from, to)
   const accepted = bug ? [accept(knownBugRisk, `ZooKeeper ${bug}.`)] : []
   if (isDocumented(from, to)) return accepted

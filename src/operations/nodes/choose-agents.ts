@@ -1,6 +1,7 @@
 // Resolves the agents that the operator wants to drain or activate.
 
 import { refusedError } from '../../base/errors.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { minDrainMesosVersion } from '../../clients/mesos/drain.ts'
 import { fetchMesosVersion, isOlderMesosVersion } from '../../clients/mesos/master.ts'
 import {
@@ -24,7 +25,7 @@ export async function selectDrainableAgents(ctx: ClusterContext, names: readonly
   if (master !== undefined)
     throw refusedError(
       `${master} is a master. Only agents can be drained and activated.`,
-      "restart masters one at a time:  dcosctl node restart --masters --reason '…'",
+      suggest`restart masters one at a time:  dcosctl node restart --masters --reason '…'`,
     )
   const listed = await discoverAgents(ctx)
   const missing = nodes.find(name => !listed.some(agent => agent.name === name))

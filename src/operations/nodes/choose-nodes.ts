@@ -1,6 +1,7 @@
 // Resolves the nodes that the operator selects: by name, by address, or all masters or agents.
 
 import { refusedError } from '../../base/errors.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { assertClusterHasFeature } from '../../cli/cluster-kinds.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { getClusterKindAdapter } from '../../cluster/context/kind.ts'
@@ -34,10 +35,10 @@ export async function resolveNodeSelection(
   const named = names.map(name => {
     const node = known.get(name)
     if (node !== undefined) return node
-    const lost = `if Mesos has lost that agent, add it to the cluster file:  nodes: { ${name}: {} }`
+    const lost = suggest`if Mesos has lost that agent, add it to the cluster file:  nodes: { ${name}: {} }`
     throw refusedError(
       `There is no node ${name} in ${ctx.file.cluster.name}.`,
-      'see all nodes:  dcosctl node list',
+      suggest`see all nodes:  dcosctl node list`,
       ...(isIpv4Address(name) ? [lost] : []),
     )
   })

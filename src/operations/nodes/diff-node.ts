@@ -3,6 +3,7 @@
 import { refusedError } from '../../base/errors.ts'
 import { formatCount } from '../../base/text/format-list.ts'
 import { formatUtcMinute } from '../../base/text/format-time.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { defaultWrapColumns, wrapText } from '../../base/text/wrap.ts'
 import type { CommandReport } from '../../cli/base-command.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
@@ -22,7 +23,7 @@ export async function reportNodeChanges(
   if (!found)
     throw refusedError(
       `This host has no record of ${node}, and no healthy node of its kind was found.`,
-      `compare it with any other node:  dcosctl node diff ${node} --peer NODE`,
+      suggest`compare it with any other node:  dcosctl node diff ${node} --peer NODE`,
     )
   return { text: formatNodeComparison(found), json: found, error: undefined }
 }

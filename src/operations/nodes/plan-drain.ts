@@ -1,7 +1,9 @@
 // Plans `node drain` and `node activate`. Changes nothing.
+
 import { buildActivateAgentsPlan, buildDrainPlan, type DrainAgentsPlanOptions } from '../../../runbooks/drain.ts'
 import { refusedError } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { fetchMesosTasks } from '../../clients/mesos/tasks.ts'
 import { parseDurationFlag } from '../../cluster/config/duration-flag.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
@@ -81,7 +83,7 @@ export async function planNodeActivate(ctx: ClusterContext, names: readonly stri
   if (draining)
     throw refusedError(
       `${draining.name} is still draining, and Mesos can't cancel that. Activate it when its tasks have ended.`,
-      'see how far it is:  dcosctl node list',
+      suggest`see how far it is:  dcosctl node list`,
     )
   // Find agents that don't answer over SSH, because Mesos takes minutes to notice that a machine is off.
   const silent = await mapParallel(chosen, maxParallelNodes, async ({ name }) =>

@@ -3,7 +3,7 @@
 import { resolve } from 'node:path'
 import { buildForgetAgentPlan } from '../../../runbooks/forget-agent.ts'
 import { type DcosctlError, refusedError } from '../../base/errors.ts'
-import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { whoami } from '../../cli/whoami.ts'
 import { isAwaitingReregistration } from '../../clients/mesos/agents.ts'
 import { minMarkGoneMesosVersion } from '../../clients/mesos/mark-gone.ts'
@@ -90,7 +90,7 @@ function cannotForgetError(id: string, fate: LostAgentVerdict, lost: readonly Un
   if (fate.is === 'alive')
     return refusedError(
       `${id} can't be removed: ${fate.why}. Mesos would kill its tasks.`,
-      `if it is not active, find the cause:  dcosctl status`,
+      suggest`if it is not active, find the cause:  dcosctl status`,
     )
   return refusedError(
     `Mesos has no unreachable agent with the id ${id}.`,
@@ -107,7 +107,7 @@ function requireAcceptance(agent: AgentToForget, why: string, { accept, reason }
   const unknown = 'unknown' in agent.host ? ` (${agent.host.unknown})` : ''
   throw refusedError(
     `${agent.says}. It may still run tasks: ${why}${unknown}. If it comes back after this, Mesos kills them.`,
-    ...(unknown ? ['if your backups are encrypted, let dcosctl look there:  --identity FILE'] : []),
-    `if the machine is gone for good:  dcosctl agent forget ${shellQuoteIfNeeded(agent.id)} --accept ${mayReturn} --reason '…'`,
+    ...(unknown ? [suggest`if your backups are encrypted, let dcosctl look there:  --identity FILE`] : []),
+    suggest`if the machine is gone for good:  dcosctl agent forget ${agent.id} --accept ${mayReturn} --reason '…'`,
   )
 }

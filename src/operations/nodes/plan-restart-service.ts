@@ -1,6 +1,8 @@
 // Plans `node restart --service`. Changes nothing.
+
 import { buildRestartServiceOnNodePlan, type RestartServiceOptions } from '../../../runbooks/restart-service.ts'
 import { refusedError, usageError } from '../../base/errors.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { discoverAgents } from '../../cluster/discovery/mesos-leader.ts'
@@ -31,7 +33,7 @@ export async function planRestartServiceOnNode(
   // Ignore errors reading the lock: without a quorum, no run can be working under the lock in ZooKeeper.
   const lock = await findLockHolder(ctx, readLockFromFirstServingMember).catch(() => undefined)
   if (lock?.driver)
-    throw refusedError(`A run is at work: ${describeLockHolder(lock)}.`, 'wait until it pauses:  dcosctl status')
+    throw refusedError(`A run is at work: ${describeLockHolder(lock)}.`, suggest`wait until it pauses:  dcosctl status`)
   return buildRestartServiceOnNodePlan({
     cluster: ctx.file.cluster,
     node,

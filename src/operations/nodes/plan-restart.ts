@@ -1,7 +1,9 @@
 // Plans `node restart`: selects and orders the nodes, and refuses unsafe restarts.
+
 import { buildRollingDcosRestartPlan } from '../../../runbooks/restart-nodes.ts'
 import { refusedError, usageError } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { interruptedInstallHint } from '../../cluster/dcos/interrupted-swap.ts'
@@ -32,7 +34,7 @@ const outage = 'single-master-outage'
 /** @throws DcosctlError USAGE */
 export function getRestartReason({ reason, plan }: NodeRestartFlags): string {
   if (reason !== undefined || plan) return reason ?? 'not given yet'
-  throw usageError('A restart needs a reason, for the journal.', "say why:  --reason '…'")
+  throw usageError('A restart needs a reason, for the journal.', suggest`say why:  --reason '…'`)
 }
 
 /**
@@ -98,7 +100,7 @@ function assertAllRegistered(chosen: ReadonlySet<NodeName>, found: readonly Node
   if (missing === undefined) return
   throw refusedError(
     `${missing} is not registered with Mesos, so dcosctl can't check its return.`,
-    `restart its agent by hand:  dcosctl node exec ${missing} --sudo -- systemctl restart ${dcosUnits.agent}`,
+    suggest`restart its agent by hand:  dcosctl node exec ${missing} --sudo -- systemctl restart ${dcosUnits.agent}`,
   )
 }
 
@@ -127,6 +129,6 @@ function requireOutageAcceptance(
   if (accept?.includes(outage)) return { what: outage, by, reason }
   throw refusedError(
     'There is only one master: while it restarts, the cluster has no ZooKeeper, no Mesos leader and no Marathon.',
-    `accept the outage:  --accept ${outage}`,
+    suggest`accept the outage:  --accept ${outage}`,
   )
 }

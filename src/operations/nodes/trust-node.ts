@@ -1,5 +1,7 @@
 // `node trust`: saves a node's new host key, but only if it matches the fingerprint that the operator supplies.
+
 import { refusedError } from '../../base/errors.ts'
+import { prefixSuggestion, suggest } from '../../base/text/suggestion.ts'
 import { wrapWithoutBreakingCommand } from '../../base/text/wrap.ts'
 import { promptUser } from '../../cli/prompt-user.ts'
 import { getUntrustedHostKey, showHostKeysCommand } from '../../clients/ssh/errors.ts'
@@ -34,18 +36,18 @@ export async function trustNodeHostKey(
     },
   )
   if (!offered) return { node, saved: null }
-  const how = `on the console of ${node}, or by whoever installed it:  ${showHostKeysCommand}`
+  const how = suggest`on the console of ${node}, or by whoever installed it:  ${showHostKeysCommand}`
   if (given === undefined && !process.stdin.isTTY)
     throw refusedError(
       `The new key of ${node} has to be compared first.`,
-      `have it read ${how}`,
-      'then add:  --fingerprint SHA256:…',
+      prefixSuggestion('have it read ', how),
+      suggest`then add:  --fingerprint SHA256:…`,
     )
   const known =
     given ??
     (await promptUser(
       [
-        ...wrapWithoutBreakingCommand(`Have its fingerprints read ${how}`),
+        ...wrapWithoutBreakingCommand(prefixSuggestion('Have its fingerprints read ', how)),
         `Paste its ${formatKeyType(offered.key)} fingerprint: `,
       ].join('\n'),
     ))

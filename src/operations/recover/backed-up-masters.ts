@@ -1,8 +1,10 @@
 // Reads from a backup what its masters ran, and their own files.
+
 import { openBackupObjectPinnedByDigest } from '../../backup/read/open-pinned-object.ts'
 import { pinBackupObjectsOfKind } from '../../backup/read/pinned-object.ts'
 import { refusedError } from '../../base/errors.ts'
 import { formatFullList } from '../../base/text/format-list.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { type InstalledDcos, parseInstalledDcos } from '../../cluster/dcos/installed-dcos.ts'
 import type { PinnedBackupObject } from '../../plan/actions.ts'
@@ -40,6 +42,6 @@ export async function readBackedUpMasters(
   const versions = masters.map(master => `${master.node} ${master.installation?.version ?? 'an unknown one'}`)
   throw refusedError(
     `The masters in ${backup.backup} did not run one known version and configuration: ${formatFullList(versions)}.`,
-    'choose a backup from before or after that upgrade:  dcosctl backup list',
+    suggest`choose a backup from before or after that upgrade:  dcosctl backup list`,
   )
 }

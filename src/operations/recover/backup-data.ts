@@ -1,9 +1,11 @@
 // Reads ZooKeeper, the replicated logs, etcd and the list of tasks from a backup, before anything is changed.
+
 import { z } from 'zod'
 import { openBackupObjectPinnedByDigest } from '../../backup/read/open-pinned-object.ts'
 import { pinFirstBackupObjectOfKind } from '../../backup/read/pinned-object.ts'
 import { readBackupJson } from '../../backup/read/read-backup-json.ts'
 import { refusedError } from '../../base/errors.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { openZookeeperArchive } from '../../formats/zookeeper/open-archive.ts'
 import type { PinnedBackupObject } from '../../plan/actions.ts'
@@ -68,7 +70,7 @@ export async function readBackupData(
   if (data.clusterId !== ctx.file.cluster.id)
     throw refusedError(
       `ZooKeeper in ${backup.backup} has the cluster id ${data.clusterId ?? 'none'}, not ${ctx.file.cluster.id}: it had lost its data already.`,
-      'choose an earlier backup:  dcosctl backup list',
+      suggest`choose an earlier backup:  dcosctl backup list`,
     )
   const logs = await findBestLogCopy(ctx, backup, { identity })
   const [etcd, iam, state] = [pinIfThere('etcd'), pinIfThere('iam-database'), pinIfThere('mesos-state')]

@@ -1,6 +1,7 @@
 // Finds damage in a backup before a recovery reads it, and names backups that would do.
+
 import { refusedError } from '../../base/errors.ts'
-import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { shell, suggest, toFlags } from '../../base/text/suggestion.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { type AcceptedRisk, isAccepted } from '../../plan/types.ts'
 import { formatDamagedObject } from '../../store/assessment.ts'
@@ -38,12 +39,11 @@ export async function checkBackupForRecovery(
 ): Promise<CheckedBackup> {
   const { backup } = manifest
   // A backup that can't restore ZooKeeper is of no use to a recovery either.
-  const flag = identity === undefined ? '' : ` --identity ${shellQuoteIfNeeded(identity)}`
   const attempt: RestoreAttempt = {
     what: 'zookeeper',
     backup,
     store,
-    formatCommand: other => `dcosctl recover ${other}${flag}`,
+    formatCommand: other => shell`dcosctl recover ${other} ${toFlags({ identity })}`,
   }
   const used = manifest.objects.filter(({ content }) => [...requiredKinds, ...optionalKinds].includes(content.kind))
   const found = await findDamagedObjects(await ctx.store(), ctx.file.cluster.name, manifest, used)
@@ -57,7 +57,7 @@ export async function checkBackupForRecovery(
       found.length > 0 ? damage : `${backup} contains no ${lacking}, which a recovery needs.`,
       ...(await findRestoreAlternatives(ctx, attempt)),
       ...(lacking === undefined
-        ? [`or recover without what is damaged:  --accept ${damagedBackupRisk} --reason '…'`]
+        ? [suggest`or recover without what is damaged:  --accept ${damagedBackupRisk} --reason '…'`]
         : []),
     )
   }

@@ -3,6 +3,7 @@
 import { ignoreMissing } from '../../base/errors.ts'
 import { mapParallel } from '../../base/parallel.ts'
 import { formatCount, formatShortList } from '../../base/text/format-list.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { fetchAppStatuses } from '../../clients/marathon/marathon.ts'
 import { isAwaitingReregistration } from '../../clients/mesos/agents.ts'
 import { fetchFrameworks } from '../../clients/mesos/frameworks.ts'
@@ -60,7 +61,7 @@ export const marathonKnowsTasksCheck: GateCheck<'marathon-knows-tasks'> = async 
   const unknown = tasks.filter(({ id }) => !known.has(id)).map(({ id }) => id)
   const wanted = 'only tasks that the recovered data knows'
   if (unknown.length === 0) return { well: true, saw: `it knows all ${tasks.length}`, wanted }
-  const remedy = `let Marathon start and end them:  ${gateOverrideCommandTemplate}`
+  const remedy = suggest`let Marathon start and end them:  ${gateOverrideCommandTemplate}`
   return { well: false, saw: `it would end ${formatShortList(unknown)}`, wanted, remedy }
 }
 
@@ -89,5 +90,10 @@ export const marathonRecoveredCheck: GateCheck<'marathon-recovered'> = async ({ 
   const wanted = `one Marathon${frameworkId === null ? '' : `, framework ${frameworkId}`}, with ${formatCount(expected, 'task')}`
   if (problems.length === 0)
     return { well: true, saw: `${formatCount(apps.length, 'app')}, ${formatCount(running, 'task')}`, wanted }
-  return { well: false, saw: problems.join('; '), wanted, remedy: `see why:  ${buildNodeLogsCommand('marathon')}` }
+  return {
+    well: false,
+    saw: problems.join('; '),
+    wanted,
+    remedy: suggest`see why:  ${buildNodeLogsCommand('marathon')}`,
+  }
 }

@@ -1,7 +1,9 @@
 // Turns what the masters, the agents and the backup hold into the options of the recovery's runbook. Pure.
+
 import type { RecoveryOptions } from '../../../runbooks/recover.ts'
 import { refusedError } from '../../base/errors.ts'
 import { formatFullList } from '../../base/text/format-list.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { exhibitorTlsFolder } from '../../cluster/dcos/exhibitor.ts'
 import type { InstalledDcos } from '../../cluster/dcos/installed-dcos.ts'
 import { withCurrentMembers } from '../../cluster/dcos/member-lists.ts'
@@ -151,7 +153,7 @@ export function chooseMasterFiles(
     if (!saved && usesTls && master.clusterId !== facts.clusterId)
       throw refusedError(
         `Exhibitor uses TLS, and ${facts.backup.name} lacks the certificates of ${node}.`,
-        `choose a backup that has nodes/${node}.tar:  dcosctl backup list`,
+        suggest`choose a backup that has nodes/${node}.tar:  dcosctl backup list`,
       )
     return saved && saved.files.length > 0
       ? [

@@ -1,7 +1,9 @@
 // Makes sure that the machines at the masters' addresses are the ones to recover.
+
 import { emptyMachineAcceptFlagValue } from '../../../runbooks/reinstall.ts'
 import { DcosctlError, errorMessage, refusedError } from '../../base/errors.ts'
 import { formatFullList } from '../../base/text/format-list.ts'
+import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { getUntrustedHostKey, NodeError, showHostKeysCommand } from '../../clients/ssh/errors.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { EmptyMasterError, OtherClusterIdError } from '../../cluster/context/dcos-kind.ts'
@@ -36,7 +38,7 @@ export async function trustNewMasterHostKeys(
 ): Promise<readonly TrustNodeResult[]> {
   const changed = (await listFailedLogins(ctx)).filter(hasNewHostKey).map(({ node }) => node)
   if (changed.length > 0 && fingerprints.length === 0 && !process.stdin.isTTY)
-    throw newHostKeysError(changed, `then add one flag for each:  --fingerprint SHA256:…`)
+    throw newHostKeysError(changed, suggest`then add one flag for each:  --fingerprint SHA256:…`)
   const trusted: TrustNodeResult[] = []
   const given = fingerprints.length > 0 ? fingerprints.join(' ') : undefined
   for (const node of changed) trusted.push(await trustNodeHostKey(ctx, node, given))
@@ -45,10 +47,10 @@ export async function trustNewMasterHostKeys(
 
 const hasNewHostKey = ({ node, error }: FailedLogin): boolean => getUntrustedHostKey(node, error) !== undefined
 
-const newHostKeysError = (nodes: readonly NodeName[], ...next: readonly string[]): DcosctlError =>
+const newHostKeysError = (nodes: readonly NodeName[], ...next: readonly Suggestion[]): DcosctlError =>
   refusedError(
     `${formatFullList(nodes)} ${nodes.length === 1 ? 'has a new host key' : 'have new host keys'}.`,
-    `have the fingerprints read on the console, or by whoever installed the machines:  ${showHostKeysCommand}`,
+    suggest`have the fingerprints read on the console, or by whoever installed the machines:  ${showHostKeysCommand}`,
     ...next,
   )
 
@@ -63,7 +65,7 @@ export async function requireAllMasters(ctx: ClusterContext, accepted: readonly 
     throw newHostKeysError(
       changed,
       '--plan saves nothing; leave it out, and you are asked for them before you see the plan',
-      `or write any new addresses into the cluster file, and save each key first:  dcosctl node trust ${changed[0]}`,
+      suggest`or write any new addresses into the cluster file, and save each key first:  dcosctl node trust ${changed.slice(0, 1)}`,
     )
   const [other] = failed.filter(
     ({ error }) => !(error instanceof EmptyMasterError || error instanceof OtherClusterIdError),
@@ -75,7 +77,7 @@ export async function requireAllMasters(ctx: ClusterContext, accepted: readonly 
       state: 'Nothing was changed.',
       next: [
         `start ${other.node}, or put a new machine at its address`,
-        `or name the address of its new machine:  --new-address ${other.node}=ADDRESS`,
+        suggest`or name the address of its new machine:  --new-address ${other.node}=ADDRESS`,
       ],
       cause: other.error,
     })

@@ -1,7 +1,9 @@
 // Finds the dcos_install.sh that installs the backup's version and configuration.
+
 import { errorMessage, refusedError, usageError } from '../../base/errors.ts'
 import { redactUrl } from '../../base/redact-url.ts'
 import { formatShortList } from '../../base/text/format-list.ts'
+import { type Suggestion, shell, splitCommand, suggest } from '../../base/text/suggestion.ts'
 import type { Host } from '../../clients/ssh/host.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { parseInstallScriptCommit } from '../../cluster/dcos/install-script.ts'
@@ -67,7 +69,7 @@ export async function pinInstallScript(
     if (changed.length > 0)
       throw refusedError(
         `${shown} must have the new master_list, and otherwise the backup's settings. It has a wrong ${formatShortList(changed)}.`,
-        `in genconf/config.yaml, change only this:  master_list: [${newMasterList.join(', ')}]`,
+        suggest`in genconf/config.yaml, change only this:  master_list: [${splitCommand(newMasterList.join(', '))}]`,
         ...next,
       )
   } else if (hashPackageIds(served.ids) !== packages)
@@ -78,14 +80,14 @@ export async function pinInstallScript(
   return { ...script, packages: hashPackageIds(served.ids) }
 }
 
-function buildBootstrapHints({ backup, objects, encryption }: Manifest, version: string): readonly string[] {
-  const extract = `dcosctl backup extract ${backup}`
-  const identity = encryption === 'none' ? '' : ' --identity FILE'
+function buildBootstrapHints({ backup, objects, encryption }: Manifest, version: string): readonly Suggestion[] {
+  const extract = shell`dcosctl backup extract ${backup}`
+  const identity = encryption === 'none' ? [] : shell`--identity FILE`
   return [
-    'if the right dcos_install.sh is served elsewhere, add:  --script-url URL',
+    suggest`if the right dcos_install.sh is served elsewhere, add:  --script-url URL`,
     objects.some(object => hasObjectKind(object, 'bootstrap-genconf'))
-      ? `if the bootstrap host is lost, get its folder back, and copy it to a new one:  ${extract} genconf --to FOLDER${identity}`
-      : `if the bootstrap host is lost, write a new genconf/config.yaml from user.config.full.yaml:  ${extract} nodes --to FOLDER${identity}`,
-    `beside that genconf, run the installer of DC/OS ${version}, and serve genconf/serve:  sudo bash dcos_generate_config.sh`,
+      ? suggest`if the bootstrap host is lost, get its folder back, and copy it to a new one:  ${extract} genconf --to FOLDER ${identity}`
+      : suggest`if the bootstrap host is lost, write a new genconf/config.yaml from user.config.full.yaml:  ${extract} nodes --to FOLDER ${identity}`,
+    suggest`beside that genconf, run the installer of DC/OS ${version}, and serve genconf/serve:  sudo bash dcos_generate_config.sh`,
   ]
 }

@@ -1,6 +1,8 @@
 // Compares the agents and their tasks with the data that a recovery puts back. Pure.
+
 import { refusedError } from '../../base/errors.ts'
 import { formatCount, formatFullList, formatShortList } from '../../base/text/format-list.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { isOlderMesosVersion } from '../../clients/mesos/master.ts'
 import { zookeeperDataLocation } from '../../cluster/dcos/service-data.ts'
 import { type AgentOutOfService, isSameAgent } from '../../formats/replicated-log/out-of-service.ts'
@@ -26,8 +28,8 @@ export function refuseUpgradedAgents(agents: readonly SurveyedAgent[], version: 
       `The backup is of DC/OS ${version}, and these agents are upgraded already: ${formatShortList(upgraded)}.`,
       'Agents must not be newer than their masters, and they have no way back that keeps their tasks.',
     ],
-    'if the masters still work, go forward:  dcosctl upgrade --plan',
-    "else recover from a backup of the agents' version:  dcosctl backup list",
+    suggest`if the masters still work, go forward:  dcosctl upgrade --plan`,
+    suggest`else recover from a backup of the agents' version:  dcosctl backup list`,
   )
 }
 

@@ -1,7 +1,9 @@
 // Plans `dcosctl recover`, and refuses if it would not be safe.
+
 import { buildRecoveryPlan } from '../../../runbooks/recover.ts'
 import { emptyMachineAcceptFlagValue } from '../../../runbooks/reinstall.ts'
 import { refusedError } from '../../base/errors.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { hasCalico } from '../../cluster/dcos/calico.ts'
@@ -226,15 +228,15 @@ async function refuseWorkingCluster(ctx: ClusterContext, backup: string, hasMove
   if (hasMoved)
     throw refusedError(
       `${leader} leads Mesos, and most masters have their data. A master can't move to a new address while the others run.`,
-      `give the new machine the old address, then:  dcosctl node reinstall MASTER --accept ${emptyMachineAcceptFlagValue} --reason '…'`,
-      `or take a new backup, and stop all masters to recover from it; add:  --accept ${loseNewerDataRisk} --reason '…'`,
+      suggest`give the new machine the old address, then:  dcosctl node reinstall MASTER --accept ${emptyMachineAcceptFlagValue} --reason '…'`,
+      suggest`or take a new backup, and stop all masters to recover from it; add:  --accept ${loseNewerDataRisk} --reason '…'`,
     )
   throw refusedError(
     `${ctx.file.cluster.name} needs no recovery: most masters have their data, and ${leader} leads Mesos.`,
-    'see what is wrong:  dcosctl status',
-    `to replace one lost master:  dcosctl node reinstall MASTER --accept ${emptyMachineAcceptFlagValue} --reason '…'`,
-    `to restore some data:  dcosctl backup show ${backup}`,
-    `to return everything to the backup anyway, add:  --accept ${loseNewerDataRisk} --reason '…'`,
+    suggest`see what is wrong:  dcosctl status`,
+    suggest`to replace one lost master:  dcosctl node reinstall MASTER --accept ${emptyMachineAcceptFlagValue} --reason '…'`,
+    suggest`to restore some data:  dcosctl backup show ${backup}`,
+    suggest`to return everything to the backup anyway, add:  --accept ${loseNewerDataRisk} --reason '…'`,
   )
 }
 

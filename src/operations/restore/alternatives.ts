@@ -1,12 +1,13 @@
 // Finds alternatives to a backup that can't be restored: its copy in another store, or another backup.
+
 import { errorMessage } from '../../base/errors.ts'
-import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { type ShellCommand, type Suggestion, shell, suggest, toFlags } from '../../base/text/suggestion.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import {
-  addStoreFlagToHints,
   getContextForStore,
   getStoreName,
   listStoreNames,
+  suggestInStore,
   withStoreTimeLimit,
 } from '../../cluster/context/stores.ts'
 import { fetchDcosVersionsOfMasters } from '../../cluster/discovery/dcos-versions.ts'
@@ -29,7 +30,7 @@ export interface RestoreAttempt {
   /** The backup that the operator named, if any. */
   readonly backup: string | undefined
   readonly store: string | undefined
-  formatCommand(backup: string): string
+  formatCommand(backup: string): ShellCommand
 }
 
 export const toRestoreAttempt = (asked: RestoreRequest): RestoreAttempt => ({
@@ -68,7 +69,7 @@ export async function findRestoreAlternatives(
   ctx: ClusterContext,
   { what, backup: named, formatCommand }: RestoreAttempt,
   damaged?: string,
-): Promise<readonly string[]> {
+): Promise<readonly Suggestion[]> {
   const running = await fetchDcosVersionsOfMasters(ctx)
   const fits = (one: AssessedBackup) =>
     one.signed.by === 'trusted' &&
@@ -94,12 +95,13 @@ export async function findRestoreAlternatives(
   const flawed = all.find(
     ({ backup }) => backup.problem && (!good || compareBackupsOldestFirst(backup, good.backup) > 0),
   )
-  const command = ({ store, backup }: Candidate) => addStoreFlagToHints(store, formatCommand(backup.backup))
+  const suggestRestoring = (what: string, { store, backup }: Candidate): Suggestion =>
+    suggestInStore(store, suggest`restore ${what}:  ${formatCommand(backup.backup)}`)
   const advice = [
     ...found.flatMap(({ store, hasCopy }) => (hasCopy ? `use another store: add  --store ${store}` : [])),
-    ...(good ? [`restore the newest good backup instead:  ${command(good)}`] : []),
+    ...(good ? [suggestRestoring('the newest good backup instead', good)] : []),
     ...(flawed
-      ? [`restore a backup that is ${flawed.backup.problem?.brief}, but has what you need:  ${command(flawed)}`]
+      ? [suggestRestoring(`a backup that is ${flawed.backup.problem?.brief}, but has what you need`, flawed)]
       : []),
   ]
   return [
@@ -142,12 +144,6 @@ async function hasIntactCopy(
  * Returns the same `dcosctl restore` command for another backup. Leaves out `--at`, because that backup covers other
  * states.
  */
-function formatRestoreCommand({ only, into, how, identity }: RestoreRequest, backup: string): string {
-  const flags = [
-    `--only ${shellQuoteIfNeeded(only)}`,
-    ...(how === 'merge' ? [] : [`--how ${how}`]),
-    ...(into === null ? [] : [`--into ${shellQuoteIfNeeded(into)}`]),
-    ...(identity === null ? [] : [`--identity ${shellQuoteIfNeeded(identity)}`]),
-  ]
-  return `dcosctl restore ${backup} ${flags.join(' ')}`
+function formatRestoreCommand({ only, into, how, identity }: RestoreRequest, backup: string): ShellCommand {
+  return shell`dcosctl restore ${backup} ${toFlags({ only, how: how !== 'merge' && how, into, identity })}`
 }

@@ -2,9 +2,10 @@
 
 import { describeUnprovenZnodes } from '../../backup/read/unproven-znodes.ts'
 import { DcosctlError, ignoreMissing, refusedError } from '../../base/errors.ts'
+import { suggest, toStoredSuggestion } from '../../base/text/suggestion.ts'
 import { toUserFacingError } from '../../cli/operator-error.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { addStoreFlagToHints } from '../../cluster/context/stores.ts'
+import { suggestInStore } from '../../cluster/context/stores.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import { formatDamagedObject, getRestoreVerdict } from '../../store/assessment.ts'
@@ -44,7 +45,7 @@ const damageError = ({ backup }: Manifest, damaged: readonly DamagedObject[], ca
   new DcosctlError('REFUSED', {
     what: `Backup ${backup} is damaged: ${damaged.map(formatDamagedObject).join(', ')}.`,
     state: 'Nothing was changed.',
-    next: [`see whether more of it is damaged:  dcosctl backup verify ${backup}`],
+    next: [suggest`see whether more of it is damaged:  dcosctl backup verify ${backup}`],
     cause,
   })
 
@@ -81,9 +82,9 @@ export async function checkBackupRestorable(
   )
   return omitFalse(
     isEmpty && emptyText,
-    ...(losses ?? []).map(loss => formatShrinkWarning(backup.backup, loss)),
+    ...(losses ?? []).map(loss => toStoredSuggestion(formatShrinkWarning(backup.backup, loss))),
     entry.problem?.kind === 'damaged' && `The backup is damaged: ${entry.problem.why}.`,
-    entry.misdated !== undefined && 'The time in the name of the backup is wrong: see  dcosctl backup list',
+    entry.misdated !== undefined && 'The time in the name of the backup is wrong. See:  dcosctl backup list',
     (what === 'zookeeper' || what === 'path') &&
       lacksZookeeperMajority(backup) &&
       `The backup ${getRestoreVerdict(entry, 'path').but ?? 'may lack data'}.`,
@@ -108,16 +109,11 @@ function mayBeDamage(error: unknown): boolean {
 export async function withRestoreAlternatives(
   ctx: ClusterContext,
   asked: RestoreAttempt,
-  { code, message, state, next, cause }: DcosctlError,
+  error: DcosctlError,
   damaged?: string,
 ): Promise<DcosctlError> {
-  return new DcosctlError(code, {
-    what: message.split('\n'),
-    next: [
-      ...(await findRestoreAlternatives(ctx, asked, damaged)),
-      ...next.map(line => addStoreFlagToHints(asked.store, line)),
-    ],
-    cause,
-    ...(state === undefined ? {} : { state }),
-  })
+  return error.withSuggestions([
+    ...(await findRestoreAlternatives(ctx, asked, damaged)),
+    ...error.next.map(suggestion => suggestInStore(asked.store, suggestion)),
+  ])
 }

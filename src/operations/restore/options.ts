@@ -1,5 +1,7 @@
 // The options of `restore`, read from the command line.
+
 import { usageError } from '../../base/errors.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import type { AcceptedRisk, RestoreMode } from '../../plan/types.ts'
@@ -48,7 +50,7 @@ export function parseOnlyFlag(word: string): RestoreScope {
   if (what === 'marathon' && path) return { what, group: path.length > 1 ? path.replace(/\/$/, '') : path }
   throw usageError(
     `Unknown value for --only: ${word}.`,
-    'use one of:  zookeeper, path:/a/znode, replicated-log, etcd, iam, marathon, marathon:/a/group, metronome',
+    suggest`use one of:  zookeeper, path:/a/znode, replicated-log, etcd, iam, marathon, marathon:/a/group, metronome`,
   )
 }
 
@@ -62,8 +64,8 @@ export function parseAtFlag(word: string): NonNullable<RestoreOptions['at']> {
   if (/^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}/.test(word) && !Number.isNaN(time.getTime())) return { time }
   throw usageError(
     `Unknown value for --at: ${word}.`,
-    'use a zxid:  --at 0x10000005d',
-    'or a time:  --at 2026-11-20T02:00:00Z',
+    suggest`use a zxid:  --at 0x10000005d`,
+    suggest`or a time:  --at 2026-11-20T02:00:00Z`,
   )
 }
 
@@ -82,6 +84,6 @@ export function rejectInapplicableRestoreOptions(
   if (given.length === 0) return
   throw usageError(
     `${given.join(' and ')} can't be used with --only ${options.only.what}.`,
-    'see:  dcosctl restore --help',
+    suggest`see:  dcosctl restore --help`,
   )
 }

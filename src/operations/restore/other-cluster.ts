@@ -1,5 +1,7 @@
 // Restores ZooKeeper from another cluster's backup, such as production's into staging. That cluster's store is only read.
+
 import { DcosctlError, usageError } from '../../base/errors.ts'
+import { changeSuggestedCommand, getSuggestedArgs, shell, suggest } from '../../base/text/suggestion.ts'
 import { toUserFacingError } from '../../cli/operator-error.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getContextForOtherCluster } from '../../cluster/context/stores.ts'
@@ -33,7 +35,7 @@ export async function openBackupsOfOtherCluster(
   if (what !== 'path' && (what !== 'zookeeper' || getRestoreStrategyForClusterKind(ctx).hasIdentityInTree))
     throw usageError(
       `--from can't be used with --only ${what} here: ${ctx.file.cluster.name} would lose its identity.`,
-      'restore a part of ZooKeeper:  --only path:/PATH',
+      suggest`restore a part of ZooKeeper:  --only path:/PATH`,
     )
   const other = getContextForOtherCluster(ctx, name)
   const id = await findClusterId(await other.store(), name, backup)
@@ -54,7 +56,7 @@ async function findClusterId(store: Store, cluster: string, named: string): Prom
   throw new DcosctlError('CHECK_FAILED', {
     what: `There is no backup of ${cluster} in ${store.where}.`,
     state: 'Nothing was changed.',
-    next: [`name its store in the cluster file:  restoreFrom: { ${cluster}: { s3: { bucket: NAME } } }`],
+    next: [suggest`name its store in the cluster file:  restoreFrom: { ${cluster}: { s3: { bucket: NAME } } }`],
   })
 }
 
@@ -62,13 +64,15 @@ async function findClusterId(store: Store, cluster: string, named: string): Prom
 export function adaptSuggestionsToOtherCluster(error: unknown, name: string): unknown {
   const failure = toUserFacingError(error)
   if (!(failure instanceof DcosctlError)) return error
-  const { code, message, state, next, cause } = failure
-  return new DcosctlError(code, {
-    what: message.split('\n'),
-    state: state?.split('\n') ?? [],
-    next: next
-      .filter(line => !/ {2}dcosctl backup\b/.test(line))
-      .map(line => line.replace(/ {2}dcosctl restore (?!-)\S+/, `$& --from ${name}`)),
-    cause,
-  })
+  const isDcosctl = ([program, command]: readonly string[], wanted: string): boolean =>
+    program === 'dcosctl' && command === wanted
+  const addFrom = (args: readonly string[]): readonly string[] =>
+    isDcosctl(args, 'restore') && args[2]?.startsWith('-') === false
+      ? args.toSpliced(3, 0, ...shell`--from ${name}`.args)
+      : args
+  return failure.withSuggestions(
+    failure.next
+      .filter(suggestion => !isDcosctl(getSuggestedArgs(suggestion), 'backup'))
+      .map(suggestion => changeSuggestedCommand(suggestion, addFrom)),
+  )
 }

@@ -1,8 +1,9 @@
 // Explains after a restore where the old data is, and what the run has not restored. Pure.
+
 import { restoreTargetLabels } from '../../backup/read/restorable-text.ts'
 import { formatFullList } from '../../base/text/format-list.ts'
 import { capitalize } from '../../base/text/one-line.ts'
-import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { type Suggestion, suggest, toFlags } from '../../base/text/suggestion.ts'
 import { visitPlan } from '../../engine/plan-parts.ts'
 import type { RunState } from '../../engine/state.ts'
 import type { PlanCommandLineOptions } from '../../plan/types.ts'
@@ -21,19 +22,17 @@ export function describeWhatIsNotRestored(
   backup: Manifest,
   restored: RestoreKind,
   { identity, store }: Pick<Extract<PlanCommandLineOptions, { command: 'restore' }>, 'identity' | 'store'>,
-): readonly string[] {
+): readonly Suggestion[] {
   const held = wholeKinds.filter(what => getObjectsForRestore(backup, what).length > 0)
   const others = held.filter(what => what !== restored)
   if (others.length === 0 || held.every(what => what === 'zookeeper')) return []
   if (!wholeKinds.includes(restored))
-    return [`Nothing else was restored. See what else the backup holds:  dcosctl backup show ${backup.backup}`]
-  const flags = Object.entries({ identity, store })
-    .map(([flag, value]) => (value ? ` --${flag} ${shellQuoteIfNeeded(value)}` : ''))
-    .join('')
+    return [suggest`Nothing else was restored. See what else the backup holds:  dcosctl backup show ${backup.backup}`]
   return [
     `Not restored: ${formatFullList(others.map(what => restoreTargetLabels[what]))}. If you need them too:`,
     ...others.map(
-      what => `${capitalize(restoreTargetLabels[what])}:  dcosctl restore ${backup.backup} --only ${what}${flags}`,
+      what =>
+        suggest`${capitalize(restoreTargetLabels[what])}:  dcosctl restore ${backup.backup} ${toFlags({ only: what, identity, store })}`,
     ),
   ]
 }

@@ -2,7 +2,7 @@
 
 import { resolve } from 'node:path'
 import { DcosctlError, usageError } from '../../base/errors.ts'
-import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { suggest, toStoredSuggestion } from '../../base/text/suggestion.ts'
 import { writeStderr } from '../../base/text/terminal.ts'
 import { assertClusterHasFeature } from '../../cli/cluster-kinds.ts'
 import { toUserFacingError } from '../../cli/operator-error.ts'
@@ -67,8 +67,8 @@ export async function planRestore(
   if (flags.only === undefined) {
     throw usageError(
       'Say what to restore with --only.',
-      `see what the backup contains:  dcosctl backup show ${named ?? 'latest'}`,
-      `then, for example:  dcosctl restore ${named ?? 'latest'} --only ${getRestoreStrategyForClusterKind(ctx).exampleScope} --plan`,
+      suggest`see what the backup contains:  dcosctl backup show ${named ?? 'latest'}`,
+      suggest`then, for example:  dcosctl restore ${named ?? 'latest'} --only ${getRestoreStrategyForClusterKind(ctx).exampleScope} --plan`,
     )
   }
   const { only, at = null, into = null, how, node = null, identity, accept = [], reason = '' } = flags
@@ -109,7 +109,10 @@ export async function planRestoreFromRequest(
   assertClusterHasFeature(ctx.file, clusterFeatureByRestoreKind[only.what], `--only ${only.what}`)
   const { skipCountersAbove, otherCluster } = from
   if (skipCountersAbove !== undefined && only.what !== 'path' && only.what !== 'zookeeper')
-    throw usageError(`--skip-counters-above can't be used with --only ${only.what}.`, 'see:  dcosctl restore --help')
+    throw usageError(
+      `--skip-counters-above can't be used with --only ${only.what}.`,
+      suggest`see:  dcosctl restore --help`,
+    )
   const at = from.at === null ? undefined : parseAtFlag(from.at)
   const [into, node, identity] = [from.into ?? undefined, from.node ?? undefined, from.identity ?? undefined]
   const options = {
@@ -129,8 +132,8 @@ export async function planRestoreFromRequest(
   if (from.backup === null) {
     throw usageError(
       'Say which backup to restore.',
-      `the newest:  dcosctl restore latest --only ${shellQuoteIfNeeded(from.only)} --plan`,
-      'see them all:  dcosctl backup list',
+      suggest`the newest:  dcosctl restore latest --only ${from.only} --plan`,
+      suggest`see them all:  dcosctl backup list`,
     )
   }
   const request = { ...from, backup: from.backup }
@@ -172,7 +175,7 @@ async function planFromBackup(
     throw await explainRestoreFailure(owner, attempt, backup, error)
   })
   const notRestored = owner === ctx ? describeWhatIsNotRestored(backup, only.what, from) : []
-  const reportNotes = [...(planned.reportNotes ?? []), ...notRestored]
+  const reportNotes = [...(planned.reportNotes ?? []), ...notRestored.map(toStoredSuggestion)]
   const plan = { ...planned, notes: [...doubts, ...planned.notes], ...(reportNotes.length > 0 && { reportNotes }) }
   return { ...withDifferentEnsembleWarning(plan, backup, ctx.file), madeFrom: { ...from, backup: backup.backup } }
 }

@@ -1,7 +1,7 @@
 // Refuses a restore or a recovery until the operator has accepted its risks by name.
 
 import { DcosctlError } from '../../base/errors.ts'
-import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { shell, suggest } from '../../base/text/suggestion.ts'
 import { type AcceptedRisk, isAccepted } from '../../plan/types.ts'
 
 export interface Risk {
@@ -17,10 +17,10 @@ export interface Risk {
 export function requireAccepted(risks: readonly Risk[], accepted: readonly AcceptedRisk[]): readonly AcceptedRisk[] {
   const open = risks.filter(({ name }) => !isAccepted(accepted, name))
   if (open.length === 0) return accepted.filter(({ what }) => risks.some(({ name }) => name === what))
-  const flags = [...new Set(open.map(({ name }) => `--accept ${shellQuoteIfNeeded(name)}`))]
+  const flags = [...new Set(open.map(({ name }) => name))].map(name => shell`--accept ${name}`)
   throw new DcosctlError('REFUSED', {
     what: open.map(({ description }) => description),
     state: 'Nothing was changed.',
-    next: [`if you accept that, add:  ${flags.join(' ')}${accepted.length === 0 ? " --reason '…'" : ''}`],
+    next: [suggest`if you accept that, add:  ${flags} ${accepted.length === 0 ? shell`--reason '…'` : []}`],
   })
 }

@@ -3,7 +3,7 @@
 import { errorMessage, refusedError } from '../../base/errors.ts'
 import { formatShortList } from '../../base/text/format-list.ts'
 import { toPrintableLine } from '../../base/text/one-line.ts'
-import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { prefixSuggestion, type ShellCommand, type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
 import { getChroot } from '../../cluster/config/connect.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { listTopLevelZnodes } from '../../cluster/discovery/top-znodes.ts'
@@ -42,7 +42,7 @@ export const planRestoreIntoEmptyEnsemble: RestorePlanner = withServersShown(
   (top = []) =>
     async (ctx, backup, options) => {
       rejectInapplicableRestoreOptions(options, ['into', 'node'])
-      const byPath = `dcosctl restore ${backup.backup} --only path:`
+      const byPath = shell`dcosctl restore ${backup.backup} --only path:`
       const [then, now] = [getBackupChroot(backup), getChroot(ctx.file)]
       if (then !== now)
         throw refusedError(
@@ -52,28 +52,28 @@ export const planRestoreIntoEmptyEnsemble: RestorePlanner = withServersShown(
       if (top.length > 0)
         throw refusedError(
           `Through the client port, all of ZooKeeper is restored only into an empty ensemble, and this one has ${formatShortList(top.map(toPrintableLine))}.`,
-          'if a restore was interrupted, see how to go on:  dcosctl status',
-          `create what is missing:  ${byPath}/ --plan`,
-          `or also undo what has changed since:  ${byPath}/ --how mirror --plan`,
+          suggest`if a restore was interrupted, see how to go on:  dcosctl status`,
+          suggest`create what is missing:  ${byPath}/ --plan`,
+          suggest`or also undo what has changed since:  ${byPath}/ --how mirror --plan`,
         )
       return planSubtreeRestore(ctx, backup, { ...options, only: { what: 'path', path: '/' }, how: 'overwrite' })
     },
 )
 
 /** First suggests what leaves each znode at its path on the server, if one chroot is below the other. */
-function suggestRestoresBetweenChroots(byPath: string, then: string, now: string): readonly string[] {
-  const move = `put all of it below ${formatChroot(now)}:  ${byPath}/ --plan`
+function suggestRestoresBetweenChroots(byPath: ShellCommand, then: string, now: string): readonly Suggestion[] {
+  const move = suggest`put all of it below ${formatChroot(now)}:  ${byPath}/ --plan`
   if (now.startsWith(`${then}/`))
     return [
-      `if it has ${now}, restore only that:  ${byPath}${shellQuoteIfNeeded(now.slice(then.length))} --into / --plan`,
-      `or ${move}`,
+      suggest`if it has ${now}, restore only that:  ${byPath}${now.slice(then.length)} --into / --plan`,
+      prefixSuggestion('or ', move),
     ]
   if (then.startsWith(`${now}/`))
     return [
-      `put it where it was:  ${byPath}/ --into ${shellQuoteIfNeeded(then.slice(now.length))} --plan`,
-      `or ${move}`,
+      suggest`put it where it was:  ${byPath}/ --into ${then.slice(now.length)} --plan`,
+      prefixSuggestion('or ', move),
     ]
-  return [`to put it where it was, end the connection string with ${then}`, `or ${move}`]
+  return [`to put it where it was, end the connection string with ${then}`, prefixSuggestion('or ', move)]
 }
 
 const describeServer = (

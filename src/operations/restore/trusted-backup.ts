@@ -2,6 +2,7 @@
 
 import { loadBackupManifest, passOverEmptyBackups } from '../../backup/read/find-backup.ts'
 import { DcosctlError } from '../../base/errors.ts'
+import { shell, suggest } from '../../base/text/suggestion.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { taskLossRisk } from '../../plan/facts/tasks.ts'
 import { type AcceptedRisk, isAccepted } from '../../plan/types.ts'
@@ -68,15 +69,15 @@ export async function loadTrustedBackup(
   const refused = lacks.filter(({ accept }) => !isAccepted(accepted, accept))
   if (refused.length === 0)
     return { manifest, accepted: accepted.filter(({ what }) => lacks.some(({ accept }) => accept === what)) }
-  const flags = refused.map(({ accept }) => `--accept ${accept}`).join(' ')
+  const flags = refused.map(({ accept }) => shell`--accept ${accept}`)
   throw new DcosctlError('REFUSED', {
     what: `${manifest.backup} can't be trusted: ${refused.map(({ says }) => says).join('; ')}.`,
     state: `Nothing was changed. Anybody who can write to ${store.where} can make or change backups there.`,
     next: [
       ...(signed.by === 'trusted'
         ? []
-        : [`if you know that it is yours, sign it:  dcosctl backup sign ${manifest.backup} --reason '…'`]),
-      `or accept it this once:  ${flags} --reason '…'`,
+        : [suggest`if you know that it is yours, sign it:  dcosctl backup sign ${manifest.backup} --reason '…'`]),
+      suggest`or accept it this once:  ${flags} --reason '…'`,
     ],
   })
 }

@@ -2,6 +2,7 @@
 
 import { readBackupDcosVersions } from '../../backup/read/version-of-backup.ts'
 import { refusedError } from '../../base/errors.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { fetchNodeStatus } from '../../cluster/discovery/node.ts'
 import type { Manifest } from '../../store/manifest.ts'
@@ -27,8 +28,8 @@ export async function requireMatchingDcosVersion(
   if (verdict.can !== 'no') return { now, taken: taken[0] }
   throw refusedError(
     `${backup.backup} ${verdict.why}. Both versions must be the same.`,
-    `see what it can still restore:  dcosctl backup show ${backup.backup}`,
-    'see what the others can restore:  dcosctl backup list',
+    suggest`see what it can still restore:  dcosctl backup show ${backup.backup}`,
+    suggest`see what the others can restore:  dcosctl backup list`,
   )
 }
 
@@ -44,8 +45,8 @@ export async function getMastersDcosVersion(ctx: ClusterContext): Promise<string
   if (first?.version !== undefined && answer.every(({ version }) => version === first.version)) return first.version
   throw refusedError(
     `The masters run different versions of DC/OS: ${answer.map(({ node, version }) => `${node} ${version ?? 'an unknown one'}`).join(', ')}.`,
-    'finish the upgrade first; see how:  dcosctl status',
-    'apps, jobs and single paths of ZooKeeper can be restored now:  dcosctl restore --help',
+    suggest`finish the upgrade first; see how:  dcosctl status`,
+    suggest`apps, jobs and single paths of ZooKeeper can be restored now:  dcosctl restore --help`,
   )
 }
 

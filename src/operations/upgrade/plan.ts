@@ -7,7 +7,7 @@ import { addSigningKeyNoteToPlan } from '../../backup/create/signature-notes.ts'
 import { DcosctlError, errorMessage, refusedError, usageError } from '../../base/errors.ts'
 import { redactUrl } from '../../base/redact-url.ts'
 import { formatShortList } from '../../base/text/format-list.ts'
-import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { fetchRegistry } from '../../clients/mesos/registry.ts'
 import { durationToSeconds, getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
@@ -122,10 +122,10 @@ function getScriptUrl({ file }: ClusterContext, flags: UpgradeFlags): string {
   if (url) return url
   throw usageError(
     'Tell dcosctl where the node upgrade script is.',
-    'generate it:  dcosctl upgrade prepare --to VERSION --installer PATH',
-    'or on the bootstrap node:  sudo bash dcos_generate_config.sh --generate-node-upgrade-script INSTALLED_VERSION',
-    'pass the URL that it prints last:  dcosctl upgrade --plan --script-url URL',
-    'or add the URL to the cluster file:  upgrade: { scriptUrl: URL }',
+    suggest`generate it:  dcosctl upgrade prepare --to VERSION --installer PATH`,
+    suggest`or on the bootstrap node:  sudo bash dcos_generate_config.sh --generate-node-upgrade-script INSTALLED_VERSION`,
+    suggest`pass the URL that it prints last:  dcosctl upgrade --plan --script-url URL`,
+    suggest`or add the URL to the cluster file:  upgrade: { scriptUrl: URL }`,
   )
 }
 
@@ -143,7 +143,7 @@ async function fetchUpgradeScript(
     throw new DcosctlError('REFUSED', {
       what: `${node} can't download the upgrade script: ${errorMessage(error)}.`,
       state: 'Nothing was changed.',
-      next: [`try it on a node:  curl -fsI ${shellQuoteIfNeeded(redactUrl(url))}`],
+      next: [suggest`try it on a node:  curl -fsI ${redactUrl(url)}`],
       cause: error,
     })
   }

@@ -1,5 +1,7 @@
 // Risks of an upgrade that the operator has to accept by name, with `--accept`.
+
 import { refusedError } from '../../base/errors.ts'
+import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { classifyUpgradePath, findIntermediateReleases } from '../../cluster/dcos/upgrade-paths.ts'
 import type { AcceptedRisk } from '../../plan/types.ts'
 
@@ -14,7 +16,7 @@ export interface AcceptRiskFlagValues {
  * Returns the operator's acceptance of the risk `what`.
  * @throws DcosctlError REFUSED with `refusal` and the alternatives in `instead`, if it was not accepted
  */
-export type RiskAcceptanceChecker = (what: string, refusal: string, ...instead: readonly string[]) => AcceptedRisk
+export type RiskAcceptanceChecker = (what: string, refusal: string, ...instead: readonly Suggestion[]) => AcceptedRisk
 
 export const createRiskAcceptanceChecker =
   (flags: AcceptRiskFlagValues, by: string): RiskAcceptanceChecker =>
@@ -23,7 +25,7 @@ export const createRiskAcceptanceChecker =
     if (before) return before
     if (flags.accept?.includes(what) && flags.reason) return { what, by, reason: flags.reason }
     const how = what.endsWith('outage') ? 'accept the outage' : 'or accept the risk'
-    throw refusedError(refusal, ...instead, `${how}:  --accept ${what} --reason '…'`)
+    throw refusedError(refusal, ...instead, suggest`${how}:  --accept ${what} --reason '…'`)
   }
 
 /**

@@ -1,7 +1,9 @@
 // Finds out for a plan which tasks its restarts will end, and whether the operator has accepted that.
+
 import { refusedError } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { formatCount } from '../../base/text/format-list.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { fetchTasksFromMaster } from '../../clients/mesos/task-records.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { findEndingTasks, listEndingTasks } from '../../cluster/discovery/ending-tasks.ts'
@@ -70,8 +72,8 @@ function accept(ending: readonly EndingTask[], flags: TaskLossFlags, by: string)
   if (given.length === 0)
     throw refusedError(
       `${formatCount(ending.length, 'task')} would end: ${describeTasks(ending).join('; ')}.`,
-      `wait until they have finished, or accept their end:  --accept ${taskLossRisk} --reason '…'`,
-      `or also that of later tasks of these frameworks:  --accept ${laterTaskLossRisk} --reason '…'`,
+      suggest`wait until they have finished, or accept their end:  --accept ${taskLossRisk} --reason '…'`,
+      suggest`or also that of later tasks of these frameworks:  --accept ${laterTaskLossRisk} --reason '…'`,
     )
   const byNode = Map.groupBy(ending, ({ node }) => node)
   return {

@@ -1,6 +1,7 @@
 // The result of comparing ZooKeeper's members: whether they have the same data, and which agree with the majority.
 
 import { formatFullList } from '../../base/text/format-list.ts'
+import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import type { NodeName } from '../types.ts'
 import { containsQuorum, type Voter } from './quorum.ts'
 
@@ -78,7 +79,7 @@ export const treeComparisonCheckId = 'zookeeper-same-trees'
  * Suggests how to repair ZooKeeper members that have different data.
  * @param leader if diverged, it is rebuilt first, because the other members copy their data from the leader
  */
-export function suggestDisagreementFix(comparison: MemberComparison, leader?: NodeName): string {
+export function suggestDisagreementFix(comparison: MemberComparison, leader?: NodeName): Suggestion {
   const odd = findDivergedMembers(comparison)
   const first = odd.find(name => name === leader) ?? odd[0]
   if (comparison.isWithoutShell)
@@ -86,8 +87,8 @@ export function suggestDisagreementFix(comparison: MemberComparison, leader?: No
       ? 'find out which server has the right data, and name only that one in the connection string for a backup'
       : formatManualRebuild(first)
   return first === undefined
-    ? 'see what each would lose in a restore of all:  dcosctl restore latest --only zookeeper --plan'
-    : `rebuild ${first} from the others:  dcosctl restore --only zookeeper --node ${first}`
+    ? suggest`see what each would lose in a restore of all:  dcosctl restore latest --only zookeeper --plan`
+    : suggest`rebuild ${first} from the others:  dcosctl restore --only zookeeper --node ${first}`
 }
 
 export const formatManualRebuild = (member: NodeName): string =>

@@ -1,5 +1,7 @@
 // A reboot that a host will do by itself: when it is due, and how to cancel it.
+
 import { formatUtcMinute } from '../../base/text/format-time.ts'
+import { type ShellCommand, shell } from '../../base/text/suggestion.ts'
 import type { NodeName } from '../types.ts'
 
 export type ScheduledReboot =
@@ -13,5 +15,5 @@ export const formatScheduledReboot = (reboot: ScheduledReboot): string =>
     ? 'has a reboot pending for an OS update, due as soon as locksmithd allows it'
     : `has a ${reboot.kind} scheduled for ${formatUtcMinute(reboot.dueAt)}`
 
-export const formatCancelRebootCommand = (node: NodeName, { kind }: ScheduledReboot): string =>
-  `dcosctl node exec ${node} --sudo -- ${kind === 'update' ? 'systemctl stop locksmithd' : 'shutdown -c'}`
+export const formatCancelRebootCommand = (node: NodeName, { kind }: ScheduledReboot): ShellCommand =>
+  shell`dcosctl node exec ${node} --sudo -- ${kind === 'update' ? shell`systemctl stop locksmithd` : shell`shutdown -c`}`

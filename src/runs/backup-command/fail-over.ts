@@ -1,5 +1,7 @@
 // Takes the backup in the first store that works.
+
 import { errorMessage, findErrorSuggestion } from '../../base/errors.ts'
+import type { Suggestion } from '../../base/text/suggestion.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { probeStore, trackStoreErrors } from '../../cluster/context/store-failures.ts'
 import { getContextForStore, listStoreNames } from '../../cluster/context/stores.ts'
@@ -8,7 +10,7 @@ import type { RunResult } from '../../runs/drive.ts'
 interface FailedStore {
   readonly name: string
   readonly why: string
-  readonly remedy: string | undefined
+  readonly remedy: Suggestion | undefined
 }
 
 export interface StoreFailoverResult {

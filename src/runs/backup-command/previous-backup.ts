@@ -1,6 +1,8 @@
 // Checks whether the previous backup on this host is still running, or hangs.
+
 import { readFile } from 'node:fs/promises'
 import { DcosctlError } from '../../base/errors.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { formatAge } from '../../cluster/config/duration.ts'
 import type { LastBackupRecord } from './record.ts'
 
@@ -57,9 +59,9 @@ export async function checkPreviousBackupEnded(
     what: `${what} after ${formatAge(last.started, now)}. It seems to hang, and no other backup can start.`,
     state,
     next: [
-      `see what it waits for:  ps -o pid,etime,stat,wchan:32,args -p ${pid}`,
-      `end it:  kill ${pid}`,
-      'then take a new backup:  dcosctl backup',
+      suggest`see what it waits for:  ps -o pid,etime,stat,wchan:32,args -p ${pid}`,
+      suggest`end it:  kill ${pid}`,
+      suggest`then take a new backup:  dcosctl backup`,
     ],
   })
 }

@@ -3,6 +3,7 @@
 import { formatPruneTable, type PrunePlan, planPrune } from '../../backup/prune/plan.ts'
 import { getBackupsThatFailedReadBack } from '../../backup/prune/read-back.ts'
 import { DcosctlError } from '../../base/errors.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import type { CommandReport } from '../../cli/base-command.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { runInEveryStore } from '../../cluster/context/stores.ts'
@@ -50,6 +51,9 @@ function readBackError(ctx: ClusterContext): DcosctlError | undefined {
   return new DcosctlError('CHECK_FAILED', {
     what: failed.map(({ backup, says }) => `Backup ${backup} ${says}.`),
     state: 'Older backups were kept in its place. The rest was pruned.',
-    next: ['take a new backup:  dcosctl backup', 'see whether others are damaged:  dcosctl backup verify --all'],
+    next: [
+      suggest`take a new backup:  dcosctl backup`,
+      suggest`see whether others are damaged:  dcosctl backup verify --all`,
+    ],
   })
 }

@@ -11,6 +11,7 @@ import { findAndDescribeLostBackups, type StoreProblem } from '../../backup/copy
 import { recordPendingCopyToMainStore } from '../../backup/copy/written-backups.ts'
 import { describeBackupWarnings } from '../../backup/read/restorable-text.ts'
 import { DcosctlError } from '../../base/errors.ts'
+import { type Suggestion, suggest, toStoredSuggestion, uniqueSuggestions } from '../../base/text/suggestion.ts'
 import { type ClusterFile, mainStoreName } from '../../cluster/config/schema.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getContextForStore } from '../../cluster/context/stores.ts'
@@ -50,9 +51,9 @@ export async function assessAndCopyBackup(
   const warnings = backup
     ? [...describeBackupWarnings(backup.manifest), ...losses.map(loss => formatShrinkWarning(backup.backup, loss))]
     : []
-  for (const warning of warnings) warn(warning)
+  for (const warning of warnings) warn(String(warning))
   const shortfall = await copyBackupAndReportGaps(file, environment, backup, result.stores)
-  return { result, backup, warnings, shortfall }
+  return { result, backup, warnings: warnings.map(toStoredSuggestion), shortfall }
 }
 
 /**
@@ -89,7 +90,7 @@ export async function copyBackupAndReportGaps(
   if (!backup) {
     const what =
       'The backup was taken, but the store no longer answers. Whether it lacks something is unknown, and it is in no other store.'
-    return incompleteBackupError(file, [what], ['look at it:  dcosctl backup list'])
+    return incompleteBackupError(file, [what], [suggest`look at it:  dcosctl backup list`])
   }
   const { manifest, problem } = backup
   const gaps = [
@@ -112,11 +113,15 @@ export async function copyBackupAndReportGaps(
     ...copies.what,
     ...losses.map(({ says }) => says),
   ]
-  const remedies = [...new Set([...stores.failed.flatMap(({ remedy }) => remedy ?? []), ...copies.next])]
+  const remedies = uniqueSuggestions([...stores.failed.flatMap(({ remedy }) => remedy ?? []), ...copies.next])
   if (what.length === 0) return undefined
   return incompleteBackupError(file, what, [
-    ...(gaps.length > 0 ? ['see what is wrong:  dcosctl check', 'then take another backup:  dcosctl backup'] : []),
-    ...(copies.what.length + stores.failed.length > 0 ? [...remedies, 'then copy it:  dcosctl backup copy'] : []),
+    ...(gaps.length > 0
+      ? [suggest`see what is wrong:  dcosctl check`, suggest`then take another backup:  dcosctl backup`]
+      : []),
+    ...(copies.what.length + stores.failed.length > 0
+      ? [...remedies, suggest`then copy it:  dcosctl backup copy`]
+      : []),
     ...losses.flatMap(({ next }) => next),
   ])
 }
@@ -149,10 +154,13 @@ async function copyToOtherStores(
 const incompleteBackupError = (
   { retention }: ClusterFile,
   what: readonly string[],
-  next: readonly string[],
+  next: readonly Suggestion[],
 ): DcosctlError =>
   new DcosctlError('CHECK_FAILED', {
     what,
     state: `The backup is kept.${retention ? ' If your cron line prunes after &&, nothing is pruned now.' : ''}`,
-    next: [...next, ...(retention ? ['in cron, write:  dcosctl backup --quiet ; dcosctl backup prune --quiet'] : [])],
+    next: [
+      ...next,
+      ...(retention ? [suggest`in cron, write:  dcosctl backup --quiet ; dcosctl backup prune --quiet`] : []),
+    ],
   })

@@ -1,6 +1,8 @@
 // Sends a test notification to everyone who is notified of backups.
+
 import { hostname } from 'node:os'
 import { DcosctlError, usageError } from '../../base/errors.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import type { ClusterFile } from '../../cluster/config/schema.ts'
 import { defaultRetryPolicy } from '../notify/http-notification.ts'
 import { type NotificationDeliveryResult, sendTestNotifications } from '../notify/notify.ts'
@@ -16,7 +18,10 @@ export async function testConfiguredNotifications(
   const about = { cluster, host: hostname(), started: new Date().toISOString() }
   const deliveries = await sendTestNotifications(notify, about, { environment, patience: defaultRetryPolicy })
   if (deliveries.length > 0) return deliveries
-  throw usageError('The cluster file has no `notify` section.', 'add to it:  notify: { webhook: { url: https://… } }')
+  throw usageError(
+    'The cluster file has no `notify` section.',
+    suggest`add to it:  notify: { webhook: { url: https://… } }`,
+  )
 }
 
 /** Returns an error that lists the failed deliveries, or undefined if all succeeded. */

@@ -1,6 +1,8 @@
 // Refuses a schedule that would need a passphrase, an SSH agent or a terminal.
+
 import { access, constants } from 'node:fs/promises'
 import { errorMessage, refusedError } from '../../base/errors.ts'
+import { type Suggestion, suggest, uniqueSuggestions } from '../../base/text/suggestion.ts'
 import { resolveSshRoute } from '../../clients/ssh/route.ts'
 import { createSshFileCache } from '../../clients/ssh/ssh-files.ts'
 import type { SshTarget } from '../../clients/ssh/target.ts'
@@ -25,13 +27,13 @@ export async function assertCanRunUnattended(file: ClusterFile, environment: Nod
   }
   throw refusedError(
     ["This backup can't run unattended:", ...found.map(({ what }) => `  ${what}`)],
-    ...new Set(found.map(({ next }) => next)),
+    ...uniqueSuggestions(found.map(({ next }) => next)),
   )
 }
 
 interface Problem {
   readonly what: string
-  readonly next: string
+  readonly next: Suggestion
 }
 
 /** Reports the masters and jump hosts for which there is no SSH key without a passphrase. */
@@ -46,8 +48,7 @@ async function findKeyProblems(file: ClusterFile): Promise<readonly Problem[]> {
   return [...Map.groupBy(ways.flat(), explainNoUsableKey)].flatMap(([why, targets]) => {
     if (why === undefined) return []
     const what = `${[...new Set(targets.map(({ name }) => name))].join(', ')}: ${why}`
-    const next =
-      "create a key without a passphrase, and name it in ssh.identities:  ssh-keygen -t ed25519 -N '' -f ~/.ssh/dcosctl"
+    const next = suggest`create a key without a passphrase, and name it in ssh.identities:  ssh-keygen -t ed25519 -N '' -f ~/.ssh/dcosctl`
     return { what, next }
   })
 }
@@ -78,7 +79,7 @@ async function findSecretProblem(
   if ('env' in source) {
     return {
       what: `${key} comes from the variable ${source.env}, which cron does not set`,
-      next: `put it into a file that only this user can read:  ${key}: { file: /etc/dcosctl/… }`,
+      next: suggest`put it into a file that only this user can read:  ${key}: { file: /etc/dcosctl/… }`,
     }
   }
   try {

@@ -1,6 +1,8 @@
 // The start and the result of one backup, as notifications describe them.
+
 import { z } from 'zod'
 import type { ErrorCode } from '../../base/errors.ts'
+import type { Suggestion } from '../../base/text/suggestion.ts'
 
 export type NotificationEvent = 'start' | 'success' | 'failure' | 'skipped'
 
@@ -45,7 +47,7 @@ export interface BackupEndedNotice extends BackupStartedNotice, FinishedBackup {
   readonly code: 'DONE' | ErrorCode
   readonly what: string
   readonly state?: string
-  readonly next: readonly string[]
+  readonly next: readonly Suggestion[]
   /** The newest good backup, this one included. Null if there is none, undefined if unknown. */
   readonly newest: GoodBackupSummary | null | undefined
 }

@@ -1,8 +1,10 @@
 // Notifies everyone listed in the cluster file about a backup.
+
 import { rm } from 'node:fs/promises'
 import { errorMessage } from '../../base/errors.ts'
 import { writeFileAtomically } from '../../base/files/atomic-write.ts'
 import { Secret } from '../../base/secret.ts'
+import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import type { ClusterFile, SecretSource, UrlOrSecretSource } from '../../cluster/config/schema.ts'
 import { readSecret } from '../../cluster/config/secret-source.ts'
 import {
@@ -22,7 +24,7 @@ export interface NotificationDeliveryResult {
   /** The reason why the notification was not delivered, or undefined if it was. */
   readonly trouble: string | undefined
   /** What the operator has to do because of a test. */
-  readonly note?: string
+  readonly note?: Suggestion
 }
 
 export interface NotificationOptions {
@@ -111,8 +113,7 @@ async function sendTestPing(
   const logged = ping.start === undefined ? await sendPing(ping, 'log', post) : undefined
   if (logged && logged.trouble === undefined) return logged
   const started = await sendPing(ping, 'start', post)
-  const note =
-    'Your monitoring has seen a start, and may raise an alarm if no success follows.\nTake a backup now:  dcosctl backup'
+  const note = suggest`Your monitoring has seen a start, and may raise an alarm if no success follows.\nTake a backup now:  dcosctl backup`
   return started.trouble === undefined ? { ...started, note } : started
 }
 

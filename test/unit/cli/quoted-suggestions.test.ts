@@ -18,7 +18,7 @@ function createOddFolder(): string {
 async function readLastWord(refused: Promise<unknown>): Promise<string> {
   const command = await refused.then(
     () => '',
-    ({ next }) => next[0].split(':  ').at(-1),
+    ({ next }) => String(next[0]).split(':  ').at(-1),
   )
   return execFileSync('sh', ['-c', `for word in ${command}; do :; done; printf %s "$word"`], { encoding: 'utf8' })
 }

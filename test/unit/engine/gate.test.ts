@@ -1,6 +1,7 @@
 // Patience: how long a gate asks, what it says meanwhile, and who may let it pass.
 
 import { expect, test } from 'vitest'
+import { suggest } from '../../../src/base/text/suggestion.ts'
 import { executePlan, executeResumedRun } from '../../../src/engine/engine.ts'
 import { gateOverrideCommandTemplate } from '../../../src/plan/override.ts'
 import type { CheckVerdict } from '../../../src/plan/types.ts'
@@ -82,7 +83,7 @@ test('a gate that stays unwell pauses the run when the time limit is over, sayin
 })
 
 test('a remedy can let the gate pass: it names it', async () => {
-  const { outcome } = await overAnswers({ within: 0 }, ['gone'], `go on:  ${gateOverrideCommandTemplate}`)
+  const { outcome } = await overAnswers({ within: 0 }, ['gone'], suggest`go on:  ${gateOverrideCommandTemplate}`)
 
   expect(outcome).toMatchObject({ stop: { remedy: "go on:  dcosctl run resume --override gate --reason '…'" } })
 })

@@ -1,5 +1,6 @@
 // From what `dcosctl status` saw to what it says first, and suggests. Each row of the table has an example.
 import { expect, test } from 'vitest'
+import { suggest } from '../../../src/base/text/suggestion.ts'
 import { dcosUnits } from '../../../src/cluster/dcos/units.ts'
 import { parseNodeDiagnostics, type SystemdUnitDiagnostics } from '../../../src/cluster/host/node-diagnostics.ts'
 import {
@@ -600,7 +601,7 @@ test('only what a paused run may have stopped is left out, with all that waits f
 
 test('no cause leads to `dcosctl check`, which would lead back', () => {
   for (const [evidence] of Object.values(examples)) expect(next(evidence)).not.toMatch(/dcosctl check$/m)
-  expect(next({ run: { says: 'Paused.', next: ['find out more:  dcosctl check', 'resume'] } })).toBe('resume')
+  expect(next({ run: { says: 'Paused.', next: [suggest`find out more:  dcosctl check`, 'resume'] } })).toBe('resume')
 })
 
 test('what a paused restore or recovery is repairing is no cause', () => {

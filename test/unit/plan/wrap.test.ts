@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { suggest } from '../../../src/base/text/suggestion.ts'
 import { formatBulletPoints, wrapText } from '../../../src/base/text/wrap.ts'
 
 test('lines break at spaces, what follows the first one is indented, and none is longer than asked', () => {
@@ -21,7 +22,11 @@ test('what to type next stays in one piece, on a line of its own if the advice i
   const why = 'a long reason that needs more than one line of a terminal, as reasons sometimes do'
 
   expect(
-    formatBulletPoints(['see the disk:  df -h', `${why}:  journalctl -u dcos-exhibitor --since yesterday`, why]),
+    formatBulletPoints([
+      suggest`see the disk:  df -h`,
+      suggest`${why}:  journalctl -u dcos-exhibitor --since yesterday`,
+      why,
+    ]),
   ).toEqual([
     '  * see the disk:  df -h',
     '  * a long reason that needs more than one line of a terminal, as reasons',

@@ -29,7 +29,7 @@ test('a pause offers to remove agents that are down and not in the plan, but not
   const by = { user: 'ann', host: 'control', pid: 1, token: 1 }
   const state = createInitialRunState({ event: 'run-started', run: 'r1', plan, by })
   const next = buildPausedRunHints({ part: 'preflight/agents-registered', why: 'gate', reason: '', absent }, state)
-  expect(next.filter(point => point.includes('agent forget'))).toEqual([
+  expect(next.map(String).filter(point => point.includes('agent forget'))).toEqual([
     "if a2 is gone for good, remove its id:  dcosctl agent forget 68f22737-S1 --accept agent-may-return --reason '…'",
     "if S8 is gone for good, remove its id:  dcosctl agent forget S8 --accept agent-may-return --reason '…'",
   ])

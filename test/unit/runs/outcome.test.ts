@@ -82,7 +82,7 @@ describe('a run that is paused', () => {
   test('in doubt says each answer once', () => {
     const { next } = pausedFor('in-doubt', { remedy: `dcosctl run resolve ${step} --as done|not-done --reason …` })
 
-    expect(next.filter(line => line.includes('run resolve'))).toHaveLength(2)
+    expect(next.map(String).filter(line => line.includes('run resolve'))).toHaveLength(2)
   })
 
   test('because no node may go next offers no override: there is no gate to let pass', () => {
@@ -249,5 +249,5 @@ test('`dcosctl check` is suggested once', () => {
   const { next = [] } =
     getRunError({ run, outcome: { run: 'paused', stop }, state: createInitialRunState(started) }) ?? {}
 
-  expect(next.filter(hint => hint.endsWith('dcosctl check'))).toEqual([stop.remedy])
+  expect(next.map(String).filter(hint => hint.endsWith('dcosctl check'))).toEqual([stop.remedy])
 })

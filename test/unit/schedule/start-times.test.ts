@@ -50,5 +50,9 @@ test.each([
 ] as const)('in %s with %s, %s loses the night of %s', (zone, system, cron, day) => {
   vi.stubEnv('TZ', zone)
 
-  expect(warnOfLeftOutStart({ cron, system }, new Date('2026-12-26'))?.match(/\d{4}-\d\d-\d\d/)?.[0]).toBe(day)
+  expect(
+    warnOfLeftOutStart({ cron, system }, new Date('2026-12-26'))
+      ?.toString()
+      .match(/\d{4}-\d\d-\d\d/)?.[0],
+  ).toBe(day)
 })

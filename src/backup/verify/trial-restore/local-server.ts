@@ -9,6 +9,7 @@ import { promisify } from 'node:util'
 import { errorMessage, OperationError, refusedError } from '../../../base/errors.ts'
 import { readScript, withVariables } from '../../../base/shell/script.ts'
 import { formatBytes } from '../../../base/text/bytes.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
 import type { UnpackedFiles } from '../../../formats/zookeeper/unpack-files.ts'
 import type { TrialRestoreHost } from '../drill.ts'
 import { findZookeeperInstallScript, parseZookeeperInstall, type ZookeeperInstall } from './find-server.ts'
@@ -98,8 +99,8 @@ export async function prepareLocalTrialRestore(
   const refuse = (what: string) =>
     refusedError(
       `No scratch ZooKeeper can be started on this host: ${what}.`,
-      'say where it is:  --zookeeper-home DIR',
-      "use a master's own:  dcosctl backup verify --drill-on MASTER",
+      suggest`say where it is:  --zookeeper-home DIR`,
+      suggest`use a master's own:  dcosctl backup verify --drill-on MASTER`,
     )
   const found = await findLocalZookeeperInstall(home).catch(error => {
     throw refuse(errorMessage(error))

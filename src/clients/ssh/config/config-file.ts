@@ -1,8 +1,9 @@
 // Reads one SSH configuration file, and notes whether somebody else could have written it.
+
 import { open } from 'node:fs/promises'
 import { ignoreMissing, OperationError } from '../../../base/errors.ts'
 import { readWithSizeLimit } from '../../../base/files/small-file.ts'
-import { shellQuoteIfNeeded } from '../../../base/text/shell-quote.ts'
+import { type Suggestion, suggest } from '../../../base/text/suggestion.ts'
 import { parseSshConfig, type SshConfigDirective } from '../../../formats/ssh-config.ts'
 
 export interface SshConfigLine extends SshConfigDirective {
@@ -12,7 +13,7 @@ export interface SshConfigLine extends SshConfigDirective {
 
 export interface UntrustedSshFile {
   readonly why: string
-  readonly remedy: string
+  readonly remedy: Suggestion
 }
 
 export interface SshConfigFile {
@@ -42,23 +43,26 @@ export async function readSshConfigFile(path: string): Promise<SshConfigFile> {
 }
 
 function findWhyUntrusted(path: string, { uid, mode }: { uid: number; mode: number }): UntrustedSshFile | undefined {
-  const [quoted, ownUid] = [shellQuoteIfNeeded(path), process.geteuid?.() ?? 0]
+  const ownUid = process.geteuid?.() ?? 0
   if (uid !== 0 && uid !== ownUid)
     return {
       why: `${path} belongs to user ${uid}, not to you or root`,
-      remedy: `if you trust what it says, make it yours:  sudo chown ${ownUid} ${quoted}`,
+      remedy: suggest`if you trust what it says, make it yours:  sudo chown ${ownUid} ${path}`,
     }
   if (mode & groupOrWorldWriteBits)
-    return { why: `others can write ${path}`, remedy: `if you trust what it says, protect it:  chmod go-w ${quoted}` }
+    return {
+      why: `others can write ${path}`,
+      remedy: suggest`if you trust what it says, protect it:  chmod go-w ${path}`,
+    }
   return undefined
 }
 
 /** A line that dcosctl would have to follow, but can't. */
 export class SshConfigLineError extends OperationError {
   override name = 'SshConfigLineError'
-  readonly remedy: string
+  readonly remedy: Suggestion
 
-  constructor({ where }: Pick<SshConfigLine, 'where'>, what: string, remedy: string) {
+  constructor({ where }: Pick<SshConfigLine, 'where'>, what: string, remedy: Suggestion) {
     super(`${where}: ${what}`)
     this.remedy = remedy
   }

@@ -1,5 +1,7 @@
 // The errors of ZooKeeper requests, a class for each kind.
+
 import { OperationError } from '../../../base/errors.ts'
+import { type Suggestion, suggest } from '../../../base/text/suggestion.ts'
 
 export class ZooKeeperError extends OperationError {
   constructor(message: string, cause?: unknown) {
@@ -16,8 +18,8 @@ export class NotEmptyError extends ZooKeeperError {}
 /** A server is up and said no. */
 export class ZookeeperAnswerError extends ZooKeeperError {
   /** What the operator can do about it. */
-  readonly remedy: string
-  constructor(message: string, remedy: string) {
+  readonly remedy: Suggestion
+  constructor(message: string, remedy: Suggestion) {
     super(message)
     this.remedy = remedy
   }
@@ -80,24 +82,24 @@ const as =
   message =>
     new Class(message)
 const withRemedy =
-  (remedy: string, Class: typeof ZookeeperAnswerError = ZookeeperAnswerError): ErrorFactory =>
+  (remedy: Suggestion, Class: typeof ZookeeperAnswerError = ZookeeperAnswerError): ErrorFactory =>
   message =>
     new Class(message, remedy)
 
 const readLog = withRemedy('read what the server has logged for this request')
-const tryAgain = withRemedy('try again; if it persists, see how busy the servers are:  dcosctl check --all')
+const tryAgain = withRemedy(suggest`try again; if it persists, see how busy the servers are:  dcosctl check --all`)
 
 /** Every code of `KeeperException.Code` in 3.9.5, but for OK and CONNECTIONLOSS. */
 const answers = new Map<number, readonly [words: string, create: ErrorFactory]>([
   [-1, ['an internal error (SystemError)', readLog]],
   [-2, ['that another change of the same request failed (RuntimeInconsistency)', readLog]],
-  [-3, ['that its data is inconsistent (DataInconsistency)', withRemedy('compare the servers:  dcosctl check')]],
+  [-3, ['that its data is inconsistent (DataInconsistency)', withRemedy(suggest`compare the servers:  dcosctl check`)]],
   [-5, ["that it can't decode the request (MarshallingError)", readLog]],
   [
     -6,
     [
       'that its version or settings lack this operation (Unimplemented)',
-      withRemedy('see its version:  dcosctl status'),
+      withRemedy(suggest`see its version:  dcosctl status`),
     ],
   ],
   [-7, ['that the operation took too long (OperationTimeout)', tryAgain]],
@@ -134,31 +136,43 @@ const answers = new Map<number, readonly [words: string, create: ErrorFactory]>(
   [-118, ['that the session has moved to another server (SessionMoved)', tryAgain]],
   [
     -119,
-    ['that it is read-only without a quorum (NotReadOnly)', withRemedy('see why:  dcosctl check zookeeper-quorum')],
+    [
+      'that it is read-only without a quorum (NotReadOnly)',
+      withRemedy(suggest`see why:  dcosctl check zookeeper-quorum`),
+    ],
   ],
   [
     -120,
     [
       "that a local session can't create ephemeral znodes (EphemeralOnLocalSession)",
-      withRemedy('set in zoo.cfg of each server:  localSessionsUpgradingEnabled=true', NoAuthError),
+      withRemedy(suggest`set in zoo.cfg of each server:  localSessionsUpgradingEnabled=true`, NoAuthError),
     ],
   ],
   [-121, ['that there is no such watch (NoWatcher)', readLog]],
   [-122, ['that the request took too long (RequestTimeout)', tryAgain]],
-  [-123, ["that its members can't be changed (ReconfigDisabled)", withRemedy('set in zoo.cfg:  reconfigEnabled=true')]],
+  [
+    -123,
+    [
+      "that its members can't be changed (ReconfigDisabled)",
+      withRemedy(suggest`set in zoo.cfg:  reconfigEnabled=true`),
+    ],
+  ],
   [
     zookeeperErrorCodes.loginRequired,
     [
       'that it requires a login, usually with SASL (SessionClosedRequireSaslAuth)',
       withRemedy(
-        'Kerberos is not supported; for DIGEST-MD5, add to the cluster file:  zookeeper: { sasl: { user: USER, password: { file: PATH } } }',
+        suggest`Kerberos is not supported; for DIGEST-MD5, add to the cluster file:  zookeeper: { sasl: { user: USER, password: { file: PATH } } }`,
         ZookeeperRefusedError,
       ),
     ],
   ],
   [
     -125,
-    ['that a hard quota is exceeded (QuotaExceeded)', withRemedy('see it in zkCli.sh, and raise it:  listquota PATH')],
+    [
+      'that a hard quota is exceeded (QuotaExceeded)',
+      withRemedy(suggest`see it in zkCli.sh, and raise it:  listquota PATH`),
+    ],
   ],
   [-127, ['that it is overloaded, and did not run the request (ThrottledOp)', tryAgain]],
 ])
@@ -177,7 +191,7 @@ export function toZookeeperError(error: number, what: string, lossReason: string
 }
 
 /** A TLS alert does not say what the server dislikes. The connection adds what it knows of its own certificate. */
-export const clientCertificateFaults = new WeakMap<Error, { readonly what: string; readonly remedy: string }>()
+export const clientCertificateFaults = new WeakMap<Error, { readonly what: string; readonly remedy: Suggestion }>()
 
 /** Returns the refusal that an error of a connection stands for, or undefined if the connection just failed. */
 export function findRefusal(error: unknown): ZookeeperRefusedError | undefined {
@@ -191,7 +205,7 @@ export function findRefusal(error: unknown): ZookeeperRefusedError | undefined {
   return new ZookeeperTlsError(
     `the server refused the TLS connection (${alert})`,
     alert === 'protocol version'
-      ? 'let the servers offer TLS 1.2 or newer:  ssl.enabledProtocols'
-      : 'name a client certificate that the servers trust in the cluster file:  zookeeper.tls.cert',
+      ? suggest`let the servers offer TLS 1.2 or newer:  ssl.enabledProtocols`
+      : suggest`name a client certificate that the servers trust in the cluster file:  zookeeper.tls.cert`,
   )
 }

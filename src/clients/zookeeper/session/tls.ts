@@ -5,6 +5,7 @@ import { isIP } from 'node:net'
 import type { Duplex } from 'node:stream'
 import type { PeerCertificate, SecureContext } from 'node:tls'
 import { errorMessage, OperationError } from '../../../base/errors.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
 import { withTimeLimit } from '../../../base/time-limit.ts'
 import { clientCertificateFaults, findRefusal, ZookeeperTlsError } from './errors.ts'
 
@@ -70,7 +71,7 @@ const formatName = (name: string | undefined): string => (name ?? '').replaceAll
 
 function findLikelyFault({ subject, issuer, validFromDate, validToDate, keyUsage }: X509Certificate) {
   const name = `the client certificate ${formatName(subject)}`
-  const replace = (words: string) => `${words}, and name it in the cluster file:  zookeeper.tls.cert`
+  const replace = (words: string) => suggest`${words}, and name it in the cluster file:  zookeeper.tls.cert`
   if (validToDate.getTime() < Date.now())
     return { what: `${name} expired at ${validToDate.toISOString()}`, remedy: replace('get a new one') }
   if (validFromDate.getTime() > Date.now())
@@ -86,7 +87,7 @@ function findLikelyFault({ subject, issuer, validFromDate, validToDate, keyUsage
 const wrongNameError = ({ subjectaltname, subject }: PeerCertificate, hostNames: readonly string[]) =>
   new ZookeeperTlsError(
     `the server's certificate is for ${(subjectaltname ?? `CN=${subject?.CN ?? ''}`).slice(0, 200)}, not for ${hostNames.join(' or ')}`,
-    'if that is the right server, set its name in the cluster file:  zookeeper.tls.serverName',
+    suggest`if that is the right server, set its name in the cluster file:  zookeeper.tls.serverName`,
   )
 
 const untrustedError = (error: unknown) =>
@@ -94,5 +95,5 @@ const untrustedError = (error: unknown) =>
     `the server's certificate is not trusted (${errorMessage(error).replace(/;.*/, '')})`,
     /expired|not yet valid/.test(errorMessage(error))
       ? "renew the server's certificate, or correct the clock of this host"
-      : 'name the CA that signed it in the cluster file:  zookeeper.tls.ca',
+      : suggest`name the CA that signed it in the cluster file:  zookeeper.tls.ca`,
   )

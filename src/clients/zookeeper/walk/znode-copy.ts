@@ -2,6 +2,7 @@
 // compressed. A znode that is read again gets a new line, and the old one is skipped in the end.
 
 import { OperationError } from '../../../base/errors.ts'
+import type { Suggestion } from '../../../base/text/suggestion.ts'
 import { ByteSpan } from '../../../formats/zookeeper/byte-range.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import { type ZnodeTotals, znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
@@ -22,8 +23,8 @@ import { formatApiZnodeLine } from './znode-line.ts'
  */
 export class UnreadableZnodesError extends OperationError {
   override readonly name = 'UnreadableZnodesError'
-  readonly remedy: string
-  constructor(message: string, remedy: string) {
+  readonly remedy: Suggestion
+  constructor(message: string, remedy: Suggestion) {
     super(message)
     this.remedy = remedy
   }

@@ -1,6 +1,7 @@
 // Errors of the lock on the masters' disks, which say who holds it and what to do.
 
 import { DcosctlError } from '../../../base/errors.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
 import { getQuorumSize } from '../../../plan/facts/zookeeper-members.ts'
 import { ClusterLockedError } from '../zookeeper/errors.ts'
 import type { DiskLockStateOfAllMasters } from './disk-access.ts'
@@ -36,7 +37,7 @@ export class LockRaceError extends DcosctlError {
       next: [
         'try again in a minute',
         ...(other
-          ? [`if that run is gone, release its lock:  dcosctl run abandon ${other.node.run} --lost --reason …`]
+          ? [suggest`if that run is gone, release its lock:  dcosctl run abandon ${other.node.run} --lost --reason …`]
           : []),
       ],
     })

@@ -1,5 +1,7 @@
 // Errors of the cluster lock, which say who holds it and what to do next.
+
 import { DcosctlError } from '../../../base/errors.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
 import type { LockHolderRecord, LockOwner, LockRecord, ReadLockRecord } from './format.ts'
 
 const formatProcess = ({ user, host, pid }: LockOwner): string => `${user}@${host} (process ${pid})`
@@ -13,7 +15,7 @@ export class ClusterLockedError extends DcosctlError {
     super('LOCKED', {
       what: `${claim ? describeLock(claim) : 'The cluster is locked, but not by a run'}${describeHolder(holder)}.${why ? ` ${why}` : ''}`,
       state: 'Nothing was changed by this command.',
-      next: ['see who holds the lock:  dcosctl status'],
+      next: [suggest`see who holds the lock:  dcosctl status`],
     })
     this.name = 'ClusterLockedError'
     this.claim = claim
@@ -36,8 +38,8 @@ export class LockNotHeldError extends DcosctlError {
       what: `Run ${run} no longer holds the lock on this cluster: it was released, abandoned, or removed by hand.`,
       state: 'Nothing was changed by this command.',
       next: [
-        `look at the run:  dcosctl run show ${run}`,
-        `if it is still listed as unfinished, end it:  dcosctl run abandon ${run} --reason '…'`,
+        suggest`look at the run:  dcosctl run show ${run}`,
+        suggest`if it is still listed as unfinished, end it:  dcosctl run abandon ${run} --reason '…'`,
       ],
     })
     this.name = 'LockNotHeldError'
@@ -50,7 +52,7 @@ export class LockUnconfirmedError extends DcosctlError {
     super('PAUSED_LOCK', {
       what: `The connection to ZooKeeper was lost while run ${run} took the lock on the cluster. It may or may not hold it.`,
       state: 'No step was started.',
-      next: ['see who holds the lock:  dcosctl status', `if it is this run:  dcosctl run resume ${run}`],
+      next: [suggest`see who holds the lock:  dcosctl status`, suggest`if it is this run:  dcosctl run resume ${run}`],
       cause,
     })
     this.name = 'LockUnconfirmedError'

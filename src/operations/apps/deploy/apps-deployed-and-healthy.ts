@@ -1,6 +1,7 @@
 // Checks that deployed apps and pods run.
 
 import { formatShortList } from '../../../base/text/format-list.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
 import { describeUnhealthyApps } from '../../../clients/marathon/unhealthy-apps.ts'
 import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
@@ -14,6 +15,6 @@ export const appsDeployedAndHealthyCheck: GateCheck<'apps-settled'> = async ({ a
     well: false,
     saw: formatShortList(trouble, '; '),
     wanted,
-    remedy: 'find out why:  dcos marathon app show ID',
+    remedy: suggest`find out why:  dcos marathon app show ID`,
   }
 }

@@ -1,9 +1,11 @@
 // Renders an app's definition from a package and its options, using Cosmos.
+
 import { stat } from 'node:fs/promises'
 import { errorMessage, OperationError, refusedError, usageError } from '../../../base/errors.ts'
 import { readValidTextFile } from '../../../base/files/text-file.ts'
 import { isObject } from '../../../base/same-json.ts'
 import { Secret } from '../../../base/secret.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
 import { tryParseJson } from '../../../clients/http/service.ts'
 import { fetchCurrentDefinition } from '../../../clients/marathon/apps.ts'
 import type { AppDefinition } from '../../../clients/marathon/groups.ts'
@@ -24,7 +26,7 @@ function readStoredOptions(app: AppDefinition): Secret {
   if (isObject(tryParseJson(text))) return new Secret(text)
   throw refusedError(
     `${app.id} has no stored options. The package's defaults would replace your settings.`,
-    'give the JSON file that you installed it with, or one with {} if you used none:  --options FILE',
+    suggest`give the JSON file that you installed it with, or one with {} if you used none:  --options FILE`,
   )
 }
 

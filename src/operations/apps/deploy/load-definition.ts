@@ -3,7 +3,7 @@
 import { readBackupJson } from '../../../backup/read/read-backup-json.ts'
 import { OperationError, usageError } from '../../../base/errors.ts'
 import { readTextFile } from '../../../base/files/text-file.ts'
-import { shellQuoteIfNeeded } from '../../../base/text/shell-quote.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
 import {
   type AppOrPod,
   type AppsAndGroups,
@@ -70,7 +70,7 @@ export function parseAppsAndGroups(value: unknown, file: string): AppsAndGroups 
   const wrong = [...found, ...bodies].find(
     ({ kind, id }) => !appIdSchema.safeParse(id).success || (id === '/' && kind !== 'group'),
   )
-  const advice = `see all mistakes:  dcosctl apps lint ${shellQuoteIfNeeded(file)}`
+  const advice = suggest`see all mistakes:  dcosctl apps lint ${file}`
   if (wrong)
     throw usageError(
       `The id of ${wrong.kind === 'app' ? 'an' : 'a'} ${wrong.kind} in ${file} is ${JSON.stringify(wrong.top.at('id').value) ?? 'missing'}.`,

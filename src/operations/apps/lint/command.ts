@@ -5,6 +5,7 @@ import { DcosctlError, usageError } from '../../../base/errors.ts'
 import { writeFileAtomically } from '../../../base/files/atomic-write.ts'
 import { encodeText } from '../../../base/files/text-file.ts'
 import { isSeverityAtLeast, type Severity } from '../../../base/severity.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
 import { findClosestWord } from '../../../cli/did-you-mean.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import type { ConfigFlag } from '../../../cluster/context/open-store.ts'
@@ -50,7 +51,7 @@ export async function lintAppFiles(
     throw usageError(
       'Name a file or a folder.',
       'dcosctl apps lint FILE',
-      'or check what runs:  dcosctl apps lint --live',
+      suggest`or check what runs:  dcosctl apps lint --live`,
     )
   const results: Result[] = []
   for await (const source of readLintSources(paths, await readLintExceptions(exceptions))) {
@@ -123,7 +124,7 @@ export function explainLintRule(id: string): LintRuleInfo {
   )
   throw usageError(
     `There is no rule ${id}.`,
-    ...(meant === undefined ? [] : [`did you mean this?  dcosctl apps lint --explain ${meant}`]),
+    ...(meant === undefined ? [] : [suggest`did you mean this?  dcosctl apps lint --explain ${meant}`]),
     `one of: ${allLintRules.map(rule => rule.id).join(', ')}`,
   )
 }

@@ -1,8 +1,10 @@
 // Formats the findings of `apps lint`, for people or as SARIF.
+
 import { isAbsolute } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { Severity } from '../../../base/severity.ts'
 import { formatCount } from '../../../base/text/format-list.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
 import { colourize } from '../../../base/text/terminal.ts'
 import { formatTable } from '../../../cli/table.ts'
 import type { LintFinding } from './lint.ts'
@@ -48,7 +50,7 @@ function formatSummary(findings: readonly LintFinding[], workloads: number): str
   const found = (['error', 'warning', 'note'] as const)
     .map(severity => formatCount(count(severity), severity))
     .join(', ')
-  const why = findings.length === 0 ? '' : '\nWhy a rule matters:  dcosctl apps lint --explain RULE'
+  const why = findings.length === 0 ? '' : suggest`\nWhy a rule matters:  dcosctl apps lint --explain RULE`
   return `${formatCount(workloads, 'definition')} checked: ${found}${why}`
 }
 

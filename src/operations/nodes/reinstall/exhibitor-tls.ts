@@ -5,6 +5,7 @@ import { openBackupObjectPinnedByDigest } from '../../../backup/read/open-pinned
 import { pinBackupObjectByName } from '../../../backup/read/pinned-object.ts'
 import { refusedError } from '../../../base/errors.ts'
 import { readScript } from '../../../base/shell/script.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
 import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { exhibitorKeyStores, exhibitorTlsFolder } from '../../../cluster/dcos/exhibitor.ts'
@@ -36,7 +37,7 @@ export async function findExhibitorTlsFilesInBackup(
   throw refusedError(
     `Exhibitor uses TLS on the other masters. ${node} lacks its files for that, and ${newest ? `so does backup ${newest.backup}` : 'no recent signed backup has them'}.`,
     `copy them to ${exhibitorTlsFolder} on ${node}, and try again`,
-    'see the backups:  dcosctl backup list',
+    suggest`see the backups:  dcosctl backup list`,
   )
 }
 

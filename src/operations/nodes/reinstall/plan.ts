@@ -7,6 +7,7 @@ import {
 } from '../../../../runbooks/reinstall.ts'
 import { errorMessage, refusedError, usageError } from '../../../base/errors.ts'
 import { formatFullList } from '../../../base/text/format-list.ts'
+import { prefixSuggestion, suggest } from '../../../base/text/suggestion.ts'
 import { isOlderMesosVersion } from '../../../clients/mesos/master.ts'
 import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
@@ -108,7 +109,7 @@ async function assertOthersHealthy(ctx: ClusterContext, node: NodeName, others: 
   if (well) return
   throw refusedError(
     `${node} can be reinstalled only while all other masters are healthy: ${saw}.`,
-    'fix them first:  dcosctl status',
+    suggest`fix them first:  dcosctl status`,
     recoverHint,
   )
 }
@@ -124,8 +125,8 @@ function determineRole(
   if (!kind)
     throw usageError(
       `${name} no longer says which kind of agent it was.`,
-      'add:  --agent private',
-      'or:  --agent public',
+      suggest`add:  --agent private`,
+      suggest`or:  --agent public`,
     )
   if (given && given !== kind)
     throw refusedError(`${name} is a ${kind} agent. Mesos would not accept it as a ${given} one.`)
@@ -148,21 +149,25 @@ async function pinScript(ctx: ClusterContext, masters: readonly NodeDcosInventor
   if (isOlderMesosVersion(version, '1.10'))
     throw refusedError(`The masters run DC/OS ${version}, and this needs 1.10 or newer.`, manualReinstallHint)
   const url = given ?? `${bootstrapUrl}/dcos_install.sh`
-  const another = `say where the dcos_install.sh of ${version} is served:  --script-url URL`
+  const another = suggest`say where the dcos_install.sh of ${version} is served:  --script-url URL`
   if (!webUrlSchema.safeParse(url).success) throw usageError(`${url} is not an http or https URL.`, another)
   // The script runs as root, so a single master must not be able to choose its URL.
   if (!given && masters.some(master => master.bootstrapUrl !== bootstrapUrl))
     throw refusedError('The masters name different bootstrap hosts.', another)
   const text = await fetchScriptViaNode(await ctx.hosts.host(name), url).catch((error: unknown) => {
-    throw refusedError(`${name} ${errorMessage(error)}.`, 'start the web server on the bootstrap host', `or ${another}`)
+    throw refusedError(
+      `${name} ${errorMessage(error)}.`,
+      'start the web server on the bootstrap host',
+      prefixSuggestion('or ', another),
+    )
   })
   const found = parseInstallScriptCommit(text)
   if (!found) throw refusedError(`${url} is not a dcos_install.sh.`, another)
   if (found !== commit)
     throw refusedError(
       `${url} does not install ${version}, which the masters run: its commit is ${found.slice(0, 12)}, theirs is ${commit.slice(0, 12)}.`,
-      'if you have just upgraded the masters:  dcosctl upgrade finish',
-      `or ${another}`,
+      suggest`if you have just upgraded the masters:  dcosctl upgrade finish`,
+      prefixSuggestion('or ', another),
     )
   const compared = await requireInstallerMatchesMasters(ctx, { url, text, via: name }, masters)
   return { script: { version, url, sha256: sha256Hex(text), resolvers }, ...compared }

@@ -1,6 +1,8 @@
 // Refuses a dcos_install.sh that would give a node another configuration than the masters run.
+
 import { errorMessage, OperationError, refusedError } from '../../../base/errors.ts'
 import { formatFullList } from '../../../base/text/format-list.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import { hashInstallerPackageIds } from '../../../cluster/dcos/package-list.ts'
 import { fetchScriptViaNode } from '../../../cluster/dcos/upgrade-script.ts'
@@ -51,8 +53,8 @@ export async function requireInstallerMatchesMasters(
   if (isEnough(masters.length - differing.length, total)) return { packages, differing }
   throw refusedError(
     `${url} installs other packages than those on ${formatFullList(differing)}: it was generated for another cluster, or from another config.yaml.`,
-    'serve the bundle that the masters run; if dcosctl prepared it:  dcosctl upgrade finish',
-    'or plan the reinstallation with their dcos_install.sh:  --script-url URL',
+    suggest`serve the bundle that the masters run; if dcosctl prepared it:  dcosctl upgrade finish`,
+    suggest`or plan the reinstallation with their dcos_install.sh:  --script-url URL`,
   )
 }
 

@@ -1,5 +1,6 @@
 // What a restore must know of an application that keeps its state in ZooKeeper.
 
+import type { Suggestion } from '../../../base/text/suggestion.ts'
 import type { ZnodeEdits } from '../../../plan/actions.ts'
 import type { RestoreMode } from '../../../plan/types.ts'
 import type { KafkaLogDirReport } from './kafka/replica-report.ts'
@@ -54,7 +55,7 @@ export interface ApplicationRisk {
   readonly name: string
   readonly description: string
   /** The ways to avoid the risk, then how to accept it. */
-  readonly next: readonly string[]
+  readonly next: readonly Suggestion[]
 }
 
 export interface ApplicationFindings {

@@ -3,6 +3,7 @@
 import { errorMessage } from '../../../base/errors.ts'
 import { mapParallel } from '../../../base/parallel.ts'
 import { formatFullList, formatShortList } from '../../../base/text/format-list.ts'
+import { prefixSuggestion, type Suggestion, suggest } from '../../../base/text/suggestion.ts'
 import type { BatchClient } from '../../../clients/zookeeper/batch/client.ts'
 import { NoZookeeperServerError, ZookeeperRefusedError } from '../../../clients/zookeeper/session/errors.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
@@ -17,9 +18,9 @@ import { knownApplications } from './index.ts'
 import { collectApplicationZnodes, readZnodesByPatterns } from './read-znodes.ts'
 import { ApplicationZnodeCollector, joinZnodePath, listServers, parseZnodeCounter } from './znodes.ts'
 
-type Problem = Pick<CheckVerdict, 'saw'> & { readonly remedy: string }
+type Problem = Pick<CheckVerdict, 'saw'> & { readonly remedy: Suggestion }
 
-const planAgain = "make a new plan, after:  dcosctl run abandon --reason '…'"
+const planAgain = suggest`make a new plan, after:  dcosctl run abandon --reason '…'`
 
 export const applicationsStoppedCheck: GateCheck<'applications-stopped'> = async ({ applications }, ctx, signal) => {
   const names = formatFullList(applications.map(({ name }) => name))
@@ -30,13 +31,19 @@ export const applicationsStoppedCheck: GateCheck<'applications-stopped'> = async
     return problem ? { well: false, wanted, ...problem } : { well: true, wanted, saw: `no server of ${names} runs` }
   } catch (error) {
     if (error instanceof ZookeeperRefusedError) {
-      const remedy = `let dcosctl log in; or stop ${names}, then ZooKeeper, and ${planAgain}`
+      const remedy = prefixSuggestion(`let dcosctl log in; or stop ${names}, then ZooKeeper, and `, planAgain)
       return { well: false, unknown: true, wanted, saw: errorMessage(error), remedy }
     }
     if (!(error instanceof NoZookeeperServerError)) throw error
     return applications.every(({ mayBeUnreadable }) => mayBeUnreadable)
       ? { well: true, wanted, saw: 'ZooKeeper still does not answer; the plan has your word' }
-      : { well: false, unknown: true, wanted, saw: errorMessage(error), remedy: `start ZooKeeper, or ${planAgain}` }
+      : {
+          well: false,
+          unknown: true,
+          wanted,
+          saw: errorMessage(error),
+          remedy: prefixSuggestion('start ZooKeeper, or ', planAgain),
+        }
   }
 }
 
@@ -88,7 +95,9 @@ function findProblem(live: ApplicationZnodeCollector, stopped: StoppedApplicatio
   if (servers.length > 0)
     return {
       saw: `${name} runs: ${formatShortList(servers)}`,
-      remedy: counter ? `stop ${name}, and ${planAgain}` : `stop ${name}, then:  dcosctl run resume`,
+      remedy: counter
+        ? prefixSuggestion(`stop ${name}, and `, planAgain)
+        : suggest`stop ${name}, then:  dcosctl run resume`,
     }
   for (const root of counter === undefined ? [] : roots) {
     const value = parseZnodeCounter(live.get(application, root).get(counter ?? '')?.text)

@@ -2,6 +2,7 @@
 
 import { DcosctlError } from '../../../base/errors.ts'
 import { formatShortList } from '../../../base/text/format-list.ts'
+import { suggest, uniqueSuggestions } from '../../../base/text/suggestion.ts'
 import { isAtOrBelow } from '../../../formats/zookeeper/znode-path.ts'
 import type { ZnodeEdits } from '../../../plan/actions.ts'
 import { omitFalse } from '../../../plan/builders.ts'
@@ -192,7 +193,7 @@ function findRunningRisk(
       description: `${name} runs on the data in ${formatRoots(running)}: ${servers}. ${mustBeStopped?.because}`,
       next: [
         `stop ${name} on these servers, and try again. A killed one is listed until its session expires`,
-        `or add:  --accept ${getRunningRiskName(id)}`,
+        suggest`or add:  --accept ${getRunningRiskName(id)}`,
       ],
     },
   ]
@@ -216,7 +217,7 @@ function askWhetherStopped(
     {
       name: getIsStoppedRiskName(id),
       description: `Is ${name} stopped? ZooKeeper does not show who uses ${formatRoots(unseen)}.${then}`,
-      next: [`stop ${name} on all its servers, then add:  --accept ${getIsStoppedRiskName(id)}`],
+      next: [suggest`stop ${name} on all its servers, then add:  --accept ${getIsStoppedRiskName(id)}`],
     },
   ]
 }
@@ -228,8 +229,8 @@ function refuseOpenRisks(risks: readonly ApplicationRisk[], acceptable: readonly
     what: open.map(({ description }) => description),
     state: 'Nothing was changed.',
     next: [
-      ...new Set(open.flatMap(({ next }) => next)),
-      ...omitFalse(acceptable.length === 0 && "with --accept, also add:  --reason '…'"),
+      ...uniqueSuggestions(open.flatMap(({ next }) => next)),
+      ...omitFalse(acceptable.length === 0 && suggest`with --accept, also add:  --reason '…'`),
     ],
   })
 }

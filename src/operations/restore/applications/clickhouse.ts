@@ -2,12 +2,13 @@
 // server sets aside the parts on its disk that the list lacks (ClickHouse StorageReplicatedMergeTree::checkParts).
 
 import { formatCount, formatShortList } from '../../../base/text/format-list.ts'
+import { shell, suggest } from '../../../base/text/suggestion.ts'
 import type { Application, RestoredInstallation } from './application.ts'
 import { applicationRisks } from './risk-names.ts'
 import { getRestoredZnode, getZnodeName, hasMarkers, listMatchingPaths } from './znodes.ts'
 
 const parts = 'replicas/*/parts/*'
-const rebuildMetadata = 'SYSTEM RESTORE REPLICA db.table'
+const rebuildMetadata = shell`SYSTEM RESTORE REPLICA db.table`
 
 export const clickhouseApplication: Application = {
   id: 'clickhouse',
@@ -43,9 +44,9 @@ export const clickhouseApplication: Application = {
             name: applicationRisks.loseClickhouseParts,
             description,
             next: [
-              `to keep all rows, leave these paths out. If they are lost, run on each replica (21.7 and later):  ${rebuildMetadata}`,
+              suggest`to keep all rows, leave these paths out. If they are lost, run on each replica (21.7 and later):  ${rebuildMetadata}`,
               'or, before 21.7, create the replicated table again and attach its parts',
-              `or add:  --accept ${applicationRisks.loseClickhouseParts}`,
+              suggest`or add:  --accept ${applicationRisks.loseClickhouseParts}`,
             ],
           },
         ],

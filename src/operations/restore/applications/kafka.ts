@@ -2,7 +2,7 @@
 
 import { refusedError } from '../../../base/errors.ts'
 import { formatShortList } from '../../../base/text/format-list.ts'
-import { shellQuoteIfNeeded } from '../../../base/text/shell-quote.ts'
+import { shell, suggest } from '../../../base/text/suggestion.ts'
 import type { Application, ApplicationFindings, ApplicationOptions, RestoredInstallation } from './application.ts'
 import { advanceKafkaCounters } from './kafka/counters.ts'
 import { type KafkaLogDirReport, refuseOldReplicaReport } from './kafka/replica-report.ts'
@@ -74,7 +74,7 @@ function refuseListOfOtherCluster(
   const host = reports[0]?.source?.host
   throw refusedError(
     `The listed brokers${host === undefined ? '' : ` on ${host}`} have the cluster id ${formatShortList(listed.map(String))}, but the restored Kafka has ${formatShortList(ids)}. They would not start on it.`,
-    'if this backup was taken after the loss, choose an older one:  dcosctl backup list',
+    suggest`if this backup was taken after the loss, choose an older one:  dcosctl backup list`,
     host === undefined
       ? 'or list the replicas of the brokers that belong to it'
       : 'or give --kafka-brokers only the hosts and folders that belong to it',
@@ -132,24 +132,24 @@ function selectKafkaReplicas(kafka: RestoredInstallation, options: ApplicationOp
 /** Refuses a restore by path that would leave out what must fit the restored part. */
 function refuseUnsafeScope(kafka: RestoredInstallation): void {
   const { root, backup, live, how, beginsAt } = kafka
-  const use = (path: string) => `--only ${shellQuoteIfNeeded(`path:${joinZnodePath(root, path)}`)}`
+  const use = (path: string) => shell`--only ${`path:${joinZnodePath(root, path)}`}`
   const [, topic] = /^(brokers\/topics\/[^/]+)\/./.exec(beginsAt) ?? []
   if (topic !== undefined)
     throw refusedError(
       `${joinZnodePath(root, beginsAt)} is a part of a Kafka topic, and must fit the rest of it.`,
-      `restore the topic:  ${use(topic)}`,
+      suggest`restore the topic:  ${use(topic)}`,
     )
   const isOtherCluster = readKafkaClusterId(live) !== undefined && !isSameKafkaCluster(kafka)
   if (how === 'merge' && isOtherCluster)
     throw refusedError(
       `Kafka in ${root} has the cluster id ${readKafkaClusterId(live)} now, and ${readKafkaClusterId(backup)} in the backup. A broker makes a new id when it finds none.`,
-      `to replace it, use:  ${use('')} --how overwrite`,
+      suggest`to replace it, use:  ${use('')} --how overwrite`,
     )
   const hasOldProducerIds = (readLastProducerId(live) ?? -1n) < (readLastProducerId(backup) ?? -1n)
   if (beginsAt.startsWith('brokers') && (!isLiveKafkaCurrent(kafka) || hasOldProducerIds))
     throw refusedError(
       `Kafka in ${root} has lost more than its topics: its cluster id, its controller's epoch or its last producer id is missing or old.`,
-      `restore all of it:  ${use('')}`,
+      suggest`restore all of it:  ${use('')}`,
     )
 }
 
@@ -166,5 +166,8 @@ function findMigration({ root, backup, live }: RestoredInstallation): Applicatio
   if (!backup.has('migration') && !live.has('migration')) return {}
   const name = applicationRisks.kraftMigration
   const description = `Kafka in ${root} has begun to migrate to KRaft. Its controllers have their own copy of the metadata, which this restore does not change.`
-  return { notes: [description], risks: [{ name, description, next: [`to restore anyway, add:  --accept ${name}`] }] }
+  return {
+    notes: [description],
+    risks: [{ name, description, next: [suggest`to restore anyway, add:  --accept ${name}`] }],
+  }
 }

@@ -2,6 +2,7 @@
 // (apache/mesos zookeeper/group.cpp).
 
 import { refusedError } from '../../../base/errors.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
 import { mesosLogReplicaZnodePaths } from '../../../clients/zookeeper/protected-paths.ts'
 import { dcosUnits } from '../../../cluster/dcos/units.ts'
 import { isAtOrBelow } from '../../../formats/zookeeper/znode-path.ts'
@@ -41,6 +42,6 @@ export function refuseMesosLogMembers(path: string): void {
   if (mesosLogReplicaZnodePaths.some(top => isAtOrBelow(path, top)))
     throw refusedError(
       `${path} lists the members of Mesos' replicated log. The masters write it themselves, so it can't be restored.`,
-      'restore the log itself:  dcosctl restore BACKUP --only replicated-log',
+      suggest`restore the log itself:  dcosctl restore BACKUP --only replicated-log`,
     )
 }

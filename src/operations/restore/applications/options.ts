@@ -2,6 +2,7 @@
 
 import { resolve } from 'node:path'
 import { usageError } from '../../../base/errors.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import type { ApplicationOptions } from './application.ts'
 import { listReplicasOfBrokers } from './kafka/brokers.ts'
@@ -40,7 +41,7 @@ export function rejectApplicationChoices({
   if (exact || keepKafkaMessages || kafkaBrokers !== undefined || kafkaReplicas !== undefined)
     throw usageError(
       '--exact, --kafka-brokers, --kafka-replicas and --keep-kafka-messages are only for restoring znodes from a backup.',
-      'see:  dcosctl restore --help',
+      suggest`see:  dcosctl restore --help`,
     )
 }
 

@@ -4,6 +4,7 @@ import { OperationError } from '../../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../../base/parallel.ts'
 import { readScript } from '../../../base/shell/script.ts'
 import { formatCount, formatShortList } from '../../../base/text/format-list.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
 import { runScriptOrThrow } from '../../../clients/ssh/run-or-throw.ts'
 import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
@@ -89,6 +90,6 @@ export const calicoNetworkCheck: GateCheck<'calico-network'> = async ({ node }, 
     well: false,
     saw: 'no agent has created it yet',
     wanted,
-    remedy: `see why:  dcosctl node logs --agents --unit ${calicoDockerPluginUnit}`,
+    remedy: suggest`see why:  dcosctl node logs --agents --unit ${calicoDockerPluginUnit}`,
   }
 }

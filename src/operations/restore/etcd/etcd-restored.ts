@@ -1,5 +1,7 @@
 // Checks that the masters form one healthy etcd cluster, from the data that this run has restored.
+
 import { errorMessage } from '../../../base/errors.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { buildNodeLogsCommand } from '../../../cluster/dcos/units.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
@@ -15,7 +17,7 @@ export const etcdRestoredCheck: GateCheck<'etcd-restored'> = ({ masters }, ctx, 
   const words = {
     well: `on ${formatNOfNNodes(masters, 'master')}`,
     wanted: 'one healthy etcd cluster with the restored keys',
-    remedy: (node: NodeName) => `see why:  ${buildNodeLogsCommand('etcd', node)}`,
+    remedy: (node: NodeName) => suggest`see why:  ${buildNodeLogsCommand('etcd', node)}`,
   }
   return checkEveryNode(masters, words, node => findProblem(ctx, node, run))
 }

@@ -1,5 +1,7 @@
 // The checks before and after a restore of the IAM database.
+
 import { formatCount } from '../../../base/text/format-list.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
 import { buildNodeLogsCommand } from '../../../cluster/dcos/units.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import { checkEveryNode } from '../../../cluster/gates/every-node.ts'
@@ -12,7 +14,7 @@ export const iamAnswersCheck: GateCheck<'iam-answers'> = ({ node }, ctx, signal)
   const words = {
     well: `on ${node}`,
     wanted: 'a dump of the IAM database',
-    remedy: () => `see why:  ${buildNodeLogsCommand('iamDatabase', node)}`,
+    remedy: () => suggest`see why:  ${buildNodeLogsCommand('iamDatabase', node)}`,
   }
   return checkEveryNode([node], words, () => summarizeCurrentIam(ctx, node, signal).then(() => undefined))
 }
@@ -30,6 +32,6 @@ export const iamRestoredCheck: GateCheck<'iam-restored'> = async ({ node, source
     well: false,
     saw: `${users}; these tables differ from the backup: ${formatNames(different)}`,
     wanted,
-    remedy: `if somebody has changed them since the restore, continue:  ${gateOverrideCommandTemplate}`,
+    remedy: suggest`if somebody has changed them since the restore, continue:  ${gateOverrideCommandTemplate}`,
   }
 }

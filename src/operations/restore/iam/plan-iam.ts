@@ -1,7 +1,9 @@
 // Plans the restore of the IAM database.
+
 import { buildRestoreIamPlan } from '../../../../runbooks/restore-iam.ts'
 import { pinFirstBackupObjectOfKind } from '../../../backup/read/pinned-object.ts'
 import { errorMessage, refusedError } from '../../../base/errors.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
 import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import { buildNodeLogsCommand } from '../../../cluster/dcos/units.ts'
@@ -24,8 +26,8 @@ export const planIamRestore: RestorePlanner = async (ctx, backup, options) => {
   if (unsaved && !isAccepted(options.accepted, unsavedIamAcceptFlagValue))
     throw refusedError(
       `The current IAM database can't be dumped, so it can't be saved before the restore: ${current.why}.`,
-      `see why:  ${buildNodeLogsCommand('iamDatabase')}`,
-      `if CockroachDB runs, and the database is lost or damaged:  --accept ${unsavedIamAcceptFlagValue} --reason '…'`,
+      suggest`see why:  ${buildNodeLogsCommand('iamDatabase')}`,
+      suggest`if CockroachDB runs, and the database is lost or damaged:  --accept ${unsavedIamAcceptFlagValue} --reason '…'`,
     )
   return buildRestoreIamPlan({
     cluster: ctx.file.cluster,

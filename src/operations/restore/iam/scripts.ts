@@ -44,7 +44,7 @@ export const buildReloadIamScript = (run: string): string =>
     key: bouncerSigningKeyFile,
     removeScript: wrapScriptAsUser(bouncerRunLocation, 'rm -f "$1"'),
     bouncer: dcosUnits.iam,
-    bouncerLogs: buildJournalctlCommand('iam'),
+    bouncerLogs: String(buildJournalctlCommand('iam')),
     adminRouter: dcosUnits.adminRouter,
-    adminRouterLogs: buildJournalctlCommand('adminRouter'),
+    adminRouterLogs: String(buildJournalctlCommand('adminRouter')),
   })

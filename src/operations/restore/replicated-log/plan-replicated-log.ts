@@ -1,4 +1,5 @@
 // Plans the restore of Mesos' replicated logs.
+
 import {
   buildRebuildReplicatedLogsPlan,
   buildRestoreReplicatedLogsPlan,
@@ -6,6 +7,7 @@ import {
 import { openBackupObjectPinnedByDigest } from '../../../backup/read/open-pinned-object.ts'
 import { pinBackupObjectsOfKind } from '../../../backup/read/pinned-object.ts'
 import { DcosctlError, errorMessage, refusedError } from '../../../base/errors.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
 import { fetchRegistry } from '../../../clients/mesos/registry.ts'
 import { formatDuration } from '../../../cluster/config/duration.ts'
 import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
@@ -77,7 +79,7 @@ export async function planReplicatedLogRebuild(
   if (others.length === 0)
     throw refusedError(
       `${node} is the only master: empty logs would be a new, empty registry.`,
-      'restore the copy of a backup:  dcosctl restore BACKUP --only replicated-log',
+      suggest`restore the copy of a backup:  dcosctl restore BACKUP --only replicated-log`,
     )
   await requireFullLogs(ctx, node, others)
   const patience = getGateTimeouts(ctx.file)
@@ -145,7 +147,7 @@ export async function findBestLogCopy(
   throw new DcosctlError('REFUSED', {
     what: `No copy of the replicated logs in ${backup.backup} can be restored: ${refused.map(({ object, error }) => `${object}: ${errorMessage(error)}`).join('; ')}.`,
     state: 'Nothing was changed.',
-    next: ['see from which backups they can be restored:  dcosctl backup list'],
+    next: [suggest`see from which backups they can be restored:  dcosctl backup list`],
     cause: refused[0]?.error,
   })
 }

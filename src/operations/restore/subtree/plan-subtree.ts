@@ -4,7 +4,7 @@ import { buildRestoreSubtreePlan } from '../../../../runbooks/restore-subtree.ts
 import { openBackupObjectPinnedByDigest } from '../../../backup/read/open-pinned-object.ts'
 import { type DigestPinnedBackupObject, pinFirstBackupObjectOfKind } from '../../../backup/read/pinned-object.ts'
 import { errorMessage, refusedError, usageError } from '../../../base/errors.ts'
-import { shellQuoteIfNeeded } from '../../../base/text/shell-quote.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
 import { isRestorablePath } from '../../../clients/zookeeper/protected-paths.ts'
 import { getChroot } from '../../../cluster/config/connect.ts'
 import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
@@ -63,7 +63,7 @@ export async function planSubtreeRestore(
       if (!(error instanceof StateNotInBackupError)) throw error
       throw refusedError(
         `${backup.backup} doesn't have this state: ${errorMessage(error)}.`,
-        'look at another one:  dcosctl backup list',
+        suggest`look at another one:  dcosctl backup list`,
       )
     },
   )
@@ -71,10 +71,8 @@ export async function planSubtreeRestore(
     const meant = findPathWithoutChroot(path, backupChroot)
     throw refusedError(
       `${backup.backup} has nothing to restore at ${path}, in ${of}${wanted.ephemerals.size > 0 ? `: only ${wanted.ephemerals.size} ephemeral znodes, whose sessions are gone` : ''}.`,
-      ...(meant
-        ? [`paths are below the chroot, so leave out ${backupChroot}:  --only path:${shellQuoteIfNeeded(meant)}`]
-        : []),
-      `see what it holds:  dcosctl backup show ${backup.backup}`,
+      ...(meant ? [suggest`paths are below the chroot, so leave out ${backupChroot}:  --only path:${meant}`] : []),
+      suggest`see what it holds:  dcosctl backup show ${backup.backup}`,
     )
   }
   // Compare every znode across the ZooKeeper members, because counts would miss a lost data change. Later connections
@@ -136,7 +134,7 @@ function validateZnodePath(flag: string, path: string): string {
   const isWrong =
     !trimmed.startsWith('/') || (trimmed !== '/' && names.some(name => name === '' || name === '.' || name === '..'))
   if (!isWrong) return trimmed
-  throw usageError(`${flag}${path} is not the path of a znode.`, 'for example:  --only path:/marathon/state')
+  throw usageError(`${flag}${path} is not the path of a znode.`, suggest`for example:  --only path:/marathon/state`)
 }
 
 function refuseProtectedPaths(path: string, to: string, ...chroots: readonly string[]): void {
@@ -159,7 +157,7 @@ async function findZookeeperObject(
   const kinds = ['zookeeper-files', 'zookeeper-znodes'] as const
   const kind = kinds.find(one => backup.objects.some(({ content }) => content.kind === one))
   if (kind !== undefined) return pinFirstBackupObjectOfKind(where, backup, kind, options)
-  throw refusedError(`${backup.backup} contains no ZooKeeper data.`, 'look at another one:  dcosctl backup list')
+  throw refusedError(`${backup.backup} contains no ZooKeeper data.`, suggest`look at another one:  dcosctl backup list`)
 }
 
 /** Returns the zxid for `--at` in hex, or null for the end of the backup. */

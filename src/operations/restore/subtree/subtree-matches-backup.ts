@@ -1,6 +1,7 @@
 // Checks that a restored subtree matches the backup.
 
 import { formatShortList } from '../../../base/text/format-list.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
 import { withBatchClient } from '../../../cluster/discovery/zookeeper-batch-client.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import { znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
@@ -19,7 +20,7 @@ export const subtreeMatchesBackupCheck: GateCheck<'subtree-as-backup'> = async (
     const hidden = unseen.length > 0 ? `; ${unseen.length} can't be seen with these credentials` : ''
     return { well: true, saw: `${wanted.znodes.size} znodes compared${hidden}`, wanted: wantedText }
   }
-  const remedy = 'if a service writes there, stop it, then:  dcosctl run resume'
+  const remedy = suggest`if a service writes there, stop it, then:  dcosctl run resume`
   return { well: false, saw, wanted: wantedText, remedy }
 }
 

@@ -3,6 +3,7 @@
 import { buildMasterZookeeperRebuildPlan } from '../../../../runbooks/rebuild-zookeeper.ts'
 import { buildRestoreZookeeperPlan } from '../../../../runbooks/restore-zookeeper.ts'
 import { refusedError } from '../../../base/errors.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { readMemberLists, withCurrentMembers } from '../../../cluster/dcos/member-lists.ts'
 import { zookeeperDataLocation, zookeeperIdFile } from '../../../cluster/dcos/service-data.ts'
@@ -71,7 +72,7 @@ async function checkSpaceAndGetVersion(ctx: ClusterContext, node: NodeName, room
   if (version === undefined)
     throw refusedError(
       `${node} runs no version of DC/OS: an upgrade was cut off there.`,
-      'see:  dcosctl check one-version',
+      suggest`see:  dcosctl check one-version`,
     )
   const asked = { ask: 'ready-for-swap', what: 'zookeeper', masters: [node], version, room } as const
   const { well, saw } = await mastersReadyForDataSwapCheck(asked, ctx, AbortSignal.timeout(60_000))

@@ -3,6 +3,7 @@
 import { buildEnsembleMemberRebuildPlan } from '../../../../runbooks/rebuild-zookeeper.ts'
 import { buildRestoreEnsemblePlan } from '../../../../runbooks/restore-ensemble.ts'
 import { refusedError } from '../../../base/errors.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { assertSudoIsOn, getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
 import { findOldestZookeeperVersion } from '../../../cluster/discovery/zookeeper-server.ts'
@@ -43,7 +44,7 @@ export const ensembleRestoreStrategy: ClusterKindRestoreStrategy = {
       AbortSignal.timeout(60_000),
     )
     if (ready.well) return buildEnsembleMemberRebuildPlan({ ...options, hasNoUnit: hasNoUnit(ctx, node) })
-    throw refusedError(`ZooKeeper on ${node} can't be rebuilt: ${ready.saw}.`, 'see more:  dcosctl check')
+    throw refusedError(`ZooKeeper on ${node} can't be rebuilt: ${ready.saw}.`, suggest`see more:  dcosctl check`)
   },
   // There is nothing more to check after a rebuild: the members' ids are verified at login, and members may refuse
   // `mntr`.
@@ -74,7 +75,7 @@ async function createEnsembleRestoreTarget(
   if (largestZnode && tooSmall.length > 0)
     throw refusedError(
       `ZooKeeper on ${tooSmall.join(', ')} could not load this backup: ${largestZnode.path} has ${largestZnode.bytes} bytes, more than jute.maxbuffer allows there.`,
-      `start every member with:  -Djute.maxbuffer=${2 * largestZnode.bytes}`,
+      suggest`start every member with:  -Djute.maxbuffer=${2 * largestZnode.bytes}`,
     )
   const isSame = !isBackupFromOtherMembers(backup, ctx.file)
   const config = buildConfigZnode(hosts)

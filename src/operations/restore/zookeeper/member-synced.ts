@@ -1,5 +1,6 @@
 // Checks that a rebuilt ZooKeeper server has caught up and has its own id.
 
+import { suggest } from '../../../base/text/suggestion.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { buildZookeeperLogsCommand } from '../../../cluster/context/kind.ts'
 import { compareMemberZnodeCounts } from '../../../cluster/discovery/compare-members.ts'
@@ -20,7 +21,7 @@ export const rebuiltMemberSyncedCheck: GateCheck<'member-is-filled'> = async ({ 
   if (trouble === undefined) {
     return { well: true, saw: leader === node ? `${node} leads` : `${node} follows ${leader} and is in sync`, wanted }
   }
-  return { well: false, saw: trouble, wanted, remedy: `see why:  ${buildZookeeperLogsCommand(ctx, node)}` }
+  return { well: false, saw: trouble, wanted, remedy: suggest`see why:  ${buildZookeeperLogsCommand(ctx, node)}` }
 }
 
 async function findDataMismatch(

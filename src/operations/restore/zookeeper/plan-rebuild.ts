@@ -2,6 +2,7 @@
 
 import { refusedError } from '../../../base/errors.ts'
 import { pollUntil } from '../../../base/poll.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
 import { formatDuration } from '../../../cluster/config/duration.ts'
 import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
@@ -66,7 +67,7 @@ export async function planZookeeperRebuild(
 }
 
 function assertQuorumWithout(ctx: ClusterContext, node: NodeName): void {
-  const restore = `restore a backup:  ${fullZookeeperRestoreCommand}`
+  const restore = suggest`restore a backup:  ${fullZookeeperRestoreCommand}`
   if (listMasterNames(ctx).length === 1)
     throw refusedError(`${node} is the only ${getMasterOrMemberNoun(ctx)}, so nobody has a copy of its data.`, restore)
   if (!hasQuorumWithout(listZookeeperVoters(ctx), node))

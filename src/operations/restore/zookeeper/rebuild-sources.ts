@@ -1,6 +1,7 @@
 // Finds the masters that a rebuilt ZooKeeper server can copy its data from, or explains why there are none.
 
 import { refusedError } from '../../../base/errors.ts'
+import { prefixSuggestion, type Suggestion, shell, suggest } from '../../../base/text/suggestion.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { buildZookeeperLogsCommand, getMasterOrMemberNoun, listZookeeperVoters } from '../../../cluster/context/kind.ts'
 import { containsQuorum } from '../../../plan/facts/quorum.ts'
@@ -8,7 +9,7 @@ import { findQuorumProblemWithout, type ZookeeperMemberStatus } from '../../../p
 import type { NodeName } from '../../../plan/types.ts'
 
 /** The command to suggest when a cluster has no quorum. */
-export const fullZookeeperRestoreCommand = 'dcosctl restore latest --only zookeeper'
+export const fullZookeeperRestoreCommand = shell`dcosctl restore latest --only zookeeper`
 
 /** The `--accept` value that allows a rebuild while another member of a large ensemble is down too. */
 export const unhealthyMasterAcceptFlagValue = 'unhealthy-master'
@@ -24,7 +25,7 @@ export function findRebuildSources(
   isAccepted: boolean,
 ): readonly NodeName[] {
   const [word, voters] = [getMasterOrMemberNoun(ctx), listZookeeperVoters(ctx)]
-  const look = `see why it is down:  ${buildZookeeperLogsCommand(ctx)}`
+  const look = suggest`see why it is down:  ${buildZookeeperLogsCommand(ctx)}`
   const why = findQuorumProblemWithout(node, members)
   const others = members.filter(({ name }) => name !== node)
   const healthy = others.filter(({ stands }) => stands === 'leads' || stands === 'in-sync').map(({ name }) => name)
@@ -42,24 +43,26 @@ export function findRebuildSources(
   )
     throw refusedError(
       `ZooKeeper on ${node} can't be rebuilt, because the other ${word}s have no quorum: ${why}.`,
-      `start ZooKeeper on another ${word} first; ${look}`,
-      `if its data is lost there, too, restore a backup on all ${word}s:  ${fullZookeeperRestoreCommand}`,
+      prefixSuggestion(`start ZooKeeper on another ${word} first; `, look),
+      suggest`if its data is lost there, too, restore a backup on all ${word}s:  ${fullZookeeperRestoreCommand}`,
     )
   if (serving.length > healthy.length)
     throw refusedError(`ZooKeeper on ${node} can't be rebuilt yet: ${why}.`, 'wait until it has, then try again')
   if (isAccepted) return healthy
   throw refusedError(
     `ZooKeeper is unhealthy on another ${word}, too: ${why}.`,
-    `start it there first; ${look}`,
-    `or rebuild ${node} all the same:  --accept ${unhealthyMasterAcceptFlagValue} --reason '…'`,
+    prefixSuggestion('start it there first; ', look),
+    suggest`or rebuild ${node} all the same:  --accept ${unhealthyMasterAcceptFlagValue} --reason '…'`,
   )
 }
 
 /** Refuses to stop a working server while another one is down: the operator may have named the wrong one. */
-function serverNeededError(node: NodeName, others: readonly ZookeeperMemberStatus[], why: string, look: string) {
+function serverNeededError(node: NodeName, others: readonly ZookeeperMemberStatus[], why: string, look: Suggestion) {
   const [down, ...more] = others.filter(({ stands }) => stands === 'out')
   return refusedError(
     `ZooKeeper on ${node} is needed now: ${why}.`,
-    down && more.length === 0 ? `did you mean this?  dcosctl restore --only zookeeper --node ${down.name}` : look,
+    down && more.length === 0
+      ? suggest`did you mean this?  dcosctl restore --only zookeeper --node ${down.name}`
+      : look,
   )
 }

@@ -1,6 +1,7 @@
 // Finds the point in a backup that `--at` refers to.
 
 import { refusedError } from '../../../base/errors.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
 import { formatHex } from '../../../formats/zookeeper/damage.ts'
 import type { ZookeeperDataFiles } from '../../../formats/zookeeper/data-files.ts'
 import { readTransactionTimeline, type TransactionTimeline } from '../../../formats/zookeeper/time-to-zxid.ts'
@@ -65,8 +66,8 @@ function findZxidAtTime(time: Date, { before: [strict, loose], lastTime }: Trans
   if (strict === loose) return strict
   throw refusedError(
     `A leader's clock was set back around ${time.toISOString()}, so this time may mean ${formatHex(strict)} or ${formatHex(loose)}.`,
-    `say which:  --at ${formatHex(strict)}`,
-    `or:  --at ${formatHex(loose)}`,
+    suggest`say which:  --at ${formatHex(strict)}`,
+    suggest`or:  --at ${formatHex(loose)}`,
   )
 }
 

@@ -1,7 +1,8 @@
 // Inspects every member for a whole restore, and says how to go on if a host is switched off.
+
 import { DcosctlError, errorMessage } from '../../../base/errors.ts'
 import { formatFullList } from '../../../base/text/format-list.ts'
-import { shellQuote, shellQuoteIfNeeded } from '../../../base/text/shell-quote.ts'
+import { type Suggestion, shell, suggest } from '../../../base/text/suggestion.ts'
 import { NodeUnreachableError } from '../../../clients/ssh/errors.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
@@ -32,7 +33,7 @@ export async function inspectAllMembers(ctx: ClusterContext): Promise<readonly I
     next: [
       `switch ${list} on, and run the restore again; ZooKeeper need not run there`,
       ...(suggestRemoval(ctx, reached, off) ?? [
-        'or set up a new ensemble, and restore into that:  dcosctl init --zookeeper HOST --from STORE --config new.yaml',
+        suggest`or set up a new ensemble, and restore into that:  dcosctl init --zookeeper HOST --from STORE --config new.yaml`,
       ]),
     ],
     cause: errors[0],
@@ -44,7 +45,7 @@ function suggestRemoval(
   ctx: ClusterContext,
   reached: readonly Inspected[],
   off: readonly NodeName[],
-): readonly string[] | undefined {
+): readonly Suggestion[] | undefined {
   const voters = reached.filter(({ name }) => !getEnsembleMember(ctx, name).observer)
   if (voters.length < 2 || reached.some(({ servers }) => servers.some(({ group }) => group !== 0))) return undefined
   const list = formatFullList(off)
@@ -52,8 +53,8 @@ function suggestRemoval(
   const byFile = Map.groupBy(reached, ({ config, dynamicConfig }) => dynamicConfig ?? config)
   return [
     ...[...byFile].map(([file, same]) => {
-      const command = shellQuote(`sed -i.before -E "${lines}" ${shellQuoteIfNeeded(file)}`)
-      return `or go on without ${list}. First take it out of ${file}:  dcosctl node exec ${same.map(({ name }) => name).join(' ')} --sudo -- ${command}`
+      const command = `sed -i.before -E "${lines}" ${shell`${file}`}`
+      return suggest`or go on without ${list}. First take it out of ${file}:  dcosctl node exec ${same.map(({ name }) => name)} --sudo -- ${command}`
     }),
     `then delete ${list} from \`members\` in the cluster file, and run the restore again`,
     `before ${list} ever joins again, empty its version-2 folders`,

@@ -3,6 +3,7 @@
 import { posix } from 'node:path'
 import { usageError } from '../../../base/errors.ts'
 import { readScript, type ScriptVariables } from '../../../base/shell/script.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
 import { bootstrapHostName, type ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { parseKeyValues } from '../../../cluster/dcos/key-values.ts'
 import { runAsRootOnNode } from '../../../cluster/discovery/node.ts'
@@ -37,7 +38,7 @@ export function getGenconfPath({ file }: ClusterContext): string {
   if (file.bootstrap) return validateBootstrapPath(file.bootstrap.genconf)
   throw usageError(
     'The cluster file names no bootstrap host.',
-    'add it:  bootstrap: { host: HOST, genconf: /PATH/TO/genconf }',
+    suggest`add it:  bootstrap: { host: HOST, genconf: /PATH/TO/genconf }`,
   )
 }
 

@@ -1,6 +1,7 @@
 // Compares genconf/config.yaml with the configuration that a master runs.
+
 import { OperationError, refusedError } from '../../../base/errors.ts'
-import { shellQuoteIfNeeded } from '../../../base/text/shell-quote.ts'
+import { shell, suggest } from '../../../base/text/suggestion.ts'
 import {
   explainUnsafeSettingChange,
   installedConfigYamlPath,
@@ -39,10 +40,13 @@ export function compareSettings(
   const before = tryParse(Buffer.from(running.text), `The configuration on ${running.master}`)
   if (settings && !webUrlSchema.safeParse(settings.get('bootstrap_url')).success)
     throw refusedError(`bootstrap_url in ${next.path} must be an http or https URL: nodes download from it.`)
-  const showRunning = `dcosctl node exec ${shellQuoteIfNeeded(running.master)} -- cat ${installedConfigYamlPath}`
+  const showRunning = shell`dcosctl node exec ${running.master} -- cat ${installedConfigYamlPath}`
   if (!settings || !before) {
     const doubt = [...unreadable, 'So dcosctl has not checked which settings change.'].join(' ')
-    const instead = [...(settings ? [] : ['correct the file, then try again']), `compare by hand:  ${showRunning}`]
+    const instead = [
+      ...(settings ? [] : ['correct the file, then try again']),
+      suggest`compare by hand:  ${showRunning}`,
+    ]
     const risk = accept('uncompared-config', doubt, ...instead)
     return { settings: settings ?? before ?? new Map(), changed: [], doubts: [doubt], risks: [risk] }
   }
@@ -50,7 +54,11 @@ export function compareSettings(
   const risks = changed.flatMap(key => {
     const danger = explainUnsafeSettingChange(key)
     if (danger === undefined) return []
-    return accept(`changed-${key}`, `config.yaml changes ${key}: ${danger}.`, `see what runs now:  ${showRunning}`)
+    return accept(
+      `changed-${key}`,
+      `config.yaml changes ${key}: ${danger}.`,
+      suggest`see what runs now:  ${showRunning}`,
+    )
   })
   return { settings, changed, doubts: [], risks }
 }

@@ -1,7 +1,9 @@
 // Chooses the bundle that new nodes get: at the end of an upgrade, or by `upgrade finish`.
+
 import { buildFinishUpgradePlan } from '../../../../runbooks/install-bundle.ts'
 import type { UpgradeOptions } from '../../../../runbooks/upgrade.ts'
 import { refusedError } from '../../../base/errors.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import { hashUpgradeScriptPackageIds } from '../../../cluster/dcos/upgrade-script.ts'
 import { fetchNodeStatus } from '../../../cluster/discovery/node.ts'
@@ -22,7 +24,7 @@ export async function planUpgradeFinish(ctx: ClusterContext): Promise<DcosPlan> 
   }
   throw refusedError(
     `No bundle in ${genconf}-bundles is installed on all masters. New nodes must get what the masters run.`,
-    'upgrade the masters first:  dcosctl upgrade --plan',
+    suggest`upgrade the masters first:  dcosctl upgrade --plan`,
   )
 }
 

@@ -5,6 +5,7 @@ import { errorMessage, OperationError, refusedError } from '../../../base/errors
 import { mapParallel, maxParallelNodes } from '../../../base/parallel.ts'
 import { readScript } from '../../../base/shell/script.ts'
 import { formatShortList } from '../../../base/text/format-list.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import { readInstalledConfigYamlScript } from '../../../cluster/dcos/config-yaml.ts'
 import { findHostUpgradeBlockers, findHostUpgradeWarnings } from '../../../cluster/dcos/host-compatibility.ts'
@@ -55,7 +56,7 @@ export async function planUpgradePrepare(
   if (!master || others.length > 0)
     throw refusedError(
       `The nodes don't run one version: ${formatShortList([from, ...others])}.`,
-      'see which:  dcosctl check',
+      suggest`see which:  dcosctl check`,
     )
   const pathRisks = checkUpgradePath(from, to, accept)
 
@@ -140,7 +141,7 @@ async function checkHosts(ctx: ClusterContext, to: string, settings: DcosSetting
   const obstacles = sentences('obstacles')
   const refusal = [`Not all nodes are ready for DC/OS ${to}.`, ...obstacles].join(' ')
   return {
-    risks: obstacles.length > 0 ? [accept('unfit-hosts', refusal, 'see what to do:  dcosctl check --all')] : [],
+    risks: obstacles.length > 0 ? [accept('unfit-hosts', refusal, suggest`see what to do:  dcosctl check --all`)] : [],
     doubts: [...obstacles, ...sentences('doubts'), ...(rest ? [`Hosts: ${rest}.`] : [])],
   }
 }

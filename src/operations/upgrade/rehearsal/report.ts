@@ -1,11 +1,13 @@
 // Lists all problems that a rehearsal has found.
+
 import { DcosctlError } from '../../../base/errors.ts'
 import { formatCount, formatShortList } from '../../../base/text/format-list.ts'
+import { type Suggestion, suggest, uniqueSuggestions } from '../../../base/text/suggestion.ts'
 import { defaultWrapColumns, formatBulletPoints, wrapText } from '../../../base/text/wrap.ts'
 import type { CommandReport } from '../../../cli/base-command.ts'
 import { visitParts } from '../../../engine/plan-parts.ts'
 import type { RunState } from '../../../engine/state.ts'
-import { hintOffersOverride } from '../../../plan/override.ts'
+import { offersOverride } from '../../../plan/override.ts'
 import { collapseNameRanges } from '../../../plan/ranges.ts'
 import type { NodeName, PartId, PlanPart } from '../../../plan/types.ts'
 
@@ -14,7 +16,7 @@ interface Problem {
   /** Null if the problem is not about a single node. */
   readonly node: NodeName | null
   readonly says: string
-  readonly remedy: string | null
+  readonly remedy: Suggestion | null
 }
 
 function findProblems(state: RunState): readonly Problem[] {
@@ -42,7 +44,7 @@ function collectProblems(
       const { is, verdict } = gates.get(part) ?? {}
       if (is !== 'unwell' || !verdict) return
       // Drop hints to override a gate, because a rehearsal is never resumed.
-      const remedy = hintOffersOverride(verdict.remedy) ? undefined : verdict.remedy
+      const remedy = offersOverride(verdict.remedy) ? undefined : verdict.remedy
       problems.push({
         part,
         node,
@@ -94,8 +96,8 @@ export function reportRehearsal(state: RunState): CommandReport<RehearsalResult>
       what: `${plan.cluster.name} is not ready for an upgrade.`,
       state: 'Nothing was stopped or installed.',
       next: [
-        ...new Set(problems.flatMap(({ remedy }) => remedy ?? []).slice(0, 5)),
-        'fix these problems, then rehearse again:  dcosctl upgrade --rehearse',
+        ...uniqueSuggestions(problems.flatMap(({ remedy }) => remedy ?? []).slice(0, 5)),
+        suggest`fix these problems, then rehearse again:  dcosctl upgrade --rehearse`,
       ],
     }),
   }

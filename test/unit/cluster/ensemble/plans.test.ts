@@ -111,7 +111,7 @@ describe('a whole restore with a host that is switched off', () => {
     const config = `${scratch()}/zoo.cfg`
     writeFileSync(config, 'server.1=a\nserver.2 = b\nserver.20=c\n')
 
-    const [, command = ''] = next[1].split(':  dcosctl node exec zk1 zk3 --sudo -- ')
+    const [, command = ''] = String(next[1]).split(':  dcosctl node exec zk1 zk3 --sudo -- ')
     execFileSync('sh', ['-c', `sh -c ${command.replace('/etc/zoo.cfg', config)}`])
 
     expect(readFileSync(config, 'utf8')).toBe('server.1=a\nserver.20=c\n')

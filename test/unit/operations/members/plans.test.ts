@@ -569,7 +569,10 @@ test('a member whose dynamic file has vanished with the old folder is not taken 
   await expect(
     verifyMemberIdentity(await ctx.hosts.host('zk1'), getEnsembleMember(ctx, 'zk1'), [], 'root'),
   ).rejects.toMatchObject({
-    next: [expect.stringContaining('correct dynamicConfigFile in /etc/zoo.cfg'), expect.any(String)],
+    next: [
+      expect.stringContaining('correct dynamicConfigFile in /etc/zoo.cfg'),
+      expect.stringContaining('dcosctl init'),
+    ],
   })
 })
 

@@ -3,6 +3,7 @@
 import { DcosctlError, errorMessage, OperationError, refusedError, usageError } from '../../../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../../../base/parallel.ts'
 import { readScript } from '../../../../base/shell/script.ts'
+import { suggest, uniqueSuggestions } from '../../../../base/text/suggestion.ts'
 import { formatScriptFailureReason } from '../../../../clients/ssh/errors.ts'
 import { runScriptOrThrow } from '../../../../clients/ssh/run-or-throw.ts'
 import type { ClusterContext } from '../../../../cluster/context/cluster-context.ts'
@@ -21,7 +22,7 @@ export async function listReplicasOfBrokers(ctx: ClusterContext, value: string):
   if (!hosts)
     throw usageError(
       `--kafka-brokers ${value} does not name each host once, alone or with its log.dirs.`,
-      'for example:  --kafka-brokers kafka1,kafka2:/data/1,/data/2',
+      suggest`for example:  --kafka-brokers kafka1,kafka2:/data/1,/data/2`,
     )
   const results = await mapParallel(hosts, maxParallelNodes, async ({ host, folders }) => {
     try {
@@ -37,9 +38,9 @@ export async function listReplicasOfBrokers(ctx: ClusterContext, value: string):
       failures.map(
         ({ host, error }) => `Kafka's replicas on ${host} can't be listed: ${errorMessage(error).replace(/\.$/, '')}.`,
       ),
-      ...new Set(failures.flatMap(({ error }) => (error instanceof DcosctlError ? error.next : []))),
+      ...uniqueSuggestions(failures.flatMap(({ error }) => (error instanceof DcosctlError ? error.next : []))),
       'if a broker is lost with its disks, leave it out of --kafka-brokers',
-      'without SSH, make the list for --kafka-replicas yourself:  dcosctl inspect kafka-script --help',
+      suggest`without SSH, make the list for --kafka-replicas yourself:  dcosctl inspect kafka-script --help`,
     )
   const reports = results.flatMap(({ reports = [] }) => reports)
   refuseRepeatedBroker(reports)

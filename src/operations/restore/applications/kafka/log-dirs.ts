@@ -5,7 +5,7 @@ import { dirname } from 'node:path/posix'
 import { refusedError } from '../../../../base/errors.ts'
 import { readScript } from '../../../../base/shell/script.ts'
 import { formatShortList } from '../../../../base/text/format-list.ts'
-import { shellQuoteIfNeeded } from '../../../../base/text/shell-quote.ts'
+import { type Suggestion, suggest } from '../../../../base/text/suggestion.ts'
 import type { Host } from '../../../../clients/ssh/host.ts'
 import { runScriptOrThrow } from '../../../../clients/ssh/run-or-throw.ts'
 import { parseProperties } from '../../../../formats/java/properties.ts'
@@ -47,8 +47,8 @@ const withoutAliases = <T extends KafkaLogDir>(folders: readonly T[]): readonly 
   ...new Map(folders.map(folder => [folder.inode, folder])).values(),
 ]
 
-const suggestNaming = ({ name }: BrokerShell): string =>
-  `give --kafka-brokers the log.dirs of all brokers on ${name}:  ${name}:/DIR,/DIR`
+const suggestNaming = ({ name }: BrokerShell): Suggestion =>
+  suggest`give --kafka-brokers the log.dirs of all brokers on ${name}:  ${name}:/DIR,/DIR`
 
 /** Returns the folders that the operator has named. @throws DcosctlError REFUSED if one has no data */
 export async function checkKafkaLogDirs(host: BrokerShell, paths: readonly string[]): Promise<readonly KafkaLogDir[]> {
@@ -93,9 +93,9 @@ export async function findKafkaLogDirs(host: BrokerShell): Promise<readonly Kafk
   const findOwner = ({ inode }: KafkaLogDir) => data.find(({ path }) => folders.get(path)?.inode === inode)?.owner
   const found = all.map(folder => `${folder.path} (${findOwner(folder) ?? 'not on a local disk'})`)
   const named = used.map(file => `${file.path} names ${file.folders.join(',')}`)
-  const value = shellQuoteIfNeeded(`${host.name}:${all.map(({ path }) => path).join(',')}`)
+  const value = `${host.name}:${all.map(({ path }) => path).join(',')}`
   throw refusedError(
     `its log.dirs are not certain. Kafka's data is in ${formatShortList(found)}, and ${formatShortList(named, '; ') || 'no settings name it'}`,
-    `if no disk is missing on ${host.name}, give --kafka-brokers those of these folders that are in use:  ${value}`,
+    suggest`if no disk is missing on ${host.name}, give --kafka-brokers those of these folders that are in use:  ${value}`,
   )
 }

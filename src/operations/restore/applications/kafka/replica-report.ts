@@ -2,6 +2,7 @@
 
 import { errorMessage, OperationError, refusedError, usageError } from '../../../../base/errors.ts'
 import { readValidTextFile } from '../../../../base/files/text-file.ts'
+import { type Suggestion, shell, suggest } from '../../../../base/text/suggestion.ts'
 
 export interface KafkaReplica {
   readonly broker: number
@@ -25,12 +26,12 @@ export interface KafkaLogDirReport {
   readonly source?: { readonly host: string; readonly path: string; readonly changedMs: number }
 }
 
-export const listKafkaReplicasCommand = 'dcosctl inspect kafka-script | ssh BROKER sudo sh -s LOG_DIRS >>replicas.txt'
-export const kafkaBrokersHint = 'name all brokers, so that dcosctl looks at them over SSH:  --kafka-brokers HOST,…'
-export const listKafkaReplicasHints: readonly string[] = [
+export const listKafkaReplicasCommand = shell`dcosctl inspect kafka-script | ssh BROKER sudo sh -s LOG_DIRS >>replicas.txt`
+export const kafkaBrokersHint = suggest`name all brokers, so that dcosctl looks at them over SSH:  --kafka-brokers HOST,…`
+export const listKafkaReplicasHints: readonly Suggestion[] = [
   kafkaBrokersHint,
-  `or, for each stopped broker, with the value of its log.dirs:  ${listKafkaReplicasCommand}`,
-  'and with that list, add:  --kafka-replicas replicas.txt',
+  suggest`or, for each stopped broker, with the value of its log.dirs:  ${listKafkaReplicasCommand}`,
+  suggest`and with that list, add:  --kafka-replicas replicas.txt`,
 ]
 const listAgainHints = ['delete the file, and leave out --kafka-replicas', ...listKafkaReplicasHints]
 

@@ -1,7 +1,7 @@
 // Names the settings of Kafka that a restore takes back, and finds those with which brokers would delete messages.
 
 import { formatCount, formatShortList } from '../../../../base/text/format-list.ts'
-import { shellQuoteIfNeeded } from '../../../../base/text/shell-quote.ts'
+import { type ShellCommand, shell, suggest } from '../../../../base/text/suggestion.ts'
 import { omitFalse } from '../../../../plan/builders.ts'
 import type { ApplicationFindings, ApplicationOptions, ApplicationRisk, RestoredInstallation } from '../application.ts'
 import { applicationRisks } from '../risk-names.ts'
@@ -73,8 +73,8 @@ export function compareKafkaSettings(
   const name = applicationRisks.shorterKafkaRetention
   const canKeep = !keepsKafkaMessages && all.some(({ topic }) => kafka.covers(`config/topics/${topic}`))
   const next = omitFalse(
-    canKeep && 'to keep the live retention, or set none where it is lost, add:  --keep-kafka-messages',
-    `${canKeep ? 'or' : 'if that does no harm,'} add:  --accept ${name}`,
+    canKeep && suggest`to keep the live retention, or set none where it is lost, add:  --keep-kafka-messages`,
+    suggest`${canKeep ? 'or' : 'if that does no harm,'} add:  --accept ${name}`,
   )
   const risks = [...dangers.map(description => ({ name, description, next })), ...findBareTopicRisks(kafka, [...bare])]
   return {
@@ -110,8 +110,8 @@ function comesWithoutSettings({ backup, live, covers }: RestoredInstallation, to
   return covers(`brokers/topics/${topic}`) && !covers(path) && backup.has(path) && !live.has(path)
 }
 
-const formatOnlyFlag = (root: string, parent: string, topics: readonly string[]): string =>
-  `--only ${shellQuoteIfNeeded(`path:${joinZnodePath(root, topics.length === 1 ? `${parent}/${topics[0]}` : parent)}`)}`
+const formatOnlyFlag = (root: string, parent: string, topics: readonly string[]): ShellCommand =>
+  shell`--only ${`path:${joinZnodePath(root, topics.length === 1 ? `${parent}/${topics[0]}` : parent)}`}`
 
 function findBareTopicRisks({ root }: RestoredInstallation, topics: readonly string[]): readonly ApplicationRisk[] {
   if (topics.length === 0) return []
@@ -121,8 +121,8 @@ function findBareTopicRisks({ root }: RestoredInstallation, topics: readonly str
       name,
       description: `Kafka in ${root} has lost the settings of ${formatCount(topics.length, 'topic')} (${formatShortList(topics)}), and this restore leaves them out. The brokers would delete messages by their default retention.`,
       next: [
-        `first restore the settings:  ${formatOnlyFlag(root, 'config/topics', topics)} --keep-kafka-messages`,
-        `or add:  --accept ${name}`,
+        suggest`first restore the settings:  ${formatOnlyFlag(root, 'config/topics', topics)} --keep-kafka-messages`,
+        suggest`or add:  --accept ${name}`,
       ],
     },
   ]

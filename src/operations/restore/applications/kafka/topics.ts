@@ -1,6 +1,7 @@
 // Plans all topics of a Kafka cluster, and says which vanish and where the leaders come from.
 
 import { formatCount, formatShortList } from '../../../../base/text/format-list.ts'
+import { prefixSuggestion, suggest } from '../../../../base/text/suggestion.ts'
 import type { ZnodeEdits } from '../../../../plan/actions.ts'
 import { omitFalse } from '../../../../plan/builders.ts'
 import type {
@@ -179,8 +180,8 @@ function findLeaderRisks(
   const completeList = reports.some(({ source }) => source)
     ? ['add the brokers and folders that are missing to --kafka-brokers']
     : [
-        `in place of the list, ${kafkaBrokersHint}`,
-        `or, for each broker or folder that the list lacks:  ${listKafkaReplicasCommand}`,
+        prefixSuggestion('in place of the list, ', kafkaBrokersHint),
+        suggest`or, for each broker or folder that the list lacks:  ${listKafkaReplicasCommand}`,
       ]
   const unknown = partitions.filter(({ leaderFrom }) => leaderFrom === 'backup')
   const partial = partitions.filter(({ missingBrokers }) => missingBrokers.length > 0)
@@ -191,13 +192,13 @@ function findLeaderRisks(
       description: `${hasReports ? 'No listed broker has' : 'Only the brokers know which of them has all messages of'} ${list(unknown)}. The backup's leaders and epochs may be stale: followers would drop messages, or stay out of sync.`,
       next: [
         ...(hasReports ? completeList : listKafkaReplicasHints),
-        `or, if no broker has these messages, add:  --accept ${unknownKafkaLeaders}`,
+        suggest`or, if no broker has these messages, add:  --accept ${unknownKafkaLeaders}`,
       ],
     },
     partial.length > 0 && {
       name: missingKafkaReplicas,
       description: `The list lacks the replicas on ${formatShortList(brokers)} of ${list(partial)}. Messages that are only there would be deleted.`,
-      next: [...completeList, `or, if those disks are lost, add:  --accept ${missingKafkaReplicas}`],
+      next: [...completeList, suggest`or, if those disks are lost, add:  --accept ${missingKafkaReplicas}`],
     },
   ]
   return risks.filter(risk => risk !== false)

@@ -1,0 +1,196 @@
+// What dcosctl suggests to type next. This is the one place that quotes such commands, adds `--config` and `--store`
+// to them, and turns them into text.
+
+import { withoutLineBreaks } from '../line-breaks.ts'
+import { shellQuoteIfNeeded } from './shell-quote.ts'
+
+/** A command for people to type, or a part of one. */
+export class ShellCommand {
+  /** The program and its arguments, each as it is typed: with its quotes, if it needs any. */
+  readonly args: readonly string[]
+
+  constructor(args: readonly string[]) {
+    this.args = args
+  }
+
+  toString(): string {
+    return this.args.join(' ')
+  }
+}
+
+/** Words that lead to something to type: a command, a flag or a setting. */
+export class CommandSuggestion {
+  readonly text: string
+  readonly command: ShellCommand
+  /** True if it begins with abandoning the run, which can't be resumed afterwards. */
+  readonly abandonsRun: boolean
+
+  constructor(text: string, command: ShellCommand, abandonsRun = false) {
+    this.text = text
+    this.command = command
+    this.abandonsRun = abandonsRun
+  }
+
+  /** The line on the screen. */
+  toString(): string {
+    return `${this.text}  ${addOperatorFlags(this.command)}`
+  }
+
+  /** The string in JSON and in stored files. It has no `--config`, since it may be read on another host. */
+  toJSON(): string {
+    return `${this.text}  ${this.command}`
+  }
+}
+
+/** A string is a suggestion with nothing to type. */
+export type Suggestion = string | CommandSuggestion
+
+export const isSuggestion = (value: unknown): value is Suggestion =>
+  typeof value === 'string' || value instanceof CommandSuggestion
+
+/** A string or number is one argument, an array is several or none, and a command is inserted as it is. */
+export type CommandValue = string | number | ShellCommand | readonly CommandValue[]
+
+const formatValue = (value: CommandValue): string => {
+  if (value instanceof ShellCommand) return String(value)
+  if (typeof value !== 'object') return shellQuoteIfNeeded(String(value))
+  return value
+    .map(formatValue)
+    .filter(text => text !== '')
+    .join(' ')
+}
+
+/** Splits a command at the spaces outside of quotes. It quotes nothing: for values, use `shell`. */
+export const splitCommand = (line: string): ShellCommand =>
+  new ShellCommand(line.match(/(?:'[^']*'|\\.|[^ ])+/gs) ?? [])
+
+/** Builds a command, and quotes its values: shell`dcosctl backup show ${name}`. */
+export const shell = (literals: readonly string[], ...values: readonly CommandValue[]): ShellCommand =>
+  splitCommand(literals.map((literal, at) => literal + formatValue(values[at] ?? [])).join(''))
+
+/** Builds the flags that have a value: `{ store: 'offsite', into: undefined }` becomes `--store offsite`. */
+export const toFlags = (values: Readonly<Record<string, string | false | null | undefined>>): ShellCommand[] =>
+  Object.entries(values).flatMap(([name, value]) => (value ? shell`--${name} ${value}` : []))
+
+/**
+ * Builds a suggestion: suggest`see why:  dcosctl backup show ${name}`. Two spaces in the template, never in a value,
+ * end the words. What follows is built like `shell`.
+ */
+export function suggest(literals: readonly string[], ...values: readonly CommandValue[]): CommandSuggestion {
+  const last = literals.findIndex(literal => literal.includes('  '))
+  const [lastWords = '', ...commandStart] = literals[last]?.split('  ') ?? []
+  const words = literals.slice(0, last).map((literal, at) => `${literal}${values[at]}`)
+  const command = shell([commandStart.join(' '), ...literals.slice(last + 1)], ...values.slice(last))
+  return new CommandSuggestion(words.join('') + lastWords, command)
+}
+
+/** Reads a suggestion from a journal, a plan or a status file, which store it as one string. */
+export function parseStoredSuggestion(stored: string): Suggestion {
+  const [, text, command] = /^(.*?[:?]) {2}(\S.*)$/.exec(stored) ?? []
+  if (text === undefined || command === undefined) return stored
+  const suggestion = new CommandSuggestion(text, splitCommand(command), text.startsWith(abandonPrefix))
+  return suggestion.toJSON() === stored ? suggestion : stored
+}
+
+export const toStoredSuggestion = (suggestion: Suggestion): string =>
+  typeof suggestion === 'string' ? suggestion : suggestion.toJSON()
+
+export const uniqueSuggestions = (suggestions: readonly Suggestion[]): Suggestion[] => [
+  ...new Map(suggestions.map(suggestion => [toStoredSuggestion(suggestion), suggestion])).values(),
+]
+
+/** Puts words such as "then " or "or " in front of a suggestion. */
+export const prefixSuggestion = (prefix: string, suggestion: Suggestion): Suggestion =>
+  typeof suggestion === 'string'
+    ? prefix + suggestion
+    : new CommandSuggestion(prefix + suggestion.text, suggestion.command, suggestion.abandonsRun)
+
+/** Replaces line breaks, so that a name from outside can't fake a suggestion of ours. */
+export const toSingleLineSuggestion = (suggestion: Suggestion): Suggestion =>
+  typeof suggestion === 'string'
+    ? withoutLineBreaks(suggestion)
+    : new CommandSuggestion(
+        withoutLineBreaks(suggestion.text),
+        new ShellCommand(suggestion.command.args.map(withoutLineBreaks)),
+        suggestion.abandonsRun,
+      )
+
+const abandonPrefix = 'abandon this run if it is paused, then '
+
+export const afterAbandoningRun = (suggestion: Suggestion): Suggestion =>
+  typeof suggestion === 'string'
+    ? abandonPrefix + suggestion
+    : new CommandSuggestion(abandonPrefix + suggestion.text, suggestion.command, true)
+
+export const abandonsRun = (suggestion: Suggestion | undefined): boolean =>
+  typeof suggestion === 'object' && suggestion.abandonsRun
+
+export const getSuggestedArgs = (suggestion: Suggestion | undefined): readonly string[] =>
+  typeof suggestion === 'object' ? suggestion.command.args : []
+
+/** Returns true if the suggestion is to run exactly one of these commands. */
+export const suggestsCommand = (suggestion: Suggestion | undefined, ...commands: readonly ShellCommand[]): boolean =>
+  commands.some(command => String(command) === getSuggestedArgs(suggestion).join(' '))
+
+export const changeSuggestedCommand = (
+  suggestion: Suggestion,
+  change: (args: readonly string[]) => readonly string[],
+): Suggestion =>
+  typeof suggestion === 'string'
+    ? suggestion
+    : new CommandSuggestion(suggestion.text, new ShellCommand(change(suggestion.command.args)), suggestion.abandonsRun)
+
+const shellOperators: readonly string[] = ['&&', '||', ';', '|']
+
+/** Changes the arguments of each dcosctl in a command, as far as they are its own: up to `--` or an operator. */
+function changeDcosctlArgs(args: readonly string[], change: (own: readonly string[]) => readonly string[]): string[] {
+  const start = args.findIndex((arg, at) => arg === 'dcosctl' && (at === 0 || args[at - 1] === '&&')) + 1
+  if (start === 0) return [...args]
+  const found = args.findIndex((arg, at) => at >= start && (arg === '--' || shellOperators.includes(arg)))
+  const end = found === -1 ? args.length : found
+  return [...args.slice(0, start), ...change(args.slice(start, end)), ...changeDcosctlArgs(args.slice(end), change)]
+}
+
+let configPath: string | undefined
+let storeName: string | undefined
+
+/** Repeats the operator's `--config` in suggested commands. Without it they would fail, or act on another cluster. */
+export function setSuggestedConfig(path: string | undefined): void {
+  configPath = path
+}
+
+/** Adds `--store` to the suggestions that `work` turns into text. Only one such work may run at a time. */
+export async function whileSuggestingStore<T>(store: string | undefined, work: () => T | Promise<T>): Promise<T> {
+  storeName = store
+  try {
+    return await work()
+  } finally {
+    storeName = undefined
+  }
+}
+
+export function addOperatorFlags({ args }: ShellCommand): ShellCommand {
+  return new ShellCommand(changeDcosctlArgs(args, own => withConfig(withStore(own, storeName))))
+}
+
+function withConfig(own: readonly string[]): readonly string[] {
+  // For `init`, the flag names the file to write.
+  if (!configPath || own[0] === 'init' || own.includes('--config') || own.includes('--help')) return own
+  return [...own, ...shell`--config ${configPath}`.args]
+}
+
+/** The commands that read one store, which `--store` chooses. */
+export const commandsOnOneStore: readonly (readonly string[])[] = [
+  ['restore'],
+  ...['list', 'show', 'verify', 'prune', 'remove', 'sign', 'diff'].map(name => ['backup', name]),
+]
+
+function withStore(own: readonly string[], store: string | undefined): readonly string[] {
+  const name = commandsOnOneStore.find(words => words.every((word, at) => own[at] === word))
+  if (store === undefined || !name || own.includes('--store')) return own
+  return own.toSpliced(name.length, 0, ...shell`--store ${store}`.args)
+}
+
+/** Adds `--store`, so that advice about a copy can't act on the main store, where the same backup may be good. */
+export const addStoreFlag = (store: string | undefined, suggestion: Suggestion): Suggestion =>
+  changeSuggestedCommand(suggestion, args => changeDcosctlArgs(args, own => withStore(own, store)))
