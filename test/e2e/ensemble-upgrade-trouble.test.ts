@@ -25,7 +25,7 @@ import {
   unwrap,
   upgradeTo,
 } from './ensemble-upgrades.ts'
-import type { Operator, Typed } from './operator.ts'
+import { expectSuccess, type Operator, type Typed } from './operator.ts'
 import { all, drive, untilTold } from './run-story.ts'
 import { suggestionsIn } from './suggestions.ts'
 
@@ -145,7 +145,8 @@ describe('an upgrade in trouble', unless(labUnavailable({ s3: false })), () => {
     await kafka.run('create:orders:1:1')
     const producer = await kafka.startProducer('orders')
 
-    await succeeds(operator, ...upgradeTo('3.9.5'))
+    // A trial start gets only processor time that nothing else wants, and may take 20 minutes.
+    await expectSuccess(operator, upgradeTo('3.9.5'), { timeout: 1500 })
     await expectRounds(ensemble, counter, '3.9.5')
 
     expect((await producer.stop()).unread).toEqual([])
