@@ -65,7 +65,7 @@ export function recoverySite(options: LabOptions, file: (folder: string) => Part
   }
 
   async function readFingerprints(masters: readonly string[]): Promise<string> {
-    const keys = await Promise.all(masters.map(node => on(node, showHostKeysCommand)))
+    const keys = await Promise.all(masters.map(node => on(node, String(showHostKeysCommand))))
     return keys.map(line => `--fingerprint ${line.split(' ')[1]}`).join(' ')
   }
 

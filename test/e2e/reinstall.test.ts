@@ -36,7 +36,7 @@ describe(`with ${bestMesos()} Mesos, reinstalling`, unless(labUnavailable({ s3: 
   }
   const on = async (node: string, script: string) => (await onNode(lab, node, script, 90)).trim()
   const trust = async (node: string) =>
-    type(`node trust ${node} --fingerprint ${(await on(node, showHostKeysCommand)).split(' ')[1]}`)
+    type(`node trust ${node} --fingerprint ${(await on(node, String(showHostKeysCommand))).split(' ')[1]}`)
   const installations = async (node: string) => Number(await on(node, 'cat /var/lib/lab/install-executions | wc -l'))
   const untilLost = (agent: string) => {
     const list = async () => (await operator.dcosctl(['node', 'list'])).stdout

@@ -16,11 +16,13 @@ const appsLostRule: DiagnosisRule = {
     const then = getQueryValueIfAnswered(backup)?.apps
     if (!then || now === undefined || now >= then.count) return []
     const says = `Marathon has ${now} of the ${then.count} apps that it had in backup ${then.backup}.`
-    const restore = shell`dcosctl restore ${then.backup} --only`
+    const restore = shell`dcosctl restore ${then.backup}`
     const { cannotRestore = [] } = then
     if (now > 0 || cannotRestore.includes('path')) {
       if (!cannotRestore.includes('marathon'))
-        return [{ says, next: [suggest`unless it was meant to go, restore what is missing:  ${restore} marathon`] }]
+        return [
+          { says, next: [suggest`unless it was meant to go, restore what is missing:  ${restore} --only marathon`] },
+        ]
       const next = [suggest`look for a backup that can, in each store:  dcosctl backup list`]
       return [{ says: `${says} That backup can't restore them.`, next }]
     }
@@ -28,7 +30,7 @@ const appsLostRule: DiagnosisRule = {
     const all = masters.map(({ name }) => name)
     const next = [
       suggest`unless they were meant to go, stop Marathon:  ${buildSudoExecCommand(all, shell`systemctl stop ${dcosUnits.marathon}`)}`,
-      suggest`then restore its znodes:  ${restore} path:/marathon --how overwrite`,
+      suggest`then restore its znodes:  ${restore} --only path:/marathon --how overwrite`,
       suggest`then start it:  ${buildSudoExecCommand(all, shell`systemctl start ${dcosUnits.marathon}`)}`,
     ]
     return [{ says, next }]

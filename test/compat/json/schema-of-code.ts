@@ -60,11 +60,15 @@ const isBrandedString = (type: Type): boolean =>
 const isOpenSetOfWords = (types: readonly Type[]): boolean =>
   types.some(isBrandedString) && types.every(type => isBrandedString(type) || type.isStringLiteralType())
 
+/** Classes with a `toJSON`. */
+const writtenAsStrings: readonly string[] = ['Date', 'CommandSuggestion']
+
 function plainKind(type: Type): string | undefined {
   if (isOpenSetOfWords(type.isUnionType() ? type.getTypes() : [type])) return 'string'
   if (type.isStringLiteralType()) return JSON.stringify(type.value)
   return (
-    plainKinds.find(([flags]) => type.flags & flags)?.[1] ?? (type.getSymbol()?.name === 'Date' ? 'string' : undefined)
+    plainKinds.find(([flags]) => type.flags & flags)?.[1] ??
+    (writtenAsStrings.includes(type.getSymbol()?.name ?? '') ? 'string' : undefined)
   )
 }
 

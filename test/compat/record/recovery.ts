@@ -29,7 +29,7 @@ export async function backUpWithDatabases(lab: Lab, { host, type, untilHealthy }
 export async function killRecovery(lab: Lab, recorder: Recorder): Promise<void> {
   swapTakes(lab, 1, ['m1'])
   await lab.fault('wipe', 'm1')
-  const [, fingerprint = ''] = (await onNode(lab, 'm1', showHostKeysCommand)).trim().split(' ')
+  const [, fingerprint = ''] = (await onNode(lab, 'm1', String(showHostKeysCommand))).trim().split(' ')
   const flags = ['--fingerprint', fingerprint, '--accept', 'empty-machine', '--reason', 'fire', '--confirm', 'lab']
   await recorder.killAt(/> Copy /, ['recover', 'latest', ...flags], 'state-of-killed-recovery')
 }

@@ -8,6 +8,7 @@ import { buildBackupListReport } from '../../../src/backup/copy/list.ts'
 import { showBackup } from '../../../src/backup/read/show.ts'
 import { verifyBackups } from '../../../src/backup/verify/verify-backups.ts'
 import type { DcosctlError } from '../../../src/base/errors.ts'
+import { shell } from '../../../src/base/text/suggestion.ts'
 import type { ClusterContext } from '../../../src/cluster/context/cluster-context.ts'
 import { getContextForStore } from '../../../src/cluster/context/stores.ts'
 import { getBackupStatus } from '../../../src/health/backup-status.ts'
@@ -256,7 +257,7 @@ async function expectHonestRestore(
   manifest: Manifest,
 ): Promise<void> {
   const { backup } = manifest
-  const formatCommand = (other: string) => `dcosctl restore ${other}`
+  const formatCommand = (other: string) => shell`dcosctl restore ${other}`
   const refusal = await checkBackupRestorable(
     ctx,
     { what: 'zookeeper', backup, store: undefined, formatCommand },

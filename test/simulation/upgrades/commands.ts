@@ -65,11 +65,13 @@ export async function dcosctl(ctx: ClusterContext, line: string): Promise<Answer
       break
     }
     case 'status':
-      return { next: (await getClusterStatus(ctx)).causes.flatMap(({ next }) => next) }
+      return { next: (await getClusterStatus(ctx)).causes.flatMap(({ next }) => next.map(String)) }
     case 'check': {
       const run = (checks: Parameters<typeof runHealthChecks>[1]) => runHealthChecks(ctx, checks)
       const { causes, checks } = await runChecksWithDiagnosis(ctx, selectHealthChecks(undefined, false), run)
-      return { next: [...causes.flatMap(({ next }) => next), ...checks.flatMap(({ remedy }) => remedy ?? [])] }
+      return {
+        next: [...causes.flatMap(({ next }) => next), ...checks.flatMap(({ remedy }) => remedy ?? [])].map(String),
+      }
     }
   }
   throw new Error(`the simulation has no command "dcosctl ${line}"`)

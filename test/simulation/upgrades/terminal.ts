@@ -73,7 +73,11 @@ export async function type(simulation: Simulation, line: string, interruption?: 
   return screen as Screen
 }
 
-const screenOfError = ({ exitCode, message, next }: DcosctlError): Screen => ({ exit: exitCode, text: message, next })
+const screenOfError = ({ exitCode, message, next }: DcosctlError): Screen => ({
+  exit: exitCode,
+  text: message,
+  next: next.map(String),
+})
 
 function screenOf({ report, next = [] }: Answer): Screen {
   if (!report) return { exit: 0, text: '', next }

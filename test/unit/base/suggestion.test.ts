@@ -121,7 +121,7 @@ test('any stored text is stored again as it was', () => {
 test('a stored suggestion still says that it abandons the run', () => {
   const rebuild = suggest`rebuild it:  dcosctl restore --only zookeeper --node m1`
 
-  expect(abandonsRun(parseStoredSuggestion(afterAbandoningRun(rebuild).toJSON()))).toBe(true)
+  expect(abandonsRun(parseStoredSuggestion(toStoredSuggestion(afterAbandoningRun(rebuild))))).toBe(true)
   expect(abandonsRun(parseStoredSuggestion(rebuild.toJSON()))).toBe(false)
 })
 

@@ -1,7 +1,7 @@
 // Patience: how long a gate asks, what it says meanwhile, and who may let it pass.
 
 import { expect, test } from 'vitest'
-import { suggest } from '../../../src/base/text/suggestion.ts'
+import { type Suggestion, suggest } from '../../../src/base/text/suggestion.ts'
 import { executePlan, executeResumedRun } from '../../../src/engine/engine.ts'
 import { gateOverrideCommandTemplate } from '../../../src/plan/override.ts'
 import type { CheckVerdict } from '../../../src/plan/types.ts'
@@ -15,7 +15,7 @@ const allServe = { ask: 'all-serve' } as const
 async function overAnswers(
   patience: Parameters<typeof gate>[2],
   answers: readonly (boolean | string | Error)[],
-  remedy?: string,
+  remedy?: Suggestion,
 ) {
   const cluster = new FakeCluster(['m1'])
   const workstation = new Workstation(cluster)

@@ -1,5 +1,6 @@
 // A ZooKeeper that came back empty is reported by check and status, by the next backup, and by a restore of that one.
 import { expect, test, vi } from 'vitest'
+import { shell } from '../../../src/base/text/suggestion.ts'
 import type { ClusterContext } from '../../../src/cluster/context/cluster-context.ts'
 import { findNewestBackup } from '../../../src/cluster/discovery/newest-backup.ts'
 import { runHealthChecks, selectHealthChecks } from '../../../src/health/check.ts'

@@ -10,7 +10,7 @@ test('the suggested mkdir makes exactly the missing directory', () => {
   const [cwd, name] = [scratch(), "R&D's backups > old"]
 
   const { remedy = '' } = directoryStoreError(join(cwd, name), "can't list", { code: 'ENOENT' })
-  execFileSync('sh', ['-c', remedy.slice(remedy.indexOf('mkdir'))], { cwd })
+  execFileSync('sh', ['-c', String(remedy).slice(String(remedy).indexOf('mkdir'))], { cwd })
 
   expect(readdirSync(cwd)).toEqual([name])
 })

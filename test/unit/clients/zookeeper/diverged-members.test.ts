@@ -153,7 +153,7 @@ describe.each(['others-are-well', 'others-can-fill'] as const)('the gate %s', as
     )
 
     expect(next[0]).toMatch(/^abandon this run/)
-    expect(next.filter(line => line.includes('run resume'))).toEqual([expect.stringMatching(/^or /)])
+    expect(next.map(String).filter(line => line.includes('run resume'))).toEqual([expect.stringMatching(/^or /)])
   })
 
   test('passes if nothing can be compared, or the master is down already', async () => {

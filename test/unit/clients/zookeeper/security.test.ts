@@ -262,7 +262,9 @@ describe('a server with TLS and SASL', unless(securedUnavailable), () => {
       importCa('trust.jks', 'JKS')
       const [line = ''] = (await refusalOf({ ca: at('trust.jks') })).next
       keytool(
-        ...line.replace(/^.* {2}keytool /, '').split(' '),
+        ...String(line)
+          .replace(/^.* {2}keytool /, '')
+          .split(' '),
         '-srcstorepass',
         'ca-secret',
         '-deststorepass',
@@ -316,7 +318,7 @@ describe('a server with TLS and SASL', unless(securedUnavailable), () => {
       run(`${made} -out odd`)
 
       const { next } = await refusalOf(naming('odd'))
-      run(`${next.at(-1)?.split('  openssl ')[1]} ${typed}`)
+      run(`${String(next.at(-1)).split('  openssl ')[1]} ${typed}`)
 
       await connect({ tls: naming('odd.pem'), sasl: sasl() }).sync()
     })

@@ -298,7 +298,7 @@ describe('behind a link, the login', () => {
       const refusal = await logIn(config, dataDir)
       if (!refusal) continue
       expect(refusal.next.join(), `cut at ${cut}`).not.toContain('lost its disk')
-      execFileSync('/bin/sh', ['-c', refusal.next[0]?.split(':  ')[1] ?? 'false'])
+      execFileSync('/bin/sh', ['-c', String(refusal.next[0]).split(':  ')[1] ?? 'false'])
       mended++
 
       expect(await logIn(config, dataDir)).toBeUndefined()
