@@ -16,7 +16,7 @@ export const listAgentsInRecovery = ({
 
 /** Returns the agents whose step in a recovery has failed. Only masters have a lane in its first stage. */
 export function listFailedAgentsOfRecovery({ plan, rollings }: RunState): readonly NodeName[] {
-  if (plan.runbook !== 'recover') return []
+  if (!getRunbookTraits(plan).replacesMasters) return []
   return [...rollings.values()]
     .flatMap(({ lanes }) => [...lanes])
     .flatMap(([node, { is }]) => (is === 'stopped' && !rollings.get('stop')?.lanes.has(node) ? [node] : []))

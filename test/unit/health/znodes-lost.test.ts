@@ -102,7 +102,12 @@ test('after a backup of the empty ensemble, status and a restore name the last o
   async function notesOfNewest() {
     const { newest } = await findNewestBackup(ctx)
     if (!newest) throw new Error('there is no backup')
-    const attempt = { what: 'zookeeper', backup: newest.backup, store: undefined, formatCommand: String } as const
+    const attempt = {
+      what: 'zookeeper',
+      backup: newest.backup,
+      store: undefined,
+      formatCommand: (name: string) => shell`${name}`,
+    } as const
     return checkBackupRestorable(ctx, attempt, newest.manifest)
   }
   await take(ctx, 17, 510)
