@@ -78,7 +78,8 @@ case "$1" in
     zookeeper-listens) until : <"/dev/tcp/$address/2181"; do sleep 1; done 2>/dev/null ;;
     dcos-net) follow_masters; take_cluster_id ;;
     # The real one looks every two minutes.
-    run-dcos-net) while sleep 5; do follow_masters; done ;;
+    # It waits on an empty pipe: a `sleep` would be a new process each time, which tests take for a leftover.
+    run-dcos-net) while :; do read -rt 5 || follow_masters; done <> <(:) ;;
     dcos-mesos-master) need_zookeeper; need_dcos_net ;;
     dcos-marathon | dcos-metronome) need_mesos_leader; need_zookeeper; need_dcos_net ;;
     dcos-mesos-slave) need_mesos_leader; need_dcos_net ;;
