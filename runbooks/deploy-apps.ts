@@ -220,5 +220,7 @@ function describeUpdate(app: ComparedApp): string {
   return `Will update: ${app.id}: ${formatChangedFields(app)}; ${tasks}.`
 }
 
-const formatChangedFields = ({ fields, instancesNow: now, instancesThen: then }: ComparedApp): string =>
-  fields.map(field => (field === 'instances' || field === 'scaling' ? `instances ${now} to ${then}` : field)).join(', ')
+const formatChangedFields = ({ fields, instancesNow: now, instancesThen: instancesBefore }: ComparedApp): string =>
+  fields
+    .map(field => (field === 'instances' || field === 'scaling' ? `instances ${now} to ${instancesBefore}` : field))
+    .join(', ')

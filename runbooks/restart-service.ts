@@ -32,7 +32,7 @@ export function buildRestartServiceOnNodePlan({
   loss,
 }: RestartServiceOptions): DcosPlan {
   const title = `Restart ${serviceNames[service]} on ${node}`
-  const asked = { ask: 'service-answers', node, service } as const
+  const check = { ask: 'service-answers', node, service } as const
   return {
     format: 1,
     runbook: 'restart-service',
@@ -51,14 +51,14 @@ export function buildRestartServiceOnNodePlan({
     accepted: typeof loss === 'object' ? loss.accepted : [],
     stages: nonEmptyStages(
       stage('restart', title, [
-        gate('hangs', 'It does not answer', { ...asked, answers: false }, { ...patience, within: 0, steady: 0 }),
+        gate('hangs', 'It does not answer', { ...check, answers: false }, { ...patience, within: 0, steady: 0 }),
         step('restart', 'Restart it', {
           do: 'restart-node',
           node,
           role: service === 'agent' ? 'agent' : 'master',
           service,
         }),
-        gate('answers', 'It answers again', { ...asked, answers: true }, patience),
+        gate('answers', 'It answers again', { ...check, answers: true }, patience),
       ]),
     ),
   }

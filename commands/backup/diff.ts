@@ -45,8 +45,8 @@ With --json, the first line describes both sides, and each further line is one d
     const { withCluster } = await import('../../src/cluster/open.ts')
     const { diffBackups } = await import('../../src/backup/diff/diff-backups.ts')
     await withCluster(flags, async ctx => {
-      const asked = { ...flags, exitCode: flags['exit-code'], json: this.jsonEnabled() }
-      const error = await diffBackups(ctx, [args.before, args.after], asked, process.stdout)
+      const request = { ...flags, exitCode: flags['exit-code'], json: this.jsonEnabled() }
+      const error = await diffBackups(ctx, [args.before, args.after], request, process.stdout)
       if (error) this.showFailure(error)
     })
   }

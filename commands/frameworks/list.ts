@@ -20,9 +20,9 @@ Mesos forgets removed frameworks when its leader changes. What they left behind 
     const { withCluster } = await import('../../src/cluster/open.ts')
     const { discoverFrameworks } = await import('../../src/operations/frameworks/discover-frameworks.ts')
     const { formatFrameworkList } = await import('../../src/operations/frameworks/list-text.ts')
-    const seen = await withCluster(flags, discoverFrameworks)
-    this.printResult(formatFrameworkList(seen, this.hasColours()))
-    const { frameworks, agentsAway, znodes } = seen
+    const discovered = await withCluster(flags, discoverFrameworks)
+    this.printResult(formatFrameworkList(discovered, this.hasColours()))
+    const { frameworks, agentsAway, znodes } = discovered
     return { frameworks, agentsAway, unreadable: znodes.unreadable }
   }
 }

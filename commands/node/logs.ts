@@ -51,13 +51,13 @@ export default class NodeLogs extends BaseCommand {
     return withCluster(flags, async ctx => {
       const nodes = await resolveNodeSelection(ctx, { ...flags, names: argv.map(String) })
       const entries: import('../../src/operations/nodes/systemd-journal.ts').SystemdJournalEntry[] = []
-      let found = 0
+      let actual = 0
       const journals = createMergedJournalReader(
         ctx,
         { nodes, unit: flags.unit, since },
         {
           entries: fresh => {
-            found += fresh.length
+            actual += fresh.length
             // Print entries one by one: joined, they could exceed the maximum string length.
             for (const entry of fresh) {
               if (flags.json) entries.push(entry)
@@ -70,7 +70,7 @@ export default class NodeLogs extends BaseCommand {
       const readerGone = watchForWriteFailure(process.stdout)
       do await journals.read(flags.follow)
       while (flags.follow && (await wait(1000, true)) && !readerGone.aborted)
-      if (found === 0)
+      if (actual === 0)
         this.printNote(
           `No entries of ${flags.unit} within ${flags.since}. Is it the name of a unit, and is --since long enough?`,
         )

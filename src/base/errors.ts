@@ -106,10 +106,10 @@ export const truncateMessage = (text: string): string =>
   text.length > maxMessageLength ? `${text.slice(0, maxMessageLength)}…` : text
 
 /** Returns the message of a thrown value, followed by the messages of its causes. The text fits after "because". */
-export function errorMessage(thrown: unknown): string {
+export function errorMessage(error: unknown): string {
   const messages: string[] = []
   for (
-    let at: unknown = thrown;
+    let at: unknown = error;
     at !== undefined && messages.length < 5;
     at = at instanceof Error ? at.cause : undefined
   ) {
@@ -127,15 +127,15 @@ export const hasErrorCode = (error: unknown, ...codes: readonly string[]): boole
 const isNoSuchFile = (error: unknown): boolean => hasErrorCode(error, 'ENOENT', 'ENOTDIR')
 
 /** Returns the promise's result, or undefined if it rejects with an error that `isMissing` accepts. */
-export const ignoreMissing = <T>(asked: Promise<T>, isMissing = isNoSuchFile): Promise<T | undefined> =>
-  asked.catch((error: unknown) => {
+export const ignoreMissing = <T>(pending: Promise<T>, isMissing = isNoSuchFile): Promise<T | undefined> =>
+  pending.catch((error: unknown) => {
     if (isMissing(error)) return undefined
     throw error
   })
 
 /** Returns the first suggested fix from the error or one of its causes, if there is any. */
-export function findErrorSuggestion(thrown: unknown): Suggestion | undefined {
-  if (!(thrown instanceof Error)) return undefined
-  if (thrown instanceof DcosctlError && thrown.next[0] !== undefined) return thrown.next[0]
-  return 'remedy' in thrown && isSuggestion(thrown.remedy) ? thrown.remedy : findErrorSuggestion(thrown.cause)
+export function findErrorSuggestion(error: unknown): Suggestion | undefined {
+  if (!(error instanceof Error)) return undefined
+  if (error instanceof DcosctlError && error.next[0] !== undefined) return error.next[0]
+  return 'remedy' in error && isSuggestion(error.remedy) ? error.remedy : findErrorSuggestion(error.cause)
 }

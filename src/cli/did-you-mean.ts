@@ -25,8 +25,8 @@ function editDistance(a: string, b: string): number {
     for (let j = 1; j <= b.length; j++) {
       const [left = 0, above = 0, diagonal = 0] = [next[j - 1], row[j], row[j - 1]]
       const swapped = i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1]
-      const usual = Math.min(left + 1, above + 1, diagonal + (a[i - 1] === b[j - 1] ? 0 : 1))
-      next.push(swapped ? Math.min(usual, (before[j - 2] ?? 0) + 1) : usual)
+      const distance = Math.min(left + 1, above + 1, diagonal + (a[i - 1] === b[j - 1] ? 0 : 1))
+      next.push(swapped ? Math.min(distance, (before[j - 2] ?? 0) + 1) : distance)
     }
     before = row
     row = next

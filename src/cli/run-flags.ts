@@ -77,8 +77,8 @@ export const applicationFlags = {
 /** Returns the names of the flags that the user typed, leaving out those set by a default. */
 export const listExplicitFlags = (
   flags: Readonly<Record<string, unknown>>,
-  { flags: seen }: { readonly flags: Readonly<Record<string, { readonly setFromDefault?: boolean } | undefined>> },
-): readonly string[] => Object.keys(flags).filter(name => seen[name]?.setFromDefault !== true)
+  { flags: settings }: { readonly flags: Readonly<Record<string, { readonly setFromDefault?: boolean } | undefined>> },
+): readonly string[] => Object.keys(flags).filter(name => settings[name]?.setFromDefault !== true)
 
 export const buildStoreFlag = (byDefault: 'main' | 'all' | 'the one that has it') => ({
   store: Flags.string({

@@ -23,9 +23,9 @@ import { probeWhetherStepIsDone } from './step.ts'
 export async function executePlan(plan: Plan, run: string, ports: EnginePorts): Promise<RunOutcome> {
   assertRunnablePlan(plan, ports)
   const started = { event: 'run-started', run, plan, by: getDriverIdentity(ports) } as const
-  const drive = createRunDriver(createInitialRunState(started), ports)
-  await drive.record(started)
-  return withStopMessages(drive, () => runRemainingParts(drive))
+  const driver = createRunDriver(createInitialRunState(started), ports)
+  await driver.record(started)
+  return withStopMessages(driver, () => runRemainingParts(driver))
 }
 
 /**
@@ -67,51 +67,51 @@ function getDriverIdentity({ by, hold }: EnginePorts) {
   return { ...by, token: hold.token }
 }
 
-async function runRemainingParts(drive: RunDriver): Promise<RunOutcome> {
-  const { plan } = drive.state
-  const stop = await runPartsUntilOneStops(drive, plan.stages.slice(findResumeStageIndex(plan, drive)), stage =>
-    runPartsUntilOneStops(drive, groupGatesThatMustStayHealthy(listRemainingParts(stage.parts, drive)), part =>
-      part.kind === 'rolling' ? runRollingPart(drive, part) : runPart(drive, part),
+async function runRemainingParts(driver: RunDriver): Promise<RunOutcome> {
+  const { plan } = driver.state
+  const stop = await runPartsUntilOneStops(driver, plan.stages.slice(findResumeStageIndex(plan, driver)), stage =>
+    runPartsUntilOneStops(driver, groupGatesThatMustStayHealthy(listRemainingParts(stage.parts, driver)), part =>
+      part.kind === 'rolling' ? runRollingPart(driver, part) : runPart(driver, part),
     ),
   )
-  if (stop) return pauseOrFail(drive, stop)
-  return finish(drive)
+  if (stop) return pauseOrFail(driver, stop)
+  return finish(driver)
 }
 
 /** Finishes the run, after asking the cluster about nodes that have joined since the plan was made. */
-async function finish(drive: RunDriver): Promise<RunOutcome> {
-  const { ports, state } = drive
+async function finish(driver: RunDriver): Promise<RunOutcome> {
+  const { ports, state } = driver
   let behind: readonly NodeMissedByRun[]
   try {
     behind = (await ports.membership?.findBehind(state.plan, ports.ctx)) ?? []
   } catch (error) {
     const part = state.plan.stages.at(-1)?.id ?? ''
-    return pauseOrFail(drive, {
+    return pauseOrFail(driver, {
       part,
       why: 'gate',
       reason: `can't tell whether nodes have joined: ${errorMessage(error)}`,
     })
   }
-  await drive.record({ event: 'run-finished', ...(behind.length > 0 && { behind }) })
+  await driver.record({ event: 'run-finished', ...(behind.length > 0 && { behind }) })
   return { run: 'finished' }
 }
 
-async function pauseOrFail(drive: RunDriver, stop: RunStopReason): Promise<RunOutcome> {
-  if (drive.state.plan.onFailure === 'pause') {
-    const absent = haltsWholeRun(stop) ? [] : (await dropGoneNodesFromRun(drive)).map(({ node, id }) => ({ node, id }))
+async function pauseOrFail(driver: RunDriver, stop: RunStopReason): Promise<RunOutcome> {
+  if (driver.state.plan.onFailure === 'pause') {
+    const absent = haltsWholeRun(stop) ? [] : (await dropGoneNodesFromRun(driver)).map(({ node, id }) => ({ node, id }))
     const paused = { ...stop, ...(absent.length > 0 && { absent }) }
-    await drive.record({ event: 'run-paused', stop: paused })
+    await driver.record({ event: 'run-paused', stop: paused })
     return { run: 'paused', stop: paused }
   }
-  await drive.record({ event: 'run-failed', stop })
+  await driver.record({ event: 'run-failed', stop })
   return { run: 'failed', stop }
 }
 
 /** Runs the cleanup step of every `during` block that has left something stopped, and returns the first failure. */
-async function closeOpenDurings(drive: RunDriver): Promise<RunStopReason | undefined> {
+async function closeOpenDurings(driver: RunDriver): Promise<RunStopReason | undefined> {
   const durings: DuringBlock[] = []
-  visitPlan(drive.state.plan, { during: during => durings.push(during) })
-  const leftDown = await Promise.all(durings.map(during => runPendingDuringCleanup(drive, during)))
+  visitPlan(driver.state.plan, { during: during => durings.push(during) })
+  const leftDown = await Promise.all(durings.map(during => runPendingDuringCleanup(driver, during)))
   return leftDown.find(stop => stop !== undefined)
 }
 
@@ -119,35 +119,35 @@ async function closeOpenDurings(drive: RunDriver): Promise<RunStopReason | undef
  * Finds the steps that an earlier process really started, since their gates must not be checked again. A step whose
  * state can't be determined counts as started.
  */
-async function findStepsInProgress(drive: RunDriver): Promise<void> {
+async function findStepsInProgress(driver: RunDriver): Promise<void> {
   const begunSteps: Step[] = []
-  visitPlan(drive.state.plan, {
+  visitPlan(driver.state.plan, {
     step: step => {
-      const { is } = getPartOrThrow(drive.state.steps, step.id)
+      const { is } = getPartOrThrow(driver.state.steps, step.id)
       if (!step.optional && (is === 'started' || is === 'in-doubt')) begunSteps.push(step)
     },
   })
   await Promise.all(
     begunSteps.map(async step => {
-      const found = await probeWhetherStepIsDone(drive, step, drive.stopping)
-      if (!found || !('look' in found) || found.look !== 'absent') drive.underWay.add(step.id)
+      const probed = await probeWhetherStepIsDone(driver, step, driver.stopping)
+      if (!probed || !('look' in probed) || probed.look !== 'absent') driver.underWay.add(step.id)
     }),
   )
 }
 
 /** Runs `work`, and on Ctrl-C tells the operator which steps the run is waiting for. */
-async function withStopMessages(drive: RunDriver, work: () => Promise<RunOutcome>): Promise<RunOutcome> {
-  const { stop, detach } = drive.ports.interruption
+async function withStopMessages(driver: RunDriver, work: () => Promise<RunOutcome>): Promise<RunOutcome> {
+  const { stop, detach } = driver.ports.interruption
   const sayWhatIsAwaited = (): void => {
-    const awaited = [...drive.performing]
+    const awaited = [...driver.performing]
     const text =
       awaited.length === 0
         ? 'Stopping now.'
         : `Stopping as soon as this is done: ${awaited.join(', ')}. Press Ctrl-C again to leave now; it then finishes by itself.`
-    drive.emit({ event: 'stopping', text })
+    driver.emit({ event: 'stopping', text })
   }
   const sayLeaving = (): void =>
-    drive.emit({
+    driver.emit({
       event: 'stopping',
       text: 'Leaving. Steps that run on nodes finish by themselves. First, services that were stopped on purpose are started again.',
     })

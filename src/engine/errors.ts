@@ -62,8 +62,8 @@ export class StepStillRunningError extends OperationError {
   /** Suggested commands for dealing with the step. */
   readonly advice: readonly Suggestion[]
 
-  constructor(message: string, advice: readonly Suggestion[]) {
+  constructor(message: string, suggestions: readonly Suggestion[]) {
     super(message)
-    this.advice = advice
+    this.advice = suggestions
   }
 }

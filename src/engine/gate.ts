@@ -25,53 +25,52 @@ interface GatePoll {
  * Polls in rounds until all gates are steadily healthy at the same time, then returns undefined. A round ends at the
  * first unhealthy gate, and the wait counts against that gate's time limit. Journals each change in what a gate sees.
  */
-export async function waitForGates(drive: RunDriver, gates: readonly Gate[]): Promise<RunStopReason | undefined> {
-  const { clock } = drive.ports
+export async function waitForGates(driver: RunDriver, gates: readonly Gate[]): Promise<RunStopReason | undefined> {
+  const { clock } = driver.ports
   const all = gates.map(
-    (gate): GatePoll => ({ gate, countdown: startPollCountdown(gate.patience, clock, drive.stopping) }),
+    (gate): GatePoll => ({ gate, countdown: startPollCountdown(gate.patience, clock, driver.stopping) }),
   )
   let [waitingFor] = all
   for (;;) {
     const round = all.filter(({ isOverridden }) => !isOverridden)
-    for (const [at, asking] of round.entries()) {
-      const stop = await pollOnce(drive, asking)
+    for (const [at, poll] of round.entries()) {
+      const stop = await pollOnce(driver, poll)
       if (stop) return stop
-      if (asking.isOverridden || asking.wellSince !== undefined) continue
+      if (poll.isOverridden || poll.wellSince !== undefined) continue
       // Later gates are not polled while this one fails, so their healthy time starts over.
       for (const later of round.slice(at)) Object.assign(later, { wellSince: undefined, hasPassed: false })
-      waitingFor = asking
+      waitingFor = poll
       break
     }
     const open = all.filter(({ hasPassed }) => !hasPassed)
     if (open.length === 0) return undefined
-    await waitingFor?.countdown.wait(Math.max(...open.map(asking => msUntilSteady(asking, clock.monotonic()))))
+    await waitingFor?.countdown.wait(Math.max(...open.map(poll => msUntilSteady(poll, clock.monotonic()))))
   }
 }
 
 const msUntilSteady = ({ gate, wellSince }: GatePoll, now: number): number =>
   wellSince === undefined ? Number.POSITIVE_INFINITY : gate.patience.steady * 1000 - (now - wellSince)
 
-async function pollOnce(drive: RunDriver, asking: GatePoll): Promise<RunStopReason | undefined> {
-  const { gate, countdown } = asking
+async function pollOnce(drive: RunDriver, poll: GatePoll): Promise<RunStopReason | undefined> {
+  const { gate, countdown } = poll
   const part = gate.id
   const verdict = drive.halted(part) ? undefined : await runCheck(drive, gate, countdown)
   if (!verdict) return drive.halted(part)
-  if (verdict.well && asking.hasPassed) return undefined
+  if (verdict.well && poll.hasPassed) return undefined
   drive.emit({ event: 'gate-asked', part, verdict, secondsLeft: countdown.secondsLeft() })
 
   const now = drive.ports.clock.monotonic()
   const { override } = getPartOrThrow(drive.state.gates, part)
-  if (override && (verdict.affected ?? []).every(id => override.covers?.includes(id) ?? true))
-    asking.isOverridden = true
-  asking.wellSince = verdict.well ? (asking.wellSince ?? now) : undefined
-  asking.hasPassed = asking.isOverridden ?? msUntilSteady(asking, now) <= 0
-  if (asking.hasPassed) await drive.record({ event: 'gate-passed', part, verdict })
-  if (asking.hasPassed || verdict.well) {
-    asking.lastSaw = undefined
+  if (override && (verdict.affected ?? []).every(id => override.covers?.includes(id) ?? true)) poll.isOverridden = true
+  poll.wellSince = verdict.well ? (poll.wellSince ?? now) : undefined
+  poll.hasPassed = poll.isOverridden ?? msUntilSteady(poll, now) <= 0
+  if (poll.hasPassed) await drive.record({ event: 'gate-passed', part, verdict })
+  if (poll.hasPassed || verdict.well) {
+    poll.lastSaw = undefined
     return undefined
   }
-  if (verdict.saw !== asking.lastSaw) await drive.record({ event: 'gate-unwell', part, verdict })
-  asking.lastSaw = verdict.saw
+  if (verdict.saw !== poll.lastSaw) await drive.record({ event: 'gate-unwell', part, verdict })
+  poll.lastSaw = verdict.saw
   const isOver = countdown.isOver()
   // If a node has just been dropped, poll again: the answer may be different without it.
   const hasLeft = await dropGoneNodesThrottled(drive, isOver)

@@ -11,14 +11,14 @@ export const haltsWholeRun = ({ why, stillRuns }: RunStopReason): boolean =>
 
 /** Runs the parts until one stops. A plan with `keepGoing` tries them all. Returns the first stop, or a halt. */
 export async function runPartsUntilOneStops<P>(
-  drive: RunDriver,
+  driver: RunDriver,
   parts: Iterable<P>,
   run: (part: P) => Promise<RunStopReason | undefined>,
 ): Promise<RunStopReason | undefined> {
   let first: RunStopReason | undefined
   for (const part of parts) {
     const stop = await run(part)
-    if (stop && (haltsWholeRun(stop) || !drive.state.plan.keepGoing)) return stop
+    if (stop && (haltsWholeRun(stop) || !driver.state.plan.keepGoing)) return stop
     first ??= stop
   }
   return first

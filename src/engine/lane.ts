@@ -13,7 +13,7 @@ import { runPartsInOrder } from './sequence.ts'
  * earlier. An interrupted lane is not journaled as stopped, so it continues first on resume.
  */
 export async function runLane(
-  drive: RunDriver,
+  driver: RunDriver,
   rules: RollingPart,
   { node, parts }: Lane,
   because: string | undefined,
@@ -25,22 +25,22 @@ export async function runLane(
   const first = parts.find(({ kind }) => kind === 'step')?.id
   // Confirm the node's turn before its first step, since gates or a pause may have taken hours since it was chosen.
   const admit = async (part: PartId): Promise<RunStopReason | undefined> =>
-    part !== first || (await isStillNodesTurn(drive, rules, node, activeLanes))
+    part !== first || (await isStillNodesTurn(driver, rules, node, activeLanes))
       ? undefined
-      : (drive.halted(part) ?? notItsTurn)
+      : (driver.halted(part) ?? notItsTurn)
   const leaves = (part: PartId): RunStopReason | undefined =>
-    isNodeDropped(drive, node) ? { part, why: 'step', reason: `${node} has left the run` } : undefined
+    isNodeDropped(driver, node) ? { part, why: 'step', reason: `${node} has left the run` } : undefined
   try {
-    if (because !== undefined) await drive.record({ event: 'lane-started', rolling, node, because })
-    const stop = await runPartsInOrder({ ...drive, admit, halted: part => drive.halted(part) ?? leaves(part) }, parts)
-    if (stop && !haltsWholeRun(stop)) await dropGoneNodesFromRun(drive)
-    if (isNodeDropped(drive, node)) return
-    if (!stop) await drive.record({ event: 'lane-finished', rolling, node })
+    if (because !== undefined) await driver.record({ event: 'lane-started', rolling, node, because })
+    const stop = await runPartsInOrder({ ...driver, admit, halted: part => driver.halted(part) ?? leaves(part) }, parts)
+    if (stop && !haltsWholeRun(stop)) await dropGoneNodesFromRun(driver)
+    if (isNodeDropped(driver, node)) return
+    if (!stop) await driver.record({ event: 'lane-finished', rolling, node })
     else if (stop === notItsTurn) activeLanes.toRetry.unshift({ node })
     else if (haltsWholeRun(stop)) activeLanes.halted ??= stop
     else {
       activeLanes.stopped.push({ node, stop, canary })
-      await drive.record({ event: 'lane-stopped', rolling, node, stop })
+      await driver.record({ event: 'lane-stopped', rolling, node, stop })
     }
   } catch (error) {
     activeLanes.thrown ??= { error }

@@ -19,12 +19,12 @@ const lastChecks = new WeakMap<RunDriver['state'], MembershipCheck>()
  * Journals the nodes that are gone for good, and returns those that are only absent. If the check fails, no node is
  * dropped.
  */
-export function dropGoneNodesFromRun(drive: RunDriver): Promise<readonly PlannedNodeMissingFromCluster[]> {
-  const pending = lastChecks.get(drive.state)?.pending
+export function dropGoneNodesFromRun(driver: RunDriver): Promise<readonly PlannedNodeMissingFromCluster[]> {
+  const pending = lastChecks.get(driver.state)?.pending
   if (pending) return pending
-  const look: MembershipCheck = { atMs: drive.ports.clock.monotonic() }
-  lastChecks.set(drive.state, look)
-  look.pending = findAndDrop(drive).finally(() => {
+  const look: MembershipCheck = { atMs: driver.ports.clock.monotonic() }
+  lastChecks.set(driver.state, look)
+  look.pending = findAndDrop(driver).finally(() => {
     look.pending = undefined
   })
   return look.pending
@@ -33,13 +33,13 @@ export function dropGoneNodesFromRun(drive: RunDriver): Promise<readonly Planned
 /**
  * Checks for gone nodes at intervals during a wait, or at once if `isLastChance`. Returns true if a node was dropped.
  */
-export async function dropGoneNodesThrottled(drive: RunDriver, isLastChance: boolean): Promise<boolean> {
-  const now = drive.ports.clock.monotonic()
-  const last = lastChecks.get(drive.state) ?? { atMs: now }
-  lastChecks.set(drive.state, last)
-  const before = drive.state.dropped.size
-  if (isLastChance || now - last.atMs >= minIntervalMs) await dropGoneNodesFromRun(drive)
-  return drive.state.dropped.size > before
+export async function dropGoneNodesThrottled(driver: RunDriver, isLastChance: boolean): Promise<boolean> {
+  const now = driver.ports.clock.monotonic()
+  const last = lastChecks.get(driver.state) ?? { atMs: now }
+  lastChecks.set(driver.state, last)
+  const before = driver.state.dropped.size
+  if (isLastChance || now - last.atMs >= minIntervalMs) await dropGoneNodesFromRun(driver)
+  return driver.state.dropped.size > before
 }
 
 async function findAndDrop({

@@ -13,30 +13,30 @@ import type { RunState } from './state.ts'
 
 /** Returns the node to start, a stop, or `thinkAgain` if a lane has ended in the meantime or nothing new may start. */
 export async function chooseNextLane(
-  drive: RunDriver,
+  driver: RunDriver,
   rolling: RollingPart,
   waiting: readonly NodeName[],
   activeLanes: ActiveLanes,
 ): Promise<{ start: NodeName; because: string } | { stop: RunStopReason } | { thinkAgain: true }> {
-  const { ports, stopping } = drive
+  const { ports, stopping } = driver
   const patience = startPollCountdown(rolling.patience, ports.clock, stopping)
   let lastSaid: string | undefined
 
   for (;;) {
     const lanes = lanesOf(activeLanes, waiting)
     const { underWay } = lanes
-    const choice = await patience.ask(() => choose(drive, rolling, lanes)).catch(toWaitChoice)
-    if (!choice || drive.stopping.aborted) return { thinkAgain: true }
+    const choice = await patience.ask(() => choose(driver, rolling, lanes)).catch(toWaitChoice)
+    if (!choice || driver.stopping.aborted) return { thinkAgain: true }
     const { got } = choice
     if ('start' in got) return got
 
-    if (await dropGoneNodesThrottled(drive, underWay.length === 0 && patience.isOver())) return { thinkAgain: true }
-    if (got.wait !== lastSaid) drive.emit({ event: 'waiting', part: rolling.id, text: got.wait })
+    if (await dropGoneNodesThrottled(driver, underWay.length === 0 && patience.isOver())) return { thinkAgain: true }
+    if (got.wait !== lastSaid) driver.emit({ event: 'waiting', part: rolling.id, text: got.wait })
     lastSaid = got.wait
     if (underWay.length > 0) {
       const ended = new AbortController()
       await awaitUnlessAborted(
-        Promise.race([activeLanes.laneEnded.promise, pauseFor(drive, rolling, ended.signal)]),
+        Promise.race([activeLanes.laneEnded.promise, pauseFor(driver, rolling, ended.signal)]),
         stopping,
       )
       ended.abort()
@@ -54,15 +54,15 @@ export async function chooseNextLane(
  * `as-listed`, the only one that counts the nodes that are down.
  */
 export async function isStillNodesTurn(
-  drive: RunDriver,
+  driver: RunDriver,
   rolling: RollingPart,
   node: NodeName,
   activeLanes: ActiveLanes,
 ): Promise<boolean> {
   if (rolling.order !== 'as-listed') return true
-  const patience = startPollCountdown({ ...rolling.patience, within: 0 }, drive.ports.clock, drive.stopping)
+  const patience = startPollCountdown({ ...rolling.patience, within: 0 }, driver.ports.clock, driver.stopping)
   const lanes = { ...lanesOf(activeLanes, [node]), underWay: [...activeLanes.underWay].filter(other => other !== node) }
-  const choice = await patience.ask(() => choose(drive, rolling, lanes)).catch(toWaitChoice)
+  const choice = await patience.ask(() => choose(driver, rolling, lanes)).catch(toWaitChoice)
   return choice !== undefined && 'start' in choice.got
 }
 
@@ -75,7 +75,7 @@ const lanesOf = ({ underWay, stopped, toRetry }: ActiveLanes, waiting: readonly 
 async function choose({ ports, state }: RunDriver, rolling: RollingPart, lanes: LaneOverview): Promise<NextLaneChoice> {
   const choice = await ports.choose(
     rolling,
-    { ...lanes, dropped: state.dropped, hasVerified: ask => hasVerified(state, ask) },
+    { ...lanes, dropped: state.dropped, hasVerified: checkType => hasVerified(state, checkType) },
     ports.ctx,
   )
   if ('start' in choice && !lanes.waiting.includes(choice.start))
@@ -83,11 +83,11 @@ async function choose({ ports, state }: RunDriver, rolling: RollingPart, lanes: 
   return choice
 }
 
-function hasVerified({ plan, gates }: RunState, ask: string): boolean {
+function hasVerified({ plan, gates }: RunState, checkType: string): boolean {
   const passed: boolean[] = []
   visitPlan(plan, {
     gate({ id, check }) {
-      const gate = check.ask === ask ? gates.get(id) : undefined
+      const gate = check.ask === checkType ? gates.get(id) : undefined
       if (gate?.is === 'passed') passed.push(gate.verdict?.well === true)
     },
   })

@@ -7,11 +7,11 @@ import { getPartOrThrow } from './state.ts'
 import { runStep } from './step.ts'
 
 /** Runs a step whose failure is only a warning. Returns a reason to stop only if the whole run has to halt. */
-export async function runOptionalStep(drive: RunDriver, step: Step): Promise<RunStopReason | undefined> {
-  const stop = await runStep(drive, step)
+export async function runOptionalStep(driver: RunDriver, step: Step): Promise<RunStopReason | undefined> {
+  const stop = await runStep(driver, step)
   if (!stop || haltsWholeRun(stop)) return stop
-  if (getPartOrThrow(drive.state.steps, step.id).is !== 'failed')
-    await drive.record({ event: 'step-failed', part: step.id, error: stop.reason })
-  drive.emit({ event: 'said', part: step.id, text: 'This is only a warning. The run goes on.' })
+  if (getPartOrThrow(driver.state.steps, step.id).is !== 'failed')
+    await driver.record({ event: 'step-failed', part: step.id, error: stop.reason })
+  driver.emit({ event: 'said', part: step.id, text: 'This is only a warning. The run goes on.' })
   return undefined
 }

@@ -87,11 +87,11 @@ function mapGatesToSteps(plan: Plan): ReadonlyMap<PartId, PartId> {
 
 /** Returns the ids that occur more than once. A plan with any of them can't be journaled. */
 export function findDuplicatePartIds(plan: Plan): PartId[] {
-  const seen = new Set<PartId>()
+  const visited = new Set<PartId>()
   const twice = new Set<PartId>()
   const note = ({ id }: { readonly id: PartId }): void => {
-    if (seen.has(id)) twice.add(id)
-    seen.add(id)
+    if (visited.has(id)) twice.add(id)
+    visited.add(id)
   }
   visitPlan(plan, { step: note, gate: note, during: note, rolling: note })
   return [...twice]

@@ -100,7 +100,7 @@ export interface LaneOverview {
   readonly stopped?: readonly NodeName[]
   readonly dropped?: ExcusedNodes['dropped']
   /** Returns true if the run has passed gates of this kind, and none of them by an override. */
-  hasVerified?(ask: string): boolean
+  hasVerified?(checkType: string): boolean
 }
 
 export interface PlannedNodeMissingFromCluster {

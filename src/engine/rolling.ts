@@ -13,10 +13,10 @@ import { getPartOrThrow, type RollingState, type RunState } from './state.ts'
  * Runs a `rolling` part node by node, and returns why it stopped, or `undefined` if all lanes are done. Lanes that an
  * earlier process started go first.
  */
-export async function runRollingPart(drive: RunDriver, rolling: RollingPart): Promise<RunStopReason | undefined> {
-  const state = getPartOrThrow(drive.state.rollings, rolling.id)
+export async function runRollingPart(driver: RunDriver, rolling: RollingPart): Promise<RunStopReason | undefined> {
+  const state = getPartOrThrow(driver.state.rollings, rolling.id)
   const lanes = new Map(rolling.lanes.map(lane => [lane.node, lane]))
-  const { underWay, toRetry, waiting } = buildLaneQueues(rolling, state, drive.state.held)
+  const { underWay, toRetry, waiting } = buildLaneQueues(rolling, state, driver.state.held)
   const activeLanes: ActiveLanes = { underWay: new Set(), stopped: [], toRetry, laneEnded: Promise.withResolvers() }
   let notChosen: RunStopReason | undefined
 
@@ -24,18 +24,18 @@ export async function runRollingPart(drive: RunDriver, rolling: RollingPart): Pr
     const lane = getPartOrThrow(lanes, node)
     const canary = isCanaryPhase(rolling, state)
     activeLanes.underWay.add(node)
-    runLane(drive, rolling, lane, because, activeLanes, canary).then(() => {
+    runLane(driver, rolling, lane, because, activeLanes, canary).then(() => {
       activeLanes.underWay.delete(node)
       activeLanes.laneEnded.resolve()
       activeLanes.laneEnded = Promise.withResolvers()
     })
   }
   const left = (): number => underWay.length + toRetry.length + waiting.length
-  let dropsSeen = drive.state.dropped.size
+  let dropsSeen = driver.state.dropped.size
   const removeDropped = (): void => {
-    if (dropsSeen === drive.state.dropped.size) return
-    dropsSeen = drive.state.dropped.size
-    const stays = (node: NodeName) => !drive.state.dropped.has(node)
+    if (dropsSeen === driver.state.dropped.size) return
+    dropsSeen = driver.state.dropped.size
+    const stays = (node: NodeName) => !driver.state.dropped.has(node)
     for (const nodes of [underWay, waiting]) keepOnly(nodes, stays)
     for (const lanes of [toRetry, activeLanes.stopped])
       keepOnly<{ readonly node: NodeName }>(lanes, ({ node }) => stays(node))
@@ -44,7 +44,7 @@ export async function runRollingPart(drive: RunDriver, rolling: RollingPart): Pr
     !activeLanes.halted &&
     !activeLanes.thrown &&
     !notChosen &&
-    !drive.stopping.aborted &&
+    !driver.stopping.aborted &&
     !isOverBudget(rolling, activeLanes)
 
   for (;;) {
@@ -62,13 +62,13 @@ export async function runRollingPart(drive: RunDriver, rolling: RollingPart): Pr
     }
     if (mustSoak(rolling, state)) {
       if (activeLanes.underWay.size > 0) await activeLanes.laneEnded.promise
-      else await soak(drive, rolling)
+      else await soak(driver, rolling)
       continue
     }
     // Retry failed lanes before new ones. A retry takes its node down again, so the chooser must approve it too. Offer
     // it all failed lanes, since the others may be waiting for one whose node is down.
     const candidates = toRetry.length > 0 ? toRetry.map(({ node }) => node) : waiting
-    const choice = await chooseNextLane(drive, rolling, candidates, activeLanes)
+    const choice = await chooseNextLane(driver, rolling, candidates, activeLanes)
     if ('start' in choice && mayStart()) {
       const again = toRetry.find(({ node }) => node === choice.start)
       if (again) toRetry.splice(toRetry.indexOf(again), 1)
@@ -79,11 +79,11 @@ export async function runRollingPart(drive: RunDriver, rolling: RollingPart): Pr
 
   if (activeLanes.thrown) throw activeLanes.thrown.error
   return (
-    drive.halted(rolling.id) ??
+    driver.halted(rolling.id) ??
     activeLanes.halted ??
     getFailureStop(rolling, activeLanes) ??
     notChosen ??
-    getHeldNodesStop(rolling, drive.state)
+    getHeldNodesStop(rolling, driver.state)
   )
 }
 
@@ -122,14 +122,14 @@ function mustSoak(rolling: RollingPart, state: RollingState): boolean {
   return rolling.canaries > 0 && rolling.soak > 0 && !state.soaked && !isCanaryPhase(rolling, state)
 }
 
-async function soak(drive: RunDriver, { id: part, soak }: RollingPart): Promise<void> {
-  drive.emit({
+async function soak(driver: RunDriver, { id: part, soak }: RollingPart): Promise<void> {
+  driver.emit({
     event: 'waiting',
     part,
     text: `the canaries are healthy; watching them for ${formatTimeLimit(soak)} before the others follow`,
   })
-  await sleepUnlessAborted(drive.ports.clock, soak * 1000, drive.stopping)
-  if (!drive.stopping.aborted) await drive.record({ event: 'soaked', rolling: part })
+  await sleepUnlessAborted(driver.ports.clock, soak * 1000, driver.stopping)
+  if (!driver.stopping.aborted) await driver.record({ event: 'soaked', rolling: part })
 }
 
 /** Returns true if more lanes have failed than the failure budget allows, or if a canary has failed. */

@@ -12,11 +12,11 @@ import { getPartOrThrow } from './state.ts'
 import { performAction, probeWhetherStepIsDone, runStep } from './step.ts'
 
 export async function runPartsInOrder(
-  drive: RunDriver,
+  driver: RunDriver,
   parts: readonly LanePart[],
 ): Promise<RunStopReason | undefined> {
-  return await runPartsUntilOneStops(drive, groupGatesThatMustStayHealthy(listRemainingParts(parts, drive)), part =>
-    runPart(drive, part),
+  return await runPartsUntilOneStops(driver, groupGatesThatMustStayHealthy(listRemainingParts(parts, driver)), part =>
+    runPart(driver, part),
   )
 }
 
@@ -37,16 +37,16 @@ export function groupGatesThatMustStayHealthy<P extends PlanPart>(parts: readonl
   return grouped
 }
 
-export function runPart(drive: RunDriver, part: LanePart | GateGroup): Promise<RunStopReason | undefined> {
+export function runPart(driver: RunDriver, part: LanePart | GateGroup): Promise<RunStopReason | undefined> {
   switch (part.kind) {
     case 'step':
-      return part.optional ? runOptionalStep(drive, part) : runStep(drive, part)
+      return part.optional ? runOptionalStep(driver, part) : runStep(driver, part)
     case 'gate':
-      return waitForGates(drive, [part])
+      return waitForGates(driver, [part])
     case 'gates':
-      return waitForGates(drive, part.gates)
+      return waitForGates(driver, part.gates)
     case 'during':
-      return runDuring(drive, part)
+      return runDuring(driver, part)
   }
 }
 
@@ -72,35 +72,36 @@ async function runDuring(drive: RunDriver, during: DuringBlock): Promise<RunStop
  * that fails.
  */
 export async function runPendingDuringCleanup(
-  drive: RunDriver,
+  driver: RunDriver,
   during: DuringBlock,
 ): Promise<RunStopReason | undefined> {
-  if (getPartOrThrow(drive.state.durings, during.id) !== 'open') return undefined
-  return runAndRecordClose(drive, during, 'before its turn')
+  if (getPartOrThrow(driver.state.durings, during.id) !== 'open') return undefined
+  return runAndRecordClose(driver, during, 'before its turn')
 }
 
 async function runAndRecordClose(
-  drive: RunDriver,
+  driver: RunDriver,
   during: DuringBlock,
   when: 'in its turn' | 'before its turn',
 ): Promise<RunStopReason | undefined> {
   const { id: part, title } = during.close
-  if (getPartOrThrow(drive.state.steps, part).is !== 'started') await drive.tryToRecord({ event: 'step-started', part })
+  if (getPartOrThrow(driver.state.steps, part).is !== 'started')
+    await driver.tryToRecord({ event: 'step-started', part })
   let evidence: string
   try {
-    evidence = await performClose(drive, during)
+    evidence = await performClose(driver, during)
   } catch (error) {
     const reason = `${title} failed, so it may still be stopped: ${errorMessage(error)}`
-    if (!(await drive.tryToRecord({ event: 'step-failed', part, error: errorMessage(error) })))
-      drive.emit({ event: 'said', part, text: reason })
+    if (!(await driver.tryToRecord({ event: 'step-failed', part, error: errorMessage(error) })))
+      driver.emit({ event: 'said', part, text: reason })
     return { part, why: 'step', reason }
   }
-  const written = await drive.tryToRecord(
+  const written = await driver.tryToRecord(
     when === 'in its turn'
       ? { event: 'step-finished', part, found: 'absent', evidence }
       : { event: 'brought-back', part: during.id, evidence },
   )
-  if (!written) drive.emit({ event: 'said', part, text: `${title}: ${evidence}; the journal could not be written` })
+  if (!written) driver.emit({ event: 'said', part, text: `${title}: ${evidence}; the journal could not be written` })
   return undefined
 }
 
@@ -108,24 +109,24 @@ async function runAndRecordClose(
  * Performs the cleanup step of a `during` block. Checks first whether it is already done only if all inner steps have
  * ended, since a running one could undo that a moment later.
  */
-async function performClose(drive: RunDriver, { open, parts, close }: DuringBlock): Promise<string> {
+async function performClose(driver: RunDriver, { open, parts, close }: DuringBlock): Promise<string> {
   const begun = [open, ...parts].flatMap(({ kind, id }) => {
-    const { is, attempt } = kind === 'step' ? getPartOrThrow(drive.state.steps, id) : { is: 'not-started', attempt: 0 }
+    const { is, attempt } = kind === 'step' ? getPartOrThrow(driver.state.steps, id) : { is: 'not-started', attempt: 0 }
     return is === 'not-started' ? [] : [{ part: id, attempt }]
   })
   const { signal } = new AbortController() // This signal is never aborted, because the cleanup step must always complete.
   const stepContext: StepContext = {
-    ...createStepContext(drive, close.id, signal),
+    ...createStepContext(driver, close.id, signal),
     mustEndFirst: begun,
   }
-  if (begun.every(({ part }) => getPartOrThrow(drive.state.steps, part).is === 'finished')) {
-    const found = await probeWhetherStepIsDone(drive, close, signal)
-    if (found && 'look' in found && found.look === 'in-place') return 'was in place'
+  if (begun.every(({ part }) => getPartOrThrow(driver.state.steps, part).is === 'finished')) {
+    const probed = await probeWhetherStepIsDone(driver, close, signal)
+    if (probed && 'look' in probed && probed.look === 'in-place') return 'was in place'
   }
-  drive.performing.add(close.id)
+  driver.performing.add(close.id)
   try {
-    return await performAction(drive, close.action, stepContext)
+    return await performAction(driver, close.action, stepContext)
   } finally {
-    drive.performing.delete(close.id)
+    driver.performing.delete(close.id)
   }
 }

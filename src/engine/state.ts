@@ -155,9 +155,11 @@ export function createRunStateTracker(from: RunState): RunStateTracker {
   })
 
   function isSkipped(rolling: PartId, node: NodeName): boolean {
-    const its: StepState[] = []
-    visitParts(lanesOf.get(rolling)?.get(node)?.parts ?? [], { step: ({ id }) => its.push(getPartOrThrow(steps, id)) })
-    return its.length > 0 && its.every(step => step.is === 'finished' && step.found === 'in-place')
+    const stepStates: StepState[] = []
+    visitParts(lanesOf.get(rolling)?.get(node)?.parts ?? [], {
+      step: ({ id }) => stepStates.push(getPartOrThrow(steps, id)),
+    })
+    return stepStates.length > 0 && stepStates.every(step => step.is === 'finished' && step.found === 'in-place')
   }
 
   const attemptOf = (part: PartId): number => getPartOrThrow(steps, part).attempt

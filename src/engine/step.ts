@@ -61,12 +61,12 @@ export async function runStep(drive: RunDriver, step: Step): Promise<RunStopReas
 
 /** Checks whether the step is already done. Returns `undefined` if the signal was aborted in the meantime. */
 export async function probeWhetherStepIsDone(
-  drive: RunDriver,
+  driver: RunDriver,
   { id, action }: Step,
   signal: AbortSignal,
 ): Promise<{ look: StepProbeResult } | { failed: unknown } | undefined> {
   try {
-    const looking = getHandler(drive, action).probe(action, drive.ports.ctx, createStepContext(drive, id, signal))
+    const looking = getHandler(driver, action).probe(action, driver.ports.ctx, createStepContext(driver, id, signal))
     const answer = await awaitUnlessAborted(looking, signal)
     return answer && { look: answer.got }
   } catch (error) {
@@ -75,33 +75,33 @@ export async function probeWhetherStepIsDone(
 }
 
 async function performAndRecord(
-  drive: RunDriver,
+  driver: RunDriver,
   { id: part, title, action }: Step,
 ): Promise<RunStopReason | undefined> {
-  drive.performing.add(part)
+  driver.performing.add(part)
   try {
-    const stepContext = createStepContext(drive, part, drive.leaving)
-    const evidence = await awaitUntilDetached(drive, performAction(drive, action, stepContext))
-    if (!evidence) return drive.halted(part)
-    await drive.record({ event: 'step-finished', part, found: 'absent', evidence: evidence.got })
+    const stepContext = createStepContext(driver, part, driver.leaving)
+    const evidence = await awaitUntilDetached(driver, performAction(driver, action, stepContext))
+    if (!evidence) return driver.halted(part)
+    await driver.record({ event: 'step-finished', part, found: 'absent', evidence: evidence.got })
     return undefined
   } catch (error) {
-    const halted = drive.halted(part)
-    if (halted && drive.leaving.aborted) return halted // a resume will probe the step again
+    const halted = driver.halted(part)
+    if (halted && driver.leaving.aborted) return halted // a resume will probe the step again
     if (error instanceof StepStillRunningError)
       return { part, why: 'step', reason: error.message, stillRuns: error.advice }
     if (error instanceof StepInDoubtError) return toInDoubtStop(part, error.message, error)
-    await drive.record({ event: 'step-failed', part, error: errorMessage(error) })
+    await driver.record({ event: 'step-failed', part, error: errorMessage(error) })
     const remedy = findErrorSuggestion(error)
     return { part, why: 'step', reason: `${title} failed: ${errorMessage(error)}`, ...(remedy && { remedy }) }
   } finally {
-    drive.performing.delete(part)
+    driver.performing.delete(part)
   }
 }
 
-export function performAction(drive: RunDriver, action: ActionData, stepContext: StepContext): Promise<string> {
-  const performing = getHandler(drive, action).perform(action, drive.ports.ctx, stepContext)
-  return performing.finally(() => drive.ports.stepEnded())
+export function performAction(driver: RunDriver, action: ActionData, stepContext: StepContext): Promise<string> {
+  const performing = getHandler(driver, action).perform(action, driver.ports.ctx, stepContext)
+  return performing.finally(() => driver.ports.stepEnded())
 }
 
 /**

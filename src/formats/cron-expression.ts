@@ -97,7 +97,7 @@ function field(text: string, kind: Kind): CronField {
 }
 
 function valuesOf(part: string, text: string, kind: Kind): readonly number[] {
-  const refuse = (why: string) => new InvalidCronExpressionError(`${kind.name} '${text}': ${why}`)
+  const refuse = (reason: string) => new InvalidCronExpressionError(`${kind.name} '${text}': ${reason}`)
   const named = kind.names.indexOf(part.toLowerCase())
   if (named >= 0) {
     // crontab(5): "Ranges or lists of names are not allowed."

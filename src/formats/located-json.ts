@@ -22,8 +22,8 @@ interface Positions {
 
 class NotJson extends Error {
   readonly at: number
-  constructor(at: number, says: string) {
-    super(says)
+  constructor(at: number, message: string) {
+    super(message)
     this.at = at
   }
 }
@@ -98,8 +98,8 @@ class Scanner {
     else this.#kept.push(this.#kept.pop()?.slice(0, -1) ?? '')
   }
 
-  #fail(says: string, at = this.#at): never {
-    throw new NotJson(at, says)
+  #fail(message: string, at = this.#at): never {
+    throw new NotJson(at, message)
   }
 
   #expected(what: string): never {

@@ -22,8 +22,8 @@ export function hasMoreYamlTokensThan(text: string, maxTokens: number): boolean 
 export class InvalidYamlError extends Error {
   /** The offset in characters from the start of the text. */
   readonly at: number
-  constructor(node: Node, says: string) {
-    super(says)
+  constructor(node: Node, message: string) {
+    super(message)
     this.at = node.range?.[0] ?? 0
   }
 }
@@ -53,8 +53,8 @@ export function checkYamlExpansionLimits(contents: readonly unknown[]): void {
         throw new InvalidYamlError(item.key, 'a merge key needs an object or a list of objects, as in <<: *defaults')
     }
   }
-  for (const each of contents) {
+  for (const content of contents) {
     anchors.clear()
-    walk(each, 0, false)
+    walk(content, 0, false)
   }
 }

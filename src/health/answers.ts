@@ -44,7 +44,7 @@ export function combineNodeAnswers<T>(
   }
   if (problems.length === 0) return { well: true, saw, wanted }
   const descriptions = [...Map.groupBy(problems, ({ says }) => says)].map(
-    ([says, alike]) => `${formatNodes(alike)}: ${says}`,
+    ([message, group]) => `${formatNodes(group)}: ${message}`,
   )
   const unknown = problems.every(({ isUnknown }) => isUnknown)
   const severity = findWorstSeverity(problems)

@@ -38,13 +38,13 @@ export async function askHealthChecks(
   }
   const first = look()
   const { limits } = ctx.file.checks
-  const asked = await Promise.all(
+  const results = await Promise.all(
     checks.map(async (check): Promise<HealthCheckResult> => {
       const { id, title, category, severity, source } = check
       const began = performance.now()
       const limit = limits[id] ?? check.limit?.usual ?? 0
-      const ask = (isFirst: boolean) => (isFirst ? first : look()).answer(check, limit)
-      const { well: healthy, ...finding } = await runCheckWithRetries(check, ask, wait)
+      const query = (isFirst: boolean) => (isFirst ? first : look()).answer(check, limit)
+      const { well: healthy, ...finding } = await runCheckWithRetries(check, query, wait)
       const saw = truncateMessage(finding.saw)
       const remedy = finding.remedy ?? null
       const seconds = Math.round(performance.now() - began) / 1000
@@ -52,7 +52,7 @@ export async function askHealthChecks(
     }),
   )
   await Promise.all([agents, keep?.(first.observed)])
-  return asked
+  return results
 }
 
 /** The time counts from when it is known, so that checks need not wait for that. */
@@ -68,9 +68,9 @@ function abortAfter(timeoutMs: Promise<number>): AbortSignal {
 }
 
 /** Waits for a check's finding. An exception or a timeout becomes a failed finding with the reason. */
-async function awaitFinding(asked: Promise<HealthFinding>, signal: AbortSignal): Promise<HealthFinding> {
+async function awaitFinding(pending: Promise<HealthFinding>, signal: AbortSignal): Promise<HealthFinding> {
   try {
-    const answer = await awaitUnlessAborted(asked, signal)
+    const answer = await awaitUnlessAborted(pending, signal)
     if (answer) return answer.got
     throw new OperationError('no answer within the time limit')
   } catch (error) {

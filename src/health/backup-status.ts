@@ -86,7 +86,7 @@ export async function getBackupStatus(
     }
   const { manifest } = newest
   const [running, earlier] = await Promise.all([versions, findEarlierBackupsForShrinkCheck(catalog, newest)])
-  const manifests = earlier.map(one => one.manifest)
+  const manifests = earlier.map(assessed => assessed.manifest)
   const [loss] = findBackupShrinkage(manifest, manifests, ctx.file.checks.limits[backupShrinkCheckIdAndDefault.id])
   const { restores } = assessBackup(newest, { running })
   const limits = describeWhatCannotBeRestored(
@@ -107,11 +107,11 @@ const findRefused = (backup: AssessedBackup): readonly AppRestore[] =>
 
 /** Returns the app count of the first backup that contains Marathon's apps. */
 function findAppCount(backups: readonly AssessedBackup[]): BackupStatus['apps'] {
-  for (const one of backups) {
-    const count = getBackupZnodeAndAppCounts(one.manifest).get('apps')
+  for (const assessed of backups) {
+    const count = getBackupZnodeAndAppCounts(assessed.manifest).get('apps')
     if (count === undefined) continue
-    const cannotRestore = findRefused(one)
-    return { backup: one.backup, count, ...(cannotRestore.length > 0 && { cannotRestore }) }
+    const cannotRestore = findRefused(assessed)
+    return { backup: assessed.backup, count, ...(cannotRestore.length > 0 && { cannotRestore }) }
   }
   return null
 }
@@ -123,7 +123,7 @@ export function formatBackupStatus({ newest, passedOver, deletedHint }: BackupSt
       ? 'no good one'
       : 'none'
   const count = (label: string, some: BackupStatus['passedOver']) => {
-    const counts = [...Map.groupBy(some, ({ why }) => why)].map(([why, those]) => `${those.length} ${why}`)
+    const counts = [...Map.groupBy(some, ({ why }) => why)].map(([reason, group]) => `${group.length} ${reason}`)
     return some.length > 0 ? [`${label}: ${counts.join(', ')}`] : []
   }
   const { restorable = [], other = [] } = Object.groupBy(passedOver, one => (one.isRestorable ? 'restorable' : 'other'))
@@ -146,8 +146,8 @@ export type BackupScheduleStatus = {
 export async function getLocalScheduleStatus(cluster: string): Promise<BackupScheduleStatus> {
   const installed = await findInstalledSchedules(cluster)
   if (installed.length === 0) return null
-  const problems = (await Promise.all(installed.map(each => findScheduleProblems(each, new Date())))).flat()
-  const [cron = '?'] = installed.flatMap(each => getScheduleMetadata(each)?.cron ?? [])
+  const problems = (await Promise.all(installed.map(schedule => findScheduleProblems(schedule, new Date())))).flat()
+  const [cron = '?'] = installed.flatMap(schedule => getScheduleMetadata(schedule)?.cron ?? [])
   return { cron, problems: problems.map(({ what }) => what), next: problems.map(({ next }) => next) }
 }
 

@@ -14,7 +14,7 @@ interface ExplainedResults {
 /** Runs the checks, and starts the diagnosis in parallel at the first failure. A healthy cluster is not diagnosed. */
 export async function runChecksWithDiagnosis(
   ctx: ClusterContext,
-  asked: readonly HealthCheck[],
+  selected: readonly HealthCheck[],
   run: (checks: readonly HealthCheck[]) => Promise<readonly HealthCheckResult[]>,
 ): Promise<ExplainedResults> {
   let search: Promise<readonly DiagnosedCause[]> | undefined
@@ -29,7 +29,7 @@ export async function runChecksWithDiagnosis(
       return finding
     },
   })
-  const checks = await run(asked.map(watched))
+  const checks = await run(selected.map(watched))
   if ([...(ctx.atLogin?.values() ?? [])].some(({ status }) => status.hasFullDisk)) begin()
   const hasFailed = checks.some(({ id, healthy }) => !healthy && isDiagnosedCheck(id))
   // Drop the catch-all for unexplained symptoms: the failed checks describe those better.
@@ -43,6 +43,6 @@ function findCause(
   { id, healthy }: HealthCheckResult,
   causes: readonly DiagnosedCause[],
 ): Pick<HealthCheckResult, 'cause'> {
-  const found = findCauseOfCheck(id, causes)
-  return found && !healthy ? { cause: found.id } : {}
+  const cause = findCauseOfCheck(id, causes)
+  return cause && !healthy ? { cause: cause.id } : {}
 }

@@ -75,7 +75,7 @@ export async function runCheckCommand(
     const recorded = await loadCheckHistory(cluster.name, flags, process.env)
     const { history, gauges } =
       all && format === 'prometheus' ? await strategy.withGauges(recorded) : { history: recorded, gauges: [] }
-    const asked = history.past.length > 0 || !all ? chosen : chosen.filter(({ overTime }) => !overTime)
+    const selected = history.past.length > 0 || !all ? chosen : chosen.filter(({ overTime }) => !overTime)
     const run = (checks: readonly HealthCheck[]) =>
       runHealthChecks(ctx, checks, history, all ? waitBeforeRecheck : undefined)
     if (name === undefined && hasBasics) startAgentLoginsInBackground(ctx)
@@ -83,13 +83,13 @@ export async function runCheckCommand(
     const silentFailures =
       name === undefined && hasBasics && !all && format === 'text' ? findUnnoticedLossAndBackupFailures(ctx) : []
     const { checks, causes } = looksForCauses
-      ? await runChecksWithDiagnosis(ctx, asked, run)
-      : { checks: await run(asked), causes: [] }
+      ? await runChecksWithDiagnosis(ctx, selected, run)
+      : { checks: await run(selected), causes: [] }
     if (flags.record) await recordFreeSpace(ctx, [...ctx.nodes.keys()], process.env)
 
     const unexplained = checks.filter(({ cause }) => cause === undefined)
-    const [advice, reason] = await strategy.explainFailures(ctx, unexplained)
-    const error = failedChecksError(cluster.name, checks, failOn, advice, reason, causes)
+    const [suggestions, reason] = await strategy.explainFailures(ctx, unexplained)
+    const error = failedChecksError(cluster.name, checks, failOn, suggestions, reason, causes)
     // If checks failed, wait only a second for the backup store.
     const silent = await (error ? Promise.race([silentFailures, pause(1000, [], { ref: false })]) : silentFailures)
     const warnings = all || error ? [] : await strategy.formatWarnings(checks, failOn)
@@ -164,7 +164,7 @@ export async function loadCheckHistory(
       suggest`nightly backups record them:  dcosctl backup schedule --help`,
       suggest`or record them now, and compare later:  dcosctl check --record`,
     )
-  const keep = async (seen: HealthCheckDataSource) =>
-    metricsHistoryFile.record(environment, cluster, await takeMetricsReading(seen))
+  const keep = async (sources: HealthCheckDataSource) =>
+    metricsHistoryFile.record(environment, cluster, await takeMetricsReading(sources))
   return { past, periodSeconds, ...(record ? { keep } : {}) }
 }

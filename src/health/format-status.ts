@@ -41,13 +41,13 @@ export function formatMasterQueryFailures(
         ({ id, explains }) =>
           id !== unexplainedCauseId && !answer.isPending && explains.some(symptom => symptom === `${kind}:${name}`),
       )
-      const trouble = answer.trouble + formatCauseSuffix(cause?.id)
-      newest.set(trouble, Math.max(newest.get(trouble) ?? 0, answer.last?.at.getTime() ?? 0) || undefined)
+      const problem = answer.trouble + formatCauseSuffix(cause?.id)
+      newest.set(problem, Math.max(newest.get(problem) ?? 0, answer.last?.at.getTime() ?? 0) || undefined)
     }
-    return [...newest].map(([trouble, at]) =>
+    return [...newest].map(([problem, at]) =>
       at === undefined
-        ? `${name}: ${trouble}`
-        : `${name}: ${trouble} (last answer ${formatRoughDuration((now.getTime() - at) / 1000)} ago)`,
+        ? `${name}: ${problem}`
+        : `${name}: ${problem} (last answer ${formatRoughDuration((now.getTime() - at) / 1000)} ago)`,
     )
   })
 }

@@ -15,9 +15,9 @@ export function addPrometheusGaugeCollection({ keep, ...past }: CheckHistory): {
   readonly history: CheckHistory
 } {
   const gauges: PrometheusMetric[] = []
-  const measured = async (seen: HealthCheckDataSource) => {
-    gauges.push(...(await collectGauges(seen)))
-    await keep?.(seen)
+  const measured = async (sources: HealthCheckDataSource) => {
+    gauges.push(...(await collectGauges(sources)))
+    await keep?.(sources)
   }
   return { gauges, history: { ...past, keep: measured } }
 }

@@ -62,7 +62,7 @@ export function createHealthCheckDataSource(
   const masters = listMasterNames(ctx)
   const leader = memoize(() => getMesosLeaderClient(ctx))
   const marathon = memoize(async () => (await findMarathonLeader(ctx)).marathon)
-  const onMasters = <T>(ask: (master: NodeName) => Promise<T>) => memoize(() => queryEach(masters, ask))
+  const onMasters = <T>(query: (master: NodeName) => Promise<T>) => memoize(() => queryEach(masters, query))
   /** Each master's clock, memory, disks and journal. */
   const masterHosts = onMasters(master => fetchHostFacts(ctx, master))
   /** The sample of active agents to log in to; `rest` describes the agents that are skipped. */
@@ -156,9 +156,12 @@ export function createHealthCheckDataSource(
 
 const queryEach = <T>(
   nodes: readonly NodeName[],
-  ask: (node: NodeName) => Promise<T>,
+  query: (node: NodeName) => Promise<T>,
 ): Promise<readonly PerNodeResult<T>[]> =>
-  mapParallel(nodes, maxParallelNodes, async node => ({ node, ...(await captureQueryResultOrError(() => ask(node))) }))
+  mapParallel(nodes, maxParallelNodes, async node => ({
+    node,
+    ...(await captureQueryResultOrError(() => query(node))),
+  }))
 
 /** Read-only endpoints, used to test whether a service is open to anybody. */
 const readOnlyEndpoints = {
@@ -172,7 +175,7 @@ async function newestBackups(catalog: BackupCatalog): Promise<readonly AssessedB
   return last ? [last, ...(await findEarlierBackupsForShrinkCheck(catalog, last))] : []
 }
 
-function memoize<T>(ask: () => Promise<T>): () => Promise<T> {
+function memoize<T>(query: () => Promise<T>): () => Promise<T> {
   let answer: Promise<T> | undefined
-  return () => (answer ??= ask())
+  return () => (answer ??= query())
 }

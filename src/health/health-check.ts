@@ -64,5 +64,5 @@ export interface HealthCheckResult extends Omit<CheckVerdict, 'well' | 'remedy'>
 
 export interface CheckHistory extends PastMetricsReadings {
   /** Saves or prints the metrics that the checks collected. */
-  readonly keep?: (seen: HealthCheckDataSource) => Promise<void>
+  readonly keep?: (sources: HealthCheckDataSource) => Promise<void>
 }

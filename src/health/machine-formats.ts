@@ -40,8 +40,8 @@ export function formatChecksAsJunit(cluster: string, checks: readonly HealthChec
     if (healthy) return `${head}/>`
     const kind = isFailure(check) ? 'failure' : 'skipped'
     const type = isFailure(check) ? ` type="${severity}"` : ''
-    const says = [`${unknown ? 'unknown' : severity}: ${saw} (wanted: ${wanted})`, remedy ?? []].flat().join('; ')
-    return `${head}>\n    <${kind}${type} message="${escapeXml(says)}"/>\n  </testcase>`
+    const message = [`${unknown ? 'unknown' : severity}: ${saw} (wanted: ${wanted})`, remedy ?? []].flat().join('; ')
+    return `${head}>\n    <${kind}${type} message="${escapeXml(message)}"/>\n  </testcase>`
   })
   const failures = checks.filter(isFailure).length
   const skipped = checks.filter(({ healthy }) => !healthy).length - failures

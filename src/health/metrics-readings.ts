@@ -98,11 +98,11 @@ export function countServiceRestarts(readings: readonly MetricsReading[]): Reado
   const counts = new Map<string, number>()
   const before = new Map<string, MetricsReading['starts'][string]>()
   for (const { starts } of readings) {
-    for (const [unit, now] of Object.entries(starts)) {
+    for (const [unit, current] of Object.entries(starts)) {
       const last = before.get(unit)
-      before.set(unit, now)
-      if (!last || last.last === now.last) continue
-      const more = (now.restarts ?? 0) - (last.restarts ?? 0)
+      before.set(unit, current)
+      if (!last || last.last === current.last) continue
+      const more = (current.restarts ?? 0) - (last.restarts ?? 0)
       counts.set(unit, (counts.get(unit) ?? 0) + Math.max(1, more))
     }
   }

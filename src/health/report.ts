@@ -47,14 +47,14 @@ export function formatFailedChecksPage(
   colours: boolean,
 ): string {
   const wrong = checks.filter(({ healthy }) => !healthy).toSorted((a, b) => compareWorstFirst(a.severity, b.severity))
-  const found = [...Map.groupBy(wrong, ({ saw }) => saw).values()].flatMap(([first, ...others]) =>
+  const failures = [...Map.groupBy(wrong, ({ saw }) => saw).values()].flatMap(([first, ...others]) =>
     first
       ? [{ ...first, saw: [first.saw, others.map(({ id }) => id).join(', ')].filter(Boolean).join('; also ') }]
       : [],
   )
   return [
-    ...(found.length > 0 ? [formatCheckTable(found, colours), ''] : []),
-    ...formatAdviceForNonFatalFindings(found, least, 'What to do about the others:'),
+    ...(failures.length > 0 ? [formatCheckTable(failures, colours), ''] : []),
+    ...formatAdviceForNonFatalFindings(failures, least, 'What to do about the others:'),
     suggest`${checks.length - wrong.length} of ${checks.length} checks passed. Why one matters:  dcosctl check --explain CHECK`,
   ].join('\n')
 }
@@ -81,7 +81,7 @@ export function failedChecksError(
   cluster: string,
   checks: readonly HealthCheckResult[],
   least: Severity,
-  advice: readonly Suggestion[] = [],
+  suggestions: readonly Suggestion[] = [],
   reason?: string,
   causes: readonly DiagnosedCause[] = [],
 ): DcosctlError | undefined {
@@ -96,7 +96,7 @@ export function failedChecksError(
   ])
   // Drop suggestions to run the checks that the user has just run.
   const here = [shell`dcosctl check`, ...checks.map(({ id }) => shell`dcosctl check ${id}`)]
-  const next = [...remedies.filter(remedy => !suggestsCommand(remedy, ...here)), ...advice]
+  const next = [...remedies.filter(suggestion => !suggestsCommand(suggestion, ...here)), ...suggestions]
   return new DcosctlError('CHECK_FAILED', {
     what: [
       ...summarizeFailures(cluster, wrong, checks.length),

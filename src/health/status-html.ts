@@ -12,7 +12,7 @@ const reloadIntervalSeconds = 60
 export function renderStatusHtml(layout: StatusLayout, now: Date): string {
   const { cluster, title, table, troubles, sections, causes, next } = layout
   const problems = [
-    ...formatCauseSentences(causes).map(says => html`<p class="bad"><b>${says}</b></p>`),
+    ...formatCauseSentences(causes).map(message => html`<p class="bad"><b>${message}</b></p>`),
     ...listClues(causes).map(([heading, lines]) => html`<p>${heading}</p>${htmlList(lines)}`),
     ...(next.length > 0 ? [html`<p>Try this:</p>${htmlList(next.map(renderAdvice))}`] : []),
   ]
@@ -31,5 +31,7 @@ ${htmlDefinitionList(sections.filter(([, paragraphs]) => paragraphs.length > 0))
 }
 
 /** Renders a suggestion as HTML. Its command is shown as code so that it is easy to copy. */
-const renderAdvice = (advice: Suggestion): Html =>
-  typeof advice === 'string' ? html`${advice}` : html`${advice.text} <code>${String(advice.command)}</code>`
+const renderAdvice = (suggestion: Suggestion): Html =>
+  typeof suggestion === 'string'
+    ? html`${suggestion}`
+    : html`${suggestion.text} <code>${String(suggestion.command)}</code>`

@@ -35,7 +35,7 @@ export function buildStatusBlocks(
     ...suggestionBlocks(next),
     fixedBlock([...(causes.length + next.length > 0 ? [''] : []), ...heading]),
     fixedBlock(formatTable(table.head, table.rows, table.widths, false).split('\n')),
-    shrinkableBlock(troubles.map(trouble => `  ${trouble}`)),
+    shrinkableBlock(troubles.map(problem => `  ${problem}`)),
     fixedBlock(['']),
     ...sections.map(([name, paragraphs]) => shrinkableBlock(formatLabeledParagraph(name, paragraphs))),
   ]

@@ -25,8 +25,8 @@ export async function getAgentsSummary(ctx: ClusterContext): Promise<AgentsSumma
   const agents = await discoverAgents(ctx)
   const byName = agents.toSorted((a, b) => compareNamesNaturally(a.name, b.name))
   const of = (is: AgentStatus) => byName.flatMap(({ name, standing }) => (standing === is ? [name] : []))
-  const seen = await fetchAgents(ctx)
-  const unreachable = seen.unreachable > 0 ? await findUnreachableAgents(ctx) : []
+  const listed = await fetchAgents(ctx)
+  const unreachable = listed.unreachable > 0 ? await findUnreachableAgents(ctx) : []
   const absent = listUnregisteredAgents(
     ctx,
     agents.map(({ name }) => name),
@@ -49,23 +49,23 @@ export async function getAgentsSummary(ctx: ClusterContext): Promise<AgentsSumma
     refused: refusals.map(({ why }) => why),
     refusals,
     deactivated: byName.filter(isAgentDeactivated).map(({ name, standing }) => ({ name, standing })),
-    mesos: Object.fromEntries([...versions].map(([version, those]) => [version, those.length])),
-    used: seen.used,
+    mesos: Object.fromEntries([...versions].map(([version, group]) => [version, group.length])),
+    used: listed.used,
   }
 }
 
 export async function getAppsSummary(ctx: ClusterContext): Promise<AppsSummary> {
-  const [found, underWay] = await queryNodesUntilOneAnswers(listMasterNames(ctx), node => {
+  const [statuses, underWay] = await queryNodesUntilOneAnswers(listMasterNames(ctx), node => {
     const marathon = createNodeServiceHttpClient(ctx, node, 'marathon')
     return Promise.all([fetchAppStatuses(marathon), fetchDeployments(marathon)])
   })
-  const unhealthy = found.filter(app => app.tasksRunning < app.instances || app.tasksUnhealthy > 0)
-  const pods = found.filter(({ isPod }) => isPod).length
+  const unhealthy = statuses.filter(app => app.tasksRunning < app.instances || app.tasksUnhealthy > 0)
+  const pods = statuses.filter(({ isPod }) => isPod).length
   return {
-    all: found.length - pods,
+    all: statuses.length - pods,
     pods,
     unhealthy: unhealthy.map(({ id }) => id).toSorted(),
-    runningTasks: found.reduce((sum, { tasksRunning }) => sum + tasksRunning, 0),
+    runningTasks: statuses.reduce((sum, { tasksRunning }) => sum + tasksRunning, 0),
     stuck: await findStuckDeployments(ctx, underWay),
     deploying: {
       deployments: underWay.length,

@@ -38,7 +38,7 @@ export async function watchStatus(
   const timeoutMs = intervalSeconds * 1000
   const { collect } = await getHealthStrategyForClusterKind(ctx).loadStatusCollector()
   const cache = new QueryCache()
-  const ask = (now: Date) =>
+  const query = (now: Date) =>
     collect(ctx, now, { checks: 'repeated', findsChanges: true, query: cache.startRound(now, timeoutMs) })
   const screen = openFullScreenDisplay(stream)
   let last: CollectedStatus | undefined
@@ -50,7 +50,7 @@ export async function watchStatus(
     draw()
     while (!stop.aborted) {
       const round = pause(timeoutMs, undefined, { signal: stop }).catch(() => undefined)
-      const status = (await awaitUnlessAborted(ask(new Date()), stop))?.got
+      const status = (await awaitUnlessAborted(query(new Date()), stop))?.got
       if (!status) break
       last = status
       draw()

@@ -10,11 +10,11 @@ import { type Gate, listTopLevelParts, type PartId, type PlanPart, type RollingP
  * and order, the same limits and accepted risks, and each check in its place. The new plan is the one that runs, so it
  * may check more, back up more, and have fields that the saved plan's release lacked.
  */
-export const listPlanDifferences = (saved: DcosPlan, now: DcosPlan): readonly string[] => [
-  ...differences('the plan: cluster', { id: saved.cluster.id }, { id: now.cluster.id }),
-  ...differences('the plan: on failure', saved.onFailure, now.onFailure),
-  ...listDifferences('the plan: accepted', saved.accepted, now.accepted),
-  ...sequenceDifferences('the plan', listTopLevelParts(saved), listTopLevelParts(now)),
+export const listPlanDifferences = (saved: DcosPlan, current: DcosPlan): readonly string[] => [
+  ...differences('the plan: cluster', { id: saved.cluster.id }, { id: current.cluster.id }),
+  ...differences('the plan: on failure', saved.onFailure, current.onFailure),
+  ...listDifferences('the plan: accepted', saved.accepted, current.accepted),
+  ...sequenceDifferences('the plan', listTopLevelParts(saved), listTopLevelParts(current)),
 ]
 
 type DcosPart = PlanPart<Action, Check>
@@ -52,57 +52,59 @@ function sequenceDifferences(
   nowParts: readonly DcosPart[],
 ): readonly string[] {
   const saved = sequenceOf(savedParts)
-  const now = sequenceOf(nowParts)
+  const current = sequenceOf(nowParts)
   const ids = ({ work }: Sequence) =>
     work.map(({ id, ...done }) => ({ id, ...('action' in done && { do: done.action.do }) }))
-  if (saved.work.length !== now.work.length) {
-    const found = listDifferences(`${where}: steps`, ids(saved), ids(now))
+  if (saved.work.length !== current.work.length) {
+    const found = listDifferences(`${where}: steps`, ids(saved), ids(current))
     return found.length > 0
       ? found
-      : [`${where}: steps are ${saved.work.length} in the plan, and would be ${now.work.length} now`]
+      : [`${where}: steps are ${saved.work.length} in the plan, and would be ${current.work.length} now`]
   }
   return [
-    ...saved.work.flatMap((done, at) => workDifferences(done, now.work[at])),
-    ...saved.gates.flatMap((gates, at) => gates.flatMap(gate => gateDifferences(gate, now.gates[at] ?? []))),
+    ...saved.work.flatMap((done, at) => workDifferences(done, current.work[at])),
+    ...saved.gates.flatMap((gates, at) => gates.flatMap(gate => gateDifferences(gate, current.gates[at] ?? []))),
   ]
 }
 
 function workDifferences(
   saved: Sequence['work'][number],
-  now: Sequence['work'][number] | undefined,
+  current: Sequence['work'][number] | undefined,
 ): readonly string[] {
-  if (now && 'action' in saved && 'action' in now) {
+  if (current && 'action' in saved && 'action' in current) {
     // Unlike other new fields, edits change what is written.
-    if ('edits' in now.action && !('edits' in saved.action))
+    if ('edits' in current.action && !('edits' in saved.action))
       return [`${saved.id} writes the backup's bytes in the plan, and would adjust them for an application now`]
-    return differences(saved.id, saved.action, now.action)
+    return differences(saved.id, saved.action, current.action)
   }
-  if (now && 'rolling' in saved && 'rolling' in now) return rollingDifferences(saved.rolling, now.rolling)
-  return [`${saved.id} is in the plan, and would be ${now?.id ?? 'nothing'} now`]
+  if (current && 'rolling' in saved && 'rolling' in current) return rollingDifferences(saved.rolling, current.rolling)
+  return [`${saved.id} is in the plan, and would be ${current?.id ?? 'nothing'} now`]
 }
 
 /** Reports a gate of the saved plan that is no longer checked at the same place, or has become easier to override. */
-function gateDifferences({ id, check, noOverride }: Gate<Check>, now: readonly Gate<Check>[]): readonly string[] {
-  const same = now.filter(gate => gate.check.ask === check.ask)
+function gateDifferences({ id, check, noOverride }: Gate<Check>, current: readonly Gate<Check>[]): readonly string[] {
+  const same = current.filter(gate => gate.check.ask === check.ask)
   if (same.length === 0) return [`${id} is in the plan, and would not be asked there now`]
   return noOverride === undefined || same.some(gate => gate.noOverride !== undefined)
     ? []
     : [`${id} can't be overridden in the plan, and could be now`]
 }
 
-function rollingDifferences(saved: DcosRolling, now: DcosRolling): readonly string[] {
+function rollingDifferences(saved: DcosRolling, current: DcosRolling): readonly string[] {
   const limits = ({ order, atMost, canaries, soak, budget }: DcosRolling) => ({ order, atMost, canaries, soak, budget })
   // Ignore the order of masters: it is decided during the run, as leaders change.
   const lanes = ({ order, lanes }: DcosRolling) =>
     order === 'as-listed' ? lanes : lanes.toSorted((a, b) => (a.node < b.node ? -1 : 1))
   const nodes = (rolling: DcosRolling) => lanes(rolling).map(({ node }) => node)
-  const others = listDifferences(saved.id, nodes(saved), nodes(now))
+  const others = listDifferences(saved.id, nodes(saved), nodes(current))
   return [
-    ...differences(saved.id, limits(saved), limits(now)),
+    ...differences(saved.id, limits(saved), limits(current)),
     ...others,
     ...(others.length > 0
       ? []
-      : lanes(saved).flatMap((lane, at) => sequenceDifferences(lane.node, lane.parts, lanes(now)[at]?.parts ?? []))),
+      : lanes(saved).flatMap((lane, at) =>
+          sequenceDifferences(lane.node, lane.parts, lanes(current)[at]?.parts ?? []),
+        )),
   ]
 }
 
@@ -112,26 +114,28 @@ const ignoredKeys: ReadonlySet<string> = new Set(['removesUpTo', 'absent'])
 /**
  * Describes how two values differ, at any depth. Ignores keys that `saved` lacks, since its release did not know them.
  */
-function differences(where: string, saved: unknown, now: unknown): readonly string[] {
-  if (Array.isArray(saved) && Array.isArray(now)) return listDifferences(where, saved, now)
-  if (isRecord(saved) && isRecord(now))
+function differences(where: string, saved: unknown, current: unknown): readonly string[] {
+  if (Array.isArray(saved) && Array.isArray(current)) return listDifferences(where, saved, current)
+  if (isRecord(saved) && isRecord(current))
     return Object.keys(saved)
       .filter(key => !ignoredKeys.has(key))
       .flatMap(key => {
         const place = `${where}: ${key.replaceAll(/[A-Z]/g, letter => ` ${letter.toLowerCase()}`)}`
-        if (key === 'objects') return objectDifferences(saved[key], now[key])
-        if (key === 'masters') return differences(place, sortedNames(saved[key]), sortedNames(now[key]))
-        return differences(place, saved[key], now[key])
+        if (key === 'objects') return objectDifferences(saved[key], current[key])
+        if (key === 'masters') return differences(place, sortedNames(saved[key]), sortedNames(current[key]))
+        return differences(place, saved[key], current[key])
       })
-  return saved === now ? [] : [`${where} is ${formatValue(saved)} in the plan, and would be ${formatValue(now)} now`]
+  return saved === current
+    ? []
+    : [`${where} is ${formatValue(saved)} in the plan, and would be ${formatValue(current)} now`]
 }
 
 const sortedNames = (names: unknown): unknown => (Array.isArray(names) ? names.toSorted() : names)
 
 /** Compares the objects to back up, ignoring which master they are read from. Additional objects are fine. */
-function objectDifferences(saved: unknown, now: unknown): readonly string[] {
+function objectDifferences(saved: unknown, current: unknown): readonly string[] {
   const toMap = (list: unknown) => new Map((Array.isArray(list) ? list : []).map(withoutItsMaster))
-  const after = toMap(now)
+  const after = toMap(current)
   return [...toMap(saved)].flatMap(([name, what]) =>
     after.has(name) ? differences(name, what, after.get(name)) : [`${name} is in the plan, and would not be now`],
   )
@@ -147,21 +151,22 @@ function withoutItsMaster(object: unknown): readonly [string, unknown] {
   return [String(name).replace(/^replicated-log\/.*(?=\.tar$)/, 'replicated-log/MASTER'), rest]
 }
 
-function listDifferences(where: string, saved: readonly unknown[], now: readonly unknown[]): readonly string[] {
+function listDifferences(where: string, saved: readonly unknown[], current: readonly unknown[]): readonly string[] {
   const before = byName(saved)
-  const after = byName(now)
-  const hasParts = [...saved, ...now].some(isRecord)
-  const its = (name: string) => (hasParts ? name : `${where}: ${name}`)
+  const after = byName(current)
+  const hasParts = [...saved, ...current].some(isRecord)
+  const qualify = (name: string) => (hasParts ? name : `${where}: ${name}`)
   const found = [
     ...[...after].flatMap(([name, item]) =>
-      before.has(name) ? differences(name, before.get(name), item) : [`${its(name)} is not in the plan`],
+      before.has(name) ? differences(name, before.get(name), item) : [`${qualify(name)} is not in the plan`],
     ),
     ...[...before.keys()]
       .filter(name => !after.has(name))
-      .map(name => `${its(name)} is in the plan, and would not be now`),
+      .map(name => `${qualify(name)} is in the plan, and would not be now`),
   ]
   if (found.length > 0) return found
-  if (saved.length !== now.length) return [`${where} are ${saved.length} in the plan, and would be ${now.length} now`]
+  if (saved.length !== current.length)
+    return [`${where} are ${saved.length} in the plan, and would be ${current.length} now`]
   return [...before.keys()].join('\n') !== [...after.keys()].join('\n')
     ? [`${where} are in another order in the plan`]
     : []
@@ -183,23 +188,23 @@ const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
 /** Caps deletions at the saved plan's limit, because nobody has reviewed znodes created since then. */
-export function limitZnodeDeletionsToSavedPlan(saved: DcosPlan, now: DcosPlan): DcosPlan {
+export function limitZnodeDeletionsToSavedPlan(saved: DcosPlan, live: DcosPlan): DcosPlan {
   const limits = new Map<string, string>()
   for (const part of listTopLevelParts(saved)) {
     const limit = limitOf(part)
     if (limit !== undefined) limits.set(part.id, limit)
   }
   const hold = (part: PlanPart<Action, Check>): PlanPart<Action, Check> => {
-    const then = limits.get(part.id)
+    const earlier = limits.get(part.id)
     const current = limitOf(part)
-    if (then === undefined || current === undefined || BigInt(then) >= BigInt(current)) return part
+    if (earlier === undefined || current === undefined || BigInt(earlier) >= BigInt(current)) return part
     if (part.kind === 'step' && part.action.do === 'restore-subtree')
-      return { ...part, action: { ...part.action, removesUpTo: then } }
+      return { ...part, action: { ...part.action, removesUpTo: earlier } }
     if (part.kind === 'gate' && part.check.ask === 'subtree-as-backup')
-      return { ...part, check: { ...part.check, removesUpTo: then } }
+      return { ...part, check: { ...part.check, removesUpTo: earlier } }
     return part
   }
-  return { ...now, stages: now.stages.map(stage => ({ ...stage, parts: stage.parts.map(hold) })) }
+  return { ...live, stages: live.stages.map(stage => ({ ...stage, parts: stage.parts.map(hold) })) }
 }
 
 function limitOf(part: PlanPart<Action, Check>): string | undefined {

@@ -11,8 +11,8 @@ export function inferPlanCommandLineOptions({ madeFrom, stages }: DcosPlan): rea
   if (madeFrom) return [madeFrom]
   const actions = stages.flatMap(({ parts }) => parts.flatMap(actionsIn))
   for (const action of actions) {
-    const found = optionsFor(action, actions)
-    if (found.length > 0) return found
+    const options = optionsFor(action, actions)
+    if (options.length > 0) return options
   }
   return []
 }

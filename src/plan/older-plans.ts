@@ -27,7 +27,7 @@ const additions: readonly (readonly PartName[])[] = [
 ]
 
 /** Returns the new plan without the added features that the saved plan lacks, because nobody approved them. */
-export function omitStepsNewerThanSavedPlan(saved: DcosPlan, now: DcosPlan, rows = additions): DcosPlan {
+export function omitStepsNewerThanSavedPlan(saved: DcosPlan, current: DcosPlan, rows = additions): DcosPlan {
   const approved = listActionAndCheckNames(saved)
   const omitted = new Set(rows.filter(row => !row.some(name => approved.has(name))).flat())
   const isKept = (part: Step<Action> | Gate<Check>) => !omitted.has(getName(part))
@@ -41,13 +41,13 @@ export function omitStepsNewerThanSavedPlan(saved: DcosPlan, now: DcosPlan, rows
     const lanes = part.lanes.map(lane => ({ ...lane, parts: lane.parts.flatMap(inLane) }))
     return losesAllSteps([part], [{ ...part, lanes }]) ? [] : [{ ...part, lanes }]
   }
-  const stages = now.stages.flatMap(stage => {
+  const stages = current.stages.flatMap(stage => {
     const parts = stage.parts.flatMap(inStage)
     return parts.length === 0 || losesAllSteps(stage.parts, parts) ? [] : [{ ...stage, parts }]
   })
-  const leftOut = now.stages.filter(stage => !stages.some(({ id }) => id === stage.id))
+  const leftOut = current.stages.filter(stage => !stages.some(({ id }) => id === stage.id))
   const notes = leftOut.map(({ title }) => `Not done, because an earlier version made the plan: ${title}.`)
-  return { ...now, stages, ...(notes.length > 0 && { reportNotes: [...(now.reportNotes ?? []), ...notes] }) }
+  return { ...current, stages, ...(notes.length > 0 && { reportNotes: [...(current.reportNotes ?? []), ...notes] }) }
 }
 
 /** Returns the actions and checks that occur anywhere in the plan. */

@@ -78,15 +78,15 @@ function nodesWithUnfinishedStep({ plan, steps, dropped }: RunState): readonly N
  */
 export async function findStepsOfLostRun(ctx: ClusterContext): Promise<RunningStepSearchResult> {
   if (isEnsemble(ctx)) return findRunningSteps(ctx, listMembersThatRunSteps(ctx))
-  const found = await discoverAgents(ctx).then(
+  const discovery = await discoverAgents(ctx).then(
     agents => ({ agents: agents.map(({ name }) => name), unknown: [] }),
     (error: unknown) => ({ agents: [], unknown: [{ node: 'the agents', reason: errorMessage(error) }] }),
   )
-  const { steps, unknown } = await findRunningSteps(ctx, [...listMasterNames(ctx), ...found.agents])
+  const { steps, unknown } = await findRunningSteps(ctx, [...listMasterNames(ctx), ...discovery.agents])
   await updateAgentsNeedingAttention(ctx, {
     add: steps.flatMap(({ node }) => (listMasterNames(ctx).includes(node) ? [] : [node])),
   })
-  return { steps, unknown: [...unknown, ...found.unknown] }
+  return { steps, unknown: [...unknown, ...discovery.unknown] }
 }
 
 /** The most running steps to list; more would push the rest of the output off the screen. `--json` lists them all. */

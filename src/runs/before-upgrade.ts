@@ -51,7 +51,7 @@ export async function findUpgradeBlockers(plan: DcosPlan, ctx: ClusterContext): 
       : [['no-running-step', 'No step of an earlier run still runs', ask({ ask: 'no-running-step' })] as const]),
     ['store', 'The store can be read', findNewestBackup(ctx).then(() => ({ well: true, saw: '' }))],
   ]
-  const found = questions.map(async ([id, title, answer]) => {
+  const results = questions.map(async ([id, title, answer]) => {
     const { well, saw, remedy } = await answer.catch(error => ({
       well: false,
       saw: errorMessage(error),
@@ -62,7 +62,7 @@ export async function findUpgradeBlockers(plan: DcosPlan, ctx: ClusterContext): 
       ? []
       : [{ id, says: `"${title}" fails: ${saw}`, remedy: offersOverride(remedy) ? null : (remedy ?? null) }]
   })
-  return (await Promise.all(found)).flat()
+  return (await Promise.all(results)).flat()
 }
 
 export const describeUpgradeReadiness = (obstacles: readonly UpgradeBlocker[]): string =>

@@ -43,10 +43,10 @@ async function chooseAgentInOrder(
   const up = new Set(agents.flatMap(({ name, standing }) => (standing === 'not active' ? [] : [name])))
   // Clear agents that are back. No gate does that for a node whose lane has stopped.
   for (const node of up) resetAgentUnreachableTimer(ctx, node)
-  const found = await findNodesRunningSteps(ctx, { again: stopped, up })
+  const running = await findNodesRunningSteps(ctx, { again: stopped, up })
   const counts = (node: NodeName) => !underWay.includes(node) && !dropped?.has(node)
-  const steps = found.steps.filter(({ node }) => counts(node))
-  const unknown = found.unknown.filter(counts)
+  const steps = running.steps.filter(({ node }) => counts(node))
+  const unknown = running.unknown.filter(counts)
   const remedy = runningStepsHint
   const onMaster = steps.find(({ node }) => listMasterNames(ctx).includes(node))
   if (onMaster) return { wait: formatRunningStep(onMaster), remedy }

@@ -132,10 +132,10 @@ export const hasRunStarted = async ({ path }: JournalFile): Promise<boolean> =>
 
 const silent: RunRenderer = { emit: () => undefined, replay: () => undefined, close: async () => undefined }
 
-async function createRenderer(asked: ProgressOutputFormat | undefined, quiet: boolean): Promise<RunRenderer> {
+async function createRenderer(requested: ProgressOutputFormat | undefined, quiet: boolean): Promise<RunRenderer> {
   if (quiet) return silent
   const write = createWriterIgnoringStreamErrors(process.stderr)
-  switch (asked ?? (canRedrawTerminal(process.stderr) ? 'tty' : 'plain')) {
+  switch (requested ?? (canRedrawTerminal(process.stderr) ? 'tty' : 'plain')) {
     case 'jsonl':
       return createJsonRenderer(write)
     case 'plain':

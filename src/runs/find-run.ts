@@ -15,9 +15,9 @@ export type LoadedRun = Extract<ListedRun, { state: RunState }>
  * @throws DcosctlError USAGE if there is none, or the error that makes its journal unreadable
  */
 export async function loadRun(cluster: string, named: string | undefined): Promise<LoadedRun> {
-  const found = await find(cluster, named)
-  if ('unreadable' in found) throw found.unreadable
-  return found
+  const located = await find(cluster, named)
+  if ('unreadable' in located) throw located.unreadable
+  return located
 }
 
 /** Like `loadRun`, but reads the cluster file first. For commands that don't connect to the cluster. */
@@ -28,9 +28,9 @@ export async function loadRunFromFlags(flags: ConfigFlag, named: string | undefi
 
 /** Like `loadRun`, but reads a damaged journal up to the damage, which is enough to end the run. */
 export async function loadRunAllowingDamage(cluster: string, named: string | undefined): Promise<LoadedRun> {
-  const found = await find(cluster, named)
-  if (!('unreadable' in found)) return found
-  const { run, folder, unreadable } = found
+  const located = await find(cluster, named)
+  if (!('unreadable' in located)) return located
+  const { run, folder, unreadable } = located
   if (!(unreadable instanceof DamagedJournalError)) throw unreadable
   const { readable } = unreadable
   const state = replayRunEvents(readable.map(({ event }) => event))

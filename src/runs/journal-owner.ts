@@ -28,8 +28,8 @@ export async function assertJournalIsPrivate(runFolder: string): Promise<void> {
   }
 }
 
-const refusal = (path: string, why: string, cure: ShellCommand): DcosctlError =>
+const refusal = (path: string, reason: string, cure: ShellCommand): DcosctlError =>
   refusedError(
-    `The run can't be continued from its journal: ${path} ${why}. Somebody could have changed what the run does on the nodes.`,
+    `The run can't be continued from its journal: ${path} ${reason}. Somebody could have changed what the run does on the nodes.`,
     suggest`if you know that nobody changed it:  ${cure} ${path}`,
   )

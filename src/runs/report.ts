@@ -45,11 +45,11 @@ export const toRunTableRows = (runs: readonly ListedRun[]): readonly RunRow[] =>
       return { run: listed.run, status: 'unreadable', title: listed.because, lastAt: undefined }
     const { status, plan } = listed.state
     const taken = status.is === 'failed' && hasRunTakenBackup(listed.state) ? ' The backup is complete, but' : ''
-    const why = status.is === 'paused' || status.is === 'failed' ? `${taken} ${status.stop.reason}` : ''
+    const reason = status.is === 'paused' || status.is === 'failed' ? `${taken} ${status.stop.reason}` : ''
     return {
       run: listed.run,
       status: getRunStatusLabel(listed.state),
-      title: `${plan.title}.${why}`,
+      title: `${plan.title}.${reason}`,
       lastAt: listed.lastAt,
     }
   })
@@ -153,8 +153,8 @@ export function buildRunReport(result: RunResultWithDetails): CommandReport<RunO
   const next =
     outcome.run === 'finished' ? listFollowUpHints(run, state) : [...steps.next, ...unfinished.map(work => work.next)]
   const allNext = uniqueSuggestions([...warned.next, ...next])
-  const advice = allNext.length > 0 ? ['Try this:', ...formatBulletPoints(allNext)] : []
-  const text = error ? '' : [...prose.flatMap(wrapProse), ...advice].join('\n')
+  const suggestions = allNext.length > 0 ? ['Try this:', ...formatBulletPoints(allNext)] : []
+  const text = error ? '' : [...prose.flatMap(wrapProse), ...suggestions].join('\n')
   const stop = 'stop' in outcome ? { stop: outcome.stop } : {}
   return {
     text,

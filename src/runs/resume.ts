@@ -129,14 +129,14 @@ async function continueRun(
   }
   const { session, lock: taken } = both
   let journal: JournalFile | undefined
-  let now: CheckedState
+  let current: CheckedState
   try {
     // Open the journal only once we hold the lock: opening cuts off an incomplete last line, which a live process may
     // still be writing.
     journal = await open(folder)
     await journal.append(decisions)
     const read = replayRunEvents((await readJournal(folder)).map(({ event }) => event))
-    now = read ? validateState(read) : state
+    current = read ? validateState(read) : state
   } catch (error) {
     interruption.off()
     await taken
@@ -146,7 +146,7 @@ async function continueRun(
     await journal?.close()
     throw error
   }
-  const outcome = getFinalOutcome(now)
+  const outcome = getFinalOutcome(current)
   if (outcome) {
     // The run ended, but its process died before it released the lock.
     interruption.off()
@@ -156,11 +156,11 @@ async function continueRun(
       await session?.close()
       await journal.close()
     }
-    return { run, outcome, state: now, onlyReleased: true }
+    return { run, outcome, state: current, onlyReleased: true }
   }
   return addSettingsDriftAndRunningSteps(
     ctx,
-    await executeRunAndReleaseLock(ctx, journal, session, taken, flags, interruption, ports => goOn(now, ports)),
+    await executeRunAndReleaseLock(ctx, journal, session, taken, flags, interruption, ports => goOn(current, ports)),
   )
 }
 

@@ -34,14 +34,14 @@ export async function runRestore(
     // Planning would fail less clearly, as for lack of a leader.
     await refuseIfSettingsChanged(ctx)
     const isOwn = !saved && flags.from === undefined
-    const found = isOwn && source !== undefined ? await findStoreThatHasBackup(ctx, source, flags.store) : undefined
-    const named = found?.backup ?? source
-    const asked = { ...flags, store: found?.store ?? flags.store }
+    const location = isOwn && source !== undefined ? await findStoreThatHasBackup(ctx, source, flags.store) : undefined
+    const named = location?.backup ?? source
+    const request = { ...flags, store: location?.store ?? flags.store }
     const hint = () =>
-      !isOwn || command.jsonEnabled() ? undefined : printEarlierStates(ctx, named, asked, command.printNote)
+      !isOwn || command.jsonEnabled() ? undefined : printEarlierStates(ctx, named, request, command.printNote)
     const planning = saved
       ? replanAndCompare(ctx, saved, undefined, flags['kafka-brokers'])
-      : planRestore(ctx, named, asked)
+      : planRestore(ctx, named, request)
     const plan = await planning.catch(async error => {
       if (error instanceof DcosctlError && error.code === 'REFUSED' && !isTransientOutage(error)) await hint()
       throw error

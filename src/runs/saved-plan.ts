@@ -165,9 +165,9 @@ export async function replanAndCompare(
   if (madeFrom.length === 0) return { ...saved, lock: 'none', stages: [] }
   let differences: readonly string[] = []
   for (const options of madeFrom) {
-    const now = omitStepsNewerThanSavedPlan(saved, await planFrom(ctx, options, saved, installCommand))
-    const found = listPlanDifferences(saved, now)
-    if (found.length === 0) return limitZnodeDeletionsToSavedPlan(saved, now)
+    const current = omitStepsNewerThanSavedPlan(saved, await planFrom(ctx, options, saved, installCommand))
+    const found = listPlanDifferences(saved, current)
+    if (found.length === 0) return limitZnodeDeletionsToSavedPlan(saved, current)
     if (differences.length === 0 || found.length < differences.length) differences = found
   }
   const shown = differences.slice(0, maxShownDifferences).map(difference => `\n  ${difference}`)

@@ -25,12 +25,12 @@ export async function describeLockForRunList(
     const lock = await findLockHolder(ctx)
     if (!lock) return { text: [], json: { value: null } }
     const { name, id } = ctx.file.cluster
-    const advice = formatBulletPoints(
+    const suggestions = formatBulletPoints(
       lock.cluster === id
         ? buildLockHints(lock, lock.driver, getWorkstationInfo(name, lock.run))
         : buildOtherClusterLockHints(lock),
     )
-    const text = ['', ...wrapText(`Lock on ${name}: ${describeLockHolder(lock)}.`, defaultWrapColumns), ...advice]
+    const text = ['', ...wrapText(`Lock on ${name}: ${describeLockHolder(lock)}.`, defaultWrapColumns), ...suggestions]
     return { text: isShown(lock, listed) ? [] : text, json: { value: lock } }
   } catch (error) {
     const trouble = errorMessage(error)

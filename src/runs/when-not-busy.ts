@@ -44,14 +44,14 @@ export async function runWhenNotBusy<T>(
   const end = time.now() + when.timeoutSeconds * 1000
   let busy: ClusterBusyError | undefined
   for (;;) {
-    const trouble = await catchError(assertIdle)
+    const failure = await catchError(assertIdle)
     // Once an active run was seen, keep waiting through other errors: that run may be restarting ZooKeeper.
     if (
-      trouble instanceof ClusterLockedError ||
-      (trouble !== undefined && !(trouble instanceof ClusterBusyError) && !busy)
+      failure instanceof ClusterLockedError ||
+      (failure !== undefined && !(failure instanceof ClusterBusyError) && !busy)
     )
-      throw trouble
-    if (trouble === undefined) {
+      throw failure
+    if (failure === undefined) {
       try {
         return await work()
       } catch (error) {
@@ -61,9 +61,9 @@ export async function runWhenNotBusy<T>(
         busy = found
       }
     }
-    if (trouble instanceof ClusterBusyError) busy = trouble
+    if (failure instanceof ClusterBusyError) busy = failure
     const left = end - time.now()
-    if (left <= 0) throw busy ? skippedError(busy, when.timeoutSeconds) : trouble
+    if (left <= 0) throw busy ? skippedError(busy, when.timeoutSeconds) : failure
     await time.pause(Math.min(left, pollIntervalMs))
   }
 }

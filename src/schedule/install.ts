@@ -27,7 +27,7 @@ export interface SchedulePromptOptions {
 export async function installSchedule(
   made: RenderedSchedule,
   account: UserAccount,
-  asking: SchedulePromptOptions,
+  prompt: SchedulePromptOptions,
 ): Promise<'installed' | 'was there'> {
   const { facts } = made.schedule
   await assertCanInstall(made)
@@ -40,13 +40,13 @@ export async function installSchedule(
     if (timer) await enableTimer(timer)
     return 'was there'
   }
-  for (const change of changes) if (change !== undefined) asking.show(`${change.trimEnd()}\n`)
-  asking.show(`Trying the backup command as cron would run it, as ${account.name} …`)
+  for (const change of changes) if (change !== undefined) prompt.show(`${change.trimEnd()}\n`)
+  prompt.show(`Trying the backup command as cron would run it, as ${account.name} …`)
   await dryRunScheduledCommand(made.schedule, account)
   await confirmByTypingName(
     facts.cluster,
     `Back up ${facts.cluster} at ${facts.cron}, as ${account.name}`,
-    asking.confirm,
+    prompt.confirm,
   )
   await writeAndActivateSchedule(made.files, timer)
   return 'installed'
@@ -76,16 +76,16 @@ async function assertCanInstall({ schedule: { facts } }: RenderedSchedule): Prom
  * @throws DcosctlError REFUSED if dcosctl did not write the file
  */
 async function describeChange({ path, text }: ScheduleFile): Promise<string | undefined> {
-  const seen = await inspectManagedFile(path)
-  switch (seen.is) {
+  const state = await inspectManagedFile(path)
+  switch (state.is) {
     case 'absent':
       return `New: ${path}\n\n${text}`
     case 'foreign':
       throw refusedError(`${path} exists, and dcosctl did not write it.`, 'move it away if you no longer need it')
     case 'as-written':
-      return seen.text === text ? undefined : `Changes ${path}:\n\n${formatDiff(seen.text, text)}`
+      return state.text === text ? undefined : `Changes ${path}:\n\n${formatDiff(state.text, text)}`
     case 'edited':
-      return `Changes ${path}. It was edited by hand, and the edits will be lost:\n\n${formatDiff(seen.text, text)}`
+      return `Changes ${path}. It was edited by hand, and the edits will be lost:\n\n${formatDiff(state.text, text)}`
   }
 }
 

@@ -100,10 +100,10 @@ function validateMailAddress(address: string | undefined): string | undefined {
 
 /** Returns cron's default PATH, with Node's folder in front if dcosctl does not bundle its own Node. */
 function buildPath(root: string): string {
-  const usual = ['/usr/bin', '/bin']
+  const defaultPaths = ['/usr/bin', '/bin']
   const node = dirname(process.execPath)
   const hasOwn = ['node_modules/node/bin/node', 'runtime/node'].some(path => existsSync(join(root, path)))
-  return [...(hasOwn || usual.includes(node) ? [] : [node]), ...usual].join(':')
+  return [...(hasOwn || defaultPaths.includes(node) ? [] : [node]), ...defaultPaths].join(':')
 }
 
 /** Variables for Node and the S3 client that contain no secrets. */
@@ -122,16 +122,16 @@ const inheritedVariables = [
 ]
 
 function pickInheritedVariables(environment: NodeJS.ProcessEnv): Readonly<Record<string, string>> {
-  const found = inheritedVariables.flatMap(name => {
+  const variables = inheritedVariables.flatMap(name => {
     const value = environment[name]
     return value ? [[name, value] as const] : []
   })
-  for (const [name, value] of found) {
+  for (const [name, value] of variables) {
     const url = URL.parse(value)
     if (url?.username || url?.password || (/_proxy$/i.test(name) && value.includes('@')))
       throw new UnwritableScheduleValueError(
         `${name} holds a user or password, and everybody can read the installed file`,
       )
   }
-  return Object.fromEntries(found)
+  return Object.fromEntries(variables)
 }

@@ -13,7 +13,7 @@ import { isSystemdRunning, runSystemctl } from './systemctl.ts'
  * Removes a cluster's schedule, and returns the removed paths.
  * @throws DcosctlError REFUSED for files that dcosctl did not write, and without root
  */
-export async function removeSchedule(cluster: string, asking: SchedulePromptOptions): Promise<readonly string[]> {
+export async function removeSchedule(cluster: string, prompt: SchedulePromptOptions): Promise<readonly string[]> {
   const installed = await findInstalledSchedules(cluster)
   const all = installed.flatMap(({ files }) => files)
   const foreign = all.filter(({ seen }) => seen.is === 'foreign').map(({ path }) => path)
@@ -27,11 +27,11 @@ export async function removeSchedule(cluster: string, asking: SchedulePromptOpti
     throw refusedError('Only root can remove the schedule.', 'run the same command with sudo')
   for (const { path, seen } of all) {
     if (seen.is !== 'edited') continue
-    asking.show(`${path} was edited by hand:\n\n${seen.text}`)
-    await confirmByTypingName(cluster, `Remove ${path} with its edits`, asking.confirm)
+    prompt.show(`${path} was edited by hand:\n\n${seen.text}`)
+    await confirmByTypingName(cluster, `Remove ${path} with its edits`, prompt.confirm)
   }
   const removed: string[] = []
-  for (const each of installed) removed.push(...(await removeOne(cluster, each)))
+  for (const schedule of installed) removed.push(...(await removeOne(cluster, schedule)))
   return removed
 }
 

@@ -58,13 +58,13 @@ export async function buildScheduleReport(
   now: Date,
 ): Promise<ScheduleReport> {
   const { name, id } = file.cluster
-  const scheduled = installed.find(each => getScheduleMetadata(each))
+  const scheduled = installed.find(schedule => getScheduleMetadata(schedule))
   const facts = scheduled && getScheduleMetadata(scheduled)
   const environment = facts ? getStateEnvironment(facts) : process.env
   const [seen, { newest, states }, ofFiles, since] = await Promise.all([
     lookUpLastBackup(getLastBackupRecordPath(environment, name), id, now),
     findNewestGoodBackupInAllStores(file, { ...process.env, ...environment }),
-    Promise.all(installed.map(each => findScheduleProblems(each, now))),
+    Promise.all(installed.map(schedule => findScheduleProblems(schedule, now))),
     scheduled && getLastWriteTime(scheduled),
   ])
   const begun = seen && 'record' in seen ? seen : undefined
@@ -80,13 +80,13 @@ export async function buildScheduleReport(
   ].filter(problem => problem !== undefined)
   return {
     cluster: name,
-    installed: installed.map(each => {
-      const its = getScheduleMetadata(each)
-      const next = its ? getNextStarts(its, 3, now).map(moment => moment.toISOString()) : []
+    installed: installed.map(schedule => {
+      const metadata = getScheduleMetadata(schedule)
+      const next = metadata ? getNextStarts(metadata, 3, now).map(moment => moment.toISOString()) : []
       return {
-        system: each.system,
-        files: each.files.map(({ path, seen }) => ({ path, is: seen.is })),
-        facts: its,
+        system: schedule.system,
+        files: schedule.files.map(({ path, seen }) => ({ path, is: seen.is })),
+        facts: metadata,
         next,
       }
     }),
@@ -118,8 +118,8 @@ async function lookUpLastBackup(path: string, id: string, now: Date): Promise<La
 }
 
 async function getLastWriteTime({ files }: InstalledSchedule): Promise<Date> {
-  const there = files.filter(({ seen }) => seen.is !== 'absent')
-  const times = await Promise.all(there.map(async ({ path }) => (await stat(path)).mtimeMs))
+  const existing = files.filter(({ seen }) => seen.is !== 'absent')
+  const times = await Promise.all(existing.map(async ({ path }) => (await stat(path)).mtimeMs))
   return new Date(Math.max(...times))
 }
 
@@ -252,6 +252,6 @@ const cronProcessNames = ['cron', 'crond']
 async function isCronDaemonRunning(): Promise<boolean> {
   const pids = (await readdir('/proc')).filter(name => /^\d+$/.test(name))
   // Processes may end while we look.
-  const seen = await Promise.all(pids.map(pid => readFile(`/proc/${pid}/comm`, 'utf8').catch(() => '')))
-  return seen.some(name => cronProcessNames.includes(name.trim()))
+  const commandLines = await Promise.all(pids.map(pid => readFile(`/proc/${pid}/comm`, 'utf8').catch(() => '')))
+  return commandLines.some(name => cronProcessNames.includes(name.trim()))
 }

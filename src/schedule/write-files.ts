@@ -43,8 +43,8 @@ interface PreviousFile {
 }
 
 async function readIfExists(path: string): Promise<string | undefined> {
-  const seen = await inspectManagedFile(path)
-  return seen.is === 'absent' ? undefined : seen.text
+  const state = await inspectManagedFile(path)
+  return state.is === 'absent' ? undefined : state.text
 }
 
 interface RollbackResult {
@@ -60,7 +60,7 @@ async function restorePrevious(
   const isNew = before.every(({ text }) => text === undefined)
   // `disable` needs the unit file to remove its links, if there are any.
   if (isNew) await timer?.systemctl('disable', '--now', timer.unit).catch(() => undefined)
-  const troubles = (await Promise.all(before.map(restoreFile))).flatMap(trouble => trouble ?? [])
+  const troubles = (await Promise.all(before.map(restoreFile))).flatMap(problem => problem ?? [])
   if (troubles.length > 0)
     return {
       state: `The previous files could not be put back: ${troubles.join('; ')}.`,

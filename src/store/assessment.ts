@@ -94,7 +94,7 @@ export function assessBackup<E extends ManifestWithIntegrityInfo>(
 export const getRestoreVerdict = (
   { restores }: Pick<BackupAssessment, 'restores'>,
   what: RestoreKind,
-): RestoreVerdict => restores.find(one => one.what === what) ?? { can: 'absent' }
+): RestoreVerdict => restores.find(restore => restore.what === what) ?? { can: 'absent' }
 
 /** True if the backup can restore this, or if that depends on versions that are not known. */
 export const mayBeRestorable = (assessment: Pick<BackupAssessment, 'restores'>, what: RestoreKind): boolean =>

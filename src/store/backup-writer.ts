@@ -149,15 +149,15 @@ export function createBackupWriter({
     } catch (error) {
       failure = error
     }
-    const there = await manifestThere(key, bytes.length)
-    if (there?.equals(bytes)) return
+    const existing = await manifestThere(key, bytes.length)
+    if (existing?.equals(bytes)) return
     throw failure ?? new StoreError('damaged', store.where, `${key} does not read back as it was written`)
   }
 
   function manifestThere(key: string, length: number): Promise<Buffer | undefined> {
     const bytes = store.get(key, { from: 0, to: length + 1 })
     return ignoreMissing(
-      bytes.then(there => readStreamToBuffer(there, length + 1)),
+      bytes.then(existing => readStreamToBuffer(existing, length + 1)),
       isObjectNotFoundError,
     )
   }

@@ -141,7 +141,7 @@ export async function openCatalog(
       while (unread.length + waiting.length > 0) {
         const newest = waiting.sort(compareBackupsOldestFirst).at(-1)
         const rivals = newest ? unread.filter(one => compareBackupsOldestFirst(one, newest) > 0).length : 1
-        if (rivals === 0) yield* waiting.splice(-1).filter(one => one.is !== 'foreign')
+        if (rivals === 0) yield* waiting.splice(-1).filter(entry => entry.is !== 'foreign')
         else
           waiting.push(
             ...(await mapParallel(unread.splice(-rivals), maxConcurrentStoreRequests, one => entryOf(one.folder))),
@@ -154,9 +154,9 @@ export async function openCatalog(
         compareBackupsOldestFirst,
       )
       return {
-        assessed: entries.filter(one => one.is === 'whole'),
-        archived: entries.flatMap(one => (one.is === 'archived' ? { backup: one.backup } : [])),
-        damaged: entries.flatMap(one => (one.is === 'damaged' ? { backup: one.backup, why: one.why } : [])),
+        assessed: entries.filter(entry => entry.is === 'whole'),
+        archived: entries.flatMap(entry => (entry.is === 'archived' ? { backup: entry.backup } : [])),
+        damaged: entries.flatMap(entry => (entry.is === 'damaged' ? { backup: entry.backup, why: entry.why } : [])),
         foreign: entries.flatMap(one => (one.is === 'foreign' ? { backup: one.backup, clusterId: one.clusterId } : [])),
         leftovers,
       }
@@ -199,9 +199,9 @@ async function readEvidence(
   const { backup, written, sizes, hasArchivedObjects } = folder
   try {
     const before = known.manifests.get(backup)
-    const seen = before ? { manifest: before } : await readManifest(store, cluster.name, backup)
-    if (!('manifest' in seen)) return { is: 'damaged', why: seen.problem }
-    const { manifest } = seen
+    const result = before ? { manifest: before } : await readManifest(store, cluster.name, backup)
+    if (!('manifest' in result)) return { is: 'damaged', why: result.problem }
+    const { manifest } = result
     known.manifests.set(backup, manifest)
     if (manifest.cluster.id !== cluster.id) return { is: 'foreign', clusterId: manifest.cluster.id }
     const [signed, verified, restored] = await Promise.all([

@@ -61,9 +61,9 @@ async function* readVerifiedObject(store: Store, key: string, wanted: SizeAndDig
 
 /** True if the store already has this manifest. @throws StoreError if it has a different or damaged one */
 async function hasManifest(store: Store, cluster: ClusterNameAndId, manifest: Manifest): Promise<boolean> {
-  const there = await readManifest(store, cluster.name, manifest.backup)
-  if ('manifest' in there && manifestDigest(there.manifest) === manifestDigest(manifest)) return true
-  if ('missing' in there && there.missing) return false
+  const existing = await readManifest(store, cluster.name, manifest.backup)
+  if ('manifest' in existing && manifestDigest(existing.manifest) === manifestDigest(manifest)) return true
+  if ('missing' in existing && existing.missing) return false
   throw new StoreError('damaged', store.where, `${manifest.backup} has another manifest there, or a damaged one`)
 }
 

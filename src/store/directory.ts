@@ -241,8 +241,8 @@ async function unlinkBelow(root: string, path: string): Promise<void> {
   try {
     for (const name of names.filter(each => each !== '')) {
       const place = `/proc/self/fd/${folder.fd}/${name}`
-      const seen = await lstat(place)
-      const isOurLink = seen.isSymbolicLink() && [0, process.geteuid?.()].includes(seen.uid)
+      const stats = await lstat(place)
+      const isOurLink = stats.isSymbolicLink() && [0, process.geteuid?.()].includes(stats.uid)
       const next = await open(place, readFlags | (isOurLink ? 0 : constants.O_NOFOLLOW))
       await folder.close()
       folder = next

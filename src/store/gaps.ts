@@ -47,6 +47,6 @@ export const lacksMasterFiles = (manifest: WithAbsent): boolean => omitted(manif
 
 /** Returns one sentence for each reason why objects are missing. */
 export const describeBackupGaps = (manifest: Pick<Manifest, 'backup' | 'absent'>): readonly string[] =>
-  [...Map.groupBy(getComponentsThatFailedToCopy(manifest), ({ why }) => why.replace(/\.$/, ''))].map(([why, gaps]) =>
-    withoutLineBreaks(`${manifest.backup} lacks ${formatFullList(gaps.map(({ what }) => what))}: ${why}.`),
+  [...Map.groupBy(getComponentsThatFailedToCopy(manifest), ({ why }) => why.replace(/\.$/, ''))].map(([reason, gaps]) =>
+    withoutLineBreaks(`${manifest.backup} lacks ${formatFullList(gaps.map(({ what }) => what))}: ${reason}.`),
   )

@@ -80,9 +80,9 @@ export type BackupObjectOfKind<K extends ObjectContent['kind']> = BackupObject &
 }
 
 export const hasObjectKind = <K extends ObjectContent['kind']>(
-  one: BackupObject,
+  object: BackupObject,
   kind: K,
-): one is BackupObjectOfKind<K> => one.content.kind === kind
+): object is BackupObjectOfKind<K> => object.content.kind === kind
 
 /** Returns the name without the suffixes of compression and encryption, such as `nodes/m1.tar`. */
 export const getPlainObjectName = ({ name }: BackupObject): string => name.replace(/\.zst(\.age)?$/, '')
@@ -142,7 +142,7 @@ function lastLines(digest: string): string {
 /** Sorts keys alphabetically, except at the top, where the order of the schema reads best. */
 const sorted = (value: z.input<typeof manifestSchema>) => ({
   ...value,
-  objects: value.objects.map(one => ({ ...one, content: sortJsonKeys(one.content) })),
+  objects: value.objects.map(object => ({ ...object, content: sortJsonKeys(object.content) })),
 })
 
 /** Formats the objects' digests for `sha256sum -c`. */

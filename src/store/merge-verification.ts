@@ -23,7 +23,7 @@ export function mergeVerificationResult(
   outcome: VerificationOutcome,
 ): VerificationRecord {
   const { backup, clusterId, at, reached, failed } = outcome
-  const now = verificationLevels.map((level): readonly [VerificationLevel, string | undefined] => {
+  const current = verificationLevels.map((level): readonly [VerificationLevel, string | undefined] => {
     if (reached && rank(level) <= rank(reached)) return [level, at]
     if (failed && rank(level) >= rank(failed.level)) return [level, undefined]
     return [level, before?.reached[level]]
@@ -34,7 +34,7 @@ export function mergeVerificationResult(
     version: 1,
     backup,
     clusterId,
-    reached: Object.fromEntries(now.filter(([, when]) => when !== undefined)),
+    reached: Object.fromEntries(current.filter(([, when]) => when !== undefined)),
     failed: failed ? { at, level: failed.level, why: failed.why.slice(0, maxReasonChars) } : stillFailed,
   }
 }
@@ -52,12 +52,12 @@ export const formatVerificationFindings = (findings: readonly DamagedObject[]): 
  * Returns the manifest's objects that a failure text names. Returns all of them if the text was cut or names nothing
  * known.
  */
-export function parseFailedObjectNames(why: string, { objects }: Manifest): readonly string[] {
+export function parseFailedObjectNames(reason: string, { objects }: Manifest): readonly string[] {
   const all = objects.map(({ name }) => name)
-  const isNamed = (name: string) => `; ${why}`.includes(`; ${name}: `)
+  const isNamed = (name: string) => `; ${reason}`.includes(`; ${name}: `)
   const named = all.filter(isNamed)
-  const isUnderstood = named.length > 0 || isNamed(checksumsFileName) || why.includes(': surplus: ')
-  return isUnderstood && why.length < maxReasonChars ? named : all
+  const isUnderstood = named.length > 0 || isNamed(checksumsFileName) || reason.includes(': surplus: ')
+  return isUnderstood && reason.length < maxReasonChars ? named : all
 }
 
 /** The highest level reached, and when. */

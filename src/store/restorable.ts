@@ -101,22 +101,22 @@ export const getBackupDcosVersions = ({ objects }: Manifest): readonly string[] 
 
 /**
  * Returns whether a backup could be used for this kind of restore, assuming that its objects are intact.
- * @param now versions that the masters run; empty if none answers
- * @param then versions that the backup was taken from, if more is known than its manifest says
+ * @param current versions that the masters run; empty if none answers
+ * @param backedUp versions that the backup was taken from, if more is known than its manifest says
  */
 export function checkRestorableIfIntact(
   backup: Manifest,
   what: RestoreKind,
-  now: readonly string[],
-  then: readonly string[],
+  current: readonly string[],
+  backedUp: readonly string[],
 ): RestoreVerdict {
   if (getObjectsForRestore(backup, what).length === 0) return { can: 'absent' }
   if (what === 'marathon' || what === 'metronome') return { can: 'yes' }
   if (isBackupOfEmptyTree(backup)) return { can: 'no', why: emptyTreeText }
-  if (isDatabase(what)) return checkDcosVersionAllowsRestore(now, then)
+  if (isDatabase(what)) return checkDcosVersionAllowsRestore(current, backedUp)
   const data = what === 'replicated-log' ? checkReplicatedLogsRestorable(backup) : restorableZookeeper(backup)
   if (data.can === 'no' || what === 'path') return data
-  const fits = getRestorabilityRules(backup).checkVersions(now, then)
+  const fits = getRestorabilityRules(backup).checkVersions(current, backedUp)
   return fits.can === 'no' ? fits : { ...data, ...fits }
 }
 
@@ -137,8 +137,10 @@ export function checkReplicatedLogsRestorable({ objects }: Pick<Manifest, 'objec
   const copies = objects.filter(object => hasObjectKind(object, 'replicated-logs')).map(({ content }) => content)
   const best = copies.find(copy => concernsOf(copy).length === 0)
   if (best === undefined) {
-    const why = copies.map(copy => `of ${copy.from}: ${concernsOf(copy).join('; ')}`)
-    return why.length === 0 ? { can: 'absent' } : { can: 'no', why: `has only incomplete logs, ${why.join('; ')}` }
+    const reasons = copies.map(copy => `of ${copy.from}: ${concernsOf(copy).join('; ')}`)
+    return reasons.length === 0
+      ? { can: 'absent' }
+      : { can: 'no', why: `has only incomplete logs, ${reasons.join('; ')}` }
   }
   const { behind = [], notCompared } = best
   if (behind.length > 0)
@@ -162,12 +164,12 @@ export const formatRepairLogsCommand = (master: string): ShellCommand =>
   shell`dcosctl restore --only replicated-log --node ${master}`
 
 /**
- * Checks the backup's DC/OS versions (`then`) against the running ones (`now`). Files and databases can be
+ * Checks the backup's DC/OS versions (`backedUp`) against the running ones (`current`). Files and databases can be
  * restored only into the version that wrote them.
  */
-export function checkDcosVersionAllowsRestore(now: readonly string[], then: readonly string[]): RestoreVerdict {
-  const [taken, running] = [then.join(' and '), now.join(' and ')]
-  if (then.length > 1) return { can: 'no', why: `was taken in the middle of an upgrade, from DC/OS ${taken}` }
+export function checkDcosVersionAllowsRestore(current: readonly string[], backedUp: readonly string[]): RestoreVerdict {
+  const [taken, running] = [backedUp.join(' and '), current.join(' and ')]
+  if (backedUp.length > 1) return { can: 'no', why: `was taken in the middle of an upgrade, from DC/OS ${taken}` }
   if (taken === '') return { can: 'depends', why: 'the same version of DC/OS, which the backup does not name' }
   if (running === '') return { can: 'depends', why: `DC/OS ${taken}` }
   if (taken === running) return { can: 'yes' }
@@ -192,8 +194,8 @@ export const getRestoreKindsForBackup = (backup: Manifest): readonly RestoreKind
 interface RestorabilityRules {
   /** The kind of restore whose objects `--only zookeeper` reads. */
   readonly wholeZookeeperReads: 'zookeeper' | 'path'
-  /** Checks whether a cluster with the versions `now` can run the data of the versions `then`. */
-  checkVersions(now: readonly string[], then: readonly string[]): RestoreVerdict
+  /** Checks whether a cluster with the versions `current` can run the data of the versions `backedUp`. */
+  checkVersions(current: readonly string[], backedUp: readonly string[]): RestoreVerdict
   /** Returns the gaps that leave a part of the cluster without a backup. */
   filterSeriousGaps<T>(gaps: readonly T[]): readonly T[]
 }

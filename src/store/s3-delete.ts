@@ -30,9 +30,9 @@ export async function deleteS3Objects(
   const errors = (answer.Errors ?? []).filter(({ Code }) => Code !== 'NoSuchKey')
   const [first] = errors
   if (first === undefined) return
-  const trouble = first.Code === 'AccessDenied' ? 'denied' : 'other'
+  const errorKind = first.Code === 'AccessDenied' ? 'denied' : 'other'
   const saw = `${errors.length} of ${keys.length} are still there, ${first.Key} first: ${first.Code}`
-  throw new StoreError(trouble, formatS3Location(options), `can't remove: ${saw} ${first.Message ?? ''}`)
+  throw new StoreError(errorKind, formatS3Location(options), `can't remove: ${saw} ${first.Message ?? ''}`)
 }
 
 /**

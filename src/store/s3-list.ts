@@ -59,7 +59,7 @@ export async function* listMultipartUploads(
   client: S3Client,
   below: Below,
 ): AsyncGenerator<MultipartUpload> {
-  const seen = new Set<string>()
+  const visited = new Set<string>()
   for (let markers = {}; ; ) {
     const request = client.send(new sdk.ListMultipartUploadsCommand({ ...below, ...markers }))
     const page = await ignoreMissing(request, error => isS3AccessDenied(error) || isS3NotImplemented(error))
@@ -70,8 +70,8 @@ export async function* listMultipartUploads(
       ? { KeyMarker: page.NextKeyMarker, UploadIdMarker: page.NextUploadIdMarker }
       : { KeyMarker: last?.Key, UploadIdMarker: last?.UploadId }
     // Stop instead of failing: a server that does not continue the list must not block access to the backups.
-    if (!next.KeyMarker || seen.has(JSON.stringify(next))) return
-    seen.add(JSON.stringify(next))
+    if (!next.KeyMarker || visited.has(JSON.stringify(next))) return
+    visited.add(JSON.stringify(next))
     markers = next
   }
 }

@@ -20,9 +20,9 @@ export async function usesPathStyle(
   if (isIP(server.host) || (server.isTls ? /[^a-z\d-]/ : /[^a-z\d.-]/).test(bucket)) return true
   const whyUnusable = (host: string) => tryToReach({ ...server, host }, outbound).then(() => undefined, faultOfName)
   const named = `${bucket}.${server.host}`
-  const why = await whyUnusable(named)
-  if (why === undefined || (await whyUnusable(server.host)) !== undefined) return false
-  outbound.warn(`Write \`pathStyle: true\` beside the endpoint in the cluster file: ${named} ${why}.`)
+  const reason = await whyUnusable(named)
+  if (reason === undefined || (await whyUnusable(server.host)) !== undefined) return false
+  outbound.warn(`Write \`pathStyle: true\` beside the endpoint in the cluster file: ${named} ${reason}.`)
   return true
 }
 

@@ -61,8 +61,8 @@ export function createS3RetryStrategy(patience: S3Timeouts): RetryStrategy {
       const isBusy = errorType === 'THROTTLING'
       if (count >= attempts || !(isBusy || errorType === 'TRANSIENT')) throw new OperationError('not again')
       const most = Math.min((isBusy ? firstPauseWhenBusy : firstPause) * 2 ** (count - 1), longestPause)
-      const asked = Math.min((retryAfterHint?.getTime() ?? 0) - Date.now(), maxRetryAfterMs)
-      await sleep(Math.max(most * (0.5 + Math.random() / 2), asked))
+      const requestedMs = Math.min((retryAfterHint?.getTime() ?? 0) - Date.now(), maxRetryAfterMs)
+      await sleep(Math.max(most * (0.5 + Math.random() / 2), requestedMs))
       return token(count)
     },
     recordSuccess() {},

@@ -72,8 +72,8 @@ export async function createS3Store(
 
   const holds = async (key: string, bytes: Uint8Array) => {
     const atMost = bytes.byteLength + 1
-    const there = await readStreamToBuffer(await store.get(key, { from: 0, to: atMost }), atMost)
-    return there.equals(bytes)
+    const existing = await readStreamToBuffer(await store.get(key, { from: 0, to: atMost }), atMost)
+    return existing.equals(bytes)
   }
 
   const store: Store = {

@@ -111,14 +111,14 @@ export class StoreError extends OperationError {
   readonly remedy: Suggestion | undefined
 
   constructor(
-    trouble: StoreErrorKind,
+    errorKind: StoreErrorKind,
     where: string,
     message: string,
     more: { remedy?: Suggestion; cause?: unknown } = {},
   ) {
     super(`${where}: ${message}`, { cause: more.cause })
     this.name = 'StoreError'
-    this.trouble = trouble
+    this.trouble = errorKind
     this.remedy = more.remedy
   }
 
@@ -142,8 +142,9 @@ export const unfinishedFilePrefix = '.dcosctl-part-'
  * @throws StoreError `bad-key`
  */
 export function assertValidStoreKey(where: string, key: string): void {
-  const why = whyBadKey(key)
-  if (why !== undefined) throw new StoreError('bad-key', where, `can't keep anything at ${JSON.stringify(key)}: ${why}`)
+  const reason = whyBadKey(key)
+  if (reason !== undefined)
+    throw new StoreError('bad-key', where, `can't keep anything at ${JSON.stringify(key)}: ${reason}`)
 }
 
 function whyBadKey(key: string): string | undefined {

@@ -68,9 +68,9 @@ export async function readVerificationRecord(
       await store.get(getVerificationRecordKey(cluster.name, backup)),
       maxRecordBytes,
     )
-    const seen = signedRecordSchema.safeParse(JSON.parse(bytes.toString('utf8')))
-    if (!seen.success || seen.data.backup !== backup || seen.data.clusterId !== cluster.id) return undefined
-    const { signature: text, ...plain } = seen.data
+    const parsed = signedRecordSchema.safeParse(JSON.parse(bytes.toString('utf8')))
+    if (!parsed.success || parsed.data.backup !== backup || parsed.data.clusterId !== cluster.id) return undefined
+    const { signature: text, ...plain } = parsed.data
     return { ...plain, signed: checkSignature(bytesOf(plain), text, trusted) }
   } catch (error) {
     if (

@@ -68,19 +68,19 @@ export async function verifyBackupAgainstManifest(
   { level, progress }: VerifyOptions,
 ): Promise<IntegrityCheckResult> {
   const folder = `${clusterName}/${backup}/`
-  const seen = await readManifest(store, clusterName, backup)
-  if (!('manifest' in seen)) {
-    const fault = seen.missing ? 'missing' : 'flipped'
+  const result = await readManifest(store, clusterName, backup)
+  if (!('manifest' in result)) {
+    const fault = result.missing ? 'missing' : 'flipped'
     const finding: DamagedObject = {
       object: manifestFileName,
       fault,
-      saw: seen.problem,
+      saw: result.problem,
       wanted: 'a manifest with its own digest',
     }
     return { backup, findings: [finding], objects: 0, bytes: 0 }
   }
 
-  const { manifest } = seen
+  const { manifest } = result
   const findings: DamagedObject[] = await checkUnlisted(store, folder, manifest)
   const total = manifest.objects.reduce((sum, { bytes }) => sum + bytes, 0)
   let done = 0
@@ -114,8 +114,8 @@ export async function findDamagedObjects(
   objects: readonly BackupObject[],
 ): Promise<readonly DamagedObject[]> {
   const folder = `${clusterName}/${backup}/`
-  const found = await mapParallel(objects, maxConcurrentReads, object => checkObject(store, folder, object))
-  return found.flatMap(finding => finding ?? [])
+  const damaged = await mapParallel(objects, maxConcurrentReads, object => checkObject(store, folder, object))
+  return damaged.flatMap(finding => finding ?? [])
 }
 
 /** Checks what the manifest does not list: SHA256SUMS, and objects that don't belong here. */

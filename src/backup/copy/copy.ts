@@ -88,10 +88,10 @@ export async function copyMissedBackupsToMainStore(
   const { assessed } = await listBackupsInStore(ctx, mainStoreName)
   const newest = assessed.findLast(({ backup, problem }) => !problem && backup !== newBackup)
   const results: SourcedResult[] = []
-  const isWanted = async (one: AssessedBackup) =>
-    (!newest || compareBackupsOldestFirst(one, newest) > 0 || awaited.includes(one.backup)) &&
-    !results.some(({ backup, status }) => backup === one.backup && status !== 'failed') &&
-    !(await wasBackupRemovedOnPurpose(store, ctx.file.cluster.name, one.backup))
+  const isWanted = async (candidate: AssessedBackup) =>
+    (!newest || compareBackupsOldestFirst(candidate, newest) > 0 || awaited.includes(candidate.backup)) &&
+    !results.some(({ backup, status }) => backup === candidate.backup && status !== 'failed') &&
+    !(await wasBackupRemovedOnPurpose(store, ctx.file.cluster.name, candidate.backup))
   let hasSeenAll = sources.length === listCopyStoreNames(ctx).length
   for (const from of sources) {
     // Ignore the error here: the later copy to that store reports it.
@@ -139,7 +139,7 @@ export async function copyMissingBackups(
   }
 
   const losses = await describeLostBackupOfEachStore(ctx, lost, ({ store, backup }) =>
-    results.some(one => one.to === store && one.backup === backup && one.status !== 'failed'),
+    results.some(result => result.to === store && result.backup === backup && result.status !== 'failed'),
   )
   const lines = [
     ...losses.flatMap(({ says, next }) => [...wrapReportLine(`Warning: ${says}`), ...formatBulletPoints(next)]),
@@ -147,7 +147,9 @@ export async function copyMissingBackups(
       status === 'failed' ? [] : `${plan ? 'Would copy' : 'Copied'} ${backup} to ${to}.`,
     ),
     ...(results.length === 0 ? [`There is nothing to copy from ${from}.`] : []),
-    ...[...getProblemsByBackup(source)].flatMap(([backup, why]) => wrapReportLine(`${backup} is not copied: ${why}.`)),
+    ...[...getProblemsByBackup(source)].flatMap(([backup, reason]) =>
+      wrapReportLine(`${backup} is not copied: ${reason}.`),
+    ),
     ...(source.assessed.some(({ signed }) => signed.by === 'nobody')
       ? wrapReportLine(
           suggestInStore(from, suggest`If they are yours, sign them:  dcosctl backup sign --all --reason '…'`),
@@ -187,8 +189,8 @@ async function copyMissingToStore(
 ): Promise<readonly BackupCopyResult[]> {
   const target = await listBackupsInStore(ctx, to)
   const missing: AssessedBackup[] = []
-  for (const one of findMissingBackups(source, target, getRetentionRulesIfConfigured(ctx), new Date()))
-    if (await isWanted(one)) missing.push(one)
+  for (const assessed of findMissingBackups(source, target, getRetentionRulesIfConfigured(ctx), new Date()))
+    if (await isWanted(assessed)) missing.push(assessed)
   // Never overwrite a backup that can't be verified: only the operator may remove it.
   const inTheWay = getProblemsByBackup(target)
   const blocked = missing

@@ -56,7 +56,7 @@ export async function buildBackupListReport(ctx: ClusterContext, only: string | 
     })),
   ])
   const now = new Date()
-  const backups = { ...listed, assessed: listed.assessed.map(one => assessBackup(one, { running })) }
+  const backups = { ...listed, assessed: listed.assessed.map(backup => assessBackup(backup, { running })) }
   const namesMissing = (from: BackupListing, to: BackupListing) =>
     findMissingBackups(from, to, getRetentionRulesIfConfigured(ctx), now).map(({ backup }) => backup)
   const copies = await Promise.all(
@@ -86,8 +86,8 @@ export async function buildBackupListReport(ctx: ClusterContext, only: string | 
     restorable: assessed.map(one => ({ backup: one.backup, ...backupAssessmentToJson(one), lacks: one.gaps })),
     copies,
   }
-  const hint = assessed.length === 0 ? await findVersionedBucketUndeleteHint(store) : undefined
-  const hinted = hint ? [hint.says, ...formatBulletPoints([hint.next])] : []
+  const undelete = assessed.length === 0 ? await findVersionedBucketUndeleteHint(store) : undefined
+  const hinted = undelete ? [undelete.says, ...formatBulletPoints([undelete.next])] : []
   const text = [
     await whileSuggestingStore(toStoreFlag(only), () => formatBackupTable(backups, now)),
     ...hinted,

@@ -114,14 +114,14 @@ export async function describeLostBackup(
   const store = await ctx.store()
   const name = getStoreName(ctx)
   const place = listCopyStoreNames(ctx).length > 0 ? `store ${name} (${store.where})` : store.where
-  const says = `Backup ${backup}, which this host wrote, is no longer in ${place}.`
+  const message = `Backup ${backup}, which this host wrote, is no longer in ${place}.`
   if (isHidden)
     return {
-      says: `${says} It was written while the store was away, and may be in the folder under the mount.`,
+      says: `${message} It was written while the store was away, and may be in the folder under the mount.`,
       next: [suggest`take a new backup:  dcosctl backup`],
     }
   const isDirectory = 'directory' in (getStoreSettings(ctx) ?? {})
-  const hint = await findVersionedBucketUndeleteHint(store)
+  const undelete = await findVersionedBucketUndeleteHint(store)
   const [other] = listStoreNames(ctx).filter(each => each !== name)
   const repairs = [
     ...(other === undefined
@@ -133,10 +133,10 @@ export async function describeLostBackup(
     ),
   ]
   return {
-    says: [says, ...(isDirectory ? ['Is it mounted?'] : []), ...(hint ? [hint.says] : [])].join(' '),
+    says: [message, ...(isDirectory ? ['Is it mounted?'] : []), ...(undelete ? [undelete.says] : [])].join(' '),
     next: [
       ...(isDirectory ? [suggest`if it is a share, mount it; see what is there now:  findmnt -T ${store.where}`] : []),
-      ...(hint ? [hint.next] : []),
+      ...(undelete ? [undelete.next] : []),
       ...(isBeingFilled ? [] : repairs),
     ],
   }
@@ -151,11 +151,11 @@ export async function findLostBackupOfEachStore(
   ctx: BackupStoreContext,
   names = listStoreNames(ctx),
 ): Promise<readonly FoundLoss[]> {
-  const found = names.map(async store => {
+  const losses = names.map(async store => {
     const loss = await withStoreTimeLimit(findLostBackup(getContextForStore(ctx, store))).catch(() => undefined)
     return loss ? [{ ...loss, store }] : []
   })
-  return (await Promise.all(found)).flat()
+  return (await Promise.all(losses)).flat()
 }
 
 export async function describeLostBackupOfEachStore(

@@ -47,10 +47,10 @@ export function findMissingRestoreRecords(
   from: BackupListing,
   to: BackupListing,
 ): readonly { readonly backup: string; readonly restored: Date }[] {
-  const there = new Map(to.assessed.map(({ backup, restored }) => [backup, restored?.getTime() ?? 0]))
+  const restoredAt = new Map(to.assessed.map(({ backup, restored }) => [backup, restored?.getTime() ?? 0]))
   const aDayMs = 86_400_000
   return from.assessed.flatMap(({ backup, restored }) =>
-    restored && restored.getTime() > (there.get(backup) ?? Number.POSITIVE_INFINITY) + aDayMs
+    restored && restored.getTime() > (restoredAt.get(backup) ?? Number.POSITIVE_INFINITY) + aDayMs
       ? { backup, restored }
       : [],
   )

@@ -38,8 +38,8 @@ export const withRecordingOfBackupRemoval = (
   remove: ActionHandler<'remove-named-backup'>,
 ): ActionHandler<'remove-named-backup'> => ({
   async probe(action, ctx, stepContext) {
-    const seen = await remove.probe(action, ctx, stepContext)
-    if (seen !== 'in-place') return seen
+    const probed = await remove.probe(action, ctx, stepContext)
+    if (probed !== 'in-place') return probed
     return (await wasBackupRemovedOnPurpose(
       await openStoreNamedInPlan(ctx, action.store),
       ctx.file.cluster.name,

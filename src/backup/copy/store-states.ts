@@ -46,9 +46,9 @@ export async function inspectStores(ctx: BackupStoreContext): Promise<StoresOver
   const look = (name: string): Promise<StoreProbe> =>
     withStoreTimeLimit(inspectStore(getContextForStore(ctx, name), name)).catch((error: unknown) => ({ name, error }))
   const [main, ...copies] = await Promise.all([look(mainStoreName), ...listStoreNames(ctx).slice(1).map(look)])
-  const best = copies.reduce((one, other) => (isNewer(newestIn(other), newestIn(one)) ? other : one), main)
+  const best = copies.reduce((probe, other) => (isNewer(newestIn(other), newestIn(probe)) ? other : probe), main)
   const states = await Promise.all(
-    [main, ...copies].map(one => toStoreState(getContextForStore(ctx, one.name), one, best)),
+    [main, ...copies].map(probe => toStoreState(getContextForStore(ctx, probe.name), probe, best)),
   )
   // Another store provides `latest` only if the main store has a problem. Otherwise the newer backup was removed from
   // the main store on purpose.
@@ -64,8 +64,8 @@ export const getStoreHealthStatuses = async (ctx: BackupStoreContext): Promise<r
   ctx.file.store ? (await inspectStores(ctx)).states : []
 
 async function inspectStore(ctx: BackupStoreContext, name: string): Promise<StoreContents> {
-  const [found, loss] = await Promise.all([getBackupCatalog(ctx).then(findNewestGoodBackup), findLostBackup(ctx)])
-  return { ...found, name, where: (await ctx.store()).where, loss: loss && (await describeLostBackup(ctx, loss)) }
+  const [newest, loss] = await Promise.all([getBackupCatalog(ctx).then(findNewestGoodBackup), findLostBackup(ctx)])
+  return { ...newest, name, where: (await ctx.store()).where, loss: loss && (await describeLostBackup(ctx, loss)) }
 }
 
 const newestIn = (look: StoreProbe): AssessedBackup | undefined => ('error' in look ? undefined : look.newest)

@@ -39,8 +39,8 @@ const fileName = 'written-backups.json'
  */
 export async function readWrittenBackupsStateFile(ctx: BackupStoreContext): Promise<WrittenBackups> {
   const clusterId = ctx.file.cluster.id
-  const seen = writtenBackupsSchema.safeParse(await readStateFile(ctx, fileName)).data
-  if (seen?.clusterId === clusterId) return seen
+  const parsed = writtenBackupsSchema.safeParse(await readStateFile(ctx, fileName)).data
+  if (parsed?.clusterId === clusterId) return parsed
   return { format: 'dcosctl-written-backups', version: 1, clusterId, stores: {}, awaited: [] }
 }
 

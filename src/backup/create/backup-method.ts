@@ -73,7 +73,7 @@ export async function planBackupByMethod(
     timeoutSeconds,
     () => probeQuorumAndReadOnlyMode(ctx),
     // A person can try again, so only an unattended backup waits for an outage to end.
-    seen => seen.quorum === 'serves' || isTlsRefused(seen.quorum) || (seen.isReadOnly && !flags.unattended),
+    status => status.quorum === 'serves' || isTlsRefused(status.quorum) || (status.isReadOnly && !flags.unattended),
     (_, left) => waiting('a ZooKeeper quorum', left),
   )
   if (flags.way === 'stopped') {
@@ -122,9 +122,9 @@ async function planAtRest(
     throw quorumUnknownError(quorum)
   const members = await readMemberZxidsFromDisk(ctx)
   if (!members.some(hasReadableMemberDisk)) {
-    const why = members.map(member => (hasReadableMemberDisk(member) ? '' : `${member.name}: ${member.why}`))
+    const reasons = members.map(member => (hasReadableMemberDisk(member) ? '' : `${member.name}: ${member.why}`))
     throw refusedError(
-      `${unaskable ?? 'ZooKeeper has no quorum'}, and its files can't be read on any ${getMasterOrMemberNoun(ctx)}: ${why.join('; ')}.`,
+      `${unaskable ?? 'ZooKeeper has no quorum'}, and its files can't be read on any ${getMasterOrMemberNoun(ctx)}: ${reasons.join('; ')}.`,
       `make sure that you can reach a ${getMasterOrMemberNoun(ctx)} by SSH`,
       suggest`if the data is lost on all of them:  dcosctl restore latest --only zookeeper --plan`,
     )
@@ -157,9 +157,9 @@ type NoQuorum = Exclude<QuorumStatus, 'serves'>
  * get a backup of its disks alone, without apps.
  */
 function quorumUnknownError({ unknown }: Exclude<NoQuorum, 'none'>): DcosctlError {
-  const why = [...new Set(unknown.map(errorMessage))].map(reason => reason.replace(/\.$/, ''))
+  const reasons = [...new Set(unknown.map(errorMessage))].map(reason => reason.replace(/\.$/, ''))
   return refusedError(
-    `dcosctl can't find out whether ZooKeeper has a quorum: ${why.join('; ')}.`,
+    `dcosctl can't find out whether ZooKeeper has a quorum: ${reasons.join('; ')}.`,
     ...uniqueSuggestions(unknown.flatMap(reason => findErrorSuggestion(reason) ?? [])),
   )
 }

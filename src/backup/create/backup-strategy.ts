@@ -48,15 +48,15 @@ const dcosBackups: BackupStrategy = {
   defaultWay: 'files',
   async planOnline(ctx, options, patience, { timeoutSeconds, waiting }) {
     // If the leader just went down, the next one has to recover first.
-    const ask = () => catchTransientOutage(planFromAvailableMasters(ctx, options, patience))
-    const seen = await pollUntil(
+    const query = () => catchTransientOutage(planFromAvailableMasters(ctx, options, patience))
+    const outcome = await pollUntil(
       timeoutSeconds,
-      ask,
+      query,
       answer => 'got' in answer,
       (_, left) => waiting('a Mesos leader and a Marathon leader', left),
     )
     // A hung master can use up the whole wait in one attempt, so try once more: the next attempt skips it.
-    const last = 'got' in seen ? seen : await ask()
+    const last = 'got' in outcome ? outcome : await query()
     return 'got' in last ? last.got : planWithoutLeaders(ctx, options, patience, last.trouble)
   },
   listLiveObjects: async ctx => planBackupObjects(await discoverCluster(ctx), 'files'),
@@ -147,16 +147,16 @@ const zookeeperMayLead = (masters: readonly MasterFacts[], unavailable: readonly
 
 /**
  * Plans a backup of a cluster without a Mesos or Marathon leader.
- * @throws `trouble` if ZooKeeper has no leader either
+ * @throws `error` if ZooKeeper has no leader either
  */
 async function planWithoutLeaders(
   ctx: ClusterContext,
   options: OnlineBackupOptions,
   patience: GateTiming,
-  trouble: unknown,
+  error: unknown,
 ): Promise<DcosPlan> {
   const { facts, unavailable } = await discoverDespiteMissingLeaders(ctx)
-  if (!zookeeperMayLead(facts.masters, unavailable)) throw trouble
+  if (!zookeeperMayLead(facts.masters, unavailable)) throw error
   return buildOnlineBackupPlan(
     facts,
     { ...options, unavailable, compared: await compareAvailable(ctx, unavailable) },

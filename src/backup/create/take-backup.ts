@@ -25,12 +25,12 @@ export const takeBackupHandler: ActionHandler<'take-backup'> = {
   async probe(_action, ctx, { run }) {
     const store = await ctx.store()
     const { name } = ctx.file.cluster
-    const seen = await readManifest(store, name, run)
-    if (!('manifest' in seen))
-      return seen.missing ? 'absent' : { unclear: `there is a manifest for ${run}, but ${seen.problem}` }
+    const result = await readManifest(store, name, run)
+    if (!('manifest' in result))
+      return result.missing ? 'absent' : { unclear: `there is a manifest for ${run}, but ${result.problem}` }
     // Check the signature, so that write access to the store is not enough to fake a backup. Without a usable key, our
     // own backup is unsigned too.
-    const signed = await checkBackupSignature(store, name, seen.manifest, await ctx.signing.trusted())
+    const signed = await checkBackupSignature(store, name, result.manifest, await ctx.signing.trusted())
     if (signed.by === 'trusted' || (await ctx.signing.ownKey()).is === 'unusable') return 'in-place'
     return { unclear: `there is a backup ${run} in ${store.where}, but it is ${formatSignatureStatus(signed)}` }
   },

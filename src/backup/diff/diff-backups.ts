@@ -138,13 +138,13 @@ async function writeText(ctx: ClusterContext, sides: Sides, flags: DiffFlags, ou
   await writeLines([text], out)
   const meant = path && summary.groups.length === 0 && findPathWithoutChroot(path, after.chroot ?? '')
   if (meant) {
-    const advice = suggest`Paths are below the chroot, so you may have to leave out ${after.chroot ?? ''}:  --path ${meant}`
-    writeStderr(`\n${wrapReportLine(advice).join('\n')}\n`)
+    const suggestion = suggest`Paths are below the chroot, so you may have to leave out ${after.chroot ?? ''}:  --path ${meant}`
+    writeStderr(`\n${wrapReportLine(suggestion).join('\n')}\n`)
   }
   const isWithCluster = after.name === live && before.name !== live
-  const hint =
+  const undelete =
     isWithCluster && !flags.exitCode && (await suggestStepsAfterDiff(ctx, before.name, { deleted, changes }, flags))
-  if (hint) writeStderr(`\n${suggestInStore(flags.store, hint)}\n`)
+  if (undelete) writeStderr(`\n${suggestInStore(flags.store, undelete)}\n`)
   return changes.length + summary.groups.length > 0
 }
 

@@ -87,9 +87,9 @@ function formatFieldChange({ field, before, after }: FieldChange): string {
 
 function zookeeperLines({ before, after, groups, separate, stat }: DiffReport): readonly string[] {
   const old = before.zookeeper
-  const now = after.zookeeper
-  if (!old || !now) return ['', 'ZooKeeper was not compared: one side has none of its files.']
-  const head = `ZooKeeper: ${formatHex(old.zxid)} to ${formatHex(now.zxid)}, ${old.znodes} znodes and ${now.znodes}`
+  const current = after.zookeeper
+  if (!old || !current) return ['', 'ZooKeeper was not compared: one side has none of its files.']
+  const head = `ZooKeeper: ${formatHex(old.zxid)} to ${formatHex(current.zxid)}, ${old.znodes} znodes and ${current.znodes}`
   const separateLines = separate.map(group => `Not counted above: ${group.subtree}: ${formatSubtreeCounts(group)}.`)
   if (groups.length === 0) return ['', `${head}: no difference.`, ...separateLines]
   const title = ['created', 'deleted', 'data', 'ACL', ...(stat ? ['stat'] : []), 'subtree']

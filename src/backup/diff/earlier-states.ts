@@ -32,7 +32,7 @@ export async function describeLastBackupsBeforeChange(
   searched: ZnodePathOrAppGroup,
   identity: string | undefined,
 ): Promise<string> {
-  const found = new Map<string, string>()
+  const hashes = new Map<string, string>()
   const began = performance.now()
   const opened = async (name: string, use: (snapshot: LoadedDiffSide) => Promise<void>): Promise<void> => {
     const source = await openBackupDiffSource(ctx, await ctx.store(), name, identity)
@@ -47,14 +47,14 @@ export async function describeLastBackupsBeforeChange(
     for await (const name of listOlderBackups(ctx, later.name)) {
       await opened(name, async earlier => {
         for (const [what, how] of await differences(earlier, later, searched))
-          if (!found.has(what)) found.set(what, `${what}: ${name} (${how})`)
+          if (!hashes.has(what)) hashes.set(what, `${what}: ${name} (${how})`)
       })
-      if (found.size >= ('path' in searched ? 1 : maxShown) || performance.now() - began > searchTimeoutMs) return
+      if (hashes.size >= ('path' in searched ? 1 : maxShown) || performance.now() - began > searchTimeoutMs) return
     }
   })
   await withWaitIndicator('the backups before', backup, search).catch(() => undefined)
-  const lines = formatBulletPoints([...found.values()].slice(0, maxShown))
-  return found.size === 0
+  const lines = formatBulletPoints([...hashes.values()].slice(0, maxShown))
+  return hashes.size === 0
     ? ''
     : ['This backup may hold the damage already. The last ones before a change:', ...lines].join('\n')
 }
@@ -63,10 +63,10 @@ export async function describeLastBackupsBeforeChange(
 async function* listOlderBackups(ctx: ClusterContext, backup: string): AsyncGenerator<string> {
   let count = 0
   let isOlder = false
-  for await (const each of (await getBackupCatalog(ctx)).newestFirst()) {
-    if (isOlder && each.is === 'whole' && each.signed.by === 'trusted') yield each.backup
+  for await (const entry of (await getBackupCatalog(ctx)).newestFirst()) {
+    if (isOlder && entry.is === 'whole' && entry.signed.by === 'trusted') yield entry.backup
     if (isOlder && ++count === maxBackupsSearched) return
-    isOlder ||= each.backup === backup
+    isOlder ||= entry.backup === backup
   }
 }
 

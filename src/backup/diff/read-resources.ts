@@ -37,7 +37,7 @@ export function parseMarathonResources(body: unknown): readonly NamedResourcesOf
   const appsAndPods = listAppsAndPods(marathonGroupSchema.parse(body))
   const listDefinitions = (kind: AppOrPodKind) =>
     appsAndPods
-      .filter(each => each.kind === kind)
+      .filter(app => app.kind === kind)
       .map(({ id, definition }) => [id, normalizeDefinition(kind, definition)] as const)
   return [
     toResources('Marathon apps', listDefinitions('app'), field => plainFields.has(field)),

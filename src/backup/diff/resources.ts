@@ -32,8 +32,8 @@ export function diffResources(
   after: readonly NamedResourcesOfOneKind[],
 ): readonly ResourceChange[] {
   return before.flatMap(old => {
-    const now = after.find(({ kind }) => kind === old.kind)
-    return now ? diffKind(old, now) : []
+    const current = after.find(({ kind }) => kind === old.kind)
+    return current ? diffKind(old, current) : []
   })
 }
 

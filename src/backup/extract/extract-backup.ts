@@ -46,7 +46,7 @@ export async function extractBackup(store: Store, cluster: string, manifest: Man
     return { object, isUnpacked, name: isUnpacked ? getUnpackedName(object) : getPlainObjectName(object) }
   })
   const decrypt = await loadDecrypter(backup, extractions, options.identity)
-  const requiredBytes = extractions.reduce((sum, each) => sum + getMaxBytes(each), 0)
+  const requiredBytes = extractions.reduce((sum, extraction) => sum + getMaxBytes(extraction), 0)
   const folder = await openTargetFolder(options.to, requiredBytes)
   const assertAllFree = () => Promise.all(extractions.map(({ name }) => assertNameIsFree(folder, name)))
   await assertAllFree()

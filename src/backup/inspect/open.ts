@@ -53,7 +53,7 @@ export async function openFolderOrArchiveForInspect(path: string): Promise<Zooke
 }
 
 async function requireArchive(path: string): Promise<void> {
-  const seen = await stat(path).catch((error: unknown) => {
+  const stats = await stat(path).catch((error: unknown) => {
     if (!hasErrorCode(error, 'ENOENT', 'ENOTDIR')) throw error
     throw usageError(`There is no ${path}.`, 'name a folder, or a .tar, .tar.gz or .tar.zst')
   })
@@ -64,7 +64,7 @@ async function requireArchive(path: string): Promise<void> {
       `age --decrypt --identity KEYFILE --output ${shellQuoteIfNeeded(plain)} ${shellQuoteIfNeeded(path)}`,
     )
   }
-  if (!seen.isDirectory() && !archive.test(path)) {
+  if (!stats.isDirectory() && !archive.test(path)) {
     throw usageError(
       `${path} is neither a folder nor a .tar, .tar.gz or .tar.zst.`,
       'to see one snapshot or log, name the folder that it is in',

@@ -57,7 +57,7 @@ function logError(path: string, verdicts: readonly ReplicatedLogCheckResult[]): 
     return new DcosctlError('CHECK_FAILED', { what: what.join(' '), state, next })
   }
   const concerns = verdicts.flatMap(verdict =>
-    verdict.sound ? verdict.concerns.map(each => `${verdict.log}: ${each}`) : [],
+    verdict.sound ? verdict.concerns.map(concern => `${verdict.log}: ${concern}`) : [],
   )
   if (concerns.length === 0) return undefined
   return new DcosctlError('CHECK_FAILED', {

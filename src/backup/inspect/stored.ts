@@ -38,10 +38,10 @@ export async function openStoredZookeeperFiles(
   const file = await loadConfig({ config })
   const signing = openAccountSigningKeys(file, process.env)
   const main = { file, signing, store: () => openStore(file) }
-  const found = await findStoreThatHasBackup(main, named)
-  const ctx = getContextForStore(main, found.store)
+  const location = await findStoreThatHasBackup(main, named)
+  const ctx = getContextForStore(main, location.store)
   const store = await ctx.store()
-  const manifest = await loadBackupManifest(ctx, found.backup)
+  const manifest = await loadBackupManifest(ctx, location.backup)
   const place = { store, cluster: file.cluster.name, backup: manifest.backup }
   const signed = await checkBackupSignature(store, place.cluster, manifest, await signing.trusted())
   if (signed.by !== 'trusted') writeStderr(`Warning: ${place.backup} is ${formatSignatureStatus(signed)}.\n`)

@@ -17,7 +17,7 @@ const formatFirstNote = (notes: readonly DamageNote[]): string => {
 export function inexactZookeeperStateError(
   path: string,
   inspection: VerifiedStateAtZxid | UnverifiableStateReport,
-  asked: bigint | undefined,
+  requested: bigint | undefined,
 ): DcosctlError | undefined {
   const { claim, notes } = inspection
   const another = 'look at another member of the ensemble, or at an older backup'
@@ -45,8 +45,8 @@ export function inexactZookeeperStateError(
     })
   const reached = formatHex(inspection.zxid)
   const what =
-    asked !== undefined && inspection.zxid < asked
-      ? `${path} reaches only to ${reached}, not to ${formatHex(asked)}.${formatFirstNote(notes)}`
+    requested !== undefined && inspection.zxid < requested
+      ? `${path} reaches only to ${reached}, not to ${formatHex(requested)}.${formatFirstNote(notes)}`
       : `${path} is complete only up to ${reached}.${formatFirstNote(notes)}`
   return new DcosctlError('CHECK_FAILED', {
     what,

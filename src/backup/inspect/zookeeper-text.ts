@@ -63,7 +63,7 @@ export function formatZnodeStats(
     return [...[znodes, bytes, min, mean, p99, max, withoutAcl].map(String), toPrintableLine(name)]
   }
   const head = ['znodes', 'bytes', 'min', 'mean', 'p99', 'max', 'no ACL', 'subtree']
-  const rows = [...stats.subtrees.map(each => row(each, each.path)), row(stats.whole, 'all')]
+  const rows = [...stats.subtrees.map(subtree => row(subtree, subtree.path)), row(stats.whole, 'all')]
   const { znodes, withoutAcl } = stats.whole
   return [
     ...formatInspectionHeader(path, inspection),

@@ -70,12 +70,12 @@ export async function chooseZookeeperMemberToCopyFrom(
  */
 function warnOnce(ctx: ClusterContext, compared: MemberComparisonResult): void {
   const { warnings } = getEarlierTries(ctx)
-  const advice = suggestDisagreementFix(compared, compared.leader)
-  if (warnings.has(String(advice))) return
-  warnings.add(String(advice))
+  const suggestion = suggestDisagreementFix(compared, compared.leader)
+  if (warnings.has(String(suggestion))) return
+  warnings.add(String(suggestion))
   const warning = wrapText(
     `Warning: ZooKeeper's members disagree: ${formatDisagreement(compared)}.`,
     defaultWrapColumns,
   )
-  writeStderr(`${[...warning, ...formatBulletPoints([advice])].join('\n')}\n`)
+  writeStderr(`${[...warning, ...formatBulletPoints([suggestion])].join('\n')}\n`)
 }

@@ -83,8 +83,8 @@ const isWhole = ({ concerns }: Copy): boolean => concerns.length === 0
 const isCurrent = (copy: Copy): boolean =>
   isWhole(copy) && 'behind' in copy.compared && copy.compared.behind.length === 0
 
-const isBetter = (one: Copy, other: Copy): boolean =>
-  isCurrent(one) || (isWhole(one) === isWhole(other) ? one.end > other.end : isWhole(one))
+const isBetter = (copy: Copy, other: Copy): boolean =>
+  isCurrent(copy) || (isWhole(copy) === isWhole(other) ? copy.end > other.end : isWhole(copy))
 
 async function readCopy(
   ctx: ClusterContext,
@@ -101,7 +101,7 @@ async function readCopy(
     from,
     bytes,
     logs,
-    concerns: sound.flatMap(({ log, concerns }) => concerns.map(each => `${log}: ${each}`)),
+    concerns: sound.flatMap(({ log, concerns }) => concerns.map(concern => `${log}: ${concern}`)),
     end: replicas.get('replicated_log')?.end ?? 0,
     compared: await compare(ctx, replicas, before),
   }

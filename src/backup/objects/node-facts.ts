@@ -5,12 +5,12 @@ import type { ObjectSourceOpener } from './object-source.ts'
 
 /** Reads `from` and all of `orElse`. Never fails: a node that can't be asked is left out. */
 export const openNodeFactsSource: ObjectSourceOpener = async (ctx, { from, orElse = [] }) => {
-  const asked = await Promise.all(
+  const records = await Promise.all(
     [from, ...orElse].map(async node => [node, await recordNodeFacts(ctx, node)] as const),
   )
-  const found = asked.filter(([, record]) => record !== undefined)
+  const recorded = records.filter(([, record]) => record !== undefined)
   return {
-    plain: bytesToStream(Buffer.from(`${JSON.stringify(Object.fromEntries(found), undefined, 1)}\n`)),
-    content: () => ({ kind: 'node-facts', nodes: found.map(([node]) => node) }),
+    plain: bytesToStream(Buffer.from(`${JSON.stringify(Object.fromEntries(recorded), undefined, 1)}\n`)),
+    content: () => ({ kind: 'node-facts', nodes: recorded.map(([node]) => node) }),
   }
 }

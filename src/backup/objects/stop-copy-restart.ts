@@ -35,12 +35,12 @@ export const stopCopyAndRestartServiceHandler: ActionHandler<'copy-stopped'> = {
     if ((await getNodeStepState(host, { run, part: partIdForAttempt(part, attempt) })).state === 'running')
       return 'under-way'
     const { unit, root, copy } = await getServiceUnitAndCopyFolder(ctx, node, service, run)
-    const seen = await runScriptOrThrow(host, `looking at ${unit}`, probeScript, {
+    const output = await runScriptOrThrow(host, `looking at ${unit}`, probeScript, {
       as: 'root',
       variables: { unit, root, folder: copy },
       timeoutMs: requestTimeoutMs,
     })
-    return seen.trim() === 'active copied' ? 'in-place' : 'absent'
+    return output.trim() === 'active copied' ? 'in-place' : 'absent'
   },
 
   async perform({ node, service }, ctx, { run, part, attempt, token, signal, log }) {
@@ -57,7 +57,7 @@ export const stopCopyAndRestartServiceHandler: ActionHandler<'copy-stopped'> = {
     })
     const name = { run, part: partIdForAttempt(part, attempt) }
     await startNodeStep(host, { ...name, script: buildCopyScript(service, stopped), token })
-    const unreachable = (why: string) => log(`lost the connection to ${node}, which continues on its own: ${why}`)
+    const unreachable = (reason: string) => log(`lost the connection to ${node}, which continues on its own: ${reason}`)
     let down = ''
     const hear = (line: string) => {
       const [, seconds] = /^down for (\d+) s$/.exec(line) ?? []

@@ -68,17 +68,17 @@ function requireFirstLog(
 }
 
 /**
- * Calls `ask` when the first byte arrives. A snapshot may be completed after the copy was requested, but it is
+ * Calls `query` when the first byte arrives. A snapshot may be completed after the copy was requested, but it is
  * hard-linked before the first byte, so the server's state from then on is newer than all of the snapshot.
  */
-function askOnFirstByte<T>(copy: AsyncIterable<Uint8Array>, ask: () => Promise<T>) {
+function askOnFirstByte<T>(copy: AsyncIterable<Uint8Array>, query: () => Promise<T>) {
   const { promise: begun, resolve } = Promise.withResolvers<T>()
   begun.catch(() => {}) // Avoids an unhandled rejection. Callers that await the promise still get the error.
   async function* bytes() {
-    let asked = false
+    let wasQueried = false
     for await (const piece of copy) {
-      if (!asked) resolve(ask())
-      asked = true
+      if (!wasQueried) resolve(query())
+      wasQueried = true
       yield piece
     }
   }
@@ -139,12 +139,12 @@ interface Copying extends ZookeeperMemberToCopyFrom, DecodeArchiveOptions {
 /** A copy of ZooKeeper's files up to this size is kept in memory, which costs less than fetching it twice. */
 const smallCopyBytes = 16 * 1024 * 1024
 
-/** Decodes the copy while it is streamed. `ask` runs once the copy is known to be exact, and may reject it. */
+/** Decodes the copy while it is streamed. `query` runs once the copy is known to be exact, and may reject it. */
 function decodeCopy(
   ctx: ClusterContext,
   stdout: AsyncIterable<Uint8Array>,
   { from, marks, fuzzEnd, version, copyAgain }: Copying,
-  ask: (exactAt: bigint, copy: ZookeeperArchiveSummary) => Promise<ServerFacts>,
+  query: (exactAt: bigint, copy: ZookeeperArchiveSummary) => Promise<ServerFacts>,
 ): ObjectSource {
   const maxKeptBytes = serverVersionHasTreeDigest(version) === false ? 0 : smallCopyBytes
   const { plain, result } = decodeWhileCopying(stdout, async copy => {
@@ -167,7 +167,7 @@ function decodeCopy(
       from,
       snapshotZxid: formatHex(of.snapshotZxid),
       exactAt: formatHex(exactAt),
-      ...(await ask(exactAt, of)),
+      ...(await query(exactAt, of)),
       ...(of.znodesInLogs !== undefined && { fuzzEnd: formatHex(0n), znodes: of.znodesInLogs }),
       znodesInSnapshot: of.znodesInSnapshot,
       transactions: of.records,

@@ -41,7 +41,7 @@ export function decideRetention(
   }
   const keepRestorePoint = ({ because, candidates }: ProtectedRestorePoint): boolean => {
     const holders = selectCandidatesToKeep(candidates, unreadable)
-    for (const one of holders) if (!one.hasArchivedObjects && !unreadable.has(one.backup)) reliedOn.add(one)
+    for (const holder of holders) if (!holder.hasArchivedObjects && !unreadable.has(holder.backup)) reliedOn.add(holder)
     const reasonFor = (at: number) => (at === 0 ? because : `${holders[at - 1]?.backup} can't be read back`)
     return holders.map(({ backup }, at) => keep(backup, reasonFor(at))).includes(true)
   }
@@ -66,10 +66,10 @@ function selectCandidatesToKeep(
   unreadable: ReadonlySet<string>,
 ): readonly AssessedBackup[] {
   const holders: AssessedBackup[] = []
-  for (const one of candidates) {
+  for (const candidate of candidates) {
     const wasArchived = holders.some(({ hasArchivedObjects }) => hasArchivedObjects)
-    holders.push(one)
-    if (one.hasArchivedObjects ? wasArchived : !unreadable.has(one.backup)) break
+    holders.push(candidate)
+    if (candidate.hasArchivedObjects ? wasArchived : !unreadable.has(candidate.backup)) break
   }
   return holders
 }

@@ -35,10 +35,10 @@ export async function planRemoveBackup(
   const { cluster } = ctx.file
   const backup = await resolveBackupName(ctx, named)
   const digest = await digestOf(ctx, backup)
-  const seen = await readManifest(store, cluster.name, backup)
-  if ('manifest' in seen && seen.manifest.cluster.id !== cluster.id) {
+  const result = await readManifest(store, cluster.name, backup)
+  if ('manifest' in result && result.manifest.cluster.id !== cluster.id) {
     throw new DcosctlError('REFUSED', {
-      what: `${backup} was taken from another cluster (${seen.manifest.cluster.id}).`,
+      what: `${backup} was taken from another cluster (${result.manifest.cluster.id}).`,
       state: 'Nothing was removed.',
     })
   }
@@ -50,9 +50,9 @@ export async function planRemoveBackup(
     by: whoami().user,
     reason,
   })
-  if (!('manifest' in seen)) return { plan, preview: `${backup} is damaged: ${seen.problem}\n`, warning: '' }
+  if (!('manifest' in result)) return { plan, preview: `${backup} is damaged: ${result.problem}\n`, warning: '' }
   const { assessed } = await (await getBackupCatalog(ctx)).all()
-  const entry = assessed.find(one => one.backup === backup)
+  const entry = assessed.find(candidate => candidate.backup === backup)
   const losses = entry
     ? describeRemovalImpact(entry, assessed, ctx.file.checks.limits[backupShrinkCheckIdAndDefault.id], new Date())
     : []
@@ -92,13 +92,13 @@ function describeRemovalImpact(
   now: Date,
 ): readonly string[] {
   const { backup, problem } = removed
-  const good = assessed.filter(one => !one.problem)
-  const others = good.filter(one => one !== removed)
+  const good = assessed.filter(candidate => !candidate.problem)
+  const others = good.filter(candidate => candidate !== removed)
   if (!problem && others.length === 0) return [`${backup} is the ONLY good backup in this store.`]
   const newest = good.at(-1) === removed ? [`${backup} is the NEWEST good backup in this store.`] : []
   const last = `${newest.length > 0 ? 'It' : backup} is the LAST WAY BACK in this store:`
   const lost = allRestoreKinds.filter(
-    what => mayBeRestorable(removed, what) && !others.some(one => mayBeRestorable(one, what)),
+    what => mayBeRestorable(removed, what) && !others.some(candidate => mayBeRestorable(candidate, what)),
   )
   if (lost.length > 0)
     return [

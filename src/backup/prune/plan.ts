@@ -93,7 +93,7 @@ export async function planPrune(ctx: ClusterContext, now: Date): Promise<PrunePl
       ...omitFalse(stays?.says ?? false, areLocksHidden && hiddenLocks),
     ],
   })
-  const takenAt = new Map(backups.assessed.map(one => [one.backup, one.takenAt]))
+  const takenAt = new Map(backups.assessed.map(assessed => [assessed.backup, assessed.takenAt]))
   return { plan, decisions, takenAt, inDoubt: new Set(inDoubt) }
 }
 

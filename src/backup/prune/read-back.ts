@@ -51,22 +51,22 @@ export async function recheckReasonToKeepBackup(
   const listed = (await (await getBackupCatalog({ ...ctx, store: async () => store }, { known })).all()).assessed
 
   const decide = (now: Date, isUnreadable: (result: ReadBack | undefined) => boolean) => {
-    const assessed = listed.map(one => {
-      const result = readBacks.get(one.backup)
+    const assessed = listed.map(candidate => {
+      const result = readBacks.get(candidate.backup)
       return result?.is === 'damaged' || result?.is === 'gone'
-        ? { ...one, problem: createDamageProblem(result.why) }
-        : one
+        ? { ...candidate, problem: createDamageProblem(result.why) }
+        : candidate
     })
     const unreadable = new Set(listed.flatMap(one => (isUnreadable(readBacks.get(one.backup)) ? one.backup : [])))
     const { decisions, reliedOn } = decideRetention(assessed, getPruneRules(ctx, rules), now, unreadable)
     const decision = decisions.find(one => one.backup === backup)
-    const notCounted = assessed.find(one => one.backup === backup)?.problem?.why ?? 'it is gone'
+    const notCounted = assessed.find(candidate => candidate.backup === backup)?.problem?.why ?? 'it is gone'
     return { reliedOn, reason: decision ? (decision.isKept ? decision.because : undefined) : notCounted }
   }
   const whyKeptAt = async (now: Date): Promise<string | undefined> => {
     for (;;) {
       const { reason, reliedOn } = decide(now, result => result?.is === 'unreadable')
-      const unread = reliedOn.find(one => !readBacks.has(one.backup))
+      const unread = reliedOn.find(assessed => !readBacks.has(assessed.backup))
       if (reason !== undefined || !unread) return reason
       log(`reading back ${unread.backup}`)
       readBacks.set(unread.backup, await readBack(ctx, store, unread))

@@ -31,13 +31,13 @@ export const removeExpiredBackupHandler: ActionHandler<'remove-backup'> = {
   async perform({ backup, rules, store: meant }, ctx, { log }) {
     const store = await openStoreNamedInPlan(ctx, meant)
     const { cluster } = ctx.file
-    const seen = await readManifest(store, cluster.name, backup)
-    if ('manifest' in seen) {
-      if (seen.manifest.cluster.id !== cluster.id)
-        throw new OperationError(`${backup} is not deleted: it belongs to cluster ${seen.manifest.cluster.id}`)
+    const result = await readManifest(store, cluster.name, backup)
+    if ('manifest' in result) {
+      if (result.manifest.cluster.id !== cluster.id)
+        throw new OperationError(`${backup} is not deleted: it belongs to cluster ${result.manifest.cluster.id}`)
       const kept = await recheckReasonToKeepBackup(ctx, store, { backup, rules }, log)
       if (kept !== undefined) return `not deleted after all: ${kept}`
-    } else if (!seen.missing) throw new OperationError(`${backup} is not deleted: ${seen.problem}`)
+    } else if (!result.missing) throw new OperationError(`${backup} is not deleted: ${result.problem}`)
     // If the manifest is already gone, an earlier removal, here or on another host, was left unfinished.
     const removal = await removeBackupUnlessLocked(store, cluster, backup)
     return removal.is === 'locked' ? removal.reason : `${removal.objects} objects, ${formatBytes(removal.bytes)}`
@@ -50,9 +50,9 @@ export const removeNamedBackupHandler: ActionHandler<'remove-named-backup'> = {
   async perform({ store: meant, backup, manifest }, ctx) {
     const store = await openStoreNamedInPlan(ctx, meant)
     const { cluster } = ctx.file
-    const seen = await hashStoredManifestFile(store, cluster, backup)
+    const hash = await hashStoredManifestFile(store, cluster, backup)
     // If the manifest is gone, we removed it before we were interrupted.
-    if (seen !== undefined && seen !== manifest) throw backupReplacedSincePlanningError(backup)
+    if (hash !== undefined && hash !== manifest) throw backupReplacedSincePlanningError(backup)
     const removal = await removeBackupUnlessLocked(store, cluster, backup)
     if (removal.is === 'locked') throw new OperationError(`${backup} is ${removal.reason}`)
     return `${removal.objects} objects`
@@ -72,8 +72,8 @@ export const removeIncompleteBackupHandler: ActionHandler<'remove-leftover'> = {
     const store = await openStoreNamedInPlan(ctx, meant)
     const { cluster } = ctx.file
     // Ask for the manifest itself, because listings may lag behind.
-    const seen = await readManifest(store, cluster.name, backup)
-    if ('manifest' in seen || !seen.missing) return 'not deleted: it is a complete backup'
+    const result = await readManifest(store, cluster.name, backup)
+    if ('manifest' in result || !result.missing) return 'not deleted: it is a complete backup'
     const left = (await listBackupFolders(store, cluster.name)).find(one => one.backup === backup && !one.written)
     if (left === undefined) return 'gone'
     if (Date.now() - left.lastWrite.getTime() < olderThan * 1000)

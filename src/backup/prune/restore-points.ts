@@ -34,13 +34,13 @@ export function findProtectedRestorePoints(
 
 const forEachRestore = (newestFirst: readonly AssessedBackup[]): readonly ProtectedRestorePoint[] =>
   allRestoreKinds.flatMap(what => {
-    const able = newestFirst.filter(one => mayBeRestorable(one, what))
+    const able = newestFirst.filter(assessed => mayBeRestorable(assessed, what))
     const because = `newest that restores ${restoreTargetLabels[what]}`
     return [
       { because, candidates: able },
       {
         because: `${because} without a doubt`,
-        candidates: able.filter(one => getRestoreVerdict(one, what).but === undefined),
+        candidates: able.filter(assessed => getRestoreVerdict(assessed, what).but === undefined),
       },
     ]
   })
@@ -54,9 +54,9 @@ function forEachPart(newestFirst: readonly AssessedBackup[]): readonly Protected
     return isZookeeperObjectKind(object.content.kind) ? 'ZooKeeper' : object.content.kind
   }
   const parts = newestFirst.flatMap(one => [...new Set(one.manifest.objects.map(partOf))].map(part => ({ part, one })))
-  return [...Map.groupBy(parts, ({ part }) => part)].map(([part, those]) => ({
+  return [...Map.groupBy(parts, ({ part }) => part)].map(([part, group]) => ({
     because: `newest that has ${part}`,
-    candidates: those.map(({ one }) => one),
+    candidates: group.map(({ one }) => one),
   }))
 }
 

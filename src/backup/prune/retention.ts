@@ -27,7 +27,7 @@ export function applyRetention(
     .map(({ backup, takenAt }, index) => {
       const answer = rules.map(rule => rule(takenAt))
       const keeps = [
-        ...answer.flatMap(({ keeps: why }) => why ?? []),
+        ...answer.flatMap(({ keeps: reason }) => reason ?? []),
         ...(index === 0 ? ['newest that is signed and verified'] : []),
       ]
       const because = keeps.length > 0 ? keeps : answer.flatMap(({ not }) => not ?? [])
@@ -49,14 +49,14 @@ function keepLastRule(wanted: number): RetentionRule {
 }
 
 function keepPerPeriodRule(name: string, wanted: number, of: (takenAt: Date) => string): RetentionRule {
-  const seen = new Set<string>()
+  const visited = new Set<string>()
   return takenAt => {
     const period = of(takenAt)
-    const isNewest = !seen.has(period)
-    seen.add(period)
-    if (isNewest && seen.size <= wanted) return { keeps: `${name} ${period}` }
+    const isNewest = !visited.has(period)
+    visited.add(period)
+    if (isNewest && visited.size <= wanted) return { keeps: `${name} ${period}` }
     if (wanted === 0) return {}
-    return { not: seen.size > wanted ? `${name}: beyond the last ${wanted}` : `${name}: a newer one of ${period}` }
+    return { not: visited.size > wanted ? `${name}: beyond the last ${wanted}` : `${name}: a newer one of ${period}` }
   }
 }
 

@@ -32,16 +32,16 @@ export function findUpgradeRestorePoints(
       versionsOf(before) === ''
         ? [isComplete, 'the next complete backup']
         : [showsOneVersion, 'all masters run one version']
-    const settled = signed.find(one => compareBackupsOldestFirst(one, before) > 0 && showsEnd(one))
+    const settled = signed.find(backup => compareBackupsOldestFirst(backup, before) > 0 && showsEnd(backup))
     const until = settled && new Date(settled.takenAt.getTime() + daysKeptAfterUpgrade * 86_400_000)
     if (until && until <= now) return []
     const end = until?.toISOString().slice(0, 10) ?? `${daysKeptAfterUpgrade} days after ${event}`
     const candidates = signed.filter(
-      one =>
-        !one.problem &&
-        compareBackupsOldestFirst(one, before) <= 0 &&
-        versionsOf(one) === versionsOf(before) &&
-        mayBeRestorable(one, 'zookeeper'),
+      backup =>
+        !backup.problem &&
+        compareBackupsOldestFirst(backup, before) <= 0 &&
+        versionsOf(backup) === versionsOf(before) &&
+        mayBeRestorable(backup, 'zookeeper'),
     )
     const because = `the way back from an upgrade: kept until ${end}`
     return { because, candidates: candidates.toReversed(), settledBy: settled?.backup }
@@ -63,11 +63,11 @@ const showsOneVersion = ({ manifest }: AssessedBackup): boolean =>
  * of an upgrade, and not every upgrade is made with dcosctl.
  */
 function lastOfTheirVersion(signed: readonly AssessedBackup[]): readonly AssessedBackup[] {
-  const found: AssessedBackup[] = []
+  const backups: AssessedBackup[] = []
   let last: AssessedBackup | undefined
-  for (const one of signed.filter(each => versionsOf(each) !== '')) {
-    if (last && versionsOf(one) !== versionsOf(last)) found.push(last)
-    if (showsOneVersion(one)) last = one
+  for (const assessed of signed.filter(backup => versionsOf(backup) !== '')) {
+    if (last && versionsOf(assessed) !== versionsOf(last)) backups.push(last)
+    if (showsOneVersion(assessed)) last = assessed
   }
-  return found
+  return backups
 }

@@ -48,12 +48,12 @@ export async function passOverEmptyBackups(ctx: BackupStoreContext, named: strin
 export const noBackupError = (
   store: Store,
   cluster: ClusterNameAndId,
-  hint?: VersionedBucketUndeleteHint,
+  undelete?: VersionedBucketUndeleteHint,
 ): DcosctlError =>
   new DcosctlError('CHECK_FAILED', {
-    what: `There is no backup of ${cluster.name} in ${store.where}.${hint ? ` ${hint.says}` : ''}`,
+    what: `There is no backup of ${cluster.name} in ${store.where}.${undelete ? ` ${undelete.says}` : ''}`,
     state: 'Nothing was changed.',
-    next: [...(hint ? [hint.next] : []), suggest`take a backup:  dcosctl backup`],
+    next: [...(undelete ? [undelete.next] : []), suggest`take a backup:  dcosctl backup`],
   })
 
 /**
@@ -86,9 +86,9 @@ export async function loadAssessedBackup(ctx: BackupStoreContext, named: string 
   throw unusableBackupError(await ctx.store(), `${backup}: the store does not list its manifest.`)
 }
 
-const unusableBackupError = (store: Store, what: string, hint?: VersionedBucketUndeleteHint): DcosctlError =>
+const unusableBackupError = (store: Store, what: string, undelete?: VersionedBucketUndeleteHint): DcosctlError =>
   new DcosctlError('CHECK_FAILED', {
-    what: hint ? `${what} ${hint.says}` : what,
+    what: undelete ? `${what} ${undelete.says}` : what,
     state: `Nothing was changed in ${store.where}.`,
-    next: [suggest`see all backups:  dcosctl backup list`, ...(hint ? [hint.next] : [])],
+    next: [suggest`see all backups:  dcosctl backup list`, ...(undelete ? [undelete.next] : [])],
   })

@@ -34,8 +34,10 @@ export async function findStoreThatHasBackup(
   if (store !== undefined || listCopyStoreNames(ctx).length === 0) return { backup, store }
   const found = backup === 'latest' ? await findLatest(ctx) : await findNamed(ctx, backup)
   if (!found) return { backup, store }
-  const why = found.mainError === undefined ? 'lacks it' : `can't be read (${errorMessage(found.mainError)})`
-  printNote(`Using ${found.backup} from store ${found.store}, as with --store ${found.store}: ${mainStoreName} ${why}.`)
+  const reason = found.mainError === undefined ? 'lacks it' : `can't be read (${errorMessage(found.mainError)})`
+  printNote(
+    `Using ${found.backup} from store ${found.store}, as with --store ${found.store}: ${mainStoreName} ${reason}.`,
+  )
   return { backup: found.backup, store: found.store, isMainDown: found.mainError !== undefined }
 }
 

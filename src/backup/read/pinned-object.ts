@@ -36,10 +36,10 @@ export function pinBackupObjectsOfKind<K extends ObjectContent['kind']>(
   options: PinOptions,
 ): readonly [DigestPinnedBackupObject<K>, ...DigestPinnedBackupObject<K>[]] {
   const { backup, objects } = manifest
-  const found = objects
+  const matching = objects
     .filter(object => hasObjectKind(object, kind))
     .map((object): DigestPinnedBackupObject<K> => ({ source: sourceOf(store, manifest, object, options), object }))
-  const [first, ...others] = found
+  const [first, ...others] = matching
   if (first) return [first, ...others]
   throw refusedError(`${backup} contains no ${kind}.`, suggest`see what it contains:  dcosctl backup show ${backup}`)
 }
@@ -57,9 +57,9 @@ export function pinBackupObjectByName(
   const { backup, objects, absent } = manifest
   const object = objects.find(each => each.name === `${name}.zst` || each.name === `${name}.zst.age`)
   if (object) return sourceOf(store, manifest, object, options)
-  const why = absent.map(({ what, why: because }) => `${what}: ${because}`).join('; ')
+  const reason = absent.map(({ what, why: because }) => `${what}: ${because}`).join('; ')
   throw refusedError(
-    `${backup} contains no ${name}${why ? ` (not included: ${why})` : ''}.`,
+    `${backup} contains no ${name}${reason ? ` (not included: ${reason})` : ''}.`,
     suggest`see what it contains:  dcosctl backup show ${backup}`,
     suggest`see the others:  dcosctl backup list`,
   )

@@ -84,12 +84,12 @@ const maxNamed = 3
 
 /** Returns one line per restore limitation, with the backups that it affects. */
 function limitLines(assessed: readonly AssessedBackup[]): readonly string[] {
-  const notes = assessed.flatMap((one, row) =>
-    explainRestoresColumn(one).map(reason => ({ reason, row, name: one.backup })),
+  const notes = assessed.flatMap((candidate, row) =>
+    explainRestoresColumn(candidate).map(reason => ({ reason, row, name: candidate.backup })),
   )
-  return [...Map.groupBy(notes, ({ reason }) => reason)].map(([reason, those]) => {
-    const names = those.map(({ name }) => name)
-    const areInARow = those.every(({ row }, at) => row - at === those[0]?.row)
+  return [...Map.groupBy(notes, ({ reason }) => reason)].map(([reason, group]) => {
+    const names = group.map(({ name }) => name)
+    const areInARow = group.every(({ row }, at) => row - at === group[0]?.row)
     const range = `${names.length} backups from ${names[0]} to ${names.at(-1)}`
     return `${names.length > maxNamed && areInARow ? range : formatFullList(names)}: ${reason}`
   })
@@ -99,15 +99,15 @@ export function formatBackupTable(
   { assessed, archived, damaged, foreign, leftovers }: BackupListing,
   now: Date,
 ): string {
-  const rows = assessed.map(one => [
-    one.backup,
-    formatAge(one.finished, now, 1),
-    formatBytes(bytesOf(one.manifest)),
-    formatRestoresColumn(one),
+  const rows = assessed.map(candidate => [
+    candidate.backup,
+    formatAge(candidate.finished, now, 1),
+    formatBytes(bytesOf(candidate.manifest)),
+    formatRestoresColumn(candidate),
     [
-      one.lost.length > 0 ? 'DAMAGED' : (latestVerification(one) ?? levelOf(one.manifest)),
-      one.manifest.encryption === 'none' ? 'not encrypted' : 'encrypted',
-      ...(one.hasArchivedObjects ? ['archived'] : []),
+      candidate.lost.length > 0 ? 'DAMAGED' : (latestVerification(candidate) ?? levelOf(candidate.manifest)),
+      candidate.manifest.encryption === 'none' ? 'not encrypted' : 'encrypted',
+      ...(candidate.hasArchivedObjects ? ['archived'] : []),
     ].join(', '),
   ])
   const head =
@@ -143,14 +143,14 @@ function formatRecipients({ objects }: Manifest): string {
 /** Returns one line per signer. Lines for untrusted signers also name their backups. */
 function signerLines(assessed: readonly AssessedBackup[]): readonly Suggestion[] {
   const bySaying = Map.groupBy(assessed, ({ signed }) => formatSignatureStatus(signed))
-  return [...bySaying].flatMap(([says, backups]) => {
+  return [...bySaying].flatMap(([message, backups]) => {
     const isTrusted = backups.every(({ signed }) => signed.by === 'trusted')
     const which = isTrusted ? formatCount(backups.length, 'backup') : backups.map(({ backup }) => backup).join(', ')
     const isUnsigned = backups.some(({ signed }) => signed.by === 'nobody')
-    const advice = isUnsigned
+    const suggestions = isUnsigned
       ? [prefixSuggestion('  ', suggest`if they are yours, sign them:  dcosctl backup sign --all --reason '…'`)]
       : []
-    return [`${capitalize(says)}: ${which}`, ...advice]
+    return [`${capitalize(message)}: ${which}`, ...suggestions]
   })
 }
 

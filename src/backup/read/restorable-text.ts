@@ -32,7 +32,7 @@ export const restoreTargetLabels: { readonly [W in RestoreKind]: string } = {
 export function describeWhatCannotBeRestored(all: RestoreVerdicts): readonly string[] {
   const limits = all.flatMap(one => limitsOf(one).map(limit => ({ limit, name: restoreTargetLabels[one.what] })))
   return [...Map.groupBy(limits, ({ limit }) => limit)].map(
-    ([limit, those]) => `${capitalize(formatFullList(those.map(({ name }) => name)))} ${toPrintableLine(limit)}.`,
+    ([limit, group]) => `${capitalize(formatFullList(group.map(({ name }) => name)))} ${toPrintableLine(limit)}.`,
   )
 }
 

@@ -27,8 +27,8 @@ const listCommands = (backup: string): readonly RestoreCommand[] => [
 
 export function getRestoreCommand(manifest: Manifest, { content }: BackupObject): string {
   const commands = keepItemsSupportedByCluster(getClusterKindOfBackup(manifest), listCommands(manifest.backup))
-  const found = commands.find(({ kinds }) => kinds.includes(content.kind))
-  return `dcosctl ${found?.words ?? `backup extract ${manifest.backup} --to FOLDER`}`
+  const command = commands.find(({ kinds }) => kinds.includes(content.kind))
+  return `dcosctl ${command?.words ?? `backup extract ${manifest.backup} --to FOLDER`}`
 }
 
 /** Returns each command, and below it the objects that it is for. */

@@ -12,8 +12,8 @@ import { fetchMasterDcosVersions } from './versions-of-masters.ts'
  * @throws DcosctlError CHECK_FAILED; StoreError
  */
 export async function showBackup(ctx: ClusterContext, named: string | undefined) {
-  const [found, running] = await Promise.all([loadAssessedBackup(ctx, named), fetchMasterDcosVersions(ctx.file)])
-  const assessed = assessBackup(found, { running })
+  const [backup, running] = await Promise.all([loadAssessedBackup(ctx, named), fetchMasterDcosVersions(ctx.file)])
+  const assessed = assessBackup(backup, { running })
   const { manifest, signed, verified } = assessed
   const objects = manifest.objects.map(object => ({ ...object, restoreCommand: getRestoreCommand(manifest, object) }))
   const json = { ...manifest, objects, ...backupAssessmentToJson(assessed), signed, ...(verified ? { verified } : {}) }

@@ -42,7 +42,7 @@ export async function planSignAllBackups(
   const line = createProgressLine(process.stderr)
   const good = await withScratchFolder(0, async folder => {
     const compare = comparer(ctx, store, identity, folder, line.show)
-    const found: Manifest[] = []
+    const manifests: Manifest[] = []
     for (const [at, { backup, manifest, signed }] of assessed.entries()) {
       if (signed.by !== 'nobody') continue
       const asked = { level: 'decoded', identity, drillOn: undefined, zookeeperHome: undefined, record: false } as const
@@ -51,9 +51,9 @@ export async function planSignAllBackups(
       const differs = verified.findings.length > 0 ? undefined : await compare(backup, next)
       line.close()
       notify([formatVerification(verified), ...(differs ?? [])].join('\n'))
-      if (differs) found.push(manifest)
+      if (differs) manifests.push(manifest)
     }
-    return found
+    return manifests
   }).finally(() => line.close())
   if (good.length === 0) return undefined
   const backups = good.map(manifest => ({ backup: manifest.backup, manifest: manifestDigest(manifest) }))

@@ -33,13 +33,13 @@ export async function planSignBackup(
   if (signed.by === 'trusted') return undefined
   await ensureSigningKey(ctx, notify)
   const line = createProgressLine(process.stderr)
-  const asked = { level: 'decoded', identity, drillOn: undefined, zookeeperHome: undefined, record: true } as const
-  const found = await verifyAndRecordBackup(ctx, store, backup, asked, line.show).finally(() => line.close())
-  const trouble = backupDamageError(store.where, [found])
-  if (trouble) throw trouble
-  notify(formatVerification(found))
+  const request = { level: 'decoded', identity, drillOn: undefined, zookeeperHome: undefined, record: true } as const
+  const result = await verifyAndRecordBackup(ctx, store, backup, request, line.show).finally(() => line.close())
+  const error = backupDamageError(store.where, [result])
+  if (error) throw error
+  notify(formatVerification(result))
   const digest = manifestDigest(manifest)
-  if (found.manifest === undefined || manifestDigest(found.manifest) !== digest) {
+  if (result.manifest === undefined || manifestDigest(result.manifest) !== digest) {
     throw new DcosctlError('REFUSED', {
       what: `Somebody replaced ${backup} while it was verified.`,
       state: 'Nothing was signed.',

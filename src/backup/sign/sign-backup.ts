@@ -35,8 +35,8 @@ async function loadConfirmedManifest(
   ctx: ClusterContext,
 ) {
   const store = await openStoreNamedInPlan(ctx, meant)
-  const seen = await readManifest(store, ctx.file.cluster.name, backup)
-  if (!('manifest' in seen)) throw new OperationError(`${backup}: ${seen.problem}`)
-  if (manifestDigest(seen.manifest) !== wanted) throw backupReplacedSincePlanningError(backup)
-  return { store, manifest: seen.manifest }
+  const result = await readManifest(store, ctx.file.cluster.name, backup)
+  if (!('manifest' in result)) throw new OperationError(`${backup}: ${result.problem}`)
+  if (manifestDigest(result.manifest) !== wanted) throw backupReplacedSincePlanningError(backup)
+  return { store, manifest: result.manifest }
 }

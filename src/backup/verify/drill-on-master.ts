@@ -72,7 +72,7 @@ export async function prepareTrialRestoreOnMaster(
 ): Promise<TrialRestoreHostOnMaster> {
   const host = await ctx.hosts.host(node)
   const own = home === undefined ? await serverOfMember(ctx, node) : undefined
-  const found = own ?? (await findServerOn(host, home))
+  const install = own ?? (await findServerOn(host, home))
   await assertEnoughDiskAndMemory(host, files)
   const user = own?.user ?? (await unprivilegedUser(host, getZookeeperServerSettings(ctx, node)))
   const id = randomBytes(4).toString('hex')
@@ -100,7 +100,7 @@ export async function prepareTrialRestoreOnMaster(
   }
   return {
     says: `on ${host.name}`,
-    start: order => startOn(host, { ...found, ...order, folder, unit, user, seconds }),
+    start: order => startOn(host, { ...install, ...order, folder, unit, user, seconds }),
     close,
   }
 }

@@ -36,9 +36,9 @@ export async function replayZookeeperBackup(
   const fuzzEnd = BigInt(content.fuzzEnd)
   const inspection = await rebuildAndVerifyZookeeperTree(files, { fuzzEnd })
   if (inspection.claim !== 'exact') {
-    const why =
+    const reason =
       inspection.claim === 'none' ? inspection.reason : `it is complete only up to ${formatHex(inspection.zxid)}`
-    throw new OperationError([why, ...inspection.notes.map(formatZookeeperDamageNote)].join('; '))
+    throw new OperationError([reason, ...inspection.notes.map(formatZookeeperDamageNote)].join('; '))
   }
   const { zxid, transactions, base, state } = inspection
   assertAsInManifest(content, {

@@ -11,6 +11,6 @@ import type { Store } from '../../store/store.ts'
 export async function verifyBackupToRecordDamage(ctx: ClusterContext, store: Store, backup: string): Promise<void> {
   if ((await ctx.signing.ownOrNewKey()).is !== 'usable') return
   const { verifyAndRecordBackup } = await import('./verify-one.ts')
-  const asked = { identity: undefined, drillOn: undefined, zookeeperHome: undefined, record: true }
-  await verifyAndRecordBackup(ctx, store, backup, { ...asked, level: 'stored' }, () => {})
+  const request = { identity: undefined, drillOn: undefined, zookeeperHome: undefined, record: true }
+  await verifyAndRecordBackup(ctx, store, backup, { ...request, level: 'stored' }, () => {})
 }

@@ -100,13 +100,13 @@ export async function verifyBackups(
   named: string | undefined,
   flags: VerifyFlags,
 ): Promise<Answer> {
-  const asked: VerifyBackupRequest = { ...flags, level: levelIn(flags), identity: flags.identity }
-  refuseConflictingFlags(ctx, named, flags, asked.level)
-  if (asked.drillOn !== undefined) await refuseDuringRun(ctx)
+  const request: VerifyBackupRequest = { ...flags, level: levelIn(flags), identity: flags.identity }
+  refuseConflictingFlags(ctx, named, flags, request.level)
+  if (request.drillOn !== undefined) await refuseDuringRun(ctx)
   const store = await ctx.store()
   const { cluster } = ctx.file
   const names = flags.all
-    ? orderBackupsToVerify(await (await getBackupCatalog(ctx)).all(), asked.level)
+    ? orderBackupsToVerify(await (await getBackupCatalog(ctx)).all(), request.level)
     : [await resolveBackupName(ctx, named)]
   if (names.length === 0) throw noBackupError(store, cluster) // Having nothing to verify must not count as success.
   const until =
@@ -120,30 +120,30 @@ export async function verifyBackups(
     for (const backup of names) {
       if (performance.now() >= until) break
       const verify = (level: VerificationLevel) =>
-        verifyAndRecordBackup(ctx, store, backup, { ...asked, level }, text =>
+        verifyAndRecordBackup(ctx, store, backup, { ...request, level }, text =>
           line.show(flags.all ? `${backup}: ${text}` : text),
         )
-      const verifying = verify(asked.level).catch((error: unknown) => {
+      const verifying = verify(request.level).catch((error: unknown) => {
         if (error instanceof WrongIdentityError) error.backup = backup
         if (!flags.all || !(error instanceof WrongIdentityError)) throw error
         writeStderr(`Warning: ${backup} is encrypted for another key, so only its stored bytes are checked.\n`)
         return verify('stored')
       })
-      const one = await ignoreMissing(verifying, error => flags.all && isObjectArchivedError(error))
+      const result = await ignoreMissing(verifying, error => flags.all && isObjectArchivedError(error))
       line.show('')
-      if (!one) {
+      if (!result) {
         archived.push(backup)
         continue
       }
-      const { manifest, signed, verification } = one
+      const { manifest, signed, verification } = result
       const taken = manifest && (await readBackupDcosVersions(ctx, manifest, flags.identity))
       const versions = { running: await running, taken }
       done.push({
-        ...one,
+        ...result,
         assessment: manifest && signed && assessBackup({ manifest, signed, verification }, versions),
       })
-      if (one.unrecorded !== undefined)
-        writeStderr(`Warning: the result for ${backup} could not be saved: ${one.unrecorded}\n`)
+      if (result.unrecorded !== undefined)
+        writeStderr(`Warning: the result for ${backup} could not be saved: ${result.unrecorded}\n`)
     }
   } finally {
     line.close()

@@ -75,8 +75,8 @@ export async function verifyAndRecordBackup(
   log: ProgressCallback,
 ): Promise<BackupVerificationResult> {
   const { cluster } = ctx.file
-  const seen = await readManifest(store, cluster.name, backup)
-  const manifest = 'manifest' in seen ? seen.manifest : undefined
+  const result = await readManifest(store, cluster.name, backup)
+  const manifest = 'manifest' in result ? result.manifest : undefined
   const isEncrypted = manifest !== undefined && manifest.encryption !== 'none'
   const deep = asked.level === 'opened' || asked.level === 'drilled'
   if (isEncrypted && asked.identity === undefined && deep) {
@@ -86,16 +86,16 @@ export async function verifyAndRecordBackup(
     )
   }
   const decrypt = isEncrypted && asked.identity !== undefined ? await loadAgeDecrypter(asked.identity) : undefined
-  const found =
+  const decoded =
     deep && manifest
       ? await withScratchFolder(estimateScratchBytes(manifest), folder =>
           verifyDeep(ctx, store, manifest, folder, { asked, decrypt, log }),
         )
       : await verifyFlat(store, cluster.name, backup, isEncrypted, { asked, decrypt, log })
-  const verification = await withEarlierResults(ctx, store, found, asked.level)
+  const verification = await withEarlierResults(ctx, store, decoded, asked.level)
   const unrecorded = asked.record && manifest ? await record(ctx, store, verification) : undefined
   const signed = manifest && (await checkBackupSignature(store, cluster.name, manifest, await ctx.signing.trusted()))
-  return { ...found, signed, unrecorded, verification }
+  return { ...decoded, signed, unrecorded, verification }
 }
 
 type Found = Omit<BackupVerificationResult, 'unrecorded' | 'signed' | 'verification'>
@@ -241,20 +241,20 @@ const estimateScratchBytes = ({ objects }: Manifest): number => {
 }
 
 /** Returns the verification level that a finding fails. The levels below it passed. */
-function levelOf({ fault }: DamagedObject, asked: VerificationLevel): VerificationLevel {
+function levelOf({ fault }: DamagedObject, requested: VerificationLevel): VerificationLevel {
   if (fault === 'differs') return 'drilled'
   if (fault === 'contradicts') return 'opened'
-  if (fault === 'not decodable') return asked === 'drilled' ? 'opened' : asked
+  if (fault === 'not decodable') return requested === 'drilled' ? 'opened' : requested
   return 'stored'
 }
 
-function lowest(findings: readonly DamagedObject[], asked: VerificationLevel): VerificationLevel | undefined {
-  return verificationLevels.find(level => findings.some(finding => levelOf(finding, asked) === level))
+function lowest(findings: readonly DamagedObject[], requested: VerificationLevel): VerificationLevel | undefined {
+  return verificationLevels.find(level => findings.some(finding => levelOf(finding, requested) === level))
 }
 
-function reachedOf(findings: readonly DamagedObject[], asked: VerificationLevel): VerificationLevel | undefined {
-  const failed = lowest(findings, asked)
-  if (failed === undefined) return asked
+function reachedOf(findings: readonly DamagedObject[], requested: VerificationLevel): VerificationLevel | undefined {
+  const failed = lowest(findings, requested)
+  if (failed === undefined) return requested
   // A backup that can't be opened may not be decodable either; only its bytes are known to be good.
   if (failed === 'opened' && findings.some(({ fault }) => fault === 'not decodable')) return 'stored'
   return verificationLevels[verificationLevels.indexOf(failed) - 1]
@@ -264,10 +264,10 @@ async function withEarlierResults(
   { file: { cluster }, signing }: ClusterContext,
   store: Store,
   { backup, findings, reached, manifest }: Found,
-  asked: VerificationLevel,
+  requested: VerificationLevel,
 ): Promise<VerificationRecord> {
   const before = manifest && (await readVerificationRecord(store, cluster, backup, await signing.trusted()))
-  const level = lowest(findings, asked)
+  const level = lowest(findings, requested)
   const failed = level && { level, why: formatVerificationFindings(findings) }
   // Our signature must not vouch for a record of somebody we don't trust.
   const known = before?.signed.by === 'trusted' ? before : undefined

@@ -13,14 +13,14 @@ import { formatSignatureStatus } from '../../store/signed.ts'
 import type { EtcdDrillResult } from './drill-etcd.ts'
 import type { BackupVerificationResult } from './verify-one.ts'
 
-export function formatVerification(one: BackupVerificationResult): string {
-  const { findings, objects, bytes, backup, reached, short, signed } = one
-  if (findings.length > 0) return findingsTable(one)
+export function formatVerification(result: BackupVerificationResult): string {
+  const { findings, objects, bytes, backup, reached, short, signed } = result
+  if (findings.length > 0) return findingsTable(result)
   const level = short === undefined ? reached : `${reached} (${short})`
   const is = signed?.by === 'trusted' ? 'is intact' : 'matches its manifest'
   return [
     `Backup ${backup} ${is}: ${objects} objects, ${formatBytes(bytes)}, ${level}.`,
-    ...detailsOf(one).flatMap(wrapReportLine),
+    ...detailsOf(result).flatMap(wrapReportLine),
     ...(signed ? [`${capitalize(formatSignatureStatus(signed))}.`] : []),
   ].join('\n')
 }

@@ -67,21 +67,21 @@ interface RowLayout {
   readonly now: number
 }
 
-function partRows(parts: readonly PlanPart[], watch: ProgressTracker, room: RowLayout): readonly ScreenRow[] {
-  const marks = getPartStatusMarks(parts, watch, room.turn)
-  return parts.map((part, index) => partRow(part, marks[index] ?? 'not-begun', watch, room))
+function partRows(parts: readonly PlanPart[], watch: ProgressTracker, layout: RowLayout): readonly ScreenRow[] {
+  const marks = getPartStatusMarks(parts, watch, layout.turn)
+  return parts.map((part, index) => partRow(part, marks[index] ?? 'not-begun', watch, layout))
 }
 
-function partRow(part: PlanPart, mark: StatusMark, watch: ProgressTracker, room: RowLayout): ScreenRow {
+function partRow(part: PlanPart, mark: StatusMark, watch: ProgressTracker, layout: RowLayout): ScreenRow {
   switch (part.kind) {
     case 'rolling':
-      return buildRollingProgressRow(part, mark, watch, room)
+      return buildRollingProgressRow(part, mark, watch, layout)
     case 'during':
-      return duringRow(part, mark, watch, room)
+      return duringRow(part, mark, watch, layout)
     case 'step':
-      return { mark, lines: stepLines(part, mark, watch, room.now), rows: [] }
+      return { mark, lines: stepLines(part, mark, watch, layout.now), rows: [] }
     case 'gate':
-      return { mark, lines: gateLines(part, mark, watch, room.now), rows: [] }
+      return { mark, lines: gateLines(part, mark, watch, layout.now), rows: [] }
   }
 }
 
@@ -89,10 +89,10 @@ function duringRow(
   { title, open, parts, close }: Extract<LanePart, { kind: 'during' }>,
   mark: StatusMark,
   watch: ProgressTracker,
-  room: RowLayout,
+  layout: RowLayout,
 ): ScreenRow {
   const shown = mark === 'done' || mark === 'not-begun' ? [] : [open, ...parts, close]
-  return { mark, lines: [title], rows: partRows(shown, watch, { ...room, turn: mark === 'under-way' }) }
+  return { mark, lines: [title], rows: partRows(shown, watch, { ...layout, turn: mark === 'under-way' }) }
 }
 
 function stepLines(part: Step, mark: StatusMark, watch: ProgressTracker, now: number): readonly string[] {

@@ -56,8 +56,8 @@ export async function connectOnRoute(destination: OutboundDestination, route: Ou
   return destination.isTls ? startTls(socket, destination.host, handshakeTimeoutMs) : socket
 }
 
-export const describeRouteFailure = (route: OutboundRoute, why: string): string =>
-  route.kind === 'direct' ? 'the direct connection failed' : `the proxy ${route.proxy.host} failed (${why})`
+export const describeRouteFailure = (route: OutboundRoute, reason: string): string =>
+  route.kind === 'direct' ? 'the direct connection failed' : `the proxy ${route.proxy.host} failed (${reason})`
 
 export const describeProxyStatus = (proxy: URL, status: number | undefined): string =>
   `the proxy ${proxy.host} answered ${status}${status === 407 ? ' (it wants a login)' : ''}`

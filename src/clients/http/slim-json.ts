@@ -36,17 +36,17 @@ function objectIn(bytes: Buffer, shape: Shape): unknown {
   if (bytes[at] !== openObject) return valueIn(0, bytes.length)
 
   const list = (element: Shape): unknown[] => {
-    const found: unknown[] = []
+    const items: unknown[] = []
     at = skipWhitespace(bytes, at + 1)
     while (bytes[at] !== closeList) {
       const end = endOfValue(bytes, at)
-      found.push(picked(valueIn(at, end), element))
+      items.push(picked(valueIn(at, end), element))
       at = skipWhitespace(bytes, end)
       if (bytes[at] === comma) at = skipWhitespace(bytes, at + 1)
       else if (bytes[at] !== closeList) throw notJson(at)
     }
     at += 1
-    return found
+    return items
   }
 
   const fields: [string, unknown][] = []

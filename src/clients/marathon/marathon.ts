@@ -19,9 +19,9 @@ export interface MarathonInfo {
 }
 
 export async function fetchMarathonInfo(marathon: HttpService): Promise<MarathonInfo> {
-  const seen = await fetchServiceJson(marathon, '/v2/info', infoSchema)
-  const { version } = seen
-  return { version, leader: seen.leader ?? null, frameworkId: seen.frameworkId ?? null }
+  const info = await fetchServiceJson(marathon, '/v2/info', infoSchema)
+  const { version } = info
+  return { version, leader: info.leader ?? null, frameworkId: info.frameworkId ?? null }
 }
 
 /** Checks that this Marathon instance answers, whether or not it is the leader. @throws if it does not */

@@ -36,7 +36,7 @@ export async function fetchPodStatuses(marathon: HttpService): Promise<readonly 
   const answer = await marathon.request({ path, big: true })
   if (answer.status === 404) return []
   return parseJsonResponse(marathon, path, answer, z.array(podSchema)).map(({ id, status, spec, instances }) => {
-    const count = (is: string) => instances.filter(each => each.status === is).length
+    const count = (is: string) => instances.filter(instance => instance.status === is).length
     // A running instance is STABLE unless a container is unhealthy (mesosphere/marathon PodStatusConversion.scala).
     const unhealthy = count('DEGRADED')
     return {

@@ -24,13 +24,13 @@ export async function describeUnhealthyApps(
   const podsNow = wanted.pods.length === 0 ? [] : await fetchPodStatuses(marathon)
   return [
     ...wanted.apps.flatMap(id => {
-      const found = all.find(each => each.id === id)
-      return found ? describeAppProblems(found) : [`${id} is not there`]
+      const status = all.find(each => each.id === id)
+      return status ? describeAppProblems(status) : [`${id} is not there`]
     }),
     ...wanted.pods.flatMap(id => {
-      const found = podsNow.find(each => each.id === id)
-      if (found?.status === 'STABLE') return []
-      return [`${id} is ${found?.status ?? 'not there'}`]
+      const podStatus = podsNow.find(each => each.id === id)
+      if (podStatus?.status === 'STABLE') return []
+      return [`${id} is ${podStatus?.status ?? 'not there'}`]
     }),
   ]
 }
@@ -42,8 +42,8 @@ export async function describeDeploymentProgress(
   id: string,
 ): Promise<string | undefined> {
   if (kind === 'pod') return (await fetchPodStatuses(marathon)).find(pod => pod.id === id)?.status
-  const found = (await fetchLargeServiceJson(marathon, appsPath, appsSchema)).apps.find(app => app.id === id)
-  return found && `${found.tasksRunning} running, ${found.tasksStaged} starting, ${found.instances} wanted`
+  const status = (await fetchLargeServiceJson(marathon, appsPath, appsSchema)).apps.find(app => app.id === id)
+  return status && `${status.tasksRunning} running, ${status.tasksStaged} starting, ${status.instances} wanted`
 }
 
 const appsPath = '/v2/apps?embed=apps.counts&embed=apps.deployments'
@@ -52,11 +52,11 @@ const appsPath = '/v2/apps?embed=apps.counts&embed=apps.deployments'
  * Describes why an app is not healthy, or returns an empty list. A running task whose health is not known yet counts
  * neither as healthy nor as unhealthy.
  */
-function describeAppProblems(found: z.output<typeof appSchema>): readonly string[] {
-  const { id, instances, tasksStaged, tasksRunning, tasksHealthy, tasksUnhealthy } = found
-  if (found.deployments.length > 0) return [`${id} is being deployed`]
+function describeAppProblems(status: z.output<typeof appSchema>): readonly string[] {
+  const { id, instances, tasksStaged, tasksRunning, tasksHealthy, tasksUnhealthy } = status
+  if (status.deployments.length > 0) return [`${id} is being deployed`]
   if (tasksRunning !== instances || tasksStaged > 0) return [`${id} runs ${tasksRunning} of ${instances}`]
-  if (found.healthChecks.length === 0) return []
+  if (status.healthChecks.length === 0) return []
   if (tasksHealthy === instances && tasksUnhealthy === 0) return []
   return [`${id} has ${tasksHealthy} of ${instances} healthy`]
 }

@@ -49,15 +49,15 @@ export async function fetchFrameworks(master: HttpService): Promise<readonly Mes
   ]
 }
 
-function toFramework(found: z.output<typeof frameworkSchema>, is: MesosFramework['is']): MesosFramework {
-  const { id, name, role, connected, roles, tasks, unregistered_time: seconds } = found
+function toFramework(framework: z.output<typeof frameworkSchema>, is: MesosFramework['is']): MesosFramework {
+  const { id, name, role, connected, roles, tasks, unregistered_time: seconds } = framework
   return {
     id,
     name,
     is,
     connected,
     roles: roles ?? (role === undefined ? [] : [role]),
-    tasks: is === 'removed' ? 0 : tasks.length + found.unreachable_tasks.length,
+    tasks: is === 'removed' ? 0 : tasks.length + framework.unreachable_tasks.length,
     removedAt: is === 'removed' && seconds > 0 ? new Date(seconds * 1000).toISOString() : null,
   }
 }

@@ -12,8 +12,8 @@ export const fetchMasterMetrics = (master: HttpService): Promise<MesosMetrics> =
 const flagsSchema = z.object({ flags: z.record(z.string(), z.string()) })
 
 /** Returns 1 if the overlay network's log has been recovered, or undefined if there is no overlay network. */
-export const getOverlayLogRecoveredMetric = (seen: MesosMetrics): number | undefined =>
-  seen['overlay/master/log/recovered']
+export const getOverlayLogRecoveredMetric = (metrics: MesosMetrics): number | undefined =>
+  metrics['overlay/master/log/recovered']
 
 /** Fetches the flags of a master or an agent. */
 export const fetchMesosFlags = async (mesos: HttpService): Promise<Readonly<Record<string, string>>> =>

@@ -41,19 +41,19 @@ export const hasLostReplicatedLogQuorum = (
  * master has read its registry (seen on apache/mesos 1.12).
  */
 export async function fetchMasterLeadershipAndRecovery(master: HttpService): Promise<MasterHealth> {
-  const seen = await fetchMasterMetrics(master)
-  const elected = seen['master/elected'] === 1
-  const leads = elected && (seen['registrar/registry_size_bytes'] ?? 0) > 0
+  const metrics = await fetchMasterMetrics(master)
+  const elected = metrics['master/elected'] === 1
+  const leads = elected && (metrics['registrar/registry_size_bytes'] ?? 0) > 0
   return {
     standing: leads ? 'leading' : elected ? 'elected-not-recovered' : 'standby',
-    recovered: seen['registrar/log/recovered'] === 1,
-    logMembers: seen['registrar/log/ensemble_size'],
-    uptimeSeconds: seen['master/uptime_secs'] ?? 0,
-    unreachable: seen['master/slaves_unreachable'] ?? 0,
+    recovered: metrics['registrar/log/recovered'] === 1,
+    logMembers: metrics['registrar/log/ensemble_size'],
+    uptimeSeconds: metrics['master/uptime_secs'] ?? 0,
+    unreachable: metrics['master/slaves_unreachable'] ?? 0,
     used: {
-      cpus: seen['master/cpus_percent'] ?? 0,
-      memory: seen['master/mem_percent'] ?? 0,
-      disk: seen['master/disk_percent'] ?? 0,
+      cpus: metrics['master/cpus_percent'] ?? 0,
+      memory: metrics['master/mem_percent'] ?? 0,
+      disk: metrics['master/disk_percent'] ?? 0,
     },
   }
 }

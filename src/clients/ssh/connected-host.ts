@@ -30,7 +30,7 @@ const putScript = readScript(import.meta, 'scripts/put-file.sh')
 export class ConnectedHost implements Host {
   readonly name: string
   readonly address: string
-  readonly #line: SshConnection
+  readonly #connection: SshConnection
   readonly #relays: TcpRelayPool | undefined
   readonly #sudo: SudoSettings
   #forwards = true
@@ -45,7 +45,7 @@ export class ConnectedHost implements Host {
   ) {
     this.name = name
     this.address = address
-    this.#line = connection
+    this.#connection = connection
     this.#relays = relays
     this.#sudo = sudo
   }
@@ -93,13 +93,13 @@ export class ConnectedHost implements Host {
     }
     const startedAt = performance.now()
     const log = (result: string) => logOperation({ kind: 'script', node: this.name, purpose }, startedAt, result)
-    const running = startRemoteScript(this.#line, invocation, { timeoutMs: idleTimeoutMs, signal })
+    const running = startRemoteScript(this.#connection, invocation, { timeoutMs: idleTimeoutMs, signal })
     running
       .then(({ ended }) => ended)
       .then(formatScriptExit, formatErrorForLog)
       .then(log)
     const { stdout, cut } = await running
-    const stop = () => cut(this.#line.abortError('a stream'))
+    const stop = () => cut(this.#connection.abortError('a stream'))
     signal?.addEventListener('abort', stop, { once: true })
     if (signal?.aborted) stop()
     stdout.once('close', () => signal?.removeEventListener('abort', stop))
@@ -113,7 +113,10 @@ export class ConnectedHost implements Host {
     const address = loopback ? '127.0.0.1' : this.address
     if (this.#forwards || !this.#relays) {
       try {
-        return rememberTunnelSshConnection(this.#line, await this.#line.forward(address, port, { timeoutMs }))
+        return rememberTunnelSshConnection(
+          this.#connection,
+          await this.#connection.forward(address, port, { timeoutMs }),
+        )
       } catch (error) {
         if (!(error instanceof ForwardingRefusedError) || !this.#relays) throw error
         this.#forwards = false
@@ -138,7 +141,7 @@ export class ConnectedHost implements Host {
       { node: this.name, address: this.address },
       request,
       connection,
-      getTunnelSshConnection(connection) ?? this.#line,
+      getTunnelSshConnection(connection) ?? this.#connection,
     )
   }
 
@@ -164,12 +167,12 @@ export class ConnectedHost implements Host {
       strict: false,
       idleTimeoutMs: undefined,
     }
-    const { stdout, ended, cut, onSent } = await startRemoteScript(this.#line, invocation, { timeoutMs, signal })
-    const deadline = startExtendableDeadline(this.#line, timeoutMs, trouble =>
-      cut(trouble ?? this.#line.timeoutError('a script', timeoutMs)),
+    const { stdout, ended, cut, onSent } = await startRemoteScript(this.#connection, invocation, { timeoutMs, signal })
+    const deadline = startExtendableDeadline(this.#connection, timeoutMs, error =>
+      cut(error ?? this.#connection.timeoutError('a script', timeoutMs)),
     )
     onSent(deadline.moved)
-    const stop = () => cut(this.#line.abortError('a script'))
+    const stop = () => cut(this.#connection.abortError('a script'))
     signal?.addEventListener('abort', stop, { once: true })
     if (signal?.aborted) stop()
     try {

@@ -58,7 +58,7 @@ export class SshConnection {
     client.on('close', () => this.#drop('the connection was closed'))
     // Close our side too, because a tunnel stays half open when the node hangs up.
     client.on('end', () => this.close('the connection was closed'))
-    heartbeat.start(why => this.close(why))
+    heartbeat.start(reason => this.close(reason))
   }
 
   /**
@@ -195,8 +195,8 @@ export class SshConnection {
   }
 
   /** Closes the connection by destroying the socket: ending it properly could wait for minutes on a dead connection. */
-  close(why = 'dcosctl closed the connection'): void {
-    this.#drop(why)
+  close(reason = 'dcosctl closed the connection'): void {
+    this.#drop(reason)
     this.#client.destroy()
   }
 
@@ -215,8 +215,8 @@ export class SshConnection {
       settled = true
       reject(error)
     }
-    const deadline = startExtendableDeadline(this, timeoutMs, trouble =>
-      fail(trouble ?? this.timeoutError(what, timeoutMs)),
+    const deadline = startExtendableDeadline(this, timeoutMs, error =>
+      fail(error ?? this.timeoutError(what, timeoutMs)),
     )
     const calledOff = () => fail(this.abortError(what))
     signal?.addEventListener('abort', calledOff, { once: true })
@@ -282,10 +282,10 @@ export class SshConnection {
     return this.#dropped ?? new (reason === 1 ? ForwardingRefusedError : NodeUnreachableError)(this.node, details)
   }
 
-  #drop(why: string): void {
+  #drop(reason: string): void {
     if (this.#dropped) return
     const dropped = new SshConnectionLostError(this.node, {
-      what: `the connection to ${this.node} was lost: ${why}`,
+      what: `the connection to ${this.node} was lost: ${reason}`,
       state: 'Commands that were running there may or may not have finished.',
     })
     this.#dropped = dropped

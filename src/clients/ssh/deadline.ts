@@ -28,7 +28,7 @@ const maxExtensions = 2
 export function startExtendableDeadline(
   connection: ProbedConnection,
   timeoutMs: number,
-  expire: (trouble?: NodeError) => void,
+  expire: (error?: NodeError) => void,
 ): ExtendableDeadline {
   let startedAt = performance.now()
   let bytesMoved = 0
@@ -40,10 +40,10 @@ export function startExtendableDeadline(
   }
   const timer = setTimeout(async () => {
     const since = startedAt
-    const trouble = await connection.troubleSince(since)
+    const error = await connection.troubleSince(since)
     if (isCleared || startedAt !== since) return
-    if (trouble && extensions++ < maxExtensions) restart()
-    else expire(trouble)
+    if (error && extensions++ < maxExtensions) restart()
+    else expire(error)
   }, timeoutMs)
   return {
     moved(bytes) {

@@ -78,7 +78,7 @@ export async function dialSsh(
  * port says nothing about the node's services.
  */
 function tunnelError(target: SshTarget, jump: string, error: unknown): NodeUnreachableError {
-  const why =
+  const reason =
     error instanceof PortClosedError
       ? 'Connection refused'
       : error instanceof NodeTimeoutError
@@ -87,7 +87,7 @@ function tunnelError(target: SshTarget, jump: string, error: unknown): NodeUnrea
   // OpenSSH 7.4 also says "prohibited" where it has no route, or can't resolve the name (its serverloop.c).
   const allow = `if ${jump} forbids it, allow it with \`AllowTcpForwarding local\` and PermitOpen in its sshd_config`
   return new NodeUnreachableError(target.name, {
-    what: `${describeTarget(target)} can't be reached by SSH from the jump host ${jump}: ${why}`,
+    what: `${describeTarget(target)} can't be reached by SSH from the jump host ${jump}: ${reason}`,
     state: describeStateBeforeLogin(target, 'route'),
     next: [
       ...(error instanceof ForwardingRefusedError ? [allow] : []),
@@ -98,7 +98,7 @@ function tunnelError(target: SshTarget, jump: string, error: unknown): NodeUnrea
 
 const afterPenalty = 'if logins just failed, wait a minute: OpenSSH 9.8 and newer then blocks your address'
 
-function unreachableError(target: SshTarget, socket: Duplex, why: string, cause: unknown): NodeUnreachableError {
+function unreachableError(target: SshTarget, socket: Duplex, reason: string, cause: unknown): NodeUnreachableError {
   const what = `${describeTarget(target)} can't be reached by SSH`
   const state = describeStateBeforeLogin(target, 'route')
   const next = [
@@ -106,8 +106,8 @@ function unreachableError(target: SshTarget, socket: Duplex, why: string, cause:
     ...(hasErrorCode(cause, 'ECONNRESET') ? [afterPenalty] : []),
   ]
   if (!(socket instanceof ProxyProcess))
-    return new NodeUnreachableError(target.name, { what: `${what}: ${why}`, state, next, cause })
-  const how = socket.ending === undefined ? why : `it ended with ${socket.ending}`
+    return new NodeUnreachableError(target.name, { what: `${what}: ${reason}`, state, next, cause })
+  const how = socket.ending === undefined ? reason : `it ended with ${socket.ending}`
   return new ProxyCommandFailedError(target.name, formatOutputTail(redactSecrets(socket.stderr, []).text), {
     what: `${what} through the ProxyCommand in ${target.proxyCommand?.where}: ${how}`,
     state,
@@ -137,7 +137,8 @@ function logIn(
     socket.destroy()
     reject(error)
   }
-  const unreachable = (why: string, cause?: unknown) => fail(refusal ?? unreachableError(target, socket, why, cause))
+  const unreachable = (reason: string, cause?: unknown) =>
+    fail(refusal ?? unreachableError(target, socket, reason, cause))
   const refused = () => fail(loginRefusedError(target, login.record))
   const timer = setTimeout(
     () => unreachable(`no login within ${keepalive.connectTimeoutMs / 1000} s`),

@@ -52,7 +52,7 @@ export class Heartbeat {
     })
   }
 
-  start(onSilence: (why: string) => void): void {
+  start(onSilence: (reason: string) => void): void {
     const { keepaliveIntervalMs, keepaliveMisses } = this.#keepalive
     const look = async () => {
       if (performance.now() - this.#heardAt >= keepaliveIntervalMs && (await this.#staysSilent()))

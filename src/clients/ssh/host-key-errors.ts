@@ -73,8 +73,8 @@ function hostKeyChangedError(target: SshTarget, how: string, key?: Buffer): Host
       // `node trust` needs a node name, which a jump host never has, and no host has before `init`.
       ...(key && name !== target.host
         ? []
-        : suggestRemovingHostKey(name, { host, port, file }).map((hint, at) =>
-            key && at === 0 ? prefixSuggestion('or ', hint) : hint,
+        : suggestRemovingHostKey(name, { host, port, file }).map((suggestion, at) =>
+            key && at === 0 ? prefixSuggestion('or ', suggestion) : suggestion,
           )),
     ],
   }

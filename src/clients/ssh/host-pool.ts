@@ -179,11 +179,11 @@ class SharedHosts implements HostPool {
     lineOf: (value: T) => SshConnection,
   ): Promise<T> {
     if (this.#closed) throw new UnsupportedSshSettingError(key, { what: 'the connections to the nodes were closed' })
-    const there = kept.get(key)
-    if (there) {
-      const value = await there
+    const existing = kept.get(key)
+    if (existing) {
+      const value = await existing
       if (!lineOf(value).dropped) return value
-      if (kept.get(key) === there) kept.delete(key)
+      if (kept.get(key) === existing) kept.delete(key)
       return this.#shared(kept, key, make, lineOf)
     }
     const made = make()

@@ -31,7 +31,7 @@ export function sendHttpOverTunnel(
   const what = describe(where, asked)
   const late = () =>
     new NodeTimeoutError(where.node, { what: `${what} was not answered within ${asked.timeoutMs / 1000} s` })
-  const deadline = startExtendableDeadline(line, asked.timeoutMs, trouble => reject(trouble ?? late()))
+  const deadline = startExtendableDeadline(line, asked.timeoutMs, error => reject(error ?? late()))
   // Fail if SSH drops. Otherwise a response without a length would look complete.
   const forget = line.onDrop(reject)
   const broken = (error: Error) => {

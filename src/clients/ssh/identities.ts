@@ -55,7 +55,7 @@ export async function readSshIdentity(file: string): Promise<SshIdentity> {
     return { ...beside, publicKey, unusable: `${file} is a public key; its private half must be in the agent` }
   }
   const publicKey = beside.publicKey ?? findPublicKeyInPrivateKeyFile(text)?.toString('base64')
-  const unusable = (why: string): SshIdentity => ({ ...beside, publicKey, unusable: `${file} ${why}` })
+  const unusable = (reason: string): SshIdentity => ({ ...beside, publicKey, unusable: `${file} ${reason}` })
   const quoted = shellQuoteIfNeeded(path)
   if (isSecurityKeyType(getSshKeyType(publicKey ?? '')))
     return unusable('is a FIDO security key, which dcosctl does not support')

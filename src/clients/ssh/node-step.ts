@@ -58,7 +58,7 @@ export interface FollowStepOptions {
   /** Called once for each line of output. */
   log(line: string): void
   /** Called with the reason each time the node can't be reached. */
-  unreachable?(why: string): void
+  unreachable?(reason: string): void
   /**
    * Called each time the node has no new output. If it throws, `followNodeStep` ends with that error.
    * @param totalSeconds the time since the last output

@@ -102,7 +102,7 @@ function waitUntilConnected(
   const { promise, resolve, reject } = Promise.withResolvers<Duplex>()
   const out = createScriptOutputParser(token, false)
   let output = ''
-  const complaint = (chunk: Buffer) => {
+  const onStderr = (chunk: Buffer) => {
     output = (output + chunk.toString()).slice(-4096)
   }
   const ended = () => reject(refused(output))
@@ -111,22 +111,22 @@ function waitUntilConnected(
       const rest = out.take(chunk)
       if (!out.begun) continue
       channel.off('readable', look).off('close', ended)
-      channel.stderr.off('data', complaint).resume()
+      channel.stderr.off('data', onStderr).resume()
       if (rest.length > 0) channel.unshift(rest)
       return resolve(channel)
     }
   }
-  channel.stderr.on('data', complaint)
+  channel.stderr.on('data', onStderr)
   channel.on('close', ended)
   channel.on('readable', look)
   return promise
 }
 
 function refusal(node: string, address: string, port: number, output: string): Error {
-  const [, why] = /\/dev\/tcp\/\S+: (.+)/.exec(output) ?? []
-  if (why === 'Connection refused') return nothingListensError(node, address, port)
-  if (why !== undefined && !why.startsWith('No such file'))
-    return new NodeUnreachableError(node, { what: `${node} opened no connection to ${address}:${port}: ${why}` })
+  const [, reason] = /\/dev\/tcp\/\S+: (.+)/.exec(output) ?? []
+  if (reason === 'Connection refused') return nothingListensError(node, address, port)
+  if (reason !== undefined && !reason.startsWith('No such file'))
+    return new NodeUnreachableError(node, { what: `${node} opened no connection to ${address}:${port}: ${reason}` })
   return new ForwardingRefusedError(node, {
     what: `sshd on ${node} does not forward to ${address}:${port}, and bash can't connect there: ${formatOutputTail(output)}`,
     next: [`on ${node}, allow it with \`AllowTcpForwarding local\` and PermitOpen in its sshd_config, or install bash`],

@@ -94,7 +94,7 @@ async function createTarget(
   const { alias, host, port, user, hostKeyAlias, identityFiles } = settings
   const configured = [...new Set([...ssh.identities, ...(identityFiles ?? [])])]
   // As with `ssh -i KEY -J HOST`, the nodes' key does not replace the default keys for a jump host.
-  const usual = identityFiles || (node !== undefined && ssh.identities.length > 0) ? [] : defaultIdentityFiles
+  const defaultFiles = identityFiles || (node !== undefined && ssh.identities.length > 0) ? [] : defaultIdentityFiles
   const exists = (identity: SshIdentity) => !identity.unusable?.includes('ENOENT') || identity.publicKey !== undefined
   const knownHosts = [
     ...ssh.knownHosts,
@@ -113,7 +113,7 @@ async function createTarget(
     proxyCommand: settings.proxyCommand,
     identities: [
       ...(await Promise.all(configured.map(files.identity))),
-      ...(await Promise.all(usual.map(files.identity))).filter(exists),
+      ...(await Promise.all(defaultFiles.map(files.identity))).filter(exists),
     ],
     identitiesOnly: settings.identitiesOnly,
     certificateFile: settings.certificateFile,
@@ -133,9 +133,9 @@ function keepRealFiles(configured: readonly string[] | undefined, defaults: read
 }
 
 /** Resolves the value of IdentityAgent (ssh_config(5)) to a socket path. */
-function resolveAgentSocket(setting: string, usual: string | undefined): string | undefined {
+function resolveAgentSocket(setting: string, defaultSocket: string | undefined): string | undefined {
   if (setting === 'none') return undefined
-  if (/^\$?SSH_AUTH_SOCK$/.test(setting)) return usual
+  if (/^\$?SSH_AUTH_SOCK$/.test(setting)) return defaultSocket
   return setting.startsWith('$') ? process.env[setting.slice(1)] : expandTilde(setting)
 }
 

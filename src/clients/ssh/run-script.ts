@@ -82,8 +82,8 @@ export async function startRemoteScript(
 
   const watchIdle = () => {
     if (request.idleTimeoutMs === undefined || over) return
-    const late = (trouble?: NodeError) =>
-      finish(trouble ?? connection.timeoutError('the next output', request.idleTimeoutMs ?? 0))
+    const late = (error?: NodeError) =>
+      finish(error ?? connection.timeoutError('the next output', request.idleTimeoutMs ?? 0))
     if (idle) idle.moved(minBytesToExtendDeadline)
     else idle = startExtendableDeadline(connection, request.idleTimeoutMs, late)
   }
@@ -92,7 +92,7 @@ export async function startRemoteScript(
     idle = undefined
   }
 
-  const finish = (trouble?: NodeError) => {
+  const finish = (failure?: NodeError) => {
     if (over) return
     over = true
     restIdle()
@@ -100,9 +100,9 @@ export async function startRemoteScript(
     channel.close()
     release()
     const exit = stdin instanceof Readable ? 0 : out.exit
-    if (trouble || exit === undefined) {
+    if (failure || exit === undefined) {
       const error =
-        trouble ??
+        failure ??
         new NodeProtocolError(connection.node, { what: `a script on ${connection.node} ended without an exit` })
       ready.reject(error)
       ended.reject(error)

@@ -28,8 +28,8 @@ export function findRecipientProblem(text: string): string | undefined {
  */
 export function assertValidRecipients({ encryption }: Pick<ClusterFile, 'encryption'>): void {
   const mistakes = (Array.isArray(encryption) ? encryption : []).flatMap((recipient, index) => {
-    const why = findRecipientProblem(recipient)
-    return why === undefined ? [] : `  encryption[${index}] ${why}`
+    const reason = findRecipientProblem(recipient)
+    return reason === undefined ? [] : `  encryption[${index}] ${reason}`
   })
   if (mistakes.length === 0) return
   throw usageError(

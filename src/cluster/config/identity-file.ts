@@ -14,8 +14,8 @@ const maxFileBytes = 1024 * 1024
  */
 export async function loadAgeDecrypter(path: string): Promise<DecryptStream> {
   const { createAgeDecrypter, isValidAgeIdentity } = await import('../../store/age.ts')
-  const refuse = (why: string, ...next: readonly Suggestion[]) =>
-    usageError(`${path} can't be used as an age identity: ${why}.`, ...next)
+  const refuse = (reason: string, ...next: readonly Suggestion[]) =>
+    usageError(`${path} can't be used as an age identity: ${reason}.`, ...next)
   const { text } = await readTextFile(path, maxFileBytes).catch((error: unknown) => {
     throw refuse(errorMessage(error))
   })

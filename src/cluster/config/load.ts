@@ -39,8 +39,8 @@ export function parseClusterFile(text: string): ParseResult {
   if (tooLarge !== undefined) return { findings: [{ line: 1, path: '', says: tooLarge }] }
   const located = parseYamlWithLocations(text)
   if ('mistakes' in located) {
-    const found = located.mistakes.map(mistake => ({ path: '', ...mistake }))
-    return { findings: truncateProblemList(found, count => ({ line: 1, path: '', says: `and ${count} more` })) }
+    const mistakes = located.mistakes.map(mistake => ({ path: '', ...mistake }))
+    return { findings: truncateProblemList(mistakes, count => ({ line: 1, path: '', says: `and ${count} more` })) }
   }
   if (located.value === null) return { findings: [{ line: 1, path: '', says: 'the file is empty' }] }
   const at = (path: ValuePath, says: string): ConfigProblem => ({
@@ -51,8 +51,8 @@ export function parseClusterFile(text: string): ParseResult {
   const tooMany = findTooManyMastersProblem(located.value)
   if (tooMany !== undefined) return { findings: [at(['masters'], tooMany)] }
   const parsed = chooseSchema(located.value).safeParse(located.value)
-  const placed = (found: readonly { readonly path: ValuePath; readonly says: string }[]) =>
-    byLine(truncateProblemList(found, andMore).map(({ path, says }) => at(path, says)))
+  const placed = (mistake: readonly { readonly path: ValuePath; readonly says: string }[]) =>
+    byLine(truncateProblemList(mistake, andMore).map(({ path, says }) => at(path, says)))
   if (!parsed.success) {
     const mistakes = withUnicodeSpaceErrors(text, placed(parsed.error.issues.flatMap(issueToProblems)))
     return { findings: mistakes.map(mistake => ({ path: '', ...mistake })) }
@@ -177,11 +177,11 @@ async function readIfExists({ path, isFound }: ConfigLocation, account: CurrentU
     try {
       const opened = await file.stat()
       const link = isFound ? await lstat(path) : opened
-      const why = isFound
+      const reason = isFound
         ? (findWhyAutoFoundConfigIsUntrusted(opened, account) ??
           (hasTrustedOwner(link, account) ? undefined : 'it is a link made by somebody else'))
         : findWhyNamedConfigIsUntrusted(opened)
-      if (why !== undefined) throw unsafeFileError(path, why, isFound, (opened.mode & 0o022) !== 0)
+      if (reason !== undefined) throw unsafeFileError(path, reason, isFound, (opened.mode & 0o022) !== 0)
       return decodeText(await readWithSizeLimit(file, maxBytes))
     } finally {
       await file.close()
@@ -197,9 +197,9 @@ async function readIfExists({ path, isFound }: ConfigLocation, account: CurrentU
  * Creates the error for a cluster file that can't be trusted. The path is quoted in the hints, because someone else may
  * have put shell code in the folder's name.
  */
-const unsafeFileError = (path: string, why: string, isFound: boolean, isOpen: boolean): DcosctlError =>
+const unsafeFileError = (path: string, reason: string, isFound: boolean, isOpen: boolean): DcosctlError =>
   usageError(
-    `The cluster file ${path} is not used: ${why}. It can name commands that dcosctl runs as you.`,
+    `The cluster file ${path} is not used: ${reason}. It can name commands that dcosctl runs as you.`,
     ...(isOpen ? [suggest`read it, then keep others from writing it:  chmod go-w ${path}`] : []),
     ...(isFound ? [suggest`read it, then name it:  --config ${path}`, 'or go to another folder'] : []),
   )

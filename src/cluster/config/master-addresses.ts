@@ -61,7 +61,7 @@ export async function changeMasterAddresses(
   const parsed = parseClusterFile(text)
   if ('findings' in parsed)
     throw usageError(
-      `With --new-address, the cluster file is wrong: ${parsed.findings.map(each => `${each.path} ${each.says}`).join('; ')}.`,
+      `With --new-address, the cluster file is wrong: ${parsed.findings.map(finding => `${finding.path} ${finding.says}`).join('; ')}.`,
     )
   const replaced = changes.map(({ from }) => from)
   const { masters, ...rest } = parsed.file

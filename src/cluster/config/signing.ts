@@ -34,9 +34,9 @@ export interface SigningKeys {
 export function openSigningKeys(path: string, owner: string, signers: readonly string[]): SigningKeys {
   let usable: Extract<OwnKey, { is: 'usable' }> | undefined
   const ownKey = async (): Promise<OwnKey> => {
-    const seen = usable ?? (await readKey(path))
-    if (seen.is === 'usable') usable = seen
-    return seen
+    const key = usable ?? (await readKey(path))
+    if (key.is === 'usable') usable = key
+    return key
   }
   return {
     ownKey,

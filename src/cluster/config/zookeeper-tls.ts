@@ -27,8 +27,8 @@ interface TlsFile {
   readonly pem: string | undefined
 }
 
-const unusableError = ({ key, path }: Pick<TlsFile, 'key' | 'path'>, why: string, ...next: readonly Suggestion[]) =>
-  usageError(`${path} can't be used as zookeeper.tls.${key} (${fileKeys[key].flag}): ${why}.`, ...next)
+const unusableError = ({ key, path }: Pick<TlsFile, 'key' | 'path'>, reason: string, ...next: readonly Suggestion[]) =>
+  usageError(`${path} can't be used as zookeeper.tls.${key} (${fileKeys[key].flag}): ${reason}.`, ...next)
 
 const passwordError = (file: TlsFile): DcosctlError =>
   unusableError(file, 'its password is missing or wrong', `set ${fileKeys[file.key].password}`)

@@ -105,9 +105,9 @@ const services = {
 } as const
 
 /** Creates an error for a closed port that names the service that should be listening. */
-export const serviceNotRunningError = (says: string, node: NodeName, ...ports: readonly number[]): PortClosedError =>
+export const serviceNotRunningError = (message: string, node: NodeName, ...ports: readonly number[]): PortClosedError =>
   new PortClosedError(node, {
-    what: `${says} is not running on ${node}: nothing listens on port ${ports.join(' or ')}`,
+    what: `${message} is not running on ${node}: nothing listens on port ${ports.join(' or ')}`,
     next: [suggest`see what is wrong:  dcosctl check`],
   })
 
@@ -127,14 +127,14 @@ export function createNodeServiceHttpClient(
       const host = await hosts.host(node)
       const headers =
         request.body === undefined ? {} : { headers: { 'content-type': 'application/json', ...request.headers } }
-      const asked = { ...request, ...where, ...headers, ...(grows ? largeRequestLimits : smallRequestLimits) }
+      const options = { ...request, ...where, ...headers, ...(grows ? largeRequestLimits : smallRequestLimits) }
       for (const port of ports) {
         try {
-          return await withWaitIndicator(`${says} on`, node, host.http({ ...asked, port }))
+          return await withWaitIndicator(`${says} on`, node, host.http({ ...options, port }))
         } catch (error) {
           if (error instanceof PortClosedError) continue
           const secured = which === 'exhibitor' && isLikelyTlsPortError(error)
-          const answer = secured && (await queryExhibitorOverTls(host, request.path, asked.timeoutMs))
+          const answer = secured && (await queryExhibitorOverTls(host, request.path, options.timeoutMs))
           if (!answer) throw error
           return answer
         }

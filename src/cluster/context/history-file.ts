@@ -31,9 +31,9 @@ export class MeasurementHistoryFile<T extends { /** The time of the sample, in I
    * Appends a sample, and drops the oldest ones once the file is full.
    * @throws ZodError if the sample does not match the schema
    */
-  async record(environment: StateFolderEnvironment, cluster: string, now: T): Promise<void> {
+  async record(environment: StateFolderEnvironment, cluster: string, current: T): Promise<void> {
     const path = this.#path(environment, cluster)
-    const lines = [...(await this.#lines(path)), JSON.stringify(this.#format.parse(now))]
+    const lines = [...(await this.#lines(path)), JSON.stringify(this.#format.parse(current))]
     let size = lines.reduce((sum, line) => sum + Buffer.byteLength(line) + 1, 0)
     const first = lines.findIndex(line => {
       if (size <= this.#largest) return true

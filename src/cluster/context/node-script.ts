@@ -90,9 +90,9 @@ export async function runOrReattachNodeScript(
         ? 'the script is running'
         : `the script ${step.state === 'running' ? 'is still running' : 'has ended meanwhile'}`,
     )
-    const unreachable = (why: string) =>
+    const unreachable = (reason: string) =>
       log(
-        `lost the connection to ${node}; its script may still run. Trying for ${formatRoughDuration(giveUpAfterMs / 1000)}: ${why}`,
+        `lost the connection to ${node}; its script may still run. Trying for ${formatRoughDuration(giveUpAfterMs / 1000)}: ${reason}`,
       )
     const silent = watchSilence(ctx, node, says, name, log)
     return await followNodeStep(reach, name, { log, signal, unreachable, silent, giveUpAfterMs })
@@ -135,7 +135,13 @@ export async function runNodeScriptOrThrow(
 }
 
 /** Reports each minute how long the script has been silent, and gives up at the limit. A resume restarts the wait. */
-function watchSilence({ file }: ClusterContext, node: NodeName, says: string, name: StepName, log: StepContext['log']) {
+function watchSilence(
+  { file }: ClusterContext,
+  node: NodeName,
+  message: string,
+  name: StepName,
+  log: StepContext['log'],
+) {
   const limitSeconds = durationToSeconds(file.patience.silence)
   let saidMinutes = 0
   return (totalSeconds: number, followedSeconds: number): void => {
@@ -143,12 +149,12 @@ function watchSilence({ file }: ClusterContext, node: NodeName, says: string, na
     if (followedSeconds >= limitSeconds) {
       const step = { ...name, node }
       throw new StepStillRunningError(
-        `the ${says} on ${node} ${silence}. dcosctl has not ended it`,
+        `the ${message} on ${node} ${silence}. dcosctl has not ended it`,
         getRunningStepHints(step),
       )
     }
     const minutes = Math.floor(totalSeconds / 60)
-    if (minutes > 0 && minutes !== saidMinutes) log(`the ${says} ${silence}`)
+    if (minutes > 0 && minutes !== saidMinutes) log(`the ${message} ${silence}`)
     saidMinutes = minutes
   }
 }
@@ -168,9 +174,9 @@ const describeConflictingStep = (node: NodeName, own: StepName, other: RunningSt
 })
 
 /** Describes how a failed script ended. */
-export function describeScriptFailure(says: string, ended: EndedStep): string {
+export function describeScriptFailure(message: string, ended: EndedStep): string {
   const how = ended.state === 'ended' ? `ended with exit ${ended.exit}` : `did not end normally (${ended.state})`
-  return `the ${says} ${how}`
+  return `the ${message} ${how}`
 }
 
 export const formatLastScriptOutput = ({ tail }: EndedStep): string =>

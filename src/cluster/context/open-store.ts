@@ -83,8 +83,8 @@ const addWaitIndicator = (store: Store): Store => ({
   },
 })
 
-const toServerSideEncryption = (asked: 'AES256' | { readonly kmsKey: string }) =>
-  asked === 'AES256' ? ({ kind: 'AES256' } as const) : ({ kind: 'aws:kms', keyId: asked.kmsKey } as const)
+const toServerSideEncryption = (requested: 'AES256' | { readonly kmsKey: string }) =>
+  requested === 'AES256' ? ({ kind: 'AES256' } as const) : ({ kind: 'aws:kms', keyId: requested.kmsKey } as const)
 
 export const storeSetupHints: readonly Suggestion[] = [
   suggest`add to the cluster file where backups go:  store: { directory: /srv/backups } or store: { s3: { bucket: NAME } }`,

@@ -62,16 +62,16 @@ export function classifyUpgradePath(from: string, to: string): UpgradePathVerdic
  * there is no such path.
  */
 export function findIntermediateReleases(from: string, to: string): readonly string[] {
-  const seen = new Set([from])
+  const visited = new Set([from])
   let ways: readonly (readonly string[])[] = [[]]
   while (ways.length > 0) {
     const arrived = ways.find(way => classifyUpgradePath(way.at(-1) ?? from, to).path === 'documented')
     if (arrived) return arrived
     ways = ways.flatMap(way => {
       const next = releases.filter(
-        release => !seen.has(release) && classifyUpgradePath(way.at(-1) ?? from, release).path === 'documented',
+        release => !visited.has(release) && classifyUpgradePath(way.at(-1) ?? from, release).path === 'documented',
       )
-      for (const release of next) seen.add(release)
+      for (const release of next) visited.add(release)
       return next.map(release => [...way, release])
     })
   }

@@ -43,10 +43,10 @@ export async function findAgentHostsInBackups(
 ): Promise<AddressesById> {
   const hosts = new Map<string, string>()
   let unknown = agents
-  for await (const seen of (await getBackupCatalog(ctx)).newestFirst()) {
+  for await (const entry of (await getBackupCatalog(ctx)).newestFirst()) {
     if (unknown.length === 0) break
-    if (seen.is !== 'whole' || seen.signed.by !== 'trusted') continue
-    const { manifest } = seen
+    if (entry.is !== 'whole' || entry.signed.by !== 'trusted') continue
+    const { manifest } = entry
     const wanted = unknown.filter(({ since }) => manifest.started < since)
     if (wanted.length === 0) continue
     for (const { id, hostname } of await agentsInBackup(ctx, manifest, identity)) hosts.set(id, hostname)

@@ -53,7 +53,7 @@ export async function describeClockSkew(ctx: ClusterContext): Promise<Suggestion
 async function findOffsetMs(ctx: ClusterContext): Promise<number> {
   const mastersMs = await readMastersOffsetMs(ctx)
   if (mastersMs === undefined || clocksAgree(0, mastersMs)) return 0
-  const [storeTime, found] = await Promise.all([
+  const [storeTime, search] = await Promise.all([
     ctx.store().then(readStoreClock, () => undefined),
     findNewestBackup(ctx).catch(() => undefined),
   ])
@@ -62,7 +62,7 @@ async function findOffsetMs(ctx: ClusterContext): Promise<number> {
     mastersMs,
     storeMs: offsetOf(storeTime),
     isBucket: ctx.file.store !== undefined && 's3' in ctx.file.store,
-    newestBackupMs: offsetOf(found?.newest?.takenAt),
+    newestBackupMs: offsetOf(search?.newest?.takenAt),
   })
 }
 

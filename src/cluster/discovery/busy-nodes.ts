@@ -42,18 +42,18 @@ export async function findNodesRunningSteps(
   const { steps: known, unanswered } = memory
   for (const node of agents.again) unanswered.set(node, true)
   const open = [...known.keys()]
-  const asked = [...new Set([...unanswered.keys(), ...open])].filter(
+  const queried = [...new Set([...unanswered.keys(), ...open])].filter(
     node => masters.includes(node) || (agents.up.has(node) && ctx.nodes.has(node)),
   )
-  const { steps, unknown } = await findRunningSteps(ctx, asked)
-  for (const node of asked.filter(node => !unknown.some(each => each.node === node))) {
+  const { steps, unknown } = await findRunningSteps(ctx, queried)
+  for (const node of queried.filter(node => !unknown.some(each => each.node === node))) {
     known.delete(node)
     unanswered.delete(node)
   }
   for (const step of steps) known.set(step.node, step)
   const add = steps.flatMap(({ node }) => (masters.includes(node) || open.includes(node) ? [] : [node]))
   if (add.length > 0) await updateAgentsNeedingAttention(ctx, { add })
-  return { steps: [...known.values()], unknown: asked.filter(node => unanswered.get(node) && !known.has(node)) }
+  return { steps: [...known.values()], unknown: queried.filter(node => unanswered.get(node) && !known.has(node)) }
 }
 
 async function listNodesToAsk(ctx: ClusterContext): Promise<Map<NodeName, boolean>> {

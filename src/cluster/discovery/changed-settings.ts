@@ -23,7 +23,7 @@ export function findChangedSettings(ctx: ClusterContext): ChangedSettings | unde
   const [first] = changed
   if (!first) return undefined
   const saw = [...Map.groupBy(changed, ({ says }) => says)]
-    .map(([says, alike]) => `${formatFullList(alike.map(({ member }) => member.name))}: ${says}`)
+    .map(([message, group]) => `${formatFullList(group.map(({ member }) => member.name))}: ${message}`)
     .join('; ')
   const renew = prefixSuggestion(
     `if the change is meant, ${first.setup?.pendingEdit ? 'finish it by hand, then ' : ''}`,

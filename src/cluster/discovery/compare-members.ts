@@ -46,13 +46,13 @@ export async function compareMemberZnodeCounts(
 ): Promise<MemberComparisonResult> {
   const rounds: ZnodeCountRound[] = []
   const silent: UncomparedMember[] = []
-  for (let asked = names; ; ) {
-    const answers = await Promise.all(asked.map(name => sampleCount(ctx, name)))
+  for (let queried = names; ; ) {
+    const answers = await Promise.all(queried.map(name => sampleCount(ctx, name)))
     const round = answers.flatMap(answer => ('why' in answer ? [] : [answer]))
     silent.push(...answers.flatMap(answer => ('why' in answer ? [answer] : [])))
-    asked = round.map(({ name }) => name)
+    queried = round.map(({ name }) => name)
     rounds.push(round)
-    const ofServing = rounds.map(samples => samples.filter(({ name }) => asked.includes(name)))
+    const ofServing = rounds.map(samples => samples.filter(({ name }) => queried.includes(name)))
     const { isSuspicious, ...comparison } = compareZnodeCounts(ofServing, listZookeeperVoters(ctx))
     if (comparison.notCompared.length === 0 || rounds.length >= (isSuspicious ? maxRoundsIfSuspicious : maxRounds)) {
       const notCompared = [...silent, ...comparison.notCompared]

@@ -69,8 +69,8 @@ export async function discoverComponentsToBackUp(
     if (!genconf.isGenconf) throw missingGenconfError(bootstrap.genconf)
     from.genconf = bootstrapHostName
     if (!bootstrap.serve && genconf.serveBytes > 0) {
-      const why = `${formatBytes(genconf.serveBytes)} that can be generated again; \`serve: true\` in the cluster file includes it`
-      markAbsent(genconfServeLabel, why)
+      const reason = `${formatBytes(genconf.serveBytes)} that can be generated again; \`serve: true\` in the cluster file includes it`
+      markAbsent(genconfServeLabel, reason)
     }
   }
   return { from, absent }

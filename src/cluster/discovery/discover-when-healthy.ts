@@ -17,21 +17,21 @@ export async function discoverWhenHealthy(
   timeoutSeconds: number,
   waiting: WaitingCallback,
 ): Promise<ClusterFactsWithoutAgents> {
-  const seen = await pollUntil(
+  const outcome = await pollUntil(
     timeoutSeconds,
     () => catchTransientOutage(discoverCluster(ctx)),
     answer => 'got' in answer,
     (_, left) => waiting('all masters to be healthy', left),
   )
-  if ('got' in seen) return seen.got
+  if ('got' in outcome) return outcome.got
   throw new DcosctlError('REFUSED', {
-    what: `--way stopped needs all masters to be healthy, and they are not: ${errorMessage(seen.trouble).replace(/\.$/, '')}.`,
+    what: `--way stopped needs all masters to be healthy, and they are not: ${errorMessage(outcome.trouble).replace(/\.$/, '')}.`,
     state: 'Nothing was changed.',
     next: [
       suggest`find out more:  dcosctl check`,
       suggest`or take a backup without stopping anything:  dcosctl backup`,
     ],
-    cause: seen.trouble,
+    cause: outcome.trouble,
   })
 }
 
@@ -40,10 +40,10 @@ export async function discoverWhenHealthy(
  * @throws any other error
  */
 export async function catchTransientOutage<T>(
-  asked: Promise<T>,
+  pending: Promise<T>,
 ): Promise<{ readonly got: T } | { readonly trouble: unknown }> {
   try {
-    return { got: await asked }
+    return { got: await pending }
   } catch (error) {
     if (isTransientOutage(error)) return { trouble: error }
     throw error

@@ -67,16 +67,16 @@ async function discoverAgentFacts(ctx: ClusterContext): Promise<readonly AgentFa
 
 export async function discoverMarathon(ctx: ClusterContext): Promise<ClusterFacts['marathon']> {
   const { marathon, info } = await findMarathonLeader(ctx)
-  const found = await fetchAppStatuses(marathon)
-  const packages = found.flatMap(({ labels = {} }) => {
+  const statuses = await fetchAppStatuses(marathon)
+  const packages = statuses.flatMap(({ labels = {} }) => {
     const { DCOS_PACKAGE_NAME: name, DCOS_PACKAGE_VERSION: version } = labels
     return name === undefined ? [] : [withoutLineBreaks(`${name} ${version ?? ''}`.trim())]
   })
-  return { frameworkId: info.frameworkId, apps: toAppBaselines(found), packages: [...new Set(packages)].toSorted() }
+  return { frameworkId: info.frameworkId, apps: toAppBaselines(statuses), packages: [...new Set(packages)].toSorted() }
 }
 
-export const toAppBaselines = (found: readonly MarathonAppStatus[]): readonly AppTaskCountBaseline[] =>
-  found
+export const toAppBaselines = (statuses: readonly MarathonAppStatus[]): readonly AppTaskCountBaseline[] =>
+  statuses
     .map(({ id, instances, tasksRunning: running, tasksUnhealthy: unhealthy }) => ({
       id,
       instances,

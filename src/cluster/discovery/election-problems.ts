@@ -69,7 +69,7 @@ export function listSurveyGaps(survey: ElectionSurvey, scope: ElectionScope): re
   const note = (words: string, nodes: readonly NodeName[]) =>
     nodes.length > 0 ? [`${words} ${formatShortList([...new Set(nodes)])}`] : []
   const untried = connections.filter(each => reports.get(each.from)?.network.getOutcome(each) === undefined)
-  const asked = scope.masters.filter(node => reports.has(node))
+  const queried = scope.masters.filter(node => reports.has(node))
   return [
     ...note(
       'no answer from',
@@ -80,12 +80,12 @@ export function listSurveyGaps(survey: ElectionSurvey, scope: ElectionScope): re
       untried.map(({ from }) => from).filter(node => reports.has(node)),
     ),
     ...scope.services.flatMap(service => {
-      const running = asked.filter(node => isRunning(survey, node, service))
+      const running = queried.filter(node => isRunning(survey, node, service))
       const unknown = running.filter(node => inspectFolders(survey, node, service).includes('unknown'))
       return [
         ...note(
           `${serviceNames[service]} is down on`,
-          asked.filter(node => !running.includes(node)),
+          queried.filter(node => !running.includes(node)),
         ),
         ...note(`folders of ${serviceNames[service]} not checked on`, unknown),
       ]
@@ -93,7 +93,7 @@ export function listSurveyGaps(survey: ElectionSurvey, scope: ElectionScope): re
     ...note(
       'flags not read on',
       survey.masters.flatMap(({ name, flagsError }) =>
-        flagsError && asked.includes(name) && isRunning(survey, name, 'mesos') ? [name] : [],
+        flagsError && queried.includes(name) && isRunning(survey, name, 'mesos') ? [name] : [],
       ),
     ),
     ...(rest === undefined ? [] : [rest]),
@@ -201,10 +201,10 @@ async function findListenerProblems(
   // A proxy in front of the server, such as Docker's, always has both ports.
   const [program, server] = [quorumPort, electionPort].map(port => report.lines.value(`program on ${port}`))
   const isReached = survey.connections.some(
-    each =>
-      each.to === node &&
-      each.port === quorumPort &&
-      survey.reports.get(each.from)?.network.getOutcome(each) === 'open',
+    connection =>
+      connection.to === node &&
+      connection.port === quorumPort &&
+      survey.reports.get(connection.from)?.network.getOutcome(connection) === 'open',
   )
   if (program === undefined || server !== 'java' || !isReached || (await getMode()) !== 'follower') return []
   return [
@@ -222,19 +222,19 @@ const inspectFolders = ({ reports }: ElectionSurvey, node: NodeName, service: El
   })
 
 function findFolderProblems(survey: ElectionSurvey, service: ElectedService, nodes: readonly NodeName[]) {
-  const found = nodes.flatMap(node =>
+  const problems = nodes.flatMap(node =>
     inspectFolders(survey, node, service).flatMap(problem =>
       problem === undefined || problem === 'unknown' ? [] : [{ ...problem, node }],
     ),
   )
-  const listNodes = (those: typeof found) => [...new Set(those.map(({ node }) => node))]
-  return groupBy(found, ({ says, fix }) => [says, fix]).map(({ first: { says, fix }, all }) => {
-    const alike = listNodes(all)
+  const listNodes = (those: typeof problems) => [...new Set(those.map(({ node }) => node))]
+  return groupBy(problems, ({ says, fix }) => [says, fix]).map(({ first: { says, fix }, all }) => {
+    const affected = listNodes(all)
     return {
-      says: `${serviceNames[service]} on ${formatShortList(alike)} ${says}`,
+      says: `${serviceNames[service]} on ${formatShortList(affected)} ${says}`,
       remedy: fix
-        ? suggest`${fix[0]}:  ${buildSudoExecCommand(listNodes(found.filter(other => String(other.fix?.[1]) === String(fix[1]))), fix[1])}`
-        : suggest`see what fills the disk:  dcosctl ${survey.hasMesos ? shell`disk ${alike}` : shell`node exec ${alike} -- df -h`}`,
+        ? suggest`${fix[0]}:  ${buildSudoExecCommand(listNodes(problems.filter(other => String(other.fix?.[1]) === String(fix[1]))), fix[1])}`
+        : suggest`see what fills the disk:  dcosctl ${survey.hasMesos ? shell`disk ${affected}` : shell`node exec ${affected} -- df -h`}`,
     }
   })
 }
@@ -242,8 +242,8 @@ function findFolderProblems(survey: ElectionSurvey, service: ElectedService, nod
 /** A standby uses its quorum only once it is elected, and looks up ZooKeeper's servers again for each new session. */
 function findFlagProblems({ masters, reports }: ElectionSurvey, master: ElectionCandidate): readonly ElectionProblem[] {
   const { name, flags } = master
-  const problem = (variable: string, says: string) => ({
-    says: `Mesos on ${name} ${says}`,
+  const problem = (variable: string, message: string) => ({
+    says: `Mesos on ${name} ${message}`,
     remedy: suggestCorrectingFlags(name, variable),
   })
   const quorum = Number(flags.quorum)

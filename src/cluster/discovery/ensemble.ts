@@ -47,7 +47,7 @@ export async function discoverEnsembleFacts(ctx: ClusterContext, way: 'files' | 
   )
   const sources = preferredSourceModes.flatMap(best => answers.filter(({ mode }) => mode === best))
   const unavailable = answers
-    .filter(one => !sources.includes(one))
+    .filter(answer => !sources.includes(answer))
     .map(({ name, why, isReached }) => ({ name, why, isReached, serves: false }))
   const privatePathOf = (name: NodeName) => (way === 'files' ? ctx.setupAtLogin?.get(name)?.privatePath : undefined)
   const [from, ...orElse] = sources.flatMap(({ name, takesNoClients }) =>

@@ -37,8 +37,8 @@ export async function findLeader<T>(
   const early = ofLast && (await Promise.race([ofLast.catch(() => {}), pause(headStartMs, undefined, { ref: false })]))
   if (early && isLeader(early)) return early
 
-  const asked = names.map(name => ({ name, answer: (name === last && ofLast) || ask(name) }))
-  const leading = asked.map(async ({ name, answer }) => {
+  const pending = names.map(name => ({ name, answer: (name === last && ofLast) || ask(name) }))
+  const leading = pending.map(async ({ name, answer }) => {
     const one = await answer
     if (!isLeader(one)) throw new OperationError('it does not lead')
     known.set(who, name)
@@ -47,7 +47,7 @@ export async function findLeader<T>(
   try {
     return await Promise.any(leading)
   } catch {
-    const answers = await Promise.allSettled(asked.map(({ answer }) => answer))
+    const answers = await Promise.allSettled(pending.map(({ answer }) => answer))
     const unasked = answers.flatMap(answer => (answer.status === 'rejected' ? [answer.reason] : []))
     const leads = unasked.every(provesServiceDown) ? 'leads' : 'is known to lead'
     const reasons = [...new Set(unasked.map(errorMessage))].map(reason => `; ${reason}`)

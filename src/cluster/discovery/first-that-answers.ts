@@ -12,12 +12,12 @@ const headStartMs = 1000
  */
 export async function queryNodesUntilOneAnswers<T>(
   nodes: readonly NodeName[],
-  ask: (node: NodeName) => Promise<T>,
+  query: (node: NodeName) => Promise<T>,
 ): Promise<T> {
-  const asked: Promise<T>[] = []
+  const pending: Promise<T>[] = []
   for (const node of nodes) {
-    asked.push(ask(node))
-    const any = Promise.any(asked).then(
+    pending.push(query(node))
+    const any = Promise.any(pending).then(
       answer => ({ answer }),
       () => undefined,
     )
@@ -25,7 +25,7 @@ export async function queryNodesUntilOneAnswers<T>(
     if (first) return first.answer
   }
   try {
-    return await Promise.any(asked)
+    return await Promise.any(pending)
   } catch (error) {
     const errors: readonly unknown[] = error instanceof AggregateError ? error.errors : [error]
     const reasons = [...new Set(errors.map(errorMessage))]

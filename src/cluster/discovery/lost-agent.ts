@@ -33,12 +33,12 @@ export async function assessWhetherLostAgentCanReturn(
   if (registered && !isDisconnected) return { is: 'alive', why: `it is registered (${registered.hostname})` }
   if (gone.some(agent => agent.id === id)) return { is: 'marked-gone' }
   if (!registered && !unreachable.some(agent => agent.id === id)) return { is: 'unknown-to-mesos' }
-  const seen = await mapParallel(host ? [host] : await listInactiveHosts(ctx), maxParallelNodes, each =>
+  const results = await mapParallel(host ? [host] : await listInactiveHosts(ctx), maxParallelNodes, each =>
     readAgentIdFromDisk(ctx, each),
   )
-  const owner = seen.find(disk => 'id' in disk && disk.id === id)
+  const owner = results.find(disk => 'id' in disk && disk.id === id)
   if (owner) return { is: 'alive', why: `${owner.node} still has this id on its disk` }
-  const [disk] = seen
+  const [disk] = results
   if (!host || !disk) return { is: 'unclear', why: 'its host is not known' }
   if ('why' in disk) return { is: 'unclear', why: `${host.node} can't be checked: ${disk.why}` }
   if (disk.id !== '') return { is: 'replaced' }

@@ -80,16 +80,16 @@ async function compareOnce(ctx: HostsContext, names: readonly NodeName[], signal
     }),
   )
   const unread = copies.flatMap(copy => ('why' in copy ? [copy] : []))
-  const found: (MembersWithSameTree & { readonly members: NodeName[] })[] = []
+  const groups: (MembersWithSameTree & { readonly members: NodeName[] })[] = []
   for (const copy of copies) {
     if ('why' in copy) continue
     const { name, state, version } = copy
-    const same = await findSame(found, state)
+    const same = await findSame(groups, state)
     if (same) same.members.push(name)
-    else found.push({ members: [name], znodes: state.totals.znodes, state, serverVersion: version })
+    else groups.push({ members: [name], znodes: state.totals.znodes, state, serverVersion: version })
   }
   const voters = listZookeeperVoters(ctx)
-  const trees = sortMemberGroups(found, voters)
+  const trees = sortMemberGroups(groups, voters)
   const [first, ...others] = trees
   const comparison: TreeComparison = {
     trees,
@@ -127,9 +127,9 @@ async function formatDifferences(odd: MembersWithSameTree, first: MembersWithSam
   const kinds = new Map<string, { count: number; readonly example: string }>()
   for await (const { change, path } of listDifferences(first.state, odd.state)) {
     const kind = change === 'deleted' ? 'missing' : change === 'created' ? 'extra' : 'changed'
-    const seen = kinds.get(kind) ?? { count: 0, example: path }
-    seen.count++
-    kinds.set(kind, seen)
+    const tally = kinds.get(kind) ?? { count: 0, example: path }
+    tally.count++
+    kinds.set(kind, tally)
   }
   const parts = [...kinds].map(
     ([kind, { count, example }]) => `${formatCount(count, `${kind} znode`)} (${example}${count > 1 ? ', …' : ''})`,

@@ -38,7 +38,7 @@ export const findNewestBackup = async (
  * gives undefined.
  */
 export async function findLastBackupBefore(ctx: ClusterContext, at: string): Promise<string | undefined> {
-  const found = findNewestBackup(ctx, ({ finished }) => Date.parse(finished) < Date.parse(at))
-  return (await withTimeLimit(10_000, found, () => new OperationError('no answer')).catch(() => undefined))?.newest
+  const newest = findNewestBackup(ctx, ({ finished }) => Date.parse(finished) < Date.parse(at))
+  return (await withTimeLimit(10_000, newest, () => new OperationError('no answer')).catch(() => undefined))?.newest
     ?.backup
 }

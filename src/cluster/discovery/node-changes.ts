@@ -14,15 +14,18 @@ export interface NodeComparison {
   readonly changes: readonly FactChange[]
 }
 
-const compare = (node: NodeName, now: NodeRecord, before: NodeRecord, peer: NodeName | null): NodeComparison => ({
+const compare = (node: NodeName, current: NodeRecord, before: NodeRecord, peer: NodeName | null): NodeComparison => ({
   node,
   peer,
   at: before.at,
-  changes: compareNodeFacts(before.facts, now.facts, { isPeer: peer !== null, hasSameKey: before.keyId === now.keyId }),
+  changes: compareNodeFacts(before.facts, current.facts, {
+    isPeer: peer !== null,
+    hasSameKey: before.keyId === current.keyId,
+  }),
 })
 
-const hasUnexpectedChange = (found: NodeComparison | undefined): boolean =>
-  found?.changes.some(({ isExpected }) => !isExpected) ?? false
+const hasUnexpectedChange = (comparison: NodeComparison | undefined): boolean =>
+  comparison?.changes.some(({ isExpected }) => !isExpected) ?? false
 
 /**
  * Compares the node with its last healthy record. If that shows nothing, the fault may be older than the record, and
@@ -36,10 +39,10 @@ export async function findNodeChanges(
   node: NodeName,
   mayBePeer: (other: NodeName) => boolean = () => true,
 ): Promise<NodeComparison | undefined> {
-  const [now, records] = await Promise.all([fetchNodeRecord(ctx, node), readNodeRecords(ctx, node)])
-  const [last, earlier] = records.map(record => compare(node, now, record, null))
+  const [current, records] = await Promise.all([fetchNodeRecord(ctx, node), readNodeRecords(ctx, node)])
+  const [last, earlier] = records.map(record => compare(node, current, record, null))
   if (hasUnexpectedChange(last)) return last
-  const withPeer = await compareWithHealthyPeer(ctx, node, now, mayBePeer)
+  const withPeer = await compareWithHealthyPeer(ctx, node, current, mayBePeer)
   return [withPeer, earlier].find(hasUnexpectedChange) ?? last ?? withPeer
 }
 
@@ -48,26 +51,26 @@ const maxPeersToAsk = 3
 async function compareWithHealthyPeer(
   ctx: ClusterContext,
   node: NodeName,
-  now: NodeRecord,
+  current: NodeRecord,
   mayBePeer: (other: NodeName) => boolean,
 ): Promise<NodeComparison | undefined> {
   const masters = listMasterNames(ctx)
   const all = masters.includes(node)
     ? masters
     : (await discoverAgents(ctx).catch(() => [])).flatMap(({ name, standing }) => (standing === 'active' ? [name] : []))
-  const asked = all
+  const pending = all
     .filter(other => other !== node && mayBePeer(other))
     .slice(0, maxPeersToAsk)
     .map(peer => ({ peer, answer: fetchNodeRecord(ctx, peer).catch(() => undefined) }))
-  for (const { peer, answer } of asked) {
+  for (const { peer, answer } of pending) {
     const record = await answer
-    if (record?.isHealthy && record.services === now.services) return compare(node, now, record, peer)
+    if (record?.isHealthy && record.services === current.services) return compare(node, current, record, peer)
   }
   return undefined
 }
 
 /** @throws if either node can't be asked */
 export async function compareTwoNodes(ctx: ClusterContext, node: NodeName, peer: NodeName): Promise<NodeComparison> {
-  const [now, other] = await Promise.all([fetchNodeRecord(ctx, node), fetchNodeRecord(ctx, peer)])
-  return compare(node, now, other, peer)
+  const [current, other] = await Promise.all([fetchNodeRecord(ctx, node), fetchNodeRecord(ctx, peer)])
+  return compare(node, current, other, peer)
 }

@@ -52,9 +52,9 @@ export async function fetchNodeRecord(ctx: ClusterContext, node: NodeName): Prom
     maxBytes,
   })
   const address = ctx.nodes.get(node)?.address ?? node
-  const found = parseNodeFacts(output, address, hide)
-  if (!found) throw new OperationError(`${node} did not report all its settings`)
-  return { at: new Date().toISOString(), address, keyId: hide('key id'), ...found }
+  const facts = parseNodeFacts(output, address, hide)
+  if (!facts) throw new OperationError(`${node} did not report all its settings`)
+  return { at: new Date().toISOString(), address, keyId: hide('key id'), ...facts }
 }
 
 const getRecordFile = (stateFolder: string, node: NodeName): string =>

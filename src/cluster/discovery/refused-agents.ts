@@ -43,9 +43,9 @@ export async function findRefusedAgents(
   })
   if (known.length === 0) return []
   ctx.addAgents(known)
-  const asked = known.slice(0, maxAgentsToAsk).map(({ name }) => name)
+  const queried = known.slice(0, maxAgentsToAsk).map(({ name }) => name)
   const { gone } = await fetchRegistry(await getMesosLeaderClient(ctx))
-  const found = await mapParallel(asked, maxParallelNodes, async node => {
+  const diagnoses = await mapParallel(queried, maxParallelNodes, async node => {
     const answer = runAsRootOnNode(ctx, node, diagnoseRejectedAgentScript, {
       purpose: 'asking why the agent is refused',
       timeoutMs: requestTimeoutMs,
@@ -53,7 +53,7 @@ export async function findRefusedAgents(
     const late = () => new OperationError(`${node} did not answer`)
     return { node, disk: await withTimeLimit(requestTimeoutMs, answer, late).catch(() => undefined) }
   })
-  return found.flatMap(({ node, disk }): readonly RefusedAgent[] => {
+  return diagnoses.flatMap(({ node, disk }): readonly RefusedAgent[] => {
     const marked = gone.find(({ id }) => id === disk?.id)
     if (disk && marked) {
       const why = `Mesos refuses ${node}: its id ${sanitizeName(marked.id)} was marked gone at ${marked.since.slice(0, 16)}Z`

@@ -30,15 +30,15 @@ export const isLongerResponseCachingEnabled = (ctx: ContextWithCache): boolean =
 
 /** Caches the answers of a service on the masters. */
 export const createCachedRequest = <T>(
-  ask: (service: HttpService) => Promise<T>,
+  query: (service: HttpService) => Promise<T>,
   maxAgeMs: number,
   which: 'mesos' | 'marathon' = 'mesos',
-) => createNodeCache((ctx, node) => ask(createNodeServiceHttpClient(ctx, node, which)), maxAgeMs)
+) => createNodeCache((ctx, node) => query(createNodeServiceHttpClient(ctx, node, which)), maxAgeMs)
 
 /**
- * Wraps `ask` in a per-node cache. A request in flight is shared too, so that slow ones don't pile up on the master.
+ * Wraps `query` in a per-node cache. A request in flight is shared too, so that slow ones don't pile up on the master.
  */
-export function createNodeCache<T>(ask: (ctx: NodeQueryContext, node: NodeName) => Promise<T>, maxAgeMs: number) {
+export function createNodeCache<T>(query: (ctx: NodeQueryContext, node: NodeName) => Promise<T>, maxAgeMs: number) {
   const getAnswers = oncePerContext(() => new Map<NodeName, CachedRequest<T>>())
   return (ctx: NodeQueryContext, node: NodeName): Promise<T> => {
     const known = getAnswers(ctx)
@@ -48,7 +48,7 @@ export function createNodeCache<T>(ask: (ctx: NodeQueryContext, node: NodeName) 
     if (last && last.askedAt > invalidatedAt && getCacheAgeMs(last, now, reusesLonger) < maxAgeMs) return last.answer
     // A rollout asks thousands of nodes, each only for a moment.
     for (const [other, { answeredAt = now }] of known) if (now - answeredAt >= maxAgeMs) known.delete(other)
-    const answer = ask(ctx, node)
+    const answer = query(ctx, node)
     const shared: CachedRequest<T> = { askedAt: now, answer }
     known.set(node, shared)
     const end = () => {
@@ -65,13 +65,13 @@ export function createNodeCache<T>(ask: (ctx: NodeQueryContext, node: NodeName) 
  * a caller that asks twice gets two samples.
  */
 export function sharePendingRequest<C extends NodeQueryContext, T>(
-  ask: (ctx: C, node: NodeName) => Promise<T>,
+  query: (ctx: C, node: NodeName) => Promise<T>,
 ): (ctx: C, node: NodeName) => Promise<T> {
   const getPending = oncePerContext(() => new Map<NodeName, Promise<T>>())
   return (ctx, node) => {
-    if (!isLongerResponseCachingEnabled(ctx)) return ask(ctx, node)
+    if (!isLongerResponseCachingEnabled(ctx)) return query(ctx, node)
     const pending = getPending(ctx)
-    return getOrCreate(pending, node, () => ask(ctx, node).finally(() => pending.delete(node)))
+    return getOrCreate(pending, node, () => query(ctx, node).finally(() => pending.delete(node)))
   }
 }
 

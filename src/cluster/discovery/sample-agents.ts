@@ -15,17 +15,17 @@ export const maxSampledAgents = 50
  * be switched off
  */
 export async function sampleAgents(ctx: ClusterContext) {
-  const found = await discoverAgents(ctx).catch(() => undefined)
-  if (!found) return { agents: [], drained: [], rest: 'agents not checked' }
-  const drained = found.filter(isAgentDeactivated).slice(0, maxSampledAgents)
-  const all = found.filter(agent => !isAgentDeactivated(agent))
+  const discovered = await discoverAgents(ctx).catch(() => undefined)
+  if (!discovered) return { agents: [], drained: [], rest: 'agents not checked' }
+  const drained = discovered.filter(isAgentDeactivated).slice(0, maxSampledAgents)
+  const all = discovered.filter(agent => !isAgentDeactivated(agent))
   if (all.length <= maxSampledAgents) return { agents: all, drained }
   const kinds = Map.groupBy(
     all.filter(({ standing }) => standing === 'active'),
     ({ version }) => version,
   )
   const ofEach = Math.ceil(maxSampledAgents / Math.max(1, kinds.size))
-  const agents = [...kinds.values()].flatMap(those => those.slice(0, ofEach))
+  const agents = [...kinds.values()].flatMap(group => group.slice(0, ofEach))
   return { agents, drained, rest: `${formatCount(all.length - agents.length, 'more agent')} not checked` }
 }
 

@@ -39,9 +39,9 @@ async function findMasterOutage(
   return why === '' ? undefined : { name, why, isReached: !isCutOff, serves: zookeeper === undefined }
 }
 
-async function describeOutage(asked: Promise<unknown>): Promise<string | undefined> {
+async function describeOutage(pending: Promise<unknown>): Promise<string | undefined> {
   try {
-    await asked
+    await pending
     return undefined
   } catch (error) {
     if (isTransientOutage(error)) return errorMessage(error)

@@ -48,7 +48,7 @@ export async function findUnreachableAgents(
     return {
       ...lost,
       host: { node, address },
-      newId: agents.find(now => now.standing === 'active' && now.address === address)?.id,
+      newId: agents.find(current => current.standing === 'active' && current.address === address)?.id,
     }
   })
 }

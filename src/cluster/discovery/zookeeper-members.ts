@@ -22,18 +22,18 @@ export async function fetchZookeeperMembers(
   ctx: HostsContext,
   names: readonly NodeName[],
 ): Promise<readonly ZookeeperMemberStatus[]> {
-  const seen = await Promise.all(names.map(async name => ({ name, state: await probeServer(ctx, name) })))
-  const leader = seen.map(({ state }) => state).find(state => 'mode' in state && isLeaderMode(state.mode))
+  const probes = await Promise.all(names.map(async name => ({ name, state: await probeServer(ctx, name) })))
+  const leader = probes.map(({ state }) => state).find(state => 'mode' in state && isLeaderMode(state.mode))
   const written = leader && 'zxid' in leader ? leader.zxid : 0n
   return Promise.all(
-    seen.map(async ({ name, state }): Promise<ZookeeperMemberStatus> => {
+    probes.map(async ({ name, state }): Promise<ZookeeperMemberStatus> => {
       if ('mode' in state && isLeaderMode(state.mode)) return { name, stands: 'leads' }
-      const now = 'why' in state ? state : await probeServer(ctx, name)
-      if ('why' in now) return { name, ...now }
-      const mayObserve = now.mode === 'observer' && !getClusterKindAdapter(ctx).knowsAllServers(ctx)
-      if (now.mode !== (isObserver(ctx, name) ? 'observer' : 'follower') && !mayObserve)
-        return { name, stands: 'out', why: now.mode }
-      return { name, stands: hasFollowerCaughtUp(now.zxid, written) ? 'in-sync' : 'behind' }
+      const current = 'why' in state ? state : await probeServer(ctx, name)
+      if ('why' in current) return { name, ...current }
+      const mayObserve = current.mode === 'observer' && !getClusterKindAdapter(ctx).knowsAllServers(ctx)
+      if (current.mode !== (isObserver(ctx, name) ? 'observer' : 'follower') && !mayObserve)
+        return { name, stands: 'out', why: current.mode }
+      return { name, stands: hasFollowerCaughtUp(current.zxid, written) ? 'in-sync' : 'behind' }
     }),
   )
 }

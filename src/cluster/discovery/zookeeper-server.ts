@@ -86,7 +86,7 @@ export const fetchZookeeperMntrCounters = (
 async function sendFourLetterWord<T>(
   ctx: Pick<ClusterContext, 'hosts' | 'file'>,
   node: NodeName,
-  ask: (line: Duplex, milliseconds: number) => Promise<T>,
+  query: (line: Duplex, milliseconds: number) => Promise<T>,
 ): Promise<T> {
   const line = await openZookeeperSocket(ctx, node, timeoutMs).catch((error: unknown) => {
     if (error instanceof OperationError) throw toNodeError(node, error)
@@ -94,7 +94,7 @@ async function sendFourLetterWord<T>(
     throw serviceNotRunningError('ZooKeeper', node, getClusterKindAdapter(ctx).getClientPort(ctx, node).port)
   })
   try {
-    return await withWaitIndicator('ZooKeeper on', node, withSshFailureDetection(line, ask(line, timeoutMs)))
+    return await withWaitIndicator('ZooKeeper on', node, withSshFailureDetection(line, query(line, timeoutMs)))
   } catch (error) {
     throw toNodeError(node, error)
   }

@@ -30,14 +30,14 @@ const listKnownServers = ({ myid, servers }: ZookeeperSetup, all: readonly Ensem
   )
 
 /** Returns how the settings on a member's disk differ from the cluster file, or undefined if they don't. */
-export function describeSettingsDifference(found: ZookeeperSetup, all: readonly EnsembleMember[]): string | undefined {
-  const { servers, pendingEdit } = found
+export function describeSettingsDifference(setup: ZookeeperSetup, all: readonly EnsembleMember[]): string | undefined {
+  const { servers, pendingEdit } = setup
   if (pendingEdit !== undefined) return pendingEdit
   const listed = all.filter(({ id }) => id !== undefined)
-  if (servers.length === listed.length && listKnownServers(found, all).length === listed.length) return undefined
-  const its = servers.map(({ id, host }) => `${id}=${host}`).join(' ') || 'none'
+  if (servers.length === listed.length && listKnownServers(setup, all).length === listed.length) return undefined
+  const serverList = servers.map(({ id, host }) => `${id}=${host}`).join(' ') || 'none'
   const ours = listed.map(({ id, address, knownAs = [] }) => `${id}=${knownAs[0] ?? address}`).join(' ') || 'none'
-  return `its members are ${its}, not ${ours}`
+  return `its members are ${serverList}, not ${ours}`
 }
 
 export const suggestRenewingMembers = ({ host, address }: EnsembleMember): Suggestion =>

@@ -224,7 +224,7 @@ export async function inspectMember(
   const place: Source['resolvePath'] = (key, path) =>
     (!path.startsWith('/') && known[key]) || resolve(config, '..', path)
   const unlike: { process: ZookeeperProcess; found: ZookeeperSetup | UnreadableZookeeperSettingsError }[] = []
-  for (const process of processes.filter(each => each.user === user)) {
+  for (const process of processes.filter(server => server.user === user)) {
     const found = await readSetupOfProcess(host, as, process).catch(keepUnreadable)
     if (found instanceof Error || !hasClientPort(found, member.clientPort)) unlike.push({ process, found })
     else return { ...((await followEdit(host, as, member, process, found)) ?? found), addresses, process }
@@ -233,7 +233,7 @@ export async function inspectMember(
     const running = await followEdit(host, as, member, process, found)
     if (running) return { ...running, addresses, process }
   }
-  const otherUser = processes.find(each => each.user !== user && each.config === config)?.user
+  const otherUser = processes.find(process => process.user !== user && process.config === config)?.user
   return {
     ...(await readInstallation(host, as, { user, config, unit: member.unit, resolvePath: place })),
     addresses,
@@ -248,11 +248,11 @@ async function followEdit(
   as: InspectionUser,
   member: EnsembleMember,
   process: ZookeeperProcess,
-  found: ZookeeperSetup | UnreadableZookeeperSettingsError,
+  setup: ZookeeperSetup | UnreadableZookeeperSettingsError,
 ): Promise<ZookeeperSetup | undefined> {
   const pendingEdit =
-    found instanceof Error ? found.message : (await compareWithMember(host, as, member, found)).join('; ')
-  const onDisk = found instanceof Error ? { dynamicConfig: found.path } : found
+    setup instanceof Error ? setup.message : (await compareWithMember(host, as, member, setup)).join('; ')
+  const onDisk = setup instanceof Error ? { dynamicConfig: setup.path } : setup
   if (pendingEdit === '' || !(await runsAsBeforeEdit(host, as, process, member, onDisk))) return undefined
   return { ...(await readSetupOfProcess(host, as, process, member)), pendingEdit }
 }
@@ -262,17 +262,17 @@ export async function compareWithMember(
   host: Host,
   as: InspectionUser,
   { id, runAs: user, clientPort, dataDir, dataLogDir = dataDir }: EnsembleMember,
-  found: ZookeeperSetup,
+  setup: ZookeeperSetup,
 ): Promise<readonly string[]> {
   const options = { purpose: "following the links to ZooKeeper's files", as: as === 'root' ? { user } : as, timeoutMs }
   const differs = async (key: 'dataDir' | 'dataLogDir', ours: string) =>
-    found[key] !== ours &&
-    (await host.run('[ "$1" -ef "$2" ] && printf same', { ...options, args: [found[key], ours] })).stdout !== 'same' &&
-    `its ${key} is ${found[key]}, not ${ours}`
+    setup[key] !== ours &&
+    (await host.run('[ "$1" -ef "$2" ] && printf same', { ...options, args: [setup[key], ours] })).stdout !== 'same' &&
+    `its ${key} is ${setup[key]}, not ${ours}`
   return omitFalse(
-    found.myid !== id && `its myid is ${found.myid ?? 'missing'}, not ${id ?? 'none'}`,
+    setup.myid !== id && `its myid is ${setup.myid ?? 'missing'}, not ${id ?? 'none'}`,
     (await differs('dataDir', dataDir)) || (await differs('dataLogDir', dataLogDir)),
-    !hasClientPort(found, clientPort) && `its clientPort is ${found.clientPort ?? 'missing'}, not ${clientPort}`,
+    !hasClientPort(setup, clientPort) && `its clientPort is ${setup.clientPort ?? 'missing'}, not ${clientPort}`,
   )
 }
 

@@ -34,7 +34,7 @@ export async function measureMemberDiskAndClock(
   host: Host,
   { runAs, dataDir, dataLogDir = dataDir }: EnsembleMember,
 ): Promise<MemberDiskAndClock> {
-  const asked = Date.now()
+  const queriedAt = Date.now()
   const output = await runScriptOrThrow(host, 'looking at its disks', diskAndClockScript, {
     as: 'root-if-allowed',
     variables: { user: runAs, dataDir, dataLogDir },
@@ -52,6 +52,6 @@ export async function measureMemberDiskAndClock(
     snapshotBytes: Number(bytes),
     badFolder: /^bad (.+)$/m.exec(output)?.[1],
     isPurgedByCron: /^cron$/m.test(output),
-    ahead: { least: time - Date.now(), most: time - asked },
+    ahead: { least: time - Date.now(), most: time - queriedAt },
   }
 }

@@ -14,21 +14,21 @@ import type { GateCheck } from './checker.ts'
 export const agentRegisteredCheck: GateCheck<'agent-registered'> = async ({ node, id }, ctx) => {
   const wanted = 'active in Mesos with its old id'
   const { agents } = await fetchAgents(ctx)
-  const found = agents.find(agent => getAgentName(ctx, agent) === node)
-  if (!found || found.standing === 'not active') {
+  const match = agents.find(agent => getAgentName(ctx, agent) === node)
+  if (!match || match.standing === 'not active') {
     return {
       well: false,
-      saw: `${node} is ${found ? 'registered but not active' : 'not registered'} (${describeAgentAbsence(ctx, node)})`,
+      saw: `${node} is ${match ? 'registered but not active' : 'not registered'} (${describeAgentAbsence(ctx, node)})`,
       wanted,
       remedy: buildRestartUnitHint(node, 'agent'),
     }
   }
   resetAgentUnreachableTimer(ctx, node)
   // Mesos doesn't say whether a drained agent is running. The node's own checks cover that.
-  if (found.id === id) return { well: true, saw: `${found.standing}, ${id}`, wanted }
+  if (match.id === id) return { well: true, saw: `${match.standing}, ${id}`, wanted }
   return {
     well: false,
-    saw: `${node} is ${found.standing}, but with the new id ${found.id}: its tasks are lost`,
+    saw: `${node} is ${match.standing}, but with the new id ${match.id}: its tasks are lost`,
     wanted,
     remedy: suggest`to accept that:  ${gateOverrideCommandTemplate}`,
   }

@@ -25,7 +25,7 @@ import {
 import type { GateCheck } from './checker.ts'
 
 export const allAgentsRegisteredCheck: GateCheck<'agents-registered'> = async (
-  { wanted: asked },
+  { wanted: queried },
   ctx,
   _signal,
   _again,
@@ -45,7 +45,7 @@ export const allAgentsRegisteredCheck: GateCheck<'agents-registered'> = async (
   const active = new Set(named.flatMap(({ name, standing }) => (standing === 'active' ? [name] : [])))
   const deactivated = new Set(named.filter(isAgentDeactivated).map(({ name }) => name))
   const all: readonly NodeName[] =
-    asked === 'all-known' ? [...new Set([...listConfiguredAgents(ctx), ...named.map(({ name }) => name)])] : asked
+    queried === 'all-known' ? [...new Set([...listConfiguredAgents(ctx), ...named.map(({ name }) => name)])] : queried
   const expected = all.filter(name => !deactivated.has(name) && !isExcused(name))
   const machines = expected.every(name => active.has(name)) ? [] : await findAgentsInMaintenance(ctx)
   const inMaintenance = expected.filter(name => !active.has(name) && machines.some(({ node }) => node === name))
@@ -70,7 +70,7 @@ export const allAgentsRegisteredCheck: GateCheck<'agents-registered'> = async (
   if (lost.length > 0) problems.push(formatShortList(lost.map(describeUnreachableAgent), '; '))
   else if (noHost > 0) problems.push(`${noHost} unreachable`)
   const [first] = [...missing, ...lost.flatMap(agent => getNodeName(agent) ?? [])]
-  const isOnlyInFile = asked === 'all-known' && unreachable === 0 && !named.some(({ name }) => name === first)
+  const isOnlyInFile = queried === 'all-known' && unreachable === 0 && !named.some(({ name }) => name === first)
   const ifRetired = isOnlyInFile ? `if ${first} is retired, remove it from \`nodes\` in the cluster file; else ` : ''
   const check = first === undefined ? undefined : prefixSuggestion(`${ifRetired}`, buildRestartUnitHint(first, 'agent'))
   const remedy = refused[0]?.remedy ?? leftDown ?? (others.length > 0 ? check : (suggestForgettingAgent(lost) ?? check))
@@ -102,12 +102,12 @@ async function suggestLostAgentFix(
   lost: readonly UnreachableAgent[],
 ): Promise<Suggestion | undefined> {
   const hosts = lost.flatMap(({ host, newId }) => ('node' in host && !newId ? [host] : [])).slice(0, maxAsked)
-  const advice = await Promise.all(
+  const suggestions = await Promise.all(
     hosts.map(host =>
       withTimeLimit(timeoutMs, suggestFix(ctx, host), () => new OperationError('no answer')).catch(() => undefined),
     ),
   )
-  return advice.find(text => text !== undefined)
+  return suggestions.find(text => text !== undefined)
 }
 
 async function suggestFix(ctx: ClusterContext, { node, address }: AgentHost): Promise<Suggestion | undefined> {

@@ -16,13 +16,13 @@ const getCachedApps = createCachedRequest(fetchAppStatuses, 2000, 'marathon')
 export const appsNoWorseCheck: GateCheck<'apps-no-worse'> = async ({ node, baseline }, ctx) => {
   const wanted = 'no app lacks more tasks than before'
   const { agents } = await fetchAgents(ctx)
-  const agent = agents.find(each => getAgentName(ctx, each) === node)
+  const agent = agents.find(match => getAgentName(ctx, match) === node)
   // Apps may be missing the tasks of this agent. The following steps bring it back, so don't block them.
   if (!agent || agent.standing === 'not active')
     return { well: true, saw: `not compared: ${node} is down and has to come back first`, wanted }
   const { node: leader } = await findMarathonLeader(ctx)
-  const now = toAppBaselines(await getCachedApps(ctx, leader))
-  const worse = describeDegradedApps(now, baseline)
+  const current = toAppBaselines(await getCachedApps(ctx, leader))
+  const worse = describeDegradedApps(current, baseline)
   if (worse.length === 0) return { well: true, saw: 'none lacks more tasks', wanted }
   return {
     well: false,

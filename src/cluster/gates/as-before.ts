@@ -19,7 +19,7 @@ export const agentsAndAppsMatchBaselineCheck: GateCheck<'as-before'> = async (
 ) => {
   const wanted = 'the same agents, apps as healthy as before, the same Marathon framework'
   const [{ agents }, { marathon, info }] = await Promise.all([fetchAgents(ctx), findMarathonLeader(ctx)])
-  const now = await fetchAppStatuses(marathon)
+  const current = await fetchAppStatuses(marathon)
   const worse: string[] = []
   const deleted: string[] = []
   // An agent that was drained in the meantime does not count as lost.
@@ -31,7 +31,7 @@ export const agentsAndAppsMatchBaselineCheck: GateCheck<'as-before'> = async (
     else if (ids.get(node) !== id) worse.push(`agent ${node} has a new id`)
   }
   if (baseline.frameworkId !== info.frameworkId) worse.push(`Marathon's framework id is ${info.frameworkId ?? 'none'}`)
-  const found = new Map(now.map(app => [app.id, app]))
+  const found = new Map(current.map(app => [app.id, app]))
   for (const before of baseline.apps) {
     const app = found.get(before.id)
     if (!app) deleted.push(before.id)

@@ -20,11 +20,11 @@ export const freshBackupCheck: GateCheck<'backup-fresh'> = async ({ atMost }, ct
 async function checkNewestBackup(ctx: ClusterContext, atMostSeconds: number): Promise<CheckVerdict> {
   const { newest, passedOver } = await findNewestGoodBackup(await getBackupCatalog(ctx))
   const hasKey = (await ctx.signing.ownKey()).is === 'usable'
-  const found =
+  const backups =
     passedOver.flatMap(({ assessed }) => assessed ?? []).find(one => isUnsignedForLackOfKey(one, hasKey)) ?? newest
   const [first] = passedOver
   const none = first ? `no backup that counts; ${first.backup}: ${first.why}` : 'no backup'
-  return checkBackupAge(found ?? none, atMostSeconds, new Date())
+  return checkBackupAge(backups ?? none, atMostSeconds, new Date())
 }
 
 /**

@@ -87,7 +87,7 @@ async function findRefusedDomain(
 
 export const mastersCanStartCheck: GateCheck<'masters-can-start'> = async ({ masters, reinstalls }, ctx) => {
   const masterCount = listMasterNames(ctx).length
-  const found = await Promise.all(
+  const unitProblems = await Promise.all(
     masters.map(async node => {
       const start = await fetchNextStart(ctx, node, reinstalls)
       const address = ctx.nodes.get(node)?.address ?? ''
@@ -101,7 +101,7 @@ export const mastersCanStartCheck: GateCheck<'masters-can-start'> = async ({ mas
       return [[node, problems] as const]
     }),
   )
-  const running = new Map(found.flat())
+  const running = new Map(unitProblems.flat())
   return running.size === 0 ? { well: true, saw: 'not checked: Mesos is not running', wanted } : toVerdict(running)
 }
 

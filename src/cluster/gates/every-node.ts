@@ -17,18 +17,18 @@ type Problem = string | undefined
 export async function checkEveryNode(
   nodes: readonly NodeName[],
   words: { readonly well: string; readonly wanted: string; readonly remedy?: (first: NodeName) => Suggestion },
-  ask: (node: NodeName) => Promise<Problem>,
+  query: (node: NodeName) => Promise<Problem>,
 ): Promise<CheckVerdict> {
-  const complaints = await mapParallel(nodes, maxParallelNodes, async node => {
+  const problems = await mapParallel(nodes, maxParallelNodes, async node => {
     try {
-      const complaint = await ask(node)
-      return complaint === undefined ? undefined : { node, says: `${node} ${complaint}` }
+      const problem = await query(node)
+      return problem === undefined ? undefined : { node, says: `${node} ${problem}` }
     } catch (error) {
       const says = `${node} can't be checked: ${errorMessage(error).replace(/\.$/, '')}`
       return { node, says, error, isUnknown: !provesServiceDown(error) }
     }
   })
-  const wrong = complaints.filter(complaint => complaint !== undefined)
+  const wrong = problems.filter(problem => problem !== undefined)
   const [first] = wrong
   if (!first) return { well: true, saw: words.well, wanted: words.wanted }
   const saw = formatShortList(

@@ -25,18 +25,18 @@ export const hostsReadyForUpgradeCheck: GateCheck<'hosts-ready'> = async ({ mast
   const active = agents.flatMap(({ name, standing }) => (standing === 'active' ? [name] : []))
   const nodes = [...masters, ...active]
   const warnings: string[] = []
-  const remedies = new Map<NodeName, Suggestion | undefined>()
+  const suggestions = new Map<NodeName, Suggestion | undefined>()
   const words = {
     well: `on ${formatNOfNNodes(nodes, 'node')}`,
     wanted:
       'hosts that can run steps, clocks in sync, free disk space, complete installations, no scheduled reboot of a master, and databases with all their copies',
-    remedy: (first: NodeName) => remedies.get(first) ?? suggest`see what to do about it:  dcosctl check --all`,
+    remedy: (first: NodeName) => suggestions.get(first) ?? suggest`see what to do about it:  dcosctl check --all`,
   }
   const verdict = await checkEveryNode(nodes, words, async node => {
-    const complaints = await findHostProblems(ctx, node, masters.includes(node))
-    const errors = complaints.filter(({ isError }) => isError)
-    const mild = complaints.filter(({ isError }) => !isError)
-    remedies.set(node, errors[0]?.remedy)
+    const problems = await findHostProblems(ctx, node, masters.includes(node))
+    const errors = problems.filter(({ isError }) => isError)
+    const mild = problems.filter(({ isError }) => !isError)
+    suggestions.set(node, errors[0]?.remedy)
     warnings.push(...mild.map(({ says }) => `${node} ${says}`))
     return errors.length === 0 ? undefined : errors.map(({ says }) => says).join(', ')
   })
@@ -63,17 +63,17 @@ async function findHostProblems(
 ): Promise<readonly HostProblem[]> {
   const [host, stepProblem] = await Promise.all([fetchBasicHostFacts(ctx, node), findWhyNodeCannotRunSteps(ctx, node)])
   const limit = ctx.file.checks.limits[freeDiskSpaceLimit.id] ?? freeDiskSpaceLimit.usual
-  const found: readonly (readonly [what: string, complaint: NodeCheckProblem])[] = [
+  const results: readonly (readonly [what: string, complaint: NodeCheckProblem])[] = [
     ['clock', findClockSyncProblem(host)],
     ['disks', findLowDiskSpaceProblem(host, limit)],
     ['packages', findInterruptedPackageSwap(host)],
     ['IAM database', findIamReplicationProblem(host)],
     ['overlay log', isMaster ? await findOverlayProblem(ctx, node) : undefined],
   ]
-  const complaints = found.flatMap(([what, complaint]) => {
-    if (complaint === undefined) return []
-    const isError = typeof complaint === 'string'
-    return [{ isError, says: `has a problem with its ${what}: ${isError ? complaint : complaint.says}` }]
+  const problems = results.flatMap(([what, problem]) => {
+    if (problem === undefined) return []
+    const isError = typeof problem === 'string'
+    return [{ isError, says: `has a problem with its ${what}: ${isError ? problem : problem.says}` }]
   })
   // A scheduled reboot could hit this master while another one is down for its upgrade.
   const reboots = (isMaster ? host.reboots : []).map(reboot => ({
@@ -82,7 +82,7 @@ async function findHostProblems(
     remedy: suggest`cancel it:  ${formatCancelRebootCommand(node, reboot)}`,
   }))
   const steps = stepProblem === undefined ? [] : [{ isError: true, says: `can't run steps: ${stepProblem}` }]
-  return [...reboots, ...steps, ...complaints]
+  return [...reboots, ...steps, ...problems]
 }
 
 /** Reports a master whose overlay log has not recovered, since returning agents would then get no overlay network. */

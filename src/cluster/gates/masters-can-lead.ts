@@ -60,16 +60,16 @@ export async function judgeElection(
   survey: ElectionSurvey,
   scope: ElectionScope,
 ): Promise<CheckVerdict & { readonly next?: readonly Suggestion[] }> {
-  const asked = scope.masters.filter(node => survey.reports.has(node))
+  const queried = scope.masters.filter(node => survey.reports.has(node))
   const [first = ''] = scope.masters
-  if (asked.length === 0) return describeSilentMaster(ctx, first, survey.errors.get(first))
+  if (queried.length === 0) return describeSilentMaster(ctx, first, survey.errors.get(first))
   const wanted = describeWanted(ctx)
   const problems = await findElectionProblems(ctx, survey, scope)
   const next = uniqueSuggestions(problems.map(({ remedy }) => remedy))
   const [remedy] = next
   if (remedy) return { well: false, saw: problems.map(({ says }) => says).join('; '), wanted, remedy, next }
   const agents = survey.agents.filter(node => survey.reports.has(node))
-  const tried = `tried on ${formatCount(asked.length, getMasterOrMemberNoun(ctx))}${survey.hasMesos ? ` and ${formatCount(agents.length, 'agent')}` : ''}`
+  const tried = `tried on ${formatCount(queried.length, getMasterOrMemberNoun(ctx))}${survey.hasMesos ? ` and ${formatCount(agents.length, 'agent')}` : ''}`
   return { well: true, saw: [tried, ...listSurveyGaps(survey, scope)].join('; '), wanted }
 }
 

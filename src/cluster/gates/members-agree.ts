@@ -39,8 +39,8 @@ export async function findDataMismatchBlockingRestart(
 export async function checkMembersHaveSameData(
   ...asked: Parameters<typeof findDataMismatchBlockingRestart>
 ): Promise<CheckVerdict | undefined> {
-  const found = await findDataMismatchBlockingRestart(...asked)
-  return found && toFailingVerdict(found, 'the same data on all that stay up')
+  const comparison = await findDataMismatchBlockingRestart(...asked)
+  return comparison && toFailingVerdict(comparison, 'the same data on all that stay up')
 }
 
 /**
@@ -56,10 +56,10 @@ export async function checkAllMembersHaveSameData(
   return hasDivergedMembers(compared) ? toFailingVerdict(compared, 'the same data on all members') : undefined
 }
 
-const toFailingVerdict = (found: MemberComparisonResult, wanted: string): CheckVerdict => ({
+const toFailingVerdict = (comparison: MemberComparisonResult, wanted: string): CheckVerdict => ({
   well: false,
-  saw: `ZooKeeper: ${formatDisagreement(found)}`,
+  saw: `ZooKeeper: ${formatDisagreement(comparison)}`,
   wanted,
   // Suggest abandoning the run first, because a paused run keeps the lock that a restore needs.
-  remedy: afterAbandoningRun(suggestDisagreementFix(found, found.leader)),
+  remedy: afterAbandoningRun(suggestDisagreementFix(comparison, comparison.leader)),
 })

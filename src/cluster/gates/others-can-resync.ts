@@ -18,8 +18,8 @@ export const otherMembersInSyncCheck: GateCheck<'others-can-fill'> = async ({ no
   if (steps) return steps
   if (!hasQuorumWithout(listZookeeperVoters(ctx), node))
     return { well: false, saw: `without ${node}, the others have no quorum`, wanted }
-  const trouble = findQuorumProblemWithout(node, members)
-  if (trouble === undefined)
+  const problem = findQuorumProblemWithout(node, members)
+  if (problem === undefined)
     return (await checkMembersHaveSameData(ctx, node, others, 'rebuild')) ?? { well: true, saw: wanted, wanted }
-  return { well: false, saw: trouble, wanted, remedy: suggest`see why:  ${buildZookeeperLogsCommand(ctx, ...others)}` }
+  return { well: false, saw: problem, wanted, remedy: suggest`see why:  ${buildZookeeperLogsCommand(ctx, ...others)}` }
 }

@@ -101,8 +101,8 @@ function parseUnitEvidence(
   const property = (name: string) => new RegExp(`\\b${name}=(\\S*)`).exec(value(`unit ${service}`) ?? '')?.[1]
   const uptime = parsePositive(value('uptime'))
   const since = (name: string): number | undefined => {
-    const then = parsePositive(property(`${name}TimestampMonotonic`))
-    return uptime === undefined || then === undefined ? undefined : Math.max(0, uptime - then / 1e6)
+    const timestamp = parsePositive(property(`${name}TimestampMonotonic`))
+    return uptime === undefined || timestamp === undefined ? undefined : Math.max(0, uptime - timestamp / 1e6)
   }
   const listens = value(`listens ${service}`) !== undefined
   const state = unit === undefined ? (listens ? 'active' : 'inactive') : property('ActiveState')

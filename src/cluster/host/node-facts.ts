@@ -286,9 +286,9 @@ function parseListeners(lines: KeyValues, services: readonly (readonly string[])
     const program = /\(\("([^"]{1,20})"/.exec(text)?.[1] ?? 'the kernel'
     return port && isStable(port) ? [{ port, text: `${program} at ${address}` }] : []
   })
-  return [...Map.groupBy(sockets, ({ port }) => port)].map(([port, those]) => ({
+  return [...Map.groupBy(sockets, ({ port }) => port)].map(([port, group]) => ({
     kind: 'listener',
     name: `port ${port}`,
-    value: [...new Set(those.map(({ text }) => text))].toSorted().join(', '),
+    value: [...new Set(group.map(({ text }) => text))].toSorted().join(', '),
   }))
 }

@@ -36,14 +36,14 @@ export function parseRecentErrors(
   healthySecondsAgo: number,
   redact: (text: string) => string,
 ): readonly RecentError[] {
-  const found = parseKeyValues(output).said.flatMap(([key, value]) => {
+  const entries = parseKeyValues(output).said.flatMap(([key, value]) => {
     const [, first, count, program, text] =
       (key === 'error' && /^(-?\d{1,12}) (\d{1,9}) ([^\s[:]{1,40})(?:\[\d{1,9}\])?: (.+)$/s.exec(value)) || []
     if (program === undefined || text === undefined || Number(first) > healthySecondsAgo) return []
     const isKnown = knownFaultPatterns.some(pattern => new RegExp(pattern).test(text))
     return [{ program, text, count: Number(count), isKnown }]
   })
-  return found
+  return entries
     .toSorted((a, b) => Number(b.isKnown) - Number(a.isKnown) || b.count - a.count)
     .slice(0, 10)
     .map(({ program, text, count }) => ({ program, count, quote: toQuote([redact(text)], maxQuoteLength) }))

@@ -60,12 +60,12 @@ export function parseUnitJournal(
   const texts = recent.some(({ at }) => uptimeSeconds - at < complaintWindowSeconds)
     ? toTexts(recent.filter(({ at }) => uptimeSeconds - at < complaintWindowSeconds))
     : []
-  const complaint = findKnownFault(texts) ?? texts.findLast(text => anyErrorPattern.test(text))
+  const errorLine = findKnownFault(texts) ?? texts.findLast(text => anyErrorPattern.test(text))
   const failed = listRelevantFailures(attempts, uptimeSeconds)
   const last = failed.at(-1)
   const waitedSeconds = last?.end?.isBeforeMain ? uptimeSeconds - (failed[0]?.startedAt ?? 0) : Number.POSITIVE_INFINITY
   return {
-    complaint: complaint && toQuote(withRootException(complaint, texts)),
+    complaint: errorLine && toQuote(withRootException(errorLine, texts)),
     exit: last?.end && {
       how: last.end.how,
       secondsAgo: Math.max(0, uptimeSeconds - last.end.at),

@@ -56,8 +56,8 @@ export function buildLockHints(
 
 /** Suggests reviewing a destructive restore before resuming it, because that restore may have been a mistake. */
 function buildHintsSafestFirst(held: Run, here: WorkstationInfo, good: string | undefined): readonly Suggestion[] {
-  const usual = buildInactiveRunHints(held, here)
-  if (!isDestructiveRestore(held.restores)) return usual
+  const general = buildInactiveRunHints(held, here)
+  if (!isDestructiveRestore(held.restores)) return general
   const { only, how } = held.restores
   const path = only.startsWith('path:') && only.slice('path:'.length)
   const isHere = here.hasJournal && held.who.host === here.host
@@ -85,11 +85,11 @@ function buildInactiveRunHints({ run, runbook, who }: Run, here: WorkstationInfo
   }
   if (isFromHere && who.user === here.user)
     return [suggest`its journal is not on this host, so release the lock:  ${lost}`]
-  const there = isFromHere ? `as ${who.user}` : `on ${who.host}`
+  const where = isFromHere ? `as ${who.user}` : `on ${who.host}`
   return [
     ...(isBackup
-      ? [suggest`${there}:  ${abandon}`]
-      : [suggest`${there}:  dcosctl run resume ${run}`, suggest`or ${there}, give up:  ${abandon}`]),
+      ? [suggest`${where}:  ${abandon}`]
+      : [suggest`${where}:  dcosctl run resume ${run}`, suggest`or ${where}, give up:  ${abandon}`]),
     ...(isFromHere || isBackup
       ? []
       : [

@@ -85,6 +85,6 @@ export function describeLockHolder({
   restores,
 }: LockHolderInfo): string {
   const driven = driver ? `active on ${driver.host} (${driver.user})` : 'no process is working on it'
-  const says = `${runbook} ${run} is ${state}, ${driven}; started ${since} by ${who.user}@${who.host}${restores ? `; a ${describeLockPurpose({ runbook, restores })}` : ''}`
-  return where === 'ZooKeeper' ? says : `${says}; its lock is on the masters' disks`
+  const message = `${runbook} ${run} is ${state}, ${driven}; started ${since} by ${who.user}@${who.host}${restores ? `; a ${describeLockPurpose({ runbook, restores })}` : ''}`
+  return where === 'ZooKeeper' ? message : `${message}; its lock is on the masters' disks`
 }

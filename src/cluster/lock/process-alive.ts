@@ -5,8 +5,8 @@ export function isProcessAlive(pid: number): boolean {
   try {
     process.kill(pid, 0) // signal 0 only tests that the process exists
     return true
-  } catch (thrown) {
+  } catch (error) {
     // EPERM: the process exists, but belongs to another user.
-    return hasErrorCode(thrown, 'EPERM')
+    return hasErrorCode(error, 'EPERM')
   }
 }

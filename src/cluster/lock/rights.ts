@@ -50,10 +50,10 @@ export async function findZookeeperLockProblem(ctx: ClusterContext): Promise<Err
 async function rehearseReadLock(session: ZookeeperSession): Promise<void> {
   const { root, token, reading } = lockZnodePaths
   const parents = [root, token, reading]
-  const found = await Promise.all(parents.map(path => session.exists(path)))
+  const stats = await Promise.all(parents.map(path => session.exists(path)))
   const [path, data] = [`${reading}/${randomBytes(8).toString('hex')}`, Buffer.alloc(0)]
   const steps: readonly MultiOp[] = [
-    ...parents.filter((_, at) => !found[at]).map((create): MultiOp => ({ create, data, mode: 'persistent' })),
+    ...parents.filter((_, at) => !stats[at]).map((create): MultiOp => ({ create, data, mode: 'persistent' })),
     { create: path, data, mode: 'ephemeral' },
     { remove: path, version: 1 },
   ]

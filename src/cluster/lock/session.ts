@@ -103,9 +103,9 @@ export const isZookeeperRefusal = (error: unknown): error is ZooKeeperError =>
  * out an election.
  */
 export async function isZookeeperStoppedOnMajority(ctx: ClusterContext): Promise<boolean> {
-  const asked = await Promise.allSettled(ctx.file.masters.map(({ name }) => fetchZookeeperState(ctx, name)))
-  const stopped = asked.filter(answer => answer.status === 'rejected' && answer.reason instanceof PortClosedError)
-  return stopped.length > asked.length / 2
+  const results = await Promise.allSettled(ctx.file.masters.map(({ name }) => fetchZookeeperState(ctx, name)))
+  const stopped = results.filter(answer => answer.status === 'rejected' && answer.reason instanceof PortClosedError)
+  return stopped.length > results.length / 2
 }
 
 /**
@@ -120,11 +120,11 @@ export async function refuseWhileRunIsActive(ctx: ClusterContext): Promise<void>
   )
   if (driven) throw new ClusterBusyError({ ...driven.node, state: 'running' })
   // Ignore a ZooKeeper without a quorum, or one that refuses us: backups then use the lock that was checked above.
-  const asked = withZookeeperSession(ctx, session => assertNoActiveRun(() => readLockStateWithoutSync(session)), {
+  const pending = withZookeeperSession(ctx, session => assertNoActiveRun(() => readLockStateWithoutSync(session)), {
     // Without disks, whatever follows needs a quorum and waits for it, so the wait would be doubled.
     ...((disks.masters === 0 || isReadOnly) && { triesEachServerOnce: true }),
   })
-  await ignoreMissing(asked, isAccessDenied).catch(ignoreDown)
+  await ignoreMissing(pending, isAccessDenied).catch(ignoreDown)
 }
 
 /**

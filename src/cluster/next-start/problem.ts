@@ -25,7 +25,7 @@ export type FoundProblems = StartProblem | readonly StartProblem[] | false | und
 /** Runs rules side by side, so that their probes share a script. */
 export const collectProblems = async (
   rules: readonly (FoundProblems | Promise<FoundProblems>)[],
-): Promise<readonly StartProblem[]> => (await Promise.all(rules)).flatMap(found => found || [])
+): Promise<readonly StartProblem[]> => (await Promise.all(rules)).flatMap(problems => problems || [])
 
 /** What systemd sets unless the unit does (systemd.exec(5)). */
 const defaultSearchPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'

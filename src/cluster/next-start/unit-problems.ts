@@ -116,8 +116,8 @@ async function findProcessProblems(
   ])
   if (missing) return missing
   // Java first repeats the options from its variables, which may hold passwords.
-  const complaint = java?.output.split('\n').find(line => !line.includes('Picked up '))
-  if (java?.succeeds === false) return { message: `\`${program} -version\` fails: ${complaint}` }
+  const errorLine = java?.output.split('\n').find(line => !line.includes('Picked up '))
+  if (java?.succeeds === false) return { message: `\`${program} -version\` fails: ${errorLine}` }
   const lost = (libraries?.output ?? '').split('\n').flatMap(line => {
     const [, name] = /^\s*(\S+) => not found$/.exec(line) ?? []
     const [, error] =

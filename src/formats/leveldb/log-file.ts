@@ -37,12 +37,12 @@ export function readLevelDbLog(file: string, bytes: Uint8Array): LevelDbLog {
   const torn = (offset: number): LevelDbLog => ({ records, tornTail: { file, offset } })
 
   while (at < bytes.length) {
-    const room = logBlockBytes - (at % logBlockBytes)
-    if (room < logHeaderBytes) {
-      at += room // Skip the zero padding at the end of a block.
+    const bytesLeft = logBlockBytes - (at % logBlockBytes)
+    if (bytesLeft < logHeaderBytes) {
+      at += bytesLeft // Skip the zero padding at the end of a block.
       continue
     }
-    const fragment = readFragment(file, bytes, at, room)
+    const fragment = readFragment(file, bytes, at, bytesLeft)
     if (fragment === 'torn') return torn(parts ? start : at)
 
     const { kind, data } = fragment
@@ -67,7 +67,7 @@ export function readLevelDbLog(file: string, bytes: Uint8Array): LevelDbLog {
   return parts ? torn(start) : { records, tornTail: undefined }
 }
 
-function readFragment(file: string, bytes: Uint8Array, at: number, room: number) {
+function readFragment(file: string, bytes: Uint8Array, at: number, bytesLeft: number) {
   const left = bytes.length - at
   if (left < logHeaderBytes) return 'torn'
 
@@ -81,7 +81,7 @@ function readFragment(file: string, bytes: Uint8Array, at: number, room: number)
       'zeros where a record should be, and more records after them',
     )
   }
-  if (logHeaderBytes + length > room) {
+  if (logHeaderBytes + length > bytesLeft) {
     throw new ReplicatedLogDamageError({ file, offset: at }, `a record of ${length} bytes does not fit into its block`)
   }
   if (logHeaderBytes + length > left) {

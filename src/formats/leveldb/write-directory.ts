@@ -61,12 +61,12 @@ function logFile(records: readonly Buffer[]): Buffer {
   }
   for (const record of records) {
     for (let from = 0, isWhole = false; !isWhole; ) {
-      const room = logBlockBytes - (at % logBlockBytes)
-      if (room < logHeaderBytes) {
-        add(Buffer.alloc(room))
+      const bytesLeft = logBlockBytes - (at % logBlockBytes)
+      if (bytesLeft < logHeaderBytes) {
+        add(Buffer.alloc(bytesLeft))
         continue
       }
-      const to = Math.min(record.length, from + room - logHeaderBytes)
+      const to = Math.min(record.length, from + bytesLeft - logHeaderBytes)
       const begins = from === 0
       isWhole = to === record.length
       add(fragment(begins ? (isWhole ? full : first) : isWhole ? last : middle, record.subarray(from, to)))

@@ -4,8 +4,8 @@
 export class YamlSyntaxError extends Error {
   override name = 'YamlSyntaxError'
   readonly line: number
-  constructor(line: number, says: string) {
-    super(says)
+  constructor(line: number, message: string) {
+    super(message)
     this.line = line
   }
 }
@@ -71,7 +71,7 @@ export class Cursor {
     return result
   }
 
-  fail(says: string, line = this.line): never {
-    throw new YamlSyntaxError(line, this.next === '\t' && line === this.line ? 'there is a tab; type spaces' : says)
+  fail(message: string, line = this.line): never {
+    throw new YamlSyntaxError(line, this.next === '\t' && line === this.line ? 'there is a tab; type spaces' : message)
   }
 }

@@ -39,8 +39,8 @@ export type ChangeLogEntry =
  */
 export async function* readLoggedChanges(files: ZookeeperDataFiles, upTo?: bigint): AsyncGenerator<ChangeLogEntry> {
   const { snapshots, logs } = parseDataFileNames(files.names)
-  const owned = new OwnedPaths()
-  await ownersBefore(logs[0]?.zxid ?? 0n, snapshots, files, owned)
+  const ownedPaths = new OwnedPaths()
+  await ownersBefore(logs[0]?.zxid ?? 0n, snapshots, files, ownedPaths)
   let seen: bigint | undefined
   let end: { readonly file: string; readonly end: LogEnd } | undefined
   for (const log of logs) {
@@ -48,7 +48,7 @@ export async function* readLoggedChanges(files: ZookeeperDataFiles, upTo?: bigin
       if (part.kind === 'end') {
         end = { file: log.file, end: part.end }
         // A copy may normally end with half a record, so report only real damage.
-        if (part.end.kind === 'damaged') yield trouble(log.file, part.end)
+        if (part.end.kind === 'damaged') yield problem(log.file, part.end)
         continue
       }
       for (const { offset, transaction } of part.records) {
@@ -56,37 +56,37 @@ export async function* readLoggedChanges(files: ZookeeperDataFiles, upTo?: bigin
         if (seen !== undefined && zxid <= seen) continue
         if (upTo !== undefined && zxid > upTo) return
         if (seen !== undefined && !isNextZxid(seen, zxid)) {
-          if (end?.end.kind === 'torn' || end?.end.kind === 'hole') yield trouble(end.file, end.end)
-          yield trouble(log.file, { offset, expected: `transaction ${formatHex(seen + 1n)}`, saw: formatHex(zxid) })
+          if (end?.end.kind === 'torn' || end?.end.kind === 'hole') yield problem(end.file, end.end)
+          yield problem(log.file, { offset, expected: `transaction ${formatHex(seen + 1n)}`, saw: formatHex(zxid) })
         }
         seen = zxid
         end = undefined
-        for (const change of effects(transaction, transaction.change, owned)) yield { kind: 'change', change }
+        for (const change of effects(transaction, transaction.change, ownedPaths)) yield { kind: 'change', change }
       }
     }
   }
 }
 
-const trouble = (file: string, { offset, expected, saw }: Omit<DamageNote, 'file'>): ChangeLogEntry => ({
+const problem = (file: string, { offset, expected, saw }: Omit<DamageNote, 'file'>): ChangeLogEntry => ({
   kind: 'trouble',
   note: { file, offset, expected, saw },
 })
 
-function* effects(transaction: Transaction, change: TxnBody, owned: OwnedPaths): Generator<LoggedChange> {
+function* effects(transaction: Transaction, change: TxnBody, ownedPaths: OwnedPaths): Generator<LoggedChange> {
   const { zxid, time, session } = transaction
   const made = { zxid, time, session }
   switch (change.kind) {
     case 'create': {
       const path = change.path.latin1()
       const ephemeral = change.lifetime.kind === 'ephemeral'
-      if (ephemeral) owned.add(path, session)
+      if (ephemeral) ownedPaths.add(path, session)
       const bytes = change.data?.length ?? 0
       yield { ...made, op: 'create', path, bytes, ...(ephemeral ? { ephemeral } : {}) }
       return
     }
     case 'delete': {
       const path = change.path.latin1()
-      owned.remove(path)
+      ownedPaths.remove(path)
       yield { ...made, op: 'delete', path }
       return
     }
@@ -102,9 +102,9 @@ function* effects(transaction: Transaction, change: TxnBody, owned: OwnedPaths):
       yield { ...made, op: 'createSession', path: undefined }
       return
     case 'closeSession': {
-      const paths = new Set([...(change.paths ?? []).map(path => path.latin1()), ...owned.of(session)])
+      const paths = new Set([...(change.paths ?? []).map(path => path.latin1()), ...ownedPaths.of(session)])
       for (const path of paths) {
-        owned.remove(path)
+        ownedPaths.remove(path)
         yield { ...made, op: 'delete', path, ephemeral: true, sessionEnded: true }
       }
       yield { ...made, op: 'closeSession', path: undefined }
@@ -112,7 +112,7 @@ function* effects(transaction: Transaction, change: TxnBody, owned: OwnedPaths):
     }
     case 'multi':
       if (change.changes.some(part => part.kind === 'error')) return // If one part failed, the whole multi had no effect.
-      for (const part of change.changes) yield* effects(transaction, part, owned)
+      for (const part of change.changes) yield* effects(transaction, part, ownedPaths)
       return
     case 'check':
     case 'error':
@@ -128,7 +128,7 @@ async function ownersBefore(
   first: bigint,
   snapshots: readonly SnapshotFileInfo[],
   files: ZookeeperDataFiles,
-  owned: OwnedPaths,
+  ownedPaths: OwnedPaths,
 ): Promise<void> {
   for (const { file, compression } of snapshots) {
     const found: [path: string, session: bigint][] = []
@@ -145,7 +145,7 @@ async function ownersBefore(
       if (!(error instanceof DamagedFileError)) throw error
       continue
     }
-    for (const [path, session] of found) owned.add(path, session)
+    for (const [path, session] of found) ownedPaths.add(path, session)
     return
   }
 }

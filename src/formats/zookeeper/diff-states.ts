@@ -42,26 +42,26 @@ export async function* diffDataTrees(
   const difference = (
     path: string,
     old: Znode | undefined,
-    now: Znode | undefined,
+    current: Znode | undefined,
     change: ZnodeDifference['change'],
   ): ZnodeDifference => {
-    const [was, is] = [short(old, before.rules), short(now, after.rules)]
+    const [was, is] = [short(old, before.rules), short(current, after.rules)]
     return { path, change, ephemeral: (was?.isEphemeral || is?.isEphemeral) ?? false, before: was, after: is }
   }
   let old = await next(olds)
-  let now = await next(news)
-  while (old ?? now) {
-    if (old && (!now || old.path < now.path)) {
+  let live = await next(news)
+  while (old ?? live) {
+    if (old && (!live || old.path < live.path)) {
       yield difference(old.path, old.znode, undefined, 'deleted')
       old = await next(olds)
-    } else if (now && (!old || now.path < old.path)) {
-      yield difference(now.path, undefined, now.znode, 'created')
-      now = await next(news)
-    } else if (old && now) {
-      const change = changeOf(old.znode, now.znode)
-      if (change) yield difference(old.path, old.znode, now.znode, change)
+    } else if (live && (!old || live.path < old.path)) {
+      yield difference(live.path, undefined, live.znode, 'created')
+      live = await next(news)
+    } else if (old && live) {
+      const change = changeOf(old.znode, live.znode)
+      if (change) yield difference(old.path, old.znode, live.znode, change)
       old = await next(olds)
-      now = await next(news)
+      live = await next(news)
     }
   }
 }

@@ -96,9 +96,9 @@ export interface ZnodeWithPath {
 /** Merges two sorted sequences. */
 function* merged(untouched: Iterable<ZnodeWithPath>, changed: Iterator<ZnodeWithPath>): Generator<ZnodeWithPath> {
   let next = changed.next()
-  for (const one of untouched) {
-    for (; !next.done && next.value.path < one.path; next = changed.next()) yield next.value
-    yield one
+  for (const znode of untouched) {
+    for (; !next.done && next.value.path < znode.path; next = changed.next()) yield next.value
+    yield znode
   }
   for (; !next.done; next = changed.next()) yield next.value
 }

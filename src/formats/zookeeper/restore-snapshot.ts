@@ -111,7 +111,7 @@ async function* restoreSnapshotZnodes(
     acls.set(key, acl)
     return [key, { ...ownZnode({ data: edited.get(key) ?? null, children: 0 }, options), acl }] as const
   })
-  yield options.own.map(one => [one.path, ownZnode(one, options)] as const)
+  yield options.own.map(znode => [znode.path, ownZnode(znode, options)] as const)
 }
 
 function kept(

@@ -146,13 +146,13 @@ function wholeRecord({ bytes, view, at, position: offset }: BufferedStreamReader
  */
 async function endAt(
   window: BufferedStreamReader,
-  trouble: DamagedFileError,
+  error: DamagedFileError,
   otherwise: 'torn' | 'no-header',
 ): Promise<LogEnd> {
-  const { offset, expected, saw } = trouble
+  const { offset, expected, saw } = error
   // A server writes the 'B' as 0x42, or has not written it yet (0). Anything else was changed
   // later.
-  const mark = trouble.expected.startsWith('0x42')
+  const mark = error.expected.startsWith('0x42')
   if (mark && saw === '0x0') return { kind: 'torn', offset, expected, saw }
   const whole = await nextWholeRecord(window)
   if (!whole && !mark) return { kind: otherwise, offset, expected, saw }

@@ -48,8 +48,8 @@ export function createInitialZookeeperTree(rules: '3.4' | '3.6'): ZnodeTree {
 export function indexEphemeralOwner({ znodes, ephemerals }: ZnodeTree, handle: ZnodeHandle): void {
   const owner = znodes.ephemeralOwner(handle)
   if (owner === 0n) return
-  const owned = ephemerals.get(owner)
-  if (owned) owned.add(znodes.key(handle))
+  const paths = ephemerals.get(owner)
+  if (paths) paths.add(znodes.key(handle))
   else ephemerals.set(owner, new Set([znodes.key(handle)]))
 }
 
@@ -80,9 +80,9 @@ function removeBelow(tree: ZnodeTree, handle: ZnodeHandle): void {
 function takeOut({ znodes, ephemerals }: ZnodeTree, handle: ZnodeHandle): void {
   const owner = znodes.ephemeralOwner(handle)
   if (owner !== 0n) {
-    const owned = ephemerals.get(owner)
-    owned?.delete(znodes.key(handle))
-    if (owned?.size === 0) ephemerals.delete(owner)
+    const paths = ephemerals.get(owner)
+    paths?.delete(znodes.key(handle))
+    if (paths?.size === 0) ephemerals.delete(owner)
   }
   znodes.remove(handle)
 }

@@ -13,11 +13,11 @@ const appsLostRule: DiagnosisRule = {
   id: 'apps-lost',
   find({ masters, apps, backup }) {
     const now = getQueryValueIfAnswered(apps)?.all
-    const then = getQueryValueIfAnswered(backup)?.apps
-    if (!then || now === undefined || now >= then.count) return []
-    const says = `Marathon has ${now} of the ${then.count} apps that it had in backup ${then.backup}.`
-    const restore = shell`dcosctl restore ${then.backup} --only`
-    const { cannotRestore = [] } = then
+    const backedUp = getQueryValueIfAnswered(backup)?.apps
+    if (!backedUp || now === undefined || now >= backedUp.count) return []
+    const says = `Marathon has ${now} of the ${backedUp.count} apps that it had in backup ${backedUp.backup}.`
+    const restore = shell`dcosctl restore ${backedUp.backup} --only`
+    const { cannotRestore = [] } = backedUp
     if (now > 0 || cannotRestore.includes('path')) {
       if (!cannotRestore.includes('marathon'))
         return [{ says, next: [suggest`unless it was meant to go, restore what is missing:  ${restore} marathon`] }]
@@ -48,10 +48,10 @@ const tasksFailingRule: DiagnosisRule = {
     const recent = taskFailures.filter(
       ({ at, message }) => message !== '' && now.getTime() - Date.parse(at) < maxTaskFailureAgeMs,
     )
-    return [...Map.groupBy(recent, ({ message }) => message)].map(([message, alike]) => {
-      const hosts = formatShortList([...new Set(alike.map(({ host }) => host))])
+    return [...Map.groupBy(recent, ({ message }) => message)].map(([message, group]) => {
+      const hosts = formatShortList([...new Set(group.map(({ host }) => host))])
       return {
-        says: `The last task of ${formatShortList(alike.map(({ app }) => app))} failed on ${hosts}: "${message}".`,
+        says: `The last task of ${formatShortList(group.map(({ app }) => app))} failed on ${hosts}: "${message}".`,
         next: newest ? [suggest`see whether the app was changed:  dcosctl apps diff ${newest}`] : [],
       }
     })

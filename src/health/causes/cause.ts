@@ -131,10 +131,10 @@ export const hasZookeeperQuorum = ({ masters }: HostEvidence): boolean =>
 export const isDcosUnit = ({ unit }: SystemdUnitDiagnostics): boolean => unit?.startsWith(dcosUnitPrefix) ?? false
 
 /** @param what the words before the command */
-export function suggestRestart(what: string, found: UnhealthyUnit): Suggestion {
-  const { node, service, unit } = found
+export function suggestRestart(what: string, failure: UnhealthyUnit): Suggestion {
+  const { node, service, unit } = failure
   if (unit === undefined) return `${what} on ${node}, the way it was started there`
-  return isDcosUnit(found)
+  return isDcosUnit(failure)
     ? suggest`${what}:  dcosctl node restart ${node} --service ${services[service][0]}`
     : suggest`${what}:  ${buildSudoExecCommand([node], shell`systemctl restart --no-block ${unit}`)}`
 }

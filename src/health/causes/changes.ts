@@ -21,7 +21,7 @@ const isSickCause = ({ id, nodes, explains }: DiagnosedCause): boolean =>
   id !== stepStillRunningRule.id &&
   nodes.length > 0 &&
   (explains.length > 0 || id === unitFailingCauseId) &&
-  !explains.some(one => one.startsWith('login:'))
+  !explains.some(explain => explain.startsWith('login:'))
 
 const listSickNodes = (causes: readonly DiagnosedCause[]): readonly NodeName[] => [
   ...new Set(causes.filter(isSickCause).flatMap(({ nodes }) => nodes)),
@@ -37,14 +37,14 @@ export async function findChangesOfSickNodes(
   if (own.length === 0) return []
   const sick = new Set(causes.flatMap(({ nodes }) => nodes))
   const isSilent = (node: NodeName) => listMasterNames(ctx).includes(node) && !answering.includes(node)
-  const found = await Promise.all(
+  const comparisons = await Promise.all(
     [...new Set([...own, ...answering])].map(node =>
       findNodeChanges(ctx, node, peer => own.includes(node) && !sick.has(peer) && !isSilent(peer)).catch(
         () => undefined,
       ),
     ),
   )
-  return found.filter(comparison => comparison !== undefined)
+  return comparisons.filter(comparison => comparison !== undefined)
 }
 
 export const hasNewBlockingRule = (comparisons: readonly NodeComparison[]): boolean =>
@@ -66,9 +66,9 @@ export function addChangesToCauses(
       ({ change, ...from }) => !change.isExpected && (isOwn(from) || ['firewall', 'network'].includes(change.kind)),
     )
   const groups = [...Map.groupBy(all, ({ change, peer }) => describeFactChange(change, peer ?? undefined))]
-  const described = groups.map(([text, alike]) => {
-    const nodes = alike.map(({ node }) => node).toSorted(compareNamesNaturally)
-    const [first] = alike
+  const described = groups.map(([text, group]) => {
+    const nodes = group.map(({ node }) => node).toSorted(compareNamesNaturally)
+    const [first] = group
     const since = first?.peer === null ? `, since ${formatUtcMinute(first.at)}` : ''
     return {
       nodes,

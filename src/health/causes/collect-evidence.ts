@@ -30,7 +30,7 @@ export async function collectNodeEvidence(
 ): Promise<NodeEvidenceWithClockOffset> {
   await ctx.hosts.host(node)
   const skipsServices = await Promise.race([areServicesHealthy, pause(maxAnswerDelayMs, false, { ref: false })])
-  const asked = Date.now() / 1000
+  const queriedAt = Date.now() / 1000
   const script = buildNodeDiagnosticsScript(getClusterKindAdapter(ctx).getServiceLayout(ctx, node), skipsServices)
   const output = await runAsRootOnNode(ctx, node, script, {
     purpose: 'looking for causes',
@@ -40,7 +40,7 @@ export async function collectNodeEvidence(
   })
   const answered = Date.now() / 1000
   const found = parseNodeDiagnostics(output, /^journal /m.test(output) ? await getRedactor(ctx) : () => '')
-  return found.now === undefined ? found : { ...found, ahead: [found.now - answered, found.now + 1 - asked] }
+  return found.now === undefined ? found : { ...found, ahead: [found.now - answered, found.now + 1 - queriedAt] }
 }
 
 /** Read once, since a secret may come from a command that asks the operator. */

@@ -57,16 +57,16 @@ const createUnexplainedSymptomsRule = (
 ): DiagnosisRule<HostEvidence> => ({
   id: unexplainedCauseId,
   find(evidence, open) {
-    const remedies = (evidence.failedChecks ?? []).flatMap(({ remedy }) =>
+    const suggestions = (evidence.failedChecks ?? []).flatMap(({ remedy }) =>
       remedy && !pointsToOverview(remedy) ? [remedy] : [],
     )
     const symptoms = [...findSymptoms(evidence)].filter(([symptom, saw]) => open.has(symptom) && saw)
-    return [...Map.groupBy(symptoms, ([, saw = '']) => saw)].map(([says, alike]) => {
-      const explains = alike.map(([symptom]) => symptom)
+    return [...Map.groupBy(symptoms, ([, saw = '']) => saw)].map(([says, group]) => {
+      const explains = group.map(([symptom]) => symptom)
       const nodes = [...new Set(explains.flatMap(symptom => symptom.split(':').slice(1)))].filter(node =>
         evidence.nodes.has(node),
       )
-      const next = remedies.length > 0 ? remedies : [suggestLogs(evidence, nodes) ?? "read the servers' logs"]
+      const next = suggestions.length > 0 ? suggestions : [suggestLogs(evidence, nodes) ?? "read the servers' logs"]
       return { says, nodes, next, explains }
     })
   },
@@ -175,8 +175,8 @@ export function diagnoseEnsemble(evidence: EnsembleEvidence): readonly Diagnosed
 }
 
 /** Converts findings made outside `diagnoseCluster` into causes that explain no symptom. */
-export const toDiagnosedCauses = (id: string, found: readonly CauseFoundByRule[]): readonly DiagnosedCause[] =>
-  found.map(({ says, next, nodes = [] }) => ({ id, nodes, says: toSentence(says), next, explains: [] }))
+export const toDiagnosedCauses = (id: string, causes: readonly CauseFoundByRule[]): readonly DiagnosedCause[] =>
+  causes.map(({ says, next, nodes = [] }) => ({ id, nodes, says: toSentence(says), next, explains: [] }))
 
 /**
  * Turns a message into a sentence with a full stop. Only known first words are capitalized, so that node names keep

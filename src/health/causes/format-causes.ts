@@ -22,10 +22,10 @@ export const wrapChange = (change: string, columns = defaultWrapColumns): readon
   wrapText(`  ${change}`, columns, '    ')
 
 export const formatCauseSentences = (causes: readonly DiagnosedCause[]): readonly string[] =>
-  groupByKind(causes).flatMap(alike => [
-    ...alike.slice(0, maxShownPerKind).map(({ says }) => says),
-    ...(alike.length > maxShownPerKind
-      ? [`And ${alike.length - maxShownPerKind} more like that; --json lists them.`]
+  groupByKind(causes).flatMap(group => [
+    ...group.slice(0, maxShownPerKind).map(({ says }) => says),
+    ...(group.length > maxShownPerKind
+      ? [`And ${group.length - maxShownPerKind} more like that; --json lists them.`]
       : []),
   ])
 
@@ -34,8 +34,8 @@ export const formatCauseSentences = (causes: readonly DiagnosedCause[]): readonl
  * a node, it adds the suggestion to run `dcosctl status` again, unless a run is to be resumed, which checks by itself.
  */
 export function listSuggestedCommandsForCauses(causes: readonly DiagnosedCause[]): readonly Suggestion[] {
-  const all = groupByKind(causes).flatMap(alike => alike.slice(0, maxShownPerKind).flatMap(cause => cause.next))
-  const next = uniqueSuggestions(all).filter(hint => !pointsToCheck(hint))
+  const all = groupByKind(causes).flatMap(group => group.slice(0, maxShownPerKind).flatMap(cause => cause.next))
+  const next = uniqueSuggestions(all).filter(suggestion => !pointsToCheck(suggestion))
   const leadsOn = pointsToOverview(next.at(-1) ?? '') || causes.at(-1)?.id === activeRunCauseId
   const isOnNodes = causes.some(({ nodes, next }) => nodes.length > 0 && next.length > 0)
   return isOnNodes && !leadsOn ? [...next, suggest`then look again:  dcosctl status`] : next
@@ -44,7 +44,7 @@ export function listSuggestedCommandsForCauses(causes: readonly DiagnosedCause[]
 /** Returns the causes and their clues as wrapped lines. */
 export function formatCauseLines(causes: readonly DiagnosedCause[], columns = defaultWrapColumns): readonly string[] {
   const wrap = (some: readonly DiagnosedCause[]) =>
-    formatCauseSentences(some).flatMap(says => wrapText(says, columns, '  '))
+    formatCauseSentences(some).flatMap(message => wrapText(message, columns, '  '))
   const clues = listClues(causes).flatMap(([heading, lines]) => [
     heading,
     ...lines.flatMap(line => wrapChange(line, columns)),

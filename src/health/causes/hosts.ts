@@ -101,13 +101,13 @@ export const noLoginRule: DiagnosisRule<HostEvidence> = {
     const withNames = (text: string, node: string, names: string) =>
       text.replaceAll(/[\w.-]*\w/g, word => (word === node ? names : word))
     const groups = Map.groupBy(refused, ({ node, trouble }) => withNames(trouble, node, ''))
-    return [...groups.values()].map((alike): CauseFoundByRule => {
-      const names = alike.map(({ node }) => node)
-      const [{ node = '', trouble = '' } = {}] = alike
+    return [...groups.values()].map((group): CauseFoundByRule => {
+      const names = group.map(({ node }) => node)
+      const [{ node = '', trouble = '' } = {}] = group
       return {
         nodes: names,
         says: withNames(trouble, node, formatShortList(names)),
-        next: alike.slice(0, 3).flatMap(({ noLogin = [] }) => noLogin),
+        next: group.slice(0, 3).flatMap(({ noLogin = [] }) => noLogin),
         explains: names.flatMap(name =>
           (['login', 'zookeeper', 'mesos', 'marathon'] as const).map((kind): Symptom => `${kind}:${name}`),
         ),

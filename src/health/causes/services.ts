@@ -86,14 +86,14 @@ const zookeeperTlsRefused: DiagnosisRule<HostEvidence> = {
         ? [{ name, trouble: zookeeper.trouble, remedy: zookeeper.remedy }]
         : [],
     )
-    return [...Map.groupBy(refused, ({ remedy }) => String(remedy)).values()].map(alike => {
-      const nodes = alike.map(({ name }) => name)
+    return [...Map.groupBy(refused, ({ remedy }) => String(remedy)).values()].map(group => {
+      const nodes = group.map(({ name }) => name)
       const others = nodes.length > 1 ? `. The same goes for ${formatShortList(nodes.slice(1))}` : ''
       const explains = nodes.map(node => `zookeeper:${node}` as const)
       return {
         nodes,
-        says: `${alike[0]?.trouble}${others}`,
-        next: alike.slice(0, 1).map(({ remedy }) => remedy),
+        says: `${group[0]?.trouble}${others}`,
+        next: group.slice(0, 1).map(({ remedy }) => remedy),
         explains,
       }
     })
@@ -151,10 +151,17 @@ const agentReplaced: DiagnosisRule = {
   id: 'agent-replaced',
   find: ({ agents }) =>
     (getQueryValueIfAnswered(agents)?.unreachable ?? []).flatMap((lost): CauseFoundByRule[] => {
-      const advice = lost.deactivated ? undefined : suggestForgettingAgent([lost])
+      const suggestion = lost.deactivated ? undefined : suggestForgettingAgent([lost])
       const nodes = 'node' in lost.host ? [lost.host.node] : []
-      return advice
-        ? [{ nodes, says: describeUnreachableAgent(lost), next: [advice], explains: [`agent:${nodes[0] ?? lost.id}`] }]
+      return suggestion
+        ? [
+            {
+              nodes,
+              says: describeUnreachableAgent(lost),
+              next: [suggestion],
+              explains: [`agent:${nodes[0] ?? lost.id}`],
+            },
+          ]
         : []
     }),
 }

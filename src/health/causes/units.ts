@@ -37,11 +37,11 @@ export const ruleForUnits = (
     const matching = findUnhealthyUnits(evidence, open).filter(
       unit => services.includes(unit.service) && find({ ...unit, nodes: [unit.node] }, evidence),
     )
-    return [...Map.groupBy(matching, unit => `${unit.service} ${getFailureKey(unit)}`).values()].flatMap(alike => {
-      const nodes = alike.map(({ node }) => node)
-      const [worst] = alike.toSorted((a, b) => (b.exit?.count ?? 0) - (a.exit?.count ?? 0))
-      const found = worst && find({ ...worst, nodes, who: formatServiceOnNodes(worst, nodes) }, evidence)
-      return found ? [{ nodes, explains: alike.map(({ symptom }) => symptom), ...found }] : []
+    return [...Map.groupBy(matching, unit => `${unit.service} ${getFailureKey(unit)}`).values()].flatMap(group => {
+      const nodes = group.map(({ node }) => node)
+      const [worst] = group.toSorted((a, b) => (b.exit?.count ?? 0) - (a.exit?.count ?? 0))
+      const cause = worst && find({ ...worst, nodes, who: formatServiceOnNodes(worst, nodes) }, evidence)
+      return cause ? [{ nodes, explains: group.map(({ symptom }) => symptom), ...cause }] : []
     })
   },
 })
@@ -59,13 +59,13 @@ const quote = (log: string | undefined): string => (log === undefined ? '' : `: 
 export const describeExit = ({ how, count, quote: words }: ProcessExit): string =>
   ` (${how}${count > 1 ? `, ${count} restarts` : ''})${quote(words)}`
 
-const stopped: UnitRule = (found, { now }) => {
-  const { is, who, seconds, node, unit, exit, log } = found
+const stopped: UnitRule = (failure, { now }) => {
+  const { is, who, seconds, node, unit, exit, log } = failure
   if (is !== 'stopped') return false
   if (unit === undefined)
     return {
       says: `${who} does not run.`,
-      next: [suggestReadingLog(found, [node]), suggestRestart('then start it', found)],
+      next: [suggestReadingLog(failure, [node]), suggestRestart('then start it', failure)],
     }
   const since =
     seconds === undefined ? 'is stopped' : `has been stopped since ${formatUtcMinute(now.getTime() - seconds * 1000)}`

@@ -80,13 +80,13 @@ const backupMissing: DiagnosisRule = {
       const says = "The newest backup can't restore everything."
       return newest.isOutdated ? [{ says, next: [suggest`take a new backup:  dcosctl backup`] }] : []
     }
-    const there = newest && newest.host !== here.host ? `on ${newest.host}, ` : ''
+    const where = newest && newest.host !== here.host ? `on ${newest.host}, ` : ''
     const next = [
       ...(deletedHint ? [deletedHint.next] : []),
       suggest`take a backup:  dcosctl backup`,
-      there === '' && getQueryValueIfAnswered(nightly) === null
+      where === '' && getQueryValueIfAnswered(nightly) === null
         ? suggest`then take one every night:  sudo dcosctl backup schedule --cron ${here.cron ?? '0 4 * * *'}`
-        : suggest`then ${there}see why none was taken at night:  dcosctl backup schedule show`,
+        : suggest`then ${where}see why none was taken at night:  dcosctl backup schedule show`,
     ]
     return [
       { says: newest ? `No backup since ${formatUtcMinute(newest.finished)}.` : 'There is no good backup.', next },

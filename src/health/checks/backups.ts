@@ -45,12 +45,12 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
     limit: { usual: 24, unit: 'hours' },
     async ask({ gate, deletedBackupsHint, newestBackups }, limit) {
       const verdict = await gate({ ask: 'backup-fresh', atMost: limit * 3600 })
-      const hint = verdict.well || (await newestBackups()).length > 0 ? undefined : await deletedBackupsHint()
-      if (!hint || !verdict.remedy) return verdict
+      const suggestion = verdict.well || (await newestBackups()).length > 0 ? undefined : await deletedBackupsHint()
+      if (!suggestion || !verdict.remedy) return verdict
       return {
         ...verdict,
-        saw: `${verdict.saw}. ${hint.says}`,
-        ...suggestionsToRemedyFields([hint.next, prefixSuggestion('else ', verdict.remedy)]),
+        saw: `${verdict.saw}. ${suggestion.says}`,
+        ...suggestionsToRemedyFields([suggestion.next, prefixSuggestion('else ', verdict.remedy)]),
       }
     },
   },
@@ -160,14 +160,15 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
       const [[newest], answers] = await Promise.all([newestBackups(), servers()])
       if (!newest) return noBackupFinding(wanted)
       const live = getLargestZnodeTreeSize(getSuccessfulAnswerValues(answers))
-      const then = getBackedUpZnodeTreeSize(newest)
-      if (live.znodes === undefined || then.znodes === undefined) {
-        const why = then.znodes === undefined ? `${then.backup} has no znodes` : 'no server says how many znodes it has'
-        return { well: false, unknown: true, severity: 'note', saw: `can't tell: ${why}`, wanted }
+      const backedUp = getBackedUpZnodeTreeSize(newest)
+      if (live.znodes === undefined || backedUp.znodes === undefined) {
+        const reason =
+          backedUp.znodes === undefined ? `${backedUp.backup} has no znodes` : 'no server says how many znodes it has'
+        return { well: false, unknown: true, severity: 'note', saw: `can't tell: ${reason}`, wanted }
       }
-      const [loss] = describeZnodeLoss(live, then)
+      const [loss] = describeZnodeLoss(live, backedUp)
       if (loss) return { well: false, saw: loss.says, wanted, ...suggestionsToRemedyFields(loss.next) }
-      return { well: true, saw: `${live.znodes} znodes, ${then.znodes} in ${then.backup}`, wanted }
+      return { well: true, saw: `${live.znodes} znodes, ${backedUp.znodes} in ${backedUp.backup}`, wanted }
     },
   },
   {

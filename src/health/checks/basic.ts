@@ -25,10 +25,10 @@ const upgradeDocsUrl = 'https://docs.d2iq.com/mesosphere/dcos/2.2/installing/pro
 async function checkOneVersion({ ctx, masters }: HealthCheckDataSource): Promise<HealthFinding> {
   const { agents, drained, rest } = await sampleAgents(ctx)
   // Drained agents are under maintenance and may be switched off, so compare only those that answer.
-  const asked = await mapParallel(drained, maxParallelNodes, async ({ name }) =>
+  const results = await mapParallel(drained, maxParallelNodes, async ({ name }) =>
     (await fetchNodeVersion(ctx, name)) === undefined ? [] : [name],
   )
-  const nodes = [...masters, ...agents.map(({ name }) => name), ...asked.flat()]
+  const nodes = [...masters, ...agents.map(({ name }) => name), ...results.flat()]
   const { verdict, versions } = await compareNodeVersions({ nodes }, ctx)
   return {
     ...verdict,
@@ -89,10 +89,10 @@ export const basicHealthChecks: readonly HealthCheck[] = [
     why: 'A Marathon that has lost Mesos still answers, and calls its apps healthy, but replaces no task. A standby that is down is only a warning.',
     source: 'https://mesosphere.github.io/marathon/docs/high-availability.html',
     async ask({ masters, gate }) {
-      const ask = (nodes: typeof masters) => gate({ ask: 'marathon-connected', masters: nodes })
-      const verdict = await ask(masters)
+      const query = (nodes: typeof masters) => gate({ ask: 'marathon-connected', masters: nodes })
+      const verdict = await query(masters)
       if (verdict.well) return verdict
-      const ofLeader = await ask([])
+      const ofLeader = await query([])
       return ofLeader.well ? { ...verdict, severity: 'warning' } : ofLeader
     },
   },

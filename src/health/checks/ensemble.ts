@@ -117,13 +117,13 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
         () => fetchZookeeperMembers(ctx, serving),
         all => all.every(({ stands }) => stands !== 'behind'),
       )
-      const trouble = findQuorumProblem(members)
+      const problem = findQuorumProblem(members)
       const wanted = 'every member at the zxid of the leader'
-      if (trouble === undefined)
+      if (problem === undefined)
         return { well: true, saw: `${serving.length} of ${masters.length} serve, and none of them lags behind`, wanted }
       const { lagHint, knowsAllServers } = getClusterKindAdapter(ctx)
       if (members.some(({ stands }) => stands === 'leads'))
-        return { well: false, saw: trouble, wanted, remedy: lagHint }
+        return { well: false, saw: problem, wanted, remedy: lagHint }
       return serving.length === masters.length && !knowsAllServers(ctx)
         ? {
             well: false,

@@ -17,15 +17,15 @@ const zookeeperAdminUrl = 'https://zookeeper.apache.org/doc/current/zookeeperAdm
 
 /**
  * Reports a problem if the journal has more than `atMost` matching entries.
- * @param found undefined if the journal could not be read to its end
+ * @param actual undefined if the journal could not be read to its end
  */
 const checkJournalCount = (
-  found: number | undefined,
+  actual: number | undefined,
   atMost: number,
-  says: (found: number) => string,
+  describe: (found: number) => string,
 ): NodeCheckProblem => {
-  if (found === undefined) return notMeasuredWarning('what is in its journal')
-  return found > atMost ? `${says(found)} in 24 hours` : undefined
+  if (actual === undefined) return notMeasuredWarning('what is in its journal')
+  return actual > atMost ? `${describe(actual)} in 24 hours` : undefined
 }
 
 export const hostHealthChecks: readonly HealthCheck[] = [
@@ -96,7 +96,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     saw: 'no master had more than the limit',
     wanted: 'a disk that keeps up',
     remedy: suggest`see when, and what else wrote then:  ${buildNodeLogsCommand('zookeeper')} --since 24h | grep fsync-ing`,
-    findProblem: ({ slowSyncs }, limit) => checkJournalCount(slowSyncs, limit, found => `${found} slow writes`),
+    findProblem: ({ slowSyncs }, limit) => checkJournalCount(slowSyncs, limit, actual => `${actual} slow writes`),
   }),
   defineMasterHostCheck({
     id: 'zookeeper-too-large',
@@ -108,7 +108,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     saw: 'none refused in the last 24 hours',
     wanted: 'no request above jute.maxbuffer (1 MB)',
     remedy: suggest`find the large znode:  dcosctl inspect zookeeper FILE --stats`,
-    findProblem: ({ tooLarge }) => checkJournalCount(tooLarge, 0, found => `${found} refused`),
+    findProblem: ({ tooLarge }) => checkJournalCount(tooLarge, 0, actual => `${actual} refused`),
   }),
   defineMasterAndAgentHostCheck({
     id: 'out-of-memory',
@@ -120,7 +120,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     saw: 'none in the last 24 hours',
     wanted: 'enough memory for all',
     remedy: suggest`see what was killed, on that node:  journalctl -k | grep -A 30 'invoked oom-killer'`,
-    findProblem: ({ outOfMemory }) => checkJournalCount(outOfMemory, 0, found => `${found} killed`),
+    findProblem: ({ outOfMemory }) => checkJournalCount(outOfMemory, 0, actual => `${actual} killed`),
   }),
   defineMasterAndAgentHostCheck({
     id: 'kernel-healthy',
@@ -134,7 +134,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     remedy: suggest`see which, on that node:  journalctl -k | grep -e 'blocked for more' -e SLUB`,
     findProblem({ blocked, kernelMemory }) {
       const slub = checkJournalCount(kernelMemory, 0, () => 'out of kernel memory')
-      return checkJournalCount(blocked, 0, found => `processes blocked for minutes, ${found} times`) ?? slub
+      return checkJournalCount(blocked, 0, actual => `processes blocked for minutes, ${actual} times`) ?? slub
     },
   }),
 ]
@@ -150,9 +150,9 @@ export const masterLatencyHealthCheck: HealthCheck = {
   limit: { usual: 10, unit: 'ms there and back' },
   async ask({ masterHosts, ctx }, limit) {
     const answers = await masterHosts()
-    const there = answers.flatMap(answer => ('value' in answer ? [answer.node] : []))
+    const answering = answers.flatMap(answer => ('value' in answer ? [answer.node] : []))
     const findProblem = ({ trips }: HostFacts, node: NodeName): NodeCheckProblem => {
-      const ways = there
+      const ways = answering
         .filter(other => other !== node)
         .map(other => ({ other, ms: trips[ctx.nodes.get(other)?.address ?? other] }))
       const far = ways.filter(({ ms }) => ms !== undefined && ms > limit)

@@ -154,7 +154,7 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
       const { hosts, rest } = await nodeHosts()
       const wanted = 'the same version on all nodes, its package held'
       const versions = [...Map.groupBy(getSuccessfulAnswerValues(hosts), ({ docker }) => docker ?? 'no Docker')]
-      const counts = versions.map(([version, those]) => `${version} on ${formatCount(those.length, 'node')}`).toSorted()
+      const counts = versions.map(([version, group]) => `${version} on ${formatCount(group.length, 'node')}`).toSorted()
       const loose = hosts.flatMap(host => ('value' in host && isDockerUnpinned(host.value) ? [host.node] : []))
       const notHeld = loose.length > 0 ? `not held on ${formatShortList(loose)}` : []
       const saw = [formatShortList(counts), notHeld, rest ?? []].flat().join('; ')

@@ -66,15 +66,15 @@ export const backupStoreHealthChecks: readonly HealthCheck[] = [
     why: 'A backup that does not start notifies nobody, and the last result stays that of the last good night.',
     source,
     async ask({ nightly }) {
-      const found = await nightly()
+      const schedule = await nightly()
       const wanted = 'a schedule that works, if this host has one'
-      if (!found) return { well: true, saw: 'none is installed on this host', wanted }
-      if (found.problems.length === 0) return { well: true, saw: `scheduled: ${found.cron}`, wanted }
+      if (!schedule) return { well: true, saw: 'none is installed on this host', wanted }
+      if (schedule.problems.length === 0) return { well: true, saw: `scheduled: ${schedule.cron}`, wanted }
       return {
         well: false,
-        saw: found.problems.join('; '),
+        saw: schedule.problems.join('; '),
         wanted,
-        remedy: found.next?.[0] ?? suggest`see why:  dcosctl backup schedule show`,
+        remedy: schedule.next?.[0] ?? suggest`see why:  dcosctl backup schedule show`,
       }
     },
   },

@@ -52,10 +52,10 @@ const defineTrendCheck = ({ wanted, remedy, judge, ...check }: TrendCheck): Heal
  * limit.
  */
 const limitEventCount =
-  (what: Parameters<typeof countTaskOrAgentEvents>[1], says: (count: number) => string): TrendCheck['judge'] =>
+  (what: Parameters<typeof countTaskOrAgentEvents>[1], describe: (count: number) => string): TrendCheck['judge'] =>
   (since, limit) => {
     const count = countTaskOrAgentEvents(since, what)
-    return count === undefined ? undefined : { saw: says(count), isWorse: count > limit }
+    return count === undefined ? undefined : { saw: describe(count), isWorse: count > limit }
   }
 
 const monitoringDocsUrl = 'https://mesos.apache.org/documentation/latest/monitoring/'

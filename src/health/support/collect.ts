@@ -90,11 +90,11 @@ function clusterSources(ctx: ClusterContext): readonly Source[] {
 }
 
 async function describeVersions(ctx: ClusterContext): Promise<string> {
-  const ask = async (name: string, question: Promise<string | undefined>): Promise<string> =>
+  const query = async (name: string, question: Promise<string | undefined>): Promise<string> =>
     `${name}: ${await question.catch(errorMessage)}`
   const masters = listMasterNames(ctx).flatMap(node => [
-    ask(`Mesos on ${node}`, fetchMesosVersion(createNodeServiceHttpClient(ctx, node, 'mesos'))),
-    ask(
+    query(`Mesos on ${node}`, fetchMesosVersion(createNodeServiceHttpClient(ctx, node, 'mesos'))),
+    query(
       `Marathon on ${node}`,
       fetchMarathonInfo(createNodeServiceHttpClient(ctx, node, 'marathon')).then(info => info.version),
     ),

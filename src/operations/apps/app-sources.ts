@@ -92,9 +92,9 @@ export async function loadAppsFromSource(
 ): Promise<AppsAndGroups | MarathonAppsGroupsAndSettings> {
   if (name === 'live') return fetchLiveMarathonState(ctx)
   if (isAppFilePath(name)) return readAppFiles([name])
-  const found = await findStoreThatHasBackup(ctx, name)
-  const there = getContextForStore(ctx, found.store)
-  const [store, backup] = [await there.store(), await loadBackupManifest(there, found.backup)]
+  const location = await findStoreThatHasBackup(ctx, name)
+  const storeContext = getContextForStore(ctx, location.store)
+  const [store, backup] = [await storeContext.store(), await loadBackupManifest(storeContext, location.backup)]
   return flattenGroupTree(
     await readBackedUpRootGroup(ctx, pinBackupObjectByName(store.where, backup, 'marathon/groups.json', { identity })),
   )

@@ -131,16 +131,16 @@ function planBlueGreen(
   const balancers = findMarathonLbApps(current)
   if (balancers.length === 0)
     throw refusedError('There is no Marathon-LB on this cluster to serve two versions.', 'use --strategy rolling')
-  const find = (all: readonly AppOrPod[], id: string) => all.find(each => each.id === id)
+  const find = (all: readonly AppOrPod[], id: string) => all.find(app => app.id === id)
   const reasons = replaced.flatMap(({ id, instancesNow }) => {
-    const [then, now] = [find(wanted, id), find(current, id)]
-    const why =
-      (then && now && findBlueGreenObstacle(then, now, current)) ??
+    const [backedUp, live] = [find(wanted, id), find(current, id)]
+    const reason =
+      (backedUp && live && findBlueGreenObstacle(backedUp, live, current)) ??
       (find(current, getNextVersionAppId(id)) && `another app has the id ${getNextVersionAppId(id)}`) ??
       (canaryOf && canaryOf(instancesNow) >= instancesNow
         ? `a canary of ${canaryOf(instancesNow)} would get all traffic: ${instancesNow} run now`
         : undefined)
-    return why === undefined ? [] : [`${id}: ${why}`]
+    return reason === undefined ? [] : [`${id}: ${reason}`]
   })
   if (reasons.length > 0)
     throw refusedError(

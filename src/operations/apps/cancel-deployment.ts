@@ -24,19 +24,19 @@ async function findDeployment(ctx: ClusterContext, named: string): Promise<Marat
  * @throws DcosctlError REFUSED
  */
 export async function planCancelDeployment(ctx: ClusterContext, named: string, onlyStop: boolean): Promise<DcosPlan> {
-  const found = await findDeployment(ctx, named)
-  if (!found)
+  const deployment = await findDeployment(ctx, named)
+  if (!deployment)
     throw refusedError(
       `No deployment of ${named} is running.`,
       suggest`see those that are:  dcosctl check no-deployments`,
     )
   return buildCancelDeploymentPlan(ctx.file.cluster, {
     do: 'cancel-deployment',
-    deployment: found.id,
+    deployment: deployment.id,
     how: onlyStop ? 'stop' : 'roll-back',
     changes: [
-      ...found.affectedApps.map(id => ({ kind: 'app' as const, id })),
-      ...found.affectedPods.map(id => ({ kind: 'pod' as const, id })),
+      ...deployment.affectedApps.map(id => ({ kind: 'app' as const, id })),
+      ...deployment.affectedPods.map(id => ({ kind: 'pod' as const, id })),
     ],
     within: getGateTimeouts(ctx.file).agent.within,
   })

@@ -18,10 +18,10 @@ export interface AppPodOrGroupDefinition<K = AppOrPodKind> {
 export type FoundDefinition = AppPodOrGroupDefinition | AppPodOrGroupDefinition<'group'>
 
 export const findAppDefinitions = (spot: DefinitionValueWithPath): readonly AppPodOrGroupDefinition[] =>
-  findDefinitions(spot).filter(each => each.kind !== 'group')
+  findDefinitions(spot).filter(definition => definition.kind !== 'group')
 
 export const findGroupDefinitions = (spot: DefinitionValueWithPath): readonly AppPodOrGroupDefinition<'group'>[] =>
-  findDefinitions(spot).filter(each => each.kind === 'group')
+  findDefinitions(spot).filter(definition => definition.kind === 'group')
 
 const lists = [
   ['apps', 'app'],

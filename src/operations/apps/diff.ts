@@ -98,11 +98,11 @@ export function diffApps(one: Side, other: Side): AppsDiff {
   const [olds, news] = [byId(before), byId(after)]
   const changed = before.flatMap(old => {
     const { id, kind, definition } = old
-    const now = news.get(id)
-    if (!now) return []
-    if (now.kind !== kind) return [{ id, fields: ['kind'] }]
-    const differing = diffDefinitionFields(kind, now.definition, definition, settings)
-    const fields = [...new Set([...differing, ...findFieldsWithNewPorts(old, now)])].toSorted()
+    const current = news.get(id)
+    if (!current) return []
+    if (current.kind !== kind) return [{ id, fields: ['kind'] }]
+    const differing = diffDefinitionFields(kind, current.definition, definition, settings)
+    const fields = [...new Set([...differing, ...findFieldsWithNewPorts(old, current)])].toSorted()
     return fields.length > 0 ? [{ id, fields }] : []
   })
   return {
@@ -112,7 +112,7 @@ export function diffApps(one: Side, other: Side): AppsDiff {
   }
 }
 
-const byId = (held: readonly AppOrPod[]): ReadonlyMap<string, AppOrPod> => new Map(held.map(each => [each.id, each]))
+const byId = (held: readonly AppOrPod[]): ReadonlyMap<string, AppOrPod> => new Map(held.map(app => [app.id, app]))
 
 export const isAppsDiffEmpty = ({ added, removed, changed }: AppsDiff): boolean =>
   added.length + removed.length + changed.length === 0

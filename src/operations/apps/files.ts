@@ -83,10 +83,10 @@ export const hashDefinitionFile = ({ text, encoding }: Pick<DecodedText, 'text' 
   sha256Hex(encodeText(text, encoding))
 
 async function listFiles(path: string): Promise<readonly string[]> {
-  const found = await stat(path).catch(error => {
+  const stats = await stat(path).catch(error => {
     throw usageError(`${path} can't be read: ${errorMessage(error)}.`)
   })
-  if (!found.isDirectory()) return [path]
+  if (!stats.isDirectory()) return [path]
   const entries = await readdir(path, { recursive: true, withFileTypes: true })
   return entries
     .filter(entry => entry.isFile() || entry.isSymbolicLink())

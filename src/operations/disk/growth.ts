@@ -72,14 +72,14 @@ export function estimateSecondsUntilFull(
   { node, mount, free }: { readonly node: string; readonly mount: string; readonly free: number },
   now: Date,
 ): number | null | undefined {
-  const seen = past.flatMap(({ at, free: all }) => {
-    const then = all[diskKey(node, mount)]
+  const samples = past.flatMap(({ at, free: all }) => {
+    const earlier = all[diskKey(node, mount)]
     const age = (now.getTime() - Date.parse(at)) / 1000
-    return then === undefined || age < hourSeconds || age > windowsSeconds[1] ? [] : [{ age, free: then }]
+    return earlier === undefined || age < hourSeconds || age > windowsSeconds[1] ? [] : [{ age, free: earlier }]
   })
-  if (seen.length === 0) return undefined
+  if (samples.length === 0) return undefined
   const rates = windowsSeconds.flatMap(window => {
-    const recent = seen.filter(({ age }) => age <= window)
+    const recent = samples.filter(({ age }) => age <= window)
     // Measure from when the disk was emptiest, so that deletions in between don't hide its growth.
     const emptiest = recent.reduce((a, b) => (b.free >= a.free ? b : a), recent[0] ?? { age: 1, free: 0 })
     return emptiest.free > free ? [(emptiest.free - free) / emptiest.age] : []

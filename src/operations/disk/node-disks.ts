@@ -103,11 +103,11 @@ const sortSize = ({ bytes }: MeasuredDisk['uses'][number]): number => bytes ?? N
  * never deleted.
  */
 function addItem(deletable: Map<DeletableDiskItemKind, DeletableDiskItem[]>, fields: readonly string[]): void {
-  const [named, identity = '', name = '', bytes = '', says = ''] = fields
+  const [named, identity = '', name = '', bytes = '', message = ''] = fields
   const kind = deletableDiskItemKinds.find(each => each === named)
   if (!kind || name === '') return
   const items = deletable.get(kind) ?? []
-  const more = says.trim() === '' ? {} : { says: says.trim() }
+  const more = message.trim() === '' ? {} : { says: message.trim() }
   const { data: item } = deletableSchema.safeParse({ name, identity, bytes: Number(bytes), ...more })
   if (!item) return
   items.push(item)

@@ -27,17 +27,17 @@ export function planFreeDisk(
       `The agents can't be listed: ${noAgents}.`,
       suggest`free the masters only:  dcosctl disk --prune --masters`,
     )
-  const all = nodes.flatMap(each => {
-    const address = ctx.nodes.get(each.node)?.address
-    return 'error' in each || address === undefined ? [] : [{ ...each, address }]
+  const all = nodes.flatMap(measured => {
+    const address = ctx.nodes.get(measured.node)?.address
+    return 'error' in measured || address === undefined ? [] : [{ ...measured, address }]
   })
   const { planned, isAll } = pickBiggestItems(
     mount === undefined ? all : filterByMount(mount.replace(/(.)\/+$/, '$1'), all),
   )
-  const found = planned.flatMap(({ deletable }) => [...deletable])
-  if (found.length === 0) return undefined
-  const has = (kind: string) => found.some(([each]) => each === kind)
-  const silent = nodes.flatMap(each => ('error' in each ? [each.node] : []))
+  const deletions = planned.flatMap(({ deletable }) => [...deletable])
+  if (deletions.length === 0) return undefined
+  const has = (kind: string) => deletions.some(([each]) => each === kind)
+  const silent = nodes.flatMap(measured => ('error' in measured ? [measured.node] : []))
   const { disk } = ctx.file
   return buildFreeDiskPlan({
     cluster: ctx.file.cluster,
@@ -54,7 +54,7 @@ export function planFreeDisk(
       has('journal') && `The journal of the last ${disk.journalAfter} is kept.`,
       has('zookeeper') &&
         `The newest ${disk.zookeeperSnapshots} snapshots of ZooKeeper and the logs that they need are kept.`,
-      (!isAll || found.some(([, items]) => items.length >= maxDeletableItemsPerKind)) &&
+      (!isAll || deletions.some(([, items]) => items.length >= maxDeletableItemsPerKind)) &&
         'There is more than one run can delete. Run it again for the rest.',
       silent.length > 0 && `Not included, because they can't be reached: ${formatShortList(silent)}.`,
     ),

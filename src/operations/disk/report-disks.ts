@@ -10,7 +10,7 @@ export type DiskReport = ReturnType<typeof buildDiskReport>
 export type ReportedDisk = DiskReport['disks'][number]
 
 export function buildDiskReport({ nodes, noAgents }: DiskMeasurements, past: readonly FreeSpaceReading[], now: Date) {
-  const answered = nodes.filter(each => 'disks' in each)
+  const answered = nodes.filter(node => 'disks' in node)
   const disks = answered.flatMap(({ node, disks: measured }) =>
     measured.map(disk => ({ node, ...disk, fullIn: estimateSecondsUntilFull(past, { node, ...disk }, now) })),
   )
@@ -24,7 +24,7 @@ export function buildDiskReport({ nodes, noAgents }: DiskMeasurements, past: rea
         bytes: items.reduce((sum, { bytes }) => sum + bytes, 0),
       })),
     ),
-    failed: nodes.filter(each => 'error' in each),
+    failed: nodes.filter(node => 'error' in node),
     hasHistory: disks.some(disk => disk.fullIn !== undefined),
     ...(noAgents === undefined ? {} : { noAgents }),
   }

@@ -59,8 +59,8 @@ async function free(ctx: ClusterContext, action: FreeAction, wanted: ResourceFil
 /** Returns the matching resources that Mesos lists now; undefined if the agent is not registered. */
 async function listReserved(mesos: HttpService, { agent, roles }: FreeAction, wanted: ResourceFilter) {
   const { agents } = await fetchReservations(mesos)
-  const found = agents.find(({ id }) => id === agent)
-  return found?.reserved
+  const reservations = agents.find(({ id }) => id === agent)
+  return reservations?.reserved
     .filter(({ role, resource }) => roles.includes(role) && wanted(resource))
     .map(({ resource }) => resource)
 }

@@ -39,7 +39,7 @@ function findUsageReason(
  */
 export async function assertFrameworkNotInUse(ctx: ClusterContext, freed: FrameworkResources) {
   const mesos = await getMesosLeaderClient(ctx)
-  const why = findUsageReason(freed, await fetchFrameworks(mesos))
-  if (why !== undefined) throw new OperationError(`${why}. Nothing was freed in this step`)
+  const reason = findUsageReason(freed, await fetchFrameworks(mesos))
+  if (reason !== undefined) throw new OperationError(`${reason}. Nothing was freed in this step`)
   return mesos
 }

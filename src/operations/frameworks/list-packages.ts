@@ -108,8 +108,8 @@ export function formatPackageList({ dcos, packages }: PackageList, colours: bool
   if (packages.some(each => each.upgradesTo && each.newer.length > 0))
     next.push(suggest`see what an upgrade changes:  dcosctl frameworks upgrade APP --plan`)
   const head = ['app', 'package', 'upgrades to', `needed for DC/OS ${dcos ?? ''}`]
-  const advice = next.length > 0 ? ['Try this:', ...formatBulletPoints(next)] : []
-  return [formatTable(head, rows, [17, 23, 24], colours), '', ...problems, ...advice].join('\n').trimEnd()
+  const suggestions = next.length > 0 ? ['Try this:', ...formatBulletPoints(next)] : []
+  return [formatTable(head, rows, [17, 23, 24], colours), '', ...problems, ...suggestions].join('\n').trimEnd()
 }
 
 function formatUpgrades({ upgradesTo: direct, newer: [newest], unclear }: PackageUpgradeCandidates): string {

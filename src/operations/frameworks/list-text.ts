@@ -14,14 +14,14 @@ export function formatFrameworkList(
   { frameworks, agentsAway, znodes }: DiscoveredFrameworks,
   colours: boolean,
 ): string {
-  const shown = frameworks.filter(each => each.state !== 'removed' || hasReservationsOrZnodes(each))
+  const shown = frameworks.filter(framework => framework.state !== 'removed' || hasReservationsOrZnodes(framework))
   const clean = frameworks.length - shown.length
-  const rows = shown.map(each => [
-    each.name,
-    each.state,
-    String(each.tasks),
-    formatReserved(each.reservations),
-    each.znodes ? formatServiceZnodeSummary(each.znodes) : '-',
+  const rows = shown.map(framework => [
+    framework.name,
+    framework.state,
+    String(framework.tasks),
+    formatReserved(framework.reservations),
+    framework.znodes ? formatServiceZnodeSummary(framework.znodes) : '-',
   ])
   const below = omitFalse<Suggestion>(
     clean > 0 && `Not shown: ${formatCount(clean, 'removed framework')} that left nothing behind.`,
@@ -30,7 +30,7 @@ export function formatFrameworkList(
       `Not included, because zookeeper.auth in the cluster file gives no access: ${formatShortList(znodes.unreadable)}.`,
     shown.some(({ state }) => state === 'unknown') &&
       'unknown: Mesos does not know the framework. It was removed, or its scheduler is down and may come back.',
-    shown.some(each => each.state !== 'registered' && hasReservationsOrZnodes(each)) &&
+    shown.some(framework => framework.state !== 'registered' && hasReservationsOrZnodes(framework)) &&
       suggest`Free what a removed framework left behind:  dcosctl frameworks cleanup NAME`,
   )
   const lines =
@@ -49,7 +49,7 @@ export const hasReservationsOrZnodes = ({ reservations, znodes }: FrameworkSumma
 
 function formatReserved(reservations: readonly ReservedOnAgent[]): string {
   if (reservations.length === 0) return '-'
-  const volumes = reservations.flatMap(each => each.volumes)
+  const volumes = reservations.flatMap(reservation => reservation.volumes)
   const agents = `on ${formatCount(reservations.length, 'agent')}`
   return volumes.length === 0 ? agents : `${agents}, ${formatVolumeCountAndSize(volumes)}`
 }

@@ -33,14 +33,14 @@ export async function planFrameworkCleanup(
   name: string,
   reason: string | undefined,
 ): Promise<DcosPlan> {
-  const seen = await discoverFrameworks(ctx)
-  const framework = findRemovableFramework(seen, name)
+  const discovered = await discoverFrameworks(ctx)
+  const framework = findRemovableFramework(discovered, name)
   await assertNotInMarathon(ctx, framework)
   const { cluster } = ctx.file
-  const plan = buildFrameworkCleanupPlan(await buildCleanupTarget(ctx, framework, seen), {
+  const plan = buildFrameworkCleanupPlan(await buildCleanupTarget(ctx, framework, discovered), {
     cluster: { name: cluster.name, id: cluster.id },
     masters: listMasterNames(ctx),
-    notes: buildNotes(framework, seen),
+    notes: buildNotes(framework, discovered),
     accepted: reason === undefined ? [] : [{ what: 'framework-removed', by: whoami().user, reason }],
     patience: getGateTimeouts(ctx.file).cluster,
   })
@@ -94,7 +94,7 @@ async function assertNotInMarathon(ctx: ClusterContext, framework: FrameworkSumm
 async function buildCleanupTarget(
   ctx: ClusterContext,
   framework: FrameworkSummary,
-  seen: DiscoveredFrameworks,
+  discovered: DiscoveredFrameworks,
 ): Promise<FrameworkToCleanUp> {
   const { name, key, reservations, znodes } = framework
   return {
@@ -108,7 +108,7 @@ async function buildCleanupTarget(
     })),
     znodes: znodes && {
       path: znodes.path,
-      upTo: formatHex(seen.znodes.upTo),
+      upTo: formatHex(discovered.znodes.upTo),
       backup: await planBackupBeforeFrameworkChange(ctx, await discoverCluster(ctx)),
     },
   }
@@ -135,7 +135,7 @@ function buildNotes(
   { name, state, reservations, znodes }: FrameworkSummary,
   { agentsAway }: DiscoveredFrameworks,
 ): readonly string[] {
-  const volumes = reservations.flatMap(each => each.volumes)
+  const volumes = reservations.flatMap(reservation => reservation.volumes)
   return omitFalse(
     volumes.length > 0 &&
       `The data on ${formatVolumeCountAndSize(volumes)} is deleted for good. No backup contains it.`,

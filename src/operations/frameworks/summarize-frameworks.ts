@@ -60,14 +60,14 @@ export function summarizeFrameworks(
   )
   return [...new Set([...known.keys(), ...reserved.keys(), ...znodes.keys()])].sort().map(key => {
     const own = (known.get(key) ?? []).toSorted((a, b) => stateOrder.indexOf(a.is) - stateOrder.indexOf(b.is))
-    const [now] = own
+    const [current] = own
     const held = reserved.get(key) ?? []
     const users = held.flatMap(({ role }) => findFrameworksUsingRole(role, frameworks)).filter(user => user !== key)
     return {
-      name: now?.name ?? key,
+      name: current?.name ?? key,
       key,
-      state: now?.is ?? 'unknown',
-      removedAt: now?.removedAt ?? null,
+      state: current?.is ?? 'unknown',
+      removedAt: current?.removedAt ?? null,
       isConnected: own.some(({ connected }) => connected),
       tasks: own.reduce((sum, { tasks }) => sum + tasks, 0),
       reservations: [...Map.groupBy(held, ({ agent }) => agent).values()].map(sumReservations),

@@ -15,7 +15,7 @@ export function removeAdviceThatNeedsClusterFile(thrown: unknown, master: string
   const error = toUserFacingError(thrown)
   const { code, what, state, next } = describeFailure(error)
   if (!next.some(needsClusterFile)) return thrown
-  const usable = next.filter(advice => !needsClusterFile(advice))
+  const usable = next.filter(suggestion => !needsClusterFile(suggestion))
   const instead =
     master === undefined
       ? suggest`to see each step, run the same command with:  --verbose`

@@ -85,11 +85,11 @@ async function findSigned(
 ): Promise<{ readonly cluster: Manifest['cluster']; readonly key: string }> {
   const folders = (await listBackupFolders(store, name)).filter(isFinishedBackupFolder)
   for (const { backup } of folders.toReversed()) {
-    const seen = await readManifest(store, name, backup)
-    if (!('manifest' in seen) || seen.manifest.cluster.name !== name) continue
-    const signed = await checkBackupSignature(store, name, seen.manifest, [])
+    const result = await readManifest(store, name, backup)
+    if (!('manifest' in result) || result.manifest.cluster.name !== name) continue
+    const signed = await checkBackupSignature(store, name, result.manifest, [])
     if (signed.by === 'unknown-signer' && signed.fingerprint === signer)
-      return { cluster: seen.manifest.cluster, key: signed.key }
+      return { cluster: result.manifest.cluster, key: signed.key }
   }
   const none = `None of the ${folders.length} backups of ${name} in ${store.where} was signed by ${signer}.`
   throw nothingWrittenError('CHECK_FAILED', none, askClusterHint)

@@ -81,8 +81,8 @@ function checkRecipient(text: string): void {
       '--encrypt-to takes the public key of age, which begins with age1.',
       suggest`print it from a key file:  age-keygen -y FILE`,
     )
-  const why = findRecipientProblem(text)
-  if (why !== undefined) throw usageError(`--encrypt-to ${text} ${why}`)
+  const reason = findRecipientProblem(text)
+  if (reason !== undefined) throw usageError(`--encrypt-to ${text} ${reason}`)
 }
 
 /** Validates the path for a new age key, and returns it as an absolute path. */

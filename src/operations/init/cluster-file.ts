@@ -130,8 +130,8 @@ export function formatDcosClusterFile(
 ): ClusterFileParts {
   const settings = stringify({
     cluster: { name: name ?? sanitizeClusterName(clusterName), id: clusterId },
-    masters: masters.map(({ name: its, address, host }) => ({
-      name: its,
+    masters: masters.map(({ name: masterName, address, host }) => ({
+      name: masterName,
       address,
       host,
       ...(address === jumpMaster && { jump: 'none' }),

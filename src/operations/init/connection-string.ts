@@ -74,10 +74,10 @@ async function askEveryServer(ctx: ClusterContext): Promise<readonly ConnectedSe
   )
   const errors = answers.flatMap((answer): unknown[] => (answer.status === 'rejected' ? [answer.reason] : []))
   if (errors.length === 0) return answers.flatMap(answer => (answer.status === 'fulfilled' ? [answer.value] : []))
-  const advice = errors.flatMap(error => findErrorSuggestion(error) ?? [])
+  const suggestions = errors.flatMap(error => findErrorSuggestion(error) ?? [])
   throw refusedError(
     [...new Set(errors.map(error => `${errorMessage(error).replace(/\.$/, '')}.`))],
-    ...uniqueSuggestions(advice),
+    ...uniqueSuggestions(suggestions),
     ...omitFalse<Suggestion>(
       // A port hangs up on the protocol that it does not speak.
       errors.some(

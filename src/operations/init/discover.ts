@@ -107,11 +107,11 @@ async function discoverDcos(
   const nameOf = (address: string) => (address === detectIp ? first : address)
   const masters = await mapParallel(addresses, maxParallelNodes, async address => {
     const master = await hosts.host(nameOf(address))
-    const its = await identifyMaster(master, as)
-    if (its.clusterId !== clusterId)
-      throw refusedError(`${master.name} belongs to cluster ${its.clusterId}, ${first} to ${clusterId}.`)
-    if (its.detectIp !== address)
-      throw wrongAddressError(master.name, `${its.detectIp}, but the other masters know it as ${address}`)
+    const identity = await identifyMaster(master, as)
+    if (identity.clusterId !== clusterId)
+      throw refusedError(`${master.name} belongs to cluster ${identity.clusterId}, ${first} to ${clusterId}.`)
+    if (identity.detectIp !== address)
+      throw wrongAddressError(master.name, `${identity.detectIp}, but the other masters know it as ${address}`)
     return { hostname: await readHostName(master), address, ...(master.name === address ? {} : { host: master.name }) }
   })
   const leader = await fetchReportedLeader(createNodeServiceHttpClient({ hosts }, first, 'mesos'))
@@ -154,8 +154,8 @@ async function discoverAgents(
   if (addresses.length < listed.length)
     log(`Not added to the file, because Mesos still waits for them: ${listed.length - addresses.length}.`)
   const failures = await hosts.reachOthers(addresses)
-  for (const [address, why] of failures)
-    log(`Not added to the file, because it can't be reached: ${address}: ${errorMessage(why)}`)
+  for (const [address, reason] of failures)
+    log(`Not added to the file, because it can't be reached: ${address}: ${errorMessage(reason)}`)
   const reached = addresses.filter(address => !failures.has(address))
   return mapParallel(reached, maxParallelNodes, async address => ({
     hostname: await readHostName(await hosts.host(address)),

@@ -52,7 +52,7 @@ export async function discoverEnsemble(
   log: (text: string) => void,
 ): Promise<DiscoveredEnsemble> {
   const host = await logins.host(logins.first.name)
-  const first = await findServer(host, { as, usesTls }, found => port === undefined || hasClientPort(found, port))
+  const first = await findServer(host, { as, usesTls }, setup => port === undefined || hasClientPort(setup, port))
   if (first.servers.length > 0) log(`Members: ${first.servers.map(line => line.host).join(', ')}.`)
   const others = await Promise.all(
     first.servers
@@ -78,7 +78,7 @@ export async function discoverEnsemble(
     findServer(
       await logins.host(dials[at] ?? ''),
       { as, usesTls },
-      found => matchesZooCfgServerLine(line, found),
+      setup => matchesZooCfgServerLine(line, setup),
       first.clientPort,
     ),
   )
@@ -97,11 +97,11 @@ export async function discoverEnsemble(
 }
 
 async function ownsAllServers(servers: readonly RunningServer[]): Promise<boolean> {
-  const asked = servers.map(async ({ host, process }) => {
+  const pending = servers.map(async ({ host, process }) => {
     const { stdout } = await host.run('id -un', { purpose: 'reading the login user', as: 'login', timeoutMs })
     return stdout.trim() === process.user
   })
-  return (await Promise.all(asked)).every(Boolean)
+  return (await Promise.all(pending)).every(Boolean)
 }
 
 /**
@@ -120,7 +120,7 @@ export const matchesZooCfgServerLine = (
 async function findServer(
   host: Host,
   { as, usesTls }: { readonly as: InspectionUser; readonly usesTls: boolean },
-  fits: (found: ZookeeperSetup) => boolean,
+  fits: (setup: ZookeeperSetup) => boolean,
   defaultPort?: number,
 ): Promise<RunningServer> {
   const { addresses, processes } = await listZookeeperProcesses(host, as)
@@ -145,7 +145,7 @@ async function findServer(
     host.name,
     ...addresses,
   ].filter(name => isIPv4(name))
-  const address = candidates.find(one => addresses.includes(one)) ?? candidates[0]
+  const address = candidates.find(candidate => addresses.includes(candidate)) ?? candidates[0]
   if (address === undefined)
     throw refusedError(
       `${host.name} has no IPv4 address. Members may talk to each other over IPv6, but dcosctl knows each by an IPv4 address.`,
@@ -179,7 +179,7 @@ function noServerError(
   looked: readonly PromiseSettledResult<ZookeeperSetup>[],
   fitting: number,
 ): unknown {
-  const failure: unknown = looked.find(one => one.status === 'rejected')?.reason
+  const failure: unknown = looked.find(outcome => outcome.status === 'rejected')?.reason
   if (fitting === 0 && failure)
     return failure instanceof UnreadableZookeeperSettingsError
       ? refusedError(`ZooKeeper runs on ${name}, but ${failure.message}.`)
@@ -190,9 +190,9 @@ function noServerError(
       'start it: init learns its settings from the process',
       "dcosctl can't work with servers in containers or inside other programs yet",
     )
-  const servers = looked.flatMap(one =>
-    one.status === 'fulfilled'
-      ? [`port ${one.value.clientPort ?? one.value.secureClientPort} (myid ${one.value.myid ?? 'none'})`]
+  const servers = looked.flatMap(outcome =>
+    outcome.status === 'fulfilled'
+      ? [`port ${outcome.value.clientPort ?? outcome.value.secureClientPort} (myid ${outcome.value.myid ?? 'none'})`]
       : [],
   )
   return refusedError(
@@ -223,7 +223,7 @@ async function resolveOnHost(host: Host, name: string): Promise<string> {
  */
 const preferResolvableName = (name: string, address: string): Promise<string> =>
   lookup(name, { family: 4 }).then(
-    found => (found.address === address ? name : address),
+    resolved => (resolved.address === address ? name : address),
     () => address,
   )
 

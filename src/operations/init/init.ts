@@ -129,11 +129,11 @@ async function discoverOverSsh(
   log: (text: string) => void,
 ) {
   const expected = flags.zookeeper === undefined ? 'dcos' : 'zookeeper'
-  const found = await discoverClusterFromHost(
+  const discovered = await discoverClusterFromHost(
     { ...parseLoginTarget(master, flags), expected, usesTls, newKnownHosts: `${path}.known_hosts` },
     log,
   )
-  return 'members' in found ? setUpEnsemble(path, found) : setUpDcos(path, found, master)
+  return 'members' in discovered ? setUpEnsemble(path, discovered) : setUpDcos(path, discovered, master)
 }
 
 const setUpConnection = (path: string, found: ConnectedEnsemble) => ({

@@ -17,9 +17,9 @@ export function assertNoLeadingTilde(flag: string, path: string): void {
 /** Checks that a folder exists and is writable. @throws DcosctlError USAGE */
 export async function assertWritableFolder(folder: string): Promise<void> {
   const isFolder = await stat(folder)
-    .then(async found => {
-      if (found.isDirectory()) await access(folder, constants.W_OK | constants.X_OK)
-      return found.isDirectory()
+    .then(async stats => {
+      if (stats.isDirectory()) await access(folder, constants.W_OK | constants.X_OK)
+      return stats.isDirectory()
     })
     .catch((error: unknown) => {
       throw hasErrorCode(error, 'ENOENT')
@@ -59,6 +59,6 @@ const listAncestors = (path: string): readonly string[] =>
 
 /** Returns an id that is the same for all paths to one file, even if the file doesn't exist yet. */
 export async function getFileIdentity(path: string): Promise<string> {
-  const found = await stat(path, { bigint: true }).catch(() => undefined)
-  return found ? `${found.dev}:${found.ino}` : `${await getFileIdentity(dirname(path))}/${basename(path)}`
+  const stats = await stat(path, { bigint: true }).catch(() => undefined)
+  return stats ? `${stats.dev}:${stats.ino}` : `${await getFileIdentity(dirname(path))}/${basename(path)}`
 }

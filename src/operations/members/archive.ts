@@ -104,9 +104,9 @@ async function download({ file }: ContextWithClusterFile, first: URL): Promise<B
     discard()
     const { location } = response.headers
     if (status < 300 || status >= 400 || !location) {
-      const hint =
+      const suggestion =
         status === 401 || status === 403 ? '; a login goes into upgrade.archiveServer in the cluster file' : ''
-      throw new OperationError(`${url.host} answered ${status}${hint}`)
+      throw new OperationError(`${url.host} answered ${status}${suggestion}`)
     }
     url = new URL(location, url)
   }

@@ -29,10 +29,10 @@ export function readClassPath(
   const entries = listClassPath(process)
   const jar = entries.find(entry => /(^|\/)zookeeper-\d[\d.]*\.jar$/.test(entry))
   const wildcard = entries.find(entry => /(^|\/)lib\/\*$/.test(entry))
-  const found = jar ?? wildcard
-  if (found === undefined) return undefined
-  const home = dirname(resolve(folder, found)).replace(/\/lib$/, '')
-  if (found.includes('/bin/../')) return { home, madeBy: 'script' }
+  const classPath = jar ?? wildcard
+  if (classPath === undefined) return undefined
+  const home = dirname(resolve(folder, classPath)).replace(/\/lib$/, '')
+  if (classPath.includes('/bin/../')) return { home, madeBy: 'script' }
   return { home, madeBy: wildcard !== undefined && resolve(folder, wildcard) === `${home}/lib/*` ? 'wildcard' : 'hand' }
 }
 

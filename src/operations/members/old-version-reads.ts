@@ -27,17 +27,17 @@ export async function findUnreadableData(
     for await (const part of decodeTransactionLog(await open(file))) {
       for (const { transaction } of part.kind === 'records' ? part.records : []) {
         const { zxid, change, since35 } = transaction
-        const why =
+        const reason =
           is34 && (since35 || createsNewKind(change))
             ? 'is of a kind that came with 3.5'
             : zxid > (snapshot?.zxid ?? 0n) && hasCreate2InMulti(change) && 'is a multi that it would silently skip'
-        if (why) return `transaction 0x${zxid.toString(16)} in ${file} ${why}`
+        if (reason) return `transaction 0x${zxid.toString(16)} in ${file} ${reason}`
       }
     }
   if (!snapshot || !is34) return undefined
   for await (const part of decodeSnapshot(await open(snapshot.file))) {
-    const found = part.kind === 'znodes' && part.znodes.find(({ ephemeralOwner }) => hasNewKind(ephemeralOwner))
-    if (found) return `${Buffer.from(found.key, 'latin1')} in ${snapshot.file} is a container or TTL znode`
+    const znode = part.kind === 'znodes' && part.znodes.find(({ ephemeralOwner }) => hasNewKind(ephemeralOwner))
+    if (znode) return `${Buffer.from(znode.key, 'latin1')} in ${snapshot.file} is a container or TTL znode`
   }
   return undefined
 }

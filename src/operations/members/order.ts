@@ -54,8 +54,8 @@ const mayBeElecting = (members: readonly MemberWithRole[]): boolean =>
   members.length > 1 && members.every(({ role }) => role === 'does not serve')
 
 export async function chooseNextMember(waiting: readonly NodeName[], ctx: ClusterContext): Promise<NextLaneChoice> {
-  const ask = () => sortMembersByRole(ctx, waiting)
-  const [next, ...later] = await pollUntil(maxElectionSeconds, ask, members => !mayBeElecting(members))
+  const query = () => sortMembersByRole(ctx, waiting)
+  const [next, ...later] = await pollUntil(maxElectionSeconds, query, members => !mayBeElecting(members))
   if (!next) return { wait: 'no member is waiting' }
   return { start: next.node, because: [next.role, ...later.map(({ node, role }) => `${node} ${role}`)].join('; ') }
 }

@@ -31,7 +31,7 @@ export async function getRolloutOptions(
   const alone =
     only !== undefined && others.length === 0 ? await fetchZookeeperState(ctx, only).catch(() => undefined) : undefined
   const needed = names.filter(node => !hasQuorumWithout(listZookeeperVoters(ctx), node))
-  const why =
+  const reason =
     others.length === 0
       ? 'There is only one server: while it is down, its clients have no service.'
       : `Without ${needed.join(' or ')} there is no quorum: meanwhile, clients have no service.`
@@ -41,7 +41,7 @@ export async function getRolloutOptions(
     // A server that has written nothing reports 0 or -1.
     standaloneZxid: alone && alone.zxid > 0n ? formatHex(alone.zxid) : undefined,
     patience: getGateTimeouts(ctx.file),
-    accepted: needed.length > 0 ? [accept(outageRisk, why)] : [],
+    accepted: needed.length > 0 ? [accept(outageRisk, reason)] : [],
   }
 }
 
@@ -67,7 +67,7 @@ export async function describeInstallCommand(
   nodes: readonly NodeName[],
 ): Promise<readonly string[]> {
   const traits = await Promise.all(nodes.map(node => readServerTraits(ctx, node)))
-  const dependents = [...new Set(traits.flatMap(each => Object.keys(each?.dependents ?? {})))]
+  const dependents = [...new Set(traits.flatMap(trait => Object.keys(trait?.dependents ?? {})))]
   return omitFalse(
     "The trial has today's programs. dcosctl can't try or roll back what your command installs.",
     dependents.length > 0 &&

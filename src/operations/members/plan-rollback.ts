@@ -143,8 +143,8 @@ async function hasOldVersion(
   if (version !== undefined) return version === from.version
   const variables = { home, version: from.version }
   const options = { purpose: 'finding its version', as: 'root', variables, timeoutMs: 60_000 } as const
-  const asked = ctx.hosts.host(node).then(host => host.run(holdsVersionScript, options))
-  const { exit } = (await ignoreMissing(asked, isTransientOutage)) ?? {}
+  const pending = ctx.hosts.host(node).then(host => host.run(holdsVersionScript, options))
+  const { exit } = (await ignoreMissing(pending, isTransientOutage)) ?? {}
   return exit === 0 || exit === 1 ? exit === 0 : undefined
 }
 

@@ -212,9 +212,9 @@ export function planProgramSwitch(
   { node, version, installation }: Pick<InspectedServer, 'node' | 'version' | 'installation'>,
   to: string,
 ): ProgramSwitch {
-  const refuse = (why: string) =>
+  const refuse = (reason: string) =>
     refusedError(
-      `ZooKeeper on ${node} can't be upgraded from an archive: ${why}.`,
+      `ZooKeeper on ${node} can't be upgraded from an archive: ${reason}.`,
       suggest`use your packages or a script:  dcosctl upgrade --to ${to} --install-command '…'`,
     )
   if (!installation) throw refuse('its class path shows no folder of one')

@@ -49,8 +49,8 @@ export const sameServerCheck: GateCheck<'same-server'> = async ({ node, onlyRepo
   const [run, text] = noted.split('\n')
   if (run !== info?.run || !text) return { well: true, saw: 'not compared, since it could not be asked before', wanted }
   const before = serverTraitsSchema.parse(JSON.parse(text))
-  const now = await readServerTraits(ctx, node)
-  const differences = now ? listTraitDifferences(before, now) : ['it does not run']
+  const current = await readServerTraits(ctx, node)
+  const differences = current ? listTraitDifferences(before, current) : ['it does not run']
   // What the operator has accepted on one member holds for the others.
   const accepted = (info?.listOverridden?.() ?? []).flatMap(({ check, affected = [] }) =>
     check.ask === 'same-server' ? affected : [],

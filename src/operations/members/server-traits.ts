@@ -99,18 +99,20 @@ const withoutNumbers = (text: string): string =>
     .replaceAll(/[.-]?\d+/g, '')
     .replace(/\.current$/, '')
 
-export function listTraitDifferences(before: ServerTraits, now: ServerTraits): readonly string[] {
+export function listTraitDifferences(before: ServerTraits, current: ServerTraits): readonly string[] {
   const missing = <T>(these: readonly T[], those: readonly T[], key = (item: T): unknown => item) =>
     [...new Set(these)].filter(item => !those.map(key).includes(key(item)))
   return [
-    ...missing(before.options, now.options, withoutVersions).map(option => `it has lost the JVM option ${option}`),
-    ...missing(now.options, before.options, withoutVersions).map(option => `it has the new JVM option ${option}`),
-    ...missing(before.ports, now.ports).map(port => `it no longer listens on port ${port}`),
-    ...missing(now.ports, before.ports).map(port => `it now listens on port ${port}`),
-    ...missing(before.logins, now.logins).map(login => `it no longer lets clients log in with ${login}`),
-    ...missing(before.logFiles, now.logFiles, withoutNumbers).map(file => `it no longer writes to ${file}`),
+    ...missing(before.options, current.options, withoutVersions).map(option => `it has lost the JVM option ${option}`),
+    ...missing(current.options, before.options, withoutVersions).map(option => `it has the new JVM option ${option}`),
+    ...missing(before.ports, current.ports).map(port => `it no longer listens on port ${port}`),
+    ...missing(current.ports, before.ports).map(port => `it now listens on port ${port}`),
+    ...missing(before.logins, current.logins).map(login => `it no longer lets clients log in with ${login}`),
+    ...missing(before.logFiles, current.logFiles, withoutNumbers).map(file => `it no longer writes to ${file}`),
     ...Object.entries(before.dependents).flatMap(([unit, since]) =>
-      now.dependents[unit] === since ? [] : [`${unit} ${unit in now.dependents ? 'was restarted' : 'has stopped'}`],
+      current.dependents[unit] === since
+        ? []
+        : [`${unit} ${unit in current.dependents ? 'was restarted' : 'has stopped'}`],
     ),
   ]
 }

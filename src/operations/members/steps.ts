@@ -91,10 +91,10 @@ const startSeconds = 60
 export const runInstallCommandHandler: ActionHandler<'run-install-command'> = {
   /** A command that has ended while dcosctl was away is followed once more, which checks the version. */
   async probe(action, ctx, stepContext) {
-    const found = await probeNodeScript(action, ctx, stepContext)
-    if (found !== 'in-place') return found
+    const probed = await probeNodeScript(action, ctx, stepContext)
+    if (probed !== 'in-place') return probed
     const state = await fetchZookeeperState(ctx, action.node).catch(() => undefined)
-    return !action.to || (state && (state.version ?? action.to) === action.to) ? found : 'under-way'
+    return !action.to || (state && (state.version ?? action.to) === action.to) ? probed : 'under-way'
   },
   async perform(action, ctx, stepContext) {
     const { node, to } = action
@@ -108,11 +108,11 @@ export const runInstallCommandHandler: ActionHandler<'run-install-command'> = {
     const script = buildInstallCommandScript(getServer(ctx, node), action)
     await runRestartScript(ctx, { node, script, says: 'installation' }, stepContext, mask)
     // As a failed step, and not at the gate, it is tried again by a resume.
-    const ask = () => fetchZookeeperState(ctx, node).catch(() => undefined)
+    const query = () => fetchZookeeperState(ctx, node).catch(() => undefined)
     const state =
       to === undefined
         ? undefined
-        : await pollUntil(startSeconds, ask, answer => answer !== undefined || stepContext.signal.aborted)
+        : await pollUntil(startSeconds, query, answer => answer !== undefined || stepContext.signal.aborted)
     if (state?.version === undefined || state.version === to) return 'the command has ended with exit 0'
     throw new DcosctlError('FAILED', {
       what: `the command has ended with exit 0, but ${node} runs ${state.version}, not ${to}`,

@@ -123,7 +123,7 @@ export function findVersionStepNeeds(facts: ServerFacts, to: string): VersionSte
         }`,
     ),
     notes: omitFalse(
-      ...needed.map(([, line, why]) => `${line.split('=')[0]} is set, because ${why}.`),
+      ...needed.map(([, line, reason]) => `${line.split('=')[0]} is set, because ${reason}.`),
       reaches('3.5.0') &&
         !facts.hasHeapLimit &&
         `The zkServer.sh of ${to} limits the heap to 1000 MB. For more, set ZK_SERVER_HEAP in zookeeper-env.sh first.`,

@@ -19,13 +19,13 @@ export async function reportNodeChanges(
 ): Promise<CommandReport<NodeComparison>> {
   const [node = name, peer] = await resolveNodeSelection(ctx, { names: [name, peerName ?? []].flat() })
   if (peerName !== undefined && peer === undefined) throw refusedError(`${node} can't be compared with itself.`)
-  const found = await (peer === undefined ? findNodeChanges(ctx, node) : compareTwoNodes(ctx, node, peer))
-  if (!found)
+  const comparison = await (peer === undefined ? findNodeChanges(ctx, node) : compareTwoNodes(ctx, node, peer))
+  if (!comparison)
     throw refusedError(
       `This host has no record of ${node}, and no healthy node of its kind was found.`,
       suggest`compare it with any other node:  dcosctl node diff ${node} --peer NODE`,
     )
-  return { text: formatNodeComparison(found), json: found, error: undefined }
+  return { text: formatNodeComparison(comparison), json: comparison, error: undefined }
 }
 
 function formatNodeComparison({ node, peer, at, changes }: NodeComparison): string {

@@ -36,15 +36,15 @@ export function assessDrainImpact(
     ({ id, framework }) => (framework.id === marathon && parseMarathonTaskId(id)?.app) || framework.name,
   )
   return [...byName]
-    .flatMap(([name, those]): readonly DrainImpact[] => {
+    .flatMap(([name, group]): readonly DrainImpact[] => {
       const app = apps.find(({ id }) => id === name)
       const count = (some: readonly MesosTask[]) =>
         new Set(some.map(({ id }) => parseMarathonTaskId(id)?.instance ?? id)).size
       const on = agents
-        .map(({ name: node, id }) => ({ node, count: count(those.filter(({ agent }) => agent === id)) }))
+        .map(({ name: node, id }) => ({ node, count: count(group.filter(({ agent }) => agent === id)) }))
         .filter(each => each.count > 0)
       if (on.length === 0) return []
-      return [{ name, kind: app?.kind ?? 'framework', on, all: count(those), ...readAvailabilityRules(app) }]
+      return [{ name, kind: app?.kind ?? 'framework', on, all: count(group), ...readAvailabilityRules(app) }]
     })
     .toSorted((a, b) => rankRisk(b) - rankRisk(a) || compareNamesNaturally(a.name, b.name))
 }
@@ -62,11 +62,11 @@ const availabilitySchema = z.object({
 })
 
 function readAvailabilityRules(app: AppOrPod | undefined): Pick<DrainImpact, 'isBound' | 'atLeast'> {
-  const found = availabilitySchema.safeParse(app?.definition).data
-  const share = (found?.upgradeStrategy ?? found?.scheduling?.upgrade)?.minimumHealthCapacity ?? 1
-  const instances = found?.scaling?.instances ?? found?.instances ?? 1
+  const parsed = availabilitySchema.safeParse(app?.definition).data
+  const share = (parsed?.upgradeStrategy ?? parsed?.scheduling?.upgrade)?.minimumHealthCapacity ?? 1
+  const instances = parsed?.scaling?.instances ?? parsed?.instances ?? 1
   return {
-    isBound: [...(found?.container?.volumes ?? []), ...(found?.volumes ?? [])].some(({ persistent }) => persistent),
+    isBound: [...(parsed?.container?.volumes ?? []), ...(parsed?.volumes ?? [])].some(({ persistent }) => persistent),
     // A `minimumHealthCapacity` of 1 is Marathon's default and no drain can meet it, so treat it as unset.
     atLeast: share < 1 ? Math.ceil(share * instances) : 0,
   }

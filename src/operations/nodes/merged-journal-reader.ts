@@ -16,7 +16,7 @@ export interface NodeJournalEntry extends SystemdJournalEntry {
 }
 
 export interface MergedJournalListener {
-  entries(found: readonly NodeJournalEntry[]): void
+  entries(entries: readonly NodeJournalEntry[]): void
   /** Receives notices for the user, such as an unreadable node or dropped entries. */
   note(text: string): void
 }
@@ -32,7 +32,7 @@ export function createMergedJournalReader(
   const silent = new Set<NodeName>()
   let held: readonly NodeJournalEntry[] = []
 
-  const ask = async (node: NodeName): Promise<Answer> => {
+  const query = async (node: NodeName): Promise<Answer> => {
     try {
       return { node, ...(await readNodeJournal(await hosts.host(node), unit, from.get(node) ?? '')) }
     } catch (error) {
@@ -64,7 +64,7 @@ export function createMergedJournalReader(
      * one wrong clock would hide all other nodes' entries.
      */
     async read(more: boolean): Promise<void> {
-      const answers = await mapParallel(nodes, maxParallelNodes, ask)
+      const answers = await mapParallel(nodes, maxParallelNodes, query)
       for (const answer of answers) note(answer)
       const read = answers.flatMap(answer => ('error' in answer ? [] : [answer]))
       for (const { node, next } of read) from.set(node, next)

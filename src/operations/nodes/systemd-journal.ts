@@ -62,12 +62,12 @@ export async function readNodeJournal(host: Host, unit: string, from: string): P
   const options = { variables, timeoutMs: readTimeoutMs, maxBytes }
   const read = await runScriptOrThrow(host, 'reading the journal', readJournalScript, { as: 'root', ...options })
   const [clock = '', ...lines] = read.trimEnd().split('\n', maxJournalEntriesPerRead + 1)
-  const found = lines.filter(line => line.startsWith('{')).map(line => entrySchema.parse(JSON.parse(line)))
-  const last = found.at(-1)
+  const entries = lines.filter(line => line.startsWith('{')).map(line => entrySchema.parse(JSON.parse(line)))
+  const last = entries.at(-1)
   return {
-    entries: found.map(({ __REALTIME_TIMESTAMP: time, MESSAGE: text }) => ({ time, text })),
+    entries: entries.map(({ __REALTIME_TIMESTAMP: time, MESSAGE: text }) => ({ time, text })),
     upTo: timestampSchema.parse(clock),
     next: last ? `${afterCursorFlag}${last.__CURSOR}` : from.startsWith(afterCursorFlag) ? from : sinceClock(clock),
-    cut: found.length === maxJournalEntriesPerRead && !from.startsWith(afterCursorFlag),
+    cut: entries.length === maxJournalEntriesPerRead && !from.startsWith(afterCursorFlag),
   }
 }

@@ -33,11 +33,11 @@ export interface RestoreAttempt {
   formatCommand(backup: string): ShellCommand
 }
 
-export const toRestoreAttempt = (asked: RestoreRequest): RestoreAttempt => ({
-  what: parseOnlyFlag(asked.only).what,
-  backup: asked.backup ?? undefined,
-  store: asked.store,
-  formatCommand: backup => formatRestoreCommand(asked, backup),
+export const toRestoreAttempt = (request: RestoreRequest): RestoreAttempt => ({
+  what: parseOnlyFlag(request.only).what,
+  backup: request.backup ?? undefined,
+  store: request.store,
+  formatCommand: backup => formatRestoreCommand(request, backup),
 })
 
 interface Search {
@@ -71,13 +71,13 @@ export async function findRestoreAlternatives(
   damaged?: string,
 ): Promise<readonly Suggestion[]> {
   const running = await fetchDcosVersionsOfMasters(ctx)
-  const fits = (one: AssessedBackup) =>
-    one.signed.by === 'trusted' &&
-    !lacksRequiredEncryption(ctx.file, one.manifest) &&
-    mayBeRestorable(assessBackup(one, { running }), what)
+  const fits = (assessed: AssessedBackup) =>
+    assessed.signed.by === 'trusted' &&
+    !lacksRequiredEncryption(ctx.file, assessed.manifest) &&
+    mayBeRestorable(assessBackup(assessed, { running }), what)
   const search = { what, failed: damaged ?? named, fits }
   const used = getStoreName(ctx)
-  const found = await Promise.all(
+  const searches = await Promise.all(
     [used, ...listStoreNames(ctx).filter(name => name !== used)].map(store =>
       searchStore(getContextForStore(ctx, store), search, store !== used).catch(
         (error: unknown): StoreSearchResult => ({
@@ -90,23 +90,23 @@ export async function findRestoreAlternatives(
     ),
   )
   // The sort is stable, so among copies of one backup the current store's comes first.
-  const all = found.flatMap(one => one.candidates).toSorted((a, b) => compareBackupsOldestFirst(b.backup, a.backup))
+  const all = searches.flatMap(one => one.candidates).toSorted((a, b) => compareBackupsOldestFirst(b.backup, a.backup))
   const good = all.find(({ backup }) => !backup.problem)
   const flawed = all.find(
     ({ backup }) => backup.problem && (!good || compareBackupsOldestFirst(backup, good.backup) > 0),
   )
   const suggestRestoring = (what: string, { store, backup }: Candidate): Suggestion =>
     suggestInStore(store, suggest`restore ${what}:  ${formatCommand(backup.backup)}`)
-  const advice = [
-    ...found.flatMap(({ store, hasCopy }) => (hasCopy ? `use another store: add  --store ${store}` : [])),
+  const suggestions = [
+    ...searches.flatMap(({ store, hasCopy }) => (hasCopy ? `use another store: add  --store ${store}` : [])),
     ...(good ? [suggestRestoring('the newest good backup instead', good)] : []),
     ...(flawed
       ? [suggestRestoring(`a backup that is ${flawed.backup.problem?.brief}, but has what you need`, flawed)]
       : []),
   ]
   return [
-    ...(advice.length > 0 ? advice : ['there is no other good backup that this can be restored from']),
-    ...found.flatMap(({ store, trouble }) =>
+    ...(suggestions.length > 0 ? suggestions : ['there is no other good backup that this can be restored from']),
+    ...searches.flatMap(({ store, trouble }) =>
       trouble ? `store ${store} may have one, but can't be read: ${trouble}` : [],
     ),
   ]
@@ -115,7 +115,7 @@ export async function findRestoreAlternatives(
 async function searchStore(ctx: ClusterContext, search: Search, isOther: boolean): Promise<StoreSearchResult> {
   const store = getStoreName(ctx)
   const catalog = await withStoreTimeLimit(getBackupCatalog(ctx))
-  const isCandidate = (one: AssessedBackup) => one.backup !== search.failed && search.fits(one)
+  const isCandidate = (assessed: AssessedBackup) => assessed.backup !== search.failed && search.fits(assessed)
   const { newest, passedOver } = await findNewestGoodBackup(catalog, isCandidate)
   const flawed = passedOver.flatMap(({ assessed }) => assessed ?? []).find(isCandidate)
   return {

@@ -28,17 +28,17 @@ import { findRestoreAlternatives, type RestoreAttempt } from './alternatives.ts'
  */
 export async function explainRestoreFailure(
   ctx: ClusterContext,
-  asked: RestoreAttempt,
+  attempt: RestoreAttempt,
   backup: Manifest,
   error: unknown,
 ): Promise<unknown> {
   if (!mayBeDamage(error)) return error
   const store = await ctx.store()
-  const { what } = asked
+  const { what } = attempt
   const damaged = await findDamagedObjects(store, ctx.file.cluster.name, backup, getObjectsForRestore(backup, what))
   return damaged.length === 0
     ? error
-    : withRestoreAlternatives(ctx, asked, damageError(backup, damaged, error), backup.backup)
+    : withRestoreAlternatives(ctx, attempt, damageError(backup, damaged, error), backup.backup)
 }
 
 const damageError = ({ backup }: Manifest, damaged: readonly DamagedObject[], cause?: unknown): DcosctlError =>
@@ -108,12 +108,12 @@ function mayBeDamage(error: unknown): boolean {
  */
 export async function withRestoreAlternatives(
   ctx: ClusterContext,
-  asked: RestoreAttempt,
+  attempt: RestoreAttempt,
   error: DcosctlError,
   damaged?: string,
 ): Promise<DcosctlError> {
   return error.withSuggestions([
-    ...(await findRestoreAlternatives(ctx, asked, damaged)),
-    ...error.next.map(suggestion => suggestInStore(asked.store, suggestion)),
+    ...(await findRestoreAlternatives(ctx, attempt, damaged)),
+    ...error.next.map(suggestion => suggestInStore(attempt.store, suggestion)),
   ])
 }

@@ -18,9 +18,9 @@ export function compareByName<T>(
   const added: string[] = []
   const changed: string[] = []
   for (const [name, value] of backup) {
-    const now = current.get(name)
-    if (now === undefined) added.push(name)
-    else if (!isSame(value, now)) changed.push(name)
+    const live = current.get(name)
+    if (live === undefined) added.push(name)
+    else if (!isSame(value, live)) changed.push(name)
   }
   const lost = [...current.keys()].filter(name => !backup.has(name))
   return { added: added.sort(), lost: lost.sort(), changed: changed.sort() }

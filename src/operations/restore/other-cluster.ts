@@ -50,8 +50,8 @@ async function findClusterId(store: Store, cluster: string, named: string): Prom
     if (isBackupId(backup) && object === manifestFileName) backups.push(backup)
   }
   for (const backup of backups.includes(named) ? [named, ...backups] : backups.toSorted().toReversed()) {
-    const seen = await readManifest(store, cluster, backup)
-    if ('manifest' in seen) return seen.manifest.cluster.id
+    const result = await readManifest(store, cluster, backup)
+    if ('manifest' in result) return result.manifest.cluster.id
   }
   throw new DcosctlError('CHECK_FAILED', {
     what: `There is no backup of ${cluster} in ${store.where}.`,

@@ -24,7 +24,7 @@ export const isBackupFromOtherMembers = (backup: Manifest, { members, connect }:
 
 export function withDifferentEnsembleWarning(plan: DcosPlan, backup: Manifest, file: ClusterFile): DcosPlan {
   if (!isBackupFromOtherMembers(backup, file)) return plan
-  const [then, now] = [getBackupChroot(backup), getChroot(file)].map(formatChroot)
+  const [backedUp, current] = [getBackupChroot(backup), getChroot(file)].map(formatChroot)
   return {
     ...plan,
     summary: {
@@ -32,7 +32,7 @@ export function withDifferentEnsembleWarning(plan: DcosPlan, backup: Manifest, f
       lines: [
         `taken from: ${formatPlace(getEnsembleMembers(backup), parseBackupConnectionString(backup)) || 'DC/OS'}`,
         `restored into: ${formatPlace(file.masters, file.connect)}`,
-        ...(then === now ? [] : [`paths were below ${then}, and are restored below ${now}`]),
+        ...(backedUp === current ? [] : [`paths were below ${backedUp}, and are restored below ${current}`]),
         ...(plan.summary?.lines ?? []),
       ],
     },

@@ -20,14 +20,14 @@ export const planMarathonRestore: RestorePlanner = async (ctx, backup, options) 
   const group = options.only.what === 'marathon' ? options.only.group : '/'
   const { where: store } = await ctx.store()
   const source = pinBackupObjectByName(store, backup, 'marathon/groups.json', options)
-  const then = flattenGroupTree(await readBackedUpRootGroup(ctx, source))
-  const now = await fetchLiveMarathonState(ctx)
-  const wanted = appsInGroup(then, group)
-  if (wanted.length === 0) throw emptyGroupError(backup.backup, then, group)
+  const backedUp = flattenGroupTree(await readBackedUpRootGroup(ctx, source))
+  const current = await fetchLiveMarathonState(ctx)
+  const wanted = appsInGroup(backedUp, group)
+  if (wanted.length === 0) throw emptyGroupError(backup.backup, backedUp, group)
   const { cluster } = ctx.file
-  const groups = planGroupChanges({ ...then, apps: wanted }, now, options.how, group)
-  const settings = withEnforceRoleOfGroups(now.settings, groups.before)
-  const compared = compareApps(wanted, appsInGroup(now, group), settings)
+  const groups = planGroupChanges({ ...backedUp, apps: wanted }, current, options.how, group)
+  const settings = withEnforceRoleOfGroups(current.settings, groups.before)
+  const compared = compareApps(wanted, appsInGroup(current, group), settings)
   return buildDeployAppsPlan(compared, {
     cluster,
     how: options.how,
@@ -38,15 +38,15 @@ export const planMarathonRestore: RestorePlanner = async (ctx, backup, options) 
     origin: 'the backup',
     sourceOf: () => source,
     groups,
-    remarks: predictMarathonRejections(selectAppsToDeploy(wanted, compared, options.how), now.apps, settings),
+    remarks: predictMarathonRejections(selectAppsToDeploy(wanted, compared, options.how), current.apps, settings),
   })
 }
 
 const appsInGroup = ({ apps }: AppsAndGroups, group: string): readonly AppOrPod[] =>
   apps.filter(({ id }) => isWithinGroup(id, group))
 
-const emptyGroupError = (backup: string, then: AppsAndGroups, group: string) =>
+const emptyGroupError = (backup: string, backedUp: AppsAndGroups, group: string) =>
   refusedError(
     `${backup} has no app and no pod in ${group} of Marathon.`,
-    `groups in it:  ${formatShortList(then.groups.map(({ id }) => id))}`,
+    `groups in it:  ${formatShortList(backedUp.groups.map(({ id }) => id))}`,
   )

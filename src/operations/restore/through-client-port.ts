@@ -43,11 +43,11 @@ export const planRestoreIntoEmptyEnsemble: RestorePlanner = withServersShown(
     async (ctx, backup, options) => {
       rejectInapplicableRestoreOptions(options, ['into', 'node'])
       const byPath = shell`dcosctl restore ${backup.backup} --only path:`
-      const [then, now] = [getBackupChroot(backup), getChroot(ctx.file)]
-      if (then !== now)
+      const [backedUp, current] = [getBackupChroot(backup), getChroot(ctx.file)]
+      if (backedUp !== current)
         throw refusedError(
-          `${backup.backup} holds what was below ${formatChroot(then)}, and ${ctx.file.cluster.name} now begins at ${formatChroot(now)}.`,
-          ...suggestRestoresBetweenChroots(byPath, then, now),
+          `${backup.backup} holds what was below ${formatChroot(backedUp)}, and ${ctx.file.cluster.name} now begins at ${formatChroot(current)}.`,
+          ...suggestRestoresBetweenChroots(byPath, backedUp, current),
         )
       if (top.length > 0)
         throw refusedError(
@@ -61,19 +61,19 @@ export const planRestoreIntoEmptyEnsemble: RestorePlanner = withServersShown(
 )
 
 /** First suggests what leaves each znode at its path on the server, if one chroot is below the other. */
-function suggestRestoresBetweenChroots(byPath: ShellCommand, then: string, now: string): readonly Suggestion[] {
-  const move = suggest`put all of it below ${formatChroot(now)}:  ${byPath}/ --plan`
-  if (now.startsWith(`${then}/`))
+function suggestRestoresBetweenChroots(byPath: ShellCommand, backedUp: string, current: string): readonly Suggestion[] {
+  const move = suggest`put all of it below ${formatChroot(current)}:  ${byPath}/ --plan`
+  if (current.startsWith(`${backedUp}/`))
     return [
-      suggest`if it has ${now}, restore only that:  ${byPath}${now.slice(then.length)} --into / --plan`,
+      suggest`if it has ${current}, restore only that:  ${byPath}${current.slice(backedUp.length)} --into / --plan`,
       prefixSuggestion('or ', move),
     ]
-  if (then.startsWith(`${now}/`))
+  if (backedUp.startsWith(`${current}/`))
     return [
-      suggest`put it where it was:  ${byPath}/ --into ${then.slice(now.length)} --plan`,
+      suggest`put it where it was:  ${byPath}/ --into ${backedUp.slice(current.length)} --plan`,
       prefixSuggestion('or ', move),
     ]
-  return [`to put it where it was, end the connection string with ${then}`, prefixSuggestion('or ', move)]
+  return [`to put it where it was, end the connection string with ${backedUp}`, prefixSuggestion('or ', move)]
 }
 
 const describeServer = (

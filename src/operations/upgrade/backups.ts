@@ -38,19 +38,19 @@ export const backUpAfterMastersUpgradedHandler: ActionHandler<'take-second-backu
   async probe(action, ctx, stepContext) {
     const name = getRecordedName(stepContext, stepContext.part)
     if (name === undefined) return 'absent'
-    const seen = await findBackupInStores(listTargetStores(ctx, action, stepContext), name)
-    return seen.some(isCommitted) ? 'under-way' : 'absent'
+    const lookups = await findBackupInStores(listTargetStores(ctx, action, stepContext), name)
+    return lookups.some(isCommitted) ? 'under-way' : 'absent'
   },
 
   async perform(action, ctx, stepContext) {
     const places = listTargetStores(ctx, action, stepContext)
     const earlier = getRecordedName(stepContext, stepContext.part)
     if (earlier !== undefined) {
-      const seen = await findBackupInStores(places, earlier)
-      const kept = seen.find(isCommitted)
+      const lookups = await findBackupInStores(places, earlier)
+      const kept = lookups.find(isCommitted)
       if (kept) return checkBackup(ctx, await kept.place.store(), earlier)
       // Delete what the earlier attempt wrote. Ignore failures, because prune deletes incomplete backups later.
-      for (const { place } of seen.filter(({ found }) => found))
+      for (const { place } of lookups.filter(({ found }) => found))
         await deleteIncompleteBackup(await place.store(), getBackupFolder(ctx.file.cluster, earlier)).catch(() => {})
     }
     const failures: string[] = []
@@ -63,9 +63,9 @@ export const backUpAfterMastersUpgradedHandler: ActionHandler<'take-second-backu
       } catch (error) {
         if (places.length === 1 || !failure() || error instanceof StepInDoubtError || stepContext.signal.aborted)
           throw error
-        const why = `store ${getStoreName(place)} can't be used: ${errorMessage(error)}`
-        failures.push(why)
-        stepContext.log(why)
+        const reason = `store ${getStoreName(place)} can't be used: ${errorMessage(error)}`
+        failures.push(reason)
+        stepContext.log(reason)
       }
     }
     throw new OperationError(failures.join('; '))
@@ -126,17 +126,17 @@ const isCommitted = ({ found }: StoreLookup): boolean => found !== undefined && 
 
 /** Looks in one store after the other, until one has the backup. */
 async function findBackupInStores(places: readonly ClusterContext[], name: string): Promise<readonly StoreLookup[]> {
-  const seen: StoreLookup[] = []
+  const lookups: StoreLookup[] = []
   for (const place of places) {
     try {
-      seen.push({ place, found: await readManifest(await place.store(), place.file.cluster.name, name) })
+      lookups.push({ place, found: await readManifest(await place.store(), place.file.cluster.name, name) })
     } catch (error) {
       if (!(error instanceof StoreError)) throw error
-      seen.push({ place, error })
+      lookups.push({ place, error })
     }
-    if (seen.some(isCommitted)) break
+    if (lookups.some(isCommitted)) break
   }
-  return seen
+  return lookups
 }
 
 /**
@@ -176,10 +176,10 @@ export const copyUpgradeBackupToStoresHandler: ActionHandler<'copy-backup'> = {
   async perform({ to, takenBy }, ctx, stepContext) {
     const name = takenBy === undefined ? stepContext.run : getRecordedName(stepContext, takenBy)
     if (name === undefined) return noBackupMessage
-    const seen = await findBackupInStores([ctx, ...contextsForStores(ctx, takenBy === undefined ? [] : to)], name)
-    const { place = ctx, found } = seen.find(isCommitted) ?? {}
+    const lookups = await findBackupInStores([ctx, ...contextsForStores(ctx, takenBy === undefined ? [] : to)], name)
+    const { place = ctx, found } = lookups.find(isCommitted) ?? {}
     if (!found) {
-      const error = seen.find(one => one.error)?.error
+      const error = lookups.find(lookup => lookup.error)?.error
       if (!error && takenBy !== undefined) return noBackupMessage
       throw error ?? new OperationError(`${name} is not in the store`)
     }

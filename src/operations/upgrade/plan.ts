@@ -101,8 +101,8 @@ export async function planUpgradeRehearsal(ctx: ClusterContext, flags: UpgradeFl
     }),
   ])
   const notes: string[] = []
-  checkUpgradePath(script.from, script.to, (what, why) => {
-    notes.push(`${why} The upgrade will need --accept ${what}.`)
+  checkUpgradePath(script.from, script.to, (what, reason) => {
+    notes.push(`${reason} The upgrade will need --accept ${what}.`)
     return { what, by: '', reason: '' }
   })
   const names = agents.map(({ name }) => name).toSorted(compareNamesNaturally)

@@ -47,7 +47,7 @@ export async function planTaskLoss(
     all.filter(task => getTaskOutcome(task) === 'running'),
     ({ agentId }) => agentId,
   )
-  const found = await mapParallel(stopped, maxParallelNodes, async ({ name, id, standing }) => {
+  const tasksByNode = await mapParallel(stopped, maxParallelNodes, async ({ name, id, standing }) => {
     // The gate waits for tasks that are starting. It also asks again a host that does not answer now.
     const tasks = (byAgent.get(id) ?? []).filter(
       ({ state, framework }) => state !== 'TASK_STAGING' || !framework.checkpoints,
@@ -55,7 +55,7 @@ export async function planTaskLoss(
     if (standing === 'not active') return []
     return findEndingTasks(ctx, name, tasks, reinstalls).catch(() => listEndingTasks(name, tasks, undefined))
   })
-  const ending = found.flat()
+  const ending = tasksByNode.flat()
   const running = new Map([...byAgent].map(([id, tasks]) => [id, toTaskIds(tasks)]))
   const { risks, ...accepted } = flags.saved ? readAcceptance(flags.saved) : accept(ending, flags, by)
   return { tasks: { running, ending, ...accepted }, accepted: risks }

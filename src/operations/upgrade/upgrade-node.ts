@@ -60,8 +60,8 @@ export const upgradeNodeHandler: ActionHandler<'upgrade-node'> = {
     const wasCutOff = ended.state === 'lost'
     const answer = await (wasCutOff ? waitForBootRecovery(ctx, node, stepContext) : fetchNodeStatus(ctx, node))
     if (answer.brokenSwap) {
-      const why = stepContext.repairs ? `. The repair did not succeed.${formatLastScriptOutput(ended)}` : ''
-      throw new StepInDoubtError(formatInterruptedInstall(node, answer.brokenSwap) + why, { canRepair: true })
+      const reason = stepContext.repairs ? `. The repair did not succeed.${formatLastScriptOutput(ended)}` : ''
+      throw new StepInDoubtError(formatInterruptedInstall(node, answer.brokenSwap) + reason, { canRepair: true })
     }
     if (wasCutOff && isInstalled(answer, script) && answer.isStopped) await startStoppedServices(ctx, node)
     const runs = `${node} runs ${answer.version ?? 'an unknown version'}`

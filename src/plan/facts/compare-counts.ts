@@ -48,7 +48,7 @@ export function compareZnodeCounts(rounds: readonly ZnodeCountRound[], voters: r
     voters,
   )
   const between = (a: MembersWithSameData, b: MembersWithSameData) =>
-    a === b ? [] : a.members.flatMap(one => b.members.map(other => gaps(one, other)))
+    a === b ? [] : a.members.flatMap(member => b.members.map(other => gaps(member, other)))
   const confirmedGap = (a: MembersWithSameData, b: MembersWithSameData) =>
     between(a, b)
       .find(({ length }) => length >= minSightings)

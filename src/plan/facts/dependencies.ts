@@ -15,10 +15,10 @@ export interface ItemWithDependencies {
  */
 export function sortByDependencies<T extends ItemWithDependencies>(things: readonly T[], all = things): readonly T[] {
   const done: T[] = []
-  const seen = new Set<string>()
+  const visited = new Set<string>()
   const take = (thing: T) => {
-    if (seen.has(thing.id)) return
-    seen.add(thing.id)
+    if (visited.has(thing.id)) return
+    visited.add(thing.id)
     for (const id of thing.dependsOn)
       for (const other of all) if (other.id === id || other.id.startsWith(id.endsWith('/') ? id : `${id}/`)) take(other)
     done.push(thing)

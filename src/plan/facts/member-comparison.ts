@@ -70,7 +70,7 @@ export const formatDisagreement = ({ differences, hasMajority }: MemberCompariso
 
 export const formatUncomparedMembers = ({ notCompared }: MemberComparison): string =>
   [...Map.groupBy(notCompared, ({ why }) => why)]
-    .map(([why, those]) => `${formatFullList(those.map(({ name }) => name))} could not be compared (${why})`)
+    .map(([reason, group]) => `${formatFullList(group.map(({ name }) => name))} could not be compared (${reason})`)
     .join('; ')
 
 export const treeComparisonCheckId = 'zookeeper-same-trees'

@@ -105,7 +105,7 @@ export const listFrameworkIds = (tasks: readonly EndingTask[]): string[] => [
 
 /** Returns a line for each framework and reason, such as `batch: job-1 on a1 (the framework does not checkpoint)`. */
 export const describeTasks = (tasks: readonly EndingTask[]): readonly string[] =>
-  [...Map.groupBy(tasks, ({ task, reason }) => `${task.framework.id} ${reason}`).values()].flatMap(alike => {
-    const names = formatShortList(alike.map(({ task, node }) => `${sanitizeName(task.id)} on ${node}`))
-    return alike.slice(0, 1).map(({ task, reason }) => `${sanitizeName(task.framework.name)}: ${names} (${reason})`)
+  [...Map.groupBy(tasks, ({ task, reason }) => `${task.framework.id} ${reason}`).values()].flatMap(group => {
+    const names = formatShortList(group.map(({ task, node }) => `${sanitizeName(task.id)} on ${node}`))
+    return group.slice(0, 1).map(({ task, reason }) => `${sanitizeName(task.framework.name)}: ${names} (${reason})`)
   })

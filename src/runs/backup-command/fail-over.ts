@@ -41,7 +41,7 @@ export async function backUpToFirstWorkingStore(
   const choice = (used: string): StoreFailoverResult => ({
     used,
     failed: failed.filter(({ name }) => name !== used),
-    others: names.filter(name => name !== used && !failed.some(one => one.name === name)),
+    others: names.filter(name => name !== used && !failed.some(failure => failure.name === name)),
   })
   let last: { readonly result: RunResult; readonly name: string } | undefined
   for (const name of names.length > 1 ? names : []) {

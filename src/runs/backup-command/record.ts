@@ -41,8 +41,8 @@ export const getLastBackupRecordPath = (
  */
 export async function readLastBackupRecord(path: string, clusterId: string): Promise<LastBackupRecord | undefined> {
   try {
-    const seen = lastBackupSchema.safeParse(JSON.parse(await readFile(path, 'utf8')))
-    return seen.success && seen.data.clusterId === clusterId ? seen.data : undefined
+    const parsed = lastBackupSchema.safeParse(JSON.parse(await readFile(path, 'utf8')))
+    return parsed.success && parsed.data.clusterId === clusterId ? parsed.data : undefined
   } catch (error) {
     if (error instanceof SyntaxError || hasErrorCode(error, 'ENOENT')) return undefined
     throw error

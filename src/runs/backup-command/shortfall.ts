@@ -113,14 +113,14 @@ export async function copyBackupAndReportGaps(
     ...copies.what,
     ...losses.map(({ says }) => says),
   ]
-  const remedies = uniqueSuggestions([...stores.failed.flatMap(({ remedy }) => remedy ?? []), ...copies.next])
+  const suggestions = uniqueSuggestions([...stores.failed.flatMap(({ remedy }) => remedy ?? []), ...copies.next])
   if (what.length === 0) return undefined
   return incompleteBackupError(file, what, [
     ...(gaps.length > 0
       ? [suggest`see what is wrong:  dcosctl check`, suggest`then take another backup:  dcosctl backup`]
       : []),
     ...(copies.what.length + stores.failed.length > 0
-      ? [...remedies, suggest`then copy it:  dcosctl backup copy`]
+      ? [...suggestions, suggest`then copy it:  dcosctl backup copy`]
       : []),
     ...losses.flatMap(({ next }) => next),
   ])

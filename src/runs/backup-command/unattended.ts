@@ -20,14 +20,14 @@ import { getNotificationUrlSources, isSecretSource } from '../notify/notify.ts'
  */
 export async function assertCanRunUnattended(file: ClusterFile, environment: NodeJS.ProcessEnv): Promise<void> {
   const secrets = await Promise.all(secretsOf(file).map(([key, source]) => findSecretProblem(key, source, environment)))
-  const found = [...(await findKeyProblems(file)), ...secrets.flatMap(trouble => trouble ?? [])]
-  if (found.length === 0) {
+  const problems = [...(await findKeyProblems(file)), ...secrets.flatMap(problem => problem ?? [])]
+  if (problems.length === 0) {
     if (file.zookeeper.tls) await loadZookeeperTlsContext(file.zookeeper.tls, environment)
     return
   }
   throw refusedError(
-    ["This backup can't run unattended:", ...found.map(({ what }) => `  ${what}`)],
-    ...uniqueSuggestions(found.map(({ next }) => next)),
+    ["This backup can't run unattended:", ...problems.map(({ what }) => `  ${what}`)],
+    ...uniqueSuggestions(problems.map(({ next }) => next)),
   )
 }
 
@@ -45,9 +45,9 @@ async function findKeyProblems(file: ClusterFile): Promise<readonly Problem[]> {
       .filter(({ name }) => listMastersWithShell({ file }).includes(name))
       .map(({ name, address }) => resolveSshRoute(getSshTarget(file, { name, address }), ssh, files)),
   )
-  return [...Map.groupBy(ways.flat(), explainNoUsableKey)].flatMap(([why, targets]) => {
-    if (why === undefined) return []
-    const what = `${[...new Set(targets.map(({ name }) => name))].join(', ')}: ${why}`
+  return [...Map.groupBy(ways.flat(), explainNoUsableKey)].flatMap(([reason, targets]) => {
+    if (reason === undefined) return []
+    const what = `${[...new Set(targets.map(({ name }) => name))].join(', ')}: ${reason}`
     const next = suggest`create a key without a passphrase, and name it in ssh.identities:  ssh-keygen -t ed25519 -N '' -f ~/.ssh/dcosctl`
     return { what, next }
   })
@@ -56,10 +56,10 @@ async function findKeyProblems(file: ClusterFile): Promise<readonly Problem[]> {
 function explainNoUsableKey({ identities }: SshTarget): string | undefined {
   if (identities.some(({ key }) => key !== undefined)) return undefined
   if (identities.length === 0) return 'there is no key file, and cron has no SSH agent'
-  const why = identities.map(({ file, unusable, isEncrypted }) =>
+  const reasons = identities.map(({ file, unusable, isEncrypted }) =>
     isEncrypted ? `${file} has a passphrase, and cron has no SSH agent` : (unusable ?? file),
   )
-  return why.join('; ')
+  return reasons.join('; ')
 }
 
 function secretsOf({ ssh, zookeeper, notify }: ClusterFile): readonly (readonly [key: string, source: SecretSource])[] {

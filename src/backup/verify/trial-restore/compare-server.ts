@@ -95,17 +95,17 @@ export async function readEachServedZnode(
   state: DataTree,
   visit: (key: string, znode: Znode, served: Znode | undefined) => void,
 ): Promise<void> {
-  const asked = new InFlightRequestLimiter(inFlightLimits)
+  const limiter = new InFlightRequestLimiter(inFlightLimits)
   for await (const [key, znode] of state.znodes()) {
     const held = { ...znode, data: znode.data && Buffer.from(znode.data) }
     const bytes = held.data?.length ?? 0
-    await asked.waitForCapacity(bytes)
-    asked.add(
+    await limiter.waitForCapacity(bytes)
+    limiter.add(
       bytes,
       readZnode(client, key || '/').then(served => visit(key, held, served)),
     )
   }
-  await asked.drain()
+  await limiter.drain()
 }
 
 /** Reads a znode from the server. Returns undefined if it does not exist. */

@@ -102,11 +102,11 @@ export async function prepareLocalTrialRestore(
       suggest`say where it is:  --zookeeper-home DIR`,
       suggest`use a master's own:  dcosctl backup verify --drill-on MASTER`,
     )
-  const found = await findLocalZookeeperInstall(home).catch(error => {
+  const install = await findLocalZookeeperInstall(home).catch(error => {
     throw refuse(errorMessage(error))
   })
   const wanted = estimateScratchHeapMb(files.snapshotBytes) * mebibyte
   if (process.availableMemory() < wanted)
     throw refuse(`${formatBytes(process.availableMemory())} of memory available, wanted ${formatBytes(wanted)}`)
-  return { says: 'on this host', start: order => startLocalScratchServer(found, { ...order, folder: files.folder }) }
+  return { says: 'on this host', start: order => startLocalScratchServer(install, { ...order, folder: files.folder }) }
 }

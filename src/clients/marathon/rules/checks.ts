@@ -117,12 +117,12 @@ function checkPort(
 ): void {
   const [index, ports] = [check.at('portIndex').number, getAppPorts(draft).length]
   if (index === undefined ? check.at('port').isThere || ports === 1 : index < ports) return
-  const advice =
+  const suggestion =
     ports === 0 ? 'give the app a port' : `set "portIndex" to ${ports === 1 ? 0 : `one of 0 to ${ports - 1}`}`
   draft.refuse(
     check.at('portIndex'),
     `${subject} must address an element of the ports array or container port mappings.`,
-    advice,
+    suggestion,
     {
       message: `The check names ${index === undefined ? 'no port' : `port ${index}`}, and the app has ${['no port', 'only port 0'][ports] ?? `ports 0 to ${ports - 1}`}.`,
       reportedAt,
@@ -236,7 +236,7 @@ export function validatePodChecks(draft: DefinitionUnderValidation): void {
     if (getCheckMethods(check).length !== 1)
       draft.refuse(check, 'Only one of http, tcp, or command may be specified', oneMethodAdvice)
     for (const at of pluckFieldFromEachItem(getCheckMethods(check), 'endpoint'))
-      if (!container.at('endpoints').items.some(each => each.at('name').text === at.text))
+      if (!container.at('endpoints').items.some(item => item.at('name').text === at.text))
         draft.refuse(at, 'contained in the container endpoints', 'add it to "endpoints"', {
           message: `The container has no endpoint ${at.text}.`,
         })

@@ -35,9 +35,10 @@ const conflict = (
 
 function* findIdConflicts(all: readonly Member[]): Iterable<DefinitionConflict> {
   const kinds = new Map(all.map(({ id, kind }) => [id, kind]))
-  const advice = 'rename one of them'
+  const suggestion = 'rename one of them'
   for (const { id, kind } of all) {
-    if (kinds.get(id) !== kind) yield conflict(id, ['id'], 'Applications and Pods may not share the same id', advice)
+    if (kinds.get(id) !== kind)
+      yield conflict(id, ['id'], 'Applications and Pods may not share the same id', suggestion)
     const taken = getAncestorGroupIds(id).find(group => kinds.has(group))
     if (taken === undefined) continue
     const reason = `Groups and ${kinds.get(taken) === 'app' ? 'Applications' : 'Pods'} may not have the same identifier.`
@@ -46,7 +47,7 @@ function* findIdConflicts(all: readonly Member[]): Iterable<DefinitionConflict> 
         each,
         ['id'],
         reason,
-        advice,
+        suggestion,
         `${taken} is the id of a group, and of an app or pod in ${getParentGroupId(taken)}.`,
       )
   }

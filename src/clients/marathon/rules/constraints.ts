@@ -53,10 +53,10 @@ function mistakeIn(field: string | undefined, operator: string, value: string | 
 function refuse(
   draft: DefinitionUnderValidation,
   at: DefinitionValueWithPath,
-  [reason, advice, message]: Mistake,
+  [reason, suggestion, message]: Mistake,
   reportedAt = at.path,
 ): void {
-  draft.refuse(at, reason, advice, { reportedAt, ...(message ? { message } : {}) })
+  draft.refuse(at, reason, suggestion, { reportedAt, ...(message ? { message } : {}) })
 }
 
 export function validateAppConstraints(draft: DefinitionUnderValidation): void {

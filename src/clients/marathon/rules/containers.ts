@@ -139,28 +139,28 @@ export function validateAppContainer(draft: DefinitionUnderValidation): void {
 }
 
 function dockerEngine(draft: DefinitionUnderValidation, container: DefinitionValueWithPath): void {
-  const [docker, advice] = [container.at('docker'), 'write "type": "MESOS" in the container']
-  if (!docker.isThere) draft.refuse(docker, 'not defined', `add "docker": {"image": …}, or ${advice}`)
+  const [docker, suggestion] = [container.at('docker'), 'write "type": "MESOS" in the container']
+  if (!docker.isThere) draft.refuse(docker, 'not defined', `add "docker": {"image": …}, or ${suggestion}`)
   if (docker.at('pullConfig').isThere)
-    draft.refuse(docker.at('pullConfig'), 'pullConfig is not supported with Docker containerizer', advice)
+    draft.refuse(docker.at('pullConfig'), 'pullConfig is not supported with Docker containerizer', suggestion)
   if (draft.at('gpus').number)
     draft.refuse(
       draft.at('gpus'),
       'GPU resources only work with the Mesos containerizer',
-      advice,
+      suggestion,
       issueReportedAtDefinitionRoot,
     )
-  draft.ignore(container.at('linuxInfo'), 'in a DOCKER container', advice)
+  draft.ignore(container.at('linuxInfo'), 'in a DOCKER container', suggestion)
 }
 
 function mesosEngine(draft: DefinitionUnderValidation, container: DefinitionValueWithPath): void {
-  const [docker, advice] = [container.at('docker'), 'remove it, or write "type": "DOCKER" in the container']
+  const [docker, suggestion] = [container.at('docker'), 'remove it, or write "type": "DOCKER" in the container']
   for (const at of [docker.at('network'), docker.at('portMappings')])
     if (at.isThere) draft.refuse(at, 'must be empty', 'use "networks" and "container.portMappings"')
-  if (!isNullOrEmpty(docker.at('parameters').value)) draft.refuse(docker.at('parameters'), 'must be empty', advice)
+  if (!isNullOrEmpty(docker.at('parameters').value)) draft.refuse(docker.at('parameters'), 'must be empty', suggestion)
   validateSecretReference(draft, docker.at('pullConfig'), unknownSecret)
   checkLinuxInfo(draft, container.at('linuxInfo'))
-  draft.ignore(docker.at('privileged'), 'in a MESOS container', advice, false)
+  draft.ignore(docker.at('privileged'), 'in a MESOS container', suggestion, false)
 }
 
 function checkLinuxInfo(draft: DefinitionUnderValidation, info: DefinitionValueWithPath): void {
@@ -183,14 +183,14 @@ function checkLimits(
 ): void {
   for (const [name, at] of limits.fields) {
     const request = requests.at(name).number ?? 0
-    const advice = `write "unlimited", or ${request} or more`
+    const suggestion = `write "unlimited", or ${request} or more`
     if (at.text !== undefined && at.text !== 'unlimited')
-      draft.refuse(at, `'${at.text}' is an invalid resource limit. It must be 'unlimited' or a number`, advice)
+      draft.refuse(at, `'${at.text}' is an invalid resource limit. It must be 'unlimited' or a number`, suggestion)
     if ((at.number ?? request) < request)
       draft.refuse(
         at,
         `resource limit must be greater than or equal to requested resource (${formatScalaDouble(request)})`,
-        advice,
+        suggestion,
       )
   }
 }

@@ -54,10 +54,10 @@ export class DefinitionUnderValidation {
   }
 
   /** Replaces a field that Marathon ignores with `instead`, and warns if a different value was written. */
-  ignore(at: DefinitionValueWithPath, where: string, advice = 'remove it', instead?: Json): void {
+  ignore(at: DefinitionValueWithPath, where: string, suggestion = 'remove it', instead?: Json): void {
     const { value } = this.written.at(...at.path)
     if (!isNullOrEmpty(value) && value !== (instead ?? false))
-      this.warn(at, `Marathon ignores ${formatFieldName(at.path)} ${where}.`, advice)
+      this.warn(at, `Marathon ignores ${formatFieldName(at.path)} ${where}.`, suggestion)
     this.set(at, instead)
   }
 
@@ -76,11 +76,11 @@ export class DefinitionUnderValidation {
     values: readonly DefinitionValueWithPath[],
     reason: string,
     reportedAt: DefinitionIssue['path'],
-    advice = 'change one of them',
+    suggestion = 'change one of them',
   ): void {
     const met = new Set<unknown>()
     for (const at of values) {
-      if (at.value && met.has(at.value)) this.refuse(at, reason, advice, { reportedAt })
+      if (at.value && met.has(at.value)) this.refuse(at, reason, suggestion, { reportedAt })
       met.add(at.value)
     }
   }

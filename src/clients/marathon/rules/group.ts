@@ -63,8 +63,8 @@ function checkApps(draft: DefinitionUnderValidation, group: string): void {
   const emptyGroups = new Set(
     draft.written
       .at('groups')
-      .items.filter(each => each.at('id').text && each.at('apps').items.length + each.at('groups').items.length === 0)
-      .map(each => toAbsoluteAppId(each.at('id').text ?? '', group)),
+      .items.filter(item => item.at('id').text && item.at('apps').items.length + item.at('groups').items.length === 0)
+      .map(item => toAbsoluteAppId(item.at('id').text ?? '', group)),
   )
   for (const app of draft.written.at('apps').items.toReversed()) {
     const at = app.at('id')

@@ -82,8 +82,8 @@ export const getAppPorts = (app: Pick<DefinitionValueWithPath, 'at'>): readonly 
 
 /** Returns an app's service ports. Marathon assigns a port to those that are 0. */
 export const getServicePorts = (app: unknown): readonly DefinitionValueWithPath[] =>
-  getAppPorts(new DefinitionValueWithPath(app)).map(each =>
-    each.at(each.path[0] === 'container' ? 'servicePort' : 'port'),
+  getAppPorts(new DefinitionValueWithPath(app)).map(item =>
+    item.at(item.path[0] === 'container' ? 'servicePort' : 'port'),
   )
 
 export function validateAppNetworks(draft: DefinitionUnderValidation): void {
@@ -133,7 +133,7 @@ function translatePorts(draft: DefinitionUnderValidation): void {
   }
   if (
     definitions.isThere &&
-    JSON.stringify(numbers) !== JSON.stringify(definitions.items.map(each => each.at('port').value))
+    JSON.stringify(numbers) !== JSON.stringify(definitions.items.map(item => item.at('port').value))
   )
     draft.refuse(
       ports,
@@ -199,18 +199,18 @@ function translateAddress(draft: DefinitionUnderValidation, address: DefinitionV
     )
   draft.fill(draft.at('container'), { type: 'MESOS', volumes: [] })
   const [discovery, mappings] = [address.at('discovery'), draft.at('container', 'portMappings')]
-  const ports = discovery.at('ports').items.map(each => ({
+  const ports = discovery.at('ports').items.map(item => ({
     ...anyMapping(),
-    ...Object.fromEntries(each.fields.map(([name, { value }]) => [name === 'number' ? 'containerPort' : name, value])),
+    ...Object.fromEntries(item.fields.map(([name, { value }]) => [name === 'number' ? 'containerPort' : name, value])),
   }))
-  const advice = 'remove "discovery", and use "container.portMappings"'
+  const suggestion = 'remove "discovery", and use "container.portMappings"'
   if (discovery.isThere && draft.at('container', 'type').text === 'DOCKER')
-    draft.refuse(address, 'ipAddress/discovery is not allowed for Docker containers', advice)
+    draft.refuse(address, 'ipAddress/discovery is not allowed for Docker containers', suggestion)
   if (ports.length > 0 && mappings.isThere)
     draft.refuse(
       discovery,
       'container.portMappings and ipAddress.discovery.ports must not both be set',
-      advice,
+      suggestion,
       issueCausesHttp500,
     )
   if (ports.length > 0) draft.fill(mappings, ports)
@@ -243,7 +243,7 @@ function mappedPorts(draft: DefinitionUnderValidation, given: DefinitionValueWit
   // Marathon 1.4 repeated the mappings' service ports in `portDefinitions`. Dropping such a copy loses nothing, so it
   // needs no warning.
   const isCopy = definitions.items.every(
-    (each, index) => each.at('port').value === given.at(index, 'servicePort').value,
+    (item, index) => item.at('port').value === given.at(index, 'servicePort').value,
   )
   const where = "outside the host's network"
   if (!isCopy)
@@ -255,11 +255,11 @@ function mappedPorts(draft: DefinitionUnderValidation, given: DefinitionValueWit
 function checkNetworks(draft: DefinitionUnderValidation): void {
   const networks = draft.at('networks')
   const containers = networksOf(draft, 'container')
-  if (networksOf(draft, 'host').some(each => each.fields.length > 1))
+  if (networksOf(draft, 'host').some(item => item.fields.length > 1))
     draft.refuse(networks, 'Host networks may not have names or labels', 'write only {"mode": "host"}')
   if (pluckFieldFromEachItem(networksOf(draft, 'container/bridge'), 'name').length > 0)
     draft.refuse(networks, 'Bridge networks may not have names', 'remove "name"')
-  if (new Set(containers.map(each => each.at('name').text ?? draft.settings.defaultNetwork)).size < containers.length)
+  if (new Set(containers.map(item => item.at('name').text ?? draft.settings.defaultNetwork)).size < containers.length)
     draft.refuse(networks, 'Duplicate networks are not allowed', 'name each network once')
   if (networks.items.length > Math.max(1, containers.length))
     draft.refuse(

@@ -7,14 +7,14 @@ import { getVolumesOfType, hasPersistentVolumes } from './volumes.ts'
 
 type Definition = Pick<DefinitionValueWithPath, 'at'>
 
-const advice = 'keep it as it runs, or deploy it under a new id'
+const suggestion = 'keep it as it runs, or deploy it under a new id'
 
 export function validateReservationsUnchanged(draft: DefinitionUnderValidation): void {
   const { before } = draft
   if (!before.isThere || (!hasPersistentVolumes(before) && !hasPersistentVolumes(draft))) return
   const isPod = draft.at('containers').isThere
   const refuse = (at: DefinitionValueWithPath, ofApp: string, ofPod: string, ...field: readonly string[]) =>
-    draft.refuse(at, isPod ? ofPod : ofApp, advice, { reportedAt: isPod ? ['pod', 0] : ['app', 0, ...field] })
+    draft.refuse(at, isPod ? ofPod : ofApp, suggestion, { reportedAt: isPod ? ['pod', 0] : ['app', 0, ...field] })
   const differs = (read: (top: Definition) => unknown) => !isDeepStrictEqual(read(before), read(draft))
   const fixedInPod = 'cannot be updated if a pod has persistent volumes'
   const fixedInApp = 'Services with persistent volumes configured may not change'

@@ -19,23 +19,27 @@ export function getAllowedRoles(id: string, settings: MarathonSettings): readonl
 export function validateRoles(draft: DefinitionUnderValidation): void {
   const [role, id] = [draft.at('role'), draft.at('id').text ?? '']
   const [top] = getAncestorGroupIds(id)
-  const [usual, ...others] = getAllowedRoles(id, draft.settings)
+  const [defaultRole, ...others] = getAllowedRoles(id, draft.settings)
   // An app in the body of a group must have the default role. An existing app may always keep its current role.
-  const valid = new Set([usual, ...(draft.group === undefined ? others : []), draft.before.at('role').text ?? usual])
+  const valid = new Set([
+    defaultRole,
+    ...(draft.group === undefined ? others : []),
+    draft.before.at('role').text ?? defaultRole,
+  ])
   const setting = { dependsOn: top === undefined ? '--mesos_role' : `enforceRole of ${top}, and --mesos_role` }
   if (role.text && !valid.has(role.text))
     draft.refuse(
       role,
       `got ${role.text}, expected one of: [${[...valid].join(', ')}]`,
-      `write "${usual}", or leave it out`,
+      `write "${defaultRole}", or leave it out`,
       setting,
     )
-  const own = role.text ?? usual
+  const own = role.text ?? defaultRole
   checkAccepted(draft, own, role.isThere ? {} : setting)
   if (!supportsAppRoles(draft.settings)) return
   if (own === '*' && hasPersistentVolumes(draft))
     draft.refuse(role, 'Resident apps cannot have the role *', 'use the role of a top-level group')
-  draft.fill(role, usual)
+  draft.fill(role, defaultRole)
 }
 
 function checkAccepted(draft: DefinitionUnderValidation, own: string, setting: { readonly dependsOn?: string }): void {

@@ -60,9 +60,9 @@ const defaultUpgradeStrategy = (hasVolumes: boolean) =>
     ? { minimumHealthCapacity: 0.5, maximumOverCapacity: 0 }
     : { minimumHealthCapacity: 1, maximumOverCapacity: 1 }
 
-function needZero(draft: DefinitionUnderValidation, at: DefinitionValueWithPath, advice: string): void {
+function needZero(draft: DefinitionUnderValidation, at: DefinitionValueWithPath, suggestion: string): void {
   if (at.number)
-    draft.refuse(at, `got ${formatScalaDouble(at.number)}, expected 0.0`, advice, { reportedAt: at.path.slice(-2) })
+    draft.refuse(at, `got ${formatScalaDouble(at.number)}, expected 0.0`, suggestion, { reportedAt: at.path.slice(-2) })
 }
 
 const sharedVolumeAdvice = "write 0: two instances can't share a volume"

@@ -32,7 +32,7 @@ export function validateSecretReference(
 export function validateEnvAndSecrets(draft: DefinitionUnderValidation): void {
   const secrets = draft.at('secrets')
   if (secrets.isThere) draft.needFeature(secrets, 'secrets')
-  const ofContainers = draft.at('containers').items.map(each => each.at('environment'))
+  const ofContainers = draft.at('containers').items.map(item => item.at('environment'))
   for (const { fields, path } of [secrets, draft.at('env'), draft.at('environment'), ...ofContainers])
     for (const [index, [name, at]] of fields.entries()) {
       if (name === '')

@@ -42,8 +42,8 @@ export type FieldShape =
   | (Options & { readonly type: 'either'; readonly pick: (value: DefinitionValueWithPath) => Plain })
 
 const simple =
-  (type: 'text' | 'number' | 'int' | 'long' | 'flag' | 'date' | 'status', usual: Options = {}) =>
-  (options: Options = {}): Plain => ({ type, ...usual, ...options })
+  (type: 'text' | 'number' | 'int' | 'long' | 'flag' | 'date' | 'status', defaults: Options = {}) =>
+  (options: Options = {}): Plain => ({ type, ...defaults, ...options })
 
 const namePattern: TextValidatorWithAdvice = {
   test: text => /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/.test(text),
@@ -189,10 +189,10 @@ export class DefinitionFieldReader {
   #missing(within: DefinitionValueWithPath, name: string, of: FieldShape, strict: boolean): void {
     const json = JSON.stringify(within.value)
     const field = `"${name}": ${of.type === 'word' ? `"${of.words.join('" or "')}"` : '…'}`
-    const [reason, advice] = isObject(within.value)
+    const [reason, suggestion] = isObject(within.value)
       ? [`'${name}' is undefined on object: ${json}`, `add ${field}`]
       : [`${json} is not an object`, `write {${field}}`]
-    this.#malformed(within.at(name), strict ? 'error.path.missing' : reason, 'is missing', advice)
+    this.#malformed(within.at(name), strict ? 'error.path.missing' : reason, 'is missing', suggestion)
   }
 
   #number({ type, min = -Infinity, max = Infinity }: Plain, at: DefinitionValueWithPath): Json {
@@ -217,8 +217,8 @@ export class DefinitionFieldReader {
   }
 
   #wrongType(at: DefinitionValueWithPath, expected: keyof typeof types, code: string = types[expected][0]): Json {
-    const [, name, advice] = types[expected]
-    return this.#malformed(at, `error.expected.${code}`, `is not ${name}`, advice, { expected })
+    const [, name, suggestion] = types[expected]
+    return this.#malformed(at, `error.expected.${code}`, `is not ${name}`, suggestion, { expected })
   }
 
   #malformed({ path, value }: DefinitionValueWithPath, reason: string, what: string, advice: string, more = {}): Json {

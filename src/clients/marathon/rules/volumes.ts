@@ -271,7 +271,7 @@ export function validatePodVolumes(draft: DefinitionUnderValidation): void {
   const names = pluckFieldFromEachItem(volumes, 'name')
   const mounts = draft
     .at('containers')
-    .items.flatMap(each => pluckFieldFromEachItem(each.at('volumeMounts').items, 'name'))
+    .items.flatMap(item => pluckFieldFromEachItem(item.at('volumeMounts').items, 'name'))
   draft.refuseRepeated(names, 'volume names must be unique', path)
   for (const mount of mounts)
     if (!names.some(({ text }) => text === mount.text))

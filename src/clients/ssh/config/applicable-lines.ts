@@ -182,8 +182,8 @@ export class ApplicableLines {
     if (line.keyword === 'tag') this.#isTagUndecided = true
     else if (line.keyword === 'identityfile' && this.identityFiles.size > 0) this.note(block, what, 'login')
     else if (decisiveKeywords.has(line.keyword)) {
-      const remedy = `limit that block to other hosts, or set ${line.name} for ${this.#destination.host} above it`
-      throw new SshConfigLineError(block, what, remedy)
+      const suggestion = `limit that block to other hosts, or set ${line.name} for ${this.#destination.host} above it`
+      throw new SshConfigLineError(block, what, suggestion)
     } else if (!unsupported?.agreesWith?.test(line.args[0] ?? '')) this.note(block, what, unsupported?.concern)
   }
 

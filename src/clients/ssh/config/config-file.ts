@@ -62,8 +62,8 @@ export class SshConfigLineError extends OperationError {
   override name = 'SshConfigLineError'
   readonly remedy: Suggestion
 
-  constructor({ where }: Pick<SshConfigLine, 'where'>, what: string, remedy: Suggestion) {
+  constructor({ where }: Pick<SshConfigLine, 'where'>, what: string, suggestion: Suggestion) {
     super(`${where}: ${what}`)
-    this.remedy = remedy
+    this.remedy = suggestion
   }
 }

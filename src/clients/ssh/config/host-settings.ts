@@ -80,8 +80,9 @@ const isNone = (args: readonly string[] | undefined): boolean => args?.join().to
 function checkLine(line: SshConfigLine, lines: ApplicableLines, hasProxyCommand: boolean): void {
   const { keyword, name, args } = line
   const [value = ''] = args
-  const remedy = keyword === 'proxyusefdpass' && !hasProxyCommand ? undefined : refusedKeywords[keyword]
-  if (remedy && !offValue.test(value)) throw new SshConfigLineError(line, `dcosctl does not support ${name}`, remedy)
+  const suggestion = keyword === 'proxyusefdpass' && !hasProxyCommand ? undefined : refusedKeywords[keyword]
+  if (suggestion && !offValue.test(value))
+    throw new SshConfigLineError(line, `dcosctl does not support ${name}`, suggestion)
   const unsupported = unsupportedKeywords.get(keyword)
   if (unsupported && !unsupported.agreesWith?.test(value))
     lines.note(line, `dcosctl does not follow ${name}`, unsupported.concern)

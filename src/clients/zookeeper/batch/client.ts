@@ -78,11 +78,11 @@ export async function openBatchClient(options: BatchClientOptions): Promise<Batc
       await withTimeLimit(timeoutMs / 3, client.opened, late)
       client.enterChroot(options.chroot)
       return client
-    } catch (thrown) {
-      client?.drop(errorMessage(thrown))
-      logFailedConnectionAttempt(server, 'opening a batch', startedAt, thrown)
-      refusal ??= findRefusal(thrown)
-      failures.push(`${server.name}: ${errorMessage(thrown)}`)
+    } catch (error) {
+      client?.drop(errorMessage(error))
+      logFailedConnectionAttempt(server, 'opening a batch', startedAt, error)
+      refusal ??= findRefusal(error)
+      failures.push(`${server.name}: ${errorMessage(error)}`)
     }
   }
   throw refusal ?? new NoZookeeperServerError(`No ZooKeeper server answered (${failures.join('; ')})`)
@@ -93,11 +93,11 @@ export class BatchClient {
   readonly window = new AdaptiveRequestWindow()
   /** Resolves once the session is open and authenticated. Callers should use `openBatchClient`. */
   readonly opened: Promise<void>
-  #whenHeard: () => void = () => {}
+  #onData: () => void = () => {}
   #whenDropped: (error: Error) => void = () => {}
-  readonly #line: Duplex
-  readonly #out = new FrameWriter()
-  readonly #asked: (PendingRequest | undefined)[] = []
+  readonly #connection: Duplex
+  readonly #writer = new FrameWriter()
+  readonly #pending: (PendingRequest | undefined)[] = []
   readonly #ticker: NodeJS.Timeout
   readonly #opening = Promise.withResolvers<void>()
   readonly #auth: boolean
@@ -121,13 +121,13 @@ export class BatchClient {
   onWatchEvent: WatchEventHandler | undefined
 
   constructor(socket: Duplex, to: string, timeoutMs: number, auth: Secret | undefined) {
-    this.#line = socket
+    this.#connection = socket
     this.to = to
     this.#timeoutMs = timeoutMs
     this.#auth = auth !== undefined
     this.opened = this.#opening.promise
     this.opened.catch(() => {}) // Avoids an unhandled rejection if `openBatchClient` has stopped waiting.
-    socket.on('data', (piece: Buffer) => this.#hear(piece))
+    socket.on('data', (piece: Buffer) => this.#receive(piece))
     socket.on('error', error => {
       if (findRefusal(error)) this.#opening.reject(error)
       this.drop(errorMessage(error))
@@ -136,9 +136,9 @@ export class BatchClient {
     socket.on('close', () => this.drop('closed'))
     this.#ticker = setInterval(() => this.#look(), Math.max(50, timeoutMs / 12))
     this.#ticker.unref()
-    this.#out.begin().int(0).long(0n).int(timeoutMs).long(0n).buffer(Buffer.alloc(16)).boolean(false).end()
+    this.#writer.begin().int(0).long(0n).int(timeoutMs).long(0n).buffer(Buffer.alloc(16)).boolean(false).end()
     if (auth) {
-      this.#out
+      this.#writer
         .begin()
         .int(reservedXids.auth)
         .int(opCodes.auth)
@@ -162,7 +162,7 @@ export class BatchClient {
   }
 
   get outstanding(): number {
-    return this.#asked.length - this.#answered
+    return this.#pending.length - this.#answered
   }
 
   /** Queues a request. `reply` is called exactly once, with `connectionLoss` if the connection was lost. */
@@ -173,13 +173,13 @@ export class BatchClient {
     }
     const translated = this.#translator?.encodeRequest(type, body)
     this.#xid = (this.#xid % 0x7fff_ffff) + 1
-    this.#asked.push({ xid: this.#xid, type, sentAt: performance.now(), reply })
-    this.#out.begin().int(this.#xid).int(type)
-    if (translated) this.#out.raw(translated)
-    else body(this.#out)
-    this.#out.end()
-    if (this.#out.waiting >= flushThresholdBytes) this.send()
-    if (this.#willSend || this.#out.waiting === 0) return
+    this.#pending.push({ xid: this.#xid, type, sentAt: performance.now(), reply })
+    this.#writer.begin().int(this.#xid).int(type)
+    if (translated) this.#writer.raw(translated)
+    else body(this.#writer)
+    this.#writer.end()
+    if (this.#writer.waiting >= flushThresholdBytes) this.send()
+    if (this.#willSend || this.#writer.waiting === 0) return
     this.#willSend = true
     // One write costs as much as ten requests, so all requests of one event loop turn are sent together.
     setImmediate(() => {
@@ -210,9 +210,9 @@ export class BatchClient {
   }
 
   send(): void {
-    if (this.#out.waiting === 0 || this.why !== undefined) return
+    if (this.#writer.waiting === 0 || this.why !== undefined) return
     this.#sentAt = performance.now()
-    this.#line.write(this.#out.take())
+    this.#connection.write(this.#writer.take())
   }
 
   async close(): Promise<void> {
@@ -227,20 +227,21 @@ export class BatchClient {
   }
 
   /** Closes the connection. Every unanswered request ends with `connectionLoss`. */
-  drop(why: string): void {
+  drop(reason: string): void {
     if (this.why !== undefined) return
-    this.why = why
-    const result = this.#isClosing ? 'closed' : formatConnectionLoss(why)
+    this.why = reason
+    const result = this.#isClosing ? 'closed' : formatConnectionLoss(reason)
     if (this.#granted)
       logOperation({ kind: 'zk', node: this.to, purpose: `batch of ${this.#xid} requests` }, this.#openedAt, result)
     clearInterval(this.#ticker)
-    this.#line.destroy()
-    this.#opening.reject(new ZookeeperConnectionLostError(`the connection was lost (${why})`, false))
-    for (const asked of this.#asked.slice(this.#answered)) asked?.reply(zookeeperErrorCodes.connectionLoss, nothing, 0n)
-    this.#whenDropped(new ZookeeperConnectionLostError(`the connection to ${this.to} was lost (${why})`, true))
+    this.#connection.destroy()
+    this.#opening.reject(new ZookeeperConnectionLostError(`the connection was lost (${reason})`, false))
+    for (const asked of this.#pending.slice(this.#answered))
+      asked?.reply(zookeeperErrorCodes.connectionLoss, nothing, 0n)
+    this.#whenDropped(new ZookeeperConnectionLostError(`the connection to ${this.to} was lost (${reason})`, true))
   }
 
-  #hear(piece: Buffer): void {
+  #receive(piece: Buffer): void {
     if (this.why !== undefined) return
     const now = performance.now()
     this.#heardAt = now
@@ -250,10 +251,10 @@ export class BatchClient {
         else this.#grant(frame)
         if (this.why !== undefined) return
       }
-    } catch (thrown) {
-      this.drop(`an answer could not be read: ${errorMessage(thrown)}`)
+    } catch (error) {
+      this.drop(`an answer could not be read: ${errorMessage(error)}`)
     }
-    if (this.why === undefined) this.#whenHeard()
+    if (this.why === undefined) this.#onData()
   }
 
   /** Calls `askMore` now and after each chunk of responses, until `done` settles. @throws if `done` rejects */
@@ -261,13 +262,13 @@ export class BatchClient {
     // If the last reply's handler throws, no other request is left to report the dropped connection.
     const dropped = Promise.withResolvers<never>()
     this.#whenDropped = dropped.reject
-    this.#whenHeard = askMore
+    this.#onData = askMore
     try {
       askMore()
       await Promise.race([done, dropped.promise])
     } finally {
       this.#whenDropped = () => {}
-      this.#whenHeard = () => {}
+      this.#onData = () => {}
     }
   }
 
@@ -299,18 +300,18 @@ export class BatchClient {
       } else this.#opening.resolve()
       return
     }
-    const asked = this.#asked[this.#answered]
-    if (asked?.xid !== xid)
-      throw new ZookeeperProtocolError(`an answer to request ${xid}, wanted ${asked?.xid ?? 'none'}`)
+    const request = this.#pending[this.#answered]
+    if (request?.xid !== xid)
+      throw new ZookeeperProtocolError(`an answer to request ${xid}, wanted ${request?.xid ?? 'none'}`)
     const received = new JuteReader(frame, 20)
-    const body = error === 0 && this.#translator ? this.#translator.decodeResponse(asked.type, received) : received
-    this.#asked[this.#answered++] = undefined
-    if (this.#answered > 4096 && this.#answered * 2 > this.#asked.length) {
-      this.#asked.splice(0, this.#answered)
+    const body = error === 0 && this.#translator ? this.#translator.decodeResponse(request.type, received) : received
+    this.#pending[this.#answered++] = undefined
+    if (this.#answered > 4096 && this.#answered * 2 > this.#pending.length) {
+      this.#pending.splice(0, this.#answered)
       this.#answered = 0
     }
-    this.window.answered(now - asked.sentAt, now)
-    asked.reply(error, body, zxid)
+    this.window.answered(now - request.sentAt, now)
+    request.reply(error, body, zxid)
   }
 
   /** Handles a WatcherEvent: its type, the state of the session, and the path. */
@@ -324,11 +325,11 @@ export class BatchClient {
   /** Keeps a quiet connection alive, and drops a silent one. */
   #look(): void {
     const now = performance.now()
-    const oldest = this.#asked[this.#answered]
+    const oldest = this.#pending[this.#answered]
     if (oldest && now - Math.max(this.#heardAt, oldest.sentAt) > (this.#timeoutMs * 2) / 3) {
       this.drop(`silent for ${Math.round(now - this.#heardAt)} ms`)
     } else if (now - this.#sentAt > this.#timeoutMs / 3) {
-      this.#out.begin().int(reservedXids.ping).int(opCodes.ping).end()
+      this.#writer.begin().int(reservedXids.ping).int(opCodes.ping).end()
       this.send()
     }
   }

@@ -32,27 +32,27 @@ export class FrameWriter {
   }
 
   int(value: number): this {
-    this.#room(4)
+    this.#reserve(4)
     this.#bytes.writeInt32BE(value, this.#at)
     this.#at += 4
     return this
   }
 
   long(value: bigint): this {
-    this.#room(8)
+    this.#reserve(8)
     this.#bytes.writeBigInt64BE(BigInt.asIntN(64, value), this.#at)
     this.#at += 8
     return this
   }
 
   boolean(value: boolean): this {
-    this.#room(1)
+    this.#reserve(1)
     this.#bytes[this.#at++] = value ? 1 : 0
     return this
   }
 
   string(value: ByteString): this {
-    this.#room(4 + value.length)
+    this.#reserve(4 + value.length)
     this.#bytes.writeInt32BE(value.length, this.#at)
     this.#bytes.write(value, this.#at + 4, 'latin1')
     this.#at += 4 + value.length
@@ -67,13 +67,13 @@ export class FrameWriter {
 
   /** Writes bytes that are already encoded. */
   raw(value: Uint8Array): this {
-    this.#room(value.length)
+    this.#reserve(value.length)
     this.#bytes.set(value, this.#at)
     this.#at += value.length
     return this
   }
 
-  #room(more: number): void {
+  #reserve(more: number): void {
     if (this.#at + more <= this.#bytes.length) return
     const larger = Buffer.allocUnsafe(Math.max(this.#bytes.length * 2, this.#at + more, firstBytes))
     this.#bytes.copy(larger, 0, 0, this.#at)

@@ -20,10 +20,10 @@ export async function readClusterId(session: ZookeeperSession): Promise<string> 
   let text: string
   try {
     text = (await session.get(path)).data.toString('utf8').trim()
-  } catch (thrown) {
-    if (!(thrown instanceof NoNodeError)) throw thrown
+  } catch (error) {
+    if (!(error instanceof NoNodeError)) throw error
     throw new NoClusterIdError(`ZooKeeper has no ${path}: this is no DC/OS cluster, or it has never come up`, {
-      cause: thrown,
+      cause: error,
     })
   }
   if (!shape.test(text))

@@ -67,7 +67,7 @@ export class SessionConnection {
   readonly clock: SessionClock
   readonly #candidates: ServerRotation
   readonly #listeners = new Set<(state: SessionState) => void>()
-  readonly #asked = new Set<PendingRequest>()
+  readonly #pending = new Set<PendingRequest>()
   readonly #ticker: NodeJS.Timeout
   readonly #triesEachServerOnce: boolean
   #state: SessionState = { is: 'suspended' }
@@ -110,7 +110,7 @@ export class SessionConnection {
         this.#chunksHeard += 1
         this.#wake()
       },
-      gone: (why, refusal) => this.#gone(why, refusal),
+      gone: (reason, refusal) => this.#gone(reason, refusal),
     })
     if (options.auth) this.lines.client.addAuthInfo('digest', Buffer.from(options.auth.reveal()))
     this.#ticker = setInterval(() => this.#look(), Math.min(1000, Math.max(20, options.timeoutMs / 30)))
@@ -159,17 +159,17 @@ export class SessionConnection {
     const until = this.clock.monotonic() + timeLimitMs
     try {
       await this.connected(timeLimitMs)
-    } catch (thrown) {
-      if (!(thrown instanceof NoZookeeperServerError)) throw thrown
-      throw new ZookeeperConnectionLostError(`${what}: not connected, nothing was sent`, false, thrown)
+    } catch (error) {
+      if (!(error instanceof NoZookeeperServerError)) throw error
+      throw new ZookeeperConnectionLostError(`${what}: not connected, nothing was sent`, false, error)
     }
     const sentAt = this.clock.monotonic()
     const { promise, resolve, reject } = Promise.withResolvers<T>()
     const settled = () => {
-      this.#asked.delete(asked)
+      this.#pending.delete(pending)
       this.#wake()
     }
-    const asked: PendingRequest = {
+    const pending: PendingRequest = {
       sentAt,
       fail: answer => {
         settled()
@@ -179,7 +179,7 @@ export class SessionConnection {
         if (error instanceof ZookeeperRefusedError) this.end({ is: 'closed' }, error)
       },
     }
-    this.#asked.add(asked)
+    this.#pending.add(pending)
     this.#requests += 1
     this.#sentAt = sentAt
     try {
@@ -190,11 +190,11 @@ export class SessionConnection {
           this.#proof = renewLeaseOnResponse(this.#proof, { sentAt, answeredAt, committed: commits }, this.#timeoutMs)
           resolve(value)
         },
-        failed: asked.fail,
+        failed: pending.fail,
       })
-    } catch (thrown) {
+    } catch (error) {
       settled()
-      throw thrown
+      throw error
     }
     return withTimeLimit(
       until - sentAt,
@@ -206,8 +206,8 @@ export class SessionConnection {
   /** Closes the session and waits for the server to confirm. No requests are possible afterwards. */
   async closeSession(timeLimitMs: number): Promise<void> {
     const until = this.clock.monotonic() + timeLimitMs
-    await this.#until(() => this.#asked.size === 0 || this.#state.is !== 'connected', timeLimitMs)
-    if (this.#state.is !== 'connected' || this.#asked.size > 0) return
+    await this.#until(() => this.#pending.size === 0 || this.#state.is !== 'connected', timeLimitMs)
+    if (this.#state.is !== 'connected' || this.#pending.size > 0) return
     const before = this.#chunksHeard
     this.#isClosing = true
     this.lines.client.close()
@@ -223,10 +223,10 @@ export class SessionConnection {
     clearInterval(this.#ticker)
     this.lines.drop(why.message)
     this.#shaking?.over(why)
-    this.#become(state)
+    this.#setState(state)
   }
 
-  #become(state: SessionState): void {
+  #setState(state: SessionState): void {
     this.#state = state
     this.#wake()
     for (const listener of this.#listeners) listener(state)
@@ -288,9 +288,9 @@ export class SessionConnection {
     const late = () => new OperationError(`no answer to the handshake within ${Math.round(timeLimitMs)} ms`)
     try {
       return await withTimeLimit(until - sentAt, promise, late)
-    } catch (thrown) {
-      this.lines.drop(errorMessage(thrown))
-      throw thrown
+    } catch (error) {
+      this.lines.drop(errorMessage(error))
+      throw error
     } finally {
       this.#shaking = undefined
     }
@@ -306,17 +306,17 @@ export class SessionConnection {
     this.#connectedAt = performance.now()
     this.#requests = 0
     this.#candidates.granted()
-    this.#become({ is: 'connected', to: shaking.server.name })
+    this.#setState({ is: 'connected', to: shaking.server.name })
     shaking.over(undefined)
   }
 
-  #gone(why: string, refusal: ZookeeperRefusedError | undefined): void {
-    for (const asked of [...this.#asked]) asked.fail({ code: zookeeperErrorCodes.connectionLoss })
-    this.#shaking?.over(refusal ?? new OperationError(why))
+  #gone(reason: string, refusal: ZookeeperRefusedError | undefined): void {
+    for (const request of [...this.#pending]) request.fail({ code: zookeeperErrorCodes.connectionLoss })
+    this.#shaking?.over(refusal ?? new OperationError(reason))
     if (this.#end || this.#state.is !== 'connected') return
-    this.#logDisconnect(this.#isClosing ? 'closed' : formatConnectionLoss(why))
-    if (this.#to) this.#candidates.putLast(this.#to, why)
-    this.#become({ is: 'suspended' })
+    this.#logDisconnect(this.#isClosing ? 'closed' : formatConnectionLoss(reason))
+    if (this.#to) this.#candidates.putLast(this.#to, reason)
+    this.#setState({ is: 'suspended' })
     void this.#search()
   }
 
@@ -330,7 +330,7 @@ export class SessionConnection {
   #look(): void {
     if (this.#state.is !== 'connected') return
     const now = this.clock.monotonic()
-    const [oldest] = this.#asked
+    const [oldest] = this.#pending
     const quiet = now - Math.max(this.#heardAt, oldest?.sentAt ?? now)
     if (oldest && quiet > this.#timeoutMs * silenceFraction) {
       this.lines.drop(`silent for ${Math.round(now - this.#heardAt)} ms`)

@@ -14,9 +14,9 @@ const maxChallengeBytes = 2048
 /** Parses `key=value` and `key="value"`, separated by commas. Of a repeated key, the first counts. */
 export function parseDirectives(message: Buffer): ReadonlyMap<string, string> {
   const text = message.subarray(0, maxChallengeBytes).toString('latin1')
-  const found = [...text.matchAll(/[\s,]*([\w-]+)\s*=\s*(?:"((?:[^"\\]|\\.)*)"|([^\s",]*))/gy)]
+  const matches = [...text.matchAll(/[\s,]*([\w-]+)\s*=\s*(?:"((?:[^"\\]|\\.)*)"|([^\s",]*))/gy)]
   return new Map(
-    found
+    matches
       .map(([, key = '', quoted, plain = '']): [string, string] => [
         key.toLowerCase(),
         quoted?.replaceAll(/\\(.)/g, '$1') ?? plain,

@@ -19,9 +19,9 @@ export class NotEmptyError extends ZooKeeperError {}
 export class ZookeeperAnswerError extends ZooKeeperError {
   /** What the operator can do about it. */
   readonly remedy: Suggestion
-  constructor(message: string, remedy: Suggestion) {
+  constructor(message: string, suggestion: Suggestion) {
     super(message)
-    this.remedy = remedy
+    this.remedy = suggestion
   }
 }
 
@@ -82,9 +82,9 @@ const as =
   message =>
     new Class(message)
 const withRemedy =
-  (remedy: Suggestion, Class: typeof ZookeeperAnswerError = ZookeeperAnswerError): ErrorFactory =>
+  (suggestion: Suggestion, Class: typeof ZookeeperAnswerError = ZookeeperAnswerError): ErrorFactory =>
   message =>
-    new Class(message, remedy)
+    new Class(message, suggestion)
 
 const readLog = withRemedy('read what the server has logged for this request')
 const tryAgain = withRemedy(suggest`try again; if it persists, see how busy the servers are:  dcosctl check --all`)

@@ -29,10 +29,10 @@ export class ServerRotation {
   }
 
   /** Moves a server that failed or fell silent to the end. Returns true if the reason is new. */
-  putLast(server: ZookeeperEndpoint, why: string): boolean {
-    const isNews = this.#triedSinceGrant < this.#order.length || this.#failures.get(server.name) !== why
+  putLast(server: ZookeeperEndpoint, reason: string): boolean {
+    const isNews = this.#triedSinceGrant < this.#order.length || this.#failures.get(server.name) !== reason
     this.#order = [...this.#order.filter(other => other !== server), server]
-    this.#failures.set(server.name, why)
+    this.#failures.set(server.name, reason)
     this.#triedSinceGrant += 1
     return isNews
   }
@@ -48,7 +48,7 @@ export class ServerRotation {
 
   /** Each server's last failure, for error messages. */
   get failureSummary(): string {
-    return [...this.#failures].map(([name, why]) => `${name}: ${why}`).join('; ')
+    return [...this.#failures].map(([name, reason]) => `${name}: ${reason}`).join('; ')
   }
 }
 
@@ -78,4 +78,4 @@ export const logFailedConnectionAttempt = (
   )
 
 /** Formats a lost connection for the debug log. Text after a colon is cut, because it may quote a response. */
-export const formatConnectionLoss = (why: string): string => `lost: ${why.split(':')[0]}`
+export const formatConnectionLoss = (reason: string): string => `lost: ${reason.split(':')[0]}`

@@ -27,9 +27,9 @@ export async function openZookeeperSession(options: SessionOptions): Promise<Zoo
   try {
     await connection.connected(options.timeoutMs)
     return session
-  } catch (thrown) {
+  } catch (error) {
     session.detach()
-    throw thrown
+    throw error
   }
 }
 
@@ -41,8 +41,8 @@ export async function resumeOrOpenSession(
 ): Promise<ZookeeperSession> {
   try {
     return await openZookeeperSession(options)
-  } catch (thrown) {
-    if (!(thrown instanceof SessionExpiredError)) throw thrown
+  } catch (error) {
+    if (!(error instanceof SessionExpiredError)) throw error
     const { resume: _gone, ...fresh } = options
     return openZookeeperSession(fresh)
   }
@@ -158,9 +158,9 @@ export class ZookeeperSession {
   async sync(): Promise<void> {
     try {
       await this.#read('sync /', commit([{ check: '/', version: anyVersion }]))
-    } catch (thrown) {
+    } catch (error) {
       // A refusal is committed too, so it also syncs. `/` is missing if the chroot is.
-      if (!(thrown instanceof NoAuthError || thrown instanceof NoNodeError)) throw thrown
+      if (!(error instanceof NoAuthError || error instanceof NoNodeError)) throw error
     }
   }
 
@@ -191,13 +191,13 @@ export class ZookeeperSession {
     for (;;) {
       try {
         return await this.#connection.ask({ what, commits: false, send }, until - clock.monotonic())
-      } catch (thrown) {
+      } catch (error) {
         if (
-          !(thrown instanceof ZookeeperConnectionLostError) ||
+          !(error instanceof ZookeeperConnectionLostError) ||
           clock.monotonic() >= until ||
           this.state.is === 'closed'
         )
-          throw thrown
+          throw error
       }
     }
   }

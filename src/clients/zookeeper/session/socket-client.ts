@@ -38,7 +38,7 @@ export interface SocketClientEvents {
   authFailed(): void
   heard(): void
   /** Called after the connection was destroyed and every request on it has failed. */
-  gone(why: string, refusal: ZookeeperRefusedError | undefined): void
+  gone(reason: string, refusal: ZookeeperRefusedError | undefined): void
 }
 
 // The library throws for the codes that ZooKeeper has added since 3.3. `toZookeeperError` has the words.
@@ -49,8 +49,8 @@ const connecting = 1
 
 export class ZookeeperSocketClient {
   readonly client: Client
-  #line: Duplex | undefined
-  #why = 'not connected yet'
+  #connection: Duplex | undefined
+  #reason = 'not connected yet'
   readonly #events: SocketClientEvents
 
   constructor({ timeoutMs, resume, chroot }: SocketClientOptions, events: SocketClientEvents) {
@@ -76,7 +76,7 @@ export class ZookeeperSocketClient {
 
   /** Why the last connection ended. */
   get why(): string {
-    return this.#why
+    return this.#reason
   }
 
   get credentials(): SessionCredentials {
@@ -95,9 +95,9 @@ export class ZookeeperSocketClient {
     const manager = this.client.connectionManager
     const frames = new FrameSplitter()
     let shaken = false
-    const is = () => this.#line === socket
+    const is = () => this.#connection === socket
 
-    this.#line = socket
+    this.#connection = socket
     manager.pendingBuffer = null
     manager.socket = {
       write: bytes => socket.write(bytes),
@@ -115,8 +115,8 @@ export class ZookeeperSocketClient {
           manager.onSocketData(frame)
           if (!is()) return
         }
-      } catch (thrown) {
-        if (is()) this.drop(`an answer could not be read: ${errorMessage(thrown)}`)
+      } catch (error) {
+        if (is()) this.drop(`an answer could not be read: ${errorMessage(error)}`)
       }
     })
     socket.on('drain', () => is() && manager.onSocketDrain())
@@ -128,11 +128,11 @@ export class ZookeeperSocketClient {
   }
 
   /** Destroys the connection and fails its requests. None of them is sent again. */
-  drop(why: string, refusal?: ZookeeperRefusedError): void {
-    const socket = this.#line
+  drop(reason: string, refusal?: ZookeeperRefusedError): void {
+    const socket = this.#connection
     if (!socket) return
-    this.#line = undefined
-    this.#why = why
+    this.#connection = undefined
+    this.#reason = reason
     socket.destroy()
     const manager = this.client.connectionManager
     const unsent = []
@@ -140,6 +140,6 @@ export class ZookeeperSocketClient {
     manager.onSocketClosed(false)
     for (const { callback } of unsent)
       callback(Object.assign(new Error('never sent'), { code: zookeeperErrorCodes.connectionLoss }))
-    this.#events.gone(why, refusal)
+    this.#events.gone(reason, refusal)
   }
 }

@@ -24,9 +24,9 @@ import { formatApiZnodeLine } from './znode-line.ts'
 export class UnreadableZnodesError extends OperationError {
   override readonly name = 'UnreadableZnodesError'
   readonly remedy: Suggestion
-  constructor(message: string, remedy: Suggestion) {
+  constructor(message: string, suggestion: Suggestion) {
     super(message)
-    this.remedy = remedy
+    this.remedy = suggestion
   }
 }
 

@@ -94,7 +94,7 @@ async function writeLock(
   needed: number,
 ): Promise<HeldDiskLock | undefined> {
   const { run, token, kind } = taking
-  const [first, then] = [serializeDiskLock(taking), serializeDiskLock({ ...taking, state: 'running' })]
+  const [first, second] = [serializeDiskLock(taking), serializeDiskLock({ ...taking, state: 'running' })]
   const laid = await changeDiskLocks(
     ctx,
     free.map(({ master, claim }) => ({ master, from: claim?.text ?? '', to: first })),
@@ -104,14 +104,14 @@ async function writeLock(
     const remembered = kind === 'changing' ? { token: { token, run } } : {}
     const confirmed = await changeDiskLocks(
       ctx,
-      mine.map(({ master }) => ({ master, from: first, to: then, ...remembered })),
+      mine.map(({ master }) => ({ master, from: first, to: second, ...remembered })),
     )
-    if (filterDisksWithLock(confirmed, then).length >= needed)
+    if (filterDisksWithLock(confirmed, second).length >= needed)
       return createHeldLock(ctx, { ...taking, state: 'running' }, needed)
   }
   await removeLocks(
     ctx,
-    free.flatMap(({ master }) => [first, then].map(from => ({ master, from, to: '' }))),
+    free.flatMap(({ master }) => [first, second].map(from => ({ master, from, to: '' }))),
   )
   return undefined
 }
@@ -152,7 +152,7 @@ function assertNotActive(claims: ReturnType<typeof listValidDiskLocks>): void {
 async function takeOver(
   ctx: DiskLockContext,
   { run, who, above = 0 }: DiskLockOptions,
-  judge: (its: ReturnType<typeof listValidDiskLocks>) => void,
+  judge: (ownLocks: ReturnType<typeof listValidDiskLocks>) => void,
 ): Promise<HeldLock> {
   const disks = await readDiskLocks(ctx)
   const claims = listValidDiskLocks(disks)
@@ -181,7 +181,7 @@ async function takeOver(
     ctx,
     ours.map(({ master }) => ({ master, from: text, to: before.get(master) ?? '' })),
   )
-  const winners = listValidDiskLocks(changed).filter(({ text: its }) => its !== text)
+  const winners = listValidDiskLocks(changed).filter(({ text: lockText }) => lockText !== text)
   throw winners.length > 0 ? lockedOnDisksError(winners) : new NoMajorityError(changed)
 }
 
@@ -191,8 +191,8 @@ async function takeOver(
  */
 export async function releaseDiskLockOfLostRun(ctx: DiskLockContext, run: string): Promise<boolean> {
   const disks = await readDiskLocks(ctx)
-  const its = disks.asked.filter(({ claim }) => claim?.node.run === run)
-  if (its.length === 0) return false
+  const ownLocks = disks.asked.filter(({ claim }) => claim?.node.run === run)
+  if (ownLocks.length === 0) return false
   assertNotActive(listValidDiskLocks(disks).filter(({ node }) => node.run === run))
   countRequiredDisks(disks, 'majority')
   const changed = await changeDiskLocks(
@@ -239,12 +239,12 @@ function createHeldLock(ctx: DiskLockContext, first: DiskLockRecord, needed: num
     )
     const done = changed.asked.filter(({ claim }) => (claim?.text ?? '') === to).length
     if (done >= needed) return
-    const why = changed.unasked.map(({ master, why }) => `${master}: ${why}`)
+    const reasons = changed.unasked.map(({ master, why }) => `${master}: ${why}`)
     const other = listValidDiskLocks(changed).find(({ node }) => node.run !== run)
     throw new LockLostError(
       other
         ? `run ${other.node.run} has it`
-        : `too few masters could be reached: ${why.join('; ') || 'it is no longer there'}`,
+        : `too few masters could be reached: ${reasons.join('; ') || 'it is no longer there'}`,
       run,
     )
   }

@@ -11,17 +11,17 @@ const listMasters = (claims: readonly { readonly master: string }[]): string =>
   claims.map(({ master }) => master).join(' and ')
 
 /** Creates the error for a lock that another run holds. */
-export function lockedOnDisksError(claims: readonly DiskLockOnMaster[], why?: string): ClusterLockedError {
+export function lockedOnDisksError(claims: readonly DiskLockOnMaster[], reason?: string): ClusterLockedError {
   const newest = claims.toSorted((a, b) => b.node.token - a.node.token)[0]
-  if (!newest) return new ClusterLockedError(undefined, undefined, why)
+  if (!newest) return new ClusterLockedError(undefined, undefined, reason)
   const { node } = newest
-  const its = claims.filter(claim => claim.node.run === node.run)
+  const ownLocks = claims.filter(claim => claim.node.run === node.run)
   const { kind: _, ...shared } = node
   const { format, run, who, since, token } = node
-  const driver = its.some(isDiskLockActive) ? ({ format, run, who, since, token } as const) : undefined
-  const where = `The lock is on the disk${its.length > 1 ? 's' : ''} of ${listMasters(its)}.`
+  const driver = ownLocks.some(isDiskLockActive) ? ({ format, run, who, since, token } as const) : undefined
+  const where = `The lock is on the disk${ownLocks.length > 1 ? 's' : ''} of ${listMasters(ownLocks)}.`
   const state = node.state === 'paused' ? 'paused' : 'running'
-  return new ClusterLockedError({ ...shared, state }, driver, why === undefined ? where : `${where} ${why}`)
+  return new ClusterLockedError({ ...shared, state }, driver, reason === undefined ? where : `${where} ${reason}`)
 }
 
 /** No run got a majority, because several started at once or one died while taking the lock. */

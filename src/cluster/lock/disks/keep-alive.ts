@@ -91,8 +91,8 @@ export function keepDiskLockAlive({ ctx, run, token, text, enough }: DiskLockKee
           const disks = await refreshDiskLocks(ctx, text)
           if (isOurs(disks)) return copyToOthers(disks)
           if (performance.now() > until) {
-            const why = disks.unasked.map(({ master, why }) => `${master}: ${why}`).join('; ')
-            throw new LockLostError(`a majority of the masters can't be reached to check it: ${why}`, run)
+            const reason = disks.unasked.map(({ master, why }) => `${master}: ${why}`).join('; ')
+            throw new LockLostError(`a majority of the masters can't be reached to check it: ${reason}`, run)
           }
           await pause(pollIntervalMs)
         }

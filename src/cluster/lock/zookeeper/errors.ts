@@ -11,9 +11,9 @@ export class ClusterLockedError extends DcosctlError {
   readonly claim: LockRecord | undefined
   readonly holder: LockHolderRecord | undefined
 
-  constructor(claim: LockRecord | undefined, holder: LockHolderRecord | undefined, why?: string) {
+  constructor(claim: LockRecord | undefined, holder: LockHolderRecord | undefined, reason?: string) {
     super('LOCKED', {
-      what: `${claim ? describeLock(claim) : 'The cluster is locked, but not by a run'}${describeHolder(holder)}.${why ? ` ${why}` : ''}`,
+      what: `${claim ? describeLock(claim) : 'The cluster is locked, but not by a run'}${describeHolder(holder)}.${reason ? ` ${reason}` : ''}`,
       state: 'Nothing was changed by this command.',
       next: [suggest`see who holds the lock:  dcosctl status`],
     })

@@ -60,12 +60,12 @@ export function keepZookeeperLockAlive({ session, clock, run, token, guard }: Lo
     throwIfLost()
     try {
       await session.multi(guard, Math.max(1, session.aliveUntil - clock.monotonic()))
-    } catch (thrown) {
+    } catch (error) {
       throwIfLost()
-      if (thrown instanceof ZookeeperConnectionLostError) throw thrown
-      if (thrown instanceof NoNodeError) throw lose('it was removed, or its session ended', thrown)
-      if (thrown instanceof BadVersionError) throw lose('another process has taken it', thrown)
-      throw lose(errorMessage(thrown), thrown)
+      if (error instanceof ZookeeperConnectionLostError) throw error
+      if (error instanceof NoNodeError) throw lose('it was removed, or its session ended', error)
+      if (error instanceof BadVersionError) throw lose('another process has taken it', error)
+      throw lose(errorMessage(error), error)
     }
     provedAt = clock.monotonic()
     throwIfLost()
@@ -102,8 +102,8 @@ export function keepZookeeperLockAlive({ session, clock, run, token, guard }: Lo
         for (;;) {
           try {
             return await prove()
-          } catch (thrown) {
-            if (!(thrown instanceof ZookeeperConnectionLostError)) throw thrown
+          } catch (error) {
+            if (!(error instanceof ZookeeperConnectionLostError)) throw error
           }
         }
       },

@@ -36,8 +36,8 @@ export async function acquireReadLock(reading: ZookeeperLockOptions & { readonly
       encodeLockRecord({ format: 1, run, runbook, who, since: now().toISOString() }),
       'ephemeral',
     )
-  } catch (thrown) {
-    if (!(thrown instanceof NodeExistsError)) throw thrown
+  } catch (error) {
+    if (!(error instanceof NodeExistsError)) throw error
     const node = await ignoreNoNode(session.get(path))
     if (node?.stat.ephemeralOwner !== session.id)
       throw new ReadLockAlreadyHeldError(run, node && parseReadLockRecord(node.data))
@@ -60,8 +60,8 @@ export async function acquireReadLock(reading: ZookeeperLockOptions & { readonly
         await remove()
       },
     }
-  } catch (thrown) {
+  } catch (error) {
     await remove()
-    throw thrown
+    throw error
   }
 }

@@ -20,8 +20,8 @@ export async function createLockZnodes(session: ZookeeperSession): Promise<void>
     if (await session.exists(path)) continue
     try {
       await session.create(path, data, 'persistent')
-    } catch (thrown) {
-      if (!(thrown instanceof NodeExistsError)) throw thrown
+    } catch (error) {
+      if (!(error instanceof NodeExistsError)) throw error
     }
   }
 }
@@ -58,8 +58,8 @@ export async function raiseFencingTokenTo(session: ZookeeperSession, least: numb
     if (token >= least) return
     try {
       return await session.multi([{ set: lockZnodePaths.token, data: encodeFencingTokenCounter(least), version }])
-    } catch (thrown) {
-      if (!(thrown instanceof BadVersionError)) throw thrown
+    } catch (error) {
+      if (!(error instanceof BadVersionError)) throw error
     }
   }
 }

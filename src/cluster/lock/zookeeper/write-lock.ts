@@ -98,13 +98,13 @@ const retryIntervalMs = 100
 /** Makes this process the holder of the lock that `admit` returns. Retries if another process was faster. */
 async function becomeDriver(
   driving: ZookeeperLockOptions,
-  admit: (seen: LockState) => LockRecord | 'wait',
+  admit: (state: LockState) => LockRecord | 'wait',
 ): Promise<HeldLock> {
   const { session } = driving
   for (;;) {
     const counter = await readFencingToken(session)
-    const seen = await readLockState(session)
-    const admitted = admit(seen)
+    const state = await readLockState(session)
+    const admitted = admit(state)
     if (admitted === 'wait') {
       await pause(retryIntervalMs)
       continue
@@ -114,18 +114,18 @@ async function becomeDriver(
       return createHeldLock(
         driving,
         node,
-        await incrementFencingToken(session, counter, buildDriverChanges(driving, node, seen)),
+        await incrementFencingToken(session, counter, buildDriverChanges(driving, node, state)),
       )
-    } catch (thrown) {
-      if (await isOurs(driving, node, thrown)) {
+    } catch (error) {
+      if (await isOurs(driving, node, error)) {
         return createHeldLock(driving, node, { token: counter.token + 1, version: counter.version + 1 })
       }
     }
   }
 }
 
-function ignoreConnectionLost(thrown: unknown): undefined {
-  if (!(thrown instanceof ZookeeperConnectionLostError)) throw thrown
+function ignoreConnectionLost(error: unknown): undefined {
+  if (!(error instanceof ZookeeperConnectionLostError)) throw error
 }
 
 function buildDriverChanges(
@@ -144,10 +144,9 @@ function buildDriverChanges(
 }
 
 /** Returns true if the write succeeded despite the error, because only the reply was lost. False means try again. */
-async function isOurs({ session, run }: ZookeeperLockOptions, node: LockRecord, thrown: unknown): Promise<boolean> {
-  if (thrown instanceof BadVersionError || thrown instanceof NodeExistsError || thrown instanceof NoNodeError)
-    return false
-  if (!(thrown instanceof ZookeeperConnectionLostError && thrown.sent)) throw thrown
+async function isOurs({ session, run }: ZookeeperLockOptions, node: LockRecord, error: unknown): Promise<boolean> {
+  if (error instanceof BadVersionError || error instanceof NodeExistsError || error instanceof NoNodeError) return false
+  if (!(error instanceof ZookeeperConnectionLostError && error.sent)) throw error
   const { claim, holder } = await readLockState(session).catch((cause: unknown) => {
     throw new LockUnconfirmedError(run, cause)
   })
@@ -168,20 +167,20 @@ function createHeldLock(
   const { hold, stop } = keepZookeeperLockAlive({ session, clock, run, token, guard })
 
   /** Applies the changes only if we are still the driver. Safe to repeat after a lost connection. */
-  const asDriver = async (changes: readonly MultiOp[], isDone: (seen: LockState) => boolean): Promise<void> => {
+  const asDriver = async (changes: readonly MultiOp[], isDone: (state: LockState) => boolean): Promise<void> => {
     for (;;) {
       try {
         return await session.multi([stillDriver, ...changes])
-      } catch (thrown) {
-        if (thrown instanceof ZookeeperConnectionLostError && !hold.lost.aborted) {
-          const seen = await readLockState(session).catch(ignoreConnectionLost)
-          if (seen && isDone(seen)) return
+      } catch (error) {
+        if (error instanceof ZookeeperConnectionLostError && !hold.lost.aborted) {
+          const state = await readLockState(session).catch(ignoreConnectionLost)
+          if (state && isDone(state)) return
           continue
         }
         if (hold.lost.aborted) throw hold.lost.reason
-        if (thrown instanceof BadVersionError) throw new LockLostError('another process has taken it', run, thrown)
-        if (thrown instanceof NoNodeError) throw new LockLostError('it was removed, or its session ended', run, thrown)
-        throw thrown
+        if (error instanceof BadVersionError) throw new LockLostError('another process has taken it', run, error)
+        if (error instanceof NoNodeError) throw new LockLostError('it was removed, or its session ended', run, error)
+        throw error
       }
     }
   }

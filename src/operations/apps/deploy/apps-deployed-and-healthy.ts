@@ -8,12 +8,12 @@ import type { GateCheck } from '../../../cluster/gates/checker.ts'
 
 export const appsDeployedAndHealthyCheck: GateCheck<'apps-settled'> = async ({ apps, pods }, ctx) => {
   const { marathon } = await findMarathonLeader(ctx)
-  const trouble = await describeUnhealthyApps(marathon, { apps, pods })
+  const problems = await describeUnhealthyApps(marathon, { apps, pods })
   const wanted = 'all instances healthy, no deployment running'
-  if (trouble.length === 0) return { well: true, saw: `${apps.length + pods.length} running`, wanted }
+  if (problems.length === 0) return { well: true, saw: `${apps.length + pods.length} running`, wanted }
   return {
     well: false,
-    saw: formatShortList(trouble, '; '),
+    saw: formatShortList(problems, '; '),
     wanted,
     remedy: suggest`find out why:  dcos marathon app show ID`,
   }

@@ -14,15 +14,18 @@ export function findBlueGreenObstacle(
   living: AppOrPod,
   all: readonly AppOrPod[],
 ): string | undefined {
-  const [then, now] = [normalizeDefinition('app', wanted.definition), normalizeDefinition('app', living.definition)]
-  const { labels, healthChecks, requirePorts, portDefinitions, container, residency, networks } = then
-  const group = getAppLabel(now, groupLabel)
+  const [backedUp, current] = [
+    normalizeDefinition('app', wanted.definition),
+    normalizeDefinition('app', living.definition),
+  ]
+  const { labels, healthChecks, requirePorts, portDefinitions, container, residency, networks } = backedUp
+  const group = getAppLabel(current, groupLabel)
   const other = all.find(({ id, definition }) => id !== living.id && getAppLabel(definition, groupLabel) === group)
   const mapped = isObject(container) ? asObjectList(container.portMappings) : []
-  const [before, after] = [getInstanceCount('app', now), getInstanceCount('app', then)]
+  const [before, after] = [getInstanceCount('app', current), getInstanceCount('app', backedUp)]
   if (wanted.kind === 'pod') return 'Marathon-LB does not serve pods'
-  if (![then, now].every(isServed)) return 'Marathon-LB does not serve it: it has no label HAPROXY_GROUP'
-  if (group === undefined || getAppLabel(then, groupLabel) !== group)
+  if (![backedUp, current].every(isServed)) return 'Marathon-LB does not serve it: it has no label HAPROXY_GROUP'
+  if (group === undefined || getAppLabel(backedUp, groupLabel) !== group)
     return `the version that runs and the file need the same label ${groupLabel}. Add it to the file, and deploy that once with --strategy rolling`
   if (other) return `${other.id} has the same ${groupLabel}`
   if (isObject(labels) && labels.HAPROXY_DEPLOYMENT_NEW_INSTANCES !== undefined)

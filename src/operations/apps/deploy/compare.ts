@@ -16,17 +16,17 @@ export function compareApps(
   current: readonly AppOrPod[],
   settings: MarathonSettings,
 ): readonly ComparedApp[] {
-  const now = new Map(current.map(held => [held.id, held]))
-  const then = new Set(wanted.map(({ id }) => id))
+  const live = new Map(current.map(held => [held.id, held]))
+  const wantedIds = new Set(wanted.map(({ id }) => id))
   return [
-    ...wanted.map(held => compare(held, now.get(held.id), settings)),
-    ...current.filter(({ id }) => !then.has(id)).map(toSurplus),
+    ...wanted.map(held => compare(held, live.get(held.id), settings)),
+    ...current.filter(({ id }) => !wantedIds.has(id)).map(toSurplus),
   ]
 }
 
 function compare(
   { kind, id, definition, dependsOn }: AppOrPod,
-  now: AppOrPod | undefined,
+  current: AppOrPod | undefined,
   settings: MarathonSettings,
 ): ComparedApp {
   const app = {
@@ -34,22 +34,22 @@ function compare(
     id,
     dependsOn,
     instancesThen: getInstanceCount(kind, definition),
-    needs: listAppPrerequisites(definition, settings, !now),
+    needs: listAppPrerequisites(definition, settings, !current),
   }
-  if (!now) return { ...app, is: 'missing', fields: [], version: null, instancesNow: 0 }
-  if (now.kind !== kind)
+  if (!current) return { ...app, is: 'missing', fields: [], version: null, instancesNow: 0 }
+  if (current.kind !== kind)
     throw refusedError(
-      `${id} should be ${kind === 'app' ? 'an app' : 'a pod'}, but Marathon has ${now.kind === 'app' ? 'an app' : 'a pod'} with this id.`,
-      `remove or rename the ${now.kind}, then make a new plan`,
+      `${id} should be ${kind === 'app' ? 'an app' : 'a pod'}, but Marathon has ${current.kind === 'app' ? 'an app' : 'a pod'} with this id.`,
+      `remove or rename the ${current.kind}, then make a new plan`,
     )
-  const fields = diffDefinitionFields(kind, definition, now.definition, settings)
+  const fields = diffDefinitionFields(kind, definition, current.definition, settings)
   const is = fields.length === 0 ? 'same' : 'differs'
   return {
     ...app,
     is,
     fields,
-    version: getDefinitionVersion(now.definition),
-    instancesNow: getInstanceCount(kind, now.definition),
+    version: getDefinitionVersion(current.definition),
+    instancesNow: getInstanceCount(kind, current.definition),
   }
 }
 

@@ -35,8 +35,8 @@ export const retryOnDeploymentLimit = <A extends { readonly do: string; readonly
       if (state !== last) stepContext.log(state)
       last = state
       await wait(pollIntervalMs, undefined, { signal: stepContext.signal })
-      const found = await does.probe(action, ctx, stepContext)
-      if (typeof found === 'object') throw new OperationError(found.unclear)
+      const probed = await does.probe(action, ctx, stepContext)
+      if (typeof probed === 'object') throw new OperationError(probed.unclear)
     }
   },
 })

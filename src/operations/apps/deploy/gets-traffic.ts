@@ -27,20 +27,20 @@ export const appGetsMarathonLbTrafficCheck: GateCheck<'gets-traffic'> = async (
     drained === null ? [] : fetchRunningTasks(marathon, drained),
     ...balancers.map(id => fetchRunningTasks(marathon, id)),
   ])
-  const asked = await Promise.all(
+  const results = await Promise.all(
     (await findBalancerServices(ctx, running.flat())).map(balancer => readTraffic(balancer, to, from)),
   )
-  const serving = asked.filter(({ knows }) => knows)
+  const serving = results.filter(({ knows }) => knows)
   const wanted = `${instances} of ${app} get traffic${drained === null ? '' : `, nothing is left on ${drained}`}`
   if (serving.length === 0) return { well: false, saw: `no Marathon-LB sends traffic to ${app}`, wanted }
-  const trouble = serving.flatMap(({ says, up, inUse, connections, hasOld }) => [
+  const problems = serving.flatMap(({ says, up, inUse, connections, hasOld }) => [
     ...(up < instances ? [`${says} sends traffic to ${up} of ${app}`] : []),
     ...(inUse > 0 ? [`${says} still sends traffic to ${inUse} of ${drained}`] : []),
     ...(inUse === 0 && connections > 0 ? [`${says} has ${connections} connections to ${drained}`] : []),
     ...(drained !== null && hasOld ? [`${says} has connections from before its last change`] : []),
   ])
-  if (trouble.length === 0) return { well: true, saw: wanted, wanted }
-  return { well: false, saw: formatShortList(trouble, '; '), wanted }
+  if (problems.length === 0) return { well: true, saw: wanted, wanted }
+  return { well: false, saw: formatShortList(problems, '; '), wanted }
 }
 
 /**
@@ -50,9 +50,9 @@ export const appGetsMarathonLbTrafficCheck: GateCheck<'gets-traffic'> = async (
 async function findBalancerServices(ctx: ClusterContext, tasks: Tasks): Promise<readonly HttpService[]> {
   const agents = await discoverAgents(ctx)
   return tasks.map(({ agent, host }) => {
-    const found = agents.find(({ id }) => id === agent)
-    if (!found) throw new OperationError(`the agent of the Marathon-LB on ${host} is not registered`)
-    return createNodeServiceHttpClient(ctx, found.name, 'balancer')
+    const match = agents.find(({ id }) => id === agent)
+    if (!match) throw new OperationError(`the agent of the Marathon-LB on ${host} is not registered`)
+    return createNodeServiceHttpClient(ctx, match.name, 'balancer')
   })
 }
 

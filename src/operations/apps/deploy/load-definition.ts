@@ -38,8 +38,8 @@ export async function loadDesiredApp(
     return { kind, id, definition: await renderAppFromPlannedPackage(ctx, source, id), dependsOn: [] }
   const all =
     'file' in source ? await readAppsFromFile(source) : listAppsAndPods(await readBackedUpRootGroup(ctx, source))
-  const found = all.find(held => held.kind === kind && held.id === id)
-  if (found) return found
+  const app = all.find(held => held.kind === kind && held.id === id)
+  if (app) return app
   throw new OperationError(`${describeSource(source)} has no ${kind} ${id}`)
 }
 
@@ -70,19 +70,19 @@ export function parseAppsAndGroups(value: unknown, file: string): AppsAndGroups 
   const wrong = [...found, ...bodies].find(
     ({ kind, id }) => !appIdSchema.safeParse(id).success || (id === '/' && kind !== 'group'),
   )
-  const advice = suggest`see all mistakes:  dcosctl apps lint ${file}`
+  const suggestion = suggest`see all mistakes:  dcosctl apps lint ${file}`
   if (wrong)
     throw usageError(
       `The id of ${wrong.kind === 'app' ? 'an' : 'a'} ${wrong.kind} in ${file} is ${JSON.stringify(wrong.top.at('id').value) ?? 'missing'}.`,
-      advice,
+      suggestion,
     )
   const groups = bodies.map(readGroupSettings)
   const stray = groups.find(({ dependencies = [] }) => dependencies.some(id => !appIdSchema.safeParse(id).success))
   if (stray) throw usageError(`A dependency of ${stray.id} in ${file} is no id.`)
-  const apps = found.map(each => {
-    const { data } = appDefinitionSchema.safeParse(toDefinitionWithAbsoluteIds(each))
-    if (!data) throw usageError(`${each.id} in ${file} has a value that JSON does not know.`, advice)
-    return { kind: each.kind, id: each.id, definition: data }
+  const apps = found.map(definition => {
+    const { data } = appDefinitionSchema.safeParse(toDefinitionWithAbsoluteIds(definition))
+    if (!data) throw usageError(`${definition.id} in ${file} has a value that JSON does not know.`, suggestion)
+    return { kind: definition.kind, id: definition.id, definition: data }
   })
   return { apps: addOwnAndInheritedDependencies(apps, groups), groups }
 }

@@ -25,8 +25,8 @@ export function predictMarathonRejections(
   const refusals = [
     ...deployed.flatMap(({ kind, id, definition }) =>
       validateAndNormalizeDefinition(kind, toSubmittableDefinition(definition), { settings, before: before.get(id) })
-        .objections.filter(each => isRejectedByMarathon(each) && (each.since ?? 0) <= settings.minor)
-        .map(each => ({ ...each, id })),
+        .objections.filter(objection => isRejectedByMarathon(objection) && (objection.since ?? 0) <= settings.minor)
+        .map(issue => ({ ...issue, id })),
     ),
     ...findDefinitionConflicts([...running.filter(({ id }) => !ids.has(id)), ...deployed]).filter(({ id }) =>
       ids.has(id),

@@ -33,8 +33,8 @@ export const scaleAppHandler: ActionHandler<'scale-app'> = {
     if (current && getInstanceCount('app', current) !== instances)
       stepContext.log(`deployment ${await setAppInstanceCount(marathon, current, instances)}`)
     await waitForAppDeployments(ctx, action, stepContext)
-    const now = await fetchCurrentDefinition(marathon, 'app', id)
-    if (!now || getInstanceCount('app', now) !== instances)
+    const live = await fetchCurrentDefinition(marathon, 'app', id)
+    if (!live || getInstanceCount('app', live) !== instances)
       throw new OperationError(`${id} was not scaled to ${instances}`)
     return `${id} has ${instances} instances`
   },

@@ -47,8 +47,8 @@ export const startNewVersionBesideOldHandler: ActionHandler<'start-beside'> = {
     await waitForAppDeployments(ctx, action, stepContext).catch(error =>
       rollBackStalledDeploymentAndThrow(own, ctx, error),
     )
-    const { current: now } = await readState(action, ctx)
-    if (!now) throw new OperationError(`${id} is not there: its deployment was rolled back`)
+    const { current: live } = await readState(action, ctx)
+    if (!live) throw new OperationError(`${id} is not there: its deployment was rolled back`)
     return `${id} runs beside ${beside}`
   },
 }

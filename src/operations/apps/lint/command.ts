@@ -74,9 +74,9 @@ async function fixFile(source: LintSourceFile): Promise<LintSourceFile> {
   const fixed = fixes.length > 0 ? applyLintFixes(source, fixes) : undefined
   if (!fixed) return source
   const file = await realpath(source.file)
-  const its = await stat(file)
-  if (!its.isFile()) throw usageError(`${source.file} is not a file, so --fix can't correct it.`)
-  await writeFileAtomically(file, encodeText(fixed.text, fixed.encoding), its.mode & 0o777)
+  const stats = await stat(file)
+  if (!stats.isFile()) throw usageError(`${source.file} is not a file, so --fix can't correct it.`)
+  await writeFileAtomically(file, encodeText(fixed.text, fixed.encoding), stats.mode & 0o777)
   return { ...source, ...fixed }
 }
 

@@ -24,8 +24,8 @@ export interface LintExceptions {
 
 export const noLintExceptions: LintExceptions = { allow: () => false }
 
-export const mergeLintExceptions = (one: LintExceptions, other: LintExceptions): LintExceptions => ({
-  allow: (rule, app) => one.allow(rule, app) || other.allow(rule, app),
+export const mergeLintExceptions = (exceptions: LintExceptions, other: LintExceptions): LintExceptions => ({
+  allow: (rule, app) => exceptions.allow(rule, app) || other.allow(rule, app),
 })
 
 /**
@@ -33,8 +33,8 @@ export const mergeLintExceptions = (one: LintExceptions, other: LintExceptions):
  * @throws DcosctlError USAGE with the line of the first mistake
  */
 export function parseLintExceptions(text: string, path: string): LintExceptions {
-  const refuse = (line: number, says: string) =>
-    usageError(`${path} can't be used, line ${line}: ${says}`, `edit ${path}, then try again`)
+  const refuse = (line: number, message: string) =>
+    usageError(`${path} can't be used, line ${line}: ${message}`, `edit ${path}, then try again`)
   const tooLarge = findYamlTooLargeProblem(text)
   if (tooLarge !== undefined) throw refuse(1, tooLarge)
   const located = parseYamlWithLocations(text)
@@ -48,6 +48,6 @@ export function parseLintExceptions(text: string, path: string): LintExceptions 
   const { exceptions } = parsed.data
   return {
     allow: (rule, app) =>
-      exceptions.some(each => each.rule === rule && isWithinGroup(app, each.app.replace(/\/$/, ''))),
+      exceptions.some(exception => exception.rule === rule && isWithinGroup(app, exception.app.replace(/\/$/, ''))),
   }
 }

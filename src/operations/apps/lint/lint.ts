@@ -77,12 +77,12 @@ export function lintDefinitions(
 ): LintResult {
   const file = new DefinitionValueWithPath(source.value)
   const definitions = findDefinitions(file)
-  const workloads = definitions.filter(each => each.kind !== 'group')
+  const workloads = definitions.filter(definition => definition.kind !== 'group')
   const [findings, fixes]: [LintFinding[], LintFix[]] = [[], []]
   const add = (
     app: string,
     { id: rule, severity }: LintRuleInfo,
-    { at, message, suggestion, fixes: its = [] }: LintProblem,
+    { at, message, suggestion, fixes: ownFixes = [] }: LintProblem,
   ) => {
     if (exceptions.allow(rule, app)) return
     findings.push({
@@ -95,13 +95,13 @@ export function lintDefinitions(
       message,
       suggestion,
     })
-    fixes.push(...its)
+    fixes.push(...ownFixes)
     if (findings.length > maxFindings)
       throw usageError(`${source.file} has more than a million findings.`, 'check fewer apps at a time')
   }
   for (const objection of findMarathonValidationIssues(definitions, cluster)) {
-    const found = validationIssueToLintProblem(objection, cluster)
-    if (found) add(objection.of.id, ...found)
+    const converted = validationIssueToLintProblem(objection, cluster)
+    if (converted) add(objection.of.id, ...converted)
   }
   // One at a time: together they would take more memory than the file.
   for (const workload of workloads.values().map(normalizeAppOrPod))

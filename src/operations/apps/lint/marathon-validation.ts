@@ -21,8 +21,8 @@ export function* findMarathonValidationIssues(
   definitions: readonly FoundDefinition[],
   cluster: LiveMarathonAndAgents | undefined,
 ): Iterable<LocatedValidationIssue> {
-  const found = definitions.filter(each => each.kind !== 'group')
-  const bodies = definitions.filter(each => each.kind === 'group')
+  const matching = definitions.filter(definition => definition.kind !== 'group')
+  const bodies = definitions.filter(definition => definition.kind === 'group')
   const groups = bodies.map(readGroupSettings)
   const settings = withEnforceRoleOfGroups(cluster?.settings ?? defaultMarathonSettings, groups)
   // Skip group validation for a GET /v2/groups response: dcosctl only extracts its apps, and nobody sends it as is.
@@ -32,9 +32,9 @@ export function* findMarathonValidationIssues(
       yield* locateObjections(body, validateGroupDefinition(body.top.value, { settings, group: body.group }))
 
   const running = indexRunningApps(cluster)
-  const own = found
+  const own = matching
     .filter(({ id }) => id !== '')
-    .map(each => ({ ...each, definition: toDefinitionWithAbsoluteIds(each) }))
+    .map(definition => ({ ...definition, definition: toDefinitionWithAbsoluteIds(definition) }))
   const members = addOwnAndInheritedDependencies(own, [...(cluster?.groups ?? []), ...groups])
   const kinds = new Map(own.map(({ id, kind }) => [id, kind]))
   // Skip the conflict search when possible: most files can't conflict, and there may be thousands.
@@ -44,10 +44,10 @@ export function* findMarathonValidationIssues(
   )
   const others = mayConflict ? [...running.values()].filter(({ id, kind }) => kinds.get(id) !== kind) : []
   const conflicts = Map.groupBy(findDefinitionConflicts([...others, ...members]), ({ id }) => id)
-  for (const each of found) {
-    const { id, top } = each
-    const group = isAnswer ? undefined : each.group
-    const kind = group !== undefined && top.path.at(-2) === 'apps' ? 'app' : each.kind
+  for (const definition of matching) {
+    const { id, top } = definition
+    const group = isAnswer ? undefined : definition.group
+    const kind = group !== undefined && top.path.at(-2) === 'apps' ? 'app' : definition.kind
     const { objections } = validateAndNormalizeDefinition(kind, top.value, {
       settings,
       group,
@@ -56,7 +56,7 @@ export function* findMarathonValidationIssues(
     // A top-level group's name is also a role, so a placeholder there leaves role checks undecided.
     const isOpen = ({ dependsOn }: DefinitionIssue) =>
       dependsOn !== undefined && hasTemplatePlaceholder(getAncestorGroupIds(id)[0] ?? '')
-    yield* locateObjections(each, [...objections.filter(one => !isOpen(one)), ...(conflicts.get(id) ?? [])])
+    yield* locateObjections(definition, [...objections.filter(issue => !isOpen(issue)), ...(conflicts.get(id) ?? [])])
   }
 }
 
@@ -108,9 +108,9 @@ function locateObjections(
   const fieldOf = ({ path }: DefinitionIssue) => path.slice(0, path[0] === 'containers' ? 3 : 2).join('/')
   const malformed = new Set(objections.filter(({ is }) => is === 'malformed').map(fieldOf))
   const undecided = undecidedFields(of, objections)
-  const follows = (each: DefinitionIssue) =>
-    !['malformed', 'unknown', 'breaks'].includes(each.is) &&
-    (malformed.has(fieldOf(each)) || undecided.has(String(each.path[0] ?? '')))
+  const follows = (issue: DefinitionIssue) =>
+    !['malformed', 'unknown', 'breaks'].includes(issue.is) &&
+    (malformed.has(fieldOf(issue)) || undecided.has(String(issue.path[0] ?? '')))
   const isFilledIn = ({ is, at, path, reason }: LocatedValidationIssue) => {
     // This one has a rule of its own: people expect Mesos to fill in a URI, as the shell does a command.
     if (reason === invalidUriReason) return false
@@ -122,6 +122,6 @@ function locateObjections(
     )
   }
   return objections
-    .map(each => ({ ...each, of, at: of.top.at(...each.path) }))
+    .map(objection => ({ ...objection, of, at: of.top.at(...objection.path) }))
     .filter(each => !follows(each) && !isFilledIn(each))
 }

@@ -39,8 +39,8 @@ export function matchRegexWithTimeout(
   try {
     script.runInContext(context, { timeout: matchTimeoutMs })
     return found
-  } catch (thrown) {
-    if (!hasErrorCode(thrown, 'ERR_SCRIPT_EXECUTION_TIMEOUT')) throw thrown
+  } catch (error) {
+    if (!hasErrorCode(error, 'ERR_SCRIPT_EXECUTION_TIMEOUT')) throw error
     slowPatternsByAgents.set(agents, slow.add(pattern.source))
     return undefined
   }

@@ -10,18 +10,18 @@ export function memoizePerAgentList<Question, Item>(
 ) {
   const known = new WeakMap<Agents, { lists: Map<string, readonly Item[]>; items: number }>()
   return (question: Question, agents: Agents): readonly Item[] => {
-    const its = known.get(agents) ?? { lists: new Map(), items: 0 }
-    known.set(agents, its)
+    const cache = known.get(agents) ?? { lists: new Map(), items: 0 }
+    known.set(agents, cache)
     const key = JSON.stringify(question)
-    const before = its.lists.get(key)
+    const before = cache.lists.get(key)
     if (before) return before
-    const found = find(question, agents)
-    its.items += found.length
-    if (its.items > maxItems) {
-      its.lists.clear()
-      its.items = found.length
+    const items = find(question, agents)
+    cache.items += items.length
+    if (cache.items > maxItems) {
+      cache.lists.clear()
+      cache.items = items.length
     }
-    its.lists.set(key, found)
-    return found
+    cache.lists.set(key, items)
+    return items
   }
 }

@@ -67,10 +67,10 @@ const offering = memoizePerAgentList(maxCachedCapacities, (roles: readonly strin
  * ResourceMatcher.consumeResources).
  */
 function sumResourcesForRoles({ resources }: AgentCapacity, roles: readonly string[]): AgentResourceAmounts {
-  const room = { cpus: 0, mem: 0, disk: 0, gpus: 0 }
+  const available = { cpus: 0, mem: 0, disk: 0, gpus: 0 }
   for (const [role, size] of resources)
-    if (roles.includes(role)) for (const name of resourceNames) room[name] += size[name]
-  return room
+    if (roles.includes(role)) for (const name of resourceNames) available[name] += size[name]
+  return available
 }
 
 /** Returns every request for this resource in the definition. One instance needs their sum. */
@@ -78,7 +78,7 @@ export const listResourceRequests = (
   { resources, persistentVolumes }: NormalizedAppOrPod,
   name: keyof AgentResourceAmounts,
 ): readonly DefinitionValueWithPath[] => [
-  ...resources.map(each => each.at(name)),
+  ...resources.map(resource => resource.at(name)),
   ...(name === 'disk' ? persistentVolumes.map(volume => volume.at('persistent', 'size')) : []),
 ]
 
@@ -92,11 +92,11 @@ export function sumResourceRequests(workload: NormalizedAppOrPod): AgentResource
  * True if the available amount of a resource covers the need. Compares with a tolerance, because Mesos counts in
  * thousandths (apache/mesos src/common/values.cpp).
  */
-export const isEnoughResource = (room: number, need: number): boolean => need < room + 0.0005
+export const isEnoughResource = (available: number, need: number): boolean => need < available + 0.0005
 
 /**
  * True if the agent's resources cover all of the app's needs. An agent that offers no CPU can run nothing, whatever the
  * app needs.
  */
-const hasEnoughResources = (room: AgentResourceAmounts, needs: AgentResourceAmounts): boolean =>
-  room.cpus > 0 && resourceNames.every(name => isEnoughResource(room[name], needs[name]))
+const hasEnoughResources = (available: AgentResourceAmounts, needs: AgentResourceAmounts): boolean =>
+  available.cpus > 0 && resourceNames.every(name => isEnoughResource(available[name], needs[name]))

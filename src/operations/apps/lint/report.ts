@@ -28,10 +28,10 @@ export function formatLintReport(findings: readonly LintFinding[], workloads: nu
   return [...parts, ...more, formatSummary(findings, workloads)].join('\n')
 }
 
-function findingsTable(found: readonly LintFinding[], colours: boolean): string {
+function findingsTable(findings: readonly LintFinding[], colours: boolean): string {
   // The line number locates a finding. Add the path if several findings share a line.
-  const onLine = Map.groupBy(found, ({ line }) => line)
-  const rows = found.flatMap(({ file, line, path, severity, message, suggestion, rule }) => {
+  const onLine = Map.groupBy(findings, ({ line }) => line)
+  const rows = findings.flatMap(({ file, line, path, severity, message, suggestion, rule }) => {
     const needsPath = path !== '' && (isLive(file) || (onLine.get(line)?.length ?? 0) > 1)
     return [
       [String(line), severity === 'error' ? colourize.red(severity, colours) : severity, `${message} (${rule})`],
@@ -40,7 +40,7 @@ function findingsTable(found: readonly LintFinding[], colours: boolean): string 
     ]
   })
   const head = ['line', 'severity', 'what is wrong, and what to do']
-  const from = found.some(({ file }) => isLive(file)) ? 1 : 0
+  const from = findings.some(({ file }) => isLive(file)) ? 1 : 0
   const shown = rows.map(row => row.slice(from))
   return formatTable(head.slice(from), shown, [4, 8].slice(from), colours)
 }
@@ -50,8 +50,8 @@ function formatSummary(findings: readonly LintFinding[], workloads: number): str
   const found = (['error', 'warning', 'note'] as const)
     .map(severity => formatCount(count(severity), severity))
     .join(', ')
-  const why = findings.length === 0 ? '' : suggest`\nWhy a rule matters:  dcosctl apps lint --explain RULE`
-  return `${formatCount(workloads, 'definition')} checked: ${found}${why}`
+  const reason = findings.length === 0 ? '' : suggest`\nWhy a rule matters:  dcosctl apps lint --explain RULE`
+  return `${formatCount(workloads, 'definition')} checked: ${found}${reason}`
 }
 
 const toUri = (file: string): string =>

@@ -54,9 +54,9 @@ function createExceptionsLookup(named: string): (folder: string) => Promise<Lint
     const own = await readFolderExceptions(folder)
     // Stop at the path that the user named. The relative path is `..` if `named` is a file in this folder.
     const isTop = ['', '..'].includes(relative(named, folder))
-    const found = isTop ? own : mergeLintExceptions(own, await find(dirname(folder)))
-    known.set(folder, found)
-    return found
+    const exceptions = isTop ? own : mergeLintExceptions(own, await find(dirname(folder)))
+    known.set(folder, exceptions)
+    return exceptions
   }
   return find
 }

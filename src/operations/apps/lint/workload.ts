@@ -74,14 +74,14 @@ function appToWorkload(top: DefinitionValueWithPath, id: string): NormalizedAppO
 
 function podToWorkload(top: DefinitionValueWithPath, id: string): NormalizedAppOrPod {
   const containers = top.at('containers').items.map(
-    (each): AppOrPodContainer => ({
-      top: each,
-      image: each.at('image', 'id'),
-      memory: each.at('resources', 'mem'),
-      commands: [each.at('exec', 'command', 'shell'), ...each.at('exec', 'command', 'argv').items],
-      variables: [...top.at('environment').fields, ...each.at('environment').fields],
-      artifacts: each.at('artifacts').items.map(artifact => artifact.at('uri')),
-      healthChecks: each.at('healthCheck').isThere ? [each.at('healthCheck')] : [],
+    (item): AppOrPodContainer => ({
+      top: item,
+      image: item.at('image', 'id'),
+      memory: item.at('resources', 'mem'),
+      commands: [item.at('exec', 'command', 'shell'), ...item.at('exec', 'command', 'argv').items],
+      variables: [...top.at('environment').fields, ...item.at('environment').fields],
+      artifacts: item.at('artifacts').items.map(artifact => artifact.at('uri')),
+      healthChecks: item.at('healthCheck').isThere ? [item.at('healthCheck')] : [],
     }),
   )
   const scheduling = top.at('scheduling')

@@ -101,7 +101,7 @@ export function judgeTrials(results: readonly (TrialResult & { readonly node: No
   if (failed.length > 0)
     return {
       well: false,
-      saw: mergeTexts(failed, (nodes, why) => `in a trial on ${nodes}, the server ${why}`).join('; '),
+      saw: mergeTexts(failed, (nodes, reason) => `in a trial on ${nodes}, the server ${reason}`).join('; '),
       wanted,
       remedy: 'repair that while the servers still run; a resume tries again',
       affected: failed.map(([node]) => node),
@@ -111,7 +111,7 @@ export function judgeTrials(results: readonly (TrialResult & { readonly node: No
   const saw = [
     ...(passed.length > 0 ? [`tried on ${formatFullList(passed.map(({ node }) => node))}`] : []),
     ...mergeTexts(notTried, (nodes, what) => `not tried on ${nodes}: ${what}`),
-    ...mergeTexts(withWhy('left-out'), (nodes, why) => `not tried on ${nodes}: ${why}`),
+    ...mergeTexts(withWhy('left-out'), (nodes, reason) => `not tried on ${nodes}: ${reason}`),
   ]
   return { well: true, saw: saw.join('; '), wanted }
 }
@@ -121,11 +121,11 @@ export async function describeLeftOutTrials(
   ctx: ClusterContext,
   nodes: readonly NodeName[],
 ): Promise<readonly string[]> {
-  const found = await Promise.all(
+  const entries = await Promise.all(
     nodes.map(async node => {
-      const why = await inspectHostForTrial(ctx, node).then(({ leftOut }) => leftOut, errorMessage)
-      return why === undefined ? [] : [[node, why.replace(/\.$/, '')] as const]
+      const reason = await inspectHostForTrial(ctx, node).then(({ leftOut }) => leftOut, errorMessage)
+      return reason === undefined ? [] : [[node, reason.replace(/\.$/, '')] as const]
     }),
   )
-  return mergeTexts(found.flat(), (names, why) => `The trial start is left out on ${names}: ${why}.`)
+  return mergeTexts(entries.flat(), (names, reason) => `The trial start is left out on ${names}: ${reason}.`)
 }

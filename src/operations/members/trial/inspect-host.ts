@@ -89,7 +89,7 @@ export async function inspectHostForTrial(ctx: ClusterContext, node: NodeName): 
       (one('lacks').split('\n')[0] || undefined) ??
       (notImitated && `its unit has ${notImitated}=, which a trial can't imitate`) ??
       (facts || process || startCommand !== undefined ? shortage : 'it is stopped, and has no unit'),
-    failure: facts && [facts, ...needed].map(findWhyUnitDoesNotStart).find(why => why !== undefined),
+    failure: facts && [facts, ...needed].map(findWhyUnitDoesNotStart).find(reason => reason !== undefined),
     start,
     memoryLimitBytes,
     systemdVersion,

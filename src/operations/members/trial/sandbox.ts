@@ -135,11 +135,11 @@ export class Sandbox {
     return (await this.#look([0], false, 0)).sockets
   }
 
-  /** Calls `ask` until it has an answer, while the server is alive and working. */
-  async until<T>(what: string, ask: () => Promise<T | undefined>): Promise<T> {
+  /** Calls `query` until it has an answer, while the server is alive and working. */
+  async until<T>(what: string, query: () => Promise<T | undefined>): Promise<T> {
     const isStalled = createStallDetector()
     for (let tries = 0; ; tries++) {
-      const answer = await ask()
+      const answer = await query()
       if (answer !== undefined) return answer
       // No server listens on port 0, so this waits.
       const { activity } = await this.#look([0], false, Math.min(50, tries))

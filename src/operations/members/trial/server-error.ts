@@ -25,8 +25,8 @@ export function quoteServerError(log: readonly string[]): string {
   const exceptions = errors.filter(line =>
     /^(Caused by: |Exception in thread \S+ )?[\w.$]+(Exception|Error)\b/.test(line),
   )
-  const thrown = exceptions.findLast(line => !line.startsWith('Caused by'))
-  const best = thrown ? [thrown, exceptions.at(-1) ?? thrown] : errors.length > 0 ? errors : lines
+  const error = exceptions.findLast(line => !line.startsWith('Caused by'))
+  const best = error ? [error, exceptions.at(-1) ?? error] : errors.length > 0 ? errors : lines
   return [...new Set(best.map(shorten))].slice(-2).join(': ')
 }
 

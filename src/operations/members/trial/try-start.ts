@@ -73,11 +73,11 @@ const answerTimeoutMs = 60_000
 async function runTrial(
   ctx: ClusterContext,
   { node, live, hasOtherPrograms, maxBytes }: TrialOrder,
-  found: TrialPreconditions,
+  preconditions: TrialPreconditions,
   host: Host,
   sandbox: Sandbox,
 ): Promise<readonly string[]> {
-  const { setup, start } = found
+  const { setup, start } = preconditions
   const { clientPort } = getEnsembleMember(ctx, node)
   const own = setup.servers.find(({ id }) => id === setup.myid)
   const isDaemon = start.kind === 'daemon'
@@ -90,12 +90,12 @@ async function runTrial(
       .catch(errorMessage),
     own?.electionPort ? sandbox.start([clientPort, own.electionPort], isDaemon) : [],
   ])
-  if (own && hasRetreatedToLoopback(own.electionPort, socketsWhileLooking, found.liveSockets))
+  if (own && hasRetreatedToLoopback(own.electionPort, socketsWhileLooking, preconditions.liveSockets))
     throw new TrialFailedError(`listens for the other members on loopback only, to which ${own.host} resolves there`)
   await sandbox.start([clientPort], isDaemon && !own, listOnlyVoterLines(own?.written))
   const trial = throughSandbox(ctx, host, sandbox)
   const served = await waitUntilServing(trial, node, sandbox)
-  const taken = findTakenPort([...socketsWhileLooking, ...(await sandbox.listSockets())], found, live)
+  const taken = findTakenPort([...socketsWhileLooking, ...(await sandbox.listSockets())], preconditions, live)
   if (taken) throw new TrialFailedError(`needs port ${taken}, which another program has`)
   if (served.mode === 'standalone' && live?.mode === 'standalone' && served.zxid < live.zxid)
     throw new OtherTreeError(

@@ -68,11 +68,11 @@ export async function recheckInstallerMatchesMasters(
 ): Promise<void> {
   const { node, url } = action
   const others = listMasterNames(ctx).filter(name => name !== node)
-  const asked = await Promise.allSettled(others.map(async name => ({ name, ...(await fetchNodeStatus(ctx, name)) })))
-  const masters = asked.flatMap(answer => (answer.status === 'fulfilled' ? [answer.value] : []))
+  const results = await Promise.allSettled(others.map(async name => ({ name, ...(await fetchNodeStatus(ctx, name)) })))
+  const masters = results.flatMap(answer => (answer.status === 'fulfilled' ? [answer.value] : []))
   const via = masters[0]?.name
   if (via === undefined || !isEnough(masters.length, others.length))
-    throw asked.find(answer => answer.status === 'rejected')?.reason ?? new OperationError('there is no other master')
+    throw results.find(answer => answer.status === 'rejected')?.reason ?? new OperationError('there is no other master')
   const text = await fetchScriptViaNode(await ctx.hosts.host(via), url)
   if (sha256Hex(text) !== action.sha256)
     throw refusedError(`${url} is not the script that the plan pinned.`, 'serve that script again')

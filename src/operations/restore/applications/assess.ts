@@ -61,11 +61,11 @@ export function assessApplications(
   options: ApplicationOptions,
   acceptable: readonly AcceptedRisk[],
 ): ApplicationsAssessment {
-  const found = knownApplications.map(application => ({
+  const detected = knownApplications.map(application => ({
     application,
     ...findInstallations(application, facts, options),
   }))
-  const touched = found.filter(({ installations }) => installations.length > 0)
+  const touched = detected.filter(({ installations }) => installations.length > 0)
   const running = touched.flatMap(({ application, installations }) =>
     findRunningRisk(application, installations, facts),
   )
@@ -87,7 +87,7 @@ export function assessApplications(
     notes: [
       ...running.map(({ description }) => description),
       ...findings.flatMap(({ notes = [] }) => notes),
-      ...found.flatMap(({ application, copies }) => describeCopies(application, copies)),
+      ...detected.flatMap(({ application, copies }) => describeCopies(application, copies)),
     ],
     afterwards: findings.flatMap(({ afterwards = [] }) => afterwards),
     edits,
@@ -121,13 +121,13 @@ function findInstallations(
   const liveRoots = new Set(live.flatMap(tree => tree.listRoots(application)))
   const known = facts.known?.get(application.id)
   const onDcos = known ? [known.root] : []
-  const owned = listOwnedNames(application)
-  const changedRoots = changedPaths && listRootsOfPaths(changedPaths, owned)
+  const ownedNames = listOwnedNames(application)
+  const changedRoots = changedPaths && listRootsOfPaths(changedPaths, ownedNames)
   const isTouched = (root: string) => {
     const overlaps = isAtOrBelow(root, top) || isAtOrBelow(top, root)
     if (!overlaps || (!application.mustBeStopped && root !== '/')) return overlaps
     if (changedRoots) return changedRoots.has(root)
-    return isAtOrBelow(root, top) || owned.some(name => isAtOrBelow(top, joinZnodePath(root, name)))
+    return isAtOrBelow(root, top) || ownedNames.some(name => isAtOrBelow(top, joinZnodePath(root, name)))
   }
   const roots = [...new Set([...backup.listRoots(application), ...liveRoots, ...onDcos])].filter(isTouched).sort()
   // Nobody runs on a new copy, unless the operator lists its brokers.
@@ -158,8 +158,8 @@ function findInstallations(
 }
 
 /** Returns every path that has one of these names as a child, on the way to one of the paths. */
-function listRootsOfPaths(paths: readonly string[], owned: readonly string[]): ReadonlySet<string> {
-  const names = new RegExp(`/(${owned.join('|')})(?=/|$)`, 'g')
+function listRootsOfPaths(paths: readonly string[], ownedNames: readonly string[]): ReadonlySet<string> {
+  const names = new RegExp(`/(${ownedNames.join('|')})(?=/|$)`, 'g')
   return new Set(paths.flatMap(path => [...path.matchAll(names)].map(({ index }) => path.slice(0, index) || '/')))
 }
 
@@ -212,11 +212,11 @@ function askWhetherStopped(
       : []
   if (unseen.length === 0) return []
   const servers = [...new Set(unseen.flatMap(({ backup }) => listServers(application, backup)))]
-  const then = servers.length > 0 ? ` At the time of the backup it had ${servers.join(', ')}.` : ''
+  const serversNote = servers.length > 0 ? ` At the time of the backup it had ${servers.join(', ')}.` : ''
   return [
     {
       name: getIsStoppedRiskName(id),
-      description: `Is ${name} stopped? ZooKeeper does not show who uses ${formatRoots(unseen)}.${then}`,
+      description: `Is ${name} stopped? ZooKeeper does not show who uses ${formatRoots(unseen)}.${serversNote}`,
       next: [suggest`stop ${name} on all its servers, then add:  --accept ${getIsStoppedRiskName(id)}`],
     },
   ]
@@ -253,8 +253,8 @@ function toStoppedApplication(
       const path = joinZnodePath(installation.root, counter)
       const restored =
         edits?.set.find(edit => edit.path === path)?.data ?? getRestoredZnode(installation, counter)?.text
-      const now = live.map(tree => tree.get(application, installation.root).get(counter)?.text)
-      return [{ path, values: [...new Set([...now, restored].flatMap(text => parseZnodeCounter(text) ?? []))] }]
+      const current = live.map(tree => tree.get(application, installation.root).get(counter)?.text)
+      return [{ path, values: [...new Set([...current, restored].flatMap(text => parseZnodeCounter(text) ?? []))] }]
     }),
   }
 }

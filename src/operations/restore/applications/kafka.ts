@@ -82,9 +82,9 @@ function refuseListOfOtherCluster(
 }
 
 function describeNewClusterId(kafka: RestoredInstallation): ApplicationFindings {
-  const [then, now] = [readKafkaClusterId(kafka.backup), readKafkaClusterId(kafka.live)]
-  if (now === undefined || isSameKafkaCluster(kafka) || !kafka.covers('cluster/id')) return {}
-  const note = `Kafka in ${kafka.root} gets the cluster id ${then} in place of ${now}. Only brokers with that id in their meta.properties start.`
+  const [backedUp, current] = [readKafkaClusterId(kafka.backup), readKafkaClusterId(kafka.live)]
+  if (current === undefined || isSameKafkaCluster(kafka) || !kafka.covers('cluster/id')) return {}
+  const note = `Kafka in ${kafka.root} gets the cluster id ${backedUp} in place of ${current}. Only brokers with that id in their meta.properties start.`
   return { notes: [note] }
 }
 

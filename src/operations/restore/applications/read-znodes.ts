@@ -21,19 +21,19 @@ export async function collectApplicationZnodes(
   tree: Pick<DataTree, 'parentsFirst' | 'rules'>,
   onEphemeral?: (path: ByteString, session: bigint) => void,
 ): Promise<ApplicationZnodeCollector> {
-  const found = new ApplicationZnodeCollector(knownApplications)
+  const collector = new ApplicationZnodeCollector(knownApplications)
   for await (const batch of tree.parentsFirst()) {
     for (const [key, { data, ephemeralOwner, mtime }] of batch) {
       const session = getClientVisibleOwner(ephemeralOwner, tree.rules)
       if (session !== 0n) onEphemeral?.(key, session)
-      found.add(znodeKeyToPath(key), () => ({
+      collector.add(znodeKeyToPath(key), () => ({
         text: data?.toString() ?? '',
         isEphemeral: session !== 0n,
         mtimeMs: mtime,
       }))
     }
   }
-  return found
+  return collector
 }
 
 export const addWalkedZnode = (to: ApplicationZnodeCollector, { path, data, stat }: WalkedZnode): void =>
@@ -91,11 +91,11 @@ export async function readLiveInstallations(
   ctx: ClusterContext,
   backup: ApplicationZnodeCollector,
 ): Promise<readonly ApplicationZnodeCollector[]> {
-  const found = knownApplications.filter(one => one.mustBeStopped && backup.listRoots(one).length > 0)
-  if (found.length === 0) return []
+  const applications = knownApplications.filter(one => one.mustBeStopped && backup.listRoots(one).length > 0)
+  if (applications.length === 0) return []
   const live = new ApplicationZnodeCollector(knownApplications)
   const read = withBatchClient(ctx, async pipe => {
-    for (const one of found) await readZnodesByPatterns(pipe, backup.listRoots(one), one.znodes, live)
+    for (const one of applications) await readZnodesByPatterns(pipe, backup.listRoots(one), one.znodes, live)
     return [live]
   })
   return (await ignoreMissing(read, error => error instanceof NoZookeeperServerError)) ?? []

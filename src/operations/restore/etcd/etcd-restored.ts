@@ -27,9 +27,10 @@ async function findProblem(ctx: ClusterContext, node: NodeName, run: string): Pr
   const staged = state?.mark ? parseStagedEtcd(state.laid) : undefined
   if (!staged) return 'lacks the restored data'
   // A read goes through the leader, so it succeeds only on a member that is part of a quorum.
-  const now = await readEtcdRange(ctx, node, ...countOnlyFlags)
-  if (now.clusterId !== staged.clusterId) return 'is a member of another etcd cluster than the restored one'
-  if (now.revision < staged.revision) return `is at revision ${now.revision}, before the restored ${staged.revision}`
+  const current = await readEtcdRange(ctx, node, ...countOnlyFlags)
+  if (current.clusterId !== staged.clusterId) return 'is a member of another etcd cluster than the restored one'
+  if (current.revision < staged.revision)
+    return `is at revision ${current.revision}, before the restored ${staged.revision}`
   // Clients may have written since, so count the keys as they were at the restored revision.
   const then = await readEtcdRange(ctx, node, ...countOnlyFlags, `--rev=${staged.revision}`).catch((error: unknown) => {
     if (errorMessage(error).includes('has been compacted')) return undefined

@@ -49,13 +49,13 @@ const maxComparedKeys = 100_000
 /** Reads the member with the highest revision. A serializable read works without a quorum. */
 async function readCurrentEtcd(ctx: ClusterContext): Promise<CurrentEtcd> {
   const local = '--consistency=s'
-  const asked = await Promise.allSettled(
+  const results = await Promise.allSettled(
     listMasterNames(ctx).map(async node => ({ node, ...(await readEtcdRange(ctx, node, local, ...countOnlyFlags)) })),
   )
-  const [newest] = asked
-    .flatMap(one => (one.status === 'fulfilled' ? [one.value] : []))
+  const [newest] = results
+    .flatMap(outcome => (outcome.status === 'fulfilled' ? [outcome.value] : []))
     .toSorted((a, b) => b.revision - a.revision)
-  if (!newest) return { why: errorMessage(asked.find(one => one.status === 'rejected')?.reason) }
+  if (!newest) return { why: errorMessage(results.find(outcome => outcome.status === 'rejected')?.reason) }
   const counted = { revision: newest.revision, count: newest.count }
   return newest.count > maxComparedKeys ? counted : readEtcdRange(ctx, newest.node, local).catch(() => counted)
 }

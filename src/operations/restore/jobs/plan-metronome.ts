@@ -11,19 +11,19 @@ export const planMetronomeRestore: RestorePlanner = async (ctx, backup, options)
   rejectInapplicableRestoreOptions(options, ['at', 'into', 'node'])
   const { where: store } = await ctx.store()
   const source = pinBackupObjectByName(store, backup, 'metronome/jobs.json', options)
-  const then = await readBackedUpJobs(ctx, source)
+  const backedUp = await readBackedUpJobs(ctx, source)
   const { metronome } = await findMetronomeLeader(ctx)
-  const now = await fetchAllJobs(metronome)
+  const current = await fetchAllJobs(metronome)
   const { how, accepted } = options
-  return buildRestoreJobsPlan(compareJobs(then, now), { cluster: ctx.file.cluster, source, how, accepted })
+  return buildRestoreJobsPlan(compareJobs(backedUp, current), { cluster: ctx.file.cluster, source, how, accepted })
 }
 
-function compareJobs(then: readonly MetronomeJob[], now: readonly MetronomeJob[]): readonly ComparedJob[] {
-  const current = new Map(now.map(job => [job.id, job]))
-  const wanted = new Set(then.map(({ id }) => id))
-  const surplus = now.filter(({ id }) => !wanted.has(id))
+function compareJobs(backedUp: readonly MetronomeJob[], live: readonly MetronomeJob[]): readonly ComparedJob[] {
+  const current = new Map(live.map(job => [job.id, job]))
+  const wanted = new Set(backedUp.map(({ id }) => id))
+  const surplus = live.filter(({ id }) => !wanted.has(id))
   return [
-    ...then.map(job => compareJob(job, current.get(job.id))),
+    ...backedUp.map(job => compareJob(job, current.get(job.id))),
     ...surplus.map(job => ({
       id: job.id,
       is: 'surplus' as const,
@@ -35,12 +35,12 @@ function compareJobs(then: readonly MetronomeJob[], now: readonly MetronomeJob[]
   ].toSorted((a, b) => (a.id < b.id ? -1 : 1))
 }
 
-function compareJob(job: MetronomeJob, now: MetronomeJob | undefined): ComparedJob {
+function compareJob(job: MetronomeJob, current: MetronomeJob | undefined): ComparedJob {
   const enabled = [...getJobSchedules(job)].filter(([, schedule]) => schedule.enabled !== false).map(([id]) => id)
   const planned = { id: job.id, runsBy: enabled, dependsOn: getDependencyIds(job) }
-  if (!now) return { ...planned, is: 'missing', fields: [], was: [] }
-  const fields = diffJobs(job, now)
-  return { ...planned, is: fields.length === 0 ? 'same' : 'differs', fields, was: hashJobAndSchedules(now) }
+  if (!current) return { ...planned, is: 'missing', fields: [], was: [] }
+  const fields = diffJobs(job, current)
+  return { ...planned, is: fields.length === 0 ? 'same' : 'differs', fields, was: hashJobAndSchedules(current) }
 }
 
 const getDependencyIds = ({ dependencies }: MetronomeJob): readonly string[] => dependencies?.map(({ id }) => id) ?? []

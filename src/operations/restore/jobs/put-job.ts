@@ -36,8 +36,8 @@ export const putJobHandler: ActionHandler<'put-job'> = {
       signal.throwIfAborted()
       return sendJobChange(metronome, method, `${jobPath(id)}/schedules${schedule}`, body)
     })
-    const now = await fetchJob(metronome, id)
-    const differs = now ? diffJobs(wanted, now) : ['it is not there']
+    const live = await fetchJob(metronome, id)
+    const differs = live ? diffJobs(wanted, live) : ['it is not there']
     if (differs.length > 0)
       throw new OperationError(`${id} in Metronome differs from the backup: ${differs.join(', ')}`)
     return `${id} matches the backup, schedules: ${wanted.schedules.length}`

@@ -32,16 +32,16 @@ export function describeTaskLoss(
   const again = listAgentsOutOfService(backup)
     .map(agent => ({ ...agent, hostname: agent.hostname ?? agents.find(({ id }) => id === agent.id)?.hostname }))
     .filter(agent => !already.some(other => isSameAgent(agent, other)))
-  return [...Map.groupBy(again, ({ why }) => why)].map(([why, those]) =>
+  return [...Map.groupBy(again, ({ why }) => why)].map(([reason, group]) =>
     describeAgentsOutOfService(
-      why,
-      those.map(({ hostname, id = '' }) => hostname ?? id),
+      reason,
+      group.map(({ hostname, id = '' }) => hostname ?? id),
     ),
   )
 }
 
-export const describeAgentsOutOfService = (why: string, names: readonly string[]): string =>
-  `All tasks end on ${formatShortList(names)}, which the backup has as ${why}.`
+export const describeAgentsOutOfService = (reason: string, names: readonly string[]): string =>
+  `All tasks end on ${formatShortList(names)}, which the backup has as ${reason}.`
 
 export const describeAgentsWithoutOffers = (names: readonly string[]): string =>
   `Deactivated in the restored registry, and given no new tasks until \`dcosctl node activate\`: ${formatShortList(names)}.`
@@ -76,9 +76,9 @@ function describeRegistry(
 
 function describeAgentChanges({ agents, gone }: RegistrySummary, current: RegistrySummary): readonly string[] {
   const idsOf = (list: readonly { readonly id: string }[]) => new Set(list.map(({ id }) => id))
-  const [then, now] = [idsOf(agents), idsOf(current.agents)]
-  const missing = [...now].filter(id => !then.has(id))
-  const returning = agents.filter(({ id }) => !now.has(id))
+  const [backedUp, live] = [idsOf(agents), idsOf(current.agents)]
+  const missing = [...live].filter(id => !backedUp.has(id))
+  const returning = agents.filter(({ id }) => !live.has(id))
   const pardoned = [...idsOf(current.gone)].filter(id => !idsOf(gone).has(id))
   const listSetAside = (list: typeof agents, other: typeof agents) => {
     const working = idsOf(other.filter(({ deactivated }) => !deactivated))
@@ -87,7 +87,7 @@ function describeAgentChanges({ agents, gone }: RegistrySummary, current: Regist
   const [deactivated, activated] = [listSetAside(agents, current.agents), listSetAside(current.agents, agents)]
   return omitFalse(
     missing.length + returning.length === 0
-      ? `The registry has the same ${now.size} agents as now.`
+      ? `The registry has the same ${live.size} agents as now.`
       : `${missing.length} current agents are not in it and will register again. ${returning.length} agents in it are not registered now (${formatShortList(returning.map(({ hostname }) => hostname)) || 'none'}): Mesos will wait for them, then mark them unreachable.`,
     missing.length > 0 &&
       'Agents that register again may get another overlay subnet than they use. The last check finds them; they then need a drain and a reboot.',

@@ -193,7 +193,7 @@ export class SubtreeComparer {
     const keepWithParents = (kept: ByteString) => {
       for (let path = kept; path !== '/' && !staying.has(path); path = getParentZnodePath(path)) staying.add(path)
     }
-    for (const one of unknown) if (one.isEphemeral || isLater(one)) keepWithParents(one.path)
+    for (const znode of unknown) if (znode.isEphemeral || isLater(znode)) keepWithParents(znode.path)
     for (const lock of this.#otherLocks) keepWithParents(lock)
     // Ephemeral znodes of the backup stay if they exist, and so do their parents.
     for (const ephemeral of this.#wanted.ephemerals) if (this.#ephemerals.has(ephemeral)) keepWithParents(ephemeral)

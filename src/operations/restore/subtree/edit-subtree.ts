@@ -15,8 +15,8 @@ export function editDesiredSubtree(wanted: DesiredSubtree, edits: ZnodeEdits | u
   const znodes = new Map([...wanted.znodes].filter(([path]) => !isAtOrBelowAny(path, dropped)))
   /** A znode that the backup lacks gets the ACL of its parent. */
   function getOrAdd(path: ByteString): DesiredZnode {
-    const found = znodes.get(path)
-    if (found) return found
+    const znode = znodes.get(path)
+    if (znode) return znode
     const acl = path === wanted.top ? OPEN_ACL : getOrAdd(getParentKey(path) || '/').acl
     const added = { path, data: null, acl, kind: 'persistent', created: 0 } as const
     znodes.set(path, added)

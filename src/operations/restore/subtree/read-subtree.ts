@@ -89,8 +89,10 @@ async function fromFiles(
   const found = await rebuildAndVerifyZookeeperTree(await openBackedUpZookeeperFiles(opened), range)
   if (found.claim === 'none') {
     const [note] = found.notes
-    const why = note ? `${found.reason} (${note.file}: expected ${note.expected}, saw ${note.saw})` : found.reason
-    throw new StateNotInBackupError(upTo === undefined ? why : `there is no state at ${formatHex(upTo)} in it: ${why}`)
+    const reason = note ? `${found.reason} (${note.file}: expected ${note.expected}, saw ${note.saw})` : found.reason
+    throw new StateNotInBackupError(
+      upTo === undefined ? reason : `there is no state at ${formatHex(upTo)} in it: ${reason}`,
+    )
   }
   if (found.claim !== 'exact' || (upTo !== undefined && found.zxid !== upTo))
     throw new StateNotInBackupError(

@@ -16,15 +16,15 @@ export const mastersReadyForDataSwapCheck: GateCheck<'ready-for-swap'> = async (
   { what, masters, version, room },
   ctx,
 ) => {
-  const [steps, ...found] = await Promise.all([
+  const [steps, ...obstacles] = await Promise.all([
     checkNoRunningSteps(ctx, listMasterNames(ctx), 'pass'),
     ...masters.map(node => findProblem(ctx, node, what, version, room)),
   ])
   if (steps) return steps
-  const trouble = found.flatMap((one, at) => (one === undefined ? [] : [`${masters[at]}: ${one}`]))
+  const problems = obstacles.flatMap((one, at) => (one === undefined ? [] : [`${masters[at]}: ${one}`]))
   const wanted = `DC/OS ${version} and ${room} KiB free on each`
-  if (trouble.length === 0) return { well: true, saw: `${masters.length} of ${masters.length} masters`, wanted }
-  return { well: false, saw: trouble.join('; '), wanted }
+  if (problems.length === 0) return { well: true, saw: `${masters.length} of ${masters.length} masters`, wanted }
+  return { well: false, saw: problems.join('; '), wanted }
 }
 
 async function findProblem(
@@ -32,7 +32,7 @@ async function findProblem(
   node: string,
   what: RestoredDataKind,
   version: string,
-  room: number,
+  requiredKib: number,
 ): Promise<string | undefined> {
   try {
     const { root, unit } = await resolveSwappedServiceAndFolders(ctx, node, what)
@@ -46,7 +46,7 @@ async function findProblem(
       timeoutMs: 15_000,
     })
     if (ended.exit !== 0) return formatScriptFailureReason(ended)
-    return Number(stdout) >= room ? undefined : `only ${Number(stdout)} KiB free in ${root}`
+    return Number(stdout) >= requiredKib ? undefined : `only ${Number(stdout)} KiB free in ${root}`
   } catch (error) {
     return errorMessage(error)
   }

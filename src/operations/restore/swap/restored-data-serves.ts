@@ -58,7 +58,7 @@ async function readRestoredEpoch(
 async function compareSample({ sample, masters }: RestoredDataServes, ctx: ClusterContext): Promise<CheckVerdict> {
   const session = await openZookeeperSession(await buildZookeeperSessionOptions(ctx))
   try {
-    const seen = await Promise.all(
+    const verdicts = await Promise.all(
       sample.map(async ({ path, czxid }) => {
         try {
           const { stat } = await session.get(path)
@@ -70,7 +70,7 @@ async function compareSample({ sample, masters }: RestoredDataServes, ctx: Clust
         }
       }),
     )
-    const count = (word: string) => seen.filter(one => one === word).length
+    const count = (word: string) => verdicts.filter(one => one === word).length
     const well = count('another') === 0 && count('gone') * 2 <= sample.length
     const saw = `${count('same')} of ${sample.length} sampled znodes match the backup, ${count('gone')} deleted since`
     const wanted = `the znodes of the backup, on ${masters.length} ${getMasterOrMemberNoun(ctx)}s`

@@ -45,11 +45,11 @@ async function chooseData(
   stepContext: StepContext,
 ): Promise<'new' | 'old'> {
   const { mustEndFirst = [] } = stepContext
-  const asked = await Promise.allSettled(masters.map(node => fenceAndReadSwapState(ctx, node, what, stepContext)))
-  const states = asked.flatMap(one => (one.status === 'fulfilled' ? [one.value] : []))
+  const results = await Promise.allSettled(masters.map(node => fenceAndReadSwapState(ctx, node, what, stepContext)))
+  const states = results.flatMap(outcome => (outcome.status === 'fulfilled' ? [outcome.value] : []))
   if (states.some(({ mark }) => mark)) return 'new'
-  const silent = asked.flatMap((one, at) =>
-    one.status === 'rejected' ? [formatUnreachable(masters[at] ?? '', one.reason)] : [],
+  const silent = results.flatMap((outcome, at) =>
+    outcome.status === 'rejected' ? [formatUnreachable(masters[at] ?? '', outcome.reason)] : [],
   )
   // If the swap has begun, two steps are unfinished: the swap step and this start step. Without a swap, no master has a
   // commit mark.

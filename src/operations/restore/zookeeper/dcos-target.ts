@@ -74,8 +74,8 @@ async function checkSpaceAndGetVersion(ctx: ClusterContext, node: NodeName, room
       `${node} runs no version of DC/OS: an upgrade was cut off there.`,
       suggest`see:  dcosctl check one-version`,
     )
-  const asked = { ask: 'ready-for-swap', what: 'zookeeper', masters: [node], version, room } as const
-  const { well, saw } = await mastersReadyForDataSwapCheck(asked, ctx, AbortSignal.timeout(60_000))
+  const check = { ask: 'ready-for-swap', what: 'zookeeper', masters: [node], version, room } as const
+  const { well, saw } = await mastersReadyForDataSwapCheck(check, ctx, AbortSignal.timeout(60_000))
   if (well) return version
   const { root } = zookeeperDataLocation
   throw refusedError(

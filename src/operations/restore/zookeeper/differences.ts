@@ -26,15 +26,15 @@ function add(to: PathCountWithExamples, path: string): void {
 const isRestored = (key: string): boolean => !/^\/(zookeeper|dcosctl)(\/|$)/.test(key)
 
 export async function countTreeRestoreChanges(backup: DataTree, current: DataTree): Promise<TreeRestoreChanges> {
-  const found = { created: emptyCount(), set: emptyCount(), deleted: emptyCount() }
+  const changes = { created: emptyCount(), set: emptyCount(), deleted: emptyCount() }
   // Pass the backup as the second tree: that one is read in fewer passes, and the store may be remote.
   for await (const { path, change, before, after } of diffDataTrees(current, backup, isRestored)) {
     const [isNow, isThen] = [before?.isEphemeral === false, after?.isEphemeral === false]
     if (isNow && isThen) {
-      if (change !== 'stat') add(found.set, path)
+      if (change !== 'stat') add(changes.set, path)
     } else if (isNow || isThen) {
-      add(isThen ? found.created : found.deleted, path)
+      add(isThen ? changes.created : changes.deleted, path)
     }
   }
-  return found
+  return changes
 }

@@ -13,15 +13,15 @@ import { getRestoreStrategyForClusterKind } from './strategy.ts'
 export const rebuiltMemberSyncedCheck: GateCheck<'member-is-filled'> = async ({ node, others }, ctx) => {
   const members = await fetchZookeeperMembers(ctx, [node, ...others])
   const leader = members.find(({ stands }) => stands === 'leads')?.name
-  const trouble =
+  const problem =
     findQuorumProblem(members) ??
     (await getRestoreStrategyForClusterKind(ctx).findRejoinProblem(ctx, node, others, leader)) ??
     (await findDataMismatch(ctx, node, others))
   const wanted = `${node} in the quorum, with the data of ${others.join(' and ')}`
-  if (trouble === undefined) {
+  if (problem === undefined) {
     return { well: true, saw: leader === node ? `${node} leads` : `${node} follows ${leader} and is in sync`, wanted }
   }
-  return { well: false, saw: trouble, wanted, remedy: suggest`see why:  ${buildZookeeperLogsCommand(ctx, node)}` }
+  return { well: false, saw: problem, wanted, remedy: suggest`see why:  ${buildZookeeperLogsCommand(ctx, node)}` }
 }
 
 async function findDataMismatch(

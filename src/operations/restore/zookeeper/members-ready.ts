@@ -29,7 +29,7 @@ export const membersReadyForRestoreCheck: GateCheck<'members-ready'> = async ({ 
   }
 }
 
-async function findObstacle(ctx: ClusterContext, node: NodeName, room: number): Promise<string | undefined> {
+async function findObstacle(ctx: ClusterContext, node: NodeName, requiredKib: number): Promise<string | undefined> {
   const member = getEnsembleMember(ctx, node)
   const { unit, start, dataDir, runAs, clientPort } = member
   // If the start script daemonizes, the unit ends with it and kills the server.
@@ -39,18 +39,18 @@ async function findObstacle(ctx: ClusterContext, node: NodeName, room: number): 
   const passes = async (script: string, argument = '') =>
     (await host.run(script, { purpose: 'checking it for a restore', as: 'root', args: [argument], timeoutMs: 15_000 }))
       .exit === 0
-  const [found, { disks, badFolder }] = await Promise.all([
+  const [inspection, { disks, badFolder }] = await Promise.all([
     inspectMemberHost(ctx, node),
     measureMemberDiskAndClock(host, member),
   ])
-  const { process, privatePath } = found
+  const { process, privatePath } = inspection
   const { members = [] } = ctx.file
-  const difference = describeSettingsDifference(found, members)
+  const difference = describeSettingsDifference(inspection, members)
   if (difference !== undefined) return `${difference}, so undo that edit or renew the cluster file`
   if (privatePath !== undefined) return describePrivatePath(privatePath)
   if (badFolder !== undefined) return badFolder
   const free = disks[0]?.freeKib ?? 0
-  if (free < room) return `only ${free} KiB free in ${dataDir}`
+  if (free < requiredKib) return `only ${free} KiB free in ${dataDir}`
   if (!(await passes('command -v systemd-run'))) return 'it has no systemd'
   if (process)
     return (

@@ -107,6 +107,6 @@ export async function readExactBackupState(
 ): Promise<InspectedZookeeperState> {
   const found = await rebuildAndVerifyZookeeperTree(files, { upTo: at.zxid, fuzzEnd: at.fuzzEnd })
   if (found.claim === 'exact') return found
-  const why = found.claim === 'none' ? found.reason : `it can be proven only up to ${formatHex(found.zxid)}`
-  throw refusedError(`The state at ${formatHex(at.zxid)} can't be restored from ${object} of ${backup}: ${why}.`)
+  const reason = found.claim === 'none' ? found.reason : `it can be proven only up to ${formatHex(found.zxid)}`
+  throw refusedError(`The state at ${formatHex(at.zxid)} can't be restored from ${object} of ${backup}: ${reason}.`)
 }

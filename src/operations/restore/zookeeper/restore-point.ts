@@ -25,15 +25,15 @@ export interface RestorePoint {
  */
 export async function readRestorePointFromLogs(
   files: ZookeeperDataFiles,
-  asked: RestoreOptions['at'],
+  requested: RestoreOptions['at'],
   content: ObjectContentOfKind<'zookeeper-files'>,
 ): Promise<RestorePoint> {
   const moments = await readTransactionTimeline(files, {
     fuzzEnd: BigInt(content.fuzzEnd),
-    upTo: asked && 'zxid' in asked ? asked.zxid : undefined,
-    moment: asked && 'time' in asked ? asked.time.getTime() : undefined,
+    upTo: requested && 'zxid' in requested ? requested.zxid : undefined,
+    moment: requested && 'time' in requested ? requested.time.getTime() : undefined,
   })
-  return chooseRestorePointInTimeline(asked, content, moments)
+  return chooseRestorePointInTimeline(requested, content, moments)
 }
 
 /**
@@ -41,21 +41,21 @@ export async function readRestorePointFromLogs(
  * @throws DcosctlError REFUSED naming the possible range, or both states if a clock was set back
  */
 export function chooseRestorePointInTimeline(
-  asked: RestoreOptions['at'],
+  requested: RestoreOptions['at'],
   { exactAt, fuzzEnd }: Pick<ObjectContentOfKind<'zookeeper-files'>, 'exactAt' | 'fuzzEnd'>,
   moments: TransactionTimeline,
 ): RestorePoint {
   const end = BigInt(exactAt)
   const reported = BigInt(fuzzEnd)
-  if (asked === undefined) return { zxid: end, time: moments.lastTime, fuzzEnd: reported }
-  const zxid = 'zxid' in asked ? moments.asked.zxid : findZxidAtTime(asked.time, moments)
-  const wanted = 'zxid' in asked ? asked.zxid : zxid
+  if (requested === undefined) return { zxid: end, time: moments.lastTime, fuzzEnd: reported }
+  const zxid = 'zxid' in requested ? moments.asked.zxid : findZxidAtTime(requested.time, moments)
+  const wanted = 'zxid' in requested ? requested.zxid : zxid
   if (zxid < moments.earliest || wanted > end)
-    throw refusedError(`${formatRequestedPoint(asked)} is not in this backup: ${describeRange(end, moments)}.`)
-  const isAsked = 'zxid' in asked
+    throw refusedError(`${formatRequestedPoint(requested)} is not in this backup: ${describeRange(end, moments)}.`)
+  const isAsked = 'zxid' in requested
   return {
     zxid,
-    time: isAsked ? moments.asked.time : asked.time.getTime(),
+    time: isAsked ? moments.asked.time : requested.time.getTime(),
     fuzzEnd: zxid >= reported ? reported : undefined,
   }
 }
@@ -71,8 +71,8 @@ function findZxidAtTime(time: Date, { before: [strict, loose], lastTime }: Trans
   )
 }
 
-const formatRequestedPoint = (asked: NonNullable<RestoreOptions['at']>): string =>
-  'zxid' in asked ? formatHex(asked.zxid) : asked.time.toISOString()
+const formatRequestedPoint = (requested: NonNullable<RestoreOptions['at']>): string =>
+  'zxid' in requested ? formatHex(requested.zxid) : requested.time.toISOString()
 
 function describeRange(end: bigint, { earliest, earliestTime, lastTime }: TransactionTimeline): string {
   const at = (zxid: bigint, time: number | undefined) =>

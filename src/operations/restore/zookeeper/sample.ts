@@ -13,7 +13,7 @@ export async function pickZnodeSample(
   leaveOut: ReadonlySet<string> = new Set(),
 ): Promise<readonly { readonly path: string; readonly czxid: string }[]> {
   const every = Math.max(1, Math.floor(state.totals.znodes / maxSampleSize))
-  const found: { readonly path: string; readonly czxid: string }[] = []
+  const znodes: { readonly path: string; readonly czxid: string }[] = []
   let at = 0
   for await (const batch of state.parentsFirst()) {
     for (const [key, { ephemeralOwner, czxid }] of batch) {
@@ -21,9 +21,9 @@ export async function pickZnodeSample(
         getClientVisibleOwner(ephemeralOwner, state.rules) === 0n && !/^(\/(zookeeper|dcosctl)(\/.*)?)?$/.test(key)
       // Skip paths that aren't printable ASCII: a client can't request them as they are written.
       if (!counts || isAtOrBelowAny(key, leaveOut) || !/^[\x20-\x7e]+$/.test(key)) continue
-      if (at++ % every === 0 && found.length < maxSampleSize)
-        found.push({ path: znodeKeyToPath(key), czxid: formatHex(czxid) })
+      if (at++ % every === 0 && znodes.length < maxSampleSize)
+        znodes.push({ path: znodeKeyToPath(key), czxid: formatHex(czxid) })
     }
   }
-  return found
+  return znodes
 }

@@ -51,8 +51,8 @@ export const stageRestoredZookeeperDataHandler: ActionHandler<'lay-zookeeper-ima
       fuzzEnd: fuzzEnd === null ? undefined : BigInt(fuzzEnd),
     })
     if (inspected.claim !== 'exact') {
-      const why = inspected.claim === 'none' ? inspected.reason : `only the state at ${formatHex(inspected.zxid)} is`
-      throw new OperationError(`the state at ${at} can't be proven from ${source.backup}: ${why}`)
+      const reason = inspected.claim === 'none' ? inspected.reason : `only the state at ${formatHex(inspected.zxid)} is`
+      throw new OperationError(`the state at ${at} can't be proven from ${source.backup}: ${reason}`)
     }
     return stageZookeeperTree(ctx, { ...action, ...identifyImage(action) }, inspected, stepContext)
   },

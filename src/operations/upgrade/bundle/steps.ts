@@ -85,13 +85,13 @@ export const generateBundleHandler: ActionHandler<'generate-bundle'> = {
         `${describeScriptFailure('script', ended)}, and left no bundle.${formatLastScriptOutput(ended)}`,
       )
 
-    const advice = `Make sure that bootstrap_url in config.yaml leads to ${genconf}/serve`
+    const suggestion = `Make sure that bootstrap_url in config.yaml leads to ${genconf}/serve`
     const text = await fetchScriptViaNode(await ctx.hosts.host(master), url).catch((error: unknown) => {
-      throw error instanceof OperationError ? new OperationError(`${master} ${error.message}. ${advice}`) : error
+      throw error instanceof OperationError ? new OperationError(`${master} ${error.message}. ${suggestion}`) : error
     })
     const versions = parseUpgradeScriptVersions(text)
     if (versions?.from === from && versions.to === to) return url
-    throw new OperationError(`${url} is not a script that upgrades from ${from} to ${to}. ${advice}`)
+    throw new OperationError(`${url} is not a script that upgrades from ${from} to ${to}. ${suggestion}`)
   },
 }
 

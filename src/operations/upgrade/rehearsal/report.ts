@@ -44,12 +44,12 @@ function collectProblems(
       const { is, verdict } = gates.get(part) ?? {}
       if (is !== 'unwell' || !verdict) return
       // Drop hints to override a gate, because a rehearsal is never resumed.
-      const remedy = offersOverride(verdict.remedy) ? undefined : verdict.remedy
+      const suggestion = offersOverride(verdict.remedy) ? undefined : verdict.remedy
       problems.push({
         part,
         node,
         says: node ? verdict.saw : `"${title}" fails: ${verdict.saw}`,
-        remedy: remedy ?? null,
+        remedy: suggestion ?? null,
       })
     },
   })
@@ -62,8 +62,8 @@ function formatProblems(problems: readonly Problem[]): readonly string[] {
     node ? says.replaceAll(/[\w-]+(?:\.[\w-]+)*/g, word => (word === node ? 'NODE' : word)) : says
   return [...Map.groupBy(problems, withoutNode)].map(([general, same]) => {
     const nodes = same.flatMap(({ node }) => node ?? [])
-    const says = same.length === 1 ? (same[0]?.says ?? general) : general
-    return nodes.length === 0 ? says : `${formatShortList(collapseNameRanges(nodes))}: ${says}`
+    const message = same.length === 1 ? (same[0]?.says ?? general) : general
+    return nodes.length === 0 ? message : `${formatShortList(collapseNameRanges(nodes))}: ${message}`
   })
 }
 

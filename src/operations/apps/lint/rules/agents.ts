@@ -71,15 +71,15 @@ function tooLittleRoom(workload: NormalizedAppOrPod, cluster: LiveMarathonAndAge
     )
   }
   const needs = sumResourceRequests(workload)
-  const says = (name: keyof AgentResourceAmounts) => `${Number(needs[name].toFixed(3))} ${units[name]}`
+  const describe = (name: keyof AgentResourceAmounts) => `${Number(needs[name].toFixed(3))} ${units[name]}`
   const tooMuch = resourceNames.flatMap(name => {
     const most = places.reduce((largest, { room }) => Math.max(largest, room[name]), 0)
     if (isEnoughResource(most, needs[name])) return []
     const at = listResourceRequests(workload, name).find(({ isThere }) => isThere) ?? top
     const has = most === 0 ? 'any' : `more than ${most}`
-    return [{ at, message: `It needs ${says(name)}, and no agent that it can use has ${has}.` }]
+    return [{ at, message: `It needs ${describe(name)}, and no agent that it can use has ${has}.` }]
   })
-  const all = resourceNames.filter(name => needs[name] > 0).map(says)
+  const all = resourceNames.filter(name => needs[name] > 0).map(describe)
   const together = { at: top, message: `No agent that it can use has ${all.join(' and ')} at once.` }
   return (tooMuch.length > 0 ? tooMuch : [together]).map(problem => ({
     ...problem,

@@ -91,11 +91,11 @@ export async function findKafkaLogDirs(host: BrokerShell): Promise<readonly Kafk
     paths.every(path => folders.has(path)) && new Set(paths.map(path => folders.get(path)?.inode)).size === all.length
   if (used.length > 0 && used.every(file => namesAll(file.folders))) return all
   const findOwner = ({ inode }: KafkaLogDir) => data.find(({ path }) => folders.get(path)?.inode === inode)?.owner
-  const found = all.map(folder => `${folder.path} (${findOwner(folder) ?? 'not on a local disk'})`)
+  const descriptions = all.map(folder => `${folder.path} (${findOwner(folder) ?? 'not on a local disk'})`)
   const named = used.map(file => `${file.path} names ${file.folders.join(',')}`)
   const value = `${host.name}:${all.map(({ path }) => path).join(',')}`
   throw refusedError(
-    `its log.dirs are not certain. Kafka's data is in ${formatShortList(found)}, and ${formatShortList(named, '; ') || 'no settings name it'}`,
+    `its log.dirs are not certain. Kafka's data is in ${formatShortList(descriptions)}, and ${formatShortList(named, '; ') || 'no settings name it'}`,
     suggest`if no disk is missing on ${host.name}, give --kafka-brokers those of these folders that are in use:  ${value}`,
   )
 }

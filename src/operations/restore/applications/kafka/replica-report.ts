@@ -42,7 +42,7 @@ const unlessDash = (word: string | undefined): string | undefined => (word === '
 /** @throws OperationError with the number of the line */
 export function parseKafkaReplicaReport(text: string): readonly KafkaLogDirReport[] {
   const reports: KafkaLogDirReport[] = []
-  const seen = new Set<string>()
+  const visited = new Set<string>()
   let open: (KafkaLogDirReport & { readonly replicas: KafkaReplica[] }) | undefined
   for (const [at, line] of text.split(/\r?\n/).entries()) {
     if (line === '') continue
@@ -53,9 +53,9 @@ export function parseKafkaReplicaReport(text: string): readonly KafkaLogDirRepor
       const [, topic = '', partition, id, epoch, end = ''] = replica
       const { broker, clusterId } = open
       const key = `${clusterId} ${broker} ${topic}-${partition}`
-      if (seen.has(key))
+      if (visited.has(key))
         throw new OperationError(`line ${at + 1} lists ${topic}-${partition} of broker ${broker} again`)
-      seen.add(key)
+      visited.add(key)
       open.replicas.push({
         broker,
         topic,
@@ -98,12 +98,12 @@ export function refuseOldReplicaReport(reports: readonly KafkaLogDirReport[], la
   // The script rounds its time down to a second.
   const old = reports.find(({ timeMs }) => timeMs + 1000 <= lastRanMs || timeMs < nowMs - maxReportAgeMs)
   if (!old) return
-  const why =
+  const reason =
     old.timeMs + 1000 <= lastRanMs
       ? `before the backup or Kafka's last change in ZooKeeper, at ${new Date(lastRanMs).toISOString()}`
       : 'more than a day ago'
   throw refusedError(
-    `The replicas of broker ${old.broker} were listed at ${new Date(old.timeMs).toISOString()}, ${why}.`,
+    `The replicas of broker ${old.broker} were listed at ${new Date(old.timeMs).toISOString()}, ${reason}.`,
     ...(old.source
       ? [`make sure that Kafka stays stopped and that the clock of ${old.source.host} is right, and try again`]
       : listAgainHints),

@@ -25,8 +25,8 @@ const hasLimit = (config: KafkaConfig): boolean =>
   listPolicies(config['cleanup.policy']).includes('delete') &&
   (config['retention.ms'] !== unlimited || (config['retention.bytes'] ?? unlimited) !== unlimited)
 
-const formatChange = (key: string, now: KafkaConfig, restored: KafkaConfig): string =>
-  `${key} from ${now[key] ?? 'the default'} to ${restored[key] ?? 'the default'}`
+const formatChange = (key: string, current: KafkaConfig, restored: KafkaConfig): string =>
+  `${key} from ${current[key] ?? 'the default'} to ${restored[key] ?? 'the default'}`
 
 interface TopicSettings {
   readonly topic: string
@@ -163,11 +163,11 @@ const listPathsThenOrNow = ({ backup, live }: RestoredInstallation, pattern: str
 
 const listShorterDefaults = (kafka: RestoredInstallation): readonly string[] =>
   listPathsThenOrNow(kafka, 'config/brokers/*').flatMap(path => {
-    const [now = {}, restored = {}] = [kafka.live.get(path), getRestoredZnode(kafka, path)].map(readKafkaConfig)
+    const [current = {}, restored = {}] = [kafka.live.get(path), getRestoredZnode(kafka, path)].map(readKafkaConfig)
     return retentionKeys
       .map(key => `log.${key}`)
-      .filter(key => mayDeleteMore(key, now[key], restored[key]))
-      .map(key => `${path}: ${formatChange(key, now, restored)}`)
+      .filter(key => mayDeleteMore(key, current[key], restored[key]))
+      .map(key => `${path}: ${formatChange(key, current, restored)}`)
   })
 
 /** Returns only paths, because the values hold passwords. */

@@ -64,8 +64,8 @@ export function planKafkaTopic(name: string, onDisks: readonly KafkaReplica[], f
     const missingBrokers = [...new Set([...assigned, ...brokers])].filter(
       broker => !holders.includes(broker) && (brokers.includes(broker) || !listedBrokers.has(broker)),
     )
-    const [then = -1, now = -1] = [kafka.backup, kafka.live].map(tree => readLeaderEpoch(tree.get(statePath)))
-    const hasLiveState = isLive && now >= 0 && (now >= then || !isSameTopic)
+    const [backedUp = -1, current = -1] = [kafka.backup, kafka.live].map(tree => readLeaderEpoch(tree.get(statePath)))
+    const hasLiveState = isLive && current >= 0 && (current >= backedUp || !isSameTopic)
     const plan = { name: `${name}-${number}`, missingBrokers: [] }
     if (copies.length === 0 || (hasLiveState && (kafka.how === 'merge' || missingBrokers.length > 0))) {
       assignment[number] = assigned
@@ -76,7 +76,7 @@ export function planKafkaTopic(name: string, onDisks: readonly KafkaReplica[], f
     const complete = findMostCompleteReplicas(copies).map(({ broker }) => broker)
     const isr = brokers.filter(broker => complete.includes(broker))
     const [leader = -1] = isr
-    const epoch = Math.max(then, now, 0, ...copies.map(copy => copy.epoch)) + kafkaEpochMargin
+    const epoch = Math.max(backedUp, current, 0, ...copies.map(copy => copy.epoch)) + kafkaEpochMargin
     assignment[number] = brokers
     setState(JSON.stringify({ controller_epoch: controllerEpoch, leader, version: 1, leader_epoch: epoch, isr }))
     return { ...plan, leaderFrom: 'disks', missingBrokers, leader }
@@ -102,20 +102,21 @@ function chooseTopic(
   onDisks: readonly KafkaReplica[],
   { kafka, isLiveCurrent }: KafkaTopicFacts,
 ): { readonly base: KafkaTopic; readonly isLive: boolean; readonly id: string | undefined } {
-  const then = readKafkaTopic(kafka.backup, name)
-  const now = isLiveCurrent ? readKafkaTopic(kafka.live, name) : undefined
+  const backedUp = readKafkaTopic(kafka.backup, name)
+  const current = isLiveCurrent ? readKafkaTopic(kafka.live, name) : undefined
   const ids = [...new Set(onDisks.flatMap(({ topicId }) => topicId ?? []))]
-  const isSame = then?.topic_id === undefined || then.topic_id === now?.topic_id
-  const hasOnlyLiveId = ids.length === 1 && ids[0] === now?.topic_id
-  if (now && (isSame || hasOnlyLiveId || kafka.how === 'merge')) return { base: now, isLive: true, id: now.topic_id }
-  const id = ids.length === 1 ? ids[0] : then?.topic_id
-  if (!then) {
+  const isSame = backedUp?.topic_id === undefined || backedUp.topic_id === current?.topic_id
+  const hasOnlyLiveId = ids.length === 1 && ids[0] === current?.topic_id
+  if (current && (isSame || hasOnlyLiveId || kafka.how === 'merge'))
+    return { base: current, isLive: true, id: current.topic_id }
+  const id = ids.length === 1 ? ids[0] : backedUp?.topic_id
+  if (!backedUp) {
     // No partition may be left without brokers, even if the list lacks it.
     const lowest = onDisks.reduce((least, { partition }) => Math.min(least, partition), maxPartitions)
     const brokers = onDisks.flatMap(({ partition, broker }) => (partition === lowest ? [broker] : []))
     return { base: { version: 3, partitions: { 0: brokers.toSorted((a, b) => a - b) } }, isLive: false, id }
   }
   // A topic that was created again may have fewer partitions.
-  const partitions = id === then.topic_id ? then.partitions : { 0: then.partitions[0] ?? [] }
-  return { base: { ...then, partitions }, isLive: false, id }
+  const partitions = id === backedUp.topic_id ? backedUp.partitions : { 0: backedUp.partitions[0] ?? [] }
+  return { base: { ...backedUp, partitions }, isLive: false, id }
 }
