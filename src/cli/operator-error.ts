@@ -24,7 +24,7 @@ const unchanged = 'Nothing was changed.'
 const isFileError = (error: Error): error is Error & { readonly code: string; readonly path?: string } =>
   'code' in error && typeof error.code === 'string' && /^E[A-Z]+$/.test(error.code) && 'syscall' in error
 
-const runCheckHint = suggest`find out what is wrong:  dcosctl check`
+const runCheckSuggestion = suggest`find out what is wrong:  dcosctl check`
 
 export function toUserFacingError(thrown: unknown): Error {
   const error = thrown instanceof Error ? thrown : new Error(String(thrown))
@@ -59,17 +59,17 @@ export function toUserFacingError(thrown: unknown): Error {
       kind => error instanceof kind,
     )
   )
-    return refusal(`ZooKeeper can't be used: ${errorMessage(error)}.`, runCheckHint)
-  if (error instanceof UnexpectedResponseError) return refusal(`${error.message}.`, runCheckHint)
+    return refusal(`ZooKeeper can't be used: ${errorMessage(error)}.`, runCheckSuggestion)
+  if (error instanceof UnexpectedResponseError) return refusal(`${error.message}.`, runCheckSuggestion)
   if (error instanceof AggregateError && error.errors.every(isKnownError))
-    return refusal(`${errorMessage(error).replace(/\.$/, '')}.`, runCheckHint)
+    return refusal(`${errorMessage(error).replace(/\.$/, '')}.`, runCheckSuggestion)
   if (isFileError(error)) {
     const what = `A file on this host can't be read or written: ${error.message}.`
     const next = ['fix the disk or its permissions, then try again']
     return new DcosctlError('REFUSED', { what, next, cause: error })
   }
   if (error instanceof OperationError)
-    return refusal(`${capitalize(errorMessage(error)).replace(/\.$/, '')}.`, runCheckHint)
+    return refusal(`${capitalize(errorMessage(error)).replace(/\.$/, '')}.`, runCheckSuggestion)
   return error
 }
 

@@ -3,7 +3,7 @@ import type { ClusterFile } from './config/schema.ts'
 import type { ClusterContext } from './context/cluster-context.ts'
 import { createClusterContext } from './context/open.ts'
 import { type ConfigFlag, loadConfig } from './context/open-store.ts'
-import { addLockHints } from './lock/advice.ts'
+import { addLockSuggestions } from './lock/advice.ts'
 import { explainOutageByActiveRun } from './lock/explain-outage.ts'
 
 /**
@@ -24,7 +24,7 @@ export async function withClusterFromFile<T>(
   try {
     return await work(ctx)
   } catch (error) {
-    throw addLockHints(await explainOutageByActiveRun(ctx, error), file.cluster)
+    throw addLockSuggestions(await explainOutageByActiveRun(ctx, error), file.cluster)
   } finally {
     await ctx.close()
   }

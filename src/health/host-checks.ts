@@ -28,7 +28,7 @@ const defineHostCheck =
       const { hosts, rest } = await hostsOf(cluster)
       const words = { saw, wanted, remedy }
       return appendSkippedNote(
-        evaluateRespondingNodes(hosts, words, runLoginCheckHint, host => findProblem(host, limit, cluster.now)),
+        evaluateRespondingNodes(hosts, words, runLoginCheckSuggestion, host => findProblem(host, limit, cluster.now)),
         rest,
       )
     },
@@ -42,7 +42,7 @@ export const defineMasterAndAgentHostCheck = defineHostCheck(async ({ nodeHosts 
 const appendSkippedNote = (finding: HealthFinding, rest: string | undefined): HealthFinding =>
   rest === undefined ? finding : { ...finding, saw: `${finding.saw}; ${rest}` }
 
-export const runLoginCheckHint = suggest`see why:  dcosctl check hosts-answer`
+export const runLoginCheckSuggestion = suggest`see why:  dcosctl check hosts-answer`
 
 export const canLogInToNodesHealthCheck: HealthCheck = {
   id: 'hosts-answer',
@@ -81,7 +81,7 @@ export const canRunStepsOnNodesHealthCheck: HealthCheck = {
       remedy: suggest`fix that on the node, then try a whole step:  dcosctl upgrade --rehearse`,
     }
     return appendSkippedNote(
-      evaluateRespondingNodes(problems, words, runLoginCheckHint, problem => problem),
+      evaluateRespondingNodes(problems, words, runLoginCheckSuggestion, problem => problem),
       rest,
     )
   },

@@ -5,10 +5,10 @@ import { suggest } from '../base/text/suggestion.ts'
 import { describeNodeProgress } from '../cli/progress/node-progress.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { findLastBackupBefore } from '../cluster/discovery/newest-backup.ts'
-import { runningStepsHint } from '../cluster/discovery/running-steps.ts'
+import { runningStepsSuggestion } from '../cluster/discovery/running-steps.ts'
 import {
-  buildLockHints,
-  buildOtherClusterLockHints,
+  buildLockSuggestions,
+  buildOtherClusterLockSuggestions,
   getWorkstationInfo,
   isDestructiveRestore,
 } from '../cluster/lock/advice.ts'
@@ -17,7 +17,7 @@ import { getRunsFolder, type ListedRun, readRun } from '../engine/runs.ts'
 import { describeHeldServices } from '../operations/recover/outcome.ts'
 import { listNodesThatRunMayHaveStopped } from '../runs/aftermath.ts'
 import { describeLocalRunProgress } from '../runs/local-progress.ts'
-import { buildPausedRunHints } from '../runs/outcome.ts'
+import { buildPausedRunSuggestions } from '../runs/outcome.ts'
 import { describeSettingsDrift } from '../runs/settings-drift.ts'
 import type { RunEvidence } from './causes/cause.ts'
 
@@ -57,17 +57,17 @@ async function describeLockingRun(ctx: ClusterContext, lock: LockHolderInfo, lis
       ...(held === undefined ? describeNodeProgress(listed.state) : [held]),
       ...frozen,
     ].join(' ')
-    const listHints = (hasCause: boolean) =>
-      buildPausedRunHints(stop, listed.state, frozen.length > 0, hasCause).filter(
-        line => String(line) !== String(runningStepsHint),
+    const listSuggestions = (hasCause: boolean) =>
+      buildPausedRunSuggestions(stop, listed.state, frozen.length > 0, hasCause).filter(
+        line => String(line) !== String(runningStepsSuggestion),
       )
     const mayHaveStopped = listNodesThatRunMayHaveStopped(listed.state)
-    return { says, next: listHints(false), paused: { mayHaveStopped, nextAfterCause: listHints(true) } }
+    return { says, next: listSuggestions(false), paused: { mayHaveStopped, nextAfterCause: listSuggestions(true) } }
   }
   const says = `${which} ${lock.state === 'paused' ? 'is paused' : 'has stopped half way'}.`
-  if (lock.cluster !== ctx.file.cluster.id) return { says, next: buildOtherClusterLockHints(lock) }
+  if (lock.cluster !== ctx.file.cluster.id) return { says, next: buildOtherClusterLockSuggestions(lock) }
   const good = isDestructiveRestore(restores) ? await findLastBackupBefore(ctx, since) : undefined
-  const next = buildLockHints(lock, undefined, getWorkstationInfo(cluster, lock.run), good)
+  const next = buildLockSuggestions(lock, undefined, getWorkstationInfo(cluster, lock.run), good)
   const paused = { mayHaveStopped: 'all', nextAfterCause: next } as const
   return { says: good === undefined ? says : `${says} The last backup before it is ${good}.`, next, paused }
 }

@@ -34,12 +34,12 @@ export async function suggestZookeeperRebuild(
   if (!isReached || (await isWaitingForQuorum(ctx, node)) || (await suggestDiskOrClockFix(ctx, node))) return []
   // Ignore errors reading the lock: the restore checks it again.
   const lock = await findLockHolder(ctx).catch(() => undefined)
-  return [formatRebuildHint(node, lock !== undefined)]
+  return [formatRebuildSuggestion(node, lock !== undefined)]
 }
 
 /**
  * Returns the suggestion to rebuild ZooKeeper on `node`. A run that holds the lock must end first, because it may have
  * stopped the server.
  */
-const formatRebuildHint = (node: NodeName, isLocked: boolean): Suggestion =>
+const formatRebuildSuggestion = (node: NodeName, isLocked: boolean): Suggestion =>
   suggest`if ZooKeeper on ${node} reports damaged files, ${isLocked ? 'finish or abandon the current run, then ' : ''}rebuild it:  dcosctl restore --only zookeeper --node ${node}`

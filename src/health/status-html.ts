@@ -14,7 +14,7 @@ export function renderStatusHtml(layout: StatusLayout, now: Date): string {
   const problems = [
     ...formatCauseSentences(causes).map(message => html`<p class="bad"><b>${message}</b></p>`),
     ...listClues(causes).map(([heading, lines]) => html`<p>${heading}</p>${htmlList(lines)}`),
-    ...(next.length > 0 ? [html`<p>Try this:</p>${htmlList(next.map(renderAdvice))}`] : []),
+    ...(next.length > 0 ? [html`<p>Try this:</p>${htmlList(next.map(renderSuggestion))}`] : []),
   ]
   return htmlPage(
     `${cluster.name}: status`,
@@ -31,7 +31,7 @@ ${htmlDefinitionList(sections.filter(([, paragraphs]) => paragraphs.length > 0))
 }
 
 /** Renders a suggestion as HTML. Its command is shown as code so that it is easy to copy. */
-const renderAdvice = (suggestion: Suggestion): Html =>
+const renderSuggestion = (suggestion: Suggestion): Html =>
   typeof suggestion === 'string'
     ? html`${suggestion}`
     : html`${suggestion.text} <code>${String(suggestion.command)}</code>`

@@ -4,7 +4,7 @@ import { formatShortList } from '../base/text/format-list.ts'
 import { type ClusterContext, listMasterNames } from '../cluster/context/cluster-context.ts'
 import { findNodesRunningSteps } from '../cluster/discovery/busy-nodes.ts'
 import { fetchAgents, getAgentName } from '../cluster/discovery/mesos-leader.ts'
-import { formatRunningStep, runningStepsHint } from '../cluster/discovery/running-steps.ts'
+import { formatRunningStep, runningStepsSuggestion } from '../cluster/discovery/running-steps.ts'
 import { findUndrainedUnreachableAgents } from '../cluster/discovery/unreachable-agents.ts'
 import { listAgentsAbsentTooLong, resetAgentUnreachableTimer } from '../cluster/gates/agent-absence.ts'
 import type { EnginePorts, LaneOverview, NextLaneChoice } from '../engine/ports.ts'
@@ -47,7 +47,7 @@ async function chooseAgentInOrder(
   const counts = (node: NodeName) => !underWay.includes(node) && !dropped?.has(node)
   const steps = running.steps.filter(({ node }) => counts(node))
   const unknown = running.unknown.filter(counts)
-  const remedy = runningStepsHint
+  const remedy = runningStepsSuggestion
   const onMaster = steps.find(({ node }) => listMasterNames(ctx).includes(node))
   if (onMaster) return { wait: formatRunningStep(onMaster), remedy }
 

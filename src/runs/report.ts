@@ -22,13 +22,13 @@ import type { LanePart, NodeName, PlanPart } from '../plan/types.ts'
 import { explainRunningSteps, type RunResultWithDetails } from './aftermath.ts'
 import type { RunResult } from './drive.ts'
 import type { LoadedRun } from './find-run.ts'
-import { buildPausedRunHints, getRunError, hasRunTakenBackup } from './outcome.ts'
+import { buildPausedRunSuggestions, getRunError, hasRunTakenBackup } from './outcome.ts'
 import { listUnfinishedWork } from './unfinished-work.ts'
 import {
   collectRunWarnings,
   type FailedOptionalStep,
   findBackupAfterMasterUpgrade,
-  takeNewBackupHint,
+  takeNewBackupSuggestion,
 } from './upgrade-backups.ts'
 
 interface RunRow {
@@ -77,7 +77,7 @@ export function formatRunTable(runs: readonly RunRow[], colours: boolean): strin
  * Suggests a new backup after an upgrade, since ZooKeeper and Mesos files fit only the version that wrote them. Also
  * suggests restoring deleted apps, which the next backup would lack.
  */
-function listFollowUpHints(run: string, state: RunState): readonly Suggestion[] {
+function listFollowUpSuggestions(run: string, state: RunState): readonly Suggestion[] {
   const deleted = [...state.gates.values()].flatMap(({ verdict }) => verdict?.deleted ?? [])
   const backup = hasRunTakenBackup(state) ? run : 'latest'
   const { installsDcosVersion, followUps = [] } = getRunbookTraits(state.plan)
@@ -91,7 +91,7 @@ function listFollowUpHints(run: string, state: RunState): readonly Suggestion[] 
     ...(deleted.length > 0
       ? [suggest`restore ${formatShortList(deleted)}:  dcosctl restore ${backup} --only marathon`]
       : []),
-    ...(installsDcosVersion && findBackupAfterMasterUpgrade(state) === undefined ? [takeNewBackupHint] : []),
+    ...(installsDcosVersion && findBackupAfterMasterUpgrade(state) === undefined ? [takeNewBackupSuggestion] : []),
     ...followUps,
   ]
 }
@@ -151,7 +151,9 @@ export function buildRunReport(result: RunResultWithDetails): CommandReport<RunO
     ...warned.text,
   ]
   const next =
-    outcome.run === 'finished' ? listFollowUpHints(run, state) : [...steps.next, ...unfinished.map(work => work.next)]
+    outcome.run === 'finished'
+      ? listFollowUpSuggestions(run, state)
+      : [...steps.next, ...unfinished.map(work => work.next)]
   const allNext = uniqueSuggestions([...warned.next, ...next])
   const suggestions = allNext.length > 0 ? ['Try this:', ...formatBulletPoints(allNext)] : []
   const text = error ? '' : [...prose.flatMap(wrapProse), ...suggestions].join('\n')
@@ -196,7 +198,7 @@ export function toRunJson({ run, state, startedAt, lastAt }: LoadedRun) {
     startedAt,
     lastAt,
     status: state.status,
-    next: listNextHints(state),
+    next: listNextSuggestions(state),
     drivers: state.drivers,
     steps: Object.fromEntries(state.steps),
     gates: Object.fromEntries(state.gates),
@@ -225,7 +227,7 @@ export function formatRunDetails({ run, state, startedAt, lastAt }: LoadedRun, p
   for (const stage of state.plan.stages) {
     lines.push('', stage.title, ...stage.parts.flatMap(part => partLines(part, state)))
   }
-  const next = listNextHints(state)
+  const next = listNextSuggestions(state)
   if (next.length > 0) lines.push('', 'Try this:', ...formatBulletPoints(next))
   return lines.join('\n')
 }
@@ -234,8 +236,8 @@ export function formatRunDetails({ run, state, startedAt, lastAt }: LoadedRun, p
  * Returns commands for continuing a paused or interrupted run. A backup gets none: backups are never continued, and the
  * next one cleans up.
  */
-function listNextHints(state: RunState): readonly Suggestion[] {
-  if (state.status.is === 'paused') return buildPausedRunHints(state.status.stop, state)
+function listNextSuggestions(state: RunState): readonly Suggestion[] {
+  if (state.status.is === 'paused') return buildPausedRunSuggestions(state.status.stop, state)
   return getRunStatusLabel(state) === 'interrupted' && state.plan.onFailure === 'pause'
     ? [suggest`continue it:  dcosctl run resume`]
     : []

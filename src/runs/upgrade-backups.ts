@@ -14,7 +14,7 @@ export function findBackupAfterMasterUpgrade(state: RunState): string | undefine
   return step && state.steps.get(step.id)?.is === 'finished' ? state.names.get(step.id) : undefined
 }
 
-export const takeNewBackupHint = suggest`take a new backup; older ones can't restore everything:  dcosctl backup`
+export const takeNewBackupSuggestion = suggest`take a new backup; older ones can't restore everything:  dcosctl backup`
 
 /** Returns a warning for each optional step that failed. `text` and `next` are the messages and hints to print. */
 export function collectRunWarnings(state: RunState): {
@@ -33,6 +33,6 @@ export function collectRunWarnings(state: RunState): {
       ({ error, isCopy }) =>
         `Warning: ${isCopy ? 'a copy of a backup' : 'the backup of the upgraded masters'} failed: ${error.replace(/\.?$/, '.')}`,
     ),
-    next: uniqueSuggestions(failed.map(({ isCopy }) => (isCopy ? copy : takeNewBackupHint))),
+    next: uniqueSuggestions(failed.map(({ isCopy }) => (isCopy ? copy : takeNewBackupSuggestion))),
   }
 }

@@ -13,7 +13,7 @@ export interface ScheduleProblem {
   readonly next: Suggestion
 }
 
-const takeBackupHint = suggest`take one, and see why it fails:  dcosctl backup`
+const takeBackupSuggestion = suggest`take one, and see why it fails:  dcosctl backup`
 
 export function findLastBackupProblem(
   { started, ended }: LastBackupRecord,
@@ -24,11 +24,11 @@ export function findLastBackupProblem(
       if (!ended || ended.exit === 0 || ended.code === 'SKIPPED') return undefined
       if (ended.code === 'CHECK_FAILED')
         return { what: 'the last backup lacks a part or a copy', next: suggest`see which:  dcosctl backup list` }
-      return { what: `the last backup failed (${ended.code}, exit ${ended.exit})`, next: takeBackupHint }
+      return { what: `the last backup failed (${ended.code}, exit ${ended.exit})`, next: takeBackupSuggestion }
     case 'killed':
       return {
         what: `the last backup, started ${started}, was killed (process ${stands.pid})`,
-        next: takeBackupHint,
+        next: takeBackupSuggestion,
       }
     case 'hangs':
       return {
@@ -72,12 +72,15 @@ export function findBackupAgeProblem(
     return (
       latest && {
         what: `${explainNoGoodBackup(newest)}, and one was due ${latest.toISOString()}`,
-        next: takeBackupHint,
+        next: takeBackupSuggestion,
       }
     )
   if (!before || Date.parse(good.finished) >= before.getTime()) return undefined
   const age = formatAge(good.finished, now)
-  return { what: `the newest good backup, ${good.backup}, is ${age} old, and two were due since`, next: takeBackupHint }
+  return {
+    what: `the newest good backup, ${good.backup}, is ${age} old, and two were due since`,
+    next: takeBackupSuggestion,
+  }
 }
 
 /**

@@ -70,7 +70,7 @@ function statusOf(error: object): number | undefined {
   return typeof metadata.httpStatusCode === 'number' ? metadata.httpStatusCode : undefined
 }
 
-const networkTroubles = new Set([
+const networkErrors = new Set([
   'ECONNREFUSED',
   'ECONNRESET',
   'ETIMEDOUT',
@@ -133,7 +133,7 @@ function explainProxyOrHostName({ bucket, endpoint }: S3ErrorContext, error: unk
 /** True for silence, and for an answer without the marks of S3. Some servers send their 404 without any. */
 function mayComeFromProxy(error: unknown): boolean {
   const { name, status } = getS3ErrorInfo(error)
-  if (status === undefined) return networkTroubles.has(name) && !(error instanceof OutboundConnectionError)
+  if (status === undefined) return networkErrors.has(name) && !(error instanceof OutboundConnectionError)
   const { $response } = error as { readonly $response?: { readonly headers?: Record<string, string> } }
   return status !== 404 && !isS3Answer($response?.headers ?? {})
 }
@@ -234,6 +234,6 @@ function explainNetwork(place: S3ErrorContext, name: string): Explained {
       `this host does not trust the certificate of ${at}`,
       suggest`if its CA is your own, pass it to dcosctl:  export NODE_EXTRA_CA_CERTS=/path/to/ca.pem`,
     )
-  if (networkTroubles.has(name)) return unreachable(`${at} does not answer`, suggest`see why:  curl -v ${url}`)
+  if (networkErrors.has(name)) return unreachable(`${at} does not answer`, suggest`see why:  curl -v ${url}`)
   return { trouble: 'other' }
 }

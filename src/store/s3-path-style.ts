@@ -18,10 +18,10 @@ export async function usesPathStyle(
   const server = urlToDestination(url)
   // The SDK also uses the path style for IP addresses and for bucket names that are not valid in a host name.
   if (isIP(server.host) || (server.isTls ? /[^a-z\d-]/ : /[^a-z\d.-]/).test(bucket)) return true
-  const whyUnusable = (host: string) => tryToReach({ ...server, host }, outbound).then(() => undefined, faultOfName)
+  const findHostProblem = (host: string) => tryToReach({ ...server, host }, outbound).then(() => undefined, faultOfName)
   const named = `${bucket}.${server.host}`
-  const reason = await whyUnusable(named)
-  if (reason === undefined || (await whyUnusable(server.host)) !== undefined) return false
+  const reason = await findHostProblem(named)
+  if (reason === undefined || (await findHostProblem(server.host)) !== undefined) return false
   outbound.warn(`Write \`pathStyle: true\` beside the endpoint in the cluster file: ${named} ${reason}.`)
   return true
 }

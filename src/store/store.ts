@@ -142,12 +142,12 @@ export const unfinishedFilePrefix = '.dcosctl-part-'
  * @throws StoreError `bad-key`
  */
 export function assertValidStoreKey(where: string, key: string): void {
-  const reason = whyBadKey(key)
+  const reason = findKeyProblem(key)
   if (reason !== undefined)
     throw new StoreError('bad-key', where, `can't keep anything at ${JSON.stringify(key)}: ${reason}`)
 }
 
-function whyBadKey(key: string): string | undefined {
+function findKeyProblem(key: string): string | undefined {
   if (Buffer.byteLength(key) > 900) return 'longer than 900 bytes'
   if (!key.isWellFormed()) return 'not well-formed Unicode'
   for (const part of key.split('/')) {

@@ -14,7 +14,7 @@ import { defaultWrapColumns, formatBulletPoints, wrapText } from '../../base/tex
 import { mainStoreName } from '../../cluster/config/schema.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import {
-  addTryOtherStoreHints,
+  addTryOtherStoreSuggestions,
   getContextForStore,
   listCopyStoreNames,
   toStoreFlag,
@@ -48,7 +48,7 @@ type CopyState =
 export async function buildBackupListReport(ctx: ClusterContext, only: string | undefined) {
   const store = await getContextForStore(ctx, only).store()
   const [listed, running, ...others] = await Promise.all([
-    listBackupsInStore(ctx, only).catch(error => Promise.reject(addTryOtherStoreHints(ctx, only, error))),
+    listBackupsInStore(ctx, only).catch(error => Promise.reject(addTryOtherStoreSuggestions(ctx, only, error))),
     fetchMasterDcosVersions(ctx.file),
     ...(only === undefined ? listCopyStoreNames(ctx) : []).map(async name => ({
       name,

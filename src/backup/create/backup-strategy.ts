@@ -18,7 +18,7 @@ import { discoverCluster } from '../../cluster/discovery/discover.ts'
 import { catchTransientOutage, type WaitingCallback } from '../../cluster/discovery/discover-when-healthy.ts'
 import { discoverEnsembleFacts } from '../../cluster/discovery/ensemble.ts'
 import { NoLeaderError } from '../../cluster/discovery/outage.ts'
-import { listTopLevelZnodes, missingChrootHint } from '../../cluster/discovery/top-znodes.ts'
+import { listTopLevelZnodes, missingChrootSuggestion } from '../../cluster/discovery/top-znodes.ts'
 import { excludeUnavailableMasters } from '../../cluster/discovery/unavailable-masters.ts'
 import { discoverDespiteMissingLeaders, isLoginRequiredError } from '../../cluster/discovery/without-leaders.ts'
 import { withBatchClient } from '../../cluster/discovery/zookeeper-batch-client.ts'
@@ -99,7 +99,7 @@ async function discoverConnectedServers(ctx: ClusterContext): Promise<EnsembleBa
   const facts = await discoverEnsembleFacts(ctx, 'api')
   const chroot = getChroot(ctx.file)
   if (chroot === '' || (await listTopLevelZnodes(ctx))) return facts
-  throw refusedError(`${chroot}, the chroot of the connection string, does not exist.`, missingChrootHint)
+  throw refusedError(`${chroot}, the chroot of the connection string, does not exist.`, missingChrootSuggestion)
 }
 
 export const getBackupStrategyForClusterKind = ({ file }: ClusterContext): BackupStrategy =>

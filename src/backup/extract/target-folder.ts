@@ -8,16 +8,16 @@ import { formatBytes } from '../../base/text/bytes.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { privateFolderMode } from './unpack-tar.ts'
 
-const newFolderHint = suggest`name a folder that does not exist yet:  --to FOLDER`
+const newFolderSuggestion = suggest`name a folder that does not exist yet:  --to FOLDER`
 const stickyBit = 0o1000
 
 /** In a sticky folder such as /tmp, others can add names, but can't replace ours. */
 function assertSafeFolder(path: string, stats: Stats): void {
   if (!stats.isDirectory())
-    throw refusedError(`${path} is ${stats.isSymbolicLink() ? 'a link' : 'a file'}, not a folder.`, newFolderHint)
+    throw refusedError(`${path} is ${stats.isSymbolicLink() ? 'a link' : 'a file'}, not a folder.`, newFolderSuggestion)
   const isOurs = stats.uid === process.getuid?.() || stats.uid === 0
   const isShared = (stats.mode & 0o022) !== 0 && (stats.mode & stickyBit) === 0
-  if (!isOurs || isShared) throw refusedError(`Other users can write to ${path}.`, newFolderHint)
+  if (!isOurs || isShared) throw refusedError(`Other users can write to ${path}.`, newFolderSuggestion)
 }
 
 /**
@@ -48,7 +48,8 @@ export async function assertNameIsFree(folder: string, name: string): Promise<vo
     if (stats) assertSafeFolder(parent, stats)
   }
   const path = join(folder, name)
-  if (await ignoreMissing(lstat(path))) throw refusedError(`${path} exists, and is not overwritten.`, newFolderHint)
+  if (await ignoreMissing(lstat(path)))
+    throw refusedError(`${path} exists, and is not overwritten.`, newFolderSuggestion)
 }
 
 /** Gives a verified file or folder its final name. */

@@ -63,7 +63,7 @@ export async function recheckReasonToKeepBackup(
     const notCounted = assessed.find(candidate => candidate.backup === backup)?.problem?.why ?? 'it is gone'
     return { reliedOn, reason: decision ? (decision.isKept ? decision.because : undefined) : notCounted }
   }
-  const whyKeptAt = async (now: Date): Promise<string | undefined> => {
+  const findReasonToKeep = async (now: Date): Promise<string | undefined> => {
     for (;;) {
       const { reason, reliedOn } = decide(now, result => result?.is === 'unreadable')
       const unread = reliedOn.find(assessed => !readBacks.has(assessed.backup))
@@ -73,13 +73,13 @@ export async function recheckReasonToKeepBackup(
     }
   }
 
-  const reason = await whyKeptAt(new Date())
+  const reason = await findReasonToKeep(new Date())
   if (reason !== undefined) return reason
   // This host's clock may be ahead of the store's. Reading the store's clock needs a write, so do it only if an earlier
   // time could keep the backup.
   if (decide(new Date(0), result => result?.is !== 'intact').reason === undefined) return undefined
   memory.storeTime ??= readStoreClock(store)
-  const byStore = await whyKeptAt((await memory.storeTime) ?? new Date())
+  const byStore = await findReasonToKeep((await memory.storeTime) ?? new Date())
   return byStore && `${byStore}, by the store's clock`
 }
 

@@ -26,9 +26,9 @@ export function stripDefinitionDefaults(
   const full = withoutHaproxyStartedAtLabel(toSubmittableDefinition(definition))
   // The default of `upgradeStrategy` depends on the volumes.
   const { upgradeStrategy, ...rest } = full
-  const isUsual =
+  const isDefault =
     toCanonicalJson(normalizeDefinition(kind, rest, settings).upgradeStrategy) === toCanonicalJson(upgradeStrategy)
-  return { id: full.id, ...shortFields(fieldShapesByKind[kind], isUsual ? rest : full, settings.minor) }
+  return { id: full.id, ...shortFields(fieldShapesByKind[kind], isDefault ? rest : full, settings.minor) }
 }
 
 function shortFields(shapes: FieldShapes, fields: Readonly<Record<string, Json>>, minor: number): Record<string, Json> {

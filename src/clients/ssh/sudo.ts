@@ -12,7 +12,7 @@ export interface SudoSettings {
   readonly password?: Secret | undefined
 }
 
-export const useSudoHint = 'log in as a user who may use sudo: change `ssh.user`, and remove `ssh.sudo`'
+export const useSudoSuggestion = 'log in as a user who may use sudo: change `ssh.user`, and remove `ssh.sudo`'
 
 /** @throws SudoRefusedError if the script needs sudo, and that is switched off */
 export function chooseSudoMode(
@@ -27,7 +27,7 @@ export function chooseSudoMode(
   throw new SudoRefusedError(node, {
     what: `this needs sudo on ${node}, and the cluster file has \`sudo: false\``,
     state: 'Nothing was run there.',
-    next: [useSudoHint],
+    next: [useSudoSuggestion],
   })
 }
 

@@ -14,9 +14,9 @@ import {
   nodeStatusScript,
   parseNodeStatus,
 } from '../dcos/node.ts'
-import { recoverHint } from '../dcos/recovery-hold.ts'
+import { recoverSuggestion } from '../dcos/recovery-hold.ts'
 import { dcosZookeeperServerSettings } from '../dcos/service-data.ts'
-import { buildNodeLogsCommand, buildRestartUnitHint } from '../dcos/units.ts'
+import { buildNodeLogsCommand, buildRestartUnitSuggestion } from '../dcos/units.ts'
 import { describeNonDcosZnodes } from '../dcos/znodes.ts'
 import { dcosServiceLayout } from '../host/service-layout.ts'
 import { createTunnelledClientPort } from './client-port.ts'
@@ -61,7 +61,7 @@ export const dcosClusterAdapter: ClusterKindAdapter = {
       }),
     )
     const down = servers.find(({ waits }) => !waits)
-    if (down) return down.advice ?? buildRestartUnitHint(down.node, 'zookeeper')
+    if (down) return down.advice ?? buildRestartUnitSuggestion(down.node, 'zookeeper')
     const look = suggest`ZooKeeper runs; see why it can't agree on a leader (ports 2888 and 3888):  ${buildNodeLogsCommand('zookeeper', ...out)}`
     return servers.find(({ advice }) => advice)?.advice ?? look
   },
@@ -122,11 +122,11 @@ export async function verifyNodeIdentity(
   if (clusterId !== meant.clusterId)
     throw new OtherClusterIdError(clusterId, {
       ...details,
-      next: [...details.next, ...(node.role === 'master' ? [recoverHint] : [])],
+      next: [...details.next, ...(node.role === 'master' ? [recoverSuggestion] : [])],
     })
   const reinstall = suggest`if its disk was replaced:  dcosctl node reinstall ${node.name} --accept empty-machine --reason '…'`
   const next = [reinstall, ...details.next]
   if (node.role !== 'master') throw new MachineLacksRoleOrClusterIdError(node.name, { ...details, next })
   const what = `The machine that answers as ${node.name} is empty, or is not the one in the cluster file: ${wrong.join('; ')}`
-  throw new EmptyMasterError(node.name, { ...details, what, next: [reinstall, recoverHint, ...details.next] })
+  throw new EmptyMasterError(node.name, { ...details, what, next: [reinstall, recoverSuggestion, ...details.next] })
 }

@@ -2,7 +2,7 @@
 
 import { refusedError, usageError } from '../../base/errors.ts'
 import { shell, suggest } from '../../base/text/suggestion.ts'
-import { useSudoHint } from '../../clients/ssh/sudo.ts'
+import { useSudoSuggestion } from '../../clients/ssh/sudo.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { EnsembleMember } from '../config/schema.ts'
 import { describeSettingsDifference, verifyMemberIdentity } from '../ensemble/identity.ts'
@@ -28,7 +28,7 @@ export function assertSudoIsOn({ file }: ContextWithClusterFile, what: string): 
   if (file.ssh.sudo === false)
     throw refusedError(
       `${what} stops ZooKeeper, which needs sudo, and the cluster file has \`sudo: false\`.`,
-      useSudoHint,
+      useSudoSuggestion,
     )
 }
 

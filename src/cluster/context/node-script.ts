@@ -24,7 +24,7 @@ import type { StepContext, StepProbeResult } from '../../engine/ports.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { durationToSeconds } from '../config/time-limits.ts'
 import { bootstrapHostName, type ClusterContext } from './cluster-context.ts'
-import { getRunningStepHints } from './step-advice.ts'
+import { getRunningStepSuggestions } from './step-advice.ts'
 
 /** The run pauses if the node is unreachable for this long. The script keeps running on the node. */
 const giveUpAfterMs = 5 * 60_000
@@ -150,7 +150,7 @@ function watchSilence(
       const step = { ...name, node }
       throw new StepStillRunningError(
         `the ${message} on ${node} ${silence}. dcosctl has not ended it`,
-        getRunningStepHints(step),
+        getRunningStepSuggestions(step),
       )
     }
     const minutes = Math.floor(totalSeconds / 60)
@@ -170,7 +170,7 @@ const describeConflictingStep = (node: NodeName, own: StepName, other: RunningSt
   unclear:
     `${describeRunningStep(node, other)}. No second script was started. ` +
     `Wait until ${other.unit}.service has finished on ${node}, then run \`dcosctl run resume\``,
-  stillRuns: getRunningStepHints({ ...own, ...other, node }),
+  stillRuns: getRunningStepSuggestions({ ...own, ...other, node }),
 })
 
 /** Describes how a failed script ended. */

@@ -53,7 +53,7 @@ export const openAccountSigningKeys = (
  */
 export async function openStore({ store }: Pick<ClusterFile, 'store'>, configKey = 'store'): Promise<Store> {
   if (!store) {
-    throw usageError('The cluster file names no store.', ...storeSetupHints)
+    throw usageError('The cluster file names no store.', ...storeSetupSuggestions)
   }
   if ('directory' in store) {
     const { createDirectoryStore } = await import('../../store/directory.ts')
@@ -86,7 +86,7 @@ const addWaitIndicator = (store: Store): Store => ({
 const toServerSideEncryption = (requested: 'AES256' | { readonly kmsKey: string }) =>
   requested === 'AES256' ? ({ kind: 'AES256' } as const) : ({ kind: 'aws:kms', keyId: requested.kmsKey } as const)
 
-export const storeSetupHints: readonly Suggestion[] = [
+export const storeSetupSuggestions: readonly Suggestion[] = [
   suggest`add to the cluster file where backups go:  store: { directory: /srv/backups } or store: { s3: { bucket: NAME } }`,
   suggest`and who can read them:  encryption: none or encryption: [age1…]`,
 ]

@@ -142,7 +142,7 @@ export const suggestInStore = (store: string | undefined, suggestion: Suggestion
   addStoreFlag(toStoreFlag(store), suggestion)
 
 /** Adds suggestions to try the other stores to the error for a backup that one store can't provide. */
-export function addTryOtherStoreHints(ctx: ClusterContext, used: string | undefined, error: unknown): unknown {
+export function addTryOtherStoreSuggestions(ctx: ClusterContext, used: string | undefined, error: unknown): unknown {
   const others = listStoreNames(ctx).filter(name => name !== (used ?? mainStoreName))
   const failure = toUserFacingError(error)
   if (others.length === 0 || !(failure instanceof DcosctlError)) return error

@@ -4,7 +4,7 @@ import { suggest } from '../../base/text/suggestion.ts'
 import type { HeldService } from '../../plan/actions.ts'
 import { dcosUnits } from './units.ts'
 
-export const recoverHint = suggest`if most or all masters are lost:  dcosctl recover latest`
+export const recoverSuggestion = suggest`if most or all masters are lost:  dcosctl recover latest`
 
 const holdFileName = 'dcosctl-recover.conf'
 

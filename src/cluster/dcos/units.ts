@@ -32,10 +32,10 @@ export const buildNodeLogsCommand = (unit: Unit, ...nodes: readonly string[]): S
  * Returns a hint with a command that restarts a unit. The command prints the log first, because a restart often helps
  * but would bury the cause in new log lines.
  */
-export const buildRestartUnitHint = (node: string, unit: Unit): Suggestion =>
+export const buildRestartUnitSuggestion = (node: string, unit: Unit): Suggestion =>
   suggest`see why ${dcosUnits[unit]} is down on ${node}, and restart it:  ${buildSudoExecCommand([node], `${buildJournalctlCommand(unit)} -n 20; systemctl restart --no-block ${dcosUnits[unit]}`)}`
 
-export const marathonLogsHint = suggest`see why Marathon does not start:  ${buildNodeLogsCommand('marathon')}`
+export const marathonLogsSuggestion = suggest`see why Marathon does not start:  ${buildNodeLogsCommand('marathon')}`
 
 /** Returns the dcosctl command that runs `command` as root on these nodes. A string is one argument, for their shell. */
 export const buildSudoExecCommand = (nodes: readonly string[], command: ShellCommand | string): ShellCommand =>

@@ -38,7 +38,7 @@ export async function findNodesRunningSteps(
 ): Promise<NodesRunningSteps> {
   const masters = listMasterNames(ctx)
   const memory = getBusyNodeCache(ctx)
-  memory.unanswered ??= await listNodesToAsk(ctx)
+  memory.unanswered ??= await listNodesToQuery(ctx)
   const { steps: known, unanswered } = memory
   for (const node of agents.again) unanswered.set(node, true)
   const open = [...known.keys()]
@@ -56,7 +56,7 @@ export async function findNodesRunningSteps(
   return { steps: [...known.values()], unknown: queried.filter(node => unanswered.get(node) && !known.has(node)) }
 }
 
-async function listNodesToAsk(ctx: ClusterContext): Promise<Map<NodeName, boolean>> {
+async function listNodesToQuery(ctx: ClusterContext): Promise<Map<NodeName, boolean>> {
   const [{ agents }, watched] = await Promise.all([sampleAgents(ctx), readAgentsNeedingAttention(ctx)])
   const masters = listMasterNames(ctx)
   return new Map([

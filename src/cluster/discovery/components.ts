@@ -32,7 +32,7 @@ const scriptTimeoutMs = 60_000
 export async function discoverComponentsToBackUp(
   ctx: ClusterContext,
   leads: ReadonlyMap<NodeName, readonly ServiceWithLeader[]>,
-  whyNoBootstrap?: string,
+  noBootstrapReason?: string,
 ): Promise<OptionalComponentSources> {
   const ranked = sortLeadersLast([...leads].map(([name, services]) => ({ name, leads: services })))
   const standby = ranked[0]?.name ?? ''
@@ -61,7 +61,7 @@ export async function discoverComponentsToBackUp(
 
   const { bootstrap } = ctx.file
   if (!bootstrap) markAbsent('bootstrap genconf', noBootstrapHostReason)
-  else if (whyNoBootstrap !== undefined) markAbsent('bootstrap genconf', whyNoBootstrap)
+  else if (noBootstrapReason !== undefined) markAbsent('bootstrap genconf', noBootstrapReason)
   else {
     const genconf = parseGenconfInfo(
       await runScriptAsRoot(ctx, bootstrapHostName, inspectGenconfScript, { folder: bootstrap.genconf }),

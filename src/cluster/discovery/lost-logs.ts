@@ -36,4 +36,4 @@ export const describeLostReplicatedLogs = (lost: readonly NodeName[]): string =>
   `${lost.join(' and ')} ${lost.length === 1 ? 'has' : 'have'} no replicated log to recover from`
 
 const restoreCommand = shell`dcosctl restore latest --only replicated-log`
-export const restoreReplicatedLogsHint = suggest`restore the logs of all masters:  ${restoreCommand}`
+export const restoreReplicatedLogsSuggestion = suggest`restore the logs of all masters:  ${restoreCommand}`

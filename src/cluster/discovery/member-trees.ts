@@ -44,13 +44,13 @@ export async function compareMemberTrees(
     const { comparison, isRace, zxid } = await compareOnce(ctx, names, signal)
     // A snapshot that was finished after `zxid` was read may silently include later changes, so retry once.
     const mayBeFuzzy: boolean =
-      comparison.groups.length > 1 && !wasDifferent && (await askServers(ctx, names)).zxid !== zxid
+      comparison.groups.length > 1 && !wasDifferent && (await queryServers(ctx, names)).zxid !== zxid
     if (tries === maxTries || !(isRace || mayBeFuzzy)) return comparison
     wasDifferent ||= mayBeFuzzy
   }
 }
 
-async function askServers(ctx: HostsContext, names: readonly NodeName[]) {
+async function queryServers(ctx: HostsContext, names: readonly NodeName[]) {
   const answers = await Promise.all(
     names.map(name =>
       fetchZookeeperState(ctx, name).then(
@@ -65,7 +65,7 @@ async function askServers(ctx: HostsContext, names: readonly NodeName[]) {
 }
 
 async function compareOnce(ctx: HostsContext, names: readonly NodeName[], signal: AbortSignal | undefined) {
-  const { serving, silent, zxid } = await askServers(ctx, names)
+  const { serving, silent, zxid } = await queryServers(ctx, names)
   const copies = await Promise.all(
     serving.map(async ({ name, version }) => {
       const load = async (): Promise<LoadTreeResult> => {

@@ -46,7 +46,7 @@ export async function findNodeChanges(
   return [withPeer, earlier].find(hasUnexpectedChange) ?? last ?? withPeer
 }
 
-const maxPeersToAsk = 3
+const maxPeersToQuery = 3
 
 async function compareWithHealthyPeer(
   ctx: ClusterContext,
@@ -60,7 +60,7 @@ async function compareWithHealthyPeer(
     : (await discoverAgents(ctx).catch(() => [])).flatMap(({ name, standing }) => (standing === 'active' ? [name] : []))
   const pending = all
     .filter(other => other !== node && mayBePeer(other))
-    .slice(0, maxPeersToAsk)
+    .slice(0, maxPeersToQuery)
     .map(peer => ({ peer, answer: fetchNodeRecord(ctx, peer).catch(() => undefined) }))
   for (const { peer, answer } of pending) {
     const record = await answer

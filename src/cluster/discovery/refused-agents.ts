@@ -26,7 +26,7 @@ export interface RefusedAgent {
 /**
  * The most inactive agents to log in to. A login to a host that is off takes long, and gates poll every few seconds.
  */
-const maxAgentsToAsk = 10
+const maxAgentsToQuery = 10
 const requestTimeoutMs = 10_000
 
 /**
@@ -43,7 +43,7 @@ export async function findRefusedAgents(
   })
   if (known.length === 0) return []
   ctx.addAgents(known)
-  const queried = known.slice(0, maxAgentsToAsk).map(({ name }) => name)
+  const queried = known.slice(0, maxAgentsToQuery).map(({ name }) => name)
   const { gone } = await fetchRegistry(await getMesosLeaderClient(ctx))
   const diagnoses = await mapParallel(queried, maxParallelNodes, async node => {
     const answer = runAsRootOnNode(ctx, node, diagnoseRejectedAgentScript, {

@@ -40,7 +40,7 @@ export async function findRunningSteps(
 export const listMembersThatRunSteps = (ctx: Pick<ClusterContext, 'file'>): readonly NodeName[] =>
   listMastersWithShell(ctx).filter(() => ctx.file.ssh.sudo !== false)
 
-export const runningStepsHint = suggest`see how to wait for it or end it:  dcosctl status`
+export const runningStepsSuggestion = suggest`see how to wait for it or end it:  dcosctl status`
 
 /** A step is reported as silent only after this long without output. */
 export const reportStepSilenceAfterSeconds = 60
@@ -68,7 +68,12 @@ export async function checkNoRunningSteps(
   const { steps, unknown } = await findRunningSteps(ctx, nodes)
   const wanted = 'no step that still runs'
   if (steps.length > 0) {
-    return { well: false, saw: formatShortList(steps.map(formatRunningStep), '; '), wanted, remedy: runningStepsHint }
+    return {
+      well: false,
+      saw: formatShortList(steps.map(formatRunningStep), '; '),
+      wanted,
+      remedy: runningStepsSuggestion,
+    }
   }
   if (unknown.length === 0 || ifUnknown === 'pass') return undefined
   const reasons = unknown.map(({ node, reason }) => `can't tell whether a step runs on ${node}: ${reason}`)

@@ -20,7 +20,7 @@ export async function listTopLevelZnodes(ctx: ClusterContext): Promise<readonly 
 
 const withSessionAtRoot: typeof withZookeeperSession = (ctx, work) => withZookeeperSession(ctx, work, { chroot: '' })
 
-export const missingChrootHint = suggest`if its data is lost:  dcosctl restore latest --only zookeeper --plan`
+export const missingChrootSuggestion = suggest`if its data is lost:  dcosctl restore latest --only zookeeper --plan`
 
 /** The lock is below the chroot, so a restore into an empty ensemble has to create that first. */
 export async function createChrootIfMissing(ctx: ClusterContext): Promise<void> {

@@ -65,9 +65,9 @@ async function discoverAvailableComponents(
   mesosLeads: boolean,
   isUnavailable: (error: unknown) => boolean,
 ) {
-  const whyNoBootstrap =
+  const noBootstrapReason =
     ctx.file.bootstrap && (await ctx.hosts.host(bootstrapHostName).then(() => undefined, errorMessage))
-  const { from, absent } = await discoverComponentsToBackUp(ctx, ranks, whyNoBootstrap)
+  const { from, absent } = await discoverComponentsToBackUp(ctx, ranks, noBootstrapReason)
   const { overlay, metronome, ...others } = from
   const leader = metronome && (await ignoreMissing(findMetronomeLeader(ctx), isUnavailable))
   const holds: OptionalComponentSources = {

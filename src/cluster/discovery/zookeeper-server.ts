@@ -33,7 +33,7 @@ export class AwaitingQuorumError extends ZookeeperDownError {}
 /** With readonlymode.enabled, a server without a quorum answers `srvr`, but gives dcosctl no session. */
 export class ReadOnlyModeError extends AwaitingQuorumError {}
 
-const quorumHint = suggest`see why:  dcosctl check zookeeper-quorum`
+const quorumSuggestion = suggest`see why:  dcosctl check zookeeper-quorum`
 
 /** The server runs, but TLS keeps us from asking it anything. */
 export class ZookeeperUnaskableError extends NodeError {}
@@ -49,7 +49,7 @@ export async function fetchZookeeperState(
   const state = await fetchZookeeperStateEvenIfReadOnly(ctx, node)
   if (state.mode !== 'read-only') return state
   const what = `ZooKeeper on ${node} is read-only, because it has no quorum`
-  throw new ReadOnlyModeError(node, { what, next: [quorumHint] })
+  throw new ReadOnlyModeError(node, { what, next: [quorumSuggestion] })
 }
 
 /** For tables that show a server's mode. To decide anything, use `fetchZookeeperState`. */
@@ -120,7 +120,7 @@ function toNodeError(node: NodeName, error: unknown): NodeError {
       : `does not answer: ${errorMessage(error).replace(/^(srvr|mntr): /, '')}`
   return new (error instanceof ZookeeperNotServingError ? AwaitingQuorumError : ZookeeperDownError)(node, {
     what: `ZooKeeper on ${node} ${how}`,
-    next: [quorumHint],
+    next: [quorumSuggestion],
   })
 }
 

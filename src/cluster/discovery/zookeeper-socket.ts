@@ -46,15 +46,15 @@ export async function openZookeeperSocket(ctx: SocketContext, node: NodeName, ti
       throw error instanceof TlsHangUpError ? hangsUp() : error
     }
   }
-  const openUsualWay = () => open(connect, timeoutMs)
+  const openDefault = () => open(connect, timeoutMs)
   function reopen(): Promise<Duplex> {
     // Beside a server that listens on one address, another one may have the same port.
     const setup = ctx.setupAtLogin?.get(node)
     const isBound = (port === setup?.secureClientPort ? setup.secureClientHost : setup?.clientHost) !== undefined
     // Only the usual way proves by a refusal that the server has stopped meanwhile.
-    return connectOtherWay && !isBound ? open(connectOtherWay, timeoutMs / 4).catch(openUsualWay) : openUsualWay()
+    return connectOtherWay && !isBound ? open(connectOtherWay, timeoutMs / 4).catch(openDefault) : openDefault()
   }
-  const first = await openUsualWay().catch((error: unknown) => {
+  const first = await openDefault().catch((error: unknown) => {
     if (error instanceof ZookeeperHangsUpError) return reopen()
     throw error
   })

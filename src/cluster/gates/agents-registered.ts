@@ -7,9 +7,9 @@ import { withTimeLimit } from '../../base/time-limit.ts'
 import { describeDeactivatedAgents, describeMaintenance, isAgentDeactivated } from '../../plan/facts/agent-status.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
-import { getRunningStepHints } from '../context/step-advice.ts'
-import { interruptedInstallHint } from '../dcos/interrupted-swap.ts'
-import { buildRestartUnitHint } from '../dcos/units.ts'
+import { getRunningStepSuggestions } from '../context/step-advice.ts'
+import { interruptedInstallSuggestion } from '../dcos/interrupted-swap.ts'
+import { buildRestartUnitSuggestion } from '../dcos/units.ts'
 import { findAgentsInMaintenance } from '../discovery/maintenance.ts'
 import { fetchAgents, getAgentName } from '../discovery/mesos-leader.ts'
 import { fetchNodeStatus } from '../discovery/node.ts'
@@ -72,7 +72,8 @@ export const allAgentsRegisteredCheck: GateCheck<'agents-registered'> = async (
   const [first] = [...missing, ...lost.flatMap(agent => getNodeName(agent) ?? [])]
   const isOnlyInFile = queried === 'all-known' && unreachable === 0 && !named.some(({ name }) => name === first)
   const ifRetired = isOnlyInFile ? `if ${first} is retired, remove it from \`nodes\` in the cluster file; else ` : ''
-  const check = first === undefined ? undefined : prefixSuggestion(`${ifRetired}`, buildRestartUnitHint(first, 'agent'))
+  const check =
+    first === undefined ? undefined : prefixSuggestion(`${ifRetired}`, buildRestartUnitSuggestion(first, 'agent'))
   const remedy = refused[0]?.remedy ?? leftDown ?? (others.length > 0 ? check : (suggestForgettingAgent(lost) ?? check))
   const none = unreachable > 0 ? `${wanted}, none unreachable` : wanted
   return { well: false, saw: problems.join('; '), wanted: none, ...(remedy && { remedy }) }
@@ -90,7 +91,7 @@ const listConfiguredAgents = (ctx: ClusterContext): readonly NodeName[] =>
 /**
  * The most unreachable agents to log in to. A login to a host that is off takes long, and gates poll every few seconds.
  */
-const maxAsked = 10
+const maxQueried = 10
 const timeoutMs = 10_000
 
 /**
@@ -101,7 +102,7 @@ async function suggestLostAgentFix(
   ctx: ClusterContext,
   lost: readonly UnreachableAgent[],
 ): Promise<Suggestion | undefined> {
-  const hosts = lost.flatMap(({ host, newId }) => ('node' in host && !newId ? [host] : [])).slice(0, maxAsked)
+  const hosts = lost.flatMap(({ host, newId }) => ('node' in host && !newId ? [host] : [])).slice(0, maxQueried)
   const suggestions = await Promise.all(
     hosts.map(host =>
       withTimeLimit(timeoutMs, suggestFix(ctx, host), () => new OperationError('no answer')).catch(() => undefined),
@@ -114,7 +115,7 @@ async function suggestFix(ctx: ClusterContext, { node, address }: AgentHost): Pr
   ctx.addAgents([{ name: node, address }])
   const { brokenSwap, hasOpenStep } = await fetchNodeStatus(ctx, node)
   const [step] = hasOpenStep ? (await findRunningSteps(ctx, [node])).steps : []
-  const endIt = step && getRunningStepHints(step).at(-1)
+  const endIt = step && getRunningStepSuggestions(step).at(-1)
   if (endIt) return prefixSuggestion(`a step still runs on ${node}; wait for it, `, endIt)
-  return brokenSwap && prefixSuggestion(`${node} is half installed: `, interruptedInstallHint)
+  return brokenSwap && prefixSuggestion(`${node} is half installed: `, interruptedInstallSuggestion)
 }

@@ -39,7 +39,7 @@ export const exhibitorAllServingCheck: GateCheck<'all-serving'> = async ({ maste
   const others = await Promise.all(
     rows
       .filter(({ code }) => code !== exhibitorServingCode)
-      .map(async row => askServerDirectly(ctx, findNodeName(ctx, row.hostname), row)),
+      .map(async row => queryServerDirectly(ctx, findNodeName(ctx, row.hostname), row)),
   )
   const details = [...others.map(({ says }) => says), ...(leaders === 1 ? [] : [`${leaders} leaders`])]
   if (rows.length !== masters.length) details.push(`${exhibitorEndpoint.says} knows ${rows.length} servers`)
@@ -61,7 +61,7 @@ export const exhibitorAllServingCheck: GateCheck<'all-serving'> = async ({ maste
  * Asks ZooKeeper itself, because Exhibitor polls it only every 30 s (dcos/dcos start_exhibitor.py, check-ms) and so
  * lags after a start.
  */
-async function askServerDirectly(ctx: ClusterContext, node: NodeName, { description }: ExhibitorServerStatus) {
+async function queryServerDirectly(ctx: ClusterContext, node: NodeName, { description }: ExhibitorServerStatus) {
   const serves = await fetchZookeeperState(ctx, node).then(
     () => true,
     () => false,

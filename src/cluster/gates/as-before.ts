@@ -8,7 +8,7 @@ import { findMarathonLeader } from '../discovery/marathon.ts'
 import { fetchAgents, getAgentName } from '../discovery/mesos-leader.ts'
 import type { GateCheck } from './checker.ts'
 
-const continueWithoutDeletedHint = suggest`go on without what was deleted, and restore it afterwards:  ${gateOverrideCommandTemplate}`
+const continueWithoutDeletedSuggestion = suggest`go on without what was deleted, and restore it afterwards:  ${gateOverrideCommandTemplate}`
 
 export const agentsAndAppsMatchBaselineCheck: GateCheck<'as-before'> = async (
   { baseline },
@@ -43,7 +43,7 @@ export const agentsAndAppsMatchBaselineCheck: GateCheck<'as-before'> = async (
   if (worse.length + deleted.length === 0)
     return { well: true, saw: `agents: ${planned.length}, apps: ${baseline.apps.length}`, wanted }
   // Waiting won't bring back a deleted app, and nobody can restore it while this run holds the lock.
-  const remedy = worse.length === 0 ? continueWithoutDeletedHint : suggest`see the whole cluster:  dcosctl status`
+  const remedy = worse.length === 0 ? continueWithoutDeletedSuggestion : suggest`see the whole cluster:  dcosctl status`
   const saw = formatShortList([...worse, ...deleted.map(id => `app ${id} is gone`)], '; ')
   return { well: false, saw, wanted, remedy, ...(deleted.length > 0 && { deleted }) }
 }

@@ -5,7 +5,7 @@ import { suggest } from '../../base/text/suggestion.ts'
 import { fetchDeployments } from '../../clients/marathon/marathon.ts'
 import { findWaitingDeployments, formatDeploymentWaitReasons } from '../../clients/marathon/waiting-deployments.ts'
 import { createNodeServiceHttpClient, listMasterNames } from '../context/cluster-context.ts'
-import { marathonLogsHint } from '../dcos/units.ts'
+import { marathonLogsSuggestion } from '../dcos/units.ts'
 import { queryNodesUntilOneAnswers } from '../discovery/first-that-answers.ts'
 import { provesServiceDown } from '../discovery/outage.ts'
 import type { GateCheck } from './checker.ts'
@@ -17,7 +17,7 @@ export const noDeploymentsCheck: GateCheck<'no-deployments'> = async (_check, ct
     return { marathon, found: await fetchDeployments(marathon) }
   }).catch((error: unknown) => {
     throw error instanceof Error && provesServiceDown(error)
-      ? Object.assign(error, { remedy: marathonLogsHint })
+      ? Object.assign(error, { remedy: marathonLogsSuggestion })
       : error
   })
   if (found.length === 0) return { well: true, saw: 'none', wanted }

@@ -7,7 +7,7 @@ import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import { collapseNameRanges } from '../../plan/ranges.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
-import { interruptedInstallHint } from '../dcos/interrupted-swap.ts'
+import { interruptedInstallSuggestion } from '../dcos/interrupted-swap.ts'
 import { dcosVersionFile } from '../dcos/master-files.ts'
 import { fetchNodeStatus } from '../discovery/node.ts'
 import type { GateCheck } from './checker.ts'
@@ -43,7 +43,7 @@ export async function compareNodeVersions(
   )
   if (!verdict.well)
     return {
-      verdict: { remedy: isTorn ? interruptedInstallHint : 'check that node before anything else', ...verdict },
+      verdict: { remedy: isTorn ? interruptedInstallSuggestion : 'check that node before anything else', ...verdict },
       versions: 0,
     }
   const { wanted } = verdict

@@ -4,7 +4,7 @@ import { suggest } from '../../base/text/suggestion.ts'
 import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
-import { restoreReplicatedLogsHint } from '../discovery/lost-logs.ts'
+import { restoreReplicatedLogsSuggestion } from '../discovery/lost-logs.ts'
 import { checkNoRunningSteps } from '../discovery/running-steps.ts'
 import { exhibitorAllServingCheck } from './all-serving.ts'
 import type { GateCheck } from './checker.ts'
@@ -50,8 +50,8 @@ export const otherMastersHealthyCheck: GateCheck<'others-are-well'> = async (
     return objection ?? { well: true, saw: describeHealthy(others), wanted }
   }
   const saw = [...new Set(wrong.map(({ saw }) => saw))].join('; ')
-  if (wrong.some(({ remedy }) => remedy === restoreReplicatedLogsHint))
-    return { well: false, saw, wanted, remedy: restoreReplicatedLogsHint }
+  if (wrong.some(({ remedy }) => remedy === restoreReplicatedLogsSuggestion))
+    return { well: false, saw, wanted, remedy: restoreReplicatedLogsSuggestion }
   if (ofOthers.length > 0)
     return { well: false, saw, wanted, remedy: suggest`${node} was not changed; fix the others first:  dcosctl check` }
   return {

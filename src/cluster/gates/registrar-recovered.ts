@@ -4,7 +4,7 @@ import { buildJournalctlCommand, buildSudoExecCommand } from '../dcos/units.ts'
 import {
   describeLostReplicatedLogs,
   findMastersWithLostReplicatedLogs,
-  restoreReplicatedLogsHint,
+  restoreReplicatedLogsSuggestion,
 } from '../discovery/lost-logs.ts'
 import { getMasterHealth } from '../discovery/master-health.ts'
 import type { GateCheck } from './checker.ts'
@@ -15,7 +15,7 @@ export const registrarRecoveredCheck: GateCheck<'registrar-recovered'> = async (
   const lost = await findMastersWithLostReplicatedLogs(ctx)
   if (lost.some(name => masters.includes(name))) {
     const saw = `${describeLostReplicatedLogs(lost)} (registrar/log/recovered = 0)`
-    return { well: false, saw, wanted, remedy: restoreReplicatedLogsHint }
+    return { well: false, saw, wanted, remedy: restoreReplicatedLogsSuggestion }
   }
   return checkEveryNode(
     masters,

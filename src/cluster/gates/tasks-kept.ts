@@ -105,8 +105,8 @@ async function fetchRecords(
       records.set(agentId, new Map([...added, ...(records.get(agentId) ?? [])]))
     }
   }
-  const askLeader = async (): Promise<void> => add(await fetchTasksFromMaster(await getMesosLeaderClient(ctx)))
-  const askAgent = async ({ node }: PlannedAgent): Promise<boolean> => {
+  const queryLeader = async (): Promise<void> => add(await fetchTasksFromMaster(await getMesosLeaderClient(ctx)))
+  const queryAgent = async ({ node }: PlannedAgent): Promise<boolean> => {
     const own = await fetchTasksFromAgent(createNodeServiceHttpClient(ctx, node, 'agent')).catch(() => undefined)
     add(own?.tasks.map(task => markLostInRecovery(task, own.startedAt)) ?? [])
     return own !== undefined
@@ -114,10 +114,10 @@ async function fetchRecords(
   const listIncomplete = () => agents.filter(agent => listMissing(agent, records.get(agent.id)).length > 0)
   const [only, ...more] = agents
   if (only && more.length === 0) {
-    if (!(await askAgent(only)) || listIncomplete().length > 0) await askLeader()
+    if (!(await queryAgent(only)) || listIncomplete().length > 0) await queryLeader()
   } else {
-    await askLeader()
-    await mapParallel(listIncomplete(), maxParallelNodes, askAgent)
+    await queryLeader()
+    await mapParallel(listIncomplete(), maxParallelNodes, queryAgent)
   }
   return records
 }

@@ -5,14 +5,14 @@ import { knownFaultPatterns, probedPortPattern } from './log-patterns.ts'
 import { toQuote } from './unit-journal.ts'
 
 const windowSeconds = 180
-const troublePattern =
+const problemPattern =
   'WARN|ERROR|FATAL|[Ee]rror|Exception|[Ff]ail|[Rr]efus|[Dd]enied|[Tt]imed out|Killed|[Tt]oo many|xceed|Unable|[Cc]annot|[Cc]ould not|did not|[Nn]ot found|No such|ENOENT|dropping|: [WEF][0-9][0-9][0-9][0-9] | [WEC] [|] '
 
 /** These log our own logins and scripts, and units that wait for each other by failing. */
 const ignoredPrograms = 'sshd|sshd-session|sudo|su|runuser|systemd-logind|systemd'
 
 export const recentErrorsScript = withVariables(readScript(import.meta, 'scripts/recent-errors.sh'), {
-  trouble: [troublePattern, ...knownFaultPatterns].join('|'),
+  trouble: [problemPattern, ...knownFaultPatterns].join('|'),
   ignoredPrograms,
   probedPort: probedPortPattern,
   windowSeconds,

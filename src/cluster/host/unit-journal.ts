@@ -25,7 +25,7 @@ export interface UnitJournal {
 }
 
 export const exitWindowSeconds = 600
-const complaintWindowSeconds = 180
+const errorWindowSeconds = 180
 const maxWaitingSeconds = 240
 const maxWaitingAtBootSeconds = 60
 
@@ -57,8 +57,8 @@ export function parseUnitJournal(
   const present = attempts.at(-1)
   const toTexts = (entries: readonly Entry[]) => redact(entries.map(({ text }) => text).join('\n')).split('\n')
   const recent = present && !present.end ? present.lines : []
-  const texts = recent.some(({ at }) => uptimeSeconds - at < complaintWindowSeconds)
-    ? toTexts(recent.filter(({ at }) => uptimeSeconds - at < complaintWindowSeconds))
+  const texts = recent.some(({ at }) => uptimeSeconds - at < errorWindowSeconds)
+    ? toTexts(recent.filter(({ at }) => uptimeSeconds - at < errorWindowSeconds))
     : []
   const errorLine = findKnownFault(texts) ?? texts.findLast(text => anyErrorPattern.test(text))
   const failed = listRelevantFailures(attempts, uptimeSeconds)

@@ -25,7 +25,7 @@ import { isRestoreRunbook } from '../../plan/runbooks.ts'
 import { durationToSeconds } from '../config/time-limits.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { getExpectedClusterId } from '../context/kind.ts'
-import { recoverHint } from '../dcos/recovery-hold.ts'
+import { recoverSuggestion } from '../dcos/recovery-hold.ts'
 import { provesServiceDown } from '../discovery/outage.ts'
 import { probeQuorumAndReadOnlyMode } from '../discovery/zookeeper-on-disk.ts'
 import { fetchZookeeperState } from '../discovery/zookeeper-server.ts'
@@ -207,7 +207,7 @@ async function verifySessionCluster(
     throw refusedError(
       `This is the wrong cluster: ZooKeeper's cluster id is ${id}, and the cluster file says ${ctx.file.cluster.id}.`,
       'check cluster.id in the cluster file',
-      recoverHint,
+      recoverSuggestion,
     )
   }
   if (folder !== undefined) await saveCredentials(folder, session)

@@ -47,7 +47,7 @@ export type LogPart =
 export async function* decodeTransactionLog(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<LogPart> {
   const window = new BufferedStreamReader(bytes)
   try {
-    const badHeader = await headerTrouble(window)
+    const badHeader = await findHeaderError(window)
     if (badHeader) {
       yield { kind: 'end', end: await endAt(window, badHeader, 'no-header') }
       return
@@ -70,7 +70,7 @@ export async function* decodeTransactionLog(bytes: AsyncIterable<Uint8Array>): A
   }
 }
 
-async function headerTrouble(window: BufferedStreamReader): Promise<DamagedFileError | undefined> {
+async function findHeaderError(window: BufferedStreamReader): Promise<DamagedFileError | undefined> {
   if (!(await window.fill(FILE_HEADER_BYTES))) {
     return new DamagedFileError(0, 'the 16-byte header of a transaction log', `a file of ${window.available} bytes`)
   }

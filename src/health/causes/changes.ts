@@ -13,7 +13,7 @@ import { type DiagnosedCause, unitFailingCauseId } from '../cluster-status.ts'
 import { wrapChange } from './format-causes.ts'
 import { stepStillRunningRule } from './running-steps-and-outdated-agents.ts'
 
-const maxAskedNodes = 5
+const maxQueriedNodes = 5
 const maxLines = 5
 
 /** A node that refuses the login can't be asked, and one with a running step is being changed on purpose. */
@@ -33,7 +33,7 @@ export async function findChangesOfSickNodes(
   causes: readonly DiagnosedCause[],
   answering: readonly NodeName[],
 ): Promise<readonly NodeComparison[]> {
-  const own = listSickNodes(causes).slice(0, maxAskedNodes)
+  const own = listSickNodes(causes).slice(0, maxQueriedNodes)
   if (own.length === 0) return []
   const sick = new Set(causes.flatMap(({ nodes }) => nodes))
   const isSilent = (node: NodeName) => listMasterNames(ctx).includes(node) && !answering.includes(node)

@@ -5,7 +5,7 @@ import { suggest } from '../../base/text/suggestion.ts'
 import {
   canRecoverEmptyReplicatedLogs,
   describeLostReplicatedLogs,
-  restoreReplicatedLogsHint,
+  restoreReplicatedLogsSuggestion,
 } from '../../cluster/discovery/lost-logs.ts'
 import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
 import type { NodeName } from '../../plan/types.ts'
@@ -82,7 +82,7 @@ export const replicatedLogsLostRule: DiagnosisRule = {
         nodes,
         says: `Mesos has no majority: ${describeLostReplicatedLogs(nodes)}.`,
         next: [
-          restoreReplicatedLogsHint,
+          restoreReplicatedLogsSuggestion,
           suggest`or, if they were installed again, also etcd and the users:  dcosctl recover latest`,
         ],
         explains: evidence.masters.map(({ name }): Symptom => `mesos:${name}`),

@@ -2,7 +2,7 @@
 
 import { formatUtcMinute } from '../../base/text/format-time.ts'
 import { suggest } from '../../base/text/suggestion.ts'
-import { storeSetupHints } from '../../cluster/context/open-store.ts'
+import { storeSetupSuggestions } from '../../cluster/context/open-store.ts'
 import { getPreviousCronRuns } from '../../formats/cron-expression.ts'
 import type { BackupScheduleStatus } from '../backup-status.ts'
 import { getQueryValueIfAnswered } from '../cluster-status.ts'
@@ -23,7 +23,8 @@ const storeUnusable: DiagnosisRule = {
   id: 'store-unusable',
   find({ backup, here }) {
     if ('value' in backup || backup.isPending) return []
-    if (!here.hasStore) return [{ says: 'There are no backups: the cluster file has no store.', next: storeSetupHints }]
+    if (!here.hasStore)
+      return [{ says: 'There are no backups: the cluster file has no store.', next: storeSetupSuggestions }]
     return [
       {
         says: `The backups can't be read: ${backup.trouble}`,

@@ -2,7 +2,7 @@
 
 import { formatCount } from '../../base/text/format-list.ts'
 import { getChroot } from '../../cluster/config/connect.ts'
-import { listTopLevelZnodes, missingChrootHint } from '../../cluster/discovery/top-znodes.ts'
+import { listTopLevelZnodes, missingChrootSuggestion } from '../../cluster/discovery/top-znodes.ts'
 import { formatChroot } from '../../formats/zookeeper/chroot.ts'
 import type { HealthCheck } from '../health-check.ts'
 
@@ -22,6 +22,6 @@ export const clientCanReadHealthCheck: HealthCheck = {
     const top = await listTopLevelZnodes(ctx)
     return top
       ? { well: true, saw: `${formatCount(top.length, 'znode')} of applications directly below ${root}`, wanted }
-      : { well: false, saw: `${root} does not exist`, wanted, remedy: missingChrootHint }
+      : { well: false, saw: `${root} does not exist`, wanted, remedy: missingChrootSuggestion }
   },
 }

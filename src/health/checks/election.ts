@@ -11,7 +11,7 @@ import { parseFailingUnits } from '../../cluster/host/other-units.ts'
 import { markAllAsRequiringFeature, type WithRequiredClusterFeature } from '../../plan/facts/cluster-kind.ts'
 import { evaluateRespondingNodes, getSuccessfulAnswerValues } from '../answers.ts'
 import { type HealthCheck, suggestionsToRemedyFields } from '../health-check.ts'
-import { runLoginCheckHint } from '../host-checks.ts'
+import { runLoginCheckSuggestion } from '../host-checks.ts'
 
 const mastersCanLeadHealthCheck: HealthCheck = {
   id: 'masters-can-lead',
@@ -60,7 +60,7 @@ const etcdRunsHealthCheck: HealthCheck = {
       wanted: 'running on every master',
       remedy: suggest`read its log:  ${buildNodeLogsCommand('etcd', ...failing)} --since 5m`,
     }
-    return evaluateRespondingNodes(answers, words, runLoginCheckHint, findEtcdProblem)
+    return evaluateRespondingNodes(answers, words, runLoginCheckSuggestion, findEtcdProblem)
   },
 }
 

@@ -47,9 +47,9 @@ const perMemberCheck =
     },
   })
 
-const askHosts = perMemberCheck(({ memberHosts }) => memberHosts())
-const hostCheck = (...check: Parameters<typeof askHosts>): WithRequiredClusterFeature<HealthCheck> => ({
-  ...askHosts(...check),
+const queryHosts = perMemberCheck(({ memberHosts }) => memberHosts())
+const hostCheck = (...check: Parameters<typeof queryHosts>): WithRequiredClusterFeature<HealthCheck> => ({
+  ...queryHosts(...check),
   needs: 'member-hosts',
 })
 const serverCheck = perMemberCheck(async ({ servers }) =>
@@ -60,7 +60,7 @@ const serverCheck = perMemberCheck(async ({ servers }) =>
 const catchUpTimeoutSeconds = 3
 /** The size by which a ZooKeeper transaction log grows at a time (preAllocSize). */
 const logPreallocBytes = 64 * 1024 * 1024
-const findLargeZnodesHint = suggest`see what is large:  dcosctl inspect zookeeper latest --stats`
+const findLargeZnodesSuggestion = suggest`see what is large:  dcosctl inspect zookeeper latest --stats`
 
 export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthCheck>[] = [
   {
@@ -255,7 +255,7 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     limit: { usual: 1_000_000, unit: 'znodes' },
     saw: all => `${Math.max(...all.map(({ znodes = 0 }) => znodes))} znodes`,
     wanted: 'fewer znodes',
-    remedy: findLargeZnodesHint,
+    remedy: findLargeZnodesSuggestion,
     findProblem({ znodes }, limit) {
       if (znodes === undefined) return notMeasuredWarning('how many there are')
       return znodes > limit ? `${znodes} znodes` : undefined
@@ -271,7 +271,7 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
         ? `snapshots of ${formatBytes(Math.max(...all.map(one => one.snapshotBytes)))}`
         : 'no snapshot yet',
     wanted: 'less data',
-    remedy: findLargeZnodesHint,
+    remedy: findLargeZnodesSuggestion,
     findProblem: ({ snapshotBytes }, limit) =>
       snapshotBytes > limit * 1024 * 1024 ? `a snapshot of ${formatBytes(snapshotBytes)}` : undefined,
   }),

@@ -9,7 +9,7 @@ import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { evaluateRespondingNodes } from '../answers.ts'
 import type { HealthCheck } from '../health-check.ts'
-import { defineMasterAndAgentHostCheck, defineMasterHostCheck, runLoginCheckHint } from '../host-checks.ts'
+import { defineMasterAndAgentHostCheck, defineMasterHostCheck, runLoginCheckSuggestion } from '../host-checks.ts'
 
 const requirementsUrl = 'https://docs.d2iq.com/mesosphere/dcos/2.2/installing/production/system-requirements/'
 const bunChecksUrl = 'https://github.com/mesosphere/bun/blob/master/checks/search_checks.yaml'
@@ -167,6 +167,6 @@ export const masterLatencyHealthCheck: HealthCheck = {
       wanted: `at most ${limit} ms between any two masters`,
       remedy: 'look for a slow connection, a firewall or an overloaded host between them',
     }
-    return evaluateRespondingNodes(answers, words, runLoginCheckHint, findProblem)
+    return evaluateRespondingNodes(answers, words, runLoginCheckSuggestion, findProblem)
   },
 }

@@ -11,7 +11,7 @@ import {
   listMissingHostRequirements,
   minSystemdVersion,
 } from '../../cluster/dcos/host-problems.ts'
-import { interruptedInstallHint } from '../../cluster/dcos/interrupted-swap.ts'
+import { interruptedInstallSuggestion } from '../../cluster/dcos/interrupted-swap.ts'
 import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
 import { getSuccessfulAnswerValues } from '../answers.ts'
 import type { HealthCheck } from '../health-check.ts'
@@ -37,7 +37,7 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
     source: 'https://github.com/dcos/dcos/tree/master/pkgpanda',
     saw: 'every node has all its packages',
     wanted: 'no interrupted installation',
-    remedy: interruptedInstallHint,
+    remedy: interruptedInstallSuggestion,
     findProblem: findInterruptedPackageSwap,
   }),
   defineMasterAndAgentHostCheck({

@@ -4,7 +4,7 @@ import { type NodeCheckProblem, notMeasuredWarning } from '../../base/node-probl
 import { formatCount, formatShortList } from '../../base/text/format-list.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { getOverlayLogRecoveredMetric, type MesosMetrics } from '../../clients/mesos/master-metrics.ts'
-import { buildNodeLogsCommand, marathonLogsHint } from '../../cluster/dcos/units.ts'
+import { buildNodeLogsCommand, marathonLogsSuggestion } from '../../cluster/dcos/units.ts'
 import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { evaluateRespondingNodes, getSuccessfulAnswerValues } from '../answers.ts'
@@ -88,7 +88,7 @@ export const frameworksConnectedHealthCheck: HealthCheck = {
     const wanted = 'no framework disconnected or inactive'
     if (lostFrameworks.length === 0) return { well: true, saw: 'all are connected', wanted }
     const saw = `not connected: ${formatShortList(lostFrameworks)}`
-    if (lostFrameworks.includes('marathon')) return { well: false, saw, wanted, remedy: marathonLogsHint }
+    if (lostFrameworks.includes('marathon')) return { well: false, saw, wanted, remedy: marathonLogsSuggestion }
     const remedy = suggest`see why its scheduler does not run; if it was removed, clean up after it:  dcosctl frameworks list`
     return { well: false, saw, wanted, remedy, severity: 'warning' }
   },

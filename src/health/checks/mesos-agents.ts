@@ -6,7 +6,7 @@ import { suggest } from '../../base/text/suggestion.ts'
 import type { MesosAgentSummary, ResourceAmounts } from '../../clients/mesos/cluster-summary.ts'
 import { evaluateRespondingNodes, findMesosLeaderMetrics } from '../answers.ts'
 import { type HealthCheck, suggestionsToRemedyFields } from '../health-check.ts'
-import { runLoginCheckHint } from '../host-checks.ts'
+import { runLoginCheckSuggestion } from '../host-checks.ts'
 
 const monitoringDocsUrl = 'https://mesos.apache.org/documentation/latest/monitoring/'
 
@@ -54,7 +54,7 @@ export const agentHealthChecks: readonly HealthCheck[] = [
       if (node === undefined)
         return isComplete
           ? verdict
-          : { ...verdict, well: false, unknown: true, severity: 'warning', remedy: runLoginCheckHint }
+          : { ...verdict, well: false, unknown: true, severity: 'warning', remedy: runLoginCheckSuggestion }
       const next = [
         suggest`move the tasks off each such agent:  dcosctl node drain ${node} --reason '…'`,
         suggest`remove its overlay networks from Docker, and reboot it:  dcosctl node exec ${node} --sudo -- 'docker network rm dcos dcos6; reboot'`,
@@ -170,7 +170,7 @@ export const agentHealthChecks: readonly HealthCheck[] = [
       if (ofAgents.length === 0) return { well: agents.length === 0, saw: 'no agent was checked', wanted }
       const remedy = 'offer less memory in MESOS_RESOURCES of that agent'
       const words = { saw: ['enough on all of them', rest ?? []].flat().join('; '), wanted, remedy }
-      return evaluateRespondingNodes(ofAgents, words, runLoginCheckHint, ({ mem, kib }) => {
+      return evaluateRespondingNodes(ofAgents, words, runLoginCheckSuggestion, ({ mem, kib }) => {
         if (kib === undefined) return notMeasuredWarning('how much memory it has')
         const left = Math.round(kib / 1024 - mem)
         return left < limit ? `${left} MB left` : undefined

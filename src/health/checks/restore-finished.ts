@@ -1,6 +1,10 @@
 // Checks that no restore holds the lock. Servers are healthy with half of the data too.
 import { errorMessage } from '../../base/errors.ts'
-import { buildLockHints, buildOtherClusterLockHints, getWorkstationInfo } from '../../cluster/lock/advice.ts'
+import {
+  buildLockSuggestions,
+  buildOtherClusterLockSuggestions,
+  getWorkstationInfo,
+} from '../../cluster/lock/advice.ts'
 import { describeLockHolder, type LockHolderInfo } from '../../cluster/lock/lock-holder.ts'
 import { isRestoreRunbook } from '../../plan/runbooks.ts'
 import { type HealthCheck, suggestionsToRemedyFields } from '../health-check.ts'
@@ -27,8 +31,8 @@ export const restoreFinishedHealthCheck: HealthCheck = {
     const { name, id } = ctx.file.cluster
     const next =
       lock.cluster === id
-        ? buildLockHints(lock, lock.driver, getWorkstationInfo(name, lock.run))
-        : buildOtherClusterLockHints(lock)
+        ? buildLockSuggestions(lock, lock.driver, getWorkstationInfo(name, lock.run))
+        : buildOtherClusterLockSuggestions(lock)
     return { well: false, saw: describeLockHolder(lock), wanted, ...suggestionsToRemedyFields(next) }
   },
 }

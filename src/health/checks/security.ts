@@ -5,7 +5,7 @@ import { suggest } from '../../base/text/suggestion.ts'
 import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
 import { evaluateRespondingNodes } from '../answers.ts'
 import type { HealthCheck } from '../health-check.ts'
-import { defineMasterHostCheck, runLoginCheckHint } from '../host-checks.ts'
+import { defineMasterHostCheck, runLoginCheckSuggestion } from '../host-checks.ts'
 
 const enterpriseDocsUrl = 'https://docs.d2iq.com/mesosphere/dcos/2.2/security/ent/'
 const dayMs = 24 * 3600 * 1000
@@ -113,7 +113,7 @@ export const securityHealthChecks: readonly HealthCheck[] = [
         ? suggest`see why:  ${buildNodeLogsCommand('adminRouter')}`
         : 'install a new certificate for Admin Router on the masters'
       const words = { saw: `valid for more than ${limit} days`, wanted: `valid for at least ${limit} days`, remedy }
-      return evaluateRespondingNodes(all, words, runLoginCheckHint, found => {
+      return evaluateRespondingNodes(all, words, runLoginCheckSuggestion, found => {
         if (typeof found === 'string') return found
         return found.getTime() - now < limit * dayMs ? formatExpiry(found, now) : undefined
       })

@@ -38,7 +38,7 @@ const defineLoadCheck = ({ of, wanted, ...check }: LoadCheck): HealthCheck => ({
   },
 })
 
-const slowServerHint = suggest`look at the disk and the load of the master:  ${buildNodeLogsCommand('zookeeper')} --since 24h | grep fsync`
+const slowServerSuggestion = suggest`look at the disk and the load of the master:  ${buildNodeLogsCommand('zookeeper')} --since 24h | grep fsync`
 
 const readCounter =
   (key: string) =>
@@ -57,7 +57,7 @@ export const zookeeperLoadHealthChecks: readonly HealthCheck[] = [
     limit: { usual: 50, unit: 'ms' },
     of: readCounter('zk_avg_latency'),
     wanted: 'on average',
-    remedy: slowServerHint,
+    remedy: slowServerSuggestion,
   }),
   defineLoadCheck({
     id: 'zookeeper-slowest',
@@ -68,7 +68,7 @@ export const zookeeperLoadHealthChecks: readonly HealthCheck[] = [
     limit: { usual: 100, unit: 'ms' },
     of: readCounter('zk_max_latency'),
     wanted: 'for the slowest request since its start',
-    remedy: slowServerHint,
+    remedy: slowServerSuggestion,
   }),
   defineLoadCheck({
     id: 'zookeeper-queue',
@@ -80,7 +80,7 @@ export const zookeeperLoadHealthChecks: readonly HealthCheck[] = [
     looks: { times: 7, apart: 10 },
     of: readCounter('zk_outstanding_requests'),
     wanted: 'waiting',
-    remedy: slowServerHint,
+    remedy: slowServerSuggestion,
   }),
   defineLoadCheck({
     id: 'zookeeper-znodes',

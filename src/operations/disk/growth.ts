@@ -26,7 +26,7 @@ const freeSpaceScript = readScript(import.meta, 'scripts/free-space.sh')
 const maxOutputBytes = 64 * 1024
 
 /** No more nodes are asked after this long, so that many silent ones can't hold up a scheduled backup. */
-const maxAskingMs = 60_000
+const maxQueryMs = 60_000
 
 /** Records the nodes' free space on this host. Nodes that don't answer are left out. */
 export async function recordFreeSpace(
@@ -35,7 +35,7 @@ export async function recordFreeSpace(
   environment: StateFolderEnvironment,
   now = new Date(),
 ): Promise<void> {
-  const deadlineMs = performance.now() + maxAskingMs
+  const deadlineMs = performance.now() + maxQueryMs
   const free = await mapParallel(nodes, maxParallelNodes, async node =>
     performance.now() < deadlineMs ? measureFreeSpace(ctx, node).catch(() => []) : [],
   )

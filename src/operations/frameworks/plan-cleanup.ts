@@ -47,7 +47,7 @@ export async function planFrameworkCleanup(
   return framework.znodes ? addSigningKeyNoteToPlan(ctx, plan) : plan
 }
 
-const listHint = suggest`see all frameworks:  dcosctl frameworks list`
+const listSuggestion = suggest`see all frameworks:  dcosctl frameworks list`
 
 /**
  * Returns the named framework, if there is no sign that it is still alive.
@@ -55,14 +55,14 @@ const listHint = suggest`see all frameworks:  dcosctl frameworks list`
  */
 export function findRemovableFramework({ frameworks, znodes }: DiscoveredFrameworks, name: string): FrameworkSummary {
   const found = frameworks.find(({ key }) => key === normalizeServiceName(name))
-  if (!found) throw refusedError(`Neither Mesos nor ZooKeeper knows a framework ${name}.`, listHint)
+  if (!found) throw refusedError(`Neither Mesos nor ZooKeeper knows a framework ${name}.`, listSuggestion)
   if (found.isConnected)
     throw refusedError(
       `${found.name} is connected to Mesos. Only a removed framework can be cleaned up.`,
       ...(found.znodes ? [suggest`to remove it:  dcos package uninstall PACKAGE --app-id=${getAppId(found)}`] : []),
     )
   if (found.tasks > 0)
-    throw refusedError(`Mesos still has ${formatCount(found.tasks, 'task')} of ${found.name}.`, listHint)
+    throw refusedError(`Mesos still has ${formatCount(found.tasks, 'task')} of ${found.name}.`, listSuggestion)
   if (found.sharedBy.length > 0)
     throw refusedError(
       `${found.name} shares its role with ${found.sharedBy.join(', ')}: dcosctl can't tell whose volumes these are.`,
@@ -74,7 +74,7 @@ export function findRemovableFramework({ frameworks, znodes }: DiscoveredFramewo
   const hidden = znodes.unreadable.find(path => path.startsWith(`${serviceZnodePrefix}${found.key}`))
   if (hidden)
     throw refusedError(`${hidden} can't be read.`, 'set zookeeper.auth in the cluster file to a user that may')
-  if (!hasReservationsOrZnodes(found)) throw refusedError(`${found.name} left nothing behind.`, listHint)
+  if (!hasReservationsOrZnodes(found)) throw refusedError(`${found.name} left nothing behind.`, listSuggestion)
   return found
 }
 

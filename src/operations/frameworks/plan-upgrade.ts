@@ -47,7 +47,7 @@ export interface PackageUpgradeFlags {
   readonly reason?: string | undefined
 }
 
-const listHint = suggest`see all packages:  dcosctl frameworks upgrade`
+const listSuggestion = suggest`see all packages:  dcosctl frameworks upgrade`
 
 /**
  * Returns the plan for `frameworks upgrade APP`.
@@ -65,9 +65,9 @@ export async function planPackageUpgrade(
   ]
   const [facts, { apps, settings }] = await Promise.all([discoverCluster(ctx), fetchLiveMarathonState(ctx)])
   const current = apps.find(each => each.id === id)?.definition
-  if (!current) throw refusedError(`Marathon has no app ${id}.`, listHint)
+  if (!current) throw refusedError(`Marathon has no app ${id}.`, listSuggestion)
   const [name, version] = [getAppLabel(current, 'DCOS_PACKAGE_NAME'), getAppLabel(current, 'DCOS_PACKAGE_VERSION')]
-  if (!name || !version) throw refusedError(`${id} was not installed from a package.`, listHint)
+  if (!name || !version) throw refusedError(`${id} was not installed from a package.`, listSuggestion)
 
   const target = await chooseRelease(ctx, { app: id, name, version }, flags.to, Boolean(reason))
   assertNotManagedByOtherPackage(id, target)
@@ -125,7 +125,7 @@ async function chooseRelease(
             suggest`version and release order disagree for ${formatShortList(unclear)}; if you know that one is newer, name it:  --to VERSION`,
           ]
         : []),
-      listHint,
+      listSuggestion,
     )
   if (upgradesTo.includes(to) || anyPath) return describe(to)
   const steps = findUpgradePath(version, to, await mapParallel(newer, maxConcurrentCosmosRequests, describe))

@@ -11,7 +11,7 @@ function needsClusterFile(suggestion: Suggestion): boolean {
 }
 
 /** @param master the host of `--master`, which is worth a look if no other advice is left */
-export function removeAdviceThatNeedsClusterFile(thrown: unknown, master: string | undefined): unknown {
+export function adaptSuggestionsToInit(thrown: unknown, master: string | undefined): unknown {
   const error = toUserFacingError(thrown)
   const { code, what, state, next } = describeFailure(error)
   if (!next.some(needsClusterFile)) return thrown

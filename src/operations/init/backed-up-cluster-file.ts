@@ -38,7 +38,7 @@ interface ControlFiles {
   readonly skipped: readonly string[]
 }
 
-const askClusterHint = suggest`ask the cluster instead:  dcosctl init --master HOST`
+const askClusterSuggestion = suggest`ask the cluster instead:  dcosctl init --master HOST`
 
 /** The size limit for a cluster file or known_hosts read from a backup. It is enough for ten thousand agents. */
 const maxFileBytes = 32 * 1024 * 1024
@@ -74,7 +74,7 @@ export async function readBackedUpClusterFileAndHosts(
     return { manifest, key, clusterFile: await read(clusterFile), hosts: hosts && (await read(hosts)), skipped }
   }
   const none = `${signed} backups of ${name} were signed by ${access.signer}, and none holds a cluster file${skipped.length > 0 ? ' that is intact' : ''}.`
-  throw nothingWrittenError('CHECK_FAILED', [none, ...skipped.slice(0, 5)], askClusterHint)
+  throw nothingWrittenError('CHECK_FAILED', [none, ...skipped.slice(0, 5)], askClusterSuggestion)
 }
 
 /** Finds the signer's full public key and the cluster's id in a signed backup, given only a fingerprint and a name. */
@@ -92,7 +92,7 @@ async function findSigned(
       return { cluster: result.manifest.cluster, key: signed.key }
   }
   const none = `None of the ${folders.length} backups of ${name} in ${store.where} was signed by ${signer}.`
-  throw nothingWrittenError('CHECK_FAILED', none, askClusterHint)
+  throw nothingWrittenError('CHECK_FAILED', none, askClusterSuggestion)
 }
 
 async function readText(

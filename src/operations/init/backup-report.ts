@@ -15,7 +15,7 @@ export interface BackupSetupJson {
 }
 
 /** The hint that `init` prints at the end if no backup flags were given. */
-export const backupSetupHint = `For backups, add a store to the file, or delete it and run init again with
+export const backupSetupSuggestion = `For backups, add a store to the file, or delete it and run init again with
 --store and one of --new-age-key, --encrypt-to and --no-encryption.`
 
 /**

@@ -53,7 +53,7 @@ export async function writeClusterFile(
     '# The cluster file of dcosctl. Every key is checked; dcosctl says what it does not know.',
     settings + (zookeeper ? stringify({ zookeeper }, { lineWidth: 0 }) : ''),
     '# Where backups go, and for whom they are encrypted (age recipients, or the word none):',
-    backups ? stringify({ store: backups.store, encryption: backups.encryption }, { lineWidth: 0 }) : storeHints,
+    backups ? stringify({ store: backups.store, encryption: backups.encryption }, { lineWidth: 0 }) : storeSuggestions,
     ...hints,
   ].join('\n')
   const parsed = parseClusterFile(text)
@@ -90,12 +90,12 @@ export const toClusterFileSshSection = (access: DiscoveredSshSettings): Partial<
   ...(access.knownHosts.length > 0 ? { knownHosts: [...access.knownHosts] } : {}),
 })
 
-const storeHints = `# store: { s3: { bucket: my-backups, region: eu-central-1 } }
+const storeSuggestions = `# store: { s3: { bucket: my-backups, region: eu-central-1 } }
 # store: { directory: /srv/backups }
 # encryption: [age1…]
 `
 
-const upgradeHints = `# The node upgrade script that the bootstrap node generated, and how agents are upgraded:
+const upgradeSuggestions = `# The node upgrade script that the bootstrap node generated, and how agents are upgraded:
 # upgrade:
 #   scriptUrl: http://bootstrap.example/upgrade/…/dcos_node_upgrade.sh
 #   agents: { atMost: 2, canaries: 1, soak: 5m }
@@ -139,7 +139,7 @@ export function formatDcosClusterFile(
     nodes: Object.fromEntries(agents.map(agent => [agent.address, { name: agent.name }])),
     ssh: toClusterFileSshSection(access),
   })
-  return { settings, hints: [upgradeHints] }
+  return { settings, hints: [upgradeSuggestions] }
 }
 
 /** Returns Mesos' name for the cluster, with invalid characters replaced by dashes. */

@@ -35,7 +35,7 @@ export interface ConnectedEnsemble {
  * @param mayBeEmpty true if the ensemble is to get a backup, which creates the chroot
  * @throws DcosctlError USAGE, REFUSED
  */
-export async function askServersOfConnectionString(
+export async function queryServersOfConnectionString(
   text: string,
   zookeeper: ZookeeperSecuritySettings | undefined,
   mayBeEmpty: boolean,
@@ -47,7 +47,7 @@ export async function askServersOfConnectionString(
   const cluster = { name: 'zookeeper', id: '00000000-0000-0000-0000-000000000000' }
   const file = connectionStringFileSchema.parse({ kind: 'zookeeper', cluster, connect, zookeeper })
   const ctx = createClusterContext(file, process.env)
-  const servers = await askEveryServer(ctx).catch(withFlags)
+  const servers = await queryEveryServer(ctx).catch(withFlags)
   assertOneEnsemble(servers)
   if (!(await listTopLevelZnodes(ctx).catch(withFlags)) && !mayBeEmpty)
     throw refusedError(
@@ -64,7 +64,7 @@ function withFlags(error: unknown): never {
   throw adviseFlagsInPlaceOfKeys(error)
 }
 
-async function askEveryServer(ctx: ClusterContext): Promise<readonly ConnectedServer[]> {
+async function queryEveryServer(ctx: ClusterContext): Promise<readonly ConnectedServer[]> {
   const answers = await Promise.allSettled(
     ctx.file.masters.map(async ({ name, address }) => ({
       name,

@@ -9,8 +9,8 @@ import { suggest, toFlags } from '../../base/text/suggestion.ts'
 import { openAccountSigningKeys } from '../../cluster/context/open-store.ts'
 import { sshKeyFingerprint } from '../../formats/ssh-key.ts'
 import { nodeNamePattern } from '../../plan/facts/node-name.ts'
-import { removeAdviceThatNeedsClusterFile } from './advice.ts'
-import { type BackupSetupJson, backupSetupHint, reportBackupSetup } from './backup-report.ts'
+import { adaptSuggestionsToInit } from './advice.ts'
+import { type BackupSetupJson, backupSetupSuggestion, reportBackupSetup } from './backup-report.ts'
 import { applyBackupSetup, type BackupSetupFlags, hasBackupSetupFlags, planBackupSetup } from './backup-setup.ts'
 import {
   assertNoClusterFile,
@@ -20,7 +20,7 @@ import {
   toClusterFileSshSection,
   writeClusterFile,
 } from './cluster-file.ts'
-import { askServersOfConnectionString, type ConnectedEnsemble } from './connection-string.ts'
+import { type ConnectedEnsemble, queryServersOfConnectionString } from './connection-string.ts'
 import { type DiscoveredCluster, discoverClusterFromHost } from './discover.ts'
 import type { DiscoveredEnsemble } from './ensemble.ts'
 import {
@@ -59,7 +59,7 @@ interface InitResult {
       } & (Pick<DiscoveredEnsemble, 'members'> | Pick<ConnectedEnsemble, 'connect' | 'servers'>))
 }
 
-const nextStepHint = suggest`Next, check the cluster:  dcosctl check`
+const nextStepSuggestion = suggest`Next, check the cluster:  dcosctl check`
 
 /**
  * Runs `dcosctl init`.
@@ -74,7 +74,7 @@ export async function initClusterFile(
   try {
     return await createClusterFile(path, flags, root, log)
   } catch (error) {
-    throw existsSync(path) ? error : removeAdviceThatNeedsClusterFile(error, flags.master)
+    throw existsSync(path) ? error : adaptSuggestionsToInit(error, flags.master)
   }
 }
 
@@ -102,14 +102,14 @@ async function createClusterFile(
   const setup =
     connect === undefined
       ? await discoverOverSsh(master, flags, path, security?.tls !== undefined, log)
-      : setUpConnection(path, await askServersOfConnectionString(connect, security, lost !== undefined))
+      : setUpConnection(path, await queryServersOfConnectionString(connect, security, lost !== undefined))
   if (lost) return setup.takeOver(lost, security)
   const { parts, text, json } = setup.create(name)
   const schema = resolve(root, 'runbooks/cluster-file.schema.json')
   const write = () => writeClusterFile(path, parts, { schema, backups, zookeeper: security })
   if (!backups) {
     await write()
-    return { text: [text, nextStepHint, backupSetupHint].join('\n'), json }
+    return { text: [text, nextStepSuggestion, backupSetupSuggestion].join('\n'), json }
   }
   await applyBackupSetup(backups, write)
   const report = await reportBackupSetup(backups)

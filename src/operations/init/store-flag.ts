@@ -88,7 +88,7 @@ async function checkBucket(bucket: Bucket): Promise<void> {
     const correct = 'check that the bucket exists, and correct --store, --region or --endpoint'
     // Pass on the store's suggested fix only for these two errors. The other fixes refer to the cluster file, which
     // doesn't exist yet.
-    const hasRemedy = error.trouble === 'denied' || error.trouble === 'unreachable'
-    throw refusedError(`${errorMessage(error)}.`, ...(hasRemedy && error.remedy ? [error.remedy] : []), correct)
+    const hasSuggestion = error.trouble === 'denied' || error.trouble === 'unreachable'
+    throw refusedError(`${errorMessage(error)}.`, ...(hasSuggestion && error.remedy ? [error.remedy] : []), correct)
   }
 }

@@ -76,12 +76,12 @@ export async function describeInstallCommand(
 }
 
 /** The time to stop and start a server with a small tree. */
-const usualRestartSeconds = 10
+const defaultRestartSeconds = 10
 
 /** Only the restarts take a time worth telling. */
 export async function addMemberTimeEstimate(plan: DcosPlan, { patience }: MemberRolloutOptions): Promise<DcosPlan> {
   const { estimates = [] } = await addTimeEstimates(plan)
-  const guess = { each: usualRestartSeconds + patience.master.steady }
+  const guess = { each: defaultRestartSeconds + patience.master.steady }
   return {
     ...plan,
     estimates: estimates.flatMap(each => (each.of === 'members' ? [{ ...each, ...(!each.run && guess) }] : [])),

@@ -9,7 +9,7 @@ import {
   createNodeServiceHttpClient,
   listMasterNames,
 } from '../../cluster/context/cluster-context.ts'
-import { buildRestartUnitHint } from '../../cluster/dcos/units.ts'
+import { buildRestartUnitSuggestion } from '../../cluster/dcos/units.ts'
 import { assertNotInMaintenance } from '../../cluster/discovery/maintenance.ts'
 import { discoverAgents, findLeadingMaster } from '../../cluster/discovery/mesos-leader.ts'
 import { resolveNodeSelection } from './choose-nodes.ts'
@@ -31,7 +31,7 @@ export async function selectDrainableAgents(ctx: ClusterContext, names: readonly
   const missing = nodes.find(name => !listed.some(agent => agent.name === name))
   if (missing !== undefined) {
     await assertNotInMaintenance(ctx, [missing])
-    throw refusedError(`${missing} is not registered with Mesos.`, buildRestartUnitHint(missing, 'agent'))
+    throw refusedError(`${missing} is not registered with Mesos.`, buildRestartUnitSuggestion(missing, 'agent'))
   }
   const chosen = listed.filter(({ name }) => nodes.includes(name))
   const leader = await findLeadingMaster(ctx)

@@ -8,7 +8,7 @@ import { fetchMesosTasks } from '../../clients/mesos/tasks.ts'
 import { parseDurationFlag } from '../../cluster/config/duration-flag.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
-import { buildRestartUnitHint } from '../../cluster/dcos/units.ts'
+import { buildRestartUnitSuggestion } from '../../cluster/dcos/units.ts'
 import { discoverMarathon } from '../../cluster/discovery/discover.ts'
 import { getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
 import { fetchNodeVersion } from '../../cluster/discovery/node.ts'
@@ -44,7 +44,7 @@ export async function discoverDrainOptions(
   if (inactive)
     throw refusedError(
       `${inactive.name} is not active, so Mesos can't end its tasks.`,
-      buildRestartUnitHint(inactive.name, 'agent'),
+      buildRestartUnitSuggestion(inactive.name, 'agent'),
     )
   const [tasks, { frameworkId, apps: baseline }, apps] = await Promise.all([
     fetchMesosTasks(await getMesosLeaderClient(ctx)),

@@ -6,7 +6,7 @@ import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
-import { interruptedInstallHint } from '../../cluster/dcos/interrupted-swap.ts'
+import { interruptedInstallSuggestion } from '../../cluster/dcos/interrupted-swap.ts'
 import { dcosUnits } from '../../cluster/dcos/units.ts'
 import { discoverMarathon } from '../../cluster/discovery/discover.ts'
 import { addTimeEstimates } from '../../cluster/discovery/estimates.ts'
@@ -114,7 +114,7 @@ const withVersions = <N extends { readonly name: NodeName }>(ctx: ClusterContext
     if (version !== undefined && brokenSwap === undefined) return { ...node, version }
     throw refusedError(
       `A package installation was interrupted on ${node.name}. Its services can't be restarted safely.`,
-      interruptedInstallHint,
+      interruptedInstallSuggestion,
     )
   })
 

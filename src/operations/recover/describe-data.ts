@@ -11,7 +11,7 @@ import {
 } from '../../formats/replicated-log/registry.ts'
 import type { InspectedZookeeperState } from '../../formats/zookeeper/inspect.ts'
 import { measureRestoreSnapshot } from '../../formats/zookeeper/restore-snapshot.ts'
-import { getEtcdRoomKib } from '../restore/etcd/plan-etcd.ts'
+import { getEtcdRequiredKib } from '../restore/etcd/plan-etcd.ts'
 import { summarizeRegistryInLogs } from '../restore/replicated-log/preview.ts'
 import { pickZnodeSample } from '../restore/zookeeper/sample.ts'
 import type { Positioned } from './choose-data.ts'
@@ -72,5 +72,5 @@ export function onlyLagsBehind(copy: LogsDescription, backup: LogsDescription): 
 
 export function describeEtcd(database: Buffer): SizedData {
   const { revision } = summarizeEtcdSnapshot(database)
-  return { position: BigInt(revision), roomKib: getEtcdRoomKib(database.length) }
+  return { position: BigInt(revision), roomKib: getEtcdRequiredKib(database.length) }
 }

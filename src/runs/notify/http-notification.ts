@@ -120,6 +120,6 @@ export function classifyAnswer({ status, retryAfter, body }: NotificationAnswer)
 
 /** The header has seconds or a date (RFC 9110, 10.2.3). */
 function parseRetryAfterMs(header = ''): number {
-  const askedMs = /^\d+$/.test(header) ? Number(header) * 1000 : Date.parse(header) - Date.now()
-  return askedMs > 0 ? Math.min(askedMs, maxRetryAfterMs) : 0
+  const requestedMs = /^\d+$/.test(header) ? Number(header) * 1000 : Date.parse(header) - Date.now()
+  return requestedMs > 0 ? Math.min(requestedMs, maxRetryAfterMs) : 0
 }

@@ -167,7 +167,7 @@ function healthCheck(draft: DefinitionUnderValidation, check: DefinitionValueWit
 
 const getCheckMethods = (check: DefinitionValueWithPath): readonly DefinitionValueWithPath[] =>
   ['http', 'tcp', 'exec'].flatMap(way => pluckFieldFromEachItem([check], way))
-const oneMethodAdvice = 'write exactly one of "http", "tcp" and "exec"'
+const oneMethodSuggestion = 'write exactly one of "http", "tcp" and "exec"'
 
 function generalCheck(draft: DefinitionUnderValidation, check: DefinitionValueWithPath): void {
   const argv = check.at('exec', 'command', 'argv')
@@ -176,7 +176,7 @@ function generalCheck(draft: DefinitionUnderValidation, check: DefinitionValueWi
     draft.refuse(
       check,
       'illegal RAML Check: expected one of http, tcp or exec checks',
-      oneMethodAdvice,
+      oneMethodSuggestion,
       issueCausesHttp500,
     )
   else if (!check.at('exec').isThere) checkPort(draft, way, 'check port index')
@@ -234,7 +234,7 @@ export function validatePodChecks(draft: DefinitionUnderValidation): void {
     if (!check.isThere) continue
     checkTimeout(draft, check)
     if (getCheckMethods(check).length !== 1)
-      draft.refuse(check, 'Only one of http, tcp, or command may be specified', oneMethodAdvice)
+      draft.refuse(check, 'Only one of http, tcp, or command may be specified', oneMethodSuggestion)
     for (const at of pluckFieldFromEachItem(getCheckMethods(check), 'endpoint'))
       if (!container.at('endpoints').items.some(item => item.at('name').text === at.text))
         draft.refuse(at, 'contained in the container endpoints', 'add it to "endpoints"', {

@@ -65,14 +65,14 @@ function needZero(draft: DefinitionUnderValidation, at: DefinitionValueWithPath,
     draft.refuse(at, `got ${formatScalaDouble(at.number)}, expected 0.0`, suggestion, { reportedAt: at.path.slice(-2) })
 }
 
-const sharedVolumeAdvice = "write 0: two instances can't share a volume"
+const sharedVolumeSuggestion = "write 0: two instances can't share a volume"
 
 export function validateAppScheduling(draft: DefinitionUnderValidation): void {
   const external = getVolumesOfType(draft, 'external')
   // Marathon validates an app that has `residency` as resident, even though it drops that field afterwards.
   const stays = hasPersistentVolumes(draft) || draft.written.at('residency').isThere
   if (stays || external.some(volume => volume.at('external', 'provider').text === 'dvdi'))
-    needZero(draft, draft.at('upgradeStrategy', 'maximumOverCapacity'), sharedVolumeAdvice)
+    needZero(draft, draft.at('upgradeStrategy', 'maximumOverCapacity'), sharedVolumeSuggestion)
   draft.fill(draft.at('upgradeStrategy'), defaultUpgradeStrategy(hasPersistentVolumes(draft) || external.length > 0))
   whenUnreachable(draft, draft.at('unreachableStrategy'), stays && 'resident tasks')
   checkLabels(draft)
@@ -114,7 +114,7 @@ export function validatePodScheduling(draft: DefinitionUnderValidation): void {
     })
   if ((instances.number ?? 0) < 0)
     draft.refuse(instances, `got ${instances.number}, expected 0 or more`, 'write 0 to stop it')
-  if (hasPersistentVolumes(draft)) needZero(draft, upgrade.at('maximumOverCapacity'), sharedVolumeAdvice)
+  if (hasPersistentVolumes(draft)) needZero(draft, upgrade.at('maximumOverCapacity'), sharedVolumeSuggestion)
   draft.fill(upgrade, defaultUpgradeStrategy(hasPersistentVolumes(draft)))
   whenUnreachable(
     draft,

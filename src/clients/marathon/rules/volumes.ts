@@ -152,7 +152,7 @@ function persistentVolume(draft: DefinitionUnderValidation, info: DefinitionValu
     draft.refuse(info, 'Max size must be larger than size', 'raise "maxSize"')
   for (const at of constraints.items) {
     const [field, operator, value] = at.items.map(({ text }) => text)
-    const refuse = (reason: string) => draft.refuse(at, reason, constraintAdvice, { reportedAt: constraints.path })
+    const refuse = (reason: string) => draft.refuse(at, reason, constraintSuggestion, { reportedAt: constraints.path })
     if (field !== 'path' || value === undefined) refuse('Unsupported constraint')
     else if (operator !== 'LIKE' && operator !== 'UNLIKE') refuse(`unknown constraint operator ${operator}`)
     else if (!isValidJavaRegex(value)) refuse('Invalid regular expression')
@@ -162,13 +162,13 @@ function persistentVolume(draft: DefinitionUnderValidation, info: DefinitionValu
   fillType(draft, info)
 }
 
-const constraintAdvice = 'write ["path", "LIKE", a regular expression]'
+const constraintSuggestion = 'write ["path", "LIKE", a regular expression]'
 
 /** Marathon's validation allows UNLIKE and skips pods, but it can store only LIKE. */
 function checkConstraintIsStorable(draft: DefinitionUnderValidation, at: DefinitionValueWithPath): void {
   const parts = at.items.map(({ text }) => text)
   if (parts[0] !== 'path' || parts[1] !== 'LIKE' || parts.length < 3)
-    draft.refuse(at, `illegal volume constraint ${parts.join(',')}`, constraintAdvice, issueCausesHttp500)
+    draft.refuse(at, `illegal volume constraint ${parts.join(',')}`, constraintSuggestion, issueCausesHttp500)
 }
 
 const label = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/

@@ -141,9 +141,9 @@ export class ApplicableLines {
     const pattern = expandTilde(expandPathTokens(written, values, token => note(`dcosctl can't expand ${token}`)))
     if (isAbsolute(pattern)) return this.#files.glob(pattern)
     // Releases up to 0.4 looked only beside the configuration, so that place stays first.
-    const [usualFolder, ownFolder] = [expandTilde('~/.ssh'), resolve(dirname(this.#path))]
-    const beside = ownFolder === usualFolder ? [] : await this.#files.glob(`${ownFolder}/${pattern}`)
-    if (beside.length === 0) return this.#files.glob(`${usualFolder}/${pattern}`)
+    const [defaultFolder, ownFolder] = [expandTilde('~/.ssh'), resolve(dirname(this.#path))]
+    const beside = ownFolder === defaultFolder ? [] : await this.#files.glob(`${ownFolder}/${pattern}`)
+    if (beside.length === 0) return this.#files.glob(`${defaultFolder}/${pattern}`)
     note(`dcosctl takes ${written} from ${ownFolder}, and ssh from ~/.ssh; write the whole path`)
     return beside
   }

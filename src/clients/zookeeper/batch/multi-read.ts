@@ -54,7 +54,7 @@ export interface QueuedRead {
 }
 
 /** An error of the whole request is reported to each read. */
-export function askMultiRead(client: BatchClient, reads: readonly QueuedRead[]): void {
+export function sendMultiRead(client: BatchClient, reads: readonly QueuedRead[]): void {
   client.ask(opCodes.multiRead, encodeRequest(reads.map(({ path }) => path)), (error, body, zxid) => {
     for (const { path, onRead } of reads) onRead(error === 0 ? readPart(body, path) : toFailedRead(path, error), zxid)
   })

@@ -3,7 +3,7 @@
 
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import type { BatchClient } from './client.ts'
-import { askMultiRead, type QueuedRead, requestBytesPerZnode } from './multi-read.ts'
+import { type QueuedRead, requestBytesPerZnode, sendMultiRead } from './multi-read.ts'
 
 /** The server holds up all writes while it answers a request, and builds the answer in memory. */
 const maxZnodes = 100
@@ -41,6 +41,6 @@ export class ZnodeReadQueue {
     this.#reads = []
     this.#requestBytes = 0
     this.#dataBytes = 0
-    askMultiRead(this.#client, reads)
+    sendMultiRead(this.#client, reads)
   }
 }

@@ -38,15 +38,15 @@ export class ZookeeperTlsError extends ZookeeperRefusedError {}
 export const isAccessDenied = (error: unknown): boolean =>
   error instanceof ZookeeperRefusedError || error instanceof NoAuthError
 
-const digestRemedy = 'look at the cluster file: zookeeper.auth'
-export const logInRemedy =
+const digestSuggestion = 'look at the cluster file: zookeeper.auth'
+export const logInSuggestion =
   'log in as a user whom the ACL allows: set zookeeper.auth (digest), zookeeper.sasl or zookeeper.tls.cert in the cluster file'
 
-export const adminRemedy =
+export const adminSuggestion =
   "log in as a user who has the admin right (a) there, or as the servers' super user: set zookeeper.auth or zookeeper.sasl in the cluster file"
 
 export const digestRefusedError = (): AuthFailedError =>
-  new AuthFailedError('ZooKeeper did not accept the user and password', digestRemedy)
+  new AuthFailedError('ZooKeeper did not accept the user and password', digestSuggestion)
 
 /** A server reported that the session has expired. Its ephemeral znodes are gone too. */
 export class SessionExpiredError extends ZooKeeperError {}
@@ -81,25 +81,28 @@ const as =
   (Class: typeof ZooKeeperError): ErrorFactory =>
   message =>
     new Class(message)
-const withRemedy =
+const withSuggestion =
   (suggestion: Suggestion, Class: typeof ZookeeperAnswerError = ZookeeperAnswerError): ErrorFactory =>
   message =>
     new Class(message, suggestion)
 
-const readLog = withRemedy('read what the server has logged for this request')
-const tryAgain = withRemedy(suggest`try again; if it persists, see how busy the servers are:  dcosctl check --all`)
+const readLog = withSuggestion('read what the server has logged for this request')
+const tryAgain = withSuggestion(suggest`try again; if it persists, see how busy the servers are:  dcosctl check --all`)
 
 /** Every code of `KeeperException.Code` in 3.9.5, but for OK and CONNECTIONLOSS. */
 const answers = new Map<number, readonly [words: string, create: ErrorFactory]>([
   [-1, ['an internal error (SystemError)', readLog]],
   [-2, ['that another change of the same request failed (RuntimeInconsistency)', readLog]],
-  [-3, ['that its data is inconsistent (DataInconsistency)', withRemedy(suggest`compare the servers:  dcosctl check`)]],
+  [
+    -3,
+    ['that its data is inconsistent (DataInconsistency)', withSuggestion(suggest`compare the servers:  dcosctl check`)],
+  ],
   [-5, ["that it can't decode the request (MarshallingError)", readLog]],
   [
     -6,
     [
       'that its version or settings lack this operation (Unimplemented)',
-      withRemedy(suggest`see its version:  dcosctl status`),
+      withSuggestion(suggest`see its version:  dcosctl status`),
     ],
   ],
   [-7, ['that the operation took too long (OperationTimeout)', tryAgain]],
@@ -107,18 +110,21 @@ const answers = new Map<number, readonly [words: string, create: ErrorFactory]>(
   [-12, ['that it does not know the session (UnknownSession)', tryAgain]],
   [
     -13,
-    ['that the new members have no quorum (NewConfigNoQuorum)', withRemedy('start the new members, then try again')],
+    [
+      'that the new members have no quorum (NewConfigNoQuorum)',
+      withSuggestion('start the new members, then try again'),
+    ],
   ],
   [
     -14,
     [
       'that its members are being changed (ReconfigInProgress)',
-      withRemedy('wait until that has ended, then try again'),
+      withSuggestion('wait until that has ended, then try again'),
     ],
   ],
   [-100, ['an error of its API (APIError)', readLog]],
   [zookeeperErrorCodes.noNode, ['no such znode', as(NoNodeError)]],
-  [zookeeperErrorCodes.noAuth, ['not permitted (NoAuth)', withRemedy(logInRemedy, NoAuthError)]],
+  [zookeeperErrorCodes.noAuth, ['not permitted (NoAuth)', withSuggestion(logInSuggestion, NoAuthError)]],
   [zookeeperErrorCodes.badVersion, ['another version than expected', as(BadVersionError)]],
   [zookeeperErrorCodes.noChildrenForEphemerals, ['ephemeral znodes have no children', as(ZooKeeperError)]],
   [zookeeperErrorCodes.nodeExists, ['it exists already', as(NodeExistsError)]],
@@ -129,23 +135,23 @@ const answers = new Map<number, readonly [words: string, create: ErrorFactory]>(
     -114,
     [
       'that the ACL is invalid (InvalidACL)',
-      withRemedy("give the servers an authProvider for each of the ACL's schemes"),
+      withSuggestion("give the servers an authProvider for each of the ACL's schemes"),
     ],
   ],
-  [zookeeperErrorCodes.authFailed, ['authentication failed', withRemedy(digestRemedy, AuthFailedError)]],
+  [zookeeperErrorCodes.authFailed, ['authentication failed', withSuggestion(digestSuggestion, AuthFailedError)]],
   [-118, ['that the session has moved to another server (SessionMoved)', tryAgain]],
   [
     -119,
     [
       'that it is read-only without a quorum (NotReadOnly)',
-      withRemedy(suggest`see why:  dcosctl check zookeeper-quorum`),
+      withSuggestion(suggest`see why:  dcosctl check zookeeper-quorum`),
     ],
   ],
   [
     -120,
     [
       "that a local session can't create ephemeral znodes (EphemeralOnLocalSession)",
-      withRemedy(suggest`set in zoo.cfg of each server:  localSessionsUpgradingEnabled=true`, NoAuthError),
+      withSuggestion(suggest`set in zoo.cfg of each server:  localSessionsUpgradingEnabled=true`, NoAuthError),
     ],
   ],
   [-121, ['that there is no such watch (NoWatcher)', readLog]],
@@ -154,14 +160,14 @@ const answers = new Map<number, readonly [words: string, create: ErrorFactory]>(
     -123,
     [
       "that its members can't be changed (ReconfigDisabled)",
-      withRemedy(suggest`set in zoo.cfg:  reconfigEnabled=true`),
+      withSuggestion(suggest`set in zoo.cfg:  reconfigEnabled=true`),
     ],
   ],
   [
     zookeeperErrorCodes.loginRequired,
     [
       'that it requires a login, usually with SASL (SessionClosedRequireSaslAuth)',
-      withRemedy(
+      withSuggestion(
         suggest`Kerberos is not supported; for DIGEST-MD5, add to the cluster file:  zookeeper: { sasl: { user: USER, password: { file: PATH } } }`,
         ZookeeperRefusedError,
       ),
@@ -171,7 +177,7 @@ const answers = new Map<number, readonly [words: string, create: ErrorFactory]>(
     -125,
     [
       'that a hard quota is exceeded (QuotaExceeded)',
-      withRemedy(suggest`see it in zkCli.sh, and raise it:  listquota PATH`),
+      withSuggestion(suggest`see it in zkCli.sh, and raise it:  listquota PATH`),
     ],
   ],
   [-127, ['that it is overloaded, and did not run the request (ThrottledOp)', tryAgain]],
@@ -185,7 +191,7 @@ export function toZookeeperError(error: number, what: string, lossReason: string
   if (error === zookeeperErrorCodes.noAuth && what.startsWith('setAcl '))
     return new NoAuthError(
       `${what}: ZooKeeper answered ${words}; only the admin right lets a user change an ACL`,
-      adminRemedy,
+      adminSuggestion,
     )
   return create(`${what}: ZooKeeper answered ${words}`)
 }

@@ -95,9 +95,9 @@ const mergeTexts = (texts: readonly (readonly [NodeName, string])[], join: (node
 
 export function judgeTrials(results: readonly (TrialResult & { readonly node: NodeName })[]): CheckVerdict {
   const wanted = 'servers that come back'
-  const withWhy = (is: 'failed' | 'left-out') =>
+  const listWithReasons = (is: 'failed' | 'left-out') =>
     results.flatMap(result => (result.is === is ? [[result.node, result.why] as const] : []))
-  const failed = withWhy('failed')
+  const failed = listWithReasons('failed')
   if (failed.length > 0)
     return {
       well: false,
@@ -111,7 +111,7 @@ export function judgeTrials(results: readonly (TrialResult & { readonly node: No
   const saw = [
     ...(passed.length > 0 ? [`tried on ${formatFullList(passed.map(({ node }) => node))}`] : []),
     ...mergeTexts(notTried, (nodes, what) => `not tried on ${nodes}: ${what}`),
-    ...mergeTexts(withWhy('left-out'), (nodes, reason) => `not tried on ${nodes}: ${reason}`),
+    ...mergeTexts(listWithReasons('left-out'), (nodes, reason) => `not tried on ${nodes}: ${reason}`),
   ]
   return { well: true, saw: saw.join('; '), wanted }
 }

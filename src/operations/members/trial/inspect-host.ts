@@ -82,7 +82,7 @@ export async function inspectHostForTrial(ctx: ClusterContext, node: NodeName): 
       : describeStartByHand(runAs, '/', defaults, ['/bin/sh', '-c', startCommand ?? ''])
   const notImitated = facts && findSettingNotImitated(facts)
   const isAllTouched = process?.command.includes('-XX:+AlwaysPreTouch') ?? false
-  const { memoryLimitBytes, shortage } = measureRoom(one('sizes'), one('scratch') === 'tmpfs', isAllTouched)
+  const { memoryLimitBytes, shortage } = measureSpace(one('sizes'), one('scratch') === 'tmpfs', isAllTouched)
   return {
     setup,
     leftOut:
@@ -108,7 +108,7 @@ const parseAssignments = (text: string, separator: string): readonly (readonly [
  * snapshot
  * @param isAllTouched true if the JVM takes its whole heap at once
  */
-export function measureRoom(
+export function measureSpace(
   sizes: string,
   isScratchInMemory: boolean,
   isAllTouched: boolean,

@@ -12,7 +12,7 @@ import { isOlderMesosVersion } from '../../../clients/mesos/master.ts'
 import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import { dcosInstallDir, oldInstallDir, parseInstallScriptCommit } from '../../../cluster/dcos/install-script.ts'
-import { recoverHint } from '../../../cluster/dcos/recovery-hold.ts'
+import { recoverSuggestion } from '../../../cluster/dcos/recovery-hold.ts'
 import { fetchScriptViaNode } from '../../../cluster/dcos/upgrade-script.ts'
 import { discoverMarathon } from '../../../cluster/discovery/discover.ts'
 import { discoverAgents } from '../../../cluster/discovery/mesos-leader.ts'
@@ -37,7 +37,7 @@ export interface ReinstallFlags {
   readonly reason?: string | undefined
 }
 
-const manualReinstallHint = 'see "Reinstalling by hand" in runbooks/nodes.md'
+const manualReinstallSuggestion = 'see "Reinstalling by hand" in runbooks/nodes.md'
 
 /**
  * Returns the plan for `node reinstall`, without changing anything.
@@ -103,14 +103,14 @@ export async function planNodeReinstall(
 
 async function assertOthersHealthy(ctx: ClusterContext, node: NodeName, others: readonly NodeName[]): Promise<void> {
   if (others.length === 0)
-    throw refusedError(`${node} is the only master: there is no other one to copy from.`, recoverHint)
+    throw refusedError(`${node} is the only master: there is no other one to copy from.`, recoverSuggestion)
   const { signal } = new AbortController()
   const { well, saw } = await otherMastersHealthyCheck({ ask: 'others-are-well', node, others }, ctx, signal, true)
   if (well) return
   throw refusedError(
     `${node} can be reinstalled only while all other masters are healthy: ${saw}.`,
     suggest`fix them first:  dcosctl status`,
-    recoverHint,
+    recoverSuggestion,
   )
 }
 
@@ -142,12 +142,12 @@ async function pinScript(ctx: ClusterContext, masters: readonly NodeDcosInventor
     throw refusedError(
       `The masters have to run one version, but ${formatFullList(versions)}.`,
       'finish their upgrade first',
-      `or ${manualReinstallHint}`,
+      `or ${manualReinstallSuggestion}`,
     )
   }
   const { name, version, commit, bootstrapUrl = '', resolvers } = first
   if (isOlderMesosVersion(version, '1.10'))
-    throw refusedError(`The masters run DC/OS ${version}, and this needs 1.10 or newer.`, manualReinstallHint)
+    throw refusedError(`The masters run DC/OS ${version}, and this needs 1.10 or newer.`, manualReinstallSuggestion)
   const url = given ?? `${bootstrapUrl}/dcos_install.sh`
   const another = suggest`say where the dcos_install.sh of ${version} is served:  --script-url URL`
   if (!webUrlSchema.safeParse(url).success) throw usageError(`${url} is not an http or https URL.`, another)

@@ -57,7 +57,7 @@ async function readLiveTrees(
   signal: AbortSignal,
 ): Promise<readonly ApplicationZnodeCollector[]> {
   try {
-    return [await askZookeeper(ctx, all, signal)]
+    return [await queryZookeeper(ctx, all, signal)]
   } catch (error) {
     if (!(error instanceof ZookeeperRefusedError) || listMastersWithShell(ctx).length === 0) throw error
     const { trees } = await readCurrentMemberZnodeTrees(ctx)
@@ -66,7 +66,7 @@ async function readLiveTrees(
   }
 }
 
-function askZookeeper(
+function queryZookeeper(
   ctx: ClusterContext,
   all: readonly StoppedApplication[],
   signal: AbortSignal,

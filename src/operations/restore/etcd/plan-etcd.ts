@@ -13,7 +13,7 @@ import { type CurrentEtcd, previewEtcdRestore } from './preview.ts'
 import { readEtcdSource } from './stage-etcd-data.ts'
 
 /** Returns the free KiB that a master needs: the snapshot, the member's copy of it, and two log files of 64 MB. */
-export const getEtcdRoomKib = (snapshotBytes: number): number => 2 * Math.ceil(snapshotBytes / 1024) + 192 * 1024
+export const getEtcdRequiredKib = (snapshotBytes: number): number => 2 * Math.ceil(snapshotBytes / 1024) + 192 * 1024
 
 export const planEtcdRestore: RestorePlanner = async (ctx, backup, options) => {
   rejectInapplicableRestoreOptions(options, ['at', 'into', 'node'])
@@ -22,7 +22,7 @@ export const planEtcdRestore: RestorePlanner = async (ctx, backup, options) => {
   const [snapshot, current] = await Promise.all([readEtcdSource(ctx, source), readCurrentEtcd(ctx)])
   const masters = listMasterNames(ctx)
   const patience = getGateTimeouts(ctx.file)
-  const room = getEtcdRoomKib(snapshot.length)
+  const room = getEtcdRequiredKib(snapshot.length)
   return buildRestoreEtcdPlan({
     cluster: ctx.file.cluster,
     masters,

@@ -12,7 +12,7 @@ import { fetchRegistry } from '../../../clients/mesos/registry.ts'
 import { formatDuration } from '../../../cluster/config/duration.ts'
 import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
-import { canRecoverEmptyReplicatedLogs, restoreReplicatedLogsHint } from '../../../cluster/discovery/lost-logs.ts'
+import { canRecoverEmptyReplicatedLogs, restoreReplicatedLogsSuggestion } from '../../../cluster/discovery/lost-logs.ts'
 import { getMasterHealth } from '../../../cluster/discovery/master-health.ts'
 import { getMesosLeaderClient } from '../../../cluster/discovery/mesos-leader.ts'
 import {
@@ -111,7 +111,7 @@ async function requireFullLogs(ctx: ClusterContext, node: string, others: readon
   if (canRecoverEmptyReplicatedLogs(others.length - without.length, others.length + 1)) return
   throw refusedError(
     `${without.join(' and ')} ${without.length === 1 ? 'has' : 'have'} no log to fill ${node} from.`,
-    restoreReplicatedLogsHint,
+    restoreReplicatedLogsSuggestion,
   )
 }
 

@@ -61,13 +61,13 @@ export async function planUpgradePrepare(
   const pathRisks = checkUpgradePath(from, to, accept)
 
   const { variant, installerSha256, config } = await inspectBootstrapHost(ctx, genconf, installer)
-  const askMaster = (script: string) =>
+  const queryMaster = (script: string) =>
     runAsRootOnNode(ctx, master.name, script, { purpose: 'reading its installation', timeoutMs: 30_000 })
-  const installed = parseDcosVariant(await askMaster(`cat /${dcosVersionFile}`))
+  const installed = parseDcosVariant(await queryMaster(`cat /${dcosVersionFile}`))
   if (installed && variant && installed !== variant)
     throw refusedError(`${installer} installs ${variant} DC/OS, but ${cluster.name} runs ${installed} DC/OS.`)
 
-  const running = await askMaster(readInstalledConfigYamlScript)
+  const running = await queryMaster(readInstalledConfigYamlScript)
   const compared = compareSettings(
     { path: `${genconf}/config.yaml`, bytes: config },
     { master: master.name, text: running },

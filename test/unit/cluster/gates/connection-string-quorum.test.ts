@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { connectionStringFileSchema } from '../../../../src/cluster/config/schema.ts'
 import { createClusterContext } from '../../../../src/cluster/context/open.ts'
 import { zookeeperQuorumCheck } from '../../../../src/cluster/gates/zookeeper-quorum.ts'
-import { askServersOfConnectionString } from '../../../../src/operations/init/connection-string.ts'
+import { queryServersOfConnectionString } from '../../../../src/operations/init/connection-string.ts'
 
 /** Starts fake servers that answer only `srvr`, and returns their connection string. */
 async function listen(modes: readonly string[]): Promise<string> {
@@ -43,7 +43,7 @@ test.each([
 test.each([[['standalone', 'follower']], [['leader', 'leader']]])(
   'init refuses %j as not one ensemble',
   async modes => {
-    await expect(askServersOfConnectionString(await listen(modes), undefined, false)).rejects.toThrow(
+    await expect(queryServersOfConnectionString(await listen(modes), undefined, false)).rejects.toThrow(
       'not one ensemble',
     )
   },

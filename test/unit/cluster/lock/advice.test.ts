@@ -1,6 +1,6 @@
 // What is advised about a run that holds the lock: only what helps the person who reads it, where they sit.
 import { expect, test } from 'vitest'
-import { addLockHints, buildLockHints, type WorkstationInfo } from '../../../../src/cluster/lock/advice.ts'
+import { addLockSuggestions, buildLockSuggestions, type WorkstationInfo } from '../../../../src/cluster/lock/advice.ts'
 import { ClusterLockedError } from '../../../../src/cluster/lock/zookeeper/errors.ts'
 
 const run = '2026-11-20T020000Z-7f3a'
@@ -16,27 +16,27 @@ const lost = `dcosctl run abandon ${run} --lost --reason '…'`
 test.each([
   [
     'where it began it can be continued or given up',
-    buildLockHints(upgrade, undefined, desk),
+    buildLockSuggestions(upgrade, undefined, desk),
     [`continue it:  dcosctl run resume ${run}`, `or give up:  dcosctl run abandon ${run} --reason '…'`],
   ],
   [
     'its process was there a moment ago and is dead: it can be continued at once',
-    buildLockHints(upgrade, ana, desk),
+    buildLockSuggestions(upgrade, ana, desk),
     [`continue it:  dcosctl run resume ${run}`, `or give up:  dcosctl run abandon ${run} --reason '…'`],
   ],
   [
     'its process lives here: it is not to be resumed',
-    buildLockHints(upgrade, ana, { ...desk, ...alive }),
+    buildLockSuggestions(upgrade, ana, { ...desk, ...alive }),
     ['wait for it:  dcosctl status', 'or stop it at a safe point:  kill 11'],
   ],
   [
     'its process is on another host, where nobody here can look',
-    buildLockHints(upgrade, ana, laptop),
+    buildLockSuggestions(upgrade, ana, laptop),
     ['wait for it, or ask ana on desk', 'if that process is dead, try again in a minute:  dcosctl status'],
   ],
   [
     'it began on another host',
-    buildLockHints(upgrade, undefined, laptop),
+    buildLockSuggestions(upgrade, undefined, laptop),
     [
       `on desk:  dcosctl run resume ${run}`,
       `or on desk, give up:  dcosctl run abandon ${run} --reason '…'`,
@@ -46,17 +46,17 @@ test.each([
   ],
   [
     'it began on another host, and its journal was copied here',
-    buildLockHints(upgrade, undefined, { ...laptop, hasJournal: true }),
+    buildLockSuggestions(upgrade, undefined, { ...laptop, hasJournal: true }),
     [`if desk no longer works on it, take it over:  dcosctl run adopt ${run}`],
   ],
   [
     'it began here, and its journal is lost',
-    buildLockHints(upgrade, undefined, { ...desk, hasJournal: false }),
+    buildLockSuggestions(upgrade, undefined, { ...desk, hasJournal: false }),
     [`its journal is not on this host, so release the lock:  ${lost}`],
   ],
   [
     'it began here, by another user',
-    buildLockHints(upgrade, undefined, { ...desk, user: 'ben', hasJournal: false }),
+    buildLockSuggestions(upgrade, undefined, { ...desk, user: 'ben', hasJournal: false }),
     [
       `as ana:  dcosctl run resume ${run}`,
       `or as ana, give up:  dcosctl run abandon ${run} --reason '…'`,
@@ -65,7 +65,7 @@ test.each([
   ],
   [
     'a backup is ended, never continued',
-    buildLockHints(backup, undefined, desk),
+    buildLockSuggestions(backup, undefined, desk),
     [`end it:  dcosctl run abandon ${run} --reason '…'`],
   ],
 ])('%s', (_, advice, expected) => {
@@ -75,7 +75,7 @@ test.each([
 test('the run of another ensemble on the same hosts is not called lost', () => {
   const claim = { ...upgrade, format: 1, cluster: 'theirs', since: '', state: 'paused', token: 1 } as const
 
-  expect(addLockHints(new ClusterLockedError(claim, undefined), { name: 'solr', id: 'ours' })).toMatchObject({
+  expect(addLockSuggestions(new ClusterLockedError(claim, undefined), { name: 'solr', id: 'ours' })).toMatchObject({
     next: [expect.stringContaining('the cluster file with the id theirs'), expect.stringContaining('only if')],
   })
 })

@@ -7,7 +7,7 @@ import { parseShownUnits } from '../../../../src/formats/systemd/show.ts'
 import type { Znode } from '../../../../src/formats/zookeeper/tree.ts'
 import { isSameEndpoint, parseListeningSockets } from '../../../../src/operations/members/listening-sockets.ts'
 import { judgeTrials } from '../../../../src/operations/members/trial/check.ts'
-import { measureRoom } from '../../../../src/operations/members/trial/inspect-host.ts'
+import { measureSpace } from '../../../../src/operations/members/trial/inspect-host.ts'
 import {
   describeStartByUnit,
   findSettingNotImitated,
@@ -122,7 +122,7 @@ test('the copy has the three newest snapshots, and the logs that the oldest of t
 test('the memory limit leaves room for the live server', () => {
   const gib = 1024 * 1024
   const room = (available: number, isAllTouched = false) =>
-    measureRoom(`${available * gib} ${8 * gib} ${99 * gib} 9000 1000`, false, isAllTouched)
+    measureSpace(`${available * gib} ${8 * gib} ${99 * gib} 9000 1000`, false, isAllTouched)
 
   expect(room(4)).toEqual({ memoryLimitBytes: 3.5 * 1024 * gib, shortage: undefined })
   expect(room(4, true).shortage).toContain('of memory available')

@@ -21,7 +21,7 @@ export const noAgentFitsRule: LintRule = {
     if (!cluster || cluster.agents.length === 0 || workload.instances.number === 0) return []
     if (findAgentsThatFitOneInstance(workload, cluster).length > 0) return tooManyInstances(workload, cluster)
     const unsatisfied = unsatisfiedConstraints(workload, cluster)
-    return unsatisfied.length > 0 ? unsatisfied : tooLittleRoom(workload, cluster)
+    return unsatisfied.length > 0 ? unsatisfied : findResourceShortage(workload, cluster)
   },
 }
 
@@ -59,7 +59,7 @@ const units: Readonly<Record<keyof AgentResourceAmounts, string>> = {
 }
 
 /** Reports an app for which some agents satisfy the constraints, but none is large enough. */
-function tooLittleRoom(workload: NormalizedAppOrPod, cluster: LiveMarathonAndAgents): readonly LintProblem[] {
+function findResourceShortage(workload: NormalizedAppOrPod, cluster: LiveMarathonAndAgents): readonly LintProblem[] {
   const { top, acceptedRoles, constraints } = workload
   const places = findAgentsMatchingConstraints(workload, cluster)
   if (places.every(({ room }) => room.cpus === 0)) {

@@ -27,13 +27,13 @@ export interface KafkaLogDirReport {
 }
 
 export const listKafkaReplicasCommand = shell`dcosctl inspect kafka-script | ssh BROKER sudo sh -s LOG_DIRS >>replicas.txt`
-export const kafkaBrokersHint = suggest`name all brokers, so that dcosctl looks at them over SSH:  --kafka-brokers HOST,…`
-export const listKafkaReplicasHints: readonly Suggestion[] = [
-  kafkaBrokersHint,
+export const kafkaBrokersSuggestion = suggest`name all brokers, so that dcosctl looks at them over SSH:  --kafka-brokers HOST,…`
+export const listKafkaReplicasSuggestions: readonly Suggestion[] = [
+  kafkaBrokersSuggestion,
   suggest`or, for each stopped broker, with the value of its log.dirs:  ${listKafkaReplicasCommand}`,
   suggest`and with that list, add:  --kafka-replicas replicas.txt`,
 ]
-const listAgainHints = ['delete the file, and leave out --kafka-replicas', ...listKafkaReplicasHints]
+const listAgainSuggestions = ['delete the file, and leave out --kafka-replicas', ...listKafkaReplicasSuggestions]
 
 const brokerLine = /^broker (\d{1,10}) cluster ([\w-]{1,64}) time (\d{1,11})$/
 const replicaLine = /^([\w.-]{1,249})-(\d{1,9}) id ([\w-]{1,64}) epoch (-1|\d{1,10}) end (\d{1,19})$/
@@ -83,7 +83,10 @@ export async function readKafkaReplicaReport(path: string): Promise<readonly Kaf
   try {
     return parseKafkaReplicaReport(await readValidTextFile(path, maxReportBytes))
   } catch (error) {
-    throw usageError(`${path} can't be read as a list of Kafka's replicas: ${errorMessage(error)}.`, ...listAgainHints)
+    throw usageError(
+      `${path} can't be read as a list of Kafka's replicas: ${errorMessage(error)}.`,
+      ...listAgainSuggestions,
+    )
   }
 }
 
@@ -106,6 +109,6 @@ export function refuseOldReplicaReport(reports: readonly KafkaLogDirReport[], la
     `The replicas of broker ${old.broker} were listed at ${new Date(old.timeMs).toISOString()}, ${reason}.`,
     ...(old.source
       ? [`make sure that Kafka stays stopped and that the clock of ${old.source.host} is right, and try again`]
-      : listAgainHints),
+      : listAgainSuggestions),
   )
 }

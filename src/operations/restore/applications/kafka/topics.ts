@@ -16,9 +16,9 @@ import { formatNamesForNote, getRestoredZnode, getZnodeName, joinZnodePath, list
 import {
   type KafkaLogDirReport,
   type KafkaReplica,
-  kafkaBrokersHint,
+  kafkaBrokersSuggestion,
   listKafkaReplicasCommand,
-  listKafkaReplicasHints,
+  listKafkaReplicasSuggestions,
 } from './replica-report.ts'
 import { type KafkaPartitionPlan, type KafkaTopicPlan, planKafkaTopic } from './topic.ts'
 import { encodeKafkaConfig, isLiveKafkaCurrent } from './znodes.ts'
@@ -180,7 +180,7 @@ function findLeaderRisks(
   const completeList = reports.some(({ source }) => source)
     ? ['add the brokers and folders that are missing to --kafka-brokers']
     : [
-        prefixSuggestion('in place of the list, ', kafkaBrokersHint),
+        prefixSuggestion('in place of the list, ', kafkaBrokersSuggestion),
         suggest`or, for each broker or folder that the list lacks:  ${listKafkaReplicasCommand}`,
       ]
   const unknown = partitions.filter(({ leaderFrom }) => leaderFrom === 'backup')
@@ -191,7 +191,7 @@ function findLeaderRisks(
       name: unknownKafkaLeaders,
       description: `${hasReports ? 'No listed broker has' : 'Only the brokers know which of them has all messages of'} ${list(unknown)}. The backup's leaders and epochs may be stale: followers would drop messages, or stay out of sync.`,
       next: [
-        ...(hasReports ? completeList : listKafkaReplicasHints),
+        ...(hasReports ? completeList : listKafkaReplicasSuggestions),
         suggest`or, if no broker has these messages, add:  --accept ${unknownKafkaLeaders}`,
       ],
     },

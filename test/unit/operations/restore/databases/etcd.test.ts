@@ -4,7 +4,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import type { ClusterContext } from '../../../../../src/cluster/context/cluster-context.ts'
 import { etcdRestoredCheck } from '../../../../../src/operations/restore/etcd/etcd-restored.ts'
-import { getEtcdRoomKib, planEtcdRestore } from '../../../../../src/operations/restore/etcd/plan-etcd.ts'
+import { getEtcdRequiredKib, planEtcdRestore } from '../../../../../src/operations/restore/etcd/plan-etcd.ts'
 import { stageEtcdDataHandler } from '../../../../../src/operations/restore/etcd/stage-etcd-data.ts'
 import { runOnEachMaster, runSwapScript } from '../../../../../src/operations/restore/swap/masters.ts'
 import { swapDataScript } from '../../../../../src/operations/restore/swap/scripts.ts'
@@ -81,7 +81,7 @@ describe('a restore of etcd', unless(etcdMissing()), () => {
       'Changed back: 1 key (/changed).',
     ])
     expect(JSON.stringify(plan)).not.toContain('secret')
-    expect(steps.lay.room).toBe(getEtcdRoomKib(cluster.snapshot.length))
+    expect(steps.lay.room).toBe(getEtcdRequiredKib(cluster.snapshot.length))
     expect(await steps.check()).toMatchObject({ well: true })
     for (const { name, path } of cluster.all) {
       expect(cluster.keys(name)).toBe(asInBackup)
