@@ -1,6 +1,6 @@
 // Runs one script over SSH: starts it, streams its output, and reports its exit.
 
-import { Readable } from 'node:stream'
+import { Readable, type Writable } from 'node:stream'
 import { suggest } from '../../base/text/suggestion.ts'
 import type { SshConnection, SshWaitOptions } from './connection.ts'
 import { type ExtendableDeadline, minBytesToExtendDeadline, startExtendableDeadline } from './deadline.ts'
@@ -8,7 +8,6 @@ import { formatOutputTail, type NodeError, NodeProtocolError, NoShellError, Scri
 import { buildScriptPayload, createScriptOutputParser, hasSudoPromptedTwice } from './framing.ts'
 import type { RunAs, ScriptResult } from './host.ts'
 import { wrapScriptAsUser } from './other-user.ts'
-import { sendThrottledStdin } from './send-input.ts'
 import { acquireSshSession } from './spare-sessions.ts'
 import { chooseSudoMode, detectSudoError, type SudoSettings } from './sudo.ts'
 
@@ -192,4 +191,38 @@ function noShell(node: string, noise: string): NoShellError {
         : suggest`see whether a login shell such as nologin or a forced command is in the way:  ssh ${node} true`,
     ],
   })
+}
+
+/** The slice size is adjusted until sending one slice takes about this long. */
+const sliceMs = 1000
+const firstSliceBytes = 128 * 1024
+const maxSliceBytes = 4 * 1024 * 1024
+
+const sliceBytesOf = new WeakMap<SshConnection, number>()
+
+/**
+ * Sends the input no faster than the connection carries it, so that locks and checks don't queue behind megabytes.
+ * Then closes the channel's stdin. Never settles if the channel closes first.
+ */
+async function sendThrottledStdin(
+  connection: SshConnection,
+  channel: Writable,
+  input: Uint8Array,
+  onSent: (bytes: number) => void,
+): Promise<void> {
+  let rest = input
+  while (rest.length > minBytesToExtendDeadline && channel.writable) {
+    const sliceBytes = sliceBytesOf.get(connection) ?? firstSliceBytes
+    const slice = rest.subarray(0, sliceBytes)
+    const began = performance.now()
+    await new Promise(resolve => channel.write(slice, resolve))
+    await connection.heartbeat.roundTrip()
+    const fitting = Math.round((slice.length * sliceMs) / (performance.now() - began))
+    // A short last slice measures the latency, not the rate.
+    if (slice.length === sliceBytes || fitting > sliceBytes || performance.now() - began > sliceMs)
+      sliceBytesOf.set(connection, Math.max(minBytesToExtendDeadline, Math.min(fitting, sliceBytes * 4, maxSliceBytes)))
+    onSent(slice.length)
+    rest = rest.subarray(slice.length)
+  }
+  if (channel.writable) channel.end(rest.length > 0 ? rest : undefined)
 }

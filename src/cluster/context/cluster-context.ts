@@ -2,25 +2,29 @@
 
 import { suggest } from '../../base/text/suggestion.ts'
 import { withWaitIndicator } from '../../base/text/waiting.ts'
-import type { HttpService } from '../../clients/http/service.ts'
+import type { HttpService, ServiceResponse } from '../../clients/http/service.ts'
 import { haproxyStatsPort } from '../../clients/marathon/load-balancer.ts'
 import { marathonPort } from '../../clients/marathon/marathon.ts'
 import { agentPort } from '../../clients/mesos/agents.ts'
 import { mesosMasterPort } from '../../clients/mesos/master.ts'
 import { metronomePorts } from '../../clients/metronome/metronome.ts'
-import { PortClosedError } from '../../clients/ssh/errors.ts'
-import type { HostPool } from '../../clients/ssh/host.ts'
+import {
+  formatScriptFailureReason,
+  NodeProtocolError,
+  PortClosedError,
+  SshConnectionLostError,
+} from '../../clients/ssh/errors.ts'
+import type { Host, HostPool } from '../../clients/ssh/host.ts'
 import type { NodeSshAddress } from '../../clients/ssh/route.ts'
 import type { NodeRole } from '../../plan/actions.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { Store } from '../../store/store.ts'
 import type { ClusterFile } from '../config/schema.ts'
 import type { SigningKeys } from '../config/signing.ts'
-import { exhibitorEndpoint } from '../dcos/exhibitor.ts'
+import { exhibitorEndpoint, exhibitorTlsRequestScript, noClientCertificateExitCode } from '../dcos/exhibitor.ts'
 import type { NodeStatus } from '../dcos/node.ts'
 import type { ZookeeperSetup } from '../ensemble/installation.ts'
 import type { ContextCache } from './cache.ts'
-import { isLikelyTlsPortError, queryExhibitorOverTls } from './exhibitor-over-tls.ts'
 
 export interface ClusterNode {
   readonly name: NodeName
@@ -149,3 +153,32 @@ export const bootstrapHostName: NodeName = 'bootstrap'
 
 export const listMasterNames = ({ file }: Pick<ClusterContext, 'file'>): readonly NodeName[] =>
   file.masters.map(({ name }) => name)
+
+/** Returns true for the errors that plain HTTP gets from a TLS port. */
+const isLikelyTlsPortError = (error: unknown): boolean =>
+  error instanceof NodeProtocolError || error instanceof SshConnectionLostError
+
+/**
+ * Queries an Exhibitor with the client certificate stored on its master. Returns undefined if the master has none.
+ * @throws NodeProtocolError if the certificate is not accepted
+ */
+async function queryExhibitorOverTls(
+  host: Host,
+  path: string,
+  timeoutMs: number,
+): Promise<ServiceResponse | undefined> {
+  const variables = { address: host.address, path, seconds: timeoutMs / 1000 }
+  const ran = await host.run(exhibitorTlsRequestScript, {
+    purpose: 'asking Exhibitor over TLS',
+    as: 'root',
+    variables,
+    timeoutMs: timeoutMs + 5_000,
+  })
+  if (ran.exit === noClientCertificateExitCode) return undefined
+  if (ran.exit !== 0)
+    throw new NodeProtocolError(host.name, {
+      what: `Exhibitor on ${host.name} does not answer over TLS with the certificate that lies there: ${formatScriptFailureReason(ran)}`,
+    })
+  const end = ran.stdout.lastIndexOf('\n')
+  return { status: Number(ran.stdout.slice(end + 1)), headers: {}, body: Buffer.from(ran.stdout.slice(0, end)) }
+}

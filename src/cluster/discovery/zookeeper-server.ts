@@ -3,6 +3,7 @@
 import type { Duplex } from 'node:stream'
 import { runAndLogOperation } from '../../base/debug-log.ts'
 import { errorMessage, OperationError } from '../../base/errors.ts'
+import { readScript } from '../../base/shell/script.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { withWaitIndicator } from '../../base/text/waiting.ts'
 import { NodeError, PortClosedError } from '../../clients/ssh/errors.ts'
@@ -19,7 +20,7 @@ import {
 import type { NodeName } from '../../plan/types.ts'
 import { type ClusterContext, listMasterNames, serviceNotRunningError } from '../context/cluster-context.ts'
 import { getClusterKindAdapter } from '../context/kind.ts'
-import { findHiddenLeaderState } from './hidden-leader.ts'
+import { getZookeeperProperty } from '../ensemble/installation.ts'
 import { sharePendingRequest } from './request-cache.ts'
 import { openZookeeperSocket } from './zookeeper-socket.ts'
 
@@ -129,4 +130,31 @@ export async function findOldestZookeeperVersion(ctx: ClusterContext): Promise<s
   const answers = await Promise.allSettled(listMasterNames(ctx).map(name => fetchZookeeperState(ctx, name)))
   const versions = answers.flatMap(answer => (answer.status === 'fulfilled' ? (answer.value.version ?? []) : []))
   return versions.toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }))[0]
+}
+
+const listensScript = readScript(import.meta, 'scripts/is-listening.sh')
+
+/**
+ * Recognizes a leader that takes no clients. With leaderServes=no, it answers `srvr` like a server without a quorum.
+ * Returns the node's state if it is such a leader: only a leader listens on its quorum port, and a server follows only
+ * while it has a leader with a quorum. The zxid is that of the newest follower, which the leader has too.
+ * @param query sends `srvr` to a node
+ */
+async function findHiddenLeaderState(
+  ctx: Pick<ClusterContext, 'hosts' | 'file' | 'setupAtLogin'>,
+  node: NodeName,
+  query: (other: NodeName) => Promise<ZookeeperServerState>,
+): Promise<ZookeeperServerState | undefined> {
+  const setup = ctx.setupAtLogin?.get(node)
+  const port = setup?.servers.find(({ id }) => id === setup.myid)?.quorumPort
+  if (!setup || port === undefined || getZookeeperProperty(setup, 'leaderServes') !== 'no') return undefined
+  const options = { purpose: 'checking whether it leads', as: 'login', variables: { port }, timeoutMs: 10_000 } as const
+  if ((await (await ctx.hosts.host(node)).run(listensScript, options)).exit !== 0) return undefined
+  const answers = await Promise.allSettled(
+    listMasterNames(ctx).flatMap(other => (other === node ? [] : [query(other)])),
+  )
+  const others = answers.flatMap(answer => (answer.status === 'fulfilled' ? [answer.value] : []))
+  const [newest] = others.filter(({ mode }) => mode === 'follower').toSorted((a, b) => Number(b.zxid - a.zxid))
+  if (!newest || others.some(({ mode }) => mode === 'leader')) return undefined
+  return { mode: 'leader', zxid: newest.zxid, version: undefined, takesNoClients: true }
 }

@@ -28,7 +28,6 @@ import { formatPackageNameAndVersion, renderAppFromPackage } from '../apps/deplo
 import { predictMarathonRejections } from '../apps/deploy/predict-rejections.ts'
 import { getDefinitionVersion } from '../apps/deploy/put-app.ts'
 import { getAppLabel } from '../apps/deploy/side-by-side.ts'
-import { findIgnoredOptions } from './ignored-options.ts'
 import {
   assertNotManagedByOtherPackage,
   fetchPackageUpgrades,
@@ -173,4 +172,21 @@ function describeDifferences(
       })
   })
   return new Map(entries)
+}
+
+/**
+ * Returns the names of the options that the package's schema doesn't have, such as `storage.host-volume`, never their
+ * values. Cosmos silently ignores them. `schema` is the package's `config`, a JSON Schema.
+ */
+function findIgnoredOptions(options: unknown, schema: unknown, prefix = ''): readonly string[] {
+  if (!isObject(options) || !isObject(schema) || !isObject(schema.properties)) return []
+  const { properties } = schema
+  // Report no unknown names if the schema section accepts arbitrary ones, or defines more options conditionally.
+  const isOpen =
+    isObject(schema.additionalProperties) ||
+    ['patternProperties', 'dependencies', 'oneOf', 'anyOf', 'allOf'].some(keyword => keyword in schema)
+  return Object.entries(options).flatMap(([name, value]) => {
+    if (Object.hasOwn(properties, name)) return findIgnoredOptions(value, properties[name], `${prefix}${name}.`)
+    return isOpen ? [] : [withoutLineBreaks(prefix + name)]
+  })
 }

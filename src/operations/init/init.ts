@@ -3,13 +3,14 @@
 import { randomUUID } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { usageError } from '../../base/errors.ts'
+import { DcosctlError, usageError } from '../../base/errors.ts'
 import { formatCount } from '../../base/text/format-list.ts'
-import { suggest, toFlags } from '../../base/text/suggestion.ts'
+import { getSuggestedArgs, type Suggestion, suggest, toFlags } from '../../base/text/suggestion.ts'
+import { describeFailure } from '../../cli/failure.ts'
+import { toUserFacingError } from '../../cli/operator-error.ts'
 import { openAccountSigningKeys } from '../../cluster/context/open-store.ts'
 import { sshKeyFingerprint } from '../../formats/ssh-key.ts'
 import { nodeNamePattern } from '../../plan/facts/node-name.ts'
-import { adaptSuggestionsToInit } from './advice.ts'
 import { type BackupSetupJson, backupSetupSuggestion, reportBackupSetup } from './backup-report.ts'
 import { applyBackupSetup, type BackupSetupFlags, hasBackupSetupFlags, planBackupSetup } from './backup-setup.ts'
 import {
@@ -268,4 +269,27 @@ function parseLoginTarget(master: string, { zookeeper, user, jump, identity, 'kn
     identities: identity ? [resolve(identity)] : [],
     knownHosts: knownHosts ? [resolve(knownHosts)] : [],
   }
+}
+
+function needsClusterFile(suggestion: Suggestion): boolean {
+  const [program, command] = getSuggestedArgs(suggestion)
+  return program === 'dcosctl' && command !== 'init'
+}
+
+/**
+ * Fits the suggestions of an error to `init`, which shares its code with commands that have a cluster file.
+ * @param master the host of `--master`, which is worth a look if no other suggestion is left
+ */
+function adaptSuggestionsToInit(thrown: unknown, master: string | undefined): unknown {
+  const error = toUserFacingError(thrown)
+  const { code, what, state, next } = describeFailure(error)
+  if (!next.some(needsClusterFile)) return thrown
+  const usable = next.filter(suggestion => !needsClusterFile(suggestion))
+  const instead =
+    master === undefined
+      ? suggest`to see each step, run the same command with:  --verbose`
+      : suggest`see which services of DC/OS run there:  ssh ${master} systemctl list-units --all 'dcos-*'`
+  const details = { what, ...(state && { state }), next: usable.length > 0 ? usable : [instead], cause: error }
+  // An internal error is printed with its stack.
+  return Object.assign(new DcosctlError(code, details), { stack: error.stack })
 }

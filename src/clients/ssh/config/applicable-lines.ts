@@ -1,6 +1,7 @@
 // Finds the lines of an SSH configuration that apply to a host: Host, Match, Include, and "the first value wins".
 import { isIPv6, SocketAddress } from 'node:net'
 import { dirname, isAbsolute, resolve } from 'node:path'
+import type { SshConfigDirective } from '../../../formats/ssh-config.ts'
 import { matchesSshPatterns } from '../../../formats/ssh-patterns.ts'
 import { expandTilde } from '../identities.ts'
 import type { SshFileCache } from '../ssh-files.ts'
@@ -13,7 +14,6 @@ import {
   unsupportedKeywords,
 } from './keywords.ts'
 import { type BlockApplies, evaluateMatch, requestsFinalPass, type UndecidedBlock } from './match.ts'
-import { findMistake } from './mistakes.ts'
 import { expandPathTokens } from './tokens.ts'
 
 /** What would stand on the command line of ssh. It takes precedence over the configuration. */
@@ -201,4 +201,23 @@ function normalizeHost(host: string, family: string | undefined): string {
     return host.includes('%') || family === 'inet' ? host : new SocketAddress({ address: host, family: 'ipv6' }).address
   const isIPv4 = /^[\d.]*\d$/.test(host) && family !== 'inet6'
   return (isIPv4 && URL.parse(`http://${host}`)?.hostname) || host.toLowerCase()
+}
+
+const takesOneValue = /^(hostname|user|port|identityfile|identityagent|identitiesonly|hostkeyalias)$/
+
+const validValues: ReadonlyMap<string, RegExp> = new Map([
+  ['addressfamily', /^(any|inet6?)$/i],
+  ['hostname', /^([^%]|%[h%])*$/],
+  ['identitiesonly', /^(yes|true|no|false)$/i],
+  ['port', /^\+?0*[1-9]\d*$/],
+])
+
+/** Finds a mistake for which ssh refuses a whole configuration. It is a warning: releases up to 0.4 accepted it. */
+function findMistake({ keyword, name, args, hasUnclosedQuote }: SshConfigDirective): string | undefined {
+  const [value] = args
+  if (hasUnclosedQuote) return `a quote after ${name} is not closed`
+  if (!value) return `${name} has no value`
+  if (args.length > 1 && takesOneValue.test(keyword))
+    return `${name} takes one value; put quotes around one with spaces`
+  return validValues.get(keyword)?.test(value) === false ? `'${value}' is not a value of ${name}` : undefined
 }

@@ -2,14 +2,13 @@
 
 import { errorMessage } from '../../../base/errors.ts'
 import { dcosctlDataDirOnNode } from '../../../base/node-data-dir.ts'
-import type { ScriptVariables } from '../../../base/shell/script.ts'
+import { readScript, type ScriptVariables } from '../../../base/shell/script.ts'
 import { NodeProtocolError } from '../../../clients/ssh/errors.ts'
 import { runScriptOrThrow } from '../../../clients/ssh/run-or-throw.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import type { ClusterContext } from '../../context/cluster-context.ts'
 import { listMastersWithShell } from '../../context/kind.ts'
 import { type DiskLockRecord, parseDiskLock } from './format.ts'
-import { changeDiskLockScript, readDiskLockScript, refreshDiskLockScript } from './scripts.ts'
 
 const timeoutMs = 30_000
 
@@ -141,3 +140,7 @@ function parseDiskState(master: NodeName, output: string): MasterDiskLockState {
         : { text, node: parseDiskLock(master, text), ageSeconds: Math.abs(Number(values('age')[0])) },
   }
 }
+
+const readDiskLockScript = readScript(import.meta, 'read-lock.sh')
+const refreshDiskLockScript = readScript(import.meta, 'refresh-lock.sh')
+const changeDiskLockScript = readScript(import.meta, 'change-lock.sh')

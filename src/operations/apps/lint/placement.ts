@@ -3,7 +3,6 @@
 import type { DefinitionValueWithPath } from '../../../clients/marathon/definition-node.ts'
 import type { AgentCapacity, AgentResourceAmounts } from '../../../clients/mesos/agent-offers.ts'
 import { type ConstraintWithoutLocation, createConstraintFilter } from './constraints.ts'
-import { memoizePerAgentList } from './memoize-by-agents.ts'
 import { getUsableResourceRoles } from './roles.ts'
 import type { LiveMarathonAndAgents } from './rule.ts'
 import type { NormalizedAppOrPod, PlacementConstraint } from './workload.ts'
@@ -100,3 +99,31 @@ export const isEnoughResource = (available: number, need: number): boolean => ne
  */
 const hasEnoughResources = (available: AgentResourceAmounts, needs: AgentResourceAmounts): boolean =>
   available.cpus > 0 && resourceNames.every(name => isEnoughResource(available[name], needs[name]))
+
+type Agents = readonly AgentCapacity[]
+
+/**
+ * Memoizes `find`, because thousands of apps make the same few queries. The cache is cleared once its lists together
+ * exceed `maxItems` items.
+ */
+function memoizePerAgentList<Question, Item>(
+  maxItems: number,
+  find: (question: Question, agents: Agents) => readonly Item[],
+) {
+  const known = new WeakMap<Agents, { lists: Map<string, readonly Item[]>; items: number }>()
+  return (question: Question, agents: Agents): readonly Item[] => {
+    const cache = known.get(agents) ?? { lists: new Map(), items: 0 }
+    known.set(agents, cache)
+    const key = JSON.stringify(question)
+    const before = cache.lists.get(key)
+    if (before) return before
+    const items = find(question, agents)
+    cache.items += items.length
+    if (cache.items > maxItems) {
+      cache.lists.clear()
+      cache.items = items.length
+    }
+    cache.lists.set(key, items)
+    return items
+  }
+}

@@ -2,14 +2,15 @@
 import { buildRestoreEtcdPlan } from '../../../../runbooks/restore-etcd.ts'
 import { pinFirstBackupObjectOfKind } from '../../../backup/read/pinned-object.ts'
 import { errorMessage } from '../../../base/errors.ts'
+import { formatCount } from '../../../base/text/format-list.ts'
 import { formatDuration } from '../../../cluster/config/duration.ts'
 import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
-import { summarizeEtcdSnapshot } from '../../../formats/etcd/snapshot.ts'
+import { type EtcdSnapshotSummary, summarizeEtcdSnapshot } from '../../../formats/etcd/snapshot.ts'
+import { compareByName, describeNamedDifferences } from '../compare-by-name.ts'
 import { type RestorePlanner, rejectInapplicableRestoreOptions } from '../options.ts'
 import { formatRestoreVersionNote, requireMatchingDcosVersion } from '../versions.ts'
-import { countOnlyFlags, readEtcdRange } from './live-etcd.ts'
-import { type CurrentEtcd, previewEtcdRestore } from './preview.ts'
+import { countOnlyFlags, type LiveEtcdRange, readEtcdRange } from './live-etcd.ts'
 import { readEtcdSource } from './stage-etcd-data.ts'
 
 /** Returns the free KiB that a master needs: the snapshot, the member's copy of it, and two log files of 64 MB. */
@@ -58,4 +59,28 @@ async function readCurrentEtcd(ctx: ClusterContext): Promise<CurrentEtcd> {
   if (!newest) return { why: errorMessage(results.find(outcome => outcome.status === 'rejected')?.reason) }
   const counted = { revision: newest.revision, count: newest.count }
   return newest.count > maxComparedKeys ? counted : readEtcdRange(ctx, newest.node, local).catch(() => counted)
+}
+
+/** The running etcd. `keys` is missing if there are too many to compare. */
+type CurrentEtcd =
+  | (Pick<LiveEtcdRange, 'revision' | 'count'> & Partial<Pick<LiveEtcdRange, 'keys'>>)
+  | { readonly why: string }
+
+/** Describes what a restore of etcd would change. Values are compared, but never shown. Pure. */
+function previewEtcdRestore(
+  taken: string,
+  backup: Pick<EtcdSnapshotSummary, 'revision' | 'keys'>,
+  current: CurrentEtcd,
+): readonly string[] {
+  const restored = `The snapshot is from ${taken}: ${formatCount(backup.keys.size, 'key')} at revision ${backup.revision}. Everything written to etcd since then is lost.`
+  if ('why' in current)
+    return [restored, `The current etcd can't be read (${current.why}), so the differences are unknown.`]
+  const isSame = (a: Uint8Array, b: Uint8Array) => Buffer.compare(a, b) === 0
+  return [
+    restored,
+    `etcd now has ${formatCount(current.count, 'key')} at revision ${current.revision}.`,
+    ...(current.keys
+      ? describeNamedDifferences(compareByName(backup.keys, current.keys, isSame), 'key')
+      : ['They could not be read at once, so the differences are unknown.']),
+  ]
 }
