@@ -72,7 +72,8 @@ export async function sendOutbound<T extends OutboundAnswer>(
   if (written === undefined) return { answer: await send(undefined, signal) }
   const working = workingRoutes.get(outbound) ?? new Map<string, OutboundRoute['kind']>()
   workingRoutes.set(outbound, working)
-  const [proxy, known] = [parseProxy(written), working.get(serverKey(destination))]
+  const proxy = parseProxy(written)
+  const known = working.get(serverKey(destination))
   let refusal = proxy ? undefined : "the proxy's address is not an http or https URL"
   let doubtful: T | undefined
   let directError: unknown

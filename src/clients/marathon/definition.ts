@@ -61,10 +61,8 @@ export function diffDefinitionFields(
   other: AppDefinition,
   settings?: MarathonSettings,
 ): readonly string[] {
-  const [a, b] = [
-    normalizeDefinition(kind, withoutHaproxyStartedAtLabel(one), settings),
-    normalizeDefinition(kind, withoutHaproxyStartedAtLabel(other), settings),
-  ]
+  const a = normalizeDefinition(kind, withoutHaproxyStartedAtLabel(one), settings)
+  const b = normalizeDefinition(kind, withoutHaproxyStartedAtLabel(other), settings)
   keepServicePorts(a, b, settings ?? defaultMarathonSettings)
   keepServicePorts(b, a, settings ?? defaultMarathonSettings)
   const isOpen = (name: string) => name === 'id' || (name === 'role' && !(a.role && b.role))

@@ -4,7 +4,8 @@ import type { Duplex } from 'node:stream'
 
 /** Makes the socket send all that is written in one turn of the event loop, promises included, in one system call. */
 export function coalesceWrites(socket: Duplex): Duplex {
-  const [write, destroy] = [socket.write.bind(socket), socket.destroy.bind(socket)]
+  const write = socket.write.bind(socket)
+  const destroy = socket.destroy.bind(socket)
   const flush = () => socket.uncork()
   socket.write = ((...args: Parameters<typeof write>) => {
     if (socket.writableCorked === 0) {

@@ -12,7 +12,8 @@ import { findKnownHostKeys, formatKnownHostsLine, formatKnownHostsName, parseKno
  * @throws OperationError
  */
 export async function replaceHostKey({ host, port, key, file, oldIn }: HostKeyToTrust): Promise<void> {
-  const [name, fresh] = [formatKnownHostsName(host, port), formatKnownHostsLine(host, port, key)]
+  const name = formatKnownHostsName(host, port)
+  const fresh = formatKnownHostsLine(host, port, key)
   const without = (line: string, path: string): readonly string[] => {
     const [old] = findKnownHostKeys(parseKnownHosts(line, path), host, port)
     if (old?.marker !== 'none') return [line]

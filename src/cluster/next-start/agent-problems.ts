@@ -99,7 +99,8 @@ async function findMesosContainerizerProblems(start: MesosStart): Promise<FoundP
 
 /** The isolator `network/cni`, which is on by default, skips a network that it can't read. But it needs its folders. */
 function findCniProblems(start: MesosStart): Promise<FoundProblems> | FoundProblems {
-  const [config, plugins] = ['network_cni_config_dir', 'network_cni_plugins_dir']
+  const config = 'network_cni_config_dir'
+  const plugins = 'network_cni_plugins_dir'
   const { flags, blame } = start
   if (flags.has(config) === flags.has(plugins)) return requireFolder(start, config)
   return flags.has(config)

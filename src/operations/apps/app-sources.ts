@@ -38,7 +38,8 @@ interface AppFiles extends AppsAndGroups<AppInFile> {
  * @throws DcosctlError USAGE if there are none, or two have the same id
  */
 export async function readAppFiles(paths: readonly string[]): Promise<AppFiles> {
-  const [apps, groups] = [new Map<string, AppInFile>(), new Map<string, GroupSettings>()]
+  const apps = new Map<string, AppInFile>()
+  const groups = new Map<string, GroupSettings>()
   const files = await readDefinitionFiles(paths)
   const emptyFiles = files.filter(isEmptyDefinitionFile).map(({ file }) => file)
   for (const { file, text, encoding, value } of files) {
@@ -94,7 +95,8 @@ export async function loadAppsFromSource(
   if (isAppFilePath(name)) return readAppFiles([name])
   const location = await findStoreThatHasBackup(ctx, name)
   const storeContext = getContextForStore(ctx, location.store)
-  const [store, backup] = [await storeContext.store(), await loadBackupManifest(storeContext, location.backup)]
+  const store = await storeContext.store()
+  const backup = await loadBackupManifest(storeContext, location.backup)
   return flattenGroupTree(
     await readBackedUpRootGroup(ctx, pinBackupObjectByName(store.where, backup, 'marathon/groups.json', { identity })),
   )

@@ -52,10 +52,8 @@ export async function planAppsApply(
   if (contents.apps.length === 0 && prune !== undefined)
     throw usageError(`There is no app or pod in ${paths.join(', ')}, so --prune would delete everything in ${prune}.`)
   const live = await fetchLiveMarathonState(ctx)
-  const [wanted, current] = [
-    addOwnAndInheritedDependencies(contents.apps, [...live.groups, ...contents.groups]),
-    live.apps,
-  ]
+  const wanted = addOwnAndInheritedDependencies(contents.apps, [...live.groups, ...contents.groups])
+  const current = live.apps
   const groups = planGroupChanges(contents, live, 'overwrite')
   const settings = withEnforceRoleOfGroups(live.settings, groups.before)
   const files = new Map(wanted.map(({ id, file, sha256 }) => [id, { file, sha256 }]))

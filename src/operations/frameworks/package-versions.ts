@@ -98,7 +98,8 @@ export function getPackageUpgradeNeedForDcos(
   version: string,
   dcos: string | null,
 ): PackageUpgradeNeedForDcos {
-  const [atLeast, number] = [oldestTested.get(name), /^v?(\d.*)/.exec(version)?.[1]]
+  const atLeast = oldestTested.get(name)
+  const number = /^v?(\d.*)/.exec(version)?.[1]
   if (!atLeast || !number || !dcos || !isOlderVersion(dcos, '2.3')) return { needsUpgrade: 'unknown' }
   if (!isOlderVersion(number, atLeast)) return { needsUpgrade: 'no' }
   return isOlderVersion(dcos, '2.2') ? { needsUpgrade: 'unknown' } : { needsUpgrade: 'yes', atLeast }

@@ -57,11 +57,9 @@ export async function planPackageUpgrade(
   app: string,
   flags: PackageUpgradeFlags,
 ): Promise<DcosPlan> {
-  const [id, timeout, reason] = [
-    toAbsoluteAppId(app),
-    parseDurationFlag('timeout', flags.timeout ?? '1h'),
-    flags.reason?.trim(),
-  ]
+  const id = toAbsoluteAppId(app)
+  const timeout = parseDurationFlag('timeout', flags.timeout ?? '1h')
+  const reason = flags.reason?.trim()
   const [facts, { apps, settings }] = await Promise.all([discoverCluster(ctx), fetchLiveMarathonState(ctx)])
   const current = apps.find(each => each.id === id)?.definition
   if (!current) throw refusedError(`Marathon has no app ${id}.`, listSuggestion)

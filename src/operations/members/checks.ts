@@ -175,7 +175,8 @@ export function listKeptPaths(ctx: ClusterContext, node: NodeName): readonly str
 
 export const serverKeptDataCheck: GateCheck<'server-kept-data'> = async ({ node, zxid }, ctx) => {
   const now = (await fetchZookeeperState(ctx, node)).zxid
-  const [saw, wanted] = [`zxid ${formatHex(now)}`, `at least ${zxid}, as before`]
+  const saw = `zxid ${formatHex(now)}`
+  const wanted = `at least ${zxid}, as before`
   if (now >= BigInt(zxid)) return { well: true, saw, wanted }
   const { dataDir } = getEnsembleMember(ctx, node)
   const remedy = suggest`stop it, put its data back into ${dataDir}, and start it; or abandon this run, and then:  dcosctl restore latest --only zookeeper`

@@ -115,7 +115,8 @@ function checkPort(
   subject: string,
   reportedAt = check.path,
 ): void {
-  const [index, ports] = [check.at('portIndex').number, getAppPorts(draft).length]
+  const index = check.at('portIndex').number
+  const ports = getAppPorts(draft).length
   if (index === undefined ? check.at('port').isThere || ports === 1 : index < ports) return
   const suggestion =
     ports === 0 ? 'give the app a port' : `set "portIndex" to ${ports === 1 ? 0 : `one of 0 to ${ports - 1}`}`
@@ -132,7 +133,8 @@ function checkPort(
 
 function healthCheck(draft: DefinitionUnderValidation, check: DefinitionValueWithPath): void {
   const { text: protocol = '' } = check.at('protocol')
-  const [hasCommand, where] = [check.at('command').isThere, `in a check by ${protocol}`]
+  const hasCommand = check.at('command').isThere
+  const where = `in a check by ${protocol}`
   if (
     check.at('ipProtocol').text === 'IPv6' &&
     !(protocol.startsWith('MESOS') && draft.at('container', 'type').text === 'DOCKER')

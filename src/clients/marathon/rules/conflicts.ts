@@ -99,7 +99,8 @@ function findDependencyCycle(apps: readonly Member[]): readonly DefinitionConfli
     }
   }
   for (const start of needs.keys()) {
-    const [way, onWay] = [[start], new Set([start])]
+    const way = [start]
+    const onWay = new Set([start])
     for (let last = way.at(-1); last !== undefined; last = way.at(-1)) {
       const next = needs.get(last)?.pop()
       if (next === undefined) {

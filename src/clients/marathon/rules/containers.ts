@@ -139,7 +139,8 @@ export function validateAppContainer(draft: DefinitionUnderValidation): void {
 }
 
 function dockerEngine(draft: DefinitionUnderValidation, container: DefinitionValueWithPath): void {
-  const [docker, suggestion] = [container.at('docker'), 'write "type": "MESOS" in the container']
+  const docker = container.at('docker')
+  const suggestion = 'write "type": "MESOS" in the container'
   if (!docker.isThere) draft.refuse(docker, 'not defined', `add "docker": {"image": …}, or ${suggestion}`)
   if (docker.at('pullConfig').isThere)
     draft.refuse(docker.at('pullConfig'), 'pullConfig is not supported with Docker containerizer', suggestion)
@@ -154,7 +155,8 @@ function dockerEngine(draft: DefinitionUnderValidation, container: DefinitionVal
 }
 
 function mesosEngine(draft: DefinitionUnderValidation, container: DefinitionValueWithPath): void {
-  const [docker, suggestion] = [container.at('docker'), 'remove it, or write "type": "DOCKER" in the container']
+  const docker = container.at('docker')
+  const suggestion = 'remove it, or write "type": "DOCKER" in the container'
   for (const at of [docker.at('network'), docker.at('portMappings')])
     if (at.isThere) draft.refuse(at, 'must be empty', 'use "networks" and "container.portMappings"')
   if (!isNullOrEmpty(docker.at('parameters').value)) draft.refuse(docker.at('parameters'), 'must be empty', suggestion)

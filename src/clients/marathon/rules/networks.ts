@@ -156,11 +156,9 @@ const modes = new Map([
 
 /** Converts the old fields `docker.network` and `ipAddress` to `networks`. */
 function translateNetwork(draft: DefinitionUnderValidation): void {
-  const [networks, docker, address] = [
-    draft.at('networks'),
-    draft.at('container', 'docker', 'network'),
-    draft.at('ipAddress'),
-  ]
+  const networks = draft.at('networks')
+  const docker = draft.at('container', 'docker', 'network')
+  const address = draft.at('ipAddress')
   if (!docker.isThere && !address.isThere) return
   if (networks.isThere && docker.isThere)
     draft.refuse(
@@ -198,7 +196,8 @@ function translateAddress(draft: DefinitionUnderValidation, address: DefinitionV
       issueReportedAtDefinitionRoot,
     )
   draft.fill(draft.at('container'), { type: 'MESOS', volumes: [] })
-  const [discovery, mappings] = [address.at('discovery'), draft.at('container', 'portMappings')]
+  const discovery = address.at('discovery')
+  const mappings = draft.at('container', 'portMappings')
   const ports = discovery.at('ports').items.map(item => ({
     ...anyMapping(),
     ...Object.fromEntries(item.fields.map(([name, { value }]) => [name === 'number' ? 'containerPort' : name, value])),

@@ -57,7 +57,8 @@ function changesHostPorts(draft: DefinitionUnderValidation): boolean {
 
 /** Marathon asks for `force` here, which dcosctl never sends. It doesn't look at the apps in the body of a group. */
 function validateRoleUnchanged(draft: DefinitionUnderValidation): void {
-  const [role, before] = [draft.at('role'), draft.before.at('role').text]
+  const role = draft.at('role')
+  const before = draft.before.at('role').text
   if (before === undefined || !role.isThere || role.text === before || draft.group !== undefined) return
   draft.refuse(role, 'It is not possible to change the role for existing reservations.', `write "role": "${before}"`)
 }

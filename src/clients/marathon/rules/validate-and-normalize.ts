@@ -137,7 +137,8 @@ export function validateAndNormalizeDefinition(
 
 function sortSets(shapes: FieldShapes, fields: Record<string, Json>): void {
   for (const name of Object.keys(fields)) {
-    const [of, value] = [shapes[name], fields[name]]
+    const of = shapes[name]
+    const value = fields[name]
     if (of && typeof value === 'object') fields[name] = sorted(of, value)
   }
 }

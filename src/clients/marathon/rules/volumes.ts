@@ -181,11 +181,9 @@ const rexrayOptions = new Map([
 ])
 
 function dvdiVolume(draft: DefinitionUnderValidation, volume: DefinitionValueWithPath): void {
-  const [name, size, options] = [
-    volume.at('external', 'name'),
-    volume.at('external', 'size'),
-    volume.at('external', 'options'),
-  ]
+  const name = volume.at('external', 'name')
+  const size = volume.at('external', 'size')
+  const options = volume.at('external', 'options')
   const driver = options.at('dvdi/driver')
   const isDocker = draft.at('container', 'type').text === 'DOCKER'
   checkMount(draft, volume, !isDocker)
@@ -237,7 +235,9 @@ function csiVolume(
   isAllSingleWriter: boolean,
 ): void {
   const capability = volume.at('external', 'options', 'capability')
-  const [access, type, instances] = [capability.at('accessMode'), capability.at('accessType'), draft.at('instances')]
+  const access = capability.at('accessMode')
+  const type = capability.at('accessType')
+  const instances = draft.at('instances')
   const { text: mode = '' } = access
   const writes = volume.at('mode').text === 'RW'
   if (!accessModes.includes(mode))

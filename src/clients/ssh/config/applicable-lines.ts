@@ -141,7 +141,8 @@ export class ApplicableLines {
     const pattern = expandTilde(expandPathTokens(written, values, token => note(`dcosctl can't expand ${token}`)))
     if (isAbsolute(pattern)) return this.#files.glob(pattern)
     // Releases up to 0.4 looked only beside the configuration, so that place stays first.
-    const [defaultFolder, ownFolder] = [expandTilde('~/.ssh'), resolve(dirname(this.#path))]
+    const defaultFolder = expandTilde('~/.ssh')
+    const ownFolder = resolve(dirname(this.#path))
     const beside = ownFolder === defaultFolder ? [] : await this.#files.glob(`${ownFolder}/${pattern}`)
     if (beside.length === 0) return this.#files.glob(`${defaultFolder}/${pattern}`)
     note(`dcosctl takes ${written} from ${ownFolder}, and ssh from ~/.ssh; write the whole path`)

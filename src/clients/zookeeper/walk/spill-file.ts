@@ -24,7 +24,8 @@ export class SpillFile {
     const nonce = randomBytes(12)
     const cipher = createCipheriv(algorithm, this.#key, nonce)
     const encrypted = Buffer.concat([cipher.update(bytes), cipher.final()])
-    const [offset, length] = [this.#size, encrypted.length]
+    const offset = this.#size
+    const length = encrypted.length
     try {
       if (writeSync(this.#open(), encrypted, 0, length, offset) < length) return undefined
     } catch {

@@ -14,10 +14,8 @@ export function findBlueGreenObstacle(
   living: AppOrPod,
   all: readonly AppOrPod[],
 ): string | undefined {
-  const [backedUp, current] = [
-    normalizeDefinition('app', wanted.definition),
-    normalizeDefinition('app', living.definition),
-  ]
+  const backedUp = normalizeDefinition('app', wanted.definition)
+  const current = normalizeDefinition('app', living.definition)
   const { labels, healthChecks, requirePorts, portDefinitions, container, residency, networks } = backedUp
   const group = getAppLabel(current, groupLabel)
   const other = all.find(({ id, definition }) => id !== living.id && getAppLabel(definition, groupLabel) === group)

@@ -63,10 +63,8 @@ async function readAppsFromFile({ file, sha256: wanted }: Extract<AppDefinitionS
  * @throws DcosctlError USAGE for an id that Marathon would refuse
  */
 export function parseAppsAndGroups(value: unknown, file: string): AppsAndGroups {
-  const [found, bodies] = [
-    findAppDefinitions(new DefinitionValueWithPath(value)),
-    findGroupDefinitions(new DefinitionValueWithPath(value)),
-  ]
+  const found = findAppDefinitions(new DefinitionValueWithPath(value))
+  const bodies = findGroupDefinitions(new DefinitionValueWithPath(value))
   const wrong = [...found, ...bodies].find(
     ({ kind, id }) => !appIdSchema.safeParse(id).success || (id === '/' && kind !== 'group'),
   )

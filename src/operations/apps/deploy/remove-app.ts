@@ -11,10 +11,8 @@ import { blueGreenReplacedVersionLabel, getAppLabel } from './side-by-side.ts'
 export const removeAppHandler: ActionHandler<'remove-app'> = {
   async probe({ kind, id, was }, ctx) {
     const { marathon } = await findMarathonLeader(ctx)
-    const [current, underWay] = [
-      await fetchCurrentDefinition(marathon, kind, id),
-      await findDeploymentsAffecting(marathon, kind, id),
-    ]
+    const current = await fetchCurrentDefinition(marathon, kind, id)
+    const underWay = await findDeploymentsAffecting(marathon, kind, id)
     if (!current) return underWay.length > 0 ? 'under-way' : 'in-place'
     const isExpected =
       was === null

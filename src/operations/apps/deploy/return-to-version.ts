@@ -41,10 +41,8 @@ export const rollBackAppVersionHandler: ActionHandler<'return-to-version'> = {
 
 async function readState({ id, version }: ActionOf<'return-to-version'>, ctx: ClusterContext) {
   const { marathon } = await findMarathonLeader(ctx)
-  const [current, underWay] = [
-    await fetchCurrentDefinition(marathon, 'app', id),
-    await findDeploymentsAffecting(marathon, 'app', id),
-  ]
+  const current = await fetchCurrentDefinition(marathon, 'app', id)
+  const underWay = await findDeploymentsAffecting(marathon, 'app', id)
   if (!current) throw new OperationError(`${id} is not there any more`)
   const isThere =
     getDefinitionVersion(current) === version ||

@@ -15,10 +15,8 @@ import { formatAppChangedSincePlanMessage, getDefinitionVersion } from './put-ap
 export const scaleAppHandler: ActionHandler<'scale-app'> = {
   async probe({ id, instances, was }, ctx) {
     const { marathon } = await findMarathonLeader(ctx)
-    const [current, underWay] = [
-      await fetchCurrentDefinition(marathon, 'app', id),
-      await findDeploymentsAffecting(marathon, 'app', id),
-    ]
+    const current = await fetchCurrentDefinition(marathon, 'app', id)
+    const underWay = await findDeploymentsAffecting(marathon, 'app', id)
     if (!current) return { unclear: `${id} is not there any more` }
     if (getInstanceCount('app', current) === instances) return underWay.length > 0 ? 'under-way' : 'in-place'
     if (was !== null && getDefinitionVersion(current) !== was)

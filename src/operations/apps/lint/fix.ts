@@ -18,7 +18,8 @@ export function applyLintFixes(source: DefinitionFile, fixes: readonly LintFix[]
   const { file, text, encoding } = source
   const known = fixes.map(fix => (fix.quoted ? { ...fix, value: getLiteralAt(source, fix.path) } : fix))
   const edits = known.flatMap(({ path, name, value }) => {
-    const [named, valued] = [source.nameRangeOf(path), source.rangeOf(path)]
+    const named = source.nameRangeOf(path)
+    const valued = source.rangeOf(path)
     return [
       ...(name !== undefined && named ? [{ range: named, by: name }] : []),
       ...(value !== undefined && valued ? [{ range: valued, by: value }] : []),

@@ -47,7 +47,8 @@ export async function planUpgradePrepare(
   by: string,
 ): Promise<DcosPlan> {
   const { to } = flags
-  const [genconf, installer] = [getGenconfPath(ctx), validateBootstrapPath(flags.installer)]
+  const genconf = getGenconfPath(ctx)
+  const installer = validateBootstrapPath(flags.installer)
   const accept = createRiskAcceptanceChecker(flags, by)
   const { cluster, masters, agents } = await discoverClusterWithAgents(ctx)
   const versions = [...masters, ...agents].flatMap(({ version }) => version ?? [])
