@@ -10,7 +10,7 @@ import type { RunState } from './state.ts'
 export function createOverrideGateEvent(state: RunState, gate: PartId, by: string, reason: string): RunEvent {
   assertUnfinished(state)
   const asked = findGate(state.plan, gate)
-  if (!asked) throw new RunRefusedError(`Run ${state.run} has no gate ${gate}.`, listOverrideSuggestions(state))
+  if (!asked) throw new RunRefusedError(`Run ${state.run} has no gate ${gate}.`, suggestOverrides(state))
   if (asked.noOverride !== undefined) throw new RunRefusedError(`${gate} can't be overridden: ${asked.noOverride}.`)
   return { event: 'overridden', part: gate, by, reason: requireReason(reason) }
 }
@@ -76,7 +76,7 @@ function requireReason(reason: string): string {
   return output
 }
 
-function listOverrideSuggestions({ gates, plan }: RunState): string[] {
+function suggestOverrides({ gates, plan }: RunState): string[] {
   return [...gates].flatMap(([id, { is }]) =>
     is === 'unwell' && findGate(plan, id)?.noOverride === undefined ? [`--override ${id}`] : [],
   )

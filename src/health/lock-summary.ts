@@ -7,17 +7,17 @@ import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { findLastBackupBefore } from '../cluster/discovery/newest-backup.ts'
 import { runningStepsSuggestion } from '../cluster/discovery/running-steps.ts'
 import {
-  buildLockSuggestions,
-  buildOtherClusterLockSuggestions,
   getWorkstationInfo,
   isDestructiveRestore,
+  suggestForLock,
+  suggestForOtherClusterLock,
 } from '../cluster/lock/advice.ts'
 import { describeLockHolder, describeLockPurpose, type LockHolderInfo } from '../cluster/lock/lock-holder.ts'
 import { getRunsFolder, type ListedRun, readRun } from '../engine/runs.ts'
 import { describeHeldServices } from '../operations/recover/outcome.ts'
 import { listNodesThatRunMayHaveStopped } from '../runs/aftermath.ts'
 import { describeLocalRunProgress } from '../runs/local-progress.ts'
-import { buildPausedRunSuggestions } from '../runs/outcome.ts'
+import { suggestForPausedRun } from '../runs/outcome.ts'
 import { describeSettingsDrift } from '../runs/settings-drift.ts'
 import type { RunEvidence } from './causes/cause.ts'
 
@@ -58,16 +58,16 @@ async function describeLockingRun(ctx: ClusterContext, lock: LockHolderInfo, lis
       ...frozen,
     ].join(' ')
     const listSuggestions = (hasCause: boolean) =>
-      buildPausedRunSuggestions(stop, listed.state, frozen.length > 0, hasCause).filter(
+      suggestForPausedRun(stop, listed.state, frozen.length > 0, hasCause).filter(
         line => String(line) !== String(runningStepsSuggestion),
       )
     const mayHaveStopped = listNodesThatRunMayHaveStopped(listed.state)
     return { says, next: listSuggestions(false), paused: { mayHaveStopped, nextAfterCause: listSuggestions(true) } }
   }
   const says = `${which} ${lock.state === 'paused' ? 'is paused' : 'has stopped half way'}.`
-  if (lock.cluster !== ctx.file.cluster.id) return { says, next: buildOtherClusterLockSuggestions(lock) }
+  if (lock.cluster !== ctx.file.cluster.id) return { says, next: suggestForOtherClusterLock(lock) }
   const good = isDestructiveRestore(restores) ? await findLastBackupBefore(ctx, since) : undefined
-  const next = buildLockSuggestions(lock, undefined, getWorkstationInfo(cluster, lock.run), good)
+  const next = suggestForLock(lock, undefined, getWorkstationInfo(cluster, lock.run), good)
   const paused = { mayHaveStopped: 'all', nextAfterCause: next } as const
   return { says: good === undefined ? says : `${says} The last backup before it is ${good}.`, next, paused }
 }

@@ -10,11 +10,11 @@ import { type Gate, listTopLevelParts, type PartId, type PlanPart, type RollingP
  * and order, the same limits and accepted risks, and each check in its place. The new plan is the one that runs, so it
  * may check more, back up more, and have fields that the saved plan's release lacked.
  */
-export const listPlanDifferences = (saved: DcosPlan, current: DcosPlan): readonly string[] => [
-  ...differences('the plan: cluster', { id: saved.cluster.id }, { id: current.cluster.id }),
-  ...differences('the plan: on failure', saved.onFailure, current.onFailure),
-  ...listDifferences('the plan: accepted', saved.accepted, current.accepted),
-  ...sequenceDifferences('the plan', listTopLevelParts(saved), listTopLevelParts(current)),
+export const listPlanDifferences = (saved: DcosPlan, fresh: DcosPlan): readonly string[] => [
+  ...differences('the plan: cluster', { id: saved.cluster.id }, { id: fresh.cluster.id }),
+  ...differences('the plan: on failure', saved.onFailure, fresh.onFailure),
+  ...listDifferences('the plan: accepted', saved.accepted, fresh.accepted),
+  ...sequenceDifferences('the plan', listTopLevelParts(saved), listTopLevelParts(fresh)),
 ]
 
 type DcosPart = PlanPart<Action, Check>
@@ -52,59 +52,57 @@ function sequenceDifferences(
   nowParts: readonly DcosPart[],
 ): readonly string[] {
   const saved = sequenceOf(savedParts)
-  const current = sequenceOf(nowParts)
+  const fresh = sequenceOf(nowParts)
   const ids = ({ work }: Sequence) =>
     work.map(({ id, ...done }) => ({ id, ...('action' in done && { do: done.action.do }) }))
-  if (saved.work.length !== current.work.length) {
-    const found = listDifferences(`${where}: steps`, ids(saved), ids(current))
+  if (saved.work.length !== fresh.work.length) {
+    const found = listDifferences(`${where}: steps`, ids(saved), ids(fresh))
     return found.length > 0
       ? found
-      : [`${where}: steps are ${saved.work.length} in the plan, and would be ${current.work.length} now`]
+      : [`${where}: steps are ${saved.work.length} in the plan, and would be ${fresh.work.length} now`]
   }
   return [
-    ...saved.work.flatMap((done, at) => workDifferences(done, current.work[at])),
-    ...saved.gates.flatMap((gates, at) => gates.flatMap(gate => gateDifferences(gate, current.gates[at] ?? []))),
+    ...saved.work.flatMap((done, at) => workDifferences(done, fresh.work[at])),
+    ...saved.gates.flatMap((gates, at) => gates.flatMap(gate => gateDifferences(gate, fresh.gates[at] ?? []))),
   ]
 }
 
 function workDifferences(
   saved: Sequence['work'][number],
-  current: Sequence['work'][number] | undefined,
+  fresh: Sequence['work'][number] | undefined,
 ): readonly string[] {
-  if (current && 'action' in saved && 'action' in current) {
+  if (fresh && 'action' in saved && 'action' in fresh) {
     // Unlike other new fields, edits change what is written.
-    if ('edits' in current.action && !('edits' in saved.action))
+    if ('edits' in fresh.action && !('edits' in saved.action))
       return [`${saved.id} writes the backup's bytes in the plan, and would adjust them for an application now`]
-    return differences(saved.id, saved.action, current.action)
+    return differences(saved.id, saved.action, fresh.action)
   }
-  if (current && 'rolling' in saved && 'rolling' in current) return rollingDifferences(saved.rolling, current.rolling)
-  return [`${saved.id} is in the plan, and would be ${current?.id ?? 'nothing'} now`]
+  if (fresh && 'rolling' in saved && 'rolling' in fresh) return rollingDifferences(saved.rolling, fresh.rolling)
+  return [`${saved.id} is in the plan, and would be ${fresh?.id ?? 'nothing'} now`]
 }
 
 /** Reports a gate of the saved plan that is no longer checked at the same place, or has become easier to override. */
-function gateDifferences({ id, check, noOverride }: Gate<Check>, current: readonly Gate<Check>[]): readonly string[] {
-  const same = current.filter(gate => gate.check.ask === check.ask)
+function gateDifferences({ id, check, noOverride }: Gate<Check>, fresh: readonly Gate<Check>[]): readonly string[] {
+  const same = fresh.filter(gate => gate.check.ask === check.ask)
   if (same.length === 0) return [`${id} is in the plan, and would not be asked there now`]
   return noOverride === undefined || same.some(gate => gate.noOverride !== undefined)
     ? []
     : [`${id} can't be overridden in the plan, and could be now`]
 }
 
-function rollingDifferences(saved: DcosRolling, current: DcosRolling): readonly string[] {
+function rollingDifferences(saved: DcosRolling, fresh: DcosRolling): readonly string[] {
   const limits = ({ order, atMost, canaries, soak, budget }: DcosRolling) => ({ order, atMost, canaries, soak, budget })
   // Ignore the order of masters: it is decided during the run, as leaders change.
   const lanes = ({ order, lanes }: DcosRolling) =>
     order === 'as-listed' ? lanes : lanes.toSorted((a, b) => (a.node < b.node ? -1 : 1))
   const nodes = (rolling: DcosRolling) => lanes(rolling).map(({ node }) => node)
-  const others = listDifferences(saved.id, nodes(saved), nodes(current))
+  const others = listDifferences(saved.id, nodes(saved), nodes(fresh))
   return [
-    ...differences(saved.id, limits(saved), limits(current)),
+    ...differences(saved.id, limits(saved), limits(fresh)),
     ...others,
     ...(others.length > 0
       ? []
-      : lanes(saved).flatMap((lane, at) =>
-          sequenceDifferences(lane.node, lane.parts, lanes(current)[at]?.parts ?? []),
-        )),
+      : lanes(saved).flatMap((lane, at) => sequenceDifferences(lane.node, lane.parts, lanes(fresh)[at]?.parts ?? []))),
   ]
 }
 
@@ -114,28 +112,28 @@ const ignoredKeys: ReadonlySet<string> = new Set(['removesUpTo', 'absent'])
 /**
  * Describes how two values differ, at any depth. Ignores keys that `saved` lacks, since its release did not know them.
  */
-function differences(where: string, saved: unknown, current: unknown): readonly string[] {
-  if (Array.isArray(saved) && Array.isArray(current)) return listDifferences(where, saved, current)
-  if (isRecord(saved) && isRecord(current))
+function differences(where: string, saved: unknown, fresh: unknown): readonly string[] {
+  if (Array.isArray(saved) && Array.isArray(fresh)) return listDifferences(where, saved, fresh)
+  if (isRecord(saved) && isRecord(fresh))
     return Object.keys(saved)
       .filter(key => !ignoredKeys.has(key))
       .flatMap(key => {
         const place = `${where}: ${key.replaceAll(/[A-Z]/g, letter => ` ${letter.toLowerCase()}`)}`
-        if (key === 'objects') return objectDifferences(saved[key], current[key])
-        if (key === 'masters') return differences(place, sortedNames(saved[key]), sortedNames(current[key]))
-        return differences(place, saved[key], current[key])
+        if (key === 'objects') return objectDifferences(saved[key], fresh[key])
+        if (key === 'masters') return differences(place, sortedNames(saved[key]), sortedNames(fresh[key]))
+        return differences(place, saved[key], fresh[key])
       })
-  return saved === current
+  return saved === fresh
     ? []
-    : [`${where} is ${formatValue(saved)} in the plan, and would be ${formatValue(current)} now`]
+    : [`${where} is ${formatValue(saved)} in the plan, and would be ${formatValue(fresh)} now`]
 }
 
 const sortedNames = (names: unknown): unknown => (Array.isArray(names) ? names.toSorted() : names)
 
 /** Compares the objects to back up, ignoring which master they are read from. Additional objects are fine. */
-function objectDifferences(saved: unknown, current: unknown): readonly string[] {
+function objectDifferences(saved: unknown, fresh: unknown): readonly string[] {
   const toMap = (list: unknown) => new Map((Array.isArray(list) ? list : []).map(withoutItsMaster))
-  const after = toMap(current)
+  const after = toMap(fresh)
   return [...toMap(saved)].flatMap(([name, what]) =>
     after.has(name) ? differences(name, what, after.get(name)) : [`${name} is in the plan, and would not be now`],
   )
@@ -151,10 +149,10 @@ function withoutItsMaster(object: unknown): readonly [string, unknown] {
   return [String(name).replace(/^replicated-log\/.*(?=\.tar$)/, 'replicated-log/MASTER'), rest]
 }
 
-function listDifferences(where: string, saved: readonly unknown[], current: readonly unknown[]): readonly string[] {
+function listDifferences(where: string, saved: readonly unknown[], fresh: readonly unknown[]): readonly string[] {
   const before = byName(saved)
-  const after = byName(current)
-  const hasParts = [...saved, ...current].some(isRecord)
+  const after = byName(fresh)
+  const hasParts = [...saved, ...fresh].some(isRecord)
   const qualify = (name: string) => (hasParts ? name : `${where}: ${name}`)
   const found = [
     ...[...after].flatMap(([name, item]) =>
@@ -165,8 +163,8 @@ function listDifferences(where: string, saved: readonly unknown[], current: read
       .map(name => `${qualify(name)} is in the plan, and would not be now`),
   ]
   if (found.length > 0) return found
-  if (saved.length !== current.length)
-    return [`${where} are ${saved.length} in the plan, and would be ${current.length} now`]
+  if (saved.length !== fresh.length)
+    return [`${where} are ${saved.length} in the plan, and would be ${fresh.length} now`]
   return [...before.keys()].join('\n') !== [...after.keys()].join('\n')
     ? [`${where} are in another order in the plan`]
     : []
@@ -188,7 +186,7 @@ const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
 /** Caps deletions at the saved plan's limit, because nobody has reviewed znodes created since then. */
-export function limitZnodeDeletionsToSavedPlan(saved: DcosPlan, live: DcosPlan): DcosPlan {
+export function limitZnodeDeletionsToSavedPlan(saved: DcosPlan, fresh: DcosPlan): DcosPlan {
   const limits = new Map<string, string>()
   for (const part of listTopLevelParts(saved)) {
     const limit = limitOf(part)
@@ -204,7 +202,7 @@ export function limitZnodeDeletionsToSavedPlan(saved: DcosPlan, live: DcosPlan):
       return { ...part, check: { ...part.check, removesUpTo: earlier } }
     return part
   }
-  return { ...live, stages: live.stages.map(stage => ({ ...stage, parts: stage.parts.map(hold) })) }
+  return { ...fresh, stages: fresh.stages.map(stage => ({ ...stage, parts: stage.parts.map(hold) })) }
 }
 
 function limitOf(part: PlanPart<Action, Check>): string | undefined {

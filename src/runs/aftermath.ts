@@ -4,7 +4,7 @@ import { errorMessage } from '../base/errors.ts'
 import type { Suggestion } from '../base/text/suggestion.ts'
 import { type ClusterContext, listMasterNames } from '../cluster/context/cluster-context.ts'
 import { isEnsemble } from '../cluster/context/kind.ts'
-import { getRunningStepSuggestions } from '../cluster/context/step-advice.ts'
+import { suggestForRunningStep } from '../cluster/context/step-advice.ts'
 import { discoverAgents } from '../cluster/discovery/mesos-leader.ts'
 import {
   findRunningSteps,
@@ -107,6 +107,6 @@ export function explainRunningSteps({ steps, unknown }: RunningStepSearchResult)
         .map(({ node, reason }) => `A step may still run on ${node}: ${reason.replace(/\.?$/, '.')}`),
       ...(hidden > 0 ? [`And ${hidden} more like that; --json lists them.`] : []),
     ],
-    next: steps.slice(0, maxShown).flatMap(getRunningStepSuggestions),
+    next: steps.slice(0, maxShown).flatMap(suggestForRunningStep),
   }
 }

@@ -4,7 +4,7 @@ import { DcosctlError } from '../base/errors.ts'
 import { redactUrl } from '../base/redact-url.ts'
 import { formatShortList } from '../base/text/format-list.ts'
 import { type ShellCommand, type Suggestion, shell, suggest } from '../base/text/suggestion.ts'
-import { buildRestartUnitSuggestion } from '../cluster/dcos/units.ts'
+import { suggestUnitRestart } from '../cluster/dcos/units.ts'
 import type { RunStopReason } from '../engine/events.ts'
 import { findGate } from '../engine/plan-parts.ts'
 import type { RunState } from '../engine/state.ts'
@@ -66,7 +66,7 @@ export function buildMissingAgentHints(
   const waitsAtRolling = atRolling !== undefined && stop.remedy === undefined && absent.length + held.length > 0
   const explainsPause = Boolean(isSilent) || waitsAtRolling
   const first = inLane ?? absent[0]
-  const bringBack = explainsPause && first ? [buildRestartUnitSuggestion(first.node, 'agent')] : []
+  const bringBack = explainsPause && first ? [suggestUnitRestart(first.node, 'agent')] : []
   return { next: [...bringBack, ...aboutAbsent, ...aboutHeld], explainsPause }
 }
 

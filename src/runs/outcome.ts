@@ -91,7 +91,7 @@ const pausedError = (
     ],
     next: uniqueSuggestions([
       ...(diagnosis?.next ?? []),
-      ...buildPausedRunSuggestions(stop, state, frozen.length > 0, diagnosis !== undefined),
+      ...suggestForPausedRun(stop, state, frozen.length > 0, diagnosis !== undefined),
     ]),
   })
 
@@ -100,7 +100,7 @@ const pausedError = (
  * @param hasFrozenSettings true if the plan's settings and the cluster file differ
  * @param hasCause true if a failing service was diagnosed, whose fix stands before these
  */
-export function buildPausedRunSuggestions(
+export function suggestForPausedRun(
   stop: RunStopReason,
   state: RunState,
   hasFrozenSettings = false,

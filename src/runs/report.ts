@@ -22,7 +22,7 @@ import type { LanePart, NodeName, PlanPart } from '../plan/types.ts'
 import { explainRunningSteps, type RunResultWithDetails } from './aftermath.ts'
 import type { RunResult } from './drive.ts'
 import type { LoadedRun } from './find-run.ts'
-import { buildPausedRunSuggestions, getRunError, hasRunTakenBackup } from './outcome.ts'
+import { getRunError, hasRunTakenBackup, suggestForPausedRun } from './outcome.ts'
 import { listUnfinishedWork } from './unfinished-work.ts'
 import {
   collectRunWarnings,
@@ -237,7 +237,7 @@ export function formatRunDetails({ run, state, startedAt, lastAt }: LoadedRun, p
  * next one cleans up.
  */
 function listNextSuggestions(state: RunState): readonly Suggestion[] {
-  if (state.status.is === 'paused') return buildPausedRunSuggestions(state.status.stop, state)
+  if (state.status.is === 'paused') return suggestForPausedRun(state.status.stop, state)
   return getRunStatusLabel(state) === 'interrupted' && state.plan.onFailure === 'pause'
     ? [suggest`continue it:  dcosctl run resume`]
     : []

@@ -3,7 +3,7 @@
 import { errorMessage } from '../base/errors.ts'
 import { defaultWrapColumns, formatBulletPoints, wrapText } from '../base/text/wrap.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
-import { buildLockSuggestions, buildOtherClusterLockSuggestions, getWorkstationInfo } from '../cluster/lock/advice.ts'
+import { getWorkstationInfo, suggestForLock, suggestForOtherClusterLock } from '../cluster/lock/advice.ts'
 import { describeLockHolder, findLockHolder, type LockHolderInfo } from '../cluster/lock/lock-holder.ts'
 import type { ListedRun } from '../engine/runs.ts'
 
@@ -27,8 +27,8 @@ export async function describeLockForRunList(
     const { name, id } = ctx.file.cluster
     const suggestions = formatBulletPoints(
       lock.cluster === id
-        ? buildLockSuggestions(lock, lock.driver, getWorkstationInfo(name, lock.run))
-        : buildOtherClusterLockSuggestions(lock),
+        ? suggestForLock(lock, lock.driver, getWorkstationInfo(name, lock.run))
+        : suggestForOtherClusterLock(lock),
     )
     const text = ['', ...wrapText(`Lock on ${name}: ${describeLockHolder(lock)}.`, defaultWrapColumns), ...suggestions]
     return { text: isShown(lock, listed) ? [] : text, json: { value: lock } }

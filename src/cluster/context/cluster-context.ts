@@ -109,9 +109,9 @@ const services = {
 } as const
 
 /** Creates an error for a closed port that names the service that should be listening. */
-export const serviceNotRunningError = (message: string, node: NodeName, ...ports: readonly number[]): PortClosedError =>
+export const serviceNotRunningError = (label: string, node: NodeName, ...ports: readonly number[]): PortClosedError =>
   new PortClosedError(node, {
-    what: `${message} is not running on ${node}: nothing listens on port ${ports.join(' or ')}`,
+    what: `${label} is not running on ${node}: nothing listens on port ${ports.join(' or ')}`,
     next: [suggest`see what is wrong:  dcosctl check`],
   })
 

@@ -16,7 +16,7 @@ import {
 } from '../dcos/node.ts'
 import { recoverSuggestion } from '../dcos/recovery-hold.ts'
 import { dcosZookeeperServerSettings } from '../dcos/service-data.ts'
-import { buildNodeLogsCommand, buildRestartUnitSuggestion } from '../dcos/units.ts'
+import { buildNodeLogsCommand, suggestUnitRestart } from '../dcos/units.ts'
 import { describeNonDcosZnodes } from '../dcos/znodes.ts'
 import { dcosServiceLayout } from '../host/service-layout.ts'
 import { createTunnelledClientPort } from './client-port.ts'
@@ -61,7 +61,7 @@ export const dcosClusterAdapter: ClusterKindAdapter = {
       }),
     )
     const down = servers.find(({ waits }) => !waits)
-    if (down) return down.advice ?? buildRestartUnitSuggestion(down.node, 'zookeeper')
+    if (down) return down.advice ?? suggestUnitRestart(down.node, 'zookeeper')
     const look = suggest`ZooKeeper runs; see why it can't agree on a leader (ports 2888 and 3888):  ${buildNodeLogsCommand('zookeeper', ...out)}`
     return servers.find(({ advice }) => advice)?.advice ?? look
   },

@@ -24,7 +24,7 @@ import type { StepContext, StepProbeResult } from '../../engine/ports.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { durationToSeconds } from '../config/time-limits.ts'
 import { bootstrapHostName, type ClusterContext } from './cluster-context.ts'
-import { getRunningStepSuggestions } from './step-advice.ts'
+import { suggestForRunningStep } from './step-advice.ts'
 
 /** The run pauses if the node is unreachable for this long. The script keeps running on the node. */
 const giveUpAfterMs = 5 * 60_000
@@ -138,7 +138,7 @@ export async function runNodeScriptOrThrow(
 function watchSilence(
   { file }: ClusterContext,
   node: NodeName,
-  message: string,
+  label: string,
   name: StepName,
   log: StepContext['log'],
 ) {
@@ -149,12 +149,12 @@ function watchSilence(
     if (followedSeconds >= limitSeconds) {
       const step = { ...name, node }
       throw new StepStillRunningError(
-        `the ${message} on ${node} ${silence}. dcosctl has not ended it`,
-        getRunningStepSuggestions(step),
+        `the ${label} on ${node} ${silence}. dcosctl has not ended it`,
+        suggestForRunningStep(step),
       )
     }
     const minutes = Math.floor(totalSeconds / 60)
-    if (minutes > 0 && minutes !== saidMinutes) log(`the ${message} ${silence}`)
+    if (minutes > 0 && minutes !== saidMinutes) log(`the ${label} ${silence}`)
     saidMinutes = minutes
   }
 }
@@ -170,13 +170,13 @@ const describeConflictingStep = (node: NodeName, own: StepName, other: RunningSt
   unclear:
     `${describeRunningStep(node, other)}. No second script was started. ` +
     `Wait until ${other.unit}.service has finished on ${node}, then run \`dcosctl run resume\``,
-  stillRuns: getRunningStepSuggestions({ ...own, ...other, node }),
+  stillRuns: suggestForRunningStep({ ...own, ...other, node }),
 })
 
 /** Describes how a failed script ended. */
-export function describeScriptFailure(message: string, ended: EndedStep): string {
+export function describeScriptFailure(label: string, ended: EndedStep): string {
   const how = ended.state === 'ended' ? `ended with exit ${ended.exit}` : `did not end normally (${ended.state})`
-  return `the ${message} ${how}`
+  return `the ${label} ${how}`
 }
 
 export const formatLastScriptOutput = ({ tail }: EndedStep): string =>

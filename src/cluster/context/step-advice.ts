@@ -7,7 +7,7 @@ import { buildSudoExecCommand } from '../dcos/units.ts'
 import { bootstrapHostName } from './cluster-context.ts'
 
 /** Returns two suggestions: how to watch the step until it ends, and how to stop it. */
-export function getRunningStepSuggestions(step: StepName & { readonly node: NodeName }): readonly Suggestion[] {
+export function suggestForRunningStep(step: StepName & { readonly node: NodeName }): readonly Suggestion[] {
   const { node } = step
   const { folder, unit } = getStepFoldersAndUnit(step)
   const onNode = (command: ShellCommand) =>

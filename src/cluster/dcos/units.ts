@@ -32,7 +32,7 @@ export const buildNodeLogsCommand = (unit: Unit, ...nodes: readonly string[]): S
  * Returns a hint with a command that restarts a unit. The command prints the log first, because a restart often helps
  * but would bury the cause in new log lines.
  */
-export const buildRestartUnitSuggestion = (node: string, unit: Unit): Suggestion =>
+export const suggestUnitRestart = (node: string, unit: Unit): Suggestion =>
   suggest`see why ${dcosUnits[unit]} is down on ${node}, and restart it:  ${buildSudoExecCommand([node], `${buildJournalctlCommand(unit)} -n 20; systemctl restart --no-block ${dcosUnits[unit]}`)}`
 
 export const marathonLogsSuggestion = suggest`see why Marathon does not start:  ${buildNodeLogsCommand('marathon')}`

@@ -68,12 +68,8 @@ export async function checkNoRunningSteps(
   const { steps, unknown } = await findRunningSteps(ctx, nodes)
   const wanted = 'no step that still runs'
   if (steps.length > 0) {
-    return {
-      well: false,
-      saw: formatShortList(steps.map(formatRunningStep), '; '),
-      wanted,
-      remedy: runningStepsSuggestion,
-    }
+    const saw = formatShortList(steps.map(formatRunningStep), '; ')
+    return { well: false, saw, wanted, remedy: runningStepsSuggestion }
   }
   if (unknown.length === 0 || ifUnknown === 'pass') return undefined
   const reasons = unknown.map(({ node, reason }) => `can't tell whether a step runs on ${node}: ${reason}`)

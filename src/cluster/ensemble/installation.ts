@@ -233,7 +233,7 @@ export async function inspectMember(
     const running = await followEdit(host, as, member, process, found)
     if (running) return { ...running, addresses, process }
   }
-  const otherUser = processes.find(process => process.user !== user && process.config === config)?.user
+  const otherUser = processes.find(server => server.user !== user && server.config === config)?.user
   return {
     ...(await readInstallation(host, as, { user, config, unit: member.unit, resolvePath: place })),
     addresses,

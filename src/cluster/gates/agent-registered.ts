@@ -4,7 +4,7 @@ import { suggest } from '../../base/text/suggestion.ts'
 import { isAwaitingReregistration } from '../../clients/mesos/agents.ts'
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
 import { agentIdScript } from '../dcos/agent-id.ts'
-import { buildRestartUnitSuggestion } from '../dcos/units.ts'
+import { suggestUnitRestart } from '../dcos/units.ts'
 import { fetchAgents, getAgentName } from '../discovery/mesos-leader.ts'
 import { runAsRootOnNode } from '../discovery/node.ts'
 import { describeAgentAbsence, resetAgentUnreachableTimer } from './agent-absence.ts'
@@ -20,7 +20,7 @@ export const agentRegisteredCheck: GateCheck<'agent-registered'> = async ({ node
       well: false,
       saw: `${node} is ${match ? 'registered but not active' : 'not registered'} (${describeAgentAbsence(ctx, node)})`,
       wanted,
-      remedy: buildRestartUnitSuggestion(node, 'agent'),
+      remedy: suggestUnitRestart(node, 'agent'),
     }
   }
   resetAgentUnreachableTimer(ctx, node)

@@ -7,7 +7,7 @@ import { fetchRegisteredAgents } from '../../clients/mesos/agents.ts'
 import { fetchMesosTasks, type MesosTask } from '../../clients/mesos/tasks.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { sanitizeName } from '../../plan/values.ts'
-import { buildNodeLogsCommand, buildRestartUnitSuggestion, dcosUnits } from '../dcos/units.ts'
+import { buildNodeLogsCommand, dcosUnits, suggestUnitRestart } from '../dcos/units.ts'
 import { getMesosLeaderClient } from '../discovery/mesos-leader.ts'
 import type { GateCheck } from './checker.ts'
 
@@ -22,7 +22,7 @@ export const agentDrainStateCheck: GateCheck<'agent-standing'> = async ({ node, 
   const saw = `${node} is ${standing ?? 'not registered'}`
   const isDown = standing === undefined || standing === 'not active'
   const leave = suggest`if somebody else wanted that, end this run:  dcosctl run abandon --reason '…'`
-  return { well: false, saw, wanted, remedy: isDown ? buildRestartUnitSuggestion(node, 'agent') : leave }
+  return { well: false, saw, wanted, remedy: isDown ? suggestUnitRestart(node, 'agent') : leave }
 }
 
 /**

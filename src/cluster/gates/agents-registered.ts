@@ -7,9 +7,9 @@ import { withTimeLimit } from '../../base/time-limit.ts'
 import { describeDeactivatedAgents, describeMaintenance, isAgentDeactivated } from '../../plan/facts/agent-status.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
-import { getRunningStepSuggestions } from '../context/step-advice.ts'
+import { suggestForRunningStep } from '../context/step-advice.ts'
 import { interruptedInstallSuggestion } from '../dcos/interrupted-swap.ts'
-import { buildRestartUnitSuggestion } from '../dcos/units.ts'
+import { suggestUnitRestart } from '../dcos/units.ts'
 import { findAgentsInMaintenance } from '../discovery/maintenance.ts'
 import { fetchAgents, getAgentName } from '../discovery/mesos-leader.ts'
 import { fetchNodeStatus } from '../discovery/node.ts'
@@ -72,8 +72,7 @@ export const allAgentsRegisteredCheck: GateCheck<'agents-registered'> = async (
   const [first] = [...missing, ...lost.flatMap(agent => getNodeName(agent) ?? [])]
   const isOnlyInFile = queried === 'all-known' && unreachable === 0 && !named.some(({ name }) => name === first)
   const ifRetired = isOnlyInFile ? `if ${first} is retired, remove it from \`nodes\` in the cluster file; else ` : ''
-  const check =
-    first === undefined ? undefined : prefixSuggestion(`${ifRetired}`, buildRestartUnitSuggestion(first, 'agent'))
+  const check = first === undefined ? undefined : prefixSuggestion(`${ifRetired}`, suggestUnitRestart(first, 'agent'))
   const remedy = refused[0]?.remedy ?? leftDown ?? (others.length > 0 ? check : (suggestForgettingAgent(lost) ?? check))
   const none = unreachable > 0 ? `${wanted}, none unreachable` : wanted
   return { well: false, saw: problems.join('; '), wanted: none, ...(remedy && { remedy }) }
@@ -115,7 +114,7 @@ async function suggestFix(ctx: ClusterContext, { node, address }: AgentHost): Pr
   ctx.addAgents([{ name: node, address }])
   const { brokenSwap, hasOpenStep } = await fetchNodeStatus(ctx, node)
   const [step] = hasOpenStep ? (await findRunningSteps(ctx, [node])).steps : []
-  const endIt = step && getRunningStepSuggestions(step).at(-1)
+  const endIt = step && suggestForRunningStep(step).at(-1)
   if (endIt) return prefixSuggestion(`a step still runs on ${node}; wait for it, `, endIt)
   return brokenSwap && prefixSuggestion(`${node} is half installed: `, interruptedInstallSuggestion)
 }

@@ -16,7 +16,7 @@ const getCachedApps = createCachedRequest(fetchAppStatuses, 2000, 'marathon')
 export const appsNoWorseCheck: GateCheck<'apps-no-worse'> = async ({ node, baseline }, ctx) => {
   const wanted = 'no app lacks more tasks than before'
   const { agents } = await fetchAgents(ctx)
-  const agent = agents.find(match => getAgentName(ctx, match) === node)
+  const agent = agents.find(candidate => getAgentName(ctx, candidate) === node)
   // Apps may be missing the tasks of this agent. The following steps bring it back, so don't block them.
   if (!agent || agent.standing === 'not active')
     return { well: true, saw: `not compared: ${node} is down and has to come back first`, wanted }

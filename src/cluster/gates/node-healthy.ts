@@ -1,7 +1,7 @@
 // Checks a node after its upgrade: version, packages, Mesos, and DC/OS' own checks.
 import { shell, suggest } from '../../base/text/suggestion.ts'
 import { hasDcosCheckRunner, parseFailedDcosChecks, runDcosChecksScript } from '../dcos/check-runner.ts'
-import { buildRestartUnitSuggestion, buildSudoExecCommand, dcosUnits } from '../dcos/units.ts'
+import { buildSudoExecCommand, dcosUnits, suggestUnitRestart } from '../dcos/units.ts'
 import { fetchNodeStatus } from '../discovery/node.ts'
 import type { GateCheck } from './checker.ts'
 
@@ -34,7 +34,7 @@ export const nodeHealthyCheck: GateCheck<'node-is-well'> = async (
   // The script of an abandoned upgrade may have changed the version since the plan was made. Waiting won't fix that.
   const hasOtherVersion = answer.version !== undefined && answer.version !== version && !answer.brokenSwap
   const remedy = isDown
-    ? buildRestartUnitSuggestion(node, unit)
+    ? suggestUnitRestart(node, unit)
     : hasOtherVersion
       ? suggest`the plan no longer fits ${node}; end this run, and start a new one:  dcosctl run abandon --reason '…'`
       : suggest`look for the reason:  ${buildSudoExecCommand([node], shell`journalctl -n 30 -b -p warning`)}`

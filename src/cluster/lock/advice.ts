@@ -36,7 +36,7 @@ export const isDestructiveRestore = (restores: Run['restores']): restores is Res
  * @param driver the process that executes the run, as far as the cluster knows
  * @param good the last backup before the run
  */
-export function buildLockSuggestions(
+export function suggestForLock(
   held: Run,
   driver: LockOwner | undefined,
   here: WorkstationInfo,
@@ -56,7 +56,7 @@ export function buildLockSuggestions(
 
 /** Suggests reviewing a destructive restore before resuming it, because that restore may have been a mistake. */
 function buildHintsSafestFirst(held: Run, here: WorkstationInfo, good: string | undefined): readonly Suggestion[] {
-  const general = buildInactiveRunSuggestions(held, here)
+  const general = suggestForInactiveRun(held, here)
   if (!isDestructiveRestore(held.restores)) return general
   const { only, how } = held.restores
   const path = only.startsWith('path:') && only.slice('path:'.length)
@@ -73,7 +73,7 @@ function buildHintsSafestFirst(held: Run, here: WorkstationInfo, good: string | 
 }
 
 /** Returns suggestions for a run that no process is executing. */
-function buildInactiveRunSuggestions({ run, runbook, who }: Run, here: WorkstationInfo): readonly Suggestion[] {
+function suggestForInactiveRun({ run, runbook, who }: Run, here: WorkstationInfo): readonly Suggestion[] {
   const abandon = shell`dcosctl run abandon ${run} --reason '…'`
   const lost = shell`dcosctl run abandon ${run} --lost --reason '…'`
   const { isBackup } = getRunbookTraits({ runbook })
@@ -117,7 +117,7 @@ export function getWorkstationInfo(cluster: string, run: string): WorkstationInf
  * Returns suggestions for a lock that belongs to another cluster file. Ensembles on the same hosts share the lock on
  * their disks, but not their journals.
  */
-export const buildOtherClusterLockSuggestions = ({
+export const suggestForOtherClusterLock = ({
   cluster,
   run,
 }: Pick<LockRecord, 'cluster' | 'run'>): readonly Suggestion[] => [
@@ -133,8 +133,8 @@ export function addLockSuggestions(error: unknown, cluster: { readonly name: str
   const driver = refused instanceof ClusterBusyError ? claim.who : refused.holder?.who
   const next =
     claim.cluster === cluster.id
-      ? buildLockSuggestions(claim, driver, getWorkstationInfo(cluster.name, claim.run))
-      : buildOtherClusterLockSuggestions(claim)
+      ? suggestForLock(claim, driver, getWorkstationInfo(cluster.name, claim.run))
+      : suggestForOtherClusterLock(claim)
   const output = [state, driver ? undefined : getRunbookTraits(claim).ifAbandoned].filter(each => each !== undefined)
   return new DcosctlError(code, { what: message, state: output.join('\n'), next, cause: refused })
 }

@@ -21,7 +21,7 @@ const isSickCause = ({ id, nodes, explains }: DiagnosedCause): boolean =>
   id !== stepStillRunningRule.id &&
   nodes.length > 0 &&
   (explains.length > 0 || id === unitFailingCauseId) &&
-  !explains.some(explain => explain.startsWith('login:'))
+  !explains.some(symptom => symptom.startsWith('login:'))
 
 const listSickNodes = (causes: readonly DiagnosedCause[]): readonly NodeName[] => [
   ...new Set(causes.filter(isSickCause).flatMap(({ nodes }) => nodes)),

@@ -2,7 +2,7 @@
 
 import { formatShortList } from '../../base/text/format-list.ts'
 import { suggest } from '../../base/text/suggestion.ts'
-import { getRunningStepSuggestions } from '../../cluster/context/step-advice.ts'
+import { suggestForRunningStep } from '../../cluster/context/step-advice.ts'
 import { formatRunningStep, reportStepSilenceAfterSeconds } from '../../cluster/discovery/running-steps.ts'
 import type { ClusterEvidence, DiagnosisRule } from './cause.ts'
 
@@ -15,7 +15,7 @@ export const stepStillRunningRule: DiagnosisRule<Pick<ClusterEvidence, 'steps' |
       .map(step => ({
         nodes: [step.node],
         says: `The step ${formatRunningStep(step)}`,
-        next: getRunningStepSuggestions(step),
+        next: suggestForRunningStep(step),
         // The step may have stopped these services, and nobody should start them while it runs.
         explains: (['zookeeper', 'mesos', 'marathon', 'agent'] as const).map(kind => `${kind}:${step.node}` as const),
       })),

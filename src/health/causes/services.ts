@@ -153,16 +153,9 @@ const agentReplaced: DiagnosisRule = {
     (getQueryValueIfAnswered(agents)?.unreachable ?? []).flatMap((lost): CauseFoundByRule[] => {
       const suggestion = lost.deactivated ? undefined : suggestForgettingAgent([lost])
       const nodes = 'node' in lost.host ? [lost.host.node] : []
-      return suggestion
-        ? [
-            {
-              nodes,
-              says: describeUnreachableAgent(lost),
-              next: [suggestion],
-              explains: [`agent:${nodes[0] ?? lost.id}`],
-            },
-          ]
-        : []
+      if (!suggestion) return []
+      const says = describeUnreachableAgent(lost)
+      return [{ nodes, says, next: [suggestion], explains: [`agent:${nodes[0] ?? lost.id}`] }]
     }),
 }
 

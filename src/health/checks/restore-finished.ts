@@ -1,10 +1,6 @@
 // Checks that no restore holds the lock. Servers are healthy with half of the data too.
 import { errorMessage } from '../../base/errors.ts'
-import {
-  buildLockSuggestions,
-  buildOtherClusterLockSuggestions,
-  getWorkstationInfo,
-} from '../../cluster/lock/advice.ts'
+import { getWorkstationInfo, suggestForLock, suggestForOtherClusterLock } from '../../cluster/lock/advice.ts'
 import { describeLockHolder, type LockHolderInfo } from '../../cluster/lock/lock-holder.ts'
 import { isRestoreRunbook } from '../../plan/runbooks.ts'
 import { type HealthCheck, suggestionsToRemedyFields } from '../health-check.ts'
@@ -31,8 +27,8 @@ export const restoreFinishedHealthCheck: HealthCheck = {
     const { name, id } = ctx.file.cluster
     const next =
       lock.cluster === id
-        ? buildLockSuggestions(lock, lock.driver, getWorkstationInfo(name, lock.run))
-        : buildOtherClusterLockSuggestions(lock)
+        ? suggestForLock(lock, lock.driver, getWorkstationInfo(name, lock.run))
+        : suggestForOtherClusterLock(lock)
     return { well: false, saw: describeLockHolder(lock), wanted, ...suggestionsToRemedyFields(next) }
   },
 }

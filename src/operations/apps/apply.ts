@@ -131,9 +131,9 @@ function planBlueGreen(
     throw refusedError('There is no Marathon-LB on this cluster to serve two versions.', 'use --strategy rolling')
   const find = (all: readonly AppOrPod[], id: string) => all.find(app => app.id === id)
   const reasons = replaced.flatMap(({ id, instancesNow }) => {
-    const [backedUp, live] = [find(wanted, id), find(current, id)]
+    const [desired, live] = [find(wanted, id), find(current, id)]
     const reason =
-      (backedUp && live && findBlueGreenObstacle(backedUp, live, current)) ??
+      (desired && live && findBlueGreenObstacle(desired, live, current)) ??
       (find(current, getNextVersionAppId(id)) && `another app has the id ${getNextVersionAppId(id)}`) ??
       (canaryOf && canaryOf(instancesNow) >= instancesNow
         ? `a canary of ${canaryOf(instancesNow)} would get all traffic: ${instancesNow} run now`

@@ -73,7 +73,7 @@ async function findScheduler(
   ])
   if (!app || !hasSdkPlans(app)) throw new OperationError(`${id} is not a service with plans`)
   if (!task || other) throw new OperationError(`${task ? 'more than one' : 'no'} scheduler of ${id} is running`)
-  const agent = agents.find(match => match.id === task.agent)
+  const agent = agents.find(candidate => candidate.id === task.agent)
   if (!agent) throw new OperationError(`the agent of the scheduler of ${id} is not registered`)
   const port = task.ports[Number(getAppLabel(app, 'DCOS_SERVICE_PORT_INDEX'))]
   if (!port) throw new OperationError(`the scheduler of ${id} has no port on ${agent.name}`)

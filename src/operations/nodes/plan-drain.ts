@@ -14,7 +14,7 @@ import {
   createNodeServiceHttpClient,
   listMasterNames,
 } from '../../cluster/context/cluster-context.ts'
-import { buildRestartUnitSuggestion } from '../../cluster/dcos/units.ts'
+import { suggestUnitRestart } from '../../cluster/dcos/units.ts'
 import { discoverMarathon } from '../../cluster/discovery/discover.ts'
 import { assertNotInMaintenance } from '../../cluster/discovery/maintenance.ts'
 import { discoverAgents, findLeadingMaster, getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
@@ -51,7 +51,7 @@ export async function discoverDrainOptions(
   if (inactive)
     throw refusedError(
       `${inactive.name} is not active, so Mesos can't end its tasks.`,
-      buildRestartUnitSuggestion(inactive.name, 'agent'),
+      suggestUnitRestart(inactive.name, 'agent'),
     )
   const [tasks, { frameworkId, apps: baseline }, apps] = await Promise.all([
     fetchMesosTasks(await getMesosLeaderClient(ctx)),
@@ -122,7 +122,7 @@ async function selectDrainableAgents(ctx: ClusterContext, names: readonly string
   const missing = nodes.find(name => !listed.some(agent => agent.name === name))
   if (missing !== undefined) {
     await assertNotInMaintenance(ctx, [missing])
-    throw refusedError(`${missing} is not registered with Mesos.`, buildRestartUnitSuggestion(missing, 'agent'))
+    throw refusedError(`${missing} is not registered with Mesos.`, suggestUnitRestart(missing, 'agent'))
   }
   const chosen = listed.filter(({ name }) => nodes.includes(name))
   const leader = await findLeadingMaster(ctx)

@@ -11,7 +11,7 @@ import { fetchMesosTasks } from '../../clients/mesos/tasks.ts'
 import { NoNodeError } from '../../clients/zookeeper/session/errors.ts'
 import { openZookeeperSession } from '../../clients/zookeeper/session/session.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { buildNodeLogsCommand, buildRestartUnitSuggestion } from '../../cluster/dcos/units.ts'
+import { buildNodeLogsCommand, suggestUnitRestart } from '../../cluster/dcos/units.ts'
 import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
 import { fetchAgents, getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
 import { buildZookeeperSessionOptions } from '../../cluster/discovery/zookeeper-session.ts'
@@ -32,7 +32,7 @@ export const agentsReturnedCheck: GateCheck<'agents-returned'> = async ({ agents
     well: false,
     saw: `not back: ${formatShortList(missing)}`,
     wanted,
-    remedy: buildRestartUnitSuggestion(missing[0], 'agent'),
+    remedy: suggestUnitRestart(missing[0], 'agent'),
   }
 }
 

@@ -7,7 +7,7 @@ import { planUpgrade } from '../../../src/operations/upgrade/plan.ts'
 import { chooseNextNode } from '../../../src/runs/choose-node.ts'
 import { mesosAgentMembershipProvider } from '../../../src/runs/membership.ts'
 import { nodesJoinedDuringRunError } from '../../../src/runs/missing-agents.ts'
-import { buildPausedRunSuggestions } from '../../../src/runs/outcome.ts'
+import { suggestForPausedRun } from '../../../src/runs/outcome.ts'
 import { createDirectoryStore } from '../../../src/store/directory.ts'
 import { markGone } from '../../utils/fake-node.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
@@ -28,10 +28,7 @@ test('a pause offers to remove agents that are down and not in the plan, but not
 
   const by = { user: 'ann', host: 'control', pid: 1, token: 1 }
   const state = createInitialRunState({ event: 'run-started', run: 'r1', plan, by })
-  const next = buildPausedRunSuggestions(
-    { part: 'preflight/agents-registered', why: 'gate', reason: '', absent },
-    state,
-  )
+  const next = suggestForPausedRun({ part: 'preflight/agents-registered', why: 'gate', reason: '', absent }, state)
   expect(next.map(String).filter(point => point.includes('agent forget'))).toEqual([
     "if a2 is gone for good, remove its id:  dcosctl agent forget 68f22737-S1 --accept agent-may-return --reason '…'",
     "if S8 is gone for good, remove its id:  dcosctl agent forget S8 --accept agent-may-return --reason '…'",

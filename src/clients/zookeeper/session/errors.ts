@@ -81,28 +81,25 @@ const as =
   (Class: typeof ZooKeeperError): ErrorFactory =>
   message =>
     new Class(message)
-const withSuggestion =
+const suggesting =
   (suggestion: Suggestion, Class: typeof ZookeeperAnswerError = ZookeeperAnswerError): ErrorFactory =>
   message =>
     new Class(message, suggestion)
 
-const readLog = withSuggestion('read what the server has logged for this request')
-const tryAgain = withSuggestion(suggest`try again; if it persists, see how busy the servers are:  dcosctl check --all`)
+const readLog = suggesting('read what the server has logged for this request')
+const tryAgain = suggesting(suggest`try again; if it persists, see how busy the servers are:  dcosctl check --all`)
 
 /** Every code of `KeeperException.Code` in 3.9.5, but for OK and CONNECTIONLOSS. */
 const answers = new Map<number, readonly [words: string, create: ErrorFactory]>([
   [-1, ['an internal error (SystemError)', readLog]],
   [-2, ['that another change of the same request failed (RuntimeInconsistency)', readLog]],
-  [
-    -3,
-    ['that its data is inconsistent (DataInconsistency)', withSuggestion(suggest`compare the servers:  dcosctl check`)],
-  ],
+  [-3, ['that its data is inconsistent (DataInconsistency)', suggesting(suggest`compare the servers:  dcosctl check`)]],
   [-5, ["that it can't decode the request (MarshallingError)", readLog]],
   [
     -6,
     [
       'that its version or settings lack this operation (Unimplemented)',
-      withSuggestion(suggest`see its version:  dcosctl status`),
+      suggesting(suggest`see its version:  dcosctl status`),
     ],
   ],
   [-7, ['that the operation took too long (OperationTimeout)', tryAgain]],
@@ -110,21 +107,18 @@ const answers = new Map<number, readonly [words: string, create: ErrorFactory]>(
   [-12, ['that it does not know the session (UnknownSession)', tryAgain]],
   [
     -13,
-    [
-      'that the new members have no quorum (NewConfigNoQuorum)',
-      withSuggestion('start the new members, then try again'),
-    ],
+    ['that the new members have no quorum (NewConfigNoQuorum)', suggesting('start the new members, then try again')],
   ],
   [
     -14,
     [
       'that its members are being changed (ReconfigInProgress)',
-      withSuggestion('wait until that has ended, then try again'),
+      suggesting('wait until that has ended, then try again'),
     ],
   ],
   [-100, ['an error of its API (APIError)', readLog]],
   [zookeeperErrorCodes.noNode, ['no such znode', as(NoNodeError)]],
-  [zookeeperErrorCodes.noAuth, ['not permitted (NoAuth)', withSuggestion(logInSuggestion, NoAuthError)]],
+  [zookeeperErrorCodes.noAuth, ['not permitted (NoAuth)', suggesting(logInSuggestion, NoAuthError)]],
   [zookeeperErrorCodes.badVersion, ['another version than expected', as(BadVersionError)]],
   [zookeeperErrorCodes.noChildrenForEphemerals, ['ephemeral znodes have no children', as(ZooKeeperError)]],
   [zookeeperErrorCodes.nodeExists, ['it exists already', as(NodeExistsError)]],
@@ -135,23 +129,23 @@ const answers = new Map<number, readonly [words: string, create: ErrorFactory]>(
     -114,
     [
       'that the ACL is invalid (InvalidACL)',
-      withSuggestion("give the servers an authProvider for each of the ACL's schemes"),
+      suggesting("give the servers an authProvider for each of the ACL's schemes"),
     ],
   ],
-  [zookeeperErrorCodes.authFailed, ['authentication failed', withSuggestion(digestSuggestion, AuthFailedError)]],
+  [zookeeperErrorCodes.authFailed, ['authentication failed', suggesting(digestSuggestion, AuthFailedError)]],
   [-118, ['that the session has moved to another server (SessionMoved)', tryAgain]],
   [
     -119,
     [
       'that it is read-only without a quorum (NotReadOnly)',
-      withSuggestion(suggest`see why:  dcosctl check zookeeper-quorum`),
+      suggesting(suggest`see why:  dcosctl check zookeeper-quorum`),
     ],
   ],
   [
     -120,
     [
       "that a local session can't create ephemeral znodes (EphemeralOnLocalSession)",
-      withSuggestion(suggest`set in zoo.cfg of each server:  localSessionsUpgradingEnabled=true`, NoAuthError),
+      suggesting(suggest`set in zoo.cfg of each server:  localSessionsUpgradingEnabled=true`, NoAuthError),
     ],
   ],
   [-121, ['that there is no such watch (NoWatcher)', readLog]],
@@ -160,14 +154,14 @@ const answers = new Map<number, readonly [words: string, create: ErrorFactory]>(
     -123,
     [
       "that its members can't be changed (ReconfigDisabled)",
-      withSuggestion(suggest`set in zoo.cfg:  reconfigEnabled=true`),
+      suggesting(suggest`set in zoo.cfg:  reconfigEnabled=true`),
     ],
   ],
   [
     zookeeperErrorCodes.loginRequired,
     [
       'that it requires a login, usually with SASL (SessionClosedRequireSaslAuth)',
-      withSuggestion(
+      suggesting(
         suggest`Kerberos is not supported; for DIGEST-MD5, add to the cluster file:  zookeeper: { sasl: { user: USER, password: { file: PATH } } }`,
         ZookeeperRefusedError,
       ),
@@ -177,7 +171,7 @@ const answers = new Map<number, readonly [words: string, create: ErrorFactory]>(
     -125,
     [
       'that a hard quota is exceeded (QuotaExceeded)',
-      withSuggestion(suggest`see it in zkCli.sh, and raise it:  listquota PATH`),
+      suggesting(suggest`see it in zkCli.sh, and raise it:  listquota PATH`),
     ],
   ],
   [-127, ['that it is overloaded, and did not run the request (ThrottledOp)', tryAgain]],

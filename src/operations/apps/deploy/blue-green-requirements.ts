@@ -14,16 +14,16 @@ export function findBlueGreenObstacle(
   living: AppOrPod,
   all: readonly AppOrPod[],
 ): string | undefined {
-  const backedUp = normalizeDefinition('app', wanted.definition)
+  const desired = normalizeDefinition('app', wanted.definition)
   const current = normalizeDefinition('app', living.definition)
-  const { labels, healthChecks, requirePorts, portDefinitions, container, residency, networks } = backedUp
+  const { labels, healthChecks, requirePorts, portDefinitions, container, residency, networks } = desired
   const group = getAppLabel(current, groupLabel)
   const other = all.find(({ id, definition }) => id !== living.id && getAppLabel(definition, groupLabel) === group)
   const mapped = isObject(container) ? asObjectList(container.portMappings) : []
-  const [before, after] = [getInstanceCount('app', current), getInstanceCount('app', backedUp)]
+  const [before, after] = [getInstanceCount('app', current), getInstanceCount('app', desired)]
   if (wanted.kind === 'pod') return 'Marathon-LB does not serve pods'
-  if (![backedUp, current].every(isServed)) return 'Marathon-LB does not serve it: it has no label HAPROXY_GROUP'
-  if (group === undefined || getAppLabel(backedUp, groupLabel) !== group)
+  if (![desired, current].every(isServed)) return 'Marathon-LB does not serve it: it has no label HAPROXY_GROUP'
+  if (group === undefined || getAppLabel(desired, groupLabel) !== group)
     return `the version that runs and the file need the same label ${groupLabel}. Add it to the file, and deploy that once with --strategy rolling`
   if (other) return `${other.id} has the same ${groupLabel}`
   if (isObject(labels) && labels.HAPROXY_DEPLOYMENT_NEW_INSTANCES !== undefined)

@@ -20,7 +20,7 @@ import { readCurrentMemberZnodeTrees } from '../../../../src/operations/restore/
 import { countTreeRestoreChanges } from '../../../../src/operations/restore/zookeeper/differences.ts'
 import { previewZookeeperRestore } from '../../../../src/operations/restore/zookeeper/preview.ts'
 import { formatPlan } from '../../../../src/plan/text.ts'
-import { buildPausedRunSuggestions } from '../../../../src/runs/outcome.ts'
+import { suggestForPausedRun } from '../../../../src/runs/outcome.ts'
 import { bytesToStream } from '../../../../src/store/bytes.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
@@ -147,7 +147,7 @@ describe.each(['others-are-well', 'others-can-fill'] as const)('the gate %s', as
     const by = { user: 'ana', host: 'desk', pid: 1, token: 1 }
     const { remedy = '' } = await without(fake, 'm3')
 
-    const next = buildPausedRunSuggestions(
+    const next = suggestForPausedRun(
       { part: 'masters/m3/others', why: 'gate', reason: '', remedy },
       createInitialRunState({ event: 'run-started', run: 'r1', plan, by }),
     )

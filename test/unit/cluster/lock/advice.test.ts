@@ -1,6 +1,6 @@
 // What is advised about a run that holds the lock: only what helps the person who reads it, where they sit.
 import { expect, test } from 'vitest'
-import { addLockSuggestions, buildLockSuggestions, type WorkstationInfo } from '../../../../src/cluster/lock/advice.ts'
+import { addLockSuggestions, suggestForLock, type WorkstationInfo } from '../../../../src/cluster/lock/advice.ts'
 import { ClusterLockedError } from '../../../../src/cluster/lock/zookeeper/errors.ts'
 
 const run = '2026-11-20T020000Z-7f3a'
@@ -16,27 +16,27 @@ const lost = `dcosctl run abandon ${run} --lost --reason '…'`
 test.each([
   [
     'where it began it can be continued or given up',
-    buildLockSuggestions(upgrade, undefined, desk),
+    suggestForLock(upgrade, undefined, desk),
     [`continue it:  dcosctl run resume ${run}`, `or give up:  dcosctl run abandon ${run} --reason '…'`],
   ],
   [
     'its process was there a moment ago and is dead: it can be continued at once',
-    buildLockSuggestions(upgrade, ana, desk),
+    suggestForLock(upgrade, ana, desk),
     [`continue it:  dcosctl run resume ${run}`, `or give up:  dcosctl run abandon ${run} --reason '…'`],
   ],
   [
     'its process lives here: it is not to be resumed',
-    buildLockSuggestions(upgrade, ana, { ...desk, ...alive }),
+    suggestForLock(upgrade, ana, { ...desk, ...alive }),
     ['wait for it:  dcosctl status', 'or stop it at a safe point:  kill 11'],
   ],
   [
     'its process is on another host, where nobody here can look',
-    buildLockSuggestions(upgrade, ana, laptop),
+    suggestForLock(upgrade, ana, laptop),
     ['wait for it, or ask ana on desk', 'if that process is dead, try again in a minute:  dcosctl status'],
   ],
   [
     'it began on another host',
-    buildLockSuggestions(upgrade, undefined, laptop),
+    suggestForLock(upgrade, undefined, laptop),
     [
       `on desk:  dcosctl run resume ${run}`,
       `or on desk, give up:  dcosctl run abandon ${run} --reason '…'`,
@@ -46,17 +46,17 @@ test.each([
   ],
   [
     'it began on another host, and its journal was copied here',
-    buildLockSuggestions(upgrade, undefined, { ...laptop, hasJournal: true }),
+    suggestForLock(upgrade, undefined, { ...laptop, hasJournal: true }),
     [`if desk no longer works on it, take it over:  dcosctl run adopt ${run}`],
   ],
   [
     'it began here, and its journal is lost',
-    buildLockSuggestions(upgrade, undefined, { ...desk, hasJournal: false }),
+    suggestForLock(upgrade, undefined, { ...desk, hasJournal: false }),
     [`its journal is not on this host, so release the lock:  ${lost}`],
   ],
   [
     'it began here, by another user',
-    buildLockSuggestions(upgrade, undefined, { ...desk, user: 'ben', hasJournal: false }),
+    suggestForLock(upgrade, undefined, { ...desk, user: 'ben', hasJournal: false }),
     [
       `as ana:  dcosctl run resume ${run}`,
       `or as ana, give up:  dcosctl run abandon ${run} --reason '…'`,
@@ -65,7 +65,7 @@ test.each([
   ],
   [
     'a backup is ended, never continued',
-    buildLockSuggestions(backup, undefined, desk),
+    suggestForLock(backup, undefined, desk),
     [`end it:  dcosctl run abandon ${run} --reason '…'`],
   ],
 ])('%s', (_, advice, expected) => {

@@ -4,7 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { NodeUnreachableError } from '../../../../src/clients/ssh/errors.ts'
 import { getEnsembleMember } from '../../../../src/cluster/context/ensemble-kind.ts'
-import { getRunningStepSuggestions } from '../../../../src/cluster/context/step-advice.ts'
+import { suggestForRunningStep } from '../../../../src/cluster/context/step-advice.ts'
 import { verifyMemberIdentity } from '../../../../src/cluster/ensemble/identity.ts'
 import type { RunEvent } from '../../../../src/engine/events.ts'
 import { listRemainingParts } from '../../../../src/engine/resume-point.ts'
@@ -20,7 +20,7 @@ import { listRollingParts } from '../../../../src/plan/estimate.ts'
 import { omitStepsNewerThanSavedPlan } from '../../../../src/plan/older-plans.ts'
 import { formatPlan } from '../../../../src/plan/text.ts'
 import { gateChecks } from '../../../../src/runs/checks.ts'
-import { buildPausedRunSuggestions } from '../../../../src/runs/outcome.ts'
+import { suggestForPausedRun } from '../../../../src/runs/outcome.ts'
 import { readSavedPlanForCommand, replanAndCompare, savePlan } from '../../../../src/runs/saved-plan.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { scratch } from '../../../utils/scratch.ts'
@@ -557,7 +557,7 @@ test('a restart that a reboot has cut off says so', async () => {
 })
 
 test('the advice for a step that hangs says that ZooKeeper is stopped', () => {
-  expect(getRunningStepSuggestions({ node: 'zk1', run: 'r', part: 'members/zk1/upgrade' })[1]).toContain(
+  expect(suggestForRunningStep({ node: 'zk1', run: 'r', part: 'members/zk1/upgrade' })[1]).toContain(
     'ZooKeeper on zk1 is stopped until then',
   )
 })
@@ -607,7 +607,7 @@ describe('a rollback', () => {
 
     const back = await plan()
 
-    expect(buildPausedRunSuggestions(stop, state)).toContain('or return to the old version:  dcosctl run rollback')
+    expect(suggestForPausedRun(stop, state)).toContain('or return to the old version:  dcosctl run rollback')
     expect(parsePlan(back)).toEqual(back)
     expect(lanesOf(back)).toEqual([
       'zk3: reads-data trial can-lead can-stop roll-back serves',
@@ -704,7 +704,7 @@ describe('a rollback', () => {
   test("is neither offered nor planned after the operator's command", async () => {
     const { plan, stop, state } = await paused('3.8.6', '3.9.5', { installCommand: 'make' })
 
-    expect(buildPausedRunSuggestions(stop, state).join()).not.toContain('rollback')
+    expect(suggestForPausedRun(stop, state).join()).not.toContain('rollback')
     await expect(plan()).rejects.toThrow('has not kept the old programs')
   })
 })

@@ -14,7 +14,7 @@ import { ApplicationZnodeCollector } from '../../../../src/operations/restore/ap
 import { iamAnswersCheck } from '../../../../src/operations/restore/iam/checks.ts'
 import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
 import { formatPlan } from '../../../../src/plan/text.ts'
-import { buildPausedRunSuggestions } from '../../../../src/runs/outcome.ts'
+import { suggestForPausedRun } from '../../../../src/runs/outcome.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { manifestOf } from '../../health/seen-cluster.ts'
 import { readRecordedTree } from '../restore/applications/recordings.ts'
@@ -450,7 +450,7 @@ test.each(['master-list', 'cluster-id'])(
 
     applyEvent({ event: 'lane-stopped', rolling, node: 'a1', stop })
 
-    expect(buildPausedRunSuggestions(stop, state)).toEqual([
+    expect(suggestForPausedRun(stop, state)).toEqual([
       wayOn,
       expect.stringContaining('repair a1'),
       expect.stringContaining('dcosctl run resume'),
@@ -458,7 +458,7 @@ test.each(['master-list', 'cluster-id'])(
     ])
     // A hold only puts the agent off, and the run pauses for it again.
     applyEvent({ event: 'held', node: 'a1', by: 'ann', reason: 'dead' })
-    expect(buildPausedRunSuggestions({ part: rolling, why: 'gate', reason: 'on hold' }, state)).toEqual(
+    expect(suggestForPausedRun({ part: rolling, why: 'gate', reason: 'on hold' }, state)).toEqual(
       expect.arrayContaining([wayOn, expect.stringContaining('dcosctl run release a1')]),
     )
   },
@@ -470,7 +470,7 @@ test('a pause for a master does not offer to go on without it', async () => {
 
   applyEvent({ event: 'lane-stopped', rolling: 'install', node: 'm1', stop })
 
-  expect(buildPausedRunSuggestions(stop, state).join()).not.toContain('is gone')
+  expect(suggestForPausedRun(stop, state).join()).not.toContain('is gone')
 })
 
 test('behind a load balancer, agents and survivors stay as they are', async () => {
