@@ -1,12 +1,8 @@
 // Lists the first few names, and counts the rest.
 
-const maxListedItems = 5
-
-/** Lists up to five items and counts the rest: `a1, a2, a3, a4, a5 and 4 more`. */
-export const formatShortList = (things: readonly string[], between = ', '): string =>
-  things.length > maxListedItems
-    ? `${things.slice(0, maxListedItems).join(between)} and ${things.length - maxListedItems} more`
-    : things.join(between)
+/** Lists up to `max` items and counts the rest: `a1, a2, a3, a4, a5 and 4 more`. */
+export const formatShortList = (items: readonly string[], between = ', ', max = 5): string =>
+  items.length > max ? `${items.slice(0, max).join(between)} and ${items.length - max} more` : items.join(between)
 
 /** Formats a number with a singular or plural noun: `1 agent`, `3 agents`. */
 export const formatCount = (amount: number, what: string): string => `${amount} ${what}${amount === 1 ? '' : 's'}`

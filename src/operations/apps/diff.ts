@@ -2,8 +2,7 @@
 
 import { DcosctlError } from '../../base/errors.ts'
 import { colourize } from '../../base/text/terminal.ts'
-import type { AppOrPod } from '../../clients/marathon/apps-in-groups.ts'
-import { type AppsAndGroups, diffGroupSettings } from '../../clients/marathon/apps-in-groups.ts'
+import { type AppOrPod, type AppsAndGroups, diffGroupSettings } from '../../clients/marathon/apps-in-groups.ts'
 import { diffDefinitionFields, normalizeDefinition } from '../../clients/marathon/definition.ts'
 import { getAncestorGroupIds } from '../../clients/marathon/ids.ts'
 import { getServicePorts } from '../../clients/marathon/rules/networks.ts'

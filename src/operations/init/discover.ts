@@ -3,7 +3,6 @@
 import { isIPv4 } from 'node:net'
 import { DcosctlError, errorMessage } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
-import type { Suggestion } from '../../base/text/suggestion.ts'
 import { fetchRegisteredAgents } from '../../clients/mesos/agents.ts'
 import { fetchMesosClusterName, fetchReportedLeader } from '../../clients/mesos/master.ts'
 import { SudoRefusedError } from '../../clients/ssh/errors.ts'
@@ -22,7 +21,7 @@ import { detectStrictModeScript, strictModeUnsupportedMessage } from '../../clus
 import { type InspectionUser, listZookeeperProcesses } from '../../cluster/ensemble/installation.ts'
 import { assignNodeNames, isIpv4Address } from '../../plan/facts/node-name.ts'
 import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
-import { type DiscoveredEnsemble, discoverEnsemble } from './ensemble.ts'
+import { type DiscoveredEnsemble, discoverEnsemble, initRefusal } from './ensemble.ts'
 import { type DiscoveredSshSettings, DiscoverySshHostPool, throwFirstLoginFailure } from './logins.ts'
 
 export interface DiscoveryOptions extends DiscoveredSshSettings {
@@ -97,7 +96,7 @@ async function discoverDcos(
   const host = await hosts.host(first)
   const { clusterId, detectIp } = await identifyMaster(host, as)
   if ((await host.run(detectStrictModeScript, { purpose: 'checking for strict mode', as, timeoutMs })).exit === 0)
-    throw refusedError(strictModeUnsupportedMessage)
+    throw initRefusal(strictModeUnsupportedMessage)
   if (detectIp !== first) await hosts.reachFirst(detectIp)
   const rows = await fetchExhibitorStatus(createNodeServiceHttpClient({ hosts }, first, 'exhibitor'))
   const addresses = [...new Set([...rows.map(({ hostname }) => hostname), detectIp])]
@@ -109,7 +108,7 @@ async function discoverDcos(
     const master = await hosts.host(nameOf(address))
     const identity = await identifyMaster(master, as)
     if (identity.clusterId !== clusterId)
-      throw refusedError(`${master.name} belongs to cluster ${identity.clusterId}, ${first} to ${clusterId}.`)
+      throw initRefusal(`${master.name} belongs to cluster ${identity.clusterId}, ${first} to ${clusterId}.`)
     if (identity.detectIp !== address)
       throw wrongAddressError(master.name, `${identity.detectIp}, but the other masters know it as ${address}`)
     return { hostname: await readHostName(master), address, ...(master.name === address ? {} : { host: master.name }) }
@@ -188,15 +187,12 @@ async function identifyMaster(
     (await host.run(nodeStatusScript, { purpose: 'identifying the node', as, timeoutMs })).stdout,
   )
   if (!roles.includes('master'))
-    throw refusedError(`${host.name} is not a DC/OS master: its role is ${roles.join(' and ') || 'none'}.`)
-  if (!clusterId) throw refusedError(`${host.name} can't be identified: /${clusterIdFile} is missing.`)
+    throw initRefusal(`${host.name} is not a DC/OS master: its role is ${roles.join(' and ') || 'none'}.`)
+  if (!clusterId) throw initRefusal(`${host.name} can't be identified: /${clusterIdFile} is missing.`)
   if (detectIpHangs) throw new DcosctlError('REFUSED', describeHangingDetectIp(host.name))
   if (!detectIp || !isIPv4(detectIp)) throw wrongAddressError(host.name, describeBadDetectIpOutput(detectIp))
   return { clusterId, detectIp }
 }
 
 const wrongAddressError = (node: string, printed: string): DcosctlError =>
-  refusedError(`detect_ip on ${node} prints ${printed}.`, `on ${node}, correct ${detectIpFile}`)
-
-const refusedError = (what: string, ...next: readonly Suggestion[]): DcosctlError =>
-  new DcosctlError('REFUSED', { what, state: 'Nothing was written.', next })
+  initRefusal(`detect_ip on ${node} prints ${printed}.`, `on ${node}, correct ${detectIpFile}`)

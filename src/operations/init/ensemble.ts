@@ -37,7 +37,7 @@ interface RunningServer extends ZookeeperSetup {
 
 const timeoutMs = 30_000
 
-const refusedError = (what: string, ...next: readonly Suggestion[]): DcosctlError =>
+export const initRefusal = (what: string, ...next: readonly Suggestion[]): DcosctlError =>
   new DcosctlError('REFUSED', { what, state: 'Nothing was written.', next })
 
 /**
@@ -61,7 +61,7 @@ export async function discoverEnsemble(
   )
   const addresses = [first.address, ...others.map(({ address }) => address)]
   if (new Set(addresses).size < addresses.length || others.some(line => isLoopbackHost(line.address)))
-    throw refusedError('Several members of this ensemble run on one host. dcosctl needs a host for each.')
+    throw initRefusal('Several members of this ensemble run on one host. dcosctl needs a host for each.')
   const dials = await Promise.all(
     others.map(line => (isIPv4(host.name) ? line.address : preferResolvableName(line.host, line.address))),
   )
@@ -69,7 +69,7 @@ export async function discoverEnsemble(
   const failures = await logins.reachOthers(dials)
   const ipv6 = [...failures.keys()].find(isIPv6)
   if (ipv6 !== undefined)
-    throw refusedError(
+    throw initRefusal(
       `The server lines have only the IPv6 address ${ipv6} of a member, and the login there failed: ${errorMessage(failures.get(ipv6))}`,
       `on ${host.name}, give each member's IPv6 and IPv4 address the same name in /etc/hosts or in DNS`,
     )
@@ -86,7 +86,7 @@ export async function discoverEnsemble(
   const idsOf = ({ servers }: RunningServer) => servers.map(({ id }) => id).join(', ')
   const odd = all.find(server => idsOf(server) !== idsOf(first))
   if (odd)
-    throw refusedError(
+    throw initRefusal(
       `The members disagree: ${host.name} lists the servers ${idsOf(first)}, and ${odd.host.name} lists ${idsOf(odd)}.`,
       `compare the server lines of ${odd.dynamicConfig ?? odd.config} on both`,
     )
@@ -132,7 +132,7 @@ async function findServer(
   if (!server) throw noServerError(host, looked, fitting.length)
   const found = { ...server, ...chooseClientPort(host, server, usesTls) }
   if (isIPv6(found.clientHost ?? ''))
-    throw refusedError(
+    throw initRefusal(
       `ZooKeeper on ${host.name} takes clients only at ${found.clientHost}, and dcosctl connects over IPv4.`,
       'let it listen on all addresses: remove the address before its client port, or clientPortAddress',
     )
@@ -147,7 +147,7 @@ async function findServer(
   ].filter(name => isIPv4(name))
   const address = candidates.find(candidate => addresses.includes(candidate)) ?? candidates[0]
   if (address === undefined)
-    throw refusedError(
+    throw initRefusal(
       `${host.name} has no IPv4 address. Members may talk to each other over IPv6, but dcosctl knows each by an IPv4 address.`,
     )
   const hostname = (
@@ -165,10 +165,10 @@ function chooseClientPort(
   const { clientPort, clientHost, secureClientPort, secureClientHost } = setup
   if (usesTls && secureClientPort !== undefined) return { clientPort: secureClientPort, clientHost: secureClientHost }
   if (usesTls && getZookeeperProperty(setup, 'client.portUnification') !== 'true')
-    throw refusedError(`ZooKeeper on ${name} has no secureClientPort.`, 'leave out the flags for TLS')
+    throw initRefusal(`ZooKeeper on ${name} has no secureClientPort.`, 'leave out the flags for TLS')
   if (clientPort !== undefined) return { clientPort, clientHost }
-  if (secureClientPort === undefined) throw refusedError(`ZooKeeper on ${name} has no client port.`)
-  throw refusedError(
+  if (secureClientPort === undefined) throw initRefusal(`ZooKeeper on ${name} has no client port.`)
+  throw initRefusal(
     `ZooKeeper on ${name} takes clients only with TLS.`,
     suggest`name its CA, and a client certificate:  --tls-ca FILE --tls-cert FILE --tls-key FILE`,
   )
@@ -182,10 +182,10 @@ function noServerError(
   const failure: unknown = looked.find(outcome => outcome.status === 'rejected')?.reason
   if (fitting === 0 && failure)
     return failure instanceof UnreadableZookeeperSettingsError
-      ? refusedError(`ZooKeeper runs on ${name}, but ${failure.message}.`)
+      ? initRefusal(`ZooKeeper runs on ${name}, but ${failure.message}.`)
       : failure
   if (looked.length === 0)
-    return refusedError(
+    return initRefusal(
       `No ZooKeeper server runs on ${name}.`,
       'start it: init learns its settings from the process',
       "dcosctl can't work with servers in containers or inside other programs yet",
@@ -195,7 +195,7 @@ function noServerError(
       ? [`port ${outcome.value.clientPort ?? outcome.value.secureClientPort} (myid ${outcome.value.myid ?? 'none'})`]
       : [],
   )
-  return refusedError(
+  return initRefusal(
     `${fitting === 0 ? 'The server that is meant does not run' : 'Several servers run'} on ${name}. ZooKeeper is on ${servers.join(' and ')} there.`,
     suggest`${fitting === 0 ? 'start it, or name another' : 'name one'}:  dcosctl init --zookeeper ${`${name}:PORT`}`,
   )
@@ -214,7 +214,7 @@ async function resolveOnHost(host: Host, name: string): Promise<string> {
   })
   const [address = ''] = stdout.split(/\s/)
   if (isIP(address)) return address
-  throw refusedError(`${host.name} knows no address of the member ${name}.`, 'add it to DNS, or to /etc/hosts there')
+  throw initRefusal(`${host.name} knows no address of the member ${name}.`, 'add it to DNS, or to /etc/hosts there')
 }
 
 /**
@@ -256,7 +256,7 @@ function toMember(server: RunningServer, all: readonly RunningServer[], jump: st
     return `its ${path.join('.')} ${value === undefined ? '' : `${JSON.stringify(value)} `}${message}`
   })
   const hasComment = `${dataDir}${dataLogDir}`.includes('#')
-  throw refusedError(
+  throw initRefusal(
     `dcosctl can't work with ZooKeeper on ${host.name}: ${problems.join('; ')}.${hasComment ? ` In ${config}, a comment behind a value is part of that value, so the folder really has this name.` : ''}`,
     ...(member.error.issues.some(({ path }) => Object.hasOwn(values, path.join('.')))
       ? [`one member at a time: stop it, rename the folder, and write the new name into ${config}, alone on its line`]

@@ -6,7 +6,7 @@ import type { ActionHandler } from '../../cluster/context/action-handler.ts'
 import {
   describeScriptFailure,
   formatLastScriptOutput,
-  probeNodeScriptState,
+  probeNodeScript,
   runOrReattachNodeScript,
 } from '../../cluster/context/node-script.ts'
 import { dcosUnits } from '../../cluster/dcos/units.ts'
@@ -16,12 +16,7 @@ const restartServiceScript = readScript(import.meta, 'scripts/restart-service.sh
 const restartAllScript = readScript(import.meta, 'scripts/restart-all-services.sh')
 
 export const restartNodeServicesHandler: ActionHandler<'restart-node'> = {
-  async probe({ node }, ctx, stepContext) {
-    const step = await probeNodeScriptState(ctx, node, stepContext)
-    if (step.state === 'running') return 'under-way'
-    if (step.state === 'unclear') return step
-    return step.state === 'ended' && step.exit === 0 ? 'in-place' : 'absent'
-  },
+  probe: probeNodeScript,
 
   /**
    * Runs the restart script on the node. An interrupted restart counts as a failed attempt; the next attempt starts

@@ -7,8 +7,7 @@ import { logOperation } from '../../../base/debug-log.ts'
 import { errorMessage, OperationError } from '../../../base/errors.ts'
 import type { Secret } from '../../../base/secret.ts'
 import { withTimeLimit } from '../../../base/time-limit.ts'
-import type { ByteString } from '../../../formats/zookeeper/jute.ts'
-import { JuteReader } from '../../../formats/zookeeper/jute.ts'
+import { type ByteString, JuteReader } from '../../../formats/zookeeper/jute.ts'
 import {
   digestRefusedError,
   findRefusal,

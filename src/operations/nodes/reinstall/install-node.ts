@@ -8,6 +8,7 @@ import type { ClusterContext } from '../../../cluster/context/cluster-context.ts
 import {
   describeScriptFailure,
   formatLastScriptOutput,
+  probeNodeScript,
   probeNodeScriptState,
   runOrReattachNodeScript,
 } from '../../../cluster/context/node-script.ts'
@@ -22,10 +23,8 @@ export const installNodeHandler: ActionHandler<'install-node'> = {
   // Checks whether this run has installed DC/OS on the node. The version alone proves nothing, because broken packages
   // may have the right one.
   async probe(action, ctx, stepContext) {
-    const step = await probeNodeScriptState(ctx, action.node, stepContext)
-    if (step.state === 'running') return 'under-way'
-    if (step.state === 'unclear') return step
-    return step.state === 'ended' && step.exit === 0 && (await isInstalled(ctx, action)) ? 'in-place' : 'absent'
+    const probed = await probeNodeScript(action, ctx, stepContext)
+    return probed === 'in-place' && !(await isInstalled(ctx, action)) ? 'absent' : probed
   },
 
   /** Runs the install script on the node. A retry is safe: it moves aside whatever the previous attempt left. */

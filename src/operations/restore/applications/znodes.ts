@@ -50,9 +50,7 @@ export function getRestoredZnode(
 const maxNamesInNote = 200
 
 export const formatNamesForNote = (names: readonly string[], between = ', '): string =>
-  names.length > maxNamesInNote
-    ? `${names.slice(0, maxNamesInNote).join(between)} and ${names.length - maxNamesInNote} more`
-    : names.join(between)
+  formatShortList(names, between, maxNamesInNote)
 
 /** Returns the warning for an application that would write its memory over the restored znodes. */
 export function formatStopFirstNote(

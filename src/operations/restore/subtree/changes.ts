@@ -2,8 +2,7 @@
 
 import type { FrameWriter } from '../../../clients/zookeeper/batch/frame-writer.ts'
 import { opCodes, writeAcl } from '../../../clients/zookeeper/batch/protocol.ts'
-import type { Acl } from '../../../formats/zookeeper/acl.ts'
-import { OPEN_ACL } from '../../../formats/zookeeper/acl.ts'
+import { type Acl, OPEN_ACL } from '../../../formats/zookeeper/acl.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import type { DesiredZnode } from './desired-subtree.ts'
 

@@ -7,8 +7,7 @@ import {
   mesosLogReplicaZnodePaths,
 } from '../../../clients/zookeeper/protected-paths.ts'
 import type { BackedUpZnode } from '../../../clients/zookeeper/walk/read-znodes.ts'
-import type { Acl } from '../../../formats/zookeeper/acl.ts'
-import { OPEN_ACL } from '../../../formats/zookeeper/acl.ts'
+import { type Acl, OPEN_ACL } from '../../../formats/zookeeper/acl.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import {
   getParentZnodePath,

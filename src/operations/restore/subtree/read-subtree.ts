@@ -2,8 +2,7 @@
 
 import { type OpenedBackupObject, openBackupObjectPinnedByDigest } from '../../../backup/read/open-pinned-object.ts'
 import { OperationError } from '../../../base/errors.ts'
-import type { BackedUpZnode } from '../../../clients/zookeeper/walk/read-znodes.ts'
-import { parseZnodeApiDump } from '../../../clients/zookeeper/walk/read-znodes.ts'
+import { type BackedUpZnode, parseZnodeApiDump } from '../../../clients/zookeeper/walk/read-znodes.ts'
 import { getChroot } from '../../../cluster/config/connect.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { formatHex } from '../../../formats/zookeeper/damage.ts'
