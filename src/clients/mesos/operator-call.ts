@@ -1,5 +1,6 @@
-// Calls of Mesos' operator API that change something.
+// Calls of Mesos' operator API that change something. Source: apache/mesos docs/operator-http-api.md.
 import { type HttpService, UnexpectedResponseError } from '../http/service.ts'
+import type { MesosResource } from './reservations.ts'
 
 const path = '/api/v1'
 
@@ -14,3 +15,32 @@ export async function callOperatorApi(master: HttpService, call: object, wanted:
   const words = JSON.stringify(answer.toString('utf8').trim().slice(0, 200))
   throw new UnexpectedResponseError(master, path, status, `${status} ${words}`)
 }
+
+/** The first Mesos version that supports this call (apache/mesos docs/operator-http-api.md, MARK_AGENT_GONE). */
+export const minMarkGoneMesosVersion = '1.5'
+
+/**
+ * Tells the leading master that the agent is gone for good. If it comes back, Mesos kills its tasks.
+ * @throws UnexpectedResponseError
+ */
+export const markMesosAgentGone = (master: HttpService, id: string): Promise<void> =>
+  callOperatorApi(master, { type: 'MARK_AGENT_GONE', mark_agent_gone: { agent_id: { value: id } } }, 200)
+
+/**
+ * Destroys persistent volumes and deletes their data. Call it before `unreserveResources`.
+ * @throws UnexpectedResponseError, for example if a task is using one
+ */
+export const destroyVolumes = (master: HttpService, agent: string, volumes: readonly MesosResource[]): Promise<void> =>
+  callOperatorApi(master, { type: 'DESTROY_VOLUMES', destroy_volumes: { agent_id: { value: agent }, volumes } }, 202)
+
+/** Releases reservations on an agent. @throws UnexpectedResponseError, for example if they include a volume */
+export const unreserveResources = (
+  master: HttpService,
+  agent: string,
+  resources: readonly MesosResource[],
+): Promise<void> =>
+  callOperatorApi(
+    master,
+    { type: 'UNRESERVE_RESOURCES', unreserve_resources: { agent_id: { value: agent }, resources } },
+    202,
+  )

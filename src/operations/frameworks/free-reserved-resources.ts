@@ -2,7 +2,7 @@
 
 import { OperationError } from '../../base/errors.ts'
 import type { HttpService } from '../../clients/http/service.ts'
-import { destroyVolumes, unreserveResources } from '../../clients/mesos/free-resources.ts'
+import { destroyVolumes, unreserveResources } from '../../clients/mesos/operator-call.ts'
 import { fetchReservations, getPersistentVolumeId, type MesosResource } from '../../clients/mesos/reservations.ts'
 import type { ActionHandler } from '../../cluster/context/action-handler.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'

@@ -2,7 +2,7 @@
 
 import { OperationError } from '../../base/errors.ts'
 import { isAwaitingReregistration } from '../../clients/mesos/agents.ts'
-import { markMesosAgentGone } from '../../clients/mesos/mark-gone.ts'
+import { markMesosAgentGone } from '../../clients/mesos/operator-call.ts'
 import { fetchRegistry } from '../../clients/mesos/registry.ts'
 import type { ActionHandler } from '../../cluster/context/action-handler.ts'
 import { assessWhetherLostAgentCanReturn } from '../../cluster/discovery/lost-agent.ts'

@@ -1,15 +1,17 @@
 // Plans a restore, from the command line or from a saved plan.
 
 import { resolve } from 'node:path'
-import { DcosctlError, usageError } from '../../base/errors.ts'
+import { DcosctlError, refusedError, usageError } from '../../base/errors.ts'
 import { suggest, toStoredSuggestion } from '../../base/text/suggestion.ts'
 import { writeStderr } from '../../base/text/terminal.ts'
 import { assertClusterHasFeature } from '../../cli/cluster-kinds.ts'
 import { toUserFacingError } from '../../cli/operator-error.ts'
 import { whoami } from '../../cli/whoami.ts'
-import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
+import { getMasterOrMemberNoun } from '../../cluster/context/kind.ts'
 import { getContextForOtherCluster, getContextForStore, listCopyStoreNames } from '../../cluster/context/stores.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { formatManualRebuild } from '../../plan/facts/member-comparison.ts'
 import type { AcceptedRisk, RestoreMode } from '../../plan/types.ts'
 import { clusterFeatureByRestoreKind } from '../../store/restorable.ts'
 import { type RestoreRequest, toRestoreAttempt } from './alternatives.ts'
@@ -18,16 +20,23 @@ import { checkBackupRestorable, explainRestoreFailure, withRestoreAlternatives }
 import { planEtcdRestore } from './etcd/plan-etcd.ts'
 import { planIamRestore } from './iam/plan-iam.ts'
 import { planMetronomeRestore } from './jobs/plan-metronome.ts'
-import { parseAtFlag, parseOnlyFlag, type RestoreOptions, type RestorePlanner, type RestoreScope } from './options.ts'
+import {
+  parseAtFlag,
+  parseOnlyFlag,
+  type RestoreOptions,
+  type RestorePlanner,
+  type RestoreScope,
+  rejectInapplicableRestoreOptions,
+} from './options.ts'
 import { adaptSuggestionsToOtherCluster, describeOtherClusterRisk, openBackupsOfOtherCluster } from './other-cluster.ts'
 import { withDifferentEnsembleWarning } from './other-members.ts'
 import { describeWhatIsNotRestored } from './outcome.ts'
 import { planMarathonRestore } from './plan-marathon.ts'
-import { planRebuildFromOtherMasters } from './rebuild.ts'
-import { planReplicatedLogRestore } from './replicated-log/plan-replicated-log.ts'
+import { planReplicatedLogRebuild, planReplicatedLogRestore } from './replicated-log/plan-replicated-log.ts'
 import { requireAccepted } from './risks.ts'
 import { planSubtreeRestore } from './subtree/plan-subtree.ts'
 import { formatUnknownAcceptValueWarning, loadTrustedBackup, unsavedIamAcceptFlagValue } from './trusted-backup.ts'
+import { planZookeeperRebuild } from './zookeeper/plan-rebuild.ts'
 import { planZookeeperRestore } from './zookeeper/plan-zookeeper.ts'
 import { getRestoreStrategyForClusterKind } from './zookeeper/strategy.ts'
 
@@ -178,4 +187,42 @@ async function planFromBackup(
   const reportNotes = [...(planned.reportNotes ?? []), ...notRestored.map(toStoredSuggestion)]
   const plan = { ...planned, notes: [...doubts, ...planned.notes], ...(reportNotes.length > 0 && { reportNotes }) }
   return { ...withDifferentEnsembleWarning(plan, backup, ctx.file), madeFrom: { ...from, backup: backup.backup } }
+}
+
+type Rebuild = (ctx: ClusterContext, node: string, accepted: RestoreOptions['accepted']) => Promise<DcosPlan>
+
+const rebuilds: { readonly [W in RestoreScope['what']]?: Rebuild } = {
+  zookeeper: planZookeeperRebuild,
+  'replicated-log': planReplicatedLogRebuild,
+}
+
+/**
+ * Plans `--node`: one master gets its data from the others. Returns undefined if this restore needs a backup.
+ * @throws DcosctlError USAGE, REFUSED
+ */
+async function planRebuildFromOtherMasters(
+  ctx: ClusterContext,
+  named: string | null,
+  options: RestoreOptions,
+): Promise<DcosPlan | undefined> {
+  const { node, only, accepted } = options
+  const rebuild = node === undefined ? undefined : rebuilds[only.what]
+  if (node === undefined || !rebuild) return undefined
+  assertClusterHasFeature(
+    ctx.file,
+    'shell',
+    '--node',
+    ...(ctx.file.masters.length > 2 ? [formatManualRebuild(node)] : []),
+  )
+  rejectInapplicableRestoreOptions(options, ['at', 'into'])
+  const masters = listMasterNames(ctx)
+  if (!masters.includes(node))
+    throw refusedError(
+      `There is no ${getMasterOrMemberNoun(ctx)} ${node} in ${ctx.file.cluster.name}.`,
+      `one of these:  ${masters.join(', ')}`,
+    )
+  const plan = await rebuild(ctx, node, accepted)
+  if (named === null) return plan
+  const unused = `The backup you named (${named}) is not used: ${node} gets its data from the other ${getMasterOrMemberNoun(ctx)}s.`
+  return { ...plan, notes: [unused, ...plan.notes] }
 }
