@@ -220,7 +220,7 @@ function describeUpdate(app: ComparedApp): string {
   return `Will update: ${app.id}: ${formatChangedFields(app)}; ${tasks}.`
 }
 
-const formatChangedFields = ({ fields, instancesNow: now, instancesThen: instancesBefore }: ComparedApp): string =>
+const formatChangedFields = ({ fields, instancesNow: now, instancesThen: before }: ComparedApp): string =>
   fields
-    .map(field => (field === 'instances' || field === 'scaling' ? `instances ${now} to ${instancesBefore}` : field))
+    .map(field => (field === 'instances' || field === 'scaling' ? `instances ${now} to ${before}` : field))
     .join(', ')

@@ -123,9 +123,8 @@ function differences(where: string, saved: unknown, fresh: unknown): readonly st
         if (key === 'masters') return differences(place, sortedNames(saved[key]), sortedNames(fresh[key]))
         return differences(place, saved[key], fresh[key])
       })
-  return saved === fresh
-    ? []
-    : [`${where} is ${formatValue(saved)} in the plan, and would be ${formatValue(fresh)} now`]
+  if (saved === fresh) return []
+  return [`${where} is ${formatValue(saved)} in the plan, and would be ${formatValue(fresh)} now`]
 }
 
 const sortedNames = (names: unknown): unknown => (Array.isArray(names) ? names.toSorted() : names)

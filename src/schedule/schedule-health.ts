@@ -77,10 +77,8 @@ export function findBackupAgeProblem(
     )
   if (!before || Date.parse(good.finished) >= before.getTime()) return undefined
   const age = formatAge(good.finished, now)
-  return {
-    what: `the newest good backup, ${good.backup}, is ${age} old, and two were due since`,
-    next: takeBackupSuggestion,
-  }
+  const what = `the newest good backup, ${good.backup}, is ${age} old, and two were due since`
+  return { what, next: takeBackupSuggestion }
 }
 
 /**

@@ -138,9 +138,8 @@ export function checkReplicatedLogsRestorable({ objects }: Pick<Manifest, 'objec
   const best = copies.find(copy => concernsOf(copy).length === 0)
   if (best === undefined) {
     const reasons = copies.map(copy => `of ${copy.from}: ${concernsOf(copy).join('; ')}`)
-    return reasons.length === 0
-      ? { can: 'absent' }
-      : { can: 'no', why: `has only incomplete logs, ${reasons.join('; ')}` }
+    if (reasons.length === 0) return { can: 'absent' }
+    return { can: 'no', why: `has only incomplete logs, ${reasons.join('; ')}` }
   }
   const { behind = [], notCompared } = best
   if (behind.length > 0)

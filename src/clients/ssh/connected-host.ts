@@ -113,10 +113,8 @@ export class ConnectedHost implements Host {
     const address = loopback ? '127.0.0.1' : this.address
     if (this.#forwards || !this.#relays) {
       try {
-        return rememberTunnelSshConnection(
-          this.#connection,
-          await this.#connection.forward(address, port, { timeoutMs }),
-        )
+        const tunnel = await this.#connection.forward(address, port, { timeoutMs })
+        return rememberTunnelSshConnection(this.#connection, tunnel)
       } catch (error) {
         if (!(error instanceof ForwardingRefusedError) || !this.#relays) throw error
         this.#forwards = false

@@ -21,11 +21,8 @@ export function validateRoles(draft: DefinitionUnderValidation): void {
   const [top] = getAncestorGroupIds(id)
   const [defaultRole, ...others] = getAllowedRoles(id, draft.settings)
   // An app in the body of a group must have the default role. An existing app may always keep its current role.
-  const valid = new Set([
-    defaultRole,
-    ...(draft.group === undefined ? others : []),
-    draft.before.at('role').text ?? defaultRole,
-  ])
+  const currentRole = draft.before.at('role').text ?? defaultRole
+  const valid = new Set([defaultRole, ...(draft.group === undefined ? others : []), currentRole])
   const setting = { dependsOn: top === undefined ? '--mesos_role' : `enforceRole of ${top}, and --mesos_role` }
   if (role.text && !valid.has(role.text))
     draft.refuse(

@@ -33,7 +33,7 @@ export const listKafkaReplicasSuggestions: readonly Suggestion[] = [
   suggest`or, for each stopped broker, with the value of its log.dirs:  ${listKafkaReplicasCommand}`,
   suggest`and with that list, add:  --kafka-replicas replicas.txt`,
 ]
-const listAgainSuggestions = ['delete the file, and leave out --kafka-replicas', ...listKafkaReplicasSuggestions]
+const relistSuggestions = ['delete the file, and leave out --kafka-replicas', ...listKafkaReplicasSuggestions]
 
 const brokerLine = /^broker (\d{1,10}) cluster ([\w-]{1,64}) time (\d{1,11})$/
 const replicaLine = /^([\w.-]{1,249})-(\d{1,9}) id ([\w-]{1,64}) epoch (-1|\d{1,10}) end (\d{1,19})$/
@@ -85,7 +85,7 @@ export async function readKafkaReplicaReport(path: string): Promise<readonly Kaf
   } catch (error) {
     throw usageError(
       `${path} can't be read as a list of Kafka's replicas: ${errorMessage(error)}.`,
-      ...listAgainSuggestions,
+      ...relistSuggestions,
     )
   }
 }
@@ -109,6 +109,6 @@ export function refuseOldReplicaReport(reports: readonly KafkaLogDirReport[], la
     `The replicas of broker ${old.broker} were listed at ${new Date(old.timeMs).toISOString()}, ${reason}.`,
     ...(old.source
       ? [`make sure that Kafka stays stopped and that the clock of ${old.source.host} is right, and try again`]
-      : listAgainSuggestions),
+      : relistSuggestions),
   )
 }
