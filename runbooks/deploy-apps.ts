@@ -220,7 +220,7 @@ function describeUpdate(app: ComparedApp): string {
   return `Will update: ${app.id}: ${formatChangedFields(app)}; ${tasks}.`
 }
 
-const formatChangedFields = ({ fields, instancesNow: now, instancesThen: before }: ComparedApp): string =>
+const formatChangedFields = ({ fields, instancesNow: now, instancesThen: wanted }: ComparedApp): string =>
   fields
-    .map(field => (field === 'instances' || field === 'scaling' ? `instances ${now} to ${before}` : field))
+    .map(field => (field === 'instances' || field === 'scaling' ? `instances ${now} to ${wanted}` : field))
     .join(', ')
