@@ -4,7 +4,7 @@ import { errorMessage } from '../base/errors.ts'
 import type { Suggestion } from '../base/text/suggestion.ts'
 import { type ClusterContext, listMasterNames } from '../cluster/context/cluster-context.ts'
 import { isEnsemble } from '../cluster/context/kind.ts'
-import { getRunningStepHints } from '../cluster/context/step-advice.ts'
+import { suggestForRunningStep } from '../cluster/context/step-advice.ts'
 import { discoverAgents } from '../cluster/discovery/mesos-leader.ts'
 import {
   findRunningSteps,
@@ -78,15 +78,15 @@ function nodesWithUnfinishedStep({ plan, steps, dropped }: RunState): readonly N
  */
 export async function findStepsOfLostRun(ctx: ClusterContext): Promise<RunningStepSearchResult> {
   if (isEnsemble(ctx)) return findRunningSteps(ctx, listMembersThatRunSteps(ctx))
-  const found = await discoverAgents(ctx).then(
+  const discovery = await discoverAgents(ctx).then(
     agents => ({ agents: agents.map(({ name }) => name), unknown: [] }),
     (error: unknown) => ({ agents: [], unknown: [{ node: 'the agents', reason: errorMessage(error) }] }),
   )
-  const { steps, unknown } = await findRunningSteps(ctx, [...listMasterNames(ctx), ...found.agents])
+  const { steps, unknown } = await findRunningSteps(ctx, [...listMasterNames(ctx), ...discovery.agents])
   await updateAgentsNeedingAttention(ctx, {
     add: steps.flatMap(({ node }) => (listMasterNames(ctx).includes(node) ? [] : [node])),
   })
-  return { steps, unknown: [...unknown, ...found.unknown] }
+  return { steps, unknown: [...unknown, ...discovery.unknown] }
 }
 
 /** The most running steps to list; more would push the rest of the output off the screen. `--json` lists them all. */
@@ -107,6 +107,6 @@ export function explainRunningSteps({ steps, unknown }: RunningStepSearchResult)
         .map(({ node, reason }) => `A step may still run on ${node}: ${reason.replace(/\.?$/, '.')}`),
       ...(hidden > 0 ? [`And ${hidden} more like that; --json lists them.`] : []),
     ],
-    next: steps.slice(0, maxShown).flatMap(getRunningStepHints),
+    next: steps.slice(0, maxShown).flatMap(suggestForRunningStep),
   }
 }

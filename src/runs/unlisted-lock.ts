@@ -3,7 +3,7 @@
 import { errorMessage } from '../base/errors.ts'
 import { defaultWrapColumns, formatBulletPoints, wrapText } from '../base/text/wrap.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
-import { buildLockHints, buildOtherClusterLockHints, getWorkstationInfo } from '../cluster/lock/advice.ts'
+import { getWorkstationInfo, suggestForLock, suggestForOtherClusterLock } from '../cluster/lock/advice.ts'
 import { describeLockHolder, findLockHolder, type LockHolderInfo } from '../cluster/lock/lock-holder.ts'
 import type { ListedRun } from '../engine/runs.ts'
 
@@ -25,12 +25,12 @@ export async function describeLockForRunList(
     const lock = await findLockHolder(ctx)
     if (!lock) return { text: [], json: { value: null } }
     const { name, id } = ctx.file.cluster
-    const advice = formatBulletPoints(
+    const suggestions = formatBulletPoints(
       lock.cluster === id
-        ? buildLockHints(lock, lock.driver, getWorkstationInfo(name, lock.run))
-        : buildOtherClusterLockHints(lock),
+        ? suggestForLock(lock, lock.driver, getWorkstationInfo(name, lock.run))
+        : suggestForOtherClusterLock(lock),
     )
-    const text = ['', ...wrapText(`Lock on ${name}: ${describeLockHolder(lock)}.`, defaultWrapColumns), ...advice]
+    const text = ['', ...wrapText(`Lock on ${name}: ${describeLockHolder(lock)}.`, defaultWrapColumns), ...suggestions]
     return { text: isShown(lock, listed) ? [] : text, json: { value: lock } }
   } catch (error) {
     const trouble = errorMessage(error)

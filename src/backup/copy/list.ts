@@ -14,7 +14,7 @@ import { defaultWrapColumns, formatBulletPoints, wrapText } from '../../base/tex
 import { mainStoreName } from '../../cluster/config/schema.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import {
-  addTryOtherStoreHints,
+  addTryOtherStoreSuggestions,
   getContextForStore,
   listCopyStoreNames,
   toStoreFlag,
@@ -48,7 +48,7 @@ type CopyState =
 export async function buildBackupListReport(ctx: ClusterContext, only: string | undefined) {
   const store = await getContextForStore(ctx, only).store()
   const [listed, running, ...others] = await Promise.all([
-    listBackupsInStore(ctx, only).catch(error => Promise.reject(addTryOtherStoreHints(ctx, only, error))),
+    listBackupsInStore(ctx, only).catch(error => Promise.reject(addTryOtherStoreSuggestions(ctx, only, error))),
     fetchMasterDcosVersions(ctx.file),
     ...(only === undefined ? listCopyStoreNames(ctx) : []).map(async name => ({
       name,
@@ -56,7 +56,7 @@ export async function buildBackupListReport(ctx: ClusterContext, only: string | 
     })),
   ])
   const now = new Date()
-  const backups = { ...listed, assessed: listed.assessed.map(one => assessBackup(one, { running })) }
+  const backups = { ...listed, assessed: listed.assessed.map(backup => assessBackup(backup, { running })) }
   const namesMissing = (from: BackupListing, to: BackupListing) =>
     findMissingBackups(from, to, getRetentionRulesIfConfigured(ctx), now).map(({ backup }) => backup)
   const copies = await Promise.all(
@@ -86,8 +86,8 @@ export async function buildBackupListReport(ctx: ClusterContext, only: string | 
     restorable: assessed.map(one => ({ backup: one.backup, ...backupAssessmentToJson(one), lacks: one.gaps })),
     copies,
   }
-  const hint = assessed.length === 0 ? await findVersionedBucketUndeleteHint(store) : undefined
-  const hinted = hint ? [hint.says, ...formatBulletPoints([hint.next])] : []
+  const undelete = assessed.length === 0 ? await findVersionedBucketUndeleteHint(store) : undefined
+  const hinted = undelete ? [undelete.says, ...formatBulletPoints([undelete.next])] : []
   const text = [
     await whileSuggestingStore(toStoreFlag(only), () => formatBackupTable(backups, now)),
     ...hinted,

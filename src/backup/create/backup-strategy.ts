@@ -18,7 +18,7 @@ import { discoverCluster } from '../../cluster/discovery/discover.ts'
 import { catchTransientOutage, type WaitingCallback } from '../../cluster/discovery/discover-when-healthy.ts'
 import { discoverEnsembleFacts } from '../../cluster/discovery/ensemble.ts'
 import { NoLeaderError } from '../../cluster/discovery/outage.ts'
-import { listTopLevelZnodes, missingChrootHint } from '../../cluster/discovery/top-znodes.ts'
+import { listTopLevelZnodes, missingChrootSuggestion } from '../../cluster/discovery/top-znodes.ts'
 import { excludeUnavailableMasters } from '../../cluster/discovery/unavailable-masters.ts'
 import { discoverDespiteMissingLeaders, isLoginRequiredError } from '../../cluster/discovery/without-leaders.ts'
 import { withBatchClient } from '../../cluster/discovery/zookeeper-batch-client.ts'
@@ -48,15 +48,15 @@ const dcosBackups: BackupStrategy = {
   defaultWay: 'files',
   async planOnline(ctx, options, patience, { timeoutSeconds, waiting }) {
     // If the leader just went down, the next one has to recover first.
-    const ask = () => catchTransientOutage(planFromAvailableMasters(ctx, options, patience))
-    const seen = await pollUntil(
+    const query = () => catchTransientOutage(planFromAvailableMasters(ctx, options, patience))
+    const outcome = await pollUntil(
       timeoutSeconds,
-      ask,
+      query,
       answer => 'got' in answer,
       (_, left) => waiting('a Mesos leader and a Marathon leader', left),
     )
     // A hung master can use up the whole wait in one attempt, so try once more: the next attempt skips it.
-    const last = 'got' in seen ? seen : await ask()
+    const last = 'got' in outcome ? outcome : await query()
     return 'got' in last ? last.got : planWithoutLeaders(ctx, options, patience, last.trouble)
   },
   listLiveObjects: async ctx => planBackupObjects(await discoverCluster(ctx), 'files'),
@@ -99,7 +99,7 @@ async function discoverConnectedServers(ctx: ClusterContext): Promise<EnsembleBa
   const facts = await discoverEnsembleFacts(ctx, 'api')
   const chroot = getChroot(ctx.file)
   if (chroot === '' || (await listTopLevelZnodes(ctx))) return facts
-  throw refusedError(`${chroot}, the chroot of the connection string, does not exist.`, missingChrootHint)
+  throw refusedError(`${chroot}, the chroot of the connection string, does not exist.`, missingChrootSuggestion)
 }
 
 export const getBackupStrategyForClusterKind = ({ file }: ClusterContext): BackupStrategy =>
@@ -147,16 +147,16 @@ const zookeeperMayLead = (masters: readonly MasterFacts[], unavailable: readonly
 
 /**
  * Plans a backup of a cluster without a Mesos or Marathon leader.
- * @throws `trouble` if ZooKeeper has no leader either
+ * @throws `error` if ZooKeeper has no leader either
  */
 async function planWithoutLeaders(
   ctx: ClusterContext,
   options: OnlineBackupOptions,
   patience: GateTiming,
-  trouble: unknown,
+  error: unknown,
 ): Promise<DcosPlan> {
   const { facts, unavailable } = await discoverDespiteMissingLeaders(ctx)
-  if (!zookeeperMayLead(facts.masters, unavailable)) throw trouble
+  if (!zookeeperMayLead(facts.masters, unavailable)) throw error
   return buildOnlineBackupPlan(
     facts,
     { ...options, unavailable, compared: await compareAvailable(ctx, unavailable) },

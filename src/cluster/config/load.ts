@@ -11,6 +11,7 @@ import { type DecodedText, decodeText } from '../../base/files/text-file.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { formatValuePath, parseYamlWithLocations, type ValuePath } from '../../formats/located-text.ts'
 import { withUnicodeSpaceErrors } from '../../formats/unicode-spaces.ts'
+import { hasMoreYamlTokensThan } from '../../formats/yaml-limits.ts'
 import { maxWaitDurationText } from './duration.ts'
 import {
   type CurrentUser,
@@ -21,7 +22,6 @@ import {
 } from './file-trust.ts'
 import { findClusterFileRuleViolations, findTooManyMastersProblem } from './rules.ts'
 import { type ClusterFile, clusterFileSchema, connectionStringFileSchema, ensembleFileSchema } from './schema.ts'
-import { findConfigTooLargeProblem, truncateProblemList } from './size-limits.ts'
 
 export interface ConfigProblem {
   readonly line: number
@@ -39,8 +39,8 @@ export function parseClusterFile(text: string): ParseResult {
   if (tooLarge !== undefined) return { findings: [{ line: 1, path: '', says: tooLarge }] }
   const located = parseYamlWithLocations(text)
   if ('mistakes' in located) {
-    const found = located.mistakes.map(mistake => ({ path: '', ...mistake }))
-    return { findings: truncateProblemList(found, count => ({ line: 1, path: '', says: `and ${count} more` })) }
+    const mistakes = located.mistakes.map(mistake => ({ path: '', ...mistake }))
+    return { findings: truncateProblemList(mistakes, count => ({ line: 1, path: '', says: `and ${count} more` })) }
   }
   if (located.value === null) return { findings: [{ line: 1, path: '', says: 'the file is empty' }] }
   const at = (path: ValuePath, says: string): ConfigProblem => ({
@@ -51,8 +51,8 @@ export function parseClusterFile(text: string): ParseResult {
   const tooMany = findTooManyMastersProblem(located.value)
   if (tooMany !== undefined) return { findings: [at(['masters'], tooMany)] }
   const parsed = chooseSchema(located.value).safeParse(located.value)
-  const placed = (found: readonly { readonly path: ValuePath; readonly says: string }[]) =>
-    byLine(truncateProblemList(found, andMore).map(({ path, says }) => at(path, says)))
+  const placed = (mistake: readonly { readonly path: ValuePath; readonly says: string }[]) =>
+    byLine(truncateProblemList(mistake, andMore).map(({ path, says }) => at(path, says)))
   if (!parsed.success) {
     const mistakes = withUnicodeSpaceErrors(text, placed(parsed.error.issues.flatMap(issueToProblems)))
     return { findings: mistakes.map(mistake => ({ path: '', ...mistake })) }
@@ -177,11 +177,11 @@ async function readIfExists({ path, isFound }: ConfigLocation, account: CurrentU
     try {
       const opened = await file.stat()
       const link = isFound ? await lstat(path) : opened
-      const why = isFound
+      const reason = isFound
         ? (findWhyAutoFoundConfigIsUntrusted(opened, account) ??
           (hasTrustedOwner(link, account) ? undefined : 'it is a link made by somebody else'))
         : findWhyNamedConfigIsUntrusted(opened)
-      if (why !== undefined) throw unsafeFileError(path, why, isFound, (opened.mode & 0o022) !== 0)
+      if (reason !== undefined) throw unsafeFileError(path, reason, isFound, (opened.mode & 0o022) !== 0)
       return decodeText(await readWithSizeLimit(file, maxBytes))
     } finally {
       await file.close()
@@ -197,9 +197,9 @@ async function readIfExists({ path, isFound }: ConfigLocation, account: CurrentU
  * Creates the error for a cluster file that can't be trusted. The path is quoted in the hints, because someone else may
  * have put shell code in the folder's name.
  */
-const unsafeFileError = (path: string, why: string, isFound: boolean, isOpen: boolean): DcosctlError =>
+const unsafeFileError = (path: string, reason: string, isFound: boolean, isOpen: boolean): DcosctlError =>
   usageError(
-    `The cluster file ${path} is not used: ${why}. It can name commands that dcosctl runs as you.`,
+    `The cluster file ${path} is not used: ${reason}. It can name commands that dcosctl runs as you.`,
     ...(isOpen ? [suggest`read it, then keep others from writing it:  chmod go-w ${path}`] : []),
     ...(isFound ? [suggest`read it, then name it:  --config ${path}`, 'or go to another folder'] : []),
   )
@@ -240,3 +240,31 @@ const rewordZodMessage = (message: string): string =>
 
 const byLine = (findings: readonly ConfigProblem[]): readonly ConfigProblem[] =>
   findings.toSorted((a, b) => a.line - b.line)
+
+/**
+ * The limit on lines plus commas. Ten thousand agents with every setting make 60,000, which parse in about a second.
+ */
+const maxEntries = 100_000
+
+/** Returns why the file is so large that checking it would take minutes, or undefined if it is not. */
+function findConfigTooLargeProblem(text: string): string | undefined {
+  let entries = 0
+  for (const mark of ['\n', ','])
+    for (let at = text.indexOf(mark); at !== -1; at = text.indexOf(mark, at + 1)) entries++
+  if (entries <= maxEntries)
+    return hasMoreYamlTokensThan(text, maxTokens)
+      ? `the file has more than ${maxTokens} words and brackets. That is too much for a cluster file`
+      : undefined
+  const size = `${(text.length / 1e6).toFixed(1)} MB and ${entries} entries`
+  return `the file has ${size}. That is too much for a cluster file, which has at most ${maxEntries} entries`
+}
+
+/** The limit on YAML tokens in a cluster file. An entry has up to five. */
+const maxTokens = 5 * maxEntries
+
+/** Keeps the first problems and counts the rest, because finding the line of each one is slow. */
+function truncateProblemList<T>(all: readonly T[], describeRest: (count: number) => T): readonly T[] {
+  return all.length <= maxProblems ? all : [...all.slice(0, maxProblems), describeRest(all.length - maxProblems)]
+}
+
+const maxProblems = 100

@@ -24,7 +24,7 @@ import type { StepContext, StepProbeResult } from '../../engine/ports.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { durationToSeconds } from '../config/time-limits.ts'
 import { bootstrapHostName, type ClusterContext } from './cluster-context.ts'
-import { getRunningStepHints } from './step-advice.ts'
+import { suggestForRunningStep } from './step-advice.ts'
 
 /** The run pauses if the node is unreachable for this long. The script keeps running on the node. */
 const giveUpAfterMs = 5 * 60_000
@@ -90,9 +90,9 @@ export async function runOrReattachNodeScript(
         ? 'the script is running'
         : `the script ${step.state === 'running' ? 'is still running' : 'has ended meanwhile'}`,
     )
-    const unreachable = (why: string) =>
+    const unreachable = (reason: string) =>
       log(
-        `lost the connection to ${node}; its script may still run. Trying for ${formatRoughDuration(giveUpAfterMs / 1000)}: ${why}`,
+        `lost the connection to ${node}; its script may still run. Trying for ${formatRoughDuration(giveUpAfterMs / 1000)}: ${reason}`,
       )
     const silent = watchSilence(ctx, node, says, name, log)
     return await followNodeStep(reach, name, { log, signal, unreachable, silent, giveUpAfterMs })
@@ -135,7 +135,13 @@ export async function runNodeScriptOrThrow(
 }
 
 /** Reports each minute how long the script has been silent, and gives up at the limit. A resume restarts the wait. */
-function watchSilence({ file }: ClusterContext, node: NodeName, says: string, name: StepName, log: StepContext['log']) {
+function watchSilence(
+  { file }: ClusterContext,
+  node: NodeName,
+  label: string,
+  name: StepName,
+  log: StepContext['log'],
+) {
   const limitSeconds = durationToSeconds(file.patience.silence)
   let saidMinutes = 0
   return (totalSeconds: number, followedSeconds: number): void => {
@@ -143,12 +149,12 @@ function watchSilence({ file }: ClusterContext, node: NodeName, says: string, na
     if (followedSeconds >= limitSeconds) {
       const step = { ...name, node }
       throw new StepStillRunningError(
-        `the ${says} on ${node} ${silence}. dcosctl has not ended it`,
-        getRunningStepHints(step),
+        `the ${label} on ${node} ${silence}. dcosctl has not ended it`,
+        suggestForRunningStep(step),
       )
     }
     const minutes = Math.floor(totalSeconds / 60)
-    if (minutes > 0 && minutes !== saidMinutes) log(`the ${says} ${silence}`)
+    if (minutes > 0 && minutes !== saidMinutes) log(`the ${label} ${silence}`)
     saidMinutes = minutes
   }
 }
@@ -164,13 +170,13 @@ const describeConflictingStep = (node: NodeName, own: StepName, other: RunningSt
   unclear:
     `${describeRunningStep(node, other)}. No second script was started. ` +
     `Wait until ${other.unit}.service has finished on ${node}, then run \`dcosctl run resume\``,
-  stillRuns: getRunningStepHints({ ...own, ...other, node }),
+  stillRuns: suggestForRunningStep({ ...own, ...other, node }),
 })
 
 /** Describes how a failed script ended. */
-export function describeScriptFailure(says: string, ended: EndedStep): string {
+export function describeScriptFailure(label: string, ended: EndedStep): string {
   const how = ended.state === 'ended' ? `ended with exit ${ended.exit}` : `did not end normally (${ended.state})`
-  return `the ${says} ${how}`
+  return `the ${label} ${how}`
 }
 
 export const formatLastScriptOutput = ({ tail }: EndedStep): string =>

@@ -32,7 +32,7 @@ const scriptTimeoutMs = 60_000
 export async function discoverComponentsToBackUp(
   ctx: ClusterContext,
   leads: ReadonlyMap<NodeName, readonly ServiceWithLeader[]>,
-  whyNoBootstrap?: string,
+  noBootstrapReason?: string,
 ): Promise<OptionalComponentSources> {
   const ranked = sortLeadersLast([...leads].map(([name, services]) => ({ name, leads: services })))
   const standby = ranked[0]?.name ?? ''
@@ -61,7 +61,7 @@ export async function discoverComponentsToBackUp(
 
   const { bootstrap } = ctx.file
   if (!bootstrap) markAbsent('bootstrap genconf', noBootstrapHostReason)
-  else if (whyNoBootstrap !== undefined) markAbsent('bootstrap genconf', whyNoBootstrap)
+  else if (noBootstrapReason !== undefined) markAbsent('bootstrap genconf', noBootstrapReason)
   else {
     const genconf = parseGenconfInfo(
       await runScriptAsRoot(ctx, bootstrapHostName, inspectGenconfScript, { folder: bootstrap.genconf }),
@@ -69,8 +69,8 @@ export async function discoverComponentsToBackUp(
     if (!genconf.isGenconf) throw missingGenconfError(bootstrap.genconf)
     from.genconf = bootstrapHostName
     if (!bootstrap.serve && genconf.serveBytes > 0) {
-      const why = `${formatBytes(genconf.serveBytes)} that can be generated again; \`serve: true\` in the cluster file includes it`
-      markAbsent(genconfServeLabel, why)
+      const reason = `${formatBytes(genconf.serveBytes)} that can be generated again; \`serve: true\` in the cluster file includes it`
+      markAbsent(genconfServeLabel, reason)
     }
   }
   return { from, absent }

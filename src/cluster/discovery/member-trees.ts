@@ -44,13 +44,13 @@ export async function compareMemberTrees(
     const { comparison, isRace, zxid } = await compareOnce(ctx, names, signal)
     // A snapshot that was finished after `zxid` was read may silently include later changes, so retry once.
     const mayBeFuzzy: boolean =
-      comparison.groups.length > 1 && !wasDifferent && (await askServers(ctx, names)).zxid !== zxid
+      comparison.groups.length > 1 && !wasDifferent && (await queryServers(ctx, names)).zxid !== zxid
     if (tries === maxTries || !(isRace || mayBeFuzzy)) return comparison
     wasDifferent ||= mayBeFuzzy
   }
 }
 
-async function askServers(ctx: HostsContext, names: readonly NodeName[]) {
+async function queryServers(ctx: HostsContext, names: readonly NodeName[]) {
   const answers = await Promise.all(
     names.map(name =>
       fetchZookeeperState(ctx, name).then(
@@ -65,7 +65,7 @@ async function askServers(ctx: HostsContext, names: readonly NodeName[]) {
 }
 
 async function compareOnce(ctx: HostsContext, names: readonly NodeName[], signal: AbortSignal | undefined) {
-  const { serving, silent, zxid } = await askServers(ctx, names)
+  const { serving, silent, zxid } = await queryServers(ctx, names)
   const copies = await Promise.all(
     serving.map(async ({ name, version }) => {
       const load = async (): Promise<LoadTreeResult> => {
@@ -80,16 +80,16 @@ async function compareOnce(ctx: HostsContext, names: readonly NodeName[], signal
     }),
   )
   const unread = copies.flatMap(copy => ('why' in copy ? [copy] : []))
-  const found: (MembersWithSameTree & { readonly members: NodeName[] })[] = []
+  const groups: (MembersWithSameTree & { readonly members: NodeName[] })[] = []
   for (const copy of copies) {
     if ('why' in copy) continue
     const { name, state, version } = copy
-    const same = await findSame(found, state)
+    const same = await findSame(groups, state)
     if (same) same.members.push(name)
-    else found.push({ members: [name], znodes: state.totals.znodes, state, serverVersion: version })
+    else groups.push({ members: [name], znodes: state.totals.znodes, state, serverVersion: version })
   }
   const voters = listZookeeperVoters(ctx)
-  const trees = sortMemberGroups(found, voters)
+  const trees = sortMemberGroups(groups, voters)
   const [first, ...others] = trees
   const comparison: TreeComparison = {
     trees,
@@ -127,9 +127,9 @@ async function formatDifferences(odd: MembersWithSameTree, first: MembersWithSam
   const kinds = new Map<string, { count: number; readonly example: string }>()
   for await (const { change, path } of listDifferences(first.state, odd.state)) {
     const kind = change === 'deleted' ? 'missing' : change === 'created' ? 'extra' : 'changed'
-    const seen = kinds.get(kind) ?? { count: 0, example: path }
-    seen.count++
-    kinds.set(kind, seen)
+    const tally = kinds.get(kind) ?? { count: 0, example: path }
+    tally.count++
+    kinds.set(kind, tally)
   }
   const parts = [...kinds].map(
     ([kind, { count, example }]) => `${formatCount(count, `${kind} znode`)} (${example}${count > 1 ? ', …' : ''})`,

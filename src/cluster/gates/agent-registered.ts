@@ -4,7 +4,7 @@ import { suggest } from '../../base/text/suggestion.ts'
 import { isAwaitingReregistration } from '../../clients/mesos/agents.ts'
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
 import { agentIdScript } from '../dcos/agent-id.ts'
-import { buildRestartUnitHint } from '../dcos/units.ts'
+import { suggestUnitRestart } from '../dcos/units.ts'
 import { fetchAgents, getAgentName } from '../discovery/mesos-leader.ts'
 import { runAsRootOnNode } from '../discovery/node.ts'
 import { describeAgentAbsence, resetAgentUnreachableTimer } from './agent-absence.ts'
@@ -14,21 +14,21 @@ import type { GateCheck } from './checker.ts'
 export const agentRegisteredCheck: GateCheck<'agent-registered'> = async ({ node, id }, ctx) => {
   const wanted = 'active in Mesos with its old id'
   const { agents } = await fetchAgents(ctx)
-  const found = agents.find(agent => getAgentName(ctx, agent) === node)
-  if (!found || found.standing === 'not active') {
+  const match = agents.find(agent => getAgentName(ctx, agent) === node)
+  if (!match || match.standing === 'not active') {
     return {
       well: false,
-      saw: `${node} is ${found ? 'registered but not active' : 'not registered'} (${describeAgentAbsence(ctx, node)})`,
+      saw: `${node} is ${match ? 'registered but not active' : 'not registered'} (${describeAgentAbsence(ctx, node)})`,
       wanted,
-      remedy: buildRestartUnitHint(node, 'agent'),
+      remedy: suggestUnitRestart(node, 'agent'),
     }
   }
   resetAgentUnreachableTimer(ctx, node)
   // Mesos doesn't say whether a drained agent is running. The node's own checks cover that.
-  if (found.id === id) return { well: true, saw: `${found.standing}, ${id}`, wanted }
+  if (match.id === id) return { well: true, saw: `${match.standing}, ${id}`, wanted }
   return {
     well: false,
-    saw: `${node} is ${found.standing}, but with the new id ${found.id}: its tasks are lost`,
+    saw: `${node} is ${match.standing}, but with the new id ${match.id}: its tasks are lost`,
     wanted,
     remedy: suggest`to accept that:  ${gateOverrideCommandTemplate}`,
   }

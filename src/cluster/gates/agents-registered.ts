@@ -7,9 +7,9 @@ import { withTimeLimit } from '../../base/time-limit.ts'
 import { describeDeactivatedAgents, describeMaintenance, isAgentDeactivated } from '../../plan/facts/agent-status.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
-import { getRunningStepHints } from '../context/step-advice.ts'
-import { interruptedInstallHint } from '../dcos/interrupted-swap.ts'
-import { buildRestartUnitHint } from '../dcos/units.ts'
+import { suggestForRunningStep } from '../context/step-advice.ts'
+import { interruptedInstallSuggestion } from '../dcos/interrupted-swap.ts'
+import { suggestUnitRestart } from '../dcos/units.ts'
 import { findAgentsInMaintenance } from '../discovery/maintenance.ts'
 import { fetchAgents, getAgentName } from '../discovery/mesos-leader.ts'
 import { fetchNodeStatus } from '../discovery/node.ts'
@@ -25,7 +25,7 @@ import {
 import type { GateCheck } from './checker.ts'
 
 export const allAgentsRegisteredCheck: GateCheck<'agents-registered'> = async (
-  { wanted: asked },
+  { wanted: queried },
   ctx,
   _signal,
   _again,
@@ -45,7 +45,7 @@ export const allAgentsRegisteredCheck: GateCheck<'agents-registered'> = async (
   const active = new Set(named.flatMap(({ name, standing }) => (standing === 'active' ? [name] : [])))
   const deactivated = new Set(named.filter(isAgentDeactivated).map(({ name }) => name))
   const all: readonly NodeName[] =
-    asked === 'all-known' ? [...new Set([...listConfiguredAgents(ctx), ...named.map(({ name }) => name)])] : asked
+    queried === 'all-known' ? [...new Set([...listConfiguredAgents(ctx), ...named.map(({ name }) => name)])] : queried
   const expected = all.filter(name => !deactivated.has(name) && !isExcused(name))
   const machines = expected.every(name => active.has(name)) ? [] : await findAgentsInMaintenance(ctx)
   const inMaintenance = expected.filter(name => !active.has(name) && machines.some(({ node }) => node === name))
@@ -70,9 +70,9 @@ export const allAgentsRegisteredCheck: GateCheck<'agents-registered'> = async (
   if (lost.length > 0) problems.push(formatShortList(lost.map(describeUnreachableAgent), '; '))
   else if (noHost > 0) problems.push(`${noHost} unreachable`)
   const [first] = [...missing, ...lost.flatMap(agent => getNodeName(agent) ?? [])]
-  const isOnlyInFile = asked === 'all-known' && unreachable === 0 && !named.some(({ name }) => name === first)
+  const isOnlyInFile = queried === 'all-known' && unreachable === 0 && !named.some(({ name }) => name === first)
   const ifRetired = isOnlyInFile ? `if ${first} is retired, remove it from \`nodes\` in the cluster file; else ` : ''
-  const check = first === undefined ? undefined : prefixSuggestion(`${ifRetired}`, buildRestartUnitHint(first, 'agent'))
+  const check = first === undefined ? undefined : prefixSuggestion(`${ifRetired}`, suggestUnitRestart(first, 'agent'))
   const remedy = refused[0]?.remedy ?? leftDown ?? (others.length > 0 ? check : (suggestForgettingAgent(lost) ?? check))
   const none = unreachable > 0 ? `${wanted}, none unreachable` : wanted
   return { well: false, saw: problems.join('; '), wanted: none, ...(remedy && { remedy }) }
@@ -90,7 +90,7 @@ const listConfiguredAgents = (ctx: ClusterContext): readonly NodeName[] =>
 /**
  * The most unreachable agents to log in to. A login to a host that is off takes long, and gates poll every few seconds.
  */
-const maxAsked = 10
+const maxQueried = 10
 const timeoutMs = 10_000
 
 /**
@@ -101,20 +101,20 @@ async function suggestLostAgentFix(
   ctx: ClusterContext,
   lost: readonly UnreachableAgent[],
 ): Promise<Suggestion | undefined> {
-  const hosts = lost.flatMap(({ host, newId }) => ('node' in host && !newId ? [host] : [])).slice(0, maxAsked)
-  const advice = await Promise.all(
+  const hosts = lost.flatMap(({ host, newId }) => ('node' in host && !newId ? [host] : [])).slice(0, maxQueried)
+  const suggestions = await Promise.all(
     hosts.map(host =>
       withTimeLimit(timeoutMs, suggestFix(ctx, host), () => new OperationError('no answer')).catch(() => undefined),
     ),
   )
-  return advice.find(text => text !== undefined)
+  return suggestions.find(text => text !== undefined)
 }
 
 async function suggestFix(ctx: ClusterContext, { node, address }: AgentHost): Promise<Suggestion | undefined> {
   ctx.addAgents([{ name: node, address }])
   const { brokenSwap, hasOpenStep } = await fetchNodeStatus(ctx, node)
   const [step] = hasOpenStep ? (await findRunningSteps(ctx, [node])).steps : []
-  const endIt = step && getRunningStepHints(step).at(-1)
+  const endIt = step && suggestForRunningStep(step).at(-1)
   if (endIt) return prefixSuggestion(`a step still runs on ${node}; wait for it, `, endIt)
-  return brokenSwap && prefixSuggestion(`${node} is half installed: `, interruptedInstallHint)
+  return brokenSwap && prefixSuggestion(`${node} is half installed: `, interruptedInstallSuggestion)
 }

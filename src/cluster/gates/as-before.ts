@@ -8,7 +8,7 @@ import { findMarathonLeader } from '../discovery/marathon.ts'
 import { fetchAgents, getAgentName } from '../discovery/mesos-leader.ts'
 import type { GateCheck } from './checker.ts'
 
-const continueWithoutDeletedHint = suggest`go on without what was deleted, and restore it afterwards:  ${gateOverrideCommandTemplate}`
+const continueWithoutDeletedSuggestion = suggest`go on without what was deleted, and restore it afterwards:  ${gateOverrideCommandTemplate}`
 
 export const agentsAndAppsMatchBaselineCheck: GateCheck<'as-before'> = async (
   { baseline },
@@ -19,7 +19,7 @@ export const agentsAndAppsMatchBaselineCheck: GateCheck<'as-before'> = async (
 ) => {
   const wanted = 'the same agents, apps as healthy as before, the same Marathon framework'
   const [{ agents }, { marathon, info }] = await Promise.all([fetchAgents(ctx), findMarathonLeader(ctx)])
-  const now = await fetchAppStatuses(marathon)
+  const current = await fetchAppStatuses(marathon)
   const worse: string[] = []
   const deleted: string[] = []
   // An agent that was drained in the meantime does not count as lost.
@@ -31,7 +31,7 @@ export const agentsAndAppsMatchBaselineCheck: GateCheck<'as-before'> = async (
     else if (ids.get(node) !== id) worse.push(`agent ${node} has a new id`)
   }
   if (baseline.frameworkId !== info.frameworkId) worse.push(`Marathon's framework id is ${info.frameworkId ?? 'none'}`)
-  const found = new Map(now.map(app => [app.id, app]))
+  const found = new Map(current.map(app => [app.id, app]))
   for (const before of baseline.apps) {
     const app = found.get(before.id)
     if (!app) deleted.push(before.id)
@@ -43,7 +43,7 @@ export const agentsAndAppsMatchBaselineCheck: GateCheck<'as-before'> = async (
   if (worse.length + deleted.length === 0)
     return { well: true, saw: `agents: ${planned.length}, apps: ${baseline.apps.length}`, wanted }
   // Waiting won't bring back a deleted app, and nobody can restore it while this run holds the lock.
-  const remedy = worse.length === 0 ? continueWithoutDeletedHint : suggest`see the whole cluster:  dcosctl status`
+  const remedy = worse.length === 0 ? continueWithoutDeletedSuggestion : suggest`see the whole cluster:  dcosctl status`
   const saw = formatShortList([...worse, ...deleted.map(id => `app ${id} is gone`)], '; ')
   return { well: false, saw, wanted, remedy, ...(deleted.length > 0 && { deleted }) }
 }

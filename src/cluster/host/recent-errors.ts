@@ -5,14 +5,14 @@ import { knownFaultPatterns, probedPortPattern } from './log-patterns.ts'
 import { toQuote } from './unit-journal.ts'
 
 const windowSeconds = 180
-const troublePattern =
+const problemPattern =
   'WARN|ERROR|FATAL|[Ee]rror|Exception|[Ff]ail|[Rr]efus|[Dd]enied|[Tt]imed out|Killed|[Tt]oo many|xceed|Unable|[Cc]annot|[Cc]ould not|did not|[Nn]ot found|No such|ENOENT|dropping|: [WEF][0-9][0-9][0-9][0-9] | [WEC] [|] '
 
 /** These log our own logins and scripts, and units that wait for each other by failing. */
 const ignoredPrograms = 'sshd|sshd-session|sudo|su|runuser|systemd-logind|systemd'
 
 export const recentErrorsScript = withVariables(readScript(import.meta, 'scripts/recent-errors.sh'), {
-  trouble: [troublePattern, ...knownFaultPatterns].join('|'),
+  trouble: [problemPattern, ...knownFaultPatterns].join('|'),
   ignoredPrograms,
   probedPort: probedPortPattern,
   windowSeconds,
@@ -36,14 +36,14 @@ export function parseRecentErrors(
   healthySecondsAgo: number,
   redact: (text: string) => string,
 ): readonly RecentError[] {
-  const found = parseKeyValues(output).said.flatMap(([key, value]) => {
+  const entries = parseKeyValues(output).said.flatMap(([key, value]) => {
     const [, first, count, program, text] =
       (key === 'error' && /^(-?\d{1,12}) (\d{1,9}) ([^\s[:]{1,40})(?:\[\d{1,9}\])?: (.+)$/s.exec(value)) || []
     if (program === undefined || text === undefined || Number(first) > healthySecondsAgo) return []
     const isKnown = knownFaultPatterns.some(pattern => new RegExp(pattern).test(text))
     return [{ program, text, count: Number(count), isKnown }]
   })
-  return found
+  return entries
     .toSorted((a, b) => Number(b.isKnown) - Number(a.isKnown) || b.count - a.count)
     .slice(0, 10)
     .map(({ program, text, count }) => ({ program, count, quote: toQuote([redact(text)], maxQuoteLength) }))

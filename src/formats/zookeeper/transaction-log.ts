@@ -47,7 +47,7 @@ export type LogPart =
 export async function* decodeTransactionLog(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<LogPart> {
   const window = new BufferedStreamReader(bytes)
   try {
-    const badHeader = await headerTrouble(window)
+    const badHeader = await findHeaderError(window)
     if (badHeader) {
       yield { kind: 'end', end: await endAt(window, badHeader, 'no-header') }
       return
@@ -70,7 +70,7 @@ export async function* decodeTransactionLog(bytes: AsyncIterable<Uint8Array>): A
   }
 }
 
-async function headerTrouble(window: BufferedStreamReader): Promise<DamagedFileError | undefined> {
+async function findHeaderError(window: BufferedStreamReader): Promise<DamagedFileError | undefined> {
   if (!(await window.fill(FILE_HEADER_BYTES))) {
     return new DamagedFileError(0, 'the 16-byte header of a transaction log', `a file of ${window.available} bytes`)
   }
@@ -146,13 +146,13 @@ function wholeRecord({ bytes, view, at, position: offset }: BufferedStreamReader
  */
 async function endAt(
   window: BufferedStreamReader,
-  trouble: DamagedFileError,
+  error: DamagedFileError,
   otherwise: 'torn' | 'no-header',
 ): Promise<LogEnd> {
-  const { offset, expected, saw } = trouble
+  const { offset, expected, saw } = error
   // A server writes the 'B' as 0x42, or has not written it yet (0). Anything else was changed
   // later.
-  const mark = trouble.expected.startsWith('0x42')
+  const mark = error.expected.startsWith('0x42')
   if (mark && saw === '0x0') return { kind: 'torn', offset, expected, saw }
   const whole = await nextWholeRecord(window)
   if (!whole && !mark) return { kind: otherwise, offset, expected, saw }

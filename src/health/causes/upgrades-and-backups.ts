@@ -2,7 +2,7 @@
 
 import { formatUtcMinute } from '../../base/text/format-time.ts'
 import { suggest } from '../../base/text/suggestion.ts'
-import { storeSetupHints } from '../../cluster/context/open-store.ts'
+import { storeSetupSuggestions } from '../../cluster/context/open-store.ts'
 import { getPreviousCronRuns } from '../../formats/cron-expression.ts'
 import type { BackupScheduleStatus } from '../backup-status.ts'
 import { getQueryValueIfAnswered } from '../cluster-status.ts'
@@ -23,7 +23,8 @@ const storeUnusable: DiagnosisRule = {
   id: 'store-unusable',
   find({ backup, here }) {
     if ('value' in backup || backup.isPending) return []
-    if (!here.hasStore) return [{ says: 'There are no backups: the cluster file has no store.', next: storeSetupHints }]
+    if (!here.hasStore)
+      return [{ says: 'There are no backups: the cluster file has no store.', next: storeSetupSuggestions }]
     return [
       {
         says: `The backups can't be read: ${backup.trouble}`,
@@ -80,13 +81,13 @@ const backupMissing: DiagnosisRule = {
       const says = "The newest backup can't restore everything."
       return newest.isOutdated ? [{ says, next: [suggest`take a new backup:  dcosctl backup`] }] : []
     }
-    const there = newest && newest.host !== here.host ? `on ${newest.host}, ` : ''
+    const where = newest && newest.host !== here.host ? `on ${newest.host}, ` : ''
     const next = [
       ...(deletedHint ? [deletedHint.next] : []),
       suggest`take a backup:  dcosctl backup`,
-      there === '' && getQueryValueIfAnswered(nightly) === null
+      where === '' && getQueryValueIfAnswered(nightly) === null
         ? suggest`then take one every night:  sudo dcosctl backup schedule --cron ${here.cron ?? '0 4 * * *'}`
-        : suggest`then ${there}see why none was taken at night:  dcosctl backup schedule show`,
+        : suggest`then ${where}see why none was taken at night:  dcosctl backup schedule show`,
     ]
     return [
       { says: newest ? `No backup since ${formatUtcMinute(newest.finished)}.` : 'There is no good backup.', next },

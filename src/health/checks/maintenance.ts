@@ -11,7 +11,7 @@ import {
   listMissingHostRequirements,
   minSystemdVersion,
 } from '../../cluster/dcos/host-problems.ts'
-import { interruptedInstallHint } from '../../cluster/dcos/interrupted-swap.ts'
+import { interruptedInstallSuggestion } from '../../cluster/dcos/interrupted-swap.ts'
 import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
 import { getSuccessfulAnswerValues } from '../answers.ts'
 import type { HealthCheck } from '../health-check.ts'
@@ -37,7 +37,7 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
     source: 'https://github.com/dcos/dcos/tree/master/pkgpanda',
     saw: 'every node has all its packages',
     wanted: 'no interrupted installation',
-    remedy: interruptedInstallHint,
+    remedy: interruptedInstallSuggestion,
     findProblem: findInterruptedPackageSwap,
   }),
   defineMasterAndAgentHostCheck({
@@ -154,7 +154,7 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
       const { hosts, rest } = await nodeHosts()
       const wanted = 'the same version on all nodes, its package held'
       const versions = [...Map.groupBy(getSuccessfulAnswerValues(hosts), ({ docker }) => docker ?? 'no Docker')]
-      const counts = versions.map(([version, those]) => `${version} on ${formatCount(those.length, 'node')}`).toSorted()
+      const counts = versions.map(([version, group]) => `${version} on ${formatCount(group.length, 'node')}`).toSorted()
       const loose = hosts.flatMap(host => ('value' in host && isDockerUnpinned(host.value) ? [host.node] : []))
       const notHeld = loose.length > 0 ? `not held on ${formatShortList(loose)}` : []
       const saw = [formatShortList(counts), notHeld, rest ?? []].flat().join('; ')

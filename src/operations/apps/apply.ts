@@ -52,10 +52,8 @@ export async function planAppsApply(
   if (contents.apps.length === 0 && prune !== undefined)
     throw usageError(`There is no app or pod in ${paths.join(', ')}, so --prune would delete everything in ${prune}.`)
   const live = await fetchLiveMarathonState(ctx)
-  const [wanted, current] = [
-    addOwnAndInheritedDependencies(contents.apps, [...live.groups, ...contents.groups]),
-    live.apps,
-  ]
+  const wanted = addOwnAndInheritedDependencies(contents.apps, [...live.groups, ...contents.groups])
+  const current = live.apps
   const groups = planGroupChanges(contents, live, 'overwrite')
   const settings = withEnforceRoleOfGroups(live.settings, groups.before)
   const files = new Map(wanted.map(({ id, file, sha256 }) => [id, { file, sha256 }]))
@@ -131,16 +129,16 @@ function planBlueGreen(
   const balancers = findMarathonLbApps(current)
   if (balancers.length === 0)
     throw refusedError('There is no Marathon-LB on this cluster to serve two versions.', 'use --strategy rolling')
-  const find = (all: readonly AppOrPod[], id: string) => all.find(each => each.id === id)
+  const find = (all: readonly AppOrPod[], id: string) => all.find(app => app.id === id)
   const reasons = replaced.flatMap(({ id, instancesNow }) => {
-    const [then, now] = [find(wanted, id), find(current, id)]
-    const why =
-      (then && now && findBlueGreenObstacle(then, now, current)) ??
+    const [desired, live] = [find(wanted, id), find(current, id)]
+    const reason =
+      (desired && live && findBlueGreenObstacle(desired, live, current)) ??
       (find(current, getNextVersionAppId(id)) && `another app has the id ${getNextVersionAppId(id)}`) ??
       (canaryOf && canaryOf(instancesNow) >= instancesNow
         ? `a canary of ${canaryOf(instancesNow)} would get all traffic: ${instancesNow} run now`
         : undefined)
-    return why === undefined ? [] : [`${id}: ${why}`]
+    return reason === undefined ? [] : [`${id}: ${reason}`]
   })
   if (reasons.length > 0)
     throw refusedError(

@@ -26,7 +26,7 @@ const freeSpaceScript = readScript(import.meta, 'scripts/free-space.sh')
 const maxOutputBytes = 64 * 1024
 
 /** No more nodes are asked after this long, so that many silent ones can't hold up a scheduled backup. */
-const maxAskingMs = 60_000
+const maxQueryMs = 60_000
 
 /** Records the nodes' free space on this host. Nodes that don't answer are left out. */
 export async function recordFreeSpace(
@@ -35,7 +35,7 @@ export async function recordFreeSpace(
   environment: StateFolderEnvironment,
   now = new Date(),
 ): Promise<void> {
-  const deadlineMs = performance.now() + maxAskingMs
+  const deadlineMs = performance.now() + maxQueryMs
   const free = await mapParallel(nodes, maxParallelNodes, async node =>
     performance.now() < deadlineMs ? measureFreeSpace(ctx, node).catch(() => []) : [],
   )
@@ -72,14 +72,14 @@ export function estimateSecondsUntilFull(
   { node, mount, free }: { readonly node: string; readonly mount: string; readonly free: number },
   now: Date,
 ): number | null | undefined {
-  const seen = past.flatMap(({ at, free: all }) => {
-    const then = all[diskKey(node, mount)]
+  const samples = past.flatMap(({ at, free: all }) => {
+    const earlier = all[diskKey(node, mount)]
     const age = (now.getTime() - Date.parse(at)) / 1000
-    return then === undefined || age < hourSeconds || age > windowsSeconds[1] ? [] : [{ age, free: then }]
+    return earlier === undefined || age < hourSeconds || age > windowsSeconds[1] ? [] : [{ age, free: earlier }]
   })
-  if (seen.length === 0) return undefined
+  if (samples.length === 0) return undefined
   const rates = windowsSeconds.flatMap(window => {
-    const recent = seen.filter(({ age }) => age <= window)
+    const recent = samples.filter(({ age }) => age <= window)
     // Measure from when the disk was emptiest, so that deletions in between don't hide its growth.
     const emptiest = recent.reduce((a, b) => (b.free >= a.free ? b : a), recent[0] ?? { age: 1, free: 0 })
     return emptiest.free > free ? [(emptiest.free - free) / emptiest.age] : []

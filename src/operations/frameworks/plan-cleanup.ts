@@ -33,21 +33,21 @@ export async function planFrameworkCleanup(
   name: string,
   reason: string | undefined,
 ): Promise<DcosPlan> {
-  const seen = await discoverFrameworks(ctx)
-  const framework = findRemovableFramework(seen, name)
+  const discovered = await discoverFrameworks(ctx)
+  const framework = findRemovableFramework(discovered, name)
   await assertNotInMarathon(ctx, framework)
   const { cluster } = ctx.file
-  const plan = buildFrameworkCleanupPlan(await buildCleanupTarget(ctx, framework, seen), {
+  const plan = buildFrameworkCleanupPlan(await buildCleanupTarget(ctx, framework, discovered), {
     cluster: { name: cluster.name, id: cluster.id },
     masters: listMasterNames(ctx),
-    notes: buildNotes(framework, seen),
+    notes: buildNotes(framework, discovered),
     accepted: reason === undefined ? [] : [{ what: 'framework-removed', by: whoami().user, reason }],
     patience: getGateTimeouts(ctx.file).cluster,
   })
   return framework.znodes ? addSigningKeyNoteToPlan(ctx, plan) : plan
 }
 
-const listHint = suggest`see all frameworks:  dcosctl frameworks list`
+const listSuggestion = suggest`see all frameworks:  dcosctl frameworks list`
 
 /**
  * Returns the named framework, if there is no sign that it is still alive.
@@ -55,14 +55,14 @@ const listHint = suggest`see all frameworks:  dcosctl frameworks list`
  */
 export function findRemovableFramework({ frameworks, znodes }: DiscoveredFrameworks, name: string): FrameworkSummary {
   const found = frameworks.find(({ key }) => key === normalizeServiceName(name))
-  if (!found) throw refusedError(`Neither Mesos nor ZooKeeper knows a framework ${name}.`, listHint)
+  if (!found) throw refusedError(`Neither Mesos nor ZooKeeper knows a framework ${name}.`, listSuggestion)
   if (found.isConnected)
     throw refusedError(
       `${found.name} is connected to Mesos. Only a removed framework can be cleaned up.`,
       ...(found.znodes ? [suggest`to remove it:  dcos package uninstall PACKAGE --app-id=${getAppId(found)}`] : []),
     )
   if (found.tasks > 0)
-    throw refusedError(`Mesos still has ${formatCount(found.tasks, 'task')} of ${found.name}.`, listHint)
+    throw refusedError(`Mesos still has ${formatCount(found.tasks, 'task')} of ${found.name}.`, listSuggestion)
   if (found.sharedBy.length > 0)
     throw refusedError(
       `${found.name} shares its role with ${found.sharedBy.join(', ')}: dcosctl can't tell whose volumes these are.`,
@@ -74,7 +74,7 @@ export function findRemovableFramework({ frameworks, znodes }: DiscoveredFramewo
   const hidden = znodes.unreadable.find(path => path.startsWith(`${serviceZnodePrefix}${found.key}`))
   if (hidden)
     throw refusedError(`${hidden} can't be read.`, 'set zookeeper.auth in the cluster file to a user that may')
-  if (!hasReservationsOrZnodes(found)) throw refusedError(`${found.name} left nothing behind.`, listHint)
+  if (!hasReservationsOrZnodes(found)) throw refusedError(`${found.name} left nothing behind.`, listSuggestion)
   return found
 }
 
@@ -94,7 +94,7 @@ async function assertNotInMarathon(ctx: ClusterContext, framework: FrameworkSumm
 async function buildCleanupTarget(
   ctx: ClusterContext,
   framework: FrameworkSummary,
-  seen: DiscoveredFrameworks,
+  discovered: DiscoveredFrameworks,
 ): Promise<FrameworkToCleanUp> {
   const { name, key, reservations, znodes } = framework
   return {
@@ -108,7 +108,7 @@ async function buildCleanupTarget(
     })),
     znodes: znodes && {
       path: znodes.path,
-      upTo: formatHex(seen.znodes.upTo),
+      upTo: formatHex(discovered.znodes.upTo),
       backup: await planBackupBeforeFrameworkChange(ctx, await discoverCluster(ctx)),
     },
   }
@@ -135,7 +135,7 @@ function buildNotes(
   { name, state, reservations, znodes }: FrameworkSummary,
   { agentsAway }: DiscoveredFrameworks,
 ): readonly string[] {
-  const volumes = reservations.flatMap(each => each.volumes)
+  const volumes = reservations.flatMap(reservation => reservation.volumes)
   return omitFalse(
     volumes.length > 0 &&
       `The data on ${formatVolumeCountAndSize(volumes)} is deleted for good. No backup contains it.`,

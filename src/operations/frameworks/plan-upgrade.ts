@@ -28,7 +28,6 @@ import { formatPackageNameAndVersion, renderAppFromPackage } from '../apps/deplo
 import { predictMarathonRejections } from '../apps/deploy/predict-rejections.ts'
 import { getDefinitionVersion } from '../apps/deploy/put-app.ts'
 import { getAppLabel } from '../apps/deploy/side-by-side.ts'
-import { findIgnoredOptions } from './ignored-options.ts'
 import {
   assertNotManagedByOtherPackage,
   fetchPackageUpgrades,
@@ -47,7 +46,7 @@ export interface PackageUpgradeFlags {
   readonly reason?: string | undefined
 }
 
-const listHint = suggest`see all packages:  dcosctl frameworks upgrade`
+const listSuggestion = suggest`see all packages:  dcosctl frameworks upgrade`
 
 /**
  * Returns the plan for `frameworks upgrade APP`.
@@ -58,16 +57,14 @@ export async function planPackageUpgrade(
   app: string,
   flags: PackageUpgradeFlags,
 ): Promise<DcosPlan> {
-  const [id, timeout, reason] = [
-    toAbsoluteAppId(app),
-    parseDurationFlag('timeout', flags.timeout ?? '1h'),
-    flags.reason?.trim(),
-  ]
+  const id = toAbsoluteAppId(app)
+  const timeout = parseDurationFlag('timeout', flags.timeout ?? '1h')
+  const reason = flags.reason?.trim()
   const [facts, { apps, settings }] = await Promise.all([discoverCluster(ctx), fetchLiveMarathonState(ctx)])
   const current = apps.find(each => each.id === id)?.definition
-  if (!current) throw refusedError(`Marathon has no app ${id}.`, listHint)
+  if (!current) throw refusedError(`Marathon has no app ${id}.`, listSuggestion)
   const [name, version] = [getAppLabel(current, 'DCOS_PACKAGE_NAME'), getAppLabel(current, 'DCOS_PACKAGE_VERSION')]
-  if (!name || !version) throw refusedError(`${id} was not installed from a package.`, listHint)
+  if (!name || !version) throw refusedError(`${id} was not installed from a package.`, listSuggestion)
 
   const target = await chooseRelease(ctx, { app: id, name, version }, flags.to, Boolean(reason))
   assertNotManagedByOtherPackage(id, target)
@@ -125,7 +122,7 @@ async function chooseRelease(
             suggest`version and release order disagree for ${formatShortList(unclear)}; if you know that one is newer, name it:  --to VERSION`,
           ]
         : []),
-      listHint,
+      listSuggestion,
     )
   if (upgradesTo.includes(to) || anyPath) return describe(to)
   const steps = findUpgradePath(version, to, await mapParallel(newer, maxConcurrentCosmosRequests, describe))
@@ -173,4 +170,21 @@ function describeDifferences(
       })
   })
   return new Map(entries)
+}
+
+/**
+ * Returns the names of the options that the package's schema doesn't have, such as `storage.host-volume`, never their
+ * values. Cosmos silently ignores them. `schema` is the package's `config`, a JSON Schema.
+ */
+function findIgnoredOptions(options: unknown, schema: unknown, prefix = ''): readonly string[] {
+  if (!isObject(options) || !isObject(schema) || !isObject(schema.properties)) return []
+  const { properties } = schema
+  // Report no unknown names if the schema section accepts arbitrary ones, or defines more options conditionally.
+  const isOpen =
+    isObject(schema.additionalProperties) ||
+    ['patternProperties', 'dependencies', 'oneOf', 'anyOf', 'allOf'].some(keyword => keyword in schema)
+  return Object.entries(options).flatMap(([name, value]) => {
+    if (Object.hasOwn(properties, name)) return findIgnoredOptions(value, properties[name], `${prefix}${name}.`)
+    return isOpen ? [] : [withoutLineBreaks(prefix + name)]
+  })
 }

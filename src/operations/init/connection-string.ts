@@ -35,7 +35,7 @@ export interface ConnectedEnsemble {
  * @param mayBeEmpty true if the ensemble is to get a backup, which creates the chroot
  * @throws DcosctlError USAGE, REFUSED
  */
-export async function askServersOfConnectionString(
+export async function queryServersOfConnectionString(
   text: string,
   zookeeper: ZookeeperSecuritySettings | undefined,
   mayBeEmpty: boolean,
@@ -47,7 +47,7 @@ export async function askServersOfConnectionString(
   const cluster = { name: 'zookeeper', id: '00000000-0000-0000-0000-000000000000' }
   const file = connectionStringFileSchema.parse({ kind: 'zookeeper', cluster, connect, zookeeper })
   const ctx = createClusterContext(file, process.env)
-  const servers = await askEveryServer(ctx).catch(withFlags)
+  const servers = await queryEveryServer(ctx).catch(withFlags)
   assertOneEnsemble(servers)
   if (!(await listTopLevelZnodes(ctx).catch(withFlags)) && !mayBeEmpty)
     throw refusedError(
@@ -64,7 +64,7 @@ function withFlags(error: unknown): never {
   throw adviseFlagsInPlaceOfKeys(error)
 }
 
-async function askEveryServer(ctx: ClusterContext): Promise<readonly ConnectedServer[]> {
+async function queryEveryServer(ctx: ClusterContext): Promise<readonly ConnectedServer[]> {
   const answers = await Promise.allSettled(
     ctx.file.masters.map(async ({ name, address }) => ({
       name,
@@ -74,10 +74,10 @@ async function askEveryServer(ctx: ClusterContext): Promise<readonly ConnectedSe
   )
   const errors = answers.flatMap((answer): unknown[] => (answer.status === 'rejected' ? [answer.reason] : []))
   if (errors.length === 0) return answers.flatMap(answer => (answer.status === 'fulfilled' ? [answer.value] : []))
-  const advice = errors.flatMap(error => findErrorSuggestion(error) ?? [])
+  const suggestions = errors.flatMap(error => findErrorSuggestion(error) ?? [])
   throw refusedError(
     [...new Set(errors.map(error => `${errorMessage(error).replace(/\.$/, '')}.`))],
-    ...uniqueSuggestions(advice),
+    ...uniqueSuggestions(suggestions),
     ...omitFalse<Suggestion>(
       // A port hangs up on the protocol that it does not speak.
       errors.some(

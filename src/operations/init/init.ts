@@ -3,14 +3,15 @@
 import { randomUUID } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { usageError } from '../../base/errors.ts'
+import { DcosctlError, usageError } from '../../base/errors.ts'
 import { formatCount } from '../../base/text/format-list.ts'
-import { suggest, toFlags } from '../../base/text/suggestion.ts'
+import { getSuggestedArgs, type Suggestion, suggest, toFlags } from '../../base/text/suggestion.ts'
+import { describeFailure } from '../../cli/failure.ts'
+import { toUserFacingError } from '../../cli/operator-error.ts'
 import { openAccountSigningKeys } from '../../cluster/context/open-store.ts'
 import { sshKeyFingerprint } from '../../formats/ssh-key.ts'
 import { nodeNamePattern } from '../../plan/facts/node-name.ts'
-import { removeAdviceThatNeedsClusterFile } from './advice.ts'
-import { type BackupSetupJson, backupSetupHint, reportBackupSetup } from './backup-report.ts'
+import { type BackupSetupJson, backupSetupSuggestion, reportBackupSetup } from './backup-report.ts'
 import { applyBackupSetup, type BackupSetupFlags, hasBackupSetupFlags, planBackupSetup } from './backup-setup.ts'
 import {
   assertNoClusterFile,
@@ -20,7 +21,7 @@ import {
   toClusterFileSshSection,
   writeClusterFile,
 } from './cluster-file.ts'
-import { askServersOfConnectionString, type ConnectedEnsemble } from './connection-string.ts'
+import { type ConnectedEnsemble, queryServersOfConnectionString } from './connection-string.ts'
 import { type DiscoveredCluster, discoverClusterFromHost } from './discover.ts'
 import type { DiscoveredEnsemble } from './ensemble.ts'
 import {
@@ -59,7 +60,7 @@ interface InitResult {
       } & (Pick<DiscoveredEnsemble, 'members'> | Pick<ConnectedEnsemble, 'connect' | 'servers'>))
 }
 
-const nextStepHint = suggest`Next, check the cluster:  dcosctl check`
+const nextStepSuggestion = suggest`Next, check the cluster:  dcosctl check`
 
 /**
  * Runs `dcosctl init`.
@@ -74,7 +75,7 @@ export async function initClusterFile(
   try {
     return await createClusterFile(path, flags, root, log)
   } catch (error) {
-    throw existsSync(path) ? error : removeAdviceThatNeedsClusterFile(error, flags.master)
+    throw existsSync(path) ? error : adaptSuggestionsToInit(error, flags.master)
   }
 }
 
@@ -102,14 +103,14 @@ async function createClusterFile(
   const setup =
     connect === undefined
       ? await discoverOverSsh(master, flags, path, security?.tls !== undefined, log)
-      : setUpConnection(path, await askServersOfConnectionString(connect, security, lost !== undefined))
+      : setUpConnection(path, await queryServersOfConnectionString(connect, security, lost !== undefined))
   if (lost) return setup.takeOver(lost, security)
   const { parts, text, json } = setup.create(name)
   const schema = resolve(root, 'runbooks/cluster-file.schema.json')
   const write = () => writeClusterFile(path, parts, { schema, backups, zookeeper: security })
   if (!backups) {
     await write()
-    return { text: [text, nextStepHint, backupSetupHint].join('\n'), json }
+    return { text: [text, nextStepSuggestion, backupSetupSuggestion].join('\n'), json }
   }
   await applyBackupSetup(backups, write)
   const report = await reportBackupSetup(backups)
@@ -129,11 +130,11 @@ async function discoverOverSsh(
   log: (text: string) => void,
 ) {
   const expected = flags.zookeeper === undefined ? 'dcos' : 'zookeeper'
-  const found = await discoverClusterFromHost(
+  const discovered = await discoverClusterFromHost(
     { ...parseLoginTarget(master, flags), expected, usesTls, newKnownHosts: `${path}.known_hosts` },
     log,
   )
-  return 'members' in found ? setUpEnsemble(path, found) : setUpDcos(path, found, master)
+  return 'members' in discovered ? setUpEnsemble(path, discovered) : setUpDcos(path, discovered, master)
 }
 
 const setUpConnection = (path: string, found: ConnectedEnsemble) => ({
@@ -268,4 +269,27 @@ function parseLoginTarget(master: string, { zookeeper, user, jump, identity, 'kn
     identities: identity ? [resolve(identity)] : [],
     knownHosts: knownHosts ? [resolve(knownHosts)] : [],
   }
+}
+
+function needsClusterFile(suggestion: Suggestion): boolean {
+  const [program, command] = getSuggestedArgs(suggestion)
+  return program === 'dcosctl' && command !== 'init'
+}
+
+/**
+ * Fits the suggestions of an error to `init`, which shares its code with commands that have a cluster file.
+ * @param master the host of `--master`, which is worth a look if no other suggestion is left
+ */
+function adaptSuggestionsToInit(thrown: unknown, master: string | undefined): unknown {
+  const error = toUserFacingError(thrown)
+  const { code, what, state, next } = describeFailure(error)
+  if (!next.some(needsClusterFile)) return thrown
+  const usable = next.filter(suggestion => !needsClusterFile(suggestion))
+  const instead =
+    master === undefined
+      ? suggest`to see each step, run the same command with:  --verbose`
+      : suggest`see which services of DC/OS run there:  ssh ${master} systemctl list-units --all 'dcos-*'`
+  const details = { what, ...(state && { state }), next: usable.length > 0 ? usable : [instead], cause: error }
+  // An internal error is printed with its stack.
+  return Object.assign(new DcosctlError(code, details), { stack: error.stack })
 }

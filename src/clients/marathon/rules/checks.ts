@@ -115,14 +115,15 @@ function checkPort(
   subject: string,
   reportedAt = check.path,
 ): void {
-  const [index, ports] = [check.at('portIndex').number, getAppPorts(draft).length]
+  const index = check.at('portIndex').number
+  const ports = getAppPorts(draft).length
   if (index === undefined ? check.at('port').isThere || ports === 1 : index < ports) return
-  const advice =
+  const suggestion =
     ports === 0 ? 'give the app a port' : `set "portIndex" to ${ports === 1 ? 0 : `one of 0 to ${ports - 1}`}`
   draft.refuse(
     check.at('portIndex'),
     `${subject} must address an element of the ports array or container port mappings.`,
-    advice,
+    suggestion,
     {
       message: `The check names ${index === undefined ? 'no port' : `port ${index}`}, and the app has ${['no port', 'only port 0'][ports] ?? `ports 0 to ${ports - 1}`}.`,
       reportedAt,
@@ -132,7 +133,8 @@ function checkPort(
 
 function healthCheck(draft: DefinitionUnderValidation, check: DefinitionValueWithPath): void {
   const { text: protocol = '' } = check.at('protocol')
-  const [hasCommand, where] = [check.at('command').isThere, `in a check by ${protocol}`]
+  const hasCommand = check.at('command').isThere
+  const where = `in a check by ${protocol}`
   if (
     check.at('ipProtocol').text === 'IPv6' &&
     !(protocol.startsWith('MESOS') && draft.at('container', 'type').text === 'DOCKER')
@@ -167,7 +169,7 @@ function healthCheck(draft: DefinitionUnderValidation, check: DefinitionValueWit
 
 const getCheckMethods = (check: DefinitionValueWithPath): readonly DefinitionValueWithPath[] =>
   ['http', 'tcp', 'exec'].flatMap(way => pluckFieldFromEachItem([check], way))
-const oneMethodAdvice = 'write exactly one of "http", "tcp" and "exec"'
+const oneMethodSuggestion = 'write exactly one of "http", "tcp" and "exec"'
 
 function generalCheck(draft: DefinitionUnderValidation, check: DefinitionValueWithPath): void {
   const argv = check.at('exec', 'command', 'argv')
@@ -176,7 +178,7 @@ function generalCheck(draft: DefinitionUnderValidation, check: DefinitionValueWi
     draft.refuse(
       check,
       'illegal RAML Check: expected one of http, tcp or exec checks',
-      oneMethodAdvice,
+      oneMethodSuggestion,
       issueCausesHttp500,
     )
   else if (!check.at('exec').isThere) checkPort(draft, way, 'check port index')
@@ -234,9 +236,9 @@ export function validatePodChecks(draft: DefinitionUnderValidation): void {
     if (!check.isThere) continue
     checkTimeout(draft, check)
     if (getCheckMethods(check).length !== 1)
-      draft.refuse(check, 'Only one of http, tcp, or command may be specified', oneMethodAdvice)
+      draft.refuse(check, 'Only one of http, tcp, or command may be specified', oneMethodSuggestion)
     for (const at of pluckFieldFromEachItem(getCheckMethods(check), 'endpoint'))
-      if (!container.at('endpoints').items.some(each => each.at('name').text === at.text))
+      if (!container.at('endpoints').items.some(item => item.at('name').text === at.text))
         draft.refuse(at, 'contained in the container endpoints', 'add it to "endpoints"', {
           message: `The container has no endpoint ${at.text}.`,
         })

@@ -7,14 +7,14 @@ import { getVolumesOfType, hasPersistentVolumes } from './volumes.ts'
 
 type Definition = Pick<DefinitionValueWithPath, 'at'>
 
-const advice = 'keep it as it runs, or deploy it under a new id'
+const suggestion = 'keep it as it runs, or deploy it under a new id'
 
 export function validateReservationsUnchanged(draft: DefinitionUnderValidation): void {
   const { before } = draft
   if (!before.isThere || (!hasPersistentVolumes(before) && !hasPersistentVolumes(draft))) return
   const isPod = draft.at('containers').isThere
   const refuse = (at: DefinitionValueWithPath, ofApp: string, ofPod: string, ...field: readonly string[]) =>
-    draft.refuse(at, isPod ? ofPod : ofApp, advice, { reportedAt: isPod ? ['pod', 0] : ['app', 0, ...field] })
+    draft.refuse(at, isPod ? ofPod : ofApp, suggestion, { reportedAt: isPod ? ['pod', 0] : ['app', 0, ...field] })
   const differs = (read: (top: Definition) => unknown) => !isDeepStrictEqual(read(before), read(draft))
   const fixedInPod = 'cannot be updated if a pod has persistent volumes'
   const fixedInApp = 'Services with persistent volumes configured may not change'
@@ -57,7 +57,8 @@ function changesHostPorts(draft: DefinitionUnderValidation): boolean {
 
 /** Marathon asks for `force` here, which dcosctl never sends. It doesn't look at the apps in the body of a group. */
 function validateRoleUnchanged(draft: DefinitionUnderValidation): void {
-  const [role, before] = [draft.at('role'), draft.before.at('role').text]
+  const role = draft.at('role')
+  const before = draft.before.at('role').text
   if (before === undefined || !role.isThere || role.text === before || draft.group !== undefined) return
   draft.refuse(role, 'It is not possible to change the role for existing reservations.', `write "role": "${before}"`)
 }

@@ -152,7 +152,7 @@ function persistentVolume(draft: DefinitionUnderValidation, info: DefinitionValu
     draft.refuse(info, 'Max size must be larger than size', 'raise "maxSize"')
   for (const at of constraints.items) {
     const [field, operator, value] = at.items.map(({ text }) => text)
-    const refuse = (reason: string) => draft.refuse(at, reason, constraintAdvice, { reportedAt: constraints.path })
+    const refuse = (reason: string) => draft.refuse(at, reason, constraintSuggestion, { reportedAt: constraints.path })
     if (field !== 'path' || value === undefined) refuse('Unsupported constraint')
     else if (operator !== 'LIKE' && operator !== 'UNLIKE') refuse(`unknown constraint operator ${operator}`)
     else if (!isValidJavaRegex(value)) refuse('Invalid regular expression')
@@ -162,13 +162,13 @@ function persistentVolume(draft: DefinitionUnderValidation, info: DefinitionValu
   fillType(draft, info)
 }
 
-const constraintAdvice = 'write ["path", "LIKE", a regular expression]'
+const constraintSuggestion = 'write ["path", "LIKE", a regular expression]'
 
 /** Marathon's validation allows UNLIKE and skips pods, but it can store only LIKE. */
 function checkConstraintIsStorable(draft: DefinitionUnderValidation, at: DefinitionValueWithPath): void {
   const parts = at.items.map(({ text }) => text)
   if (parts[0] !== 'path' || parts[1] !== 'LIKE' || parts.length < 3)
-    draft.refuse(at, `illegal volume constraint ${parts.join(',')}`, constraintAdvice, issueCausesHttp500)
+    draft.refuse(at, `illegal volume constraint ${parts.join(',')}`, constraintSuggestion, issueCausesHttp500)
 }
 
 const label = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/
@@ -181,11 +181,9 @@ const rexrayOptions = new Map([
 ])
 
 function dvdiVolume(draft: DefinitionUnderValidation, volume: DefinitionValueWithPath): void {
-  const [name, size, options] = [
-    volume.at('external', 'name'),
-    volume.at('external', 'size'),
-    volume.at('external', 'options'),
-  ]
+  const name = volume.at('external', 'name')
+  const size = volume.at('external', 'size')
+  const options = volume.at('external', 'options')
   const driver = options.at('dvdi/driver')
   const isDocker = draft.at('container', 'type').text === 'DOCKER'
   checkMount(draft, volume, !isDocker)
@@ -237,7 +235,9 @@ function csiVolume(
   isAllSingleWriter: boolean,
 ): void {
   const capability = volume.at('external', 'options', 'capability')
-  const [access, type, instances] = [capability.at('accessMode'), capability.at('accessType'), draft.at('instances')]
+  const access = capability.at('accessMode')
+  const type = capability.at('accessType')
+  const instances = draft.at('instances')
   const { text: mode = '' } = access
   const writes = volume.at('mode').text === 'RW'
   if (!accessModes.includes(mode))
@@ -271,7 +271,7 @@ export function validatePodVolumes(draft: DefinitionUnderValidation): void {
   const names = pluckFieldFromEachItem(volumes, 'name')
   const mounts = draft
     .at('containers')
-    .items.flatMap(each => pluckFieldFromEachItem(each.at('volumeMounts').items, 'name'))
+    .items.flatMap(item => pluckFieldFromEachItem(item.at('volumeMounts').items, 'name'))
   draft.refuseRepeated(names, 'volume names must be unique', path)
   for (const mount of mounts)
     if (!names.some(({ text }) => text === mount.text))

@@ -15,10 +15,8 @@ import { formatAppChangedSincePlanMessage, getDefinitionVersion } from './put-ap
 export const scaleAppHandler: ActionHandler<'scale-app'> = {
   async probe({ id, instances, was }, ctx) {
     const { marathon } = await findMarathonLeader(ctx)
-    const [current, underWay] = [
-      await fetchCurrentDefinition(marathon, 'app', id),
-      await findDeploymentsAffecting(marathon, 'app', id),
-    ]
+    const current = await fetchCurrentDefinition(marathon, 'app', id)
+    const underWay = await findDeploymentsAffecting(marathon, 'app', id)
     if (!current) return { unclear: `${id} is not there any more` }
     if (getInstanceCount('app', current) === instances) return underWay.length > 0 ? 'under-way' : 'in-place'
     if (was !== null && getDefinitionVersion(current) !== was)
@@ -33,8 +31,8 @@ export const scaleAppHandler: ActionHandler<'scale-app'> = {
     if (current && getInstanceCount('app', current) !== instances)
       stepContext.log(`deployment ${await setAppInstanceCount(marathon, current, instances)}`)
     await waitForAppDeployments(ctx, action, stepContext)
-    const now = await fetchCurrentDefinition(marathon, 'app', id)
-    if (!now || getInstanceCount('app', now) !== instances)
+    const live = await fetchCurrentDefinition(marathon, 'app', id)
+    if (!live || getInstanceCount('app', live) !== instances)
       throw new OperationError(`${id} was not scaled to ${instances}`)
     return `${id} has ${instances} instances`
   },

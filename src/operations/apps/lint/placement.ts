@@ -3,7 +3,6 @@
 import type { DefinitionValueWithPath } from '../../../clients/marathon/definition-node.ts'
 import type { AgentCapacity, AgentResourceAmounts } from '../../../clients/mesos/agent-offers.ts'
 import { type ConstraintWithoutLocation, createConstraintFilter } from './constraints.ts'
-import { memoizePerAgentList } from './memoize-by-agents.ts'
 import { getUsableResourceRoles } from './roles.ts'
 import type { LiveMarathonAndAgents } from './rule.ts'
 import type { NormalizedAppOrPod, PlacementConstraint } from './workload.ts'
@@ -67,10 +66,10 @@ const offering = memoizePerAgentList(maxCachedCapacities, (roles: readonly strin
  * ResourceMatcher.consumeResources).
  */
 function sumResourcesForRoles({ resources }: AgentCapacity, roles: readonly string[]): AgentResourceAmounts {
-  const room = { cpus: 0, mem: 0, disk: 0, gpus: 0 }
+  const available = { cpus: 0, mem: 0, disk: 0, gpus: 0 }
   for (const [role, size] of resources)
-    if (roles.includes(role)) for (const name of resourceNames) room[name] += size[name]
-  return room
+    if (roles.includes(role)) for (const name of resourceNames) available[name] += size[name]
+  return available
 }
 
 /** Returns every request for this resource in the definition. One instance needs their sum. */
@@ -78,7 +77,7 @@ export const listResourceRequests = (
   { resources, persistentVolumes }: NormalizedAppOrPod,
   name: keyof AgentResourceAmounts,
 ): readonly DefinitionValueWithPath[] => [
-  ...resources.map(each => each.at(name)),
+  ...resources.map(resource => resource.at(name)),
   ...(name === 'disk' ? persistentVolumes.map(volume => volume.at('persistent', 'size')) : []),
 ]
 
@@ -92,11 +91,39 @@ export function sumResourceRequests(workload: NormalizedAppOrPod): AgentResource
  * True if the available amount of a resource covers the need. Compares with a tolerance, because Mesos counts in
  * thousandths (apache/mesos src/common/values.cpp).
  */
-export const isEnoughResource = (room: number, need: number): boolean => need < room + 0.0005
+export const isEnoughResource = (available: number, need: number): boolean => need < available + 0.0005
 
 /**
  * True if the agent's resources cover all of the app's needs. An agent that offers no CPU can run nothing, whatever the
  * app needs.
  */
-const hasEnoughResources = (room: AgentResourceAmounts, needs: AgentResourceAmounts): boolean =>
-  room.cpus > 0 && resourceNames.every(name => isEnoughResource(room[name], needs[name]))
+const hasEnoughResources = (available: AgentResourceAmounts, needs: AgentResourceAmounts): boolean =>
+  available.cpus > 0 && resourceNames.every(name => isEnoughResource(available[name], needs[name]))
+
+type Agents = readonly AgentCapacity[]
+
+/**
+ * Memoizes `find`, because thousands of apps make the same few queries. The cache is cleared once its lists together
+ * exceed `maxItems` items.
+ */
+function memoizePerAgentList<Question, Item>(
+  maxItems: number,
+  find: (question: Question, agents: Agents) => readonly Item[],
+) {
+  const known = new WeakMap<Agents, { lists: Map<string, readonly Item[]>; items: number }>()
+  return (question: Question, agents: Agents): readonly Item[] => {
+    const cache = known.get(agents) ?? { lists: new Map(), items: 0 }
+    known.set(agents, cache)
+    const key = JSON.stringify(question)
+    const before = cache.lists.get(key)
+    if (before) return before
+    const items = find(question, agents)
+    cache.items += items.length
+    if (cache.items > maxItems) {
+      cache.lists.clear()
+      cache.items = items.length
+    }
+    cache.lists.set(key, items)
+    return items
+  }
+}

@@ -82,14 +82,14 @@ export async function inspectHostForTrial(ctx: ClusterContext, node: NodeName): 
       : describeStartByHand(runAs, '/', defaults, ['/bin/sh', '-c', startCommand ?? ''])
   const notImitated = facts && findSettingNotImitated(facts)
   const isAllTouched = process?.command.includes('-XX:+AlwaysPreTouch') ?? false
-  const { memoryLimitBytes, shortage } = measureRoom(one('sizes'), one('scratch') === 'tmpfs', isAllTouched)
+  const { memoryLimitBytes, shortage } = measureSpace(one('sizes'), one('scratch') === 'tmpfs', isAllTouched)
   return {
     setup,
     leftOut:
       (one('lacks').split('\n')[0] || undefined) ??
       (notImitated && `its unit has ${notImitated}=, which a trial can't imitate`) ??
       (facts || process || startCommand !== undefined ? shortage : 'it is stopped, and has no unit'),
-    failure: facts && [facts, ...needed].map(findWhyUnitDoesNotStart).find(why => why !== undefined),
+    failure: facts && [facts, ...needed].map(findWhyUnitDoesNotStart).find(reason => reason !== undefined),
     start,
     memoryLimitBytes,
     systemdVersion,
@@ -108,7 +108,7 @@ const parseAssignments = (text: string, separator: string): readonly (readonly [
  * snapshot
  * @param isAllTouched true if the JVM takes its whole heap at once
  */
-export function measureRoom(
+export function measureSpace(
   sizes: string,
   isScratchInMemory: boolean,
   isAllTouched: boolean,

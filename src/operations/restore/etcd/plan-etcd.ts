@@ -2,18 +2,19 @@
 import { buildRestoreEtcdPlan } from '../../../../runbooks/restore-etcd.ts'
 import { pinFirstBackupObjectOfKind } from '../../../backup/read/pinned-object.ts'
 import { errorMessage } from '../../../base/errors.ts'
+import { formatCount } from '../../../base/text/format-list.ts'
 import { formatDuration } from '../../../cluster/config/duration.ts'
 import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
-import { summarizeEtcdSnapshot } from '../../../formats/etcd/snapshot.ts'
+import { type EtcdSnapshotSummary, summarizeEtcdSnapshot } from '../../../formats/etcd/snapshot.ts'
+import { compareByName, describeNamedDifferences } from '../compare-by-name.ts'
 import { type RestorePlanner, rejectInapplicableRestoreOptions } from '../options.ts'
 import { formatRestoreVersionNote, requireMatchingDcosVersion } from '../versions.ts'
-import { countOnlyFlags, readEtcdRange } from './live-etcd.ts'
-import { type CurrentEtcd, previewEtcdRestore } from './preview.ts'
+import { countOnlyFlags, type LiveEtcdRange, readEtcdRange } from './live-etcd.ts'
 import { readEtcdSource } from './stage-etcd-data.ts'
 
 /** Returns the free KiB that a master needs: the snapshot, the member's copy of it, and two log files of 64 MB. */
-export const getEtcdRoomKib = (snapshotBytes: number): number => 2 * Math.ceil(snapshotBytes / 1024) + 192 * 1024
+export const getEtcdRequiredKib = (snapshotBytes: number): number => 2 * Math.ceil(snapshotBytes / 1024) + 192 * 1024
 
 export const planEtcdRestore: RestorePlanner = async (ctx, backup, options) => {
   rejectInapplicableRestoreOptions(options, ['at', 'into', 'node'])
@@ -22,7 +23,7 @@ export const planEtcdRestore: RestorePlanner = async (ctx, backup, options) => {
   const [snapshot, current] = await Promise.all([readEtcdSource(ctx, source), readCurrentEtcd(ctx)])
   const masters = listMasterNames(ctx)
   const patience = getGateTimeouts(ctx.file)
-  const room = getEtcdRoomKib(snapshot.length)
+  const room = getEtcdRequiredKib(snapshot.length)
   return buildRestoreEtcdPlan({
     cluster: ctx.file.cluster,
     masters,
@@ -49,13 +50,37 @@ const maxComparedKeys = 100_000
 /** Reads the member with the highest revision. A serializable read works without a quorum. */
 async function readCurrentEtcd(ctx: ClusterContext): Promise<CurrentEtcd> {
   const local = '--consistency=s'
-  const asked = await Promise.allSettled(
+  const results = await Promise.allSettled(
     listMasterNames(ctx).map(async node => ({ node, ...(await readEtcdRange(ctx, node, local, ...countOnlyFlags)) })),
   )
-  const [newest] = asked
-    .flatMap(one => (one.status === 'fulfilled' ? [one.value] : []))
+  const [newest] = results
+    .flatMap(outcome => (outcome.status === 'fulfilled' ? [outcome.value] : []))
     .toSorted((a, b) => b.revision - a.revision)
-  if (!newest) return { why: errorMessage(asked.find(one => one.status === 'rejected')?.reason) }
+  if (!newest) return { why: errorMessage(results.find(outcome => outcome.status === 'rejected')?.reason) }
   const counted = { revision: newest.revision, count: newest.count }
   return newest.count > maxComparedKeys ? counted : readEtcdRange(ctx, newest.node, local).catch(() => counted)
+}
+
+/** The running etcd. `keys` is missing if there are too many to compare. */
+type CurrentEtcd =
+  | (Pick<LiveEtcdRange, 'revision' | 'count'> & Partial<Pick<LiveEtcdRange, 'keys'>>)
+  | { readonly why: string }
+
+/** Describes what a restore of etcd would change. Values are compared, but never shown. Pure. */
+function previewEtcdRestore(
+  taken: string,
+  backup: Pick<EtcdSnapshotSummary, 'revision' | 'keys'>,
+  current: CurrentEtcd,
+): readonly string[] {
+  const restored = `The snapshot is from ${taken}: ${formatCount(backup.keys.size, 'key')} at revision ${backup.revision}. Everything written to etcd since then is lost.`
+  if ('why' in current)
+    return [restored, `The current etcd can't be read (${current.why}), so the differences are unknown.`]
+  const isSame = (a: Uint8Array, b: Uint8Array) => Buffer.compare(a, b) === 0
+  return [
+    restored,
+    `etcd now has ${formatCount(current.count, 'key')} at revision ${current.revision}.`,
+    ...(current.keys
+      ? describeNamedDifferences(compareByName(backup.keys, current.keys, isSame), 'key')
+      : ['They could not be read at once, so the differences are unknown.']),
+  ]
 }

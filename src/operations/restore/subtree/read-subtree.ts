@@ -2,8 +2,7 @@
 
 import { type OpenedBackupObject, openBackupObjectPinnedByDigest } from '../../../backup/read/open-pinned-object.ts'
 import { OperationError } from '../../../base/errors.ts'
-import type { BackedUpZnode } from '../../../clients/zookeeper/walk/read-znodes.ts'
-import { parseZnodeApiDump } from '../../../clients/zookeeper/walk/read-znodes.ts'
+import { type BackedUpZnode, parseZnodeApiDump } from '../../../clients/zookeeper/walk/read-znodes.ts'
 import { getChroot } from '../../../cluster/config/connect.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { formatHex } from '../../../formats/zookeeper/damage.ts'
@@ -89,8 +88,10 @@ async function fromFiles(
   const found = await rebuildAndVerifyZookeeperTree(await openBackedUpZookeeperFiles(opened), range)
   if (found.claim === 'none') {
     const [note] = found.notes
-    const why = note ? `${found.reason} (${note.file}: expected ${note.expected}, saw ${note.saw})` : found.reason
-    throw new StateNotInBackupError(upTo === undefined ? why : `there is no state at ${formatHex(upTo)} in it: ${why}`)
+    const reason = note ? `${found.reason} (${note.file}: expected ${note.expected}, saw ${note.saw})` : found.reason
+    throw new StateNotInBackupError(
+      upTo === undefined ? reason : `there is no state at ${formatHex(upTo)} in it: ${reason}`,
+    )
   }
   if (found.claim !== 'exact' || (upTo !== undefined && found.zxid !== upTo))
     throw new StateNotInBackupError(

@@ -47,7 +47,8 @@ export async function planUpgradePrepare(
   by: string,
 ): Promise<DcosPlan> {
   const { to } = flags
-  const [genconf, installer] = [getGenconfPath(ctx), validateBootstrapPath(flags.installer)]
+  const genconf = getGenconfPath(ctx)
+  const installer = validateBootstrapPath(flags.installer)
   const accept = createRiskAcceptanceChecker(flags, by)
   const { cluster, masters, agents } = await discoverClusterWithAgents(ctx)
   const versions = [...masters, ...agents].flatMap(({ version }) => version ?? [])
@@ -61,13 +62,13 @@ export async function planUpgradePrepare(
   const pathRisks = checkUpgradePath(from, to, accept)
 
   const { variant, installerSha256, config } = await inspectBootstrapHost(ctx, genconf, installer)
-  const askMaster = (script: string) =>
+  const queryMaster = (script: string) =>
     runAsRootOnNode(ctx, master.name, script, { purpose: 'reading its installation', timeoutMs: 30_000 })
-  const installed = parseDcosVariant(await askMaster(`cat /${dcosVersionFile}`))
+  const installed = parseDcosVariant(await queryMaster(`cat /${dcosVersionFile}`))
   if (installed && variant && installed !== variant)
     throw refusedError(`${installer} installs ${variant} DC/OS, but ${cluster.name} runs ${installed} DC/OS.`)
 
-  const running = await askMaster(readInstalledConfigYamlScript)
+  const running = await queryMaster(readInstalledConfigYamlScript)
   const compared = compareSettings(
     { path: `${genconf}/config.yaml`, bytes: config },
     { master: master.name, text: running },

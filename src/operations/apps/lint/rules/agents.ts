@@ -21,7 +21,7 @@ export const noAgentFitsRule: LintRule = {
     if (!cluster || cluster.agents.length === 0 || workload.instances.number === 0) return []
     if (findAgentsThatFitOneInstance(workload, cluster).length > 0) return tooManyInstances(workload, cluster)
     const unsatisfied = unsatisfiedConstraints(workload, cluster)
-    return unsatisfied.length > 0 ? unsatisfied : tooLittleRoom(workload, cluster)
+    return unsatisfied.length > 0 ? unsatisfied : findResourceShortage(workload, cluster)
   },
 }
 
@@ -59,7 +59,7 @@ const units: Readonly<Record<keyof AgentResourceAmounts, string>> = {
 }
 
 /** Reports an app for which some agents satisfy the constraints, but none is large enough. */
-function tooLittleRoom(workload: NormalizedAppOrPod, cluster: LiveMarathonAndAgents): readonly LintProblem[] {
+function findResourceShortage(workload: NormalizedAppOrPod, cluster: LiveMarathonAndAgents): readonly LintProblem[] {
   const { top, acceptedRoles, constraints } = workload
   const places = findAgentsMatchingConstraints(workload, cluster)
   if (places.every(({ room }) => room.cpus === 0)) {
@@ -71,15 +71,15 @@ function tooLittleRoom(workload: NormalizedAppOrPod, cluster: LiveMarathonAndAge
     )
   }
   const needs = sumResourceRequests(workload)
-  const says = (name: keyof AgentResourceAmounts) => `${Number(needs[name].toFixed(3))} ${units[name]}`
+  const describe = (name: keyof AgentResourceAmounts) => `${Number(needs[name].toFixed(3))} ${units[name]}`
   const tooMuch = resourceNames.flatMap(name => {
     const most = places.reduce((largest, { room }) => Math.max(largest, room[name]), 0)
     if (isEnoughResource(most, needs[name])) return []
     const at = listResourceRequests(workload, name).find(({ isThere }) => isThere) ?? top
     const has = most === 0 ? 'any' : `more than ${most}`
-    return [{ at, message: `It needs ${says(name)}, and no agent that it can use has ${has}.` }]
+    return [{ at, message: `It needs ${describe(name)}, and no agent that it can use has ${has}.` }]
   })
-  const all = resourceNames.filter(name => needs[name] > 0).map(says)
+  const all = resourceNames.filter(name => needs[name] > 0).map(describe)
   const together = { at: top, message: `No agent that it can use has ${all.join(' and ')} at once.` }
   return (tooMuch.length > 0 ? tooMuch : [together]).map(problem => ({
     ...problem,

@@ -27,13 +27,13 @@ export interface KafkaLogDirReport {
 }
 
 export const listKafkaReplicasCommand = shell`dcosctl inspect kafka-script | ssh BROKER sudo sh -s LOG_DIRS >>replicas.txt`
-export const kafkaBrokersHint = suggest`name all brokers, so that dcosctl looks at them over SSH:  --kafka-brokers HOST,…`
-export const listKafkaReplicasHints: readonly Suggestion[] = [
-  kafkaBrokersHint,
+export const kafkaBrokersSuggestion = suggest`name all brokers, so that dcosctl looks at them over SSH:  --kafka-brokers HOST,…`
+export const listKafkaReplicasSuggestions: readonly Suggestion[] = [
+  kafkaBrokersSuggestion,
   suggest`or, for each stopped broker, with the value of its log.dirs:  ${listKafkaReplicasCommand}`,
   suggest`and with that list, add:  --kafka-replicas replicas.txt`,
 ]
-const listAgainHints = ['delete the file, and leave out --kafka-replicas', ...listKafkaReplicasHints]
+const relistSuggestions = ['delete the file, and leave out --kafka-replicas', ...listKafkaReplicasSuggestions]
 
 const brokerLine = /^broker (\d{1,10}) cluster ([\w-]{1,64}) time (\d{1,11})$/
 const replicaLine = /^([\w.-]{1,249})-(\d{1,9}) id ([\w-]{1,64}) epoch (-1|\d{1,10}) end (\d{1,19})$/
@@ -42,7 +42,7 @@ const unlessDash = (word: string | undefined): string | undefined => (word === '
 /** @throws OperationError with the number of the line */
 export function parseKafkaReplicaReport(text: string): readonly KafkaLogDirReport[] {
   const reports: KafkaLogDirReport[] = []
-  const seen = new Set<string>()
+  const visited = new Set<string>()
   let open: (KafkaLogDirReport & { readonly replicas: KafkaReplica[] }) | undefined
   for (const [at, line] of text.split(/\r?\n/).entries()) {
     if (line === '') continue
@@ -53,9 +53,9 @@ export function parseKafkaReplicaReport(text: string): readonly KafkaLogDirRepor
       const [, topic = '', partition, id, epoch, end = ''] = replica
       const { broker, clusterId } = open
       const key = `${clusterId} ${broker} ${topic}-${partition}`
-      if (seen.has(key))
+      if (visited.has(key))
         throw new OperationError(`line ${at + 1} lists ${topic}-${partition} of broker ${broker} again`)
-      seen.add(key)
+      visited.add(key)
       open.replicas.push({
         broker,
         topic,
@@ -83,7 +83,10 @@ export async function readKafkaReplicaReport(path: string): Promise<readonly Kaf
   try {
     return parseKafkaReplicaReport(await readValidTextFile(path, maxReportBytes))
   } catch (error) {
-    throw usageError(`${path} can't be read as a list of Kafka's replicas: ${errorMessage(error)}.`, ...listAgainHints)
+    throw usageError(
+      `${path} can't be read as a list of Kafka's replicas: ${errorMessage(error)}.`,
+      ...relistSuggestions,
+    )
   }
 }
 
@@ -98,14 +101,14 @@ export function refuseOldReplicaReport(reports: readonly KafkaLogDirReport[], la
   // The script rounds its time down to a second.
   const old = reports.find(({ timeMs }) => timeMs + 1000 <= lastRanMs || timeMs < nowMs - maxReportAgeMs)
   if (!old) return
-  const why =
+  const reason =
     old.timeMs + 1000 <= lastRanMs
       ? `before the backup or Kafka's last change in ZooKeeper, at ${new Date(lastRanMs).toISOString()}`
       : 'more than a day ago'
   throw refusedError(
-    `The replicas of broker ${old.broker} were listed at ${new Date(old.timeMs).toISOString()}, ${why}.`,
+    `The replicas of broker ${old.broker} were listed at ${new Date(old.timeMs).toISOString()}, ${reason}.`,
     ...(old.source
       ? [`make sure that Kafka stays stopped and that the clock of ${old.source.host} is right, and try again`]
-      : listAgainHints),
+      : relistSuggestions),
   )
 }
