@@ -33,7 +33,7 @@ export default defineConfig({
           name: 'lab',
           include: ['test/lab/**/*.test.ts', 'test/e2e/**/*.test.ts', 'test/security/nodes.test.ts'],
           setupFiles: 'test/utils/suggestions-as-text.ts',
-          globalSetup: 'test/e2e/build-dcosctl.ts',
+          globalSetup: 'test/e2e/helpers/build-dcosctl.ts',
           testTimeout: 300_000,
           hookTimeout: 600_000,
           maxWorkers: 3,

@@ -40,7 +40,7 @@ describe(`masters with ${mesos} Mesos and databases`, unless(missing), () => {
     on('m1', `curl -fsS m1:${port}${path} >/tmp/answer && jq -c '${filter}' /tmp/answer`)
   const taskIds = async (): Promise<string[]> =>
     JSON.parse(await get(8080, '/v2/apps?embed=apps.tasks', '[.apps[].tasks[].id] | sort'))
-  const znode = (words: string) => on('m1', `/opt/lab/bin/node /opt/lab/repo/test/e2e/${words}`)
+  const znode = (words: string) => on('m1', `/opt/lab/bin/node /opt/lab/repo/test/e2e/programs/${words}`)
 
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'lab-lost-masters-'))

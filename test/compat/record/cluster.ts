@@ -151,7 +151,7 @@ async function surfaceOf(program: string): Promise<object> {
 async function download(lab: Lab, commit: string, to: string): Promise<void> {
   const { s3 } = lab.description
   if (!s3) throw new Error('this lab has no bucket')
-  const program = join(import.meta.dirname, '../../e2e/download-backup.ts')
+  const program = join(import.meta.dirname, '../../e2e/programs/download-backup.ts')
   const env = { ...process.env, AWS_ACCESS_KEY_ID: s3.accessKey, AWS_SECRET_ACCESS_KEY: s3.secretKey }
   const { exit, stderr } = await lab.exec([process.execPath, program, s3.endpoint, s3.bucket, `${commit}/`, to], {
     env,

@@ -2,7 +2,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { errorMessage } from '../../../src/base/errors.ts'
 import type { Lab } from '../../lab/lab.ts'
-import { mastersOf } from '../lab-cluster.ts'
+import { mastersOf } from '../helpers/lab-cluster.ts'
 import type { Rng } from './rng.ts'
 
 const faults = ['freeze', 'reboot', 'power-cut', 'cut', 'operator-cut', 'zookeeper-frozen', 'refuse-ssh'] as const

@@ -1,8 +1,8 @@
 // Types commands at random while masters fail and an upgrade runs, and holds each ending to the rules.
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Lab } from '../../lab/lab.ts'
-import { agentsOf, mastersOf } from '../lab-cluster.ts'
-import type { Operator } from '../operator.ts'
+import { agentsOf, mastersOf } from '../helpers/lab-cluster.ts'
+import type { Operator } from '../helpers/operator.ts'
 import { anyOf } from './commands.ts'
 import { breakMasters, type Say } from './faults.ts'
 import { broken, type Told } from './judge.ts'

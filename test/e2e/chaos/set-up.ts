@@ -2,7 +2,7 @@
 import { mkdirSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Lab } from '../../lab/lab.ts'
-import { type Operator, operatorOf, untilWell } from '../operator.ts'
+import { type Operator, operatorOf, untilWell } from '../helpers/operator.ts'
 import { type Had, linesFor } from './commands.ts'
 import { within } from './limits.ts'
 import { type ChaosOptions, type Found, runChaos } from './run-chaos.ts'

@@ -1,6 +1,6 @@
 // An upgrade that goes on through all of it: resumed where it paused, begun again where only a person could go on.
 import { setTimeout as pause } from 'node:timers/promises'
-import type { Operator } from '../operator.ts'
+import type { Operator } from '../helpers/operator.ts'
 import type { Told } from './judge.ts'
 
 /** Milliseconds between two attempts; a person would take longer. */

@@ -2,18 +2,18 @@
 
 /** The longest first. `npm run test:extended -- --status` shows today's durations. */
 export const longestFiles: readonly string[] = [
-  'test/e2e/released.test.ts',
-  'test/e2e/next-start.test.ts',
-  'test/e2e/recover-cases.test.ts',
-  'test/e2e/on-call-upgrades.test.ts',
-  'test/e2e/ensemble-versions.test.ts',
-  'test/e2e/ensemble-trouble.test.ts',
-  'test/e2e/ensemble-upgrade-trouble.test.ts',
-  'test/e2e/diagnosis.test.ts',
-  'test/e2e/on-call.test.ts',
-  'test/e2e/diverged-members.test.ts',
-  'test/e2e/ensemble-settings.test.ts',
-  'test/e2e/reinstall.test.ts',
+  'test/e2e/compat/released.test.ts',
+  'test/e2e/upgrade/next-start.test.ts',
+  'test/e2e/recover/recover-cases.test.ts',
+  'test/e2e/diagnosis/on-call-upgrades.test.ts',
+  'test/e2e/ensemble/ensemble-versions.test.ts',
+  'test/e2e/ensemble/ensemble-trouble.test.ts',
+  'test/e2e/ensemble/ensemble-upgrade-trouble.test.ts',
+  'test/e2e/diagnosis/diagnosis.test.ts',
+  'test/e2e/diagnosis/on-call.test.ts',
+  'test/e2e/ensemble/diverged-members.test.ts',
+  'test/e2e/ensemble/ensemble-settings.test.ts',
+  'test/e2e/nodes/reinstall.test.ts',
 ]
 
 /** The other files follow in the order that they have. */

@@ -1,5 +1,5 @@
 // A simulated systemd for step tests on a plain sshd: `systemd-run` and `systemctl` as shell scripts over a folder. Not systemd;
-// the same promises are held by real ones in test/e2e/node-step.test.ts.
+// the same promises are held by real ones in test/e2e/nodes/node-step.test.ts.
 import { execFile } from 'node:child_process'
 import { chmod, mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'

@@ -1,4 +1,4 @@
-// Which nodes the gates keep from being stopped. test/e2e/next-start.test.ts compares such cases with real Mesos.
+// Which nodes the gates keep from being stopped. test/e2e/upgrade/next-start.test.ts compares such cases with real Mesos.
 import { describe, expect, test } from 'vitest'
 import type { FakeNode } from '../../../utils/fake-node.ts'
 import { type FakeStart, settingsFile, showCommand } from '../../../utils/fake-start.ts'

@@ -1,4 +1,4 @@
-// The pure parts of a trial start. test/e2e/trial-start.test.ts has real ones.
+// The pure parts of a trial start. test/e2e/ensemble/trial-start.test.ts has real ones.
 
 import { execFileSync } from 'node:child_process'
 import { describe, expect, test } from 'vitest'

@@ -1,0 +1,175 @@
+// @module-tag extended
+// A released dcosctl begins, and is killed; today's is installed over it and finishes. Its saved plans run, and its commands are asked again.
+// Each test has a new control host. They share the cluster until it is upgraded.
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, beforeAll, beforeEach, describe, expect, inject, test } from 'vitest'
+import { stringify } from 'yaml'
+import { type ControlHost, clusterFile, controlHost } from '../../compat/control-host.ts'
+import { isException } from '../../compat/exceptions.ts'
+import { releasedDcosctl, releaseUnavailable } from '../../compat/released-dcosctl.ts'
+import { printed, type Recorded, recordedOf, releases } from '../../compat/releases.ts'
+import { lost, otherValues } from '../../compat/shapes.ts'
+import { until } from '../../lab/deadline.ts'
+import { type Lab, labUnavailable, labUp } from '../../lab/lab.ts'
+import { untilComplete } from '../../lab/workstation.ts'
+import { unless } from '../../utils/needs.ts'
+import { swapTakes, versionOn } from '../helpers/lab-cluster.ts'
+
+const everyNight = '0 2 * * *'
+
+/** The recorded upgrade paused at a master that logged errors; here it is killed. The schema keeps this field. */
+const onlyWithRecordedFault = '.causes[].recentErrors '
+
+/** The words of a recorded line, about today's backup. The schedule is one word. */
+const typed = (line: string, backup: string): readonly string[] =>
+  line
+    .replaceAll("'", '')
+    .replace(everyNight, 'SCHEDULE')
+    .replaceAll(/2026-12-\d\dT\d+Z-\w+/g, backup)
+    .split(' ')
+    .map(word => (word === 'SCHEDULE' ? everyNight : word))
+
+const unavailable = labUnavailable({ s3: false }) ?? releases.map(releaseUnavailable).find(why => why !== undefined)
+
+describe.each(releases)('what %s began', unless(unavailable), release => {
+  let lab: Lab
+  let host: ControlHost
+  const dir = mkdtempSync(join(tmpdir(), 'dcosctl-released-'))
+
+  beforeAll(async () => {
+    // Earlier releases can't back up a ZooKeeper that has written no snapshot yet.
+    process.env.LAB_SNAP_COUNT = '20'
+    lab = await labUp({ dir, agents: 1, s3: false })
+  })
+  afterAll(async () => {
+    delete process.env.LAB_SNAP_COUNT
+    await lab?.down()
+    rmSync(dir, { recursive: true, force: true })
+  })
+  beforeEach(async () => {
+    if ((await versionOn(lab, 'm1')) !== lab.description.version) await lab.reset()
+    swapTakes(lab, 1, ['m1', 'm2', 'm3', 'a1'])
+    // Earlier releases refuse nodes with the role files of the cloud templates.
+    for (const { name } of lab.description.nodes) await lab.node(name).exec('rm -f /etc/mesosphere/roles/a*')
+    host = controlHost(lab, releasedDcosctl(release))
+    const file = { ...clusterFile(lab), store: { directory: '/home/ops' }, encryption: 'none' }
+    writeFileSync(join(host.home, 'dcosctl.yaml'), stringify(file), { mode: 0o600 })
+    await untilComplete(lab)
+    await healthy()
+    return () => host.close()
+  })
+
+  const healthy = () =>
+    until('the cluster is healthy', 120, async () => (await host.dcosctl(['check'])).exit === 0, 500)
+  const schedule = () => host.dcosctl(['backup', 'schedule', '--cron', everyNight, '--confirm', 'lab'])
+  const backup = () => readdirSync(join(host.home, 'lab')).findLast(name => name.startsWith('20')) ?? ''
+
+  async function signOldBackups(): Promise<void> {
+    if (!isException(release, 'unsigned backups')) return
+    expect(await host.dcosctl(['backup', 'sign', '--all', '--reason', 'ours', '--confirm', 'lab'])).toMatchObject({
+      exit: 0,
+    })
+  }
+
+  /** Kills it, and all that it started here, as soon as it has printed this. */
+  async function killedAt(mark: RegExp, args: readonly string[]): Promise<void> {
+    const child = host.start(args)
+    const { promise: ended, resolve } = Promise.withResolvers<void>()
+    child.once('close', () => resolve())
+    let output = ''
+    for (const stream of [child.stdout, child.stderr])
+      stream?.on('data', chunk => {
+        output += chunk
+        if (mark.test(output) && child.pid !== undefined && child.exitCode === null) process.kill(-child.pid, 'SIGKILL')
+      })
+    await ended
+    expect(output).toMatch(mark)
+  }
+
+  async function expectAsRecorded(recorded: readonly Recorded[]): Promise<void> {
+    const taken = backup()
+    const gone: Record<string, readonly string[]> = {}
+    for (const { name, exit, words, answer } of recorded) {
+      const now = await host.dcosctl([...typed(words, taken), '--json'])
+      const fields = [...lost(answer, printed(now.stdout)), ...otherValues(answer, printed(now.stdout))].filter(
+        field => !isException(release, `${name} ${field}`) && !field.startsWith(onlyWithRecordedFault),
+      )
+      if (fields.length > 0 || now.exit !== exit) gone[name] = [`exit ${now.exit}, was ${exit}`, ...fields]
+    }
+    expect.soft(gone, JSON.stringify(gone)).toEqual({})
+  }
+
+  test('its commands print what they did', async () => {
+    // As when they were recorded.
+    await schedule()
+    host.install(inject('dcosctlFolder'))
+    for (const way of ['stopped', 'api', 'files']) await host.dcosctl(['backup', '--way', way])
+    await host.dcosctl(['backup', 'verify', '--open'])
+    await healthy()
+    // Those about files of that day are asked without a lab (test/compat).
+    const ofThatDay = /^(inspect|backup-diff|run-(show|log))/
+
+    await expectAsRecorded(recordedOf(release, 'json').filter(({ name }) => !ofThatDay.test(name)))
+  }, 900_000)
+
+  test('a backup is cleared away, and the next one is taken', async () => {
+    await killedAt(/backup .*> /, ['backup', '--progress', 'plain'])
+    host.install(inject('dcosctlFolder'))
+
+    expect(await host.dcosctl(['backup'])).toMatchObject({ exit: 0 })
+  }, 300_000)
+
+  test.each([
+    ['while ZooKeeper stops', /swap .*> Stop/],
+    ['while the data is switched', /swap .*> (Swap|Switch|Put)/],
+  ])(
+    'a restore of ZooKeeper is finished, killed %s',
+    async (_, mark) => {
+      await host.dcosctl(['backup'])
+      await killedAt(mark, ['restore', backup(), '--only', 'zookeeper', '--confirm', 'lab'])
+      host.install(inject('dcosctlFolder'))
+
+      expect(await host.dcosctl(['run', 'resume'])).toMatchObject({ exit: 0 })
+      await healthy()
+    },
+    900_000,
+  )
+
+  test('saved plans are run', async () => {
+    await host.dcosctl(['backup'])
+    const taken = backup()
+    await lab.node('m1').exec('curl -fsS -X DELETE http://10.77.0.11:8080/v2/apps/shop/queue')
+    await healthy()
+    const plans = ['marathon', 'metronome', 'path:/marathon', 'replicated-log', 'zookeeper']
+    for (const [at, only] of plans.entries())
+      await host.dcosctl(['restore', taken, '--only', only, '--plan', '--out', `restore-${at}.json`])
+    await host.dcosctl(['upgrade', '--plan', '--out', 'upgrade.json'])
+    host.install(inject('dcosctlFolder'))
+    await signOldBackups()
+
+    for (const at of plans.keys()) {
+      const ended = await host.dcosctl(['restore', `restore-${at}.json`, '--confirm', 'lab'])
+      expect({ only: plans[at], ...ended }).toMatchObject({ exit: 0 })
+      await healthy()
+    }
+    expect(await host.dcosctl(['upgrade', 'upgrade.json', '--confirm', 'lab'])).toMatchObject({ exit: 0 })
+  }, 1_200_000)
+
+  test('an upgrade is finished', async () => {
+    // As when it was recorded: `status` compares the upgrade's backup with an earlier one.
+    await host.dcosctl(['backup'])
+    await schedule()
+    await killedAt(/masters .*\+ .*\n/, ['upgrade', '--confirm', 'lab'])
+    host.install(inject('dcosctlFolder'))
+
+    await signOldBackups()
+    const besideRun = recordedOf(release, 'json-paused').filter(({ name }) => /^(status|run-list|error-)/.test(name))
+    await expectAsRecorded(besideRun)
+    // As in 0.1.0, for scripts that wait until all nodes run one version.
+    expect(await host.dcosctl(['check', 'one-version'])).toMatchObject({ exit: 3 })
+    expect(await host.dcosctl(['run', 'resume'])).toMatchObject({ exit: 0 })
+    expect((await host.dcosctl(['check', 'one-version'])).stdout).toContain('2.2.1')
+  }, 900_000)
+})

@@ -1,0 +1,84 @@
+// A trial start on one real server: what it finds, and that it can't touch its host.
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { archivesUnavailable } from '../../lab/archive/archive.ts'
+import { until } from '../../lab/deadline.ts'
+import { type Ensemble, startEnsemble } from '../../lab/ensemble/ensemble.ts'
+import { labUnavailable } from '../../lab/lab.ts'
+import { writeTo } from '../../lab/load/load.ts'
+import { create } from '../../lab/load/writer.ts'
+import { unless } from '../../utils/needs.ts'
+import { openSite, type Site, succeeds } from '../helpers/ensemble-site.ts'
+import { abandon, expectPauseAt, restart, runToEnd } from '../helpers/ensemble-upgrades.ts'
+import { onNode } from '../helpers/lab-cluster.ts'
+import type { Operator } from '../helpers/operator.ts'
+
+const restartIt = restart('zk1', '--accept', 'outage')
+
+describe('a trial start', unless(labUnavailable({ s3: false }) ?? archivesUnavailable('3.8.6')), () => {
+  let site: Site
+  let ensemble: Ensemble
+  let operator: Operator
+  const onHost = (script: string) => onNode(site.lab, 'zk1', script)
+
+  beforeAll(async () => {
+    site = await openSite(1)
+    ensemble = await startEnsemble(site.lab, ['zk1'], { version: '3.8.6', archive: 'link', settings: ['forceSync=no'] })
+    operator = await site.operatorFor('zk1')
+    await writeTo(ensemble, create('/kept', 'precious'))
+  })
+  afterAll(() => site?.close())
+
+  /** Root runs it before each start, but only in a trial. */
+  const setStartHook = (script: string) =>
+    onHost(`mkdir -p /etc/systemd/system/zookeeper.service.d && cd /etc/systemd/system/zookeeper.service.d &&
+      printf '[Service]\\nExecStartPre=+/bin/bash /etc/hook\\n' >hook.conf && systemctl daemon-reload &&
+      cat >/etc/hook <<'END'\n[ -d /.dcosctl-trial ] || exit 0\n${script}\nEND`)
+
+  /** Only the start of the log, to which each of dcosctl's sessions adds. */
+  const describeLiveServer = () =>
+    onHost(`systemctl show -p MainPID zookeeper; ls /run /var/lib/zookeeper/*/; head -qc 150 /var/lib/zookeeper/*/log.* | sha256sum
+      find /var/lib/zookeeper /opt/zookeeper/ /etc/hosts /etc/passwd -type f ! -name 'log.*' | sort | xargs sha256sum`)
+  const listLeftovers = () =>
+    onHost('ls /var/tmp | grep dcosctl; systemctl list-units --no-legend "dcosctl-drill*"; true')
+
+  test('reaches no file, process, port or unit of the host, has the lowest priority, and quotes its error', async () => {
+    const { address } = site.lab.node('zk1')
+    await setStartHook(`rm -rf /var/lib/zookeeper/version-2/* /opt/zookeeper/lib; echo x >>/etc/passwd; touch /run/mark
+      pkill -9 java && reached="$reached process"
+      systemctl stop zookeeper 2>/dev/null && reached="$reached systemd"
+      (exec 3<>/dev/tcp/${address}/2181) 2>/dev/null && reached="$reached port"
+      echo "Error: reached [$reached], nice $(nice), oom $(cat /proc/self/oom_score_adj), $(ionice)"; exit 1`)
+    const before = await describeLiveServer()
+
+    const said = await expectPauseAt(operator, 'start/trial', restartIt)
+
+    expect(said).toContain(
+      'in a trial on zk1, the server ends at its start: Error: reached [], nice 19, oom 1000, idle',
+    )
+    expect(await describeLiveServer()).toBe(before)
+    expect(await listLeftovers()).toBe('')
+    await succeeds(operator, ...abandon)
+  })
+
+  test('is not taken for the member, and ends by itself if dcosctl dies', async () => {
+    await setStartHook('su -s /bin/sh zookeeper -c "/opt/zookeeper/bin/zkServer.sh start-foreground"')
+    const before = await describeLiveServer()
+    const typed = operator.start(restartIt)
+    await until('the trial runs', 120, async () => (await onHost('pgrep -c -x java')).trim() === '2')
+
+    typed.kill('SIGKILL')
+
+    await succeeds(operator, 'check', 'zookeeper-unit', '--fail-on', 'warning')
+    await until('the trial has ended', 120, async () => (await listLeftovers()) === '', 1000)
+    expect((await onHost('pgrep -c -x java')).trim()).toBe('1')
+    expect(await describeLiveServer()).toBe(before)
+  })
+
+  test('is ended at its memory limit, which stops no run', async () => {
+    await setStartHook('head -c 3G /dev/zero | { tail; } >/dev/null; exit 1')
+
+    const said = await runToEnd(operator, 'run', 'resume')
+
+    expect(said).toMatch(/not tried on zk1: it (needed more than \d+ MiB of memory|was killed)/)
+  })
+})

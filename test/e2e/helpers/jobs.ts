@@ -1,0 +1,41 @@
+// Jobs of a second framework on a lab with real Mesos, and what Mesos says of all tasks.
+import { until } from '../../lab/deadline.ts'
+import type { Lab } from '../../lab/lab.ts'
+import { leadersOf, mastersOf, onNode } from './lab-cluster.ts'
+
+export async function askLeader(lab: Lab, path: string, body?: unknown): Promise<string> {
+  const { mesos } = await leadersOf(lab)
+  const data = body === undefined ? '' : `-H 'Content-Type: application/json' -d '${JSON.stringify(body)}'`
+  return onNode(lab, mesos, `curl -sSf ${data} http://${lab.node(mesos).address}:5050${path}`)
+}
+
+/** Returns `FRAMEWORK/TASK` of each task that runs, sorted. */
+export async function listRunningTasks(lab: Lab): Promise<readonly string[]> {
+  const { frameworks } = JSON.parse(await askLeader(lab, '/frameworks'))
+  return frameworks
+    .flatMap(({ name, tasks }) =>
+      tasks.filter(({ state }) => state === 'TASK_RUNNING').map(({ id }) => `${name}/${id}`),
+    )
+    .toSorted()
+}
+
+/** Its unit on m1 is not one of DC/OS, so that no upgrade restarts it. */
+export async function startFramework(lab: Lab, name: string, mode: 'checkpoint' | 'no-checkpoint'): Promise<void> {
+  const masters = mastersOf(lab).map(master => lab.node(master).address)
+  const program = '/opt/lab/bin/node /opt/lab/repo/test/lab/real-mesos/job-framework.ts'
+  await onNode(lab, 'm1', `systemd-run --unit ${name} ${program} ${name} ${mode} ${masters.join(' ')}`)
+}
+
+/** Marathon holds all offers, so a job gets its resources by a reservation. */
+export async function startJob(lab: Lab, framework: string, agent: string): Promise<void> {
+  const count = async () => (await listRunningTasks(lab)).filter(task => task.startsWith(`${framework}/`)).length
+  const before = await count()
+  const id = await onNode(lab, agent, 'basename $(readlink /var/lib/mesos/slave/meta/slaves/latest)')
+  const resources = Object.entries({ cpus: 0.25, mem: 64 }).map(([name, value]) => ({
+    ...{ name, type: 'SCALAR', scalar: { value } },
+    reservations: [{ type: 'DYNAMIC', role: framework }],
+  }))
+  const reservation = { agent_id: { value: id.trim() }, resources }
+  await askLeader(lab, '/api/v1', { type: 'RESERVE_RESOURCES', reserve_resources: reservation })
+  await until(`the job of ${framework} runs`, 60, async () => (await count()) > before, 500)
+}
