@@ -33,12 +33,12 @@ export const buildNodeLogsCommand = (unit: Unit, ...nodes: readonly string[]): S
  * but would bury the cause in new log lines.
  */
 export const suggestUnitRestart = (node: string, unit: Unit): Suggestion =>
-  suggest`see why ${dcosUnits[unit]} is down on ${node}, and restart it:  ${buildSudoExecCommand([node], `${buildJournalctlCommand(unit)} -n 20; systemctl restart --no-block ${dcosUnits[unit]}`)}`
+  suggest`see why ${dcosUnits[unit]} is down on ${node}, and restart it:  ${buildSudoExecCommand([node], shell`'${buildJournalctlCommand(unit)} -n 20; systemctl restart --no-block ${dcosUnits[unit]}'`)}`
 
 export const marathonLogsSuggestion = suggest`see why Marathon does not start:  ${buildNodeLogsCommand('marathon')}`
 
-/** Returns the dcosctl command that runs `command` as root on these nodes. A string is one argument, for their shell. */
-export const buildSudoExecCommand = (nodes: readonly string[], command: ShellCommand | string): ShellCommand =>
+/** Returns the dcosctl command that runs `command` as root on these nodes. */
+export const buildSudoExecCommand = (nodes: readonly string[], command: ShellCommand): ShellCommand =>
   shell`dcosctl node exec ${nodes} --sudo -- ${command}`
 
 /** The units of an agent that read the cluster id when they start (dcos/dcos dcos_internal_utils/cli.py). */

@@ -2,7 +2,7 @@
 
 import { formatFullList } from '../../base/text/format-list.ts'
 import { formatUtcMinute } from '../../base/text/format-time.ts'
-import { suggest } from '../../base/text/suggestion.ts'
+import { splitCommand, suggest } from '../../base/text/suggestion.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { buildSudoExecCommand } from '../../cluster/dcos/units.ts'
 import { findNodeChanges, type NodeComparison } from '../../cluster/discovery/node-changes.ts'
@@ -88,7 +88,7 @@ export function addChangesToCauses(
   const removals = shown.flatMap(({ nodes, removal }) =>
     removal === undefined
       ? []
-      : [suggest`if that rule is a mistake, remove it:  ${buildSudoExecCommand(nodes, removal)}`],
+      : [suggest`if that rule is a mistake, remove it:  ${buildSudoExecCommand(nodes, splitCommand(removal))}`],
   )
   const more = shown.length < described.length ? [suggest`see all that has changed:  dcosctl node diff ${node}`] : []
   const extended = { ...cause, changes: shown.map(({ line }) => line), next: [...removals, ...cause.next, ...more] }

@@ -62,7 +62,7 @@ const wrongOwner = ruleForUnits('wrong-owner', ['zookeeper'], unit => {
  * at either end.
  */
 const suggestNetworkCheck = ({ node }: UnhealthyUnit, { masters }: HostEvidence): Suggestion =>
-  suggest`look for a route or a firewall rule in the way:  ${buildSudoExecCommand([...new Set([node, ...masters.map(({ name }) => name)])], 'ip route; iptables -S | sed -nr "/DROP|REJECT/p"')}`
+  suggest`look for a route or a firewall rule in the way:  ${buildSudoExecCommand([...new Set([node, ...masters.map(({ name }) => name)])], shell`'ip route; iptables -S | sed -nr "/DROP|REJECT/p"'`)}`
 
 const zookeeperStandalone = ruleForUnits(
   'zookeeper-standalone',

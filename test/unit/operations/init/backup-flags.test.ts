@@ -6,6 +6,7 @@ import { join, relative } from 'node:path'
 import { generateIdentity, identityToRecipient } from 'age-encryption'
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { OperationError, refusedError } from '../../../../src/base/errors.ts'
+import { suggest } from '../../../../src/base/text/suggestion.ts'
 import { describeFailure } from '../../../../src/cli/failure.ts'
 import { toUserFacingError } from '../../../../src/cli/operator-error.ts'
 import { loadAgeDecrypter } from '../../../../src/cluster/config/identity-file.ts'
@@ -210,13 +211,13 @@ describe('refused before any node is asked', () => {
 test.each([
   ['a failed operation', new OperationError('no answer'), 'REFUSED'],
   ['an internal error', new TypeError('no answer'), 'BUG'],
-  ['a refusal', refusedError('no answer', 'see why:  dcosctl status'), 'REFUSED'],
+  ['a refusal', refusedError('no answer', suggest`see why:  dcosctl status`), 'REFUSED'],
 ])('the advice after %s needs no cluster file', async (_, error, code) => {
   vi.mocked(discoverClusterFromHost).mockRejectedValueOnce(error)
 
   const shown = describeFailure(toUserFacingError(await typeInit({}).catch((thrown: unknown) => thrown)))
 
-  expect(shown).toMatchObject({ code, what: expect.stringMatching(/no answer/i), next: [expect.any(String)] })
+  expect(shown).toMatchObject({ code, what: expect.stringMatching(/no answer/i), next: [expect.stringMatching(/\w/)] })
   expect(shown.next[0]).not.toContain('  dcosctl ')
 })
 
