@@ -1,19 +1,24 @@
 // Collects and formats the backup and schedule sections of `dcosctl status`.
-
 import { describeWhatCannotBeRestored } from '../backup/read/restorable-text.ts'
 import type { Suggestion } from '../base/text/suggestion.ts'
 import { defaultWrapColumns, wrapText } from '../base/text/wrap.ts'
 import { formatAge } from '../cluster/config/duration.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { getBackupCatalog } from '../cluster/discovery/newest-backup.ts'
+import { formatHex } from '../formats/zookeeper/damage.ts'
 import { findInstalledSchedules, getScheduleMetadata } from '../schedule/installed.ts'
 import { findScheduleProblems } from '../schedule/show.ts'
 import { assessBackup, isFlawedButRestorable, mayBeRestorable } from '../store/assessment.ts'
 import type { AssessedBackup } from '../store/catalog.ts'
 import { findVersionedBucketUndeleteHint, type VersionedBucketUndeleteHint } from '../store/deleted-backups.ts'
 import { findEarlierBackupsForShrinkCheck, findNewestGoodBackup } from '../store/newest-good.ts'
-import { backupShrinkCheckIdAndDefault, findBackupShrinkage, getBackupZnodeAndAppCounts } from '../store/shrunk.ts'
-import { getBackedUpZnodeTreeSize } from './tree-size.ts'
+import { getBackupZxid } from '../store/order.ts'
+import {
+  backupShrinkCheckIdAndDefault,
+  findBackupShrinkage,
+  getBackupZnodeAndAppCounts,
+  getBackupZnodeCount,
+} from '../store/shrunk.ts'
 
 /** The two ways to restore lost apps: through Marathon, and as znodes (needed if all apps are gone). */
 const appRestores = ['marathon', 'path'] as const
@@ -117,7 +122,7 @@ function findAppCount(backups: readonly AssessedBackup[]): BackupStatus['apps'] 
 }
 
 export function formatBackupStatus({ newest, passedOver, deletedHint }: BackupStatus, now: Date): readonly string[] {
-  const found = newest
+  const headline = newest
     ? `${newest.backup}, ${formatAge(newest.finished, now)} old`
     : passedOver.length > 0
       ? 'no good one'
@@ -128,7 +133,7 @@ export function formatBackupStatus({ newest, passedOver, deletedHint }: BackupSt
   }
   const { restorable = [], other = [] } = Object.groupBy(passedOver, one => (one.isRestorable ? 'restorable' : 'other'))
   return [
-    found,
+    headline,
     ...(newest?.limits ?? []),
     ...(deletedHint ? [deletedHint.says] : []),
     ...count(newest ? 'Newer, but not usable' : 'Not usable', other),
@@ -161,3 +166,24 @@ export function formatScheduleStatus(nightly: BackupScheduleStatus): readonly st
 /** Formats a label with a wrapped, indented paragraph beside it. */
 export const formatLabeledParagraph = (name: string, lines: readonly string[]): readonly string[] =>
   lines.flatMap((line, at) => wrapText((at === 0 ? name : '').padEnd(9) + line, defaultWrapColumns, ' '.repeat(9)))
+
+export interface ZnodeTreeSize {
+  readonly znodes?: number | undefined
+  /** The last zxid, in hexadecimal with `0x`. */
+  readonly zxid?: string | undefined
+}
+
+export interface BackedUpZnodeTreeSize extends ZnodeTreeSize {
+  readonly backup: string
+  readonly finished: string
+}
+
+export function getBackedUpZnodeTreeSize({ backup, finished, manifest }: AssessedBackup): BackedUpZnodeTreeSize {
+  const zxid = getBackupZxid(manifest)
+  return {
+    backup,
+    finished,
+    znodes: getBackupZnodeCount(manifest),
+    zxid: zxid === undefined ? undefined : formatHex(zxid),
+  }
+}

@@ -1,10 +1,22 @@
-// Diagnoses the failures that `dcosctl check` finds, and marks each failed check with its cause.
+// Finds the causes that `dcosctl check` names: of failed checks, and of losses that may have notified nobody.
 
+import { findAndDescribeLostBackups } from '../backup/copy/lost-backups.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
+import { withStoreTimeLimit } from '../cluster/context/stores.ts'
+import { findNewestBackup } from '../cluster/discovery/newest-backup.ts'
+import { getBackedUpZnodeTreeSize, getLocalScheduleStatus } from './backup-status.ts'
+import type { CauseFoundByRule } from './causes/cause.ts'
+import { toDiagnosedCauses } from './causes/diagnose.ts'
 import { findCauseOfCheck, isDiagnosedCheck } from './causes/failed-checks.ts'
 import { fullDiskCauseIds } from './causes/hosts.ts'
+import {
+  backupLostRule,
+  backupScheduleBrokenRule,
+  describeBackupScheduleProblem,
+} from './causes/upgrades-and-backups.ts'
 import { type DiagnosedCause, unexplainedCauseId } from './cluster-status.ts'
 import type { HealthCheck, HealthCheckResult } from './health-check.ts'
+import { describeZnodeLoss, readLiveZnodeTreeSize, znodesLostCauseId } from './znodes-lost.ts'
 
 interface ExplainedResults {
   readonly checks: readonly HealthCheckResult[]
@@ -36,13 +48,33 @@ export async function runChecksWithDiagnosis(
   const causes = ((await search) ?? []).filter(({ id }) =>
     hasFailed ? id !== unexplainedCauseId : fullDiskCauseIds.includes(id),
   )
-  return { causes, checks: checks.map(check => ({ ...check, ...findCause(check, causes) })) }
+  return { causes, checks: checks.map(check => addCause(check, causes)) }
 }
 
-function findCause(
-  { id, healthy }: HealthCheckResult,
-  causes: readonly DiagnosedCause[],
-): Pick<HealthCheckResult, 'cause'> {
-  const cause = findCauseOfCheck(id, causes)
-  return cause && !healthy ? { cause: cause.id } : {}
+function addCause(check: HealthCheckResult, causes: readonly DiagnosedCause[]): HealthCheckResult {
+  const cause = findCauseOfCheck(check.id, causes)
+  return cause && !check.healthy ? { ...check, cause: cause.id } : check
+}
+
+/**
+ * Finds lost znodes, lost backups and a broken backup schedule, and returns them as causes. They don't affect the exit
+ * code, because the cluster is healthy.
+ */
+export async function findUnnoticedLossAndBackupFailures(ctx: ClusterContext): Promise<readonly DiagnosedCause[]> {
+  const [lostZnodes, losses, nightly] = await Promise.all([
+    findZnodeLoss(ctx).catch(() => []),
+    findAndDescribeLostBackups(ctx),
+    getLocalScheduleStatus(ctx.file.cluster.name).catch(() => undefined),
+  ])
+  return [
+    ...toDiagnosedCauses(znodesLostCauseId, lostZnodes),
+    ...toDiagnosedCauses(backupLostRule.id, losses),
+    ...toDiagnosedCauses(backupScheduleBrokenRule.id, describeBackupScheduleProblem(nightly)),
+  ]
+}
+
+async function findZnodeLoss(ctx: ClusterContext): Promise<readonly CauseFoundByRule[]> {
+  if (!ctx.file.store) return []
+  const [live, { newest }] = await Promise.all([readLiveZnodeTreeSize(ctx), withStoreTimeLimit(findNewestBackup(ctx))])
+  return describeZnodeLoss(live, newest && getBackedUpZnodeTreeSize(newest))
 }

@@ -3,8 +3,13 @@ import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { keepItemsSupportedByCluster } from '../plan/facts/cluster-kind.ts'
 import { mapQueryResult, type Query, shortMaxAgeMs } from './cached-query.ts'
 import { type HostEvidence, listInspectedNodes } from './causes/cause.ts'
-import { addChangesToCauses, findChangesOfSickNodes, hasNewBlockingRule } from './causes/changes.ts'
-import { addRecentErrorsToCauses, findRecentErrors } from './causes/recent-errors.ts'
+import {
+  addChangesToCauses,
+  addRecentErrorsToCauses,
+  findChangesOfSickNodes,
+  findRecentErrors,
+  hasNewBlockingRule,
+} from './causes/clues.ts'
 import {
   type DiagnosedCause,
   getQueryValueIfAnswered,
@@ -41,11 +46,13 @@ export function startChecksForDiagnosis<E extends HostEvidence>(
 ): (evidence: E) => Promise<CompletedDiagnosis> {
   const checked = wanted && query('checks', () => runBasicChecks(ctx, wanted), shortMaxAgeMs)
   return async evidence => {
-    const found = diagnose(evidence)
+    const initial = diagnose(evidence)
     // Beside a broken service, checks add nothing, and may take long.
-    const isExplained = found.some(({ id, explains }) => explains.length > 0 && id !== unexplainedCauseId)
+    const isExplained = initial.some(({ id, explains }) => explains.length > 0 && id !== unexplainedCauseId)
     const checks = wanted === 'repeated' || !(isExplained || evidence.run) ? await checked : undefined
-    const diagnosed = checks ? diagnose({ ...evidence, failedChecks: getQueryValueIfAnswered(checks)?.failed }) : found
+    const diagnosed = checks
+      ? diagnose({ ...evidence, failedChecks: getQueryValueIfAnswered(checks)?.failed })
+      : initial
     const causes = findsChanges ? await addChangesAndErrors(ctx, query, diagnosed, evidence) : diagnosed
     if (wanted !== 'repeated' || !checks) return { causes }
     return {

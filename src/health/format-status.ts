@@ -78,17 +78,9 @@ export function formatQuorumStatus(masters: readonly MasterStatusRow[]): StatusP
   return [`ZooKeeper ${zookeeper}; Mesos ${mesos}`]
 }
 
-export function formatAgentsSummary({
-  active,
-  inactive,
-  missing = [],
-  deactivated,
-  inMaintenance = [],
-  unreachable,
-  refused = [],
-  mesos,
-  used,
-}: AgentsSummary): StatusParagraphs {
+export function formatAgentsSummary(agents: AgentsSummary): StatusParagraphs {
+  const { active, inactive, deactivated, unreachable, mesos, used } = agents
+  const { missing = [], inMaintenance = [], refused = [] } = agents
   const away = inactive.length > 0 ? `, not active: ${formatShortList(inactive)}` : ''
   const versions = Object.entries(mesos).map(([version, count]) => `${count} run Mesos ${version}`)
   const mixed = versions.length > 1 ? formatShortList(versions) : ''

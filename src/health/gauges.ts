@@ -23,12 +23,8 @@ export function addPrometheusGaugeCollection({ keep, ...past }: CheckHistory): {
 }
 
 /** Builds the gauges. Services that didn't answer are left out; a check reports why. */
-async function collectGauges({
-  ctx,
-  mesos,
-  zookeeper,
-  masterHosts,
-}: HealthCheckDataSource): Promise<readonly PrometheusMetric[]> {
+async function collectGauges(sources: HealthCheckDataSource): Promise<readonly PrometheusMetric[]> {
+  const { ctx, mesos, zookeeper, masterHosts } = sources
   const [metrics, servers, hosts] = await Promise.all([mesos(), zookeeper(), masterHosts()])
   const leader = findMesosLeaderMetrics(metrics)
   const ofLeader = (name: string) => leader?.[`master/${name}`]

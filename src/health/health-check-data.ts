@@ -15,14 +15,13 @@ import {
 } from '../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../cluster/context/ensemble-kind.ts'
 import { exhibitorEndpoint } from '../cluster/dcos/exhibitor.ts'
-import { readAdminRouterCertExpiry } from '../cluster/discovery/certificate.ts'
 import { surveyElection } from '../cluster/discovery/election-survey.ts'
 import { inspectMemberHost } from '../cluster/discovery/ensemble.ts'
 import { fetchHostFacts, findWhyNodeCannotRunSteps } from '../cluster/discovery/host-facts.ts'
 import { findMarathonLeader } from '../cluster/discovery/marathon.ts'
+import { isPortOpenWithoutLogin, readAdminRouterCertExpiry } from '../cluster/discovery/master-ports.ts'
 import { getMesosLeaderClient } from '../cluster/discovery/mesos-leader.ts'
 import { getBackupCatalog } from '../cluster/discovery/newest-backup.ts'
-import { isPortOpenWithoutLogin } from '../cluster/discovery/open-port.ts'
 import { maxSampledAgents, sampleAgents } from '../cluster/discovery/sample-agents.ts'
 import { fetchZookeeperMntrCounters, fetchZookeeperState } from '../cluster/discovery/zookeeper-server.ts'
 import { measureMemberDiskAndClock } from '../cluster/ensemble/upkeep.ts'
@@ -90,8 +89,8 @@ export function createHealthCheckDataSource(
     memberHosts: onMasters(async name => {
       const host = await ctx.hosts.host(name)
       const member = getEnsembleMember(ctx, name)
-      const [found, upkeep] = await Promise.all([inspectMemberHost(ctx, name), measureMemberDiskAndClock(host, member)])
-      return { member, ...found, ...upkeep }
+      const [setup, upkeep] = await Promise.all([inspectMemberHost(ctx, name), measureMemberDiskAndClock(host, member)])
+      return { member, ...setup, ...upkeep }
     }),
     /** `mntr` of each master's ZooKeeper. */
     zookeeper: onMasters(master => fetchZookeeperMntrCounters(ctx, master)),
@@ -102,7 +101,7 @@ export function createHealthCheckDataSource(
     /** Flags of the leading Mesos master. */
     mesosFlags: memoize(async () => fetchMesosFlags(await leader())),
     /** A summary of the agents and frameworks, from the leading Mesos master. */
-    inBrief: memoize(async () => fetchClusterSummary(await leader())),
+    mesosSummary: memoize(async () => fetchClusterSummary(await leader())),
     /** Roles that a framework is subscribed to. */
     rolesInUse: memoize(async () => fetchSubscribedRoles(await leader())),
     masterHosts,
@@ -135,12 +134,12 @@ export function createHealthCheckDataSource(
     /** Damaged backups that are newer than the newest good one. */
     damagedBackups: async () =>
       (await findNewestGoodBackup(await catalog())).passedOver.filter(({ kind }) => kind === 'damaged'),
-    backupPlace: () => assessBackupStoreSafety(ctx),
+    storeSafety: () => assessBackupStoreSafety(ctx),
     stores: memoize(() => getStoreHealthStatuses(ctx)),
     deletedBackupsHint: () => ctx.store().then(findVersionedBucketUndeleteHint, () => undefined),
     nightly: () => getLocalScheduleStatus(ctx.file.cluster.name),
     /** Returns the masters where this host can reach the service without SSH or a login. */
-    async answeringAnybody(service: keyof typeof readOnlyEndpoints) {
+    async mastersOpenWithoutLogin(service: keyof typeof readOnlyEndpoints) {
       const { port, path } = readOnlyEndpoints[service]
       const open = await Promise.all(masters.map(master => isPortOpenWithoutLogin(ctx, master, port, path)))
       return masters.filter((_, index) => open[index])

@@ -19,6 +19,7 @@ export const suggestionsToRemedyFields = (next: readonly Suggestion[]): Pick<Hea
   next,
 })
 
+/** `check --explain --json` prints this object, so its fields keep their names. */
 export interface HealthCheck {
   readonly id: string
   readonly title: string

@@ -27,10 +27,10 @@ const defineHostCheck =
     async ask(cluster, limit) {
       const { hosts, rest } = await hostsOf(cluster)
       const words = { saw, wanted, remedy }
-      return appendSkippedNote(
-        evaluateRespondingNodes(hosts, words, runLoginCheckSuggestion, host => findProblem(host, limit, cluster.now)),
-        rest,
+      const finding = evaluateRespondingNodes(hosts, words, runLoginCheckSuggestion, host =>
+        findProblem(host, limit, cluster.now),
       )
+      return appendSkippedNote(finding, rest)
     },
   })
 
@@ -59,10 +59,8 @@ export const canLogInToNodesHealthCheck: HealthCheck = {
       wanted: 'a login and sudo on every node',
       remedy,
     }
-    return appendSkippedNote(
-      combineNodeAnswers(hosts, words, () => undefined),
-      rest,
-    )
+    const finding = combineNodeAnswers(hosts, words, () => undefined)
+    return appendSkippedNote(finding, rest)
   },
 }
 
@@ -80,9 +78,7 @@ export const canRunStepsOnNodesHealthCheck: HealthCheck = {
       wanted: 'no error',
       remedy: suggest`fix that on the node, then try a whole step:  dcosctl upgrade --rehearse`,
     }
-    return appendSkippedNote(
-      evaluateRespondingNodes(problems, words, runLoginCheckSuggestion, problem => problem),
-      rest,
-    )
+    const finding = evaluateRespondingNodes(problems, words, runLoginCheckSuggestion, problem => problem)
+    return appendSkippedNote(finding, rest)
   },
 }

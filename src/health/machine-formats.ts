@@ -31,9 +31,9 @@ export function formatChecksAsPrometheus(
   ])
 }
 
-/** Returns JUnit XML. Findings below severity `least` appear as skipped, so they don't fail a pipeline. */
-export function formatChecksAsJunit(cluster: string, checks: readonly HealthCheckResult[], least: Severity): string {
-  const isFailure = ({ healthy, severity }: HealthCheckResult) => !healthy && isSeverityAtLeast(severity, least)
+/** Returns JUnit XML. Findings below severity `failOn` appear as skipped, so they don't fail a pipeline. */
+export function formatChecksAsJunit(cluster: string, checks: readonly HealthCheckResult[], failOn: Severity): string {
+  const isFailure = ({ healthy, severity }: HealthCheckResult) => !healthy && isSeverityAtLeast(severity, failOn)
   const cases = checks.map(check => {
     const { id, category, healthy, severity, unknown, saw, wanted, remedy, seconds } = check
     const head = `  <testcase classname="${escapeXml(`${cluster}.${category}`)}" name="${escapeXml(id)}" time="${seconds}"`

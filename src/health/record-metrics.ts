@@ -35,12 +35,8 @@ export async function recordMetricsAndFreeSpace(
 const agentListTimeoutMs = 15_000
 
 /** Returns none if Mesos fails. Leaves out agents that it has lost, since a login there would likely time out. */
-const listConnectedAgents = (ctx: ClusterContext): Promise<readonly NodeName[]> =>
-  withTimeLimit(
-    agentListTimeoutMs,
-    discoverAgents(ctx),
-    () => new OperationError('Mesos has not listed its agents'),
-  ).then(
-    agents => agents.flatMap(({ name, standing }) => (standing === 'not active' ? [] : [name])),
-    () => [],
-  )
+async function listConnectedAgents(ctx: ClusterContext): Promise<readonly NodeName[]> {
+  const timeoutError = () => new OperationError('Mesos has not listed its agents')
+  const agents = await withTimeLimit(agentListTimeoutMs, discoverAgents(ctx), timeoutError).catch(() => [])
+  return agents.flatMap(({ name, standing }) => (standing === 'not active' ? [] : [name]))
+}

@@ -43,7 +43,7 @@ function formatState({ severity, unknown }: HealthCheckResult, colours: boolean)
  */
 export function formatFailedChecksPage(
   checks: readonly HealthCheckResult[],
-  least: Severity,
+  failOn: Severity,
   colours: boolean,
 ): string {
   const wrong = checks.filter(({ healthy }) => !healthy).toSorted((a, b) => compareWorstFirst(a.severity, b.severity))
@@ -54,7 +54,7 @@ export function formatFailedChecksPage(
   )
   return [
     ...(failures.length > 0 ? [formatCheckTable(failures, colours), ''] : []),
-    ...formatAdviceForNonFatalFindings(failures, least, 'What to do about the others:'),
+    ...formatAdviceForNonFatalFindings(failures, failOn, 'What to do about the others:'),
     suggest`${checks.length - wrong.length} of ${checks.length} checks passed. Why one matters:  dcosctl check --explain CHECK`,
   ].join('\n')
 }
@@ -65,27 +65,27 @@ const getSuggestions = ({ remedy, next }: HealthCheckResult): readonly Suggestio
 /** Returns suggestions for findings that don't fail the command, or nothing if there are none. */
 export function formatAdviceForNonFatalFindings(
   checks: readonly HealthCheckResult[],
-  least: Severity,
+  failOn: Severity,
   heading: string,
 ): readonly string[] {
   const todo = checks.flatMap(check =>
-    isSeverityAtLeast(check.severity, least)
+    isSeverityAtLeast(check.severity, failOn)
       ? []
       : getSuggestions(check).map(point => prefixSuggestion(`${check.id}: `, point)),
   )
   return todo.length > 0 ? [heading, ...formatBulletPoints(todo), ''] : []
 }
 
-/** Returns the command's error if a check failed at severity `least` or above, or a disk is full. */
+/** Returns the command's error if a check failed at severity `failOn` or above, or a disk is full. */
 export function failedChecksError(
   cluster: string,
   checks: readonly HealthCheckResult[],
-  least: Severity,
+  failOn: Severity,
   suggestions: readonly Suggestion[] = [],
   reason?: string,
   causes: readonly DiagnosedCause[] = [],
 ): DcosctlError | undefined {
-  const wrong = checks.filter(({ healthy, severity }) => !healthy && isSeverityAtLeast(severity, least))
+  const wrong = checks.filter(({ healthy, severity }) => !healthy && isSeverityAtLeast(severity, failOn))
   const full = causes.filter(({ id }) => fullDiskCauseIds.includes(id)).flatMap(({ nodes }) => nodes)
   if (wrong.length + full.length === 0) return undefined
   const unasked = listNodesWithoutLogin(causes)

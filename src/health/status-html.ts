@@ -10,7 +10,7 @@ import type { StatusLayout } from './status-layout.ts'
 const reloadIntervalSeconds = 60
 
 export function renderStatusHtml(layout: StatusLayout, now: Date): string {
-  const { cluster, title, table, troubles, sections, causes, next } = layout
+  const { cluster, title, table, failures, sections, causes, next } = layout
   const problems = [
     ...formatCauseSentences(causes).map(message => html`<p class="bad"><b>${message}</b></p>`),
     ...listClues(causes).map(([heading, lines]) => html`<p>${heading}</p>${htmlList(lines)}`),
@@ -23,7 +23,7 @@ export function renderStatusHtml(layout: StatusLayout, now: Date): string {
 ${problems.length > 0 ? html`<div class="box bad">${problems}</div>` : html`<div class="box good"><b class="good">Everything is healthy.</b></div>`}
 <h2>${table.title}</h2>
 ${htmlTable(table.head, table.rows)}
-${troubles.length > 0 ? html`<div class="box bad">${htmlList(troubles)}</div>` : ''}
+${failures.length > 0 ? html`<div class="box bad">${htmlList(failures)}</div>` : ''}
 <h2>Cluster</h2>
 ${htmlDefinitionList(sections.filter(([, paragraphs]) => paragraphs.length > 0))}`,
     reloadIntervalSeconds,

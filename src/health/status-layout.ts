@@ -29,7 +29,7 @@ export interface StatusLayout extends Pick<ClusterStatus, 'cluster' | 'causes' |
     readonly widths: readonly number[]
   }
   /** Why cells of the table have no value. */
-  readonly troubles: readonly string[]
+  readonly failures: readonly string[]
   /** A section without paragraphs is not shown. */
   readonly sections: readonly Section[]
 }
@@ -58,7 +58,7 @@ export function buildClusterStatusLayout(status: ClusterStatus, now: Date): Stat
     next,
     title: `DC/OS cluster ${cluster.name}`,
     table: { title: 'Masters', head, rows, widths: [10, 16, 9, 11, 20] },
-    troubles: formatMasterQueryFailures(masters, now, causes),
+    failures: formatMasterQueryFailures(masters, now, causes),
     sections: [
       ['Quorum', formatQuorumStatus(masters)],
       ['Mesos', lostLogs.length > 0 ? [describeLostReplicatedLogs(lostLogs)] : []],
@@ -84,24 +84,27 @@ export function buildEnsembleStatusLayout(status: EnsembleStatus, now: Date): St
     next,
     title: `ZooKeeper ensemble ${cluster.name}`,
     table: { title: 'Members', head: ['member', 'address', 'state', 'version', 'zxid'], rows, widths: [16, 16, 11, 8] },
-    troubles: members.flatMap(({ name, server }) =>
+    failures: members.flatMap(({ name, server }) =>
       'value' in server || refused.includes(name) ? [] : [withoutLineBreaks(server.trouble)],
     ),
     sections: listSharedSections(status, storeProblems, now),
   }
 }
 
-const listSharedSections = (
-  { lock, backup, stores, nightly, checks }: ClusterStatus | EnsembleStatus,
+function listSharedSections(
+  status: ClusterStatus | EnsembleStatus,
   storeProblems: readonly string[],
   now: Date,
-): readonly Section[] => [
-  ['Run', formatQueryResult(lock, held => [held ?? 'none'], now)],
-  ['Backup', formatStatusBackupSection({ backup, stores }, now)],
-  ['Stores', [...formatStoreStates(stores, now), ...storeProblems]],
-  ['Nightly', formatQueryResult(nightly, formatScheduleStatus, now)],
-  ['Checks', checks ? formatQueryResult(checks, checked => formatChecksSummary(checked, now), now) : []],
-]
+): readonly Section[] {
+  const { lock, stores, nightly, checks } = status
+  return [
+    ['Run', formatQueryResult(lock, held => [held ?? 'none'], now)],
+    ['Backup', formatStatusBackupSection(status, now)],
+    ['Stores', [...formatStoreStates(stores, now), ...storeProblems]],
+    ['Nightly', formatQueryResult(nightly, formatScheduleStatus, now)],
+    ['Checks', checks ? formatQueryResult(checks, checked => formatChecksSummary(checked, now), now) : []],
+  ]
+}
 
 const formatCell = (value: QueryResult<string>): string =>
   'value' in value || value.isDown || !value.last ? formatCellWithoutStaleValue(value) : `${value.last.value} ?`

@@ -12,7 +12,7 @@ import { buildClusterStatusLayout, type StatusLayout } from './status-layout.ts'
 export interface StatusPageBlock {
   readonly lines: readonly string[]
   /** The minimum number of lines to keep when space is short. */
-  readonly least: number
+  readonly minLines: number
 }
 
 export const formatStatusPage = (status: ClusterStatus, now: Date): string =>
@@ -27,7 +27,7 @@ export const formatStatusLayout = (layout: StatusLayout): string =>
  * Returns the page as blocks, wrapped at `defaultWrapColumns`: problems and suggestions first, then the heading and the rest.
  */
 export function buildStatusBlocks(
-  { causes, next, table, troubles, sections }: StatusLayout,
+  { causes, next, table, failures, sections }: StatusLayout,
   heading: readonly string[] = [],
 ): readonly StatusPageBlock[] {
   const blocks = [
@@ -35,26 +35,29 @@ export function buildStatusBlocks(
     ...suggestionBlocks(next),
     fixedBlock([...(causes.length + next.length > 0 ? [''] : []), ...heading]),
     fixedBlock(formatTable(table.head, table.rows, table.widths, false).split('\n')),
-    shrinkableBlock(troubles.map(problem => `  ${problem}`)),
+    shrinkableBlock(failures.map(problem => `  ${problem}`)),
     fixedBlock(['']),
     ...sections.map(([name, paragraphs]) => shrinkableBlock(formatLabeledParagraph(name, paragraphs))),
   ]
-  return blocks.map(({ lines, least }) => ({ lines: lines.flatMap(line => wrapWithoutBreakingCommand(line)), least }))
+  return blocks.map(({ lines, minLines }) => ({
+    lines: lines.flatMap(line => wrapWithoutBreakingCommand(line)),
+    minLines,
+  }))
 }
 
-const fixedBlock = (lines: readonly string[]): StatusPageBlock => ({ lines, least: lines.length })
-const shrinkableBlock = (lines: readonly string[]): StatusPageBlock => ({ lines, least: Math.min(1, lines.length) })
+const fixedBlock = (lines: readonly string[]): StatusPageBlock => ({ lines, minLines: lines.length })
+const shrinkableBlock = (lines: readonly string[]): StatusPageBlock => ({ lines, minLines: Math.min(1, lines.length) })
 
 /** Formats suggestions the same way as errors do, so that people recognize them. */
 const suggestionBlocks = (next: readonly Suggestion[]): readonly StatusPageBlock[] =>
-  next.length > 0 ? [fixedBlock(['Try this:']), { lines: formatBulletPoints(next), least: 2 }] : []
+  next.length > 0 ? [fixedBlock(['Try this:']), { lines: formatBulletPoints(next), minLines: 2 }] : []
 
 /** Fits the page into `height` lines by cutting the ends off the longest blocks. */
 export function fitBlocksToHeight(blocks: readonly StatusPageBlock[], height: number): readonly string[] {
-  const shown = blocks.map(({ lines, least }) => ({ lines: [...lines], least }))
+  const shown = blocks.map(({ lines, minLines }) => ({ lines: [...lines], minLines }))
   let over = shown.reduce((sum, { lines }) => sum + lines.length, 0) - height
   for (; over > 0; over--) {
-    const [longest] = shown.filter(({ lines, least }) => lines.length > least).toSorted(byLength)
+    const [longest] = shown.filter(({ lines, minLines }) => lines.length > minLines).toSorted(byLength)
     if (!longest) break
     longest.lines.pop()
     longest.lines.push(addEllipsis(longest.lines.pop() ?? ''))

@@ -27,10 +27,8 @@ export async function getAgentsSummary(ctx: ClusterContext): Promise<AgentsSumma
   const of = (is: AgentStatus) => byName.flatMap(({ name, standing }) => (standing === is ? [name] : []))
   const listed = await fetchAgents(ctx)
   const unreachable = listed.unreachable > 0 ? await findUnreachableAgents(ctx) : []
-  const absent = listUnregisteredAgents(
-    ctx,
-    agents.map(({ name }) => name),
-  )
+  const names = agents.map(({ name }) => name)
+  const absent = listUnregisteredAgents(ctx, names)
   const machines = absent.length > 0 ? await findAgentsInMaintenance(ctx) : []
   const inMaintenance = absent.filter(name => machines.some(({ node }) => node === name))
   const unlisted = absent.filter(name => !inMaintenance.includes(name))

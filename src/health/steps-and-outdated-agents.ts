@@ -21,26 +21,21 @@ interface NodeWithStatus {
 }
 
 /** Returns the status of each node. Nodes that don't answer are skipped; other parts of `status` report them. */
-const queryNodes = async (ctx: ClusterContext, nodes: readonly NodeName[]): Promise<readonly NodeWithStatus[]> =>
-  (
-    await mapParallel(nodes, maxParallelNodes, node =>
-      fetchNodeStatus(ctx, node).then(
-        status => [{ node, status }],
-        () => [],
-      ),
-    )
-  ).flat()
+async function queryNodes(ctx: ClusterContext, nodes: readonly NodeName[]): Promise<readonly NodeWithStatus[]> {
+  const answers = await mapParallel(nodes, maxParallelNodes, async node => {
+    const status = await fetchNodeStatus(ctx, node).catch(() => undefined)
+    return status ? [{ node, status }] : []
+  })
+  return answers.flat()
+}
 
-const findStepsOn = async (
+async function findStepsOn(
   ctx: ClusterContext,
   nodes: readonly NodeWithStatus[],
-): Promise<readonly RunningStepWithNode[]> =>
-  (
-    await findRunningSteps(
-      ctx,
-      nodes.flatMap(({ node, status }) => (status.hasOpenStep ? [node] : [])),
-    )
-  ).steps
+): Promise<readonly RunningStepWithNode[]> {
+  const busy = nodes.flatMap(({ node, status }) => (status.hasOpenStep ? [node] : []))
+  return (await findRunningSteps(ctx, busy)).steps
+}
 
 /** Finds running steps on one master. Each is queried separately, so that a hung master doesn't hide the others. */
 export const findRunningStepsOnMaster = async (

@@ -3,13 +3,13 @@
 import type { StoreHealthStatus } from '../backup/copy/store-states.ts'
 import { formatAge } from '../cluster/config/duration.ts'
 import { mainStoreName } from '../cluster/config/schema.ts'
-import { type BackupStatus, formatBackupStatus } from './backup-status.ts'
-import { getQueryValueIfAnswered, type QueryResult } from './cluster-status.ts'
+import { formatBackupStatus } from './backup-status.ts'
+import { type ClusterQueryResults, getQueryValueIfAnswered } from './cluster-status.ts'
 import { formatQueryResult } from './format-status.ts'
 
 /** Returns the stores' problems, except an unreadable main store, which `getBackupStatus` already reports. */
 export const listStoreProblems = (
-  stores: QueryResult<readonly StoreHealthStatus[]> | undefined,
+  stores: ClusterQueryResults['stores'],
 ): readonly NonNullable<StoreHealthStatus['problem']>[] =>
   ((stores && getQueryValueIfAnswered(stores)) ?? []).flatMap(({ name, problem }) =>
     problem && (name !== mainStoreName || problem.kind !== 'unreachable') ? problem : [],
@@ -20,13 +20,7 @@ export const listStoreProblems = (
  * other than the main one has it.
  */
 export function formatStatusBackupSection(
-  {
-    backup,
-    stores,
-  }: {
-    readonly backup: QueryResult<BackupStatus>
-    readonly stores?: QueryResult<readonly StoreHealthStatus[]> | undefined
-  },
+  { backup, stores }: Pick<ClusterQueryResults, 'backup' | 'stores'>,
   now: Date,
 ): readonly string[] {
   const inMain = formatQueryResult(backup, backups => formatBackupStatus(backups, now), now)
@@ -41,10 +35,7 @@ export function formatStatusBackupSection(
 }
 
 /** Returns one line per store, or nothing for a single store that has lost no backup: `formatBackupStatus` covers that. */
-export function formatStoreStates(
-  stores: QueryResult<readonly StoreHealthStatus[]> | undefined,
-  now: Date,
-): readonly string[] {
+export function formatStoreStates(stores: ClusterQueryResults['stores'], now: Date): readonly string[] {
   const states = (stores && getQueryValueIfAnswered(stores)) ?? []
   if (states.length === 1 && states[0]?.problem?.kind !== 'lost') return []
   return states.map(({ name, newest, problem }) => {

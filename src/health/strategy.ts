@@ -44,8 +44,7 @@ const dcosHealth: HealthStrategy = {
     (await import('./record-metrics.ts')).recordMetricsAndFreeSpace(ctx, environment),
   withGauges: async history => (await import('./gauges.ts')).addPrometheusGaugeCollection(history),
   async explainFailures(ctx, checks) {
-    const { suggestZookeeperRebuild } = await import('./rebuild-advice.ts')
-    const { explainStrictModeFailures } = await import('./strict-mode.ts')
+    const { explainStrictModeFailures, suggestZookeeperRebuild } = await import('./explain-failures.ts')
     return Promise.all([suggestZookeeperRebuild(ctx, checks), explainStrictModeFailures(ctx, checks)])
   },
   formatWarnings: async () => [],

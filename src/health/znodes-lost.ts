@@ -7,8 +7,8 @@ import { type ClusterContext, listMasterNames } from '../cluster/context/cluster
 import { fetchZookeeperState } from '../cluster/discovery/zookeeper-server.ts'
 import { formatHex } from '../formats/zookeeper/damage.ts'
 import { exceedsShrinkLimit } from '../store/shrunk.ts'
+import type { BackedUpZnodeTreeSize, ZnodeTreeSize } from './backup-status.ts'
 import type { CauseFoundByRule } from './causes/cause.ts'
-import type { BackedUpZnodeTreeSize, ZnodeTreeSize } from './tree-size.ts'
 
 export const znodesLostCauseId = 'znodes-lost'
 
@@ -31,7 +31,7 @@ export async function readLiveZnodeTreeSize(ctx: ClusterContext): Promise<ZnodeT
  * The share and the number of znodes that must both be gone to count as a loss. The thresholds are our own: znodes of
  * tasks and sessions come and go, but not this many.
  */
-const lossThreshold = { share: 0.3, least: 100 }
+const lossThreshold = { share: 0.3, minCount: 100 }
 
 /**
  * Describes a large loss of znodes since a backup. A small tree can't reach the threshold, so shrinking with a lower
@@ -39,21 +39,23 @@ const lossThreshold = { share: 0.3, least: 100 }
  */
 export function describeZnodeLoss(
   live: ZnodeTreeSize,
-  then: BackedUpZnodeTreeSize | null | undefined,
+  backedUp: BackedUpZnodeTreeSize | null | undefined,
 ): readonly CauseFoundByRule[] {
-  if (live.znodes === undefined || then?.znodes === undefined) return []
-  const hasLostMany = then.znodes - live.znodes >= Math.max(lossThreshold.least, then.znodes * lossThreshold.share)
-  const isZxidLower = live.zxid !== undefined && then.zxid !== undefined && BigInt(live.zxid) < BigInt(then.zxid)
-  if (!hasLostMany && !(isZxidLower && exceedsShrinkLimit(live.znodes, then.znodes))) return []
-  const counts = `ZooKeeper has ${live.znodes} znodes; at ${formatUtcMinute(then.finished)} it had ${then.znodes}.`
-  const zxids = ` Its zxid is lower than in backup ${then.backup} (${live.zxid}, was ${then.zxid}): it may have come back empty.`
+  if (live.znodes === undefined || backedUp?.znodes === undefined) return []
+  const hasLostMany =
+    backedUp.znodes - live.znodes >= Math.max(lossThreshold.minCount, backedUp.znodes * lossThreshold.share)
+  const isZxidLower =
+    live.zxid !== undefined && backedUp.zxid !== undefined && BigInt(live.zxid) < BigInt(backedUp.zxid)
+  if (!hasLostMany && !(isZxidLower && exceedsShrinkLimit(live.znodes, backedUp.znodes))) return []
+  const counts = `ZooKeeper has ${live.znodes} znodes; at ${formatUtcMinute(backedUp.finished)} it had ${backedUp.znodes}.`
+  const zxids = ` Its zxid is lower than in backup ${backedUp.backup} (${live.zxid}, was ${backedUp.zxid}): it may have come back empty.`
   return [
     {
       says: isZxidLower ? counts + zxids : counts,
       next: [
-        suggest`see what is missing:  dcosctl backup diff ${then.backup}`,
+        suggest`see what is missing:  dcosctl backup diff ${backedUp.backup}`,
         ...(isZxidLower
-          ? [suggest`see what a restore would do:  dcosctl restore ${then.backup} --only zookeeper --plan`]
+          ? [suggest`see what a restore would do:  dcosctl restore ${backedUp.backup} --only zookeeper --plan`]
           : []),
         suggest`or, if that is meant, take a backup:  dcosctl backup`,
       ],

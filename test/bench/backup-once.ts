@@ -1,7 +1,7 @@
 // One measured copy of ZooKeeper files from a node into S3, by the parts that a backup is made of: hot copy over SSH, decoding on the way, zstd, upload, reading back.
 // What is left out is constant: the plan, the claim, the questions to the living server.
 
-import { decodeWhileCopying } from '../../src/backup/objects/decode-while-copying.ts'
+import { decodeWhileCopying } from '../../src/backup/objects/object-source.ts'
 import { createHostPool, defaultLoginTimeoutAndKeepalive } from '../../src/clients/ssh/host-pool.ts'
 import { decodeZookeeperArchive } from '../../src/formats/zookeeper/decode-archive.ts'
 import { zookeeperCopyScript } from '../../src/formats/zookeeper/hot-copy.ts'

@@ -22,8 +22,8 @@ import { compareBackupsOldestFirst } from '../../store/order.ts'
 import { clearRemovalRecord, wasBackupRemovedOnPurpose } from '../../store/removed.ts'
 import { copyRestoreRecord } from '../../store/restored.ts'
 import { StoreError } from '../../store/store.ts'
-import type { PruneRules } from '../prune/decide.ts'
 import { getPruneRules } from '../prune/read-back.ts'
+import type { PruneRules } from '../prune/retention.ts'
 import { verifyBackupToRecordDamage } from '../verify/record-damage.ts'
 import {
   clearLostBackupRecord,
@@ -210,15 +210,8 @@ async function copyMissingToStore(
   const store = await getContextForStore(ctx, to).store()
   for (const { backup, restored } of [...findMissingRestoreRecords(source, target), ...free])
     if (restored) await copyRestoreRecord(store, ctx.file.cluster.name, backup, restored)
-  return [
-    ...blocked,
-    ...(await copySequentially(
-      ctx,
-      from,
-      to,
-      free.map(({ manifest }) => manifest),
-    )),
-  ]
+  const manifests = free.map(({ manifest }) => manifest)
+  return [...blocked, ...(await copySequentially(ctx, from, to, manifests))]
 }
 
 /** Copies the backups one by one. Continues after a damaged backup, but stops if a store fails. */
@@ -243,10 +236,10 @@ async function copySequentially(
       results.push({ to, backup, status: 'copied' })
     } catch (error) {
       const isOfThisBackup = error instanceof StoreError && ['damaged', 'not-found', 'archived'].includes(error.trouble)
-      const look = isOfThisBackup
+      const suggestion = isOfThisBackup
         ? suggestInStore(from, suggest`see what is wrong:  dcosctl backup verify ${backup}`)
         : undefined
-      results.push({ ...toFailedCopyResult(to, error, look), backup })
+      results.push({ ...toFailedCopyResult(to, error, suggestion), backup })
       if (!isOfThisBackup) break
       // Ignore a failure to record the damage: the failed copy is reported anyway.
       await getContextForStore(ctx, from)

@@ -52,7 +52,7 @@ export async function buildBackupListReport(ctx: ClusterContext, only: string | 
     fetchMasterDcosVersions(ctx.file),
     ...(only === undefined ? listCopyStoreNames(ctx) : []).map(async name => ({
       name,
-      found: await listBackupsInStore(ctx, name).catch(errorMessage),
+      listing: await listBackupsInStore(ctx, name).catch(errorMessage),
     })),
   ])
   const now = new Date()
@@ -60,14 +60,14 @@ export async function buildBackupListReport(ctx: ClusterContext, only: string | 
   const namesMissing = (from: BackupListing, to: BackupListing) =>
     findMissingBackups(from, to, getRetentionRulesIfConfigured(ctx), now).map(({ backup }) => backup)
   const copies = await Promise.all(
-    others.map(async ({ name, found }): Promise<CopyState> => {
-      if (typeof found === 'string') return { name, unknown: found }
-      const onlyThere = namesMissing(found, backups)
+    others.map(async ({ name, listing }): Promise<CopyState> => {
+      if (typeof listing === 'string') return { name, unknown: listing }
+      const onlyThere = namesMissing(listing, backups)
       const isRemoved = await mapParallel(onlyThere, maxConcurrentStoreRequests, one =>
         wasBackupRemovedOnPurpose(store, ctx.file.cluster.name, one),
       )
       const removed = onlyThere.filter((_, at) => isRemoved[at])
-      return { name, backups: found.assessed.length, missing: namesMissing(backups, found), onlyThere, removed }
+      return { name, backups: listing.assessed.length, missing: namesMissing(backups, listing), onlyThere, removed }
     }),
   )
   const { assessed, archived, foreign, leftovers } = backups
@@ -100,6 +100,7 @@ function formatCopyState(copy: CopyState): readonly Suggestion[] {
   const lines = (text: string) => wrapText(text, defaultWrapColumns, '  ')
   if ('unknown' in copy) return lines(`Store ${copy.name} can't be read: ${copy.unknown}`)
   const { name, backups, missing, onlyThere, removed } = copy
+  const missingInMain = onlyThere.filter(backup => !removed.includes(backup))
   const lacks = (store: string, names: readonly string[], from?: string) =>
     names.length === 0
       ? []
@@ -110,11 +111,7 @@ function formatCopyState(copy: CopyState): readonly Suggestion[] {
   return [
     `Backups in store ${name}: ${backups}`,
     ...lacks(name, missing),
-    ...lacks(
-      mainStoreName,
-      onlyThere.filter(backup => !removed.includes(backup)),
-      name,
-    ),
+    ...lacks(mainStoreName, missingInMain, name),
     ...(removed.length > 0
       ? lines(`Removed from ${mainStoreName}, but still in ${name}: ${formatShortList(removed)}`)
       : []),

@@ -2,7 +2,7 @@
 
 import type { AssessedBackup, BackupListing } from '../../store/catalog.ts'
 import { compareBackupsOldestFirst } from '../../store/order.ts'
-import { decideRetention, type PruneRules } from '../prune/decide.ts'
+import { decideRetention, type PruneRules } from '../prune/retention.ts'
 
 /**
  * Returns the backups that `from` has and `to` lacks, newest first. Skips backups that have a problem, are archived, or
@@ -35,11 +35,8 @@ function keepAfterPruning(backups: readonly AssessedBackup[], rules: PruneRules,
   const { decisions } = decideRetention(backups, rules, now)
   const expired = new Set(decisions.flatMap(({ backup, isKept }) => (isKept ? [] : backup)))
   if (expired.size === 0) return backups
-  return keepAfterPruning(
-    backups.filter(({ backup }) => !expired.has(backup)),
-    rules,
-    now,
-  )
+  const kept = backups.filter(({ backup }) => !expired.has(backup))
+  return keepAfterPruning(kept, rules, now)
 }
 
 /** Returns the backups in both stores that were used for a restore which `to` has no record of. */

@@ -40,23 +40,15 @@ export const withRecordingOfBackupRemoval = (
   async probe(action, ctx, stepContext) {
     const probed = await remove.probe(action, ctx, stepContext)
     if (probed !== 'in-place') return probed
-    return (await wasBackupRemovedOnPurpose(
-      await openStoreNamedInPlan(ctx, action.store),
-      ctx.file.cluster.name,
-      action.backup,
-    ))
-      ? 'in-place'
-      : 'absent'
+    const store = await openStoreNamedInPlan(ctx, action.store)
+    return (await wasBackupRemovedOnPurpose(store, ctx.file.cluster.name, action.backup)) ? 'in-place' : 'absent'
   },
 
   async perform(action, ctx, stepContext) {
     const result = await remove.perform(action, ctx, stepContext)
+    const store = await openStoreNamedInPlan(ctx, action.store)
     // Ignore a failure to write the record: credentials that may only delete must still work.
-    await recordBackupRemoval(
-      await openStoreNamedInPlan(ctx, action.store),
-      ctx.file.cluster.name,
-      action.backup,
-    ).catch(error =>
+    await recordBackupRemoval(store, ctx.file.cluster.name, action.backup).catch(error =>
       stepContext.log(`the removal is not recorded, so a host may miss the backup: ${errorMessage(error)}`),
     )
     return result

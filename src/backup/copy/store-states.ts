@@ -43,9 +43,12 @@ type StoreProbe = StoreContents | { readonly name: string; readonly error: unkno
 
 /** Queries all stores. A store that fails is reported in the result instead of throwing. */
 export async function inspectStores(ctx: BackupStoreContext): Promise<StoresOverview> {
-  const look = (name: string): Promise<StoreProbe> =>
+  const probeStore = (name: string): Promise<StoreProbe> =>
     withStoreTimeLimit(inspectStore(getContextForStore(ctx, name), name)).catch((error: unknown) => ({ name, error }))
-  const [main, ...copies] = await Promise.all([look(mainStoreName), ...listStoreNames(ctx).slice(1).map(look)])
+  const [main, ...copies] = await Promise.all([
+    probeStore(mainStoreName),
+    ...listStoreNames(ctx).slice(1).map(probeStore),
+  ])
   const best = copies.reduce((probe, other) => (isNewer(newestIn(other), newestIn(probe)) ? other : probe), main)
   const states = await Promise.all(
     [main, ...copies].map(probe => toStoreState(getContextForStore(ctx, probe.name), probe, best)),
@@ -68,25 +71,25 @@ async function inspectStore(ctx: BackupStoreContext, name: string): Promise<Stor
   return { ...newest, name, where: (await ctx.store()).where, loss: loss && (await describeLostBackup(ctx, loss)) }
 }
 
-const newestIn = (look: StoreProbe): AssessedBackup | undefined => ('error' in look ? undefined : look.newest)
+const newestIn = (probe: StoreProbe): AssessedBackup | undefined => ('error' in probe ? undefined : probe.newest)
 
 const isNewer = (one: AssessedBackup | undefined, than: AssessedBackup | undefined): boolean =>
   one !== undefined && (than === undefined || (one.backup !== than.backup && compareBackupsOldestFirst(one, than) > 0))
 
-async function toStoreState(ctx: BackupStoreContext, look: StoreProbe, best: StoreProbe): Promise<StoreHealthStatus> {
-  const { name } = look
-  if ('error' in look) {
+async function toStoreState(ctx: BackupStoreContext, probe: StoreProbe, best: StoreProbe): Promise<StoreHealthStatus> {
+  const { name } = probe
+  if ('error' in probe) {
     const next = [
-      findErrorSuggestion(look.error) ?? suggestInStore(name, suggest`see what to do:  dcosctl backup list`),
+      findErrorSuggestion(probe.error) ?? suggestInStore(name, suggest`see what to do:  dcosctl backup list`),
     ]
     return {
       name,
-      problem: { kind: 'unreachable', says: `Store ${name} can't be read: ${errorMessage(look.error)}.`, next },
+      problem: { kind: 'unreachable', says: `Store ${name} can't be read: ${errorMessage(probe.error)}.`, next },
     }
   }
-  const newest = look.newest ? { backup: look.newest.backup, finished: look.newest.finished } : null
-  if (look.loss) return { name, newest, problem: { kind: 'lost', ...look.loss } }
-  const lacked = isNewer(newestIn(best), look.newest) ? newestIn(best)?.backup : undefined
+  const newest = probe.newest ? { backup: probe.newest.backup, finished: probe.newest.finished } : null
+  if (probe.loss) return { name, newest, problem: { kind: 'lost', ...probe.loss } }
+  const lacked = isNewer(newestIn(best), probe.newest) ? newestIn(best)?.backup : undefined
   if (
     lacked === undefined ||
     (await wasBackupRemovedOnPurpose(await ctx.store(), ctx.file.cluster.name, lacked).catch(() => false))

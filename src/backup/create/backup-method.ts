@@ -13,7 +13,7 @@ import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { getMasterOrMemberNoun } from '../../cluster/context/kind.ts'
 import { compareMemberZnodeCounts } from '../../cluster/discovery/compare-members.ts'
-import { discoverWhenHealthy, type WaitingCallback } from '../../cluster/discovery/discover-when-healthy.ts'
+import { discoverWhenHealthy, type WaitingCallback } from '../../cluster/discovery/discover-in-outage.ts'
 import { isTransientOutage } from '../../cluster/discovery/outage.ts'
 import {
   isTlsRefused,
@@ -91,10 +91,7 @@ export async function planBackupByMethod(
   const way = flags.way === 'api' ? 'api' : strategy.defaultWay
   if (quorum === 'serves') {
     const lockFallback = await chooseBackupLockFallback(ctx, way, flags.probeLock)
-    return strategy.planOnline(ctx, { ...options, way, lockFallback }, patience.cluster, {
-      timeoutSeconds,
-      waiting,
-    })
+    return strategy.planOnline(ctx, { ...options, way, lockFallback }, { timeoutSeconds, waiting })
   }
   if (strategy.defaultWay === 'api' && quorum === 'none')
     throw refusedError(

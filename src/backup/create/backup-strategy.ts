@@ -12,15 +12,20 @@ import { refusedError } from '../../base/errors.ts'
 import { pollUntil } from '../../base/poll.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { getChroot } from '../../cluster/config/connect.ts'
+import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { compareMemberZnodeCounts } from '../../cluster/discovery/compare-members.ts'
 import { discoverCluster } from '../../cluster/discovery/discover.ts'
-import { catchTransientOutage, type WaitingCallback } from '../../cluster/discovery/discover-when-healthy.ts'
+import {
+  catchTransientOutage,
+  discoverDespiteMissingLeaders,
+  excludeUnavailableMasters,
+  isLoginRequiredError,
+  type WaitingCallback,
+} from '../../cluster/discovery/discover-in-outage.ts'
 import { discoverEnsembleFacts } from '../../cluster/discovery/ensemble.ts'
 import { NoLeaderError } from '../../cluster/discovery/outage.ts'
 import { listTopLevelZnodes, missingChrootSuggestion } from '../../cluster/discovery/top-znodes.ts'
-import { excludeUnavailableMasters } from '../../cluster/discovery/unavailable-masters.ts'
-import { discoverDespiteMissingLeaders, isLoginRequiredError } from '../../cluster/discovery/without-leaders.ts'
 import { withBatchClient } from '../../cluster/discovery/zookeeper-batch-client.ts'
 import type { PlannedBackupObject } from '../../plan/actions.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
@@ -37,37 +42,38 @@ interface BackupStrategy {
   planOnline(
     ctx: ClusterContext,
     options: OnlineBackupOptions,
-    patience: GateTiming,
     leaders: { readonly timeoutSeconds: number; readonly waiting: WaitingCallback },
   ): Promise<DcosPlan>
   /** Returns the objects that show the present state, for a comparison with a backup. */
   listLiveObjects(ctx: ClusterContext): Promise<readonly PlannedBackupObject[]>
 }
 
+const getGateTiming = (ctx: ClusterContext): GateTiming => getGateTimeouts(ctx.file).cluster
+
 const dcosBackups: BackupStrategy = {
   defaultWay: 'files',
-  async planOnline(ctx, options, patience, { timeoutSeconds, waiting }) {
+  async planOnline(ctx, options, { timeoutSeconds, waiting }) {
     // If the leader just went down, the next one has to recover first.
-    const query = () => catchTransientOutage(planFromAvailableMasters(ctx, options, patience))
+    const query = () => catchTransientOutage(planFromAvailableMasters(ctx, options))
     const outcome = await pollUntil(
       timeoutSeconds,
       query,
-      answer => 'got' in answer,
+      answer => 'value' in answer,
       (_, left) => waiting('a Mesos leader and a Marathon leader', left),
     )
     // A hung master can use up the whole wait in one attempt, so try once more: the next attempt skips it.
-    const last = 'got' in outcome ? outcome : await query()
-    return 'got' in last ? last.got : planWithoutLeaders(ctx, options, patience, last.trouble)
+    const last = 'value' in outcome ? outcome : await query()
+    return 'value' in last ? last.value : planWithoutLeaders(ctx, options, last.outage)
   },
   listLiveObjects: async ctx => planBackupObjects(await discoverCluster(ctx), 'files'),
 }
 
 const ensembleBackups: BackupStrategy = {
   defaultWay: 'files',
-  async planOnline(ctx, options, patience) {
+  async planOnline(ctx, options) {
     const facts = await discoverEnsembleFacts(ctx, options.way)
     const compared = await compareAvailable(ctx, facts.unavailable)
-    return buildEnsembleBackupPlan(facts, { ...options, compared }, patience)
+    return buildEnsembleBackupPlan(facts, { ...options, compared }, getGateTiming(ctx))
   },
   async listLiveObjects(ctx) {
     const { from, orElse } = await discoverEnsembleFacts(ctx, 'files')
@@ -80,13 +86,10 @@ const ensembleBackups: BackupStrategy = {
 
 const connectionStringBackups: BackupStrategy = {
   defaultWay: 'api',
-  async planOnline(ctx, options, patience) {
+  async planOnline(ctx, options) {
     const facts = await discoverConnectedServers(ctx)
-    return buildConnectionStringBackupPlan(
-      facts,
-      { ...options, compared: await compareAvailable(ctx, facts.unavailable) },
-      patience,
-    )
+    const compared = await compareAvailable(ctx, facts.unavailable)
+    return buildConnectionStringBackupPlan(facts, { ...options, compared }, getGateTiming(ctx))
   },
   async listLiveObjects(ctx) {
     const { from, orElse } = await discoverConnectedServers(ctx)
@@ -113,23 +116,20 @@ export const getBackupStrategyForClusterKind = ({ file }: ClusterContext): Backu
  * Plans an online backup from the masters that are available.
  * @throws NoLeaderError if no leader is among the reachable masters
  */
-async function planFromAvailableMasters(
-  ctx: ClusterContext,
-  options: OnlineBackupOptions,
-  patience: GateTiming,
-): Promise<DcosPlan> {
+async function planFromAvailableMasters(ctx: ClusterContext, options: OnlineBackupOptions): Promise<DcosPlan> {
   const { ctx: serving, unavailable } = await excludeUnavailableMasters(ctx)
-  const look = suggest`find out more:  dcosctl check`
+  const checkSuggestion = suggest`find out more:  dcosctl check`
   try {
     const [facts, compared] = await Promise.all([discoverCluster(serving), compareAvailable(ctx, unavailable)])
-    if (!zookeeperMayLead(facts.masters, unavailable)) throw new NoLeaderError('No ZooKeeper server leads.', look)
-    return buildOnlineBackupPlan(facts, { ...options, unavailable, compared }, patience)
+    if (!zookeeperMayLead(facts.masters, unavailable))
+      throw new NoLeaderError('No ZooKeeper server leads.', checkSuggestion)
+    return buildOnlineBackupPlan(facts, { ...options, unavailable, compared }, getGateTiming(ctx))
   } catch (error) {
-    if (isLoginRequiredError(error)) return planWithoutLeaders(ctx, options, patience, error)
+    if (isLoginRequiredError(error)) return planWithoutLeaders(ctx, options, error)
     if (!(error instanceof NoLeaderError) || unavailable.length === 0) throw error
     throw new NoLeaderError(
       `${unavailable.map(({ why }) => why).join('; ')}. Of the other masters: ${error.message}`,
-      look,
+      checkSuggestion,
     )
   }
 }
@@ -152,14 +152,10 @@ const zookeeperMayLead = (masters: readonly MasterFacts[], unavailable: readonly
 async function planWithoutLeaders(
   ctx: ClusterContext,
   options: OnlineBackupOptions,
-  patience: GateTiming,
   error: unknown,
 ): Promise<DcosPlan> {
   const { facts, unavailable } = await discoverDespiteMissingLeaders(ctx)
   if (!zookeeperMayLead(facts.masters, unavailable)) throw error
-  return buildOnlineBackupPlan(
-    facts,
-    { ...options, unavailable, compared: await compareAvailable(ctx, unavailable) },
-    patience,
-  )
+  const compared = await compareAvailable(ctx, unavailable)
+  return buildOnlineBackupPlan(facts, { ...options, unavailable, compared }, getGateTiming(ctx))
 }

@@ -1,25 +1,35 @@
 // Takes a backup: copies all its objects, then writes the manifest.
 // Without a manifest nothing counts as a backup. A retry first removes what a killed attempt left.
-
 import { hostname } from 'node:os'
+import { setTimeout as pause } from 'node:timers/promises'
 import { errorMessage, OperationError } from '../../base/errors.ts'
 import { formatBytes } from '../../base/text/bytes.ts'
 import { toStoredSuggestion } from '../../base/text/suggestion.ts'
 import { dcosctlVersion } from '../../base/version.ts'
+import { ScriptFailedError } from '../../clients/ssh/errors.ts'
+import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import type { ActionHandler } from '../../cluster/context/action-handler.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { openStoreNamedInPlan } from '../../cluster/context/planned-store.ts'
+import { timeoutExitCode } from '../../cluster/dcos/programs.ts'
 import { getSkewCorrectedBackupTime } from '../../cluster/discovery/backup-time.ts'
+import { isTransientOutage } from '../../cluster/discovery/outage.ts'
 import { StepInDoubtError } from '../../engine/errors.ts'
+import type { StepContext } from '../../engine/ports.ts'
 import { sshKeyFingerprint } from '../../formats/ssh-key.ts'
+import type { PlannedBackupObject } from '../../plan/actions.ts'
+import { backupObjectKinds } from '../../plan/backup-objects.ts'
+import type { ComponentAbsentFromBackup } from '../../plan/facts/facts.ts'
 import { deleteIncompleteBackup, getBackupFolder } from '../../store/backup-folder.ts'
 import { type BackupWriter, createBackupWriter } from '../../store/backup-writer.ts'
 import { apiBackupLacksContainerAndTtlNote } from '../../store/gaps.ts'
-import { hasObjectKind } from '../../store/manifest.ts'
+import { type BackupObject, hasObjectKind } from '../../store/manifest.ts'
 import { readManifest } from '../../store/read-manifest.ts'
 import { checkBackupSignature, formatSignatureStatus } from '../../store/signed.ts'
+import { StoreError } from '../../store/store.ts'
+import { openObjectSource } from '../objects/open-and-decode.ts'
 import { describeReplicatedLogProblems } from '../read/restorable-text.ts'
 import { describeUnprovenZnodes } from '../read/unproven-znodes.ts'
-import { copyBackupObject } from './copy-object.ts'
 
 export const takeBackupHandler: ActionHandler<'take-backup'> = {
   async probe(_action, ctx, { run }) {
@@ -35,8 +45,8 @@ export const takeBackupHandler: ActionHandler<'take-backup'> = {
     return { unclear: `there is a backup ${run} in ${store.where}, but it is ${formatSignatureStatus(signed)}` }
   },
 
-  async perform({ way, objects, absent, encryption, mayLack = false, store: meant }, ctx, { run, signal, log }) {
-    const store = await openStoreNamedInPlan(ctx, meant)
+  async perform({ way, objects, absent, encryption, mayLack = false, store: location }, ctx, { run, signal, log }) {
+    const store = await openStoreNamedInPlan(ctx, location)
     const { cluster } = ctx.file
     await deleteIncompleteBackup(store, getBackupFolder(cluster, run))
     const started = await getSkewCorrectedBackupTime(ctx)
@@ -94,11 +104,82 @@ async function discardAfterError(writer: BackupWriter, error: unknown): Promise<
     return error
   } catch (leftBehind) {
     if (error instanceof StepInDoubtError) return error
-    return new OperationError(
-      `${errorMessage(error)} (and what was written could not be removed: ${errorMessage(leftBehind)})`,
-      {
-        cause: error,
-      },
-    )
+    const message = `${errorMessage(error)} (and what was written could not be removed: ${errorMessage(leftBehind)})`
+    return new OperationError(message, { cause: error })
   }
 }
+
+/**
+ * The number of attempts to copy an object from one source; each extra source adds one. Files in use can be moved or
+ * deleted during the copy.
+ */
+const maxAttempts = 3
+
+/** If a program hangs on one node, the next node is tried only within this time after the copy started. */
+const retryHungWithinMs = 100_000
+
+/**
+ * Copies one object into the backup. Retries rotate through the sources, so a source that restarts gets another chance.
+ * If a master stays unreachable, its files are left out, because the rest is still useful. With `mayLack`, any other
+ * object that fails is left out too, except ZooKeeper and the replicated logs.
+ * @throws the error of the last attempt
+ */
+export async function copyBackupObject(
+  ctx: ClusterContext,
+  writer: BackupWriter,
+  object: PlannedBackupObject,
+  { run, signal, log, mayLack }: Pick<StepContext, 'run' | 'signal' | 'log'> & { readonly mayLack: boolean },
+): Promise<BackupObject | ComponentAbsentFromBackup> {
+  const { cluster: patience } = getGateTimeouts(ctx.file)
+  const sources = [object.from, ...(object.orElse ?? [])]
+  let at = 0
+  let failures = 0
+  let unavailableSince: number | undefined
+  const hungOn = new Set<string>()
+  const started = performance.now()
+  for (;;) {
+    signal.throwIfAborted()
+    const from = sources[at] ?? object.from
+    let isOpen = false
+    try {
+      const orElse = sources.filter(other => other !== from)
+      const source = await openObjectSource(ctx, { ...object, from, orElse }, signal, run)
+      isOpen = true
+      unavailableSince = undefined
+      return await writer.object(getObjectName(object, source.from ?? from), source.plain, source.content)
+    } catch (error) {
+      if (signal.aborted || error instanceof StoreError) throw error
+      if (error instanceof ScriptFailedError && error.exit === timeoutExitCode) {
+        hungOn.add(from)
+        if (hungOn.size === sources.length || performance.now() - started > retryHungWithinMs)
+          return omitOrThrow(object, error, mayLack)
+      }
+      at = (at + 1) % sources.length
+      if (isOpen || !isTransientOutage(error)) failures += 1
+      else unavailableSince ??= performance.now()
+      // True if the sources are unavailable and each has been tried since the last wait.
+      const isRound = unavailableSince !== undefined && at === 0
+      const isLate = isRound && performance.now() - (unavailableSince ?? 0) >= patience.within * 1000
+      if (isLate || failures >= maxAttempts + sources.length - 1) return omitOrThrow(object, error, mayLack)
+      log(`${object.name} is copied again${sources.length > 1 ? `, from ${sources[at]}` : ''}: ${errorMessage(error)}`)
+      if (isRound) await pause(patience.every * 1000, undefined, { signal })
+    }
+  }
+}
+
+/** Returns the entry that marks the object as absent. @throws the error if the backup can't do without this object */
+function omitOrThrow(
+  { what, name, from }: PlannedBackupObject,
+  error: unknown,
+  mayLack: boolean,
+): ComponentAbsentFromBackup {
+  if (what === 'node-files' && (mayLack || isTransientOutage(error)))
+    return { what: `files of ${from}`, why: errorMessage(error) }
+  if (mayLack && backupObjectKinds.some(({ kind, place }) => kind === what && place))
+    return { what: name, why: errorMessage(error) }
+  throw error
+}
+
+/** Replicated logs are named after the master that they come from. */
+const getObjectName = ({ what, name }: PlannedBackupObject, from: string): string =>
+  what === 'replicated-logs' ? `replicated-log/${from}.tar` : name

@@ -98,14 +98,12 @@ async function openBoth(
 /** Yields the znodes that differ, or nothing if one side has no ZooKeeper files. */
 async function* znodeDifferences([before, after]: Sides, path: string | undefined): AsyncGenerator<ZnodeDifference> {
   if (!before.zookeeper || !after.zookeeper) return
-  yield* diffDataTrees(
-    before.zookeeper.state,
-    after.zookeeper.state,
-    path === undefined ? undefined : subtreeMatcher(path),
-  )
+  const isWanted = path === undefined ? undefined : subtreeMatcher(path)
+  yield* diffDataTrees(before.zookeeper.state, after.zookeeper.state, isWanted)
 }
 
-const isBelowChroot = (sides: Sides): boolean => sides.some(({ chroot }) => chroot)
+const createSummary = (sides: Sides, { path, stat }: DiffFlags, keep: number): ZnodeDiffSummary =>
+  new ZnodeDiffSummary({ path, stat, keep, isBelowChroot: sides.some(({ chroot }) => chroot) })
 
 const resourceChanges = ([before, after]: Sides, { path }: DiffFlags): readonly ResourceChange[] =>
   path === undefined ? diffResources(before.resources, after.resources) : []
@@ -113,12 +111,7 @@ const resourceChanges = ([before, after]: Sides, { path }: DiffFlags): readonly 
 async function writeText(ctx: ClusterContext, sides: Sides, flags: DiffFlags, out: Writable): Promise<boolean> {
   const { all, stat, path } = flags
   const [before, after] = sides
-  const summary = new ZnodeDiffSummary({
-    path,
-    stat,
-    isBelowChroot: isBelowChroot(sides),
-    keep: all ? Number.POSITIVE_INFINITY : maxShownNames,
-  })
+  const summary = createSummary(sides, flags, all ? Number.POSITIVE_INFINITY : maxShownNames)
   const deleted = new Set<string>()
   for await (const difference of znodeDifferences(sides, path)) {
     const isLost = summary.add(difference) && difference.change === 'deleted' && !difference.ephemeral
@@ -133,7 +126,7 @@ async function writeText(ctx: ClusterContext, sides: Sides, flags: DiffFlags, ou
     hasResources: path === undefined,
     groups: summary.groups,
     separate: summary.separate,
-    mostResources: all ? Number.POSITIVE_INFINITY : maxShownResources,
+    maxResources: all ? Number.POSITIVE_INFINITY : maxShownResources,
   })
   await writeLines([text], out)
   const meant = path && summary.groups.length === 0 && findPathWithoutChroot(path, after.chroot ?? '')
@@ -151,12 +144,7 @@ async function writeText(ctx: ClusterContext, sides: Sides, flags: DiffFlags, ou
 /** Writes the two sides first, then each difference as it is found. */
 async function writeJson(sides: Sides, flags: DiffFlags, out: Writable): Promise<boolean> {
   const changes = resourceChanges(sides, flags)
-  const summary = new ZnodeDiffSummary({
-    path: flags.path,
-    stat: flags.stat,
-    keep: 0,
-    isBelowChroot: isBelowChroot(sides),
-  })
+  const summary = createSummary(sides, flags, 0)
   async function* lines() {
     yield JSON.stringify(sidesJson(sides))
     for (const change of changes) yield JSON.stringify(change)
@@ -203,7 +191,7 @@ async function suggestStepsAfterDiff(
   ctx: ClusterContext,
   backup: string,
   { deleted, changes }: { readonly deleted: ReadonlySet<string>; readonly changes: readonly ResourceChange[] },
-  { path, identity }: { readonly path?: string | undefined; readonly identity?: string | undefined },
+  { path, identity }: DiffFlags,
 ): Promise<string> {
   if (path !== undefined)
     return deleted.size > 0 ? '' : describeLastBackupsBeforeChange(ctx, backup, { path }, identity)

@@ -17,13 +17,13 @@ import { convertApiCopyToFiles } from '../objects/api-copy-as-files.ts'
 import { parseJsonStream } from '../objects/parse-json.ts'
 import {
   extractReplicatedLogAgents,
+  type NamedResourcesOfOneKind,
   parseMarathonResources,
   parseMesosFlagResources,
   parseMesosRegistryResources,
   parseMetronomeResources,
   versionsToDiffableResources,
-} from './read-resources.ts'
-import type { NamedResourcesOfOneKind } from './resources.ts'
+} from './resources.ts'
 
 /** An object to compare, read from a backup or from the live cluster. */
 export interface DiffSourceObject {
@@ -62,11 +62,7 @@ interface OpenedState {
   readonly isInexact?: true
 }
 
-export interface LoadedDiffSide {
-  readonly name: string
-  readonly says: string
-  readonly signature?: string | undefined
-  readonly chroot?: string
+export interface LoadedDiffSide extends Omit<DiffSource, 'objects' | 'versions'> {
   readonly zookeeper: OpenedState | undefined
   readonly resources: readonly NamedResourcesOfOneKind[]
 }
@@ -92,15 +88,8 @@ export async function loadDiffSide(
     }
   }
   const { name, says, signature, chroot = '', versions } = source
-  const ZooKeeper = zookeeper?.serverVersion
-  return {
-    name,
-    says,
-    signature,
-    chroot,
-    zookeeper,
-    resources: [...versionsToDiffableResources({ ...versions, ZooKeeper }), ...resources],
-  }
+  const ofVersions = versionsToDiffableResources({ ...versions, ZooKeeper: zookeeper?.serverVersion })
+  return { name, says, signature, chroot, zookeeper, resources: [...ofVersions, ...resources] }
 }
 
 /** The function that extracts resources from each kind of object. */
@@ -118,8 +107,8 @@ export const comparedObjectKinds: readonly string[] = ['zookeeper-files', 'zooke
 
 /** Passes on errors from the store, a disk or a node unchanged. Any other error means that the object is damaged. */
 function damagedObjectError({ name }: DiffSource, object: DiffSourceObject, error: unknown): unknown {
-  const told = error instanceof StoreError || error instanceof DcosctlError || error instanceof NodeError
-  if (told || (error instanceof Error && 'syscall' in error)) return error
+  const isKnown = error instanceof StoreError || error instanceof DcosctlError || error instanceof NodeError
+  if (isKnown || (error instanceof Error && 'syscall' in error)) return error
   return new DcosctlError('CHECK_FAILED', {
     what: `${object.name} of ${name} can't be read: ${errorMessage(error)}.`,
     state: 'Nothing was changed.',

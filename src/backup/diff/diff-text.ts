@@ -20,7 +20,7 @@ export interface DiffReport {
   readonly groups: readonly SubtreeChanges[]
   readonly separate: readonly SubtreeChanges[]
   readonly stat: boolean
-  readonly mostResources: number
+  readonly maxResources: number
 }
 
 export function formatDiffReport(report: DiffReport): string {
@@ -46,7 +46,7 @@ const describeSide = (label: string, { says, signature }: LoadedDiffSide): reado
 
 const signs = { added: '+', removed: '-', changed: '~' } as const
 
-const changedResources = ({ changes, mostResources: maxResources, before }: DiffReport): readonly string[] =>
+const changedResources = ({ changes, maxResources, before }: DiffReport): readonly string[] =>
   changes.length === 0
     ? before.resources.length > 0
       ? [`No difference in ${before.resources.map(({ kind }) => kind).join(', ')}.`]
@@ -55,9 +55,7 @@ const changedResources = ({ changes, mostResources: maxResources, before }: Diff
 
 /** Formats the changes, grouped by kind, and shows a limited number of each kind. */
 export function formatResourceChanges(changes: readonly ResourceChange[], maxResources: number): readonly string[] {
-  const kinds = [...new Set(changes.map(({ kind }) => kind))]
-  return kinds.flatMap(kind => {
-    const own = changes.filter(change => change.kind === kind)
+  return [...Map.groupBy(changes, ({ kind }) => kind)].flatMap(([kind, own]) => {
     const more = own.length - maxResources
     return [
       `${kind}: ${formatChangeCounts(own)}`,
@@ -125,14 +123,14 @@ function znodeLine({ path, change }: ZnodeDifference): string {
 }
 
 function formatSubtreeCounts({ created, deleted, data, acl, stat }: SubtreeChanges): string {
-  const answer = [
+  const counts = [
     [created, 'created'],
     [deleted, 'deleted'],
     [data, 'with other data'],
     [acl, 'with another ACL'],
     [stat, 'with another stat'],
   ] as const
-  return answer
+  return counts
     .filter(([count]) => count > 0)
     .map(([count, what]) => `${count} ${what}`)
     .join(', ')

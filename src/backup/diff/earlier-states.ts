@@ -32,7 +32,7 @@ export async function describeLastBackupsBeforeChange(
   searched: ZnodePathOrAppGroup,
   identity: string | undefined,
 ): Promise<string> {
-  const hashes = new Map<string, string>()
+  const changes = new Map<string, string>()
   const began = performance.now()
   const opened = async (name: string, use: (snapshot: LoadedDiffSide) => Promise<void>): Promise<void> => {
     const source = await openBackupDiffSource(ctx, await ctx.store(), name, identity)
@@ -47,14 +47,14 @@ export async function describeLastBackupsBeforeChange(
     for await (const name of listOlderBackups(ctx, later.name)) {
       await opened(name, async earlier => {
         for (const [what, how] of await differences(earlier, later, searched))
-          if (!hashes.has(what)) hashes.set(what, `${what}: ${name} (${how})`)
+          if (!changes.has(what)) changes.set(what, `${what}: ${name} (${how})`)
       })
-      if (hashes.size >= ('path' in searched ? 1 : maxShown) || performance.now() - began > searchTimeoutMs) return
+      if (changes.size >= ('path' in searched ? 1 : maxShown) || performance.now() - began > searchTimeoutMs) return
     }
   })
   await withWaitIndicator('the backups before', backup, search).catch(() => undefined)
-  const lines = formatBulletPoints([...hashes.values()].slice(0, maxShown))
-  return hashes.size === 0
+  const lines = formatBulletPoints([...changes.values()].slice(0, maxShown))
+  return changes.size === 0
     ? ''
     : ['This backup may hold the damage already. The last ones before a change:', ...lines].join('\n')
 }
@@ -85,11 +85,8 @@ async function differences(
       ])
   if (!earlier.zookeeper || !later.zookeeper) return []
   const count = { deleted: 0, changed: 0 }
-  for await (const { change, ephemeral } of diffDataTrees(
-    earlier.zookeeper.state,
-    later.zookeeper.state,
-    subtreeMatcher(searched.path),
-  ))
+  const diff = diffDataTrees(earlier.zookeeper.state, later.zookeeper.state, subtreeMatcher(searched.path))
+  for await (const { change, ephemeral } of diff)
     if (!ephemeral && change !== 'created' && change !== 'stat') count[change === 'deleted' ? 'deleted' : 'changed']++
   const how = `${formatCount(count.deleted, 'znode')} deleted since, ${count.changed} changed`
   return count.deleted + count.changed === 0 ? [] : [[searched.path, how]]

@@ -1,4 +1,5 @@
 // Counts znode differences by subtree, and keeps the first few of each.
+import { getOrCreate } from '../../cluster/context/cache.ts'
 import type { ZnodeDifference } from '../../formats/zookeeper/diff-states.ts'
 import { isAtOrBelow } from '../../formats/zookeeper/znode-path.ts'
 
@@ -59,11 +60,7 @@ export class ZnodeDiffSummary {
 }
 
 function groupIn<K extends string>(groups: Map<K, SubtreeChanges>, key: K): SubtreeChanges {
-  const known = groups.get(key)
-  if (known) return known
-  const made: SubtreeChanges = { subtree: key, created: 0, deleted: 0, data: 0, acl: 0, stat: 0, first: [] }
-  groups.set(key, made)
-  return made
+  return getOrCreate(groups, key, () => ({ subtree: key, created: 0, deleted: 0, data: 0, acl: 0, stat: 0, first: [] }))
 }
 
 export const countSubtreeChanges = ({ created, deleted, data, acl, stat }: SubtreeChanges): number =>

@@ -47,12 +47,10 @@ function registryLines({ agents, unreachable, gone, quotas, weights, minimumCapa
       .join(', ') || 'none'
   return [
     `  ${agents.length} agents, ${unreachable.length} unreachable, ${gone.length} gone; needs ${minimumCapabilities.join(', ') || 'no capability'}`,
-    ...quotas
-      .map(({ role, guarantees, limits }) =>
-        toPrintableLine(`quota of ${role}: guarantees ${amounts(guarantees)}; limits ${amounts(limits)}`),
-      )
-      .map(indented),
-    ...weights.map(({ role, weight }) => toPrintableLine(`weight of ${role}: ${weight}`)).map(indented),
+    ...quotas.map(({ role, guarantees, limits }) =>
+      printableItem(`quota of ${role}: guarantees ${amounts(guarantees)}; limits ${amounts(limits)}`),
+    ),
+    ...weights.map(({ role, weight }) => printableItem(`weight of ${role}: ${weight}`)),
     ...table(
       ['agent', 'state', 'host or since'],
       [
@@ -66,9 +64,7 @@ function registryLines({ agents, unreachable, gone, quotas, weights, minimumCapa
 
 function overlayLines({ overlays, agents }: OverlaySummary): string[] {
   return [
-    ...overlays
-      .map(({ name, subnet }) => toPrintableLine(`overlay ${name}: ${subnet ?? 'no IPv4 subnet'}`))
-      .map(indented),
+    ...overlays.map(({ name, subnet }) => printableItem(`overlay ${name}: ${subnet ?? 'no IPv4 subnet'}`)),
     ...table(
       ['agent', 'overlay', 'subnet'],
       agents.flatMap(({ ip, subnets }) => subnets.map(({ overlay, subnet }) => [ip, overlay, subnet ?? '-'])),
@@ -77,6 +73,8 @@ function overlayLines({ overlays, agents }: OverlaySummary): string[] {
 }
 
 const indented = (line: string): string => `  ${line}`
+
+const printableItem = (text: string): string => indented(toPrintableLine(text))
 
 const table = (head: readonly string[], rows: readonly (readonly string[])[]): string[] =>
   rows.length === 0 ? [] : alignColumns([head, ...rows.map(row => row.map(toPrintableLine))], 0).map(indented)

@@ -1,8 +1,19 @@
-// Runs `inspect replicated-log`.
+// Runs `inspect replicated-log`: finds and checks the replicated logs in a folder or an archive.
+
+import { basename, resolve } from 'node:path'
 import { DcosctlError, errorMessage } from '../../base/errors.ts'
-import type { ReplicatedLogCheckResult, ReplicatedLogName } from '../../formats/replicated-log/archive.ts'
-import { checkReplicatedLogsAtPath } from './check-logs.ts'
-import { BrokenArchiveError } from './open.ts'
+import type { Suggestion } from '../../base/text/suggestion.ts'
+import { defaultMesosMasterDataLocation } from '../../cluster/dcos/service-data.ts'
+import {
+  checkReplicatedLog,
+  type ReplicatedLogCheckResult,
+  type ReplicatedLogName,
+} from '../../formats/replicated-log/archive.ts'
+import { ReplicatedLogDamageError } from '../../formats/replicated-log/damage.ts'
+import { overlayVariableName } from '../../formats/replicated-log/overlay.ts'
+import { readReplica } from '../../formats/replicated-log/replica.ts'
+import type { ZookeeperDataFiles } from '../../formats/zookeeper/data-files.ts'
+import { BrokenArchiveError, openFolderOrArchiveForInspect } from './open.ts'
 import { formatLogDamage, formatReplicatedLogReport } from './replicated-log-text.ts'
 
 interface Inspected {
@@ -22,47 +33,107 @@ export async function inspectReplicatedLog(
   chosen: ReplicatedLogName | undefined,
   json: boolean,
 ): Promise<Inspected> {
-  const found = await checkedLogs(path, chosen)
-  const verdicts = json ? found.slice(0, 1) : found
+  const logs = await checkReplicatedLogsAtPath(path, chosen).catch((error: unknown) => {
+    if (!(error instanceof BrokenArchiveError)) throw error
+    const what = `The data in ${path} can't be verified: ${errorMessage(error)}.`
+    throw new DcosctlError('CHECK_FAILED', { what, state: 'Nothing was changed.', cause: error })
+  })
+  const verdicts = json ? logs.slice(0, 1) : logs
   const [first] = verdicts
   const error = logError(path, verdicts)
   if (json && error && !first?.sound) throw error
   return { text: formatReplicatedLogReport(verdicts), json: first?.sound ? first.description : {}, error }
 }
 
-async function checkedLogs(
-  path: string,
-  chosen: ReplicatedLogName | undefined,
-): Promise<readonly ReplicatedLogCheckResult[]> {
-  try {
-    return await checkReplicatedLogsAtPath(path, chosen)
-  } catch (error) {
-    if (!(error instanceof BrokenArchiveError)) throw error
-    throw new DcosctlError('CHECK_FAILED', {
-      what: `The data in ${path} can't be verified: ${errorMessage(error)}.`,
-      state: 'Nothing was changed.',
-      cause: error,
-    })
-  }
-}
-
 function logError(path: string, verdicts: readonly ReplicatedLogCheckResult[]): DcosctlError | undefined {
   const damaged = verdicts.filter(verdict => !verdict.sound)
-  const state = 'Nothing was changed.'
-  const next = ['look at the log of another master, or at an older backup']
+  const next = 'look at the log of another master, or at an older backup'
   if (damaged.length > 0) {
     const what = damaged.map(
       verdict => `The data in ${verdict.log} of ${path} can't be verified: ${formatLogDamage(verdict)}.`,
     )
-    return new DcosctlError('CHECK_FAILED', { what: what.join(' '), state, next })
+    return checkFailedError(what.join(' '), next)
   }
   const concerns = verdicts.flatMap(verdict =>
     verdict.sound ? verdict.concerns.map(concern => `${verdict.log}: ${concern}`) : [],
   )
   if (concerns.length === 0) return undefined
-  return new DcosctlError('CHECK_FAILED', {
-    what: `${path} is intact, but don't restore a cluster from it: ${concerns.join('; ')}.`,
-    state,
-    next,
+  return checkFailedError(`${path} is intact, but don't restore a cluster from it: ${concerns.join('; ')}.`, next)
+}
+
+const logNames = ['replicated_log', 'overlay_replicated_log'] as const satisfies readonly ReplicatedLogName[]
+
+/** The size limit for one replicated log. Real logs have tens of megabytes, so anything larger is not a log. */
+const maxLogBytes = 512 * 1024 * 1024
+
+type Files = ReadonlyMap<string, Uint8Array>
+
+/**
+ * Checks the replicated logs at `path`. Returns at least one result, starting with the registry's log.
+ * @throws DcosctlError USAGE if `path` can't be inspected; CHECK_FAILED if it has no such log
+ * @throws BrokenArchiveError
+ */
+async function checkReplicatedLogsAtPath(
+  path: string,
+  chosen: ReplicatedLogName | undefined,
+): Promise<readonly ReplicatedLogCheckResult[]> {
+  const files = await openFolderOrArchiveForInspect(path)
+  const folders = [...new Set(files.names.filter(isLevelDbMarker).map(folderOf))]
+  const logs = new Map<ReplicatedLogName, Files>()
+  for (const folder of folders) {
+    const content = await filesIn(files, folder, path)
+    const log = identifyLog(basename(folder === '' ? resolve(path) : folder), content)
+    if (chosen !== undefined && log !== chosen) continue
+    if (logs.has(log))
+      throw checkFailedError(`There are several logs of the kind ${log} in ${path}.`, 'name the folder of one master')
+    logs.set(log, content)
+  }
+  const verdicts = logNames.flatMap(log => {
+    const content = logs.get(log)
+    return content ? [checkReplicatedLog(log, content)] : []
   })
+  if (verdicts.length > 0) return verdicts
+  throw checkFailedError(
+    `There is no ${chosen ?? 'replicated log'} in ${path}: ${folders.length === 0 ? 'no folder with a CURRENT or a MANIFEST' : 'only the other one'}.`,
+    `on a master they are ${defaultMesosMasterDataLocation.root}/replicated_log and overlay_replicated_log`,
+  )
+}
+
+const checkFailedError = (what: string, next: Suggestion) =>
+  new DcosctlError('CHECK_FAILED', { what, state: 'Nothing was changed.', next: [next] })
+
+/**
+ * True for a CURRENT or MANIFEST file, either of which marks a LevelDB folder. A folder with only one of them is a
+ * damaged log.
+ */
+const isLevelDbMarker = (name: string): boolean => /(^|\/)(CURRENT|MANIFEST-\d+)$/.test(name)
+
+const folderOf = (name: string): string => name.slice(0, Math.max(name.lastIndexOf('/'), 0))
+
+async function filesIn(files: ZookeeperDataFiles, folder: string, path: string): Promise<Files> {
+  const content = new Map<string, Uint8Array>()
+  let total = 0
+  for (const name of files.names.filter(each => folderOf(each) === folder)) {
+    const pieces: Uint8Array[] = []
+    for await (const piece of files.open(name)) {
+      total += piece.length
+      if (total > maxLogBytes)
+        throw checkFailedError(`${path} has more than ${maxLogBytes} bytes in one log.`, 'name the folder of one log')
+      pieces.push(Buffer.from(piece)) // Copy the chunk: the next one may reuse its buffer.
+    }
+    content.set(name.slice(name.lastIndexOf('/') + 1), Buffer.concat(pieces))
+  }
+  return content
+}
+
+/** Returns which replicated log a folder holds: by the folder's name or, if it was renamed, by its content. */
+function identifyLog(folder: string, content: Files): ReplicatedLogName {
+  const named = logNames.find(name => name === folder)
+  if (named) return named
+  try {
+    return readReplica(content).variables.has(overlayVariableName) ? 'overlay_replicated_log' : 'replicated_log'
+  } catch (error) {
+    if (error instanceof ReplicatedLogDamageError) return 'replicated_log' // `checkReplicatedLog` reports the damage.
+    throw error
+  }
 }

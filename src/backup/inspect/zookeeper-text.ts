@@ -1,14 +1,21 @@
-// Formats the summary that `inspect zookeeper` prints.
+// The texts of `inspect zookeeper`: its summary, the changes of `--log`, and why it exits with 3.
 
+import { DcosctlError } from '../../base/errors.ts'
 import { formatBytes } from '../../base/text/bytes.ts'
 import { toPrintableLine } from '../../base/text/one-line.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { describeNonDcosZnodes } from '../../cluster/dcos/znodes.ts'
+import type { ChangeLogEntry, LoggedChange } from '../../formats/zookeeper/changes.ts'
 import { type DamageNote, formatHex } from '../../formats/zookeeper/damage.ts'
+import type { UnverifiableStateReport, VerifiedStateAtZxid } from '../../formats/zookeeper/data-files.ts'
 import type { InspectedZookeeperState, ZookeeperInspection } from '../../formats/zookeeper/inspect.ts'
+import { znodeKeyToPath } from '../../formats/zookeeper/print-tree.ts'
+import { inexactApiCopyText } from '../objects/api-copy-as-files.ts'
 import { alignColumns } from './columns.ts'
 import type { ZnodeSizeStats, ZnodeTreeStats } from './sizes.ts'
+import { pathToZnodeKey } from './subtree.ts'
 
-export const formatInspectionNote = ({ file, offset, expected, saw }: DamageNote): string =>
+const formatInspectionNote = ({ file, offset, expected, saw }: DamageNote): string =>
   toPrintableLine(`${file}, byte ${offset}: expected ${expected}, saw ${saw}`)
 
 function noteLines(notes: readonly DamageNote[]): readonly string[] {
@@ -73,4 +80,120 @@ export function formatZnodeStats(
     `Without ACL (world:anyone:cdrwa): ${withoutAcl} of ${znodes} znodes.`,
     ...describeForeign(stats.foreign),
   ].join('\n')
+}
+
+interface TransactionLogPrintOptions {
+  /** If set, only changes to this znode are printed. */
+  readonly path: string | undefined
+  readonly json: boolean
+  /** Called wherever transactions are missing. */
+  readonly onGap: (note: DamageNote) => void
+}
+
+export async function* formatTransactionLogLines(
+  steps: AsyncIterable<ChangeLogEntry>,
+  options: TransactionLogPrintOptions,
+): AsyncGenerator<string> {
+  const key = options.path === undefined ? undefined : pathToZnodeKey(options.path)
+  for await (const step of steps) {
+    if (step.kind === 'trouble') {
+      options.onGap(step.note)
+      yield options.json
+        ? JSON.stringify({ missing: step.note })
+        : `-- transactions are missing here: ${formatInspectionNote(step.note)}`
+    } else if (key === undefined || step.change.path === key) {
+      yield options.json ? JSON.stringify(loggedChangeToJson(step.change)) : asText(step.change)
+    }
+  }
+}
+
+export function loggedChangeToJson({ zxid, time, session, path, ...rest }: LoggedChange) {
+  const named = path === undefined ? {} : { path: znodeKeyToPath(path) }
+  return { zxid: formatHex(zxid), time, session: formatHex(session), ...rest, ...named }
+}
+
+function asText({ zxid, time, session, op, path, version, bytes, ephemeral, sessionEnded }: LoggedChange): string {
+  const output = [
+    ...(version === undefined ? [] : [`version ${version}`]),
+    ...(bytes === undefined ? [] : [`${bytes} B`]),
+    ...(sessionEnded ? ['ephemeral, its session ended'] : ephemeral ? ['ephemeral'] : []),
+  ]
+  return [
+    formatHex(zxid).padEnd(13),
+    new Date(time).toISOString(),
+    formatHex(session).padEnd(18),
+    op.padEnd(13),
+    path === undefined ? '' : toPrintableLine(znodeKeyToPath(path)),
+    output.length === 0 ? '' : `(${output.join(', ')})`,
+  ]
+    .join(' ')
+    .trimEnd()
+}
+
+/** Formats only the first note, where the damage starts. The command's output lists all notes. */
+const formatFirstNote = (notes: readonly DamageNote[]): string => {
+  const [first, ...more] = notes
+  return first ? ` ${formatInspectionNote(first)}${more.length > 0 ? ` (and ${more.length} more)` : ''}.` : ''
+}
+
+/** Returns the error for an incomplete inspection, or undefined if the state is exact and at the requested zxid. */
+export function inexactZookeeperStateError(
+  path: string,
+  inspection: VerifiedStateAtZxid | UnverifiableStateReport,
+  requested: bigint | undefined,
+): DcosctlError | undefined {
+  const { claim, notes } = inspection
+  const another = 'look at another member of the ensemble, or at an older backup'
+  if (claim === 'exact') return undefined
+  if (claim === 'none') {
+    const fuzz = notes.some(({ expected }) => expected.includes('--fuzz-end'))
+    return new DcosctlError('CHECK_FAILED', {
+      what: `The data in ${path} can't be verified: ${inspection.reason}.${formatFirstNote(notes)}`,
+      state: 'No znode was printed; nothing was changed.',
+      next: [
+        ...(fuzz
+          ? [
+              suggest`if you know what srvr said once the snapshot was written:  dcosctl inspect zookeeper ${path} --fuzz-end ZXID`,
+            ]
+          : []),
+        another,
+      ],
+    })
+  }
+  if (claim === 'unproven')
+    return new DcosctlError('CHECK_FAILED', {
+      what: `${path} ${inexactApiCopyText}.`,
+      state: 'What was printed is all that is in it. Nothing was changed.',
+      next: [suggest`see what is unproven:  dcosctl backup show ${path}`],
+    })
+  const reached = formatHex(inspection.zxid)
+  const what =
+    requested !== undefined && inspection.zxid < requested
+      ? `${path} reaches only to ${reached}, not to ${formatHex(requested)}.${formatFirstNote(notes)}`
+      : `${path} is complete only up to ${reached}.${formatFirstNote(notes)}`
+  return new DcosctlError('CHECK_FAILED', {
+    what,
+    state: `What was printed is the state at ${reached}; later transactions are missing in these files. Nothing was changed.`,
+    next: [another],
+  })
+}
+
+/** Returns the error for missing transactions, or undefined if `--log` found no gaps. */
+export function missingTransactionsError(path: string, gaps: readonly DamageNote[]): DcosctlError | undefined {
+  if (gaps.length === 0) return undefined
+  return new DcosctlError('CHECK_FAILED', {
+    what: `Transactions are missing from the logs in ${path}.${formatFirstNote(gaps)}`,
+    state: 'What was printed is all that is in them. Nothing was changed.',
+    next: ['look at the logs of another member of the ensemble'],
+  })
+}
+
+export function noSuchZnodeError(path: string, znode: string, { zxid }: { readonly zxid: bigint }): DcosctlError {
+  return new DcosctlError('CHECK_FAILED', {
+    what: `There is no ${znode} in ${path} at ${formatHex(zxid)}.`,
+    state: 'Nothing was changed.',
+    next: [
+      suggest`see whether it was deleted, when and by whom:  dcosctl inspect zookeeper ${path} --log --path ${znode}`,
+    ],
+  })
 }

@@ -8,8 +8,11 @@ import { suggest } from '../../base/text/suggestion.ts'
 import { readLoggedChanges } from '../../formats/zookeeper/changes.ts'
 import { type DamageNote, formatHex } from '../../formats/zookeeper/damage.ts'
 import type { DataTree } from '../../formats/zookeeper/data-tree.ts'
-import type { InspectedZookeeperState, ZookeeperInspection } from '../../formats/zookeeper/inspect.ts'
-import { rebuildAndVerifyZookeeperTree } from '../../formats/zookeeper/inspect.ts'
+import {
+  type InspectedZookeeperState,
+  rebuildAndVerifyZookeeperTree,
+  type ZookeeperInspection,
+} from '../../formats/zookeeper/inspect.ts'
 import { formatZnodeLineBatches } from '../../formats/zookeeper/print-large.ts'
 import {
   formatJsonHeaderLine,
@@ -22,11 +25,17 @@ import { BrokenArchiveError, openFolderOrArchiveForInspect, readArchiveManifestI
 import { computeZnodeStats } from './sizes.ts'
 import type { ConfigAndIdentityFlags, StoredZookeeperFiles } from './stored.ts'
 import { subtreeMatcher } from './subtree.ts'
-import { formatTransactionLogLines } from './transaction-lines.ts'
 import { writeLines } from './write-lines.ts'
 import { formatZnodeDetails } from './znode-text.ts'
-import { inexactZookeeperStateError, missingTransactionsError, noSuchZnodeError } from './zookeeper-errors.ts'
-import { formatInspectionHeader, formatZnodeStats, formatZookeeperSummary } from './zookeeper-text.ts'
+import {
+  formatInspectionHeader,
+  formatTransactionLogLines,
+  formatZnodeStats,
+  formatZookeeperSummary,
+  inexactZookeeperStateError,
+  missingTransactionsError,
+  noSuchZnodeError,
+} from './zookeeper-text.ts'
 
 export interface InspectZookeeperFlags extends ConfigAndIdentityFlags {
   readonly files: string
@@ -53,34 +62,34 @@ interface InspectResult {
  * Prints ZooKeeper's data or transactions from a folder, an archive or a stored backup.
  * @throws DcosctlError USAGE; CHECK_FAILED if `--log` can't read an archive
  */
-export async function inspectZookeeper(wanted: InspectZookeeperFlags, out: Writable): Promise<InspectResult> {
-  const { path, json } = wanted
+export async function inspectZookeeper(flags: InspectZookeeperFlags, out: Writable): Promise<InspectResult> {
+  const { path, json } = flags
   // With pretenuring, V8 would put short-lived znodes into the old space: 50 MB for a million znodes. The flag is set
   // at run time, because on Node's command line it disables Node's compiled code (40 ms per start).
   setFlagsFromString('--no-allocation-site-pretenuring')
-  const upTo = parseZxidFlag('at', wanted.at)
-  const fuzzEnd = parseZxidFlag('fuzz-end', wanted.fuzzEnd)
-  requireAbsolutePath(path)
-  const { files, stored } = await resolveSource(wanted)
-  if (stored?.apiCopy && (wanted.log || (upTo ?? fuzzEnd) !== undefined))
+  const upTo = parseZxidFlag('at', flags.at)
+  const fuzzEnd = parseZxidFlag('fuzz-end', flags.fuzzEnd)
+  if (path !== undefined && !path.startsWith('/')) throw usageError(`--path ${path}: a path starts with /.`)
+  const { files, stored } = await resolveSource(flags)
+  if (stored?.apiCopy && (flags.log || (upTo ?? fuzzEnd) !== undefined))
     throw usageError(
       `${files} was taken through the API, so it has one state and no transactions.`,
       'leave out --log, --at and --fuzz-end',
       suggest`see what changed since:  dcosctl backup diff ${files}`,
     )
-  if (wanted.log) return { error: await writeChanges(wanted, stored, upTo, out) }
+  if (flags.log) return { error: await writeChanges(flags, stored, upTo, out) }
   const inspection = await rebuildZookeeperStateFromFiles(files, { upTo, fuzzEnd, stored })
   const error = inexactZookeeperStateError(files, inspection, upTo)
   if (inspection.claim === 'none') {
-    if (wanted.stats && json) return { error, json: headJson(inspection) }
+    if (flags.stats && json) return { error, json: headJson(inspection) }
     await writeLines(
       json ? [formatUnverifiableStateJsonLine(inspection)] : formatInspectionHeader(files, inspection),
       out,
     )
     return { error }
   }
-  if (wanted.stats) {
-    const stats = await computeZnodeStats(inspection.state.parentsFirst(), wanted.depth ?? 1, path)
+  if (flags.stats) {
+    const stats = await computeZnodeStats(inspection.state.parentsFirst(), flags.depth ?? 1, path)
     const missing = stats.whole.znodes === 0 ? noSuchZnodeError(files, path ?? '/', inspection) : undefined
     if (json) return { error: error ?? missing, json: { ...headJson(inspection), ...stats } }
     await writeLines([formatZnodeStats(files, inspection, stats, stored?.clusterKind.describeForeignZnodes)], out)
@@ -109,15 +118,15 @@ const znodeOverheadBytes = 200
 
 /** Writes the znodes as JSON lines. Returns false if there is no znode at `path`. */
 async function writeJsonLines(
-  found: InspectedZookeeperState,
+  inspection: InspectedZookeeperState,
   path: string | undefined,
   out: Writable,
 ): Promise<boolean> {
-  const { state } = found
+  const { state } = inspection
   const isWanted = path === undefined ? () => true : subtreeMatcher(path)
   const totals = path === undefined ? state.totals : await totalsWithin(state, isWanted)
   async function* lines() {
-    yield formatJsonHeaderLine(found, totals, state.tree.sessions)
+    yield formatJsonHeaderLine(inspection, totals, state.tree.sessions)
     // Read a small subtree in one pass, and a large one in ranges.
     const isLittle = totals.dataBytes + znodeOverheadBytes * totals.znodes < smallTreeBytes
     if (totals.znodes === 0) return
@@ -144,25 +153,18 @@ async function totalsWithin(state: DataTree, isWanted: (key: string) => boolean)
 /** Writes the summary, or the details of the znode at `path`. Returns false if that znode does not exist. */
 async function writePage(
   files: string,
-  found: InspectedZookeeperState,
+  inspection: InspectedZookeeperState,
   path: string | undefined,
   out: Writable,
 ): Promise<boolean> {
   if (path === undefined) {
-    await writeLines(
-      [formatZookeeperSummary(files, found, await computeZnodeStats(found.state.parentsFirst(), 1))],
-      out,
-    )
+    const stats = await computeZnodeStats(inspection.state.parentsFirst(), 1)
+    await writeLines([formatZookeeperSummary(files, inspection, stats)], out)
     return true
   }
-  const znode = await formatZnodeDetails(found, path)
-  await writeLines([...formatInspectionHeader(files, found), '', znode ?? `There is no ${path}.`], out)
+  const znode = await formatZnodeDetails(inspection, path)
+  await writeLines([...formatInspectionHeader(files, inspection), '', znode ?? `There is no ${path}.`], out)
   return znode !== undefined
-}
-
-function requireAbsolutePath(path: string | undefined): void {
-  if (path === undefined || path.startsWith('/')) return
-  throw usageError(`--path ${path}: a path starts with /.`)
 }
 
 const headJson = (inspection: ZookeeperInspection) =>
@@ -171,16 +173,16 @@ const headJson = (inspection: ZookeeperInspection) =>
     : { zxid: formatHex(inspection.zxid), claim: inspection.claim, notes: inspection.notes }
 
 async function writeChanges(
-  wanted: InspectZookeeperFlags,
+  flags: InspectZookeeperFlags,
   stored: StoredZookeeperFiles | undefined,
   upTo: bigint | undefined,
   out: Writable,
 ): Promise<DcosctlError | undefined> {
-  const { files, path, json } = wanted
+  const { files, path, json } = flags
   const gaps: DamageNote[] = []
   try {
     const steps = readLoggedChanges(await (stored?.open() ?? openFolderOrArchiveForInspect(files)), upTo)
-    await writeLines(formatTransactionLogLines(steps, { path, json, onTrouble: note => gaps.push(note) }), out)
+    await writeLines(formatTransactionLogLines(steps, { path, json, onGap: note => gaps.push(note) }), out)
   } catch (error) {
     if (!(error instanceof BrokenArchiveError)) throw error
     return new DcosctlError('CHECK_FAILED', {
@@ -212,17 +214,24 @@ interface ReadZookeeperStateOptions {
 /** Rebuilds ZooKeeper's state from its files. @throws DcosctlError USAGE if `path` can't be inspected; disk errors */
 export async function rebuildZookeeperStateFromFiles(
   path: string,
-  { upTo, fuzzEnd: answer, stored }: ReadZookeeperStateOptions,
+  { upTo, fuzzEnd, stored }: ReadZookeeperStateOptions,
 ): Promise<ZookeeperInspection> {
   if (stored) {
-    const found = await rebuildAndVerifyZookeeperTree(await stored.open(), { upTo, fuzzEnd: answer ?? stored.fuzzEnd })
-    if (!stored.apiCopy || found.claim === 'none') return found
-    return { ...found, base: 'a copy through the API', claim: stored.apiCopy.isExact ? found.claim : 'unproven' }
+    const inspection = await rebuildAndVerifyZookeeperTree(await stored.open(), {
+      upTo,
+      fuzzEnd: fuzzEnd ?? stored.fuzzEnd,
+    })
+    if (!stored.apiCopy || inspection.claim === 'none') return inspection
+    return {
+      ...inspection,
+      base: 'a copy through the API',
+      claim: stored.apiCopy.isExact ? inspection.claim : 'unproven',
+    }
   }
   try {
     const files = await openFolderOrArchiveForInspect(path)
     const recorded = await readArchiveManifestInfo(path)
-    const inspection = await rebuildAndVerifyZookeeperTree(files, { upTo, fuzzEnd: answer ?? recorded.fuzzEnd })
+    const inspection = await rebuildAndVerifyZookeeperTree(files, { upTo, fuzzEnd: fuzzEnd ?? recorded.fuzzEnd })
     return { ...inspection, notes: [...recorded.notes, ...inspection.notes] }
   } catch (error) {
     if (!(error instanceof BrokenArchiveError)) throw error

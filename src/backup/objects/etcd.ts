@@ -12,8 +12,12 @@ import { type EtcdV2Key, parseEtcdV2Keys } from '../../formats/etcd/v2-keys.ts'
 import { readTarEntries } from '../../formats/tar.ts'
 import { readStreamToBuffer } from '../../store/bytes.ts'
 import type { ObjectContentOfKind } from '../../store/content.ts'
-import { decodeWhileCopying } from './decode-while-copying.ts'
-import { exportIdleTimeoutMs, exportTimeoutSeconds, type ObjectSourceOpener } from './object-source.ts'
+import {
+  decodeWhileCopying,
+  exportIdleTimeoutMs,
+  exportTimeoutSeconds,
+  type ObjectSourceOpener,
+} from './object-source.ts'
 
 /** The keys of etcd's v2 API, which a snapshot lacks. They are added to DC/OS' archive if there are any. */
 const v2KeysName = 'etcd_v2_keys.json'
@@ -89,9 +93,9 @@ export async function readV2KeysFromEtcdArchive(archive: AsyncIterable<Uint8Arra
 type EntryReader<T> = (entry: AsyncIterable<unknown>, sizeBytes: number) => Promise<T>
 
 async function withSnapshotEntry<T>(archive: AsyncIterable<Uint8Array>, read: EntryReader<T>): Promise<T> {
-  const seen = await withEntry(archive, snapshotName, read)
-  if (!seen) throw new OperationError(`the archive of etcd has no ${snapshotName}`)
-  return seen
+  const value = await withEntry(archive, snapshotName, read)
+  if (!value) throw new OperationError(`the archive of etcd has no ${snapshotName}`)
+  return value
 }
 
 async function withEntry<T>(
@@ -99,13 +103,13 @@ async function withEntry<T>(
   name: string,
   read: EntryReader<T>,
 ): Promise<T | undefined> {
-  let seen: T | undefined
+  let value: T | undefined
   const tar = pipeline(archive, createGunzip(), () => {}) // Errors are ignored in this callback, because the code that reads `tar` receives them.
   for await (const entry of readTarEntries(tar)) {
     if (entry.header.name !== name) entry.resume()
-    else seen = await read(entry, entry.header.size ?? 0)
+    else value = await read(entry, entry.header.size ?? 0)
   }
-  return seen
+  return value
 }
 
 /** Checks the SHA-256 digest that etcd appends to a snapshot. */

@@ -6,8 +6,12 @@ import { readScript } from '../../base/shell/script.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { iamBackupCommand } from '../../cluster/dcos/programs.ts'
 import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
-import { decodeWhileCopying } from './decode-while-copying.ts'
-import { exportIdleTimeoutMs, exportTimeoutSeconds, type ObjectSourceOpener } from './object-source.ts'
+import {
+  decodeWhileCopying,
+  exportIdleTimeoutMs,
+  exportTimeoutSeconds,
+  type ObjectSourceOpener,
+} from './object-source.ts'
 
 const script = readScript(import.meta, 'scripts/dump-iam.sh')
 

@@ -32,7 +32,7 @@ const jsonApiSource =
     const from = await leaders[which](ctx)
     const service = createNodeServiceHttpClient(ctx, from, which)
     const answer = await service.request({ path, big: true })
-    const said = objectContentSchema.parse({
+    const description = objectContentSchema.parse({
       kind: what,
       from,
       path,
@@ -42,7 +42,7 @@ const jsonApiSource =
     async function* plain() {
       yield answer.body
     }
-    return { plain: plain(), content: () => said }
+    return { plain: plain(), content: () => description }
   }
 
 const leaders = {

@@ -1,20 +1,24 @@
-// Backs up a master's own files: identity, roles, certificates, configuration.
+// Backs up the files and settings that are needed to rebuild a master, a member of an ensemble or the bootstrap host.
 
+import { dirname } from 'node:path/posix'
 import { OperationError } from '../../base/errors.ts'
 import { dcosctlDataDirOnNode } from '../../base/node-data-dir.ts'
-import { readScript } from '../../base/shell/script.ts'
+import { readScript, withVariables } from '../../base/shell/script.ts'
+import { wrapScriptAsWriter } from '../../clients/ssh/other-user.ts'
+import { getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
 import { clusterIdFile, dcosVersionFile, masterConfigFiles } from '../../cluster/dcos/master-files.ts'
 import { parseDcosVersionFile } from '../../cluster/dcos/node.ts'
+import { inspectMemberHost } from '../../cluster/discovery/ensemble.ts'
+import { recordNodeFacts } from '../../cluster/discovery/node-records.ts'
 import { readTarEntries } from '../../formats/tar.ts'
-import { readStreamToBuffer } from '../../store/bytes.ts'
-import { decodeWhileCopying } from './decode-while-copying.ts'
-import { type ObjectSourceOpener, streamIdleTimeoutMs } from './object-source.ts'
+import { bytesToStream, readStreamToBuffer } from '../../store/bytes.ts'
+import { decodeWhileCopying, type ObjectSourceOpener, streamIdleTimeoutMs } from './object-source.ts'
 
-const script = readScript(import.meta, 'scripts/pack-master-files.sh')
+const packMasterFilesScript = readScript(import.meta, 'scripts/pack-master-files.sh')
 
 export const openMasterConfigFilesSource: ObjectSourceOpener = async (ctx, { from }, signal) => {
   const host = await ctx.hosts.host(from)
-  const stdout = await host.stream(script, {
+  const stdout = await host.stream(packMasterFilesScript, {
     purpose: 'copying its settings',
     as: 'root',
     variables: { base: dcosctlDataDirOnNode, paths: masterConfigFiles.join(' ') },
@@ -62,4 +66,77 @@ export async function summarizeNodeFilesArchive(tar: AsyncIterable<unknown>): Pr
     clusterId: facts.get(`./${clusterIdFile}`),
     version: parseDcosVersionFile(facts.get(`./${dcosVersionFile}`)),
   }
+}
+
+/** The files next to zoo.cfg that zkEnv.sh, Debian's init script and the loggers read. */
+const extraConfigFiles = ['java.env', 'zookeeper-env.sh', 'environment', 'log4j.properties', 'logback.xml']
+
+const packMemberFilesScript = readScript(import.meta, 'scripts/pack-member-files.sh')
+
+export const openMemberConfigFilesSource: ObjectSourceOpener = async (ctx, { from }, signal) => {
+  const { unit = '', runAs: user } = getEnsembleMember(ctx, from)
+  const { config, dynamicConfig, dataDir } = ctx.setupAtLogin?.get(from) ?? (await inspectMemberHost(ctx, from))
+  const extraFiles = extraConfigFiles.map(name => `${dirname(config)}/${name}`)
+  const args = [config, ...(dynamicConfig === undefined ? [] : [dynamicConfig]), `${dataDir}/myid`, ...extraFiles]
+  const host = await ctx.hosts.host(from)
+  const stdout = await host.stream(packMemberFilesScript, {
+    purpose: 'copying its settings',
+    as: { user },
+    variables: { unit },
+    args,
+    idleTimeoutMs: streamIdleTimeoutMs,
+    signal,
+  })
+  const { plain, result } = decodeWhileCopying(stdout, summarizeNodeFilesArchive)
+  return { plain, content: () => ({ kind: 'node-files', from, files: result().files }) }
+}
+
+/** Also keeps the facts of `from` and `orElse` as their last healthy records. Leaves out a node that can't be asked. */
+export const openNodeFactsSource: ObjectSourceOpener = async (ctx, { from, orElse = [] }) => {
+  const records = await Promise.all(
+    [from, ...orElse].map(async node => [node, await recordNodeFacts(ctx, node)] as const),
+  )
+  const recorded = records.filter(([, record]) => record !== undefined)
+  return {
+    plain: bytesToStream(Buffer.from(`${JSON.stringify(Object.fromEntries(recorded), undefined, 1)}\n`)),
+    content: () => ({ kind: 'node-facts', nodes: recorded.map(([node]) => node) }),
+  }
+}
+
+const packGenconfScript = readScript(import.meta, 'scripts/pack-genconf.sh')
+
+/** An installer needs the bootstrap host's genconf folder to rebuild the cluster. */
+export const openGenconfSource: ObjectSourceOpener = async (ctx, { from }, signal) => {
+  const { bootstrap } = ctx.file
+  if (!bootstrap) throw new OperationError('the cluster file names no bootstrap host any more')
+  const { genconf, serve } = bootstrap
+  const host = await ctx.hosts.host(from)
+  const script = wrapScriptAsWriter(
+    genconf,
+    withVariables(packGenconfScript, { folder: genconf, withServe: serve ? 'yes' : '' }),
+  )
+  const stdout = await host.stream(script, {
+    purpose: 'copying genconf',
+    as: 'root',
+    idleTimeoutMs: streamIdleTimeoutMs,
+    signal,
+  })
+  const { plain, result } = decodeWhileCopying(stdout, validateGenconfArchive)
+  return { plain, content: () => ({ kind: 'bootstrap-genconf', from, path: genconf, serve, files: result() }) }
+}
+
+/**
+ * Validates a tar archive of genconf, and returns its number of files.
+ * @throws Error if it is damaged, cut off, or has no config.yaml
+ */
+export async function validateGenconfArchive(tar: AsyncIterable<unknown>): Promise<number> {
+  let files = 0
+  let config = false
+  for await (const entry of readTarEntries(tar)) {
+    if (entry.header.type === 'file') files++
+    if (entry.header.name === './config.yaml') config = true
+    entry.resume()
+  }
+  if (!config) throw new OperationError('there is no config.yaml in it')
+  return files
 }

@@ -1,6 +1,8 @@
-// The interface that the source of every backup object implements.
+// What the sources of backup objects share: their interface, time limits, and decoding a stream while it is copied.
 
+import { PassThrough } from 'node:stream'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { writeAndWait } from '../../formats/write-to-stream.ts'
 import type { PlannedBackupObject } from '../../plan/actions.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ObjectContent } from '../../store/content.ts'
@@ -33,3 +35,40 @@ export const exportTimeoutSeconds = 60
  * must expire before this one.
  */
 export const exportIdleTimeoutMs = (exportTimeoutSeconds + 40) * 1000
+
+interface PassThroughWithDecodedResult<T> {
+  /** The source's bytes, unchanged. Ends after `decode` has read everything, and fails as soon as `decode` does. */
+  readonly plain: AsyncIterable<Uint8Array>
+  /** Returns the result of `decode`. @throws Error if called before `plain` has ended */
+  result(): T
+}
+
+export function decodeWhileCopying<T>(
+  source: AsyncIterable<Uint8Array>,
+  decode: (copy: AsyncIterable<Uint8Array>) => Promise<T>,
+): PassThroughWithDecodedResult<T> {
+  const copy = new PassThrough()
+  const decoding = decode(copy)
+  decoding.catch(() => copy.destroy()) // Avoids an unhandled rejection: the promise is awaited below.
+  let decoded: { readonly as: T } | undefined
+  async function* plain() {
+    try {
+      for await (const chunk of source) {
+        if (!(await writeAndWait(copy, chunk))) await decoding
+        yield chunk
+      }
+      copy.end()
+      decoded = { as: await decoding }
+    } catch (error) {
+      copy.destroy()
+      throw error
+    }
+  }
+  return {
+    plain: plain(),
+    result() {
+      if (!decoded) throw new Error('what is in it is known once the stream has ended')
+      return decoded.as
+    },
+  }
+}

@@ -11,23 +11,30 @@ import type { PlannedBackupObject } from '../../plan/actions.ts'
 import { type RecordByClusterKind, selectByClusterKind } from '../../plan/facts/cluster-kind.ts'
 import { readStreamToBuffer } from '../../store/bytes.ts'
 import type { ObjectDecoder } from '../../store/verify-backup.ts'
-import { openGenconfSource, validateGenconfArchive } from './bootstrap-genconf.ts'
 import {
   openClusterFileSource,
   openConnectionStringClusterFileSource,
   openEnsembleClusterFileSource,
   openKnownHostsSource,
 } from './cluster-file-and-known-hosts.ts'
-import { replicatedLogsToManifestFields } from './describe-logs.ts'
 import { openEtcdSource, validateEtcdBackupArchive } from './etcd.ts'
 import { openIamDatabaseSource, validateSqlDump } from './iam-database.ts'
 import { jsonApiSources } from './json-source.ts'
-import { openMemberConfigFilesSource } from './member-files.ts'
-import { openNodeFactsSource } from './node-facts.ts'
-import { openMasterConfigFilesSource, summarizeNodeFilesArchive } from './node-files.ts'
+import {
+  openGenconfSource,
+  openMasterConfigFilesSource,
+  openMemberConfigFilesSource,
+  openNodeFactsSource,
+  summarizeNodeFilesArchive,
+  validateGenconfArchive,
+} from './node-files.ts'
 import type { ObjectSourceOpener } from './object-source.ts'
 import { parseJsonStream } from './parse-json.ts'
-import { openReplicatedLogsSource, openStoppedReplicatedLogsSource } from './replicated-logs.ts'
+import {
+  openReplicatedLogsSource,
+  openStoppedReplicatedLogsSource,
+  replicatedLogsToManifestFields,
+} from './replicated-logs.ts'
 import { decodeArchiveAndCheckTreeDigest, formatZookeeperDamageNote } from './zookeeper-digest.ts'
 import { openOfflineZookeeperSource, openStoppedZookeeperSource, openZookeeperFilesSource } from './zookeeper-files.ts'
 import { openZookeeperApiSource } from './zookeeper-znodes.ts'
@@ -47,18 +54,12 @@ const sharedSources = {
   'node-facts': openNodeFactsSource,
 }
 
+const ensembleSources = { ...sharedSources, 'node-files': openMemberConfigFilesSource }
+
 const sources: RecordByClusterKind<{ readonly [W in PlannedBackupObject['what']]: ObjectSourceOpener }> = {
   dcos: { ...sharedSources, 'node-files': openMasterConfigFilesSource, 'cluster-file': openClusterFileSource },
-  zookeeper: {
-    ...sharedSources,
-    'node-files': openMemberConfigFilesSource,
-    'cluster-file': openEnsembleClusterFileSource,
-  },
-  'connection-string': {
-    ...sharedSources,
-    'node-files': openMemberConfigFilesSource,
-    'cluster-file': openConnectionStringClusterFileSource,
-  },
+  zookeeper: { ...ensembleSources, 'cluster-file': openEnsembleClusterFileSource },
+  'connection-string': { ...ensembleSources, 'cluster-file': openConnectionStringClusterFileSource },
 }
 
 export const openObjectSource: ObjectSourceOpener = (ctx, object, signal, run) =>

@@ -2,7 +2,7 @@
 
 import type { ServiceDataLocation } from '../../clients/ssh/other-user.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { defaultMesosMasterDataLocation, zookeeperDataLocation } from '../../cluster/dcos/service-data.ts'
+import { zookeeperDataLocation } from '../../cluster/dcos/service-data.ts'
 import { findMesosMasterDataLocation } from '../../cluster/discovery/mesos-data.ts'
 import { streamSavedLogsScript } from '../../formats/replicated-log/hot-copy.ts'
 import { streamSavedZookeeperCopyScript } from '../../formats/zookeeper/hot-copy.ts'
@@ -10,21 +10,17 @@ import type { ServiceStoppedForBackup } from '../../plan/actions.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { streamIdleTimeoutMs } from './object-source.ts'
 
-/**
- * The unit, data folder and display name of each service that a backup can stop. Copies stay beside the data, because
- * hard links need the same disk.
- */
-const stoppedServices: { readonly [S in ServiceStoppedForBackup]: ServiceDataLocation & { readonly says: string } } = {
-  zookeeper: { ...zookeeperDataLocation, says: 'ZooKeeper' },
-  'mesos-master': { ...defaultMesosMasterDataLocation, says: 'the Mesos master' },
+const serviceLabels: Readonly<Record<ServiceStoppedForBackup, string>> = {
+  zookeeper: 'ZooKeeper',
+  'mesos-master': 'the Mesos master',
 }
 
 /** The prefix of a copy's folder. It starts with a dot, so that neither service reads the folder. */
 export const stoppedCopyFolderPrefix = '.dcosctl-stopped-copy.'
 
 export interface ServiceUnitAndCopyFolder extends ServiceDataLocation {
-  readonly says: string
-  /** The folder for this run's copy. */
+  readonly label: string
+  /** The folder for this run's copy. It is beside the data, because hard links need the same disk. */
   readonly copy: string
 }
 
@@ -35,7 +31,7 @@ export async function getServiceUnitAndCopyFolder(
   run: string,
 ): Promise<ServiceUnitAndCopyFolder> {
   const data = service === 'mesos-master' ? await findMesosMasterDataLocation(ctx, node) : zookeeperDataLocation
-  return { ...stoppedServices[service], ...data, copy: `${data.root}/${stoppedCopyFolderPrefix}${run}` }
+  return { ...data, label: serviceLabels[service], copy: `${data.root}/${stoppedCopyFolderPrefix}${run}` }
 }
 
 /**
@@ -52,13 +48,11 @@ export async function streamCopyTakenWhileStopped(
   const host = await ctx.hosts.host(node)
   const script = service === 'zookeeper' ? streamSavedZookeeperCopyScript : streamSavedLogsScript
   const data = await getServiceUnitAndCopyFolder(ctx, node, service, run)
-  const options = {
+  return host.stream(script, {
     purpose: 'reading the stopped copy',
     as: data,
     variables: { folder: data.copy },
     idleTimeoutMs: streamIdleTimeoutMs,
     signal,
-  }
-  const stdout = await host.stream(script, options)
-  return stdout
+  })
 }

@@ -47,7 +47,7 @@ export const stopCopyAndRestartServiceHandler: ActionHandler<'copy-stopped'> = {
     const reach = () => ctx.hosts.host(node)
     const host = await reach()
     const stopped = await getServiceUnitAndCopyFolder(ctx, node, service, run)
-    const { unit, says } = stopped
+    const { unit, label } = stopped
     if (service === 'mesos-master') await rememberLeaderRegistryBeforeStop(ctx)
     await armRestartTimer(host, {
       run,
@@ -59,13 +59,13 @@ export const stopCopyAndRestartServiceHandler: ActionHandler<'copy-stopped'> = {
     await startNodeStep(host, { ...name, script: buildCopyScript(service, stopped), token })
     const unreachable = (reason: string) => log(`lost the connection to ${node}, which continues on its own: ${reason}`)
     let down = ''
-    const hear = (line: string) => {
+    const onLine = (line: string) => {
       const [, seconds] = /^down for (\d+) s$/.exec(line) ?? []
       if (seconds === undefined) log(line)
       else down = seconds
     }
-    const ended = await followNodeStep(reach, name, { log: hear, signal, unreachable, giveUpAfterMs })
-    if (ended.state === 'ended' && ended.exit === 0) return `${says} on ${node} was stopped for ${down} s`
+    const ended = await followNodeStep(reach, name, { log: onLine, signal, unreachable, giveUpAfterMs })
+    if (ended.state === 'ended' && ended.exit === 0) return `${label} on ${node} was stopped for ${down} s`
     const output = ended.tail.length > 0 ? `: ${ended.tail.slice(-3).join(' / ')}` : ''
     throw new OperationError(`${describeScriptFailure(`copy on ${node}`, ended)}${output}`)
   },
@@ -78,7 +78,7 @@ export const startServiceAfterCopyHandler: ActionHandler<'start-again'> = {
 
   async perform({ node, service }, ctx, { run, mustEndFirst = [] }) {
     const host = await ctx.hosts.host(node)
-    const { unit, says } = await getServiceUnitAndCopyFolder(ctx, node, service, run)
+    const { unit, label } = await getServiceUnitAndCopyFolder(ctx, node, service, run)
     for (const { part, attempt } of mustEndFirst) await endStep(host, { run, part: partIdForAttempt(part, attempt) })
     await runScriptOrThrow(host, `starting ${unit}`, startScript, {
       as: 'root',
@@ -86,7 +86,7 @@ export const startServiceAfterCopyHandler: ActionHandler<'start-again'> = {
       timeoutMs: requestTimeoutMs * 2,
     })
     const timer = await disarmRestartTimer(host, { run, part: restartTimerName(service) })
-    return `${says} runs on ${node}${timer === 'fired' ? "; the node's own timer had started it" : ''}`
+    return `${label} runs on ${node}${timer === 'fired' ? "; the node's own timer had started it" : ''}`
   },
 }
 

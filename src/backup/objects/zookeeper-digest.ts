@@ -55,7 +55,9 @@ export async function decodeArchiveAndCheckTreeDigest(
     return contents
   }
   const files = await loadDataFilesInMemory(again, 2 * maxSecondCopyBytes)
-  const found = await rebuildAndVerifyZookeeperTree(files, isKept ? { upTo: exactAt, fuzzEnd: exactAt } : {})
-  if (found.claim === 'exact') return contents
-  throw new TreeDigestMismatchError(`it makes a wrong tree: ${found.notes.map(formatZookeeperDamageNote).join('; ')}`)
+  const inspection = await rebuildAndVerifyZookeeperTree(files, isKept ? { upTo: exactAt, fuzzEnd: exactAt } : {})
+  if (inspection.claim === 'exact') return contents
+  throw new TreeDigestMismatchError(
+    `it makes a wrong tree: ${inspection.notes.map(formatZookeeperDamageNote).join('; ')}`,
+  )
 }

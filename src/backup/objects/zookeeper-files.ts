@@ -22,15 +22,14 @@ import {
   markMemberAsBadCopySource,
   type ZookeeperMemberToCopyFrom,
 } from './choose-zookeeper-member.ts'
-import { decodeWhileCopying } from './decode-while-copying.ts'
-import { largestZnodeToManifestField } from './largest-znode.ts'
-import type { ObjectSource, ObjectSourceOpener } from './object-source.ts'
+import { decodeWhileCopying, type ObjectSource, type ObjectSourceOpener } from './object-source.ts'
 import { streamCopyTakenWhileStopped } from './read-stopped-copy.ts'
 import {
   decodeArchiveAndCheckTreeDigest,
   formatZookeeperDamageNote,
   TreeDigestMismatchError,
 } from './zookeeper-digest.ts'
+import { largestZnodeToManifestField } from './zookeeper-znodes.ts'
 
 /** Copies ZooKeeper's files from a running server. */
 export const openZookeeperFilesSource: ObjectSourceOpener = async (ctx, object, signal) => {
@@ -148,14 +147,14 @@ function decodeCopy(
 ): ObjectSource {
   const maxKeptBytes = serverVersionHasTreeDigest(version) === false ? 0 : smallCopyBytes
   const { plain, result } = decodeWhileCopying(stdout, async copy => {
-    const of = await decodeArchiveAndCheckTreeDigest(copy, { fuzzEnd, maxKeptBytes, copyAgain }).catch(
+    const summary = await decodeArchiveAndCheckTreeDigest(copy, { fuzzEnd, maxKeptBytes, copyAgain }).catch(
       (error: unknown) => {
         if (!(error instanceof TreeDigestMismatchError)) throw error
         markMemberAsBadCopySource(ctx, from)
         throw new OperationError(`the copy of ZooKeeper's files of ${from} could not be restored: ${error.message}`)
       },
     )
-    const { exactAt, notes } = of
+    const { exactAt, notes } = summary
     if (exactAt === undefined) {
       markMemberAsBadCopySource(ctx, from)
       throw new OperationError(
@@ -165,14 +164,14 @@ function decodeCopy(
     return {
       kind: 'zookeeper-files' as const,
       from,
-      snapshotZxid: formatHex(of.snapshotZxid),
+      snapshotZxid: formatHex(summary.snapshotZxid),
       exactAt: formatHex(exactAt),
-      ...(await query(exactAt, of)),
-      ...(of.znodesInLogs !== undefined && { fuzzEnd: formatHex(0n), znodes: of.znodesInLogs }),
-      znodesInSnapshot: of.znodesInSnapshot,
-      transactions: of.records,
+      ...(await query(exactAt, summary)),
+      ...(summary.znodesInLogs !== undefined && { fuzzEnd: formatHex(0n), znodes: summary.znodesInLogs }),
+      znodesInSnapshot: summary.znodesInSnapshot,
+      transactions: summary.records,
       notes: notes.map(formatZookeeperDamageNote),
-      largestZnode: largestZnodeToManifestField(of.largest),
+      largestZnode: largestZnodeToManifestField(summary.largest),
       ...marks,
     }
   })

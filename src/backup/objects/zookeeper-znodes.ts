@@ -1,14 +1,15 @@
 // Backs up ZooKeeper through its API, if its files can't be read.
 
+import { truncateMessage } from '../../base/errors.ts'
 import type { CopyConsistency } from '../../clients/zookeeper/walk/consistency.ts'
 import { dumpAllZnodesThroughApi } from '../../clients/zookeeper/walk/copy-znodes.ts'
 import { withBatchClient } from '../../cluster/discovery/zookeeper-batch-client.ts'
 import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
 import { znodeKeyToPath } from '../../formats/zookeeper/print-tree.ts'
-import type { ObjectContentFields } from '../../store/content.ts'
+import type { LargestZnode } from '../../formats/zookeeper/znode-sizes.ts'
+import type { ObjectContentFields, ObjectContentOfKind } from '../../store/content.ts'
 import { chooseZookeeperMemberToCopyFrom } from './choose-zookeeper-member.ts'
-import { largestZnodeToManifestField } from './largest-znode.ts'
 import type { ObjectSourceOpener } from './object-source.ts'
 
 export const openZookeeperApiSource: ObjectSourceOpener = async (ctx, object, signal) => {
@@ -57,3 +58,12 @@ function consistencyFields(claim: CopyConsistency): { readonly claim: CopyConsis
       return { claim: 'fuzzy', first: formatHex(claim.first), last: formatHex(claim.last), changed: claim.changed }
   }
 }
+
+/** Any client may have chosen the path, so it is truncated and escaped. */
+export const largestZnodeToManifestField = ({
+  key,
+  bytes,
+}: LargestZnode): NonNullable<ObjectContentOfKind<'zookeeper-files'>['largestZnode']> => ({
+  path: truncateMessage(znodeKeyToPath(key)),
+  bytes,
+})

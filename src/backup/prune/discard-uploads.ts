@@ -31,8 +31,11 @@ export async function findUploadsOutsideIncompleteBackups(
 }
 
 /** Returns the uploads that the plan names and that have not been written to since. */
-async function findStaleUploads({ keys, olderThan, store: meant }: ActionOf<'discard-uploads'>, ctx: ClusterContext) {
-  const store = await openStoreNamedInPlan(ctx, meant)
+async function findStaleUploads(
+  { keys, olderThan, store: location }: ActionOf<'discard-uploads'>,
+  ctx: ClusterContext,
+) {
+  const store = await openStoreNamedInPlan(ctx, location)
   const all = await Array.fromAsync(store.unfinished(`${ctx.file.cluster.name}/`))
   return all.filter(({ key, since }) => keys.includes(key) && Date.now() - since.getTime() >= olderThan * 1000)
 }

@@ -19,8 +19,7 @@ import { backupShrinkCheckIdAndDefault } from '../../store/shrunk.ts'
 import { resolveBackupName } from '../read/find-backup.ts'
 import { formatBackupDetails } from '../read/report.ts'
 import { restoreTargetLabels } from '../read/restorable-text.ts'
-import { findProtectedRestorePoints } from './restore-points.ts'
-import { findUpgradeRestorePoints } from './upgrades.ts'
+import { findProtectedRestorePoints, findUpgradeRestorePoints } from './restore-points.ts'
 
 /**
  * Plans the removal of one backup. `preview` describes it, and `warning` is empty if other backups can replace it.

@@ -20,10 +20,9 @@ import { manifestFileName } from '../../store/manifest.ts'
 import { compareBackupsOldestFirst } from '../../store/order.ts'
 import { maxConcurrentStoreRequests } from '../../store/read-manifest.ts'
 import type { Store } from '../../store/store.ts'
-import { decideRetention, type PruneRules } from './decide.ts'
 import { findUploadsOutsideIncompleteBackups } from './discard-uploads.ts'
 import { getPruneRules } from './read-back.ts'
-import type { RetentionDecision } from './retention.ts'
+import { decideRetention, type PruneRules, type RetentionDecision } from './retention.ts'
 
 export interface PrunePlan {
   readonly plan: DcosPlan
@@ -52,10 +51,10 @@ export async function planPrune(ctx: ClusterContext, now: Date): Promise<PrunePl
   const store = await ctx.store()
   const backups = await (await getBackupCatalog(ctx, { now })).all()
   const rules = getPruneRules(ctx, retention)
-  const found = decideRetention(backups.assessed, rules, now)
+  const byRules = decideRetention(backups.assessed, rules, now)
   const isOld = (written: Date) => now.getTime() - written.getTime() >= leftoversAfter * 1000
   const age = (written: Date) => formatAge(written, now, 1)
-  const { decisions, areLocksHidden } = await respectObjectLocks(ctx, store, found.decisions)
+  const { decisions, areLocksHidden } = await respectObjectLocks(ctx, store, byRules.decisions)
   const remove = decisions.filter(({ isKept }) => !isKept)
   const keptByStoreTime = keptAtLastWrite(backups, rules, now)
   const inDoubt = remove.map(({ backup }) => backup).filter(backup => keptByStoreTime.has(backup))
@@ -78,8 +77,8 @@ export async function planPrune(ctx: ClusterContext, now: Date): Promise<PrunePl
     notes: [
       ...omitFalse(
         remove.length > 0 &&
-          found.reliedOn.length > 0 &&
-          `Before anything is deleted, dcosctl reads back ${formatShortList(found.reliedOn.map(({ backup }) => backup))}`,
+          byRules.reliedOn.length > 0 &&
+          `Before anything is deleted, dcosctl reads back ${formatShortList(byRules.reliedOn.map(({ backup }) => backup))}`,
         inDoubt.length > 0 &&
           `The days for which ${formatShortList(inDoubt)} must be kept are over by this host's clock. Before it deletes, dcosctl asks the store for the time`,
       ),

@@ -14,7 +14,7 @@ import { type Store, StoreError } from '../../store/store.ts'
 import { readStoreClock } from '../../store/store-clock.ts'
 import { findDamagedObjects } from '../../store/verify-backup.ts'
 import { verifyBackupToRecordDamage } from '../verify/record-damage.ts'
-import { decideRetention, type PruneRules } from './decide.ts'
+import { decideRetention, type PruneRules } from './retention.ts'
 
 type ReadBack = { readonly is: 'intact' } | { readonly is: 'damaged' | 'unreadable' | 'gone'; readonly why: string }
 

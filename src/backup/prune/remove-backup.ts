@@ -17,10 +17,10 @@ import type { Store } from '../../store/store.ts'
 import { recheckReasonToKeepBackup } from './read-back.ts'
 
 async function probeBackupFolder(
-  { backup, store: meant }: { readonly backup: string; readonly store: string },
+  { backup, store: location }: { readonly backup: string; readonly store: string },
   ctx: ClusterContext,
 ) {
-  const store = await openStoreNamedInPlan(ctx, meant)
+  const store = await openStoreNamedInPlan(ctx, location)
   for await (const _ of store.list(getBackupFolder(ctx.file.cluster, backup))) return 'absent'
   return 'in-place'
 }
@@ -28,8 +28,8 @@ async function probeBackupFolder(
 export const removeExpiredBackupHandler: ActionHandler<'remove-backup'> = {
   probe: probeBackupFolder,
 
-  async perform({ backup, rules, store: meant }, ctx, { log }) {
-    const store = await openStoreNamedInPlan(ctx, meant)
+  async perform({ backup, rules, store: location }, ctx, { log }) {
+    const store = await openStoreNamedInPlan(ctx, location)
     const { cluster } = ctx.file
     const result = await readManifest(store, cluster.name, backup)
     if ('manifest' in result) {
@@ -47,8 +47,8 @@ export const removeExpiredBackupHandler: ActionHandler<'remove-backup'> = {
 export const removeNamedBackupHandler: ActionHandler<'remove-named-backup'> = {
   probe: probeBackupFolder,
 
-  async perform({ store: meant, backup, manifest }, ctx) {
-    const store = await openStoreNamedInPlan(ctx, meant)
+  async perform({ store: location, backup, manifest }, ctx) {
+    const store = await openStoreNamedInPlan(ctx, location)
     const { cluster } = ctx.file
     const hash = await hashStoredManifestFile(store, cluster, backup)
     // If the manifest is gone, we removed it before we were interrupted.
@@ -60,16 +60,16 @@ export const removeNamedBackupHandler: ActionHandler<'remove-named-backup'> = {
 }
 
 export const removeIncompleteBackupHandler: ActionHandler<'remove-leftover'> = {
-  async probe({ backup, store: meant }, ctx) {
-    const store = await openStoreNamedInPlan(ctx, meant)
+  async probe({ backup, store: location }, ctx) {
+    const store = await openStoreNamedInPlan(ctx, location)
     const folder = getBackupFolder(ctx.file.cluster, backup)
     for await (const _ of store.list(folder)) return 'absent'
     for await (const _ of store.unfinished(folder)) return 'absent'
     return 'in-place'
   },
 
-  async perform({ backup, store: meant, olderThan }, ctx) {
-    const store = await openStoreNamedInPlan(ctx, meant)
+  async perform({ backup, store: location, olderThan }, ctx) {
+    const store = await openStoreNamedInPlan(ctx, location)
     const { cluster } = ctx.file
     // Ask for the manifest itself, because listings may lag behind.
     const result = await readManifest(store, cluster.name, backup)

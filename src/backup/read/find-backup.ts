@@ -64,16 +64,16 @@ export async function loadBackupManifest(ctx: BackupStoreContext, named: string 
   const store = await ctx.store()
   const { cluster } = ctx.file
   const backup = await resolveBackupName(ctx, named)
-  const seen = await readManifest(store, cluster.name, backup)
-  if (!('manifest' in seen))
+  const result = await readManifest(store, cluster.name, backup)
+  if (!('manifest' in result))
     throw unusableBackupError(
       store,
-      `${backup}: ${seen.problem}.`,
-      seen.missing ? await findVersionedBucketUndeleteHint(store) : undefined,
+      `${backup}: ${result.problem}.`,
+      result.missing ? await findVersionedBucketUndeleteHint(store) : undefined,
     )
-  if (seen.manifest.cluster.id !== cluster.id)
-    throw unusableBackupError(store, `${backup} was taken from another cluster (${seen.manifest.cluster.id}).`)
-  return seen.manifest
+  if (result.manifest.cluster.id !== cluster.id)
+    throw unusableBackupError(store, `${backup} was taken from another cluster (${result.manifest.cluster.id}).`)
+  return result.manifest
 }
 
 /** Returns a backup with everything that the store records about it. @throws the same errors as `loadBackupManifest` */

@@ -32,13 +32,11 @@ export async function findStoreThatHasBackup(
   store?: string,
 ): Promise<BackupNameAndStore> {
   if (store !== undefined || listCopyStoreNames(ctx).length === 0) return { backup, store }
-  const found = backup === 'latest' ? await findLatest(ctx) : await findNamed(ctx, backup)
-  if (!found) return { backup, store }
-  const reason = found.mainError === undefined ? 'lacks it' : `can't be read (${errorMessage(found.mainError)})`
-  printNote(
-    `Using ${found.backup} from store ${found.store}, as with --store ${found.store}: ${mainStoreName} ${reason}.`,
-  )
-  return { backup: found.backup, store: found.store, isMainDown: found.mainError !== undefined }
+  const copy = backup === 'latest' ? await findLatest(ctx) : await findNamed(ctx, backup)
+  if (!copy) return { backup, store }
+  const reason = copy.mainError === undefined ? 'lacks it' : `can't be read (${errorMessage(copy.mainError)})`
+  printNote(`Using ${copy.backup} from store ${copy.store}, as with --store ${copy.store}: ${mainStoreName} ${reason}.`)
+  return { backup: copy.backup, store: copy.store, isMainDown: copy.mainError !== undefined }
 }
 
 const printNote = (text: string): void => writeStderr(`${wrapReportLine(text).join('\n')}\n`)
@@ -85,8 +83,8 @@ async function findNamed(ctx: BackupStoreContext, backup: string): Promise<Elsew
 const isRemovedFromMain = async (ctx: BackupStoreContext, backup: string): Promise<boolean> =>
   wasBackupRemovedOnPurpose(await ctx.store(), ctx.file.cluster.name, backup)
 
-const attempt = <T>(look: Promise<T>): Promise<{ readonly value?: T; readonly error?: unknown }> =>
-  withStoreTimeLimit(look).then(
+const attempt = <T>(pending: Promise<T>): Promise<{ readonly value?: T; readonly error?: unknown }> =>
+  withStoreTimeLimit(pending).then(
     value => ({ value }),
     (error: unknown) => ({ error }),
   )

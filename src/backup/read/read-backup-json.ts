@@ -14,10 +14,8 @@ const getParsedByStore = oncePerContext(() => new Map<ClusterContext['store'], M
  */
 export function readBackupJson(ctx: ClusterContext, source: PinnedBackupObject): Promise<unknown> {
   const parsed = getOrCreate(getParsedByStore(ctx), ctx.store, () => new Map())
-  return getOrFetch(parsed, source.sha256, () => parse(ctx, source))
-}
-
-async function parse(ctx: ClusterContext, source: PinnedBackupObject): Promise<unknown> {
-  const { plain } = await openBackupObjectPinnedByDigest(ctx, source)
-  return parseJsonStream(plain())
+  return getOrFetch(parsed, source.sha256, async () => {
+    const { plain } = await openBackupObjectPinnedByDigest(ctx, source)
+    return parseJsonStream(plain())
+  })
 }

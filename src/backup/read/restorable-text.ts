@@ -37,14 +37,14 @@ export function describeWhatCannotBeRestored(all: RestoreVerdicts): readonly str
 }
 
 const limitsOf = (verdict: RestoreVerdict): readonly string[] => [
-  ...(limitOf(verdict) ?? []),
+  ...limitOf(verdict),
   ...(verdict.but === undefined ? [] : [`can be restored, but ${verdict.but}`]),
 ]
 
-function limitOf(verdict: RestoreVerdict): readonly [string] | undefined {
+function limitOf(verdict: RestoreVerdict): readonly string[] {
   switch (verdict.can) {
     case 'yes':
-      return undefined
+      return []
     case 'absent':
       return ["can't be restored: not in the backup"]
     case 'no':

@@ -7,6 +7,7 @@ import { errorMessage } from '../../base/errors.ts'
 import { withScratchFolder } from '../../base/files/scratch-folder.ts'
 import { createProgressLine } from '../../base/text/progress-line.ts'
 import { whoami } from '../../cli/whoami.ts'
+import { getOrCreate } from '../../cluster/context/cache.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { diffDataTrees } from '../../formats/zookeeper/diff-states.ts'
@@ -45,8 +46,14 @@ export async function planSignAllBackups(
     const manifests: Manifest[] = []
     for (const [at, { backup, manifest, signed }] of assessed.entries()) {
       if (signed.by !== 'nobody') continue
-      const asked = { level: 'decoded', identity, drillOn: undefined, zookeeperHome: undefined, record: false } as const
-      const verified = await verifyAndRecordBackup(ctx, store, backup, asked, line.show)
+      const request = {
+        level: 'decoded',
+        identity,
+        drillOn: undefined,
+        zookeeperHome: undefined,
+        record: false,
+      } as const
+      const verified = await verifyAndRecordBackup(ctx, store, backup, request, line.show)
       const next = assessed.slice(at).find(other => other.signed.by === 'trusted')?.backup
       const differs = verified.findings.length > 0 ? undefined : await compare(backup, next)
       line.close()
@@ -84,16 +91,15 @@ function comparer(
     return loadDiffSide(source, place, log)
   }
   return async (backup, next) => {
-    const meant = next ?? 'the cluster as it is now'
+    const baseline = next ?? 'the cluster as it is now'
     try {
-      const other = opened.get(meant) ?? open(next)
-      opened.set(meant, other)
+      const other = getOrCreate(opened, baseline, () => open(next))
       const lines = await differences(await other, await open(backup))
       return lines.length === 0
-        ? [`It has the same apps, jobs, agents and users as ${meant}.`]
-        : [`Compared with ${meant} (+ is only in this backup):`, ...lines.map(text => `  ${text}`)]
+        ? [`It has the same apps, jobs, agents and users as ${baseline}.`]
+        : [`Compared with ${baseline} (+ is only in this backup):`, ...lines.map(text => `  ${text}`)]
     } catch (error) {
-      return [`It could not be compared with ${meant}: ${errorMessage(error)}.`]
+      return [`It could not be compared with ${baseline}: ${errorMessage(error)}.`]
     } finally {
       await rm(join(folder, backup), { recursive: true, force: true })
     }
@@ -103,13 +109,10 @@ function comparer(
 /** Lists the differences. `+` marks what exists only in the unsigned backup. */
 async function differences(other: LoadedDiffSide, own: LoadedDiffSide): Promise<readonly string[]> {
   const changes = diffResources(other.resources, own.resources).filter(({ kind }) => kind !== 'Versions')
-  const lines = changes.length === 0 ? [] : [...formatResourceChanges(changes, Number.POSITIVE_INFINITY)]
+  const lines = [...formatResourceChanges(changes, Number.POSITIVE_INFINITY)]
   if (!other.zookeeper || !own.zookeeper) return lines
-  for await (const { path, change } of diffDataTrees(
-    other.zookeeper.state,
-    own.zookeeper.state,
-    subtreeMatcher(usersPath),
-  ))
+  const diff = diffDataTrees(other.zookeeper.state, own.zookeeper.state, subtreeMatcher(usersPath))
+  for await (const { path, change } of diff)
     if (change !== 'stat') lines.push(`User ${path.slice(usersPath.length + 1)}: ${change}`)
   return lines
 }

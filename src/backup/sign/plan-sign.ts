@@ -12,8 +12,6 @@ import { loadBackupManifest } from '../read/find-backup.ts'
 import { verifyAndRecordBackup } from '../verify/verify-one.ts'
 import { backupDamageError, formatVerification } from '../verify/verify-text.ts'
 
-type Notify = (text: string) => void
-
 /**
  * Plans to sign one backup. Verifies it first, because a signature vouches for every byte.
  * @returns undefined if it is already signed
@@ -23,7 +21,7 @@ export async function planSignBackup(
   ctx: ClusterContext,
   named: string,
   { reason, identity }: { readonly reason: string; readonly identity: string | undefined },
-  notify: Notify,
+  notify: (text: string) => void,
 ): Promise<DcosPlan | undefined> {
   const store = await ctx.store()
   const { cluster } = ctx.file

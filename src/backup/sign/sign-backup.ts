@@ -31,10 +31,10 @@ export const signBackupHandler: ActionHandler<'sign-backup'> = {
 }
 
 async function loadConfirmedManifest(
-  { store: meant, backup, manifest: wanted }: ActionOf<'sign-backup'>,
+  { store: location, backup, manifest: wanted }: ActionOf<'sign-backup'>,
   ctx: ClusterContext,
 ) {
-  const store = await openStoreNamedInPlan(ctx, meant)
+  const store = await openStoreNamedInPlan(ctx, location)
   const result = await readManifest(store, ctx.file.cluster.name, backup)
   if (!('manifest' in result)) throw new OperationError(`${backup}: ${result.problem}`)
   if (manifestDigest(result.manifest) !== wanted) throw backupReplacedSincePlanningError(backup)

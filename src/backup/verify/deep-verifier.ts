@@ -6,10 +6,10 @@ import { decodeLogArchive } from '../../formats/replicated-log/archive.ts'
 import type { ObjectContentFields } from '../../store/content.ts'
 import type { DamagedObject, ObjectDecoder } from '../../store/verify-backup.ts'
 import { inexactApiCopyText } from '../objects/api-copy-as-files.ts'
-import { replicatedLogsToManifestFields } from '../objects/describe-logs.ts'
 import { summarizeNodeFilesArchive } from '../objects/node-files.ts'
 import { decodeAndValidateBackupObject } from '../objects/open-and-decode.ts'
 import { parseJsonStream } from '../objects/parse-json.ts'
+import { replicatedLogsToManifestFields } from '../objects/replicated-logs.ts'
 import {
   compareAgentsInLogAndRegistry,
   describeStaleRegistrySettingsInLog,
@@ -70,9 +70,9 @@ export function createBackupContentVerifier(folder: string, clusterId: string | 
         return
       }
       case 'node-files': {
-        const { files, clusterId: seen, version } = await summarizeNodeFilesArchive(plain)
+        const { files, clusterId: actualId, version } = await summarizeNodeFilesArchive(plain)
         assertMatchesManifest('files', content.files, files)
-        assertMatchesManifest('cluster-id', clusterId ?? null, seen)
+        assertMatchesManifest('cluster-id', clusterId ?? null, actualId)
         if (content.version !== undefined) assertMatchesManifest('version', content.version, version)
         return
       }
@@ -95,20 +95,22 @@ export function createBackupContentVerifier(folder: string, clusterId: string | 
     result() {
       const leader = inRegistry
       const agents = leader ? inLogs.map(log => compareAgentsInLogAndRegistry(log, leader)) : []
-      const unsaid = leader ? inLogs.filter(({ object }) => !compared.has(object)) : []
+      const uncompared = leader ? inLogs.filter(({ object }) => !compared.has(object)) : []
       return {
         zookeeper,
         remarks: [...remarks, ...agents.flatMap(({ remark }) => remark ?? [])],
         findings: agents.flatMap(({ finding }) => finding ?? []),
-        behind: new Map(leader ? unsaid.map(log => [log.object, describeStaleRegistrySettingsInLog(log, leader)]) : []),
+        behind: new Map(
+          leader ? uncompared.map(log => [log.object, describeStaleRegistrySettingsInLog(log, leader)]) : [],
+        ),
       }
     },
   }
 }
 
-function assertMatchesManifest(what: string, claimed: unknown, found: unknown): void {
+function assertMatchesManifest(what: string, claimed: unknown, actual: unknown): void {
   // Round-trip the value through JSON, as the manifest's value was.
-  const plain: unknown = JSON.parse(JSON.stringify(found ?? null))
+  const plain: unknown = JSON.parse(JSON.stringify(actual ?? null))
   if (isDeepStrictEqual(plain, claimed)) return
   throw new OperationError(
     `its ${what}: the manifest says ${JSON.stringify(claimed)}, in it is ${JSON.stringify(plain)}`,

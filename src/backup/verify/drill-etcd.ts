@@ -62,12 +62,16 @@ interface EtcdDrillRequest {
 /** Returns what a real etcd makes of the snapshot. @throws NodeError, StoreError */
 export async function runEtcdDrill(ctx: ClusterContext, request: EtcdDrillRequest): Promise<EtcdDrillResult> {
   const { node, snapshotBytes } = request
-  const [place, run] = node === undefined ? ['on this host', runLocally] : [`on ${node}`, runOnMaster(ctx, node)]
+  const place = `on ${node ?? 'this host'}`
+  const run = node === undefined ? runLocally : runOnMaster(ctx, node)
   const skipped = ({ stderr }: ScriptResult) => ({ place, is: 'skipped', why: formatOutputTail(stderr) }) as const
   // Besides what the drill needs, a gigabyte of disk and half a gigabyte of memory must stay free.
   const sizeKib = Math.ceil(snapshotBytes / 1024)
-  const found = await run(checkPlaceScript, { diskKib: 2 * sizeKib + 1200 * 1024, memoryKib: 4 * sizeKib + 600 * 1024 })
-  if (found.exit !== 0) return skipped(found)
+  const hostCheck = await run(checkPlaceScript, {
+    diskKib: 2 * sizeKib + 1200 * 1024,
+    memoryKib: 4 * sizeKib + 600 * 1024,
+  })
+  if (hostCheck.exit !== 0) return skipped(hostCheck)
   const snapshot = await request.readSnapshot()
   let summary: EtcdSnapshotSummary
   try {
@@ -79,7 +83,7 @@ export async function runEtcdDrill(ctx: ClusterContext, request: EtcdDrillReques
   if (loaded.exit !== 0) return skipped(loaded)
   if (loaded.stdout.trim() !== digestAsEtcdctlPrints(summary))
     return { place, is: 'failed', why: 'etcd serves other keys or values than the snapshot holds' }
-  return { place, is: 'loaded', version: found.stdout.trim(), keys: summary.keys.size, revision: summary.revision }
+  return { place, is: 'loaded', version: hostCheck.stdout.trim(), keys: summary.keys.size, revision: summary.revision }
 }
 
 /** `etcdctl get` prints each key and each value on a line, in the order of the keys' bytes. */

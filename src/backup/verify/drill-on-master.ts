@@ -22,19 +22,17 @@ import { listClassPath } from '../../cluster/ensemble/processes.ts'
 import type { UnpackedFiles } from '../../formats/zookeeper/unpack-files.ts'
 import type { TrialRestoreHost } from './drill.ts'
 import {
-  findZookeeperInstallScript,
-  parseZookeeperInstall,
-  type ZookeeperInstall,
-} from './trial-restore/find-server.ts'
-import {
   buildScratchConfig,
   buildScratchJavaOptions,
   estimateScratchDiskBytes,
   estimateScratchHeapMb,
+  findZookeeperInstallScript,
+  parseZookeeperInstall,
   type ScratchServer,
   type ScratchServerOptions,
   scratchConfigFileName,
   scratchLogFileName,
+  type ZookeeperInstall,
   zookeeperMainClass,
 } from './trial-restore/scratch-server.ts'
 
@@ -99,8 +97,8 @@ export async function prepareTrialRestoreOnMaster(
     throw error
   }
   return {
-    says: `on ${host.name}`,
-    start: order => startOn(host, { ...install, ...order, folder, unit, user, seconds }),
+    label: `on ${host.name}`,
+    start: settings => startOn(host, { ...install, ...settings, folder, unit, user, seconds }),
     close,
   }
 }
@@ -178,19 +176,17 @@ async function* fileOf(path: string, progress: (bytes: number) => void): AsyncGe
   }
 }
 
-type Order = ZookeeperInstall &
-  Omit<ScratchServerOptions, 'folder'> & {
-    readonly folder: string
-    readonly unit: string
-    readonly user: string
-    readonly seconds: number
-  }
+interface ServerUnitOptions extends ZookeeperInstall, ScratchServerOptions {
+  readonly unit: string
+  readonly user: string
+  readonly seconds: number
+}
 
-async function startOn(host: Host, order: Order): Promise<ScratchServer> {
-  const { java, classPath, folder, unit, user, seconds, port } = order
+async function startOn(host: Host, settings: ServerUnitOptions): Promise<ScratchServer> {
+  const { java, classPath, folder, unit, user, seconds, port } = settings
   const config = `${folder}/${scratchConfigFileName}`
-  await host.put(config, Buffer.from(buildScratchConfig(order)), { as: { user }, mode: 0o600 })
-  const command = [java, ...buildScratchJavaOptions(order), '-cp', classPath, zookeeperMainClass, config]
+  await host.put(config, Buffer.from(buildScratchConfig(settings)), { as: { user }, mode: 0o600 })
+  const command = [java, ...buildScratchJavaOptions(settings), '-cp', classPath, zookeeperMainClass, config]
   const log = `${folder}/${scratchLogFileName}`
   const args = [folder, String(seconds), log, ...command]
   await runStep(host, startScript, { variables: { unit, user, unitScript: serverUnitScript }, args })

@@ -18,8 +18,8 @@ import {
 /** The host where a trial restore runs: this machine or a master. */
 export interface TrialRestoreHost {
   /** A phrase for messages, such as `on this host` or `on m3`. */
-  readonly says: string
-  start(order: Omit<ScratchServerOptions, 'folder'>): Promise<ScratchServer>
+  readonly label: string
+  start(options: Omit<ScratchServerOptions, 'folder'>): Promise<ScratchServer>
 }
 
 export interface TrialRestoreResult extends ScratchServerComparison {
@@ -42,7 +42,7 @@ export async function runTrialRestore(
   progress: (done: number) => void,
 ): Promise<TrialRestoreResult> {
   const nothing = {
-    place: place.says,
+    place: place.label,
     version: 'unknown',
     zxid: 0n,
     znodes: 0,
@@ -77,7 +77,7 @@ export async function runTrialRestore(
       zxid,
       progress,
     })
-    return { ...compared, place: place.says, version, zxid }
+    return { ...compared, place: place.label, version, zxid }
   } finally {
     await server.stop()
   }

@@ -69,8 +69,8 @@ export async function replayZookeeperApiCopy(
   return { files, fuzzEnd: zxid, zxid, transactions: 0, znodes }
 }
 
-function assertAsInManifest(content: ObjectContentFields, found: Readonly<Record<string, unknown>>): void {
-  for (const [what, value] of Object.entries(found)) {
+function assertAsInManifest(content: ObjectContentFields, replayed: Readonly<Record<string, unknown>>): void {
+  for (const [what, value] of Object.entries(replayed)) {
     if (what in content && content[what] !== value)
       throw new OperationError(`${what}: the manifest says ${String(content[what])}, replayed it is ${String(value)}`)
   }
@@ -87,8 +87,9 @@ async function requireClusterZnodes(state: DataTree, clusterId: string): Promise
   const missing = new Set<string>(requiredZnodes)
   for await (const [key, { data }] of state.znodes()) {
     if (!missing.delete(key) || key !== '/cluster-id') continue
-    const seen = data?.toString('utf8').trim() ?? ''
-    if (seen !== clusterId) throw new OperationError(`/cluster-id in it is ${seen}, the backup is of ${clusterId}`)
+    const actualId = data?.toString('utf8').trim() ?? ''
+    if (actualId !== clusterId)
+      throw new OperationError(`/cluster-id in it is ${actualId}, the backup is of ${clusterId}`)
   }
   if (missing.size > 0) throw new OperationError(`there is no ${[...missing].join(', no ')} in it`)
 }

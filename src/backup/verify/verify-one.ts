@@ -31,6 +31,7 @@ import { createBackupContentVerifier, type DeepVerificationFindings } from './de
 import { runTrialRestore, type TrialRestoreResult } from './drill.ts'
 import { type EtcdDrillResult, runEtcdDrill } from './drill-etcd.ts'
 import { prepareTrialRestoreOnMaster } from './drill-on-master.ts'
+import type { ReplayedZookeeperFiles } from './open-zookeeper.ts'
 import { prepareLocalTrialRestore } from './trial-restore/local-server.ts'
 import { estimateScratchDiskBytes } from './trial-restore/scratch-server.ts'
 
@@ -71,51 +72,48 @@ export async function verifyAndRecordBackup(
   ctx: ClusterContext,
   store: Store,
   backup: string,
-  asked: VerifyBackupRequest,
+  request: VerifyBackupRequest,
   log: ProgressCallback,
 ): Promise<BackupVerificationResult> {
   const { cluster } = ctx.file
   const result = await readManifest(store, cluster.name, backup)
   const manifest = 'manifest' in result ? result.manifest : undefined
   const isEncrypted = manifest !== undefined && manifest.encryption !== 'none'
-  const deep = asked.level === 'opened' || asked.level === 'drilled'
-  if (isEncrypted && asked.identity === undefined && deep) {
+  const deep = request.level === 'opened' || request.level === 'drilled'
+  if (isEncrypted && request.identity === undefined && deep) {
     throw usageError(
       `${backup} is encrypted. Pass the age identity file that decrypts it.`,
       suggest`with the file that age-keygen wrote:  --identity FILE`,
     )
   }
-  const decrypt = isEncrypted && asked.identity !== undefined ? await loadAgeDecrypter(asked.identity) : undefined
+  const decrypt = isEncrypted && request.identity !== undefined ? await loadAgeDecrypter(request.identity) : undefined
+  const job = { ctx, store, backup, request, decrypt, log }
   const decoded =
     deep && manifest
-      ? await withScratchFolder(estimateScratchBytes(manifest), folder =>
-          verifyDeep(ctx, store, manifest, folder, { asked, decrypt, log }),
-        )
-      : await verifyFlat(store, cluster.name, backup, isEncrypted, { asked, decrypt, log })
-  const verification = await withEarlierResults(ctx, store, decoded, asked.level)
-  const unrecorded = asked.record && manifest ? await record(ctx, store, verification) : undefined
+      ? await withScratchFolder(estimateScratchBytes(manifest), folder => verifyDeep(job, manifest, folder))
+      : await verifyFlat(job, isEncrypted)
+  const verification = await withEarlierResults(job, decoded)
+  const unrecorded = request.record && manifest ? await record(job, verification) : undefined
   const signed = manifest && (await checkBackupSignature(store, cluster.name, manifest, await ctx.signing.trusted()))
   return { ...decoded, signed, unrecorded, verification }
 }
 
-type Found = Omit<BackupVerificationResult, 'unrecorded' | 'signed' | 'verification'>
+type Outcome = Omit<BackupVerificationResult, 'unrecorded' | 'signed' | 'verification'>
 
-interface VerifyOptions {
-  readonly asked: VerifyBackupRequest
+interface VerifyJob {
+  readonly ctx: ClusterContext
+  readonly store: Store
+  readonly backup: string
+  readonly request: VerifyBackupRequest
   readonly decrypt: DecryptStream | undefined
   readonly log: ProgressCallback
 }
 
-async function verifyFlat(
-  store: Store,
-  cluster: string,
-  backup: string,
-  isEncrypted: boolean,
-  { asked, decrypt, log }: VerifyOptions,
-): Promise<Found> {
-  const closed = isEncrypted && decrypt === undefined && asked.level === 'decoded'
-  const level = closed ? 'stored' : asked.level
-  const verification = await verifyBackupAgainstManifest(store, cluster, backup, {
+async function verifyFlat(job: VerifyJob, isEncrypted: boolean): Promise<Outcome> {
+  const { ctx, store, backup, request, decrypt, log } = job
+  const closed = isEncrypted && decrypt === undefined && request.level === 'decoded'
+  const level = closed ? 'stored' : request.level
+  const verification = await verifyBackupAgainstManifest(store, ctx.file.cluster.name, backup, {
     level: level === 'stored' ? level : { decode: decodeAndValidateBackupObject, ...(decrypt ? { decrypt } : {}) },
     progress: percent(log),
   })
@@ -129,13 +127,8 @@ async function verifyFlat(
   }
 }
 
-async function verifyDeep(
-  ctx: ClusterContext,
-  store: Store,
-  manifest: Manifest,
-  folder: string,
-  { asked, decrypt, log }: VerifyOptions,
-): Promise<Found> {
+async function verifyDeep(job: VerifyJob, manifest: Manifest, folder: string): Promise<Outcome> {
+  const { ctx, store, request, decrypt, log } = job
   const { cluster } = ctx.file
   const { backup } = manifest
   const { decode, result } = createBackupContentVerifier(folder, getExpectedClusterId(ctx))
@@ -153,30 +146,28 @@ async function verifyDeep(
     short: undefined,
     ...(verification.manifest && { manifest: withBehind(verification.manifest, behind) }),
   }
-  if (asked.level !== 'drilled' || findings.length > 0)
+  if (request.level !== 'drilled' || findings.length > 0)
     return { ...opened, reached: reachedOf(findings, 'opened'), drilled: undefined }
   if (!zookeeper) {
     const short = 'it has no data of ZooKeeper to start a server from'
     return { ...opened, reached: 'opened', short, drilled: undefined }
   }
-  const drilled = await runDrill(ctx, zookeeper, asked, log)
-  const etcd = await drillEtcd(ctx, store, manifest, { asked, decrypt, log })
+  const drilled = await runDrill(job, zookeeper)
+  const etcd = await drillEtcd(job, manifest)
   const differing = [...differencesIn(zookeeper.object, drilled), ...etcd.findings]
   return { ...opened, drilled, ...etcd, findings: differing, reached: reachedOf(differing, 'drilled') }
 }
 
 async function drillEtcd(
-  ctx: ClusterContext,
-  store: Store,
+  { ctx, store, request, decrypt, log }: VerifyJob,
   { backup, objects }: Manifest,
-  { asked, decrypt, log }: VerifyOptions,
-): Promise<Pick<Found, 'etcdDrill' | 'findings'>> {
+): Promise<Pick<Outcome, 'etcdDrill' | 'findings'>> {
   const object = objects.find(one => hasObjectKind(one, 'etcd'))
   if (!object) return { findings: [] }
   log('starting a scratch etcd')
   const place = { store, cluster: ctx.file.cluster.name, backup }
   const etcdDrill = await runEtcdDrill(ctx, {
-    node: asked.drillOn,
+    node: request.drillOn,
     snapshotBytes: Number(object.content.snapshotBytes ?? object.plainBytes),
     readSnapshot: () => readSnapshotFromEtcdArchive(readBackupObject(place, object, decrypt)),
   })
@@ -192,29 +183,33 @@ async function drillEtcd(
 const withBehind = (manifest: Manifest, behind: DeepVerificationFindings['behind']): Manifest => ({
   ...manifest,
   objects: manifest.objects.map(object => {
-    const found = behind.get(object.name)
-    return found && hasObjectKind(object, 'replicated-logs')
-      ? { ...object, content: { ...object.content, behind: found } }
+    const lacking = behind.get(object.name)
+    return lacking && hasObjectKind(object, 'replicated-logs')
+      ? { ...object, content: { ...object.content, behind: lacking } }
       : object
   }),
 })
 
 async function runDrill(
-  ctx: ClusterContext,
-  zookeeper: NonNullable<DeepVerificationFindings['zookeeper']>,
-  asked: VerifyBackupRequest,
-  log: ProgressCallback,
+  { ctx, request, log }: VerifyJob,
+  zookeeper: ReplayedZookeeperFiles,
 ): Promise<TrialRestoreResult> {
   const compared = (done: number) => log(`compared ${done} of ${zookeeper.znodes} znodes`)
-  if (asked.drillOn === undefined) {
+  if (request.drillOn === undefined) {
     log('starting a scratch ZooKeeper')
-    return runTrialRestore(zookeeper, await prepareLocalTrialRestore(zookeeper.files, asked.zookeeperHome), compared)
+    return runTrialRestore(zookeeper, await prepareLocalTrialRestore(zookeeper.files, request.zookeeperHome), compared)
   }
   let sent = 0
-  const place = await prepareTrialRestoreOnMaster(ctx, asked.drillOn, zookeeper.files, asked.zookeeperHome, bytes => {
-    sent += bytes
-    log(`${Math.floor((100 * sent) / Math.max(1, zookeeper.files.bytes))} %  to ${asked.drillOn}`)
-  })
+  const place = await prepareTrialRestoreOnMaster(
+    ctx,
+    request.drillOn,
+    zookeeper.files,
+    request.zookeeperHome,
+    bytes => {
+      sent += bytes
+      log(`${Math.floor((100 * sent) / Math.max(1, zookeeper.files.bytes))} %  to ${request.drillOn}`)
+    },
+  )
   try {
     return await runTrialRestore(zookeeper, place, compared)
   } finally {
@@ -248,12 +243,15 @@ function levelOf({ fault }: DamagedObject, requested: VerificationLevel): Verifi
   return 'stored'
 }
 
-function lowest(findings: readonly DamagedObject[], requested: VerificationLevel): VerificationLevel | undefined {
+function findLowestFailedLevel(
+  findings: readonly DamagedObject[],
+  requested: VerificationLevel,
+): VerificationLevel | undefined {
   return verificationLevels.find(level => findings.some(finding => levelOf(finding, requested) === level))
 }
 
 function reachedOf(findings: readonly DamagedObject[], requested: VerificationLevel): VerificationLevel | undefined {
-  const failed = lowest(findings, requested)
+  const failed = findLowestFailedLevel(findings, requested)
   if (failed === undefined) return requested
   // A backup that can't be opened may not be decodable either; only its bytes are known to be good.
   if (failed === 'opened' && findings.some(({ fault }) => fault === 'not decodable')) return 'stored'
@@ -261,13 +259,12 @@ function reachedOf(findings: readonly DamagedObject[], requested: VerificationLe
 }
 
 async function withEarlierResults(
-  { file: { cluster }, signing }: ClusterContext,
-  store: Store,
-  { backup, findings, reached, manifest }: Found,
-  requested: VerificationLevel,
+  { ctx, store, request }: VerifyJob,
+  { backup, findings, reached, manifest }: Outcome,
 ): Promise<VerificationRecord> {
-  const before = manifest && (await readVerificationRecord(store, cluster, backup, await signing.trusted()))
-  const level = lowest(findings, requested)
+  const { cluster } = ctx.file
+  const before = manifest && (await readVerificationRecord(store, cluster, backup, await ctx.signing.trusted()))
+  const level = findLowestFailedLevel(findings, request.level)
   const failed = level && { level, why: formatVerificationFindings(findings) }
   // Our signature must not vouch for a record of somebody we don't trust.
   const known = before?.signed.by === 'trusted' ? before : undefined
@@ -284,14 +281,10 @@ async function withEarlierResults(
  * Saves the result. On failure it returns the reason instead of throwing, because a read-only store is not the backup's
  * fault.
  */
-async function record(
-  { file, signing }: ClusterContext,
-  store: Store,
-  verification: VerificationRecord,
-): Promise<string | undefined> {
+async function record({ ctx, store }: VerifyJob, verification: VerificationRecord): Promise<string | undefined> {
   try {
-    const own = await signing.ownKey()
-    await writeVerificationRecord(store, file.cluster.name, verification, own.is === 'usable' ? own.key : 'nobody')
+    const own = await ctx.signing.ownKey()
+    await writeVerificationRecord(store, ctx.file.cluster.name, verification, own.is === 'usable' ? own.key : 'nobody')
     return undefined
   } catch (error) {
     if (!(error instanceof StoreError)) throw error

@@ -26,30 +26,23 @@ export function formatVerification(result: BackupVerificationResult): string {
 }
 
 function detailsOf({ zookeeper, drilled, etcdDrill, remarks, manifest }: BackupVerificationResult): readonly string[] {
-  return [
-    ...(zookeeper
-      ? [
-          `ZooKeeper: ${zookeeper.znodes} znodes at ${formatHex(zookeeper.zxid)}, ${zookeeper.transactions} transactions replayed.`,
-        ]
-      : []),
-    ...(drilled
-      ? [
-          `A scratch ZooKeeper ${drilled.version} ${drilled.place} started from it.`,
-          `${drilled.znodes} znodes compared, ${drilled.differing === 0 ? 'no difference' : `${drilled.differing} differ`}.`,
-          ...(drilled.excluded.length > 0
-            ? [`Not compared, because the server changes it: ${drilled.excluded.join(', ')}.`]
-            : []),
-          ...(manifest?.objects.some(({ content }) => content.kind === 'replicated-logs')
-            ? ['The replicated logs were decoded, but no Mesos was started from them.']
-            : []),
-          ...(etcdDrill ? [describeEtcdDrill(etcdDrill)] : []),
-          ...(manifest?.objects.some(({ content }) => content.kind === 'iam-database')
-            ? ['The IAM dump is complete SQL, but no CockroachDB has loaded it.']
-            : []),
-        ]
-      : []),
-    ...remarks,
-  ]
+  const lines: string[] = []
+  if (zookeeper) {
+    const { znodes, zxid, transactions } = zookeeper
+    lines.push(`ZooKeeper: ${znodes} znodes at ${formatHex(zxid)}, ${transactions} transactions replayed.`)
+  }
+  if (drilled) {
+    const { version, place, znodes, differing, excluded } = drilled
+    const kinds = new Set(manifest?.objects.map(({ content }) => content.kind))
+    lines.push(`A scratch ZooKeeper ${version} ${place} started from it.`)
+    lines.push(`${znodes} znodes compared, ${differing === 0 ? 'no difference' : `${differing} differ`}.`)
+    if (excluded.length > 0) lines.push(`Not compared, because the server changes it: ${excluded.join(', ')}.`)
+    if (kinds.has('replicated-logs'))
+      lines.push('The replicated logs were decoded, but no Mesos was started from them.')
+    if (etcdDrill) lines.push(describeEtcdDrill(etcdDrill))
+    if (kinds.has('iam-database')) lines.push('The IAM dump is complete SQL, but no CockroachDB has loaded it.')
+  }
+  return [...lines, ...remarks]
 }
 
 const describeEtcdDrill = (drill: EtcdDrillResult): string =>
@@ -94,14 +87,16 @@ export function backupDamageError(where: string, all: readonly BackupVerificatio
  * matching digests.
  */
 function trustError(where: string, all: readonly BackupVerificationResult[]): DcosctlError | undefined {
-  const strange = all.flatMap(({ backup, signed }) => (!signed || signed.by === 'trusted' ? [] : [{ backup, signed }]))
-  const [first] = strange
+  const untrusted = all.flatMap(({ backup, signed }) =>
+    !signed || signed.by === 'trusted' ? [] : [{ backup, signed }],
+  )
+  const [first] = untrusted
   if (!first) return undefined
   return new DcosctlError('CHECK_FAILED', {
-    what: strange.map(({ backup, signed }) => `${backup} can't be trusted: ${formatSignatureStatus(signed)}.`),
+    what: untrusted.map(({ backup, signed }) => `${backup} can't be trusted: ${formatSignatureStatus(signed)}.`),
     state: `Its files match its manifest, but anybody who can write to ${where} can change both.`,
     next: [
-      strange.filter(({ signed }) => signed.by === 'nobody').length > 1
+      untrusted.filter(({ signed }) => signed.by === 'nobody').length > 1
         ? suggest`version 0.1 signed nothing; see what differs in its backups, and sign them:  dcosctl backup sign --all --reason '…'`
         : suggest`if you know that it is yours, sign it:  dcosctl backup sign ${first.backup} --reason '…'`,
       'if another host of yours took it, add its key to `signers` in the cluster file',

@@ -34,7 +34,8 @@ export function formatDuration(seconds: number): string {
 /** Formats the time since `moment` in its largest units: `3 d 2 h`, `1 h 5 min`. */
 export function formatAge(moment: string | Date, now: Date, maxUnits = 2): string {
   const seconds = Math.max(0, (now.getTime() - new Date(moment).getTime()) / 1000)
-  const [days, hours] = [Math.floor(seconds / units.d), Math.floor((seconds % units.d) / units.h)]
+  const days = Math.floor(seconds / units.d)
+  const hours = Math.floor((seconds % units.d) / units.h)
   const output = days === 0 ? formatDuration(seconds) : `${days} d${hours > 0 ? ` ${hours} h` : ''}`
   return output
     .split(' ')

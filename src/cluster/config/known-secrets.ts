@@ -21,12 +21,10 @@ export async function listKnownSecrets(
   { ssh, zookeeper }: ClusterFile,
   environment: NodeJS.ProcessEnv,
 ): Promise<readonly string[]> {
-  const read = await Promise.all(
-    [
-      ssh.sudoPassword ? [readSecret('The sudo password', ssh.sudoPassword, environment)] : [],
-      listZookeeperSecretSources(zookeeper).map(([key, source]) => readSecret(key, source, environment)),
-    ].flat(),
-  )
+  const read = await Promise.all([
+    ...(ssh.sudoPassword ? [readSecret('The sudo password', ssh.sudoPassword, environment)] : []),
+    ...listZookeeperSecretSources(zookeeper).map(([key, source]) => readSecret(key, source, environment)),
+  ])
   const { AWS_SECRET_ACCESS_KEY: key = '', AWS_SESSION_TOKEN: token = '' } = environment
   const values = [...read.map(secret => secret.reveal()), key, token]
   // ZooKeeper credentials are `user:password`, so also redact the password alone.

@@ -29,6 +29,11 @@ export interface ConfigProblem {
   readonly says: string
 }
 
+interface ValueProblem {
+  readonly path: ValuePath
+  readonly says: string
+}
+
 type ParseResult =
   | { readonly file: ClusterFile; readonly warnings: readonly ConfigProblem[] }
   | { readonly findings: readonly ConfigProblem[] }
@@ -51,7 +56,7 @@ export function parseClusterFile(text: string): ParseResult {
   const tooMany = findTooManyMastersProblem(located.value)
   if (tooMany !== undefined) return { findings: [at(['masters'], tooMany)] }
   const parsed = chooseSchema(located.value).safeParse(located.value)
-  const placed = (mistake: readonly { readonly path: ValuePath; readonly says: string }[]) =>
+  const placed = (mistake: readonly ValueProblem[]) =>
     byLine(truncateProblemList(mistake, andMore).map(({ path, says }) => at(path, says)))
   if (!parsed.success) {
     const mistakes = withUnicodeSpaceErrors(text, placed(parsed.error.issues.flatMap(issueToProblems)))
@@ -71,11 +76,7 @@ function chooseSchema(file: unknown) {
 }
 
 /** Returns a warning for each duration that the schema shortened, by comparing the written and parsed values. */
-function findClampedDurations(
-  written: unknown,
-  used: unknown,
-  path: ValuePath = [],
-): { readonly path: ValuePath; readonly says: string }[] {
+function findClampedDurations(written: unknown, used: unknown, path: ValuePath = []): ValueProblem[] {
   if (typeof written === 'string' && typeof used === 'string')
     return written === used || used !== maxWaitDurationText
       ? []
@@ -86,10 +87,7 @@ function findClampedDurations(
 }
 
 /** Returns a warning for each value with bytes that are not UTF-8. A refusal would stop nightly backups that work. */
-function findGarbledValues(
-  value: unknown,
-  path: ValuePath = [],
-): { readonly path: ValuePath; readonly says: string }[] {
+function findGarbledValues(value: unknown, path: ValuePath = []): ValueProblem[] {
   if (typeof value === 'string')
     return value.includes('\uFFFD') ? [{ path, says: 'has a character that is not UTF-8, and is read as U+FFFD' }] : []
   if (typeof value !== 'object' || value === null) return []
@@ -205,7 +203,7 @@ const unsafeFileError = (path: string, reason: string, isFound: boolean, isOpen:
   )
 
 /** Converts a zod issue to messages. A union reports errors for every variant, so only the closest match is used. */
-function issueToProblems(issue: z.core.$ZodIssue): { readonly path: ValuePath; readonly says: string }[] {
+function issueToProblems(issue: z.core.$ZodIssue): ValueProblem[] {
   if (issue.code === 'unrecognized_keys') {
     return issue.keys.map(key => ({ path: [...issue.path, key], says: 'is not a key that dcosctl knows' }))
   }

@@ -43,11 +43,11 @@ function uniqueNamesAndAddresses(
   list: 'masters' | 'members',
 ): readonly BrokenRule[] {
   const broken: BrokenRule[] = []
-  const seen = new Map<string, string>()
+  const firstUses = new Map<string, string>()
   const once = (value: string, path: readonly (string | number)[]) => {
-    const first = seen.get(value)
+    const first = firstUses.get(value)
     if (first) broken.push({ path, says: `${value} is already used at ${first}` })
-    else seen.set(value, path.join('.'))
+    else firstUses.set(value, path.join('.'))
   }
   const name = (value: string, path: readonly (string | number)[]) => {
     if (isIpv4Address(value))
@@ -117,14 +117,14 @@ const retentionKeepsSomething: Rule = ({ retention }) =>
     ? [{ path: ['retention', 'keep'], says: 'keeps nothing: name last, daily, weekly, monthly or yearly' }]
     : []
 
+const tlsKeyDependencies = [
+  ['caPassword', 'ca'],
+  ['key', 'cert'],
+  ['keyPassword', 'cert'],
+] as const
+
 const tlsKeysAreComplete: Rule = ({ zookeeper: { tls = {} } }) =>
-  (
-    [
-      ['caPassword', 'ca'],
-      ['key', 'cert'],
-      ['keyPassword', 'cert'],
-    ] as const
-  )
+  tlsKeyDependencies
     .filter(([key, needs]) => tls[key] !== undefined && tls[needs] === undefined)
     .map(([key, needs]) => ({ path: ['zookeeper', 'tls', key], says: `needs \`${needs}:\` beside it` }))
 

@@ -27,6 +27,17 @@ const durationSchema = (byDefault: string) => waitSchema.default(byDefault)
 
 const name = z.string().regex(nodeNamePattern, 'is not a name: letters, digits, dots and dashes')
 const port = z.int().min(1).max(65535)
+const hostName = z.string().regex(/^(\w[\w.-]*|[\da-f:]+)$/, 'is not a host name')
+const httpUrl = z.url({ protocol: /^https?$/, error: 'is not an http or https URL' })
+
+const parsableBy = (parse: (text: string) => unknown) =>
+  z.string().superRefine((text, context) => {
+    try {
+      parse(text)
+    } catch (error) {
+      context.addIssue(error instanceof Error ? error.message : String(error))
+    }
+  })
 
 /** The source to read a secret from. The file never holds the secret itself. */
 const secretSourceSchema = z.union([
@@ -41,15 +52,12 @@ const zookeeperTlsSchema = z.strictObject({
   cert: z.string().min(1).optional(),
   key: z.string().min(1).optional(),
   keyPassword: secretSourceSchema.optional(),
-  serverName: z
-    .string()
-    .regex(/^(\w[\w.-]*|[\da-f:]+)$/, 'is not a host name')
-    .optional(),
+  serverName: hostName.optional(),
 })
 export type ZookeeperTlsSettings = z.output<typeof zookeeperTlsSchema>
 
 /** A URL, or a secret source for a URL that contains a token. */
-const address = z.union([z.url({ protocol: /^https?$/, error: 'is not an http or https URL' }), secretSourceSchema])
+const address = z.union([httpUrl, secretSourceSchema])
 
 /** Optional SSH settings for a node that is not reached directly at its address. */
 const connectionFields = {
@@ -116,7 +124,7 @@ export const ensembleMemberSchema = z.strictObject({
   address: z.ipv4(),
   ...connectionFields,
   id: z.int().min(0).optional(),
-  knownAs: z.array(z.string().regex(/^(\w[\w.-]*|[\da-f:]+)$/, 'is not a host name')).optional(),
+  knownAs: z.array(hostName).optional(),
   observer: z.boolean().optional(),
   unit: z
     .string()
@@ -164,17 +172,7 @@ export const clusterFileSchema = z.strictObject({
   encryption: z
     .union([z.literal('none'), z.array(z.string().startsWith('age1', 'is not an age recipient')).min(1)])
     .optional(),
-  signers: z
-    .array(
-      z.string().superRefine((line, context) => {
-        try {
-          parseSigner(line)
-        } catch (error) {
-          context.addIssue(error instanceof Error ? error.message : String(error))
-        }
-      }),
-    )
-    .default([]),
+  signers: z.array(parsableBy(parseSigner)).default([]),
   bootstrap: z
     .strictObject({
       ...connectionFields,
@@ -201,16 +199,7 @@ export const clusterFileSchema = z.strictObject({
     .optional(),
   schedule: z
     .strictObject({
-      cron: z
-        .string()
-        .superRefine((text, context) => {
-          try {
-            parseCron(text)
-          } catch (error) {
-            context.addIssue(error instanceof Error ? error.message : String(error))
-          }
-        })
-        .optional(),
+      cron: parsableBy(parseCron).optional(),
       system: z.enum(['cron', 'systemd']).optional(),
       jitter: durationSchema('0s'),
       waitIfBusy: waitSchema.optional(),
@@ -306,12 +295,7 @@ const ensembleUpgradeSchema = z.strictObject({
   /** Variables for the install command, by name. */
   secrets: z.record(z.string().regex(/^[A-Za-z_]\w*$/, 'is not the name of a variable'), secretSourceSchema).optional(),
   /** `login` is USER:PASSWORD. It goes to this server alone, since a plan file may name any other. */
-  archiveServer: z
-    .strictObject({
-      url: z.url({ protocol: /^https?$/, error: 'is not an http or https URL' }),
-      login: secretSourceSchema,
-    })
-    .optional(),
+  archiveServer: z.strictObject({ url: httpUrl, login: secretSourceSchema }).optional(),
 })
 
 export const ensembleFileSchema = clusterFileSchema

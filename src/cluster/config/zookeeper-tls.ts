@@ -92,9 +92,9 @@ async function readTlsFile(key: TlsFile['key'], path: string): Promise<TlsFile> 
 }
 
 function listCertificates(file: TlsFile, password: string | undefined): readonly string[] {
-  let found: readonly string[]
+  let certificates: readonly string[]
   try {
-    found =
+    certificates =
       file.pem === undefined
         ? readPkcs12Certificates(file.bytes, password ?? '')
         : (file.pem.match(/-----BEGIN CERTIFICATE-----[\w\s+/=]*-----END CERTIFICATE-----/g) ?? []).map(text =>
@@ -105,7 +105,7 @@ function listCertificates(file: TlsFile, password: string | undefined): readonly
     if (error.reason === 'damaged') throw damagedError(file)
     throw error.reason === 'password' ? passwordError(file) : oldCipherError(file)
   }
-  if (found.length > 0) return found
+  if (certificates.length > 0) return certificates
   if (file.pem?.includes('BEGIN PKCS7'))
     throw unusableError(file, 'it is a PKCS #7 file', suggestConversion(file, shell`pkcs7 -print_certs`))
   // Such a certificate may also say what it is not to be trusted for, which would be lost silently.

@@ -77,7 +77,7 @@ export interface ClusterKindAdapter {
   /** Returns the command that shows ZooKeeper's log on these nodes, or on all. */
   buildZookeeperLogsCommand(ctx: ContextWithClusterFile, nodes: readonly NodeName[]): ShellCommand
   /** Advice for a follower that lags behind. */
-  readonly lagHint: Suggestion
+  readonly lagSuggestion: Suggestion
   /** Returns advice for servers that are out of the quorum. It never suggests restarting one that only waits. */
   suggestZookeeperFix(
     ctx: ContextWithSshHosts,

@@ -13,7 +13,7 @@ function refuseWithoutShell({ file }: ContextWithClusterFile): never {
 
 export const connectionStringAdapter: ClusterKindAdapter = {
   knowsAllServers: () => false,
-  lagHint: 'look at the load and the disks',
+  lagSuggestion: 'look at the load and the disks',
   listMastersWithShell: () => [],
   logIn: async () => {},
   getClientPort({ file }, node) {

@@ -26,7 +26,7 @@ import { suggestDiskOrClockFix } from './host-faults.ts'
 
 export const dcosClusterAdapter: ClusterKindAdapter = {
   knowsAllServers: () => true,
-  lagHint: suggest`look at the load and the disks:  dcosctl node exec --masters -- vmstat 1 3`,
+  lagSuggestion: suggest`look at the load and the disks:  dcosctl node exec --masters -- vmstat 1 3`,
   listMastersWithShell: listMasterNames,
   logIn: ({ hosts }, node) => hosts.host(node),
   getClientPort: (ctx, node) => createTunnelledClientPort(ctx, node, dcosZookeeperServerSettings),
@@ -56,14 +56,14 @@ export const dcosClusterAdapter: ClusterKindAdapter = {
   async suggestZookeeperFix(ctx, out, isWaiting) {
     const servers = await Promise.all(
       out.map(async node => {
-        const [advice, waits] = await Promise.all([suggestDiskOrClockFix(ctx, node), isWaiting(node)])
-        return { node, advice, waits }
+        const [hostFix, waits] = await Promise.all([suggestDiskOrClockFix(ctx, node), isWaiting(node)])
+        return { node, hostFix, waits }
       }),
     )
     const down = servers.find(({ waits }) => !waits)
-    if (down) return down.advice ?? suggestUnitRestart(down.node, 'zookeeper')
-    const look = suggest`ZooKeeper runs; see why it can't agree on a leader (ports 2888 and 3888):  ${buildNodeLogsCommand('zookeeper', ...out)}`
-    return servers.find(({ advice }) => advice)?.advice ?? look
+    if (down) return down.hostFix ?? suggestUnitRestart(down.node, 'zookeeper')
+    const readLogs = suggest`ZooKeeper runs; see why it can't agree on a leader (ports 2888 and 3888):  ${buildNodeLogsCommand('zookeeper', ...out)}`
+    return servers.find(({ hostFix }) => hostFix)?.hostFix ?? readLogs
   },
   describeForeignZnodes: describeNonDcosZnodes,
 }
@@ -105,8 +105,8 @@ export async function verifyNodeIdentity(
   const status = parseNodeStatus(stdout)
   if (status.detectIpHangs) throw new NodeTimeoutError(node.name, describeHangingDetectIp(node.name))
   const { clusterId = cluster.id } = status
-  const meant = { ...node, clusterId: temporaryClusterIds?.has(clusterId) ? clusterId : cluster.id, mayBeEmpty }
-  const wrong = findIdentityProblems(status, meant)
+  const expected = { ...node, clusterId: temporaryClusterIds?.has(clusterId) ? clusterId : cluster.id, mayBeEmpty }
+  const wrong = findIdentityProblems(status, expected)
   if (wrong.length === 0) return exit === 0 && !ssh.sudoPassword ? status : undefined
   const details = {
     what: `The machine that answers as ${node.name} is not the one in the cluster file: ${wrong.join('; ')}.`,
@@ -117,9 +117,9 @@ export async function verifyNodeIdentity(
         : suggest`log in to ${node.name}, and make that script print only ${node.address}:  sh -x ${detectIpFile}`,
     ],
   }
-  if (findIdentityProblems(status, { ...meant, clusterId, mayBeEmpty: true }).length > 0)
+  if (findIdentityProblems(status, { ...expected, clusterId, mayBeEmpty: true }).length > 0)
     throw new DcosctlError('REFUSED', details)
-  if (clusterId !== meant.clusterId)
+  if (clusterId !== expected.clusterId)
     throw new OtherClusterIdError(clusterId, {
       ...details,
       next: [...details.next, ...(node.role === 'master' ? [recoverSuggestion] : [])],

@@ -35,7 +35,7 @@ export function assertSudoIsOn({ file }: ContextWithClusterFile, what: string): 
 export const zookeeperEnsembleAdapter: ClusterKindAdapter = {
   knowsAllServers: ({ file: { members = [] }, setupAtLogin }) =>
     [...(setupAtLogin?.values() ?? [])].every(setup => describeSettingsDifference(setup, members) === undefined),
-  lagHint: suggest`look at the load and the disks:  dcosctl node exec --members -- vmstat 1 3`,
+  lagSuggestion: suggest`look at the load and the disks:  dcosctl node exec --members -- vmstat 1 3`,
   listMastersWithShell: listMasterNames,
   logIn: ({ hosts }, node) => hosts.host(node),
   getClientPort(ctx, node) {
@@ -48,10 +48,8 @@ export const zookeeperEnsembleAdapter: ClusterKindAdapter = {
       nodes: members.map(member => getSshTarget(file, member)),
       async afterLogin(host) {
         const member = getEnsembleMember({ file }, host.name)
-        setupAtLogin.set(
-          host.name,
-          await verifyMemberIdentity(host, member, members, ssh.sudoPassword ? 'login' : 'root'),
-        )
+        const setup = await verifyMemberIdentity(host, member, members, ssh.sudoPassword ? 'login' : 'root')
+        setupAtLogin.set(host.name, setup)
       },
     }
   },

@@ -12,13 +12,13 @@ export type StateFolderEnvironment = Parameters<typeof getRunsFolder>[0]
 export class MeasurementHistoryFile<T extends { /** The time of the sample, in ISO 8601. */ readonly at: string }> {
   readonly #name: string
   readonly #format: z.ZodType<T>
-  readonly #largest: number
+  readonly #maxBytes: number
 
   /** `maxBytes` limits the size of the file. */
   constructor(name: string, format: z.ZodType<T>, maxBytes: number) {
     this.#name = name
     this.#format = format
-    this.#largest = maxBytes
+    this.#maxBytes = maxBytes
   }
 
   /** Returns the samples, oldest first, skipping unreadable lines. The list is empty if nothing was ever recorded. */
@@ -36,7 +36,7 @@ export class MeasurementHistoryFile<T extends { /** The time of the sample, in I
     const lines = [...(await this.#lines(path)), JSON.stringify(this.#format.parse(current))]
     let size = lines.reduce((sum, line) => sum + Buffer.byteLength(line) + 1, 0)
     const first = lines.findIndex(line => {
-      if (size <= this.#largest) return true
+      if (size <= this.#maxBytes) return true
       size -= Buffer.byteLength(line) + 1
       return false
     })
@@ -49,7 +49,7 @@ export class MeasurementHistoryFile<T extends { /** The time of the sample, in I
   }
 
   async #lines(path: string): Promise<readonly string[]> {
-    const text = (await ignoreMissing(readSmallFile(path, 2 * this.#largest))) ?? ''
+    const text = (await ignoreMissing(readSmallFile(path, 2 * this.#maxBytes))) ?? ''
     return text.split('\n').filter(line => line !== '')
   }
 

@@ -21,15 +21,9 @@ export async function suggestDiskOrClockFix(
 ): Promise<Suggestion | undefined> {
   try {
     const host = await hosts.host(node)
-    const { value } = parseKeyValues(
-      (
-        await host.run(detectFullDiskOrUnsyncedClockScript, {
-          purpose: 'looking for causes',
-          as: 'root',
-          timeoutMs: 10_000,
-        })
-      ).stdout,
-    )
+    const options = { purpose: 'looking for causes', as: 'root', timeoutMs: 10_000 } as const
+    const { stdout } = await host.run(detectFullDiskOrUnsyncedClockScript, options)
+    const { value } = parseKeyValues(stdout)
     const full = value('full')
     if (full?.startsWith('/'))
       return suggest`free space on ${node}, since ${shellQuoteIfNeeded(full)} is full; what fills it:  dcosctl disk ${node}`

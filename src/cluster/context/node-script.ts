@@ -143,19 +143,16 @@ function watchSilence(
   log: StepContext['log'],
 ) {
   const limitSeconds = durationToSeconds(file.patience.silence)
-  let saidMinutes = 0
+  let reportedMinutes = 0
   return (totalSeconds: number, followedSeconds: number): void => {
     const silence = `has printed nothing for ${formatRoughDuration(totalSeconds)}`
     if (followedSeconds >= limitSeconds) {
-      const step = { ...name, node }
-      throw new StepStillRunningError(
-        `the ${label} on ${node} ${silence}. dcosctl has not ended it`,
-        suggestForRunningStep(step),
-      )
+      const next = suggestForRunningStep({ ...name, node })
+      throw new StepStillRunningError(`the ${label} on ${node} ${silence}. dcosctl has not ended it`, next)
     }
     const minutes = Math.floor(totalSeconds / 60)
-    if (minutes > 0 && minutes !== saidMinutes) log(`the ${label} ${silence}`)
-    saidMinutes = minutes
+    if (minutes > 0 && minutes !== reportedMinutes) log(`the ${label} ${silence}`)
+    reportedMinutes = minutes
   }
 }
 

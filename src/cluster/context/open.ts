@@ -21,27 +21,27 @@ import { openAccountSigningKeys, openStore } from './open-store.ts'
 /** Creates the context without connecting. Each node is connected when it is first needed. */
 export function createClusterContext(file: ClusterFile, environment: NodeJS.ProcessEnv): ClusterContext {
   const nodes = new Map<NodeName, ClusterNode>()
-  const reached = new Map<NodeName, HostPool>()
+  const poolsByNode = new Map<NodeName, HostPool>()
   const atLogin = new Map<NodeName, NodeStatusAtLogin>()
   const setupAtLogin = new Map<NodeName, ZookeeperSetup>()
   const mayBeEmpty = new Set<NodeName>()
   const temporaryClusterIds = new Set<string>()
-  const learn = (found: readonly ClusterNode[]) => {
-    for (const { name, address } of found) refuseDuplicateName(name, address, nodes.get(name)?.address ?? address)
-    const fresh = found.filter(({ name }) => !nodes.has(name))
+  const addNodes = (added: readonly ClusterNode[]) => {
+    for (const { name, address } of added) refuseDuplicateName(name, address, nodes.get(name)?.address ?? address)
+    const fresh = added.filter(({ name }) => !nodes.has(name))
     for (const node of fresh) nodes.set(node.name, node)
     if (fresh.length === 0) return
     const records = { atLogin, setupAtLogin, mayBeEmpty, temporaryClusterIds }
     const logins = getClusterKindAdapter({ file }).getLogins(file, fresh, records)
     if (!logins) return
     const hosts = createHostPool({ ...logins, ...getLoginOptions(file, environment) })
-    for (const { name } of fresh) reached.set(name, hosts)
+    for (const { name } of fresh) poolsByNode.set(name, hosts)
   }
-  learn(file.masters.map(({ name, address }) => ({ name, address, role: 'master' })))
+  addNodes(file.masters.map(({ name, address }) => ({ name, address, role: 'master' })))
   if (file.bootstrap) {
     const { host, port, user, jump } = file.bootstrap
     const target = { name: bootstrapHostName, address: host, host, port, user, jump }
-    reached.set(bootstrapHostName, openOtherHost(file, target, environment))
+    poolsByNode.set(bootstrapHostName, openOtherHost(file, target, environment))
   }
   return {
     file,
@@ -54,14 +54,14 @@ export function createClusterContext(file: ClusterFile, environment: NodeJS.Proc
     cache: new Map(),
     hosts: {
       host(name, rootScripts) {
-        const hosts = reached.get(name)
+        const hosts = poolsByNode.get(name)
         if (hosts) return withWaitIndicator('the login to', name, hosts.host(name, rootScripts))
         if (nodes.has(name)) return Promise.reject(shellRequiredError(file.cluster.name, 'This'))
         throw refusedError(`There is no node ${name} in ${file.cluster.name}.`)
       },
-      close: async () => void (await Promise.all([...new Set(reached.values())].map(hosts => hosts.close()))),
+      close: async () => void (await Promise.all([...new Set(poolsByNode.values())].map(hosts => hosts.close()))),
     },
-    addAgents: agents => learn(agents.map(({ name, address }) => ({ name, address, role: 'agent' }))),
+    addAgents: agents => addNodes(agents.map(({ name, address }) => ({ name, address, role: 'agent' }))),
     store: () => openStore(file),
     stateFolder: dirname(getRunsFolder(environment, file.cluster.name)),
     signing: openAccountSigningKeys(file, environment),

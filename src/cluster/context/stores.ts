@@ -63,10 +63,10 @@ export function assertStoreExists(ctx: Pick<ClusterContext, 'file'>, name: strin
 const storeTimeoutMs = 30_000
 
 /** Limits the time for a query to one store, so that an unresponsive store does not hold up the others. */
-export const withStoreTimeLimit = <T>(look: Promise<T>, timeoutMs = storeTimeoutMs): Promise<T> =>
+export const withStoreTimeLimit = <T>(pending: Promise<T>, timeoutMs = storeTimeoutMs): Promise<T> =>
   withTimeLimit(
     timeoutMs,
-    trackPendingStoreCall('network', () => look),
+    trackPendingStoreCall('network', () => pending),
     () => new OperationError(`no answer within ${timeoutMs / 1000} s`),
   )
 

@@ -25,12 +25,10 @@ const runnerOutputSchema = z.object({
  */
 export function parseFailedDcosChecks(output: string): readonly string[] {
   if (!hasDcosCheckRunner(output)) return []
-  const wrong: string[] = []
-  for (const kind of ['node-poststart', 'cluster'] as const) {
+  return (['node-poststart', 'cluster'] as const).flatMap(kind => {
     const line = output.split('\n').find(text => text.startsWith(`${kind}=`))
-    wrong.push(...parseFailures(kind, line?.slice(kind.length + 1).trim() ?? ''))
-  }
-  return wrong
+    return parseFailures(kind, line?.slice(kind.length + 1).trim() ?? '')
+  })
 }
 
 function parseFailures(kind: 'node-poststart' | 'cluster', text: string): readonly string[] {

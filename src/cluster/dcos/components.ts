@@ -19,9 +19,9 @@ export interface OptionalMasterComponents {
  */
 export function parseMasterComponents(output: string): OptionalMasterComponents {
   const has = (name: string): boolean => {
-    const said = new RegExp(`^${name}=(yes|no)$`, 'm').exec(output)?.[1]
-    if (said === undefined) throw new OperationError(`the script that looks what a master has did not say ${name}`)
-    return said === 'yes'
+    const value = new RegExp(`^${name}=(yes|no)$`, 'm').exec(output)?.[1]
+    if (value === undefined) throw new OperationError(`the script that looks what a master has did not say ${name}`)
+    return value === 'yes'
   }
   const copied = (what: 'iam' | 'etcd', program: string): true | string => {
     if (has(`${what}-program`)) return true

@@ -1,6 +1,5 @@
 // The paths of the data that fills the disks of a DC/OS node.
-import { defaultMesosWorkDirs } from './mesos-folders.ts'
-import { zookeeperDataLocation } from './service-data.ts'
+import { defaultMesosWorkDirs, zookeeperDataLocation } from './service-data.ts'
 
 export const diskUsagePaths = {
   dcos: '/opt/mesosphere',

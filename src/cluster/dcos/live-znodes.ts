@@ -5,27 +5,21 @@ import { isAtOrBelow } from '../../formats/zookeeper/znode-path.ts'
 import { serviceZnodePrefix } from './service-name.ts'
 import { dcosUnits } from './units.ts'
 
-interface LiveZnodeTree {
-  readonly top: ByteString
-  readonly whose: string
-  readonly first: string
-}
-
-const liveZnodeTrees: readonly LiveZnodeTree[] = [
-  { top: '/metronome', whose: "Metronome's jobs", first: `systemctl stop ${dcosUnits.metronome} on all masters` },
-  { top: '/cosmos', whose: "Cosmos' repositories", first: 'systemctl stop dcos-cosmos on all masters' },
+const liveZnodeTrees: readonly ZnodeInUseWarning[] = [
+  { path: '/metronome', whose: "Metronome's jobs", first: `systemctl stop ${dcosUnits.metronome} on all masters` },
+  { path: '/cosmos', whose: "Cosmos' repositories", first: 'systemctl stop dcos-cosmos on all masters' },
   {
-    top: '/cockroach',
+    path: '/cockroach',
     whose: "CockroachDB's membership; a stale entry keeps a replaced master out",
     first: `systemctl stop ${dcosUnits.iamDatabase} on all masters`,
   },
   {
-    top: '/etcd',
+    path: '/etcd',
     whose: "etcd's membership; a stale entry keeps a replaced master out",
     first: 'systemctl stop dcos-etcd on all masters',
   },
   {
-    top: '/dcos',
+    path: '/dcos',
     whose: "DC/OS' users and secrets",
     first: 'stop what reads them: dcos-bouncer, dcos-vault, dcos-ca on all masters',
   },
@@ -43,9 +37,10 @@ export interface ZnodeInUseWarning {
 
 /** Returns a warning for each running service that writes at, above or below this path. */
 export function findZnodeInUseWarnings(target: ByteString, below: Iterable<ByteString>): readonly ZnodeInUseWarning[] {
-  const found: ZnodeInUseWarning[] = liveZnodeTrees
-    .filter(({ top }) => isAtOrBelow(target, top) || isAtOrBelow(top, target))
-    .map(({ top, whose, first }) => ({ path: top, whose, first }))
+  const warnings: ZnodeInUseWarning[] = liveZnodeTrees.filter(
+    ({ path }) => isAtOrBelow(target, path) || isAtOrBelow(path, target),
+  )
+
   const services = new Set<string>()
   for (const path of [target, ...below]) {
     const name = serviceZnodePattern.exec(path)?.[1]
@@ -53,7 +48,11 @@ export function findZnodeInUseWarnings(target: ByteString, below: Iterable<ByteS
   }
   for (const name of [...services].sort()) {
     const path = `${serviceZnodePrefix}${name}`
-    found.push({ path, whose: `the state of the service ${name}`, first: `stop the scheduler of ${name} in Marathon` })
+    warnings.push({
+      path,
+      whose: `the state of the service ${name}`,
+      first: `stop the scheduler of ${name} in Marathon`,
+    })
   }
-  return found
+  return warnings
 }

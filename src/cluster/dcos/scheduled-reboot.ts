@@ -1,12 +1,13 @@
 // Detects a scheduled reboot or shutdown of a host. If there is none, the script starts no other program.
+
 import type { ScheduledReboot } from '../../plan/facts/scheduled-reboot.ts'
-import type { parseKeyValues } from './key-values.ts'
+import type { KeyValues } from './key-values.ts'
 
 /**
  * Returns the reboots and shutdowns that the script reported. systemd 219 flags `shutdown -k`, which only warns, as a
  * dry run. systemd 252 does not, so there it counts as a real shutdown.
  */
-export function parseScheduledReboots({ value }: ReturnType<typeof parseKeyValues>): readonly ScheduledReboot[] {
+export function parseScheduledReboots({ value }: KeyValues): readonly ScheduledReboot[] {
   const microseconds = value('shutdown USEC') ?? ''
   const isScheduled = /^\d{1,17}$/.test(microseconds) && value('shutdown DRY_RUN') !== '1'
   const kind = ['reboot', 'kexec'].includes(value('shutdown MODE') ?? '') ? 'reboot' : 'shutdown'

@@ -1,7 +1,9 @@
-// The data folders and systemd units of ZooKeeper and the Mesos masters.
+// The data folders and systemd units of ZooKeeper and Mesos.
 import type { ZookeeperServerSettings } from '../../plan/facts/zookeeper-server.ts'
-import { defaultMesosWorkDirs } from './mesos-folders.ts'
 import { dcosUnits } from './units.ts'
+
+/** The defaults of DC/OS (dcos/dcos gen/calc.py). */
+export const defaultMesosWorkDirs = { master: '/var/lib/dcos/mesos/master', agent: '/var/lib/mesos/slave' } as const
 
 /** The data folder of DC/OS, often on a separate disk. */
 export const dcosDataDir = '/var/lib/dcos'

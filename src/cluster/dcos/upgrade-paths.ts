@@ -43,7 +43,8 @@ export type UpgradePathVerdict =
   | { readonly path: 'refused'; readonly why: string }
 
 export function classifyUpgradePath(from: string, to: string): UpgradePathVerdict {
-  const [a, b] = [parse(from), parse(to)]
+  const a = parse(from)
+  const b = parse(to)
   if (!a || !b) return { path: 'refused', why: `${a ? to : from} is not a DC/OS version` }
   const bad = from === to ? undefined : badReleases[to]
   if (bad) return { path: 'refused', why: `DC/OS ${to} must not be installed: ${bad}` }

@@ -70,12 +70,8 @@ async function findOffsetMs(ctx: ClusterContext): Promise<number> {
  * Returns the median clock offset of the masters. Asks only those that we are logged in to, to avoid waiting for one
  * that is down.
  */
-async function readMastersOffsetMs({
-  file,
-  hosts,
-  atLogin,
-  setupAtLogin,
-}: ClusterContext): Promise<number | undefined> {
+async function readMastersOffsetMs(ctx: ClusterContext): Promise<number | undefined> {
+  const { file, hosts, atLogin, setupAtLogin } = ctx
   const reached = file.masters.filter(({ name }) => atLogin?.has(name) || setupAtLogin?.has(name))
   const answers = await Promise.allSettled(
     reached.map(async ({ name }) => {

@@ -1,6 +1,6 @@
 // Says where the settings on the members' disks differ from the cluster file. Only commands that read go on then.
 
-import { DcosctlError } from '../../base/errors.ts'
+import { refusedError } from '../../base/errors.ts'
 import { formatFullList } from '../../base/text/format-list.ts'
 import { prefixSuggestion, type Suggestion } from '../../base/text/suggestion.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
@@ -17,12 +17,12 @@ export function findChangedSettings(ctx: ClusterContext): ChangedSettings | unde
   const { members = [] } = ctx.file
   const changed = members.flatMap(member => {
     const setup = ctx.setupAtLogin?.get(member.name)
-    const says = setup && describeSettingsDifference(setup, members)
-    return says === undefined ? [] : [{ member, says, setup }]
+    const difference = setup && describeSettingsDifference(setup, members)
+    return difference === undefined ? [] : [{ member, difference, setup }]
   })
   const [first] = changed
   if (!first) return undefined
-  const saw = [...Map.groupBy(changed, ({ says }) => says)]
+  const saw = [...Map.groupBy(changed, ({ difference }) => difference)]
     .map(([message, group]) => `${formatFullList(group.map(({ member }) => member.name))}: ${message}`)
     .join('; ')
   const renew = prefixSuggestion(
@@ -45,10 +45,5 @@ export async function refuseIfSettingsChanged(ctx: ClusterContext, plan?: DcosPl
   const { members = [] } = ctx.file
   await Promise.allSettled(members.map(async ({ name }) => ctx.hosts.host(name)))
   const changed = findChangedSettings(ctx)
-  if (changed)
-    throw new DcosctlError('REFUSED', {
-      what: formatChangedSettings(changed),
-      state: 'Nothing was changed.',
-      next: changed.next,
-    })
+  if (changed) throw refusedError(formatChangedSettings(changed), ...changed.next)
 }

@@ -1,4 +1,5 @@
 // Finds out whether ZooKeeper's members have the same data. Read-only.
+
 import { setTimeout as pause } from 'node:timers/promises'
 import { errorMessage } from '../../base/errors.ts'
 import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
@@ -11,14 +12,15 @@ import { serverVersionHasTreeDigest } from '../../formats/zookeeper/tree-digest.
 import { compareZnodeCounts, type ZnodeCountRound, type ZnodeCountSample } from '../../plan/facts/compare-counts.ts'
 import { hasDivergedMembers, type MemberComparison, type UncomparedMember } from '../../plan/facts/member-comparison.ts'
 import type { NodeName } from '../../plan/types.ts'
-import type { ClusterContext } from '../context/cluster-context.ts'
 import { getZookeeperServerSettings, listMastersWithShell, listZookeeperVoters } from '../context/kind.ts'
 import { rememberDivergedMembers } from './diverged-members.ts'
-import { getDataFolderVariables } from './in-data-folders.ts'
 import type { TreeComparison } from './member-trees.ts'
-import { fetchZookeeperMntrCounters, fetchZookeeperState } from './zookeeper-server.ts'
-
-type HostsContext = Pick<ClusterContext, 'hosts' | 'cache' | 'file'>
+import {
+  fetchZookeeperMntrCounters,
+  fetchZookeeperState,
+  getDataFolderVariables,
+  type ZookeeperQueryContext,
+} from './zookeeper-server.ts'
 
 export interface MemberComparisonResult extends MemberComparison {
   readonly leader: NodeName | undefined
@@ -41,7 +43,7 @@ const suspiciousPauseMs = 50
 
 /** Compares the members' znode counts, using only `srvr`. Misses a write that left the count unchanged. */
 export async function compareMemberZnodeCounts(
-  ctx: HostsContext,
+  ctx: ZookeeperQueryContext,
   names: readonly NodeName[],
 ): Promise<MemberComparisonResult> {
   const rounds: ZnodeCountRound[] = []
@@ -49,7 +51,7 @@ export async function compareMemberZnodeCounts(
   for (let queried = names; ; ) {
     const answers = await Promise.all(queried.map(name => sampleCount(ctx, name)))
     const round = answers.flatMap(answer => ('why' in answer ? [] : [answer]))
-    silent.push(...answers.flatMap(answer => ('why' in answer ? [answer] : [])))
+    silent.push(...answers.filter(answer => 'why' in answer))
     queried = round.map(({ name }) => name)
     rounds.push(round)
     const ofServing = rounds.map(samples => samples.filter(({ name }) => queried.includes(name)))
@@ -64,7 +66,7 @@ export async function compareMemberZnodeCounts(
   }
 }
 
-async function sampleCount(ctx: HostsContext, name: NodeName): Promise<ZnodeCountSample | UncomparedMember> {
+async function sampleCount(ctx: ZookeeperQueryContext, name: NodeName): Promise<ZnodeCountSample | UncomparedMember> {
   try {
     const { mode, zxid, znodes, version, takesNoClients } = await fetchZookeeperState(ctx, name)
     if (takesNoClients) return { name, why: 'it leads with leaderServes=no, and so does not show its data' }
@@ -83,7 +85,7 @@ const copyTimeoutMs = 30_000
  * and stays in the files after a repair, so it only triggers a comparison of the trees.
  */
 export async function compareMemberCountsAndDigests(
-  ctx: HostsContext,
+  ctx: ZookeeperQueryContext,
   names: readonly NodeName[],
 ): Promise<MemberComparisonResult> {
   const counts = await compareMemberZnodeCounts(ctx, names)
@@ -102,7 +104,7 @@ export async function compareMemberCountsAndDigests(
 
 /** Compares each znode if the members' files can be read, and else their counts. */
 export async function compareMembersAsFarAsPossible(
-  ctx: HostsContext,
+  ctx: ZookeeperQueryContext,
   names: readonly NodeName[],
 ): Promise<MemberComparisonResult> {
   const counts = await compareMemberZnodeCounts(ctx, names)
@@ -111,7 +113,7 @@ export async function compareMembersAsFarAsPossible(
 
 /** Copies the files of every member, and compares each znode. */
 export const compareMembersZnodeByZnode = async (
-  ctx: HostsContext,
+  ctx: ZookeeperQueryContext,
   names: readonly NodeName[],
   signal?: AbortSignal,
 ): Promise<ZnodeByZnodeComparison> => addTreeComparison(ctx, await compareMemberZnodeCounts(ctx, names), signal)
@@ -121,7 +123,7 @@ export const compareMembersZnodeByZnode = async (
  * the counts come from the servers' memory.
  */
 async function addTreeComparison(
-  ctx: HostsContext,
+  ctx: ZookeeperQueryContext,
   counts: MemberComparisonResult,
   signal?: AbortSignal,
 ): Promise<ZnodeByZnodeComparison> {
@@ -143,7 +145,7 @@ async function addTreeComparison(
  * Looks for signs of a digest mismatch. A source that can't be read is ignored, since `mntr` is refused by default and
  * the files need sudo.
  */
-async function findDigestDoubt(ctx: HostsContext, name: NodeName): Promise<readonly UncomparedMember[]> {
+async function findDigestDoubt(ctx: ZookeeperQueryContext, name: NodeName): Promise<readonly UncomparedMember[]> {
   const inCounters = async () =>
     Number((await fetchZookeeperMntrCounters(ctx, name)).get('zk_digest_mismatches_count')) > 0
       ? 'it reports digest mismatches'
@@ -151,15 +153,10 @@ async function findDigestDoubt(ctx: HostsContext, name: NodeName): Promise<reado
   const inFiles = async () => {
     const server = getZookeeperServerSettings(ctx, name)
     const options = { as: server, variables: getDataFolderVariables(server), timeoutMs: 15_000 }
-    return findSignsOfDivergenceFromLeader(
-      await runScriptOrThrow(
-        await ctx.hosts.host(name),
-        'reading its tree digest',
-        printDataFileHeadsAndTailsScript,
-        options,
-      ),
-    )
+    const host = await ctx.hosts.host(name)
+    const output = await runScriptOrThrow(host, 'reading its tree digest', printDataFileHeadsAndTailsScript, options)
+    return findSignsOfDivergenceFromLeader(output)
   }
-  const found = await Promise.allSettled([inCounters(), inFiles()])
-  return found.flatMap(one => (one.status === 'fulfilled' && one.value !== undefined ? [{ name, why: one.value }] : []))
+  const signs = await Promise.allSettled([inCounters(), inFiles()])
+  return signs.flatMap(one => (one.status === 'fulfilled' && one.value !== undefined ? [{ name, why: one.value }] : []))
 }

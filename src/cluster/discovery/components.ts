@@ -98,11 +98,8 @@ async function runScriptAsRoot(
  * there may be a leader by the time of the backup.
  */
 async function findMetronomeNode(ctx: ClusterContext, otherwise: NodeName): Promise<NodeName> {
-  try {
-    return (await findMetronomeLeader(ctx)).node
-  } catch {
-    return otherwise
-  }
+  const leader = await findMetronomeLeader(ctx).catch(() => undefined)
+  return leader?.node ?? otherwise
 }
 
 async function hasOverlay(ctx: ClusterContext, leader: NodeName): Promise<boolean> {

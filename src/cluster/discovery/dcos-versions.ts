@@ -15,7 +15,7 @@ const timeoutMs = 5_000
 export async function fetchDcosVersionsOfMasters(
   ctx: Pick<ClusterContext, 'file' | 'hosts'>,
 ): Promise<readonly string[]> {
-  const found = new Set<string>()
+  const versions = new Set<string>()
   const pending = getClusterKindAdapter(ctx)
     .listDcosMasters(ctx)
     .map(async name => {
@@ -23,8 +23,8 @@ export async function fetchDcosVersionsOfMasters(
       const { version } = parseNodeStatus(
         (await host.run(nodeStatusScript, { purpose: 'reading its version', as: 'login', timeoutMs })).stdout,
       )
-      if (version !== undefined) found.add(version)
+      if (version !== undefined) versions.add(version)
     })
   await Promise.race([Promise.allSettled(pending), pause(timeoutMs, undefined, { ref: false })])
-  return [...found].toSorted()
+  return [...versions].toSorted()
 }

@@ -77,10 +77,5 @@ export async function discoverMarathon(ctx: ClusterContext): Promise<ClusterFact
 
 export const toAppBaselines = (statuses: readonly MarathonAppStatus[]): readonly AppTaskCountBaseline[] =>
   statuses
-    .map(({ id, instances, tasksRunning: running, tasksUnhealthy: unhealthy }) => ({
-      id,
-      instances,
-      running,
-      unhealthy,
-    }))
+    .map(app => ({ id: app.id, instances: app.instances, running: app.tasksRunning, unhealthy: app.tasksUnhealthy }))
     .toSorted((a, b) => a.id.localeCompare(b.id))

@@ -11,11 +11,11 @@ import type { ClusterContext } from '../context/cluster-context.ts'
 import { buildSudoExecCommand, dcosUnits } from '../dcos/units.ts'
 import { findFailureAtOccasionalPort } from '../host/port-probes.ts'
 import { findFolderProblem } from '../host/writable-folders.ts'
-import { inspectedFolders } from './election-scripts.ts'
 import {
   type ElectedService,
   type ElectionCandidate,
   type ElectionSurvey,
+  inspectedFolders,
   listZookeeperServers,
   type NeededConnection,
 } from './election-survey.ts'
@@ -69,33 +69,25 @@ export function listSurveyGaps(survey: ElectionSurvey, scope: ElectionScope): re
   const note = (words: string, nodes: readonly NodeName[]) =>
     nodes.length > 0 ? [`${words} ${formatShortList([...new Set(nodes)])}`] : []
   const untried = connections.filter(each => reports.get(each.from)?.network.getOutcome(each) === undefined)
+  const untriedSources = untried.map(({ from }) => from).filter(node => reports.has(node))
+  const silent = [...scope.masters, ...agents].filter(node => errors.has(node))
   const queried = scope.masters.filter(node => reports.has(node))
+  const withoutFlags = survey.masters.flatMap(({ name, flagsError }) =>
+    flagsError && queried.includes(name) && isRunning(survey, name, 'mesos') ? [name] : [],
+  )
   return [
-    ...note(
-      'no answer from',
-      [...scope.masters, ...agents].filter(node => errors.has(node)),
-    ),
-    ...note(
-      'ports not tried from',
-      untried.map(({ from }) => from).filter(node => reports.has(node)),
-    ),
+    ...note('no answer from', silent),
+    ...note('ports not tried from', untriedSources),
     ...scope.services.flatMap(service => {
       const running = queried.filter(node => isRunning(survey, node, service))
+      const down = queried.filter(node => !running.includes(node))
       const unknown = running.filter(node => inspectFolders(survey, node, service).includes('unknown'))
       return [
-        ...note(
-          `${serviceNames[service]} is down on`,
-          queried.filter(node => !running.includes(node)),
-        ),
+        ...note(`${serviceNames[service]} is down on`, down),
         ...note(`folders of ${serviceNames[service]} not checked on`, unknown),
       ]
     }),
-    ...note(
-      'flags not read on',
-      survey.masters.flatMap(({ name, flagsError }) =>
-        flagsError && queried.includes(name) && isRunning(survey, name, 'mesos') ? [name] : [],
-      ),
-    ),
+    ...note('flags not read on', withoutFlags),
     ...(rest === undefined ? [] : [rest]),
   ]
 }
@@ -253,18 +245,16 @@ function findFlagProblems({ masters, reports }: ElectionSurvey, master: Election
   const unresolved = servers
     .filter(each => !isIPv4(each.host) && reports.get(name)?.network.getOutcome(each) === 'unknown name or no route')
     .map(({ host }) => host)
-  return [
-    ...(quorum > 0 && quorum !== wanted ? [problem('MESOS_QUORUM', `has a quorum of ${quorum}, not ${wanted}`)] : []),
-    ...(only && only.name !== name ? [problem('MESOS_ZK', `knows only the ZooKeeper of ${only.name}`)] : []),
-    ...(unresolved.length > 0
-      ? [
-          {
-            says: `Mesos on ${name} can't resolve ${formatShortList(unresolved)}, where it looks for ZooKeeper`,
-            remedy: suggest`see whether DNS works there:  dcosctl node logs ${name} --unit ${dcosUnits.dns} --since 5m`,
-          },
-        ]
-      : []),
-  ]
+  const problems: ElectionProblem[] = []
+  if (quorum > 0 && quorum !== wanted)
+    problems.push(problem('MESOS_QUORUM', `has a quorum of ${quorum}, not ${wanted}`))
+  if (only && only.name !== name) problems.push(problem('MESOS_ZK', `knows only the ZooKeeper of ${only.name}`))
+  if (unresolved.length > 0)
+    problems.push({
+      says: `Mesos on ${name} can't resolve ${formatShortList(unresolved)}, where it looks for ZooKeeper`,
+      remedy: suggest`see whether DNS works there:  dcosctl node logs ${name} --unit ${dcosUnits.dns} --since 5m`,
+    })
+  return problems
 }
 
 const suggestCorrectingFlags = (node: NodeName, variable: string): Suggestion =>

@@ -1,8 +1,7 @@
 // Tries on the masters and the sampled agents what they will need after the next election, with one script on each.
-
 import { isIPv4, isIPv6 } from 'node:net'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
-import type { ScriptVariables } from '../../base/shell/script.ts'
+import { readScript, type ScriptVariables, withVariables } from '../../base/shell/script.ts'
 import { agentPort } from '../../clients/mesos/agents.ts'
 import { mesosMasterPort } from '../../clients/mesos/master.ts'
 import { fetchMesosFlags } from '../../clients/mesos/master-metrics.ts'
@@ -14,8 +13,11 @@ import { type ClusterContext, createNodeServiceHttpClient } from '../context/clu
 import type { ZookeeperPeer } from '../context/cluster-kind.ts'
 import { getClusterKindAdapter } from '../context/kind.ts'
 import { type KeyValues, parseKeyValues } from '../dcos/key-values.ts'
+import { dcosZookeeperServerSettings } from '../dcos/service-data.ts'
+import { dcosUnits } from '../dcos/units.ts'
 import { type HostNetwork, type ProbeTarget, parseHostNetwork, toProbeArgument } from '../host/port-probes.ts'
-import { agentElectionScript, masterElectionScript, memberElectionScript } from './election-scripts.ts'
+import { exitWindowSeconds, journalVariables } from '../host/unit-journal.ts'
+import { inspectFoldersScript } from '../host/writable-folders.ts'
 import { runAsRootOnNode } from './node.ts'
 import { sampleAgents } from './sample-agents.ts'
 
@@ -191,3 +193,24 @@ export function listZookeeperServers({ flags }: ElectionCandidate): readonly Pro
 
 const toTarget = (host = '', port = ''): readonly ProbeTarget[] =>
   (/^\w[\w.-]{0,252}$/.test(host) || isIPv6(host)) && /^[1-9]\d{0,4}$/.test(port) ? [{ host, port: Number(port) }] : []
+
+/** The folders that the scripts inspect, by the names under which they print them. */
+export const inspectedFolders = { zookeeper: ['snapshots', 'transactions'], mesos: ['registry'] } as const
+
+// These scripts only read and connect.
+export const agentElectionScript = readScript(import.meta, 'scripts/agent-election.sh')
+
+export const masterElectionScript = withVariables(readScript(import.meta, 'scripts/master-election.sh'), {
+  ...journalVariables,
+  inspectFoldersScript,
+  zookeeperPort: dcosZookeeperServerSettings.port,
+  dataDir: dcosZookeeperServerSettings.dataDir,
+  dataLogDir: dcosZookeeperServerSettings.dataLogDir,
+  mesosPort: mesosMasterPort,
+  etcdUnit: dcosUnits.etcd,
+  youngSeconds: exitWindowSeconds,
+})
+
+export const memberElectionScript = withVariables(readScript(import.meta, 'scripts/member-election.sh'), {
+  inspectFoldersScript,
+})

@@ -25,26 +25,7 @@ const preferredSourceModes = ['follower', 'leader', 'standalone', 'observer']
  * @throws NoLeaderError if no member serves; DcosctlError REFUSED if none has files that can be copied
  */
 export async function discoverEnsembleFacts(ctx: ClusterContext, way: 'files' | 'api'): Promise<EnsembleBackupSources> {
-  const answers = await Promise.all(
-    listMasterNames(ctx).map(name =>
-      fetchZookeeperState(ctx, name).then(
-        ({ mode, takesNoClients }) => ({
-          name,
-          mode,
-          takesNoClients,
-          why: `ZooKeeper on ${name} has no quorum`,
-          isReached: true,
-        }),
-        (error: unknown) => ({
-          name,
-          mode: undefined,
-          takesNoClients: undefined,
-          why: errorMessage(error),
-          isReached: provesServiceDown(error),
-        }),
-      ),
-    ),
-  )
+  const answers = await Promise.all(listMasterNames(ctx).map(name => probeMember(ctx, name)))
   const sources = preferredSourceModes.flatMap(best => answers.filter(({ mode }) => mode === best))
   const unavailable = answers
     .filter(answer => !sources.includes(answer))
@@ -66,4 +47,13 @@ export async function discoverEnsembleFacts(ctx: ClusterContext, way: 'files' | 
     )
   const notCopied = sources.map(({ name }) => name).filter(name => name !== from && !orElse.includes(name))
   return { cluster: ctx.file.cluster, from, orElse, notCopied, unavailable }
+}
+
+async function probeMember(ctx: ClusterContext, name: NodeName) {
+  try {
+    const { mode, takesNoClients } = await fetchZookeeperState(ctx, name)
+    return { name, mode, takesNoClients, why: `ZooKeeper on ${name} has no quorum`, isReached: true }
+  } catch (error) {
+    return { name, why: errorMessage(error), isReached: provesServiceDown(error) }
+  }
 }

@@ -7,8 +7,8 @@ import type { ClusterContext } from '../context/cluster-context.ts'
 import { allHostFactsScript, type HostFacts, hostFactsForUpgradeScript, parseHostFacts } from '../dcos/host-facts.ts'
 import { runAsRootOnNode } from './node.ts'
 
-/** The time limit for the script that collects host facts. Reading the systemd journals alone may take 40 s. */
-const scriptTimeoutMs = 57_000
+/** Reading the systemd journals alone may take 40 s. */
+const scriptOptions = { purpose: 'inspecting the host', timeoutMs: 57_000 }
 
 /**
  * Collects all facts about a node's host over SSH.
@@ -19,13 +19,7 @@ export async function fetchHostFacts(ctx: Pick<ClusterContext, 'hosts' | 'file'>
   // Measure latency only between masters. An agent's distance from them does not matter.
   const isMaster = masters.some(master => master.name === name)
   const others = isMaster ? masters.flatMap(master => (master.name === name ? [] : [master.address])) : []
-  return parseHostFacts(
-    await runAsRootOnNode(ctx, name, allHostFactsScript, {
-      purpose: 'inspecting the host',
-      args: others,
-      timeoutMs: scriptTimeoutMs,
-    }),
-  )
+  return parseHostFacts(await runAsRootOnNode(ctx, name, allHostFactsScript, { ...scriptOptions, args: others }))
 }
 
 /**
@@ -33,12 +27,7 @@ export async function fetchHostFacts(ctx: Pick<ClusterContext, 'hosts' | 'file'>
  * @throws the same errors as `runAsRootOnNode`
  */
 export const fetchBasicHostFacts = async (ctx: Pick<ClusterContext, 'hosts'>, name: NodeName): Promise<HostFacts> =>
-  parseHostFacts(
-    await runAsRootOnNode(ctx, name, hostFactsForUpgradeScript, {
-      purpose: 'inspecting the host',
-      timeoutMs: scriptTimeoutMs,
-    }),
-  )
+  parseHostFacts(await runAsRootOnNode(ctx, name, hostFactsForUpgradeScript, scriptOptions))
 
 /**
  * Returns why steps can't run on this node, or undefined if they can.

@@ -3,10 +3,7 @@
 import { OperationError } from '../../base/errors.ts'
 import { getLeaderHost } from '../../clients/marathon/marathon.ts'
 import type { MasterHealth } from '../../clients/mesos/master.ts'
-import {
-  isLeaderMode as leadsEnsemble,
-  type ZookeeperServerState,
-} from '../../clients/zookeeper/session/four-letter.ts'
+import { isLeaderMode, type ZookeeperServerState } from '../../clients/zookeeper/session/four-letter.ts'
 import type { ServiceWithLeader } from '../../plan/facts/facts.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
@@ -48,7 +45,7 @@ export function listServicesLedByMaster(
   marathonIsHere: boolean,
 ): readonly ServiceWithLeader[] {
   const leads: ServiceWithLeader[] = []
-  if (leadsEnsemble(zookeeper)) leads.push('zookeeper')
+  if (isLeaderMode(zookeeper)) leads.push('zookeeper')
   if (marathonIsHere) leads.push('marathon')
   if (mesos === 'leading') leads.push('mesos')
   return leads

@@ -1,4 +1,5 @@
 // Reads the trees of ZooKeeper's members at one zxid from their files, and compares them.
+
 import { errorMessage } from '../../base/errors.ts'
 import { formatCount, formatFullList } from '../../base/text/format-list.ts'
 import { maxZxid } from '../../formats/zookeeper/choose-files.ts'
@@ -13,12 +14,9 @@ import {
   type UncomparedMember,
 } from '../../plan/facts/member-comparison.ts'
 import type { NodeName } from '../../plan/types.ts'
-import type { ClusterContext } from '../context/cluster-context.ts'
 import { listZookeeperVoters } from '../context/kind.ts'
 import { loadDataFilesInMemory, streamZookeeperHotCopy } from './zookeeper-copy.ts'
-import { fetchZookeeperState } from './zookeeper-server.ts'
-
-type HostsContext = Pick<ClusterContext, 'hosts' | 'cache' | 'file'>
+import { fetchZookeeperState, type ZookeeperQueryContext } from './zookeeper-server.ts'
 
 export interface MembersWithSameTree extends MembersWithSameData {
   readonly state: DataTree
@@ -35,7 +33,7 @@ const maxBytes = 2 * 1024 * 1024 * 1024
 const maxTries = 3
 
 export async function compareMemberTrees(
-  ctx: HostsContext,
+  ctx: ZookeeperQueryContext,
   names: readonly NodeName[],
   signal?: AbortSignal,
 ): Promise<TreeComparison> {
@@ -50,7 +48,7 @@ export async function compareMemberTrees(
   }
 }
 
-async function queryServers(ctx: HostsContext, names: readonly NodeName[]) {
+async function queryServers(ctx: ZookeeperQueryContext, names: readonly NodeName[]) {
   const answers = await Promise.all(
     names.map(name =>
       fetchZookeeperState(ctx, name).then(
@@ -64,7 +62,7 @@ async function queryServers(ctx: HostsContext, names: readonly NodeName[]) {
   return { serving, silent, zxid: serving.map(({ zxid }) => zxid).reduce(maxZxid, 0n) }
 }
 
-async function compareOnce(ctx: HostsContext, names: readonly NodeName[], signal: AbortSignal | undefined) {
+async function compareOnce(ctx: ZookeeperQueryContext, names: readonly NodeName[], signal: AbortSignal | undefined) {
   const { serving, silent, zxid } = await queryServers(ctx, names)
   const copies = await Promise.all(
     serving.map(async ({ name, version }) => {
@@ -72,11 +70,8 @@ async function compareOnce(ctx: HostsContext, names: readonly NodeName[], signal
         const tar = await streamZookeeperHotCopy(ctx, name, signal, version?.startsWith('3.4.'))
         return loadTreeLikeServer(await loadDataFilesInMemory(tar, maxBytes / serving.length), zxid)
       }
-      return {
-        name,
-        version,
-        ...(await load().catch((error: unknown) => ({ why: errorMessage(error), isRace: false }))),
-      }
+      const tree = await load().catch((error: unknown) => ({ why: errorMessage(error), isRace: false }))
+      return { name, version, ...tree }
     }),
   )
   const unread = copies.flatMap(copy => ('why' in copy ? [copy] : []))

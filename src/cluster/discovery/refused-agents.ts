@@ -57,13 +57,8 @@ export async function findRefusedAgents(
     const marked = gone.find(({ id }) => id === disk?.id)
     if (disk && marked) {
       const why = `Mesos refuses ${node}: its id ${sanitizeName(marked.id)} was marked gone at ${marked.since.slice(0, 16)}Z`
-      return [
-        {
-          node,
-          why,
-          remedy: suggest`let it join with a new id:  ${buildSudoExecCommand([node], shell`rm ${disk.latest}`)}`,
-        },
-      ]
+      const remedy = suggest`let it join with a new id:  ${buildSudoExecCommand([node], shell`rm ${disk.latest}`)}`
+      return [{ node, why, remedy }]
     }
     if (disk?.refusal === undefined) return []
     const mayBeResources = /resource/i.test(disk.refusal) || disk.refusal.startsWith('Incompatible')

@@ -1,17 +1,23 @@
-// Lists unreachable agents, their hosts, and whether those have new ids now.
+// Lists unreachable agents, finds their hosts in journals and backups, and says whether those have new ids now.
 
+import { z } from 'zod'
 import { errorMessage, OperationError } from '../../base/errors.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { withTimeLimit } from '../../base/time-limit.ts'
-import { fetchRegistry } from '../../clients/mesos/registry.ts'
+import { fetchRegistry, parseRegistry } from '../../clients/mesos/registry.ts'
+import { getRunsFolder, listRuns } from '../../engine/runs.ts'
 import type { UnreachableOrGoneAgent } from '../../formats/replicated-log/registry.ts'
 import { isIpv4Address } from '../../plan/facts/node-name.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { sanitizeName } from '../../plan/values.ts'
+import { readStreamToBuffer } from '../../store/bytes.ts'
+import type { Manifest } from '../../store/manifest.ts'
+import { readBackupObject } from '../../store/open-object.ts'
+import { loadAgeDecrypter } from '../config/identity-file.ts'
 import { getOrCreate, oncePerContext } from '../context/cache.ts'
-import type { ClusterContext } from '../context/cluster-context.ts'
-import { findAgentHostsInBackups, findAgentHostsInJournals } from './agent-hosts.ts'
+import { type ClusterContext, maxResponseBytes } from '../context/cluster-context.ts'
 import { fetchAgents, getAgentName, getMesosLeaderClient } from './mesos-leader.ts'
+import { getBackupCatalog } from './newest-backup.ts'
 
 export interface AgentHost {
   readonly node: NodeName
@@ -34,14 +40,14 @@ export async function findUnreachableAgents(
 ): Promise<readonly UnreachableAgent[]> {
   const { unreachable } = await fetchRegistry(await getMesosLeaderClient(ctx))
   if (unreachable.length === 0) return []
-  const [{ agents }, { known, why }] = await Promise.all([
+  const [{ agents }, { known, storeError }] = await Promise.all([
     fetchAgents(ctx),
     lookUpHostsCached(ctx, unreachable, identity),
   ])
   return unreachable.map(lost => {
     const address = known.get(lost.id)
     if (address === undefined || !isIpv4Address(address)) {
-      const unknown = why ?? 'no upgrade from this host and no signed backup names it'
+      const unknown = storeError ?? 'no upgrade from this host and no signed backup names it'
       return { ...lost, host: { unknown }, newId: undefined }
     }
     const node = getAgentName(ctx, { id: lost.id, address })
@@ -68,7 +74,7 @@ export const findUndrainedUnreachableAgents = async (
 interface HostLookup {
   readonly known: ReadonlyMap<string, string>
   /** The reason why the backups could not be read. */
-  readonly why?: string
+  readonly storeError?: string
 }
 
 /** Caches the hosts found for unreachable agents, since gates poll every few seconds and the store may be slow. */
@@ -95,7 +101,7 @@ async function lookUpHosts(
     const more = await withTimeLimit(storeTimeoutMs, findAgentHostsInBackups(ctx, others, identity), storeTimeoutError)
     return { known: new Map([...known, ...more]) }
   } catch (error) {
-    return { known, why: errorMessage(error) }
+    return { known, storeError: errorMessage(error) }
   }
 }
 
@@ -121,4 +127,58 @@ export function suggestForgettingAgent(lost: readonly UnreachableAgent[]): Sugge
   if (replaced)
     return suggest`if its disk was wiped or replaced, remove the old id:  dcosctl agent forget ${replaced.id}`
   return stranger && suggest`if that agent is gone for good, remove its id:  dcosctl agent forget ${stranger.id}`
+}
+
+/** Host addresses by agent id. */
+type AddressesById = ReadonlyMap<string, string>
+
+const agentList = z.array(z.object({ address: z.string(), id: z.string() }))
+const plannedAgents = z.object({
+  ask: z.literal('as-before'),
+  baseline: z.object({ agents: agentList, otherAgents: agentList.default([]) }),
+})
+
+/** Returns agent addresses by id, from the journals of upgrades, restarts and drains that ran on this workstation. */
+async function findAgentHostsInJournals({ file }: ClusterContext): Promise<AddressesById> {
+  const runs = await listRuns(getRunsFolder(process.env, file.cluster.name))
+  const parts = runs.flatMap(run => ('state' in run ? run.state.plan.stages.flatMap(stage => stage.parts) : []))
+  const gates = parts.flatMap(part => (part.kind === 'rolling' ? part.lanes.flatMap(lane => lane.parts) : [part]))
+  const known = gates.flatMap(part => {
+    const plan = part.kind === 'gate' ? plannedAgents.safeParse(part.check).data : undefined
+    return plan ? [...plan.baseline.agents, ...plan.baseline.otherAgents] : []
+  })
+  return new Map(known.map(({ id, address }) => [id, address]))
+}
+
+/**
+ * Returns agent addresses by id, from the newest signed backup before each agent was lost. Unsigned backups could name
+ * a wrong host.
+ * @param identity decrypts backups; without it encrypted ones are skipped
+ */
+async function findAgentHostsInBackups(
+  ctx: ClusterContext,
+  agents: readonly UnreachableOrGoneAgent[],
+  identity: string | undefined,
+): Promise<AddressesById> {
+  const hosts = new Map<string, string>()
+  let unknown = agents
+  for await (const entry of (await getBackupCatalog(ctx)).newestFirst()) {
+    if (unknown.length === 0) break
+    if (entry.is !== 'whole' || entry.signed.by !== 'trusted') continue
+    const { manifest } = entry
+    const wanted = unknown.filter(({ since }) => manifest.started < since)
+    if (wanted.length === 0) continue
+    for (const { id, hostname } of await readAgentsInBackup(ctx, manifest, identity)) hosts.set(id, hostname)
+    unknown = unknown.filter(agent => !wanted.includes(agent))
+  }
+  return hosts
+}
+
+async function readAgentsInBackup(ctx: ClusterContext, manifest: Manifest, identity: string | undefined) {
+  const object = manifest.objects.find(({ content }) => content.kind === 'mesos-registry')
+  if (!object || (object.name.endsWith('.age') && identity === undefined)) return []
+  const place = { store: await ctx.store(), cluster: ctx.file.cluster.name, backup: manifest.backup }
+  const decrypt = identity === undefined ? undefined : await loadAgeDecrypter(identity)
+  const body = await readStreamToBuffer(readBackupObject(place, object, decrypt), maxResponseBytes)
+  return parseRegistry(JSON.parse(body.toString('utf8'))).agents
 }

@@ -20,16 +20,16 @@ interface BatchOptions {
  */
 export async function withBatchClient<T>(
   ctx: ClusterContext,
-  work: (pipe: BatchClient) => Promise<T>,
+  work: (client: BatchClient) => Promise<T>,
   { masters = listMasterNames(ctx), signal, ...overrides }: BatchOptions = {},
 ): Promise<T> {
-  const pipe = await openBatchClient({ ...(await buildZookeeperConnectionOptions(ctx, masters)), ...overrides })
-  const stop = () => pipe.drop('dcosctl was told to stop')
+  const client = await openBatchClient({ ...(await buildZookeeperConnectionOptions(ctx, masters)), ...overrides })
+  const stop = () => client.drop('dcosctl was told to stop')
   signal?.addEventListener('abort', stop)
   try {
-    return await work(pipe)
+    return await work(client)
   } finally {
     signal?.removeEventListener('abort', stop)
-    await pipe.close()
+    await client.close()
   }
 }

@@ -8,7 +8,7 @@ import { openZookeeperArchive } from '../../formats/zookeeper/open-archive.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { getZookeeperServerSettings } from '../context/kind.ts'
-import { getDataFolderVariables } from './in-data-folders.ts'
+import { getDataFolderVariables } from './zookeeper-server.ts'
 
 const idleTimeoutMs = 60_000
 

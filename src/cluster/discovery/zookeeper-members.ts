@@ -1,25 +1,24 @@
-// Asks all ZooKeeper servers for their state.
+// Asks all ZooKeeper servers for their state, and suggests what to do about those that are out of the quorum.
 
+import { setTimeout as pause } from 'node:timers/promises'
 import { errorMessage } from '../../base/errors.ts'
-import { isLeaderMode } from '../../clients/zookeeper/session/four-letter.ts'
+import type { Suggestion } from '../../base/text/suggestion.ts'
+import { isLeaderMode, type ZookeeperServerState } from '../../clients/zookeeper/session/four-letter.ts'
 import { hasFollowerCaughtUp, type ZookeeperMemberStatus } from '../../plan/facts/zookeeper-members.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { getClusterKindAdapter, isObserver } from '../context/kind.ts'
 import { provesServiceDown } from './outage.ts'
-import { fetchZookeeperState } from './zookeeper-server.ts'
+import { AwaitingQuorumError, fetchZookeeperState, type ZookeeperQueryContext } from './zookeeper-server.ts'
 
-type HostsContext = Pick<ClusterContext, 'hosts' | 'cache' | 'file'>
-type ProbeResult =
-  | Awaited<ReturnType<typeof fetchZookeeperState>>
-  | { readonly why: string; readonly stands: 'out' | 'unknown' }
+type ProbeResult = ZookeeperServerState | { readonly why: string; readonly stands: 'out' | 'unknown' }
 
 /**
  * Returns whether each ZooKeeper server leads, is in sync, is behind or is out of the quorum. Reads the leader's zxid
  * before asking the followers again, so that one that is in sync has reached it by then.
  */
 export async function fetchZookeeperMembers(
-  ctx: HostsContext,
+  ctx: ZookeeperQueryContext,
   names: readonly NodeName[],
 ): Promise<readonly ZookeeperMemberStatus[]> {
   const probes = await Promise.all(names.map(async name => ({ name, state: await probeServer(ctx, name) })))
@@ -38,8 +37,31 @@ export async function fetchZookeeperMembers(
   )
 }
 
-const probeServer = (ctx: HostsContext, name: NodeName): Promise<ProbeResult> =>
+const probeServer = (ctx: ZookeeperQueryContext, name: NodeName): Promise<ProbeResult> =>
   fetchZookeeperState(ctx, name).catch((error: unknown) => ({
     why: errorMessage(error),
     stands: provesServiceDown(error) ? 'out' : 'unknown',
   }))
+
+/**
+ * The time that a ZooKeeper server gets to say that it lacks a quorum. Such a server answers at once, and we have
+ * already waited for a frozen one.
+ */
+const answerTimeoutMs = 2000
+
+/** Returns true if the server is running and only lacks a quorum. */
+export const isWaitingForQuorum = (ctx: ClusterContext, node: NodeName): Promise<boolean> =>
+  Promise.race([
+    fetchZookeeperState(ctx, node).then(
+      () => false,
+      (error: unknown) => error instanceof AwaitingQuorumError,
+    ),
+    pause(answerTimeoutMs, false, { ref: false }),
+  ])
+
+/**
+ * Suggests a fix for ZooKeeper servers that are out of the quorum. Never suggests restarting one that only lacks a
+ * quorum, like the third server when two of three are down.
+ */
+export const suggestZookeeperFix = (ctx: ClusterContext, out: readonly NodeName[]): Promise<Suggestion> =>
+  getClusterKindAdapter(ctx).suggestZookeeperFix(ctx, out, node => isWaitingForQuorum(ctx, node))

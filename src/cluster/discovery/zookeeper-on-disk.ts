@@ -13,9 +13,14 @@ import type { ZookeeperServerSettings } from '../../plan/facts/zookeeper-server.
 import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
 import { getMasterOrMemberNoun, getZookeeperServerSettings, isObserver, listZookeeperVoters } from '../context/kind.ts'
 import { describePrivatePath } from '../ensemble/private-mounts.ts'
-import { getDataFolderVariables } from './in-data-folders.ts'
 import { isTransientOutage, provesServiceDown } from './outage.ts'
-import { fetchZookeeperState, ReadOnlyModeError, ZookeeperUnaskableError } from './zookeeper-server.ts'
+import {
+  fetchZookeeperState,
+  getDataFolderVariables,
+  ReadOnlyModeError,
+  type ZookeeperQueryContext,
+  ZookeeperUnaskableError,
+} from './zookeeper-server.ts'
 
 const scriptTimeoutMs = 60_000
 const idleTimeoutMs = 60_000
@@ -51,7 +56,7 @@ export const isTlsRefused = (quorum: QuorumStatus): boolean =>
   quorum.unknown.some(error => error instanceof ZookeeperUnaskableError) &&
   quorum.unknown.every(error => error instanceof ZookeeperUnaskableError || isTransientOutage(error))
 
-export const probeQuorum = async (ctx: Pick<ClusterContext, 'hosts' | 'cache' | 'file'>): Promise<QuorumStatus> =>
+export const probeQuorum = async (ctx: ZookeeperQueryContext): Promise<QuorumStatus> =>
   (await probeQuorumAndReadOnlyMode(ctx)).quorum
 
 /**
@@ -59,7 +64,7 @@ export const probeQuorum = async (ctx: Pick<ClusterContext, 'hosts' | 'cache' | 
  * `isReadOnly` tells an outage from an election: a server turns read-only once it has waited for one (QuorumPeer.java).
  */
 export async function probeQuorumAndReadOnlyMode(
-  ctx: Pick<ClusterContext, 'hosts' | 'cache' | 'file'>,
+  ctx: ZookeeperQueryContext,
 ): Promise<{ readonly quorum: QuorumStatus; readonly isReadOnly: boolean }> {
   try {
     await Promise.any(listMasterNames(ctx).map(name => fetchZookeeperState(ctx, name)))
@@ -97,11 +102,7 @@ async function readMemberFromDisk(
   const { snapshots, logs } = parseDataFileNames([...answer('snapshot'), ...answer('log')])
   const newest = snapshots.at(-1)
   if (!newest && logs.length === 0) throw new OperationError(`${host.name} has no ZooKeeper data in ${server.root}`)
-  const logged = await findLastLoggedZxid(
-    host,
-    server,
-    logs.map(({ file }) => file),
-  )
+  const logged = await findLastLoggedZxid(host, server, logs)
   const lastZxid = maxZxid(logged ?? 0n, newest?.zxid ?? 0n)
   return { epoch: Number(answer('currentEpoch')[0] ?? lastZxid >> 32n), lastZxid }
 }
@@ -110,13 +111,13 @@ async function readMemberFromDisk(
 async function findLastLoggedZxid(
   host: Host,
   server: ZookeeperServerSettings,
-  logs: readonly string[],
+  logs: readonly { readonly file: string }[],
 ): Promise<bigint | undefined> {
-  for (const name of logs.toReversed()) {
+  for (const { file } of logs.toReversed()) {
     const stdout = await host.stream(printLogWithoutPaddingScript, {
       purpose: "reading ZooKeeper's log",
       as: server,
-      variables: { ...getDataFolderVariables(server), logName: name },
+      variables: { ...getDataFolderVariables(server), logName: file },
       idleTimeoutMs,
     })
     const last = await findLastZxidInLog(stdout)
@@ -129,10 +130,7 @@ async function findLastLoggedZxid(
  * Describes whether a transaction that no server has applied was committed, which it was if a majority of logs have it.
  * Logs of a later epoch prove nothing, since a new leader may have undone it.
  */
-export async function describeWhetherZxidWasCommitted(
-  ctx: Pick<ClusterContext, 'hosts' | 'cache' | 'file'>,
-  zxid: bigint,
-): Promise<string> {
+export async function describeWhetherZxidWasCommitted(ctx: ZookeeperQueryContext, zxid: bigint): Promise<string> {
   const voters = listZookeeperVoters(ctx)
   const all = voters.length
   const members = (await readMemberZxidsFromDisk(ctx)).filter(({ name }) => !isObserver(ctx, name))

@@ -1,9 +1,8 @@
 // Asks one master's ZooKeeper server for its state.
-
 import type { Duplex } from 'node:stream'
 import { runAndLogOperation } from '../../base/debug-log.ts'
 import { errorMessage, OperationError } from '../../base/errors.ts'
-import { readScript } from '../../base/shell/script.ts'
+import { readScript, type ScriptVariables } from '../../base/shell/script.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { withWaitIndicator } from '../../base/text/waiting.ts'
 import { NodeError, PortClosedError } from '../../clients/ssh/errors.ts'
@@ -17,12 +16,15 @@ import {
   ZookeeperNotServingError,
   type ZookeeperServerState,
 } from '../../clients/zookeeper/session/four-letter.ts'
+import type { ZookeeperServerSettings } from '../../plan/facts/zookeeper-server.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { type ClusterContext, listMasterNames, serviceNotRunningError } from '../context/cluster-context.ts'
 import { getClusterKindAdapter } from '../context/kind.ts'
 import { getZookeeperProperty } from '../ensemble/installation.ts'
 import { sharePendingRequest } from './request-cache.ts'
 import { openZookeeperSocket } from './zookeeper-socket.ts'
+
+export type ZookeeperQueryContext = Pick<ClusterContext, 'hosts' | 'cache' | 'file' | 'setupAtLogin'>
 
 const timeoutMs = 10_000
 
@@ -43,10 +45,7 @@ export class ZookeeperUnaskableError extends NodeError {}
  * Returns the answer to `srvr` of a ZooKeeper server that serves, which includes its mode and zxid.
  * @throws ZookeeperDownError, ZookeeperHangsUpError, and errors of the connection to the node
  */
-export async function fetchZookeeperState(
-  ctx: Pick<ClusterContext, 'hosts' | 'cache' | 'file' | 'setupAtLogin'>,
-  node: NodeName,
-): Promise<ZookeeperServerState> {
+export async function fetchZookeeperState(ctx: ZookeeperQueryContext, node: NodeName): Promise<ZookeeperServerState> {
   const state = await fetchZookeeperStateEvenIfReadOnly(ctx, node)
   if (state.mode !== 'read-only') return state
   const what = `ZooKeeper on ${node} is read-only, because it has no quorum`
@@ -55,18 +54,17 @@ export async function fetchZookeeperState(
 
 /** For tables that show a server's mode. To decide anything, use `fetchZookeeperState`. */
 export const fetchZookeeperStateEvenIfReadOnly = (
-  ctx: Pick<ClusterContext, 'hosts' | 'cache' | 'file' | 'setupAtLogin'>,
+  ctx: ZookeeperQueryContext,
   node: NodeName,
 ): Promise<ZookeeperServerState> =>
   sendSrvr(ctx, node).catch(async (error: unknown) => {
-    const state =
-      error instanceof AwaitingQuorumError && (await findHiddenLeaderState(ctx, node, other => sendSrvr(ctx, other)))
+    const state = error instanceof AwaitingQuorumError && (await findHiddenLeaderState(ctx, node))
     if (state) return state
     throw error
   })
 
 const sendSrvr = sharePendingRequest(
-  (ctx: Pick<ClusterContext, 'hosts' | 'cache' | 'file'>, node: NodeName): Promise<ZookeeperServerState> =>
+  (ctx: ZookeeperQueryContext, node: NodeName): Promise<ZookeeperServerState> =>
     runAndLogOperation(
       { kind: 'zk', node, purpose: 'srvr' },
       () => sendFourLetterWord(ctx, node, sendSrvrCommand),
@@ -87,15 +85,15 @@ export const fetchZookeeperMntrCounters = (
 async function sendFourLetterWord<T>(
   ctx: Pick<ClusterContext, 'hosts' | 'file'>,
   node: NodeName,
-  query: (line: Duplex, milliseconds: number) => Promise<T>,
+  query: (socket: Duplex, milliseconds: number) => Promise<T>,
 ): Promise<T> {
-  const line = await openZookeeperSocket(ctx, node, timeoutMs).catch((error: unknown) => {
+  const socket = await openZookeeperSocket(ctx, node, timeoutMs).catch((error: unknown) => {
     if (error instanceof OperationError) throw toNodeError(node, error)
     if (!(error instanceof PortClosedError)) throw error
     throw serviceNotRunningError('ZooKeeper', node, getClusterKindAdapter(ctx).getClientPort(ctx, node).port)
   })
   try {
-    return await withWaitIndicator('ZooKeeper on', node, withSshFailureDetection(line, query(line, timeoutMs)))
+    return await withWaitIndicator('ZooKeeper on', node, withSshFailureDetection(socket, query(socket, timeoutMs)))
   } catch (error) {
     throw toNodeError(node, error)
   }
@@ -115,14 +113,11 @@ function toNodeError(node: NodeName, error: unknown): NodeError {
       what: `ZooKeeper on ${node} does not say how it is: ${error.message}`,
       next: [`add srvr to 4lw.commands.whitelist in the ZooKeeper configuration of ${node}`],
     })
-  const how =
-    error instanceof ZookeeperNotServingError
-      ? 'has no quorum'
-      : `does not answer: ${errorMessage(error).replace(/^(srvr|mntr): /, '')}`
-  return new (error instanceof ZookeeperNotServingError ? AwaitingQuorumError : ZookeeperDownError)(node, {
-    what: `ZooKeeper on ${node} ${how}`,
-    next: [quorumSuggestion],
-  })
+  const next = [quorumSuggestion]
+  if (error instanceof ZookeeperNotServingError)
+    return new AwaitingQuorumError(node, { what: `ZooKeeper on ${node} has no quorum`, next })
+  const reason = errorMessage(error).replace(/^(srvr|mntr): /, '')
+  return new ZookeeperDownError(node, { what: `ZooKeeper on ${node} does not answer: ${reason}`, next })
 }
 
 /** Returns the oldest version among the servers that answer. Features that it lacks can't be used. */
@@ -138,12 +133,10 @@ const listensScript = readScript(import.meta, 'scripts/is-listening.sh')
  * Recognizes a leader that takes no clients. With leaderServes=no, it answers `srvr` like a server without a quorum.
  * Returns the node's state if it is such a leader: only a leader listens on its quorum port, and a server follows only
  * while it has a leader with a quorum. The zxid is that of the newest follower, which the leader has too.
- * @param query sends `srvr` to a node
  */
 async function findHiddenLeaderState(
-  ctx: Pick<ClusterContext, 'hosts' | 'file' | 'setupAtLogin'>,
+  ctx: ZookeeperQueryContext,
   node: NodeName,
-  query: (other: NodeName) => Promise<ZookeeperServerState>,
 ): Promise<ZookeeperServerState | undefined> {
   const setup = ctx.setupAtLogin?.get(node)
   const port = setup?.servers.find(({ id }) => id === setup.myid)?.quorumPort
@@ -151,10 +144,16 @@ async function findHiddenLeaderState(
   const options = { purpose: 'checking whether it leads', as: 'login', variables: { port }, timeoutMs: 10_000 } as const
   if ((await (await ctx.hosts.host(node)).run(listensScript, options)).exit !== 0) return undefined
   const answers = await Promise.allSettled(
-    listMasterNames(ctx).flatMap(other => (other === node ? [] : [query(other)])),
+    listMasterNames(ctx).flatMap(other => (other === node ? [] : [sendSrvr(ctx, other)])),
   )
   const others = answers.flatMap(answer => (answer.status === 'fulfilled' ? [answer.value] : []))
   const [newest] = others.filter(({ mode }) => mode === 'follower').toSorted((a, b) => Number(b.zxid - a.zxid))
   if (!newest || others.some(({ mode }) => mode === 'leader')) return undefined
   return { mode: 'leader', zxid: newest.zxid, version: undefined, takesNoClients: true }
+}
+
+/** Tells a script where a ZooKeeper server keeps its data. */
+export function getDataFolderVariables(server: ZookeeperServerSettings): ScriptVariables {
+  const { root, dataDir, dataLogDir, logRoot } = server
+  return { root, dataDir, dataLogDir, logRoot }
 }

@@ -62,13 +62,13 @@ export async function verifyMemberIdentity(
     as: as === 'root' ? { user: expected.runAs } : as,
     timeoutMs: 30_000,
   }
-  const found = await inspectMember(host, expected, as).catch(async (error: unknown) => {
+  const inspected = await inspectMember(host, expected, as).catch(async (error: unknown) => {
     if (!(error instanceof UnreadableZookeeperSettingsError)) throw error
-    const mend = error.path && (await findPendingLinkCommand(host, error.path, options))
-    if (mend)
+    const repair = error.path && (await findPendingLinkCommand(host, error.path, options))
+    if (repair)
       throw refuse(
         `A switch of versions was cut off on ${expected.name} while it moved files: ${error.message}.`,
-        suggest`put the link to them in place, as root on ${expected.name}:  ${mend}`,
+        suggest`put the link to them in place, as root on ${expected.name}:  ${repair}`,
         'then repeat this command',
       )
     throw refuse(
@@ -81,26 +81,22 @@ export async function verifyMemberIdentity(
       compare,
     )
   })
-  const { addresses, process, pendingEdit } = found
-  const difference = describeSettingsDifference(found, all)
+  const { addresses, process, pendingEdit } = inspected
+  const difference = describeSettingsDifference(inspected, all)
   const isSameEnsemble = async () =>
     pendingEdit !== undefined ||
-    (addresses.length > 0 && listKnownServers(found, all).length > all.length / 2) ||
-    (process !== undefined && runsAsBeforeEdit(host, as, process, expected, found))
+    (addresses.length > 0 && listKnownServers(inspected, all).length > all.length / 2) ||
+    (process !== undefined && runsAsBeforeEdit(host, as, process, expected, inspected))
+  const inUse = pendingEdit ? { ...inspected, clientPort: expected.clientPort } : inspected
   const wrong = omitFalse(
-    ...(await compareWithMember(
-      host,
-      as,
-      expected,
-      pendingEdit ? { ...found, clientPort: expected.clientPort } : found,
-    )),
+    ...(await compareWithMember(host, as, expected, inUse)),
     difference !== undefined && !(await isSameEnsemble()) && difference,
     // Compare the addresses too: staging and production may both name their members zk1, zk2 and zk3.
     addresses.length > 0 &&
       !addresses.includes(expected.address) &&
       `its address is ${addresses.join(' ')}, not ${expected.address}`,
   )
-  if (wrong.length === 0) return found
+  if (wrong.length === 0) return inspected
   throw refuse(
     `The machine that answers as ${expected.name} is not the one in the cluster file: ${wrong.join('; ')}.`,
     compare,

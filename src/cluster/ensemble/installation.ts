@@ -97,7 +97,7 @@ interface Source extends Pick<ZookeeperProcess, 'user' | 'config'> {
   /** Makes a path from the settings absolute. */
   resolvePath(key: 'dataDir' | 'dataLogDir' | 'dynamicConfigFile', path: string): string
   /** Set if the process is known to run as this member, whatever its settings say now. */
-  readonly runsAs?: EnsembleMember
+  readonly runsAs?: EnsembleMember | undefined
 }
 
 /**
@@ -107,7 +107,7 @@ interface Source extends Pick<ZookeeperProcess, 'user' | 'config'> {
 async function readInstallation(
   host: Host,
   as: InspectionUser,
-  { user, config, process, unit, resolvePath: place, runsAs }: Source,
+  { user, config, process, unit, resolvePath, runsAs }: Source,
 ): Promise<ZookeeperSetup> {
   const options = { purpose: "reading ZooKeeper's settings", as: as === 'root' ? { user } : as, timeoutMs }
   const read = async (path: string): Promise<string> => {
@@ -124,9 +124,9 @@ async function readInstallation(
   const readSettings = async (path: string) =>
     parseZooCfg((await (runsAs ? read(path).catch(ignoreUnreadable) : read(path))) ?? '')
   const settings = await readSettings(config)
-  const getPath = (key: Parameters<typeof place>[0]) => {
+  const getPath = (key: Parameters<typeof resolvePath>[0]) => {
     const path = settings.get(key)
-    return path ? place(key, path) : undefined
+    return path ? resolvePath(key, path) : undefined
   }
   const { dataDir, dataLogDir } = runsAs ?? { dataDir: getPath('dataDir'), dataLogDir: getPath('dataLogDir') }
   const dynamicConfig = getPath('dynamicConfigFile')
@@ -150,16 +150,12 @@ async function readInstallation(
     : listed.length <= 1 && settings.get('standaloneEnabled') !== 'false'
   const myid = isStandalone ? undefined : Number.parseInt(await readMyid(), 10)
   if (Number.isNaN(myid)) throw new UnreadableZookeeperSettingsError(`${dataDir}/myid holds no number`)
+  const isLogFolderClosed = async () => {
+    const args = [`${dataLogDir ?? dataDir}/version-2`]
+    return (await host.run('[ -d "$1" ] && [ ! -w "$1" ] && printf closed', { ...options, args })).stdout === 'closed'
+  }
   const endsAtNextWrite =
-    process?.hasNoLog === true &&
-    as === 'root' &&
-    privatePath === undefined &&
-    (
-      await host.run('[ -d "$1" ] && [ ! -w "$1" ] && printf closed', {
-        ...options,
-        args: [`${dataLogDir ?? dataDir}/version-2`],
-      })
-    ).stdout === 'closed'
+    process?.hasNoLog === true && as === 'root' && privatePath === undefined && (await isLogFolderClosed())
   const own = listed.find(({ id }) => isStandalone || id === myid)
   const clientHost = own?.clientHost ?? normalizeHost(settings.get('clientPortAddress') ?? '')
   const secureClientHost = normalizeHost(settings.get('secureClientPortAddress') ?? '')
@@ -193,12 +189,7 @@ export const readSetupOfProcess = (
   process: ZookeeperProcess,
   runsAs?: EnsembleMember,
 ): Promise<ZookeeperSetup> =>
-  readInstallation(host, as, {
-    ...process,
-    process,
-    ...(runsAs && { runsAs }),
-    resolvePath: (_, path) => resolve(process.folder, path),
-  })
+  readInstallation(host, as, { ...process, process, runsAs, resolvePath: (_, path) => resolve(process.folder, path) })
 
 export interface InspectedMemberHost extends ZookeeperSetup {
   readonly addresses: readonly string[]
@@ -221,25 +212,21 @@ export async function inspectMember(
   const { addresses, processes } = await listZookeeperProcesses(host, as)
   const { runAs: user, config, dataDir, dataLogDir = dataDir } = member
   const known = { dataDir, dataLogDir, dynamicConfigFile: undefined }
-  const place: Source['resolvePath'] = (key, path) =>
+  const resolvePath: Source['resolvePath'] = (key, path) =>
     (!path.startsWith('/') && known[key]) || resolve(config, '..', path)
-  const unlike: { process: ZookeeperProcess; found: ZookeeperSetup | UnreadableZookeeperSettingsError }[] = []
+  const unlike: { process: ZookeeperProcess; setup: ZookeeperSetup | UnreadableZookeeperSettingsError }[] = []
   for (const process of processes.filter(server => server.user === user)) {
-    const found = await readSetupOfProcess(host, as, process).catch(keepUnreadable)
-    if (found instanceof Error || !hasClientPort(found, member.clientPort)) unlike.push({ process, found })
-    else return { ...((await followEdit(host, as, member, process, found)) ?? found), addresses, process }
+    const setup = await readSetupOfProcess(host, as, process).catch(keepUnreadable)
+    if (setup instanceof Error || !hasClientPort(setup, member.clientPort)) unlike.push({ process, setup })
+    else return { ...((await followEdit(host, as, member, process, setup)) ?? setup), addresses, process }
   }
-  for (const { process, found } of unlike) {
-    const running = await followEdit(host, as, member, process, found)
+  for (const { process, setup } of unlike) {
+    const running = await followEdit(host, as, member, process, setup)
     if (running) return { ...running, addresses, process }
   }
   const otherUser = processes.find(server => server.user !== user && server.config === config)?.user
-  return {
-    ...(await readInstallation(host, as, { user, config, unit: member.unit, resolvePath: place })),
-    addresses,
-    process: undefined,
-    otherUser,
-  }
+  const onDisk = await readInstallation(host, as, { user, config, unit: member.unit, resolvePath })
+  return { ...onDisk, addresses, process: undefined, otherUser }
 }
 
 /** Returns the setup of a process that runs as this member, although its settings on the disk say otherwise. */

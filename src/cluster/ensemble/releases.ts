@@ -2,17 +2,17 @@
 
 interface KnownBug {
   readonly issue: number
-  readonly says: string
+  readonly effect: string
   /** Each range runs from the first affected release up to, but not including, the one with the fix. */
   readonly ranges: readonly (readonly [from: string, fixed: string])[]
 }
 
 /** ZooKeeper's known data-loss bugs, worst first. */
 const knownBugs: readonly KnownBug[] = [
-  { issue: 4925, says: 'loses committed data if a stale follower comes to lead', ranges: [['3.9.3', '3.9.4']] },
+  { issue: 4925, effect: 'loses committed data if a stale follower comes to lead', ranges: [['3.9.3', '3.9.4']] },
   {
     issue: 4785,
-    says: 'can lose transactions while a follower syncs',
+    effect: 'can lose transactions while a follower syncs',
     ranges: [
       ['3.5.10', '3.8.5'],
       ['3.9.0', '3.9.2'],
@@ -20,22 +20,22 @@ const knownBugs: readonly KnownBug[] = [
   },
   {
     issue: 4846,
-    says: "can write data that it can't load again",
+    effect: "can write data that it can't load again",
     ranges: [
       ['3.5.10', '3.8.5'],
       ['3.9.0', '3.9.4'],
     ],
   },
-  { issue: 3701, says: 'can have two leaders if the disk of its log is full', ranges: [['3.5.0', '3.5.7']] },
+  { issue: 3701, effect: 'can have two leaders if the disk of its log is full', ranges: [['3.5.0', '3.5.7']] },
   {
     issue: 3911,
-    says: 'loses committed writes if all crash during a sync',
+    effect: 'loses committed writes if all crash during a sync',
     ranges: [
       ['3.5.0', '3.5.10'],
       ['3.6.0', '3.6.3'],
     ],
   },
-  { issue: 2960, says: 'swaps dataDir and dataLogDir', ranges: [['3.4.11', '3.4.12']] },
+  { issue: 2960, effect: 'swaps dataDir and dataLogDir', ranges: [['3.4.11', '3.4.12']] },
 ]
 
 /** The last release of each series, or the newest known. An upgrade stops at one of them, even if it has a known bug. */
@@ -48,7 +48,7 @@ const listBugs = (version: string): readonly KnownBug[] =>
 
 function describeBug(version: string, bug: KnownBug | undefined): string | undefined {
   const fixed = lastReleases.find(release => isOlder(version, release) && bug && !listBugs(release).includes(bug))
-  return bug && `${version} ${bug.says} (ZOOKEEPER-${bug.issue}); go to ${fixed}`
+  return bug && `${version} ${bug.effect} (ZOOKEEPER-${bug.issue}); go to ${fixed}`
 }
 
 /** Describes a known data-loss bug of this version, or returns undefined if there is none. */
@@ -56,13 +56,11 @@ export const describeKnownDataLossBug = (version: string): string | undefined =>
   describeBug(version, listBugs(version)[0])
 
 /** Describes a known data-loss bug that an upgrade would bring, unless its series has no better release. */
-export const describeNewDataLossBug = (from: string, to: string): string | undefined =>
-  lastReleases.includes(to)
-    ? undefined
-    : describeBug(
-        to,
-        listBugs(to).find(bug => !listBugs(from).includes(bug)),
-      )
+export function describeNewDataLossBug(from: string, to: string): string | undefined {
+  if (lastReleases.includes(to)) return undefined
+  const newBug = listBugs(to).find(bug => !listBugs(from).includes(bug))
+  return describeBug(to, newBug)
+}
 
 /** Other releases skip a logged multi with such a create, and say so only at DEBUG (ZOOKEEPER-4026). */
 export const knowsCreate2InMulti = (version: string): boolean =>

@@ -5,14 +5,8 @@ import type { EnsembleMember } from '../config/schema.ts'
 import { getStandInUnitName, type ZookeeperProcess } from './processes.ts'
 
 export function getMemberServerSettings(member: EnsembleMember): ZookeeperServerSettings {
-  const {
-    clientPort: port,
-    unit = getStandInUnitName(port),
-    runAs,
-    dataDir,
-    dataLogDir = dataDir,
-    loopback = false,
-  } = member
+  const { clientPort: port, runAs, dataDir, dataLogDir = dataDir, loopback = false } = member
+  const unit = member.unit ?? getStandInUnitName(port)
   return { unit, owner: runAs, port, loopback, dataDir, dataLogDir, root: dataDir, logRoot: dataLogDir }
 }
 

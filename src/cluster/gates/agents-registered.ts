@@ -25,7 +25,7 @@ import {
 import type { GateCheck } from './checker.ts'
 
 export const allAgentsRegisteredCheck: GateCheck<'agents-registered'> = async (
-  { wanted: queried },
+  { wanted: requested },
   ctx,
   _signal,
   _again,
@@ -45,7 +45,9 @@ export const allAgentsRegisteredCheck: GateCheck<'agents-registered'> = async (
   const active = new Set(named.flatMap(({ name, standing }) => (standing === 'active' ? [name] : [])))
   const deactivated = new Set(named.filter(isAgentDeactivated).map(({ name }) => name))
   const all: readonly NodeName[] =
-    queried === 'all-known' ? [...new Set([...listConfiguredAgents(ctx), ...named.map(({ name }) => name)])] : queried
+    requested === 'all-known'
+      ? [...new Set([...listConfiguredAgents(ctx), ...named.map(({ name }) => name)])]
+      : requested
   const expected = all.filter(name => !deactivated.has(name) && !isExcused(name))
   const machines = expected.every(name => active.has(name)) ? [] : await findAgentsInMaintenance(ctx)
   const inMaintenance = expected.filter(name => !active.has(name) && machines.some(({ node }) => node === name))
@@ -70,9 +72,9 @@ export const allAgentsRegisteredCheck: GateCheck<'agents-registered'> = async (
   if (lost.length > 0) problems.push(formatShortList(lost.map(describeUnreachableAgent), '; '))
   else if (noHost > 0) problems.push(`${noHost} unreachable`)
   const [first] = [...missing, ...lost.flatMap(agent => getNodeName(agent) ?? [])]
-  const isOnlyInFile = queried === 'all-known' && unreachable === 0 && !named.some(({ name }) => name === first)
+  const isOnlyInFile = requested === 'all-known' && unreachable === 0 && !named.some(({ name }) => name === first)
   const ifRetired = isOnlyInFile ? `if ${first} is retired, remove it from \`nodes\` in the cluster file; else ` : ''
-  const check = first === undefined ? undefined : prefixSuggestion(`${ifRetired}`, suggestUnitRestart(first, 'agent'))
+  const check = first === undefined ? undefined : prefixSuggestion(ifRetired, suggestUnitRestart(first, 'agent'))
   const remedy = refused[0]?.remedy ?? leftDown ?? (others.length > 0 ? check : (suggestForgettingAgent(lost) ?? check))
   const none = unreachable > 0 ? `${wanted}, none unreachable` : wanted
   return { well: false, saw: problems.join('; '), wanted: none, ...(remedy && { remedy }) }

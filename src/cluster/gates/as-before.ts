@@ -1,11 +1,13 @@
-// Checks that nothing runs worse than when the plan was made.
-
+// Checks that nothing runs worse than when the plan was made, at the end of a run and between two agents.
 import { formatShortList } from '../../base/text/format-list.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { fetchAppStatuses } from '../../clients/marathon/marathon.ts'
+import { describeDegradedApps } from '../../plan/facts/missing-tasks.ts'
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
+import { toAppBaselines } from '../discovery/discover.ts'
 import { findMarathonLeader } from '../discovery/marathon.ts'
 import { fetchAgents, getAgentName } from '../discovery/mesos-leader.ts'
+import { createCachedRequest } from '../discovery/request-cache.ts'
 import type { GateCheck } from './checker.ts'
 
 const continueWithoutDeletedSuggestion = suggest`go on without what was deleted, and restore it afterwards:  ${gateOverrideCommandTemplate}`
@@ -31,9 +33,9 @@ export const agentsAndAppsMatchBaselineCheck: GateCheck<'as-before'> = async (
     else if (ids.get(node) !== id) worse.push(`agent ${node} has a new id`)
   }
   if (baseline.frameworkId !== info.frameworkId) worse.push(`Marathon's framework id is ${info.frameworkId ?? 'none'}`)
-  const found = new Map(current.map(app => [app.id, app]))
+  const appsById = new Map(current.map(app => [app.id, app]))
   for (const before of baseline.apps) {
-    const app = found.get(before.id)
+    const app = appsById.get(before.id)
     if (!app) deleted.push(before.id)
     else if (app.tasksRunning < before.running)
       worse.push(`app ${before.id} runs ${app.tasksRunning} of ${before.running}`)
@@ -46,4 +48,28 @@ export const agentsAndAppsMatchBaselineCheck: GateCheck<'as-before'> = async (
   const remedy = worse.length === 0 ? continueWithoutDeletedSuggestion : suggest`see the whole cluster:  dcosctl status`
   const saw = formatShortList([...worse, ...deleted.map(id => `app ${id} is gone`)], '; ')
   return { well: false, saw, wanted, remedy, ...(deleted.length > 0 && { deleted }) }
+}
+
+/**
+ * Returns Marathon's apps. The answer is cached, because every agent in progress needs this list, which may be long.
+ */
+const getCachedApps = createCachedRequest(fetchAppStatuses, 2000, 'marathon')
+
+export const appsNoWorseCheck: GateCheck<'apps-no-worse'> = async ({ node, baseline }, ctx) => {
+  const wanted = 'no app lacks more tasks than before'
+  const { agents } = await fetchAgents(ctx)
+  const agent = agents.find(candidate => getAgentName(ctx, candidate) === node)
+  // Apps may be missing the tasks of this agent. The following steps bring it back, so don't block them.
+  if (!agent || agent.standing === 'not active')
+    return { well: true, saw: `not compared: ${node} is down and has to come back first`, wanted }
+  const { node: leader } = await findMarathonLeader(ctx)
+  const current = toAppBaselines(await getCachedApps(ctx, leader))
+  const worse = describeDegradedApps(current, baseline)
+  if (worse.length === 0) return { well: true, saw: 'none lacks more tasks', wanted }
+  return {
+    well: false,
+    saw: formatShortList(worse),
+    wanted,
+    remedy: 'fix or suspend these apps; or accept them as they are: abandon this run and start it again',
+  }
 }

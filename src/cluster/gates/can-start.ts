@@ -131,12 +131,9 @@ function toVerdict(problemsByNode: ReadonlyMap<NodeName, readonly UnitProblem[]>
   const [first] = all
   if (!first) return { well: true, saw: 'nothing speaks against it', wanted }
   const byUnit = Map.groupBy(all, ({ node, problem }) => `${problem.unit} on ${node}`)
-  const lines = [...byUnit].map(
-    ([unit, own]) =>
-      `${unit} would not start again: ${formatShortList(
-        own.map(({ problem }) => problem.message),
-        '; ',
-      )}`,
-  )
+  const lines = [...byUnit].map(([unit, own]) => {
+    const messages = own.map(({ problem }) => problem.message)
+    return `${unit} would not start again: ${formatShortList(messages, '; ')}`
+  })
   return { well: false, saw: formatShortList(lines, '; '), wanted, remedy: suggestStartFix(first.node, first.problem) }
 }

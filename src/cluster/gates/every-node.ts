@@ -22,19 +22,17 @@ export async function checkEveryNode(
   const problems = await mapParallel(nodes, maxParallelNodes, async node => {
     try {
       const problem = await query(node)
-      return problem === undefined ? undefined : { node, says: `${node} ${problem}` }
+      return problem === undefined ? undefined : { node, message: `${node} ${problem}` }
     } catch (error) {
-      const says = `${node} can't be checked: ${errorMessage(error).replace(/\.$/, '')}`
-      return { node, says, error, isUnknown: !provesServiceDown(error) }
+      const message = `${node} can't be checked: ${errorMessage(error).replace(/\.$/, '')}`
+      return { node, message, error, isUnknown: !provesServiceDown(error) }
     }
   })
   const wrong = problems.filter(problem => problem !== undefined)
   const [first] = wrong
   if (!first) return { well: true, saw: words.well, wanted: words.wanted }
-  const saw = formatShortList(
-    wrong.map(({ says }) => says),
-    '; ',
-  )
+  const messages = wrong.map(({ message }) => message)
+  const saw = formatShortList(messages, '; ')
   const remedy = findErrorSuggestion(first.error) ?? words.remedy?.(first.node)
   const unknown = wrong.every(({ isUnknown }) => isUnknown)
   return { well: false, ...(unknown && { unknown }), saw, wanted: words.wanted, ...(remedy && { remedy }) }

@@ -1,6 +1,6 @@
-// Checks the nodes' hosts and ZooKeeper's data before an upgrade. Warnings don't stop it, errors do.
-
+// Checks the hosts, ZooKeeper's data and the upgrade script before an upgrade. Warnings don't stop it, errors do.
 import type { NodeCheckProblem } from '../../base/node-problem.ts'
+import { redactUrl } from '../../base/redact-url.ts'
 import { formatShortList } from '../../base/text/format-list.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { fetchMasterMetrics, getOverlayLogRecoveredMetric } from '../../clients/mesos/master-metrics.ts'
@@ -14,6 +14,7 @@ import {
   findLowDiskSpaceProblem,
   freeDiskSpaceLimit,
 } from '../dcos/host-problems.ts'
+import { fetchScriptDigest } from '../dcos/upgrade-script.ts'
 import { fetchBasicHostFacts, findWhyNodeCannotRunSteps } from '../discovery/host-facts.ts'
 import { sampleAgents } from '../discovery/sample-agents.ts'
 import type { GateCheck } from './checker.ts'
@@ -37,8 +38,8 @@ export const hostsReadyForUpgradeCheck: GateCheck<'hosts-ready'> = async ({ mast
     const errors = problems.filter(({ isError }) => isError)
     const mild = problems.filter(({ isError }) => !isError)
     suggestions.set(node, errors[0]?.remedy)
-    warnings.push(...mild.map(({ says }) => `${node} ${says}`))
-    return errors.length === 0 ? undefined : errors.map(({ says }) => says).join(', ')
+    warnings.push(...mild.map(({ message }) => `${node} ${message}`))
+    return errors.length === 0 ? undefined : errors.map(({ message }) => message).join(', ')
   })
   const disagreement = await checkAllMembersHaveSameData(ctx, masters)
   if (disagreement && verdict.well) return disagreement
@@ -52,7 +53,7 @@ export const hostsReadyForUpgradeCheck: GateCheck<'hosts-ready'> = async ({ mast
 
 interface HostProblem {
   readonly isError: boolean
-  readonly says: string
+  readonly message: string
   readonly remedy?: Suggestion
 }
 
@@ -73,15 +74,15 @@ async function findHostProblems(
   const problems = results.flatMap(([what, problem]) => {
     if (problem === undefined) return []
     const isError = typeof problem === 'string'
-    return [{ isError, says: `has a problem with its ${what}: ${isError ? problem : problem.says}` }]
+    return [{ isError, message: `has a problem with its ${what}: ${isError ? problem : problem.says}` }]
   })
   // A scheduled reboot could hit this master while another one is down for its upgrade.
   const reboots = (isMaster ? host.reboots : []).map(reboot => ({
     isError: true,
-    says: formatScheduledReboot(reboot),
+    message: formatScheduledReboot(reboot),
     remedy: suggest`cancel it:  ${formatCancelRebootCommand(node, reboot)}`,
   }))
-  const steps = stepProblem === undefined ? [] : [{ isError: true, says: `can't run steps: ${stepProblem}` }]
+  const steps = stepProblem === undefined ? [] : [{ isError: true, message: `can't run steps: ${stepProblem}` }]
   return [...reboots, ...steps, ...problems]
 }
 
@@ -90,3 +91,25 @@ const findOverlayProblem = async (ctx: ClusterContext, master: NodeName): Promis
   getOverlayLogRecoveredMetric(await fetchMasterMetrics(createNodeServiceHttpClient(ctx, master, 'mesos'))) === 0
     ? 'not recovered'
     : undefined
+
+export const upgradeScriptReachableCheck: GateCheck<'script-reachable'> = (
+  { nodes: planned, script },
+  ctx,
+  _signal,
+  _again,
+  excused,
+) => {
+  const nodes = planned.filter(node => !excused?.dropped.has(node) && !excused?.held.has(node))
+  return checkEveryNode(
+    nodes,
+    {
+      well: `on ${formatNOfNNodes(nodes, 'node')}`,
+      wanted: `the script with sha256 ${script.sha256.slice(0, 12)}…`,
+      remedy: () => suggest`check the bootstrap server:  curl -fsI ${redactUrl(script.url)}`,
+    },
+    async node => {
+      const digest = await fetchScriptDigest(await ctx.hosts.host(node), script.url)
+      return digest === script.sha256 ? undefined : `gets a different script (sha256 ${digest.slice(0, 12)}…)`
+    },
+  )
+}

@@ -37,9 +37,9 @@ export async function findDataMismatchBlockingRestart(
 
 /** Returns a failing gate verdict if `findDataMismatchBlockingRestart` finds a disagreement. */
 export async function checkMembersHaveSameData(
-  ...asked: Parameters<typeof findDataMismatchBlockingRestart>
+  ...args: Parameters<typeof findDataMismatchBlockingRestart>
 ): Promise<CheckVerdict | undefined> {
-  const comparison = await findDataMismatchBlockingRestart(...asked)
+  const comparison = await findDataMismatchBlockingRestart(...args)
   return comparison && toFailingVerdict(comparison, 'the same data on all that stay up')
 }
 

@@ -12,22 +12,22 @@ import type { GateCheck } from './checker.ts'
 
 export const noDeploymentsCheck: GateCheck<'no-deployments'> = async (_check, ctx) => {
   const wanted = 'no deployment'
-  const { found, marathon } = await queryNodesUntilOneAnswers(listMasterNames(ctx), async node => {
+  const { deployments, marathon } = await queryNodesUntilOneAnswers(listMasterNames(ctx), async node => {
     const marathon = createNodeServiceHttpClient(ctx, node, 'marathon')
-    return { marathon, found: await fetchDeployments(marathon) }
+    return { marathon, deployments: await fetchDeployments(marathon) }
   }).catch((error: unknown) => {
     throw error instanceof Error && provesServiceDown(error)
       ? Object.assign(error, { remedy: marathonLogsSuggestion })
       : error
   })
-  if (found.length === 0) return { well: true, saw: 'none', wanted }
-  const waiting = await findWaitingDeployments(marathon, found)
+  if (deployments.length === 0) return { well: true, saw: 'none', wanted }
+  const waiting = await findWaitingDeployments(marathon, deployments)
   const reasons = formatDeploymentWaitReasons(waiting)
-  const apps = [...new Set(found.flatMap(({ affectedApps, affectedPods }) => [...affectedApps, ...affectedPods]))]
+  const apps = [...new Set(deployments.flatMap(({ affectedApps, affectedPods }) => [...affectedApps, ...affectedPods]))]
   return {
     well: false,
-    saw: `${found.length} running${reasons || (apps.length > 0 ? `, for ${formatShortList(apps)}` : '')}`,
+    saw: `${deployments.length} running${reasons || (apps.length > 0 ? `, for ${formatShortList(apps)}` : '')}`,
     wanted,
-    remedy: suggest`wait for the deployment, or roll it back:  dcosctl apps cancel ${(waiting[0] ?? found[0])?.id ?? 'ID'}`,
+    remedy: suggest`wait for the deployment, or roll it back:  dcosctl apps cancel ${(waiting[0] ?? deployments[0])?.id ?? 'ID'}`,
   }
 }

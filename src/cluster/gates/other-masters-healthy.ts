@@ -1,16 +1,17 @@
 // Checks that a master can go down: the others are healthy, agree, and remain a quorum.
-
 import { suggest } from '../../base/text/suggestion.ts'
-import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
+import { hasQuorumWithout } from '../../plan/facts/quorum.ts'
+import { findQuorumProblemWithout, getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
+import { buildZookeeperLogsCommand, listZookeeperVoters } from '../context/kind.ts'
 import { restoreReplicatedLogsSuggestion } from '../discovery/lost-logs.ts'
 import { checkNoRunningSteps } from '../discovery/running-steps.ts'
-import { exhibitorAllServingCheck } from './all-serving.ts'
+import { fetchZookeeperMembers } from '../discovery/zookeeper-members.ts'
 import type { GateCheck } from './checker.ts'
 import { checkMembersHaveSameData } from './members-agree.ts'
-import { registrarRecoveredCheck } from './registrar-recovered.ts'
-import { zookeeperQuorumCheck } from './zookeeper-quorum.ts'
+import { registrarRecoveredCheck } from './mesos-masters.ts'
+import { exhibitorAllServingCheck, zookeeperQuorumCheck } from './zookeeper-quorum.ts'
 
 /**
  * Checks that a master can safely go down. Before the step's first attempt, that master must be healthy too. On a retry
@@ -83,4 +84,20 @@ async function findProblemsOfOthers(
     registrarRecoveredCheck({ ask: 'registrar-recovered', masters: others }, ctx, signal),
   ])
   return verdicts.filter(({ well }) => !well)
+}
+
+/** Passes if the other ZooKeeper servers have all data and can do without this one. */
+export const otherMembersInSyncCheck: GateCheck<'others-can-fill'> = async ({ node, others }, ctx) => {
+  const wanted = `${others.join(' and ')} in sync`
+  const [members, steps] = await Promise.all([
+    fetchZookeeperMembers(ctx, [...others, node]),
+    checkNoRunningSteps(ctx, others, 'pass'),
+  ])
+  if (steps) return steps
+  if (!hasQuorumWithout(listZookeeperVoters(ctx), node))
+    return { well: false, saw: `without ${node}, the others have no quorum`, wanted }
+  const problem = findQuorumProblemWithout(node, members)
+  if (problem === undefined)
+    return (await checkMembersHaveSameData(ctx, node, others, 'rebuild')) ?? { well: true, saw: wanted, wanted }
+  return { well: false, saw: problem, wanted, remedy: suggest`see why:  ${buildZookeeperLogsCommand(ctx, ...others)}` }
 }

@@ -72,12 +72,10 @@ export async function compareOverlaySubnets(ctx: ClusterContext, atMost = Infini
   )
   const wrong = answers.filter(({ mismatch }) => mismatch !== undefined)
   const silent = answers.flatMap(({ name, hasAnswered }) => (hasAnswered ? [] : [name]))
+  const mismatches = wrong.map(({ name, mismatch }) => `${name} ${mismatch}`)
   const saw = omitFalse(
     wrong.length > 0
-      ? formatShortList(
-          wrong.map(({ name, mismatch }) => `${name} ${mismatch}`),
-          '; ',
-        )
+      ? formatShortList(mismatches, '; ')
       : `right on ${formatCount(answers.length - silent.length, 'agent')}`,
     silent.length > 0 && `${formatShortList(silent)} can't be asked`,
     chosen.length < connected.length && `${formatCount(connected.length - chosen.length, 'older agent')} not checked`,

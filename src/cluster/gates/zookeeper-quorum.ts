@@ -1,11 +1,23 @@
-// Checks that all ZooKeeper servers answer and follow one leader.
-
+// Checks whether all ZooKeeper servers follow one leader, as they and Exhibitor see it.
 import { errorMessage, findErrorSuggestion } from '../../base/errors.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { isLeaderMode } from '../../clients/zookeeper/session/four-letter.ts'
-import type { CheckVerdict } from '../../plan/types.ts'
+import { formatHex } from '../../formats/zookeeper/damage.ts'
+import { hasReadableMemberDisk } from '../../plan/facts/member-on-disk.ts'
+import type { CheckVerdict, NodeName } from '../../plan/types.ts'
+import { type ClusterContext, createNodeServiceHttpClient, listMasterNames } from '../context/cluster-context.ts'
 import { getClusterKindAdapter, isObserver } from '../context/kind.ts'
-import { provesServiceDown } from '../discovery/outage.ts'
-import { suggestZookeeperFix } from '../discovery/why-down.ts'
+import {
+  type ExhibitorServerStatus,
+  exhibitorEndpoint,
+  exhibitorServingCode,
+  fetchExhibitorStatus,
+  isExhibitorRollInProgress,
+} from '../dcos/exhibitor.ts'
+import { queryNodesUntilOneAnswers } from '../discovery/first-that-answers.ts'
+import { isTransientOutage, provesServiceDown } from '../discovery/outage.ts'
+import { suggestZookeeperFix } from '../discovery/zookeeper-members.ts'
+import { isTlsRefused, probeQuorum, readMemberZxidsFromDisk } from '../discovery/zookeeper-on-disk.ts'
 import { fetchZookeeperState } from '../discovery/zookeeper-server.ts'
 import type { GateCheck } from './checker.ts'
 
@@ -19,13 +31,8 @@ export const zookeeperQuorumCheck: GateCheck<'zookeeper-quorum'> = async (
         return { name, mode: (await fetchZookeeperState(ctx, name)).mode }
       } catch (error) {
         const isUnknown = !provesServiceDown(error)
-        return {
-          name,
-          mode: undefined,
-          why: errorMessage(error),
-          isUnknown,
-          remedy: isUnknown ? findErrorSuggestion(error) : undefined,
-        }
+        const remedy = isUnknown ? findErrorSuggestion(error) : undefined
+        return { name, reason: errorMessage(error), isUnknown, remedy }
       }
     }),
   )
@@ -55,8 +62,8 @@ export const zookeeperQuorumCheck: GateCheck<'zookeeper-quorum'> = async (
   if (out.length === 0 && leaders.length === 0 && !knowsAllServers)
     return { well: true, saw: `${masters.join(', ')} in the quorum; the leader is another server`, wanted }
   const problems = out.map(
-    ({ name, why, isUnknown }) =>
-      `${name} ${isUnknown ? "can't be checked" : 'is not in the quorum'}${why ? ` (${why})` : ''}`,
+    ({ name, reason, isUnknown }) =>
+      `${name} ${isUnknown ? "can't be checked" : 'is not in the quorum'}${reason ? ` (${reason})` : ''}`,
   )
   const mayLead =
     leaders.length === 0 && (out.some(({ isUnknown }) => isUnknown) || (!knowsAllServers && out.length < rows.length))
@@ -66,4 +73,98 @@ export const zookeeperQuorumCheck: GateCheck<'zookeeper-quorum'> = async (
   const remedy = unasked?.remedy ?? (unasked && down.length === 0 ? undefined : await suggestZookeeperFix(ctx, down))
   const unknown = leaders.length <= 1 && out.length > 0 && out.every(({ isUnknown }) => isUnknown)
   return { well: false, ...(unknown && { unknown }), saw: problems.join('; '), wanted, ...(remedy && { remedy }) }
+}
+
+export const exhibitorAllServingCheck: GateCheck<'all-serving'> = async ({ masters }, ctx) => {
+  const wanted = `${masters.length} of ${masters.length} serving, one leader`
+  const [rows, rolling] = await queryNodesUntilOneAnswers(masters, async node => {
+    const service = createNodeServiceHttpClient(ctx, node, 'exhibitor')
+    // Ask in sequence, so that the same failure gives the same message each time.
+    const status = await fetchExhibitorStatus(service)
+    return [status, await isExhibitorRollInProgress(service)] as const
+  })
+  const serving = rows.filter(({ code }) => code === exhibitorServingCode)
+  const leaders = rows.filter(({ isLeader }) => isLeader).length
+  if (rolling) {
+    return {
+      well: false,
+      saw: `${exhibitorEndpoint.says} is rolling out a configuration change`,
+      wanted: 'no configuration change',
+      remedy: `wait until ${exhibitorEndpoint.says} is done`,
+    }
+  }
+  if (serving.length === masters.length && rows.length === masters.length && leaders === 1) {
+    const unseen = rolling === undefined ? ' (password set: status only)' : ''
+    return { well: true, saw: `${serving.length} of ${masters.length} serving${unseen}`, wanted }
+  }
+  const others = await Promise.all(
+    rows
+      .filter(({ code }) => code !== exhibitorServingCode)
+      .map(async row => queryServerDirectly(ctx, findNodeName(ctx, row.hostname), row)),
+  )
+  const details = [...others.map(({ summary }) => summary), ...(leaders === 1 ? [] : [`${leaders} leaders`])]
+  if (rows.length !== masters.length) details.push(`${exhibitorEndpoint.says} knows ${rows.length} servers`)
+  // Suggest a restart only for servers that are really down: it would start Exhibitor's one-minute delay over.
+  const down = others.filter(({ serves }) => !serves).map(({ node }) => node)
+  const remedy =
+    down.length > 0
+      ? await suggestZookeeperFix(ctx, down)
+      : others[0] && `wait a minute: ${exhibitorEndpoint.says} looks again`
+  return {
+    well: false,
+    saw: `${serving.length} of ${masters.length} serving: ${details.join(', ')}`,
+    wanted,
+    ...(remedy && { remedy }),
+  }
+}
+
+/**
+ * Asks ZooKeeper itself, because Exhibitor polls it only every 30 s (dcos/dcos start_exhibitor.py, check-ms) and so
+ * lags after a start.
+ */
+async function queryServerDirectly(ctx: ClusterContext, node: NodeName, { description }: ExhibitorServerStatus) {
+  const serves = await fetchZookeeperState(ctx, node).then(
+    () => true,
+    () => false,
+  )
+  const summary = `${node} is ${serves ? `in the quorum, but ${exhibitorEndpoint.says} still calls it ` : ''}${description}`
+  return { node, serves, summary }
+}
+
+/** Finds the name of a server, which is listed by its address. */
+const findNodeName = ({ nodes }: Pick<ClusterContext, 'nodes'>, address: string): string =>
+  [...nodes.values()].find(node => node.address === address)?.name ?? address
+
+/** Passes if ZooKeeper has no quorum, and a member's files are readable. */
+export const offlineBackupPossibleCheck: GateCheck<'zookeeper-at-rest'> = async ({ masters }, ctx) => {
+  const wanted = 'no quorum, and a master whose files can be read'
+  const quorum = await probeQuorum(ctx)
+  if (quorum === 'serves') {
+    return {
+      well: false,
+      saw: 'ZooKeeper has a quorum again',
+      wanted,
+      remedy: suggest`take a normal backup:  dcosctl backup`,
+    }
+  }
+  const isUnaskable = isTlsRefused(quorum)
+  // Masters that are switched off are fine, but at least one server must be seen not to serve.
+  if (
+    quorum !== 'none' &&
+    !isUnaskable &&
+    (quorum.unknown.length === listMasterNames(ctx).length || !quorum.unknown.every(isTransientOutage))
+  ) {
+    const saw = `ZooKeeper can't be asked: ${[...new Set(quorum.unknown.map(errorMessage))].join('; ')}`
+    return { well: false, unknown: true, saw, wanted, remedy: 'make a master reachable by SSH' }
+  }
+  const members = (await readMemberZxidsFromDisk(ctx)).filter(({ name }) => masters.includes(name))
+  const [best] = members.filter(hasReadableMemberDisk)
+  if (best)
+    return {
+      well: true,
+      saw: `${isUnaskable ? 'no server can be asked' : 'no server that answers has a quorum'}; ${best.name} has the newest data, up to ${formatHex(best.lastZxid)}`,
+      wanted,
+    }
+  const saw = members.map(member => ('why' in member ? `${member.name}: ${member.why}` : member.name)).join('; ')
+  return { well: false, saw, wanted, remedy: 'make a master reachable by SSH' }
 }

@@ -4,9 +4,15 @@ import { readScript, type ScriptVariables, withVariables } from '../../base/shel
 import { parseCertificateBundle } from '../dcos/host-facts.ts'
 import { type KeyValues, parseKeyValues } from '../dcos/key-values.ts'
 import { dcosDataDir, zookeeperDataLocation } from '../dcos/service-data.ts'
-import { type FailingUnit, parseFailingUnits } from './other-units.ts'
 import { type DiagnosedServiceName, diagnosedServices } from './service-layout.ts'
-import { exitWindowSeconds, journalVariables, type ProcessExit, parseUnitJournal } from './unit-journal.ts'
+import {
+  exitWindowSeconds,
+  type FailingUnit,
+  journalVariables,
+  type ProcessExit,
+  parseFailingUnits,
+  parseUnitJournal,
+} from './unit-journal.ts'
 
 const certificates = ['root', 'client'].map(name => `${dcosDataDir}/exhibitor-tls-artifacts/${name}-cert.pem`)
 

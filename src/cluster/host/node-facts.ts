@@ -140,7 +140,8 @@ function parseFolders(lines: KeyValues): readonly NodeFact[] {
 const usedUp = 'used up'
 
 function parseLimits(lines: KeyValues): readonly NodeFact[] {
-  let [service, openFiles] = ['', 0]
+  let service = ''
+  let openFiles = 0
   return lines.said.flatMap(([key, text]): NodeFact[] => {
     if (key === 'service') {
       const [name = '', , count] = text.split(' ')
@@ -172,7 +173,8 @@ const toSetting = (name: string, value: string, isHarmless: boolean): NodeFact =
 function parseUnitFiles(lines: KeyValues): readonly NodeFact[] {
   const facts: NodeFact[] = []
   const settings = new Map<string, string>()
-  let [unit, file] = ['', '']
+  let unit = ''
+  let file = ''
   for (const [key, text] of lines.said) {
     if (key === 'unit') unit = text.replace(/(\.service)? .*/s, '').slice(0, maxTextLength)
     if (key === 'file') file = text.slice(0, maxTextLength)

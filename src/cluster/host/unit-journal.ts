@@ -1,5 +1,7 @@
 // Reads from a unit's journal how its last process ended, and what that process said. systemd 219 has neither invocation
 // ids nor a restart counter, so this goes by systemd's own messages (src/core/service.c, in 219 and 252).
+
+import type { KeyValues } from '../dcos/key-values.ts'
 import { anyErrorPattern, knownFaultPatterns, probedPortPattern } from './log-patterns.ts'
 
 /** An end of the unit's process that nobody asked for. */
@@ -191,3 +193,29 @@ export function toQuote(texts: readonly string[], maxLength = maxQuoteLength): s
 
 /** What scripts/journal.sh needs. */
 export const journalVariables = { knownFaults: knownFaultPatterns.join('|') }
+
+export interface FailingUnit {
+  readonly unit: string
+  readonly isStopped: boolean
+  readonly exit: ProcessExit | undefined
+}
+
+/** At a boot, units are inactive until those before them have started. */
+const bootSeconds = 240
+
+/** Returns the units that are stopped, or whose process has ended repeatedly. */
+export function parseFailingUnits(
+  { values }: KeyValues,
+  uptimeSeconds: number,
+  redact: (text: string) => string,
+): readonly FailingUnit[] {
+  return values('other')
+    .slice(0, 20)
+    .flatMap(text => {
+      const [, unit, state] = /^([\w.@-]{1,200}) (\w{1,20})$/.exec(text) ?? []
+      if (unit === undefined) return []
+      const { exit } = parseUnitJournal(values(`journal ${unit}`), uptimeSeconds, redact)
+      const isStopped = state === 'failed' || (state === 'inactive' && uptimeSeconds > bootSeconds)
+      return isStopped || (exit && exit.count > 1 && !exit.mayBeWaiting) ? [{ unit, isStopped, exit }] : []
+    })
+}

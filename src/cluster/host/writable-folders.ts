@@ -29,7 +29,8 @@ export function findFolderProblem(
   name: string,
   all: readonly string[] = [name],
 ): FolderProblem | 'unknown' | undefined {
-  const [path, user] = [value(`${name} path`), value(`${name} user`)]
+  const path = value(`${name} path`)
+  const user = value(`${name} user`)
   if (path === undefined || user === undefined) return 'unknown'
   const folders = [...new Set(all.flatMap(each => value(`${each} path`) ?? []))]
   const within = (file = '.') => (file === '.' ? path : `${path}/${file}`)

@@ -39,8 +39,10 @@ export async function collectNodeEvidence(
     maxBytes: 4 * 1024 * 1024,
   })
   const answered = Date.now() / 1000
-  const found = parseNodeDiagnostics(output, /^journal /m.test(output) ? await getRedactor(ctx) : () => '')
-  return found.now === undefined ? found : { ...found, ahead: [found.now - answered, found.now + 1 - queriedAt] }
+  const diagnostics = parseNodeDiagnostics(output, /^journal /m.test(output) ? await getRedactor(ctx) : () => '')
+  return diagnostics.now === undefined
+    ? diagnostics
+    : { ...diagnostics, ahead: [diagnostics.now - answered, diagnostics.now + 1 - queriedAt] }
 }
 
 /** Read once, since a secret may come from a command that asks the operator. */

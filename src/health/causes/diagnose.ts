@@ -28,11 +28,10 @@ import { describeUnexplainedChecks, failedCheckCauseId } from './failed-checks.t
 import { frameworkCauseRules } from './frameworks.ts'
 import { hostCauseRules } from './hosts.ts'
 import { mastersLostRule, recoveryUnfinishedRule } from './lost-masters.ts'
-import { zookeeperMembersDisagreeRule } from './members.ts'
-import { otherUnitRules } from './other-units.ts'
 import { outdatedAgentsRule, stepStillRunningRule } from './running-steps-and-outdated-agents.ts'
-import { serviceCauseRules, zookeeperCauseRules } from './services.ts'
+import { serviceCauseRules, zookeeperCauseRules, zookeeperMembersDisagreeRule } from './services.ts'
 import { findDependentSymptoms, findSymptoms } from './symptoms.ts'
+import { otherUnitRules } from './units.ts'
 import { backupCauseRules, backupLostRule, mixedMasterVersionsRule } from './upgrades-and-backups.ts'
 
 const isPending = (answer: QueryResult<unknown>): boolean => 'trouble' in answer && answer.isPending === true

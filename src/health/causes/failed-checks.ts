@@ -2,7 +2,7 @@
 import { type DiagnosedCause, unitFailingCauseId } from '../cluster-status.ts'
 import { deploymentStuckRule } from './apps.ts'
 import type { CauseFoundByRule, FailedCheck } from './cause.ts'
-import { zookeeperMembersDisagreeRule } from './members.ts'
+import { zookeeperMembersDisagreeRule } from './services.ts'
 
 /** For each basic check, the kinds of symptoms that it detects, and the rules that find the same as it does. */
 const detectedByCheck: Readonly<Record<string, readonly string[]>> = {

@@ -46,13 +46,10 @@ const zookeeperDiskFull: DiagnosisRule<HostEvidence> = {
   },
 }
 
-function suggestFreeingSpace({
-  node,
-  room,
-  mount,
-  foreign,
-  units,
-}: FullDisk & Pick<NodeDiagnostics, 'room' | 'units'> & { readonly node: string }): Suggestion {
+function suggestFreeingSpace(
+  disk: FullDisk & Pick<NodeDiagnostics, 'room' | 'units'> & { readonly node: string },
+): Suggestion {
+  const { node, room, mount, foreign, units } = disk
   const bytes = foreign.reduce((sum, file) => sum + file.bytes, 0)
   if (foreign.length === 0) return suggestDiskPrune(node, mount, units)
   const move = (to: string) =>

@@ -1,17 +1,23 @@
 // Diagnosis rules for ZooKeeper, Mesos and Marathon, checked in that order because each depends on the previous one.
-
 import { formatShortList } from '../../base/text/format-list.ts'
 import { type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
 import { zookeeperDataLocation } from '../../cluster/dcos/service-data.ts'
 import { buildSudoExecCommand } from '../../cluster/dcos/units.ts'
 import { describeUnreachableAgent, suggestForgettingAgent } from '../../cluster/discovery/unreachable-agents.ts'
 import { logShowsCorruption, logShowsPermissionDenied } from '../../cluster/host/log-patterns.ts'
-import { treeComparisonCheckId } from '../../plan/facts/member-comparison.ts'
+import {
+  findDivergedMembers,
+  formatDisagreement,
+  hasDivergedMembers,
+  suggestDisagreementFix,
+  treeComparisonCheckId,
+} from '../../plan/facts/member-comparison.ts'
 import { findOnlyMemberOutOfQuorum } from '../../plan/facts/zookeeper-members.ts'
 import { formatRepairLogsCommand } from '../../store/restorable.ts'
 import { getQueryValueIfAnswered, isStandaloneAmongOthers } from '../cluster-status.ts'
 import {
   type CauseFoundByRule,
+  type ClusterEvidence,
   type DiagnosisRule,
   type HostEvidence,
   isDcosUnit,
@@ -191,3 +197,17 @@ export const serviceCauseRules: readonly DiagnosisRule[] = [
   ...listUnitRules('agent', 'publicAgent'),
   agentCutOff,
 ]
+
+export const zookeeperMembersDisagreeRule = {
+  id: 'members-disagree',
+  find({ compared }: Pick<ClusterEvidence, 'compared'>): readonly CauseFoundByRule[] {
+    if (!compared || !hasDivergedMembers(compared)) return []
+    return [
+      {
+        nodes: findDivergedMembers(compared),
+        says: `ZooKeeper's members disagree: ${formatDisagreement(compared)}.`,
+        next: [suggestDisagreementFix(compared, compared.leader)],
+      },
+    ]
+  },
+} satisfies DiagnosisRule

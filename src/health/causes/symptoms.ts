@@ -21,42 +21,39 @@ export const hasNoMesosLeader = (evidence: HostEvidence): boolean =>
 /** Maps each symptom to its description, or to undefined while the answer is still pending. */
 export function findSymptoms(evidence: Evidence): ReadonlyMap<Symptom, string | undefined> {
   const { masters, agents, apps, frameworks } = evidence
-  const found = new Map<Symptom, string | undefined>()
+  const symptoms = new Map<Symptom, string | undefined>()
   const note = (symptom: Symptom, answer: QueryResult<unknown> | undefined): void => {
-    if (answer && 'trouble' in answer) found.set(symptom, answer.isPending ? undefined : answer.trouble)
+    if (answer && 'trouble' in answer) symptoms.set(symptom, answer.isPending ? undefined : answer.trouble)
   }
   // Masters that fail when they are elected take turns, and each looks healthy while it waits.
   if (hasNoMesosLeader(evidence))
     for (const { node, units } of listInspectedNodes(evidence))
       if (units.some(({ service, exit }) => service === 'mesosMaster' && exit))
-        found.set(`mesos:${node}`, `${node} does not lead`)
+        symptoms.set(`mesos:${node}`, `${node} does not lead`)
   for (const { name, version, zookeeper, mesos, marathon } of masters) {
     note(`login:${name}`, version)
     note(`zookeeper:${name}`, zookeeper)
-    if (isStandaloneAmongOthers(zookeeper, masters)) found.set(`zookeeper:${name}`, `${name} runs standalone`)
+    if (isStandaloneAmongOthers(zookeeper, masters)) symptoms.set(`zookeeper:${name}`, `${name} runs standalone`)
     note(`mesos:${name}`, mesos)
     note(`marathon:${name}`, marathon)
     if (mesos && isNotRecovered(getQueryValueIfAnswered(mesos)))
-      found.set(`mesos:${name}`, `${name} has not recovered its registrar log`)
+      symptoms.set(`mesos:${name}`, `${name} has not recovered its registrar log`)
   }
   note('agents', agents)
   note('apps', apps)
   const disconnected = frameworks && describeDisconnectedMarathon(frameworks)
-  if (disconnected) found.set('frameworks', disconnected)
-  const {
-    inactive = [],
-    unreachable = [],
-    refusals = [],
-    missing = [],
-  } = (agents && getQueryValueIfAnswered(agents)) ?? {}
+  if (disconnected) symptoms.set('frameworks', disconnected)
+  const summary = agents && getQueryValueIfAnswered(agents)
+  const { inactive = [], unreachable = [], refusals = [], missing = [] } = summary ?? {}
   const unavailable = unreachable.flatMap(({ deactivated, host, id }) =>
     deactivated ? [] : ['node' in host ? host.node : id],
   )
   for (const node of [...inactive, ...unavailable, ...refusals.map(({ node }) => node)])
-    found.set(`agent:${node}`, `Mesos has lost its connection to ${node}`)
-  for (const node of missing) found.set(`agent:${node}`, `${node} is in the cluster file, but Mesos does not list it`)
+    symptoms.set(`agent:${node}`, `Mesos has lost its connection to ${node}`)
+  for (const node of missing)
+    symptoms.set(`agent:${node}`, `${node} is in the cluster file, but Mesos does not list it`)
   for (const [node, answer] of evidence.nodes) if ('trouble' in answer && answer.noLogin) note(`login:${node}`, answer)
-  return found
+  return symptoms
 }
 
 /** True if every service of every master answers as it should. */

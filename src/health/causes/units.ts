@@ -1,25 +1,29 @@
 // Diagnosis rules that hold for any service: what its unit, its port and its journal show.
 
+import { formatShortList } from '../../base/text/format-list.ts'
 import { formatUtcMinute } from '../../base/text/format-time.ts'
 import { shell, suggest } from '../../base/text/suggestion.ts'
 import { formatRoughDuration } from '../../cli/progress/durations.ts'
+import { etcdctlPath } from '../../cluster/dcos/programs.ts'
 import { buildSudoExecCommand } from '../../cluster/dcos/units.ts'
 import { logShowsPermanentFault, logShowsPortInUse } from '../../cluster/host/log-patterns.ts'
 import type { DiagnosedServiceName } from '../../cluster/host/service-layout.ts'
 import type { ProcessExit } from '../../cluster/host/unit-journal.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { startingCauseId } from '../cluster-status.ts'
+import { startingCauseId, unitFailingCauseId } from '../cluster-status.ts'
 import {
   type CauseFoundByRule,
   type DiagnosisRule,
   findUnhealthyUnits,
   formatServiceOnNodes,
   type HostEvidence,
+  listInspectedNodes,
+  mayRunHaveStopped,
   suggestReadingLog,
   suggestRestart,
   type UnhealthyUnit,
 } from './cause.ts'
-import { hasNoMesosLeader } from './symptoms.ts'
+import { findSymptoms, hasNoMesosLeader } from './symptoms.ts'
 
 /** A unit that stands for all with the same failure. `nodes` and `who` name them all. */
 type FailedUnit = UnhealthyUnit & { readonly nodes: readonly NodeName[] }
@@ -56,7 +60,7 @@ export function getServiceFailure({ node, service }: UnhealthyUnit, { masters }:
 const quote = (log: string | undefined): string => (log === undefined ? '' : `: "${log}"`)
 
 /** Returns how a process ended and its last words, to follow what its unit does. */
-export const describeExit = ({ how, count, quote: words }: ProcessExit): string =>
+const describeExit = ({ how, count, quote: words }: ProcessExit): string =>
   ` (${how}${count > 1 ? `, ${count} restarts` : ''})${quote(words)}`
 
 const stopped: UnitRule = (failure, { now }) => {
@@ -140,7 +144,7 @@ const hung: UnitRule = (unit, evidence) => {
 }
 
 /** Lines of one failure differ in their times, addresses and ids. */
-export const getLogWithoutNumbers = ({ log = '' }: Pick<UnhealthyUnit, 'log'>): string =>
+const getLogWithoutNumbers = ({ log = '' }: Pick<UnhealthyUnit, 'log'>): string =>
   log.replaceAll(/[\da-f.:-]*\d[\da-f]*/gi, '')
 
 export const listUnitRules = (...services: readonly DiagnosedServiceName[]): readonly DiagnosisRule<HostEvidence>[] => [
@@ -150,3 +154,41 @@ export const listUnitRules = (...services: readonly DiagnosedServiceName[]): rea
   ruleForUnits(startingCauseId, services, starting, () => ''),
   ruleForUnits('hung', services, hung),
 ]
+
+/** The same failure on several nodes is one cause. A master's units wait for its ZooKeeper. */
+const unitFailing: DiagnosisRule = {
+  id: unitFailingCauseId,
+  find(evidence) {
+    const symptoms = findSymptoms(evidence)
+    const all = listInspectedNodes(evidence)
+      .filter(({ node, isHeld }) => !isHeld && !symptoms.has(`zookeeper:${node}`))
+      .flatMap(({ node, failingUnits = [] }) => failingUnits.map(unit => ({ ...unit, node })))
+      .filter(({ node, isStopped }) => !(isStopped && mayRunHaveStopped(evidence, node)))
+    const groups = Map.groupBy(all, ({ unit, isStopped, exit }) =>
+      [unit, isStopped, getLogWithoutNumbers({ log: exit?.quote })].join(' '),
+    )
+    return [...groups.values()].flatMap(([first, ...rest]) => {
+      if (!first) return []
+      const { unit, isStopped, exit } = first
+      const nodes = [first, ...rest].map(({ node }) => node)
+      const start = suggest`start it:  ${buildSudoExecCommand(nodes, shell`systemctl start --no-block ${unit}`)}`
+      return {
+        nodes,
+        says: `${unit} on ${formatShortList(nodes)} ${isStopped ? 'is stopped' : 'fails each time it starts'}${exit ? describeExit(exit) : ''}.`,
+        next: [...(exit ? [suggestReadingLog(first, nodes)] : []), ...(isStopped ? [start] : [])],
+      }
+    })
+  },
+}
+
+const etcdUnhealthy: DiagnosisRule = {
+  id: 'etcd-unhealthy',
+  find({ unhealthyEtcd: node }) {
+    if (node === undefined) return []
+    const says = `etcd on ${node} reports that it is not healthy: it has an alarm, or no leader.`
+    const next = [suggest`see its alarms:  ${buildSudoExecCommand([node], shell`${etcdctlPath} alarm list`)}`]
+    return [{ nodes: [node], says, next }]
+  },
+}
+
+export const otherUnitRules: readonly DiagnosisRule[] = [unitFailing, etcdUnhealthy]

@@ -1,15 +1,15 @@
-// Checks that a backup can be taken, by planning one.
-
+// Checks that a backup can be taken, by planning one, and that no restore holds the lock.
 import { planBackupByMethod } from '../../backup/create/backup-method.ts'
 import { DcosctlError, errorMessage, findErrorSuggestion } from '../../base/errors.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { AuthFailedError } from '../../clients/zookeeper/session/errors.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import type { LockHolderInfo } from '../../cluster/lock/lock-holder.ts'
+import { getWorkstationInfo, suggestForLock, suggestForOtherClusterLock } from '../../cluster/lock/advice.ts'
+import { describeLockHolder, type LockHolderInfo } from '../../cluster/lock/lock-holder.ts'
 import { findZookeeperLockProblem, type LockProbe } from '../../cluster/lock/rights.ts'
 import { isZookeeperRefusal } from '../../cluster/lock/session.ts'
-import { getRunbookTraits } from '../../plan/runbooks.ts'
-import type { HealthCheck, HealthFinding } from '../health-check.ts'
+import { getRunbookTraits, isRestoreRunbook } from '../../plan/runbooks.ts'
+import { type HealthCheck, type HealthFinding, suggestionsToRemedyFields } from '../health-check.ts'
 
 const wanted = 'a backup under a lock'
 
@@ -74,4 +74,32 @@ async function describeRefusedBackup(
     ...(hasOtherWay && { severity: 'note' }),
     ...(remedy !== undefined && { remedy }),
   }
+}
+
+/** Servers are healthy with half of the data too. */
+export const restoreFinishedHealthCheck: HealthCheck = {
+  id: 'restore-finished',
+  title: 'ZooKeeper: no restore is half done',
+  category: 'zookeeper',
+  severity: 'error',
+  isBasic: true,
+  why: 'Until a restore has ended, clients may read a mix of old and new data, and a backup would copy that.',
+  source: 'our own rule',
+  async ask({ ctx, lockHolder }) {
+    const wanted = 'no restore that has begun and not ended'
+    let lock: LockHolderInfo | undefined
+    try {
+      lock = await lockHolder()
+    } catch (error) {
+      // Other checks fail if there is no quorum or no login.
+      return { well: false, unknown: true, severity: 'note', saw: `can't tell: ${errorMessage(error)}`, wanted }
+    }
+    if (!lock || !isRestoreRunbook(lock.runbook)) return { well: true, saw: 'no restore holds the lock', wanted }
+    const { name, id } = ctx.file.cluster
+    const next =
+      lock.cluster === id
+        ? suggestForLock(lock, lock.driver, getWorkstationInfo(name, lock.run))
+        : suggestForOtherClusterLock(lock)
+    return { well: false, saw: describeLockHolder(lock), wanted, ...suggestionsToRemedyFields(next) }
+  },
 }

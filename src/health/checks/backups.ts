@@ -12,8 +12,8 @@ import {
 } from '../../store/restorable.ts'
 import { backupShrinkCheckIdAndDefault, findBackupShrinkage } from '../../store/shrunk.ts'
 import { getSuccessfulAnswerValues } from '../answers.ts'
+import { getBackedUpZnodeTreeSize } from '../backup-status.ts'
 import { type HealthCheck, type HealthFinding, suggestionsToRemedyFields } from '../health-check.ts'
-import { getBackedUpZnodeTreeSize } from '../tree-size.ts'
 import { describeZnodeLoss, getLargestZnodeTreeSize, znodesLostCauseId } from '../znodes-lost.ts'
 
 const documentation = 'https://docs.d2iq.com/mesosphere/dcos/2.2/administering-clusters/backup-and-restore/'
@@ -137,11 +137,8 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
       const wanted = `at most ${limit} % fewer znodes and apps than in the backup before`
       if (!newest) return noBackupFinding(wanted)
       if (!before) return { well: true, saw: 'there is only one backup', wanted }
-      const losses = findBackupShrinkage(
-        newest.manifest,
-        earlier.map(({ manifest }) => manifest),
-        limit,
-      )
+      const manifests = earlier.map(({ manifest }) => manifest)
+      const losses = findBackupShrinkage(newest.manifest, manifests, limit)
       const [first] = losses
       if (!first) return { well: true, saw: `${newest.backup} has as much as ${before.backup}`, wanted }
       const remedy = suggest`see what is missing:  dcosctl backup diff ${first.before} ${newest.backup}`
@@ -194,8 +191,8 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
     severity: 'warning',
     why: 'A backup on a disk of the cluster is lost with the cluster. In a bucket without versioning, anybody with the key that writes backups can delete them.',
     source: documentation,
-    async ask({ backupPlace }) {
-      const { saw, remedy } = await backupPlace()
+    async ask({ storeSafety }) {
+      const { saw, remedy } = await storeSafety()
       const wanted = 'backups outside the cluster, in a bucket that keeps versions'
       return remedy === undefined ? { well: true, saw, wanted } : { well: false, saw, wanted, remedy }
     },

@@ -5,7 +5,7 @@ import { exhibitorEndpoint } from '../../cluster/dcos/exhibitor.ts'
 import { fetchNodeVersion } from '../../cluster/discovery/node.ts'
 import { sampleAgents } from '../../cluster/discovery/sample-agents.ts'
 import type { ClusterCheck } from '../../cluster/gates/index.ts'
-import { compareNodeVersions } from '../../cluster/gates/one-version.ts'
+import { compareNodeVersions } from '../../cluster/gates/installed-version.ts'
 import type { HealthCheck, HealthFinding } from '../health-check.ts'
 import type { HealthCheckDataSource } from '../health-check-data.ts'
 

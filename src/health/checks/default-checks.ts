@@ -1,10 +1,33 @@
 // The basic checks that `status` shares with `check`. It loads them without all others.
+import { formatCount } from '../../base/text/format-list.ts'
+import { getChroot } from '../../cluster/config/connect.ts'
+import { listTopLevelZnodes, missingChrootSuggestion } from '../../cluster/discovery/top-znodes.ts'
+import { formatChroot } from '../../formats/zookeeper/chroot.ts'
 import { markAllAsRequiringFeature, type WithRequiredClusterFeature } from '../../plan/facts/cluster-kind.ts'
 import type { HealthCheck } from '../health-check.ts'
 import { basicHealthChecks } from './basic.ts'
-import { clientCanReadHealthCheck } from './chroot.ts'
 import { ensembleHealthChecks } from './ensemble.ts'
 import { membersHaveSameDataHealthCheck } from './same-data.ts'
+
+const clientCanReadHealthCheck: HealthCheck = {
+  id: 'zookeeper-readable',
+  title: 'ZooKeeper: a client can read the top of the tree',
+  category: 'zookeeper',
+  severity: 'error',
+  isBasic: true,
+  source: 'https://zookeeper.apache.org/doc/current/zookeeperProgrammers.html#ch_zkSessions',
+  why: 'Servers that say they are healthy may still refuse the login, or have lost the chroot of the connection string.',
+  async ask({ ctx, servers }) {
+    const root = formatChroot(getChroot(ctx.file))
+    const wanted = `a session that can read ${root}`
+    if (!(await servers()).some(answer => 'value' in answer))
+      return { well: false, unknown: true, saw: "can't tell: no server serves", wanted }
+    const top = await listTopLevelZnodes(ctx)
+    return top
+      ? { well: true, saw: `${formatCount(top.length, 'znode')} of applications directly below ${root}`, wanted }
+      : { well: false, saw: `${root} does not exist`, wanted, remedy: missingChrootSuggestion }
+  },
+}
 
 export const quickHealthChecks: readonly WithRequiredClusterFeature<HealthCheck>[] = [
   ...markAllAsRequiringFeature('plain-zookeeper', ensembleHealthChecks),

@@ -121,9 +121,9 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
       const wanted = 'every member at the zxid of the leader'
       if (problem === undefined)
         return { well: true, saw: `${serving.length} of ${masters.length} serve, and none of them lags behind`, wanted }
-      const { lagHint, knowsAllServers } = getClusterKindAdapter(ctx)
+      const { lagSuggestion, knowsAllServers } = getClusterKindAdapter(ctx)
       if (members.some(({ stands }) => stands === 'leads'))
-        return { well: false, saw: problem, wanted, remedy: lagHint }
+        return { well: false, saw: problem, wanted, remedy: lagSuggestion }
       return serving.length === masters.length && !knowsAllServers(ctx)
         ? {
             well: false,

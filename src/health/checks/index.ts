@@ -8,7 +8,7 @@ import {
 } from '../../plan/facts/cluster-kind.ts'
 import type { HealthCheck } from '../health-check.ts'
 import { canLogInToNodesHealthCheck, canRunStepsOnNodesHealthCheck } from '../host-checks.ts'
-import { backupPossibleHealthCheck } from './backup-possible.ts'
+import { backupPossibleHealthCheck, restoreFinishedHealthCheck } from './backup-possible.ts'
 import { backupHealthChecks } from './backups.ts'
 import { quickHealthChecks } from './default-checks.ts'
 import { electionHealthChecks } from './election.ts'
@@ -23,7 +23,6 @@ import {
   overlayLogRecoveredHealthCheck,
 } from './masters.ts'
 import { agentHealthChecks } from './mesos-agents.ts'
-import { restoreFinishedHealthCheck } from './restore-finished.ts'
 import { compareEveryZnodeHealthCheck } from './same-data.ts'
 import { securityHealthChecks } from './security.ts'
 import { backupStoreHealthChecks } from './stores.ts'

@@ -38,10 +38,10 @@ export const mesosQuorumHealthCheck: HealthCheck = {
   source: 'https://mesos.apache.org/documentation/latest/high-availability/',
   async ask({ masters, mesosFlags }) {
     const quorum = getQuorumSize(masters.length)
-    const seen = (await mesosFlags()).quorum
-    const saw = `quorum ${seen ?? 'not set'}`
+    const actual = (await mesosFlags()).quorum
+    const saw = `quorum ${actual ?? 'not set'}`
     const wanted = `quorum ${quorum} of ${masters.length} masters`
-    if (Number(seen) === quorum) return { well: true, saw, wanted }
+    if (Number(actual) === quorum) return { well: true, saw, wanted }
     return { well: false, saw, wanted, remedy: 'compare the masters in config.yaml and in the cluster file' }
   },
 }
@@ -66,8 +66,8 @@ export const masterRestartsHealthCheck: HealthCheck = {
     const [answers, hosts] = await Promise.all([mesos(), masterHosts()])
     const starts = new Map(hosts.map(host => [host.node, 'value' in host ? host.value.mesosStarts : undefined]))
     const findProblem = (metrics: MesosMetrics, node: NodeName): NodeCheckProblem => {
-      const often = starts.get(node) ?? 0
-      if (often > maxRecentStarts) return `started ${often} times in 10 minutes`
+      const startCount = starts.get(node) ?? 0
+      if (startCount > maxRecentStarts) return `started ${startCount} times in 10 minutes`
       const seconds = metrics['master/uptime_secs']
       if (seconds === undefined) return notMeasuredWarning('how long it has been running')
       return seconds < limit ? { says: `running for only ${Math.round(seconds)} s`, severity: 'warning' } : undefined
@@ -83,8 +83,8 @@ export const frameworksConnectedHealthCheck: HealthCheck = {
   severity: 'error',
   why: 'The tasks of a disconnected framework keep running, but nobody replaces those that end. This is an error for Marathon, and a warning for other frameworks.',
   source: 'https://mesos.apache.org/documentation/latest/monitoring/',
-  async ask({ inBrief }) {
-    const { lostFrameworks } = await inBrief()
+  async ask({ mesosSummary }) {
+    const { lostFrameworks } = await mesosSummary()
     const wanted = 'no framework disconnected or inactive'
     if (lostFrameworks.length === 0) return { well: true, saw: 'all are connected', wanted }
     const saw = `not connected: ${formatShortList(lostFrameworks)}`

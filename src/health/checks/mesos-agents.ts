@@ -1,7 +1,7 @@
 // Health checks for agents, based on Mesos' data because logging in to thousands of them is too slow.
 
 import { notMeasuredWarning } from '../../base/node-problem.ts'
-import { formatShortList } from '../../base/text/format-list.ts'
+import { formatCount, formatShortList } from '../../base/text/format-list.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import type { MesosAgentSummary, ResourceAmounts } from '../../clients/mesos/cluster-summary.ts'
 import { evaluateRespondingNodes, findMesosLeaderMetrics } from '../answers.ts'
@@ -71,8 +71,8 @@ export const agentHealthChecks: readonly HealthCheck[] = [
     why: 'Apps are spread over agents by attributes such as rack or zone. An agent without that attribute gets none of these apps, and you must not change the attributes of a running agent. If no agent has any, this is a note.',
     source:
       'https://mesos.apache.org/documentation/latest/attributes-resources/ (what most agents have, all should have)',
-    async ask({ inBrief }) {
-      const { agents } = await inBrief()
+    async ask({ mesosSummary }) {
+      const { agents } = await mesosSummary()
       const wanted = 'every agent has the attributes that most agents have'
       if (agents.length > 0 && agents.every(({ attributes }) => attributes.length === 0)) {
         const remedy = 'set racks or zones when you install agents: apps can then be spread over them'
@@ -100,17 +100,15 @@ export const agentHealthChecks: readonly HealthCheck[] = [
     severity: 'warning',
     why: 'A service that was removed without being uninstalled leaves reservations and volumes behind. No other service can use them.',
     source: 'https://mesos.apache.org/documentation/latest/reservation/',
-    async ask({ inBrief, rolesInUse }) {
-      const [{ agents }, inUse] = await Promise.all([inBrief(), rolesInUse()])
+    async ask({ mesosSummary, rolesInUse }) {
+      const [{ agents }, inUse] = await Promise.all([mesosSummary(), rolesInUse()])
       const reserved = countOccurrences(agents.flatMap(({ reserved }) => Object.keys(reserved)))
       const orphans = [...reserved].filter(([role]) => role !== publicAgentRole && !inUse.has(role))
       const wanted = 'a framework for each role that has reservations'
       if (orphans.length === 0)
         return { well: true, saw: `${reserved.size} roles with reservations, all in use`, wanted }
-      const saw = formatShortList(
-        orphans.map(([role, count]) => `${role} on ${count} ${count === 1 ? 'agent' : 'agents'}`),
-        '; ',
-      )
+      const counts = orphans.map(([role, count]) => `${role} on ${formatCount(count, 'agent')}`)
+      const saw = formatShortList(counts, '; ')
       return {
         well: false,
         saw,
@@ -127,8 +125,8 @@ export const agentHealthChecks: readonly HealthCheck[] = [
     why: 'Resources that are reserved for one role stay idle when that role does not need them. Other apps then wait, although the cluster looks empty.',
     source: 'https://mesos.apache.org/documentation/latest/reservation/ (our own limit)',
     limit: { usual: 50, unit: '% reserved' },
-    async ask({ inBrief }, limit) {
-      const { agents } = await inBrief()
+    async ask({ mesosSummary }, limit) {
+      const { agents } = await mesosSummary()
       const shares = resourceKinds.map(what => {
         let total = 0
         let held = 0
@@ -158,8 +156,8 @@ export const agentHealthChecks: readonly HealthCheck[] = [
     why: 'DC/OS, Docker and your own services on an agent need memory, too. If tasks may take all of it, the kernel kills one of them.',
     source: 'https://mesos.apache.org/documentation/latest/attributes-resources/ (our own limit)',
     limit: { usual: 1000, unit: 'MB' },
-    async ask({ inBrief, nodeHosts, ctx }, limit) {
-      const [{ agents }, { hosts, rest }] = await Promise.all([inBrief(), nodeHosts()])
+    async ask({ mesosSummary, nodeHosts, ctx }, limit) {
+      const [{ agents }, { hosts, rest }] = await Promise.all([mesosSummary(), nodeHosts()])
       const offered = new Map(agents.map(({ hostname, has }) => [hostname, has.mem]))
       const ofAgents = hosts.flatMap(answer => {
         const mem = offered.get(ctx.nodes.get(answer.node)?.address ?? answer.node)
@@ -185,8 +183,8 @@ export const agentHealthChecks: readonly HealthCheck[] = [
     why: 'When an agent is lost or drained, its tasks need room on other agents. This check compares totals, so a large task may still not fit anywhere.',
     source: `${monitoringDocsUrl} (more than 90 % in use)`,
     limit: { usual: 90, unit: '% in use' },
-    async ask({ inBrief }, limit) {
-      const agents = (await inBrief()).agents.filter(({ deactivated }) => !deactivated)
+    async ask({ mesosSummary }, limit) {
+      const agents = (await mesosSummary()).agents.filter(({ deactivated }) => !deactivated)
       const wanted = `at most ${limit} % in use, and as much free as the largest agent has`
       const short = resourceKinds.flatMap(what => describeShortage(agents, what, limit))
       if (short.length === 0) return { well: true, saw: 'enough free processors, memory and disk', wanted }
@@ -207,7 +205,9 @@ function describeShortage(
   what: keyof ResourceAmounts,
   limit: number,
 ): readonly string[] {
-  let [all, used, largest] = [0, 0, 0]
+  let all = 0
+  let used = 0
+  let largest = 0
   for (const { has, uses } of agents) {
     all += has[what]
     used += uses[what]

@@ -23,7 +23,7 @@ export const securityHealthChecks: readonly HealthCheck[] = [
     severity: 'error',
     why: 'One request to /teardown ends a framework with all its tasks. Without a login, only a firewall protects it. dcosctl never sends that request.',
     source: 'https://mesos.apache.org/documentation/latest/authorization/',
-    async ask({ mesosFlags, answeringAnybody }) {
+    async ask({ mesosFlags, mastersOpenWithoutLogin }) {
       const flags = await mesosFlags()
       const wanted = 'a login for port 5050, or a firewall in front of it'
       if (flags.authenticate_http_readwrite === 'true') {
@@ -32,7 +32,7 @@ export const securityHealthChecks: readonly HealthCheck[] = [
         const remedy = 'restrict teardown_frameworks in the acls of Mesos'
         return { well: false, saw: 'every user with a login can stop frameworks', wanted, remedy }
       }
-      const open = await answeringAnybody('mesos')
+      const open = await mastersOpenWithoutLogin('mesos')
       if (open.length === 0)
         return { well: true, saw: "Mesos needs no login, but this host can't reach port 5050", wanted }
       const remedy = 'let only the nodes of the cluster reach port 5050 of the masters'
@@ -51,9 +51,9 @@ export const securityHealthChecks: readonly HealthCheck[] = [
     severity: 'warning',
     why: 'Unless you set exhibitor_admin_password, or install the files for TLS, Exhibitor has no login. Then anybody who can reach it can read and change all znodes, and restart ZooKeeper.',
     source: enterpriseDocsUrl,
-    async ask({ answeringAnybody }) {
+    async ask({ mastersOpenWithoutLogin }) {
       const wanted = 'a login for port 8181 of the masters, or a firewall in front of it'
-      const open = await answeringAnybody('exhibitor')
+      const open = await mastersOpenWithoutLogin('exhibitor')
       if (open.length === 0) return { well: true, saw: 'this host gets no answer without SSH or a login', wanted }
       const remedy = 'let only the nodes of the cluster reach port 8181 of the masters'
       return { well: false, saw: `this host can reach it on ${open.join(', ')}`, wanted, remedy }
@@ -113,9 +113,9 @@ export const securityHealthChecks: readonly HealthCheck[] = [
         ? suggest`see why:  ${buildNodeLogsCommand('adminRouter')}`
         : 'install a new certificate for Admin Router on the masters'
       const words = { saw: `valid for more than ${limit} days`, wanted: `valid for at least ${limit} days`, remedy }
-      return evaluateRespondingNodes(all, words, runLoginCheckSuggestion, found => {
-        if (typeof found === 'string') return found
-        return found.getTime() - now < limit * dayMs ? formatExpiry(found, now) : undefined
+      return evaluateRespondingNodes(all, words, runLoginCheckSuggestion, expiry => {
+        if (typeof expiry === 'string') return expiry
+        return expiry.getTime() - now < limit * dayMs ? formatExpiry(expiry, now) : undefined
       })
     },
   },

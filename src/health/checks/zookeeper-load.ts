@@ -23,17 +23,17 @@ const defineLoadCheck = ({ of, wanted, ...check }: LoadCheck): HealthCheck => ({
   category: 'zookeeper',
   async ask(cluster, limit) {
     const answers = await cluster.zookeeper()
-    const saying = (value: number) => `${Math.ceil(value).toLocaleString('en')} ${check.limit.unit}`
+    const format = (value: number) => `${Math.ceil(value).toLocaleString('en')} ${check.limit.unit}`
     const highest = Math.max(0, ...getSuccessfulAnswerValues(answers).flatMap(state => of(state) ?? []))
     const words = {
-      saw: `at most ${saying(highest)}`,
-      wanted: `at most ${saying(limit)} ${wanted}`.trim(),
+      saw: `at most ${format(highest)}`,
+      wanted: `at most ${format(limit)} ${wanted}`.trim(),
       remedy: check.remedy,
     }
     return evaluateRespondingNodes(answers, words, 'dcosctl check zookeeper-quorum', state => {
       const value = of(state)
       if (value === undefined) return notMeasuredWarning('this: its ZooKeeper does not report it')
-      return value <= limit ? undefined : saying(value)
+      return value <= limit ? undefined : format(value)
     })
   },
 })
@@ -127,8 +127,8 @@ export const zookeeperLoadHealthChecks: readonly HealthCheck[] = [
     limit: { usual: 80, unit: '% of its file descriptors' },
     of: state => {
       const open = readCounter('zk_open_file_descriptor_count')(state)
-      const most = readCounter('zk_max_file_descriptor_count')(state)
-      return open === undefined || !most ? undefined : Math.round((open / most) * 100)
+      const max = readCounter('zk_max_file_descriptor_count')(state)
+      return open === undefined || !max ? undefined : Math.round((open / max) * 100)
     },
     wanted: 'in use',
     remedy: `see who is connected, and raise LimitNOFILE of ${dcosUnits.zookeeper} if all of them should be`,

@@ -92,8 +92,6 @@ async function packSupportArchive(
   tar.finalize()
   const small = compressStream(bytesToStream(await readStreamToBuffer(tar, maxArchiveBytes)))
   if (recipients.length === 0) return { ending: '.tar.zst', bytes: await readStreamToBuffer(small, maxArchiveBytes) }
-  return {
-    ending: '.tar.zst.age',
-    bytes: await readStreamToBuffer(createAgeEncrypter(recipients)(small), maxArchiveBytes),
-  }
+  const encrypted = createAgeEncrypter(recipients)(small)
+  return { ending: '.tar.zst.age', bytes: await readStreamToBuffer(encrypted, maxArchiveBytes) }
 }

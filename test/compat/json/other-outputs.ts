@@ -1,7 +1,7 @@
 // JSON for programs that no command returns: it is printed line by line, sent, or written to a file.
 
 import type { DiffJsonLine } from '../../../src/backup/diff/diff-backups.ts'
-import type { loggedChangeToJson } from '../../../src/backup/inspect/transaction-lines.ts'
+import type { loggedChangeToJson } from '../../../src/backup/inspect/zookeeper-text.ts'
 import type { toErrorJson } from '../../../src/cli/failure.ts'
 import type { TimestampedRunEvent } from '../../../src/engine/events.ts'
 import type { EnsembleStatus } from '../../../src/health/ensemble-status.ts'

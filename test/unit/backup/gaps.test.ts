@@ -1,7 +1,7 @@
 // A backup that lacks something says so, and does not push out the last one that has it.
 
 import { expect, test } from 'vitest'
-import { decideRetention } from '../../../src/backup/prune/decide.ts'
+import { decideRetention } from '../../../src/backup/prune/retention.ts'
 import { copyBackupAndReportGaps } from '../../../src/runs/backup-command/shortfall.ts'
 import { getComponentsThatFailedToCopy } from '../../../src/store/gaps.ts'
 import type { Manifest } from '../../../src/store/manifest.ts'

@@ -33,8 +33,8 @@ type Plain =
   | 'deployments'
   | 'queued'
   | 'rolesInUse'
-  | 'answeringAnybody'
-  | 'backupPlace'
+  | 'mastersOpenWithoutLogin'
+  | 'storeSafety'
   | 'damagedBackups'
   | 'stores'
   | 'nightly'
@@ -177,10 +177,10 @@ export const healthy: Seen = {
   queued: [{ id: '/new', since: ago(1), waits: 'for-offers' }],
   backup: manifestOf(),
   damagedBackups: [],
-  backupPlace: { saw: 's3://backups keeps versions of what is deleted' },
+  storeSafety: { saw: 's3://backups keeps versions of what is deleted' },
   stores: [{ name: 'main', newest: null, problem: null }],
   nightly: { cron: '0 2 * * *', problems: [] },
-  answeringAnybody: [],
+  mastersOpenWithoutLogin: [],
   past: [],
 }
 
@@ -210,7 +210,7 @@ export function observed(seen: Seen): HealthCheckDataSource {
       ...(seen.wrongOverlayOn && { node: seen.wrongOverlayOn }),
     }),
     mesosFlags: async () => flags,
-    inBrief: async () => ({ agents, lostFrameworks }),
+    mesosSummary: async () => ({ agents, lostFrameworks }),
     rolesInUse: async () => seen.rolesInUse,
     masterHosts: async () => hostsOf(masters),
     nodeHosts: async () => ({ hosts: hostsOf([...masters, ...agents.map(({ hostname }) => hostname)]) }),
@@ -224,8 +224,8 @@ export function observed(seen: Seen): HealthCheckDataSource {
     stores: async () => seen.stores,
     nightly: async () => seen.nightly,
     deletedBackupsHint: async () => undefined,
-    backupPlace: async () => seen.backupPlace,
-    answeringAnybody: async () => seen.answeringAnybody,
+    storeSafety: async () => seen.storeSafety,
+    mastersOpenWithoutLogin: async () => seen.mastersOpenWithoutLogin,
     now,
     past: seen.past,
     periodSeconds: 86_400,

@@ -10,7 +10,7 @@ import {
   getSkewCorrectedBackupTime,
 } from '../../../src/cluster/discovery/backup-time.ts'
 import { getBackupCatalog } from '../../../src/cluster/discovery/newest-backup.ts'
-import { freshBackupCheck } from '../../../src/cluster/gates/backup-fresh.ts'
+import { freshBackupCheck } from '../../../src/cluster/gates/backups.ts'
 import { formatBackupStatus, getBackupStatus } from '../../../src/health/backup-status.ts'
 import { dayMs, nightlyStore } from '../../simulation/backups/nightly-store.ts'
 

@@ -12,15 +12,17 @@ import { formatBytes } from '../../../base/text/bytes.ts'
 import { suggest } from '../../../base/text/suggestion.ts'
 import type { UnpackedFiles } from '../../../formats/zookeeper/unpack-files.ts'
 import type { TrialRestoreHost } from '../drill.ts'
-import { findZookeeperInstallScript, parseZookeeperInstall, type ZookeeperInstall } from './find-server.ts'
 import {
   buildScratchConfig,
   buildScratchJavaOptions,
   estimateScratchHeapMb,
+  findZookeeperInstallScript,
+  parseZookeeperInstall,
   type ScratchServer,
   type ScratchServerOptions,
   scratchConfigFileName,
   scratchLogFileName,
+  type ZookeeperInstall,
   zookeeperMainClass,
 } from './scratch-server.ts'
 
@@ -37,29 +39,19 @@ const supervisorScript = readScript(import.meta, 'supervise.sh')
 
 async function startLocalScratchServer(
   { java, classPath }: ZookeeperInstall,
-  order: ScratchServerOptions,
+  options: ScratchServerOptions,
 ): Promise<ScratchServer> {
-  const { folder, port } = order
+  const { folder, port } = options
   const config = join(folder, scratchConfigFileName)
-  await writeFile(config, buildScratchConfig(order), { mode: 0o600 })
+  await writeFile(config, buildScratchConfig(options), { mode: 0o600 })
   await rm(join(folder, 'ended'), { force: true })
-  const command = [
-    'nice',
-    '-n',
-    '10',
-    java,
-    ...buildScratchJavaOptions(order),
-    '-cp',
-    classPath,
-    zookeeperMainClass,
-    config,
-  ]
+  const command = [java, ...buildScratchJavaOptions(options), '-cp', classPath, zookeeperMainClass, config]
   const script = withVariables(supervisorScript, { folder, log: join(folder, scratchLogFileName) })
-  const guarded = spawn('/bin/sh', ['-c', script, 'dcosctl-drill', ...command], {
+  const supervisor = spawn('/bin/sh', ['-c', script, 'dcosctl-drill', 'nice', '-n', '10', ...command], {
     stdio: ['pipe', 'ignore', 'ignore'],
     detached: true, // Ctrl-C goes to dcosctl, which stops the server.
   })
-  const gone = once(guarded, 'exit')
+  const gone = once(supervisor, 'exit')
   gone.catch(() => {}) // If the process fails to start, `hasEnded` reports it.
   return {
     async dial() {
@@ -68,23 +60,18 @@ async function startLocalScratchServer(
       return socket
     },
     async hasEnded() {
-      if (guarded.exitCode === null && !(await textOf(join(folder, 'ended')))) return undefined
+      if (supervisor.exitCode === null && !(await textOf(join(folder, 'ended')))) return undefined
       return (await textOf(join(folder, scratchLogFileName))) ?? ''
     },
     async stop() {
-      guarded.stdin.end()
+      supervisor.stdin.end()
       await gone
     },
   }
 }
 
-const textOf = async (path: string): Promise<string | undefined> => {
-  try {
-    return await readFile(path, 'utf8')
-  } catch {
-    return undefined // The file does not exist yet.
-  }
-}
+/** Returns undefined while the file does not exist yet. */
+const textOf = (path: string): Promise<string | undefined> => readFile(path, 'utf8').catch(() => undefined)
 
 const mebibyte = 1024 * 1024
 
@@ -108,5 +95,8 @@ export async function prepareLocalTrialRestore(
   const wanted = estimateScratchHeapMb(files.snapshotBytes) * mebibyte
   if (process.availableMemory() < wanted)
     throw refuse(`${formatBytes(process.availableMemory())} of memory available, wanted ${formatBytes(wanted)}`)
-  return { says: 'on this host', start: order => startLocalScratchServer(install, { ...order, folder: files.folder }) }
+  return {
+    label: 'on this host',
+    start: options => startLocalScratchServer(install, { ...options, folder: files.folder }),
+  }
 }

@@ -1,11 +1,12 @@
-// Settings of a scratch ZooKeeper, which serves a backup and changes nothing.
-
+// The program and settings of a scratch ZooKeeper, which serves a backup and changes nothing.
 import { createHash, randomBytes, randomInt } from 'node:crypto'
 import type { Duplex } from 'node:stream'
 import { setTimeout as wait } from 'node:timers/promises'
 import { OperationError } from '../../../base/errors.ts'
 import { Secret } from '../../../base/secret.ts'
+import { readScript, withVariables } from '../../../base/shell/script.ts'
 import { sendSrvrCommand, type ZookeeperServerState } from '../../../clients/zookeeper/session/four-letter.ts'
+import { dcosJavaPath, dcosZookeeperHome } from '../../../cluster/dcos/programs.ts'
 
 /** A scratch ZooKeeper that has been started, but may still be loading its files. */
 export interface ScratchServer {
@@ -142,4 +143,22 @@ export class ScratchServerExitedError extends OperationError {
 function lastError(log: string): string {
   const lines = log.split('\n').filter(line => line.trim() !== '' && !/^\s+at /.test(line))
   return lines.findLast(line => /exception|error/i.test(line)) ?? lines.at(-1) ?? 'it said nothing'
+}
+
+export const findZookeeperInstallScript = withVariables(readScript(import.meta, 'find-server.sh'), {
+  dcosJava: dcosJavaPath,
+  dcosHome: dcosZookeeperHome,
+})
+
+export interface ZookeeperInstall {
+  readonly java: string
+  readonly classPath: string
+}
+
+/** Parses the output of `findZookeeperInstallScript`. @throws Error if it is malformed */
+export function parseZookeeperInstall(stdout: string): ZookeeperInstall {
+  const [java, classPath] = stdout.split('\n')
+  if (!java?.startsWith('/') || !classPath)
+    throw new OperationError(`no java and no class path: ${JSON.stringify(stdout)}`)
+  return { java, classPath }
 }

@@ -117,7 +117,7 @@ export const backupMutations: readonly Mutation[] = [
   {
     name: 'backup/own-check',
     rule: "A run's check looks at that run's backup.",
-    file: 'src/cluster/gates/backup-fresh.ts',
+    file: 'src/cluster/gates/backups.ts',
     find: 'state?.run === undefined ?',
     replace: 'true ?',
     tests: ['test/unit/store/wrong-clock.test.ts'],
@@ -228,7 +228,7 @@ export const backupMutations: readonly Mutation[] = [
     name: 'backup/other-cluster',
     rule: "Another cluster's backup is not opened for a restore.",
     file: 'src/backup/read/find-backup.ts',
-    find: 'if (seen.manifest.cluster.id !== cluster.id)',
+    find: 'if (result.manifest.cluster.id !== cluster.id)',
     replace: 'if (false)',
     tests: ['test/unit/backup/find-backup.test.ts'],
   },

@@ -85,7 +85,7 @@ export const clusterMutations: readonly Mutation[] = [
   {
     name: 'members/rebuild-gate',
     rule: 'No member is rebuilt from others that disagree.',
-    file: 'src/cluster/gates/others-can-resync.ts',
+    file: 'src/cluster/gates/other-masters-healthy.ts',
     find: "(await checkMembersHaveSameData(ctx, node, others, 'rebuild')) ?? ",
     replace: '',
     tests: ['test/unit/clients/zookeeper/diverged-members.test.ts'],
@@ -104,7 +104,7 @@ export const clusterMutations: readonly Mutation[] = [
     name: 'members/came-back-empty',
     rule: 'A ZooKeeper that came back empty is reported.',
     file: 'src/health/znodes-lost.ts',
-    find: ' && !(isZxidLower && exceedsShrinkLimit(live.znodes, then.znodes))',
+    find: ' && !(isZxidLower && exceedsShrinkLimit(live.znodes, backedUp.znodes))',
     replace: '',
     tests: ['test/unit/health/znodes-lost.test.ts'],
   },
@@ -262,7 +262,7 @@ export const clusterMutations: readonly Mutation[] = [
   {
     name: 'ensemble/weights',
     rule: 'No member is stopped for a rebuild if, by their weights, the others have no quorum.',
-    file: 'src/cluster/gates/others-can-resync.ts',
+    file: 'src/cluster/gates/other-masters-healthy.ts',
     find: '!hasQuorumWithout(listZookeeperVoters(ctx), node)',
     replace: 'false',
     tests: ['test/unit/cluster/ensemble/checks.test.ts'],

@@ -53,7 +53,7 @@ export const pruneMutations: readonly Mutation[] = [
   {
     name: 'prune/upgrade-marked',
     rule: "An upgrade's backup is kept.",
-    file: 'src/backup/prune/upgrades.ts',
+    file: 'src/backup/prune/restore-points.ts',
     find: '...signed.filter(isMarked), ',
     replace: '',
     tests: ['test/unit/backup/prune/restore-points.test.ts'],
@@ -61,7 +61,7 @@ export const pruneMutations: readonly Mutation[] = [
   {
     name: 'prune/upgrade-unmarked',
     rule: 'The last backup of a version is kept, also if no upgrade has marked it.',
-    file: 'src/backup/prune/upgrades.ts',
+    file: 'src/backup/prune/restore-points.ts',
     find: ', ...lastOfTheirVersion(signed)',
     replace: '',
     tests: ['test/unit/backup/prune/restore-points.test.ts'],
@@ -69,7 +69,7 @@ export const pruneMutations: readonly Mutation[] = [
   {
     name: 'prune/upgrade-30-days',
     rule: "An upgrade's backup is kept for 30 days after all masters run one version.",
-    file: 'src/backup/prune/upgrades.ts',
+    file: 'src/backup/prune/restore-points.ts',
     find: 'if (until && until <= now) return []',
     replace: 'if (until) return []',
     tests: ['test/unit/backup/prune/restore-points.test.ts'],

@@ -14,9 +14,9 @@ export const runMutations: readonly Mutation[] = [
     name: 'plan/check-only-reads',
     rule: '`check` writes nothing, not even to test a store.',
     file: 'src/health/health-check-data.ts',
-    find: 'async answeringAnybody(service: keyof typeof readOnlyEndpoints) {',
+    find: 'async mastersOpenWithoutLogin(service: keyof typeof readOnlyEndpoints) {',
     replace:
-      'async answeringAnybody(service: keyof typeof readOnlyEndpoints) {\n      await (await ctx.store()).check()',
+      'async mastersOpenWithoutLogin(service: keyof typeof readOnlyEndpoints) {\n      await (await ctx.store()).check()',
     tests: ['test/security/guards/only-reads.test.ts'],
   },
   {

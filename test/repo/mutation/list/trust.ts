@@ -30,8 +30,8 @@ export const trustMutations: readonly Mutation[] = [
     name: 'identity/member',
     rule: 'A member of an ensemble must be the one in the cluster file.',
     file: 'src/cluster/ensemble/identity.ts',
-    find: 'if (wrong.length === 0) return found',
-    replace: 'return found',
+    find: 'if (wrong.length === 0) return inspected',
+    replace: 'return inspected',
     tests: ['test/unit/cluster/ensemble/identity.test.ts'],
   },
   {

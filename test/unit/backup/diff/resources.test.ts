@@ -3,12 +3,13 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import {
+  diffResources,
+  findResourceKindsOnOneSideOnly,
   parseMarathonResources,
   parseMesosFlagResources,
   parseMesosRegistryResources,
   parseMetronomeResources,
-} from '../../../../src/backup/diff/read-resources.ts'
-import { diffResources, findResourceKindsOnOneSideOnly } from '../../../../src/backup/diff/resources.ts'
+} from '../../../../src/backup/diff/resources.ts'
 
 const app = (id: string, more: object = {}) => ({
   id,

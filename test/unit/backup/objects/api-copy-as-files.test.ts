@@ -1,7 +1,7 @@
 // A copy through the API, read as a snapshot.
 import { expect, test } from 'vitest'
 import { rebuildZookeeperStateFromFiles } from '../../../../src/backup/inspect/zookeeper.ts'
-import { inexactZookeeperStateError } from '../../../../src/backup/inspect/zookeeper-errors.ts'
+import { inexactZookeeperStateError } from '../../../../src/backup/inspect/zookeeper-text.ts'
 import { convertApiCopyToFiles } from '../../../../src/backup/objects/api-copy-as-files.ts'
 import { replayZookeeperApiCopy } from '../../../../src/backup/verify/open-zookeeper.ts'
 import { connectionStringAdapter } from '../../../../src/cluster/context/connection-string-kind.ts'

@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { afterEach, describe, expect, test, vi } from 'vitest'
-import { copyBackupObject } from '../../../../src/backup/create/copy-object.ts'
+import { copyBackupObject } from '../../../../src/backup/create/take-backup.ts'
 import { dcosctlDataDirOnNode } from '../../../../src/base/node-data-dir.ts'
 import { withVariables } from '../../../../src/base/shell/script.ts'
 import { ScriptFailedError } from '../../../../src/clients/ssh/errors.ts'

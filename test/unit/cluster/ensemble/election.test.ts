@@ -1,7 +1,7 @@
 // What would keep the members of an ensemble from electing a leader, and when that stops a run.
 import { expect, test } from 'vitest'
 import type { Host } from '../../../../src/clients/ssh/host.ts'
-import { memberElectionScript } from '../../../../src/cluster/discovery/election-scripts.ts'
+import { memberElectionScript } from '../../../../src/cluster/discovery/election-survey.ts'
 import { withZookeeperSession } from '../../../../src/cluster/discovery/zookeeper-session.ts'
 import { mastersCanLeadCheck } from '../../../../src/cluster/gates/masters-can-lead.ts'
 import { runHealthChecks, selectHealthChecks } from '../../../../src/health/check.ts'

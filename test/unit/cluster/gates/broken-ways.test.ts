@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { errorMessage } from '../../../../src/base/errors.ts'
 import { NodeError, NodeTimeoutError, NodeUnreachableError } from '../../../../src/clients/ssh/errors.ts'
 import type { Host, HostPool } from '../../../../src/clients/ssh/host.ts'
-import { readAdminRouterCertExpiry } from '../../../../src/cluster/discovery/certificate.ts'
+import { readAdminRouterCertExpiry } from '../../../../src/cluster/discovery/master-ports.ts'
 import { provesServiceDown } from '../../../../src/cluster/discovery/outage.ts'
 import { fetchZookeeperState } from '../../../../src/cluster/discovery/zookeeper-server.ts'
 import { readZookeeperLock } from '../../../../src/cluster/lock/session.ts'

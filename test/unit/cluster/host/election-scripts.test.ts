@@ -15,7 +15,7 @@ import {
   agentElectionScript,
   masterElectionScript,
   memberElectionScript,
-} from '../../../../src/cluster/discovery/election-scripts.ts'
+} from '../../../../src/cluster/discovery/election-survey.ts'
 import { parseHostNetwork, toProbeArgument } from '../../../../src/cluster/host/port-probes.ts'
 import { findFolderProblem, inspectFoldersScript } from '../../../../src/cluster/host/writable-folders.ts'
 import { runHealthChecks, selectHealthChecks } from '../../../../src/health/check.ts'

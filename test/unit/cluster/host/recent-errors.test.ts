@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest'
 import { shellQuote } from '../../../../src/base/text/shell-quote.ts'
 import { parseRecentErrors, recentErrorsScript } from '../../../../src/cluster/host/recent-errors.ts'
-import { findRecentErrors } from '../../../../src/health/causes/recent-errors.ts'
+import { findRecentErrors } from '../../../../src/health/causes/clues.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import fc from '../../../utils/fast-check.ts'
 import { fakeHost, probeLog } from './fake-host.ts'

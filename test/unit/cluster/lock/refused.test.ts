@@ -20,7 +20,7 @@ import { ensembleFileSchema } from '../../../../src/cluster/config/schema.ts'
 import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
 import { getBackupCatalog } from '../../../../src/cluster/discovery/newest-backup.ts'
 import { withBatchClient } from '../../../../src/cluster/discovery/zookeeper-batch-client.ts'
-import { offlineBackupPossibleCheck } from '../../../../src/cluster/gates/zookeeper-at-rest.ts'
+import { offlineBackupPossibleCheck } from '../../../../src/cluster/gates/zookeeper-quorum.ts'
 import { lockForChanges, lockForReading, takeReadLockOnMasterDisks } from '../../../../src/cluster/lock/acquire.ts'
 import { hasRunReleasedDiskLock } from '../../../../src/cluster/lock/release.ts'
 import {

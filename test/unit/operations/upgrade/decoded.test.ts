@@ -1,6 +1,6 @@
 // Bytes that are decoded on their way to the store.
 import { expect, test } from 'vitest'
-import { decodeWhileCopying } from '../../../../src/backup/objects/decode-while-copying.ts'
+import { decodeWhileCopying } from '../../../../src/backup/objects/object-source.ts'
 import { readStreamToBuffer } from '../../../../src/store/bytes.ts'
 
 async function* pieces(count: number, given: { count: number } = { count: 0 }) {

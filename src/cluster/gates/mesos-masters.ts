@@ -1,22 +1,27 @@
-// Checks that all masters name the same Mesos leader, and that it has recovered.
-
-import { suggest } from '../../base/text/suggestion.ts'
+// Checks that the Mesos masters agree on a recovered leader, and that each has recovered the registry's log (VOTING).
+import { shell, suggest } from '../../base/text/suggestion.ts'
 import { fetchReportedLeader, hasLostReplicatedLogQuorum } from '../../clients/mesos/master.ts'
 import { createNodeServiceHttpClient } from '../context/cluster-context.ts'
-import { buildNodeLogsCommand } from '../dcos/units.ts'
+import { buildJournalctlCommand, buildNodeLogsCommand, buildSudoExecCommand } from '../dcos/units.ts'
+import {
+  describeLostReplicatedLogs,
+  findMastersWithLostReplicatedLogs,
+  restoreReplicatedLogsSuggestion,
+} from '../discovery/lost-logs.ts'
 import { getMasterHealth } from '../discovery/master-health.ts'
 import type { GateCheck } from './checker.ts'
+import { checkEveryNode, formatNOfNNodes } from './every-node.ts'
 
 export const oneMesosLeaderCheck: GateCheck<'one-mesos-leader'> = async ({ masters }, ctx) => {
   const wanted = 'one leader, recovered and known to every master'
   const rows = await Promise.all(
     masters.map(async name => {
       const mesos = createNodeServiceHttpClient(ctx, name, 'mesos')
-      const [{ standing, logMembers }, names] = await Promise.all([
+      const [{ standing, logMembers }, reportedLeader] = await Promise.all([
         getMasterHealth(ctx, name),
         fetchReportedLeader(mesos),
       ])
-      return { name, standing, logMembers, names }
+      return { name, standing, logMembers, reportedLeader }
     }),
   )
   const leaders = rows.filter(({ standing }) => standing === 'leading')
@@ -35,10 +40,12 @@ export const oneMesosLeaderCheck: GateCheck<'one-mesos-leader'> = async ({ maste
     return { well: false, saw, wanted, remedy: suggest`check the other masters:  dcosctl status` }
   }
   const address = ctx.nodes.get(leader.name)?.address
-  const astray = rows.filter(({ names }) => names !== address && names !== leader.name)
-  if (astray.length > 0) {
-    const saw = astray
-      .map(({ name, names }) => (names ? `${name} still names ${names}` : `${name} names no leader`))
+  const disagreeing = rows.filter(({ reportedLeader }) => reportedLeader !== address && reportedLeader !== leader.name)
+  if (disagreeing.length > 0) {
+    const saw = disagreeing
+      .map(({ name, reportedLeader }) =>
+        reportedLeader ? `${name} still names ${reportedLeader}` : `${name} names no leader`,
+      )
       .join(', ')
     return {
       well: false,
@@ -48,4 +55,26 @@ export const oneMesosLeaderCheck: GateCheck<'one-mesos-leader'> = async ({ maste
     }
   }
   return { well: true, saw: `${leader.name} leads`, wanted }
+}
+
+export const registrarRecoveredCheck: GateCheck<'registrar-recovered'> = async ({ masters }, ctx) => {
+  const wanted = 'registrar/log/recovered = 1 on every master'
+  const lost = await findMastersWithLostReplicatedLogs(ctx)
+  if (lost.some(name => masters.includes(name))) {
+    const saw = `${describeLostReplicatedLogs(lost)} (registrar/log/recovered = 0)`
+    return { well: false, saw, wanted, remedy: restoreReplicatedLogsSuggestion }
+  }
+  return checkEveryNode(
+    masters,
+    {
+      well: `recovered on ${formatNOfNNodes(masters, 'master')}`,
+      wanted,
+      remedy: node =>
+        suggest`see why, and don't restart other masters:  ${buildSudoExecCommand([node], shell`${buildJournalctlCommand('mesosMaster')} -n 20`)}`,
+    },
+    async node => {
+      const { recovered } = await getMasterHealth(ctx, node)
+      return recovered ? undefined : 'has not recovered its registrar log (registrar/log/recovered = 0)'
+    },
+  )
 }

@@ -1,15 +1,28 @@
-// Checks that a good backup is recent enough. During a run, it must be the run's own backup or a later one.
-
+// Checks that the store is writable, and that a good backup is recent enough.
+import { errorMessage } from '../../base/errors.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import type { CheckVerdict } from '../../plan/types.ts'
 import type { AssessedBackup, BackupCatalog } from '../../store/catalog.ts'
 import { findNewestGoodBackup, getReasonBackupIsNotGood } from '../../store/newest-good.ts'
 import { compareBackupsOldestFirst, dateBackupByName } from '../../store/order.ts'
+import { StoreError } from '../../store/store.ts'
 import { formatDuration } from '../config/duration.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { getSkewCorrectedBackupTime } from '../discovery/backup-time.ts'
 import { getBackupCatalog } from '../discovery/newest-backup.ts'
 import type { GateCheck } from './checker.ts'
+
+export const storeWritableCheck: GateCheck<'store-writable'> = async (_check, ctx) => {
+  const store = await ctx.store()
+  const wanted = 'a writable store'
+  try {
+    const weaker = await store.check()
+    return { well: true, saw: ['wrote, read and deleted a test object', ...weaker].join('; '), wanted }
+  } catch (error) {
+    const verdict = { well: false, saw: errorMessage(error), wanted }
+    return error instanceof StoreError && error.remedy !== undefined ? { ...verdict, remedy: error.remedy } : verdict
+  }
+}
 
 /** If two machines' clocks differ by more than this, the age of a backup can't be determined. */
 const maxSkewSeconds = 300
@@ -67,13 +80,13 @@ const isUnsignedForLackOfKey = ({ problem, manifest }: AssessedBackup, hasKey: b
 
 /**
  * Returns a passing verdict if the backup is recent enough.
- * @param found the backup, or the reason why there is none
+ * @param candidate the backup, or the reason why there is none
  */
-function checkBackupAge(found: AssessedBackup | string, atMostSeconds: number, now: Date): CheckVerdict {
+function checkBackupAge(candidate: AssessedBackup | string, atMostSeconds: number, now: Date): CheckVerdict {
   const wanted = `a verified backup at most ${formatDuration(atMostSeconds)} old`
   const remedy = suggest`take a backup:  dcosctl backup`
-  if (typeof found === 'string') return { well: false, saw: found, wanted, remedy }
-  const { backup, finished, manifest, signed } = found
+  if (typeof candidate === 'string') return { well: false, saw: candidate, wanted, remedy }
+  const { backup, finished, manifest, signed } = candidate
   const age = (now.getTime() - Date.parse(finished)) / 1000
   if (age < -maxSkewSeconds) {
     const ahead = `${backup} is from ${formatDuration(-age)} in the future: a clock was wrong, or this host's is`

@@ -1,12 +1,13 @@
-// Suggests rebuilding ZooKeeper if it is broken on a single master.
-
+// Explains failed checks that have no diagnosed cause: ZooKeeper broken on a single master, or strict security mode.
 import { ignoreMissing } from '../base/errors.ts'
 import { type Suggestion, suggest } from '../base/text/suggestion.ts'
 import { type ClusterContext, listMasterNames } from '../cluster/context/cluster-context.ts'
 import { suggestDiskOrClockFix } from '../cluster/context/host-faults.ts'
+import { detectStrictModeScript, strictModeUnsupportedMessage } from '../cluster/dcos/strict-mode.ts'
+import { queryNodesUntilOneAnswers } from '../cluster/discovery/first-that-answers.ts'
 import { fetchNodeStatus } from '../cluster/discovery/node.ts'
 import { provesServiceDown } from '../cluster/discovery/outage.ts'
-import { isWaitingForQuorum } from '../cluster/discovery/why-down.ts'
+import { isWaitingForQuorum } from '../cluster/discovery/zookeeper-members.ts'
 import { fetchZookeeperState } from '../cluster/discovery/zookeeper-server.ts'
 import { findLockHolder } from '../cluster/lock/lock-holder.ts'
 import { findOnlyMemberOutOfQuorum } from '../plan/facts/zookeeper-members.ts'
@@ -43,3 +44,19 @@ export async function suggestZookeeperRebuild(
  */
 const formatRebuildSuggestion = (node: NodeName, isLocked: boolean): Suggestion =>
   suggest`if ZooKeeper on ${node} reports damaged files, ${isLocked ? 'finish or abandon the current run, then ' : ''}rebuild it:  dcosctl restore --only zookeeper --node ${node}`
+
+/**
+ * Returns the explanation, or undefined if strict mode isn't the reason or no master answers (the checks report that).
+ */
+export async function explainStrictModeFailures(
+  ctx: ClusterContext,
+  checks: readonly HealthCheckResult[],
+): Promise<string | undefined> {
+  if (checks.every(({ healthy }) => healthy)) return undefined
+  const isStrict = await queryNodesUntilOneAnswers(listMasterNames(ctx), async master => {
+    const host = await ctx.hosts.host(master)
+    const options = { purpose: 'checking for strict mode', as: 'root', timeoutMs: 10_000 } as const
+    return (await host.run(detectStrictModeScript, options)).exit === 0
+  }).catch(() => false)
+  return isStrict ? strictModeUnsupportedMessage : undefined
+}

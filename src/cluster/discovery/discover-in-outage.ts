@@ -1,0 +1,169 @@
+// Collects the facts for a backup while masters, leaders or the bootstrap host are down: waits, or does without them.
+import { DcosctlError, errorMessage, ignoreMissing } from '../../base/errors.ts'
+import { pollUntil } from '../../base/poll.ts'
+import { suggest } from '../../base/text/suggestion.ts'
+import { UnexpectedResponseError } from '../../clients/http/service.ts'
+import type {
+  ClusterFactsWithoutAgents,
+  MasterFacts,
+  OptionalComponentSources,
+  ServiceWithLeader,
+} from '../../plan/facts/facts.ts'
+import type { UnavailableMaster } from '../../plan/facts/unavailable-master.ts'
+import type { NodeName } from '../../plan/types.ts'
+import { bootstrapHostName, type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
+import { discoverComponentsToBackUp } from './components.ts'
+import { discoverCluster } from './discover.ts'
+import { listServicesLedByMaster } from './leaders.ts'
+import { findMarathonLeader } from './marathon.ts'
+import { getMasterHealth } from './master-health.ts'
+import { findMetronomeLeader } from './metronome.ts'
+import { fetchNodeStatus, maxNodeStatusAgeForPlanningMs } from './node.ts'
+import { isConnectionFailure, isTransientOutage, NoLeaderError } from './outage.ts'
+import { fetchZookeeperState } from './zookeeper-server.ts'
+
+/** Called with a description of what we are waiting for, and the seconds until we give up. */
+export type WaitingCallback = (what: string, secondsLeft: number) => void
+
+/** Retries discovery until all masters are healthy, which they must be before one is stopped. */
+export async function discoverWhenHealthy(
+  ctx: ClusterContext,
+  timeoutSeconds: number,
+  waiting: WaitingCallback,
+): Promise<ClusterFactsWithoutAgents> {
+  const outcome = await pollUntil(
+    timeoutSeconds,
+    () => catchTransientOutage(discoverCluster(ctx)),
+    answer => 'value' in answer,
+    (_, left) => waiting('all masters to be healthy', left),
+  )
+  if ('value' in outcome) return outcome.value
+  throw new DcosctlError('REFUSED', {
+    what: `--way stopped needs all masters to be healthy, and they are not: ${errorMessage(outcome.outage).replace(/\.$/, '')}.`,
+    state: 'Nothing was changed.',
+    next: [
+      suggest`find out more:  dcosctl check`,
+      suggest`or take a backup without stopping anything:  dcosctl backup`,
+    ],
+    cause: outcome.outage,
+  })
+}
+
+/**
+ * Returns the result, or the error if it is a transient outage.
+ * @throws any other error
+ */
+export async function catchTransientOutage<T>(
+  pending: Promise<T>,
+): Promise<{ readonly value: T } | { readonly outage: unknown }> {
+  try {
+    return { value: await pending }
+  } catch (error) {
+    if (isTransientOutage(error)) return { outage: error }
+    throw error
+  }
+}
+
+/**
+ * Returns a context without the masters that are down, and the list of those masters.
+ * @param needs `zookeeper` keeps masters on which only Mesos is down
+ * @throws errors that are not an outage: a refused login, a changed host key, a host of another cluster
+ */
+export async function excludeUnavailableMasters(ctx: ClusterContext, needs: 'both' | 'zookeeper' = 'both') {
+  const outages = await Promise.all(listMasterNames(ctx).map(async name => findMasterOutage(ctx, name, needs)))
+  const unavailable = outages.filter(master => master !== undefined)
+  const masters = ctx.file.masters.filter(({ name }) => !unavailable.some(other => other.name === name))
+  return { ctx: { ...ctx, file: { ...ctx.file, masters } }, unavailable }
+}
+
+/** Returns why the master is unavailable, or undefined if it is healthy. */
+async function findMasterOutage(
+  ctx: ClusterContext,
+  name: NodeName,
+  needs: 'both' | 'zookeeper',
+): Promise<UnavailableMaster | undefined> {
+  const unreached = await describeOutage(fetchNodeStatus(ctx, name, maxNodeStatusAgeForPlanningMs))
+  if (unreached) return { name, why: unreached, isReached: false, serves: false }
+  const state = fetchZookeeperState(ctx, name)
+  const [zookeeper, mesos, isCutOff] = await Promise.all([
+    describeOutage(state),
+    needs === 'both' ? describeOutage(getMasterHealth(ctx, name)) : undefined,
+    state.then(() => false, isConnectionFailure),
+  ])
+  const why = [zookeeper, mesos].filter(each => each !== undefined).join('; ')
+  return why === '' ? undefined : { name, why, isReached: !isCutOff, serves: zookeeper === undefined }
+}
+
+async function describeOutage(pending: Promise<unknown>): Promise<string | undefined> {
+  const outcome = await catchTransientOutage(pending)
+  return 'outage' in outcome ? errorMessage(outcome.outage) : undefined
+}
+
+export const isLoginRequiredError = (error: unknown): boolean =>
+  error instanceof NoLeaderError
+    ? error.unasked.some(isLoginRequiredError)
+    : error instanceof UnexpectedResponseError && [401, 403].includes(error.status)
+
+/**
+ * Collects the facts for a backup even if Mesos, Marathon or Metronome has no leader. Uses only the masters with a
+ * working ZooKeeper.
+ * @throws DcosctlError REFUSED if one of them can't answer
+ */
+export async function discoverDespiteMissingLeaders(whole: ClusterContext) {
+  const { ctx, unavailable } = await excludeUnavailableMasters(whole, 'zookeeper')
+  const behindLogin: ('marathon' | 'metronome')[] = []
+  const isUnavailable = (service: (typeof behindLogin)[number]) => (error: unknown) => {
+    if (isLoginRequiredError(error)) behindLogin.push(service)
+    return isLoginRequiredError(error) || isTransientOutage(error)
+  }
+  const marathon = await ignoreMissing(findMarathonLeader(ctx), isUnavailable('marathon'))
+  const masters = await Promise.all(
+    listMasterNames(ctx).map(async (name): Promise<MasterFacts> => {
+      const [{ version }, { mode }] = await Promise.all([fetchNodeStatus(ctx, name), fetchZookeeperState(ctx, name)])
+      const health = await ignoreMissing(getMasterHealth(ctx, name), isTransientOutage)
+      return { name, version, leads: listServicesLedByMaster(mode, health?.standing, marathon?.node === name) }
+    }),
+  )
+  const leads = (what: ServiceWithLeader) => masters.some(master => master.leads.includes(what))
+  const ranks = new Map(masters.map(master => [master.name, master.leads]))
+  const { holds, hasMetronome } =
+    listMasterNames(ctx).length === 0
+      ? noComponents
+      : await discoverAvailableComponents(ctx, ranks, leads('mesos'), isUnavailable('metronome'))
+  const leaderless = [
+    ...(['mesos', 'marathon'] as const).filter(what => !leads(what)),
+    ...(hasMetronome ? [] : ['metronome' as const]),
+  ]
+  return { facts: { cluster: ctx.file.cluster, masters, holds, leaderless, behindLogin }, unavailable }
+}
+
+const noComponents = { holds: { from: {}, absent: [] }, hasMetronome: true }
+
+/**
+ * Leaves out components that need a missing leader. `hasMetronome` is true if Metronome has a leader or is not
+ * installed.
+ */
+async function discoverAvailableComponents(
+  ctx: ClusterContext,
+  ranks: ReadonlyMap<NodeName, readonly ServiceWithLeader[]>,
+  mesosLeads: boolean,
+  isUnavailable: (error: unknown) => boolean,
+) {
+  const noBootstrapReason =
+    ctx.file.bootstrap && (await ctx.hosts.host(bootstrapHostName).then(() => undefined, errorMessage))
+  const { from, absent } = await discoverComponentsToBackUp(ctx, ranks, noBootstrapReason)
+  const { overlay, metronome, ...others } = from
+  const leader = metronome && (await ignoreMissing(findMetronomeLeader(ctx), isUnavailable))
+  const holds: OptionalComponentSources = {
+    from: {
+      ...others,
+      ...(overlay !== undefined && mesosLeads ? { overlay } : {}),
+      ...(leader && { metronome: leader.node }),
+    },
+    absent: [
+      ...absent,
+      ...(overlay !== undefined && !mesosLeads ? [{ what: 'overlay state', why: 'no Mesos master leads' }] : []),
+    ],
+  }
+  return { holds, hasMetronome: metronome === undefined || leader !== undefined }
+}

@@ -1,0 +1,101 @@
+// Checks the DC/OS that nodes run: that it works on one node after its upgrade, and that all have the same version.
+
+import { formatShortList } from '../../base/text/format-list.ts'
+import { shell, suggest } from '../../base/text/suggestion.ts'
+import type { Check } from '../../plan/checks.ts'
+import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
+import { collapseNameRanges } from '../../plan/ranges.ts'
+import type { CheckVerdict, NodeName } from '../../plan/types.ts'
+import { getOrCreate } from '../context/cache.ts'
+import type { ClusterContext } from '../context/cluster-context.ts'
+import { hasDcosCheckRunner, parseFailedDcosChecks, runDcosChecksScript } from '../dcos/check-runner.ts'
+import { interruptedInstallSuggestion } from '../dcos/interrupted-swap.ts'
+import { dcosVersionFile } from '../dcos/master-files.ts'
+import { buildSudoExecCommand, dcosUnits, suggestUnitRestart } from '../dcos/units.ts'
+import { fetchNodeStatus } from '../discovery/node.ts'
+import type { GateCheck } from './checker.ts'
+import { checkEveryNode, formatNOfNNodes } from './every-node.ts'
+
+const checksTimeoutMs = 120_000
+
+export const nodeHealthyCheck: GateCheck<'node-is-well'> = async ({ node, role, version, packages }, ctx) => {
+  const { hosts, cache } = ctx
+  const wanted = `DC/OS ${version}, services running, DC/OS' own checks passing`
+  const status = await fetchNodeStatus({ hosts, cache }, node)
+  const problems: string[] = []
+  if (status.brokenSwap) problems.push(`a package installation was interrupted (${status.brokenSwap})`)
+  if (status.version !== version) problems.push(`it runs ${status.version ?? 'an unknown version'}`)
+  else if (packages !== undefined && status.packages !== packages) problems.push('it lacks the new configuration')
+  const unit = role === 'master' ? 'mesosMaster' : 'agent'
+  let passed = 'checks pass'
+  const isDown = ![dcosUnits[unit], dcosUnits.publicAgent].some(each => status.activeUnits.includes(each))
+  if (isDown) problems.push(`${dcosUnits[unit]} is not running`)
+  if (problems.length === 0) {
+    const host = await hosts.host(node)
+    const ran = await host.run(runDcosChecksScript, {
+      purpose: "running DC/OS' checks",
+      as: 'root',
+      timeoutMs: checksTimeoutMs,
+    })
+    problems.push(...parseFailedDcosChecks(ran.stdout))
+    if (!hasDcosCheckRunner(ran.stdout)) passed = 'this release has no checks of its own'
+  }
+  // The script of an abandoned upgrade may have changed the version since the plan was made. Waiting won't fix that.
+  const hasOtherVersion = status.version !== undefined && status.version !== version && !status.brokenSwap
+  const remedy = isDown
+    ? suggestUnitRestart(node, unit)
+    : hasOtherVersion
+      ? suggest`the plan no longer fits ${node}; end this run, and start a new one:  dcosctl run abandon --reason '…'`
+      : suggest`look for the reason:  ${buildSudoExecCommand([node], shell`journalctl -n 30 -b -p warning`)}`
+  return problems.length === 0
+    ? { well: true, saw: `DC/OS ${version}, ${passed}`, wanted }
+    : { well: false, saw: problems.join('; '), wanted, remedy }
+}
+
+export const sameVersionCheck: GateCheck<'one-version'> = async (check, ctx, _signal, _again, excused) => {
+  const nodes = check.nodes.filter(node => !excused?.dropped.has(node))
+  return (await compareNodeVersions({ ...check, nodes }, ctx)).verdict
+}
+
+/** Returns the verdict and the number of distinct `versions`, which is 0 if a node could not report its own. */
+export async function compareNodeVersions(
+  { nodes, version }: Pick<Extract<Check, { ask: 'one-version' }>, 'nodes' | 'version'>,
+  ctx: ClusterContext,
+): Promise<{ readonly verdict: CheckVerdict; readonly versions: number }> {
+  const nodesByVersion = new Map<string, NodeName[]>()
+  let isTorn = false
+  const verdict = await checkEveryNode(
+    nodes,
+    { well: '', wanted: version ?? 'one version on all nodes' },
+    async node => {
+      const status = await fetchNodeStatus(ctx, node)
+      if (status.brokenSwap) {
+        isTorn = true
+        return `has an interrupted package installation (${status.brokenSwap})`
+      }
+      if (!status.version) return `has no readable /${dcosVersionFile}`
+      getOrCreate(nodesByVersion, status.version, () => []).push(node)
+      return undefined
+    },
+  )
+  if (!verdict.well)
+    return {
+      verdict: { remedy: isTorn ? interruptedInstallSuggestion : 'check that node before anything else', ...verdict },
+      versions: 0,
+    }
+  const { wanted } = verdict
+  const versions = [...nodesByVersion.keys()]
+  if (versions.length === 1 && (version === undefined || versions[0] === version)) {
+    const where = `on ${formatNOfNNodes(nodes, 'node')}`
+    const saw = version === undefined ? `${versions[0]} ${where}` : where
+    return { verdict: { well: true, saw, wanted }, versions: 1 }
+  }
+  const descriptions = [...nodesByVersion].map(
+    ([what, where]) => `${what} on ${formatShortList(collapseNameRanges(where.toSorted(compareNamesNaturally)))}`,
+  )
+  const remedy =
+    version === undefined
+      ? suggest`if no upgrade is running, finish the last one:  dcosctl upgrade`
+      : suggest`see all masters:  dcosctl status`
+  return { verdict: { well: false, saw: descriptions.join('; '), wanted, remedy }, versions: versions.length }
+}
