@@ -1,7 +1,7 @@
 // Builds the backup plan that stops one service on one master at a time while its files are copied, like dcos-zk.
 
 import type { Action, PlannedBackupObject, ServiceStoppedForBackup } from '../src/plan/actions.ts'
-import { gate, nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
+import { nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { ClusterFactsWithoutAgents } from '../src/plan/facts/facts.ts'
@@ -12,6 +12,7 @@ import {
   oneMesosLeaderGate,
   otherMastersHealthyGate,
   registrarRecoveredGate,
+  storeWritableGate,
   zookeeperQuorumGate,
 } from './gates.ts'
 
@@ -43,14 +44,7 @@ export function buildStopAndCopyBackupPlan(
     ),
     accepted,
     stages: nonEmptyStages(
-      stage('preflight', 'Check that the store is writable', [
-        gate(
-          'store-writable',
-          `${options.store} is writable`,
-          { ask: 'store-writable', store: options.store },
-          patience.cluster,
-        ),
-      ]),
+      stage('preflight', 'Check that the store is writable', [storeWritableGate(options.store, patience.cluster)]),
       stage('zookeeper', `Stop ZooKeeper on ${follower} and copy its files`, [
         ...stopAndCopyParts('zookeeper', follower, masters, patience.cluster),
         exhibitorAllServingGate(masters, patience.master),

@@ -21,7 +21,7 @@ import { type AcceptedRisk, type GateTiming, isAccepted } from '../src/plan/type
 import { type BackupPlanOptions, buildBackupSteps, formatLockFallbackNote } from './backup.ts'
 
 export interface NoQuorumBackupFacts extends HasClusterKind {
-  readonly cluster: { readonly name: string; readonly id: string }
+  readonly cluster: DcosPlan['cluster']
   /**
    * The ZooKeeper members, starting with the one that would win an election. Members whose files can't be read come
    * last.

@@ -214,10 +214,7 @@ const controlHostObjects = ({
   purpose,
   lockFallback,
   isWithoutSsh,
-}: Pick<BackupPlanOptions, 'lockFallback'> & {
-  readonly purpose: BackupPurpose | undefined
-  readonly isWithoutSsh: true | undefined
-}): readonly PlannedBackupObject[] => [
+}: BackupPlanOptions): readonly PlannedBackupObject[] => [
   {
     name: 'control/dcosctl.yaml',
     what: 'cluster-file',
@@ -239,37 +236,30 @@ function nodeFactsObjects(objects: readonly PlannedBackupObject[]): readonly Pla
 const maxBackupAgeSeconds = 3600
 
 /** Returns the steps and gates that take and verify a backup. Shared by all runbooks that need one. */
-export const buildBackupSteps = (
-  {
-    store,
-    encryption,
-    way,
-    objects,
-    absent,
-    mayLack,
-    purpose,
-    lockFallback,
-    isWithoutSsh,
-  }: BackupPlanOptions & PlannedBackupContents & { readonly way: BackupMethod },
+export function buildBackupSteps(
+  options: BackupPlanOptions & PlannedBackupContents & { readonly way: BackupMethod },
   patience: GateTiming,
-): readonly PlanPart<Action, Check>[] => [
-  storeWritableGate(store, patience),
-  step('take', `Back up to ${store}`, {
-    do: 'take-backup',
-    way,
-    store,
-    encryption,
-    absent,
-    ...(mayLack && { mayLack }),
-    objects: [...objects, ...nodeFactsObjects(objects), ...controlHostObjects({ purpose, lockFallback, isWithoutSsh })],
-  }),
-  gate(
-    'fresh',
-    'The backup was read back and verified',
-    { ask: 'backup-fresh', atMost: maxBackupAgeSeconds },
-    patience,
-  ),
-]
+): readonly PlanPart<Action, Check>[] {
+  const { store, encryption, way, objects, absent, mayLack } = options
+  return [
+    storeWritableGate(store, patience),
+    step('take', `Back up to ${store}`, {
+      do: 'take-backup',
+      way,
+      store,
+      encryption,
+      absent,
+      ...(mayLack && { mayLack }),
+      objects: [...objects, ...nodeFactsObjects(objects), ...controlHostObjects(options)],
+    }),
+    gate(
+      'fresh',
+      'The backup was read back and verified',
+      { ask: 'backup-fresh', atMost: maxBackupAgeSeconds },
+      patience,
+    ),
+  ]
+}
 
 function describeMethod({ way, isWithoutSsh }: OnlineBackupOptions): readonly string[] {
   if (isWithoutSsh) return ['Nothing is stopped: the znodes are read through the client port.']

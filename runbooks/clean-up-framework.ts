@@ -2,8 +2,9 @@
 
 import { nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import type { AcceptedRisk, GateTiming, NodeName } from '../src/plan/types.ts'
+import type { GateTiming, NodeName } from '../src/plan/types.ts'
 import { type BackupPlanOptions, buildBackupSteps, type PlannedBackupContents } from './backup.ts'
+import { type BasePlanOptions, resumablePlanFields } from './common.ts'
 import { oneMesosLeaderGate, zookeeperQuorumGate } from './gates.ts'
 
 export interface FrameworkToCleanUp {
@@ -23,11 +24,8 @@ export interface FrameworkToCleanUp {
   } | null
 }
 
-export interface FrameworkCleanupOptions {
-  readonly cluster: DcosPlan['cluster']
+export interface FrameworkCleanupOptions extends BasePlanOptions {
   readonly masters: readonly NodeName[]
-  readonly notes: readonly string[]
-  readonly accepted: readonly AcceptedRisk[]
   readonly patience: GateTiming
 }
 
@@ -36,11 +34,7 @@ export function buildFrameworkCleanupPlan(
   { cluster, masters, notes, accepted, patience }: FrameworkCleanupOptions,
 ): DcosPlan {
   return {
-    format: 1,
-    runbook: 'clean-up-framework',
-    lock: 'changing',
-    onFailure: 'pause',
-    cluster,
+    ...resumablePlanFields('clean-up-framework', cluster),
     title: `Delete what ${name} left behind in ${cluster.name}`,
     notes,
     accepted,

@@ -7,6 +7,7 @@ import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import { sortByDependencies } from '../src/plan/facts/dependencies.ts'
 import type { RunbookName } from '../src/plan/runbooks.ts'
 import type { AcceptedRisk, GateTiming, RestoreMode } from '../src/plan/types.ts'
+import { resumablePlanFields } from './common.ts'
 import { type BlueGreenOptions, buildBlueGreenSteps } from './deploy-blue-green.ts'
 import { noDeploymentsGate } from './gates.ts'
 
@@ -41,7 +42,7 @@ export interface GroupChangesAroundDeployment {
 
 export interface DeployAppsOptions {
   readonly groups?: GroupChangesAroundDeployment
-  readonly cluster: { readonly name: string; readonly id: string }
+  readonly cluster: DcosPlan['cluster']
   readonly runbook: RunbookName
   readonly title: string
   /** The source of the definitions, as shown in messages, such as `the backup`. */
@@ -50,7 +51,7 @@ export interface DeployAppsOptions {
   /** True if Marathon should roll back a deployment that takes too long. */
   readonly rollBack?: boolean
   /** The blue-green settings, by app id, for apps whose new version first runs beside the old one. */
-  readonly beside?: ReadonlyMap<string, BlueGreenOptions>
+  readonly beside?: ReadonlyMap<string, BlueGreenOptions> | undefined
   readonly how: RestoreMode
   readonly accepted: readonly AcceptedRisk[]
   /** Timeouts for the gates. `agent.within` also limits each deployment. */
@@ -73,11 +74,7 @@ export function buildDeployAppsPlan(all: readonly ComparedApp[], options: Deploy
   const { within } = patience.agent
   const change = put.length + removed.length > 0
   return {
-    format: 1,
-    runbook,
-    lock: 'changing',
-    onFailure: 'pause',
-    cluster,
+    ...resumablePlanFields(runbook, cluster),
     title,
     notes: [
       ...omitFalse(!change && before.length + after.length + emptied.length === 0 && 'There is nothing to do.'),
@@ -171,10 +168,9 @@ export function selectAppsToDeploy<T extends { readonly id: string }>(
   return wanted.filter(({ id }) => ids.has(id))
 }
 
-const shouldDeploy = ({ is }: ComparedApp, how: DeployAppsOptions['how']): boolean =>
+const shouldDeploy = ({ is }: ComparedApp, how: RestoreMode): boolean =>
   is === 'missing' || (is === 'differs' && how !== 'merge')
-const shouldRemove = ({ is }: ComparedApp, how: DeployAppsOptions['how']): boolean =>
-  is === 'surplus' && how === 'mirror'
+const shouldRemove = ({ is }: ComparedApp, how: RestoreMode): boolean => is === 'surplus' && how === 'mirror'
 
 const getIds = (apps: readonly ComparedApp[], kind: ComparedApp['kind']): readonly string[] =>
   apps.filter(app => app.kind === kind).map(({ id }) => id)
@@ -182,13 +178,12 @@ const getIds = (apps: readonly ComparedApp[], kind: ComparedApp['kind']): readon
 /** Turns the app id `/shop/web` into the step id `shop/web`. The slash comes back when the stage's id is prefixed. */
 const toPartId = (id: string): string => id.slice(1)
 
-function describeChanges(
-  all: readonly ComparedApp[],
-  how: DeployAppsOptions['how'],
-  origin: string,
-): readonly string[] {
+function describeChanges(all: readonly ComparedApp[], how: RestoreMode, origin: string): readonly string[] {
   const of = (is: ComparedApp['is']) => all.filter(app => app.is === is)
-  const [missing, differs, surplus, same] = [of('missing'), of('differs'), of('surplus'), of('same')]
+  const missing = of('missing')
+  const differs = of('differs')
+  const surplus = of('surplus')
+  const same = of('same')
   const formatApps = (apps: readonly ComparedApp[]) =>
     formatShortList(apps.map(app => `${app.id} (${formatCount(app.instancesThen, 'instance')})`))
   const put = all.filter(app => shouldDeploy(app, how))

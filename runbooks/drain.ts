@@ -6,9 +6,9 @@ import type { AppTaskCountBaseline, Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { AgentStatus } from '../src/plan/facts/agent-status.ts'
 import { collapseNameRanges } from '../src/plan/ranges.ts'
-import type { RunbookName } from '../src/plan/runbooks.ts'
 import type { Gate, GateTiming, NodeName, Step } from '../src/plan/types.ts'
-import { mesosRegistryWritableGates } from './gates.ts'
+import { oneNodeAtATime, resumablePlanFields } from './common.ts'
+import { agentActiveGate, mesosRegistryWritableGates } from './gates.ts'
 
 interface CommonOptions {
   readonly cluster: DcosPlan['cluster']
@@ -40,7 +40,9 @@ export function buildDrainPlan(options: DrainAgentsPlanOptions): DcosPlan {
   const { cluster, masters, agents, ending, patience } = options
   const names = collapseNameRanges(agents.map(({ name }) => name)).join(', ')
   return {
-    ...commonPlanFields(options, 'drain-agents', `Drain ${names} of ${cluster.name}`),
+    ...resumablePlanFields('drain-agents', cluster),
+    title: `Drain ${names} of ${cluster.name}`,
+    accepted: [],
     summary: {
       title: ending.length === 0 ? `No task runs on ${names}` : `These tasks on ${names} end`,
       lines: [...ending, ...(options.hasOthers ? [] : ['NO OTHER AGENT is active: nothing can start elsewhere'])],
@@ -72,7 +74,7 @@ export function buildDrainPlan(options: DrainAgentsPlanOptions): DcosPlan {
         rolling(
           'agents',
           'Agents',
-          { order: 'as-listed', atMost: 1, canaries: 0, soak: 0, budget: { failures: 0 }, patience: patience.cluster },
+          oneNodeAtATime('as-listed', patience.cluster),
           agents.map(agent => lane(agent.name, buildDrainAgentSteps(agent, options))),
         ),
       ]),
@@ -112,7 +114,9 @@ export function buildActivateAgentsPlan(options: ActivateAgentsOptions): DcosPla
   const { cluster, masters, agents, patience } = options
   const names = collapseNameRanges(agents.map(({ name }) => name)).join(', ')
   return {
-    ...commonPlanFields(options, 'activate-agents', `Activate ${names} of ${cluster.name}`),
+    ...resumablePlanFields('activate-agents', cluster),
+    title: `Activate ${names} of ${cluster.name}`,
+    accepted: [],
     notes: [
       `Now: ${agents.map(({ name, standing }) => `${name} ${standing}`).join(', ')}.`,
       ...(options.silent ?? []).map(
@@ -127,17 +131,9 @@ export function buildActivateAgentsPlan(options: ActivateAgentsOptions): DcosPla
         'Activate the agents',
         agents.flatMap(({ name: node, id }) => [
           step(node, `Activate ${node}`, { do: 'activate-agent', node, id }),
-          gate(
-            `${node}-active`,
-            `${node} is active`,
-            { ask: 'agent-standing', node, id, is: 'active' },
-            patience.agent,
-          ),
+          agentActiveGate(`${node}-active`, node, id, patience.agent),
         ]),
       ),
     ),
   }
 }
-
-const commonPlanFields = ({ cluster }: CommonOptions, runbook: RunbookName, title: string) =>
-  ({ format: 1, runbook, lock: 'changing', onFailure: 'pause', cluster, title, accepted: [] }) as const

@@ -3,17 +3,15 @@
 import type { Action } from '../src/plan/actions.ts'
 import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import type { AcceptedRisk, GateTiming } from '../src/plan/types.ts'
+import type { GateTiming } from '../src/plan/types.ts'
+import type { BasePlanOptions } from './common.ts'
 import { mesosRegistryWritableGates } from './gates.ts'
 
-export interface ForgetAgentOptions {
-  readonly cluster: { readonly name: string; readonly id: string }
+export interface ForgetAgentOptions extends BasePlanOptions {
   readonly masters: readonly string[]
   readonly agent: Extract<Action, { do: 'mark-agent-gone' }>
   /** True if a new Mesos leader is still waiting for the agent to re-register. */
   readonly isAwaited: boolean
-  readonly notes: readonly string[]
-  readonly accepted: readonly AcceptedRisk[]
   readonly patience: GateTiming
 }
 
@@ -23,15 +21,8 @@ export interface ForgetAgentOptions {
  */
 const reregisterWaitSeconds = 15 * 60
 
-export function buildForgetAgentPlan({
-  cluster,
-  masters,
-  agent,
-  isAwaited,
-  notes,
-  accepted,
-  patience,
-}: ForgetAgentOptions): DcosPlan {
+export function buildForgetAgentPlan(options: ForgetAgentOptions): DcosPlan {
+  const { cluster, masters, agent, isAwaited, notes, accepted, patience } = options
   return {
     format: 1,
     runbook: 'forget-agent',

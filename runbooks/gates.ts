@@ -141,3 +141,17 @@ export function applicationsStoppedGates(
 
 export const overlaySubnetsGate = (patience: GateTiming): CheckGate =>
   gate('overlay', 'Agents use their own overlay subnets', { ask: 'overlay-subnets' }, patience)
+
+export const databasesReplicatedGate = (masters: Masters, patience: GateTiming): CheckGate =>
+  gate(
+    'databases',
+    'Overlay log, CockroachDB and etcd have all copies',
+    { ask: 'databases-healthy', masters },
+    patience,
+  )
+
+export const memberSyncedGate = (title: string, node: NodeName, others: Masters, patience: GateTiming): CheckGate =>
+  gate('member-is-filled', title, { ask: 'member-is-filled', node, others }, patience)
+
+export const agentActiveGate = (gateId: string, node: NodeName, id: string, patience: GateTiming): CheckGate =>
+  gate(gateId, `${node} is active`, { ask: 'agent-standing', node, id, is: 'active' }, patience)

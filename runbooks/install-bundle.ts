@@ -21,14 +21,8 @@ export interface PrepareBundleOptions extends Pick<DcosPlan, 'cluster' | 'accept
 const protectServedFiles = (genconf: string): Step<Action> =>
   step('protect', 'Make the served files read-only for other users', { do: 'protect-served-files', genconf })
 
-export function buildPrepareBundlePlan({
-  cluster,
-  bundle,
-  keepAs,
-  changed,
-  doubts,
-  accepted,
-}: PrepareBundleOptions): DcosPlan {
+export function buildPrepareBundlePlan(options: PrepareBundleOptions): DcosPlan {
+  const { cluster, bundle, keepAs, changed, doubts, accepted } = options
   const { master, genconf, from, to } = bundle
   return {
     format: 1,

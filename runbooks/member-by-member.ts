@@ -14,6 +14,7 @@ import {
   type Stage,
   type Step,
 } from '../src/plan/types.ts'
+import { oneNodeAtATime } from './common.ts'
 import type { GateTimeouts } from './node-by-node.ts'
 import { installZookeeperUnitStep } from './restore-ensemble.ts'
 
@@ -98,7 +99,7 @@ export const buildMemberRollout = (
   rolling(
     'members',
     'Members',
-    { order: 'by-rank', atMost: 1, canaries: 0, soak: 0, budget: { failures: 0 }, patience: patience.cluster },
+    oneNodeAtATime('by-rank', patience.cluster),
     members.map(({ node, version, before = [], gates = [], restart, mustStaySame = false, afterwards = [] }) =>
       lane(node, [
         ...before,

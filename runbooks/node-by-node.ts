@@ -7,6 +7,7 @@ import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import { listAppsMissingTasks } from '../src/plan/facts/missing-tasks.ts'
 import type { TaskFacts } from '../src/plan/facts/tasks.ts'
 import type { Gate, GateTiming, NodeName, RollingPart, Step } from '../src/plan/types.ts'
+import { oneNodeAtATime } from './common.ts'
 import {
   agentCanStartGate,
   agentsRegisteredGate,
@@ -44,7 +45,7 @@ export interface PerNodeRolloutOperation {
   /** True if the step replaces /opt/mesosphere. */
   readonly reinstalls: boolean
   /** The digest of the DC/OS package ids that the node must have after a configuration change. */
-  readonly packages?: string
+  readonly packages?: string | undefined
 }
 
 /** Returns the plan's lock mode. Stopping a single master also stops ZooKeeper, which holds the lock. */
@@ -73,7 +74,7 @@ export const buildMasterRollout = (
   rolling(
     'masters',
     'Masters',
-    { order: 'by-rank', atMost: 1, canaries: 0, soak: 0, budget: { failures: 0 }, patience: patience.cluster },
+    oneNodeAtATime('by-rank', patience.cluster),
     nodes.map(node =>
       lane(node, [
         otherMastersHealthyGate(node, masters, patience.cluster),

@@ -4,7 +4,7 @@ import { nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 
 export interface PruneBackupsPlanOptions {
-  readonly cluster: { readonly name: string; readonly id: string }
+  readonly cluster: DcosPlan['cluster']
   /** The store's location for display: `s3://bucket/prefix` or a path. */
   readonly store: string
   readonly rules: RetentionRules

@@ -6,9 +6,10 @@ import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { RunbookName } from '../src/plan/runbooks.ts'
 import type { Gate, Step } from '../src/plan/types.ts'
-import { registrarRecoveredGate } from './gates.ts'
+import { resumablePlanFields } from './common.ts'
+import { memberSyncedGate, registrarRecoveredGate } from './gates.ts'
 import { installZookeeperUnitStep } from './restore-ensemble.ts'
-import { buildStopReplaceDataStartBlock, type ReplaceMasterDataOptions } from './restore-zookeeper.ts'
+import { buildStopReplaceDataStartBlock, type ReplaceMasterDataOptions, readyForSwapGate } from './restore-zookeeper.ts'
 
 export interface RebuildZookeeperOptions extends Omit<ReplaceMasterDataOptions, 'masters'> {
   readonly node: string
@@ -17,18 +18,13 @@ export interface RebuildZookeeperOptions extends Omit<ReplaceMasterDataOptions, 
 }
 
 export function buildMasterZookeeperRebuildPlan(options: RebuildZookeeperOptions): DcosPlan {
-  const { node, others, version, room, patience } = options
+  const { node, others, patience } = options
   return buildRebuildPlan(options, {
     runbook: 'rebuild-zookeeper',
-    word: 'master',
+    nodeNoun: 'master',
     gates: [
       registrarRecoveredGate('Mesos: the other masters have their registrar logs', others, patience.cluster),
-      gate(
-        'ready',
-        `${node} is reachable and has enough disk space`,
-        { ask: 'ready-for-swap', what: 'zookeeper', masters: [node], version, room },
-        patience.cluster,
-      ),
+      readyForSwapGate('zookeeper', { ...options, masters: [node] }, `${node} is reachable and has enough disk space`),
     ],
     steps: [],
   })
@@ -40,7 +36,7 @@ export function buildEnsembleMemberRebuildPlan(options: CommonOptions & { readon
   const { node, room, patience, hasNoUnit } = options
   return buildRebuildPlan(options, {
     runbook: 'rebuild-member',
-    word: 'member',
+    nodeNoun: 'member',
     gates: [
       gate(
         'ready',
@@ -56,12 +52,12 @@ export function buildEnsembleMemberRebuildPlan(options: CommonOptions & { readon
 /** The parts of the plan that differ between DC/OS and a standalone ensemble. */
 interface KindSpecifics {
   readonly runbook: RunbookName
-  readonly word: 'master' | 'member'
+  readonly nodeNoun: 'master' | 'member'
   readonly gates: readonly Gate<Check>[]
   readonly steps: readonly Step<Action>[]
 }
 
-function buildRebuildPlan(options: CommonOptions, { runbook, word, gates, steps }: KindSpecifics): DcosPlan {
+function buildRebuildPlan(options: CommonOptions, { runbook, nodeNoun, gates, steps }: KindSpecifics): DcosPlan {
   const { cluster, node, others, room, notes, accepted, patience } = options
   const masters = [node]
   const from = formatFullList(others)
@@ -77,16 +73,12 @@ function buildRebuildPlan(options: CommonOptions, { runbook, word, gates, steps 
     )
   const stopped = buildStopReplaceDataStartBlock('zookeeper', 'ZooKeeper', { masters, patience })
   return {
-    format: 1,
-    runbook,
-    lock: 'changing',
-    onFailure: 'pause',
-    cluster,
+    ...resumablePlanFields(runbook, cluster),
     notes,
     accepted,
     title: `Rebuild ZooKeeper on ${node} in ${cluster.name} from ${from}`,
     stages: nonEmptyStages(
-      stage('preflight', `Check that the other ${word}s can do without ${node}`, [
+      stage('preflight', `Check that the other ${nodeNoun}s can do without ${node}`, [
         othersInSync('others-can-fill'),
         ...gates,
       ]),
@@ -100,12 +92,7 @@ function buildRebuildPlan(options: CommonOptions, { runbook, word, gates, steps 
         { ...stopped, parts: [othersInSync('swap/others-can-fill'), ...stopped.parts] },
       ]),
       stage('after', `Check that ${node} has the data of the others`, [
-        gate(
-          'member-is-filled',
-          `${node} follows the leader and is in sync`,
-          { ask: 'member-is-filled', node, others },
-          patience.master,
-        ),
+        memberSyncedGate(`${node} follows the leader and is in sync`, node, others, patience.master),
       ]),
     ),
   }

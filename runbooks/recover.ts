@@ -4,7 +4,9 @@ import { gate, lane, nonEmptyStages, rolling, stage, step } from '../src/plan/bu
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { GateTiming, NodeName, Stage } from '../src/plan/types.ts'
+import { nodesInParallel } from './common.ts'
 import {
+  databasesReplicatedGate,
   exhibitorAllServingGate,
   mesosRegistryWritableGates,
   overlaySubnetsGate,
@@ -72,9 +74,8 @@ function onEachNode(
   limit = maxNodesAtOnce,
 ): Stage<Action, Check> {
   const atMost = Math.min(actions.length, limit) || 1
-  const rules = { order: 'any', atMost, canaries: 0, soak: 0, budget: { failures: 0 }, patience } as const
   const lanes = actions.map(action => lane(action.node, [step(id, title, action)]))
-  return stage(id, title, [rolling(id, title, rules, lanes)])
+  return stage(id, title, [rolling(id, title, nodesInParallel(atMost, 0, patience), lanes)])
 }
 
 export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
@@ -178,20 +179,10 @@ export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
       stage('after', 'Check the recovered cluster', [
         gate('marathon', 'One Marathon runs, with its tasks', options.marathon, patience.master),
         ...masters.map(node => {
-          const healthy = nodeHealthyGate(
-            node,
-            'master',
-            { version: () => version, ...(packages !== undefined && { packages }) },
-            patience.master,
-          )
+          const healthy = nodeHealthyGate(node, 'master', { version: () => version, packages }, patience.master)
           return { ...healthy, id: `${node}/${healthy.id}` }
         }),
-        gate(
-          'databases',
-          'Overlay log, CockroachDB and etcd have all copies',
-          { ask: 'databases-healthy', masters },
-          patience.master,
-        ),
+        databasesReplicatedGate(masters, patience.master),
         overlaySubnetsGate(patience.cluster),
       ]),
     ),

@@ -3,6 +3,7 @@ import type { PinnedUpgradeScript } from '../src/plan/actions.ts'
 import { lane, nonEmptyStages, rolling, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { GateTiming, NodeName } from '../src/plan/types.ts'
+import { nodesInParallel } from './common.ts'
 import { agentCanStartGate, storeWritableGate } from './gates.ts'
 import { rehearseTasksGate, toUpgradeTarget } from './tasks.ts'
 import { readyForUpgradeGates } from './upgrade.ts'
@@ -25,29 +26,20 @@ export const singleAttempt: GateTiming = { within: 0, every: 1, steady: 0 }
  */
 export const maxNodesAtOnce = 8
 
-export function buildUpgradeRehearsalPlan({
-  cluster,
-  masters,
-  agents,
-  script,
-  store,
-  notes,
-  acceptsTaskLoss = false,
-}: UpgradeRehearsalOptions): DcosPlan {
+export function buildUpgradeRehearsalPlan(options: UpgradeRehearsalOptions): DcosPlan {
+  const { cluster, masters, agents, script, store, notes, acceptsTaskLoss = false } = options
   const rehearse = (node: NodeName) => step('rehearse', `Rehearse ${node}`, { do: 'rehearse-node', node, script })
+  const target = toUpgradeTarget(script.to, script.packages)
   const lanes = [
     ...masters.map(node => lane(node, [rehearse(node)])),
     ...agents.map(node =>
       lane(node, [
         rehearse(node),
         agentCanStartGate(node, script.to, true, singleAttempt),
-        ...(acceptsTaskLoss
-          ? []
-          : [rehearseTasksGate(node, toUpgradeTarget(script.to, script.packages), singleAttempt)]),
+        ...(acceptsTaskLoss ? [] : [rehearseTasksGate(node, target, singleAttempt)]),
       ]),
     ),
   ]
-  const budget = { failures: lanes.length }
   return {
     format: 1,
     runbook: 'rehearse-upgrade',
@@ -64,12 +56,7 @@ export function buildUpgradeRehearsalPlan({
         storeWritableGate(store, singleAttempt),
       ]),
       stage('nodes', 'Run a step on every node that stops and installs nothing', [
-        rolling(
-          'nodes',
-          'Nodes',
-          { order: 'any', atMost: maxNodesAtOnce, canaries: 0, soak: 0, budget, patience: singleAttempt },
-          lanes,
-        ),
+        rolling('nodes', 'Nodes', nodesInParallel(maxNodesAtOnce, lanes.length, singleAttempt), lanes),
       ]),
     ),
   }

@@ -4,14 +4,18 @@ import type { ActionOf, PinnedBackupObject } from '../src/plan/actions.ts'
 import { forbidOverride, gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { ClusterFacts } from '../src/plan/facts/facts.ts'
-import type { AcceptedRisk, NodeName } from '../src/plan/types.ts'
+import type { NodeName } from '../src/plan/types.ts'
+import { type BasePlanOptions, resumablePlanFields } from './common.ts'
 import { buildDrainAgentSteps, type DrainAgentsPlanOptions } from './drain.ts'
 import {
   type AgentNameAddressAndId,
+  agentActiveGate,
   agentsRegisteredGate,
+  databasesReplicatedGate,
   exhibitorAllServingGate,
   healthyAsBeforeGate,
   mastersCanLeadGate,
+  memberSyncedGate,
   mesosRegistryWritableGates,
   oneMesosLeaderGate,
   registrarRecoveredGate,
@@ -21,8 +25,7 @@ import { type GateTimeouts, nodeHealthyGate } from './node-by-node.ts'
 /** The `--accept` value that allows a machine with no role and no cluster id. */
 export const emptyMachineAcceptFlagValue = 'empty-machine'
 
-export interface ReinstallOptions {
-  readonly cluster: DcosPlan['cluster']
+export interface ReinstallOptions extends BasePlanOptions {
   readonly masters: readonly NodeName[]
   readonly install: ActionOf<'install-node'>
   /**
@@ -32,8 +35,6 @@ export interface ReinstallOptions {
   readonly packages: string
   /** Descriptions of what the node loses in the reinstallation, one line each. */
   readonly losses: readonly string[]
-  readonly notes: readonly string[]
-  readonly accepted: readonly AcceptedRisk[]
   readonly patience: GateTimeouts
 }
 
@@ -84,21 +85,11 @@ export function buildReinstallMasterPlan(
     stage('install', 'Install DC/OS', [installStep(options)]),
     stage('after', `Check that ${node} is a full member again`, [
       exhibitorAllServingGate(masters, patience.master),
-      gate(
-        'member-is-filled',
-        `ZooKeeper on ${node} is in sync`,
-        { ask: 'member-is-filled', node, others },
-        patience.master,
-      ),
+      memberSyncedGate(`ZooKeeper on ${node} is in sync`, node, others, patience.master),
       registrarRecoveredGate(`${node} has recovered its registrar log`, [node], patience.master),
       healthyGate(options, 'master'),
       oneMesosLeaderGate(masters, patience.master),
-      gate(
-        'databases',
-        'Overlay log, CockroachDB and etcd have all copies',
-        { ask: 'databases-healthy', masters },
-        patience.master,
-      ),
+      databasesReplicatedGate(masters, patience.master),
       healthyAsBeforeGate(agents, marathon, patience.master),
     ]),
   )
@@ -119,32 +110,27 @@ export function buildReinstallAgentPlan(
 ): DcosPlan {
   const { masters, install, patience } = options
   const { node, address, version } = install
+  const activeAgentGates = [
+    gate(
+      'no-running-step',
+      'No step still runs on another node',
+      { ask: 'no-running-step', except: node },
+      patience.cluster,
+    ),
+    // Without a drain the agent goes down with its tasks, so no other agent may be down.
+    ...(drain ? [] : [agentsRegisteredGate('all-known', patience.cluster)]),
+    gate(
+      'attributes-kept',
+      `${node} keeps its attributes and resources`,
+      { ask: 'attributes-kept', node, version, reinstalls: true, onlyIdentity: true },
+      patience.cluster,
+    ),
+  ]
   return buildPlan(
     options,
     stage('preflight', `Check Mesos and ${node}`, [
       ...mesosRegistryWritableGates(masters, patience.cluster),
-      ...(activeAs
-        ? [
-            gate(
-              'no-running-step',
-              'No step still runs on another node',
-              { ask: 'no-running-step', except: node },
-              patience.cluster,
-            ),
-          ]
-        : []),
-      // Without a drain the agent goes down with its tasks, so no other agent may be down.
-      ...(activeAs && !drain ? [agentsRegisteredGate('all-known', patience.cluster)] : []),
-      ...(activeAs
-        ? [
-            gate(
-              'attributes-kept',
-              `${node} keeps its attributes and resources`,
-              { ask: 'attributes-kept', node, version, reinstalls: true, onlyIdentity: true },
-              patience.cluster,
-            ),
-          ]
-        : []),
+      ...(activeAs ? activeAgentGates : []),
     ]),
     stage(
       'drain',
@@ -165,12 +151,7 @@ export function buildReinstallAgentPlan(
       ...(drain && activeAs
         ? [
             step('activate', `Activate ${node}`, { do: 'activate-agent', node, id: activeAs }),
-            gate(
-              'active',
-              `${node} is active`,
-              { ask: 'agent-standing', node, id: activeAs, is: 'active' },
-              patience.agent,
-            ),
+            agentActiveGate('active', node, activeAs, patience.agent),
           ]
         : []),
       ...oldIds.map(id =>
@@ -195,11 +176,7 @@ const buildPlan = (
   { cluster, install, losses, notes, accepted }: ReinstallOptions,
   ...all: DcosPlan['stages']
 ): DcosPlan => ({
-  format: 1,
-  runbook: 'reinstall-node',
-  lock: 'changing',
-  onFailure: 'pause',
-  cluster,
+  ...resumablePlanFields('reinstall-node', cluster),
   title: `Reinstall DC/OS ${install.version} on ${install.node} of ${cluster.name}`,
   ...(losses.length > 0 && { summary: { title: `What ${install.node} does not get back`, lines: losses } }),
   notes,

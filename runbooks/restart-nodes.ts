@@ -78,9 +78,11 @@ export function buildRollingDcosRestartPlan(options: RollingDcosRestartOptions):
     ),
     accepted: options.accepted,
     stages: nonEmptyStages(
-      stage('preflight', 'Check that the cluster is healthy', [
-        ...clusterHealthyGates(allMasters, activeBefore, patience.cluster),
-      ]),
+      stage(
+        'preflight',
+        'Check that the cluster is healthy',
+        clusterHealthyGates(allMasters, activeBefore, patience.cluster),
+      ),
       stage('masters', 'Restart the masters one at a time, leaders last', [
         buildMasterRollout(
           allMasters,

@@ -23,14 +23,8 @@ const serviceNames = {
   agent: 'the Mesos agent',
 }
 
-export function buildRestartServiceOnNodePlan({
-  cluster,
-  node,
-  service,
-  reason,
-  patience,
-  loss,
-}: RestartServiceOptions): DcosPlan {
+export function buildRestartServiceOnNodePlan(options: RestartServiceOptions): DcosPlan {
+  const { cluster, node, service, reason, patience, loss } = options
   const title = `Restart ${serviceNames[service]} on ${node}`
   const check = { ask: 'service-answers', node, service } as const
   return {

@@ -4,32 +4,24 @@ import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { Gate, GateTiming, Stage } from '../src/plan/types.ts'
+import { resumablePlanFields } from './common.ts'
 import { zookeeperQuorumGate } from './gates.ts'
-import { buildStopReplaceDataStartBlock, type ReplaceMasterDataOptions } from './restore-zookeeper.ts'
+import { buildStopReplaceDataStartBlock, type ReplaceMasterDataOptions, readyForSwapGate } from './restore-zookeeper.ts'
 
 export interface RestoreEtcdOptions extends ReplaceMasterDataOptions {
   readonly lay: ActionOf<'lay-etcd-image'>
 }
 
 export function buildRestoreEtcdPlan(options: RestoreEtcdOptions): DcosPlan {
-  const { cluster, masters, version, room, patience, lay, notes, accepted } = options
+  const { cluster, masters, patience, lay, notes, accepted } = options
   return {
-    format: 1,
-    runbook: 'restore-etcd',
-    lock: 'changing',
-    onFailure: 'pause',
-    cluster,
+    ...resumablePlanFields('restore-etcd', cluster),
     title: `Restore etcd of ${cluster.name} from ${lay.source.backup}`,
     notes,
     accepted,
     stages: nonEmptyStages(
       stage('preflight', 'Check that every master is ready', [
-        gate(
-          'ready',
-          `Reachable, on DC/OS ${version}, with enough disk space: ${masters.join(', ')}`,
-          { ask: 'ready-for-swap', what: 'etcd', masters, version, room },
-          patience.cluster,
-        ),
+        readyForSwapGate('etcd', options),
         // The unit of etcd does not start without ZooKeeper. The health of etcd itself is not required.
         zookeeperQuorumGate(masters, patience.cluster),
       ]),

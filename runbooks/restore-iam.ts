@@ -4,6 +4,7 @@ import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { Gate, NodeName, Step } from '../src/plan/types.ts'
+import { type BasePlanOptions, resumablePlanFields } from './common.ts'
 import type { ReplaceMasterDataOptions } from './restore-zookeeper.ts'
 
 interface RestoreIamPartsOptions extends Pick<ReplaceMasterDataOptions, 'masters' | 'patience'> {
@@ -14,17 +15,12 @@ interface RestoreIamPartsOptions extends Pick<ReplaceMasterDataOptions, 'masters
   readonly unsaved?: boolean
 }
 
-export type RestoreIamOptions = RestoreIamPartsOptions &
-  Pick<ReplaceMasterDataOptions, 'cluster' | 'notes' | 'accepted'>
+export type RestoreIamOptions = RestoreIamPartsOptions & BasePlanOptions
 
 export function buildRestoreIamPlan(options: RestoreIamOptions): DcosPlan {
   const { cluster, source, notes, accepted } = options
   return {
-    format: 1,
-    runbook: 'restore-iam',
-    lock: 'changing',
-    onFailure: 'pause',
-    cluster,
+    ...resumablePlanFields('restore-iam', cluster),
     title: `Restore the IAM database of ${cluster.name} from ${source.backup}`,
     notes,
     accepted,

@@ -6,6 +6,7 @@ import { nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import { sortByDependencies } from '../src/plan/facts/dependencies.ts'
 import type { AcceptedRisk, RestoreMode } from '../src/plan/types.ts'
+import { resumablePlanFields } from './common.ts'
 
 /** A job in the backup, compared with the same job in Metronome. */
 export interface ComparedJob {
@@ -23,7 +24,7 @@ export interface ComparedJob {
 }
 
 export interface RestoreJobsOptions {
-  readonly cluster: { readonly name: string; readonly id: string }
+  readonly cluster: DcosPlan['cluster']
   readonly source: PinnedBackupObject
   readonly how: RestoreMode
   readonly accepted: readonly AcceptedRisk[]
@@ -34,11 +35,7 @@ export function buildRestoreJobsPlan(all: readonly ComparedJob[], options: Resto
   const put = sortByDependencies(all.filter(({ is }) => is === 'missing' || (is === 'differs' && how !== 'merge')))
   const removed = sortByDependencies(all.filter(({ is }) => is === 'surplus' && how === 'mirror')).toReversed()
   return {
-    format: 1,
-    runbook: 'restore-metronome',
-    lock: 'changing',
-    onFailure: 'pause',
-    cluster,
+    ...resumablePlanFields('restore-metronome', cluster),
     title: `Restore all Metronome jobs on ${cluster.name} from ${source.backup} (${how})`,
     notes: describeChanges(all, put, removed, how),
     accepted,

@@ -1,5 +1,5 @@
 // Restores Mesos' replicated logs on all masters, or rebuilds those of one master.
-import type { Action } from '../src/plan/actions.ts'
+import type { ActionOf } from '../src/plan/actions.ts'
 import { forbidOverride, gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import {
@@ -9,12 +9,10 @@ import {
   registrarRecoveredGate,
   zookeeperQuorumGate,
 } from './gates.ts'
-import { buildStopReplaceDataStartBlock, type ReplaceMasterDataOptions } from './restore-zookeeper.ts'
-
-type StageLogAction = Extract<Action, { do: 'lay-log-image' }>
+import { buildStopReplaceDataStartBlock, type ReplaceMasterDataOptions, readyForSwapGate } from './restore-zookeeper.ts'
 
 export interface RestoreReplicatedLogsOptions extends ReplaceMasterDataOptions {
-  readonly lay: StageLogAction
+  readonly lay: ActionOf<'lay-log-image'>
 }
 
 export function buildRestoreReplicatedLogsPlan(options: RestoreReplicatedLogsOptions): DcosPlan {
@@ -25,7 +23,7 @@ export function buildRestoreReplicatedLogsPlan(options: RestoreReplicatedLogsOpt
     title: `Restore the replicated logs of ${cluster.name} from ${lay.source?.backup ?? 'nothing'}`,
     stages: nonEmptyStages(
       stage('preflight', 'Check that every master is ready', [
-        readyGate(options),
+        readyForSwapGate('replicated-log', options),
         zookeeperQuorumGate(masters, patience.cluster),
       ]),
       stage('lay', 'Copy the restored logs to every master', [
@@ -55,7 +53,7 @@ export function buildRebuildReplicatedLogsPlan(
     title: `Rebuild the replicated logs of ${node} in ${cluster.name} from ${others.join(', ')}`,
     stages: nonEmptyStages(
       stage('preflight', 'Check that the other masters have complete logs', [
-        readyGate(options),
+        readyForSwapGate('replicated-log', options),
         forbidOverride(
           'without the logs of the other masters, the registry would start empty',
           registrarRecoveredGate('The other masters have their logs', others, patience.cluster),
@@ -75,14 +73,6 @@ export function buildRebuildReplicatedLogsPlan(
 
 const commonPlanFields = ({ cluster, notes, accepted }: RestoreReplicatedLogsOptions) =>
   ({ format: 1, lock: 'changing', onFailure: 'pause', cluster, notes, accepted }) as const
-
-const readyGate = ({ masters, version, room, patience }: RestoreReplicatedLogsOptions) =>
-  gate(
-    'ready',
-    `Reachable, on DC/OS ${version}, with enough disk space: ${masters.join(', ')}`,
-    { ask: 'ready-for-swap', what: 'replicated-log', masters, version, room },
-    patience.cluster,
-  )
 
 const restoredGate = ({ masters, lay, patience }: RestoreReplicatedLogsOptions) =>
   gate(

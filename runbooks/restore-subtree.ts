@@ -5,6 +5,7 @@ import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { StoppedApplication } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { AcceptedRisk, GateTiming, NodeName } from '../src/plan/types.ts'
+import { resumablePlanFields } from './common.ts'
 import { applicationsStoppedGates, zookeeperQuorumGate } from './gates.ts'
 
 export interface ClusterAndMasterNames {
@@ -23,11 +24,7 @@ export function buildRestoreSubtreePlan(
   const { path, into, source } = subtree
   const what = into === path ? path : `${path} into ${into}`
   return {
-    format: 1,
-    runbook: 'restore',
-    lock: 'changing',
-    onFailure: 'pause',
-    cluster,
+    ...resumablePlanFields('restore', cluster),
     title: `Restore ${what} of ${cluster.name} from ${source.backup}`,
     notes: preview,
     accepted,

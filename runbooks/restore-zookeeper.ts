@@ -4,18 +4,16 @@ import type { Action, RestoredDataKind } from '../src/plan/actions.ts'
 import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { Check, StoppedApplication } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import type { AcceptedRisk, Gate, GateTiming } from '../src/plan/types.ts'
+import type { Gate, GateTiming } from '../src/plan/types.ts'
+import type { BasePlanOptions } from './common.ts'
 import { applicationsStoppedGates, exhibitorAllServingGate, mesosHealthyGates, zookeeperQuorumGate } from './gates.ts'
 
-export interface ReplaceMasterDataOptions {
-  readonly cluster: { readonly name: string; readonly id: string }
+export interface ReplaceMasterDataOptions extends BasePlanOptions {
   readonly masters: readonly string[]
   /** DC/OS version that the masters must run. */
   readonly version: string
   /** KiB that each master must have free. */
   readonly room: number
-  readonly notes: readonly string[]
-  readonly accepted: readonly AcceptedRisk[]
   readonly patience: { readonly cluster: GateTiming; readonly master: GateTiming }
 }
 
@@ -26,17 +24,16 @@ export interface RestoreZookeeperOptions extends ReplaceMasterDataOptions {
 }
 
 export function buildRestoreZookeeperPlan(options: RestoreZookeeperOptions): DcosPlan {
-  const { masters, version, room, patience, lay } = options
+  const { masters, version, patience, lay } = options
   return {
     ...buildCommonZookeeperRestoreFields(options),
     runbook: 'restore-zookeeper',
     stages: nonEmptyStages(
       stage('preflight', 'Check that every master is ready', [
-        gate(
-          'ready',
+        readyForSwapGate(
+          'zookeeper',
+          options,
           `Every master is reachable, runs DC/OS ${version} and has enough disk space`,
-          { ask: 'ready-for-swap', what: 'zookeeper', masters, version, room },
-          patience.cluster,
         ),
       ]),
       // Do everything slow or likely to fail (store, network, full disk) first, while ZooKeeper still runs.
@@ -107,3 +104,9 @@ export const buildStopReplaceDataStartBlock = (
     close: step('swap/start', `Start ${serviceName}`, { do: 'start-after-swap', what, masters }),
   }
 }
+
+export const readyForSwapGate = (
+  what: RestoredDataKind,
+  { masters, version, room, patience }: ReplaceMasterDataOptions,
+  title = `Reachable, on DC/OS ${version}, with enough disk space: ${masters.join(', ')}`,
+): Gate<Check> => gate('ready', title, { ask: 'ready-for-swap', what, masters, version, room }, patience.cluster)

@@ -3,10 +3,11 @@
 import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { GateTiming } from '../src/plan/types.ts'
+import { resumablePlanFields } from './common.ts'
 import { buildMarathonLbTrafficCheck, getNextVersionAppId } from './deploy-blue-green.ts'
 
 export interface AppRollbackOptions {
-  readonly cluster: { readonly name: string; readonly id: string }
+  readonly cluster: DcosPlan['cluster']
   readonly app: string
   /** The version to return to, and how many instances it had. */
   readonly version: string
@@ -24,11 +25,7 @@ export function buildAppRollbackPlan(options: AppRollbackOptions): DcosPlan {
   const healthy = () =>
     gate('healthy', `All instances of ${id} are healthy`, { ask: 'apps-settled', apps: [id], pods: [] }, patience)
   return {
-    format: 1,
-    runbook: 'roll-back-app',
-    lock: 'changing',
-    onFailure: 'pause',
-    cluster,
+    ...resumablePlanFields('roll-back-app', cluster),
     title: `Return ${id} of ${cluster.name} to the version before`,
     notes: [
       `Version ${version}, instances: ${instances}.`,

@@ -6,7 +6,7 @@ import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { AcceptedRisk } from '../src/plan/types.ts'
 
 interface CommonOptions {
-  readonly cluster: { readonly name: string; readonly id: string }
+  readonly cluster: DcosPlan['cluster']
   readonly store: string
   readonly by: string
   readonly reason: string

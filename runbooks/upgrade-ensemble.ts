@@ -6,6 +6,7 @@ import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { PinnedArchive, ProgramSwitch } from '../src/plan/member-actions.ts'
 import type { Gate, GateTiming, NodeName, PlanPart, RollingPart, Stage, Step } from '../src/plan/types.ts'
+import { nodesInParallel } from './common.ts'
 import { storeWritableGate } from './gates.ts'
 import {
   buildCommonMemberPlanFields,
@@ -90,7 +91,9 @@ export function buildEnsembleUpgradePlan(
 const upgradeTrialStage = ({ members, to }: EnsembleUpgradeOptions, isRehearsal: boolean): Stage<Action, Check> =>
   trialStage(
     members.map(({ node, lines, needsLogback: logback, install }) => ({
-      ...{ node, lines, logback },
+      node,
+      lines,
+      logback,
       ...('archive' in install && (isRehearsal ? install : { programs: install.programs })),
     })),
     members.every(({ install }) => 'archive' in install) ? to : undefined,
@@ -141,14 +144,7 @@ const atOnce = (
   rolling(
     id,
     title,
-    {
-      order: 'any',
-      atMost: Math.max(1, Math.min(maxNodesAtOnce, steps.length)),
-      canaries: 0,
-      soak: 0,
-      budget: { failures },
-      patience,
-    },
+    nodesInParallel(Math.max(1, Math.min(maxNodesAtOnce, steps.length)), failures, patience),
     steps.map(({ node, work }) => lane(node, [work])),
   )
 

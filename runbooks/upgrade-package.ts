@@ -6,6 +6,7 @@ import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { ClusterFactsWithoutAgents } from '../src/plan/facts/facts.ts'
 import type { AcceptedRisk, GateTiming } from '../src/plan/types.ts'
 import { buildBackupSteps } from './backup.ts'
+import { resumablePlanFields } from './common.ts'
 import { oneMesosLeaderGate, zookeeperQuorumGate } from './gates.ts'
 
 export interface PackageUpgradeOptions {
@@ -40,11 +41,7 @@ export function buildPackageUpgradePlan(facts: ClusterFactsWithoutAgents, upgrad
   const plans = (limit: GateTiming) =>
     gate('plans', `${id} has deployed all its tasks`, { ask: 'plans-complete', app: id }, limit)
   return {
-    format: 1,
-    runbook: 'upgrade-package',
-    lock: 'changing',
-    onFailure: 'pause',
-    cluster: { name: facts.cluster.name, id: facts.cluster.id },
+    ...resumablePlanFields('upgrade-package', { name: facts.cluster.name, id: facts.cluster.id }),
     title: `Upgrade ${id} in ${facts.cluster.name} from ${name} ${from} to ${version}`,
     ...(ignored.length > 0 && {
       summary: {
@@ -86,17 +83,9 @@ export function buildPackageUpgradePlan(facts: ClusterFactsWithoutAgents, upgrad
   }
 }
 
-const buildNotes = ({
-  id,
-  from,
-  source,
-  changes,
-  lost,
-  ignored,
-  canGoBack,
-  remarks,
-}: PackageUpgradeOptions): readonly string[] =>
-  omitFalse(
+function buildNotes(upgrade: PackageUpgradeOptions): readonly string[] {
+  const { id, from, source, changes, lost, ignored, canGoBack, remarks } = upgrade
+  return omitFalse(
     `Changes in its definition: ${changes.join(', ') || "only the package's labels"}.`,
     source.options
       ? `The options in ${source.options.file} replace all stored ones.`
@@ -111,3 +100,4 @@ const buildNotes = ({
       ? `To go back:  dcosctl restore BACKUP --only marathon:${id} --how overwrite`
       : `Point of no return: ${source.package.version} allows no downgrade to ${from}.`,
   )
+}

@@ -53,11 +53,13 @@ export function buildUpgradePlan(facts: ClusterFacts, options: UpgradeOptions): 
   const everyNode = [...masters, ...agents.map(({ name }) => name)]
   const isUpgrade = script.from !== script.to
   const verb = isUpgrade ? 'Upgrade' : 'Reconfigure'
+  const newVersionGate = (title: string, nodes: readonly NodeName[]) =>
+    gate('one-version', title, { ask: 'one-version', nodes, version: script.to }, patience.cluster)
   const work = (role: NodeRole): PerNodeRolloutOperation => ({
     step: node => step('upgrade', `${verb} ${node}`, { do: 'upgrade-node', node, role, script }),
     version: () => script.to,
     reinstalls: true,
-    ...(script.packages !== undefined && { packages: script.packages }),
+    packages: script.packages,
   })
 
   return {
@@ -93,12 +95,7 @@ export function buildUpgradePlan(facts: ClusterFacts, options: UpgradeOptions): 
 
       stage('masters', `${verb} the masters one at a time, the Mesos leader last`, [
         buildMasterRollout(masters, masters, 'all-known', work('master'), patience),
-        gate(
-          'one-version',
-          `All masters run ${script.to}`,
-          { ask: 'one-version', nodes: masters, version: script.to },
-          patience.cluster,
-        ),
+        newVersionGate(`All masters run ${script.to}`, masters),
       ]),
 
       // Back up again: ZooKeeper and Mesos files only fit the version that wrote them, and the agents can take days.
@@ -109,12 +106,7 @@ export function buildUpgradePlan(facts: ClusterFacts, options: UpgradeOptions): 
       ]),
 
       stage('after', 'Compare with the cluster before the upgrade', [
-        gate(
-          'one-version',
-          `Every node of the plan runs ${script.to}`,
-          { ask: 'one-version', nodes: everyNode, version: script.to },
-          patience.cluster,
-        ),
+        newVersionGate(`Every node of the plan runs ${script.to}`, everyNode),
         healthyAsBeforeGate(agents, facts.marathon, patience.cluster, { unreachable: options.unreachable }),
         tasksKeptGate('No framework has lost a task', agents, tasks, patience.cluster),
         ...(options.bundle ? buildServeBundleSteps(options.bundle) : []),

@@ -74,7 +74,7 @@ export async function planAppsApply(
       if (!source) throw refusedError(`No file defines ${id}.`)
       return source
     },
-    ...(replaced.length === 0 ? {} : { beside: planBlueGreen(replaced, wanted, current, canaryOf) }),
+    beside: replaced.length === 0 ? undefined : planBlueGreen(replaced, wanted, current, canaryOf),
     how,
     groups,
     rollBack: true,

@@ -42,11 +42,9 @@ export function formatDiskReport({ disks, deletable, hasHistory }: DiskReport, c
           "dcosctl can't tell yet how soon a disk is full: it needs free space that was recorded on this host more than an hour ago.",
           suggest`Record the free space now, and again from time to time:  dcosctl check --record`,
         ]),
-    ...(deletable.length > 0
-      ? [
-          suggest`Up to ${formatBytes(bytes)} on ${formatCount(nodes, 'node')} can be deleted:  dcosctl disk --prune --plan`,
-        ]
-      : ['Nothing can be deleted. The limits are under `disk` in the cluster file.']),
+    deletable.length > 0
+      ? suggest`Up to ${formatBytes(bytes)} on ${formatCount(nodes, 'node')} can be deleted:  dcosctl disk --prune --plan`
+      : 'Nothing can be deleted. The limits are under `disk` in the cluster file.',
   ]
   const head = ['node', 'disk', 'used', 'free', 'full in', 'filled by']
   return [

@@ -2,7 +2,6 @@
 
 import { errorMessage } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
-import type { ScriptVariables } from '../../base/shell/script.ts'
 import { formatCount } from '../../base/text/format-list.ts'
 import { createProgressLine } from '../../base/text/progress-line.ts'
 import { durationToSeconds } from '../../cluster/config/time-limits.ts'
@@ -51,24 +50,18 @@ export async function measureDisks(ctx: ClusterContext, flags: NodeSelection): P
 
 async function measureNodes(ctx: ClusterContext, nodes: readonly NodeName[]): Promise<readonly MeasuredNode[]> {
   const variables = getMeasureVariables(getDiskPruneLimits(ctx))
+  const options = { purpose: 'measuring its disks', variables, timeoutMs }
   const line = createProgressLine(process.stderr)
   let answered = 0
   const emit = () => line.show(`Measuring disks: ${answered++} of ${formatCount(nodes.length, 'node')}`)
   emit()
   const surveyed = await mapParallel(nodes, maxParallelNodes, async (node): Promise<MeasuredNode> => {
-    const disks = await measureNode(ctx, node, variables).catch((error: unknown) => ({ error: errorMessage(error) }))
+    const disks = await runAsRootOnNode(ctx, node, measureDisksScript, options)
+      .then(parseNodeDisks)
+      .catch((error: unknown) => ({ error: errorMessage(error) }))
     emit()
     return { node, ...disks }
   })
   line.close()
   return surveyed
 }
-
-const measureNode = async (
-  ctx: ClusterContext,
-  node: NodeName,
-  variables: ScriptVariables,
-): Promise<NodeDisksAndDeletableItems> =>
-  parseNodeDisks(
-    await runAsRootOnNode(ctx, node, measureDisksScript, { purpose: 'measuring its disks', variables, timeoutMs }),
-  )

@@ -3,6 +3,7 @@
 import { DcosctlError } from '../../base/errors.ts'
 import { formatShortList } from '../../base/text/format-list.ts'
 import { suggest } from '../../base/text/suggestion.ts'
+import { omitFalse } from '../../plan/builders.ts'
 import { estimateSecondsUntilFull, type FreeSpaceReading } from './growth.ts'
 import type { DiskMeasurements } from './measure-disks.ts'
 
@@ -32,17 +33,11 @@ export function buildDiskReport({ nodes, noAgents }: DiskMeasurements, past: rea
 
 /** Returns an error if nodes didn't answer or the agents couldn't be listed. */
 export function incompleteDiskReportError({ failed, noAgents }: DiskReport): DcosctlError | undefined {
-  const missing = [
-    ...(noAgents === undefined ? [] : [`The agents can't be listed: ${noAgents}.`]),
-    ...(failed.length === 0
-      ? []
-      : [
-          `No answer from ${formatShortList(
-            failed.map(({ node, error }) => `${node}: ${error}`),
-            '; ',
-          )}.`,
-        ]),
-  ]
+  const failures = failed.map(({ node, error }) => `${node}: ${error}`)
+  const missing = omitFalse(
+    noAgents !== undefined && `The agents can't be listed: ${noAgents}.`,
+    failures.length > 0 && `No answer from ${formatShortList(failures, '; ')}.`,
+  )
   if (missing.length === 0) return undefined
   return new DcosctlError('CHECK_FAILED', {
     what: missing.join(' '),

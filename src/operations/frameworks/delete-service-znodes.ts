@@ -31,15 +31,15 @@ export const deleteServiceZnodesHandler: ActionHandler<'delete-service-znodes'> 
   async probe(action, ctx) {
     const left = await withBatchClient(ctx, pipe => countRemaining(pipe, action))
     if (left.znodes === 0) return 'in-place'
-    return left.why === undefined ? 'absent' : { unclear: left.why }
+    return left.obstacle === undefined ? 'absent' : { unclear: left.obstacle }
   },
 
   async perform(action, ctx, { token, signal, log }) {
     await assertFrameworkNotInUse(ctx, { framework: action.framework, roles: [] })
     const hasCredentials = hasZookeeperUser(ctx.file.zookeeper)
     const remove = async (pipe: BatchClient) => {
-      const { why } = await countRemaining(pipe, action)
-      if (why !== undefined) throw new OperationError(`${why}. None was deleted`)
+      const { obstacle } = await countRemaining(pipe, action)
+      if (obstacle !== undefined) throw new OperationError(`${obstacle}. None was deleted`)
       const options = {
         fence: await readLockFenceZnode(pipe, token),
         hasCredentials,
@@ -56,17 +56,17 @@ export const deleteServiceZnodesHandler: ActionHandler<'delete-service-znodes'> 
   },
 }
 
-/** Counts the remaining znodes. `why` is set if the framework may still be alive; then nothing is deleted. */
+/** Counts the remaining znodes. `obstacle` is set if the framework may still be alive; then nothing is deleted. */
 async function countRemaining(
   pipe: BatchClient,
   action: ActionOf<'delete-service-znodes'>,
-): Promise<{ znodes: number; why?: string }> {
+): Promise<{ znodes: number; obstacle?: string }> {
   const { difference } = await compareSubtree(pipe, emptySubtree(action), mirrorRule(action))
   const { current, stays, unseen } = difference
   const znodes = current.znodes + unseen.length
-  if (unseen.length > 0) return { znodes, why: `${unseen.length} znodes in ${action.path} can't be read` }
-  if (stays.ephemeral > 0) return { znodes, why: `a client is connected and holds znodes in ${action.path}` }
+  if (unseen.length > 0) return { znodes, obstacle: `${unseen.length} znodes in ${action.path} can't be read` }
+  if (stays.ephemeral > 0) return { znodes, obstacle: `a client is connected and holds znodes in ${action.path}` }
   if (stays.later.length > 0)
-    return { znodes, why: `${stays.later.length} znodes in ${action.path} were created after the plan was made` }
+    return { znodes, obstacle: `${stays.later.length} znodes in ${action.path} were created after the plan was made` }
   return { znodes }
 }

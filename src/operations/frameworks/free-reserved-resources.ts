@@ -15,7 +15,7 @@ type DestroyVolumes = ActionOf<'destroy-volumes'>
 type FreeAction = DestroyVolumes | ActionOf<'unreserve'>
 
 export const destroyVolumesHandler: ActionHandler<'destroy-volumes'> = {
-  probe: (action, ctx) => look(ctx, action, isPlanned(action)),
+  probe: (action, ctx) => probeReserved(ctx, action, isPlanned(action)),
   async perform(action, ctx) {
     await free(ctx, action, isPlanned(action), destroyVolumes)
     return `destroyed: ${action.volumes.map(({ id }) => id).join(', ')}`
@@ -23,7 +23,7 @@ export const destroyVolumesHandler: ActionHandler<'destroy-volumes'> = {
 }
 
 export const unreserveResourcesHandler: ActionHandler<'unreserve'> = {
-  probe: (action, ctx) => look(ctx, action, () => true),
+  probe: (action, ctx) => probeReserved(ctx, action, () => true),
   async perform(action, ctx) {
     await free(ctx, action, () => true, unreserveResources)
     return `nothing is reserved for ${action.roles.join(', ')}`
@@ -37,7 +37,11 @@ const isPlanned =
   resource =>
     volumes.some(({ id }) => id === getPersistentVolumeId(resource))
 
-async function look(ctx: ClusterContext, action: FreeAction, wanted: ResourceFilter): Promise<StepProbeResult> {
+async function probeReserved(
+  ctx: ClusterContext,
+  action: FreeAction,
+  wanted: ResourceFilter,
+): Promise<StepProbeResult> {
   const held = await listReserved(await getMesosLeaderClient(ctx), action, wanted)
   if (held) return held.length > 0 ? 'absent' : 'in-place'
   return { unclear: `the agent ${action.agent} is not registered, so dcosctl can't tell what is reserved there` }

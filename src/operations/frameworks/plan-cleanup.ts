@@ -54,28 +54,30 @@ const listSuggestion = suggest`see all frameworks:  dcosctl frameworks list`
  * @throws DcosctlError REFUSED
  */
 export function findRemovableFramework({ frameworks, znodes }: DiscoveredFrameworks, name: string): FrameworkSummary {
-  const found = frameworks.find(({ key }) => key === normalizeServiceName(name))
-  if (!found) throw refusedError(`Neither Mesos nor ZooKeeper knows a framework ${name}.`, listSuggestion)
-  if (found.isConnected)
+  const framework = frameworks.find(({ key }) => key === normalizeServiceName(name))
+  if (!framework) throw refusedError(`Neither Mesos nor ZooKeeper knows a framework ${name}.`, listSuggestion)
+  if (framework.isConnected)
     throw refusedError(
-      `${found.name} is connected to Mesos. Only a removed framework can be cleaned up.`,
-      ...(found.znodes ? [suggest`to remove it:  dcos package uninstall PACKAGE --app-id=${getAppId(found)}`] : []),
+      `${framework.name} is connected to Mesos. Only a removed framework can be cleaned up.`,
+      ...(framework.znodes
+        ? [suggest`to remove it:  dcos package uninstall PACKAGE --app-id=${getAppId(framework)}`]
+        : []),
     )
-  if (found.tasks > 0)
-    throw refusedError(`Mesos still has ${formatCount(found.tasks, 'task')} of ${found.name}.`, listSuggestion)
-  if (found.sharedBy.length > 0)
+  if (framework.tasks > 0)
+    throw refusedError(`Mesos still has ${formatCount(framework.tasks, 'task')} of ${framework.name}.`, listSuggestion)
+  if (framework.sharedBy.length > 0)
     throw refusedError(
-      `${found.name} shares its role with ${found.sharedBy.join(', ')}: dcosctl can't tell whose volumes these are.`,
+      `${framework.name} shares its role with ${framework.sharedBy.join(', ')}: dcosctl can't tell whose volumes these are.`,
     )
-  if (found.znodes && found.znodes.held > 0)
+  if (framework.znodes && framework.znodes.held > 0)
     throw refusedError(
-      `A client is connected and holds znodes in ${found.znodes.path}: the scheduler of ${found.name} probably still runs.`,
+      `A client is connected and holds znodes in ${framework.znodes.path}: the scheduler of ${framework.name} probably still runs.`,
     )
-  const hidden = znodes.unreadable.find(path => path.startsWith(`${serviceZnodePrefix}${found.key}`))
+  const hidden = znodes.unreadable.find(path => path.startsWith(`${serviceZnodePrefix}${framework.key}`))
   if (hidden)
     throw refusedError(`${hidden} can't be read.`, 'set zookeeper.auth in the cluster file to a user that may')
-  if (!hasReservationsOrZnodes(found)) throw refusedError(`${found.name} left nothing behind.`, listSuggestion)
-  return found
+  if (!hasReservationsOrZnodes(framework)) throw refusedError(`${framework.name} left nothing behind.`, listSuggestion)
+  return framework
 }
 
 const getAppId = ({ key }: Pick<FrameworkSummary, 'key'>): string => `/${key.replaceAll('__', '/')}`

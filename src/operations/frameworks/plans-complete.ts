@@ -88,10 +88,10 @@ async function findScheduler(
  * Adds the SDK plan's state to a stalled deployment's error. Plan errors fail the scheduler's health check, so Marathon
  * waits without knowing why.
  */
-export const addSdkPlanStateToStallErrors = (does: ActionHandler<'put-app'>): ActionHandler<'put-app'> => ({
-  ...does,
+export const addSdkPlanStateToStallErrors = (handler: ActionHandler<'put-app'>): ActionHandler<'put-app'> => ({
+  ...handler,
   perform: (action, ctx, stepContext) =>
-    does.perform(action, ctx, stepContext).catch(async error => {
+    handler.perform(action, ctx, stepContext).catch(async error => {
       if (!(error instanceof DeploymentStalledError && 'package' in action.source)) throw error
       const verdict = await sdkPlansCompleteCheck(
         { ask: 'plans-complete', app: action.id },

@@ -20,8 +20,8 @@ export const nothingWrittenError = (
   ...next: readonly Suggestion[]
 ): DcosctlError => new DcosctlError(code, { what, state: 'Nothing was written.', next })
 
-interface Access {
-  /** The fingerprint of the key that signed the backups. */
+export interface SignerAndIdentity {
+  /** The fingerprint of the key that signed the backups, in the format of `ssh-keygen -l`. */
   readonly signer: string
   /** Path of an age identity file. */
   readonly identity: string | undefined
@@ -50,7 +50,7 @@ const maxFileBytes = 32 * 1024 * 1024
 export async function readBackedUpClusterFileAndHosts(
   store: Store,
   name: string,
-  access: Access,
+  access: SignerAndIdentity,
 ): Promise<ControlFiles> {
   const { cluster, key } = await findSigned(store, name, access.signer)
   const catalog = await openCatalog(store, cluster, { trusted: [parseSigner(key)] })

@@ -15,12 +15,10 @@ import {
   isPathInsideFolder,
   pathOrLinkExists,
 } from './paths.ts'
-import { assertStoreUsable, parseStoreFlag, type StoreSetting } from './store-flag.ts'
+import { assertStoreUsable, type BucketFlags, parseStoreFlag, type StoreSetting } from './store-flag.ts'
 
-export interface BackupSetupFlags {
+export interface BackupSetupFlags extends BucketFlags {
   readonly store: string | undefined
-  readonly endpoint: string | undefined
-  readonly region: string | undefined
   readonly 'encrypt-to': readonly string[] | undefined
   readonly 'new-age-key': string | undefined
   readonly 'no-encryption': boolean | undefined

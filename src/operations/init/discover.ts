@@ -21,7 +21,7 @@ import { detectStrictModeScript, strictModeUnsupportedMessage } from '../../clus
 import { type InspectionUser, listZookeeperProcesses } from '../../cluster/ensemble/installation.ts'
 import { assignNodeNames, isIpv4Address } from '../../plan/facts/node-name.ts'
 import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
-import { type DiscoveredEnsemble, discoverEnsemble, initRefusal } from './ensemble.ts'
+import { type DiscoveredEnsemble, discoverEnsemble, initRefusal, readHostName } from './ensemble.ts'
 import { type DiscoveredSshSettings, DiscoverySshHostPool, throwFirstLoginFailure } from './logins.ts'
 
 export interface DiscoveryOptions extends DiscoveredSshSettings {
@@ -172,11 +172,6 @@ async function chooseRunAs(host: Host, log: (text: string) => void): Promise<Ins
     log([`Note: ${error.message}. Before other commands:`, ...error.next].join('\n  * '))
     return 'login'
   }
-}
-
-/** Returns the host name without its domain. */
-async function readHostName(host: Host): Promise<string> {
-  return (await host.run('hostname -s', { purpose: 'reading its host name', as: 'login', timeoutMs })).stdout.trim()
 }
 
 async function identifyMaster(

@@ -124,12 +124,12 @@ async function findServer(
   defaultPort?: number,
 ): Promise<RunningServer> {
   const { addresses, processes } = await listZookeeperProcesses(host, as)
-  const looked = await Promise.allSettled(
+  const inspections = await Promise.allSettled(
     processes.map(async process => ({ ...(await readSetupOfProcess(host, as, process)), process })),
   )
-  const fitting = looked.flatMap(one => (one.status === 'fulfilled' && fits(one.value) ? [one.value] : []))
+  const fitting = inspections.flatMap(one => (one.status === 'fulfilled' && fits(one.value) ? [one.value] : []))
   const server = fitting.length === 1 ? fitting[0] : fitting.find(one => defaultPort && hasClientPort(one, defaultPort))
-  if (!server) throw noServerError(host, looked, fitting.length)
+  if (!server) throw noServerError(host, inspections, fitting.length)
   const found = { ...server, ...chooseClientPort(host, server, usesTls) }
   if (isIPv6(found.clientHost ?? ''))
     throw initRefusal(
@@ -150,10 +150,7 @@ async function findServer(
     throw initRefusal(
       `${host.name} has no IPv4 address. Members may talk to each other over IPv6, but dcosctl knows each by an IPv4 address.`,
     )
-  const hostname = (
-    await host.run('hostname -s', { purpose: 'reading its host name', as: 'login', timeoutMs })
-  ).stdout.trim()
-  return { ...found, host, address, hostname }
+  return { ...found, host, address, hostname: await readHostName(host) }
 }
 
 /** Returns the port that dcosctl will connect to. */
@@ -176,21 +173,21 @@ function chooseClientPort(
 
 function noServerError(
   { name }: Host,
-  looked: readonly PromiseSettledResult<ZookeeperSetup>[],
+  inspections: readonly PromiseSettledResult<ZookeeperSetup>[],
   fitting: number,
 ): unknown {
-  const failure: unknown = looked.find(outcome => outcome.status === 'rejected')?.reason
+  const failure: unknown = inspections.find(outcome => outcome.status === 'rejected')?.reason
   if (fitting === 0 && failure)
     return failure instanceof UnreadableZookeeperSettingsError
       ? initRefusal(`ZooKeeper runs on ${name}, but ${failure.message}.`)
       : failure
-  if (looked.length === 0)
+  if (inspections.length === 0)
     return initRefusal(
       `No ZooKeeper server runs on ${name}.`,
       'start it: init learns its settings from the process',
       "dcosctl can't work with servers in containers or inside other programs yet",
     )
-  const servers = looked.flatMap(outcome =>
+  const servers = inspections.flatMap(outcome =>
     outcome.status === 'fulfilled'
       ? [`port ${outcome.value.clientPort ?? outcome.value.secureClientPort} (myid ${outcome.value.myid ?? 'none'})`]
       : [],
@@ -262,4 +259,9 @@ function toMember(server: RunningServer, all: readonly RunningServer[], jump: st
       ? [`one member at a time: stop it, rename the folder, and write the new name into ${config}, alone on its line`]
       : []),
   )
+}
+
+/** Returns the host name without its domain. */
+export async function readHostName(host: Host): Promise<string> {
+  return (await host.run('hostname -s', { purpose: 'reading its host name', as: 'login', timeoutMs })).stdout.trim()
 }

@@ -13,19 +13,18 @@ import { openStore } from '../../cluster/context/open-store.ts'
 import { isBackupId, manifestFileName } from '../../store/manifest.ts'
 import { parseSigner } from '../../store/signed.ts'
 import type { Store } from '../../store/store.ts'
-import { nothingWrittenError, readBackedUpClusterFileAndHosts } from './backed-up-cluster-file.ts'
+import {
+  nothingWrittenError,
+  readBackedUpClusterFileAndHosts,
+  type SignerAndIdentity,
+} from './backed-up-cluster-file.ts'
 import { writeNewPrivateFile } from './cluster-file.ts'
+import type { BucketFlags } from './store-flag.ts'
 import type { ZookeeperSecuritySettings } from './zookeeper-security.ts'
 
-export interface InitFromStoreOptions {
+export interface InitFromStoreOptions extends BucketFlags, SignerAndIdentity {
   /** The store to recover from: `s3://bucket/prefix`, or a directory. */
   readonly from: string
-  readonly endpoint: string | undefined
-  readonly region: string | undefined
-  /** The signer's fingerprint, in the format of `ssh-keygen -l`. */
-  readonly signer: string
-  /** Path of an age identity file. */
-  readonly identity: string | undefined
   readonly name: string | undefined
 }
 

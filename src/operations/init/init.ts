@@ -137,13 +137,16 @@ async function discoverOverSsh(
   return 'members' in discovered ? setUpEnsemble(path, discovered) : setUpDcos(path, discovered, master)
 }
 
-const setUpConnection = (path: string, found: ConnectedEnsemble) => ({
+const setUpConnection = (path: string, discovered: ConnectedEnsemble) => ({
   create(name: string | undefined) {
     const id = randomUUID()
-    return { parts: formatConnectionStringClusterFile(found.connect, id, name), ...createdConnection(path, id, found) }
+    return {
+      parts: formatConnectionStringClusterFile(discovered.connect, id, name),
+      ...createdConnection(path, id, discovered),
+    }
   },
   takeOver: (lost: InitFromStoreOptions, security: ZookeeperSecuritySettings | undefined) =>
-    takeOver(lost, path, { connect: found.connect }, security, id => createdConnection(path, id, found)),
+    takeOver(lost, path, { connect: discovered.connect }, security, id => createdConnection(path, id, discovered)),
 })
 
 const createdConnection = (path: string, clusterId: string, { connect, servers, notes }: ConnectedEnsemble) => ({
@@ -155,21 +158,28 @@ const createdConnection = (path: string, clusterId: string, { connect, servers, 
   json: { path, kind: 'zookeeper' as const, clusterId, connect, servers },
 })
 
-const setUpDcos = (path: string, found: DiscoveredCluster, master: string) => ({
-  create: (name: string | undefined) => ({ parts: formatDcosClusterFile(found, name), ...createdCluster(path, found) }),
+const setUpDcos = (path: string, discovered: DiscoveredCluster, master: string) => ({
+  create: (name: string | undefined) => ({
+    parts: formatDcosClusterFile(discovered, name),
+    ...createdCluster(path, discovered),
+  }),
   takeOver(): never {
     throw usageError(`${master} is a DC/OS master, and only an ensemble can take over the id of another.`)
   },
 })
 
-const setUpEnsemble = (path: string, found: DiscoveredEnsemble) => ({
+const setUpEnsemble = (path: string, discovered: DiscoveredEnsemble) => ({
   create(name: string | undefined) {
     const id = randomUUID()
-    return { parts: formatEnsembleClusterFile(found, id, name), ...createdEnsemble(path, id, found) }
+    return { parts: formatEnsembleClusterFile(discovered, id, name), ...createdEnsemble(path, id, discovered) }
   },
   takeOver: (lost: InitFromStoreOptions, security: ZookeeperSecuritySettings | undefined) =>
-    takeOver(lost, path, { members: found.members, ssh: toClusterFileSshSection(found.access) }, security, id =>
-      createdEnsemble(path, id, found),
+    takeOver(
+      lost,
+      path,
+      { members: discovered.members, ssh: toClusterFileSshSection(discovered.access) },
+      security,
+      id => createdEnsemble(path, id, discovered),
     ),
 })
 
@@ -191,15 +201,8 @@ const missingSourceError = () =>
   )
 
 /** Returns the options for `--from`. Without `--signer`, the backups must be signed with this account's key. */
-async function parseRecoveryFlags({
-  from,
-  signer,
-  endpoint,
-  region,
-  name,
-  store: newStore,
-  'age-identity': identity,
-}: InitFlags): Promise<InitFromStoreOptions | undefined> {
+async function parseRecoveryFlags(flags: InitFlags): Promise<InitFromStoreOptions | undefined> {
+  const { from, signer, endpoint, region, name, store: newStore, 'age-identity': identity } = flags
   if (from === undefined) {
     const bucketFlag = newStore === undefined ? (endpoint ?? region) : undefined
     if ((signer ?? bucketFlag ?? identity) !== undefined) throw missingSourceError()

@@ -24,7 +24,7 @@ export class DiscoverySshHostPool implements HostPool {
   /** The node that discovery starts from. Its name is the host that the operator typed. */
   first: NodeSshAddress
   readonly #newKnownHosts: string
-  readonly #say: (text: string) => void
+  readonly #log: (text: string) => void
   readonly #byName = new Map<string, HostPool>()
   readonly #opened: HostPool[] = []
   #knowsWayToOthers = false
@@ -37,7 +37,7 @@ export class DiscoverySshHostPool implements HostPool {
     this.access = access
     this.first = { name: master, host: master, address: master }
     this.#newKnownHosts = newKnownHosts
-    this.#say = log
+    this.#log = log
   }
 
   host(name: string): Promise<Host> {
@@ -103,12 +103,12 @@ export class DiscoverySshHostPool implements HostPool {
   async #throughFirst(nodes: readonly NodeSshAddress[]): Promise<Failures | undefined> {
     const { host } = this.first
     const jump = this.access.user === undefined ? host : `${this.access.user}@${host}`
-    this.#say(`The other nodes don't answer directly. Trying through ${host} …`)
+    this.#log(`The other nodes don't answer directly. Trying through ${host} …`)
     const failures = await this.#login(nodes.map(node => ({ ...node, jump })))
     if (failures.size === nodes.length) return undefined
     this.access = { ...this.access, jump }
     this.first = { ...this.first, jump: 'none' }
-    this.#say(
+    this.#log(
       `That works. While ${host} is down, dcosctl reaches no node.\nIf you have a bastion, put it under ssh.jump in the cluster file.`,
     )
     return failures
@@ -137,7 +137,7 @@ export class DiscoverySshHostPool implements HostPool {
     )
     if (offered.length === 0) return failures
     const byLine = new Map(offered.map(one => [formatKnownHostsLine(one.host, one.port, one.key), one]))
-    await confirmHostKeys([...byLine.values()], this.#say)
+    await confirmHostKeys([...byLine.values()], this.#log)
     await appendFile(this.#newKnownHosts, [...byLine.keys()].join(''), { mode: 0o600 })
     this.access = { ...this.access, knownHosts: [...new Set([...this.access.knownHosts, this.#newKnownHosts])] }
     const again = await this.#login(nodes.filter(({ name }) => failures.get(name) instanceof HostKeyUnknownError))

@@ -19,7 +19,7 @@ interface Bucket {
 /** The `store` setting, as it appears in the cluster file. */
 export type StoreSetting = { readonly directory: string } | { readonly s3: Bucket }
 
-interface BucketFlags {
+export interface BucketFlags {
   readonly endpoint: string | undefined
   readonly region: string | undefined
 }

@@ -57,13 +57,8 @@ export const memberCanStopCheck: GateCheck<'member-can-stop'> = async ({ node, i
     if (members.some(({ name, stands }) => name === node && stands === 'out')) return { well: true, saw, wanted }
   }
   const problem = findQuorumProblemWithout(node, members)
-  if (problem !== undefined)
-    return explainProblem(
-      ctx,
-      problem,
-      wanted,
-      members.filter(({ name }) => name !== node),
-    )
+  const otherMembers = members.filter(({ name }) => name !== node)
+  if (problem !== undefined) return explainProblem(ctx, problem, wanted, otherMembers)
   const saw = others.length === 0 ? 'it is the only server' : `${others.join(', ')} in sync`
   return (await checkMembersHaveSameData(ctx, node, others, 'restart')) ?? { well: true, saw, wanted }
 }
@@ -125,7 +120,7 @@ export const membersServeCheck: GateCheck<'members-serve'> = async (
 }
 
 export const membersCanUpgradeCheck: GateCheck<'members-can-upgrade'> = async ({ to, members }, ctx) => {
-  const found = await Promise.all(
+  const problemsByMember = await Promise.all(
     members.map(async ({ node, programs }) => {
       const problems = await findUpgradeProblems(ctx, node, to, programs).catch((error: unknown) => [
         errorMessage(error),
@@ -133,7 +128,7 @@ export const membersCanUpgradeCheck: GateCheck<'members-can-upgrade'> = async ({
       return problems.map(problem => `${node}: ${problem}`)
     }),
   )
-  const saw = found.flat().join('; ')
+  const saw = problemsByMember.flat().join('; ')
   return {
     well: saw === '',
     saw: saw || `${members.length} of ${members.length} members`,

@@ -25,22 +25,18 @@ export async function sortMembersByRole(
     names.map(node =>
       fetchZookeeperState(ctx, node).then(
         ({ mode, version }) => ({ node, role: mode, version }),
-        error => ({
-          node,
-          role:
-            error instanceof PortClosedError
-              ? 'is stopped'
-              : provesServiceDown(error)
-                ? 'does not serve'
-                : "can't be asked",
-          version: undefined,
-        }),
+        error => ({ node, role: describeFailedQuery(error), version: undefined }),
       ),
     ),
   )
   return members.toSorted(
     (a, b) => roles.indexOf(a.role) - roles.indexOf(b.role) || compareNamesNaturally(a.node, b.node),
   )
+}
+
+function describeFailedQuery(error: unknown): string {
+  if (error instanceof PortClosedError) return 'is stopped'
+  return provesServiceDown(error) ? 'does not serve' : "can't be asked"
 }
 
 export const isDown = ({ role }: MemberWithRole): boolean => role === 'is stopped' || role === 'does not serve'

@@ -16,7 +16,7 @@ import { createRiskAcceptanceChecker, type RiskAcceptanceChecker } from '../upgr
 import { describeRoles, isDown, isServing, sortMembersByRole } from './order.ts'
 import { readServerTraits } from './server-traits.ts'
 import { describeLeftOutTrials } from './trial/check.ts'
-import { parseInstallCommand, readInstallSecrets } from './upgrade-request.ts'
+import { type EnsembleUpgradeFlags, parseInstallCommand, readInstallSecrets } from './upgrade-request.ts'
 
 /**
  * Call it after a login to a member, which shows the weights.
@@ -92,11 +92,7 @@ export async function addMemberTimeEstimate(plan: DcosPlan, { patience }: Member
 export async function planMemberRestart(
   ctx: ClusterContext,
   names: readonly NodeName[],
-  flags: {
-    readonly reason: string
-    readonly accept?: readonly string[] | undefined
-    readonly installCommand?: string | undefined
-  },
+  flags: Pick<EnsembleUpgradeFlags, 'accept' | 'installCommand'> & { readonly reason: string },
   by: string,
 ): Promise<DcosPlan> {
   assertSudoIsOn(ctx, 'A restart')
@@ -105,18 +101,12 @@ export async function planMemberRestart(
   const members = await sortMembersByRole(ctx, names)
   const serving = members.filter(isServing).map(({ node }) => node)
   const options = await getRepairOptions(ctx, names, createRiskAcceptanceChecker(flags, by))
-  return addMemberTimeEstimate(
-    buildMemberRestartPlan(
-      members.map(({ node }) => node),
-      [
-        `Reason: ${flags.reason}`,
-        describeRoles(members),
-        ...(await describeLeftOutTrials(ctx, serving)),
-        ...(install ? await describeInstallCommand(ctx, serving) : []),
-      ],
-      options,
-      install,
-    ),
-    options,
-  )
+  const ordered = members.map(({ node }) => node)
+  const notes = [
+    `Reason: ${flags.reason}`,
+    describeRoles(members),
+    ...(await describeLeftOutTrials(ctx, serving)),
+    ...(install ? await describeInstallCommand(ctx, serving) : []),
+  ]
+  return addMemberTimeEstimate(buildMemberRestartPlan(ordered, notes, options, install), options)
 }

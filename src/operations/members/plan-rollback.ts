@@ -63,10 +63,8 @@ export async function planEnsembleRollback(ctx: ClusterContext, state: RunState,
   const changed = listChangedMembers(plan, state)
   const members: MemberRollback[] = []
   const unknown: NodeName[] = []
-  for (const member of await sortMembersByRole(
-    ctx,
-    changed.map(({ node }) => node),
-  )) {
+  const changedNames = changed.map(({ node }) => node)
+  for (const member of await sortMembersByRole(ctx, changedNames)) {
     const { node, version } = member
     const { lines = [], switched, planned } = changed.find(each => each.node === node) ?? {}
     if (!switched) {
@@ -106,14 +104,12 @@ export async function planEnsembleRollback(ctx: ClusterContext, state: RunState,
   const limits = members.flatMap(({ programs }) =>
     programs ? [`It is possible ${describeRollbackLimit(programs.to.version, programs.from.version)}.`] : [],
   )
+  const switching = members.flatMap(({ node, programs }) => (programs ? [node] : []))
   const notes = omitFalse(
     isOpen && `Run ${run} is abandoned first.`,
     'Only programs and settings go back. The data stays as it is now.',
     ...new Set(limits),
-    ...(await describeLeftOutTrials(
-      ctx,
-      members.flatMap(({ node, programs }) => (programs ? [node] : [])),
-    )),
+    ...(await describeLeftOutTrials(ctx, switching)),
   )
   const { to } = plan.madeFrom
   const untouched = listMasterNames(ctx).filter(
@@ -126,11 +122,8 @@ export async function planEnsembleRollback(ctx: ClusterContext, state: RunState,
     ahead.length > 0 &&
       `Still on ${to}, from another run: ${formatFullList(ahead)}. Find that run with \`dcosctl run list\`, and roll it back by its name.`,
   )
-  const options = await getRepairOptions(
-    ctx,
-    members.map(({ node }) => node),
-    accept,
-  )
+  const names = members.map(({ node }) => node)
+  const options = await getRepairOptions(ctx, names, accept)
   return addMemberTimeEstimate(buildEnsembleRollbackPlan(members, { run, notes, warnings }, options), options)
 }
 

@@ -17,7 +17,9 @@ export async function reportNodeChanges(
   name: string,
   peerName: string | undefined,
 ): Promise<CommandReport<NodeComparison>> {
-  const [node = name, peer] = await resolveNodeSelection(ctx, { names: [name, peerName ?? []].flat() })
+  const [node = name, peer] = await resolveNodeSelection(ctx, {
+    names: peerName === undefined ? [name] : [name, peerName],
+  })
   if (peerName !== undefined && peer === undefined) throw refusedError(`${node} can't be compared with itself.`)
   const comparison = await (peer === undefined ? findNodeChanges(ctx, node) : compareTwoNodes(ctx, node, peer))
   if (!comparison)

@@ -75,19 +75,19 @@ function readAvailabilityRules(app: AppOrPod | undefined): Pick<DrainImpact, 'is
 /** Returns how many instances keep running while the agent with most of them is drained. */
 const countRemaining = ({ on, all }: DrainImpact): number => all - Math.max(...on.map(({ count }) => count))
 
-const rankRisk = (details: DrainImpact): number =>
-  details.isBound ? 3 : countRemaining(details) === 0 ? 2 : countRemaining(details) < details.atLeast ? 1 : 0
+const rankRisk = (impact: DrainImpact): number =>
+  impact.isBound ? 3 : countRemaining(impact) === 0 ? 2 : countRemaining(impact) < impact.atLeast ? 1 : 0
 
 /** Formats a line such as `/shop/web: 1 of 3 instances; 2 keep running`. */
-export function formatDrainImpact(details: DrainImpact): string {
-  const { name, kind, on, all, isBound, atLeast } = details
+export function formatDrainImpact(impact: DrainImpact): string {
+  const { name, kind, on, all, isBound, atLeast } = impact
   const here = on.reduce((sum, { count }) => sum + count, 0)
   const noun = kind === 'framework' ? 'task' : 'instance'
   const nodes = formatShortList(on.map(({ node, count }) => `${count} on ${node}`))
   const many = all === 1 ? `its only ${noun}` : `${here} of ${formatCount(all, noun)}`
   const output = `${name}: ${many}${on.length > 1 ? ` (${nodes})` : ''}`
   if (isBound) return `${output}. DOWN until you activate the agent: its data is there`
-  if (countRemaining(details) === 0) return `${output}. DOWN until ${all === 1 ? 'it runs' : 'they run'} elsewhere`
-  const stays = `${output}; ${countRemaining(details)} ${countRemaining(details) === 1 ? 'keeps' : 'keep'} running`
-  return countRemaining(details) < atLeast ? `${stays}, FEWER than the ${atLeast} it wants` : stays
+  if (countRemaining(impact) === 0) return `${output}. DOWN until ${all === 1 ? 'it runs' : 'they run'} elsewhere`
+  const stays = `${output}; ${countRemaining(impact)} ${countRemaining(impact) === 1 ? 'keeps' : 'keep'} running`
+  return countRemaining(impact) < atLeast ? `${stays}, FEWER than the ${atLeast} it wants` : stays
 }

@@ -3,6 +3,7 @@
 import { errorMessage } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { readScript } from '../../base/shell/script.ts'
+import type { HostPool } from '../../clients/ssh/host.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import type { NodeName } from '../../plan/types.ts'
 
@@ -32,24 +33,24 @@ const graceMs = 15_000
 export async function execOnNodes(
   { hosts }: Pick<ClusterContext, 'hosts'>,
   nodes: readonly NodeName[],
-  order: NodeExecRequest,
+  request: NodeExecRequest,
   onResult: (executed: NodeExecResult) => void,
 ): Promise<readonly NodeExecResult[]> {
   return mapParallel(nodes, maxParallelNodes, async node => {
-    const executed = await execOn({ hosts }, node, order)
+    const executed = await execOn(hosts, node, request)
     onResult(executed)
     return executed
   })
 }
 
 async function execOn(
-  { hosts }: Pick<ClusterContext, 'hosts'>,
+  hosts: HostPool,
   node: NodeName,
   { command, as, timeoutSeconds }: NodeExecRequest,
 ): Promise<NodeExecResult> {
   try {
     const host = await hosts.host(node)
-    const begun = performance.now()
+    const startedAtMs = performance.now()
     const ran = await host.run(execScript, {
       purpose: 'running your command',
       as,
@@ -57,7 +58,7 @@ async function execOn(
       args: command,
       timeoutMs: timeoutSeconds * 1000 + graceMs,
     })
-    const timedOut = timeoutExitCodes.includes(ran.exit) && performance.now() - begun >= timeoutSeconds * 1000
+    const timedOut = timeoutExitCodes.includes(ran.exit) && performance.now() - startedAtMs >= timeoutSeconds * 1000
     return { node, ...ran, timedOut }
   } catch (error) {
     return { node, error: errorMessage(error) }

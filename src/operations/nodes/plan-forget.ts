@@ -21,11 +21,10 @@ import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { isIpv4Address } from '../../plan/facts/node-name.ts'
 import type { AcceptedRisk } from '../../plan/types.ts'
 import { sanitizeName } from '../../plan/values.ts'
+import type { AcceptRiskFlagValues } from '../upgrade/risks.ts'
 
-export interface ForgetAgentFlags {
+export interface ForgetAgentFlags extends Pick<AcceptRiskFlagValues, 'accept' | 'reason'> {
   readonly identity?: string | undefined
-  readonly accept?: readonly string[] | undefined
-  readonly reason?: string | undefined
 }
 
 const mayReturn = 'agent-may-return'
@@ -53,7 +52,7 @@ export async function planForgetAgent(ctx: ClusterContext, id: string, flags: Fo
     agent: { do: 'mark-agent-gone', id, host, mayReturn: accepted.length > 0 },
     isAwaited: agent.isAwaited,
     notes: [
-      `${agent.says}.`,
+      `${agent.description}.`,
       fate.is === 'unclear'
         ? `Nobody can tell whether it still runs tasks: ${fate.why}. If it comes back, Mesos kills them.`
         : 'Its host has another id now, so this one never comes back. Tasks that run there are not affected.',
@@ -64,7 +63,10 @@ export async function planForgetAgent(ctx: ClusterContext, id: string, flags: Fo
   })
 }
 
-type AgentToForget = Pick<UnreachableAgent, 'id' | 'host'> & { readonly says: string; readonly isAwaited: boolean }
+type AgentToForget = Pick<UnreachableAgent, 'id' | 'host'> & {
+  readonly description: string
+  readonly isAwaited: boolean
+}
 
 /** Finds an agent that Mesos lists as unreachable, or as registered but disconnected. */
 async function findAgent(
@@ -73,7 +75,7 @@ async function findAgent(
   lost: readonly UnreachableAgent[],
 ): Promise<AgentToForget | undefined> {
   const unreachable = lost.find(agent => agent.id === id)
-  if (unreachable) return { ...unreachable, says: describeUnreachableAgent(unreachable), isAwaited: false }
+  if (unreachable) return { ...unreachable, description: describeUnreachableAgent(unreachable), isAwaited: false }
   const listed = (await fetchAgents(ctx)).agents.find(agent => agent.id === id && agent.standing === 'not active')
   if (!listed || !isIpv4Address(listed.address)) return undefined
   const node = getAgentName(ctx, listed)
@@ -81,7 +83,7 @@ async function findAgent(
     id,
     host: { node, address: listed.address },
     isAwaited: isAwaitingReregistration(listed),
-    says: `${node} (${sanitizeName(id)}) has lost its connection to Mesos`,
+    description: `${node} (${sanitizeName(id)}) has lost its connection to Mesos`,
   }
 }
 
@@ -106,7 +108,7 @@ function requireAcceptance(agent: AgentToForget, why: string, { accept, reason }
   if (accept?.includes(mayReturn) && reason) return { what: mayReturn, by: whoami().user, reason }
   const unknown = 'unknown' in agent.host ? ` (${agent.host.unknown})` : ''
   throw refusedError(
-    `${agent.says}. It may still run tasks: ${why}${unknown}. If it comes back after this, Mesos kills them.`,
+    `${agent.description}. It may still run tasks: ${why}${unknown}. If it comes back after this, Mesos kills them.`,
     ...(unknown ? [suggest`if your backups are encrypted, let dcosctl look there:  --identity FILE`] : []),
     suggest`if the machine is gone for good:  dcosctl agent forget ${agent.id} --accept ${mayReturn} --reason '…'`,
   )

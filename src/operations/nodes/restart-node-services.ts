@@ -1,14 +1,8 @@
 // Restarts the DC/OS services of one node, as a step that outlives the connection.
 
-import { OperationError } from '../../base/errors.ts'
 import { readScript, withVariables } from '../../base/shell/script.ts'
 import type { ActionHandler } from '../../cluster/context/action-handler.ts'
-import {
-  describeScriptFailure,
-  formatLastScriptOutput,
-  probeNodeScript,
-  runOrReattachNodeScript,
-} from '../../cluster/context/node-script.ts'
+import { probeNodeScript, runNodeScriptOrThrow } from '../../cluster/context/node-script.ts'
 import { dcosUnits } from '../../cluster/dcos/units.ts'
 import type { NodeService } from '../../plan/actions.ts'
 
@@ -23,12 +17,9 @@ export const restartNodeServicesHandler: ActionHandler<'restart-node'> = {
    * everything that it had stopped.
    */
   async perform({ node, service }, ctx, stepContext) {
-    const says = 'restart script'
     const script = service ? withVariables(restartServiceScript, { units: unitsByService[service] }) : restartAllScript
-    const ended = await runOrReattachNodeScript(ctx, { node, script, says }, stepContext)
-    if (ended.state === 'ended' && ended.exit === 0)
-      return service ? 'systemd has restarted it' : `the DC/OS services of ${node} were restarted`
-    throw new OperationError(`${describeScriptFailure(says, ended)}.${formatLastScriptOutput(ended)}`)
+    await runNodeScriptOrThrow(ctx, { node, script, says: 'restart script' }, stepContext)
+    return service ? 'systemd has restarted it' : `the DC/OS services of ${node} were restarted`
   },
 }
 

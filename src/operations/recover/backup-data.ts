@@ -73,7 +73,9 @@ export async function readBackupData(
       suggest`choose an earlier backup:  dcosctl backup list`,
     )
   const logs = await findBestLogCopy(ctx, backup, { identity })
-  const [etcd, iam, state] = [pinIfThere('etcd'), pinIfThere('iam-database'), pinIfThere('mesos-state')]
+  const etcd = pinIfThere('etcd')
+  const iam = pinIfThere('iam-database')
+  const state = pinIfThere('mesos-state')
   if (iam) await summarizeBackedUpIam(ctx, iam)
   const frameworks = state ? stateSchema.parse(await readBackupJson(ctx, state)).frameworks : []
   return {

@@ -10,11 +10,16 @@ import type { Manifest } from '../../store/manifest.ts'
 import { findDamagedObjects } from '../../store/verify-backup.ts'
 import { findRestoreAlternatives, type RestoreAttempt } from '../restore/alternatives.ts'
 import { checkBackupRestorable } from '../restore/bad-backup.ts'
+import type { RestoreOptions } from '../restore/options.ts'
 import { damagedBackupRisk } from './acceptances.ts'
 
 /** A recovery needs one intact object of each of these kinds. */
 const requiredKinds: readonly ObjectContent['kind'][] = ['zookeeper-files', 'replicated-logs', 'node-files']
 const optionalKinds: readonly ObjectContent['kind'][] = ['etcd', 'iam-database', 'mesos-state']
+
+interface CheckOptions extends Pick<RestoreOptions, 'identity' | 'accepted'> {
+  readonly store: string | undefined
+}
 
 export interface CheckedBackup {
   /** The names of the damaged objects, which the recovery does without. */
@@ -27,15 +32,7 @@ export interface CheckedBackup {
 export async function checkBackupForRecovery(
   ctx: ClusterContext,
   manifest: Manifest,
-  {
-    identity,
-    store,
-    accepted,
-  }: {
-    readonly identity: string | undefined
-    readonly store: string | undefined
-    readonly accepted: readonly AcceptedRisk[]
-  },
+  { identity, store, accepted }: CheckOptions,
 ): Promise<CheckedBackup> {
   const { backup } = manifest
   // A backup that can't restore ZooKeeper is of no use to a recovery either.
@@ -46,15 +43,15 @@ export async function checkBackupForRecovery(
     formatCommand: other => shell`dcosctl recover ${other} ${toFlags({ identity })}`,
   }
   const used = manifest.objects.filter(({ content }) => [...requiredKinds, ...optionalKinds].includes(content.kind))
-  const found = await findDamagedObjects(await ctx.store(), ctx.file.cluster.name, manifest, used)
-  const damaged = new Set(found.map(({ object }) => object))
+  const damages = await findDamagedObjects(await ctx.store(), ctx.file.cluster.name, manifest, used)
+  const damaged = new Set(damages.map(({ object }) => object))
   const lacking = requiredKinds.find(
     kind => !used.some(({ name, content }) => content.kind === kind && !damaged.has(name)),
   )
-  const damage = `Backup ${backup} is damaged: ${found.map(formatDamagedObject).join(', ')}.`
-  if (lacking !== undefined || (found.length > 0 && !isAccepted(accepted, damagedBackupRisk))) {
+  const damage = `Backup ${backup} is damaged: ${damages.map(formatDamagedObject).join(', ')}.`
+  if (lacking !== undefined || (damages.length > 0 && !isAccepted(accepted, damagedBackupRisk))) {
     throw refusedError(
-      found.length > 0 ? damage : `${backup} contains no ${lacking}, which a recovery needs.`,
+      damages.length > 0 ? damage : `${backup} contains no ${lacking}, which a recovery needs.`,
       ...(await findRestoreAlternatives(ctx, attempt)),
       ...(lacking === undefined
         ? [suggest`or recover without what is damaged:  --accept ${damagedBackupRisk} --reason '…'`]
@@ -64,9 +61,9 @@ export async function checkBackupForRecovery(
   return {
     damaged,
     warnings: [
-      ...(found.length > 0 ? [`${damage} The recovery does without that.`] : []),
+      ...(damages.length > 0 ? [`${damage} The recovery does without that.`] : []),
       ...(await checkBackupRestorable(ctx, attempt, manifest)),
     ],
-    accepted: accepted.filter(({ what }) => what === damagedBackupRisk && found.length > 0),
+    accepted: accepted.filter(({ what }) => what === damagedBackupRisk && damages.length > 0),
   }
 }

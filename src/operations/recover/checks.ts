@@ -75,10 +75,8 @@ export const marathonRecoveredCheck: GateCheck<'marathon-recovered'> = async ({ 
   const twins = frameworks.filter(({ id, name, is }) => name === own?.name && id !== own.id && is !== 'removed')
   const running = apps.reduce((sum, app) => sum + app.tasksRunning, 0)
   // Instances above an app's number were being replaced or scaled down, and don't stay.
-  const expected = Math.min(
-    instances,
-    apps.reduce((sum, app) => sum + app.instances, 0),
-  )
+  const configured = apps.reduce((sum, app) => sum + app.instances, 0)
+  const expected = Math.min(instances, configured)
   const problems = omitFalse(
     frameworkId !== null &&
       info.frameworkId !== frameworkId &&

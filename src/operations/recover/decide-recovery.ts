@@ -79,7 +79,7 @@ export function chooseDataSources(facts: RecoveryFacts): DataSources {
     'data' in logs &&
     logs.data.position < backup.logs.data.position &&
     onlyLagsBehind(logs.data, backup.logs.data)
-  const found = {
+  const choices = {
     zookeeper: choose(({ zookeeper }) => zookeeper, backup.zookeeper.data),
     logs: choose(({ logs }) => (isLagging(logs) ? undefined : logs), backup.logs.data),
     etcd: choose(({ etcd }) => etcd, backup.etcd?.data),
@@ -102,11 +102,11 @@ export function chooseDataSources(facts: RecoveryFacts): DataSources {
   }
   const names = { zookeeper: 'ZooKeeper', logs: 'Mesos', etcd: 'etcd' } as const
   const risks = (['zookeeper', 'logs', 'etcd'] as const).flatMap(kind => {
-    const { from, unreadable } = found[kind]
+    const { from, unreadable } = choices[kind]
     const description = `The data of ${names[kind]} may be newer than the backup's, but can't be used on ${unreadable}.`
     return from === 'backup' && unreadable !== undefined ? [{ name: loseDamagedDataRisk, description }] : []
   })
-  return { ...found, goesBack: false, risks }
+  return { ...choices, goesBack: false, risks }
 }
 
 /** Returns the risk of replacing an IAM database that masters still have, but that does not answer. */
@@ -155,16 +155,9 @@ export function chooseMasterFiles(
         `Exhibitor uses TLS, and ${facts.backup.name} lacks the certificates of ${node}.`,
         suggest`choose a backup that has nodes/${node}.tar:  dcosctl backup list`,
       )
-    return saved && saved.files.length > 0
-      ? [
-          {
-            do: 'restore-master-files',
-            node,
-            source: saved.source,
-            ...((keepsFiles(master) || withNewCertificates.includes(node)) && { onlyMissing: true }),
-          } as const,
-        ]
-      : []
+    if (!saved || saved.files.length === 0) return []
+    const onlyMissing = keepsFiles(master) || withNewCertificates.includes(node)
+    return [{ do: 'restore-master-files', node, source: saved.source, ...(onlyMissing && { onlyMissing }) } as const]
   })
 }
 
@@ -205,11 +198,9 @@ export function buildDataSteps(
           room: choice.data.roomKib,
           ...(what === 'zookeeper' && { marks, leaveOut, ...(edits && { edits }) }),
         }
-  const [zookeeper, logs, etcd] = [
-    fromSurvivors('zookeeper', sources.zookeeper),
-    fromSurvivors('replicated-log', sources.logs),
-    fromSurvivors('etcd', sources.etcd),
-  ]
+  const zookeeper = fromSurvivors('zookeeper', sources.zookeeper)
+  const logs = fromSurvivors('replicated-log', sources.logs)
+  const etcd = fromSurvivors('etcd', sources.etcd)
   const { source, content, data } = backup.zookeeper
   const at = formatHex(data.position)
   return {

@@ -81,12 +81,12 @@ export async function requireAllMasters(ctx: ClusterContext, accepted: readonly 
       ],
       cause: other.error,
     })
-  const found = failed.map(({ node, error }) => ({
+  const identities = failed.map(({ node, error }) => ({
     node,
     isEmpty: error instanceof EmptyMasterError,
     otherId: error instanceof OtherClusterIdError ? error.clusterId : undefined,
   }))
-  requireAccepted(listIdentityRisks(found, ctx.file.cluster.id), accepted)
+  requireAccepted(listIdentityRisks(identities, ctx.file.cluster.id), accepted)
   if (failed[0]) throw failed[0].error
 }
 
@@ -100,24 +100,15 @@ export function listIdentityRisks(masters: readonly MasterIdentity[], clusterId:
   const subject = (those: readonly MasterIdentity[]) =>
     `${formatFullList(those.map(({ node }) => node))} ${those.length === 1 ? 'has' : 'have'}`
   const empty = masters.filter(({ isEmpty }) => isEmpty)
-  return [
-    ...(empty.length > 0
-      ? [
-          {
-            name: emptyMachineAcceptFlagValue,
-            description: `${subject(empty)} no DC/OS role or cluster id: only the host key and the address show that this is the right machine.`,
-          },
-        ]
-      : []),
-    ...[...Map.groupBy(masters, ({ otherId }) => otherId)].flatMap(([id, those]) =>
-      id === undefined
-        ? []
-        : [
-            {
-              name: getClusterIdRisk(id),
-              description: `${subject(those)} the cluster id ${id}, not ${clusterId}. Newly installed masters draw a new id, but so has another cluster. A recovery replaces all their data.`,
-            },
-          ],
-    ),
-  ]
+  const risks: Risk[] = []
+  if (empty.length > 0) {
+    const description = `${subject(empty)} no DC/OS role or cluster id: only the host key and the address show that this is the right machine.`
+    risks.push({ name: emptyMachineAcceptFlagValue, description })
+  }
+  for (const [id, those] of Map.groupBy(masters, ({ otherId }) => otherId)) {
+    if (id === undefined) continue
+    const description = `${subject(those)} the cluster id ${id}, not ${clusterId}. Newly installed masters draw a new id, but so has another cluster. A recovery replaces all their data.`
+    risks.push({ name: getClusterIdRisk(id), description })
+  }
+  return risks
 }

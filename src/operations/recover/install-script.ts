@@ -35,13 +35,13 @@ export async function pinInstallScript(
   newMasterList?: readonly string[],
 ): Promise<PinnedInstallScript> {
   const url = given ?? `${bootstrapUrl}/dcos_install.sh`
-  const next = buildBootstrapHints(backup, version)
+  const next = buildBootstrapSuggestions(backup, version)
   if (!webUrlSchema.safeParse(url).success)
     throw given === undefined
       ? refusedError(`${backup.backup} does not say from which web server its masters were installed.`, ...next)
       : usageError(`${redactUrl(url)} is not an http or https URL.`)
-  const onAnyMaster = <T>(ask: (host: Host) => Promise<T>) =>
-    queryNodesUntilOneAnswers(listMasterNames(ctx), async node => ask(await ctx.hosts.host(node)))
+  const onAnyMaster = <T>(query: (host: Host) => Promise<T>) =>
+    queryNodesUntilOneAnswers(listMasterNames(ctx), async node => query(await ctx.hosts.host(node)))
   const download = (from: string) => onAnyMaster(host => fetchScriptViaNode(host, from))
   const refuse = (error: unknown): never => {
     throw refusedError(
@@ -50,10 +50,10 @@ export async function pinInstallScript(
     )
   }
   const text = await download(url).catch(refuse)
-  const found = parseInstallScriptCommit(text)
+  const scriptCommit = parseInstallScriptCommit(text)
   const shown = redactUrl(url)
-  if (found === undefined) throw refusedError(`${shown} is not a dcos_install.sh.`, ...next)
-  if (found !== commit)
+  if (scriptCommit === undefined) throw refusedError(`${shown} is not a dcos_install.sh.`, ...next)
+  if (scriptCommit !== commit)
     throw refusedError(`${shown} does not install DC/OS ${version}, which the backup was taken from.`, ...next)
   const script = { url, sha256: sha256Hex(text) }
   if (packages === undefined && !newMasterList) return { ...script, packages }
@@ -80,7 +80,7 @@ export async function pinInstallScript(
   return { ...script, packages: hashPackageIds(served.ids) }
 }
 
-function buildBootstrapHints({ backup, objects, encryption }: Manifest, version: string): readonly Suggestion[] {
+function buildBootstrapSuggestions({ backup, objects, encryption }: Manifest, version: string): readonly Suggestion[] {
   const extract = shell`dcosctl backup extract ${backup}`
   const identity = encryption === 'none' ? [] : shell`--identity FILE`
   return [

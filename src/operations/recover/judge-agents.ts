@@ -99,16 +99,10 @@ export function judgeTasks(
     const agent = { hostname: address, id: 'id' in mesos ? mesos.id : undefined }
     return outOfService.find(other => isSameAgent(agent, other))?.why
   })
-  const losses = [...byCause].flatMap(([why, those]) =>
-    why
-      ? [
-          describeAgentsOutOfService(
-            why,
-            those.map(({ node }) => node),
-          ),
-        ]
-      : [],
-  )
+  const losses = [...byCause].flatMap(([cause, those]) => {
+    const names = those.map(({ node }) => node)
+    return cause ? [describeAgentsOutOfService(cause, names)] : []
+  })
   const tasks = (byCause.get(undefined) ?? []).flatMap(({ mesos }) => ('tasks' in mesos ? mesos.tasks : []))
   const isOfMarathon = ({ framework }: AgentTask) => framework.id === zookeeper.marathonFrameworkId
   const isKnown = (task: AgentTask) =>

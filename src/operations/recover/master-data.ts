@@ -107,20 +107,18 @@ async function readUnstartedTree(files: ZookeeperDataFiles): Promise<InspectedZo
   const { snapshots, logs } = parseDataFileNames(files.names)
   const zxid = snapshots.at(-1)?.zxid
   if (logs.length > 0 || zxid === undefined || zxid % 2n ** 32n !== 0n) return undefined
-  const found = await rebuildAndVerifyZookeeperTree(files, { fuzzEnd: zxid })
-  if (found.claim !== 'exact') return undefined
-  for await (const batch of found.state.parentsFirst())
-    if (batch.some(([path, { czxid }]) => path === dcosctlZnodePath && czxid === zxid)) return found
+  const tree = await rebuildAndVerifyZookeeperTree(files, { fuzzEnd: zxid })
+  if (tree.claim !== 'exact') return undefined
+  for await (const batch of tree.state.parentsFirst())
+    if (batch.some(([path, { czxid }]) => path === dcosctlZnodePath && czxid === zxid)) return tree
   return undefined
 }
 
 /** @throws OperationError unless the files give an exact state up to their last transaction */
 export async function readExactTree(files: ZookeeperDataFiles): Promise<InspectedZookeeperState> {
-  const found = (await readUnstartedTree(files)) ?? (await rebuildAndVerifyZookeeperTree(files))
-  if (found.claim === 'exact') return found
-  throw new OperationError(
-    found.claim === 'none' ? found.reason : `its files are damaged after ${formatHex(found.zxid)}`,
-  )
+  const tree = (await readUnstartedTree(files)) ?? (await rebuildAndVerifyZookeeperTree(files))
+  if (tree.claim === 'exact') return tree
+  throw new OperationError(tree.claim === 'none' ? tree.reason : `its files are damaged after ${formatHex(tree.zxid)}`)
 }
 
 export const readEtcdDatabase = (bytes: AsyncIterable<Uint8Array>): Promise<Buffer> =>

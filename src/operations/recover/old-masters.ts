@@ -23,6 +23,12 @@ import { hasObjectKind, type Manifest } from '../../store/manifest.ts'
 import { findDamagedObjects } from '../../store/verify-backup.ts'
 import { fetchMasterList } from './master-list.ts'
 
+interface AddressSources {
+  readonly replaced: readonly string[]
+  readonly identity: string | undefined
+  readonly lists: readonly MemberList[]
+}
+
 const maxClusterFileBytes = 32 * 1024 * 1024
 
 /** Behind a load balancer, only the backup's cluster file has the addresses. */
@@ -31,7 +37,8 @@ async function readAddressesInBackup(
   backup: Manifest,
   identity: string | undefined,
 ): Promise<readonly string[] | undefined> {
-  const [store, object] = [await ctx.store(), backup.objects.find(each => hasObjectKind(each, 'cluster-file'))]
+  const store = await ctx.store()
+  const object = backup.objects.find(each => hasObjectKind(each, 'cluster-file'))
   if (!object || (await findDamagedObjects(store, ctx.file.cluster.name, backup, [object])).length > 0) return undefined
   const { source } = pinFirstBackupObjectOfKind(store.where, backup, 'cluster-file', { identity })
   const { plain } = await openBackupObjectPinnedByDigest(ctx, source)
@@ -47,25 +54,17 @@ export async function findFormerAddresses(
   ctx: ClusterContext,
   backup: Manifest,
   { masterList }: InstalledDcos,
-  {
-    identity,
-    lists,
-    replaced,
-  }: {
-    readonly replaced: readonly string[]
-    readonly identity: string | undefined
-    readonly lists: readonly MemberList[]
-  },
+  { identity, lists, replaced }: AddressSources,
 ): Promise<readonly string[]> {
   const now = ctx.file.masters.map(({ address }) => address)
-  const then = masterList ?? (await readAddressesInBackup(ctx, backup, identity))
-  if (then && then.length !== now.length)
+  const backedUp = masterList ?? (await readAddressesInBackup(ctx, backup, identity))
+  if (backedUp && backedUp.length !== now.length)
     throw refusedError(
-      `The backup is of ${formatCount(then.length, 'master')}, and the cluster file has ${now.length}. DC/OS can't change their number.`,
-      `list ${formatCount(then.length, 'machine')} under \`masters\` in the cluster file`,
+      `The backup is of ${formatCount(backedUp.length, 'master')}, and the cluster file has ${now.length}. DC/OS can't change their number.`,
+      `list ${formatCount(backedUp.length, 'machine')} under \`masters\` in the cluster file`,
     )
   // The databases' lists come last, because they also keep masters that were replaced long ago.
-  const former = [...new Set([...(then ?? lists.flatMap(({ addresses }) => addresses)), ...replaced])].filter(
+  const former = [...new Set([...(backedUp ?? lists.flatMap(({ addresses }) => addresses)), ...replaced])].filter(
     each => !now.includes(each),
   )
   await refuseAnsweringMasters(ctx, former)

@@ -1,6 +1,6 @@
 // Plans `dcosctl recover`, and refuses if it would not be safe.
 
-import { buildRecoveryPlan } from '../../../runbooks/recover.ts'
+import { buildRecoveryPlan, type RecoveryOptions } from '../../../runbooks/recover.ts'
 import { emptyMachineAcceptFlagValue } from '../../../runbooks/reinstall.ts'
 import { refusedError } from '../../base/errors.ts'
 import { suggest } from '../../base/text/suggestion.ts'
@@ -36,7 +36,7 @@ import { judgeTasks, refuseOtherCluster, refuseUpgradedAgents } from './judge-ag
 import { assessAddressChange } from './new-addresses.ts'
 import { findAddressesOnAgents, findFormerAddresses } from './old-masters.ts'
 import { describeAgents, describeDataSources, describeMasters } from './preview.ts'
-import { surveyAgents } from './survey-agents.ts'
+import { type SurveyedAgent, surveyAgents } from './survey-agents.ts'
 import { type SurveyedMaster, surveyMasters } from './survey-masters.ts'
 
 export interface RecoveryRequest extends BackupAccess {
@@ -155,23 +155,11 @@ export async function planRecovery(
     packages,
     holds: masters.map(({ node, status }) => ({ do: 'hold-master', node, hadClusterId: status.clusterId ?? null })),
     files,
-    installs: ctx.file.masters.flatMap(({ name: node, address }) =>
-      script && toInstall.includes(node)
-        ? [
-            {
-              do: 'install-node',
-              node,
-              address,
-              role: 'master',
-              version,
-              url: script.url,
-              sha256: script.sha256,
-              resolvers,
-              inRecovery: true,
-            } as const,
-          ]
-        : [],
-    ),
+    installs: ctx.file.masters.flatMap(({ name: node, address }): RecoveryOptions['installs'] => {
+      if (!script || !toInstall.includes(node)) return []
+      const { url, sha256 } = script
+      return [{ do: 'install-node', node, address, role: 'master', version, url, sha256, resolvers, inRecovery: true }]
+    }),
     ...buildDataSteps(facts, sources, keepsIam, applications?.edits),
     formerAddresses: former,
     masterLists:
@@ -199,11 +187,7 @@ const listRegisteredHosts = (masters: readonly SurveyedMaster[]): readonly strin
   masters.flatMap(({ logs }) => (logs && 'data' in logs ? logs.data.agents.map(({ hostname }) => hostname) : []))
 
 /** Finds the other cluster ids in the masters' id files and data, and on the agents. */
-function listOtherClusterIds(
-  masters: readonly SurveyedMaster[],
-  agents: Awaited<ReturnType<typeof surveyAgents>>,
-  ownId: string,
-) {
+function listOtherClusterIds(masters: readonly SurveyedMaster[], agents: readonly SurveyedAgent[], ownId: string) {
   const identities = masters.flatMap(({ node, status, clusterId }) => [
     { node, isEmpty: status.roles.length === 0 || status.clusterId === undefined, otherId: undefined },
     ...[...new Set([status.clusterId, clusterId])].flatMap(id =>
@@ -245,8 +229,8 @@ const iamTimeoutMs = 20_000
 
 async function isIamAnswering(ctx: ClusterContext, masters: readonly SurveyedMaster[]): Promise<boolean> {
   const signal = AbortSignal.timeout(iamTimeoutMs)
-  const asked = await Promise.allSettled(
+  const answers = await Promise.allSettled(
     masters.map(({ node }) => iamAnswersCheck({ ask: 'iam-answers', node }, ctx, signal)),
   )
-  return asked.some(answer => answer.status === 'fulfilled' && answer.value.well)
+  return answers.some(answer => answer.status === 'fulfilled' && answer.value.well)
 }

@@ -57,7 +57,7 @@ interface StoreSearchResult {
   readonly hasCopy: boolean
   /** The store's newest suitable good backup, and a newer suitable one that is flawed. */
   readonly candidates: readonly Candidate[]
-  readonly trouble?: string
+  readonly failure?: string
 }
 
 /**
@@ -84,7 +84,7 @@ export async function findRestoreAlternatives(
           store,
           hasCopy: false,
           candidates: [],
-          trouble: errorMessage(error),
+          failure: errorMessage(error),
         }),
       ),
     ),
@@ -106,8 +106,8 @@ export async function findRestoreAlternatives(
   ]
   return [
     ...(suggestions.length > 0 ? suggestions : ['there is no other good backup that this can be restored from']),
-    ...searches.flatMap(({ store, trouble }) =>
-      trouble ? `store ${store} may have one, but can't be read: ${trouble}` : [],
+    ...searches.flatMap(({ store, failure }) =>
+      failure ? `store ${store} may have one, but can't be read: ${failure}` : [],
     ),
   ]
 }

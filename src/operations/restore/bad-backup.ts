@@ -57,23 +57,23 @@ const damageError = ({ backup }: Manifest, damaged: readonly DamagedObject[], ca
  */
 export async function checkBackupRestorable(
   ctx: ClusterContext,
-  asked: RestoreAttempt,
+  attempt: RestoreAttempt,
   backup: Manifest,
 ): Promise<readonly string[]> {
   const isEmpty = isBackupOfEmptyTree(backup)
   const emptyText = `${backup.backup} ${emptyTreeText}. It may have been taken after the loss.`
-  if (isEmpty && asked.what === 'zookeeper')
-    throw await withRestoreAlternatives(ctx, asked, refusedError(emptyText), backup.backup)
+  if (isEmpty && attempt.what === 'zookeeper')
+    throw await withRestoreAlternatives(ctx, attempt, refusedError(emptyText), backup.backup)
   const isDenied = (error: unknown) => error instanceof StoreError && error.trouble === 'denied'
   const catalog = await ignoreMissing(getBackupCatalog(ctx), isDenied)
   const entry = await catalog?.get(backup.backup)
   if (!catalog || entry?.is !== 'whole') return []
-  const { what } = asked
+  const { what } = attempt
   const needed = getObjectsForRestore(backup, what).map(({ name }) => name)
   const lost = entry.lost.filter(({ object }) => needed.includes(object))
   // Refuse only if all needed objects are lost: one copy of the replicated logs is enough.
   if (lost.length > 0 && lost.length === needed.length)
-    throw await withRestoreAlternatives(ctx, asked, damageError(backup, lost), backup.backup)
+    throw await withRestoreAlternatives(ctx, attempt, damageError(backup, lost), backup.backup)
   // Compare with earlier backups, ignoring store errors: a problem with another backup must not stop the restore of
   // this one.
   const losses = await ignoreMissing(

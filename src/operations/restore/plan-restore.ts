@@ -123,15 +123,15 @@ export async function planRestoreFromRequest(
       suggest`see:  dcosctl restore --help`,
     )
   const at = from.at === null ? undefined : parseAtFlag(from.at)
-  const [into, node, identity] = [from.into ?? undefined, from.node ?? undefined, from.identity ?? undefined]
+  const node = from.node ?? undefined
   const options = {
     only,
     at,
-    into,
+    into: from.into ?? undefined,
     how: from.how,
     skipCountersAbove,
     node,
-    identity,
+    identity: from.identity ?? undefined,
     otherCluster,
     accepted: acceptable,
   }

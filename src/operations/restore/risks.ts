@@ -1,10 +1,11 @@
 // Refuses a restore or a recovery until the operator has accepted its risks by name.
 
-import { DcosctlError } from '../../base/errors.ts'
+import { refusedError } from '../../base/errors.ts'
 import { shell, suggest } from '../../base/text/suggestion.ts'
 import { type AcceptedRisk, isAccepted } from '../../plan/types.ts'
 
 export interface Risk {
+  /** The `--accept` value. */
   readonly name: string
   /** The sentence that explains the risk. */
   readonly description: string
@@ -18,9 +19,8 @@ export function requireAccepted(risks: readonly Risk[], accepted: readonly Accep
   const open = risks.filter(({ name }) => !isAccepted(accepted, name))
   if (open.length === 0) return accepted.filter(({ what }) => risks.some(({ name }) => name === what))
   const flags = [...new Set(open.map(({ name }) => name))].map(name => shell`--accept ${name}`)
-  throw new DcosctlError('REFUSED', {
-    what: open.map(({ description }) => description),
-    state: 'Nothing was changed.',
-    next: [suggest`if you accept that, add:  ${flags} ${accepted.length === 0 ? shell`--reason '…'` : []}`],
-  })
+  throw refusedError(
+    open.map(({ description }) => description),
+    suggest`if you accept that, add:  ${flags} ${accepted.length === 0 ? shell`--reason '…'` : []}`,
+  )
 }

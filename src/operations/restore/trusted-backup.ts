@@ -10,13 +10,8 @@ import type { Manifest } from '../../store/manifest.ts'
 import { checkBackupSignature, formatSignatureStatus, type SignatureStatus } from '../../store/signed.ts'
 import { applicationRiskNames } from './applications/risk-names.ts'
 import { otherClusterRisk } from './other-cluster.ts'
+import type { Risk } from './risks.ts'
 import { unhealthyMasterAcceptFlagValue } from './zookeeper/rebuild-sources.ts'
-
-interface Risk {
-  /** The `--accept` value that accepts this risk. */
-  readonly accept: string
-  readonly says: string
-}
 
 /** The `--accept` value for replacing an IAM database that can't be dumped first. */
 export const unsavedIamAcceptFlagValue = 'unsaved-iam'
@@ -66,12 +61,12 @@ export async function loadTrustedBackup(
     ...getSignatureRisks(signed),
     ...(lacksRequiredEncryption(ctx.file, manifest) ? [unencryptedRisk] : []),
   ]
-  const refused = lacks.filter(({ accept }) => !isAccepted(accepted, accept))
+  const refused = lacks.filter(({ name }) => !isAccepted(accepted, name))
   if (refused.length === 0)
-    return { manifest, accepted: accepted.filter(({ what }) => lacks.some(({ accept }) => accept === what)) }
-  const flags = refused.map(({ accept }) => shell`--accept ${accept}`)
+    return { manifest, accepted: accepted.filter(({ what }) => lacks.some(({ name }) => name === what)) }
+  const flags = refused.map(({ name }) => shell`--accept ${name}`)
   throw new DcosctlError('REFUSED', {
-    what: `${manifest.backup} can't be trusted: ${refused.map(({ says }) => says).join('; ')}.`,
+    what: `${manifest.backup} can't be trusted: ${refused.map(({ description }) => description).join('; ')}.`,
     state: `Nothing was changed. Anybody who can write to ${store.where} can make or change backups there.`,
     next: [
       ...(signed.by === 'trusted'
@@ -84,14 +79,13 @@ export async function loadTrustedBackup(
 
 function getSignatureRisks(signed: SignatureStatus): readonly Risk[] {
   if (signed.by === 'trusted') return []
-  return [
-    { accept: signed.by === 'nobody' ? 'unsigned-backup' : signed.by, says: `it is ${formatSignatureStatus(signed)}` },
-  ]
+  const name = signed.by === 'nobody' ? 'unsigned-backup' : signed.by
+  return [{ name, description: `it is ${formatSignatureStatus(signed)}` }]
 }
 
 const unencryptedRisk: Risk = {
-  accept: 'plain-backup',
-  says: 'it is not encrypted, and the cluster file requires encryption',
+  name: 'plain-backup',
+  description: 'it is not encrypted, and the cluster file requires encryption',
 }
 
 export const lacksRequiredEncryption = ({ encryption = 'none' }: ClusterContext['file'], manifest: Manifest): boolean =>

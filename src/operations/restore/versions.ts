@@ -8,7 +8,7 @@ import { fetchNodeStatus } from '../../cluster/discovery/node.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import { checkDcosVersionAllowsRestore } from '../../store/restorable.ts'
 
-export interface CurrentAndBackupDcosVersions {
+interface CurrentAndBackupDcosVersions {
   readonly now: string
   /** The DC/OS version that the backup was taken from; undefined if it doesn't say. */
   readonly taken: string | undefined

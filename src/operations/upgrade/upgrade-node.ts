@@ -19,7 +19,7 @@ import { hasInstalled, type NodeStatus } from '../../cluster/dcos/node.ts'
 import { fetchNodeStatus, runAsRootOnNode } from '../../cluster/discovery/node.ts'
 import { StepInDoubtError } from '../../engine/errors.ts'
 import type { StepContext } from '../../engine/ports.ts'
-import type { ActionOf } from '../../plan/actions.ts'
+import type { PinnedUpgradeScript } from '../../plan/actions.ts'
 import { getDownloadVariables } from './download-script.ts'
 
 const upgradeScript = readScript(import.meta, 'scripts/upgrade.sh')
@@ -32,13 +32,13 @@ export const upgradeNodeHandler: ActionHandler<'upgrade-node'> = {
     const step = await probeNodeScriptState(ctx, node, stepContext)
     if (step.state === 'running') return 'under-way'
     if (step.state === 'unclear') return step
-    const answer = await fetchNodeStatus(ctx, node)
-    if (answer.brokenSwap) return { unclear: formatInterruptedInstall(node, answer.brokenSwap), canRepair: true }
+    const status = await fetchNodeStatus(ctx, node)
+    if (status.brokenSwap) return { unclear: formatInterruptedInstall(node, status.brokenSwap), canRepair: true }
     // A reboot finishes an interrupted installation, but doesn't start the services.
-    if (isInstalled(answer, script)) return answer.isStopped ? 'absent' : 'in-place'
-    if (answer.version === script.from) return 'absent'
+    if (isInstalled(status, script)) return status.isStopped ? 'absent' : 'in-place'
+    if (status.version === script.from) return 'absent'
     return {
-      unclear: `${node} runs ${answer.version ?? 'an unknown version'}, neither ${script.from} nor ${script.to}`,
+      unclear: `${node} runs ${status.version ?? 'an unknown version'}, neither ${script.from} nor ${script.to}`,
     }
   },
 
@@ -58,24 +58,24 @@ export const upgradeNodeHandler: ActionHandler<'upgrade-node'> = {
     const text = withVariables(stepContext.repairs ? repairScript : upgradeScript, variables)
     const ended = await runOrReattachNodeScript(ctx, { node, script: text, says }, stepContext)
     const wasCutOff = ended.state === 'lost'
-    const answer = await (wasCutOff ? waitForBootRecovery(ctx, node, stepContext) : fetchNodeStatus(ctx, node))
-    if (answer.brokenSwap) {
+    const status = await (wasCutOff ? waitForBootRecovery(ctx, node, stepContext) : fetchNodeStatus(ctx, node))
+    if (status.brokenSwap) {
       const reason = stepContext.repairs ? `. The repair did not succeed.${formatLastScriptOutput(ended)}` : ''
-      throw new StepInDoubtError(formatInterruptedInstall(node, answer.brokenSwap) + reason, { canRepair: true })
+      throw new StepInDoubtError(formatInterruptedInstall(node, status.brokenSwap) + reason, { canRepair: true })
     }
-    if (wasCutOff && isInstalled(answer, script) && answer.isStopped) await startStoppedServices(ctx, node)
-    const runs = `${node} runs ${answer.version ?? 'an unknown version'}`
-    const isThere = isInstalled(answer, script)
+    if (wasCutOff && isInstalled(status, script) && status.isStopped) await startStoppedServices(ctx, node)
+    const runs = `${node} runs ${status.version ?? 'an unknown version'}`
+    const isThere = isInstalled(status, script)
     if (ended.state === 'ended' && ended.exit === 0 && isThere) return runs
     if (wasCutOff && isThere) return `${runs}; its script was interrupted: ${ended.why}`
-    const lacks = answer.version === script.to && !isThere ? ' without the new configuration' : ''
+    const lacks = status.version === script.to && !isThere ? ' without the new configuration' : ''
     throw new OperationError(
       `${describeScriptFailure(says, ended)}, and ${runs}${lacks}.${formatLastScriptOutput(ended)}`,
     )
   },
 }
 
-const isInstalled = (status: NodeStatus, { to, packages }: Script): boolean =>
+const isInstalled = (status: NodeStatus, { to, packages }: PinnedUpgradeScript): boolean =>
   hasInstalled(status, { version: to, packages })
 
 /** Starts the services that pkgpanda stopped. Its recovery at boot doesn't start them. */
@@ -95,21 +95,19 @@ async function waitForBootRecovery(
   node: string,
   { signal, log }: StepContext,
 ): Promise<NodeStatus> {
-  const begun = performance.now()
-  let told = false
+  const startedAtMs = performance.now()
+  let hasLogged = false
   for (;;) {
-    const answer = await fetchNodeStatus(ctx, node)
-    if (!answer.brokenSwap || performance.now() - begun > setupTimeoutMs) return answer
-    if (!told)
+    const status = await fetchNodeStatus(ctx, node)
+    if (!status.brokenSwap || performance.now() - startedAtMs > setupTimeoutMs) return status
+    if (!hasLogged)
       log(
         `the script was interrupted; waiting up to ${setupTimeoutMs / 1000} s for the boot to finish the installation`,
       )
-    told = true
+    hasLogged = true
     await wait(setupPollIntervalMs, undefined, { signal })
   }
 }
 
 const formatInterruptedInstall = (node: string, sign: string): string =>
   `the installation of packages was interrupted on ${node} (${sign}), and its services are stopped. dcosctl can repair it`
-
-type Script = ActionOf<'upgrade-node'>['script']

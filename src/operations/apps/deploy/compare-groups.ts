@@ -19,7 +19,8 @@ export function planGroupChanges(
   const mayChange = (id: string) =>
     current.has(id) ? how !== 'merge' && isWithinGroup(id, scope) : needed.has(id) || isWithinGroup(id, scope)
   const withOtherRoles = findGroupsGettingDefaultRole(wanted, live)
-  const [before, after]: [MarathonGroupChange[], MarathonGroupChange[]] = [[], []]
+  const before: MarathonGroupChange[] = []
+  const after: MarathonGroupChange[] = []
   for (const id of [...new Set([...needed, ...stated.keys()])].filter(mayChange).toSorted()) {
     const hasRole = isTopLevelId(id) && supportsAppRoles(live.settings)
     const goal: GroupSettings = { ...stated.get(id), id, ...(hasRole ? {} : { enforceRole: undefined }) }

@@ -16,10 +16,10 @@ export function compareApps(
   current: readonly AppOrPod[],
   settings: MarathonSettings,
 ): readonly ComparedApp[] {
-  const live = new Map(current.map(held => [held.id, held]))
+  const live = new Map(current.map(app => [app.id, app]))
   const wantedIds = new Set(wanted.map(({ id }) => id))
   return [
-    ...wanted.map(held => compare(held, live.get(held.id), settings)),
+    ...wanted.map(app => compare(app, live.get(app.id), settings)),
     ...current.filter(({ id }) => !wantedIds.has(id)).map(toSurplus),
   ]
 }

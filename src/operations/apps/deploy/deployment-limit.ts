@@ -18,24 +18,24 @@ const pollIntervalMs = 2_000
  * change the app meanwhile.
  */
 export const retryOnDeploymentLimit = <A extends { readonly do: string; readonly within: number }>(
-  does: EngineActionHandler<A, ClusterContext>,
+  handler: EngineActionHandler<A, ClusterContext>,
 ): EngineActionHandler<A, ClusterContext> => ({
-  ...does,
+  ...handler,
   async perform(action, ctx, stepContext) {
-    const begun = performance.now()
+    const startedAtMs = performance.now()
     let last = ''
     for (;;) {
       try {
-        return await does.perform(action, ctx, stepContext)
+        return await handler.perform(action, ctx, stepContext)
       } catch (error) {
         if (!(error instanceof TooManyDeploymentsError)) throw error
       }
-      const { state, advice } = await describeDeploymentLimit((await findMarathonLeader(ctx)).marathon)
-      if (performance.now() - begun > action.within * 1000) throw new OperationError(`${state}. ${advice}`)
+      const { state, suggestion } = await describeDeploymentLimit((await findMarathonLeader(ctx)).marathon)
+      if (performance.now() - startedAtMs > action.within * 1000) throw new OperationError(`${state}. ${suggestion}`)
       if (state !== last) stepContext.log(state)
       last = state
       await wait(pollIntervalMs, undefined, { signal: stepContext.signal })
-      const probed = await does.probe(action, ctx, stepContext)
+      const probed = await handler.probe(action, ctx, stepContext)
       if (typeof probed === 'object') throw new OperationError(probed.unclear)
     }
   },
@@ -48,6 +48,6 @@ async function describeDeploymentLimit(marathon: HttpService) {
   return {
     state: `Marathon runs ${running.length} deployments and allows no more${reasons}`,
     // Suggest --stop, because at its limit Marathon refuses rollbacks too.
-    advice: `Give them what they need, or stop one: \`dcosctl apps cancel --stop ${shellQuoteIfNeeded((waiting[0] ?? running[0])?.id ?? 'ID')}\``,
+    suggestion: `Give them what they need, or stop one: \`dcosctl apps cancel --stop ${shellQuoteIfNeeded((waiting[0] ?? running[0])?.id ?? 'ID')}\``,
   }
 }

@@ -39,11 +39,11 @@ export async function waitForAppDeployments(
   { signal, log }: StepContext,
 ): Promise<void> {
   const { kind, id, within } = app
-  const begun = performance.now()
-  let told = ''
+  const startedAtMs = performance.now()
+  let lastLogged = ''
   const emit = (text: string) => {
-    if (text !== told) log(text)
-    told = text
+    if (text !== lastLogged) log(text)
+    lastLogged = text
   }
   for (;;) {
     signal.throwIfAborted()
@@ -58,8 +58,12 @@ export async function waitForAppDeployments(
       underWay = []
       emit(`${id}: ${errorMessage(error)}`)
     }
-    if (performance.now() - begun > within * 1000)
-      throw timeoutError(app, underWay, [told, ...(await getWaitReasons(ctx, underWay).catch(() => []))].join('; '))
+    if (performance.now() - startedAtMs > within * 1000)
+      throw timeoutError(
+        app,
+        underWay,
+        [lastLogged, ...(await getWaitReasons(ctx, underWay).catch(() => []))].join('; '),
+      )
     await wait(pollIntervalMs, undefined, { signal })
   }
 }

@@ -63,9 +63,9 @@ async function readAppsFromFile({ file, sha256: wanted }: Extract<AppDefinitionS
  * @throws DcosctlError USAGE for an id that Marathon would refuse
  */
 export function parseAppsAndGroups(value: unknown, file: string): AppsAndGroups {
-  const found = findAppDefinitions(new DefinitionValueWithPath(value))
-  const bodies = findGroupDefinitions(new DefinitionValueWithPath(value))
-  const wrong = [...found, ...bodies].find(
+  const definitions = findAppDefinitions(new DefinitionValueWithPath(value))
+  const groupDefinitions = findGroupDefinitions(new DefinitionValueWithPath(value))
+  const wrong = [...definitions, ...groupDefinitions].find(
     ({ kind, id }) => !appIdSchema.safeParse(id).success || (id === '/' && kind !== 'group'),
   )
   const suggestion = suggest`see all mistakes:  dcosctl apps lint ${file}`
@@ -74,10 +74,10 @@ export function parseAppsAndGroups(value: unknown, file: string): AppsAndGroups 
       `The id of ${wrong.kind === 'app' ? 'an' : 'a'} ${wrong.kind} in ${file} is ${JSON.stringify(wrong.top.at('id').value) ?? 'missing'}.`,
       suggestion,
     )
-  const groups = bodies.map(readGroupSettings)
+  const groups = groupDefinitions.map(readGroupSettings)
   const stray = groups.find(({ dependencies = [] }) => dependencies.some(id => !appIdSchema.safeParse(id).success))
   if (stray) throw usageError(`A dependency of ${stray.id} in ${file} is no id.`)
-  const apps = found.map(definition => {
+  const apps = definitions.map(definition => {
     const { data } = appDefinitionSchema.safeParse(toDefinitionWithAbsoluteIds(definition))
     if (!data) throw usageError(`${definition.id} in ${file} has a value that JSON does not know.`, suggestion)
     return { kind: definition.kind, id: definition.id, definition: data }

@@ -27,7 +27,8 @@ export function labelAsNewerForMarathonLb(
   // with a missing date.
   const before = Date.parse(`${(older && getAppLabel(older, haproxyDeploymentStartedAtLabel)) ?? ''}Z`)
   const date = new Date(Math.max(now.getTime(), Number.isNaN(before) ? 0 : before + 1000))
-  return withLabels(wanted, { [haproxyDeploymentStartedAtLabel]: date.toISOString().slice(0, -1) })
+  const labels = isObject(wanted.labels) ? wanted.labels : {}
+  return { ...wanted, labels: { ...labels, [haproxyDeploymentStartedAtLabel]: date.toISOString().slice(0, -1) } }
 }
 
 export interface TemporaryBlueGreenApp {
@@ -43,11 +44,11 @@ export interface TemporaryBlueGreenApp {
  */
 export function buildTemporaryBlueGreenDefinition(
   wanted: AppDefinition,
-  living: AppDefinition,
+  running: AppDefinition,
   { id, instances, was }: TemporaryBlueGreenApp,
 ): AppDefinition {
   const { portDefinitions, container, ...rest } = wanted
-  const served = getServicePorts(normalizeDefinition('app', living)).map(({ number: port }, index) => [
+  const served = getServicePorts(normalizeDefinition('app', running)).map(({ number: port }, index) => [
     `HAPROXY_${index}_PORT`,
     String(port),
   ])
@@ -76,8 +77,3 @@ const withFreePorts = (container: Json): Json =>
 /** Sets the port to 0, which lets Marathon choose one. */
 const withAutoPort = (definition: Json, field: 'port' | 'servicePort'): Json =>
   isObject(definition) ? { ...definition, [field]: 0 } : definition
-
-const withLabels = (definition: AppDefinition, labels: Readonly<Record<string, string>>): AppDefinition => ({
-  ...definition,
-  labels: { ...(isObject(definition.labels) ? definition.labels : {}), ...labels },
-})

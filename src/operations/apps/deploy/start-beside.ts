@@ -63,16 +63,7 @@ async function readState({ id, beside, instances, was, source }: ActionOf<'start
     fetchMarathonSettingsForApp(marathon, id),
   ])
   if (!old) throw new OperationError(`${beside} is not there any more`)
-  return {
-    marathon,
-    settings,
-    old,
-    current,
-    underWay,
-    wanted: buildTemporaryBlueGreenDefinition(normalizeDefinition('app', definition, settings), old, {
-      id,
-      instances,
-      was,
-    }),
-  }
+  const normalized = normalizeDefinition('app', definition, settings)
+  const wanted = buildTemporaryBlueGreenDefinition(normalized, old, { id, instances, was })
+  return { marathon, settings, old, current, underWay, wanted }
 }

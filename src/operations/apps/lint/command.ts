@@ -118,13 +118,11 @@ export function lintFindingsError(findings: readonly LintFinding[], least: Sever
 export function explainLintRule(id: string): LintRuleInfo {
   const found = allLintRules.find(rule => rule.id === id)
   if (found) return { id: found.id, severity: found.severity, why: found.why }
-  const meant = findClosestWord(
-    id,
-    allLintRules.map(rule => rule.id),
-  )
+  const ids = allLintRules.map(rule => rule.id)
+  const meant = findClosestWord(id, ids)
   throw usageError(
     `There is no rule ${id}.`,
     ...(meant === undefined ? [] : [suggest`did you mean this?  dcosctl apps lint --explain ${meant}`]),
-    `one of: ${allLintRules.map(rule => rule.id).join(', ')}`,
+    `one of: ${ids.join(', ')}`,
   )
 }

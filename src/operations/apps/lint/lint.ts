@@ -78,7 +78,8 @@ export function lintDefinitions(
   const file = new DefinitionValueWithPath(source.value)
   const definitions = findDefinitions(file)
   const workloads = definitions.filter(definition => definition.kind !== 'group')
-  const [findings, fixes]: [LintFinding[], LintFix[]] = [[], []]
+  const findings: LintFinding[] = []
+  const fixes: LintFix[] = []
   const add = (
     app: string,
     { id: rule, severity }: LintRuleInfo,

@@ -84,10 +84,7 @@ const fieldsByPlaceholder: readonly (readonly [place: RegExp, fields: readonly s
   [/^unreachableStrategy\./, ['unreachableStrategy']],
 ]
 
-function undecidedFields(
-  { top, group }: LocatedValidationIssue['of'],
-  objections: readonly DefinitionIssue[],
-): ReadonlySet<string> {
+function undecidedFields({ top, group }: FoundDefinition, objections: readonly DefinitionIssue[]): ReadonlySet<string> {
   const places = objections
     .filter(({ path }) => hasTemplatePlaceholder(top.at(...path).text ?? ''))
     .map(({ path }) => path.join('.'))
@@ -102,7 +99,7 @@ function undecidedFields(
  * that only follow from a wrongly typed value.
  */
 function locateObjections(
-  of: LocatedValidationIssue['of'],
+  of: FoundDefinition,
   objections: readonly DefinitionIssue[],
 ): readonly LocatedValidationIssue[] {
   const fieldOf = ({ path }: DefinitionIssue) => path.slice(0, path[0] === 'containers' ? 3 : 2).join('/')

@@ -44,7 +44,8 @@ export const findAgentsThatFitOneInstance = (workload: NormalizedAppOrPod, clust
  * The size limits of the agent lookup caches. A candidate agent takes 8 bytes in each cached list, plus about 100 bytes
  * once per set of roles.
  */
-const [maxCachedCandidates, maxCachedCapacities] = [3_000_000, 300_000]
+const maxCachedCandidates = 3_000_000
+const maxCachedCapacities = 300_000
 
 const largeEnough = memoizePerAgentList(
   maxCachedCandidates,

@@ -144,7 +144,7 @@ export function describeStartByUnit(facts: UnitFacts, needed: readonly UnitFacts
       ...listOutputFiles(files),
       ...commands.slice(0, -1),
     ],
-    unitsNotTried: needed.filter(failure => !isRootsTask(failure)).map(({ unit }) => unit.get('Id')),
+    unitsNotTried: needed.filter(other => !isRootsTask(other)).map(({ unit }) => unit.get('Id')),
     start: commands.at(-1) ?? { script: 'echo the unit has no ExecStart; exit 1', isPrivileged: false },
     kind: unit.get('RemainAfterExit') === 'yes' && !isDaemon ? 'either' : isDaemon ? 'daemon' : 'foreground',
   }

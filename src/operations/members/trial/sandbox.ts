@@ -218,7 +218,8 @@ export class Sandbox {
 
 /** The function takes the processor time of the trial so far, and the number of its threads that want to run. */
 function createStallDetector(): (activity: readonly number[] | undefined) => boolean {
-  let [lastTicks, busyAt] = [0, performance.now()]
+  let lastTicks = 0
+  let busyAt = performance.now()
   return ([ticks = 0, busyThreads = 1] = []) => {
     if (busyThreads > 0 || Math.abs(ticks - lastTicks) > idleTicks) busyAt = performance.now()
     lastTicks = ticks

@@ -37,7 +37,8 @@ export async function compareServedTree(
   client: BatchClient,
   tree: DataTree,
 ): Promise<{ readonly znodes: number; readonly difference: string | undefined }> {
-  let [znodes, differing] = [0, 0]
+  let znodes = 0
+  let differing = 0
   let first: string | undefined
   await readEachServedZnode(client, tree, (key, znode, served) => {
     znodes++

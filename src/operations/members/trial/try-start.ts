@@ -48,14 +48,15 @@ export async function tryStart(ctx: ClusterContext, order: TrialOrder, signal: A
 }
 
 async function tryOnce(ctx: ClusterContext, order: TrialOrder, signal: AbortSignal): Promise<TrialResult> {
-  const found = await inspectHostForTrial(ctx, order.node)
-  if (found.failure !== undefined) return { is: 'failed', why: `can't be started: ${found.failure}`, losesData: false }
-  if (found.leftOut !== undefined) return { is: 'left-out', why: found.leftOut }
+  const preconditions = await inspectHostForTrial(ctx, order.node)
+  if (preconditions.failure !== undefined)
+    return { is: 'failed', why: `can't be started: ${preconditions.failure}`, losesData: false }
+  if (preconditions.leftOut !== undefined) return { is: 'left-out', why: preconditions.leftOut }
   const host = await ctx.hosts.host(order.node)
   const sandbox = await Sandbox.create(host, signal)
   try {
-    await sandbox.prepare(found, await order.listChanges(host, sandbox.folder))
-    return { is: 'passed', notTried: await runTrial(ctx, order, found, host, sandbox) }
+    await sandbox.prepare(preconditions, await order.listChanges(host, sandbox.folder))
+    return { is: 'passed', notTried: await runTrial(ctx, order, preconditions, host, sandbox) }
   } catch (error) {
     if (error instanceof TrialLeftOutError) return { is: 'left-out', why: error.message }
     if (!(error instanceof TrialFailedError)) throw error

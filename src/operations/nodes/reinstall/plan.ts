@@ -23,18 +23,17 @@ import type { DcosPlan } from '../../../plan/dcos-plan.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { webUrlSchema } from '../../../plan/values.ts'
 import { sha256Hex } from '../../../store/bytes.ts'
+import type { AcceptRiskFlagValues } from '../../upgrade/risks.ts'
 import { resolveNodeSelection } from '../choose-nodes.ts'
 import { findExhibitorTlsFilesInBackup } from './exhibitor-tls.ts'
 import { fetchNodeDcosInventory, type NodeDcosInventory } from './inventory.ts'
 import { planAgentReinstall } from './plan-agent.ts'
 import { requireInstallerMatchesMasters } from './same-configuration.ts'
 
-export interface ReinstallFlags {
+export interface ReinstallFlags extends Pick<AcceptRiskFlagValues, 'accept' | 'reason'> {
   readonly 'script-url'?: string | undefined
   readonly agent?: 'private' | 'public' | undefined
   readonly identity?: string | undefined
-  readonly accept?: readonly string[] | undefined
-  readonly reason?: string | undefined
 }
 
 const manualReinstallSuggestion = 'see "Reinstalling by hand" in runbooks/nodes.md'
@@ -161,11 +160,11 @@ async function pinScript(ctx: ClusterContext, masters: readonly NodeDcosInventor
       prefixSuggestion('or ', another),
     )
   })
-  const found = parseInstallScriptCommit(text)
-  if (!found) throw refusedError(`${url} is not a dcos_install.sh.`, another)
-  if (found !== commit)
+  const scriptCommit = parseInstallScriptCommit(text)
+  if (!scriptCommit) throw refusedError(`${url} is not a dcos_install.sh.`, another)
+  if (scriptCommit !== commit)
     throw refusedError(
-      `${url} does not install ${version}, which the masters run: its commit is ${found.slice(0, 12)}, theirs is ${commit.slice(0, 12)}.`,
+      `${url} does not install ${version}, which the masters run: its commit is ${scriptCommit.slice(0, 12)}, theirs is ${commit.slice(0, 12)}.`,
       suggest`if you have just upgraded the masters:  dcosctl upgrade finish`,
       prefixSuggestion('or ', another),
     )

@@ -3,6 +3,7 @@
 import type { Suggestion } from '../../../base/text/suggestion.ts'
 import type { ZnodeEdits } from '../../../plan/actions.ts'
 import type { RestoreMode } from '../../../plan/types.ts'
+import type { Risk } from '../risks.ts'
 import type { KafkaLogDirReport } from './kafka/replica-report.ts'
 
 export interface ApplicationZnode {
@@ -50,10 +51,7 @@ export interface ApplicationOptions {
   readonly nowMs: number
 }
 
-export interface ApplicationRisk {
-  /** The `--accept` value. */
-  readonly name: string
-  readonly description: string
+export interface ApplicationRisk extends Risk {
   /** The ways to avoid the risk, then how to accept it. */
   readonly next: readonly Suggestion[]
 }

@@ -35,15 +35,10 @@ export const applicationsStoppedCheck: GateCheck<'applications-stopped'> = async
       return { well: false, unknown: true, wanted, saw: errorMessage(error), remedy }
     }
     if (!(error instanceof NoZookeeperServerError)) throw error
-    return applications.every(({ mayBeUnreadable }) => mayBeUnreadable)
-      ? { well: true, wanted, saw: 'ZooKeeper still does not answer; the plan has your word' }
-      : {
-          well: false,
-          unknown: true,
-          wanted,
-          saw: errorMessage(error),
-          remedy: prefixSuggestion('start ZooKeeper, or ', planAgain),
-        }
+    if (applications.every(({ mayBeUnreadable }) => mayBeUnreadable))
+      return { well: true, wanted, saw: 'ZooKeeper still does not answer; the plan has your word' }
+    const remedy = prefixSuggestion('start ZooKeeper, or ', planAgain)
+    return { well: false, unknown: true, wanted, saw: errorMessage(error), remedy }
   }
 }
 

@@ -1,6 +1,6 @@
 // Finds the applications whose data a restore touches, and turns their rules into notes, edits and refusals. Pure.
 
-import { DcosctlError } from '../../../base/errors.ts'
+import { refusedError } from '../../../base/errors.ts'
 import { formatShortList } from '../../../base/text/format-list.ts'
 import { suggest, uniqueSuggestions } from '../../../base/text/suggestion.ts'
 import { isAtOrBelow } from '../../../formats/zookeeper/znode-path.ts'
@@ -38,7 +38,7 @@ export interface ZookeeperRestoreFacts {
   readonly top: string
   readonly how: RestoredInstallation['how']
   /** For a merge, the paths that it would change. Other restores may change all below `top`. */
-  readonly changedPaths?: readonly string[]
+  readonly changedPaths?: readonly string[] | undefined
   /** True if the znodes are restored to another path. */
   readonly isCopy?: boolean
   /** The installations that are a part of the cluster, by the id of their application. */
@@ -225,14 +225,11 @@ function askWhetherStopped(
 function refuseOpenRisks(risks: readonly ApplicationRisk[], acceptable: readonly AcceptedRisk[]): void {
   const open = risks.filter(({ name }) => !isAccepted(acceptable, name))
   if (open.length === 0) return
-  throw new DcosctlError('REFUSED', {
-    what: open.map(({ description }) => description),
-    state: 'Nothing was changed.',
-    next: [
-      ...uniqueSuggestions(open.flatMap(({ next }) => next)),
-      ...omitFalse(acceptable.length === 0 && suggest`with --accept, also add:  --reason '…'`),
-    ],
-  })
+  throw refusedError(
+    open.map(({ description }) => description),
+    ...uniqueSuggestions(open.flatMap(({ next }) => next)),
+    ...omitFalse(acceptable.length === 0 && suggest`with --accept, also add:  --reason '…'`),
+  )
 }
 
 function toStoppedApplication(

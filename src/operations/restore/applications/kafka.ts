@@ -114,7 +114,8 @@ function listOwnReports(kafka: RestoredInstallation, options: ApplicationOptions
 
 const describeListedFolders = (reports: readonly KafkaLogDirReport[]): ApplicationFindings => ({
   notes: [...Map.groupBy(reports, ({ broker }) => broker)].flatMap(([broker, own]) => {
-    const [host, paths] = [own[0]?.source?.host, own.map(({ source }) => source?.path)]
+    const host = own[0]?.source?.host
+    const paths = own.map(({ source }) => source?.path)
     return host === undefined ? [] : `Broker ${broker} on ${host} is stopped. Its log.dirs are ${paths.join(',')}.`
   }),
 })

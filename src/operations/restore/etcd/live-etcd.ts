@@ -1,24 +1,13 @@
 // Reads from the etcd member on a master. It needs no DNS, unlike `dcos-etcdctl`.
 import { z } from 'zod'
 import { OperationError } from '../../../base/errors.ts'
+import { tryParseJson } from '../../../clients/http/service.ts'
 import { runScriptOrThrow } from '../../../clients/ssh/run-or-throw.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { etcdctlScript } from '../../../cluster/dcos/programs.ts'
 import type { NodeName } from '../../../plan/types.ts'
 
 const maxAnswerBytes = 64 * 1024 * 1024
-
-async function runEtcdctl(ctx: ClusterContext, node: NodeName, ...args: readonly string[]): Promise<string> {
-  const host = await ctx.hosts.host(node)
-  const options = {
-    as: 'root',
-    variables: { address: host.address },
-    args,
-    timeoutMs: 30_000,
-    maxBytes: maxAnswerBytes,
-  } as const
-  return runScriptOrThrow(host, 'asking etcd', etcdctlScript, options)
-}
 
 const rangeAnswer = z.object({
   header: z.object({ revision: z.number() }),
@@ -44,24 +33,23 @@ export async function readEtcdRange(
   node: NodeName,
   ...flags: readonly string[]
 ): Promise<LiveEtcdRange> {
-  const printed = await runEtcdctl(ctx, node, 'get', '', '--from-key', ...flags)
+  const host = await ctx.hosts.host(node)
+  const printed = await runScriptOrThrow(host, 'asking etcd', etcdctlScript, {
+    as: 'root',
+    variables: { address: host.address },
+    args: ['get', '', '--from-key', ...flags],
+    timeoutMs: 30_000,
+    maxBytes: maxAnswerBytes,
+  })
   // The id has 64 bits, which JSON.parse would round.
   const clusterId = /"cluster_id":(\d+)/.exec(printed)?.[1]
-  const answer = rangeAnswer.safeParse(parseJsonWithoutQuotingIt(printed)).data
+  // The message of a SyntaxError would quote its input, which may be a secret value.
+  const answer = rangeAnswer.safeParse(tryParseJson(printed)).data
   if (!answer || !clusterId) throw new OperationError(`etcdctl on ${node} printed something other than keys`)
   const keys = new Map(
     answer.kvs.map(({ key, value }) => [Buffer.from(key, 'base64').toString('latin1'), Buffer.from(value, 'base64')]),
   )
   return { clusterId, revision: answer.header.revision, count: answer.count, keys }
-}
-
-/** The message of a SyntaxError quotes its input, which may be a secret value. */
-function parseJsonWithoutQuotingIt(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
-  }
 }
 
 /** The flags with which `readEtcdRange` only counts the keys. */

@@ -12,7 +12,7 @@ import { etcdctlPath } from '../../../cluster/dcos/programs.ts'
 import type { StepContext } from '../../../engine/ports.ts'
 import { computeEtcdClusterId } from '../../../formats/etcd/cluster-id.ts'
 import { summarizeEtcdSnapshot } from '../../../formats/etcd/snapshot.ts'
-import type { ActionOf } from '../../../plan/actions.ts'
+import type { PinnedBackupObject } from '../../../plan/actions.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { bytesToStream } from '../../../store/bytes.ts'
 import { runOnEachMaster, runSwapScript } from '../swap/masters.ts'
@@ -20,10 +20,8 @@ import { buildStagedDataScript, prepareStagingFolderScript } from '../swap/scrip
 import { type DataStagingRequest, probeStagedDataOnMasters } from '../swap/stage-data.ts'
 import { getDefaultSwappedServiceAndFolders, getSwapDataFolder } from '../swap/swap-targets.ts'
 
-type EtcdSource = ActionOf<'lay-etcd-image'>['source']
-
 /** Returns the bytes of the database to restore, with or without the trailing digest. */
-export async function readEtcdSource(ctx: ClusterContext, source: EtcdSource): Promise<Buffer> {
+export async function readEtcdSource(ctx: ClusterContext, source: PinnedBackupObject): Promise<Buffer> {
   const { plain } = await openBackupObjectPinnedByDigest(ctx, source)
   return readSnapshotFromEtcdArchive(plain())
 }
@@ -57,10 +55,8 @@ export async function stageEtcdSnapshot(
   const initialCluster = members.map(({ name, url }) => `${name}=${url}`).join(',')
   // A token of its own gives the restored cluster a new id, so that members with the old data can never join it.
   const token = `dcosctl-${stepContext.run}`
-  const clusterId = computeEtcdClusterId(
-    members.map(({ url }) => url),
-    token,
-  )
+  const peerUrls = members.map(({ url }) => url)
+  const clusterId = computeEtcdClusterId(peerUrls, token)
   await runOnEachMaster(masters, node =>
     runSwapScript(ctx, node, 'etcd', stepContext, prepareStagingFolderScript, { requiredKib: room }),
   )

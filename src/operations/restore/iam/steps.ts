@@ -23,11 +23,8 @@ export const saveIamHandler: ActionHandler<'save-iam'> = {
   probe: probeNodeScript,
   async perform({ node }, ctx, stepContext) {
     const { run } = stepContext
-    await runNodeScriptOrThrow(
-      ctx,
-      { node, script: buildSaveIamScript(run), says: 'dump of the IAM database' },
-      stepContext,
-    )
+    const script = buildSaveIamScript(run)
+    await runNodeScriptOrThrow(ctx, { node, script, says: 'dump of the IAM database' }, stepContext)
     return `${getSavedIamDumpPath(run)} on ${node}`
   },
 }

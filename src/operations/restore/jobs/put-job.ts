@@ -17,7 +17,8 @@ import { readBackedUpJob } from './backed-up-jobs.ts'
 export const putJobHandler: ActionHandler<'put-job'> = {
   async probe({ id, source, was }, ctx) {
     const { metronome } = await findMetronomeLeader(ctx)
-    const [wanted, current] = [await readBackedUpJob(ctx, source, id), await fetchJob(metronome, id)]
+    const wanted = await readBackedUpJob(ctx, source, id)
+    const current = await fetchJob(metronome, id)
     if (!current)
       return was.length === 0 ? 'absent' : { unclear: `${id} was there when the plan was made, and is gone` }
     if (diffJobs(wanted, current).length === 0) return 'in-place'

@@ -102,10 +102,7 @@ export async function planReplicatedLogRebuild(
  */
 async function requireFullLogs(ctx: ClusterContext, node: string, others: readonly string[]): Promise<void> {
   const states = await Promise.all(
-    others.map(async name => ({
-      name,
-      recovered: await getMasterHealth(ctx, name).then(({ recovered }) => recovered),
-    })),
+    others.map(async name => ({ name, recovered: (await getMasterHealth(ctx, name)).recovered })),
   )
   const without = states.filter(({ recovered }) => !recovered).map(({ name }) => name)
   if (canRecoverEmptyReplicatedLogs(others.length - without.length, others.length + 1)) return

@@ -1,9 +1,8 @@
 // Describes what a restore of the replicated logs would change.
 import { formatShortList } from '../../../base/text/format-list.ts'
-import type { ReplicatedLogName } from '../../../formats/replicated-log/archive.ts'
 import { diffRegistries, registryWithoutAgents } from '../../../formats/replicated-log/compare-registries.ts'
 import { isSameAgent, listAgentsOutOfService } from '../../../formats/replicated-log/out-of-service.ts'
-import type { LogPreparedForRestore } from '../../../formats/replicated-log/prepare-for-restore.ts'
+import type { PreparedLogs } from '../../../formats/replicated-log/prepare-for-restore.ts'
 import {
   type RegistrySummary,
   registryVariableName,
@@ -11,23 +10,22 @@ import {
 } from '../../../formats/replicated-log/registry.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 
+type CurrentRegistry = RegistrySummary | { readonly why: string }
+
 export interface LogRestorePreviewInput {
   /** The time when the backup was started. */
   readonly taken: string
-  readonly images: ReadonlyMap<ReplicatedLogName, LogPreparedForRestore>
-  readonly current: RegistrySummary | { readonly why: string }
+  readonly images: PreparedLogs
+  readonly current: CurrentRegistry
 }
 
-export function summarizeRegistryInLogs(images: LogRestorePreviewInput['images']): RegistrySummary | undefined {
+export function summarizeRegistryInLogs(images: PreparedLogs): RegistrySummary | undefined {
   const registry = images.get('replicated_log')?.replica.variables.get(registryVariableName)
   return registry && summarizeRegistryVariable(registry)
 }
 
 /** Names the agents that the restore takes out of service. One that is idle now may have tasks by then. */
-export function describeTaskLoss(
-  backup: RegistrySummary,
-  current: LogRestorePreviewInput['current'],
-): readonly string[] {
+export function describeTaskLoss(backup: RegistrySummary, current: CurrentRegistry): readonly string[] {
   const [agents, already] = 'why' in current ? [[], []] : [current.agents, listAgentsOutOfService(current)]
   const again = listAgentsOutOfService(backup)
     .map(agent => ({ ...agent, hostname: agent.hostname ?? agents.find(({ id }) => id === agent.id)?.hostname }))
@@ -58,11 +56,7 @@ export function previewLogRestore({ taken, images, current }: LogRestorePreviewI
   )
 }
 
-function describeRegistry(
-  taken: string,
-  backup: RegistrySummary,
-  current: LogRestorePreviewInput['current'],
-): readonly string[] {
+function describeRegistry(taken: string, backup: RegistrySummary, current: CurrentRegistry): readonly string[] {
   const { agents, gone, quotas, weights, minimumCapabilities } = backup
   return omitFalse(
     `The registry is from ${taken}: ${agents.length} agents, ${gone.length} marked gone, ${quotas.length} quotas, ${weights.length} weights. Everything Mesos recorded since then is lost.`,

@@ -60,7 +60,7 @@ export class SubtreePlanComparer {
         top: this.#into,
         how: rule.how,
         isCopy: this.#path !== this.#into,
-        ...(rule.how === 'merge' && { changedPaths }),
+        changedPaths: rule.how === 'merge' ? changedPaths : undefined,
       },
       options,
       acceptable,

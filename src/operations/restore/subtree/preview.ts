@@ -87,13 +87,8 @@ function clientWarnings({ difference, warnings }: SubtreePreviewInput): readonly
   )
 }
 
-function describeLosses({
-  wanted,
-  difference,
-  hasCredentials,
-  version,
-  maxBufferBytes,
-}: SubtreePreviewInput): readonly string[] {
+function describeLosses(planned: SubtreePreviewInput): readonly string[] {
+  const { wanted, difference, hasCredentials, version, maxBufferBytes } = planned
   const temporary = difference.creates.filter(({ temporarily }) => temporarily).length
   const containers = difference.creates.filter(({ znode }) => znode.kind === 'container').length
   const large = difference.creates

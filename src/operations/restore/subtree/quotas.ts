@@ -24,7 +24,8 @@ export function describeExceededQuotas(quotas: readonly Quota[], difference: Sub
     const growth = measureGrowth(difference, changed => isAtOrBelow(prefix + changed, path))
     const shown = znodeKeyToPath(path)
     return units.flatMap(([unit, flag]) => {
-      const [limit, after] = [hardLimit[unit], usage[unit] + growth[unit]]
+      const limit = hardLimit[unit]
+      const after = usage[unit] + growth[unit]
       if (limit === undefined || growth[unit] <= 0 || after <= limit) return []
       return `${shown} will have ${after} ${unit}, and its hard quota allows ${limit}. Servers with enforceQuota then refuse writes there, maybe those of this restore too. Raise it first, in zkCli.sh:  setquota ${flag} LIMIT ${shellQuoteIfNeeded(shown)}`
     })

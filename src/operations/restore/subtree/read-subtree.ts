@@ -85,23 +85,23 @@ async function fromFiles(
   see: ZnodeObserver,
 ): Promise<string> {
   const { upTo } = range
-  const found = await rebuildAndVerifyZookeeperTree(await openBackedUpZookeeperFiles(opened), range)
-  if (found.claim === 'none') {
-    const [note] = found.notes
-    const reason = note ? `${found.reason} (${note.file}: expected ${note.expected}, saw ${note.saw})` : found.reason
+  const tree = await rebuildAndVerifyZookeeperTree(await openBackedUpZookeeperFiles(opened), range)
+  if (tree.claim === 'none') {
+    const [note] = tree.notes
+    const reason = note ? `${tree.reason} (${note.file}: expected ${note.expected}, saw ${note.saw})` : tree.reason
     throw new StateNotInBackupError(
       upTo === undefined ? reason : `there is no state at ${formatHex(upTo)} in it: ${reason}`,
     )
   }
-  if (found.claim !== 'exact' || (upTo !== undefined && found.zxid !== upTo))
+  if (tree.claim !== 'exact' || (upTo !== undefined && tree.zxid !== upTo))
     throw new StateNotInBackupError(
-      `its files reach only to ${formatHex(found.zxid)}${upTo === undefined ? '' : `, not to ${formatHex(upTo)}`}`,
+      `its files reach only to ${formatHex(tree.zxid)}${upTo === undefined ? '' : `, not to ${formatHex(upTo)}`}`,
     )
-  for await (const [key, znode] of found.state.znodes()) {
+  for await (const [key, znode] of tree.state.znodes()) {
     const path = key === '' ? '/' : key
-    see(path, () => toBackedUpZnode(path, znode, found.state.rules))
+    see(path, () => toBackedUpZnode(path, znode, tree.state.rules))
   }
-  return `the state at ${formatHex(found.zxid)}`
+  return `the state at ${formatHex(tree.zxid)}`
 }
 
 function toBackedUpZnode(

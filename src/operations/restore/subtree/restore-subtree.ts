@@ -64,7 +64,8 @@ export const restoreSubtreeHandler: ActionHandler<'restore-subtree'> = {
  */
 export async function readLockFenceZnode(pipe: BatchClient, token: number): Promise<LockFenceZnode> {
   const body = await pipe.call(opCodes.getData, 'get', to => to.string(lockZnodePaths.token).boolean(false))
-  const seen = parseFencingTokenCounter(body.buffer() ?? Buffer.alloc(0))
-  if (seen !== token) throw new WriteAfterLostLockError(`another run has the lock (token ${seen}, ours is ${token})`)
+  const currentToken = parseFencingTokenCounter(body.buffer() ?? Buffer.alloc(0))
+  if (currentToken !== token)
+    throw new WriteAfterLostLockError(`another run has the lock (token ${currentToken}, ours is ${token})`)
   return { path: lockZnodePaths.token, version: readDataVersion(body.bytes.subarray(body.at, body.at + statBytes)) }
 }

@@ -10,9 +10,11 @@ import { zookeeperDataLocation, zookeeperIdFile } from '../../../cluster/dcos/se
 import { fetchNodeStatus } from '../../../cluster/discovery/node.ts'
 import { fetchZookeeperMntrCounters } from '../../../cluster/discovery/zookeeper-server.ts'
 import type { NodeName } from '../../../plan/types.ts'
+import type { ObjectContentOfKind } from '../../../store/content.ts'
+import type { Manifest } from '../../../store/manifest.ts'
 import { supportsContainerZnodes } from '../subtree/changes.ts'
 import { mastersReadyForDataSwapCheck } from '../swap/ready-for-swap.ts'
-import { type CurrentAndBackupDcosVersions, formatRestoreVersionNote, requireMatchingDcosVersion } from '../versions.ts'
+import { formatRestoreVersionNote, requireMatchingDcosVersion } from '../versions.ts'
 import type { ClusterKindRestoreStrategy, RestoreNotesAndPlanBuilder } from './target.ts'
 
 /** The size of a znode's record in a snapshot, not counting its path and data. */
@@ -21,12 +23,7 @@ const znodeOverheadBytes = 100
 export const dcosZookeeperRestoreStrategy: ClusterKindRestoreStrategy = {
   exampleScope: 'path:/marathon',
   hasIdentityInTree: true,
-  createTarget: async (ctx, backup, { serverVersion }, identity) =>
-    createDcosRestoreTarget(
-      await requireMatchingDcosVersion(ctx, backup, identity),
-      serverVersion,
-      ctx.file.masters.map(({ address }) => address),
-    ),
+  createTarget: createDcosRestoreTarget,
   async estimateSnapshotBytes(ctx, leader) {
     const counters = await fetchZookeeperMntrCounters(ctx, leader)
     const counted = (name: string) => Number(counters.get(name) ?? 0)
@@ -42,26 +39,27 @@ export const dcosZookeeperRestoreStrategy: ClusterKindRestoreStrategy = {
     (await findIdProblem(ctx, node, others)) ?? findMissingFollowers(ctx, leader, others),
 }
 
-/**
- * Returns the restore target for a DC/OS cluster.
- * @param taken the version of ZooKeeper that wrote the backup
- */
-const createDcosRestoreTarget = (
-  versions: CurrentAndBackupDcosVersions,
-  taken: string,
-  addresses: readonly string[],
-): RestoreNotesAndPlanBuilder => ({
-  // Restore containers if the servers support them, but never TTL znodes: those need a setting that DC/OS never
-  // enables.
-  marks: running => (supportsContainerZnodes(running ?? taken) ? 'containers' : 'none'),
-  notes: [
-    'All clients need a new session: Mesos masters, Marathon and others restart and elect new leaders. Tasks keep running.',
-    'Agents stay registered: Mesos keeps them in its replicated logs, which are not restored here.',
-    formatRestoreVersionNote(versions),
-  ],
-  editTree: async (tree, edits) => withCurrentMembers(edits, await readMemberLists(tree), addresses),
-  runbook: options => buildRestoreZookeeperPlan({ ...options, version: versions.now }),
-})
+async function createDcosRestoreTarget(
+  ctx: ClusterContext,
+  backup: Manifest,
+  { serverVersion }: ObjectContentOfKind<'zookeeper-files'>,
+  identity: string | undefined,
+): Promise<RestoreNotesAndPlanBuilder> {
+  const versions = await requireMatchingDcosVersion(ctx, backup, identity)
+  const addresses = ctx.file.masters.map(({ address }) => address)
+  return {
+    // Restore containers if the servers support them, but never TTL znodes: those need a setting that DC/OS never
+    // enables.
+    marks: running => (supportsContainerZnodes(running ?? serverVersion) ? 'containers' : 'none'),
+    notes: [
+      'All clients need a new session: Mesos masters, Marathon and others restart and elect new leaders. Tasks keep running.',
+      'Agents stay registered: Mesos keeps them in its replicated logs, which are not restored here.',
+      formatRestoreVersionNote(versions),
+    ],
+    editTree: async (tree, edits) => withCurrentMembers(edits, await readMemberLists(tree), addresses),
+    runbook: options => buildRestoreZookeeperPlan({ ...options, version: versions.now }),
+  }
+}
 
 /**
  * Checks free space and returns the DC/OS version of this master only, because the others may already be upgraded.

@@ -105,8 +105,8 @@ export async function readExactBackupState(
   at: Pick<RestorePoint, 'zxid' | 'fuzzEnd'>,
   { backup, object }: PinnedBackupObject,
 ): Promise<InspectedZookeeperState> {
-  const found = await rebuildAndVerifyZookeeperTree(files, { upTo: at.zxid, fuzzEnd: at.fuzzEnd })
-  if (found.claim === 'exact') return found
-  const reason = found.claim === 'none' ? found.reason : `it can be proven only up to ${formatHex(found.zxid)}`
+  const tree = await rebuildAndVerifyZookeeperTree(files, { upTo: at.zxid, fuzzEnd: at.fuzzEnd })
+  if (tree.claim === 'exact') return tree
+  const reason = tree.claim === 'none' ? tree.reason : `it can be proven only up to ${formatHex(tree.zxid)}`
   throw refusedError(`The state at ${formatHex(at.zxid)} can't be restored from ${object} of ${backup}: ${reason}.`)
 }

@@ -1,6 +1,6 @@
 // The parts of restoring and rebuilding ZooKeeper that depend on the kind of cluster.
 
-import type { buildMasterZookeeperRebuildPlan } from '../../../../runbooks/rebuild-zookeeper.ts'
+import type { RebuildZookeeperOptions } from '../../../../runbooks/rebuild-zookeeper.ts'
 import type { RestoreZookeeperOptions } from '../../../../runbooks/restore-zookeeper.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import type { DataTree } from '../../../formats/zookeeper/data-tree.ts'
@@ -46,10 +46,7 @@ export interface ClusterKindRestoreStrategy {
   /** Returns notes on how the node's server is started again after a rebuild. */
   describeRestart(ctx: ClusterContext, node: NodeName): readonly string[]
   /** Returns the plan that rebuilds ZooKeeper on one node. @throws DcosctlError REFUSED if the node is not ready */
-  planRebuild(
-    ctx: ClusterContext,
-    options: Omit<Parameters<typeof buildMasterZookeeperRebuildPlan>[0], 'version'>,
-  ): Promise<DcosPlan>
+  planRebuild(ctx: ClusterContext, options: Omit<RebuildZookeeperOptions, 'version'>): Promise<DcosPlan>
   /** Returns what is still wrong with a rebuilt server that is in the quorum. */
   findRejoinProblem(
     ctx: ClusterContext,

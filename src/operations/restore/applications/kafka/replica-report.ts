@@ -46,7 +46,8 @@ export function parseKafkaReplicaReport(text: string): readonly KafkaLogDirRepor
   let open: (KafkaLogDirReport & { readonly replicas: KafkaReplica[] }) | undefined
   for (const [at, line] of text.split(/\r?\n/).entries()) {
     if (line === '') continue
-    const [head, replica] = [brokerLine.exec(line), replicaLine.exec(line)]
+    const head = brokerLine.exec(line)
+    const replica = replicaLine.exec(line)
     if (head && !open) {
       open = { broker: Number(head[1]), clusterId: unlessDash(head[2]), timeMs: Number(head[3]) * 1000, replicas: [] }
     } else if (replica && open) {
