@@ -1,8 +1,10 @@
 // Replaces an app without downtime, by running a second app behind Marathon-LB.
 import type { AppDefinitionSource } from '../src/plan/actions.ts'
-import { gate, step } from '../src/plan/builders.ts'
+import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
+import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { Gate, GateTiming } from '../src/plan/types.ts'
+import { resumablePlanFields } from './common.ts'
 
 /** Returns the id of the temporary app that runs the new version until app `id` is updated. */
 export const getNextVersionAppId = (id: string): string => `${id}-next`
@@ -88,7 +90,7 @@ export function buildBlueGreenSteps(
 const formatTrafficTitle = (to: string, drained: string | null): string =>
   drained === null ? `Marathon-LB sends traffic to ${to}` : `Marathon-LB has moved all traffic from ${drained} to ${to}`
 
-export const buildMarathonLbTrafficCheck = (
+const buildMarathonLbTrafficCheck = (
   app: string,
   instances: number,
   drained: string | null,
@@ -108,3 +110,60 @@ const canaryDecisionGate = (id: string, app: string, instances: number, of: numb
 
 export const formatBlueGreenPlanNote = ({ id, instancesThen }: Pick<ReplacedApp, 'id' | 'instancesThen'>): string =>
   `${id}: the new version first runs beside the old one as ${getNextVersionAppId(id)}, which is deleted at the end. Until then agents need room for ${instancesThen} more instances. Each instance starts twice.`
+
+export interface AppRollbackOptions {
+  readonly cluster: DcosPlan['cluster']
+  readonly app: string
+  /** The version to return to, and how many instances it had. */
+  readonly version: string
+  readonly instances: number
+  /** True if the new version may be serving all traffic, so it must not be removed all at once. */
+  readonly hasTraffic: boolean
+  readonly balancers: readonly string[]
+  readonly patience: GateTiming
+}
+
+/** Rolls an app back to the version that ran before an unfinished blue-green or canary deployment. */
+export function buildAppRollbackPlan(options: AppRollbackOptions): DcosPlan {
+  const { cluster, app: id, version, instances, hasTraffic, balancers, patience } = options
+  const next = getNextVersionAppId(id)
+  const app = { kind: 'app', within: patience.within } as const
+  const healthy = () =>
+    gate('healthy', `All instances of ${id} are healthy`, { ask: 'apps-settled', apps: [id], pods: [] }, patience)
+  return {
+    ...resumablePlanFields('roll-back-app', cluster),
+    title: `Return ${id} of ${cluster.name} to the version before`,
+    notes: [
+      `Version ${version}, instances: ${instances}.`,
+      `Connections to ${next} are not waited for: its instances get the time to stop that the app sets.`,
+    ],
+    accepted: [],
+    stages: nonEmptyStages(
+      stage('old-version', 'Start the old version where it was stopped', [
+        step('return', `Return ${id} to version ${version}`, { do: 'return-to-version', ...app, id, version }),
+        healthy(),
+      ]),
+      stage('new-version', 'Remove the new version', [
+        ...(hasTraffic
+          ? [
+              step('one', `Keep one instance of ${next}, so that the others of ${id} get traffic`, {
+                do: 'scale-app',
+                ...app,
+                id: next,
+                instances: 1,
+                was: null,
+              }),
+              gate(
+                'served',
+                `Marathon-LB sends traffic to ${id}`,
+                buildMarathonLbTrafficCheck(id, Math.max(1, instances - 1), null, balancers),
+                patience,
+              ),
+            ]
+          : []),
+        step('remove', `Delete ${next}`, { do: 'remove-app', ...app, id: next, was: null }),
+        healthy(),
+      ]),
+    ),
+  }
+}

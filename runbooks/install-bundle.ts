@@ -3,7 +3,7 @@ import type { Action, ActionOf } from '../src/plan/actions.ts'
 import { nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { Step } from '../src/plan/types.ts'
-import { getReleaseNotesForUpgrade } from './release-notes.ts'
+import { getReleaseNotesForUpgrade } from './upgrade-notes.ts'
 
 export interface PrepareBundleOptions extends Pick<DcosPlan, 'cluster' | 'accepted'> {
   readonly bundle: Omit<ActionOf<'generate-bundle'>, 'do'>

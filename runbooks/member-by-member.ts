@@ -16,7 +16,7 @@ import {
 } from '../src/plan/types.ts'
 import { oneNodeAtATime } from './common.ts'
 import type { GateTimeouts } from './node-by-node.ts'
-import { installZookeeperUnitStep } from './restore-ensemble.ts'
+import { installZookeeperUnitStep } from './restore-zookeeper.ts'
 
 /** The risk of stopping a server without which there is no quorum. */
 export const outageRisk = 'outage'

@@ -8,8 +8,12 @@ import type { RunbookName } from '../src/plan/runbooks.ts'
 import type { Gate, Step } from '../src/plan/types.ts'
 import { resumablePlanFields } from './common.ts'
 import { memberSyncedGate, registrarRecoveredGate } from './gates.ts'
-import { installZookeeperUnitStep } from './restore-ensemble.ts'
-import { buildStopReplaceDataStartBlock, type ReplaceMasterDataOptions, readyForSwapGate } from './restore-zookeeper.ts'
+import {
+  buildStopReplaceDataStartBlock,
+  installZookeeperUnitStep,
+  type ReplaceMasterDataOptions,
+  readyForSwapGate,
+} from './restore-zookeeper.ts'
 
 export interface RebuildZookeeperOptions extends Omit<ReplaceMasterDataOptions, 'masters'> {
   readonly node: string

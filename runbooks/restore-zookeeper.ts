@@ -1,10 +1,10 @@
-// Restores all of ZooKeeper, on every master or on none.
+// Restores all of ZooKeeper, on every master or member or on none.
 
 import type { Action, RestoredDataKind } from '../src/plan/actions.ts'
 import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { Check, StoppedApplication } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import type { Gate, GateTiming } from '../src/plan/types.ts'
+import type { Gate, GateTiming, NodeName, Step } from '../src/plan/types.ts'
 import type { BasePlanOptions } from './common.ts'
 import { applicationsStoppedGates, exhibitorAllServingGate, mesosHealthyGates, zookeeperQuorumGate } from './gates.ts'
 
@@ -58,7 +58,7 @@ export function buildRestoreZookeeperPlan(options: RestoreZookeeperOptions): Dco
 
 type CommonOptions = Omit<RestoreZookeeperOptions, 'version'>
 
-export const buildCommonZookeeperRestoreFields = ({
+const buildCommonZookeeperRestoreFields = ({
   cluster,
   lay,
   notes,
@@ -73,7 +73,7 @@ export const buildCommonZookeeperRestoreFields = ({
   accepted,
 })
 
-export const restoredDataServedGate = ({ masters, lay, sample, patience }: CommonOptions): Gate<Check> =>
+const restoredDataServedGate = ({ masters, lay, sample, patience }: CommonOptions): Gate<Check> =>
   gate(
     'restored',
     'ZooKeeper serves the restored data',
@@ -110,3 +110,41 @@ export const readyForSwapGate = (
   { masters, version, room, patience }: ReplaceMasterDataOptions,
   title = `Reachable, on DC/OS ${version}, with enough disk space: ${masters.join(', ')}`,
 ): Gate<Check> => gate('ready', title, { ask: 'ready-for-swap', what, masters, version, room }, patience.cluster)
+
+export interface RestoreEnsembleOptions extends Omit<RestoreZookeeperOptions, 'version'> {
+  readonly withoutUnit: readonly NodeName[]
+}
+
+export const installZookeeperUnitStep = (node: NodeName): Step<Action> =>
+  step(`unit-${node}`, `Give ZooKeeper on ${node} a systemd unit`, { do: 'give-zookeeper-unit', node })
+
+/** The members may differ from those in the backup. */
+export function buildRestoreEnsemblePlan(options: RestoreEnsembleOptions): DcosPlan {
+  const { masters: members, room, patience, lay, withoutUnit } = options
+  return {
+    ...buildCommonZookeeperRestoreFields(options),
+    runbook: 'restore-ensemble',
+    stages: nonEmptyStages(
+      stage('preflight', 'Check that every member is ready', [
+        gate(
+          'ready',
+          'Every member is reachable, can be stopped and started, and has enough disk space',
+          { ask: 'members-ready', members, room },
+          patience.cluster,
+        ),
+      ]),
+      stage('lay', 'Copy the restored data to every member', [
+        step('image', 'Copy the same data to every member', lay),
+        ...withoutUnit.map(installZookeeperUnitStep),
+      ]),
+      stage('swap', 'Stop ZooKeeper and switch to the restored data', [
+        ...applicationsStoppedGates(options.stopped ?? [], patience.cluster),
+        buildStopReplaceDataStartBlock('zookeeper', 'ZooKeeper', options),
+      ]),
+      stage('after', 'Check the restored ensemble', [
+        zookeeperQuorumGate(members, patience.master),
+        restoredDataServedGate(options),
+      ]),
+    ),
+  }
+}

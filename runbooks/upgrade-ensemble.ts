@@ -22,9 +22,8 @@ import {
   trialStage,
   trialStartGate,
 } from './member-by-member.ts'
-import { maxNodesAtOnce, singleAttempt } from './rehearse-upgrade.ts'
-import { installZookeeperUnitStep } from './restore-ensemble.ts'
-import { copyBackupSteps } from './upgrade.ts'
+import { installZookeeperUnitStep } from './restore-zookeeper.ts'
+import { copyBackupSteps, maxNodesAtOnce, singleAttempt } from './upgrade.ts'
 
 /** Lets 3.5 load the logs of a 3.4 that never wrote a snapshot. If it stayed, it would hide a lost snapshot. */
 export const trustEmptySnapshotLine = 'snapshot.trust.empty=true'

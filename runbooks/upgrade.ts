@@ -1,7 +1,7 @@
 // Upgrades or reconfigures a cluster in place: masters first, leaders last, then agents with a canary.
 
 import type { Action, NodeRole, PinnedUpgradeScript } from '../src/plan/actions.ts'
-import { gate, nonEmptyStages, optionalStep, stage, step } from '../src/plan/builders.ts'
+import { gate, lane, nonEmptyStages, optionalStep, rolling, stage, step } from '../src/plan/builders.ts'
 import type { Check, ClusterBaseline } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { ClusterFacts } from '../src/plan/facts/facts.ts'
@@ -9,12 +9,15 @@ import { compareNamesNaturally, sortLeadersLast } from '../src/plan/facts/ranks.
 import type { TaskFacts } from '../src/plan/facts/tasks.ts'
 import type { AcceptedRisk, Gate, GateTiming, NodeName, PartId, Step } from '../src/plan/types.ts'
 import { type BackupPlanOptions, buildBackupSteps, type PlannedBackupContents } from './backup.ts'
+import { nodesInParallel } from './common.ts'
 import {
+  agentCanStartGate,
   clocksDisksAndDatabasesHealthyGate,
   healthyAsBeforeGate,
   marathonConnectedGate,
   mastersCanLeadGate,
   mastersCanStartGate,
+  storeWritableGate,
 } from './gates.ts'
 import { type BundleLocation, buildServeBundleSteps } from './install-bundle.ts'
 import {
@@ -26,7 +29,7 @@ import {
   type GateTimeouts,
   type PerNodeRolloutOperation,
 } from './node-by-node.ts'
-import { summarizeEndingTasks, tasksKeptGate } from './tasks.ts'
+import { rehearseTasksGate, summarizeEndingTasks, tasksKeptGate, toUpgradeTarget } from './tasks.ts'
 import { buildMaintenanceNotes, buildReconfigureNotes, buildUpgradeNotes, formatUpgradeTitle } from './upgrade-notes.ts'
 
 export interface UpgradeOptions {
@@ -116,7 +119,7 @@ export function buildUpgradePlan(facts: ClusterFacts, options: UpgradeOptions): 
 }
 
 /** The first checks of an upgrade, and of its rehearsal. */
-export const readyForUpgradeGates = (masters: readonly NodeName[], patience: GateTiming): readonly Gate<Check>[] => [
+const readyForUpgradeGates = (masters: readonly NodeName[], patience: GateTiming): readonly Gate<Check>[] => [
   ...clusterHealthyGates(masters, 'all-known', patience),
   marathonConnectedGate('Marathon: it runs on every master, and can launch tasks', masters, patience),
   clocksDisksAndDatabasesHealthyGate(masters, patience),
@@ -136,3 +139,58 @@ export const copyBackupSteps = (
   to.length === 0
     ? []
     : [optionalStep(step('copy', `Copy it to ${to.join(', ')}`, { do: 'copy-backup', to, ...which }))]
+
+export interface UpgradeRehearsalOptions {
+  readonly cluster: DcosPlan['cluster']
+  readonly masters: readonly NodeName[]
+  readonly agents: readonly NodeName[]
+  readonly script: PinnedUpgradeScript
+  readonly store: string
+  readonly notes: readonly string[]
+  readonly acceptsTaskLoss?: boolean
+}
+
+export const singleAttempt: GateTiming = { within: 0, every: 1, steady: 0 }
+
+/**
+ * The most nodes that are rehearsed at once. Each needs a second login, and a jump host's sshd starts dropping logins
+ * at 10 concurrent ones (MaxStartups).
+ */
+export const maxNodesAtOnce = 8
+
+/** Runs the preparations of an upgrade on every node, without stopping anything. */
+export function buildUpgradeRehearsalPlan(options: UpgradeRehearsalOptions): DcosPlan {
+  const { cluster, masters, agents, script, store, notes, acceptsTaskLoss = false } = options
+  const rehearse = (node: NodeName) => step('rehearse', `Rehearse ${node}`, { do: 'rehearse-node', node, script })
+  const target = toUpgradeTarget(script.to, script.packages)
+  const lanes = [
+    ...masters.map(node => lane(node, [rehearse(node)])),
+    ...agents.map(node =>
+      lane(node, [
+        rehearse(node),
+        agentCanStartGate(node, script.to, true, singleAttempt),
+        ...(acceptsTaskLoss ? [] : [rehearseTasksGate(node, target, singleAttempt)]),
+      ]),
+    ),
+  ]
+  return {
+    format: 1,
+    runbook: 'rehearse-upgrade',
+    lock: 'changing',
+    onFailure: 'end',
+    keepGoing: true,
+    cluster,
+    title: `Rehearse the upgrade of ${cluster.name} from ${script.from} to ${script.to}`,
+    notes,
+    accepted: [],
+    stages: nonEmptyStages(
+      stage('cluster', 'Check the cluster and the store', [
+        ...readyForUpgradeGates(masters, singleAttempt),
+        storeWritableGate(store, singleAttempt),
+      ]),
+      stage('nodes', 'Run a step on every node that stops and installs nothing', [
+        rolling('nodes', 'Nodes', nodesInParallel(maxNodesAtOnce, lanes.length, singleAttempt), lanes),
+      ]),
+    ),
+  }
+}

@@ -15,11 +15,13 @@ import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { describeEmptyFiles, fetchLiveMarathonState, readAppFiles } from './app-sources.ts'
-import { findBlueGreenObstacle, findMarathonLbApps } from './deploy/blue-green-requirements.ts'
-import { compareApps } from './deploy/compare.ts'
-import { planGroupChanges } from './deploy/compare-groups.ts'
-import { predictMarathonRejections } from './deploy/predict-rejections.ts'
-import { blueGreenReplacedVersionLabel, getAppLabel } from './deploy/side-by-side.ts'
+import { compareApps, planGroupChanges, predictMarathonRejections } from './deploy/compare.ts'
+import {
+  blueGreenReplacedVersionLabel,
+  findBlueGreenObstacle,
+  findMarathonLbApps,
+  getAppLabel,
+} from './deploy/side-by-side.ts'
 
 export interface AppsApplyFlags {
   /** Apps in this group are deleted if no file has them. */

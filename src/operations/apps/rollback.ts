@@ -1,7 +1,6 @@
 // Plans the rollback of an unfinished blue-green or canary deployment.
 
-import { getNextVersionAppId } from '../../../runbooks/deploy-blue-green.ts'
-import { buildAppRollbackPlan } from '../../../runbooks/roll-back-app.ts'
+import { buildAppRollbackPlan, getNextVersionAppId } from '../../../runbooks/deploy-blue-green.ts'
 import { refusedError } from '../../base/errors.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import {
@@ -15,8 +14,7 @@ import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { fetchLiveApps } from './app-sources.ts'
-import { findMarathonLbApps } from './deploy/blue-green-requirements.ts'
-import { blueGreenReplacedVersionLabel, getAppLabel } from './deploy/side-by-side.ts'
+import { blueGreenReplacedVersionLabel, findMarathonLbApps, getAppLabel } from './deploy/side-by-side.ts'
 
 /**
  * Returns the plan for `apps rollback`, without changing anything.

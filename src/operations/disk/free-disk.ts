@@ -9,7 +9,7 @@ import type { ActionHandler } from '../../cluster/context/action-handler.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { runAsRootOnNode } from '../../cluster/discovery/node.ts'
 import type { ActionOf } from '../../plan/actions.ts'
-import { getDeletableVariables } from './deletable.ts'
+import { getDeletableVariables } from './node-disks.ts'
 
 type NodeItems = ActionOf<'free-disk'>['nodes'][number]
 

@@ -2,6 +2,9 @@
 
 import { OperationError } from '../../base/errors.ts'
 import { readScript, type ScriptVariables } from '../../base/shell/script.ts'
+import { diskUsagePaths } from '../../cluster/dcos/disk-paths.ts'
+import { zookeeperDataLocation } from '../../cluster/dcos/service-data.ts'
+import { listObsoleteFilesScript } from '../../formats/zookeeper/hot-copy.ts'
 import {
   type DeletableDiskItem,
   type DeletableDiskItemKind,
@@ -9,7 +12,23 @@ import {
   deletableDiskItemKinds,
   deletableDiskItemSchema as deletableSchema,
 } from '../../plan/actions.ts'
-import { getDeletableVariables } from './deletable.ts'
+
+/** Returns the variables of scripts/deletable.sh. */
+export const getDeletableVariables = ({
+  packages,
+  containers,
+  journal,
+  snapshots,
+}: DiskPruneLimits): ScriptVariables => ({
+  ...diskUsagePaths,
+  defaultAgent: diskUsagePaths.agent,
+  zookeeperUnit: zookeeperDataLocation.unit,
+  packagesAfter: packages,
+  containersAfter: containers,
+  journalAfter: journal,
+  snapshots,
+  obsoleteFilesScript: listObsoleteFilesScript,
+})
 
 /** The most deletable items of one kind that are listed per node. The next run finds the rest. */
 export const maxDeletableItemsPerKind = 1000

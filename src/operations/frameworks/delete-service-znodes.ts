@@ -11,7 +11,7 @@ import type { SubtreeRestoreModeAndCutoff } from '../restore/subtree/compare.ts'
 import type { DesiredSubtree } from '../restore/subtree/desired-subtree.ts'
 import { compareSubtree, reconcileSubtree } from '../restore/subtree/reconcile-subtree.ts'
 import { readLockFenceZnode } from '../restore/subtree/restore-subtree.ts'
-import { assertFrameworkNotInUse } from './in-use.ts'
+import { assertFrameworkNotInUse } from './discover-frameworks.ts'
 
 const emptySubtree = ({ path }: ActionOf<'delete-service-znodes'>): DesiredSubtree => ({
   top: pathToByteString(path),

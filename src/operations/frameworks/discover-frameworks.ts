@@ -1,10 +1,13 @@
-// Asks Mesos and ZooKeeper for all frameworks and what they left behind. Reads only.
-import { fetchFrameworks } from '../../clients/mesos/frameworks.ts'
+// Asks Mesos and ZooKeeper for all frameworks, what they left behind, and whether they still use it. Reads only.
+
+import { OperationError } from '../../base/errors.ts'
+import { fetchFrameworks, type MesosFramework } from '../../clients/mesos/frameworks.ts'
 import { fetchReservations } from '../../clients/mesos/reservations.ts'
 import { type ClusterContext, createNodeServiceHttpClient } from '../../cluster/context/cluster-context.ts'
+import { normalizeServiceName } from '../../cluster/dcos/service-name.ts'
 import { getMasterHealth } from '../../cluster/discovery/master-health.ts'
-import { findLeadingMaster } from '../../cluster/discovery/mesos-leader.ts'
-import { type FrameworkSummary, summarizeFrameworks } from './summarize-frameworks.ts'
+import { findLeadingMaster, getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
+import { type FrameworkSummary, findFrameworksUsingRole, summarizeFrameworks } from './summarize-frameworks.ts'
 import { type ServiceZnodeScan, scanServiceZnodes } from './znodes.ts'
 
 export interface DiscoveredFrameworks {
@@ -32,4 +35,41 @@ export async function discoverFrameworks(ctx: ClusterContext): Promise<Discovere
     agentsAway: reservations.awaited + unreachable,
     znodes,
   }
+}
+
+interface FrameworkResources {
+  /** The framework's normalized name (its service key). */
+  readonly framework: string
+  readonly roles: readonly string[]
+}
+
+/**
+ * Returns why the framework's resources must not be freed, or undefined if Mesos knows no reason. An inactive or
+ * missing framework may still come back.
+ */
+function findUsageReason(
+  { framework, roles }: FrameworkResources,
+  frameworks: readonly MesosFramework[],
+): string | undefined {
+  const own = frameworks.filter(({ name }) => normalizeServiceName(name) === framework)
+  const connected = own.find(each => each.connected)
+  if (connected) return `${connected.name} is connected to Mesos (${connected.id})`
+  const tasks = own.reduce((sum, each) => sum + each.tasks, 0)
+  if (tasks > 0) return `Mesos still has ${tasks} of its tasks`
+  for (const role of roles) {
+    const others = findFrameworksUsingRole(role, frameworks).filter(user => user !== framework)
+    if (others.length > 0) return `the role ${role} is also used by ${others.join(', ')}`
+  }
+  return undefined
+}
+
+/**
+ * Checks that the framework and its roles are unused, and returns a client for the leading Mesos master.
+ * @throws Error if the framework has come back
+ */
+export async function assertFrameworkNotInUse(ctx: ClusterContext, freed: FrameworkResources) {
+  const mesos = await getMesosLeaderClient(ctx)
+  const reason = findUsageReason(freed, await fetchFrameworks(mesos))
+  if (reason !== undefined) throw new OperationError(`${reason}. Nothing was freed in this step`)
+  return mesos
 }

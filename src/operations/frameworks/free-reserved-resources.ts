@@ -9,7 +9,7 @@ import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
 import type { StepProbeResult } from '../../engine/ports.ts'
 import type { ActionOf } from '../../plan/actions.ts'
-import { assertFrameworkNotInUse } from './in-use.ts'
+import { assertFrameworkNotInUse } from './discover-frameworks.ts'
 
 type DestroyVolumes = ActionOf<'destroy-volumes'>
 type FreeAction = DestroyVolumes | ActionOf<'unreserve'>

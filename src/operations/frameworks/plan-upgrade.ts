@@ -24,8 +24,8 @@ import { createCosmosClient, fetchPackageRelease, type PackageRelease } from '..
 import { discoverCluster } from '../../cluster/discovery/discover.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { fetchLiveMarathonState } from '../apps/app-sources.ts'
-import { formatPackageNameAndVersion, renderAppFromPackage } from '../apps/deploy/from-package.ts'
-import { predictMarathonRejections } from '../apps/deploy/predict-rejections.ts'
+import { predictMarathonRejections } from '../apps/deploy/compare.ts'
+import { formatPackageNameAndVersion, renderAppFromPackage } from '../apps/deploy/load-definition.ts'
 import { getDefinitionVersion } from '../apps/deploy/put-app.ts'
 import { getAppLabel } from '../apps/deploy/side-by-side.ts'
 import {

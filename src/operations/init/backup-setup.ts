@@ -1,4 +1,4 @@
-// Sets up backups for a new cluster file: the store, the encryption and the keys.
+// Sets up backups for a new cluster file (store, encryption and keys), and reports what the operator must keep safe.
 
 import { mkdir, rm, rmdir } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
@@ -7,6 +7,8 @@ import { fsyncFolder } from '../../base/files/atomic-write.ts'
 import { Secret } from '../../base/secret.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { findRecipientProblem } from '../../cluster/config/age-recipient.ts'
+import { openAccountSigningKeys } from '../../cluster/context/open-store.ts'
+import { sshKeyFingerprint } from '../../formats/ssh-key.ts'
 import { type StoreAndEncryptionSettings, writeNewPrivateFile } from './cluster-file.ts'
 import {
   assertNoLeadingTilde,
@@ -15,7 +17,13 @@ import {
   isPathInsideFolder,
   pathOrLinkExists,
 } from './paths.ts'
-import { assertStoreUsable, type BucketFlags, parseStoreFlag, type StoreSetting } from './store-flag.ts'
+import {
+  assertStoreUsable,
+  type BucketFlags,
+  formatConfiguredStoreLocation,
+  parseStoreFlag,
+  type StoreSetting,
+} from './store-flag.ts'
 
 export interface BackupSetupFlags extends BucketFlags {
   readonly store: string | undefined
@@ -30,7 +38,7 @@ interface NewAgeKey {
   readonly identity: Secret
 }
 
-export interface BackupSetup extends StoreAndEncryptionSettings {
+interface BackupSetup extends StoreAndEncryptionSettings {
   readonly newKey: NewAgeKey | undefined
 }
 
@@ -144,5 +152,52 @@ export async function applyBackupSetup({ store, newKey }: BackupSetup, writeFile
   } catch (error) {
     await Promise.allSettled(undo.map(step => step()))
     throw error
+  }
+}
+
+export interface BackupSetupJson {
+  readonly store: string
+  /** The age recipients; empty if backups are not encrypted. */
+  readonly recipients: readonly string[]
+  readonly newAgeKey: string | null
+  /** The fingerprint of this account's signing key, or null if the key is unusable. */
+  readonly signer: string | null
+}
+
+/** The hint that `init` prints at the end if no backup flags were given. */
+export const backupSetupSuggestion = `For backups, add a store to the file, or delete it and run init again with
+--store and one of --new-age-key, --encrypt-to and --no-encryption.`
+
+/**
+ * Returns the text and JSON that `init` prints about the backup setup. Creates this account's signing key if needed,
+ * because its fingerprint must be kept with the age key.
+ */
+export async function reportBackupSetup({
+  store,
+  encryption,
+  newKey,
+}: BackupSetup): Promise<{ readonly text: string; readonly json: BackupSetupJson }> {
+  const own = await openAccountSigningKeys({ signers: [] }, process.env).ownOrNewKey()
+  const signer = own.is === 'usable' ? sshKeyFingerprint(own.key.publicKey) : null
+  const lines = [
+    `Backups go to ${formatConfiguredStoreLocation(store)}, ${encryption === 'none' ? 'not encrypted' : 'encrypted'}.`,
+  ]
+  if (newKey)
+    lines.push(
+      'Move this new key off this host. Backups are taken without it, but it opens',
+      "them, and dcosctl can't make it again:",
+      `  ${newKey.path}`,
+    )
+  if (own.is === 'unusable') lines.push(`Warning: backups will not be signed: ${own.path}: ${own.why}`)
+  else
+    lines.push(
+      `Keep the signer's fingerprint ${encryption === 'none' ? 'away from this host' : 'together with the key'}. If this host is lost,`,
+      'it proves which backups are yours:',
+      `  ${signer}`,
+    )
+  const recipients = encryption === 'none' ? [] : encryption
+  return {
+    text: lines.join('\n'),
+    json: { store: formatConfiguredStoreLocation(store), recipients, newAgeKey: newKey?.path ?? null, signer },
   }
 }

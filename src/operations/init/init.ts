@@ -11,8 +11,15 @@ import { toUserFacingError } from '../../cli/operator-error.ts'
 import { openAccountSigningKeys } from '../../cluster/context/open-store.ts'
 import { sshKeyFingerprint } from '../../formats/ssh-key.ts'
 import { nodeNamePattern } from '../../plan/facts/node-name.ts'
-import { type BackupSetupJson, backupSetupSuggestion, reportBackupSetup } from './backup-report.ts'
-import { applyBackupSetup, type BackupSetupFlags, hasBackupSetupFlags, planBackupSetup } from './backup-setup.ts'
+import {
+  applyBackupSetup,
+  type BackupSetupFlags,
+  type BackupSetupJson,
+  backupSetupSuggestion,
+  hasBackupSetupFlags,
+  planBackupSetup,
+  reportBackupSetup,
+} from './backup-setup.ts'
 import {
   assertNoClusterFile,
   formatConnectionStringClusterFile,

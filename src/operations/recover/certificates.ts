@@ -4,7 +4,7 @@ import { formatShortList } from '../../base/text/format-list.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { runAsRootOnNode } from '../../cluster/discovery/node.ts'
 import type { NodeName } from '../../plan/types.ts'
-import type { BackedUpMaster } from './backed-up-masters.ts'
+import type { BackedUpMaster } from './backup-data.ts'
 
 /**
  * Returns true if the file has a certificate for this IPv4 address. It looks for the bytes of that alternative name

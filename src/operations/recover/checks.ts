@@ -18,7 +18,7 @@ import { buildZookeeperSessionOptions } from '../../cluster/discovery/zookeeper-
 import type { GateCheck } from '../../cluster/gates/checker.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
-import { listTaskIdsOfInstance } from './zookeeper-summary.ts'
+import { listTaskIdsOfInstance } from './describe-data.ts'
 
 export const agentsReturnedCheck: GateCheck<'agents-returned'> = async ({ agents }, ctx) => {
   const listed = (await fetchAgents(ctx)).agents

@@ -16,11 +16,10 @@ import { sha256Hex } from '../../store/bytes.ts'
 import type { Risk } from '../restore/risks.ts'
 import { supportsContainerZnodes } from '../restore/subtree/changes.ts'
 import { loseDamagedDataRisk, loseNewerDataRisk, loseNewerUsersRisk } from './acceptances.ts'
-import type { BackedUpMaster } from './backed-up-masters.ts'
-import type { BackupData } from './backup-data.ts'
+import type { BackedUpMaster, BackupData } from './backup-data.ts'
 import { chooseData, type DataChoice, type DataOnMaster } from './choose-data.ts'
 import { type LogsDescription, onlyLagsBehind, type SizedData, type ZookeeperDescription } from './describe-data.ts'
-import type { SurveyedMaster } from './survey-masters.ts'
+import type { SurveyedMaster } from './survey.ts'
 
 export interface RecoveryFacts {
   readonly clusterId: string

@@ -11,9 +11,8 @@ import { taskLossRisk } from '../../plan/facts/tasks.ts'
 import { describeAgentsOutOfService } from '../restore/replicated-log/preview.ts'
 import type { Risk } from '../restore/risks.ts'
 import { endNewerTasksRisk } from './acceptances.ts'
-import type { AgentTask, SurveyedAgent } from './survey-agents.ts'
-import type { SurveyedMaster } from './survey-masters.ts'
-import { getInstanceUuid, type ZookeeperTreeSummary } from './zookeeper-summary.ts'
+import { getInstanceUuid, type ZookeeperTreeSummary } from './describe-data.ts'
+import type { AgentTask, SurveyedAgent, SurveyedMaster } from './survey.ts'
 
 /** @throws DcosctlError REFUSED if an agent runs a newer DC/OS than the masters will */
 export function refuseUpgradedAgents(agents: readonly SurveyedAgent[], version: string): void {

@@ -5,7 +5,7 @@ import { dcosUnits } from '../../cluster/dcos/units.ts'
 import { taskLossRisk } from '../../plan/facts/tasks.ts'
 import type { Risk } from '../restore/risks.ts'
 import { newMasterListRisk, oldMastersGoneRisk } from './acceptances.ts'
-import type { SurveyedAgent } from './survey-agents.ts'
+import type { SurveyedAgent } from './survey.ts'
 
 export interface AddressChange {
   /** The addresses that masters have had, and that none has now. */

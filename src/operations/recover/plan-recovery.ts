@@ -18,8 +18,7 @@ import { calicoForgetsAddressesNote } from '../restore/etcd/plan-etcd.ts'
 import { iamAnswersCheck } from '../restore/iam/checks.ts'
 import { type Risk, requireAccepted } from '../restore/risks.ts'
 import { endNewerTasksRisk, getClusterIdRisk, loseNewerDataRisk } from './acceptances.ts'
-import { readBackedUpMasters } from './backed-up-masters.ts'
-import { type BackupAccess, readBackupData } from './backup-data.ts'
+import { type BackupAccess, readBackedUpMasters, readBackupData } from './backup-data.ts'
 import { requireNewCertificates } from './certificates.ts'
 import {
   buildDataSteps,
@@ -36,8 +35,7 @@ import { judgeTasks, refuseOtherCluster, refuseUpgradedAgents } from './judge-ag
 import { assessAddressChange } from './new-addresses.ts'
 import { findAddressesOnAgents, findFormerAddresses } from './old-masters.ts'
 import { describeAgents, describeDataSources, describeMasters } from './preview.ts'
-import { type SurveyedAgent, surveyAgents } from './survey-agents.ts'
-import { type SurveyedMaster, surveyMasters } from './survey-masters.ts'
+import { type SurveyedAgent, type SurveyedMaster, surveyAgents, surveyMasters } from './survey.ts'
 
 export interface RecoveryRequest extends BackupAccess {
   readonly scriptUrl: string | undefined

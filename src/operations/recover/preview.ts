@@ -8,7 +8,7 @@ import { describeAgentsWithoutOffers } from '../restore/replicated-log/preview.t
 import type { DataChoice, Positioned } from './choose-data.ts'
 import { type DataSources, listMastersOfOtherVersion, type RecoveryFacts } from './decide-recovery.ts'
 import type { LogsDescription } from './describe-data.ts'
-import type { SurveyedAgent } from './survey-agents.ts'
+import type { SurveyedAgent } from './survey.ts'
 
 export function describeDataSources(
   { backup }: RecoveryFacts,

@@ -1,13 +1,73 @@
 // Puts a master's own files back: certificates, secrets, and settings that no installer provides.
 import { dirname } from 'node:path/posix'
 import { openBackupObjectPinnedByDigest } from '../../backup/read/open-pinned-object.ts'
+import { OperationError } from '../../base/errors.ts'
 import { readScript, withVariables } from '../../base/shell/script.ts'
 import { formatCount } from '../../base/text/format-list.ts'
 import { wrapScriptAsWriter } from '../../clients/ssh/other-user.ts'
 import type { ActionHandler } from '../../cluster/context/action-handler.ts'
+import { installedDcosFiles } from '../../cluster/dcos/installed-dcos.ts'
+import { masterOwnFiles, masterOwnFolders } from '../../cluster/dcos/master-files.ts'
 import { runAsRootOnNode } from '../../cluster/discovery/node.ts'
-import { sha256Hex } from '../../store/bytes.ts'
-import { readMasterArchive } from './master-archive.ts'
+import { readTarEntries } from '../../formats/tar.ts'
+import { readStreamToBuffer, sha256Hex } from '../../store/bytes.ts'
+
+interface MasterFile {
+  /** The path, relative to the root. */
+  readonly path: string
+  readonly mode: number
+  readonly bytes: Buffer
+}
+
+export interface MasterArchive {
+  readonly files: readonly MasterFile[]
+  /** The texts of the files that say which DC/OS the master ran, by path. */
+  readonly facts: ReadonlyMap<string, string>
+  /** Entries in the listed folders that are not put back: links, and unusual names. */
+  readonly skipped: readonly string[]
+}
+
+const maxFiles = 1000
+const maxTotalBytes = 64 * 1024 * 1024
+
+const isListed = (path: string): boolean =>
+  masterOwnFiles.includes(path) || masterOwnFolders.some(folder => path.startsWith(`${folder}/`))
+
+const isOrdinaryPath = (path: string): boolean => path.split('/').every(name => /^(?!\.\.?$)[\w.@+=,-]+$/.test(name))
+
+/**
+ * Takes the files to put back out of `nodes/NAME.tar`. The archive was made on a node, so it is not trusted: only names on
+ * a fixed list are taken, and no links, owners or special modes.
+ * @throws Error if the archive is damaged, or has too many or too large files
+ */
+export async function readMasterArchive(tar: AsyncIterable<unknown>): Promise<MasterArchive> {
+  const files = new Map<string, MasterFile>()
+  const facts = new Map<string, string>()
+  const skipped: string[] = []
+  const closedFolders: string[] = []
+  let bytesLeft = maxTotalBytes
+  for await (const entry of readTarEntries(tar)) {
+    const { name, type, mode = 0o600 } = entry.header
+    const path = name.replace(/^\.\//, '').replace(/\/$/, '')
+    const isFact = installedDcosFiles.includes(path)
+    if (files.size + skipped.length + closedFolders.length > maxFiles)
+      throw new OperationError(`the archive of a master has more than ${maxFiles} files to put back`)
+    if (type === 'file' && (isFact || (isListed(path) && isOrdinaryPath(path)))) {
+      const bytes = await readStreamToBuffer(entry, bytesLeft)
+      bytesLeft -= bytes.length
+      if (isFact) facts.set(path, bytes.toString('utf8'))
+      else files.set(path, { path, mode: mode & 0o755, bytes })
+      continue
+    }
+    if (type !== 'directory' && isListed(path)) skipped.push(path)
+    if (type === 'directory' && isListed(`${path}/`) && (mode & 0o001) === 0) closedFolders.push(`${path}/`)
+    for await (const _ of entry);
+  }
+  // New folders are open to everybody, so a file that only its folder protected must protect itself.
+  const protect = (file: MasterFile): MasterFile =>
+    closedFolders.some(folder => file.path.startsWith(folder)) ? { ...file, mode: file.mode & 0o750 } : file
+  return { files: [...files.values()].map(protect), facts, skipped }
+}
 
 const writeFileScript = readScript(import.meta, 'scripts/write-file.sh')
 

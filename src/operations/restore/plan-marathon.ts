@@ -9,10 +9,8 @@ import { isWithinGroup } from '../../clients/marathon/ids.ts'
 import { withEnforceRoleOfGroups } from '../../clients/marathon/rules/settings.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import { fetchLiveMarathonState } from '../apps/app-sources.ts'
-import { compareApps } from '../apps/deploy/compare.ts'
-import { planGroupChanges } from '../apps/deploy/compare-groups.ts'
+import { compareApps, planGroupChanges, predictMarathonRejections } from '../apps/deploy/compare.ts'
 import { readBackedUpRootGroup } from '../apps/deploy/load-definition.ts'
-import { predictMarathonRejections } from '../apps/deploy/predict-rejections.ts'
 import { type RestorePlanner, rejectInapplicableRestoreOptions } from './options.ts'
 
 export const planMarathonRestore: RestorePlanner = async (ctx, backup, options) => {

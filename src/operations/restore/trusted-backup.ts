@@ -11,7 +11,7 @@ import { checkBackupSignature, formatSignatureStatus, type SignatureStatus } fro
 import { applicationRiskNames } from './applications/risk-names.ts'
 import { otherClusterRisk } from './other-cluster.ts'
 import type { Risk } from './risks.ts'
-import { unhealthyMasterAcceptFlagValue } from './zookeeper/rebuild-sources.ts'
+import { unhealthyMasterAcceptFlagValue } from './zookeeper/plan-rebuild.ts'
 
 /** The `--accept` value for replacing an IAM database that can't be dumped first. */
 export const unsavedIamAcceptFlagValue = 'unsaved-iam'

@@ -1,8 +1,7 @@
 // Plans an upgrade.
 
 import { planBackupObjects } from '../../../runbooks/backup.ts'
-import { buildUpgradeRehearsalPlan } from '../../../runbooks/rehearse-upgrade.ts'
-import { buildUpgradePlan } from '../../../runbooks/upgrade.ts'
+import { buildUpgradePlan, buildUpgradeRehearsalPlan } from '../../../runbooks/upgrade.ts'
 import { addSigningKeyNoteToPlan } from '../../backup/create/signature-notes.ts'
 import { DcosctlError, errorMessage, refusedError, usageError } from '../../base/errors.ts'
 import { redactUrl } from '../../base/redact-url.ts'

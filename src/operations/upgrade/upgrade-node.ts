@@ -5,7 +5,8 @@
 import { setTimeout as wait } from 'node:timers/promises'
 import { OperationError } from '../../base/errors.ts'
 import { dcosctlDataDirOnNode } from '../../base/node-data-dir.ts'
-import { readScript, withVariables } from '../../base/shell/script.ts'
+import { redactUrl } from '../../base/redact-url.ts'
+import { readScript, type ScriptVariables, withVariables } from '../../base/shell/script.ts'
 import type { ActionHandler } from '../../cluster/context/action-handler.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import {
@@ -20,7 +21,6 @@ import { fetchNodeStatus, runAsRootOnNode } from '../../cluster/discovery/node.t
 import { StepInDoubtError } from '../../engine/errors.ts'
 import type { StepContext } from '../../engine/ports.ts'
 import type { PinnedUpgradeScript } from '../../plan/actions.ts'
-import { getDownloadVariables } from './download-script.ts'
 
 const upgradeScript = readScript(import.meta, 'scripts/upgrade.sh')
 const repairScript = withVariables(readScript(import.meta, 'scripts/repair.sh'), {
@@ -111,3 +111,10 @@ async function waitForBootRecovery(
 
 const formatInterruptedInstall = (node: string, sign: string): string =>
   `the installation of packages was interrupted on ${node} (${sign}), and its services are stopped. dcosctl can repair it`
+
+/** Returns the variables of cluster/dcos/scripts/node-upgrade-script.sh. */
+export const getDownloadVariables = ({ url, sha256 }: PinnedUpgradeScript): ScriptVariables => ({
+  scriptUrl: url,
+  shownScriptUrl: redactUrl(url),
+  sha256,
+})

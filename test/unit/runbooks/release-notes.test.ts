@@ -1,6 +1,6 @@
 // Which notes an upgrade gets: only those that are new between its two versions.
 import { expect, test } from 'vitest'
-import { getReleaseNotesForUpgrade } from '../../../runbooks/release-notes.ts'
+import { getReleaseNotesForUpgrade } from '../../../runbooks/upgrade-notes.ts'
 
 const has = (from: string, to: string, word: string) =>
   getReleaseNotesForUpgrade(from, to).some(says => says.includes(word))

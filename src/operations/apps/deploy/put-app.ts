@@ -21,8 +21,7 @@ import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
 import type { StepContext } from '../../../engine/ports.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 import { DeploymentStalledError, waitForAppDeployments } from './follow-deployment.ts'
-import { formatPackageNameAndVersion } from './from-package.ts'
-import { loadDesiredApp } from './load-definition.ts'
+import { formatPackageNameAndVersion, loadDesiredApp } from './load-definition.ts'
 import { labelAsNewerForMarathonLb } from './side-by-side.ts'
 
 type PutApp = ActionOf<'put-app'>

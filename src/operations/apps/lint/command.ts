@@ -1,29 +1,44 @@
-// Runs `apps lint`.
+// Runs `apps lint` on files with their exceptions, or on running apps.
 
+import { existsSync } from 'node:fs'
 import { realpath, stat } from 'node:fs/promises'
+import { dirname, join, relative } from 'node:path'
 import { DcosctlError, usageError } from '../../../base/errors.ts'
 import { writeFileAtomically } from '../../../base/files/atomic-write.ts'
+import { resolvesOutsideFolder } from '../../../base/files/resolves-outside.ts'
 import { encodeText } from '../../../base/files/text-file.ts'
 import { isSeverityAtLeast, type Severity } from '../../../base/severity.ts'
 import { suggest } from '../../../base/text/suggestion.ts'
 import { findClosestWord } from '../../../cli/did-you-mean.ts'
+import type { AppOrPod } from '../../../clients/marathon/apps-in-groups.ts'
+import { toSubmittableDefinition } from '../../../clients/marathon/definition.ts'
+import { fetchAgentCapacities } from '../../../clients/mesos/agent-offers.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import type { ConfigFlag } from '../../../cluster/context/open-store.ts'
+import { getMesosLeaderClient } from '../../../cluster/discovery/mesos-leader.ts'
 import { withCluster } from '../../../cluster/open.ts'
-import { noAppDefinitionsError } from '../app-sources.ts'
-import { isEmptyDefinitionFile } from '../files.ts'
+import { fetchLiveMarathonState, noAppDefinitionsError } from '../app-sources.ts'
+import {
+  type DefinitionFile,
+  isEmptyDefinitionFile,
+  iterateDefinitionFiles,
+  lintExceptionsFileName,
+  readDefinitionText,
+  type UnparsableFile,
+} from '../files.ts'
+import { type LintExceptions, mergeLintExceptions, noLintExceptions, parseLintExceptions } from './exceptions.ts'
 import { applyLintFixes } from './fix.ts'
-import { type LintFinding, type LintResult, lintDefinitions, reportEmptyFile, reportUnparsableFile } from './lint.ts'
+import {
+  type LintFinding,
+  type LintResult,
+  type LintSource,
+  lintDefinitions,
+  reportEmptyFile,
+  reportUnparsableFile,
+} from './lint.ts'
 import type { LintRuleInfo, LiveMarathonAndAgents } from './rule.ts'
 import { allLintRules, emptyFileRule } from './rules/index.ts'
 import { marathonValidationRules } from './rules/marathon.ts'
-import {
-  fetchLiveMarathonAndAgents,
-  type LintSourceFile,
-  readLintExceptions,
-  readLintSources,
-  runningAppToLintSource,
-} from './sources.ts'
 
 type Result = Pick<LintResult, 'findings' | 'workloads'>
 
@@ -126,3 +141,74 @@ export function explainLintRule(id: string): LintRuleInfo {
     `one of: ${ids.join(', ')}`,
   )
 }
+
+interface LintSourceFile extends DefinitionFile {
+  readonly exceptions: LintExceptions
+}
+
+/**
+ * Yields each file with its exceptions. Those in `given` apply to all files.
+ * @throws DcosctlError USAGE if a file can't be read
+ */
+async function* readLintSources(
+  paths: readonly string[],
+  given: LintExceptions,
+): AsyncGenerator<LintSourceFile | UnparsableFile> {
+  for (const path of paths) {
+    const exceptionsFor = createExceptionsLookup(path)
+    for await (const file of iterateDefinitionFiles([path])) {
+      const exceptions = mergeLintExceptions(given, await exceptionsFor(dirname(file.file)))
+      yield 'says' in file ? file : { ...file, exceptions }
+    }
+  }
+}
+
+/**
+ * Returns a function that looks up the lint exceptions of a folder and its parents, up to the path that the user named.
+ * A file that somebody else put higher up must not hide findings.
+ */
+function createExceptionsLookup(named: string): (folder: string) => Promise<LintExceptions> {
+  const known = new Map<string, LintExceptions>()
+  const find = async (folder: string): Promise<LintExceptions> => {
+    const before = known.get(folder)
+    if (before) return before
+    const own = await readFolderExceptions(folder)
+    // Stop at the path that the user named. The relative path is `..` if `named` is a file in this folder.
+    const isTop = ['', '..'].includes(relative(named, folder))
+    const exceptions = isTop ? own : mergeLintExceptions(own, await find(dirname(folder)))
+    known.set(folder, exceptions)
+    return exceptions
+  }
+  return find
+}
+
+async function readFolderExceptions(folder: string): Promise<LintExceptions> {
+  const path = join(folder, lintExceptionsFileName)
+  if (!existsSync(path)) return noLintExceptions
+  if (await resolvesOutsideFolder(folder, path)) throw usageError(`${path} is a link that leads out of its folder.`)
+  return readLintExceptions(path)
+}
+
+/**
+ * Reads an exceptions file, if a path is given.
+ * @throws DcosctlError USAGE if it can't be read
+ */
+const readLintExceptions = async (path: string | undefined): Promise<LintExceptions> =>
+  path === undefined ? noLintExceptions : parseLintExceptions((await readDefinitionText(path)).text, path)
+
+async function fetchLiveMarathonAndAgents(ctx: ClusterContext): Promise<LiveMarathonAndAgents> {
+  const [marathon, agents] = await Promise.all([
+    fetchLiveMarathonState(ctx),
+    getMesosLeaderClient(ctx).then(fetchAgentCapacities),
+  ])
+  return { ...marathon, agents }
+}
+
+/** Returns a running app as it would appear in a file, without the fields that Marathon adds. */
+const runningAppToLintSource = ({ definition }: AppOrPod): LintSource => ({
+  file: 'live',
+  value: toSubmittableDefinition(definition),
+  lineOf: () => 1,
+  rangeOf: () => undefined,
+  nameRangeOf: () => undefined,
+})

@@ -4,7 +4,7 @@ import { z } from 'zod'
 import { usageError } from '../../../base/errors.ts'
 import { isWithinGroup } from '../../../clients/marathon/ids.ts'
 import { parseYamlWithLocations } from '../../../formats/located-text.ts'
-import { findYamlTooLargeProblem } from '../parse-definitions.ts'
+import { findYamlTooLargeProblem } from '../files.ts'
 import { validationAndRiskLintRules } from './rules/index.ts'
 
 const exceptionsSchema = z.strictObject({

@@ -1,8 +1,7 @@
 // Applies lint fixes to a file's text, replacing only names and values. Whitespace and comments stay.
 import { isDeepStrictEqual } from 'node:util'
 import type { ValuePath } from '../../../formats/located-text.ts'
-import type { DefinitionFile } from '../files.ts'
-import { parseDefinitions } from '../parse-definitions.ts'
+import { type DefinitionFile, parseDefinitions } from '../files.ts'
 
 export interface LintFix {
   readonly path: ValuePath

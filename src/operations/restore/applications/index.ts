@@ -1,10 +1,14 @@
-// The applications that a restore recognizes.
+// The applications that a restore recognizes. It knows the services of DC/OS by their paths alone.
 
-import type { Application } from './application.ts'
+import { findZnodeInUseWarnings } from '../../../cluster/dcos/live-znodes.ts'
+import type { ByteString } from '../../../formats/zookeeper/jute.ts'
+import { znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
+import type { Application, KnownInstallation } from './application.ts'
 import { clickhouseApplication } from './clickhouse.ts'
 import { kafkaApplication } from './kafka.ts'
 import { marathonApplication } from './marathon.ts'
 import { mesosApplication } from './mesos.ts'
+import { formatStopFirstNote } from './znodes.ts'
 
 export const knownApplications: readonly Application[] = [
   kafkaApplication,
@@ -12,3 +16,13 @@ export const knownApplications: readonly Application[] = [
   mesosApplication,
   marathonApplication,
 ]
+
+export const dcosInstallations: ReadonlyMap<string, KnownInstallation> = new Map(
+  knownApplications.flatMap(({ id, onDcos }) => (onDcos ? [[id, onDcos]] : [])),
+)
+
+/** Returns warnings for the services that have no file here, and that write at, above or below `top`. */
+export const warnOfDcosServices = (top: ByteString, below: Iterable<ByteString>): readonly string[] =>
+  findZnodeInUseWarnings(top, below).map(({ path, whose, first }) =>
+    formatStopFirstNote(znodeKeyToPath(path), whose, first),
+  )

@@ -1,6 +1,9 @@
 // Picks the znodes of applications out of a tree, and finds their installations. Pure.
 
 import { formatShortList } from '../../../base/text/format-list.ts'
+import { formatHex } from '../../../formats/zookeeper/damage.ts'
+import type { ByteString } from '../../../formats/zookeeper/jute.ts'
+import { znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
 import type { Application, ApplicationZnode, ApplicationZnodes, RestoredInstallation } from './application.ts'
 
 export const joinZnodePath = (root: string, below: string): string =>
@@ -108,3 +111,12 @@ export class ApplicationZnodeCollector {
     )
   }
 }
+
+/** Lists each session with one of its znodes: `0x1000a (/shop/lock)`. */
+export const formatSessions = (ephemerals: ReadonlyMap<ByteString, bigint>): string =>
+  formatShortList(
+    [...Map.groupBy([...ephemerals.keys()].sort(), path => ephemerals.get(path) ?? 0n)].map(
+      ([session, [first = '', ...more]]) =>
+        `${formatHex(BigInt.asUintN(64, session))} (${znodeKeyToPath(first)}${more.length > 0 ? ` and ${more.length} more` : ''})`,
+    ),
+  )

@@ -7,8 +7,7 @@ import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import { checkEveryNode } from '../../../cluster/gates/every-node.ts'
 import { gateOverrideCommandTemplate } from '../../../plan/override.ts'
 import { formatNames } from '../compare-by-name.ts'
-import { summarizeBackedUpIam, summarizeCurrentIam } from './dumps.ts'
-import { listDifferentTables } from './preview.ts'
+import { listDifferentTables, summarizeBackedUpIam, summarizeCurrentIam } from './dumps.ts'
 
 export const iamAnswersCheck: GateCheck<'iam-answers'> = ({ node }, ctx, signal) => {
   const words = {

@@ -7,6 +7,7 @@ import { type IamDumpSummary, summarizeIamDump } from '../../../formats/iam-dump
 import type { PinnedBackupObject } from '../../../plan/actions.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { readStreamToBuffer } from '../../../store/bytes.ts'
+import { compareByName } from '../compare-by-name.ts'
 
 const maxDumpBytes = 256 * 1024 * 1024
 
@@ -32,4 +33,9 @@ export async function summarizeCurrentIam(
   const summary = summarizeIamDump(dump.toString())
   if (!summary.tables.has('users')) throw new OperationError('the IAM database has no table of users')
   return summary
+}
+
+export function listDifferentTables(backup: IamDumpSummary, current: IamDumpSummary): readonly string[] {
+  const { added, lost, changed } = compareByName(backup.tables, current.tables)
+  return [...added, ...lost, ...changed].sort()
 }

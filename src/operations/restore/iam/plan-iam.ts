@@ -3,6 +3,7 @@
 import { buildRestoreIamPlan } from '../../../../runbooks/restore-iam.ts'
 import { pinFirstBackupObjectOfKind } from '../../../backup/read/pinned-object.ts'
 import { errorMessage, refusedError } from '../../../base/errors.ts'
+import { formatCount } from '../../../base/text/format-list.ts'
 import { suggest } from '../../../base/text/suggestion.ts'
 import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
@@ -10,11 +11,11 @@ import { buildNodeLogsCommand } from '../../../cluster/dcos/units.ts'
 import type { IamDumpSummary } from '../../../formats/iam-dump.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import { isAccepted, type NodeName } from '../../../plan/types.ts'
+import { compareByName, describeNamedDifferences, formatNames } from '../compare-by-name.ts'
 import { type RestorePlanner, rejectInapplicableRestoreOptions } from '../options.ts'
 import { unsavedIamAcceptFlagValue } from '../trusted-backup.ts'
 import { formatRestoreVersionNote, requireMatchingDcosVersion } from '../versions.ts'
-import { summarizeBackedUpIam, summarizeCurrentIam } from './dumps.ts'
-import { previewIamRestore } from './preview.ts'
+import { listDifferentTables, summarizeBackedUpIam, summarizeCurrentIam } from './dumps.ts'
 
 export const planIamRestore: RestorePlanner = async (ctx, backup, options) => {
   rejectInapplicableRestoreOptions(options, ['at', 'into', 'node'])
@@ -60,4 +61,24 @@ async function findMasterWithDatabase(
   }
   if (!failed) throw new Error('a cluster has at least one master')
   return failed
+}
+
+/** Describes what the restore would change. It names users and tables, and shows no values. */
+function previewIamRestore(
+  taken: string,
+  backup: IamDumpSummary,
+  current: IamDumpSummary | { readonly why: string },
+): readonly string[] {
+  const restored = `The dump is from ${taken}: ${formatCount(backup.users.size, 'user')}, counting service accounts. Every change to users, passwords and permissions since then is lost.`
+  if ('why' in current)
+    return [restored, `The current database can't be read (${current.why}). It is replaced WITHOUT being saved.`]
+  const others = listDifferentTables(backup, current).filter(table => table !== 'users')
+  return omitFalse(
+    restored,
+    `The database now has ${formatCount(current.users.size, 'user')}.`,
+    ...describeNamedDifferences(compareByName(backup.users, current.users), 'user'),
+    others.length > 0 && `Other tables that change: ${formatNames(others)}.`,
+    backup.signingKey !== current.signingKey &&
+      'The backup has another key for signing login tokens, so everybody must log in again.',
+  )
 }

@@ -5,7 +5,7 @@ import { diffJobs, getJobSchedules, hashJobAndSchedules } from '../../../clients
 import { fetchAllJobs, type MetronomeJob } from '../../../clients/metronome/metronome.ts'
 import { findMetronomeLeader } from '../../../cluster/discovery/metronome.ts'
 import { type RestorePlanner, rejectInapplicableRestoreOptions } from '../options.ts'
-import { readBackedUpJobs } from './backed-up-jobs.ts'
+import { readBackedUpJobs } from './put-job.ts'
 
 export const planMetronomeRestore: RestorePlanner = async (ctx, backup, options) => {
   rejectInapplicableRestoreOptions(options, ['at', 'into', 'node'])

@@ -1,5 +1,6 @@
 // Restores one Metronome job with its schedules, or deletes one that is not in the backup.
 
+import { readBackupJson } from '../../../backup/read/read-backup-json.ts'
 import { OperationError } from '../../../base/errors.ts'
 import {
   diffJobs,
@@ -9,10 +10,16 @@ import {
   isSameJobSpec,
   toSubmittableJob,
 } from '../../../clients/metronome/definition.ts'
-import { fetchJob, type MetronomeJob, sendJobChange } from '../../../clients/metronome/metronome.ts'
+import {
+  fetchJob,
+  type MetronomeJob,
+  metronomeJobsSchema,
+  sendJobChange,
+} from '../../../clients/metronome/metronome.ts'
 import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
+import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { findMetronomeLeader } from '../../../cluster/discovery/metronome.ts'
-import { readBackedUpJob } from './backed-up-jobs.ts'
+import type { PinnedBackupObject } from '../../../plan/actions.ts'
 
 export const putJobHandler: ActionHandler<'put-job'> = {
   async probe({ id, source, was }, ctx) {
@@ -82,3 +89,16 @@ async function putSchedules(wanted: MetronomeJob, current: MetronomeJob | undefi
     else if (!isSameJobSchedule(schedule, before.get(id))) await send('PUT', named(id), schedule)
   }
 }
+
+/**
+ * Returns one job from the backup.
+ * @throws Error if it is not the planned backup, or has no such job
+ */
+async function readBackedUpJob(ctx: ClusterContext, source: PinnedBackupObject, id: string): Promise<MetronomeJob> {
+  const found = (await readBackedUpJobs(ctx, source)).find(job => job.id === id)
+  if (found) return found
+  throw new OperationError(`${source.object} of ${source.backup} has no job ${id}`)
+}
+
+export const readBackedUpJobs = async (ctx: ClusterContext, source: PinnedBackupObject) =>
+  metronomeJobsSchema.parse(await readBackupJson(ctx, source))

@@ -12,8 +12,7 @@ import { knownApplications } from '../applications/index.ts'
 import { addUnreadableZnodes, addWalkedZnode, readEnclosingInstallations } from '../applications/read-znodes.ts'
 import { ApplicationZnodeCollector } from '../applications/znodes.ts'
 import { getDiffEntryPath, type SubtreeRestoreModeAndCutoff } from './compare.ts'
-import { type DesiredSubtree, rebasePath } from './desired-subtree.ts'
-import { editDesiredSubtree } from './edit-subtree.ts'
+import { type DesiredSubtree, editDesiredSubtree, rebasePath } from './desired-subtree.ts'
 import { compareSubtree, type SubtreeComparison } from './reconcile-subtree.ts'
 
 export class SubtreePlanComparer {

@@ -1,4 +1,4 @@
-// Collects the znodes of a backup's subtree that can be restored.
+// Collects the znodes of a backup's subtree that can be restored, and applies the edits of applications to them.
 
 import {
   belongsToQuota,
@@ -9,12 +9,16 @@ import {
 import type { BackedUpZnode } from '../../../clients/zookeeper/walk/read-znodes.ts'
 import { type Acl, OPEN_ACL } from '../../../formats/zookeeper/acl.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
+import { getParentKey } from '../../../formats/zookeeper/tree.ts'
 import {
   getParentZnodePath,
   isAtOrBelow,
   isAtOrBelowAny,
   listAncestors,
+  pathToByteString,
 } from '../../../formats/zookeeper/znode-path.ts'
+import type { ZnodeEdits } from '../../../plan/actions.ts'
+import { toEditedZnodeData } from '../applications/edits.ts'
 
 export interface DesiredZnode {
   readonly path: ByteString
@@ -124,4 +128,23 @@ const emptyZnode = (path: ByteString): DesiredZnode => ({
 export function rebasePath(path: ByteString, from: ByteString, to: ByteString): ByteString {
   const rest = from === '/' ? (path === '/' ? '' : path) : path.slice(from.length)
   return to === '/' ? rest || '/' : `${to}${rest}`
+}
+
+export function editDesiredSubtree(wanted: DesiredSubtree, edits: ZnodeEdits | undefined): DesiredSubtree {
+  if (!edits) return wanted
+  const kept = new Set(edits.keep.map(pathToByteString))
+  const dropped = new Set([...kept, ...edits.leaveOut.map(pathToByteString)])
+  const znodes = new Map([...wanted.znodes].filter(([path]) => !isAtOrBelowAny(path, dropped)))
+  /** A znode that the backup lacks gets the ACL of its parent. */
+  function getOrAdd(path: ByteString): DesiredZnode {
+    const znode = znodes.get(path)
+    if (znode) return znode
+    const acl = path === wanted.top ? OPEN_ACL : getOrAdd(getParentKey(path) || '/').acl
+    const added = { path, data: null, acl, kind: 'persistent', created: 0 } as const
+    znodes.set(path, added)
+    return added
+  }
+  for (const [path, data] of toEditedZnodeData(edits))
+    if (isAtOrBelow(path, wanted.top)) znodes.set(path, { ...getOrAdd(path), data, isEdited: true })
+  return { ...wanted, znodes, kept }
 }

@@ -16,8 +16,7 @@ import { pathToByteString } from '../../../formats/zookeeper/znode-path.ts'
 import type { SubtreeRestore } from '../../../plan/actions.ts'
 import { bytesToStream, readStreamToBuffer } from '../../../store/bytes.ts'
 import { getBackupChroot } from '../../../store/restorable.ts'
-import { type DesiredSubtree, DesiredSubtreeBuilder } from './desired-subtree.ts'
-import { editDesiredSubtree } from './edit-subtree.ts'
+import { type DesiredSubtree, DesiredSubtreeBuilder, editDesiredSubtree } from './desired-subtree.ts'
 
 interface SubtreeRead {
   readonly wanted: DesiredSubtree

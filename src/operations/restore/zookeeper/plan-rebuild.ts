@@ -2,11 +2,12 @@
 
 import { refusedError } from '../../../base/errors.ts'
 import { pollUntil } from '../../../base/poll.ts'
-import { suggest } from '../../../base/text/suggestion.ts'
+import { prefixSuggestion, type Suggestion, shell, suggest } from '../../../base/text/suggestion.ts'
 import { formatDuration } from '../../../cluster/config/duration.ts'
 import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import {
+  buildZookeeperLogsCommand,
   getMasterOrMemberNoun,
   getZookeeperServerSettings,
   listZookeeperVoters,
@@ -21,12 +22,11 @@ import {
   hasDivergedMembers,
   suggestDisagreementFix,
 } from '../../../plan/facts/member-comparison.ts'
-import { hasQuorumWithout } from '../../../plan/facts/quorum.ts'
+import { containsQuorum, hasQuorumWithout } from '../../../plan/facts/quorum.ts'
 import { compareNamesNaturally } from '../../../plan/facts/ranks.ts'
-import type { ZookeeperMemberStatus } from '../../../plan/facts/zookeeper-members.ts'
+import { findQuorumProblemWithout, type ZookeeperMemberStatus } from '../../../plan/facts/zookeeper-members.ts'
 import { isAccepted, type NodeName } from '../../../plan/types.ts'
 import type { RestoreOptions } from '../options.ts'
-import { findRebuildSources, fullZookeeperRestoreCommand, unhealthyMasterAcceptFlagValue } from './rebuild-sources.ts'
 import { getRestoreStrategyForClusterKind } from './strategy.ts'
 
 /**
@@ -111,4 +111,63 @@ async function estimateRequiredKib(ctx: ClusterContext, leader: NodeName | undef
   const bytes =
     leader === undefined ? 0 : await getRestoreStrategyForClusterKind(ctx).estimateSnapshotBytes(ctx, leader)
   return 2 ** Math.ceil(Math.log2(emptyLogKib + (2 * bytes) / 1024))
+}
+
+/** The command to suggest when a cluster has no quorum. */
+const fullZookeeperRestoreCommand = shell`dcosctl restore latest --only zookeeper`
+
+/** The `--accept` value that allows a rebuild while another member of a large ensemble is down too. */
+export const unhealthyMasterAcceptFlagValue = 'unhealthy-master'
+
+/**
+ * Returns the other ZooKeeper members that are healthy, from which the rebuilt one copies its data.
+ * @throws DcosctlError REFUSED if a rebuild is not safe
+ */
+export function findRebuildSources(
+  ctx: Pick<ClusterContext, 'file' | 'setupAtLogin'>,
+  node: NodeName,
+  members: readonly ZookeeperMemberStatus[],
+  isAccepted: boolean,
+): readonly NodeName[] {
+  const noun = getMasterOrMemberNoun(ctx)
+  const voters = listZookeeperVoters(ctx)
+  const seeLogs = suggest`see why it is down:  ${buildZookeeperLogsCommand(ctx)}`
+  const reason = findQuorumProblemWithout(node, members)
+  const others = members.filter(({ name }) => name !== node)
+  const healthy = others.filter(({ stands }) => stands === 'leads' || stands === 'in-sync').map(({ name }) => name)
+  if (reason === undefined) return healthy
+  const isDown = members.some(({ name, stands }) => name === node && stands === 'out')
+  if (!isDown) throw serverNeededError(node, others, reason, seeLogs)
+  const hasLeader = others.some(({ stands }) => stands === 'leads')
+  const serving = others.filter(({ stands }) => stands !== 'out').map(({ name }) => name)
+  if (!hasLeader || !containsQuorum(voters, serving))
+    throw refusedError(
+      `ZooKeeper on ${node} can't be rebuilt, because the other ${noun}s have no quorum: ${reason}.`,
+      prefixSuggestion(`start ZooKeeper on another ${noun} first; `, seeLogs),
+      suggest`if its data is lost there, too, restore a backup on all ${noun}s:  ${fullZookeeperRestoreCommand}`,
+    )
+  if (serving.length > healthy.length)
+    throw refusedError(`ZooKeeper on ${node} can't be rebuilt yet: ${reason}.`, 'wait until it has, then try again')
+  if (isAccepted) return healthy
+  throw refusedError(
+    `ZooKeeper is unhealthy on another ${noun}, too: ${reason}.`,
+    prefixSuggestion('start it there first; ', seeLogs),
+    suggest`or rebuild ${node} all the same:  --accept ${unhealthyMasterAcceptFlagValue} --reason '…'`,
+  )
+}
+
+/** Refuses to stop a working server while another one is down: the operator may have named the wrong one. */
+function serverNeededError(
+  node: NodeName,
+  others: readonly ZookeeperMemberStatus[],
+  reason: string,
+  seeLogs: Suggestion,
+) {
+  const [down, ...more] = others.filter(({ stands }) => stands === 'out')
+  return refusedError(
+    `ZooKeeper on ${node} is needed now: ${reason}.`,
+    down && more.length === 0
+      ? suggest`did you mean this?  dcosctl restore --only zookeeper --node ${down.name}`
+      : seeLogs,
+  )
 }

@@ -1,11 +1,12 @@
-// Describes what a restore of all of ZooKeeper would change.
+// Counts and describes what a restore of all of ZooKeeper would change.
 import { formatFullList, formatShortList } from '../../../base/text/format-list.ts'
 import { formatRoughDuration } from '../../../cli/progress/durations.ts'
 import { formatDuration } from '../../../cluster/config/duration.ts'
 import { formatHex } from '../../../formats/zookeeper/damage.ts'
+import type { DataTree } from '../../../formats/zookeeper/data-tree.ts'
+import { diffDataTrees } from '../../../formats/zookeeper/diff-states.ts'
 import type { RestoreSnapshotZnodeCounts, SupportedZnodeKinds } from '../../../formats/zookeeper/restore-snapshot.ts'
 import { omitFalse } from '../../../plan/builders.ts'
-import type { PathCountWithExamples, TreeRestoreChanges } from './differences.ts'
 import type { RestorePoint } from './restore-point.ts'
 
 export interface UnreadableMembers {
@@ -89,4 +90,40 @@ function describeLostZnodeTypes({
   return lost.length === 0
     ? []
     : [`${lost.join(' and ')} will become persistent znodes, because these servers don't support them.`]
+}
+
+/** A number of paths, with the first few as examples. */
+interface PathCountWithExamples {
+  count: number
+  readonly first: string[]
+}
+
+interface TreeRestoreChanges {
+  readonly created: PathCountWithExamples
+  readonly set: PathCountWithExamples
+  readonly deleted: PathCountWithExamples
+}
+
+const emptyCount = (): PathCountWithExamples => ({ count: 0, first: [] })
+const maxExamplePaths = 3
+
+function add(to: PathCountWithExamples, path: string): void {
+  to.count++
+  if (to.first.length < maxExamplePaths) to.first.push(path)
+}
+
+const isRestored = (key: string): boolean => !/^\/(zookeeper|dcosctl)(\/|$)/.test(key)
+
+export async function countTreeRestoreChanges(backup: DataTree, current: DataTree): Promise<TreeRestoreChanges> {
+  const changes = { created: emptyCount(), set: emptyCount(), deleted: emptyCount() }
+  // Pass the backup as the second tree: that one is read in fewer passes, and the store may be remote.
+  for await (const { path, change, before, after } of diffDataTrees(current, backup, isRestored)) {
+    const [isNow, isThen] = [before?.isEphemeral === false, after?.isEphemeral === false]
+    if (isNow && isThen) {
+      if (change !== 'stat') add(changes.set, path)
+    } else if (isNow || isThen) {
+      add(isThen ? changes.created : changes.deleted, path)
+    }
+  }
+  return changes
 }

@@ -27,8 +27,7 @@ import {
   type RiskAcceptanceChecker,
 } from '../risks.ts'
 import { getGenconfPath, runOnBootstrapHost, validateBootstrapPath } from './bootstrap-host.ts'
-import { compareNodeDetectScriptsWithGenconf } from './compare-scripts.ts'
-import { compareSettings } from './compare-settings.ts'
+import { compareNodeDetectScriptsWithGenconf, compareSettings } from './compare-settings.ts'
 
 const inspectBootstrapHostScript = readScript(import.meta, 'scripts/inspect-host.sh')
 

@@ -19,7 +19,7 @@ import { findWhyNodeCannotRunSteps } from '../../../cluster/discovery/host-facts
 import { fetchNodeStatus } from '../../../cluster/discovery/node.ts'
 import type { StepContext } from '../../../engine/ports.ts'
 import type { ActionOf, PinnedUpgradeScript } from '../../../plan/actions.ts'
-import { getDownloadVariables } from '../download-script.ts'
+import { getDownloadVariables } from '../upgrade-node.ts'
 
 /** A marker file in the step's folder. The step waits for it, which proves that the step outlives its connection. */
 export const reconnectedMarkerFile = 'reconnected'

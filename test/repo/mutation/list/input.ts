@@ -104,7 +104,7 @@ export const inputMutations: readonly Mutation[] = [
   {
     name: 'apps/exceptions-above',
     rule: 'No exception is read above the folder that you name.',
-    file: 'src/operations/apps/lint/sources.ts',
+    file: 'src/operations/apps/lint/command.ts',
     find: "['', '..'].includes(relative(named, folder))",
     replace: 'dirname(folder) === folder',
     tests: ['test/unit/operations/apps/lint-files.test.ts'],
@@ -112,7 +112,7 @@ export const inputMutations: readonly Mutation[] = [
   {
     name: 'apps/pattern-time-limit',
     rule: "Matching an app's pattern has a time limit.",
-    file: 'src/operations/apps/lint/matching.ts',
+    file: 'src/operations/apps/lint/constraints.ts',
     find: 'script.runInContext(context, { timeout: matchTimeoutMs })',
     replace: 'script.runInContext(context)',
     tests: ['test/security/sizes.test.ts'],
@@ -121,7 +121,7 @@ export const inputMutations: readonly Mutation[] = [
   {
     name: 'apps/many-patterns',
     rule: 'After a few slow patterns, no more are tried.',
-    file: 'src/operations/apps/lint/matching.ts',
+    file: 'src/operations/apps/lint/constraints.ts',
     find: ' || slow.size >= maxSlowPatterns',
     replace: '',
     tests: ['test/security/sizes.test.ts'],

@@ -17,8 +17,10 @@ import { openFolderOrArchive } from '../../../../src/formats/zookeeper/open-file
 import { runHealthChecks, selectHealthChecks } from '../../../../src/health/check.ts'
 import { planRestore } from '../../../../src/operations/restore/plan-restore.ts'
 import { readCurrentMemberZnodeTrees } from '../../../../src/operations/restore/zookeeper/current-tree.ts'
-import { countTreeRestoreChanges } from '../../../../src/operations/restore/zookeeper/differences.ts'
-import { previewZookeeperRestore } from '../../../../src/operations/restore/zookeeper/preview.ts'
+import {
+  countTreeRestoreChanges,
+  previewZookeeperRestore,
+} from '../../../../src/operations/restore/zookeeper/preview.ts'
 import { formatPlan } from '../../../../src/plan/text.ts'
 import { suggestForPausedRun } from '../../../../src/runs/outcome.ts'
 import { bytesToStream } from '../../../../src/store/bytes.ts'

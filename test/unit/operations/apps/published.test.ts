@@ -2,10 +2,10 @@
 
 import { expect, test } from 'vitest'
 import { stringify } from 'yaml'
+import { parseDefinitions } from '../../../../src/operations/apps/files.ts'
 import { noLintExceptions } from '../../../../src/operations/apps/lint/exceptions.ts'
 import { lintDefinitions } from '../../../../src/operations/apps/lint/lint.ts'
 import { validationAndRiskLintRules } from '../../../../src/operations/apps/lint/rules/index.ts'
-import { parseDefinitions } from '../../../../src/operations/apps/parse-definitions.ts'
 import { recordedSettings } from '../../clients/marathon/recordings.ts'
 import { shapes } from './published-shapes.ts'
 

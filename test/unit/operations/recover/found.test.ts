@@ -7,7 +7,7 @@ import {
   marathonKnowsTasksCheck,
   marathonRecoveredCheck,
 } from '../../../../src/operations/recover/checks.ts'
-import { getInstanceUuid, summarizeZookeeperTree } from '../../../../src/operations/recover/zookeeper-summary.ts'
+import { getInstanceUuid, summarizeZookeeperTree } from '../../../../src/operations/recover/describe-data.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 
 const uuid = '11111111-2222-4333-8444-555555555555'

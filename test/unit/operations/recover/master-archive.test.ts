@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { parseInstalledDcos } from '../../../../src/cluster/dcos/installed-dcos.ts'
 import { hashPackageIds } from '../../../../src/cluster/dcos/upgrade-script.ts'
-import { readMasterArchive } from '../../../../src/operations/recover/master-archive.ts'
+import { readMasterArchive } from '../../../../src/operations/recover/restore-master-files.ts'
 import { bytesToStream } from '../../../../src/store/bytes.ts'
 import fc from '../../../utils/fast-check.ts'
 import { archiveOf, type Entry } from '../../backup/extract/archive.ts'

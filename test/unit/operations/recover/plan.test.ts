@@ -1,13 +1,11 @@
 // What `dcosctl recover` plans and refuses, given what it found on the masters, on the agents and in the backup.
 import { expect, test, vi } from 'vitest'
 import { createInitialRunState, createRunStateTracker } from '../../../../src/engine/state.ts'
-import { readBackedUpMasters } from '../../../../src/operations/recover/backed-up-masters.ts'
-import { readBackupData } from '../../../../src/operations/recover/backup-data.ts'
+import { readBackedUpMasters, readBackupData } from '../../../../src/operations/recover/backup-data.ts'
 import { requireNewCertificates } from '../../../../src/operations/recover/certificates.ts'
 import { findAddressesOnAgents, findFormerAddresses } from '../../../../src/operations/recover/old-masters.ts'
 import { planRecovery } from '../../../../src/operations/recover/plan-recovery.ts'
-import { surveyAgents } from '../../../../src/operations/recover/survey-agents.ts'
-import { surveyMasters } from '../../../../src/operations/recover/survey-masters.ts'
+import { surveyAgents, surveyMasters } from '../../../../src/operations/recover/survey.ts'
 import { knownApplications } from '../../../../src/operations/restore/applications/index.ts'
 import { collectApplicationZnodes } from '../../../../src/operations/restore/applications/read-znodes.ts'
 import { ApplicationZnodeCollector } from '../../../../src/operations/restore/applications/znodes.ts'
@@ -19,12 +17,10 @@ import { fakeContext } from '../../../utils/fake-world.ts'
 import { manifestOf } from '../../health/seen-cluster.ts'
 import { readRecordedTree } from '../restore/applications/recordings.ts'
 
-vi.mock('../../../../src/operations/recover/backed-up-masters.ts')
 vi.mock('../../../../src/operations/recover/backup-data.ts')
 vi.mock('../../../../src/operations/recover/certificates.ts')
 vi.mock('../../../../src/operations/recover/old-masters.ts')
-vi.mock('../../../../src/operations/recover/survey-agents.ts')
-vi.mock('../../../../src/operations/recover/survey-masters.ts')
+vi.mock('../../../../src/operations/recover/survey.ts')
 vi.mock('../../../../src/operations/restore/iam/checks.ts')
 vi.mock('../../../../src/operations/recover/install-script.ts', () => ({
   pinInstallScript: async (...[, , , , newList]: unknown[]) => ({

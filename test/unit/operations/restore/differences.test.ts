@@ -1,6 +1,6 @@
 // What the preview of a restore says would be created, changed and deleted.
 import { expect, test } from 'vitest'
-import { countTreeRestoreChanges } from '../../../../src/operations/restore/zookeeper/differences.ts'
+import { countTreeRestoreChanges } from '../../../../src/operations/restore/zookeeper/preview.ts'
 import { stateOf } from '../../formats/zookeeper/small-state.ts'
 
 test('what the backup has and the cluster has not is created; what differs is set; the rest is deleted', async () => {

@@ -1,7 +1,7 @@
 // When ZooKeeper on one master may be rebuilt; a refusal says what to do instead.
 import { describe, expect, test } from 'vitest'
 import { planRestore, type RestoreFlags } from '../../../../src/operations/restore/plan-restore.ts'
-import { findRebuildSources } from '../../../../src/operations/restore/zookeeper/rebuild-sources.ts'
+import { findRebuildSources } from '../../../../src/operations/restore/zookeeper/plan-rebuild.ts'
 import type { ZookeeperMemberStatus } from '../../../../src/plan/facts/zookeeper-members.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 

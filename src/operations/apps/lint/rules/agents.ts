@@ -4,12 +4,12 @@ import { countDistinctValuesNeeded, getAgentHostnameOrAttribute, hasConstraintRe
 import {
   findAgentsMatchingConstraints,
   findAgentsThatFitOneInstance,
+  getUsableResourceRoles,
   isEnoughResource,
   listResourceRequests,
   resourceNames,
   sumResourceRequests,
 } from '../placement.ts'
-import { getUsableResourceRoles } from '../roles.ts'
 import { type LintProblem, type LintRule, type LiveMarathonAndAgents, singleLintProblem } from '../rule.ts'
 import type { NormalizedAppOrPod } from '../workload.ts'
 

@@ -1,7 +1,7 @@
 // What a restore says of ClickHouse, Marathon and Mesos.
 import { expect, test } from 'vitest'
-import { dcosInstallations } from '../../../../../src/operations/restore/applications/dcos-services.ts'
-import { formatSessions } from '../../../../../src/operations/restore/applications/sessions.ts'
+import { dcosInstallations } from '../../../../../src/operations/restore/applications/index.ts'
+import { formatSessions } from '../../../../../src/operations/restore/applications/znodes.ts'
 import { assess, change, empty, refusalOf, running, stopped } from './recordings.ts'
 
 const clickhouse = { top: '/ch', how: 'mirror' } as const

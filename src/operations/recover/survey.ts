@@ -1,16 +1,27 @@
-// Finds out what each master holds: nothing, this cluster's data, or that of a newly installed cluster.
+// Finds out what each master holds: nothing, this cluster's data, or that of a newly installed cluster. Asks the agents
+// themselves what they run, since there is no master to ask.
 
 import { errorMessage } from '../../base/errors.ts'
+import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { readScript } from '../../base/shell/script.ts'
-import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
+import { fetchTasksFromAgent } from '../../clients/mesos/task-records.ts'
+import {
+  type ClusterContext,
+  createNodeServiceHttpClient,
+  listMasterNames,
+} from '../../cluster/context/cluster-context.ts'
 import { parseKeyValues } from '../../cluster/dcos/key-values.ts'
 import type { NodeStatus } from '../../cluster/dcos/node.ts'
 import { dcosZookeeperServerSettings, iamDataLocation } from '../../cluster/dcos/service-data.ts'
-import { fetchNodeStatus, runAsRootOnNode } from '../../cluster/discovery/node.ts'
+import { getAgentName } from '../../cluster/discovery/mesos-leader.ts'
+import { fetchNodeStatus, maxNodeStatusAgeForPlanningMs, runAsRootOnNode } from '../../cluster/discovery/node.ts'
 import { loadDataFilesInMemory } from '../../cluster/discovery/zookeeper-copy.ts'
 import { readPreparedLogs } from '../../formats/replicated-log/prepare-for-restore.ts'
 import type { RestoredDataKind } from '../../plan/actions.ts'
+import { isIpv4Address } from '../../plan/facts/node-name.ts'
+import { getTaskOutcome, type TaskRecord } from '../../plan/facts/tasks.ts'
 import type { NodeName } from '../../plan/types.ts'
+import { mesosIdSchema } from '../../plan/values.ts'
 import type { DataOnMaster, Positioned } from './choose-data.ts'
 import {
   describeEtcd,
@@ -80,5 +91,38 @@ async function surveyMaster(ctx: ClusterContext, node: NodeName): Promise<Survey
     logs,
     etcd,
     hasIamFiles: value('iam') !== undefined,
+  }
+}
+
+export type AgentTask = Pick<TaskRecord, 'id'> & { readonly framework: Omit<TaskRecord['framework'], 'checkpoints'> }
+
+export interface SurveyedAgent {
+  readonly node: NodeName
+  readonly address: string
+  /** Undefined if the login failed. */
+  readonly installed: { readonly version: string | undefined; readonly clusterId: string | undefined } | undefined
+  /** The answer of its Mesos agent, or why there is none. */
+  readonly mesos: { readonly id: string | undefined; readonly tasks: readonly AgentTask[] } | { readonly why: string }
+}
+
+/** @param hostnames the agents' host names in the registries, which on DC/OS are their addresses */
+export function surveyAgents(ctx: ClusterContext, hostnames: readonly string[]): Promise<readonly SurveyedAgent[]> {
+  const addresses = [...new Set([...Object.keys(ctx.file.nodes), ...hostnames])]
+  return mapParallel(addresses, maxParallelNodes, address => surveyAgent(ctx, address))
+}
+
+async function surveyAgent(ctx: ClusterContext, address: string): Promise<SurveyedAgent> {
+  const node = getAgentName(ctx, { address, id: address })
+  let installed: SurveyedAgent['installed']
+  if (!isIpv4Address(address)) return { node, address, installed, mesos: { why: 'its address is unknown' } }
+  try {
+    ctx.addAgents([{ name: node, address }])
+    const { version, clusterId } = await fetchNodeStatus(ctx, node, maxNodeStatusAgeForPlanningMs)
+    installed = { version, clusterId }
+    const { id, tasks: all } = await fetchTasksFromAgent(createNodeServiceHttpClient(ctx, node, 'agent'))
+    const tasks = all.filter(task => getTaskOutcome(task) === 'running')
+    return { node, address, installed, mesos: { id: mesosIdSchema.safeParse(id).data, tasks } }
+  } catch (error) {
+    return { node, address, installed, mesos: { why: errorMessage(error) } }
   }
 }
