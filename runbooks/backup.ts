@@ -161,7 +161,7 @@ function preferMajoritySources(object: PlannedBackupObject, compared: MemberComp
 const formatSourceNote = (compared: MemberComparison): string =>
   `ZooKeeper's members disagree: ${formatDisagreement(compared)}. ${compared.hasMajority ? 'The data of the majority is copied' : 'The backup is taken all the same, and marked'}.`
 
-export interface PlannedBackupContents {
+interface PlannedBackupContents {
   readonly objects: readonly PlannedBackupObject[]
   readonly absent: readonly ComponentAbsentFromBackup[]
 }
@@ -324,4 +324,17 @@ const nodeFilesObject = (name: NodeName): PlannedBackupObject => ({
   name: `nodes/${name}.tar`,
   what: 'node-files',
   from: name,
+})
+
+export type BackupBeforeChange = BackupPlanOptions & PlannedBackupContents & { readonly way: 'files' }
+
+/** Returns the options of the backup that a run takes before it changes DC/OS. */
+export const planBackupBeforeChange = (
+  facts: ClusterFactsForBackup,
+  options: BackupPlanOptions,
+): BackupBeforeChange => ({
+  ...options,
+  way: 'files',
+  objects: planBackupObjects(facts, 'files'),
+  absent: facts.holds.absent,
 })

@@ -3,7 +3,7 @@
 import { nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { GateTiming, NodeName } from '../src/plan/types.ts'
-import { type BackupPlanOptions, buildBackupSteps, type PlannedBackupContents } from './backup.ts'
+import { type BackupBeforeChange, buildBackupSteps } from './backup.ts'
 import { type BasePlanOptions, resumablePlanFields } from './common.ts'
 import { oneMesosLeaderGate, zookeeperQuorumGate } from './gates.ts'
 
@@ -20,7 +20,7 @@ export interface FrameworkToCleanUp {
   readonly znodes: {
     readonly path: string
     readonly upTo: string
-    readonly backup: BackupPlanOptions & PlannedBackupContents & { readonly way: 'files' }
+    readonly backup: BackupBeforeChange
   } | null
 }
 
@@ -68,20 +68,10 @@ export function buildFrameworkCleanupPlan(
         ),
       ),
       // Delete the znodes last: while they exist, an operator can still identify the framework.
-      stage(
-        'znodes',
-        'Delete its znodes',
-        znodes
-          ? [
-              step('delete', `Delete ${znodes.path}`, {
-                do: 'delete-service-znodes',
-                framework,
-                path: znodes.path,
-                upTo: znodes.upTo,
-              }),
-            ]
-          : [],
-      ),
+      stage('znodes', 'Delete its znodes', znodes ? [deleteZnodesStep(framework, znodes)] : []),
     ),
   }
 }
+
+const deleteZnodesStep = (framework: string, { path, upTo }: NonNullable<FrameworkToCleanUp['znodes']>) =>
+  step('delete', `Delete ${path}`, { do: 'delete-service-znodes', framework, path, upTo })

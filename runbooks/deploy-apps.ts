@@ -71,6 +71,12 @@ export function buildDeployAppsPlan(all: readonly ComparedApp[], options: Deploy
   )
   const removed = sortByDependencies(all.filter(app => shouldRemove(app, how))).toReversed()
   const settled = { apps: getIds(put, 'app'), pods: getIds(put, 'pod') }
+  const settledGate = gate(
+    'settled',
+    'All deployed apps and pods are running',
+    { ask: 'apps-settled', ...settled },
+    patience.agent,
+  )
   const { within } = patience.agent
   const change = put.length + removed.length > 0
   return {
@@ -130,17 +136,7 @@ export function buildDeployAppsPlan(all: readonly ComparedApp[], options: Deploy
       stage(
         'afterwards',
         'Check that everything runs',
-        change
-          ? [
-              noDeploymentsGate(patience.cluster),
-              gate(
-                'settled',
-                'All deployed apps and pods are running',
-                { ask: 'apps-settled', ...settled },
-                patience.agent,
-              ),
-            ]
-          : [],
+        change ? [noDeploymentsGate(patience.cluster), settledGate] : [],
       ),
     ),
   }

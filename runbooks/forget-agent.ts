@@ -23,6 +23,12 @@ const reregisterWaitSeconds = 15 * 60
 
 export function buildForgetAgentPlan(options: ForgetAgentOptions): DcosPlan {
   const { cluster, masters, agent, isAwaited, notes, accepted, patience } = options
+  const notAwaitedGate = gate(
+    'not-awaited',
+    'Mesos no longer waits for the agent',
+    { ask: 'agent-not-awaited', id: agent.id },
+    { ...patience, within: reregisterWaitSeconds, steady: 0 },
+  )
   return {
     format: 1,
     runbook: 'forget-agent',
@@ -36,16 +42,7 @@ export function buildForgetAgentPlan(options: ForgetAgentOptions): DcosPlan {
     stages: nonEmptyStages(
       stage('preflight', 'Check that Mesos can save the change', [
         ...mesosRegistryWritableGates(masters, patience),
-        ...(isAwaited
-          ? [
-              gate(
-                'not-awaited',
-                'Mesos no longer waits for the agent',
-                { ask: 'agent-not-awaited', id: agent.id },
-                { ...patience, within: reregisterWaitSeconds, steady: 0 },
-              ),
-            ]
-          : []),
+        ...(isAwaited ? [notAwaitedGate] : []),
       ]),
       stage('forget', 'Mark the agent gone', [step('mark-gone', `Mark ${agent.id} gone in Mesos`, agent)]),
     ),

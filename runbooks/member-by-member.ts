@@ -94,59 +94,53 @@ export interface InstallCommand {
 
 export const buildMemberRollout = (
   members: readonly MemberWork[],
-  { patience, accepted, standaloneZxid: zxid, repairs }: MemberRolloutOptions,
+  options: MemberRolloutOptions,
 ): RollingPart<Action, Check> =>
   rolling(
     'members',
     'Members',
-    oneNodeAtATime('by-rank', patience.cluster),
-    members.map(({ node, version, before = [], gates = [], restart, mustStaySame = false, afterwards = [] }) =>
-      lane(node, [
-        ...before,
-        ...gates,
-        gate(
-          'can-lead',
-          'Every member would survive an election',
-          { ask: 'masters-can-lead', stopping: node },
-          { ...patience.cluster, steady: 0 },
-        ),
-        gate(
-          'can-stop',
-          `${node} can stop: ${repairs ? 'it is down, or the others are in sync' : 'the others agree and are in sync'}`,
-          {
-            ask: 'member-can-stop',
-            node,
-            isOutageAccepted: isAccepted(accepted, outageRisk),
-            ...(repairs && { ifDown: 'always' }),
-          },
-          patience.cluster,
-        ),
-        ...(restart ? [restart] : []),
-        memberServesGate(node, version, patience, repairs?.servesNone === true && members.length > 1),
-        ...(zxid === undefined
-          ? []
-          : [
-              gate(
-                'kept-data',
-                `${node} still has its data`,
-                { ask: 'server-kept-data', node, zxid },
-                { ...patience.cluster, within: 0 },
-              ),
-            ]),
-        ...afterwards,
-        ...(restart && !repairs?.down.includes(node)
-          ? [
-              gate(
-                'same',
-                mustStaySame ? `${node} is the same server as before` : `${node} is compared with what it was`,
-                { ask: 'same-server', node, onlyReports: !mustStaySame },
-                { ...patience.cluster, within: 0, steady: 0 },
-              ),
-            ]
-          : []),
-      ]),
-    ),
+    oneNodeAtATime('by-rank', options.patience.cluster),
+    members.map(member => lane(member.node, buildMemberParts(member, options, members.length))),
   )
+
+function buildMemberParts(
+  { node, version, before = [], gates = [], restart, mustStaySame = false, afterwards = [] }: MemberWork,
+  { patience, accepted, standaloneZxid: zxid, repairs }: MemberRolloutOptions,
+  memberCount: number,
+): Parts {
+  const once = { ...patience.cluster, within: 0 }
+  const sameTitle = mustStaySame ? `${node} is the same server as before` : `${node} is compared with what it was`
+  return [
+    ...before,
+    ...gates,
+    gate(
+      'can-lead',
+      'Every member would survive an election',
+      { ask: 'masters-can-lead', stopping: node },
+      { ...patience.cluster, steady: 0 },
+    ),
+    gate(
+      'can-stop',
+      `${node} can stop: ${repairs ? 'it is down, or the others are in sync' : 'the others agree and are in sync'}`,
+      {
+        ask: 'member-can-stop',
+        node,
+        isOutageAccepted: isAccepted(accepted, outageRisk),
+        ...(repairs && { ifDown: 'always' }),
+      },
+      patience.cluster,
+    ),
+    ...(restart ? [restart] : []),
+    memberServesGate(node, version, patience, repairs?.servesNone === true && memberCount > 1),
+    ...(zxid === undefined
+      ? []
+      : [gate('kept-data', `${node} still has its data`, { ask: 'server-kept-data', node, zxid }, once)]),
+    ...afterwards,
+    ...(restart && !repairs?.down.includes(node)
+      ? [gate('same', sameTitle, { ask: 'same-server', node, onlyReports: !mustStaySame }, { ...once, steady: 0 })]
+      : []),
+  ]
+}
 
 /** @param room the KiB that each needs beside its data */
 export const membersReadyGate = (

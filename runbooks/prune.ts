@@ -21,6 +21,12 @@ export interface PruneBackupsPlanOptions {
 
 export function buildPruneBackupsPlan(options: PruneBackupsPlanOptions): DcosPlan {
   const { cluster, store, rules, remove, leftovers, uploads, leftoversAfterSeconds: olderThanSeconds, notes } = options
+  const cancelUploads = step('uploads', 'Cancel unfinished uploads', {
+    do: 'discard-uploads',
+    store,
+    keys: uploads,
+    olderThan: olderThanSeconds,
+  })
   return {
     format: 1,
     runbook: 'prune',
@@ -47,16 +53,7 @@ export function buildPruneBackupsPlan(options: PruneBackupsPlanOptions): DcosPla
             olderThan: olderThanSeconds,
           }),
         ),
-        ...(uploads.length === 0
-          ? []
-          : [
-              step('uploads', 'Cancel unfinished uploads', {
-                do: 'discard-uploads',
-                store,
-                keys: uploads,
-                olderThan: olderThanSeconds,
-              }),
-            ]),
+        ...(uploads.length === 0 ? [] : [cancelUploads]),
       ]),
     ),
   }

@@ -45,6 +45,7 @@ export interface RollingDcosRestartOptions {
 export function buildRollingDcosRestartPlan(options: RollingDcosRestartOptions): DcosPlan {
   const { cluster, allMasters, otherAgents, marathon, tasks, patience } = options
   const masters = sortLeadersLast(options.masters)
+  const masterNames = masters.map(({ name }) => name)
   const agents = options.agents.toSorted((a, b) => compareNamesNaturally(a.name, b.name))
   const versions = new Map([...masters, ...agents].map(({ name, version }) => [name, version]))
   const names = [...versions.keys()].toSorted(compareNamesNaturally)
@@ -57,6 +58,8 @@ export function buildRollingDcosRestartPlan(options: RollingDcosRestartOptions):
   const activeBefore = agents.every(({ standing }) => standing !== 'not active')
     ? 'all-known'
     : otherAgents.map(({ name }) => name)
+  // When masters restart, every agent has to find a new leader, so compare all agents.
+  const compared = masters.length > 0 ? [...agents, ...otherAgents] : agents
   return {
     format: 1,
     runbook: 'restart-nodes',
@@ -84,28 +87,14 @@ export function buildRollingDcosRestartPlan(options: RollingDcosRestartOptions):
         clusterHealthyGates(allMasters, activeBefore, patience.cluster),
       ),
       stage('masters', 'Restart the masters one at a time, leaders last', [
-        buildMasterRollout(
-          allMasters,
-          masters.map(({ name }) => name),
-          activeBefore,
-          work('master'),
-          patience,
-        ),
+        buildMasterRollout(allMasters, masterNames, activeBefore, work('master'), patience),
       ]),
       stage('agents', 'Restart the agents', [
         buildAgentRollout(agents, marathon.apps, tasks, work('agent'), options.limits, patience),
       ]),
       stage('after', 'Compare with the cluster before the restart', [
-        // When masters restart, every agent has to find a new leader, so compare all agents.
-        masters.length > 0
-          ? healthyAsBeforeGate([...agents, ...otherAgents], marathon, patience.cluster)
-          : healthyAsBeforeGate(agents, marathon, patience.cluster, { otherAgents }),
-        tasksKeptGate(
-          'No framework has lost a task',
-          masters.length > 0 ? [...agents, ...otherAgents] : agents,
-          tasks,
-          patience.cluster,
-        ),
+        healthyAsBeforeGate(compared, marathon, patience.cluster, masters.length > 0 ? {} : { otherAgents }),
+        tasksKeptGate('No framework has lost a task', compared, tasks, patience.cluster),
       ]),
     ),
   }

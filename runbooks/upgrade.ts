@@ -8,7 +8,7 @@ import type { ClusterFacts } from '../src/plan/facts/facts.ts'
 import { compareNamesNaturally, sortLeadersLast } from '../src/plan/facts/ranks.ts'
 import type { TaskFacts } from '../src/plan/facts/tasks.ts'
 import type { AcceptedRisk, Gate, GateTiming, NodeName, PartId, Step } from '../src/plan/types.ts'
-import { type BackupPlanOptions, buildBackupSteps, type PlannedBackupContents } from './backup.ts'
+import { type BackupBeforeChange, buildBackupSteps } from './backup.ts'
 import { nodesInParallel } from './common.ts'
 import {
   agentCanStartGate,
@@ -34,7 +34,7 @@ import { buildMaintenanceNotes, buildReconfigureNotes, buildUpgradeNotes, format
 
 export interface UpgradeOptions {
   readonly script: PinnedUpgradeScript
-  readonly backup: BackupPlanOptions & PlannedBackupContents & { readonly way: 'files' }
+  readonly backup: BackupBeforeChange
   /** The names of the other stores that backups are copied to. */
   readonly copies?: readonly string[]
   readonly agents: AgentRolloutLimits

@@ -1,6 +1,6 @@
 // Plans `frameworks cleanup`, and refuses if there is any sign that the framework is still alive.
 
-import { planBackupObjects } from '../../../runbooks/backup.ts'
+import { type BackupBeforeChange, planBackupBeforeChange } from '../../../runbooks/backup.ts'
 import { buildFrameworkCleanupPlan, type FrameworkToCleanUp } from '../../../runbooks/clean-up-framework.ts'
 import { addSigningKeyNoteToPlan } from '../../backup/create/signature-notes.ts'
 import { refusedError } from '../../base/errors.ts'
@@ -116,21 +116,13 @@ async function buildCleanupTarget(
   }
 }
 
-type Backup = NonNullable<FrameworkToCleanUp['znodes']>['backup']
-
 export async function planBackupBeforeFrameworkChange(
   ctx: ClusterContext,
   facts: ClusterFactsWithoutAgents,
-): Promise<Backup> {
+): Promise<BackupBeforeChange> {
   assertValidRecipients(ctx.file)
   const store = await ctx.store()
-  return {
-    store: store.where,
-    encryption: ctx.file.encryption ?? 'none',
-    way: 'files',
-    objects: planBackupObjects(facts, 'files'),
-    absent: facts.holds.absent,
-  }
+  return planBackupBeforeChange(facts, { store: store.where, encryption: ctx.file.encryption ?? 'none' })
 }
 
 function buildNotes(

@@ -75,12 +75,8 @@ export async function planPackageUpgrade(
       suggest`upgrade DC/OS first:  dcosctl upgrade --plan`,
     )
 
-  const { definition, source, options } = await renderAppFromPackage(
-    ctx,
-    current,
-    target,
-    flags.options && resolve(flags.options),
-  )
+  const optionsFile = flags.options && resolve(flags.options)
+  const { definition, source, options } = await renderAppFromPackage(ctx, current, target, optionsFile)
   assertSameFrameworkName(current, definition)
   const changes = describeDifferences(current, definition, settings)
   const asInstalled = await renderAppFromPackage(ctx, current, { name, version }).catch(() => undefined)

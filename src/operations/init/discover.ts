@@ -114,18 +114,12 @@ async function discoverDcos(
     return { hostname: await readHostName(master), address, ...(master.name === address ? {} : { host: master.name }) }
   })
   const leader = await fetchReportedLeader(createNodeServiceHttpClient({ hosts }, first, 'mesos'))
-  const mesos = createNodeServiceHttpClient(
-    { hosts },
-    nameOf(addresses.find(address => address === leader) ?? detectIp),
-    'mesos',
-  )
+  const leaderName = nameOf(addresses.find(address => address === leader) ?? detectIp)
+  const mesos = createNodeServiceHttpClient({ hosts }, leaderName, 'mesos')
   const [name, listed] = await Promise.all([fetchMesosClusterName(mesos), fetchRegisteredAgents(mesos)])
   log(`Agents: ${listed.length}.`)
-  const agents = await discoverAgents(
-    hosts,
-    listed.map(({ address }) => address),
-    log,
-  )
+  const agentAddresses = listed.map(({ address }) => address)
+  const agents = await discoverAgents(hosts, agentAddresses, log)
   const names = assignNodeNames([...masters, ...agents], [bootstrapHostName])
   const named = (nodes: readonly SeenNode[]): readonly FoundNode[] =>
     nodes

@@ -111,8 +111,12 @@ async function createClusterFile(
     connect === undefined
       ? await discoverOverSsh(master, flags, path, security?.tls !== undefined, log)
       : setUpConnection(path, await queryServersOfConnectionString(connect, security, lost !== undefined))
-  if (lost) return setup.takeOver(lost, security)
-  const { parts, text, json } = setup.create(name)
+  if (lost) {
+    if (setup.serverSettings) return takeOver(lost, path, setup, security)
+    throw usageError(`${master} is a DC/OS master, and only an ensemble can take over the id of another.`)
+  }
+  const { text, json } = setup
+  const parts = setup.formatFile(name)
   const schema = resolve(root, 'runbooks/cluster-file.schema.json')
   const write = () => writeClusterFile(path, parts, { schema, backups, zookeeper: security })
   if (!backups) {
@@ -141,60 +145,43 @@ async function discoverOverSsh(
     { ...parseLoginTarget(master, flags), expected, usesTls, newKnownHosts: `${path}.known_hosts` },
     log,
   )
-  return 'members' in discovered ? setUpEnsemble(path, discovered) : setUpDcos(path, discovered, master)
+  return 'members' in discovered ? setUpEnsemble(path, discovered) : setUpDcos(path, discovered)
 }
 
-const setUpConnection = (path: string, discovered: ConnectedEnsemble) => ({
-  create(name: string | undefined) {
-    const id = randomUUID()
-    return {
-      parts: formatConnectionStringClusterFile(discovered.connect, id, name),
-      ...createdConnection(path, id, discovered),
-    }
-  },
-  takeOver: (lost: InitFromStoreOptions, security: ZookeeperSecuritySettings | undefined) =>
-    takeOver(lost, path, { connect: discovered.connect }, security, id => createdConnection(path, id, discovered)),
-})
-
-const createdConnection = (path: string, clusterId: string, { connect, servers, notes }: ConnectedEnsemble) => ({
-  text: [
+function setUpConnection(path: string, { connect, servers, notes }: ConnectedEnsemble) {
+  const text = [
     `Created ${path}: ZooKeeper with ${formatCount(servers.length, 'server')}.`,
     ...servers.map(({ address, mode }) => `  ${address}: ${mode}`),
     ...notes,
-  ].join('\n'),
-  json: { path, kind: 'zookeeper' as const, clusterId, connect, servers },
-})
+  ].join('\n')
+  const clusterId = randomUUID()
+  return {
+    text,
+    json: { path, kind: 'zookeeper' as const, clusterId, connect, servers },
+    formatFile: (name?: string) => formatConnectionStringClusterFile(connect, clusterId, name),
+    serverSettings: { connect },
+  }
+}
 
-const setUpDcos = (path: string, discovered: DiscoveredCluster, master: string) => ({
-  create: (name: string | undefined) => ({
-    parts: formatDcosClusterFile(discovered, name),
-    ...createdCluster(path, discovered),
-  }),
-  takeOver(): never {
-    throw usageError(`${master} is a DC/OS master, and only an ensemble can take over the id of another.`)
-  },
-})
+function setUpEnsemble(path: string, ensemble: DiscoveredEnsemble) {
+  const { members, access } = ensemble
+  const clusterId = randomUUID()
+  return {
+    text: `Created ${path}: ZooKeeper with ${formatCount(members.length, 'member')} (${members.map(({ name }) => name).join(', ')}).`,
+    json: { path, kind: 'zookeeper' as const, clusterId, members },
+    formatFile: (name?: string) => formatEnsembleClusterFile(ensemble, clusterId, name),
+    serverSettings: { members, ssh: toClusterFileSshSection(access) },
+  }
+}
 
-const setUpEnsemble = (path: string, discovered: DiscoveredEnsemble) => ({
-  create(name: string | undefined) {
-    const id = randomUUID()
-    return { parts: formatEnsembleClusterFile(discovered, id, name), ...createdEnsemble(path, id, discovered) }
-  },
-  takeOver: (lost: InitFromStoreOptions, security: ZookeeperSecuritySettings | undefined) =>
-    takeOver(
-      lost,
-      path,
-      { members: discovered.members, ssh: toClusterFileSshSection(discovered.access) },
-      security,
-      id => createdEnsemble(path, id, discovered),
-    ),
-})
-
-function createdCluster(path: string, { masters, agents, clusterId }: DiscoveredCluster) {
+function setUpDcos(path: string, cluster: DiscoveredCluster) {
+  const { masters, agents, clusterId } = cluster
   const names = masters.map(node => node.name).join(', ')
   return {
     text: `Created ${path}: ${formatCount(masters.length, 'master')} (${names}), ${formatCount(agents.length, 'agent')}.`,
     json: { path, clusterId, masters, agents },
+    formatFile: (name?: string) => formatDcosClusterFile(cluster, name),
+    serverSettings: undefined,
   }
 }
 
@@ -244,24 +231,17 @@ async function onNewControlHost(
 async function takeOver(
   lost: InitFromStoreOptions,
   path: string,
-  servers: Readonly<Record<string, unknown>>,
+  { text, json, serverSettings }: ReturnType<typeof setUpEnsemble | typeof setUpConnection>,
   security: ZookeeperSecuritySettings | undefined,
-  describe: (clusterId: string) => Pick<InitResult, 'text' | 'json'>,
 ): Promise<InitResult> {
-  const { backup, file, notes } = await writeClusterFileForReplacementEnsemble(lost, path, servers, security)
+  const { backup, file, notes } = await writeClusterFileForReplacementEnsemble(lost, path, serverSettings, security)
   const lines = [
     `They take over the id and the backups of ${file.cluster.name} (${file.masters.map(({ name }) => name).join(', ')}).`,
     ...notes,
     suggest`Next, see what a restore would do:  dcosctl restore ${backup} --only zookeeper --plan --config ${path}`,
   ]
-  const { text, json } = describe(file.cluster.id)
-  return { text: [text, ...lines].join('\n'), json }
+  return { text: [text, ...lines].join('\n'), json: { ...json, clusterId: file.cluster.id } }
 }
-
-const createdEnsemble = (path: string, clusterId: string, { members }: DiscoveredEnsemble) => ({
-  text: `Created ${path}: ZooKeeper with ${formatCount(members.length, 'member')} (${members.map(({ name }) => name).join(', ')}).`,
-  json: { path, kind: 'zookeeper' as const, clusterId, members },
-})
 
 /**
  * Parses the host to log in to, and its SSH flags. Accepts `core@m1`, as for ssh, or a ZooKeeper connection string such

@@ -62,21 +62,17 @@ export async function planNodeRestart(ctx: ClusterContext, flags: NodeRestartFla
     discoverMarathon(ctx),
   ])
   const agents = listed.filter(({ name }) => chosen.has(name))
-  await assertNoRejectedAgent(
-    ctx,
-    [...chosen].filter(
-      name => !masters.includes(name) && !agents.some(agent => agent.name === name && agent.standing === 'active'),
-    ),
+  const inactive = [...chosen].filter(
+    name => !masters.includes(name) && !agents.some(agent => agent.name === name && agent.standing === 'active'),
   )
+  await assertNoRejectedAgent(ctx, inactive)
   assertAllRegistered(chosen, [...masters, ...agents.map(({ name }) => name)])
   const loss = await planTaskLoss(ctx, { stopped: agents, reinstalls: false }, { ...flags, reason }, by)
+  const mastersWithLeads = masters.map(name => ({ name, leads: leads.get(name) ?? [] }))
   const plan = buildRollingDcosRestartPlan({
     cluster: file.cluster,
     allMasters,
-    masters: await withVersions(
-      ctx,
-      masters.map(name => ({ name, leads: leads.get(name) ?? [] })),
-    ),
+    masters: await withVersions(ctx, mastersWithLeads),
     agents: await withVersions(ctx, agents),
     otherAgents: listed.filter(({ name }) => !chosen.has(name)),
     inMaintenance: flags.agents ? (await findAgentsInMaintenance(ctx)).map(({ node }) => node) : [],

@@ -43,15 +43,15 @@ export async function checkBackupForRecovery(
     formatCommand: other => shell`dcosctl recover ${other} ${toFlags({ identity })}`,
   }
   const used = manifest.objects.filter(({ content }) => [...requiredKinds, ...optionalKinds].includes(content.kind))
-  const damages = await findDamagedObjects(await ctx.store(), ctx.file.cluster.name, manifest, used)
-  const damaged = new Set(damages.map(({ object }) => object))
+  const findings = await findDamagedObjects(await ctx.store(), ctx.file.cluster.name, manifest, used)
+  const damaged = new Set(findings.map(({ object }) => object))
   const lacking = requiredKinds.find(
     kind => !used.some(({ name, content }) => content.kind === kind && !damaged.has(name)),
   )
-  const damage = `Backup ${backup} is damaged: ${damages.map(formatDamagedObject).join(', ')}.`
-  if (lacking !== undefined || (damages.length > 0 && !isAccepted(accepted, damagedBackupRisk))) {
+  const damage = `Backup ${backup} is damaged: ${findings.map(formatDamagedObject).join(', ')}.`
+  if (lacking !== undefined || (findings.length > 0 && !isAccepted(accepted, damagedBackupRisk))) {
     throw refusedError(
-      damages.length > 0 ? damage : `${backup} contains no ${lacking}, which a recovery needs.`,
+      findings.length > 0 ? damage : `${backup} contains no ${lacking}, which a recovery needs.`,
       ...(await findRestoreAlternatives(ctx, attempt)),
       ...(lacking === undefined
         ? [suggest`or recover without what is damaged:  --accept ${damagedBackupRisk} --reason '…'`]
@@ -61,9 +61,9 @@ export async function checkBackupForRecovery(
   return {
     damaged,
     warnings: [
-      ...(damages.length > 0 ? [`${damage} The recovery does without that.`] : []),
+      ...(findings.length > 0 ? [`${damage} The recovery does without that.`] : []),
       ...(await checkBackupRestorable(ctx, attempt, manifest)),
     ],
-    accepted: accepted.filter(({ what }) => what === damagedBackupRisk && damages.length > 0),
+    accepted: accepted.filter(({ what }) => what === damagedBackupRisk && findings.length > 0),
   }
 }

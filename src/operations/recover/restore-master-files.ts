@@ -36,8 +36,8 @@ const isListed = (path: string): boolean =>
 const isOrdinaryPath = (path: string): boolean => path.split('/').every(name => /^(?!\.\.?$)[\w.@+=,-]+$/.test(name))
 
 /**
- * Takes the files to put back out of `nodes/NAME.tar`. The archive was made on a node, so it is not trusted: only names on
- * a fixed list are taken, and no links, owners or special modes.
+ * Takes the files to put back out of `nodes/NAME.tar`. The archive was made on a node, so it is not trusted: only
+ * names on a fixed list are taken, and no links, owners or special modes.
  * @throws Error if the archive is damaged, or has too many or too large files
  */
 export async function readMasterArchive(tar: AsyncIterable<unknown>): Promise<MasterArchive> {

@@ -1,6 +1,6 @@
 // Plans an upgrade.
 
-import { planBackupObjects } from '../../../runbooks/backup.ts'
+import { planBackupBeforeChange } from '../../../runbooks/backup.ts'
 import { buildUpgradePlan, buildUpgradeRehearsalPlan } from '../../../runbooks/upgrade.ts'
 import { addSigningKeyNoteToPlan } from '../../backup/create/signature-notes.ts'
 import { DcosctlError, errorMessage, refusedError, usageError } from '../../base/errors.ts'
@@ -57,13 +57,7 @@ export async function planUpgrade(ctx: ClusterContext, flags: UpgradeFlags, by: 
   const loss = await planTaskLoss(ctx, { stopped, reinstalls: true }, flags, by)
   const plan = buildUpgradePlan(facts, {
     script,
-    backup: {
-      store: store.where,
-      encryption: file.encryption ?? 'none',
-      way: 'files',
-      objects: planBackupObjects(facts, 'files'),
-      absent: facts.holds.absent,
-    },
+    backup: planBackupBeforeChange(facts, { store: store.where, encryption: file.encryption ?? 'none' }),
     copies: listCopyStoreNames(ctx),
     agents: { ...file.upgrade.agents, soak: durationToSeconds(file.upgrade.agents.soak) },
     patience: getGateTimeouts(file),

@@ -58,12 +58,10 @@ export async function waitForAppDeployments(
       underWay = []
       emit(`${id}: ${errorMessage(error)}`)
     }
-    if (performance.now() - startedAtMs > within * 1000)
-      throw timeoutError(
-        app,
-        underWay,
-        [lastLogged, ...(await getWaitReasons(ctx, underWay).catch(() => []))].join('; '),
-      )
+    if (performance.now() - startedAtMs > within * 1000) {
+      const reasons = await getWaitReasons(ctx, underWay).catch(() => [])
+      throw timeoutError(app, underWay, [lastLogged, ...reasons].join('; '))
+    }
     await wait(pollIntervalMs, undefined, { signal })
   }
 }

@@ -57,16 +57,11 @@ const isHalfDone = (current: AppDefinition | undefined, differs: readonly string
 /** Deploys the definition if it differs, and returns the state afterwards. */
 async function deploy(action: PutApp, ctx: ClusterContext, stepContext: StepContext): ReturnType<typeof readState> {
   const { marathon, settings, wanted, current, differs } = await readState(action, ctx)
-  const own =
-    differs.length > 0
-      ? await createOrReplaceAppOrPod(
-          marathon,
-          action.kind,
-          await buildDefinitionToSend(action, marathon, wanted),
-          current,
-          settings,
-        )
-      : undefined
+  let own: string | undefined
+  if (differs.length > 0) {
+    const definition = await buildDefinitionToSend(action, marathon, wanted)
+    own = await createOrReplaceAppOrPod(marathon, action.kind, definition, current, settings)
+  }
   if (own) stepContext.log(`deployment ${own}`)
   await waitForAppDeployments(ctx, action, stepContext).catch(error =>
     rollBackStalledDeploymentAndThrow(action.rollBack && own, ctx, error),

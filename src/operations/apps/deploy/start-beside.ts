@@ -33,16 +33,11 @@ export const startNewVersionBesideOldHandler: ActionHandler<'start-beside'> = {
   async perform(action, ctx, stepContext) {
     const { id, beside } = action
     const { marathon, settings, old, current, wanted, underWay } = await readState(action, ctx)
-    const own =
-      !current && underWay.length === 0
-        ? await createOrReplaceAppOrPod(
-            marathon,
-            'app',
-            labelAsNewerForMarathonLb(wanted, old, new Date()),
-            undefined,
-            settings,
-          )
-        : undefined
+    let own: string | undefined
+    if (!current && underWay.length === 0) {
+      const definition = labelAsNewerForMarathonLb(wanted, old, new Date())
+      own = await createOrReplaceAppOrPod(marathon, 'app', definition, undefined, settings)
+    }
     if (own) stepContext.log(`deployment ${own}`)
     await waitForAppDeployments(ctx, action, stepContext).catch(error =>
       rollBackStalledDeploymentAndThrow(own, ctx, error),

@@ -95,8 +95,8 @@ async function putSchedules(wanted: MetronomeJob, current: MetronomeJob | undefi
  * @throws Error if it is not the planned backup, or has no such job
  */
 async function readBackedUpJob(ctx: ClusterContext, source: PinnedBackupObject, id: string): Promise<MetronomeJob> {
-  const found = (await readBackedUpJobs(ctx, source)).find(job => job.id === id)
-  if (found) return found
+  const wanted = (await readBackedUpJobs(ctx, source)).find(job => job.id === id)
+  if (wanted) return wanted
   throw new OperationError(`${source.object} of ${source.backup} has no job ${id}`)
 }
 

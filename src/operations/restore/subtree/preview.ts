@@ -120,8 +120,8 @@ export async function readQuotas(pipe: BatchClient): Promise<readonly Quota[]> {
 }
 
 /**
- * Names the hard quotas that the restore would exceed. A server checks each change against the usage before its request,
- * so a multi can pass the limit (ZooKeeperServer.checkQuota). Clients are then refused.
+ * Names the hard quotas that the restore would exceed. A server checks each change against the usage before its
+ * request, so a multi can pass the limit (ZooKeeperServer.checkQuota). Clients are then refused.
  */
 export function describeExceededQuotas(quotas: readonly Quota[], difference: SubtreeDiff, chroot: string): string[] {
   const prefix = pathToByteString(chroot)

@@ -7,14 +7,6 @@ import { ScriptFailedError } from '../../../clients/ssh/errors.ts'
 import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { getZookeeperServerSettings } from '../../../cluster/context/kind.ts'
-import { readDiskLocks } from '../../../cluster/lock/disks/disk-access.ts'
-import { listValidDiskLocks } from '../../../cluster/lock/disks/majority.ts'
-import {
-  encodeFencingTokenCounter,
-  encodeLockRecord,
-  type LockRecord,
-  lockZnodePaths,
-} from '../../../cluster/lock/zookeeper/format.ts'
 import type { StepContext } from '../../../engine/ports.ts'
 import { maxZxid } from '../../../formats/zookeeper/choose-files.ts'
 import { formatHex } from '../../../formats/zookeeper/damage.ts'
@@ -25,7 +17,6 @@ import {
   encodeRestoreSnapshot,
   getRestoreSnapshotFileName,
   type RestoreSnapshotOptions,
-  type ZnodeAddedByRestore,
 } from '../../../formats/zookeeper/restore-snapshot.ts'
 import { pathToByteString } from '../../../formats/zookeeper/znode-path.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
@@ -39,6 +30,7 @@ import {
   probeStagedDataOnMasters,
   stageDataOnMasters,
 } from '../swap/stage-data.ts'
+import { buildLockZnodesForRestoredData } from './lock-znodes.ts'
 
 /**
  * The number of epochs to add to the highest known one, as a margin for leader elections that may still happen before
@@ -127,24 +119,4 @@ async function* imageFiles(state: DataTree, options: RestoreSnapshotOptions): As
   // QuorumPeer).
   for (const name of ['acceptedEpoch', 'currentEpoch'])
     yield { path: `snapshot/${name}`, bytes: bytesToStream(Buffer.from(String(epoch))) }
-}
-
-/**
- * Returns the lock znodes that keep other runs out until this one has ended.
- * @throws Error if no master has the run's lock on disk
- */
-export async function buildLockZnodesForRestoredData(
-  ctx: ClusterContext,
-  { run }: Pick<StepContext, 'run'>,
-): Promise<readonly ZnodeAddedByRestore[]> {
-  const held = listValidDiskLocks(await readDiskLocks(ctx)).find(({ node }) => node.run === run)
-  if (!held) throw new OperationError(`no master has the lock of run ${run} on its disk`)
-  const { format, cluster, runbook, who, since, token } = held.node
-  const claim: LockRecord = { format, cluster, run, runbook, who, since, state: 'running', token }
-  return [
-    { path: lockZnodePaths.root, data: Buffer.alloc(0), children: 3 },
-    { path: lockZnodePaths.token, data: encodeFencingTokenCounter(token), children: 0 },
-    { path: lockZnodePaths.claim, data: encodeLockRecord(claim), children: 0 },
-    { path: lockZnodePaths.reading, data: Buffer.alloc(0), children: 0 },
-  ]
 }

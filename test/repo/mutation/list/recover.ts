@@ -47,7 +47,7 @@ export const recoverMutations: readonly Mutation[] = [
     'number-of-masters',
     'The number of masters stays.',
     'old-masters.ts',
-    'then.length !== now.length',
+    'backedUp.length !== now.length',
     'false',
     'new-addresses',
   ),
@@ -207,7 +207,7 @@ export const recoverMutations: readonly Mutation[] = [
   mutation(
     'listed-files',
     'Only files on the list are put back.',
-    'master-archive.ts',
+    'restore-master-files.ts',
     'isListed(path) && isOrdinaryPath(path)',
     'isOrdinaryPath(path)',
     'master-archive',
@@ -215,7 +215,7 @@ export const recoverMutations: readonly Mutation[] = [
   mutation(
     'ordinary-paths',
     'No path leads out of the listed folders.',
-    'master-archive.ts',
+    'restore-master-files.ts',
     'isListed(path) && isOrdinaryPath(path)',
     'isListed(path)',
     'master-archive',

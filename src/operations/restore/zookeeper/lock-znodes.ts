@@ -1,0 +1,34 @@
+// Puts the lock of the restoring run into the restored ZooKeeper data.
+
+import { OperationError } from '../../../base/errors.ts'
+import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
+import { readDiskLocks } from '../../../cluster/lock/disks/disk-access.ts'
+import { listValidDiskLocks } from '../../../cluster/lock/disks/majority.ts'
+import {
+  encodeFencingTokenCounter,
+  encodeLockRecord,
+  type LockRecord,
+  lockZnodePaths,
+} from '../../../cluster/lock/zookeeper/format.ts'
+import type { StepContext } from '../../../engine/ports.ts'
+import type { ZnodeAddedByRestore } from '../../../formats/zookeeper/restore-snapshot.ts'
+
+/**
+ * Returns the lock znodes that keep other runs out until this one has ended.
+ * @throws Error if no master has the run's lock on disk
+ */
+export async function buildLockZnodesForRestoredData(
+  ctx: ClusterContext,
+  { run }: Pick<StepContext, 'run'>,
+): Promise<readonly ZnodeAddedByRestore[]> {
+  const held = listValidDiskLocks(await readDiskLocks(ctx)).find(({ node }) => node.run === run)
+  if (!held) throw new OperationError(`no master has the lock of run ${run} on its disk`)
+  const { format, cluster, runbook, who, since, token } = held.node
+  const claim: LockRecord = { format, cluster, run, runbook, who, since, state: 'running', token }
+  return [
+    { path: lockZnodePaths.root, data: Buffer.alloc(0), children: 3 },
+    { path: lockZnodePaths.token, data: encodeFencingTokenCounter(token), children: 0 },
+    { path: lockZnodePaths.claim, data: encodeLockRecord(claim), children: 0 },
+    { path: lockZnodePaths.reading, data: Buffer.alloc(0), children: 0 },
+  ]
+}
