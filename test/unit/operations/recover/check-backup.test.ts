@@ -7,8 +7,8 @@ import { fakeContext } from '../../../utils/fake-world.ts'
 vi.mock('../../../../src/store/verify-backup.ts')
 vi.mock('../../../../src/operations/restore/bad-backup.ts', () => ({ checkBackupRestorable: async () => [] }))
 vi.mock('../../../../src/operations/restore/alternatives.ts', () => ({
-  findRestoreAlternatives: async (_ctx: unknown, { formatCommand }: { formatCommand(backup: string): string }) => [
-    formatCommand('OLDER'),
+  findRestoreAlternatives: async (_ctx: unknown, { formatCommand }: { formatCommand(backup: string): unknown }) => [
+    String(formatCommand('OLDER')),
   ],
 }))
 
