@@ -2,8 +2,9 @@
 
 import { nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import type { AcceptedRisk, GateTiming, NodeName } from '../src/plan/types.ts'
-import { type BackupPlanOptions, buildBackupSteps, type PlannedBackupContents } from './backup.ts'
+import type { GateTiming, NodeName } from '../src/plan/types.ts'
+import { type BackupBeforeChange, buildBackupSteps } from './backup.ts'
+import { type BasePlanOptions, resumablePlanFields } from './common.ts'
 import { oneMesosLeaderGate, zookeeperQuorumGate } from './gates.ts'
 
 export interface FrameworkToCleanUp {
@@ -19,15 +20,12 @@ export interface FrameworkToCleanUp {
   readonly znodes: {
     readonly path: string
     readonly upTo: string
-    readonly backup: BackupPlanOptions & PlannedBackupContents & { readonly way: 'files' }
+    readonly backup: BackupBeforeChange
   } | null
 }
 
-export interface FrameworkCleanupOptions {
-  readonly cluster: DcosPlan['cluster']
+export interface FrameworkCleanupOptions extends BasePlanOptions {
   readonly masters: readonly NodeName[]
-  readonly notes: readonly string[]
-  readonly accepted: readonly AcceptedRisk[]
   readonly patience: GateTiming
 }
 
@@ -36,11 +34,7 @@ export function buildFrameworkCleanupPlan(
   { cluster, masters, notes, accepted, patience }: FrameworkCleanupOptions,
 ): DcosPlan {
   return {
-    format: 1,
-    runbook: 'clean-up-framework',
-    lock: 'changing',
-    onFailure: 'pause',
-    cluster,
+    ...resumablePlanFields('clean-up-framework', cluster),
     title: `Delete what ${name} left behind in ${cluster.name}`,
     notes,
     accepted,
@@ -74,20 +68,10 @@ export function buildFrameworkCleanupPlan(
         ),
       ),
       // Delete the znodes last: while they exist, an operator can still identify the framework.
-      stage(
-        'znodes',
-        'Delete its znodes',
-        znodes
-          ? [
-              step('delete', `Delete ${znodes.path}`, {
-                do: 'delete-service-znodes',
-                framework,
-                path: znodes.path,
-                upTo: znodes.upTo,
-              }),
-            ]
-          : [],
-      ),
+      stage('znodes', 'Delete its znodes', znodes ? [deleteZnodesStep(framework, znodes)] : []),
     ),
   }
 }
+
+const deleteZnodesStep = (framework: string, { path, upTo }: NonNullable<FrameworkToCleanUp['znodes']>) =>
+  step('delete', `Delete ${path}`, { do: 'delete-service-znodes', framework, path, upTo })

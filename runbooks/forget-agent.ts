@@ -3,17 +3,15 @@
 import type { Action } from '../src/plan/actions.ts'
 import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import type { AcceptedRisk, GateTiming } from '../src/plan/types.ts'
+import type { GateTiming } from '../src/plan/types.ts'
+import type { BasePlanOptions } from './common.ts'
 import { mesosRegistryWritableGates } from './gates.ts'
 
-export interface ForgetAgentOptions {
-  readonly cluster: { readonly name: string; readonly id: string }
+export interface ForgetAgentOptions extends BasePlanOptions {
   readonly masters: readonly string[]
   readonly agent: Extract<Action, { do: 'mark-agent-gone' }>
   /** True if a new Mesos leader is still waiting for the agent to re-register. */
   readonly isAwaited: boolean
-  readonly notes: readonly string[]
-  readonly accepted: readonly AcceptedRisk[]
   readonly patience: GateTiming
 }
 
@@ -23,15 +21,14 @@ export interface ForgetAgentOptions {
  */
 const reregisterWaitSeconds = 15 * 60
 
-export function buildForgetAgentPlan({
-  cluster,
-  masters,
-  agent,
-  isAwaited,
-  notes,
-  accepted,
-  patience,
-}: ForgetAgentOptions): DcosPlan {
+export function buildForgetAgentPlan(options: ForgetAgentOptions): DcosPlan {
+  const { cluster, masters, agent, isAwaited, notes, accepted, patience } = options
+  const notAwaitedGate = gate(
+    'not-awaited',
+    'Mesos no longer waits for the agent',
+    { ask: 'agent-not-awaited', id: agent.id },
+    { ...patience, within: reregisterWaitSeconds, steady: 0 },
+  )
   return {
     format: 1,
     runbook: 'forget-agent',
@@ -45,16 +42,7 @@ export function buildForgetAgentPlan({
     stages: nonEmptyStages(
       stage('preflight', 'Check that Mesos can save the change', [
         ...mesosRegistryWritableGates(masters, patience),
-        ...(isAwaited
-          ? [
-              gate(
-                'not-awaited',
-                'Mesos no longer waits for the agent',
-                { ask: 'agent-not-awaited', id: agent.id },
-                { ...patience, within: reregisterWaitSeconds, steady: 0 },
-              ),
-            ]
-          : []),
+        ...(isAwaited ? [notAwaitedGate] : []),
       ]),
       stage('forget', 'Mark the agent gone', [step('mark-gone', `Mark ${agent.id} gone in Mesos`, agent)]),
     ),

@@ -3,7 +3,7 @@ import type { Action, ActionOf } from '../src/plan/actions.ts'
 import { nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { Step } from '../src/plan/types.ts'
-import { getReleaseNotesForUpgrade } from './release-notes.ts'
+import { getReleaseNotesForUpgrade } from './upgrade-notes.ts'
 
 export interface PrepareBundleOptions extends Pick<DcosPlan, 'cluster' | 'accepted'> {
   readonly bundle: Omit<ActionOf<'generate-bundle'>, 'do'>
@@ -21,14 +21,8 @@ export interface PrepareBundleOptions extends Pick<DcosPlan, 'cluster' | 'accept
 const protectServedFiles = (genconf: string): Step<Action> =>
   step('protect', 'Make the served files read-only for other users', { do: 'protect-served-files', genconf })
 
-export function buildPrepareBundlePlan({
-  cluster,
-  bundle,
-  keepAs,
-  changed,
-  doubts,
-  accepted,
-}: PrepareBundleOptions): DcosPlan {
+export function buildPrepareBundlePlan(options: PrepareBundleOptions): DcosPlan {
+  const { cluster, bundle, keepAs, changed, doubts, accepted } = options
   const { master, genconf, from, to } = bundle
   return {
     format: 1,

@@ -1,13 +1,13 @@
-// Builds the plan that restarts DC/OS on nodes, with an upgrade's order, checks and limits.
+// Builds the plans that restart DC/OS on nodes with an upgrade's order, checks and limits, or one service.
 
-import type { NodeRole } from '../src/plan/actions.ts'
-import { nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
+import type { NodeRole, NodeService } from '../src/plan/actions.ts'
+import { gate, nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { AgentFacts, ClusterFacts, MasterFacts } from '../src/plan/facts/facts.ts'
 import { compareNamesNaturally, sortLeadersLast } from '../src/plan/facts/ranks.ts'
 import type { TaskFacts } from '../src/plan/facts/tasks.ts'
 import { collapseNameRanges } from '../src/plan/ranges.ts'
-import type { AcceptedRisk, NodeName } from '../src/plan/types.ts'
+import type { AcceptedRisk, GateTiming, NodeName } from '../src/plan/types.ts'
 import { type AgentNameAddressAndId, healthyAsBeforeGate } from './gates.ts'
 import {
   type AgentRolloutLimits,
@@ -45,6 +45,7 @@ export interface RollingDcosRestartOptions {
 export function buildRollingDcosRestartPlan(options: RollingDcosRestartOptions): DcosPlan {
   const { cluster, allMasters, otherAgents, marathon, tasks, patience } = options
   const masters = sortLeadersLast(options.masters)
+  const masterNames = masters.map(({ name }) => name)
   const agents = options.agents.toSorted((a, b) => compareNamesNaturally(a.name, b.name))
   const versions = new Map([...masters, ...agents].map(({ name, version }) => [name, version]))
   const names = [...versions.keys()].toSorted(compareNamesNaturally)
@@ -57,6 +58,8 @@ export function buildRollingDcosRestartPlan(options: RollingDcosRestartOptions):
   const activeBefore = agents.every(({ standing }) => standing !== 'not active')
     ? 'all-known'
     : otherAgents.map(({ name }) => name)
+  // When masters restart, every agent has to find a new leader, so compare all agents.
+  const compared = masters.length > 0 ? [...agents, ...otherAgents] : agents
   return {
     format: 1,
     runbook: 'restart-nodes',
@@ -78,32 +81,73 @@ export function buildRollingDcosRestartPlan(options: RollingDcosRestartOptions):
     ),
     accepted: options.accepted,
     stages: nonEmptyStages(
-      stage('preflight', 'Check that the cluster is healthy', [
-        ...clusterHealthyGates(allMasters, activeBefore, patience.cluster),
-      ]),
+      stage(
+        'preflight',
+        'Check that the cluster is healthy',
+        clusterHealthyGates(allMasters, activeBefore, patience.cluster),
+      ),
       stage('masters', 'Restart the masters one at a time, leaders last', [
-        buildMasterRollout(
-          allMasters,
-          masters.map(({ name }) => name),
-          activeBefore,
-          work('master'),
-          patience,
-        ),
+        buildMasterRollout(allMasters, masterNames, activeBefore, work('master'), patience),
       ]),
       stage('agents', 'Restart the agents', [
         buildAgentRollout(agents, marathon.apps, tasks, work('agent'), options.limits, patience),
       ]),
       stage('after', 'Compare with the cluster before the restart', [
-        // When masters restart, every agent has to find a new leader, so compare all agents.
-        masters.length > 0
-          ? healthyAsBeforeGate([...agents, ...otherAgents], marathon, patience.cluster)
-          : healthyAsBeforeGate(agents, marathon, patience.cluster, { otherAgents }),
-        tasksKeptGate(
-          'No framework has lost a task',
-          masters.length > 0 ? [...agents, ...otherAgents] : agents,
-          tasks,
-          patience.cluster,
-        ),
+        healthyAsBeforeGate(compared, marathon, patience.cluster, masters.length > 0 ? {} : { otherAgents }),
+        tasksKeptGate('No framework has lost a task', compared, tasks, patience.cluster),
+      ]),
+    ),
+  }
+}
+
+export interface RestartServiceOptions {
+  readonly cluster: DcosPlan['cluster']
+  readonly node: NodeName
+  readonly service: NodeService
+  readonly reason: string
+  readonly patience: GateTiming
+  /** What the restart of an agent does to its tasks. */
+  readonly loss?: { readonly tasks: TaskFacts; readonly accepted: readonly AcceptedRisk[] } | 'unknown' | undefined
+}
+
+const serviceNames = {
+  zookeeper: 'ZooKeeper',
+  mesos: 'the Mesos master',
+  marathon: 'Marathon',
+  agent: 'the Mesos agent',
+}
+
+/** Restarts one hung service. The cluster need not be healthy, because the service is already unusable. */
+export function buildRestartServiceOnNodePlan(options: RestartServiceOptions): DcosPlan {
+  const { cluster, node, service, reason, patience, loss } = options
+  const title = `Restart ${serviceNames[service]} on ${node}`
+  const check = { ask: 'service-answers', node, service } as const
+  return {
+    format: 1,
+    runbook: 'restart-service',
+    // Take only a reading lock that works without ZooKeeper: it may have no quorum, and an upgrade may be paused
+    // because of this service.
+    lock: 'reading-without-zookeeper',
+    onFailure: 'end',
+    cluster,
+    title,
+    ...(typeof loss === 'object' && summarizeEndingTasks(loss.tasks)),
+    notes: omitFalse(
+      `Reason: ${reason}`,
+      'A service that somebody has stopped stays stopped.',
+      loss === 'unknown' && "Mesos has no leader that answers, so dcosctl can't tell whether tasks will end.",
+    ),
+    accepted: typeof loss === 'object' ? loss.accepted : [],
+    stages: nonEmptyStages(
+      stage('restart', title, [
+        gate('hangs', 'It does not answer', { ...check, answers: false }, { ...patience, within: 0, steady: 0 }),
+        step('restart', 'Restart it', {
+          do: 'restart-node',
+          node,
+          role: service === 'agent' ? 'agent' : 'master',
+          service,
+        }),
+        gate('answers', 'It answers again', { ...check, answers: true }, patience),
       ]),
     ),
   }

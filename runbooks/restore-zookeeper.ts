@@ -1,21 +1,19 @@
-// Restores all of ZooKeeper, on every master or on none.
+// Restores all of ZooKeeper, on every master or member or on none.
 
 import type { Action, RestoredDataKind } from '../src/plan/actions.ts'
 import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { Check, StoppedApplication } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import type { AcceptedRisk, Gate, GateTiming } from '../src/plan/types.ts'
+import type { Gate, GateTiming, NodeName, Step } from '../src/plan/types.ts'
+import type { BasePlanOptions } from './common.ts'
 import { applicationsStoppedGates, exhibitorAllServingGate, mesosHealthyGates, zookeeperQuorumGate } from './gates.ts'
 
-export interface ReplaceMasterDataOptions {
-  readonly cluster: { readonly name: string; readonly id: string }
+export interface ReplaceMasterDataOptions extends BasePlanOptions {
   readonly masters: readonly string[]
   /** DC/OS version that the masters must run. */
   readonly version: string
   /** KiB that each master must have free. */
   readonly room: number
-  readonly notes: readonly string[]
-  readonly accepted: readonly AcceptedRisk[]
   readonly patience: { readonly cluster: GateTiming; readonly master: GateTiming }
 }
 
@@ -26,17 +24,16 @@ export interface RestoreZookeeperOptions extends ReplaceMasterDataOptions {
 }
 
 export function buildRestoreZookeeperPlan(options: RestoreZookeeperOptions): DcosPlan {
-  const { masters, version, room, patience, lay } = options
+  const { masters, version, patience, lay } = options
   return {
     ...buildCommonZookeeperRestoreFields(options),
     runbook: 'restore-zookeeper',
     stages: nonEmptyStages(
       stage('preflight', 'Check that every master is ready', [
-        gate(
-          'ready',
+        readyForSwapGate(
+          'zookeeper',
+          options,
           `Every master is reachable, runs DC/OS ${version} and has enough disk space`,
-          { ask: 'ready-for-swap', what: 'zookeeper', masters, version, room },
-          patience.cluster,
         ),
       ]),
       // Do everything slow or likely to fail (store, network, full disk) first, while ZooKeeper still runs.
@@ -61,7 +58,7 @@ export function buildRestoreZookeeperPlan(options: RestoreZookeeperOptions): Dco
 
 type CommonOptions = Omit<RestoreZookeeperOptions, 'version'>
 
-export const buildCommonZookeeperRestoreFields = ({
+const buildCommonZookeeperRestoreFields = ({
   cluster,
   lay,
   notes,
@@ -76,7 +73,7 @@ export const buildCommonZookeeperRestoreFields = ({
   accepted,
 })
 
-export const restoredDataServedGate = ({ masters, lay, sample, patience }: CommonOptions): Gate<Check> =>
+const restoredDataServedGate = ({ masters, lay, sample, patience }: CommonOptions): Gate<Check> =>
   gate(
     'restored',
     'ZooKeeper serves the restored data',
@@ -105,5 +102,49 @@ export const buildStopReplaceDataStartBlock = (
       step('swap/data', 'Switch to the new data', { do: 'swap-data', what, masters, backAfter: backAfterSeconds }),
     ],
     close: step('swap/start', `Start ${serviceName}`, { do: 'start-after-swap', what, masters }),
+  }
+}
+
+export const readyForSwapGate = (
+  what: RestoredDataKind,
+  { masters, version, room, patience }: ReplaceMasterDataOptions,
+  title = `Reachable, on DC/OS ${version}, with enough disk space: ${masters.join(', ')}`,
+): Gate<Check> => gate('ready', title, { ask: 'ready-for-swap', what, masters, version, room }, patience.cluster)
+
+export interface RestoreEnsembleOptions extends Omit<RestoreZookeeperOptions, 'version'> {
+  readonly withoutUnit: readonly NodeName[]
+}
+
+export const installZookeeperUnitStep = (node: NodeName): Step<Action> =>
+  step(`unit-${node}`, `Give ZooKeeper on ${node} a systemd unit`, { do: 'give-zookeeper-unit', node })
+
+/** The members may differ from those in the backup. */
+export function buildRestoreEnsemblePlan(options: RestoreEnsembleOptions): DcosPlan {
+  const { masters: members, room, patience, lay, withoutUnit } = options
+  return {
+    ...buildCommonZookeeperRestoreFields(options),
+    runbook: 'restore-ensemble',
+    stages: nonEmptyStages(
+      stage('preflight', 'Check that every member is ready', [
+        gate(
+          'ready',
+          'Every member is reachable, can be stopped and started, and has enough disk space',
+          { ask: 'members-ready', members, room },
+          patience.cluster,
+        ),
+      ]),
+      stage('lay', 'Copy the restored data to every member', [
+        step('image', 'Copy the same data to every member', lay),
+        ...withoutUnit.map(installZookeeperUnitStep),
+      ]),
+      stage('swap', 'Stop ZooKeeper and switch to the restored data', [
+        ...applicationsStoppedGates(options.stopped ?? [], patience.cluster),
+        buildStopReplaceDataStartBlock('zookeeper', 'ZooKeeper', options),
+      ]),
+      stage('after', 'Check the restored ensemble', [
+        zookeeperQuorumGate(members, patience.master),
+        restoredDataServedGate(options),
+      ]),
+    ),
   }
 }

@@ -6,6 +6,7 @@ import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { PinnedArchive, ProgramSwitch } from '../src/plan/member-actions.ts'
 import type { Gate, GateTiming, NodeName, PlanPart, RollingPart, Stage, Step } from '../src/plan/types.ts'
+import { nodesInParallel } from './common.ts'
 import { storeWritableGate } from './gates.ts'
 import {
   buildCommonMemberPlanFields,
@@ -21,9 +22,8 @@ import {
   trialStage,
   trialStartGate,
 } from './member-by-member.ts'
-import { maxNodesAtOnce, singleAttempt } from './rehearse-upgrade.ts'
-import { installZookeeperUnitStep } from './restore-ensemble.ts'
-import { copyBackupSteps } from './upgrade.ts'
+import { installZookeeperUnitStep } from './restore-zookeeper.ts'
+import { copyBackupSteps, maxNodesAtOnce, singleAttempt } from './upgrade.ts'
 
 /** Lets 3.5 load the logs of a 3.4 that never wrote a snapshot. If it stayed, it would hide a lost snapshot. */
 export const trustEmptySnapshotLine = 'snapshot.trust.empty=true'
@@ -90,7 +90,9 @@ export function buildEnsembleUpgradePlan(
 const upgradeTrialStage = ({ members, to }: EnsembleUpgradeOptions, isRehearsal: boolean): Stage<Action, Check> =>
   trialStage(
     members.map(({ node, lines, needsLogback: logback, install }) => ({
-      ...{ node, lines, logback },
+      node,
+      lines,
+      logback,
       ...('archive' in install && (isRehearsal ? install : { programs: install.programs })),
     })),
     members.every(({ install }) => 'archive' in install) ? to : undefined,
@@ -141,14 +143,7 @@ const atOnce = (
   rolling(
     id,
     title,
-    {
-      order: 'any',
-      atMost: Math.max(1, Math.min(maxNodesAtOnce, steps.length)),
-      canaries: 0,
-      soak: 0,
-      budget: { failures },
-      patience,
-    },
+    nodesInParallel(Math.max(1, Math.min(maxNodesAtOnce, steps.length)), failures, patience),
     steps.map(({ node, work }) => lane(node, [work])),
   )
 

@@ -1,6 +1,6 @@
 // Plans `frameworks cleanup`, and refuses if there is any sign that the framework is still alive.
 
-import { planBackupObjects } from '../../../runbooks/backup.ts'
+import { type BackupBeforeChange, planBackupBeforeChange } from '../../../runbooks/backup.ts'
 import { buildFrameworkCleanupPlan, type FrameworkToCleanUp } from '../../../runbooks/clean-up-framework.ts'
 import { addSigningKeyNoteToPlan } from '../../backup/create/signature-notes.ts'
 import { refusedError } from '../../base/errors.ts'
@@ -54,28 +54,30 @@ const listSuggestion = suggest`see all frameworks:  dcosctl frameworks list`
  * @throws DcosctlError REFUSED
  */
 export function findRemovableFramework({ frameworks, znodes }: DiscoveredFrameworks, name: string): FrameworkSummary {
-  const found = frameworks.find(({ key }) => key === normalizeServiceName(name))
-  if (!found) throw refusedError(`Neither Mesos nor ZooKeeper knows a framework ${name}.`, listSuggestion)
-  if (found.isConnected)
+  const framework = frameworks.find(({ key }) => key === normalizeServiceName(name))
+  if (!framework) throw refusedError(`Neither Mesos nor ZooKeeper knows a framework ${name}.`, listSuggestion)
+  if (framework.isConnected)
     throw refusedError(
-      `${found.name} is connected to Mesos. Only a removed framework can be cleaned up.`,
-      ...(found.znodes ? [suggest`to remove it:  dcos package uninstall PACKAGE --app-id=${getAppId(found)}`] : []),
+      `${framework.name} is connected to Mesos. Only a removed framework can be cleaned up.`,
+      ...(framework.znodes
+        ? [suggest`to remove it:  dcos package uninstall PACKAGE --app-id=${getAppId(framework)}`]
+        : []),
     )
-  if (found.tasks > 0)
-    throw refusedError(`Mesos still has ${formatCount(found.tasks, 'task')} of ${found.name}.`, listSuggestion)
-  if (found.sharedBy.length > 0)
+  if (framework.tasks > 0)
+    throw refusedError(`Mesos still has ${formatCount(framework.tasks, 'task')} of ${framework.name}.`, listSuggestion)
+  if (framework.sharedBy.length > 0)
     throw refusedError(
-      `${found.name} shares its role with ${found.sharedBy.join(', ')}: dcosctl can't tell whose volumes these are.`,
+      `${framework.name} shares its role with ${framework.sharedBy.join(', ')}: dcosctl can't tell whose volumes these are.`,
     )
-  if (found.znodes && found.znodes.held > 0)
+  if (framework.znodes && framework.znodes.held > 0)
     throw refusedError(
-      `A client is connected and holds znodes in ${found.znodes.path}: the scheduler of ${found.name} probably still runs.`,
+      `A client is connected and holds znodes in ${framework.znodes.path}: the scheduler of ${framework.name} probably still runs.`,
     )
-  const hidden = znodes.unreadable.find(path => path.startsWith(`${serviceZnodePrefix}${found.key}`))
+  const hidden = znodes.unreadable.find(path => path.startsWith(`${serviceZnodePrefix}${framework.key}`))
   if (hidden)
     throw refusedError(`${hidden} can't be read.`, 'set zookeeper.auth in the cluster file to a user that may')
-  if (!hasReservationsOrZnodes(found)) throw refusedError(`${found.name} left nothing behind.`, listSuggestion)
-  return found
+  if (!hasReservationsOrZnodes(framework)) throw refusedError(`${framework.name} left nothing behind.`, listSuggestion)
+  return framework
 }
 
 const getAppId = ({ key }: Pick<FrameworkSummary, 'key'>): string => `/${key.replaceAll('__', '/')}`
@@ -114,21 +116,13 @@ async function buildCleanupTarget(
   }
 }
 
-type Backup = NonNullable<FrameworkToCleanUp['znodes']>['backup']
-
 export async function planBackupBeforeFrameworkChange(
   ctx: ClusterContext,
   facts: ClusterFactsWithoutAgents,
-): Promise<Backup> {
+): Promise<BackupBeforeChange> {
   assertValidRecipients(ctx.file)
   const store = await ctx.store()
-  return {
-    store: store.where,
-    encryption: ctx.file.encryption ?? 'none',
-    way: 'files',
-    objects: planBackupObjects(facts, 'files'),
-    absent: facts.holds.absent,
-  }
+  return planBackupBeforeChange(facts, { store: store.where, encryption: ctx.file.encryption ?? 'none' })
 }
 
 function buildNotes(

@@ -24,8 +24,8 @@ import { createCosmosClient, fetchPackageRelease, type PackageRelease } from '..
 import { discoverCluster } from '../../cluster/discovery/discover.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { fetchLiveMarathonState } from '../apps/app-sources.ts'
-import { formatPackageNameAndVersion, renderAppFromPackage } from '../apps/deploy/from-package.ts'
-import { predictMarathonRejections } from '../apps/deploy/predict-rejections.ts'
+import { predictMarathonRejections } from '../apps/deploy/compare.ts'
+import { formatPackageNameAndVersion, renderAppFromPackage } from '../apps/deploy/load-definition.ts'
 import { getDefinitionVersion } from '../apps/deploy/put-app.ts'
 import { getAppLabel } from '../apps/deploy/side-by-side.ts'
 import {
@@ -75,12 +75,8 @@ export async function planPackageUpgrade(
       suggest`upgrade DC/OS first:  dcosctl upgrade --plan`,
     )
 
-  const { definition, source, options } = await renderAppFromPackage(
-    ctx,
-    current,
-    target,
-    flags.options && resolve(flags.options),
-  )
+  const optionsFile = flags.options && resolve(flags.options)
+  const { definition, source, options } = await renderAppFromPackage(ctx, current, target, optionsFile)
   assertSameFrameworkName(current, definition)
   const changes = describeDifferences(current, definition, settings)
   const asInstalled = await renderAppFromPackage(ctx, current, { name, version }).catch(() => undefined)

@@ -21,7 +21,7 @@ import { detectStrictModeScript, strictModeUnsupportedMessage } from '../../clus
 import { type InspectionUser, listZookeeperProcesses } from '../../cluster/ensemble/installation.ts'
 import { assignNodeNames, isIpv4Address } from '../../plan/facts/node-name.ts'
 import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
-import { type DiscoveredEnsemble, discoverEnsemble, initRefusal } from './ensemble.ts'
+import { type DiscoveredEnsemble, discoverEnsemble, initRefusal, readHostName } from './ensemble.ts'
 import { type DiscoveredSshSettings, DiscoverySshHostPool, throwFirstLoginFailure } from './logins.ts'
 
 export interface DiscoveryOptions extends DiscoveredSshSettings {
@@ -114,18 +114,12 @@ async function discoverDcos(
     return { hostname: await readHostName(master), address, ...(master.name === address ? {} : { host: master.name }) }
   })
   const leader = await fetchReportedLeader(createNodeServiceHttpClient({ hosts }, first, 'mesos'))
-  const mesos = createNodeServiceHttpClient(
-    { hosts },
-    nameOf(addresses.find(address => address === leader) ?? detectIp),
-    'mesos',
-  )
+  const leaderName = nameOf(addresses.find(address => address === leader) ?? detectIp)
+  const mesos = createNodeServiceHttpClient({ hosts }, leaderName, 'mesos')
   const [name, listed] = await Promise.all([fetchMesosClusterName(mesos), fetchRegisteredAgents(mesos)])
   log(`Agents: ${listed.length}.`)
-  const agents = await discoverAgents(
-    hosts,
-    listed.map(({ address }) => address),
-    log,
-  )
+  const agentAddresses = listed.map(({ address }) => address)
+  const agents = await discoverAgents(hosts, agentAddresses, log)
   const names = assignNodeNames([...masters, ...agents], [bootstrapHostName])
   const named = (nodes: readonly SeenNode[]): readonly FoundNode[] =>
     nodes
@@ -172,11 +166,6 @@ async function chooseRunAs(host: Host, log: (text: string) => void): Promise<Ins
     log([`Note: ${error.message}. Before other commands:`, ...error.next].join('\n  * '))
     return 'login'
   }
-}
-
-/** Returns the host name without its domain. */
-async function readHostName(host: Host): Promise<string> {
-  return (await host.run('hostname -s', { purpose: 'reading its host name', as: 'login', timeoutMs })).stdout.trim()
 }
 
 async function identifyMaster(

@@ -11,9 +11,8 @@ import { taskLossRisk } from '../../plan/facts/tasks.ts'
 import { describeAgentsOutOfService } from '../restore/replicated-log/preview.ts'
 import type { Risk } from '../restore/risks.ts'
 import { endNewerTasksRisk } from './acceptances.ts'
-import type { AgentTask, SurveyedAgent } from './survey-agents.ts'
-import type { SurveyedMaster } from './survey-masters.ts'
-import { getInstanceUuid, type ZookeeperTreeSummary } from './zookeeper-summary.ts'
+import { getInstanceUuid, type ZookeeperTreeSummary } from './describe-data.ts'
+import type { AgentTask, SurveyedAgent, SurveyedMaster } from './survey.ts'
 
 /** @throws DcosctlError REFUSED if an agent runs a newer DC/OS than the masters will */
 export function refuseUpgradedAgents(agents: readonly SurveyedAgent[], version: string): void {
@@ -99,16 +98,10 @@ export function judgeTasks(
     const agent = { hostname: address, id: 'id' in mesos ? mesos.id : undefined }
     return outOfService.find(other => isSameAgent(agent, other))?.why
   })
-  const losses = [...byCause].flatMap(([why, those]) =>
-    why
-      ? [
-          describeAgentsOutOfService(
-            why,
-            those.map(({ node }) => node),
-          ),
-        ]
-      : [],
-  )
+  const losses = [...byCause].flatMap(([cause, those]) => {
+    const names = those.map(({ node }) => node)
+    return cause ? [describeAgentsOutOfService(cause, names)] : []
+  })
   const tasks = (byCause.get(undefined) ?? []).flatMap(({ mesos }) => ('tasks' in mesos ? mesos.tasks : []))
   const isOfMarathon = ({ framework }: AgentTask) => framework.id === zookeeper.marathonFrameworkId
   const isKnown = (task: AgentTask) =>

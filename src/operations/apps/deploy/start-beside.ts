@@ -33,16 +33,11 @@ export const startNewVersionBesideOldHandler: ActionHandler<'start-beside'> = {
   async perform(action, ctx, stepContext) {
     const { id, beside } = action
     const { marathon, settings, old, current, wanted, underWay } = await readState(action, ctx)
-    const own =
-      !current && underWay.length === 0
-        ? await createOrReplaceAppOrPod(
-            marathon,
-            'app',
-            labelAsNewerForMarathonLb(wanted, old, new Date()),
-            undefined,
-            settings,
-          )
-        : undefined
+    let own: string | undefined
+    if (!current && underWay.length === 0) {
+      const definition = labelAsNewerForMarathonLb(wanted, old, new Date())
+      own = await createOrReplaceAppOrPod(marathon, 'app', definition, undefined, settings)
+    }
     if (own) stepContext.log(`deployment ${own}`)
     await waitForAppDeployments(ctx, action, stepContext).catch(error =>
       rollBackStalledDeploymentAndThrow(own, ctx, error),
@@ -63,16 +58,7 @@ async function readState({ id, beside, instances, was, source }: ActionOf<'start
     fetchMarathonSettingsForApp(marathon, id),
   ])
   if (!old) throw new OperationError(`${beside} is not there any more`)
-  return {
-    marathon,
-    settings,
-    old,
-    current,
-    underWay,
-    wanted: buildTemporaryBlueGreenDefinition(normalizeDefinition('app', definition, settings), old, {
-      id,
-      instances,
-      was,
-    }),
-  }
+  const normalized = normalizeDefinition('app', definition, settings)
+  const wanted = buildTemporaryBlueGreenDefinition(normalized, old, { id, instances, was })
+  return { marathon, settings, old, current, underWay, wanted }
 }

@@ -18,12 +18,11 @@ import { getBackupConnectionString } from '../../../store/restorable.ts'
 import { addApplicationNotes, assessApplications } from '../applications/assess.ts'
 import { loadApplicationOptions } from '../applications/options.ts'
 import { collectApplicationZnodes, readLiveInstallations } from '../applications/read-znodes.ts'
-import { formatSessions } from '../applications/sessions.ts'
+import { formatSessions } from '../applications/znodes.ts'
 import { type RestorePlanner, rejectInapplicableRestoreOptions } from '../options.ts'
 import { planRestoreIntoEmptyEnsemble } from '../through-client-port.ts'
 import { readCurrentMemberZnodeTrees } from './current-tree.ts'
-import { countTreeRestoreChanges } from './differences.ts'
-import { previewZookeeperRestore } from './preview.ts'
+import { countTreeRestoreChanges, previewZookeeperRestore } from './preview.ts'
 import { type RestorePoint, readRestorePointFromLogs } from './restore-point.ts'
 import { pickZnodeSample } from './sample.ts'
 import { getRestoreStrategyForClusterKind } from './strategy.ts'
@@ -105,8 +104,8 @@ export async function readExactBackupState(
   at: Pick<RestorePoint, 'zxid' | 'fuzzEnd'>,
   { backup, object }: PinnedBackupObject,
 ): Promise<InspectedZookeeperState> {
-  const found = await rebuildAndVerifyZookeeperTree(files, { upTo: at.zxid, fuzzEnd: at.fuzzEnd })
-  if (found.claim === 'exact') return found
-  const reason = found.claim === 'none' ? found.reason : `it can be proven only up to ${formatHex(found.zxid)}`
+  const tree = await rebuildAndVerifyZookeeperTree(files, { upTo: at.zxid, fuzzEnd: at.fuzzEnd })
+  if (tree.claim === 'exact') return tree
+  const reason = tree.claim === 'none' ? tree.reason : `it can be proven only up to ${formatHex(tree.zxid)}`
   throw refusedError(`The state at ${formatHex(at.zxid)} can't be restored from ${object} of ${backup}: ${reason}.`)
 }
