@@ -1,7 +1,6 @@
 // `dcosctl check`: checks the health of the cluster.
 import { Flags } from '@oclif/core'
-import { stringArgumentWithoutStdin } from '../src/cli/argument.ts'
-import { BaseCommand, formatExitCodeHelp } from '../src/cli/base-command.ts'
+import { BaseCommand, formatExitCodeHelp, stringArgumentWithoutStdin } from '../src/cli/base-command.ts'
 import { listExplicitFlags } from '../src/cli/run-flags.ts'
 
 export default class Check extends BaseCommand {

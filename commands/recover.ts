@@ -1,6 +1,6 @@
 // `dcosctl recover`: brings a cluster back after its masters were lost.
 import { Flags } from '@oclif/core'
-import { stringArgumentWithoutStdin } from '../src/cli/argument.ts'
+import { stringArgumentWithoutStdin } from '../src/cli/base-command.ts'
 import {
   applicationFlags,
   buildAcceptRiskFlags,

@@ -1,6 +1,6 @@
 // `dcosctl restore`: plans, shows or runs a restore from a backup.
 import { Flags } from '@oclif/core'
-import { stringArgumentWithoutStdin } from '../src/cli/argument.ts'
+import { stringArgumentWithoutStdin } from '../src/cli/base-command.ts'
 import {
   applicationFlags,
   buildAcceptRiskFlags,

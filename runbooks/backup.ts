@@ -11,6 +11,7 @@ import type {
   EnsembleBackupSources,
   MasterFacts,
   ServiceWithLeader,
+  UnavailableMaster,
 } from '../src/plan/facts/facts.ts'
 import {
   formatDisagreement,
@@ -19,7 +20,6 @@ import {
   sortMembersByAgreement,
 } from '../src/plan/facts/member-comparison.ts'
 import { compareNamesNaturally, sortLeadersLast } from '../src/plan/facts/ranks.ts'
-import type { UnavailableMaster } from '../src/plan/facts/unavailable-master.ts'
 import type { GateTiming, NodeName, PlanPart } from '../src/plan/types.ts'
 import { storeWritableGate, zookeeperQuorumGate } from './gates.ts'
 

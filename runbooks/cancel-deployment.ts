@@ -1,5 +1,5 @@
 // Rolls back or stops a stuck Marathon deployment.
-import { formatShortList } from '../src/base/text/format-list.ts'
+import { formatShortList } from '../src/base/text/format.ts'
 import type { ActionOf } from '../src/plan/actions.ts'
 import { nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'

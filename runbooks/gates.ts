@@ -1,6 +1,6 @@
 // Gates that several runbooks use.
 
-import { formatFullList } from '../src/base/text/format-list.ts'
+import { formatFullList } from '../src/base/text/format.ts'
 import { forbidOverride, gate } from '../src/plan/builders.ts'
 import type { Check, ClusterBaseline, StoppedApplication } from '../src/plan/checks.ts'
 import type { AgentFacts, ClusterFacts } from '../src/plan/facts/facts.ts'

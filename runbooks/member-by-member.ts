@@ -1,5 +1,5 @@
 // Takes down one member of an ensemble at a time, and checks the others in between. Also the plan of a restart.
-import { formatFullList } from '../src/base/text/format-list.ts'
+import { formatFullList } from '../src/base/text/format.ts'
 import type { Action } from '../src/plan/actions.ts'
 import { gate, lane, nonEmptyStages, omitFalse, rolling, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'

@@ -1,5 +1,5 @@
 // Rebuilds ZooKeeper on one master or member, which starts empty and copies from the others.
-import { formatFullList } from '../src/base/text/format-list.ts'
+import { formatFullList } from '../src/base/text/format.ts'
 import type { Action } from '../src/plan/actions.ts'
 import { forbidOverride, gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'

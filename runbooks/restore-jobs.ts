@@ -1,6 +1,6 @@
 // Restores Metronome jobs with their schedules, one at a time, dependencies first.
 
-import { formatShortList } from '../src/base/text/format-list.ts'
+import { formatShortList } from '../src/base/text/format.ts'
 import type { PinnedBackupObject } from '../src/plan/actions.ts'
 import { nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'

@@ -1,5 +1,5 @@
 // The gates that keep a restart of agents from ending tasks unasked, and what its plan says of those that end.
-import { formatCount } from '../src/base/text/format-list.ts'
+import { formatCount } from '../src/base/text/format.ts'
 import { gate } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'

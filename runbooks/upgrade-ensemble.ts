@@ -1,5 +1,5 @@
 // Upgrades the members of an ensemble one at a time, rehearses that, and rolls it back.
-import { formatFullList } from '../src/base/text/format-list.ts'
+import { formatFullList } from '../src/base/text/format.ts'
 import type { Action } from '../src/plan/actions.ts'
 import { forbidOverride, gate, lane, nonEmptyStages, rolling, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'

@@ -1,6 +1,6 @@
 // Builds the notes that the operator reads before approving an upgrade or a restart.
 
-import { formatShortList } from '../src/base/text/format-list.ts'
+import { formatShortList } from '../src/base/text/format.ts'
 import type { PinnedUpgradeScript } from '../src/plan/actions.ts'
 import { omitFalse } from '../src/plan/builders.ts'
 import { describeDeactivatedAgents } from '../src/plan/facts/agent-status.ts'

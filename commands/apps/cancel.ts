@@ -1,7 +1,6 @@
 // `dcosctl apps cancel`: ends a deployment that is stuck.
 import { Flags } from '@oclif/core'
-import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
-import { BaseCommand } from '../../src/cli/base-command.ts'
+import { BaseCommand, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
 import { planAndRunFlags } from '../../src/cli/run-flags.ts'
 
 export default class AppsCancel extends BaseCommand {

@@ -1,6 +1,5 @@
 // `dcosctl apps rollback`: returns an app to the version before an unfinished deployment.
-import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
-import { BaseCommand } from '../../src/cli/base-command.ts'
+import { BaseCommand, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
 import { planAndRunFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
 
 export default class AppsRollback extends BaseCommand {

@@ -1,7 +1,6 @@
 // `dcosctl backup diff`: compares two backups, or a backup with the running cluster.
 import { Flags } from '@oclif/core'
-import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
-import { BaseCommand } from '../../src/cli/base-command.ts'
+import { BaseCommand, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
 import { buildStoreFlag } from '../../src/cli/run-flags.ts'
 
 export default class BackupDiff extends BaseCommand {

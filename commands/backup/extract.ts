@@ -1,8 +1,7 @@
 // `dcosctl backup extract`: writes objects of a backup into a folder.
 
 import { Flags } from '@oclif/core'
-import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
-import { BaseCommand, formatExitCodeHelp } from '../../src/cli/base-command.ts'
+import { BaseCommand, formatExitCodeHelp, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
 import { buildAcceptRiskFlags, buildStoreFlag } from '../../src/cli/run-flags.ts'
 
 export default class BackupExtract extends BaseCommand {

@@ -1,8 +1,7 @@
 // `dcosctl backup remove`: deletes one backup by name.
 
 import { Flags } from '@oclif/core'
-import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
-import { BaseCommand } from '../../src/cli/base-command.ts'
+import { BaseCommand, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
 import { buildStoreFlag, progressAndConfirmFlags } from '../../src/cli/run-flags.ts'
 
 export default class BackupRemove extends BaseCommand {

@@ -1,7 +1,6 @@
 // `dcosctl backup show`: shows the contents of a backup.
 
-import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
-import { BaseCommand } from '../../src/cli/base-command.ts'
+import { BaseCommand, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
 import { buildStoreFlag } from '../../src/cli/run-flags.ts'
 
 export default class BackupShow extends BaseCommand {

@@ -2,8 +2,7 @@
 
 import { Flags } from '@oclif/core'
 import { suggest } from '../../src/base/text/suggestion.ts'
-import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
-import { BaseCommand } from '../../src/cli/base-command.ts'
+import { BaseCommand, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
 import { buildStoreFlag, progressAndConfirmFlags } from '../../src/cli/run-flags.ts'
 
 export default class BackupSign extends BaseCommand {
@@ -34,6 +33,7 @@ With --all it opens every unsigned backup, and shows how it differs from the nex
     const { args, flags } = await this.parse(BackupSign)
     const { usageError } = await import('../../src/base/errors.ts')
     const { withCluster } = await import('../../src/cluster/open.ts')
+    const { planSignAllBackups, planSignBackup } = await import('../../src/backup/sign/plan-sign.ts')
     const wanted = { reason: flags.reason, identity: flags.identity }
     if ((args.backup === undefined) !== Boolean(flags.all))
       throw usageError('Name one backup, or use --all.', suggest`see them all:  dcosctl backup list`)
@@ -41,7 +41,6 @@ With --all it opens every unsigned backup, and shows how it differs from the nex
     return withCluster(flags, async opened => {
       const ctx = getContextForStore(opened, flags.store)
       if (args.backup === undefined) {
-        const { planSignAllBackups } = await import('../../src/backup/sign/plan-sign-all.ts')
         const { ensureSigningKey } = await import('../../src/backup/create/signature-notes.ts')
         const { showOrRunPlan } = await import('../../src/runs/plan-and-run.ts')
         const plan = await planSignAllBackups(ctx, wanted, this.printNote)
@@ -49,7 +48,6 @@ With --all it opens every unsigned backup, and shows how it differs from the nex
         this.printResult('There is no intact backup without a signature.')
         return { signed: 'before' }
       }
-      const { planSignBackup } = await import('../../src/backup/sign/plan-sign.ts')
       const { startRun } = await import('../../src/runs/start.ts')
       const { buildRunReport } = await import('../../src/runs/report.ts')
       const plan = await planSignBackup(ctx, args.backup, wanted, this.printNote)

@@ -1,8 +1,7 @@
 // `dcosctl backup verify`: checks that a backup is intact and can be restored.
 
 import { Flags } from '@oclif/core'
-import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
-import { BaseCommand, formatExitCodeHelp } from '../../src/cli/base-command.ts'
+import { BaseCommand, formatExitCodeHelp, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
 import { buildStoreFlag } from '../../src/cli/run-flags.ts'
 
 export default class BackupVerify extends BaseCommand {

@@ -2,8 +2,7 @@
 
 import { Flags } from '@oclif/core'
 import { suggest } from '../../src/base/text/suggestion.ts'
-import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
-import { BaseCommand } from '../../src/cli/base-command.ts'
+import { BaseCommand, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
 import { buildAcceptRiskFlags, planAndRunFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
 
 export default class FrameworksUpgrade extends BaseCommand {

@@ -1,7 +1,6 @@
 // `dcosctl inspect replicated-log`: shows the contents of Mesos replicated logs, offline.
 import { Flags } from '@oclif/core'
-import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
-import { BaseCommand, formatExitCodeHelp } from '../../src/cli/base-command.ts'
+import { BaseCommand, formatExitCodeHelp, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
 
 export default class InspectReplicatedLog extends BaseCommand {
   static override needs = 'mesos' as const

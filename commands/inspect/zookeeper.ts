@@ -1,7 +1,6 @@
 // `dcosctl inspect zookeeper`: shows the contents of ZooKeeper's data files, offline.
 import { Flags } from '@oclif/core'
-import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
-import { BaseCommand, formatExitCodeHelp } from '../../src/cli/base-command.ts'
+import { BaseCommand, formatExitCodeHelp, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
 
 export default class InspectZookeeper extends BaseCommand {
   static override summary = 'Show what is in ZooKeeper snapshots and transaction logs.'

@@ -1,6 +1,5 @@
 // `dcosctl node activate`: lets tasks start again on agents that were drained.
-import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
-import { BaseCommand } from '../../src/cli/base-command.ts'
+import { BaseCommand, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
 import { planAndRunFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
 
 export default class NodeActivate extends BaseCommand {

@@ -1,7 +1,6 @@
 // `dcosctl node diff`: shows what has changed on a node since it was last healthy.
 import { Flags } from '@oclif/core'
-import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
-import { BaseCommand } from '../../src/cli/base-command.ts'
+import { BaseCommand, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
 
 export default class NodeDiff extends BaseCommand {
   static override needs = 'shell' as const

@@ -1,7 +1,6 @@
 // `dcosctl node logs`: prints a service's journal from many nodes, merged by time.
 import { Flags } from '@oclif/core'
-import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
-import { BaseCommand } from '../../src/cli/base-command.ts'
+import { BaseCommand, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
 
 export default class NodeLogs extends BaseCommand {
   static override needs = 'shell' as const

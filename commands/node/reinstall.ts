@@ -1,6 +1,6 @@
 // `dcosctl node reinstall`: installs DC/OS again on a node with a new disk or broken packages.
 import { Flags } from '@oclif/core'
-import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
+import { stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
 import { buildAcceptRiskFlags, planAndRunFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
 import { DiagnosingCommand } from '../../src/health/diagnosing-command.ts'
 

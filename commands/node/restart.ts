@@ -1,6 +1,6 @@
 // `dcosctl node restart`: restarts DC/OS on nodes without taking the cluster down.
 import { Flags } from '@oclif/core'
-import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
+import { stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
 import { progressAndConfirmFlags, runExitCodesHelp, showPlanOnlyFlag } from '../../src/cli/run-flags.ts'
 import { DiagnosingCommand } from '../../src/health/diagnosing-command.ts'
 

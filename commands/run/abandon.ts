@@ -1,7 +1,6 @@
 // `dcosctl run abandon`: restarts whatever a run had stopped, then ends the run permanently.
 import { Flags } from '@oclif/core'
-import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
-import { BaseCommand } from '../../src/cli/base-command.ts'
+import { BaseCommand, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
 
 export default class RunAbandon extends BaseCommand {
   static override summary = 'End a run for good and release the lock on the cluster.'

@@ -1,6 +1,6 @@
 // `dcosctl run adopt`: continues a run that was started on another host.
 
-import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
+import { stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
 import { progressAndConfirmFlags } from '../../src/cli/run-flags.ts'
 import { DiagnosingCommand } from '../../src/health/diagnosing-command.ts'
 

@@ -2,8 +2,7 @@
 
 import { Flags } from '@oclif/core'
 import { suggest } from '../../src/base/text/suggestion.ts'
-import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
-import { BaseCommand } from '../../src/cli/base-command.ts'
+import { BaseCommand, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
 
 export default class RunHold extends BaseCommand {
   static override summary = 'Keep a node out of a paused upgrade until you release it.'

@@ -1,7 +1,6 @@
 // `dcosctl run log`: prints the output of a run again, from its journal.
 
-import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
-import { BaseCommand } from '../../src/cli/base-command.ts'
+import { BaseCommand, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
 
 export default class RunLog extends BaseCommand {
   static override summary = 'Print the log of a run.'
@@ -15,7 +14,7 @@ export default class RunLog extends BaseCommand {
     const { loadRunFromFlags } = await import('../../src/runs/find-run.ts')
     const { readJournal } = await import('../../src/engine/journal-file.ts')
     const { createPlainRenderer } = await import('../../src/cli/progress/plain-renderer.ts')
-    const { toPlanJson } = await import('../../src/plan/plan-json.ts')
+    const { toPlanJson } = await import('../../src/plan/dcos-plan.ts')
     const { run, folder } = await loadRunFromFlags(flags, args.run)
     const records = await readJournal(folder)
     const printer = createPlainRenderer(text => this.printResult(text))

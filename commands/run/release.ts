@@ -1,8 +1,7 @@
 // `dcosctl run release`: ends a hold, so that the upgrade includes the node again.
 
 import { suggest } from '../../src/base/text/suggestion.ts'
-import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
-import { BaseCommand } from '../../src/cli/base-command.ts'
+import { BaseCommand, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
 
 export default class RunRelease extends BaseCommand {
   static override summary = 'Take a node off hold.'

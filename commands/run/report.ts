@@ -1,7 +1,6 @@
 // `dcosctl run report`: writes an HTML report of a run.
 import { Flags } from '@oclif/core'
-import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
-import { BaseCommand } from '../../src/cli/base-command.ts'
+import { BaseCommand, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
 
 export default class RunReport extends BaseCommand {
   static override summary = 'Write a report of a run: timeline, checks, pauses and decisions.'

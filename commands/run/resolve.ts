@@ -3,8 +3,7 @@
 
 import { Flags } from '@oclif/core'
 import { suggest } from '../../src/base/text/suggestion.ts'
-import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
-import { BaseCommand } from '../../src/cli/base-command.ts'
+import { BaseCommand, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
 
 export default class RunResolve extends BaseCommand {
   static override summary = 'Tell a paused run whether an unclear step was completed, or let it repair the step.'

@@ -1,6 +1,6 @@
 // `dcosctl run resume`: continues a run where it stopped.
 import { Flags } from '@oclif/core'
-import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
+import { stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
 import { progressAndConfirmFlags } from '../../src/cli/run-flags.ts'
 import { DiagnosingCommand } from '../../src/health/diagnosing-command.ts'
 

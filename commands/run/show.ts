@@ -1,7 +1,6 @@
 // `dcosctl run show`: shows the progress of a run, step by step.
 
-import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
-import { BaseCommand } from '../../src/cli/base-command.ts'
+import { BaseCommand, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
 
 export default class RunShow extends BaseCommand {
   static override summary = 'Show the progress of a run, step by step.'

@@ -1,7 +1,7 @@
 // `dcosctl upgrade`: plans, shows or runs a rolling upgrade in place.
 
 import { Flags } from '@oclif/core'
-import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
+import { stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
 import {
   buildAcceptRiskFlags,
   listExplicitFlags,

@@ -46,7 +46,8 @@ export function isSameJsonIgnoringDefaults(
   if (Array.isArray(a) && Array.isArray(b))
     return a.length === b.length && a.every((value, index) => isSameJsonIgnoringDefaults(value, b[index], defaults))
   if (isObject(a) && isObject(b)) {
-    const [inA, inB] = [new Map(Object.entries(a)), new Map(Object.entries(b))]
+    const inA = new Map(Object.entries(a))
+    const inB = new Map(Object.entries(b))
     return [...new Set([...inA.keys(), ...inB.keys()])].every(key =>
       isSameJsonIgnoringDefaults(inA.get(key), inB.get(key), defaults, key),
     )

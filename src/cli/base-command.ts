@@ -1,6 +1,6 @@
 // The base class of all commands: common flags, output and error reporting.
 
-import { Command, Flags, type Interfaces } from '@oclif/core'
+import { Args, Command, Flags, type Interfaces } from '@oclif/core'
 import { showDebugLog } from '../base/debug-log.ts'
 import { type DcosctlError, type ErrorCode, exitCodes } from '../base/errors.ts'
 import { exitEvenIfStoreCallsHang } from '../base/pending-calls.ts'
@@ -131,3 +131,9 @@ export abstract class BaseCommand extends Command {
     writeStderr(formatErrorText(error, this.getDisplayOptions()))
   }
 }
+
+/**
+ * Defines a string argument that is never read from stdin. By default oclif reads a missing argument from stdin, and
+ * would consume the input of a shell loop.
+ */
+export const stringArgumentWithoutStdin = Args.custom<string>({ ignoreStdin: true })

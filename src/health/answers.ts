@@ -1,8 +1,7 @@
 // Combines the answers of several nodes into one check result.
 
-import type { NodeCheckProblem } from '../base/node-problem.ts'
-import { compareWorstFirst, type Severity } from '../base/severity.ts'
-import { formatShortList } from '../base/text/format-list.ts'
+import { compareWorstFirst, type NodeCheckProblem, type Severity } from '../base/findings.ts'
+import { formatShortList } from '../base/text/format.ts'
 import type { Suggestion } from '../base/text/suggestion.ts'
 import type { MesosMetrics } from '../clients/mesos/master-metrics.ts'
 import type { NodeName } from '../plan/types.ts'

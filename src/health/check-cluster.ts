@@ -2,7 +2,7 @@
 
 import { setTimeout as pause } from 'node:timers/promises'
 import { refusedError, usageError } from '../base/errors.ts'
-import type { Severity } from '../base/severity.ts'
+import type { Severity } from '../base/findings.ts'
 import { suggest } from '../base/text/suggestion.ts'
 import { formatBulletPoints } from '../base/text/wrap.ts'
 import type { CommandReport } from '../cli/base-command.ts'

@@ -1,6 +1,6 @@
 // Formats the sections of `dcosctl status`, shared by the terminal and HTML pages.
 
-import { formatCount, formatShortList } from '../base/text/format-list.ts'
+import { formatCount, formatShortList } from '../base/text/format.ts'
 import { formatRoughDuration } from '../cli/progress/durations.ts'
 import { isLeaderMode } from '../clients/zookeeper/session/four-letter.ts'
 import { describeUnreachableAgent } from '../cluster/discovery/unreachable-agents.ts'

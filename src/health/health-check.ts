@@ -1,6 +1,6 @@
 // The types of a health check and its result. Add new checks to the list of their topic in `checks/`.
 
-import type { Severity } from '../base/severity.ts'
+import type { Severity } from '../base/findings.ts'
 import { type Suggestion, toStoredSuggestion } from '../base/text/suggestion.ts'
 import type { CheckVerdict } from '../plan/types.ts'
 import type { HealthCheckDataSource, PastMetricsReadings } from './health-check-data.ts'

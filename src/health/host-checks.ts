@@ -1,6 +1,6 @@
 // Helpers for health checks of hosts. An unreachable host fails one check, not all of them.
 
-import type { NodeCheckProblem } from '../base/node-problem.ts'
+import type { NodeCheckProblem } from '../base/findings.ts'
 import { type Suggestion, suggest } from '../base/text/suggestion.ts'
 import type { HostFacts } from '../cluster/dcos/host-facts.ts'
 import { combineNodeAnswers, evaluateRespondingNodes } from './answers.ts'

@@ -1,6 +1,6 @@
 // Describes the run that holds the lock, for `dcosctl status`.
 
-import { formatUtcMinute } from '../base/text/format-time.ts'
+import { formatUtcMinute } from '../base/text/format.ts'
 import { suggest } from '../base/text/suggestion.ts'
 import { describeNodeProgress } from '../cli/progress/node-progress.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'

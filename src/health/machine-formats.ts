@@ -1,6 +1,6 @@
 // Formats health check results for Prometheus and as JUnit XML.
 
-import { isSeverityAtLeast, type Severity } from '../base/severity.ts'
+import { isSeverityAtLeast, type Severity } from '../base/findings.ts'
 import { formatPrometheusMetrics, type PrometheusMetric } from '../formats/prometheus.ts'
 import type { HealthCheckResult } from './health-check.ts'
 

@@ -1,8 +1,8 @@
 // Formats the results of health checks.
 
 import { DcosctlError } from '../base/errors.ts'
-import { compareWorstFirst, isSeverityAtLeast, type Severity } from '../base/severity.ts'
-import { formatShortList } from '../base/text/format-list.ts'
+import { compareWorstFirst, isSeverityAtLeast, type Severity } from '../base/findings.ts'
+import { formatShortList } from '../base/text/format.ts'
 import {
   prefixSuggestion,
   type Suggestion,

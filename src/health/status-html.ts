@@ -1,6 +1,6 @@
 // Renders the page of `dcosctl status --html`.
 
-import { formatUtcMinute } from '../base/text/format-time.ts'
+import { formatUtcMinute } from '../base/text/format.ts'
 import type { Suggestion } from '../base/text/suggestion.ts'
 import { type Html, html, htmlDefinitionList, htmlList, htmlPage, htmlTable } from '../cli/progress/html.ts'
 import { formatCauseSentences, listClues } from './causes/format-causes.ts'

@@ -1,7 +1,7 @@
 // Implements the parts of `check` and `status` that differ between DC/OS and a ZooKeeper ensemble. Each method imports
 // its code lazily, so that a backup loads neither.
 
-import type { Severity } from '../base/severity.ts'
+import type { Severity } from '../base/findings.ts'
 import type { Suggestion } from '../base/text/suggestion.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import type { StateFolderEnvironment } from '../cluster/context/history-file.ts'

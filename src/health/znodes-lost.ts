@@ -1,6 +1,6 @@
 // Detects that ZooKeeper has lost many znodes since a backup, for example by restarting empty.
 
-import { formatUtcMinute } from '../base/text/format-time.ts'
+import { formatUtcMinute } from '../base/text/format.ts'
 import { suggest } from '../base/text/suggestion.ts'
 import type { ZookeeperServerState } from '../clients/zookeeper/session/four-letter.ts'
 import { type ClusterContext, listMasterNames } from '../cluster/context/cluster-context.ts'

@@ -4,19 +4,16 @@ import type { Action } from './actions.ts'
 import type { Check } from './checks.ts'
 import type { Gate, GateTiming, Lane, LanePart, NodeName, PlanPart, RollingPart, Stage, Step } from './types.ts'
 
-/** A part whose id does not yet have the prefix of its stage or lane. */
-type Unnamed<P extends { readonly id: string }> = P
-
-export const step = (id: string, title: string, action: Action): Unnamed<Step<Action>> => ({
+export const step = (id: string, title: string, action: Action): Step<Action> => ({
   kind: 'step',
   id,
   title,
   action,
 })
 
-export const optionalStep = (work: Step<Action>): Unnamed<Step<Action>> => ({ ...work, optional: true })
+export const optionalStep = (work: Step<Action>): Step<Action> => ({ ...work, optional: true })
 
-export const gate = (id: string, title: string, check: Check, patience: GateTiming): Unnamed<Gate<Check>> => ({
+export const gate = (id: string, title: string, check: Check, patience: GateTiming): Gate<Check> => ({
   kind: 'gate',
   id,
   title,
@@ -25,7 +22,7 @@ export const gate = (id: string, title: string, check: Check, patience: GateTimi
 })
 
 /** Makes a gate impossible to override. `because` is shown to an operator who tries. */
-export const forbidOverride = (because: string, asked: Gate<Check>): Unnamed<Gate<Check>> => ({
+export const forbidOverride = (because: string, asked: Gate<Check>): Gate<Check> => ({
   ...asked,
   noOverride: because,
 })

@@ -1,8 +1,9 @@
-// Reads plans that consist of dcosctl's own actions and checks.
+// Plans that consist of dcosctl's own actions and checks, from and to JSON.
+
 import { type Action, actionSchema } from './actions.ts'
 import { type Check, checkSchema } from './checks.ts'
 import { createPlanSchema } from './schema.ts'
-import type { Plan } from './types.ts'
+import type { Plan, RequiredLockKind } from './types.ts'
 
 export type DcosPlan = Plan<Action, Check>
 
@@ -20,3 +21,19 @@ export function parsePlan(json: unknown): DcosPlan {
     `it is not a plan of this version of dcosctl: ${issue?.path.join('.') || 'its top level'}: ${issue?.message}`,
   )
 }
+
+/** Maps each lock to the `kind` field of 0.1.0 and 0.2.0, which had only these two values. */
+const kinds: { readonly [L in RequiredLockKind]: 'changing' | 'reading' } = {
+  changing: 'changing',
+  'changing-without-zookeeper': 'changing',
+  reading: 'reading',
+  'reading-without-zookeeper': 'reading',
+  none: 'reading',
+}
+
+export type PlanJson<P = DcosPlan> = P & { readonly kind: 'changing' | 'reading' }
+
+export const toPlanJson = <P extends Plan | DcosPlan>(plan: P): PlanJson<P> => ({
+  ...plan,
+  kind: kinds[plan.lock],
+})

@@ -1,6 +1,6 @@
 // Describes an action in the text of a plan.
 
-import { formatShortList } from '../base/text/format-list.ts'
+import { formatShortList } from '../base/text/format.ts'
 import type { Action, ActionOf, PinnedBackupObject, ZnodeEdits } from './actions.ts'
 import { formatTimeLimit } from './format-time-limit.ts'
 import type { PinnedArchive } from './member-actions.ts'
@@ -15,8 +15,6 @@ export function describeAction(action: Action): readonly string[] {
         `sha256 ${action.script.sha256}`,
         'ask whether its packages are served and fit on the disk; then clean up',
       ]
-    case 'restart-member':
-      return []
     case 'stage-archive':
       return [...describeArchive(action.archive), `verify it, and unpack it into ${action.programs.to.folder}`]
     case 'rehearse-member':
@@ -44,31 +42,8 @@ export function describeAction(action: Action): readonly string[] {
       ]
     case 'remove-settings':
       return action.lines.map(line => `remove ${line}`)
-    case 'put-app':
-    case 'put-job':
-    case 'remove-app':
-    case 'put-group':
-    case 'remove-group':
-    case 'start-beside':
-    case 'scale-app':
-    case 'return-to-version':
-    case 'remove-job':
-    case 'copy-backup':
-    case 'copy-stopped':
-    case 'start-again':
-    case 'cancel-deployment':
-    case 'restart-node':
-    case 'deactivate-agent':
-    case 'activate-agent':
-      return []
     case 'install-node':
       return [`script ${action.url} ${action.role}`, `sha256 ${action.sha256}`]
-    case 'hold-master':
-    case 'release-services':
-    case 'reset-cluster-id':
-    case 'write-master-list':
-    case 'put-data-in-place':
-      return []
     case 'save-master-data':
       return [action.kinds.join(', ')]
     case 'prepare-data-folders':
@@ -111,10 +86,6 @@ export function describeAction(action: Action): readonly string[] {
       return [`dcos_install.sh and its index files in ${action.genconf}/serve`]
     case 'remove-backup':
       return [action.because]
-    case 'sign-backup':
-    case 'remove-named-backup':
-    case 'remove-leftover':
-      return []
     case 'discard-uploads':
       return action.keys
     case 'lay-zookeeper-image':
@@ -127,29 +98,53 @@ export function describeAction(action: Action): readonly string[] {
     case 'restart-calico':
     case 'reload-iam':
       return ['only those that are running']
-    case 'restore-etcd-v2-keys':
-    case 'save-iam':
-    case 'lay-empty-zookeeper':
-    case 'give-zookeeper-unit':
-      return []
     case 'stop-for-swap':
       return [
         `${onlyOne(action.masters) ?? 'each node'} starts it again after ${formatTimeLimit(action.backAfter)}, even if dcosctl can't`,
       ]
     case 'swap-data':
       return [`${onlyOne(action.masters) ? '' : 'on all nodes or on none; '}the old data is kept next to it`]
-    case 'start-after-swap':
-      return []
     case 'mark-agent-gone':
       return action.mayReturn ? [] : ['only if its host still has another id']
     case 'destroy-volumes':
       return action.volumes.map(({ id, mib }) => `${id} (${mib} MiB)`)
     case 'unreserve':
       return [`role ${action.roles.join(', ')}`]
-    case 'delete-service-znodes':
-      return []
     case 'free-disk':
       return action.nodes.map(describeItems)
+    // Their titles say it all.
+    case 'restart-member':
+    case 'put-app':
+    case 'put-job':
+    case 'remove-app':
+    case 'put-group':
+    case 'remove-group':
+    case 'start-beside':
+    case 'scale-app':
+    case 'return-to-version':
+    case 'remove-job':
+    case 'copy-backup':
+    case 'copy-stopped':
+    case 'start-again':
+    case 'cancel-deployment':
+    case 'restart-node':
+    case 'deactivate-agent':
+    case 'activate-agent':
+    case 'hold-master':
+    case 'release-services':
+    case 'reset-cluster-id':
+    case 'write-master-list':
+    case 'put-data-in-place':
+    case 'sign-backup':
+    case 'remove-named-backup':
+    case 'remove-leftover':
+    case 'restore-etcd-v2-keys':
+    case 'save-iam':
+    case 'lay-empty-zookeeper':
+    case 'give-zookeeper-unit':
+    case 'start-after-swap':
+    case 'delete-service-znodes':
+      return []
   }
 }
 
@@ -157,8 +152,7 @@ export function describeAction(action: Action): readonly string[] {
 function describeItems({ node, items }: ActionOf<'free-disk'>['nodes'][number]): string {
   const names = items.toSorted((a, b) => b.bytes - a.bytes).map(({ name, says = name }) => says)
   const mebibytes = Math.ceil(items.reduce((sum, { bytes }) => sum + bytes, 0) / 2 ** 20)
-  const more = names.length > 3 ? ` and ${names.length - 3} more` : ''
-  return `${node}: ${items.length}, ${mebibytes} MiB: ${names.slice(0, 3).join(', ')}${more}`
+  return `${node}: ${items.length}, ${mebibytes} MiB: ${formatShortList(names, ', ', 3)}`
 }
 
 const describeArchive = ({ source, sha512 }: PinnedArchive): readonly string[] => [

@@ -11,17 +11,14 @@ import {
   removeNamedBackupHandler,
 } from '../backup/prune/remove-backup.ts'
 import { signBackupHandler } from '../backup/sign/sign-backup.ts'
-import type { ActionHandler } from '../cluster/context/action-handler.ts'
-import type { ClusterContext } from '../cluster/context/cluster-context.ts'
+import type { ActionHandler, ClusterContext } from '../cluster/context/cluster-context.ts'
 import { recordNodeFacts } from '../cluster/discovery/node-records.ts'
 import type { ActionHandlerMap } from '../engine/ports.ts'
 import { cancelDeploymentHandler } from '../operations/apps/cancel-deployment.ts'
+import { removeAppHandler, rollBackAppVersionHandler, scaleAppHandler } from '../operations/apps/deploy/change-app.ts'
 import { putGroupHandler, removeGroupHandler } from '../operations/apps/deploy/change-group.ts'
 import { retryOnDeploymentLimit } from '../operations/apps/deploy/deployment-limit.ts'
 import { putAppHandler } from '../operations/apps/deploy/put-app.ts'
-import { removeAppHandler } from '../operations/apps/deploy/remove-app.ts'
-import { rollBackAppVersionHandler } from '../operations/apps/deploy/return-to-version.ts'
-import { scaleAppHandler } from '../operations/apps/deploy/scale-app.ts'
 import { startNewVersionBesideOldHandler } from '../operations/apps/deploy/start-beside.ts'
 import { freeDiskHandler } from '../operations/disk/free-disk.ts'
 import { deleteServiceZnodesHandler } from '../operations/frameworks/delete-service-znodes.ts'
@@ -41,11 +38,14 @@ import { markAgentGoneHandler } from '../operations/nodes/mark-agent-gone.ts'
 import { restoreExhibitorTlsHandler } from '../operations/nodes/reinstall/exhibitor-tls.ts'
 import { installNodeHandler } from '../operations/nodes/reinstall/install-node.ts'
 import { restartNodeServicesHandler } from '../operations/nodes/restart-node-services.ts'
-import { resetClusterIdHandler } from '../operations/recover/cluster-id.ts'
-import { holdMasterHandler, releaseServicesHandler } from '../operations/recover/hold-services.ts'
 import { saveMasterDataHandler } from '../operations/recover/master-data.ts'
 import { writeMasterListHandler } from '../operations/recover/master-list.ts'
-import { prepareDataFoldersHandler } from '../operations/recover/prepare-folders.ts'
+import {
+  holdMasterHandler,
+  prepareDataFoldersHandler,
+  releaseServicesHandler,
+  resetClusterIdHandler,
+} from '../operations/recover/node-steps.ts'
 import { putDataInPlaceHandler } from '../operations/recover/put-data-in-place.ts'
 import { restoreMasterFilesHandler } from '../operations/recover/restore-master-files.ts'
 import { stageSurvivorDataHandler } from '../operations/recover/stage-survivor-data.ts'

@@ -3,9 +3,11 @@
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { clusterGateChecks } from '../cluster/gates/index.ts'
 import type { GateCheckerMap } from '../engine/ports.ts'
-import { appsDeployedAndHealthyCheck } from '../operations/apps/deploy/apps-deployed-and-healthy.ts'
-import { appGetsMarathonLbTrafficCheck } from '../operations/apps/deploy/gets-traffic.ts'
-import { waitForCanaryApprovalCheck } from '../operations/apps/deploy/operator-agrees.ts'
+import {
+  appGetsMarathonLbTrafficCheck,
+  appsDeployedAndHealthyCheck,
+  waitForCanaryApprovalCheck,
+} from '../operations/apps/deploy/checks.ts'
 import { sdkPlansCompleteCheck } from '../operations/frameworks/plans-complete.ts'
 import {
   memberCanStopCheck,

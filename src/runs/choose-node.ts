@@ -1,6 +1,6 @@
 // Chooses the next node of a rolling upgrade or restart.
 
-import { formatShortList } from '../base/text/format-list.ts'
+import { formatShortList } from '../base/text/format.ts'
 import { type ClusterContext, listMasterNames } from '../cluster/context/cluster-context.ts'
 import { findNodesRunningSteps } from '../cluster/discovery/busy-nodes.ts'
 import { fetchAgents, getAgentName } from '../cluster/discovery/mesos-leader.ts'

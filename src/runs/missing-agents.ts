@@ -2,7 +2,7 @@
 
 import { DcosctlError } from '../base/errors.ts'
 import { redactUrl } from '../base/redact-url.ts'
-import { formatShortList } from '../base/text/format-list.ts'
+import { formatShortList } from '../base/text/format.ts'
 import { type ShellCommand, type Suggestion, shell, suggest } from '../base/text/suggestion.ts'
 import { suggestUnitRestart } from '../cluster/dcos/units.ts'
 import type { RunStopReason } from '../engine/events.ts'

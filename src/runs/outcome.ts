@@ -1,7 +1,7 @@
 // Explains how a run ended: the state of the cluster, and what to do next.
 
 import { DcosctlError, type ErrorCode } from '../base/errors.ts'
-import { formatShortList } from '../base/text/format-list.ts'
+import { formatShortList } from '../base/text/format.ts'
 import {
   abandonsRun,
   type ShellCommand,

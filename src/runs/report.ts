@@ -1,7 +1,7 @@
 // Formats runs: as a table, in detail, and after they end.
 
 import { buildMaintenanceNotes } from '../../runbooks/upgrade-notes.ts'
-import { formatShortList } from '../base/text/format-list.ts'
+import { formatShortList } from '../base/text/format.ts'
 import { parseStoredSuggestion, type Suggestion, suggest, uniqueSuggestions } from '../base/text/suggestion.ts'
 import { colourize } from '../base/text/terminal.ts'
 import { defaultWrapColumns, formatBulletPoints, wrapText, wrapWithoutBreakingCommand } from '../base/text/wrap.ts'
@@ -16,7 +16,7 @@ import type { ListedRun } from '../engine/runs.ts'
 import type { RunState } from '../engine/state.ts'
 import { describeSavedIamDatabase } from '../operations/restore/outcome.ts'
 import { describeSwapOutcome } from '../operations/restore/swap/outcome.ts'
-import { toPlanJson } from '../plan/plan-json.ts'
+import { toPlanJson } from '../plan/dcos-plan.ts'
 import { getRunbookTraits } from '../plan/runbooks.ts'
 import type { LanePart, NodeName, PlanPart } from '../plan/types.ts'
 import { explainRunningSteps, type RunResultWithDetails } from './aftermath.ts'

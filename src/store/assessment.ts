@@ -1,6 +1,6 @@
 // Decides whether a backup is good, what it can restore, and why not. All commands use this. Pure.
 
-import { formatShortList } from '../base/text/format-list.ts'
+import { formatShortList } from '../base/text/format.ts'
 import type { ComponentAbsentFromBackup } from '../plan/facts/facts.ts'
 import { getComponentsThatFailedToCopy } from './gaps.ts'
 import type { Manifest } from './manifest.ts'

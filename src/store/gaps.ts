@@ -1,6 +1,6 @@
 // Determines what the cluster had and a backup lacks. Pure.
 import { withoutLineBreaks } from '../base/line-breaks.ts'
-import { formatFullList } from '../base/text/format-list.ts'
+import { formatFullList } from '../base/text/format.ts'
 import type { ComponentAbsentFromBackup } from '../plan/facts/facts.ts'
 import { componentNotInstalledReason, genconfServeLabel, noBootstrapHostReason } from '../plan/facts/omissions.ts'
 import type { Manifest } from './manifest.ts'

@@ -2,7 +2,7 @@
 // evidence. Pure.
 
 import { z } from 'zod'
-import { formatShortList } from '../base/text/format-list.ts'
+import { formatShortList } from '../base/text/format.ts'
 import { type ShellCommand, shell } from '../base/text/suggestion.ts'
 import { type ConnectionString, parseConnectionString } from '../formats/zookeeper/connection-string.ts'
 import {

@@ -111,12 +111,7 @@ test('a module uses only the modules below it', () => {
   expect(upwards).toEqual([])
 })
 
-const pureText = [
-  'src/base/text/format-list.ts',
-  'src/base/text/format-time.ts',
-  'src/base/text/suggestion.ts',
-  'src/base/text/wrap.ts',
-]
+const pureText = ['src/base/text/format.ts', 'src/base/text/suggestion.ts', 'src/base/text/wrap.ts']
 
 /** Modules that work without the rest: what each may import beside itself. */
 const apart: readonly (readonly [folder: string, may: readonly string[]])[] = [
@@ -203,7 +198,6 @@ test('a command file loads nothing but oclif and its flags until it runs', () =>
     'src/health/diagnosing-command.ts',
     'src/cli/run-flags.ts',
     'src/cli/zookeeper-security-flags.ts',
-    'src/cli/argument.ts',
   ]
   const astray = files
     .filter(({ path }) => path.startsWith('commands/'))

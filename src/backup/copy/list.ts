@@ -2,7 +2,7 @@
 
 import { errorMessage } from '../../base/errors.ts'
 import { mapParallel } from '../../base/parallel.ts'
-import { formatShortList } from '../../base/text/format-list.ts'
+import { formatShortList } from '../../base/text/format.ts'
 import {
   prefixSuggestion,
   type Suggestion,

@@ -2,8 +2,7 @@
 
 import { errorMessage } from '../../base/errors.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
-import type { ActionHandler } from '../../cluster/context/action-handler.ts'
-import type { BackupStoreContext } from '../../cluster/context/cluster-context.ts'
+import type { ActionHandler, BackupStoreContext } from '../../cluster/context/cluster-context.ts'
 import {
   getContextForStore,
   getStoreName,

@@ -30,9 +30,8 @@ import { withBatchClient } from '../../cluster/discovery/zookeeper-batch-client.
 import type { PlannedBackupObject } from '../../plan/actions.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { selectByClusterKind } from '../../plan/facts/cluster-kind.ts'
-import type { EnsembleBackupSources, MasterFacts } from '../../plan/facts/facts.ts'
+import type { EnsembleBackupSources, MasterFacts, UnavailableMaster } from '../../plan/facts/facts.ts'
 import type { MemberComparison } from '../../plan/facts/member-comparison.ts'
-import type { UnavailableMaster } from '../../plan/facts/unavailable-master.ts'
 import type { GateTiming } from '../../plan/types.ts'
 
 interface BackupStrategy {

@@ -2,7 +2,7 @@
 // the damage.
 
 import { withScratchFolder } from '../../base/files/scratch-folder.ts'
-import { formatCount, formatShortList } from '../../base/text/format-list.ts'
+import { formatCount, formatShortList } from '../../base/text/format.ts'
 import { withWaitIndicator } from '../../base/text/waiting.ts'
 import { formatBulletPoints } from '../../base/text/wrap.ts'
 import { isWithinGroup } from '../../clients/marathon/ids.ts'

@@ -4,7 +4,7 @@ import type { Stats } from 'node:fs'
 import { link, lstat, mkdir, realpath, rename, statfs } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { ignoreMissing, refusedError } from '../../base/errors.ts'
-import { formatBytes } from '../../base/text/bytes.ts'
+import { formatBytes } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { privateFolderMode } from './unpack-tar.ts'
 

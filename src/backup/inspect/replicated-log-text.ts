@@ -1,6 +1,6 @@
 // Formats the output of `inspect replicated-log`.
 
-import { formatBytes } from '../../base/text/bytes.ts'
+import { formatBytes } from '../../base/text/format.ts'
 import { toPrintableLine } from '../../base/text/one-line.ts'
 import type { ReplicatedLogCheckResult } from '../../formats/replicated-log/archive.ts'
 import type { OverlaySummary } from '../../formats/replicated-log/overlay.ts'

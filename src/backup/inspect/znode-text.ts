@@ -1,6 +1,6 @@
 // Formats one znode: its stat, ACL, data and children.
 
-import { formatBytes } from '../../base/text/bytes.ts'
+import { formatBytes } from '../../base/text/format.ts'
 import { toPrintableLine } from '../../base/text/one-line.ts'
 import type { Acl } from '../../formats/zookeeper/acl.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'

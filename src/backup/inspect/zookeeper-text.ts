@@ -1,7 +1,7 @@
 // The texts of `inspect zookeeper`: its summary, the changes of `--log`, and why it exits with 3.
 
 import { DcosctlError } from '../../base/errors.ts'
-import { formatBytes } from '../../base/text/bytes.ts'
+import { formatBytes } from '../../base/text/format.ts'
 import { toPrintableLine } from '../../base/text/one-line.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { describeNonDcosZnodes } from '../../cluster/dcos/znodes.ts'

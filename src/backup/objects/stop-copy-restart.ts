@@ -9,7 +9,7 @@ import { followNodeStep, getNodeStepState, startNodeStep } from '../../clients/s
 import { armRestartTimer, disarmRestartTimer } from '../../clients/ssh/restart-timer.ts'
 import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
 import { getStepFoldersAndUnit, partIdForAttempt } from '../../clients/ssh/step-name.ts'
-import type { ActionHandler } from '../../cluster/context/action-handler.ts'
+import type { ActionHandler } from '../../cluster/context/cluster-context.ts'
 import { describeScriptFailure } from '../../cluster/context/node-script.ts'
 import { buildLogCopyScript } from '../../formats/replicated-log/hot-copy.ts'
 import { zookeeperCopyScript } from '../../formats/zookeeper/hot-copy.ts'

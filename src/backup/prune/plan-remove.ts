@@ -2,7 +2,7 @@
 
 import { buildRemoveBackupPlan } from '../../../runbooks/sign-or-remove-backups.ts'
 import { DcosctlError } from '../../base/errors.ts'
-import { formatFullList } from '../../base/text/format-list.ts'
+import { formatFullList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { wrapReportLine } from '../../base/text/wrap.ts'
 import { whoami } from '../../cli/whoami.ts'

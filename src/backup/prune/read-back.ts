@@ -1,7 +1,7 @@
 // Repeats the retention decision right before a backup is deleted, and reads back the backups that the decision relies
 // on.
 import { errorMessage } from '../../base/errors.ts'
-import { formatShortList } from '../../base/text/format-list.ts'
+import { formatShortList } from '../../base/text/format.ts'
 import { getOrCreate, oncePerContext } from '../../cluster/context/cache.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'

@@ -1,9 +1,8 @@
 // Removes a backup: one that the rules, applied again, don't keep, one that the operator named, or an incomplete one.
 
 import { OperationError } from '../../base/errors.ts'
-import { formatBytes } from '../../base/text/bytes.ts'
-import type { ActionHandler } from '../../cluster/context/action-handler.ts'
-import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { formatBytes } from '../../base/text/format.ts'
+import type { ActionHandler, ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { backupReplacedSincePlanningError, openStoreNamedInPlan } from '../../cluster/context/planned-store.ts'
 import {
   deleteBackup,

@@ -1,7 +1,6 @@
 // Shows backups: a table of all, or the details of one.
 
-import { formatBytes } from '../../base/text/bytes.ts'
-import { formatCount, formatFullList } from '../../base/text/format-list.ts'
+import { formatBytes, formatCount, formatFullList } from '../../base/text/format.ts'
 import { capitalize, toPrintableLine } from '../../base/text/one-line.ts'
 import { prefixSuggestion, type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { wrapReportLine } from '../../base/text/wrap.ts'

@@ -1,6 +1,6 @@
 // Describes what a backup can restore, as sentences and as a table cell.
 
-import { formatFullList, formatShortList } from '../../base/text/format-list.ts'
+import { formatFullList, formatShortList } from '../../base/text/format.ts'
 import { capitalize, toPrintableLine } from '../../base/text/one-line.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { selectByClusterKind } from '../../plan/facts/cluster-kind.ts'

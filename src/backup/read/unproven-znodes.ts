@@ -1,6 +1,6 @@
 // Says which znodes of a backup through ZooKeeper's API are not proven to be from its zxid.
 
-import { formatCount } from '../../base/text/format-list.ts'
+import { formatCount } from '../../base/text/format.ts'
 import type { ObjectContentOfKind } from '../../store/content.ts'
 
 /** Returns nothing for an exact copy. */

@@ -1,13 +1,25 @@
-// Plans `backup sign`.
-import { buildSignOneBackupPlan } from '../../../runbooks/sign-or-remove-backups.ts'
-import { DcosctlError } from '../../base/errors.ts'
+// Plans `backup sign`, for one backup or for all that were taken before signatures existed.
+import { mkdir, rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { buildSignOneBackupPlan, buildSignSeveralBackupsPlan } from '../../../runbooks/sign-or-remove-backups.ts'
+import { DcosctlError, errorMessage } from '../../base/errors.ts'
+import { withScratchFolder } from '../../base/files/scratch-folder.ts'
 import { createProgressLine } from '../../base/text/progress-line.ts'
 import { whoami } from '../../cli/whoami.ts'
+import { getOrCreate } from '../../cluster/context/cache.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
+import { diffDataTrees } from '../../formats/zookeeper/diff-states.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import { manifestDigest } from '../../store/manifest.ts'
+import { type Manifest, manifestDigest } from '../../store/manifest.ts'
 import { checkBackupSignature } from '../../store/signed.ts'
+import type { Store } from '../../store/store.ts'
 import { ensureSigningKey } from '../create/signature-notes.ts'
+import { type LoadedDiffSide, loadDiffSide } from '../diff/diff-side.ts'
+import { formatResourceChanges } from '../diff/diff-text.ts'
+import { openBackupDiffSource, openLiveDiffSource } from '../diff/open-diff-source.ts'
+import { diffResources } from '../diff/resources.ts'
+import { subtreeMatcher } from '../inspect/subtree.ts'
 import { loadBackupManifest } from '../read/find-backup.ts'
 import { verifyAndRecordBackup } from '../verify/verify-one.ts'
 import { backupDamageError, formatVerification } from '../verify/verify-text.ts'
@@ -44,4 +56,99 @@ export async function planSignBackup(
     })
   }
   return buildSignOneBackupPlan({ store: store.where, cluster, backup, manifest: digest, by: whoami().user, reason })
+}
+
+export interface SignAllBackupsOptions {
+  readonly reason: string
+  readonly identity: string | undefined
+}
+
+/**
+ * Verifies every unsigned backup, and reports how each differs from the next signed one, or else from the cluster.
+ * Anyone with write access to the store could have replaced them. Writes nothing.
+ * @returns undefined if there is nothing to sign
+ */
+export async function planSignAllBackups(
+  ctx: ClusterContext,
+  { reason, identity }: SignAllBackupsOptions,
+  notify: (text: string) => void,
+): Promise<DcosPlan | undefined> {
+  const store = await ctx.store()
+  const { cluster } = ctx.file
+  const { assessed } = await (await getBackupCatalog(ctx)).all()
+  const line = createProgressLine(process.stderr)
+  const good = await withScratchFolder(0, async folder => {
+    const compare = comparer(ctx, store, identity, folder, line.show)
+    const manifests: Manifest[] = []
+    for (const [at, { backup, manifest, signed }] of assessed.entries()) {
+      if (signed.by !== 'nobody') continue
+      const request = {
+        level: 'decoded',
+        identity,
+        drillOn: undefined,
+        zookeeperHome: undefined,
+        record: false,
+      } as const
+      const verified = await verifyAndRecordBackup(ctx, store, backup, request, line.show)
+      const next = assessed.slice(at).find(other => other.signed.by === 'trusted')?.backup
+      const differs = verified.findings.length > 0 ? undefined : await compare(backup, next)
+      line.close()
+      notify([formatVerification(verified), ...(differs ?? [])].join('\n'))
+      if (differs) manifests.push(manifest)
+    }
+    return manifests
+  }).finally(() => line.close())
+  if (good.length === 0) return undefined
+  const backups = good.map(manifest => ({ backup: manifest.backup, manifest: manifestDigest(manifest) }))
+  return buildSignSeveralBackupsPlan({ store: store.where, cluster, by: whoami().user, reason }, backups)
+}
+
+/** The znode under which open DC/OS stores the users who may log in (dcos/dcos packages/dcos-oauth). */
+const usersPath = '/dcos/users'
+
+/**
+ * Returns a function that describes how a backup differs from another one, or from the cluster. Each baseline is opened
+ * only once.
+ */
+function comparer(
+  ctx: ClusterContext,
+  store: Store,
+  identity: string | undefined,
+  folder: string,
+  log: (text: string) => void,
+): (backup: string, next: string | undefined) => Promise<readonly string[]> {
+  const opened = new Map<string, Promise<LoadedDiffSide>>()
+  const open = async (name: string | undefined) => {
+    const source = name
+      ? await openBackupDiffSource(ctx, store, name, identity)
+      : await openLiveDiffSource(ctx, new AbortController().signal)
+    const place = join(folder, source.name)
+    await mkdir(place, { mode: 0o700 })
+    return loadDiffSide(source, place, log)
+  }
+  return async (backup, next) => {
+    const baseline = next ?? 'the cluster as it is now'
+    try {
+      const other = getOrCreate(opened, baseline, () => open(next))
+      const lines = await differences(await other, await open(backup))
+      return lines.length === 0
+        ? [`It has the same apps, jobs, agents and users as ${baseline}.`]
+        : [`Compared with ${baseline} (+ is only in this backup):`, ...lines.map(text => `  ${text}`)]
+    } catch (error) {
+      return [`It could not be compared with ${baseline}: ${errorMessage(error)}.`]
+    } finally {
+      await rm(join(folder, backup), { recursive: true, force: true })
+    }
+  }
+}
+
+/** Lists the differences. `+` marks what exists only in the unsigned backup. */
+async function differences(other: LoadedDiffSide, own: LoadedDiffSide): Promise<readonly string[]> {
+  const changes = diffResources(other.resources, own.resources).filter(({ kind }) => kind !== 'Versions')
+  const lines = [...formatResourceChanges(changes, Number.POSITIVE_INFINITY)]
+  if (!other.zookeeper || !own.zookeeper) return lines
+  const diff = diffDataTrees(other.zookeeper.state, own.zookeeper.state, subtreeMatcher(usersPath))
+  for await (const { path, change } of diff)
+    if (change !== 'stat') lines.push(`User ${path.slice(usersPath.length + 1)}: ${change}`)
+  return lines
 }

@@ -1,8 +1,7 @@
 // Signs a backup, if it is still the one that you confirmed.
 
 import { OperationError } from '../../base/errors.ts'
-import type { ActionHandler } from '../../cluster/context/action-handler.ts'
-import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import type { ActionHandler, ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { backupReplacedSincePlanningError, openStoreNamedInPlan } from '../../cluster/context/planned-store.ts'
 import type { ActionOf } from '../../plan/actions.ts'
 import { getBackupFolder } from '../../store/backup-folder.ts'

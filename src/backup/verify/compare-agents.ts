@@ -1,5 +1,5 @@
 // Compares the registry in a replicated log with the one that the leading master reported.
-import { formatShortList } from '../../base/text/format-list.ts'
+import { formatShortList } from '../../base/text/format.ts'
 import { parseRegistry } from '../../clients/mesos/registry.ts'
 import type { ReplicatedLogCheckResult } from '../../formats/replicated-log/archive.ts'
 import {

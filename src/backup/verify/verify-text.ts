@@ -1,8 +1,7 @@
 // Describes the result of a verification.
 
 import { DcosctlError } from '../../base/errors.ts'
-import { formatBytes } from '../../base/text/bytes.ts'
-import { formatCount } from '../../base/text/format-list.ts'
+import { formatBytes, formatCount } from '../../base/text/format.ts'
 import { capitalize, toPrintableLine } from '../../base/text/one-line.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { wrapReportLine } from '../../base/text/wrap.ts'

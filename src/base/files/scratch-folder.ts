@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { DcosctlError } from '../errors.ts'
 import { readScript, withVariables } from '../shell/script.ts'
-import { formatBytes } from '../text/bytes.ts'
+import { formatBytes } from '../text/format.ts'
 import { suggest } from '../text/suggestion.ts'
 
 const cleanupScript = readScript(import.meta, 'remove-folder.sh')

@@ -2,7 +2,7 @@
 
 import { type FileHandle, open } from 'node:fs/promises'
 import { OperationError } from '../errors.ts'
-import { formatBytes } from '../text/bytes.ts'
+import { formatBytes } from '../text/format.ts'
 
 /**
  * Reads an open file and counts the bytes as it goes, because pipes have no size and logs may grow.

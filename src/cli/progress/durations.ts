@@ -12,10 +12,10 @@ export function formatRoughDuration(seconds: number): string {
 }
 
 /** Formats how long a step has been running, or how long a gate has until it times out. */
-export function formatPartTimer(id: PartId, { since, sights }: ProgressTracker, now: number): string {
+export function formatPartTimer(id: PartId, { since, statuses }: ProgressTracker, now: number): string {
   const begun = since.get(id)
   if (begun !== undefined) return ` (${formatRoughDuration((now - begun) / 1000)})`
-  const sight = sights.get(id)
-  if (sight?.left === undefined) return ''
-  return ` (gives up in ${formatRoughDuration(sight.left - (now - sight.at) / 1000)})`
+  const partStatus = statuses.get(id)
+  if (partStatus?.left === undefined) return ''
+  return ` (gives up in ${formatRoughDuration(partStatus.left - (now - partStatus.at) / 1000)})`
 }

@@ -15,20 +15,22 @@ import { withoutNodePrefix } from './titles.ts'
 export function buildRollingProgressRow(
   rolling: RollingPart,
   mark: StatusMark,
-  watch: ProgressTracker,
+  tracker: ProgressTracker,
   { lines, now }: { readonly lines: number; readonly now: number },
 ): ScreenRow {
-  const state = getPartOrThrow(watch.state.rollings, rolling.id)
-  const left = isRunInProgress(watch.state) ? watch.timeLeft.formatTimeLeft(rolling, now) : undefined
-  const text = [`${rolling.title}: ${formatLaneCounts(rolling, state, watch)}${left === undefined ? '' : `, ${left}`}`]
+  const state = getPartOrThrow(tracker.state.rollings, rolling.id)
+  const left = isRunInProgress(tracker.state) ? tracker.timeLeft.formatTimeLeft(rolling, now) : undefined
+  const text = [
+    `${rolling.title}: ${formatLaneCounts(rolling, state, tracker)}${left === undefined ? '' : `, ${left}`}`,
+  ]
   if (mark === 'done' || mark === 'not-begun') return { mark, lines: text, rows: [] }
 
-  const waits = watch.sights.get(rolling.id)
-  if (waits && isRunInProgress(watch.state))
+  const waits = tracker.statuses.get(rolling.id)
+  if (waits && isRunInProgress(tracker.state))
     text.push(`${waits.text} (${formatRoughDuration((now - waits.at) / 1000)})`)
-  const stop = getPauseOrFailureReason(watch.state)
+  const stop = getPauseOrFailureReason(tracker.state)
   if (stop?.part === rolling.id && stop.why === 'gate') text.push(stop.reason)
-  return { mark, lines: text, rows: laneRows(rolling, state, watch, lines, now) }
+  return { mark, lines: text, rows: laneRows(rolling, state, tracker, lines, now) }
 }
 
 function formatLaneCounts(
@@ -56,7 +58,7 @@ function formatLaneCounts(
 function laneRows(
   rolling: RollingPart,
   state: RollingState,
-  watch: ProgressTracker,
+  tracker: ProgressTracker,
   lines: number,
   now: number,
 ): readonly ScreenRow[] {
@@ -67,11 +69,11 @@ function laneRows(
     if (is === 'stopped') stopped.push(lane)
     else if (is === 'under-way') underWay.push(lane)
   }
-  const roomy = (stopped.length + underWay.length) * 3 <= lines
+  const hasRoomForDetails = (stopped.length + underWay.length) * 3 <= lines
   const forStopped = Math.min(stopped.length, underWay.length === 0 ? lines : Math.max(1, Math.floor(lines / 2)))
   const width = nameWidth([...stopped, ...underWay])
   const row = (lane: Lane): ScreenRow =>
-    laneRow(lane, getPartOrThrow(state.lanes, lane.node), rolling.id, watch, now, { roomy, width })
+    laneRow(lane, getPartOrThrow(state.lanes, lane.node), rolling.id, tracker, now, { hasRoomForDetails, width })
   return [
     ...limitRows(forStopped, stopped, row, more => `${more} more failed`, 'stopped'),
     ...limitRows(lines - forStopped, underWay, row, more => `${more} more in progress`, 'under-way'),
@@ -93,7 +95,7 @@ function limitRows(
 
 interface LaneSpace {
   /** True if there is room to put details on their own lines. */
-  readonly roomy: boolean
+  readonly hasRoomForDetails: boolean
   /** The width of the node name column. */
   readonly width: number
 }
@@ -102,14 +104,14 @@ function laneRow(
   { node, parts }: Lane,
   lane: LaneState,
   rolling: PartId,
-  watch: ProgressTracker,
+  tracker: ProgressTracker,
   now: number,
-  { roomy, width }: LaneSpace,
+  { hasRoomForDetails, width }: LaneSpace,
 ): ScreenRow {
   const name = node.padEnd(width)
   if (lane.is === 'stopped') {
     // Keep this short: the error printed below the screen gives the full reason.
-    const saw = lane.stop.why === 'gate' ? watch.state.gates.get(lane.stop.part)?.verdict?.saw : undefined
+    const saw = lane.stop.why === 'gate' ? tracker.state.gates.get(lane.stop.part)?.verdict?.saw : undefined
     return {
       mark: 'stopped',
       lines: [
@@ -119,37 +121,37 @@ function laneRow(
     }
   }
   const because = lane.is === 'under-way' ? lane.because : ''
-  const mark = isRunInProgress(watch.state) ? 'under-way' : 'stands'
-  const at = findCurrentPart(parts, watch.at.get(rolling)?.get(node), watch)
+  const mark = isRunInProgress(tracker.state) ? 'under-way' : 'stands'
+  const at = findCurrentPart(parts, tracker.at.get(rolling)?.get(node), tracker)
   if (!at) return { mark, lines: [`${name}  starting: ${because}`], rows: [] }
 
-  const title = watch.titles.get(at.id)?.title ?? at.title
+  const title = tracker.titles.get(at.id)?.title ?? at.title
   if (mark === 'stands')
-    return { mark, lines: [`${name}  ${describeUnfinishedPart(at.id, title, watch.state)}`], rows: [] }
+    return { mark, lines: [`${name}  ${describeUnfinishedPart(at.id, title, tracker.state)}`], rows: [] }
 
-  const clocked = `${name}  ${title}${formatPartTimer(at.id, watch, now)}`
-  const sight = watch.sights.get(at.id)
-  const seen = sight ? withoutNodePrefix(node, sight.text) : undefined
-  if (!roomy) return { mark, lines: [seen === undefined ? clocked : `${clocked}: ${seen}`], rows: [] }
+  const clocked = `${name}  ${title}${formatPartTimer(at.id, tracker, now)}`
+  const partStatus = tracker.statuses.get(at.id)
+  const seen = partStatus ? withoutNodePrefix(node, partStatus.text) : undefined
+  if (!hasRoomForDetails) return { mark, lines: [seen === undefined ? clocked : `${clocked}: ${seen}`], rows: [] }
   return { mark, lines: [clocked, ...(seen === undefined ? [] : [seen]), `why now: ${because}`], rows: [] }
 }
 
 /** Returns the part named by the lane's latest event, or the next unfinished part if that one is done. */
 function findCurrentPart(
   parts: Lane['parts'],
-  lastHeard: PartId | undefined,
-  watch: ProgressTracker,
+  lastPart: PartId | undefined,
+  tracker: ProgressTracker,
 ): { readonly id: PartId; readonly title: string } | undefined {
-  if (lastHeard === undefined) return undefined
+  if (lastPart === undefined) return undefined
   const all = parts.flatMap(flattenPart)
-  const heard = all.findIndex(({ id }) => id === lastHeard)
-  return all.slice(heard).find(({ id }) => !isDone(id, watch)) ?? all[heard]
+  const lastIndex = all.findIndex(({ id }) => id === lastPart)
+  return all.slice(lastIndex).find(({ id }) => !isDone(id, tracker)) ?? all[lastIndex]
 }
 
 const flattenPart = (part: LanePart) => (part.kind === 'during' ? [part.open, ...part.parts, part.close] : [part])
 
-const isDone = (id: PartId, { state, sights }: ProgressTracker): boolean =>
-  state.steps.get(id)?.is === 'finished' || (state.gates.get(id)?.is === 'passed' && !sights.has(id))
+const isDone = (id: PartId, { state, statuses }: ProgressTracker): boolean =>
+  state.steps.get(id)?.is === 'finished' || (state.gates.get(id)?.is === 'passed' && !statuses.has(id))
 
 const nameWidth = (lanes: readonly { readonly node: NodeName }[]): number =>
   lanes.reduce((widest, { node }) => Math.max(widest, Math.min(node.length, 24)), 0)

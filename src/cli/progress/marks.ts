@@ -25,58 +25,58 @@ export const getPauseOrFailureReason = ({ status }: RunState) =>
  * Returns the status mark of one part, regardless of its neighbours. `getPartStatusMarks` also considers which part of a
  * sequence is the current one.
  */
-function getPartMark(part: PlanPart, watch: ProgressTracker): StatusMark {
-  const { state } = watch
+function getPartMark(part: PlanPart, tracker: ProgressTracker): StatusMark {
+  const { state } = tracker
   const begun: StatusMark = isRunInProgress(state) ? 'under-way' : 'stands'
   const stop = getPauseOrFailureReason(state)
-  const stoodHere = stop?.part === part.id
+  const hasStoppedHere = stop?.part === part.id
   switch (part.kind) {
     case 'step': {
       const { is } = getPartOrThrow(state.steps, part.id)
       if (is === 'finished') return 'done'
       if (is === 'failed' || is === 'in-doubt') return 'stopped'
-      return is === 'started' || stoodHere ? begun : 'not-begun'
+      return is === 'started' || hasStoppedHere ? begun : 'not-begun'
     }
     case 'gate': {
       const { is } = getPartOrThrow(state.gates, part.id)
-      if (stoodHere && stop.why === 'gate') return 'stopped'
-      if (is === 'unwell' || watch.sights.has(part.id) || stoodHere) return begun
+      if (hasStoppedHere && stop.why === 'gate') return 'stopped'
+      if (is === 'unwell' || tracker.statuses.has(part.id) || hasStoppedHere) return begun
       return is === 'passed' ? 'done' : 'not-begun'
     }
     case 'during': {
       if (getPartOrThrow(state.durings, part.id) === 'finished') return 'done'
-      return combineMarks(getPartStatusMarks([part.open, ...part.parts, part.close], watch, false), begun)
+      return combineMarks(getPartStatusMarks([part.open, ...part.parts, part.close], tracker, false), begun)
     }
     case 'rolling': {
       const { finished, dropped, lanes } = getPartOrThrow(state.rollings, part.id)
       if (finished + dropped === part.lanes.length) return 'done'
       const some = (is: string): boolean => [...lanes.values()].some(lane => lane.is === is)
-      if (!isRunInProgress(state) && (some('stopped') || (stoodHere && stop.why === 'gate'))) return 'stopped'
-      return finished > 0 || stoodHere || some('under-way') || some('stopped') ? begun : 'not-begun'
+      if (!isRunInProgress(state) && (some('stopped') || (hasStoppedHere && stop.why === 'gate'))) return 'stopped'
+      return finished > 0 || hasStoppedHere || some('under-way') || some('stopped') ? begun : 'not-begun'
     }
   }
 }
 
-const isOver = (part: PlanPart, watch: ProgressTracker): boolean =>
-  isOptionalStepFinishedOrFailed(part, watch.state) || getPartMark(part, watch) === 'done'
+const isOver = (part: PlanPart, tracker: ProgressTracker): boolean =>
+  isOptionalStepFinishedOrFailed(part, tracker.state) || getPartMark(part, tracker) === 'done'
 
-/** Returns the marks of a sequence of parts. If `turn` is true, the first unfinished part is marked as running. */
+/** Returns the marks of a sequence of parts. If `isCurrent` is true, the first unfinished part is marked as running. */
 export function getPartStatusMarks(
   parts: readonly PlanPart[],
-  watch: ProgressTracker,
-  turn: boolean,
+  tracker: ProgressTracker,
+  isCurrent: boolean,
 ): readonly StatusMark[] {
-  const marks = parts.map(part => getPartMark(part, watch))
-  const current = turn && isRunInProgress(watch.state) ? parts.findIndex(part => !isOver(part, watch)) : -1
+  const marks = parts.map(part => getPartMark(part, tracker))
+  const current = isCurrent && isRunInProgress(tracker.state) ? parts.findIndex(part => !isOver(part, tracker)) : -1
   return marks.map((mark, index) => (index === current ? 'under-way' : mark))
 }
 
-export function getStageStatusMarks(stages: readonly Stage[], watch: ProgressTracker): readonly StatusMark[] {
-  const running = isRunInProgress(watch.state)
+export function getStageStatusMarks(stages: readonly Stage[], tracker: ProgressTracker): readonly StatusMark[] {
+  const running = isRunInProgress(tracker.state)
   const marks = stages.map(({ parts }) =>
-    combineMarks(getPartStatusMarks(parts, watch, false), running ? 'under-way' : 'stands'),
+    combineMarks(getPartStatusMarks(parts, tracker, false), running ? 'under-way' : 'stands'),
   )
-  const current = running ? stages.findIndex(({ parts }) => !parts.every(part => isOver(part, watch))) : -1
+  const current = running ? stages.findIndex(({ parts }) => !parts.every(part => isOver(part, tracker))) : -1
   return marks.map((mark, index) => (index === current ? 'under-way' : mark))
 }
 

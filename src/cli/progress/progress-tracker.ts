@@ -21,7 +21,7 @@ export interface ProgressTracker {
   readonly begunAt: number
   readonly since: ReadonlyMap<PartId, number>
   /** The latest status of each running part and each waiting `rolling`. */
-  readonly sights: ReadonlyMap<PartId, PartStatus>
+  readonly statuses: ReadonlyMap<PartId, PartStatus>
   /** The step or gate that each active node last reported on, by the id of the `rolling` part and by node. */
   readonly at: ReadonlyMap<PartId, ReadonlyMap<NodeName, PartId>>
   readonly timeLeft: TimeLeftEstimator
@@ -31,23 +31,23 @@ export interface ProgressTracker {
 }
 
 export function createProgressTracker(first: Extract<TimestampedRunEvent, { event: 'run-started' }>): ProgressTracker {
-  const { state, applyEvent: hear } = createRunStateTracker(createInitialRunState(first))
+  const { state, applyEvent } = createRunStateTracker(createInitialRunState(first))
   const titles = getPartLabels(first.plan)
   const since = new Map<PartId, number>()
-  const sights = new Map<PartId, PartStatus>()
+  const statuses = new Map<PartId, PartStatus>()
   const at = new Map<PartId, Map<NodeName, PartId>>([...state.rollings.keys()].map(id => [id, new Map()]))
   const left = createTimeLeftEstimator()
   left.handleEvent(first)
   let stopping: string | undefined
 
-  const hearOf = (part: PartId): void => {
+  const noteCurrentPart = (part: PartId): void => {
     const lane = titles.get(part)?.lane
     if (lane) at.get(lane.rolling)?.set(lane.node, part)
   }
   const ended = (part: PartId): void => {
-    hearOf(part)
+    noteCurrentPart(part)
     since.delete(part)
-    sights.delete(part)
+    statuses.delete(part)
   }
 
   return {
@@ -55,7 +55,7 @@ export function createProgressTracker(first: Extract<TimestampedRunEvent, { even
     titles,
     begunAt: Date.parse(first.at),
     since,
-    sights,
+    statuses,
     at,
     timeLeft: left,
     get stopping() {
@@ -66,28 +66,28 @@ export function createProgressTracker(first: Extract<TimestampedRunEvent, { even
       left.handleEvent(event)
       switch (event.event) {
         case 'said':
-          hearOf(event.part)
-          sights.set(event.part, { text: event.text, at: now })
+          noteCurrentPart(event.part)
+          statuses.set(event.part, { text: event.text, at: now })
           return
         case 'gate-asked': {
-          hearOf(event.part)
+          noteCurrentPart(event.part)
           const { well, saw, wanted } = event.verdict
           const text = well ? `healthy so far: ${saw}` : `${saw} (expected: ${wanted})`
-          sights.set(event.part, { text, at: now, left: event.secondsLeft })
+          statuses.set(event.part, { text, at: now, left: event.secondsLeft })
           return
         }
         case 'waiting':
-          sights.set(event.part, { text: event.text, at: now })
+          statuses.set(event.part, { text: event.text, at: now })
           return
         case 'stopping':
           stopping = event.text
           return
         case 'run-resumed':
           stopping = undefined
-          sights.clear()
+          statuses.clear()
           break
         case 'step-started':
-          hearOf(event.part)
+          noteCurrentPart(event.part)
           since.set(event.part, now)
           break
         case 'step-finished':
@@ -99,14 +99,14 @@ export function createProgressTracker(first: Extract<TimestampedRunEvent, { even
           break
         case 'lane-started':
         case 'soaked':
-          sights.delete(event.rolling)
+          statuses.delete(event.rolling)
           break
         case 'lane-finished':
         case 'lane-stopped':
           at.get(event.rolling)?.delete(event.node)
           break
       }
-      hear(event)
+      applyEvent(event)
     },
   }
 }

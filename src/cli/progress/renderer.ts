@@ -1,4 +1,5 @@
 // The interface for displaying the events of a run.
+import { escapeControlCharacters } from '../../base/text/terminal.ts'
 import type { TimestampedRunEvent } from '../../engine/events.ts'
 
 export interface RunRenderer {
@@ -10,3 +11,10 @@ export interface RunRenderer {
 }
 
 export type WriteText = (text: string) => void
+
+/** Prints each event as a line of JSON, for programs that watch a run. */
+export const createJsonRenderer = (write: WriteText): RunRenderer => ({
+  emit: event => write(escapeControlCharacters(`${JSON.stringify(event)}\n`)),
+  replay: () => undefined,
+  close: async () => undefined,
+})

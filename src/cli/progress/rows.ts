@@ -29,15 +29,19 @@ const maxLaneLines = 20
  * Returns the header, rows and footer of the progress screen. `height` is in lines, and `now` in milliseconds since the
  * epoch.
  */
-export function buildProgressScreenContent(watch: ProgressTracker, height: number, now: number): ProgressScreenContent {
-  const { state, begunAt } = watch
-  const marks = getStageStatusMarks(state.plan.stages, watch)
+export function buildProgressScreenContent(
+  tracker: ProgressTracker,
+  height: number,
+  now: number,
+): ProgressScreenContent {
+  const { state, begunAt } = tracker
+  const marks = getStageStatusMarks(state.plan.stages, tracker)
   const lasted = formatRoughDuration((now - begunAt) / 1000)
   const head = [
     state.plan.title,
     isRunInProgress(state) ? `run ${state.run}, started ${lasted} ago` : `run ${state.run}`,
   ]
-  const foot = buildFooter(watch, lasted)
+  const foot = buildFooter(tracker, lasted)
 
   const shown = state.plan.stages.map(({ parts }, index) => {
     const mark = marks[index] ?? 'not-begun'
@@ -50,87 +54,87 @@ export function buildProgressScreenContent(watch: ProgressTracker, height: numbe
   const rows = state.plan.stages.map(({ title }, index): ScreenRow => {
     const mark = marks[index] ?? 'not-begun'
     const parts = shown[index] ?? []
-    const turn = mark === 'under-way'
+    const isCurrent = mark === 'under-way'
     return {
       mark,
       lines: [mark === 'not-begun' && !isRunInProgress(state) ? `${title} (not started)` : title],
-      rows: partRows(parts, watch, { turn, lines, now }),
+      rows: partRows(parts, tracker, { isCurrent, lines, now }),
     }
   })
   return { head, rows, foot }
 }
 
 interface RowLayout {
-  readonly turn: boolean
+  readonly isCurrent: boolean
   /** The number of lines available for lanes. */
   readonly lines: number
   readonly now: number
 }
 
-function partRows(parts: readonly PlanPart[], watch: ProgressTracker, layout: RowLayout): readonly ScreenRow[] {
-  const marks = getPartStatusMarks(parts, watch, layout.turn)
-  return parts.map((part, index) => partRow(part, marks[index] ?? 'not-begun', watch, layout))
+function partRows(parts: readonly PlanPart[], tracker: ProgressTracker, layout: RowLayout): readonly ScreenRow[] {
+  const marks = getPartStatusMarks(parts, tracker, layout.isCurrent)
+  return parts.map((part, index) => partRow(part, marks[index] ?? 'not-begun', tracker, layout))
 }
 
-function partRow(part: PlanPart, mark: StatusMark, watch: ProgressTracker, layout: RowLayout): ScreenRow {
+function partRow(part: PlanPart, mark: StatusMark, tracker: ProgressTracker, layout: RowLayout): ScreenRow {
   switch (part.kind) {
     case 'rolling':
-      return buildRollingProgressRow(part, mark, watch, layout)
+      return buildRollingProgressRow(part, mark, tracker, layout)
     case 'during':
-      return duringRow(part, mark, watch, layout)
+      return duringRow(part, mark, tracker, layout)
     case 'step':
-      return { mark, lines: stepLines(part, mark, watch, layout.now), rows: [] }
+      return { mark, lines: stepLines(part, mark, tracker, layout.now), rows: [] }
     case 'gate':
-      return { mark, lines: gateLines(part, mark, watch, layout.now), rows: [] }
+      return { mark, lines: gateLines(part, mark, tracker, layout.now), rows: [] }
   }
 }
 
 function duringRow(
   { title, open, parts, close }: Extract<LanePart, { kind: 'during' }>,
   mark: StatusMark,
-  watch: ProgressTracker,
+  tracker: ProgressTracker,
   layout: RowLayout,
 ): ScreenRow {
   const shown = mark === 'done' || mark === 'not-begun' ? [] : [open, ...parts, close]
-  return { mark, lines: [title], rows: partRows(shown, watch, { ...layout, turn: mark === 'under-way' }) }
+  return { mark, lines: [title], rows: partRows(shown, tracker, { ...layout, isCurrent: mark === 'under-way' }) }
 }
 
-function stepLines(part: Step, mark: StatusMark, watch: ProgressTracker, now: number): readonly string[] {
+function stepLines(part: Step, mark: StatusMark, tracker: ProgressTracker, now: number): readonly string[] {
   const { id, title } = part
-  const step = getPartOrThrow(watch.state.steps, id)
+  const step = getPartOrThrow(tracker.state.steps, id)
   if (step.is === 'finished') return [appendDetailsToTitle(title, step.evidence)]
   if (mark === 'stopped' && step.is === 'failed') return [`${title} failed`, step.error]
   if (mark === 'stopped' && step.is === 'in-doubt') return [title, step.reason]
-  return linesUnderWay(part, mark, watch, now)
+  return linesUnderWay(part, mark, tracker, now)
 }
 
-function gateLines(part: Gate, mark: StatusMark, watch: ProgressTracker, now: number): readonly string[] {
+function gateLines(part: Gate, mark: StatusMark, tracker: ProgressTracker, now: number): readonly string[] {
   const { id, title } = part
-  const gate = getPartOrThrow(watch.state.gates, id)
+  const gate = getPartOrThrow(tracker.state.gates, id)
   if (mark === 'done' && gate.verdict) return [appendDetailsToTitle(title, gate.verdict.saw)]
-  const stop = getPauseOrFailureReason(watch.state)
+  const stop = getPauseOrFailureReason(tracker.state)
   if (mark === 'stopped' && stop?.part === id) return [title, ...formatVerdictLines(gate.verdict)]
-  return linesUnderWay(part, mark, watch, now)
+  return linesUnderWay(part, mark, tracker, now)
 }
 
 function linesUnderWay(
   { id, title }: Step | Gate,
   mark: StatusMark,
-  watch: ProgressTracker,
+  tracker: ProgressTracker,
   now: number,
 ): readonly string[] {
-  if (mark === 'stands') return [describeUnfinishedPart(id, title, watch.state)]
+  if (mark === 'stands') return [describeUnfinishedPart(id, title, tracker.state)]
   if (mark !== 'under-way') return [title]
-  return [`${title}${formatPartTimer(id, watch, now)}`, ...getStatusLines(id, watch)]
+  return [`${title}${formatPartTimer(id, tracker, now)}`, ...getStatusLines(id, tracker)]
 }
 
 const formatVerdictLines = (
   verdict: { readonly saw: string; readonly wanted: string } | undefined,
 ): readonly string[] => (verdict ? [`${verdict.saw} (expected: ${verdict.wanted})`] : [])
 
-const getStatusLines = (id: PartId, { sights }: ProgressTracker): readonly string[] => {
-  const sight = sights.get(id)
-  return sight ? [sight.text] : []
+const getStatusLines = (id: PartId, { statuses }: ProgressTracker): readonly string[] => {
+  const partStatus = statuses.get(id)
+  return partStatus ? [partStatus.text] : []
 }
 
 /** Returns true if the part's own row already shows why the run stopped. */

@@ -30,7 +30,7 @@ export function createScreenRenderer(
   { now, environment }: ScreenEnvironment = realEnvironment,
 ): RunRenderer {
   let first: Extract<TimestampedRunEvent, { event: 'run-started' }> | undefined
-  let watching: ProgressTracker | undefined
+  let tracker: ProgressTracker | undefined
   let drawing: Promise<void> | undefined
   let state: 'drawn' | 'lines' | 'gone' | 'closed' = 'drawn'
   const write = createWriterIgnoringStreamErrors(stream)
@@ -42,8 +42,8 @@ export function createScreenRenderer(
       {
         colours: stream.hasColors(16, environment),
         getContent: () =>
-          watching
-            ? buildProgressScreenContent(watching, last ? unlimitedHeight : stream.rows, now().getTime())
+          tracker
+            ? buildProgressScreenContent(tracker, last ? unlimitedHeight : stream.rows, now().getTime())
             : { head: [], rows: [], foot: [] },
         onError: drawLines,
       },
@@ -66,28 +66,28 @@ export function createScreenRenderer(
     if (first) lines.replay([first])
   }
 
-  function hear(event: TimestampedRunEvent): void {
+  function track(event: TimestampedRunEvent): void {
     if (event.event === 'run-started') {
       first = event
-      watching = createProgressTracker(event)
-    } else watching?.handleEvent(event)
+      tracker = createProgressTracker(event)
+    } else tracker?.handleEvent(event)
   }
 
   function draw(): void {
-    if (drawing || !watching) return
+    if (drawing || !tracker) return
     process.once('exit', showCursor)
     drawing = live.render().catch(drawLines)
   }
 
   return {
     replay(events) {
-      events.forEach(hear)
+      events.forEach(track)
       draw()
     },
     emit(event) {
       if (state === 'lines') lines.emit(event)
       if (state !== 'drawn') return
-      hear(event)
+      track(event)
       draw()
     },
     async close() {

@@ -75,7 +75,8 @@ export function diffGroupSettings(one: GroupSettings, other: GroupSettings): rea
   const text = (value: boolean | readonly string[]) =>
     String(typeof value === 'boolean' ? value : [...new Set(value)].toSorted())
   return (['dependencies', 'enforceRole'] as const).filter(name => {
-    const [a, b] = [one[name], other[name]]
+    const a = one[name]
+    const b = other[name]
     return a !== undefined && b !== undefined && text(a) !== text(b)
   })
 }

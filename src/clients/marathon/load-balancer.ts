@@ -31,7 +31,10 @@ export async function fetchHaproxyServers(balancer: HttpService): Promise<readon
     if (at === -1) throw unexpected(balancer, statsPath, `no column ${name}`)
     return (row: readonly string[]) => row[at] ?? ''
   }
-  const [server, queued, open, status] = [reader('svname'), reader('qcur'), reader('scur'), reader('status')]
+  const server = reader('svname')
+  const queued = reader('qcur')
+  const open = reader('scur')
+  const status = reader('status')
   return rows
     .map(row => row.split(','))
     .filter(row => row.length > 1 && !['FRONTEND', 'BACKEND'].includes(server(row)))

@@ -1,5 +1,5 @@
 // Explains what Marathon's deployments are waiting for.
-import { formatShortList } from '../../base/text/format-list.ts'
+import { formatShortList } from '../../base/text/format.ts'
 import type { HttpService } from '../http/service.ts'
 import type { MarathonDeployment } from './marathon.ts'
 import { fetchLaunchQueue, type LaunchQueueEntry } from './queue.ts'

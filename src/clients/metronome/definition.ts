@@ -77,7 +77,8 @@ export const isSameJobSchedule = (a: Fields | undefined, b: Fields | undefined):
  * differs.
  */
 export function diffJobs(wanted: MetronomeJob, living: MetronomeJob): readonly string[] {
-  const [a, b] = [toSubmittableJob(wanted), toSubmittableJob(living)]
+  const a = toSubmittableJob(wanted)
+  const b = toSubmittableJob(living)
   const runs = [a.run, b.run].map(run => (isObject(run) ? run : {}))
   const [runA = {}, runB = {}] = runs
   const differing = (one: Fields, other: Fields) =>
@@ -85,7 +86,8 @@ export function diffJobs(wanted: MetronomeJob, living: MetronomeJob): readonly s
       name => !isSameJsonIgnoringDefaults(one[name], other[name], defaults, name),
     )
   const outside = differing(a, b).filter(name => name !== 'run')
-  const [had, has] = [getJobSchedules(wanted), getJobSchedules(living)]
+  const had = getJobSchedules(wanted)
+  const has = getJobSchedules(living)
   const schedules = [...new Set([...had.keys(), ...has.keys()])].filter(
     id => !isSameJobSchedule(had.get(id), has.get(id)),
   )

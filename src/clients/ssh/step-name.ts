@@ -46,7 +46,8 @@ export function getStepFoldersAndUnit({ run, part, base = dcosctlDataDirOnNode }
   readonly folder: string
   readonly unit: string
 } {
-  const [runName, partName] = [escapeUnitName(run), escapeUnitName(part)]
+  const runName = escapeUnitName(run)
+  const partName = escapeUnitName(part)
   const unit = `dcosctl-${runName}-${partName}`
   if (!run || !part) throw new RangeError('a step needs a run and a part')
   if (unit.length + '.service'.length > maxUnitNameLength)

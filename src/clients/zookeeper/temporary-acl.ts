@@ -41,6 +41,7 @@ const text = ({ perms, scheme, id }: Acl): string => `${perms} ${scheme} ${id}`
 /** True if both ACLs have the same entries, in any order. */
 export function isSameAcl(one: readonly Acl[], other: readonly Acl[]): boolean {
   if (one === other) return true
-  const [first, second] = [new Set(one.map(text)), new Set(other.map(text))]
+  const first = new Set(one.map(text))
+  const second = new Set(other.map(text))
   return first.size === second.size && [...first].every(entry => second.has(entry))
 }

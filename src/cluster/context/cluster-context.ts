@@ -16,7 +16,8 @@ import {
 } from '../../clients/ssh/errors.ts'
 import type { Host, HostPool } from '../../clients/ssh/host.ts'
 import type { NodeSshAddress } from '../../clients/ssh/route.ts'
-import type { NodeRole } from '../../plan/actions.ts'
+import type { EngineActionHandler } from '../../engine/ports.ts'
+import type { Action, ActionOf, NodeRole } from '../../plan/actions.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { Store } from '../../store/store.ts'
 import type { ClusterFile } from '../config/schema.ts'
@@ -182,3 +183,6 @@ async function queryExhibitorOverTls(
   const end = ran.stdout.lastIndexOf('\n')
   return { status: Number(ran.stdout.slice(end + 1)), headers: {}, body: Buffer.from(ran.stdout.slice(0, end)) }
 }
+
+/** The code that carries out one kind of step. */
+export type ActionHandler<D extends Action['do']> = EngineActionHandler<ActionOf<D>, ClusterContext>

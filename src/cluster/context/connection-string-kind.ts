@@ -1,7 +1,7 @@
 // A ZooKeeper ensemble that is reached as its clients do: the cluster file has only its connection string.
 
 import { refusedError } from '../../base/errors.ts'
-import { formatFullList } from '../../base/text/format-list.ts'
+import { formatFullList } from '../../base/text/format.ts'
 import { shell } from '../../base/text/suggestion.ts'
 import { shellRequiredError } from '../../cli/cluster-kinds.ts'
 import { createDirectClientPort } from './client-port.ts'

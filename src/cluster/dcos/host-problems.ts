@@ -1,5 +1,5 @@
 // Finds problems with a node's host. Health checks and upgrades share these rules.
-import { type NodeCheckProblem, notMeasuredWarning } from '../../base/node-problem.ts'
+import { type NodeCheckProblem, notMeasuredWarning } from '../../base/findings.ts'
 import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import type { HostFacts } from './host-facts.ts'
 import { zookeeperTransactionsDir } from './service-data.ts'

@@ -1,7 +1,7 @@
 // Says where the settings on the members' disks differ from the cluster file. Only commands that read go on then.
 
 import { refusedError } from '../../base/errors.ts'
-import { formatFullList } from '../../base/text/format-list.ts'
+import { formatFullList } from '../../base/text/format.ts'
 import { prefixSuggestion, type Suggestion } from '../../base/text/suggestion.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'

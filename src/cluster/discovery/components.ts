@@ -2,7 +2,7 @@
 
 import { refusedError } from '../../base/errors.ts'
 import type { ScriptVariables } from '../../base/shell/script.ts'
-import { formatBytes } from '../../base/text/bytes.ts'
+import { formatBytes } from '../../base/text/format.ts'
 import { formatScriptFailureReason } from '../../clients/ssh/errors.ts'
 import type {
   ComponentAbsentFromBackup,

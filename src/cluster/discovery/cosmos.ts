@@ -3,7 +3,7 @@
 import { z } from 'zod'
 import { type DcosctlError, errorMessage, refusedError } from '../../base/errors.ts'
 import type { Secret } from '../../base/secret.ts'
-import { formatShortList } from '../../base/text/format-list.ts'
+import { formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { type HttpService, parseJsonResponse, tryParseJson } from '../../clients/http/service.ts'
 import { type AppDefinition, appDefinitionSchema } from '../../clients/marathon/groups.ts'

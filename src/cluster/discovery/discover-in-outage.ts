@@ -8,8 +8,8 @@ import type {
   MasterFacts,
   OptionalComponentSources,
   ServiceWithLeader,
+  UnavailableMaster,
 } from '../../plan/facts/facts.ts'
-import type { UnavailableMaster } from '../../plan/facts/unavailable-master.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { bootstrapHostName, type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
 import { discoverComponentsToBackUp } from './components.ts'

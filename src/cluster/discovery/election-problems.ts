@@ -1,7 +1,7 @@
 // Finds in a survey what would keep a running master from leading. A service that is down is left to other checks.
 
 import { isIP, isIPv4 } from 'node:net'
-import { formatShortList } from '../../base/text/format-list.ts'
+import { formatShortList } from '../../base/text/format.ts'
 import { type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
 import { agentPort } from '../../clients/mesos/agents.ts'
 import { mesosMasterPort } from '../../clients/mesos/master.ts'

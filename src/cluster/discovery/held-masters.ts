@@ -1,7 +1,7 @@
 // Finds masters on which an unfinished recovery keeps services stopped.
 
 import { refusedError } from '../../base/errors.ts'
-import { formatFullList } from '../../base/text/format-list.ts'
+import { formatFullList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { getClusterKindAdapter } from '../context/kind.ts'

@@ -1,7 +1,7 @@
 // Reads the trees of ZooKeeper's members at one zxid from their files, and compares them.
 
 import { errorMessage } from '../../base/errors.ts'
-import { formatCount, formatFullList } from '../../base/text/format-list.ts'
+import { formatCount, formatFullList } from '../../base/text/format.ts'
 import { maxZxid } from '../../formats/zookeeper/choose-files.ts'
 import type { DataTree } from '../../formats/zookeeper/data-tree.ts'
 import { diffDataTrees, type ZnodeDifference } from '../../formats/zookeeper/diff-states.ts'

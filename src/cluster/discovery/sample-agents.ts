@@ -1,6 +1,6 @@
 // Chooses the agents that checks log in to: all in a small cluster, a sample in a large one.
 
-import { formatCount } from '../../base/text/format-list.ts'
+import { formatCount } from '../../base/text/format.ts'
 import { isAgentDeactivated } from '../../plan/facts/agent-status.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { discoverAgents, getAgentName } from './mesos-leader.ts'

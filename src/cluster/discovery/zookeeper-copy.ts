@@ -1,7 +1,7 @@
 // Copies the files of a running ZooKeeper server.
 import { Readable } from 'node:stream'
 import { OperationError } from '../../base/errors.ts'
-import { formatBytes } from '../../base/text/bytes.ts'
+import { formatBytes } from '../../base/text/format.ts'
 import type { ZookeeperDataFiles } from '../../formats/zookeeper/data-files.ts'
 import { zookeeperCopyScript } from '../../formats/zookeeper/hot-copy.ts'
 import { openZookeeperArchive } from '../../formats/zookeeper/open-archive.ts'

@@ -1,6 +1,6 @@
 // Checks how Mesos lists one agent: registered, drained, or active again.
 
-import { formatCount, formatShortList } from '../../base/text/format-list.ts'
+import { formatCount, formatShortList } from '../../base/text/format.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { parseMarathonTaskId } from '../../clients/marathon/task-id.ts'
 import { fetchRegisteredAgents, isAwaitingReregistration } from '../../clients/mesos/agents.ts'

@@ -1,7 +1,7 @@
 // Checks that all known agents, except those drained or in maintenance, are registered with the leading master and active.
 
 import { OperationError } from '../../base/errors.ts'
-import { formatShortList } from '../../base/text/format-list.ts'
+import { formatShortList } from '../../base/text/format.ts'
 import { prefixSuggestion, type Suggestion } from '../../base/text/suggestion.ts'
 import { withTimeLimit } from '../../base/time-limit.ts'
 import { describeDeactivatedAgents, describeMaintenance, isAgentDeactivated } from '../../plan/facts/agent-status.ts'

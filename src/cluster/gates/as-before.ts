@@ -1,5 +1,5 @@
 // Checks that nothing runs worse than when the plan was made, at the end of a run and between two agents.
-import { formatShortList } from '../../base/text/format-list.ts'
+import { formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { fetchAppStatuses } from '../../clients/marathon/marathon.ts'
 import { describeDegradedApps } from '../../plan/facts/missing-tasks.ts'

@@ -1,7 +1,7 @@
 // Checks that a node's services can start again, before they are stopped.
 
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
-import { formatShortList } from '../../base/text/format-list.ts'
+import { formatShortList } from '../../base/text/format.ts'
 import { shell } from '../../base/text/suggestion.ts'
 import { agentPort } from '../../clients/mesos/agents.ts'
 import { mesosMasterPort } from '../../clients/mesos/master.ts'

@@ -2,7 +2,7 @@
 
 import { errorMessage, findErrorSuggestion } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
-import { formatCount, formatShortList } from '../../base/text/format-list.ts'
+import { formatCount, formatShortList } from '../../base/text/format.ts'
 import type { Suggestion } from '../../base/text/suggestion.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
 import { provesServiceDown } from '../discovery/outage.ts'

@@ -1,7 +1,7 @@
 // Checks the hosts, ZooKeeper's data and the upgrade script before an upgrade. Warnings don't stop it, errors do.
-import type { NodeCheckProblem } from '../../base/node-problem.ts'
+import type { NodeCheckProblem } from '../../base/findings.ts'
 import { redactUrl } from '../../base/redact-url.ts'
-import { formatShortList } from '../../base/text/format-list.ts'
+import { formatShortList } from '../../base/text/format.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { fetchMasterMetrics, getOverlayLogRecoveredMetric } from '../../clients/mesos/master-metrics.ts'
 import { formatCancelRebootCommand, formatScheduledReboot } from '../../plan/facts/scheduled-reboot.ts'

@@ -1,6 +1,6 @@
 // Checks the DC/OS that nodes run: that it works on one node after its upgrade, and that all have the same version.
 
-import { formatShortList } from '../../base/text/format-list.ts'
+import { formatShortList } from '../../base/text/format.ts'
 import { shell, suggest } from '../../base/text/suggestion.ts'
 import type { Check } from '../../plan/checks.ts'
 import { compareNamesNaturally } from '../../plan/facts/ranks.ts'

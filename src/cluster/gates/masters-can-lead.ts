@@ -1,7 +1,7 @@
 // Checks that each master or member could lead. Open connections and open files hide until the next election that it can't.
 
 import { errorMessage, findErrorSuggestion } from '../../base/errors.ts'
-import { formatCount } from '../../base/text/format-list.ts'
+import { formatCount } from '../../base/text/format.ts'
 import { type Suggestion, uniqueSuggestions } from '../../base/text/suggestion.ts'
 import { UnexpectedResponseError } from '../../clients/http/service.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'

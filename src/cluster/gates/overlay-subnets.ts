@@ -3,7 +3,7 @@
 
 import { BlockList, isIPv4 } from 'node:net'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
-import { formatCount, formatShortList } from '../../base/text/format-list.ts'
+import { formatCount, formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { fetchOverlayAgents, fetchOverlaysOfAgent, type OverlayAgent } from '../../clients/mesos/overlay.ts'
 import { omitFalse } from '../../plan/builders.ts'

@@ -1,7 +1,7 @@
 // Checks that no task ends which the operator has not accepted: before an agent goes down, and afterwards.
 
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
-import { formatCount, formatShortList } from '../../base/text/format-list.ts'
+import { formatCount, formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { fetchTasksFromAgent, fetchTasksFromMaster } from '../../clients/mesos/task-records.ts'
 import type { Check } from '../../plan/checks.ts'

@@ -1,7 +1,6 @@
 // Numbers each distinct ACL, so that it is stored once.
 
-import type { Acl } from './acl.ts'
-import { isOpenAcl, OPEN_ACL } from './acl.ts'
+import { type Acl, isOpenAcl, OPEN_ACL } from './acl.ts'
 
 /** The id of the ACL world:anyone:cdrwa. It is the same in every snapshot, and is not listed in the ACL table. */
 export const OPEN_ACL_ID = -1

@@ -1,7 +1,6 @@
 // Aggregates the znodes that the logs don't change. Only their totals are kept in memory.
 
-import type { Acl } from './acl.ts'
-import { OPEN_ACL } from './acl.ts'
+import { type Acl, OPEN_ACL } from './acl.ts'
 import { type ZnodeTotals, znodeKeyToPath } from './print-tree.ts'
 import type { ReplayRulesVersion } from './replay.ts'
 import type { SnapshotZnode } from './snapshot-znode.ts'

@@ -1,7 +1,6 @@
 // Diagnosis rules for problems with Marathon apps, and for lost data.
 
-import { formatShortList } from '../../base/text/format-list.ts'
-import { formatUtcMinute } from '../../base/text/format-time.ts'
+import { formatShortList, formatUtcMinute } from '../../base/text/format.ts'
 import { shell, suggest } from '../../base/text/suggestion.ts'
 import { buildSudoExecCommand, dcosUnits } from '../../cluster/dcos/units.ts'
 import { getQueryValueIfAnswered } from '../cluster-status.ts'

@@ -1,6 +1,6 @@
 // Types and helpers for diagnosis rules: the evidence they receive and the causes they return.
 
-import { formatFullList } from '../../base/text/format-list.ts'
+import { formatFullList } from '../../base/text/format.ts'
 import { type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
 import type { TaskFailure } from '../../clients/marathon/failed-tasks.ts'
 import { buildSudoExecCommand, dcosUnitPrefix } from '../../cluster/dcos/units.ts'

@@ -1,6 +1,5 @@
 // Adds clues to causes: what has changed on the sick nodes, and their recent errors if a cause does not say why.
-import { formatCount, formatFullList } from '../../base/text/format-list.ts'
-import { formatUtcMinute } from '../../base/text/format-time.ts'
+import { formatCount, formatFullList, formatUtcMinute } from '../../base/text/format.ts'
 import { splitCommand, suggest } from '../../base/text/suggestion.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { buildSudoExecCommand } from '../../cluster/dcos/units.ts'

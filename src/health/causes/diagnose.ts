@@ -1,6 +1,6 @@
 // Turns evidence into causes and suggested commands, worst first. To add a cause, add a rule to its topic's file.
 
-import { formatShortList } from '../../base/text/format-list.ts'
+import { formatShortList } from '../../base/text/format.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { pointsToOverview } from '../../runs/overview-hints.ts'

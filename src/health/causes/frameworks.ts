@@ -1,6 +1,6 @@
 // Diagnosis rules that compare what schedulers believe with what Mesos has.
 
-import { formatCount, formatShortList } from '../../base/text/format-list.ts'
+import { formatCount, formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
 import { describeDisconnectedMarathon, type RegisteredFrameworks } from '../../cluster/discovery/frameworks.ts'

@@ -2,9 +2,7 @@
 // during a run.
 
 import { basename } from 'node:path/posix'
-import { formatBytes } from '../../base/text/bytes.ts'
-import { formatFullList, formatShortList } from '../../base/text/format-list.ts'
-import { formatUtcMinute } from '../../base/text/format-time.ts'
+import { formatBytes, formatFullList, formatShortList, formatUtcMinute } from '../../base/text/format.ts'
 import { type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
 import { buildSudoExecCommand } from '../../cluster/dcos/units.ts'
 import { logShowsUnsyncedClock } from '../../cluster/host/log-patterns.ts'

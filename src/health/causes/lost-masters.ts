@@ -1,6 +1,6 @@
 // Diagnosis rules whose answer is `dcosctl recover`.
 
-import { formatFullList } from '../../base/text/format-list.ts'
+import { formatFullList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import {
   canRecoverEmptyReplicatedLogs,

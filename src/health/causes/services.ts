@@ -1,5 +1,5 @@
 // Diagnosis rules for ZooKeeper, Mesos and Marathon, checked in that order because each depends on the previous one.
-import { formatShortList } from '../../base/text/format-list.ts'
+import { formatShortList } from '../../base/text/format.ts'
 import { type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
 import { zookeeperDataLocation } from '../../cluster/dcos/service-data.ts'
 import { buildSudoExecCommand } from '../../cluster/dcos/units.ts'

@@ -1,7 +1,6 @@
 // Diagnosis rules that hold for any service: what its unit, its port and its journal show.
 
-import { formatShortList } from '../../base/text/format-list.ts'
-import { formatUtcMinute } from '../../base/text/format-time.ts'
+import { formatShortList, formatUtcMinute } from '../../base/text/format.ts'
 import { shell, suggest } from '../../base/text/suggestion.ts'
 import { formatRoughDuration } from '../../cli/progress/durations.ts'
 import { etcdctlPath } from '../../cluster/dcos/programs.ts'

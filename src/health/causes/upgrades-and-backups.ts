@@ -1,6 +1,6 @@
 // Diagnosis rules for problems that do no harm yet: an abandoned upgrade, and unreliable backups.
 
-import { formatUtcMinute } from '../../base/text/format-time.ts'
+import { formatUtcMinute } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { storeSetupSuggestions } from '../../cluster/context/open-store.ts'
 import { getPreviousCronRuns } from '../../formats/cron-expression.ts'

@@ -1,6 +1,6 @@
 // Checks that a recent backup exists and contains everything needed for a restore.
 
-import { formatShortList } from '../../base/text/format-list.ts'
+import { formatShortList } from '../../base/text/format.ts'
 import { prefixSuggestion, suggest } from '../../base/text/suggestion.ts'
 import type { WithRequiredClusterFeature } from '../../plan/facts/cluster-kind.ts'
 import { getRestoreVerdict } from '../../store/assessment.ts'

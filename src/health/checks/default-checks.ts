@@ -1,5 +1,5 @@
 // The basic checks that `status` shares with `check`. It loads them without all others.
-import { formatCount } from '../../base/text/format-list.ts'
+import { formatCount } from '../../base/text/format.ts'
 import { getChroot } from '../../cluster/config/connect.ts'
 import { listTopLevelZnodes, missingChrootSuggestion } from '../../cluster/discovery/top-znodes.ts'
 import { formatChroot } from '../../formats/zookeeper/chroot.ts'

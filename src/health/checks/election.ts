@@ -1,7 +1,7 @@
 // Basic health checks of masters and members that look healthy now: whether they could lead, and whether their etcd stays up.
 
 import { errorMessage } from '../../base/errors.ts'
-import type { NodeCheckProblem } from '../../base/node-problem.ts'
+import type { NodeCheckProblem } from '../../base/findings.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import type { KeyValues } from '../../cluster/dcos/key-values.ts'
 import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'

@@ -1,10 +1,9 @@
 // Health checks for a ZooKeeper ensemble. They only send `srvr`: since 3.5.3, servers refuse the other four-letter
 // commands by default.
 
-import { type NodeCheckProblem, notMeasuredWarning } from '../../base/node-problem.ts'
+import { type NodeCheckProblem, notMeasuredWarning } from '../../base/findings.ts'
 import { pollUntil } from '../../base/poll.ts'
-import { formatBytes } from '../../base/text/bytes.ts'
-import { formatCount, formatShortList } from '../../base/text/format-list.ts'
+import { formatBytes, formatCount, formatShortList } from '../../base/text/format.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { getClusterKindAdapter, listZookeeperVoters } from '../../cluster/context/kind.ts'
 import { findChangedSettings } from '../../cluster/discovery/changed-settings.ts'

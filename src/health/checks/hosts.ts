@@ -1,6 +1,6 @@
 // Health checks for the nodes' hosts: clock, memory, disks, and errors in the systemd journal.
 
-import { type NodeCheckProblem, notMeasuredWarning } from '../../base/node-problem.ts'
+import { type NodeCheckProblem, notMeasuredWarning } from '../../base/findings.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import type { HostFacts } from '../../cluster/dcos/host-facts.ts'
 import { findClockSyncProblem, findLowDiskSpaceProblem, freeDiskSpaceLimit } from '../../cluster/dcos/host-problems.ts'

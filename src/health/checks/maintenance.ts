@@ -1,8 +1,8 @@
 // Health checks for node maintenance: packages, requirements, updates, conflicting services, Docker and the IAM
 // database.
 
-import { notMeasuredWarning } from '../../base/node-problem.ts'
-import { formatCount, formatShortList } from '../../base/text/format-list.ts'
+import { notMeasuredWarning } from '../../base/findings.ts'
+import { formatCount, formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import type { HostFacts } from '../../cluster/dcos/host-facts.ts'
 import {

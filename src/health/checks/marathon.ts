@@ -1,6 +1,6 @@
 // Health checks for Marathon's apps, deployments and launch queue.
 
-import { formatShortList } from '../../base/text/format-list.ts'
+import { formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { formatDuration } from '../../cluster/config/duration.ts'
 import { blueGreenReplacedVersionLabel } from '../../operations/apps/deploy/side-by-side.ts'

@@ -1,7 +1,7 @@
 // Health checks for the masters: their number, Mesos' quorum, restarts, frameworks and overlay logs.
 
-import { type NodeCheckProblem, notMeasuredWarning } from '../../base/node-problem.ts'
-import { formatCount, formatShortList } from '../../base/text/format-list.ts'
+import { type NodeCheckProblem, notMeasuredWarning } from '../../base/findings.ts'
+import { formatCount, formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { getOverlayLogRecoveredMetric, type MesosMetrics } from '../../clients/mesos/master-metrics.ts'
 import { buildNodeLogsCommand, marathonLogsSuggestion } from '../../cluster/dcos/units.ts'

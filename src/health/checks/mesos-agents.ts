@@ -1,7 +1,7 @@
 // Health checks for agents, based on Mesos' data because logging in to thousands of them is too slow.
 
-import { notMeasuredWarning } from '../../base/node-problem.ts'
-import { formatCount, formatShortList } from '../../base/text/format-list.ts'
+import { notMeasuredWarning } from '../../base/findings.ts'
+import { formatCount, formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import type { MesosAgentSummary, ResourceAmounts } from '../../clients/mesos/cluster-summary.ts'
 import { evaluateRespondingNodes, findMesosLeaderMetrics } from '../answers.ts'

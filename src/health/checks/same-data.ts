@@ -1,6 +1,6 @@
 // Checks that all members of ZooKeeper have the same data.
 
-import { formatFullList } from '../../base/text/format-list.ts'
+import { formatFullList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import {
   compareMemberCountsAndDigests,

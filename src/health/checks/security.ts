@@ -1,6 +1,6 @@
 // Security checks: endpoints without a login, default passwords and expiring certificates. All are read-only.
 
-import { notMeasuredWarning } from '../../base/node-problem.ts'
+import { notMeasuredWarning } from '../../base/findings.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
 import { evaluateRespondingNodes } from '../answers.ts'

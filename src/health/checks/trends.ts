@@ -1,6 +1,6 @@
 // Health checks that compare current metrics with earlier readings recorded on this host.
 
-import { formatShortList } from '../../base/text/format-list.ts'
+import { formatShortList } from '../../base/text/format.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { formatDuration } from '../../cluster/config/duration.ts'
 import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'

@@ -1,6 +1,6 @@
 // Checks ZooKeeper's load: its metrics against their usual limits.
 
-import { notMeasuredWarning } from '../../base/node-problem.ts'
+import { notMeasuredWarning } from '../../base/findings.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import type { MntrCounters } from '../../clients/zookeeper/session/four-letter.ts'
 import { buildNodeLogsCommand, dcosUnits } from '../../cluster/dcos/units.ts'

@@ -7,7 +7,7 @@ import { loadBackupManifest } from '../../backup/read/find-backup.ts'
 import { findStoreThatHasBackup } from '../../backup/read/locate-backup.ts'
 import { pinBackupObjectByName } from '../../backup/read/pinned-object.ts'
 import { type DcosctlError, usageError } from '../../base/errors.ts'
-import { formatShortList } from '../../base/text/format-list.ts'
+import { formatShortList } from '../../base/text/format.ts'
 import {
   type AppOrPod,
   type AppsAndGroups,

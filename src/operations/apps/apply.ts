@@ -133,7 +133,8 @@ function planBlueGreen(
     throw refusedError('There is no Marathon-LB on this cluster to serve two versions.', 'use --strategy rolling')
   const find = (all: readonly AppOrPod[], id: string) => all.find(app => app.id === id)
   const reasons = replaced.flatMap(({ id, instancesNow }) => {
-    const [desired, live] = [find(wanted, id), find(current, id)]
+    const desired = find(wanted, id)
+    const live = find(current, id)
     const reason =
       (desired && live && findBlueGreenObstacle(desired, live, current)) ??
       (find(current, getNextVersionAppId(id)) && `another app has the id ${getNextVersionAppId(id)}`) ??

@@ -92,9 +92,11 @@ function changedGroups(before: Side, after: Side): AppsDiff['changed'] {
 }
 
 export function diffApps(one: Side, other: Side): AppsDiff {
-  const [before, after] = [withResolvedRoles(one, other), withResolvedRoles(other, one)]
+  const before = withResolvedRoles(one, other)
+  const after = withResolvedRoles(other, one)
   const settings = one.settings ?? other.settings
-  const [olds, news] = [byId(before), byId(after)]
+  const olds = byId(before)
+  const news = byId(after)
   const changed = before.flatMap(old => {
     const { id, kind, definition } = old
     const current = news.get(id)

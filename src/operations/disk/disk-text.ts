@@ -1,7 +1,6 @@
 // Formats the table of `dcosctl disk`.
 
-import { formatBytes } from '../../base/text/bytes.ts'
-import { formatCount } from '../../base/text/format-list.ts'
+import { formatBytes, formatCount } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { colourize } from '../../base/text/terminal.ts'
 import { defaultWrapColumns, wrapText } from '../../base/text/wrap.ts'

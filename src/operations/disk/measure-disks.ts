@@ -2,7 +2,7 @@
 
 import { errorMessage } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
-import { formatCount } from '../../base/text/format-list.ts'
+import { formatCount } from '../../base/text/format.ts'
 import { createProgressLine } from '../../base/text/progress-line.ts'
 import { durationToSeconds } from '../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'

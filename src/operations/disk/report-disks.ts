@@ -1,7 +1,7 @@
 // Builds the result of `dcosctl disk`: the disks, when each will be full, and what could be deleted.
 
 import { DcosctlError } from '../../base/errors.ts'
-import { formatShortList } from '../../base/text/format-list.ts'
+import { formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import { estimateSecondsUntilFull, type FreeSpaceReading } from './growth.ts'

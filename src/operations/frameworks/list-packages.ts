@@ -2,7 +2,7 @@
 
 import { errorMessage, findErrorSuggestion, refusedError, usageError } from '../../base/errors.ts'
 import { mapParallel } from '../../base/parallel.ts'
-import { formatShortList } from '../../base/text/format-list.ts'
+import { formatShortList } from '../../base/text/format.ts'
 import { type Suggestion, suggest, uniqueSuggestions } from '../../base/text/suggestion.ts'
 import { defaultWrapColumns, formatBulletPoints, wrapText } from '../../base/text/wrap.ts'
 import { formatTable } from '../../cli/table.ts'

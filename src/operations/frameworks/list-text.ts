@@ -1,7 +1,6 @@
 // Formats the table of `frameworks list`.
 
-import { formatBytes } from '../../base/text/bytes.ts'
-import { formatCount, formatShortList } from '../../base/text/format-list.ts'
+import { formatBytes, formatCount, formatShortList } from '../../base/text/format.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { defaultWrapColumns, wrapText } from '../../base/text/wrap.ts'
 import { formatTable } from '../../cli/table.ts'

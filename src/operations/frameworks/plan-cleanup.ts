@@ -4,7 +4,7 @@ import { type BackupBeforeChange, planBackupBeforeChange } from '../../../runboo
 import { buildFrameworkCleanupPlan, type FrameworkToCleanUp } from '../../../runbooks/clean-up-framework.ts'
 import { addSigningKeyNoteToPlan } from '../../backup/create/signature-notes.ts'
 import { refusedError } from '../../base/errors.ts'
-import { formatCount } from '../../base/text/format-list.ts'
+import { formatCount } from '../../base/text/format.ts'
 import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { whoami } from '../../cli/whoami.ts'

@@ -8,7 +8,7 @@ import { refusedError } from '../../base/errors.ts'
 import { withoutLineBreaks } from '../../base/line-breaks.ts'
 import { mapParallel } from '../../base/parallel.ts'
 import { isObject } from '../../base/same-json.ts'
-import { formatShortList } from '../../base/text/format-list.ts'
+import { formatShortList } from '../../base/text/format.ts'
 import { shell, suggest } from '../../base/text/suggestion.ts'
 import { whoami } from '../../cli/whoami.ts'
 import { tryParseJson } from '../../clients/http/service.ts'
@@ -63,7 +63,8 @@ export async function planPackageUpgrade(
   const [facts, { apps, settings }] = await Promise.all([discoverCluster(ctx), fetchLiveMarathonState(ctx)])
   const current = apps.find(each => each.id === id)?.definition
   if (!current) throw refusedError(`Marathon has no app ${id}.`, listSuggestion)
-  const [name, version] = [getAppLabel(current, 'DCOS_PACKAGE_NAME'), getAppLabel(current, 'DCOS_PACKAGE_VERSION')]
+  const name = getAppLabel(current, 'DCOS_PACKAGE_NAME')
+  const version = getAppLabel(current, 'DCOS_PACKAGE_VERSION')
   if (!name || !version) throw refusedError(`${id} was not installed from a package.`, listSuggestion)
 
   const target = await chooseRelease(ctx, { app: id, name, version }, flags.to, Boolean(reason))
@@ -153,7 +154,8 @@ function describeDifferences(
   other: AppDefinition,
   settings: MarathonSettings,
 ): ReadonlyMap<string, string> {
-  const [before, after] = [normalizeDefinition('app', one, settings), normalizeDefinition('app', other, settings)]
+  const before = normalizeDefinition('app', one, settings)
+  const after = normalizeDefinition('app', other, settings)
   const entries = diffDefinitionFields('app', one, other, settings).flatMap((field): [string, string][] => {
     const [a = {}, b = {}] = [before[field], after[field]]
     if (typeof a === 'number' && typeof b === 'number') return [[field, `${field} (${a} to ${b})`]]

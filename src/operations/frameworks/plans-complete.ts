@@ -2,13 +2,16 @@
 
 import { z } from 'zod'
 import { OperationError } from '../../base/errors.ts'
-import { formatShortList } from '../../base/text/format-list.ts'
+import { formatShortList } from '../../base/text/format.ts'
 import { type ShellCommand, shell, suggest } from '../../base/text/suggestion.ts'
 import { fetchServiceJson, type HttpService, parseJsonResponse } from '../../clients/http/service.ts'
 import { fetchCurrentDefinition, fetchRunningTasks } from '../../clients/marathon/apps.ts'
 import type { AppDefinition } from '../../clients/marathon/groups.ts'
-import type { ActionHandler } from '../../cluster/context/action-handler.ts'
-import { type ClusterContext, createNodeServiceHttpClient } from '../../cluster/context/cluster-context.ts'
+import {
+  type ActionHandler,
+  type ClusterContext,
+  createNodeServiceHttpClient,
+} from '../../cluster/context/cluster-context.ts'
 import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
 import { discoverAgents } from '../../cluster/discovery/mesos-leader.ts'
 import type { GateCheck } from '../../cluster/gates/checker.ts'

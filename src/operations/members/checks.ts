@@ -84,7 +84,8 @@ function explainProblem(
 ): CheckVerdict {
   const named = (...standings: readonly string[]) =>
     members.flatMap(({ name, stands }) => (standings.includes(stands) ? [name] : []))
-  const [down, unknown] = [named('out', 'behind'), named('unknown')]
+  const down = named('out', 'behind')
+  const unknown = named('unknown')
   if (down.length === 0 && unknown.length > 0)
     return { well: false, unknown: true, saw, wanted, remedy: `bring ${unknown.join(' and ')} back, or within reach` }
   return { well: false, saw, wanted, remedy: suggest`see why:  ${buildZookeeperLogsCommand(ctx, ...down)}` }

@@ -1,6 +1,6 @@
 // Plans `node restart` for an ensemble, and what its upgrades and rollbacks share with that.
 import { buildMemberRestartPlan, type MemberRolloutOptions, outageRisk } from '../../../runbooks/member-by-member.ts'
-import { formatFullList } from '../../base/text/format-list.ts'
+import { formatFullList } from '../../base/text/format.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { assertSudoIsOn, getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'

@@ -3,7 +3,7 @@
 import { buildEnsembleRollbackPlan, type MemberRollback } from '../../../runbooks/upgrade-ensemble.ts'
 import { ignoreMissing, refusedError } from '../../base/errors.ts'
 import { readScript } from '../../base/shell/script.ts'
-import { formatFullList } from '../../base/text/format-list.ts'
+import { formatFullList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { formatOutputTail } from '../../clients/ssh/errors.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'

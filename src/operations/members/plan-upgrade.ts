@@ -11,7 +11,7 @@ import {
 } from '../../../runbooks/upgrade-ensemble.ts'
 import { addSigningKeyNoteToPlan } from '../../backup/create/signature-notes.ts'
 import { DcosctlError, errorMessage, refusedError } from '../../base/errors.ts'
-import { formatFullList } from '../../base/text/format-list.ts'
+import { formatFullList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { assertSudoIsOn, getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'

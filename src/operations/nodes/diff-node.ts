@@ -1,8 +1,7 @@
 // Implements `node diff`: shows all that differs between a node and its last healthy record, or a peer.
 
 import { refusedError } from '../../base/errors.ts'
-import { formatCount } from '../../base/text/format-list.ts'
-import { formatUtcMinute } from '../../base/text/format-time.ts'
+import { formatCount, formatUtcMinute } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { defaultWrapColumns, wrapText } from '../../base/text/wrap.ts'
 import type { CommandReport } from '../../cli/base-command.ts'

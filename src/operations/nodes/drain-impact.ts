@@ -1,6 +1,6 @@
 // Works out which tasks end when agents are drained one at a time, and how many keep running.
 import { z } from 'zod'
-import { formatCount, formatShortList } from '../../base/text/format-list.ts'
+import { formatCount, formatShortList } from '../../base/text/format.ts'
 import type { AppOrPod } from '../../clients/marathon/apps-in-groups.ts'
 import { parseMarathonTaskId } from '../../clients/marathon/task-id.ts'
 import type { MesosTask } from '../../clients/mesos/tasks.ts'

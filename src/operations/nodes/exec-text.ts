@@ -1,5 +1,5 @@
 // Formats the output of `node exec`, with the node's name in front of each line.
-import { formatShortList } from '../../base/text/format-list.ts'
+import { formatShortList } from '../../base/text/format.ts'
 import { hasExecFailed, type NodeExecResult } from './exec.ts'
 
 /** Prefixes each line with the node's name, as in `m1: text`. */

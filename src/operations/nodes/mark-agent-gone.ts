@@ -4,7 +4,7 @@ import { OperationError } from '../../base/errors.ts'
 import { isAwaitingReregistration } from '../../clients/mesos/agents.ts'
 import { markMesosAgentGone } from '../../clients/mesos/operator-call.ts'
 import { fetchRegistry } from '../../clients/mesos/registry.ts'
-import type { ActionHandler } from '../../cluster/context/action-handler.ts'
+import type { ActionHandler } from '../../cluster/context/cluster-context.ts'
 import { assessWhetherLostAgentCanReturn } from '../../cluster/discovery/lost-agent.ts'
 import { fetchAgents, getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
 

@@ -1,7 +1,7 @@
 // Restarts the DC/OS services of one node, as a step that outlives the connection.
 
 import { readScript, withVariables } from '../../base/shell/script.ts'
-import type { ActionHandler } from '../../cluster/context/action-handler.ts'
+import type { ActionHandler } from '../../cluster/context/cluster-context.ts'
 import { probeNodeScript, runNodeScriptOrThrow } from '../../cluster/context/node-script.ts'
 import { dcosUnits } from '../../cluster/dcos/units.ts'
 import type { NodeService } from '../../plan/actions.ts'

@@ -1,8 +1,7 @@
 // The risks that an operator accepts by name before a recovery.
 
 import { emptyMachineAcceptFlagValue } from '../../../runbooks/reinstall.ts'
-import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { listMasterNames } from '../../cluster/context/cluster-context.ts'
+import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { taskLossRisk } from '../../plan/facts/tasks.ts'
 import { type AcceptedRisk, isAccepted } from '../../plan/types.ts'
 import { applicationRiskNames } from '../restore/applications/risk-names.ts'

@@ -5,7 +5,7 @@ import { openBackupObjectPinnedByDigest } from '../../backup/read/open-pinned-ob
 import { pinBackupObjectsOfKind, pinFirstBackupObjectOfKind } from '../../backup/read/pinned-object.ts'
 import { readBackupJson } from '../../backup/read/read-backup-json.ts'
 import { refusedError } from '../../base/errors.ts'
-import { formatFullList } from '../../base/text/format-list.ts'
+import { formatFullList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { type InstalledDcos, parseInstalledDcos } from '../../cluster/dcos/installed-dcos.ts'

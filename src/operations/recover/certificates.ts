@@ -1,6 +1,6 @@
 // Keeps certificates for the masters' old addresses off their new machines.
 import { refusedError } from '../../base/errors.ts'
-import { formatShortList } from '../../base/text/format-list.ts'
+import { formatShortList } from '../../base/text/format.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { runAsRootOnNode } from '../../cluster/discovery/node.ts'
 import type { NodeName } from '../../plan/types.ts'

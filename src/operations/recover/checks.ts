@@ -2,7 +2,7 @@
 
 import { ignoreMissing } from '../../base/errors.ts'
 import { mapParallel } from '../../base/parallel.ts'
-import { formatCount, formatShortList } from '../../base/text/format-list.ts'
+import { formatCount, formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { fetchAppStatuses } from '../../clients/marathon/marathon.ts'
 import { isAwaitingReregistration } from '../../clients/mesos/agents.ts'

@@ -1,5 +1,5 @@
 // Decides where each kind of data comes from: the newest survivor, or the backup. Pure.
-import { formatFullList } from '../../base/text/format-list.ts'
+import { formatFullList } from '../../base/text/format.ts'
 import type { NodeName } from '../../plan/types.ts'
 
 /** A copy of one kind of data. `position` is ZooKeeper's zxid, the end of the registry's log, or etcd's revision. */

@@ -2,7 +2,7 @@
 
 import type { RecoveryOptions } from '../../../runbooks/recover.ts'
 import { refusedError } from '../../base/errors.ts'
-import { formatFullList } from '../../base/text/format-list.ts'
+import { formatFullList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { exhibitorTlsFolder } from '../../cluster/dcos/exhibitor.ts'
 import type { InstalledDcos } from '../../cluster/dcos/installed-dcos.ts'

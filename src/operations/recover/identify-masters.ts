@@ -2,7 +2,7 @@
 
 import { emptyMachineAcceptFlagValue } from '../../../runbooks/reinstall.ts'
 import { DcosctlError, errorMessage, refusedError } from '../../base/errors.ts'
-import { formatFullList } from '../../base/text/format-list.ts'
+import { formatFullList } from '../../base/text/format.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { getUntrustedHostKey, NodeError, showHostKeysCommand } from '../../clients/ssh/errors.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'

@@ -2,7 +2,7 @@
 
 import { errorMessage, refusedError, usageError } from '../../base/errors.ts'
 import { redactUrl } from '../../base/redact-url.ts'
-import { formatShortList } from '../../base/text/format-list.ts'
+import { formatShortList } from '../../base/text/format.ts'
 import { type Suggestion, shell, splitCommand, suggest } from '../../base/text/suggestion.ts'
 import type { Host } from '../../clients/ssh/host.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'

@@ -1,7 +1,7 @@
 // Compares the agents and their tasks with the data that a recovery puts back. Pure.
 
 import { refusedError } from '../../base/errors.ts'
-import { formatCount, formatFullList, formatShortList } from '../../base/text/format-list.ts'
+import { formatCount, formatFullList, formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { isOlderMesosVersion } from '../../clients/mesos/master.ts'
 import { zookeeperDataLocation } from '../../cluster/dcos/service-data.ts'

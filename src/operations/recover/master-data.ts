@@ -6,8 +6,7 @@ import { dcosctlDataDirOnNode } from '../../base/node-data-dir.ts'
 import { readScript, withVariables } from '../../base/shell/script.ts'
 import { type ServiceDataLocation, wrapScriptAsUser } from '../../clients/ssh/other-user.ts'
 import { escapeUnitName } from '../../clients/ssh/step-name.ts'
-import type { ActionHandler } from '../../cluster/context/action-handler.ts'
-import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import type { ActionHandler, ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { etcdDataLocation, zookeeperDataLocation } from '../../cluster/dcos/service-data.ts'
 import { findMesosMasterDataLocation } from '../../cluster/discovery/mesos-data.ts'
 import { buildLogCopyScript } from '../../formats/replicated-log/hot-copy.ts'
@@ -20,7 +19,7 @@ import { dcosctlZnodePath } from '../../formats/zookeeper/znode-path.ts'
 import type { ActionOf, RestoredDataKind } from '../../plan/actions.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { readStreamToBuffer } from '../../store/bytes.ts'
-import { createNodeScriptHandler } from './node-script-handler.ts'
+import { createNodeScriptHandler } from './node-steps.ts'
 
 export const etcdDatabaseFile = `${etcdDataLocation.root}/default.etcd/member/snap/db`
 

@@ -1,7 +1,6 @@
 // Reads an agent's static list of masters, and gives it the new one.
 import { z } from 'zod'
-import type { ActionHandler } from '../../cluster/context/action-handler.ts'
-import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import type { ActionHandler, ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { masterListFile } from '../../cluster/dcos/master-files.ts'
 import { runAsRootOnNode } from '../../cluster/discovery/node.ts'
 import type { NodeName } from '../../plan/types.ts'

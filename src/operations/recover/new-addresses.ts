@@ -1,5 +1,5 @@
 // Says what a recovery at new addresses risks, and what the operator has to do for it. Pure.
-import { formatFullList, formatShortList } from '../../base/text/format-list.ts'
+import { formatFullList, formatShortList } from '../../base/text/format.ts'
 import { masterListFile } from '../../cluster/dcos/master-files.ts'
 import { dcosUnits } from '../../cluster/dcos/units.ts'
 import { taskLossRisk } from '../../plan/facts/tasks.ts'

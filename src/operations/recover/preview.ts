@@ -1,5 +1,5 @@
 // Says what a recovery brings back, and what it does not. Pure.
-import { formatFullList, formatShortList } from '../../base/text/format-list.ts'
+import { formatFullList, formatShortList } from '../../base/text/format.ts'
 import { oldInstallDir } from '../../cluster/dcos/install-script.ts'
 import { dcosUnits } from '../../cluster/dcos/units.ts'
 import { omitFalse } from '../../plan/builders.ts'

@@ -2,7 +2,7 @@
 // neither timers nor a way back.
 
 import { OperationError } from '../../base/errors.ts'
-import type { ActionHandler } from '../../cluster/context/action-handler.ts'
+import type { ActionHandler } from '../../cluster/context/cluster-context.ts'
 import { readSwapStates, runOnEachMaster, runSwapScript } from '../restore/swap/masters.ts'
 import { commitSwapScript, prepareSwapCommitScript, swapDataScript } from '../restore/swap/scripts.ts'
 

@@ -1,7 +1,6 @@
 // Stages the newest data that the survivors have saved, on every master.
 import { errorMessage, OperationError } from '../../base/errors.ts'
-import type { ActionHandler } from '../../cluster/context/action-handler.ts'
-import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import type { ActionHandler, ClusterContext } from '../../cluster/context/cluster-context.ts'
 import type { StepContext } from '../../engine/ports.ts'
 import { readPreparedLogs } from '../../formats/replicated-log/prepare-for-restore.ts'
 import { openZookeeperArchive } from '../../formats/zookeeper/open-archive.ts'

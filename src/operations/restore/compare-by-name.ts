@@ -1,5 +1,5 @@
 // Compares named things in a backup with those in the cluster, for a preview. Pure.
-import { formatCount, formatShortList } from '../../base/text/format-list.ts'
+import { formatCount, formatShortList } from '../../base/text/format.ts'
 import { toPrintableLine } from '../../base/text/one-line.ts'
 
 export interface NamedDifferences {

@@ -1,7 +1,7 @@
 // Explains after a restore where the old data is, and what the run has not restored. Pure.
 
 import { restoreTargetLabels } from '../../backup/read/restorable-text.ts'
-import { formatFullList } from '../../base/text/format-list.ts'
+import { formatFullList } from '../../base/text/format.ts'
 import { capitalize } from '../../base/text/one-line.ts'
 import { type Suggestion, suggest, toFlags } from '../../base/text/suggestion.ts'
 import { visitPlan } from '../../engine/plan-parts.ts'

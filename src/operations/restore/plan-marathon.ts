@@ -3,7 +3,7 @@
 import { buildDeployAppsPlan, selectAppsToDeploy } from '../../../runbooks/deploy-apps.ts'
 import { pinBackupObjectByName } from '../../backup/read/pinned-object.ts'
 import { refusedError } from '../../base/errors.ts'
-import { formatShortList } from '../../base/text/format-list.ts'
+import { formatShortList } from '../../base/text/format.ts'
 import { type AppOrPod, type AppsAndGroups, flattenGroupTree } from '../../clients/marathon/apps-in-groups.ts'
 import { isWithinGroup } from '../../clients/marathon/ids.ts'
 import { withEnforceRoleOfGroups } from '../../clients/marathon/rules/settings.ts'

@@ -1,7 +1,7 @@
 // Plans restores that have only ZooKeeper's client port: by path, or of everything into an empty ensemble.
 
 import { errorMessage, refusedError } from '../../base/errors.ts'
-import { formatShortList } from '../../base/text/format-list.ts'
+import { formatShortList } from '../../base/text/format.ts'
 import { toPrintableLine } from '../../base/text/one-line.ts'
 import { prefixSuggestion, type ShellCommand, type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
 import { getChroot } from '../../cluster/config/connect.ts'
@@ -43,7 +43,8 @@ export const planRestoreIntoEmptyEnsemble: RestorePlanner = withServersShown(
     async (ctx, backup, options) => {
       rejectInapplicableRestoreOptions(options, ['into', 'node'])
       const byPath = shell`dcosctl restore ${backup.backup} --only path:`
-      const [backedUp, current] = [getBackupChroot(backup), getChroot(ctx.file)]
+      const backedUp = getBackupChroot(backup)
+      const current = getChroot(ctx.file)
       if (backedUp !== current)
         throw refusedError(
           `${backup.backup} holds what was below ${formatChroot(backedUp)}, and ${ctx.file.cluster.name} now begins at ${formatChroot(current)}.`,

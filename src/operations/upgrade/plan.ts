@@ -5,7 +5,7 @@ import { buildUpgradePlan, buildUpgradeRehearsalPlan } from '../../../runbooks/u
 import { addSigningKeyNoteToPlan } from '../../backup/create/signature-notes.ts'
 import { DcosctlError, errorMessage, refusedError, usageError } from '../../base/errors.ts'
 import { redactUrl } from '../../base/redact-url.ts'
-import { formatShortList } from '../../base/text/format-list.ts'
+import { formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { fetchRegistry } from '../../clients/mesos/registry.ts'
 import { durationToSeconds, getGateTimeouts } from '../../cluster/config/time-limits.ts'

@@ -2,7 +2,7 @@
 
 import { refusedError } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
-import { formatCount } from '../../base/text/format-list.ts'
+import { formatCount } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { fetchTasksFromMaster } from '../../clients/mesos/task-records.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'

@@ -7,8 +7,7 @@ import { OperationError } from '../../base/errors.ts'
 import { dcosctlDataDirOnNode } from '../../base/node-data-dir.ts'
 import { redactUrl } from '../../base/redact-url.ts'
 import { readScript, type ScriptVariables, withVariables } from '../../base/shell/script.ts'
-import type { ActionHandler } from '../../cluster/context/action-handler.ts'
-import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import type { ActionHandler, ClusterContext } from '../../cluster/context/cluster-context.ts'
 import {
   describeScriptFailure,
   formatLastScriptOutput,

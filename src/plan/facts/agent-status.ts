@@ -1,6 +1,6 @@
 // The status of an agent in Mesos, and whether an operator caused it.
 
-import { formatShortList } from '../../base/text/format-list.ts'
+import { formatShortList } from '../../base/text/format.ts'
 import type { NodeName } from '../types.ts'
 
 /**

@@ -2,7 +2,7 @@
 // `srvr` reads the zxid and the number at different moments, and a transaction changes the tree before
 // the zxid (apache/zookeeper DataTree.processTxn). So one difference proves nothing.
 
-import { formatCount, formatFullList } from '../../base/text/format-list.ts'
+import { formatCount, formatFullList } from '../../base/text/format.ts'
 import type { NodeName } from '../types.ts'
 import {
   isMajorityGroup,

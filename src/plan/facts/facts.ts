@@ -5,7 +5,6 @@ import type { AppTaskCountBaseline } from '../checks.ts'
 import type { NodeName } from '../types.ts'
 import type { AgentStatus } from './agent-status.ts'
 import type { ScheduledReboot } from './scheduled-reboot.ts'
-import type { UnavailableMaster } from './unavailable-master.ts'
 
 /** The services that elect a leader among the masters, each independently. */
 export type ServiceWithLeader = 'zookeeper' | 'mesos' | 'marathon'
@@ -66,4 +65,13 @@ export interface EnsembleBackupSources extends Pick<ClusterFacts, 'cluster'> {
   /** The members that are in the quorum, and can't be copied. */
   readonly notCopied?: readonly NodeName[]
   readonly unavailable: readonly UnavailableMaster[]
+}
+
+export interface UnavailableMaster {
+  readonly name: NodeName
+  readonly why: string
+  /** True if SSH works, so that the master's files can be copied. */
+  readonly isReached: boolean
+  /** True if the master's ZooKeeper is in the quorum. */
+  readonly serves: boolean
 }

@@ -1,6 +1,6 @@
 // The result of comparing ZooKeeper's members: whether they have the same data, and which agree with the majority.
 
-import { formatFullList } from '../../base/text/format-list.ts'
+import { formatFullList } from '../../base/text/format.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import type { NodeName } from '../types.ts'
 import { containsQuorum, type Voter } from './quorum.ts'

@@ -1,6 +1,6 @@
 // The order in which masters are taken down: standbys first, leaders last.
 
-import { formatFullList } from '../../base/text/format-list.ts'
+import { formatFullList } from '../../base/text/format.ts'
 import type { NodeName } from '../types.ts'
 import type { ServiceWithLeader } from './facts.ts'
 

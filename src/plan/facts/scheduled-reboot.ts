@@ -1,6 +1,6 @@
 // A reboot that a host will do by itself: when it is due, and how to cancel it.
 
-import { formatUtcMinute } from '../../base/text/format-time.ts'
+import { formatUtcMinute } from '../../base/text/format.ts'
 import { type ShellCommand, shell } from '../../base/text/suggestion.ts'
 import type { NodeName } from '../types.ts'
 

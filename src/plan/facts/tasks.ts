@@ -1,5 +1,5 @@
 // What a restart of its agent does to a task, and what has become of a task afterwards.
-import { formatShortList } from '../../base/text/format-list.ts'
+import { formatShortList } from '../../base/text/format.ts'
 import type { TaskIds } from '../checks.ts'
 import type { NodeName } from '../types.ts'
 import { sanitizeName } from '../values.ts'

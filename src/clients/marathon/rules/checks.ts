@@ -202,7 +202,8 @@ function generalCheck(draft: DefinitionUnderValidation, check: DefinitionValueWi
 }
 
 function checkTimeout(draft: DefinitionUnderValidation, check: DefinitionValueWithPath): void {
-  const [timeout, interval] = [check.at('timeoutSeconds'), check.at('intervalSeconds').number ?? Infinity]
+  const timeout = check.at('timeoutSeconds')
+  const interval = check.at('intervalSeconds').number ?? Infinity
   if ((timeout.number ?? 0) >= interval)
     draft.refuse(
       timeout,

@@ -113,7 +113,9 @@ export const podContainerFieldShapes: FieldShapes = {
 const unknownSecret = 'pullConfig.secret must refer to an existing secret'
 
 export function validateAppContainer(draft: DefinitionUnderValidation): void {
-  const [cmd, args, container] = [draft.at('cmd'), draft.at('args'), draft.at('container')]
+  const cmd = draft.at('cmd')
+  const args = draft.at('args')
+  const container = draft.at('container')
   const docker = container.at('docker')
   if (cmd.isThere ? args.isThere : !args.isThere && !docker.isThere)
     draft.refuse(
@@ -166,7 +168,8 @@ function mesosEngine(draft: DefinitionUnderValidation, container: DefinitionValu
 }
 
 function checkLinuxInfo(draft: DefinitionUnderValidation, info: DefinitionValueWithPath): void {
-  const [seccomp, ipc] = [info.at('seccomp'), info.at('ipcInfo')]
+  const seccomp = info.at('seccomp')
+  const ipc = info.at('ipcInfo')
   const hasProfile = seccomp.at('profileName').isThere
   if (seccomp.at('unconfined').value === hasProfile)
     draft.refuse(
@@ -206,7 +209,8 @@ export const uriToFetchEntry = (uri: string): { readonly uri: string; readonly e
 export const invalidUriReason = 'URI has invalid syntax.'
 
 function downloads(draft: DefinitionUnderValidation): void {
-  const [uris, fetch] = [draft.at('uris'), draft.at('fetch')]
+  const uris = draft.at('uris')
+  const fetch = draft.at('fetch')
   for (const at of [...uris.items, ...pluckFieldFromEachItem(fetch.items, 'uri')])
     if (!isValidJavaUri(at.text ?? ''))
       draft.refuse(

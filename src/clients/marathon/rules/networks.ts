@@ -98,7 +98,8 @@ export function validateAppNetworks(draft: DefinitionUnderValidation): void {
       'keep one, or use "type": "MESOS"',
       issueReportedAtDefinitionRoot,
     )
-  const [mappings, old] = [draft.at('container', 'portMappings'), draft.at('container', 'docker', 'portMappings')]
+  const mappings = draft.at('container', 'portMappings')
+  const old = draft.at('container', 'docker', 'portMappings')
   if (mappings.isThere && old.items.length > 0)
     draft.refuse(
       old,
@@ -118,7 +119,8 @@ export function validateAppNetworks(draft: DefinitionUnderValidation): void {
 
 /** Converts the old field `ports` to `portDefinitions`. */
 function translatePorts(draft: DefinitionUnderValidation): void {
-  const [ports, definitions] = [draft.at('ports'), draft.at('portDefinitions')]
+  const ports = draft.at('ports')
+  const definitions = draft.at('portDefinitions')
   if (!ports.isThere) return
   const numbers = ports.items.map(({ value }) => value)
   draft.refuseRepeated(ports.items, 'ports must be unique', [])
@@ -176,7 +178,8 @@ function translateNetwork(draft: DefinitionUnderValidation): void {
     )
   if (docker.text === 'NONE')
     draft.refuse(docker, 'unsupported docker network type NONE', 'write "HOST", "BRIDGE" or "USER"', issueCausesHttp500)
-  const [name, labels] = [address.at('networkName').text, address.at('labels').value]
+  const name = address.at('networkName').text
+  const labels = address.at('labels').value
   const mode = modes.get(docker.text ?? '') ?? (name === draft.settings.bridgeName ? 'container/bridge' : 'container')
   draft.fill(networks, [
     { mode, ...(mode === 'container' && name ? { name } : {}), ...(mode !== 'host' && labels ? { labels } : {}) },
@@ -232,7 +235,8 @@ function hostPorts(draft: DefinitionUnderValidation, mappings: DefinitionValueWi
 
 function mappedPorts(draft: DefinitionUnderValidation, given: DefinitionValueWithPath): void {
   for (const mapping of given.items) checkNetworkNames(draft, mapping)
-  const [container, definitions] = [draft.at('container'), draft.at('portDefinitions')]
+  const container = draft.at('container')
+  const definitions = draft.at('portDefinitions')
   const mappings = given.isThere ? given.items.map(({ value }) => value) : [{ ...anyMapping(), name: 'default' }]
   while (container.isThere && mappings.length < definitions.items.length) mappings.push(anyMapping())
   draft.fill(container, { type: 'MESOS', volumes: [] })
@@ -302,7 +306,8 @@ export function validatePodNetworks(draft: DefinitionUnderValidation): void {
   const endpoints = getPodEndpoints(draft)
   const hasOwnAddress = networksOf(draft, 'container').length > 0
   for (const endpoint of endpoints) {
-    const [port, protocols] = [endpoint.at('containerPort'), endpoint.at('protocol')]
+    const port = endpoint.at('containerPort')
+    const protocols = endpoint.at('protocol')
     checkNetworkNames(draft, endpoint)
     if (port.isThere && networksOf(draft, 'host').length > 0)
       draft.refuse(port, 'is not allowed when using host-mode networking', 'write "hostPort"')

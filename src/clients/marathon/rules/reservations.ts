@@ -47,7 +47,8 @@ const getHostPorts = (top: Definition): readonly DefinitionValueWithPath[] => [
 
 function changesHostPorts(draft: DefinitionUnderValidation): boolean {
   const portsOf = (top: Definition) => getHostPorts(top).map(({ number = 0 }) => number)
-  const [before, wanted] = [portsOf(draft.before), portsOf(draft)]
+  const before = portsOf(draft.before)
+  const wanted = portsOf(draft)
   // In `portDefinitions`, Marathon first replaces each 0 with a port that the app had from its range.
   const [from, below] = draft.settings.servicePorts
   const spare = before.filter(port => port >= from && port < below && !wanted.includes(port))

@@ -17,7 +17,8 @@ export function getAllowedRoles(id: string, settings: MarathonSettings): readonl
 }
 
 export function validateRoles(draft: DefinitionUnderValidation): void {
-  const [role, id] = [draft.at('role'), draft.at('id').text ?? '']
+  const role = draft.at('role')
+  const id = draft.at('id').text ?? ''
   const [top] = getAncestorGroupIds(id)
   const [defaultRole, ...others] = getAllowedRoles(id, draft.settings)
   // An app in the body of a group must have the default role. An existing app may always keep its current role.

@@ -105,7 +105,8 @@ function checkLabels(draft: DefinitionUnderValidation): void {
 }
 
 export function validatePodScheduling(draft: DefinitionUnderValidation): void {
-  const [scaling, upgrade] = [draft.at('scaling'), draft.at('scheduling', 'upgrade')]
+  const scaling = draft.at('scaling')
+  const upgrade = draft.at('scheduling', 'upgrade')
   const instances = scaling.at('instances')
   if (scaling.at('kind').text !== 'fixed')
     draft.refuse(scaling, 'error.expected.jsstring', 'write "kind": "fixed"', {
@@ -128,7 +129,8 @@ function whenUnreachable(
   strategy: DefinitionValueWithPath,
   disabledFor: string | false,
 ): void {
-  const [inactive, expunge] = [strategy.at('inactiveAfterSeconds'), strategy.at('expungeAfterSeconds').number ?? 0]
+  const inactive = strategy.at('inactiveAfterSeconds')
+  const expunge = strategy.at('expungeAfterSeconds').number ?? 0
   // A pod with a persistent volume needs the exact word.
   const isMisspelled = disabledFor && draft.at('containers').isThere && strategy.text !== 'disabled'
   if (strategy.text !== undefined && !isMisspelled) {

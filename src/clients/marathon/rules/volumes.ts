@@ -132,7 +132,8 @@ export function validateAppVolumes(draft: DefinitionUnderValidation): void {
 }
 
 function checkMount(draft: DefinitionUnderValidation, volume: DefinitionValueWithPath, mustWrite: boolean): void {
-  const [path, mode] = [volume.at('containerPath'), volume.at('mode')]
+  const path = volume.at('containerPath')
+  const mode = volume.at('mode')
   if (path.text === '.' || path.text === '..') draft.refuse(path, 'is one of (.,..)', 'write a name such as "data"')
   if (mustWrite && mode.text === 'RO') draft.refuse(mode, 'does not equal RW', 'write "RW"')
 }
@@ -141,7 +142,9 @@ const fillType = (draft: DefinitionUnderValidation, info: DefinitionValueWithPat
   draft.fill(info.at('type'), info.at('profileName').isThere ? 'mount' : 'root')
 
 function persistentVolume(draft: DefinitionUnderValidation, info: DefinitionValueWithPath): void {
-  const [size, most, constraints] = [info.at('size'), info.at('maxSize'), info.at('constraints')]
+  const size = info.at('size')
+  const most = info.at('maxSize')
+  const constraints = info.at('constraints')
   const type = info.at('type').text ?? 'root'
   if (size.number === 0) draft.refuse(size, 'got 0, expected more than 0', 'write its size in MB')
   if (type === 'root' && constraints.items.length > 0)

@@ -56,7 +56,8 @@ export async function resolveSshHostSettings(
   const values = { ...login, jumpHost: lastJump && parseJumpHost(lastJump).host }
   const pathsOf = (line: SshConfigLine) =>
     line.args.map(path => expandPathTokens(path, values, token => lines.note(line, `dcosctl can't expand ${token}`)))
-  const [agentLine, knownHostsLine] = [first.get('identityagent'), first.get('userknownhostsfile')]
+  const agentLine = first.get('identityagent')
+  const knownHostsLine = first.get('userknownhostsfile')
   const identityFiles = [...lines.identityFiles].flatMap(pathsOf)
   return {
     ...values,

@@ -87,7 +87,8 @@ export async function isDigestMd5Offered(socket: Duplex, timeoutMs: number): Pro
 /** Wraps a new connection. If the login fails, the result is destroyed with an AuthFailedError. */
 export function withSaslLogin(socket: Duplex, credentials: SaslCredentials): Duplex {
   const login = logIn(credentials)
-  const [sent, received] = [new FrameSplitter(), new FrameSplitter()]
+  const sent = new FrameSplitter()
+  const received = new FrameSplitter()
   /** What the client wrote after its handshake. */
   const held: Buffer[] = []
   let hasSentHandshake = false

@@ -196,7 +196,8 @@ export class WatchedCopier {
     const hottest = [...this.#heat].sort(([, a], [, b]) => b - a).map(([path]) => path)
     for (const path of hottest.splice(this.#limits.maxZnodesAtOnce)) this.#heat.delete(path)
     const chosen: ByteString[] = []
-    let [requestRoom, responseRoom] = [maxRequestBytes, maxResponseBytes]
+    let requestRoom = maxRequestBytes
+    let responseRoom = maxResponseBytes
     for (const path of new Set([...hottest, ...this.#log.changes.keys()])) {
       if (chosen.length === this.#limits.maxZnodesAtOnce || responseRoom <= 0) break
       const requestBytes = requestBytesPerZnode + this.#client.chroot.length + path.length

@@ -2,7 +2,7 @@
 import { OperationError } from '../../../base/errors.ts'
 import { diffGroupSettings, listAppsAndPods } from '../../../clients/marathon/apps-in-groups.ts'
 import { deleteGroup, fetchGroup, type MarathonGroup, putGroupSettings } from '../../../clients/marathon/groups.ts'
-import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
+import type { ActionHandler } from '../../../cluster/context/cluster-context.ts'
 import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
 
 export const putGroupHandler: ActionHandler<'put-group'> = {

@@ -6,7 +6,7 @@ import type {
   MarathonGroupChange,
 } from '../../../../runbooks/deploy-apps.ts'
 import { refusedError } from '../../../base/errors.ts'
-import { formatCount } from '../../../base/text/format-list.ts'
+import { formatCount } from '../../../base/text/format.ts'
 import { type AppOrPod, type AppsAndGroups, diffGroupSettings } from '../../../clients/marathon/apps-in-groups.ts'
 import {
   diffDefinitionFields,

@@ -97,7 +97,8 @@ export function findBlueGreenObstacle(
   const group = getAppLabel(current, groupLabel)
   const other = all.find(({ id, definition }) => id !== living.id && getAppLabel(definition, groupLabel) === group)
   const mapped = isObject(container) ? asObjectList(container.portMappings) : []
-  const [before, after] = [getInstanceCount('app', current), getInstanceCount('app', desired)]
+  const before = getInstanceCount('app', current)
+  const after = getInstanceCount('app', desired)
   if (wanted.kind === 'pod') return 'Marathon-LB does not serve pods'
   if (![desired, current].every(isServed)) return 'Marathon-LB does not serve it: it has no label HAPROXY_GROUP'
   if (group === undefined || getAppLabel(desired, groupLabel) !== group)

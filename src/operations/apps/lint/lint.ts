@@ -1,7 +1,7 @@
 // Checks app definitions against the rules.
 
 import { usageError } from '../../../base/errors.ts'
-import type { Severity } from '../../../base/severity.ts'
+import type { Severity } from '../../../base/findings.ts'
 import { DefinitionValueWithPath } from '../../../clients/marathon/definition-node.ts'
 import { type DocumentWithSourcePositions, formatValuePath } from '../../../formats/located-text.ts'
 import { findDefinitions } from '../definitions.ts'

@@ -2,8 +2,8 @@
 
 import { isAbsolute } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import type { Severity } from '../../../base/severity.ts'
-import { formatCount } from '../../../base/text/format-list.ts'
+import type { Severity } from '../../../base/findings.ts'
+import { formatCount } from '../../../base/text/format.ts'
 import { suggest } from '../../../base/text/suggestion.ts'
 import { colourize } from '../../../base/text/terminal.ts'
 import { formatTable } from '../../../cli/table.ts'

@@ -1,6 +1,6 @@
 // Types and helpers for lint rules. To add a rule, write it in `rules/` and list it in `rules/index.ts`.
 
-import type { Severity } from '../../../base/severity.ts'
+import type { Severity } from '../../../base/findings.ts'
 import type { DefinitionValueWithPath } from '../../../clients/marathon/definition-node.ts'
 import type { MarathonAppsGroupsAndSettings } from '../../../clients/marathon/live-settings.ts'
 import type { AgentCapacity } from '../../../clients/mesos/agent-offers.ts'

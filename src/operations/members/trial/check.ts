@@ -1,7 +1,7 @@
 // The gate that runs trial starts, and what a plan says about them beforehand.
 import { Readable } from 'node:stream'
 import { errorMessage } from '../../../base/errors.ts'
-import { formatFullList } from '../../../base/text/format-list.ts'
+import { formatFullList } from '../../../base/text/format.ts'
 import type { Host } from '../../../clients/ssh/host.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'

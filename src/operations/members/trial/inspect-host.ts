@@ -2,7 +2,7 @@
 
 import { estimateScratchHeapMb } from '../../../backup/verify/trial-restore/scratch-server.ts'
 import { readScript } from '../../../base/shell/script.ts'
-import { formatBytes } from '../../../base/text/bytes.ts'
+import { formatBytes } from '../../../base/text/format.ts'
 import { runScriptOrThrow } from '../../../clients/ssh/run-or-throw.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'

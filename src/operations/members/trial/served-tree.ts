@@ -1,7 +1,7 @@
 // Compares the tree that a trial serves with the one that dcosctl reads from the same files.
 import { differingFields, readEachServedZnode } from '../../../backup/verify/trial-restore/compare-server.ts'
 import { OperationError } from '../../../base/errors.ts'
-import { formatCount } from '../../../base/text/format-list.ts'
+import { formatCount } from '../../../base/text/format.ts'
 import type { BatchClient } from '../../../clients/zookeeper/batch/client.ts'
 import { loadDataFilesInMemory } from '../../../cluster/discovery/zookeeper-copy.ts'
 import type { DataTree } from '../../../formats/zookeeper/data-tree.ts'

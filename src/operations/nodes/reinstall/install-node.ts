@@ -3,10 +3,9 @@
 import { errorMessage, OperationError, refusedError } from '../../../base/errors.ts'
 import { dcosctlDataDirOnNode } from '../../../base/node-data-dir.ts'
 import { withVariables } from '../../../base/shell/script.ts'
-import { formatFullList } from '../../../base/text/format-list.ts'
+import { formatFullList } from '../../../base/text/format.ts'
 import { suggest } from '../../../base/text/suggestion.ts'
-import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
-import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
+import { type ActionHandler, type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import {
   describeScriptFailure,
   formatLastScriptOutput,

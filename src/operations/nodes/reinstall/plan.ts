@@ -8,7 +8,7 @@ import {
   type ReinstallOptions,
 } from '../../../../runbooks/reinstall.ts'
 import { errorMessage, refusedError, usageError } from '../../../base/errors.ts'
-import { formatCount, formatFullList } from '../../../base/text/format-list.ts'
+import { formatCount, formatFullList } from '../../../base/text/format.ts'
 import { prefixSuggestion, suggest } from '../../../base/text/suggestion.ts'
 import { minDrainMesosVersion } from '../../../clients/mesos/drain.ts'
 import { fetchMesosVersion, isOlderMesosVersion } from '../../../clients/mesos/master.ts'

@@ -2,7 +2,7 @@
 
 import { errorMessage } from '../../../base/errors.ts'
 import { mapParallel } from '../../../base/parallel.ts'
-import { formatFullList, formatShortList } from '../../../base/text/format-list.ts'
+import { formatFullList, formatShortList } from '../../../base/text/format.ts'
 import { prefixSuggestion, type Suggestion, suggest } from '../../../base/text/suggestion.ts'
 import type { BatchClient } from '../../../clients/zookeeper/batch/client.ts'
 import { NoZookeeperServerError, ZookeeperRefusedError } from '../../../clients/zookeeper/session/errors.ts'

@@ -1,7 +1,7 @@
 // Finds the applications whose data a restore touches, and turns their rules into notes, edits and refusals. Pure.
 
 import { refusedError } from '../../../base/errors.ts'
-import { formatShortList } from '../../../base/text/format-list.ts'
+import { formatShortList } from '../../../base/text/format.ts'
 import { suggest, uniqueSuggestions } from '../../../base/text/suggestion.ts'
 import { isAtOrBelow } from '../../../formats/zookeeper/znode-path.ts'
 import type { ZnodeEdits } from '../../../plan/actions.ts'

@@ -1,7 +1,7 @@
 // ClickHouse. Each replicated table has a root of its own, which lists the parts of each replica. At its start, a
 // server sets aside the parts on its disk that the list lacks (ClickHouse StorageReplicatedMergeTree::checkParts).
 
-import { formatCount, formatShortList } from '../../../base/text/format-list.ts'
+import { formatCount, formatShortList } from '../../../base/text/format.ts'
 import { shell, suggest } from '../../../base/text/suggestion.ts'
 import type { Application, RestoredInstallation } from './application.ts'
 import { applicationRisks } from './risk-names.ts'

@@ -1,7 +1,7 @@
 // Kafka up to 3.9 (apache/kafka core/src/main/scala/kafka/zk/ZkData.scala). README.md says what each number guards.
 
 import { refusedError } from '../../../base/errors.ts'
-import { formatShortList } from '../../../base/text/format-list.ts'
+import { formatShortList } from '../../../base/text/format.ts'
 import { shell, suggest } from '../../../base/text/suggestion.ts'
 import type { Application, ApplicationFindings, ApplicationOptions, RestoredInstallation } from './application.ts'
 import { advanceKafkaCounters } from './kafka/counters.ts'
@@ -82,7 +82,8 @@ function refuseListOfOtherCluster(
 }
 
 function describeNewClusterId(kafka: RestoredInstallation): ApplicationFindings {
-  const [backedUp, current] = [readKafkaClusterId(kafka.backup), readKafkaClusterId(kafka.live)]
+  const backedUp = readKafkaClusterId(kafka.backup)
+  const current = readKafkaClusterId(kafka.live)
   if (current === undefined || isSameKafkaCluster(kafka) || !kafka.covers('cluster/id')) return {}
   const note = `Kafka in ${kafka.root} gets the cluster id ${backedUp} in place of ${current}. Only brokers with that id in their meta.properties start.`
   return { notes: [note] }

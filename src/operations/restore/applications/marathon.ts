@@ -40,8 +40,10 @@ const countMissing = (paths: ReadonlySet<string>, from: ReadonlySet<string>): nu
 
 function describeInstances({ backup, live }: RestoredInstallation): readonly string[] {
   if (live.size === 0) return []
-  const [backedUp, current] = [listInstances(backup), listInstances(live)]
-  const [started, ended] = [countMissing(current, backedUp), countMissing(backedUp, current)]
+  const backedUp = listInstances(backup)
+  const current = listInstances(live)
+  const started = countMissing(current, backedUp)
+  const ended = countMissing(backedUp, current)
   return omitFalse(
     started > 0 &&
       `${started} instances were started since then. Marathon will not know them and will kill their tasks.`,

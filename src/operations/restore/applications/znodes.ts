@@ -1,6 +1,6 @@
 // Picks the znodes of applications out of a tree, and finds their installations. Pure.
 
-import { formatShortList } from '../../../base/text/format-list.ts'
+import { formatShortList } from '../../../base/text/format.ts'
 import { formatHex } from '../../../formats/zookeeper/damage.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import { znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
@@ -11,7 +11,8 @@ export const joinZnodePath = (root: string, below: string): string =>
 
 /** True if the path matches the pattern, or leads to paths that do. */
 export function leadsToPattern(path: string, pattern: string): boolean {
-  const [names, wanted] = [path.split('/'), pattern.split('/')]
+  const names = path.split('/')
+  const wanted = pattern.split('/')
   return names.length <= wanted.length && names.every((name, at) => wanted[at] === '*' || wanted[at] === name)
 }
 
@@ -88,7 +89,8 @@ export class ApplicationZnodeCollector {
   /** @param read called only if the znode is kept */
   add(path: string, read: () => ApplicationZnode): void {
     for (const { 1: name = '', index } of path.matchAll(this.#ownedNames)) {
-      const [root, below] = [path.slice(0, index) || '/', path.slice(index + 1)]
+      const root = path.slice(0, index) || '/'
+      const below = path.slice(index + 1)
       if (!this.#wantsRoot(root)) continue
       for (const application of this.#byOwnedName.get(name) ?? []) {
         const roots = this.#found.get(application)

@@ -3,11 +3,10 @@
 import { OperationError } from '../../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../../base/parallel.ts'
 import { readScript } from '../../../base/shell/script.ts'
-import { formatCount, formatShortList } from '../../../base/text/format-list.ts'
+import { formatCount, formatShortList } from '../../../base/text/format.ts'
 import { suggest } from '../../../base/text/suggestion.ts'
 import { runScriptOrThrow } from '../../../clients/ssh/run-or-throw.ts'
-import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
-import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
+import { type ActionHandler, type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import {
   calicoDockerPluginUnit,
   calicoEnabledFile,

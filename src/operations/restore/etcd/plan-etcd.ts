@@ -2,7 +2,7 @@
 import { buildRestoreEtcdPlan } from '../../../../runbooks/restore-etcd.ts'
 import { pinFirstBackupObjectOfKind } from '../../../backup/read/pinned-object.ts'
 import { errorMessage } from '../../../base/errors.ts'
-import { formatCount } from '../../../base/text/format-list.ts'
+import { formatCount } from '../../../base/text/format.ts'
 import { formatDuration } from '../../../cluster/config/duration.ts'
 import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'

@@ -3,9 +3,9 @@
 import { readV2KeysFromEtcdArchive } from '../../../backup/objects/etcd.ts'
 import { openBackupObjectPinnedByDigest } from '../../../backup/read/open-pinned-object.ts'
 import { readScript } from '../../../base/shell/script.ts'
-import { formatCount } from '../../../base/text/format-list.ts'
+import { formatCount } from '../../../base/text/format.ts'
 import { runScriptOrThrow } from '../../../clients/ssh/run-or-throw.ts'
-import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
+import type { ActionHandler } from '../../../cluster/context/cluster-context.ts'
 import type { EtcdV2Key } from '../../../formats/etcd/v2-keys.ts'
 
 const script = readScript(import.meta, 'scripts/write-v2-keys.sh')

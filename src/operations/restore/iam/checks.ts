@@ -1,6 +1,6 @@
 // The checks before and after a restore of the IAM database.
 
-import { formatCount } from '../../../base/text/format-list.ts'
+import { formatCount } from '../../../base/text/format.ts'
 import { suggest } from '../../../base/text/suggestion.ts'
 import { buildNodeLogsCommand } from '../../../cluster/dcos/units.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'

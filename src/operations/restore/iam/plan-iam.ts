@@ -3,7 +3,7 @@
 import { buildRestoreIamPlan } from '../../../../runbooks/restore-iam.ts'
 import { pinFirstBackupObjectOfKind } from '../../../backup/read/pinned-object.ts'
 import { errorMessage, refusedError } from '../../../base/errors.ts'
-import { formatCount } from '../../../base/text/format-list.ts'
+import { formatCount } from '../../../base/text/format.ts'
 import { suggest } from '../../../base/text/suggestion.ts'
 import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'

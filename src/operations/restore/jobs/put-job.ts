@@ -16,8 +16,7 @@ import {
   metronomeJobsSchema,
   sendJobChange,
 } from '../../../clients/metronome/metronome.ts'
-import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
-import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
+import type { ActionHandler, ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { findMetronomeLeader } from '../../../cluster/discovery/metronome.ts'
 import type { PinnedBackupObject } from '../../../plan/actions.ts'
 

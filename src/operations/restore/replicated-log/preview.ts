@@ -1,5 +1,5 @@
 // Describes what a restore of the replicated logs would change.
-import { formatShortList } from '../../../base/text/format-list.ts'
+import { formatShortList } from '../../../base/text/format.ts'
 import { diffRegistries, registryWithoutAgents } from '../../../formats/replicated-log/compare-registries.ts'
 import { isSameAgent, listAgentsOutOfService } from '../../../formats/replicated-log/out-of-service.ts'
 import type { PreparedLogs } from '../../../formats/replicated-log/prepare-for-restore.ts'
@@ -70,7 +70,8 @@ function describeRegistry(taken: string, backup: RegistrySummary, current: Curre
 
 function describeAgentChanges({ agents, gone }: RegistrySummary, current: RegistrySummary): readonly string[] {
   const idsOf = (list: readonly { readonly id: string }[]) => new Set(list.map(({ id }) => id))
-  const [backedUp, live] = [idsOf(agents), idsOf(current.agents)]
+  const backedUp = idsOf(agents)
+  const live = idsOf(current.agents)
   const missing = [...live].filter(id => !backedUp.has(id))
   const returning = agents.filter(({ id }) => !live.has(id))
   const pardoned = [...idsOf(current.gone)].filter(id => !idsOf(gone).has(id))
@@ -78,7 +79,8 @@ function describeAgentChanges({ agents, gone }: RegistrySummary, current: Regist
     const working = idsOf(other.filter(({ deactivated }) => !deactivated))
     return list.flatMap(({ id, hostname, deactivated }) => (deactivated && working.has(id) ? [hostname] : []))
   }
-  const [deactivated, activated] = [listSetAside(agents, current.agents), listSetAside(current.agents, agents)]
+  const deactivated = listSetAside(agents, current.agents)
+  const activated = listSetAside(current.agents, agents)
   return omitFalse(
     missing.length + returning.length === 0
       ? `The registry has the same ${live.size} agents as now.`

@@ -1,9 +1,8 @@
 // Stages replicated logs from a backup, or empty ones, next to the masters' current logs.
 
 import { openBackupObjectPinnedByDigest } from '../../../backup/read/open-pinned-object.ts'
-import { formatBytes } from '../../../base/text/bytes.ts'
-import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
-import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
+import { formatBytes } from '../../../base/text/format.ts'
+import type { ActionHandler, ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import type { StepContext } from '../../../engine/ports.ts'
 import { type PreparedLogs, readPreparedLogs } from '../../../formats/replicated-log/prepare-for-restore.ts'
 import type { ActionOf } from '../../../plan/actions.ts'

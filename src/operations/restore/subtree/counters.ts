@@ -1,8 +1,7 @@
 // Plans and describes the restore of sequence counters. ZooKeeper has no request that sets one: it rises by one step
 // for each child that is created, so a high counter takes hours.
 
-import { formatBytes } from '../../../base/text/bytes.ts'
-import { formatCount, formatShortList } from '../../../base/text/format-list.ts'
+import { formatBytes, formatCount, formatShortList } from '../../../base/text/format.ts'
 import { formatRoughDuration } from '../../../cli/progress/durations.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import { znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'

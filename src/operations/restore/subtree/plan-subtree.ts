@@ -49,7 +49,8 @@ export async function planSubtreeRestore(
   rejectInapplicableRestoreOptions(options, ['node'])
   const path = validateZnodePath('--only path:', only.path)
   const to = into === undefined ? path : validateZnodePath('--into ', into)
-  const [backupChroot, chroot] = [getBackupChroot(backup), getChroot(ctx.file)]
+  const backupChroot = getBackupChroot(backup)
+  const chroot = getChroot(ctx.file)
   refuseProtectedPaths(path, to, backupChroot, chroot)
   const { source, object } = await findZookeeperObject(ctx, backup, options)
   const skipping = options.skipCountersAbove === undefined ? {} : { skipCountersAbove: options.skipCountersAbove }

@@ -1,6 +1,6 @@
 // Describes what the restore of a subtree would change.
 
-import { formatCount, formatShortList } from '../../../base/text/format-list.ts'
+import { formatCount, formatShortList } from '../../../base/text/format.ts'
 import { shellQuoteIfNeeded } from '../../../base/text/shell-quote.ts'
 import type { BatchClient } from '../../../clients/zookeeper/batch/client.ts'
 import { walkZnodes } from '../../../clients/zookeeper/walk/walk.ts'

@@ -1,6 +1,6 @@
 // Checks that a restored subtree matches the backup.
 
-import { formatShortList } from '../../../base/text/format-list.ts'
+import { formatShortList } from '../../../base/text/format.ts'
 import { suggest } from '../../../base/text/suggestion.ts'
 import { withBatchClient } from '../../../cluster/discovery/zookeeper-batch-client.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'

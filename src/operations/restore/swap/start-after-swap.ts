@@ -2,8 +2,7 @@
 
 import { errorMessage, OperationError } from '../../../base/errors.ts'
 import { disarmRestartTimer } from '../../../clients/ssh/restart-timer.ts'
-import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
-import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
+import type { ActionHandler, ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import type { StepContext } from '../../../engine/ports.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 import type { NodeName } from '../../../plan/types.ts'

@@ -2,8 +2,7 @@
 
 import { withVariables } from '../../../base/shell/script.ts'
 import { armRestartTimer } from '../../../clients/ssh/restart-timer.ts'
-import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
-import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
+import type { ActionHandler, ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import type { StepContext } from '../../../engine/ports.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { readSwapStates, runOnEachMaster, runSwapScript } from './masters.ts'

@@ -3,7 +3,7 @@
 import { buildEnsembleMemberRebuildPlan } from '../../../../runbooks/rebuild-zookeeper.ts'
 import { buildRestoreEnsemblePlan } from '../../../../runbooks/restore-zookeeper.ts'
 import { DcosctlError, errorMessage, refusedError } from '../../../base/errors.ts'
-import { formatFullList } from '../../../base/text/format-list.ts'
+import { formatFullList } from '../../../base/text/format.ts'
 import { type Suggestion, shell, suggest } from '../../../base/text/suggestion.ts'
 import { NodeUnreachableError } from '../../../clients/ssh/errors.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'

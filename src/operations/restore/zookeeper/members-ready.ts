@@ -2,8 +2,7 @@
 
 import { errorMessage } from '../../../base/errors.ts'
 import { PortClosedError } from '../../../clients/ssh/errors.ts'
-import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
-import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
+import type { ActionHandler, ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
 import { getZookeeperServerSettings } from '../../../cluster/context/kind.ts'
 import { inspectMemberHost } from '../../../cluster/discovery/ensemble.ts'

@@ -1,5 +1,5 @@
 // Counts and describes what a restore of all of ZooKeeper would change.
-import { formatFullList, formatShortList } from '../../../base/text/format-list.ts'
+import { formatFullList, formatShortList } from '../../../base/text/format.ts'
 import { formatRoughDuration } from '../../../cli/progress/durations.ts'
 import { formatDuration } from '../../../cluster/config/duration.ts'
 import { formatHex } from '../../../formats/zookeeper/damage.ts'
@@ -118,7 +118,8 @@ export async function countTreeRestoreChanges(backup: DataTree, current: DataTre
   const changes = { created: emptyCount(), set: emptyCount(), deleted: emptyCount() }
   // Pass the backup as the second tree: that one is read in fewer passes, and the store may be remote.
   for await (const { path, change, before, after } of diffDataTrees(current, backup, isRestored)) {
-    const [isNow, isThen] = [before?.isEphemeral === false, after?.isEphemeral === false]
+    const isNow = before?.isEphemeral === false
+    const isThen = after?.isEphemeral === false
     if (isNow && isThen) {
       if (change !== 'stat') add(changes.set, path)
     } else if (isNow || isThen) {

@@ -1,6 +1,6 @@
 // Stages an empty data folder next to the data of one ZooKeeper server.
 
-import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
+import type { ActionHandler } from '../../../cluster/context/cluster-context.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 import { type FileToStage, probeStagedDataOnMasters, stageDataOnMasters } from '../swap/stage-data.ts'
 

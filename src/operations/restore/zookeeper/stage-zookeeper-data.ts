@@ -2,10 +2,9 @@
 
 import { openBackupObjectPinnedByDigest } from '../../../backup/read/open-pinned-object.ts'
 import { OperationError } from '../../../base/errors.ts'
-import { formatBytes } from '../../../base/text/bytes.ts'
+import { formatBytes } from '../../../base/text/format.ts'
 import { ScriptFailedError } from '../../../clients/ssh/errors.ts'
-import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
-import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
+import type { ActionHandler, ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { getZookeeperServerSettings } from '../../../cluster/context/kind.ts'
 import type { StepContext } from '../../../engine/ports.ts'
 import { maxZxid } from '../../../formats/zookeeper/choose-files.ts'

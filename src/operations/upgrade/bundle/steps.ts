@@ -2,8 +2,7 @@
 
 import { OperationError, refusedError } from '../../../base/errors.ts'
 import { readScript, withVariables } from '../../../base/shell/script.ts'
-import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
-import { bootstrapHostName } from '../../../cluster/context/cluster-context.ts'
+import { type ActionHandler, bootstrapHostName } from '../../../cluster/context/cluster-context.ts'
 import {
   describeScriptFailure,
   formatLastScriptOutput,

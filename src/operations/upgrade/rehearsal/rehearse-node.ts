@@ -5,8 +5,7 @@ import { readScript, withVariables } from '../../../base/shell/script.ts'
 import type { Host } from '../../../clients/ssh/host.ts'
 import { findRunningStep, getNodeStepState, removeNodeStep, startNodeStep } from '../../../clients/ssh/node-step.ts'
 import { getStepFoldersAndUnit } from '../../../clients/ssh/step-name.ts'
-import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
-import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
+import type { ActionHandler, ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import {
   describeScriptFailure,
   getNodeStepName,

@@ -1,7 +1,7 @@
 // Lists all problems that a rehearsal has found.
 
 import { DcosctlError } from '../../../base/errors.ts'
-import { formatCount, formatShortList } from '../../../base/text/format-list.ts'
+import { formatCount, formatShortList } from '../../../base/text/format.ts'
 import { type Suggestion, suggest, uniqueSuggestions } from '../../../base/text/suggestion.ts'
 import { defaultWrapColumns, formatBulletPoints, wrapText } from '../../../base/text/wrap.ts'
 import type { CommandReport } from '../../../cli/base-command.ts'

@@ -1,6 +1,6 @@
 // The events of a run, for machines.
 import { expect, test } from 'vitest'
-import { createJsonRenderer } from '../../../../src/cli/progress/json-renderer.ts'
+import { createJsonRenderer } from '../../../../src/cli/progress/renderer.ts'
 import { recordedRun } from './recorded-run.ts'
 
 function linesOf(from: number): readonly string[] {

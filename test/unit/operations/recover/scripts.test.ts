@@ -15,8 +15,11 @@ import {
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
 import { readScript } from '../../../../src/base/shell/script.ts'
-import { buildHoldScript, buildReleaseScript } from '../../../../src/operations/recover/hold-services.ts'
-import { buildPrepareFoldersScript } from '../../../../src/operations/recover/prepare-folders.ts'
+import {
+  buildHoldScript,
+  buildPrepareFoldersScript,
+  buildReleaseScript,
+} from '../../../../src/operations/recover/node-steps.ts'
 import { buildRestoreFileScript } from '../../../../src/operations/recover/restore-master-files.ts'
 import { type HeldService, heldServices } from '../../../../src/plan/actions.ts'
 import { unless } from '../../../utils/needs.ts'

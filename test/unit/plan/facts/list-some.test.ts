@@ -1,6 +1,6 @@
 // Lists of nodes are short enough to be read.
 import { expect, test } from 'vitest'
-import { formatFullList, formatShortList } from '../../../../src/base/text/format-list.ts'
+import { formatFullList, formatShortList } from '../../../../src/base/text/format.ts'
 
 test('up to five are named, more are counted', () => {
   expect(formatShortList([])).toBe('')

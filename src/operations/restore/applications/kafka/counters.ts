@@ -48,7 +48,8 @@ export function advanceKafkaCounters(
 
 function advanceControllerEpoch(kafka: RestoredInstallation): Counter | undefined {
   const path = 'controller_epoch'
-  const [backedUp, current] = [readControllerEpoch(kafka.backup), readControllerEpoch(kafka.live)]
+  const backedUp = readControllerEpoch(kafka.backup)
+  const current = readControllerEpoch(kafka.live)
   const isCurrent = isLiveKafkaCurrent(kafka)
   if (!kafka.covers(path) || !kafka.backup.has(path) || (isCurrent && kafka.how === 'merge')) return undefined
   const next = Math.max(backedUp ?? 0, current ?? 0) + kafkaEpochMargin

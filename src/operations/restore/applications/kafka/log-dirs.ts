@@ -4,7 +4,7 @@
 import { dirname } from 'node:path/posix'
 import { refusedError } from '../../../../base/errors.ts'
 import { readScript } from '../../../../base/shell/script.ts'
-import { formatShortList } from '../../../../base/text/format-list.ts'
+import { formatShortList } from '../../../../base/text/format.ts'
 import { type Suggestion, suggest } from '../../../../base/text/suggestion.ts'
 import type { Host } from '../../../../clients/ssh/host.ts'
 import { runScriptOrThrow } from '../../../../clients/ssh/run-or-throw.ts'

@@ -1,6 +1,6 @@
 // Names the settings of Kafka that a restore takes back, and finds those with which brokers would delete messages.
 
-import { formatCount, formatShortList } from '../../../../base/text/format-list.ts'
+import { formatCount, formatShortList } from '../../../../base/text/format.ts'
 import { type ShellCommand, shell, suggest } from '../../../../base/text/suggestion.ts'
 import { omitFalse } from '../../../../plan/builders.ts'
 import type { ApplicationFindings, ApplicationOptions, ApplicationRisk, RestoredInstallation } from '../application.ts'
@@ -135,7 +135,8 @@ function readTopicSettings(
   keepsMessages: boolean,
 ): TopicSettings | undefined {
   const { live, covers } = kafka
-  const [path, topicPath] = [`config/topics/${topic}`, `brokers/topics/${topic}`]
+  const path = `config/topics/${topic}`
+  const topicPath = `brokers/topics/${topic}`
   if (!covers(path) && !covers(topicPath)) return undefined
   // Kafka writes this znode for every topic, so one that only the backup has was lost.
   const hasDefaults = !live.has(path) && !kafka.backup.has(path) && live.has(topicPath)

@@ -1,6 +1,6 @@
 // Plans all topics of a Kafka cluster, and says which vanish and where the leaders come from.
 
-import { formatCount, formatShortList } from '../../../../base/text/format-list.ts'
+import { formatCount, formatShortList } from '../../../../base/text/format.ts'
 import { prefixSuggestion, suggest } from '../../../../base/text/suggestion.ts'
 import type { ZnodeEdits } from '../../../../plan/actions.ts'
 import { omitFalse } from '../../../../plan/builders.ts'

@@ -2,8 +2,8 @@
 // @module-tag heavy
 import { beforeEach, describe, expect, test } from 'vitest'
 import type { ClusterContext } from '../../../../../src/cluster/context/cluster-context.ts'
+import { removeAppHandler } from '../../../../../src/operations/apps/deploy/change-app.ts'
 import { putAppHandler } from '../../../../../src/operations/apps/deploy/put-app.ts'
-import { removeAppHandler } from '../../../../../src/operations/apps/deploy/remove-app.ts'
 import type { Action, PinnedBackupObject } from '../../../../../src/plan/actions.ts'
 import { type FakeMarathon, fakeMarathon, withServices } from '../../../../utils/fake-apps.ts'
 import { fakeContext } from '../../../../utils/fake-world.ts'

@@ -1,5 +1,13 @@
-// A problem that a check found on a node, and its severity.
-import type { Severity } from './severity.ts'
+// What a check has found on a node, and how severe it is. The levels are named as in SARIF.
+
+const severities = ['note', 'warning', 'error'] as const
+export type Severity = (typeof severities)[number]
+
+export const isSeverityAtLeast = (severity: Severity, least: Severity): boolean =>
+  severities.indexOf(severity) >= severities.indexOf(least)
+
+/** A sort comparator that puts the highest severity first. */
+export const compareWorstFirst = (a: Severity, b: Severity): number => severities.indexOf(b) - severities.indexOf(a)
 
 interface DetailedProblem {
   readonly says: string

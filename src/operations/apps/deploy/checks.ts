@@ -1,7 +1,8 @@
-// Checks that Marathon-LB sends traffic to one app, and no longer to the drained one.
+// The gates of a deployment: the apps run, Marathon-LB sends them traffic, and the operator agrees to a canary.
 
 import { OperationError } from '../../../base/errors.ts'
-import { formatShortList } from '../../../base/text/format-list.ts'
+import { formatShortList } from '../../../base/text/format.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
 import type { HttpService } from '../../../clients/http/service.ts'
 import { fetchRunningTasks } from '../../../clients/marathon/apps.ts'
 import {
@@ -10,10 +11,24 @@ import {
   hasOldHaproxyProcess,
   isHaproxyServerForTask,
 } from '../../../clients/marathon/load-balancer.ts'
+import { describeUnhealthyApps } from '../../../clients/marathon/unhealthy-apps.ts'
 import { type ClusterContext, createNodeServiceHttpClient } from '../../../cluster/context/cluster-context.ts'
 import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
 import { discoverAgents } from '../../../cluster/discovery/mesos-leader.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
+
+export const appsDeployedAndHealthyCheck: GateCheck<'apps-settled'> = async ({ apps, pods }, ctx) => {
+  const { marathon } = await findMarathonLeader(ctx)
+  const problems = await describeUnhealthyApps(marathon, { apps, pods })
+  const wanted = 'all instances healthy, no deployment running'
+  if (problems.length === 0) return { well: true, saw: `${apps.length + pods.length} running`, wanted }
+  return {
+    well: false,
+    saw: formatShortList(problems, '; '),
+    wanted,
+    remedy: suggest`find out why:  dcos marathon app show ID`,
+  }
+}
 
 type Tasks = Awaited<ReturnType<typeof fetchRunningTasks>>
 
@@ -73,3 +88,10 @@ async function readTraffic(balancer: HttpService, to: Tasks, from: Tasks) {
 
 const findTaskServers = (servers: readonly HaproxyServer[], { host, ports }: Tasks[number]): readonly HaproxyServer[] =>
   servers.filter(server => ports.some(port => isHaproxyServerForTask(server, host, port)))
+
+export const waitForCanaryApprovalCheck: GateCheck<'operator-agrees'> = async ({ app, canary, instances, of }) => ({
+  well: false,
+  saw: `${instances} of ${of} instances run the new version, as ${canary}`,
+  wanted: 'your decision',
+  remedy: suggest`or return to the old one:  dcosctl run abandon --reason '…' && dcosctl apps rollback ${app}`,
+})

@@ -1,0 +1,107 @@
+// The steps that scale, roll back and remove one app.
+
+import { OperationError } from '../../../base/errors.ts'
+import {
+  deleteAppOrPod,
+  fetchCurrentDefinition,
+  fetchDefinitionAtVersion,
+  findDeploymentsAffecting,
+  rollBackDeployment,
+  setAppInstanceCount,
+  switchAppToStoredVersion,
+} from '../../../clients/marathon/apps.ts'
+import { diffDefinitionFields, getInstanceCount } from '../../../clients/marathon/definition.ts'
+import type { ActionHandler, ClusterContext } from '../../../cluster/context/cluster-context.ts'
+import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
+import type { ActionOf } from '../../../plan/actions.ts'
+import { waitForAppDeployments } from './follow-deployment.ts'
+import { formatAppChangedSincePlanMessage, getDefinitionVersion } from './put-app.ts'
+import { blueGreenReplacedVersionLabel, getAppLabel } from './side-by-side.ts'
+
+export const scaleAppHandler: ActionHandler<'scale-app'> = {
+  async probe({ id, instances, was }, ctx) {
+    const { marathon } = await findMarathonLeader(ctx)
+    const current = await fetchCurrentDefinition(marathon, 'app', id)
+    const underWay = await findDeploymentsAffecting(marathon, 'app', id)
+    if (!current) return { unclear: `${id} is not there any more` }
+    if (getInstanceCount('app', current) === instances) return underWay.length > 0 ? 'under-way' : 'in-place'
+    if (was !== null && getDefinitionVersion(current) !== was)
+      return { unclear: formatAppChangedSincePlanMessage(id, was, getDefinitionVersion(current)) }
+    return 'absent'
+  },
+
+  async perform(action, ctx, stepContext) {
+    const { id, instances } = action
+    const { marathon } = await findMarathonLeader(ctx)
+    const current = await fetchCurrentDefinition(marathon, 'app', id)
+    if (current && getInstanceCount('app', current) !== instances)
+      stepContext.log(`deployment ${await setAppInstanceCount(marathon, current, instances)}`)
+    await waitForAppDeployments(ctx, action, stepContext)
+    const live = await fetchCurrentDefinition(marathon, 'app', id)
+    if (!live || getInstanceCount('app', live) !== instances)
+      throw new OperationError(`${id} was not scaled to ${instances}`)
+    return `${id} has ${instances} instances`
+  },
+}
+
+export const rollBackAppVersionHandler: ActionHandler<'return-to-version'> = {
+  async probe(action, ctx) {
+    const { isThere, underWay } = await readState(action, ctx)
+    if (!isThere) return 'absent'
+    return underWay.length > 0 ? 'under-way' : 'in-place'
+  },
+
+  async perform(action, ctx, stepContext) {
+    const { id, version } = action
+    const { marathon, isThere, underWay } = await readState(action, ctx)
+    if (!isThere && underWay.length > 0) {
+      // Roll back the abandoned deployment first: Marathon refuses a new one until it ends.
+      for (const deployment of underWay) await rollBackDeployment(marathon, deployment)
+      await waitForAppDeployments(ctx, action, stepContext)
+    }
+    if (!(await readState(action, ctx)).isThere)
+      stepContext.log(`deployment ${await switchAppToStoredVersion(marathon, id, version)}`)
+    await waitForAppDeployments(ctx, action, stepContext)
+    if (!(await readState(action, ctx)).isThere) throw new OperationError(`${id} did not return to version ${version}`)
+    return `${id} is as in version ${version}`
+  },
+}
+
+async function readState({ id, version }: ActionOf<'return-to-version'>, ctx: ClusterContext) {
+  const { marathon } = await findMarathonLeader(ctx)
+  const current = await fetchCurrentDefinition(marathon, 'app', id)
+  const underWay = await findDeploymentsAffecting(marathon, 'app', id)
+  if (!current) throw new OperationError(`${id} is not there any more`)
+  const isThere =
+    getDefinitionVersion(current) === version ||
+    diffDefinitionFields('app', await fetchDefinitionAtVersion(marathon, id, version), current).length === 0
+  return { marathon, isThere, underWay }
+}
+
+export const removeAppHandler: ActionHandler<'remove-app'> = {
+  async probe({ kind, id, was }, ctx) {
+    const { marathon } = await findMarathonLeader(ctx)
+    const current = await fetchCurrentDefinition(marathon, kind, id)
+    const underWay = await findDeploymentsAffecting(marathon, kind, id)
+    if (!current) return underWay.length > 0 ? 'under-way' : 'in-place'
+    const isExpected =
+      was === null
+        ? getAppLabel(current, blueGreenReplacedVersionLabel) !== undefined
+        : getDefinitionVersion(current) === was
+    if (isExpected) return 'absent'
+    return { unclear: formatAppChangedSincePlanMessage(id, was, getDefinitionVersion(current)) }
+  },
+
+  async perform(action, ctx, stepContext) {
+    const { kind, id } = action
+    const { marathon } = await findMarathonLeader(ctx)
+    if (await fetchCurrentDefinition(marathon, kind, id)) {
+      const deployment = await deleteAppOrPod(marathon, kind, id)
+      stepContext.log(`deployment ${deployment}`)
+    }
+    await waitForAppDeployments(ctx, action, stepContext)
+    if (await fetchCurrentDefinition(marathon, kind, id))
+      throw new OperationError(`${id} is still there after its removal was deployed`)
+    return `${id} is deleted`
+  },
+}

@@ -1,0 +1,87 @@
+// The steps of a recovery that are one script on one node.
+import { readScript, withVariables } from '../../base/shell/script.ts'
+import { escapeUnitName } from '../../clients/ssh/step-name.ts'
+import type { ActionHandler, ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { probeNodeScript, runNodeScriptOrThrow } from '../../cluster/context/node-script.ts'
+import { clusterIdFile } from '../../cluster/dcos/master-files.ts'
+import { getHoldFile } from '../../cluster/dcos/recovery-hold.ts'
+import {
+  defaultMesosMasterDataLocation,
+  etcdDataLocation,
+  iamDataLocation,
+  zookeeperDataLocation,
+} from '../../cluster/dcos/service-data.ts'
+import { agentUnitsThatReadClusterId, dcosUnits, setupUnit } from '../../cluster/dcos/units.ts'
+import { fetchNodeStatus } from '../../cluster/discovery/node.ts'
+import type { EngineActionHandler } from '../../engine/ports.ts'
+import { type ActionOf, heldServices } from '../../plan/actions.ts'
+import type { ActionData, NodeName } from '../../plan/types.ts'
+
+/** The script must be safe to repeat. Its last line of output is the step's evidence. */
+export const createNodeScriptHandler = <A extends ActionData & { readonly node: NodeName }>(
+  buildScript: (action: A, ctx: ClusterContext, run: string) => string | Promise<string>,
+): EngineActionHandler<A, ClusterContext> => ({
+  probe: probeNodeScript,
+
+  async perform(action, ctx, stepContext) {
+    const script = await buildScript(action, ctx, stepContext.run)
+    const printed = await runNodeScriptOrThrow(ctx, { node: action.node, script, says: 'script' }, stepContext)
+    return printed.at(-1) ?? 'done'
+  },
+})
+
+export const buildHoldScript = ({ hadClusterId }: ActionOf<'hold-master'>, clusterId: string, run: string): string =>
+  withVariables(readScript(import.meta, 'scripts/hold.sh'), {
+    clusterIdFile: `/${clusterIdFile}`,
+    wanted: clusterId,
+    planned: hadClusterId ?? '',
+    run,
+    holds: heldServices.map(getHoldFile).join(' '),
+    zookeeperHold: getHoldFile('zookeeper'),
+    units: [...heldServices.map(service => `${dcosUnits[service]}.service`), setupUnit].join(' '),
+  })
+
+export const holdMasterHandler: ActionHandler<'hold-master'> = createNodeScriptHandler((action, { file }, run) =>
+  buildHoldScript(action, file.cluster.id, run),
+)
+
+export const buildReleaseScript = ({ services }: ActionOf<'release-services'>): string =>
+  withVariables(readScript(import.meta, 'scripts/release.sh'), { holds: services.map(getHoldFile).join(' ') })
+
+export const releaseServicesHandler: ActionHandler<'release-services'> = createNodeScriptHandler(buildReleaseScript)
+
+const databases = { iam: iamDataLocation, etcd: etcdDataLocation } as const
+
+export const buildPrepareFoldersScript = ({ startsEmpty }: ActionOf<'prepare-data-folders'>, run: string): string =>
+  withVariables(readScript(import.meta, 'scripts/prepare-folders.sh'), {
+    zookeeperUnit: zookeeperDataLocation.unit,
+    zookeeperRoot: zookeeperDataLocation.root,
+    mesosUnit: defaultMesosMasterDataLocation.unit,
+    databases: startsEmpty.map(name => `${databases[name].unit}:${databases[name].root}`).join(' '),
+    aside: `.dcosctl-restore-${escapeUnitName(run)}`,
+    moveAsideScript: readScript(import.meta, 'scripts/move-aside.sh'),
+  })
+
+export const prepareDataFoldersHandler: ActionHandler<'prepare-data-folders'> = createNodeScriptHandler(
+  (action, _, run) => buildPrepareFoldersScript(action, run),
+)
+
+const resetScriptHandler = createNodeScriptHandler<ActionOf<'reset-cluster-id'>>((_, { file }, run) =>
+  withVariables(readScript(import.meta, 'scripts/reset-cluster-id.sh'), {
+    clusterIdFile: `/${clusterIdFile}`,
+    clusterId: file.cluster.id,
+    run,
+    units: agentUnitsThatReadClusterId.join(' '),
+  }),
+)
+
+export const resetClusterIdHandler: ActionHandler<'reset-cluster-id'> = {
+  /** Asks the agent now, because it takes the temporary id whenever one of those units restarts. */
+  async probe(action, ctx, stepContext) {
+    const step = await resetScriptHandler.probe(action, ctx, stepContext)
+    if (step !== 'absent') return step
+    const { clusterId = ctx.file.cluster.id } = await fetchNodeStatus(ctx, action.node)
+    return clusterId === ctx.file.cluster.id ? 'in-place' : 'absent'
+  },
+  perform: resetScriptHandler.perform,
+}
