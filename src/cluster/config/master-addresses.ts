@@ -56,7 +56,8 @@ export async function changeMasterAddresses(
   const text = changes.reduceRight((edited, { name, index, to }) => {
     const node = document.getIn(['masters', index, 'address'], true)
     if (!isScalar(node) || !node.range) return refuse(new OperationError(`the address of ${name} is an alias`))
-    return edited.slice(0, node.range[0]) + to + edited.slice(node.range[1])
+    const quote = /^['"]?/.exec(before.slice(node.range[0]))?.[0]
+    return edited.slice(0, node.range[0]) + quote + to + quote + edited.slice(node.range[1])
   }, before)
   const parsed = parseClusterFile(text)
   if ('findings' in parsed)

@@ -31,7 +31,9 @@ export function findOverlayMismatch(
   recorded: OverlayAgent | undefined,
   addresses: readonly string[],
 ): string | undefined {
-  return agent.overlays.flatMap(({ info, subnet, backend }) => {
+  // An agent that has just started reports none yet, but its bridges are there.
+  const overlays = agent.overlays.length > 0 ? agent.overlays : (recorded?.overlays ?? [])
+  return overlays.flatMap(({ info, subnet, backend }) => {
     const given = recorded?.overlays.find(overlay => overlay.info.name === info.name)
     if (!given) return [`uses ${subnet ?? info.name}, of which the master has no record`]
     if (subnet !== given.subnet) return [`uses ${subnet}, not ${given.subnet}`]

@@ -29,10 +29,13 @@ export async function requireNewCertificates(
   former: readonly string[],
 ): Promise<readonly NodeName[]> {
   // A new machine may also have got the old address of another master.
-  const old = former.length > 0 ? [...former, ...ctx.file.masters.map(({ address }) => address)] : []
+  const old = [...former, ...ctx.file.masters.map(({ address }) => address)]
   const masters = await Promise.all(
     ctx.file.masters.map(async ({ name, address }) => {
-      const paths = (backedUp.find(({ node }) => node === name)?.files ?? [])
+      const files = backedUp.find(({ node }) => node === name)?.files ?? []
+      // Masters that have only swapped their addresses leave no former one.
+      const mayHaveMoved = former.length > 0 || !files.some(({ bytes }) => hasCertificateFor(bytes, address))
+      const paths = (mayHaveMoved ? files : [])
         .filter(({ bytes }) => old.some(each => hasCertificateFor(bytes, each)) && !hasCertificateFor(bytes, address))
         .map(({ path }) => `/${path}`)
       const options = { purpose: 'reading its certificates', args: paths, timeoutMs: 30_000 }

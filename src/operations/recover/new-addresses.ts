@@ -15,9 +15,11 @@ export interface AddressChange {
   readonly hasStaticList: boolean
 }
 
+/** @param unreachableIds the agents that the recovered registry has as unreachable, and so without an address */
 export function assessAddressChange(
   { former, current, hasStaticList }: AddressChange,
   agents: readonly SurveyedAgent[],
+  unreachableIds: readonly string[],
 ): { readonly risks: readonly Risk[]; readonly notes: readonly string[] } {
   if (former.length === 0) return { risks: [], notes: [] }
   const gone = {
@@ -30,17 +32,21 @@ export function assessAddressChange(
   }
   const unreached = agents.flatMap(({ node, installed }) => (installed ? [] : [node]))
   const lost = `${formatShortList(unreached)} can't be reached, and won't find the new masters. The tasks there are lost.`
+  const foundIds = new Set(agents.map(({ mesos }) => ('id' in mesos ? mesos.id : undefined)))
+  const withoutAddress = unreachableIds.filter(id => !foundIds.has(id))
+  const unknown = `The registry has no address for ${formatShortList(withoutAddress)}, which it calls unreachable. Add any that runs again under \`nodes\` in the cluster file, or its tasks are lost.`
   return {
     risks: [
       gone,
       {
         name: newMasterListRisk,
-        description: `Every agent gets the new master_list. DC/OS' vendor does not support changing that list, and dcosctl's tests have only a simulated ${dcosUnits.dns}.`,
+        description: `The agents that the backup or the cluster file names get the new master_list; any other loses its tasks. DC/OS' vendor does not support changing that list, and dcosctl's tests have only a simulated ${dcosUnits.dns}.`,
       },
       ...(unreached.length > 0 ? [{ name: taskLossRisk, description: lost }] : []),
+      ...(withoutAddress.length > 0 ? [{ name: taskLossRisk, description: unknown }] : []),
     ],
     notes: [
-      `An agent that neither the backup nor the cluster file names keeps the old list, and its tasks are lost too: add it under \`nodes\` first. To bring an agent back later, write ${JSON.stringify(current)} into its ${masterListFile}.`,
+      `Add agents that are newer than the backup under \`nodes\` in the cluster file first. To bring an agent back later, write ${JSON.stringify(current)} into its ${masterListFile}.`,
     ],
   }
 }

@@ -34,7 +34,7 @@ import { pinInstallScript } from './install-script.ts'
 import { judgeTasks, refuseOtherCluster, refuseUpgradedAgents } from './judge-agents.ts'
 import { assessAddressChange } from './new-addresses.ts'
 import { findAddressesOnAgents, findFormerAddresses } from './old-masters.ts'
-import { describeAgents, describeDataSources, describeMasters } from './preview.ts'
+import { describeAgents, describeDataSources, describeMasters, describeUnknownAgents } from './preview.ts'
 import { type SurveyedAgent, type SurveyedMaster, surveyAgents, surveyMasters } from './survey.ts'
 
 export interface RecoveryRequest extends BackupAccess {
@@ -99,7 +99,11 @@ export async function planRecovery(
     inBackup: sources.zookeeper.from === 'backup' ? backup.tasks : undefined,
     outOfService: sources.logs.from === 'backup' ? registry.outOfService : [],
   })
-  const files = chooseMasterFiles(facts, sources, await requireNewCertificates(ctx, backedUpMasters, moved))
+  const files = chooseMasterFiles(
+    facts,
+    sources,
+    await requireNewCertificates(ctx, backedUpMasters, [...moved, ...replaced]),
+  )
   const newList = hasStaticList && moved.length > 0 ? addresses : undefined
   const script =
     newList || listMastersToInstall(masters, installation).length > 0
@@ -108,7 +112,9 @@ export async function planRecovery(
   const { version, resolvers } = installation
   const packages = script?.packages ?? installation.packages
   const toInstall = listMastersToInstall(masters, { version, packages })
-  const move = assessAddressChange({ former, current: addresses, hasStaticList }, agents)
+  const unreachableIds = registry.registry?.unreachable.map(({ id }) => id) ?? []
+  const move = assessAddressChange({ former, current: addresses, hasStaticList }, agents, unreachableIds)
+  const needsNewList = hasStaticList && former.length > 0
   const keepsIam = mayWork && (await isIamAnswering(ctx, own))
   const losses = [...sources.risks, ...(keepsIam || sources.goesBack ? [] : findUsersRisk(facts))]
   // This also counts for agents that the plan can't know of.
@@ -145,7 +151,8 @@ export async function planRecovery(
     notes: [
       ...move.notes,
       ...describeMasters(facts, toInstall),
-      ...describeAgents(agents, registry.agents, cluster.id, mayEndTasks),
+      ...describeAgents(agents, registry.agents, cluster.id),
+      ...(needsNewList ? [] : [describeUnknownAgents(mayEndTasks)]),
       ...(hasCalico(version) && sources.etcd.from === 'backup' ? [calicoForgetsAddressesNote] : []),
     ],
     accepted: [...needed, ...(applications?.accepted ?? [])],
@@ -160,10 +167,7 @@ export async function planRecovery(
     }),
     ...buildDataSteps(facts, sources, keepsIam, applications?.edits),
     formerAddresses: former,
-    masterLists:
-      hasStaticList && former.length > 0
-        ? reached.map(({ node, address }) => ({ do: 'write-master-list', node, address }))
-        : [],
+    masterLists: needsNewList ? reached.map(({ node, address }) => ({ do: 'write-master-list', node, address })) : [],
     calico: hasCalico(version) ? { source: backup.etcd?.source } : undefined,
     iam: keepsIam ? undefined : backup.iam,
     resets: hasTemporaryId ? reached.map(({ node, address }) => ({ do: 'reset-cluster-id', node, address })) : [],

@@ -69,7 +69,6 @@ export function describeAgents(
   agents: readonly SurveyedAgent[],
   registry: LogsDescription['agents'],
   clusterId: string,
-  mayEndTasks: boolean,
 ): readonly string[] {
   const names = (those: readonly SurveyedAgent[]) => formatShortList(those.map(({ node }) => node))
   const registered = new Set(registry.map(({ id }) => id))
@@ -86,6 +85,8 @@ export function describeAgents(
     renamed.length > 0 &&
       `The new cluster id has reached ${names(renamed)}. They get the old one back, and their ${dcosUnits.dns} and Telegraf restart.`,
     silent.length > 0 && `Not waited for: ${formatShortList(silent, '; ')}.`,
-    `Agents that neither the recovered registry nor the cluster file names are not asked, and register again by themselves. ${mayEndTasks ? 'Marathon ends their newer tasks.' : 'The run pauses if one brings a task that Marathon would end, but not for one that returns only after Marathon has started.'}`,
   )
 }
+
+export const describeUnknownAgents = (mayEndTasks: boolean): string =>
+  `Agents that neither the recovered registry nor the cluster file names are not asked, and register again by themselves. ${mayEndTasks ? 'Marathon ends their newer tasks.' : 'The run pauses if one brings a task that Marathon would end, but not for one that returns only after Marathon has started.'}`

@@ -31,6 +31,10 @@ test.each([
   expect(findOverlayMismatch(entry(ip, 1), recorded, addresses)).toBe(mismatch)
 })
 
+test('the bridges of an agent that reports no overlay yet are compared with its record', () => {
+  expect(findOverlayMismatch({ ip, overlays: [] }, entry(ip, 1), ['9.0.2.129'])).toContain('outside its 9.0.1.0/24')
+})
+
 function cluster(uses: Record<string, number>) {
   const fake = fakeContext()
   const addressOf = (name: string) => fake.agent(name).address

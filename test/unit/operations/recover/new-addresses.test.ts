@@ -1,4 +1,5 @@
 // What a recovery at new addresses checks and writes. Its scripts run on this machine, in a scratch folder.
+
 import { execFileSync, spawnSync } from 'node:child_process'
 import { chmodSync, mkdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -13,6 +14,7 @@ import { hashPackageIds } from '../../../../src/cluster/dcos/upgrade-script.ts'
 import { hasCertificateFor, requireNewCertificates } from '../../../../src/operations/recover/certificates.ts'
 import { pinInstallScript } from '../../../../src/operations/recover/install-script.ts'
 import { writeMasterListHandler } from '../../../../src/operations/recover/master-list.ts'
+import { assessAddressChange } from '../../../../src/operations/recover/new-addresses.ts'
 import {
   findAddressesOnAgents,
   findFormerAddresses,
@@ -73,7 +75,7 @@ ssh: {}\r
 
     await edited?.save()
 
-    expect(readFileSync(real, 'utf8')).toBe(text.replace('"10.0.0.1"', '10.0.5.21').replace('10.0.0.2', '10.0.5.22'))
+    expect(readFileSync(real, 'utf8')).toBe(text.replace('"10.0.0.1"', '"10.0.5.21"').replace('10.0.0.2', '10.0.5.22'))
     expect(statSync(real).mode & 0o777).toBe(0o640)
     expect(edited?.file.masters.map(({ address }) => address)).toEqual(['10.0.5.21', '10.0.5.22', '10.0.0.3'])
   })
@@ -200,7 +202,21 @@ describe('certificates', () => {
     writeFileSync(join(folder, 'm1-tls-cert.pem'), issue(folder, 'new', '127.0.0.11'))
     expect(await ask()).toEqual(['m1'])
     expect(await refusal(requireNewCertificates(ctx, [saved('m2', '127.0.0.11')] as never, old))).toContain('m2 needs')
+    const swapped = [saved('m2', '127.0.0.13'), saved('m3', '127.0.0.12')] as never
+    expect(await refusal(requireNewCertificates(ctx, swapped, []))).toMatch(/m2 needs.*\nm3 needs/)
+    expect(await requireNewCertificates(ctx, [saved('m2', '127.0.0.12')] as never, [])).toEqual([])
   })
+})
+
+test('an agent that was unreachable at the backup is named, unless it has answered', () => {
+  const agents = [{ node: 'a1', installed: {}, mesos: { id: 'S1', tasks: [] } }] as never
+  const losses = (...ids: string[]) =>
+    assessAddressChange({ former: old, current, hasStaticList: true }, agents, ids).risks.filter(
+      ({ name }) => name === 'task-loss',
+    )
+
+  expect(losses('S1')).toEqual([])
+  expect(losses('S1', 'S2')).toMatchObject([{ description: expect.stringContaining('no address for S2,') }])
 })
 
 describe('the installer', () => {
