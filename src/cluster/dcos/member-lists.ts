@@ -13,11 +13,17 @@ export interface MemberList {
 export async function readMemberLists(tree: Pick<DataTree, 'parentsFirst'>): Promise<readonly MemberList[]> {
   const lists: MemberList[] = []
   for await (const batch of tree.parentsFirst())
-    for (const [path, { data }] of batch)
-      if (memberListPaths.includes(path))
-        lists.push({ path, addresses: data?.toString().match(/\d+(\.\d+){3}/g) ?? [] })
+    for (const [path, { data }] of batch) if (memberListPaths.includes(path)) lists.push(parseMemberList(path, data))
   return lists
 }
+
+export const findMemberLists = (znodes: ReadonlyMap<string, { readonly data: Buffer | null }>): readonly MemberList[] =>
+  memberListPaths.map(path => parseMemberList(path, znodes.get(path)?.data))
+
+const parseMemberList = (path: string, data: Buffer | null | undefined): MemberList => ({
+  path,
+  addresses: data?.toString().match(/\d+(\.\d+){3}/g) ?? [],
+})
 
 /** Adds an edit for each list that names another address than those of `masters`. */
 export function withCurrentMembers(

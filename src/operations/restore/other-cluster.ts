@@ -1,15 +1,17 @@
 // Restores ZooKeeper from another cluster's backup, such as production's into staging. That cluster's store is only read.
 
 import { DcosctlError, usageError } from '../../base/errors.ts'
+import { formatFullList } from '../../base/text/format.ts'
 import { changeSuggestedCommand, getSuggestedArgs, shell, suggest } from '../../base/text/suggestion.ts'
 import { toUserFacingError } from '../../cli/operator-error.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getContextForOtherCluster } from '../../cluster/context/stores.ts'
+import { isAtOrBelow } from '../../formats/zookeeper/znode-path.ts'
 import { nodeNamePattern } from '../../plan/facts/node-name.ts'
 import { isBackupId, manifestFileName } from '../../store/manifest.ts'
 import { readManifest } from '../../store/read-manifest.ts'
 import type { Store } from '../../store/store.ts'
-import type { RestoreScope } from './options.ts'
+import type { RestoreOptions } from './options.ts'
 import type { Risk } from './risks.ts'
 import { getRestoreStrategyForClusterKind } from './zookeeper/strategy.ts'
 
@@ -28,18 +30,41 @@ export async function openBackupsOfOtherCluster(
   ctx: ClusterContext,
   name: string,
   backup: string,
-  { what }: RestoreScope,
+  { only, into }: Pick<RestoreOptions, 'only' | 'into'>,
 ): Promise<ClusterContext> {
+  const { what } = only
+  const { hasIdentityInTree } = getRestoreStrategyForClusterKind(ctx)
   if (!nodeNamePattern.test(name) || name === ctx.file.cluster.name)
     throw usageError('--from takes the name of another cluster.', 'for a backup of this one, leave it out')
-  if (what !== 'path' && (what !== 'zookeeper' || getRestoreStrategyForClusterKind(ctx).hasIdentityInTree))
+  if (what !== 'path' && (what !== 'zookeeper' || hasIdentityInTree))
     throw usageError(
       `--from can't be used with --only ${what} here: ${ctx.file.cluster.name} would lose its identity.`,
       suggest`restore a part of ZooKeeper:  --only path:/PATH`,
     )
+  if (only.what === 'path' && hasIdentityInTree) refuseIdentityZnodes(into ?? only.path, ctx.file.cluster.name)
   const other = getContextForOtherCluster(ctx, name)
   const id = await findClusterId(await other.store(), name, backup)
   return { ...other, file: { ...other.file, cluster: { ...other.file.cluster, name, id } } }
+}
+
+/** The znodes that say which cluster of DC/OS this is, which masters it has, and whose tasks run on it. */
+const identityZnodes: readonly string[] = [
+  '/cluster-id',
+  '/cockroach',
+  '/etcd',
+  '/marathon/state/framework-id',
+  '/metronome/state/framework-id',
+]
+
+function refuseIdentityZnodes(destination: string, cluster: string): void {
+  const top = destination.replace(/(?<=.)\/$/, '')
+  const touched = identityZnodes.filter(path => isAtOrBelow(path, top) || isAtOrBelow(top, path))
+  if (touched.length === 0) return
+  throw usageError(
+    `--from can't write to ${top}: ${cluster} must keep its own ${formatFullList(touched)}.`,
+    suggest`restore only your application's part:  --only path:/PATH`,
+    suggest`or make a copy elsewhere:  --into /PATH`,
+  )
 }
 
 /** Returns the id in the named backup, else in the newest one that can be read. */

@@ -147,7 +147,7 @@ export async function planRestoreFromRequest(
   }
   const request = { ...from, backup: from.backup }
   if (otherCluster === undefined) return planFromBackup(ctx, ctx, request, options)
-  const owner = await openBackupsOfOtherCluster(ctx, otherCluster, from.backup, only)
+  const owner = await openBackupsOfOtherCluster(ctx, otherCluster, from.backup, options)
   const accepted = requireAccepted([describeOtherClusterRisk(otherCluster, ctx.file.cluster.name)], acceptable)
   const plan = await planFromBackup(getContextForOtherCluster(ctx, otherCluster), owner, request, options).catch(
     (error: unknown) => {

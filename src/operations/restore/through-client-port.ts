@@ -48,7 +48,7 @@ export const planRestoreIntoEmptyEnsemble: RestorePlanner = withServersShown(
       if (backedUp !== current)
         throw refusedError(
           `${backup.backup} holds what was below ${formatChroot(backedUp)}, and ${ctx.file.cluster.name} now begins at ${formatChroot(current)}.`,
-          ...suggestRestoresBetweenChroots(byPath, backedUp, current),
+          ...suggestRestoresBetweenChroots(byPath, backedUp, current, options.otherCluster !== undefined),
         )
       if (top.length > 0)
         throw refusedError(
@@ -62,8 +62,15 @@ export const planRestoreIntoEmptyEnsemble: RestorePlanner = withServersShown(
 )
 
 /** First suggests what leaves each znode at its path on the server, if one chroot is below the other. */
-function suggestRestoresBetweenChroots(byPath: ShellCommand, backedUp: string, current: string): readonly Suggestion[] {
+function suggestRestoresBetweenChroots(
+  byPath: ShellCommand,
+  backedUp: string,
+  current: string,
+  isOfOtherCluster: boolean,
+): readonly Suggestion[] {
   const move = suggest`put all of it below ${formatChroot(current)}:  ${byPath}/ --plan`
+  // Where it was may be where production still runs.
+  if (isOfOtherCluster) return [move]
   if (current.startsWith(`${backedUp}/`))
     return [
       suggest`if it has ${current}, restore only that:  ${byPath}${current.slice(backedUp.length)} --into / --plan`,

@@ -2,6 +2,7 @@
 
 import type { BatchClient } from '../../../clients/zookeeper/batch/client.ts'
 import type { BackedUpZnode } from '../../../clients/zookeeper/walk/read-znodes.ts'
+import { findMemberLists, withCurrentMembers } from '../../../cluster/dcos/member-lists.ts'
 import { znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
 import { isAtOrBelow } from '../../../formats/zookeeper/znode-path.ts'
 import type { SubtreeRestore } from '../../../plan/actions.ts'
@@ -43,7 +44,7 @@ export class SubtreePlanComparer {
     rule: SubtreeRestoreModeAndCutoff,
     options: ApplicationOptions,
     acceptable: readonly AcceptedRisk[],
-    known: ReadonlyMap<string, KnownInstallation> = new Map(),
+    dcos?: { readonly known: ReadonlyMap<string, KnownInstallation>; readonly masterAddresses: readonly string[] },
   ): Promise<SubtreeComparison & { readonly applications: ApplicationsAssessment }> {
     const live = this.#createCollector()
     const unedited = await compareSubtree(pipe, wanted, rule, znode => addWalkedZnode(live, znode))
@@ -51,11 +52,11 @@ export class SubtreePlanComparer {
     await readEnclosingInstallations(pipe, this.#into, live)
     const { creates, acls, counters } = unedited.difference
     const changedPaths = [...creates, ...acls, ...counters].map(entry => znodeKeyToPath(getDiffEntryPath(entry)))
-    const applications = assessApplications(
+    const assessment = assessApplications(
       {
         backup: this.#backup,
         live: [live],
-        known,
+        known: dcos?.known ?? new Map(),
         top: this.#into,
         how: rule.how,
         isCopy: this.#path !== this.#into,
@@ -64,7 +65,10 @@ export class SubtreePlanComparer {
       options,
       acceptable,
     )
-    const { edits } = applications
+    const edits = dcos
+      ? withCurrentMembers(assessment.edits, findMemberLists(wanted.znodes), dcos.masterAddresses)
+      : assessment.edits
+    const applications = { ...assessment, edits }
     if (!edits) return { ...unedited, applications }
     const { difference } = await compareSubtree(pipe, editDesiredSubtree(wanted, edits), rule)
     // The notes name what the first look saw, so a mirror may delete nothing newer.

@@ -83,12 +83,16 @@ export async function planSubtreeRestore(
   ])
   const dcos = isEnsemble(ctx)
     ? undefined
-    : { known: dcosInstallations, warnings: warnOfDcosServices(wanted.top, wanted.znodes.keys()) }
+    : {
+        known: dcosInstallations,
+        masterAddresses: ctx.file.masters.map(({ address }) => address),
+        warnings: warnOfDcosServices(wanted.top, wanted.znodes.keys()),
+      }
   const everything = toRestoreModeAndCutoff({ ...unread, removesUpTo: formatHex((1n << 63n) - 1n) })
   const hasCredentials = hasZookeeperUser(ctx.file.zookeeper)
   const [{ difference, upTo, applications }, quotas] = await Promise.all([
     withBatchClient(ctx, pipe =>
-      comparer.compare(pipe, wanted, everything, forApplications, options.acceptable ?? [], dcos?.known),
+      comparer.compare(pipe, wanted, everything, forApplications, options.acceptable ?? [], dcos),
     ),
     withBatchClient(ctx, readQuotas, { chroot: '' }),
   ])

@@ -52,7 +52,7 @@ async function createDcosRestoreTarget(
     // enables.
     marks: running => (supportsContainerZnodes(running ?? serverVersion) ? 'containers' : 'none'),
     notes: [
-      'All clients need a new session: Mesos masters, Marathon and others restart and elect new leaders. Tasks keep running.',
+      'All clients need a new session: Mesos masters, Marathon and others restart and elect new leaders. Tasks that are older than the backup keep running; their schedulers end newer ones.',
       'Agents stay registered: Mesos keeps them in its replicated logs, which are not restored here.',
       formatRestoreVersionNote(versions),
     ],
