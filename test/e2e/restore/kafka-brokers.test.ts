@@ -36,6 +36,11 @@ const firstSeed = Number(process.env.KAFKA_SEED ?? 1)
 const rounds = Array.from({ length: 10 }, (_, at) => firstSeed + at).flatMap(seed =>
   fc.sample(fc.noBias(history), { seed, numRuns: 1 }).map(round => ({ seed, ...round })),
 )
+/** This round restores twice. The second restore finds the rebuilt topics in ZooKeeper, and must keep them. */
+const repeatedSeed =
+  rounds.find(
+    ({ changes }) => changes.some(({ verb }) => verb === 'create') && changes.every(({ verb }) => verb !== 'delete'),
+  )?.seed ?? firstSeed
 
 describe('restore --kafka-brokers', { ...unless(labUnavailable({ s3: false })), timeout: 600_000 }, () => {
   let site: Site
@@ -123,6 +128,15 @@ describe('restore --kafka-brokers', { ...unless(labUnavailable({ s3: false })), 
       expect(unwrap(plan)).toMatch(/Broker 2 on \S+ is stopped\. Its log.dirs are \/var\/lib\/kafka\./)
     }
     await succeeds(operator, 'restore', ...(isSaved ? [`${backup}.json`] : args), '--confirm', 'lab')
+    if (round.seed === repeatedSeed)
+      await succeeds(
+        operator,
+        'restore',
+        ...args,
+        ...(only === 'zookeeper' ? [] : ['--how', 'mirror']),
+        '--confirm',
+        'lab',
+      )
     await kafka.start()
 
     const names = [...topics.keys()]

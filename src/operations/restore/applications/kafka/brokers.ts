@@ -65,10 +65,10 @@ async function listReplicas(host: BrokerShell, named: readonly string[]): Promis
   })
   if (result.exit !== 0) throw refusedError(formatScriptFailureReason(result))
   const reports = parseKafkaReplicaReport(result.stdout)
-  return folders.map(({ path, changedMs }, at) => {
+  return folders.map(({ path, changedMs, omitted = [] }, at) => {
     const report = reports[at]
     if (!report) throw new OperationError(`the list lacks ${path}`)
-    return { ...report, source: { host: host.name, path, changedMs } }
+    return { ...report, source: { host: host.name, path, changedMs, ...(omitted.length > 0 && { omitted }) } }
   })
 }
 

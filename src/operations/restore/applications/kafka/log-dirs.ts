@@ -6,6 +6,7 @@ import { refusedError } from '../../../../base/errors.ts'
 import { readScript } from '../../../../base/shell/script.ts'
 import { formatShortList } from '../../../../base/text/format.ts'
 import { type Suggestion, suggest } from '../../../../base/text/suggestion.ts'
+import { NodeTimeoutError } from '../../../../clients/ssh/errors.ts'
 import type { Host } from '../../../../clients/ssh/host.ts'
 import { runScriptOrThrow } from '../../../../clients/ssh/run-or-throw.ts'
 import { parseProperties } from '../../../../formats/java/properties.ts'
@@ -19,6 +20,8 @@ export interface KafkaLogDir {
   readonly inode: string
   /** A running broker replaces a checkpoint in it every few seconds. */
   readonly changedMs: number
+  /** The folders that settings name together with this one, and the operator does not. */
+  readonly omitted?: readonly string[]
 }
 
 export const brokerScriptOptions = { as: 'root-if-allowed', timeoutMs: 600_000 } as const
@@ -54,8 +57,23 @@ const suggestNaming = ({ name }: BrokerShell): Suggestion =>
 export async function checkKafkaLogDirs(host: BrokerShell, paths: readonly string[]): Promise<readonly KafkaLogDir[]> {
   const folders = await statLogDirs(host, paths)
   const empty = paths.filter(path => !folders.has(path))
-  if (empty.length === 0) return withoutAliases([...folders.values()])
+  if (empty.length === 0) return compareWithSettings(host, withoutAliases([...folders.values()]))
   throw refusedError(`there is no readable meta.properties in ${formatShortList(empty)}`, suggestNaming(host))
+}
+
+async function compareWithSettings(host: BrokerShell, named: readonly KafkaLogDir[]): Promise<readonly KafkaLogDir[]> {
+  // Naming the folders is also the way past a search that takes too long.
+  const { settings } = await searchDisks(host).catch((error: unknown) => {
+    if (error instanceof NodeTimeoutError) return { settings: [] }
+    throw error
+  })
+  const lists = settings.map(file => file.folders.filter(path => path.startsWith('/')))
+  const found = await statLogDirs(host, lists.flat())
+  const isSame = (path: string, { inode }: KafkaLogDir) => found.get(path)?.inode === inode
+  return named.map(folder => {
+    const together = new Set(lists.filter(paths => paths.some(path => isSame(path, folder))).flat())
+    return { ...folder, omitted: [...together].filter(path => !named.some(other => isSame(path, other))) }
+  })
 }
 
 async function searchDisks(host: BrokerShell) {

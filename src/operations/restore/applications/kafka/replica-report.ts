@@ -23,7 +23,13 @@ export interface KafkaLogDirReport {
   readonly timeMs: number
   readonly replicas: readonly KafkaReplica[]
   /** Set if dcosctl has listed the folder itself, and has seen that its broker is stopped. */
-  readonly source?: { readonly host: string; readonly path: string; readonly changedMs: number }
+  readonly source?: {
+    readonly host: string
+    readonly path: string
+    readonly changedMs: number
+    /** The other folders of the same log.dirs that the operator has not named, if any. */
+    readonly omitted?: readonly string[]
+  }
 }
 
 export const listKafkaReplicasCommand = shell`dcosctl inspect kafka-script | ssh BROKER sudo sh -s LOG_DIRS >>replicas.txt`

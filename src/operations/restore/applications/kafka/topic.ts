@@ -1,17 +1,20 @@
-// Decides where the id, the assignment, the leaders and the in-sync replicas of one topic come from.
+// Decides where the assignment, the leaders and the in-sync replicas of one topic come from.
 // A leader epoch is raised only together with a leader from the brokers' disks. With the backup's leader, which may have
 // fallen behind, the better replica would truncate its log.
 
 import type { RestoredInstallation } from '../application.ts'
 import { kafkaEpochMargin } from './counters.ts'
 import type { KafkaReplica } from './replica-report.ts'
-import { type KafkaTopic, readKafkaTopic, readLeaderEpoch } from './znodes.ts'
+import { isOtherTopicId } from './topic-id.ts'
+import { type KafkaTopic, readKafkaTopic, readPartitionState } from './znodes.ts'
 
 export interface KafkaTopicFacts {
   readonly kafka: RestoredInstallation
   readonly isLiveCurrent: boolean
   /** The brokers whose disks the operator has listed. */
   readonly listedBrokers: ReadonlySet<number>
+  /** The ids of the topics on those disks. */
+  readonly ids: ReadonlyMap<string, string | undefined>
   readonly controllerEpoch: number
 }
 
@@ -42,9 +45,7 @@ export function planKafkaTopic(name: string, onDisks: readonly KafkaReplica[], f
   const source = isLive ? kafka.live : kafka.backup
   const isSameTopic = base.topic_id === readKafkaTopic(kafka.backup, name)?.topic_id
   const replicas = Map.groupBy(
-    onDisks.filter(
-      ({ topicId, partition }) => (id === undefined || (topicId ?? id) === id) && partition < maxPartitions,
-    ),
+    onDisks.filter(({ topicId, partition }) => !isOtherTopicId(topicId, id) && partition < maxPartitions),
     ({ partition }) => partition,
   )
   const numbers = [...Object.keys(base.partitions).map(Number), ...replicas.keys()]
@@ -63,16 +64,23 @@ export function planKafkaTopic(name: string, onDisks: readonly KafkaReplica[], f
     const missingBrokers = [...new Set([...assigned, ...brokers])].filter(
       broker => !holders.includes(broker) && (brokers.includes(broker) || !listedBrokers.has(broker)),
     )
-    const [backedUp = -1, current = -1] = [kafka.backup, kafka.live].map(tree => readLeaderEpoch(tree.get(statePath)))
+    const liveState = readPartitionState(kafka.live.get(statePath))
+    const current = liveState?.leader_epoch ?? -1
+    const backedUp = readPartitionState(kafka.backup.get(statePath))?.leader_epoch ?? -1
     const hasLiveState = isLive && current >= 0 && (current >= backedUp || !isSameTopic)
     const plan = { name: `${name}-${number}`, missingBrokers: [] }
-    if (copies.length === 0 || (hasLiveState && (kafka.how === 'merge' || missingBrokers.length > 0))) {
+    const complete = findMostCompleteReplicas(copies).map(({ broker }) => broker)
+    // An earlier restore may have chosen it from a shorter list.
+    const isLeaderBehind = holders.some(broker => broker === liveState?.leader && !complete.includes(broker))
+    if (
+      copies.length === 0 ||
+      (hasLiveState && !isLeaderBehind && (kafka.how === 'merge' || missingBrokers.length > 0))
+    ) {
       assignment[number] = assigned
       const state = (hasLiveState ? kafka.live : kafka.backup).get(statePath)?.text
       if (state !== undefined) setState(state)
       return { ...plan, leaderFrom: hasLiveState ? 'live' : 'backup' }
     }
-    const complete = findMostCompleteReplicas(copies).map(({ broker }) => broker)
     const isr = brokers.filter(broker => complete.includes(broker))
     const [leader = -1] = isr
     const epoch = Math.max(backedUp, current, 0, ...copies.map(copy => copy.epoch)) + kafkaEpochMargin
@@ -99,25 +107,23 @@ export function planKafkaTopic(name: string, onDisks: readonly KafkaReplica[], f
 function chooseTopic(
   name: string,
   onDisks: readonly KafkaReplica[],
-  { kafka, isLiveCurrent }: KafkaTopicFacts,
+  { kafka, isLiveCurrent, ids }: KafkaTopicFacts,
 ): { readonly base: KafkaTopic; readonly isLive: boolean; readonly id: string | undefined } {
   const backedUp = readKafkaTopic(kafka.backup, name)
   const current = isLiveCurrent ? readKafkaTopic(kafka.live, name) : undefined
-  const ids = [...new Set(onDisks.flatMap(({ topicId }) => topicId ?? []))]
   const isSame = backedUp?.topic_id === undefined || backedUp.topic_id === current?.topic_id
-  const hasOnlyLiveId = ids.length === 1 && ids[0] === current?.topic_id
-  if (current && (isSame || hasOnlyLiveId || kafka.how === 'merge'))
-    return { base: current, isLive: true, id: current.topic_id }
-  const id = ids.length === 1 ? ids[0] : backedUp?.topic_id
-  if (!backedUp) {
-    // No partition may be left without brokers, even if the list lacks it.
-    const lowest = onDisks.reduce((least, { partition }) => Math.min(least, partition), maxPartitions)
-    const brokers = onDisks.flatMap(({ partition, broker }) => (partition === lowest ? [broker] : []))
-    return { base: { version: 3, partitions: { 0: brokers.toSorted((a, b) => a - b) } }, isLive: false, id }
-  }
-  // A topic that was created again may have fewer partitions.
-  const partitions = id === backedUp.topic_id ? backedUp.partitions : { 0: backedUp.partitions[0] ?? [] }
-  return { base: { ...backedUp, partitions }, isLive: false, id }
+  const id = ids.get(name) ?? (current && (isSame || kafka.how === 'merge') ? current : backedUp)?.topic_id
+  if (current && id === current.topic_id) return { base: current, isLive: true, id }
+  if (backedUp && id === backedUp.topic_id) return { base: backedUp, isLive: false, id }
+  // A topic that was created again may have fewer partitions, and is not expected on a broker that has the old one.
+  const former = backedUp ?? current
+  const { own = [], old = [] } = Object.groupBy(onDisks, ({ topicId }) => (isOtherTopicId(topicId, id) ? 'old' : 'own'))
+  const expected = (former?.partitions[0] ?? []).filter(broker => !old.some(replica => replica.broker === broker))
+  // No partition may be left without brokers, even if the list lacks it.
+  const lowest = own.reduce((least, { partition }) => Math.min(least, partition), maxPartitions)
+  const holders = own.flatMap(({ partition, broker }) => (partition === lowest ? [broker] : []))
+  const partitions = { 0: expected.length > 0 ? expected : holders.toSorted((a, b) => a - b) }
+  return { base: { ...(former ?? { version: 3 }), partitions }, isLive: false, id }
 }
 
 const compareEnds = (a: KafkaReplica, b: KafkaReplica): number => Number(a.endOffset - b.endOffset)

@@ -15,13 +15,13 @@ import { applicationRisks } from '../risk-names.ts'
 import { formatNamesForNote, getRestoredZnode, getZnodeName, joinZnodePath, listMatchingPaths } from '../znodes.ts'
 import {
   type KafkaLogDirReport,
-  type KafkaReplica,
   kafkaBrokersSuggestion,
   listKafkaReplicasCommand,
   listKafkaReplicasSuggestions,
 } from './replica-report.ts'
 import { type KafkaPartitionPlan, type KafkaTopicPlan, planKafkaTopic } from './topic.ts'
-import { encodeKafkaConfig, isLiveKafkaCurrent } from './znodes.ts'
+import { chooseKafkaTopicIds, formatReplicaFolders, isOtherTopicId } from './topic-id.ts'
+import { encodeKafkaConfig, isLiveKafkaCurrent, readKafkaTopic } from './znodes.ts'
 
 /**
  * These never vanish. Kafka would create them again under a new id, which its brokers refuse, and no consumer group or
@@ -38,26 +38,40 @@ const listTopics = (znodes: ApplicationZnodes): readonly string[] =>
 /** Only ZooKeeper knew the settings of a rebuilt topic. With these, no message is deleted. */
 const keepAllMessages = { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'retention.bytes': '-1' }
 
-/** Returns the topics that only the brokers' disks have. With two ids, it is not known which topic is the newer one. */
-const listRebuiltTopics = (
-  { backup, covers }: RestoredInstallation,
-  onDisks: ReadonlyMap<string, readonly KafkaReplica[]>,
-): readonly string[] =>
-  [...onDisks]
-    .filter(([, replicas]) => new Set(replicas.flatMap(({ topicId }) => topicId ?? [])).size <= 1)
-    .map(([name]) => name)
-    .filter(
-      name => !reservedTopics.includes(name) && backup.has('brokers/topics') && !backup.has(`brokers/topics/${name}`),
-    )
-    .filter(name => covers(`brokers/topics/${name}`) && covers(`config/topics/${name}`))
+/** Returns the topics that the backup lacks, and that a restore with a list of replicas keeps or rebuilds. */
+function listAddedTopics(kafka: RestoredInstallation, onDisks: Iterable<string>): readonly string[] {
+  const { backup, covers } = kafka
+  if (!backup.has('brokers/topics')) return []
+  const live: ApplicationZnodes = isLiveKafkaCurrent(kafka) ? kafka.live : new Map()
+  // Without its settings, a rebuilt topic would lose messages by the brokers' default retention.
+  const canRebuild = (name: string) =>
+    covers(`brokers/topics/${name}`) && (covers(`config/topics/${name}`) || live.has(`config/topics/${name}`))
+  return [...new Set([...listTopics(live), ...[...onDisks].filter(canRebuild)])]
+    .filter(name => !reservedTopics.includes(name) && !backup.has(`brokers/topics/${name}`))
+    .filter(name => !live.has(`admin/delete_topics/${name}`))
     .sort()
+}
 
-/** `withMessages` names the topics whose brokers may have messages, except those that this restore removes. */
+/** Returns where a topic's settings come from. Those of a topic with another id are not its own. */
+function chooseSettings(
+  kafka: RestoredInstallation,
+  name: string,
+  id: string | undefined,
+): 'backup' | 'kept' | 'rebuilt' {
+  const { backup, live } = kafka
+  const backedUp = readKafkaTopic(backup, name)
+  if (backup.has(`brokers/topics/${name}`) && !isOtherTopicId(backedUp?.topic_id, id)) return 'backup'
+  const owner = readKafkaTopic(live, name) ?? backedUp
+  const hasOwn = isLiveKafkaCurrent(kafka) && live.has(`config/topics/${name}`) && !isOtherTopicId(owner?.topic_id, id)
+  return hasOwn ? 'kept' : 'rebuilt'
+}
+
+/** `withMessages` names the topics that may have messages, except those that vanish or get their settings here. */
 export function planKafkaTopics(
   kafka: RestoredInstallation,
   reports: readonly KafkaLogDirReport[],
   controllerEpoch: number,
-  { isExact }: ApplicationOptions,
+  { isExact, keepsKafkaMessages }: ApplicationOptions,
 ): ApplicationFindings & { readonly withMessages: readonly string[] } {
   const { root, backup, live, covers } = kafka
   const isLiveCurrent = isLiveKafkaCurrent(kafka)
@@ -72,13 +86,20 @@ export function planKafkaTopics(
       backup.has('brokers/topics') &&
       (onDisks.has(name) || (isLiveCurrent && live.has(`brokers/topics/${name}`))),
   )
-  const rebuilt = isExact || isLiveCurrent ? [] : listRebuiltTopics(kafka, onDisks)
-  const added = new Set([...keptInternal, ...rebuilt])
-  const names = [...new Set([...listTopics(backup), ...added])].filter(name => covers(`brokers/topics/${name}`))
+  const usesList = !isExact && reports.length > 0
+  const added = new Set([...keptInternal, ...(usesList ? listAddedTopics(kafka, onDisks.keys()) : [])])
+  const all = [...new Set([...listTopics(backup), ...added])]
+  const names = all.filter(name => covers(`brokers/topics/${name}`))
+  const configured = all.filter(name => covers(`config/topics/${name}`) && !internalTopics.includes(name))
+  const ids = chooseKafkaTopicIds(kafka, usesList ? [...new Set([...names, ...configured])] : [], onDisks)
+  const { kept = [], rebuilt = [] } = Object.groupBy(configured, name => chooseSettings(kafka, name, ids.get(name)))
+  const leftovers = [...ids].flatMap(([name, id]) =>
+    (onDisks.get(name) ?? []).filter(({ topicId }) => isOtherTopicId(topicId, id)),
+  )
   const remains = (name: string) => added.has(name) || getRestoredZnode(kafka, `brokers/topics/${name}`)
   const vanishing = [...existing].filter(name => covers(`brokers/topics/${name}`) && !remains(name)).sort()
   const listedBrokers = new Set(reports.map(({ broker }) => broker))
-  const facts = { kafka, isLiveCurrent, listedBrokers, controllerEpoch }
+  const facts = { kafka, isLiveCurrent, listedBrokers, ids, controllerEpoch }
   const plans = new Map(
     (isExact ? [] : names).map(name => [name, planKafkaTopic(name, onDisks.get(name) ?? [], facts)]),
   )
@@ -90,13 +111,15 @@ export function planKafkaTopics(
   const mayHideTopics = !isLiveCurrent && reports.length === 0 && covers('brokers/topics')
   return {
     withMessages: [...new Set([...listTopics(backup), ...listTopics(live)])].filter(
-      // A lost topic that this restore leaves out may come back with the next one, which takes its settings for live ones.
+      // A lost topic that this restore or its list leaves out may come back with the next one, which takes its
+      // settings for live ones.
       name =>
         (remains(name) || !covers(`brokers/topics/${name}`)) &&
-        (reports.length === 0 || existing.has(name)) &&
+        (reports.length === 0 || existing.has(name) || (keepsKafkaMessages && covers(`config/topics/${name}`))) &&
+        !kept.includes(name) &&
         !rebuilt.includes(name),
     ),
-    edits: toEdits(kafka, plans, rebuilt),
+    edits: toEdits(kafka, plans, kept, rebuilt),
     risks,
     notes: [
       ...describeLeaders(root, partitions, reports),
@@ -105,7 +128,12 @@ export function planKafkaTopics(
         followDisks.length > 0 &&
           `These topics get the id, partitions and brokers that are on the disks: ${formatNamesForNote(followDisks)}.`,
         rebuilt.length > 0 &&
-          `Topics that the backup lacks are rebuilt from the disks, with an unlimited retention: ${formatNamesForNote(rebuilt)}.`,
+          `Topics that are newer than the backup are rebuilt from the disks, with an unlimited retention: ${formatNamesForNote(rebuilt)}.`,
+        kept.length > 0 &&
+          `Topics that are newer than the backup stay, with their live settings: ${formatNamesForNote(kept)}.`,
+        usesList &&
+          names.length > 0 &&
+          'Topics and partitions that are only on unlisted brokers or folders are not rebuilt.',
         vanishing.length > 0 &&
           `Kafka in ${root} loses ${formatCount(vanishing.length, 'topic')} that the backup lacks: ${formatNamesForNote(vanishing)}. The files stay on the brokers.`,
         mayHideTopics && `Kafka in ${root} loses all topics that were created since the backup.`,
@@ -114,6 +142,8 @@ export function planKafkaTopics(
     afterwards: omitFalse(
       rebuilt.length > 0 &&
         `Give ${formatShortList(rebuilt)} the right settings and ACLs again, before the disks fill up. Nothing there is deleted or compacted now.`,
+      leftovers.length > 0 &&
+        `Before you start the brokers, move these folders out of log.dirs: ${formatReplicaFolders(leftovers)}. Their topics have other ids now.`,
       (vanishing.length > 0 || mayHideTopics) &&
         `Before you start the brokers, move the folders of lost topics${vanishing.length > 0 ? ` (${formatShortList(vanishing)})` : ''} out of log.dirs. A client may create such a topic again, and the brokers refuse its new id.`,
     ),
@@ -123,6 +153,7 @@ export function planKafkaTopics(
 function toEdits(
   kafka: RestoredInstallation,
   plans: ReadonlyMap<string, KafkaTopicPlan>,
+  kept: readonly string[],
   rebuilt: readonly string[],
 ): ZnodeEdits {
   const { root, backup, live, how, covers } = kafka
@@ -138,6 +169,7 @@ function toEdits(
     if (live.has(config)) keep.push(config)
     else set.push([config, encodeKafkaConfig({ 'cleanup.policy': 'compact' })])
   }
+  for (const name of kept) keep.push(`config/topics/${name}`)
   for (const name of rebuilt) set.push([`config/topics/${name}`, encodeKafkaConfig(keepAllMessages)])
   const leaveOut = listMatchingPaths(backup, 'brokers/topics/*/partitions/*').filter(path => {
     const znodes = plans.get(path.split('/')[2] ?? '')?.znodes
@@ -186,6 +218,8 @@ function findLeaderRisks(
   const unknown = partitions.filter(({ leaderFrom }) => leaderFrom === 'backup')
   const partial = partitions.filter(({ missingBrokers }) => missingBrokers.length > 0)
   const brokers = [...new Set(partial.flatMap(({ missingBrokers }) => missingBrokers))].map(id => `broker ${id}`)
+  const ifDisksAreLost = suggest`or, if those disks are lost, add:  --accept ${missingKafkaReplicas}`
+  const omitted = new Map(reports.flatMap(({ source }) => (source?.omitted ? [[source.host, source.omitted]] : [])))
   const risks: readonly (ApplicationRisk | false)[] = [
     unknown.length > 0 && {
       name: unknownKafkaLeaders,
@@ -198,8 +232,13 @@ function findLeaderRisks(
     partial.length > 0 && {
       name: missingKafkaReplicas,
       description: `The list lacks the replicas on ${formatShortList(brokers)} of ${list(partial)}. Messages that are only there would be deleted.`,
-      next: [...completeList, suggest`or, if those disks are lost, add:  --accept ${missingKafkaReplicas}`],
+      next: [...completeList, ifDisksAreLost],
     },
+    ...[...omitted].map(([host, paths]) => ({
+      name: missingKafkaReplicas,
+      description: `The log.dirs on ${host} also have ${formatShortList(paths)}, which --kafka-brokers lacks. Topics that are only there would be lost.`,
+      next: [...completeList, ifDisksAreLost],
+    })),
   ]
   return risks.filter(risk => risk !== false)
 }

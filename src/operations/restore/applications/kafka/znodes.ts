@@ -37,6 +37,12 @@ export function readLastProducerId(znodes: ApplicationZnodes): bigint | undefine
   return end === undefined ? undefined : BigInt(end)
 }
 
+const restoredBlockSchema = z.object({ broker: z.literal(-1) })
+
+/** True if no broker has taken producer ids since a restore, whose block belongs to no broker. */
+export const isUnusedSinceRestore = (znodes: ApplicationZnodes): boolean =>
+  parseJson(restoredBlockSchema, znodes.get('latest_producer_id_block')) !== undefined
+
 const topicSchema = z.looseObject({
   topic_id: z.string().optional(),
   partitions: z.record(z.string().regex(/^\d{1,9}$/), z.array(z.int())),
@@ -48,9 +54,8 @@ export const readKafkaTopic = (znodes: ApplicationZnodes, topic: string): KafkaT
 
 const stateSchema = z.object({ leader: z.int(), leader_epoch: z.int().min(0), isr: z.array(z.int()) })
 
-/** Returns the leader epoch in the state of a partition. */
-export const readLeaderEpoch = (znode: ApplicationZnode | undefined): number | undefined =>
-  parseJson(stateSchema, znode)?.leader_epoch
+export const readPartitionState = (znode: ApplicationZnode | undefined): z.output<typeof stateSchema> | undefined =>
+  parseJson(stateSchema, znode)
 
 const configSchema = z.object({ config: z.record(z.string(), z.string()) })
 export type KafkaConfig = Readonly<Record<string, string>>

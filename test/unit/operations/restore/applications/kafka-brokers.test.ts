@@ -26,7 +26,7 @@ import { fakeContext } from '../../../../utils/fake-world.ts'
 import { scratch } from '../../../../utils/scratch.ts'
 import { fakeServer } from '../../../clients/ssh/fake-server.ts'
 import { makeKey } from '../../../clients/ssh/keys.ts'
-import { recordingOf, replicaList } from './recordings.ts'
+import { assess, empty, recordingOf, replicaList } from './recordings.ts'
 
 /** The hosts k1 and k2 have the brokers 1 and 2 in `data`. The key of k3 is unknown. */
 async function startHosts() {
@@ -92,6 +92,15 @@ test('the list is that of the script, with the time at which each folder last ch
   expect(reports[0]?.source).toEqual({ host: 'k1', path: at('k1/data'), changedMs: 1_000_000 })
 })
 
+test('the folder of a deleted topic is not listed', async () => {
+  const { at, list } = await startHosts()
+  cpSync(at('k1/data/later-0'), at(`k1/data/erased-0.${'1'.repeat(32)}-delete`), { recursive: true })
+
+  const [report] = await list('k1')
+
+  expect(report?.replicas).toEqual(parseKafkaReplicaReport(replicaList)[0]?.replicas)
+})
+
 describe('log.dirs', () => {
   test.for([
     ['log.dir', 'log.dir ROOT/k1/data'],
@@ -147,6 +156,23 @@ describe('log.dirs', () => {
     const [, advised = ''] = /in use: {2}(.*)/.exec(await refusalOf('k1')) ?? []
 
     expect((await list(advised)).map(({ broker }) => broker).sort()).toEqual([1, 2])
+  })
+
+  test.for(['has data', 'is not mounted'])('that are named without one that %s need an acceptance', async disk => {
+    const { at, write, addDisk, list } = await startHosts()
+    if (disk === 'has data') addDisk('k1/more')
+    symlinkSync('data', at('k1/link'))
+    write('k1/etc/server.properties', 'log.dirs=ROOT/k1/link,ROOT/k1/more')
+    write('k1/etc/sample.properties', 'log.dirs=ROOT/k1/sample')
+    const kafkaReplicas = await list('k1:ROOT/k1/data,k2:ROOT/k2/data')
+    const restore = {
+      live: [empty],
+      options: { kafkaReplicas, keepsKafkaMessages: true, backupTimeMs: 0, nowMs: Date.now() },
+    }
+    const says = `The log.dirs on k1 also have ${at('k1/more')}, which`
+
+    expect(() => assess(restore)).toThrow(says)
+    expect(assess({ ...restore, accept: ['missing-kafka-replicas'] }).text).toContain(says)
   })
 
   test('that the operator names must all have data', async () => {

@@ -214,10 +214,10 @@ describe('after a total loss', () => {
     expect(found.text).not.toContain('loses')
   })
 
-  test('such a topic is named as lost if it has two ids, and is refused if the list lacks a partition', () => {
+  test('such a topic is refused if it has two ids, or if the list lacks a partition', () => {
     const twoIds = replicaList.replace(/later-0 id \S+/, 'later-0 id other')
 
-    expect(assess({ ...afterLoss, replicas: twoIds }).text).toContain('loses 1 topic that the backup lacks: later.')
+    expect(refusalOf({ ...afterLoss, replicas: twoIds })).toContain('id other: later-0 on broker 1')
     expect(refusalOf({ ...afterLoss, replicas: replicaList.replaceAll('later-0', 'later-1') })).toMatch(
       /No listed broker has .*later-0/,
     )

@@ -168,6 +168,22 @@ describe('by path', unless(ensembleUnavailable), () => {
     expect(await askWhetherStopped(planned, ctx)).toMatchObject({ well: true })
   })
 
+  test('a mirror with a list rebuilds the newer topic, and a second one keeps it', async () => {
+    const ctx = await open()
+    for (const epoch of [1001, 2001]) {
+      await run(
+        await plan(ctx, { how: 'mirror', 'kafka-replicas': listReplicasNow(), 'keep-kafka-messages': true }),
+        ctx,
+      )
+
+      expect(JSON.parse(await read(`${topics}/later/partitions/0/state`))).toMatchObject({
+        leader: 2,
+        leader_epoch: epoch,
+      })
+      expect(await read('/kafka/config/topics/later')).toContain('"retention.ms":"-1"')
+    }
+  })
+
   test('other data is not refused, and its plan names the live sessions', async () => {
     const client = await server.pipe()
     await create(client, '/copy')

@@ -1,0 +1,75 @@
+// Chooses the id of each topic on the brokers' disks. A topic that is created again gets a new one, and a broker
+// refuses a partition whose folder has another.
+
+import { refusedError } from '../../../../base/errors.ts'
+import type { RestoredInstallation } from '../application.ts'
+import { formatNamesForNote } from '../znodes.ts'
+import type { KafkaReplica } from './replica-report.ts'
+import { isLiveKafkaCurrent, isUnusedSinceRestore, readKafkaTopic, readPartitionState } from './znodes.ts'
+
+const listIds = (replicas: readonly KafkaReplica[]): readonly string[] => [
+  ...new Set(replicas.flatMap(({ topicId }) => topicId ?? [])),
+]
+
+/** Topics have no ids before Kafka 2.8. */
+export const isOtherTopicId = (one: string | undefined, other: string | undefined): boolean =>
+  one !== undefined && other !== undefined && one !== other
+
+/** Such as `orders-0, orders-1 on broker 1; orders-0 on broker 2`. */
+export const formatReplicaFolders = (replicas: readonly KafkaReplica[]): string =>
+  [...Map.groupBy(replicas, ({ broker }) => broker)]
+    .map(
+      ([broker, own]) =>
+        `${formatNamesForNote(own.map(({ topic, partition }) => `${topic}-${partition}`))} on broker ${broker}`,
+    )
+    .join('; ')
+
+/** Returns the ids that may be the topic's latest. */
+function listCandidateIds(
+  kafka: RestoredInstallation,
+  name: string,
+  replicas: readonly KafkaReplica[],
+): readonly string[] {
+  const ids = listIds(replicas)
+  const backedUp = readKafkaTopic(kafka.backup, name)?.topic_id
+  // What an earlier restore has written proves nothing: its list may have lacked a disk.
+  const used =
+    isLiveKafkaCurrent(kafka) && !isUnusedSinceRestore(kafka.live) ? readKafkaTopic(kafka.live, name) : undefined
+  if (used?.topic_id !== undefined && (kafka.how === 'merge' || !isOtherTopicId(backedUp, used.topic_id))) {
+    // A client may have created the topic again after only its znodes were lost.
+    const isRefusedByBrokers =
+      !ids.includes(used.topic_id) &&
+      replicas.some(({ partition, broker }) => used.partitions[partition]?.includes(broker))
+    if (!isRefusedByBrokers) return [used.topic_id]
+  }
+  // An id is newer than the backup's if it has replaced a replica that was in sync. Elsewhere it may be a leftover.
+  const wasReplaced = replicas.some(
+    ({ topicId, partition, broker }) =>
+      isOtherTopicId(topicId, backedUp) &&
+      readPartitionState(kafka.backup.get(`brokers/topics/${name}/partitions/${partition}/state`))?.isr.includes(
+        broker,
+      ),
+  )
+  return wasReplaced ? ids.filter(id => id !== backedUp) : ids
+}
+
+/** @throws DcosctlError REFUSED with every topic whose latest id is not certain */
+export function chooseKafkaTopicIds(
+  kafka: RestoredInstallation,
+  names: readonly string[],
+  onDisks: ReadonlyMap<string, readonly KafkaReplica[]>,
+): ReadonlyMap<string, string | undefined> {
+  const topics = names.flatMap(name => {
+    const replicas = onDisks.get(name)
+    return replicas ? [{ name, replicas, ids: listCandidateIds(kafka, name, replicas) }] : []
+  })
+  const uncertain = topics.filter(({ ids }) => ids.length > 1)
+  if (uncertain.length === 0) return new Map(topics.map(({ name, ids }) => [name, ids[0]]))
+  throw refusedError(
+    uncertain.flatMap(({ name, replicas, ids }) => [
+      `The topic ${name} of Kafka in ${kafka.root} has ${ids.length} ids on the disks, and it is not known which is the latest.`,
+      ...ids.map(id => `With the id ${id}: ${formatReplicaFolders(replicas.filter(({ topicId }) => topicId === id))}.`),
+    ]),
+    'move the folders with the older id out of log.dirs, and list the replicas again. The times of their *.log files show which are older',
+  )
+}
