@@ -123,19 +123,17 @@ function findInstallations(
   const onDcos = known ? [known.root] : []
   const ownedNames = listOwnedNames(application)
   const changedRoots = changedPaths && listRootsOfPaths(changedPaths, ownedNames)
+  const hasReplicaList = application.id === 'kafka' && kafkaReplicas.length > 0
   const isTouched = (root: string) => {
     const overlaps = isAtOrBelow(root, top) || isAtOrBelow(top, root)
     if (!overlaps || (!application.mustBeStopped && root !== '/')) return overlaps
-    if (changedRoots) return changedRoots.has(root)
+    // A merge that has nothing left to take from the backup may still have topics to take from the disks.
+    if (changedRoots && (changedRoots.size > 0 || !hasReplicaList)) return changedRoots.has(root)
     return isAtOrBelow(root, top) || ownedNames.some(name => isAtOrBelow(top, joinZnodePath(root, name)))
   }
   const roots = [...new Set([...backup.listRoots(application), ...liveRoots, ...onDcos])].filter(isTouched).sort()
   // Nobody runs on a new copy, unless the operator lists its brokers.
-  const isUnusedCopy = (root: string) =>
-    isCopy &&
-    !liveRoots.has(root) &&
-    !onDcos.includes(root) &&
-    !(application.id === 'kafka' && kafkaReplicas.length > 0)
+  const isUnusedCopy = (root: string) => isCopy && !liveRoots.has(root) && !onDcos.includes(root) && !hasReplicaList
   const isReplacing = how === 'mirror' || how === 'whole'
   const installations = roots
     .filter(root => !isUnusedCopy(root))

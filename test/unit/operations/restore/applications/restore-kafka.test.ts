@@ -184,6 +184,16 @@ describe('by path', unless(ensembleUnavailable), () => {
     }
   })
 
+  test('a merge with a fuller list adds its topic, although the backup has nothing to add', async () => {
+    const ctx = await open()
+    const list = listReplicasNow()
+    writeFileSync(list, readFileSync(list, 'utf8').replaceAll('later', 'forgotten'))
+
+    await run(await plan(ctx, { 'kafka-replicas': list }), ctx)
+
+    expect(JSON.parse(await read(`${topics}/forgotten/partitions/0/state`))).toMatchObject({ leader: 2 })
+  })
+
   test('other data is not refused, and its plan names the live sessions', async () => {
     const client = await server.pipe()
     await create(client, '/copy')
