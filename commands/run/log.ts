@@ -13,11 +13,11 @@ export default class RunLog extends BaseCommand {
     const { args, flags } = await this.parse(RunLog)
     const { loadRunFromFlags } = await import('../../src/runs/find-run.ts')
     const { readJournal } = await import('../../src/engine/journal-file.ts')
-    const { createPlainRenderer } = await import('../../src/cli/progress/plain-renderer.ts')
+    const { createLogRenderer } = await import('../../src/cli/progress/log-renderer.ts')
     const { toPlanJson } = await import('../../src/plan/dcos-plan.ts')
     const { run, folder } = await loadRunFromFlags(flags, args.run)
     const records = await readJournal(folder)
-    const printer = createPlainRenderer(text => this.printResult(text))
+    const printer = createLogRenderer(text => this.printResult(text))
     for (const { at, event } of records) printer.emit({ ...event, at })
     const answers = records.map(record => ({
       ...record,

@@ -65,6 +65,9 @@ export function showDebugLog(): void {
   isShown = true
 }
 
+/** Returns true with `--verbose`, which also shows the details of plans and runs. */
+export const isVerbose = (): boolean => isShown
+
 /** Sends the buffered lines and all later ones to `write`. Returns a function that stops recording. */
 export function recordDebugLog(write: Sink): () => void {
   for (const line of beforeRun.splice(0)) write(line)

@@ -108,7 +108,7 @@ export function createStepContext(
     recordName: name => record({ event: 'step-named', part, name }),
     nameOf: step => state.names.get(step),
     signal,
-    log: text => emit({ event: 'said', part, text }),
+    log: (text, level) => emit({ event: 'said', part, text, ...(level === 'warning' && { isWarning: true }) }),
   }
 }
 

@@ -107,7 +107,7 @@ export type RunEvent = Immutable<z.infer<typeof runEventSchema>>
 
 /** Events that are displayed but never journaled. */
 export type RunProgressEvent =
-  | { readonly event: 'said'; readonly part: PartId; readonly text: string }
+  | { readonly event: 'said'; readonly part: PartId; readonly text: string; readonly isWarning?: true }
   | {
       readonly event: 'gate-asked'
       readonly part: PartId

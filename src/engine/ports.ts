@@ -43,8 +43,8 @@ export interface StepContext {
    * handler should then stop following the step on the node and throw; that step finishes on its own.
    */
   readonly signal: AbortSignal
-  /** Shows a progress message to the operator. It is not journaled. */
-  log(text: string): void
+  /** Shows a progress message to the operator. It is not journaled, and only a warning stays on the screen. */
+  log(text: string, level?: 'warning'): void
 }
 
 export interface EngineActionHandler<A extends ActionData, W> {

@@ -93,7 +93,7 @@ async function runAndRecordClose(
   } catch (error) {
     const reason = `${title} failed, so it may still be stopped: ${errorMessage(error)}`
     if (!(await driver.tryToRecord({ event: 'step-failed', part, error: errorMessage(error) })))
-      driver.emit({ event: 'said', part, text: reason })
+      driver.emit({ event: 'said', part, text: reason, isWarning: true })
     return { part, why: 'step', reason }
   }
   const written = await driver.tryToRecord(
@@ -101,7 +101,13 @@ async function runAndRecordClose(
       ? { event: 'step-finished', part, found: 'absent', evidence }
       : { event: 'brought-back', part: during.id, evidence },
   )
-  if (!written) driver.emit({ event: 'said', part, text: `${title}: ${evidence}; the journal could not be written` })
+  if (!written)
+    driver.emit({
+      event: 'said',
+      part,
+      text: `${title}: ${evidence}; the journal could not be written`,
+      isWarning: true,
+    })
   return undefined
 }
 

@@ -240,6 +240,8 @@ export const checkVerdictSchema = z.object({
   wanted: z.string(),
   /** Set if the check could not find out. `well` is then false, although there may be no problem. */
   unknown: z.literal(true).exactOptional(),
+  /** What the operator should know although the check has passed, such as what it could not try. */
+  warning: z.string().exactOptional(),
   /** A suggested fix, which may contain `gateOverrideCommandTemplate`. */
   remedy: storedSuggestionSchema.exactOptional(),
   /** Apps that existed when the plan was made, and have been deleted since. */

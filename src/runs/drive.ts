@@ -1,13 +1,14 @@
 // Executes a run that has its lock, and cleans up however it ends.
 
 import { basename, dirname } from 'node:path'
-import { runAndLogOperation } from '../base/debug-log.ts'
+import { isVerbose, runAndLogOperation } from '../base/debug-log.ts'
 import { DcosctlError, errorMessage } from '../base/errors.ts'
 import { startDebugLogFile } from '../base/files/debug-log-file.ts'
 import { suggest } from '../base/text/suggestion.ts'
 import { canRedrawTerminal } from '../base/text/terminal.ts'
 import { hideWaitIndicator } from '../base/text/waiting.ts'
 import { dcosctlVersion } from '../base/version.ts'
+import { createLogRenderer } from '../cli/progress/log-renderer.ts'
 import { createPlainRenderer } from '../cli/progress/plain-renderer.ts'
 import { createJsonRenderer, type RunRenderer } from '../cli/progress/renderer.ts'
 import { createWriterIgnoringStreamErrors } from '../cli/progress/stream-failure.ts'
@@ -138,7 +139,7 @@ async function createRenderer(requested: ProgressOutputFormat | undefined, quiet
     case 'jsonl':
       return createJsonRenderer(write)
     case 'plain':
-      return createPlainRenderer(write)
+      return isVerbose() ? createLogRenderer(write) : createPlainRenderer(write, process.stderr.columns || undefined)
     case 'tty': {
       const { createScreenRenderer } = await import('../cli/progress/screen-renderer.ts')
       return createScreenRenderer(process.stderr)

@@ -61,7 +61,8 @@ exec /opt/dcosctl/bin/dcosctl "$@"`
     folder,
     home: join(folder, 'home'),
     dcosctl: args => lab.exec(typed(args), { env, timeout: 1200 }),
-    start: args => lab.spawn(typed(args), { env, stdio: ['ignore', 'pipe', 'pipe'] }),
+    // Callers wait for the line of a step, which newer versions print only with this variable.
+    start: args => lab.spawn(typed(args), { env: { ...env, DCOSCTL_DEBUG: '1' }, stdio: ['ignore', 'pipe', 'pipe'] }),
     install(other) {
       installed = other
     },

@@ -7,7 +7,7 @@ import { log, show } from './demo-terminal.ts'
 import type { Lab } from './lab.ts'
 import { faultsFolder } from './services/faults.ts'
 import { newestVersion } from './services/upgrade-script-path.ts'
-import { healthySeconds, settingsOf, untilComplete, workstationOf } from './workstation.ts'
+import { healthySeconds, labSettingsOf, untilComplete, workstationOf } from './workstation.ts'
 
 export async function tellStory(lab: Lab): Promise<void> {
   const { clusterName } = lab.description
@@ -16,22 +16,15 @@ export async function tellStory(lab: Lab): Promise<void> {
   const type = (line: string, expected = 0) => show(lab, workstation, line, expected)
 
   await untilComplete(lab)
-  await type('dcosctl init --master m1')
-
-  const settings = settingsOf(lab, workstation)
-  log(`dcosctl has found the other nodes by itself. It still has to know where backups
-go, which version you want, and how long to wait:
-
-$ cat >> ${basename(clusterFile)}${settings.replaceAll('\n', '\n    ')}`)
-  await appendFile(clusterFile, settings)
+  await type('dcosctl init --master m1 --store backups --no-encryption')
+  await appendFile(clusterFile, labSettingsOf(lab))
 
   const isHealthy = async () => (await lab.exec(['dcosctl', 'check'], { cwd, env })).exit === 0
   // If it never is, the next command shows why.
   await until('the cluster is healthy', healthySeconds, isHealthy, 500).catch(() => undefined)
-  await type('dcosctl check')
-  await type('dcosctl backup')
-  await type('dcosctl backup verify')
+  await type('dcosctl backup && dcosctl backup verify')
 
+  log(`We have added the new version's script and short time limits to ${basename(clusterFile)}.`)
   await type('dcosctl upgrade --plan --out plan.json')
   const broken = await firstToGo(join(cwd, 'plan.json'))
   const fault = 'registrar-does-not-recover'

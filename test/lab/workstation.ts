@@ -70,15 +70,20 @@ echo 'exit leaves this shell; lab down ends the cluster.'`,
 }
 
 /** What `init` can't find out. Backups go to S3 where the lab has it. */
-export function settingsOf(lab: Lab, { cwd }: Workstation): string {
-  const { s3, bootstrapUrl, version } = lab.description
+function settingsOf(lab: Lab, { cwd }: Workstation): string {
+  const { s3 } = lab.description
   const store = s3
     ? `s3: { bucket: ${s3.bucket}, endpoint: "${s3.endpoint}", pathStyle: true }`
     : `directory: ${join(cwd, 'backups')}`
   return `
 store:
   ${store}
-encryption: none
+encryption: none${labSettingsOf(lab)}`
+}
+
+/** The new version, and time limits that suit a lab. */
+export function labSettingsOf({ description: { bootstrapUrl, version } }: Lab): string {
+  return `
 checks: { limits: { disk-space: 0 } } # the nodes share this machine's disk
 upgrade:
   scriptUrl: ${bootstrapUrl}${upgradeScriptPath(version, newestVersion)}

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest'
 import { DcosctlError, errorMessage } from '../../src/base/errors.ts'
 import { colourize, escapeControlCharacters } from '../../src/base/text/terminal.ts'
 import { formatErrorText } from '../../src/cli/failure.ts'
-import { createPlainRenderer } from '../../src/cli/progress/plain-renderer.ts'
+import { createLogRenderer } from '../../src/cli/progress/log-renderer.ts'
 import { createJsonRenderer } from '../../src/cli/progress/renderer.ts'
 import { formatLabeledParagraph } from '../../src/health/backup-status.ts'
 import { formatAgentsSummary } from '../../src/health/format-status.ts'
@@ -83,7 +83,7 @@ test('a name with line breaks can’t write advice of ours, neither here nor in 
 
 test('progress is harmless too, as text and as JSON', () => {
   const event = { event: 'step-failed', part: 'p', error: Object.values(hostile).join(' ') } as const
-  for (const renderer of [createPlainRenderer, createJsonRenderer]) {
+  for (const renderer of [createLogRenderer, createJsonRenderer]) {
     const lines: string[] = []
     renderer(line => lines.push(line)).emit({ ...event, at: '2026-11-20T02:00:00.000Z' })
     expect(lines.join('')).not.toMatch(powerful)

@@ -81,7 +81,7 @@ export const withRecordingOfWrittenBackup = (
   async perform(action, ctx, stepContext) {
     const result = await takeBackup.perform(action, ctx, stepContext)
     await recordWrittenBackup(ctx, stepContext.run).catch(error =>
-      stepContext.log(`not recorded on this host: ${errorMessage(error)}`),
+      stepContext.log(`not recorded on this host: ${errorMessage(error)}`, 'warning'),
     )
     return result
   },

@@ -48,7 +48,7 @@ export const withRecordingOfBackupRemoval = (
     const store = await openStoreNamedInPlan(ctx, action.store)
     // Ignore a failure to write the record: credentials that may only delete must still work.
     await recordBackupRemoval(store, ctx.file.cluster.name, action.backup).catch(error =>
-      stepContext.log(`the removal is not recorded, so a host may miss the backup: ${errorMessage(error)}`),
+      stepContext.log(`the removal is not recorded, so a host may miss the backup: ${errorMessage(error)}`, 'warning'),
     )
     return result
   },

@@ -65,15 +65,16 @@ export const takeBackupHandler: ActionHandler<'take-backup'> = {
         const facts = await copyBackupObject(ctx, writer, object, { run, signal, log, mayLack })
         if ('why' in facts) {
           missing.push(facts)
-          log(`not included: ${facts.what}: ${facts.why}`)
+          log(`not included: ${facts.what}: ${facts.why}`, 'warning')
           continue
         }
         bytes += facts.bytes
         log(`${facts.name}: ${formatBytes(facts.bytes)}`)
         if (hasObjectKind(facts, 'zookeeper-znodes'))
-          for (const line of describeUnprovenZnodes(facts.content)) log(line)
+          for (const line of describeUnprovenZnodes(facts.content)) log(line, 'warning')
         if (hasObjectKind(facts, 'replicated-logs'))
-          for (const line of describeReplicatedLogProblems({ objects: [facts] })) log(toStoredSuggestion(line))
+          for (const line of describeReplicatedLogProblems({ objects: [facts] }))
+            log(toStoredSuggestion(line), 'warning')
       }
       const finished = (await getSkewCorrectedBackupTime(ctx)).toISOString()
       await writer.commit({

@@ -57,7 +57,8 @@ export const stopCopyAndRestartServiceHandler: ActionHandler<'copy-stopped'> = {
     })
     const name = { run, part: partIdForAttempt(part, attempt) }
     await startNodeStep(host, { ...name, script: buildCopyScript(service, stopped), token })
-    const unreachable = (reason: string) => log(`lost the connection to ${node}, which continues on its own: ${reason}`)
+    const unreachable = (reason: string) =>
+      log(`lost the connection to ${node}, which continues on its own: ${reason}`, 'warning')
     let down = ''
     const onLine = (line: string) => {
       const [, seconds] = /^down for (\d+) s$/.exec(line) ?? []

@@ -60,10 +60,7 @@ export function describeRunEvent(
     case 'soaked':
       return at(event.rolling, title => `= ${title}: the canaries are healthy`)
     case 'node-dropped':
-      return {
-        where: event.node,
-        text: `= left the run: ${event.inMaintenance ? 'it is down for maintenance' : `Mesos has marked ${event.id} gone`}`,
-      }
+      return { where: event.node, text: `= ${describeDroppedNode(event)}` }
     case 'held':
       return { where: event.node, text: `= put on hold by ${event.by}: ${event.reason}` }
     case 'released':
@@ -94,3 +91,9 @@ export function describeRunEvent(
       return undefined
   }
 }
+
+export const describeDroppedNode = ({
+  id,
+  inMaintenance,
+}: Extract<TimestampedRunEvent, { event: 'node-dropped' }>): string =>
+  `left the run: ${inMaintenance ? 'it is down for maintenance' : `Mesos has marked ${id} gone`}`

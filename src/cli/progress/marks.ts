@@ -57,7 +57,7 @@ function getPartMark(part: PlanPart, tracker: ProgressTracker): StatusMark {
   }
 }
 
-const isOver = (part: PlanPart, tracker: ProgressTracker): boolean =>
+export const isPartOver = (part: PlanPart, tracker: ProgressTracker): boolean =>
   isOptionalStepFinishedOrFailed(part, tracker.state) || getPartMark(part, tracker) === 'done'
 
 /** Returns the marks of a sequence of parts. If `isCurrent` is true, the first unfinished part is marked as running. */
@@ -67,7 +67,7 @@ export function getPartStatusMarks(
   isCurrent: boolean,
 ): readonly StatusMark[] {
   const marks = parts.map(part => getPartMark(part, tracker))
-  const current = isCurrent && isRunInProgress(tracker.state) ? parts.findIndex(part => !isOver(part, tracker)) : -1
+  const current = isCurrent && isRunInProgress(tracker.state) ? parts.findIndex(part => !isPartOver(part, tracker)) : -1
   return marks.map((mark, index) => (index === current ? 'under-way' : mark))
 }
 
@@ -76,7 +76,7 @@ export function getStageStatusMarks(stages: readonly Stage[], tracker: ProgressT
   const marks = stages.map(({ parts }) =>
     combineMarks(getPartStatusMarks(parts, tracker, false), running ? 'under-way' : 'stands'),
   )
-  const current = running ? stages.findIndex(({ parts }) => !parts.every(part => isOver(part, tracker))) : -1
+  const current = running ? stages.findIndex(({ parts }) => !parts.every(part => isPartOver(part, tracker))) : -1
   return marks.map((mark, index) => (index === current ? 'under-way' : mark))
 }
 

@@ -1,54 +1,131 @@
-// Prints a line per event, for logs and simple terminals.
-// `>` started, `+` done or healthy, `?` not healthy yet, `=` about a node, `!` needs attention.
+// Prints what a person follows, for logs and simple terminals: a line for each stage and node, and each warning.
+// `+` done, `.` takes long, `!` needs attention.
 
 import { toPrintableLine } from '../../base/text/one-line.ts'
-import { escapeControlCharacters } from '../../base/text/terminal.ts'
+import { wrapText } from '../../base/text/wrap.ts'
 import type { TimestampedRunEvent } from '../../engine/events.ts'
-import type { PartId, RollingPart } from '../../plan/types.ts'
-import { describeRunEvent } from './describe-event.ts'
+import { listRollingParts } from '../../plan/estimate.ts'
+import type { NodeName, Stage } from '../../plan/types.ts'
+import { describeDroppedNode } from './describe-event.ts'
+import { formatRoughDuration } from './durations.ts'
+import { createLongWaitWatcher } from './long-waits.ts'
+import { getStageStatusMarks, isPartOver } from './marks.ts'
+import { createProgressTracker, type ProgressTracker } from './progress-tracker.ts'
 import type { RunRenderer, WriteText } from './renderer.ts'
-import { createTimeLeftEstimator } from './time-left.ts'
-import { getPartLabels, type PlanPartLabel } from './titles.ts'
 
-/**
- * The maximum width of the column with node and stage names. A longer name pushes the rest of its line to the right.
- */
-const maxColumnWidth = 16
+const lookForLongWaitsMs = 5000
 
-export function createPlainRenderer(writeRaw: WriteText): RunRenderer {
-  const write = (text: string) => writeRaw(escapeControlCharacters(text))
-  let titles: ReadonlyMap<PartId, PlanPartLabel> = new Map()
-  let rollings: ReadonlyMap<PartId, RollingPart> = new Map()
-  const left = createTimeLeftEstimator()
-  let column = 0
-  let day: string | undefined
+export function createPlainRenderer(write: WriteText, columns = Number.POSITIVE_INFINITY): RunRenderer {
+  let tracker: ProgressTracker | undefined
+  let outline: ReturnType<typeof createOutline> | undefined
+  const waits = createLongWaitWatcher()
 
-  const learn = (event: TimestampedRunEvent): void => {
-    left.handleEvent(event)
-    if (event.event !== 'run-started') return
-    titles = getPartLabels(event.plan)
-    const parts = event.plan.stages.flatMap(stage => stage.parts)
-    rollings = new Map(parts.flatMap(part => (part.kind === 'rolling' ? [[part.id, part]] : [])))
-    const names = [...titles.values()].map(({ lane, stage }) => (lane?.node ?? stage).length)
-    column = names.reduce((widest, name) => Math.max(widest, Math.min(name, maxColumnWidth)), column)
+  const printLine = (text: string, indent = ''): void =>
+    write(`${wrapText(toPrintableLine(text), columns, indent).join('\n')}\n`)
+  const printAt = (at: string, lines: readonly string[]): void => {
+    for (const line of lines) printLine(`${at.slice(11, 19)} ${line}`, ' '.repeat(11))
   }
+  const track = (event: TimestampedRunEvent): void => {
+    if (event.event === 'run-started') tracker = createProgressTracker(event)
+    else tracker?.handleEvent(event)
+  }
+  const timer = setInterval(() => printAt(new Date().toISOString(), waits.takeNotices(Date.now())), lookForLongWaitsMs)
+  timer.unref()
 
   return {
-    replay: events => events.forEach(learn),
+    replay: events => events.forEach(track),
     emit(event) {
-      learn(event)
-      const answer = describeRunEvent(event, titles)
-      if (!answer) return
-      const today = event.at.slice(0, 10)
-      if (today !== day) write(`${today}, times are UTC\n`)
-      day = today
-      const rolling = event.event === 'lane-finished' ? rollings.get(event.rolling) : undefined
-      const progress = rolling ? ` (${rolling.title}: ${left.formatProgress(rolling, Date.parse(event.at))})` : ''
-      const text = answer.text.startsWith(' ')
-        ? `    ${toPrintableLine(answer.text)}`
-        : toPrintableLine(answer.text) + progress
-      write(`${event.at.slice(11, 19)} ${answer.where.padEnd(column)} ${text}\n`)
+      track(event)
+      if (!tracker) return
+      if (!outline) {
+        printLine(tracker.state.plan.title)
+        printLine(`Run ${tracker.state.run}. Times are UTC, from ${event.at.slice(0, 10)} on.`)
+        outline = createOutline(tracker, Date.parse(event.at))
+      }
+      waits.handleEvent(event, tracker)
+      printAt(event.at, outline(event))
     },
-    close: async () => undefined,
+    close: async () => clearInterval(timer),
+  }
+}
+
+const formatWarning = (text: string, node?: NodeName): string => `! ${node === undefined ? '' : `${node}: `}${text}`
+
+/** Returns a function that gives the lines for each event, after `tracker` has seen it. Most events have none. */
+function createOutline(tracker: ProgressTracker, startedAt: number): (event: TimestampedRunEvent) => readonly string[] {
+  const { state, titles, timeLeft } = tracker
+  const { stages } = state.plan
+  const isOver = ({ parts }: Stage): boolean => parts.every(part => isPartOver(part, tracker))
+  const openStages = new Set(stages.filter(stage => !isOver(stage)))
+  const nodeStarts = new Map<NodeName, number>()
+  const warned = new Set<string>()
+  let stageStart = startedAt
+  let failedNodes = 0
+
+  function describeEndedStages(now: number): readonly string[] {
+    return [...openStages].filter(isOver).map(stage => {
+      const took = formatRoughDuration((now - stageStart) / 1000)
+      openStages.delete(stage)
+      stageStart = now
+      return getStageStatusMarks([stage], tracker)[0] === 'done'
+        ? `+ ${stage.title} (${took})`
+        : `! ${stage.title}: a step has failed, and the run goes on (${took})`
+    })
+  }
+
+  /** A check that is asked for several nodes may have the same warning each time. */
+  function warnOnce(text: string, node: NodeName | undefined): readonly string[] {
+    if (warned.has(text)) return []
+    warned.add(text)
+    return [formatWarning(text, node)]
+  }
+
+  return event => {
+    const now = Date.parse(event.at)
+    const since = (start = startedAt): string => formatRoughDuration((now - start) / 1000)
+    const node = 'part' in event ? titles.get(event.part)?.lane?.node : undefined
+    switch (event.event) {
+      case 'lane-started':
+        nodeStarts.set(event.node, now)
+        return []
+      case 'lane-finished': {
+        const rolling = listRollingParts(state.plan).find(({ id }) => id === event.rolling)
+        // Nodes that go all at once share the line of their stage.
+        if (!rolling || rolling.order === 'any') return describeEndedStages(now)
+        const progress = `${rolling.title}: ${timeLeft.formatProgress(rolling, now)}`
+        return [`+ ${event.node} (${since(nodeStarts.get(event.node))}). ${progress}`, ...describeEndedStages(now)]
+      }
+      case 'lane-stopped':
+        // The error at the end of the run gives the reason of the first one only.
+        if (++failedNodes > 1) return [formatWarning(event.stop.reason, event.node)]
+        return [`! ${event.node} has failed at "${titles.get(event.stop.part)?.title}"`]
+      case 'node-dropped':
+        return [`! ${event.node} ${describeDroppedNode(event)}`, ...describeEndedStages(now)]
+      case 'gate-passed': {
+        const { well, saw, warning } = event.verdict
+        const text = well ? warning : `continued by your override, although ${saw}`
+        return [
+          ...(text === undefined ? [] : warnOnce(text, node)),
+          ...(node === undefined ? describeEndedStages(now) : []),
+        ]
+      }
+      case 'step-finished':
+      case 'step-failed':
+        return node === undefined ? describeEndedStages(now) : []
+      case 'brought-back':
+        return [formatWarning(`started again: ${event.evidence}`, node), ...describeEndedStages(now)]
+      case 'said':
+        return event.isWarning ? [formatWarning(event.text, node)] : []
+      case 'stopping':
+        return [formatWarning(event.text)]
+      case 'run-finished':
+        return [...describeEndedStages(now), `It took ${since(tracker.begunAt)}`]
+      case 'run-paused':
+        return [`Paused ${since(tracker.begunAt)} after the start`]
+      case 'run-failed':
+        return [`Failed ${since(tracker.begunAt)} after the start`]
+      default:
+        return []
+    }
   }
 }

@@ -3,7 +3,7 @@
 import { errorMessage } from '../../base/errors.ts'
 import { escapeControlCharacters } from '../../base/text/terminal.ts'
 import type { TimestampedRunEvent } from '../../engine/events.ts'
-import { createPlainRenderer } from './plain-renderer.ts'
+import { createLogRenderer } from './log-renderer.ts'
 import { createProgressTracker, type ProgressTracker } from './progress-tracker.ts'
 import type { RunRenderer } from './renderer.ts'
 import { buildProgressScreenContent } from './rows.ts'
@@ -34,7 +34,7 @@ export function createScreenRenderer(
   let drawing: Promise<void> | undefined
   let state: 'drawn' | 'lines' | 'gone' | 'closed' = 'drawn'
   const write = createWriterIgnoringStreamErrors(stream)
-  const lines = createPlainRenderer(write)
+  const lines = createLogRenderer(write)
 
   const screen = (last: boolean): ProgressScreen =>
     new ProgressScreen(

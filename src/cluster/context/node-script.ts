@@ -93,6 +93,7 @@ export async function runOrReattachNodeScript(
     const unreachable = (reason: string) =>
       log(
         `lost the connection to ${node}; its script may still run. Trying for ${formatRoughDuration(giveUpAfterMs / 1000)}: ${reason}`,
+        'warning',
       )
     const silent = watchSilence(ctx, node, says, name, log)
     return await followNodeStep(reach, name, { log, signal, unreachable, silent, giveUpAfterMs })

@@ -30,7 +30,7 @@ export async function noteServerTraits(ctx: ClusterContext, node: NodeName, { ru
       timeoutMs: 30_000,
     })
   } catch (error) {
-    log(`the server will not be compared afterwards: ${errorMessage(error)}`)
+    log(`the server will not be compared afterwards: ${errorMessage(error)}`, 'warning')
   }
 }
 
@@ -56,7 +56,8 @@ export const sameServerCheck: GateCheck<'same-server'> = async ({ node, onlyRepo
     check.ask === 'same-server' ? affected : [],
   )
   const saw = differences.join('; ') || 'nothing has changed'
-  if (onlyReports || differences.every(difference => accepted.includes(difference))) return { well: true, saw, wanted }
+  if (onlyReports && differences.length > 0) return { well: true, saw, wanted, warning: saw }
+  if (differences.every(difference => accepted.includes(difference))) return { well: true, saw, wanted }
   const remedy = suggest`repair that and restart ${node} by hand, or accept it for all members:  ${gateOverrideCommandTemplate}`
   return { well: false, saw, wanted, remedy, affected: differences }
 }

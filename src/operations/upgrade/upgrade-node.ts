@@ -102,6 +102,7 @@ async function waitForBootRecovery(
     if (!hasLogged)
       log(
         `the script was interrupted; waiting up to ${setupTimeoutMs / 1000} s for the boot to finish the installation`,
+        'warning',
       )
     hasLogged = true
     await wait(setupPollIntervalMs, undefined, { signal })

@@ -60,7 +60,7 @@ describe(name, unless(why), () => {
       mkdirSync(directory, { recursive: true })
       operator.writeFile(kind === 'S3' ? {} : { store: { directory } })
       const before = await listed()
-      const taking = operator.start(['backup', '--progress', 'plain'])
+      const taking = operator.start(['backup', '--progress', 'jsonl'])
       await until('the first object is told', 30, () => /zookeeper\/files\.tar\.zst: \d/.test(taking.output), 5)
       taking.kill('SIGKILL')
       expect((await taking.ended).exit).toBe(137)

@@ -160,7 +160,7 @@ describe('a fault that the running server does not notice', unless(noLab), () =>
     const hardened =
       'ExecStartPre=/bin/systemd-notify --status=starting\\nNotifyAccess=all\\nProtectSystem=strict\\nProtectHome=yes\\nPrivateTmp=yes\\nLogsDirectory=zookeeper\\nReadWritePaths=/var/lib/zookeeper /var/lib/txlog\\n[Unit]\\nRequiresMountsFor=/srv/my-disk'
     await onZk2(`${undo}; ${dropIn(hardened)}`)
-    expect(await runToEnd(operator, 'run', 'resume')).toContain('(tried on zk2)')
+    expect(await runToEnd(operator, 'run', 'resume', '--verbose')).toContain('(tried on zk2)')
   })
 })
 
@@ -177,7 +177,9 @@ test.for<[string, LayoutOptions, Record<string, LayoutOptions>?]>([
   await startLoad(ensemble, { ballast: 20 })
 
   // The load writes through zk1, and ends with it.
-  const said = (await runToEnd(operator, ...restart('zk2', 'zk3'))) + (await runToEnd(operator, ...restart('zk1')))
+  const said =
+    (await runToEnd(operator, ...restart('zk2', 'zk3', '--verbose'))) +
+    (await runToEnd(operator, ...restart('zk1', '--verbose')))
 
   expect(said).toMatch(/\(tried on zk\d and zk\d\).*\(tried on zk1\)/)
   expect(said.match(/nothing has changed/g), said).toHaveLength(3)

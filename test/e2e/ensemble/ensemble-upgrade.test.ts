@@ -1,4 +1,5 @@
 // The upgrade of real servers that CI runs: one step, while a client counts and other units depend on ZooKeeper's.
+
 import { readFileSync, writeFileSync } from 'node:fs'
 import { expect, onTestFinished, test } from 'vitest'
 import { archivesUnavailable } from '../../lab/archive/archive.ts'
@@ -6,6 +7,7 @@ import { startCounter } from '../../lab/counter/counter.ts'
 import { startEnsemble } from '../../lab/ensemble/ensemble.ts'
 import { labUnavailable } from '../../lab/lab.ts'
 import { unless } from '../../utils/needs.ts'
+import { expectShortScreen } from '../../utils/screen.ts'
 import { openSite, succeeds } from '../helpers/ensemble-site.ts'
 import {
   confirm,
@@ -58,8 +60,9 @@ test('from 3.8.6 to 3.9.5, no write is lost, no session expires, one member is d
     printf '%s\\n' '[Unit]' BindsTo=zookeeper.service After=zookeeper.service '[Service]' 'ExecStart=/bin/sleep infinity' '[Install]' WantedBy=zookeeper.service >exporter.service &&
     systemctl enable --now exporter`)
 
-  await succeedsAfterTrials(operator, ...upgradeTo('3.9.5'))
+  const screen = await succeedsAfterTrials(operator, ...upgradeTo('3.9.5'))
 
+  expectShortScreen(screen, 15)
   expect(await dependents()).toBe(before)
   expect(await onZk2('systemctl is-active exporter')).toContain('active')
   await expectRounds(ensemble, counter, '3.9.5')

@@ -53,11 +53,14 @@ export async function runToEnd(operator: Operator, ...args: readonly string[]): 
   return unwrap(stderr + stdout)
 }
 
-/** The command succeeds, and has left out nothing of its trial starts. */
-export async function succeedsAfterTrials(operator: Operator, ...args: readonly string[]): Promise<void> {
-  const said = await runToEnd(operator, ...args)
-  expect(said).toMatch(/serves its data \(tried on/)
-  expect(said).not.toContain('not tried on')
+/** The command succeeds, and has left out nothing of its trial starts. Returns what it has printed. */
+export async function succeedsAfterTrials(operator: Operator, ...args: readonly string[]): Promise<string> {
+  const { exit, stdout, stderr } = await operator.dcosctl(args, { timeout: 280 })
+  expect(exit, stdout + stderr).toBe(0)
+  const log = await runToEnd(operator, 'run', 'log', ...operator.runs().slice(-1))
+  expect(log).toMatch(/serves its data \(tried on/)
+  expect(log).not.toContain('not tried on')
+  return stderr + stdout
 }
 
 export const abandon = ['run', 'abandon', '--reason', 'a test']

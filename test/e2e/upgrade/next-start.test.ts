@@ -245,10 +245,11 @@ describe('with real Mesos', unless(labUnavailable({ s3: false }) ?? realMesosMis
     await until('it has joined', 60, works)
     await untilWell(operator)
 
-    const { stderr } = await restart('a1')
+    await restart('a1')
     await operator.dcosctl(['run', 'abandon', '--reason', 'a test'])
 
-    expect(stderr).toContain('+ can start again')
+    const { stdout } = await operator.dcosctl(['run', 'log', ...operator.runs().slice(-1)])
+    expect(stdout).toContain('+ can start again')
   })
 
   test.each(Object.entries(masterFaults))('a master is not stopped, and would not return, with %s', (_name, fault) =>

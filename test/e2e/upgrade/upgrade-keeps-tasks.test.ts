@@ -86,7 +86,7 @@ describe('with real Mesos', unless(labUnavailable({ s3: false }) ?? realMesosMis
     await startJob(lab, 'batch', 'a2')
     await onNode(lab, 'a2', `sed -i /GC_DELAY/d ${settings}`)
 
-    const resumed = operator.start(['run', 'resume'])
+    const resumed = operator.start(['run', 'resume', '--verbose'])
     await expect.poll(() => resumed.output, soon).toContain('1 task would end: batch: job-2 on a2')
     await onNode(lab, 'a2', 'touch /run/finish-batch')
 

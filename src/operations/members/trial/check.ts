@@ -108,12 +108,17 @@ export function judgeTrials(results: readonly (TrialResult & { readonly node: No
     }
   const passed = results.filter(result => result.is === 'passed')
   const notTried = passed.flatMap(({ node, notTried }) => notTried.map(what => [node, what] as const))
-  const saw = [
-    ...(passed.length > 0 ? [`tried on ${formatFullList(passed.map(({ node }) => node))}`] : []),
+  const tried = passed.length > 0 ? [`tried on ${formatFullList(passed.map(({ node }) => node))}`] : []
+  const gaps = [
     ...mergeTexts(notTried, (nodes, what) => `not tried on ${nodes}: ${what}`),
     ...mergeTexts(listWithReasons('left-out'), (nodes, reason) => `not tried on ${nodes}: ${reason}`),
   ]
-  return { well: true, saw: saw.join('; '), wanted }
+  return {
+    well: true,
+    saw: [...tried, ...gaps].join('; '),
+    wanted,
+    ...(gaps.length > 0 && { warning: gaps.join('; ') }),
+  }
 }
 
 /** Returns a plan's notes on the members whose hosts can have no trial now. */

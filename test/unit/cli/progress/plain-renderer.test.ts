@@ -1,87 +1,64 @@
-// The lines of a run, for logs.
-import { expect, test } from 'vitest'
+// The few lines of a run that a person follows.
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { createPlainRenderer } from '../../../../src/cli/progress/plain-renderer.ts'
-import { appendDetailsToTitle } from '../../../../src/cli/progress/titles.ts'
 import type { TimestampedRunEvent } from '../../../../src/engine/events.ts'
-import { planOf, recordedRun, recorder } from './recorded-run.ts'
+import { expectShortScreen } from '../../../utils/screen.ts'
+import { masterBegins, planOf, preflight, recordedRun, recorder, takeBackup } from './recorded-run.ts'
 
-/** What a renderer writes of these events, after it was told what had passed. */
-function linesOf(told: readonly TimestampedRunEvent[], past: readonly TimestampedRunEvent[] = []): string {
-  let text = ''
-  const renderer = createPlainRenderer(written => {
-    text += written
-  })
+/** Plays the events at their times. */
+function render(events: readonly TimestampedRunEvent[], past: readonly TimestampedRunEvent[] = []): string {
+  vi.useFakeTimers({ now: Date.parse(events[0]?.at ?? '') })
+  onTestFinished(() => void vi.useRealTimers())
+  const written: string[] = []
+  const renderer = createPlainRenderer(text => written.push(text), 80)
   renderer.replay(past)
-  for (const event of told) renderer.emit(event)
-  return text
+  for (const event of events) {
+    vi.advanceTimersByTime(Date.parse(event.at) - Date.now())
+    renderer.emit(event)
+  }
+  renderer.close()
+  return written.join('')
 }
 
-test('a whole run reads as it did before', async () => {
-  await expect(linesOf(recordedRun().told)).toMatchFileSnapshot('../../../fixtures/golden/run upgrade, plain.txt')
-})
+function upgradingM3() {
+  const run = recorder(planOf(4))
+  run.start()
+  preflight(run)
+  takeBackup(run)
+  masterBegins(run, 'm3', 'leads nothing')
+  return run
+}
 
-test('a resumed run names parts by their titles and begins with the date', () => {
+test('a run that pauses and is resumed has a line for each stage and node, and for long waits', async () => {
   const { told, pausedAt } = recordedRun()
+  const first = render(told.slice(0, pausedAt))
+  const resumed = render(told.slice(pausedAt), told.slice(0, pausedAt))
 
-  const lines = linesOf(told.slice(pausedAt), told.slice(0, pausedAt)).split('\n')
-
-  expect(lines.slice(0, 4)).toEqual([
-    '2026-11-21, times are UTC',
-    '01:21:59 run       resumed by ann on desk',
-    '01:21:59 a2        = starting: second try; it had failed: a2 is not registered',
-    '01:21:59 a2        + is back in Mesos with its old id (active as S1)',
-  ])
+  expectShortScreen(first, 25)
+  await expect(`${first}\n${resumed}`).toMatchFileSnapshot('../../../fixtures/golden/run upgrade, plain.txt')
 })
 
-test('the date stands where it changes, and nowhere else', () => {
-  const dates = linesOf(recordedRun().told)
-    .split('\n')
-    .filter(line => line.endsWith('times are UTC'))
+test('a step that takes long is shown with its last output, even if no event comes', () => {
+  const run = upgradingM3()
+  run.pass(130)
+  run.stepEnds('masters/m3/upgrade', 'done')
 
-  expect(dates).toEqual(['2026-11-20, times are UTC', '2026-11-21, times are UTC'])
+  expect(render(run.told)).toMatch(/ \. m3: still at "Upgrade" \(2 min so far\): Fetching packages\n$/)
 })
 
-test('each event is one line, whatever a node says', () => {
-  const it = recorder(planOf(4))
-  it.start()
-  it.stepBegins('masters/m3/upgrade', 'first\nsecond\r\n\u001b[2Jcleared\u0007\u202e')
+test('warnings are shown at once, each as one harmless line, and that of a check only once', () => {
+  const run = upgradingM3()
+  const verdict = { well: true, saw: '2 of 3', wanted: '3 of 3' }
+  run.emit({ event: 'said', part: 'masters/m3/upgrade', text: 'lost\n\u001b[2Jit', isWarning: true })
+  run.stepEnds('masters/m3/upgrade', 'done')
+  for (const gate of ['all-serving', 'registrar-recovered'])
+    run.emit({ event: 'gate-passed', part: `masters/m3/${gate}`, verdict: { ...verdict, warning: 'not tried' } })
+  run.emit({ event: 'overridden', part: 'masters/m3/node-is-well', by: 'ann', reason: 'known' })
+  run.emit({ event: 'gate-passed', part: 'masters/m3/node-is-well', verdict: { ...verdict, well: false } })
 
-  expect(linesOf(it.told).split('\n').at(-2)).toBe('22:00:02 m3            first second cleared')
-})
-
-test('a failed step says why, and an override who let what pass', () => {
-  const it = recorder(planOf(4))
-  it.start()
-  it.emit({ event: 'step-failed', part: 'masters/m3/upgrade', error: 'm3 runs 2.1.1' })
-  const verdict = { well: false, saw: '2 of 3 serving', wanted: '3 of 3 serving' }
-  it.emit({ event: 'overridden', part: 'preflight/all-serving', by: 'ann', reason: 'm2 is being replaced' })
-  it.emit({ event: 'gate-passed', part: 'preflight/all-serving', verdict })
-
-  expect(linesOf(it.told).split('\n').slice(2, 5)).toEqual([
-    '22:00:00 m3        ! Upgrade failed: m3 runs 2.1.1',
-    '22:00:00 preflight ! Exhibitor: every master is serving: overridden by ann: m2 is being replaced',
-    '22:00:00 preflight ! Exhibitor: every master is serving: continued by your override, although 2 of 3 serving',
-  ])
-})
-
-test('what a title says already is not said again', () => {
-  expect(appendDetailsToTitle('s3://x is writable', 's3://x is writable')).toBe('s3://x is writable')
-  expect(appendDetailsToTitle('The backup was read back and verified', 'b1, 10 objects')).toBe(
-    'The backup was read back and verified (b1, 10 objects)',
-  )
-  expect(appendDetailsToTitle('a10 is back', 'a1')).toBe('a10 is back (a1)')
-})
-
-test('a node beside a line is not named twice, unless the sentence is about it', () => {
-  const it = recorder(planOf(4))
-  it.start()
-  it.stepBegins('masters/m1/upgrade')
-  it.stepEnds('masters/m1/upgrade', 'm1 runs 2.2.1')
-  it.waitingGate('masters/m1/node-is-well', { saw: 'm1: dcos-mesos-master is not running', wanted: 'all well' }, 90)
-
-  expect(linesOf(it.told).split('\n').slice(2, 5)).toEqual([
-    '22:00:00 m1        > Upgrade',
-    '22:00:00 m1        + Upgrade (m1 runs 2.2.1)',
-    '22:00:00 m1        ? runs 2.2.1 and its checks pass: dcos-mesos-master is not running (expected: all well)',
+  expect(render(run.told).match(/!.*/g)).toEqual([
+    '! m3: lost it',
+    '! m3: not tried',
+    '! m3: continued by your override, although 2 of 3',
   ])
 })
