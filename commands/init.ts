@@ -19,7 +19,7 @@ If the control host is lost, --from restores the cluster file and the known host
     },
     {
       description: 'With your own key and known_hosts file:',
-      command: '<%= config.bin %> init --master m1.example --identity ~/.ssh/dcos --known-hosts ./known_hosts',
+      command: '<%= config.bin %> init --master m1.example --ssh-key ~/.ssh/dcos --known-hosts ./known_hosts',
     },
     {
       description: 'On a new control host, after the old one was lost:',
@@ -27,7 +27,7 @@ If the control host is lost, --from restores the cluster file and the known host
     },
   ]
   static override usage = [
-    'init --master HOST [--user USER] [--identity FILE] [--jump HOST]',
+    'init --master HOST [--user USER] [--ssh-key FILE] [--jump HOST]',
     'init --zookeeper HOST [--user USER] [--name NAME] [--from STORE]',
     'init --connect HOST:PORT,…[/CHROOT] [--name NAME] [--from STORE]',
     'init --master HOST --store STORE --new-age-key FILE',
@@ -66,7 +66,7 @@ If the control host is lost, --from restores the cluster file and the known host
       helpValue: 'REGION',
     }),
     'age-identity': Flags.string({
-      description: 'with --from: age key that opens the backups (--identity works too)',
+      description: 'with --from: age key that opens the backups',
       helpValue: 'FILE',
     }),
     master: Flags.string({
@@ -80,11 +80,12 @@ If the control host is lost, --from restores the cluster file and the known host
     }),
     connect: Flags.string({
       description: 'connection string of an ensemble, to use it without SSH',
-      exclusive: ['master', 'zookeeper', 'user', 'identity', 'jump', 'known-hosts'],
+      exclusive: ['master', 'zookeeper', 'user', 'ssh-key', 'jump', 'known-hosts'],
       helpValue: 'HOST:PORT,…[/CHROOT]',
     }),
     user: Flags.string({ description: 'user to log in as (default: as in ~/.ssh/config)', helpValue: 'USER' }),
-    identity: Flags.string({
+    'ssh-key': Flags.string({
+      aliases: ['identity'],
       description: 'private SSH key (default: as in ~/.ssh/config)',
       helpValue: 'FILE',
     }),
@@ -100,7 +101,11 @@ If the control host is lost, --from restores the cluster file and the known host
   async run() {
     const { flags } = await this.parse(Init)
     const { initClusterFile } = await import('../src/operations/init/init.ts')
-    const { text, notice, json } = await initClusterFile(flags, this.config.root, this.printNote)
+    const { text, notice, json } = await initClusterFile(
+      { ...flags, identity: flags['ssh-key'] },
+      this.config.root,
+      this.printNote,
+    )
     this.printResult(text)
     if (notice !== undefined && this.jsonEnabled()) this.printNote(notice)
     return json

@@ -1,12 +1,15 @@
 // `dcosctl recover`: brings a cluster back after its masters were lost.
+
 import { Flags } from '@oclif/core'
 import { stringArgumentWithoutStdin } from '../src/cli/base-command.ts'
 import {
   applicationFlags,
   buildAcceptRiskFlags,
+  buildAgeIdentityFlag,
   buildStoreFlag,
   planAndRunFlags,
   runExitCodesHelp,
+  withIdentity,
 } from '../src/cli/run-flags.ts'
 import { DiagnosingCommand } from '../src/health/diagnosing-command.ts'
 
@@ -54,7 +57,7 @@ ${runExitCodesHelp}`
       description: "where dcos_install.sh is served (default: where the backup's masters were installed from)",
       helpValue: 'URL',
     }),
-    identity: Flags.string({ description: 'age identity file to decrypt the backup', helpValue: 'FILE' }),
+    ...buildAgeIdentityFlag(),
     ...buildStoreFlag('the one that has it'),
     ...applicationFlags,
     ...buildAcceptRiskFlags(),
@@ -63,6 +66,6 @@ ${runExitCodesHelp}`
   async run() {
     const { args, flags } = await this.parse(Recover)
     const { runRecovery } = await import('../src/runs/run-recovery.ts')
-    return runRecovery(this, args.backup, flags)
+    return runRecovery(this, args.backup, withIdentity(flags))
   }
 }

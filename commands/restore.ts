@@ -1,14 +1,17 @@
 // `dcosctl restore`: plans, shows or runs a restore from a backup.
+
 import { Flags } from '@oclif/core'
 import { stringArgumentWithoutStdin } from '../src/cli/base-command.ts'
 import {
   applicationFlags,
   buildAcceptRiskFlags,
+  buildAgeIdentityFlag,
   buildStoreFlag,
   listExplicitFlags,
   progressAndConfirmFlags,
   runExitCodesHelp,
   showOrSavePlanFlags,
+  withIdentity,
 } from '../src/cli/run-flags.ts'
 import { DiagnosingCommand } from '../src/health/diagnosing-command.ts'
 
@@ -85,7 +88,7 @@ ${runExitCodesHelp}`
       description: 'with --only zookeeper or replicated-log: rebuild only this master or member, from the others',
       helpValue: 'MASTER',
     }),
-    identity: Flags.string({ description: 'age identity file to decrypt the backup', helpValue: 'FILE' }),
+    ...buildAgeIdentityFlag(),
     ...buildStoreFlag('the one that has it'),
     from: Flags.string({
       description: "restore ZooKeeper from this other cluster's backup",
@@ -99,6 +102,6 @@ ${runExitCodesHelp}`
   async run() {
     const { args, flags, metadata } = await this.parse(Restore)
     const { runRestore } = await import('../src/runs/run-restore.ts')
-    return runRestore(this, args.backup, flags, listExplicitFlags(flags, metadata))
+    return runRestore(this, args.backup, withIdentity(flags), listExplicitFlags(flags, metadata))
   }
 }

@@ -1,7 +1,7 @@
 // `dcosctl agent forget`: marks a replaced or reinstalled agent as gone in Mesos.
-import { Flags } from '@oclif/core'
+
 import { BaseCommand, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
-import { buildAcceptRiskFlags, planAndRunFlags } from '../../src/cli/run-flags.ts'
+import { buildAcceptRiskFlags, buildAgeIdentityFlag, planAndRunFlags, withIdentity } from '../../src/cli/run-flags.ts'
 
 export default class AgentForget extends BaseCommand {
   static override needs = 'mesos' as const
@@ -20,10 +20,7 @@ It works beside a paused upgrade, which then goes on without that agent. It is r
   static override args = { id: stringArgumentWithoutStdin({ description: 'id of the agent in Mesos', required: true }) }
   static override flags = {
     ...planAndRunFlags,
-    identity: Flags.string({
-      description: "age identity file, to look up the agent's host in encrypted backups",
-      helpValue: 'FILE',
-    }),
+    ...buildAgeIdentityFlag("age key, to look up the agent's host in encrypted backups"),
     ...buildAcceptRiskFlags(['agent-may-return']),
   }
 
@@ -31,6 +28,6 @@ It works beside a paused upgrade, which then goes on without that agent. It is r
     const { args, flags } = await this.parse(AgentForget)
     const { planForgetAgent } = await import('../../src/operations/nodes/plan-forget.ts')
     const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
-    return planAndRun(this, flags, ctx => planForgetAgent(ctx, args.id, flags))
+    return planAndRun(this, flags, ctx => planForgetAgent(ctx, args.id, withIdentity(flags)))
   }
 }

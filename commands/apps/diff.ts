@@ -1,6 +1,8 @@
 // `dcosctl apps diff`: compares app definitions in files, backups and the running cluster.
+
 import { Args, Flags } from '@oclif/core'
 import { BaseCommand } from '../../src/cli/base-command.ts'
+import { buildAgeIdentityFlag, withIdentity } from '../../src/cli/run-flags.ts'
 
 const sourceDescription = 'a file or folder, the name of a backup, "latest", or "live"'
 
@@ -18,7 +20,7 @@ export default class AppsDiff extends BaseCommand {
     after: Args.string({ description: sourceDescription, default: 'live' }),
   }
   static override flags = {
-    identity: Flags.string({ description: 'age identity file to decrypt a backup', helpValue: 'FILE' }),
+    ...buildAgeIdentityFlag(),
     'exit-code': Flags.boolean({ description: 'exit with 3 if there are differences' }),
   }
 
@@ -26,7 +28,7 @@ export default class AppsDiff extends BaseCommand {
     const { args, flags } = await this.parse(AppsDiff)
     const { diffAppSources, formatAppsDiff, isAppsDiffEmpty } = await import('../../src/operations/apps/diff.ts')
     const { exitCodes } = await import('../../src/base/errors.ts')
-    const diff = await diffAppSources(args.before, args.after, flags)
+    const diff = await diffAppSources(args.before, args.after, withIdentity(flags))
     this.printResult(formatAppsDiff(diff, [args.before, args.after], this.hasColours()))
     if (flags['exit-code'] && !isAppsDiffEmpty(diff)) process.exitCode = exitCodes.CHECK_FAILED.exit
     return diff

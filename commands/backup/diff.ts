@@ -1,7 +1,8 @@
 // `dcosctl backup diff`: compares two backups, or a backup with the running cluster.
+
 import { Flags } from '@oclif/core'
 import { BaseCommand, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
-import { buildStoreFlag } from '../../src/cli/run-flags.ts'
+import { buildAgeIdentityFlag, buildStoreFlag, withIdentity } from '../../src/cli/run-flags.ts'
 
 export default class BackupDiff extends BaseCommand {
   static override summary = 'Compare two backups, or a backup with the running cluster.'
@@ -34,7 +35,7 @@ With --json, the first line describes both sides, and each further line is one d
     path: Flags.string({ description: 'compare only this znode and those below it', helpValue: 'PATH' }),
     all: Flags.boolean({ description: 'list every difference, not only the first few' }),
     stat: Flags.boolean({ description: 'also list znodes whose data is the same but whose version or time differs' }),
-    identity: Flags.string({ description: 'age identity file to decrypt the backups', helpValue: 'FILE' }),
+    ...buildAgeIdentityFlag(),
     'exit-code': Flags.boolean({ description: 'exit with 3 if there are differences' }),
     ...buildStoreFlag('the one that has it'),
   }
@@ -44,7 +45,7 @@ With --json, the first line describes both sides, and each further line is one d
     const { withCluster } = await import('../../src/cluster/open.ts')
     const { diffBackups } = await import('../../src/backup/diff/diff-backups.ts')
     await withCluster(flags, async ctx => {
-      const request = { ...flags, exitCode: flags['exit-code'], json: this.jsonEnabled() }
+      const request = { ...withIdentity(flags), exitCode: flags['exit-code'], json: this.jsonEnabled() }
       const error = await diffBackups(ctx, [args.before, args.after], request, process.stdout)
       if (error) this.showFailure(error)
     })

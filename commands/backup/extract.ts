@@ -2,7 +2,7 @@
 
 import { Flags } from '@oclif/core'
 import { BaseCommand, formatExitCodeHelp, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
-import { buildAcceptRiskFlags, buildStoreFlag } from '../../src/cli/run-flags.ts'
+import { buildAcceptRiskFlags, buildAgeIdentityFlag, buildStoreFlag } from '../../src/cli/run-flags.ts'
 
 export default class BackupExtract extends BaseCommand {
   static override summary = 'Verify, decrypt and unpack objects of a backup into a folder.'
@@ -17,7 +17,7 @@ ${formatExitCodeHelp({
     '<%= config.bin %> backup extract latest --to restored',
     {
       description: 'Get /srv/bootstrap/genconf back for a new bootstrap host:',
-      command: '<%= config.bin %> backup extract latest genconf --to /srv/bootstrap --identity age.key',
+      command: '<%= config.bin %> backup extract latest genconf --to /srv/bootstrap --age-identity age.key',
     },
     {
       description: "Get the archive that `dcos-etcdctl restore` reads, and one master's files with their owners:",
@@ -37,7 +37,7 @@ ${formatExitCodeHelp({
       helpValue: 'FOLDER',
       required: true,
     }),
-    identity: Flags.string({ description: 'age identity file to decrypt the backup', helpValue: 'FILE' }),
+    ...buildAgeIdentityFlag(),
     'no-unpack': Flags.boolean({ description: 'keep archives as they are, with the owners and modes in them' }),
     ...buildStoreFlag('the one that has it'),
     ...buildAcceptRiskFlags(['unsigned-backup', 'unknown-signer', 'bad-signature', 'plain-backup']),
@@ -52,7 +52,7 @@ ${formatExitCodeHelp({
     const { findStoreThatHasBackup } = await import('../../src/backup/read/locate-backup.ts')
     const { extractBackup } = await import('../../src/backup/extract/extract-backup.ts')
     const { loadTrustedBackup } = await import('../../src/operations/restore/trusted-backup.ts')
-    const { to, identity, accept = [], reason = '' } = flags
+    const { to, 'age-identity': identity, accept = [], reason = '' } = flags
     const risks = accept.map(what => ({ what, by: getUserName(), reason }))
     return withCluster(flags, async main => {
       const { backup, store } = await findStoreThatHasBackup(main, args.backup, flags.store)

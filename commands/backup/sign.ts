@@ -3,7 +3,7 @@
 import { Flags } from '@oclif/core'
 import { suggest } from '../../src/base/text/suggestion.ts'
 import { BaseCommand, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
-import { buildStoreFlag, progressAndConfirmFlags } from '../../src/cli/run-flags.ts'
+import { buildAgeIdentityFlag, buildStoreFlag, progressAndConfirmFlags } from '../../src/cli/run-flags.ts'
 
 export default class BackupSign extends BaseCommand {
   static override summary = 'Sign backups that you know are yours, after verifying them.'
@@ -22,7 +22,7 @@ With --all it opens every unsigned backup, and shows how it differs from the nex
   static override flags = {
     progress: progressAndConfirmFlags.progress,
     reason: Flags.string({ description: 'how you know that it is yours; recorded in the journal', required: true }),
-    identity: Flags.string({ description: 'age identity file to decrypt the backup', helpValue: 'FILE' }),
+    ...buildAgeIdentityFlag(),
     all: Flags.boolean({ description: 'every backup without a signature' }),
     plan: Flags.boolean({ description: 'with --all: show them and exit', dependsOn: ['all'], exclusive: ['confirm'] }),
     confirm: progressAndConfirmFlags.confirm,
@@ -34,7 +34,7 @@ With --all it opens every unsigned backup, and shows how it differs from the nex
     const { usageError } = await import('../../src/base/errors.ts')
     const { withCluster } = await import('../../src/cluster/open.ts')
     const { planSignAllBackups, planSignBackup } = await import('../../src/backup/sign/plan-sign.ts')
-    const wanted = { reason: flags.reason, identity: flags.identity }
+    const wanted = { reason: flags.reason, identity: flags['age-identity'] }
     if ((args.backup === undefined) !== Boolean(flags.all))
       throw usageError('Name one backup, or use --all.', suggest`see them all:  dcosctl backup list`)
     const { getContextForStore } = await import('../../src/cluster/context/stores.ts')

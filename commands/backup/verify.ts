@@ -2,7 +2,7 @@
 
 import { Flags } from '@oclif/core'
 import { BaseCommand, formatExitCodeHelp, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
-import { buildStoreFlag } from '../../src/cli/run-flags.ts'
+import { buildAgeIdentityFlag, buildStoreFlag, withIdentity } from '../../src/cli/run-flags.ts'
 
 export default class BackupVerify extends BaseCommand {
   static override summary = 'Verify that a backup is intact and can be restored.'
@@ -32,7 +32,7 @@ ${formatExitCodeHelp({ CHECK_FAILED: 'the backup is damaged, or there is none' }
     },
     {
       description: 'Every week, from cron: open as many backups as fit into two hours:',
-      command: '<%= config.bin %> backup verify --open --all --within 2h --identity /etc/dcosctl/age-key',
+      command: '<%= config.bin %> backup verify --open --all --within 2h --age-identity /etc/dcosctl/age-key',
     },
   ]
   static override args = {
@@ -54,7 +54,7 @@ ${formatExitCodeHelp({ CHECK_FAILED: 'the backup is damaged, or there is none' }
       description: "folder with ZooKeeper's jars (default: where DC/OS and Debian install them)",
       helpValue: 'DIR',
     }),
-    identity: Flags.string({ description: 'age identity file to decrypt the backup', helpValue: 'FILE' }),
+    ...buildAgeIdentityFlag(),
     all: Flags.boolean({ description: 'verify every backup, starting with those not verified for longest' }),
     within: Flags.string({
       description: "with --all: after this time, don't start verifying another backup",
@@ -66,7 +66,8 @@ ${formatExitCodeHelp({ CHECK_FAILED: 'the backup is damaged, or there is none' }
   }
 
   async run() {
-    const { args, flags } = await this.parse(BackupVerify)
+    const { args, flags: typed } = await this.parse(BackupVerify)
+    const flags = withIdentity(typed)
     const { withCluster } = await import('../../src/cluster/open.ts')
     const { verifyBackupsInEveryStore } = await import('../../src/backup/verify/verify-backups.ts')
     const { findStoreThatHasBackup } = await import('../../src/backup/read/locate-backup.ts')

@@ -1,6 +1,8 @@
 // `dcosctl inspect zookeeper`: shows the contents of ZooKeeper's data files, offline.
+
 import { Flags } from '@oclif/core'
 import { BaseCommand, formatExitCodeHelp, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
+import { buildAgeIdentityFlag, withIdentity } from '../../src/cli/run-flags.ts'
 
 export default class InspectZookeeper extends BaseCommand {
   static override summary = 'Show what is in ZooKeeper snapshots and transaction logs.'
@@ -45,7 +47,7 @@ ${formatExitCodeHelp({ CHECK_FAILED: "the data can't be verified, or transaction
       helpValue: 'N',
       dependsOn: ['stats'],
     }),
-    identity: Flags.string({ description: 'age identity file to decrypt the backup', helpValue: 'FILE' }),
+    ...buildAgeIdentityFlag(),
     log: Flags.boolean({ description: 'show who changed or deleted what, and when' }),
     'fuzz-end': Flags.string({
       description: 'for files copied by hand: the zxid that `srvr` reported after the newest snapshot was complete',
@@ -58,7 +60,7 @@ ${formatExitCodeHelp({ CHECK_FAILED: "the data can't be verified, or transaction
     const { args, flags } = await this.parse(InspectZookeeper)
     const { inspectZookeeper } = await import('../../src/backup/inspect/zookeeper.ts')
     const { error, json } = await inspectZookeeper(
-      { ...flags, files: args.files, fuzzEnd: flags['fuzz-end'], json: this.jsonEnabled() },
+      { ...withIdentity(flags), files: args.files, fuzzEnd: flags['fuzz-end'], json: this.jsonEnabled() },
       process.stdout,
     )
     if (error) this.showFailure(error)

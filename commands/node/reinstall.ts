@@ -1,7 +1,14 @@
 // `dcosctl node reinstall`: installs DC/OS again on a node with a new disk or broken packages.
+
 import { Flags } from '@oclif/core'
 import { stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
-import { buildAcceptRiskFlags, planAndRunFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
+import {
+  buildAcceptRiskFlags,
+  buildAgeIdentityFlag,
+  planAndRunFlags,
+  runExitCodesHelp,
+  withIdentity,
+} from '../../src/cli/run-flags.ts'
 import { DiagnosingCommand } from '../../src/health/diagnosing-command.ts'
 
 export default class NodeReinstall extends DiagnosingCommand {
@@ -34,10 +41,7 @@ ${runExitCodesHelp}`
       description: 'where dcos_install.sh is served (default: where the masters were installed from)',
       helpValue: 'URL',
     }),
-    identity: Flags.string({
-      description: "age identity, to read Exhibitor's TLS files or an agent's old id from encrypted backups",
-      helpValue: 'FILE',
-    }),
+    ...buildAgeIdentityFlag("age key, to read Exhibitor's TLS files or an agent's old id from encrypted backups"),
   }
 
   async run() {
@@ -45,6 +49,6 @@ ${runExitCodesHelp}`
     const { whoami } = await import('../../src/cli/whoami.ts')
     const { planNodeReinstall } = await import('../../src/operations/nodes/reinstall/plan.ts')
     const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
-    return planAndRun(this, flags, ctx => planNodeReinstall(ctx, args.node, flags, whoami().user))
+    return planAndRun(this, flags, ctx => planNodeReinstall(ctx, args.node, withIdentity(flags), whoami().user))
   }
 }

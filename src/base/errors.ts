@@ -40,6 +40,13 @@ type Lines = string | readonly string[]
 
 const linesToText = (lines: Lines): string => [lines].flat().map(withoutLineBreaks).join('\n')
 
+export interface MissingFlag {
+  readonly name: string
+  /** A placeholder if there is a `question`. Otherwise the operator only has to agree to it. */
+  readonly value: string
+  readonly question?: string
+}
+
 export interface ErrorDetails {
   /** One or two sentences that name the subject, the value found and the value expected. */
   readonly what: Lines
@@ -47,6 +54,8 @@ export interface ErrorDetails {
   readonly state?: Lines
   /** Suggested commands or actions, one per line. */
   readonly next?: readonly Suggestion[]
+  /** Set if the same command would go on with these flags. */
+  readonly missingFlags?: readonly MissingFlag[]
   readonly cause?: unknown
 }
 
@@ -56,6 +65,7 @@ export class DcosctlError extends Error {
   readonly exitCode: number
   readonly state: string | undefined
   readonly next: readonly Suggestion[]
+  readonly missingFlags: readonly MissingFlag[]
   /** The exit status, in the form that the oclif CLI framework reads. */
   readonly oclif: { readonly exit: number }
 
@@ -66,18 +76,24 @@ export class DcosctlError extends Error {
     this.exitCode = exitCodes[code].exit
     this.state = details.state && linesToText(details.state)
     this.next = (details.next ?? []).map(toSingleLineSuggestion)
+    this.missingFlags = details.missingFlags ?? []
     this.oclif = { exit: this.exitCode }
   }
 
   /** Returns the same error with other suggestions. */
-  withSuggestions(next: readonly Suggestion[]): DcosctlError {
+  withSuggestions(next: readonly Suggestion[], missingFlags = this.missingFlags): DcosctlError {
     const { code, message, state, cause } = this
     return new DcosctlError(code, {
       what: message.split('\n'),
       ...(state && { state: state.split('\n') }),
       next,
+      missingFlags,
       cause,
     })
+  }
+
+  withMissingFlags(...flags: readonly MissingFlag[]): DcosctlError {
+    return this.withSuggestions(this.next, flags)
   }
 }
 

@@ -2,13 +2,20 @@
 
 import { Args, Command, Flags, type Interfaces } from '@oclif/core'
 import { showDebugLog } from '../base/debug-log.ts'
-import { type DcosctlError, type ErrorCode, exitCodes } from '../base/errors.ts'
+import { DcosctlError, type ErrorCode, exitCodes, usageError } from '../base/errors.ts'
 import { exitEvenIfStoreCallsHang } from '../base/pending-calls.ts'
 import { type Suggestion, setSuggestedConfig } from '../base/text/suggestion.ts'
 import { writeStderr, writeStdout } from '../base/text/terminal.ts'
 import type { ClusterFeature } from '../plan/facts/cluster-kind.ts'
 import { requiredClusterFeatureKey } from './cluster-kinds.ts'
-import { type ErrorDisplayOptions, formatErrorText, getExitCode, supportsColours, toErrorJson } from './failure.ts'
+import {
+  type ErrorDisplayOptions,
+  formatErrorText,
+  formatRefusalAsQuestion,
+  getExitCode,
+  supportsColours,
+  toErrorJson,
+} from './failure.ts'
 
 /** A command's result as text and as JSON, with the error if it failed. */
 export interface CommandReport<Json> {
@@ -26,12 +33,20 @@ export const formatExitCodeHelp = (codes: Partial<Record<ErrorCode, string>>): s
 /**
  * Returns true if `--verbose` or DCOSCTL_DEBUG is set. Ignores arguments after `--`, which belong to another program.
  */
-function isVerbose(argv: readonly string[], { DCOSCTL_DEBUG: debug = '' }: NodeJS.ProcessEnv): boolean {
+function asksForVerbose(argv: readonly string[], { DCOSCTL_DEBUG: debug = '' }: NodeJS.ProcessEnv): boolean {
   const own = argv.includes('--') ? argv.slice(0, argv.indexOf('--')) : argv
   return own.includes('--verbose') || !['', '0', 'false'].includes(debug)
 }
 
 type ParsedValues = Record<string, unknown>
+
+/** A suggested command has `…` where only the operator knows the value. */
+function refusePlaceholders(flags: ParsedValues): void {
+  const unchanged = Object.entries(flags)
+    .filter(([, value]) => [value].flat().some(each => each === '…' || each === 'SHA256:…'))
+    .map(([name]) => `--${name}`)
+  if (unchanged.length > 0) throw usageError(`Put your own value in place of … after ${unchanged.join(' and ')}.`)
+}
 
 export abstract class BaseCommand extends Command {
   static override enableJsonFlag = true
@@ -48,12 +63,15 @@ export abstract class BaseCommand extends Command {
       helpValue: 'FILE',
     }),
     json: Flags.boolean({ description: 'print the result as JSON', helpGroup: 'GLOBAL' }),
-    verbose: Flags.boolean({ description: 'log each login, script and request to stderr', helpGroup: 'GLOBAL' }),
+    verbose: Flags.boolean({
+      description: 'show all details, and log each login, script and request',
+      helpGroup: 'GLOBAL',
+    }),
   }
 
   protected override async init(): Promise<void> {
     await super.init()
-    if (isVerbose(this.argv, process.env)) showDebugLog()
+    if (asksForVerbose(this.argv, process.env)) showDebugLog()
     // Replace Node's warning handler, which would print control characters unescaped.
     process.removeAllListeners('warning')
     process.on('warning', ({ name, message }) => writeStderr(`${name}: ${message}\n`))
@@ -68,6 +86,7 @@ export abstract class BaseCommand extends Command {
     Object.assign(parsed.flags, {
       [requiredClusterFeatureKey]: { command: `dcosctl ${id.replaceAll(':', ' ')}`, needs },
     })
+    refusePlaceholders(parsed.flags)
     const { config } = parsed.flags as ParsedValues
     setSuggestedConfig(typeof config === 'string' ? config : undefined)
     return parsed
@@ -124,6 +143,28 @@ export abstract class BaseCommand extends Command {
     const error =
       toMistypedInputError(thrown, { id: this.ctor.id, flags, ids: this.config.commandIDs }) ??
       toUserFacingError(thrown)
+    if (error instanceof DcosctlError && error.missingFlags.length > 0) return this.#handleMissingFlags(error)
+    this.#fail(error)
+  }
+
+  /** On a terminal, asks for the flags and runs the command again. Elsewhere the refusal ends with the whole command. */
+  async #handleMissingFlags(refusal: DcosctlError): Promise<void> {
+    const { askForMissingFlags, buildWholeCommand, forbidsQuestions } = await import('./missing-flags.ts')
+    if (!process.stdin.isTTY || !process.stderr.isTTY || forbidsQuestions(this.argv)) {
+      this.#fail(refusal)
+      const whole = buildWholeCommand([...this.ctor.id.split(':'), ...this.argv], refusal.missingFlags)
+      return this.printNote(`The whole command:\n  ${whole}`)
+    }
+    const { promptUser } = await import('./prompt-user.ts')
+    writeStderr(formatRefusalAsQuestion(refusal, process.stderr.columns || 80))
+    const added = await askForMissingFlags(this.argv, refusal.missingFlags, promptUser)
+    if (!added)
+      return this.#fail(new DcosctlError(refusal.code, { what: 'You did not go on.', state: 'Nothing was changed.' }))
+    this.argv = [...this.argv, ...added]
+    await this.run().catch(error => this.catch(error))
+  }
+
+  #fail(error: Error): void {
     process.exitCode = getExitCode(error)
     if (this.jsonEnabled()) this.logJson(toErrorJson(error))
     // A skipped backup needs no message: the exit code is enough.

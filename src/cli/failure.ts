@@ -1,7 +1,7 @@
 // Shows an error: what happened, the state of the cluster, what to type next.
 
 import { DcosctlError, type ErrorCode, errorMessage, exitCodes, getLegacyErrorCode } from '../base/errors.ts'
-import { type Suggestion, suggest } from '../base/text/suggestion.ts'
+import { getSuggestedArgs, type Suggestion, suggest } from '../base/text/suggestion.ts'
 import { colourize } from '../base/text/terminal.ts'
 import { formatBulletPoints, wrapText } from '../base/text/wrap.ts'
 
@@ -67,6 +67,13 @@ export function formatErrorText(error: Error, { colours, width }: ErrorDisplayOp
   if (next.length > 0) lines.push('Try this:', ...formatBulletPoints(next, width ?? Number.POSITIVE_INFINITY))
   if (code === 'BUG' && process.env.DCOSCTL_DEBUG && error.stack) lines.push(error.stack)
   return `${lines.join('\n')}\n`
+}
+
+/** Formats what a refusal says before dcosctl asks: its reasons, and the other ways than adding flags. */
+export function formatRefusalAsQuestion({ message, next }: DcosctlError, width: number): string {
+  const otherWays = next.filter(suggestion => !getSuggestedArgs(suggestion)[0]?.startsWith('--'))
+  const reasons = message.split('\n').flatMap(line => wrapText(line, width))
+  return `${[...reasons, ...formatBulletPoints(otherWays, width)].join('\n')}\n`
 }
 
 export const supportsColours = (stream: { readonly isTTY?: boolean }, environment: NodeJS.ProcessEnv): boolean =>

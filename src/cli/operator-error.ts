@@ -44,7 +44,7 @@ export function toUserFacingError(thrown: unknown): Error {
     return refusal(`${errorMessage(error)}.`, ...(error.remedy === undefined ? [] : [error.remedy]))
   if (error instanceof WrongIdentityError) {
     return new DcosctlError('USAGE', {
-      what: "The backup is intact, but the key in the --identity file can't open it.",
+      what: "The backup is intact, but the key in the --age-identity file can't open it.",
       state: unchanged,
       next: [
         suggest`use the key that belongs to it; see which ones do:  dcosctl backup show ${error.backup ?? 'NAME'}`,

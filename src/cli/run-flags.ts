@@ -86,3 +86,12 @@ export const buildStoreFlag = (byDefault: 'main' | 'all' | 'the one that has it'
     helpValue: 'NAME',
   }),
 })
+
+export const buildAgeIdentityFlag = (description = 'age key to decrypt the backup') => ({
+  'age-identity': Flags.string({ description, helpValue: 'FILE', aliases: ['identity'] }),
+})
+
+/** Gives `--age-identity` the name that plans store. */
+export const withIdentity = <F extends { readonly 'age-identity': string | undefined }>(
+  flags: F,
+): F & { readonly identity: string | undefined } => ({ ...flags, identity: flags['age-identity'] })

@@ -7,6 +7,7 @@ import { describeUnreachableAgent } from '../cluster/discovery/unreachable-agent
 import { describeDeactivatedAgents, describeMaintenance } from '../plan/facts/agent-status.ts'
 import { formatCauseSuffix } from './causes/format-causes.ts'
 import { noLoginRule } from './causes/hosts.ts'
+import { mastersLostRule } from './causes/lost-masters.ts'
 import {
   type AgentsSummary,
   type AppsSummary,
@@ -24,7 +25,7 @@ export type StatusParagraphs = readonly string[]
 
 /** Returns the nodes whose failed login is reported as a cause, and so needs no second mention. */
 export const listNodesWithoutLogin = (causes: readonly DiagnosedCause[]): readonly string[] =>
-  causes.flatMap(({ id, nodes }) => (id === noLoginRule.id ? nodes : []))
+  causes.flatMap(({ id, nodes }) => (id === noLoginRule.id || id === mastersLostRule.id ? nodes : []))
 
 /** Lists why masters could not be queried, each reason once per master. */
 export function formatMasterQueryFailures(

@@ -1,7 +1,8 @@
 // Runs `dcosctl recover`.
 import { resolve } from 'node:path'
 import { findStoreThatHasBackup } from '../backup/read/locate-backup.ts'
-import { usageError } from '../base/errors.ts'
+import { DcosctlError, usageError } from '../base/errors.ts'
+import { formatFullList } from '../base/text/format.ts'
 import type { BaseCommand } from '../cli/base-command.ts'
 import { whoami } from '../cli/whoami.ts'
 import { changeMasterAddresses } from '../cluster/config/master-addresses.ts'
@@ -14,9 +15,12 @@ import { withClusterFromFile } from '../cluster/open.ts'
 import { allowAcceptedMachines, isRecoveryRisk } from '../operations/recover/acceptances.ts'
 import { checkBackupForRecovery } from '../operations/recover/check-backup.ts'
 import { trustNewMasterHostKeys } from '../operations/recover/identify-masters.ts'
+import { addKnownNeeds } from '../operations/recover/missing-flags.ts'
 import { planRecovery } from '../operations/recover/plan-recovery.ts'
 import { type ApplicationFlags, toApplicationChoices } from '../operations/restore/applications/options.ts'
 import { isBackupTrustRisk, loadTrustedBackup } from '../operations/restore/trusted-backup.ts'
+import type { AcceptedRisk } from '../plan/types.ts'
+import { willPromptForConfirmation } from './confirm.ts'
 import type { PlanRunFlags, showOrRunPlan } from './plan-and-run.ts'
 import { showOrRunRestorePlan } from './run-restore.ts'
 import { retryAfterReleasingStaleLock } from './stale-locks.ts'
@@ -36,25 +40,56 @@ export async function runRecovery(
   named: string,
   flags: RecoverFlags,
 ): ReturnType<typeof showOrRunPlan> {
-  const { accept = [], reason = '', fingerprint = [] } = flags
+  const { accept = [], reason = '' } = flags
   const unknown = accept.find(name => !isRecoveryRisk(name) && !isBackupTrustRisk(name))
   if (unknown !== undefined)
     throw usageError(`There is no risk called ${unknown}.`, 'leave out --accept: the refusal names the risks')
   const acceptable = accept.map(what => ({ what, by: whoami().user, reason }))
-  const identity = flags.identity === undefined ? undefined : resolve(flags.identity)
   const loaded = await loadConfigWithPath(flags)
+  try {
+    return await planAndRunRecovery(command, named, flags, loaded, acceptable)
+  } catch (error) {
+    if (!(error instanceof DcosctlError) || error.missingFlags.length === 0) throw error
+    const hasAgeKey = flags.identity !== undefined
+    const found = hasAgeKey
+      ? undefined
+      : await withClusterFromFile(loaded.file, ctx => findBackup(ctx, named, flags, acceptable)).catch(() => undefined)
+    const lacksConfirmation = !flags.plan && flags.confirm === undefined && !willPromptForConfirmation(undefined)
+    const confirmWith = lacksConfirmation ? loaded.file.cluster.name : undefined
+    throw addKnownNeeds(error, { backup: found?.manifest, hasAgeKey, accepted: acceptable, confirmWith })
+  }
+}
+
+async function findBackup(
+  opened: ClusterContext,
+  named: string,
+  flags: RecoverFlags,
+  acceptable: readonly AcceptedRisk[],
+) {
+  const found = await findStoreThatHasBackup(opened, named, flags.store)
+  const store = found?.store ?? flags.store
+  const ctx = getContextForStore(opened, store)
+  return { ctx, store, ...(await loadTrustedBackup(ctx, found?.backup ?? named, acceptable)) }
+}
+
+async function planAndRunRecovery(
+  command: BaseCommand,
+  named: string,
+  flags: RecoverFlags,
+  loaded: Awaited<ReturnType<typeof loadConfigWithPath>>,
+  acceptable: readonly AcceptedRisk[],
+): ReturnType<typeof showOrRunPlan> {
+  const identity = flags.identity === undefined ? undefined : resolve(flags.identity)
   const edited = await changeMasterAddresses(loaded, flags['new-address'] ?? [])
   const { file } = edited ?? loaded
   if (!flags.plan) {
-    const trusted = await withClusterFromFile(file, ctx => trustNewMasterHostKeys(ctx, fingerprint))
-    for (const { node, saved } of trusted) if (saved) command.printNote(`The new key of ${node} is in ${saved.file}.`)
+    const trusted = await withClusterFromFile(file, ctx => trustNewMasterHostKeys(ctx, flags.fingerprint ?? []))
+    for (const [path, nodes] of Map.groupBy(trusted, ({ saved }) => saved?.file))
+      if (path) command.printNote(`${path} now knows ${formatFullList(nodes.map(({ node }) => node))}.`)
   }
   return withClusterFromFile(file, async opened => {
     allowAcceptedMachines(opened, acceptable)
-    const found = await findStoreThatHasBackup(opened, named, flags.store)
-    const store = found?.store ?? flags.store
-    const ctx = getContextForStore(opened, store)
-    const { manifest, accepted } = await loadTrustedBackup(ctx, found?.backup ?? named, acceptable)
+    const { ctx, store, manifest, accepted } = await findBackup(opened, named, flags, acceptable)
     const { backup } = manifest
     const checked = await checkBackupForRecovery(ctx, manifest, { identity, store, accepted: acceptable })
     const request = { identity, scriptUrl: flags['script-url'], damaged: checked.damaged, accepted: acceptable }

@@ -39,7 +39,7 @@ export function createAgeDecrypter(...identities: readonly Secret[]): DecryptStr
     yield* await decrypter.decrypt(ReadableStream.from(encrypted)).catch((error: unknown) => {
       // Recognize a wrong key by the message, because age-encryption 0.3 throws only plain Errors.
       if (!(error instanceof Error) || !error.message.startsWith('no identity matched')) throw error
-      throw new WrongIdentityError('it is encrypted for another key than the one of --identity', { cause: error })
+      throw new WrongIdentityError('it is encrypted for another key than the one of --age-identity', { cause: error })
     })
   }
 }

@@ -58,7 +58,7 @@ describe.each(releases)('%s', release => {
       const is = now.get(id)
       if (!is) gone.push(id)
       for (const [name, flag] of Object.entries(was.flags)) {
-        const found = is?.flags[name]
+        const found = is?.flags[name] ?? Object.values(is?.flags ?? {}).find(({ aliases }) => aliases?.includes(name))
         const options = (flag as { options?: string[] }).options ?? []
         if (found?.type !== flag.type || found.char !== flag.char) gone.push(`${id} --${name}`)
         const allowed = (found as { options?: string[] } | undefined)?.options

@@ -1,7 +1,5 @@
 // Opens the inputs of `backup diff`: backups, or the live cluster.
 
-import { usageError } from '../../base/errors.ts'
-import { suggest } from '../../base/text/suggestion.ts'
 import { fetchMarathonInfo } from '../../clients/marathon/marathon.ts'
 import { fetchMesosVersion } from '../../clients/mesos/master.ts'
 import { getChroot } from '../../cluster/config/connect.ts'
@@ -16,6 +14,7 @@ import type { Store } from '../../store/store.ts'
 import { getBackupStrategyForClusterKind } from '../create/backup-strategy.ts'
 import { openObjectSource } from '../objects/open-and-decode.ts'
 import { loadBackupManifest, passOverEmptyBackups } from '../read/find-backup.ts'
+import { missingAgeKeyError } from '../read/pinned-object.ts'
 import { comparedObjectKinds, type DiffSource, type DiffSourceObject } from './diff-side.ts'
 
 /**
@@ -32,10 +31,7 @@ export async function openBackupDiffSource(
   const manifest = await loadBackupManifest(ctx, await passOverEmptyBackups(ctx, named))
   const name = manifest.backup
   if (manifest.encryption !== 'none' && identity === undefined) {
-    throw usageError(
-      `${name} is encrypted, and no identity was given to open it.`,
-      suggest`name the file that age-keygen wrote:  --identity FILE`,
-    )
+    throw missingAgeKeyError(name)
   }
   const signed = await checkBackupSignature(store, cluster.name, manifest, await ctx.signing.trusted())
   const decrypt = identity === undefined ? undefined : await loadAgeDecrypter(identity)

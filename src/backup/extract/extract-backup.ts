@@ -16,6 +16,7 @@ import { loadAgeDecrypter } from '../../cluster/config/identity-file.ts'
 import { type BackupObject, getPlainObjectName, type Manifest } from '../../store/manifest.ts'
 import { type DecryptStream, readBackupObject, WrongIdentityError } from '../../store/open-object.ts'
 import { type Store, StoreError } from '../../store/store.ts'
+import { missingAgeKeyError } from '../read/pinned-object.ts'
 import { assertNameIsFree, moveIntoPlace, openTargetFolder } from './target-folder.ts'
 import { privateFileMode, type UnpackedTar, unpackTar } from './unpack-tar.ts'
 
@@ -87,10 +88,7 @@ async function loadDecrypter(
 ): Promise<DecryptStream | undefined> {
   if (identity !== undefined) return loadAgeDecrypter(identity)
   if (!extractions.some(({ object }) => object.name.endsWith('.age'))) return undefined
-  throw usageError(
-    `${backup} is encrypted. Pass the age identity file that decrypts it.`,
-    suggest`with:  --identity FILE`,
-  )
+  throw missingAgeKeyError(backup)
 }
 
 const isGzipped = ({ object, isUnpacked }: Extraction): boolean =>

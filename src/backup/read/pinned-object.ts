@@ -1,7 +1,7 @@
 // Pins objects of a backup by digest, so that later runs read the same bytes.
 
 import { resolve } from 'node:path'
-import { refusedError, usageError } from '../../base/errors.ts'
+import { type DcosctlError, refusedError, usageError } from '../../base/errors.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import type { PinnedBackupObject } from '../../plan/actions.ts'
 import type { ObjectContent } from '../../store/content.ts'
@@ -87,10 +87,7 @@ const sourceOf = (
 function identityFrom(object: string, { identity }: PinOptions): string | null {
   if (!object.endsWith('.age')) return null
   if (identity !== undefined) return resolve(identity)
-  throw usageError(
-    `${object} is encrypted. Pass the age identity file that decrypts it.`,
-    suggest`with:  --identity FILE`,
-  )
+  throw missingAgeKeyError(object)
 }
 
 /**
@@ -103,3 +100,9 @@ export const pinFirstBackupObjectOfKind = <K extends ObjectContent['kind']>(
   kind: K,
   options: PinOptions,
 ): DigestPinnedBackupObject<K> => pinBackupObjectsOfKind(store, manifest, kind, options)[0]
+
+export const missingAgeKeyError = (encrypted: string): DcosctlError =>
+  usageError(
+    `${encrypted} is encrypted.`,
+    suggest`name the file with its age key:  --age-identity FILE`,
+  ).withMissingFlags({ name: 'age-identity', value: 'FILE', question: 'The file with the age key' })

@@ -1,8 +1,7 @@
 // Verifies one backup and saves the result in the store.
 
-import { errorMessage, usageError } from '../../base/errors.ts'
+import { errorMessage } from '../../base/errors.ts'
 import { withScratchFolder } from '../../base/files/scratch-folder.ts'
-import { suggest } from '../../base/text/suggestion.ts'
 import { loadAgeDecrypter } from '../../cluster/config/identity-file.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getExpectedClusterId } from '../../cluster/context/kind.ts'
@@ -27,6 +26,7 @@ import {
 } from '../../store/verify-backup.ts'
 import { readSnapshotFromEtcdArchive } from '../objects/etcd.ts'
 import { decodeAndValidateBackupObject } from '../objects/open-and-decode.ts'
+import { missingAgeKeyError } from '../read/pinned-object.ts'
 import { createBackupContentVerifier, type DeepVerificationFindings } from './deep-verifier.ts'
 import { runTrialRestore, type TrialRestoreResult } from './drill.ts'
 import { type EtcdDrillResult, runEtcdDrill } from './drill-etcd.ts'
@@ -81,10 +81,7 @@ export async function verifyAndRecordBackup(
   const isEncrypted = manifest !== undefined && manifest.encryption !== 'none'
   const deep = request.level === 'opened' || request.level === 'drilled'
   if (isEncrypted && request.identity === undefined && deep) {
-    throw usageError(
-      `${backup} is encrypted. Pass the age identity file that decrypts it.`,
-      suggest`with the file that age-keygen wrote:  --identity FILE`,
-    )
+    throw missingAgeKeyError(backup)
   }
   const decrypt = isEncrypted && request.identity !== undefined ? await loadAgeDecrypter(request.identity) : undefined
   const job = { ctx, store, backup, request, decrypt, log }
@@ -120,7 +117,7 @@ async function verifyFlat(job: VerifyJob, isEncrypted: boolean): Promise<Outcome
   return {
     ...verification,
     reached: reachedOf(verification.findings, level),
-    short: closed ? 'encrypted; use --identity FILE to check more' : undefined,
+    short: closed ? 'encrypted; use --age-identity FILE to check more' : undefined,
     zookeeper: undefined,
     remarks: [],
     drilled: undefined,

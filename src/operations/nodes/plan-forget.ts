@@ -109,7 +109,7 @@ function requireAcceptance(agent: AgentToForget, why: string, { accept, reason }
   const unknown = 'unknown' in agent.host ? ` (${agent.host.unknown})` : ''
   throw refusedError(
     `${agent.description}. It may still run tasks: ${why}${unknown}. If it comes back after this, Mesos kills them.`,
-    ...(unknown ? [suggest`if your backups are encrypted, let dcosctl look there:  --identity FILE`] : []),
+    ...(unknown ? [suggest`if your backups are encrypted, let dcosctl look there:  --age-identity FILE`] : []),
     suggest`if the machine is gone for good:  dcosctl agent forget ${agent.id} --accept ${mayReturn} --reason '…'`,
   )
 }

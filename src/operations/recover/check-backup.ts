@@ -40,7 +40,7 @@ export async function checkBackupForRecovery(
     what: 'zookeeper',
     backup,
     store,
-    formatCommand: other => shell`dcosctl recover ${other} ${toFlags({ identity })}`,
+    formatCommand: other => shell`dcosctl recover ${other} ${toFlags({ 'age-identity': identity })}`,
   }
   const used = manifest.objects.filter(({ content }) => [...requiredKinds, ...optionalKinds].includes(content.kind))
   const findings = await findDamagedObjects(await ctx.store(), ctx.file.cluster.name, manifest, used)

@@ -38,7 +38,9 @@ export async function trustNewMasterHostKeys(
 ): Promise<readonly TrustNodeResult[]> {
   const changed = (await listFailedLogins(ctx)).filter(hasNewHostKey).map(({ node }) => node)
   if (changed.length > 0 && fingerprints.length === 0 && !process.stdin.isTTY)
-    throw newHostKeysError(changed, suggest`then add one flag for each:  --fingerprint SHA256:…`)
+    throw newHostKeysError(changed, suggest`then add one flag for each:  --fingerprint SHA256:…`).withMissingFlags(
+      ...changed.map(node => ({ name: 'fingerprint', value: 'SHA256:…', question: `The fingerprint of ${node}` })),
+    )
   const trusted: TrustNodeResult[] = []
   const given = fingerprints.length > 0 ? fingerprints.join(' ') : undefined
   for (const node of changed) trusted.push(await trustNodeHostKey(ctx, node, given))

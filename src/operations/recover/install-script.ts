@@ -82,7 +82,7 @@ export async function pinInstallScript(
 
 function buildBootstrapSuggestions({ backup, objects, encryption }: Manifest, version: string): readonly Suggestion[] {
   const extract = shell`dcosctl backup extract ${backup}`
-  const identity = encryption === 'none' ? [] : shell`--identity FILE`
+  const identity = encryption === 'none' ? [] : shell`--age-identity FILE`
   return [
     suggest`if the right dcos_install.sh is served elsewhere, add:  --script-url URL`,
     objects.some(object => hasObjectKind(object, 'bootstrap-genconf'))

@@ -145,5 +145,5 @@ async function hasIntactCopy(
  * states.
  */
 function formatRestoreCommand({ only, into, how, identity }: RestoreRequest, backup: string): ShellCommand {
-  return shell`dcosctl restore ${backup} ${toFlags({ only, how: how !== 'merge' && how, into, identity })}`
+  return shell`dcosctl restore ${backup} ${toFlags({ only, how: how !== 'merge' && how, into, 'age-identity': identity })}`
 }

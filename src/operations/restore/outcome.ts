@@ -32,7 +32,7 @@ export function describeWhatIsNotRestored(
     `Not restored: ${formatFullList(others.map(what => restoreTargetLabels[what]))}. If you need them too:`,
     ...others.map(
       what =>
-        suggest`${capitalize(restoreTargetLabels[what])}:  dcosctl restore ${backup.backup} ${toFlags({ only: what, identity, store })}`,
+        suggest`${capitalize(restoreTargetLabels[what])}:  dcosctl restore ${backup.backup} ${toFlags({ only: what, 'age-identity': identity, store })}`,
     ),
   ]
 }

@@ -1,6 +1,6 @@
 // Refuses a restore or a recovery until the operator has accepted its risks by name.
 
-import { refusedError } from '../../base/errors.ts'
+import { type DcosctlError, refusedError } from '../../base/errors.ts'
 import { shell, suggest } from '../../base/text/suggestion.ts'
 import { type AcceptedRisk, isAccepted } from '../../plan/types.ts'
 
@@ -18,9 +18,14 @@ export interface Risk {
 export function requireAccepted(risks: readonly Risk[], accepted: readonly AcceptedRisk[]): readonly AcceptedRisk[] {
   const open = risks.filter(({ name }) => !isAccepted(accepted, name))
   if (open.length === 0) return accepted.filter(({ what }) => risks.some(({ name }) => name === what))
-  const flags = [...new Set(open.map(({ name }) => name))].map(name => shell`--accept ${name}`)
-  throw refusedError(
+  throw risksNotAcceptedError(open, accepted)
+}
+
+export function risksNotAcceptedError(open: readonly Risk[], accepted: readonly AcceptedRisk[]): DcosctlError {
+  const names = [...new Set(open.map(({ name }) => name))]
+  const flags = names.map(name => shell`--accept ${name}`)
+  return refusedError(
     open.map(({ description }) => description),
     suggest`if you accept that, add:  ${flags} ${accepted.length === 0 ? shell`--reason '…'` : []}`,
-  )
+  ).withMissingFlags(...names.map(value => ({ name: 'accept', value })))
 }

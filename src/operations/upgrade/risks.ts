@@ -25,7 +25,10 @@ export const createRiskAcceptanceChecker =
     if (before) return before
     if (flags.accept?.includes(what) && flags.reason) return { what, by, reason: flags.reason }
     const how = what.endsWith('outage') ? 'accept the outage' : 'or accept the risk'
-    throw refusedError(refusal, ...instead, suggest`${how}:  --accept ${what} --reason '…'`)
+    throw refusedError(refusal, ...instead, suggest`${how}:  --accept ${what} --reason '…'`).withMissingFlags({
+      name: 'accept',
+      value: what,
+    })
   }
 
 /**

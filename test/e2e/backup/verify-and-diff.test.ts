@@ -73,7 +73,7 @@ describe(name, unless(why), () => {
     const shown = await operator.dcosctl(['backup', 'show', 'latest'])
 
     operator.writeFile({ store: { directory: store() } })
-    expect(closed).toMatchObject({ exit: 2, stderr: expect.stringContaining('--identity FILE') })
+    expect(closed).toMatchObject({ exit: 2, stderr: expect.stringContaining('--age-identity FILE') })
     expect(opened).toMatchObject({
       exit: 0,
       stderr: '',

@@ -82,7 +82,7 @@ describe(`on a new cluster with ${bestMesos()} Mesos`, unless(labUnavailable()),
     expect(await dcosctl('backup', 'verify', '--drill', '--identity', ageKey)).toContain('no difference')
     expect(await dcosctl('backup', 'list')).toContain('all')
     const withoutKey = await operator.dcosctl(['inspect', 'zookeeper', 'latest'])
-    expect([withoutKey.exit === 0, withoutKey.stderr]).toEqual([false, expect.stringContaining('--identity')])
+    expect([withoutKey.exit === 0, withoutKey.stderr]).toEqual([false, expect.stringContaining('--age-identity')])
   })
 
   test('a deleted app comes back, and so does all of ZooKeeper', async () => {
@@ -180,10 +180,10 @@ describe(`on a new cluster with ${bestMesos()} Mesos`, unless(labUnavailable()),
       return typed.ended
     }
 
-    const paused = await interrupt(operator.start(['upgrade', ...yes]), 'SIGHUP')
+    const paused = await interrupt(operator.start(['upgrade', ...yes, '--verbose']), 'SIGHUP')
     expect([paused.exit, paused.stderr]).toEqual([130, expect.stringContaining('is paused: dcosctl received SIGHUP')])
-    expect((await interrupt(operator.start(['run', 'resume']), 'SIGKILL')).exit).toBe(137)
-    const resumed = await interrupt(operator.start(['run', 'resume'], { through: ['nohup'] }), 'SIGHUP')
+    expect((await interrupt(operator.start(['run', 'resume', '--verbose']), 'SIGKILL')).exit).toBe(137)
+    const resumed = await interrupt(operator.start(['run', 'resume', '--verbose'], { through: ['nohup'] }), 'SIGHUP')
     expect(resumed.exit, resumed.stderr).toBe(0)
 
     const nodes = [...mastersOf(lab), ...agentsOf(lab)]

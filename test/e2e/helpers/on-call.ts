@@ -46,6 +46,8 @@ export async function spendNight(
 
   function answer(screen: string): string | undefined {
     if (screen.startsWith('Press Enter to ')) return ''
+    if (screen.endsWith('age key:')) return ageKey
+    if (screen.endsWith('for the journal:')) return 'called at night'
     return screen.endsWith('fingerprint:') ? fingerprint?.() : /Type `([^`]+)` to [^:]*:$/.exec(screen)?.[1]
   }
 

@@ -7,6 +7,7 @@ import { databasesMissing } from '../../lab/cockroach-program.ts'
 import { labUnavailable } from '../../lab/lab.ts'
 import { bestMesos } from '../../lab/real-mesos/install.ts'
 import { unless } from '../../utils/needs.ts'
+import { expectShortScreen } from '../../utils/screen.ts'
 import { operatorOf } from '../helpers/operator.ts'
 import { recoverySite } from '../helpers/recovery-site.ts'
 
@@ -38,12 +39,22 @@ describe(`with ${bestMesos()} Mesos, a lost cluster`, unless(missing), () => {
     for (const lost of [site.operator.configPath, site.operator.stateHome]) rmSync(lost, { recursive: true })
 
     expect(await type(`init --from ${site.folder} --signer ${signer} ${identity}`)).toContain('dcosctl status')
-    expect(await type('status')).toContain('dcosctl recover latest')
+    const status = (await site.operator.dcosctl(['status'])).stdout
+    expect(status).toContain('dcosctl recover latest')
+    expectShortScreen(status, 25)
+    const refusal = await type('recover latest', 10)
+    expect(refusal).toContain('m1, m2 and m3 have new host keys')
+    const whole = refusal
+      .replace(/.*The whole command: dcosctl /, '')
+      .replace(/(--fingerprint 'SHA256:…' ){3}/, `${fingerprints} `)
+      .replace('FILE', join(site.folder, 'age.key'))
+      .replace("'…' ", 'fire')
     const recover = `recover latest ${identity} --confirm lab`
-    expect(await type(recover, 10)).toContain('m1, m2 and m3 have new host keys')
     expect(await type(`${recover} ${fingerprints}`, 10)).toContain('--accept empty-machine')
     expect(await on('m1', 'ls /var/lib /opt /etc')).not.toMatch(/dcos|mesosphere/)
-    await type(`${recover} --accept empty-machine --reason fire`)
+    const { exit, stdout, stderr } = await site.operator.dcosctl(whole.split(' '), { timeout: 500 })
+    expect(exit, stderr).toBe(0)
+    expectShortScreen(stderr + stdout, 25)
 
     expect(await site.readTasks()).toEqual(tasks)
     expect(await site.readDatabases()).toEqual(databases)

@@ -30,8 +30,7 @@ async function helpOf(launcher: string, words: readonly string[]): Promise<strin
   const env = { PATH: process.env.PATH, HOME: '/nonexistent', OCLIF_COLUMNS: '80' }
   const { stdout, stderr } = await promisify(execFile)(launcher, [...words, '--help'], { env })
   if (stderr !== '') throw new Error(`${words.join(' ')} --help says on stderr: ${stderr}`)
-  // The version line names the machine, too.
-  return stdout.replace(/^ {2}dcosctl\/\d\S+ \S+ node-\S+$/m, '  dcosctl/VERSION PLATFORM NODE')
+  return stdout
 }
 
 export const wholeHelp = (texts: readonly HelpText[]): string =>

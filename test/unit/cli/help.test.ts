@@ -10,6 +10,13 @@ describe('help', async () => {
     await expect(wholeHelp(texts)).toMatchFileSnapshot('../../fixtures/golden/help.txt')
   })
 
+  test('begins with five commands, and lists every other command or topic once', () => {
+    const listed = texts[0]?.text.match(/(?<=^ {2})\S+/gm) ?? []
+
+    expect(listed.slice(0, 5)).toEqual(['init', 'status', 'backup', 'restore', 'upgrade'])
+    expect(listed.toSorted()).toEqual([...new Set(texts.slice(1).map(({ name }) => name.split(' ')[1]))].toSorted())
+  })
+
   // oclif leaves the summary, in the first line, to the terminal to wrap; examples are to be copied whole.
   test.each(texts)('$name fits 80 columns below its summary and above its examples', ({ text }) => {
     const [above = ''] = text.split('\nEXAMPLES\n')

@@ -84,5 +84,7 @@ describe("production's backup", { ...unless(ensembleUnavailable), timeout: 4 * h
 })
 
 test.each(['zookeeper', 'replicated-log', 'iam'] as const)("DC/OS never gets another cluster's %s", async what => {
-  await expect(openBackupsOfOtherCluster(fakeContext().ctx, 'other', 'latest', { what })).rejects.toThrow('identity')
+  await expect(
+    openBackupsOfOtherCluster(fakeContext().ctx, 'other', 'latest', { only: { what }, into: undefined }),
+  ).rejects.toThrow('identity')
 })

@@ -5,8 +5,8 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 
 test.each([
-  ['-h', 0, 'TOPICS'],
-  ['help', 0, 'TOPICS'],
+  ['-h', 0, 'START HERE'],
+  ['help', 0, 'START HERE'],
   ['help backup list', 0, '$ dcosctl backup list'],
   ['upgrade -h', 0, '$ dcosctl upgrade'],
   ['version', 0, 'dcosctl/'],

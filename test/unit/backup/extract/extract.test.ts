@@ -98,7 +98,10 @@ test('an encrypted backup needs its own identity', async () => {
   const { home, to, extract } = await setUp({ encryption: createAgeEncrypter([await identityToRecipient(own)]) })
   const identity = join(home, 'age.key')
 
-  await expect(extract()).rejects.toMatchObject({ code: 'USAGE', next: ['with:  --identity FILE'] })
+  await expect(extract()).rejects.toMatchObject({
+    code: 'USAGE',
+    next: ['name the file with its age key:  --age-identity FILE'],
+  })
   writeFileSync(identity, other)
   await expect(extract({ identity })).rejects.toThrow(WrongIdentityError)
   writeFileSync(identity, own)

@@ -232,7 +232,7 @@ describe('agent forget', () => {
     const fake = wiped({ store: await storeWith(ownKey, createAgeEncrypter([await identityToRecipient(key)])) })
 
     await expect(planForgetAgent(fake.ctx, oldId, {})).rejects.toMatchObject({
-      next: expect.arrayContaining([expect.stringContaining('--identity FILE')]),
+      next: expect.arrayContaining([expect.stringContaining('--age-identity FILE')]),
     })
     const { notes } = await planForgetAgent(fake.ctx, oldId, { identity })
     expect(notes[0]).toBe(`${explained}.`)

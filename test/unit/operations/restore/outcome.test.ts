@@ -20,7 +20,7 @@ const plain = { identity: null }
 
 test('a whole restore names the other parts, with commands that have its key and store', async () => {
   const manifest = await backupOf(...older, 'etcd', 'iam-database')
-  const flags = "--identity '/my key' --store far"
+  const flags = "--age-identity '/my key' --store far"
 
   expect(describeWhatIsNotRestored(manifest, 'zookeeper', { identity: '/my key', store: 'far' })).toEqual([
     'Not restored: the replicated logs, the keys of etcd and the IAM database. If you need them too:',

@@ -1,0 +1,39 @@
+// Helps with a refusal that only asks for more flags: prints the whole command, or asks for them on a terminal.
+
+import type { MissingFlag } from '../base/errors.ts'
+import { redactUrl } from '../base/redact-url.ts'
+import { type ShellCommand, shell } from '../base/text/suggestion.ts'
+
+const hasFlag = (argv: readonly string[], name: string): boolean =>
+  argv.some(word => word === `--${name}` || word.startsWith(`--${name}=`))
+
+/** An acceptance needs a reason, and a command has only one. */
+const withReason = (argv: readonly string[], missing: readonly MissingFlag[]): readonly MissingFlag[] =>
+  missing.some(({ name }) => name === 'accept') && !hasFlag(argv, 'reason')
+    ? [...missing, { name: 'reason', value: '…', question: 'Your reason, for the journal' }]
+    : missing
+
+/** @param typed the command's name and arguments */
+export function buildWholeCommand(typed: readonly string[], missing: readonly MissingFlag[]): ShellCommand {
+  const withoutSecrets = typed.map(word => word.replace(/\w+:\/\/\S*/g, redactUrl))
+  return shell`dcosctl ${withoutSecrets} ${withReason(typed, missing).map(({ name, value }) => [`--${name}`, value])}`
+}
+
+/** With these flags, the operator has said that nobody is to be asked. */
+export const forbidsQuestions = (argv: readonly string[]): boolean =>
+  ['json', 'confirm', 'plan'].some(name => hasFlag(argv, name))
+
+/** Returns the arguments to add, or undefined as soon as the operator declines one. */
+export async function askForMissingFlags(
+  argv: readonly string[],
+  missing: readonly MissingFlag[],
+  prompt: (question: string) => Promise<string | undefined>,
+): Promise<readonly string[] | undefined> {
+  const added: string[] = []
+  for (const { name, value, question } of withReason(argv, missing)) {
+    const answer = await prompt(question === undefined ? `Type \`${value}\` to ${name} that: ` : `${question}: `)
+    if (!answer || (question === undefined && answer !== value)) return undefined
+    added.push(`--${name}=${answer}`)
+  }
+  return added
+}

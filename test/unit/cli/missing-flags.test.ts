@@ -1,0 +1,81 @@
+// @module-tag slow
+// A refusal that only asks for more flags.
+import { Flags } from '@oclif/core'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { BaseCommand } from '../../../src/cli/base-command.ts'
+import { promptUser } from '../../../src/cli/prompt-user.ts'
+import { buildAcceptRiskFlags, planAndRunFlags } from '../../../src/cli/run-flags.ts'
+import { requireAccepted } from '../../../src/operations/restore/risks.ts'
+import { repository } from '../../lab/paths.ts'
+
+vi.mock('../../../src/cli/prompt-user.ts')
+
+async function type(args: readonly string[], answers?: readonly string[]) {
+  const reasons: string[] = []
+  class Risky extends BaseCommand {
+    static override id = 'node:risky'
+    static override flags = { ...planAndRunFlags, ...buildAcceptRiskFlags(), url: Flags.string() }
+    async run() {
+      const { accept = [], reason = '' } = (await this.parse(Risky)).flags
+      const risks = ['outage', 'task-loss'].map(name => ({ name, description: `Mind the ${name}.` }))
+      requireAccepted(
+        risks,
+        accept.map(what => ({ what, reason, by: 'ann' })),
+      )
+      reasons.push(reason)
+    }
+  }
+  for (const stream of [process.stdin, process.stderr]) {
+    const { isTTY } = stream
+    stream.isTTY = answers !== undefined
+    onTestFinished(() => void Object.assign(stream, { isTTY }))
+  }
+  const stderr = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
+  vi.spyOn(process.stdout, 'write').mockReturnValue(true)
+  vi.mocked(promptUser).mockReset()
+  for (const answer of answers ?? []) vi.mocked(promptUser).mockResolvedValueOnce(answer)
+
+  await Risky.run([...args], repository)
+
+  const result = { exit: process.exitCode ?? 0, reasons, text: stderr.mock.calls.map(([text]) => text).join('') }
+  process.exitCode = undefined
+  vi.restoreAllMocks()
+  return result
+}
+
+test('ends with the whole command, without the secrets of a URL', async () => {
+  const { exit, text } = await type(['--url', 'http://ann:secret@files.example/a'])
+
+  expect(exit).toBe(10)
+  expect(text.split('\n').at(-2)).toBe(
+    "  dcosctl node risky --url http://files.example/a --accept outage --accept task-loss --reason '…'",
+  )
+})
+
+test('keeps the reason that was given', async () => {
+  const { text } = await type(['--accept', 'outage', '--reason', 'a fire'])
+
+  expect(text).toMatch(/risky --accept outage --reason 'a fire' --accept task-loss\n$/)
+})
+
+test('refuses the placeholder', async () => {
+  const result = await type(['--accept', 'outage', '--accept', 'task-loss', '--reason', '…'])
+
+  expect(result).toMatchObject({ exit: 2, reasons: [], text: expect.stringContaining('in place of … after --reason') })
+})
+
+test('asks on a terminal, and goes on with the answers', async () => {
+  expect(await type([], ['outage', 'task-loss', 'a fire'])).toEqual({
+    exit: 0,
+    reasons: ['a fire'],
+    text: 'Mind the outage.\nMind the task-loss.\n',
+  })
+})
+
+test.each([[['outage', 'yes', 'a fire']], [['outage', 'task-loss', '']]])('accepts nothing after %j', async answers => {
+  expect(await type([], answers)).toMatchObject({ exit: 10, reasons: [] })
+})
+
+test.each(['--json', '--plan', '--confirm=lab'])('never asks with %s', async flag => {
+  expect(await type([flag], ['outage', 'task-loss', 'a fire'])).toMatchObject({ exit: 10, reasons: [] })
+})
