@@ -5,6 +5,7 @@ import { nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { ClusterFactsWithoutAgents } from '../src/plan/facts/facts.ts'
+import { type Note, stopNote, toNoteFields } from '../src/plan/notes.ts'
 import type { AcceptedRisk, DuringBlock, GateTiming, NodeName, PlanPart } from '../src/plan/types.ts'
 import { type BackupPlanOptions, buildBackupSteps, planBackupObjects } from './backup.ts'
 import {
@@ -38,9 +39,14 @@ export function buildStopAndCopyBackupPlan(
     onFailure: 'end',
     cluster: facts.cluster,
     title: `Back up ${facts.cluster.name} to ${options.store}, stopping one service at a time`,
-    notes: omitFalse(
-      `ZooKeeper on ${follower} and then the Mesos master on ${standby} are stopped for a few seconds, while their files are copied on the node itself and all other masters are healthy. Each node starts its service again after 5 min, even if dcosctl can't.`,
-      masters.length === 1 && 'There is only one master: DC/OS is unavailable meanwhile. Running tasks keep running.',
+    ...toNoteFields(
+      omitFalse<Note>(
+        stopNote(
+          `ZooKeeper on ${follower} and then the Mesos master on ${standby} are stopped for a few seconds, while their files are copied on the node itself and all other masters are healthy. Each node starts its service again after 5 min, even if dcosctl can't.`,
+        ),
+        masters.length === 1 &&
+          stopNote('There is only one master: DC/OS is unavailable meanwhile. Running tasks keep running.'),
+      ),
     ),
     accepted,
     stages: nonEmptyStages(

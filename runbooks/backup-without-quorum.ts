@@ -17,6 +17,7 @@ import {
   type MemberZxidOnDisk,
 } from '../src/plan/facts/member-on-disk.ts'
 import { compareNamesNaturally } from '../src/plan/facts/ranks.ts'
+import { stopNote, toNoteFields } from '../src/plan/notes.ts'
 import { type AcceptedRisk, type GateTiming, isAccepted } from '../src/plan/types.ts'
 import { type BackupPlanOptions, buildBackupSteps, formatLockFallbackNote } from './backup.ts'
 
@@ -74,15 +75,15 @@ export function buildNoQuorumBackupPlan(
     onFailure: 'end',
     cluster,
     title: `Back up ${cluster.name} to ${options.store} from the ${node}s' disks: ${state}`,
-    notes: [
+    ...toNoteFields([
       ...(unaskable === undefined ? [] : [`${unaskable}.`]),
       ...(best ? [formatSourceChoice(best, others)] : []),
       ...unreadable.map(({ name, why }) => `${name} can't be read: ${why}`),
       ...reportNotes,
       `The last transactions may not have been committed. The manifest says whether a majority of the ${node}s has them.`,
       lockFallback ? formatLockFallbackNote(lockFallback) : lockNote,
-      'Nothing is started or stopped.',
-    ],
+      stopNote('Nothing is started or stopped.'),
+    ]),
     ...(reportNotes.length > 0 && { reportNotes }),
     accepted: options.accepted,
     stages: nonEmptyStages(

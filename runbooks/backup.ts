@@ -20,6 +20,7 @@ import {
   sortMembersByAgreement,
 } from '../src/plan/facts/member-comparison.ts'
 import { compareNamesNaturally, sortLeadersLast } from '../src/plan/facts/ranks.ts'
+import { type Note, stopNote, toNoteFields } from '../src/plan/notes.ts'
 import type { GateTiming, NodeName, PlanPart } from '../src/plan/types.ts'
 import { storeWritableGate, zookeeperQuorumGate } from './gates.ts'
 
@@ -137,12 +138,12 @@ function buildOnlinePlan(
     onFailure: 'end',
     cluster,
     title: `Back up ${cluster.name} to ${options.store}`,
-    notes: [
+    ...toNoteFields([
       ...describeMethod(options),
       ...reportNotes,
       ...disagreement,
       ...(lockFallback ? [formatLockFallbackNote(lockFallback)] : []),
-    ],
+    ]),
     ...(reportNotes.length > 0 && { reportNotes }),
     accepted: [],
     stages: nonEmptyStages(
@@ -261,11 +262,11 @@ export function buildBackupSteps(
   ]
 }
 
-function describeMethod({ way, isWithoutSsh }: OnlineBackupOptions): readonly string[] {
-  if (isWithoutSsh) return ['Nothing is stopped: the znodes are read through the client port.']
-  if (way === 'files') return ['Nothing is stopped: the files are copied from running servers.']
+function describeMethod({ way, isWithoutSsh }: OnlineBackupOptions): readonly Note[] {
+  if (isWithoutSsh) return [stopNote('Nothing is stopped: the znodes are read through the client port.')]
+  if (way === 'files') return [stopNote('Nothing is stopped: the files are copied from running servers.')]
   return [
-    'Nothing is stopped: ZooKeeper is read through its API.',
+    stopNote('Nothing is stopped: ZooKeeper is read through its API.'),
     'Such a backup can restore parts of ZooKeeper, but not all of it: that needs a backup of its files.',
   ]
 }

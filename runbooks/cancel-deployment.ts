@@ -1,8 +1,10 @@
 // Rolls back or stops a stuck Marathon deployment.
+
 import { formatShortList } from '../src/base/text/format.ts'
 import type { ActionOf } from '../src/plan/actions.ts'
 import { nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
+import { changeNote, lossNote, toNoteFields } from '../src/plan/notes.ts'
 
 export function buildCancelDeploymentPlan(
   cluster: DcosPlan['cluster'],
@@ -19,11 +21,13 @@ export function buildCancelDeploymentPlan(
     onFailure: 'end',
     cluster,
     title,
-    notes: [
+    ...toNoteFields([
       action.how === 'stop'
-        ? 'The new definitions stay, and old and new instances keep running side by side.'
-        : 'Marathon returns to the definitions from before it. An app that this deployment has created is deleted, with its volumes.',
-    ],
+        ? changeNote('The new definitions stay, and old and new instances keep running side by side.')
+        : lossNote(
+            'Marathon returns to the definitions from before it. An app that this deployment has created is deleted, with its volumes.',
+          ),
+    ]),
     accepted: [],
     stages: nonEmptyStages(stage('cancel', title, [step('cancel', `End deployment ${action.deployment}`, action)])),
   }

@@ -1,11 +1,12 @@
 // What the plans of several runbooks have in common.
 
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
+import type { Note } from '../src/plan/notes.ts'
 import type { RunbookName } from '../src/plan/runbooks.ts'
 import type { GateTiming } from '../src/plan/types.ts'
 
 /** The fields that a runbook copies from its options into its plan. */
-export type BasePlanOptions = Pick<DcosPlan, 'cluster' | 'notes' | 'accepted'>
+export type BasePlanOptions = Pick<DcosPlan, 'cluster' | 'accepted'> & { readonly notes: readonly Note[] }
 
 /** Returns the first fields of a plan that changes the cluster under its lock, and pauses if something fails. */
 export const resumablePlanFields = (runbook: RunbookName, cluster: DcosPlan['cluster']) =>

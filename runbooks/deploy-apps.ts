@@ -5,6 +5,7 @@ import type { ActionOf, AppDefinitionSource } from '../src/plan/actions.ts'
 import { gate, nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import { sortByDependencies } from '../src/plan/facts/dependencies.ts'
+import { changeNote, lossNote, type Note, toNoteFields } from '../src/plan/notes.ts'
 import type { RunbookName } from '../src/plan/runbooks.ts'
 import type { AcceptedRisk, GateTiming, RestoreMode } from '../src/plan/types.ts'
 import { resumablePlanFields } from './common.ts'
@@ -82,11 +83,13 @@ export function buildDeployAppsPlan(all: readonly ComparedApp[], options: Deploy
   return {
     ...resumablePlanFields(runbook, cluster),
     title,
-    notes: [
-      ...omitFalse(!change && before.length + after.length + emptied.length === 0 && 'There is nothing to do.'),
+    ...toNoteFields([
+      ...omitFalse<Note>(
+        !change && before.length + after.length + emptied.length === 0 && changeNote('There is nothing to do.'),
+      ),
       ...describeChanges(all, how, origin),
       ...options.remarks,
-    ],
+    ]),
     accepted: options.accepted,
     stages: nonEmptyStages(
       stage('preflight', 'Check that Marathon is idle', change ? [noDeploymentsGate(patience.cluster)] : []),
@@ -174,7 +177,7 @@ const getIds = (apps: readonly ComparedApp[], kind: ComparedApp['kind']): readon
 /** Turns the app id `/shop/web` into the step id `shop/web`. The slash comes back when the stage's id is prefixed. */
 const toPartId = (id: string): string => id.slice(1)
 
-function describeChanges(all: readonly ComparedApp[], how: RestoreMode, origin: string): readonly string[] {
+function describeChanges(all: readonly ComparedApp[], how: RestoreMode, origin: string): readonly Note[] {
   const of = (is: ComparedApp['is']) => all.filter(app => app.is === is)
   const missing = of('missing')
   const differs = of('differs')
@@ -187,18 +190,20 @@ function describeChanges(all: readonly ComparedApp[], how: RestoreMode, origin: 
   const sum = (apps: readonly ComparedApp[], side: 'instancesNow' | 'instancesThen') =>
     apps.reduce((total, app) => total + app[side], 0)
   const afterwards = sum(all, 'instancesNow') - sum([...put, ...removed], 'instancesNow') + sum(put, 'instancesThen')
-  return omitFalse(
-    missing.length > 0 && `Will create: ${formatApps(missing)}.`,
-    ...(how === 'merge' ? [] : differs.map(describeUpdate)),
+  return omitFalse<Note>(
+    missing.length > 0 && changeNote(`Will create: ${formatApps(missing)}.`),
+    ...(how === 'merge' ? [] : differs.map(describeUpdate).map(changeNote)),
     how === 'merge' &&
       differs.length > 0 &&
       `Different from ${origin}, and kept (--how overwrite would undo that): ${formatShortList(differs.map(app => `${app.id} (${formatChangedFields(app)})`))}.`,
     removed.length > 0 &&
-      `Will delete, with all tasks: ${formatShortList(removed.map(app => `${app.id} (${formatCount(app.instancesNow, 'instance')})`))}.`,
+      lossNote(
+        `Will delete, with all tasks: ${formatShortList(removed.map(app => `${app.id} (${formatCount(app.instancesNow, 'instance')})`))}.`,
+      ),
     surplus.length > removed.length &&
       `Not in ${origin}, and kept (--how mirror would delete them): ${formatShortList(surplus.map(({ id }) => id))}.`,
     same.length > 0 && `Same as in ${origin}: ${formatShortList(same.map(({ id }) => id))}.`,
-    `Instances: ${sum(all, 'instancesNow')} now, ${afterwards} afterwards.`,
+    changeNote(`Instances: ${sum(all, 'instancesNow')} now, ${afterwards} afterwards.`),
     ...put.flatMap(app => (app.needs.length > 0 ? [`${app.id} needs ${app.needs.join('; ')}.`] : [])),
   )
 }

@@ -1,8 +1,10 @@
 // Replaces an app without downtime, by running a second app behind Marathon-LB.
+
 import type { AppDefinitionSource } from '../src/plan/actions.ts'
 import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
+import { changeNote, toNoteFields } from '../src/plan/notes.ts'
 import type { Gate, GateTiming } from '../src/plan/types.ts'
 import { resumablePlanFields } from './common.ts'
 
@@ -133,10 +135,10 @@ export function buildAppRollbackPlan(options: AppRollbackOptions): DcosPlan {
   return {
     ...resumablePlanFields('roll-back-app', cluster),
     title: `Return ${id} of ${cluster.name} to the version before`,
-    notes: [
-      `Version ${version}, instances: ${instances}.`,
+    ...toNoteFields([
+      changeNote(`Version ${version}, instances: ${instances}.`),
       `Connections to ${next} are not waited for: its instances get the time to stop that the app sets.`,
-    ],
+    ]),
     accepted: [],
     stages: nonEmptyStages(
       stage('old-version', 'Start the old version where it was stopped', [

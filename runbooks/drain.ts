@@ -5,6 +5,7 @@ import { gate, lane, nonEmptyStages, rolling, stage, step } from '../src/plan/bu
 import type { AppTaskCountBaseline, Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { AgentStatus } from '../src/plan/facts/agent-status.ts'
+import { changeNote, lossNote, toNoteFields, wayBackNote } from '../src/plan/notes.ts'
 import { collapseNameRanges } from '../src/plan/ranges.ts'
 import type { Gate, GateTiming, NodeName, Step } from '../src/plan/types.ts'
 import { oneNodeAtATime, resumablePlanFields } from './common.ts'
@@ -47,11 +48,11 @@ export function buildDrainPlan(options: DrainAgentsPlanOptions): DcosPlan {
       title: ending.length === 0 ? `No task runs on ${names}` : `These tasks on ${names} end`,
       lines: [...ending, ...(options.hasOthers ? [] : ['NO OTHER AGENT is active: nothing can start elsewhere'])],
     },
-    notes: [
+    ...toNoteFields([
       ...(options.reason === null ? [] : [`Reason: ${options.reason}`]),
-      'Tasks that start there before the drain begins end too.',
-      "Mesos can't cancel a drain. The agents get no tasks until you activate them.",
-    ],
+      lossNote('Tasks that start there before the drain begins end too.'),
+      wayBackNote("Mesos can't cancel a drain. The agents get no tasks until you activate them."),
+    ]),
     stages: nonEmptyStages(
       stage('preflight', 'Check Mesos and Marathon', [
         ...mesosRegistryWritableGates(masters, patience.cluster),
@@ -117,13 +118,13 @@ export function buildActivateAgentsPlan(options: ActivateAgentsOptions): DcosPla
     ...resumablePlanFields('activate-agents', cluster),
     title: `Activate ${names} of ${cluster.name}`,
     accepted: [],
-    notes: [
+    ...toNoteFields([
       `Now: ${agents.map(({ name, standing }) => `${name} ${standing}`).join(', ')}.`,
       ...(options.silent ?? []).map(
         name => `${name} does not answer over SSH. If it is off, switch it on first: Mesos may not have noticed yet.`,
       ),
-      'Tasks that run elsewhere stay there. New ones may start on these agents.',
-    ],
+      changeNote('Tasks that run elsewhere stay there. New ones may start on these agents.'),
+    ]),
     stages: nonEmptyStages(
       stage('preflight', 'Check Mesos', mesosRegistryWritableGates(masters, patience.cluster)),
       stage(

@@ -1,4 +1,5 @@
 // Builds the plan that deletes unused files from the nodes' disks.
+
 import {
   type DeletableDiskItem,
   type DeletableDiskItemKind,
@@ -7,6 +8,7 @@ import {
 } from '../src/plan/actions.ts'
 import { nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
+import { type Note, toNoteFields } from '../src/plan/notes.ts'
 import type { NodeName } from '../src/plan/types.ts'
 
 export interface FreeDiskOptions {
@@ -19,7 +21,7 @@ export interface FreeDiskOptions {
   }[]
   /** True if ZooKeeper may be down, for example because its disk is full. */
   readonly mayLackZookeeper?: boolean
-  readonly notes: readonly string[]
+  readonly notes: readonly Note[]
 }
 
 const titles: Readonly<Record<DeletableDiskItemKind, string>> = {
@@ -46,7 +48,7 @@ export function buildFreeDiskPlan({ cluster, limits, nodes, notes, mayLackZookee
     onFailure: 'pause',
     cluster,
     title: `Free disk space on the nodes of ${cluster.name}`,
-    notes,
+    ...toNoteFields(notes),
     accepted: [],
     stages: nonEmptyStages(stage('delete', 'Delete unused files', steps)),
   }

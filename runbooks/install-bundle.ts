@@ -1,7 +1,9 @@
 // Prepares the install bundle before an upgrade, and serves it to new nodes afterwards.
+
 import type { Action, ActionOf } from '../src/plan/actions.ts'
 import { nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
+import { changeNote, type Note, toNoteFields } from '../src/plan/notes.ts'
 import type { Step } from '../src/plan/types.ts'
 import { getReleaseNotesForUpgrade } from './upgrade-notes.ts'
 
@@ -35,11 +37,13 @@ export function buildPrepareBundlePlan(options: PrepareBundleOptions): DcosPlan 
       from === to
         ? `Prepare a new configuration of DC/OS ${to} for ${cluster.name}`
         : `Prepare the upgrade of ${cluster.name} from DC/OS ${from} to ${to}`,
-    notes: omitFalse(
-      'No node is changed. New nodes get the old bundle until the upgrade is over.',
-      changed.length > 0 && `config.yaml changes these settings: ${changed.join(', ')}.`,
-      ...doubts,
-      ...getReleaseNotesForUpgrade(from, to),
+    ...toNoteFields(
+      omitFalse<Note>(
+        changeNote('No node is changed. New nodes get the old bundle until the upgrade is over.'),
+        changed.length > 0 && changeNote(`config.yaml changes these settings: ${changed.join(', ')}.`),
+        ...doubts,
+        ...getReleaseNotesForUpgrade(from, to),
+      ),
     ),
     accepted,
     stages: nonEmptyStages(

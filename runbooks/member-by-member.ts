@@ -1,10 +1,12 @@
 // Takes down one member of an ensemble at a time, and checks the others in between. Also the plan of a restart.
+
 import { formatFullList } from '../src/base/text/format.ts'
 import type { Action } from '../src/plan/actions.ts'
 import { gate, lane, nonEmptyStages, omitFalse, rolling, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { MemberTrial } from '../src/plan/member-actions.ts'
+import { type Note, stopNote, toNoteFields } from '../src/plan/notes.ts'
 import {
   type AcceptedRisk,
   type Gate,
@@ -171,13 +173,15 @@ export const membersServeGate = (
 export const buildCommonMemberPlanFields = ({ cluster, accepted }: MemberRolloutOptions) =>
   ({ format: 1, lock: 'changing-without-zookeeper', onFailure: 'pause', cluster, accepted }) as const
 
-export const buildMemberRolloutNotes = ({ withoutUnit, accepted, repairs }: MemberRolloutOptions): readonly string[] =>
-  omitFalse(
+export const buildMemberRolloutNotes = ({ withoutUnit, accepted, repairs }: MemberRolloutOptions): readonly Note[] =>
+  omitFalse<Note>(
     repairs?.servesNone
-      ? 'No member serves now. So one that does not serve stops without waiting for the others.'
+      ? stopNote('No member serves now. So one that does not serve stops without waiting for the others.')
       : isAccepted(accepted, outageRisk)
-        ? 'Clients have no service while a server is down without which there is no quorum.'
-        : 'Clients keep their sessions and move to another member. When the leader stops, all wait for an election.',
+        ? stopNote('Clients have no service while a server is down without which there is no quorum.')
+        : stopNote(
+            'Clients keep their sessions and move to another member. When the leader stops, all wait for an election.',
+          ),
     withoutUnit.length > 0 &&
       `ZooKeeper on ${formatFullList(withoutUnit)} has no systemd unit. It runs in one of dcosctl afterwards, which does not start at boot.`,
   )
@@ -189,7 +193,7 @@ export const restartMemberStep = (node: NodeName): Step<Action> =>
 
 export function buildMemberRestartPlan(
   names: readonly NodeName[],
-  notes: readonly string[],
+  notes: readonly Note[],
   options: MemberRolloutOptions,
   install?: InstallCommand,
 ): DcosPlan {
@@ -208,7 +212,7 @@ export function buildMemberRestartPlan(
     ...buildCommonMemberPlanFields(options),
     runbook: 'restart-members',
     title: `Restart ZooKeeper on ${formatFullList(names)} of ${options.cluster.name}`,
-    notes: [...notes, ...buildMemberRolloutNotes(options)],
+    ...toNoteFields([...notes, ...buildMemberRolloutNotes(options)]),
     stages: nonEmptyStages(
       stage('preflight', 'Check the hosts', [
         membersReadyGate(names, 0, options.patience),

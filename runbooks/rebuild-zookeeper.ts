@@ -1,9 +1,11 @@
 // Rebuilds ZooKeeper on one master or member, which starts empty and copies from the others.
+
 import { formatFullList } from '../src/base/text/format.ts'
 import type { Action } from '../src/plan/actions.ts'
 import { forbidOverride, gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
+import { toNoteFields } from '../src/plan/notes.ts'
 import type { RunbookName } from '../src/plan/runbooks.ts'
 import type { Gate, Step } from '../src/plan/types.ts'
 import { resumablePlanFields } from './common.ts'
@@ -78,7 +80,7 @@ function buildRebuildPlan(options: CommonOptions, { runbook, nodeNoun, gates, st
   const stopped = buildStopReplaceDataStartBlock('zookeeper', 'ZooKeeper', { masters, patience })
   return {
     ...resumablePlanFields(runbook, cluster),
-    notes,
+    ...toNoteFields(notes),
     accepted,
     title: `Rebuild ZooKeeper on ${node} in ${cluster.name} from ${from}`,
     stages: nonEmptyStages(

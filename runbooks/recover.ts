@@ -1,8 +1,10 @@
 // Brings a cluster back after most or all of its masters were lost, or returns them to the version of a backup.
+
 import type { Action, ActionOf, HeldService, PinnedBackupObject } from '../src/plan/actions.ts'
 import { gate, lane, nonEmptyStages, rolling, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
+import { getNoteText, type Note, toNoteFields } from '../src/plan/notes.ts'
 import type { GateTiming, NodeName, Stage } from '../src/plan/types.ts'
 import { nodesInParallel } from './common.ts'
 import {
@@ -19,8 +21,9 @@ import { buildRestoreIamParts } from './restore-iam.ts'
 type StageDataAction = ActionOf<'lay-zookeeper-image' | 'lay-log-image' | 'lay-etcd-image' | 'lay-survivor-data'>
 type CheckOf<K extends Check['ask']> = Extract<Check, { ask: K }>
 
-export interface RecoveryOptions extends Pick<DcosPlan, 'cluster' | 'title' | 'notes' | 'accepted'> {
-  readonly summary: readonly string[]
+export interface RecoveryOptions extends Pick<DcosPlan, 'cluster' | 'title' | 'accepted'> {
+  readonly summary: readonly Note[]
+  readonly notes: readonly Note[]
   readonly version: string
   readonly packages: string | undefined
   /** One for each master. */
@@ -103,8 +106,9 @@ export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
     onFailure: 'pause',
     cluster,
     title,
-    summary: { title: 'What comes back', lines: summary },
-    notes,
+    summary: { title: 'What comes back', lines: summary.map(getNoteText) },
+    ...toNoteFields([...summary, ...notes]),
+    notes: notes.map(getNoteText),
     accepted,
     stages: nonEmptyStages(
       stage('preflight', 'Check the masters', [

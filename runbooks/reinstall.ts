@@ -4,6 +4,7 @@ import type { ActionOf, PinnedBackupObject } from '../src/plan/actions.ts'
 import { forbidOverride, gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { ClusterFacts } from '../src/plan/facts/facts.ts'
+import { toNoteFields } from '../src/plan/notes.ts'
 import type { NodeName } from '../src/plan/types.ts'
 import { type BasePlanOptions, resumablePlanFields } from './common.ts'
 import { buildDrainAgentSteps, type DrainAgentsPlanOptions } from './drain.ts'
@@ -179,7 +180,7 @@ const buildPlan = (
   ...resumablePlanFields('reinstall-node', cluster),
   title: `Reinstall DC/OS ${install.version} on ${install.node} of ${cluster.name}`,
   ...(losses.length > 0 && { summary: { title: `What ${install.node} does not get back`, lines: losses } }),
-  notes,
+  ...toNoteFields(notes),
   accepted,
   stages: nonEmptyStages(...all),
 })

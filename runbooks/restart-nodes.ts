@@ -6,6 +6,7 @@ import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { AgentFacts, ClusterFacts, MasterFacts } from '../src/plan/facts/facts.ts'
 import { compareNamesNaturally, sortLeadersLast } from '../src/plan/facts/ranks.ts'
 import type { TaskFacts } from '../src/plan/facts/tasks.ts'
+import { lossNote, type Note, stopNote, toNoteFields } from '../src/plan/notes.ts'
 import { collapseNameRanges } from '../src/plan/ranges.ts'
 import type { AcceptedRisk, GateTiming, NodeName } from '../src/plan/types.ts'
 import { type AgentNameAddressAndId, healthyAsBeforeGate } from './gates.ts'
@@ -71,13 +72,17 @@ export function buildRollingDcosRestartPlan(options: RollingDcosRestartOptions):
         ? `Restart nothing on ${cluster.name}: Mesos lists no agents`
         : `Restart DC/OS on ${collapseNameRanges(names).join(', ')} of ${cluster.name}`,
     ...summarizeEndingTasks(tasks),
-    notes: omitFalse(
-      `Reason: ${options.reason}`,
-      ...(masters.length > 0 ? buildMasterOrderNotes(masters, allMasters.length === 1, 'restarted') : []),
-      agents.length > 0 &&
-        `${tasks.ending.length === 0 ? 'The' : 'All other'} tasks keep running while the agent below them restarts.`,
-      ...buildDeactivatedAgentNotes(agents, 'restarted'),
-      ...buildMaintenanceNotes(options.inMaintenance),
+    ...toNoteFields(
+      omitFalse<Note>(
+        `Reason: ${options.reason}`,
+        ...(masters.length > 0 ? buildMasterOrderNotes(masters, allMasters.length === 1, 'restarted') : []),
+        agents.length > 0 &&
+          stopNote(
+            `${tasks.ending.length === 0 ? 'The' : 'All other'} tasks keep running while the agent below them restarts.`,
+          ),
+        ...buildDeactivatedAgentNotes(agents, 'restarted'),
+        ...buildMaintenanceNotes(options.inMaintenance),
+      ),
     ),
     accepted: options.accepted,
     stages: nonEmptyStages(
@@ -132,10 +137,13 @@ export function buildRestartServiceOnNodePlan(options: RestartServiceOptions): D
     cluster,
     title,
     ...(typeof loss === 'object' && summarizeEndingTasks(loss.tasks)),
-    notes: omitFalse(
-      `Reason: ${reason}`,
-      'A service that somebody has stopped stays stopped.',
-      loss === 'unknown' && "Mesos has no leader that answers, so dcosctl can't tell whether tasks will end.",
+    ...toNoteFields(
+      omitFalse<Note>(
+        `Reason: ${reason}`,
+        'A service that somebody has stopped stays stopped.',
+        loss === 'unknown' &&
+          lossNote("Mesos has no leader that answers, so dcosctl can't tell whether tasks will end."),
+      ),
     ),
     accepted: typeof loss === 'object' ? loss.accepted : [],
     stages: nonEmptyStages(

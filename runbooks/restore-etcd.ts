@@ -1,8 +1,10 @@
 // Restores etcd, on every master or on none.
+
 import type { Action, ActionOf, PinnedBackupObject } from '../src/plan/actions.ts'
 import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
+import { toNoteFields } from '../src/plan/notes.ts'
 import type { Gate, GateTiming, Stage } from '../src/plan/types.ts'
 import { resumablePlanFields } from './common.ts'
 import { zookeeperQuorumGate } from './gates.ts'
@@ -17,7 +19,7 @@ export function buildRestoreEtcdPlan(options: RestoreEtcdOptions): DcosPlan {
   return {
     ...resumablePlanFields('restore-etcd', cluster),
     title: `Restore etcd of ${cluster.name} from ${lay.source.backup}`,
-    notes,
+    ...toNoteFields(notes),
     accepted,
     stages: nonEmptyStages(
       stage('preflight', 'Check that every master is ready', [

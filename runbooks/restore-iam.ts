@@ -1,8 +1,10 @@
 // Restores the IAM database through one master, and makes every master use it.
+
 import type { Action, PinnedBackupObject } from '../src/plan/actions.ts'
 import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
+import { toNoteFields } from '../src/plan/notes.ts'
 import type { Gate, NodeName, Step } from '../src/plan/types.ts'
 import { type BasePlanOptions, resumablePlanFields } from './common.ts'
 import type { ReplaceMasterDataOptions } from './restore-zookeeper.ts'
@@ -22,7 +24,7 @@ export function buildRestoreIamPlan(options: RestoreIamOptions): DcosPlan {
   return {
     ...resumablePlanFields('restore-iam', cluster),
     title: `Restore the IAM database of ${cluster.name} from ${source.backup}`,
-    notes,
+    ...toNoteFields(notes),
     accepted,
     stages: nonEmptyStages(stage('iam', 'Restore the IAM database', buildRestoreIamParts(options))),
   }

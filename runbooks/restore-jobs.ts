@@ -5,6 +5,7 @@ import type { PinnedBackupObject } from '../src/plan/actions.ts'
 import { nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import { sortByDependencies } from '../src/plan/facts/dependencies.ts'
+import { changeNote, lossNote, type Note, toNoteFields } from '../src/plan/notes.ts'
 import type { AcceptedRisk, RestoreMode } from '../src/plan/types.ts'
 import { resumablePlanFields } from './common.ts'
 
@@ -37,7 +38,7 @@ export function buildRestoreJobsPlan(all: readonly ComparedJob[], options: Resto
   return {
     ...resumablePlanFields('restore-metronome', cluster),
     title: `Restore all Metronome jobs on ${cluster.name} from ${source.backup} (${how})`,
-    notes: describeChanges(all, put, removed, how),
+    ...toNoteFields(describeChanges(all, put, removed, how)),
     accepted,
     stages: nonEmptyStages(
       stage(
@@ -61,22 +62,25 @@ function describeChanges(
   put: readonly ComparedJob[],
   removed: readonly ComparedJob[],
   how: RestoreJobsOptions['how'],
-): readonly string[] {
+): readonly Note[] {
   const of = (is: ComparedJob['is']) => all.filter(job => job.is === is)
   const ids = (jobs: readonly ComparedJob[]) => formatShortList(jobs.map(({ id }) => id))
   const differs = of('differs').map(({ id, fields }) => `${id} (${fields.join(', ')})`)
-  const line = (what: string, jobs: string) => jobs !== '' && `${what}: ${jobs}.`
+  const line = (what: string, jobs: string, mark = (text: string): Note => text) =>
+    jobs !== '' && mark(`${what}: ${jobs}.`)
   const scheduled = put.filter(({ runsBy }) => runsBy.length > 0)
-  return omitFalse(
-    put.length + removed.length === 0 && 'There is nothing to do.',
-    line('Will create', ids(of('missing'))),
+  return omitFalse<Note>(
+    put.length + removed.length === 0 && changeNote('There is nothing to do.'),
+    line('Will create', ids(of('missing')), changeNote),
     line(
       how === 'merge' ? 'Different from the backup, and kept (--how overwrite would undo that)' : 'Will update',
       formatShortList(differs),
+      how === 'merge' ? undefined : changeNote,
     ),
     line(
       how === 'mirror' ? 'Will delete' : 'Not in the backup, and kept (--how mirror would delete them)',
       ids(of('surplus')),
+      how === 'mirror' ? lossNote : undefined,
     ),
     line('Same as in the backup', ids(of('same'))),
     line('Will run on schedule again', ids(scheduled)),

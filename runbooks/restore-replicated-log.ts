@@ -1,7 +1,9 @@
 // Restores Mesos' replicated logs on all masters, or rebuilds those of one master.
+
 import type { ActionOf } from '../src/plan/actions.ts'
 import { forbidOverride, gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
+import { toNoteFields } from '../src/plan/notes.ts'
 import {
   mesosHealthyGates,
   oneMesosLeaderGate,
@@ -72,7 +74,7 @@ export function buildRebuildReplicatedLogsPlan(
 }
 
 const commonPlanFields = ({ cluster, notes, accepted }: RestoreReplicatedLogsOptions) =>
-  ({ format: 1, lock: 'changing', onFailure: 'pause', cluster, notes, accepted }) as const
+  ({ format: 1, lock: 'changing', onFailure: 'pause', cluster, ...toNoteFields(notes), accepted }) as const
 
 const restoredGate = ({ masters, lay, patience }: RestoreReplicatedLogsOptions) =>
   gate(

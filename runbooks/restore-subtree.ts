@@ -4,6 +4,7 @@ import type { SubtreeRestore } from '../src/plan/actions.ts'
 import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { StoppedApplication } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
+import { type Note, toNoteFields } from '../src/plan/notes.ts'
 import type { AcceptedRisk, GateTiming, NodeName } from '../src/plan/types.ts'
 import { resumablePlanFields } from './common.ts'
 import { applicationsStoppedGates, zookeeperQuorumGate } from './gates.ts'
@@ -16,7 +17,7 @@ export interface ClusterAndMasterNames {
 export function buildRestoreSubtreePlan(
   { cluster, masters }: ClusterAndMasterNames,
   subtree: SubtreeRestore,
-  preview: readonly string[],
+  preview: readonly Note[],
   accepted: readonly AcceptedRisk[],
   patience: GateTiming,
   stopped: readonly StoppedApplication[] = [],
@@ -26,7 +27,7 @@ export function buildRestoreSubtreePlan(
   return {
     ...resumablePlanFields('restore', cluster),
     title: `Restore ${what} of ${cluster.name} from ${source.backup}`,
-    notes: preview,
+    ...toNoteFields(preview),
     accepted,
     stages: nonEmptyStages(
       stage('preflight', 'Check that ZooKeeper has a quorum', [zookeeperQuorumGate(masters, patience)]),

@@ -4,6 +4,7 @@ import type { Action, RestoredDataKind } from '../src/plan/actions.ts'
 import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { Check, StoppedApplication } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
+import { toNoteFields } from '../src/plan/notes.ts'
 import type { Gate, GateTiming, NodeName, Step } from '../src/plan/types.ts'
 import type { BasePlanOptions } from './common.ts'
 import { applicationsStoppedGates, exhibitorAllServingGate, mesosHealthyGates, zookeeperQuorumGate } from './gates.ts'
@@ -69,7 +70,7 @@ const buildCommonZookeeperRestoreFields = ({
   onFailure: 'pause',
   cluster,
   title: `Restore ZooKeeper of ${cluster.name} from ${lay.source.backup}`,
-  notes,
+  ...toNoteFields(notes),
   accepted,
 })
 

@@ -1,10 +1,12 @@
 // Upgrades the members of an ensemble one at a time, rehearses that, and rolls it back.
+
 import { formatFullList } from '../src/base/text/format.ts'
 import type { Action } from '../src/plan/actions.ts'
 import { forbidOverride, gate, lane, nonEmptyStages, rolling, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { PinnedArchive, ProgramSwitch } from '../src/plan/member-actions.ts'
+import { changeNote, type Note, toNoteFields } from '../src/plan/notes.ts'
 import type { Gate, GateTiming, NodeName, PlanPart, RollingPart, Stage, Step } from '../src/plan/types.ts'
 import { nodesInParallel } from './common.ts'
 import { storeWritableGate } from './gates.ts'
@@ -46,7 +48,7 @@ export interface EnsembleUpgradeOptions extends MemberRolloutOptions {
   readonly copies: readonly string[]
   /** The KiB that one more snapshot takes. */
   readonly room: number
-  readonly notes: readonly string[]
+  readonly notes: readonly Note[]
   /** Notes that the final report repeats. */
   readonly warnings: readonly string[]
 }
@@ -65,7 +67,7 @@ export function buildEnsembleUpgradePlan(
     ...buildCommonMemberPlanFields(options),
     runbook: 'upgrade-ensemble',
     title: `Upgrade ${describeVersionStep(options)}`,
-    notes: [...options.notes, ...options.warnings, ...buildMemberRolloutNotes(options)],
+    ...toNoteFields([...options.notes, ...options.warnings, ...buildMemberRolloutNotes(options)]),
     ...(options.warnings.length > 0 && { reportNotes: options.warnings }),
     stages: nonEmptyStages(
       stage('preflight', 'Check that the ensemble is healthy and can be upgraded', preflightGates(options)),
@@ -252,7 +254,12 @@ export function buildEnsembleRollbackPlan(
     ...buildCommonMemberPlanFields(options),
     runbook: 'roll-back-ensemble',
     title: `Roll back ${formatFullList(names)} of ${cluster.name}`,
-    notes: [`This undoes the upgrade of run ${run}.`, ...notes, ...warnings, ...buildMemberRolloutNotes(options)],
+    ...toNoteFields([
+      changeNote(`This undoes the upgrade of run ${run}.`),
+      ...notes,
+      ...warnings,
+      ...buildMemberRolloutNotes(options),
+    ]),
     ...(warnings.length > 0 && { reportNotes: warnings }),
     stages: nonEmptyStages(
       stage('preflight', 'Check the hosts', [

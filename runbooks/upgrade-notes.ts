@@ -13,6 +13,7 @@ import {
   sortLeadersLast,
 } from '../src/plan/facts/ranks.ts'
 import { formatCancelRebootCommand, formatScheduledReboot } from '../src/plan/facts/scheduled-reboot.ts'
+import { lossNote, type Note, stopNote, wayBackNote } from '../src/plan/notes.ts'
 import { collapseNameRanges } from '../src/plan/ranges.ts'
 
 export const formatUpgradeTitle = (
@@ -26,32 +27,35 @@ export const formatUpgradeTitle = (
 export function buildUpgradeNotes(
   { masters, agents, marathon }: ClusterFacts,
   script: PinnedUpgradeScript,
-): readonly string[] {
+): readonly Note[] {
   const already = [...masters, ...agents].filter(({ version }) => version === script.to).map(({ name }) => name)
   const areMastersDone = masters.every(({ version }) => version === script.to)
-  return omitFalse(
+  return omitFalse<Note>(
     ...buildRebootNotes(masters),
     already.length > 0 &&
       `Already on ${script.to}, so only checked: ${collapseNameRanges(already).join(', ')}. If you changed config.yaml since they were upgraded, install it there afterwards, with a script from ${script.to} to ${script.to}.`,
     ...(areMastersDone ? [] : buildMasterOrderNotes(masters, masters.length === 1, 'upgraded')),
     ...buildDeactivatedAgentNotes(agents, 'upgraded'),
     !areMastersDone &&
-      `Point of no return: the first Marathon leader on ${script.to} migrates Marathon's state. After that, only a restore takes you back to ${script.from}.`,
+      wayBackNote(
+        `Point of no return: the first Marathon leader on ${script.to} migrates Marathon's state. After that, only a restore takes you back to ${script.from}.`,
+      ),
     !areMastersDone &&
+      masters.length > 1 &&
       "If the upgrade pauses between two masters, don't deploy or change anything in Marathon until all masters run the same version.",
-    'Files that you added under /opt/mesosphere are lost: the upgrade replaces the whole folder.',
+    lossNote('Files that you added under /opt/mesosphere are lost: the upgrade replaces the whole folder.'),
     marathon.packages.length > 0 &&
       `Packages from the catalog are not upgraded: ${formatShortList(marathon.packages)}. Make sure that they support DC/OS ${script.to}; if not, upgrade them first.`,
     ...getReleaseNotesForUpgrade(script.from, script.to),
   )
 }
 
-export const buildReconfigureNotes = ({ masters, agents }: ClusterFacts): readonly string[] => [
+export const buildReconfigureNotes = ({ masters, agents }: ClusterFacts): readonly Note[] => [
   ...buildRebootNotes(masters),
   ...buildMasterOrderNotes(masters, masters.length === 1, 'restarted'),
   ...buildDeactivatedAgentNotes(agents, 'restarted'),
   'DC/OS only supports changes to dns_search, resolvers, the proxies, docker_remove_delay, gc_delay, telemetry_enabled, enable_mesos_input_plugin, and to a stricter security mode (dcosctl does not support strict mode yet). Anything else, such as other masters or another storage of Exhibitor, can destroy the cluster.',
-  'Files that you added under /opt/mesosphere are lost: DC/OS replaces the whole folder.',
+  lossNote('Files that you added under /opt/mesosphere are lost: DC/OS replaces the whole folder.'),
 ]
 
 const buildRebootNotes = (masters: readonly MasterFacts[]): readonly string[] =>
@@ -83,16 +87,16 @@ export function buildMasterOrderNotes(
   masters: readonly MasterWithLeaderRoles[],
   isOnlyMaster: boolean,
   what: 'upgraded' | 'restarted',
-): readonly string[] {
+): readonly Note[] {
   const order = sortLeadersLast(masters)
   const leaders = order.filter(({ leads }) => leads.length > 0)
   const failovers = leaders.map(({ name, leads }) => `${formatServiceNames(leads)} (${name})`).join(', ')
   const outage = `There is only one master: while it is ${what}, the cluster has no ZooKeeper, no Mesos leader and no Marathon.`
   const output = order.map(({ name, leads }) => `${name} (${describeLeaderRoles(leads)})`).join(', ')
-  return omitFalse(
+  return omitFalse<Note>(
     order.length > 1 && `Order of the masters: ${output}. The order changes if other masters become leaders.`,
-    isOnlyMaster && outage,
-    !isOnlyMaster && leaders.length > 0 && `Expect fail-overs of a few seconds each: ${failovers}.`,
+    isOnlyMaster && stopNote(outage),
+    !isOnlyMaster && leaders.length > 0 && stopNote(`Expect fail-overs of a few seconds each: ${failovers}.`),
   )
 }
 

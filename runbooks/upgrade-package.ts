@@ -4,6 +4,7 @@ import type { CosmosPackageSource } from '../src/plan/actions.ts'
 import { gate, nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { ClusterFactsWithoutAgents } from '../src/plan/facts/facts.ts'
+import { changeNote, lossNote, type Note, toNoteFields, wayBackNote } from '../src/plan/notes.ts'
 import type { AcceptedRisk, GateTiming } from '../src/plan/types.ts'
 import { buildBackupSteps } from './backup.ts'
 import { resumablePlanFields } from './common.ts'
@@ -49,7 +50,7 @@ export function buildPackageUpgradePlan(facts: ClusterFactsWithoutAgents, upgrad
         lines: ignored,
       },
     }),
-    notes: buildNotes(upgrade),
+    ...toNoteFields(buildNotes(upgrade)),
     accepted: upgrade.accepted,
     stages: nonEmptyStages(
       stage('preflight', `Check the cluster and ${id}`, [
@@ -83,21 +84,23 @@ export function buildPackageUpgradePlan(facts: ClusterFactsWithoutAgents, upgrad
   }
 }
 
-function buildNotes(upgrade: PackageUpgradeOptions): readonly string[] {
+function buildNotes(upgrade: PackageUpgradeOptions): readonly Note[] {
   const { id, from, source, changes, lost, ignored, canGoBack, remarks } = upgrade
-  return omitFalse(
-    `Changes in its definition: ${changes.join(', ') || "only the package's labels"}.`,
+  return omitFalse<Note>(
+    changeNote(`Changes in its definition: ${changes.join(', ') || "only the package's labels"}.`),
     source.options
       ? `The options in ${source.options.file} replace all stored ones.`
       : `It keeps its ${ignored.length > 0 ? 'other ' : ''}stored options.`,
     lost === undefined
-      ? `If you changed ${id} directly in Marathon, that is lost. dcosctl can't tell: Cosmos did not render ${from} as it was installed.`
+      ? lossNote(
+          `If you changed ${id} directly in Marathon, that is lost. dcosctl can't tell: Cosmos did not render ${from} as it was installed.`,
+        )
       : lost.length > 0 &&
-          `Changed directly in Marathon, and lost unless you set it with --options: ${lost.join(', ')}.`,
+          lossNote(`Changed directly in Marathon, and lost unless you set it with --options: ${lost.join(', ')}.`),
     ...remarks,
     'The backup contains its old definition, its options and its state in ZooKeeper, but not the data on its volumes.',
     canGoBack
-      ? `To go back:  dcosctl restore BACKUP --only marathon:${id} --how overwrite`
-      : `Point of no return: ${source.package.version} allows no downgrade to ${from}.`,
+      ? wayBackNote(`To go back:  dcosctl restore BACKUP --only marathon:${id} --how overwrite`)
+      : wayBackNote(`Point of no return: ${source.package.version} allows no downgrade to ${from}.`),
   )
 }

@@ -7,6 +7,7 @@ import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { ClusterFacts } from '../src/plan/facts/facts.ts'
 import { compareNamesNaturally, sortLeadersLast } from '../src/plan/facts/ranks.ts'
 import type { TaskFacts } from '../src/plan/facts/tasks.ts'
+import { toNoteFields } from '../src/plan/notes.ts'
 import type { AcceptedRisk, Gate, GateTiming, NodeName, PartId, Step } from '../src/plan/types.ts'
 import { type BackupBeforeChange, buildBackupSteps } from './backup.ts'
 import { nodesInParallel } from './common.ts'
@@ -75,10 +76,10 @@ export function buildUpgradePlan(facts: ClusterFacts, options: UpgradeOptions): 
       ? formatUpgradeTitle(facts, script)
       : `Install a new configuration of DC/OS ${script.to} on ${facts.cluster.name}`,
     ...summarizeEndingTasks(tasks),
-    notes: [
+    ...toNoteFields([
       ...(isUpgrade ? buildUpgradeNotes(facts, script) : buildReconfigureNotes(facts)),
       ...buildMaintenanceNotes(options.inMaintenance),
-    ],
+    ]),
     accepted: options.accepted,
     stages: nonEmptyStages(
       stage('preflight', 'Check that the cluster is healthy', [

@@ -5,14 +5,22 @@ import type { Action, ActionOf, PinnedBackupObject, ZnodeEdits } from './actions
 import { formatTimeLimit } from './format-time-limit.ts'
 import type { PinnedArchive } from './member-actions.ts'
 
-export function describeAction(action: Action): readonly string[] {
+/** A line of a description. Only `--verbose` shows a `detail`. */
+type Line = string | { readonly detail: string }
+
+const detail = (text: string): Line => ({ detail: text })
+
+export const describeAction = (action: Action, isVerbose: boolean): readonly string[] =>
+  listLines(action).flatMap(line => (typeof line === 'string' ? line : isVerbose ? line.detail : []))
+
+function listLines(action: Action): readonly Line[] {
   switch (action.do) {
     case 'upgrade-node':
-      return [`script ${action.script.url}`, `sha256 ${action.script.sha256}`]
+      return [`script ${action.script.url}`, detail(`sha256 ${action.script.sha256}`)]
     case 'rehearse-node':
       return [
         `download ${action.script.url}`,
-        `sha256 ${action.script.sha256}`,
+        detail(`sha256 ${action.script.sha256}`),
         'ask whether its packages are served and fit on the disk; then clean up',
       ]
     case 'stage-archive':
@@ -43,7 +51,7 @@ export function describeAction(action: Action): readonly string[] {
     case 'remove-settings':
       return action.lines.map(line => `remove ${line}`)
     case 'install-node':
-      return [`script ${action.url} ${action.role}`, `sha256 ${action.sha256}`]
+      return [`script ${action.url} ${action.role}`, detail(`sha256 ${action.sha256}`)]
     case 'save-master-data':
       return [action.kinds.join(', ')]
     case 'prepare-data-folders':
@@ -60,7 +68,7 @@ export function describeAction(action: Action): readonly string[] {
       return [
         `${path}${into === path ? '' : ` to ${into}`}, ${how}`,
         `from ${source.object} of ${source.backup} in ${source.store}`,
-        `sha256 ${source.sha256}`,
+        detail(`sha256 ${source.sha256}`),
         ...(at === null ? [] : [`the state at ${at}`]),
         ...describeEdits(action.edits),
       ]
@@ -68,20 +76,19 @@ export function describeAction(action: Action): readonly string[] {
     case 'take-backup':
       return [
         describeEncryption(action),
-        ...action.objects.map(
-          ({ name, what, from, orElse = [] }) =>
-            `${name} from ${[from, ...orElse].join(what === 'node-facts' ? ', ' : ', or ')}`,
+        ...action.objects.map(({ name, what, from, orElse = [] }) =>
+          detail(`${name} from ${[from, ...orElse].join(what === 'node-facts' ? ', ' : ', or ')}`),
         ),
         ...action.absent.map(({ what, why }) => `not included: ${what}: ${why}`),
       ]
     case 'take-second-backup':
-      return [describeEncryption(action), 'what `dcosctl backup` takes; its sources are chosen then']
+      return [describeEncryption(action), detail('what `dcosctl backup` takes; its sources are chosen then')]
     case 'protect-served-files':
       return [`chmod go-w in ${action.genconf}/serve, without following links`]
     case 'keep-config':
       return [`as ${action.genconf}/${action.name}`]
     case 'generate-bundle':
-      return [`with ${action.installer}, if it is DC/OS ${action.to}`, `sha256 ${action.installerSha256}`]
+      return [`with ${action.installer}, if it is DC/OS ${action.to}`, detail(`sha256 ${action.installerSha256}`)]
     case 'serve-bundle':
       return [`dcos_install.sh and its index files in ${action.genconf}/serve`]
     case 'remove-backup':
@@ -155,16 +162,16 @@ function describeItems({ node, items }: ActionOf<'free-disk'>['nodes'][number]):
   return `${node}: ${items.length}, ${mebibytes} MiB: ${formatShortList(names, ', ', 3)}`
 }
 
-const describeArchive = ({ source, sha512 }: PinnedArchive): readonly string[] => [
+const describeArchive = ({ source, sha512 }: PinnedArchive): readonly Line[] => [
   source,
-  `sha512 ${sha512.slice(0, 32)}…`,
+  detail(`sha512 ${sha512.slice(0, 32)}…`),
 ]
 
 const onlyOne = ([first, ...others]: readonly string[]): string | undefined => (others.length === 0 ? first : undefined)
 
-const describeSource = ({ store, backup, object, sha256 }: PinnedBackupObject): readonly string[] => [
+const describeSource = ({ store, backup, object, sha256 }: PinnedBackupObject): readonly Line[] => [
   `${object} of ${backup} in ${store}`,
-  `sha256 ${sha256}`,
+  detail(`sha256 ${sha256}`),
 ]
 
 function describeEdits(edits: ZnodeEdits | undefined): readonly string[] {

@@ -25,10 +25,10 @@ export function formatApproximateDuration(seconds: number): string {
   return `about ${Math.floor(fives / 60)} h${fives % 60 === 0 ? '' : ` ${fives % 60} min`}`
 }
 
-/** Returns a heading and its sentences, or undefined if the plan has no estimate. */
+/** Returns the total and the sentences that explain it, or undefined if the plan has no estimate. */
 export function describePlanEstimate(
   plan: Plan,
-): { readonly title: string; readonly lines: readonly string[] } | undefined {
+): { readonly total: string; readonly lines: readonly string[] } | undefined {
   const parts = listRollingParts(plan).flatMap(rolling => {
     const estimate = plan.estimates?.find(({ of }) => of === rolling.id)
     return estimate && estimate.nodes > 0
@@ -40,11 +40,14 @@ export function describePlanEstimate(
     const one = each < 90 ? `${Math.round(each)} s` : `${Math.round(each / 60)} min`
     const reason = run === undefined ? 'a guess from the time limits' : `as in run ${run}`
     const soaks = rolling.soak > 0 && rolling.canaries > 0 && nodes > rolling.canaries ? ', and the soak' : ''
-    return `${rolling.title}: ${formatApproximateDuration(seconds)} for ${nodes}, ${rolling.atMost} at a time${soaks}. Each takes ${one}, ${reason}.`
+    return `${rolling.title}: ${formatApproximateDuration(seconds)} for ${nodes}, ${rolling.atMost} at a time${soaks}; each takes ${one}, ${reason}.`
   })
   const best = parts.length > 1 ? ', best when the masters are done' : ''
+  const basis = parts.some(({ estimate }) => estimate.run === undefined)
+    ? 'a guess from the time limits'
+    : 'as in earlier runs'
   return {
-    title: `The nodes take ${formatApproximateDuration(parts.reduce((sum, { seconds }) => sum + seconds, 0))}`,
+    total: `The nodes take ${formatApproximateDuration(parts.reduce((sum, { seconds }) => sum + seconds, 0))}, ${basis}.`,
     lines: [
       ...lines,
       `You can stop with Ctrl-C after any node${best}, and continue later with \`dcosctl run resume\`. The run corrects its estimate with each node.`,

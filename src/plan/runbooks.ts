@@ -2,6 +2,7 @@
 
 import type { z } from 'zod'
 import { type ShellCommand, type Suggestion, shell, suggest } from '../base/text/suggestion.ts'
+import { changeNote, type KeyNote, lossNote, type NoteTopic, wayBackNote } from './notes.ts'
 import { singleLineSchema } from './values.ts'
 
 interface FailureTexts {
@@ -17,6 +18,10 @@ interface RunbookTraits {
   readonly noun?: string
   /** The consequences of abandoning a run, for an operator who can't wait for it. */
   readonly ifAbandoned?: string
+  /** The row that shows the `summary` field of its plans, if not that of the changes. */
+  readonly summaryTopic?: NoteTopic
+  /** What the summary of each of its plans says besides the plan's own notes. */
+  readonly fixedNotes?: readonly KeyNote[]
   /** Suggestions after a run has finished. */
   readonly followUps?: readonly Suggestion[]
   /** The lock of a plan from before the `lock` field, if its `kind` does not give it. */
@@ -45,6 +50,8 @@ const backupFailureTexts: FailureTexts = {
   again: shell`dcosctl backup`,
 }
 
+const noUndoNote = wayBackNote("dcosctl can't undo a deletion.")
+
 const runbooks = {
   backup: { failure: backupFailureTexts, isBackup: true, allowsBackup: true },
   prune: {
@@ -53,6 +60,7 @@ const runbooks = {
       state: 'Some backups may have been deleted already; all others are unchanged. The next prune continues.',
       again: shell`dcosctl backup prune`,
     },
+    fixedNotes: [noUndoNote],
     allowsBackup: true,
     lockInOlderPlans: 'none',
   },
@@ -70,6 +78,7 @@ const runbooks = {
       state: 'Either nothing was deleted, or what is left is no longer a backup.',
       again: shell`dcosctl backup prune`,
     },
+    fixedNotes: [noUndoNote],
     lockInOlderPlans: 'none',
   },
 
@@ -87,6 +96,7 @@ const runbooks = {
   recover: {
     failure: 'pauses',
     noun: 'recovery',
+    fixedNotes: [lossNote('Any change that is newer than the data that comes back.')],
     endsOutage: true,
     replacesMasters: true,
     holdsServices: true,
@@ -113,6 +123,8 @@ const runbooks = {
   },
   upgrade: {
     failure: 'pauses',
+    summaryTopic: 'loss',
+    fixedNotes: [changeNote('DC/OS on each node of the plan that lacks the new version.')],
     installsDcosVersion: true,
     followUps: [suggest`see which packages to upgrade:  dcosctl frameworks upgrade`],
     ifAbandoned:
@@ -120,6 +132,8 @@ const runbooks = {
   },
   reconfigure: {
     failure: 'pauses',
+    summaryTopic: 'loss',
+    fixedNotes: [changeNote('The configuration of DC/OS on each node of the plan.')],
     ifAbandoned:
       'If this is urgent, abandon it: each node keeps the configuration that it has now, and `dcosctl upgrade` does the rest later.',
   },
@@ -138,16 +152,17 @@ const runbooks = {
 
   'restart-members': { failure: 'pauses', endsOutage: true },
   // Its plan has no `rolling` if Mesos had lost all agents.
-  'restart-nodes': { failure: 'pauses', isAlwaysNodeByNode: true },
+  'restart-nodes': { failure: 'pauses', summaryTopic: 'loss', isAlwaysNodeByNode: true },
   'restart-service': {
     failure: {
       what: 'The restart did not succeed',
       state: 'No other service was touched.',
       again: shell`dcosctl status`,
     },
+    summaryTopic: 'loss',
   },
-  'reinstall-node': { failure: 'pauses' },
-  'drain-agents': { failure: 'pauses' },
+  'reinstall-node': { failure: 'pauses', summaryTopic: 'loss' },
+  'drain-agents': { failure: 'pauses', summaryTopic: 'loss' },
   'activate-agents': { failure: 'pauses' },
   'forget-agent': {
     failure: {
@@ -156,7 +171,7 @@ const runbooks = {
       again: shell`dcosctl agent forget ID`,
     },
   },
-  'free-disk': { failure: 'pauses' },
+  'free-disk': { failure: 'pauses', fixedNotes: [noUndoNote] },
 
   'apply-apps': { failure: 'pauses' },
   'roll-back-app': { failure: 'pauses' },
@@ -167,7 +182,7 @@ const runbooks = {
       again: shell`dcosctl status`,
     },
   },
-  'upgrade-package': { failure: 'pauses' },
+  'upgrade-package': { failure: 'pauses', summaryTopic: 'loss' },
   'clean-up-framework': { failure: 'pauses' },
 } satisfies Record<string, RunbookTraits>
 

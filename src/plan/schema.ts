@@ -1,5 +1,7 @@
 // Validates the structure of a plan, for any set of actions and checks.
+
 import { z } from 'zod'
+import { noteTopics } from './notes.ts'
 import { addLockFieldToOldPlan } from './older-plans.ts'
 import { storedRunbookNameSchema } from './runbooks.ts'
 import {
@@ -86,6 +88,7 @@ export function createPlanSchema<A extends ActionData, C extends CheckData>(
       .array(z.strictObject({ of: singleLineSchema, nodes: count, each: count, run: singleLineSchema.exactOptional() }))
       .exactOptional(),
     notes: z.array(z.string()),
+    keyNotes: z.array(z.strictObject({ topic: z.enum(noteTopics), text: z.string() })).exactOptional(),
     reportNotes: z.array(z.string()).exactOptional(),
     accepted: z.array(acceptedRiskSchema),
     stages: z.array(stage),

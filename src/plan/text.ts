@@ -1,5 +1,6 @@
 // Prints a plan in at most 80 columns, fit for a change ticket.
 
+import { formatCount } from '../base/text/format.ts'
 import { parseStoredSuggestion } from '../base/text/suggestion.ts'
 import { defaultWrapColumns, wrapText } from '../base/text/wrap.ts'
 import type { Action } from './actions.ts'
@@ -8,51 +9,73 @@ import type { DcosPlan } from './dcos-plan.ts'
 import { describeAction } from './describe.ts'
 import { describePlanEstimate } from './estimate.ts'
 import { formatTimeLimit } from './format-time-limit.ts'
+import { getNoteText } from './notes.ts'
 import { collapseNameRanges } from './ranges.ts'
-import type { Gate, Lane, LanePart, PlanPart, RollingPart } from './types.ts'
+import { formatPlanSummary } from './summary.ts'
+import type { Gate, Lane, LanePart, PlanPart, RollingPart, Stage } from './types.ts'
 
-export const formatPlanSummary = ({ summary }: DcosPlan): readonly string[] =>
-  summary ? [summary.title, ...summary.lines.flatMap(bullet), ''] : []
-
-export function formatPlan(plan: DcosPlan): string {
-  const lines = [plan.title, `Cluster ${plan.cluster.name}, id ${plan.cluster.id}`, '']
-  lines.push(...formatPlanSummary(plan))
-  plan.stages.forEach((stage, index) => {
-    lines.push(`${index + 1}. ${stage.title}`)
-    for (const part of stage.parts) lines.push(...partLines(part))
-    lines.push('')
-  })
-  if (plan.accepted.length > 0) {
-    lines.push('Accepted risks')
-    for (const { what, by, reason } of plan.accepted) lines.push(...bullet(`${what}, by ${by}: ${reason}`))
-    lines.push('')
-  }
-  if (plan.notes.length > 0) {
-    lines.push('Notes')
-    for (const note of plan.notes) lines.push(...bullet(String(parseStoredSuggestion(note))))
-    lines.push('')
-  }
-  const estimate = describePlanEstimate(plan)
-  if (estimate) lines.push(estimate.title, ...estimate.lines.flatMap(bullet), '')
-  return lines.join('\n')
+/** @param isVerbose adds each check with its time limit, digests, the objects of a backup, and the estimate's basis */
+export function formatPlan(plan: DcosPlan, { isVerbose }: { readonly isVerbose: boolean }): string {
+  const inSummary = new Set([...(plan.keyNotes ?? []).map(getNoteText), ...(plan.summary?.lines ?? [])])
+  const notes = [...new Set(plan.notes)].filter(note => !inSummary.has(note))
+  return [
+    ...formatPlanSummary(plan),
+    ...plan.stages.flatMap((stage, index) => stageLines(stage, index + 1, isVerbose)),
+    ...(isVerbose || plan.stages.length === 0 ? [] : ['To see every check and detail, add --verbose.', '']),
+    ...section(
+      'Accepted risks',
+      plan.accepted.map(({ what, by, reason }) => `${what}, by ${by}: ${reason}`),
+    ),
+    ...section(
+      'Notes',
+      notes.map(note => String(parseStoredSuggestion(note))),
+    ),
+    ...section('Time', isVerbose ? describePlanEstimate(plan)?.lines : []),
+  ].join('\n')
 }
 
-function partLines(part: PlanPart<Action, Check>): readonly string[] {
-  if (part.kind !== 'rolling') return lanePartLines(part, '   ')
+const section = (title: string, texts: readonly string[] = []): readonly string[] =>
+  texts.length === 0 ? [] : [title, ...texts.flatMap(bullet), '']
+
+function stageLines({ title, parts }: Stage<Action, Check>, number: number, isVerbose: boolean): readonly string[] {
+  const gates = isVerbose ? 0 : parts.flatMap(listGates).length
+  return [
+    ...wrapText(
+      `${number}. ${title}${gates > 0 ? ` (${formatCount(gates, 'check')})` : ''}`,
+      defaultWrapColumns,
+      '   ',
+    ),
+    ...parts.flatMap(part =>
+      part.kind === 'rolling' ? rollingLines(part, title, isVerbose) : lanePartLines(part, '   ', isVerbose),
+    ),
+    ...(isVerbose ? [''] : []),
+  ]
+}
+
+function listGates(part: PlanPart): readonly Gate[] {
+  if (part.kind === 'rolling') return part.lanes.flatMap(({ parts }) => parts.flatMap(listGates))
+  if (part.kind === 'during') return part.parts.flatMap(listGates)
+  return part.kind === 'gate' ? [part] : []
+}
+
+function rollingLines(part: RollingPart<Action, Check>, stageTitle: string, isVerbose: boolean): readonly string[] {
   if (part.lanes.length === 0) return []
   const names = (lanes: readonly Lane[]) => collapseNameRanges(lanes.map(({ node }) => node)).join(', ')
   const groups = groupLanesThatLookAlike(part)
   return [
-    ...wrapText(`   ${describeRolling(part)}`, defaultWrapColumns, '   '),
-    ...wrapText(`   ${names(part.lanes)}`, defaultWrapColumns, '   '),
+    ...wrapText(`   ${describeRolling(part)} ${names(part.lanes)}`, defaultWrapColumns, '   '),
     ...groups.flatMap(([first, ...others]) => {
       if (!first) return []
-      const which =
-        others.length === 0 ? '' : `${groups.length === 1 ? 'each node' : names([first, ...others])}, here for `
-      return [
-        ...wrapText(`   Steps for ${which}${first.node}:`, defaultWrapColumns, '   '),
-        ...first.parts.flatMap(inner => lanePartLines(inner, '     ')),
-      ]
+      const nodes = names([first, ...others])
+      const [only, ...more] = first.parts
+      if (!isVerbose && only?.kind === 'step' && !only.optional && more.length === 0 && only.title === stageTitle)
+        return describeAction(only.action, isVerbose).flatMap(line =>
+          wrapText(`       ${groups.length === 1 ? '' : `${nodes}: `}${line}`, defaultWrapColumns, '         '),
+        )
+      const steps = first.parts.flatMap(inner => lanePartLines(inner, '     ', isVerbose))
+      if (steps.length === 0) return []
+      const which = others.length === 0 ? '' : `${groups.length === 1 ? 'each node' : nodes}, here for `
+      return [...wrapText(`   Steps for ${which}${first.node}:`, defaultWrapColumns, '   '), ...steps]
     }),
   ]
 }
@@ -60,7 +83,9 @@ function partLines(part: PlanPart<Action, Check>): readonly string[] {
 /** The members of an ensemble may differ in their folders and settings. Gates, and ids in actions, are not compared. */
 function groupLanesThatLookAlike({ lanes }: RollingPart<Action, Check>): readonly (readonly Lane<Action, Check>[])[] {
   const describeSteps = ({ parts }: Lane<Action, Check>) =>
-    parts.flatMap(part => (part.kind === 'step' ? [part.action.do, ...describeAction(part.action)] : [])).join('\n')
+    parts
+      .flatMap(part => (part.kind === 'step' ? [part.action.do, ...describeAction(part.action, true)] : []))
+      .join('\n')
   return [...Map.groupBy(lanes, describeSteps).values()]
 }
 
@@ -76,9 +101,10 @@ function describeRolling(part: RollingPart): string {
   return `${part.lanes.length} nodes: ${canaries}${part.atMost} at a time${order}${failures}:`
 }
 
-function lanePartLines(part: LanePart<Action, Check>, indent: string): readonly string[] {
+function lanePartLines(part: LanePart<Action, Check>, indent: string, isVerbose: boolean): readonly string[] {
   switch (part.kind) {
     case 'gate':
+      if (!isVerbose) return []
       return wrapText(`${indent}? ${part.title}${describeGateLimits(part)}`, defaultWrapColumns, `${indent}  `)
     case 'step':
       return [
@@ -87,12 +113,12 @@ function lanePartLines(part: LanePart<Action, Check>, indent: string): readonly 
           defaultWrapColumns,
           `${indent}  `,
         ),
-        ...describeAction(part.action).flatMap(line =>
+        ...describeAction(part.action, isVerbose).flatMap(line =>
           wrapText(`${indent}    ${line}`, defaultWrapColumns, `${indent}      `),
         ),
       ]
     case 'during':
-      return [part.open, ...part.parts, part.close].flatMap(inner => lanePartLines(inner, `${indent}  `))
+      return [part.open, ...part.parts, part.close].flatMap(inner => lanePartLines(inner, `${indent}  `, isVerbose))
   }
 }
 

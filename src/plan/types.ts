@@ -3,6 +3,7 @@
 import { z } from 'zod'
 import { type CommandSuggestion, parseStoredSuggestion } from '../base/text/suggestion.ts'
 import { parseKafkaBrokers } from './kafka-brokers.ts'
+import type { KeyNote } from './notes.ts'
 import type { RunbookName, StoredRunbookName } from './runbooks.ts'
 import {
   nodeNameSchema,
@@ -216,6 +217,8 @@ export interface Plan<A extends ActionData = ActionData, C extends CheckData = C
   readonly estimates?: readonly RollingTimeEstimate[]
   /** Notes for the operator, such as expected fail-overs, the point of no return, and what will be lost. */
   readonly notes: readonly string[]
+  /** The notes and lines of `summary` that the printed plan begins with, each with its row. For display only. */
+  readonly keyNotes?: readonly KeyNote[]
   /** The notes that the final report repeats, such as data that a backup leaves out. */
   readonly reportNotes?: readonly string[]
   readonly accepted: readonly AcceptedRisk[]

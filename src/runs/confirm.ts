@@ -1,5 +1,6 @@
 // Asks you to type the cluster's name before a run changes anything.
 
+import { isVerbose } from '../base/debug-log.ts'
 import { refusedError } from '../base/errors.ts'
 import { suggest } from '../base/text/suggestion.ts'
 import { writeStderr } from '../base/text/terminal.ts'
@@ -18,7 +19,12 @@ export async function confirmPlan(plan: DcosPlan, given: string | undefined): Pr
       `${summary?.title}: ${summary?.lines.join('; ')}.`,
       suggest`if you mean that:  --confirm ${confirmWith}`,
     )
-  await confirmByTypingName(confirmWith ?? cluster.name, plan.title, given, `${formatPlan(plan)}\n`)
+  await confirmByTypingName(
+    confirmWith ?? cluster.name,
+    plan.title,
+    given,
+    `${formatPlan(plan, { isVerbose: isVerbose() })}\n`,
+  )
 }
 
 /** @param given the value of `--confirm` */

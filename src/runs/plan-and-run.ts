@@ -1,5 +1,6 @@
 // Runs a command that makes a plan: shows it, or asks you and carries it out.
 
+import { isVerbose } from '../base/debug-log.ts'
 import type { BaseCommand, CommandReport } from '../cli/base-command.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import type { ConfigFlag } from '../cluster/context/open-store.ts'
@@ -51,7 +52,7 @@ export async function showOrRunPlan(
 ): Promise<PlanJson | RunOutcomeJson> {
   await refuseIfSettingsChanged(ctx, plan)
   if (flags.plan) {
-    command.printResult(formatPlan(plan))
+    command.printResult(formatPlan(plan, { isVerbose: isVerbose() }))
     await warnOfDeployments(ctx, plan, command.printNote)
     if (flags.out) await savePlan(flags.out, plan)
     return toPlanJson(plan)

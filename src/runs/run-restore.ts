@@ -15,7 +15,7 @@ import { withCluster } from '../cluster/open.ts'
 import { parseOnlyFlag } from '../operations/restore/options.ts'
 import { planRestore, type RestoreFlags } from '../operations/restore/plan-restore.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
-import { formatPlanSummary } from '../plan/text.ts'
+import { formatPlanWarnings } from '../plan/summary.ts'
 import { daysKeptAfterRestore, recordBackupUsedForRestore } from '../store/restored.ts'
 import { willPromptForConfirmation } from './confirm.ts'
 import { type PlanRunFlags, showOrRunPlan } from './plan-and-run.ts'
@@ -49,9 +49,10 @@ export async function runRestore(
     if (!flags.plan) await retryAfterReleasingStaleLock(ctx, () => refuseWhileRunIsActiveOrPaused(ctx))
     const hasWork = plan.stages.some(({ parts }) => parts.some(({ kind }) => kind !== 'gate'))
     if (!hasWork) await hint()
-    // Without a prompt the plan is not printed, but its summary says which servers are about to change.
-    if (plan.summary && !flags.plan && !willPromptForConfirmation(flags.confirm))
-      command.printNote(formatPlanSummary(plan).join('\n'))
+    // Without a prompt the plan is not printed, so say what is lost and which servers are about to change.
+    const warnings = formatPlanWarnings(plan)
+    if (warnings.length > 0 && !flags.plan && !willPromptForConfirmation(flags.confirm))
+      command.printNote([...warnings, ''].join('\n'))
     const from = plan.madeFrom
     // Another cluster's store gets no record.
     if (!hasWork || from?.command !== 'restore' || from.backup === null || from.otherCluster !== undefined)

@@ -7,6 +7,7 @@ import { suggest } from '../../base/text/suggestion.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { lossNote, type Note } from '../../plan/notes.ts'
 import { type DiskMeasurements, getDiskPruneLimits } from './measure-disks.ts'
 import { isDeletableKindOnMount, maxDeletableItemsPerKind, type NodeDisksAndDeletableItems } from './node-disks.ts'
 
@@ -44,11 +45,11 @@ export function planFreeDisk(
     limits: getDiskPruneLimits(ctx),
     nodes: planned,
     mayLackZookeeper: mount !== undefined && has('zookeeper'),
-    notes: omitFalse(
-      'Only what is listed here is deleted, and only if it is still unused and unchanged by then.',
+    notes: omitFalse<Note>(
+      lossNote('Only what is listed here is deleted, and only if it is still unused and unchanged by then.'),
       has('images') &&
         'Docker downloads an image again when a task needs it. Layers that images share are counted more than once.',
-      has('sandboxes') && 'Sandboxes contain the output of finished tasks. No backup contains it.',
+      has('sandboxes') && lossNote('Sandboxes contain the output of finished tasks. No backup contains it.'),
       has('packages') &&
         `The active packages, those of the version before, and all from the last ${disk.packagesAfter} are kept.`,
       has('journal') && `The journal of the last ${disk.journalAfter} is kept.`,

@@ -20,6 +20,7 @@ import { formatHex } from '../../formats/zookeeper/damage.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import type { ClusterFactsWithoutAgents } from '../../plan/facts/facts.ts'
+import { lossNote, type Note, wayBackNote } from '../../plan/notes.ts'
 import { type DiscoveredFrameworks, discoverFrameworks } from './discover-frameworks.ts'
 import { formatServiceZnodeSummary, formatVolumeCountAndSize, hasReservationsOrZnodes } from './list-text.ts'
 import type { FrameworkSummary } from './summarize-frameworks.ts'
@@ -128,19 +129,21 @@ export async function planBackupBeforeFrameworkChange(
 function buildNotes(
   { name, state, reservations, znodes }: FrameworkSummary,
   { agentsAway }: DiscoveredFrameworks,
-): readonly string[] {
+): readonly Note[] {
   const volumes = reservations.flatMap(reservation => reservation.volumes)
-  return omitFalse(
+  return omitFalse<Note>(
     volumes.length > 0 &&
-      `The data on ${formatVolumeCountAndSize(volumes)} is deleted for good. No backup contains it.`,
+      lossNote(`The data on ${formatVolumeCountAndSize(volumes)} is deleted for good. No backup contains it.`),
     ...(znodes
       ? [
-          `The backup that is taken first contains its znodes (${formatServiceZnodeSummary(znodes)}).`,
-          `To get them back:  dcosctl restore BACKUP --only ${shellQuoteIfNeeded(`path:${znodes.path}`)}`,
+          wayBackNote(`The backup that is taken first contains its znodes (${formatServiceZnodeSummary(znodes)}).`),
+          wayBackNote(`To get them back:  dcosctl restore BACKUP --only ${shellQuoteIfNeeded(`path:${znodes.path}`)}`),
         ]
       : []),
     state !== 'removed' &&
-      `Mesos can't tell whether ${name} was removed for good. If its scheduler comes back, it has lost everything.`,
+      lossNote(
+        `Mesos can't tell whether ${name} was removed for good. If its scheduler comes back, it has lost everything.`,
+      ),
     agentsAway > 0 &&
       `${formatCount(agentsAway, 'agent')} can't be reached now. If ${name} has reserved resources there, they stay reserved.`,
   )

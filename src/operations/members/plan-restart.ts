@@ -1,4 +1,5 @@
 // Plans `node restart` for an ensemble, and what its upgrades and rollbacks share with that.
+
 import { buildMemberRestartPlan, type MemberRolloutOptions, outageRisk } from '../../../runbooks/member-by-member.ts'
 import { formatFullList } from '../../base/text/format.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
@@ -11,6 +12,7 @@ import { formatHex } from '../../formats/zookeeper/damage.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { hasQuorumWithout } from '../../plan/facts/quorum.ts'
+import { type Note, wayBackNote } from '../../plan/notes.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { createRiskAcceptanceChecker, type RiskAcceptanceChecker } from '../upgrade/risks.ts'
 import { describeRoles, isDown, isServing, sortMembersByRole } from './order.ts'
@@ -65,11 +67,11 @@ export async function getRepairOptions(
 export async function describeInstallCommand(
   ctx: ClusterContext,
   nodes: readonly NodeName[],
-): Promise<readonly string[]> {
+): Promise<readonly Note[]> {
   const traits = await Promise.all(nodes.map(node => readServerTraits(ctx, node)))
   const dependents = [...new Set(traits.flatMap(trait => Object.keys(trait?.dependents ?? {})))]
-  return omitFalse(
-    "The trial has today's programs. dcosctl can't try or roll back what your command installs.",
+  return omitFalse<Note>(
+    wayBackNote("The trial has today's programs. dcosctl can't try or roll back what your command installs."),
     dependents.length > 0 &&
       `If your command restarts ZooKeeper's unit, as Debian's packages do unless /usr/sbin/policy-rc.d forbids it, then ${formatFullList(dependents)} restarts too, and the run pauses.`,
   )

@@ -13,6 +13,7 @@ import type { RunState } from '../../engine/state.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import { type DcosPlan, parsePlan } from '../../plan/dcos-plan.ts'
 import type { ProgramSwitch } from '../../plan/member-actions.ts'
+import { changeNote, type Note } from '../../plan/notes.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { createRiskAcceptanceChecker } from '../upgrade/risks.ts'
 import { findDataThatVersionCannotRead } from './old-version-reads.ts'
@@ -105,9 +106,9 @@ export async function planEnsembleRollback(ctx: ClusterContext, state: RunState,
     programs ? [`It is possible ${describeRollbackLimit(programs.to.version, programs.from.version)}.`] : [],
   )
   const switching = members.flatMap(({ node, programs }) => (programs ? [node] : []))
-  const notes = omitFalse(
+  const notes = omitFalse<Note>(
     isOpen && `Run ${run} is abandoned first.`,
-    'Only programs and settings go back. The data stays as it is now.',
+    changeNote('Only programs and settings go back. The data stays as it is now.'),
     ...new Set(limits),
     ...(await describeLeftOutTrials(ctx, switching)),
   )

@@ -20,6 +20,7 @@ import { discoverEnsembleFacts } from '../../cluster/discovery/ensemble.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { type ProgramSwitch, programSwitchSchema } from '../../plan/member-actions.ts'
+import { changeNote, getNoteText, type Note, wayBackNote } from '../../plan/notes.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { createRiskAcceptanceChecker } from '../upgrade/risks.ts'
 import { getReleaseFolderName, loadArchive } from './archive.ts'
@@ -116,7 +117,7 @@ async function gatherOptions(
     copies: listCopyStoreNames(ctx),
     warnings:
       'archive' in request
-        ? mergeByMember(servers, server => warnOfOldFolderInUse(ctx, server, to))
+        ? mergeByMember(servers, server => warnOfOldFolderInUse(ctx, server, to)).map(getNoteText)
         : omitFalse(
             done.length > 0 &&
               `Your command is not run on ${formatFullList(done)}, because the version is ${to} already. To run it whatever the version:  dcosctl node restart ${done.length === all.length ? '--members' : done.join(' ')} --install-command '…' --reason '…'`,
@@ -152,12 +153,15 @@ const inspectOrRefuse = (ctx: ClusterContext, node: NodeName): Promise<Inspected
 /** The plan prints the steps of one member, so the notes say on which members each difference is. */
 function mergeByMember(
   servers: readonly InspectedServer[],
-  describe: (server: InspectedServer) => readonly string[],
-): readonly string[] {
+  describe: (server: InspectedServer) => readonly Note[],
+): readonly Note[] {
   const notes = servers.flatMap(server => describe(server).map(note => ({ note, node: server.node })))
-  return [...Map.groupBy(notes, ({ note }) => note)].map(([note, same]) =>
-    same.length === servers.length ? note : `On ${formatFullList(same.map(({ node }) => node))}: ${note}`,
-  )
+  return [...Map.groupBy(notes, ({ note }) => getNoteText(note))].map(([shared, same]) => {
+    const text =
+      same.length === servers.length ? shared : `On ${formatFullList(same.map(({ node }) => node))}: ${shared}`
+    const note = same[0]?.note
+    return typeof note === 'object' ? { ...note, text } : text
+  })
 }
 
 function describeCommandUpgrade(ctx: ClusterContext, { node, installation }: InspectedServer): readonly string[] {
@@ -171,14 +175,16 @@ function describeCommandUpgrade(ctx: ClusterContext, { node, installation }: Ins
   )
 }
 
-function describeArchiveUpgrade(server: InspectedServer, to: string): readonly string[] {
+function describeArchiveUpgrade(server: InspectedServer, to: string): readonly Note[] {
   const { home, isLink, from } = planProgramSwitch(server, to)
   const ownJars = server.installation?.ownJars ?? []
-  return omitFalse(
-    `In ${home}, bin, lib and docs are replaced; edits to ZooKeeper's own scripts are not carried over. All else is kept.`,
+  return omitFalse<Note>(
+    changeNote(
+      `In ${home}, bin, lib and docs are replaced; edits to ZooKeeper's own scripts are not carried over. All else is kept.`,
+    ),
     ownJars.length > 0 && `Your jars are kept: ${ownJars.join(', ')}.`,
     isLink && `All else in ${from.folder}, such as conf, moves to the new folder, and links to it stay behind.`,
-    `\`dcosctl run rollback\` returns to ${from.version} ${describeRollbackLimit(from.version, to)}.`,
+    wayBackNote(`\`dcosctl run rollback\` returns to ${from.version} ${describeRollbackLimit(from.version, to)}.`),
   )
 }
 

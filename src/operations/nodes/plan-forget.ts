@@ -19,6 +19,7 @@ import {
 } from '../../cluster/discovery/unreachable-agents.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { isIpv4Address } from '../../plan/facts/node-name.ts'
+import { lossNote, wayBackNote } from '../../plan/notes.ts'
 import type { AcceptedRisk } from '../../plan/types.ts'
 import { sanitizeName } from '../../plan/values.ts'
 import type { AcceptRiskFlagValues } from '../upgrade/risks.ts'
@@ -54,9 +55,9 @@ export async function planForgetAgent(ctx: ClusterContext, id: string, flags: Fo
     notes: [
       `${agent.description}.`,
       fate.is === 'unclear'
-        ? `Nobody can tell whether it still runs tasks: ${fate.why}. If it comes back, Mesos kills them.`
+        ? lossNote(`Nobody can tell whether it still runs tasks: ${fate.why}. If it comes back, Mesos kills them.`)
         : 'Its host has another id now, so this one never comes back. Tasks that run there are not affected.',
-      "You can't undo this.",
+      wayBackNote("You can't undo this."),
     ],
     accepted,
     patience: getGateTimeouts(ctx.file).cluster,

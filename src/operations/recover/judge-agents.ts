@@ -8,6 +8,7 @@ import { zookeeperDataLocation } from '../../cluster/dcos/service-data.ts'
 import { type AgentOutOfService, isSameAgent } from '../../formats/replicated-log/out-of-service.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import { taskLossRisk } from '../../plan/facts/tasks.ts'
+import { lossNote, type Note } from '../../plan/notes.ts'
 import { describeAgentsOutOfService } from '../restore/replicated-log/preview.ts'
 import type { Risk } from '../restore/risks.ts'
 import { endNewerTasksRisk } from './acceptances.ts'
@@ -84,7 +85,7 @@ export interface TaskKnowledge {
 export interface TaskVerdict {
   /** The number of Marathon's instances that run and are known. */
   readonly keptInstances: number
-  readonly lines: readonly string[]
+  readonly lines: readonly Note[]
   readonly risks: readonly Risk[]
 }
 
@@ -121,8 +122,7 @@ export function judgeTasks(
     keptInstances: new Set(kept.filter(isOfMarathon).map(({ id }) => getInstanceUuid(id))).size,
     lines: [
       `Tasks that keep running: ${kept.length}. Marathon starts those again that have ended meanwhile.`,
-      ...losses,
-      ...endings,
+      ...[...losses, ...endings].map(lossNote),
     ],
     risks: [
       ...losses.map(description => ({ name: taskLossRisk, description })),

@@ -9,7 +9,9 @@ import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { hasCalico } from '../../cluster/dcos/calico.ts'
 import { findLeadingMaster } from '../../cluster/discovery/mesos-leader.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { taskLossRisk } from '../../plan/facts/tasks.ts'
 import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
+import { lossNote } from '../../plan/notes.ts'
 import { type AcceptedRisk, isAccepted } from '../../plan/types.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import { addApplicationNotes, assessApplications } from '../restore/applications/assess.ts'
@@ -145,7 +147,8 @@ export async function planRecovery(
     title: `Recover ${cluster.name} from ${manifest.backup}`,
     summary: [
       ...describeDataSources(facts, sources, keepsIam),
-      ...[...move.risks, ...losses].map(({ description }) => description),
+      ...move.risks.map(({ name, description }) => (name === taskLossRisk ? lossNote(description) : description)),
+      ...losses.map(({ description }) => lossNote(description)),
       ...tasks.lines,
     ],
     notes: [

@@ -1,8 +1,10 @@
 // Says what a recovery brings back, and what it does not. Pure.
+
 import { formatFullList, formatShortList } from '../../base/text/format.ts'
 import { oldInstallDir } from '../../cluster/dcos/install-script.ts'
 import { dcosUnits } from '../../cluster/dcos/units.ts'
 import { omitFalse } from '../../plan/builders.ts'
+import { type Note, stopNote, wayBackNote } from '../../plan/notes.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { describeAgentsWithoutOffers } from '../restore/replicated-log/preview.ts'
 import type { DataChoice, Positioned } from './choose-data.ts'
@@ -30,7 +32,7 @@ export function describeDataSources(
   ]
 }
 
-export function describeMasters(facts: RecoveryFacts, installs: readonly NodeName[]): readonly string[] {
+export function describeMasters(facts: RecoveryFacts, installs: readonly NodeName[]): readonly Note[] {
   const { masters, clusterId, installation, backedUpMasters, backup } = facts
   const byState = Map.groupBy(masters, master => {
     if (master.clusterId === undefined) return 'empty'
@@ -45,7 +47,7 @@ export function describeMasters(facts: RecoveryFacts, installs: readonly NodeNam
     .filter(({ node }) => !backedUpMasters.some(saved => saved.node === node))
     .map(({ node }) => node)
   const skipped = backedUpMasters.flatMap(({ node, skipped: paths }) => paths.map(path => `/${path} of ${node}`))
-  return omitFalse(
+  return omitFalse<Note>(
     `${[...byState].map(([state, those]) => `${formatFullList(those.map(({ node }) => node))}: ${state}`).join('; ')}.`,
     listMastersOfOtherVersion(facts).length > 0 &&
       `DC/OS documents no downgrade. This is a reinstallation of ${installation.version} with a restore. It was tested from 2.2.1 back to 2.1.1, with real ZooKeeper, Mesos, etcd and CockroachDB, but a simulated installer and Marathon.`,
@@ -59,8 +61,12 @@ export function describeMasters(facts: RecoveryFacts, installs: readonly NodeNam
     unsaved.length > 0 && `The backup has no files of ${formatFullList(unsaved)}.`,
     skipped.length > 0 &&
       `Not put back: ${formatShortList(skipped)}. Get them with:  dcosctl backup extract ${backup.name} nodes --to FOLDER`,
-    'DC/OS stops on all masters. Its services stay stopped until their data is back, also on a pause or after a reboot. Agents and their tasks are not stopped.',
-    `Nothing is deleted. Replaced data is kept in .dcosctl-restore-RUN/old beside the new, replaced files as NAME.~1~${installs.length > 0 ? `, and old programs in ${oldInstallDir}` : ''}.`,
+    stopNote(
+      'DC/OS stops on all masters. Its services stay stopped until their data is back, also on a pause or after a reboot. Agents and their tasks are not stopped.',
+    ),
+    wayBackNote(
+      `Nothing is deleted. Replaced data is kept in .dcosctl-restore-RUN/old beside the new, replaced files as NAME.~1~${installs.length > 0 ? `, and old programs in ${oldInstallDir}` : ''}.`,
+    ),
   )
 }
 

@@ -1,6 +1,8 @@
 // Compares named things in a backup with those in the cluster, for a preview. Pure.
+
 import { formatCount, formatShortList } from '../../base/text/format.ts'
 import { toPrintableLine } from '../../base/text/one-line.ts'
+import { changeNote, lossNote, type Note } from '../../plan/notes.ts'
 
 export interface NamedDifferences {
   /** Only in the backup. */
@@ -33,9 +35,12 @@ const shorten = (name: string): string => (name.length > maxNameChars ? `${name.
 export const formatNames = (names: readonly string[]): string => toPrintableLine(formatShortList(names.map(shorten)))
 
 /** Returns one sentence for each kind of difference, such as `Lost: 2 keys (/a, /b).` */
-export function describeNamedDifferences({ added, lost, changed }: NamedDifferences, noun: string): readonly string[] {
-  const lines = Object.entries({ Added: added, Lost: lost, 'Changed back': changed })
-    .filter(([, names]) => names.length > 0)
-    .map(([label, names]) => `${label}: ${formatCount(names.length, noun)} (${formatNames(names)}).`)
-  return lines.length > 0 ? lines : [`The ${noun}s are the same as now.`]
+export function describeNamedDifferences({ added, lost, changed }: NamedDifferences, noun: string): readonly Note[] {
+  const describe = (label: string, names: readonly string[]) =>
+    names.length > 0 ? [`${label}: ${formatCount(names.length, noun)} (${formatNames(names)}).`] : []
+  const lines = [
+    ...describe('Added', added).map(changeNote),
+    ...[...describe('Lost', lost), ...describe('Changed back', changed)].map(lossNote),
+  ]
+  return lines.length > 0 ? lines : [changeNote(`The ${noun}s are the same as now.`)]
 }

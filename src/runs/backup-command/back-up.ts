@@ -4,6 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import type { BackupMethodFlags } from '../../backup/create/backup-method.ts'
 import { planBackup } from '../../backup/create/plan.ts'
 import { ensureSigningKey } from '../../backup/create/signature-notes.ts'
+import { isVerbose } from '../../base/debug-log.ts'
 import { DcosctlError, errorMessage, findErrorSuggestion } from '../../base/errors.ts'
 import type { CommandReport } from '../../cli/base-command.ts'
 import { toUserFacingError } from '../../cli/operator-error.ts'
@@ -64,7 +65,7 @@ export async function runBackupCommand(
   if (flags.store !== undefined) assertStoreExists({ file }, flags.store)
   if (flags.plan) {
     const plan = await planOnly(file, flags, environment)
-    return { text: formatPlan(plan), json: toPlanJson(plan), error: undefined }
+    return { text: formatPlan(plan, { isVerbose: isVerbose() }), json: toPlanJson(plan), error: undefined }
   }
   const quiet = isQuietRun(flags)
   const options = { file, configPath: path, environment, skipBeside: flags.unattended, warn }

@@ -124,7 +124,7 @@ describe('on a small cluster', unless(labUnavailable({ s3: false })), () => {
   test('an agent is drained, also if dcosctl is killed at each step, and stays so until it is activated', async () => {
     expect(await tasksOn('a1')).toBeGreaterThan(0)
     const plan = await operator.dcosctl(['node', 'drain', 'a1', '--plan'])
-    expect(plan.stdout).toMatch(/These tasks on a1 end\n {3}- \/shop\//)
+    expect(plan.stdout).toMatch(/Lost +These tasks on a1 end:\n {10}- \/shop\//)
 
     await lab.fault('tasks-do-not-end', 'm1')
     await killed(['node', 'drain', 'a1', '--confirm', name()], 'step-started', 'agents/a1/drain')

@@ -99,7 +99,9 @@ describe('apps and jobs from a backup', unless(why), () => {
     const planned = await operator.dcosctl(['restore', backup, '--only', 'marathon:/shop', '--how', 'mirror', '--plan'])
     const ended = await restore('--only', 'marathon:/shop', '--how', 'mirror')
 
-    expect(planned.stdout).toContain('Will update: /shop/web: cmd, instances 2 to 3; its 2 tasks are replaced.')
+    expect(planned.stdout.replaceAll(/\s+/g, ' ')).toContain(
+      'Will update: /shop/web: cmd, instances 2 to 3; its 2 tasks are replaced.',
+    )
     expect(ended, ended.stderr).toMatchObject({ exit: 0 })
     const apps = await appsNow(lab)
     expect(apps.get('/shop/web')).toMatchObject({ cmd: 'sleep 1000000', instances: 3, env: { PASSWORD: planted } })

@@ -79,7 +79,8 @@ describe('restores of etcd and IAM', unless(labUnavailable({ s3: false }) ?? dat
     const plan = await dcosctl('restore', backup, '--only', 'etcd', '--plan', '--out', file)
     const ending = await dcosctl('restore', file, '--confirm', 'lab')
 
-    expect(plan).toContain('Added: 1 key (/calico/pool). - Lost: 1 key (/newer).')
+    expect(plan).toContain('Added: 1 key (/calico/pool).')
+    expect(plan).toContain('Lost: 1 key (/newer).')
     expect(await keyOnMasters('/calico/pool')).toEqual(['blue', 'blue', 'blue'])
     expect(await getEtcdKey(lab, '/newer')).toBeUndefined()
     expect(ending).toContain(`dcosctl restore ${backup} --only iam`)
@@ -110,7 +111,8 @@ describe('restores of etcd and IAM', unless(labUnavailable({ s3: false }) ?? dat
     const ending = await dcosctl('restore', backup, '--only', 'iam', '--confirm', 'lab')
 
     const saved = `/var/lib/dcosctl/${operator.runs().at(-1)}/iam-before.sql`
-    expect(plan).toContain('Added: 2 users (ada, bootstrapuser). - Lost: 1 user (bob).')
+    expect(plan).toContain('Added: 2 users (ada, bootstrapuser).')
+    expect(plan).toContain('Lost: 1 user (bob).')
     expect(await listIamUsers(lab, 'm3')).toEqual(['ada', 'bootstrapuser'])
     expect(ending).toContain(`${saved} on m1`)
     expect(await onNode(lab, 'm1', `stat -c '%U %a' ${saved}; grep -c "'bob'" ${saved}`)).toBe('root 600\n1\n')

@@ -1,4 +1,5 @@
 // A master whose disk was replaced counts as one that is down. A machine of another cluster does not.
+
 import { expect, test } from 'vitest'
 import { planBackupByMethod } from '../../../src/backup/create/backup-method.ts'
 import type { Host } from '../../../src/clients/ssh/host.ts'
@@ -6,9 +7,9 @@ import type { ClusterContext } from '../../../src/cluster/context/cluster-contex
 import { verifyNodeIdentity } from '../../../src/cluster/context/dcos-kind.ts'
 import { nodeStatusScript } from '../../../src/cluster/dcos/node.ts'
 import { provesServiceDown } from '../../../src/cluster/discovery/outage.ts'
-import { formatPlan } from '../../../src/plan/text.ts'
 import type { FakeNode } from '../../utils/fake-node.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
+import { formatVerbosePlan } from '../plan/plan-text.ts'
 
 const empty = { roles: '', clusterId: '', version: undefined, units: [] }
 const file = { patience: { cluster: { within: '1s', every: '1s', steady: '0s' } } }
@@ -42,7 +43,7 @@ test.each<[string, Partial<FakeNode>]>([
 ])('while a master %s, the backup is taken from the others, and it is only asked who it is', async (_, m2) => {
   const { plan, sent } = clusterWith(m2)
 
-  const text = formatPlan(await plan()).replaceAll(/\s+/g, ' ')
+  const text = formatVerbosePlan(await plan()).replaceAll(/\s+/g, ' ')
 
   expect(text).toContain('not included: files of m2: The machine that answers as m2 is empty')
   expect(text).toContain('nodes/m3.tar from m3')

@@ -1,12 +1,15 @@
 // A plan as people read it: what golden plans of upgrades do not show.
+
 import { describe, expect, test } from 'vitest'
 import type { Action } from '../../../src/plan/actions.ts'
 import { gate, lane, rolling, stage, step } from '../../../src/plan/builders.ts'
 import type { Check } from '../../../src/plan/checks.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { describeAction } from '../../../src/plan/describe.ts'
-import { formatPlan } from '../../../src/plan/text.ts'
+import { changeNote, lossNote, type Note, stopNote, toNoteFields, wayBackNote } from '../../../src/plan/notes.ts'
+import { formatPlanWarnings } from '../../../src/plan/summary.ts'
 import type { LanePart, PlanPart } from '../../../src/plan/types.ts'
+import { expectReadablePlan, formatShortPlan, formatVerbosePlan, getSummary } from './plan-text.ts'
 
 const patience = { within: 90, every: 5, steady: 0 }
 const script = { url: 'http://bootstrap/x.sh', sha256: 'ab'.repeat(32), from: '2.1.1', to: '2.2.1' }
@@ -27,7 +30,7 @@ const planOf = (parts: readonly PlanPart<Action, Check>[], more: Partial<DcosPla
 })
 
 test('what was accepted is said with who and why, and what is to know', () => {
-  const shown = formatPlan(
+  const shown = formatVerbosePlan(
     planOf([], {
       accepted: [{ what: 'undocumented path 2.0.0 to 2.2.1', by: 'ann@control-1', reason: 'tried in the lab' }],
       notes: ['Each master that leads costs a fail-over.'],
@@ -50,7 +53,7 @@ test('what is down on purpose is said with how it is brought back', () => {
     },
   ]
 
-  const lines = formatPlan(planOf(parts))
+  const lines = formatVerbosePlan(planOf(parts))
     .split('\n')
     .map(line => line.trim())
 
@@ -63,7 +66,7 @@ test('what is down on purpose is said with how it is brought back', () => {
 
 test('a rolling says its rule, and names its nodes in short', () => {
   const rules = { order: 'as-listed', atMost: 2, canaries: 1, soak: 300, budget: { failures: 3 }, patience } as const
-  const shown = formatPlan(
+  const shown = formatVerbosePlan(
     planOf([
       rolling(
         'agents',
@@ -84,7 +87,7 @@ describe('lines', () => {
   const long = `Upgrade ${Array.from({ length: 30 }, (_, index) => `node-${index}`).join(' ')}`
 
   test('fit 80 columns, and no word is lost', () => {
-    const shown = formatPlan(planOf([step('upgrade', long, action)], { notes: [long] }))
+    const shown = formatVerbosePlan(planOf([step('upgrade', long, action)], { notes: [long] }))
 
     for (const line of shown.split('\n')) if (!line.includes('sha256')) expect(line.length).toBeLessThanOrEqual(80)
     expect(shown.match(/node-29/g)).toHaveLength(2)
@@ -93,12 +96,12 @@ describe('lines', () => {
   test('a word that is longer than a line stays whole, so that it can be copied', () => {
     const url = `http://bootstrap/${'x'.repeat(90)}`
 
-    expect(formatPlan(planOf([step('upgrade', `Fetch ${url}`, action)]))).toContain(url)
+    expect(formatVerbosePlan(planOf([step('upgrade', `Fetch ${url}`, action)]))).toContain(url)
   })
 })
 
 test('what an action will do is said: the script and its digest; the store, its encryption, each object and what is left out', () => {
-  expect(describeAction(action)).toEqual(['script http://bootstrap/x.sh', `sha256 ${'ab'.repeat(32)}`])
+  expect(describeAction(action, true)).toEqual(['script http://bootstrap/x.sh', `sha256 ${'ab'.repeat(32)}`])
   const backup: Action = {
     do: 'take-backup',
     way: 'files',
@@ -107,10 +110,50 @@ test('what an action will do is said: the script and its digest; the store, its 
     objects: [{ name: 'zookeeper/files.tar', what: 'zookeeper-files', from: 'm2' }],
     absent: [{ what: 'etcd', why: 'this cluster has none' }],
   }
-  expect(describeAction(backup)).toEqual([
+  expect(describeAction(backup, true)).toEqual([
     'encrypted for 2 age recipients',
     'zookeeper/files.tar from m2',
     'not included: etcd: this cluster has none',
   ])
-  expect(describeAction({ ...backup, encryption: 'none' })[0]).toBe('not encrypted')
+  expect(describeAction({ ...backup, encryption: 'none' }, false)).toEqual([
+    'not encrypted',
+    'not included: etcd: this cluster has none',
+  ])
+  expect(describeAction(action, false)).toEqual(['script http://bootstrap/x.sh'])
+})
+
+describe('the summary', () => {
+  const restoreWith = (notes: readonly Note[]) => planOf([], { runbook: 'restore', ...toNoteFields(notes) })
+
+  test('of a very long plan has every row in 20 lines, losses first, and continues below', () => {
+    const notes = [wayBackNote, stopNote, changeNote, lossNote].flatMap((mark, row) =>
+      Array.from({ length: 50 }, (_, index) => mark(`Item ${row}-${index} is ${'very '.repeat(20)}long.`)),
+    )
+    const plan = restoreWith([...notes, ...notes, 'Said once.', 'Said once.'])
+
+    expectReadablePlan(plan)
+    expect(getSummary(formatShortPlan(plan))).toMatch(/\n\nLost .*\nChanges .*\nStops .*\nWay back /s)
+  })
+
+  test('loses no word of a note that is longer than a screen', () => {
+    const text = formatShortPlan(restoreWith([lossNote('word '.repeat(500)), stopNote('All stops.')]))
+
+    expect(getSummary(text).split('\n')).toHaveLength(20)
+    expect(getSummary(text)).toContain('All stops.')
+    expect(text.match(/word/g)).toHaveLength(500)
+  })
+
+  test('has no row about which nothing is known', () => {
+    expect(getSummary(formatShortPlan(restoreWith(['A remark.'])))).toBe('Upgrade orchard\nCluster orchard, id aa11')
+  })
+
+  test('shrinks to the losses and the servers where the plan is not printed', () => {
+    const plan = restoreWith([stopNote('All stops.'), lossNote('Two tasks end.'), 'A remark.'])
+
+    expect(formatPlanWarnings({ ...plan, summary: { title: 'Servers', lines: ['zk1'] } })).toEqual([
+      'Lost      Two tasks end.',
+      'Changes   Servers:',
+      '          - zk1',
+    ])
+  })
 })

@@ -1,4 +1,5 @@
 // The plans of a backup, by way and topology: one golden text each, and what must hold of them.
+
 import { describe, expect, test } from 'vitest'
 import { buildOnlineBackupPlan } from '../../../runbooks/backup.ts'
 import { buildStopAndCopyBackupPlan } from '../../../runbooks/backup-stopped.ts'
@@ -6,7 +7,7 @@ import { buildNoQuorumBackupPlan } from '../../../runbooks/backup-without-quorum
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { parsePlan } from '../../../src/plan/dcos-plan.ts'
 import type { MemberZxidOnDisk } from '../../../src/plan/facts/member-on-disk.ts'
-import { formatPlan } from '../../../src/plan/text.ts'
+import { checkAndFormatPlan } from '../plan/plan-text.ts'
 import { factsOf } from './facts.ts'
 
 const options = { store: 's3://backups/orchard', encryption: 'none' as const }
@@ -56,7 +57,7 @@ const plans: { readonly [name: string]: DcosPlan } = {
 
 describe.each(Object.entries(plans))('%s', (name, plan) => {
   test('reads as it did before', async () => {
-    await expect(formatPlan(plan)).toMatchFileSnapshot(`../../fixtures/golden/backup ${name}.txt`)
+    await expect(checkAndFormatPlan(plan)).toMatchFileSnapshot(`../../fixtures/golden/backup ${name}.txt`)
   })
 
   test('is the same once it was saved and read', () => {

@@ -1,11 +1,12 @@
 // The plans that give back apps and jobs: a golden text for each way, and the order.
+
 import { describe, expect, test } from 'vitest'
 import { buildDeployAppsPlan, type ComparedApp } from '../../../runbooks/deploy-apps.ts'
 import { buildRestoreJobsPlan, type ComparedJob } from '../../../runbooks/restore-jobs.ts'
 import type { PinnedBackupObject } from '../../../src/plan/actions.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { parsePlan } from '../../../src/plan/dcos-plan.ts'
-import { formatPlan } from '../../../src/plan/text.ts'
+import { checkAndFormatPlan } from '../plan/plan-text.ts'
 
 const cluster = { name: 'orchard', id: 'aa11bb22-0000-4000-8000-00000000cafe' }
 const source: PinnedBackupObject = {
@@ -60,7 +61,7 @@ const stepsOf = ({ stages }: DcosPlan) =>
 
 describe.each(['merge', 'overwrite', 'mirror'] as const)('apps, %s', how => {
   test('reads as it did before', async () => {
-    await expect(formatPlan(planOf(how))).toMatchFileSnapshot(`../../fixtures/golden/restore apps, ${how}.txt`)
+    await expect(checkAndFormatPlan(planOf(how))).toMatchFileSnapshot(`../../fixtures/golden/restore apps, ${how}.txt`)
   })
 
   test('is the same after it was saved and read', () => {
@@ -102,7 +103,7 @@ test('a canary reads as it did before: nothing of the old version is stopped bef
     },
   )
 
-  await expect(formatPlan(plan)).toMatchFileSnapshot('../../fixtures/golden/apply apps, canary.txt')
+  await expect(checkAndFormatPlan(plan)).toMatchFileSnapshot('../../fixtures/golden/apply apps, canary.txt')
   expect(parsePlan(JSON.parse(JSON.stringify(plan)))).toEqual(plan)
 })
 
@@ -131,7 +132,7 @@ describe('jobs', () => {
       accepted: [],
     })
 
-    await expect(formatPlan(plan)).toMatchFileSnapshot(`../../fixtures/golden/restore jobs, ${how}.txt`)
+    await expect(checkAndFormatPlan(plan)).toMatchFileSnapshot(`../../fixtures/golden/restore jobs, ${how}.txt`)
     expect(parsePlan(JSON.parse(JSON.stringify(plan)))).toEqual(plan)
   })
 })

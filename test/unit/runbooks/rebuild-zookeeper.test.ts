@@ -1,8 +1,9 @@
 // The plan that rebuilds ZooKeeper on one master, and the rules it must never break.
+
 import { expect, test } from 'vitest'
 import { buildMasterZookeeperRebuildPlan } from '../../../runbooks/rebuild-zookeeper.ts'
 import { parsePlan } from '../../../src/plan/dcos-plan.ts'
-import { formatPlan } from '../../../src/plan/text.ts'
+import { checkAndFormatPlan } from '../plan/plan-text.ts'
 
 const plan = buildMasterZookeeperRebuildPlan({
   cluster: { name: 'orchard', id: 'aa11bb22-0000-4000-8000-00000000cafe' },
@@ -20,7 +21,9 @@ const plan = buildMasterZookeeperRebuildPlan({
 const during = plan.stages.flatMap(({ parts }) => parts).find(part => part.kind === 'during')
 
 test('it reads like the procedure', async () => {
-  await expect(formatPlan(plan)).toMatchFileSnapshot('../../fixtures/golden/rebuild zookeeper, one master of 3.txt')
+  await expect(checkAndFormatPlan(plan)).toMatchFileSnapshot(
+    '../../fixtures/golden/rebuild zookeeper, one master of 3.txt',
+  )
 })
 
 test('it comes back from a file as it was', () => {

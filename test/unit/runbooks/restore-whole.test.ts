@@ -1,4 +1,5 @@
 // The plans of whole restores: one golden text each, and the rules they must never break.
+
 import { describe, expect, test } from 'vitest'
 import { buildRestoreEtcdPlan } from '../../../runbooks/restore-etcd.ts'
 import { buildRestoreIamParts, buildRestoreIamPlan } from '../../../runbooks/restore-iam.ts'
@@ -9,7 +10,7 @@ import {
 import { buildRestoreZookeeperPlan, type ReplaceMasterDataOptions } from '../../../runbooks/restore-zookeeper.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { parsePlan } from '../../../src/plan/dcos-plan.ts'
-import { formatPlan } from '../../../src/plan/text.ts'
+import { checkAndFormatPlan } from '../plan/plan-text.ts'
 
 const masters = (count: number) => Array.from({ length: count }, (_, at) => `m${at + 1}`)
 const cluster = { name: 'orchard', id: 'aa11bb22-0000-4000-8000-00000000cafe' }
@@ -77,7 +78,7 @@ const plans: { readonly [name: string]: DcosPlan } = {
 
 describe.each(Object.entries(plans))('%s', (name, plan) => {
   test('reads as it did before', async () => {
-    await expect(formatPlan(plan)).toMatchFileSnapshot(`../../fixtures/golden/${name}.txt`)
+    await expect(checkAndFormatPlan(plan)).toMatchFileSnapshot(`../../fixtures/golden/${name}.txt`)
   })
 
   test('comes back from a file as it was', () => {
@@ -108,7 +109,7 @@ describe('restore iam', () => {
   const ids = (parts: readonly { readonly id: string }[]) => parts.map(({ id }) => id).join(' ')
 
   test('reads as it did before', async () => {
-    await expect(formatPlan(plan)).toMatchFileSnapshot('../../fixtures/golden/restore iam, 3 masters.txt')
+    await expect(checkAndFormatPlan(plan)).toMatchFileSnapshot('../../fixtures/golden/restore iam, 3 masters.txt')
   })
 
   test('comes back from a file as it was', () => {

@@ -1,8 +1,9 @@
 // The upgrade's plan: one golden text per topology, and the rules it must never break.
+
 import { describe, expect, test } from 'vitest'
 import { buildUpgradePlan } from '../../../runbooks/upgrade.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
-import { formatPlan } from '../../../src/plan/text.ts'
+import { checkAndFormatPlan, formatShortPlan, formatVerbosePlan } from '../plan/plan-text.ts'
 import { factsOf, optionsFor, type Topology } from './facts.ts'
 
 const topologies: { readonly [name: string]: Topology } = {
@@ -39,11 +40,13 @@ describe.each(Object.entries(topologies))('%s', (name, topology) => {
   const plan = planFor(topology)
 
   test('reads as it did before', async () => {
-    await expect(formatPlan(plan)).toMatchFileSnapshot(`../../fixtures/golden/upgrade ${name}.txt`)
+    await expect(checkAndFormatPlan(plan)).toMatchFileSnapshot(`../../fixtures/golden/upgrade ${name}.txt`)
+    if (name.startsWith('3 masters, leaders'))
+      await expect(formatShortPlan(plan)).toMatchFileSnapshot(`../../fixtures/golden/upgrade ${name}, short.txt`)
   })
 
   test('fits 80 columns, but for what has no space to break at', () => {
-    for (const line of formatPlan(plan).split('\n')) {
+    for (const line of formatVerbosePlan(plan).split('\n')) {
       if (line.trim().split(' ').length > 2) expect(line.length).toBeLessThanOrEqual(80)
     }
   })

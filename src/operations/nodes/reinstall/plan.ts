@@ -27,6 +27,7 @@ import { otherMastersHealthyCheck } from '../../../cluster/gates/other-masters-h
 import type { ActionOf } from '../../../plan/actions.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
+import { changeNote, type Note, stopNote } from '../../../plan/notes.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { sanitizeName, webUrlSchema } from '../../../plan/values.ts'
 import { sha256Hex } from '../../../store/bytes.ts'
@@ -79,11 +80,12 @@ export async function planNodeReinstall(
         own.version !== script.version &&
         `DC/OS ${own.version}, which it has now. Data of a newer version may not open.`,
     ),
-    notes: omitFalse(
+    notes: omitFalse<Note>(
       reason !== undefined && accepted.length === 0 && `Reason: ${reason}`,
-      differing.length > 0 && `${node} gets another configuration than that of ${formatFullList(differing)}.`,
-      'Nothing is deleted. Data below /var/lib stays in use.',
-      'The installer restarts Docker and journald.',
+      differing.length > 0 &&
+        changeNote(`${node} gets another configuration than that of ${formatFullList(differing)}.`),
+      changeNote('Nothing is deleted. Data below /var/lib stays in use.'),
+      stopNote('The installer restarts Docker and journald.'),
     ),
     accepted,
     patience: getGateTimeouts(ctx.file),
@@ -227,9 +229,11 @@ async function planAgentReinstall(
           `Tasks that still run there may end: ${runs ? 'its Mesos is too old to drain it' : "it can't be drained while it is down"}.`,
         ...options.losses,
       ),
-      notes: omitFalse(
+      notes: omitFalse<Note>(
         ...options.notes,
-        isNew ? `${node} gets a new id, and takes tasks at once.` : `${node} keeps its id and its persistent volumes.`,
+        isNew
+          ? changeNote(`${node} gets a new id, and takes tasks at once.`)
+          : changeNote(`${node} keeps its id and its persistent volumes.`),
         !isNew && !activeAs && `If it was drained, it stays drained until you run \`dcosctl node activate ${node}\`.`,
         isNew && !forgets && `Mesos ${version} forgets the old id only after two weeks.`,
         isNew &&

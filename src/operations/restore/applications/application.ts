@@ -2,6 +2,7 @@
 
 import type { Suggestion } from '../../../base/text/suggestion.ts'
 import type { ZnodeEdits } from '../../../plan/actions.ts'
+import type { Note } from '../../../plan/notes.ts'
 import type { RestoreMode } from '../../../plan/types.ts'
 import type { Risk } from '../risks.ts'
 import type { KafkaLogDirReport } from './kafka/replica-report.ts'
@@ -57,7 +58,7 @@ export interface ApplicationRisk extends Risk {
 }
 
 export interface ApplicationFindings {
-  readonly notes?: readonly string[]
+  readonly notes?: readonly Note[]
   readonly risks?: readonly ApplicationRisk[]
   /** What is written in place of the backup's bytes, with whole paths. */
   readonly edits?: Partial<ZnodeEdits>

@@ -8,6 +8,7 @@ import type { ZnodeEdits } from '../../../plan/actions.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import type { StoppedApplication } from '../../../plan/checks.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
+import { type KeyNote, toNoteFields } from '../../../plan/notes.ts'
 import { type AcceptedRisk, isAccepted } from '../../../plan/types.ts'
 import type {
   Application,
@@ -47,6 +48,7 @@ export interface ZookeeperRestoreFacts {
 
 export interface ApplicationsAssessment {
   readonly notes: readonly string[]
+  readonly keyNotes?: readonly KeyNote[]
   readonly afterwards: readonly string[]
   readonly edits: ZnodeEdits | undefined
   /** The applications that must still be stopped when the restore writes. */
@@ -84,11 +86,11 @@ export function assessApplications(
   )
   const guarded = touched.filter(({ application }) => application.mustBeStopped)
   return {
-    notes: [
+    ...toNoteFields([
       ...running.map(({ description }) => description),
       ...findings.flatMap(({ notes = [] }) => notes),
       ...detected.flatMap(({ application, copies }) => describeCopies(application, copies)),
-    ],
+    ]),
     afterwards: findings.flatMap(({ afterwards = [] }) => afterwards),
     edits,
     stopped: guarded
@@ -105,10 +107,11 @@ export function assessApplications(
 /** Adds the notes to the plan, and what to do afterwards also to the report of its run. */
 export const addApplicationNotes = (
   plan: DcosPlan,
-  { notes, afterwards }: Pick<ApplicationsAssessment, 'notes' | 'afterwards'>,
+  { notes, keyNotes, afterwards }: Pick<ApplicationsAssessment, 'notes' | 'keyNotes' | 'afterwards'>,
 ): DcosPlan => ({
   ...plan,
   notes: [...plan.notes, ...notes, ...afterwards.map(text => `Afterwards: ${text}`)],
+  ...(keyNotes && { keyNotes: [...(plan.keyNotes ?? []), ...keyNotes] }),
   ...(afterwards.length > 0 && { reportNotes: [...(plan.reportNotes ?? []), ...afterwards] }),
 })
 

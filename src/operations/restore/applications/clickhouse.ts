@@ -3,6 +3,7 @@
 
 import { formatCount, formatShortList } from '../../../base/text/format.ts'
 import { shell, suggest } from '../../../base/text/suggestion.ts'
+import { lossNote } from '../../../plan/notes.ts'
 import type { Application, RestoredInstallation } from './application.ts'
 import { applicationRisks } from './risk-names.ts'
 import { getRestoredZnode, getZnodeName, hasMarkers, listMatchingPaths } from './znodes.ts'
@@ -36,7 +37,7 @@ export const clickhouseApplication: Application = {
     return [
       {
         notes: [
-          description,
+          lossNote(description),
           `ClickHouse 21.7 and later can instead rebuild lost metadata from the parts, and keep all rows: ${rebuildMetadata}.`,
         ],
         risks: [

@@ -3,6 +3,7 @@
 
 import { dcosUnits } from '../../../cluster/dcos/units.ts'
 import { omitFalse } from '../../../plan/builders.ts'
+import { lossNote, type Note } from '../../../plan/notes.ts'
 import type { Application, ApplicationZnodes, RestoredInstallation } from './application.ts'
 import { formatStopFirstNote, getZnodeName, listMatchingPaths, listServers } from './znodes.ts'
 
@@ -38,15 +39,15 @@ const listInstances = (znodes: ApplicationZnodes): ReadonlySet<string> =>
 const countMissing = (paths: ReadonlySet<string>, from: ReadonlySet<string>): number =>
   [...paths].filter(path => !from.has(path)).length
 
-function describeInstances({ backup, live }: RestoredInstallation): readonly string[] {
+function describeInstances({ backup, live }: RestoredInstallation): readonly Note[] {
   if (live.size === 0) return []
   const backedUp = listInstances(backup)
   const current = listInstances(live)
   const started = countMissing(current, backedUp)
   const ended = countMissing(backedUp, current)
-  return omitFalse(
+  return omitFalse<Note>(
     started > 0 &&
-      `${started} instances were started since then. Marathon will not know them and will kill their tasks.`,
+      lossNote(`${started} instances were started since then. Marathon will not know them and will kill their tasks.`),
     ended > 0 && `${ended} instances have ended since then. Marathon will start them again.`,
   )
 }

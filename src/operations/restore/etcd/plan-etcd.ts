@@ -1,4 +1,5 @@
 // Plans the restore of etcd.
+
 import { buildRestoreEtcdPlan } from '../../../../runbooks/restore-etcd.ts'
 import { pinFirstBackupObjectOfKind } from '../../../backup/read/pinned-object.ts'
 import { errorMessage } from '../../../base/errors.ts'
@@ -7,6 +8,7 @@ import { formatDuration } from '../../../cluster/config/duration.ts'
 import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import { type EtcdSnapshotSummary, summarizeEtcdSnapshot } from '../../../formats/etcd/snapshot.ts'
+import { lossNote, type Note, stopNote, wayBackNote } from '../../../plan/notes.ts'
 import { compareByName, describeNamedDifferences } from '../compare-by-name.ts'
 import { type RestorePlanner, rejectInapplicableRestoreOptions } from '../options.ts'
 import { formatRestoreVersionNote, requireMatchingDcosVersion } from '../versions.ts'
@@ -35,9 +37,13 @@ export const planEtcdRestore: RestorePlanner = async (ctx, backup, options) => {
     notes: [
       ...previewEtcdRestore(backup.started, summarizeEtcdSnapshot(snapshot), current),
       formatRestoreVersionNote(versions),
-      `etcd is stopped on all masters for a short time. Tasks keep running, but none can join a Calico network. If dcosctl dies meanwhile, each master starts etcd again after ${formatDuration(patience.master.within)}.`,
+      stopNote(
+        `etcd is stopped on all masters for a short time. Tasks keep running, but none can join a Calico network. If dcosctl dies meanwhile, each master starts etcd again after ${formatDuration(patience.master.within)}.`,
+      ),
       calicoForgetsAddressesNote,
-      'The old data is kept on each master in .dcosctl-restore-RUN/old, next to the new. Delete it when you no longer need it.',
+      wayBackNote(
+        'The old data is kept on each master in .dcosctl-restore-RUN/old, next to the new. Delete it when you no longer need it.',
+      ),
     ],
   })
 }
@@ -71,8 +77,10 @@ function previewEtcdRestore(
   taken: string,
   backup: Pick<EtcdSnapshotSummary, 'revision' | 'keys'>,
   current: CurrentEtcd,
-): readonly string[] {
-  const restored = `The snapshot is from ${taken}: ${formatCount(backup.keys.size, 'key')} at revision ${backup.revision}. Everything written to etcd since then is lost.`
+): readonly Note[] {
+  const restored = lossNote(
+    `The snapshot is from ${taken}: ${formatCount(backup.keys.size, 'key')} at revision ${backup.revision}. Everything written to etcd since then is lost.`,
+  )
   if ('why' in current)
     return [restored, `The current etcd can't be read (${current.why}), so the differences are unknown.`]
   const isSame = (a: Uint8Array, b: Uint8Array) => Buffer.compare(a, b) === 0

@@ -10,6 +10,7 @@ import { type ClusterContext, listMasterNames } from '../../../cluster/context/c
 import { buildNodeLogsCommand } from '../../../cluster/dcos/units.ts'
 import type { IamDumpSummary } from '../../../formats/iam-dump.ts'
 import { omitFalse } from '../../../plan/builders.ts'
+import { changeNote, lossNote, type Note, stopNote, wayBackNote } from '../../../plan/notes.ts'
 import { isAccepted, type NodeName } from '../../../plan/types.ts'
 import { compareByName, describeNamedDifferences, formatNames } from '../compare-by-name.ts'
 import { type RestorePlanner, rejectInapplicableRestoreOptions } from '../options.ts'
@@ -38,11 +39,13 @@ export const planIamRestore: RestorePlanner = async (ctx, backup, options) => {
     unsaved,
     patience: getGateTimeouts(ctx.file),
     accepted: options.accepted.filter(({ what }) => unsaved || what !== unsavedIamAcceptFlagValue),
-    notes: omitFalse(
+    notes: omitFalse<Note>(
       ...previewIamRestore(backup.started, restored, current),
       formatRestoreVersionNote(versions),
-      'Bouncer and Admin Router are restarted on one master at a time. Requests through that master fail meanwhile. Tasks keep running.',
-      !unsaved && `The current database is first saved on ${node}, in a file that only root can read.`,
+      stopNote(
+        'Bouncer and Admin Router are restarted on one master at a time. Requests through that master fail meanwhile. Tasks keep running.',
+      ),
+      !unsaved && wayBackNote(`The current database is first saved on ${node}, in a file that only root can read.`),
     ),
   })
 }
@@ -68,17 +71,22 @@ function previewIamRestore(
   taken: string,
   backup: IamDumpSummary,
   current: IamDumpSummary | { readonly why: string },
-): readonly string[] {
-  const restored = `The dump is from ${taken}: ${formatCount(backup.users.size, 'user')}, counting service accounts. Every change to users, passwords and permissions since then is lost.`
+): readonly Note[] {
+  const restored = lossNote(
+    `The dump is from ${taken}: ${formatCount(backup.users.size, 'user')}, counting service accounts. Every change to users, passwords and permissions since then is lost.`,
+  )
   if ('why' in current)
-    return [restored, `The current database can't be read (${current.why}). It is replaced WITHOUT being saved.`]
+    return [
+      restored,
+      wayBackNote(`The current database can't be read (${current.why}). It is replaced WITHOUT being saved.`),
+    ]
   const others = listDifferentTables(backup, current).filter(table => table !== 'users')
-  return omitFalse(
+  return omitFalse<Note>(
     restored,
     `The database now has ${formatCount(current.users.size, 'user')}.`,
     ...describeNamedDifferences(compareByName(backup.users, current.users), 'user'),
-    others.length > 0 && `Other tables that change: ${formatNames(others)}.`,
+    others.length > 0 && changeNote(`Other tables that change: ${formatNames(others)}.`),
     backup.signingKey !== current.signingKey &&
-      'The backup has another key for signing login tokens, so everybody must log in again.',
+      changeNote('The backup has another key for signing login tokens, so everybody must log in again.'),
   )
 }

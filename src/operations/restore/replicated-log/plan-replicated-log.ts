@@ -23,6 +23,7 @@ import {
 import type { PinnedBackupObject } from '../../../plan/actions.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
 import { taskLossRisk } from '../../../plan/facts/tasks.ts'
+import { lossNote, stopNote, wayBackNote } from '../../../plan/notes.ts'
 import type { Manifest } from '../../../store/manifest.ts'
 import { type RestoreOptions, type RestorePlanner, rejectInapplicableRestoreOptions } from '../options.ts'
 import { requireAccepted } from '../risks.ts'
@@ -57,11 +58,15 @@ export const planReplicatedLogRestore: RestorePlanner = async (ctx, backup, opti
     patience,
     lay: { do: 'lay-log-image', masters, source, room: requiredFreeKib },
     notes: [
-      ...losses,
+      ...losses.map(lossNote),
       ...previewLogRestore({ taken: backup.started, images, current }),
       formatRestoreVersionNote(versions),
-      `The Mesos masters are stopped for a short time. ${losses.length > 0 ? 'Other tasks' : 'Tasks'} keep running. If dcosctl dies meanwhile, each master starts again after ${formatDuration(patience.master.within)}.`,
-      'The old logs are kept on each master in .dcosctl-restore-RUN/old, next to the new ones. Delete them when you no longer need them.',
+      stopNote(
+        `The Mesos masters are stopped for a short time. ${losses.length > 0 ? 'Other tasks' : 'Tasks'} keep running. If dcosctl dies meanwhile, each master starts again after ${formatDuration(patience.master.within)}.`,
+      ),
+      wayBackNote(
+        'The old logs are kept on each master in .dcosctl-restore-RUN/old, next to the new ones. Delete them when you no longer need them.',
+      ),
     ],
   })
 }

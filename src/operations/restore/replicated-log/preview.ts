@@ -1,4 +1,5 @@
 // Describes what a restore of the replicated logs would change.
+
 import { formatShortList } from '../../../base/text/format.ts'
 import { diffRegistries, registryWithoutAgents } from '../../../formats/replicated-log/compare-registries.ts'
 import { isSameAgent, listAgentsOutOfService } from '../../../formats/replicated-log/out-of-service.ts'
@@ -9,6 +10,7 @@ import {
   summarizeRegistryVariable,
 } from '../../../formats/replicated-log/registry.ts'
 import { omitFalse } from '../../../plan/builders.ts'
+import { changeNote, lossNote, type Note, wayBackNote } from '../../../plan/notes.ts'
 
 type CurrentRegistry = RegistrySummary | { readonly why: string }
 
@@ -44,22 +46,24 @@ export const describeAgentsOutOfService = (reason: string, names: readonly strin
 export const describeAgentsWithoutOffers = (names: readonly string[]): string =>
   `Deactivated in the restored registry, and given no new tasks until \`dcosctl node activate\`: ${formatShortList(names)}.`
 
-export function previewLogRestore({ taken, images, current }: LogRestorePreviewInput): readonly string[] {
+export function previewLogRestore({ taken, images, current }: LogRestorePreviewInput): readonly Note[] {
   const registry = summarizeRegistryInLogs(images)
-  return omitFalse(
+  return omitFalse<Note>(
     ...(registry ? describeRegistry(taken, registry, current) : []),
     ...[...images].flatMap(([log, { settled }]) =>
       settled.length > 0 ? [`${log}: the last write was under way when the backup was taken. It is kept.`] : [],
     ),
     !images.has('overlay_replicated_log') &&
-      'The backup has no overlay log. It starts empty, and the overlay network assigns its subnets again.',
+      lossNote('The backup has no overlay log. It starts empty, and the overlay network assigns its subnets again.'),
   )
 }
 
-function describeRegistry(taken: string, backup: RegistrySummary, current: CurrentRegistry): readonly string[] {
+function describeRegistry(taken: string, backup: RegistrySummary, current: CurrentRegistry): readonly Note[] {
   const { agents, gone, quotas, weights, minimumCapabilities } = backup
-  return omitFalse(
-    `The registry is from ${taken}: ${agents.length} agents, ${gone.length} marked gone, ${quotas.length} quotas, ${weights.length} weights. Everything Mesos recorded since then is lost.`,
+  return omitFalse<Note>(
+    lossNote(
+      `The registry is from ${taken}: ${agents.length} agents, ${gone.length} marked gone, ${quotas.length} quotas, ${weights.length} weights. Everything Mesos recorded since then is lost.`,
+    ),
     ...('why' in current
       ? [`The current registry can't be read (${current.why}), so the differences are unknown.`]
       : [...describeAgentChanges(backup, current), ...describeSettingChanges(backup, current)]),
@@ -94,16 +98,20 @@ function describeAgentChanges({ agents, gone }: RegistrySummary, current: Regist
   )
 }
 
-function describeSettingChanges(backup: RegistrySummary, current: RegistrySummary): readonly string[] {
+function describeSettingChanges(backup: RegistrySummary, current: RegistrySummary): readonly Note[] {
   const { lacks, keeps } = diffRegistries(registryWithoutAgents(backup), registryWithoutAgents(current))
-  return omitFalse(
-    lacks.length > 0 && `Lost by this restore: ${formatShortList(lacks)}.`,
-    keeps.length > 0 && `Back after it: ${formatShortList(keeps)}.`,
+  return omitFalse<Note>(
+    lacks.length > 0 && lossNote(`Lost by this restore: ${formatShortList(lacks)}.`),
+    keeps.length > 0 && changeNote(`Back after it: ${formatShortList(keeps)}.`),
   )
 }
 
-export const previewLogRebuild = (node: string, others: readonly string[]): readonly string[] => [
-  `${node} starts with empty logs and copies them from ${others.join(' and ')}. No backup is used: old logs on a single master could damage the others.`,
+export const previewLogRebuild = (node: string, others: readonly string[]): readonly Note[] => [
+  changeNote(
+    `${node} starts with empty logs and copies them from ${others.join(' and ')}. No backup is used: old logs on a single master could damage the others.`,
+  ),
   `Until ${node} has caught up, no other master may go down.`,
-  'The old logs are kept in .dcosctl-restore-RUN/old, next to the new ones. Delete them when you no longer need them.',
+  wayBackNote(
+    'The old logs are kept in .dcosctl-restore-RUN/old, next to the new ones. Delete them when you no longer need them.',
+  ),
 ]

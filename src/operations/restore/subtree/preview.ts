@@ -10,6 +10,7 @@ import { parseQuotas, type Quota, quotasPath } from '../../../formats/zookeeper/
 import { isAtOrBelow, pathToByteString } from '../../../formats/zookeeper/znode-path.ts'
 import type { SubtreeRestore } from '../../../plan/actions.ts'
 import { omitFalse } from '../../../plan/builders.ts'
+import { changeNote, lossNote, type Note } from '../../../plan/notes.ts'
 import { formatSessions } from '../applications/znodes.ts'
 import { supportsContainerZnodes } from './changes.ts'
 import { getDiffEntryPath, isSubtreeDiffEmpty, type SubtreeDiff, type SubtreeDiffEntry } from './compare.ts'
@@ -34,26 +35,26 @@ export interface SubtreePreviewInput {
 /** What a request needs besides the data of its znode. */
 const requestOverheadBytes = 4096
 
-export function previewSubtreeRestore(planned: SubtreePreviewInput): readonly string[] {
+export function previewSubtreeRestore(planned: SubtreePreviewInput): readonly Note[] {
   return [...describeChanges(planned), ...describeKept(planned), ...clientWarnings(planned), ...describeLosses(planned)]
 }
 
 const formatPaths = (paths: readonly ByteString[]): string =>
   formatShortList(paths.map(path => znodeKeyToPath(path === '/' ? '' : path)))
 
-function describeChanges({ subtree, wanted, of, difference }: SubtreePreviewInput): readonly string[] {
+function describeChanges({ subtree, wanted, of, difference }: SubtreePreviewInput): readonly Note[] {
   const { creates, sets, acls, removes, current } = difference
-  const line = (what: string, changes: readonly SubtreeDiffEntry[]) =>
-    changes.length > 0 && `${what} ${changes.length}: ${formatPaths(changes.map(getDiffEntryPath))}`
+  const line = (what: string, changes: readonly SubtreeDiffEntry[], mark = changeNote) =>
+    changes.length > 0 && mark(`${what} ${changes.length}: ${formatPaths(changes.map(getDiffEntryPath))}`)
   const made = new Set(creates.map(getDiffEntryPath))
   const changedAcls = acls.filter(({ path }) => !made.has(path))
-  return omitFalse(
+  return omitFalse<Note>(
     `${subtree.path} in the backup: ${formatCount(wanted.znodes.size, 'znode')}, ${of}. ${subtree.into} now: ${formatCount(current.znodes, 'znode')}.`,
-    isSubtreeDiffEmpty(difference) && 'Nothing to do: it already matches the backup.',
+    isSubtreeDiffEmpty(difference) && changeNote('Nothing to do: it already matches the backup.'),
     line('Will create', creates),
     line('Will update the data of', sets),
     line('Will update the ACL of', changedAcls),
-    line('Will DELETE', removes),
+    line('Will DELETE', removes, lossNote),
     ...describeCounters(difference),
   )
 }

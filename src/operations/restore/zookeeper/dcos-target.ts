@@ -9,6 +9,7 @@ import { readMemberLists, withCurrentMembers } from '../../../cluster/dcos/membe
 import { zookeeperDataLocation, zookeeperIdFile } from '../../../cluster/dcos/service-data.ts'
 import { fetchNodeStatus } from '../../../cluster/discovery/node.ts'
 import { fetchZookeeperMntrCounters } from '../../../cluster/discovery/zookeeper-server.ts'
+import { stopNote } from '../../../plan/notes.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import type { ObjectContentOfKind } from '../../../store/content.ts'
 import type { Manifest } from '../../../store/manifest.ts'
@@ -52,7 +53,9 @@ async function createDcosRestoreTarget(
     // enables.
     marks: running => (supportsContainerZnodes(running ?? serverVersion) ? 'containers' : 'none'),
     notes: [
-      'All clients need a new session: Mesos masters, Marathon and others restart and elect new leaders. Tasks that are older than the backup keep running; their schedulers end newer ones.',
+      stopNote(
+        'All clients need a new session: Mesos masters, Marathon and others restart and elect new leaders. Tasks that are older than the backup keep running; their schedulers end newer ones.',
+      ),
       'Agents stay registered: Mesos keeps them in its replicated logs, which are not restored here.',
       formatRestoreVersionNote(versions),
     ],

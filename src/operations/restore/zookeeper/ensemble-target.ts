@@ -19,6 +19,7 @@ import { describePrivatePath } from '../../../cluster/ensemble/private-mounts.ts
 import { measureMemberDiskAndClock } from '../../../cluster/ensemble/upkeep.ts'
 import { isWildcardAddress } from '../../../formats/zookeeper/zoo-cfg.ts'
 import { omitFalse } from '../../../plan/builders.ts'
+import { type Note, stopNote } from '../../../plan/notes.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import type { ObjectContentOfKind } from '../../../store/content.ts'
 import type { Manifest } from '../../../store/manifest.ts'
@@ -88,8 +89,10 @@ async function createEnsembleRestoreTarget(
   const newMarks = hosts.every(supportsTtl) ? 'containers-and-ttl' : 'containers'
   return {
     marks: () => (keepsContainers ? newMarks : 'none'),
-    notes: omitFalse(
-      'All clients lose their sessions. Those that remember what they read, such as Solr, should be stopped before, and started again afterwards.',
+    notes: omitFalse<Note>(
+      stopNote(
+        'All clients lose their sessions. Those that remember what they read, such as Solr, should be stopped before, and started again afterwards.',
+      ),
       !isSame &&
         backup.cluster.name === ctx.file.cluster.name &&
         'Members that are only in the backup are not touched. Stop them and their nightly backups, and point the clients to the new ones.',

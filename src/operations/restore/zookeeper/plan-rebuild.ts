@@ -25,6 +25,7 @@ import {
 import { containsQuorum, hasQuorumWithout } from '../../../plan/facts/quorum.ts'
 import { compareNamesNaturally } from '../../../plan/facts/ranks.ts'
 import { findQuorumProblemWithout, type ZookeeperMemberStatus } from '../../../plan/facts/zookeeper-members.ts'
+import { changeNote, lossNote, type Note, stopNote, wayBackNote } from '../../../plan/notes.ts'
 import { isAccepted, type NodeName } from '../../../plan/types.ts'
 import type { RestoreOptions } from '../options.ts'
 import { getRestoreStrategyForClusterKind } from './strategy.ts'
@@ -55,13 +56,19 @@ export async function planZookeeperRebuild(
     room: requiredFreeKib,
     accepted,
     patience,
-    notes: omitFalse(
-      `ZooKeeper on ${node} starts with no data and copies everything from the other ${word}s. No backup is needed${difference ? '' : ', and nothing is lost'}.`,
-      difference !== undefined && `Now ${difference}. What only ${node} has is lost.`,
-      `ZooKeeper keeps running on ${others.join(' and ')}.${leader === node ? ` ${node} leads now, so they elect a new leader first.` : ''} Until ${node} has caught up, no other ${word} may go down.`,
+    notes: omitFalse<Note>(
+      changeNote(
+        `ZooKeeper on ${node} starts with no data and copies everything from the other ${word}s. No backup is needed${difference ? '' : ', and nothing is lost'}.`,
+      ),
+      difference !== undefined && lossNote(`Now ${difference}. What only ${node} has is lost.`),
+      stopNote(
+        `ZooKeeper keeps running on ${others.join(' and ')}.${leader === node ? ` ${node} leads now, so they elect a new leader first.` : ''} Until ${node} has caught up, no other ${word} may go down.`,
+      ),
       `If dcosctl dies before the switch, ${node} starts again with its old data after ${formatDuration(patience.master.within)}.`,
       ...strategy.describeRestart(ctx, node),
-      `The old data is kept on ${node}, in ${getZookeeperServerSettings(ctx, node).root}/.dcosctl-restore-RUN/old. Delete it once the cluster is healthy. Never put it back.`,
+      wayBackNote(
+        `The old data is kept on ${node}, in ${getZookeeperServerSettings(ctx, node).root}/.dcosctl-restore-RUN/old. Delete it once the cluster is healthy. Never put it back.`,
+      ),
     ),
   })
 }

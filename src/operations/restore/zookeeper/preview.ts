@@ -1,4 +1,5 @@
 // Counts and describes what a restore of all of ZooKeeper would change.
+
 import { formatFullList, formatShortList } from '../../../base/text/format.ts'
 import { formatRoughDuration } from '../../../cli/progress/durations.ts'
 import { formatDuration } from '../../../cluster/config/duration.ts'
@@ -7,6 +8,7 @@ import type { DataTree } from '../../../formats/zookeeper/data-tree.ts'
 import { diffDataTrees } from '../../../formats/zookeeper/diff-states.ts'
 import type { RestoreSnapshotZnodeCounts, SupportedZnodeKinds } from '../../../formats/zookeeper/restore-snapshot.ts'
 import { omitFalse } from '../../../plan/builders.ts'
+import { changeNote, lossNote, type Note, stopNote, wayBackNote } from '../../../plan/notes.ts'
 import type { RestorePoint } from './restore-point.ts'
 
 export interface UnreadableMembers {
@@ -26,19 +28,23 @@ export interface ZookeeperRestorePreviewInput {
   readonly node: 'master' | 'member'
   /** The live sessions with ephemeral znodes, if there are any. */
   readonly sessions?: string
-  readonly consequences: readonly string[]
+  readonly consequences: readonly Note[]
   readonly backAfterSeconds: number
 }
 
-export function previewZookeeperRestore(preview: ZookeeperRestorePreviewInput): readonly string[] {
+export function previewZookeeperRestore(preview: ZookeeperRestorePreviewInput): readonly Note[] {
   const { leftOut, changes, disagreement, unread, node, consequences, backAfterSeconds: backAfter } = preview
   const { zxid, time } = preview.at
   const age =
     time === undefined ? '' : `, ${formatRoughDuration(Math.max(0, Math.round((Date.now() - time) / 1000)))} old`
   const when = time === undefined ? '' : ` of ${new Date(time).toISOString()}`
-  return omitFalse(
-    `This restores the state at ${formatHex(zxid)}${when}${age}. Everything written to ZooKeeper since then is lost.`,
-    `Restored: ${leftOut.kept} znodes with data, ACLs, versions and sequence counters. Not restored: ${leftOut.ephemerals} ephemeral znodes, because their sessions are gone.`,
+  return omitFalse<Note>(
+    lossNote(
+      `This restores the state at ${formatHex(zxid)}${when}${age}. Everything written to ZooKeeper since then is lost.`,
+    ),
+    changeNote(
+      `Restored: ${leftOut.kept} znodes with data, ACLs, versions and sequence counters. Not restored: ${leftOut.ephemerals} ephemeral znodes, because their sessions are gone.`,
+    ),
     disagreement !== undefined && `The ${node}s disagree now: ${disagreement}.`,
     ...changes.flatMap(({ members, differences }) =>
       describeChanges(
@@ -47,14 +53,18 @@ export function previewZookeeperRestore(preview: ZookeeperRestorePreviewInput): 
       ),
     ),
     ...describeLostZnodeTypes(preview),
-    `ZooKeeper is stopped on all ${node}s for a short time. If dcosctl dies meanwhile, each ${node} starts it again after ${formatDuration(backAfter)}.`,
+    stopNote(
+      `ZooKeeper is stopped on all ${node}s for a short time. If dcosctl dies meanwhile, each ${node} starts it again after ${formatDuration(backAfter)}.`,
+    ),
     ...consequences,
     Boolean(preview.sessions) && `Sessions with ephemeral znodes now: ${preview.sessions}.`,
     unread !== undefined &&
       (changes.length === 0
         ? `ZooKeeper can't be read now (${unread.why}), so the differences are unknown.`
         : `What changes on ${formatFullList(unread.members)} is unknown (${unread.why}).`),
-    `The old data is kept on each ${node} in .dcosctl-restore-RUN/old, next to the new data. Delete it when you no longer need it.`,
+    wayBackNote(
+      `The old data is kept on each ${node} in .dcosctl-restore-RUN/old, next to the new data. Delete it when you no longer need it.`,
+    ),
   )
 }
 
@@ -62,15 +72,18 @@ export function previewZookeeperRestore(preview: ZookeeperRestorePreviewInput): 
  * Describes what the restore changes.
  * @param where names the members; empty if all have the same data
  */
-function describeChanges({ created, set, deleted }: TreeRestoreChanges, where: string): readonly string[] {
+function describeChanges({ created, set, deleted }: TreeRestoreChanges, where: string): readonly Note[] {
   if (created.count + set.count + deleted.count === 0)
     return [
       where
-        ? `Compared with now${where}: the data and ACLs are the same.`
-        : 'The data and ACLs are the same as now: nothing would change.',
+        ? changeNote(`Compared with now${where}: the data and ACLs are the same.`)
+        : changeNote('The data and ACLs are the same as now: nothing would change.'),
     ]
+  const mark = set.count + deleted.count > 0 ? lossNote : changeNote
   return [
-    `Compared with now${where}: ${formatCountedPaths(created, 'created')}; ${formatCountedPaths(set, 'changed')}; ${formatCountedPaths(deleted, 'deleted')}.`,
+    mark(
+      `Compared with now${where}: ${formatCountedPaths(created, 'created')}; ${formatCountedPaths(set, 'changed')}; ${formatCountedPaths(deleted, 'deleted')}.`,
+    ),
   ]
 }
 

@@ -7,6 +7,7 @@ import type { DataTree } from '../../../formats/zookeeper/data-tree.ts'
 import type { SupportedZnodeKinds } from '../../../formats/zookeeper/restore-snapshot.ts'
 import type { ZnodeEdits } from '../../../plan/actions.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
+import type { Note } from '../../../plan/notes.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import type { ObjectContentOfKind } from '../../../store/content.ts'
 import type { Manifest } from '../../../store/manifest.ts'
@@ -19,7 +20,7 @@ export interface RestoreNotesAndPlanBuilder {
    */
   marks(running: string | undefined): SupportedZnodeKinds
   /** Notes on how the restore affects the cluster and its clients. */
-  readonly notes: readonly string[]
+  readonly notes: readonly Note[]
   /** Adds the edits that the cluster itself needs in the restored tree. */
   editTree?(tree: DataTree, edits: ZnodeEdits | undefined): Promise<ZnodeEdits | undefined>
   runbook(options: Omit<RestoreZookeeperOptions, 'version'>): DcosPlan

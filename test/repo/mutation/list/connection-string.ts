@@ -16,7 +16,7 @@ export const connectionStringMutations: readonly Mutation[] = [
     name: 'connection/shows-servers',
     rule: 'A restore without a host to identify shows the servers, also with --confirm.',
     file: 'src/runs/run-restore.ts',
-    find: 'if (plan.summary && !flags.plan',
+    find: 'if (warnings.length > 0 && !flags.plan',
     replace: 'if (plan.summary && flags.plan',
     tests: withServers,
   },

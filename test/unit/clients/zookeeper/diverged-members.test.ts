@@ -1,5 +1,6 @@
 // A member with other data: what `check`, gates, backups and restores make of it. The lab has the real servers.
 // @module-tag heavy
+
 import { Readable } from 'node:stream'
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { planBackupByMethod } from '../../../../src/backup/create/backup-method.ts'
@@ -21,7 +22,7 @@ import {
   countTreeRestoreChanges,
   previewZookeeperRestore,
 } from '../../../../src/operations/restore/zookeeper/preview.ts'
-import { formatPlan } from '../../../../src/plan/text.ts'
+import { getNoteText } from '../../../../src/plan/notes.ts'
 import { suggestForPausedRun } from '../../../../src/runs/outcome.ts'
 import { bytesToStream } from '../../../../src/store/bytes.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
@@ -32,6 +33,7 @@ import { fixture, truth } from '../../formats/zookeeper/fixtures.ts'
 import { znodeLines } from '../../formats/zookeeper/printed.ts'
 import { unpackedFixture } from '../../formats/zookeeper/run-hot-copy.ts'
 import { contextOf } from '../../operations/restore/restore-backup.ts'
+import { formatVerbosePlan } from '../../plan/plan-text.ts'
 import { listBackups } from '../../store/list-backups.ts'
 import { clusterWithFiles, copyOf, edgesOf, filesOf38, filesWithOtherData, recordings } from './member-files.ts'
 
@@ -189,7 +191,7 @@ describe('a rebuild', () => {
   })
 
   test('is planned in an ensemble, if the other voters are a quorum', async () => {
-    const text = formatPlan(await rebuild(fakeEnsemble(), 'zk2'))
+    const text = formatVerbosePlan(await rebuild(fakeEnsemble(), 'zk2'))
 
     expect(text).toContain('Rebuild ZooKeeper on zk2 in solr from zk1 and zk3')
     expect(text).not.toMatch(/master|Mesos|DC\/OS/)
@@ -311,7 +313,9 @@ describe('a backup', () => {
   test.each(['files', 'stopped'])('by way of %s plans around the odd member, and stops nothing', async way => {
     const { ctx } = withCounts(28, 8, 28)
 
-    const text = formatPlan(await planBackupByMethod(ctx, { store: '/backups', encryption: 'none' }, { way }, 'ana'))
+    const text = formatVerbosePlan(
+      await planBackupByMethod(ctx, { store: '/backups', encryption: 'none' }, { way }, 'ana'),
+    )
 
     expect(text).toContain('zookeeper/files.tar from m3, or m1, or m2')
     expect(text).toContain('Nothing is stopped')
@@ -340,7 +344,9 @@ test('the preview of a backup of the odd member shows what the others would lose
     node: 'master',
     consequences: [],
     backAfterSeconds: 60,
-  }).join('\n')
+  })
+    .map(getNoteText)
+    .join('\n')
 
   expect(text).toMatch(/^Compared with now on m1 and m3: .* \d+ deleted/m)
   expect(text).toContain('Compared with now on m2: the data and ACLs are the same.')

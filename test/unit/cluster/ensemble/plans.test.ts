@@ -1,4 +1,5 @@
 // What backups and restores of an ensemble plan, and what they refuse.
+
 import { execFileSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
@@ -9,9 +10,9 @@ import { getEnsembleMember } from '../../../../src/cluster/context/ensemble-kind
 import { planRestore } from '../../../../src/operations/restore/plan-restore.ts'
 import { inspectAllMembers } from '../../../../src/operations/restore/zookeeper/ensemble-target.ts'
 import { membersReadyForRestoreCheck } from '../../../../src/operations/restore/zookeeper/members-ready.ts'
-import { formatPlan } from '../../../../src/plan/text.ts'
 import { fenced, page } from '../../../repo/manual/pages.ts'
 import { scratch } from '../../../utils/scratch.ts'
+import { formatVerbosePlan } from '../../plan/plan-text.ts'
 import { fakeEnsemble, usualProcess } from './fake-ensemble.ts'
 
 const options = { store: '/backups', encryption: 'none' } as const
@@ -20,7 +21,7 @@ test('a backup copies from a follower, and takes the settings of a stopped membe
   const { ctx, member } = fakeEnsemble(4, 3)
   member(2).process = undefined
 
-  const text = formatPlan(await planBackupByMethod(ctx, options, {}, 'ops'))
+  const text = formatVerbosePlan(await planBackupByMethod(ctx, options, {}, 'ops'))
 
   expect(text).toContain('zookeeper/files.tar from zk3, or zk1, or zk4')
   expect(text).toContain('nodes/zk2.tar from zk2')

@@ -20,9 +20,9 @@ import { getMeasureVariables, measureDisksScript, parseNodeDisks } from '../../.
 import { planFreeDisk } from '../../../../src/operations/disk/plan-free-disk.ts'
 import type { Action } from '../../../../src/plan/actions.ts'
 import { parsePlan } from '../../../../src/plan/dcos-plan.ts'
-import { formatPlan } from '../../../../src/plan/text.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
+import { formatVerbosePlan } from '../../plan/plan-text.ts'
 import { containers, runs, UsedNode } from './used-node.ts'
 
 type FreeDisk = Extract<Action, { do: 'free-disk' }>
@@ -100,7 +100,7 @@ test('what nothing uses is planned and deleted, also if the script is killed aft
     zookeeper: ['snapshot/version-2/snapshot.10', 'snapshot/version-2/snapshot.20', 'transactions/version-2/log.11'],
   })
   expect(parsePlan(JSON.parse(JSON.stringify(plan)))).toEqual(plan)
-  expect(formatPlan(plan)).toContain('a1: 2, 2490 MiB: shop/web:41 shop/web:before, shop/report:7')
+  expect(formatVerbosePlan(plan)).toContain('a1: 2, 2490 MiB: shop/web:41 shop/web:before, shop/report:7')
 
   node.killAfterEachDeletion()
   let kills = 0
@@ -150,7 +150,7 @@ test('during a swap of packages none is deleted, but for those that an abandoned
   node.write(`${dcos}/.dcosctl-deleted/mesos--0/bin/program`)
 
   const { ctx, plan, actions } = await planned(node)
-  expect(formatPlan(plan)).toContain('the rest of an earlier deletion')
+  expect(formatVerbosePlan(plan)).toContain('the rest of an earlier deletion')
   node.write(`${dcos}/.dcosctl-deleted/mesos--00/bin/program`)
   const intruder = spawn('sleep', ['600'], { cwd: `${dcos}/.dcosctl-deleted/mesos--0`, stdio: 'ignore' })
   const isGone = once(intruder, 'exit')

@@ -1,4 +1,5 @@
 // How soon disks are full, and what is said of them.
+
 import { expect, test } from 'vitest'
 import { formatDiskReport } from '../../../../src/operations/disk/disk-text.ts'
 import {
@@ -10,10 +11,10 @@ import { measureDisks } from '../../../../src/operations/disk/measure-disks.ts'
 import { parseNodeDisks } from '../../../../src/operations/disk/node-disks.ts'
 import { planFreeDisk } from '../../../../src/operations/disk/plan-free-disk.ts'
 import { buildDiskReport, incompleteDiskReportError } from '../../../../src/operations/disk/report-disks.ts'
-import { formatPlan } from '../../../../src/plan/text.ts'
 import { page } from '../../../repo/manual/pages.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
+import { formatShortPlan } from '../../plan/plan-text.ts'
 
 const gib = 1024 ** 3
 const now = new Date('2026-11-20T03:00:00Z')
@@ -67,7 +68,7 @@ test('the manual shows what is printed: the fullest disk first, its biggest thin
 
   const { text } = page('runbooks/disk.md')
   expect(text).toContain(`$ dcosctl disk a1\n${formatDiskReport(report, false)}\n`)
-  expect(text).toContain(`$ dcosctl disk a1 --prune --plan\n${plan && formatPlan(plan).trimEnd()}\n`)
+  expect(text).toContain(`$ dcosctl disk a1 --prune --plan\n${plan && formatShortPlan(plan).trimEnd()}\n`)
 })
 
 test("what can't be measured in time is named first", () => {

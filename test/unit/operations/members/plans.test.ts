@@ -1,4 +1,5 @@
 // What restarts, upgrades and rollbacks of an ensemble plan, check and refuse.
+
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
@@ -18,13 +19,13 @@ import type { Check } from '../../../../src/plan/checks.ts'
 import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
 import { listRollingParts } from '../../../../src/plan/estimate.ts'
 import { omitStepsNewerThanSavedPlan } from '../../../../src/plan/older-plans.ts'
-import { formatPlan } from '../../../../src/plan/text.ts'
 import { gateChecks } from '../../../../src/runs/checks.ts'
 import { suggestForPausedRun } from '../../../../src/runs/outcome.ts'
 import { readSavedPlanForCommand, replanAndCompare, savePlan } from '../../../../src/runs/saved-plan.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { fakeEnsemble, usualProcess } from '../../cluster/ensemble/fake-ensemble.ts'
+import { formatShortPlan, formatVerbosePlan } from '../../plan/plan-text.ts'
 import { archiveOf } from './archives.ts'
 
 vi.mock('node:timers/promises', { spy: true })
@@ -283,7 +284,7 @@ test('a restart runs an install command whatever the version, with its time limi
   const plan = await planMemberRestart(ensemble().ctx, ['zk2'], { reason: 'x', installCommand: 'apt upgrade' }, 'ann')
 
   expect(lanesOf(parsePlan(plan))).toEqual(['zk2: can-lead can-stop install serves same'])
-  expect(formatPlan(plan)).toMatch(/as root for up to 60 min.*\n +\$ apt upgrade/)
+  expect(formatShortPlan(plan)).toMatch(/as root for up to 60 min.*\n +\$ apt upgrade/)
   expect(JSON.stringify(plan)).toContain('"onlyReports":false')
 })
 
@@ -330,9 +331,9 @@ describe('an upgrade', () => {
       ['after/all-serve'],
     ])
     expect(lanesOf(plan)).toEqual(['zk2', 'zk3', 'zk1'].map(node => `${node}: can-lead can-stop upgrade serves same`))
-    expect(formatPlan(plan)).toContain('the link /opt/zk gets the target /opt/apache-zookeeper-3.9.5-bin')
+    expect(formatShortPlan(plan)).toContain('the link /opt/zk gets the target /opt/apache-zookeeper-3.9.5-bin')
     expect(plan.estimates).toEqual([{ of: 'members', nodes: 3, each: 20 }])
-    expect(formatPlan(plan)).toContain('Your jars are kept: agent.jar.')
+    expect(formatVerbosePlan(plan)).toContain('Your jars are kept: agent.jar.')
     expect(JSON.stringify(plan)).not.toContain('ifDown')
   })
 
@@ -354,7 +355,7 @@ describe('an upgrade', () => {
     expect(lanesOf(plan).at(-1)).toBe(
       'zk1: settings can-lead can-stop upgrade serves has-snapshot remove-settings same',
     )
-    expect(formatPlan(plan)).toMatch(/Steps for zk1:\n +> Configure zk1\n +add snapshot.trust.empty=true/s)
+    expect(formatShortPlan(plan)).toMatch(/Steps for zk1:\n +> Configure zk1\n +add snapshot.trust.empty=true/s)
   })
 
   test('asks the others again when it resumes after the settings', async () => {
@@ -485,7 +486,7 @@ describe('a saved plan', () => {
     const command = 'apt-get install -y \\\n  zookeeper'
     const { ctx, plan, run } = await savedWith({ installCommand: command })
 
-    expect(formatPlan(plan)).toMatch(/\$ apt-get install -y \\\n +\$ {3}zookeeper\n/)
+    expect(formatShortPlan(plan)).toMatch(/\$ apt-get install -y \\\n +\$ {3}zookeeper\n/)
     await expect(run()).rejects.toThrow('a plan file alone never makes dcosctl run one')
     await expect(run('reboot')).rejects.toThrow('no longer fits')
     expect((await run(command)).stages).toEqual(plan.stages)
@@ -613,8 +614,8 @@ describe('a rollback', () => {
       'zk3: reads-data trial can-lead can-stop roll-back serves',
       'zk2: reads-data trial can-lead can-stop roll-back serves same',
     ])
-    expect(formatPlan(back)).toContain('the link /opt/zk gets the target /opt/zk-3.8.6')
-    expect(formatPlan(back)).toMatch(/zk3 has only data that 3.8.6 can read \(.*no\s+override\)/)
+    expect(formatVerbosePlan(back)).toContain('the link /opt/zk gets the target /opt/zk-3.8.6')
+    expect(formatVerbosePlan(back)).toMatch(/zk3 has only data that 3.8.6 can read \(.*no\s+override\)/)
   })
 
   test('is refused if the old programs are gone, and removes settings only after the new version', async () => {

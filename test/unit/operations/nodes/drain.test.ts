@@ -1,4 +1,5 @@
 // Draining agents: what the plan says ends, what is refused, what the steps find after a crash, and what a drain waits for.
+
 import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import type { StepContext } from '../../../../src/engine/ports.ts'
@@ -9,9 +10,9 @@ import {
   formatDrainImpact,
 } from '../../../../src/operations/nodes/drain-impact.ts'
 import { planNodeActivate, planNodeDrain } from '../../../../src/operations/nodes/plan-drain.ts'
-import { formatPlan } from '../../../../src/plan/text.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 import { verdictOf } from '../../cluster/gates/verdict.ts'
+import { checkAndFormatPlan } from '../../plan/plan-text.ts'
 
 const uuid = (digit: number) => `${'0'.repeat(7)}${digit}-0000-4000-8000-000000000000`
 
@@ -40,14 +41,17 @@ describe('the plan', () => {
   test('first says what ends, the most dangerous on top, and how many keep running', async () => {
     const plan = await planNodeDrain(withTasks().ctx, { names: ['a1'], grace: '5m', reason: 'new disks' })
 
-    expect(formatPlan(plan)).toMatchInlineSnapshot(`
+    expect(checkAndFormatPlan(plan)).toMatchInlineSnapshot(`
       "Drain a1 of orchard
       Cluster orchard, id aa11bb22-0000-4000-8000-00000000cafe
 
-      These tasks on a1 end
-         - /shop/queue: its only instance. DOWN until it runs elsewhere
-         - /web: 1 of 3 instances; 2 keep running
-         - kafka: 1 of 2 tasks; 1 keeps running
+      Lost      These tasks on a1 end:
+                - /shop/queue: its only instance. DOWN until it runs elsewhere
+                - /web: 1 of 3 instances; 2 keep running
+                - kafka: 1 of 2 tasks; 1 keeps running
+                Tasks that start there before the drain begins end too.
+      Way back  Mesos can't cancel a drain. The agents get no tasks until you activate
+                them.
 
       1. Check Mesos and Marathon
          ? Mesos: one master leads (waits up to 2 min)
@@ -55,8 +59,7 @@ describe('the plan', () => {
          ? Marathon answers, to start apps elsewhere (waits up to 2 min)
 
       2. Drain the agents, one at a time
-         1 node:
-         a1
+         1 node: a1
          Steps for a1:
            > Drain a1
                tasks get at most 5 min to end by themselves
@@ -65,9 +68,6 @@ describe('the plan', () => {
 
       Notes
          - Reason: new disks
-         - Tasks that start there before the drain begins end too.
-         - Mesos can't cancel a drain. The agents get no tasks until you activate
-           them.
       "
     `)
   })

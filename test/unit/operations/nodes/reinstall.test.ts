@@ -1,4 +1,5 @@
 // Reinstalling a node: what the plan says, what is refused, what the step finds, and what its gates see.
+
 import { pack } from 'tar-stream'
 import { describe, expect, test } from 'vitest'
 import { probeNodeScriptState } from '../../../../src/cluster/context/node-script.ts'
@@ -10,7 +11,6 @@ import { extractTlsFiles } from '../../../../src/operations/nodes/reinstall/exhi
 import { installNodeHandler } from '../../../../src/operations/nodes/reinstall/install-node.ts'
 import { planNodeReinstall, type ReinstallFlags } from '../../../../src/operations/nodes/reinstall/plan.ts'
 import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
-import { formatPlan } from '../../../../src/plan/text.ts'
 import { buildRunReport } from '../../../../src/runs/report.ts'
 import { sha256Hex } from '../../../../src/store/bytes.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
@@ -18,6 +18,7 @@ import type { FakeNode } from '../../../utils/fake-node.ts'
 import { type FakeContext, fakeContext, type Size } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { verdictOf } from '../../cluster/gates/verdict.ts'
+import { checkAndFormatPlan, formatShortPlan } from '../../plan/plan-text.ts'
 
 const [ours, theirs] = ['ours', 'theirs'].map(id => [`dcos-config--setup_${id}`, 'mesos--1']) as [string[], string[]]
 const listUrl = (id: string) => `http://bootstrap/package_lists/${id}.package_list.json`
@@ -60,7 +61,10 @@ describe('the plan', () => {
     const inventory = [...ofMaster, 'own=/var/lib/dcos/marathon/environment']
     const plan = await planOf(cluster({ m1: { inventory }, m2: { ...wiped, zookeeper: 'closed' } }), 'm2', accepted)
 
-    await expect(formatPlan(plan)).toMatchFileSnapshot('../../../fixtures/golden/reinstall, a wiped master.txt')
+    await expect(checkAndFormatPlan(plan)).toMatchFileSnapshot('../../../fixtures/golden/reinstall, a wiped master.txt')
+    await expect(formatShortPlan(plan)).toMatchFileSnapshot(
+      '../../../fixtures/golden/reinstall, a wiped master, short.txt',
+    )
     expect(partsOf(plan).slice(0, 2)).toMatchObject(Array(2).fill({ noOverride: expect.stringContaining('last copy') }))
   })
 
@@ -73,7 +77,7 @@ describe('the plan', () => {
 
     const plan = await planOf(fake, 'a1', { ...accepted, agent: 'public' })
 
-    await expect(formatPlan(plan)).toMatchFileSnapshot('../../../fixtures/golden/reinstall, a wiped agent.txt')
+    await expect(checkAndFormatPlan(plan)).toMatchFileSnapshot('../../../fixtures/golden/reinstall, a wiped agent.txt')
   })
 
   const drain = ['drain-agent', 'deactivate-agent', 'install-node']

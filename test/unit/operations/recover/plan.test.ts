@@ -1,4 +1,5 @@
 // What `dcosctl recover` plans and refuses, given what it found on the masters, on the agents and in the backup.
+
 import { expect, test, vi } from 'vitest'
 import { createInitialRunState, createRunStateTracker } from '../../../../src/engine/state.ts'
 import { readBackedUpMasters, readBackupData } from '../../../../src/operations/recover/backup-data.ts'
@@ -11,10 +12,10 @@ import { collectApplicationZnodes } from '../../../../src/operations/restore/app
 import { ApplicationZnodeCollector } from '../../../../src/operations/restore/applications/znodes.ts'
 import { iamAnswersCheck } from '../../../../src/operations/restore/iam/checks.ts'
 import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
-import { formatPlan } from '../../../../src/plan/text.ts'
 import { suggestForPausedRun } from '../../../../src/runs/outcome.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { manifestOf } from '../../health/seen-cluster.ts'
+import { checkAndFormatPlan, formatShortPlan, formatVerbosePlan } from '../../plan/plan-text.ts'
 import { readRecordedTree } from '../restore/applications/recordings.ts'
 
 vi.mock('../../../../src/operations/recover/backup-data.ts')
@@ -156,7 +157,7 @@ async function plan(
     .flatMap(part => (part.kind === 'rolling' ? part.lanes.flatMap(lane => lane.parts) : [part]))
   const actions = parts.flatMap(part => (part.kind === 'step' ? [part.action] : []))
   const of = (what: string) => actions.filter(action => action.do === what)
-  return { ...made, ids: parts.map(({ id }) => id), actions, of, text: formatPlan(made) }
+  return { ...made, ids: parts.map(({ id }) => id), actions, of, text: formatVerbosePlan(made) }
 }
 
 const refusal = (made: Promise<unknown>) =>
@@ -166,9 +167,10 @@ const refusal = (made: Promise<unknown>) =>
   )
 
 test('all masters are empty', async () => {
-  await expect((await plan(allEmpty, ['empty-machine'])).text).toMatchFileSnapshot(
-    '../../../fixtures/golden/recover.txt',
-  )
+  const made = await plan(allEmpty, ['empty-machine'])
+
+  await expect(checkAndFormatPlan(made)).toMatchFileSnapshot('../../../fixtures/golden/recover.txt')
+  await expect(formatShortPlan(made)).toMatchFileSnapshot('../../../fixtures/golden/recover, short.txt')
 })
 
 test('nothing starts before every master is stopped, the survivor is saved and all data is in place', async () => {
@@ -341,7 +343,9 @@ test.each([
   const refused = await refusal(plan(allEmpty, ['empty-machine'], { backup }))
   expect(refused).toContain(`All tasks end on a1, which the backup has as ${entry.why}.`)
   expect(refused).toContain('--accept task-loss')
-  expect(formatPlan(await plan(allEmpty, ['empty-machine', 'task-loss'], { backup }))).toContain('keep running: 0.')
+  expect(formatVerbosePlan(await plan(allEmpty, ['empty-machine', 'task-loss'], { backup }))).toContain(
+    'keep running: 0.',
+  )
   expect((await plan(allEmpty, ['empty-machine'], { backup, agents: [agent({}, [])] })).accepted).toHaveLength(1)
 })
 

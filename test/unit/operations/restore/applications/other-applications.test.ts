@@ -39,9 +39,15 @@ const marathon = (...instances: readonly string[]) =>
   })
 
 test('a whole restore counts the instances that Marathon will kill and start', () => {
-  const { text } = assess({ top: '/', how: 'whole', from: marathon('a', 'deleted'), live: [marathon('a', 'b', 'c')] })
+  const { text, keyNotes } = assess({
+    top: '/',
+    how: 'whole',
+    from: marathon('a', 'deleted'),
+    live: [marathon('a', 'b', 'c')],
+  })
 
   expect(text).toMatch(/2 instances were started.*\n1 instances have ended/)
+  expect(keyNotes).toEqual([{ topic: 'loss', text: expect.stringContaining('will kill their tasks') }])
 })
 
 test('Marathon and Mesos get a warning: anywhere by their znodes, and on DC/OS at their usual paths', () => {

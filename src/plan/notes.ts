@@ -1,0 +1,28 @@
+// Lets a planner mark the notes that belong in the summary of its plan.
+
+/** The rows of a summary that notes can fill, in their order. */
+export const noteTopics = ['loss', 'change', 'stop', 'way-back'] as const
+export type NoteTopic = (typeof noteTopics)[number]
+
+export interface KeyNote {
+  readonly topic: NoteTopic
+  readonly text: string
+}
+
+export type Note = string | KeyNote
+
+export const lossNote = (text: string): KeyNote => ({ topic: 'loss', text })
+export const changeNote = (text: string): KeyNote => ({ topic: 'change', text })
+export const stopNote = (text: string): KeyNote => ({ topic: 'stop', text })
+export const wayBackNote = (text: string): KeyNote => ({ topic: 'way-back', text })
+
+export const getNoteText = (note: Note): string => (typeof note === 'string' ? note : note.text)
+
+/** Returns the fields of a plan: the texts of all notes, and the marked ones again. */
+export function toNoteFields(all: readonly Note[]): {
+  readonly notes: readonly string[]
+  readonly keyNotes?: readonly KeyNote[]
+} {
+  const keyNotes = all.filter(note => typeof note !== 'string')
+  return { notes: all.map(getNoteText), ...(keyNotes.length > 0 && { keyNotes }) }
+}
