@@ -3,6 +3,7 @@
 import { formatCount, formatShortList } from '../../../../base/text/format.ts'
 import { type ShellCommand, shell, suggest } from '../../../../base/text/suggestion.ts'
 import { omitFalse } from '../../../../plan/builders.ts'
+import { lossNote, type Note } from '../../../../plan/notes.ts'
 import type { ApplicationFindings, ApplicationOptions, ApplicationRisk, RestoredInstallation } from '../application.ts'
 import { applicationRisks } from '../risk-names.ts'
 import { formatNamesForNote, getRestoredZnode, joinZnodePath, listMatchingPaths } from '../znodes.ts'
@@ -85,13 +86,13 @@ export function compareKafkaSettings(
       })),
     },
     risks,
-    notes: omitFalse(
+    notes: omitFalse<Note>(
       changes.length > 0 && `Settings of topics that go back: ${formatNamesForNote(changes, '; ')}.`,
       others.length > 0 && `Other settings, users and ACLs of Kafka that go back: ${formatNamesForNote(others)}.`,
       !isCurrent && `All settings, users and ACLs of Kafka in ${root} go back to those of the backup.`,
       keptLive.length > 0 && `These topics keep their live retention: ${formatNamesForNote(keptLive)}.`,
       madeUnlimited.length > 0 && `These topics get an unlimited retention: ${formatNamesForNote(madeUnlimited)}.`,
-      ...risks.map(({ description }) => description),
+      ...risks.map(({ description }) => lossNote(description)),
     ),
     afterwards: omitFalse(
       stillLost.length > 0 &&

@@ -4,6 +4,7 @@ import { formatCount, formatShortList } from '../../../../base/text/format.ts'
 import { prefixSuggestion, suggest } from '../../../../base/text/suggestion.ts'
 import type { ZnodeEdits } from '../../../../plan/actions.ts'
 import { omitFalse } from '../../../../plan/builders.ts'
+import { lossNote, type Note } from '../../../../plan/notes.ts'
 import type {
   ApplicationFindings,
   ApplicationOptions,
@@ -123,8 +124,8 @@ export function planKafkaTopics(
     risks,
     notes: [
       ...describeLeaders(root, partitions, reports),
-      ...risks.map(({ description }) => description),
-      ...omitFalse(
+      ...risks.map(({ description }) => lossNote(description)),
+      ...omitFalse<Note>(
         followDisks.length > 0 &&
           `These topics get the id, partitions and brokers that are on the disks: ${formatNamesForNote(followDisks)}.`,
         rebuilt.length > 0 &&
@@ -135,8 +136,10 @@ export function planKafkaTopics(
           names.length > 0 &&
           'Topics and partitions that are only on unlisted brokers or folders are not rebuilt.',
         vanishing.length > 0 &&
-          `Kafka in ${root} loses ${formatCount(vanishing.length, 'topic')} that the backup lacks: ${formatNamesForNote(vanishing)}. The files stay on the brokers.`,
-        mayHideTopics && `Kafka in ${root} loses all topics that were created since the backup.`,
+          lossNote(
+            `Kafka in ${root} loses ${formatCount(vanishing.length, 'topic')} that the backup lacks: ${formatNamesForNote(vanishing)}. The files stay on the brokers.`,
+          ),
+        mayHideTopics && lossNote(`Kafka in ${root} loses all topics that were created since the backup.`),
       ),
     ],
     afterwards: omitFalse(
