@@ -48,11 +48,11 @@ ${runExitCodesHelp}`
     const { withCluster } = await import('../src/cluster/open.ts')
     const { measureDisks } = await import('../src/operations/disk/measure-disks.ts')
     return withCluster(flags, async ctx => {
-      const surveyed = await measureDisks(ctx, { ...flags, names: argv.map(String) })
-      if (!flags.prune) return this.#show(ctx.file.cluster, surveyed)
+      const measurements = await measureDisks(ctx, { ...flags, names: argv.map(String) })
+      if (!flags.prune) return this.#show(ctx.file.cluster, measurements)
       const { planFreeDisk } = await import('../src/operations/disk/plan-free-disk.ts')
       const { showOrRunPlan } = await import('../src/runs/plan-and-run.ts')
-      const plan = planFreeDisk(ctx, surveyed, flags.mount)
+      const plan = planFreeDisk(ctx, measurements, flags.mount)
       if (plan) return showOrRunPlan(this, ctx, plan, flags)
       this.printResult(
         suggest`Nothing can be deleted. The limits are under \`disk\` in the cluster file.\nSee what fills the disks:  dcosctl disk`,
@@ -63,15 +63,15 @@ ${runExitCodesHelp}`
 
   async #show(
     cluster: { readonly name: string; readonly id: string },
-    surveyed: import('../src/operations/disk/measure-disks.ts').DiskMeasurements,
+    measurements: import('../src/operations/disk/measure-disks.ts').DiskMeasurements,
   ) {
     const { buildDiskReport, incompleteDiskReportError } = await import('../src/operations/disk/report-disks.ts')
     const { formatDiskReport } = await import('../src/operations/disk/disk-text.ts')
     const { freeSpaceHistoryFile } = await import('../src/operations/disk/growth.ts')
     const { toErrorJson } = await import('../src/cli/failure.ts')
     const now = new Date()
-    const past = await freeSpaceHistoryFile.read(process.env, cluster.name)
-    const report = buildDiskReport(surveyed, past, now)
+    const history = await freeSpaceHistoryFile.read(process.env, cluster.name)
+    const report = buildDiskReport(measurements, history, now)
     this.printResult(formatDiskReport(report, this.hasColours()))
     const error = incompleteDiskReportError(report)
     if (error) this.showFailure(error)

@@ -33,11 +33,11 @@ export default class Status extends BaseCommand {
     if (flags.watch) {
       const { formatStatusLayout } = await import('../src/health/status-page.ts')
       const { watchStatus, parseWatchIntervalSeconds } = await import('../src/health/watch.ts')
-      const every = parseWatchIntervalSeconds(process.stdout, flags.every ?? '5s')
+      const intervalSeconds = parseWatchIntervalSeconds(process.stdout, flags.every ?? '5s')
       return withCluster(flags, async ctx => {
-        const last = await watchStatus(ctx, process.stdout, every)
-        if (last) this.printResult(formatStatusLayout(last.layOut(new Date())))
-        return last?.json
+        const lastStatus = await watchStatus(ctx, process.stdout, intervalSeconds)
+        if (lastStatus) this.printResult(formatStatusLayout(lastStatus.layOut(new Date())))
+        return lastStatus?.json
       })
     }
     const { getHealthStrategyForClusterKind } = await import('../src/health/strategy.ts')

@@ -37,10 +37,10 @@ export default class Support extends BaseCommand {
     const { writeSupportArchive } = await import('../src/health/support/write.ts')
     const { parseLogPeriod } = await import('../src/health/support/period.ts')
     const period = parseLogPeriod(flags, new Date())
-    const written = await withCluster(flags, ctx => writeSupportArchive(ctx, period, flags.out ?? '.', flags.recipient))
+    const archive = await withCluster(flags, ctx => writeSupportArchive(ctx, period, flags.out ?? '.', flags.recipient))
     this.printResult(
-      `Wrote ${written.file}. Look through it before you pass it on: only what looks like a secret was removed.`,
+      `Wrote ${archive.file}. Look through it before you pass it on: only what looks like a secret was removed.`,
     )
-    return written
+    return archive
   }
 }

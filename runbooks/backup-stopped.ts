@@ -29,9 +29,9 @@ export function buildStopAndCopyBackupPlan(
   const { patience, accepted } = options
   const masters = facts.masters.map(({ name }) => name)
   const objects = planBackupObjects(facts, 'files').map(asStopped)
-  const from = (what: PlannedBackupObject['what']) => objects.find(object => object.what === what)?.from ?? ''
-  const follower = from('zookeeper-files-stopped')
-  const standby = from('replicated-logs-stopped')
+  const getSource = (kind: PlannedBackupObject['what']) => objects.find(object => object.what === kind)?.from ?? ''
+  const follower = getSource('zookeeper-files-stopped')
+  const standby = getSource('replicated-logs-stopped')
   return {
     format: 1,
     runbook: 'backup',
@@ -90,10 +90,10 @@ function stopAndCopyParts(
   service: ServiceStoppedForBackup,
   node: NodeName,
   masters: readonly NodeName[],
-  patience: GateTiming,
+  timing: GateTiming,
 ): readonly PlanPart<Action, Check>[] {
   const prefix = service === 'zookeeper' ? 'zookeeper' : 'mesos'
-  const during: DuringBlock<Action, Check> = {
+  const stoppedBlock: DuringBlock<Action, Check> = {
     kind: 'during',
     id: `${prefix}/down`,
     title: `${serviceNames[service]} on ${node} is stopped`,
@@ -109,5 +109,5 @@ function stopAndCopyParts(
       service,
     }),
   }
-  return [otherMastersHealthyGate(node, masters, patience), during]
+  return [otherMastersHealthyGate(node, masters, timing), stoppedBlock]
 }

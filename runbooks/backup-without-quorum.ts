@@ -47,27 +47,27 @@ const skippedComponents = markAllAsRequiringFeature('dcos', [
 export function buildNoQuorumBackupPlan(
   facts: NoQuorumBackupFacts,
   options: BackupPlanOptions & { readonly accepted: readonly AcceptedRisk[] },
-  patience: GateTiming,
+  timing: GateTiming,
 ): DcosPlan {
   const { cluster, members, unaskable } = facts
   const { lockFallback } = options
   const state = unaskable === undefined ? 'ZooKeeper has no quorum' : "ZooKeeper can't be asked"
   const node = getClusterKindLabelsAndFeatures(facts).nodeNoun
-  const missing = keepItemsSupportedByCluster(facts, skippedComponents)
-  const readable = members.filter(hasReadableMemberDisk)
-  const [best, ...others] = readable
-  const unreadable = members.flatMap(member => (hasReadableMemberDisk(member) ? [] : [member]))
+  const skippedItems = keepItemsSupportedByCluster(facts, skippedComponents)
+  const readableMembers = members.filter(hasReadableMemberDisk)
+  const [bestMember, ...otherMembers] = readableMembers
+  const unreadMembers = members.flatMap(member => (hasReadableMemberDisk(member) ? [] : [member]))
   const masters = members.map(({ name }) => name).toSorted(compareNamesNaturally)
-  const absent = [...missing, ...unreadable.map(({ name, why }) => ({ what: `files of ${name}`, why }))]
-  const objects = keepItemsSupportedByCluster(facts, listOfflineObjects(readable))
-  const accepted = isAccepted(options.accepted, 'no-majority-lock')
-  const lockNote = accepted
+  const absent = [...skippedItems, ...unreadMembers.map(({ name, why }) => ({ what: `files of ${name}`, why }))]
+  const objects = keepItemsSupportedByCluster(facts, listOfflineObjects(readableMembers))
+  const isRiskAccepted = isAccepted(options.accepted, 'no-majority-lock')
+  const lockNote = isRiskAccepted
     ? `No lock protects this backup, because too few ${node}s can be reached. You accepted that.`
     : `A lock on the ${node}s' disks keeps other runs out.`
   const reportNotes =
-    missing.length === 0
+    skippedItems.length === 0
       ? []
-      : [`Not included: ${formatFullList(missing.map(({ what }) => what))}, because ZooKeeper has no quorum.`]
+      : [`Not included: ${formatFullList(skippedItems.map(({ what }) => what))}, because ZooKeeper has no quorum.`]
   return {
     format: 1,
     runbook: 'backup',
@@ -77,8 +77,8 @@ export function buildNoQuorumBackupPlan(
     title: `Back up ${cluster.name} to ${options.store} from the ${node}s' disks: ${state}`,
     ...toNoteFields([
       ...(unaskable === undefined ? [] : [`${unaskable}.`]),
-      ...(best ? [formatSourceChoice(best, others)] : []),
-      ...unreadable.map(({ name, why }) => `${name} can't be read: ${why}`),
+      ...(bestMember ? [formatSourceChoice(bestMember, otherMembers)] : []),
+      ...unreadMembers.map(({ name, why }) => `${name} can't be read: ${why}`),
       ...reportNotes,
       `The last transactions may not have been committed. The manifest says whether a majority of the ${node}s has them.`,
       lockFallback ? formatLockFallbackNote(lockFallback) : lockNote,
@@ -92,33 +92,33 @@ export function buildNoQuorumBackupPlan(
           'zookeeper-at-rest',
           `${state}, and its files can be read on a ${node}`,
           { ask: 'zookeeper-at-rest', masters },
-          patience,
+          timing,
         ),
       ]),
-      stage('backup', 'Take the backup', buildBackupSteps({ ...options, way: 'files', objects, absent }, patience)),
+      stage('backup', 'Take the backup', buildBackupSteps({ ...options, way: 'files', objects, absent }, timing)),
     ),
   }
 }
 
 function formatSourceChoice(
   { name, epoch, lastZxid }: MemberWithReadableDisk,
-  others: readonly MemberWithReadableDisk[],
+  otherMembers: readonly MemberWithReadableDisk[],
 ): string {
-  const behind = others.map(other => `${other.name}: epoch ${other.epoch}, zxid 0x${other.lastZxid.toString(16)}`)
-  const than = behind.length > 0 ? ` (${behind.join('; ')})` : ''
-  return `${name} has the newest data: epoch ${epoch}, zxid 0x${lastZxid.toString(16)}${than}.`
+  const behind = otherMembers.map(other => `${other.name}: epoch ${other.epoch}, zxid 0x${other.lastZxid.toString(16)}`)
+  const othersText = behind.length > 0 ? ` (${behind.join('; ')})` : ''
+  return `${name} has the newest data: epoch ${epoch}, zxid 0x${lastZxid.toString(16)}${othersText}.`
 }
 
 function listOfflineObjects(
-  readable: readonly MemberWithReadableDisk[],
+  members: readonly MemberWithReadableDisk[],
 ): readonly WithRequiredClusterFeature<PlannedBackupObject>[] {
-  const [best, ...others] = readable.map(({ name }) => name)
-  if (best === undefined) return []
-  const orElse = others.length > 0 ? { orElse: others } : {}
+  const [bestNode, ...otherNodes] = members.map(({ name }) => name)
+  if (bestNode === undefined) return []
+  const orElse = otherNodes.length > 0 ? { orElse: otherNodes } : {}
   return [
-    { name: 'zookeeper/files.tar', what: 'zookeeper-files-at-rest', from: best, ...orElse },
-    { name: `replicated-log/${best}.tar`, what: 'replicated-logs', from: best, ...orElse, needs: 'mesos' },
-    ...[best, ...others]
+    { name: 'zookeeper/files.tar', what: 'zookeeper-files-at-rest', from: bestNode, ...orElse },
+    { name: `replicated-log/${bestNode}.tar`, what: 'replicated-logs', from: bestNode, ...orElse, needs: 'mesos' },
+    ...[bestNode, ...otherNodes]
       .toSorted(compareNamesNaturally)
       .map((name): PlannedBackupObject => ({ name: `nodes/${name}.tar`, what: 'node-files', from: name })),
   ]

@@ -70,7 +70,7 @@ type OnlineBackupMethod = Exclude<BackupMethod, 'stopped'>
 export function buildOnlineBackupPlan(
   facts: ClusterFactsForBackup,
   options: OnlineBackupOptions & { readonly unavailable?: readonly UnavailableMaster[] },
-  patience: GateTiming,
+  timing: GateTiming,
 ): DcosPlan {
   const { way, unavailable = [] } = options
   const serving = [...facts.masters, ...unavailable.filter(({ serves }) => serves)].map(({ name }) => name)
@@ -80,38 +80,38 @@ export function buildOnlineBackupPlan(
   return buildOnlinePlan(
     { cluster: facts.cluster, serving, unavailable, lacking },
     { ...options, ...planContents(facts, way, unavailable) },
-    patience,
+    timing,
   )
 }
 
 export function buildEnsembleBackupPlan(
   { cluster, from, orElse, notCopied = [], unavailable }: EnsembleBackupSources,
   options: OnlineBackupOptions,
-  patience: GateTiming,
+  timing: GateTiming,
 ): DcosPlan {
   const serving = [from, ...orElse, ...notCopied]
-  const reached = [...serving, ...unavailable.filter(({ isReached }) => isReached).map(({ name }) => name)]
+  const reachedNodes = [...serving, ...unavailable.filter(({ isReached }) => isReached).map(({ name }) => name)]
   const objects = [
     planZookeeperBackupObject(options.way, { from, orElse }),
-    ...reached.toSorted(compareNamesNaturally).map(nodeFilesObject),
+    ...reachedNodes.toSorted(compareNamesNaturally).map(nodeFilesObject),
   ]
   return buildOnlinePlan(
     { cluster, serving, unavailable, lacking: [] },
     { ...options, objects, absent: listUnreachableFiles(unavailable) },
-    patience,
+    timing,
   )
 }
 
 export function buildConnectionStringBackupPlan(
   { cluster, from, orElse, unavailable }: EnsembleBackupSources,
   options: Omit<OnlineBackupOptions, 'way'>,
-  patience: GateTiming,
+  timing: GateTiming,
 ): DcosPlan {
   const objects = [planZookeeperBackupObject('api', { from, orElse })]
   return buildOnlinePlan(
     { cluster, serving: [from, ...orElse], unavailable, lacking: [] },
     { ...options, way: 'api', isWithoutSsh: true, objects, absent: [] },
-    patience,
+    timing,
   )
 }
 
@@ -124,9 +124,9 @@ interface OnlineBackupTarget extends Pick<EnsembleBackupSources, 'cluster' | 'un
 function buildOnlinePlan(
   { cluster, serving, unavailable, lacking }: OnlineBackupTarget,
   options: OnlineBackupOptions & PlannedBackupContents,
-  patience: GateTiming,
+  timing: GateTiming,
 ): DcosPlan {
-  const unreached = filterUnreachable(unavailable).map(({ name }) => name)
+  const unreachedNodes = filterUnreachable(unavailable).map(({ name }) => name)
   const { compared, lockFallback } = options
   const objects = compared ? options.objects.map(object => preferMajoritySources(object, compared)) : options.objects
   const disagreement = compared && hasDivergedMembers(compared) ? [formatSourceNote(compared)] : []
@@ -147,20 +147,20 @@ function buildOnlinePlan(
     ...(reportNotes.length > 0 && { reportNotes }),
     accepted: [],
     stages: nonEmptyStages(
-      stage('preflight', 'Check that ZooKeeper has a quorum', [zookeeperQuorumGate(serving, patience, unreached)]),
-      stage('backup', 'Take the backup', buildBackupSteps({ ...options, objects }, patience)),
+      stage('preflight', 'Check that ZooKeeper has a quorum', [zookeeperQuorumGate(serving, timing, unreachedNodes)]),
+      stage('backup', 'Take the backup', buildBackupSteps({ ...options, objects }, timing)),
     ),
   }
 }
 
-function preferMajoritySources(object: PlannedBackupObject, compared: MemberComparison): PlannedBackupObject {
+function preferMajoritySources(object: PlannedBackupObject, comparison: MemberComparison): PlannedBackupObject {
   if (!object.orElse || (object.what !== 'zookeeper-files' && object.what !== 'zookeeper-znodes')) return object
-  const [from = object.from, ...orElse] = sortMembersByAgreement([object.from, ...object.orElse], compared)
+  const [from = object.from, ...orElse] = sortMembersByAgreement([object.from, ...object.orElse], comparison)
   return { ...object, from, orElse }
 }
 
-const formatSourceNote = (compared: MemberComparison): string =>
-  `ZooKeeper's members disagree: ${formatDisagreement(compared)}. ${compared.hasMajority ? 'The data of the majority is copied' : 'The backup is taken all the same, and marked'}.`
+const formatSourceNote = (comparison: MemberComparison): string =>
+  `ZooKeeper's members disagree: ${formatDisagreement(comparison)}. ${comparison.hasMajority ? 'The data of the majority is copied' : 'The backup is taken all the same, and marked'}.`
 
 interface PlannedBackupContents {
   readonly objects: readonly PlannedBackupObject[]
@@ -173,23 +173,23 @@ interface PlannedBackupContents {
  */
 function planContents(
   facts: ClusterFactsForBackup,
-  way: OnlineBackupMethod,
-  unavailable: readonly UnavailableMaster[],
+  method: OnlineBackupMethod,
+  downMasters: readonly UnavailableMaster[],
 ): PlannedBackupContents {
   return {
     objects: [
-      ...planBackupObjects(facts, way),
-      ...unavailable.filter(({ isReached }) => isReached).map(({ name }) => nodeFilesObject(name)),
+      ...planBackupObjects(facts, method),
+      ...downMasters.filter(({ isReached }) => isReached).map(({ name }) => nodeFilesObject(name)),
     ],
-    absent: [...facts.holds.absent, ...listMissingLeaderData(facts, unavailable), ...listUnreachableFiles(unavailable)],
+    absent: [...facts.holds.absent, ...listMissingLeaderData(facts, downMasters), ...listUnreachableFiles(downMasters)],
   }
 }
 
-const filterUnreachable = (unavailable: readonly UnavailableMaster[]) =>
-  unavailable.filter(({ isReached }) => !isReached)
+const filterUnreachable = (downMasters: readonly UnavailableMaster[]) =>
+  downMasters.filter(({ isReached }) => !isReached)
 
-const listUnreachableFiles = (unavailable: readonly UnavailableMaster[]): readonly ComponentAbsentFromBackup[] =>
-  filterUnreachable(unavailable).map(({ name, why }) => ({ what: `files of ${name}`, why }))
+const listUnreachableFiles = (downMasters: readonly UnavailableMaster[]): readonly ComponentAbsentFromBackup[] =>
+  filterUnreachable(downMasters).map(({ name, why }) => ({ what: `files of ${name}`, why }))
 
 const leaderOnlyData: { readonly [L in LeaderService]: ComponentAbsentFromBackup } = {
   mesos: { what: 'Mesos registry, state and flags', why: 'no Mesos master leads with a recovered registry' },
@@ -199,14 +199,14 @@ const leaderOnlyData: { readonly [L in LeaderService]: ComponentAbsentFromBackup
 
 function listMissingLeaderData(
   { leaderless = [], behindLogin = [] }: ClusterFactsForBackup,
-  unavailable: readonly UnavailableMaster[],
+  downMasters: readonly UnavailableMaster[],
 ): readonly ComponentAbsentFromBackup[] {
-  const unreached = filterUnreachable(unavailable).map(({ name }) => name)
-  const mayLead = `the leader may be ${unreached.join(' or ')}, which can't be reached`
-  return leaderless.map(which => ({
-    ...leaderOnlyData[which],
-    ...(unreached.length > 0 && { why: mayLead }),
-    ...(behindLogin.includes(which) && { why: 'the service requires a login' }),
+  const unreachedNodes = filterUnreachable(downMasters).map(({ name }) => name)
+  const mayLead = `the leader may be ${unreachedNodes.join(' or ')}, which can't be reached`
+  return leaderless.map(service => ({
+    ...leaderOnlyData[service],
+    ...(unreachedNodes.length > 0 && { why: mayLead }),
+    ...(behindLogin.includes(service) && { why: 'the service requires a login' }),
   }))
 }
 
@@ -239,11 +239,11 @@ const maxBackupAgeSeconds = 3600
 /** Returns the steps and gates that take and verify a backup. Shared by all runbooks that need one. */
 export function buildBackupSteps(
   options: BackupPlanOptions & PlannedBackupContents & { readonly way: BackupMethod },
-  patience: GateTiming,
+  timing: GateTiming,
 ): readonly PlanPart<Action, Check>[] {
   const { store, encryption, way, objects, absent, mayLack } = options
   return [
-    storeWritableGate(store, patience),
+    storeWritableGate(store, timing),
     step('take', `Back up to ${store}`, {
       do: 'take-backup',
       way,
@@ -257,7 +257,7 @@ export function buildBackupSteps(
       'fresh',
       'The backup was read back and verified',
       { ask: 'backup-fresh', atMost: maxBackupAgeSeconds },
-      patience,
+      timing,
     ),
   ]
 }
@@ -271,17 +271,17 @@ function describeMethod({ way, isWithoutSsh }: OnlineBackupOptions): readonly No
   ]
 }
 
-export const planZookeeperBackupObject = (way: OnlineBackupMethod, from: Sources): PlannedBackupObject =>
-  way === 'files'
-    ? { name: 'zookeeper/files.tar', what: 'zookeeper-files', ...from }
-    : { name: 'zookeeper/znodes.jsonl', what: 'zookeeper-znodes', ...from }
+export const planZookeeperBackupObject = (method: OnlineBackupMethod, sources: Sources): PlannedBackupObject =>
+  method === 'files'
+    ? { name: 'zookeeper/files.tar', what: 'zookeeper-files', ...sources }
+    : { name: 'zookeeper/znodes.jsonl', what: 'zookeeper-znodes', ...sources }
 
 type Sources = Omit<PlannedBackupObject, 'name' | 'what'>
 
 /** Picks the master to copy from. The other masters are fallbacks, with the leader last. */
-function pickSourcesLeaderLast(ranked: readonly MasterFacts[], of: ServiceWithLeader): Sources | undefined {
-  const leads = (master: MasterFacts) => Number(master.leads.includes(of))
-  const [from, ...orElse] = ranked.toSorted((a, b) => leads(a) - leads(b)).map(({ name }) => name)
+function pickSourcesLeaderLast(rankedMasters: readonly MasterFacts[], service: ServiceWithLeader): Sources | undefined {
+  const leaderRank = (master: MasterFacts) => Number(master.leads.includes(service))
+  const [from, ...orElse] = rankedMasters.toSorted((a, b) => leaderRank(a) - leaderRank(b)).map(({ name }) => name)
   if (from === undefined) return undefined
   return orElse.length > 0 ? { from, orElse } : { from }
 }
@@ -292,11 +292,11 @@ function pickSourcesLeaderLast(ranked: readonly MasterFacts[], of: ServiceWithLe
  */
 export function planBackupObjects(
   { masters, holds, leaderless = [] }: Omit<ClusterFactsForBackup, 'cluster'>,
-  way: OnlineBackupMethod,
+  method: OnlineBackupMethod,
 ): readonly PlannedBackupObject[] {
-  const ranked = sortLeadersLast(masters)
-  const follower = pickSourcesLeaderLast(ranked, 'zookeeper')
-  const standby = pickSourcesLeaderLast(ranked, 'mesos')
+  const rankedMasters = sortLeadersLast(masters)
+  const follower = pickSourcesLeaderLast(rankedMasters, 'zookeeper')
+  const standby = pickSourcesLeaderLast(rankedMasters, 'mesos')
   const mesos = masters.find(({ leads }) => leads.includes('mesos'))?.name
   const marathon = leaderless.includes('marathon')
     ? undefined
@@ -304,20 +304,20 @@ export function planBackupObjects(
   if (!follower || !standby) return []
   const holders: { readonly [H in BackupSourceService]?: NodeName | undefined } = { mesos, marathon, ...holds.from }
   return [
-    planZookeeperBackupObject(way, follower),
+    planZookeeperBackupObject(method, follower),
     { name: `replicated-log/${standby.from}.tar`, what: 'replicated-logs', ...standby },
     ...backupObjectKinds.flatMap(({ kind: what, place }): readonly PlannedBackupObject[] => {
       const from = place && holders[place.of]
       if (!place || from === undefined) return []
       const object = { name: place.name, what, from }
-      return [place.onAnyMaster ? withFallbackSources(object, ranked) : object]
+      return [place.onAnyMaster ? withFallbackSources(object, rankedMasters) : object]
     }),
     ...masters.map(({ name }) => nodeFilesObject(name)),
   ]
 }
 
-function withFallbackSources(object: PlannedBackupObject, ranked: readonly MasterFacts[]): PlannedBackupObject {
-  const orElse = ranked.map(({ name }) => name).filter(name => name !== object.from)
+function withFallbackSources(object: PlannedBackupObject, rankedMasters: readonly MasterFacts[]): PlannedBackupObject {
+  const orElse = rankedMasters.map(({ name }) => name).filter(name => name !== object.from)
   return orElse.length > 0 ? { ...object, orElse } : object
 }
 

@@ -61,33 +61,33 @@ export interface DeployAppsOptions {
   readonly remarks: readonly string[]
 }
 
-export function buildDeployAppsPlan(all: readonly ComparedApp[], options: DeployAppsOptions): DcosPlan {
+export function buildDeployAppsPlan(comparedApps: readonly ComparedApp[], options: DeployAppsOptions): DcosPlan {
   const { cluster, runbook, title, origin, sourceOf, beside, how, patience } = options
   const goesBack = options.rollBack ? ({ rollBack: true } as const) : {}
-  const { before = [], after = [], removed: emptied = [] } = options.groups ?? {}
+  const { before = [], after = [], removed: removedGroups = [] } = options.groups ?? {}
   // Sort against all apps, because a dependency can lead through an app that doesn't change.
-  const put = sortByDependencies(
-    all.filter(app => shouldDeploy(app, how)),
-    all,
+  const appsToDeploy = sortByDependencies(
+    comparedApps.filter(app => shouldDeploy(app, how)),
+    comparedApps,
   )
-  const removed = sortByDependencies(all.filter(app => shouldRemove(app, how))).toReversed()
-  const settled = { apps: getIds(put, 'app'), pods: getIds(put, 'pod') }
+  const appsToRemove = sortByDependencies(comparedApps.filter(app => shouldRemove(app, how))).toReversed()
+  const deployedIds = { apps: getIds(appsToDeploy, 'app'), pods: getIds(appsToDeploy, 'pod') }
   const settledGate = gate(
     'settled',
     'All deployed apps and pods are running',
-    { ask: 'apps-settled', ...settled },
+    { ask: 'apps-settled', ...deployedIds },
     patience.agent,
   )
   const { within } = patience.agent
-  const change = put.length + removed.length > 0
+  const change = appsToDeploy.length + appsToRemove.length > 0
   return {
     ...resumablePlanFields(runbook, cluster),
     title,
     ...toNoteFields([
       ...omitFalse<Note>(
-        !change && before.length + after.length + emptied.length === 0 && changeNote('There is nothing to do.'),
+        !change && before.length + after.length + removedGroups.length === 0 && changeNote('There is nothing to do.'),
       ),
-      ...describeChanges(all, how, origin),
+      ...describeChanges(comparedApps, how, origin),
       ...options.remarks,
     ]),
     accepted: options.accepted,
@@ -101,7 +101,7 @@ export function buildDeployAppsPlan(all: readonly ComparedApp[], options: Deploy
       stage(
         'apps',
         'Deploy apps and pods one at a time, dependencies first',
-        put.flatMap(app => {
+        appsToDeploy.flatMap(app => {
           const { kind, id, is, version } = app
           const side = beside?.get(id)
           if (side && version !== null)
@@ -122,14 +122,14 @@ export function buildDeployAppsPlan(all: readonly ComparedApp[], options: Deploy
       stage(
         'surplus',
         `Delete apps and pods that are not in ${origin}, dependents first`,
-        removed.map(({ kind, id, version }) =>
+        appsToRemove.map(({ kind, id, version }) =>
           step(toPartId(id), `Delete ${id}`, { do: 'remove-app', kind, id, was: version ?? '', within }),
         ),
       ),
       stage(
         'empty-groups',
         `Delete groups that are not in ${origin}`,
-        emptied.map(id => step(toPartId(id), `Delete the empty group ${id}`, { do: 'remove-group', id, within })),
+        removedGroups.map(id => step(toPartId(id), `Delete the empty group ${id}`, { do: 'remove-group', id, within })),
       ),
       stage(
         'group-settings',
@@ -159,17 +159,17 @@ function groupStep({ isNew, ...group }: MarathonGroupChange, timeoutSeconds: num
 }
 
 export function selectAppsToDeploy<T extends { readonly id: string }>(
-  wanted: readonly T[],
-  all: readonly ComparedApp[],
-  how: RestoreMode,
+  wantedApps: readonly T[],
+  comparedApps: readonly ComparedApp[],
+  mode: RestoreMode,
 ): readonly T[] {
-  const ids = new Set(all.filter(app => shouldDeploy(app, how)).map(({ id }) => id))
-  return wanted.filter(({ id }) => ids.has(id))
+  const ids = new Set(comparedApps.filter(app => shouldDeploy(app, mode)).map(({ id }) => id))
+  return wantedApps.filter(({ id }) => ids.has(id))
 }
 
-const shouldDeploy = ({ is }: ComparedApp, how: RestoreMode): boolean =>
-  is === 'missing' || (is === 'differs' && how !== 'merge')
-const shouldRemove = ({ is }: ComparedApp, how: RestoreMode): boolean => is === 'surplus' && how === 'mirror'
+const shouldDeploy = ({ is }: ComparedApp, mode: RestoreMode): boolean =>
+  is === 'missing' || (is === 'differs' && mode !== 'merge')
+const shouldRemove = ({ is }: ComparedApp, mode: RestoreMode): boolean => is === 'surplus' && mode === 'mirror'
 
 const getIds = (apps: readonly ComparedApp[], kind: ComparedApp['kind']): readonly string[] =>
   apps.filter(app => app.kind === kind).map(({ id }) => id)
@@ -177,34 +177,37 @@ const getIds = (apps: readonly ComparedApp[], kind: ComparedApp['kind']): readon
 /** Turns the app id `/shop/web` into the step id `shop/web`. The slash comes back when the stage's id is prefixed. */
 const toPartId = (id: string): string => id.slice(1)
 
-function describeChanges(all: readonly ComparedApp[], how: RestoreMode, origin: string): readonly Note[] {
-  const of = (is: ComparedApp['is']) => all.filter(app => app.is === is)
-  const missing = of('missing')
-  const differs = of('differs')
-  const surplus = of('surplus')
-  const same = of('same')
+function describeChanges(comparedApps: readonly ComparedApp[], mode: RestoreMode, origin: string): readonly Note[] {
+  const withStatus = (status: ComparedApp['is']) => comparedApps.filter(app => app.is === status)
+  const missingApps = withStatus('missing')
+  const changedApps = withStatus('differs')
+  const surplusApps = withStatus('surplus')
+  const sameApps = withStatus('same')
   const formatApps = (apps: readonly ComparedApp[]) =>
     formatShortList(apps.map(app => `${app.id} (${formatCount(app.instancesThen, 'instance')})`))
-  const put = all.filter(app => shouldDeploy(app, how))
-  const removed = all.filter(app => shouldRemove(app, how))
+  const appsToDeploy = comparedApps.filter(app => shouldDeploy(app, mode))
+  const appsToRemove = comparedApps.filter(app => shouldRemove(app, mode))
   const sum = (apps: readonly ComparedApp[], side: 'instancesNow' | 'instancesThen') =>
     apps.reduce((total, app) => total + app[side], 0)
-  const afterwards = sum(all, 'instancesNow') - sum([...put, ...removed], 'instancesNow') + sum(put, 'instancesThen')
+  const instancesAfter =
+    sum(comparedApps, 'instancesNow') -
+    sum([...appsToDeploy, ...appsToRemove], 'instancesNow') +
+    sum(appsToDeploy, 'instancesThen')
   return omitFalse<Note>(
-    missing.length > 0 && changeNote(`Will create: ${formatApps(missing)}.`),
-    ...(how === 'merge' ? [] : differs.map(describeUpdate).map(changeNote)),
-    how === 'merge' &&
-      differs.length > 0 &&
-      `Different from ${origin}, and kept (--how overwrite would undo that): ${formatShortList(differs.map(app => `${app.id} (${formatChangedFields(app)})`))}.`,
-    removed.length > 0 &&
+    missingApps.length > 0 && changeNote(`Will create: ${formatApps(missingApps)}.`),
+    ...(mode === 'merge' ? [] : changedApps.map(describeUpdate).map(changeNote)),
+    mode === 'merge' &&
+      changedApps.length > 0 &&
+      `Different from ${origin}, and kept (--how overwrite would undo that): ${formatShortList(changedApps.map(app => `${app.id} (${formatChangedFields(app)})`))}.`,
+    appsToRemove.length > 0 &&
       lossNote(
-        `Will delete, with all tasks: ${formatShortList(removed.map(app => `${app.id} (${formatCount(app.instancesNow, 'instance')})`))}.`,
+        `Will delete, with all tasks: ${formatShortList(appsToRemove.map(app => `${app.id} (${formatCount(app.instancesNow, 'instance')})`))}.`,
       ),
-    surplus.length > removed.length &&
-      `Not in ${origin}, and kept (--how mirror would delete them): ${formatShortList(surplus.map(({ id }) => id))}.`,
-    same.length > 0 && `Same as in ${origin}: ${formatShortList(same.map(({ id }) => id))}.`,
-    changeNote(`Instances: ${sum(all, 'instancesNow')} now, ${afterwards} afterwards.`),
-    ...put.flatMap(app => (app.needs.length > 0 ? [`${app.id} needs ${app.needs.join('; ')}.`] : [])),
+    surplusApps.length > appsToRemove.length &&
+      `Not in ${origin}, and kept (--how mirror would delete them): ${formatShortList(surplusApps.map(({ id }) => id))}.`,
+    sameApps.length > 0 && `Same as in ${origin}: ${formatShortList(sameApps.map(({ id }) => id))}.`,
+    changeNote(`Instances: ${sum(comparedApps, 'instancesNow')} now, ${instancesAfter} afterwards.`),
+    ...appsToDeploy.flatMap(app => (app.needs.length > 0 ? [`${app.id} needs ${app.needs.join('; ')}.`] : [])),
   )
 }
 
@@ -216,7 +219,7 @@ function describeUpdate(app: ComparedApp): string {
   return `Will update: ${app.id}: ${formatChangedFields(app)}; ${tasks}.`
 }
 
-const formatChangedFields = ({ fields, instancesNow: now, instancesThen: wanted }: ComparedApp): string =>
+const formatChangedFields = ({ fields, instancesNow, instancesThen: wanted }: ComparedApp): string =>
   fields
-    .map(field => (field === 'instances' || field === 'scaling' ? `instances ${now} to ${wanted}` : field))
+    .map(field => (field === 'instances' || field === 'scaling' ? `instances ${instancesNow} to ${wanted}` : field))
     .join(', ')

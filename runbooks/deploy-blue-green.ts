@@ -30,49 +30,49 @@ interface ReplacedApp {
  * traffic under a temporary id, then replaces the old version under the app's own id, and takes the traffic back.
  */
 export function buildBlueGreenSteps(
-  { id, version, instancesNow, instancesThen: all }: ReplacedApp,
+  { id, version, instancesNow, instancesThen: fullCount }: ReplacedApp,
   source: AppDefinitionSource,
   { canary, balancers }: BlueGreenOptions,
-  patience: GateTiming,
+  timing: GateTiming,
 ) {
-  const next = getNextVersionAppId(id)
+  const nextId = getNextVersionAppId(id)
   const part = (name: string) => `${id.slice(1)}/${name}`
-  const app = { kind: 'app', within: patience.within } as const
-  const settled = (name: string, of: string) =>
-    gate(part(name), `All instances of ${of} are healthy`, { ask: 'apps-settled', apps: [of], pods: [] }, patience)
-  const served = (name: string, to: string, instances: number, drained: string | null) =>
+  const app = { kind: 'app', within: timing.within } as const
+  const settledGate = (name: string, appId: string) =>
+    gate(part(name), `All instances of ${appId} are healthy`, { ask: 'apps-settled', apps: [appId], pods: [] }, timing)
+  const trafficGate = (name: string, targetId: string, instances: number, drainedId: string | null) =>
     gate(
       part(name),
-      formatTrafficTitle(to, drained),
-      buildMarathonLbTrafficCheck(to, instances, drained, balancers),
-      patience,
+      formatTrafficTitle(targetId, drainedId),
+      buildMarathonLbTrafficCheck(targetId, instances, drainedId, balancers),
+      timing,
     )
   return [
-    step(part('start'), `Start the new version of ${id} beside the old one, as ${next}`, {
+    step(part('start'), `Start the new version of ${id} beside the old one, as ${nextId}`, {
       do: 'start-beside',
       ...app,
-      id: next,
+      id: nextId,
       beside: id,
-      instances: canary ?? all,
+      instances: canary ?? fullCount,
       source,
       was: version,
     }),
-    settled('started', next),
+    settledGate('started', nextId),
     ...(canary === undefined
       ? []
       : [
-          served('canary', next, canary, null),
+          trafficGate('canary', nextId, canary, null),
           canaryDecisionGate(part('decision'), id, canary, instancesNow),
-          step(part('all'), `Start all ${all} instances of ${next}`, {
+          step(part('all'), `Start all ${fullCount} instances of ${nextId}`, {
             do: 'scale-app',
             ...app,
-            id: next,
-            instances: all,
+            id: nextId,
+            instances: fullCount,
             was: null,
           }),
-          settled('all-started', next),
+          settledGate('all-started', nextId),
         ]),
-    served('moved', next, all, id),
+    trafficGate('moved', nextId, fullCount, id),
     step(part('stop'), `Stop the old version of ${id}`, { do: 'scale-app', ...app, id, instances: 0, was: version }),
     step(part('replace'), `Start the new version as ${id}`, {
       do: 'put-app',
@@ -81,11 +81,11 @@ export function buildBlueGreenSteps(
       source,
       was: version,
       rollBack: true,
-      after: next,
+      after: nextId,
     }),
-    settled('replaced', id),
-    served('moved-back', id, all, next),
-    step(part('remove'), `Delete ${next}`, { do: 'remove-app', ...app, id: next, was: null }),
+    settledGate('replaced', id),
+    trafficGate('moved-back', id, fullCount, nextId),
+    step(part('remove'), `Delete ${nextId}`, { do: 'remove-app', ...app, id: nextId, was: null }),
   ]
 }
 
@@ -128,30 +128,30 @@ export interface AppRollbackOptions {
 /** Rolls an app back to the version that ran before an unfinished blue-green or canary deployment. */
 export function buildAppRollbackPlan(options: AppRollbackOptions): DcosPlan {
   const { cluster, app: id, version, instances, hasTraffic, balancers, patience } = options
-  const next = getNextVersionAppId(id)
+  const nextId = getNextVersionAppId(id)
   const app = { kind: 'app', within: patience.within } as const
-  const healthy = () =>
+  const healthyGate = () =>
     gate('healthy', `All instances of ${id} are healthy`, { ask: 'apps-settled', apps: [id], pods: [] }, patience)
   return {
     ...resumablePlanFields('roll-back-app', cluster),
     title: `Return ${id} of ${cluster.name} to the version before`,
     ...toNoteFields([
       changeNote(`Version ${version}, instances: ${instances}.`),
-      `Connections to ${next} are not waited for: its instances get the time to stop that the app sets.`,
+      `Connections to ${nextId} are not waited for: its instances get the time to stop that the app sets.`,
     ]),
     accepted: [],
     stages: nonEmptyStages(
       stage('old-version', 'Start the old version where it was stopped', [
         step('return', `Return ${id} to version ${version}`, { do: 'return-to-version', ...app, id, version }),
-        healthy(),
+        healthyGate(),
       ]),
       stage('new-version', 'Remove the new version', [
         ...(hasTraffic
           ? [
-              step('one', `Keep one instance of ${next}, so that the others of ${id} get traffic`, {
+              step('one', `Keep one instance of ${nextId}, so that the others of ${id} get traffic`, {
                 do: 'scale-app',
                 ...app,
-                id: next,
+                id: nextId,
                 instances: 1,
                 was: null,
               }),
@@ -163,8 +163,8 @@ export function buildAppRollbackPlan(options: AppRollbackOptions): DcosPlan {
               ),
             ]
           : []),
-        step('remove', `Delete ${next}`, { do: 'remove-app', ...app, id: next, was: null }),
-        healthy(),
+        step('remove', `Delete ${nextId}`, { do: 'remove-app', ...app, id: nextId, was: null }),
+        healthyGate(),
       ]),
     ),
   }

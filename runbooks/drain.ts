@@ -87,10 +87,10 @@ export function buildDrainAgentSteps(
   { name: node, address, id, apps, pods }: DrainAgentsPlanOptions['agents'][number],
   { frameworkId, grace, patience }: DrainAgentsPlanOptions,
 ): readonly (Step<Action> | Gate<Check>)[] {
-  const ended = { ...patience.agent, within: patience.agent.within + (grace ?? 0) }
+  const drainTiming = { ...patience.agent, within: patience.agent.within + (grace ?? 0) }
   return [
     step('drain', `Drain ${node}`, { do: 'drain-agent', node, id, grace }),
-    gate('drained', `Every task on ${node} has ended`, { ask: 'agent-standing', node, id, is: 'drained' }, ended),
+    gate('drained', `Every task on ${node} has ended`, { ask: 'agent-standing', node, id, is: 'drained' }, drainTiming),
     gate(
       'apps-elsewhere',
       'Its apps run elsewhere',

@@ -9,68 +9,68 @@ import type { Gate, GateTiming, NodeName } from '../src/plan/types.ts'
 type CheckGate = Gate<Check>
 type Masters = readonly NodeName[]
 
-export const exhibitorAllServingGate = (masters: Masters, patience: GateTiming): CheckGate =>
-  gate('all-serving', 'Exhibitor: every master is serving', { ask: 'all-serving', masters }, patience)
+export const exhibitorAllServingGate = (masters: Masters, timing: GateTiming): CheckGate =>
+  gate('all-serving', 'Exhibitor: every master is serving', { ask: 'all-serving', masters }, timing)
 
-export const zookeeperQuorumGate = (masters: Masters, patience: GateTiming, unreached: Masters = []): CheckGate =>
+export const zookeeperQuorumGate = (masters: Masters, timing: GateTiming, unreached: Masters = []): CheckGate =>
   gate(
     'zookeeper-quorum',
     'ZooKeeper: one leader, all others follow',
     { ask: 'zookeeper-quorum', masters, ...(unreached.length > 0 && { unreached }) },
-    patience,
+    timing,
   )
 
-export const oneMesosLeaderGate = (masters: Masters, patience: GateTiming): CheckGate =>
-  gate('one-mesos-leader', 'Mesos: one master leads', { ask: 'one-mesos-leader', masters }, patience)
+export const oneMesosLeaderGate = (masters: Masters, timing: GateTiming): CheckGate =>
+  gate('one-mesos-leader', 'Mesos: one master leads', { ask: 'one-mesos-leader', masters }, timing)
 
 /** Checks that the masters have recovered their registrar logs. `title` should name those masters. */
-export const registrarRecoveredGate = (title: string, masters: Masters, patience: GateTiming): CheckGate =>
-  gate('registrar-recovered', title, { ask: 'registrar-recovered', masters }, patience)
+export const registrarRecoveredGate = (title: string, masters: Masters, timing: GateTiming): CheckGate =>
+  gate('registrar-recovered', title, { ask: 'registrar-recovered', masters }, timing)
 
 /** Checks that Mesos can write to its registry, because a leader exits if a write fails. */
-export const mesosRegistryWritableGates = (masters: Masters, patience: GateTiming): readonly CheckGate[] => [
-  oneMesosLeaderGate(masters, patience),
-  registrarRecoveredGate('Mesos: registrar logs recovered', masters, patience),
+export const mesosRegistryWritableGates = (masters: Masters, timing: GateTiming): readonly CheckGate[] => [
+  oneMesosLeaderGate(masters, timing),
+  registrarRecoveredGate('Mesos: registrar logs recovered', masters, timing),
 ]
 
 /** Checks Mesos' masters and agents. `agents` names the agents that must be active, or is `all-known`. */
 export const mesosHealthyGates = (
   masters: Masters,
   agents: readonly NodeName[] | 'all-known',
-  patience: GateTiming,
-): readonly CheckGate[] => [...mesosRegistryWritableGates(masters, patience), agentsRegisteredGate(agents, patience)]
+  timing: GateTiming,
+): readonly CheckGate[] => [...mesosRegistryWritableGates(masters, timing), agentsRegisteredGate(agents, timing)]
 
-export const agentsRegisteredGate = (agents: readonly NodeName[] | 'all-known', patience: GateTiming): CheckGate =>
+export const agentsRegisteredGate = (agents: readonly NodeName[] | 'all-known', timing: GateTiming): CheckGate =>
   gate(
     'agents-registered',
     agents === 'all-known' ? 'Mesos: every agent is active' : 'Mesos: every other agent is active',
     { ask: 'agents-registered', wanted: agents },
-    patience,
+    timing,
   )
 
 /** Returns the gate that checks all masters except `node`. No master may go down while another one is unhealthy. */
-export const otherMastersHealthyGate = (node: NodeName, masters: Masters, patience: GateTiming): CheckGate =>
+export const otherMastersHealthyGate = (node: NodeName, masters: Masters, timing: GateTiming): CheckGate =>
   gate(
     'others-are-well',
     'All other masters are healthy',
-    { ask: 'others-are-well', node, others: masters.filter(other => other !== node) },
-    patience,
+    { ask: 'others-are-well', node, others: masters.filter(master => master !== node) },
+    timing,
   )
 
 /** Checks what an election needs. `stopping` is the master that goes down next, and may cause one. */
-export const mastersCanLeadGate = (masters: Masters, patience: GateTiming, stopping?: NodeName): CheckGate =>
+export const mastersCanLeadGate = (masters: Masters, timing: GateTiming, stopping?: NodeName): CheckGate =>
   gate(
     'masters-can-lead',
     stopping === undefined || masters.includes(stopping) ? 'Every master could lead' : 'Every other master could lead',
     { ask: 'masters-can-lead', masters, ...(stopping !== undefined && { stopping }) },
-    { ...patience, steady: 0 },
+    { ...timing, steady: 0 },
   )
 
-export const marathonConnectedGate = (title: string, masters: Masters, patience: GateTiming): CheckGate =>
-  gate('marathon-connected', title, { ask: 'marathon-connected', masters }, patience)
+export const marathonConnectedGate = (title: string, masters: Masters, timing: GateTiming): CheckGate =>
+  gate('marathon-connected', title, { ask: 'marathon-connected', masters }, timing)
 
-export const noDeploymentsGate = (patience: GateTiming): CheckGate =>
-  gate('no-deployments', 'Marathon: no deployment is running', { ask: 'no-deployments' }, patience)
+export const noDeploymentsGate = (timing: GateTiming): CheckGate =>
+  gate('no-deployments', 'Marathon: no deployment is running', { ask: 'no-deployments' }, timing)
 
 export type AgentNameAddressAndId = Pick<AgentFacts, 'name' | 'address' | 'id'>
 
@@ -83,25 +83,25 @@ interface BaselineExclusions {
 export const healthyAsBeforeGate = (
   agents: readonly AgentNameAddressAndId[],
   { frameworkId, apps }: ClusterFacts['marathon'],
-  patience: GateTiming,
+  timing: GateTiming,
   { otherAgents = [], unreachable = [] }: BaselineExclusions = {},
 ): CheckGate => {
-  const known = (list: typeof agents) => list.map(({ name, address, id }) => ({ node: name, address, id }))
+  const toBaseline = (list: typeof agents) => list.map(({ name, address, id }) => ({ node: name, address, id }))
   const baseline = {
     frameworkId,
-    agents: known(agents),
-    ...(otherAgents.length > 0 && { otherAgents: known(otherAgents) }),
+    agents: toBaseline(agents),
+    ...(otherAgents.length > 0 && { otherAgents: toBaseline(otherAgents) }),
     ...(unreachable.length > 0 && { unreachable }),
     apps,
   }
-  return gate('as-before', 'Agents and apps are as healthy as before', { ask: 'as-before', baseline }, patience)
+  return gate('as-before', 'Agents and apps are as healthy as before', { ask: 'as-before', baseline }, timing)
 }
 
-export const clocksDisksAndDatabasesHealthyGate = (masters: Masters, patience: GateTiming): CheckGate =>
-  gate('hosts-ready', 'Hosts: clocks, disks and databases are healthy', { ask: 'hosts-ready', masters }, patience)
+export const clocksDisksAndDatabasesHealthyGate = (masters: Masters, timing: GateTiming): CheckGate =>
+  gate('hosts-ready', 'Hosts: clocks, disks and databases are healthy', { ask: 'hosts-ready', masters }, timing)
 
-export const storeWritableGate = (store: string, patience: GateTiming): CheckGate =>
-  gate('store-writable', `${store} is writable`, { ask: 'store-writable', store }, patience)
+export const storeWritableGate = (store: string, timing: GateTiming): CheckGate =>
+  gate('store-writable', `${store} is writable`, { ask: 'store-writable', store }, timing)
 
 /**
  * Checks that an agent can start again as the same one. `version` is its DC/OS version afterwards; `reinstalls`
@@ -111,22 +111,19 @@ export const agentCanStartGate = (
   node: NodeName,
   version: string,
   reinstalls: boolean,
-  patience: GateTiming,
+  timing: GateTiming,
 ): CheckGate =>
-  gate('attributes-kept', `${node} can start again`, { ask: 'attributes-kept', node, version, reinstalls }, patience)
+  gate('attributes-kept', `${node} can start again`, { ask: 'attributes-kept', node, version, reinstalls }, timing)
 
 export const mastersCanStartGate = (
   title: string,
   masters: Masters,
   reinstalls: boolean,
-  patience: GateTiming,
-): CheckGate => gate('masters-can-start', title, { ask: 'masters-can-start', masters, reinstalls }, patience)
+  timing: GateTiming,
+): CheckGate => gate('masters-can-start', title, { ask: 'masters-can-start', masters, reinstalls }, timing)
 
 /** Stands right before the step that writes, so that a resume asks it again. Returns no gate for no applications. */
-export function applicationsStoppedGates(
-  applications: readonly StoppedApplication[],
-  patience: GateTiming,
-): CheckGate[] {
+export function applicationsStoppedGates(applications: readonly StoppedApplication[], timing: GateTiming): CheckGate[] {
   if (applications.length === 0) return []
   const names = formatFullList(applications.map(({ name }) => name))
   const title = `${names} ${applications.length === 1 ? 'is' : 'are'} still stopped`
@@ -134,24 +131,19 @@ export function applicationsStoppedGates(
   return [
     forbidOverride(
       'the plan was made for the data of stopped servers',
-      gate('applications-stopped', title, check, { ...patience, steady: 0 }),
+      gate('applications-stopped', title, check, { ...timing, steady: 0 }),
     ),
   ]
 }
 
-export const overlaySubnetsGate = (patience: GateTiming): CheckGate =>
-  gate('overlay', 'Agents use their own overlay subnets', { ask: 'overlay-subnets' }, patience)
+export const overlaySubnetsGate = (timing: GateTiming): CheckGate =>
+  gate('overlay', 'Agents use their own overlay subnets', { ask: 'overlay-subnets' }, timing)
 
-export const databasesReplicatedGate = (masters: Masters, patience: GateTiming): CheckGate =>
-  gate(
-    'databases',
-    'Overlay log, CockroachDB and etcd have all copies',
-    { ask: 'databases-healthy', masters },
-    patience,
-  )
+export const databasesReplicatedGate = (masters: Masters, timing: GateTiming): CheckGate =>
+  gate('databases', 'Overlay log, CockroachDB and etcd have all copies', { ask: 'databases-healthy', masters }, timing)
 
-export const memberSyncedGate = (title: string, node: NodeName, others: Masters, patience: GateTiming): CheckGate =>
-  gate('member-is-filled', title, { ask: 'member-is-filled', node, others }, patience)
+export const memberSyncedGate = (title: string, node: NodeName, others: Masters, timing: GateTiming): CheckGate =>
+  gate('member-is-filled', title, { ask: 'member-is-filled', node, others }, timing)
 
-export const agentActiveGate = (gateId: string, node: NodeName, id: string, patience: GateTiming): CheckGate =>
-  gate(gateId, `${node} is active`, { ask: 'agent-standing', node, id, is: 'active' }, patience)
+export const agentActiveGate = (gateId: string, node: NodeName, id: string, timing: GateTiming): CheckGate =>
+  gate(gateId, `${node} is active`, { ask: 'agent-standing', node, id, is: 'active' }, timing)

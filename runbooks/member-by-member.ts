@@ -198,11 +198,11 @@ export function buildMemberRestartPlan(
   install?: InstallCommand,
 ): DcosPlan {
   // A trial must not keep a member down. So with one that is, each of the others is tried at its turn.
-  const down = names.filter(node => options.repairs?.down.includes(node))
+  const downNodes = names.filter(node => options.repairs?.down.includes(node))
   // Any version will do: the restart may be what puts other programs to use.
   const work = names.map(node => ({
     node,
-    gates: down.length > 0 && !down.includes(node) ? [trialStartGate([{ node }])] : [],
+    gates: downNodes.length > 0 && !downNodes.includes(node) ? [trialStartGate([{ node }])] : [],
     restart: install
       ? step('install', `Update ${node}`, { do: 'run-install-command', node, ...install })
       : restartMemberStep(node),
@@ -218,7 +218,7 @@ export function buildMemberRestartPlan(
         membersReadyGate(names, 0, options.patience),
         ...options.withoutUnit.map(installZookeeperUnitStep),
       ]),
-      trialStage(down.length > 0 ? [] : names.map(node => ({ node }))),
+      trialStage(downNodes.length > 0 ? [] : names.map(node => ({ node }))),
       stage('members', `Restart ${rolloutOrderTitle}`, [buildMemberRollout(work, options)]),
       stage('after', 'Check the ensemble', [membersServeGate(names, options.patience)]),
     ),

@@ -55,12 +55,12 @@ export const chooseLockModeByMasterCount = (masters: readonly unknown[]): DcosPl
 export const clusterHealthyGates = (
   masters: readonly NodeName[],
   agents: readonly NodeName[] | 'all-known',
-  patience: GateTiming,
+  timing: GateTiming,
 ): readonly Gate<Check>[] => [
-  exhibitorAllServingGate(masters, patience),
-  zookeeperQuorumGate(masters, patience),
-  ...mesosHealthyGates(masters, agents, patience),
-  noDeploymentsGate(patience),
+  exhibitorAllServingGate(masters, timing),
+  zookeeperQuorumGate(masters, timing),
+  ...mesosHealthyGates(masters, agents, timing),
+  noDeploymentsGate(timing),
 ]
 
 /** Runs `work` on the masters in `nodes`, one at a time. `agents` are the agents that were active before. */
@@ -99,38 +99,38 @@ export const buildAgentRollout = (
   tasks: TaskFacts,
   work: PerNodeRolloutOperation,
   { atMost, canaries, soak, failures }: AgentRolloutLimits,
-  patience: GateTimeouts,
+  timeouts: GateTimeouts,
 ): RollingPart<Action, Check> => {
   const baseline = listAppsMissingTasks(apps)
   return rolling(
     'agents',
     'Agents',
-    { order: 'as-listed', atMost, canaries, soak, budget: { failures }, patience: patience.cluster },
+    { order: 'as-listed', atMost, canaries, soak, budget: { failures }, patience: timeouts.cluster },
     agents.map(({ name: node, id }) =>
       lane(node, [
-        agentCanStartGate(node, work.version(node), work.reinstalls, patience.cluster),
+        agentCanStartGate(node, work.version(node), work.reinstalls, timeouts.cluster),
         // After the soak time, this gate shows whether the canary agents made any app less healthy.
         gate(
           'apps-no-worse',
           'Apps are as healthy as before',
           { ask: 'apps-no-worse', node, baseline },
-          patience.agent,
+          timeouts.agent,
         ),
         tasksSurviveGate(
           node,
           tasks,
           work.reinstalls ? toUpgradeTarget(work.version(node), work.packages) : undefined,
-          patience.agent,
+          timeouts.agent,
         ),
         work.step(node),
         gate(
           'agent-registered',
           `${node} is back in Mesos with its old id`,
           { ask: 'agent-registered', node, id },
-          patience.agent,
+          timeouts.agent,
         ),
-        nodeHealthyGate(node, 'agent', work, patience.agent),
-        tasksKeptGate(`${node} has kept the tasks of the plan`, [{ name: node, id }], tasks, patience.cluster),
+        nodeHealthyGate(node, 'agent', work, timeouts.agent),
+        tasksKeptGate(`${node} has kept the tasks of the plan`, [{ name: node, id }], tasks, timeouts.cluster),
       ]),
     ),
   )
@@ -144,9 +144,9 @@ export function nodeHealthyGate(
   node: NodeName,
   role: NodeRole,
   { version, packages }: Pick<PerNodeRolloutOperation, 'version' | 'packages'>,
-  patience: GateTiming,
+  timing: GateTiming,
 ): Gate<Check> {
   const check = { node, role, version: version(node), ...(packages !== undefined && { packages }) }
   const title = `${node} runs ${check.version} and its checks pass`
-  return gate('node-is-well', title, { ask: 'node-is-well', ...check }, patience)
+  return gate('node-is-well', title, { ask: 'node-is-well', ...check }, timing)
 }

@@ -66,23 +66,23 @@ interface KindSpecifics {
 function buildRebuildPlan(options: CommonOptions, { runbook, nodeNoun, gates, steps }: KindSpecifics): DcosPlan {
   const { cluster, node, others, room, notes, accepted, patience } = options
   const masters = [node]
-  const from = formatFullList(others)
+  const sourcesText = formatFullList(others)
   const othersInSync = (id: string) =>
     forbidOverride(
       `${node} starts with nothing, so writes that only ${node} has would be lost`,
       gate(
         id,
-        `ZooKeeper is healthy and in sync on ${from}`,
+        `ZooKeeper is healthy and in sync on ${sourcesText}`,
         { ask: 'others-can-fill', node, others },
         patience.cluster,
       ),
     )
-  const stopped = buildStopReplaceDataStartBlock('zookeeper', 'ZooKeeper', { masters, patience })
+  const swapBlock = buildStopReplaceDataStartBlock('zookeeper', 'ZooKeeper', { masters, patience })
   return {
     ...resumablePlanFields(runbook, cluster),
     ...toNoteFields(notes),
     accepted,
-    title: `Rebuild ZooKeeper on ${node} in ${cluster.name} from ${from}`,
+    title: `Rebuild ZooKeeper on ${node} in ${cluster.name} from ${sourcesText}`,
     stages: nonEmptyStages(
       stage('preflight', `Check that the other ${nodeNoun}s can do without ${node}`, [
         othersInSync('others-can-fill'),
@@ -95,7 +95,7 @@ function buildRebuildPlan(options: CommonOptions, { runbook, nodeNoun, gates, st
       stage('swap', `Stop ZooKeeper on ${node} and switch to the empty folder`, [
         // Check the other servers again after ZooKeeper has stopped: they must have everything that this node wrote
         // until then.
-        { ...stopped, parts: [othersInSync('swap/others-can-fill'), ...stopped.parts] },
+        { ...swapBlock, parts: [othersInSync('swap/others-can-fill'), ...swapBlock.parts] },
       ]),
       stage('after', `Check that ${node} has the data of the others`, [
         memberSyncedGate(`${node} follows the leader and is in sync`, node, others, patience.master),

@@ -73,23 +73,23 @@ function onEachNode(
   id: string,
   title: string,
   actions: readonly (Action & { readonly node: NodeName })[],
-  patience: GateTiming,
+  timing: GateTiming,
   limit = maxNodesAtOnce,
 ): Stage<Action, Check> {
-  const atMost = Math.min(actions.length, limit) || 1
+  const concurrency = Math.min(actions.length, limit) || 1
   const lanes = actions.map(action => lane(action.node, [step(id, title, action)]))
-  return stage(id, title, [rolling(id, title, nodesInParallel(atMost, 0, patience), lanes)])
+  return stage(id, title, [rolling(id, title, nodesInParallel(concurrency, 0, timing), lanes)])
 }
 
 export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
   const { cluster, title, summary, notes, accepted, version, packages, data, iam, calico, patience } = options
   const masters = options.holds.map(({ node }) => node)
-  const [first = ''] = masters
+  const [firstMaster = ''] = masters
   const { frameworkId } = options.marathon
   const addresses = options.formerAddresses
   const steady = Math.min(maxRegistrationBackoffSeconds, patience.master.within / 4)
   const lateAgentsTiming = { ...patience.cluster, within: patience.cluster.within + steady, steady }
-  const each = (id: string, name: string, actions: Parameters<typeof onEachNode>[2]) =>
+  const nodeStage = (id: string, name: string, actions: Parameters<typeof onEachNode>[2]) =>
     onEachNode(id, name, actions, patience.cluster)
   const release = (services: readonly HeldService[]) =>
     masters.map(node => ({ do: 'release-services', node, services }) as const)
@@ -115,11 +115,11 @@ export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
         gate('no-running-step', 'No step of another run still runs', { ask: 'no-running-step' }, patience.cluster),
       ]),
       // No ZooKeeper starts before all have the same data, since empty masters would outvote a survivor.
-      each('stop', 'Stop DC/OS, and keep it stopped', options.holds),
-      each('save', 'Save the surviving data', options.saves),
-      each('files', "Put the masters' own files back", options.files),
-      each('install', `Install DC/OS ${version}`, options.installs),
-      each(
+      nodeStage('stop', 'Stop DC/OS, and keep it stopped', options.holds),
+      nodeStage('save', 'Save the surviving data', options.saves),
+      nodeStage('files', "Put the masters' own files back", options.files),
+      nodeStage('install', `Install DC/OS ${version}`, options.installs),
+      nodeStage(
         'folders',
         'Prepare the data folders',
         masters.map(node => ({ do: 'prepare-data-folders', node, startsEmpty: options.startsEmpty }) as const),
@@ -145,7 +145,7 @@ export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
         patience.cluster,
         maxAgentsAtOnce,
       ),
-      each('start', 'Start ZooKeeper, the databases and Mesos', release(dataServices)),
+      nodeStage('start', 'Start ZooKeeper, the databases and Mesos', release(dataServices)),
       stage('masters', 'Wait for the masters', [
         exhibitorAllServingGate(masters, patience.master),
         zookeeperQuorumGate(masters, patience.master),
@@ -156,9 +156,9 @@ export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
       stage(
         'iam',
         'Restore the IAM database',
-        iam ? buildRestoreIamParts({ masters, node: first, source: iam, patience }) : [],
+        iam ? buildRestoreIamParts({ masters, node: firstMaster, source: iam, patience }) : [],
       ),
-      each('cluster-id', 'Put the old cluster id back where an agent has lost it', options.resets),
+      nodeStage('cluster-id', 'Put the old cluster id back where an agent has lost it', options.resets),
       stage('agents', 'Wait for the agents', [
         gate(
           'returned',
@@ -178,13 +178,13 @@ export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
               ),
             ]),
       ]),
-      each('open', 'Start Marathon, Metronome and Admin Router', release(frontServices)),
+      nodeStage('open', 'Start Marathon, Metronome and Admin Router', release(frontServices)),
       ...(calico ? [buildCalicoStage(masters, calico.source, patience.master)] : []),
       stage('after', 'Check the recovered cluster', [
         gate('marathon', 'One Marathon runs, with its tasks', options.marathon, patience.master),
         ...masters.map(node => {
-          const healthy = nodeHealthyGate(node, 'master', { version: () => version, packages }, patience.master)
-          return { ...healthy, id: `${node}/${healthy.id}` }
+          const healthyGate = nodeHealthyGate(node, 'master', { version: () => version, packages }, patience.master)
+          return { ...healthyGate, id: `${node}/${healthyGate.id}` }
         }),
         databasesReplicatedGate(masters, patience.master),
         overlaySubnetsGate(patience.cluster),

@@ -175,12 +175,12 @@ const healthyGate = ({ install, packages, patience }: ReinstallOptions, role: 'm
 
 const buildPlan = (
   { cluster, install, losses, notes, accepted }: ReinstallOptions,
-  ...all: DcosPlan['stages']
+  ...stages: DcosPlan['stages']
 ): DcosPlan => ({
   ...resumablePlanFields('reinstall-node', cluster),
   title: `Reinstall DC/OS ${install.version} on ${install.node} of ${cluster.name}`,
   ...(losses.length > 0 && { summary: { title: `What ${install.node} does not get back`, lines: losses } }),
   ...toNoteFields(notes),
   accepted,
-  stages: nonEmptyStages(...all),
+  stages: nonEmptyStages(...stages),
 })

@@ -60,7 +60,7 @@ export function buildRollingDcosRestartPlan(options: RollingDcosRestartOptions):
     ? 'all-known'
     : otherAgents.map(({ name }) => name)
   // When masters restart, every agent has to find a new leader, so compare all agents.
-  const compared = masters.length > 0 ? [...agents, ...otherAgents] : agents
+  const watchedAgents = masters.length > 0 ? [...agents, ...otherAgents] : agents
   return {
     format: 1,
     runbook: 'restart-nodes',
@@ -98,8 +98,8 @@ export function buildRollingDcosRestartPlan(options: RollingDcosRestartOptions):
         buildAgentRollout(agents, marathon.apps, tasks, work('agent'), options.limits, patience),
       ]),
       stage('after', 'Compare with the cluster before the restart', [
-        healthyAsBeforeGate(compared, marathon, patience.cluster, masters.length > 0 ? {} : { otherAgents }),
-        tasksKeptGate('No framework has lost a task', compared, tasks, patience.cluster),
+        healthyAsBeforeGate(watchedAgents, marathon, patience.cluster, masters.length > 0 ? {} : { otherAgents }),
+        tasksKeptGate('No framework has lost a task', watchedAgents, tasks, patience.cluster),
       ]),
     ),
   }

@@ -39,13 +39,8 @@ export function buildRestoreEtcdPlan(options: RestoreEtcdOptions): DcosPlan {
   }
 }
 
-export const etcdRestoredGate = (masters: readonly string[], patience: GateTiming): Gate<Check> =>
-  gate(
-    'etcd-restored',
-    'etcd is one healthy cluster with the restored keys',
-    { ask: 'etcd-restored', masters },
-    patience,
-  )
+export const etcdRestoredGate = (masters: readonly string[], timing: GateTiming): Gate<Check> =>
+  gate('etcd-restored', 'etcd is one healthy cluster with the restored keys', { ask: 'etcd-restored', masters }, timing)
 
 /**
  * Calico watches etcd from every node, and misses changes once the revision has gone back.
@@ -54,13 +49,13 @@ export const etcdRestoredGate = (masters: readonly string[], patience: GateTimin
 export function buildCalicoStage(
   [node = '']: readonly string[],
   source: PinnedBackupObject | undefined,
-  patience: GateTiming,
+  timing: GateTiming,
 ): Stage<Action, Check> {
   return stage('calico', 'Restart Calico, and bring its Docker network back', [
     ...(source
       ? [step('v2-keys', "Restore the keys of etcd's v2 API", { do: 'restore-etcd-v2-keys', node, source } as const)]
       : []),
     step('restart', 'Restart Calico on all masters and agents', { do: 'restart-calico', node }),
-    gate('network', 'Docker has its Calico network', { ask: 'calico-network', node }, patience),
+    gate('network', 'Docker has its Calico network', { ask: 'calico-network', node }, timing),
   ])
 }

@@ -31,20 +31,22 @@ export interface RestoreJobsOptions {
   readonly accepted: readonly AcceptedRisk[]
 }
 
-export function buildRestoreJobsPlan(all: readonly ComparedJob[], options: RestoreJobsOptions): DcosPlan {
+export function buildRestoreJobsPlan(comparedJobs: readonly ComparedJob[], options: RestoreJobsOptions): DcosPlan {
   const { cluster, source, how, accepted } = options
-  const put = sortByDependencies(all.filter(({ is }) => is === 'missing' || (is === 'differs' && how !== 'merge')))
-  const removed = sortByDependencies(all.filter(({ is }) => is === 'surplus' && how === 'mirror')).toReversed()
+  const jobsToPut = sortByDependencies(
+    comparedJobs.filter(({ is }) => is === 'missing' || (is === 'differs' && how !== 'merge')),
+  )
+  const removed = sortByDependencies(comparedJobs.filter(({ is }) => is === 'surplus' && how === 'mirror')).toReversed()
   return {
     ...resumablePlanFields('restore-metronome', cluster),
     title: `Restore all Metronome jobs on ${cluster.name} from ${source.backup} (${how})`,
-    ...toNoteFields(describeChanges(all, put, removed, how)),
+    ...toNoteFields(describeChanges(comparedJobs, jobsToPut, removed, how)),
     accepted,
     stages: nonEmptyStages(
       stage(
         'jobs',
         'Restore jobs with their schedules',
-        put.map(({ id, is, was }) =>
+        jobsToPut.map(({ id, is, was }) =>
           step(id, `${is === 'missing' ? 'Create' : 'Update'} ${id}`, { do: 'put-job', id, source, was }),
         ),
       ),
@@ -58,32 +60,32 @@ export function buildRestoreJobsPlan(all: readonly ComparedJob[], options: Resto
 }
 
 function describeChanges(
-  all: readonly ComparedJob[],
-  put: readonly ComparedJob[],
-  removed: readonly ComparedJob[],
-  how: RestoreJobsOptions['how'],
+  comparedJobs: readonly ComparedJob[],
+  jobsToPut: readonly ComparedJob[],
+  jobsToRemove: readonly ComparedJob[],
+  mode: RestoreJobsOptions['how'],
 ): readonly Note[] {
-  const of = (is: ComparedJob['is']) => all.filter(job => job.is === is)
+  const withStatus = (status: ComparedJob['is']) => comparedJobs.filter(job => job.is === status)
   const ids = (jobs: readonly ComparedJob[]) => formatShortList(jobs.map(({ id }) => id))
-  const differs = of('differs').map(({ id, fields }) => `${id} (${fields.join(', ')})`)
-  const line = (what: string, jobs: string, mark = (text: string): Note => text) =>
-    jobs !== '' && mark(`${what}: ${jobs}.`)
-  const scheduled = put.filter(({ runsBy }) => runsBy.length > 0)
+  const changeTexts = withStatus('differs').map(({ id, fields }) => `${id} (${fields.join(', ')})`)
+  const line = (label: string, jobs: string, mark = (text: string): Note => text) =>
+    jobs !== '' && mark(`${label}: ${jobs}.`)
+  const scheduledJobs = jobsToPut.filter(({ runsBy }) => runsBy.length > 0)
   return omitFalse<Note>(
-    put.length + removed.length === 0 && changeNote('There is nothing to do.'),
-    line('Will create', ids(of('missing')), changeNote),
+    jobsToPut.length + jobsToRemove.length === 0 && changeNote('There is nothing to do.'),
+    line('Will create', ids(withStatus('missing')), changeNote),
     line(
-      how === 'merge' ? 'Different from the backup, and kept (--how overwrite would undo that)' : 'Will update',
-      formatShortList(differs),
-      how === 'merge' ? undefined : changeNote,
+      mode === 'merge' ? 'Different from the backup, and kept (--how overwrite would undo that)' : 'Will update',
+      formatShortList(changeTexts),
+      mode === 'merge' ? undefined : changeNote,
     ),
     line(
-      how === 'mirror' ? 'Will delete' : 'Not in the backup, and kept (--how mirror would delete them)',
-      ids(of('surplus')),
-      how === 'mirror' ? lossNote : undefined,
+      mode === 'mirror' ? 'Will delete' : 'Not in the backup, and kept (--how mirror would delete them)',
+      ids(withStatus('surplus')),
+      mode === 'mirror' ? lossNote : undefined,
     ),
-    line('Same as in the backup', ids(of('same'))),
-    line('Will run on schedule again', ids(scheduled)),
-    put.length > 0 && 'Jobs that are running now are not interrupted. The history of runs is not restored.',
+    line('Same as in the backup', ids(withStatus('same'))),
+    line('Will run on schedule again', ids(scheduledJobs)),
+    jobsToPut.length > 0 && 'Jobs that are running now are not interrupted. The history of runs is not restored.',
   )
 }

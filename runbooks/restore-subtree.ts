@@ -19,22 +19,22 @@ export function buildRestoreSubtreePlan(
   subtree: SubtreeRestore,
   preview: readonly Note[],
   accepted: readonly AcceptedRisk[],
-  patience: GateTiming,
-  stopped: readonly StoppedApplication[] = [],
+  timing: GateTiming,
+  stoppedApps: readonly StoppedApplication[] = [],
 ): DcosPlan {
   const { path, into, source } = subtree
-  const what = into === path ? path : `${path} into ${into}`
+  const targetText = into === path ? path : `${path} into ${into}`
   return {
     ...resumablePlanFields('restore', cluster),
-    title: `Restore ${what} of ${cluster.name} from ${source.backup}`,
+    title: `Restore ${targetText} of ${cluster.name} from ${source.backup}`,
     ...toNoteFields(preview),
     accepted,
     stages: nonEmptyStages(
-      stage('preflight', 'Check that ZooKeeper has a quorum', [zookeeperQuorumGate(masters, patience)]),
+      stage('preflight', 'Check that ZooKeeper has a quorum', [zookeeperQuorumGate(masters, timing)]),
       stage('subtree', 'Restore the subtree', [
-        ...applicationsStoppedGates(stopped, patience),
-        step('restore', `Restore ${what}`, { do: 'restore-subtree', ...subtree }),
-        gate('as-backup', `${into} matches the backup`, { ask: 'subtree-as-backup', ...subtree }, patience),
+        ...applicationsStoppedGates(stoppedApps, timing),
+        step('restore', `Restore ${targetText}`, { do: 'restore-subtree', ...subtree }),
+        gate('as-backup', `${into} matches the backup`, { ask: 'subtree-as-backup', ...subtree }, timing),
       ]),
     ),
   }

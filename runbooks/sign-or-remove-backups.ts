@@ -28,7 +28,7 @@ function buildPlan(
   act: 'sign-backup' | 'remove-named-backup',
   verb: string,
 ): DcosPlan {
-  const accepted: AcceptedRisk = { what: act, by, reason }
+  const risk: AcceptedRisk = { what: act, by, reason }
   const title = `${verb} ${backups.length === 1 ? backups[0]?.backup : `${backups.length} backups`}`
   return {
     format: 1,
@@ -38,7 +38,7 @@ function buildPlan(
     cluster,
     title: `${title} of ${cluster.name} in ${store}`,
     notes: [],
-    accepted: [accepted],
+    accepted: [risk],
     stages: nonEmptyStages(
       stage(
         'backup',

@@ -18,36 +18,36 @@ export function tasksSurviveGate(
   node: NodeName,
   tasks: TaskFacts,
   target: UpgradeTarget | undefined,
-  patience: GateTiming,
+  timing: GateTiming,
 ): Gate<Check> {
   const { acceptedFrameworks } = tasks
   const accepted = tasks.accepted.get(node) ?? []
   const title = `No task on ${node} ends unasked`
   const check = { ask: 'tasks-survive', node, accepted, acceptedFrameworks, ...(target && { target }) } as const
-  return gate('tasks-survive', title, check, { ...patience, steady: 0 })
+  return gate('tasks-survive', title, check, { ...timing, steady: 0 })
 }
 
-export const rehearseTasksGate = (node: NodeName, target: UpgradeTarget, patience: GateTiming): Gate<Check> =>
+export const rehearseTasksGate = (node: NodeName, target: UpgradeTarget, timing: GateTiming): Gate<Check> =>
   gate(
     'tasks-survive',
     `No task on ${node} would end`,
     { ask: 'tasks-survive', node, target, accepted: [], acceptedFrameworks: [], isRehearsal: true },
-    patience,
+    timing,
   )
 
 export function tasksKeptGate(
   title: string,
   agents: readonly { readonly name: NodeName; readonly id: string }[],
   { running, accepted, acceptedFrameworks }: TaskFacts,
-  patience: GateTiming,
+  timing: GateTiming,
 ): Gate<Check> {
-  const known = agents.map(({ name: node, id }) => ({
+  const agentTasks = agents.map(({ name: node, id }) => ({
     node,
     id,
     running: running.get(id) ?? [],
     accepted: accepted.get(node) ?? [],
   }))
-  return gate('tasks-kept', title, { ask: 'tasks-kept', agents: known, acceptedFrameworks }, patience)
+  return gate('tasks-kept', title, { ask: 'tasks-kept', agents: agentTasks, acceptedFrameworks }, timing)
 }
 
 export function summarizeEndingTasks({ ending, accepted, acceptedFrameworks }: TaskFacts): Pick<DcosPlan, 'summary'> {

@@ -58,7 +58,7 @@ export function buildEnsembleUpgradePlan(
   backup: readonly PlanPart<Action, Check>[],
 ): DcosPlan {
   const { to, members, allMembers, patience } = options
-  const staging = members.flatMap(({ node, install }) =>
+  const stagingSteps = members.flatMap(({ node, install }) =>
     'archive' in install
       ? [{ node, work: step('stage', `Prepare ${node}`, { do: 'stage-archive', node, ...install }) }]
       : [],
@@ -73,7 +73,7 @@ export function buildEnsembleUpgradePlan(
       stage('preflight', 'Check that the ensemble is healthy and can be upgraded', preflightGates(options)),
       stage('backup', 'Take a backup', [...backup, ...copyBackupSteps(options.copies)]),
       stage('stage', 'Prepare the members, without stopping any', [
-        atOnce('archives', 'Unpacking', staging, 0, patience.cluster),
+        atOnce('archives', 'Unpacking', stagingSteps, 0, patience.cluster),
         ...options.withoutUnit.map(installZookeeperUnitStep),
       ]),
       upgradeTrialStage(options, false),
@@ -119,7 +119,7 @@ function preflightGates(
   { to, members, allMembers, room, patience }: EnsembleUpgradeOptions,
   cluster = patience.cluster,
 ): readonly Gate<Check>[] {
-  const upgraded = members.map(({ node, install }) => ({
+  const targets = members.map(({ node, install }) => ({
     node,
     ...('programs' in install && { programs: install.programs }),
   }))
@@ -129,7 +129,7 @@ function preflightGates(
     gate(
       'can-upgrade',
       `Settings and folders fit ${to}`,
-      { ask: 'members-can-upgrade', to, members: upgraded },
+      { ask: 'members-can-upgrade', to, members: targets },
       cluster,
     ),
   ]
@@ -140,12 +140,12 @@ const atOnce = (
   title: string,
   steps: readonly { readonly node: NodeName; readonly work: Step<Action> }[],
   failures: number,
-  patience: GateTiming,
+  timing: GateTiming,
 ): RollingPart<Action, Check> =>
   rolling(
     id,
     title,
-    nodesInParallel(Math.max(1, Math.min(maxNodesAtOnce, steps.length)), failures, patience),
+    nodesInParallel(Math.max(1, Math.min(maxNodesAtOnce, steps.length)), failures, timing),
     steps.map(({ node, work }) => lane(node, [work])),
   )
 
@@ -158,7 +158,7 @@ function upgradeWork(
     'programs' in install
       ? { do: 'switch-programs', node, programs: install.programs }
       : { do: 'run-install-command', node, from, to, ...install }
-  const untrust = [
+  const untrustSteps = [
     gate('has-snapshot', `${node} has written a snapshot`, { ask: 'member-has-snapshot', node }, patience.cluster),
     removeSettingsStep(node, [trustEmptySnapshotLine]),
   ]
@@ -168,7 +168,7 @@ function upgradeWork(
     before: lines.length > 0 || logback ? [settings] : [],
     restart: step('upgrade', `Upgrade ${node}`, upgrade),
     mustStaySame: true,
-    afterwards: lines.includes(trustEmptySnapshotLine) ? untrust : [],
+    afterwards: lines.includes(trustEmptySnapshotLine) ? untrustSteps : [],
   }
 }
 
@@ -225,7 +225,7 @@ export function buildEnsembleRollbackPlan(
     const settings = lines.length > 0 ? [removeSettingsStep(node, lines)] : []
     if (!programs) return { node, before: settings, restart: isDown ? restartMemberStep(node) : undefined }
     const { version } = programs.to
-    const reads = forbidOverride(
+    const readsDataGate = forbidOverride(
       `${version} would not start, or lose what it can't read`,
       gate(
         'reads-data',
@@ -234,7 +234,7 @@ export function buildEnsembleRollbackPlan(
         patience.cluster,
       ),
     )
-    const back = step('roll-back', `Roll back ${node}`, {
+    const rollbackStep = step('roll-back', `Roll back ${node}`, {
       do: 'switch-programs',
       node,
       programs,
@@ -243,13 +243,13 @@ export function buildEnsembleRollbackPlan(
     return {
       node,
       version,
-      gates: [reads, trialStartGate([{ node, programs }], version)],
-      restart: back,
+      gates: [readsDataGate, trialStartGate([{ node, programs }], version)],
+      restart: rollbackStep,
       afterwards: settings,
     }
   })
   const names = members.map(({ node }) => node)
-  const [version, ...otherVersions] = new Set(work.map(each => each.version))
+  const [version, ...otherVersions] = new Set(work.map(item => item.version))
   return {
     ...buildCommonMemberPlanFields(options),
     runbook: 'roll-back-ensemble',

@@ -28,12 +28,12 @@ export function buildUpgradeNotes(
   { masters, agents, marathon }: ClusterFacts,
   script: PinnedUpgradeScript,
 ): readonly Note[] {
-  const already = [...masters, ...agents].filter(({ version }) => version === script.to).map(({ name }) => name)
+  const upgradedNodes = [...masters, ...agents].filter(({ version }) => version === script.to).map(({ name }) => name)
   const areMastersDone = masters.every(({ version }) => version === script.to)
   return omitFalse<Note>(
     ...buildRebootNotes(masters),
-    already.length > 0 &&
-      `Already on ${script.to}, so only checked: ${collapseNameRanges(already).join(', ')}. If you changed config.yaml since they were upgraded, install it there afterwards, with a script from ${script.to} to ${script.to}.`,
+    upgradedNodes.length > 0 &&
+      `Already on ${script.to}, so only checked: ${collapseNameRanges(upgradedNodes).join(', ')}. If you changed config.yaml since they were upgraded, install it there afterwards, with a script from ${script.to} to ${script.to}.`,
     ...(areMastersDone ? [] : buildMasterOrderNotes(masters, masters.length === 1, 'upgraded')),
     ...buildDeactivatedAgentNotes(agents, 'upgraded'),
     !areMastersDone &&
@@ -69,10 +69,10 @@ const buildRebootNotes = (masters: readonly MasterFacts[]): readonly string[] =>
 /** Returns a note that deactivated agents stay that way: Mesos remembers a drain across an agent's restart. */
 export function buildDeactivatedAgentNotes(
   agents: readonly AgentFacts[],
-  what: 'upgraded' | 'restarted',
+  verb: 'upgraded' | 'restarted',
 ): readonly string[] {
-  const output = describeDeactivatedAgents(agents)
-  return output === '' ? [] : [`Also ${what}, and left as it is: ${output}.`]
+  const agentsText = describeDeactivatedAgents(agents)
+  return agentsText === '' ? [] : [`Also ${verb}, and left as it is: ${agentsText}.`]
 }
 
 export const buildMaintenanceNotes = (agents: readonly string[] = []): readonly string[] =>
@@ -86,17 +86,17 @@ export const buildMaintenanceNotes = (agents: readonly string[] = []): readonly 
 export function buildMasterOrderNotes(
   masters: readonly MasterWithLeaderRoles[],
   isOnlyMaster: boolean,
-  what: 'upgraded' | 'restarted',
+  verb: 'upgraded' | 'restarted',
 ): readonly Note[] {
   const order = sortLeadersLast(masters)
   const leaders = order.filter(({ leads }) => leads.length > 0)
-  const failovers = leaders.map(({ name, leads }) => `${formatServiceNames(leads)} (${name})`).join(', ')
-  const outage = `There is only one master: while it is ${what}, the cluster has no ZooKeeper, no Mesos leader and no Marathon.`
-  const output = order.map(({ name, leads }) => `${name} (${describeLeaderRoles(leads)})`).join(', ')
+  const failoverText = leaders.map(({ name, leads }) => `${formatServiceNames(leads)} (${name})`).join(', ')
+  const outage = `There is only one master: while it is ${verb}, the cluster has no ZooKeeper, no Mesos leader and no Marathon.`
+  const orderText = order.map(({ name, leads }) => `${name} (${describeLeaderRoles(leads)})`).join(', ')
   return omitFalse<Note>(
-    order.length > 1 && `Order of the masters: ${output}. The order changes if other masters become leaders.`,
+    order.length > 1 && `Order of the masters: ${orderText}. The order changes if other masters become leaders.`,
     isOnlyMaster && stopNote(outage),
-    !isOnlyMaster && leaders.length > 0 && stopNote(`Expect fail-overs of a few seconds each: ${failovers}.`),
+    !isOnlyMaster && leaders.length > 0 && stopNote(`Expect fail-overs of a few seconds each: ${failoverText}.`),
   )
 }
 
@@ -171,4 +171,4 @@ export const getReleaseNotesForUpgrade = (from: string, to: string): readonly st
     )
     .map(({ text }) => text)
 
-const isOlder = (version: string, than: string): boolean => compareNamesNaturally(version, than) < 0
+const isOlder = (version: string, otherVersion: string): boolean => compareNamesNaturally(version, otherVersion) < 0

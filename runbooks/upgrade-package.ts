@@ -37,7 +37,7 @@ export function buildPackageUpgradePlan(facts: ClusterFactsWithoutAgents, upgrad
   const masters = facts.masters.map(master => master.name)
   const { frameworkId, apps } = facts.marathon
   const baseline = { frameworkId, agents: [], apps: apps.filter(app => app.id !== id) }
-  const healthy = (limit: GateTiming) =>
+  const healthyGate = (limit: GateTiming) =>
     gate('healthy', `${id} is healthy`, { ask: 'apps-settled', apps: [id], pods: [] }, limit)
   const plans = (limit: GateTiming) =>
     gate('plans', `${id} has deployed all its tasks`, { ask: 'plans-complete', app: id }, limit)
@@ -63,7 +63,7 @@ export function buildPackageUpgradePlan(facts: ClusterFactsWithoutAgents, upgrad
           patience.cluster,
         ),
         ...(hasPlans.before ? [plans(patience.cluster)] : []),
-        healthy(patience.cluster),
+        healthyGate(patience.cluster),
       ]),
       stage('backup', 'Take a backup', buildBackupSteps(upgrade.backup, patience.cluster)),
       // Never roll back automatically: the new version may already have converted its data.
@@ -77,7 +77,7 @@ export function buildPackageUpgradePlan(facts: ClusterFactsWithoutAgents, upgrad
           within: patience.agent.within,
         }),
         ...(hasPlans.after ? [plans({ ...patience.agent, within: upgrade.timeoutSeconds })] : []),
-        healthy(patience.agent),
+        healthyGate(patience.agent),
         gate('as-before', 'Other apps are as healthy as before', { ask: 'as-before', baseline }, patience.agent),
       ]),
     ),

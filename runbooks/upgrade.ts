@@ -120,12 +120,12 @@ export function buildUpgradePlan(facts: ClusterFacts, options: UpgradeOptions): 
 }
 
 /** The first checks of an upgrade, and of its rehearsal. */
-const readyForUpgradeGates = (masters: readonly NodeName[], patience: GateTiming): readonly Gate<Check>[] => [
-  ...clusterHealthyGates(masters, 'all-known', patience),
-  marathonConnectedGate('Marathon: it runs on every master, and can launch tasks', masters, patience),
-  clocksDisksAndDatabasesHealthyGate(masters, patience),
-  mastersCanStartGate('Every master can start again', masters, true, patience),
-  mastersCanLeadGate(masters, patience),
+const readyForUpgradeGates = (masters: readonly NodeName[], timing: GateTiming): readonly Gate<Check>[] => [
+  ...clusterHealthyGates(masters, 'all-known', timing),
+  marathonConnectedGate('Marathon: it runs on every master, and can launch tasks', masters, timing),
+  clocksDisksAndDatabasesHealthyGate(masters, timing),
+  mastersCanStartGate('Every master can start again', masters, true, timing),
+  mastersCanLeadGate(masters, timing),
 ]
 
 const secondBackupSteps = ({ backup: { store, encryption }, copies }: UpgradeOptions): readonly Step<Action>[] => [
@@ -135,11 +135,11 @@ const secondBackupSteps = ({ backup: { store, encryption }, copies }: UpgradeOpt
 
 export const copyBackupSteps = (
   to: readonly string[] = [],
-  which: { readonly takenBy?: PartId } = {},
+  selector: { readonly takenBy?: PartId } = {},
 ): readonly Step<Action>[] =>
   to.length === 0
     ? []
-    : [optionalStep(step('copy', `Copy it to ${to.join(', ')}`, { do: 'copy-backup', to, ...which }))]
+    : [optionalStep(step('copy', `Copy it to ${to.join(', ')}`, { do: 'copy-backup', to, ...selector }))]
 
 export interface UpgradeRehearsalOptions {
   readonly cluster: DcosPlan['cluster']
@@ -162,13 +162,13 @@ export const maxNodesAtOnce = 8
 /** Runs the preparations of an upgrade on every node, without stopping anything. */
 export function buildUpgradeRehearsalPlan(options: UpgradeRehearsalOptions): DcosPlan {
   const { cluster, masters, agents, script, store, notes, acceptsTaskLoss = false } = options
-  const rehearse = (node: NodeName) => step('rehearse', `Rehearse ${node}`, { do: 'rehearse-node', node, script })
+  const rehearsalStep = (node: NodeName) => step('rehearse', `Rehearse ${node}`, { do: 'rehearse-node', node, script })
   const target = toUpgradeTarget(script.to, script.packages)
   const lanes = [
-    ...masters.map(node => lane(node, [rehearse(node)])),
+    ...masters.map(node => lane(node, [rehearsalStep(node)])),
     ...agents.map(node =>
       lane(node, [
-        rehearse(node),
+        rehearsalStep(node),
         agentCanStartGate(node, script.to, true, singleAttempt),
         ...(acceptsTaskLoss ? [] : [rehearseTasksGate(node, target, singleAttempt)]),
       ]),

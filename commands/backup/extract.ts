@@ -54,9 +54,9 @@ ${formatExitCodeHelp({
     const { loadTrustedBackup } = await import('../../src/operations/restore/trusted-backup.ts')
     const { to, 'age-identity': identity, accept = [], reason = '' } = flags
     const risks = accept.map(what => ({ what, by: getUserName(), reason }))
-    return withCluster(flags, async main => {
-      const { backup, store } = await findStoreThatHasBackup(main, args.backup, flags.store)
-      const ctx = getContextForStore(main, store)
+    return withCluster(flags, async mainCtx => {
+      const { backup, store } = await findStoreThatHasBackup(mainCtx, args.backup, flags.store)
+      const ctx = getContextForStore(mainCtx, store)
       const { manifest } = await loadTrustedBackup(ctx, backup, risks)
       const options = { names: args.objects ?? [], to, identity, unpack: !flags['no-unpack'] }
       return this.report(await extractBackup(await ctx.store(), ctx.file.cluster.name, manifest, options))

@@ -34,23 +34,23 @@ With --all it opens every unsigned backup, and shows how it differs from the nex
     const { usageError } = await import('../../src/base/errors.ts')
     const { withCluster } = await import('../../src/cluster/open.ts')
     const { planSignAllBackups, planSignBackup } = await import('../../src/backup/sign/plan-sign.ts')
-    const wanted = { reason: flags.reason, identity: flags['age-identity'] }
+    const signOptions = { reason: flags.reason, identity: flags['age-identity'] }
     if ((args.backup === undefined) !== Boolean(flags.all))
       throw usageError('Name one backup, or use --all.', suggest`see them all:  dcosctl backup list`)
     const { getContextForStore } = await import('../../src/cluster/context/stores.ts')
-    return withCluster(flags, async opened => {
-      const ctx = getContextForStore(opened, flags.store)
+    return withCluster(flags, async mainCtx => {
+      const ctx = getContextForStore(mainCtx, flags.store)
       if (args.backup === undefined) {
         const { ensureSigningKey } = await import('../../src/backup/create/signature-notes.ts')
         const { showOrRunPlan } = await import('../../src/runs/plan-and-run.ts')
-        const plan = await planSignAllBackups(ctx, wanted, this.printNote)
+        const plan = await planSignAllBackups(ctx, signOptions, this.printNote)
         if (plan) return showOrRunPlan(this, ctx, plan, flags, () => ensureSigningKey(ctx, this.printNote))
         this.printResult('There is no intact backup without a signature.')
         return { signed: 'before' }
       }
       const { startRun } = await import('../../src/runs/start.ts')
       const { buildRunReport } = await import('../../src/runs/report.ts')
-      const plan = await planSignBackup(ctx, args.backup, wanted, this.printNote)
+      const plan = await planSignBackup(ctx, args.backup, signOptions, this.printNote)
       if (plan) return this.report(buildRunReport(await startRun(ctx, plan, flags)))
       this.printResult(`${args.backup} is already signed by a key that you trust.`)
       return { backup: args.backup, signed: 'before' }

@@ -20,9 +20,9 @@ Mesos forgets removed frameworks when its leader changes. What they left behind 
     const { withCluster } = await import('../../src/cluster/open.ts')
     const { discoverFrameworks } = await import('../../src/operations/frameworks/discover-frameworks.ts')
     const { formatFrameworkList } = await import('../../src/operations/frameworks/list-text.ts')
-    const discovered = await withCluster(flags, discoverFrameworks)
-    this.printResult(formatFrameworkList(discovered, this.hasColours()))
-    const { frameworks, agentsAway, znodes } = discovered
+    const discovery = await withCluster(flags, discoverFrameworks)
+    this.printResult(formatFrameworkList(discovery, this.hasColours()))
+    const { frameworks, agentsAway, znodes } = discovery
     return { frameworks, agentsAway, unreadable: znodes.unreadable }
   }
 }

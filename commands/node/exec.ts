@@ -53,13 +53,13 @@ The exit code is 0 if the command succeeded everywhere, else 200 plus the number
     const order = { command, as: flags.sudo ? 'root' : 'login', timeoutSeconds } as const
     return withCluster(flags, async ctx => {
       const nodes = await resolveNodeSelection(ctx, { ...flags, names: argv.map(String) })
-      const results = await execOnNodes(ctx, nodes, order, executed => {
-        if ('error' in executed || this.jsonEnabled()) return
-        this.printResult(prefixLinesWithNode(executed.node, executed.stdout))
-        writeStderr(prefixLinesWithNode(executed.node, executed.stderr))
+      const results = await execOnNodes(ctx, nodes, order, result => {
+        if ('error' in result || this.jsonEnabled()) return
+        this.printResult(prefixLinesWithNode(result.node, result.stdout))
+        writeStderr(prefixLinesWithNode(result.node, result.stderr))
       })
-      const output = formatExecFailures(results)
-      if (output) writeStderr(`${output}\n`)
+      const failureText = formatExecFailures(results)
+      if (failureText) writeStderr(`${failureText}\n`)
       const failed = results.filter(hasExecFailed).length
       process.exitCode = exitCodeForFailedNodes(failed)
       return { failed, nodes: results }

@@ -50,15 +50,15 @@ export default class NodeLogs extends BaseCommand {
     return withCluster(flags, async ctx => {
       const nodes = await resolveNodeSelection(ctx, { ...flags, names: argv.map(String) })
       const entries: import('../../src/operations/nodes/systemd-journal.ts').SystemdJournalEntry[] = []
-      let actual = 0
-      const journals = createMergedJournalReader(
+      let entryCount = 0
+      const reader = createMergedJournalReader(
         ctx,
         { nodes, unit: flags.unit, since },
         {
-          entries: fresh => {
-            actual += fresh.length
+          entries: newEntries => {
+            entryCount += newEntries.length
             // Print entries one by one: joined, they could exceed the maximum string length.
-            for (const entry of fresh) {
+            for (const entry of newEntries) {
               if (flags.json) entries.push(entry)
               else this.printResult(formatJournalEntry(entry))
             }
@@ -67,14 +67,14 @@ export default class NodeLogs extends BaseCommand {
         },
       )
       const readerGone = watchForWriteFailure(process.stdout)
-      do await journals.read(flags.follow)
+      do await reader.read(flags.follow)
       while (flags.follow && (await wait(1000, true)) && !readerGone.aborted)
-      if (actual === 0)
+      if (entryCount === 0)
         this.printNote(
           `No entries of ${flags.unit} within ${flags.since}. Is it the name of a unit, and is --since long enough?`,
         )
-      process.exitCode = exitCodeForFailedNodes(journals.silent.length)
-      return { entries, failed: journals.silent }
+      process.exitCode = exitCodeForFailedNodes(reader.silent.length)
+      return { entries, failed: reader.silent }
     })
   }
 }

@@ -29,9 +29,9 @@ If the folder is lost, release the lock instead:  dcosctl run abandon RUN --lost
     const { confirmByTypingName } = await import('../../src/runs/confirm.ts')
     return withCluster(flags, async ctx => {
       const { name } = ctx.file.cluster
-      const known = await loadRun(name, args.run)
+      const localRun = await loadRun(name, args.run)
       await confirmByTypingName(name, `Adopting run ${args.run}`, flags.confirm)
-      return reportRun(this, ctx, await adoptRun(ctx, known, flags))
+      return reportRun(this, ctx, await adoptRun(ctx, localRun, flags))
     })
   }
 }

@@ -22,9 +22,9 @@ export default class RunHold extends BaseCommand {
     const { loadRunFromFlags } = await import('../../src/runs/find-run.ts')
     const { journalOperatorDecision } = await import('../../src/runs/record-decision.ts')
     const { createHoldNodeEvent } = await import('../../src/engine/operator-decisions.ts')
-    const known = await loadRunFromFlags(flags, args.run)
-    const event = await journalOperatorDecision(known, (state, by) =>
-      createHoldNodeEvent(state, args.node, by, flags.reason),
+    const localRun = await loadRunFromFlags(flags, args.run)
+    const event = await journalOperatorDecision(localRun, (state, operator) =>
+      createHoldNodeEvent(state, args.node, operator, flags.reason),
     )
     this.printResult(
       [
@@ -32,6 +32,6 @@ export default class RunHold extends BaseCommand {
         suggest`When it is ready:  dcosctl run release ${args.node}`,
       ].join('\n'),
     )
-    return { run: known.run, ...event }
+    return { run: localRun.run, ...event }
   }
 }

@@ -14,14 +14,14 @@ export default class RunList extends BaseCommand {
     const { listRuns, getRunsFolder } = await import('../../src/engine/runs.ts')
     return withCluster(flags, async ctx => {
       const { cluster } = ctx.file
-      const listed = await listRuns(getRunsFolder(process.env, cluster.name))
-      const runs = toRunTableRows(listed)
-      const lock = await describeLockForRunList(ctx, listed)
-      const own =
+      const listedRuns = await listRuns(getRunsFolder(process.env, cluster.name))
+      const runs = toRunTableRows(listedRuns)
+      const lock = await describeLockForRunList(ctx, listedRuns)
+      const runsText =
         runs.length > 0
           ? formatRunTable(runs, this.hasColours())
           : `No run of ${cluster.name} was started on this host.`
-      this.printResult([own, ...lock.text].join('\n'))
+      this.printResult([runsText, ...lock.text].join('\n'))
       return { cluster, runs, lock: lock.json }
     })
   }

@@ -19,10 +19,10 @@ export default class RunLog extends BaseCommand {
     const records = await readJournal(folder)
     const printer = createLogRenderer(text => this.printResult(text))
     for (const { at, event } of records) printer.emit({ ...event, at })
-    const answers = records.map(record => ({
+    const jsonRecords = records.map(record => ({
       ...record,
       event: 'plan' in record.event ? { ...record.event, plan: toPlanJson(record.event.plan) } : record.event,
     }))
-    return { run, records: answers }
+    return { run, records: jsonRecords }
   }
 }

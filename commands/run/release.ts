@@ -17,7 +17,9 @@ export default class RunRelease extends BaseCommand {
     const { journalOperatorDecision } = await import('../../src/runs/record-decision.ts')
     const { createReleaseNodeHoldEvent } = await import('../../src/engine/operator-decisions.ts')
     const known = await loadRunFromFlags(flags, args.run)
-    const event = await journalOperatorDecision(known, (state, by) => createReleaseNodeHoldEvent(state, args.node, by))
+    const event = await journalOperatorDecision(known, (state, operator) =>
+      createReleaseNodeHoldEvent(state, args.node, operator),
+    )
     this.printResult(suggest`${args.node} is no longer on hold. Continue with:  dcosctl run resume`)
     return { run: known.run, ...event }
   }

@@ -19,9 +19,9 @@ export default class RunReport extends BaseCommand {
     const { findRunToReport, buildRunHtmlReport } = await import('../../src/runs/html-report.ts')
     const { writeHtmlFile } = await import('../../src/base/files/html-file.ts')
     const { cluster } = await loadConfig(flags)
-    const known = await findRunToReport(cluster.name, args.run)
-    await writeHtmlFile(flags.html, await buildRunHtmlReport(known))
-    this.printResult(`Wrote the report of run ${known.run} to ${flags.html}.`)
-    return { run: known.run, file: flags.html }
+    const localRun = await findRunToReport(cluster.name, args.run)
+    await writeHtmlFile(flags.html, await buildRunHtmlReport(localRun))
+    this.printResult(`Wrote the report of run ${localRun.run} to ${flags.html}.`)
+    return { run: localRun.run, file: flags.html }
   }
 }

@@ -32,12 +32,12 @@ export default class RunResolve extends BaseCommand {
     const { journalOperatorDecision, createValidatedResolveStepEvent } = await import(
       '../../src/runs/record-decision.ts'
     )
-    const known = await loadRunFromFlags(flags, args.run)
-    const event = await journalOperatorDecision(known, (state, by) =>
-      createValidatedResolveStepEvent(state, args.part, flags.as, by, flags.reason),
+    const localRun = await loadRunFromFlags(flags, args.run)
+    const event = await journalOperatorDecision(localRun, (state, operator) =>
+      createValidatedResolveStepEvent(state, args.part, flags.as, operator, flags.reason),
     )
-    const recorded = { done: 'is done', 'not-done': 'is not done', repair: 'will be repaired' }[flags.as]
-    this.printResult(suggest`Recorded: ${args.part} ${recorded}. Continue with:  dcosctl run resume`)
-    return { run: known.run, ...event }
+    const outcomeText = { done: 'is done', 'not-done': 'is not done', repair: 'will be repaired' }[flags.as]
+    this.printResult(suggest`Recorded: ${args.part} ${outcomeText}. Continue with:  dcosctl run resume`)
+    return { run: localRun.run, ...event }
   }
 }

@@ -38,12 +38,12 @@ export default class RunResume extends DiagnosingCommand {
     const { reportRun } = await import('../../src/runs/plan-and-run.ts')
     const { createGateOverrideByCurrentUser } = await import('../../src/runs/record-decision.ts')
     return withCluster(flags, async ctx => {
-      const known = await loadRun(ctx.file.cluster.name, await pickRunToContinue(ctx, args.run))
+      const localRun = await loadRun(ctx.file.cluster.name, await pickRunToContinue(ctx, args.run))
       const answer =
         flags.override && flags.reason
-          ? [createGateOverrideByCurrentUser(known.state, flags.override, flags.reason)]
+          ? [createGateOverrideByCurrentUser(localRun.state, flags.override, flags.reason)]
           : []
-      return reportRun(this, ctx, await offerRepairAndResume(ctx, await resumeRun(ctx, known, answer, flags), flags))
+      return reportRun(this, ctx, await offerRepairAndResume(ctx, await resumeRun(ctx, localRun, answer, flags), flags))
     })
   }
 }

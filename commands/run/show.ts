@@ -14,9 +14,9 @@ export default class RunShow extends BaseCommand {
     const { loadRunFromFlags } = await import('../../src/runs/find-run.ts')
     const { toRunJson, formatRunDetails } = await import('../../src/runs/report.ts')
     const { describeLocalRunProgress } = await import('../../src/runs/local-progress.ts')
-    const known = await loadRunFromFlags(flags, args.run)
-    const progress = await describeLocalRunProgress(known)
-    this.printResult(formatRunDetails(known, progress))
-    return { ...toRunJson(known), ...(progress === undefined ? {} : { progress }) }
+    const localRun = await loadRunFromFlags(flags, args.run)
+    const progress = await describeLocalRunProgress(localRun)
+    this.printResult(formatRunDetails(localRun, progress))
+    return { ...toRunJson(localRun), ...(progress === undefined ? {} : { progress }) }
   }
 }

@@ -100,7 +100,7 @@ ${runExitCodesHelp}`
     const { retryAfterReleasingStaleLock } = await import('../../src/runs/stale-locks.ts')
     const { assertValidRecipients } = await import('../../src/cluster/config/age-recipient.ts')
 
-    const saved =
+    const savedPlan =
       args.planfile && (await readSavedPlanForCommand(args.planfile, 'upgrade', listExplicitFlags(flags, metadata)))
     return withCluster(flags, async ctx => {
       if (flags['script-url'] !== undefined) assertClusterHasFeature(ctx.file, 'dcos', '--script-url')
@@ -117,8 +117,8 @@ ${runExitCodesHelp}`
         if (report.error) this.printResult(report.text)
         return this.report(report)
       }
-      const plan = saved
-        ? await replanAndCompare(ctx, saved, options.installCommand)
+      const plan = savedPlan
+        ? await replanAndCompare(ctx, savedPlan, options.installCommand)
         : await strategy.planUpgrade(ctx, options, whoami().user)
       const hasWork = plan.estimates?.some(({ nodes }) => nodes > 0)
       if (flags.plan && hasWork && !this.jsonEnabled())

@@ -80,25 +80,25 @@ export function recordDebugLog(write: Sink): () => void {
 const show: Sink = line => (screens.at(-1) ?? writeStderr)(line)
 
 /**
- * Sends debug lines to `print` instead of stderr, so that they don't corrupt a progress display. Returns a function
+ * Sends debug lines to `sink` instead of stderr, so that they don't corrupt a progress display. Returns a function
  * that undoes this.
  */
-export function divertDebugLines(print: Sink): () => void {
-  if (canRedrawTerminal(process.stderr)) screens.push(print)
+export function divertDebugLines(sink: Sink): () => void {
+  if (canRedrawTerminal(process.stderr)) screens.push(sink)
   return () => {
-    if (screens.includes(print)) screens.splice(screens.indexOf(print), 1)
+    if (screens.includes(sink)) screens.splice(screens.indexOf(sink), 1)
   }
 }
 
 /** Buffers debug lines until `take` returns them or `release` prints them. */
 export function bufferDebugLines(): { take(): string; release(): void } {
-  const held: string[] = []
-  const end = divertDebugLines(line => keepNewest(held, line))
+  const heldLines: string[] = []
+  const end = divertDebugLines(line => keepNewest(heldLines, line))
   return {
-    take: () => held.splice(0).join(''),
+    take: () => heldLines.splice(0).join(''),
     release() {
       end()
-      for (const line of held.splice(0)) show(line)
+      for (const line of heldLines.splice(0)) show(line)
     },
   }
 }

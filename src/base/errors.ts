@@ -125,13 +125,13 @@ export const truncateMessage = (text: string): string =>
 export function errorMessage(error: unknown): string {
   const messages: string[] = []
   for (
-    let at: unknown = error;
-    at !== undefined && messages.length < 5;
-    at = at instanceof Error ? at.cause : undefined
+    let cause: unknown = error;
+    cause !== undefined && messages.length < 5;
+    cause = cause instanceof Error ? cause.cause : undefined
   ) {
     // Join the lines, so that multi-line node output can't pose as our own advice.
-    const message = joinLines((at instanceof Error ? at.message || at.name : String(at)).trim(), '; ')
-    if (message && !messages.some(output => output.includes(message))) messages.push(message)
+    const message = joinLines((cause instanceof Error ? cause.message || cause.name : String(cause)).trim(), '; ')
+    if (message && !messages.some(seenMessage => seenMessage.includes(message))) messages.push(message)
   }
   return truncateMessage(messages.join(': '))
 }
@@ -143,8 +143,8 @@ export const hasErrorCode = (error: unknown, ...codes: readonly string[]): boole
 const isNoSuchFile = (error: unknown): boolean => hasErrorCode(error, 'ENOENT', 'ENOTDIR')
 
 /** Returns the promise's result, or undefined if it rejects with an error that `isMissing` accepts. */
-export const ignoreMissing = <T>(pending: Promise<T>, isMissing = isNoSuchFile): Promise<T | undefined> =>
-  pending.catch((error: unknown) => {
+export const ignoreMissing = <T>(promise: Promise<T>, isMissing = isNoSuchFile): Promise<T | undefined> =>
+  promise.catch((error: unknown) => {
     if (isMissing(error)) return undefined
     throw error
   })

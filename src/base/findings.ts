@@ -3,8 +3,8 @@
 const severities = ['note', 'warning', 'error'] as const
 export type Severity = (typeof severities)[number]
 
-export const isSeverityAtLeast = (severity: Severity, least: Severity): boolean =>
-  severities.indexOf(severity) >= severities.indexOf(least)
+export const isSeverityAtLeast = (severity: Severity, minimum: Severity): boolean =>
+  severities.indexOf(severity) >= severities.indexOf(minimum)
 
 /** A sort comparator that puts the highest severity first. */
 export const compareWorstFirst = (a: Severity, b: Severity): number => severities.indexOf(b) - severities.indexOf(a)
@@ -21,8 +21,8 @@ interface DetailedProblem {
 export type NodeCheckProblem = string | DetailedProblem | undefined
 
 /** Returns a warning for a value that a node could not report, since the node may then be unhealthy. */
-export const notMeasuredWarning = (what: string): DetailedProblem => ({
-  says: `can't tell ${what}`,
+export const notMeasuredWarning = (subject: string): DetailedProblem => ({
+  says: `can't tell ${subject}`,
   severity: 'warning',
   isUnknown: true,
 })

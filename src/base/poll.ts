@@ -8,15 +8,15 @@ import { setTimeout as pause } from 'node:timers/promises'
 export async function pollUntil<T>(
   timeoutSeconds: number,
   query: () => Promise<T>,
-  isDone: (answer: T) => boolean,
-  onRetry: (answer: T, secondsLeft: number) => void = () => {},
+  isDone: (result: T) => boolean,
+  onRetry: (result: T, secondsLeft: number) => void = () => {},
 ): Promise<T> {
-  const until = performance.now() + timeoutSeconds * 1000
+  const deadline = performance.now() + timeoutSeconds * 1000
   for (;;) {
-    const answer = await query()
-    const left = until - performance.now()
-    if (isDone(answer) || left < 0) return answer
-    onRetry(answer, Math.ceil(left / 1000))
+    const result = await query()
+    const remainingMs = deadline - performance.now()
+    if (isDone(result) || remainingMs < 0) return result
+    onRetry(result, Math.ceil(remainingMs / 1000))
     await pause(1000)
   }
 }

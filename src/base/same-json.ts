@@ -40,9 +40,10 @@ export function isSameJsonIgnoringDefaults(
   name = '',
 ): boolean {
   if (isEmpty(a) && isEmpty(b)) return true
-  const own = (Object.hasOwn(defaults, name) && defaults[name]) || []
-  if (own === 'user-defined') return hashJson(a ?? null) === hashJson(b ?? null)
-  if (isEmpty(a) || isEmpty(b)) return own.some(value => isSameJsonIgnoringDefaults(value, isEmpty(a) ? b : a, {}))
+  const fieldDefaults = (Object.hasOwn(defaults, name) && defaults[name]) || []
+  if (fieldDefaults === 'user-defined') return hashJson(a ?? null) === hashJson(b ?? null)
+  if (isEmpty(a) || isEmpty(b))
+    return fieldDefaults.some(value => isSameJsonIgnoringDefaults(value, isEmpty(a) ? b : a, {}))
   if (Array.isArray(a) && Array.isArray(b))
     return a.length === b.length && a.every((value, index) => isSameJsonIgnoringDefaults(value, b[index], defaults))
   if (isObject(a) && isObject(b)) {
@@ -66,5 +67,5 @@ export function sortJsonKeys(value: Json): Json {
   if (Array.isArray(value)) return value.map(sortJsonKeys)
   if (!isObject(value)) return value
   const fields = Object.entries(value).toSorted(([a], [b]) => (a < b ? -1 : 1))
-  return Object.fromEntries(fields.map(([key, inner]) => [key, sortJsonKeys(inner)]))
+  return Object.fromEntries(fields.map(([key, fieldValue]) => [key, sortJsonKeys(fieldValue)]))
 }

@@ -8,10 +8,10 @@ export function withTimeLimit<T>(
   onLateResult: (value: T) => void = () => {},
 ): Promise<T> {
   const { promise: result, resolve, reject } = Promise.withResolvers<T>()
-  let over = false
+  let hasTimedOut = false
   const timer = setTimeout(
     () => {
-      over = true
+      hasTimedOut = true
       reject(createTimeoutError())
     },
     Math.max(0, timeoutMs),
@@ -19,7 +19,7 @@ export function withTimeLimit<T>(
   promise.then(
     value => {
       clearTimeout(timer)
-      if (over) onLateResult(value)
+      if (hasTimedOut) onLateResult(value)
       else resolve(value)
     },
     (error: unknown) => {

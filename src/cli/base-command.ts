@@ -34,8 +34,8 @@ export const formatExitCodeHelp = (codes: Partial<Record<ErrorCode, string>>): s
  * Returns true if `--verbose` or DCOSCTL_DEBUG is set. Ignores arguments after `--`, which belong to another program.
  */
 function asksForVerbose(argv: readonly string[], { DCOSCTL_DEBUG: debug = '' }: NodeJS.ProcessEnv): boolean {
-  const own = argv.includes('--') ? argv.slice(0, argv.indexOf('--')) : argv
-  return own.includes('--verbose') || !['', '0', 'false'].includes(debug)
+  const ownArgs = argv.includes('--') ? argv.slice(0, argv.indexOf('--')) : argv
+  return ownArgs.includes('--verbose') || !['', '0', 'false'].includes(debug)
 }
 
 type ParsedValues = Record<string, unknown>
@@ -43,7 +43,7 @@ type ParsedValues = Record<string, unknown>
 /** A suggested command has `…` where only the operator knows the value. */
 function refusePlaceholders(flags: ParsedValues): void {
   const unchanged = Object.entries(flags)
-    .filter(([, value]) => [value].flat().some(each => each === '…' || each === 'SHA256:…'))
+    .filter(([, value]) => [value].flat().some(item => item === '…' || item === 'SHA256:…'))
     .map(([name]) => `--${name}`)
   if (unchanged.length > 0) throw usageError(`Put your own value in place of … after ${unchanged.join(' and ')}.`)
 }
@@ -81,15 +81,15 @@ export abstract class BaseCommand extends Command {
     options?: Interfaces.Input<F, B, A>,
     argv?: string[],
   ): Promise<Interfaces.ParserOutput<F, B, A>> {
-    const parsed = await super.parse(options, argv)
+    const parseResult = await super.parse(options, argv)
     const { id = '', needs } = this.ctor as typeof BaseCommand
-    Object.assign(parsed.flags, {
+    Object.assign(parseResult.flags, {
       [requiredClusterFeatureKey]: { command: `dcosctl ${id.replaceAll(':', ' ')}`, needs },
     })
-    refusePlaceholders(parsed.flags)
-    const { config } = parsed.flags as ParsedValues
+    refusePlaceholders(parseResult.flags)
+    const { config } = parseResult.flags as ParsedValues
     setSuggestedConfig(typeof config === 'string' ? config : undefined)
-    return parsed
+    return parseResult
   }
 
   protected override async finally(): Promise<void> {
@@ -152,15 +152,15 @@ export abstract class BaseCommand extends Command {
     const { askForMissingFlags, buildWholeCommand, forbidsQuestions } = await import('./missing-flags.ts')
     if (!process.stdin.isTTY || !process.stderr.isTTY || forbidsQuestions(this.argv)) {
       this.#fail(refusal)
-      const whole = buildWholeCommand([...this.ctor.id.split(':'), ...this.argv], refusal.missingFlags)
-      return this.printNote(`The whole command:\n  ${whole}`)
+      const wholeCommand = buildWholeCommand([...this.ctor.id.split(':'), ...this.argv], refusal.missingFlags)
+      return this.printNote(`The whole command:\n  ${wholeCommand}`)
     }
     const { promptUser } = await import('./prompt-user.ts')
     writeStderr(formatRefusalAsQuestion(refusal, process.stderr.columns || 80))
-    const added = await askForMissingFlags(this.argv, refusal.missingFlags, promptUser)
-    if (!added)
+    const addedArgs = await askForMissingFlags(this.argv, refusal.missingFlags, promptUser)
+    if (!addedArgs)
       return this.#fail(new DcosctlError(refusal.code, { what: 'You did not go on.', state: 'Nothing was changed.' }))
-    this.argv = [...this.argv, ...added]
+    this.argv = [...this.argv, ...addedArgs]
     await this.run().catch(error => this.catch(error))
   }
 

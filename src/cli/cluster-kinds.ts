@@ -19,31 +19,34 @@ export interface FlagsWithRequiredClusterFeature {
   readonly [requiredClusterFeatureKey]?: { readonly command: string; readonly needs: ClusterFeature | undefined }
 }
 
-export const formatClusterKindsWithFeature = (needs: ClusterFeature | undefined): string =>
-  [...new Set(listClusterKindsWithFeature(needs).map(({ plural }) => plural))].join(' and ') +
-  (needs === 'shell' || needs === 'member-hosts' ? ', over SSH' : '')
+export const formatClusterKindsWithFeature = (feature: ClusterFeature | undefined): string =>
+  [...new Set(listClusterKindsWithFeature(feature).map(({ plural }) => plural))].join(' and ') +
+  (feature === 'shell' || feature === 'member-hosts' ? ', over SSH' : '')
 
-/** @param what the command or flag that needs the shell */
-export const shellRequiredError = (cluster: string, what: string, ...next: readonly Suggestion[]): DcosctlError =>
-  usageError(`${what} needs a shell on the servers, and ${cluster} is reached by its connection string alone.`, ...next)
+/** @param subject the command or flag that needs the shell */
+export const shellRequiredError = (cluster: string, subject: string, ...next: readonly Suggestion[]): DcosctlError =>
+  usageError(
+    `${subject} needs a shell on the servers, and ${cluster} is reached by its connection string alone.`,
+    ...next,
+  )
 
 /**
  * Throws unless this kind of cluster has the feature.
- * @param what the command or flag that needs the feature
+ * @param subject the command or flag that needs the feature
  * @param withoutShell what to do instead, if the feature is a shell
  * @throws DcosctlError USAGE
  */
 export function assertClusterHasFeature(
   file: HasClusterKind & { readonly cluster: { readonly name: string } },
-  needs: ClusterFeature | undefined,
-  what: string,
+  feature: ClusterFeature | undefined,
+  subject: string,
   ...withoutShell: readonly Suggestion[]
 ): void {
   const kind = getClusterKindLabelsAndFeatures(file)
-  if (listClusterKindsWithFeature(needs).includes(kind)) return
-  if (needs === 'shell' || (needs === 'member-hosts' && kind.features.includes('plain-zookeeper')))
-    throw shellRequiredError(file.cluster.name, what, ...withoutShell)
+  if (listClusterKindsWithFeature(feature).includes(kind)) return
+  if (feature === 'shell' || (feature === 'member-hosts' && kind.features.includes('plain-zookeeper')))
+    throw shellRequiredError(file.cluster.name, subject, ...withoutShell)
   throw usageError(
-    `${what} is for ${formatClusterKindsWithFeature(needs)}, and ${file.cluster.name} is ${kind.singular}.`,
+    `${subject} is for ${formatClusterKindsWithFeature(feature)}, and ${file.cluster.name} is ${kind.singular}.`,
   )
 }

@@ -11,14 +11,14 @@ export function buildCompletionScript(
   commands: readonly CommandWords[],
   checks: readonly string[],
 ): string {
-  const after = new Map<string, Set<string>>()
-  const add = (path: string, word: string) => after.set(path, (after.get(path) ?? new Set()).add(word))
+  const nextWords = new Map<string, Set<string>>()
+  const add = (path: string, word: string) => nextWords.set(path, (nextWords.get(path) ?? new Set()).add(word))
   for (const { words, flags } of commands) {
     for (const [index, word] of words.entries()) add(words.slice(0, index).join(' '), word)
     for (const flag of flags) add(words.join(' '), `--${flag}`)
   }
   for (const check of checks) add('check', check)
-  return shell === 'fish' ? buildFishScript(after) : buildBashScript(after, shell === 'zsh')
+  return shell === 'fish' ? buildFishScript(nextWords) : buildBashScript(nextWords, shell === 'zsh')
 }
 
 /** Maps the words typed so far to the words that may follow. */
@@ -26,14 +26,14 @@ type NextWords = ReadonlyMap<string, ReadonlySet<string>>
 
 const toWordList = (words: Iterable<string>): string => [...words].toSorted().join(' ')
 
-function buildFishScript(after: NextWords): string {
+function buildFishScript(nextWords: NextWords): string {
   const list = (name: string, items: readonly string[]) => `set -g __dcosctl_${name} '${items.join("' '")}'`
-  const tables = [list('paths', [...after.keys()]), list('words', [...after.values()].map(toWordList))]
+  const tables = [list('paths', [...nextWords.keys()]), list('words', [...nextWords.values()].map(toWordList))]
   return [...tables, readScript(import.meta, 'completion.fish')].join('\n')
 }
 
-function buildBashScript(after: NextWords, isZsh: boolean): string {
-  const table = [...after].map(([path, words]) => `|${path}=${toWordList(words)}`).join('')
+function buildBashScript(nextWords: NextWords, isZsh: boolean): string {
+  const table = [...nextWords].map(([path, words]) => `|${path}=${toWordList(words)}`).join('')
   const script = withVariables(readScript(import.meta, 'completion.bash'), { _dcosctl_words: table })
   return isZsh ? `autoload -U +X bashcompinit && bashcompinit\n${script}` : script
 }

@@ -4,13 +4,13 @@ import { type DcosctlError, usageError } from '../base/errors.ts'
 import { type Suggestion, suggest } from '../base/text/suggestion.ts'
 
 /** Returns the known word with the smallest edit distance, or undefined if none is close. A swap counts as one edit. */
-export function findClosestWord(typed: string, known: readonly string[]): string | undefined {
-  const most = Math.max(1, Math.floor(typed.length / 3))
-  const near = known
-    .filter(word => Math.abs(word.length - typed.length) <= most)
-    .map(word => ({ word, changes: editDistance(typed, word) }))
-    .filter(({ changes }) => changes <= most)
-  return near.toSorted((a, b) => a.changes - b.changes)[0]?.word
+export function findClosestWord(input: string, knownWords: readonly string[]): string | undefined {
+  const maxDistance = Math.max(1, Math.floor(input.length / 3))
+  const candidates = knownWords
+    .filter(word => Math.abs(word.length - input.length) <= maxDistance)
+    .map(word => ({ word, changes: editDistance(input, word) }))
+    .filter(({ changes }) => changes <= maxDistance)
+  return candidates.toSorted((a, b) => a.changes - b.changes)[0]?.word
 }
 
 /**
@@ -18,29 +18,29 @@ export function findClosestWord(typed: string, known: readonly string[]): string
  * distance).
  */
 function editDistance(a: string, b: string): number {
-  let before: readonly number[] = []
+  let previousRow: readonly number[] = []
   let row: readonly number[] = Array.from({ length: b.length + 1 }, (_, index) => index)
   for (let i = 1; i <= a.length; i++) {
-    const next = [i]
+    const nextRow = [i]
     for (let j = 1; j <= b.length; j++) {
-      const [left = 0, above = 0, diagonal = 0] = [next[j - 1], row[j], row[j - 1]]
-      const swapped = i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1]
+      const [left = 0, above = 0, diagonal = 0] = [nextRow[j - 1], row[j], row[j - 1]]
+      const isSwapped = i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1]
       const distance = Math.min(left + 1, above + 1, diagonal + (a[i - 1] === b[j - 1] ? 0 : 1))
-      next.push(swapped ? Math.min(distance, (before[j - 2] ?? 0) + 1) : distance)
+      nextRow.push(isSwapped ? Math.min(distance, (previousRow[j - 2] ?? 0) + 1) : distance)
     }
-    before = row
-    row = next
+    previousRow = row
+    row = nextRow
   }
   return row[b.length] ?? 0
 }
 
 /** Creates the error for an unknown command. `ids` are oclif command ids, such as `backup:list`. */
-export function unknownCommandError(typed: readonly string[], ids: readonly string[]): DcosctlError {
+export function unknownCommandError(typedWords: readonly string[], ids: readonly string[]): DcosctlError {
   const topics = ids.flatMap(id => id.split(':').map((_, index, words) => words.slice(0, index + 1).join(' ')))
-  const meant = findClosestWord(typed.join(' '), [...new Set(topics)])
+  const closestCommand = findClosestWord(typedWords.join(' '), [...new Set(topics)])
   return usageError(
-    `There is no command "${typed.join(' ')}".`,
-    ...(meant === undefined ? [] : [suggest`did you mean this?  dcosctl ${meant.split(' ')}`]),
+    `There is no command "${typedWords.join(' ')}".`,
+    ...(closestCommand === undefined ? [] : [suggest`did you mean this?  dcosctl ${closestCommand.split(' ')}`]),
     suggest`see all commands:  dcosctl --help`,
   )
 }
@@ -63,23 +63,23 @@ interface CommandInfo {
 /** Rewords oclif's errors about unknown or missing flags and extra arguments. Returns undefined for other errors. */
 export function toMistypedInputError(error: Error, { id, flags, ids }: CommandInfo): DcosctlError | undefined {
   const help = suggest`see:  dcosctl ${id.split(':')} --help`
-  const usage = (what: string, ...next: readonly Suggestion[]) => usageError(what, ...next, help)
+  const usage = (message: string, ...suggestions: readonly Suggestion[]) => usageError(message, ...suggestions, help)
   // Recognize the errors by their messages, because bundling renames classes.
   if ('flags' in error && Array.isArray(error.flags) && error.message.startsWith('Nonexistent flag')) {
-    const unknown = error.flags.map(String)
-    const known = flags.map(flag => `--${flag}`)
-    const meant = unknown.flatMap(
-      flag => findClosestWord(flagSynonyms.get(flag.replace(/=.*/, '')) ?? flag, known) ?? [],
+    const unknownFlags = error.flags.map(String)
+    const knownFlags = flags.map(flag => `--${flag}`)
+    const closestFlags = unknownFlags.flatMap(
+      flag => findClosestWord(flagSynonyms.get(flag.replace(/=.*/, '')) ?? flag, knownFlags) ?? [],
     )
-    const next = meant.length === 0 ? [] : [`did you mean ${meant.join(' and ')}?`]
-    return usage(`Unknown flag: ${unknown.join(', ')}.`, ...next)
+    const suggestions = closestFlags.length === 0 ? [] : [`did you mean ${closestFlags.join(' and ')}?`]
+    return usage(`Unknown flag: ${unknownFlags.join(', ')}.`, ...suggestions)
   }
   if ('args' in error && Array.isArray(error.args) && error.message.startsWith('Unexpected argument')) {
-    const surplus = error.args.map(String)
-    const hasCommands = ids.some(other => other.startsWith(`${id}:`))
+    const extraArgs = error.args.map(String)
+    const hasCommands = ids.some(otherId => otherId.startsWith(`${id}:`))
     return hasCommands
-      ? unknownCommandError([...id.split(':'), ...surplus], ids)
-      : usage(`Unexpected argument: ${surplus.join(' ')}.`)
+      ? unknownCommandError([...id.split(':'), ...extraArgs], ids)
+      : usage(`Unexpected argument: ${extraArgs.join(' ')}.`)
   }
   const missing = [...error.message.matchAll(/Missing required flag ([a-z-]+)/g)].map(([, flag]) => `--${flag}`)
   return 'oclif' in error && missing.length > 0 ? usage(`This command needs ${missing.join(' and ')}.`) : undefined

@@ -38,8 +38,8 @@ export default class DcosctlHelp extends Help {
     const sections = Object.entries(commandsByJob).map(([job, commands]) =>
       [job, ...Object.entries(commands).map(([name, summary]) => `  ${name.padEnd(12)}${summary}`)].join('\n'),
     )
-    const more = 'Flags, examples and subcommands:  dcosctl COMMAND --help'
-    this.log([this.config.pjson.description, ...sections, more].join('\n\n'))
+    const footer = 'Flags, examples and subcommands:  dcosctl COMMAND --help'
+    this.log([this.config.pjson.description, ...sections, footer].join('\n\n'))
   }
 
   protected override formatCommand(command: Command.Loadable): string {
@@ -49,10 +49,10 @@ export default class DcosctlHelp extends Help {
 
   /** Rewraps the usage line. oclif wraps it before inserting the command's name, so a long name overflows. */
   #fit(usage: string): string {
-    const [first = '', ...rest] = usage.split('\n')
-    if (first.length <= this.opts.maxWidth) return usage
-    const end = first.lastIndexOf(' [', this.opts.maxWidth)
-    const others = [first.slice(end), ...rest].map(line => line.trim()).join(' ')
-    return `${first.slice(0, end)}\n${this.indent(this.wrap(others, 4), 4)}`
+    const [firstLine = '', ...otherLines] = usage.split('\n')
+    if (firstLine.length <= this.opts.maxWidth) return usage
+    const end = firstLine.lastIndexOf(' [', this.opts.maxWidth)
+    const overflowText = [firstLine.slice(end), ...otherLines].map(line => line.trim()).join(' ')
+    return `${firstLine.slice(0, end)}\n${this.indent(this.wrap(overflowText, 4), 4)}`
   }
 }

@@ -8,15 +8,15 @@ const hasFlag = (argv: readonly string[], name: string): boolean =>
   argv.some(word => word === `--${name}` || word.startsWith(`--${name}=`))
 
 /** An acceptance needs a reason, and a command has only one. */
-const withReason = (argv: readonly string[], missing: readonly MissingFlag[]): readonly MissingFlag[] =>
-  missing.some(({ name }) => name === 'accept') && !hasFlag(argv, 'reason')
-    ? [...missing, { name: 'reason', value: '…', question: 'Your reason, for the journal' }]
-    : missing
+const withReason = (argv: readonly string[], missingFlags: readonly MissingFlag[]): readonly MissingFlag[] =>
+  missingFlags.some(({ name }) => name === 'accept') && !hasFlag(argv, 'reason')
+    ? [...missingFlags, { name: 'reason', value: '…', question: 'Your reason, for the journal' }]
+    : missingFlags
 
-/** @param typed the command's name and arguments */
-export function buildWholeCommand(typed: readonly string[], missing: readonly MissingFlag[]): ShellCommand {
-  const withoutSecrets = typed.map(word => word.replace(/\w+:\/\/\S*/g, redactUrl))
-  return shell`dcosctl ${withoutSecrets} ${withReason(typed, missing).map(({ name, value }) => [`--${name}`, value])}`
+/** @param typedArgs the command's name and arguments */
+export function buildWholeCommand(typedArgs: readonly string[], missingFlags: readonly MissingFlag[]): ShellCommand {
+  const withoutSecrets = typedArgs.map(word => word.replace(/\w+:\/\/\S*/g, redactUrl))
+  return shell`dcosctl ${withoutSecrets} ${withReason(typedArgs, missingFlags).map(({ name, value }) => [`--${name}`, value])}`
 }
 
 /** With these flags, the operator has said that nobody is to be asked. */
@@ -26,14 +26,14 @@ export const forbidsQuestions = (argv: readonly string[]): boolean =>
 /** Returns the arguments to add, or undefined as soon as the operator declines one. */
 export async function askForMissingFlags(
   argv: readonly string[],
-  missing: readonly MissingFlag[],
+  missingFlags: readonly MissingFlag[],
   prompt: (question: string) => Promise<string | undefined>,
 ): Promise<readonly string[] | undefined> {
-  const added: string[] = []
-  for (const { name, value, question } of withReason(argv, missing)) {
+  const addedArgs: string[] = []
+  for (const { name, value, question } of withReason(argv, missingFlags)) {
     const answer = await prompt(question === undefined ? `Type \`${value}\` to ${name} that: ` : `${question}: `)
     if (!answer || (question === undefined && answer !== value)) return undefined
-    added.push(`--${name}=${answer}`)
+    addedArgs.push(`--${name}=${answer}`)
   }
-  return added
+  return addedArgs
 }

@@ -80,9 +80,9 @@ export const listExplicitFlags = (
   { flags: settings }: { readonly flags: Readonly<Record<string, { readonly setFromDefault?: boolean } | undefined>> },
 ): readonly string[] => Object.keys(flags).filter(name => settings[name]?.setFromDefault !== true)
 
-export const buildStoreFlag = (byDefault: 'main' | 'all' | 'the one that has it') => ({
+export const buildStoreFlag = (defaultStore: 'main' | 'all' | 'the one that has it') => ({
   store: Flags.string({
-    description: `use this store: main, or a name under \`copies\` (default: ${byDefault})`,
+    description: `use this store: main, or a name under \`copies\` (default: ${defaultStore})`,
     helpValue: 'NAME',
   }),
 })

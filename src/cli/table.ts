@@ -4,25 +4,25 @@ import { withoutLineBreaks } from '../base/line-breaks.ts'
 import { colourize } from '../base/text/terminal.ts'
 import { defaultWrapColumns, wrapText } from '../base/text/wrap.ts'
 
-/** Formats a text table. `fixed` holds the widths of all columns but the last, which gets the remaining space. */
+/** Formats a text table. `fixedWidths` holds the widths of all columns but the last, which gets the remaining space. */
 export function formatTable(
   head: readonly string[],
   rows: readonly (readonly string[])[],
-  fixed: readonly number[],
+  fixedWidths: readonly number[],
   colours: boolean,
 ): string {
-  const rest = defaultWrapColumns - fixed.reduce((sum, each) => sum + each + 1, 0) - 1
-  return [head.map(each => colourize.bold(each, colours)), ...rows]
-    .flatMap(cells => formatRowLines(cells, [...fixed, rest]))
+  const lastWidth = defaultWrapColumns - fixedWidths.reduce((sum, width) => sum + width + 1, 0) - 1
+  return [head.map(heading => colourize.bold(heading, colours)), ...rows]
+    .flatMap(cells => formatRowLines(cells, [...fixedWidths, lastWidth]))
     .join('\n')
 }
 
 function formatRowLines(cells: readonly string[], widths: readonly number[]): readonly string[] {
-  const columns = cells.map((cell, at) => cellLines(cell, widths[at] ?? 0))
+  const columns = cells.map((cell, index) => cellLines(cell, widths[index] ?? 0))
   const height = Math.max(...columns.map(lines => lines.length))
   return Array.from({ length: height }, (_, line) =>
     columns
-      .map((lines, at) => padded(lines[line] ?? '', widths[at] ?? 0))
+      .map((lines, index) => padded(lines[line] ?? '', widths[index] ?? 0))
       .join(' ')
       .trimEnd(),
   )

@@ -5,12 +5,12 @@ import type { Clock } from './ports.ts'
 
 /** Returns the promise's value as `got`, or undefined once the signal is aborted. A later result is ignored. */
 export async function awaitUnlessAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<{ got: T } | undefined> {
-  const aborted = Promise.withResolvers<undefined>()
-  const abort = (): void => aborted.resolve(undefined)
+  const abortWaiter = Promise.withResolvers<undefined>()
+  const abort = (): void => abortWaiter.resolve(undefined)
   signal.addEventListener('abort', abort, { once: true })
   if (signal.aborted) abort()
   try {
-    return await Promise.race([promise.then(got => ({ got })), aborted.promise])
+    return await Promise.race([promise.then(got => ({ got })), abortWaiter.promise])
   } finally {
     signal.removeEventListener('abort', abort)
   }
@@ -41,8 +41,8 @@ const minPauseSeconds = 0.1
 export interface PollCountdown {
   /** Runs one poll. Returns undefined if aborted. Throws the poll's own error, or `NoAnswerError` on a timeout. */
   ask<T>(question: (signal: AbortSignal) => Promise<T>): Promise<{ got: T } | undefined>
-  /** Waits until the next poll is due, or for `atMost` milliseconds if that is sooner. */
-  wait(atMost?: number): Promise<void>
+  /** Waits until the next poll is due, or for `maxMs` milliseconds if that is sooner. */
+  wait(maxMs?: number): Promise<void>
   secondsLeft(): number
   /** Returns true once the time is up and the minimum number of polls has run. */
   isOver(): boolean
@@ -55,38 +55,38 @@ export interface PollCountdown {
 export function startPollCountdown(
   { within, every, steady }: GateTiming,
   clock: Clock,
-  stopping: AbortSignal,
+  stopSignal: AbortSignal,
 ): PollCountdown {
   const pauseLengthMs = Math.max(every, minPauseSeconds) * 1000
   const leastQuestions = within === 0 ? 1 : Math.max(2, Math.ceil((steady * 1000) / pauseLengthMs) + 1)
-  let used = 0
+  let usedMs = 0
   let questions = 0
-  const left = (): number => Math.max(0, within * 1000 - used)
+  const getRemainingMs = (): number => Math.max(0, within * 1000 - usedMs)
 
   return {
     async ask(question) {
-      const begun = clock.monotonic()
-      const over = new AbortController()
-      const signal = AbortSignal.any([stopping, over.signal])
-      const limit = Math.max(left(), pauseLengthMs, answerTimeoutSeconds * 1000)
-      const late = sleepUnlessAborted(clock, limit, over.signal).then((): never => {
+      const startedAt = clock.monotonic()
+      const controller = new AbortController()
+      const signal = AbortSignal.any([stopSignal, controller.signal])
+      const limit = Math.max(getRemainingMs(), pauseLengthMs, answerTimeoutSeconds * 1000)
+      const timeout = sleepUnlessAborted(clock, limit, controller.signal).then((): never => {
         throw new NoAnswerError(`no answer within ${limit / 1000} s`)
       })
       try {
-        return await awaitUnlessAborted(Promise.race([question(signal), late]), stopping)
+        return await awaitUnlessAborted(Promise.race([question(signal), timeout]), stopSignal)
       } finally {
         questions++
-        used += clock.monotonic() - begun
-        late.catch(() => {}) // The timeout lost the race, so ignore its rejection.
-        over.abort()
+        usedMs += clock.monotonic() - startedAt
+        timeout.catch(() => {}) // The timeout lost the race, so ignore its rejection.
+        controller.abort()
       }
     },
-    async wait(atMost = pauseLengthMs) {
-      const begun = clock.monotonic()
-      await sleepUnlessAborted(clock, Math.min(pauseLengthMs, Math.max(atMost, minPauseSeconds * 1000)), stopping)
-      used += Math.min(pauseLengthMs, clock.monotonic() - begun)
+    async wait(maxMs = pauseLengthMs) {
+      const startedAt = clock.monotonic()
+      await sleepUnlessAborted(clock, Math.min(pauseLengthMs, Math.max(maxMs, minPauseSeconds * 1000)), stopSignal)
+      usedMs += Math.min(pauseLengthMs, clock.monotonic() - startedAt)
     },
-    secondsLeft: () => Math.round(left() / 1000),
-    isOver: () => left() === 0 && questions >= leastQuestions,
+    secondsLeft: () => Math.round(getRemainingMs() / 1000),
+    isOver: () => getRemainingMs() === 0 && questions >= leastQuestions,
   }
 }

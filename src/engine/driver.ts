@@ -32,10 +32,10 @@ export interface RunDriver extends ResumeState {
   admit?(part: PartId): Promise<RunStopReason | undefined>
 }
 
-export function createRunDriver(from: RunState, ports: EnginePorts): RunDriver {
+export function createRunDriver(initialState: RunState, ports: EnginePorts): RunDriver {
   const { journal, clock, hold, interruption } = ports
-  const following = createRunStateTracker(from)
-  const broken = new AbortController()
+  const tracker = createRunStateTracker(initialState)
+  const failController = new AbortController()
 
   function emit(event: RunEvent | RunProgressEvent): void {
     try {
@@ -46,15 +46,15 @@ export function createRunDriver(from: RunState, ports: EnginePorts): RunDriver {
   }
 
   async function record(...events: readonly RunEvent[]): Promise<void> {
-    broken.signal.throwIfAborted()
+    failController.signal.throwIfAborted()
     try {
       await journal.append(events)
     } catch (error) {
-      broken.abort(new JournalWriteError(from.run, error))
-      throw broken.signal.reason
+      failController.abort(new JournalWriteError(initialState.run, error))
+      throw failController.signal.reason
     }
     for (const event of events) {
-      following.applyEvent(event)
+      tracker.applyEvent(event)
       emit(event)
     }
   }
@@ -64,13 +64,13 @@ export function createRunDriver(from: RunState, ports: EnginePorts): RunDriver {
       await record(...events)
       return true
     } catch (error) {
-      if (error !== broken.signal.reason) throw error
+      if (error !== failController.signal.reason) throw error
       return false
     }
   }
 
   function halted(part: PartId): RunStopReason | undefined {
-    broken.signal.throwIfAborted()
+    failController.signal.throwIfAborted()
     if (hold.lost.aborted) return { part, why: 'claim-lost', reason: errorMessage(hold.lost.reason) }
     if (interruption.stop.aborted || interruption.detach.aborted)
       return { part, why: 'interrupted', reason: interruption.reason ?? 'you stopped it' }
@@ -78,13 +78,13 @@ export function createRunDriver(from: RunState, ports: EnginePorts): RunDriver {
   }
 
   return {
-    state: following.state,
+    state: tracker.state,
     ports,
     record,
     tryToRecord,
     emit,
     halted,
-    stopping: AbortSignal.any([broken.signal, hold.lost, interruption.stop, interruption.detach]),
+    stopping: AbortSignal.any([failController.signal, hold.lost, interruption.stop, interruption.detach]),
     leaving: AbortSignal.any([hold.lost, interruption.detach]),
     performing: new Set(),
     underWay: new Set(),
@@ -113,17 +113,17 @@ export function createStepContext(
 }
 
 function plannedActions({ plan }: RunState): readonly ActionData[] {
-  const planned: ActionData[] = []
-  visitPlan(plan, { step: ({ action }) => void planned.push(action) })
-  return planned
+  const actions: ActionData[] = []
+  visitPlan(plan, { step: ({ action }) => void actions.push(action) })
+  return actions
 }
 
 function finishedActions({ plan, steps }: RunState): readonly ActionData[] {
-  const finished: ActionData[] = []
+  const actions: ActionData[] = []
   visitPlan(plan, {
     step: ({ id, action }) => {
-      if (getPartOrThrow(steps, id).is === 'finished') finished.push(action)
+      if (getPartOrThrow(steps, id).is === 'finished') actions.push(action)
     },
   })
-  return finished
+  return actions
 }

@@ -22,9 +22,9 @@ import { probeWhetherStepIsDone } from './step.ts'
  */
 export async function executePlan(plan: Plan, run: string, ports: EnginePorts): Promise<RunOutcome> {
   assertRunnablePlan(plan, ports)
-  const started = { event: 'run-started', run, plan, by: getDriverIdentity(ports) } as const
-  const driver = createRunDriver(createInitialRunState(started), ports)
-  await driver.record(started)
+  const startEvent = { event: 'run-started', run, plan, by: getDriverIdentity(ports) } as const
+  const driver = createRunDriver(createInitialRunState(startEvent), ports)
+  await driver.record(startEvent)
   return withStopMessages(driver, () => runRemainingParts(driver))
 }
 
@@ -99,9 +99,9 @@ async function finish(driver: RunDriver): Promise<RunOutcome> {
 async function pauseOrFail(driver: RunDriver, stop: RunStopReason): Promise<RunOutcome> {
   if (driver.state.plan.onFailure === 'pause') {
     const absent = haltsWholeRun(stop) ? [] : (await dropGoneNodesFromRun(driver)).map(({ node, id }) => ({ node, id }))
-    const paused = { ...stop, ...(absent.length > 0 && { absent }) }
-    await driver.record({ event: 'run-paused', stop: paused })
-    return { run: 'paused', stop: paused }
+    const pauseReason = { ...stop, ...(absent.length > 0 && { absent }) }
+    await driver.record({ event: 'run-paused', stop: pauseReason })
+    return { run: 'paused', stop: pauseReason }
   }
   await driver.record({ event: 'run-failed', stop })
   return { run: 'failed', stop }
@@ -109,9 +109,9 @@ async function pauseOrFail(driver: RunDriver, stop: RunStopReason): Promise<RunO
 
 /** Runs the cleanup step of every `during` block that has left something stopped, and returns the first failure. */
 async function closeOpenDurings(driver: RunDriver): Promise<RunStopReason | undefined> {
-  const durings: DuringBlock[] = []
-  visitPlan(driver.state.plan, { during: during => durings.push(during) })
-  const leftDown = await Promise.all(durings.map(during => runPendingDuringCleanup(driver, during)))
+  const duringBlocks: DuringBlock[] = []
+  visitPlan(driver.state.plan, { during: block => duringBlocks.push(block) })
+  const leftDown = await Promise.all(duringBlocks.map(block => runPendingDuringCleanup(driver, block)))
   return leftDown.find(stop => stop !== undefined)
 }
 
@@ -129,8 +129,8 @@ async function findStepsInProgress(driver: RunDriver): Promise<void> {
   })
   await Promise.all(
     begunSteps.map(async step => {
-      const probed = await probeWhetherStepIsDone(driver, step, driver.stopping)
-      if (!probed || !('look' in probed) || probed.look !== 'absent') driver.underWay.add(step.id)
+      const probeResult = await probeWhetherStepIsDone(driver, step, driver.stopping)
+      if (!probeResult || !('look' in probeResult) || probeResult.look !== 'absent') driver.underWay.add(step.id)
     }),
   )
 }
@@ -139,11 +139,11 @@ async function findStepsInProgress(driver: RunDriver): Promise<void> {
 async function withStopMessages(driver: RunDriver, work: () => Promise<RunOutcome>): Promise<RunOutcome> {
   const { stop, detach } = driver.ports.interruption
   const sayWhatIsAwaited = (): void => {
-    const awaited = [...driver.performing]
+    const runningSteps = [...driver.performing]
     const text =
-      awaited.length === 0
+      runningSteps.length === 0
         ? 'Stopping now.'
-        : `Stopping as soon as this is done: ${awaited.join(', ')}. Press Ctrl-C again to leave now; it then finishes by itself.`
+        : `Stopping as soon as this is done: ${runningSteps.join(', ')}. Press Ctrl-C again to leave now; it then finishes by itself.`
     driver.emit({ event: 'stopping', text })
   }
   const sayLeaving = (): void =>
@@ -171,10 +171,10 @@ function assertRunnablePlan(plan: Plan, { performers, checkers }: EnginePorts): 
     throw new RunRefusedError(`This version of dcosctl does not know parts of the plan: ${[...unknown].join(', ')}.`, [
       'use the version of dcosctl that made the plan',
     ])
-  const closed: string[] = []
-  visitPlan(plan, { rolling: ({ id, atMost }) => atMost >= 1 || closed.push(id) })
-  if (closed.length > 0)
-    throw new RunRefusedError(`The plan lets no lane of ${closed.join(', ')} begin: at most 0 at once.`)
+  const blockedIds: string[] = []
+  visitPlan(plan, { rolling: ({ id, atMost }) => atMost >= 1 || blockedIds.push(id) })
+  if (blockedIds.length > 0)
+    throw new RunRefusedError(`The plan lets no lane of ${blockedIds.join(', ')} begin: at most 0 at once.`)
   const twice = findDuplicatePartIds(plan)
   if (twice.length > 0) throw new RunRefusedError(`The plan names several parts the same: ${twice.join(', ')}.`)
 }

@@ -27,24 +27,24 @@ interface GatePoll {
  */
 export async function waitForGates(driver: RunDriver, gates: readonly Gate[]): Promise<RunStopReason | undefined> {
   const { clock } = driver.ports
-  const all = gates.map(
+  const polls = gates.map(
     (gate): GatePoll => ({ gate, countdown: startPollCountdown(gate.patience, clock, driver.stopping) }),
   )
-  let [waitingFor] = all
+  let [waitingFor] = polls
   for (;;) {
-    const round = all.filter(({ isOverridden }) => !isOverridden)
-    for (const [at, poll] of round.entries()) {
+    const round = polls.filter(({ isOverridden }) => !isOverridden)
+    for (const [index, poll] of round.entries()) {
       const stop = await pollOnce(driver, poll)
       if (stop) return stop
       if (poll.isOverridden || poll.wellSince !== undefined) continue
       // Later gates are not polled while this one fails, so their healthy time starts over.
-      for (const later of round.slice(at)) Object.assign(later, { wellSince: undefined, hasPassed: false })
+      for (const laterPoll of round.slice(index)) Object.assign(laterPoll, { wellSince: undefined, hasPassed: false })
       waitingFor = poll
       break
     }
-    const open = all.filter(({ hasPassed }) => !hasPassed)
-    if (open.length === 0) return undefined
-    await waitingFor?.countdown.wait(Math.max(...open.map(poll => msUntilSteady(poll, clock.monotonic()))))
+    const openPolls = polls.filter(({ hasPassed }) => !hasPassed)
+    if (openPolls.length === 0) return undefined
+    await waitingFor?.countdown.wait(Math.max(...openPolls.map(poll => msUntilSteady(poll, clock.monotonic()))))
   }
 }
 
@@ -80,13 +80,13 @@ async function pollOnce(drive: RunDriver, poll: GatePoll): Promise<RunStopReason
 async function runCheck<C extends CheckData>(
   { ports, state }: { readonly ports: EnginePorts<ActionData, C>; readonly state: RunState },
   { id, check }: Gate<C>,
-  patience: PollCountdown,
+  countdown: PollCountdown,
 ): Promise<CheckVerdict | undefined> {
   const kind: C['ask'] = check.ask
   const checker: GateChecker<C, unknown> = ports.checkers[kind]
   try {
     const info = { ...state, listOverridden: () => listOverriddenChecks(state) }
-    const answer = await patience.ask(signal => checker(check, ports.ctx, signal, wasStepStarted(state, id), info))
+    const answer = await countdown.ask(signal => checker(check, ports.ctx, signal, wasStepStarted(state, id), info))
     if (answer === undefined) return undefined
     const { saw, remedy } = answer.got
     return { ...answer.got, saw: truncateMessage(saw), ...(remedy && { remedy: fillInGateId(remedy, id) }) }
@@ -110,7 +110,7 @@ function wasStepStarted({ plan, steps }: RunState, gate: PartId): boolean {
 }
 
 function toGateStop({ id, title, patience }: Gate<CheckData>, { saw, wanted, remedy }: CheckVerdict): RunStopReason {
-  const waited = patience.within === 0 ? '' : ` within ${formatTimeLimit(patience.within)}`
-  const reason = `the check "${title}" did not pass${waited}: ${saw} (expected: ${wanted})`
+  const limitText = patience.within === 0 ? '' : ` within ${formatTimeLimit(patience.within)}`
+  const reason = `the check "${title}" did not pass${limitText}: ${saw} (expected: ${wanted})`
   return { part: id, why: 'gate', reason, ...(remedy === undefined ? {} : { remedy }) }
 }

@@ -14,16 +14,16 @@ export interface AppendableFile {
  */
 export function createGroupCommitJournal(file: AppendableFile, lastSeq: number, clock: Pick<Clock, 'now'>): Journal {
   let seq = lastSeq
-  let queued = ''
-  let next: Promise<void> | undefined
-  let current: Promise<void> = Promise.resolve()
+  let queuedLines = ''
+  let nextCommit: Promise<void> | undefined
+  let currentCommit: Promise<void> = Promise.resolve()
 
   async function commit(): Promise<void> {
-    await current // Wait for the previous commit. Once one has failed, this always rejects.
-    const lines = queued
-    queued = ''
-    current = Promise.resolve(next)
-    next = undefined
+    await currentCommit // Wait for the previous commit. Once one has failed, this always rejects.
+    const lines = queuedLines
+    queuedLines = ''
+    currentCommit = Promise.resolve(nextCommit)
+    nextCommit = undefined
     await file.appendFile(lines)
     await file.sync()
   }
@@ -31,9 +31,9 @@ export function createGroupCommitJournal(file: AppendableFile, lastSeq: number, 
   return {
     async append(events: readonly RunEvent[]): Promise<void> {
       const at = clock.now().toISOString()
-      for (const event of events) queued += encodeJournalRecord({ seq: ++seq, at, event })
-      next ??= commit()
-      await next
+      for (const event of events) queuedLines += encodeJournalRecord({ seq: ++seq, at, event })
+      nextCommit ??= commit()
+      await nextCommit
     },
   }
 }

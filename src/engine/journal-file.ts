@@ -18,12 +18,12 @@ export function getJournalPath(runFolder: string): string {
 
 /** Creates a journal, or rejects with EEXIST if there is one. Its folder is synced to disk before this returns. */
 export async function createJournal(runFolder: string, clock: Pick<Clock, 'now'>): Promise<JournalFile> {
-  const made = await mkdir(runFolder, { recursive: true, mode: 0o700 })
+  const firstMade = await mkdir(runFolder, { recursive: true, mode: 0o700 })
   const path = getJournalPath(runFolder)
   const file = await open(path, 'ax', 0o600)
   try {
     await file.sync()
-    await syncFolders(runFolder, made)
+    await syncFolders(runFolder, firstMade)
   } catch (error) {
     await file.close()
     throw error
@@ -73,8 +73,8 @@ export async function salvageJournal(
     const path = getJournalPath(runFolder)
     const kept = `${path}.damaged-${clock.now().toISOString().replaceAll(':', '')}`
     await copyFile(path, kept, constants.COPYFILE_EXCL)
-    const readable = error.readable.map(encodeJournalRecord).join('')
-    await writeFile(`${path}.new`, readable, { mode: 0o600, flush: true })
+    const intactText = error.readable.map(encodeJournalRecord).join('')
+    await writeFile(`${path}.new`, intactText, { mode: 0o600, flush: true })
     await syncFile(kept)
     await rename(`${path}.new`, path)
     await syncFile(runFolder)
@@ -94,10 +94,10 @@ function journalFile(
 
 /** Syncs the folders that were just created, and the one above them. */
 async function syncFolders(runFolder: string, firstMade: string | undefined): Promise<void> {
-  const last = dirname(firstMade ?? runFolder)
+  const lastFolder = dirname(firstMade ?? runFolder)
   for (let folder = runFolder; ; folder = dirname(folder)) {
     await syncFile(folder)
-    if (folder === last || folder === dirname(folder)) return
+    if (folder === lastFolder || folder === dirname(folder)) return
   }
 }
 

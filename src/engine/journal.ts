@@ -18,24 +18,24 @@ export interface JournalRecord {
 export class DamagedJournalError extends DcosctlError {
   readonly readable: readonly JournalRecord[]
 
-  constructor(where: string, line: number, what: string, readable: readonly JournalRecord[]) {
+  constructor(location: string, line: number, reason: string, intactRecords: readonly JournalRecord[]) {
     super('PAUSED_DOUBT', {
-      what: `${where} is damaged at line ${line}: ${what}. The ${readable.length} records before it are intact.`,
+      what: `${location} is damaged at line ${line}: ${reason}. The ${intactRecords.length} records before it are intact.`,
       state: 'The journal was not changed. What the run did after that line is not recorded.',
       next: [
         suggest`start again what the run had stopped, and end it:  dcosctl run abandon --reason '…'`,
         'then start a new run: it skips what is already done',
       ],
     })
-    this.readable = readable
+    this.readable = intactRecords
   }
 }
 
 /** The journal was written by a later version of dcosctl. */
 export class UnknownJournalFormatError extends DcosctlError {
-  constructor(where: string, what: string) {
+  constructor(location: string, problemText: string) {
     super('REFUSED', {
-      what: `${where} ${what}.`,
+      what: `${location} ${problemText}.`,
       state: 'Nothing was changed.',
       next: ['continue with the version of dcosctl that wrote it'],
     })
@@ -57,19 +57,19 @@ export interface DecodedJournal {
 }
 
 /**
- * Parses a journal's bytes into records. `where` names the journal in errors. Throws `DamagedJournalError` or
+ * Parses a journal's bytes into records. `location` names the journal in errors. Throws `DamagedJournalError` or
  * `UnknownJournalFormatError`.
  */
-export function decodeJournal(bytes: Uint8Array, where: string): DecodedJournal {
+export function decodeJournal(bytes: Uint8Array, location: string): DecodedJournal {
   const records: JournalRecord[] = []
-  let at = 0
+  let offset = 0
   for (;;) {
-    const end = bytes.indexOf(newline, at)
-    if (end === -1) return { records, wholeBytes: at }
-    const line = new TextDecoder().decode(bytes.subarray(at, end))
-    if (line.includes(zeroedSector) && bytes.indexOf(newline, end + 1) === -1) return { records, wholeBytes: at }
-    records.push(decodeRecord(line, records, where))
-    at = end + 1
+    const end = bytes.indexOf(newline, offset)
+    if (end === -1) return { records, wholeBytes: offset }
+    const line = new TextDecoder().decode(bytes.subarray(offset, end))
+    if (line.includes(zeroedSector) && bytes.indexOf(newline, end + 1) === -1) return { records, wholeBytes: offset }
+    records.push(decodeRecord(line, records, location))
+    offset = end + 1
   }
 }
 
@@ -81,29 +81,30 @@ const newline = 0x0a
 const zeroedSector = '\0'.repeat(512)
 const checksumPattern = /^(.*),"sum":"([0-9a-f]{64})"\}$/s
 
-function decodeRecord(line: string, before: readonly JournalRecord[], where: string): JournalRecord {
-  const seq = before.length + 1
-  const damaged = (what: string): DamagedJournalError => new DamagedJournalError(where, seq, what, before)
+function decodeRecord(line: string, priorRecords: readonly JournalRecord[], location: string): JournalRecord {
+  const seq = priorRecords.length + 1
+  const damageError = (reason: string): DamagedJournalError =>
+    new DamagedJournalError(location, seq, reason, priorRecords)
 
-  const [, rest, sum] = checksumPattern.exec(line) ?? []
-  const intact = rest !== undefined && sum === sha256Hex(`${rest}}`)
+  const [, body, sum] = checksumPattern.exec(line) ?? []
+  const isIntact = body !== undefined && sum === sha256Hex(`${body}}`)
   const record = tryParseObject(line)
-  if (record && 'v' in record && record.v !== version && (intact || seq === 1))
+  if (record && 'v' in record && record.v !== version && (isIntact || seq === 1))
     throw new UnknownJournalFormatError(
-      where,
+      location,
       `is written in format ${String(record.v)} (line ${seq}); this dcosctl reads format ${version}`,
     )
-  if (!record || !intact) throw damaged('its checksum does not fit')
-  if (!('seq' in record) || record.seq !== seq) throw damaged(`record ${seq} is missing`)
-  if (!('at' in record) || typeof record.at !== 'string') throw damaged('it has no time')
+  if (!record || !isIntact) throw damageError('its checksum does not fit')
+  if (!('seq' in record) || record.seq !== seq) throw damageError(`record ${seq} is missing`)
+  if (!('at' in record) || typeof record.at !== 'string') throw damageError('it has no time')
 
   const event = runEventSchema.safeParse('event' in record ? record.event : undefined)
   if (!event.success)
     throw new UnknownJournalFormatError(
-      where,
+      location,
       `holds an event this dcosctl does not know (line ${seq}: ${event.error.message})`,
     )
-  if ((seq === 1) !== (event.data.event === 'run-started')) throw damaged('run-started stands first and only there')
+  if ((seq === 1) !== (event.data.event === 'run-started')) throw damageError('run-started stands first and only there')
   return { seq, at: record.at, event: event.data }
 }
 

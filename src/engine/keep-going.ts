@@ -15,11 +15,11 @@ export async function runPartsUntilOneStops<P>(
   parts: Iterable<P>,
   run: (part: P) => Promise<RunStopReason | undefined>,
 ): Promise<RunStopReason | undefined> {
-  let first: RunStopReason | undefined
+  let firstStop: RunStopReason | undefined
   for (const part of parts) {
     const stop = await run(part)
     if (stop && (haltsWholeRun(stop) || !driver.state.plan.keepGoing)) return stop
-    first ??= stop
+    firstStop ??= stop
   }
-  return first
+  return firstStop
 }

@@ -22,10 +22,10 @@ export async function runLane(
 ): Promise<void> {
   const rolling = rules.id
   const notItsTurn: RunStopReason = { part: rolling, why: 'gate', reason: `it is no longer the turn of ${node}` }
-  const first = parts.find(({ kind }) => kind === 'step')?.id
+  const firstStepId = parts.find(({ kind }) => kind === 'step')?.id
   // Confirm the node's turn before its first step, since gates or a pause may have taken hours since it was chosen.
   const admit = async (part: PartId): Promise<RunStopReason | undefined> =>
-    part !== first || (await isStillNodesTurn(driver, rules, node, activeLanes))
+    part !== firstStepId || (await isStillNodesTurn(driver, rules, node, activeLanes))
       ? undefined
       : (driver.halted(part) ?? notItsTurn)
   const leaves = (part: PartId): RunStopReason | undefined =>

@@ -20,14 +20,14 @@ const lastChecks = new WeakMap<RunDriver['state'], MembershipCheck>()
  * dropped.
  */
 export function dropGoneNodesFromRun(driver: RunDriver): Promise<readonly PlannedNodeMissingFromCluster[]> {
-  const pending = lastChecks.get(driver.state)?.pending
-  if (pending) return pending
-  const look: MembershipCheck = { atMs: driver.ports.clock.monotonic() }
-  lastChecks.set(driver.state, look)
-  look.pending = findAndDrop(driver).finally(() => {
-    look.pending = undefined
+  const pendingCheck = lastChecks.get(driver.state)?.pending
+  if (pendingCheck) return pendingCheck
+  const check: MembershipCheck = { atMs: driver.ports.clock.monotonic() }
+  lastChecks.set(driver.state, check)
+  check.pending = findAndDrop(driver).finally(() => {
+    check.pending = undefined
   })
-  return look.pending
+  return check.pending
 }
 
 /**
@@ -35,11 +35,11 @@ export function dropGoneNodesFromRun(driver: RunDriver): Promise<readonly Planne
  */
 export async function dropGoneNodesThrottled(driver: RunDriver, isLastChance: boolean): Promise<boolean> {
   const now = driver.ports.clock.monotonic()
-  const last = lastChecks.get(driver.state) ?? { atMs: now }
-  lastChecks.set(driver.state, last)
-  const before = driver.state.dropped.size
-  if (isLastChance || now - last.atMs >= minIntervalMs) await dropGoneNodesFromRun(driver)
-  return driver.state.dropped.size > before
+  const lastCheck = lastChecks.get(driver.state) ?? { atMs: now }
+  lastChecks.set(driver.state, lastCheck)
+  const countBefore = driver.state.dropped.size
+  if (isLastChance || now - lastCheck.atMs >= minIntervalMs) await dropGoneNodesFromRun(driver)
+  return driver.state.dropped.size > countBefore
 }
 
 async function findAndDrop({
@@ -49,17 +49,17 @@ async function findAndDrop({
   record,
 }: RunDriver): Promise<readonly PlannedNodeMissingFromCluster[]> {
   if (!ports.membership) return []
-  const answer = await awaitUnlessAborted(ports.membership.findMissing(state.plan, ports.ctx), stopping).catch(
+  const result = await awaitUnlessAborted(ports.membership.findMissing(state.plan, ports.ctx), stopping).catch(
     () => undefined,
   )
-  const missing = (answer?.got ?? []).filter(({ node, id }) => state.dropped.get(node) !== id)
-  const gone = missing.filter(({ isGone, inMaintenance }) => isGone || inMaintenance)
-  const events = gone.map(
+  const missingNodes = (result?.got ?? []).filter(({ node, id }) => state.dropped.get(node) !== id)
+  const goneNodes = missingNodes.filter(({ isGone, inMaintenance }) => isGone || inMaintenance)
+  const events = goneNodes.map(
     ({ node, id, isGone }) =>
       ({ event: 'node-dropped', node, id, ...(!isGone && { inMaintenance: true as const }) }) as const,
   )
   if (events.length > 0) await record(...events)
-  return missing.filter(({ isGone, inMaintenance }) => !isGone && !inMaintenance)
+  return missingNodes.filter(({ isGone, inMaintenance }) => !isGone && !inMaintenance)
 }
 
 export const isNodeDropped = ({ state }: RunDriver, node: NodeName): boolean => state.dropped.has(node)

@@ -15,37 +15,37 @@ import type { RunState } from './state.ts'
 export async function chooseNextLane(
   driver: RunDriver,
   rolling: RollingPart,
-  waiting: readonly NodeName[],
+  waitingNodes: readonly NodeName[],
   activeLanes: ActiveLanes,
 ): Promise<{ start: NodeName; because: string } | { stop: RunStopReason } | { thinkAgain: true }> {
   const { ports, stopping } = driver
-  const patience = startPollCountdown(rolling.patience, ports.clock, stopping)
+  const countdown = startPollCountdown(rolling.patience, ports.clock, stopping)
   let lastSaid: string | undefined
 
   for (;;) {
-    const lanes = lanesOf(activeLanes, waiting)
+    const lanes = lanesOf(activeLanes, waitingNodes)
     const { underWay } = lanes
-    const choice = await patience.ask(() => choose(driver, rolling, lanes)).catch(toWaitChoice)
+    const choice = await countdown.ask(() => choose(driver, rolling, lanes)).catch(toWaitChoice)
     if (!choice || driver.stopping.aborted) return { thinkAgain: true }
     const { got } = choice
     if ('start' in got) return got
 
-    if (await dropGoneNodesThrottled(driver, underWay.length === 0 && patience.isOver())) return { thinkAgain: true }
+    if (await dropGoneNodesThrottled(driver, underWay.length === 0 && countdown.isOver())) return { thinkAgain: true }
     if (got.wait !== lastSaid) driver.emit({ event: 'waiting', part: rolling.id, text: got.wait })
     lastSaid = got.wait
     if (underWay.length > 0) {
-      const ended = new AbortController()
+      const controller = new AbortController()
       await awaitUnlessAborted(
-        Promise.race([activeLanes.laneEnded.promise, pauseFor(driver, rolling, ended.signal)]),
+        Promise.race([activeLanes.laneEnded.promise, pauseFor(driver, rolling, controller.signal)]),
         stopping,
       )
-      ended.abort()
+      controller.abort()
       return { thinkAgain: true }
     }
-    const remedy = got.remedy !== undefined && { remedy: got.remedy }
-    if (patience.isOver())
-      return { stop: { part: rolling.id, why: 'gate', reason: describeNoChoice(rolling, got.wait), ...remedy } }
-    await patience.wait()
+    const remedyField = got.remedy !== undefined && { remedy: got.remedy }
+    if (countdown.isOver())
+      return { stop: { part: rolling.id, why: 'gate', reason: describeNoChoice(rolling, got.wait), ...remedyField } }
+    await countdown.wait()
   }
 }
 
@@ -60,9 +60,9 @@ export async function isStillNodesTurn(
   activeLanes: ActiveLanes,
 ): Promise<boolean> {
   if (rolling.order !== 'as-listed') return true
-  const patience = startPollCountdown({ ...rolling.patience, within: 0 }, driver.ports.clock, driver.stopping)
+  const countdown = startPollCountdown({ ...rolling.patience, within: 0 }, driver.ports.clock, driver.stopping)
   const lanes = { ...lanesOf(activeLanes, [node]), underWay: [...activeLanes.underWay].filter(other => other !== node) }
-  const choice = await patience.ask(() => choose(driver, rolling, lanes)).catch(toWaitChoice)
+  const choice = await countdown.ask(() => choose(driver, rolling, lanes)).catch(toWaitChoice)
   return choice !== undefined && 'start' in choice.got
 }
 
@@ -84,14 +84,14 @@ async function choose({ ports, state }: RunDriver, rolling: RollingPart, lanes: 
 }
 
 function hasVerified({ plan, gates }: RunState, checkType: string): boolean {
-  const passed: boolean[] = []
+  const gateResults: boolean[] = []
   visitPlan(plan, {
     gate({ id, check }) {
       const gate = check.ask === checkType ? gates.get(id) : undefined
-      if (gate?.is === 'passed') passed.push(gate.verdict?.well === true)
+      if (gate?.is === 'passed') gateResults.push(gate.verdict?.well === true)
     },
   })
-  return passed.length > 0 && !passed.includes(false)
+  return gateResults.length > 0 && !gateResults.includes(false)
 }
 
 function toWaitChoice(error: unknown): { got: NextLaneChoice } {

@@ -26,12 +26,12 @@ export function createResolveStepEvent(
   reason: string,
 ): RunEvent {
   assertUnfinished(state)
-  const stands = state.steps.get(step)
-  if (!stands)
+  const stepState = state.steps.get(step)
+  if (!stepState)
     throw new RunRefusedError(`Run ${state.run} has no step ${step}.`, [suggest`see its steps:  dcosctl run show`])
-  if (stands.is === 'finished')
-    throw new RunRefusedError(`${step} is finished (${stands.evidence}); it needs no answer.`)
-  if (stands.is === 'not-started')
+  if (stepState.is === 'finished')
+    throw new RunRefusedError(`${step} is finished (${stepState.evidence}); it needs no answer.`)
+  if (stepState.is === 'not-started')
     throw new RunRefusedError(`${step} has not started yet. Continue with \`dcosctl run resume\`.`)
   return { event: 'resolved', part: step, as, by, reason: requireReason(reason) }
 }
@@ -68,12 +68,12 @@ function assertUnfinished({ run, status }: RunState): void {
 }
 
 function requireReason(reason: string): string {
-  const output = reason.trim()
-  if (output === '')
+  const trimmedReason = reason.trim()
+  if (trimmedReason === '')
     throw new RunRefusedError('Give a reason, which is recorded in the journal.', [
       suggest`add to the command:  --reason '…'`,
     ])
-  return output
+  return trimmedReason
 }
 
 function suggestOverrides({ gates, plan }: RunState): string[] {

@@ -4,7 +4,7 @@ import type { DuringBlock, Gate, PartId, Plan, PlanPart, RollingPart, Step } fro
 type PlanVisitor = {
   step?(step: Step): void
   gate?(gate: Gate): void
-  during?(during: DuringBlock): void
+  during?(block: DuringBlock): void
   rolling?(rolling: RollingPart): void
 }
 
@@ -35,23 +35,23 @@ export function visitPlan(plan: Plan, visit: PlanVisitor): void {
 }
 
 export function findGate(plan: Plan, id: PartId): Gate | undefined {
-  let found: Gate | undefined
+  let match: Gate | undefined
   visitPlan(plan, {
     gate: gate => {
-      if (gate.id === id) found = gate
+      if (gate.id === id) match = gate
     },
   })
-  return found
+  return match
 }
 
 export function findStep(plan: Plan, id: PartId): Step | undefined {
-  let found: Step | undefined
+  let match: Step | undefined
   visitPlan(plan, {
     step: step => {
-      if (step.id === id) found = step
+      if (step.id === id) match = step
     },
   })
-  return found
+  return match
 }
 
 /** Maps each gate to the step after it. Cached per plan, because every poll of every gate needs it. */
@@ -87,12 +87,12 @@ function mapGatesToSteps(plan: Plan): ReadonlyMap<PartId, PartId> {
 
 /** Returns the ids that occur more than once. A plan with any of them can't be journaled. */
 export function findDuplicatePartIds(plan: Plan): PartId[] {
-  const visited = new Set<PartId>()
-  const twice = new Set<PartId>()
+  const seenIds = new Set<PartId>()
+  const duplicateIds = new Set<PartId>()
   const note = ({ id }: { readonly id: PartId }): void => {
-    if (visited.has(id)) twice.add(id)
-    visited.add(id)
+    if (seenIds.has(id)) duplicateIds.add(id)
+    seenIds.add(id)
   }
   visitPlan(plan, { step: note, gate: note, during: note, rolling: note })
-  return [...twice]
+  return [...duplicateIds]
 }

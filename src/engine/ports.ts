@@ -81,7 +81,7 @@ type GateRunInfo = ExcusedNodes & {
  * @param again true if the step after this gate was started before, and so may have left something broken
  */
 export type GateChecker<C extends CheckData, W> = {
-  ask(check: C, ctx: W, signal: AbortSignal, again?: boolean, excused?: GateRunInfo): Promise<CheckVerdict>
+  ask(check: C, ctx: W, signal: AbortSignal, isRetry?: boolean, runInfo?: GateRunInfo): Promise<CheckVerdict>
 }['ask']
 export type GateCheckerMap<C extends CheckData, W> = {
   readonly [K in C['ask']]: GateChecker<Extract<C, { ask: K }>, W>

@@ -36,10 +36,10 @@ const withoutEndedOptionalSteps = <P extends PlanPart>(parts: readonly P[], { st
   parts.filter(part => !isOptionalStepFinishedOrFailed(part, state))
 
 /** Returns the parts that are left to run, including the gates that must be checked again. */
-export function listRemainingParts<P extends PlanPart>(all: readonly P[], resumeState: ResumeState): readonly P[] {
-  const parts = withoutEndedOptionalSteps(all, resumeState)
-  const unfinished = parts.findIndex(part => part.kind !== 'gate' && !isFinished(part, resumeState))
-  const next = unfinished === -1 ? parts.length : unfinished
+export function listRemainingParts<P extends PlanPart>(allParts: readonly P[], resumeState: ResumeState): readonly P[] {
+  const parts = withoutEndedOptionalSteps(allParts, resumeState)
+  const unfinishedIndex = parts.findIndex(part => part.kind !== 'gate' && !isFinished(part, resumeState))
+  const next = unfinishedIndex === -1 ? parts.length : unfinishedIndex
   const goesOn = parts[next]
   if (goesOn?.kind === 'step' && resumeState.underWay.has(goesOn.id)) return parts.slice(next)
   return parts.slice(parts.slice(0, next).findLastIndex(({ kind }) => kind !== 'gate') + 1)
@@ -48,24 +48,24 @@ export function listRemainingParts<P extends PlanPart>(all: readonly P[], resume
 /** Returns the index of the first stage with work left, or with gates after the last finished step. */
 export function findResumeStageIndex(plan: Plan, resumeState: ResumeState): number {
   const stages = plan.stages.map(stage => ({ ...stage, parts: withoutEndedOptionalSteps(stage.parts, resumeState) }))
-  const unfinished = stages.findIndex(({ parts }) =>
+  const unfinishedIndex = stages.findIndex(({ parts }) =>
     parts.some(part => part.kind !== 'gate' && !isFinished(part, resumeState)),
   )
-  const current = unfinished === -1 ? stages.length : unfinished
-  const stage = stages[current]
-  if (stage && hasProgress(stage, resumeState)) return current
+  const stageIndex = unfinishedIndex === -1 ? stages.length : unfinishedIndex
+  const stage = stages[stageIndex]
+  if (stage && hasProgress(stage, resumeState)) return stageIndex
   return Math.max(
     0,
-    stages.slice(0, current).findLastIndex(({ parts }) => parts.some(({ kind }) => kind !== 'gate')),
+    stages.slice(0, stageIndex).findLastIndex(({ parts }) => parts.some(({ kind }) => kind !== 'gate')),
   )
 }
 
 function hasProgress({ parts }: Stage, { state, underWay }: ResumeState): boolean {
-  let done = false
+  let hasBegun = false
   visitParts(parts, {
     step: ({ id }) => {
-      done ||= underWay.has(id) || getPartOrThrow(state.steps, id).is === 'finished'
+      hasBegun ||= underWay.has(id) || getPartOrThrow(state.steps, id).is === 'finished'
     },
   })
-  return done
+  return hasBegun
 }

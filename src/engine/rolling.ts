@@ -20,25 +20,25 @@ export async function runRollingPart(driver: RunDriver, rolling: RollingPart): P
   const activeLanes: ActiveLanes = { underWay: new Set(), stopped: [], toRetry, laneEnded: Promise.withResolvers() }
   let notChosen: RunStopReason | undefined
 
-  const start = (node: NodeName, because?: string): void => {
+  const start = (node: NodeName, reason?: string): void => {
     const lane = getPartOrThrow(lanes, node)
-    const canary = isCanaryPhase(rolling, state)
+    const isCanary = isCanaryPhase(rolling, state)
     activeLanes.underWay.add(node)
-    runLane(driver, rolling, lane, because, activeLanes, canary).then(() => {
+    runLane(driver, rolling, lane, reason, activeLanes, isCanary).then(() => {
       activeLanes.underWay.delete(node)
       activeLanes.laneEnded.resolve()
       activeLanes.laneEnded = Promise.withResolvers()
     })
   }
-  const left = (): number => underWay.length + toRetry.length + waiting.length
+  const countRemaining = (): number => underWay.length + toRetry.length + waiting.length
   let dropsSeen = driver.state.dropped.size
   const removeDropped = (): void => {
     if (dropsSeen === driver.state.dropped.size) return
     dropsSeen = driver.state.dropped.size
-    const stays = (node: NodeName) => !driver.state.dropped.has(node)
-    for (const nodes of [underWay, waiting]) keepOnly(nodes, stays)
+    const isInRun = (node: NodeName) => !driver.state.dropped.has(node)
+    for (const nodes of [underWay, waiting]) keepOnly(nodes, isInRun)
     for (const lanes of [toRetry, activeLanes.stopped])
-      keepOnly<{ readonly node: NodeName }>(lanes, ({ node }) => stays(node))
+      keepOnly<{ readonly node: NodeName }>(lanes, ({ node }) => isInRun(node))
   }
   const mayStart = (): boolean =>
     !activeLanes.halted &&
@@ -49,15 +49,15 @@ export async function runRollingPart(driver: RunDriver, rolling: RollingPart): P
 
   for (;;) {
     removeDropped()
-    if (activeLanes.underWay.size === 0 && !(mayStart() && left() > 0)) break
+    if (activeLanes.underWay.size === 0 && !(mayStart() && countRemaining() > 0)) break
     const window = isCanaryPhase(rolling, state) ? 1 : rolling.atMost
-    if (!mayStart() || activeLanes.underWay.size >= window || left() === 0) {
+    if (!mayStart() || activeLanes.underWay.size >= window || countRemaining() === 0) {
       await activeLanes.laneEnded.promise
       continue
     }
-    const begun = underWay.shift()
-    if (begun) {
-      start(begun)
+    const startedNode = underWay.shift()
+    if (startedNode) {
+      start(startedNode)
       continue
     }
     if (mustSoak(rolling, state)) {
@@ -70,10 +70,10 @@ export async function runRollingPart(driver: RunDriver, rolling: RollingPart): P
     const candidates = toRetry.length > 0 ? toRetry.map(({ node }) => node) : waiting
     const choice = await chooseNextLane(driver, rolling, candidates, activeLanes)
     if ('start' in choice && mayStart()) {
-      const again = toRetry.find(({ node }) => node === choice.start)
-      if (again) toRetry.splice(toRetry.indexOf(again), 1)
+      const retry = toRetry.find(({ node }) => node === choice.start)
+      if (retry) toRetry.splice(toRetry.indexOf(retry), 1)
       else waiting.splice(waiting.indexOf(choice.start), 1)
-      start(choice.start, again ? again.because : choice.because)
+      start(choice.start, retry ? retry.because : choice.because)
     } else if ('stop' in choice) notChosen = choice.stop
   }
 
@@ -87,8 +87,8 @@ export async function runRollingPart(driver: RunDriver, rolling: RollingPart): P
   )
 }
 
-function keepOnly<T>(list: T[], stays: (item: T) => boolean): void {
-  for (let at = list.length - 1; at >= 0; at--) if (!stays(list[at] as T)) list.splice(at, 1)
+function keepOnly<T>(list: T[], shouldKeep: (item: T) => boolean): void {
+  for (let index = list.length - 1; index >= 0; index--) if (!shouldKeep(list[index] as T)) list.splice(index, 1)
 }
 
 /** Sorts the unfinished lanes into queues. A hold excludes waiting and failed lanes, but not those in progress. */
@@ -138,18 +138,18 @@ function isOverBudget({ budget }: RollingPart, { stopped }: ActiveLanes): boolea
 }
 
 function getFailureStop({ budget, lanes }: RollingPart, { stopped }: ActiveLanes): RunStopReason | undefined {
-  const [first] = stopped
-  if (!first) return undefined
-  if (budget.failures === 0 || stopped.length <= budget.failures) return first.stop
+  const [firstFailure] = stopped
+  if (!firstFailure) return undefined
+  if (budget.failures === 0 || stopped.length <= budget.failures) return firstFailure.stop
   const names = stopped.map(({ node }) => node).join(', ')
-  const reason = `${stopped.length} of ${lanes.length} nodes failed (${names}), and at most ${budget.failures} may. The first failure: ${first.stop.reason}`
-  return { ...first.stop, why: 'budget', reason }
+  const reason = `${stopped.length} of ${lanes.length} nodes failed (${names}), and at most ${budget.failures} may. The first failure: ${firstFailure.stop.reason}`
+  return { ...firstFailure.stop, why: 'budget', reason }
 }
 
 function getHeldNodesStop({ id }: RollingPart, { rollings, held }: RunState): RunStopReason | undefined {
   const { lanes } = getPartOrThrow(rollings, id)
-  const left = [...held].filter(([node]) => lanes.has(node) && lanes.get(node)?.is !== 'finished')
-  if (left.length === 0) return undefined
-  const holds = left.map(([node, { by, reason }]) => `${node} is on hold by ${by}: ${reason}`)
-  return { part: id, why: 'gate', reason: `all other nodes are done, but ${holds.join('; ')}` }
+  const heldNodes = [...held].filter(([node]) => lanes.has(node) && lanes.get(node)?.is !== 'finished')
+  if (heldNodes.length === 0) return undefined
+  const holdTexts = heldNodes.map(([node, { by, reason }]) => `${node} is on hold by ${by}: ${reason}`)
+  return { part: id, why: 'gate', reason: `all other nodes are done, but ${holdTexts.join('; ')}` }
 }

@@ -25,9 +25,9 @@ export function getRunFolder(runs: string, run: string): string {
   return join(runs, toSafeFolderName(run))
 }
 
-/** Returns a name that sorts by time, such as `2026-11-20T020000Z-7f3a`. `random` is four hexadecimal digits. */
-export function createRunName(now: Date, random: string): string {
-  return `${now.toISOString().slice(0, 19).replaceAll(':', '')}Z-${random}`
+/** Returns a name that sorts by time, such as `2026-11-20T020000Z-7f3a`. `randomSuffix` is four hexadecimal digits. */
+export function createRunName(now: Date, randomSuffix: string): string {
+  return `${now.toISOString().slice(0, 19).replaceAll(':', '')}Z-${randomSuffix}`
 }
 
 /** An entry in the list of runs. Runs that never began or can't be read are listed too. */
@@ -56,19 +56,19 @@ export async function readRun(runs: string, run: string): Promise<ListedRun> {
   try {
     const records = await readJournal(folder)
     const state = replayRunEvents(records.map(({ event }) => event))
-    const [first] = records
-    if (!state || !first) return { run, folder, neverBegan: true }
-    return { run, folder, state, startedAt: first.at, lastAt: records.at(-1)?.at ?? first.at }
+    const [firstRecord] = records
+    if (!state || !firstRecord) return { run, folder, neverBegan: true }
+    return { run, folder, state, startedAt: firstRecord.at, lastAt: records.at(-1)?.at ?? firstRecord.at }
   } catch (error) {
     if (hasErrorCode(error, 'ENOENT')) return { run, folder, neverBegan: true }
     return { run, folder, unreadable: error, because: errorMessage(error) }
   }
 }
 
-function isUnfinished(listed: ListedRun): boolean {
-  if ('neverBegan' in listed) return false
-  if ('unreadable' in listed) return true
-  const { status, plan } = listed.state
+function isUnfinished(listedRun: ListedRun): boolean {
+  if ('neverBegan' in listedRun) return false
+  if ('unreadable' in listedRun) return true
+  const { status, plan } = listedRun.state
   return plan.onFailure === 'pause' && (status.is === 'running' || status.is === 'paused')
 }
 

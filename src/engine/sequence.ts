@@ -27,14 +27,14 @@ interface GateGroup {
 
 /** Groups consecutive gates that must stay healthy for a while, so that their waits overlap. */
 export function groupGatesThatMustStayHealthy<P extends PlanPart>(parts: readonly P[]): readonly (P | GateGroup)[] {
-  const grouped: (P | GateGroup)[] = []
+  const groups: (P | GateGroup)[] = []
   for (const part of parts) {
-    const last = grouped.at(-1)
-    if (part.kind !== 'gate' || part.patience.steady === 0) grouped.push(part)
-    else if (last?.kind === 'gates') last.gates.push(part)
-    else grouped.push({ kind: 'gates', gates: [part] })
+    const lastGroup = groups.at(-1)
+    if (part.kind !== 'gate' || part.patience.steady === 0) groups.push(part)
+    else if (lastGroup?.kind === 'gates') lastGroup.gates.push(part)
+    else groups.push({ kind: 'gates', gates: [part] })
   }
-  return grouped
+  return groups
 }
 
 export function runPart(driver: RunDriver, part: LanePart | GateGroup): Promise<RunStopReason | undefined> {
@@ -68,40 +68,40 @@ async function runDuring(drive: RunDriver, during: DuringBlock): Promise<RunStop
 }
 
 /**
- * Runs the cleanup step of a `during` block early, if the block has left something stopped. Returns a reason to stop if
+ * Runs the cleanup step of a `block` block early, if the block has left something stopped. Returns a reason to stop if
  * that fails.
  */
 export async function runPendingDuringCleanup(
   driver: RunDriver,
-  during: DuringBlock,
+  block: DuringBlock,
 ): Promise<RunStopReason | undefined> {
-  if (getPartOrThrow(driver.state.durings, during.id) !== 'open') return undefined
-  return runAndRecordClose(driver, during, 'before its turn')
+  if (getPartOrThrow(driver.state.durings, block.id) !== 'open') return undefined
+  return runAndRecordClose(driver, block, 'before its turn')
 }
 
 async function runAndRecordClose(
   driver: RunDriver,
-  during: DuringBlock,
-  when: 'in its turn' | 'before its turn',
+  block: DuringBlock,
+  occasion: 'in its turn' | 'before its turn',
 ): Promise<RunStopReason | undefined> {
-  const { id: part, title } = during.close
+  const { id: part, title } = block.close
   if (getPartOrThrow(driver.state.steps, part).is !== 'started')
     await driver.tryToRecord({ event: 'step-started', part })
   let evidence: string
   try {
-    evidence = await performClose(driver, during)
+    evidence = await performClose(driver, block)
   } catch (error) {
     const reason = `${title} failed, so it may still be stopped: ${errorMessage(error)}`
     if (!(await driver.tryToRecord({ event: 'step-failed', part, error: errorMessage(error) })))
       driver.emit({ event: 'said', part, text: reason, isWarning: true })
     return { part, why: 'step', reason }
   }
-  const written = await driver.tryToRecord(
-    when === 'in its turn'
+  const isRecorded = await driver.tryToRecord(
+    occasion === 'in its turn'
       ? { event: 'step-finished', part, found: 'absent', evidence }
-      : { event: 'brought-back', part: during.id, evidence },
+      : { event: 'brought-back', part: block.id, evidence },
   )
-  if (!written)
+  if (!isRecorded)
     driver.emit({
       event: 'said',
       part,
@@ -116,18 +116,18 @@ async function runAndRecordClose(
  * ended, since a running one could undo that a moment later.
  */
 async function performClose(driver: RunDriver, { open, parts, close }: DuringBlock): Promise<string> {
-  const begun = [open, ...parts].flatMap(({ kind, id }) => {
+  const startedSteps = [open, ...parts].flatMap(({ kind, id }) => {
     const { is, attempt } = kind === 'step' ? getPartOrThrow(driver.state.steps, id) : { is: 'not-started', attempt: 0 }
     return is === 'not-started' ? [] : [{ part: id, attempt }]
   })
   const { signal } = new AbortController() // This signal is never aborted, because the cleanup step must always complete.
   const stepContext: StepContext = {
     ...createStepContext(driver, close.id, signal),
-    mustEndFirst: begun,
+    mustEndFirst: startedSteps,
   }
-  if (begun.every(({ part }) => getPartOrThrow(driver.state.steps, part).is === 'finished')) {
-    const probed = await probeWhetherStepIsDone(driver, close, signal)
-    if (probed && 'look' in probed && probed.look === 'in-place') return 'was in place'
+  if (startedSteps.every(({ part }) => getPartOrThrow(driver.state.steps, part).is === 'finished')) {
+    const probeResult = await probeWhetherStepIsDone(driver, close, signal)
+    if (probeResult && 'look' in probeResult && probeResult.look === 'in-place') return 'was in place'
   }
   driver.performing.add(close.id)
   try {

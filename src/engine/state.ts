@@ -129,27 +129,27 @@ export function createInitialRunState({ run, plan, by }: Started): RunState {
   }
 }
 
-/** Tracks a copy of `from`, which stays unchanged. Each event takes constant time, however long the run. */
-export function createRunStateTracker(from: RunState): RunStateTracker {
-  const { run, plan } = from
-  const steps = new Map(from.steps)
-  const names = new Map(from.names)
-  const gates = new Map(from.gates)
-  const durings = new Map(from.durings)
+/** Tracks a copy of `initialState`, which stays unchanged. Each event takes constant time, however long the run. */
+export function createRunStateTracker(initialState: RunState): RunStateTracker {
+  const { run, plan } = initialState
+  const steps = new Map(initialState.steps)
+  const names = new Map(initialState.names)
+  const gates = new Map(initialState.gates)
+  const durings = new Map(initialState.durings)
   const rollings = new Map<PartId, MutableRolling>()
-  for (const [id, rolling] of from.rollings)
+  for (const [id, rolling] of initialState.rollings)
     rollings.set(id, { ...rolling, lanes: new Map(rolling.lanes), choices: [...rolling.choices] })
-  const held = new Map(from.held)
-  const dropped = new Map(from.dropped)
-  const inMaintenance = new Set(from.inMaintenance)
-  const drivers = [...from.drivers]
-  let status = from.status
+  const held = new Map(initialState.held)
+  const dropped = new Map(initialState.dropped)
+  const inMaintenance = new Set(initialState.inMaintenance)
+  const drivers = [...initialState.drivers]
+  let status = initialState.status
 
   const duringByPartId = new Map<PartId, DuringBlock>()
   const lanesOf = new Map<PartId, ReadonlyMap<NodeName, Lane>>()
   visitPlan(plan, {
-    during: during => {
-      for (const id of [during.id, during.open.id, during.close.id]) duringByPartId.set(id, during)
+    during: block => {
+      for (const id of [block.id, block.open.id, block.close.id]) duringByPartId.set(id, block)
     },
     rolling: ({ id, lanes }) => lanesOf.set(id, new Map(lanes.map(lane => [lane.node, lane]))),
   })
@@ -167,28 +167,28 @@ export function createRunStateTracker(from: RunState): RunStateTracker {
   function stepBegan(part: PartId): void {
     const { attempt, repairs } = getPartOrThrow(steps, part)
     steps.set(part, { is: 'started', attempt, ...(repairs && { repairs }) })
-    const during = duringByPartId.get(part)
-    if (during?.open.id === part) durings.set(during.id, 'open')
+    const block = duringByPartId.get(part)
+    if (block?.open.id === part) durings.set(block.id, 'open')
   }
 
   function stepEnded(part: PartId, found: StepAbsentOrInPlace, evidence: string): void {
     steps.set(part, { is: 'finished', found, evidence, attempt: attemptOf(part) })
-    const during = duringByPartId.get(part)
-    if (during) durings.set(during.id, during.close.id === part ? 'finished' : 'open')
+    const block = duringByPartId.get(part)
+    if (block) durings.set(block.id, block.close.id === part ? 'finished' : 'open')
   }
 
   function broughtBack(part: PartId): void {
-    const during = getPartOrThrow(duringByPartId, part)
-    for (const { id } of [during.open, during.close]) steps.set(id, { is: 'not-started', attempt: attemptOf(id) + 1 })
-    durings.set(during.id, nothingLeft(during.parts) ? 'finished' : 'shut')
+    const block = getPartOrThrow(duringByPartId, part)
+    for (const { id } of [block.open, block.close]) steps.set(id, { is: 'not-started', attempt: attemptOf(id) + 1 })
+    durings.set(block.id, nothingLeft(block.parts) ? 'finished' : 'shut')
   }
 
   function nothingLeft(parts: DuringBlock['parts']): boolean {
-    const last = parts.findLastIndex(({ kind }) => kind === 'step')
-    return parts.every(({ kind, id }, at) =>
+    const lastStepIndex = parts.findLastIndex(({ kind }) => kind === 'step')
+    return parts.every(({ kind, id }, index) =>
       kind === 'step'
         ? getPartOrThrow(steps, id).is === 'finished'
-        : at < last || getPartOrThrow(gates, id).is === 'passed',
+        : index < lastStepIndex || getPartOrThrow(gates, id).is === 'passed',
     )
   }
 
@@ -334,13 +334,13 @@ export function createRunStateTracker(from: RunState): RunStateTracker {
  * first event is not `run-started`, or an event names a part that is not in the plan.
  */
 export function replayRunEvents(events: readonly RunEvent[]): RunState | undefined {
-  const [first, ...rest] = events
-  if (!first) return undefined
-  if (first.event !== 'run-started')
-    throw new OperationError(`a journal begins with run-started, this one with ${first.event}`)
-  const following = createRunStateTracker(createInitialRunState(first))
-  for (const event of rest) following.applyEvent(event)
-  return following.state
+  const [firstEvent, ...laterEvents] = events
+  if (!firstEvent) return undefined
+  if (firstEvent.event !== 'run-started')
+    throw new OperationError(`a journal begins with run-started, this one with ${firstEvent.event}`)
+  const tracker = createRunStateTracker(createInitialRunState(firstEvent))
+  for (const event of laterEvents) tracker.applyEvent(event)
+  return tracker.state
 }
 
 function reasonOf(rolling: MutableRolling, node: NodeName): string {

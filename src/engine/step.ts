@@ -20,8 +20,8 @@ const abortTimeoutMs = 10_000
  */
 export async function runStep(drive: RunDriver, step: Step): Promise<RunStopReason | undefined> {
   const { id: part } = step
-  const before = drive.halted(part)
-  if (before) return before
+  const earlyStop = drive.halted(part)
+  if (earlyStop) return earlyStop
 
   const found = await probeWhetherStepIsDone(drive, step, drive.stopping)
   if (!found) return drive.halted(part)
@@ -67,8 +67,8 @@ export async function probeWhetherStepIsDone(
 ): Promise<{ look: StepProbeResult } | { failed: unknown } | undefined> {
   try {
     const looking = getHandler(driver, action).probe(action, driver.ports.ctx, createStepContext(driver, id, signal))
-    const answer = await awaitUnlessAborted(looking, signal)
-    return answer && { look: answer.got }
+    const result = await awaitUnlessAborted(looking, signal)
+    return result && { look: result.got }
   } catch (error) {
     return { failed: error }
   }
@@ -86,8 +86,8 @@ async function performAndRecord(
     await driver.record({ event: 'step-finished', part, found: 'absent', evidence: evidence.got })
     return undefined
   } catch (error) {
-    const halted = driver.halted(part)
-    if (halted && driver.leaving.aborted) return halted // a resume will probe the step again
+    const haltReason = driver.halted(part)
+    if (haltReason && driver.leaving.aborted) return haltReason // a resume will probe the step again
     if (error instanceof StepStillRunningError)
       return { part, why: 'step', reason: error.message, stillRuns: error.advice }
     if (error instanceof StepInDoubtError) return toInDoubtStop(part, error.message, error)
@@ -100,8 +100,8 @@ async function performAndRecord(
 }
 
 export function performAction(driver: RunDriver, action: ActionData, stepContext: StepContext): Promise<string> {
-  const performing = getHandler(driver, action).perform(action, driver.ports.ctx, stepContext)
-  return performing.finally(() => driver.ports.stepEnded())
+  const pendingAction = getHandler(driver, action).perform(action, driver.ports.ctx, stepContext)
+  return pendingAction.finally(() => driver.ports.stepEnded())
 }
 
 /**
@@ -110,16 +110,16 @@ export function performAction(driver: RunDriver, action: ActionData, stepContext
  */
 async function awaitUntilDetached<T>(
   { leaving, ports }: RunDriver,
-  performing: Promise<T>,
+  pendingAction: Promise<T>,
 ): Promise<{ got: T } | undefined> {
-  const ended = await awaitUnlessAborted(performing, leaving)
-  if (ended) return ended
-  const enough = new AbortController()
-  sleepUnlessAborted(ports.clock, abortTimeoutMs, enough.signal).then(() => enough.abort())
+  const result = await awaitUnlessAborted(pendingAction, leaving)
+  if (result) return result
+  const graceTimeout = new AbortController()
+  sleepUnlessAborted(ports.clock, abortTimeoutMs, graceTimeout.signal).then(() => graceTimeout.abort())
   try {
-    return await awaitUnlessAborted(performing, enough.signal)
+    return await awaitUnlessAborted(pendingAction, graceTimeout.signal)
   } finally {
-    enough.abort()
+    graceTimeout.abort()
   }
 }
 
@@ -138,12 +138,12 @@ function toInDoubtStop(
 ): RunStopReason {
   // Don't suggest `run resolve`: it can't help while that step is still running.
   if (stillRuns) return { part, why: 'in-doubt', reason, stillRuns }
-  const answers = canRepair ? 'repair' : 'done|not-done'
+  const choicesText = canRepair ? 'repair' : 'done|not-done'
   return {
     part,
     why: 'in-doubt',
     reason,
-    remedy: `dcosctl run resolve ${part} --as ${answers} --reason …`,
+    remedy: `dcosctl run resolve ${part} --as ${choicesText} --reason …`,
     ...(canRepair && { canRepair }),
   }
 }

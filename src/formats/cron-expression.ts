@@ -47,10 +47,10 @@ export function parseCron(given: string): CronExpression {
     .trim()
     .replace(/[ \t]+/g, ' ')
     .replace(/(?<=^| )\*\/1(?= |$)/g, '*')
-  const [minute, hour, day, month, weekday, ...more] = text.split(' ')
+  const [minute, hour, day, month, weekday, ...extraFields] = text.split(' ')
   if (minute?.startsWith('@'))
     throw new InvalidCronExpressionError(`${minute} is not understood by every cron daemon: write the five fields`)
-  if (!minute || !hour || !day || !month || !weekday || more.length > 0)
+  if (!minute || !hour || !day || !month || !weekday || extraFields.length > 0)
     throw new InvalidCronExpressionError(
       `'${text}' is not five fields: minute, hour, day of the month, month, day of the week`,
     )
@@ -91,18 +91,18 @@ const startsWide = (text: string): boolean => text.startsWith('*/')
 
 function field(text: string, kind: Kind): CronField {
   const values = text.split(',').flatMap(part => valuesOf(part, text, kind))
-  const whole = kind.names === weekdays ? 7 : kind.to - kind.from + 1
-  const distinct = [...new Set(values)].toSorted((a, b) => a - b)
-  return { every: text === '*' || (text.startsWith('*') && distinct.length >= whole), values: distinct }
+  const rangeSize = kind.names === weekdays ? 7 : kind.to - kind.from + 1
+  const uniqueValues = [...new Set(values)].toSorted((a, b) => a - b)
+  return { every: text === '*' || (text.startsWith('*') && uniqueValues.length >= rangeSize), values: uniqueValues }
 }
 
 function valuesOf(part: string, text: string, kind: Kind): readonly number[] {
   const refuse = (reason: string) => new InvalidCronExpressionError(`${kind.name} '${text}': ${reason}`)
-  const named = kind.names.indexOf(part.toLowerCase())
-  if (named >= 0) {
+  const nameIndex = kind.names.indexOf(part.toLowerCase())
+  if (nameIndex >= 0) {
     // crontab(5): "Ranges or lists of names are not allowed."
     if (text !== part) throw refuse('not every cron takes names in lists: write numbers')
-    return [named + kind.from]
+    return [nameIndex + kind.from]
   }
   const [, star, first, last, step] = /^(?:(\*)|(\d{1,2})(?:-(\d{1,2}))?)(?:\/(\d{1,2}))?$/.exec(part) ?? []
   if (star === undefined && first === undefined)
@@ -111,10 +111,10 @@ function valuesOf(part: string, text: string, kind: Kind): readonly number[] {
     throw refuse(`a step needs a range: ${first}-${kind.to}/${step}`)
   const from = first === undefined ? kind.from : Number(first)
   const to = first === undefined ? kind.to - (kind.names === weekdays ? 1 : 0) : Number(last ?? first)
-  const by = Number(step ?? 1)
+  const stepSize = Number(step ?? 1)
   if (from < kind.from || to > kind.to) throw refuse(`goes from ${kind.from} to ${kind.to}`)
   if (from > to) throw refuse(`${part} runs backwards`)
-  if (by === 0) throw refuse('a step of 0 never moves')
-  if (by > kind.to) throw refuse(`a step of ${by} leaves the field`)
-  return Array.from({ length: Math.floor((to - from) / by) + 1 }, (_, index) => from + index * by)
+  if (stepSize === 0) throw refuse('a step of 0 never moves')
+  if (stepSize > kind.to) throw refuse(`a step of ${stepSize} leaves the field`)
+  return Array.from({ length: Math.floor((to - from) / stepSize) + 1 }, (_, index) => from + index * stepSize)
 }

@@ -15,19 +15,19 @@ export function summarizeIamDump(sql: string): IamDumpSummary {
   const users = new Map<string, string>()
   const tables = new Map<string, bigint>()
   let signingKey: string | undefined
-  let insert: { readonly table: string; columns?: readonly string[] } | undefined
+  let currentInsert: { readonly table: string; columns?: readonly string[] } | undefined
   for (const { before, values, startsStatement } of readParenthesizedLists(sql)) {
     if (startsStatement) {
       const [, verb, table] = /^(CREATE TABLE|INSERT INTO) (?:[\w"]+\.){0,2}"?(\w+)"?$/.exec(before) ?? []
       if (table && !tables.has(table)) tables.set(table, 0n)
-      insert = table && verb === 'INSERT INTO' ? { table } : undefined
+      currentInsert = table && verb === 'INSERT INTO' ? { table } : undefined
     }
-    if (!insert) continue
-    if (!insert.columns) {
-      insert.columns = values.map(unquote)
+    if (!currentInsert) continue
+    if (!currentInsert.columns) {
+      currentInsert.columns = values.map(unquote)
       continue
     }
-    const { table, columns } = insert
+    const { table, columns } = currentInsert
     const cell = (column: string) => values[columns.indexOf(column)] ?? ''
     const digest = sha256(JSON.stringify(values))
     tables.set(table, (tables.get(table) ?? 0n) + BigInt(`0x${digest}`))
@@ -53,14 +53,14 @@ interface ParenthesizedList {
 function* readParenthesizedLists(sql: string): Generator<ParenthesizedList> {
   let [depth, start, startsStatement, before] = [0, 0, true, '']
   let values: string[] = []
-  for (const at of findPunctuation(sql)) {
-    const mark = sql[at]
+  for (const offset of findPunctuation(sql)) {
+    const mark = sql[offset]
     if (mark === '(' ? depth++ > 0 : depth > 1) {
       if (mark === ')') depth--
       continue
     }
-    const text = sql.slice(start, at).trim()
-    start = at + 1
+    const text = sql.slice(start, offset).trim()
+    start = offset + 1
     if (mark === '(') [before, values] = [text.slice(text.lastIndexOf('\n') + 1), []]
     else if (depth === 0) startsStatement ||= mark === ';'
     else values.push(text)
@@ -81,8 +81,8 @@ function* findPunctuation(sql: string): Generator<number> {
 }
 
 /** A doubled quote needs no handling: it reads like two strings in a row. */
-function findClosing(sql: string, opened: number, closing: string, hasEscapes: boolean): number {
-  let at = opened + 1
-  while (at < sql.length && sql[at] !== closing) at += hasEscapes && sql[at] === '\\' ? 2 : 1
-  return at
+function findClosing(sql: string, openOffset: number, closingChar: string, hasEscapes: boolean): number {
+  let offset = openOffset + 1
+  while (offset < sql.length && sql[offset] !== closingChar) offset += hasEscapes && sql[offset] === '\\' ? 2 : 1
+  return offset
 }

@@ -22,9 +22,9 @@ interface Positions {
 
 class NotJson extends Error {
   readonly at: number
-  constructor(at: number, message: string) {
+  constructor(offset: number, message: string) {
     super(message)
-    this.at = at
+    this.at = offset
   }
 }
 
@@ -54,8 +54,8 @@ class Scanner {
   constructor(text: string) {
     this.#text = text
     // Pages that are never written take no memory.
-    const offsets = () => new Uint32Array(Math.min(maxValues, text.length))
-    this.positions = { starts: offsets(), ends: offsets(), nameStarts: offsets(), nexts: offsets() }
+    const newOffsets = () => new Uint32Array(Math.min(maxValues, text.length))
+    this.positions = { starts: newOffsets(), ends: newOffsets(), nameStarts: newOffsets(), nexts: newOffsets() }
   }
 
   /** Returns the text as strict JSON. */
@@ -68,13 +68,13 @@ class Scanner {
   /** The next character that is neither space nor comment. */
   #next(): string | undefined {
     for (;;) {
-      const next = this.#text[this.#at]
-      if (next === ' ' || next === '\n' || next === '\t' || next === '\r') this.#at++
-      else if (next === undefined || !mayBeIgnored.test(next)) return next
+      const char = this.#text[this.#at]
+      if (char === ' ' || char === '\n' || char === '\t' || char === '\r') this.#at++
+      else if (char === undefined || !mayBeIgnored.test(char)) return char
       else {
-        const from = this.#at
-        if (!this.#skip(ignored)) return next
-        this.#leaveOut(from, this.#at)
+        const start = this.#at
+        if (!this.#skip(ignored)) return char
+        this.#leaveOut(start, this.#at)
       }
     }
   }
@@ -88,35 +88,37 @@ class Scanner {
   }
 
   #leaveOut(from: number, to: number): void {
-    const before = this.#text.slice(this.#keptUpTo, from).trim()
-    if (before !== '') this.#kept.push(before)
+    const keptText = this.#text.slice(this.#keptUpTo, from).trim()
+    if (keptText !== '') this.#kept.push(keptText)
     this.#keptUpTo = to
   }
 
-  #leaveOutLastComma(at: number): void {
-    if (at >= this.#keptUpTo) this.#leaveOut(at, at + 1)
+  #leaveOutLastComma(offset: number): void {
+    if (offset >= this.#keptUpTo) this.#leaveOut(offset, offset + 1)
     else this.#kept.push(this.#kept.pop()?.slice(0, -1) ?? '')
   }
 
-  #fail(message: string, at = this.#at): never {
-    throw new NotJson(at, message)
+  #fail(message: string, offset = this.#at): never {
+    throw new NotJson(offset, message)
   }
 
-  #expected(what: string): never {
+  #expected(expectedText: string): never {
     word.lastIndex = this.#at
-    const found = word.exec(this.#text)?.[0].slice(0, 40)
-    return this.#fail(found ? `expected ${what} before ${found}` : `the file ends where ${what} is missing`)
+    const foundText = word.exec(this.#text)?.[0].slice(0, 40)
+    return this.#fail(
+      foundText ? `expected ${expectedText} before ${foundText}` : `the file ends where ${expectedText} is missing`,
+    )
   }
 
   #scanValue(depth: number, nameStart: number): void {
-    const first = this.#next()
+    const firstChar = this.#next()
     const number = this.#values++
     if (number === maxValues) this.#fail(`it has more than ${maxValues / 1e6} million values; split it`)
     const { starts, ends, nameStarts, nexts } = this.positions
     starts[number] = this.#at
     nameStarts[number] = nameStart
-    if (first === '"') this.#scanText()
-    else if (first === '{' || first === '[') this.#scanCollection(first === '{' ? '}' : ']', depth)
+    if (firstChar === '"') this.#scanText()
+    else if (firstChar === '{' || firstChar === '[') this.#scanCollection(firstChar === '{' ? '}' : ']', depth)
     else if (!this.#skip(literal)) this.#expected('a value')
     ends[number] = this.#at
     nexts[number] = this.#values
@@ -125,15 +127,15 @@ class Scanner {
   /** Returns the text's value if it has escapes. Otherwise that is what stands between the quotes. */
   #scanText(): string | undefined {
     if (this.#skip(plainText)) return undefined
-    const from = this.#at
-    const end = closingQuote(this.#text, from)
-    const raw = this.#text.slice(from, end + 1)
-    if (end < 0 || raw.includes('\n')) this.#fail('a closing quote is missing')
+    const start = this.#at
+    const end = closingQuote(this.#text, start)
+    const rawText = this.#text.slice(start, end + 1)
+    if (end < 0 || rawText.includes('\n')) this.#fail('a closing quote is missing')
     this.#at = end + 1
     try {
-      return JSON.parse(raw)
+      return JSON.parse(rawText)
     } catch {
-      return this.#fail('a text has a control character or a wrong escape', from)
+      return this.#fail('a text has a control character or a wrong escape', start)
     }
   }
 
@@ -155,15 +157,15 @@ class Scanner {
   }
 
   /** Scans a name and its colon, and returns where it begins. */
-  #scanName(taken: Set<string>): number {
-    const from = this.#at
-    if (this.#text[from] !== '"') this.#expected('a name in quotes')
-    const name = this.#scanText() ?? this.#text.slice(from + 1, this.#at - 1)
-    if (taken.has(name)) this.#fail(`${JSON.stringify(name)} is there twice`)
-    taken.add(name)
+  #scanName(seenNames: Set<string>): number {
+    const start = this.#at
+    if (this.#text[start] !== '"') this.#expected('a name in quotes')
+    const name = this.#scanText() ?? this.#text.slice(start + 1, this.#at - 1)
+    if (seenNames.has(name)) this.#fail(`${JSON.stringify(name)} is there twice`)
+    seenNames.add(name)
     if (this.#next() !== ':') this.#expected('a colon')
     this.#at++
-    return from
+    return start
   }
 }
 
@@ -176,23 +178,23 @@ const ignored = /[\s\uFEFF]+|\/\/[^\n]*|\/\*[\s\S]*?\*\/|#[^\n]*/y
 const word = /[^\s,:[\]{}"]+|[\s\S]?/y
 
 /** Returns the index of the closing quote, or -1 if there is none. */
-function closingQuote(text: string, from: number): number {
-  for (let at = text.indexOf('"', from + 1); at >= 0; at = text.indexOf('"', at + 1)) {
+function closingQuote(text: string, start: number): number {
+  for (let offset = text.indexOf('"', start + 1); offset >= 0; offset = text.indexOf('"', offset + 1)) {
     let escapes = 0
-    while (text[at - escapes - 1] === '\\') escapes++
-    if (escapes % 2 === 0) return at
+    while (text[offset - escapes - 1] === '\\') escapes++
+    if (escapes % 2 === 0) return offset
   }
   return -1
 }
 
-function lineCounter(text: string): (at: number) => number {
+function lineCounter(text: string): (offset: number) => number {
   const starts = [0]
-  for (let at = text.indexOf('\n'); at >= 0; at = text.indexOf('\n', at + 1)) starts.push(at + 1)
-  return at => {
+  for (let offset = text.indexOf('\n'); offset >= 0; offset = text.indexOf('\n', offset + 1)) starts.push(offset + 1)
+  return offset => {
     let [low, high] = [0, starts.length]
     while (high - low > 1) {
       const middle = (low + high) >> 1
-      if ((starts[middle] ?? 0) <= at) low = middle
+      if ((starts[middle] ?? 0) <= offset) low = middle
       else high = middle
     }
     return low + 1
@@ -205,8 +207,8 @@ function locate(
   { starts, ends, nameStarts, nexts }: Positions,
 ): DocumentWithSourcePositions {
   const getNameRange = (number: number): readonly [number, number] | undefined => {
-    const from = nameStarts[number]
-    return from ? [from, closingQuote(text, from) + 1] : undefined
+    const nameStart = nameStarts[number]
+    return nameStart ? [nameStart, closingQuote(text, nameStart) + 1] : undefined
   }
   const listMembers = (parent: number): readonly number[] => {
     const members: number[] = []
@@ -218,34 +220,34 @@ function locate(
   const indexMembers = (parent: number): ((key: PropertyKey) => number | undefined) => {
     const members = listMembers(parent)
     if (!nameStarts[parent + 1]) return key => (typeof key === 'number' ? members[key] : undefined)
-    const byName = new Map<string, number>()
-    for (const member of members) byName.set(JSON.parse(text.slice(...(getNameRange(member) ?? []))), member)
-    return key => byName.get(String(key))
+    const memberByName = new Map<string, number>()
+    for (const member of members) memberByName.set(JSON.parse(text.slice(...(getNameRange(member) ?? []))), member)
+    return key => memberByName.get(String(key))
   }
   // Findings come from all over the file, so keep the index of each collection that is slow to make one for.
-  const indexes = new Map<number, ReturnType<typeof indexMembers>>()
+  const indexByParent = new Map<number, ReturnType<typeof indexMembers>>()
   const findMember = (parent: number, key: PropertyKey): number | undefined => {
-    const index = indexes.get(parent) ?? indexMembers(parent)
-    if ((ends[parent] ?? 0) - (starts[parent] ?? 0) > maxCharsWithoutIndex) indexes.set(parent, index)
+    const index = indexByParent.get(parent) ?? indexMembers(parent)
+    if ((ends[parent] ?? 0) - (starts[parent] ?? 0) > maxCharsWithoutIndex) indexByParent.set(parent, index)
     return index(key)
   }
   /** Returns the numbers of the root and of each path segment, stopping at the first that does not exist. */
   const findValuesOn = (path: ValuePath): readonly number[] => {
-    const found = [0]
+    const valueNumbers = [0]
     for (const key of path) {
-      const member = findMember(found.at(-1) ?? 0, key)
+      const member = findMember(valueNumbers.at(-1) ?? 0, key)
       if (member === undefined) break
-      found.push(member)
+      valueNumbers.push(member)
     }
-    return found
+    return valueNumbers
   }
-  let lineAt: ((at: number) => number) | undefined
+  let lineAt: ((offset: number) => number) | undefined
   return {
     value,
     lineOf(path) {
-      const nearest = findValuesOn(path).at(-1) ?? 0
+      const nearestValue = findValuesOn(path).at(-1) ?? 0
       lineAt ??= lineCounter(text)
-      return lineAt(nameStarts[nearest] || (starts[nearest] ?? 0))
+      return lineAt(nameStarts[nearestValue] || (starts[nearestValue] ?? 0))
     },
     rangeOf(path) {
       const number = findValuesOn(path)[path.length]

@@ -49,15 +49,15 @@ export const parseYamlDocumentsWithLocations = (text: string): ParsedDocument =>
     if (mistakes.length > 0) return { mistakes: withUnicodeSpaceErrors(text, mistakes) }
     const contents = documents.map(document => document.contents)
     checkYamlExpansionLimits(contents)
-    const lines = new Set(documents.flatMap(misreadSpaces).map(at => lineCounter.linePos(at).line))
-    const odd =
+    const lines = new Set(documents.flatMap(misreadSpaces).map(offset => lineCounter.linePos(offset).line))
+    const spaceErrors =
       lines.size > 0 ? withUnicodeSpaceErrors<ParseProblem>(text, []).filter(({ line }) => lines.has(line)) : []
-    if (odd.length > 0) return { mistakes: odd }
+    if (spaceErrors.length > 0) return { mistakes: spaceErrors }
     const values = documents.map(document => document.toJS({ maxAliasCount: -1 }))
-    const [only] = documents
-    return only && documents.length === 1
-      ? locate(only, values[0], lineCounter)
-      : locate(new Document(contents), only ? values : null, lineCounter)
+    const [firstDocument] = documents
+    return firstDocument && documents.length === 1
+      ? locate(firstDocument, values[0], lineCounter)
+      : locate(new Document(contents), firstDocument ? values : null, lineCounter)
   })
 
 function withLines(text: string, parse: (lines: LineCounter) => ParsedDocument): ParsedDocument {
@@ -81,13 +81,13 @@ function withLines(text: string, parse: (lines: LineCounter) => ParsedDocument):
 
 /** Returns the offsets at which a Unicode space, meant as indentation or after a colon, has become part of a word. */
 function misreadSpaces(document: Document): readonly number[] {
-  const found: number[] = []
+  const offsets: number[] = []
   visit(document, {
     Scalar(_, { type, source = '', range }) {
-      if (type === 'PLAIN' && range && /^(-|\w+:)?[^\S \t\n]/.test(source)) found.push(range[0])
+      if (type === 'PLAIN' && range && /^(-|\w+:)?[^\S \t\n]/.test(source)) offsets.push(range[0])
     },
   })
-  return found
+  return offsets
 }
 
 const ownWords: Readonly<Record<string, string>> = {
@@ -97,9 +97,9 @@ const ownWords: Readonly<Record<string, string>> = {
 
 function mistakesIn(document: Document, lines: LineCounter): readonly ParseProblem[] {
   // After a tab, the parser reports spurious errors, so show only the tabs.
-  const tabs = document.errors.filter(({ code }) => code === 'TAB_AS_INDENT')
+  const tabErrors = document.errors.filter(({ code }) => code === 'TAB_AS_INDENT')
   return [
-    ...(tabs.length > 0 ? tabs : document.errors).map(({ pos, code, message }) => ({
+    ...(tabErrors.length > 0 ? tabErrors : document.errors).map(({ pos, code, message }) => ({
       line: lines.linePos(pos[0]).line,
       says: ownWords[code] ?? message,
     })),
@@ -113,8 +113,8 @@ function mistakesIn(document: Document, lines: LineCounter): readonly ParseProbl
 function locate(document: Document, value: unknown, lines: LineCounter): DocumentWithSourcePositions {
   const nodeAt = (path: ValuePath): unknown => (path.length === 0 ? document.contents : document.getIn(path, true))
   const keyAt = (path: ValuePath): unknown => {
-    const above = path.length === 0 ? undefined : nodeAt(path.slice(0, -1))
-    return isMap(above) ? above.items.find(({ key }) => isScalar(key) && key.value === path.at(-1))?.key : undefined
+    const parent = path.length === 0 ? undefined : nodeAt(path.slice(0, -1))
+    return isMap(parent) ? parent.items.find(({ key }) => isScalar(key) && key.value === path.at(-1))?.key : undefined
   }
   return {
     value,
@@ -135,19 +135,19 @@ function locate(document: Document, value: unknown, lines: LineCounter): Documen
  * Finds duplicate keys. The parser's own check compares each key with every other, which takes minutes in a large file.
  */
 function keysGivenTwice(document: Document): readonly { at: number; name: unknown }[] {
-  const found: { at: number; name: unknown }[] = []
+  const duplicates: { at: number; name: unknown }[] = []
   visit(document, {
     Map(_, { items }) {
-      const seen = new Set<unknown>()
+      const seenNames = new Set<unknown>()
       for (const { key } of items) {
         const name = isScalar(key) ? key.value : key
         const range = rangeOfNode(key)
-        if (seen.has(name) && range) found.push({ at: range[0], name })
-        seen.add(name)
+        if (seenNames.has(name) && range) duplicates.push({ at: range[0], name })
+        seenNames.add(name)
       }
     },
   })
-  return found
+  return duplicates
 }
 
 const rangeOfNode = (node: unknown): Range | undefined =>

@@ -36,23 +36,23 @@ const maxIterations = 5_000_000
 /** Returns the contents of the DER values that follow each other in `bytes`. */
 function splitValues(bytes: Buffer): readonly Buffer[] {
   const values: Buffer[] = []
-  for (let at = 0; at < bytes.length; ) {
-    const first = bytes.readUInt8(at + 1)
-    const lengthBytes = first < 0x80 ? 0 : first - 0x80
-    const start = at + 2 + lengthBytes
-    at = start + (first < 0x80 ? first : bytes.readUIntBE(at + 2, lengthBytes))
-    if (at > bytes.length) throw new Pkcs12Error('damaged')
-    values.push(bytes.subarray(start, at))
+  for (let offset = 0; offset < bytes.length; ) {
+    const lengthByte = bytes.readUInt8(offset + 1)
+    const lengthBytes = lengthByte < 0x80 ? 0 : lengthByte - 0x80
+    const start = offset + 2 + lengthBytes
+    offset = start + (lengthByte < 0x80 ? lengthByte : bytes.readUIntBE(offset + 2, lengthBytes))
+    if (offset > bytes.length) throw new Pkcs12Error('damaged')
+    values.push(bytes.subarray(start, offset))
   }
   return values
 }
 
 /** Descends into nested values, by the position of each. */
 const select = (bytes: Buffer, ...path: readonly number[]): Buffer =>
-  path.reduce((outer, index) => {
-    const inner = splitValues(outer)[index]
-    if (!inner) throw new Pkcs12Error('damaged')
-    return inner
+  path.reduce((parent, index) => {
+    const child = splitValues(parent)[index]
+    if (!child) throw new Pkcs12Error('damaged')
+    return child
   }, bytes)
 
 const oidOf = (sequence: Buffer): string => select(sequence, 0).toString('hex')
@@ -79,8 +79,8 @@ export function readPkcs12Certificates(file: Buffer, password: string): readonly
 function decryptBags(info: Buffer, password: string): readonly Buffer[] {
   if (oidOf(select(info, 1)) !== oids.pbes2) throw new Pkcs12Error('old-cipher')
   const [derivation, encryption] = [select(info, 1, 1, 0), select(info, 1, 1, 1)]
-  const [, , ...optional] = splitValues(select(derivation, 1))
-  const prf = optional.find(({ length }) => length > 4)
+  const [, , ...optionalParams] = splitValues(select(derivation, 1))
+  const prf = optionalParams.find(({ length }) => length > 4)
   const hash = prf ? hashes.get(oidOf(prf)) : 'sha1'
   const cipher = ciphers.get(oidOf(encryption))
   if (oidOf(derivation) !== oids.pbkdf2 || !hash || !cipher) throw new Pkcs12Error('old-cipher')
@@ -89,9 +89,9 @@ function decryptBags(info: Buffer, password: string): readonly Buffer[] {
   if (iterations > maxIterations) throw new Pkcs12Error('damaged')
   const key = pbkdf2Sync(password, select(derivation, 1, 0), iterations, cipher.keyBytes, hash)
   const decipher = createDecipheriv(cipher.name, key, select(encryption, 1))
-  const encrypted = select(info, 2)
+  const ciphertext = select(info, 2)
   try {
-    return splitValues(select(Buffer.concat([decipher.update(encrypted), decipher.final()]), 0))
+    return splitValues(select(Buffer.concat([decipher.update(ciphertext), decipher.final()]), 0))
   } catch {
     throw new Pkcs12Error('password')
   }

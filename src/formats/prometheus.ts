@@ -17,5 +17,5 @@ export const formatPrometheusMetrics = (metrics: readonly PrometheusMetric[]): s
 /** Formats a sample's labels, escaping backslashes, quotes and line feeds in the values. */
 const labelsText = (labels: Readonly<Record<string, string>>): string =>
   `{${Object.entries(labels)
-    .map(([name, value]) => `${name}="${value.replace(/[\\"\n]/g, found => (found === '\n' ? '\\n' : `\\${found}`))}"`)
+    .map(([name, value]) => `${name}="${value.replace(/[\\"\n]/g, char => (char === '\n' ? '\\n' : `\\${char}`))}"`)
     .join(',')}}`

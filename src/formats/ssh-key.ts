@@ -71,11 +71,11 @@ export function formatPrivateKeyFile({ privateKey, publicKey, comment }: Private
     ],
   ])
   const padding = Buffer.from(Array.from({ length: (8 - (secret.length % 8)) % 8 }, (_, index) => index + 1))
-  const whole = Buffer.concat([
+  const keyBytes = Buffer.concat([
     ...[magic, encodeSshString('none'), encodeSshString('none'), encodeSshString('')],
     ...[encodeSshUint32(1), encodeSshString(publicKey), encodeSshString(Buffer.concat([secret, padding]))],
   ])
-  return `${begin}\n${toWrappedBase64(whole)}\n${end}\n`
+  return `${begin}\n${toWrappedBase64(keyBytes)}\n${end}\n`
 }
 
 /** Encodes bytes as Base64 with a line break after every 70 characters, as OpenSSH does. */

@@ -8,16 +8,16 @@ export function matchesSshPatterns(patterns: readonly string[], name: string): b
 
 /** `?` stands for exactly one character, and `*` for any number. A regular expression could backtrack for hours. */
 function matchesWildcards(pattern: string, name: string): boolean {
-  const [first = '', ...middle] = pattern.split('*')
-  const last = middle.pop()
+  const [prefix = '', ...middle] = pattern.split('*')
+  const suffix = middle.pop()
   const fitsAt = (part: string, start: number) =>
     part.split('').every((character, offset) => character === '?' || character === name[start + offset])
-  if (last === undefined) return first.length === name.length && fitsAt(first, 0)
-  let position = first.length
+  if (suffix === undefined) return prefix.length === name.length && fitsAt(prefix, 0)
+  let position = prefix.length
   for (const part of middle) {
     while (position < name.length && !fitsAt(part, position)) position += 1
     position += part.length
   }
-  const lastStart = name.length - last.length
-  return position <= lastStart && fitsAt(first, 0) && fitsAt(last, lastStart)
+  const lastStart = name.length - suffix.length
+  return position <= lastStart && fitsAt(prefix, 0) && fitsAt(suffix, lastStart)
 }

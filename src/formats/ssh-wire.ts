@@ -20,12 +20,12 @@ export interface SshWireReader {
 
 /** Creates a reader of SSH wire data. Its methods throw RangeError if the bytes end early. */
 export function createSshWireReader(bytes: Buffer): SshWireReader {
-  let at = 0
-  const take = (length: number) => {
-    if (length > bytes.length - at) throw new RangeError('it ends early')
-    at += length
-    return bytes.subarray(at - length, at)
+  let offset = 0
+  const takeBytes = (length: number) => {
+    if (length > bytes.length - offset) throw new RangeError('it ends early')
+    offset += length
+    return bytes.subarray(offset - length, offset)
   }
-  const number = () => take(4).readUInt32BE()
-  return { number, string: () => take(number()), bytes: take, atEnd: () => at === bytes.length }
+  const number = () => takeBytes(4).readUInt32BE()
+  return { number, string: () => takeBytes(number()), bytes: takeBytes, atEnd: () => offset === bytes.length }
 }

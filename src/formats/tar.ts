@@ -13,10 +13,10 @@ const typeAt = 156
  */
 export async function* readTarEntries(tar: AsyncIterable<unknown>) {
   const entries = extract()
-  const fed = pipeline(requireTarEnd(tar), entries)
-  fed.catch(() => {}) // The reader of the entries gets the error, and the promise is awaited below.
+  const pipelineDone = pipeline(requireTarEnd(tar), entries)
+  pipelineDone.catch(() => {}) // The reader of the entries gets the error, and the promise is awaited below.
   yield* entries
-  await fed
+  await pipelineDone
 }
 
 /**
@@ -41,17 +41,17 @@ class TarEnd {
   reached = false
 
   pass(piece: Uint8Array): void {
-    for (let at = 0; at < piece.length && !this.reached; ) {
+    for (let offset = 0; offset < piece.length && !this.reached; ) {
       if (this.#left > 0) {
-        const skipped = Math.min(this.#left, piece.length - at)
-        this.#left -= skipped
-        at += skipped
+        const skippedBytes = Math.min(this.#left, piece.length - offset)
+        this.#left -= skippedBytes
+        offset += skippedBytes
         continue
       }
-      const part = piece.subarray(at, at + blockBytes - this.#filled)
+      const part = piece.subarray(offset, offset + blockBytes - this.#filled)
       this.#header.set(part, this.#filled)
       this.#filled += part.length
-      at += part.length
+      offset += part.length
       if (this.#filled === blockBytes) this.#readHeader()
     }
   }

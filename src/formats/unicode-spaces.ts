@@ -7,14 +7,17 @@ const quotedOrComment = /"[^"]*"|'[^']*'|(?:^| )#.*/g
 function oddSpaces(text: string): readonly { readonly line: number; readonly says: string }[] {
   if (!oddSpace.test(text)) return []
   return text.split('\n').flatMap((line, index) => {
-    const found = oddSpace.exec(line.replaceAll(quotedOrComment, part => ' '.repeat(part.length)))
-    if (!found) return []
-    const place = line[found.index - 1] === ':' ? 'after the colon' : `in column ${found.index + 1}`
-    const [kind, cure] = /[\u200b\u2060]/.test(found[0])
+    const match = oddSpace.exec(line.replaceAll(quotedOrComment, part => ' '.repeat(part.length)))
+    if (!match) return []
+    const place = line[match.index - 1] === ':' ? 'after the colon' : `in column ${match.index + 1}`
+    const [kind, suggestion] = /[\u200b\u2060]/.test(match[0])
       ? ['zero-width', 'delete it']
-      : [/[\u00a0\u2007\u202f]/.test(found[0]) ? 'no-break' : 'typographic', 'type a normal space']
+      : [/[\u00a0\u2007\u202f]/.test(match[0]) ? 'no-break' : 'typographic', 'type a normal space']
     return [
-      { line: index + 1, says: `there is a ${kind} space ${place} (invisible, from a web page or chat); ${cure}` },
+      {
+        line: index + 1,
+        says: `there is a ${kind} space ${place} (invisible, from a web page or chat); ${suggestion}`,
+      },
     ]
   })
 }
@@ -24,7 +27,7 @@ export function withUnicodeSpaceErrors<T extends { readonly line: number }>(
   text: string,
   mistakes: readonly T[],
 ): readonly (T | ReturnType<typeof oddSpaces>[number])[] {
-  const odd = oddSpaces(text)
-  const confused = new Set(odd.flatMap(({ line }) => [line, line + 1]))
-  return [...odd, ...mistakes.filter(({ line }) => !confused.has(line))]
+  const spaceErrors = oddSpaces(text)
+  const affectedLines = new Set(spaceErrors.flatMap(({ line }) => [line, line + 1]))
+  return [...spaceErrors, ...mistakes.filter(({ line }) => !affectedLines.has(line))]
 }

@@ -2,13 +2,13 @@
 import type { Writable } from 'node:stream'
 
 /** Resolves with true once the chunk's memory may be reused, or with false if the stream was closed instead. */
-export const writeAndWait = (into: Writable, piece: Uint8Array): Promise<boolean> =>
+export const writeAndWait = (stream: Writable, piece: Uint8Array): Promise<boolean> =>
   new Promise(resolve => {
-    const closed = () => resolve(false)
-    into.once('close', closed)
-    if (into.destroyed) return closed()
-    into.write(piece, error => {
-      into.off('close', closed)
+    const onClose = () => resolve(false)
+    stream.once('close', onClose)
+    if (stream.destroyed) return onClose()
+    stream.write(piece, error => {
+      stream.off('close', onClose)
       resolve(!error)
     })
   })

@@ -32,7 +32,7 @@ export class InvalidYamlError extends Error {
 export function checkYamlExpansionLimits(contents: readonly unknown[]): void {
   const anchors = new Map<string, Node>()
   const targets = new Map<Node, Node | undefined>()
-  const resolved = (node: unknown) => (isAlias(node) ? targets.get(node) : node)
+  const resolveAlias = (node: unknown) => (isAlias(node) ? targets.get(node) : node)
   let values = 0
   const walk = (node: unknown, depth: number, isCopy: boolean): void => {
     if (!isNode(node)) return
@@ -41,15 +41,15 @@ export function checkYamlExpansionLimits(contents: readonly unknown[]): void {
     if (depth > maxNestingDepth) throw new InvalidYamlError(node, nestedTooDeeplyMessage)
     if (isAlias(node)) {
       if (!isCopy) targets.set(node, anchors.get(node.source))
-      if (!resolved(node))
+      if (!resolveAlias(node))
         throw new InvalidYamlError(node, `there is no anchor &${node.source} above it in this document`)
-      walk(resolved(node), depth, true)
+      walk(resolveAlias(node), depth, true)
     } else if (node.anchor && !isCopy) anchors.set(node.anchor, node)
     for (const item of isCollection(node) ? node.items : []) {
       for (const part of isPair(item) ? [item.key, item.value] : [item]) walk(part, depth + 1, isCopy)
       if (!isPair(item) || !isScalar(item.key) || item.key.source !== '<<' || item.key.type !== 'PLAIN') continue
-      const merged = resolved(item.value)
-      if (!(isSeq(merged) ? merged.items.map(resolved) : [merged]).every(isMap))
+      const mergeSource = resolveAlias(item.value)
+      if (!(isSeq(mergeSource) ? mergeSource.items.map(resolveAlias) : [mergeSource]).every(isMap))
         throw new InvalidYamlError(item.key, 'a merge key needs an object or a list of objects, as in <<: *defaults')
     }
   }

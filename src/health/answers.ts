@@ -70,24 +70,24 @@ function findWorstSeverity(problems: readonly NodeProblem[]): Severity | undefin
 
 /**
  * Evaluates only the nodes that answered, so that not every check repeats that a node is down.
- * @param next the suggestion to show if no node answers
+ * @param suggestion the suggestion to show if no node answers
  */
 export function evaluateRespondingNodes<T>(
   answers: readonly PerNodeResult<T>[],
   { saw, wanted, remedy }: FindingTexts,
-  next: Suggestion,
+  suggestion: Suggestion,
   findProblem: (value: T, node: NodeName) => NodeCheckProblem,
 ): HealthFinding {
-  const answered = answers.filter(answer => 'value' in answer)
-  const silent = answers.filter(answer => 'trouble' in answer)
-  const [first] = silent
-  if (first && answered.length === 0) {
-    const unknown = silent.some(({ isDown }) => !isDown)
-    const reason = `no node answers; ${first.node}: ${stripNodeName(first)}`
-    return { well: false, ...(unknown && { unknown }), saw: reason, wanted, remedy: next }
+  const successes = answers.filter(answer => 'value' in answer)
+  const failures = answers.filter(answer => 'trouble' in answer)
+  const [firstFailure] = failures
+  if (firstFailure && successes.length === 0) {
+    const unknown = failures.some(({ isDown }) => !isDown)
+    const reason = `no node answers; ${firstFailure.node}: ${stripNodeName(firstFailure)}`
+    return { well: false, ...(unknown && { unknown }), saw: reason, wanted, remedy: suggestion }
   }
-  const sawIfHealthy = first ? `${saw}; no answer from ${formatNodes(silent)}` : saw
-  return combineNodeAnswers(answered, { saw: sawIfHealthy, wanted, remedy }, findProblem)
+  const sawIfHealthy = firstFailure ? `${saw}; no answer from ${formatNodes(failures)}` : saw
+  return combineNodeAnswers(successes, { saw: sawIfHealthy, wanted, remedy }, findProblem)
 }
 
 export const getSuccessfulAnswerValues = <T>(answers: readonly PerNodeResult<T>[]): readonly T[] =>

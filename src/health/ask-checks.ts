@@ -20,38 +20,38 @@ export const getCheckTimeoutMs = (nodes: number): number => 60_000 + Math.floor(
 export async function askHealthChecks(
   ctx: ClusterContext,
   checks: readonly HealthCheck[],
-  { keep, ...past }: CheckHistory = { past: [], periodSeconds: 0 },
+  { keep, ...history }: CheckHistory = { past: [], periodSeconds: 0 },
   wait?: WaitBeforeRecheck,
 ): Promise<readonly HealthCheckResult[]> {
   enableLongerResponseCaching(ctx)
   const [source] = keepItemsSupportedByCluster(ctx.file, [{ needs: 'mesos', discoverAgents }] as const)
   // Without a leading master the agents can't be listed, so they are not checked.
   const agents = source?.discoverAgents(ctx).catch(() => [])
-  const requested = checks.map(({ onRequest }) => onRequest?.timeoutMs ?? 0)
-  const timeoutMs = Promise.resolve(agents).then(listed =>
-    Math.max(getCheckTimeoutMs(listMasterNames(ctx).length + (listed?.length ?? 0)), ...requested),
+  const timeoutsMs = checks.map(({ onRequest }) => onRequest?.timeoutMs ?? 0)
+  const timeoutMs = Promise.resolve(agents).then(agentList =>
+    Math.max(getCheckTimeoutMs(listMasterNames(ctx).length + (agentList?.length ?? 0)), ...timeoutsMs),
   )
-  const look = () => {
+  const startAttempt = () => {
     const signal = abortAfter(timeoutMs)
-    const observed = createHealthCheckDataSource(ctx, signal, past)
+    const observed = createHealthCheckDataSource(ctx, signal, history)
     return { observed, answer: (check: HealthCheck, limit: number) => awaitFinding(check.ask(observed, limit), signal) }
   }
-  const first = look()
+  const firstAttempt = startAttempt()
   const { limits } = ctx.file.checks
   const results = await Promise.all(
     checks.map(async (check): Promise<HealthCheckResult> => {
       const { id, title, category, severity, source } = check
-      const began = performance.now()
+      const startedAt = performance.now()
       const limit = limits[id] ?? check.limit?.usual ?? 0
-      const query = (isFirst: boolean) => (isFirst ? first : look()).answer(check, limit)
+      const query = (isFirst: boolean) => (isFirst ? firstAttempt : startAttempt()).answer(check, limit)
       const { well: healthy, ...finding } = await runCheckWithRetries(check, query, wait)
       const saw = truncateMessage(finding.saw)
       const remedy = finding.remedy ?? null
-      const seconds = Math.round(performance.now() - began) / 1000
+      const seconds = Math.round(performance.now() - startedAt) / 1000
       return { id, title, category, severity, healthy, ...finding, saw, remedy, source, seconds }
     }),
   )
-  await Promise.all([agents, keep?.(first.observed)])
+  await Promise.all([agents, keep?.(firstAttempt.observed)])
   return results
 }
 
@@ -75,8 +75,8 @@ async function awaitFinding(pending: Promise<HealthFinding>, signal: AbortSignal
     throw new OperationError('no answer within the time limit')
   } catch (error) {
     const remedy = findErrorSuggestion(error)
-    const unknown = !provesServiceDown(error) && ({ unknown: true } as const)
-    return { well: false, ...unknown, saw: errorMessage(error), wanted: 'an answer', ...(remedy && { remedy }) }
+    const unknownFlag = !provesServiceDown(error) && ({ unknown: true } as const)
+    return { well: false, ...unknownFlag, saw: errorMessage(error), wanted: 'an answer', ...(remedy && { remedy }) }
   }
 }
 
@@ -90,17 +90,17 @@ type WaitBeforeRecheck = (seconds: number, id: string) => Promise<void>
  */
 async function runCheckWithRetries(
   { id, looks }: Pick<HealthCheck, 'id' | 'looks'>,
-  look: (isFirst: boolean) => Promise<HealthFinding>,
+  runAttempt: (isFirst: boolean) => Promise<HealthFinding>,
   wait: WaitBeforeRecheck | undefined,
 ): Promise<HealthFinding> {
-  let last = await look(true)
-  if (last.well || !looks || !wait) return last
-  for (let looked = 1; !last.well && looked < looks.times; looked++) {
+  let finding = await runAttempt(true)
+  if (finding.well || !looks || !wait) return finding
+  for (let attempts = 1; !finding.well && attempts < looks.times; attempts++) {
     await wait(looks.apart, id)
-    last = await look(false)
+    finding = await runAttempt(false)
   }
-  if (last.well) return last
-  return { ...last, saw: `${last.saw}, ${looks.times} times in ${(looks.times - 1) * looks.apart} s` }
+  if (finding.well) return finding
+  return { ...finding, saw: `${finding.saw}, ${looks.times} times in ${(looks.times - 1) * looks.apart} s` }
 }
 
 export const waitBeforeRecheck: WaitBeforeRecheck = (seconds, id) =>

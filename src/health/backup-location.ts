@@ -18,29 +18,31 @@ type LocationAssessment = Pick<CheckVerdict, 'saw' | 'remedy'>
  */
 export async function assessBackupStoreSafety(ctx: ClusterContext): Promise<LocationAssessment> {
   const places = await Promise.all(listStoreNames(ctx).map(name => assessStore(getContextForStore(ctx, name))))
-  const saw = places.map(place => place.saw).join('; ')
-  const remedy = places.some(place => place.remedy === undefined) ? undefined : places[0]?.remedy
+  const saw = places.map(assessment => assessment.saw).join('; ')
+  const remedy = places.some(assessment => assessment.remedy === undefined) ? undefined : places[0]?.remedy
   return remedy === undefined ? { saw } : { saw, remedy }
 }
 
 async function assessStore(ctx: ClusterContext): Promise<LocationAssessment> {
   const store = await ctx.store()
   const { nodes } = ctx.file
-  const place = getStoreSettings(ctx)
-  if (place && 's3' in place) {
-    const stays = await store.staysAfterRemoval()
-    if (stays?.isSuspended)
+  const settings = getStoreSettings(ctx)
+  if (settings && 's3' in settings) {
+    const retention = await store.staysAfterRemoval()
+    if (retention?.isSuspended)
       return { saw: `versioning of ${store.where} is suspended`, remedy: 'switch on versioning for the bucket' }
-    if (stays && place.s3.objectLock)
+    if (retention && settings.s3.objectLock)
       return { saw: `${store.where} keeps locked versions of what is deleted (Object Lock)` }
-    if (stays?.isCertain) return { saw: `${store.where} keeps versions of what is deleted` }
-    if (stays) return { saw: stays.says, remedy: 'allow s3:GetBucketVersioning to the key of dcosctl' }
+    if (retention?.isCertain) return { saw: `${store.where} keeps versions of what is deleted` }
+    if (retention) return { saw: retention.says, remedy: 'allow s3:GetBucketVersioning to the key of dcosctl' }
     return { saw: `${store.where} keeps no versions`, remedy: 'switch on versioning for the bucket' }
   }
   for await (const _ of store.list(`${ctx.file.cluster.name}/`)) break // Start a listing only to test the store: it fails if the directory is gone.
-  const own = Object.values(networkInterfaces()).flatMap(all => (all ?? []).map(({ address }) => address))
-  const known = [...[...ctx.nodes.values()].map(({ address }) => address), ...Object.keys(nodes)]
-  const isNode = known.some(address => own.includes(address))
+  const localAddresses = Object.values(networkInterfaces()).flatMap(interfaces =>
+    (interfaces ?? []).map(({ address }) => address),
+  )
+  const nodeAddresses = [...[...ctx.nodes.values()].map(({ address }) => address), ...Object.keys(nodes)]
+  const isNode = nodeAddresses.some(address => localAddresses.includes(address))
   if (!isNode) return { saw: `${store.where} is on no node of the cluster` }
   const { type } = await getHungMountGuard(store.where)(() => statfs(store.where))
   if (remoteFilesystemTypes.includes(type)) return { saw: `${store.where} is on a share` }

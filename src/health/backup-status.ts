@@ -73,25 +73,25 @@ export async function getBackupStatus(
 ): Promise<BackupStatus> {
   const catalog = await getBackupCatalog(ctx)
   const { newest, passedOver } = await findNewestGoodBackup(catalog)
-  const others = passedOver.map(({ backup, brief, why, assessed }) => ({
+  const skippedBackups = passedOver.map(({ backup, brief, why, assessed }) => ({
     backup,
     why: brief,
     details: why,
     ...(assessed && isFlawedButRestorable(assessed) && ({ isRestorable: true } as const)),
   }))
-  const readable = passedOver.flatMap(({ assessed }) => assessed ?? [])
-  const compared = newest ?? readable.toSorted((a, b) => findRefused(a).length - findRefused(b).length)[0]
-  const apps = findAppCount(compared ? [compared] : [])
+  const readableBackups = passedOver.flatMap(({ assessed }) => assessed ?? [])
+  const baseline = newest ?? readableBackups.toSorted((a, b) => findRefused(a).length - findRefused(b).length)[0]
+  const apps = findAppCount(baseline ? [baseline] : [])
   if (!newest)
     return {
       newest: null,
       apps,
-      passedOver: others,
+      passedOver: skippedBackups,
       deletedHint: await findVersionedBucketUndeleteHint(await ctx.store()),
     }
   const { manifest } = newest
-  const [running, earlier] = await Promise.all([versions, findEarlierBackupsForShrinkCheck(catalog, newest)])
-  const manifests = earlier.map(assessed => assessed.manifest)
+  const [running, earlierBackups] = await Promise.all([versions, findEarlierBackupsForShrinkCheck(catalog, newest)])
+  const manifests = earlierBackups.map(backup => backup.manifest)
   const [loss] = findBackupShrinkage(manifest, manifests, ctx.file.checks.limits[backupShrinkCheckIdAndDefault.id])
   const { restores } = assessBackup(newest, { running })
   const limits = describeWhatCannotBeRestored(
@@ -102,21 +102,21 @@ export async function getBackupStatus(
     newest: { ...getBackedUpZnodeTreeSize(newest), host: manifest.host, limits, isOutdated },
     shrunk: loss && { before: loss.before, says: loss.says },
     apps,
-    appsBefore: findAppCount(earlier),
-    passedOver: others,
+    appsBefore: findAppCount(earlierBackups),
+    passedOver: skippedBackups,
   }
 }
 
 const findRefused = (backup: AssessedBackup): readonly AppRestore[] =>
-  appRestores.filter(what => !mayBeRestorable(backup, what))
+  appRestores.filter(target => !mayBeRestorable(backup, target))
 
 /** Returns the app count of the first backup that contains Marathon's apps. */
 function findAppCount(backups: readonly AssessedBackup[]): BackupStatus['apps'] {
-  for (const assessed of backups) {
-    const count = getBackupZnodeAndAppCounts(assessed.manifest).get('apps')
+  for (const backup of backups) {
+    const count = getBackupZnodeAndAppCounts(backup.manifest).get('apps')
     if (count === undefined) continue
-    const cannotRestore = findRefused(assessed)
-    return { backup: assessed.backup, count, ...(cannotRestore.length > 0 && { cannotRestore }) }
+    const cannotRestore = findRefused(backup)
+    return { backup: backup.backup, count, ...(cannotRestore.length > 0 && { cannotRestore }) }
   }
   return null
 }
@@ -127,11 +127,13 @@ export function formatBackupStatus({ newest, passedOver, deletedHint }: BackupSt
     : passedOver.length > 0
       ? 'no good one'
       : 'none'
-  const count = (label: string, some: BackupStatus['passedOver']) => {
-    const counts = [...Map.groupBy(some, ({ why }) => why)].map(([reason, group]) => `${group.length} ${reason}`)
-    return some.length > 0 ? [`${label}: ${counts.join(', ')}`] : []
+  const count = (label: string, backups: BackupStatus['passedOver']) => {
+    const counts = [...Map.groupBy(backups, ({ why }) => why)].map(([reason, group]) => `${group.length} ${reason}`)
+    return backups.length > 0 ? [`${label}: ${counts.join(', ')}`] : []
   }
-  const { restorable = [], other = [] } = Object.groupBy(passedOver, one => (one.isRestorable ? 'restorable' : 'other'))
+  const { restorable = [], other = [] } = Object.groupBy(passedOver, entry =>
+    entry.isRestorable ? 'restorable' : 'other',
+  )
   return [
     headline,
     ...(newest?.limits ?? []),
@@ -149,10 +151,10 @@ export type BackupScheduleStatus = {
 } | null
 
 export async function getLocalScheduleStatus(cluster: string): Promise<BackupScheduleStatus> {
-  const installed = await findInstalledSchedules(cluster)
-  if (installed.length === 0) return null
-  const problems = (await Promise.all(installed.map(schedule => findScheduleProblems(schedule, new Date())))).flat()
-  const [cron = '?'] = installed.flatMap(schedule => getScheduleMetadata(schedule)?.cron ?? [])
+  const schedules = await findInstalledSchedules(cluster)
+  if (schedules.length === 0) return null
+  const problems = (await Promise.all(schedules.map(schedule => findScheduleProblems(schedule, new Date())))).flat()
+  const [cron = '?'] = schedules.flatMap(schedule => getScheduleMetadata(schedule)?.cron ?? [])
   return { cron, problems: problems.map(({ what }) => what), next: problems.map(({ next }) => next) }
 }
 

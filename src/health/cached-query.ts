@@ -53,13 +53,13 @@ export class QueryCache {
       const ageMs = fact.last ? now.getTime() - fact.last.at.getTime() : Number.POSITIVE_INFINITY
       if (fact.last && !fact.failure && ageMs < maxAgeMs) return { value: fact.last.value }
       fact.inFlight ??= refresh(fact, question, now)
-      const answer = await awaitWithTimeout(fact.inFlight, timeoutMs)
-      if (answer && 'value' in answer) return answer
+      const result = await awaitWithTimeout(fact.inFlight, timeoutMs)
+      if (result && 'value' in result) return result
       const { last, failure } = fact
       // The query is still running, so keep using the cached value for a while: a store that always takes ten seconds is
       // not a failure.
-      if (!answer && last && !failure && ageMs < maxAgeMs + 3 * timeoutMs) return { value: last.value }
-      return { ...(answer ?? failure ?? pending), ...(last && { last }) }
+      if (!result && last && !failure && ageMs < maxAgeMs + 3 * timeoutMs) return { value: last.value }
+      return { ...(result ?? failure ?? pending), ...(last && { last }) }
     }
   }
 
@@ -75,11 +75,11 @@ export class QueryCache {
 }
 
 async function refresh<T>(fact: CachedFact<T>, question: () => Promise<T>, now: Date): Promise<QueryResult<T>> {
-  const answer = await captureQueryResultOrError(question)
+  const result = await captureQueryResultOrError(question)
   fact.inFlight = undefined
-  fact.failure = 'trouble' in answer ? answer : undefined
-  if ('value' in answer) fact.last = { value: answer.value, at: now }
-  return answer
+  fact.failure = 'trouble' in result ? result : undefined
+  if ('value' in result) fact.last = { value: result.value, at: now }
+  return result
 }
 
 const pending = { trouble: 'no answer yet', isPending: true } as const
@@ -119,11 +119,11 @@ export async function captureQueryResultOrError<T>(
   }
 }
 
-export const mapQueryResult = <T, S>(answer: QueryResult<T>, map: (value: T) => S): QueryResult<S> =>
-  'value' in answer ? { value: map(answer.value) } : mapQueryFailure(answer, map)
+export const mapQueryResult = <T, S>(result: QueryResult<T>, map: (value: T) => S): QueryResult<S> =>
+  'value' in result ? { value: map(result.value) } : mapQueryFailure(result, map)
 
 export const mapQueryFailure = <T, S>({ last, ...failure }: QueryFailure<T>, map: (value: T) => S): QueryFailure<S> =>
   last ? { ...failure, last: { value: map(last.value), at: last.at } } : failure
 
-const awaitWithTimeout = <T>(answer: Promise<T>, timeoutMs: number): Promise<T | undefined> =>
-  Number.isFinite(timeoutMs) ? Promise.race([answer, pause(timeoutMs, undefined, { ref: false })]) : answer
+const awaitWithTimeout = <T>(promise: Promise<T>, timeoutMs: number): Promise<T | undefined> =>
+  Number.isFinite(timeoutMs) ? Promise.race([promise, pause(timeoutMs, undefined, { ref: false })]) : promise

@@ -26,22 +26,22 @@ interface ExplainedResults {
 /** Runs the checks, and starts the diagnosis in parallel at the first failure. A healthy cluster is not diagnosed. */
 export async function runChecksWithDiagnosis(
   ctx: ClusterContext,
-  selected: readonly HealthCheck[],
+  selectedChecks: readonly HealthCheck[],
   run: (checks: readonly HealthCheck[]) => Promise<readonly HealthCheckResult[]>,
 ): Promise<ExplainedResults> {
   let search: Promise<readonly DiagnosedCause[]> | undefined
   const begin = () => {
     search ??= import('./find-causes.ts').then(status => status.findCausesWithoutBackups(ctx, { findsChanges: false }))
   }
-  const watched = (check: HealthCheck): HealthCheck => ({
+  const watchCheck = (check: HealthCheck): HealthCheck => ({
     ...check,
-    ask(observed, limit) {
-      const finding = check.ask(observed, limit)
+    ask(dataSource, limit) {
+      const finding = check.ask(dataSource, limit)
       if (isDiagnosedCheck(check.id)) finding.then(({ well }) => well || begin(), begin)
       return finding
     },
   })
-  const checks = await run(selected.map(watched))
+  const checks = await run(selectedChecks.map(watchCheck))
   if ([...(ctx.atLogin?.values() ?? [])].some(({ status }) => status.hasFullDisk)) begin()
   const hasFailed = checks.some(({ id, healthy }) => !healthy && isDiagnosedCheck(id))
   // Drop the catch-all for unexplained symptoms: the failed checks describe those better.

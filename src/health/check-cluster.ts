@@ -58,23 +58,23 @@ export async function runCheckCommand(
   flags: CheckFlags,
 ): Promise<CommandReport<ReturnType<typeof toCheckCommandJson>>> {
   const { name, all, format, colours } = flags
-  const loading = loadConfig(flags)
+  const configPromise = loadConfig(flags)
   // Report an unknown check name before a missing cluster file.
-  const kind = (await loading.catch(() => undefined))?.kind
-  const chosen = selectHealthChecks(name, all, flags.since !== undefined, kind)
-  const hasBasics = chosen.some(({ isBasic }) => isBasic)
+  const kind = (await configPromise.catch(() => undefined))?.kind
+  const chosenChecks = selectHealthChecks(name, all, flags.since !== undefined, kind)
+  const hasBasics = chosenChecks.some(({ isBasic }) => isBasic)
   // A basic check that is run by name fails at any severity, because scripts wait with `until dcosctl check
   // one-version`.
   const failOn = flags.failOn ?? (name !== undefined && hasBasics ? 'note' : 'error')
-  return withClusterFromFile(await loading, async opened => {
-    const ctx = all ? opened : withoutLoginRetries(opened)
+  return withClusterFromFile(await configPromise, async baseCtx => {
+    const ctx = all ? baseCtx : withoutLoginRetries(baseCtx)
     const { cluster } = ctx.file
     if (flags.record || flags.since !== undefined) assertClusterHasFeature(ctx.file, 'dcos', 'A history of numbers')
     const strategy = getHealthStrategyForClusterKind(ctx)
-    const recorded = await loadCheckHistory(cluster.name, flags, process.env)
+    const savedHistory = await loadCheckHistory(cluster.name, flags, process.env)
     const { history, gauges } =
-      all && format === 'prometheus' ? await strategy.withGauges(recorded) : { history: recorded, gauges: [] }
-    const selected = history.past.length > 0 || !all ? chosen : chosen.filter(({ overTime }) => !overTime)
+      all && format === 'prometheus' ? await strategy.withGauges(savedHistory) : { history: savedHistory, gauges: [] }
+    const selected = history.past.length > 0 || !all ? chosenChecks : chosenChecks.filter(({ overTime }) => !overTime)
     const run = (checks: readonly HealthCheck[]) =>
       runHealthChecks(ctx, checks, history, all ? waitBeforeRecheck : undefined)
     if (name === undefined && hasBasics) startAgentLoginsInBackground(ctx)
@@ -123,10 +123,10 @@ export async function checkUpgradeReadiness(flags: CheckFlags): ReturnType<typeo
       '--before takes no name of a check and no --format.',
       suggest`for a script:  dcosctl check --before upgrade --json`,
     )
-  const before = await import('../runs/before-upgrade.ts')
+  const preflight = await import('../runs/before-upgrade.ts')
   return withCluster(flags, ctx => {
     assertClusterHasFeature(ctx.file, 'dcos', '--before upgrade')
-    return before.reportWhetherUpgradeCanStart(ctx, flags.scriptUrl)
+    return preflight.reportWhetherUpgradeCanStart(ctx, flags.scriptUrl)
   })
 }
 

@@ -10,9 +10,9 @@ import type { HealthCheck } from './health-check.ts'
  * Runs the given checks in parallel and returns their results in the same order.
  * @throws DcosctlError USAGE if the cluster file has a limit that no check has
  */
-export const runHealthChecks: typeof askHealthChecks = async (ctx, ...rest) => {
+export const runHealthChecks: typeof askHealthChecks = async (ctx, ...args) => {
   assertLimitsApply(Object.keys(ctx.file.checks.limits), getHealthChecksForClusterKind(ctx.file.kind))
-  return askHealthChecks(ctx, ...rest)
+  return askHealthChecks(ctx, ...args)
 }
 
 /**
@@ -21,30 +21,30 @@ export const runHealthChecks: typeof askHealthChecks = async (ctx, ...rest) => {
  */
 export function selectHealthChecks(
   name: string | undefined,
-  all: boolean,
+  includeAll: boolean,
   overTime = false,
   kind?: ClusterFile['kind'],
 ): readonly HealthCheck[] {
   const healthChecks = getHealthChecksForClusterKind(kind)
-  if (name === undefined && overTime && !all) return healthChecks.filter(check => check.overTime)
-  if (name === undefined) return healthChecks.filter(({ isBasic, onRequest }) => (all ? !onRequest : isBasic))
+  if (name === undefined && overTime && !includeAll) return healthChecks.filter(check => check.overTime)
+  if (name === undefined) return healthChecks.filter(({ isBasic, onRequest }) => (includeAll ? !onRequest : isBasic))
   assertKnownChecks([name], healthChecks)
   return healthChecks.filter(({ id }) => id === name)
 }
 
 function assertLimitsApply(names: readonly string[], healthChecks: readonly HealthCheck[]): void {
   assertKnownChecks(names, healthChecks)
-  const limited = healthChecks.flatMap(({ id, limit }) => (limit ? [id] : []))
-  const useless = names.find(name => !limited.includes(name))
-  if (useless === undefined) return
+  const idsWithLimit = healthChecks.flatMap(({ id, limit }) => (limit ? [id] : []))
+  const invalidName = names.find(name => !idsWithLimit.includes(name))
+  if (invalidName === undefined) return
   throw usageError(
-    `The cluster file sets a limit for ${useless} under checks.limits, but that check has none.`,
-    `remove it; these have one: ${limited.join(', ')}`,
+    `The cluster file sets a limit for ${invalidName} under checks.limits, but that check has none.`,
+    `remove it; these have one: ${idsWithLimit.join(', ')}`,
   )
 }
 
 function assertKnownChecks(names: readonly string[], healthChecks: readonly HealthCheck[]): void {
-  const unknown = names.find(name => !healthChecks.some(({ id }) => id === name))
-  if (unknown === undefined) return
-  throw usageError(`There is no check named ${unknown}.`, `one of: ${healthChecks.map(({ id }) => id).join(', ')}`)
+  const unknownName = names.find(name => !healthChecks.some(({ id }) => id === name))
+  if (unknownName === undefined) return
+  throw usageError(`There is no check named ${unknownName}.`, `one of: ${healthChecks.map(({ id }) => id).join(', ')}`)
 }

@@ -33,8 +33,8 @@ export interface QueryFailure<T> {
 }
 
 /** Returns the query's value, or undefined if the query failed or is pending. */
-export const getQueryValueIfAnswered = <T>(answer: QueryResult<T>): T | undefined =>
-  'value' in answer ? answer.value : undefined
+export const getQueryValueIfAnswered = <T>(result: QueryResult<T>): T | undefined =>
+  'value' in result ? result.value : undefined
 
 /** A Mesos master's role. It is `not-recovered` until it has recovered its registrar log, or as the leader its registry. */
 export type MesosMasterState =
@@ -119,8 +119,8 @@ export interface DiagnosedCause {
 }
 
 /** True if a ZooKeeper server takes writes on its own, although it should be one of several. */
-export const isStandaloneAmongOthers = (mode: QueryResult<string>, all: readonly unknown[]): boolean =>
-  all.length > 1 && getQueryValueIfAnswered(mode) === 'standalone'
+export const isStandaloneAmongOthers = (mode: QueryResult<string>, members: readonly unknown[]): boolean =>
+  members.length > 1 && getQueryValueIfAnswered(mode) === 'standalone'
 
 export const activeRunCauseId = 'run'
 export const unexplainedCauseId = 'unexplained'

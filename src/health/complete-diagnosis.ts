@@ -42,19 +42,19 @@ export function startChecksForDiagnosis<E extends HostEvidence>(
   ctx: ClusterContext,
   query: Query,
   diagnose: (evidence: E) => readonly DiagnosedCause[],
-  { checks: wanted, findsChanges }: StatusOptions,
+  { checks: checkMode, findsChanges }: StatusOptions,
 ): (evidence: E) => Promise<CompletedDiagnosis> {
-  const checked = wanted && query('checks', () => runBasicChecks(ctx, wanted), shortMaxAgeMs)
+  const checksPromise = checkMode && query('checks', () => runBasicChecks(ctx, checkMode), shortMaxAgeMs)
   return async evidence => {
-    const initial = diagnose(evidence)
+    const initialCauses = diagnose(evidence)
     // Beside a broken service, checks add nothing, and may take long.
-    const isExplained = initial.some(({ id, explains }) => explains.length > 0 && id !== unexplainedCauseId)
-    const checks = wanted === 'repeated' || !(isExplained || evidence.run) ? await checked : undefined
-    const diagnosed = checks
+    const isExplained = initialCauses.some(({ id, explains }) => explains.length > 0 && id !== unexplainedCauseId)
+    const checks = checkMode === 'repeated' || !(isExplained || evidence.run) ? await checksPromise : undefined
+    const baseCauses = checks
       ? diagnose({ ...evidence, failedChecks: getQueryValueIfAnswered(checks)?.failed })
-      : initial
-    const causes = findsChanges ? await addChangesAndErrors(ctx, query, diagnosed, evidence) : diagnosed
-    if (wanted !== 'repeated' || !checks) return { causes }
+      : initialCauses
+    const causes = findsChanges ? await addChangesAndErrors(ctx, query, baseCauses, evidence) : baseCauses
+    if (checkMode !== 'repeated' || !checks) return { causes }
     return {
       causes,
       checks: mapQueryResult(checks, ({ failed, ...summary }) => ({
@@ -65,16 +65,16 @@ export function startChecksForDiagnosis<E extends HostEvidence>(
   }
 }
 
-async function runBasicChecks(ctx: ClusterContext, wanted: StatusOptions['checks']) {
+async function runBasicChecks(ctx: ClusterContext, checkMode: StatusOptions['checks']) {
   // Load the checks while the logins are under way.
   const [{ askHealthChecks }, { quickHealthChecks }] = await Promise.all([
     import('./ask-checks.ts'),
     import('./checks/default-checks.ts'),
   ])
-  const basic = keepItemsSupportedByCluster(ctx.file, quickHealthChecks).filter(
-    ({ id, severity }) => severity === 'error' && (wanted === 'all' || !notRepeatedCheckIds.includes(id)),
+  const basicChecks = keepItemsSupportedByCluster(ctx.file, quickHealthChecks).filter(
+    ({ id, severity }) => severity === 'error' && (checkMode === 'all' || !notRepeatedCheckIds.includes(id)),
   )
-  const results = await askHealthChecks(ctx, basic)
+  const results = await askHealthChecks(ctx, basicChecks)
   const failed = results.filter(({ healthy, severity }) => !healthy && severity === 'error')
   return { at: new Date(), all: results.length, failed }
 }

@@ -17,10 +17,10 @@ const timeoutMs = 45_000
 export async function diagnosePausedRun(ctx: ClusterContext): Promise<PauseDiagnosis | undefined> {
   invalidateRequestCache(ctx)
   const search = findCausesWithoutBackups(ctx, { findsChanges: true })
-  const limited = withTimeLimit(timeoutMs, search, () => new OperationError('no answer')).catch(() => [])
-  const all = await withWaitIndicator('the diagnosis of', ctx.file.cluster.name, limited)
-  const run = all.find(({ id }) => id === activeRunCauseId)
-  const causes = all.filter(cause => explainsFailure(cause) && cause.id !== stepStillRunningRule.id)
+  const timedSearch = withTimeLimit(timeoutMs, search, () => new OperationError('no answer')).catch(() => [])
+  const allCauses = await withWaitIndicator('the diagnosis of', ctx.file.cluster.name, timedSearch)
+  const run = allCauses.find(({ id }) => id === activeRunCauseId)
+  const causes = allCauses.filter(cause => explainsFailure(cause) && cause.id !== stepStillRunningRule.id)
   // Without the lock's answer, the diagnosis did not know what the run has stopped on purpose.
   if (!run || causes.length === 0) return undefined
   return {

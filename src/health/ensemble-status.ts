@@ -50,12 +50,12 @@ export async function getEnsembleStatus(
     steps: Promise.all(listMembersThatRunSteps(ctx).map(querySteps)),
     ...queryCommonFacts(ctx, query, Promise.resolve([])),
   })
-  const serving = rows.flatMap(({ server }) => getQueryValueIfAnswered(server) ?? [])
+  const liveServers = rows.flatMap(({ server }) => getQueryValueIfAnswered(server) ?? [])
   const { run, followed } = getQueryValueIfAnswered(lock) ?? {}
   const diagnosis = await diagnose({
     masters: rows.map(({ name, server }) => ({ name, zookeeper: mapQueryResult(server, ({ mode }) => mode) })),
     nodes: new Map(rows.flatMap(({ name, host }) => (host ? [[name, host]] : []))),
-    ...getLargestZnodeTreeSize(serving),
+    ...getLargestZnodeTreeSize(liveServers),
     backup,
     compared,
     run,
@@ -75,14 +75,14 @@ export async function getEnsembleStatus(
       address,
       server: mapQueryResult(server, ({ mode, zxid, version = null }) => ({ mode, zxid: formatHex(zxid), version })),
     })),
-    lock: mapQueryResult(lock, held => held?.says ?? null),
+    lock: mapQueryResult(lock, holder => holder?.says ?? null),
     backup,
     stores,
     nightly,
     ...diagnosis,
     next: [
       ...listSuggestedCommandsForCauses(diagnosis.causes),
-      ...(serving.length === rows.length && !run ? upkeep : []),
+      ...(liveServers.length === rows.length && !run ? upkeep : []),
     ],
   }
 }

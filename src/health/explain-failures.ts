@@ -25,12 +25,12 @@ export async function suggestZookeeperRebuild(
   const isAbout = ({ id, healthy }: HealthCheckResult) =>
     !healthy && (id === 'zookeeper-quorum' || id === 'all-serving')
   if (!checks.some(isAbout)) return []
-  const pending = listMasterNames(ctx).map(async name => {
+  const stateQueries = listMasterNames(ctx).map(async name => {
     const state = await ignoreMissing(fetchZookeeperState(ctx, name), provesServiceDown)
     return { name, mode: state?.mode }
   })
   // Suggest nothing if a server can't be queried, because it may be healthy.
-  const node = await Promise.all(pending).then(findOnlyMemberOutOfQuorum, () => undefined)
+  const node = await Promise.all(stateQueries).then(findOnlyMemberOutOfQuorum, () => undefined)
   const isReached = node !== undefined && (await fetchNodeStatus(ctx, node).catch(() => undefined))
   if (!isReached || (await isWaitingForQuorum(ctx, node)) || (await suggestDiskOrClockFix(ctx, node))) return []
   // Ignore errors reading the lock: the restore checks it again.

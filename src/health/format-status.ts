@@ -35,7 +35,7 @@ export function formatMasterQueryFailures(
 ): StatusParagraphs {
   return masters.flatMap(({ name, version: login, zookeeper, mesos, marathon }) => {
     if (listNodesWithoutLogin(causes).includes(name) && !('trouble' in zookeeper && zookeeper.last)) return []
-    const newest = new Map<string, number | undefined>()
+    const timeByProblem = new Map<string, number | undefined>()
     for (const [kind, answer] of Object.entries({ login, zookeeper, mesos, marathon })) {
       if ('value' in answer) continue
       const cause = causes.find(
@@ -43,12 +43,12 @@ export function formatMasterQueryFailures(
           id !== unexplainedCauseId && !answer.isPending && explains.some(symptom => symptom === `${kind}:${name}`),
       )
       const problem = answer.trouble + formatCauseSuffix(cause?.id)
-      newest.set(problem, Math.max(newest.get(problem) ?? 0, answer.last?.at.getTime() ?? 0) || undefined)
+      timeByProblem.set(problem, Math.max(timeByProblem.get(problem) ?? 0, answer.last?.at.getTime() ?? 0) || undefined)
     }
-    return [...newest].map(([problem, at]) =>
-      at === undefined
+    return [...timeByProblem].map(([problem, answeredAt]) =>
+      answeredAt === undefined
         ? `${name}: ${problem}`
-        : `${name}: ${problem} (last answer ${formatRoughDuration((now.getTime() - at) / 1000)} ago)`,
+        : `${name}: ${problem} (last answer ${formatRoughDuration((now.getTime() - answeredAt) / 1000)} ago)`,
     )
   })
 }
@@ -60,11 +60,11 @@ export function formatMasterQueryFailures(
 export function formatQuorumStatus(masters: readonly MasterStatusRow[]): StatusParagraphs {
   function count<T>(answers: readonly QueryResult<T>[], takesPart: (role: T) => boolean, leads: (role: T) => boolean) {
     const roles = answers.flatMap(answer => ('value' in answer && takesPart(answer.value) ? [answer.value] : []))
-    const unknown = answers.filter(answer => 'trouble' in answer && !answer.isDown).length
+    const unknownCount = answers.filter(answer => 'trouble' in answer && !answer.isDown).length
     const hasQuorum = roles.length > masters.length / 2 && roles.some(leads)
-    const mayHave = unknown > 0 && roles.length + unknown > masters.length / 2
-    const lacking = roles.length > masters.length / 2 ? ', NO LEADER' : ', NO QUORUM'
-    return `${roles.length} of ${masters.length}${hasQuorum ? '' : mayHave ? `, ${unknown} unknown` : lacking}`
+    const mayHave = unknownCount > 0 && roles.length + unknownCount > masters.length / 2
+    const problemText = roles.length > masters.length / 2 ? ', NO LEADER' : ', NO QUORUM'
+    return `${roles.length} of ${masters.length}${hasQuorum ? '' : mayHave ? `, ${unknownCount} unknown` : problemText}`
   }
   const zookeeper = count(
     masters.map(master => master.zookeeper),
@@ -82,15 +82,15 @@ export function formatQuorumStatus(masters: readonly MasterStatusRow[]): StatusP
 export function formatAgentsSummary(agents: AgentsSummary): StatusParagraphs {
   const { active, inactive, deactivated, unreachable, mesos, used } = agents
   const { missing = [], inMaintenance = [], refused = [] } = agents
-  const away = inactive.length > 0 ? `, not active: ${formatShortList(inactive)}` : ''
+  const inactiveText = inactive.length > 0 ? `, not active: ${formatShortList(inactive)}` : ''
   const versions = Object.entries(mesos).map(([version, count]) => `${count} run Mesos ${version}`)
-  const mixed = versions.length > 1 ? formatShortList(versions) : ''
+  const versionsText = versions.length > 1 ? formatShortList(versions) : ''
   const parts = [
-    `${active} active${away}`,
+    `${active} active${inactiveText}`,
     missing.length > 0 ? `not in Mesos: ${formatShortList(missing)}` : '',
     describeDeactivatedAgents(deactivated),
     describeMaintenance(inMaintenance),
-    mixed,
+    versionsText,
     formatShortList(unreachable.map(describeUnreachableAgent), '; '),
     formatShortList(refused, '; '),
   ]
@@ -111,11 +111,11 @@ export function formatAppsSummary({ all, pods, unhealthy, deploying }: AppsSumma
 }
 
 export function formatChecksSummary({ at, all, failed }: HealthChecksSummary, now: Date): StatusParagraphs {
-  const ago = `${formatRoughDuration((now.getTime() - at.getTime()) / 1000)} ago`
-  if (failed.length === 0) return [`${all} passed ${ago}`]
+  const ageText = `${formatRoughDuration((now.getTime() - at.getTime()) / 1000)} ago`
+  if (failed.length === 0) return [`${all} passed ${ageText}`]
   const open = failed.filter(({ unknown }) => unknown).length
   const answer = [failed.length > open ? `${failed.length - open} failed` : [], open > 0 ? `${open} got no answer` : []]
-  return [`Of ${all}, ${answer.flat().join(', ')} ${ago}`, ...failed.map(({ id, saw }) => `${id}: ${saw}`)]
+  return [`Of ${all}, ${answer.flat().join(', ')} ${ageText}`, ...failed.map(({ id, saw }) => `${id}: ${saw}`)]
 }
 
 /**
@@ -124,12 +124,12 @@ export function formatChecksSummary({ at, all, failed }: HealthChecksSummary, no
  */
 export function formatQueryResult<T>(
   value: QueryResult<T>,
-  words: (value: T) => StatusParagraphs,
+  formatValue: (value: T) => StatusParagraphs,
   now: Date,
 ): StatusParagraphs {
-  if ('value' in value) return words(value.value)
+  if ('value' in value) return formatValue(value.value)
   const { trouble, last } = value
   if (!last) return [`? ${trouble}`]
   const age = formatRoughDuration((now.getTime() - last.at.getTime()) / 1000)
-  return [...words(last.value), `This is ${age} old: ${trouble}`]
+  return [...formatValue(last.value), `This is ${age} old: ${trouble}`]
 }

@@ -10,16 +10,16 @@ type Sample = readonly [value: number | undefined, labels: Readonly<Record<strin
  * Returns an empty `gauges` list and a wrapped check history. Running the health checks with that history fills the
  * list.
  */
-export function addPrometheusGaugeCollection({ keep, ...past }: CheckHistory): {
+export function addPrometheusGaugeCollection({ keep, ...history }: CheckHistory): {
   readonly gauges: PrometheusMetric[]
   readonly history: CheckHistory
 } {
   const gauges: PrometheusMetric[] = []
-  const measured = async (sources: HealthCheckDataSource) => {
+  const measureAndKeep = async (sources: HealthCheckDataSource) => {
     gauges.push(...(await collectGauges(sources)))
     await keep?.(sources)
   }
-  return { gauges, history: { ...past, keep: measured } }
+  return { gauges, history: { ...history, keep: measureAndKeep } }
 }
 
 /** Builds the gauges. Services that didn't answer are left out; a check reports why. */
@@ -27,40 +27,40 @@ async function collectGauges(sources: HealthCheckDataSource): Promise<readonly P
   const { ctx, mesos, zookeeper, masterHosts } = sources
   const [metrics, servers, hosts] = await Promise.all([mesos(), zookeeper(), masterHosts()])
   const leader = findMesosLeaderMetrics(metrics)
-  const ofLeader = (name: string) => leader?.[`master/${name}`]
-  const ofServers = (key: string, scale = 1): readonly Sample[] =>
+  const leaderMetric = (name: string) => leader?.[`master/${name}`]
+  const serverSamples = (key: string, scale = 1): readonly Sample[] =>
     samplesPerMaster(servers, counters => [[parseScaled(counters.get(key), scale), {}]])
   const { name: cluster, id } = ctx.file.cluster
-  const gauge = (name: string, help: string, samples: readonly Sample[]): readonly PrometheusMetric[] => {
-    const known = samples.flatMap(([value, labels]) =>
+  const buildGauge = (name: string, help: string, samples: readonly Sample[]): readonly PrometheusMetric[] => {
+    const validSamples = samples.flatMap(([value, labels]) =>
       value === undefined || !Number.isFinite(value) ? [] : [{ value, labels: { cluster, cluster_id: id, ...labels } }],
     )
-    return known.length === 0 ? [] : [{ name: `dcosctl_${name}`, help, samples: known }]
+    return validSamples.length === 0 ? [] : [{ name: `dcosctl_${name}`, help, samples: validSamples }]
   }
   return [
-    ...gauge('resources_used_ratio', 'Share of what all agents offer that is in use, from 0 to 1.', [
-      [ofLeader('cpus_percent'), { resource: 'cpus' }],
-      [ofLeader('mem_percent'), { resource: 'memory' }],
-      [ofLeader('disk_percent'), { resource: 'disk' }],
+    ...buildGauge('resources_used_ratio', 'Share of what all agents offer that is in use, from 0 to 1.', [
+      [leaderMetric('cpus_percent'), { resource: 'cpus' }],
+      [leaderMetric('mem_percent'), { resource: 'memory' }],
+      [leaderMetric('disk_percent'), { resource: 'disk' }],
     ]),
-    ...gauge('tasks_running', 'Tasks that run, of all frameworks.', [[ofLeader('tasks_running'), {}]]),
-    ...gauge(
+    ...buildGauge('tasks_running', 'Tasks that run, of all frameworks.', [[leaderMetric('tasks_running'), {}]]),
+    ...buildGauge(
       'agents',
       'Agents by state.',
-      ['connected', 'disconnected', 'unreachable'].map(state => [ofLeader(`slaves_${state}`), { state }]),
+      ['connected', 'disconnected', 'unreachable'].map(state => [leaderMetric(`slaves_${state}`), { state }]),
     ),
-    ...gauge(
+    ...buildGauge(
       'zookeeper_average_latency_seconds',
       'How long ZooKeeper took to answer, on average since it started.',
-      ofServers('zk_avg_latency', 1000),
+      serverSamples('zk_avg_latency', 1000),
     ),
-    ...gauge('zookeeper_znodes', 'Znodes in ZooKeeper.', ofServers('zk_znode_count')),
-    ...gauge(
+    ...buildGauge('zookeeper_znodes', 'Znodes in ZooKeeper.', serverSamples('zk_znode_count')),
+    ...buildGauge(
       'zookeeper_outstanding_requests',
       'Requests that wait in ZooKeeper.',
-      ofServers('zk_outstanding_requests'),
+      serverSamples('zk_outstanding_requests'),
     ),
-    ...gauge(
+    ...buildGauge(
       'master_disk_free_bytes',
       'Free space on the file systems that DC/OS uses.',
       samplesPerMaster(hosts, ({ disks }) =>

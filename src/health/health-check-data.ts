@@ -61,22 +61,22 @@ export function createHealthCheckDataSource(
   const masters = listMasterNames(ctx)
   const leader = memoize(() => getMesosLeaderClient(ctx))
   const marathon = memoize(async () => (await findMarathonLeader(ctx)).marathon)
-  const onMasters = <T>(query: (master: NodeName) => Promise<T>) => memoize(() => queryEach(masters, query))
+  const masterQuery = <T>(query: (master: NodeName) => Promise<T>) => memoize(() => queryEach(masters, query))
   /** Each master's clock, memory, disks and journal. */
-  const masterHosts = onMasters(master => fetchHostFacts(ctx, master))
+  const masterHosts = masterQuery(master => fetchHostFacts(ctx, master))
   /** The sample of active agents to log in to; `rest` describes the agents that are skipped. */
   const sample = memoize(async () => {
     const { agents, drained: _, ...rest } = await sampleAgents(ctx)
     return { active: agents.flatMap(({ name, standing }) => (standing === 'active' ? [name] : [])), ...rest }
   })
-  const servers = onMasters(master => fetchZookeeperState(ctx, master))
+  const servers = masterQuery(master => fetchZookeeperState(ctx, master))
   /** Asks only the servers that serve, so that no check waits for a session. */
   async function readLock(): Promise<LockState> {
     if (!(await servers()).some(answer => 'value' in answer)) throw new OperationError('no server serves')
     return readLockFromFirstServingMember(ctx)
   }
   const catalog = memoize(() => getBackupCatalog(ctx))
-  const ask = <A extends ClusterCheck['ask']>(check: Extract<ClusterCheck, { ask: A }>) =>
+  const runGateCheck = <A extends ClusterCheck['ask']>(check: Extract<ClusterCheck, { ask: A }>) =>
     clusterGateChecks[check.ask](check, ctx, signal)
   return {
     ctx,
@@ -86,16 +86,16 @@ export function createHealthCheckDataSource(
     /** The run that holds the lock. */
     lockHolder: memoize(() => findLockHolder(ctx, readLock)),
     /** Each member's settings, process, disks and clock. Only for ensembles. */
-    memberHosts: onMasters(async name => {
+    memberHosts: masterQuery(async name => {
       const host = await ctx.hosts.host(name)
       const member = getEnsembleMember(ctx, name)
       const [setup, upkeep] = await Promise.all([inspectMemberHost(ctx, name), measureMemberDiskAndClock(host, member)])
       return { member, ...setup, ...upkeep }
     }),
     /** `mntr` of each master's ZooKeeper. */
-    zookeeper: onMasters(master => fetchZookeeperMntrCounters(ctx, master)),
+    zookeeper: masterQuery(master => fetchZookeeperMntrCounters(ctx, master)),
     /** `/metrics/snapshot` of each master's Mesos. */
-    mesos: onMasters(master => fetchMasterMetrics(createNodeServiceHttpClient(ctx, master, 'mesos'))),
+    mesos: masterQuery(master => fetchMasterMetrics(createNodeServiceHttpClient(ctx, master, 'mesos'))),
     /** How the agents' overlay subnets differ from the master's record. */
     overlay: () => compareOverlaySubnets(ctx, maxSampledAgents),
     /** Flags of the leading Mesos master. */
@@ -125,7 +125,7 @@ export function createHealthCheckDataSource(
       }
     },
     /** The expiry date of Admin Router's certificate on each master, or why it has none. */
-    certificates: onMasters(master => readAdminRouterCertExpiry(ctx, master)),
+    certificates: masterQuery(master => readAdminRouterCertExpiry(ctx, master)),
     apps: memoize(async () => fetchAppStatuses(await marathon())),
     deployments: memoize(async () => fetchDeployments(await marathon())),
     queued: memoize(async () => fetchLaunchQueue(await marathon())),
@@ -141,15 +141,15 @@ export function createHealthCheckDataSource(
     /** Returns the masters where this host can reach the service without SSH or a login. */
     async mastersOpenWithoutLogin(service: keyof typeof readOnlyEndpoints) {
       const { port, path } = readOnlyEndpoints[service]
-      const open = await Promise.all(masters.map(master => isPortOpenWithoutLogin(ctx, master, port, path)))
-      return masters.filter((_, index) => open[index])
+      const openFlags = await Promise.all(masters.map(master => isPortOpenWithoutLogin(ctx, master, port, path)))
+      return masters.filter((_, index) => openFlags[index])
     },
     /** The time when the checks began, in epoch milliseconds. */
     now: Date.now(),
     past,
     periodSeconds,
     /** Evaluates a gate's check once, with the same code that an upgrade uses. */
-    gate: (check: ClusterCheck) => ask(check),
+    gate: (check: ClusterCheck) => runGateCheck(check),
   }
 }
 
@@ -170,11 +170,11 @@ const readOnlyEndpoints = {
 
 async function newestBackups(catalog: BackupCatalog): Promise<readonly AssessedBackup[]> {
   const { newest, passedOver } = await findNewestGoodBackup(catalog)
-  const last = newest ?? passedOver.find(({ assessed }) => assessed)?.assessed
-  return last ? [last, ...(await findEarlierBackupsForShrinkCheck(catalog, last))] : []
+  const lastBackup = newest ?? passedOver.find(({ assessed }) => assessed)?.assessed
+  return lastBackup ? [lastBackup, ...(await findEarlierBackupsForShrinkCheck(catalog, lastBackup))] : []
 }
 
 function memoize<T>(query: () => Promise<T>): () => Promise<T> {
-  let answer: Promise<T> | undefined
-  return () => (answer ??= query())
+  let cachedResult: Promise<T> | undefined
+  return () => (cachedResult ??= query())
 }

@@ -26,8 +26,8 @@ const defineHostCheck =
     remedy,
     async ask(cluster, limit) {
       const { hosts, rest } = await hostsOf(cluster)
-      const words = { saw, wanted, remedy }
-      const finding = evaluateRespondingNodes(hosts, words, runLoginCheckSuggestion, host =>
+      const messages = { saw, wanted, remedy }
+      const finding = evaluateRespondingNodes(hosts, messages, runLoginCheckSuggestion, host =>
         findProblem(host, limit, cluster.now),
       )
       return appendSkippedNote(finding, rest)
@@ -39,8 +39,8 @@ export const defineMasterHostCheck = defineHostCheck(async ({ masterHosts }) => 
 /** Defines a check for masters and agents. In a large cluster, only a sample of the agents is checked. */
 export const defineMasterAndAgentHostCheck = defineHostCheck(async ({ nodeHosts }) => nodeHosts())
 
-const appendSkippedNote = (finding: HealthFinding, rest: string | undefined): HealthFinding =>
-  rest === undefined ? finding : { ...finding, saw: `${finding.saw}; ${rest}` }
+const appendSkippedNote = (finding: HealthFinding, note: string | undefined): HealthFinding =>
+  note === undefined ? finding : { ...finding, saw: `${finding.saw}; ${note}` }
 
 export const runLoginCheckSuggestion = suggest`see why:  dcosctl check hosts-answer`
 
@@ -54,12 +54,12 @@ export const canLogInToNodesHealthCheck: HealthCheck = {
   async ask({ nodeHosts }) {
     const { hosts, rest } = await nodeHosts()
     const remedy = suggest`log in as dcosctl does, on this host:  ssh NODE sudo true`
-    const words = {
+    const messages = {
       saw: `${hosts.length} of ${hosts.length} can be reached`,
       wanted: 'a login and sudo on every node',
       remedy,
     }
-    const finding = combineNodeAnswers(hosts, words, () => undefined)
+    const finding = combineNodeAnswers(hosts, messages, () => undefined)
     return appendSkippedNote(finding, rest)
   },
 }
@@ -73,12 +73,12 @@ export const canRunStepsOnNodesHealthCheck: HealthCheck = {
   source: 'https://www.freedesktop.org/software/systemd/man/latest/systemd-run.html',
   async ask({ stepProblems }) {
     const { problems, rest } = await stepProblems()
-    const words = {
+    const messages = {
       saw: 'systemd answers, and all programs are there',
       wanted: 'no error',
       remedy: suggest`fix that on the node, then try a whole step:  dcosctl upgrade --rehearse`,
     }
-    const finding = evaluateRespondingNodes(problems, words, runLoginCheckSuggestion, problem => problem)
+    const finding = evaluateRespondingNodes(problems, messages, runLoginCheckSuggestion, problem => problem)
     return appendSkippedNote(finding, rest)
   },
 }

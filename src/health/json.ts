@@ -26,8 +26,8 @@ export const toCheckCommandJson = (
 
 export function toStatusJson(status: ClusterStatus) {
   const { masters, apps, lock, backup } = status
-  const newest = getQueryValueIfAnswered(backup)?.newest
-  const ofNewest = { backup: newest?.backup, finished: newest?.finished }
+  const newestBackup = getQueryValueIfAnswered(backup)?.newest
+  const newestFields = { backup: newestBackup?.backup, finished: newestBackup?.finished }
   return {
     ...status,
     masters: masters.map(master => ({
@@ -39,7 +39,7 @@ export function toStatusJson(status: ClusterStatus) {
     claim: lock,
     backup:
       'value' in backup
-        ? { value: { ...backup.value, ...ofNewest, passedOverCount: backup.value.passedOver.length } }
+        ? { value: { ...backup.value, ...newestFields, passedOverCount: backup.value.passedOver.length } }
         : backup,
   }
 }

@@ -23,14 +23,14 @@ import type { RunEvidence } from './causes/cause.ts'
 
 /** Returns who holds the lock, plus the run's progress if it was started on this host. */
 export async function summarizeLockHolder(ctx: ClusterContext, lock: LockHolderInfo) {
-  const listed = await readRun(getRunsFolder(process.env, ctx.file.cluster.name), lock.run)
-  const progress = await describeLocalRunProgress(listed)
-  const lanes = 'state' in listed ? [...listed.state.rollings.values()].flatMap(({ lanes }) => [...lanes]) : []
+  const listedRun = await readRun(getRunsFolder(process.env, ctx.file.cluster.name), lock.run)
+  const progress = await describeLocalRunProgress(listedRun)
+  const lanes = 'state' in listedRun ? [...listedRun.state.rollings.values()].flatMap(({ lanes }) => [...lanes]) : []
   return {
     says: [describeLockHolder(lock), progress ?? []].flat().join('. '),
     /** The run's name, if a process is still executing it. */
     followed: lock.driver && lock.run,
-    run: await describeLockingRun(ctx, lock, listed),
+    run: await describeLockingRun(ctx, lock, listedRun),
     /** The nodes that the run is working on, if its journal is on this host. */
     agents: lanes.flatMap(([node, { is }]) => (is === 'under-way' ? [node] : [])),
   }
@@ -42,32 +42,32 @@ export async function summarizeLockHolder(ctx: ClusterContext, lock: LockHolderI
 async function describeLockingRun(ctx: ClusterContext, lock: LockHolderInfo, listed: ListedRun): Promise<RunEvidence> {
   const { who, since, driver, restores } = lock
   const cluster = ctx.file.cluster.name
-  const which = `The ${describeLockPurpose(lock)} that ${who.user}@${who.host} began at ${formatUtcMinute(since)}`
+  const runText = `The ${describeLockPurpose(lock)} that ${who.user}@${who.host} began at ${formatUtcMinute(since)}`
   if (driver)
     return {
-      says: `${which} is running.`,
+      says: `${runText} is running.`,
       next: [suggest`wait until it pauses or ends, then look again:  dcosctl status`],
     }
   if ('state' in listed && listed.state.status.is === 'paused') {
     const { stop } = listed.state.status
-    const held = describeHeldServices(listed.state)
-    const frozen = describeSettingsDrift(listed.state, ctx.file)
+    const heldText = describeHeldServices(listed.state)
+    const driftNotes = describeSettingsDrift(listed.state, ctx.file)
     const says = [
-      `${which} is paused: ${stop.reason.replace(/\.$/, '')}.`,
-      ...(held === undefined ? describeNodeProgress(listed.state) : [held]),
-      ...frozen,
+      `${runText} is paused: ${stop.reason.replace(/\.$/, '')}.`,
+      ...(heldText === undefined ? describeNodeProgress(listed.state) : [heldText]),
+      ...driftNotes,
     ].join(' ')
     const listSuggestions = (hasCause: boolean) =>
-      suggestForPausedRun(stop, listed.state, frozen.length > 0, hasCause).filter(
+      suggestForPausedRun(stop, listed.state, driftNotes.length > 0, hasCause).filter(
         line => String(line) !== String(runningStepsSuggestion),
       )
     const mayHaveStopped = listNodesThatRunMayHaveStopped(listed.state)
     return { says, next: listSuggestions(false), paused: { mayHaveStopped, nextAfterCause: listSuggestions(true) } }
   }
-  const says = `${which} ${lock.state === 'paused' ? 'is paused' : 'has stopped half way'}.`
+  const says = `${runText} ${lock.state === 'paused' ? 'is paused' : 'has stopped half way'}.`
   if (lock.cluster !== ctx.file.cluster.id) return { says, next: suggestForOtherClusterLock(lock) }
-  const good = isDestructiveRestore(restores) ? await findLastBackupBefore(ctx, since) : undefined
-  const next = suggestForLock(lock, undefined, getWorkstationInfo(cluster, lock.run), good)
+  const goodBackup = isDestructiveRestore(restores) ? await findLastBackupBefore(ctx, since) : undefined
+  const next = suggestForLock(lock, undefined, getWorkstationInfo(cluster, lock.run), goodBackup)
   const paused = { mayHaveStopped: 'all', nextAfterCause: next } as const
-  return { says: good === undefined ? says : `${says} The last backup before it is ${good}.`, next, paused }
+  return { says: goodBackup === undefined ? says : `${says} The last backup before it is ${goodBackup}.`, next, paused }
 }

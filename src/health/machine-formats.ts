@@ -44,8 +44,8 @@ export function formatChecksAsJunit(cluster: string, checks: readonly HealthChec
     return `${head}>\n    <${kind}${type} message="${escapeXml(message)}"/>\n  </testcase>`
   })
   const failures = checks.filter(isFailure).length
-  const skipped = checks.filter(({ healthy }) => !healthy).length - failures
-  const counts = `tests="${checks.length}" failures="${failures}" errors="0" skipped="${skipped}"`
+  const skippedCount = checks.filter(({ healthy }) => !healthy).length - failures
+  const counts = `tests="${checks.length}" failures="${failures}" errors="0" skipped="${skippedCount}"`
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuite name="dcosctl check" ${counts}>`,

@@ -4,8 +4,8 @@ import type { HealthCheckDataSource } from './health-check-data.ts'
 import type { MetricsReading } from './history.ts'
 
 /** Returns the value as a count, or 0 if the server sent anything else. */
-const parseCount = (reported: number | string | undefined): number => {
-  const count = Number(reported)
+const parseCount = (rawValue: number | string | undefined): number => {
+  const count = Number(rawValue)
   return count >= 0 && count <= Number.MAX_SAFE_INTEGER ? count : 0
 }
 
@@ -13,36 +13,36 @@ export async function takeMetricsReading(cluster: HealthCheckDataSource): Promis
   const [mesos, zookeeper, hosts] = await Promise.all([cluster.mesos(), cluster.zookeeper(), cluster.masterHosts()])
   const leaders = mesos.flatMap(answer => {
     if (!('value' in answer) || answer.value['master/elected'] !== 1) return []
-    const of = (name: string) => parseCount(answer.value[`master/${name}`])
+    const readMetric = (name: string) => parseCount(answer.value[`master/${name}`])
     return {
       master: answer.node,
-      seconds: of('uptime_secs'),
-      failed: of('tasks_failed'),
-      lost: of('tasks_lost') + of('tasks_error'),
-      killed: of('tasks_killed'),
-      removed: of('slave_removals'),
-      returned: of('slave_reregistrations'),
-      away: of('slaves_disconnected') + of('slaves_unreachable'),
+      seconds: readMetric('uptime_secs'),
+      failed: readMetric('tasks_failed'),
+      lost: readMetric('tasks_lost') + readMetric('tasks_error'),
+      killed: readMetric('tasks_killed'),
+      removed: readMetric('slave_removals'),
+      returned: readMetric('slave_reregistrations'),
+      away: readMetric('slaves_disconnected') + readMetric('slaves_unreachable'),
     }
   })
   const sizes = zookeeper.flatMap(answer => {
-    const of = (name: string) => ('value' in answer ? parseCount(answer.value.get(name)) : 0)
-    const znodes = of('zk_znode_count')
-    const clients = of('zk_num_alive_connections')
-    const watches = of('zk_watch_count')
-    return znodes > 0 ? [{ znodes, bytes: of('zk_approximate_data_size'), clients, watches }] : []
+    const readMetric = (name: string) => ('value' in answer ? parseCount(answer.value.get(name)) : 0)
+    const znodes = readMetric('zk_znode_count')
+    const clients = readMetric('zk_num_alive_connections')
+    const watches = readMetric('zk_watch_count')
+    return znodes > 0 ? [{ znodes, bytes: readMetric('zk_approximate_data_size'), clients, watches }] : []
   })
-  const [largest] = sizes.toSorted((a, b) => b.znodes - a.znodes)
-  const sum = (what: 'clients' | 'watches') => sizes.reduce((all, each) => all + each[what], 0)
+  const [largestTree] = sizes.toSorted((a, b) => b.znodes - a.znodes)
+  const sum = (metric: 'clients' | 'watches') => sizes.reduce((total, size) => total + size[metric], 0)
   const starts = hosts.flatMap(answer =>
     'value' in answer
-      ? Object.entries(answer.value.starts).map(([unit, seen]) => [`${answer.node} ${unit}`, seen] as const)
+      ? Object.entries(answer.value.starts).map(([unit, startInfo]) => [`${answer.node} ${unit}`, startInfo] as const)
       : [],
   )
   return {
     at: new Date(cluster.now).toISOString(),
     leader: leaders[0],
-    zookeeper: largest && { ...largest, clients: sum('clients'), watches: sum('watches') },
+    zookeeper: largestTree && { ...largestTree, clients: sum('clients'), watches: sum('watches') },
     starts: Object.fromEntries(starts),
   }
 }
@@ -67,18 +67,18 @@ export async function splitReadingsByPeriod(cluster: HealthCheckDataSource) {
  */
 export function countTaskOrAgentEvents(
   readings: readonly MetricsReading[],
-  what: 'failed' | 'lost' | 'killed' | 'removed' | 'returned',
+  event: 'failed' | 'lost' | 'killed' | 'removed' | 'returned',
 ): number | undefined {
   const leaders = readings.flatMap(({ leader }) => leader ?? [])
   if (leaders.length < 2) return undefined
-  return leaders.slice(1).reduce((sum, leader, at) => {
-    const before = leaders[at]
-    const now = leader[what] ?? 0
+  return leaders.slice(1).reduce((sum, leader, index) => {
+    const previous = leaders[index]
+    const count = leader[event] ?? 0
     // A leader that steps down exits, so the counters of a different or restarted one start at 0.
-    if (before?.master === leader.master && before.seconds <= leader.seconds)
-      return sum + Math.max(0, now - (before[what] ?? now))
+    if (previous?.master === leader.master && previous.seconds <= leader.seconds)
+      return sum + Math.max(0, count - (previous[event] ?? count))
     // Every agent re-registers with a new leader, so those re-registrations don't count.
-    return what === 'returned' ? sum : sum + now
+    return event === 'returned' ? sum : sum + count
   }, 0)
 }
 
@@ -96,14 +96,14 @@ export function countFailedTasks(readings: readonly MetricsReading[], isKilledCo
  */
 export function countServiceRestarts(readings: readonly MetricsReading[]): ReadonlyMap<string, number> {
   const counts = new Map<string, number>()
-  const before = new Map<string, MetricsReading['starts'][string]>()
+  const startByUnit = new Map<string, MetricsReading['starts'][string]>()
   for (const { starts } of readings) {
-    for (const [unit, current] of Object.entries(starts)) {
-      const last = before.get(unit)
-      before.set(unit, current)
-      if (!last || last.last === current.last) continue
-      const more = (current.restarts ?? 0) - (last.restarts ?? 0)
-      counts.set(unit, (counts.get(unit) ?? 0) + Math.max(1, more))
+    for (const [unit, start] of Object.entries(starts)) {
+      const previousStart = startByUnit.get(unit)
+      startByUnit.set(unit, start)
+      if (!previousStart || previousStart.last === start.last) continue
+      const newRestarts = (start.restarts ?? 0) - (previousStart.restarts ?? 0)
+      counts.set(unit, (counts.get(unit) ?? 0) + Math.max(1, newRestarts))
     }
   }
   return counts

@@ -25,11 +25,11 @@ export async function recordMetricsAndFreeSpace(
   ctx: ClusterContext,
   environment: StateFolderEnvironment,
 ): Promise<void> {
-  const observed = createHealthCheckDataSource(ctx, AbortSignal.timeout(timeoutMs), { past: [], periodSeconds: 0 })
-  const known = [...ctx.nodes.keys()]
-  const [reading, agents] = await Promise.all([takeMetricsReading(observed), listConnectedAgents(ctx)])
+  const dataSource = createHealthCheckDataSource(ctx, AbortSignal.timeout(timeoutMs), { past: [], periodSeconds: 0 })
+  const knownNodes = [...ctx.nodes.keys()]
+  const [reading, agents] = await Promise.all([takeMetricsReading(dataSource), listConnectedAgents(ctx)])
   await metricsHistoryFile.record(environment, ctx.file.cluster.name, reading)
-  await recordFreeSpace(ctx, [...new Set([...known, ...agents])], environment)
+  await recordFreeSpace(ctx, [...new Set([...knownNodes, ...agents])], environment)
 }
 
 const agentListTimeoutMs = 15_000

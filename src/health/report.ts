@@ -47,9 +47,9 @@ export function formatFailedChecksPage(
   colours: boolean,
 ): string {
   const wrong = checks.filter(({ healthy }) => !healthy).toSorted((a, b) => compareWorstFirst(a.severity, b.severity))
-  const failures = [...Map.groupBy(wrong, ({ saw }) => saw).values()].flatMap(([first, ...others]) =>
+  const failures = [...Map.groupBy(wrong, ({ saw }) => saw).values()].flatMap(([first, ...duplicates]) =>
     first
-      ? [{ ...first, saw: [first.saw, others.map(({ id }) => id).join(', ')].filter(Boolean).join('; also ') }]
+      ? [{ ...first, saw: [first.saw, duplicates.map(({ id }) => id).join(', ')].filter(Boolean).join('; also ') }]
       : [],
   )
   return [
@@ -68,12 +68,12 @@ export function formatAdviceForNonFatalFindings(
   failOn: Severity,
   heading: string,
 ): readonly string[] {
-  const todo = checks.flatMap(check =>
+  const suggestions = checks.flatMap(check =>
     isSeverityAtLeast(check.severity, failOn)
       ? []
-      : getSuggestions(check).map(point => prefixSuggestion(`${check.id}: `, point)),
+      : getSuggestions(check).map(suggestion => prefixSuggestion(`${check.id}: `, suggestion)),
   )
-  return todo.length > 0 ? [heading, ...formatBulletPoints(todo), ''] : []
+  return suggestions.length > 0 ? [heading, ...formatBulletPoints(suggestions), ''] : []
 }
 
 /** Returns the command's error if a check failed at severity `failOn` or above, or a disk is full. */
@@ -85,40 +85,40 @@ export function failedChecksError(
   reason?: string,
   causes: readonly DiagnosedCause[] = [],
 ): DcosctlError | undefined {
-  const wrong = checks.filter(({ healthy, severity }) => !healthy && isSeverityAtLeast(severity, failOn))
-  const full = causes.filter(({ id }) => fullDiskCauseIds.includes(id)).flatMap(({ nodes }) => nodes)
-  if (wrong.length + full.length === 0) return undefined
-  const unasked = listNodesWithoutLogin(causes)
+  const failedChecks = checks.filter(({ healthy, severity }) => !healthy && isSeverityAtLeast(severity, failOn))
+  const fullNodes = causes.filter(({ id }) => fullDiskCauseIds.includes(id)).flatMap(({ nodes }) => nodes)
+  if (failedChecks.length + fullNodes.length === 0) return undefined
+  const noLoginNodes = listNodesWithoutLogin(causes)
   // Collect the suggested fixes. The set may be empty: a check that timed out has no suggestion.
   const remedies = uniqueSuggestions([
     ...listSuggestedCommandsForCauses(causes),
-    ...wrong.flatMap(check => (check.cause ? [] : getSuggestions(check))),
+    ...failedChecks.flatMap(check => (check.cause ? [] : getSuggestions(check))),
   ])
   // Drop suggestions to run the checks that the user has just run.
-  const here = [shell`dcosctl check`, ...checks.map(({ id }) => shell`dcosctl check ${id}`)]
-  const next = [...remedies.filter(suggestion => !suggestsCommand(suggestion, ...here)), ...suggestions]
+  const checkCommands = [shell`dcosctl check`, ...checks.map(({ id }) => shell`dcosctl check ${id}`)]
+  const nextSteps = [...remedies.filter(suggestion => !suggestsCommand(suggestion, ...checkCommands)), ...suggestions]
   return new DcosctlError('CHECK_FAILED', {
     what: [
-      ...summarizeFailures(cluster, wrong, checks.length),
-      unasked.length > 0 && wrong.some(({ unknown }) => unknown)
-        ? `There is no login on ${formatShortList(unasked)}.`
+      ...summarizeFailures(cluster, failedChecks, checks.length),
+      noLoginNodes.length > 0 && failedChecks.some(({ unknown }) => unknown)
+        ? `There is no login on ${formatShortList(noLoginNodes)}.`
         : [],
-      full.length > 0 ? `A disk is full on ${formatShortList([...new Set(full)])}.` : [],
+      fullNodes.length > 0 ? `A disk is full on ${formatShortList([...new Set(fullNodes)])}.` : [],
       reason ?? [],
     ].flat(),
     state: 'Nothing was changed: checks only read.',
-    next: next.length > 0 ? next : [suggest`see the whole cluster:  dcosctl status`],
+    next: nextSteps.length > 0 ? nextSteps : [suggest`see the whole cluster:  dcosctl status`],
   })
 }
 
 /** Summarizes the failures. Checks that got no answer are counted separately from failed ones. */
-function summarizeFailures(cluster: string, wrong: readonly HealthCheckResult[], all: number): readonly string[] {
+function summarizeFailures(cluster: string, problems: readonly HealthCheckResult[], total: number): readonly string[] {
   const idsOf = (checks: readonly HealthCheckResult[]) => checks.map(({ id }) => id).join(', ')
-  const failed = wrong.filter(({ unknown }) => !unknown)
-  const open = wrong.filter(({ unknown }) => unknown)
+  const failed = problems.filter(({ unknown }) => !unknown)
+  const open = problems.filter(({ unknown }) => unknown)
   return [
-    failed.length > 0 ? `${failed.length} of ${all} checks failed on ${cluster}: ${idsOf(failed)}.` : [],
-    open.length > 0 ? `${open.length} of ${all} checks got no answer from ${cluster}: ${idsOf(open)}.` : [],
+    failed.length > 0 ? `${failed.length} of ${total} checks failed on ${cluster}: ${idsOf(failed)}.` : [],
+    open.length > 0 ? `${open.length} of ${total} checks got no answer from ${cluster}: ${idsOf(open)}.` : [],
   ].flat()
 }
 

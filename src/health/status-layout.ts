@@ -38,11 +38,11 @@ export function buildClusterStatusLayout(status: ClusterStatus, now: Date): Stat
   const { cluster, masters, lostLogs, causes, next } = status
   // If no master can be asked, every part fails for the reason that stands at the top.
   const isLockedOut = masters.every(({ name }) => listNodesWithoutLogin(causes).includes(name))
-  const shorten = <T>(answer: QueryResult<T>): QueryResult<T> =>
+  const shortenError = <T>(answer: QueryResult<T>): QueryResult<T> =>
     isLockedOut && 'trouble' in answer ? { ...answer, trouble: 'no master can be asked' } : answer
-  const agents = shorten(status.agents)
-  const apps = shorten(status.apps)
-  const lock = shorten(status.lock)
+  const agents = shortenError(status.agents)
+  const apps = shortenError(status.apps)
+  const lock = shortenError(status.lock)
   const rows = masters.map(({ name, address, version, zookeeper, mesos, marathon }) => [
     name,
     address,
@@ -76,7 +76,7 @@ export function buildEnsembleStatusLayout(status: EnsembleStatus, now: Date): St
       ? [name, address, server.value.mode, server.value.version ?? '?', server.value.zxid]
       : [name, address, server.lacksQuorum ? 'no quorum' : server.isDown ? 'down' : '?', '', ''],
   )
-  const refused = listNodesWithoutLogin(causes)
+  const noLoginNodes = listNodesWithoutLogin(causes)
   const storeProblems = listStoreProblems(stores).map(({ says }) => says)
   return {
     cluster,
@@ -85,7 +85,7 @@ export function buildEnsembleStatusLayout(status: EnsembleStatus, now: Date): St
     title: `ZooKeeper ensemble ${cluster.name}`,
     table: { title: 'Members', head: ['member', 'address', 'state', 'version', 'zxid'], rows, widths: [16, 16, 11, 8] },
     failures: members.flatMap(({ name, server }) =>
-      'value' in server || refused.includes(name) ? [] : [withoutLineBreaks(server.trouble)],
+      'value' in server || noLoginNodes.includes(name) ? [] : [withoutLineBreaks(server.trouble)],
     ),
     sections: listSharedSections(status, storeProblems, now),
   }
@@ -98,11 +98,11 @@ function listSharedSections(
 ): readonly Section[] {
   const { lock, stores, nightly, checks } = status
   return [
-    ['Run', formatQueryResult(lock, held => [held ?? 'none'], now)],
+    ['Run', formatQueryResult(lock, holder => [holder ?? 'none'], now)],
     ['Backup', formatStatusBackupSection(status, now)],
     ['Stores', [...formatStoreStates(stores, now), ...storeProblems]],
     ['Nightly', formatQueryResult(nightly, formatScheduleStatus, now)],
-    ['Checks', checks ? formatQueryResult(checks, checked => formatChecksSummary(checked, now), now) : []],
+    ['Checks', checks ? formatQueryResult(checks, summary => formatChecksSummary(summary, now), now) : []],
   ]
 }
 

@@ -49,20 +49,20 @@ const fixedBlock = (lines: readonly string[]): StatusPageBlock => ({ lines, minL
 const shrinkableBlock = (lines: readonly string[]): StatusPageBlock => ({ lines, minLines: Math.min(1, lines.length) })
 
 /** Formats suggestions the same way as errors do, so that people recognize them. */
-const suggestionBlocks = (next: readonly Suggestion[]): readonly StatusPageBlock[] =>
-  next.length > 0 ? [fixedBlock(['Try this:']), { lines: formatBulletPoints(next), minLines: 2 }] : []
+const suggestionBlocks = (suggestions: readonly Suggestion[]): readonly StatusPageBlock[] =>
+  suggestions.length > 0 ? [fixedBlock(['Try this:']), { lines: formatBulletPoints(suggestions), minLines: 2 }] : []
 
 /** Fits the page into `height` lines by cutting the ends off the longest blocks. */
 export function fitBlocksToHeight(blocks: readonly StatusPageBlock[], height: number): readonly string[] {
-  const shown = blocks.map(({ lines, minLines }) => ({ lines: [...lines], minLines }))
-  let over = shown.reduce((sum, { lines }) => sum + lines.length, 0) - height
-  for (; over > 0; over--) {
-    const [longest] = shown.filter(({ lines, minLines }) => lines.length > minLines).toSorted(byLength)
-    if (!longest) break
-    longest.lines.pop()
-    longest.lines.push(addEllipsis(longest.lines.pop() ?? ''))
+  const fittedBlocks = blocks.map(({ lines, minLines }) => ({ lines: [...lines], minLines }))
+  let excessLines = fittedBlocks.reduce((sum, { lines }) => sum + lines.length, 0) - height
+  for (; excessLines > 0; excessLines--) {
+    const [longestBlock] = fittedBlocks.filter(({ lines, minLines }) => lines.length > minLines).toSorted(byLength)
+    if (!longestBlock) break
+    longestBlock.lines.pop()
+    longestBlock.lines.push(addEllipsis(longestBlock.lines.pop() ?? ''))
   }
-  return shown.flatMap(({ lines }) => lines).slice(0, height)
+  return fittedBlocks.flatMap(({ lines }) => lines).slice(0, height)
 }
 
 const byLength = (a: StatusPageBlock, b: StatusPageBlock): number => b.lines.length - a.lines.length

@@ -23,32 +23,33 @@ import { findStuckDeployments } from './stuck-deployments.ts'
 
 export async function getAgentsSummary(ctx: ClusterContext): Promise<AgentsSummary> {
   const agents = await discoverAgents(ctx)
-  const byName = agents.toSorted((a, b) => compareNamesNaturally(a.name, b.name))
-  const of = (is: AgentStatus) => byName.flatMap(({ name, standing }) => (standing === is ? [name] : []))
-  const listed = await fetchAgents(ctx)
-  const unreachable = listed.unreachable > 0 ? await findUnreachableAgents(ctx) : []
+  const sortedAgents = agents.toSorted((a, b) => compareNamesNaturally(a.name, b.name))
+  const namesWith = (status: AgentStatus) =>
+    sortedAgents.flatMap(({ name, standing }) => (standing === status ? [name] : []))
+  const agentListing = await fetchAgents(ctx)
+  const unreachable = agentListing.unreachable > 0 ? await findUnreachableAgents(ctx) : []
   const names = agents.map(({ name }) => name)
-  const absent = listUnregisteredAgents(ctx, names)
-  const machines = absent.length > 0 ? await findAgentsInMaintenance(ctx) : []
-  const inMaintenance = absent.filter(name => machines.some(({ node }) => node === name))
-  const unlisted = absent.filter(name => !inMaintenance.includes(name))
-  const refusals = await findRefusedAgents(ctx, [...of('not active'), ...unlisted])
+  const absentNames = listUnregisteredAgents(ctx, names)
+  const machines = absentNames.length > 0 ? await findAgentsInMaintenance(ctx) : []
+  const inMaintenance = absentNames.filter(name => machines.some(({ node }) => node === name))
+  const unlistedNames = absentNames.filter(name => !inMaintenance.includes(name))
+  const refusals = await findRefusedAgents(ctx, [...namesWith('not active'), ...unlistedNames])
   // Skip inactive agents without a version: they are already reported as inactive.
-  const known = agents.filter(({ version, standing }) => version !== undefined || standing === 'active')
-  const versions = Map.groupBy(known, ({ version }) => version ?? 'unknown')
-  const active = new Set(of('active'))
+  const countedAgents = agents.filter(({ version, standing }) => version !== undefined || standing === 'active')
+  const versions = Map.groupBy(countedAgents, ({ version }) => version ?? 'unknown')
+  const active = new Set(namesWith('active'))
   return {
-    active: of('active').length,
-    inactive: of('not active'),
-    missing: unlisted.filter(name => !unreachable.some(({ host }) => 'node' in host && host.node === name)),
-    twice: of('not active').filter(name => active.has(name)),
+    active: namesWith('active').length,
+    inactive: namesWith('not active'),
+    missing: unlistedNames.filter(name => !unreachable.some(({ host }) => 'node' in host && host.node === name)),
+    twice: namesWith('not active').filter(name => active.has(name)),
     inMaintenance,
     unreachable,
     refused: refusals.map(({ why }) => why),
     refusals,
-    deactivated: byName.filter(isAgentDeactivated).map(({ name, standing }) => ({ name, standing })),
+    deactivated: sortedAgents.filter(isAgentDeactivated).map(({ name, standing }) => ({ name, standing })),
     mesos: Object.fromEntries([...versions].map(([version, group]) => [version, group.length])),
-    used: listed.used,
+    used: agentListing.used,
   }
 }
 
@@ -57,12 +58,12 @@ export async function getAppsSummary(ctx: ClusterContext): Promise<AppsSummary> 
     const marathon = createNodeServiceHttpClient(ctx, node, 'marathon')
     return Promise.all([fetchAppStatuses(marathon), fetchDeployments(marathon)])
   })
-  const unhealthy = statuses.filter(app => app.tasksRunning < app.instances || app.tasksUnhealthy > 0)
+  const unhealthyApps = statuses.filter(app => app.tasksRunning < app.instances || app.tasksUnhealthy > 0)
   const pods = statuses.filter(({ isPod }) => isPod).length
   return {
     all: statuses.length - pods,
     pods,
-    unhealthy: unhealthy.map(({ id }) => id).toSorted(),
+    unhealthy: unhealthyApps.map(({ id }) => id).toSorted(),
     runningTasks: statuses.reduce((sum, { tasksRunning }) => sum + tasksRunning, 0),
     stuck: await findStuckDeployments(ctx, underWay),
     deploying: {
@@ -83,8 +84,8 @@ export async function getFrameworksSummary(
   const frameworks = await findRegisteredFrameworks(ctx)
   if (countGhostTasks(getQueryValueIfAnswered(await apps), frameworks) === 0) return { frameworks }
   await pause(taskUpdateMs)
-  const [later, value] = await Promise.all([findRegisteredFrameworks(ctx), getAppsSummary(ctx)])
-  return { frameworks: later, apps: { value } }
+  const [newFrameworks, value] = await Promise.all([findRegisteredFrameworks(ctx), getAppsSummary(ctx)])
+  return { frameworks: newFrameworks, apps: { value } }
 }
 
 /** Loads the code that describes runs only if there is one. */

@@ -45,21 +45,23 @@ export async function getClusterStatus(
     getQueryValueIfAnswered,
   )
   const rows = Promise.all(ctx.file.masters.map(master => queryMaster(ctx, query, master, marathonLeader)))
-  const versions = rows.then(all =>
-    [...new Set(all.flatMap(({ version }) => getQueryValueIfAnswered(version) ?? []))].filter(isKnown).toSorted(),
+  const versions = rows.then(masterRows =>
+    [...new Set(masterRows.flatMap(({ version }) => getQueryValueIfAnswered(version) ?? []))]
+      .filter(isKnown)
+      .toSorted(),
   )
   // A page that stays open reuses its evidence, and would lack it when a service fails.
   const isHealthy = options.checks === 'all' && rows.then(areMastersHealthy)
   const agents = query('agents', () => getAgentsSummary(ctx))
   const apps = query('apps', () => getAppsSummary(ctx))
-  const common = queryCommonFacts(ctx, query, versions)
+  const commonFacts = queryCommonFacts(ctx, query, versions)
   const diagnose = startChecksForDiagnosis(ctx, query, diagnoseCluster, options)
   const lastTryPath = getLastBackupRecordPath(process.env, cluster.name)
   const facts = await awaitFields({
-    ...common,
+    ...commonFacts,
     registered: query('frameworks', () => getFrameworksSummary(ctx, apps)).then(getQueryValueIfAnswered),
     unhealthyEtcd: query('etcd', () => findMasterWithUnhealthyEtcd(ctx), shortMaxAgeMs).then(getQueryValueIfAnswered),
-    leftovers: queryLeftovers(ctx, query, common.lock),
+    leftovers: queryLeftovers(ctx, query, commonFacts.lock),
     tree: query('tree', () => readLiveZnodeTreeSize(ctx), shortMaxAgeMs).then(getQueryValueIfAnswered),
     lastTry: query('last try', () => readLastBackupRecord(lastTryPath, cluster.id)).then(getQueryValueIfAnswered),
     lostLogs: query('lost logs', () => findMastersWithLostReplicatedLogs(ctx)).then(getQueryValueIfAnswered),
@@ -81,7 +83,7 @@ export async function getClusterStatus(
     backup,
     stores,
     nightly,
-    lock: mapQueryResult(lock, held => held?.says ?? null),
+    lock: mapQueryResult(lock, holder => holder?.says ?? null),
   }
   const { run, followed } = getQueryValueIfAnswered(lock) ?? {}
   const diagnosis = await diagnose({
@@ -109,14 +111,14 @@ async function queryLeftovers(
 ): Promise<Pick<ClusterEvidence, 'steps' | 'behind'>> {
   const findOnAgents = async () =>
     findRunningStepsAndOutdatedAgents(ctx, getQueryValueIfAnswered(await lock)?.agents ?? [])
-  const [onAgents, ...onMasters] = await Promise.all([
+  const [agentResult, ...masterResults] = await Promise.all([
     query('leftovers', findOnAgents, longMaxAgeMs),
     ...listMasterNames(ctx).map(name =>
       query(`steps ${name}`, () => findRunningStepsOnMaster(ctx, name), shortMaxAgeMs),
     ),
   ])
-  const { steps = [], behind } = getQueryValueIfAnswered(onAgents) ?? {}
-  return { steps: [...onMasters.flatMap(answer => getQueryValueIfAnswered(answer) ?? []), ...steps], behind }
+  const { steps = [], behind } = getQueryValueIfAnswered(agentResult) ?? {}
+  return { steps: [...masterResults.flatMap(answer => getQueryValueIfAnswered(answer) ?? []), ...steps], behind }
 }
 
 /** Inspects the masters, and the agents that look suspicious. */
@@ -133,11 +135,11 @@ async function queryEvidence(
   const inspectAgents = async () => collectAgentEvidence(ctx, await agents, await apps, await failures)
   const inspectMaster = (name: NodeName) =>
     query(`evidence ${name}`, () => collectNodeEvidence(ctx, name, isHealthy), shortMaxAgeMs)
-  const [onAgents = [], ...onMasters] = await Promise.all([
+  const [agentEvidence = [], ...masterEvidence] = await Promise.all([
     query('agent evidence', inspectAgents, longMaxAgeMs).then(getQueryValueIfAnswered),
     ...listMasterNames(ctx).map(async name => [name, await inspectMaster(name)] as const),
   ])
-  return { nodes: new Map([...onMasters, ...onAgents]), taskFailures: await failures }
+  return { nodes: new Map([...masterEvidence, ...agentEvidence]), taskFailures: await failures }
 }
 
 const unknownVersion = 'unknown'
@@ -155,12 +157,12 @@ async function queryMaster(
     query(`marathon ${name}`, () => pingMarathonOnNode(ctx, name)),
   ])
   const leadsMarathon = (await marathonLeader) === address
-  const standing = getQueryValueIfAnswered(mesos)?.standing
+  const mesosState = getQueryValueIfAnswered(mesos)?.standing
   return {
     name,
     address,
     version,
-    leads: listServicesLedByMaster(getQueryValueIfAnswered(zookeeper), standing, leadsMarathon),
+    leads: listServicesLedByMaster(getQueryValueIfAnswered(zookeeper), mesosState, leadsMarathon),
     zookeeper,
     mesos: mapQueryResult(mesos, health => getMesosMasterState(health, ctx.file.masters.length)),
     marathon: mapQueryResult(marathon, () => (leadsMarathon ? 'leading' : 'standby')),

@@ -33,8 +33,8 @@ async function findStepsOn(
   ctx: ClusterContext,
   nodes: readonly NodeWithStatus[],
 ): Promise<readonly RunningStepWithNode[]> {
-  const busy = nodes.flatMap(({ node, status }) => (status.hasOpenStep ? [node] : []))
-  return (await findRunningSteps(ctx, busy)).steps
+  const busyNodes = nodes.flatMap(({ node, status }) => (status.hasOpenStep ? [node] : []))
+  return (await findRunningSteps(ctx, busyNodes)).steps
 }
 
 /** Finds running steps on one master. Each is queried separately, so that a hung master doesn't hide the others. */
@@ -53,14 +53,16 @@ export async function findRunningStepsAndOutdatedAgents(
   ctx: ClusterContext,
   inRun: readonly NodeName[],
 ): Promise<RunningStepsAndOutdatedAgents> {
-  const [listed, watched, mesos] = await Promise.all([
+  const [listedAgents, watched, mesos] = await Promise.all([
     discoverAgents(ctx),
     readAgentsNeedingAttention(ctx),
     getMesosLeaderClient(ctx).then(fetchMesosVersion),
   ])
-  const up = listed.filter(({ standing }) => standing !== 'not active')
-  const known = new Set(listed.map(({ name }) => name))
-  const mismatched = up.flatMap(({ name, version }) => (version !== undefined && version !== mesos ? [name] : []))
+  const liveAgents = listedAgents.filter(({ standing }) => standing !== 'not active')
+  const known = new Set(listedAgents.map(({ name }) => name))
+  const mismatched = liveAgents.flatMap(({ name, version }) =>
+    version !== undefined && version !== mesos ? [name] : [],
+  )
   const chosen = [...new Set([...inRun, ...watched, ...mismatched])].filter(name => known.has(name)).slice(0, maxAgents)
   if (chosen.length === 0) return { steps: [], behind: [] }
   const [agents, masters] = await Promise.all([queryNodes(ctx, chosen), queryNodes(ctx, listMasterNames(ctx))])
@@ -71,10 +73,10 @@ function findOutdatedAgents(
   agents: readonly NodeWithStatus[],
   masters: readonly NodeWithStatus[],
 ): RunningStepsAndOutdatedAgents['behind'] {
-  const model = masters[0]?.status
+  const masterStatus = masters[0]?.status
   const isSame = ({ status }: NodeWithStatus) =>
-    status.version === model?.version && status.packages === model?.packages
-  const ofMasters = model?.version
+    status.version === masterStatus?.version && status.packages === masterStatus?.packages
+  const ofMasters = masterStatus?.version
   if (ofMasters === undefined || !masters.every(isSame)) return []
   return agents
     .filter(agent => !isSame(agent) && !agent.status.brokenSwap)

@@ -23,14 +23,14 @@ export function formatStatusBackupSection(
   { backup, stores }: Pick<ClusterQueryResults, 'backup' | 'stores'>,
   now: Date,
 ): readonly string[] {
-  const inMain = formatQueryResult(backup, backups => formatBackupStatus(backups, now), now)
+  const mainLines = formatQueryResult(backup, backups => formatBackupStatus(backups, now), now)
   const { name, newest } = (stores && getQueryValueIfAnswered(stores))?.find(({ hasLatest }) => hasLatest) ?? {}
-  if (!newest) return inMain
-  const [first, ...rest] = inMain
+  if (!newest) return mainLines
+  const [firstLine, ...otherLines] = mainLines
   return [
     `${newest.backup}, ${formatAge(newest.finished, now)} old, in store ${name}`,
-    `In ${mainStoreName}: ${first}`,
-    ...rest,
+    `In ${mainStoreName}: ${firstLine}`,
+    ...otherLines,
   ]
 }
 
@@ -39,8 +39,8 @@ export function formatStoreStates(stores: ClusterQueryResults['stores'], now: Da
   const states = (stores && getQueryValueIfAnswered(stores)) ?? []
   if (states.length === 1 && states[0]?.problem?.kind !== 'lost') return []
   return states.map(({ name, newest, problem }) => {
-    const has = newest ? `${newest.backup}, ${formatAge(newest.finished, now)} old` : 'no good backup'
+    const backupText = newest ? `${newest.backup}, ${formatAge(newest.finished, now)} old` : 'no good backup'
     if (problem?.kind === 'unreachable') return `${name}: can't be read`
-    return `${name}: ${has}${problem ? (problem.kind === 'lost' ? '; HAS LOST A BACKUP' : '; lacks the newest') : ''}`
+    return `${name}: ${backupText}${problem ? (problem.kind === 'lost' ? '; HAS LOST A BACKUP' : '; lacks the newest') : ''}`
   })
 }

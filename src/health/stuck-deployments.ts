@@ -19,24 +19,24 @@ export interface StuckDeployment {
 
 export async function findStuckDeployments(
   ctx: ClusterContext,
-  running: readonly MarathonDeployment[],
+  deployments: readonly MarathonDeployment[],
 ): Promise<readonly StuckDeployment[]> {
   const limitMs = (ctx.file.checks.limits[stuckDeploymentLimit.id] ?? stuckDeploymentLimit.usual) * 60_000
-  const old = running.filter(({ version }) => Date.now() - Date.parse(version ?? '') > limitMs)
-  const [first] = old.flatMap(({ version }) => version ?? []).toSorted()
-  if (first === undefined) return []
-  const [waiting, lastGoodBackup] = await Promise.all([
+  const overdue = deployments.filter(({ version }) => Date.now() - Date.parse(version ?? '') > limitMs)
+  const [oldestVersion] = overdue.flatMap(({ version }) => version ?? []).toSorted()
+  if (oldestVersion === undefined) return []
+  const [waitReasons, lastGoodBackup] = await Promise.all([
     findMarathonLeader(ctx).then(
-      ({ marathon }) => findWaitingDeployments(marathon, old),
+      ({ marathon }) => findWaitingDeployments(marathon, overdue),
       () => [],
     ),
-    findLastBackupBefore(ctx, first),
+    findLastBackupBefore(ctx, oldestVersion),
   ])
-  return old.map(({ id, version: since = first, affectedApps, affectedPods }) => ({
+  return overdue.map(({ id, version: since = oldestVersion, affectedApps, affectedPods }) => ({
     id,
     since,
     apps: [...affectedApps, ...affectedPods],
-    why: waiting.find(each => each.id === id)?.reason,
+    why: waitReasons.find(entry => entry.id === id)?.reason,
     lastGoodBackup,
   }))
 }

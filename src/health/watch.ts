@@ -32,19 +32,19 @@ export async function watchStatus(
   ctx: ClusterContext,
   stream: NodeJS.WriteStream,
   intervalSeconds: number,
-  { stop: interrupted, off }: Pick<InterruptListener, 'stop' | 'off'> = listenForInterrupts(),
+  { stop: interruptSignal, off }: Pick<InterruptListener, 'stop' | 'off'> = listenForInterrupts(),
 ): Promise<CollectedStatus | undefined> {
-  const stop = AbortSignal.any([interrupted, watchForWriteFailure(stream)])
+  const stop = AbortSignal.any([interruptSignal, watchForWriteFailure(stream)])
   const timeoutMs = intervalSeconds * 1000
   const { collect } = await getHealthStrategyForClusterKind(ctx).loadStatusCollector()
   const cache = new QueryCache()
   const query = (now: Date) =>
     collect(ctx, now, { checks: 'repeated', findsChanges: true, query: cache.startRound(now, timeoutMs) })
   const screen = openFullScreenDisplay(stream)
-  let last: CollectedStatus | undefined
+  let lastStatus: CollectedStatus | undefined
 
   const draw = () =>
-    screen.draw(formatWatchPage(ctx.file.cluster.name, last, { now: new Date(), intervalSeconds }, stream.rows))
+    screen.draw(formatWatchPage(ctx.file.cluster.name, lastStatus, { now: new Date(), intervalSeconds }, stream.rows))
   stream.on('resize', draw)
   try {
     draw()
@@ -52,11 +52,11 @@ export async function watchStatus(
       const round = pause(timeoutMs, undefined, { signal: stop }).catch(() => undefined)
       const status = (await awaitUnlessAborted(query(new Date()), stop))?.got
       if (!status) break
-      last = status
+      lastStatus = status
       draw()
       await round
     }
-    return last
+    return lastStatus
   } finally {
     stream.off('resize', draw)
     screen.close()
@@ -71,8 +71,8 @@ function formatWatchPage(
   rows: number,
 ): readonly string[] {
   const time = `${now.toISOString().slice(11, 19)} UTC`
-  const how = `every ${intervalSeconds} s, Ctrl-C to quit`
-  const head = [`${cluster}, ${time}`.padEnd(defaultWrapColumns - how.length) + how, '']
+  const hint = `every ${intervalSeconds} s, Ctrl-C to quit`
+  const head = [`${cluster}, ${time}`.padEnd(defaultWrapColumns - hint.length) + hint, '']
   return [
     ...head,
     ...(status

@@ -17,14 +17,14 @@ export const znodesLostCauseId = 'znodes-lost'
  * disagreement instead.
  */
 export function getLargestZnodeTreeSize(servers: readonly ZookeeperServerState[]): ZnodeTreeSize {
-  const [largest] = servers.toSorted((a, b) => (b.znodes ?? 0) - (a.znodes ?? 0))
-  return largest ? { znodes: largest.znodes, zxid: formatHex(largest.zxid) } : {}
+  const [largestServer] = servers.toSorted((a, b) => (b.znodes ?? 0) - (a.znodes ?? 0))
+  return largestServer ? { znodes: largestServer.znodes, zxid: formatHex(largestServer.zxid) } : {}
 }
 
 /** Returns the current size of the tree, ignoring servers that don't answer. */
 export async function readLiveZnodeTreeSize(ctx: ClusterContext): Promise<ZnodeTreeSize> {
-  const answers = await Promise.allSettled(listMasterNames(ctx).map(name => fetchZookeeperState(ctx, name)))
-  return getLargestZnodeTreeSize(answers.flatMap(answer => (answer.status === 'fulfilled' ? [answer.value] : [])))
+  const results = await Promise.allSettled(listMasterNames(ctx).map(name => fetchZookeeperState(ctx, name)))
+  return getLargestZnodeTreeSize(results.flatMap(result => (result.status === 'fulfilled' ? [result.value] : [])))
 }
 
 /**
@@ -48,10 +48,10 @@ export function describeZnodeLoss(
     live.zxid !== undefined && backedUp.zxid !== undefined && BigInt(live.zxid) < BigInt(backedUp.zxid)
   if (!hasLostMany && !(isZxidLower && exceedsShrinkLimit(live.znodes, backedUp.znodes))) return []
   const counts = `ZooKeeper has ${live.znodes} znodes; at ${formatUtcMinute(backedUp.finished)} it had ${backedUp.znodes}.`
-  const zxids = ` Its zxid is lower than in backup ${backedUp.backup} (${live.zxid}, was ${backedUp.zxid}): it may have come back empty.`
+  const zxidText = ` Its zxid is lower than in backup ${backedUp.backup} (${live.zxid}, was ${backedUp.zxid}): it may have come back empty.`
   return [
     {
-      says: isZxidLower ? counts + zxids : counts,
+      says: isZxidLower ? counts + zxidText : counts,
       next: [
         suggest`see what is missing:  dcosctl backup diff ${backedUp.backup}`,
         ...(isZxidLower

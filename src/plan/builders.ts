@@ -22,8 +22,8 @@ export const gate = (id: string, title: string, check: Check, patience: GateTimi
 })
 
 /** Makes a gate impossible to override. `because` is shown to an operator who tries. */
-export const forbidOverride = (because: string, asked: Gate<Check>): Gate<Check> => ({
-  ...asked,
+export const forbidOverride = (because: string, baseGate: Gate<Check>): Gate<Check> => ({
+  ...baseGate,
   noOverride: because,
 })
 
@@ -55,9 +55,9 @@ export const stage = (id: string, title: string, parts: readonly PlanPart<Action
   parts: parts.map(part => (part.kind === 'rolling' || part.kind === 'during' ? part : prefixId(id, part))),
 })
 
-export const nonEmptyStages = (...all: readonly Stage<Action, Check>[]): readonly Stage<Action, Check>[] =>
-  all.filter(({ parts }) => parts.some(part => part.kind !== 'rolling' || part.lanes.length > 0))
+export const nonEmptyStages = (...stages: readonly Stage<Action, Check>[]): readonly Stage<Action, Check>[] =>
+  stages.filter(({ parts }) => parts.some(part => part.kind !== 'rolling' || part.lanes.length > 0))
 
 /** Drops the texts whose condition is false: `omitFalse(count > 0 && 'some failed')`. */
-export const omitFalse = <T>(...all: readonly (T | false)[]): readonly T[] =>
-  all.filter((note): note is T => note !== false)
+export const omitFalse = <T>(...items: readonly (T | false)[]): readonly T[] =>
+  items.filter((note): note is T => note !== false)

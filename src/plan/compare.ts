@@ -10,11 +10,11 @@ import { type Gate, listTopLevelParts, type PartId, type PlanPart, type RollingP
  * and order, the same limits and accepted risks, and each check in its place. The new plan is the one that runs, so it
  * may check more, back up more, and have fields that the saved plan's release lacked.
  */
-export const listPlanDifferences = (saved: DcosPlan, fresh: DcosPlan): readonly string[] => [
-  ...differences('the plan: cluster', { id: saved.cluster.id }, { id: fresh.cluster.id }),
-  ...differences('the plan: on failure', saved.onFailure, fresh.onFailure),
-  ...listDifferences('the plan: accepted', saved.accepted, fresh.accepted),
-  ...sequenceDifferences('the plan', listTopLevelParts(saved), listTopLevelParts(fresh)),
+export const listPlanDifferences = (savedPlan: DcosPlan, freshPlan: DcosPlan): readonly string[] => [
+  ...differences('the plan: cluster', { id: savedPlan.cluster.id }, { id: freshPlan.cluster.id }),
+  ...differences('the plan: on failure', savedPlan.onFailure, freshPlan.onFailure),
+  ...listDifferences('the plan: accepted', savedPlan.accepted, freshPlan.accepted),
+  ...sequenceDifferences('the plan', listTopLevelParts(savedPlan), listTopLevelParts(freshPlan)),
 ]
 
 type DcosPart = PlanPart<Action, Check>
@@ -33,12 +33,12 @@ interface Sequence {
 function sequenceOf(parts: readonly DcosPart[]): Sequence {
   const work: Sequence['work'][number][] = []
   const gates: Gate<Check>[][] = [[]]
-  const add = (done: Sequence['work'][number]) => {
-    work.push(done)
+  const add = (workItem: Sequence['work'][number]) => {
+    work.push(workItem)
     gates.push([])
   }
-  const flat = parts.flatMap(part => (part.kind === 'during' ? [part.open, ...part.parts, part.close] : [part]))
-  for (const part of flat) {
+  const flatParts = parts.flatMap(part => (part.kind === 'during' ? [part.open, ...part.parts, part.close] : [part]))
+  for (const part of flatParts) {
     if (part.kind === 'gate') gates.at(-1)?.push(part)
     else if (part.kind === 'step') add({ id: part.id, action: part.action })
     else add({ id: part.id, rolling: part })
@@ -47,45 +47,45 @@ function sequenceOf(parts: readonly DcosPart[]): Sequence {
 }
 
 function sequenceDifferences(
-  where: string,
+  label: string,
   savedParts: readonly DcosPart[],
   nowParts: readonly DcosPart[],
 ): readonly string[] {
-  const saved = sequenceOf(savedParts)
+  const savedSequence = sequenceOf(savedParts)
   const fresh = sequenceOf(nowParts)
   const ids = ({ work }: Sequence) =>
-    work.map(({ id, ...done }) => ({ id, ...('action' in done && { do: done.action.do }) }))
-  if (saved.work.length !== fresh.work.length) {
-    const found = listDifferences(`${where}: steps`, ids(saved), ids(fresh))
-    return found.length > 0
-      ? found
-      : [`${where}: steps are ${saved.work.length} in the plan, and would be ${fresh.work.length} now`]
+    work.map(({ id, ...item }) => ({ id, ...('action' in item && { do: item.action.do }) }))
+  if (savedSequence.work.length !== fresh.work.length) {
+    const stepDiffs = listDifferences(`${label}: steps`, ids(savedSequence), ids(fresh))
+    return stepDiffs.length > 0
+      ? stepDiffs
+      : [`${label}: steps are ${savedSequence.work.length} in the plan, and would be ${fresh.work.length} now`]
   }
   return [
-    ...saved.work.flatMap((done, at) => workDifferences(done, fresh.work[at])),
-    ...saved.gates.flatMap((gates, at) => gates.flatMap(gate => gateDifferences(gate, fresh.gates[at] ?? []))),
+    ...savedSequence.work.flatMap((item, index) => workDifferences(item, fresh.work[index])),
+    ...savedSequence.gates.flatMap((gates, at) => gates.flatMap(gate => gateDifferences(gate, fresh.gates[at] ?? []))),
   ]
 }
 
 function workDifferences(
-  saved: Sequence['work'][number],
+  savedItem: Sequence['work'][number],
   fresh: Sequence['work'][number] | undefined,
 ): readonly string[] {
-  if (fresh && 'action' in saved && 'action' in fresh) {
+  if (fresh && 'action' in savedItem && 'action' in fresh) {
     // Unlike other new fields, edits change what is written.
-    if ('edits' in fresh.action && !('edits' in saved.action))
-      return [`${saved.id} writes the backup's bytes in the plan, and would adjust them for an application now`]
-    return differences(saved.id, saved.action, fresh.action)
+    if ('edits' in fresh.action && !('edits' in savedItem.action))
+      return [`${savedItem.id} writes the backup's bytes in the plan, and would adjust them for an application now`]
+    return differences(savedItem.id, savedItem.action, fresh.action)
   }
-  if (fresh && 'rolling' in saved && 'rolling' in fresh) return rollingDifferences(saved.rolling, fresh.rolling)
-  return [`${saved.id} is in the plan, and would be ${fresh?.id ?? 'nothing'} now`]
+  if (fresh && 'rolling' in savedItem && 'rolling' in fresh) return rollingDifferences(savedItem.rolling, fresh.rolling)
+  return [`${savedItem.id} is in the plan, and would be ${fresh?.id ?? 'nothing'} now`]
 }
 
 /** Reports a gate of the saved plan that is no longer checked at the same place, or has become easier to override. */
 function gateDifferences({ id, check, noOverride }: Gate<Check>, fresh: readonly Gate<Check>[]): readonly string[] {
-  const same = fresh.filter(gate => gate.check.ask === check.ask)
-  if (same.length === 0) return [`${id} is in the plan, and would not be asked there now`]
-  return noOverride === undefined || same.some(gate => gate.noOverride !== undefined)
+  const matches = fresh.filter(gate => gate.check.ask === check.ask)
+  if (matches.length === 0) return [`${id} is in the plan, and would not be asked there now`]
+  return noOverride === undefined || matches.some(gate => gate.noOverride !== undefined)
     ? []
     : [`${id} can't be overridden in the plan, and could be now`]
 }
@@ -96,11 +96,11 @@ function rollingDifferences(saved: DcosRolling, fresh: DcosRolling): readonly st
   const lanes = ({ order, lanes }: DcosRolling) =>
     order === 'as-listed' ? lanes : lanes.toSorted((a, b) => (a.node < b.node ? -1 : 1))
   const nodes = (rolling: DcosRolling) => lanes(rolling).map(({ node }) => node)
-  const others = listDifferences(saved.id, nodes(saved), nodes(fresh))
+  const nodeDiffs = listDifferences(saved.id, nodes(saved), nodes(fresh))
   return [
     ...differences(saved.id, limits(saved), limits(fresh)),
-    ...others,
-    ...(others.length > 0
+    ...nodeDiffs,
+    ...(nodeDiffs.length > 0
       ? []
       : lanes(saved).flatMap((lane, at) => sequenceDifferences(lane.node, lane.parts, lanes(fresh)[at]?.parts ?? []))),
   ]
@@ -112,19 +112,19 @@ const ignoredKeys: ReadonlySet<string> = new Set(['removesUpTo', 'absent'])
 /**
  * Describes how two values differ, at any depth. Ignores keys that `saved` lacks, since its release did not know them.
  */
-function differences(where: string, saved: unknown, fresh: unknown): readonly string[] {
-  if (Array.isArray(saved) && Array.isArray(fresh)) return listDifferences(where, saved, fresh)
+function differences(label: string, saved: unknown, fresh: unknown): readonly string[] {
+  if (Array.isArray(saved) && Array.isArray(fresh)) return listDifferences(label, saved, fresh)
   if (isRecord(saved) && isRecord(fresh))
     return Object.keys(saved)
       .filter(key => !ignoredKeys.has(key))
       .flatMap(key => {
-        const place = `${where}: ${key.replaceAll(/[A-Z]/g, letter => ` ${letter.toLowerCase()}`)}`
+        const fieldLabel = `${label}: ${key.replaceAll(/[A-Z]/g, letter => ` ${letter.toLowerCase()}`)}`
         if (key === 'objects') return objectDifferences(saved[key], fresh[key])
-        if (key === 'masters') return differences(place, sortedNames(saved[key]), sortedNames(fresh[key]))
-        return differences(place, saved[key], fresh[key])
+        if (key === 'masters') return differences(fieldLabel, sortedNames(saved[key]), sortedNames(fresh[key]))
+        return differences(fieldLabel, saved[key], fresh[key])
       })
   if (saved === fresh) return []
-  return [`${where} is ${formatValue(saved)} in the plan, and would be ${formatValue(fresh)} now`]
+  return [`${label} is ${formatValue(saved)} in the plan, and would be ${formatValue(fresh)} now`]
 }
 
 const sortedNames = (names: unknown): unknown => (Array.isArray(names) ? names.toSorted() : names)
@@ -133,8 +133,10 @@ const sortedNames = (names: unknown): unknown => (Array.isArray(names) ? names.t
 function objectDifferences(saved: unknown, fresh: unknown): readonly string[] {
   const toMap = (list: unknown) => new Map((Array.isArray(list) ? list : []).map(withoutItsMaster))
   const after = toMap(fresh)
-  return [...toMap(saved)].flatMap(([name, what]) =>
-    after.has(name) ? differences(name, what, after.get(name)) : [`${name} is in the plan, and would not be now`],
+  return [...toMap(saved)].flatMap(([name, savedObject]) =>
+    after.has(name)
+      ? differences(name, savedObject, after.get(name))
+      : [`${name} is in the plan, and would not be now`],
   )
 }
 
@@ -148,24 +150,24 @@ function withoutItsMaster(object: unknown): readonly [string, unknown] {
   return [String(name).replace(/^replicated-log\/.*(?=\.tar$)/, 'replicated-log/MASTER'), rest]
 }
 
-function listDifferences(where: string, saved: readonly unknown[], fresh: readonly unknown[]): readonly string[] {
-  const before = byName(saved)
-  const after = byName(fresh)
-  const hasParts = [...saved, ...fresh].some(isRecord)
-  const qualify = (name: string) => (hasParts ? name : `${where}: ${name}`)
-  const found = [
-    ...[...after].flatMap(([name, item]) =>
-      before.has(name) ? differences(name, before.get(name), item) : [`${qualify(name)} is not in the plan`],
+function listDifferences(label: string, savedItems: readonly unknown[], fresh: readonly unknown[]): readonly string[] {
+  const savedByName = byName(savedItems)
+  const freshByName = byName(fresh)
+  const hasParts = [...savedItems, ...fresh].some(isRecord)
+  const qualify = (name: string) => (hasParts ? name : `${label}: ${name}`)
+  const itemDiffs = [
+    ...[...freshByName].flatMap(([name, item]) =>
+      savedByName.has(name) ? differences(name, savedByName.get(name), item) : [`${qualify(name)} is not in the plan`],
     ),
-    ...[...before.keys()]
-      .filter(name => !after.has(name))
+    ...[...savedByName.keys()]
+      .filter(name => !freshByName.has(name))
       .map(name => `${qualify(name)} is in the plan, and would not be now`),
   ]
-  if (found.length > 0) return found
-  if (saved.length !== fresh.length)
-    return [`${where} are ${saved.length} in the plan, and would be ${fresh.length} now`]
-  return [...before.keys()].join('\n') !== [...after.keys()].join('\n')
-    ? [`${where} are in another order in the plan`]
+  if (itemDiffs.length > 0) return itemDiffs
+  if (savedItems.length !== fresh.length)
+    return [`${label} are ${savedItems.length} in the plan, and would be ${fresh.length} now`]
+  return [...savedByName.keys()].join('\n') !== [...freshByName.keys()].join('\n')
+    ? [`${label} are in another order in the plan`]
     : []
 }
 
@@ -185,23 +187,23 @@ const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
 /** Caps deletions at the saved plan's limit, because nobody has reviewed znodes created since then. */
-export function limitZnodeDeletionsToSavedPlan(saved: DcosPlan, fresh: DcosPlan): DcosPlan {
+export function limitZnodeDeletionsToSavedPlan(savedPlan: DcosPlan, freshPlan: DcosPlan): DcosPlan {
   const limits = new Map<string, string>()
-  for (const part of listTopLevelParts(saved)) {
+  for (const part of listTopLevelParts(savedPlan)) {
     const limit = limitOf(part)
     if (limit !== undefined) limits.set(part.id, limit)
   }
-  const hold = (part: PlanPart<Action, Check>): PlanPart<Action, Check> => {
-    const earlier = limits.get(part.id)
-    const current = limitOf(part)
-    if (earlier === undefined || current === undefined || BigInt(earlier) >= BigInt(current)) return part
+  const applyLimit = (part: PlanPart<Action, Check>): PlanPart<Action, Check> => {
+    const savedLimit = limits.get(part.id)
+    const freshLimit = limitOf(part)
+    if (savedLimit === undefined || freshLimit === undefined || BigInt(savedLimit) >= BigInt(freshLimit)) return part
     if (part.kind === 'step' && part.action.do === 'restore-subtree')
-      return { ...part, action: { ...part.action, removesUpTo: earlier } }
+      return { ...part, action: { ...part.action, removesUpTo: savedLimit } }
     if (part.kind === 'gate' && part.check.ask === 'subtree-as-backup')
-      return { ...part, check: { ...part.check, removesUpTo: earlier } }
+      return { ...part, check: { ...part.check, removesUpTo: savedLimit } }
     return part
   }
-  return { ...fresh, stages: fresh.stages.map(stage => ({ ...stage, parts: stage.parts.map(hold) })) }
+  return { ...freshPlan, stages: freshPlan.stages.map(stage => ({ ...stage, parts: stage.parts.map(applyLimit) })) }
 }
 
 function limitOf(part: PlanPart<Action, Check>): string | undefined {

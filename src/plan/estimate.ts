@@ -12,17 +12,17 @@ export function estimateRollingSeconds(
   { atMost, canaries, soak }: RollingPart,
   { nodes, each }: RollingTimeEstimate,
 ): number {
-  const alone = Math.min(canaries, nodes)
-  const others = nodes - alone
-  return (alone + Math.ceil(others / atMost)) * each + (alone > 0 && others > 0 ? soak : 0)
+  const canaryCount = Math.min(canaries, nodes)
+  const otherCount = nodes - canaryCount
+  return (canaryCount + Math.ceil(otherCount / atMost)) * each + (canaryCount > 0 && otherCount > 0 ? soak : 0)
 }
 
 /** Formats a duration like `about 40 min`. Rounds to minutes, or to five minutes from an hour on. */
 export function formatApproximateDuration(seconds: number): string {
   const minutes = Math.max(1, Math.round(seconds / 60))
   if (minutes < 60) return `about ${minutes} min`
-  const fives = Math.round(minutes / 5) * 5
-  return `about ${Math.floor(fives / 60)} h${fives % 60 === 0 ? '' : ` ${fives % 60} min`}`
+  const roundedMinutes = Math.round(minutes / 5) * 5
+  return `about ${Math.floor(roundedMinutes / 60)} h${roundedMinutes % 60 === 0 ? '' : ` ${roundedMinutes % 60} min`}`
 }
 
 /** Returns the total and the sentences that explain it, or undefined if the plan has no estimate. */
@@ -37,12 +37,12 @@ export function describePlanEstimate(
   })
   if (parts.length === 0) return undefined
   const lines = parts.map(({ rolling, estimate: { nodes, each, run }, seconds }) => {
-    const one = each < 90 ? `${Math.round(each)} s` : `${Math.round(each / 60)} min`
+    const perNodeText = each < 90 ? `${Math.round(each)} s` : `${Math.round(each / 60)} min`
     const reason = run === undefined ? 'a guess from the time limits' : `as in run ${run}`
-    const soaks = rolling.soak > 0 && rolling.canaries > 0 && nodes > rolling.canaries ? ', and the soak' : ''
-    return `${rolling.title}: ${formatApproximateDuration(seconds)} for ${nodes}, ${rolling.atMost} at a time${soaks}; each takes ${one}, ${reason}.`
+    const soakText = rolling.soak > 0 && rolling.canaries > 0 && nodes > rolling.canaries ? ', and the soak' : ''
+    return `${rolling.title}: ${formatApproximateDuration(seconds)} for ${nodes}, ${rolling.atMost} at a time${soakText}; each takes ${perNodeText}, ${reason}.`
   })
-  const best = parts.length > 1 ? ', best when the masters are done' : ''
+  const stopHint = parts.length > 1 ? ', best when the masters are done' : ''
   const basis = parts.some(({ estimate }) => estimate.run === undefined)
     ? 'a guess from the time limits'
     : 'as in earlier runs'
@@ -50,7 +50,7 @@ export function describePlanEstimate(
     total: `The nodes take ${formatApproximateDuration(parts.reduce((sum, { seconds }) => sum + seconds, 0))}, ${basis}.`,
     lines: [
       ...lines,
-      `You can stop with Ctrl-C after any node${best}, and continue later with \`dcosctl run resume\`. The run corrects its estimate with each node.`,
+      `You can stop with Ctrl-C after any node${stopHint}, and continue later with \`dcosctl run resume\`. The run corrects its estimate with each node.`,
     ],
   }
 }

@@ -13,10 +13,10 @@ export function parseKafkaBrokers(value: string): readonly KafkaBrokerHost[] | u
   for (const entry of entries) {
     if (!entry) return undefined
     const [, host = '', list = ''] = entry
-    const earlier = hosts.get(host)
+    const knownFolders = hosts.get(host)
     const folders = splitKafkaLogDirs(list)
-    if (earlier && (earlier.length === 0 || folders.length === 0)) return undefined
-    hosts.set(host, [...(earlier ?? []), ...folders])
+    if (knownFolders && (knownFolders.length === 0 || folders.length === 0)) return undefined
+    hosts.set(host, [...(knownFolders ?? []), ...folders])
   }
   return [...hosts].map(([host, folders]) => ({ host, folders }))
 }

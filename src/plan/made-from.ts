@@ -26,7 +26,7 @@ function actionsIn(part: PlanPart<Action>): readonly Action[] {
 
 const modes = ['merge', 'overwrite', 'mirror'] as const
 
-function optionsFor(action: Action, all: readonly Action[]): readonly PlanCommandLineOptions[] {
+function optionsFor(action: Action, actions: readonly Action[]): readonly PlanCommandLineOptions[] {
   switch (action.do) {
     case 'upgrade-node':
       return [{ command: 'upgrade', scriptUrl: action.script.url }]
@@ -45,8 +45,8 @@ function optionsFor(action: Action, all: readonly Action[]): readonly PlanComman
     case 'put-app': {
       const { source } = action
       if (!('backup' in source)) return []
-      const ids = all.flatMap(each => (each.do === 'put-app' || each.do === 'remove-app' ? [each.id] : []))
-      return listEnclosingScopes(ids).flatMap(only => modes.map(how => restore(source, only, { how })))
+      const ids = actions.flatMap(each => (each.do === 'put-app' || each.do === 'remove-app' ? [each.id] : []))
+      return listEnclosingScopes(ids).flatMap(scope => modes.map(how => restore(source, scope, { how })))
     }
     default:
       return []
@@ -56,10 +56,10 @@ function optionsFor(action: Action, all: readonly Action[]): readonly PlanComman
 function restore(
   source: { readonly backup: string; readonly identity: string | null } | null,
   only: string,
-  more: Partial<Pick<Restore, 'at' | 'into' | 'how' | 'node'>> = {},
+  overrides: Partial<Pick<Restore, 'at' | 'into' | 'how' | 'node'>> = {},
 ): Restore {
   const { backup = null, identity = null } = source ?? {}
-  return { command: 'restore', backup, identity, only, at: null, into: null, how: 'merge', node: null, ...more }
+  return { command: 'restore', backup, identity, only, at: null, into: null, how: 'merge', node: null, ...overrides }
 }
 
 /**
@@ -67,9 +67,9 @@ function restore(
  * itself.
  */
 function listEnclosingScopes(ids: readonly string[]): readonly string[] {
-  const [first = '', ...others] = ids
-  const groups = first.split('/').slice(1)
-  return ['marathon', ...groups.map((_, at) => `marathon:/${groups.slice(0, at + 1).join('/')}`)].filter(only =>
-    others.every(id => only === 'marathon' || id.startsWith(`${only.slice('marathon:'.length)}/`)),
+  const [firstId = '', ...otherIds] = ids
+  const groups = firstId.split('/').slice(1)
+  return ['marathon', ...groups.map((_, index) => `marathon:/${groups.slice(0, index + 1).join('/')}`)].filter(scope =>
+    otherIds.every(id => scope === 'marathon' || id.startsWith(`${scope.slice('marathon:'.length)}/`)),
   )
 }

@@ -27,22 +27,22 @@ const additions: readonly (readonly PartName[])[] = [
 ]
 
 /** Returns the new plan without the added features that the saved plan lacks, because nobody approved them. */
-export function omitStepsNewerThanSavedPlan(saved: DcosPlan, current: DcosPlan, rows = additions): DcosPlan {
-  const approved = listActionAndCheckNames(saved)
-  const omitted = new Set(rows.filter(row => !row.some(name => approved.has(name))).flat())
-  const isKept = (part: Step<Action> | Gate<Check>) => !omitted.has(getName(part))
-  const inLane = (part: LanePart<Action, Check>): readonly LanePart<Action, Check>[] => {
+export function omitStepsNewerThanSavedPlan(savedPlan: DcosPlan, current: DcosPlan, rows = additions): DcosPlan {
+  const approvedNames = listActionAndCheckNames(savedPlan)
+  const omittedNames = new Set(rows.filter(row => !row.some(name => approvedNames.has(name))).flat())
+  const isKept = (part: Step<Action> | Gate<Check>) => !omittedNames.has(getName(part))
+  const pruneLanePart = (part: LanePart<Action, Check>): readonly LanePart<Action, Check>[] => {
     if (part.kind !== 'during') return isKept(part) ? [part] : []
     const parts = part.parts.filter(isKept)
     return isKept(part.open) ? [{ ...part, parts }] : parts
   }
-  const inStage = (part: DcosPart): readonly DcosPart[] => {
-    if (part.kind !== 'rolling') return inLane(part)
-    const lanes = part.lanes.map(lane => ({ ...lane, parts: lane.parts.flatMap(inLane) }))
+  const prunePart = (part: DcosPart): readonly DcosPart[] => {
+    if (part.kind !== 'rolling') return pruneLanePart(part)
+    const lanes = part.lanes.map(lane => ({ ...lane, parts: lane.parts.flatMap(pruneLanePart) }))
     return losesAllSteps([part], [{ ...part, lanes }]) ? [] : [{ ...part, lanes }]
   }
   const stages = current.stages.flatMap(stage => {
-    const parts = stage.parts.flatMap(inStage)
+    const parts = stage.parts.flatMap(prunePart)
     return parts.length === 0 || losesAllSteps(stage.parts, parts) ? [] : [{ ...stage, parts }]
   })
   const leftOut = current.stages.filter(stage => !stages.some(({ id }) => id === stage.id))
@@ -65,9 +65,9 @@ function flatten(part: DcosPart): readonly (Step<Action> | Gate<Check>)[] {
  * Returns true if a stage or `rolling` had steps and now has none. It was then added as a whole, so its gates are
  * dropped too.
  */
-function losesAllSteps(before: readonly DcosPart[], after: readonly DcosPart[]): boolean {
+function losesAllSteps(oldParts: readonly DcosPart[], newParts: readonly DcosPart[]): boolean {
   const hasSteps = (parts: readonly DcosPart[]) => parts.flatMap(flatten).some(({ kind }) => kind === 'step')
-  return hasSteps(before) && !hasSteps(after)
+  return hasSteps(oldParts) && !hasSteps(newParts)
 }
 
 const olderPlan = z.looseObject({ kind: z.enum(['changing', 'reading']), runbook: z.string(), stages: z.unknown() })

@@ -9,15 +9,15 @@ interface Run {
 }
 
 /**
- * Returns the position of the number that is one higher in `next`, if nothing else differs: `a9` and `a10`, `n-09.dc1`
+ * Returns the position of the number that is one higher in `nextName`, if nothing else differs: `a9` and `a10`, `n-09.dc1`
  * and `n-10.dc1`.
  */
-function findIncrementedPart(name: string, next: string): number | undefined {
+function findIncrementedPart(name: string, nextName: string): number | undefined {
   const a = name.split(/(\d+)/)
-  const b = next.split(/(\d+)/)
-  const different = a.flatMap((part, index) => (part === b[index] ? [] : [index]))
-  const [index, ...others] = different
-  if (index === undefined || others.length > 0 || a.length !== b.length || index % 2 === 0) return undefined
+  const b = nextName.split(/(\d+)/)
+  const diffIndexes = a.flatMap((part, index) => (part === b[index] ? [] : [index]))
+  const [index, ...otherIndexes] = diffIndexes
+  if (index === undefined || otherIndexes.length > 0 || a.length !== b.length || index % 2 === 0) return undefined
   const digits = a[index] ?? ''
   return String(Number(digits) + 1).padStart(digits.length, '0') === b[index] ? index : undefined
 }

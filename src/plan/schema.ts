@@ -32,23 +32,23 @@ export function createPlanSchema<A extends ActionData, C extends CheckData>(
   action: z.ZodType<A>,
   check: z.ZodType<C>,
 ): z.ZodType<Plan<A, C>> {
-  const named = { id: singleLineSchema, title: singleLineSchema }
+  const idAndTitle = { id: singleLineSchema, title: singleLineSchema }
   const step = z.strictObject({
     kind: z.literal('step'),
-    ...named,
+    ...idAndTitle,
     action,
     optional: z.literal(true).exactOptional(),
   } satisfies Fields<Step<A>>)
   const gate = z.strictObject({
     kind: z.literal('gate'),
-    ...named,
+    ...idAndTitle,
     check,
     patience,
     noOverride: singleLineSchema.exactOptional(),
   } satisfies Fields<Gate<C>>)
   const during = z.strictObject({
     kind: z.literal('during'),
-    ...named,
+    ...idAndTitle,
     open: step,
     parts: z.array(z.discriminatedUnion('kind', [step, gate])),
     close: step,
@@ -60,7 +60,7 @@ export function createPlanSchema<A extends ActionData, C extends CheckData>(
   const rolling = z
     .strictObject({
       kind: z.literal('rolling'),
-      ...named,
+      ...idAndTitle,
       order: z.enum(['as-listed', 'by-rank', 'any']),
       atMost: z.int().min(1),
       canaries: count,
@@ -71,7 +71,7 @@ export function createPlanSchema<A extends ActionData, C extends CheckData>(
     } satisfies Fields<RollingPart<A, C>>)
     .refine(({ order, atMost }) => order !== 'by-rank' || atMost === 1, 'nodes by rank go one at a time, atMost is 1')
   const stage = z.strictObject({
-    ...named,
+    ...idAndTitle,
     parts: z.array(z.discriminatedUnion('kind', [step, gate, during, rolling])),
   } satisfies Fields<Stage<A, C>>)
   const plan = z.strictObject({

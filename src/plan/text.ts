@@ -92,13 +92,13 @@ function groupLanesThatLookAlike({ lanes }: RollingPart<Action, Check>): readonl
 function describeRolling(part: RollingPart): string {
   if (part.lanes.length === 1) return '1 node:'
   const order = part.order === 'by-rank' ? ', leaders last' : ''
-  const soak = part.soak > 0 ? `, ${formatTimeLimit(part.soak)} of soak` : ''
-  const canaries =
+  const soakText = part.soak > 0 ? `, ${formatTimeLimit(part.soak)} of soak` : ''
+  const canaryText =
     part.canaries > 0
-      ? `the first ${part.canaries === 1 ? 'as a canary' : `${part.canaries} as canaries`}${soak}, then `
+      ? `the first ${part.canaries === 1 ? 'as a canary' : `${part.canaries} as canaries`}${soakText}, then `
       : ''
   const failures = part.budget.failures > 0 && part.order !== 'any' ? `; up to ${part.budget.failures} may fail` : ''
-  return `${part.lanes.length} nodes: ${canaries}${part.atMost} at a time${order}${failures}:`
+  return `${part.lanes.length} nodes: ${canaryText}${part.atMost} at a time${order}${failures}:`
 }
 
 function lanePartLines(part: LanePart<Action, Check>, indent: string, isVerbose: boolean): readonly string[] {
@@ -118,16 +118,16 @@ function lanePartLines(part: LanePart<Action, Check>, indent: string, isVerbose:
         ),
       ]
     case 'during':
-      return [part.open, ...part.parts, part.close].flatMap(inner => lanePartLines(inner, `${indent}  `, isVerbose))
+      return [part.open, ...part.parts, part.close].flatMap(child => lanePartLines(child, `${indent}  `, isVerbose))
   }
 }
 
 function describeGateLimits({ patience, noOverride }: Gate): string {
-  const output = [
+  const limits = [
     ...(patience.within === 0 ? [] : [`waits up to ${formatTimeLimit(patience.within)}`]),
     ...(noOverride === undefined ? [] : ['no override']),
   ]
-  return output.length === 0 ? '' : ` (${output.join('; ')})`
+  return limits.length === 0 ? '' : ` (${limits.join('; ')})`
 }
 
 const bullet = (text: string): readonly string[] => wrapText(`   - ${text}`, defaultWrapColumns, '     ')

@@ -14,11 +14,11 @@ export const processDiedReason = 'its process died, and backups are not resumed'
 /** Restarts the services of crashed backups and releases their locks, since nobody resumes a backup. */
 export async function abandonCrashedBackups(ctx: ClusterContext): Promise<void> {
   const runs = await listRuns(getRunsFolder(process.env, ctx.file.cluster.name))
-  for (const listed of runs) {
-    if (!('state' in listed)) continue
-    const { plan, status } = listed.state
+  for (const listedRun of runs) {
+    if (!('state' in listedRun)) continue
+    const { plan, status } = listedRun.state
     if (plan.lock === 'changing' && plan.onFailure === 'end' && status.is === 'running')
-      await cleanUpOrStop(() => abandonCrashedBackup(ctx, listed))
+      await cleanUpOrStop(() => abandonCrashedBackup(ctx, listedRun))
   }
 }
 

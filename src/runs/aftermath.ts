@@ -43,16 +43,16 @@ export async function addSettingsDriftAndRunningSteps(
   const { state, outcome } = result
   const isAgent = (node: NodeName) => ctx.nodes.get(node)?.role === 'agent'
   if (state.status.is === 'finished') {
-    const done = [...state.rollings.values()].flatMap(({ lanes }) => [...lanes.keys()])
+    const laneNodes = [...state.rollings.values()].flatMap(({ lanes }) => [...lanes.keys()])
     const add = (state.status.behind ?? []).map(({ node }) => node)
-    if (state.plan.madeFrom?.command === 'upgrade') await updateAgentsNeedingAttention(ctx, { add, remove: done })
+    if (state.plan.madeFrom?.command === 'upgrade') await updateAgentsNeedingAttention(ctx, { add, remove: laneNodes })
     return result
   }
-  const unfinished = nodesWithUnfinishedStep(state).filter(node => ctx.nodes.has(node))
-  if (unfinished.some(isAgent)) await updateAgentsNeedingAttention(ctx, { add: unfinished.filter(isAgent) })
+  const unfinishedNodes = nodesWithUnfinishedStep(state).filter(node => ctx.nodes.has(node))
+  if (unfinishedNodes.some(isAgent)) await updateAgentsNeedingAttention(ctx, { add: unfinishedNodes.filter(isAgent) })
   if (outcome.run === 'paused') return { ...result, frozen: describeSettingsDrift(state, ctx.file) }
-  if (outcome.run !== 'abandoned' || unfinished.length === 0) return result
-  return { ...result, running: await findRunningSteps(ctx, unfinished) }
+  if (outcome.run !== 'abandoned' || unfinishedNodes.length === 0) return result
+  return { ...result, running: await findRunningSteps(ctx, unfinishedNodes) }
 }
 
 /** Returns the nodes on which a service that is stopped now may have been stopped by this run. */
@@ -65,8 +65,8 @@ function nodesWithUnfinishedStep({ plan, steps, dropped }: RunState): readonly N
   const nodes = new Set<NodeName>()
   visitPlan(plan, {
     step({ id, action }) {
-      const is = steps.get(id)?.is
-      if (is !== 'not-started' && is !== 'finished' && 'node' in action) nodes.add(String(action.node))
+      const status = steps.get(id)?.is
+      if (status !== 'not-started' && status !== 'finished' && 'node' in action) nodes.add(String(action.node))
     },
   })
   return [...nodes].filter(node => !dropped.has(node))
@@ -96,7 +96,7 @@ export function explainRunningSteps({ steps, unknown }: RunningStepSearchResult)
   readonly state: readonly string[]
   readonly next: readonly Suggestion[]
 } {
-  const hidden = Math.max(0, steps.length - maxShown) + Math.max(0, unknown.length - maxShown)
+  const hiddenCount = Math.max(0, steps.length - maxShown) + Math.max(0, unknown.length - maxShown)
   return {
     state: [
       ...steps
@@ -105,7 +105,7 @@ export function explainRunningSteps({ steps, unknown }: RunningStepSearchResult)
       ...unknown
         .slice(0, maxShown)
         .map(({ node, reason }) => `A step may still run on ${node}: ${reason.replace(/\.?$/, '.')}`),
-      ...(hidden > 0 ? [`And ${hidden} more like that; --json lists them.`] : []),
+      ...(hiddenCount > 0 ? [`And ${hiddenCount} more like that; --json lists them.`] : []),
     ],
     next: steps.slice(0, maxShown).flatMap(suggestForRunningStep),
   }

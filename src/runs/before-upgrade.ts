@@ -40,9 +40,9 @@ export async function findUpgradeBlockers(plan: DcosPlan, ctx: ClusterContext): 
     [
       'lock',
       'No other run holds the lock',
-      findLockHolder(ctx, readLockFromFirstServingMember).then(held => ({
-        well: !held,
-        saw: held ? describeLockHolder(held) : '',
+      findLockHolder(ctx, readLockFromFirstServingMember).then(holder => ({
+        well: !holder,
+        saw: holder ? describeLockHolder(holder) : '',
       })),
     ],
     // An ensemble's plan has no agents to ask.

@@ -6,19 +6,19 @@ import { describeLeaderRoles, sortLeadersLast } from '../plan/facts/ranks.ts'
 import type { NodeName } from '../plan/types.ts'
 
 export async function chooseMasterByRank(waiting: readonly NodeName[], ctx: ClusterContext): Promise<NextLaneChoice> {
-  const [only, ...others] = waiting
-  if (only && others.length === 0) return chooseLast(only, ctx)
+  const [firstNode, ...otherNodes] = waiting
+  if (firstNode && otherNodes.length === 0) return chooseLast(firstNode, ctx)
   const leads = await findLeadersByMaster(ctx)
   // Wait for a leader before ranking: a new leader that is still recovering would look like a standby.
-  if (![...leads.values()].some(what => what.includes('mesos'))) return { wait: 'no Mesos master is leading' }
-  const ranked = sortLeadersLast(waiting.map(name => ({ name, leads: leads.get(name) ?? [] })))
-  const [next, ...later] = ranked
-  if (!next) return { wait: 'no node is waiting' }
-  const rest =
-    later.length > 0
-      ? `; ${later.map(({ name, leads: what }) => `${name} ${describeLeaderRoles(what)}`).join(', ')}`
+  if (![...leads.values()].some(services => services.includes('mesos'))) return { wait: 'no Mesos master is leading' }
+  const rankedMasters = sortLeadersLast(waiting.map(name => ({ name, leads: leads.get(name) ?? [] })))
+  const [nextMaster, ...laterMasters] = rankedMasters
+  if (!nextMaster) return { wait: 'no node is waiting' }
+  const laterText =
+    laterMasters.length > 0
+      ? `; ${laterMasters.map(({ name, leads: services }) => `${name} ${describeLeaderRoles(services)}`).join(', ')}`
       : ''
-  return { start: next.name, because: `${describeLeaderRoles(next.leads)}${rest}` }
+  return { start: nextMaster.name, because: `${describeLeaderRoles(nextMaster.leads)}${laterText}` }
 }
 
 /**
@@ -26,7 +26,7 @@ export async function chooseMasterByRank(waiting: readonly NodeName[], ctx: Clus
  * check that.
  */
 async function chooseLast(node: NodeName, ctx: ClusterContext): Promise<NextLaneChoice> {
-  const leads = await findLeadersByMaster(ctx).catch(() => undefined)
-  const what = leads?.get(node)
-  return { start: node, because: what ? `${describeLeaderRoles(what)}; the last master` : 'the last master' }
+  const leadsByNode = await findLeadersByMaster(ctx).catch(() => undefined)
+  const services = leadsByNode?.get(node)
+  return { start: node, because: services ? `${describeLeaderRoles(services)}; the last master` : 'the last master' }
 }

@@ -35,49 +35,49 @@ async function chooseAgentInOrder(
   { waiting, underWay, stopped = [], dropped, hasVerified }: LaneOverview,
   ctx: ClusterContext,
 ): Promise<NextLaneChoice> {
-  const { agents: listed, unreachable } = await fetchAgents(ctx)
-  const agents = listed.map(agent => ({ ...agent, name: getAgentName(ctx, agent) }))
+  const { agents: listedAgents, unreachable } = await fetchAgents(ctx)
+  const agents = listedAgents.map(agent => ({ ...agent, name: getAgentName(ctx, agent) }))
   // Count lost agents only if the run has verified that there were none. Mesos keeps old ids for weeks, and there is no
   // override here as there is at a gate.
   const lost = unreachable > 0 && hasVerified?.('agents-registered') ? await findUndrainedUnreachableAgents(ctx) : []
   const up = new Set(agents.flatMap(({ name, standing }) => (standing === 'not active' ? [] : [name])))
   // Clear agents that are back. No gate does that for a node whose lane has stopped.
   for (const node of up) resetAgentUnreachableTimer(ctx, node)
-  const running = await findNodesRunningSteps(ctx, { again: stopped, up })
+  const stepSearch = await findNodesRunningSteps(ctx, { again: stopped, up })
   const counts = (node: NodeName) => !underWay.includes(node) && !dropped?.has(node)
-  const steps = running.steps.filter(({ node }) => counts(node))
-  const unknown = running.unknown.filter(counts)
+  const steps = stepSearch.steps.filter(({ node }) => counts(node))
+  const unknownNodes = stepSearch.unknown.filter(counts)
   const remedy = runningStepsSuggestion
-  const onMaster = steps.find(({ node }) => listMasterNames(ctx).includes(node))
-  if (onMaster) return { wait: formatRunningStep(onMaster), remedy }
+  const masterStep = steps.find(({ node }) => listMasterNames(ctx).includes(node))
+  if (masterStep) return { wait: formatRunningStep(masterStep), remedy }
 
-  const known = [
+  const knownNodes = [
     ...lanes.flatMap(({ node }) => (dropped?.has(node) ? [] : [node])),
     ...agents.map(({ name }) => name),
     ...lost.map(({ node }) => node),
   ]
-  const down = new Set(known.filter(node => !up.has(node) && !underWay.includes(node)))
-  const busy = new Set([...steps.map(({ node }) => node), ...unknown])
+  const down = new Set(knownNodes.filter(node => !up.has(node) && !underWay.includes(node)))
+  const busy = new Set([...steps.map(({ node }) => node), ...unknownNodes])
   // Prefer a node that is down already: upgrading it takes no other agent away.
-  const next = waiting.find(node => down.has(node)) ?? waiting.find(node => !busy.has(node)) ?? waiting[0]
-  if (!next) return { wait: 'no node is waiting' }
-  const late = listAgentsAbsentTooLong(ctx).filter(node => node !== next && !dropped?.has(node))
-  if (late.length > 0)
+  const nextNode = waiting.find(node => down.has(node)) ?? waiting.find(node => !busy.has(node)) ?? waiting[0]
+  if (!nextNode) return { wait: 'no node is waiting' }
+  const overdueNodes = listAgentsAbsentTooLong(ctx).filter(node => node !== nextNode && !dropped?.has(node))
+  if (overdueNodes.length > 0)
     return {
-      wait: `waiting for ${formatShortList(late)}: Mesos is about to give up on ${late.length === 1 ? 'it' : 'them'}`,
+      wait: `waiting for ${formatShortList(overdueNodes)}: Mesos is about to give up on ${overdueNodes.length === 1 ? 'it' : 'them'}`,
     }
-  const others = [...new Set([...down, ...busy])].filter(node => node !== next)
+  const others = [...new Set([...down, ...busy])].filter(node => node !== nextNode)
   if (underWay.length + others.length >= atMost) {
     const wait = `at most ${atMost} may be down, and ${formatShortList([...underWay, ...others])} ${underWay.length + others.length === 1 ? 'is' : 'are'}`
     const reasons = [
-      ...steps.filter(({ node }) => node !== next).map(formatRunningStep),
-      ...unknown.filter(node => node !== next).map(node => `can't tell whether a step still runs on ${node}`),
+      ...steps.filter(({ node }) => node !== nextNode).map(formatRunningStep),
+      ...unknownNodes.filter(node => node !== nextNode).map(node => `can't tell whether a step still runs on ${node}`),
     ]
     return reasons.length === 0 ? { wait } : { wait: `${wait}: ${formatShortList(reasons, '; ')}`, remedy }
   }
-  const because = down.has(next) ? 'down already' : 'next in the list'
+  const reason = down.has(nextNode) ? 'down already' : 'next in the list'
   return {
-    start: next,
-    because: `${because}; ${others.length === 0 ? 'no other agent is down' : `${formatShortList(others)} ${others.length === 1 ? 'is' : 'are'} down`}`,
+    start: nextNode,
+    because: `${reason}; ${others.length === 0 ? 'no other agent is down' : `${formatShortList(others)} ${others.length === 1 ? 'is' : 'are'} down`}`,
   }
 }

@@ -12,9 +12,9 @@ import { formatPlan } from '../plan/text.ts'
  * Shows the whole plan, then asks for confirmation.
  * @throws the same errors as `confirmByTypingName`
  */
-export async function confirmPlan(plan: DcosPlan, given: string | undefined): Promise<void> {
+export async function confirmPlan(plan: DcosPlan, confirmFlag: string | undefined): Promise<void> {
   const { confirmWith, cluster, summary } = plan
-  if (confirmWith !== undefined && given === cluster.name)
+  if (confirmWith !== undefined && confirmFlag === cluster.name)
     throw refusedError(
       `${summary?.title}: ${summary?.lines.join('; ')}.`,
       suggest`if you mean that:  --confirm ${confirmWith}`,
@@ -22,14 +22,14 @@ export async function confirmPlan(plan: DcosPlan, given: string | undefined): Pr
   await confirmByTypingName(
     confirmWith ?? cluster.name,
     plan.title,
-    given,
+    confirmFlag,
     `${formatPlan(plan, { isVerbose: isVerbose() })}\n`,
   )
 }
 
-/** @param given the value of `--confirm` */
-export const willPromptForConfirmation = (given: string | undefined): boolean =>
-  given === undefined && process.stdin.isTTY && process.stderr.isTTY
+/** @param confirmFlag the value of `--confirm` */
+export const willPromptForConfirmation = (confirmFlag: string | undefined): boolean =>
+  confirmFlag === undefined && process.stdin.isTTY && process.stderr.isTTY
 
 /**
  * Requires the cluster's name as confirmation, from `--confirm` or typed at a prompt.
@@ -39,7 +39,7 @@ export const willPromptForConfirmation = (given: string | undefined): boolean =>
  */
 export async function confirmByTypingName(
   cluster: string,
-  what: string,
+  title: string,
   given: string | undefined,
   preview = '',
   warning?: string,
@@ -53,11 +53,11 @@ export async function confirmByTypingName(
   }
   if (!willAsk) {
     throw refusedError(
-      `${what}: this needs your confirmation, and there is no terminal to ask on.`,
+      `${title}: this needs your confirmation, and there is no terminal to ask on.`,
       suggest`add this to the command:  --confirm ${cluster}`,
     )
   }
-  const typed = await promptUser(`${what}.\nType \`${cluster}\` to continue: `)
+  const typed = await promptUser(`${title}.\nType \`${cluster}\` to continue: `)
   if (typed === cluster) return
   throw refusedError(typed ? `You typed \`${typed}\`, not \`${cluster}\`.` : 'You did not confirm.')
 }

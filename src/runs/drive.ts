@@ -48,7 +48,7 @@ export async function executeRunAndReleaseLock(
   ctx: ClusterContext,
   journal: JournalFile,
   session: { close(): Promise<unknown> } | undefined,
-  taken: AcquiredLock,
+  lock: AcquiredLock,
   flags: RunDisplayFlags,
   interruption: InterruptListener,
   work: (ports: EnginePorts<Action, Check, ClusterContext>) => Promise<RunOutcome>,
@@ -56,10 +56,10 @@ export async function executeRunAndReleaseLock(
   const showWaiting = hideWaitIndicator()
   const closeDebugLog = startDebugLogFile(dirname(journal.path))
   let renderer: RunRenderer | undefined
-  const shown = async (): Promise<RunOutcome> => {
+  const runAndRender = async (): Promise<RunOutcome> => {
     renderer = await createRenderer(flags.progress, flags.quiet === true)
     renderer.replay(journal.records.map(({ at, event }) => ({ ...event, at })))
-    const ports = createEnginePorts(ctx, journal, taken.hold, interruption, renderer)
+    const ports = createEnginePorts(ctx, journal, lock.hold, interruption, renderer)
     return runAndLogOperation(
       { kind: 'run', node: '-', purpose: `dcosctl ${dcosctlVersion}` },
       () => work(ports),
@@ -67,12 +67,12 @@ export async function executeRunAndReleaseLock(
     )
   }
   try {
-    const outcome = await shown().catch(async error => {
+    const outcome = await runAndRender().catch(async error => {
       // After an internal error or a journal write failure, a run that has started keeps its lock as paused.
-      await taken.release((await hasRunStarted(journal)) ? 'waits' : 'ended')
+      await lock.release((await hasRunStarted(journal)) ? 'waits' : 'ended')
       throw error
     })
-    await taken.release(outcome.run === 'paused' ? 'waits' : 'ended').catch(error => {
+    await lock.release(outcome.run === 'paused' ? 'waits' : 'ended').catch(error => {
       throw error instanceof DcosctlError ? error : lockNotReleasedError(journal, outcome, error)
     })
     const state = replayRunEvents((await readJournal(dirname(journal.path))).map(({ event }) => event))
@@ -84,15 +84,16 @@ export async function executeRunAndReleaseLock(
     const given = await Promise.allSettled([renderer?.close(), session?.close(), journal.close()])
     closeDebugLog()
     showWaiting()
-    for (const { reason } of given.filter(one => one.status === 'rejected')) process.emitWarning(errorMessage(reason))
+    for (const { reason } of given.filter(result => result.status === 'rejected'))
+      process.emitWarning(errorMessage(reason))
   }
 }
 
 /** Creates the error for a lock that can't be released. The run's own work is not affected. */
-function lockNotReleasedError({ path }: JournalFile, { run: ended }: RunOutcome, cause: unknown): DcosctlError {
+function lockNotReleasedError({ path }: JournalFile, { run: status }: RunOutcome, cause: unknown): DcosctlError {
   const run = basename(dirname(path))
   return new DcosctlError('PAUSED_LOCK', {
-    what: `Run ${run} is ${ended}, but its lock on the cluster could not be released: ${errorMessage(cause)}.`,
+    what: `Run ${run} is ${status}, but its lock on the cluster could not be released: ${errorMessage(cause)}.`,
     state: 'What the run did is done.',
     next: [suggest`release the lock:  dcosctl run resume ${run}`],
     cause,
@@ -132,10 +133,10 @@ export const hasRunStarted = async ({ path }: JournalFile): Promise<boolean> =>
 
 const silent: RunRenderer = { emit: () => undefined, replay: () => undefined, close: async () => undefined }
 
-async function createRenderer(requested: ProgressOutputFormat | undefined, quiet: boolean): Promise<RunRenderer> {
+async function createRenderer(format: ProgressOutputFormat | undefined, quiet: boolean): Promise<RunRenderer> {
   if (quiet) return silent
   const write = createWriterIgnoringStreamErrors(process.stderr)
-  switch (requested ?? (canRedrawTerminal(process.stderr) ? 'tty' : 'plain')) {
+  switch (format ?? (canRedrawTerminal(process.stderr) ? 'tty' : 'plain')) {
     case 'jsonl':
       return createJsonRenderer(write)
     case 'plain':

@@ -14,29 +14,29 @@ export type LoadedRun = Extract<ListedRun, { state: RunState }>
  * Loads the named run, or else the latest unfinished one.
  * @throws DcosctlError USAGE if there is none, or the error that makes its journal unreadable
  */
-export async function loadRun(cluster: string, named: string | undefined): Promise<LoadedRun> {
-  const located = await find(cluster, named)
-  if ('unreadable' in located) throw located.unreadable
-  return located
+export async function loadRun(cluster: string, runName: string | undefined): Promise<LoadedRun> {
+  const foundRun = await find(cluster, runName)
+  if ('unreadable' in foundRun) throw foundRun.unreadable
+  return foundRun
 }
 
 /** Like `loadRun`, but reads the cluster file first. For commands that don't connect to the cluster. */
-export async function loadRunFromFlags(flags: ConfigFlag, named: string | undefined): Promise<LoadedRun> {
+export async function loadRunFromFlags(flags: ConfigFlag, runName: string | undefined): Promise<LoadedRun> {
   const { cluster } = await loadConfig(flags)
-  return loadRun(cluster.name, named)
+  return loadRun(cluster.name, runName)
 }
 
 /** Like `loadRun`, but reads a damaged journal up to the damage, which is enough to end the run. */
-export async function loadRunAllowingDamage(cluster: string, named: string | undefined): Promise<LoadedRun> {
-  const located = await find(cluster, named)
-  if (!('unreadable' in located)) return located
-  const { run, folder, unreadable } = located
+export async function loadRunAllowingDamage(cluster: string, runName: string | undefined): Promise<LoadedRun> {
+  const foundRun = await find(cluster, runName)
+  if (!('unreadable' in foundRun)) return foundRun
+  const { run, folder, unreadable } = foundRun
   if (!(unreadable instanceof DamagedJournalError)) throw unreadable
   const { readable } = unreadable
   const state = replayRunEvents(readable.map(({ event }) => event))
-  const first = readable.at(0)
+  const firstRecord = readable.at(0)
   const last = readable.at(-1)
-  if (state && first && last) return { run, folder, state, startedAt: first.at, lastAt: last.at }
+  if (state && firstRecord && last) return { run, folder, state, startedAt: firstRecord.at, lastAt: last.at }
   throw refusedError(
     `The journal of run ${run} can't be read: ${unreadable.message}`,
     suggest`check the cluster:  dcosctl check`,
@@ -44,15 +44,15 @@ export async function loadRunAllowingDamage(cluster: string, named: string | und
   )
 }
 
-async function find(cluster: string, named: string | undefined) {
+async function find(cluster: string, runName: string | undefined) {
   const runs = getRunsFolder(process.env, cluster)
-  const listed = named === undefined ? await findLatestUnfinishedRun(runs) : await readRun(runs, named)
-  if (listed && !('neverBegan' in listed)) return listed
+  const listedRun = runName === undefined ? await findLatestUnfinishedRun(runs) : await readRun(runs, runName)
+  if (listedRun && !('neverBegan' in listedRun)) return listedRun
   throw new DcosctlError('USAGE', {
     what:
-      named === undefined
+      runName === undefined
         ? `There is no unfinished run of ${cluster} on this host.`
-        : `There is no run ${named} of ${cluster} on this host.`,
+        : `There is no run ${runName} of ${cluster} on this host.`,
     state: 'Nothing was changed.',
     next: [
       suggest`see all runs:  dcosctl run list`,
@@ -68,8 +68,8 @@ const buildReleaseCommand = (run: string): ShellCommand => shell`dcosctl run aba
  * Returns the name given for `run abandon --lost`. A lost run has no journal here, so the operator must name it.
  * @throws DcosctlError USAGE
  */
-export function requireLostRunName(named: string | undefined): string {
-  if (named !== undefined) return named
+export function requireLostRunName(runName: string | undefined): string {
+  if (runName !== undefined) return runName
   throw usageError(
     'Name the run that is lost.',
     suggest`see who holds the lock:  dcosctl status`,

@@ -10,11 +10,11 @@ import { getRunStatusLabel } from './report.ts'
  * Returns the named run, or else the latest run that can pause, such as an upgrade or restore. Backups never pause.
  * @throws the same errors as `loadRun`
  */
-export async function findRunToReport(cluster: string, named: string | undefined): Promise<LoadedRun> {
-  if (named !== undefined) return loadRun(cluster, named)
+export async function findRunToReport(cluster: string, runName: string | undefined): Promise<LoadedRun> {
+  if (runName !== undefined) return loadRun(cluster, runName)
   const runs = await listRuns(getRunsFolder(process.env, cluster))
-  const latest = runs.findLast(listed => 'state' in listed && listed.state.plan.onFailure === 'pause')
-  return loadRun(cluster, latest?.run)
+  const latestRun = runs.findLast(run => 'state' in run && run.state.plan.onFailure === 'pause')
+  return loadRun(cluster, latestRun?.run)
 }
 
 export async function buildRunHtmlReport({ folder, state }: LoadedRun): Promise<string> {

@@ -28,10 +28,10 @@ export function listenForInterrupts(): InterruptListener {
     : ['SIGINT', 'SIGTERM', 'SIGHUP']
   const stop = new AbortController()
   const detach = new AbortController()
-  let first: Signal | undefined
+  let firstSignal: Signal | undefined
 
   function onSignal(signal: Signal): void {
-    first ??= signal
+    firstSignal ??= signal
     if (signal === 'SIGHUP') {
       // A closed terminal sends SIGHUP twice, through the shell and through the kernel. The second one must neither
       // detach from the step nor kill the process during clean-up.
@@ -45,7 +45,7 @@ export function listenForInterrupts(): InterruptListener {
     stop: stop.signal,
     detach: detach.signal,
     get reason() {
-      return first && reasons[first]
+      return firstSignal && reasons[firstSignal]
     },
     off: () => {
       for (const signal of signals) process.off(signal, onSignal)

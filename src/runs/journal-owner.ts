@@ -19,17 +19,17 @@ const othersWriteMask = 0o022
 export async function assertJournalIsPrivate(runFolder: string): Promise<void> {
   const { uid } = getCurrentUser({})
   const paths = [getJournalPath(runFolder), runFolder]
-  for (let above = 0; above < foldersAbove; above++) paths.push(dirname(paths.at(-1) ?? runFolder))
+  for (let level = 0; level < foldersAbove; level++) paths.push(dirname(paths.at(-1) ?? runFolder))
   for (const path of paths) {
-    const [itself, target] = await Promise.all([lstat(path), stat(path)])
-    const owner = [itself.uid, target.uid].find(each => each !== 0 && each !== uid)
+    const [linkStats, target] = await Promise.all([lstat(path), stat(path)])
+    const owner = [linkStats.uid, target.uid].find(ownerId => ownerId !== 0 && ownerId !== uid)
     if (owner !== undefined) throw refusal(path, `belongs to user ${owner}`, shell`chown ${String(uid)}`)
     if (target.mode & othersWriteMask) throw refusal(path, 'can be written by others', shell`chmod go-w`)
   }
 }
 
-const refusal = (path: string, reason: string, cure: ShellCommand): DcosctlError =>
+const refusal = (path: string, reason: string, fixCommand: ShellCommand): DcosctlError =>
   refusedError(
     `The run can't be continued from its journal: ${path} ${reason}. Somebody could have changed what the run does on the nodes.`,
-    suggest`if you know that nobody changed it:  ${cure} ${path}`,
+    suggest`if you know that nobody changed it:  ${fixCommand} ${path}`,
   )

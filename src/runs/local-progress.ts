@@ -6,14 +6,14 @@ import type { ListedRun } from '../engine/runs.ts'
 import { listRollingParts } from '../plan/estimate.ts'
 
 /** Returns text like `Agents: 4 of 12 done, about 40 min left`, if the run's journal is here and it is working on nodes. */
-export async function describeLocalRunProgress(listed: ListedRun): Promise<string | undefined> {
-  if (!('state' in listed) || listed.state.status.is !== 'running') return undefined
-  const [first, ...others] = (await readJournal(listed.folder)).map(({ at, event }) => ({ ...event, at }))
-  if (first?.event !== 'run-started') return undefined
-  const { state, timeLeft, handleEvent } = createProgressTracker(first)
-  for (const event of others) handleEvent(event)
+export async function describeLocalRunProgress(listedRun: ListedRun): Promise<string | undefined> {
+  if (!('state' in listedRun) || listedRun.state.status.is !== 'running') return undefined
+  const [firstEvent, ...laterEvents] = (await readJournal(listedRun.folder)).map(({ at, event }) => ({ ...event, at }))
+  if (firstEvent?.event !== 'run-started') return undefined
+  const { state, timeLeft, handleEvent } = createProgressTracker(firstEvent)
+  for (const event of laterEvents) handleEvent(event)
   if (state.status.is !== 'running') return undefined
-  const rolling = listRollingParts(first.plan).find(({ id }) =>
+  const rolling = listRollingParts(firstEvent.plan).find(({ id }) =>
     isUnderWay([...(state.rollings.get(id)?.lanes.values() ?? [])]),
   )
   return rolling && `${rolling.title}: ${timeLeft.formatProgress(rolling, Date.now())}`

@@ -29,21 +29,21 @@ import { listTopLevelParts } from '../plan/types.ts'
 
 export const mesosAgentMembershipProvider: NodeMembershipProvider<Action, Check, ClusterContext> = {
   async findMissing(plan, ctx) {
-    const planned = plannedAgents(plan)
-    if (!planned) return []
+    const planAgents = plannedAgents(plan)
+    if (!planAgents) return []
     const { agents, unreachable } = await fetchAgents(ctx)
-    const up = new Set(agents.flatMap(({ id, standing }) => (standing === 'not active' ? [] : [id])))
-    const missing = planned.filter(({ id }) => !up.has(id))
-    const gone = missing.length === 0 ? [] : (await fetchRegistry(await getMesosLeaderClient(ctx))).gone
-    const machines = missing.length === 0 ? [] : await findAgentsInMaintenance(ctx)
-    const goneIds = new Set(gone.map(({ id }) => id))
+    const liveIds = new Set(agents.flatMap(({ id, standing }) => (standing === 'not active' ? [] : [id])))
+    const missingAgents = planAgents.filter(({ id }) => !liveIds.has(id))
+    const goneAgents = missingAgents.length === 0 ? [] : (await fetchRegistry(await getMesosLeaderClient(ctx))).gone
+    const machines = missingAgents.length === 0 ? [] : await findAgentsInMaintenance(ctx)
+    const goneIds = new Set(goneAgents.map(({ id }) => id))
     // Include missing agents that are not in the plan, because they block its gates too.
-    const plannedIds = new Set(planned.map(({ id }) => id))
-    const others = [
-      ...agents.filter(({ id }) => !up.has(id)).map(agent => ({ node: getAgentName(ctx, agent), id: agent.id })),
+    const plannedIds = new Set(planAgents.map(({ id }) => id))
+    const otherAgents = [
+      ...agents.filter(({ id }) => !liveIds.has(id)).map(agent => ({ node: getAgentName(ctx, agent), id: agent.id })),
       ...(unreachable > 0 ? await findUndrainedUnreachableAgents(ctx) : []),
     ].filter(({ id }) => !plannedIds.has(id))
-    return [...missing, ...others].map(
+    return [...missingAgents, ...otherAgents].map(
       ({ node, id }): PlannedNodeMissingFromCluster => ({
         node,
         id,
@@ -57,12 +57,12 @@ export const mesosAgentMembershipProvider: NodeMembershipProvider<Action, Check,
     const script = findUpgradeScriptInPlan(plan)
     if (!script) return []
     invalidateRequestCache(ctx)
-    const planned = new Set(plannedAgents(plan)?.map(({ id }) => id))
-    const newcomers = (await discoverAgents(ctx)).filter(({ id }) => !planned.has(id))
-    const byName = [...new Map(newcomers.map(agent => [agent.name, agent])).values()]
-    const compared = await mapParallel(byName, maxParallelNodes, agent => compareWithScript(ctx, agent, script))
-    const asked = new Set([...planned, ...newcomers.map(({ id }) => id)])
-    return [...compared.flat(), ...(await findLostNewcomers(plan, ctx, asked))]
+    const plannedIds = new Set(plannedAgents(plan)?.map(({ id }) => id))
+    const newcomers = (await discoverAgents(ctx)).filter(({ id }) => !plannedIds.has(id))
+    const uniqueAgents = [...new Map(newcomers.map(agent => [agent.name, agent])).values()]
+    const compared = await mapParallel(uniqueAgents, maxParallelNodes, agent => compareWithScript(ctx, agent, script))
+    const checkedIds = new Set([...plannedIds, ...newcomers.map(({ id }) => id)])
+    return [...compared.flat(), ...(await findLostNewcomers(plan, ctx, checkedIds))]
   },
 }
 
@@ -70,14 +70,14 @@ export const mesosAgentMembershipProvider: NodeMembershipProvider<Action, Check,
 async function findLostNewcomers(
   plan: DcosPlan,
   ctx: ClusterContext,
-  asked: ReadonlySet<string>,
+  checkedIds: ReadonlySet<string>,
 ): Promise<readonly NodeMissedByRun[]> {
   if ((await fetchAgents(ctx)).unreachable === 0) return []
   const lostBefore = new Map(
     listBaselines(plan).flatMap(({ unreachable = [] }) => unreachable.map(({ id, since }) => [id, since])),
   )
   return (await findUnreachableAgents(ctx))
-    .filter(({ id, since }) => !asked.has(id) && lostBefore.get(id) !== since)
+    .filter(({ id, since }) => !checkedIds.has(id) && lostBefore.get(id) !== since)
     .map(agent => ({ node: getLostAgentName(agent), saw: "is unreachable, and can't be checked", lostId: agent.id }))
 }
 

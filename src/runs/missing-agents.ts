@@ -30,44 +30,44 @@ export function buildMissingAgentHints(
   stop: RunStopReason,
   state: RunState,
 ): { readonly next: readonly Suggestion[]; readonly explainsPause: boolean } {
-  const absent = (stop.absent ?? []).filter(({ node, id }) => state.dropped.get(node) !== id)
+  const absentAgents = (stop.absent ?? []).filter(({ node, id }) => state.dropped.get(node) !== id)
   const canBeHeld = (node: NodeName) =>
     !state.held.has(node) && ['waiting', 'stopped'].includes(laneOf(state, node)?.is ?? '')
-  const aboutAbsent = absent
+  const absentHints = absentAgents
     .slice(0, maxNamed)
     .flatMap(({ node, id }) => [
       suggest`if ${node} is gone for good, ${laneOf(state, node) ? 'it leaves the run' : 'remove its id'}:  ${forgetCommand(id)}`,
       ...(canBeHeld(node) ? [suggest`or leave ${node} for later:  dcosctl run hold ${node} --reason '…'`] : []),
     ])
-  const atRolling = listRollingParts(state.plan).find(({ id }) => id === stop.part)
-  const held = [...state.held.keys()].filter(node => atRolling?.lanes.some(lane => lane.node === node))
-  const aboutHeld = held.slice(0, maxNamed).map(node => suggest`when ${node} is ready:  dcosctl run release ${node}`)
+  const rollingPart = listRollingParts(state.plan).find(({ id }) => id === stop.part)
+  const held = [...state.held.keys()].filter(node => rollingPart?.lanes.some(lane => lane.node === node))
+  const heldHints = held.slice(0, maxNamed).map(node => suggest`when ${node} is ready:  dcosctl run release ${node}`)
 
-  const failed = listFailedAgentsOfRecovery(state)
-  if (failed.length > 0) {
-    const names = formatShortList(failed)
+  const failedAgents = listFailedAgentsOfRecovery(state)
+  if (failedAgents.length > 0) {
+    const names = formatShortList(failedAgents)
     // `agent forget` needs Mesos, and a hold would keep the masters stopped.
-    const wayOn = suggest`if ${names} ${failed.length === 1 ? 'is' : 'are'} gone, give up the tasks there. Abandon this run, and start another:  dcosctl recover BACKUP ${formatAcceptFlags(state.plan.accepted)}`
+    const wayOn = suggest`if ${names} ${failedAgents.length === 1 ? 'is' : 'are'} gone, give up the tasks there. Abandon this run, and start another:  dcosctl recover BACKUP ${formatAcceptFlags(state.plan.accepted)}`
     return stop.why === 'step'
       ? { next: [wayOn, `otherwise repair ${names}`, ...(stop.remedy ? [stop.remedy] : [])], explainsPause: true }
-      : { next: [wayOn, ...aboutHeld], explainsPause: aboutHeld.length > 0 }
+      : { next: [wayOn, ...heldHints], explainsPause: heldHints.length > 0 }
   }
 
-  const inLane = absent.find(({ node }) => {
+  const laneAgent = absentAgents.find(({ node }) => {
     const lane = laneOf(state, node)
     return lane?.is === 'stopped' && lane.stop.part === stop.part
   })
   // Leave the advice to others for an interrupted installation, which has its own repair, and for gates that already
   // know why their agent is not back.
   const isSilent =
-    inLane &&
+    laneAgent &&
     !stop.canRepair &&
     (stop.why === 'step' || findGate(state.plan, stop.part)?.check.ask === 'attributes-kept')
-  const waitsAtRolling = atRolling !== undefined && stop.remedy === undefined && absent.length + held.length > 0
+  const waitsAtRolling = rollingPart !== undefined && stop.remedy === undefined && absentAgents.length + held.length > 0
   const explainsPause = Boolean(isSilent) || waitsAtRolling
-  const first = inLane ?? absent[0]
-  const bringBack = explainsPause && first ? [suggestUnitRestart(first.node, 'agent')] : []
-  return { next: [...bringBack, ...aboutAbsent, ...aboutHeld], explainsPause }
+  const firstAgent = laneAgent ?? absentAgents[0]
+  const bringBack = explainsPause && firstAgent ? [suggestUnitRestart(firstAgent.node, 'agent')] : []
+  return { next: [...bringBack, ...absentHints, ...heldHints], explainsPause }
 }
 
 /** Returns an error if nodes joined during the run. The run never touches them, because its plan did not show them. */
@@ -76,23 +76,23 @@ export function nodesJoinedDuringRunError(state: RunState): DcosctlError | undef
   const behind = status.is === 'finished' ? (status.behind ?? []) : []
   if (behind.length === 0) return undefined
   const groups = [...Map.groupBy(behind, ({ saw }) => saw)].map(
-    ([saw, nodes]) => `${formatShortList(nodes.map(({ node }) => node))}: ${saw}`,
+    ([message, nodes]) => `${formatShortList(nodes.map(({ node }) => node))}: ${message}`,
   )
   const url = plan.madeFrom?.command === 'upgrade' ? plan.madeFrom.scriptUrl : undefined
   const shownUrl = url !== undefined && url === redactUrl(url) ? url : 'URL'
-  const [agents, them] = behind.length === 1 ? ['an agent has', 'it'] : [`${behind.length} agents have`, 'them']
-  const warned = collectRunWarnings(state)
+  const [agents, pronoun] = behind.length === 1 ? ['an agent has', 'it'] : [`${behind.length} agents have`, 'them']
+  const runWarnings = collectRunWarnings(state)
   return new DcosctlError('CHECK_FAILED', {
     what: `Run ${run} has finished, but ${agents} joined meanwhile. ${formatShortList(groups, '; ')}.`,
-    state: [`The nodes of the plan are done. The run did not touch ${them}.`, ...warned.text],
+    state: [`The nodes of the plan are done. The run did not touch ${pronoun}.`, ...runWarnings.text],
     next: [
-      ...warned.next,
+      ...runWarnings.next,
       ...behind
         .flatMap(({ node, lostId }) =>
           lostId === undefined ? [] : suggest`bring ${node} back; or if it is gone for good:  ${forgetCommand(lostId)}`,
         )
         .slice(0, maxNamed),
-      suggest`upgrade ${them}; all others are skipped:  dcosctl upgrade --script-url ${shownUrl} ${formatAcceptFlags(plan.accepted)}`,
+      suggest`upgrade ${pronoun}; all others are skipped:  dcosctl upgrade --script-url ${shownUrl} ${formatAcceptFlags(plan.accepted)}`,
     ],
   })
 }

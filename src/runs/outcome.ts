@@ -78,7 +78,7 @@ const pausedError = (
   run: string,
   stop: RunStopReason,
   state: RunState,
-  frozen: readonly string[],
+  driftNotes: readonly string[],
   diagnosis: PauseDiagnosis | undefined,
 ): DcosctlError =>
   new DcosctlError(codes[stop.why], {
@@ -87,11 +87,11 @@ const pausedError = (
       ...describeNodeStates(state).split('\n'),
       ...listUnfinishedWork(state).map(work => work.state),
       ...collectRunWarnings(state).text,
-      ...frozen,
+      ...driftNotes,
     ],
     next: uniqueSuggestions([
       ...(diagnosis?.next ?? []),
-      ...suggestForPausedRun(stop, state, frozen.length > 0, diagnosis !== undefined),
+      ...suggestForPausedRun(stop, state, driftNotes.length > 0, diagnosis !== undefined),
     ]),
   })
 
@@ -106,7 +106,7 @@ export function suggestForPausedRun(
   hasFrozenSettings = false,
   hasCause = false,
 ): readonly Suggestion[] {
-  const resume = abandonsRun(stop.remedy)
+  const resumeHint = abandonsRun(stop.remedy)
     ? suggest`or keep this run, and continue once the check passes:  dcosctl run resume`
     : suggest`then continue:  dcosctl run resume`
   const abandon = hasFrozenSettings
@@ -118,9 +118,9 @@ export function suggestForPausedRun(
       suggest`then continue; after a step was ended, the first resume may only report that:  dcosctl run resume`,
       abandon,
     ]
-  const aboutAgents = buildMissingAgentHints(stop, state)
+  const agentHints = buildMissingAgentHints(stop, state)
   // If the cause is a missing node, neither an override nor `run resolve` helps.
-  if (aboutAgents.explainsPause) return [...aboutAgents.next, resume, abandon]
+  if (agentHints.explainsPause) return [...agentHints.next, resumeHint, abandon]
   const check = findGate(state.plan, stop.part)?.check.ask ?? ''
   if (check === 'operator-agrees')
     return [
@@ -128,36 +128,36 @@ export function suggestForPausedRun(
       ...(stop.remedy === undefined ? [] : [stop.remedy]),
     ]
   const findOut = hasCause || pointsToCheck(stop.remedy) ? [] : [suggest`find out more:  dcosctl check`]
-  const override = quorumChecks.includes(check)
+  const overrideText = quorumChecks.includes(check)
     ? 'or continue although the check fails, which endangers the quorum'
     : 'or continue although the check fails'
-  const next: { readonly [W in RunStopReason['why']]: readonly Suggestion[] } = {
+  const hintsByReason: { readonly [W in RunStopReason['why']]: readonly Suggestion[] } = {
     gate: [
       ...findOut,
-      resume,
+      resumeHint,
       // Offer an override only at a real gate. If no node can go next, the run stops at the `rolling` instead.
       ...(canOverride(state, stop.part) && !offersOverride(stop.remedy)
-        ? [suggest`${override}:  ${buildGateOverrideCommand(stop.part)}`]
+        ? [suggest`${overrideText}:  ${buildGateOverrideCommand(stop.part)}`]
         : []),
     ],
-    step: [...(stop.remedy === undefined ? findOut : []), resume],
+    step: [...(stop.remedy === undefined ? findOut : []), resumeHint],
     'in-doubt': stop.canRepair
-      ? [suggest`let dcosctl repair it:  dcosctl run resolve ${stop.part} --as repair --reason '…'`, resume]
+      ? [suggest`let dcosctl repair it:  dcosctl run resolve ${stop.part} --as repair --reason '…'`, resumeHint]
       : [
           suggest`if you see on the node that the step was completed:  dcosctl run resolve ${stop.part} --as done --reason '…'`,
           suggest`or if it was not:  dcosctl run resolve ${stop.part} --as not-done --reason '…'`,
-          resume,
+          resumeHint,
         ],
-    budget: [suggest`see which nodes failed:  dcosctl run show`, resume],
-    'claim-lost': [suggest`see who holds the lock:  dcosctl status`, resume],
+    budget: [suggest`see which nodes failed:  dcosctl run show`, resumeHint],
+    'claim-lost': [suggest`see who holds the lock:  dcosctl status`, resumeHint],
     interrupted: [suggest`continue:  dcosctl run resume`],
   }
   // For a step in doubt, the suggestion is the command that is printed below anyway.
   const isReplaced =
     hasCause && !abandonsRun(stop.remedy) && (serviceChecks.includes(check) || pointsToOverview(stop.remedy))
-  const first = stop.remedy === undefined || stop.why === 'in-doubt' || isReplaced ? [] : [stop.remedy]
+  const remedies = stop.remedy === undefined || stop.why === 'in-doubt' || isReplaced ? [] : [stop.remedy]
   const rollBack = canRollBack(state) ? [suggest`or return to the old version:  dcosctl run rollback`] : []
-  return [...first, ...aboutAgents.next, ...next[stop.why], ...rollBack, abandon]
+  return [...remedies, ...agentHints.next, ...hintsByReason[stop.why], ...rollBack, abandon]
 }
 
 /** The checks that keep a second master from going down while one is out of ZooKeeper's or Mesos' quorum. */
@@ -188,12 +188,12 @@ function canOverride({ plan }: RunState, part: PartId): boolean {
 }
 
 function failedError({ stop }: Extract<RunOutcome, { run: 'failed' }>, { plan, durings }: RunState): DcosctlError {
-  const down = [...durings.values()].includes('open')
+  const isLeftDown = [...durings.values()].includes('open')
   const code = stop.why === 'interrupted' ? 'INTERRUPTED' : 'FAILED'
   const { what, state, again } = getFailureTexts(plan)
   return new DcosctlError(code, {
     what: `${what}: ${stop.reason}.`.replace(/\.\.$/, '.'),
-    state: down ? leftDown : state,
+    state: isLeftDown ? leftDown : state,
     next: [
       ...(stop.stillRuns ?? []),
       ...(stop.remedy === undefined ? [] : [stop.remedy]),
@@ -228,11 +228,11 @@ function describeNodeStates(state: RunState): string {
   const parts = listRollingParts(plan)
   const sentences = parts.flatMap(({ id, title }) => {
     const lanes = [...(rollings.get(id)?.lanes ?? [])]
-    const by = (is: string) => lanes.filter(([, lane]) => lane.is === is).map(([node]) => node)
-    const done = by('finished')
-    const started = [...by('stopped'), ...by('under-way')]
+    const nodesWith = (status: string) => lanes.filter(([, lane]) => lane.is === status).map(([node]) => node)
+    const done = nodesWith('finished')
+    const started = [...nodesWith('stopped'), ...nodesWith('under-way')]
     if (done.length + started.length === 0) return []
-    const groups = Object.entries({ done, started, gone: by('dropped'), 'not started': by('waiting') })
+    const groups = Object.entries({ done, started, gone: nodesWith('dropped'), 'not started': nodesWith('waiting') })
     const texts = groups
       .filter(([, nodes]) => nodes.length > 0)
       .map(([label, nodes]) => `${label}: ${formatNodes(nodes)}`)
@@ -244,6 +244,6 @@ function describeNodeStates(state: RunState): string {
 
 /** Counts the finished steps, for plans that don't go node by node. */
 function describeDoneSteps({ steps }: RunState): string {
-  const done = [...steps.values()].filter(({ is }) => is === 'finished').length
-  return `${done} of ${steps.size} steps ${done === 1 ? 'is' : 'are'} done.`
+  const doneCount = [...steps.values()].filter(({ is }) => is === 'finished').length
+  return `${doneCount} of ${steps.size} steps ${doneCount === 1 ? 'is' : 'are'} done.`
 }

@@ -40,7 +40,7 @@ export const planAndRun = (
   withCluster(flags, async ctx => showOrRunPlan(command, ctx, await makePlan(ctx), flags))
 
 /**
- * Prints the plan with `--plan`; otherwise asks for confirmation and runs it. `before` is called after the confirmation
+ * Prints the plan with `--plan`; otherwise asks for confirmation and runs it. `beforeRun` is called after the confirmation
  * and before the run starts.
  */
 export async function showOrRunPlan(
@@ -48,7 +48,7 @@ export async function showOrRunPlan(
   ctx: ClusterContext,
   plan: DcosPlan,
   flags: PlanRunFlags,
-  before?: () => Promise<void>,
+  beforeRun?: () => Promise<void>,
 ): Promise<PlanJson | RunOutcomeJson> {
   await refuseIfSettingsChanged(ctx, plan)
   if (flags.plan) {
@@ -58,7 +58,7 @@ export async function showOrRunPlan(
     return toPlanJson(plan)
   }
   await confirmPlan(plan, flags.confirm)
-  await before?.()
+  await beforeRun?.()
   return reportRun(command, ctx, await offerRepairAndResume(ctx, await startRun(ctx, plan, flags), flags))
 }
 
@@ -80,8 +80,8 @@ async function warnOfDeployments(
   { stages, madeFrom }: DcosPlan,
   emit: (text: string) => void,
 ): Promise<void> {
-  const waits = stages[0]?.parts.some(part => part.kind === 'gate' && part.check.ask === 'no-deployments')
-  if (!waits || madeFrom?.command === 'upgrade') return
+  const willWait = stages[0]?.parts.some(part => part.kind === 'gate' && part.check.ask === 'no-deployments')
+  if (!willWait || madeFrom?.command === 'upgrade') return
   const verdict = await noDeploymentsCheck({ ask: 'no-deployments' }, ctx, new AbortController().signal).catch(
     () => undefined,
   )

@@ -21,12 +21,12 @@ export const createGateOverrideByCurrentUser = (state: RunState, gate: string, r
 export function createValidatedResolveStepEvent(
   state: RunState,
   part: string,
-  as: StepResolution,
-  by: string,
+  resolution: StepResolution,
+  userName: string,
   reason: string,
 ): RunEvent {
-  const event = createResolveStepEvent(state, part, as, by, reason)
-  if (as !== 'repair' || findStep(state.plan, part)?.action.do === 'upgrade-node') return event
+  const event = createResolveStepEvent(state, part, resolution, userName, reason)
+  if (resolution !== 'repair' || findStep(state.plan, part)?.action.do === 'upgrade-node') return event
   throw refusedError(
     `${part} has nothing that dcosctl can repair.`,
     suggest`say whether it was completed:  dcosctl run resolve ${part} --as done|not-done --reason '…'`,
@@ -39,14 +39,14 @@ export function createValidatedResolveStepEvent(
  * journal
  */
 export async function journalOperatorDecision(
-  { run, folder, state: seen }: LoadedRun,
-  decide: (state: RunState, by: string) => RunEvent,
+  { run, folder, state: loadedState }: LoadedRun,
+  decide: (state: RunState, userName: string) => RunEvent,
 ): Promise<RunEvent> {
-  assertPaused(run, seen)
+  assertPaused(run, loadedState)
   const journal = await openJournal(folder, systemClock)
   try {
     // Use the journal as it is now: the run may have continued since we read it.
-    const state = replayRunEvents(journal.records.map(({ event }) => event)) ?? seen
+    const state = replayRunEvents(journal.records.map(({ event }) => event)) ?? loadedState
     assertPaused(run, state)
     const event = decide(state, formatUserAtHost())
     await journal.append([event])

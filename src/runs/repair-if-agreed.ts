@@ -24,15 +24,15 @@ export async function offerRepairAndResume(
   const { part, reason } = outcome.stop
   const action = findStep(result.state.plan, part)?.action
   const node = action && 'node' in action ? String(action.node) : 'it'
-  const typed = await promptUser(`Run ${run} is paused: ${reason}.\nType \`yes\` to repair ${node} and continue: `)
-  if (typed !== 'yes') return result
-  const known = await loadRun(ctx.file.cluster.name, run)
+  const input = await promptUser(`Run ${run} is paused: ${reason}.\nType \`yes\` to repair ${node} and continue: `)
+  if (input !== 'yes') return result
+  const loadedRun = await loadRun(ctx.file.cluster.name, run)
   const decision = createValidatedResolveStepEvent(
-    known.state,
+    loadedRun.state,
     part,
     'repair',
     formatUserAtHost(),
     'agreed when dcosctl asked',
   )
-  return offerRepairAndResume(ctx, await resumeRun(ctx, known, [decision], flags), flags)
+  return offerRepairAndResume(ctx, await resumeRun(ctx, loadedRun, [decision], flags), flags)
 }

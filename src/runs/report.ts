@@ -39,18 +39,18 @@ interface RunRow {
 }
 
 export const toRunTableRows = (runs: readonly ListedRun[]): readonly RunRow[] =>
-  runs.map(listed => {
-    if ('neverBegan' in listed) return { run: listed.run, status: 'not started', title: '', lastAt: undefined }
-    if ('unreadable' in listed)
-      return { run: listed.run, status: 'unreadable', title: listed.because, lastAt: undefined }
-    const { status, plan } = listed.state
-    const taken = status.is === 'failed' && hasRunTakenBackup(listed.state) ? ' The backup is complete, but' : ''
+  runs.map(listedRun => {
+    if ('neverBegan' in listedRun) return { run: listedRun.run, status: 'not started', title: '', lastAt: undefined }
+    if ('unreadable' in listedRun)
+      return { run: listedRun.run, status: 'unreadable', title: listedRun.because, lastAt: undefined }
+    const { status, plan } = listedRun.state
+    const taken = status.is === 'failed' && hasRunTakenBackup(listedRun.state) ? ' The backup is complete, but' : ''
     const reason = status.is === 'paused' || status.is === 'failed' ? `${taken} ${status.stop.reason}` : ''
     return {
-      run: listed.run,
-      status: getRunStatusLabel(listed.state),
+      run: listedRun.run,
+      status: getRunStatusLabel(listedRun.state),
       title: `${plan.title}.${reason}`,
-      lastAt: listed.lastAt,
+      lastAt: listedRun.lastAt,
     }
   })
 
@@ -59,8 +59,8 @@ export const toRunTableRows = (runs: readonly ListedRun[]): readonly RunRow[] =>
  * ran, this returns "interrupted" instead.
  */
 export function getRunStatusLabel({ status, drivers }: RunState): string {
-  const last = drivers.at(-1)
-  const isDead = last !== undefined && last.host === whoami().host && !isProcessAlive(last.pid)
+  const lastDriver = drivers.at(-1)
+  const isDead = lastDriver !== undefined && lastDriver.host === whoami().host && !isProcessAlive(lastDriver.pid)
   return status.is === 'running' && isDead ? 'interrupted' : status.is
 }
 
@@ -81,11 +81,11 @@ function listFollowUpSuggestions(run: string, state: RunState): readonly Suggest
   const deleted = [...state.gates.values()].flatMap(({ verdict }) => verdict?.deleted ?? [])
   const backup = hasRunTakenBackup(state) ? run : 'latest'
   const { installsDcosVersion, followUps = [] } = getRunbookTraits(state.plan)
-  const gone = listGoneNodes(state)
+  const goneNodes = listGoneNodes(state)
   return [
-    ...(gone.length > 0
+    ...(goneNodes.length > 0
       ? [
-          `remove ${formatShortList(gone)} from \`nodes\` in the cluster file, or \`dcosctl check\` misses ${gone.length === 1 ? 'it' : 'them'}`,
+          `remove ${formatShortList(goneNodes)} from \`nodes\` in the cluster file, or \`dcosctl check\` misses ${goneNodes.length === 1 ? 'it' : 'them'}`,
         ]
       : []),
     ...(deleted.length > 0
@@ -118,28 +118,28 @@ const wrapProse = (line: Suggestion): readonly string[] =>
 /** Returns the output for a run that has ended or paused, with an error if it did not succeed. */
 export function buildRunReport(result: RunResultWithDetails): CommandReport<RunOutcomeJson> {
   const { run, outcome, state, running } = result
-  const behind = state.status.is === 'finished' && state.status.behind && { behind: state.status.behind }
+  const behindField = state.status.is === 'finished' && state.status.behind && { behind: state.status.behind }
   if (result.onlyReleased) {
     const text = `Run ${run} had already ${ended[outcome.run]}, but still held the lock on the cluster. The lock is released now.`
     return {
       text: wrapText(text, defaultWrapColumns).join('\n'),
-      json: { run, status: outcome.run, ...behind },
-      error: behind ? getRunError(result) : undefined,
+      json: { run, status: outcome.run, ...behindField },
+      error: behindField ? getRunError(result) : undefined,
     }
   }
   const error = getRunError(result)
   const data = describeSwapOutcome(state)
-  const unfinished = outcome.run === 'abandoned' ? listUnfinishedWork(state) : []
+  const unfinishedWork = outcome.run === 'abandoned' ? listUnfinishedWork(state) : []
   const steps = explainRunningSteps(running ?? { steps: [], unknown: [] })
   const dropped = listGoneNodes(state)
   const secondBackup = findBackupAfterMasterUpgrade(state)
-  const warned = collectRunWarnings(state)
+  const runWarnings = collectRunWarnings(state)
   const prose = [
     `${state.plan.title}: ${outcome.run}. Run ${run}.`,
     ...(data?.split('\n') ?? []),
     ...describeSavedIamDatabase(state),
     ...(state.plan.reportNotes ?? []).map(parseStoredSuggestion),
-    ...unfinished.map(work => work.state),
+    ...unfinishedWork.map(work => work.state),
     ...(dropped.length > 0
       ? [
           `Left the run, because Mesos has marked ${dropped.length === 1 ? 'it' : 'them'} gone: ${formatShortList(dropped)}.`,
@@ -148,13 +148,13 @@ export function buildRunReport(result: RunResultWithDetails): CommandReport<RunO
     ...buildMaintenanceNotes([...state.inMaintenance]),
     ...steps.state,
     ...(secondBackup === undefined ? [] : [`Backup ${secondBackup} has the upgraded masters.`]),
-    ...warned.text,
+    ...runWarnings.text,
   ]
   const next =
     outcome.run === 'finished'
       ? listFollowUpSuggestions(run, state)
-      : [...steps.next, ...unfinished.map(work => work.next)]
-  const allNext = uniqueSuggestions([...warned.next, ...next])
+      : [...steps.next, ...unfinishedWork.map(work => work.next)]
+  const allNext = uniqueSuggestions([...runWarnings.next, ...next])
   const suggestions = allNext.length > 0 ? ['Try this:', ...formatBulletPoints(allNext)] : []
   const text = error ? '' : [...prose.flatMap(wrapProse), ...suggestions].join('\n')
   const stop = 'stop' in outcome ? { stop: outcome.stop } : {}
@@ -164,19 +164,19 @@ export function buildRunReport(result: RunResultWithDetails): CommandReport<RunO
       run,
       status: outcome.run,
       ...stop,
-      ...behind,
+      ...behindField,
       ...(dropped.length > 0 && { dropped }),
       ...(running && { running }),
       ...(secondBackup !== undefined && { secondBackup }),
-      ...(warned.warnings.length > 0 && { warnings: warned.warnings }),
+      ...(runWarnings.warnings.length > 0 && { warnings: runWarnings.warnings }),
     },
     error,
   }
 }
 
 /** Formats the result of releasing the lock of a run whose journal is lost. */
-export function formatLostRunLockReleased(run: string, running: RunningStepSearchResult): string {
-  const { state, next } = explainRunningSteps(running)
+export function formatLostRunLockReleased(run: string, runningSteps: RunningStepSearchResult): string {
+  const { state, next } = explainRunningSteps(runningSteps)
   return [
     suggest`The lock of run ${run} is released. See what it has left:  dcosctl status`,
     suggest`See what the run has changed:  dcosctl backup diff latest`,
@@ -211,13 +211,13 @@ export function toRunJson({ run, state, startedAt, lastAt }: LoadedRun) {
 
 /** Formats a run for `run show`. `progress` is a line that says how far the run is, if that is known. */
 export function formatRunDetails({ run, state, startedAt, lastAt }: LoadedRun, progress?: string): string {
-  const took = (Date.parse(lastAt) - Date.parse(startedAt)) / 1000
-  const last = state.drivers.at(-1)
-  const resumes = state.drivers.length - 1
+  const elapsedSeconds = (Date.parse(lastAt) - Date.parse(startedAt)) / 1000
+  const lastDriver = state.drivers.at(-1)
+  const resumeCount = state.drivers.length - 1
   const lines = [
     state.plan.title,
-    `Run ${run}: ${getRunStatusLabel(state)}. Started ${startedAt}, last activity ${formatDuration(took)} later.`,
-    `Run by ${last?.user} on ${last?.host}${resumes === 0 ? '' : `, resumed ${resumes === 1 ? 'once' : `${resumes} times`}`}.`,
+    `Run ${run}: ${getRunStatusLabel(state)}. Started ${startedAt}, last activity ${formatDuration(elapsedSeconds)} later.`,
+    `Run by ${lastDriver?.user} on ${lastDriver?.host}${resumeCount === 0 ? '' : `, resumed ${resumeCount === 1 ? 'once' : `${resumeCount} times`}`}.`,
   ]
   if (progress !== undefined) lines.push(`${progress}.`)
   if (state.status.is === 'paused' || state.status.is === 'failed')
@@ -227,8 +227,8 @@ export function formatRunDetails({ run, state, startedAt, lastAt }: LoadedRun, p
   for (const stage of state.plan.stages) {
     lines.push('', stage.title, ...stage.parts.flatMap(part => partLines(part, state)))
   }
-  const next = listNextSuggestions(state)
-  if (next.length > 0) lines.push('', 'Try this:', ...formatBulletPoints(next))
+  const suggestions = listNextSuggestions(state)
+  if (suggestions.length > 0) lines.push('', 'Try this:', ...formatBulletPoints(suggestions))
   return lines.join('\n')
 }
 
@@ -248,24 +248,24 @@ function partLines(part: PlanPart, state: RunState): readonly string[] {
   const rolling = state.rollings.get(part.id)
   return part.lanes.flatMap(({ node, parts }) => {
     const lane = rolling?.lanes.get(node)
-    const because = lane && lane.is !== 'waiting' ? ` (${lane.because})` : ''
-    const inner =
+    const reasonText = lane && lane.is !== 'waiting' ? ` (${lane.because})` : ''
+    const childLines =
       lane?.is === 'stopped' || lane?.is === 'under-way'
-        ? parts.flatMap(each => lanePartLines(each, state, '      '))
+        ? parts.flatMap(child => lanePartLines(child, state, '      '))
         : []
-    return [`  ${mark(lane?.is ?? 'waiting')} ${node}${because}`, ...inner]
+    return [`  ${mark(lane?.is ?? 'waiting')} ${node}${reasonText}`, ...childLines]
   })
 }
 
 function lanePartLines(part: LanePart, state: RunState, indent: string): readonly string[] {
   if (part.kind === 'during') {
-    return [part.open, ...part.parts, part.close].flatMap(inner => lanePartLines(inner, state, `${indent}  `))
+    return [part.open, ...part.parts, part.close].flatMap(child => lanePartLines(child, state, `${indent}  `))
   }
-  const is = (part.kind === 'step' ? state.steps : state.gates).get(part.id)?.is ?? 'not-started'
-  return [`${indent}${mark(is)} ${part.id}: ${part.title}`]
+  const status = (part.kind === 'step' ? state.steps : state.gates).get(part.id)?.is ?? 'not-started'
+  return [`${indent}${mark(status)} ${part.id}: ${part.title}`]
 }
 
-const mark = (is: string): string =>
+const mark = (status: string): string =>
   ({
     finished: '+',
     passed: '+',
@@ -276,7 +276,7 @@ const mark = (is: string): string =>
     failed: '!',
     'in-doubt': '?',
     unwell: '!',
-  })[is] ?? '.'
+  })[status] ?? '.'
 
 const listGoneNodes = ({ dropped, inMaintenance }: RunState): readonly string[] =>
   [...dropped.keys()].filter(node => !inMaintenance.has(node))

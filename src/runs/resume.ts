@@ -59,11 +59,11 @@ const resumeMode: ContinueMode = {
  */
 export async function resumeRun(
   ctx: ClusterContext,
-  known: LoadedRun,
+  loadedRun: LoadedRun,
   decisions: readonly RunEvent[],
   flags: RunDisplayFlags,
 ): Promise<RunResultWithDetails> {
-  return continueRun(ctx, known, flags, { ...resumeMode, decisions })
+  return continueRun(ctx, loadedRun, flags, { ...resumeMode, decisions })
 }
 
 /**
@@ -72,31 +72,31 @@ export async function resumeRun(
  */
 export async function adoptRun(
   ctx: ClusterContext,
-  known: LoadedRun,
+  loadedRun: LoadedRun,
   flags: RunDisplayFlags,
 ): Promise<RunResultWithDetails> {
-  return continueRun(ctx, known, flags, { ...resumeMode, how: 'adopt' })
+  return continueRun(ctx, loadedRun, flags, { ...resumeMode, how: 'adopt' })
 }
 
 /** Restarts what is down and ends the run for good. Reads a damaged journal up to the damage. */
 export async function abandonRun(
   ctx: ClusterContext,
-  named: string | undefined,
+  runName: string | undefined,
   reason: string,
   flags: RunDisplayFlags = {},
 ): Promise<RunResultWithDetails> {
-  const known = await loadRunAllowingDamage(ctx.file.cluster.name, named)
-  let why = reason
-  return continueRun(ctx, known, flags, {
+  const loadedRun = await loadRunAllowingDamage(ctx.file.cluster.name, runName)
+  let fullReason = reason
+  return continueRun(ctx, loadedRun, flags, {
     ...resumeMode,
     async journal(folder) {
       const { journal, kept } = await salvageJournal(folder, systemClock)
-      if (kept !== undefined) why = `${reason} (its journal was damaged, and is kept as it was in ${kept})`
+      if (kept !== undefined) fullReason = `${reason} (its journal was damaged, and is kept as it was in ${kept})`
       return journal
     },
-    goOn: (state, ports) => cleanUpAndAbandonRun(state, ports, formatUserAtHost(), why),
+    goOn: (state, ports) => cleanUpAndAbandonRun(state, ports, formatUserAtHost(), fullReason),
   }).catch(async (error: unknown) => {
-    const { run, folder, state } = known
+    const { run, folder, state } = loadedRun
     // Give up if the run has left a service stopped: without the lock, it can't restart that service.
     if (!(error instanceof LockNotHeldError) || [...state.durings.values()].includes('open')) throw error
     if (!(await markJournalAbandoned(folder, state, reason))) throw error
@@ -106,19 +106,19 @@ export async function abandonRun(
 
 async function continueRun(
   ctx: ClusterContext,
-  { run, folder, state: known }: LoadedRun,
+  { run, folder, state: loadedState }: LoadedRun,
   flags: RunDisplayFlags,
-  { how, decisions, journal: open, goOn }: ContinueMode,
+  { how, decisions, journal: openRunJournal, goOn }: ContinueMode,
 ): Promise<RunResultWithDetails> {
   await assertJournalIsPrivate(folder)
-  const state = validateState(known)
+  const state = validateState(loadedState)
   const { plan } = state
   addPlanNodesToContext(ctx, plan)
   if (goOn === executeResumedRun && !getFinalOutcome(state)) await refuseIfSettingsChanged(ctx, plan)
   const interruption = listenForInterrupts()
-  let both: LockWithZookeeperSession
+  let lockAndSession: LockWithZookeeperSession
   try {
-    both = await lockAgain(ctx, plan.lock, folder, run, how, getFinalOutcome(state) !== undefined, plan)
+    lockAndSession = await lockAgain(ctx, plan.lock, folder, run, how, getFinalOutcome(state) !== undefined, plan)
   } catch (error) {
     interruption.off()
     if (!(error instanceof LockNotHeldError && getFinalOutcome(state))) throw error
@@ -127,21 +127,21 @@ async function continueRun(
       suggest`see all runs:  dcosctl run list`,
     )
   }
-  const { session, lock: taken } = both
+  const { session, lock: heldLock } = lockAndSession
   let journal: JournalFile | undefined
   let current: CheckedState
   try {
     // Open the journal only once we hold the lock: opening cuts off an incomplete last line, which a live process may
     // still be writing.
-    journal = await open(folder)
+    journal = await openRunJournal(folder)
     await journal.append(decisions)
-    const read = replayRunEvents((await readJournal(folder)).map(({ event }) => event))
-    current = read ? validateState(read) : state
+    const replayedState = replayRunEvents((await readJournal(folder)).map(({ event }) => event))
+    current = replayedState ? validateState(replayedState) : state
   } catch (error) {
     interruption.off()
-    await taken
+    await heldLock
       .release('waits')
-      .catch(left => process.emitWarning(`The run can't be marked as paused: ${errorMessage(left)}`))
+      .catch(releaseError => process.emitWarning(`The run can't be marked as paused: ${errorMessage(releaseError)}`))
     await session?.close()
     await journal?.close()
     throw error
@@ -151,7 +151,7 @@ async function continueRun(
     // The run ended, but its process died before it released the lock.
     interruption.off()
     try {
-      await taken.release('ended')
+      await heldLock.release('ended')
     } finally {
       await session?.close()
       await journal.close()
@@ -160,7 +160,7 @@ async function continueRun(
   }
   return addSettingsDriftAndRunningSteps(
     ctx,
-    await executeRunAndReleaseLock(ctx, journal, session, taken, flags, interruption, ports => goOn(current, ports)),
+    await executeRunAndReleaseLock(ctx, journal, session, heldLock, flags, interruption, ports => goOn(current, ports)),
   )
 }
 
@@ -185,9 +185,9 @@ export async function releaseLockOfUnstartedRun(ctx: ClusterContext, folder: str
   // Look at the disks, because the journal has no plan yet that says which locks the run took.
   const isOnDisks = listConfirmedDiskLocks(await readDiskLocks(ctx)).some(({ node }) => node.run === run)
   const lock = isOnDisks ? 'changing-without-zookeeper' : 'changing'
-  const { session, lock: taken } = await lockAgain(ctx, lock, folder, run, 'resume', true)
+  const { session, lock: heldLock } = await lockAgain(ctx, lock, folder, run, 'resume', true)
   try {
-    await taken.release('ended')
+    await heldLock.release('ended')
   } finally {
     await session?.close()
   }
@@ -198,12 +198,12 @@ async function lockAgain(
   lock: RequiredLockKind,
   folder: string,
   run: string,
-  how: ResumeOrAdopt,
+  mode: ResumeOrAdopt,
   hasEnded: boolean,
   plan?: DcosPlan,
 ): Promise<LockWithZookeeperSession> {
-  if (lock === 'changing-without-zookeeper') return relockZookeeperAndDisks(ctx, folder, run, how, hasEnded, plan)
-  const { open, take } = resumeAndAdoptLockFunctions[how]
+  if (lock === 'changing-without-zookeeper') return relockZookeeperAndDisks(ctx, folder, run, mode, hasEnded, plan)
+  const { open, take } = resumeAndAdoptLockFunctions[mode]
   const session = await open(ctx, folder)
   try {
     const taken = await take(ctx, session, run)
@@ -257,8 +257,8 @@ export async function markJournalAbandoned(
   { drivers, status }: RunState,
   reason: string,
 ): Promise<boolean> {
-  const last = drivers.at(-1)
-  if (status.is === 'running' && last?.host === whoami().host && isProcessAlive(last.pid)) return false
+  const lastDriver = drivers.at(-1)
+  if (status.is === 'running' && lastDriver?.host === whoami().host && isProcessAlive(lastDriver.pid)) return false
   const journal = await openJournal(folder, systemClock)
   await journal.append([{ event: 'run-abandoned', by: formatUserAtHost(), reason }]).finally(() => journal.close())
   return true
@@ -268,9 +268,9 @@ export async function markJournalAbandoned(
  * Returns the named run, or one that ended here but still holds the lock because its process died. Undefined means the
  * latest unfinished run.
  */
-export async function pickRunToContinue(ctx: ClusterContext, named: string | undefined): Promise<string | undefined> {
+export async function pickRunToContinue(ctx: ClusterContext, runName: string | undefined): Promise<string | undefined> {
   const runs = getRunsFolder(process.env, ctx.file.cluster.name)
-  if (named !== undefined || (await findLatestUnfinishedRun(runs))) return named
+  if (runName !== undefined || (await findLatestUnfinishedRun(runs))) return runName
   const lock = await findLockHolder(ctx).catch(() => undefined)
   return lock && 'state' in (await readRun(runs, lock.run)) ? lock.run : undefined
 }

@@ -14,17 +14,17 @@ import { abandonRun } from './resume.ts'
  * Loads the named run, or else the latest upgrade.
  * @throws DcosctlError USAGE if there is none; REFUSED if others could have written its journal
  */
-export async function loadUpgradeToRollBack({ file }: ClusterContext, named: string | undefined): Promise<LoadedRun> {
+export async function loadUpgradeToRollBack({ file }: ClusterContext, runName: string | undefined): Promise<LoadedRun> {
   const { name } = file.cluster
-  const runs = named === undefined ? await listRuns(getRunsFolder(process.env, name)) : []
+  const runs = runName === undefined ? await listRuns(getRunsFolder(process.env, name)) : []
   // Names sort only by the second.
   const upgrades = runs.filter(run => 'state' in run).filter(({ state }) => getRunbookTraits(state.plan).hasRollback)
-  const run = named ?? upgrades.toSorted((a, b) => a.startedAt.localeCompare(b.startedAt)).at(-1)?.run
+  const run = runName ?? upgrades.toSorted((a, b) => a.startedAt.localeCompare(b.startedAt)).at(-1)?.run
   if (run === undefined)
     throw usageError(`There is no upgrade of ${name} on this host.`, suggest`see all runs:  dcosctl run list`)
-  const loaded = await loadRun(name, run)
-  await assertJournalIsPrivate(loaded.folder)
-  return loaded
+  const loadedRun = await loadRun(name, run)
+  await assertJournalIsPrivate(loadedRun.folder)
+  return loadedRun
 }
 
 /**

@@ -20,12 +20,12 @@ interface RolloutStrategy {
   planRestart(
     ctx: ClusterContext,
     flags: NodeRestartFlags & Pick<EnsembleUpgradeFlags, 'installCommand'>,
-    by: string,
+    userName: string,
   ): Promise<DcosPlan>
-  planUpgrade(ctx: ClusterContext, flags: AnyUpgradeFlags, by: string): Promise<DcosPlan>
+  planUpgrade(ctx: ClusterContext, flags: AnyUpgradeFlags, userName: string): Promise<DcosPlan>
   planRehearsal(ctx: ClusterContext, flags: AnyUpgradeFlags): Promise<DcosPlan>
   /** Chooses among the nodes that run ZooKeeper. */
-  chooseByRank(waiting: readonly NodeName[], ctx: ClusterContext): Promise<NextLaneChoice>
+  chooseByRank(waitingNodes: readonly NodeName[], ctx: ClusterContext): Promise<NextLaneChoice>
 }
 
 const dcos: RolloutStrategy = {
@@ -36,10 +36,10 @@ const dcos: RolloutStrategy = {
 }
 
 const ensemble: RolloutStrategy = {
-  async planRestart(ctx, flags, by) {
+  async planRestart(ctx, flags, userName) {
     if (flags.service) assertClusterHasFeature(ctx.file, 'dcos', '--service')
     const reason = getRestartReason(flags)
-    return planMemberRestart(ctx, await resolveNodeSelection(ctx, flags), { ...flags, reason }, by)
+    return planMemberRestart(ctx, await resolveNodeSelection(ctx, flags), { ...flags, reason }, userName)
   },
   planUpgrade: planEnsembleUpgrade,
   planRehearsal: planEnsembleRehearsal,

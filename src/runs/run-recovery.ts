@@ -41,71 +41,71 @@ export async function runRecovery(
   flags: RecoverFlags,
 ): ReturnType<typeof showOrRunPlan> {
   const { accept = [], reason = '' } = flags
-  const unknown = accept.find(name => !isRecoveryRisk(name) && !isBackupTrustRisk(name))
-  if (unknown !== undefined)
-    throw usageError(`There is no risk called ${unknown}.`, 'leave out --accept: the refusal names the risks')
+  const unknownRisk = accept.find(name => !isRecoveryRisk(name) && !isBackupTrustRisk(name))
+  if (unknownRisk !== undefined)
+    throw usageError(`There is no risk called ${unknownRisk}.`, 'leave out --accept: the refusal names the risks')
   const acceptable = accept.map(what => ({ what, by: whoami().user, reason }))
-  const loaded = await loadConfigWithPath(flags)
+  const config = await loadConfigWithPath(flags)
   try {
-    return await planAndRunRecovery(command, named, flags, loaded, acceptable)
+    return await planAndRunRecovery(command, named, flags, config, acceptable)
   } catch (error) {
     if (!(error instanceof DcosctlError) || error.missingFlags.length === 0) throw error
     const hasAgeKey = flags.identity !== undefined
-    const found = hasAgeKey
+    const foundBackup = hasAgeKey
       ? undefined
-      : await withClusterFromFile(loaded.file, ctx => findBackup(ctx, named, flags, acceptable)).catch(() => undefined)
+      : await withClusterFromFile(config.file, ctx => findBackup(ctx, named, flags, acceptable)).catch(() => undefined)
     const lacksConfirmation = !flags.plan && flags.confirm === undefined && !willPromptForConfirmation(undefined)
-    const confirmWith = lacksConfirmation ? loaded.file.cluster.name : undefined
-    throw addKnownNeeds(error, { backup: found?.manifest, hasAgeKey, accepted: acceptable, confirmWith })
+    const confirmWith = lacksConfirmation ? config.file.cluster.name : undefined
+    throw addKnownNeeds(error, { backup: foundBackup?.manifest, hasAgeKey, accepted: acceptable, confirmWith })
   }
 }
 
 async function findBackup(
-  opened: ClusterContext,
-  named: string,
+  baseCtx: ClusterContext,
+  backupName: string,
   flags: RecoverFlags,
-  acceptable: readonly AcceptedRisk[],
+  acceptedRisks: readonly AcceptedRisk[],
 ) {
-  const found = await findStoreThatHasBackup(opened, named, flags.store)
-  const store = found?.store ?? flags.store
-  const ctx = getContextForStore(opened, store)
-  return { ctx, store, ...(await loadTrustedBackup(ctx, found?.backup ?? named, acceptable)) }
+  const location = await findStoreThatHasBackup(baseCtx, backupName, flags.store)
+  const store = location?.store ?? flags.store
+  const ctx = getContextForStore(baseCtx, store)
+  return { ctx, store, ...(await loadTrustedBackup(ctx, location?.backup ?? backupName, acceptedRisks)) }
 }
 
 async function planAndRunRecovery(
   command: BaseCommand,
-  named: string,
+  backupName: string,
   flags: RecoverFlags,
-  loaded: Awaited<ReturnType<typeof loadConfigWithPath>>,
-  acceptable: readonly AcceptedRisk[],
+  config: Awaited<ReturnType<typeof loadConfigWithPath>>,
+  acceptedRisks: readonly AcceptedRisk[],
 ): ReturnType<typeof showOrRunPlan> {
   const identity = flags.identity === undefined ? undefined : resolve(flags.identity)
-  const edited = await changeMasterAddresses(loaded, flags['new-address'] ?? [])
-  const { file } = edited ?? loaded
+  const editedConfig = await changeMasterAddresses(config, flags['new-address'] ?? [])
+  const { file } = editedConfig ?? config
   if (!flags.plan) {
-    const trusted = await withClusterFromFile(file, ctx => trustNewMasterHostKeys(ctx, flags.fingerprint ?? []))
-    for (const [path, nodes] of Map.groupBy(trusted, ({ saved }) => saved?.file))
+    const trustResults = await withClusterFromFile(file, ctx => trustNewMasterHostKeys(ctx, flags.fingerprint ?? []))
+    for (const [path, nodes] of Map.groupBy(trustResults, ({ saved }) => saved?.file))
       if (path) command.printNote(`${path} now knows ${formatFullList(nodes.map(({ node }) => node))}.`)
   }
-  return withClusterFromFile(file, async opened => {
-    allowAcceptedMachines(opened, acceptable)
-    const { ctx, store, manifest, accepted } = await findBackup(opened, named, flags, acceptable)
+  return withClusterFromFile(file, async baseCtx => {
+    allowAcceptedMachines(baseCtx, acceptedRisks)
+    const { ctx, store, manifest, accepted } = await findBackup(baseCtx, backupName, flags, acceptedRisks)
     const { backup } = manifest
-    const checked = await checkBackupForRecovery(ctx, manifest, { identity, store, accepted: acceptable })
-    const request = { identity, scriptUrl: flags['script-url'], damaged: checked.damaged, accepted: acceptable }
-    const planned = await planRecovery(ctx, manifest, {
+    const backupCheck = await checkBackupForRecovery(ctx, manifest, { identity, store, accepted: acceptedRisks })
+    const request = { identity, scriptUrl: flags['script-url'], damaged: backupCheck.damaged, accepted: acceptedRisks }
+    const basePlan = await planRecovery(ctx, manifest, {
       ...request,
-      replaced: edited?.replaced,
+      replaced: editedConfig?.replaced,
       forApplications: toApplicationChoices(flags),
     })
-    if (!flags.plan) await retryAfterReleasingStaleLock(opened, () => refuseWhileLocked(opened))
+    if (!flags.plan) await retryAfterReleasingStaleLock(baseCtx, () => refuseWhileLocked(baseCtx))
     const plan = {
-      ...planned,
-      notes: [...checked.warnings, ...(edited ? [edited.note] : []), ...planned.notes],
-      accepted: [...accepted, ...checked.accepted, ...planned.accepted],
+      ...basePlan,
+      notes: [...backupCheck.warnings, ...(editedConfig ? [editedConfig.note] : []), ...basePlan.notes],
+      accepted: [...accepted, ...backupCheck.accepted, ...basePlan.accepted],
     }
     // The file is written before the run starts, because `run resume` finds the masters by it.
-    return showOrRunRestorePlan(command, opened, plan, flags, { backup, only: 'recover', store }, edited?.save)
+    return showOrRunRestorePlan(command, baseCtx, plan, flags, { backup, only: 'recover', store }, editedConfig?.save)
   })
 }
 

@@ -22,33 +22,33 @@ import { type PlanRunFlags, showOrRunPlan } from './plan-and-run.ts'
 import { readSavedPlanForCommand, replanAndCompare } from './saved-plan.ts'
 import { retryAfterReleasingStaleLock } from './stale-locks.ts'
 
-/** Plans a restore, then shows or runs it. `given` holds the names of the flags that the user typed. */
+/** Plans a restore, then shows or runs it. `givenFlags` holds the names of the flags that the user typed. */
 export async function runRestore(
   command: BaseCommand,
   source: string | undefined,
   flags: RestoreFlags & PlanRunFlags & ConfigFlag,
-  given: readonly string[],
+  givenFlags: readonly string[],
 ): ReturnType<typeof showOrRunPlan> {
-  const saved = source?.endsWith('.json') && (await readSavedPlanForCommand(source, 'restore', given))
+  const savedPlan = source?.endsWith('.json') && (await readSavedPlanForCommand(source, 'restore', givenFlags))
   return withCluster(flags, async ctx => {
     // Planning would fail less clearly, as for lack of a leader.
     await refuseIfSettingsChanged(ctx)
-    const isOwn = !saved && flags.from === undefined
+    const isOwn = !savedPlan && flags.from === undefined
     const location = isOwn && source !== undefined ? await findStoreThatHasBackup(ctx, source, flags.store) : undefined
-    const named = location?.backup ?? source
+    const backupName = location?.backup ?? source
     const request = { ...flags, store: location?.store ?? flags.store }
-    const hint = () =>
-      !isOwn || command.jsonEnabled() ? undefined : printEarlierStates(ctx, named, request, command.printNote)
-    const planning = saved
-      ? replanAndCompare(ctx, saved, undefined, flags['kafka-brokers'])
-      : planRestore(ctx, named, request)
-    const plan = await planning.catch(async error => {
-      if (error instanceof DcosctlError && error.code === 'REFUSED' && !isTransientOutage(error)) await hint()
+    const printHint = () =>
+      !isOwn || command.jsonEnabled() ? undefined : printEarlierStates(ctx, backupName, request, command.printNote)
+    const planPromise = savedPlan
+      ? replanAndCompare(ctx, savedPlan, undefined, flags['kafka-brokers'])
+      : planRestore(ctx, backupName, request)
+    const plan = await planPromise.catch(async error => {
+      if (error instanceof DcosctlError && error.code === 'REFUSED' && !isTransientOutage(error)) await printHint()
       throw error
     })
     if (!flags.plan) await retryAfterReleasingStaleLock(ctx, () => refuseWhileRunIsActiveOrPaused(ctx))
     const hasWork = plan.stages.some(({ parts }) => parts.some(({ kind }) => kind !== 'gate'))
-    if (!hasWork) await hint()
+    if (!hasWork) await printHint()
     // Without a prompt the plan is not printed, so say what is lost and which servers are about to change.
     const warnings = formatPlanWarnings(plan)
     if (warnings.length > 0 && !flags.plan && !willPromptForConfirmation(flags.confirm))
@@ -68,14 +68,14 @@ export function showOrRunRestorePlan(
   plan: DcosPlan,
   flags: PlanRunFlags,
   { backup, only, store }: { readonly backup: string; readonly only: string; readonly store?: string | undefined },
-  before?: () => Promise<void>,
+  beforeRun?: () => Promise<void>,
 ): ReturnType<typeof showOrRunPlan> {
   const note = `The store gets a record of this restore, so that prune keeps the backup for ${daysKeptAfterRestore} days.`
   // Failing to write the record is only a warning, because a restore must work with read-only credentials.
   const recordIn = async (name: string) =>
     recordBackupUsedForRestore(await getContextForStore(ctx, name).store(), plan.cluster.name, backup, only)
   const record = async () => {
-    await before?.()
+    await beforeRun?.()
     await recordIn(store ?? mainStoreName).catch(error =>
       command.printNote(
         `Warning: prune may delete ${backup}, since its record can't be written: ${errorMessage(error)}`,
@@ -83,8 +83,8 @@ export function showOrRunRestorePlan(
     )
     // Ignore failures in the other stores, which are often the reason for using this one. `backup copy` adds the
     // record to them later.
-    const others = listStoreNames(ctx).filter(name => name !== (store ?? mainStoreName))
-    await Promise.allSettled(others.map(name => withStoreTimeLimit(recordIn(name), otherStoresTimeoutMs)))
+    const otherStores = listStoreNames(ctx).filter(name => name !== (store ?? mainStoreName))
+    await Promise.allSettled(otherStores.map(name => withStoreTimeLimit(recordIn(name), otherStoresTimeoutMs)))
   }
   return showOrRunPlan(command, ctx, { ...plan, notes: [...plan.notes, note] }, flags, record)
 }

@@ -23,8 +23,8 @@ export async function savePlan(path: string, plan: DcosPlan): Promise<void> {
     throw usageError(`The plan can't be saved: ${errorMessage(error)}.`)
   }
   const command = getCommandName(plan.madeFrom)
-  const again = needsInstallCommand(plan.madeFrom) ? shell`--install-command '…'` : []
-  writeStderr(`${suggest`Saved the plan to ${path}. Run it with:  dcosctl ${command} ${path} ${again}`}\n`)
+  const installFlag = needsInstallCommand(plan.madeFrom) ? shell`--install-command '…'` : []
+  writeStderr(`${suggest`Saved the plan to ${path}. Run it with:  dcosctl ${command} ${path} ${installFlag}`}\n`)
 }
 
 const getKafkaBrokers = (madeFrom: PlanCommandLineOptions | undefined): string | undefined =>
@@ -59,8 +59,8 @@ const maxPlanValues = 2_500_000
  */
 function assertPlausibleSize(text: string): string {
   if (text.trim() === '') throw new OperationError('it is empty')
-  const begins = /[,[{]/g
-  for (let values = 0; begins.test(text); values++)
+  const valueStart = /[,[{]/g
+  for (let values = 0; valueStart.test(text); values++)
     if (values > maxPlanValues) throw new OperationError(`it has more than ${maxPlanValues / 1e6} million values`)
   return text
 }
@@ -98,16 +98,16 @@ const flagsAllowedWithPlanFile: ReadonlySet<string> = new Set([
 ])
 
 /**
- * Reads a saved plan without contacting the cluster. `given` holds the names of the flags that the user typed.
+ * Reads a saved plan without contacting the cluster. `givenFlags` holds the names of the flags that the user typed.
  * @throws DcosctlError USAGE for the plan of another command, and for flags that would change it
  */
 export async function readSavedPlanForCommand(
   path: string,
   command: 'upgrade' | 'restore',
-  given: readonly string[],
+  givenFlags: readonly string[],
 ): Promise<SavedPlan> {
   const plan = await readPlanFile(path, command)
-  const [madeFrom, ...others] = inferPlanCommandLineOptions(plan)
+  const [madeFrom, ...alternatives] = inferPlanCommandLineOptions(plan)
   // 0.1.0 also saved restores that had nothing to do, and ran them.
   const doesNothing = plan.stages.every(({ parts }) => parts.every(({ kind }) => kind === 'gate'))
   if (!madeFrom && doesNothing && command === 'restore') return { path, plan, madeFrom: [] }
@@ -121,7 +121,7 @@ export async function readSavedPlanForCommand(
       `${path} is a plan of dcosctl ${getCommandName(madeFrom)}.`,
       suggest`run it:  dcosctl ${getCommandName(madeFrom)} ${path}`,
     )
-  const unfit = given
+  const invalidFlags = givenFlags
     .filter(
       flag =>
         !flagsAllowedWithPlanFile.has(flag) &&
@@ -129,12 +129,12 @@ export async function readSavedPlanForCommand(
         !(flag === 'install-command' && needsInstallCommand(madeFrom)),
     )
     .map(flag => `--${flag}`)
-  if (unfit.length > 0)
+  if (invalidFlags.length > 0)
     throw usageError(
-      `${unfit.join(' and ')} can't be used with a saved plan, which holds its options.`,
+      `${invalidFlags.join(' and ')} can't be used with a saved plan, which holds its options.`,
       suggest`make another plan:  dcosctl ${command} … --plan --out FILE`,
     )
-  return { path, plan, madeFrom: [madeFrom, ...others] }
+  return { path, plan, madeFrom: [madeFrom, ...alternatives] }
 }
 
 /**
@@ -148,11 +148,11 @@ export async function replanAndCompare(
   kafkaBrokers?: string,
 ): Promise<DcosPlan> {
   const { cluster } = ctx.file
-  const again = suggest`make a new plan:  dcosctl ${getCommandName(madeFrom[0])} … --plan --out FILE`
+  const replanHint = suggest`make a new plan:  dcosctl ${getCommandName(madeFrom[0])} … --plan --out FILE`
   if (saved.cluster.id !== cluster.id) {
     throw refusedError(
       `The plan is for another cluster: ${saved.cluster.name} (${saved.cluster.id}), not ${cluster.name} (${cluster.id}).`,
-      again,
+      replanHint,
     )
   }
   if (needsInstallCommand(madeFrom[0]) && (installCommand ?? ctx.file.upgrade.installCommand) === undefined)
@@ -164,16 +164,16 @@ export async function replanAndCompare(
   if (madeFrom.length === 0) return { ...saved, lock: 'none', stages: [] }
   let differences: readonly string[] = []
   for (const options of madeFrom) {
-    const current = omitStepsNewerThanSavedPlan(saved, await planFrom(ctx, options, saved, installCommand))
-    const found = listPlanDifferences(saved, current)
-    if (found.length === 0) return limitZnodeDeletionsToSavedPlan(saved, current)
+    const freshPlan = omitStepsNewerThanSavedPlan(saved, await planFrom(ctx, options, saved, installCommand))
+    const found = listPlanDifferences(saved, freshPlan)
+    if (found.length === 0) return limitZnodeDeletionsToSavedPlan(saved, freshPlan)
     if (differences.length === 0 || found.length < differences.length) differences = found
   }
-  const shown = differences.slice(0, maxShownDifferences).map(difference => `\n  ${difference}`)
-  const more = differences.length - shown.length
+  const shownLines = differences.slice(0, maxShownDifferences).map(difference => `\n  ${difference}`)
+  const hiddenCount = differences.length - shownLines.length
   throw refusedError(
-    `The plan in ${path} no longer fits the cluster:${shown.join('')}${more > 0 ? `\n  and ${more} more differences` : ''}`,
-    again,
+    `The plan in ${path} no longer fits the cluster:${shownLines.join('')}${hiddenCount > 0 ? `\n  and ${hiddenCount} more differences` : ''}`,
+    replanHint,
   )
 }
 
@@ -183,35 +183,35 @@ const maxShownDifferences = 10
  * Keeps a plan file from sending the sudo password to a host of its own choice.
  * @throws DcosctlError USAGE unless the operator has typed the plan's brokers, where that is needed
  */
-function requireTypedBrokers(ctx: ClusterContext, planned: string | undefined, typed: string | undefined): void {
-  if (planned === undefined || planned === typed || (typed === undefined && !ctx.file.ssh.sudoPassword)) return
+function requireTypedBrokers(ctx: ClusterContext, planBrokers: string | undefined, typed: string | undefined): void {
+  if (planBrokers === undefined || planBrokers === typed || (typed === undefined && !ctx.file.ssh.sudoPassword)) return
   throw usageError(
     typed === undefined
       ? 'The plan names brokers, and a plan file alone never makes dcosctl send the sudo password to a host.'
       : 'The plan was made with other brokers.',
-    suggest`if these are your brokers, add:  --kafka-brokers ${planned}`,
+    suggest`if these are your brokers, add:  --kafka-brokers ${planBrokers}`,
   )
 }
 
 async function planFrom(
   ctx: ClusterContext,
-  from: PlanCommandLineOptions,
+  options: PlanCommandLineOptions,
   saved: DcosPlan,
   installCommand: string | undefined,
 ): Promise<DcosPlan> {
   const { accepted } = saved
-  if (from.command === 'restore') {
+  if (options.command === 'restore') {
     const { planRestoreFromRequest } = await import('../operations/restore/plan-restore.ts')
-    return planRestoreFromRequest(ctx, from, accepted)
+    return planRestoreFromRequest(ctx, options, accepted)
   }
   const { whoami } = await import('../cli/whoami.ts')
-  if (from.command === 'upgrade-ensemble') {
+  if (options.command === 'upgrade-ensemble') {
     const { planEnsembleUpgrade } = await import('../operations/members/plan-upgrade.ts')
-    const { source: archive, sha512 } = from.archive ?? {}
-    return planEnsembleUpgrade(ctx, { to: from.to, archive, sha512, installCommand, accepted }, whoami().user)
+    const { source: archive, sha512 } = options.archive ?? {}
+    return planEnsembleUpgrade(ctx, { to: options.to, archive, sha512, installCommand, accepted }, whoami().user)
   }
   const { planUpgrade } = await import('../operations/upgrade/plan.ts')
   // A plan of a release before 0.4, or of another cluster file, does not touch the bootstrap host.
   const withoutBundle = !listActionAndCheckNames(saved).has('serve-bundle')
-  return planUpgrade(ctx, { scriptUrl: from.scriptUrl, accepted, saved, withoutBundle }, whoami().user)
+  return planUpgrade(ctx, { scriptUrl: options.scriptUrl, accepted, saved, withoutBundle }, whoami().user)
 }

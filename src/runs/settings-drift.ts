@@ -29,7 +29,7 @@ export function describeSettingsDrift(state: RunState, file: ClusterFile): reado
     ...timeoutSettings(plan, file),
     ...backupSettings(plan, state, file),
   ]
-    .filter(([, inRun, inFile]) => inRun !== inFile)
+    .filter(([, runValue, fileValue]) => runValue !== fileValue)
     .map(([key, inRun, inFile]) => `The run uses ${format(inRun)} as ${key}; the cluster file has ${format(inFile)}.`)
 }
 
@@ -64,7 +64,7 @@ function getTimeoutKind(check: CheckData): 'cluster' | 'master' | 'agent' | unde
 }
 
 function timeoutSettings(plan: DcosPlan, file: ClusterFile): readonly Setting[] {
-  const inFile = getGateTimeouts(file)
+  const fileTimeouts = getGateTimeouts(file)
   const settings = new Map<string, Setting>()
   visitPlan(plan, {
     gate({ check, patience }) {
@@ -73,7 +73,7 @@ function timeoutSettings(plan: DcosPlan, file: ClusterFile): readonly Setting[] 
       for (const part of ['within', 'every', 'steady'] as const) {
         const key = `patience.${kind}.${part}`
         if (!settings.has(key))
-          settings.set(key, [key, formatDuration(patience[part]), formatDuration(inFile[kind][part])])
+          settings.set(key, [key, formatDuration(patience[part]), formatDuration(fileTimeouts[kind][part])])
       }
     },
   })

@@ -20,9 +20,9 @@ export async function retryAfterReleasingStaleLock<T>(ctx: ClusterContext, work:
   try {
     return await work()
   } catch (error) {
-    const refused = error instanceof ClusterBusyError || error instanceof ClusterLockedError ? error : undefined
-    const isDriven = refused instanceof ClusterBusyError || refused?.holder !== undefined
-    if (!refused?.claim || !(await releaseIfStale(ctx, refused.claim, isDriven))) throw error
+    const lockError = error instanceof ClusterBusyError || error instanceof ClusterLockedError ? error : undefined
+    const isDriven = lockError instanceof ClusterBusyError || lockError?.holder !== undefined
+    if (!lockError?.claim || !(await releaseIfStale(ctx, lockError.claim, isDriven))) throw error
     return work()
   }
 }
@@ -34,19 +34,19 @@ export async function retryAfterReleasingStaleLock<T>(ctx: ClusterContext, work:
 async function releaseIfStale(ctx: ClusterContext, claim: LockRecord, isDriven: boolean): Promise<boolean> {
   const { run, who } = claim
   if (await hasRunReleasedDiskLock(ctx, run)) return releaseLockWithNewSession(ctx, run)
-  const me = whoami()
+  const identity = whoami()
   // Check the pid only if the lock has an active process: after a reboot, another program may have that pid.
-  if (who.host !== me.host || (isDriven && isProcessAlive(who.pid))) return false
+  if (who.host !== identity.host || (isDriven && isProcessAlive(who.pid))) return false
   const runs = getRunsFolder(process.env, ctx.file.cluster.name)
   if (!existsSync(getRunFolder(runs, run))) return false
-  const listed = await readRun(runs, run)
-  if ('unreadable' in listed) return false
+  const listedRun = await readRun(runs, run)
+  if ('unreadable' in listedRun) return false
   try {
-    if ('neverBegan' in listed) await releaseLockOfUnstartedRun(ctx, listed.folder, run)
+    if ('neverBegan' in listedRun) await releaseLockOfUnstartedRun(ctx, listedRun.folder, run)
     else {
-      const { plan, status } = listed.state
+      const { plan, status } = listedRun.state
       if (plan.onFailure === 'pause' && (status.is === 'running' || status.is === 'paused')) return false
-      if (plan.lock === 'reading-without-zookeeper') await (await resumeDiskLock(ctx, { run, who: me })).release()
+      if (plan.lock === 'reading-without-zookeeper') await (await resumeDiskLock(ctx, { run, who: identity })).release()
       else await abandonRun(ctx, run, processDiedReason, { quiet: true })
     }
     return true

@@ -107,20 +107,20 @@ export async function startRun(
     return await addSettingsDriftAndRunningSteps(ctx, result)
   } catch (error) {
     if (!(error instanceof JournalWriteError)) throw error
-    const begun = await hasRunStarted(journal)
-    if (!begun) await rm(folder, { recursive: true, force: true })
-    throw journalFailureError(error, plan, begun)
+    const hasBegun = await hasRunStarted(journal)
+    if (!hasBegun) await rm(folder, { recursive: true, force: true })
+    throw journalFailureError(error, plan, hasBegun)
   }
 }
 
 async function lockInZookeeper(
   ctx: ClusterContext,
   folder: string,
-  take: (session: ZookeeperSession) => Promise<AcquiredLock>,
+  takeLock: (session: ZookeeperSession) => Promise<AcquiredLock>,
 ): Promise<LockWithZookeeperSession> {
   const session = await openLockSession(ctx, folder)
   try {
-    return { session, lock: await take(session) }
+    return { session, lock: await takeLock(session) }
   } catch (error) {
     await session.close()
     throw error
@@ -128,9 +128,9 @@ async function lockInZookeeper(
 }
 
 /** Explains that the journal can't be written. Only runs that can wait for the operator are reported as paused. */
-function journalFailureError(error: JournalWriteError, { onFailure }: DcosPlan, begun: boolean): DcosctlError {
+function journalFailureError(error: JournalWriteError, { onFailure }: DcosPlan, hasBegun: boolean): DcosctlError {
   const next = ['free disk space for the journal, or fix its disk, then try again']
-  if (!begun)
+  if (!hasBegun)
     return new DcosctlError('REFUSED', { what: error.message, state: 'Nothing was changed.', next, cause: error })
   if (onFailure === 'pause') return error
   const state = 'Everything that was stopped runs again, and earlier backups are unchanged.'

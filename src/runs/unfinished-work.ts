@@ -24,21 +24,21 @@ export const listUnfinishedWork = (state: RunState): readonly UnfinishedWork[] =
 ]
 
 function describeUnfinishedRecovery(state: RunState): readonly UnfinishedWork[] {
-  const held = describeHeldServices(state)
+  const heldText = describeHeldServices(state)
   // Without it, a new recovery would take the data of a failed upgrade for a survivor's.
   const goesBack = formatAcceptFlags(state.plan.accepted.filter(({ what }) => what === loseNewerDataRisk))
-  return held === undefined
+  return heldText === undefined
     ? []
-    : [{ state: held, next: suggest`start a new recovery:  dcosctl recover BACKUP ${goesBack}` }]
+    : [{ state: heldText, next: suggest`start a new recovery:  dcosctl recover BACKUP ${goesBack}` }]
 }
 
-function findStepByAction({ plan, steps }: RunState, what: Action['do']) {
-  const step = listTopLevelSteps(plan).find(each => each.action.do === what)
-  const is = step && steps.get(step.id)?.is
+function findStepByAction({ plan, steps }: RunState, actionName: Action['do']) {
+  const step = listTopLevelSteps(plan).find(candidate => candidate.action.do === actionName)
+  const status = step && steps.get(step.id)?.is
   return {
     action: actionSchema.safeParse(step?.action).data,
-    hasBegun: is !== undefined && is !== 'not-started',
-    isOpen: is !== undefined && is !== 'finished',
+    hasBegun: status !== undefined && status !== 'not-started',
+    isOpen: status !== undefined && status !== 'finished',
   }
 }
 
@@ -51,23 +51,23 @@ function describeUnfinishedReinstall(state: RunState): readonly UnfinishedWork[]
   if (install.action?.do !== 'install-node') return []
   const { node, role } = install.action
   const wasEmpty = isAccepted(state.plan.accepted, emptyMachineAcceptFlagValue)
-  const again = omitFalse(
+  const retryCommand = omitFalse(
     shell`dcosctl node reinstall ${node}`,
     wasEmpty && role !== 'master' && shell`--agent ${role === 'slave' ? 'private' : 'public'}`,
     wasEmpty && shell`--accept ${emptyMachineAcceptFlagValue} --reason '…'`,
   )
-  const down = {
+  const downWarning = {
     state: `The installation has not finished: expect DC/OS on ${node} to be down. Any old programs that it moved are in ${oldInstallDir}/${state.run}.* there.`,
-    next: suggest`install it again:  ${again}`,
+    next: suggest`install it again:  ${retryCommand}`,
   }
-  const drained = {
+  const drainWarning = {
     state: `${node} gets no new tasks until it is activated.`,
     next: suggest`once it is back:  dcosctl node activate ${node}`,
   }
   return [
-    ...(install.hasBegun && install.isOpen ? [down] : []),
+    ...(install.hasBegun && install.isOpen ? [downWarning] : []),
     ...(findStepByAction(state, 'drain-agent').hasBegun && findStepByAction(state, 'activate-agent').isOpen
-      ? [drained]
+      ? [drainWarning]
       : []),
   ]
 }

@@ -19,7 +19,7 @@ export interface LockNoteForRunList {
  */
 export async function describeLockForRunList(
   ctx: ClusterContext,
-  listed: readonly ListedRun[],
+  runs: readonly ListedRun[],
 ): Promise<LockNoteForRunList> {
   try {
     const lock = await findLockHolder(ctx)
@@ -31,7 +31,7 @@ export async function describeLockForRunList(
         : suggestForOtherClusterLock(lock),
     )
     const text = ['', ...wrapText(`Lock on ${name}: ${describeLockHolder(lock)}.`, defaultWrapColumns), ...suggestions]
-    return { text: isShown(lock, listed) ? [] : text, json: { value: lock } }
+    return { text: isShown(lock, runs) ? [] : text, json: { value: lock } }
   } catch (error) {
     const trouble = errorMessage(error)
     return {
@@ -41,5 +41,5 @@ export async function describeLockForRunList(
   }
 }
 
-const isShown = ({ run }: LockHolderInfo, listed: readonly ListedRun[]): boolean =>
-  listed.some(each => each.run === run && 'state' in each && ['running', 'paused'].includes(each.state.status.is))
+const isShown = ({ run }: LockHolderInfo, runs: readonly ListedRun[]): boolean =>
+  runs.some(entry => entry.run === run && 'state' in entry && ['running', 'paused'].includes(entry.state.status.is))

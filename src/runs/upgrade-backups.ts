@@ -22,17 +22,17 @@ export function collectRunWarnings(state: RunState): {
   readonly text: readonly string[]
   readonly next: readonly Suggestion[]
 } {
-  const failed = listTopLevelSteps(state.plan).flatMap(({ id: part, optional, action }) => {
+  const failedSteps = listTopLevelSteps(state.plan).flatMap(({ id: part, optional, action }) => {
     const step = state.steps.get(part)
     return optional && step?.is === 'failed' ? [{ part, error: step.error, isCopy: action.do === 'copy-backup' }] : []
   })
   const copy = suggest`fill the other stores:  dcosctl backup copy`
   return {
-    warnings: failed.map(({ part, error }) => ({ part, error })),
-    text: failed.map(
+    warnings: failedSteps.map(({ part, error }) => ({ part, error })),
+    text: failedSteps.map(
       ({ error, isCopy }) =>
         `Warning: ${isCopy ? 'a copy of a backup' : 'the backup of the upgraded masters'} failed: ${error.replace(/\.?$/, '.')}`,
     ),
-    next: uniqueSuggestions(failed.map(({ isCopy }) => (isCopy ? copy : takeNewBackupSuggestion))),
+    next: uniqueSuggestions(failedSteps.map(({ isCopy }) => (isCopy ? copy : takeNewBackupSuggestion))),
   }
 }

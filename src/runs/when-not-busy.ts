@@ -31,17 +31,17 @@ const pollIntervalMs = 30_000
  * @throws DcosctlError SKIPPED if the run is still active at the deadline; ClusterLockedError if it has died
  */
 export async function runWhenNotBusy<T>(
-  when: BusyPolicy,
+  policy: BusyPolicy,
   assertIdle: () => Promise<void>,
   work: () => Promise<T>,
   time: WaitClock = realTime,
 ): Promise<T> {
-  if (when.is === 'refuse') {
-    const busy = await findActiveRun(assertIdle)
-    if (busy) throw busy
+  if (policy.is === 'refuse') {
+    const busyError = await findActiveRun(assertIdle)
+    if (busyError) throw busyError
     return work()
   }
-  const end = time.now() + when.timeoutSeconds * 1000
+  const end = time.now() + policy.timeoutSeconds * 1000
   let busy: ClusterBusyError | undefined
   for (;;) {
     const failure = await catchError(assertIdle)
@@ -55,16 +55,16 @@ export async function runWhenNotBusy<T>(
       try {
         return await work()
       } catch (error) {
-        const found =
+        const conflict =
           error instanceof ClusterBusyError ? error : isTransientOutage(error) && (await findActiveRun(assertIdle))
-        if (!found) throw error
-        busy = found
+        if (!conflict) throw error
+        busy = conflict
       }
     }
     if (failure instanceof ClusterBusyError) busy = failure
-    const left = end - time.now()
-    if (left <= 0) throw busy ? skippedError(busy, when.timeoutSeconds) : failure
-    await time.pause(Math.min(left, pollIntervalMs))
+    const timeLeft = end - time.now()
+    if (timeLeft <= 0) throw busy ? skippedError(busy, policy.timeoutSeconds) : failure
+    await time.pause(Math.min(timeLeft, pollIntervalMs))
   }
 }
 
@@ -80,7 +80,7 @@ async function catchError(question: () => Promise<void>): Promise<unknown> {
 export const createNoActiveRunAssertion = (ctx: ClusterContext) => (): Promise<void> =>
   retryAfterReleasingStaleLock(ctx, () => refuseWhileRunIsActive(ctx))
 
-function skippedError(busy: ClusterBusyError, waitedSeconds: number): DcosctlError {
+function skippedError(busyError: ClusterBusyError, waitedSeconds: number): DcosctlError {
   const state = `No backup was taken${waitedSeconds > 0 ? ` after waiting for ${formatDuration(waitedSeconds)}` : ''}.`
-  return new DcosctlError('SKIPPED', { what: busy.message, state, cause: busy })
+  return new DcosctlError('SKIPPED', { what: busyError.message, state, cause: busyError })
 }

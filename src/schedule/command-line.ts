@@ -91,5 +91,5 @@ export function quoteSystemdSettingValue(word: string): string {
   if (/\p{Cc}/u.test(word))
     throw new UnwritableScheduleValueError(`'${word}' has a control character, which a systemd unit can't contain`)
   const escaped = word.replaceAll('%', '%%')
-  return /^[\w@+=:,./%$-]+$/.test(escaped) ? escaped : `"${escaped.replace(/["\\]/g, found => `\\${found}`)}"`
+  return /^[\w@+=:,./%$-]+$/.test(escaped) ? escaped : `"${escaped.replace(/["\\]/g, match => `\\${match}`)}"`
 }

@@ -106,12 +106,12 @@ WantedBy=timers.target
 
 /** Returns the environment variables from a crontab or service that `renderScheduleFiles` wrote. */
 export function parseScheduleEnvironment(text: string): Readonly<Record<string, string>> {
-  const unquoted = (value: string) => value.replace(/^"(.*)"$/, '$1')
+  const unquote = (value: string) => value.replace(/^"(.*)"$/, '$1')
   const settings = text.includes('\n[Service]\n')
     ? [...text.matchAll(/^Environment=(.*)$/gm)].map(([, setting = '']) =>
-        unquoted(setting).replaceAll(/\\(.)/g, '$1').replaceAll('%%', '%'),
+        unquote(setting).replaceAll(/\\(.)/g, '$1').replaceAll('%%', '%'),
       )
-    : [...text.matchAll(/^(\w+=)(.*)$/gm)].map(([, name, value = '']) => name + unquoted(value))
+    : [...text.matchAll(/^(\w+=)(.*)$/gm)].map(([, name, value = '']) => name + unquote(value))
   return Object.fromEntries(settings.map(setting => setting.split(/=(.*)/s, 2)))
 }
 
@@ -124,9 +124,9 @@ const weekdayNames = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat']
 export function cronToOnCalendar({ minutes, hours, days, months, weekdays }: CronExpression): readonly string[] {
   const time = `${formatField(hours)}:${formatField(minutes)}:00`
   const line = (weekday: string, day: string) => `${weekday}*-${formatField(months)}-${day} ${time}`
-  const byWeekday = line(`${weekdays.values.map(value => weekdayNames[value]).join(',')} `, '*')
+  const weekdayLine = line(`${weekdays.values.map(value => weekdayNames[value]).join(',')} `, '*')
   if (weekdays.every) return [line('', formatField(days))]
-  return days.every ? [byWeekday] : [line('', formatField(days)), byWeekday]
+  return days.every ? [weekdayLine] : [line('', formatField(days)), weekdayLine]
 }
 
 const formatField = ({ every, values }: CronField): string =>

@@ -63,10 +63,10 @@ async function assertCanInstall({ schedule: { facts } }: RenderedSchedule): Prom
     throw refusedError('There is no /etc/cron.d on this host.', suggest`install cron, or use:  --system systemd`)
   if (facts.system === 'systemd' && !isSystemdRunning())
     throw refusedError('This host does not run systemd.', suggest`use:  --system cron`)
-  const other = (await findInstalledSchedules(facts.cluster)).find(({ system }) => system !== facts.system)
-  if (other)
+  const otherSchedule = (await findInstalledSchedules(facts.cluster)).find(({ system }) => system !== facts.system)
+  if (otherSchedule)
     throw refusedError(
-      `${facts.cluster} is already scheduled with ${other.system}: ${other.files.map(({ path }) => path).join(', ')}.`,
+      `${facts.cluster} is already scheduled with ${otherSchedule.system}: ${otherSchedule.files.map(({ path }) => path).join(', ')}.`,
       suggest`remove that schedule first:  dcosctl backup schedule remove`,
     )
 }
@@ -90,9 +90,9 @@ async function describeChange({ path, text }: ScheduleFile): Promise<string | un
 }
 
 /** Returns a diff whose lines begin with a space, `-` (removed) or `+` (added). */
-const formatDiff = (before: string, after: string): string =>
-  diff(before.split('\n'), after.split('\n'))
-    .map(([is, line]) => `${is === 0 ? ' ' : is > 0 ? '-' : '+'} ${line}`.trimEnd())
+const formatDiff = (oldText: string, newText: string): string =>
+  diff(oldText.split('\n'), newText.split('\n'))
+    .map(([operation, line]) => `${operation === 0 ? ' ' : operation > 0 ? '-' : '+'} ${line}`.trimEnd())
     .join('\n')
 
 export const formatSchedulePreview = ({ files }: RenderedSchedule): string =>

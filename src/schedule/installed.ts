@@ -17,13 +17,13 @@ export async function findInstalledSchedules(cluster: string): Promise<readonly 
     ['cron', [getCronFilePath(cluster)]],
     ['systemd', [getServiceUnitPath(cluster), getTimerUnitPath(cluster)]],
   ] as const
-  const installed = await Promise.all(
+  const schedules = await Promise.all(
     places.map(async ([system, paths]) => ({
       system,
       files: await Promise.all(paths.map(async path => ({ path, seen: await inspectManagedFile(path) }))),
     })),
   )
-  return installed.filter(({ files }) => files.some(({ seen }) => seen.is !== 'absent'))
+  return schedules.filter(({ files }) => files.some(({ seen }) => seen.is !== 'absent'))
 }
 
 export const getScheduleMetadata = ({ files }: InstalledSchedule): ScheduleMetadata | undefined =>

@@ -28,18 +28,18 @@ export type ManagedFileState =
   | { readonly is: 'as-written' | 'edited'; readonly text: string; readonly facts: ScheduleMetadata | undefined }
 
 /** Prepends a checksum and the metadata. `body` must be in a format in which # begins a comment. */
-export function addChecksumAndMetadataHeader(about: ScheduleMetadata, body: string): string {
-  const rest = `# ${JSON.stringify(about)}\n${body}`
-  return `${marker}${digest(rest)}\n${rest}`
+export function addChecksumAndMetadataHeader(metadata: ScheduleMetadata, body: string): string {
+  const content = `# ${JSON.stringify(metadata)}\n${body}`
+  return `${marker}${digest(content)}\n${content}`
 }
 
 /** Determines from the header whether dcosctl wrote this text, and whether it has been edited. Pure. */
 export function classifyManagedFile(text: string): ManagedFileState {
   const end = text.indexOf('\n')
-  const rest = text.slice(end + 1)
+  const content = text.slice(end + 1)
   if (end < 0 || !text.startsWith(marker)) return { is: 'foreign', text }
-  const is = text.slice(marker.length, end) === digest(rest) ? 'as-written' : 'edited'
-  return { is, text, facts: parseMetadata(rest.split('\n')[0] ?? '') }
+  const is = text.slice(marker.length, end) === digest(content) ? 'as-written' : 'edited'
+  return { is, text, facts: parseMetadata(content.split('\n')[0] ?? '') }
 }
 
 export async function inspectManagedFile(path: string): Promise<ManagedFileState> {

@@ -14,25 +14,25 @@ import { isSystemdRunning, runSystemctl } from './systemctl.ts'
  * @throws DcosctlError REFUSED for files that dcosctl did not write, and without root
  */
 export async function removeSchedule(cluster: string, prompt: SchedulePromptOptions): Promise<readonly string[]> {
-  const installed = await findInstalledSchedules(cluster)
-  const all = installed.flatMap(({ files }) => files)
-  const foreign = all.filter(({ seen }) => seen.is === 'foreign').map(({ path }) => path)
+  const schedules = await findInstalledSchedules(cluster)
+  const allFiles = schedules.flatMap(({ files }) => files)
+  const foreign = allFiles.filter(({ seen }) => seen.is === 'foreign').map(({ path }) => path)
   if (foreign.length > 0)
     throw refusedError(
       `${foreign.join(', ')} exists, and dcosctl did not write it.`,
       'delete it yourself if you no longer need it',
     )
-  if (all.length === 0) return []
+  if (allFiles.length === 0) return []
   if (process.getuid?.() !== 0)
     throw refusedError('Only root can remove the schedule.', 'run the same command with sudo')
-  for (const { path, seen } of all) {
+  for (const { path, seen } of allFiles) {
     if (seen.is !== 'edited') continue
     prompt.show(`${path} was edited by hand:\n\n${seen.text}`)
     await confirmByTypingName(cluster, `Remove ${path} with its edits`, prompt.confirm)
   }
-  const removed: string[] = []
-  for (const schedule of installed) removed.push(...(await removeOne(cluster, schedule)))
-  return removed
+  const removedPaths: string[] = []
+  for (const schedule of schedules) removedPaths.push(...(await removeOne(cluster, schedule)))
+  return removedPaths
 }
 
 async function removeOne(cluster: string, { system, files }: InstalledSchedule): Promise<readonly string[]> {

@@ -17,9 +17,9 @@ const takeBackupSuggestion = suggest`take one, and see why it fails:  dcosctl ba
 
 export function findLastBackupProblem(
   { started, ended }: LastBackupRecord,
-  stands: PreviousBackupState,
+  state: PreviousBackupState,
 ): ScheduleProblem | undefined {
-  switch (stands.is) {
+  switch (state.is) {
     case 'ended':
       if (!ended || ended.exit === 0 || ended.code === 'SKIPPED') return undefined
       if (ended.code === 'CHECK_FAILED')
@@ -27,13 +27,13 @@ export function findLastBackupProblem(
       return { what: `the last backup failed (${ended.code}, exit ${ended.exit})`, next: takeBackupSuggestion }
     case 'killed':
       return {
-        what: `the last backup, started ${started}, was killed (process ${stands.pid})`,
+        what: `the last backup, started ${started}, was killed (process ${state.pid})`,
         next: takeBackupSuggestion,
       }
     case 'hangs':
       return {
-        what: `the last backup, started ${started}, seems to hang (process ${stands.pid})`,
-        next: suggest`end it, then take a new one:  kill ${stands.pid}`,
+        what: `the last backup, started ${started}, seems to hang (process ${state.pid})`,
+        next: suggest`end it, then take a new one:  kill ${state.pid}`,
       }
     case 'at work':
     case 'unknown':
@@ -56,26 +56,26 @@ const graceMs = 5 * 60_000
  * @param until now, or the start of a backup that is running
  */
 export function findBackupAgeProblem(
-  newest: NewestBackupLookup,
-  scheduled: ScheduleTiming,
+  lookup: NewestBackupLookup,
+  timing: ScheduleTiming,
   until: Date,
   now: Date,
 ): ScheduleProblem | undefined {
-  if ('unknown' in newest)
+  if ('unknown' in lookup)
     return {
-      what: `the age of the newest good backup is unknown (${newest.unknown})`,
+      what: `the age of the newest good backup is unknown (${lookup.unknown})`,
       next: suggest`find out why the store does not answer:  dcosctl backup list`,
     }
-  const { good } = newest
-  const [latest, before] = listDueTimes(scheduled, until)
+  const { good } = lookup
+  const [lastDue, previousDue] = listDueTimes(timing, until)
   if (!good)
     return (
-      latest && {
-        what: `${explainNoGoodBackup(newest)}, and one was due ${latest.toISOString()}`,
+      lastDue && {
+        what: `${explainNoGoodBackup(lookup)}, and one was due ${lastDue.toISOString()}`,
         next: takeBackupSuggestion,
       }
     )
-  if (!before || Date.parse(good.finished) >= before.getTime()) return undefined
+  if (!previousDue || Date.parse(good.finished) >= previousDue.getTime()) return undefined
   const age = formatAge(good.finished, now)
   const what = `the newest good backup, ${good.backup}, is ${age} old, and two were due since`
   return { what, next: takeBackupSuggestion }
@@ -86,20 +86,20 @@ export function findBackupAgeProblem(
  */
 export function findMissedScheduledBackup(
   { ended }: LastBackupRecord,
-  scheduled: ScheduleTiming,
+  timing: ScheduleTiming,
   now: Date,
 ): ScheduleProblem | undefined {
-  const [due] = listDueTimes(scheduled, now)
-  if (!due || !ended || Date.parse(ended.at) >= due.getTime()) return undefined
-  const log = scheduled.facts.system === 'cron' ? shell`-t CRON -t CROND -t crond` : shell`-u 'dcosctl-backup-*'`
+  const [dueAt] = listDueTimes(timing, now)
+  if (!dueAt || !ended || Date.parse(ended.at) >= dueAt.getTime()) return undefined
+  const log = timing.facts.system === 'cron' ? shell`-t CRON -t CROND -t crond` : shell`-u 'dcosctl-backup-*'`
   return {
-    what: `the backup that was due ${due.toISOString()} did not start`,
+    what: `the backup that was due ${dueAt.toISOString()} did not start`,
     next: suggest`if this host was on, see why:  sudo journalctl ${log}`,
   }
 }
 
 /** Returns the last two times at which a backup was due, newest first. */
 function listDueTimes({ facts, since }: ScheduleTiming, until: Date): readonly Date[] {
-  const over = new Date(until.getTime() - facts.jitter * 1000 - graceMs)
-  return getPreviousStarts(facts, 2, over).filter(night => night > since)
+  const cutoff = new Date(until.getTime() - facts.jitter * 1000 - graceMs)
+  return getPreviousStarts(facts, 2, cutoff).filter(start => start > since)
 }

@@ -38,16 +38,16 @@ export async function setUpSchedule(
   warnings.forEach(show)
   assertValidRecipients(file)
   const account = await lookUpAccount(flags.user, environment)
-  const made = buildSchedule(flags, account, { file, configPath: path, root, environment })
-  const warning = warnOfLeftOutStart(made.schedule.facts, new Date())
+  const rendered = buildSchedule(flags, account, { file, configPath: path, root, environment })
+  const warning = warnOfLeftOutStart(rendered.schedule.facts, new Date())
   if (warning) show(String(warning))
-  const next = getNextStarts(made.schedule.facts, 3, new Date()).map(moment => moment.toISOString())
-  const status = flags.plan ? 'planned' : await installSchedule(made, account, { confirm: flags.confirm, show })
-  const paths = made.files.map(each => each.path).join(', ')
+  const next = getNextStarts(rendered.schedule.facts, 3, new Date()).map(moment => moment.toISOString())
+  const status = flags.plan ? 'planned' : await installSchedule(rendered, account, { confirm: flags.confirm, show })
+  const paths = rendered.files.map(entry => entry.path).join(', ')
   const texts = {
-    planned: formatSchedulePreview(made),
+    planned: formatSchedulePreview(rendered),
     installed: suggest`Installed ${paths}. Check it with:  dcosctl backup schedule show`,
     'was there': `Already installed: ${paths}.`,
   }
-  return { text: String(texts[status]), json: { status, files: made.files, next }, error: undefined }
+  return { text: String(texts[status]), json: { status, files: rendered.files, next }, error: undefined }
 }

@@ -54,24 +54,24 @@ export const getScheduleReport = async (file: ClusterFile, now: Date): Promise<S
 
 export async function buildScheduleReport(
   file: ClusterFile,
-  installed: readonly InstalledSchedule[],
+  schedules: readonly InstalledSchedule[],
   now: Date,
 ): Promise<ScheduleReport> {
   const { name, id } = file.cluster
-  const scheduled = installed.find(schedule => getScheduleMetadata(schedule))
-  const facts = scheduled && getScheduleMetadata(scheduled)
+  const mainSchedule = schedules.find(schedule => getScheduleMetadata(schedule))
+  const facts = mainSchedule && getScheduleMetadata(mainSchedule)
   const environment = facts ? getStateEnvironment(facts) : process.env
-  const [seen, { newest, states }, ofFiles, since] = await Promise.all([
+  const [lastLookup, { newest, states }, fileProblems, since] = await Promise.all([
     lookUpLastBackup(getLastBackupRecordPath(environment, name), id, now),
     findNewestGoodBackupInAllStores(file, { ...process.env, ...environment }),
-    Promise.all(installed.map(schedule => findScheduleProblems(schedule, now))),
-    scheduled && getLastWriteTime(scheduled),
+    Promise.all(schedules.map(schedule => findScheduleProblems(schedule, now))),
+    mainSchedule && getLastWriteTime(mainSchedule),
   ])
-  const begun = seen && 'record' in seen ? seen : undefined
-  const until = begun?.stands.is === 'at work' ? new Date(begun.record.started) : now
+  const lastBackup = lastLookup && 'record' in lastLookup ? lastLookup : undefined
+  const until = lastBackup?.stands.is === 'at work' ? new Date(lastBackup.record.started) : now
   const problems = [
-    ...(installed.length === 0 ? [nothingScheduled(name)] : ofFiles.flat()),
-    begun && findLastBackupProblem(begun.record, begun.stands),
+    ...(schedules.length === 0 ? [nothingScheduled(name)] : fileProblems.flat()),
+    lastBackup && findLastBackupProblem(lastBackup.record, lastBackup.stands),
     facts && since && findBackupAgeProblem(newest, { facts, since }, until, now),
     // Skip the problems of single stores if none answers, since that is reported above.
     ...states.flatMap(({ problem }) =>
@@ -80,7 +80,7 @@ export async function buildScheduleReport(
   ].filter(problem => problem !== undefined)
   return {
     cluster: name,
-    installed: installed.map(schedule => {
+    installed: schedules.map(schedule => {
       const metadata = getScheduleMetadata(schedule)
       const next = metadata ? getNextStarts(metadata, 3, now).map(moment => moment.toISOString()) : []
       return {
@@ -90,8 +90,8 @@ export async function buildScheduleReport(
         next,
       }
     }),
-    last: seen && 'record' in seen ? seen.record : seen,
-    lastIs: begun?.stands.is ?? null,
+    last: lastLookup && 'record' in lastLookup ? lastLookup.record : lastLookup,
+    lastIs: lastBackup?.stands.is ?? null,
     newest,
     problems: problems.map(({ what }) => what),
     next: uniqueSuggestions(problems.map(({ next }) => next)),
@@ -109,8 +109,8 @@ async function lookUpLastBackup(path: string, id: string, now: Date): Promise<La
     if (!record) return null
     const stands = await getPreviousBackupState(record, now)
     if (stands.is !== 'killed') return { record, stands }
-    const again = await readLastBackupRecord(path, id)
-    if (again?.started === record.started && !again.ended) return { record, stands }
+    const freshRecord = await readLastBackupRecord(path, id)
+    if (freshRecord?.started === record.started && !freshRecord.ended) return { record, stands }
     return lookUpLastBackup(path, id, now) // The backup ended between the two reads, so start over.
   } catch (error) {
     return { trouble: errorMessage(error) }
@@ -118,8 +118,8 @@ async function lookUpLastBackup(path: string, id: string, now: Date): Promise<La
 }
 
 async function getLastWriteTime({ files }: InstalledSchedule): Promise<Date> {
-  const existing = files.filter(({ seen }) => seen.is !== 'absent')
-  const times = await Promise.all(existing.map(async ({ path }) => (await stat(path)).mtimeMs))
+  const existingFiles = files.filter(({ seen }) => seen.is !== 'absent')
+  const times = await Promise.all(existingFiles.map(async ({ path }) => (await stat(path)).mtimeMs))
   return new Date(Math.max(...times))
 }
 
@@ -129,44 +129,44 @@ const nothingScheduled = (cluster: string): ScheduleProblem => ({
 })
 
 /** Finds files that are missing or edited, a daemon that is not running, or a backup that does not start. */
-async function findSetupProblems(installed: InstalledSchedule): Promise<readonly ScheduleProblem[]> {
-  const facts = getScheduleMetadata(installed)
-  const again = suggest`install it again:  sudo dcosctl backup schedule --cron ${facts?.cron ?? '0 4 * * *'}`
-  const problems: ScheduleProblem[] = installed.files.flatMap(({ path, seen }) => {
-    if (seen.is === 'absent') return [{ what: `${path} is missing`, next: again }]
-    if (seen.is === 'edited') return [{ what: `${path} was edited by hand`, next: again }]
-    return seen.is === 'foreign' ? [{ what: `${path} was not written by dcosctl`, next: again }] : []
+async function findSetupProblems(schedule: InstalledSchedule): Promise<readonly ScheduleProblem[]> {
+  const facts = getScheduleMetadata(schedule)
+  const reinstallHint = suggest`install it again:  sudo dcosctl backup schedule --cron ${facts?.cron ?? '0 4 * * *'}`
+  const problems: ScheduleProblem[] = schedule.files.flatMap(({ path, seen }) => {
+    if (seen.is === 'absent') return [{ what: `${path} is missing`, next: reinstallHint }]
+    if (seen.is === 'edited') return [{ what: `${path} was edited by hand`, next: reinstallHint }]
+    return seen.is === 'foreign' ? [{ what: `${path} was not written by dcosctl`, next: reinstallHint }] : []
   })
   if (!facts) return problems
-  const gone = [facts.launcher, facts.config].filter(path => !existsSync(path))
-  for (const path of gone) problems.push({ what: `${path} no longer exists`, next: again })
-  if (installed.system === 'cron' && !(await isCronDaemonRunning()))
+  const missingPaths = [facts.launcher, facts.config].filter(path => !existsSync(path))
+  for (const path of missingPaths) problems.push({ what: `${path} no longer exists`, next: reinstallHint })
+  if (schedule.system === 'cron' && !(await isCronDaemonRunning()))
     problems.push({
       what: 'no cron daemon is running on this host',
       next: suggest`start it:  sudo systemctl enable --now cron || sudo systemctl enable --now crond`,
     })
   const timer = `${getScheduleUnitName(facts.cluster)}.timer`
-  if (installed.system === 'systemd' && !(await isUnitActive(timer)))
+  if (schedule.system === 'systemd' && !(await isUnitActive(timer)))
     problems.push({ what: `${timer} is not active`, next: suggest`start it:  sudo systemctl enable --now ${timer}` })
-  const notStarted = gone.length > 0 ? undefined : await findWhyScheduledBackupCannotStart(installed, facts)
+  const notStarted = missingPaths.length > 0 ? undefined : await findWhyScheduledBackupCannotStart(schedule, facts)
   return notStarted ? [...problems, notStarted] : problems
 }
 
 /** Returns the setup problems. If there are none, a backup that did not start is reported as a problem by itself. */
 export async function findScheduleProblems(
-  installed: InstalledSchedule,
+  schedule: InstalledSchedule,
   now: Date,
 ): Promise<readonly ScheduleProblem[]> {
-  const problems = await findSetupProblems(installed)
-  const facts = getScheduleMetadata(installed)
+  const problems = await findSetupProblems(schedule)
+  const facts = getScheduleMetadata(schedule)
   // Skip the check if TZ is set: it hides the host's time zone, which the schedule follows.
   if (problems.length > 0 || !facts || process.env.TZ !== undefined) return problems
   const last = await readLastBackupRecord(
     getLastBackupRecordPath(getStateEnvironment(facts), facts.cluster),
     facts.id,
   ).catch(() => undefined)
-  const missed = last && findMissedScheduledBackup(last, { facts, since: await getLastWriteTime(installed) }, now)
-  return missed ? [missed] : []
+  const missedBackup = last && findMissedScheduledBackup(last, { facts, since: await getLastWriteTime(schedule) }, now)
+  return missedBackup ? [missedBackup] : []
 }
 
 const getStateEnvironment = ({ home }: ScheduleMetadata) => ({ XDG_STATE_HOME: join(home, '.local', 'state') })
@@ -206,10 +206,10 @@ function formatJitter({ system, jitter, id }: ScheduleMetadata): string {
 
 /** Formats a time like `Sat 2026-11-28 02:00`, in the time zone of this host. */
 function formatLocalTime(moment: Date): string {
-  const two = (value: number) => String(value).padStart(2, '0')
+  const padTwo = (value: number) => String(value).padStart(2, '0')
   const day = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat'][moment.getDay()]
-  const date = [moment.getFullYear(), two(moment.getMonth() + 1), two(moment.getDate())].join('-')
-  return `${day} ${date} ${two(moment.getHours())}:${two(moment.getMinutes())}`
+  const date = [moment.getFullYear(), padTwo(moment.getMonth() + 1), padTwo(moment.getDate())].join('-')
+  return `${day} ${date} ${padTwo(moment.getHours())}:${padTwo(moment.getMinutes())}`
 }
 
 const lastStateLabels: Readonly<Record<PreviousBackupState['is'], string>> = {
@@ -220,20 +220,20 @@ const lastStateLabels: Readonly<Record<PreviousBackupState['is'], string>> = {
   unknown: 'running or killed',
 }
 
-function formatLastBackup(last: ScheduleReport['last'], lastIs: ScheduleReport['lastIs'], now: Date): string {
-  if (!last) return 'no backup was started here yet'
-  if ('trouble' in last) return `? ${last.trouble}`
-  const began = `started ${formatAge(last.started, now)} ago`
-  if (!last.ended) return `${began}; ${lastStateLabels[lastIs ?? 'unknown']}`
-  const { code, exit, what } = last.ended
-  return code === 'DONE' ? `${began}: succeeded` : `${began}: ${code} (exit ${exit}): ${what}`
+function formatLastBackup(lastBackup: ScheduleReport['last'], lastIs: ScheduleReport['lastIs'], now: Date): string {
+  if (!lastBackup) return 'no backup was started here yet'
+  if ('trouble' in lastBackup) return `? ${lastBackup.trouble}`
+  const startedText = `started ${formatAge(lastBackup.started, now)} ago`
+  if (!lastBackup.ended) return `${startedText}; ${lastStateLabels[lastIs ?? 'unknown']}`
+  const { code, exit, what } = lastBackup.ended
+  return code === 'DONE' ? `${startedText}: succeeded` : `${startedText}: ${code} (exit ${exit}): ${what}`
 }
 
-function formatNewestBackup(newest: NewestBackupLookup, now: Date): string {
-  if ('unknown' in newest) return `? ${newest.unknown}`
-  return newest.good
-    ? `${newest.good.backup}, ${formatAge(newest.good.finished, now)} old`
-    : explainNoGoodBackup(newest)
+function formatNewestBackup(lookup: NewestBackupLookup, now: Date): string {
+  if ('unknown' in lookup) return `? ${lookup.unknown}`
+  return lookup.good
+    ? `${lookup.good.backup}, ${formatAge(lookup.good.finished, now)} old`
+    : explainNoGoodBackup(lookup)
 }
 
 /** Returns an error that lists the problems, or undefined if there are none. */

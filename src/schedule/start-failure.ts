@@ -13,14 +13,14 @@ import type { ScheduleProblem } from './schedule-health.ts'
 import { readUnitLastRun } from './systemctl.ts'
 
 export async function findWhyScheduledBackupCannotStart(
-  installed: InstalledSchedule,
+  schedule: InstalledSchedule,
   facts: ScheduleMetadata,
 ): Promise<ScheduleProblem | undefined> {
-  const [ofTrial, ofUnit] = await Promise.all([
-    tryStart(installed, facts),
-    installed.system === 'systemd' ? findUnitFailure(facts) : undefined,
+  const [trialProblem, unitProblem] = await Promise.all([
+    tryStart(schedule, facts),
+    schedule.system === 'systemd' ? findUnitFailure(facts) : undefined,
   ])
-  return ofTrial ?? ofUnit
+  return trialProblem ?? unitProblem
 }
 
 const trialTimeoutMs = 20_000
@@ -35,20 +35,20 @@ async function tryStart({ files }: InstalledSchedule, facts: ScheduleMetadata): 
   const { uid, username } = userInfo()
   if (environment.PATH === undefined || (uid !== 0 && username !== facts.user)) return undefined
   const account = await lookUpAccount(facts.user, {}).catch(() => undefined)
-  const again = suggest`install it again:  sudo dcosctl backup schedule --cron ${facts.cron}`
+  const reinstallHint = suggest`install it again:  sudo dcosctl backup schedule --cron ${facts.cron}`
   if (!account)
     return {
       what: `its user ${facts.user} no longer exists`,
-      next: changeSuggestedCommand(again, args => [...args, '--user', 'NAME']),
+      next: changeSuggestedCommand(reinstallHint, args => [...args, '--user', 'NAME']),
     }
   const words = ['backup', 'schedule', '--plan', '--cron', facts.cron, '--user', facts.user, '--config', facts.config]
   const shell = quoteShellCommand([facts.launcher, ...words])
-  const tried = await runShellAsAccount(account, shell, environment, trialTimeoutMs).catch(() => undefined)
+  const trial = await runShellAsAccount(account, shell, environment, trialTimeoutMs).catch(() => undefined)
   // Without setpriv, or on a busy host, the trial proves nothing.
-  if (!tried || tried.exit === 0 || tried.hasTimedOut || tried.said.startsWith('setpriv:')) return undefined
+  if (!trial || trial.exit === 0 || trial.hasTimedOut || trial.said.startsWith('setpriv:')) return undefined
   return {
-    what: `the scheduled backup can't start: ${extractFirstError(tried.said) ?? `exit ${tried.exit}`}`,
-    next: prefixSuggestion('fix that, or ', again),
+    what: `the scheduled backup can't start: ${extractFirstError(trial.said) ?? `exit ${trial.exit}`}`,
+    next: prefixSuggestion('fix that, or ', reinstallHint),
   }
 }
 
@@ -60,10 +60,10 @@ async function findUnitFailure({ cluster }: ScheduleMetadata): Promise<ScheduleP
   const last = await readUnitLastRun(unit)
   if (!last || last.result === 'success' || (last.result === 'exit-code' && recordedExits.includes(last.status)))
     return undefined
-  const how = last.result === 'exit-code' ? `exit ${last.status}` : last.result
+  const resultText = last.result === 'exit-code' ? `exit ${last.status}` : last.result
   const output = extractFirstError(await last.output())
   return {
-    what: `the last start of ${unit} failed (${how})${output === undefined ? '' : `: ${output}`}`,
+    what: `the last start of ${unit} failed (${resultText})${output === undefined ? '' : `: ${output}`}`,
     next: suggest`see why (sudo journalctl -u ${unit}), fix it, then:  sudo systemctl start ${unit}`,
   }
 }

@@ -18,9 +18,9 @@ function isLeftOutBy({ cron, system }: Timing): (moment: Date) => boolean {
 
 function listStarts(list: typeof getNextCronRuns, timing: Timing, count: number, from: Date): readonly Date[] {
   const isLeftOut = isLeftOutBy(timing)
-  const first = list({ text: timing.cron }, count, from)
-  const enough = first.some(isLeftOut) ? list({ text: timing.cron }, count + maxSkippedStarts, from) : first
-  return enough.filter(moment => !isLeftOut(moment)).slice(0, count)
+  const starts = list({ text: timing.cron }, count, from)
+  const candidates = starts.some(isLeftOut) ? list({ text: timing.cron }, count + maxSkippedStarts, from) : starts
+  return candidates.filter(moment => !isLeftOut(moment)).slice(0, count)
 }
 
 export const getNextStarts = (timing: Timing, count: number, after: Date): readonly Date[] =>
@@ -35,9 +35,9 @@ export function warnOfLeftOutStart(timing: Timing, now: Date): Suggestion | unde
   const { hours, minutes } = parseCron(timing.cron)
   if (timing.system === 'cron' || hours.values.length > 1) return undefined
   const inAYear = now.getTime() + 366 * 24 * 3600 * 1000
-  const daily = timing.cron.replace(/^\S+/, String(minutes.values[0]))
-  const lost = getNextCronRuns({ text: daily }, 366, now).find(isLeftOutBy(timing))
-  if (!lost || lost.getTime() > inAYear) return undefined
-  const day = lost.toLocaleDateString('sv')
+  const dailyCron = timing.cron.replace(/^\S+/, String(minutes.values[0]))
+  const skippedStart = getNextCronRuns({ text: dailyCron }, 366, now).find(isLeftOutBy(timing))
+  if (!skippedStart || skippedStart.getTime() > inAYear) return undefined
+  const day = skippedStart.toLocaleDateString('sv')
   return suggest`Warning: the clocks skip this time on ${day}, so systemd will take no backup\nthat night. Choose another hour, such as:  --cron '0 4 * * *'`
 }

@@ -36,8 +36,8 @@ interface UnitLastRun {
 
 /** Returns the result of the unit's last run, or undefined if systemd does not report one. */
 export async function readUnitLastRun(unit: string): Promise<UnitLastRun | undefined> {
-  const shown = await outputOf('systemctl show -p Result,ExecMainStatus,ExecMainPID', unit)
-  const value = (name: string) => new RegExp(`^${name}=(.+)$`, 'm').exec(shown)?.[1]
+  const properties = await outputOf('systemctl show -p Result,ExecMainStatus,ExecMainPID', unit)
+  const value = (name: string) => new RegExp(`^${name}=(.+)$`, 'm').exec(properties)?.[1]
   const result = value('Result')
   if (result === undefined) return undefined
   // Filter by pid, because the journal does not know the unit of a process that exits at once (systemd/systemd#2913).
@@ -45,9 +45,9 @@ export async function readUnitLastRun(unit: string): Promise<UnitLastRun | undef
   return { result, status: Number(value('ExecMainStatus')), output }
 }
 
-function outputOf(command: string, last: string): Promise<string> {
+function outputOf(command: string, lastArg: string): Promise<string> {
   const [program = '', ...args] = command.split(' ')
-  return promisify(execFile)(program, [...args, last], { timeout: 10_000 }).then(
+  return promisify(execFile)(program, [...args, lastArg], { timeout: 10_000 }).then(
     ({ stdout }) => stdout,
     () => '',
   )

@@ -27,12 +27,12 @@ export async function writeAndActivateSchedule(
   files: readonly ScheduleFile[],
   timer: SystemdTimer | undefined,
 ): Promise<void> {
-  const before = await Promise.all(files.map(async ({ path }) => ({ path, text: await readIfExists(path) })))
+  const previousFiles = await Promise.all(files.map(async ({ path }) => ({ path, text: await readIfExists(path) })))
   try {
     for (const { path, text } of files) await writeFileAtomically(path, text, 0o644)
     if (timer) await enableTimer(timer)
   } catch (error) {
-    throw withState(error, await restorePrevious(before, timer))
+    throw withState(error, await restorePrevious(previousFiles, timer))
   }
 }
 
@@ -54,16 +54,16 @@ interface RollbackResult {
 
 /** Puts the previous schedule back. Never throws: what could not be restored is part of the result. */
 async function restorePrevious(
-  before: readonly PreviousFile[],
+  previousFiles: readonly PreviousFile[],
   timer: SystemdTimer | undefined,
 ): Promise<RollbackResult> {
-  const isNew = before.every(({ text }) => text === undefined)
+  const isNew = previousFiles.every(({ text }) => text === undefined)
   // `disable` needs the unit file to remove its links, if there are any.
   if (isNew) await timer?.systemctl('disable', '--now', timer.unit).catch(() => undefined)
-  const troubles = (await Promise.all(before.map(restoreFile))).flatMap(problem => problem ?? [])
-  if (troubles.length > 0)
+  const problems = (await Promise.all(previousFiles.map(restoreFile))).flatMap(problem => problem ?? [])
+  if (problems.length > 0)
     return {
-      state: `The previous files could not be put back: ${troubles.join('; ')}.`,
+      state: `The previous files could not be put back: ${problems.join('; ')}.`,
       next: [suggest`fix that, then:  dcosctl backup schedule`],
     }
   if (isNew) {
@@ -96,6 +96,6 @@ async function restoreFile({ path, text }: PreviousFile): Promise<string | undef
 function withState(thrown: unknown, { state, next }: RollbackResult): Error {
   const error = toUserFacingError(thrown)
   if (!(error instanceof DcosctlError)) return error
-  const { code, message: what, next: first } = error
-  return new DcosctlError(code, { what, state, next: [...first, ...next], cause: error })
+  const { code, message: what, next: suggestions } = error
+  return new DcosctlError(code, { what, state, next: [...suggestions, ...next], cause: error })
 }

@@ -69,15 +69,15 @@ export function assessBackup<E extends ManifestWithIntegrityInfo>(
   const { manifest, signed, verification, written, dating = dateBackupByName(manifest.backup) } = evidence
   const { running = [], taken = getBackupDcosVersions(manifest) } = versions
   const lost = lostObjects(evidence)
-  const failed = verification?.failed ? parseFailedObjectNames(verification.failed.why, manifest) : []
-  const damaged = [...new Set([...lost.map(({ object }) => object), ...failed])]
-  const restorable = (what: RestoreKind): RestoreVerdict => {
-    const needed = getObjectsForRestore(manifest, what).map(({ name }) => name)
-    const unusable = needed.filter(name => damaged.includes(name))
-    if (unusable.length > 0) return { can: 'no', why: `is damaged in ${formatShortList(unusable)}` }
-    if (needed.length > 0 && signed.by === 'bad-signature')
+  const failedNames = verification?.failed ? parseFailedObjectNames(verification.failed.why, manifest) : []
+  const damaged = [...new Set([...lost.map(({ object }) => object), ...failedNames])]
+  const getVerdict = (kind: RestoreKind): RestoreVerdict => {
+    const neededNames = getObjectsForRestore(manifest, kind).map(({ name }) => name)
+    const unusableNames = neededNames.filter(name => damaged.includes(name))
+    if (unusableNames.length > 0) return { can: 'no', why: `is damaged in ${formatShortList(unusableNames)}` }
+    if (neededNames.length > 0 && signed.by === 'bad-signature')
       return { can: 'no', why: `is ${formatSignatureStatus(signed)}` }
-    return checkRestorableIfIntact(manifest, what, running, taken)
+    return checkRestorableIfIntact(manifest, kind, running, taken)
   }
   return {
     ...evidence,
@@ -86,19 +86,19 @@ export function assessBackup<E extends ManifestWithIntegrityInfo>(
     lost,
     damaged,
     gaps: getComponentsThatFailedToCopy(manifest),
-    restores: getRestoreKindsForBackup(manifest).map(what => ({ what, ...restorable(what) })),
+    restores: getRestoreKindsForBackup(manifest).map(what => ({ what, ...getVerdict(what) })),
     finished: evidence.dating?.misdated && written ? written.toISOString() : manifest.finished,
   }
 }
 
 export const getRestoreVerdict = (
   { restores }: Pick<BackupAssessment, 'restores'>,
-  what: RestoreKind,
-): RestoreVerdict => restores.find(restore => restore.what === what) ?? { can: 'absent' }
+  kind: RestoreKind,
+): RestoreVerdict => restores.find(restore => restore.what === kind) ?? { can: 'absent' }
 
 /** True if the backup can restore this, or if that depends on versions that are not known. */
-export const mayBeRestorable = (assessment: Pick<BackupAssessment, 'restores'>, what: RestoreKind): boolean =>
-  ['yes', 'depends'].includes(getRestoreVerdict(assessment, what).can)
+export const mayBeRestorable = (assessment: Pick<BackupAssessment, 'restores'>, kind: RestoreKind): boolean =>
+  ['yes', 'depends'].includes(getRestoreVerdict(assessment, kind).can)
 
 /**
  * True if the backup is not good but restores like a good one, for example if its name is wrong or only SHA256SUMS is
@@ -121,11 +121,11 @@ function lostObjects({ manifest, sizes }: ManifestWithIntegrityInfo): readonly D
   })
 }
 
-function findProblem(evidence: ManifestWithIntegrityInfo, lost: readonly DamagedObject[]): BackupProblem | undefined {
+function findProblem(evidence: ManifestWithIntegrityInfo, losses: readonly DamagedObject[]): BackupProblem | undefined {
   const { manifest, signed, verification, written, dating } = evidence
   if (signed.by === 'bad-signature')
     return { kind: 'damaged', brief: 'badly signed', why: formatSignatureStatus(signed) }
-  if (lost.length > 0) return createDamageProblem(formatShortList(lost.map(formatDamagedObject)))
+  if (losses.length > 0) return createDamageProblem(formatShortList(losses.map(formatDamagedObject)))
   if (verification?.failed) {
     const { at, level, why } = verification.failed
     return createDamageProblem(`verifying it failed at ${at} (${level}): ${why}`)

@@ -21,14 +21,18 @@ export async function hashStoredManifestFile(
 
 /**
  * Deletes a backup's folder. The manifest goes first: without it, what is left no longer counts as a backup.
- * @param also keys outside the folder, removed right after the manifest
+ * @param extraKeys keys outside the folder, removed right after the manifest
  */
-export async function deleteBackupFolder(store: Store, folder: string, also: readonly string[] = []): Promise<void> {
+export async function deleteBackupFolder(
+  store: Store,
+  folder: string,
+  extraKeys: readonly string[] = [],
+): Promise<void> {
   if (!/^[^/]+\/[^/]+\/$/.test(folder)) throw new Error(`${folder} is not the folder of one backup`)
   await store.delete([folder + manifestFileName])
-  if (also.length > 0) await store.delete(also)
-  const listed = await Array.fromAsync(store.list(folder))
-  await store.delete(listed.map(({ key }) => key))
+  if (extraKeys.length > 0) await store.delete(extraKeys)
+  const objects = await Array.fromAsync(store.list(folder))
+  await store.delete(objects.map(({ key }) => key))
   for await (const { discard } of store.unfinished(folder)) await discard()
 }
 
@@ -43,10 +47,10 @@ export async function deleteIncompleteBackup(store: Store, folder: string): Prom
  * @throws StoreError if there is a manifest in this folder
  */
 export async function assertFolderHasNoManifest(store: Store, folder: string): Promise<void> {
-  const there = store.get(folder + manifestFileName, { from: 0, to: 1 })
+  const manifestRead = store.get(folder + manifestFileName, { from: 0, to: 1 })
   if (
     (await ignoreMissing(
-      there.then(body => Array.fromAsync(body)),
+      manifestRead.then(body => Array.fromAsync(body)),
       isObjectNotFoundError,
     )) === undefined
   )
@@ -67,9 +71,9 @@ export async function findObjectLockReason(store: Store, keys: readonly string[]
  * Describes the legal hold or the latest Object Lock date, or returns undefined if there is none. Locks that we are not
  * allowed to see are ignored: in such a bucket, deleting only hides a version.
  */
-export function describeObjectLocks(all: readonly ObjectLockStatus[]): string | undefined {
-  if (all.includes('held')) return 'kept by a legal hold'
-  const dates = all.flatMap(kept => (kept instanceof Date ? kept.getTime() : []))
+export function describeObjectLocks(locks: readonly ObjectLockStatus[]): string | undefined {
+  if (locks.includes('held')) return 'kept by a legal hold'
+  const dates = locks.flatMap(lock => (lock instanceof Date ? lock.getTime() : []))
   return dates.length === 0 ? undefined : `kept until ${new Date(Math.max(...dates)).toISOString()} by Object Lock`
 }
 

@@ -38,10 +38,10 @@ export type BackupMetadata = Pick<Manifest, 'dcosctl' | 'started' | 'finished' |
 
 export interface BackupWriter {
   /**
-   * Compresses and streams an object into the backup. If `plain` throws, no object is stored.
-   * @param content called after `plain` has ended; returns the facts that were decoded from it
+   * Compresses and streams an object into the backup. If `plaintext` throws, no object is stored.
+   * @param content called after `plaintext` has ended; returns the facts that were decoded from it
    */
-  object(name: string, plain: AsyncIterable<Uint8Array>, content: () => ObjectContent): Promise<BackupObject>
+  object(name: string, plaintext: AsyncIterable<Uint8Array>, content: () => ObjectContent): Promise<BackupObject>
   /** Writes the manifest. When it returns, the backup is complete and final. */
   commit(circumstances: BackupMetadata): Promise<Manifest>
   /** Removes this backup's folder. Refuses if the backup was finished. */
@@ -59,24 +59,28 @@ export function createBackupWriter({
   const folder = getBackupFolder(cluster, backup)
   if (!isBackupId(backup)) throw new OperationError(`${backup} is not the id of a backup`)
   const objects = new Map<string, BackupObject>()
-  let committed = false
+  let isCommitted = false
   let ourManifest: Buffer | undefined // Set as soon as we attempt to write the manifest.
-  let unused: Promise<void> | undefined
+  let unusedCheck: Promise<void> | undefined
 
-  const readAgain = async (name: string, wanted: { readonly bytes: number; readonly sha256: string }) => {
+  const readAgain = async (name: string, expected: { readonly bytes: number; readonly sha256: string }) => {
     const { bytes, sha256 } = await measureStream(await store.get(folder + name))
-    if (bytes === wanted.bytes && sha256 === wanted.sha256) return
-    const saw = `${bytes} bytes with SHA-256 ${sha256}, not the ${wanted.bytes} bytes with ${wanted.sha256} sent`
-    throw new StoreError('damaged', store.where, `${folder}${name} does not read back as it was written: ${saw}`)
+    if (bytes === expected.bytes && sha256 === expected.sha256) return
+    const mismatchText = `${bytes} bytes with SHA-256 ${sha256}, not the ${expected.bytes} bytes with ${expected.sha256} sent`
+    throw new StoreError(
+      'damaged',
+      store.where,
+      `${folder}${name} does not read back as it was written: ${mismatchText}`,
+    )
   }
 
   return {
-    async object(name, plain, content) {
+    async object(name, plaintext, content) {
       const finalName = storedObjectNameSchema.parse(`${name}.zst${encryption === 'none' ? '' : '.age'}`)
-      if (committed || objects.has(finalName)) throw new OperationError(`${finalName} is in the backup already`)
-      unused ??= assertFolderHasNoManifest(store, folder)
-      await unused
-      const { stream, soFar } = createMeasuredStream(plain)
+      if (isCommitted || objects.has(finalName)) throw new OperationError(`${finalName} is in the backup already`)
+      unusedCheck ??= assertFolderHasNoManifest(store, folder)
+      await unusedCheck
+      const { stream, soFar } = createMeasuredStream(plaintext)
       const squeezed = compressStream(stream)
       const { bytes, sha256 } = await store.put(
         folder + finalName,
@@ -91,8 +95,8 @@ export function createBackupWriter({
     },
 
     async commit(circumstances) {
-      const all = [...objects.values()].sort((a, b) => (a.name < b.name ? -1 : 1))
-      const sums = Buffer.from(formatChecksumsFile(all))
+      const sortedObjects = [...objects.values()].sort((a, b) => (a.name < b.name ? -1 : 1))
+      const sums = Buffer.from(formatChecksumsFile(sortedObjects))
       const { dcosctl, started, finished, host, way, absent } = circumstances
       const manifest: Manifest = {
         format: 'dcosctl-backup',
@@ -106,7 +110,7 @@ export function createBackupWriter({
         way,
         encryption: encryption === 'none' ? 'none' : 'age',
         levels: { decoded: true, stored: readBack },
-        objects: all,
+        objects: sortedObjects,
         absent: [...absent],
         sums: sha256Hex(sums),
       }
@@ -117,12 +121,12 @@ export function createBackupWriter({
       if (signedBy !== 'nobody')
         await readAgainAfterPut(signatureFileName, Buffer.from(createBackupSignature(bytes, signedBy)))
       await createManifest(bytes)
-      committed = true
+      isCommitted = true
       return manifest
     },
 
     async discard() {
-      if (committed) throw new OperationError(`${folder} is a finished backup and is not discarded`)
+      if (isCommitted) throw new OperationError(`${folder} is a finished backup and is not discarded`)
       // Despite an error the manifest may have been written. Never remove somebody else's.
       if (!ourManifest || !(await manifestThere(folder + manifestFileName, ourManifest.length))?.equals(ourManifest)) {
         await assertFolderHasNoManifest(store, folder)
@@ -132,8 +136,8 @@ export function createBackupWriter({
   }
 
   async function readAgainAfterPut(name: string, bytes: Buffer) {
-    const stored = await store.put(folder + name, bytesToStream(bytes))
-    if (readBack) await readAgain(name, stored)
+    const putResult = await store.put(folder + name, bytesToStream(bytes))
+    if (readBack) await readAgain(name, putResult)
   }
 
   /**
@@ -149,15 +153,15 @@ export function createBackupWriter({
     } catch (error) {
       failure = error
     }
-    const existing = await manifestThere(key, bytes.length)
-    if (existing?.equals(bytes)) return
+    const storedManifest = await manifestThere(key, bytes.length)
+    if (storedManifest?.equals(bytes)) return
     throw failure ?? new StoreError('damaged', store.where, `${key} does not read back as it was written`)
   }
 
   function manifestThere(key: string, length: number): Promise<Buffer | undefined> {
     const bytes = store.get(key, { from: 0, to: length + 1 })
     return ignoreMissing(
-      bytes.then(existing => readStreamToBuffer(existing, length + 1)),
+      bytes.then(body => readStreamToBuffer(body, length + 1)),
       isObjectNotFoundError,
     )
   }

@@ -32,20 +32,20 @@ export async function* splitIntoChunks(
   memory: () => Buffer = () => Buffer.allocUnsafeSlow(size),
 ): AsyncGenerator<Buffer, undefined> {
   let piece = memory()
-  let filled = 0
+  let filledBytes = 0
   for await (const chunk of source) {
-    for (let at = 0; at < chunk.byteLength; ) {
-      const taken = chunk.subarray(at, at + size - filled)
-      piece.set(taken, filled)
-      filled += taken.byteLength
-      at += taken.byteLength
-      if (filled < size) continue
+    for (let offset = 0; offset < chunk.byteLength; ) {
+      const slice = chunk.subarray(offset, offset + size - filledBytes)
+      piece.set(slice, filledBytes)
+      filledBytes += slice.byteLength
+      offset += slice.byteLength
+      if (filledBytes < size) continue
       yield piece
       piece = memory()
-      filled = 0
+      filledBytes = 0
     }
   }
-  if (filled > 0) yield piece.subarray(0, filled)
+  if (filledBytes > 0) yield piece.subarray(0, filledBytes)
   return undefined
 }
 
@@ -70,14 +70,14 @@ export async function measureStream(source: AsyncIterable<Uint8Array>): Promise<
   return soFar()
 }
 
-/** Reads a small stream. @throws RangeError beyond `atMost` bytes, to protect our memory */
-export async function readStreamToBuffer(source: AsyncIterable<unknown>, atMost: number): Promise<Buffer> {
+/** Reads a small stream. @throws RangeError beyond `maxBytes` bytes, to protect our memory */
+export async function readStreamToBuffer(source: AsyncIterable<unknown>, maxBytes: number): Promise<Buffer> {
   const chunks: Uint8Array[] = []
   let bytes = 0
   for await (const chunk of source) {
     if (!(chunk instanceof Uint8Array)) throw new TypeError('a stream of bytes gave something else')
     bytes += chunk.byteLength
-    if (bytes > atMost) throw new RangeError(`longer than the ${atMost} bytes expected at most`)
+    if (bytes > maxBytes) throw new RangeError(`longer than the ${maxBytes} bytes expected at most`)
     chunks.push(chunk)
   }
   return Buffer.concat(chunks)

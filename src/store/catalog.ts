@@ -96,32 +96,32 @@ export async function openCatalog(
 ): Promise<BackupCatalog> {
   const { trusted, now = new Date(), known = createBackupMetadataCache() } = options
   const folders = await listBackupFolders(store, cluster.name)
-  const finished = folders.filter(isFinishedBackupFolder)
+  const finishedFolders = folders.filter(isFinishedBackupFolder)
   const leftovers = folders
     .filter(folder => !isFinishedBackupFolder(folder))
     .map(({ backup, lastWrite, bytes }) => ({ backup, lastWrite, bytes }))
-  const witnesses = pairMisdatedBackupsWithReferences(finished, now)
-  const inFuture = findFutureDatedBackups(finished, now)
-  const fitting = smallestFirst(finished)
-  const reads = new Map<string, Promise<Read>>()
+  const witnesses = pairMisdatedBackupsWithReferences(finishedFolders, now)
+  const futureIds = findFutureDatedBackups(finishedFolders, now)
+  const fitting = smallestFirst(finishedFolders)
+  const readCache = new Map<string, Promise<Read>>()
 
   function read(folder: FinishedBackupFolder): Promise<Read> {
     const tooLarge = { is: 'damaged', why: 'its manifest is too large to be read beside the others' } as const
     const reading =
-      reads.get(folder.backup) ??
+      readCache.get(folder.backup) ??
       (fitting.has(folder.backup) ? readEvidence(store, cluster, folder, trusted, known) : Promise.resolve(tooLarge))
-    reads.set(folder.backup, reading)
+    readCache.set(folder.backup, reading)
     return reading
   }
 
   async function entryOf(folder: FinishedBackupFolder): Promise<CatalogEntry> {
-    const other = witnesses.get(folder.backup)
-    const [own, witness] = await Promise.all([read(folder), other && read(other)])
-    if (own.is !== 'whole') return { ...own, ...dateBackupByName(folder.backup) }
+    const witnessFolder = witnesses.get(folder.backup)
+    const [evidence, witness] = await Promise.all([read(folder), witnessFolder && read(witnessFolder)])
+    if (evidence.is !== 'whole') return { ...evidence, ...dateBackupByName(folder.backup) }
     const isCredible = witness?.is === 'whole' && witness.signed.by === 'trusted'
     return assessBackup({
-      ...own,
-      dating: determineBackupDate(own, isCredible ? witness : undefined, inFuture.has(own.backup)),
+      ...evidence,
+      dating: determineBackupDate(evidence, isCredible ? witness : undefined, futureIds.has(evidence.backup)),
     })
   }
 
@@ -129,35 +129,37 @@ export async function openCatalog(
     leftovers,
 
     async get(backup) {
-      const folder = finished.find(one => one.backup === backup)
+      const folder = finishedFolders.find(candidate => candidate.backup === backup)
       return folder && entryOf(folder)
     },
 
     async *newestFirst() {
-      const unread = finished
+      const unread = finishedFolders
         .map(folder => ({ folder, ...getLatestPossibleBackupDate(folder, witnesses.get(folder.backup)) }))
         .sort(compareBackupsOldestFirst)
-      const waiting: CatalogEntry[] = []
-      while (unread.length + waiting.length > 0) {
-        const newest = waiting.sort(compareBackupsOldestFirst).at(-1)
-        const rivals = newest ? unread.filter(one => compareBackupsOldestFirst(one, newest) > 0).length : 1
-        if (rivals === 0) yield* waiting.splice(-1).filter(entry => entry.is !== 'foreign')
+      const pendingEntries: CatalogEntry[] = []
+      while (unread.length + pendingEntries.length > 0) {
+        const newestEntry = pendingEntries.sort(compareBackupsOldestFirst).at(-1)
+        const rivals = newestEntry ? unread.filter(item => compareBackupsOldestFirst(item, newestEntry) > 0).length : 1
+        if (rivals === 0) yield* pendingEntries.splice(-1).filter(entry => entry.is !== 'foreign')
         else
-          waiting.push(
-            ...(await mapParallel(unread.splice(-rivals), maxConcurrentStoreRequests, one => entryOf(one.folder))),
+          pendingEntries.push(
+            ...(await mapParallel(unread.splice(-rivals), maxConcurrentStoreRequests, item => entryOf(item.folder))),
           )
       }
     },
 
     async all() {
-      const entries = (await mapParallel(finished, maxConcurrentStoreRequests, entryOf)).toSorted(
+      const entries = (await mapParallel(finishedFolders, maxConcurrentStoreRequests, entryOf)).toSorted(
         compareBackupsOldestFirst,
       )
       return {
         assessed: entries.filter(entry => entry.is === 'whole'),
         archived: entries.flatMap(entry => (entry.is === 'archived' ? { backup: entry.backup } : [])),
         damaged: entries.flatMap(entry => (entry.is === 'damaged' ? { backup: entry.backup, why: entry.why } : [])),
-        foreign: entries.flatMap(one => (one.is === 'foreign' ? { backup: one.backup, clusterId: one.clusterId } : [])),
+        foreign: entries.flatMap(entry =>
+          entry.is === 'foreign' ? { backup: entry.backup, clusterId: entry.clusterId } : [],
+        ),
         leftovers,
       }
     },
@@ -167,23 +169,23 @@ export async function openCatalog(
 /** Returns the newest backup, whether good or not. @throws StoreError */
 export async function findNewestCatalogEntry(
   catalog: BackupCatalog,
-  except?: string,
+  excludedId?: string,
 ): Promise<CatalogEntryOfThisCluster | undefined> {
-  for await (const entry of catalog.newestFirst()) if (entry.backup !== except) return entry
+  for await (const entry of catalog.newestFirst()) if (entry.backup !== excludedId) return entry
   return undefined
 }
 
 /** Selects the manifests that fit into memory, smallest first, so that huge ones can't crowd out the real ones. */
 function smallestFirst(folders: readonly BackupFolder[]): ReadonlySet<string> {
   const bytesOf = ({ sizes }: BackupFolder) => sizes.get(manifestFileName) ?? 0
-  const fitting = new Set<string>()
-  let left = maxManifestBytesInAll
+  const idsInBudget = new Set<string>()
+  let bytesLeft = maxManifestBytesInAll
   for (const folder of folders.toSorted((a, b) => bytesOf(a) - bytesOf(b))) {
-    left -= bytesOf(folder)
-    if (left < 0) break
-    fitting.add(folder.backup)
+    bytesLeft -= bytesOf(folder)
+    if (bytesLeft < 0) break
+    idsInBudget.add(folder.backup)
   }
-  return fitting
+  return idsInBudget
 }
 
 type Read = ({ readonly is: 'whole' } & StoredEvidence) | Unreadable
@@ -193,28 +195,28 @@ async function readEvidence(
   store: Store,
   cluster: ClusterNameAndId,
   folder: FinishedBackupFolder,
-  trusted: readonly TrustedSigner[],
-  known: BackupMetadataCache,
+  signers: readonly TrustedSigner[],
+  cache: BackupMetadataCache,
 ): Promise<Read> {
   const { backup, written, sizes, hasArchivedObjects } = folder
   try {
-    const before = known.manifests.get(backup)
-    const result = before ? { manifest: before } : await readManifest(store, cluster.name, backup)
+    const cachedManifest = cache.manifests.get(backup)
+    const result = cachedManifest ? { manifest: cachedManifest } : await readManifest(store, cluster.name, backup)
     if (!('manifest' in result)) return { is: 'damaged', why: result.problem }
     const { manifest } = result
-    known.manifests.set(backup, manifest)
+    cache.manifests.set(backup, manifest)
     if (manifest.cluster.id !== cluster.id) return { is: 'foreign', clusterId: manifest.cluster.id }
     const [signed, verified, restored] = await Promise.all([
       sizes.has(signatureFileName)
-        ? (known.signed.get(backup) ?? checkBackupSignature(store, cluster.name, manifest, trusted))
+        ? (cache.signed.get(backup) ?? checkBackupSignature(store, cluster.name, manifest, signers))
         : ({ by: 'nobody' } as const),
-      folder.hasRecord ? readVerificationRecord(store, cluster, backup, trusted) : undefined,
+      folder.hasRecord ? readVerificationRecord(store, cluster, backup, signers) : undefined,
       folder.restored && readLastRestoreTime(store, cluster.name, backup, folder.restored),
     ])
-    if (signed.by === 'trusted') known.signed.set(backup, signed)
+    if (signed.by === 'trusted') cache.signed.set(backup, signed)
     const verification = verified?.signed.by === 'trusted' ? verified : undefined
-    const listed = { backup, written, sizes, hasArchivedObjects }
-    return { is: 'whole', ...listed, manifest, signed, verified, verification, restored }
+    const listing = { backup, written, sizes, hasArchivedObjects }
+    return { is: 'whole', ...listing, manifest, signed, verified, verification, restored }
   } catch (error) {
     if (isObjectArchivedError(error)) return { is: 'archived' }
     throw error

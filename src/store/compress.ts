@@ -24,18 +24,18 @@ const params = {
 }
 
 /** Compresses a stream. Every frame has a checksum of its content. */
-export function compressStream(plain: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
+export function compressStream(source: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
   const stage = createZstdCompress({ chunkSize: compressionChunkBytes, params })
-  return through(stage, () => feed(plain, stage))
+  return through(stage, () => feed(source, stage))
 }
 
 /**
  * Decompresses a zstd stream.
  * @throws while it is read, if the stream is damaged or truncated
  */
-export function decompressStream(stored: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
+export function decompressStream(source: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
   const stage = createZstdDecompress({ chunkSize: 128 * 1024 })
-  return through(stage, () => pipeline(Readable.from(stored, { objectMode: true, highWaterMark: 4 }), stage))
+  return through(stage, () => pipeline(Readable.from(source, { objectMode: true, highWaterMark: 4 }), stage))
 }
 
 /** Yields the stage's output, and propagates backpressure and errors from either end. */
@@ -60,19 +60,19 @@ async function* through(stage: Transform, begin: () => Promise<void>): AsyncGene
  * Feeds the compressor in fixed-size chunks. It alternates between two buffers, because new ones would keep the garbage
  * collector busy.
  */
-async function feed(plain: AsyncIterable<Uint8Array>, into: Transform): Promise<void> {
+async function feed(source: AsyncIterable<Uint8Array>, sink: Transform): Promise<void> {
   let [next, other] = [Buffer.allocUnsafeSlow(compressionChunkBytes), Buffer.allocUnsafeSlow(compressionChunkBytes)]
-  const inTurn = () => {
+  const swapBuffers = () => {
     ;[next, other] = [other, next]
     return other
   }
-  let compressed = Promise.resolve(true)
-  for await (const piece of splitIntoChunks(whileOpen(plain, into), compressionChunkBytes, inTurn)) {
-    if (!(await compressed)) throw endedBefore()
-    compressed = writeAndWait(into, piece)
+  let pendingWrite = Promise.resolve(true)
+  for await (const piece of splitIntoChunks(whileOpen(source, sink), compressionChunkBytes, swapBuffers)) {
+    if (!(await pendingWrite)) throw endedBefore()
+    pendingWrite = writeAndWait(sink, piece)
   }
-  if (!(await compressed)) throw endedBefore()
-  into.end()
+  if (!(await pendingWrite)) throw endedBefore()
+  sink.end()
 }
 
 /**

@@ -33,9 +33,9 @@ export async function copyBackup({ from, to, cluster, trusted }: CopyBackupOptio
     await from.get(folder + signatureFileName, { from: 0, to: maxSignatureBytes }),
     maxSignatureBytes,
   )
-  const signed = checkSignature(serializeManifest(manifest), signature.toString('latin1'), trusted)
-  if (signed.by !== 'trusted')
-    throw new StoreError('damaged', from.where, `${manifest.backup} is ${formatSignatureStatus(signed)}`)
+  const signatureCheck = checkSignature(serializeManifest(manifest), signature.toString('latin1'), trusted)
+  if (signatureCheck.by !== 'trusted')
+    throw new StoreError('damaged', from.where, `${manifest.backup} is ${formatSignatureStatus(signatureCheck)}`)
 
   const write = async (name: string, body: AsyncIterable<Uint8Array>) => {
     const sent = await to.put(folder + name, body)
@@ -53,17 +53,17 @@ export async function copyBackup({ from, to, cluster, trusted }: CopyBackupOptio
  * Streams an object, and throws before the end if its digest differs from the manifest's, so that a damaged object is
  * never stored.
  */
-async function* readVerifiedObject(store: Store, key: string, wanted: SizeAndDigest): AsyncGenerator<Uint8Array> {
-  const { stream, soFar } = createMeasuredStream(await store.get(key, { from: 0, to: wanted.bytes + 1 }))
+async function* readVerifiedObject(store: Store, key: string, expected: SizeAndDigest): AsyncGenerator<Uint8Array> {
+  const { stream, soFar } = createMeasuredStream(await store.get(key, { from: 0, to: expected.bytes + 1 }))
   yield* stream
-  if (soFar().sha256 !== wanted.sha256) throw new StoreError('damaged', store.where, `${key} is damaged`)
+  if (soFar().sha256 !== expected.sha256) throw new StoreError('damaged', store.where, `${key} is damaged`)
 }
 
 /** True if the store already has this manifest. @throws StoreError if it has a different or damaged one */
 async function hasManifest(store: Store, cluster: ClusterNameAndId, manifest: Manifest): Promise<boolean> {
-  const existing = await readManifest(store, cluster.name, manifest.backup)
-  if ('manifest' in existing && manifestDigest(existing.manifest) === manifestDigest(manifest)) return true
-  if ('missing' in existing && existing.missing) return false
+  const readResult = await readManifest(store, cluster.name, manifest.backup)
+  if ('manifest' in readResult && manifestDigest(readResult.manifest) === manifestDigest(manifest)) return true
+  if ('missing' in readResult && readResult.missing) return false
   throw new StoreError('damaged', store.where, `${manifest.backup} has another manifest there, or a damaged one`)
 }
 

@@ -28,9 +28,9 @@ export type HungMountGuard = <T>(call: () => Promise<T>) => Promise<T>
 const guards = new Map<string, HungMountGuard>()
 
 /** Returns the guard for a path. Guards are shared, because a backup opens its store several times. */
-export function getHungMountGuard(where: string): HungMountGuard {
-  const guard = guards.get(where) ?? createHungMountGuard(where)
-  guards.set(where, guard)
+export function getHungMountGuard(location: string): HungMountGuard {
+  const guard = guards.get(location) ?? createHungMountGuard(location)
+  guards.set(location, guard)
   return guard
 }
 
@@ -38,25 +38,25 @@ export function getHungMountGuard(where: string): HungMountGuard {
  * Creates a guard that fails all calls once none has returned for too long, until one does return. Calls must not be
  * nested.
  */
-export function createHungMountGuard(where: string, everyMs = tickMs): HungMountGuard {
-  const waiting: (() => void)[] = []
-  const unanswered = new Set<() => void>()
-  let running = 0
+export function createHungMountGuard(location: string, everyMs = tickMs): HungMountGuard {
+  const queue: (() => void)[] = []
+  const pendingCalls = new Set<() => void>()
+  let runningCount = 0
   let silentTicks = 0
   let timer: NodeJS.Timeout | undefined
 
-  const silent = () =>
-    new StoreError('unreachable', where, `the file system has not answered for ${maxSilentTicks} s`, {
+  const timeoutError = () =>
+    new StoreError('unreachable', location, `the file system has not answered for ${maxSilentTicks} s`, {
       remedy: suggest`see what is mounted there, and repair its server or disk:  findmnt`,
     })
   const tick = () => {
-    if (running === 0) {
+    if (runningCount === 0) {
       clearInterval(timer)
       timer = undefined
     } else if (++silentTicks === maxSilentTicks) {
-      waiting.length = 0
-      for (const giveUp of unanswered) giveUp()
-      unanswered.clear()
+      queue.length = 0
+      for (const giveUp of pendingCalls) giveUp()
+      pendingCalls.clear()
     }
   }
 
@@ -64,26 +64,26 @@ export function createHungMountGuard(where: string, everyMs = tickMs): HungMount
     new Promise<T>((resolve, reject) => {
       const giveUp = () => {
         abandoned.push(call)
-        reject(silent())
+        reject(timeoutError())
       }
       if (silentTicks >= maxSilentTicks) return giveUp()
       const start = async () => {
-        running += 1
+        runningCount += 1
         timer ??= setInterval(tick, everyMs).unref()
         try {
           const result = await trackPendingStoreCall('file', call)
-          if (!unanswered.has(giveUp)) abandoned.push(result)
+          if (!pendingCalls.has(giveUp)) abandoned.push(result)
           resolve(result)
         } catch (error) {
           reject(error)
         }
-        unanswered.delete(giveUp)
-        running -= 1
+        pendingCalls.delete(giveUp)
+        runningCount -= 1
         silentTicks = 0
-        waiting.shift()?.()
+        queue.shift()?.()
       }
-      unanswered.add(giveUp)
-      if (running < maxConcurrentCalls) void start()
-      else waiting.push(start)
+      pendingCalls.add(giveUp)
+      if (runningCount < maxConcurrentCalls) void start()
+      else queue.push(start)
     })
 }

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { ignoreMissing } from '../base/errors.ts'
 import type { ListedObject } from './store.ts'
 
-type ErrorWrapper = <T>(what: string, work: () => Promise<T>) => Promise<T>
+type ErrorWrapper = <T>(message: string, work: () => Promise<T>) => Promise<T>
 
 /** Yields all files whose key begins with `prefix`, including unfinished ones. Ignores symbolic links. */
 export async function* walkStoreDirectory(

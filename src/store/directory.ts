@@ -39,11 +39,11 @@ export function createDirectoryStore(
     assertValidStoreKey(where, key)
     return join(where, key)
   }
-  const withStoreErrors = async <T>(what: string, work: () => Promise<T>, isReadingObject = false): Promise<T> => {
+  const withStoreErrors = async <T>(message: string, work: () => Promise<T>, isReadingObject = false): Promise<T> => {
     try {
       return await guard(work)
     } catch (error) {
-      throw directoryStoreError(where, what, error, isReadingObject)
+      throw directoryStoreError(where, message, error, isReadingObject)
     }
   }
   async function* files(prefix: string) {
@@ -56,19 +56,19 @@ export function createDirectoryStore(
     async put(key, body) {
       const path = pathOf(key)
       await withStoreErrors(`can't write ${key}`, mustExist)
-      const unfinished = await withStoreErrors(`can't write ${key}`, () => openUnfinished(where, path))
+      const temp = await withStoreErrors(`can't write ${key}`, () => openUnfinished(where, path))
       try {
-        const stored = await write(unfinished.file, body, work => withStoreErrors(`can't write ${key}`, work))
+        const writeResult = await write(temp.file, body, work => withStoreErrors(`can't write ${key}`, work))
         await withStoreErrors(`can't finish ${key}`, async () => {
-          await rename(unfinished.path, path)
+          await rename(temp.path, path)
           await fsyncFolder(dirname(path))
         })
-        return stored
+        return writeResult
       } catch (error) {
-        await withStoreErrors(`can't write ${key}`, () => rm(unfinished.path, { force: true }))
+        await withStoreErrors(`can't write ${key}`, () => rm(temp.path, { force: true }))
         throw error
       } finally {
-        await withStoreErrors(`can't finish ${key}`, () => unfinished.file.close())
+        await withStoreErrors(`can't finish ${key}`, () => temp.file.close())
       }
     },
     async get(key, range) {
@@ -90,14 +90,14 @@ export function createDirectoryStore(
     async createExclusive(key, bytes) {
       const path = pathOf(key)
       await withStoreErrors(`can't create ${key}`, mustExist)
-      const unfinished = await withStoreErrors(`can't create ${key}`, () => openUnfinished(where, path))
+      const temp = await withStoreErrors(`can't create ${key}`, () => openUnfinished(where, path))
       try {
-        await write(unfinished.file, bytesToStream(bytes), work => withStoreErrors(`can't create ${key}`, work))
-        return await withStoreErrors(`can't create ${key}`, () => claimName(unfinished.path, path))
+        await write(temp.file, bytesToStream(bytes), work => withStoreErrors(`can't create ${key}`, work))
+        return await withStoreErrors(`can't create ${key}`, () => claimName(temp.path, path))
       } finally {
         await withStoreErrors(`can't create ${key}`, async () => {
-          await unfinished.file.close()
-          await rm(unfinished.path, { force: true })
+          await temp.file.close()
+          await rm(temp.path, { force: true })
         })
       }
     },
@@ -114,10 +114,10 @@ export function createDirectoryStore(
       const key = `dcosctl-check-${randomBytes(6).toString('hex')}`
       const probe = randomBytes(32)
       try {
-        const first = await store.createExclusive(key, probe)
-        const second = await store.createExclusive(key, probe)
-        const back = await readStreamToBuffer(await store.get(key), probe.length + 1)
-        if (first !== 'created' || second !== 'exists' || !back.equals(probe)) {
+        const firstResult = await store.createExclusive(key, probe)
+        const secondResult = await store.createExclusive(key, probe)
+        const readBack = await readStreamToBuffer(await store.get(key), probe.length + 1)
+        if (firstResult !== 'created' || secondResult !== 'exists' || !readBack.equals(probe)) {
           throw new StoreError('unsupported', where, 'a file written there does not read back as written')
         }
         return []
@@ -142,22 +142,22 @@ function lastPart(key: string): string {
  * open.
  */
 async function openUnfinished(root: string, path: string): Promise<{ file: FileHandle; path: string }> {
-  const unfinished = join(dirname(path), unfinishedFilePrefix + randomBytes(8).toString('hex'))
-  for (let tries = 1; ; tries++) {
+  const tempPath = join(dirname(path), unfinishedFilePrefix + randomBytes(8).toString('hex'))
+  for (let attempt = 1; ; attempt++) {
     await makeFolders(root, dirname(path))
     try {
-      return { file: await open(unfinished, 'wx', 0o600), path: unfinished }
+      return { file: await open(tempPath, 'wx', 0o600), path: tempPath }
     } catch (error) {
-      if (!hasErrorCode(error, 'ENOENT') || tries === 5) throw error
+      if (!hasErrorCode(error, 'ENOENT') || attempt === 5) throw error
     }
   }
 }
 
 /** Creates missing folders and syncs their parents to disk. */
 async function makeFolders(root: string, folder: string): Promise<void> {
-  const first = await mkdir(folder, { recursive: true, mode: 0o700 })
-  if (first === undefined) return
-  for (let made = folder; made.length >= first.length && made !== root; made = dirname(made)) {
+  const firstCreated = await mkdir(folder, { recursive: true, mode: 0o700 })
+  if (firstCreated === undefined) return
+  for (let made = folder; made.length >= firstCreated.length && made !== root; made = dirname(made)) {
     await fsyncFolder(dirname(made))
   }
 }
@@ -189,9 +189,9 @@ async function write(
   return soFar()
 }
 
-async function claimName(unfinished: string, path: string): Promise<'created' | 'exists'> {
+async function claimName(tempPath: string, path: string): Promise<'created' | 'exists'> {
   try {
-    await link(unfinished, path) // Unlike rename, link never replaces an existing file.
+    await link(tempPath, path) // Unlike rename, link never replaces an existing file.
   } catch (error) {
     if (hasErrorCode(error, 'EEXIST')) return 'exists'
     throw error
@@ -239,13 +239,13 @@ async function unlinkBelow(root: string, path: string): Promise<void> {
   const names = relative(root, dirname(path)).split('/')
   let folder = await open(root, constants.O_RDONLY | constants.O_DIRECTORY)
   try {
-    for (const name of names.filter(each => each !== '')) {
-      const place = `/proc/self/fd/${folder.fd}/${name}`
-      const stats = await lstat(place)
+    for (const name of names.filter(segment => segment !== '')) {
+      const entryPath = `/proc/self/fd/${folder.fd}/${name}`
+      const stats = await lstat(entryPath)
       const isOurLink = stats.isSymbolicLink() && [0, process.geteuid?.()].includes(stats.uid)
-      const next = await open(place, readFlags | (isOurLink ? 0 : constants.O_NOFOLLOW))
+      const subfolder = await open(entryPath, readFlags | (isOurLink ? 0 : constants.O_NOFOLLOW))
       await folder.close()
-      folder = next
+      folder = subfolder
     }
     await unlink(`/proc/self/fd/${folder.fd}/${basename(path)}`)
     await fsyncFolderHandle(folder)

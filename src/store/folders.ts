@@ -44,24 +44,24 @@ export async function listBackupFolders(store: Store, cluster: string): Promise<
   >()
   const records = new Map<string, Date>()
   const add = ({ key, modified, bytes, isInArchive }: ListedObject, isUnfinished = false) => {
-    const [, backup = '', ...rest] = key.split('/')
-    const name = rest.join('/')
-    const before = folders.get(backup)
+    const [, backup = '', ...segments] = key.split('/')
+    const name = segments.join('/')
+    const knownFolder = folders.get(backup)
     if (!isUnfinished && key.startsWith(getVerificationRecordKey(cluster, name.replace(/\.json.*/, ''))))
       records.set(key, modified)
-    if (name === '' || !(before || isBackupId(backup))) return
-    const sizes = before?.sizes ?? new Map<string, number>()
+    if (name === '' || !(knownFolder || isBackupId(backup))) return
+    const sizes = knownFolder?.sizes ?? new Map<string, number>()
     if (!isUnfinished) sizes.set(name, bytes)
     folders.set(backup, {
       backup,
       sizes,
-      written: bytes > 0 && name === manifestFileName ? modified : before?.written,
-      lastWrite: before && before.lastWrite > modified ? before.lastWrite : modified,
-      bytes: bytes + (before?.bytes ?? 0),
-      hasArchivedObjects: before?.hasArchivedObjects || isInArchive === true,
+      written: bytes > 0 && name === manifestFileName ? modified : knownFolder?.written,
+      lastWrite: knownFolder && knownFolder.lastWrite > modified ? knownFolder.lastWrite : modified,
+      bytes: bytes + (knownFolder?.bytes ?? 0),
+      hasArchivedObjects: knownFolder?.hasArchivedObjects || isInArchive === true,
     })
   }
-  for await (const listed of store.list(`${cluster}/`)) add(listed)
+  for await (const object of store.list(`${cluster}/`)) add(object)
   for await (const { key, since } of store.unfinished(`${cluster}/`)) add({ key, modified: since, bytes: 0 }, true)
   return [...folders.values()]
     .map(folder => ({

@@ -108,10 +108,10 @@ export function serializeManifest(value: Manifest): Buffer {
   const encoded = z.encode(manifestSchema, value)
   manifestSchema.parse(encoded) // `encode` misses faults within arrays that have a minimum (zod 4.6).
   const text = JSON.stringify(sorted(encoded), undefined, 2)
-  const covered = Buffer.from(`${text.slice(0, -'\n}'.length)},\n`)
-  if (covered.length > maxManifestBytes - 100)
-    throw new RangeError(`a manifest of ${covered.length} bytes is too large`)
-  return Buffer.concat([covered, Buffer.from(lastLines(sha256Hex(covered)))])
+  const hashedBytes = Buffer.from(`${text.slice(0, -'\n}'.length)},\n`)
+  if (hashedBytes.length > maxManifestBytes - 100)
+    throw new RangeError(`a manifest of ${hashedBytes.length} bytes is too large`)
+  return Buffer.concat([hashedBytes, Buffer.from(lastLines(sha256Hex(hashedBytes)))])
 }
 
 export const manifestDigest = (value: Manifest): string => sha256Hex(serializeManifest(value))
@@ -121,13 +121,13 @@ export const manifestDigest = (value: Manifest): string => sha256Hex(serializeMa
  * @throws ManifestError if a single byte has changed
  */
 export function parseManifest(bytes: Uint8Array): Manifest {
-  const covered = bytes.subarray(0, bytes.byteLength - lastLines('0'.repeat(64)).length)
-  const wanted = lastLines(sha256Hex(covered))
-  const seen = Buffer.from(bytes.subarray(covered.byteLength))
-  if (bytes.byteLength < wanted.length || !seen.equals(Buffer.from(wanted))) {
+  const hashedBytes = bytes.subarray(0, bytes.byteLength - lastLines('0'.repeat(64)).length)
+  const expectedTail = lastLines(sha256Hex(hashedBytes))
+  const actualTail = Buffer.from(bytes.subarray(hashedBytes.byteLength))
+  if (bytes.byteLength < expectedTail.length || !actualTail.equals(Buffer.from(expectedTail))) {
     throw new ManifestError('its bytes do not have the digest that its last line says: it is damaged or was cut off')
   }
-  const text = `${new TextDecoder('utf-8', { fatal: true }).decode(covered).trimEnd().slice(0, -1)}}`
+  const text = `${new TextDecoder('utf-8', { fatal: true }).decode(hashedBytes).trimEnd().slice(0, -1)}}`
   const result = manifestSchema.safeParse(JSON.parse(text))
   if (result.success) return result.data
   throw new ManifestError(

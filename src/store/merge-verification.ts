@@ -23,7 +23,7 @@ export function mergeVerificationResult(
   outcome: VerificationOutcome,
 ): VerificationRecord {
   const { backup, clusterId, at, reached, failed } = outcome
-  const current = verificationLevels.map((level): readonly [VerificationLevel, string | undefined] => {
+  const levelTimes = verificationLevels.map((level): readonly [VerificationLevel, string | undefined] => {
     if (reached && rank(level) <= rank(reached)) return [level, at]
     if (failed && rank(level) >= rank(failed.level)) return [level, undefined]
     return [level, before?.reached[level]]
@@ -34,7 +34,7 @@ export function mergeVerificationResult(
     version: 1,
     backup,
     clusterId,
-    reached: Object.fromEntries(current.filter(([, when]) => when !== undefined)),
+    reached: Object.fromEntries(levelTimes.filter(([, time]) => time !== undefined)),
     failed: failed ? { at, level: failed.level, why: failed.why.slice(0, maxReasonChars) } : stillFailed,
   }
 }
@@ -53,18 +53,18 @@ export const formatVerificationFindings = (findings: readonly DamagedObject[]): 
  * known.
  */
 export function parseFailedObjectNames(reason: string, { objects }: Manifest): readonly string[] {
-  const all = objects.map(({ name }) => name)
+  const allNames = objects.map(({ name }) => name)
   const isNamed = (name: string) => `; ${reason}`.includes(`; ${name}: `)
-  const named = all.filter(isNamed)
-  const isUnderstood = named.length > 0 || isNamed(checksumsFileName) || reason.includes(': surplus: ')
-  return isUnderstood && reason.length < maxReasonChars ? named : all
+  const failedNames = allNames.filter(isNamed)
+  const isUnderstood = failedNames.length > 0 || isNamed(checksumsFileName) || reason.includes(': surplus: ')
+  return isUnderstood && reason.length < maxReasonChars ? failedNames : allNames
 }
 
 /** The highest level reached, and when. */
 export function getHighestVerifiedLevel({
   reached,
 }: VerificationRecord): { readonly level: VerificationLevel; readonly at: string } | undefined {
-  const level = verificationLevels.findLast(each => reached[each] !== undefined)
+  const level = verificationLevels.findLast(candidate => reached[candidate] !== undefined)
   const at = level && reached[level]
   return level && at ? { level, at } : undefined
 }

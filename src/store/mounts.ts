@@ -23,23 +23,23 @@ export async function readLocalMounts(): Promise<FstabAndActualMountPoints> {
 
 /** Extracts the mount points from fstab(5) and from proc_pid_mountinfo(5), where they are the fifth field. */
 export function parseMounts(fstab: string, mountinfo: string): FstabAndActualMountPoints {
-  const field = (text: string, at: number) =>
+  const field = (text: string, index: number) =>
     text
       .split('\n')
       .filter(line => !/^\s*(#|$)/.test(line))
-      .flatMap(line => line.trim().split(/\s+/)[at] ?? [])
+      .flatMap(line => line.trim().split(/\s+/)[index] ?? [])
       .map(unescaped)
-      .filter(place => place.startsWith('/'))
+      .filter(mountPoint => mountPoint.startsWith('/'))
   return { wanted: field(fstab, 1), present: field(mountinfo, 4) }
 }
 
 /** The mount point at or above this path that should be mounted but is not; undefined if none. */
 export function findMissingMount(path: string, { wanted, present }: FstabAndActualMountPoints): string | undefined {
-  const isAbove = (place: string) => place === '/' || path === place || path.startsWith(`${place}/`)
-  const longest = (places: readonly string[]) =>
-    places.filter(isAbove).reduce((one, other) => (other.length > one.length ? other : one), '/')
-  const missing = longest(wanted.map(place => place.replace(/(?<=.)\/+$/, '')))
-  return missing.length > longest(present).length ? missing : undefined
+  const isAbove = (mount: string) => mount === '/' || path === mount || path.startsWith(`${mount}/`)
+  const findDeepest = (places: readonly string[]) =>
+    places.filter(isAbove).reduce((deepest, mount) => (mount.length > deepest.length ? mount : deepest), '/')
+  const expectedMount = findDeepest(wanted.map(mount => mount.replace(/(?<=.)\/+$/, '')))
+  return expectedMount.length > findDeepest(present).length ? expectedMount : undefined
 }
 
 const unescaped = (field: string): string =>

@@ -24,18 +24,18 @@ const maxLookedAt = 31
 
 /**
  * Returns the newest good backup.
- * @param fits says whether a good backup suits the caller
+ * @param isSuitable says whether a good backup suits the caller
  * @throws StoreError
  */
 export async function findNewestGoodBackup(
   catalog: BackupCatalog,
-  fits: (backup: AssessedBackup) => boolean = () => true,
+  isSuitable: (backup: AssessedBackup) => boolean = () => true,
 ): Promise<NewestGoodBackupResult> {
   const passedOver: SkippedBackup[] = []
   let lookedAt = 0
   for await (const entry of catalog.newestFirst()) {
     const problem = getReasonBackupIsNotGood(entry)
-    if (entry.is === 'whole' && !problem && fits(entry)) return { newest: entry, passedOver }
+    if (entry.is === 'whole' && !problem && isSuitable(entry)) return { newest: entry, passedOver }
     if (problem) passedOver.push({ backup: entry.backup, ...problem, ...(entry.is === 'whole' && { assessed: entry }) })
     if (++lookedAt >= maxLookedAt) break
   }
@@ -48,24 +48,24 @@ export function getReasonBackupIsNotGood(entry: CatalogEntryOfThisCluster): Back
 }
 
 /**
- * Returns the good backups before `after`, newest first, until each of its counts is found in one, as `findBackupShrinkage`
- * needs. If `after` has a problem itself, backups with the same kind of problem count too.
+ * Returns the good backups before `newerBackup`, newest first, until each of its counts is found in one, as `findBackupShrinkage`
+ * needs. If `newerBackup` has a problem itself, backups with the same kind of problem count too.
  * @throws StoreError
  */
 export async function findEarlierBackupsForShrinkCheck(
   catalog: BackupCatalog,
-  after: AssessedBackup,
+  newerBackup: AssessedBackup,
 ): Promise<readonly AssessedBackup[]> {
-  const wanted = new Set(getBackupZnodeAndAppCounts(after.manifest).keys())
-  const earlier: AssessedBackup[] = []
+  const neededFigures = new Set(getBackupZnodeAndAppCounts(newerBackup.manifest).keys())
+  const earlierBackups: AssessedBackup[] = []
   let lookedAt = 0
   for await (const entry of catalog.newestFirst()) {
-    if (compareBackupsOldestFirst(entry, after) >= 0) continue
-    if (entry.is === 'whole' && (!entry.problem || entry.problem.kind === after.problem?.kind)) {
-      earlier.push(entry)
-      for (const figure of getBackupZnodeAndAppCounts(entry.manifest).keys()) wanted.delete(figure)
+    if (compareBackupsOldestFirst(entry, newerBackup) >= 0) continue
+    if (entry.is === 'whole' && (!entry.problem || entry.problem.kind === newerBackup.problem?.kind)) {
+      earlierBackups.push(entry)
+      for (const figure of getBackupZnodeAndAppCounts(entry.manifest).keys()) neededFigures.delete(figure)
     }
-    if ((earlier.length > 0 && wanted.size === 0) || ++lookedAt >= maxLookedAt) break
+    if ((earlierBackups.length > 0 && neededFigures.size === 0) || ++lookedAt >= maxLookedAt) break
   }
-  return earlier
+  return earlierBackups
 }

@@ -33,36 +33,37 @@ type Readable = Received & { readonly manifest: Manifest }
 
 const nameMs = ({ backup }: Received): number => parseBackupIdTime(backup).getTime()
 const isAfter = (ms: number, time: Date): boolean => ms > time.getTime() + maxClockSkewMs
-export const isAheadOfStoreClock = (one: Received): boolean => isAfter(nameMs(one), one.written)
+export const isAheadOfStoreClock = (entry: Received): boolean => isAfter(nameMs(entry), entry.written)
 
 /**
  * For each backup whose name conflicts with the store's timestamps, returns the backup to compare it with.
- * @param byName the backups, sorted by name
+ * @param sortedBackups the backups, sorted by name
  */
 export function pairMisdatedBackupsWithReferences<T extends Received>(
-  byName: readonly T[],
+  sortedBackups: readonly T[],
   now: Date,
 ): ReadonlyMap<string, T> {
   const witnesses = new Map<string, T>()
   // A backup may be dated too late if one with an earlier name arrived after it, whatever the store's clock says. If
   // only this host doubts the name, compare it with the last earlier backup on which the clocks agree.
-  let plausible: T | undefined
+  let lastPlausible: T | undefined
   const arrivedLater: T[] = []
-  for (const one of byName) {
-    const isArrivalCredible = !isAfter(one.written.getTime(), now)
-    if (isArrivalCredible) arrivedLater.length = arrivedLater.findLastIndex(({ written }) => written > one.written) + 1
-    const isAhead = isAheadOfStoreClock(one) || isAfter(nameMs(one), now)
-    const witness = isAheadOfStoreClock(one) ? arrivedLater.at(-1) : plausible
-    if (isAhead && witness) witnesses.set(one.backup, witness)
-    if (isArrivalCredible) arrivedLater.push(one)
-    if (isArrivalCredible && !isAhead) plausible = one
+  for (const entry of sortedBackups) {
+    const isArrivalCredible = !isAfter(entry.written.getTime(), now)
+    if (isArrivalCredible)
+      arrivedLater.length = arrivedLater.findLastIndex(({ written }) => written > entry.written) + 1
+    const isAhead = isAheadOfStoreClock(entry) || isAfter(nameMs(entry), now)
+    const witness = isAheadOfStoreClock(entry) ? arrivedLater.at(-1) : lastPlausible
+    if (isAhead && witness) witnesses.set(entry.backup, witness)
+    if (isArrivalCredible) arrivedLater.push(entry)
+    if (isArrivalCredible && !isAhead) lastPlausible = entry
   }
   // A backup may be dated too early if one with a later name arrived before it.
-  let latest: T | undefined
-  for (const one of byName.toSorted((a, b) => a.written.getTime() - b.written.getTime())) {
-    if (isAheadOfStoreClock(one)) continue
-    if (!latest || one.backup > latest.backup) latest = one
-    else if (isAfter(one.written.getTime(), parseBackupIdTime(one.backup))) witnesses.set(one.backup, latest)
+  let latestEntry: T | undefined
+  for (const entry of sortedBackups.toSorted((a, b) => a.written.getTime() - b.written.getTime())) {
+    if (isAheadOfStoreClock(entry)) continue
+    if (!latestEntry || entry.backup > latestEntry.backup) latestEntry = entry
+    else if (isAfter(entry.written.getTime(), parseBackupIdTime(entry.backup))) witnesses.set(entry.backup, latestEntry)
   }
   return witnesses
 }
@@ -77,31 +78,31 @@ const maxLeapMs = 27 * 60 * 60 * 1000
  * Returns the backups whose name is later than the store's time, if the name is at fault: either this host's clock also
  * doubts it, or the names jumped ahead while the store's clock ran normally. Otherwise the store's clock may just be
  * behind.
- * @param byName the backups, sorted by name
+ * @param sortedBackups the backups, sorted by name
  */
-export function findFutureDatedBackups(byName: readonly Received[], now: Date): ReadonlySet<string> {
-  const aheadMs = (one: Received) => Math.max(0, nameMs(one) - one.written.getTime())
-  const found = new Set<string>()
-  let before: Received | undefined
-  for (const one of byName) {
-    const hasLeapt = before && one.written >= before.written && aheadMs(one) - aheadMs(before) > maxLeapMs
-    if (hasLeapt || (isAheadOfStoreClock(one) && isAfter(nameMs(one), now))) found.add(one.backup)
-    else before = one
+export function findFutureDatedBackups(sortedBackups: readonly Received[], now: Date): ReadonlySet<string> {
+  const aheadMs = (entry: Received) => Math.max(0, nameMs(entry) - entry.written.getTime())
+  const futureIds = new Set<string>()
+  let previous: Received | undefined
+  for (const entry of sortedBackups) {
+    const hasLeapt = previous && entry.written >= previous.written && aheadMs(entry) - aheadMs(previous) > maxLeapMs
+    if (hasLeapt || (isAheadOfStoreClock(entry) && isAfter(nameMs(entry), now))) futureIds.add(entry.backup)
+    else previous = entry
   }
-  return found
+  return futureIds
 }
 
 /**
  * Returns an upper bound for a backup's date without reading its manifest, so that the newest backups are found without
  * reading all.
  */
-export const getLatestPossibleBackupDate = (one: Received, witness: Received | undefined): DatedBackup => ({
-  backup: one.backup,
-  takenAt: witness && witness.backup > one.backup ? afterBoth(one, witness) : parseBackupIdTime(one.backup),
+export const getLatestPossibleBackupDate = (entry: Received, witness: Received | undefined): DatedBackup => ({
+  backup: entry.backup,
+  takenAt: witness && witness.backup > entry.backup ? afterBoth(entry, witness) : parseBackupIdTime(entry.backup),
 })
 
-const afterBoth = (one: Received, witness: Received): Date =>
-  new Date(Math.max(one.written.getTime(), nameMs(witness) + 1))
+const afterBoth = (entry: Received, witness: Received): Date =>
+  new Date(Math.max(entry.written.getTime(), nameMs(witness) + 1))
 
 /**
  * Decides when a backup was really taken.
@@ -109,27 +110,27 @@ const afterBoth = (one: Received, witness: Received): Date =>
  * @param isInFuture the result of `findFutureDatedBackups` for this backup
  */
 export function determineBackupDate(
-  one: Readable,
+  entry: Readable,
   witness: Readable | undefined,
   isInFuture: boolean,
 ): BackupDateWithClockVerdict {
   const byName: BackupDateWithClockVerdict = {
-    ...dateBackupByName(one.backup),
+    ...dateBackupByName(entry.backup),
     ...(isInFuture && { misdated: 'too-late' }),
   }
   if (!witness) return byName
-  const [own, other] = [getBackupZxid(one.manifest), getBackupZxid(witness.manifest)]
-  const isNewerState = own !== undefined && other !== undefined && own > other
-  const isOlderState = own !== undefined && other !== undefined && own < other
-  if (witness.backup > one.backup) {
-    if (!isNewerState || hasBackupShrunkSharply(one.manifest, witness.manifest)) return byName
+  const [ownZxid, witnessZxid] = [getBackupZxid(entry.manifest), getBackupZxid(witness.manifest)]
+  const isNewerState = ownZxid !== undefined && witnessZxid !== undefined && ownZxid > witnessZxid
+  const isOlderState = ownZxid !== undefined && witnessZxid !== undefined && ownZxid < witnessZxid
+  if (witness.backup > entry.backup) {
+    if (!isNewerState || hasBackupShrunkSharply(entry.manifest, witness.manifest)) return byName
     // The clock may have been right: an upgrade that pauses before its backup takes it later than its name says.
-    const isClockWrong = isAfter(one.written.getTime(), new Date(one.manifest.finished))
-    return { ...byName, takenAt: afterBoth(one, witness), ...(isClockWrong && { misdated: 'too-early' }) }
+    const isClockWrong = isAfter(entry.written.getTime(), new Date(entry.manifest.finished))
+    return { ...byName, takenAt: afterBoth(entry, witness), ...(isClockWrong && { misdated: 'too-early' }) }
   }
-  const isOvertaken = isAheadOfStoreClock(one) ? witness.written > one.written && !isNewerState : isOlderState
+  const isOvertaken = isAheadOfStoreClock(entry) ? witness.written > entry.written && !isNewerState : isOlderState
   if (!isOvertaken) return byName
-  return { ...byName, takenAt: new Date(Math.min(one.written.getTime(), nameMs(witness) - 1)), misdated: 'too-late' }
+  return { ...byName, takenAt: new Date(Math.min(entry.written.getTime(), nameMs(witness) - 1)), misdated: 'too-late' }
 }
 
 /** Returns the zxid of the ZooKeeper state in the backup. */

@@ -54,11 +54,11 @@ export const allRestoreKinds: readonly RestoreKind[] = [
 ]
 
 /** True for the databases that only later versions of DC/OS have. */
-const isDatabase = (what: RestoreKind): boolean => what === 'etcd' || what === 'iam'
+const isDatabase = (kind: RestoreKind): boolean => kind === 'etcd' || kind === 'iam'
 
 /** The objects that a restore of this kind reads. */
-export const getObjectsForRestore = (backup: Manifest, what: RestoreKind): readonly BackupObject[] =>
-  backup.objects.filter(reads[what === 'zookeeper' ? getRestorabilityRules(backup).wholeZookeeperReads : what])
+export const getObjectsForRestore = (backup: Manifest, kind: RestoreKind): readonly BackupObject[] =>
+  backup.objects.filter(reads[kind === 'zookeeper' ? getRestorabilityRules(backup).wholeZookeeperReads : kind])
 
 /** Returns the ZooKeeper ensemble's members, or undefined if this is a backup of DC/OS. */
 export const getEnsembleMembers = ({
@@ -101,23 +101,23 @@ export const getBackupDcosVersions = ({ objects }: Manifest): readonly string[] 
 
 /**
  * Returns whether a backup could be used for this kind of restore, assuming that its objects are intact.
- * @param current versions that the masters run; empty if none answers
+ * @param liveVersions versions that the masters run; empty if none answers
  * @param backedUp versions that the backup was taken from, if more is known than its manifest says
  */
 export function checkRestorableIfIntact(
   backup: Manifest,
-  what: RestoreKind,
-  current: readonly string[],
+  kind: RestoreKind,
+  liveVersions: readonly string[],
   backedUp: readonly string[],
 ): RestoreVerdict {
-  if (getObjectsForRestore(backup, what).length === 0) return { can: 'absent' }
-  if (what === 'marathon' || what === 'metronome') return { can: 'yes' }
+  if (getObjectsForRestore(backup, kind).length === 0) return { can: 'absent' }
+  if (kind === 'marathon' || kind === 'metronome') return { can: 'yes' }
   if (isBackupOfEmptyTree(backup)) return { can: 'no', why: emptyTreeText }
-  if (isDatabase(what)) return checkDcosVersionAllowsRestore(current, backedUp)
-  const data = what === 'replicated-log' ? checkReplicatedLogsRestorable(backup) : restorableZookeeper(backup)
-  if (data.can === 'no' || what === 'path') return data
-  const fits = getRestorabilityRules(backup).checkVersions(current, backedUp)
-  return fits.can === 'no' ? fits : { ...data, ...fits }
+  if (isDatabase(kind)) return checkDcosVersionAllowsRestore(liveVersions, backedUp)
+  const data = kind === 'replicated-log' ? checkReplicatedLogsRestorable(backup) : restorableZookeeper(backup)
+  if (data.can === 'no' || kind === 'path') return data
+  const versionVerdict = getRestorabilityRules(backup).checkVersions(liveVersions, backedUp)
+  return versionVerdict.can === 'no' ? versionVerdict : { ...data, ...versionVerdict }
 }
 
 /** True if the ZooKeeper members had different data, and no majority agreed. */
@@ -135,13 +135,13 @@ const restorableZookeeper = (backup: Manifest): RestoreVerdict =>
  */
 export function checkReplicatedLogsRestorable({ objects }: Pick<Manifest, 'objects'>): RestoreVerdict {
   const copies = objects.filter(object => hasObjectKind(object, 'replicated-logs')).map(({ content }) => content)
-  const best = copies.find(copy => concernsOf(copy).length === 0)
-  if (best === undefined) {
+  const bestCopy = copies.find(copy => concernsOf(copy).length === 0)
+  if (bestCopy === undefined) {
     const reasons = copies.map(copy => `of ${copy.from}: ${concernsOf(copy).join('; ')}`)
     if (reasons.length === 0) return { can: 'absent' }
     return { can: 'no', why: `has only incomplete logs, ${reasons.join('; ')}` }
   }
-  const { behind = [], notCompared } = best
+  const { behind = [], notCompared } = bestCopy
   if (behind.length > 0)
     return { can: 'yes', but: `are older than the registry that the leader had: the copy ${formatShortList(behind)}` }
   if (notCompared === undefined) return { can: 'yes' }
@@ -167,12 +167,12 @@ export const formatRepairLogsCommand = (master: string): ShellCommand =>
  * restored only into the version that wrote them.
  */
 export function checkDcosVersionAllowsRestore(current: readonly string[], backedUp: readonly string[]): RestoreVerdict {
-  const [taken, running] = [backedUp.join(' and '), current.join(' and ')]
-  if (backedUp.length > 1) return { can: 'no', why: `was taken in the middle of an upgrade, from DC/OS ${taken}` }
-  if (taken === '') return { can: 'depends', why: 'the same version of DC/OS, which the backup does not name' }
-  if (running === '') return { can: 'depends', why: `DC/OS ${taken}` }
-  if (taken === running) return { can: 'yes' }
-  return { can: 'no', why: `was taken from DC/OS ${taken}, but the masters run ${running}` }
+  const [backupText, liveText] = [backedUp.join(' and '), current.join(' and ')]
+  if (backedUp.length > 1) return { can: 'no', why: `was taken in the middle of an upgrade, from DC/OS ${backupText}` }
+  if (backupText === '') return { can: 'depends', why: 'the same version of DC/OS, which the backup does not name' }
+  if (liveText === '') return { can: 'depends', why: `DC/OS ${backupText}` }
+  if (backupText === liveText) return { can: 'yes' }
+  return { can: 'no', why: `was taken from DC/OS ${backupText}, but the masters run ${liveText}` }
 }
 
 /** Returns the kind of cluster that the backup was taken from. */
@@ -188,13 +188,13 @@ export const getRestoreKindsForBackup = (backup: Manifest): readonly RestoreKind
     allRestoreKinds.map(what => ({ what, needs: clusterFeatureByRestoreKind[what] })),
   )
     .map(({ what }) => what)
-    .filter(what => !isDatabase(what) || getObjectsForRestore(backup, what).length > 0)
+    .filter(kind => !isDatabase(kind) || getObjectsForRestore(backup, kind).length > 0)
 
 interface RestorabilityRules {
   /** The kind of restore whose objects `--only zookeeper` reads. */
   readonly wholeZookeeperReads: 'zookeeper' | 'path'
-  /** Checks whether a cluster with the versions `current` can run the data of the versions `backedUp`. */
-  checkVersions(current: readonly string[], backedUp: readonly string[]): RestoreVerdict
+  /** Checks whether a cluster with the versions `liveVersions` can run the data of the versions `backedUp`. */
+  checkVersions(liveVersions: readonly string[], backedUp: readonly string[]): RestoreVerdict
   /** Returns the gaps that leave a part of the cluster without a backup. */
   filterSeriousGaps<T>(gaps: readonly T[]): readonly T[]
 }

@@ -21,11 +21,11 @@ export const recordBackupUsedForRestore = (
  * Copies a restore record with its original time. Otherwise each copy would keep the backup for another 30 days.
  * @throws StoreError
  */
-export const copyRestoreRecord = (store: Store, cluster: string, backup: string, restored: Date): Promise<void> =>
-  write(store, cluster, backup, { firstWritten: restored.toISOString() })
+export const copyRestoreRecord = (store: Store, cluster: string, backup: string, restoredAt: Date): Promise<void> =>
+  write(store, cluster, backup, { firstWritten: restoredAt.toISOString() })
 
-async function write(store: Store, cluster: string, backup: string, more: object): Promise<void> {
-  const record = { format: 'dcosctl-restored', version: 1, backup, ...more }
+async function write(store: Store, cluster: string, backup: string, extraFields: object): Promise<void> {
+  const record = { format: 'dcosctl-restored', version: 1, backup, ...extraFields }
   await store.put(
     getRestoreRecordKey(cluster, backup),
     bytesToStream(Buffer.from(`${JSON.stringify(record, undefined, 2)}\n`)),

@@ -18,21 +18,21 @@ export async function deleteS3Objects(
 ): Promise<void> {
   const Bucket = options.bucket
   const Delete = { Objects: keys.map(Key => ({ Key })), Quiet: true }
-  const answer = await ignoreMissing(
+  const response = await ignoreMissing(
     client.send(new sdk.DeleteObjectsCommand({ Bucket, Delete })),
     isBatchDeleteUnsupported,
   )
-  if (!answer) {
+  if (!response) {
     const isGone = (error: unknown) => getS3ErrorInfo(error).name === 'NoSuchKey'
     await mapParallel(keys, 8, Key => ignoreMissing(client.send(new sdk.DeleteObjectCommand({ Bucket, Key })), isGone))
     return
   }
-  const errors = (answer.Errors ?? []).filter(({ Code }) => Code !== 'NoSuchKey')
-  const [first] = errors
-  if (first === undefined) return
-  const errorKind = first.Code === 'AccessDenied' ? 'denied' : 'other'
-  const saw = `${errors.length} of ${keys.length} are still there, ${first.Key} first: ${first.Code}`
-  throw new StoreError(errorKind, formatS3Location(options), `can't remove: ${saw} ${first.Message ?? ''}`)
+  const errors = (response.Errors ?? []).filter(({ Code }) => Code !== 'NoSuchKey')
+  const [firstError] = errors
+  if (firstError === undefined) return
+  const errorKind = firstError.Code === 'AccessDenied' ? 'denied' : 'other'
+  const detail = `${errors.length} of ${keys.length} are still there, ${firstError.Key} first: ${firstError.Code}`
+  throw new StoreError(errorKind, formatS3Location(options), `can't remove: ${detail} ${firstError.Message ?? ''}`)
 }
 
 /**

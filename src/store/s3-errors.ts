@@ -25,23 +25,23 @@ export class NotS3Error extends OperationError {
 
 const setting = ({ configKey = 'store' }: S3ErrorContext, name: string): string => `${configKey}.s3.${name}`
 
-/** Converts an SDK or network error to a StoreError. @param what the operation that failed, e.g. `can't write a/b` */
-export function s3Error(place: S3ErrorContext, what: string, error: unknown): StoreError {
+/** Converts an SDK or network error to a StoreError. @param summary the operation that failed, e.g. `can't write a/b` */
+export function s3Error(context: S3ErrorContext, summary: string, error: unknown): StoreError {
   if (error instanceof StoreError) return error
   const { name, status, message } = getS3ErrorInfo(error)
   // A plain Error with status 200 means that the SDK could not parse the answer, as happens with most web pages.
   if (error instanceof NotS3Error || (status === 200 && name === 'Error')) {
-    const { why, remedy } = mentionProxy(place, {
+    const { why, remedy } = mentionProxy(context, {
       trouble: 'no-such-place',
       why: 'the server answers, but not as S3 does',
-      remedy: `correct ${setting(place, 'endpoint')}: it may lead to a console, or to a proxy's login page`,
+      remedy: `correct ${setting(context, 'endpoint')}: it may lead to a console, or to a proxy's login page`,
     })
-    return new StoreError('no-such-place', place.where, `${what}: ${why}`, remedy === undefined ? {} : { remedy })
+    return new StoreError('no-such-place', context.where, `${summary}: ${why}`, remedy === undefined ? {} : { remedy })
   }
-  const plain = explainProxyOrHostName(place, error) ?? explainClass(place, name) ?? explain(place, name, status)
-  const { trouble, why, remedy } = mayComeFromProxy(error) ? mentionProxy(place, plain) : plain
-  const output = `${why ?? 'the server refused'} (${[status, name, message].filter(Boolean).join(' ')})`
-  return new StoreError(trouble, place.where, `${what}: ${output}`, {
+  const plain = explainProxyOrHostName(context, error) ?? explainClass(context, name) ?? explain(context, name, status)
+  const { trouble, why, remedy } = mayComeFromProxy(error) ? mentionProxy(context, plain) : plain
+  const detail = `${why ?? 'the server refused'} (${[status, name, message].filter(Boolean).join(' ')})`
+  return new StoreError(trouble, context.where, `${summary}: ${detail}`, {
     ...(message === '' ? {} : { cause: error }), // An error without a message adds nothing as a cause.
     ...(remedy === undefined ? {} : { remedy }),
   })
@@ -138,9 +138,9 @@ function mayComeFromProxy(error: unknown): boolean {
   return status !== 404 && !isS3Answer($response?.headers ?? {})
 }
 
-function mentionProxy({ proxy }: S3ErrorContext, explained: Explained): Explained {
-  if (!proxy) return explained
-  const { trouble, why = 'the server refused', remedy } = explained
+function mentionProxy({ proxy }: S3ErrorContext, explanation: Explained): Explained {
+  if (!proxy) return explanation
+  const { trouble, why = 'the server refused', remedy } = explanation
   const allow = `have the proxy allow ${proxy.server}, or add that to NO_PROXY`
   return {
     trouble,
@@ -149,24 +149,24 @@ function mentionProxy({ proxy }: S3ErrorContext, explained: Explained): Explaine
   }
 }
 
-function explain(place: S3ErrorContext, name: string, status: number | undefined): Explained {
-  const { bucket, profile, accessKeyId } = place
+function explain(context: S3ErrorContext, name: string, status: number | undefined): Explained {
+  const { bucket, profile, accessKeyId } = context
   const key = accessKeyId === undefined ? 'without an access key' : `with access key ${accessKeyId}`
-  const ofProfile = profile && `correct the profile ${profile} in ~/.aws`
-  const { AWS_ACCESS_KEY_ID: inVariable, AWS_PROFILE: named = 'default' } = process.env
+  const profileHint = profile && `correct the profile ${profile} in ~/.aws`
+  const { AWS_ACCESS_KEY_ID: envKeyId, AWS_PROFILE: envProfile = 'default' } = process.env
   const variables = 'AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY'
   const otherCredentials =
-    ofProfile ??
-    (inVariable === accessKeyId
+    profileHint ??
+    (envKeyId === accessKeyId
       ? `correct ${variables}`
-      : `correct the profile ${named} in ~/.aws/credentials, or set ${variables}`)
+      : `correct the profile ${envProfile} in ~/.aws/credentials, or set ${variables}`)
   if (name === 'NoSuchBucket') {
-    const remedy = `create the bucket or correct ${setting(place, 'bucket')}: ${bucket}`
+    const remedy = `create the bucket or correct ${setting(context, 'bucket')}: ${bucket}`
     return { trouble: 'no-such-place', why: `there is no bucket ${bucket}`, remedy }
   }
   if (name === 'NoSuchKey' || name === 'NotFound' || status === 404) return { trouble: 'not-found', why: 'not there' }
   if (name === 'CredentialsProviderError') {
-    const remedy = ofProfile ?? 'set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or a profile in ~/.aws'
+    const remedy = profileHint ?? 'set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or a profile in ~/.aws'
     return { trouble: 'denied', why: 'no credentials were found', remedy }
   }
   if (name === 'InvalidAccessKeyId')
@@ -185,7 +185,7 @@ function explain(place: S3ErrorContext, name: string, status: number | undefined
     return {
       trouble: 'no-such-place',
       why: `bucket ${bucket} lives in another region`,
-      remedy: `correct ${setting(place, 'region')}`,
+      remedy: `correct ${setting(context, 'region')}`,
     }
   }
   if (status === 401 || status === 403) {
@@ -203,13 +203,13 @@ function explain(place: S3ErrorContext, name: string, status: number | undefined
   }
   if (status === 411 || status === 501)
     return { trouble: 'unsupported', why: 'this server lacks a feature that dcosctl needs' }
-  return status === undefined ? explainNetwork(place, name) : { trouble: 'other' }
+  return status === undefined ? explainNetwork(context, name) : { trouble: 'other' }
 }
 
 /** Explains errors that came without a response from the server. */
-function explainNetwork(place: S3ErrorContext, name: string): Explained {
-  const { endpoint } = place
-  const [at, url] = [endpoint ?? "Amazon's S3", endpoint ?? 'https://s3.amazonaws.com']
+function explainNetwork(context: S3ErrorContext, name: string): Explained {
+  const { endpoint } = context
+  const [serverName, url] = [endpoint ?? "Amazon's S3", endpoint ?? 'https://s3.amazonaws.com']
   const unreachable = (why: string, remedy: Suggestion): Explained => ({ trouble: 'unreachable', why, remedy })
   const { hostname } = new URL(url)
   if (name === 'ENOTFOUND' || name === 'EAI_AGAIN')
@@ -219,21 +219,21 @@ function explainNetwork(place: S3ErrorContext, name: string): Explained {
     )
   if (name === 'CERT_HAS_EXPIRED')
     return unreachable(
-      `the certificate of ${at} has expired, or this host's clock is wrong`,
+      `the certificate of ${serverName} has expired, or this host's clock is wrong`,
       suggest`if the clock is right, renew the certificate on the server; see its dates:  curl -vkI ${url}`,
     )
   if (name === 'CERT_NOT_YET_VALID')
-    return unreachable(`the certificate of ${at} is not valid yet, or this host's clock is wrong`, setClock)
+    return unreachable(`the certificate of ${serverName} is not valid yet, or this host's clock is wrong`, setClock)
   if (name === 'ERR_TLS_CERT_ALTNAME_INVALID')
     return unreachable(
-      `the certificate of ${at} is for another name`,
-      `correct ${setting(place, 'endpoint')} in the cluster file`,
+      `the certificate of ${serverName} is for another name`,
+      `correct ${setting(context, 'endpoint')} in the cluster file`,
     )
   if (unknownCaErrorCodes.has(name))
     return unreachable(
-      `this host does not trust the certificate of ${at}`,
+      `this host does not trust the certificate of ${serverName}`,
       suggest`if its CA is your own, pass it to dcosctl:  export NODE_EXTRA_CA_CERTS=/path/to/ca.pem`,
     )
-  if (networkErrors.has(name)) return unreachable(`${at} does not answer`, suggest`see why:  curl -v ${url}`)
+  if (networkErrors.has(name)) return unreachable(`${serverName} does not answer`, suggest`see why:  curl -v ${url}`)
   return { trouble: 'other' }
 }

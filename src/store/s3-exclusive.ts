@@ -25,14 +25,14 @@ export async function createS3ObjectExclusively(
   if (await isThere()) return 'exists'
   const object = { ...to, ...creation, Body: bytes }
   let condition: { readonly IfNoneMatch?: '*' } = { IfNoneMatch: '*' }
-  for (let tries = 1; ; tries++) {
+  for (let attempt = 1; ; attempt++) {
     try {
       await client.send(new sdk.PutObjectCommand({ ...object, ...condition }))
       return 'created'
     } catch (error) {
       const { status } = getS3ErrorInfo(error)
       // 409: another request is writing the object and may still fail.
-      if (status === 409 && tries < 10) await pause(100 * tries)
+      if (status === 409 && attempt < 10) await pause(100 * attempt)
       else if (isS3NotImplemented(error) && condition.IfNoneMatch) condition = {}
       else if (status !== 412) throw error
       // 412 after a retry: the object may come from our first attempt.
@@ -41,14 +41,14 @@ export async function createS3ObjectExclusively(
   }
 }
 
-/** Finds out whether the server honours `If-None-Match`, by trying to overwrite `existing`. */
+/** Finds out whether the server honours `If-None-Match`, by trying to overwrite `existingObject`. */
 export async function supportsConditionalPut(
   sdk: S3Sdk,
   client: S3Client,
-  existing: { readonly Bucket: string; readonly Key: string; readonly Body: Uint8Array },
+  existingObject: { readonly Bucket: string; readonly Key: string; readonly Body: Uint8Array },
 ): Promise<boolean> {
   try {
-    await client.send(new sdk.PutObjectCommand({ ...existing, IfNoneMatch: '*' }))
+    await client.send(new sdk.PutObjectCommand({ ...existingObject, IfNoneMatch: '*' }))
     return false
   } catch (error) {
     const { status } = getS3ErrorInfo(error)

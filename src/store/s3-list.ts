@@ -13,11 +13,11 @@ interface Below {
  * Lists the objects under a prefix. Falls back to ListObjects, because older Ceph, Scality and DigitalOcean answer
  * ListObjectsV2 as version 1: truncated, but without a token.
  */
-export async function* listS3Objects(sdk: S3Sdk, client: S3Client, below: Below): AsyncGenerator<_Object> {
+export async function* listS3Objects(sdk: S3Sdk, client: S3Client, scope: Below): AsyncGenerator<_Object> {
   let ContinuationToken: string | undefined
   let Marker: string | undefined
   do {
-    const request = client.send(new sdk.ListObjectsV2Command({ ...below, ContinuationToken }))
+    const request = client.send(new sdk.ListObjectsV2Command({ ...scope, ContinuationToken }))
     const page = await ignoreMissing(request, isS3NotImplemented)
     if (!page) break
     requireListing(page)
@@ -29,14 +29,14 @@ export async function* listS3Objects(sdk: S3Sdk, client: S3Client, below: Below)
   } while (ContinuationToken)
 
   for (;;) {
-    const page = await client.send(new sdk.ListObjectsCommand({ ...below, Marker }))
+    const page = await client.send(new sdk.ListObjectsCommand({ ...scope, Marker }))
     requireListing(page)
     const { Contents = [], IsTruncated, NextMarker } = page
-    const next = NextMarker || Contents.at(-1)?.Key
-    if (IsTruncated && (next === undefined || next === Marker)) throw stuckListingError()
+    const nextMarker = NextMarker || Contents.at(-1)?.Key
+    if (IsTruncated && (nextMarker === undefined || nextMarker === Marker)) throw stuckListingError()
     yield* Contents
     if (!IsTruncated) return
-    Marker = next
+    Marker = nextMarker
   }
 }
 
@@ -57,21 +57,21 @@ const stuckListingError = (): Error => new OperationError('the list is incomplet
 export async function* listMultipartUploads(
   sdk: S3Sdk,
   client: S3Client,
-  below: Below,
+  scope: Below,
 ): AsyncGenerator<MultipartUpload> {
-  const visited = new Set<string>()
+  const seenMarkers = new Set<string>()
   for (let markers = {}; ; ) {
-    const request = client.send(new sdk.ListMultipartUploadsCommand({ ...below, ...markers }))
+    const request = client.send(new sdk.ListMultipartUploadsCommand({ ...scope, ...markers }))
     const page = await ignoreMissing(request, error => isS3AccessDenied(error) || isS3NotImplemented(error))
     yield* page?.Uploads ?? []
     if (!page?.IsTruncated) return
-    const last = page.Uploads?.at(-1)
-    const next = page.NextKeyMarker
+    const lastUpload = page.Uploads?.at(-1)
+    const nextMarkers = page.NextKeyMarker
       ? { KeyMarker: page.NextKeyMarker, UploadIdMarker: page.NextUploadIdMarker }
-      : { KeyMarker: last?.Key, UploadIdMarker: last?.UploadId }
+      : { KeyMarker: lastUpload?.Key, UploadIdMarker: lastUpload?.UploadId }
     // Stop instead of failing: a server that does not continue the list must not block access to the backups.
-    if (!next.KeyMarker || visited.has(JSON.stringify(next))) return
-    visited.add(JSON.stringify(next))
-    markers = next
+    if (!nextMarkers.KeyMarker || seenMarkers.has(JSON.stringify(nextMarkers))) return
+    seenMarkers.add(JSON.stringify(nextMarkers))
+    markers = nextMarkers
   }
 }

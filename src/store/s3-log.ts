@@ -15,9 +15,9 @@ export function logS3Requests(client: S3Client, bucket: string): void {
         const startedAt = performance.now()
         const log = (result: string) => logOperation({ kind: 'store', node: bucket, purpose }, startedAt, result)
         try {
-          const answer = await next(args)
-          log(String(answer.output.$metadata.httpStatusCode))
-          return answer
+          const result = await next(args)
+          log(String(result.output.$metadata.httpStatusCode))
+          return result
         } catch (error) {
           const status = (error as Answered | undefined)?.$metadata?.httpStatusCode
           log(status === undefined ? formatErrorForLog(error) : `${status}, ${formatErrorForLog(error)}`)

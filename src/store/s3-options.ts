@@ -58,7 +58,7 @@ export function formatS3Location({ bucket, prefix, endpoint }: S3Options): strin
   return `s3://${[bucket, prefix].filter(part => part !== '').join('/')}${endpoint === undefined ? '' : ` at ${endpoint}`}`
 }
 
-export function createS3Client(sdk: S3Sdk, options: S3Options, outbound: ProxyEnvironmentOptions): S3Client {
+export function createS3Client(sdk: S3Sdk, options: S3Options, proxyOptions: ProxyEnvironmentOptions): S3Client {
   const { endpoint, credentials, profile, patience = defaultS3Timeouts } = options
   const handlerOptions = (route: OutboundRoute | undefined) => ({
     httpAgent: createRouteAgent('http:', route),
@@ -91,7 +91,7 @@ export function createS3Client(sdk: S3Sdk, options: S3Options, outbound: ProxyEn
   routeThroughProxy(
     client.config.requestHandler,
     route => new sdk.S3Client({ region: options.region, requestHandler: handlerOptions(route) }).config.requestHandler,
-    outbound,
+    proxyOptions,
   )
   limitSilence(client, patience)
   if (credentials === undefined) renewExpiredCredentials(client)
@@ -108,10 +108,10 @@ export function createS3Client(sdk: S3Sdk, options: S3Options, outbound: ProxyEn
   return client
 }
 
-function limitSilence({ config: { requestHandler } }: S3Client, patience: S3Timeouts): void {
+function limitSilence({ config: { requestHandler } }: S3Client, timeouts: S3Timeouts): void {
   const handle = requestHandler.handle.bind(requestHandler)
   requestHandler.handle = (request: { hostname: string; port?: number; method: string }, options?: object) =>
-    sendUnlessServerStoppedAnswering(`${request.hostname}:${request.port}`, patience, abortSignal =>
+    sendUnlessServerStoppedAnswering(`${request.hostname}:${request.port}`, timeouts, abortSignal =>
       // An upload may take any time, as long as data keeps flowing.
       handle(request, { ...options, abortSignal, ...(request.method === 'PUT' && { requestTimeout: 0 }) }),
     )
@@ -156,5 +156,5 @@ export function buildS3CreateParams(options: S3Options, now: Date): S3CreatePara
   }
 }
 
-export const getObjectLockExpiry = ({ days }: { readonly days: number }, written: Date): Date =>
-  new Date(written.getTime() + days * 24 * 60 * 60 * 1000)
+export const getObjectLockExpiry = ({ days }: { readonly days: number }, writtenAt: Date): Date =>
+  new Date(writtenAt.getTime() + days * 24 * 60 * 60 * 1000)

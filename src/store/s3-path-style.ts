@@ -11,24 +11,25 @@ import { isS3Answer } from './s3-proxy.ts'
 /** True if the bucket must go into the path. The host name is preferred, because some servers reject the path style. */
 export async function usesPathStyle(
   { pathStyle, endpoint, bucket }: S3Options,
-  outbound: ProxyEnvironmentOptions,
+  proxyOptions: ProxyEnvironmentOptions,
 ): Promise<boolean> {
   const url = URL.parse(endpoint ?? '')
   if (pathStyle !== undefined || !url) return pathStyle ?? false
   const server = urlToDestination(url)
   // The SDK also uses the path style for IP addresses and for bucket names that are not valid in a host name.
   if (isIP(server.host) || (server.isTls ? /[^a-z\d-]/ : /[^a-z\d.-]/).test(bucket)) return true
-  const findHostProblem = (host: string) => tryToReach({ ...server, host }, outbound).then(() => undefined, faultOfName)
-  const named = `${bucket}.${server.host}`
-  const reason = await findHostProblem(named)
+  const findHostProblem = (host: string) =>
+    tryToReach({ ...server, host }, proxyOptions).then(() => undefined, faultOfName)
+  const bucketHost = `${bucket}.${server.host}`
+  const reason = await findHostProblem(bucketHost)
   if (reason === undefined || (await findHostProblem(server.host)) !== undefined) return false
-  outbound.warn(`Write \`pathStyle: true\` beside the endpoint in the cluster file: ${named} ${reason}.`)
+  proxyOptions.warn(`Write \`pathStyle: true\` beside the endpoint in the cluster file: ${bucketHost} ${reason}.`)
   return true
 }
 
 /** A proxy looks the name up only when it gets a request. Without one, a connection is enough. */
-async function tryToReach(server: OutboundDestination, outbound: ProxyEnvironmentOptions): Promise<void> {
-  if (findProxy(server, outbound.environment) === undefined) {
+async function tryToReach(server: OutboundDestination, proxyOptions: ProxyEnvironmentOptions): Promise<void> {
+  if (findProxy(server, proxyOptions.environment) === undefined) {
     const socket = await connectOnRoute(server, { kind: 'direct' }).catch((error: unknown) => {
       throw error instanceof RouteClosedError ? error.cause : error
     })
@@ -37,7 +38,7 @@ async function tryToReach(server: OutboundDestination, outbound: ProxyEnvironmen
   }
   const url = new URL(`${server.isTls ? 'https' : 'http'}://${server.host}:${server.port}`)
   const request = { method: 'HEAD', timeoutMs: 15_000, isFromServer: isS3Answer } as const
-  const { answer, doubt } = await sendSmallRequest(url, request, { ...outbound, warn() {} })
+  const { answer, doubt } = await sendSmallRequest(url, request, { ...proxyOptions, warn() {} })
   answer.discard()
   if (doubt) throw doubt
 }

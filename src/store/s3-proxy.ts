@@ -48,34 +48,34 @@ export const isS3Answer = (headers: OutboundAnswer['headers']): boolean =>
 export function routeThroughProxy(
   handler: RequestHandler,
   createHandler: (route: OutboundRoute) => RequestHandler,
-  outbound: ProxyEnvironmentOptions,
+  proxyOptions: ProxyEnvironmentOptions,
 ): void {
   const withoutProxy = { handle: handler.handle.bind(handler) }
   const handlers = new Map<string, RequestHandler>()
   const handlerOf = (route: OutboundRoute) => {
     const key = `${route.kind} ${route.kind === 'direct' ? '' : route.proxy}`
-    const found = handlers.get(key) ?? createHandler(route)
-    handlers.set(key, found)
-    return found
+    const handler = handlers.get(key) ?? createHandler(route)
+    handlers.set(key, handler)
+    return handler
   }
   handler.handle = async (request: SdkRequest, options?: { readonly abortSignal?: unknown }) => {
     const url = new URL(`${request.protocol}//${request.hostname}:${request.port ?? ''}`)
     const signal = options?.abortSignal instanceof AbortSignal ? options.abortSignal : new AbortController().signal
     const server = urlToDestination(url)
     lastServers.set(handler, server)
-    const { answer } = await sendOutbound(server, outbound, signal, async (route, abortSignal) => {
+    const { answer } = await sendOutbound(server, proxyOptions, signal, async (route, abortSignal) => {
       const { path, headers } = addressRequest(route, { ...request, host: url.host })
       const routed = { ...request, path, headers: { ...request.headers, ...headers } }
       const { response }: { response: SdkResponse } = await (route ? handlerOf(route) : withoutProxy).handle(routed, {
         ...options,
         abortSignal,
       })
-      const { statusCode: status, headers: received, body } = response
+      const { statusCode: status, headers: replyHeaders, body } = response
       return {
         response,
         status,
-        headers: received,
-        isFromServer: isS3Answer(received),
+        headers: replyHeaders,
+        isFromServer: isS3Answer(replyHeaders),
         discard: () => void body.destroy(),
       }
     })
@@ -84,8 +84,8 @@ export function routeThroughProxy(
 }
 
 /** Returns the proxy through which the client's last request went, if any. */
-export function findLastProxy({ config }: S3Client, outbound: ProxyEnvironmentOptions): ProxyInUse | undefined {
+export function findLastProxy({ config }: S3Client, proxyOptions: ProxyEnvironmentOptions): ProxyInUse | undefined {
   const server = lastServers.get(config.requestHandler)
-  const address = server && findProxyInUse(server, outbound)
+  const address = server && findProxyInUse(server, proxyOptions)
   return server && address ? { address, server: server.host } : undefined
 }

@@ -17,15 +17,15 @@ const maxDrops = 3
  */
 export async function openResumableS3Body(
   range: ByteRange | undefined,
-  open: Open,
+  getObject: Open,
   withStoreErrors: ErrorWrapper,
 ): Promise<AsyncIterable<Uint8Array>> {
   const from = range?.from ?? 0
   if (range?.to !== undefined && range.to <= from) return Readable.from([])
   const first = await withStoreErrors(() =>
-    ignoreMissing(open(range === undefined ? {} : { Range: rangeOf(from, range.to) }), isRangePastEnd),
+    ignoreMissing(getObject(range === undefined ? {} : { Range: rangeOf(from, range.to) }), isRangePastEnd),
   )
-  return first === undefined ? Readable.from([]) : read(first, from, range?.to, open, withStoreErrors)
+  return first === undefined ? Readable.from([]) : read(first, from, range?.to, getObject, withStoreErrors)
 }
 
 function rangeOf(from: number, to: number | undefined): string {
@@ -36,34 +36,34 @@ function rangeOf(from: number, to: number | undefined): string {
 const isRangePastEnd = (error: unknown): boolean => error instanceof Error && error.name === 'InvalidRange'
 
 async function* read(
-  first: GetObjectCommandOutput,
+  firstResponse: GetObjectCommandOutput,
   from: number,
   to: number | undefined,
-  open: Open,
+  getObject: Open,
   withStoreErrors: ErrorWrapper,
 ): AsyncGenerator<Uint8Array> {
-  const { ETag, ContentLength } = first
+  const { ETag, ContentLength } = firstResponse
   const end = ContentLength === undefined ? undefined : from + ContentLength
-  const again = () =>
+  const reopen = () =>
     withStoreErrors(() =>
-      open({ Range: rangeOf(position, to ?? end), ...(ETag === undefined ? {} : { IfMatch: ETag }) }),
+      getObject({ Range: rangeOf(position, to ?? end), ...(ETag === undefined ? {} : { IfMatch: ETag }) }),
     )
-  let body = bodyOf(first)
+  let body = bodyOf(firstResponse)
   let position = from
   try {
-    for (let drops = 0; ; ) {
+    for (let dropCount = 0; ; ) {
       const { chunk, dropped } = await next(body)
       if (chunk !== undefined) {
-        drops = 0
+        dropCount = 0
         position += chunk.byteLength
         yield chunk
       } else if (dropped === undefined && (end === undefined || position === end)) {
         return
-      } else if (++drops > maxDrops || end === undefined) {
+      } else if (++dropCount > maxDrops || end === undefined) {
         const cause = dropped ?? new OperationError(`the body ended after ${position - from} of ${ContentLength} bytes`)
         await withStoreErrors(() => Promise.reject(cause))
       } else {
-        body = bodyOf(await again())
+        body = bodyOf(await reopen())
       }
     }
   } finally {

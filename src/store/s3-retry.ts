@@ -46,23 +46,23 @@ export const defaultS3Timeouts: S3Timeouts = {
  * Creates a retry strategy with exponential backoff. The SDK decides what can be retried: throttling, network errors,
  * 500, 502, 503 and 504. Callers of requests that are not idempotent check afterwards what happened.
  */
-export function createS3RetryStrategy(patience: S3Timeouts): RetryStrategy {
+export function createS3RetryStrategy(timeouts: S3Timeouts): RetryStrategy {
   const {
     attempts,
     firstPauseMs: firstPause,
     firstPauseWhenBusyMs: firstPauseWhenBusy,
     maxPauseMs: longestPause,
     maxRetryAfterMs,
-  } = patience
+  } = timeouts
   return {
     acquireInitialRetryToken: async () => token(0),
-    async refreshRetryTokenForRetry(last, { errorType, retryAfterHint }) {
-      const count = last.getRetryCount() + 1
+    async refreshRetryTokenForRetry(lastToken, { errorType, retryAfterHint }) {
+      const count = lastToken.getRetryCount() + 1
       const isBusy = errorType === 'THROTTLING'
       if (count >= attempts || !(isBusy || errorType === 'TRANSIENT')) throw new OperationError('not again')
-      const most = Math.min((isBusy ? firstPauseWhenBusy : firstPause) * 2 ** (count - 1), longestPause)
+      const backoffMs = Math.min((isBusy ? firstPauseWhenBusy : firstPause) * 2 ** (count - 1), longestPause)
       const requestedMs = Math.min((retryAfterHint?.getTime() ?? 0) - Date.now(), maxRetryAfterMs)
-      await sleep(Math.max(most * (0.5 + Math.random() / 2), requestedMs))
+      await sleep(Math.max(backoffMs * (0.5 + Math.random() / 2), requestedMs))
       return token(count)
     },
     recordSuccess() {},

@@ -49,31 +49,31 @@ export async function sendUnlessServerStoppedAnswering<T>(
   const silence: Silence = silences.get(server) ?? { first: undefined, givenUpAt: undefined, pending: new Set() }
   silences.set(server, silence)
   const isGivenUp = () => silence.givenUpAt !== undefined && performance.now() - silence.givenUpAt < maxSilenceMs
-  const cut = new AbortController()
+  const controller = new AbortController()
   let timer: NodeJS.Timeout | undefined
   const request = {
     startedAt: performance.now(),
     shorten() {
       clearTimeout(timer)
-      timer = setTimeout(() => isGivenUp() && cut.abort(), maxSilenceMs / 30)
+      timer = setTimeout(() => isGivenUp() && controller.abort(), maxSilenceMs / 30)
     },
   }
   silence.pending.add(request)
   if (isGivenUp()) request.shorten()
   try {
-    const answer = await trackPendingStoreCall('network', () => send(cut.signal))
+    const response = await trackPendingStoreCall('network', () => send(controller.signal))
     silence.first = undefined
     silence.givenUpAt = undefined
-    return answer
+    return response
   } catch (error) {
-    if (!cut.signal.aborted && !isTimeout(error)) throw error
+    if (!controller.signal.aborted && !isTimeout(error)) throw error
     silence.pending.delete(request)
     const now = performance.now()
     silence.first ??= { timedOutAt: now, silentSince: Math.max(request.startedAt, now - longestStallMs(idleTimeoutMs)) }
     if (!isGivenUp()) {
       if (!provesSilence(silence, request.startedAt, limits)) throw error
       silence.givenUpAt = now
-      for (const other of silence.pending) other.shorten()
+      for (const otherCall of silence.pending) otherCall.shorten()
     }
     throw new StoreSilentError('repeated attempts timed out')
   } finally {
@@ -89,6 +89,6 @@ function provesSilence(
 ): boolean {
   const now = performance.now()
   const isRetry = first !== undefined && startedAt >= first.timedOutAt
-  const isAnotherMoving = [...pending].some(other => now - other.startedAt > longestStallMs(idleTimeoutMs))
+  const isAnotherMoving = [...pending].some(call => now - call.startedAt > longestStallMs(idleTimeoutMs))
   return isRetry && now - first.silentSince >= maxSilenceMs && !isAnotherMoving
 }

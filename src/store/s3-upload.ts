@@ -26,19 +26,19 @@ export async function uploadS3Object(options: S3UploadOptions, body: AsyncIterab
   const { sdk, client, to, creation, limits } = options
   const sent: Buffer[] = [] // Reuse the buffers of sent parts: garbage awaiting collection would take several times as much memory.
   const parts = splitIntoChunks(body, limits.partBytes, () => sent.pop() ?? Buffer.allocUnsafeSlow(limits.partBytes))
-  const first = await parts.next()
-  const whole = first.done ? Buffer.alloc(0) : first.value
-  if (whole.length < limits.partBytes) {
-    await client.send(new sdk.PutObjectCommand({ ...to, ...creation, Body: whole }))
+  const firstRead = await parts.next()
+  const firstPart = firstRead.done ? Buffer.alloc(0) : firstRead.value
+  if (firstPart.length < limits.partBytes) {
+    await client.send(new sdk.PutObjectCommand({ ...to, ...creation, Body: firstPart }))
     return
   }
 
   const token = randomUUID()
-  const begun = { ...to, ...creation, Metadata: { [tokenName]: token } }
-  const { UploadId } = await client.send(new sdk.CreateMultipartUploadCommand(begun))
+  const createParams = { ...to, ...creation, Metadata: { [tokenName]: token } }
+  const { UploadId } = await client.send(new sdk.CreateMultipartUploadCommand(createParams))
   if (UploadId === undefined) throw new OperationError('the server began a multipart upload without an UploadId')
   try {
-    const Parts = await sendParts(options, UploadId, whole, parts, sent)
+    const Parts = await sendParts(options, UploadId, firstPart, parts, sent)
     await complete(options, UploadId, Parts, token)
   } catch (error) {
     await parts.return(undefined)
@@ -68,32 +68,32 @@ async function complete({ sdk, client, to }: S3UploadOptions, UploadId: string, 
 async function sendParts(
   { sdk, client, to, creation, limits }: S3UploadOptions,
   UploadId: string,
-  first: Buffer,
-  rest: AsyncIterable<Buffer>,
-  sent: Buffer[],
+  firstPart: Buffer,
+  laterParts: AsyncIterable<Buffer>,
+  freeBuffers: Buffer[],
 ): Promise<CompletedPart[]> {
-  const done: CompletedPart[] = []
+  const completedParts: CompletedPart[] = []
   const underWay = new Set<Promise<void>>()
   const failures: unknown[] = []
   const { ChecksumAlgorithm } = creation
   const send = async (PartNumber: number, Body: Buffer) => {
     const part = { ...to, UploadId, PartNumber, Body, ...(ChecksumAlgorithm ? { ChecksumAlgorithm } : {}) }
     const { ETag, ChecksumCRC32 } = await client.send(new sdk.UploadPartCommand(part))
-    done.push({ PartNumber, ETag, ...(ChecksumCRC32 === undefined ? {} : { ChecksumCRC32 }) })
-    if (Body.length === limits.partBytes) sent.push(Body)
+    completedParts.push({ PartNumber, ETag, ...(ChecksumCRC32 === undefined ? {} : { ChecksumCRC32 }) })
+    if (Body.length === limits.partBytes) freeBuffers.push(Body)
   }
   const begin = async (number: number, part: Buffer) => {
-    const sending = send(number, part)
+    const partUpload = send(number, part)
       .catch(error => void failures.push(error))
-      .finally(() => underWay.delete(sending))
-    underWay.add(sending)
+      .finally(() => underWay.delete(partUpload))
+    underWay.add(partUpload)
     if (underWay.size >= limits.partsAtOnce) await Promise.race(underWay)
   }
 
   try {
     let number = 1
-    await begin(number, first)
-    for await (const part of rest) {
+    await begin(number, firstPart)
+    for await (const part of laterParts) {
       if (failures.length > 0) break
       if (++number > maxParts) {
         throw new OperationError(`longer than ${maxParts} parts of ${limits.partBytes} bytes; larger parts are needed`)
@@ -104,7 +104,7 @@ async function sendParts(
     await Promise.all(underWay)
   }
   if (failures.length > 0) throw failures[0]
-  return done.sort((a, b) => (a.PartNumber ?? 0) - (b.PartNumber ?? 0))
+  return completedParts.sort((a, b) => (a.PartNumber ?? 0) - (b.PartNumber ?? 0))
 }
 
 /**
@@ -114,17 +114,17 @@ async function sendParts(
 export async function abortMultipartUpload(
   sdk: S3Sdk,
   client: S3Client,
-  to: S3UploadOptions['to'],
+  target: S3UploadOptions['to'],
   UploadId: string,
 ): Promise<boolean> {
   for (const wait of [0, 200, 500, 1000, 2000, 4000]) {
     await pause(wait)
     try {
-      await client.send(new sdk.AbortMultipartUploadCommand({ ...to, UploadId }))
+      await client.send(new sdk.AbortMultipartUploadCommand({ ...target, UploadId }))
     } catch (error) {
       if (getS3ErrorInfo(error).name !== 'NoSuchUpload') return false
     }
-    if (await isGone(sdk, client, to, UploadId)) return true
+    if (await isGone(sdk, client, target, UploadId)) return true
   }
   return false
 }
@@ -147,29 +147,29 @@ async function isGone(
 export async function getUploadLastWriteTime(
   sdk: S3Sdk,
   client: S3Client,
-  to: S3UploadOptions['to'],
+  target: S3UploadOptions['to'],
   UploadId: string,
-  initiated: Date | undefined, // SeaweedFS does not report this time.
+  initiatedAt: Date | undefined, // SeaweedFS does not report this time.
 ): Promise<Date | undefined> {
-  let last = initiated
-  let after = 0
+  let last = initiatedAt
+  let partMarker = 0
   try {
     for (;;) {
-      const PartNumberMarker = String(after)
+      const PartNumberMarker = String(partMarker)
       const { Parts = [], IsTruncated } = await client.send(
-        new sdk.ListPartsCommand({ ...to, UploadId, PartNumberMarker }),
+        new sdk.ListPartsCommand({ ...target, UploadId, PartNumberMarker }),
       )
       for (const { LastModified } of Parts) if (LastModified && (!last || LastModified > last)) last = LastModified
       // At the end, Ceph 16 still reports more, with marker 0. Only a higher marker counts.
-      const end = Math.max(after, ...Parts.map(({ PartNumber = 0 }) => PartNumber))
-      if (!IsTruncated || end === after) break
-      after = end
+      const end = Math.max(partMarker, ...Parts.map(({ PartNumber = 0 }) => PartNumber))
+      if (!IsTruncated || end === partMarker) break
+      partMarker = end
     }
     return last
   } catch (error) {
     const { name, status } = getS3ErrorInfo(error)
     if (name === 'NoSuchUpload') return undefined
-    if (status === 403 || status === 501) return initiated // Listing parts is denied to us, or not supported by the server.
+    if (status === 403 || status === 501) return initiatedAt // Listing parts is denied to us, or not supported by the server.
     throw error
   }
 }

@@ -27,19 +27,23 @@ import { assertValidStoreKey, isArchiveStorageClass, isObjectArchivedError, type
 export async function createS3Store(
   options: S3Options,
   now: () => Date,
-  outbound: ProxyEnvironmentOptions = defaultProxyEnvironmentOptions,
+  proxyOptions: ProxyEnvironmentOptions = defaultProxyEnvironmentOptions,
 ): Promise<Store> {
   const sdk = await import('./s3-sdk.ts')
-  const client = createS3Client(sdk, { ...options, pathStyle: await usesPathStyle(options, outbound) }, outbound)
+  const client = createS3Client(
+    sdk,
+    { ...options, pathStyle: await usesPathStyle(options, proxyOptions) },
+    proxyOptions,
+  )
   const where = formatS3Location(options)
   const Bucket = options.bucket
   const folder = options.prefix === '' ? '' : `${options.prefix}/`
   if (folder !== '') assertValidStoreKey(where, options.prefix)
-  const at = (key: string) => {
+  const locate = (key: string) => {
     assertValidStoreKey(where, folder + key)
     return { Bucket, Key: folder + key }
   }
-  const place = async (): Promise<S3ErrorContext> => {
+  const errorContext = async (): Promise<S3ErrorContext> => {
     const accessKeyId = await client.config.credentials().then(
       ({ accessKeyId }) => accessKeyId,
       () => undefined, // If there are no credentials, the error being explained already says so.
@@ -52,35 +56,35 @@ export async function createS3Store(
       profile: options.profile,
       storageClass: options.storageClass,
       accessKeyId,
-      proxy: findLastProxy(client, outbound),
+      proxy: findLastProxy(client, proxyOptions),
     }
   }
-  const withStoreErrors = async <T>(what: string, work: () => Promise<T>): Promise<T> => {
+  const withStoreErrors = async <T>(message: string, work: () => Promise<T>): Promise<T> => {
     try {
       return await work()
     } catch (error) {
-      throw s3Error(await place(), what, error)
+      throw s3Error(await errorContext(), message, error)
     }
   }
-  const each = async function* <T>(what: string, items: AsyncIterable<T>): AsyncGenerator<T> {
+  const wrapListing = async function* <T>(message: string, items: AsyncIterable<T>): AsyncGenerator<T> {
     try {
       yield* items
     } catch (error) {
-      throw s3Error(await place(), what, error)
+      throw s3Error(await errorContext(), message, error)
     }
   }
 
-  const holds = async (key: string, bytes: Uint8Array) => {
-    const atMost = bytes.byteLength + 1
-    const existing = await readStreamToBuffer(await store.get(key, { from: 0, to: atMost }), atMost)
-    return existing.equals(bytes)
+  const hasContent = async (key: string, bytes: Uint8Array) => {
+    const maxBytes = bytes.byteLength + 1
+    const storedBytes = await readStreamToBuffer(await store.get(key, { from: 0, to: maxBytes }), maxBytes)
+    return storedBytes.equals(bytes)
   }
 
   const store: Store = {
     where,
     requireCredentials: () => withStoreErrors("can't log in", async () => void (await client.config.credentials())),
     async put(key, body) {
-      const to = at(key)
+      const to = locate(key)
       let failure: { readonly ofBody: unknown } | undefined
       const { stream, soFar } = createMeasuredStream(
         (async function* () {
@@ -92,18 +96,18 @@ export async function createS3Store(
           }
         })(),
       )
-      const made = buildS3CreateParams(options, now())
+      const createParams = buildS3CreateParams(options, now())
       try {
         await uploadS3Object(
-          { sdk, client, to, creation: made, limits: options.limits ?? defaultS3UploadLimits },
+          { sdk, client, to, creation: createParams, limits: options.limits ?? defaultS3UploadLimits },
           stream,
         )
         const { ContentLength, ObjectLockMode } = await client.send(new sdk.HeadObjectCommand(to))
         if (ContentLength !== soFar().bytes) {
-          const saw = `the server holds ${ContentLength} bytes of the ${soFar().bytes} sent`
-          throw new StoreError('damaged', where, `can't write ${key}: ${saw}`)
+          const mismatchText = `the server holds ${ContentLength} bytes of the ${soFar().bytes} sent`
+          throw new StoreError('damaged', where, `can't write ${key}: ${mismatchText}`)
         }
-        const { ObjectLockMode: Mode, ObjectLockRetainUntilDate: RetainUntilDate } = made
+        const { ObjectLockMode: Mode, ObjectLockRetainUntilDate: RetainUntilDate } = createParams
         // Ceph 16 ignores Object Lock on multipart uploads.
         if (Mode !== undefined && RetainUntilDate !== undefined && ObjectLockMode === undefined) {
           await client.send(new sdk.PutObjectRetentionCommand({ ...to, Retention: { Mode, RetainUntilDate } }))
@@ -111,45 +115,45 @@ export async function createS3Store(
         return soFar()
       } catch (error) {
         if (failure !== undefined) throw failure.ofBody
-        throw s3Error(await place(), `can't write ${key}`, error)
+        throw s3Error(await errorContext(), `can't write ${key}`, error)
       }
     },
     async get(key, range) {
-      const from = at(key)
-      const open = (headers: { readonly Range?: string; readonly IfMatch?: string }) =>
-        client.send(new sdk.GetObjectCommand({ ...from, ...headers }))
-      return await openResumableS3Body(range, open, work => withStoreErrors(`can't read ${key}`, work))
+      const source = locate(key)
+      const getObject = (headers: { readonly Range?: string; readonly IfMatch?: string }) =>
+        client.send(new sdk.GetObjectCommand({ ...source, ...headers }))
+      return await openResumableS3Body(range, getObject, work => withStoreErrors(`can't read ${key}`, work))
     },
     async *list(prefix) {
       const objects = listS3Objects(sdk, client, { Bucket, Prefix: folder + prefix })
-      for await (const { Key, Size, LastModified, StorageClass } of each("can't list", objects)) {
+      for await (const { Key, Size, LastModified, StorageClass } of wrapListing("can't list", objects)) {
         if (Key === undefined || Size === undefined || LastModified === undefined || Key.endsWith('/')) continue
-        const listed = { key: Key.slice(folder.length), bytes: Size, modified: LastModified }
-        yield isArchiveStorageClass(StorageClass) ? { ...listed, isInArchive: true } : listed
+        const entry = { key: Key.slice(folder.length), bytes: Size, modified: LastModified }
+        yield isArchiveStorageClass(StorageClass) ? { ...entry, isInArchive: true } : entry
       }
     },
     async delete(keys) {
-      for (let from = 0; from < keys.length; from += 1000) {
-        const batch = keys.slice(from, from + 1000).map(key => at(key).Key)
+      for (let offset = 0; offset < keys.length; offset += 1000) {
+        const batch = keys.slice(offset, offset + 1000).map(key => locate(key).Key)
         await withStoreErrors("can't remove", () => deleteS3Objects(sdk, client, options, batch))
       }
     },
     async createExclusive(key, bytes) {
-      const to = at(key)
-      const made = buildS3CreateParams(options, now())
+      const to = locate(key)
+      const createParams = buildS3CreateParams(options, now())
       const isThere = async () => {
-        for await (const listed of store.list(key)) return listed.key === key
+        for await (const entry of store.list(key)) return entry.key === key
         return false
       }
-      const isOurs = () => holds(key, bytes)
-      const object = { to, creation: made, bytes, isThere, isOurs }
+      const isOurs = () => hasContent(key, bytes)
+      const object = { to, creation: createParams, bytes, isThere, isOurs }
       return await withStoreErrors(`can't create ${key}`, () => createS3ObjectExclusively(sdk, client, object))
     },
     async keptUntil(key) {
-      const until = await withStoreErrors(`can't look at ${key}`, () =>
-        getS3ObjectLock(sdk, client, options, at(key).Key),
+      const lockStatus = await withStoreErrors(`can't look at ${key}`, () =>
+        getS3ObjectLock(sdk, client, options, locate(key).Key),
       )
-      return until instanceof Date && until <= now() ? undefined : until
+      return lockStatus instanceof Date && lockStatus <= now() ? undefined : lockStatus
     },
     async staysAfterRemoval() {
       try {
@@ -164,19 +168,19 @@ export async function createS3Store(
         return { isCertain: true, says }
       } catch (error) {
         if (!isS3AccessDenied(error) && !isS3NotImplemented(error))
-          throw s3Error(await place(), "can't ask whether the bucket keeps versions", error)
+          throw s3Error(await errorContext(), "can't ask whether the bucket keeps versions", error)
         const says = `bucket ${Bucket} does not say whether it keeps old versions; if it does, deleted backups cost money until a lifecycle rule removes them`
         return { isCertain: false, says }
       }
     },
     async *unfinished(prefix) {
       const uploads = listMultipartUploads(sdk, client, { Bucket, Prefix: folder + prefix })
-      for await (const { Key, UploadId, Initiated } of each("can't list unfinished uploads", uploads)) {
+      for await (const { Key, UploadId, Initiated } of wrapListing("can't list unfinished uploads", uploads)) {
         if (Key === undefined || UploadId === undefined) continue
         const key = Key.slice(folder.length)
         const discard = async () => {
-          const gone = await abortMultipartUpload(sdk, client, { Bucket, Key }, UploadId)
-          if (!gone) throw new StoreError('other', where, `the unfinished upload of ${key} can't be removed`)
+          const isAborted = await abortMultipartUpload(sdk, client, { Bucket, Key }, UploadId)
+          if (!isAborted) throw new StoreError('other', where, `the unfinished upload of ${key} can't be removed`)
         }
         const since = await withStoreErrors("can't look at an unfinished upload", () =>
           getUploadLastWriteTime(sdk, client, { Bucket, Key }, UploadId, Initiated),
@@ -188,15 +192,15 @@ export async function createS3Store(
       const key = `dcosctl-check-${randomBytes(6).toString('hex')}`
       // Write the probe like a real object, since policies may demand encryption (logstash-output-s3#146), but without
       // a lock.
-      const made = buildS3CreateParams({ ...options, objectLock: undefined }, now())
-      const probe = { ...at(key), ...made, Body: randomBytes(32) }
+      const createParams = buildS3CreateParams({ ...options, objectLock: undefined }, now())
+      const probe = { ...locate(key), ...createParams, Body: randomBytes(32) }
       await withStoreErrors("can't write", () => client.send(new sdk.PutObjectCommand(probe)))
       try {
-        if (!(await holds(key, probe.Body))) {
+        if (!(await hasContent(key, probe.Body))) {
           throw new StoreError('damaged', where, 'an object does not read back as written')
         }
-        const apart = await withStoreErrors("can't write", () => supportsConditionalPut(sdk, client, probe))
-        return apart ? [] : [`${where} lets two writers overwrite the same object`]
+        const isExclusive = await withStoreErrors("can't write", () => supportsConditionalPut(sdk, client, probe))
+        return isExclusive ? [] : [`${where} lets two writers overwrite the same object`]
       } catch (error) {
         if (!isObjectArchivedError(error)) throw error
         const remedy = 'use another storageClass, such as GLACIER_IR, and let a lifecycle rule archive old backups'

@@ -14,8 +14,8 @@ export async function findShrinkageSinceEarlierBackups(
   backup: AssessedBackup,
   limits: Readonly<Record<string, number>>,
 ): Promise<readonly BackupShrinkage[]> {
-  const earlier = (await findEarlierBackupsForShrinkCheck(catalog, backup)).map(({ manifest }) => manifest)
-  return findBackupShrinkage(backup.manifest, earlier, limits[backupShrinkCheckIdAndDefault.id])
+  const olderManifests = (await findEarlierBackupsForShrinkCheck(catalog, backup)).map(({ manifest }) => manifest)
+  return findBackupShrinkage(backup.manifest, olderManifests, limits[backupShrinkCheckIdAndDefault.id])
 }
 
 export const formatShrinkWarning = (backup: string, { before, says }: BackupShrinkage): Suggestion =>

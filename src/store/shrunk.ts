@@ -9,12 +9,12 @@ export type BackupCountKind = 'znodes' | 'apps'
 /** Returns the numbers of znodes and apps in a backup, as far as its manifest records them. */
 export const getBackupZnodeAndAppCounts = (
   { objects }: Manifest,
-  bySnapshot = false,
+  useSnapshot = false,
 ): ReadonlyMap<BackupCountKind, number> =>
   new Map(
     objects.flatMap(({ content }): readonly (readonly [BackupCountKind, number])[] => {
       if (content.kind === 'zookeeper-files')
-        return [['znodes', (bySnapshot ? undefined : content.znodes) ?? content.znodesInSnapshot]]
+        return [['znodes', (useSnapshot ? undefined : content.znodes) ?? content.znodesInSnapshot]]
       if (content.kind === 'zookeeper-znodes') return [['znodes', content.znodes]]
       return content.kind === 'marathon-groups' && content.apps !== undefined ? [['apps', content.apps]] : []
     }),
@@ -37,24 +37,24 @@ export interface BackupShrinkage {
 /**
  * Compares each count with the last backup that has it, because the backup right before a loss often falls into an
  * outage.
- * @param earlier the earlier backups, newest first
+ * @param olderManifests the earlier backups, newest first
  */
 export function findBackupShrinkage(
-  after: Manifest,
-  earlier: readonly Manifest[],
+  manifest: Manifest,
+  olderManifests: readonly Manifest[],
   limit = backupShrinkCheckIdAndDefault.usual,
 ): readonly BackupShrinkage[] {
   // Without a quorum no server counts the znodes, so only the snapshots can be compared.
-  const bySnapshot = after.objects.some(
+  const useSnapshot = manifest.objects.some(
     ({ content }) => content.kind === 'zookeeper-files' && content.atRest === true && content.znodes === undefined,
   )
-  return [...getBackupZnodeAndAppCounts(after)].flatMap(([figure, now]) => {
-    const before = earlier.find(one => getBackupZnodeAndAppCounts(one).has(figure))
-    const had = (before && getBackupZnodeAndAppCounts(before, bySnapshot).get(figure)) ?? 0
-    if (!before || !exceedsShrinkLimit(now, had, limit)) return []
-    return { figure, before: before.backup, says: `${now} ${figure}, ${had} in ${before.backup}` }
+  return [...getBackupZnodeAndAppCounts(manifest)].flatMap(([figure, count]) => {
+    const baseline = olderManifests.find(candidate => getBackupZnodeAndAppCounts(candidate).has(figure))
+    const oldCount = (baseline && getBackupZnodeAndAppCounts(baseline, useSnapshot).get(figure)) ?? 0
+    if (!baseline || !exceedsShrinkLimit(count, oldCount, limit)) return []
+    return { figure, before: baseline.backup, says: `${count} ${figure}, ${oldCount} in ${baseline.backup}` }
   })
 }
 
-export const hasBackupShrunkSharply = (before: Manifest, after: Manifest): boolean =>
-  findBackupShrinkage(after, [before]).length > 0
+export const hasBackupShrunkSharply = (oldManifest: Manifest, newManifest: Manifest): boolean =>
+  findBackupShrinkage(newManifest, [oldManifest]).length > 0

@@ -25,14 +25,14 @@ export type SignatureStatus =
 
 /** Parses a line of an `allowed_signers` or `.pub` file. @throws Error that says what is wrong */
 export function parseSigner(line: string): TrustedSigner {
-  const [, before, base64, after] = /^(.*?)\bssh-ed25519 ([A-Za-z0-9+/=]+)(?: (.*))?$/.exec(line.trim()) ?? []
+  const [, prefix, base64, comment] = /^(.*?)\bssh-ed25519 ([A-Za-z0-9+/=]+)(?: (.*))?$/.exec(line.trim()) ?? []
   if (base64 === undefined) throw new OperationError('holds no key of type ssh-ed25519')
   const publicKey = Buffer.from(base64, 'base64')
   parseEd25519PublicKey(publicKey)
-  const [name, options] = (before ?? '').trim().split(/ (.*)/)
+  const [name, options] = (prefix ?? '').trim().split(/ (.*)/)
   if (options && options !== `namespaces="${namespace}"`)
     throw new OperationError(`has options that dcosctl can't honour: ${options}`)
-  return { name: name || after || sshKeyFingerprint(publicKey), publicKey }
+  return { name: name || comment || sshKeyFingerprint(publicKey), publicKey }
 }
 
 export const createBackupSignature = (bytes: Uint8Array, key: PrivateSshKey): string =>
@@ -42,7 +42,7 @@ export const createBackupSignature = (bytes: Uint8Array, key: PrivateSshKey): st
 export function checkSignature(
   bytes: Uint8Array,
   text: string | undefined,
-  trusted: readonly TrustedSigner[],
+  signers: readonly TrustedSigner[],
 ): SignatureStatus {
   if (text === undefined) return { by: 'nobody' }
   let publicKey: Buffer
@@ -51,7 +51,7 @@ export function checkSignature(
   } catch (error) {
     return { by: 'bad-signature', why: error instanceof Error ? error.message : String(error) }
   }
-  const signer = trusted.find(one => one.publicKey.equals(publicKey))
+  const signer = signers.find(one => one.publicKey.equals(publicKey))
   if (!signer)
     return { by: 'unknown-signer', fingerprint: sshKeyFingerprint(publicKey), key: formatSshPublicKey(publicKey) }
   return { by: 'trusted', name: signer.name, fingerprint: sshKeyFingerprint(publicKey) }
@@ -66,13 +66,13 @@ export const maxSignatureBytes = 8 * 1024
 export async function checkBackupSignature(
   store: Store,
   cluster: string,
-  of: Manifest,
-  trusted: readonly TrustedSigner[],
+  manifest: Manifest,
+  signers: readonly TrustedSigner[],
 ): Promise<SignatureStatus> {
-  const key = `${cluster}/${of.backup}/${signatureFileName}`
+  const key = `${cluster}/${manifest.backup}/${signatureFileName}`
   try {
     const text = (await readStreamToBuffer(await store.get(key), maxSignatureBytes)).toString('latin1')
-    return checkSignature(serializeManifest(of), text, trusted)
+    return checkSignature(serializeManifest(manifest), text, signers)
   } catch (error) {
     if (isObjectNotFoundError(error)) return { by: 'nobody' }
     if (error instanceof RangeError) return { by: 'bad-signature', why: 'it is too long for a signature' }
@@ -81,15 +81,15 @@ export async function checkBackupSignature(
 }
 
 /** Describes the signature as a phrase to embed in a sentence. */
-export function formatSignatureStatus(signed: SignatureStatus): string {
-  switch (signed.by) {
+export function formatSignatureStatus(status: SignatureStatus): string {
+  switch (status.by) {
     case 'trusted':
-      return `signed by ${signed.name}, ${signed.fingerprint}`
+      return `signed by ${status.name}, ${status.fingerprint}`
     case 'unknown-signer':
-      return `signed by a key that is not trusted here, ${signed.fingerprint}`
+      return `signed by a key that is not trusted here, ${status.fingerprint}`
     case 'nobody':
       return 'not signed'
     case 'bad-signature':
-      return `badly signed: ${signed.why}`
+      return `badly signed: ${status.why}`
   }
 }

@@ -11,8 +11,8 @@ export async function readStoreClock(store: Store): Promise<Date | undefined> {
   const key = `dcosctl-check-${randomBytes(6).toString('hex')}`
   try {
     await store.put(key, bytesToStream(Buffer.from('clock\n')))
-    const [listed] = await Array.fromAsync(store.list(key)).finally(() => store.delete([key]))
-    return listed?.modified
+    const [probeObject] = await Array.fromAsync(store.list(key)).finally(() => store.delete([key]))
+    return probeObject?.modified
   } catch (error) {
     if (error instanceof StoreError) return undefined
     throw error

@@ -112,14 +112,14 @@ export class StoreError extends OperationError {
 
   constructor(
     errorKind: StoreErrorKind,
-    where: string,
+    location: string,
     message: string,
-    more: { remedy?: Suggestion; cause?: unknown } = {},
+    options: { remedy?: Suggestion; cause?: unknown } = {},
   ) {
-    super(`${where}: ${message}`, { cause: more.cause })
+    super(`${location}: ${message}`, { cause: options.cause })
     this.name = 'StoreError'
     this.trouble = errorKind
-    this.remedy = more.remedy
+    this.remedy = options.remedy
   }
 
   get logText(): string {
@@ -141,10 +141,10 @@ export const unfinishedFilePrefix = '.dcosctl-part-'
  * Refuses keys that not every store can hold. S3 takes 1024 bytes, prefix included.
  * @throws StoreError `bad-key`
  */
-export function assertValidStoreKey(where: string, key: string): void {
+export function assertValidStoreKey(location: string, key: string): void {
   const reason = findKeyProblem(key)
   if (reason !== undefined)
-    throw new StoreError('bad-key', where, `can't keep anything at ${JSON.stringify(key)}: ${reason}`)
+    throw new StoreError('bad-key', location, `can't keep anything at ${JSON.stringify(key)}: ${reason}`)
 }
 
 function findKeyProblem(key: string): string | undefined {

@@ -42,13 +42,14 @@ const maxRecordBytes = 16 * 1024
 export async function writeVerificationRecord(
   store: Store,
   cluster: string,
-  verified: VerificationRecord,
-  by: PrivateSshKey | 'nobody',
+  verification: VerificationRecord,
+  signingKey: PrivateSshKey | 'nobody',
 ): Promise<void> {
-  if (!isBackupId(verified.backup)) throw new Error(`${verified.backup} is not the id of a backup`)
-  const plain = recordSchema.parse(verified)
-  const signed = by === 'nobody' ? plain : { ...plain, signature: createBackupSignature(bytesOf(plain), by) }
-  await store.put(getVerificationRecordKey(cluster, verified.backup), bytesToStream(bytesOf(signed)))
+  if (!isBackupId(verification.backup)) throw new Error(`${verification.backup} is not the id of a backup`)
+  const record = recordSchema.parse(verification)
+  const signedRecord =
+    signingKey === 'nobody' ? record : { ...record, signature: createBackupSignature(bytesOf(record), signingKey) }
+  await store.put(getVerificationRecordKey(cluster, verification.backup), bytesToStream(bytesOf(signedRecord)))
 }
 
 const bytesOf = (value: object): Buffer => Buffer.from(`${JSON.stringify(value, undefined, 2)}\n`)
@@ -61,7 +62,7 @@ export async function readVerificationRecord(
   store: Store,
   cluster: ClusterNameAndId,
   backup: string,
-  trusted: readonly TrustedSigner[],
+  signers: readonly TrustedSigner[],
 ): Promise<VerificationRecordWithSignature | undefined> {
   try {
     const bytes = await readStreamToBuffer(
@@ -70,8 +71,8 @@ export async function readVerificationRecord(
     )
     const parsed = signedRecordSchema.safeParse(JSON.parse(bytes.toString('utf8')))
     if (!parsed.success || parsed.data.backup !== backup || parsed.data.clusterId !== cluster.id) return undefined
-    const { signature: text, ...plain } = parsed.data
-    return { ...plain, signed: checkSignature(bytesOf(plain), text, trusted) }
+    const { signature: text, ...record } = parsed.data
+    return { ...record, signed: checkSignature(bytesOf(record), text, signers) }
   } catch (error) {
     if (
       isObjectNotFoundError(error) ||

@@ -40,7 +40,7 @@ export interface IntegrityCheckResult {
 }
 
 /** Decodes an object, and throws if that fails. It need not read to the end. */
-export type ObjectDecoder = (object: BackupObject, plain: AsyncIterable<Uint8Array>) => Promise<void>
+export type ObjectDecoder = (object: BackupObject, plaintext: AsyncIterable<Uint8Array>) => Promise<void>
 
 interface Decoding {
   readonly decode: ObjectDecoder
@@ -52,7 +52,7 @@ export interface VerifyOptions {
   /** `stored`: compare the bytes with the manifest. Otherwise also decompress and decode them. */
   readonly level: 'stored' | Decoding
   /** Called after each object. */
-  readonly progress?: (done: { readonly object: string; readonly bytes: number; readonly of: number }) => void
+  readonly progress?: (update: { readonly object: string; readonly bytes: number; readonly of: number }) => void
 }
 
 const maxConcurrentReads = 4
@@ -83,25 +83,25 @@ export async function verifyBackupAgainstManifest(
   const { manifest } = result
   const findings: DamagedObject[] = await checkUnlisted(store, folder, manifest)
   const total = manifest.objects.reduce((sum, { bytes }) => sum + bytes, 0)
-  let done = 0
+  let doneBytes = 0
   const queue = manifest.objects.values()
-  let failed = false
+  let hasFailed = false
   const reader = async () => {
     for (const object of queue) {
-      if (failed) return
-      const decode = level === 'stored' ? undefined : (stored: Bytes) => decoded(stored, object, level)
+      if (hasFailed) return
+      const decode = level === 'stored' ? undefined : (storedBytes: Bytes) => decoded(storedBytes, object, level)
       const finding = await checkObject(store, folder, object, decode)
       if (finding !== undefined) findings.push(finding)
-      done += object.bytes
-      progress?.({ object: object.name, bytes: done, of: total })
+      doneBytes += object.bytes
+      progress?.({ object: object.name, bytes: doneBytes, of: total })
     }
   }
   const stopOthers = (error: unknown) => {
-    failed = true
+    hasFailed = true
     throw error
   }
-  const ends = await Promise.allSettled(Array.from({ length: maxConcurrentReads }, () => reader().catch(stopOthers)))
-  for (const end of ends) if (end.status === 'rejected') throw end.reason
+  const results = await Promise.allSettled(Array.from({ length: maxConcurrentReads }, () => reader().catch(stopOthers)))
+  for (const end of results) if (end.status === 'rejected') throw end.reason
   findings.sort((a, b) => (a.object < b.object ? -1 : 1))
   return { backup, findings, manifest, objects: manifest.objects.length, bytes: total }
 }
@@ -114,8 +114,8 @@ export async function findDamagedObjects(
   objects: readonly BackupObject[],
 ): Promise<readonly DamagedObject[]> {
   const folder = `${clusterName}/${backup}/`
-  const damaged = await mapParallel(objects, maxConcurrentReads, object => checkObject(store, folder, object))
-  return damaged.flatMap(finding => finding ?? [])
+  const findings = await mapParallel(objects, maxConcurrentReads, object => checkObject(store, folder, object))
+  return findings.flatMap(finding => finding ?? [])
 }
 
 /** Checks what the manifest does not list: SHA256SUMS, and objects that don't belong here. */
@@ -132,8 +132,8 @@ async function checkUnlisted(store: Store, folder: string, manifest: Manifest): 
     if (!named.has(object)) findings.push({ object, fault: 'surplus', saw: `${bytes} bytes`, wanted: 'nothing there' })
   }
   const sums = formatChecksumsFile(manifest.objects)
-  const wanted = { name: checksumsFileName, bytes: Buffer.byteLength(sums), sha256: manifest.sums }
-  const finding = await checkObject(store, folder, wanted)
+  const sumsObject = { name: checksumsFileName, bytes: Buffer.byteLength(sums), sha256: manifest.sums }
+  const finding = await checkObject(store, folder, sumsObject)
   return finding === undefined ? findings : [...findings, finding]
 }
 
@@ -144,7 +144,7 @@ async function checkObject(
   store: Store,
   folder: string,
   { name, bytes, sha256 }: Pick<BackupObject, 'name' | 'bytes' | 'sha256'>,
-  decode?: (stored: Bytes) => Promise<string | WrongIdentityError | undefined>,
+  decode?: (storedBytes: Bytes) => Promise<string | WrongIdentityError | undefined>,
 ): Promise<DamagedObject | undefined> {
   let body: Bytes
   try {
@@ -154,18 +154,18 @@ async function checkObject(
     return { object: name, fault: 'missing', saw: 'nothing there', wanted: `${bytes} bytes` }
   }
   const { stream, soFar } = createMeasuredStream(body)
-  const rest = keptOpen(stream)
-  const undecodable = await decode?.(rest)
-  for await (const _ of rest); // Read whatever decoding left, because the digest covers it too.
+  const openStream = keptOpen(stream)
+  const decodeProblem = await decode?.(openStream)
+  for await (const _ of openStream); // Read whatever decoding left, because the digest covers it too.
   const seen = soFar()
   if (seen.bytes < bytes) return sized('truncated')
   if (seen.bytes > bytes) return sized('flipped')
   if (seen.sha256 !== sha256) {
     return { object: name, fault: 'flipped', saw: `SHA-256 ${seen.sha256}`, wanted: `SHA-256 ${sha256}` }
   }
-  if (undecodable === undefined) return undefined
-  if (undecodable instanceof WrongIdentityError) throw undecodable
-  return { object: name, fault: 'not decodable', saw: undecodable, wanted: 'content that can be read' }
+  if (decodeProblem === undefined) return undefined
+  if (decodeProblem instanceof WrongIdentityError) throw decodeProblem
+  return { object: name, fault: 'not decodable', saw: decodeProblem, wanted: 'content that can be read' }
 
   function sized(fault: Fault): DamagedObject {
     return { object: name, fault, saw: `${seen.bytes} bytes`, wanted: `${bytes} bytes` }
@@ -187,17 +187,17 @@ async function decoded(
     limitStreamSize(decompressStream(encrypted && decrypt !== undefined ? decrypt(stored) : stored), object.plainBytes),
   )
   try {
-    const plain = keptOpen(stream)
-    await decode(object, plain)
-    for await (const _ of plain);
+    const plaintext = keptOpen(stream)
+    await decode(object, plaintext)
+    for await (const _ of plaintext);
   } catch (error) {
     if (error instanceof StoreError) throw error
     if (error instanceof WrongIdentityError) return error
     return error instanceof Error ? error.message : String(error)
   }
-  const seen = soFar()
-  if (seen.sha256 === object.plainSha256) return undefined
-  return `${seen.bytes} plain bytes with SHA-256 ${seen.sha256}, not ${object.plainBytes} with ${object.plainSha256}`
+  const measurement = soFar()
+  if (measurement.sha256 === object.plainSha256) return undefined
+  return `${measurement.bytes} plain bytes with SHA-256 ${measurement.sha256}, not ${object.plainBytes} with ${object.plainSha256}`
 }
 
 /** Wraps a stream so that it stays open when its reader stops early, and another reader can take the rest. */

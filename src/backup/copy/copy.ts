@@ -56,14 +56,14 @@ export async function copyNewBackup(
   manifest: Manifest,
   targets: readonly string[] = listStoreNames(ctx),
 ): Promise<readonly BackupCopyResult[]> {
-  const from = getStoreName(ctx)
+  const sourceStore = getStoreName(ctx)
   const results: BackupCopyResult[] = []
-  for (const to of targets.filter(name => name !== from)) {
-    const copied = await copySequentially(ctx, from, to, [manifest])
+  for (const targetStore of targets.filter(name => name !== sourceStore)) {
+    const copyResults = await copySequentially(ctx, sourceStore, targetStore, [manifest])
     // Remember on this host that the target store has the backup. If that fails, the copy is still good.
-    if (!hasFailed(copied))
-      await recordWrittenBackup(getContextForStore(ctx, to), manifest.backup).catch(() => undefined)
-    results.push(...copied)
+    if (!hasFailed(copyResults))
+      await recordWrittenBackup(getContextForStore(ctx, targetStore), manifest.backup).catch(() => undefined)
+    results.push(...copyResults)
   }
   return results
 }
@@ -86,10 +86,10 @@ export async function copyMissedBackupsToMainStore(
   const store = await ctx.store()
   const { awaited } = await readWrittenBackupsStateFile(ctx)
   const { assessed } = await listBackupsInStore(ctx, mainStoreName)
-  const newest = assessed.findLast(({ backup, problem }) => !problem && backup !== newBackup)
+  const newestGood = assessed.findLast(({ backup, problem }) => !problem && backup !== newBackup)
   const results: SourcedResult[] = []
   const isWanted = async (candidate: AssessedBackup) =>
-    (!newest || compareBackupsOldestFirst(candidate, newest) > 0 || awaited.includes(candidate.backup)) &&
+    (!newestGood || compareBackupsOldestFirst(candidate, newestGood) > 0 || awaited.includes(candidate.backup)) &&
     !results.some(({ backup, status }) => backup === candidate.backup && status !== 'failed') &&
     !(await wasBackupRemovedOnPurpose(store, ctx.file.cluster.name, candidate.backup))
   let hasSeenAll = sources.length === listCopyStoreNames(ctx).length
@@ -127,18 +127,18 @@ export async function copyMissingBackups(
       suggest`add one:  copies: { offsite: { directory: /mnt/offsite } }`,
     )
   const isChosen = flags.from !== undefined
-  const lost = isChosen ? [] : await findLostBackupOfEachStore(ctx)
+  const lostBackups = isChosen ? [] : await findLostBackupOfEachStore(ctx)
   const results = isChosen ? [] : [...(await copyMissedBackupsToMainStore(ctx, listCopyStoreNames(ctx), { plan }))]
   const source = await listBackupsInStore(ctx, from)
-  for (const to of listStoreNames(ctx).filter(name => name !== from)) {
-    const copied = await copyMissingToStore(ctx, source, to, { from, plan }).catch(error => [
-      toFailedCopyResult(to, error),
+  for (const targetStore of listStoreNames(ctx).filter(name => name !== from)) {
+    const copyResults = await copyMissingToStore(ctx, source, targetStore, { from, plan }).catch(error => [
+      toFailedCopyResult(targetStore, error),
     ])
-    if (isChosen && !plan && !hasFailed(copied)) await clearLostBackupRecord(getContextForStore(ctx, to))
-    results.push(...withSource(from, copied))
+    if (isChosen && !plan && !hasFailed(copyResults)) await clearLostBackupRecord(getContextForStore(ctx, targetStore))
+    results.push(...withSource(from, copyResults))
   }
 
-  const losses = await describeLostBackupOfEachStore(ctx, lost, ({ store, backup }) =>
+  const losses = await describeLostBackupOfEachStore(ctx, lostBackups, ({ store, backup }) =>
     results.some(result => result.to === store && result.backup === backup && result.status !== 'failed'),
   )
   const lines = [
@@ -188,12 +188,12 @@ async function copyMissingToStore(
   isWanted: (backup: AssessedBackup) => Promise<boolean> = async () => true,
 ): Promise<readonly BackupCopyResult[]> {
   const target = await listBackupsInStore(ctx, to)
-  const missing: AssessedBackup[] = []
-  for (const assessed of findMissingBackups(source, target, getRetentionRulesIfConfigured(ctx), new Date()))
-    if (await isWanted(assessed)) missing.push(assessed)
+  const missingBackups: AssessedBackup[] = []
+  for (const candidate of findMissingBackups(source, target, getRetentionRulesIfConfigured(ctx), new Date()))
+    if (await isWanted(candidate)) missingBackups.push(candidate)
   // Never overwrite a backup that can't be verified: only the operator may remove it.
   const inTheWay = getProblemsByBackup(target)
-  const blocked = missing
+  const blocked = missingBackups
     .filter(({ backup }) => inTheWay.has(backup))
     .map(
       ({ backup }): BackupCopyResult => ({
@@ -204,7 +204,7 @@ async function copyMissingToStore(
         remedy: suggest`replace it:  dcosctl backup remove ${backup} --store ${to} --reason '…' && dcosctl backup copy --from ${from}`,
       }),
     )
-  const free = missing.filter(({ backup }) => !inTheWay.has(backup))
+  const free = missingBackups.filter(({ backup }) => !inTheWay.has(backup))
   if (plan) return [...blocked, ...free.map(({ backup }): BackupCopyResult => ({ to, backup, status: 'planned' }))]
   // Copy the restore records first: a concurrent prune would delete a backup that arrives without its record.
   const store = await getContextForStore(ctx, to).store()
@@ -217,7 +217,7 @@ async function copyMissingToStore(
 /** Copies the backups one by one. Continues after a damaged backup, but stops if a store fails. */
 async function copySequentially(
   ctx: ClusterContext,
-  from: string,
+  sourceName: string,
   to: string,
   manifests: readonly Manifest[],
 ): Promise<readonly BackupCopyResult[]> {
@@ -228,7 +228,7 @@ async function copySequentially(
     line.show(`Copying ${backup} to ${to} (${results.length + 1} of ${manifests.length})`)
     try {
       const stores = {
-        from: await getContextForStore(ctx, from).store(),
+        from: await getContextForStore(ctx, sourceName).store(),
         to: await getContextForStore(ctx, to).store(),
       }
       await copyBackup({ ...stores, cluster: ctx.file.cluster, trusted: await ctx.signing.trusted() }, manifest)
@@ -237,12 +237,12 @@ async function copySequentially(
     } catch (error) {
       const isOfThisBackup = error instanceof StoreError && ['damaged', 'not-found', 'archived'].includes(error.trouble)
       const suggestion = isOfThisBackup
-        ? suggestInStore(from, suggest`see what is wrong:  dcosctl backup verify ${backup}`)
+        ? suggestInStore(sourceName, suggest`see what is wrong:  dcosctl backup verify ${backup}`)
         : undefined
       results.push({ ...toFailedCopyResult(to, error, suggestion), backup })
       if (!isOfThisBackup) break
       // Ignore a failure to record the damage: the failed copy is reported anyway.
-      await getContextForStore(ctx, from)
+      await getContextForStore(ctx, sourceName)
         .store()
         .then(store => verifyBackupToRecordDamage(ctx, store, backup))
         .catch(() => undefined)
@@ -252,22 +252,22 @@ async function copySequentially(
   return results
 }
 
-export const toFailedCopyResult = (to: string, error: unknown, otherwise?: Suggestion): BackupCopyResult => ({
+export const toFailedCopyResult = (to: string, error: unknown, fallback?: Suggestion): BackupCopyResult => ({
   to,
   status: 'failed',
   why: errorMessage(error),
-  remedy: findErrorSuggestion(error) ?? otherwise,
+  remedy: findErrorSuggestion(error) ?? fallback,
 })
 
 export function describeFailedCopies(results: readonly BackupCopyResult[]): {
   readonly what: readonly string[]
   readonly next: readonly Suggestion[]
 } {
-  const failed = results.filter(({ status }) => status === 'failed')
+  const failures = results.filter(({ status }) => status === 'failed')
   return {
-    what: failed.map(
+    what: failures.map(
       ({ backup, to, why }) => `${backup ? `Backup ${backup} was not` : 'Nothing was'} copied to ${to}: ${why}.`,
     ),
-    next: uniqueSuggestions(failed.flatMap(({ remedy }) => remedy ?? [])),
+    next: uniqueSuggestions(failures.flatMap(({ remedy }) => remedy ?? [])),
   }
 }

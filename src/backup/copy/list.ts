@@ -47,7 +47,7 @@ type CopyState =
  */
 export async function buildBackupListReport(ctx: ClusterContext, only: string | undefined) {
   const store = await getContextForStore(ctx, only).store()
-  const [listed, running, ...others] = await Promise.all([
+  const [mainListing, running, ...otherStores] = await Promise.all([
     listBackupsInStore(ctx, only).catch(error => Promise.reject(addTryOtherStoreSuggestions(ctx, only, error))),
     fetchMasterDcosVersions(ctx.file),
     ...(only === undefined ? listCopyStoreNames(ctx) : []).map(async name => ({
@@ -56,17 +56,17 @@ export async function buildBackupListReport(ctx: ClusterContext, only: string | 
     })),
   ])
   const now = new Date()
-  const backups = { ...listed, assessed: listed.assessed.map(backup => assessBackup(backup, { running })) }
-  const namesMissing = (from: BackupListing, to: BackupListing) =>
-    findMissingBackups(from, to, getRetentionRulesIfConfigured(ctx), now).map(({ backup }) => backup)
+  const backups = { ...mainListing, assessed: mainListing.assessed.map(backup => assessBackup(backup, { running })) }
+  const namesMissing = (source: BackupListing, target: BackupListing) =>
+    findMissingBackups(source, target, getRetentionRulesIfConfigured(ctx), now).map(({ backup }) => backup)
   const copies = await Promise.all(
-    others.map(async ({ name, listing }): Promise<CopyState> => {
+    otherStores.map(async ({ name, listing }): Promise<CopyState> => {
       if (typeof listing === 'string') return { name, unknown: listing }
       const onlyThere = namesMissing(listing, backups)
-      const isRemoved = await mapParallel(onlyThere, maxConcurrentStoreRequests, one =>
-        wasBackupRemovedOnPurpose(store, ctx.file.cluster.name, one),
+      const isRemoved = await mapParallel(onlyThere, maxConcurrentStoreRequests, backup =>
+        wasBackupRemovedOnPurpose(store, ctx.file.cluster.name, backup),
       )
-      const removed = onlyThere.filter((_, at) => isRemoved[at])
+      const removed = onlyThere.filter((_, index) => isRemoved[index])
       return { name, backups: listing.assessed.length, missing: namesMissing(backups, listing), onlyThere, removed }
     }),
   )
@@ -83,14 +83,14 @@ export async function buildBackupListReport(ctx: ClusterContext, only: string | 
     leftovers,
     verified: assessed.flatMap(({ verified }) => verified ?? []),
     signatures: assessed.map(({ backup, signed }) => ({ backup, ...signed })),
-    restorable: assessed.map(one => ({ backup: one.backup, ...backupAssessmentToJson(one), lacks: one.gaps })),
+    restorable: assessed.map(entry => ({ backup: entry.backup, ...backupAssessmentToJson(entry), lacks: entry.gaps })),
     copies,
   }
   const undelete = assessed.length === 0 ? await findVersionedBucketUndeleteHint(store) : undefined
-  const hinted = undelete ? [undelete.says, ...formatBulletPoints([undelete.next])] : []
+  const hintLines = undelete ? [undelete.says, ...formatBulletPoints([undelete.next])] : []
   const text = [
     await whileSuggestingStore(toStoreFlag(only), () => formatBackupTable(backups, now)),
-    ...hinted,
+    ...hintLines,
     ...copies.flatMap(formatCopyState),
   ].join('\n')
   return { text, json, error: undefined }
@@ -101,7 +101,7 @@ function formatCopyState(copy: CopyState): readonly Suggestion[] {
   if ('unknown' in copy) return lines(`Store ${copy.name} can't be read: ${copy.unknown}`)
   const { name, backups, missing, onlyThere, removed } = copy
   const missingInMain = onlyThere.filter(backup => !removed.includes(backup))
-  const lacks = (store: string, names: readonly string[], from?: string) =>
+  const formatMissing = (store: string, names: readonly string[], from?: string) =>
     names.length === 0
       ? []
       : [
@@ -110,8 +110,8 @@ function formatCopyState(copy: CopyState): readonly Suggestion[] {
         ]
   return [
     `Backups in store ${name}: ${backups}`,
-    ...lacks(name, missing),
-    ...lacks(mainStoreName, missingInMain, name),
+    ...formatMissing(name, missing),
+    ...formatMissing(mainStoreName, missingInMain, name),
     ...(removed.length > 0
       ? lines(`Removed from ${mainStoreName}, but still in ${name}: ${formatShortList(removed)}`)
       : []),

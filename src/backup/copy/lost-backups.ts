@@ -42,21 +42,21 @@ export interface LostBackup {
 export async function findLostBackup(ctx: BackupStoreContext, newBackup?: string): Promise<LostBackup | undefined> {
   const store = await ctx.store()
   const { cluster } = ctx.file
-  const has = (backup: string) => storeHasObject(store, getBackupFolder(cluster, backup) + manifestFileName)
+  const hasBackup = (backup: string) => storeHasObject(store, getBackupFolder(cluster, backup) + manifestFileName)
   const isRemoved = (backup: string) => wasBackupRemovedOnPurpose(store, cluster.name, backup)
-  const written = (await readWrittenBackupsStateFile(ctx)).stores[store.where]
-  const newest = written?.newest ?? (await findBackupWrittenByOlderDcosctl(ctx, store.where))
-  if (newest === undefined || (newest === newBackup && !written?.lost)) return undefined
-  const earlier = written?.lost
-  const isEarlierBack = earlier !== undefined && (await has(earlier))
-  if ((await has(newest)) || (await isRemoved(newest))) {
-    const isStillLost = earlier !== undefined && !isEarlierBack && !(await isRemoved(earlier))
-    return isStillLost ? { backup: earlier, isHidden: false } : undefined
+  const storeRecord = (await readWrittenBackupsStateFile(ctx)).stores[store.where]
+  const newest = storeRecord?.newest ?? (await findBackupWrittenByOlderDcosctl(ctx, store.where))
+  if (newest === undefined || (newest === newBackup && !storeRecord?.lost)) return undefined
+  const earlierLoss = storeRecord?.lost
+  const isEarlierBack = earlierLoss !== undefined && (await hasBackup(earlierLoss))
+  if ((await hasBackup(newest)) || (await isRemoved(newest))) {
+    const isStillLost = earlierLoss !== undefined && !isEarlierBack && !(await isRemoved(earlierLoss))
+    return isStillLost ? { backup: earlierLoss, isHidden: false } : undefined
   }
   const other = await findNewestCatalogEntry(await getBackupCatalog(ctx), newBackup)
   // A newer backup explains the gap, because prune deletes a backup only if there is a newer one. Released versions
   // also left no record of a removal.
-  if (other && (!written || compareBackupsOldestFirst(other, dateBackupByName(newest)) > 0)) return undefined
+  if (other && (!storeRecord || compareBackupsOldestFirst(other, dateBackupByName(newest)) > 0)) return undefined
   return { backup: newest, isHidden: isEarlierBack }
 }
 
@@ -112,8 +112,8 @@ export async function describeLostBackup(
 ): Promise<StoreProblem> {
   const store = await ctx.store()
   const name = getStoreName(ctx)
-  const place = listCopyStoreNames(ctx).length > 0 ? `store ${name} (${store.where})` : store.where
-  const message = `Backup ${backup}, which this host wrote, is no longer in ${place}.`
+  const storeText = listCopyStoreNames(ctx).length > 0 ? `store ${name} (${store.where})` : store.where
+  const message = `Backup ${backup}, which this host wrote, is no longer in ${storeText}.`
   if (isHidden)
     return {
       says: `${message} It was written while the store was away, and may be in the folder under the mount.`,
@@ -121,11 +121,11 @@ export async function describeLostBackup(
     }
   const isDirectory = 'directory' in (getStoreSettings(ctx) ?? {})
   const undelete = await findVersionedBucketUndeleteHint(store)
-  const [other] = listStoreNames(ctx).filter(each => each !== name)
-  const repairs = [
-    ...(other === undefined
+  const [otherStore] = listStoreNames(ctx).filter(candidate => candidate !== name)
+  const suggestions = [
+    ...(otherStore === undefined
       ? []
-      : [suggest`if the store was emptied, fill it again:  dcosctl backup copy --from ${other}`]),
+      : [suggest`if the store was emptied, fill it again:  dcosctl backup copy --from ${otherStore}`]),
     suggestInStore(
       name,
       suggest`if the backup is gone for good, say so:  dcosctl backup remove ${backup} --reason '…'`,
@@ -136,7 +136,7 @@ export async function describeLostBackup(
     next: [
       ...(isDirectory ? [suggest`if it is a share, mount it; see what is there now:  findmnt -T ${store.where}`] : []),
       ...(undelete ? [undelete.next] : []),
-      ...(isBeingFilled ? [] : repairs),
+      ...(isBeingFilled ? [] : suggestions),
     ],
   }
 }
@@ -162,12 +162,12 @@ export async function describeLostBackupOfEachStore(
   losses: readonly FoundLoss[],
   isBeingFilled: (loss: FoundLoss) => boolean = () => false,
 ): Promise<readonly StoreProblem[]> {
-  const described = losses.map(loss =>
+  const descriptions = losses.map(loss =>
     withStoreTimeLimit(describeLostBackup(getContextForStore(ctx, loss.store), loss, isBeingFilled(loss))).catch(
       () => [],
     ),
   )
-  return (await Promise.all(described)).flat()
+  return (await Promise.all(descriptions)).flat()
 }
 
 export const findAndDescribeLostBackups = async (

@@ -5,23 +5,25 @@ import { compareBackupsOldestFirst } from '../../store/order.ts'
 import { decideRetention, type PruneRules } from '../prune/retention.ts'
 
 /**
- * Returns the backups that `from` has and `to` lacks, newest first. Skips backups that have a problem, are archived, or
- * would be deleted by the next prune of `to`.
+ * Returns the backups that `source` has and `target` lacks, newest first. Skips backups that have a problem, are archived, or
+ * would be deleted by the next prune of `target`.
  */
 export function findMissingBackups(
-  from: BackupListing,
-  to: BackupListing,
+  source: BackupListing,
+  target: BackupListing,
   rules: PruneRules | undefined,
   now: Date,
 ): readonly AssessedBackup[] {
   // A backup that is only wrongly dated in the target has the same bytes, so it counts as present: nobody should remove
   // it to copy it again.
-  const intact = to.assessed.filter(({ problem }) => !problem || problem.kind === 'dated-in-future')
-  const present = new Set([...intact, ...to.archived].map(one => one.backup))
-  const missing = from.assessed.filter(one => !one.problem && !present.has(one.backup) && !one.hasArchivedObjects)
+  const intactBackups = target.assessed.filter(({ problem }) => !problem || problem.kind === 'dated-in-future')
+  const present = new Set([...intactBackups, ...target.archived].map(entry => entry.backup))
+  const missing = source.assessed.filter(
+    entry => !entry.problem && !present.has(entry.backup) && !entry.hasArchivedObjects,
+  )
   const names = new Set(missing.map(({ backup }) => backup))
-  const afterwards = [...to.assessed.filter(({ backup }) => !names.has(backup)), ...missing]
-  return (rules ? keepAfterPruning(afterwards, rules, now) : afterwards)
+  const mergedBackups = [...target.assessed.filter(({ backup }) => !names.has(backup)), ...missing]
+  return (rules ? keepAfterPruning(mergedBackups, rules, now) : mergedBackups)
     .filter(({ backup }) => names.has(backup))
     .toSorted(compareBackupsOldestFirst)
     .toReversed()
@@ -33,20 +35,20 @@ export function findMissingBackups(
  */
 function keepAfterPruning(backups: readonly AssessedBackup[], rules: PruneRules, now: Date): readonly AssessedBackup[] {
   const { decisions } = decideRetention(backups, rules, now)
-  const expired = new Set(decisions.flatMap(({ backup, isKept }) => (isKept ? [] : backup)))
-  if (expired.size === 0) return backups
-  const kept = backups.filter(({ backup }) => !expired.has(backup))
-  return keepAfterPruning(kept, rules, now)
+  const expiredNames = new Set(decisions.flatMap(({ backup, isKept }) => (isKept ? [] : backup)))
+  if (expiredNames.size === 0) return backups
+  const keptBackups = backups.filter(({ backup }) => !expiredNames.has(backup))
+  return keepAfterPruning(keptBackups, rules, now)
 }
 
-/** Returns the backups in both stores that were used for a restore which `to` has no record of. */
+/** Returns the backups in both stores that were used for a restore which `target` has no record of. */
 export function findMissingRestoreRecords(
-  from: BackupListing,
-  to: BackupListing,
+  source: BackupListing,
+  target: BackupListing,
 ): readonly { readonly backup: string; readonly restored: Date }[] {
-  const restoredAt = new Map(to.assessed.map(({ backup, restored }) => [backup, restored?.getTime() ?? 0]))
+  const restoredAt = new Map(target.assessed.map(({ backup, restored }) => [backup, restored?.getTime() ?? 0]))
   const aDayMs = 86_400_000
-  return from.assessed.flatMap(({ backup, restored }) =>
+  return source.assessed.flatMap(({ backup, restored }) =>
     restored && restored.getTime() > (restoredAt.get(backup) ?? Number.POSITIVE_INFINITY) + aDayMs
       ? { backup, restored }
       : [],

@@ -37,8 +37,8 @@ export const withRecordingOfBackupRemoval = (
   remove: ActionHandler<'remove-named-backup'>,
 ): ActionHandler<'remove-named-backup'> => ({
   async probe(action, ctx, stepContext) {
-    const probed = await remove.probe(action, ctx, stepContext)
-    if (probed !== 'in-place') return probed
+    const probeResult = await remove.probe(action, ctx, stepContext)
+    if (probeResult !== 'in-place') return probeResult
     const store = await openStoreNamedInPlan(ctx, action.store)
     return (await wasBackupRemovedOnPurpose(store, ctx.file.cluster.name, action.backup)) ? 'in-place' : 'absent'
   },

@@ -45,19 +45,19 @@ type StoreProbe = StoreContents | { readonly name: string; readonly error: unkno
 export async function inspectStores(ctx: BackupStoreContext): Promise<StoresOverview> {
   const probeStore = (name: string): Promise<StoreProbe> =>
     withStoreTimeLimit(inspectStore(getContextForStore(ctx, name), name)).catch((error: unknown) => ({ name, error }))
-  const [main, ...copies] = await Promise.all([
+  const [mainProbe, ...copies] = await Promise.all([
     probeStore(mainStoreName),
     ...listStoreNames(ctx).slice(1).map(probeStore),
   ])
-  const best = copies.reduce((probe, other) => (isNewer(newestIn(other), newestIn(probe)) ? other : probe), main)
+  const best = copies.reduce((probe, other) => (isNewer(newestIn(other), newestIn(probe)) ? other : probe), mainProbe)
   const states = await Promise.all(
-    [main, ...copies].map(probe => toStoreState(getContextForStore(ctx, probe.name), probe, best)),
+    [mainProbe, ...copies].map(probe => toStoreState(getContextForStore(ctx, probe.name), probe, best)),
   )
   // Another store provides `latest` only if the main store has a problem. Otherwise the newer backup was removed from
   // the main store on purpose.
-  const elsewhere = best !== main && states[0]?.problem ? best.name : undefined
+  const fallbackStore = best !== mainProbe && states[0]?.problem ? best.name : undefined
   return {
-    states: states.map(state => (state.name === elsewhere ? { ...state, hasLatest: true } : state)),
+    states: states.map(state => (state.name === fallbackStore ? { ...state, hasLatest: true } : state)),
     best: 'error' in best ? { unknown: errorMessage(best.error) } : best,
   }
 }
@@ -73,8 +73,10 @@ async function inspectStore(ctx: BackupStoreContext, name: string): Promise<Stor
 
 const newestIn = (probe: StoreProbe): AssessedBackup | undefined => ('error' in probe ? undefined : probe.newest)
 
-const isNewer = (one: AssessedBackup | undefined, than: AssessedBackup | undefined): boolean =>
-  one !== undefined && (than === undefined || (one.backup !== than.backup && compareBackupsOldestFirst(one, than) > 0))
+const isNewer = (candidate: AssessedBackup | undefined, baseline: AssessedBackup | undefined): boolean =>
+  candidate !== undefined &&
+  (baseline === undefined ||
+    (candidate.backup !== baseline.backup && compareBackupsOldestFirst(candidate, baseline) > 0))
 
 async function toStoreState(ctx: BackupStoreContext, probe: StoreProbe, best: StoreProbe): Promise<StoreHealthStatus> {
   const { name } = probe
@@ -89,12 +91,12 @@ async function toStoreState(ctx: BackupStoreContext, probe: StoreProbe, best: St
   }
   const newest = probe.newest ? { backup: probe.newest.backup, finished: probe.newest.finished } : null
   if (probe.loss) return { name, newest, problem: { kind: 'lost', ...probe.loss } }
-  const lacked = isNewer(newestIn(best), probe.newest) ? newestIn(best)?.backup : undefined
+  const missingBackup = isNewer(newestIn(best), probe.newest) ? newestIn(best)?.backup : undefined
   if (
-    lacked === undefined ||
-    (await wasBackupRemovedOnPurpose(await ctx.store(), ctx.file.cluster.name, lacked).catch(() => false))
+    missingBackup === undefined ||
+    (await wasBackupRemovedOnPurpose(await ctx.store(), ctx.file.cluster.name, missingBackup).catch(() => false))
   )
     return { name, newest, problem: null }
-  const says = `Store ${name} lacks a good copy of the newest backup, ${lacked}, which is in ${best.name}.`
+  const says = `Store ${name} lacks a good copy of the newest backup, ${missingBackup}, which is in ${best.name}.`
   return { name, newest, problem: { kind: 'behind', says, next: [suggest`fill the gap:  dcosctl backup copy`] } }
 }

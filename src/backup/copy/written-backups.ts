@@ -39,14 +39,14 @@ const fileName = 'written-backups.json'
  */
 export async function readWrittenBackupsStateFile(ctx: BackupStoreContext): Promise<WrittenBackups> {
   const clusterId = ctx.file.cluster.id
-  const parsed = writtenBackupsSchema.safeParse(await readStateFile(ctx, fileName)).data
-  if (parsed?.clusterId === clusterId) return parsed
+  const state = writtenBackupsSchema.safeParse(await readStateFile(ctx, fileName)).data
+  if (state?.clusterId === clusterId) return state
   return { format: 'dcosctl-written-backups', version: 1, clusterId, stores: {}, awaited: [] }
 }
 
 export async function updateWrittenBackupsStateFile(
   ctx: BackupStoreContext,
-  change: (before: WrittenBackups) => Partial<WrittenBackups>,
+  change: (oldState: WrittenBackups) => Partial<WrittenBackups>,
 ): Promise<void> {
   if (ctx.stateFolder === undefined) return
   const before = await readWrittenBackupsStateFile(ctx)
@@ -74,15 +74,15 @@ const legacyRecordSchema = z.object({ clusterId: z.string(), lastSuccess: z.obje
  */
 export async function findBackupWrittenByOlderDcosctl(
   ctx: BackupStoreContext,
-  where: string,
+  location: string,
 ): Promise<string | undefined> {
-  const last = legacyRecordSchema.safeParse(await readStateFile(ctx, 'last-backup.json')).data
-  if (last?.clusterId !== ctx.file.cluster.id || ctx.stateFolder === undefined) return undefined
+  const legacyRecord = legacyRecordSchema.safeParse(await readStateFile(ctx, 'last-backup.json')).data
+  if (legacyRecord?.clusterId !== ctx.file.cluster.id || ctx.stateFolder === undefined) return undefined
   const { readRun } = await import('../../engine/runs.ts')
-  const { backup } = last.lastSuccess
-  const listed = await readRun(join(ctx.stateFolder, 'runs'), backup)
-  const parts = 'state' in listed ? listed.state.plan.stages.flatMap(stage => stage.parts) : []
-  const wentThere = parts.some(part => part.kind === 'step' && 'store' in part.action && part.action.store === where)
+  const { backup } = legacyRecord.lastSuccess
+  const listedRun = await readRun(join(ctx.stateFolder, 'runs'), backup)
+  const parts = 'state' in listedRun ? listedRun.state.plan.stages.flatMap(stage => stage.parts) : []
+  const wentThere = parts.some(part => part.kind === 'step' && 'store' in part.action && part.action.store === location)
   return wentThere ? backup : undefined
 }
 

@@ -61,7 +61,7 @@ export async function planBackupByMethod(
   ctx: ClusterContext,
   options: BackupPlanOptions,
   flags: BackupMethodFlags,
-  by: string,
+  operator: string,
   waiting: WaitingCallback = () => {},
 ): Promise<DcosPlan> {
   if (flags.way === 'stopped') assertClusterHasFeature(ctx.file, 'dcos', '--way stopped')
@@ -74,11 +74,11 @@ export async function planBackupByMethod(
     () => probeQuorumAndReadOnlyMode(ctx),
     // A person can try again, so only an unattended backup waits for an outage to end.
     status => status.quorum === 'serves' || isTlsRefused(status.quorum) || (status.isReadOnly && !flags.unattended),
-    (_, left) => waiting('a ZooKeeper quorum', left),
+    (_, secondsLeft) => waiting('a ZooKeeper quorum', secondsLeft),
   )
   if (flags.way === 'stopped') {
     if (quorum !== 'serves') throw quorumRequiredError('stopped', quorum)
-    const accepted = ctx.file.masters.length === 1 ? [acceptOutage(flags, by)] : []
+    const accepted = ctx.file.masters.length === 1 ? [acceptOutage(flags, operator)] : []
     const facts = await discoverWhenHealthy(ctx, patience.cluster.within, waiting)
     const compared = await compareMemberZnodeCounts(ctx, listMasterNames(ctx))
     if (!hasDivergedMembers(compared)) return buildStopAndCopyBackupPlan(facts, { ...options, patience, accepted })
@@ -99,14 +99,14 @@ export async function planBackupByMethod(
       suggest`see why:  dcosctl status`,
     )
   if (way === 'api') throw quorumRequiredError(way, quorum)
-  return planAtRest(ctx, options, flags, by, quorum)
+  return planAtRest(ctx, options, flags, operator, quorum)
 }
 
 async function planAtRest(
   ctx: ClusterContext,
   options: BackupPlanOptions,
   flags: BackupMethodFlags,
-  by: string,
+  operator: string,
   quorum: NoQuorum,
 ): Promise<DcosPlan> {
   // The files are copied even if TLS keeps us from asking the servers, as after a certificate has expired.
@@ -131,7 +131,7 @@ async function planAtRest(
   const lockFallback = noDisks === undefined ? undefined : ({ on: 'nothing', why } as const)
   const accepted = lockFallback
     ? []
-    : await acceptMissingLock(ctx, flags, by, unaskable === undefined ? quorum : 'none')
+    : await acceptMissingLock(ctx, flags, operator, unaskable === undefined ? quorum : 'none')
   return buildNoQuorumBackupPlan(
     { cluster: ctx.file.cluster, members, kind: ctx.file.kind, unaskable },
     { ...options, accepted, lockFallback },
@@ -139,10 +139,10 @@ async function planAtRest(
   )
 }
 
-const quorumRequiredError = (way: string, quorum: NoQuorum): DcosctlError =>
+const quorumRequiredError = (method: string, quorum: NoQuorum): DcosctlError =>
   quorum === 'none'
     ? refusedError(
-        `--way ${way} needs a ZooKeeper quorum, and there is none.`,
+        `--way ${method} needs a ZooKeeper quorum, and there is none.`,
         suggest`back up the files on the disks instead:  dcosctl backup`,
       )
     : quorumUnknownError(quorum)
@@ -203,13 +203,13 @@ async function acceptMissingLock(
  */
 async function chooseBackupLockFallback(
   ctx: ClusterContext,
-  way: 'files' | 'api',
+  method: 'files' | 'api',
   probeLock: LockProbe = findZookeeperLockProblem,
 ): Promise<BackupLockFallback | undefined> {
   const refusal = await probeLock(ctx)
   // The run waits longer for a session, so an outage is no reason for another lock.
   if (!isZookeeperRefusal(refusal)) return undefined
-  if (way === 'api' && refusal instanceof ZookeeperRefusedError)
+  if (method === 'api' && refusal instanceof ZookeeperRefusedError)
     throw refusedError(`ZooKeeper can't be read through its port: ${refusal.message}.`, refusal.remedy)
   const noDisks = findWhyDisksCannotBeLocked(ctx)
   if (noDisks !== undefined) return { on: 'nothing', why: `${refusal.message}, and ${noDisks}` }

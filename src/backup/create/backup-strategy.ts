@@ -57,12 +57,12 @@ const dcosBackups: BackupStrategy = {
     const outcome = await pollUntil(
       timeoutSeconds,
       query,
-      answer => 'value' in answer,
-      (_, left) => waiting('a Mesos leader and a Marathon leader', left),
+      result => 'value' in result,
+      (_, secondsLeft) => waiting('a Mesos leader and a Marathon leader', secondsLeft),
     )
     // A hung master can use up the whole wait in one attempt, so try once more: the next attempt skips it.
-    const last = 'value' in outcome ? outcome : await query()
-    return 'value' in last ? last.value : planWithoutLeaders(ctx, options, last.outage)
+    const lastOutcome = 'value' in outcome ? outcome : await query()
+    return 'value' in lastOutcome ? lastOutcome.value : planWithoutLeaders(ctx, options, lastOutcome.outage)
   },
   listLiveObjects: async ctx => planBackupObjects(await discoverCluster(ctx), 'files'),
 }
@@ -116,10 +116,10 @@ export const getBackupStrategyForClusterKind = ({ file }: ClusterContext): Backu
  * @throws NoLeaderError if no leader is among the reachable masters
  */
 async function planFromAvailableMasters(ctx: ClusterContext, options: OnlineBackupOptions): Promise<DcosPlan> {
-  const { ctx: serving, unavailable } = await excludeUnavailableMasters(ctx)
+  const { ctx: servingCtx, unavailable } = await excludeUnavailableMasters(ctx)
   const checkSuggestion = suggest`find out more:  dcosctl check`
   try {
-    const [facts, compared] = await Promise.all([discoverCluster(serving), compareAvailable(ctx, unavailable)])
+    const [facts, compared] = await Promise.all([discoverCluster(servingCtx), compareAvailable(ctx, unavailable)])
     if (!zookeeperMayLead(facts.masters, unavailable))
       throw new NoLeaderError('No ZooKeeper server leads.', checkSuggestion)
     return buildOnlineBackupPlan(facts, { ...options, unavailable, compared }, getGateTiming(ctx))
@@ -133,16 +133,16 @@ async function planFromAvailableMasters(ctx: ClusterContext, options: OnlineBack
   }
 }
 
-const compareAvailable = (ctx: ClusterContext, unavailable: readonly UnavailableMaster[]): Promise<MemberComparison> =>
+const compareAvailable = (ctx: ClusterContext, downMasters: readonly UnavailableMaster[]): Promise<MemberComparison> =>
   compareMemberZnodeCounts(
     ctx,
-    listMasterNames(ctx).filter(name => !unavailable.some(other => other.name === name && !other.serves)),
+    listMasterNames(ctx).filter(name => !downMasters.some(master => master.name === name && !master.serves)),
   )
 
 /** True if ZooKeeper may have a leader, possibly on an unreachable master. Followers are enough for a backup. */
-const zookeeperMayLead = (masters: readonly MasterFacts[], unavailable: readonly UnavailableMaster[]): boolean =>
+const zookeeperMayLead = (masters: readonly MasterFacts[], downMasters: readonly UnavailableMaster[]): boolean =>
   masters.some(({ leads }) => leads.includes('zookeeper')) ||
-  unavailable.some(({ serves, isReached }) => serves || !isReached)
+  downMasters.some(({ serves, isReached }) => serves || !isReached)
 
 /**
  * Plans a backup of a cluster without a Mesos or Marathon leader.

@@ -17,20 +17,20 @@ export async function planBackup(ctx: ClusterContext, ways: BackupMethodFlags = 
   const store = await ctx.store()
   const { encryption = 'none' } = ctx.file
   const line = createProgressLine(process.stderr)
-  let awaited: string | undefined
-  const waiting: WaitingCallback = (what, left) => {
-    const text = `Waiting for ${what} (at most ${formatDuration(left)})`
+  let lastSubject: string | undefined
+  const waiting: WaitingCallback = (subject, secondsLeft) => {
+    const text = `Waiting for ${subject} (at most ${formatDuration(secondsLeft)})`
     if (ways.progress !== 'plain' && !ways.quiet) line.show(text)
-    if (ways.progress === 'plain' && what !== awaited) writeStderr(`${text}\n`)
-    awaited = what
+    if (ways.progress === 'plain' && subject !== lastSubject) writeStderr(`${text}\n`)
+    lastSubject = subject
   }
   const plan = planBackupByMethod(ctx, { store: store.where, encryption, mayLack: true }, ways, whoami().user, waiting)
-  const [planned] = await Promise.all([plan, refuseWhileRecoveryIsUnfinished(ctx)]).finally(() => line.close())
+  const [backupPlan] = await Promise.all([plan, refuseWhileRecoveryIsUnfinished(ctx)]).finally(() => line.close())
   // Also in a scheduled backup: it is good, but a restore would be refused.
-  const changed = findChangedSettings(ctx)
-  if (changed) {
-    const warning = wrapText(`Warning: ${formatChangedSettings(changed)}`, defaultWrapColumns)
-    writeStderr(`${[...warning, ...formatBulletPoints(changed.next)].join('\n')}\n`)
+  const changedSettings = findChangedSettings(ctx)
+  if (changedSettings) {
+    const warning = wrapText(`Warning: ${formatChangedSettings(changedSettings)}`, defaultWrapColumns)
+    writeStderr(`${[...warning, ...formatBulletPoints(changedSettings.next)].join('\n')}\n`)
   }
-  return addSigningKeyNoteToPlan(ctx, planned)
+  return addSigningKeyNoteToPlan(ctx, backupPlan)
 }

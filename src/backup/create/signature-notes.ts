@@ -12,10 +12,10 @@ export async function addSigningKeyNoteToPlan(ctx: ClusterContext, plan: DcosPla
 
 /** Returns the plan's note about the signing key, or undefined if none is needed. */
 async function signatureNote({ signing, file }: ClusterContext): Promise<string | undefined> {
-  const own = await signing.ownKey()
-  if (own.is === 'unusable') return formatUnsignedWarning(own)
-  if (own.is === 'missing') return `The backup is signed with a new key, which is made at ${own.path}.`
-  const { publicKey, comment } = own.key
+  const ownKey = await signing.ownKey()
+  if (ownKey.is === 'unusable') return formatUnsignedWarning(ownKey)
+  if (ownKey.is === 'missing') return `The backup is signed with a new key, which is made at ${ownKey.path}.`
+  const { publicKey, comment } = ownKey.key
   if (file.signers.some(line => parseSigner(line).publicKey.equals(publicKey))) return undefined
   return `Other accounts and hosts do not trust this account's backups until the cluster file lists its key under \`signers\`: ${signerLine(comment, publicKey)}`
 }
@@ -37,12 +37,12 @@ export async function ensureSigningKey(
   { isQuiet = false }: { readonly isQuiet?: boolean } = {},
 ): Promise<void> {
   const isFirst = (await signing.ownKey()).is === 'missing'
-  const own = await signing.ownOrNewKey()
-  if (own.is === 'unusable') return notify(`Warning: ${formatUnsignedWarning(own)}`)
+  const ownKey = await signing.ownOrNewKey()
+  if (ownKey.is === 'unusable') return notify(`Warning: ${formatUnsignedWarning(ownKey)}`)
   if (!isFirst || isQuiet) return
-  const { publicKey, comment } = own.key
+  const { publicKey, comment } = ownKey.key
   notify(`This account now has a key that signs its backups:
-  ${own.path}
+  ${ownKey.path}
 Keep its fingerprint with your age key. If this host is lost, it proves which
 backups are yours:
   ${sshKeyFingerprint(publicKey)}

@@ -39,16 +39,16 @@ export const takeBackupHandler: ActionHandler<'take-backup'> = {
       return result.missing ? 'absent' : { unclear: `there is a manifest for ${run}, but ${result.problem}` }
     // Check the signature, so that write access to the store is not enough to fake a backup. Without a usable key, our
     // own backup is unsigned too.
-    const signed = await checkBackupSignature(store, name, result.manifest, await ctx.signing.trusted())
-    if (signed.by === 'trusted' || (await ctx.signing.ownKey()).is === 'unusable') return 'in-place'
-    return { unclear: `there is a backup ${run} in ${store.where}, but it is ${formatSignatureStatus(signed)}` }
+    const signature = await checkBackupSignature(store, name, result.manifest, await ctx.signing.trusted())
+    if (signature.by === 'trusted' || (await ctx.signing.ownKey()).is === 'unusable') return 'in-place'
+    return { unclear: `there is a backup ${run} in ${store.where}, but it is ${formatSignatureStatus(signature)}` }
   },
 
   async perform({ way, objects, absent, encryption, mayLack = false, store: location }, ctx, { run, signal, log }) {
     const store = await openStoreNamedInPlan(ctx, location)
     const { cluster } = ctx.file
     await deleteIncompleteBackup(store, getBackupFolder(cluster, run))
-    const started = await getSkewCorrectedBackupTime(ctx)
+    const startedAt = await getSkewCorrectedBackupTime(ctx)
     const own = await ctx.signing.ownOrNewKey()
     const writer = createBackupWriter({
       store,
@@ -60,11 +60,11 @@ export const takeBackupHandler: ActionHandler<'take-backup'> = {
     })
     try {
       let bytes = 0
-      const missing = [...absent]
+      const missingItems = [...absent]
       for (const object of objects) {
         const facts = await copyBackupObject(ctx, writer, object, { run, signal, log, mayLack })
         if ('why' in facts) {
-          missing.push(facts)
+          missingItems.push(facts)
           log(`not included: ${facts.what}: ${facts.why}`, 'warning')
           continue
         }
@@ -79,18 +79,18 @@ export const takeBackupHandler: ActionHandler<'take-backup'> = {
       const finished = (await getSkewCorrectedBackupTime(ctx)).toISOString()
       await writer.commit({
         dcosctl: dcosctlVersion,
-        started: started.toISOString(),
+        started: startedAt.toISOString(),
         finished,
         host: hostname(),
         way,
-        absent: way === 'api' ? [...missing, apiBackupLacksContainerAndTtlNote] : missing,
+        absent: way === 'api' ? [...missingItems, apiBackupLacksContainerAndTtlNote] : missingItems,
       })
-      const signed =
+      const signatureText =
         own.is === 'usable'
           ? `signed by ${sshKeyFingerprint(own.key.publicKey)}`
           : `NOT SIGNED: ${own.path}: ${own.why}`
-      const taken = objects.length - missing.length + absent.length
-      return `backup ${run}: ${taken} objects, ${formatBytes(bytes)}, ${signed}`
+      const objectCount = objects.length - missingItems.length + absent.length
+      return `backup ${run}: ${objectCount} objects, ${formatBytes(bytes)}, ${signatureText}`
     } catch (error) {
       throw await discardAfterError(writer, error)
     }
@@ -130,19 +130,19 @@ export async function copyBackupObject(
   object: PlannedBackupObject,
   { run, signal, log, mayLack }: Pick<StepContext, 'run' | 'signal' | 'log'> & { readonly mayLack: boolean },
 ): Promise<BackupObject | ComponentAbsentFromBackup> {
-  const { cluster: patience } = getGateTimeouts(ctx.file)
+  const { cluster: timing } = getGateTimeouts(ctx.file)
   const sources = [object.from, ...(object.orElse ?? [])]
   let at = 0
   let failures = 0
   let unavailableSince: number | undefined
   const hungOn = new Set<string>()
-  const started = performance.now()
+  const startedAt = performance.now()
   for (;;) {
     signal.throwIfAborted()
     const from = sources[at] ?? object.from
     let isOpen = false
     try {
-      const orElse = sources.filter(other => other !== from)
+      const orElse = sources.filter(candidate => candidate !== from)
       const source = await openObjectSource(ctx, { ...object, from, orElse }, signal, run)
       isOpen = true
       unavailableSince = undefined
@@ -151,7 +151,7 @@ export async function copyBackupObject(
       if (signal.aborted || error instanceof StoreError) throw error
       if (error instanceof ScriptFailedError && error.exit === timeoutExitCode) {
         hungOn.add(from)
-        if (hungOn.size === sources.length || performance.now() - started > retryHungWithinMs)
+        if (hungOn.size === sources.length || performance.now() - startedAt > retryHungWithinMs)
           return omitOrThrow(object, error, mayLack)
       }
       at = (at + 1) % sources.length
@@ -159,10 +159,10 @@ export async function copyBackupObject(
       else unavailableSince ??= performance.now()
       // True if the sources are unavailable and each has been tried since the last wait.
       const isRound = unavailableSince !== undefined && at === 0
-      const isLate = isRound && performance.now() - (unavailableSince ?? 0) >= patience.within * 1000
+      const isLate = isRound && performance.now() - (unavailableSince ?? 0) >= timing.within * 1000
       if (isLate || failures >= maxAttempts + sources.length - 1) return omitOrThrow(object, error, mayLack)
       log(`${object.name} is copied again${sources.length > 1 ? `, from ${sources[at]}` : ''}: ${errorMessage(error)}`)
-      if (isRound) await pause(patience.every * 1000, undefined, { signal })
+      if (isRound) await pause(timing.every * 1000, undefined, { signal })
     }
   }
 }
@@ -181,5 +181,5 @@ function omitOrThrow(
 }
 
 /** Replicated logs are named after the master that they come from. */
-const getObjectName = ({ what, name }: PlannedBackupObject, from: string): string =>
-  what === 'replicated-logs' ? `replicated-log/${from}.tar` : name
+const getObjectName = ({ what, name }: PlannedBackupObject, node: string): string =>
+  what === 'replicated-logs' ? `replicated-log/${node}.tar` : name

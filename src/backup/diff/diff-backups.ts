@@ -46,18 +46,18 @@ export async function diffBackups(
   ctx: ClusterContext,
   names: readonly [string, string],
   flags: DiffFlags,
-  out: Writable,
+  output: Writable,
 ): Promise<DcosctlError | undefined> {
   if (flags.path !== undefined && !flags.path.startsWith('/'))
     throw usageError(`--path ${flags.path}: a path starts with /.`)
-  const { source: before, ctx: beforeCtx } = await resolveDiffSource(ctx, names[0], flags)
-  const { source: after } = await resolveDiffSource(ctx, names[1], flags)
+  const { source: oldSource, ctx: beforeCtx } = await resolveDiffSource(ctx, names[0], flags)
+  const { source: newSource } = await resolveDiffSource(ctx, names[1], flags)
   const line = createProgressLine(process.stderr)
-  const differ = await withScratchFolder(estimateScratchBytes([before, after]), async folder => {
-    const sides = await openBoth([before, after], folder, line.show).finally(() => line.close())
-    return flags.json ? writeJson(sides, flags, out) : writeText(beforeCtx, sides, flags, out)
+  const hasDifferences = await withScratchFolder(estimateScratchBytes([oldSource, newSource]), async folder => {
+    const sides = await openBoth([oldSource, newSource], folder, line.show).finally(() => line.close())
+    return flags.json ? writeJson(sides, flags, output) : writeText(beforeCtx, sides, flags, output)
   })
-  if (!differ || !flags.exitCode) return undefined
+  if (!hasDifferences || !flags.exitCode) return undefined
   return new DcosctlError('CHECK_FAILED', {
     what: `${names[0]} and ${names[1]} differ.`,
     state: 'Nothing was changed.',
@@ -66,13 +66,13 @@ export async function diffBackups(
 
 /** Resolves a backup name or `live`. The returned context uses the store that has the backup. */
 async function resolveDiffSource(
-  opened: ClusterContext,
+  mainCtx: ClusterContext,
   name: string,
   flags: DiffFlags,
 ): Promise<{ readonly source: DiffSource; readonly ctx: ClusterContext }> {
-  if (name === live) return { source: await openLiveDiffSource(opened, new AbortController().signal), ctx: opened }
-  const { backup, store } = await findStoreThatHasBackup(opened, name, flags.store)
-  const ctx = getContextForStore(opened, store)
+  if (name === live) return { source: await openLiveDiffSource(mainCtx, new AbortController().signal), ctx: mainCtx }
+  const { backup, store } = await findStoreThatHasBackup(mainCtx, name, flags.store)
+  const ctx = getContextForStore(mainCtx, store)
   return { source: await openBackupDiffSource(ctx, await ctx.store(), backup, flags.identity), ctx }
 }
 
@@ -91,24 +91,24 @@ async function openBoth(
   log: (text: string) => void,
 ): Promise<Sides> {
   const places = [join(folder, 'before'), join(folder, 'after')] as const
-  for (const place of places) await mkdir(place, { mode: 0o700 })
+  for (const sideFolder of places) await mkdir(sideFolder, { mode: 0o700 })
   return [await loadDiffSide(sources[0], places[0], log), await loadDiffSide(sources[1], places[1], log)]
 }
 
 /** Yields the znodes that differ, or nothing if one side has no ZooKeeper files. */
-async function* znodeDifferences([before, after]: Sides, path: string | undefined): AsyncGenerator<ZnodeDifference> {
-  if (!before.zookeeper || !after.zookeeper) return
+async function* znodeDifferences([oldSide, newSide]: Sides, path: string | undefined): AsyncGenerator<ZnodeDifference> {
+  if (!oldSide.zookeeper || !newSide.zookeeper) return
   const isWanted = path === undefined ? undefined : subtreeMatcher(path)
-  yield* diffDataTrees(before.zookeeper.state, after.zookeeper.state, isWanted)
+  yield* diffDataTrees(oldSide.zookeeper.state, newSide.zookeeper.state, isWanted)
 }
 
 const createSummary = (sides: Sides, { path, stat }: DiffFlags, keep: number): ZnodeDiffSummary =>
   new ZnodeDiffSummary({ path, stat, keep, isBelowChroot: sides.some(({ chroot }) => chroot) })
 
-const resourceChanges = ([before, after]: Sides, { path }: DiffFlags): readonly ResourceChange[] =>
-  path === undefined ? diffResources(before.resources, after.resources) : []
+const resourceChanges = ([oldSide, newSide]: Sides, { path }: DiffFlags): readonly ResourceChange[] =>
+  path === undefined ? diffResources(oldSide.resources, newSide.resources) : []
 
-async function writeText(ctx: ClusterContext, sides: Sides, flags: DiffFlags, out: Writable): Promise<boolean> {
+async function writeText(ctx: ClusterContext, sides: Sides, flags: DiffFlags, output: Writable): Promise<boolean> {
   const { all, stat, path } = flags
   const [before, after] = sides
   const summary = createSummary(sides, flags, all ? Number.POSITIVE_INFINITY : maxShownNames)
@@ -128,10 +128,10 @@ async function writeText(ctx: ClusterContext, sides: Sides, flags: DiffFlags, ou
     separate: summary.separate,
     maxResources: all ? Number.POSITIVE_INFINITY : maxShownResources,
   })
-  await writeLines([text], out)
-  const meant = path && summary.groups.length === 0 && findPathWithoutChroot(path, after.chroot ?? '')
-  if (meant) {
-    const suggestion = suggest`Paths are below the chroot, so you may have to leave out ${after.chroot ?? ''}:  --path ${meant}`
+  await writeLines([text], output)
+  const intendedPath = path && summary.groups.length === 0 && findPathWithoutChroot(path, after.chroot ?? '')
+  if (intendedPath) {
+    const suggestion = suggest`Paths are below the chroot, so you may have to leave out ${after.chroot ?? ''}:  --path ${intendedPath}`
     writeStderr(`\n${wrapReportLine(suggestion).join('\n')}\n`)
   }
   const isWithCluster = after.name === live && before.name !== live
@@ -142,7 +142,7 @@ async function writeText(ctx: ClusterContext, sides: Sides, flags: DiffFlags, ou
 }
 
 /** Writes the two sides first, then each difference as it is found. */
-async function writeJson(sides: Sides, flags: DiffFlags, out: Writable): Promise<boolean> {
+async function writeJson(sides: Sides, flags: DiffFlags, output: Writable): Promise<boolean> {
   const changes = resourceChanges(sides, flags)
   const summary = createSummary(sides, flags, 0)
   async function* lines() {
@@ -151,17 +151,17 @@ async function writeJson(sides: Sides, flags: DiffFlags, out: Writable): Promise
     for await (const difference of znodeDifferences(sides, flags.path))
       if (summary.add(difference)) yield JSON.stringify(znodeJson(difference))
   }
-  await writeLines(lines(), out)
+  await writeLines(lines(), output)
   return changes.length + summary.groups.length > 0
 }
 
 /** A line of `backup diff --json`. */
 export type DiffJsonLine = ReturnType<typeof sidesJson | typeof znodeJson> | ResourceChange
 
-const sidesJson = ([before, after]: Sides) => ({
-  before: sideJson(before),
-  after: sideJson(after),
-  notCompared: findResourceKindsOnOneSideOnly(before.resources, after.resources),
+const sidesJson = ([oldSide, newSide]: Sides) => ({
+  before: sideJson(oldSide),
+  after: sideJson(newSide),
+  notCompared: findResourceKindsOnOneSideOnly(oldSide.resources, newSide.resources),
 })
 
 const sideJson = ({ name, zookeeper }: LoadedDiffSide) => ({
@@ -172,12 +172,12 @@ const sideJson = ({ name, zookeeper }: LoadedDiffSide) => ({
 })
 
 function znodeJson({ path, change, ephemeral, before, after }: ZnodeDifference) {
-  const short = (znode: ZnodeDifference['before']) => {
+  const summarize = (znode: ZnodeDifference['before']) => {
     if (!znode) return undefined
     const { bytes, version, mzxid, mtime } = znode
     return { bytes, version, mzxid: formatHex(mzxid), mtime }
   }
-  return { kind: 'znode', path, change, ephemeral, before: short(before), after: short(after) }
+  return { kind: 'znode', path, change, ephemeral, before: summarize(before), after: summarize(after) }
 }
 
 /** Matches the root znodes of services that delete their own znodes all the time. */
@@ -196,13 +196,13 @@ async function suggestStepsAfterDiff(
   if (path !== undefined)
     return deleted.size > 0 ? '' : describeLastBackupsBeforeChange(ctx, backup, { path }, identity)
   const lacksApps = changes.some(({ name, change }) => name.startsWith('/') && change === 'removed')
-  const lost = [
-    ...[...deleted].filter(top => !serviceRootPattern.test(top)).map(top => `path:${top}`),
+  const lostTargets = [
+    ...[...deleted].filter(topPath => !serviceRootPattern.test(topPath)).map(topPath => `path:${topPath}`),
     ...(lacksApps ? ['marathon'] : []),
   ]
-  if (lost.length === 0) return describeLastBackupsBeforeChange(ctx, backup, { group: '/' }, identity)
-  const next = lost.map(
-    only => suggest`unless it was meant to go, restore what is missing:  dcosctl restore ${backup} --only ${only}`,
+  if (lostTargets.length === 0) return describeLastBackupsBeforeChange(ctx, backup, { group: '/' }, identity)
+  const suggestions = lostTargets.map(
+    target => suggest`unless it was meant to go, restore what is missing:  dcosctl restore ${backup} --only ${target}`,
   )
-  return ['Try this:', ...formatBulletPoints(next)].join('\n')
+  return ['Try this:', ...formatBulletPoints(suggestions)].join('\n')
 }

@@ -88,18 +88,18 @@ export async function loadDiffSide(
     }
   }
   const { name, says, signature, chroot = '', versions } = source
-  const ofVersions = versionsToDiffableResources({ ...versions, ZooKeeper: zookeeper?.serverVersion })
-  return { name, says, signature, chroot, zookeeper, resources: [...ofVersions, ...resources] }
+  const versionResources = versionsToDiffableResources({ ...versions, ZooKeeper: zookeeper?.serverVersion })
+  return { name, says, signature, chroot, zookeeper, resources: [...versionResources, ...resources] }
 }
 
 /** The function that extracts resources from each kind of object. */
 const readers: ReadonlyMap<string, (plain: AsyncIterable<Uint8Array>) => Promise<readonly NamedResourcesOfOneKind[]>> =
   new Map([
-    ['replicated-logs', async plain => extractReplicatedLogAgents(await decodeLogArchive(plain))],
-    ['mesos-registry', async plain => parseMesosRegistryResources(await parseJsonStream(plain))],
-    ['mesos-flags', async plain => parseMesosFlagResources(await parseJsonStream(plain))],
-    ['marathon-groups', async plain => parseMarathonResources(await parseJsonStream(plain))],
-    ['metronome-jobs', async plain => parseMetronomeResources(await parseJsonStream(plain))],
+    ['replicated-logs', async plaintext => extractReplicatedLogAgents(await decodeLogArchive(plaintext))],
+    ['mesos-registry', async plaintext => parseMesosRegistryResources(await parseJsonStream(plaintext))],
+    ['mesos-flags', async plaintext => parseMesosFlagResources(await parseJsonStream(plaintext))],
+    ['marathon-groups', async plaintext => parseMarathonResources(await parseJsonStream(plaintext))],
+    ['metronome-jobs', async plaintext => parseMetronomeResources(await parseJsonStream(plaintext))],
   ])
 
 /** The kinds of objects that a comparison reads. */
@@ -121,12 +121,12 @@ function damagedObjectError({ name }: DiffSource, object: DiffSourceObject, erro
 }
 
 async function openStateOfAnySource(object: DiffSourceObject, folder: string): Promise<OpenedState> {
-  for (let left = object.sources ?? 1; ; left--) {
+  for (let sourcesLeft = object.sources ?? 1; ; sourcesLeft--) {
     try {
       if (object.kind === 'zookeeper-znodes') return await openStateOfApiCopy(object)
       return await openState(object, await mkdtemp(join(folder, 'zookeeper-')))
     } catch (error) {
-      if (left === 1 || !(error instanceof OperationError)) throw error
+      if (sourcesLeft === 1 || !(error instanceof OperationError)) throw error
     }
   }
 }

@@ -25,13 +25,13 @@ export interface DiffReport {
 
 export function formatDiffReport(report: DiffReport): string {
   const { before, after, hasResources } = report
-  const alone = hasResources ? findResourceKindsOnOneSideOnly(before.resources, after.resources) : []
+  const oneSidedKinds = hasResources ? findResourceKindsOnOneSideOnly(before.resources, after.resources) : []
   return [
     ...describeSide('From', before),
     ...describeSide('to  ', after),
     '',
     ...(hasResources ? changedResources(report) : []),
-    ...(alone.length > 0 ? [`Not compared, because only one side has them: ${alone.join(', ')}.`] : []),
+    ...(oneSidedKinds.length > 0 ? [`Not compared, because only one side has them: ${oneSidedKinds.join(', ')}.`] : []),
     ...zookeeperLines(report),
     ...[before, after].flatMap(({ name, zookeeper }) =>
       zookeeper?.isInexact ? wrapText(`ZooKeeper of ${name} ${inexactApiCopyText}.`, defaultWrapColumns) : [],
@@ -55,39 +55,39 @@ const changedResources = ({ changes, maxResources, before }: DiffReport): readon
 
 /** Formats the changes, grouped by kind, and shows a limited number of each kind. */
 export function formatResourceChanges(changes: readonly ResourceChange[], maxResources: number): readonly string[] {
-  return [...Map.groupBy(changes, ({ kind }) => kind)].flatMap(([kind, own]) => {
-    const more = own.length - maxResources
+  return [...Map.groupBy(changes, ({ kind }) => kind)].flatMap(([kind, kindChanges]) => {
+    const hiddenCount = kindChanges.length - maxResources
     return [
-      `${kind}: ${formatChangeCounts(own)}`,
-      ...own.slice(0, maxResources).map(resourceLine),
-      ...(more > 0 ? [`  … and ${more} more:  --all`] : []),
+      `${kind}: ${formatChangeCounts(kindChanges)}`,
+      ...kindChanges.slice(0, maxResources).map(resourceLine),
+      ...(hiddenCount > 0 ? [`  … and ${hiddenCount} more:  --all`] : []),
     ]
   })
 }
 
 function formatChangeCounts(changes: readonly ResourceChange[]): string {
-  const output = (['added', 'removed', 'changed'] as const).flatMap(change => {
-    const count = changes.filter(each => each.change === change).length
+  const countTexts = (['added', 'removed', 'changed'] as const).flatMap(change => {
+    const count = changes.filter(entry => entry.change === change).length
     return count > 0 ? [`${count} ${change}`] : []
   })
-  return output.join(', ')
+  return countTexts.join(', ')
 }
 
 function resourceLine({ name, change, fields }: ResourceChange): string {
-  const what = fields.length === 0 ? '' : `: ${fields.map(formatFieldChange).join(', ')}`
-  return toPrintableLine(`  ${signs[change]} ${name}${what}`)
+  const fieldsText = fields.length === 0 ? '' : `: ${fields.map(formatFieldChange).join(', ')}`
+  return toPrintableLine(`  ${signs[change]} ${name}${fieldsText}`)
 }
 
 function formatFieldChange({ field, before, after }: FieldChange): string {
   const values = before === undefined ? '' : `${before} → ${after}`
-  return [field, values].filter(each => each !== '').join(' ')
+  return [field, values].filter(part => part !== '').join(' ')
 }
 
 function zookeeperLines({ before, after, groups, separate, stat }: DiffReport): readonly string[] {
-  const old = before.zookeeper
-  const current = after.zookeeper
-  if (!old || !current) return ['', 'ZooKeeper was not compared: one side has none of its files.']
-  const head = `ZooKeeper: ${formatHex(old.zxid)} to ${formatHex(current.zxid)}, ${old.znodes} znodes and ${current.znodes}`
+  const oldState = before.zookeeper
+  const newState = after.zookeeper
+  if (!oldState || !newState) return ['', 'ZooKeeper was not compared: one side has none of its files.']
+  const head = `ZooKeeper: ${formatHex(oldState.zxid)} to ${formatHex(newState.zxid)}, ${oldState.znodes} znodes and ${newState.znodes}`
   const separateLines = separate.map(group => `Not counted above: ${group.subtree}: ${formatSubtreeCounts(group)}.`)
   if (groups.length === 0) return ['', `${head}: no difference.`, ...separateLines]
   const title = ['created', 'deleted', 'data', 'ACL', ...(stat ? ['stat'] : []), 'subtree']
@@ -106,11 +106,11 @@ function zookeeperLines({ before, after, groups, separate, stat }: DiffReport): 
 }
 
 export function formatSubtreeChanges(group: SubtreeChanges): readonly string[] {
-  const more = countSubtreeChanges(group) - group.first.length
+  const hiddenCount = countSubtreeChanges(group) - group.first.length
   return [
     ...group.first.map(znodeLine),
-    ...(more > 0
-      ? [`  … and ${more} more:  --path ${shellQuoteIfNeeded(toPrintableLine(group.subtree))}, or --all`]
+    ...(hiddenCount > 0
+      ? [`  … and ${hiddenCount} more:  --path ${shellQuoteIfNeeded(toPrintableLine(group.subtree))}, or --all`]
       : []),
   ]
 }
@@ -118,8 +118,8 @@ export function formatSubtreeChanges(group: SubtreeChanges): readonly string[] {
 const znodeSigns = { created: '+', deleted: '-', data: '~', acl: '~', 'data and acl': '~', stat: '~' } as const
 
 function znodeLine({ path, change }: ZnodeDifference): string {
-  const what = change === 'created' || change === 'deleted' ? '' : `  ${change === 'acl' ? 'ACL' : change}`
-  return toPrintableLine(`  ${znodeSigns[change]} ${path}${what}`)
+  const changeText = change === 'created' || change === 'deleted' ? '' : `  ${change === 'acl' ? 'ACL' : change}`
+  return toPrintableLine(`  ${znodeSigns[change]} ${path}${changeText}`)
 }
 
 function formatSubtreeCounts({ created, deleted, data, acl, stat }: SubtreeChanges): string {
@@ -132,6 +132,6 @@ function formatSubtreeCounts({ created, deleted, data, acl, stat }: SubtreeChang
   ] as const
   return counts
     .filter(([count]) => count > 0)
-    .map(([count, what]) => `${count} ${what}`)
+    .map(([count, label]) => `${count} ${label}`)
     .join(', ')
 }

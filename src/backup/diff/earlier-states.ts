@@ -29,27 +29,27 @@ const maxShown = 5
 export async function describeLastBackupsBeforeChange(
   ctx: ClusterContext,
   backup: string,
-  searched: ZnodePathOrAppGroup,
+  target: ZnodePathOrAppGroup,
   identity: string | undefined,
 ): Promise<string> {
   const changes = new Map<string, string>()
-  const began = performance.now()
-  const opened = async (name: string, use: (snapshot: LoadedDiffSide) => Promise<void>): Promise<void> => {
+  const startedAt = performance.now()
+  const withBackup = async (name: string, callback: (snapshot: LoadedDiffSide) => Promise<void>): Promise<void> => {
     const source = await openBackupDiffSource(ctx, await ctx.store(), name, identity)
     const objects = source.objects.filter(({ kind }) =>
-      'path' in searched ? isZookeeperObjectKind(kind) : kind === 'marathon-groups',
+      'path' in target ? isZookeeperObjectKind(kind) : kind === 'marathon-groups',
     )
     await withScratchFolder(objects[0]?.plainBytes ?? 0, async folder =>
-      use(await loadDiffSide({ ...source, objects }, folder, () => {})),
+      callback(await loadDiffSide({ ...source, objects }, folder, () => {})),
     )
   }
-  const search = opened(backup, async later => {
-    for await (const name of listOlderBackups(ctx, later.name)) {
-      await opened(name, async earlier => {
-        for (const [what, how] of await differences(earlier, later, searched))
-          if (!changes.has(what)) changes.set(what, `${what}: ${name} (${how})`)
+  const search = withBackup(backup, async laterSide => {
+    for await (const name of listOlderBackups(ctx, laterSide.name)) {
+      await withBackup(name, async earlierSide => {
+        for (const [subject, changeText] of await differences(earlierSide, laterSide, target))
+          if (!changes.has(subject)) changes.set(subject, `${subject}: ${name} (${changeText})`)
       })
-      if (changes.size >= ('path' in searched ? 1 : maxShown) || performance.now() - began > searchTimeoutMs) return
+      if (changes.size >= ('path' in target ? 1 : maxShown) || performance.now() - startedAt > searchTimeoutMs) return
     }
   })
   await withWaitIndicator('the backups before', backup, search).catch(() => undefined)
@@ -72,22 +72,22 @@ async function* listOlderBackups(ctx: ClusterContext, backup: string): AsyncGene
 
 /** Returns what was deleted or changed since the earlier backup. Additions don't count as damage. */
 async function differences(
-  earlier: LoadedDiffSide,
-  later: LoadedDiffSide,
-  searched: ZnodePathOrAppGroup,
+  earlierSide: LoadedDiffSide,
+  laterSide: LoadedDiffSide,
+  target: ZnodePathOrAppGroup,
 ): Promise<readonly (readonly [what: string, how: string])[]> {
-  if ('group' in searched)
-    return diffResources(earlier.resources, later.resources)
-      .filter(({ name, change }) => change !== 'added' && name.startsWith('/') && isWithinGroup(name, searched.group))
+  if ('group' in target)
+    return diffResources(earlierSide.resources, laterSide.resources)
+      .filter(({ name, change }) => change !== 'added' && name.startsWith('/') && isWithinGroup(name, target.group))
       .map(({ name, change, fields }) => [
         name,
         change === 'removed' ? 'deleted since' : `changed since: ${formatShortList(fields.map(({ field }) => field))}`,
       ])
-  if (!earlier.zookeeper || !later.zookeeper) return []
+  if (!earlierSide.zookeeper || !laterSide.zookeeper) return []
   const count = { deleted: 0, changed: 0 }
-  const diff = diffDataTrees(earlier.zookeeper.state, later.zookeeper.state, subtreeMatcher(searched.path))
+  const diff = diffDataTrees(earlierSide.zookeeper.state, laterSide.zookeeper.state, subtreeMatcher(target.path))
   for await (const { change, ephemeral } of diff)
     if (!ephemeral && change !== 'created' && change !== 'stat') count[change === 'deleted' ? 'deleted' : 'changed']++
-  const how = `${formatCount(count.deleted, 'znode')} deleted since, ${count.changed} changed`
-  return count.deleted + count.changed === 0 ? [] : [[searched.path, how]]
+  const changeText = `${formatCount(count.deleted, 'znode')} deleted since, ${count.changed} changed`
+  return count.deleted + count.changed === 0 ? [] : [[target.path, changeText]]
 }

@@ -24,21 +24,21 @@ import { comparedObjectKinds, type DiffSource, type DiffSourceObject } from './d
 export async function openBackupDiffSource(
   ctx: ClusterContext,
   store: Store,
-  named: string,
+  backupName: string,
   identity: string | undefined,
 ): Promise<DiffSource> {
   const { cluster } = ctx.file
-  const manifest = await loadBackupManifest(ctx, await passOverEmptyBackups(ctx, named))
+  const manifest = await loadBackupManifest(ctx, await passOverEmptyBackups(ctx, backupName))
   const name = manifest.backup
   if (manifest.encryption !== 'none' && identity === undefined) {
     throw missingAgeKeyError(name)
   }
-  const signed = await checkBackupSignature(store, cluster.name, manifest, await ctx.signing.trusted())
+  const signature = await checkBackupSignature(store, cluster.name, manifest, await ctx.signing.trusted())
   const decrypt = identity === undefined ? undefined : await loadAgeDecrypter(identity)
   return {
     name,
     says: `${name}, taken ${manifest.finished}`,
-    signature: formatSignatureStatus(signed),
+    signature: formatSignatureStatus(signature),
     chroot: getBackupChroot(manifest),
     versions: versionsIn(manifest),
     objects: manifest.objects
@@ -56,9 +56,9 @@ export async function openBackupDiffSource(
 }
 
 function versionsIn({ objects }: Manifest): DiffSource['versions'] {
-  const of = (kind: 'mesos-state' | 'marathon-info') =>
+  const getVersion = (kind: 'mesos-state' | 'marathon-info') =>
     objects.find(object => hasObjectKind(object, kind))?.content.version
-  return { Mesos: of('mesos-state'), Marathon: of('marathon-info') }
+  return { Mesos: getVersion('mesos-state'), Marathon: getVersion('marathon-info') }
 }
 
 /**
@@ -69,9 +69,9 @@ export async function openLiveDiffSource(ctx: ClusterContext, signal: AbortSigna
   const objects = (await getBackupStrategyForClusterKind(ctx).listLiveObjects(ctx)).filter(({ what }) =>
     comparedObjectKinds.includes(what),
   )
-  const on = (what: string) => objects.find(object => object.what === what)?.from
-  const mesos = on('mesos-registry')
-  const marathon = on('marathon-groups')
+  const getSourceNode = (kind: string) => objects.find(object => object.what === kind)?.from
+  const mesos = getSourceNode('mesos-registry')
+  const marathon = getSourceNode('marathon-groups')
   return {
     name: 'live',
     says: `the cluster now, ${new Date().toISOString()}`,
@@ -88,19 +88,19 @@ export async function openLiveDiffSource(ctx: ClusterContext, signal: AbortSigna
 const placeholderRunId = 'diff'
 
 function liveObject(ctx: ClusterContext, object: PlannedBackupObject, signal: AbortSignal): DiffSourceObject {
-  let opened: Awaited<ReturnType<typeof openObjectSource>> | undefined
+  let openedSource: Awaited<ReturnType<typeof openObjectSource>> | undefined
   return {
     name: object.name,
     sources: 1 + (object.orElse?.length ?? 0),
     kind: object.what,
     plainBytes: undefined,
     content() {
-      if (!opened) throw new Error('the content is known once it was read')
-      return opened.content()
+      if (!openedSource) throw new Error('the content is known once it was read')
+      return openedSource.content()
     },
     async open() {
-      opened = await openObjectSource(ctx, object, signal, placeholderRunId)
-      return opened.plain
+      openedSource = await openObjectSource(ctx, object, signal, placeholderRunId)
+      return openedSource.plain
     },
   }
 }

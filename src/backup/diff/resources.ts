@@ -38,35 +38,35 @@ export interface ResourceChange {
 
 /** Returns the added, removed and changed resources. Ignores kinds that only one side has. */
 export function diffResources(
-  before: readonly NamedResourcesOfOneKind[],
-  after: readonly NamedResourcesOfOneKind[],
+  oldGroups: readonly NamedResourcesOfOneKind[],
+  newGroups: readonly NamedResourcesOfOneKind[],
 ): readonly ResourceChange[] {
-  return before.flatMap(old => {
-    const current = after.find(({ kind }) => kind === old.kind)
-    return current ? diffKind(old, current) : []
+  return oldGroups.flatMap(oldGroup => {
+    const newGroup = newGroups.find(({ kind }) => kind === oldGroup.kind)
+    return newGroup ? diffKind(oldGroup, newGroup) : []
   })
 }
 
 /** Returns the kinds of resources that only one side has. */
 export function findResourceKindsOnOneSideOnly(
-  before: readonly NamedResourcesOfOneKind[],
-  after: readonly NamedResourcesOfOneKind[],
+  oldGroups: readonly NamedResourcesOfOneKind[],
+  newGroups: readonly NamedResourcesOfOneKind[],
 ): readonly string[] {
   const kinds = (side: readonly NamedResourcesOfOneKind[]) => side.map(({ kind }) => kind)
-  const olds = kinds(before)
-  const news = kinds(after)
-  return [...olds.filter(kind => !news.includes(kind)), ...news.filter(kind => !olds.includes(kind))]
+  const oldKinds = kinds(oldGroups)
+  const newKinds = kinds(newGroups)
+  return [...oldKinds.filter(kind => !newKinds.includes(kind)), ...newKinds.filter(kind => !oldKinds.includes(kind))]
 }
 
 function diffKind(
-  { kind, items: olds, shown }: NamedResourcesOfOneKind,
-  { items: news }: NamedResourcesOfOneKind,
+  { kind, items: oldItems, shown }: NamedResourcesOfOneKind,
+  { items: newItems }: NamedResourcesOfOneKind,
 ): readonly ResourceChange[] {
-  const names = [...new Set([...olds.keys(), ...news.keys()])].sort()
+  const names = [...new Set([...oldItems.keys(), ...newItems.keys()])].sort()
   return names.flatMap((name): readonly ResourceChange[] => {
-    if (!olds.has(name)) return [{ kind, name, change: 'added', fields: [] }]
-    if (!news.has(name)) return [{ kind, name, change: 'removed', fields: [] }]
-    const fields = diffFields(olds.get(name), news.get(name), '', shown)
+    if (!oldItems.has(name)) return [{ kind, name, change: 'added', fields: [] }]
+    if (!newItems.has(name)) return [{ kind, name, change: 'removed', fields: [] }]
+    const fields = diffFields(oldItems.get(name), newItems.get(name), '', shown)
     return fields.length > 0 ? [{ kind, name, change: 'changed', fields }] : []
   })
 }
@@ -83,7 +83,7 @@ function diffFields(
     return names.flatMap(name => diffFields(before[name], after[name], field === '' ? name : `${field}.${name}`, shown))
   }
   if (Array.isArray(before) && Array.isArray(after) && before.length === after.length)
-    return before.flatMap((each, at) => diffFields(each, after[at], `${field}[${at}]`, shown))
+    return before.flatMap((item, index) => diffFields(item, after[index], `${field}[${index}]`, shown))
   return [shown(field) ? { field, before: formatValue(before), after: formatValue(after) } : { field }]
 }
 
@@ -198,6 +198,6 @@ export function parseMesosFlagResources(body: unknown): readonly NamedResourcesO
 export function versionsToDiffableResources(
   versions: Readonly<Record<string, string | undefined>>,
 ): readonly NamedResourcesOfOneKind[] {
-  const known = Object.entries(versions).filter(([, version]) => version !== undefined)
-  return known.length === 0 ? [] : [toResources('Versions', known)]
+  const knownVersions = Object.entries(versions).filter(([, version]) => version !== undefined)
+  return knownVersions.length === 0 ? [] : [toResources('Versions', knownVersions)]
 }

@@ -41,9 +41,9 @@ export class ZnodeDiffSummary {
   /** Adds a difference to the summary. Returns false if it is ignored. */
   add(difference: ZnodeDifference): boolean {
     if (difference.change === 'stat' && !this.#options.stat) return false
-    const separate = separateGroupOf(difference, this.#options)
-    const group = separate
-      ? groupIn(this.#separate, separate)
+    const separateGroup = separateGroupOf(difference, this.#options)
+    const group = separateGroup
+      ? groupIn(this.#separate, separateGroup)
       : groupIn(this.#groups, subtreeOf(difference.path, this.#options.path))
     count(group, difference)
     if (group.first.length < this.#options.keep) group.first.push(difference)
@@ -75,10 +75,10 @@ function separateGroupOf(
   return ephemeral ? 'ephemeral znodes' : undefined
 }
 
-/** Returns the subtree that a path is grouped under: `/a` for `/a/b/c`, or `/a/b` if `from` is `/a`. */
-function subtreeOf(path: string, from: string | undefined): string {
-  const above = from === undefined || from === '/' ? '' : from.replace(/\/+$/, '')
-  const end = path.indexOf('/', above.length + 1)
+/** Returns the subtree that a path is grouped under: `/a` for `/a/b/c`, or `/a/b` if `rootPath` is `/a`. */
+function subtreeOf(path: string, rootPath: string | undefined): string {
+  const prefix = rootPath === undefined || rootPath === '/' ? '' : rootPath.replace(/\/+$/, '')
+  const end = path.indexOf('/', prefix.length + 1)
   return end < 0 ? path : path.slice(0, end)
 }
 

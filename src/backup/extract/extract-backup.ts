@@ -106,28 +106,28 @@ function getMaxBytes(extraction: Extraction): number {
 }
 
 async function writeObject(
-  plain: AsyncIterable<Uint8Array>,
+  plaintext: AsyncIterable<Uint8Array>,
   extraction: Extraction,
   path: string,
 ): Promise<UnpackedTar> {
   if (extraction.isUnpacked)
-    return unpackTar(isGzipped(extraction) ? gunzip(plain, getMaxBytes(extraction)) : plain, path)
-  await writeFile(path, plain, { flag: 'wx', mode: privateFileMode })
+    return unpackTar(isGzipped(extraction) ? gunzip(plaintext, getMaxBytes(extraction)) : plaintext, path)
+  await writeFile(path, plaintext, { flag: 'wx', mode: privateFileMode })
   return { files: 1, bytes: extraction.object.plainBytes, skipped: [] }
 }
 
-/** Ends only after all of `gzipped` was read, because its digests are compared at its end. */
-async function* gunzip(gzipped: AsyncIterable<Uint8Array>, maxBytes: number): AsyncGenerator<Uint8Array> {
+/** Ends only after all of `gzipStream` was read, because its digests are compared at its end. */
+async function* gunzip(gzipStream: AsyncIterable<Uint8Array>, maxBytes: number): AsyncGenerator<Uint8Array> {
   const stage = createGunzip()
-  const fed = pipeline(gzipped, stage)
-  fed.catch(() => {}) // The loop gets the error, and the promise is awaited below.
+  const pipelineDone = pipeline(gzipStream, stage)
+  pipelineDone.catch(() => {}) // The loop gets the error, and the promise is awaited below.
   let bytes = 0
   for await (const chunk of stage) {
     bytes += chunk.length
     if (bytes > maxBytes) throw new OperationError(`it unpacks to more than ${formatBytes(maxBytes)}`)
     yield chunk
   }
-  await fed
+  await pipelineDone
 }
 
 function explainFailure(error: unknown, backup: string, { object }: Extraction): unknown {
@@ -160,9 +160,9 @@ function getUnpackedName(object: BackupObject): string {
 }
 
 function listNamesOf(object: BackupObject): readonly string[] {
-  const plain = getPlainObjectName(object)
+  const plainName = getPlainObjectName(object)
   const short = getShortName(object)
-  return [object.name, plain, short, basename(plain), basename(short), dirname(plain), object.content.kind]
+  return [object.name, plainName, short, basename(plainName), basename(short), dirname(plainName), object.content.kind]
 }
 
 /**
@@ -171,11 +171,11 @@ function listNamesOf(object: BackupObject): readonly string[] {
  */
 export function selectObjects({ backup, objects }: Manifest, names: readonly string[]): readonly BackupObject[] {
   const matches = (object: BackupObject, name: string) => listNamesOf(object).includes(name.replace(/\/$/, ''))
-  const unknown = names.filter(name => !objects.some(object => matches(object, name)))
-  if (unknown.length > 0)
+  const unknownNames = names.filter(name => !objects.some(object => matches(object, name)))
+  if (unknownNames.length > 0)
     throw usageError(
       [
-        `${backup} contains no ${unknown.join(' and no ')}.`,
+        `${backup} contains no ${unknownNames.join(' and no ')}.`,
         ...wrapReportLine(`It contains ${objects.map(getShortName).join(', ')}.`),
       ],
       suggest`see what it lacks, and why:  dcosctl backup show ${backup}`,

@@ -53,12 +53,12 @@ export async function assertNameIsFree(folder: string, name: string): Promise<vo
 }
 
 /** Gives a verified file or folder its final name. */
-export async function moveIntoPlace(staged: string, folder: string, name: string): Promise<void> {
+export async function moveIntoPlace(stagedPath: string, folder: string, name: string): Promise<void> {
   for (const parent of listParents(folder, name)) {
     if (!(await ignoreMissing(lstat(parent)))) await mkdir(parent, { mode: privateFolderMode })
     assertSafeFolder(parent, await lstat(parent))
   }
   // rename(2) would replace a file. With a folder it replaces only an empty folder.
-  const move = (await lstat(staged)).isDirectory() ? rename : link
-  await move(staged, join(folder, name))
+  const move = (await lstat(stagedPath)).isDirectory() ? rename : link
+  await move(stagedPath, join(folder, name))
 }

@@ -29,21 +29,21 @@ const isSystemError = (error: unknown): boolean => error instanceof Error && 'sy
  */
 export async function openFolderOrArchiveForInspect(path: string): Promise<ZookeeperDataFiles> {
   await requireArchive(path)
-  const readable = async <T>(reading: () => Promise<T>): Promise<T> => {
+  const guardRead = async <T>(reading: () => Promise<T>): Promise<T> => {
     try {
       return await reading()
     } catch (error) {
       throw isSystemError(error) ? error : new BrokenArchiveError(path, error)
     }
   }
-  const files = await readable(() => openFolderOrArchive(path))
+  const files = await guardRead(() => openFolderOrArchive(path))
   async function* open(name: string): AsyncGenerator<Uint8Array> {
     const pieces = files.open(name)[Symbol.asyncIterator]()
     try {
       for (;;) {
-        const next = await readable(() => pieces.next())
-        if (next.done) return
-        yield next.value
+        const nextPiece = await guardRead(() => pieces.next())
+        if (nextPiece.done) return
+        yield nextPiece.value
       }
     } finally {
       await pieces.return?.()
@@ -58,10 +58,10 @@ async function requireArchive(path: string): Promise<void> {
     throw usageError(`There is no ${path}.`, 'name a folder, or a .tar, .tar.gz or .tar.zst')
   })
   if (path.endsWith('.age')) {
-    const plain = basename(path, '.age')
+    const plainName = basename(path, '.age')
     throw usageError(
       `${path} is encrypted.`,
-      `age --decrypt --identity KEYFILE --output ${shellQuoteIfNeeded(plain)} ${shellQuoteIfNeeded(path)}`,
+      `age --decrypt --identity KEYFILE --output ${shellQuoteIfNeeded(plainName)} ${shellQuoteIfNeeded(path)}`,
     )
   }
   if (!stats.isDirectory() && !archive.test(path)) {
@@ -89,7 +89,7 @@ export async function readArchiveManifestInfo(path: string): Promise<ArchiveMani
   if (!bytes) return nothingRecorded
   try {
     const name = relative(backup, resolve(path))
-    const object = parseManifest(bytes).objects.find(one => one.name === name)
+    const object = parseManifest(bytes).objects.find(candidate => candidate.name === name)
     return object ? recordedOf(object, path, (await stat(path)).size) : nothingRecorded
   } catch (error) {
     if (!(error instanceof ManifestError)) throw error

@@ -15,12 +15,12 @@ function formatOneLog(verdict: ReplicatedLogCheckResult): string {
     return `${verdict.log}: the data can't be verified\nbecause ${toPrintableLine(formatLogDamage(verdict))}`
   const { log, replica, description, concerns } = verdict
   const { status, begin, end, holes, unlearned, variables } = description
-  const torn = replica.tornTails.map(
+  const tornTailNotes = replica.tornTails.map(
     tail => `a write was under way when it was copied: ${tail.file}, byte ${tail.offset}`,
   )
   return [
     `${log}: ${status}, positions ${begin} to ${end}, ${holes.length} holes, ${unlearned.length} unlearned`,
-    ...[...concerns, ...torn].map(each => `  note: ${toPrintableLine(each)}`),
+    ...[...concerns, ...tornTailNotes].map(note => `  note: ${toPrintableLine(note)}`),
     ...Object.entries(variables).flatMap(([name, variable]) => [
       '',
       `${toPrintableLine(name)}: ${formatBytes(variable.bytes)}, version ${variable.uuid}`,

@@ -30,35 +30,35 @@ interface Inspected {
  */
 export async function inspectReplicatedLog(
   path: string,
-  chosen: ReplicatedLogName | undefined,
+  chosenLog: ReplicatedLogName | undefined,
   json: boolean,
 ): Promise<Inspected> {
-  const logs = await checkReplicatedLogsAtPath(path, chosen).catch((error: unknown) => {
+  const logs = await checkReplicatedLogsAtPath(path, chosenLog).catch((error: unknown) => {
     if (!(error instanceof BrokenArchiveError)) throw error
     const what = `The data in ${path} can't be verified: ${errorMessage(error)}.`
     throw new DcosctlError('CHECK_FAILED', { what, state: 'Nothing was changed.', cause: error })
   })
   const verdicts = json ? logs.slice(0, 1) : logs
-  const [first] = verdicts
+  const [firstVerdict] = verdicts
   const error = logError(path, verdicts)
-  if (json && error && !first?.sound) throw error
-  return { text: formatReplicatedLogReport(verdicts), json: first?.sound ? first.description : {}, error }
+  if (json && error && !firstVerdict?.sound) throw error
+  return { text: formatReplicatedLogReport(verdicts), json: firstVerdict?.sound ? firstVerdict.description : {}, error }
 }
 
 function logError(path: string, verdicts: readonly ReplicatedLogCheckResult[]): DcosctlError | undefined {
-  const damaged = verdicts.filter(verdict => !verdict.sound)
-  const next = 'look at the log of another master, or at an older backup'
-  if (damaged.length > 0) {
-    const what = damaged.map(
+  const damagedLogs = verdicts.filter(verdict => !verdict.sound)
+  const suggestion = 'look at the log of another master, or at an older backup'
+  if (damagedLogs.length > 0) {
+    const messages = damagedLogs.map(
       verdict => `The data in ${verdict.log} of ${path} can't be verified: ${formatLogDamage(verdict)}.`,
     )
-    return checkFailedError(what.join(' '), next)
+    return checkFailedError(messages.join(' '), suggestion)
   }
   const concerns = verdicts.flatMap(verdict =>
     verdict.sound ? verdict.concerns.map(concern => `${verdict.log}: ${concern}`) : [],
   )
   if (concerns.length === 0) return undefined
-  return checkFailedError(`${path} is intact, but don't restore a cluster from it: ${concerns.join('; ')}.`, next)
+  return checkFailedError(`${path} is intact, but don't restore a cluster from it: ${concerns.join('; ')}.`, suggestion)
 }
 
 const logNames = ['replicated_log', 'overlay_replicated_log'] as const satisfies readonly ReplicatedLogName[]
@@ -75,7 +75,7 @@ type Files = ReadonlyMap<string, Uint8Array>
  */
 async function checkReplicatedLogsAtPath(
   path: string,
-  chosen: ReplicatedLogName | undefined,
+  chosenLog: ReplicatedLogName | undefined,
 ): Promise<readonly ReplicatedLogCheckResult[]> {
   const files = await openFolderOrArchiveForInspect(path)
   const folders = [...new Set(files.names.filter(isLevelDbMarker).map(folderOf))]
@@ -83,7 +83,7 @@ async function checkReplicatedLogsAtPath(
   for (const folder of folders) {
     const content = await filesIn(files, folder, path)
     const log = identifyLog(basename(folder === '' ? resolve(path) : folder), content)
-    if (chosen !== undefined && log !== chosen) continue
+    if (chosenLog !== undefined && log !== chosenLog) continue
     if (logs.has(log))
       throw checkFailedError(`There are several logs of the kind ${log} in ${path}.`, 'name the folder of one master')
     logs.set(log, content)
@@ -94,13 +94,13 @@ async function checkReplicatedLogsAtPath(
   })
   if (verdicts.length > 0) return verdicts
   throw checkFailedError(
-    `There is no ${chosen ?? 'replicated log'} in ${path}: ${folders.length === 0 ? 'no folder with a CURRENT or a MANIFEST' : 'only the other one'}.`,
+    `There is no ${chosenLog ?? 'replicated log'} in ${path}: ${folders.length === 0 ? 'no folder with a CURRENT or a MANIFEST' : 'only the other one'}.`,
     `on a master they are ${defaultMesosMasterDataLocation.root}/replicated_log and overlay_replicated_log`,
   )
 }
 
-const checkFailedError = (what: string, next: Suggestion) =>
-  new DcosctlError('CHECK_FAILED', { what, state: 'Nothing was changed.', next: [next] })
+const checkFailedError = (what: string, suggestion: Suggestion) =>
+  new DcosctlError('CHECK_FAILED', { what, state: 'Nothing was changed.', next: [suggestion] })
 
 /**
  * True for a CURRENT or MANIFEST file, either of which marks a LevelDB folder. A folder with only one of them is a
@@ -113,7 +113,7 @@ const folderOf = (name: string): string => name.slice(0, Math.max(name.lastIndex
 async function filesIn(files: ZookeeperDataFiles, folder: string, path: string): Promise<Files> {
   const content = new Map<string, Uint8Array>()
   let total = 0
-  for (const name of files.names.filter(each => folderOf(each) === folder)) {
+  for (const name of files.names.filter(fileName => folderOf(fileName) === folder)) {
     const pieces: Uint8Array[] = []
     for await (const piece of files.open(name)) {
       total += piece.length
@@ -128,8 +128,8 @@ async function filesIn(files: ZookeeperDataFiles, folder: string, path: string):
 
 /** Returns which replicated log a folder holds: by the folder's name or, if it was renamed, by its content. */
 function identifyLog(folder: string, content: Files): ReplicatedLogName {
-  const named = logNames.find(name => name === folder)
-  if (named) return named
+  const logName = logNames.find(name => name === folder)
+  if (logName) return logName
   try {
     return readReplica(content).variables.has(overlayVariableName) ? 'overlay_replicated_log' : 'replicated_log'
   } catch (error) {

@@ -27,39 +27,39 @@ export interface ZnodeTreeStats {
   readonly foreign: readonly string[]
 }
 
-/** Computes size statistics for each subtree that starts `depth` path segments under `below`. */
+/** Computes size statistics for each subtree that starts `depth` path segments under `rootPath`. */
 export async function computeZnodeStats(
   batches: AsyncIterable<readonly (readonly [key: string, znode: Znode])[]>,
   depth: number,
-  below = '/',
+  rootPath = '/',
 ): Promise<ZnodeTreeStats> {
-  const root = pathToZnodeKey(below)
-  const isIn = subtreeMatcher(below)
+  const root = pathToZnodeKey(rootPath)
+  const isIn = subtreeMatcher(rootPath)
   const groups = new Map<string, SizeHistogram>()
-  const whole = new SizeHistogram()
-  const foreign = new Set<string>()
+  const totals = new SizeHistogram()
+  const foreignRoots = new Set<string>()
   const add = ([key, znode]: readonly [key: string, znode: Znode]) => {
-    const top = truncatePath(key, '', 1)
-    if (top !== '' && !isDcosSystemZnode(top)) foreign.add(znodeKeyToPath(top))
+    const topKey = truncatePath(key, '', 1)
+    if (topKey !== '' && !isDcosSystemZnode(topKey)) foreignRoots.add(znodeKeyToPath(topKey))
     if (!isIn(key)) return
     const name = truncatePath(key, root, depth)
     const group = groups.get(name) ?? new SizeHistogram()
     groups.set(name, group)
     group.add(znode)
-    whole.add(znode)
+    totals.add(znode)
   }
-  for await (const batch of batches) for (const each of batch) add(each)
+  for await (const batch of batches) for (const entry of batch) add(entry)
   const subtrees = [...groups].map(([key, count]) => ({ path: znodeKeyToPath(key), ...count.sizes() }))
   subtrees.sort((a, b) => (a.path < b.path ? -1 : 1))
-  return { whole: whole.sizes(), subtrees, foreign: [...foreign].sort() }
+  return { whole: totals.sizes(), subtrees, foreign: [...foreignRoots].sort() }
 }
 
 /** Cuts `key` after the first `depth` path segments below `root`. */
 function truncatePath(key: string, root: string, depth: number): string {
   let end = root.length
-  for (let left = depth; left > 0 && end < key.length; left--) {
-    const next = key.indexOf('/', end + 1)
-    end = next < 0 ? key.length : next
+  for (let levelsLeft = depth; levelsLeft > 0 && end < key.length; levelsLeft--) {
+    const nextSlash = key.indexOf('/', end + 1)
+    end = nextSlash < 0 ? key.length : nextSlash
   }
   return key.slice(0, end)
 }
@@ -80,25 +80,25 @@ class SizeHistogram {
   }
 
   sizes(): ZnodeSizeStats {
-    const ascending = [...this.#times].sort(([a], [b]) => a - b)
+    const sortedSizes = [...this.#times].sort(([a], [b]) => a - b)
     const mean = this.#znodes === 0 ? 0 : this.#bytes / this.#znodes
     return {
       znodes: this.#znodes,
       bytes: this.#bytes,
-      min: ascending.at(0)?.[0] ?? 0,
+      min: sortedSizes.at(0)?.[0] ?? 0,
       mean: Math.round(mean * 10) / 10,
-      p99: atRank(ascending, Math.ceil(0.99 * this.#znodes)),
-      max: ascending.at(-1)?.[0] ?? 0,
+      p99: atRank(sortedSizes, Math.ceil(0.99 * this.#znodes)),
+      max: sortedSizes.at(-1)?.[0] ?? 0,
       withoutAcl: this.#withoutAcl,
     }
   }
 }
 
-function atRank(ascending: readonly (readonly [size: number, times: number])[], rank: number): number {
-  let seen = 0
-  for (const [size, times] of ascending) {
-    seen += times
-    if (seen >= rank) return size
+function atRank(sortedSizes: readonly (readonly [size: number, times: number])[], rank: number): number {
+  let seenCount = 0
+  for (const [size, times] of sortedSizes) {
+    seenCount += times
+    if (seenCount >= rank) return size
   }
   return 0
 }

@@ -32,28 +32,28 @@ export interface StoredZookeeperFiles {
 
 /** Opens the ZooKeeper files of a stored backup without writing to the local disk. @throws DcosctlError, StoreError */
 export async function openStoredZookeeperFiles(
-  named: string,
+  backupName: string,
   { config, identity }: ConfigAndIdentityFlags,
 ): Promise<StoredZookeeperFiles> {
   const file = await loadConfig({ config })
   const signing = openAccountSigningKeys(file, process.env)
-  const main = { file, signing, store: () => openStore(file) }
-  const location = await findStoreThatHasBackup(main, named)
-  const ctx = getContextForStore(main, location.store)
+  const mainCtx = { file, signing, store: () => openStore(file) }
+  const location = await findStoreThatHasBackup(mainCtx, backupName)
+  const ctx = getContextForStore(mainCtx, location.store)
   const store = await ctx.store()
   const manifest = await loadBackupManifest(ctx, location.backup)
-  const place = { store, cluster: file.cluster.name, backup: manifest.backup }
-  const signed = await checkBackupSignature(store, place.cluster, manifest, await signing.trusted())
-  if (signed.by !== 'trusted') writeStderr(`Warning: ${place.backup} is ${formatSignatureStatus(signed)}.\n`)
-  const kind = manifest.objects.some(one => hasObjectKind(one, 'zookeeper-znodes'))
+  const backupRef = { store, cluster: file.cluster.name, backup: manifest.backup }
+  const signature = await checkBackupSignature(store, backupRef.cluster, manifest, await signing.trusted())
+  if (signature.by !== 'trusted') writeStderr(`Warning: ${backupRef.backup} is ${formatSignatureStatus(signature)}.\n`)
+  const kind = manifest.objects.some(candidate => hasObjectKind(candidate, 'zookeeper-znodes'))
     ? 'zookeeper-znodes'
     : 'zookeeper-files'
   const { source, object } = pinFirstBackupObjectOfKind(store.where, manifest, kind, { identity })
   const decrypt = source.identity === null ? undefined : await loadAgeDecrypter(source.identity)
-  const read = () => readBackupObject(place, object, decrypt)
-  const about = { backup: place.backup, clusterKind: getClusterKindAdapter({ file }) }
+  const readObject = () => readBackupObject(backupRef, object, decrypt)
+  const metadata = { backup: backupRef.backup, clusterKind: getClusterKindAdapter({ file }) }
   if (hasObjectKind(object, 'zookeeper-files'))
-    return { ...about, fuzzEnd: BigInt(object.content.fuzzEnd), open: () => openZookeeperArchive(read) }
-  const { files, zxid, claim } = await convertApiCopyToFiles(read())
-  return { ...about, fuzzEnd: zxid, apiCopy: { isExact: claim === 'exact' }, open: async () => files }
+    return { ...metadata, fuzzEnd: BigInt(object.content.fuzzEnd), open: () => openZookeeperArchive(readObject) }
+  const { files, zxid, claim } = await convertApiCopyToFiles(readObject())
+  return { ...metadata, fuzzEnd: zxid, apiCopy: { isExact: claim === 'exact' }, open: async () => files }
 }

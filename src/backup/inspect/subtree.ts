@@ -11,6 +11,6 @@ export function subtreeMatcher(path: string): (key: string) => boolean {
 
 /** Returns a predicate that matches the keys of the direct children of `path`. */
 export function childMatcher(path: string): (key: string) => boolean {
-  const above = `${pathToZnodeKey(path)}/`
-  return key => key.startsWith(above) && key.length > above.length && !key.includes('/', above.length)
+  const prefix = `${pathToZnodeKey(path)}/`
+  return key => key.startsWith(prefix) && key.length > prefix.length && !key.includes('/', prefix.length)
 }

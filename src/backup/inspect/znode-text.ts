@@ -26,15 +26,15 @@ export async function formatZnodeDetails(
   { state }: InspectedZookeeperState,
   path: string,
 ): Promise<string | undefined> {
-  const wanted = pathToZnodeKey(path)
+  const wantedKey = pathToZnodeKey(path)
   const isChild = childMatcher(path)
   const children: Child[] = []
-  let found: Znode | undefined
+  let foundZnode: Znode | undefined
   for await (const [key, znode] of state.znodes()) {
-    if (key === wanted) found = { ...znode, data: znode.data && Buffer.from(znode.data) }
+    if (key === wantedKey) foundZnode = { ...znode, data: znode.data && Buffer.from(znode.data) }
     else if (isChild(key)) children.push({ key, children: znode.children, bytes: znode.data?.length ?? 0 })
   }
-  return found && formatZnode(path, found, children, state.rules)
+  return foundZnode && formatZnode(path, foundZnode, children, state.rules)
 }
 
 function formatZnode(path: string, znode: Znode, children: readonly Child[], rules: ReplayRulesVersion): string {
@@ -45,9 +45,9 @@ function formatZnode(path: string, znode: Znode, children: readonly Child[], rul
     ['data set', `${formatHex(mzxid)}  ${formatTimestamp(mtime)}  version ${version}`],
     ['children', `${formatHex(pzxid)}  ${znode.children} now  cversion ${cversion}`],
     ['lives', lifetime(znode, rules)],
-    ...(znode.acl ?? []).map((acl, at) => [
-      at === 0 ? 'ACL' : '',
-      at === 0 ? `${formatAclEntry(acl)}  aversion ${aversion}` : formatAclEntry(acl),
+    ...(znode.acl ?? []).map((acl, index) => [
+      index === 0 ? 'ACL' : '',
+      index === 0 ? `${formatAclEntry(acl)}  aversion ${aversion}` : formatAclEntry(acl),
     ]),
   ]
   return [
@@ -81,8 +81,8 @@ function formatAclEntry({ perms, scheme, id }: Acl): string {
     [2, 'w'],
     [16, 'a'],
   ] as const
-  const granted = letters.map(([bit, letter]) => (perms & bit ? letter : '')).join('')
-  return toPrintableLine(`${decodeZookeeperText(scheme)}:${decodeZookeeperText(id)}:${granted || '(nothing)'}`)
+  const permissions = letters.map(([bit, letter]) => (perms & bit ? letter : '')).join('')
+  return toPrintableLine(`${decodeZookeeperText(scheme)}:${decodeZookeeperText(id)}:${permissions || '(nothing)'}`)
 }
 
 function dataLines(data: Buffer | null): readonly string[] {
@@ -114,9 +114,9 @@ function printable(data: Buffer): string | undefined {
 function hexLines(bytes: Buffer): readonly string[] {
   return Array.from({ length: Math.ceil(bytes.length / 16) }, (_, line) => {
     const part = bytes.subarray(line * 16, line * 16 + 16)
-    const shown = part.toString('latin1').replaceAll(/[^ -~]/g, '.')
+    const asciiText = part.toString('latin1').replaceAll(/[^ -~]/g, '.')
     const digits = (part.toString('hex').match(/../g) ?? []).join(' ')
-    return `  ${(line * 16).toString(16).padStart(8, '0')}  ${digits.padEnd(47)}  ${shown}`
+    return `  ${(line * 16).toString(16).padStart(8, '0')}  ${digits.padEnd(47)}  ${asciiText}`
   })
 }
 

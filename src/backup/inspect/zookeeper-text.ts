@@ -34,14 +34,14 @@ export function formatInspectionHeader(path: string, inspection: ZookeeperInspec
     'up-to-damage': `complete only up to ${formatHex(zxid)}; what came later is lost`,
     unproven: `not exact; its newest change is ${formatHex(zxid)}`,
   }
-  const replayed =
+  const replayText =
     firstTransaction === undefined
       ? 'no transaction behind it'
       : `${transactions} transactions from ${formatHex(firstTransaction)} on`
   return [
     `${path}: ${claims[claim]}`,
     `${znodes} znodes (${ephemerals} ephemeral), ${formatBytes(dataBytes)} of data, ${state.tree.sessions.size} sessions`,
-    `from ${base ?? 'the first transaction on, without a snapshot'} and ${replayed}`,
+    `from ${base ?? 'the first transaction on, without a snapshot'} and ${replayText}`,
     ...noteLines(notes),
   ]
 }
@@ -108,12 +108,12 @@ export async function* formatTransactionLogLines(
 }
 
 export function loggedChangeToJson({ zxid, time, session, path, ...rest }: LoggedChange) {
-  const named = path === undefined ? {} : { path: znodeKeyToPath(path) }
-  return { zxid: formatHex(zxid), time, session: formatHex(session), ...rest, ...named }
+  const pathField = path === undefined ? {} : { path: znodeKeyToPath(path) }
+  return { zxid: formatHex(zxid), time, session: formatHex(session), ...rest, ...pathField }
 }
 
 function asText({ zxid, time, session, op, path, version, bytes, ephemeral, sessionEnded }: LoggedChange): string {
-  const output = [
+  const details = [
     ...(version === undefined ? [] : [`version ${version}`]),
     ...(bytes === undefined ? [] : [`${bytes} B`]),
     ...(sessionEnded ? ['ephemeral, its session ended'] : ephemeral ? ['ephemeral'] : []),
@@ -124,7 +124,7 @@ function asText({ zxid, time, session, op, path, version, bytes, ephemeral, sess
     formatHex(session).padEnd(18),
     op.padEnd(13),
     path === undefined ? '' : toPrintableLine(znodeKeyToPath(path)),
-    output.length === 0 ? '' : `(${output.join(', ')})`,
+    details.length === 0 ? '' : `(${details.join(', ')})`,
   ]
     .join(' ')
     .trimEnd()
@@ -132,31 +132,31 @@ function asText({ zxid, time, session, op, path, version, bytes, ephemeral, sess
 
 /** Formats only the first note, where the damage starts. The command's output lists all notes. */
 const formatFirstNote = (notes: readonly DamageNote[]): string => {
-  const [first, ...more] = notes
-  return first ? ` ${formatInspectionNote(first)}${more.length > 0 ? ` (and ${more.length} more)` : ''}.` : ''
+  const [firstNote, ...more] = notes
+  return firstNote ? ` ${formatInspectionNote(firstNote)}${more.length > 0 ? ` (and ${more.length} more)` : ''}.` : ''
 }
 
 /** Returns the error for an incomplete inspection, or undefined if the state is exact and at the requested zxid. */
 export function inexactZookeeperStateError(
   path: string,
   inspection: VerifiedStateAtZxid | UnverifiableStateReport,
-  requested: bigint | undefined,
+  requestedZxid: bigint | undefined,
 ): DcosctlError | undefined {
   const { claim, notes } = inspection
-  const another = 'look at another member of the ensemble, or at an older backup'
+  const suggestion = 'look at another member of the ensemble, or at an older backup'
   if (claim === 'exact') return undefined
   if (claim === 'none') {
-    const fuzz = notes.some(({ expected }) => expected.includes('--fuzz-end'))
+    const needsFuzzEnd = notes.some(({ expected }) => expected.includes('--fuzz-end'))
     return new DcosctlError('CHECK_FAILED', {
       what: `The data in ${path} can't be verified: ${inspection.reason}.${formatFirstNote(notes)}`,
       state: 'No znode was printed; nothing was changed.',
       next: [
-        ...(fuzz
+        ...(needsFuzzEnd
           ? [
               suggest`if you know what srvr said once the snapshot was written:  dcosctl inspect zookeeper ${path} --fuzz-end ZXID`,
             ]
           : []),
-        another,
+        suggestion,
       ],
     })
   }
@@ -166,15 +166,15 @@ export function inexactZookeeperStateError(
       state: 'What was printed is all that is in it. Nothing was changed.',
       next: [suggest`see what is unproven:  dcosctl backup show ${path}`],
     })
-  const reached = formatHex(inspection.zxid)
+  const reachedZxid = formatHex(inspection.zxid)
   const what =
-    requested !== undefined && inspection.zxid < requested
-      ? `${path} reaches only to ${reached}, not to ${formatHex(requested)}.${formatFirstNote(notes)}`
-      : `${path} is complete only up to ${reached}.${formatFirstNote(notes)}`
+    requestedZxid !== undefined && inspection.zxid < requestedZxid
+      ? `${path} reaches only to ${reachedZxid}, not to ${formatHex(requestedZxid)}.${formatFirstNote(notes)}`
+      : `${path} is complete only up to ${reachedZxid}.${formatFirstNote(notes)}`
   return new DcosctlError('CHECK_FAILED', {
     what,
-    state: `What was printed is the state at ${reached}; later transactions are missing in these files. Nothing was changed.`,
-    next: [another],
+    state: `What was printed is the state at ${reachedZxid}; later transactions are missing in these files. Nothing was changed.`,
+    next: [suggestion],
   })
 }
 

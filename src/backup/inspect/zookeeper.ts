@@ -62,7 +62,7 @@ interface InspectResult {
  * Prints ZooKeeper's data or transactions from a folder, an archive or a stored backup.
  * @throws DcosctlError USAGE; CHECK_FAILED if `--log` can't read an archive
  */
-export async function inspectZookeeper(flags: InspectZookeeperFlags, out: Writable): Promise<InspectResult> {
+export async function inspectZookeeper(flags: InspectZookeeperFlags, output: Writable): Promise<InspectResult> {
   const { path, json } = flags
   // With pretenuring, V8 would put short-lived znodes into the old space: 50 MB for a million znodes. The flag is set
   // at run time, because on Node's command line it disables Node's compiled code (40 ms per start).
@@ -77,25 +77,25 @@ export async function inspectZookeeper(flags: InspectZookeeperFlags, out: Writab
       'leave out --log, --at and --fuzz-end',
       suggest`see what changed since:  dcosctl backup diff ${files}`,
     )
-  if (flags.log) return { error: await writeChanges(flags, stored, upTo, out) }
+  if (flags.log) return { error: await writeChanges(flags, stored, upTo, output) }
   const inspection = await rebuildZookeeperStateFromFiles(files, { upTo, fuzzEnd, stored })
   const error = inexactZookeeperStateError(files, inspection, upTo)
   if (inspection.claim === 'none') {
     if (flags.stats && json) return { error, json: headJson(inspection) }
     await writeLines(
       json ? [formatUnverifiableStateJsonLine(inspection)] : formatInspectionHeader(files, inspection),
-      out,
+      output,
     )
     return { error }
   }
   if (flags.stats) {
     const stats = await computeZnodeStats(inspection.state.parentsFirst(), flags.depth ?? 1, path)
-    const missing = stats.whole.znodes === 0 ? noSuchZnodeError(files, path ?? '/', inspection) : undefined
-    if (json) return { error: error ?? missing, json: { ...headJson(inspection), ...stats } }
-    await writeLines([formatZnodeStats(files, inspection, stats, stored?.clusterKind.describeForeignZnodes)], out)
-    return { error: error ?? missing }
+    const missingError = stats.whole.znodes === 0 ? noSuchZnodeError(files, path ?? '/', inspection) : undefined
+    if (json) return { error: error ?? missingError, json: { ...headJson(inspection), ...stats } }
+    await writeLines([formatZnodeStats(files, inspection, stats, stored?.clusterKind.describeForeignZnodes)], output)
+    return { error: error ?? missingError }
   }
-  const isThere = await (json ? writeJsonLines(inspection, path, out) : writePage(files, inspection, path, out))
+  const isThere = await (json ? writeJsonLines(inspection, path, output) : writePage(files, inspection, path, output))
   return { error: error ?? (isThere ? undefined : noSuchZnodeError(files, path ?? '/', inspection)) }
 }
 
@@ -120,7 +120,7 @@ const znodeOverheadBytes = 200
 async function writeJsonLines(
   inspection: InspectedZookeeperState,
   path: string | undefined,
-  out: Writable,
+  output: Writable,
 ): Promise<boolean> {
   const { state } = inspection
   const isWanted = path === undefined ? () => true : subtreeMatcher(path)
@@ -133,7 +133,7 @@ async function writeJsonLines(
     const batches = formatZnodeLineBatches(state, isWanted, isLittle ? Number.POSITIVE_INFINITY : undefined)
     for await (const batch of batches) if (batch.length > 0) yield batch.join('\n')
   }
-  await writeLines(lines(), out)
+  await writeLines(lines(), output)
   return totals.znodes > 0
 }
 
@@ -155,15 +155,15 @@ async function writePage(
   files: string,
   inspection: InspectedZookeeperState,
   path: string | undefined,
-  out: Writable,
+  output: Writable,
 ): Promise<boolean> {
   if (path === undefined) {
     const stats = await computeZnodeStats(inspection.state.parentsFirst(), 1)
-    await writeLines([formatZookeeperSummary(files, inspection, stats)], out)
+    await writeLines([formatZookeeperSummary(files, inspection, stats)], output)
     return true
   }
   const znode = await formatZnodeDetails(inspection, path)
-  await writeLines([...formatInspectionHeader(files, inspection), '', znode ?? `There is no ${path}.`], out)
+  await writeLines([...formatInspectionHeader(files, inspection), '', znode ?? `There is no ${path}.`], output)
   return znode !== undefined
 }
 
@@ -174,15 +174,15 @@ const headJson = (inspection: ZookeeperInspection) =>
 
 async function writeChanges(
   flags: InspectZookeeperFlags,
-  stored: StoredZookeeperFiles | undefined,
+  storedFiles: StoredZookeeperFiles | undefined,
   upTo: bigint | undefined,
-  out: Writable,
+  output: Writable,
 ): Promise<DcosctlError | undefined> {
   const { files, path, json } = flags
   const gaps: DamageNote[] = []
   try {
-    const steps = readLoggedChanges(await (stored?.open() ?? openFolderOrArchiveForInspect(files)), upTo)
-    await writeLines(formatTransactionLogLines(steps, { path, json, onGap: note => gaps.push(note) }), out)
+    const steps = readLoggedChanges(await (storedFiles?.open() ?? openFolderOrArchiveForInspect(files)), upTo)
+    await writeLines(formatTransactionLogLines(steps, { path, json, onGap: note => gaps.push(note) }), output)
   } catch (error) {
     if (!(error instanceof BrokenArchiveError)) throw error
     return new DcosctlError('CHECK_FAILED', {
@@ -230,9 +230,9 @@ export async function rebuildZookeeperStateFromFiles(
   }
   try {
     const files = await openFolderOrArchiveForInspect(path)
-    const recorded = await readArchiveManifestInfo(path)
-    const inspection = await rebuildAndVerifyZookeeperTree(files, { upTo, fuzzEnd: fuzzEnd ?? recorded.fuzzEnd })
-    return { ...inspection, notes: [...recorded.notes, ...inspection.notes] }
+    const manifestInfo = await readArchiveManifestInfo(path)
+    const inspection = await rebuildAndVerifyZookeeperTree(files, { upTo, fuzzEnd: fuzzEnd ?? manifestInfo.fuzzEnd })
+    return { ...inspection, notes: [...manifestInfo.notes, ...inspection.notes] }
   } catch (error) {
     if (!(error instanceof BrokenArchiveError)) throw error
     return { claim: 'none', reason: errorMessage(error), notes: [] }

@@ -15,15 +15,15 @@ export interface ApiCopyAsFiles {
 }
 
 /** @throws DamagedZnodeDumpError */
-export async function convertApiCopyToFiles(plain: AsyncIterable<Uint8Array>): Promise<ApiCopyAsFiles> {
+export async function convertApiCopyToFiles(plaintext: AsyncIterable<Uint8Array>): Promise<ApiCopyAsFiles> {
   const snapshot = new SnapshotBuilder()
-  let newest = 0n
-  const header = await parseZnodeApiDump(plain, ({ path, data, acl, created }, stat) => {
+  let newestZxid = 0n
+  const header = await parseZnodeApiDump(plaintext, ({ path, data, acl, created }, stat) => {
     const czxid = BigInt(stat.czxid)
     const mzxid = BigInt(stat.mzxid)
     const pzxid = BigInt(stat.pzxid)
     // A server marks /zookeeper/config with -1, which is printed without its sign.
-    for (const zxid of [czxid, mzxid, pzxid]) newest = maxZxid(newest, BigInt.asIntN(64, zxid))
+    for (const zxid of [czxid, mzxid, pzxid]) newestZxid = maxZxid(newestZxid, BigInt.asIntN(64, zxid))
     const ephemeralOwner = BigInt(stat.ephemeralOwner)
     snapshot.add(path === '/' ? '' : path, {
       ...stat,
@@ -36,7 +36,7 @@ export async function convertApiCopyToFiles(plain: AsyncIterable<Uint8Array>): P
       cversion: created,
     })
   })
-  const zxid = maxZxid(newest, BigInt(header.zxid ?? 0))
+  const zxid = maxZxid(newestZxid, BigInt(header.zxid ?? 0))
   const chunks = [...snapshot.encode()]
   const files = {
     names: [`snapshot.${zxid.toString(16)}`],

@@ -68,13 +68,13 @@ export async function chooseZookeeperMemberToCopyFrom(
  * Warns once that ZooKeeper's members disagree, even in scheduled backups: the backup is good, but somebody has to
  * repair the member.
  */
-function warnOnce(ctx: ClusterContext, compared: MemberComparisonResult): void {
+function warnOnce(ctx: ClusterContext, comparison: MemberComparisonResult): void {
   const { warnings } = getEarlierTries(ctx)
-  const suggestion = suggestDisagreementFix(compared, compared.leader)
+  const suggestion = suggestDisagreementFix(comparison, comparison.leader)
   if (warnings.has(String(suggestion))) return
   warnings.add(String(suggestion))
   const warning = wrapText(
-    `Warning: ZooKeeper's members disagree: ${formatDisagreement(compared)}.`,
+    `Warning: ZooKeeper's members disagree: ${formatDisagreement(comparison)}.`,
     defaultWrapColumns,
   )
   writeStderr(`${[...warning, ...formatBulletPoints([suggestion])].join('\n')}\n`)

@@ -46,8 +46,8 @@ export const openKnownHostsSource: ObjectSourceOpener = async ({ file }) => {
   const ways = await Promise.all(
     file.masters.map(master => resolveSshRoute(getSshTarget(file, master), file.ssh, files)),
   )
-  const used = ways.flat().flatMap(({ known }) => known.map(({ where }) => where.replace(/:\d+$/, '')))
-  const paths = [...new Set([...file.ssh.knownHosts, ...used])]
+  const usedPaths = ways.flat().flatMap(({ known }) => known.map(({ where }) => where.replace(/:\d+$/, '')))
+  const paths = [...new Set([...file.ssh.knownHosts, ...usedPaths])]
   const texts = await Promise.all(paths.map(async path => `# ${path}\n${await files.text(expandTilde(path))}\n`))
   return {
     plain: bytesToStream(Buffer.from(texts.join(''))),

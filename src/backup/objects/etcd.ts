@@ -77,8 +77,8 @@ export const readSnapshotFromEtcdArchive = (archive: AsyncIterable<Uint8Array>):
         `the snapshot of etcd has ${sizeBytes} bytes; at most ${maxEtcdSnapshotBytes} can be read`,
       )
     const snapshot = Buffer.alloc(sizeBytes)
-    let filled = 0
-    for await (const chunk of entry) if (Buffer.isBuffer(chunk)) filled += chunk.copy(snapshot, filled)
+    let offset = 0
+    for await (const chunk of entry) if (Buffer.isBuffer(chunk)) offset += chunk.copy(snapshot, offset)
     return snapshot
   })
 
@@ -92,8 +92,8 @@ export async function readV2KeysFromEtcdArchive(archive: AsyncIterable<Uint8Arra
 
 type EntryReader<T> = (entry: AsyncIterable<unknown>, sizeBytes: number) => Promise<T>
 
-async function withSnapshotEntry<T>(archive: AsyncIterable<Uint8Array>, read: EntryReader<T>): Promise<T> {
-  const value = await withEntry(archive, snapshotName, read)
+async function withSnapshotEntry<T>(archive: AsyncIterable<Uint8Array>, readEntry: EntryReader<T>): Promise<T> {
+  const value = await withEntry(archive, snapshotName, readEntry)
   if (!value) throw new OperationError(`the archive of etcd has no ${snapshotName}`)
   return value
 }
@@ -101,13 +101,13 @@ async function withSnapshotEntry<T>(archive: AsyncIterable<Uint8Array>, read: En
 async function withEntry<T>(
   archive: AsyncIterable<Uint8Array>,
   name: string,
-  read: EntryReader<T>,
+  readEntry: EntryReader<T>,
 ): Promise<T | undefined> {
   let value: T | undefined
   const tar = pipeline(archive, createGunzip(), () => {}) // Errors are ignored in this callback, because the code that reads `tar` receives them.
   for await (const entry of readTarEntries(tar)) {
     if (entry.header.name !== name) entry.resume()
-    else value = await read(entry, entry.header.size ?? 0)
+    else value = await readEntry(entry, entry.header.size ?? 0)
   }
   return value
 }
@@ -115,19 +115,19 @@ async function withEntry<T>(
 /** Checks the SHA-256 digest that etcd appends to a snapshot. */
 async function readSnapshot(entry: AsyncIterable<unknown>): Promise<EtcdBackup> {
   const hash = createHash('sha256')
-  let held = Buffer.alloc(0)
+  let heldBytes = Buffer.alloc(0)
   let bytes = 0
   for await (const chunk of entry) {
     if (!Buffer.isBuffer(chunk)) continue
-    held = Buffer.concat([held, chunk])
+    heldBytes = Buffer.concat([heldBytes, chunk])
     bytes += chunk.length
-    const ready = held.subarray(0, Math.max(0, held.length - digestBytes))
-    hash.update(ready)
-    held = held.subarray(ready.length)
+    const readyBytes = heldBytes.subarray(0, Math.max(0, heldBytes.length - digestBytes))
+    hash.update(readyBytes)
+    heldBytes = heldBytes.subarray(readyBytes.length)
   }
   if (bytes === digestBytes || bytes % sectorBytes !== digestBytes)
     throw new OperationError(`the snapshot of etcd has ${bytes} bytes, which is not whole pages and a digest`)
-  if (!hash.digest().equals(held))
+  if (!hash.digest().equals(heldBytes))
     throw new OperationError('the snapshot of etcd does not have the digest that it carries')
   return { snapshotBytes: bytes - digestBytes }
 }

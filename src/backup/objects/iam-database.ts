@@ -49,18 +49,18 @@ export async function validateSqlDump(stream: AsyncIterable<Uint8Array>): Promis
   let line = ''
   let tables = 0
   const text = new TextDecoder('utf-8', { fatal: true })
-  const take = (decoded: string) => {
-    if (head.length < maxKeptChars) head += decoded.slice(0, maxKeptChars - head.length)
-    const lines = (line + decoded).split('\n')
+  const consumeText = (chunkText: string) => {
+    if (head.length < maxKeptChars) head += chunkText.slice(0, maxKeptChars - head.length)
+    const lines = (line + chunkText).split('\n')
     line = (lines.pop() ?? '').slice(-maxKeptChars)
-    for (const whole of lines) {
-      if (/^CREATE TABLE\b/.test(whole)) tables++
-      if (whole.trim() !== '') last = whole
+    for (const fullLine of lines) {
+      if (/^CREATE TABLE\b/.test(fullLine)) tables++
+      if (fullLine.trim() !== '') last = fullLine
     }
   }
   let last = ''
-  for await (const chunk of stream) take(text.decode(chunk, { stream: true }))
-  take(`${text.decode()}\n`)
+  for await (const chunk of stream) consumeText(text.decode(chunk, { stream: true }))
+  consumeText(`${text.decode()}\n`)
   if (head.trim() === '') throw new OperationError('the dump of the IAM database is empty')
   if (!dumpStartPattern.test(head)) throw new OperationError(`the dump of the IAM database does not begin like SQL`)
   if (tables === 0) throw new OperationError('the dump of the IAM database creates no table')

@@ -21,26 +21,26 @@ import type { ObjectSourceOpener } from './object-source.ts'
  */
 const jsonApiSource =
   <T>(
-    which: 'mesos' | 'marathon' | 'metronome',
+    serviceName: 'mesos' | 'marathon' | 'metronome',
     path: string,
     shape: z.ZodType<T>,
     describe: (body: T) => ObjectContentFields,
-    confirm: (service: HttpService) => Promise<void> = async () => {},
+    confirmService: (service: HttpService) => Promise<void> = async () => {},
   ): ObjectSourceOpener =>
   async (ctx, { what }) => {
     // Look up the leader again, because it may have changed since planning. Other masters know less, or nothing.
-    const from = await leaders[which](ctx)
-    const service = createNodeServiceHttpClient(ctx, from, which)
-    const answer = await service.request({ path, big: true })
+    const from = await leaders[serviceName](ctx)
+    const service = createNodeServiceHttpClient(ctx, from, serviceName)
+    const response = await service.request({ path, big: true })
     const description = objectContentSchema.parse({
       kind: what,
       from,
       path,
-      ...describe(parseJsonResponse(service, path, answer, shape)),
+      ...describe(parseJsonResponse(service, path, response, shape)),
     })
-    await confirm(service)
+    await confirmService(service)
     async function* plain() {
-      yield answer.body
+      yield response.body
     }
     return { plain: plain(), content: () => description }
   }

@@ -96,10 +96,10 @@ export const openNodeFactsSource: ObjectSourceOpener = async (ctx, { from, orEls
   const records = await Promise.all(
     [from, ...orElse].map(async node => [node, await recordNodeFacts(ctx, node)] as const),
   )
-  const recorded = records.filter(([, record]) => record !== undefined)
+  const presentRecords = records.filter(([, record]) => record !== undefined)
   return {
-    plain: bytesToStream(Buffer.from(`${JSON.stringify(Object.fromEntries(recorded), undefined, 1)}\n`)),
-    content: () => ({ kind: 'node-facts', nodes: recorded.map(([node]) => node) }),
+    plain: bytesToStream(Buffer.from(`${JSON.stringify(Object.fromEntries(presentRecords), undefined, 1)}\n`)),
+    content: () => ({ kind: 'node-facts', nodes: presentRecords.map(([node]) => node) }),
   }
 }
 

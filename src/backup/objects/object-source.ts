@@ -50,7 +50,7 @@ export function decodeWhileCopying<T>(
   const copy = new PassThrough()
   const decoding = decode(copy)
   decoding.catch(() => copy.destroy()) // Avoids an unhandled rejection: the promise is awaited below.
-  let decoded: { readonly as: T } | undefined
+  let decodeResult: { readonly as: T } | undefined
   async function* plain() {
     try {
       for await (const chunk of source) {
@@ -58,7 +58,7 @@ export function decodeWhileCopying<T>(
         yield chunk
       }
       copy.end()
-      decoded = { as: await decoding }
+      decodeResult = { as: await decoding }
     } catch (error) {
       copy.destroy()
       throw error
@@ -67,8 +67,8 @@ export function decodeWhileCopying<T>(
   return {
     plain: plain(),
     result() {
-      if (!decoded) throw new Error('what is in it is known once the stream has ended')
-      return decoded.as
+      if (!decodeResult) throw new Error('what is in it is known once the stream has ended')
+      return decodeResult.as
     },
   }
 }

@@ -75,57 +75,57 @@ const maxTreeBytes = 64 * 1024 * 1024
  * Decodes a stored backup object to prove that it is valid.
  * @throws Error if the content differs from what the manifest says
  */
-export const decodeAndValidateBackupObject: ObjectDecoder = async ({ name, content }, plain) => {
+export const decodeAndValidateBackupObject: ObjectDecoder = async ({ name, content }, plaintext) => {
   switch (content.kind) {
     case 'zookeeper-files': {
       const maxKeptBytes = serverVersionHasTreeDigest(content.serverVersion) ? maxTreeBytes : 0
-      const { exactAt, notes } = await decodeArchiveAndCheckTreeDigest(plain, {
+      const { exactAt, notes } = await decodeArchiveAndCheckTreeDigest(plaintext, {
         fuzzEnd: BigInt(content.fuzzEnd),
         maxKeptBytes,
       })
-      const output = exactAt === undefined ? 'none' : formatHex(exactAt)
-      if (output === content.exactAt) return
+      const exactAtText = exactAt === undefined ? 'none' : formatHex(exactAt)
+      if (exactAtText === content.exactAt) return
       throw new OperationError(
-        `it is exact at ${output}, the manifest says ${content.exactAt}: ${notes.map(formatZookeeperDamageNote).join('; ')}`,
+        `it is exact at ${exactAtText}, the manifest says ${content.exactAt}: ${notes.map(formatZookeeperDamageNote).join('; ')}`,
       )
     }
     case 'zookeeper-znodes': {
-      const { znodes, claim } = await parseZnodeApiDump(plain, () => {})
+      const { znodes, claim } = await parseZnodeApiDump(plaintext, () => {})
       if (znodes === content.znodes && claim === content.claim) return
       throw new OperationError(
         `it has ${znodes} znodes (${claim}), the manifest says ${content.znodes} (${content.claim})`,
       )
     }
     case 'replicated-logs':
-      replicatedLogsToManifestFields(name, await decodeLogArchive(plain))
+      replicatedLogsToManifestFields(name, await decodeLogArchive(plaintext))
       return
     case 'node-files':
-      await summarizeNodeFilesArchive(plain)
+      await summarizeNodeFilesArchive(plaintext)
       return
     case 'iam-database':
-      await validateSqlDump(plain)
+      await validateSqlDump(plaintext)
       return
     case 'etcd':
-      await validateEtcdBackupArchive(plain)
+      await validateEtcdBackupArchive(plaintext)
       return
     case 'bootstrap-genconf':
-      await validateGenconfArchive(plain)
+      await validateGenconfArchive(plaintext)
       return
     case 'cluster-file': {
-      const parsed = parseClusterFile(String(await readStreamToBuffer(plain, maxTextBytes)))
-      if ('file' in parsed) return
+      const parseResult = parseClusterFile(String(await readStreamToBuffer(plaintext, maxTextBytes)))
+      if ('file' in parseResult) return
       throw new OperationError(
-        `it is no cluster file: ${parsed.findings.map(({ path, says }) => `${path} ${says}`).join('; ')}`,
+        `it is no cluster file: ${parseResult.findings.map(({ path, says }) => `${path} ${says}`).join('; ')}`,
       )
     }
     case 'known-hosts':
-      parseKnownHosts(String(await readStreamToBuffer(plain, maxTextBytes)), name)
+      parseKnownHosts(String(await readStreamToBuffer(plaintext, maxTextBytes)), name)
       return
     // The object was written by a newer version, so only its digest can be checked.
     case 'unknown':
       return
     default:
       content.kind satisfies keyof typeof jsonApiSources | 'node-facts'
-      await parseJsonStream(plain)
+      await parseJsonStream(plaintext)
   }
 }

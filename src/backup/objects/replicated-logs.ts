@@ -57,9 +57,9 @@ export async function rememberLeaderRegistryBeforeStop(ctx: ClusterContext): Pro
  * copied while they run.
  */
 export const openStoppedReplicatedLogsSource: ObjectSourceOpener = async (ctx, { from }, signal, run) => {
-  const others = listMasterNames(ctx).filter(name => name !== from)
-  const before = getBeforeStop(ctx).registry ?? (await fetchLeaderRegistry(ctx))
-  return copyNewestReplicatedLogs(ctx, before, [from, ...others], node =>
+  const otherMasters = listMasterNames(ctx).filter(name => name !== from)
+  const leaderState = getBeforeStop(ctx).registry ?? (await fetchLeaderRegistry(ctx))
+  return copyNewestReplicatedLogs(ctx, leaderState, [from, ...otherMasters], node =>
     node === from ? streamCopyTakenWhileStopped(ctx, node, 'mesos-master', run, signal) : hotCopy(ctx, node, signal),
   )
 }
@@ -96,28 +96,28 @@ type Compared = { readonly behind: string[] } | { readonly notCompared: string }
  */
 async function copyNewestReplicatedLogs(
   ctx: ClusterContext,
-  before: LeaderRegistryResult,
-  [first, ...others]: readonly [NodeName, ...NodeName[]],
+  leaderState: LeaderRegistryResult,
+  [firstNode, ...otherNodes]: readonly [NodeName, ...NodeName[]],
   copy: (node: NodeName) => Promise<AsyncIterable<Uint8Array>>,
 ): Promise<ObjectSource> {
-  const ends: number[] = []
+  const endPositions: number[] = []
   const incomplete: { from: NodeName; why: string }[] = []
-  const read = async (from: NodeName): Promise<Copy> => {
-    const one = await readCopy(ctx, from, await copy(from), before)
-    ends.push(one.end)
-    if (!isWhole(one)) incomplete.push({ from, why: one.concerns.join('; ') })
-    return one
+  const readFrom = async (from: NodeName): Promise<Copy> => {
+    const logCopy = await readCopy(ctx, from, await copy(from), leaderState)
+    endPositions.push(logCopy.end)
+    if (!isWhole(logCopy)) incomplete.push({ from, why: logCopy.concerns.join('; ') })
+    return logCopy
   }
-  let best = await read(first)
-  for (const other of others) {
-    if (isCurrent(best)) break
-    const one = await read(other).catch(() => undefined)
-    if (one && isBetter(one, best)) best = one
+  let bestCopy = await readFrom(firstNode)
+  for (const otherNode of otherNodes) {
+    if (isCurrent(bestCopy)) break
+    const candidate = await readFrom(otherNode).catch(() => undefined)
+    if (candidate && isBetter(candidate, bestCopy)) bestCopy = candidate
   }
-  const { from, bytes, logs, end } = best
+  const { from, bytes, logs, end } = bestCopy
   // Every write is in the logs of a majority, so the longest log among a majority has all writes.
-  const isNewest = ends.length >= getQuorumSize(ctx.file.masters.length) && end === Math.max(...ends)
-  const compared = 'notCompared' in best.compared && isNewest ? { behind: [] } : best.compared
+  const isNewest = endPositions.length >= getQuorumSize(ctx.file.masters.length) && end === Math.max(...endPositions)
+  const comparison = 'notCompared' in bestCopy.compared && isNewest ? { behind: [] } : bestCopy.compared
   return {
     from,
     plain: bytesToStream(bytes),
@@ -125,7 +125,7 @@ async function copyNewestReplicatedLogs(
       kind: 'replicated-logs',
       from,
       logs,
-      ...compared,
+      ...comparison,
       ...(incomplete.length > 0 && { incomplete }),
     }),
   }
@@ -136,27 +136,27 @@ const isWhole = ({ concerns }: Copy): boolean => concerns.length === 0
 const isCurrent = (copy: Copy): boolean =>
   isWhole(copy) && 'behind' in copy.compared && copy.compared.behind.length === 0
 
-const isBetter = (copy: Copy, other: Copy): boolean =>
-  isCurrent(copy) || (isWhole(copy) === isWhole(other) ? copy.end > other.end : isWhole(copy))
+const isBetter = (copy: Copy, otherCopy: Copy): boolean =>
+  isCurrent(copy) || (isWhole(copy) === isWhole(otherCopy) ? copy.end > otherCopy.end : isWhole(copy))
 
 async function readCopy(
   ctx: ClusterContext,
   from: NodeName,
   stream: AsyncIterable<Uint8Array>,
-  before: LeaderRegistryResult,
+  leaderState: LeaderRegistryResult,
 ): Promise<Copy> {
   const bytes = await readStreamToBuffer(stream, maxLogArchiveBytes)
   const verdicts = await decodeLogArchive(Readable.from([bytes]))
   const logs = replicatedLogsToManifestFields(from, verdicts)
-  const sound = verdicts.filter(verdict => verdict.sound)
-  const replicas = new Map(sound.map(({ log, settled }) => [log, settled]))
+  const soundLogs = verdicts.filter(verdict => verdict.sound)
+  const replicas = new Map(soundLogs.map(({ log, settled }) => [log, settled]))
   return {
     from,
     bytes,
     logs,
-    concerns: sound.flatMap(({ log, concerns }) => concerns.map(concern => `${log}: ${concern}`)),
+    concerns: soundLogs.flatMap(({ log, concerns }) => concerns.map(concern => `${log}: ${concern}`)),
     end: replicas.get('replicated_log')?.end ?? 0,
-    compared: await compare(ctx, replicas, before),
+    compared: await compare(ctx, replicas, leaderState),
   }
 }
 
@@ -190,8 +190,8 @@ async function compare(
   try {
     const now = () => getMesosLeaderClient(ctx).then(fetchRegistry)
     const { lacks, keeps } = await findStaleRegistryEntries(summarizeRegistryVariable(registry), before.registry, now)
-    const lost = subnetsIn(before.overlay).filter(subnet => !subnets.has(subnet))
-    return { behind: formatRegistryDiff({ lacks: [...lacks, ...lost], keeps }).map(withoutLineBreaks) }
+    const lostSubnets = subnetsIn(before.overlay).filter(subnet => !subnets.has(subnet))
+    return { behind: formatRegistryDiff({ lacks: [...lacks, ...lostSubnets], keeps }).map(withoutLineBreaks) }
   } catch (error) {
     return { notCompared: withoutLineBreaks(errorMessage(error)) }
   }
@@ -202,20 +202,20 @@ const subnetsIn = (agents: readonly AgentSubnets[]): readonly string[] =>
 
 /** Returns the manifest fields for each log. @throws Error that names the log, file and byte if a log is damaged */
 export function replicatedLogsToManifestFields(
-  from: string,
+  node: string,
   verdicts: readonly ReplicatedLogCheckResult[],
 ): ObjectContentFields {
   return Object.fromEntries(
     verdicts.map(verdict => {
       if (verdict.sound) return [verdict.log, describe(verdict)]
       const at = verdict.offset === undefined ? '' : ` at byte ${verdict.offset}`
-      throw new OperationError(`the ${verdict.log} of ${from} is not sound: ${verdict.file}${at}: ${verdict.problem}`)
+      throw new OperationError(`the ${verdict.log} of ${node} is not sound: ${verdict.file}${at}: ${verdict.problem}`)
     }),
   )
 }
 
 function describe({ description, concerns }: Extract<ReplicatedLogCheckResult, { sound: true }>): ObjectContentFields {
   const { status, begin, end, variables } = description
-  const kept = Object.entries(variables).map(([name, { uuid, bytes }]) => [name, { uuid, bytes }])
-  return { status, begin, end, variables: Object.fromEntries(kept), concerns: [...concerns] }
+  const entries = Object.entries(variables).map(([name, { uuid, bytes }]) => [name, { uuid, bytes }])
+  return { status, begin, end, variables: Object.fromEntries(entries), concerns: [...concerns] }
 }

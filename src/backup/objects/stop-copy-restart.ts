@@ -44,10 +44,10 @@ export const stopCopyAndRestartServiceHandler: ActionHandler<'copy-stopped'> = {
   },
 
   async perform({ node, service }, ctx, { run, part, attempt, token, signal, log }) {
-    const reach = () => ctx.hosts.host(node)
-    const host = await reach()
-    const stopped = await getServiceUnitAndCopyFolder(ctx, node, service, run)
-    const { unit, label } = stopped
+    const getHost = () => ctx.hosts.host(node)
+    const host = await getHost()
+    const serviceInfo = await getServiceUnitAndCopyFolder(ctx, node, service, run)
+    const { unit, label } = serviceInfo
     if (service === 'mesos-master') await rememberLeaderRegistryBeforeStop(ctx)
     await armRestartTimer(host, {
       run,
@@ -56,19 +56,19 @@ export const stopCopyAndRestartServiceHandler: ActionHandler<'copy-stopped'> = {
       seconds: maxDowntimeSeconds,
     })
     const name = { run, part: partIdForAttempt(part, attempt) }
-    await startNodeStep(host, { ...name, script: buildCopyScript(service, stopped), token })
+    await startNodeStep(host, { ...name, script: buildCopyScript(service, serviceInfo), token })
     const unreachable = (reason: string) =>
       log(`lost the connection to ${node}, which continues on its own: ${reason}`, 'warning')
-    let down = ''
+    let downSeconds = ''
     const onLine = (line: string) => {
       const [, seconds] = /^down for (\d+) s$/.exec(line) ?? []
       if (seconds === undefined) log(line)
-      else down = seconds
+      else downSeconds = seconds
     }
-    const ended = await followNodeStep(reach, name, { log: onLine, signal, unreachable, giveUpAfterMs })
-    if (ended.state === 'ended' && ended.exit === 0) return `${label} on ${node} was stopped for ${down} s`
-    const output = ended.tail.length > 0 ? `: ${ended.tail.slice(-3).join(' / ')}` : ''
-    throw new OperationError(`${describeScriptFailure(`copy on ${node}`, ended)}${output}`)
+    const outcome = await followNodeStep(getHost, name, { log: onLine, signal, unreachable, giveUpAfterMs })
+    if (outcome.state === 'ended' && outcome.exit === 0) return `${label} on ${node} was stopped for ${downSeconds} s`
+    const tailText = outcome.tail.length > 0 ? `: ${outcome.tail.slice(-3).join(' / ')}` : ''
+    throw new OperationError(`${describeScriptFailure(`copy on ${node}`, outcome)}${tailText}`)
   },
 }
 

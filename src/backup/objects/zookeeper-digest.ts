@@ -34,13 +34,13 @@ export async function decodeArchiveAndCheckTreeDigest(
   archive: AsyncIterable<Uint8Array>,
   { fuzzEnd, maxKeptBytes, copyAgain }: DigestOptions,
 ): Promise<ZookeeperArchiveSummary> {
-  const kept: Uint8Array[] = []
+  const keptChunks: Uint8Array[] = []
   let sizeBytes = 0
   async function* keep(): AsyncGenerator<Uint8Array> {
     for await (const piece of archive) {
       sizeBytes += piece.length
-      if (sizeBytes > maxKeptBytes) kept.length = 0
-      else kept.push(Buffer.from(piece))
+      if (sizeBytes > maxKeptBytes) keptChunks.length = 0
+      else keptChunks.push(Buffer.from(piece))
       yield piece
     }
   }
@@ -48,13 +48,13 @@ export async function decodeArchiveAndCheckTreeDigest(
   const { exactAt, digest } = contents
   if (exactAt === undefined || digest === 'none' || digest === 'matches') return contents
   const isKept = sizeBytes <= maxKeptBytes
-  const again = isKept ? Readable.from(kept) : sizeBytes <= maxSecondCopyBytes && (await copyAgain?.())
-  if (!again) {
+  const secondCopy = isKept ? Readable.from(keptChunks) : sizeBytes <= maxSecondCopyBytes && (await copyAgain?.())
+  if (!secondCopy) {
     if (digest === 'differs' && copyAgain)
       throw new TreeDigestMismatchError("its snapshot has another tree digest than the leader's")
     return contents
   }
-  const files = await loadDataFilesInMemory(again, 2 * maxSecondCopyBytes)
+  const files = await loadDataFilesInMemory(secondCopy, 2 * maxSecondCopyBytes)
   const inspection = await rebuildAndVerifyZookeeperTree(files, isKept ? { upTo: exactAt, fuzzEnd: exactAt } : {})
   if (inspection.claim === 'exact') return contents
   throw new TreeDigestMismatchError(

@@ -36,16 +36,16 @@ export const openZookeeperFilesSource: ObjectSourceOpener = async (ctx, object, 
   const source = await chooseZookeeperMemberToCopyFrom(ctx, object, signal)
   const { from } = source
   // A server logs before it applies, and logs are copied last: the copy must reach this zxid.
-  const { zxid: before, version, znodes: served } = await fetchZookeeperState(ctx, from)
+  const { zxid: startZxid, version, znodes: servedCount } = await fetchZookeeperState(ctx, from)
   // Versions after 3.4 write a snapshot when they start.
   const anyEpoch = version?.startsWith('3.4.') === true
   const copyAgain = () => streamZookeeperHotCopy(ctx, from, signal, anyEpoch)
   const { bytes, begun } = askOnFirstByte(await copyAgain(), () => fetchZookeeperState(ctx, from))
-  return decodeCopy(ctx, bytes, { ...source, fuzzEnd: before, version, copyAgain }, async (exactAt, copy) => {
-    if (anyEpoch) requireFirstLog(from, copy, served)
+  return decodeCopy(ctx, bytes, { ...source, fuzzEnd: startZxid, version, copyAgain }, async (exactAt, copy) => {
+    if (anyEpoch) requireFirstLog(from, copy, servedCount)
     await waitUntilCommitted(ctx, from, exactAt)
-    const { zxid: linked, znodes } = await begun
-    const fuzzEnd = formatHex(minZxid(linked, exactAt))
+    const { zxid: linkedZxid, znodes } = await begun
+    const fuzzEnd = formatHex(minZxid(linkedZxid, exactAt))
     return { serverVersion: version ?? 'unknown', fuzzEnd, committed: 'yes', ...(znodes !== undefined && { znodes }) }
   })
 }
@@ -55,14 +55,14 @@ export const openZookeeperFilesSource: ObjectSourceOpener = async (ctx, object, 
  * znode that the server has.
  */
 function requireFirstLog(
-  from: NodeName,
+  node: NodeName,
   { znodesInLogs, znodesAtFuzzEnd, firstZxid = 0n }: ZookeeperArchiveSummary,
   served: number | undefined,
 ): void {
   // 3.4 counts the root twice (apache/zookeeper DataTree).
   if (znodesInLogs === undefined || firstZxid >> 32n <= 1n || (served && znodesAtFuzzEnd === served - 1)) return
   throw new OperationError(
-    `${from} has no snapshot, and its logs from ${formatHex(firstZxid)} on don't make the znodes that it serves`,
+    `${node} has no snapshot, and its logs from ${formatHex(firstZxid)} on don't make the znodes that it serves`,
   )
 }
 
@@ -109,15 +109,15 @@ export const openStoppedZookeeperSource: ObjectSourceOpener = async (ctx, { from
   return decodeCopy(ctx, await copyAgain(), { ...source, fuzzEnd: 'at rest', copyAgain }, async exactAt => {
     const { zxid, version, znodes } = await fetchZookeeperState(ctx, from)
     // A single server starts a new epoch by itself and never rolls back a transaction.
-    const alone = ctx.file.masters.length === 1
-    if (!alone && zxid >> 32n === exactAt >> 32n) await waitUntilCommitted(ctx, from, exactAt)
-    const known = alone || zxid >> 32n === exactAt >> 32n
+    const isOnlyMaster = ctx.file.masters.length === 1
+    if (!isOnlyMaster && zxid >> 32n === exactAt >> 32n) await waitUntilCommitted(ctx, from, exactAt)
+    const isCommitted = isOnlyMaster || zxid >> 32n === exactAt >> 32n
     return {
       serverVersion: version ?? 'unknown',
       fuzzEnd: formatHex(exactAt),
       atRest: true,
       ...(znodes !== undefined && { znodes }),
-      committed: known ? 'yes' : await describeWhetherZxidWasCommitted(ctx, exactAt),
+      committed: isCommitted ? 'yes' : await describeWhetherZxidWasCommitted(ctx, exactAt),
     }
   })
 }
@@ -185,7 +185,7 @@ const commitTimeoutMs = 10_000
  * server's log may hold proposals that a new leader rolls back.
  */
 async function waitUntilCommitted(ctx: ClusterContext, node: NodeName, exactAt: bigint): Promise<void> {
-  const until = performance.now() + commitTimeoutMs
+  const deadline = performance.now() + commitTimeoutMs
   for (;;) {
     const { zxid } = await fetchZookeeperState(ctx, node)
     if (zxid >> 32n !== exactAt >> 32n) {
@@ -194,7 +194,7 @@ async function waitUntilCommitted(ctx: ClusterContext, node: NodeName, exactAt: 
       )
     }
     if (zxid >= exactAt) return
-    if (performance.now() > until)
+    if (performance.now() > deadline)
       throw new OperationError(`${node} has ${formatHex(exactAt)} in its log but has applied only ${formatHex(zxid)}`)
     await wait(200)
   }

@@ -11,9 +11,9 @@ export const abortStaleUploadsHandler: ActionHandler<'discard-uploads'> = {
   probe: async (action, ctx) => ((await findStaleUploads(action, ctx)).length > 0 ? 'absent' : 'in-place'),
 
   async perform(action, ctx) {
-    const left = await findStaleUploads(action, ctx)
-    for (const { discard } of left) await discard()
-    return `${left.length} cancelled`
+    const staleUploads = await findStaleUploads(action, ctx)
+    for (const { discard } of staleUploads) await discard()
+    return `${staleUploads.length} cancelled`
   },
 }
 
@@ -35,6 +35,6 @@ async function findStaleUploads(
   ctx: ClusterContext,
 ) {
   const store = await openStoreNamedInPlan(ctx, location)
-  const all = await Array.fromAsync(store.unfinished(`${ctx.file.cluster.name}/`))
-  return all.filter(({ key, since }) => keys.includes(key) && Date.now() - since.getTime() >= olderThan * 1000)
+  const uploads = await Array.fromAsync(store.unfinished(`${ctx.file.cluster.name}/`))
+  return uploads.filter(({ key, since }) => keys.includes(key) && Date.now() - since.getTime() >= olderThan * 1000)
 }

@@ -27,12 +27,12 @@ import { findProtectedRestorePoints, findUpgradeRestorePoints } from './restore-
  */
 export async function planRemoveBackup(
   ctx: ClusterContext,
-  named: string,
+  backupName: string,
   reason: string,
 ): Promise<{ readonly plan: DcosPlan; readonly preview: string; readonly warning: string }> {
   const store = await ctx.store()
   const { cluster } = ctx.file
-  const backup = await resolveBackupName(ctx, named)
+  const backup = await resolveBackupName(ctx, backupName)
   const digest = await digestOf(ctx, backup)
   const result = await readManifest(store, cluster.name, backup)
   if ('manifest' in result && result.manifest.cluster.id !== cluster.id) {
@@ -82,32 +82,32 @@ async function digestOf(ctx: ClusterContext, backup: string): Promise<string> {
 
 /**
  * Returns warnings about removing the backup, or none if other backups can replace it.
- * @param assessed all backups in the store, oldest first
+ * @param backups all backups in the store, oldest first
  */
 function describeRemovalImpact(
-  removed: AssessedBackup,
-  assessed: readonly AssessedBackup[],
+  target: AssessedBackup,
+  backups: readonly AssessedBackup[],
   shrinkLimit: number | undefined,
   now: Date,
 ): readonly string[] {
-  const { backup, problem } = removed
-  const good = assessed.filter(candidate => !candidate.problem)
-  const others = good.filter(candidate => candidate !== removed)
-  if (!problem && others.length === 0) return [`${backup} is the ONLY good backup in this store.`]
-  const newest = good.at(-1) === removed ? [`${backup} is the NEWEST good backup in this store.`] : []
-  const last = `${newest.length > 0 ? 'It' : backup} is the LAST WAY BACK in this store:`
-  const lost = allRestoreKinds.filter(
-    what => mayBeRestorable(removed, what) && !others.some(candidate => mayBeRestorable(candidate, what)),
+  const { backup, problem } = target
+  const goodBackups = backups.filter(candidate => !candidate.problem)
+  const otherBackups = goodBackups.filter(candidate => candidate !== target)
+  if (!problem && otherBackups.length === 0) return [`${backup} is the ONLY good backup in this store.`]
+  const newestNotes = goodBackups.at(-1) === target ? [`${backup} is the NEWEST good backup in this store.`] : []
+  const lastWayText = `${newestNotes.length > 0 ? 'It' : backup} is the LAST WAY BACK in this store:`
+  const lostKinds = allRestoreKinds.filter(
+    kind => mayBeRestorable(target, kind) && !otherBackups.some(candidate => mayBeRestorable(candidate, kind)),
   )
-  if (lost.length > 0)
+  if (lostKinds.length > 0)
     return [
-      ...newest,
-      `${last} no other good backup restores ${formatFullList(lost.map(what => restoreTargetLabels[what]))}.`,
+      ...newestNotes,
+      `${lastWayText} no other good backup restores ${formatFullList(lostKinds.map(kind => restoreTargetLabels[kind]))}.`,
     ]
   // Find a protected restore point that depends on this backup. The newest backup is the best candidate for nearly
   // every one, so it counts only if it is the sole candidate.
-  const way = [...findUpgradeRestorePoints(assessed, now), ...findProtectedRestorePoints(good, shrinkLimit)].find(
-    ({ candidates }) => candidates[0] === removed && (newest.length === 0 || candidates.length === 1),
+  const way = [...findUpgradeRestorePoints(backups, now), ...findProtectedRestorePoints(goodBackups, shrinkLimit)].find(
+    ({ candidates }) => candidates[0] === target && (newestNotes.length === 0 || candidates.length === 1),
   )
-  return way ? [...newest, `${last} prune keeps it (${way.because}).`] : newest
+  return way ? [...newestNotes, `${lastWayText} prune keeps it (${way.because}).`] : newestNotes
 }

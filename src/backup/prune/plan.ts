@@ -51,24 +51,24 @@ export async function planPrune(ctx: ClusterContext, now: Date): Promise<PrunePl
   const backups = await (await getBackupCatalog(ctx, { now })).all()
   const rules = getPruneRules(ctx, retention)
   const byRules = decideRetention(backups.assessed, rules, now)
-  const isOld = (written: Date) => now.getTime() - written.getTime() >= leftoversAfter * 1000
-  const age = (written: Date) => formatAge(written, now, 1)
+  const isOld = (writtenAt: Date) => now.getTime() - writtenAt.getTime() >= leftoversAfter * 1000
+  const age = (writtenAt: Date) => formatAge(writtenAt, now, 1)
   const { decisions, areLocksHidden } = await respectObjectLocks(ctx, store, byRules.decisions)
   const remove = decisions.filter(({ isKept }) => !isKept)
   const keptByStoreTime = keptAtLastWrite(backups, rules, now)
-  const inDoubt = remove.map(({ backup }) => backup).filter(backup => keptByStoreTime.has(backup))
-  const old = backups.leftovers.filter(({ lastWrite }) => isOld(lastWrite))
+  const doubtfulNames = remove.map(({ backup }) => backup).filter(backup => keptByStoreTime.has(backup))
+  const oldLeftovers = backups.leftovers.filter(({ lastWrite }) => isOld(lastWrite))
   const uploads = (await findUploadsOutsideIncompleteBackups(store, cluster, backups)).filter(({ since }) =>
     isOld(since),
   )
-  const stays = await store.staysAfterRemoval()
+  const removalCaveat = await store.staysAfterRemoval()
   const plan = buildPruneBackupsPlan({
     cluster,
     store: store.where,
     rules: { keep, zone },
     leftoversAfterSeconds: leftoversAfter,
     remove,
-    leftovers: old.map(({ backup, bytes, lastWrite }) => ({
+    leftovers: oldLeftovers.map(({ backup, bytes, lastWrite }) => ({
       backup,
       what: `${formatBytes(bytes)}, last write ${age(lastWrite)} ago`,
     })),
@@ -78,8 +78,8 @@ export async function planPrune(ctx: ClusterContext, now: Date): Promise<PrunePl
         remove.length > 0 &&
           byRules.reliedOn.length > 0 &&
           `Before anything is deleted, dcosctl reads back ${formatShortList(byRules.reliedOn.map(({ backup }) => backup))}`,
-        inDoubt.length > 0 &&
-          `The days for which ${formatShortList(inDoubt)} must be kept are over by this host's clock. Before it deletes, dcosctl asks the store for the time`,
+        doubtfulNames.length > 0 &&
+          `The days for which ${formatShortList(doubtfulNames)} must be kept are over by this host's clock. Before it deletes, dcosctl asks the store for the time`,
       ),
       ...notesOnKept(backups),
       ...backups.leftovers
@@ -88,11 +88,11 @@ export async function planPrune(ctx: ClusterContext, now: Date): Promise<PrunePl
           ({ backup, lastWrite }) =>
             `${backup} is incomplete: interrupted or still being written. Last write ${age(lastWrite)} ago, deleted after ${retention.leftoversAfter}`,
         ),
-      ...omitFalse(stays?.says ?? false, areLocksHidden && hiddenLocks),
+      ...omitFalse(removalCaveat?.says ?? false, areLocksHidden && hiddenLocks),
     ],
   })
-  const takenAt = new Map(backups.assessed.map(assessed => [assessed.backup, assessed.takenAt]))
-  return { plan, decisions, takenAt, inDoubt: new Set(inDoubt) }
+  const takenAt = new Map(backups.assessed.map(entry => [entry.backup, entry.takenAt]))
+  return { plan, decisions, takenAt, inDoubt: new Set(doubtfulNames) }
 }
 
 /**
@@ -100,7 +100,7 @@ export async function planPrune(ctx: ClusterContext, now: Date): Promise<PrunePl
  * write, and a listing shows only that its clock has passed that time.
  */
 function keptAtLastWrite({ assessed }: BackupListing, rules: PruneRules, now: Date): ReadonlySet<string> {
-  const lastWriteMs = assessed.reduce((last, { written }) => Math.max(last, written.getTime()), 0)
+  const lastWriteMs = assessed.reduce((latestMs, { written }) => Math.max(latestMs, written.getTime()), 0)
   if (lastWriteMs >= now.getTime()) return new Set()
   const { decisions } = decideRetention(assessed, rules, new Date(lastWriteMs))
   return new Set(decisions.flatMap(({ backup, isKept }) => (isKept ? backup : [])))
@@ -132,7 +132,8 @@ function notesOnKept({ assessed, damaged, foreign, archived }: BackupListing): r
   const newestGood = assessed.findLast(({ problem }) => !problem)
   // A flawed but restorable backup may be the best available until a newer good backup exists.
   const areReplaced =
-    newestGood && assessed.every(one => !isFlawedButRestorable(one) || compareBackupsOldestFirst(newestGood, one) > 0)
+    newestGood &&
+    assessed.every(entry => !isFlawedButRestorable(entry) || compareBackupsOldestFirst(newestGood, entry) > 0)
   return omitFalse(
     ...notCounted.map(
       ({ backup, kind, why }) =>
@@ -159,11 +160,11 @@ export function formatPruneTable({ plan, decisions, takenAt, inDoubt }: PrunePla
     formatAge(takenAt.get(backup) ?? now, now, 1),
     inDoubt.has(backup) ? `${because}; only if the store's clock agrees` : because,
   ])
-  const rest = plan.stages.flatMap(({ id, parts }) => (id === 'clear' ? parts.map(({ title }) => title) : []))
-  const lines = [...rest, ...plan.notes.map(parseStoredSuggestion)].flatMap(line =>
+  const cleanupTitles = plan.stages.flatMap(({ id, parts }) => (id === 'clear' ? parts.map(({ title }) => title) : []))
+  const lines = [...cleanupTitles, ...plan.notes.map(parseStoredSuggestion)].flatMap(line =>
     wrapReportLine(typeof line === 'string' ? `${line}.` : line),
   )
-  const head = `${plan.title}: ${inDoubt.size > 0 ? 'up to ' : ''}${rows.filter(([what]) => what === 'delete').length} of ${rows.length} will be deleted.`
+  const head = `${plan.title}: ${inDoubt.size > 0 ? 'up to ' : ''}${rows.filter(([action]) => action === 'delete').length} of ${rows.length} will be deleted.`
   return [
     head,
     ...(rows.length === 0 ? [] : ['', formatTable(['', 'backup', 'age', 'reason'], rows, [6, 23, 9], false)]),

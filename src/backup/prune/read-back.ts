@@ -51,22 +51,22 @@ export async function recheckReasonToKeepBackup(
   const listed = (await (await getBackupCatalog({ ...ctx, store: async () => store }, { known })).all()).assessed
 
   const decide = (now: Date, isUnreadable: (result: ReadBack | undefined) => boolean) => {
-    const assessed = listed.map(candidate => {
+    const backups = listed.map(candidate => {
       const result = readBacks.get(candidate.backup)
       return result?.is === 'damaged' || result?.is === 'gone'
         ? { ...candidate, problem: createDamageProblem(result.why) }
         : candidate
     })
-    const unreadable = new Set(listed.flatMap(one => (isUnreadable(readBacks.get(one.backup)) ? one.backup : [])))
-    const { decisions, reliedOn } = decideRetention(assessed, getPruneRules(ctx, rules), now, unreadable)
-    const decision = decisions.find(one => one.backup === backup)
-    const notCounted = assessed.find(candidate => candidate.backup === backup)?.problem?.why ?? 'it is gone'
+    const unreadable = new Set(listed.flatMap(entry => (isUnreadable(readBacks.get(entry.backup)) ? entry.backup : [])))
+    const { decisions, reliedOn } = decideRetention(backups, getPruneRules(ctx, rules), now, unreadable)
+    const decision = decisions.find(entry => entry.backup === backup)
+    const notCounted = backups.find(candidate => candidate.backup === backup)?.problem?.why ?? 'it is gone'
     return { reliedOn, reason: decision ? (decision.isKept ? decision.because : undefined) : notCounted }
   }
   const findReasonToKeep = async (now: Date): Promise<string | undefined> => {
     for (;;) {
       const { reason, reliedOn } = decide(now, result => result?.is === 'unreadable')
-      const unread = reliedOn.find(assessed => !readBacks.has(assessed.backup))
+      const unread = reliedOn.find(entry => !readBacks.has(entry.backup))
       if (reason !== undefined || !unread) return reason
       log(`reading back ${unread.backup}`)
       readBacks.set(unread.backup, await readBack(ctx, store, unread))
@@ -79,8 +79,8 @@ export async function recheckReasonToKeepBackup(
   // time could keep the backup.
   if (decide(new Date(0), result => result?.is !== 'intact').reason === undefined) return undefined
   memory.storeTime ??= readStoreClock(store)
-  const byStore = await findReasonToKeep((await memory.storeTime) ?? new Date())
-  return byStore && `${byStore}, by the store's clock`
+  const storeReason = await findReasonToKeep((await memory.storeTime) ?? new Date())
+  return storeReason && `${storeReason}, by the store's clock`
 }
 
 /**
@@ -90,11 +90,11 @@ export async function recheckReasonToKeepBackup(
 async function readBack(ctx: ClusterContext, store: Store, { backup, manifest }: AssessedBackup): Promise<ReadBack> {
   const { name } = ctx.file.cluster
   try {
-    const damaged = await findDamagedObjects(store, name, manifest, manifest.objects)
-    if (damaged.length === 0) return { is: 'intact' }
+    const damagedObjects = await findDamagedObjects(store, name, manifest, manifest.objects)
+    if (damagedObjects.length === 0) return { is: 'intact' }
     if (!('manifest' in (await readManifest(store, name, backup)))) return { is: 'gone', why: 'it is gone' }
     await verifyBackupToRecordDamage(ctx, store, backup)
-    return { is: 'damaged', why: formatShortList(damaged.map(formatDamagedObject)) }
+    return { is: 'damaged', why: formatShortList(damagedObjects.map(formatDamagedObject)) }
   } catch (error) {
     if (!(error instanceof StoreError) || ['unreachable', 'busy', 'no-such-place'].includes(error.trouble)) throw error
     return { is: 'unreadable', why: errorMessage(error) }

@@ -34,8 +34,8 @@ export const removeExpiredBackupHandler: ActionHandler<'remove-backup'> = {
     if ('manifest' in result) {
       if (result.manifest.cluster.id !== cluster.id)
         throw new OperationError(`${backup} is not deleted: it belongs to cluster ${result.manifest.cluster.id}`)
-      const kept = await recheckReasonToKeepBackup(ctx, store, { backup, rules }, log)
-      if (kept !== undefined) return `not deleted after all: ${kept}`
+      const reasonToKeep = await recheckReasonToKeepBackup(ctx, store, { backup, rules }, log)
+      if (reasonToKeep !== undefined) return `not deleted after all: ${reasonToKeep}`
     } else if (!result.missing) throw new OperationError(`${backup} is not deleted: ${result.problem}`)
     // If the manifest is already gone, an earlier removal, here or on another host, was left unfinished.
     const removal = await removeBackupUnlessLocked(store, cluster, backup)
@@ -73,13 +73,15 @@ export const removeIncompleteBackupHandler: ActionHandler<'remove-leftover'> = {
     // Ask for the manifest itself, because listings may lag behind.
     const result = await readManifest(store, cluster.name, backup)
     if ('manifest' in result || !result.missing) return 'not deleted: it is a complete backup'
-    const left = (await listBackupFolders(store, cluster.name)).find(one => one.backup === backup && !one.written)
-    if (left === undefined) return 'gone'
-    if (Date.now() - left.lastWrite.getTime() < olderThan * 1000)
-      return `not deleted: something was written to it at ${left.lastWrite.toISOString()}`
+    const leftover = (await listBackupFolders(store, cluster.name)).find(
+      folder => folder.backup === backup && !folder.written,
+    )
+    if (leftover === undefined) return 'gone'
+    if (Date.now() - leftover.lastWrite.getTime() < olderThan * 1000)
+      return `not deleted: something was written to it at ${leftover.lastWrite.toISOString()}`
     const removal = await removeBackupUnlessLocked(store, cluster, backup)
     // The folder's size includes unfinished uploads.
-    return removal.is === 'locked' ? removal.reason : `${removal.objects} objects, ${formatBytes(left.bytes)}`
+    return removal.is === 'locked' ? removal.reason : `${removal.objects} objects, ${formatBytes(leftover.bytes)}`
   },
 }
 
@@ -89,10 +91,10 @@ type Removal =
 
 /** Removes the folder of a backup, unless the store itself protects it from deletion. */
 async function removeBackupUnlessLocked(store: Store, cluster: ClusterNameAndId, backup: string): Promise<Removal> {
-  const listed = await Array.fromAsync(store.list(getBackupFolder(cluster, backup)))
-  const keys = listed.map(({ key }) => key)
+  const objects = await Array.fromAsync(store.list(getBackupFolder(cluster, backup)))
+  const keys = objects.map(({ key }) => key)
   const reason = await findObjectLockReason(store, keys)
   if (reason !== undefined) return { is: 'locked', reason }
   await deleteBackup(store, cluster, backup)
-  return { is: 'removed', objects: keys.length, bytes: listed.reduce((sum, { bytes }) => sum + bytes, 0) }
+  return { is: 'removed', objects: keys.length, bytes: objects.reduce((sum, { bytes }) => sum + bytes, 0) }
 }

@@ -33,23 +33,23 @@ export function findProtectedRestorePoints(
 }
 
 const forEachRestore = (newestFirst: readonly AssessedBackup[]): readonly ProtectedRestorePoint[] =>
-  allRestoreKinds.flatMap(what => {
-    const able = newestFirst.filter(assessed => mayBeRestorable(assessed, what))
-    const because = `newest that restores ${restoreTargetLabels[what]}`
+  allRestoreKinds.flatMap(kind => {
+    const usableBackups = newestFirst.filter(backup => mayBeRestorable(backup, kind))
+    const because = `newest that restores ${restoreTargetLabels[kind]}`
     return [
-      { because, candidates: able },
+      { because, candidates: usableBackups },
       {
         because: `${because} without a doubt`,
-        candidates: able.filter(assessed => getRestoreVerdict(assessed, what).but === undefined),
+        candidates: usableBackups.filter(backup => getRestoreVerdict(backup, kind).but === undefined),
       },
     ]
   })
 
 function forEachPart(newestFirst: readonly AssessedBackup[]): readonly ProtectedRestorePoint[] {
   // Track files per master only if the newest backup has gaps. Otherwise a master that it lacks has left the cluster.
-  const byMaster = (newestFirst[0]?.gaps.length ?? 0) > 0
+  const isPerMaster = (newestFirst[0]?.gaps.length ?? 0) > 0
   const partOf = (object: BackupObject): string => {
-    if (byMaster && hasObjectKind(object, 'node-files')) return `files of ${object.content.from}`
+    if (isPerMaster && hasObjectKind(object, 'node-files')) return `files of ${object.content.from}`
     // ZooKeeper's files contain everything that a copy through the API does, so both count as one part.
     return isZookeeperObjectKind(object.content.kind) ? 'ZooKeeper' : object.content.kind
   }
@@ -61,19 +61,19 @@ function forEachPart(newestFirst: readonly AssessedBackup[]): readonly Protected
 }
 
 function beforeLosses(
-  good: readonly AssessedBackup[],
+  goodBackups: readonly AssessedBackup[],
   shrinkLimit: number | undefined,
 ): readonly ProtectedRestorePoint[] {
-  const having: Record<BackupCountKind, AssessedBackup[]> = { znodes: [], apps: [] }
-  return good.flatMap(after => {
-    const figures = [...getBackupZnodeAndAppCounts(after.manifest).keys()]
+  const backupsByFigure: Record<BackupCountKind, AssessedBackup[]> = { znodes: [], apps: [] }
+  return goodBackups.flatMap(laterBackup => {
+    const figures = [...getBackupZnodeAndAppCounts(laterBackup.manifest).keys()]
     const ways = figures.flatMap(figure => {
-      const last = having[figure].slice(-1).map(({ manifest }) => manifest)
-      const isLoss = findBackupShrinkage(after.manifest, last, shrinkLimit).some(loss => loss.figure === figure)
-      const because = `the last before ${after.backup}, which is much smaller`
-      return isLoss ? { because, candidates: having[figure].toReversed() } : []
+      const last = backupsByFigure[figure].slice(-1).map(({ manifest }) => manifest)
+      const isLoss = findBackupShrinkage(laterBackup.manifest, last, shrinkLimit).some(loss => loss.figure === figure)
+      const because = `the last before ${laterBackup.backup}, which is much smaller`
+      return isLoss ? { because, candidates: backupsByFigure[figure].toReversed() } : []
     })
-    for (const figure of figures) having[figure].push(after)
+    for (const figure of figures) backupsByFigure[figure].push(laterBackup)
     return ways
   })
 }
@@ -101,31 +101,31 @@ interface UpgradeRestorePoint extends ProtectedRestorePoint {
 
 /**
  * Returns a restore point for each recent upgrade.
- * @param assessed all backups, oldest first; even a damaged one shows that there was an upgrade
+ * @param backups all backups, oldest first; even a damaged one shows that there was an upgrade
  */
 export function findUpgradeRestorePoints(
-  assessed: readonly AssessedBackup[],
+  backups: readonly AssessedBackup[],
   now: Date,
 ): readonly UpgradeRestorePoint[] {
-  const signed = assessed.filter(({ signed: { by }, misdated }) => by === 'trusted' && misdated !== 'too-late')
-  return [...new Set([...signed.filter(isMarked), ...lastOfTheirVersion(signed)])].flatMap(before => {
+  const signed = backups.filter(({ signed: { by }, misdated }) => by === 'trusted' && misdated !== 'too-late')
+  return [...new Set([...signed.filter(isMarked), ...lastOfTheirVersion(signed)])].flatMap(preUpgrade => {
     // An ensemble's backups don't record the version of each member.
-    const isEnsemble = versionsOf(before) === ''
+    const isEnsemble = versionsOf(preUpgrade) === ''
     const showsEnd = isEnsemble ? isComplete : showsOneVersion
     const event = isEnsemble ? 'the next complete backup' : 'all masters run one version'
-    const settled = signed.find(backup => compareBackupsOldestFirst(backup, before) > 0 && showsEnd(backup))
-    const until = settled && new Date(settled.takenAt.getTime() + daysKeptAfterUpgrade * 86_400_000)
+    const postUpgrade = signed.find(backup => compareBackupsOldestFirst(backup, preUpgrade) > 0 && showsEnd(backup))
+    const until = postUpgrade && new Date(postUpgrade.takenAt.getTime() + daysKeptAfterUpgrade * 86_400_000)
     if (until && until <= now) return []
     const end = until?.toISOString().slice(0, 10) ?? `${daysKeptAfterUpgrade} days after ${event}`
     const candidates = signed.filter(
       backup =>
         !backup.problem &&
-        compareBackupsOldestFirst(backup, before) <= 0 &&
-        versionsOf(backup) === versionsOf(before) &&
+        compareBackupsOldestFirst(backup, preUpgrade) <= 0 &&
+        versionsOf(backup) === versionsOf(preUpgrade) &&
         mayBeRestorable(backup, 'zookeeper'),
     )
     const because = `the way back from an upgrade: kept until ${end}`
-    return { because, candidates: candidates.toReversed(), settledBy: settled?.backup }
+    return { because, candidates: candidates.toReversed(), settledBy: postUpgrade?.backup }
   })
 }
 
@@ -143,12 +143,12 @@ const showsOneVersion = ({ manifest }: AssessedBackup): boolean =>
  * Returns the last backup of each DC/OS version before the version changed. Releases before 0.5 did not mark the backup
  * of an upgrade, and not every upgrade is made with dcosctl.
  */
-function lastOfTheirVersion(signed: readonly AssessedBackup[]): readonly AssessedBackup[] {
+function lastOfTheirVersion(signedBackups: readonly AssessedBackup[]): readonly AssessedBackup[] {
   const backups: AssessedBackup[] = []
-  let last: AssessedBackup | undefined
-  for (const assessed of signed.filter(backup => versionsOf(backup) !== '')) {
-    if (last && versionsOf(assessed) !== versionsOf(last)) backups.push(last)
-    if (showsOneVersion(assessed)) last = assessed
+  let lastBackup: AssessedBackup | undefined
+  for (const candidate of signedBackups.filter(backup => versionsOf(backup) !== '')) {
+    if (lastBackup && versionsOf(candidate) !== versionsOf(lastBackup)) backups.push(lastBackup)
+    if (showsOneVersion(candidate)) lastBackup = candidate
   }
   return backups
 }

@@ -26,9 +26,9 @@ export function decideRetention(
   now: Date,
   unreadable: ReadonlySet<string> = new Set(),
 ): RetentionResult {
-  const assessed = backups.toSorted(compareBackupsOldestFirst)
-  const good = assessed.filter(({ problem }) => !problem)
-  const decisions = new Map(applyRetention(good, rules).map(decision => [decision.backup, decision]))
+  const sortedBackups = backups.toSorted(compareBackupsOldestFirst)
+  const goodBackups = sortedBackups.filter(({ problem }) => !problem)
+  const decisions = new Map(applyRetention(goodBackups, rules).map(decision => [decision.backup, decision]))
   const reliedOn = new Set<AssessedBackup>()
 
   /** Marks a backup as kept. Returns true if it was not kept before. */
@@ -40,18 +40,18 @@ export function decideRetention(
   const keepRestorePoint = ({ because, candidates }: ProtectedRestorePoint): boolean => {
     const holders = selectCandidatesToKeep(candidates, unreadable)
     for (const holder of holders) if (!holder.hasArchivedObjects && !unreadable.has(holder.backup)) reliedOn.add(holder)
-    const reasonFor = (at: number) => (at === 0 ? because : `${holders[at - 1]?.backup} can't be read back`)
-    return holders.map(({ backup }, at) => keep(backup, reasonFor(at))).includes(true)
+    const reasonFor = (index: number) => (index === 0 ? because : `${holders[index - 1]?.backup} can't be read back`)
+    return holders.map(({ backup }, index) => keep(backup, reasonFor(index))).includes(true)
   }
 
-  for (const { settledBy, ...way } of findUpgradeRestorePoints(assessed, now))
-    if (keepRestorePoint(way) && settledBy !== undefined)
-      keep(settledBy, `the first after an upgrade: kept as long as ${way.candidates[0]?.backup}`)
-  for (const { backup, restored } of good) {
+  for (const { settledBy, ...restorePoint } of findUpgradeRestorePoints(sortedBackups, now))
+    if (keepRestorePoint(restorePoint) && settledBy !== undefined)
+      keep(settledBy, `the first after an upgrade: kept as long as ${restorePoint.candidates[0]?.backup}`)
+  for (const { backup, restored } of goodBackups) {
     const until = restored && new Date(restored.getTime() + daysKeptAfterRestore * 86_400_000)
     if (until && until > now) keep(backup, `a restore has read it: kept until ${until.toISOString().slice(0, 10)}`)
   }
-  for (const way of findProtectedRestorePoints(good, rules.shrinkLimit)) keepRestorePoint(way)
+  for (const restorePoint of findProtectedRestorePoints(goodBackups, rules.shrinkLimit)) keepRestorePoint(restorePoint)
   return { decisions: [...decisions.values()], reliedOn: [...reliedOn] }
 }
 
@@ -61,13 +61,13 @@ export function decideRetention(
  */
 function selectCandidatesToKeep(
   candidates: readonly AssessedBackup[],
-  unreadable: ReadonlySet<string>,
+  unreadableNames: ReadonlySet<string>,
 ): readonly AssessedBackup[] {
   const holders: AssessedBackup[] = []
   for (const candidate of candidates) {
     const wasArchived = holders.some(({ hasArchivedObjects }) => hasArchivedObjects)
     holders.push(candidate)
-    if (candidate.hasArchivedObjects ? wasArchived : !unreadable.has(candidate.backup)) break
+    if (candidate.hasArchivedObjects ? wasArchived : !unreadableNames.has(candidate.backup)) break
   }
   return holders
 }
@@ -82,13 +82,13 @@ export interface RetentionDecision {
 /**
  * Returns a decision for each backup, oldest first. Removing a backup that isn't kept doesn't change the other
  * decisions, so prunes can be interrupted, repeated and run concurrently.
- * @param counted backups that are known to be good
+ * @param backups backups that are known to be good
  */
 export function applyRetention(
-  counted: readonly DatedBackup[],
+  backups: readonly DatedBackup[],
   { keep, zone }: RetentionRules,
 ): readonly RetentionDecision[] {
-  const newestFirst = counted.toSorted(compareBackupsOldestFirst).toReversed()
+  const newestFirst = backups.toSorted(compareBackupsOldestFirst).toReversed()
   const rules = [
     keepLastRule(keep.last),
     ...periods(zone).map(({ name, of }) => keepPerPeriodRule(name, keep[name], of)),
@@ -96,12 +96,12 @@ export function applyRetention(
   return newestFirst
     .map(({ backup, takenAt }, index) => {
       const verdicts = rules.map(rule => rule(takenAt))
-      const keeps = [
+      const keepReasons = [
         ...verdicts.flatMap(({ keeps: reason }) => reason ?? []),
         ...(index === 0 ? ['newest that is signed and verified'] : []),
       ]
-      const because = keeps.length > 0 ? keeps : verdicts.flatMap(({ not }) => not ?? [])
-      return { backup, isKept: keeps.length > 0, because: because.join('; ') }
+      const reasons = keepReasons.length > 0 ? keepReasons : verdicts.flatMap(({ not }) => not ?? [])
+      return { backup, isKept: keepReasons.length > 0, because: reasons.join('; ') }
     })
     .toReversed()
 }
@@ -109,19 +109,19 @@ export function applyRetention(
 /** A rule is called once for each backup, newest first. It returns an empty object if it is not configured. */
 type RetentionRule = (takenAt: Date) => { readonly keeps?: string; readonly not?: string }
 
-function keepLastRule(wanted: number): RetentionRule {
+function keepLastRule(keepCount: number): RetentionRule {
   let count = 0
   return () => {
     count++
-    if (count <= wanted) return { keeps: `last ${wanted}` }
-    return wanted > 0 ? { not: `not among the last ${wanted}` } : {}
+    if (count <= keepCount) return { keeps: `last ${keepCount}` }
+    return keepCount > 0 ? { not: `not among the last ${keepCount}` } : {}
   }
 }
 
-function keepPerPeriodRule(name: string, wanted: number, of: (takenAt: Date) => string): RetentionRule {
+function keepPerPeriodRule(name: string, wanted: number, getPeriod: (takenAt: Date) => string): RetentionRule {
   const visited = new Set<string>()
   return takenAt => {
-    const period = of(takenAt)
+    const period = getPeriod(takenAt)
     const isNewest = !visited.has(period)
     visited.add(period)
     if (isNewest && visited.size <= wanted) return { keeps: `${name} ${period}` }
@@ -153,8 +153,8 @@ const dayMs = 24 * 60 * 60 * 1000
 
 /** Returns the ISO 8601 week of a day. Weeks begin on Monday, and belong to the year that has their Thursday. */
 function weekOf(day: string): string {
-  const at = new Date(`${day}T00:00:00Z`)
-  const thursday = new Date(at.getTime() + (3 - ((at.getUTCDay() + 6) % 7)) * dayMs)
+  const midnight = new Date(`${day}T00:00:00Z`)
+  const thursday = new Date(midnight.getTime() + (3 - ((midnight.getUTCDay() + 6) % 7)) * dayMs)
   const year = thursday.getUTCFullYear()
   const week = 1 + Math.floor((thursday.getTime() - Date.UTC(year, 0, 1)) / dayMs / 7)
   return `${year}-W${String(week).padStart(2, '0')}`

@@ -19,30 +19,30 @@ import type { Store } from '../../store/store.ts'
  */
 export async function resolveBackupName(
   ctx: BackupStoreContext,
-  named: string | undefined,
-  listed?: BackupCatalog,
+  backupName: string | undefined,
+  catalog?: BackupCatalog,
 ): Promise<string> {
-  if (named !== undefined && named !== 'latest') return named
-  const newest = await findNewestCatalogEntry(listed ?? (await getBackupCatalog(ctx)))
-  if (newest) return newest.backup
+  if (backupName !== undefined && backupName !== 'latest') return backupName
+  const newestEntry = await findNewestCatalogEntry(catalog ?? (await getBackupCatalog(ctx)))
+  if (newestEntry) return newestEntry.backup
   const store = await ctx.store()
   throw noBackupError(store, ctx.file.cluster, await findVersionedBucketUndeleteHint(store))
 }
 
 /** Returns the name as given, unless `latest` holds an empty tree and an earlier backup does not. */
-export async function passOverEmptyBackups(ctx: BackupStoreContext, named: string): Promise<string> {
-  if (named !== 'latest') return named
-  let newest: string | undefined
+export async function passOverEmptyBackups(ctx: BackupStoreContext, backupName: string): Promise<string> {
+  if (backupName !== 'latest') return backupName
+  let newestName: string | undefined
   for await (const entry of (await getBackupCatalog(ctx)).newestFirst()) {
-    newest ??= entry.backup
+    newestName ??= entry.backup
     if (entry.is === 'whole' && isBackupOfEmptyTree(entry.manifest)) continue
-    if (entry.backup !== newest)
+    if (entry.backup !== newestName)
       writeStderr(
-        `${wrapReportLine(`Using ${entry.backup}: the newest backup, ${newest}, ${emptyTreeText}.`).join('\n')}\n`,
+        `${wrapReportLine(`Using ${entry.backup}: the newest backup, ${newestName}, ${emptyTreeText}.`).join('\n')}\n`,
       )
     return entry.backup
   }
-  return named
+  return backupName
 }
 
 export const noBackupError = (
@@ -60,10 +60,10 @@ export const noBackupError = (
  * Returns a backup's manifest. If a name is given, the store is not listed.
  * @throws DcosctlError CHECK_FAILED if the backup is missing, damaged or from another cluster
  */
-export async function loadBackupManifest(ctx: BackupStoreContext, named: string | undefined): Promise<Manifest> {
+export async function loadBackupManifest(ctx: BackupStoreContext, backupName: string | undefined): Promise<Manifest> {
   const store = await ctx.store()
   const { cluster } = ctx.file
-  const backup = await resolveBackupName(ctx, named)
+  const backup = await resolveBackupName(ctx, backupName)
   const result = await readManifest(store, cluster.name, backup)
   if (!('manifest' in result))
     throw unusableBackupError(
@@ -86,9 +86,9 @@ export async function loadAssessedBackup(ctx: BackupStoreContext, named: string 
   throw unusableBackupError(await ctx.store(), `${backup}: the store does not list its manifest.`)
 }
 
-const unusableBackupError = (store: Store, what: string, undelete?: VersionedBucketUndeleteHint): DcosctlError =>
+const unusableBackupError = (store: Store, message: string, undelete?: VersionedBucketUndeleteHint): DcosctlError =>
   new DcosctlError('CHECK_FAILED', {
-    what: undelete ? `${what} ${undelete.says}` : what,
+    what: undelete ? `${message} ${undelete.says}` : message,
     state: `Nothing was changed in ${store.where}.`,
     next: [suggest`see all backups:  dcosctl backup list`, ...(undelete ? [undelete.next] : [])],
   })

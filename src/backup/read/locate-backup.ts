@@ -48,7 +48,7 @@ interface Elsewhere {
 }
 
 async function findLatest(ctx: BackupStoreContext): Promise<Elsewhere | undefined> {
-  const [main, ...copies] = await Promise.all([
+  const [mainResult, ...copies] = await Promise.all([
     attempt(getBackupCatalog(ctx).then(async catalog => ({ catalog, newest: await findNewestCatalogEntry(catalog) }))),
     ...listCopyStoreNames(ctx).map(async store => {
       const { value, error } = await attempt(
@@ -60,12 +60,12 @@ async function findLatest(ctx: BackupStoreContext): Promise<Elsewhere | undefine
     }),
   ])
   const isLacked = async (one: DatedBackup) =>
-    !main.value ||
-    ((!main.value.newest || compareBackupsOldestFirst(one, main.value.newest) > 0) &&
-      !(await main.value.catalog.get(one.backup)) &&
+    !mainResult.value ||
+    ((!mainResult.value.newest || compareBackupsOldestFirst(one, mainResult.value.newest) > 0) &&
+      !(await mainResult.value.catalog.get(one.backup)) &&
       !(await isRemovedFromMain(ctx, one.backup)))
   for (const one of copies.flat().toSorted((a, b) => compareBackupsOldestFirst(b, a)))
-    if (await isLacked(one)) return { ...one, mainError: main.error }
+    if (await isLacked(one)) return { ...one, mainError: mainResult.error }
   return undefined
 }
 
@@ -73,18 +73,18 @@ async function findNamed(ctx: BackupStoreContext, backup: string): Promise<Elsew
   if (!isBackupId(backup)) return undefined
   const key = getBackupFolder(ctx.file.cluster, backup) + manifestFileName
   const isIn = async (name: string) => storeHasObject(await getContextForStore(ctx, name).store(), key)
-  const main = await attempt(isIn(mainStoreName).then(is => is || isRemovedFromMain(ctx, backup)))
-  if (main.value) return undefined
+  const mainResult = await attempt(isIn(mainStoreName).then(isInMain => isInMain || isRemovedFromMain(ctx, backup)))
+  if (mainResult.value) return undefined
   for (const store of listCopyStoreNames(ctx))
-    if ((await attempt(isIn(store))).value) return { backup, store, mainError: main.error }
+    if ((await attempt(isIn(store))).value) return { backup, store, mainError: mainResult.error }
   return undefined
 }
 
 const isRemovedFromMain = async (ctx: BackupStoreContext, backup: string): Promise<boolean> =>
   wasBackupRemovedOnPurpose(await ctx.store(), ctx.file.cluster.name, backup)
 
-const attempt = <T>(pending: Promise<T>): Promise<{ readonly value?: T; readonly error?: unknown }> =>
-  withStoreTimeLimit(pending).then(
+const attempt = <T>(promise: Promise<T>): Promise<{ readonly value?: T; readonly error?: unknown }> =>
+  withStoreTimeLimit(promise).then(
     value => ({ value }),
     (error: unknown) => ({ error }),
   )

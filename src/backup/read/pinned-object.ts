@@ -36,11 +36,11 @@ export function pinBackupObjectsOfKind<K extends ObjectContent['kind']>(
   options: PinOptions,
 ): readonly [DigestPinnedBackupObject<K>, ...DigestPinnedBackupObject<K>[]] {
   const { backup, objects } = manifest
-  const matching = objects
+  const matches = objects
     .filter(object => hasObjectKind(object, kind))
     .map((object): DigestPinnedBackupObject<K> => ({ source: sourceOf(store, manifest, object, options), object }))
-  const [first, ...others] = matching
-  if (first) return [first, ...others]
+  const [firstMatch, ...otherMatches] = matches
+  if (firstMatch) return [firstMatch, ...otherMatches]
   throw refusedError(`${backup} contains no ${kind}.`, suggest`see what it contains:  dcosctl backup show ${backup}`)
 }
 
@@ -55,9 +55,9 @@ export function pinBackupObjectByName(
   options: PinOptions,
 ): PinnedBackupObject {
   const { backup, objects, absent } = manifest
-  const object = objects.find(each => each.name === `${name}.zst` || each.name === `${name}.zst.age`)
+  const object = objects.find(entry => entry.name === `${name}.zst` || entry.name === `${name}.zst.age`)
   if (object) return sourceOf(store, manifest, object, options)
-  const reason = absent.map(({ what, why: because }) => `${what}: ${because}`).join('; ')
+  const reason = absent.map(({ what, why: cause }) => `${what}: ${cause}`).join('; ')
   throw refusedError(
     `${backup} contains no ${name}${reason ? ` (not included: ${reason})` : ''}.`,
     suggest`see what it contains:  dcosctl backup show ${backup}`,
@@ -101,8 +101,8 @@ export const pinFirstBackupObjectOfKind = <K extends ObjectContent['kind']>(
   options: PinOptions,
 ): DigestPinnedBackupObject<K> => pinBackupObjectsOfKind(store, manifest, kind, options)[0]
 
-export const missingAgeKeyError = (encrypted: string): DcosctlError =>
+export const missingAgeKeyError = (subject: string): DcosctlError =>
   usageError(
-    `${encrypted} is encrypted.`,
+    `${subject} is encrypted.`,
     suggest`name the file with its age key:  --age-identity FILE`,
   ).withMissingFlags({ name: 'age-identity', value: 'FILE', question: 'The file with the age key' })

@@ -13,8 +13,8 @@ const getParsedByStore = oncePerContext(() => new Map<ClusterContext['store'], M
  * @throws Error if it is not the backup that was planned
  */
 export function readBackupJson(ctx: ClusterContext, source: PinnedBackupObject): Promise<unknown> {
-  const parsed = getOrCreate(getParsedByStore(ctx), ctx.store, () => new Map())
-  return getOrFetch(parsed, source.sha256, async () => {
+  const jsonByDigest = getOrCreate(getParsedByStore(ctx), ctx.store, () => new Map())
+  return getOrFetch(jsonByDigest, source.sha256, async () => {
     const { plain } = await openBackupObjectPinnedByDigest(ctx, source)
     return parseJsonStream(plain())
   })

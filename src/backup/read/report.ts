@@ -32,12 +32,12 @@ function latestVerification(backup: AssessedBackup): string | undefined {
   if (!verified) return undefined
   const { failed, signed } = verified
   // Signing a backup from version 0.1 does not sign its verification record.
-  const doubt = signed.by === 'nobody' ? ' (unsigned record)' : ", signed by somebody you don't trust"
-  const who = signed.by === 'trusted' ? '' : doubt
+  const doubtText = signed.by === 'nobody' ? ' (unsigned record)' : ", signed by somebody you don't trust"
+  const signerText = signed.by === 'trusted' ? '' : doubtText
   if (verification?.failed && isFlawedButRestorable(backup)) return `data intact ${verification.failed.at.slice(0, 10)}`
-  if (failed) return `DAMAGED ${failed.at.slice(0, 10)} (${failed.level})${who}`
-  const highest = getHighestVerifiedLevel(verified)
-  return highest && `${highest.level} ${highest.at.slice(0, 10)}${who}`
+  if (failed) return `DAMAGED ${failed.at.slice(0, 10)} (${failed.level})${signerText}`
+  const highestLevel = getHighestVerifiedLevel(verified)
+  return highestLevel && `${highestLevel.level} ${highestLevel.at.slice(0, 10)}${signerText}`
 }
 
 const twoDaysMs = 2 * 24 * 3600 * 1000
@@ -55,40 +55,38 @@ export const backupAssessmentToJson = ({ problem, damaged, restores, takenAt, mi
 })
 
 /** Returns lines about damage and wrong clocks. Signatures are reported separately. */
-function formatProblems(assessed: AssessedBackup): readonly string[] {
-  const { backup, problem, misdated, finished } = assessed
+function formatProblems(entry: AssessedBackup): readonly string[] {
+  const { backup, problem, misdated, finished } = entry
   const lines = [
     ...(problem?.kind === 'damaged' ? [`Damaged: ${backup}: ${problem.why}`] : []),
     ...(misdated
       ? [`Wrongly dated: ${backup}: a clock was wrong. The store received it at ${finished.slice(0, 16)}Z`]
       : []),
   ]
-  const stillRestores = isFlawedButRestorable(assessed)
-    ? '. It can be restored, but does not count as a good backup.'
-    : ''
-  return lines.map((line, at) => (at === lines.length - 1 ? line + stillRestores : line))
+  const stillRestores = isFlawedButRestorable(entry) ? '. It can be restored, but does not count as a good backup.' : ''
+  return lines.map((line, index) => (index === lines.length - 1 ? line + stillRestores : line))
 }
 
 /**
  * Warns if the store's clock was behind. Only the newest backup is checked, because the clock may have been fixed since
  * the older ones.
  */
-function formatStoreClockWarning(newest: AssessedBackup | undefined): readonly Suggestion[] {
-  if (!newest || newest.misdated || !isAheadOfStoreClock(newest)) return []
-  const behind = formatAge(newest.written, newest.takenAt, 1)
-  return [suggest`The store's clock was ${behind} behind that of the newest backup. Compare the clocks:  timedatectl`]
+function formatStoreClockWarning(newestBackup: AssessedBackup | undefined): readonly Suggestion[] {
+  if (!newestBackup || newestBackup.misdated || !isAheadOfStoreClock(newestBackup)) return []
+  const lagText = formatAge(newestBackup.written, newestBackup.takenAt, 1)
+  return [suggest`The store's clock was ${lagText} behind that of the newest backup. Compare the clocks:  timedatectl`]
 }
 
 const maxNamed = 3
 
 /** Returns one line per restore limitation, with the backups that it affects. */
-function limitLines(assessed: readonly AssessedBackup[]): readonly string[] {
-  const notes = assessed.flatMap((candidate, row) =>
+function limitLines(backups: readonly AssessedBackup[]): readonly string[] {
+  const notes = backups.flatMap((candidate, row) =>
     explainRestoresColumn(candidate).map(reason => ({ reason, row, name: candidate.backup })),
   )
   return [...Map.groupBy(notes, ({ reason }) => reason)].map(([reason, group]) => {
     const names = group.map(({ name }) => name)
-    const areInARow = group.every(({ row }, at) => row - at === group[0]?.row)
+    const areInARow = group.every(({ row }, index) => row - index === group[0]?.row)
     const range = `${names.length} backups from ${names[0]} to ${names.at(-1)}`
     return `${names.length > maxNamed && areInARow ? range : formatFullList(names)}: ${reason}`
   })
@@ -116,9 +114,9 @@ export function formatBackupTable(
         ? 'No backup can be read.'
         : 'There are no backups.'
   const lines: Suggestion[] = []
-  const newest = assessed.at(-1)?.finished
-  if (newest !== undefined && now.getTime() - Date.parse(newest) > twoDaysMs)
-    lines.push(suggest`No backup for ${formatAge(newest, now, 1)}. See why:  dcosctl backup schedule show`)
+  const lastFinishedAt = assessed.at(-1)?.finished
+  if (lastFinishedAt !== undefined && now.getTime() - Date.parse(lastFinishedAt) > twoDaysMs)
+    lines.push(suggest`No backup for ${formatAge(lastFinishedAt, now, 1)}. See why:  dcosctl backup schedule show`)
   lines.push(...assessed.flatMap(({ manifest }) => describeBackupGaps(manifest)))
   lines.push(...limitLines(assessed), ...signerLines(assessed))
   for (const { backup } of archived) lines.push(`Archived: ${backup}, can't be read until you retrieve it`)
@@ -140,9 +138,9 @@ function formatRecipients({ objects }: Manifest): string {
 }
 
 /** Returns one line per signer. Lines for untrusted signers also name their backups. */
-function signerLines(assessed: readonly AssessedBackup[]): readonly Suggestion[] {
-  const bySaying = Map.groupBy(assessed, ({ signed }) => formatSignatureStatus(signed))
-  return [...bySaying].flatMap(([message, backups]) => {
+function signerLines(allBackups: readonly AssessedBackup[]): readonly Suggestion[] {
+  const backupsByStatus = Map.groupBy(allBackups, ({ signed }) => formatSignatureStatus(signed))
+  return [...backupsByStatus].flatMap(([message, backups]) => {
     const isTrusted = backups.every(({ signed }) => signed.by === 'trusted')
     const which = isTrusted ? formatCount(backups.length, 'backup') : backups.map(({ backup }) => backup).join(', ')
     const isUnsigned = backups.some(({ signed }) => signed.by === 'nobody')
@@ -153,16 +151,16 @@ function signerLines(assessed: readonly AssessedBackup[]): readonly Suggestion[]
   })
 }
 
-export function formatBackupDetails(assessed: AssessedBackup): string {
-  const { manifest, signed } = assessed
+export function formatBackupDetails(entry: AssessedBackup): string {
+  const { manifest, signed } = entry
   const { backup, cluster, host, started, finished, encryption, objects, absent } = manifest
   const rows = objects.map(({ name, bytes, plainBytes, level }) => [
     formatBytes(bytes),
     formatBytes(plainBytes),
-    assessed.damaged.includes(name) ? 'DAMAGED' : level,
+    entry.damaged.includes(name) ? 'DAMAGED' : level,
     name,
   ])
-  const missing = absent.map(({ what, why }) => [what, why])
+  const missingRows = absent.map(({ what, why }) => [what, why])
   const lines = [
     `Backup ${backup} of ${cluster.name} (${cluster.id})`,
     `taken ${started} to ${finished} by ${host}`,
@@ -174,16 +172,16 @@ export function formatBackupDetails(assessed: AssessedBackup): string {
         ? `Taken without a lock, so a restore may have run meanwhile: ${toPrintableLine(content.withoutLock)}.`
         : [],
     ),
-    ...verifiedLines(assessed),
-    ...formatProblems(assessed),
-    ...describeRestorability(assessed),
+    ...verifiedLines(entry),
+    ...formatProblems(entry),
+    ...describeRestorability(entry),
     ...describeIncompleteReplicatedLogs(manifest),
   ]
   return [
     ...lines.flatMap(wrapReportLine),
     '',
     formatTable(['stored', 'original', 'verified', 'object'], rows, [11, 11, 8], false),
-    ...(missing.length > 0 ? ['', 'Not included:', formatTable(['what', 'why'], missing, [24], false)] : []),
+    ...(missingRows.length > 0 ? ['', 'Not included:', formatTable(['what', 'why'], missingRows, [24], false)] : []),
     '',
     'To get it back:',
     ...formatRestoreCommands(manifest),
@@ -197,15 +195,15 @@ function isCoveredByDamagedLine({ verification, signed, lost, manifest }: Assess
   return lost.length === 0 || (failed.length > 0 && failed.every(name => lost.some(({ object }) => object === name)))
 }
 
-function verifiedLines(assessed: AssessedBackup): readonly string[] {
-  const { verified } = assessed
+function verifiedLines(entry: AssessedBackup): readonly string[] {
+  const { verified } = entry
   if (!verified) return []
-  const reached = Object.entries(verified.reached).map(([level, at]) => `${level} ${at}`)
+  const levelTexts = Object.entries(verified.reached).map(([level, verifiedAt]) => `${level} ${verifiedAt}`)
   const { failed, signed } = verified
   return [
     ...(signed.by === 'trusted' ? [] : [`The verification below is ${formatSignatureStatus(signed)}:`]),
-    ...(reached.length > 0 ? [`Verified: ${reached.join(', ')}`] : []),
-    ...(failed && !isCoveredByDamagedLine(assessed)
+    ...(levelTexts.length > 0 ? [`Verified: ${levelTexts.join(', ')}`] : []),
+    ...(failed && !isCoveredByDamagedLine(entry)
       ? [`DAMAGED, found at ${failed.at} (${failed.level}): ${failed.why}`]
       : []),
   ]
@@ -215,17 +213,17 @@ function verifiedLines(assessed: AssessedBackup): readonly string[] {
 function formatKeyFacts(content: ObjectContent): readonly string[] {
   if (content.kind === 'zookeeper-files') {
     const { from, exactAt, serverVersion, committed = 'yes' } = content
-    const known = committed === 'yes' ? '' : `; committed: ${committed}`
-    return [`ZooKeeper from ${from}: exact at zxid ${exactAt}, ZooKeeper version ${serverVersion}${known}`]
+    const committedText = committed === 'yes' ? '' : `; committed: ${committed}`
+    return [`ZooKeeper from ${from}: exact at zxid ${exactAt}, ZooKeeper version ${serverVersion}${committedText}`]
   }
   if (content.kind === 'zookeeper-znodes') {
     const { claim, zxid, first, last, changed } = content
-    const exact =
+    const exactnessText =
       claim === 'fuzzy'
         ? `changing while it was copied, between zxid ${String(first)} and ${String(last)}`
         : `exact at zxid ${String(zxid)}${claim === 'except' ? `, except ${String(changed)} znodes that kept changing` : ''}`
     return [
-      `ZooKeeper from ${content.from}, through its API: ${exact}, ZooKeeper version ${content.serverVersion}`,
+      `ZooKeeper from ${content.from}, through its API: ${exactnessText}, ZooKeeper version ${content.serverVersion}`,
       ...describeUnprovenZnodes(content),
     ]
   }

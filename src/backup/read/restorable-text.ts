@@ -29,8 +29,10 @@ export const restoreTargetLabels: { readonly [W in RestoreKind]: string } = {
 }
 
 /** Returns one sentence for each reason why something can't be restored, or only under a condition. */
-export function describeWhatCannotBeRestored(all: RestoreVerdicts): readonly string[] {
-  const limits = all.flatMap(one => limitsOf(one).map(limit => ({ limit, name: restoreTargetLabels[one.what] })))
+export function describeWhatCannotBeRestored(verdicts: RestoreVerdicts): readonly string[] {
+  const limits = verdicts.flatMap(verdict =>
+    limitsOf(verdict).map(limit => ({ limit, name: restoreTargetLabels[verdict.what] })),
+  )
   return [...Map.groupBy(limits, ({ limit }) => limit)].map(
     ([limit, group]) => `${capitalize(formatFullList(group.map(({ name }) => name)))} ${toPrintableLine(limit)}.`,
   )
@@ -70,9 +72,9 @@ export function formatRestoresColumn(backup: BackupAssessment & ManifestWithInte
   if (restores.every(({ can }) => can === 'no' || can === 'absent')) return 'nothing'
   if (damaged.length > 0 || getRestorabilityRules(manifest).filterSeriousGaps(gaps).length > 0) return 'parts'
   // Ignore Metronome here, because not every DC/OS has it. If it is installed but not backed up, that is already a gap.
-  const needed = restores.filter(({ what }) => what !== 'metronome')
-  if (needed.some(({ can, but }) => can === 'no' || can === 'absent' || but !== undefined)) return 'parts'
-  return needed.every(({ can }) => can === 'yes') ? 'all' : getBackupDcosVersions(manifest).join(', ') || '?'
+  const neededRestores = restores.filter(({ what }) => what !== 'metronome')
+  if (neededRestores.some(({ can, but }) => can === 'no' || can === 'absent' || but !== undefined)) return 'parts'
+  return neededRestores.every(({ can }) => can === 'yes') ? 'all' : getBackupDcosVersions(manifest).join(', ') || '?'
 }
 
 /** Returns a line for each reason why the "restores" column is not `all`. Gaps are reported separately. */
@@ -80,10 +82,10 @@ export function explainRestoresColumn(backup: BackupAssessment & ManifestWithInt
   const { manifest, restores, damaged } = backup
   const cell = formatRestoresColumn(backup)
   if (cell === 'all') return []
-  const needed = restores.flatMap(({ what }) => getObjectsForRestore(manifest, what).map(({ name }) => name))
-  const others = damaged.filter(name => !needed.includes(name))
-  const beside = `${formatShortList(others)} ${others.length === 1 ? 'is' : 'are'} damaged, which does not stop a restore.`
-  return [...describeWhatCannotBeRestored(restores), ...(cell === 'parts' && others.length > 0 ? [beside] : [])]
+  const neededNames = restores.flatMap(({ what }) => getObjectsForRestore(manifest, what).map(({ name }) => name))
+  const otherNames = damaged.filter(name => !neededNames.includes(name))
+  const damageNote = `${formatShortList(otherNames)} ${otherNames.length === 1 ? 'is' : 'are'} damaged, which does not stop a restore.`
+  return [...describeWhatCannotBeRestored(restores), ...(cell === 'parts' && otherNames.length > 0 ? [damageNote] : [])]
 }
 
 /**

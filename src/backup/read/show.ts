@@ -11,8 +11,8 @@ import { fetchMasterDcosVersions } from './versions-of-masters.ts'
  * Returns the details of one backup, as text and JSON.
  * @throws DcosctlError CHECK_FAILED; StoreError
  */
-export async function showBackup(ctx: ClusterContext, named: string | undefined) {
-  const [backup, running] = await Promise.all([loadAssessedBackup(ctx, named), fetchMasterDcosVersions(ctx.file)])
+export async function showBackup(ctx: ClusterContext, backupName: string | undefined) {
+  const [backup, running] = await Promise.all([loadAssessedBackup(ctx, backupName), fetchMasterDcosVersions(ctx.file)])
   const assessed = assessBackup(backup, { running })
   const { manifest, signed, verified } = assessed
   const objects = manifest.objects.map(object => ({ ...object, restoreCommand: getRestoreCommand(manifest, object) }))

@@ -8,11 +8,11 @@ export function describeUnprovenZnodes(content: ObjectContentOfKind<'zookeeper-z
   const { claim, changed, changedFirst, method } = content
   if (claim === 'exact') return []
   const count = Number(changed)
-  const named = Array.isArray(changedFirst) ? changedFirst.map(String) : []
-  const more = count > named.length ? ` and ${count - named.length} more` : ''
-  const which = named.length > 0 ? `: ${named.join(', ')}${more}` : ''
+  const paths = Array.isArray(changedFirst) ? changedFirst.map(String) : []
+  const moreText = count > paths.length ? ` and ${count - paths.length} more` : ''
+  const pathsText = paths.length > 0 ? `: ${paths.join(', ')}${moreText}` : ''
   return [
-    `Unproven: ${formatCount(count, 'znode')} of the backup may be older, newer or missing${which}.`,
+    `Unproven: ${formatCount(count, 'znode')} of the backup may be older, newer or missing${pathsText}.`,
     ...(method === 'watch'
       ? [
           'They changed faster than they could be read. A backup at a quieter time, or from nearer the servers, can be exact.',

@@ -17,19 +17,19 @@ export async function readBackupDcosVersions(
   manifest: Manifest,
   identity: string | undefined,
 ): Promise<readonly string[]> {
-  const known = getBackupDcosVersions(manifest)
+  const knownVersions = getBackupDcosVersions(manifest)
   const object = manifest.objects.find(({ content }) => content.kind === 'node-files')
-  if (known.length > 0 || !object) return known
+  if (knownVersions.length > 0 || !object) return knownVersions
   const isEncrypted = object.name.endsWith('.age')
   if (isEncrypted && identity === undefined) return []
   const decrypt = isEncrypted && identity !== undefined ? await loadAgeDecrypter(identity) : undefined
-  const place = { store: await ctx.store(), cluster: ctx.file.cluster.name, backup: manifest.backup }
+  const backupRef = { store: await ctx.store(), cluster: ctx.file.cluster.name, backup: manifest.backup }
   try {
-    const { version } = await summarizeNodeFilesArchive(readBackupObject(place, object, decrypt))
+    const { version } = await summarizeNodeFilesArchive(readBackupObject(backupRef, object, decrypt))
     return version === undefined ? [] : [version]
   } catch (error) {
     // If only these files are damaged, the rest can still be restored: the version is just unknown.
-    if ((await findDamagedObjects(place.store, place.cluster, manifest, [object])).length === 0) throw error
+    if ((await findDamagedObjects(backupRef.store, backupRef.cluster, manifest, [object])).length === 0) throw error
     return []
   }
 }

@@ -31,16 +31,16 @@ import { backupDamageError, formatVerification } from '../verify/verify-text.ts'
  */
 export async function planSignBackup(
   ctx: ClusterContext,
-  named: string,
+  backupName: string,
   { reason, identity }: { readonly reason: string; readonly identity: string | undefined },
   notify: (text: string) => void,
 ): Promise<DcosPlan | undefined> {
   const store = await ctx.store()
   const { cluster } = ctx.file
-  const manifest = await loadBackupManifest(ctx, named)
+  const manifest = await loadBackupManifest(ctx, backupName)
   const { backup } = manifest
-  const signed = await checkBackupSignature(store, cluster.name, manifest, await ctx.signing.trusted())
-  if (signed.by === 'trusted') return undefined
+  const signature = await checkBackupSignature(store, cluster.name, manifest, await ctx.signing.trusted())
+  if (signature.by === 'trusted') return undefined
   await ensureSigningKey(ctx, notify)
   const line = createProgressLine(process.stderr)
   const request = { level: 'decoded', identity, drillOn: undefined, zookeeperHome: undefined, record: true } as const
@@ -77,10 +77,10 @@ export async function planSignAllBackups(
   const { cluster } = ctx.file
   const { assessed } = await (await getBackupCatalog(ctx)).all()
   const line = createProgressLine(process.stderr)
-  const good = await withScratchFolder(0, async folder => {
+  const goodManifests = await withScratchFolder(0, async folder => {
     const compare = comparer(ctx, store, identity, folder, line.show)
     const manifests: Manifest[] = []
-    for (const [at, { backup, manifest, signed }] of assessed.entries()) {
+    for (const [index, { backup, manifest, signed }] of assessed.entries()) {
       if (signed.by !== 'nobody') continue
       const request = {
         level: 'decoded',
@@ -89,17 +89,17 @@ export async function planSignAllBackups(
         zookeeperHome: undefined,
         record: false,
       } as const
-      const verified = await verifyAndRecordBackup(ctx, store, backup, request, line.show)
-      const next = assessed.slice(at).find(other => other.signed.by === 'trusted')?.backup
-      const differs = verified.findings.length > 0 ? undefined : await compare(backup, next)
+      const verification = await verifyAndRecordBackup(ctx, store, backup, request, line.show)
+      const nextTrusted = assessed.slice(index).find(candidate => candidate.signed.by === 'trusted')?.backup
+      const diffLines = verification.findings.length > 0 ? undefined : await compare(backup, nextTrusted)
       line.close()
-      notify([formatVerification(verified), ...(differs ?? [])].join('\n'))
-      if (differs) manifests.push(manifest)
+      notify([formatVerification(verification), ...(diffLines ?? [])].join('\n'))
+      if (diffLines) manifests.push(manifest)
     }
     return manifests
   }).finally(() => line.close())
-  if (good.length === 0) return undefined
-  const backups = good.map(manifest => ({ backup: manifest.backup, manifest: manifestDigest(manifest) }))
+  if (goodManifests.length === 0) return undefined
+  const backups = goodManifests.map(manifest => ({ backup: manifest.backup, manifest: manifestDigest(manifest) }))
   return buildSignSeveralBackupsPlan({ store: store.where, cluster, by: whoami().user, reason }, backups)
 }
 
@@ -116,21 +116,21 @@ function comparer(
   identity: string | undefined,
   folder: string,
   log: (text: string) => void,
-): (backup: string, next: string | undefined) => Promise<readonly string[]> {
-  const opened = new Map<string, Promise<LoadedDiffSide>>()
-  const open = async (name: string | undefined) => {
+): (backup: string, nextTrusted: string | undefined) => Promise<readonly string[]> {
+  const sideByName = new Map<string, Promise<LoadedDiffSide>>()
+  const openSide = async (name: string | undefined) => {
     const source = name
       ? await openBackupDiffSource(ctx, store, name, identity)
       : await openLiveDiffSource(ctx, new AbortController().signal)
-    const place = join(folder, source.name)
-    await mkdir(place, { mode: 0o700 })
-    return loadDiffSide(source, place, log)
+    const sideFolder = join(folder, source.name)
+    await mkdir(sideFolder, { mode: 0o700 })
+    return loadDiffSide(source, sideFolder, log)
   }
-  return async (backup, next) => {
-    const baseline = next ?? 'the cluster as it is now'
+  return async (backup, nextTrusted) => {
+    const baseline = nextTrusted ?? 'the cluster as it is now'
     try {
-      const other = getOrCreate(opened, baseline, () => open(next))
-      const lines = await differences(await other, await open(backup))
+      const baselineSide = getOrCreate(sideByName, baseline, () => openSide(nextTrusted))
+      const lines = await differences(await baselineSide, await openSide(backup))
       return lines.length === 0
         ? [`It has the same apps, jobs, agents and users as ${baseline}.`]
         : [`Compared with ${baseline} (+ is only in this backup):`, ...lines.map(text => `  ${text}`)]
@@ -143,11 +143,11 @@ function comparer(
 }
 
 /** Lists the differences. `+` marks what exists only in the unsigned backup. */
-async function differences(other: LoadedDiffSide, own: LoadedDiffSide): Promise<readonly string[]> {
-  const changes = diffResources(other.resources, own.resources).filter(({ kind }) => kind !== 'Versions')
+async function differences(baseline: LoadedDiffSide, candidate: LoadedDiffSide): Promise<readonly string[]> {
+  const changes = diffResources(baseline.resources, candidate.resources).filter(({ kind }) => kind !== 'Versions')
   const lines = [...formatResourceChanges(changes, Number.POSITIVE_INFINITY)]
-  if (!other.zookeeper || !own.zookeeper) return lines
-  const diff = diffDataTrees(other.zookeeper.state, own.zookeeper.state, subtreeMatcher(usersPath))
+  if (!baseline.zookeeper || !candidate.zookeeper) return lines
+  const diff = diffDataTrees(baseline.zookeeper.state, candidate.zookeeper.state, subtreeMatcher(usersPath))
   for await (const { path, change } of diff)
     if (change !== 'stat') lines.push(`User ${path.slice(usersPath.length + 1)}: ${change}`)
   return lines

@@ -13,29 +13,29 @@ import { checkBackupSignature, createBackupSignature } from '../../store/signed.
 export const signBackupHandler: ActionHandler<'sign-backup'> = {
   async probe(action, ctx) {
     const { store, manifest } = await loadConfirmedManifest(action, ctx)
-    const signed = await checkBackupSignature(store, ctx.file.cluster.name, manifest, await ctx.signing.trusted())
-    return signed.by === 'trusted' ? 'in-place' : 'absent'
+    const signature = await checkBackupSignature(store, ctx.file.cluster.name, manifest, await ctx.signing.trusted())
+    return signature.by === 'trusted' ? 'in-place' : 'absent'
   },
 
   async perform(action, ctx) {
     const { store, manifest } = await loadConfirmedManifest(action, ctx)
-    const own = await ctx.signing.ownOrNewKey()
-    if (own.is === 'unusable') throw new OperationError(`${own.path}: ${own.why}`)
+    const ownKey = await ctx.signing.ownOrNewKey()
+    if (ownKey.is === 'unusable') throw new OperationError(`${ownKey.path}: ${ownKey.why}`)
     const key = getBackupFolder(ctx.file.cluster, action.backup) + signatureFileName
-    await store.put(key, bytesToStream(Buffer.from(createBackupSignature(serializeManifest(manifest), own.key))))
-    const signed = await checkBackupSignature(store, ctx.file.cluster.name, manifest, await ctx.signing.trusted())
-    if (signed.by !== 'trusted') throw new OperationError(`${key} does not read back as it was written`)
-    return `signed by ${signed.name}, ${signed.fingerprint}`
+    await store.put(key, bytesToStream(Buffer.from(createBackupSignature(serializeManifest(manifest), ownKey.key))))
+    const signature = await checkBackupSignature(store, ctx.file.cluster.name, manifest, await ctx.signing.trusted())
+    if (signature.by !== 'trusted') throw new OperationError(`${key} does not read back as it was written`)
+    return `signed by ${signature.name}, ${signature.fingerprint}`
   },
 }
 
 async function loadConfirmedManifest(
-  { store: location, backup, manifest: wanted }: ActionOf<'sign-backup'>,
+  { store: location, backup, manifest: expectedDigest }: ActionOf<'sign-backup'>,
   ctx: ClusterContext,
 ) {
   const store = await openStoreNamedInPlan(ctx, location)
   const result = await readManifest(store, ctx.file.cluster.name, backup)
   if (!('manifest' in result)) throw new OperationError(`${backup}: ${result.problem}`)
-  if (manifestDigest(result.manifest) !== wanted) throw backupReplacedSincePlanningError(backup)
+  if (manifestDigest(result.manifest) !== expectedDigest) throw backupReplacedSincePlanningError(backup)
   return { store, manifest: result.manifest }
 }

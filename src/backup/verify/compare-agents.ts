@@ -56,23 +56,23 @@ export function compareAgentsInLogAndRegistry(
   log: RegistryAgentList,
   registry: RegistryAgentList,
 ): { remark?: string; finding?: DamagedObject } {
-  const onlyIn = (one: RegistryAgentList, other: RegistryAgentList) =>
-    [...one.agents].filter(([id]) => !other.agents.has(id))
-  const inLog = onlyIn(log, registry)
-  const inRegistry = onlyIn(registry, log)
-  if (inLog.length + inRegistry.length === 0) return {}
-  const nothingInCommon = inLog.length === log.agents.size && inRegistry.length === registry.agents.size
+  const onlyIn = (list: RegistryAgentList, otherList: RegistryAgentList) =>
+    [...list.agents].filter(([id]) => !otherList.agents.has(id))
+  const onlyInLog = onlyIn(log, registry)
+  const onlyInRegistry = onlyIn(registry, log)
+  if (onlyInLog.length + onlyInRegistry.length === 0) return {}
+  const nothingInCommon = onlyInLog.length === log.agents.size && onlyInRegistry.length === registry.agents.size
   if (nothingInCommon && log.agents.size > 0 && registry.agents.size > 0) {
     const saw = `${log.agents.size} agents, none of them in ${registry.object}`
     return {
       finding: { object: log.object, fault: 'contradicts', saw, wanted: `the ${registry.agents.size} agents there` },
     }
   }
-  const named = (agents: readonly (readonly [string, string])[]) =>
+  const formatHosts = (agents: readonly (readonly [string, string])[]) =>
     formatShortList(agents.map(([, hostname]) => hostname))
   const parts = [
-    ...(inLog.length > 0 ? [`${named(inLog)} only in ${log.object}`] : []),
-    ...(inRegistry.length > 0 ? [`${named(inRegistry)} only in ${registry.object}`] : []),
+    ...(onlyInLog.length > 0 ? [`${formatHosts(onlyInLog)} only in ${log.object}`] : []),
+    ...(onlyInRegistry.length > 0 ? [`${formatHosts(onlyInRegistry)} only in ${registry.object}`] : []),
   ]
   return { remark: `Agents came or went between the two copies: ${parts.join('; ')}.` }
 }

@@ -45,75 +45,75 @@ export interface BackupContentVerifier {
  */
 export function createBackupContentVerifier(folder: string, clusterId: string | undefined): BackupContentVerifier {
   let zookeeper: DeepVerificationFindings['zookeeper']
-  const inLogs: RegistryAgentList[] = []
-  let inRegistry: RegistryAgentList | undefined
-  const compared = new Set<string>()
+  const logAgents: RegistryAgentList[] = []
+  let registryAgents: RegistryAgentList | undefined
+  const comparedNames = new Set<string>()
   const remarks: string[] = []
 
-  const decode: ObjectDecoder = async (object, plain) => {
+  const decode: ObjectDecoder = async (object, plaintext) => {
     const { name, content } = object
     switch (content.kind) {
       case 'zookeeper-files': {
-        const opened = await replayZookeeperBackup(plain, folder, content, clusterId)
-        zookeeper = { ...opened, object: name }
+        const replay = await replayZookeeperBackup(plaintext, folder, content, clusterId)
+        zookeeper = { ...replay, object: name }
         return
       }
       case 'zookeeper-znodes':
-        zookeeper = { ...(await replayZookeeperApiCopy(plain, folder, content, clusterId)), object: name }
+        zookeeper = { ...(await replayZookeeperApiCopy(plaintext, folder, content, clusterId)), object: name }
         if (content.claim !== 'exact') remarks.push(`${name} ${inexactApiCopyText}.`)
         return
       case 'replicated-logs': {
-        const verdicts = await decodeLogArchive(plain)
+        const verdicts = await decodeLogArchive(plaintext)
         assertMatchesManifest('logs', content.logs, replicatedLogsToManifestFields(name, verdicts))
-        inLogs.push(...listAgentsInReplicatedLog(name, verdicts))
-        if (content.behind !== undefined || content.notCompared !== undefined) compared.add(name)
+        logAgents.push(...listAgentsInReplicatedLog(name, verdicts))
+        if (content.behind !== undefined || content.notCompared !== undefined) comparedNames.add(name)
         return
       }
       case 'node-files': {
-        const { files, clusterId: actualId, version } = await summarizeNodeFilesArchive(plain)
+        const { files, clusterId: actualId, version } = await summarizeNodeFilesArchive(plaintext)
         assertMatchesManifest('files', content.files, files)
         assertMatchesManifest('cluster-id', clusterId ?? null, actualId)
         if (content.version !== undefined) assertMatchesManifest('version', content.version, version)
         return
       }
       case 'mesos-registry':
-        inRegistry = listAgentsInRegistry(name, await parseJsonStream(plain))
-        assertMatchesManifest('agents', content.agents, inRegistry.agents.size)
+        registryAgents = listAgentsInRegistry(name, await parseJsonStream(plaintext))
+        assertMatchesManifest('agents', content.agents, registryAgents.agents.size)
         return
       case 'mesos-state':
       case 'mesos-flags':
       case 'marathon-info':
-        compareWithManifest(content, await parseJsonStream(plain))
+        compareWithManifest(content, await parseJsonStream(plaintext))
         return
       default:
-        return decodeAndValidateBackupObject(object, plain)
+        return decodeAndValidateBackupObject(object, plaintext)
     }
   }
 
   return {
     decode,
     result() {
-      const leader = inRegistry
-      const agents = leader ? inLogs.map(log => compareAgentsInLogAndRegistry(log, leader)) : []
-      const uncompared = leader ? inLogs.filter(({ object }) => !compared.has(object)) : []
+      const leader = registryAgents
+      const agents = leader ? logAgents.map(log => compareAgentsInLogAndRegistry(log, leader)) : []
+      const uncomparedLogs = leader ? logAgents.filter(({ object }) => !comparedNames.has(object)) : []
       return {
         zookeeper,
         remarks: [...remarks, ...agents.flatMap(({ remark }) => remark ?? [])],
         findings: agents.flatMap(({ finding }) => finding ?? []),
         behind: new Map(
-          leader ? uncompared.map(log => [log.object, describeStaleRegistrySettingsInLog(log, leader)]) : [],
+          leader ? uncomparedLogs.map(log => [log.object, describeStaleRegistrySettingsInLog(log, leader)]) : [],
         ),
       }
     },
   }
 }
 
-function assertMatchesManifest(what: string, claimed: unknown, actual: unknown): void {
+function assertMatchesManifest(label: string, claimed: unknown, actual: unknown): void {
   // Round-trip the value through JSON, as the manifest's value was.
   const plain: unknown = JSON.parse(JSON.stringify(actual ?? null))
   if (isDeepStrictEqual(plain, claimed)) return
   throw new OperationError(
-    `its ${what}: the manifest says ${JSON.stringify(claimed)}, in it is ${JSON.stringify(plain)}`,
+    `its ${label}: the manifest says ${JSON.stringify(claimed)}, in it is ${JSON.stringify(plain)}`,
   )
 }
 
@@ -124,10 +124,10 @@ function assertMatchesManifest(what: string, claimed: unknown, actual: unknown):
 function compareWithManifest(content: ObjectContentFields, body: unknown): void {
   if (typeof body !== 'object' || body === null) return
   for (const [field, value] of Object.entries(body)) {
-    const claimed = content[manifestNames[field] ?? field]
-    if (typeof claimed === 'string' && typeof value === 'string') assertMatchesManifest(field, claimed, value)
-    if (typeof claimed === 'number' && typeof value === 'object' && value !== null)
-      assertMatchesManifest(field, claimed, Object.keys(value).length)
+    const claimedValue = content[manifestNames[field] ?? field]
+    if (typeof claimedValue === 'string' && typeof value === 'string') assertMatchesManifest(field, claimedValue, value)
+    if (typeof claimedValue === 'number' && typeof value === 'object' && value !== null)
+      assertMatchesManifest(field, claimedValue, Object.keys(value).length)
   }
 }
 

@@ -32,8 +32,8 @@ const loadSnapshotScript = readScript(import.meta, 'scripts/load-etcd-snapshot.s
 type RunScript = (script: string, variables: ScriptVariables, stdin?: Uint8Array) => Promise<ScriptResult>
 
 const runLocally: RunScript = async (script, variables, stdin) => {
-  const whole = withVariables(script, { ...variables, programs: '', temporary: process.env.TMPDIR || '/tmp' })
-  const child = spawn('/bin/sh', ['-c', whole, 'dcosctl-drill'])
+  const fullScript = withVariables(script, { ...variables, programs: '', temporary: process.env.TMPDIR || '/tmp' })
+  const child = spawn('/bin/sh', ['-c', fullScript, 'dcosctl-drill'])
   child.stdin.on('error', () => {}) // A script that ends early says why.
   child.stdin.end(stdin)
   const [stdout, stderr, [exit]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')])
@@ -64,14 +64,14 @@ export async function runEtcdDrill(ctx: ClusterContext, request: EtcdDrillReques
   const { node, snapshotBytes } = request
   const place = `on ${node ?? 'this host'}`
   const run = node === undefined ? runLocally : runOnMaster(ctx, node)
-  const skipped = ({ stderr }: ScriptResult) => ({ place, is: 'skipped', why: formatOutputTail(stderr) }) as const
+  const toSkipped = ({ stderr }: ScriptResult) => ({ place, is: 'skipped', why: formatOutputTail(stderr) }) as const
   // Besides what the drill needs, a gigabyte of disk and half a gigabyte of memory must stay free.
   const sizeKib = Math.ceil(snapshotBytes / 1024)
   const hostCheck = await run(checkPlaceScript, {
     diskKib: 2 * sizeKib + 1200 * 1024,
     memoryKib: 4 * sizeKib + 600 * 1024,
   })
-  if (hostCheck.exit !== 0) return skipped(hostCheck)
+  if (hostCheck.exit !== 0) return toSkipped(hostCheck)
   const snapshot = await request.readSnapshot()
   let summary: EtcdSnapshotSummary
   try {
@@ -80,7 +80,7 @@ export async function runEtcdDrill(ctx: ClusterContext, request: EtcdDrillReques
     return { place, is: error instanceof EtcdSnapshotDamageError ? 'failed' : 'skipped', why: errorMessage(error) }
   }
   const loaded = await run(loadSnapshotScript, { revision: summary.revision, seconds: maxServerSeconds }, snapshot)
-  if (loaded.exit !== 0) return skipped(loaded)
+  if (loaded.exit !== 0) return toSkipped(loaded)
   if (loaded.stdout.trim() !== digestAsEtcdctlPrints(summary))
     return { place, is: 'failed', why: 'etcd serves other keys or values than the snapshot holds' }
   return { place, is: 'loaded', version: hostCheck.stdout.trim(), keys: summary.keys.size, revision: summary.revision }

@@ -69,10 +69,10 @@ export async function prepareTrialRestoreOnMaster(
   progress: (bytes: number) => void,
 ): Promise<TrialRestoreHostOnMaster> {
   const host = await ctx.hosts.host(node)
-  const own = home === undefined ? await serverOfMember(ctx, node) : undefined
-  const install = own ?? (await findServerOn(host, home))
+  const memberInstall = home === undefined ? await serverOfMember(ctx, node) : undefined
+  const install = memberInstall ?? (await findServerOn(host, home))
   await assertEnoughDiskAndMemory(host, files)
-  const user = own?.user ?? (await unprivilegedUser(host, getZookeeperServerSettings(ctx, node)))
+  const user = memberInstall?.user ?? (await unprivilegedUser(host, getZookeeperServerSettings(ctx, node)))
   const id = randomBytes(4).toString('hex')
   const name = { run: `verify-${id}`, part: 'drill' }
   const unit = `dcosctl-drill-${id}`
@@ -89,9 +89,9 @@ export async function prepareTrialRestoreOnMaster(
   try {
     const script = withVariables(stopScript, { unit, folder, user })
     await armRestartTimer(host, { ...name, script, seconds: seconds + 60 })
-    const to = { host: async () => host, as: { user } }
+    const target = { host: async () => host, as: { user } }
     for (const file of files.names)
-      await uploadInChunks([{ ...to, path: `${folder}/${file}` }], fileOf(join(files.folder, file), progress))
+      await uploadInChunks([{ ...target, path: `${folder}/${file}` }], fileOf(join(files.folder, file), progress))
   } catch (error) {
     await close()
     throw error
@@ -125,15 +125,15 @@ async function serverOfMember(
 }
 
 async function findServerOn(host: Host, home: string | undefined): Promise<ZookeeperInstall> {
-  const { stdout, ...ended } = await host.run(findZookeeperInstallScript, {
+  const { stdout, ...result } = await host.run(findZookeeperInstallScript, {
     purpose: 'looking for ZooKeeper',
     as: 'root',
     variables: { home: home ?? '' },
     timeoutMs,
   })
-  if (ended.exit === 0) return parseZookeeperInstall(stdout)
+  if (result.exit === 0) return parseZookeeperInstall(stdout)
   throw new DcosctlError('REFUSED', {
-    what: `No scratch ZooKeeper can be started on ${host.name}: ${formatScriptFailureReason(ended)}.`,
+    what: `No scratch ZooKeeper can be started on ${host.name}: ${formatScriptFailureReason(result)}.`,
     state: 'Nothing was written there.',
     next: [suggest`say where it is:  --zookeeper-home DIR`],
   })
@@ -141,15 +141,15 @@ async function findServerOn(host: Host, home: string | undefined): Promise<Zooke
 
 async function assertEnoughDiskAndMemory(host: Host, files: UnpackedFiles): Promise<void> {
   const [disk = '', memory = ''] = (await runStep(host, freeResourcesScript)).split('\n')
-  const refuse = (what: string) =>
+  const refuse = (reason: string) =>
     new DcosctlError('REFUSED', {
-      what: `${host.name} has too little room for a drill: ${what}.`,
+      what: `${host.name} has too little room for a drill: ${reason}.`,
       state: 'Nothing was written there.',
       next: [suggest`drill on this host:  dcosctl backup verify --drill`],
     })
-  const needs = estimateScratchDiskBytes(files) + reservedDiskBytes
-  if (!(Number(disk) * 1024 >= needs))
-    throw refuse(`${formatBytes(Number(disk) * 1024)} free in /var/tmp, wanted ${formatBytes(needs)}`)
+  const neededBytes = estimateScratchDiskBytes(files) + reservedDiskBytes
+  if (!(Number(disk) * 1024 >= neededBytes))
+    throw refuse(`${formatBytes(Number(disk) * 1024)} free in /var/tmp, wanted ${formatBytes(neededBytes)}`)
   const heap = estimateScratchHeapMb(files.snapshotBytes)
   if (!(Number(memory) >= heap + reservedMemoryMb))
     throw refuse(`${memory} MiB of memory available, wanted ${heap + reservedMemoryMb} MiB`)
@@ -162,9 +162,9 @@ async function assertEnoughDiskAndMemory(host: Host, files: UnpackedFiles): Prom
 async function unprivilegedUser(host: Host, server: ServiceDataLocation): Promise<string> {
   const { stdout } = await host.run('id -un', { purpose: 'reading the login user', as: 'login', timeoutMs })
   if (stdout.trim() !== 'root') return stdout.trim()
-  const shown =
+  const ownerText =
     server.owner ?? (await runStep(host, 'systemctl show -p User "$unit"', { variables: { unit: server.unit } }))
-  const owner = shown.trim().replace(/^User=/, '')
+  const owner = ownerText.trim().replace(/^User=/, '')
   return owner === '' || owner === 'root' ? 'nobody' : owner
 }
 

@@ -37,12 +37,12 @@ const maxPortAttempts = 3
  * @throws Error if no server can be started
  */
 export async function runTrialRestore(
-  opened: ReplayedZookeeperFiles,
-  place: TrialRestoreHost,
-  progress: (done: number) => void,
+  replay: ReplayedZookeeperFiles,
+  trialHost: TrialRestoreHost,
+  progress: (doneCount: number) => void,
 ): Promise<TrialRestoreResult> {
-  const nothing = {
-    place: place.label,
+  const emptyResult = {
+    place: trialHost.label,
     version: 'unknown',
     zxid: 0n,
     znodes: 0,
@@ -50,47 +50,47 @@ export async function runTrialRestore(
     differing: 0,
     excluded: [],
   }
-  let up: RunningScratchServer
+  let runningServer: RunningScratchServer
   try {
-    up = await servingOn(place, opened)
+    runningServer = await servingOn(trialHost, replay)
   } catch (error) {
     if (!(error instanceof ScratchServerExitedError)) throw error
-    return { ...nothing, problem: error.message }
+    return { ...emptyResult, problem: error.message }
   }
-  const { server, version, zxid } = up
+  const { server, version, zxid } = runningServer
   try {
-    if (zxid !== opened.zxid)
+    if (zxid !== replay.zxid)
       return {
-        ...nothing,
+        ...emptyResult,
         version,
         zxid,
-        problem: `it serves the state at ${formatHex(zxid)}, not at ${formatHex(opened.zxid)}`,
+        problem: `it serves the state at ${formatHex(zxid)}, not at ${formatHex(replay.zxid)}`,
       }
     // Replay with the rules of the running version: the pzxid of parents after a fuzzy snapshot depends on it.
     const rules = version.startsWith('3.4.') ? '3.4' : '3.6'
-    const { files, fuzzEnd } = opened
-    const inspection = await rebuildAndVerifyZookeeperTree(files, { rules, fuzzEnd, upTo: opened.zxid })
+    const { files, fuzzEnd } = replay
+    const inspection = await rebuildAndVerifyZookeeperTree(files, { rules, fuzzEnd, upTo: replay.zxid })
     if (inspection.claim !== 'exact')
       throw new OperationError(`the files of the backup changed while they were looked at`)
-    const compared = await compareScratchZookeeperWithBackup(await server.dial(), {
+    const comparison = await compareScratchZookeeperWithBackup(await server.dial(), {
       state: inspection.state,
       zxid,
       progress,
     })
-    return { ...compared, place: place.label, version, zxid }
+    return { ...comparison, place: trialHost.label, version, zxid }
   } finally {
     await server.stop()
   }
 }
 
 async function servingOn(place: TrialRestoreHost, { files }: ReplayedZookeeperFiles): Promise<RunningScratchServer> {
-  for (let tries = maxPortAttempts; ; tries--) {
+  for (let triesLeft = maxPortAttempts; ; triesLeft--) {
     const server = await place.start({ port: pickScratchPort(), heapMb: estimateScratchHeapMb(files.snapshotBytes) })
     try {
       return await waitUntilScratchServerServes(server, files.bytes)
     } catch (error) {
       await server.stop()
-      if (!(error instanceof ScratchServerExitedError && error.portWasTaken && tries > 1)) throw error
+      if (!(error instanceof ScratchServerExitedError && error.portWasTaken && triesLeft > 1)) throw error
     }
   }
 }

@@ -27,12 +27,12 @@ const requiredZnodes = ['/cluster-id', '/mesos', '/marathon'] as const
  * @throws Error that says which value differs
  */
 export async function replayZookeeperBackup(
-  plain: AsyncIterable<Uint8Array>,
+  plaintext: AsyncIterable<Uint8Array>,
   folder: string,
   content: ObjectContentOfKind<'zookeeper-files'>,
   clusterId: string | undefined,
 ): Promise<ReplayedZookeeperFiles> {
-  const files = await unpackZookeeperFiles(plain, folder)
+  const files = await unpackZookeeperFiles(plaintext, folder)
   const fuzzEnd = BigInt(content.fuzzEnd)
   const inspection = await rebuildAndVerifyZookeeperTree(files, { fuzzEnd })
   if (inspection.claim !== 'exact') {
@@ -55,12 +55,12 @@ export async function replayZookeeperBackup(
  * @throws Error that says which value differs
  */
 export async function replayZookeeperApiCopy(
-  plain: AsyncIterable<Uint8Array>,
+  plaintext: AsyncIterable<Uint8Array>,
   folder: string,
   content: ObjectContentOfKind<'zookeeper-znodes'>,
   clusterId: string | undefined,
 ): Promise<ReplayedZookeeperFiles> {
-  const { zxid, znodes, claim, ...copy } = await convertApiCopyToFiles(plain)
+  const { zxid, znodes, claim, ...copy } = await convertApiCopyToFiles(plaintext)
   assertAsInManifest(content, { znodes, claim, ...(claim === 'exact' && { zxid: formatHex(zxid) }) })
   const files = await saveZookeeperFiles(copy.files, folder)
   const inspection = await rebuildAndVerifyZookeeperTree(files, { fuzzEnd: zxid })
@@ -69,10 +69,10 @@ export async function replayZookeeperApiCopy(
   return { files, fuzzEnd: zxid, zxid, transactions: 0, znodes }
 }
 
-function assertAsInManifest(content: ObjectContentFields, replayed: Readonly<Record<string, unknown>>): void {
-  for (const [what, value] of Object.entries(replayed)) {
-    if (what in content && content[what] !== value)
-      throw new OperationError(`${what}: the manifest says ${String(content[what])}, replayed it is ${String(value)}`)
+function assertAsInManifest(content: ObjectContentFields, replayedFields: Readonly<Record<string, unknown>>): void {
+  for (const [field, value] of Object.entries(replayedFields)) {
+    if (field in content && content[field] !== value)
+      throw new OperationError(`${field}: the manifest says ${String(content[field])}, replayed it is ${String(value)}`)
   }
 }
 
@@ -84,12 +84,12 @@ async function snapshotFacts(files: UnpackedFiles, base: string): Promise<object
 }
 
 async function requireClusterZnodes(state: DataTree, clusterId: string): Promise<void> {
-  const missing = new Set<string>(requiredZnodes)
+  const missingZnodes = new Set<string>(requiredZnodes)
   for await (const [key, { data }] of state.znodes()) {
-    if (!missing.delete(key) || key !== '/cluster-id') continue
+    if (!missingZnodes.delete(key) || key !== '/cluster-id') continue
     const actualId = data?.toString('utf8').trim() ?? ''
     if (actualId !== clusterId)
       throw new OperationError(`/cluster-id in it is ${actualId}, the backup is of ${clusterId}`)
   }
-  if (missing.size > 0) throw new OperationError(`there is no ${[...missing].join(', no ')} in it`)
+  if (missingZnodes.size > 0) throw new OperationError(`there is no ${[...missingZnodes].join(', no ')} in it`)
 }

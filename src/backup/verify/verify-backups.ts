@@ -60,17 +60,17 @@ interface TypedFlags extends Omit<VerifyFlags, 'drillOn' | 'zookeeperHome' | 're
   readonly store?: string | undefined
 }
 
-export function verifyBackupsInEveryStore(ctx: ClusterContext, named: string | undefined, typed: TypedFlags) {
+export function verifyBackupsInEveryStore(ctx: ClusterContext, backupName: string | undefined, typedFlags: TypedFlags) {
   const flags = {
-    ...typed,
-    drillOn: typed['drill-on'],
-    zookeeperHome: typed['zookeeper-home'],
-    record: !typed['no-record'],
+    ...typedFlags,
+    drillOn: typedFlags['drill-on'],
+    zookeeperHome: typedFlags['zookeeper-home'],
+    record: !typedFlags['no-record'],
   }
-  return runInEveryStore(ctx, typed.store, async one => {
-    const isCopy = one !== ctx
-    if (isCopy && named !== undefined && isBackupId(named)) await refuseIfNotCopied(one, named)
-    return verifyBackups(one, named, flags)
+  return runInEveryStore(ctx, typedFlags.store, async storeCtx => {
+    const isCopy = storeCtx !== ctx
+    if (isCopy && backupName !== undefined && isBackupId(backupName)) await refuseIfNotCopied(storeCtx, backupName)
+    return verifyBackups(storeCtx, backupName, flags)
   })
 }
 
@@ -97,39 +97,39 @@ async function refuseIfNotCopied(ctx: ClusterContext, backup: string): Promise<v
  */
 export async function verifyBackups(
   ctx: ClusterContext,
-  named: string | undefined,
+  backupName: string | undefined,
   flags: VerifyFlags,
 ): Promise<Answer> {
   const request: VerifyBackupRequest = { ...flags, level: levelIn(flags), identity: flags.identity }
-  refuseConflictingFlags(ctx, named, flags, request.level)
+  refuseConflictingFlags(ctx, backupName, flags, request.level)
   if (request.drillOn !== undefined) await refuseDuringRun(ctx)
   const store = await ctx.store()
   const { cluster } = ctx.file
   const names = flags.all
     ? orderBackupsToVerify(await (await getBackupCatalog(ctx)).all(), request.level)
-    : [await resolveBackupName(ctx, named)]
+    : [await resolveBackupName(ctx, backupName)]
   if (names.length === 0) throw noBackupError(store, cluster) // Having nothing to verify must not count as success.
-  const until =
+  const deadline =
     performance.now() + 1000 * (flags.within === undefined ? Number.POSITIVE_INFINITY : secondsOf(flags.within))
   if (flags.record) await ensureSigningKey(ctx, text => writeStderr(`${text}\n`))
-  const running = fetchMasterDcosVersions(ctx.file)
-  const done: AssessedVerificationResult[] = []
+  const runningVersions = fetchMasterDcosVersions(ctx.file)
+  const results: AssessedVerificationResult[] = []
   const archived: string[] = []
   const line = createProgressLine(process.stderr)
   try {
     for (const backup of names) {
-      if (performance.now() >= until) break
-      const verify = (level: VerificationLevel) =>
+      if (performance.now() >= deadline) break
+      const verifyAtLevel = (level: VerificationLevel) =>
         verifyAndRecordBackup(ctx, store, backup, { ...request, level }, text =>
           line.show(flags.all ? `${backup}: ${text}` : text),
         )
-      const verifying = verify(request.level).catch((error: unknown) => {
+      const pendingResult = verifyAtLevel(request.level).catch((error: unknown) => {
         if (error instanceof WrongIdentityError) error.backup = backup
         if (!flags.all || !(error instanceof WrongIdentityError)) throw error
         writeStderr(`Warning: ${backup} is encrypted for another key, so only its stored bytes are checked.\n`)
-        return verify('stored')
+        return verifyAtLevel('stored')
       })
-      const result = await ignoreMissing(verifying, error => flags.all && isObjectArchivedError(error))
+      const result = await ignoreMissing(pendingResult, error => flags.all && isObjectArchivedError(error))
       line.show('')
       if (!result) {
         archived.push(backup)
@@ -137,8 +137,8 @@ export async function verifyBackups(
       }
       const { manifest, signed, verification } = result
       const taken = manifest && (await readBackupDcosVersions(ctx, manifest, flags.identity))
-      const versions = { running: await running, taken }
-      done.push({
+      const versions = { running: await runningVersions, taken }
+      results.push({
         ...result,
         assessment: manifest && signed && assessBackup({ manifest, signed, verification }, versions),
       })
@@ -149,27 +149,29 @@ export async function verifyBackups(
     line.close()
   }
   if (archived.length === names.length) throw allArchivedError(store.where)
-  const left = names.length - done.length - archived.length
+  const left = names.length - results.length - archived.length
   const texts = [
-    ...done.map(one => {
-      if (one.assessment && one.findings.length === 0)
-        return [formatVerification(one), ...describeRestorability(one.assessment).flatMap(wrapReportLine)].join('\n')
-      return flags.all ? `${one.backup}:\n${formatVerification(one)}` : formatVerification(one)
+    ...results.map(result => {
+      if (result.assessment && result.findings.length === 0)
+        return [formatVerification(result), ...describeRestorability(result.assessment).flatMap(wrapReportLine)].join(
+          '\n',
+        )
+      return flags.all ? `${result.backup}:\n${formatVerification(result)}` : formatVerification(result)
     }),
     ...archived.map(backup => `${backup} is archived, and was not verified.`),
     ...(left > 0 ? [`${left} more were not started within ${flags.within}; they come first next time.`] : []),
   ]
-  const [only] = done
+  const [firstResult] = results
   const json =
-    flags.all || !only
-      ? { store: store.where, backups: done.map(verificationToJson), left, archived }
-      : { store: store.where, ...verificationToJson(only) }
-  return { text: texts.join('\n'), json, error: damagedOrUntrustedBackupsError(store.where, done) }
+    flags.all || !firstResult
+      ? { store: store.where, backups: results.map(verificationToJson), left, archived }
+      : { store: store.where, ...verificationToJson(firstResult) }
+  return { text: texts.join('\n'), json, error: damagedOrUntrustedBackupsError(store.where, results) }
 }
 
-const allArchivedError = (where: string): DcosctlError =>
+const allArchivedError = (location: string): DcosctlError =>
   new DcosctlError('CHECK_FAILED', {
-    what: `Nothing was verified: every backup in ${where} is archived.`,
+    what: `Nothing was verified: every backup in ${location} is archived.`,
     next: [suggest`take a backup:  dcosctl backup`],
   })
 
@@ -180,12 +182,12 @@ function levelIn({ level, open, drill, drillOn }: VerifyFlags): VerificationLeve
 
 function refuseConflictingFlags(
   ctx: ClusterContext,
-  named: string | undefined,
+  backupName: string | undefined,
   flags: VerifyFlags,
   level: VerificationLevel,
 ): void {
   const { all, drillOn, zookeeperHome, drill } = flags
-  if (all && named !== undefined) throw usageError(`Name one backup, or pass --all; not both.`)
+  if (all && backupName !== undefined) throw usageError(`Name one backup, or pass --all; not both.`)
   if (drill && drillOn !== undefined)
     throw usageError('--drill uses this host, --drill-on a master; pass only one of them.')
   if (zookeeperHome !== undefined && level !== 'drilled')
@@ -232,8 +234,8 @@ function orderBackupsToVerify(
   { assessed, damaged, archived }: BackupListing,
   level: VerificationLevel,
 ): readonly string[] {
-  const byTime = assessed
+  const stalestFirst = assessed
     .map(({ backup, verification }) => ({ backup, at: verification?.reached[level] ?? '' }))
     .sort((a, b) => Number(a.at > b.at) - Number(a.at < b.at))
-  return [...damaged, ...byTime, ...archived].map(({ backup }) => backup)
+  return [...damaged, ...stalestFirst, ...archived].map(({ backup }) => backup)
 }

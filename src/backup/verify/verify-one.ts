@@ -79,20 +79,20 @@ export async function verifyAndRecordBackup(
   const result = await readManifest(store, cluster.name, backup)
   const manifest = 'manifest' in result ? result.manifest : undefined
   const isEncrypted = manifest !== undefined && manifest.encryption !== 'none'
-  const deep = request.level === 'opened' || request.level === 'drilled'
-  if (isEncrypted && request.identity === undefined && deep) {
+  const isDeep = request.level === 'opened' || request.level === 'drilled'
+  if (isEncrypted && request.identity === undefined && isDeep) {
     throw missingAgeKeyError(backup)
   }
   const decrypt = isEncrypted && request.identity !== undefined ? await loadAgeDecrypter(request.identity) : undefined
   const job = { ctx, store, backup, request, decrypt, log }
-  const decoded =
-    deep && manifest
+  const outcome =
+    isDeep && manifest
       ? await withScratchFolder(estimateScratchBytes(manifest), folder => verifyDeep(job, manifest, folder))
       : await verifyFlat(job, isEncrypted)
-  const verification = await withEarlierResults(job, decoded)
+  const verification = await withEarlierResults(job, outcome)
   const unrecorded = request.record && manifest ? await record(job, verification) : undefined
   const signed = manifest && (await checkBackupSignature(store, cluster.name, manifest, await ctx.signing.trusted()))
-  return { ...decoded, signed, unrecorded, verification }
+  return { ...outcome, signed, unrecorded, verification }
 }
 
 type Outcome = Omit<BackupVerificationResult, 'unrecorded' | 'signed' | 'verification'>
@@ -108,8 +108,8 @@ interface VerifyJob {
 
 async function verifyFlat(job: VerifyJob, isEncrypted: boolean): Promise<Outcome> {
   const { ctx, store, backup, request, decrypt, log } = job
-  const closed = isEncrypted && decrypt === undefined && request.level === 'decoded'
-  const level = closed ? 'stored' : request.level
+  const lacksKey = isEncrypted && decrypt === undefined && request.level === 'decoded'
+  const level = lacksKey ? 'stored' : request.level
   const verification = await verifyBackupAgainstManifest(store, ctx.file.cluster.name, backup, {
     level: level === 'stored' ? level : { decode: decodeAndValidateBackupObject, ...(decrypt ? { decrypt } : {}) },
     progress: percent(log),
@@ -117,7 +117,7 @@ async function verifyFlat(job: VerifyJob, isEncrypted: boolean): Promise<Outcome
   return {
     ...verification,
     reached: reachedOf(verification.findings, level),
-    short: closed ? 'encrypted; use --age-identity FILE to check more' : undefined,
+    short: lacksKey ? 'encrypted; use --age-identity FILE to check more' : undefined,
     zookeeper: undefined,
     remarks: [],
     drilled: undefined,
@@ -133,9 +133,9 @@ async function verifyDeep(job: VerifyJob, manifest: Manifest, folder: string): P
     level: { decode, ...(decrypt ? { decrypt } : {}) },
     progress: percent(log),
   })
-  const { zookeeper, remarks, findings: more, behind } = result()
-  const findings = [...verification.findings, ...more]
-  const opened = {
+  const { zookeeper, remarks, findings: deepFindings, behind } = result()
+  const findings = [...verification.findings, ...deepFindings]
+  const openedResult = {
     ...verification,
     findings,
     zookeeper,
@@ -144,29 +144,29 @@ async function verifyDeep(job: VerifyJob, manifest: Manifest, folder: string): P
     ...(verification.manifest && { manifest: withBehind(verification.manifest, behind) }),
   }
   if (request.level !== 'drilled' || findings.length > 0)
-    return { ...opened, reached: reachedOf(findings, 'opened'), drilled: undefined }
+    return { ...openedResult, reached: reachedOf(findings, 'opened'), drilled: undefined }
   if (!zookeeper) {
     const short = 'it has no data of ZooKeeper to start a server from'
-    return { ...opened, reached: 'opened', short, drilled: undefined }
+    return { ...openedResult, reached: 'opened', short, drilled: undefined }
   }
   const drilled = await runDrill(job, zookeeper)
   const etcd = await drillEtcd(job, manifest)
-  const differing = [...differencesIn(zookeeper.object, drilled), ...etcd.findings]
-  return { ...opened, drilled, ...etcd, findings: differing, reached: reachedOf(differing, 'drilled') }
+  const drillFindings = [...differencesIn(zookeeper.object, drilled), ...etcd.findings]
+  return { ...openedResult, drilled, ...etcd, findings: drillFindings, reached: reachedOf(drillFindings, 'drilled') }
 }
 
 async function drillEtcd(
   { ctx, store, request, decrypt, log }: VerifyJob,
   { backup, objects }: Manifest,
 ): Promise<Pick<Outcome, 'etcdDrill' | 'findings'>> {
-  const object = objects.find(one => hasObjectKind(one, 'etcd'))
+  const object = objects.find(candidate => hasObjectKind(candidate, 'etcd'))
   if (!object) return { findings: [] }
   log('starting a scratch etcd')
-  const place = { store, cluster: ctx.file.cluster.name, backup }
+  const backupRef = { store, cluster: ctx.file.cluster.name, backup }
   const etcdDrill = await runEtcdDrill(ctx, {
     node: request.drillOn,
     snapshotBytes: Number(object.content.snapshotBytes ?? object.plainBytes),
-    readSnapshot: () => readSnapshotFromEtcdArchive(readBackupObject(place, object, decrypt)),
+    readSnapshot: () => readSnapshotFromEtcdArchive(readBackupObject(backupRef, object, decrypt)),
   })
   if (etcdDrill.is !== 'failed') return { etcdDrill, findings: [] }
   const wanted = 'an etcd with the keys of the backup'
@@ -174,15 +174,15 @@ async function drillEtcd(
 }
 
 /**
- * Adds to an older manifest what each replicated log lacks compared with the leader (`behind`). Newer manifests record
+ * Adds to an older manifest what each replicated log lacks compared with the leader (`gapsByObject`). Newer manifests record
  * that themselves.
  */
-const withBehind = (manifest: Manifest, behind: DeepVerificationFindings['behind']): Manifest => ({
+const withBehind = (manifest: Manifest, gapsByObject: DeepVerificationFindings['behind']): Manifest => ({
   ...manifest,
   objects: manifest.objects.map(object => {
-    const lacking = behind.get(object.name)
-    return lacking && hasObjectKind(object, 'replicated-logs')
-      ? { ...object, content: { ...object.content, behind: lacking } }
+    const gaps = gapsByObject.get(object.name)
+    return gaps && hasObjectKind(object, 'replicated-logs')
+      ? { ...object, content: { ...object.content, behind: gaps } }
       : object
   }),
 })
@@ -191,26 +191,26 @@ async function runDrill(
   { ctx, request, log }: VerifyJob,
   zookeeper: ReplayedZookeeperFiles,
 ): Promise<TrialRestoreResult> {
-  const compared = (done: number) => log(`compared ${done} of ${zookeeper.znodes} znodes`)
+  const compared = (doneCount: number) => log(`compared ${doneCount} of ${zookeeper.znodes} znodes`)
   if (request.drillOn === undefined) {
     log('starting a scratch ZooKeeper')
     return runTrialRestore(zookeeper, await prepareLocalTrialRestore(zookeeper.files, request.zookeeperHome), compared)
   }
-  let sent = 0
-  const place = await prepareTrialRestoreOnMaster(
+  let sentBytes = 0
+  const trialHost = await prepareTrialRestoreOnMaster(
     ctx,
     request.drillOn,
     zookeeper.files,
     request.zookeeperHome,
     bytes => {
-      sent += bytes
-      log(`${Math.floor((100 * sent) / Math.max(1, zookeeper.files.bytes))} %  to ${request.drillOn}`)
+      sentBytes += bytes
+      log(`${Math.floor((100 * sentBytes) / Math.max(1, zookeeper.files.bytes))} %  to ${request.drillOn}`)
     },
   )
   try {
-    return await runTrialRestore(zookeeper, place, compared)
+    return await runTrialRestore(zookeeper, trialHost, compared)
   } finally {
-    await place.close()
+    await trialHost.close()
   }
 }
 
@@ -226,33 +226,33 @@ const percent =
     log(`${Math.floor((100 * bytes) / Math.max(1, of))} %  ${object}`)
 
 const estimateScratchBytes = ({ objects }: Manifest): number => {
-  const plain = objects
+  const totalBytes = objects
     .filter(({ content }) => isZookeeperObjectKind(content.kind))
     .reduce((sum, { plainBytes }) => sum + plainBytes, 0)
-  return estimateScratchDiskBytes({ bytes: plain, snapshotBytes: plain })
+  return estimateScratchDiskBytes({ bytes: totalBytes, snapshotBytes: totalBytes })
 }
 
 /** Returns the verification level that a finding fails. The levels below it passed. */
-function levelOf({ fault }: DamagedObject, requested: VerificationLevel): VerificationLevel {
+function levelOf({ fault }: DamagedObject, targetLevel: VerificationLevel): VerificationLevel {
   if (fault === 'differs') return 'drilled'
   if (fault === 'contradicts') return 'opened'
-  if (fault === 'not decodable') return requested === 'drilled' ? 'opened' : requested
+  if (fault === 'not decodable') return targetLevel === 'drilled' ? 'opened' : targetLevel
   return 'stored'
 }
 
 function findLowestFailedLevel(
   findings: readonly DamagedObject[],
-  requested: VerificationLevel,
+  targetLevel: VerificationLevel,
 ): VerificationLevel | undefined {
-  return verificationLevels.find(level => findings.some(finding => levelOf(finding, requested) === level))
+  return verificationLevels.find(level => findings.some(finding => levelOf(finding, targetLevel) === level))
 }
 
-function reachedOf(findings: readonly DamagedObject[], requested: VerificationLevel): VerificationLevel | undefined {
-  const failed = findLowestFailedLevel(findings, requested)
-  if (failed === undefined) return requested
+function reachedOf(findings: readonly DamagedObject[], targetLevel: VerificationLevel): VerificationLevel | undefined {
+  const failedLevel = findLowestFailedLevel(findings, targetLevel)
+  if (failedLevel === undefined) return targetLevel
   // A backup that can't be opened may not be decodable either; only its bytes are known to be good.
-  if (failed === 'opened' && findings.some(({ fault }) => fault === 'not decodable')) return 'stored'
-  return verificationLevels[verificationLevels.indexOf(failed) - 1]
+  if (failedLevel === 'opened' && findings.some(({ fault }) => fault === 'not decodable')) return 'stored'
+  return verificationLevels[verificationLevels.indexOf(failedLevel) - 1]
 }
 
 async function withEarlierResults(
@@ -260,12 +260,12 @@ async function withEarlierResults(
   { backup, findings, reached, manifest }: Outcome,
 ): Promise<VerificationRecord> {
   const { cluster } = ctx.file
-  const before = manifest && (await readVerificationRecord(store, cluster, backup, await ctx.signing.trusted()))
+  const oldRecord = manifest && (await readVerificationRecord(store, cluster, backup, await ctx.signing.trusted()))
   const level = findLowestFailedLevel(findings, request.level)
   const failed = level && { level, why: formatVerificationFindings(findings) }
   // Our signature must not vouch for a record of somebody we don't trust.
-  const known = before?.signed.by === 'trusted' ? before : undefined
-  return mergeVerificationResult(known, {
+  const trustedRecord = oldRecord?.signed.by === 'trusted' ? oldRecord : undefined
+  return mergeVerificationResult(trustedRecord, {
     backup,
     clusterId: cluster.id,
     at: new Date().toISOString(),
@@ -280,8 +280,13 @@ async function withEarlierResults(
  */
 async function record({ ctx, store }: VerifyJob, verification: VerificationRecord): Promise<string | undefined> {
   try {
-    const own = await ctx.signing.ownKey()
-    await writeVerificationRecord(store, ctx.file.cluster.name, verification, own.is === 'usable' ? own.key : 'nobody')
+    const ownKey = await ctx.signing.ownKey()
+    await writeVerificationRecord(
+      store,
+      ctx.file.cluster.name,
+      verification,
+      ownKey.is === 'usable' ? ownKey.key : 'nobody',
+    )
     return undefined
   } catch (error) {
     if (!(error instanceof StoreError)) throw error

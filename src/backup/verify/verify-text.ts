@@ -16,9 +16,9 @@ export function formatVerification(result: BackupVerificationResult): string {
   const { findings, objects, bytes, backup, reached, short, signed } = result
   if (findings.length > 0) return findingsTable(result)
   const level = short === undefined ? reached : `${reached} (${short})`
-  const is = signed?.by === 'trusted' ? 'is intact' : 'matches its manifest'
+  const verdictText = signed?.by === 'trusted' ? 'is intact' : 'matches its manifest'
   return [
-    `Backup ${backup} ${is}: ${objects} objects, ${formatBytes(bytes)}, ${level}.`,
+    `Backup ${backup} ${verdictText}: ${objects} objects, ${formatBytes(bytes)}, ${level}.`,
     ...detailsOf(result).flatMap(wrapReportLine),
     ...(signed ? [`${capitalize(formatSignatureStatus(signed))}.`] : []),
   ].join('\n')
@@ -55,27 +55,30 @@ function findingsTable({ findings, drilled }: BackupVerificationResult): string 
     fault,
     toPrintableLine(`${saw}; expected ${wanted}`),
   ])
-  const more = (drilled?.differing ?? 0) - findings.length
-  const shown = formatTable(['object', 'fault', 'seen'], rows, [30, 14], false)
-  return more > 0 ? `${shown}\nand ${more} znodes more` : shown
+  const hiddenCount = (drilled?.differing ?? 0) - findings.length
+  const table = formatTable(['object', 'fault', 'seen'], rows, [30, 14], false)
+  return hiddenCount > 0 ? `${table}\nand ${hiddenCount} znodes more` : table
 }
 
 /** Returns the error for damaged or untrusted backups, or undefined if all are intact and trusted. */
 export const damagedOrUntrustedBackupsError = (
-  where: string,
-  all: readonly BackupVerificationResult[],
-): DcosctlError | undefined => backupDamageError(where, all) ?? trustError(where, all)
+  location: string,
+  results: readonly BackupVerificationResult[],
+): DcosctlError | undefined => backupDamageError(location, results) ?? trustError(location, results)
 
-export function backupDamageError(where: string, all: readonly BackupVerificationResult[]): DcosctlError | undefined {
-  const bad = all.filter(({ findings }) => findings.length > 0)
-  if (bad.length === 0) return undefined
-  const output = bad.map(({ backup, findings }) => {
-    const named = [...new Set(findings.map(({ object }) => object))]
-    const drilled = findings.every(({ fault }) => fault === 'differs')
-    return `Backup ${backup} is ${drilled ? 'not restored correctly' : 'damaged'}: ${named.join(', ')}.`
+export function backupDamageError(
+  where: string,
+  results: readonly BackupVerificationResult[],
+): DcosctlError | undefined {
+  const failures = results.filter(({ findings }) => findings.length > 0)
+  if (failures.length === 0) return undefined
+  const messages = failures.map(({ backup, findings }) => {
+    const objectNames = [...new Set(findings.map(({ object }) => object))]
+    const isDrillFailure = findings.every(({ fault }) => fault === 'differs')
+    return `Backup ${backup} is ${isDrillFailure ? 'not restored correctly' : 'damaged'}: ${objectNames.join(', ')}.`
   })
   return new DcosctlError('CHECK_FAILED', {
-    what: output,
+    what: messages,
     state: `The backup in ${where} was not changed.`,
     next: [suggest`take a new backup:  dcosctl backup`, suggest`see the others:  dcosctl backup list`],
   })
@@ -85,19 +88,19 @@ export function backupDamageError(where: string, all: readonly BackupVerificatio
  * Returns the error for backups without a trusted signature. Anyone who can write to the store can write a backup with
  * matching digests.
  */
-function trustError(where: string, all: readonly BackupVerificationResult[]): DcosctlError | undefined {
-  const untrusted = all.flatMap(({ backup, signed }) =>
+function trustError(location: string, results: readonly BackupVerificationResult[]): DcosctlError | undefined {
+  const untrustedBackups = results.flatMap(({ backup, signed }) =>
     !signed || signed.by === 'trusted' ? [] : [{ backup, signed }],
   )
-  const [first] = untrusted
-  if (!first) return undefined
+  const [firstBackup] = untrustedBackups
+  if (!firstBackup) return undefined
   return new DcosctlError('CHECK_FAILED', {
-    what: untrusted.map(({ backup, signed }) => `${backup} can't be trusted: ${formatSignatureStatus(signed)}.`),
-    state: `Its files match its manifest, but anybody who can write to ${where} can change both.`,
+    what: untrustedBackups.map(({ backup, signed }) => `${backup} can't be trusted: ${formatSignatureStatus(signed)}.`),
+    state: `Its files match its manifest, but anybody who can write to ${location} can change both.`,
     next: [
-      untrusted.filter(({ signed }) => signed.by === 'nobody').length > 1
+      untrustedBackups.filter(({ signed }) => signed.by === 'nobody').length > 1
         ? suggest`version 0.1 signed nothing; see what differs in its backups, and sign them:  dcosctl backup sign --all --reason '…'`
-        : suggest`if you know that it is yours, sign it:  dcosctl backup sign ${first.backup} --reason '…'`,
+        : suggest`if you know that it is yours, sign it:  dcosctl backup sign ${firstBackup.backup} --reason '…'`,
       'if another host of yours took it, add its key to `signers` in the cluster file',
     ],
   })
@@ -108,12 +111,12 @@ export interface AssessedVerificationResult extends BackupVerificationResult {
   readonly assessment: BackupAssessment | undefined
 }
 
-export function verificationToJson(verified: AssessedVerificationResult) {
-  const { manifest: _, verification: __, assessment, zookeeper, drilled, ...one } = verified
+export function verificationToJson(result: AssessedVerificationResult) {
+  const { manifest: _, verification: __, assessment, zookeeper, drilled, ...fields } = result
   return {
-    ...one,
+    ...fields,
     restores: assessment?.restores ?? [],
-    well: one.findings.length === 0 && one.signed?.by === 'trusted',
+    well: fields.findings.length === 0 && fields.signed?.by === 'trusted',
     ...(zookeeper
       ? {
           zookeeper: {

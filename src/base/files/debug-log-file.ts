@@ -17,7 +17,7 @@ const getLogPaths = (folder: string) => ({ older: join(folder, 'debug.log.1'), n
 /** Starts writing `debug.log`, which is rotated to `debug.log.1` when full. Returns a function that stops logging. */
 export function startDebugLogFile(folder: string, maxBytes = defaultMaxBytes): () => void {
   const { older, newer } = getLogPaths(folder)
-  let pending = ''
+  let pendingText = ''
 
   const append = (text: string): void => {
     const fd = openSync(newer, O_WRONLY | O_APPEND | O_CREAT | O_NOFOLLOW | O_NONBLOCK, 0o600)
@@ -33,18 +33,18 @@ export function startDebugLogFile(folder: string, maxBytes = defaultMaxBytes): (
   }
   const flush = (): void => {
     try {
-      if (pending) append(pending)
+      if (pendingText) append(pendingText)
     } catch {
       // If the log can't be written, drop the pending lines. The next flush tries again with new ones.
     }
-    pending = ''
+    pendingText = ''
   }
 
   const timer = setInterval(flush, flushEveryMs).unref()
   process.on('exit', flush)
   const stop = recordDebugLog(line => {
-    pending += line
-    if (pending.length >= flushAtLength) flush()
+    pendingText += line
+    if (pendingText.length >= flushAtLength) flush()
   })
   return () => {
     stop()

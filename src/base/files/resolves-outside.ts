@@ -5,8 +5,8 @@ import { hasErrorCode, ignoreMissing } from '../errors.ts'
 
 /** Returns true if the real path lies outside `folder`, and false if it is inside or does not exist. */
 export async function resolvesOutsideFolder(folder: string, path: string): Promise<boolean> {
-  const real = await ignoreMissing(Promise.all([realpath(folder), realpath(path)]), error =>
+  const realPaths = await ignoreMissing(Promise.all([realpath(folder), realpath(path)]), error =>
     hasErrorCode(error, 'ENOENT'),
   )
-  return real !== undefined && /^\.\.(\/|$)/.test(relative(...real))
+  return realPaths !== undefined && /^\.\.(\/|$)/.test(relative(...realPaths))
 }

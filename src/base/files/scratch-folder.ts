@@ -27,15 +27,15 @@ export async function withScratchFolder<T>(requiredBytes: number, work: (folder:
 
 /** Runs `work`, and then removes `folder` with everything in it. */
 export async function removeFolderAfter<T>(folder: string, work: (folder: string) => Promise<T>): Promise<T> {
-  const watching = spawn('/bin/sh', ['-c', withVariables(cleanupScript, { folder }), 'dcosctl-janitor'], {
+  const janitor = spawn('/bin/sh', ['-c', withVariables(cleanupScript, { folder }), 'dcosctl-janitor'], {
     stdio: ['pipe', 'ignore', 'ignore'],
     detached: true,
   })
-  const gone = once(watching, 'exit')
+  const exitPromise = once(janitor, 'exit')
   try {
     return await work(folder)
   } finally {
-    watching.stdin.end()
-    await gone
+    janitor.stdin.end()
+    await exitPromise
   }
 }

@@ -30,7 +30,7 @@ export function encodeText(text: string, encoding: TextEncoding): Buffer {
 }
 
 function detectEncoding(bytes: Buffer): TextEncoding {
-  const hasMarkOf = (encoding: TextEncoding) => encodeText('', encoding).every((byte, at) => bytes[at] === byte)
+  const hasMarkOf = (encoding: TextEncoding) => encodeText('', encoding).every((byte, index) => bytes[index] === byte)
   return (['utf-8-bom', 'utf-16le', 'utf-16be'] as const).find(hasMarkOf) ?? 'utf-8'
 }
 
@@ -41,26 +41,26 @@ export function decodeText(bytes: Buffer): DecodedText {
 }
 
 function findEncodingProblem(bytes: Buffer, text: string, encoding: TextEncoding): EncodingProblem | undefined {
-  const problemAfter = (before: string, what: string) => ({
-    line: countLines(before),
-    says: `${what}; save the file as UTF-8`,
+  const problemAfter = (precedingText: string, reason: string) => ({
+    line: countLines(precedingText),
+    says: `${reason}; save the file as UTF-8`,
   })
   const nul = text.indexOf('\0')
   if (nul >= 0) return problemAfter(text.slice(0, nul), 'it has zero bytes, like UTF-16 without a byte-order mark')
   const isUtf16 = encoding.startsWith('utf-16')
   if (!isUtf16 && isUtf8(bytes)) return undefined
   // A file may really contain U+FFFD, so look for the first byte that decoding has changed.
-  const again = encodeText(text, encoding)
-  if (again.equals(bytes)) return undefined
-  let at = 0
-  while (at < bytes.length && bytes[at] === again[at]) at++
-  const before = new TextDecoder(isUtf16 ? encoding : 'utf-8').decode(bytes.subarray(0, at))
+  const encodedBytes = encodeText(text, encoding)
+  if (encodedBytes.equals(bytes)) return undefined
+  let offset = 0
+  while (offset < bytes.length && bytes[offset] === encodedBytes[offset]) offset++
+  const before = new TextDecoder(isUtf16 ? encoding : 'utf-8').decode(bytes.subarray(0, offset))
   return problemAfter(before, isUtf16 ? 'a character is not UTF-16' : 'a character is not UTF-8 (perhaps Latin-1)')
 }
 
 function countLines(text: string): number {
   let lines = 1
-  for (let at = text.indexOf('\n'); at >= 0; at = text.indexOf('\n', at + 1)) lines++
+  for (let offset = text.indexOf('\n'); offset >= 0; offset = text.indexOf('\n', offset + 1)) lines++
   return lines
 }
 

@@ -10,10 +10,10 @@ export type ScriptVariables = Readonly<Record<string, string | number>>
  * every call with its result, so both arguments must be written as in `readScript(import.meta, 'name.sh')`.
  */
 export function readScript(module: Pick<ImportMeta, 'dirname'>, name: string): string {
-  const included = new Set<string>()
+  const includedPaths = new Set<string>()
   const read = (path: string): string => {
-    if (included.has(path)) return ''
-    included.add(path)
+    if (includedPaths.has(path)) return ''
+    includedPaths.add(path)
     const text = readFileSync(path, 'utf8')
     return text.replaceAll(/^\. (\.\.?\/\S+\.sh)\n/gm, (_, library: string) => read(resolve(dirname(path), library)))
   }

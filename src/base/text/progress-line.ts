@@ -12,19 +12,19 @@ export interface ProgressLine {
 export function createProgressLine(stream: NodeJS.WriteStream): ProgressLine {
   // Stay silent during a run, or the line would be drawn over the run's progress screen.
   if (!canRedrawTerminal(stream) || isPromptOrProgressShown()) return { show: () => undefined, close: () => undefined }
-  const clear = '\r\u001b[K'
+  const clearLine = '\r\u001b[K'
   let showWaiting: (() => void) | undefined
   let endDiversion: (() => void) | undefined
-  let shown = ''
+  let shownText = ''
   return {
     show(text) {
       showWaiting ??= hideWaitIndicator()
-      endDiversion ??= divertDebugLines(line => stream.write(clear + line + shown))
-      shown = toPrintableLine(text).slice(0, (stream.columns || 80) - 1)
-      stream.write(clear + shown)
+      endDiversion ??= divertDebugLines(line => stream.write(clearLine + line + shownText))
+      shownText = toPrintableLine(text).slice(0, (stream.columns || 80) - 1)
+      stream.write(clearLine + shownText)
     },
     close() {
-      stream.write(clear)
+      stream.write(clearLine)
       endDiversion?.()
       showWaiting?.()
     },

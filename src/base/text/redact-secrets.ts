@@ -75,21 +75,21 @@ const rules: readonly Rule[] = [
 
 /**
  * Replaces secrets with `***`.
- * @param known secrets to redact wherever they appear
+ * @param knownSecrets secrets to redact wherever they appear
  */
-export function redactSecrets(plain: string, known: readonly string[]): RedactedText {
+export function redactSecrets(input: string, knownSecrets: readonly string[]): RedactedText {
   const removed = new Map<string, number>()
   const count = (what: string) => removed.set(what, (removed.get(what) ?? 0) + 1)
-  let text = plain
-  for (const secret of known) {
+  let text = input
+  for (const secret of knownSecrets) {
     const pieces = text.split(secret)
     for (const _ of pieces.slice(1)) count('secret of the cluster file')
     text = pieces.join('***')
   }
   for (const { what, pattern } of rules)
-    text = text.replace(pattern, (_: string, before: unknown, after: unknown) => {
+    text = text.replace(pattern, (_: string, prefix: unknown, suffix: unknown) => {
       count(what)
-      return `${typeof before === 'string' ? before : ''}***${after === '@' ? after : ''}`
+      return `${typeof prefix === 'string' ? prefix : ''}***${suffix === '@' ? suffix : ''}`
     })
   return { text, removed }
 }

@@ -66,7 +66,7 @@ export const splitCommand = (line: string): ShellCommand =>
 
 /** Builds a command, and quotes its values: shell`dcosctl backup show ${name}`. */
 export const shell = (literals: readonly string[], ...values: readonly CommandValue[]): ShellCommand =>
-  splitCommand(literals.map((literal, at) => literal + formatValue(values[at] ?? [])).join(''))
+  splitCommand(literals.map((literal, index) => literal + formatValue(values[index] ?? [])).join(''))
 
 /** Builds the flags that have a value: `{ store: 'offsite', into: undefined }` becomes `--store offsite`. */
 export const toFlags = (values: Readonly<Record<string, string | false | null | undefined>>): ShellCommand[] =>
@@ -77,19 +77,19 @@ export const toFlags = (values: Readonly<Record<string, string | false | null | 
  * end the words. What follows is built like `shell`.
  */
 export function suggest(literals: readonly string[], ...values: readonly CommandValue[]): CommandSuggestion {
-  const last = literals.findIndex(literal => literal.includes('  '))
-  const [lastWords = '', ...commandStart] = literals[last]?.split('  ') ?? []
-  const words = literals.slice(0, last).map((literal, at) => `${literal}${values[at]}`)
-  const command = shell([commandStart.join(' '), ...literals.slice(last + 1)], ...values.slice(last))
+  const splitIndex = literals.findIndex(literal => literal.includes('  '))
+  const [lastWords = '', ...commandStart] = literals[splitIndex]?.split('  ') ?? []
+  const words = literals.slice(0, splitIndex).map((literal, index) => `${literal}${values[index]}`)
+  const command = shell([commandStart.join(' '), ...literals.slice(splitIndex + 1)], ...values.slice(splitIndex))
   return new CommandSuggestion(words.join('') + lastWords, command)
 }
 
 /** Reads a suggestion from a journal, a plan or a status file, which store it as one string. */
-export function parseStoredSuggestion(stored: string): Suggestion {
-  const [, text, command] = /^(.*?[:?]) {2}(\S.*)$/.exec(stored) ?? []
-  if (text === undefined || command === undefined) return stored
+export function parseStoredSuggestion(storedText: string): Suggestion {
+  const [, text, command] = /^(.*?[:?]) {2}(\S.*)$/.exec(storedText) ?? []
+  if (text === undefined || command === undefined) return storedText
   const suggestion = new CommandSuggestion(text, splitCommand(command), text.startsWith(abandonPrefix))
-  return suggestion.toJSON() === stored ? suggestion : stored
+  return suggestion.toJSON() === storedText ? suggestion : storedText
 }
 
 export const toStoredSuggestion = (suggestion: Suggestion): string =>
@@ -143,11 +143,14 @@ export const changeSuggestedCommand = (
 const shellOperators: readonly string[] = ['&&', '||', ';', '|']
 
 /** Changes the arguments of each dcosctl in a command, as far as they are its own: up to `--` or an operator. */
-function changeDcosctlArgs(args: readonly string[], change: (own: readonly string[]) => readonly string[]): string[] {
-  const start = args.findIndex((arg, at) => arg === 'dcosctl' && (at === 0 || args[at - 1] === '&&')) + 1
+function changeDcosctlArgs(
+  args: readonly string[],
+  change: (ownArgs: readonly string[]) => readonly string[],
+): string[] {
+  const start = args.findIndex((arg, index) => arg === 'dcosctl' && (index === 0 || args[index - 1] === '&&')) + 1
   if (start === 0) return [...args]
-  const found = args.findIndex((arg, at) => at >= start && (arg === '--' || shellOperators.includes(arg)))
-  const end = found === -1 ? args.length : found
+  const stopIndex = args.findIndex((arg, index) => index >= start && (arg === '--' || shellOperators.includes(arg)))
+  const end = stopIndex === -1 ? args.length : stopIndex
   return [...args.slice(0, start), ...change(args.slice(start, end)), ...changeDcosctlArgs(args.slice(end), change)]
 }
 
@@ -173,10 +176,10 @@ export function addOperatorFlags({ args }: ShellCommand): ShellCommand {
   return new ShellCommand(changeDcosctlArgs(args, own => withConfig(withStore(own, storeName))))
 }
 
-function withConfig(own: readonly string[]): readonly string[] {
+function withConfig(args: readonly string[]): readonly string[] {
   // For `init`, the flag names the file to write.
-  if (!configPath || own[0] === 'init' || own.includes('--config') || own.includes('--help')) return own
-  return [...own, ...shell`--config ${configPath}`.args]
+  if (!configPath || args[0] === 'init' || args.includes('--config') || args.includes('--help')) return args
+  return [...args, ...shell`--config ${configPath}`.args]
 }
 
 /** The commands that read one store, which `--store` chooses. */
@@ -185,12 +188,12 @@ export const commandsOnOneStore: readonly (readonly string[])[] = [
   ...['list', 'show', 'verify', 'prune', 'remove', 'sign', 'diff'].map(name => ['backup', name]),
 ]
 
-function withStore(own: readonly string[], store: string | undefined): readonly string[] {
-  const name = commandsOnOneStore.find(words => words.every((word, at) => own[at] === word))
-  if (store === undefined || !name || own.includes('--store')) return own
-  return own.toSpliced(name.length, 0, ...shell`--store ${store}`.args)
+function withStore(args: readonly string[], store: string | undefined): readonly string[] {
+  const name = commandsOnOneStore.find(words => words.every((word, index) => args[index] === word))
+  if (store === undefined || !name || args.includes('--store')) return args
+  return args.toSpliced(name.length, 0, ...shell`--store ${store}`.args)
 }
 
 /** Adds `--store`, so that advice about a copy can't act on the main store, where the same backup may be good. */
 export const addStoreFlag = (store: string | undefined, suggestion: Suggestion): Suggestion =>
-  changeSuggestedCommand(suggestion, args => changeDcosctlArgs(args, own => withStore(own, store)))
+  changeSuggestedCommand(suggestion, args => changeDcosctlArgs(args, ownArgs => withStore(ownArgs, store)))

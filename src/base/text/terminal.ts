@@ -7,8 +7,8 @@ import { randomInt } from 'node:crypto'
  */
 const ownColourMarker = Array.from({ length: 4 }, () => randomInt(1000, 9999)).join(';')
 
-const coloured = (on: number, off: number) => (text: string, colours: boolean) =>
-  colours ? `\u001b[${on};${ownColourMarker}m${text}\u001b[${off};${ownColourMarker}m` : text
+const coloured = (onCode: number, offCode: number) => (text: string, colours: boolean) =>
+  colours ? `\u001b[${onCode};${ownColourMarker}m${text}\u001b[${offCode};${ownColourMarker}m` : text
 
 /** Functions that colour text. `escapeControlCharacters` lets only these colours through. */
 export const colourize = { bold: coloured(1, 22), green: coloured(32, 39), red: coloured(31, 39) } as const
@@ -18,11 +18,11 @@ const controlSequencePattern = /[\p{Cc}\p{Cf}\u2028\u2029](?:\[([\d;]*)m)?/gu
 
 /** Escapes control characters as in JSON. Line breaks and tabs stay. */
 export const escapeControlCharacters = (text: string): string =>
-  text.replaceAll(controlSequencePattern, (found: string, colour: string | undefined) => {
+  text.replaceAll(controlSequencePattern, (match: string, colour: string | undefined) => {
     if (colour?.endsWith(`;${ownColourMarker}`)) return `\u001b[${colour.slice(0, -ownColourMarker.length - 1)}m`
-    const rest = colour === undefined ? '' : `[${colour}m`
-    const character = found.slice(0, found.length - rest.length)
-    return `${character === '\n' || character === '\t' ? character : escapeCharacter(character)}${rest}`
+    const colourSuffix = colour === undefined ? '' : `[${colour}m`
+    const character = match.slice(0, match.length - colourSuffix.length)
+    return `${character === '\n' || character === '\t' ? character : escapeCharacter(character)}${colourSuffix}`
   })
 
 /** Characters above U+FFFF become two escapes (a surrogate pair), as in JSON. */
@@ -45,15 +45,15 @@ let transientOutput = { text: '', rows: 0 }
 export function showTransientLines(lines: readonly string[]): void {
   const { stderr } = process
   if (!canRedrawTerminal(stderr)) return
-  const fitting: string[] = []
+  const visibleLines: string[] = []
   let rows = 0
-  for (const line of lines.map(each => escapeControlCharacters(each).replaceAll(/[\n\t]/g, ' '))) {
-    const needs = Math.max(1, Math.ceil(line.length / (stderr.columns || 80)))
-    if (rows + needs >= (stderr.rows || 24)) break
-    fitting.push(line)
-    rows += needs
+  for (const line of lines.map(rawLine => escapeControlCharacters(rawLine).replaceAll(/[\n\t]/g, ' '))) {
+    const neededRows = Math.max(1, Math.ceil(line.length / (stderr.columns || 80)))
+    if (rows + neededRows >= (stderr.rows || 24)) break
+    visibleLines.push(line)
+    rows += neededRows
   }
-  const text = fitting.join('\n')
+  const text = visibleLines.join('\n')
   if (text === transientOutput.text) return
   // Erase line by line, because tmux copies a fully erased screen into its history.
   stderr.write(`\r\u001b[K${'\u001b[A\u001b[K'.repeat(Math.max(0, transientOutput.rows - 1))}${text}`)

@@ -47,16 +47,16 @@ export const isPromptOrProgressShown = (): boolean => hiders > 0
 
 /** Draws the indicator. Consecutive short waits count as one long wait. */
 function draw(): void {
-  const [oldest] = waits
-  const waited = performance.now() - busySince
-  if (!oldest) {
+  const [oldestWait] = waits
+  const waitedMs = performance.now() - busySince
+  if (!oldestWait) {
     clearInterval(timer)
     timer = undefined
-  } else if (hiders === 0 && waited >= showDelayMs) {
-    const places = [...new Set([...waits].filter(({ what }) => what === oldest.what).map(({ where }) => where))]
-    const more = places.length > 3 ? ` and ${places.length - 3} more` : ''
+  } else if (hiders === 0 && waitedMs >= showDelayMs) {
+    const places = [...new Set([...waits].filter(({ what }) => what === oldestWait.what).map(({ where }) => where))]
+    const moreText = places.length > 3 ? ` and ${places.length - 3} more` : ''
     showTransientLines([
-      `Waiting for ${oldest.what} ${places.slice(0, 3).join(', ')}${more} (${Math.round(waited / 1000)} s)`,
+      `Waiting for ${oldestWait.what} ${places.slice(0, 3).join(', ')}${moreText} (${Math.round(waitedMs / 1000)} s)`,
     ])
   }
 }

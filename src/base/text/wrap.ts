@@ -23,8 +23,8 @@ export function wrapText(text: string, columns: number, indent = ''): readonly s
 
 /** Wraps a long line. The command of a suggestion gets its own line, so that it can be copied. */
 export function wrapWithoutBreakingCommand(line: Suggestion, columns = defaultWrapColumns): readonly string[] {
-  const whole = withoutLineBreaks(String(line))
-  if (whole.length <= columns) return [whole]
+  const fullLine = withoutLineBreaks(String(line))
+  if (fullLine.length <= columns) return [fullLine]
   if (typeof line === 'string') return wrapText(line, columns, '    ')
   return [...wrapText(line.text, columns, '    '), `      ${withoutLineBreaks(String(addOperatorFlags(line.command)))}`]
 }

@@ -17,11 +17,11 @@ export function describeRunEvent(
   titles: ReadonlyMap<PartId, PlanPartLabel>,
 ): RunEventDescription | undefined {
   const run = (text: string): RunEventDescription => ({ where: runLabel, text })
-  const at = (part: PartId, say: (title: string) => string): RunEventDescription => {
+  const at = (part: PartId, formatText: (title: string) => string): RunEventDescription => {
     const { title, stage, lane } = titles.get(part) ?? { title: part, stage: runLabel }
-    return { where: lane?.node ?? stage, text: say(title) }
+    return { where: lane?.node ?? stage, text: formatText(title) }
   }
-  const bare = (part: PartId, text: string): string => {
+  const stripNode = (part: PartId, text: string): string => {
     const node = titles.get(part)?.lane?.node
     return node === undefined ? text : withoutNodePrefix(node, text)
   }
@@ -36,20 +36,20 @@ export function describeRunEvent(
     case 'step-named':
       return at(event.part, () => `    its name is ${event.name}`)
     case 'step-finished':
-      return at(event.part, title => `+ ${appendDetailsToTitle(title, bare(event.part, event.evidence))}`)
+      return at(event.part, title => `+ ${appendDetailsToTitle(title, stripNode(event.part, event.evidence))}`)
     case 'step-failed':
       return at(event.part, title => `! ${title} failed: ${event.error}`)
     case 'brought-back':
       return at(event.part, title => `+ started again, ${title}: ${event.evidence}`)
     case 'gate-unwell': {
       const { saw, wanted } = event.verdict
-      return at(event.part, title => `? ${title}: ${bare(event.part, saw)} (expected: ${wanted})`)
+      return at(event.part, title => `? ${title}: ${stripNode(event.part, saw)} (expected: ${wanted})`)
     }
     case 'gate-passed': {
       const { well, saw } = event.verdict
       if (!well)
-        return at(event.part, title => `! ${title}: continued by your override, although ${bare(event.part, saw)}`)
-      return at(event.part, title => `+ ${appendDetailsToTitle(title, bare(event.part, saw))}`)
+        return at(event.part, title => `! ${title}: continued by your override, although ${stripNode(event.part, saw)}`)
+      return at(event.part, title => `+ ${appendDetailsToTitle(title, stripNode(event.part, saw))}`)
     }
     case 'lane-started':
       return { where: event.node, text: `= starting: ${event.because}` }
@@ -82,7 +82,7 @@ export function describeRunEvent(
     case 'run-abandoned':
       return run(`! abandoned by ${event.by}: ${event.reason}`)
     case 'said':
-      return at(event.part, () => `    ${bare(event.part, event.text)}`)
+      return at(event.part, () => `    ${stripNode(event.part, event.text)}`)
     case 'waiting':
       return at(event.part, () => `    ${event.text}`)
     case 'stopping':

@@ -4,17 +4,17 @@ import type { ProgressTracker } from './progress-tracker.ts'
 
 /** Formats as `12 s`, `3 min` or `2 h 5 min`. From two minutes on, seconds are dropped. */
 export function formatRoughDuration(seconds: number): string {
-  const whole = Math.max(0, Math.round(seconds))
-  if (whole < 120) return `${whole} s`
-  const minutes = Math.floor(whole / 60)
+  const wholeSeconds = Math.max(0, Math.round(seconds))
+  if (wholeSeconds < 120) return `${wholeSeconds} s`
+  const minutes = Math.floor(wholeSeconds / 60)
   if (minutes < 60) return `${minutes} min`
   return minutes % 60 === 0 ? `${minutes / 60} h` : `${Math.floor(minutes / 60)} h ${minutes % 60} min`
 }
 
 /** Formats how long a step has been running, or how long a gate has until it times out. */
 export function formatPartTimer(id: PartId, { since, statuses }: ProgressTracker, now: number): string {
-  const begun = since.get(id)
-  if (begun !== undefined) return ` (${formatRoughDuration((now - begun) / 1000)})`
+  const startedAt = since.get(id)
+  if (startedAt !== undefined) return ` (${formatRoughDuration((now - startedAt) / 1000)})`
   const partStatus = statuses.get(id)
   if (partStatus?.left === undefined) return ''
   return ` (gives up in ${formatRoughDuration(partStatus.left - (now - partStatus.at) / 1000)})`

@@ -18,7 +18,7 @@ const empty = '\u001b[H\u001b[2J'
 export function openFullScreenDisplay(stream: NodeJS.WriteStream): FullScreenDisplay {
   const write = createWriterIgnoringStreamErrors(stream)
   const restoreTerminal = () => write(leave)
-  let shown: readonly string[] = []
+  let shownLines: readonly string[] = []
   let size = ''
   const showWaiting = hideWaitIndicator()
   const debugLines = bufferDebugLines()
@@ -29,15 +29,15 @@ export function openFullScreenDisplay(stream: NodeJS.WriteStream): FullScreenDis
     draw(lines) {
       const isResized = size !== `${stream.columns} ${stream.rows}`
       size = `${stream.columns} ${stream.rows}`
-      if (isResized) shown = []
-      const next = lines
+      if (isResized) shownLines = []
+      const nextLines = lines
         .slice(0, stream.rows)
         .map(line => cut(escapeControlCharacters(line).replaceAll(/[\n\t]/g, ' '), stream.columns))
-      const changed = Array.from({ length: Math.max(next.length, shown.length) }, (_, row) =>
-        next[row] === shown[row] ? '' : `\u001b[${row + 1}H\u001b[K${next[row] ?? ''}`,
+      const rowUpdates = Array.from({ length: Math.max(nextLines.length, shownLines.length) }, (_, row) =>
+        nextLines[row] === shownLines[row] ? '' : `\u001b[${row + 1}H\u001b[K${nextLines[row] ?? ''}`,
       )
-      shown = next
-      write((isResized ? empty : '') + changed.join(''))
+      shownLines = nextLines
+      write((isResized ? empty : '') + rowUpdates.join(''))
     },
     close() {
       process.off('exit', restoreTerminal)

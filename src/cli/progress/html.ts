@@ -32,7 +32,7 @@ const toEscapedHtml = (value: Value): string => {
  * A template tag that escapes its values, also in quoted attributes. Never put a value in a tag name, a style or a URL.
  */
 export const html = (parts: TemplateStringsArray, ...values: readonly Value[]): Html =>
-  new Html(parts.map((part, at) => part + toEscapedHtml(values[at] ?? '')).join(''))
+  new Html(parts.map((part, index) => part + toEscapedHtml(values[index] ?? '')).join(''))
 
 const style = `
 :root { color-scheme: light dark; --back: #fff; --card: #f5f6f8; --text: #1c2128; --dim: #5b6470; --line: #d5d9df;
@@ -91,7 +91,7 @@ ${body}
 export const htmlTable = (head: readonly string[], rows: readonly (readonly (string | Html)[])[]): Html => html`<table>
 <thead><tr>${head.map(name => html`<th>${name}</th>`)}</tr></thead>
 <tbody>
-${rows.map(cells => html`<tr>${cells.map((cell, at) => html`<td data-name="${head[at] ?? ''}"><span>${cell}</span></td>`)}</tr>`)}
+${rows.map(cells => html`<tr>${cells.map((cell, column) => html`<td data-name="${head[column] ?? ''}"><span>${cell}</span></td>`)}</tr>`)}
 </tbody>
 </table>`
 
@@ -101,5 +101,5 @@ export const htmlList = (items: readonly (string | Html)[]): Html =>
 /** Returns a definition list with one paragraph for each text of a name. */
 export const htmlDefinitionList = (facts: readonly (readonly [name: string, said: readonly string[]])[]): Html =>
   html`<dl>
-${facts.map(([name, answer]) => html`<dt>${name}</dt><dd>${answer.map(text => html`<p>${text}</p>`)}</dd>`)}
+${facts.map(([name, paragraphs]) => html`<dt>${name}</dt><dd>${paragraphs.map(text => html`<p>${text}</p>`)}</dd>`)}
 </dl>`

@@ -19,15 +19,15 @@ export function buildRollingProgressRow(
   { lines, now }: { readonly lines: number; readonly now: number },
 ): ScreenRow {
   const state = getPartOrThrow(tracker.state.rollings, rolling.id)
-  const left = isRunInProgress(tracker.state) ? tracker.timeLeft.formatTimeLeft(rolling, now) : undefined
+  const timeLeft = isRunInProgress(tracker.state) ? tracker.timeLeft.formatTimeLeft(rolling, now) : undefined
   const text = [
-    `${rolling.title}: ${formatLaneCounts(rolling, state, tracker)}${left === undefined ? '' : `, ${left}`}`,
+    `${rolling.title}: ${formatLaneCounts(rolling, state, tracker)}${timeLeft === undefined ? '' : `, ${timeLeft}`}`,
   ]
   if (mark === 'done' || mark === 'not-begun') return { mark, lines: text, rows: [] }
 
-  const waits = tracker.statuses.get(rolling.id)
-  if (waits && isRunInProgress(tracker.state))
-    text.push(`${waits.text} (${formatRoughDuration((now - waits.at) / 1000)})`)
+  const waitStatus = tracker.statuses.get(rolling.id)
+  if (waitStatus && isRunInProgress(tracker.state))
+    text.push(`${waitStatus.text} (${formatRoughDuration((now - waitStatus.at) / 1000)})`)
   const stop = getPauseOrFailureReason(tracker.state)
   if (stop?.part === rolling.id && stop.why === 'gate') text.push(stop.reason)
   return { mark, lines: text, rows: laneRows(rolling, state, tracker, lines, now) }
@@ -38,20 +38,20 @@ function formatLaneCounts(
   state: RollingState,
   { state: { held, status } }: ProgressTracker,
 ): string {
-  const of = { waiting: 0, 'under-way': 0, finished: 0, stopped: 0, dropped: 0 }
-  let onHold = 0
+  const counts = { waiting: 0, 'under-way': 0, finished: 0, stopped: 0, dropped: 0 }
+  let heldCount = 0
   for (const [node, { is }] of state.lanes) {
-    of[is]++
-    if (is === 'waiting' && held.has(node)) onHold++
+    counts[is]++
+    if (is === 'waiting' && held.has(node)) heldCount++
   }
-  const running = status.is === 'running'
-  const output = [`${of.finished} of ${lanes.length} done`]
-  if (of['under-way'] > 0) output.push(`${of['under-way']} ${running ? 'in progress' : 'started'}`)
-  if (of.stopped > 0) output.push(`${of.stopped} failed`)
-  if (of.dropped > 0) output.push(`${of.dropped} gone`)
-  if (onHold > 0) output.push(`${onHold} on hold`)
-  if (!running && of.waiting > onHold) output.push(`${of.waiting - onHold} not started`)
-  return output.join(', ')
+  const isRunning = status.is === 'running'
+  const countTexts = [`${counts.finished} of ${lanes.length} done`]
+  if (counts['under-way'] > 0) countTexts.push(`${counts['under-way']} ${isRunning ? 'in progress' : 'started'}`)
+  if (counts.stopped > 0) countTexts.push(`${counts.stopped} failed`)
+  if (counts.dropped > 0) countTexts.push(`${counts.dropped} gone`)
+  if (heldCount > 0) countTexts.push(`${heldCount} on hold`)
+  if (!isRunning && counts.waiting > heldCount) countTexts.push(`${counts.waiting - heldCount} not started`)
+  return countTexts.join(', ')
 }
 
 /** Returns a row for each failed or active node. Failed nodes come first: there are few, and they need attention. */
@@ -62,21 +62,21 @@ function laneRows(
   lines: number,
   now: number,
 ): readonly ScreenRow[] {
-  const stopped: Lane[] = []
+  const stoppedLanes: Lane[] = []
   const underWay: Lane[] = []
   for (const lane of rolling.lanes) {
     const { is } = getPartOrThrow(state.lanes, lane.node)
-    if (is === 'stopped') stopped.push(lane)
+    if (is === 'stopped') stoppedLanes.push(lane)
     else if (is === 'under-way') underWay.push(lane)
   }
-  const hasRoomForDetails = (stopped.length + underWay.length) * 3 <= lines
-  const forStopped = Math.min(stopped.length, underWay.length === 0 ? lines : Math.max(1, Math.floor(lines / 2)))
-  const width = nameWidth([...stopped, ...underWay])
+  const hasRoomForDetails = (stoppedLanes.length + underWay.length) * 3 <= lines
+  const stoppedRows = Math.min(stoppedLanes.length, underWay.length === 0 ? lines : Math.max(1, Math.floor(lines / 2)))
+  const width = nameWidth([...stoppedLanes, ...underWay])
   const row = (lane: Lane): ScreenRow =>
     laneRow(lane, getPartOrThrow(state.lanes, lane.node), rolling.id, tracker, now, { hasRoomForDetails, width })
   return [
-    ...limitRows(forStopped, stopped, row, more => `${more} more failed`, 'stopped'),
-    ...limitRows(lines - forStopped, underWay, row, more => `${more} more in progress`, 'under-way'),
+    ...limitRows(stoppedRows, stoppedLanes, row, count => `${count} more failed`, 'stopped'),
+    ...limitRows(lines - stoppedRows, underWay, row, count => `${count} more in progress`, 'under-way'),
   ]
 }
 
@@ -89,8 +89,8 @@ function limitRows(
   mark: StatusMark,
 ): readonly ScreenRow[] {
   if (lanes.length <= maxRows) return lanes.map(row)
-  const shown = lanes.slice(0, Math.max(0, maxRows - 1))
-  return [...shown.map(row), { mark, lines: [formatMore(lanes.length - shown.length)], rows: [] }]
+  const shownLanes = lanes.slice(0, Math.max(0, maxRows - 1))
+  return [...shownLanes.map(row), { mark, lines: [formatMore(lanes.length - shownLanes.length)], rows: [] }]
 }
 
 interface LaneSpace {
@@ -111,29 +111,29 @@ function laneRow(
   const name = node.padEnd(width)
   if (lane.is === 'stopped') {
     // Keep this short: the error printed below the screen gives the full reason.
-    const saw = lane.stop.why === 'gate' ? tracker.state.gates.get(lane.stop.part)?.verdict?.saw : undefined
+    const observation = lane.stop.why === 'gate' ? tracker.state.gates.get(lane.stop.part)?.verdict?.saw : undefined
     return {
       mark: 'stopped',
       lines: [
-        `${name}  ${withoutNodePrefix(node, saw?.startsWith(`${node} `) ? saw.slice(node.length + 1) : (saw ?? lane.stop.reason))}`,
+        `${name}  ${withoutNodePrefix(node, observation?.startsWith(`${node} `) ? observation.slice(node.length + 1) : (observation ?? lane.stop.reason))}`,
       ],
       rows: [],
     }
   }
-  const because = lane.is === 'under-way' ? lane.because : ''
+  const reason = lane.is === 'under-way' ? lane.because : ''
   const mark = isRunInProgress(tracker.state) ? 'under-way' : 'stands'
-  const at = findCurrentPart(parts, tracker.at.get(rolling)?.get(node), tracker)
-  if (!at) return { mark, lines: [`${name}  starting: ${because}`], rows: [] }
+  const currentPart = findCurrentPart(parts, tracker.at.get(rolling)?.get(node), tracker)
+  if (!currentPart) return { mark, lines: [`${name}  starting: ${reason}`], rows: [] }
 
-  const title = tracker.titles.get(at.id)?.title ?? at.title
+  const title = tracker.titles.get(currentPart.id)?.title ?? currentPart.title
   if (mark === 'stands')
-    return { mark, lines: [`${name}  ${describeUnfinishedPart(at.id, title, tracker.state)}`], rows: [] }
+    return { mark, lines: [`${name}  ${describeUnfinishedPart(currentPart.id, title, tracker.state)}`], rows: [] }
 
-  const clocked = `${name}  ${title}${formatPartTimer(at.id, tracker, now)}`
-  const partStatus = tracker.statuses.get(at.id)
+  const timedTitle = `${name}  ${title}${formatPartTimer(currentPart.id, tracker, now)}`
+  const partStatus = tracker.statuses.get(currentPart.id)
   const seen = partStatus ? withoutNodePrefix(node, partStatus.text) : undefined
-  if (!hasRoomForDetails) return { mark, lines: [seen === undefined ? clocked : `${clocked}: ${seen}`], rows: [] }
-  return { mark, lines: [clocked, ...(seen === undefined ? [] : [seen]), `why now: ${because}`], rows: [] }
+  if (!hasRoomForDetails) return { mark, lines: [seen === undefined ? timedTitle : `${timedTitle}: ${seen}`], rows: [] }
+  return { mark, lines: [timedTitle, ...(seen === undefined ? [] : [seen]), `why now: ${reason}`], rows: [] }
 }
 
 /** Returns the part named by the lane's latest event, or the next unfinished part if that one is done. */
@@ -143,9 +143,9 @@ function findCurrentPart(
   tracker: ProgressTracker,
 ): { readonly id: PartId; readonly title: string } | undefined {
   if (lastPart === undefined) return undefined
-  const all = parts.flatMap(flattenPart)
-  const lastIndex = all.findIndex(({ id }) => id === lastPart)
-  return all.slice(lastIndex).find(({ id }) => !isDone(id, tracker)) ?? all[lastIndex]
+  const allParts = parts.flatMap(flattenPart)
+  const lastIndex = allParts.findIndex(({ id }) => id === lastPart)
+  return allParts.slice(lastIndex).find(({ id }) => !isDone(id, tracker)) ?? allParts[lastIndex]
 }
 
 const flattenPart = (part: LanePart) => (part.kind === 'during' ? [part.open, ...part.parts, part.close] : [part])
@@ -154,4 +154,4 @@ const isDone = (id: PartId, { state, statuses }: ProgressTracker): boolean =>
   state.steps.get(id)?.is === 'finished' || (state.gates.get(id)?.is === 'passed' && !statuses.has(id))
 
 const nameWidth = (lanes: readonly { readonly node: NodeName }[]): number =>
-  lanes.reduce((widest, { node }) => Math.max(widest, Math.min(node.length, 24)), 0)
+  lanes.reduce((maxWidth, { node }) => Math.max(maxWidth, Math.min(node.length, 24)), 0)

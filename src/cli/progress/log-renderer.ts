@@ -19,35 +19,35 @@ export function createLogRenderer(writeRaw: WriteText): RunRenderer {
   const write = (text: string) => writeRaw(escapeControlCharacters(text))
   let titles: ReadonlyMap<PartId, PlanPartLabel> = new Map()
   let rollings: ReadonlyMap<PartId, RollingPart> = new Map()
-  const left = createTimeLeftEstimator()
+  const estimator = createTimeLeftEstimator()
   let column = 0
   let day: string | undefined
 
-  const learn = (event: TimestampedRunEvent): void => {
-    left.handleEvent(event)
+  const trackEvent = (event: TimestampedRunEvent): void => {
+    estimator.handleEvent(event)
     if (event.event !== 'run-started') return
     titles = getPartLabels(event.plan)
     const parts = event.plan.stages.flatMap(stage => stage.parts)
     rollings = new Map(parts.flatMap(part => (part.kind === 'rolling' ? [[part.id, part]] : [])))
     const names = [...titles.values()].map(({ lane, stage }) => (lane?.node ?? stage).length)
-    column = names.reduce((widest, name) => Math.max(widest, Math.min(name, maxColumnWidth)), column)
+    column = names.reduce((maxWidth, name) => Math.max(maxWidth, Math.min(name, maxColumnWidth)), column)
   }
 
   return {
-    replay: events => events.forEach(learn),
+    replay: events => events.forEach(trackEvent),
     emit(event) {
-      learn(event)
-      const answer = describeRunEvent(event, titles)
-      if (!answer) return
-      const today = event.at.slice(0, 10)
-      if (today !== day) write(`${today}, times are UTC\n`)
-      day = today
+      trackEvent(event)
+      const description = describeRunEvent(event, titles)
+      if (!description) return
+      const eventDay = event.at.slice(0, 10)
+      if (eventDay !== day) write(`${eventDay}, times are UTC\n`)
+      day = eventDay
       const rolling = event.event === 'lane-finished' ? rollings.get(event.rolling) : undefined
-      const progress = rolling ? ` (${rolling.title}: ${left.formatProgress(rolling, Date.parse(event.at))})` : ''
-      const text = answer.text.startsWith(' ')
-        ? `    ${toPrintableLine(answer.text)}`
-        : toPrintableLine(answer.text) + progress
-      write(`${event.at.slice(11, 19)} ${answer.where.padEnd(column)} ${text}\n`)
+      const progress = rolling ? ` (${rolling.title}: ${estimator.formatProgress(rolling, Date.parse(event.at))})` : ''
+      const text = description.text.startsWith(' ')
+        ? `    ${toPrintableLine(description.text)}`
+        : toPrintableLine(description.text) + progress
+      write(`${event.at.slice(11, 19)} ${description.where.padEnd(column)} ${text}\n`)
     },
     close: async () => undefined,
   }

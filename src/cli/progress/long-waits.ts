@@ -37,17 +37,17 @@ export function createLongWaitWatcher(): LongWaitWatcher {
       const { part } = event
       const label = titles.get(part)
       const node = label?.lane?.node
-      const current = waits.get(node)?.part === part ? waits.get(node) : undefined
+      const currentWait = waits.get(node)?.part === part ? waits.get(node) : undefined
       const startedAt = Date.parse(event.at)
       const waitFor = (text: string, detail?: string): void => {
-        if (current?.text === text) current.detail = detail
+        if (currentWait?.text === text) currentWait.detail = detail
         else waits.set(node, { part, node, text, detail, startedAt, noticeAt: startedAt + firstNoticeMs })
       }
       switch (event.event) {
         case 'step-started':
           return waitFor(`still at "${label?.title}"`)
         case 'said':
-          return current && waitFor(current.text, event.text)
+          return currentWait && waitFor(currentWait.text, event.text)
         case 'gate-unwell':
           return waitFor(`waiting for "${label?.title}"`, event.verdict.saw)
         case 'waiting':
@@ -55,19 +55,19 @@ export function createLongWaitWatcher(): LongWaitWatcher {
         case 'gate-passed':
         case 'step-finished':
         case 'step-failed':
-          if (current) waits.delete(node)
+          if (currentWait) waits.delete(node)
       }
     },
 
     takeNotices(now) {
       // While nodes are at work, it is normal that the next one waits.
-      const due = [...waits.values()].filter(({ node, noticeAt }) => noticeAt <= now && (node || waits.size === 1))
-      for (const wait of due) wait.noticeAt = now + nextNoticeMs
-      return [...Map.groupBy(due, ({ text }) => text)].map(([text, group]) => {
+      const dueWaits = [...waits.values()].filter(({ node, noticeAt }) => noticeAt <= now && (node || waits.size === 1))
+      for (const wait of dueWaits) wait.noticeAt = now + nextNoticeMs
+      return [...Map.groupBy(dueWaits, ({ text }) => text)].map(([text, group]) => {
         const nodes = formatShortList(group.flatMap(({ node }) => node ?? []))
-        const waited = formatRoughDuration((now - (group[0]?.startedAt ?? now)) / 1000)
+        const elapsedText = formatRoughDuration((now - (group[0]?.startedAt ?? now)) / 1000)
         const detail = group.length === 1 ? group[0]?.detail : undefined
-        return `. ${nodes && `${nodes}: `}${text} (${waited} so far)${detail ? `: ${detail}` : ''}`
+        return `. ${nodes && `${nodes}: `}${text} (${elapsedText} so far)${detail ? `: ${detail}` : ''}`
       })
     },
   }

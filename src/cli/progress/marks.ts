@@ -27,7 +27,7 @@ export const getPauseOrFailureReason = ({ status }: RunState) =>
  */
 function getPartMark(part: PlanPart, tracker: ProgressTracker): StatusMark {
   const { state } = tracker
-  const begun: StatusMark = isRunInProgress(state) ? 'under-way' : 'stands'
+  const startedMark: StatusMark = isRunInProgress(state) ? 'under-way' : 'stands'
   const stop = getPauseOrFailureReason(state)
   const hasStoppedHere = stop?.part === part.id
   switch (part.kind) {
@@ -35,24 +35,24 @@ function getPartMark(part: PlanPart, tracker: ProgressTracker): StatusMark {
       const { is } = getPartOrThrow(state.steps, part.id)
       if (is === 'finished') return 'done'
       if (is === 'failed' || is === 'in-doubt') return 'stopped'
-      return is === 'started' || hasStoppedHere ? begun : 'not-begun'
+      return is === 'started' || hasStoppedHere ? startedMark : 'not-begun'
     }
     case 'gate': {
       const { is } = getPartOrThrow(state.gates, part.id)
       if (hasStoppedHere && stop.why === 'gate') return 'stopped'
-      if (is === 'unwell' || tracker.statuses.has(part.id) || hasStoppedHere) return begun
+      if (is === 'unwell' || tracker.statuses.has(part.id) || hasStoppedHere) return startedMark
       return is === 'passed' ? 'done' : 'not-begun'
     }
     case 'during': {
       if (getPartOrThrow(state.durings, part.id) === 'finished') return 'done'
-      return combineMarks(getPartStatusMarks([part.open, ...part.parts, part.close], tracker, false), begun)
+      return combineMarks(getPartStatusMarks([part.open, ...part.parts, part.close], tracker, false), startedMark)
     }
     case 'rolling': {
       const { finished, dropped, lanes } = getPartOrThrow(state.rollings, part.id)
       if (finished + dropped === part.lanes.length) return 'done'
-      const some = (is: string): boolean => [...lanes.values()].some(lane => lane.is === is)
-      if (!isRunInProgress(state) && (some('stopped') || (hasStoppedHere && stop.why === 'gate'))) return 'stopped'
-      return finished > 0 || hasStoppedHere || some('under-way') || some('stopped') ? begun : 'not-begun'
+      const hasLane = (laneStatus: string): boolean => [...lanes.values()].some(lane => lane.is === laneStatus)
+      if (!isRunInProgress(state) && (hasLane('stopped') || (hasStoppedHere && stop.why === 'gate'))) return 'stopped'
+      return finished > 0 || hasStoppedHere || hasLane('under-way') || hasLane('stopped') ? startedMark : 'not-begun'
     }
   }
 }
@@ -72,18 +72,18 @@ export function getPartStatusMarks(
 }
 
 export function getStageStatusMarks(stages: readonly Stage[], tracker: ProgressTracker): readonly StatusMark[] {
-  const running = isRunInProgress(tracker.state)
+  const isRunning = isRunInProgress(tracker.state)
   const marks = stages.map(({ parts }) =>
-    combineMarks(getPartStatusMarks(parts, tracker, false), running ? 'under-way' : 'stands'),
+    combineMarks(getPartStatusMarks(parts, tracker, false), isRunning ? 'under-way' : 'stands'),
   )
-  const current = running ? stages.findIndex(({ parts }) => !parts.every(part => isPartOver(part, tracker))) : -1
-  return marks.map((mark, index) => (index === current ? 'under-way' : mark))
+  const currentIndex = isRunning ? stages.findIndex(({ parts }) => !parts.every(part => isPartOver(part, tracker))) : -1
+  return marks.map((mark, index) => (index === currentIndex ? 'under-way' : mark))
 }
 
-function combineMarks(marks: readonly StatusMark[], begun: StatusMark): StatusMark {
+function combineMarks(marks: readonly StatusMark[], startedMark: StatusMark): StatusMark {
   if (marks.every(mark => mark === 'done')) return 'done'
   for (const mark of ['stopped', 'under-way', 'stands'] as const) if (marks.includes(mark)) return mark
-  return marks.includes('done') ? begun : 'not-begun'
+  return marks.includes('done') ? startedMark : 'not-begun'
 }
 
 /** Describes an unfinished part of a run that is no longer running. */

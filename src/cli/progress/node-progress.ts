@@ -6,17 +6,17 @@ import { listRollingParts } from '../../plan/estimate.ts'
 export const describeNodeProgress = ({ plan, rollings }: RunState): readonly string[] =>
   listRollingParts(plan).flatMap(({ id, title }) => {
     const lanes = [...(rollings.get(id)?.lanes ?? [])]
-    const listLanes = (is: string) => lanes.flatMap(([node, lane]) => (lane.is === is ? [node] : []))
-    const others = Object.entries({
+    const listLanes = (status: string) => lanes.flatMap(([node, lane]) => (lane.is === status ? [node] : []))
+    const statusTexts = Object.entries({
       stopped: 'failed',
       'under-way': 'in progress',
       waiting: 'not started',
       dropped: 'gone',
-    }).flatMap(([is, word]) => {
-      const nodes = listLanes(is)
+    }).flatMap(([status, word]) => {
+      const nodes = listLanes(status)
       return nodes.length === 0 ? [] : [`; ${nodes.length > 2 ? nodes.length : nodes.join(' and ')} ${word}`]
     })
     return lanes.length === 0
       ? []
-      : [`${title}: ${listLanes('finished').length} of ${lanes.length} done${others.join('')}.`]
+      : [`${title}: ${listLanes('finished').length} of ${lanes.length} done${statusTexts.join('')}.`]
   })

@@ -22,10 +22,10 @@ export function createPlainRenderer(write: WriteText, columns = Number.POSITIVE_
 
   const printLine = (text: string, indent = ''): void =>
     write(`${wrapText(toPrintableLine(text), columns, indent).join('\n')}\n`)
-  const printAt = (at: string, lines: readonly string[]): void => {
-    for (const line of lines) printLine(`${at.slice(11, 19)} ${line}`, ' '.repeat(11))
+  const printAt = (timestamp: string, lines: readonly string[]): void => {
+    for (const line of lines) printLine(`${timestamp.slice(11, 19)} ${line}`, ' '.repeat(11))
   }
-  const track = (event: TimestampedRunEvent): void => {
+  const trackEvent = (event: TimestampedRunEvent): void => {
     if (event.event === 'run-started') tracker = createProgressTracker(event)
     else tracker?.handleEvent(event)
   }
@@ -33,9 +33,9 @@ export function createPlainRenderer(write: WriteText, columns = Number.POSITIVE_
   timer.unref()
 
   return {
-    replay: events => events.forEach(track),
+    replay: events => events.forEach(trackEvent),
     emit(event) {
-      track(event)
+      trackEvent(event)
       if (!tracker) return
       if (!outline) {
         printLine(tracker.state.plan.title)
@@ -58,25 +58,25 @@ function createOutline(tracker: ProgressTracker, startedAt: number): (event: Tim
   const isOver = ({ parts }: Stage): boolean => parts.every(part => isPartOver(part, tracker))
   const openStages = new Set(stages.filter(stage => !isOver(stage)))
   const nodeStarts = new Map<NodeName, number>()
-  const warned = new Set<string>()
+  const shownWarnings = new Set<string>()
   let stageStart = startedAt
   let failedNodes = 0
 
   function describeEndedStages(now: number): readonly string[] {
     return [...openStages].filter(isOver).map(stage => {
-      const took = formatRoughDuration((now - stageStart) / 1000)
+      const durationText = formatRoughDuration((now - stageStart) / 1000)
       openStages.delete(stage)
       stageStart = now
       return getStageStatusMarks([stage], tracker)[0] === 'done'
-        ? `+ ${stage.title} (${took})`
-        : `! ${stage.title}: a step has failed, and the run goes on (${took})`
+        ? `+ ${stage.title} (${durationText})`
+        : `! ${stage.title}: a step has failed, and the run goes on (${durationText})`
     })
   }
 
   /** A check that is asked for several nodes may have the same warning each time. */
   function warnOnce(text: string, node: NodeName | undefined): readonly string[] {
-    if (warned.has(text)) return []
-    warned.add(text)
+    if (shownWarnings.has(text)) return []
+    shownWarnings.add(text)
     return [formatWarning(text, node)]
   }
 

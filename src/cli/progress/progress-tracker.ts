@@ -36,15 +36,15 @@ export function createProgressTracker(first: Extract<TimestampedRunEvent, { even
   const since = new Map<PartId, number>()
   const statuses = new Map<PartId, PartStatus>()
   const at = new Map<PartId, Map<NodeName, PartId>>([...state.rollings.keys()].map(id => [id, new Map()]))
-  const left = createTimeLeftEstimator()
-  left.handleEvent(first)
-  let stopping: string | undefined
+  const estimator = createTimeLeftEstimator()
+  estimator.handleEvent(first)
+  let stoppingText: string | undefined
 
   const noteCurrentPart = (part: PartId): void => {
     const lane = titles.get(part)?.lane
     if (lane) at.get(lane.rolling)?.set(lane.node, part)
   }
-  const ended = (part: PartId): void => {
+  const endPart = (part: PartId): void => {
     noteCurrentPart(part)
     since.delete(part)
     statuses.delete(part)
@@ -57,13 +57,13 @@ export function createProgressTracker(first: Extract<TimestampedRunEvent, { even
     since,
     statuses,
     at,
-    timeLeft: left,
+    timeLeft: estimator,
     get stopping() {
-      return stopping
+      return stoppingText
     },
     handleEvent(event) {
       const now = Date.parse(event.at)
-      left.handleEvent(event)
+      estimator.handleEvent(event)
       switch (event.event) {
         case 'said':
           noteCurrentPart(event.part)
@@ -80,10 +80,10 @@ export function createProgressTracker(first: Extract<TimestampedRunEvent, { even
           statuses.set(event.part, { text: event.text, at: now })
           return
         case 'stopping':
-          stopping = event.text
+          stoppingText = event.text
           return
         case 'run-resumed':
-          stopping = undefined
+          stoppingText = undefined
           statuses.clear()
           break
         case 'step-started':
@@ -95,7 +95,7 @@ export function createProgressTracker(first: Extract<TimestampedRunEvent, { even
         case 'gate-passed':
         case 'brought-back':
         case 'resolved':
-          ended(event.part)
+          endPart(event.part)
           break
         case 'lane-started':
         case 'soaked':

@@ -36,24 +36,24 @@ export function buildProgressScreenContent(
 ): ProgressScreenContent {
   const { state, begunAt } = tracker
   const marks = getStageStatusMarks(state.plan.stages, tracker)
-  const lasted = formatRoughDuration((now - begunAt) / 1000)
+  const elapsedText = formatRoughDuration((now - begunAt) / 1000)
   const head = [
     state.plan.title,
-    isRunInProgress(state) ? `run ${state.run}, started ${lasted} ago` : `run ${state.run}`,
+    isRunInProgress(state) ? `run ${state.run}, started ${elapsedText} ago` : `run ${state.run}`,
   ]
-  const foot = buildFooter(tracker, lasted)
+  const foot = buildFooter(tracker, elapsedText)
 
-  const shown = state.plan.stages.map(({ parts }, index) => {
+  const shownParts = state.plan.stages.map(({ parts }, index) => {
     const mark = marks[index] ?? 'not-begun'
     return mark === 'done' || mark === 'not-begun' ? [] : parts
   })
   const details = 3 // Lines reserved for the running part's state, the reason why the next node waits, and a two-line footer.
-  const others = head.length + foot.length + marks.length + shown.flat().length + details
-  const lines = Math.min(maxLaneLines, Math.max(2, height - others - 1))
+  const otherLineCount = head.length + foot.length + marks.length + shownParts.flat().length + details
+  const lines = Math.min(maxLaneLines, Math.max(2, height - otherLineCount - 1))
 
   const rows = state.plan.stages.map(({ title }, index): ScreenRow => {
     const mark = marks[index] ?? 'not-begun'
-    const parts = shown[index] ?? []
+    const parts = shownParts[index] ?? []
     const isCurrent = mark === 'under-way'
     return {
       mark,
@@ -95,8 +95,8 @@ function duringRow(
   tracker: ProgressTracker,
   layout: RowLayout,
 ): ScreenRow {
-  const shown = mark === 'done' || mark === 'not-begun' ? [] : [open, ...parts, close]
-  return { mark, lines: [title], rows: partRows(shown, tracker, { ...layout, isCurrent: mark === 'under-way' }) }
+  const shownParts = mark === 'done' || mark === 'not-begun' ? [] : [open, ...parts, close]
+  return { mark, lines: [title], rows: partRows(shownParts, tracker, { ...layout, isCurrent: mark === 'under-way' }) }
 }
 
 function stepLines(part: Step, mark: StatusMark, tracker: ProgressTracker, now: number): readonly string[] {

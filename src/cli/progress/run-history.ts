@@ -42,44 +42,44 @@ export interface RunTimeline {
   readonly passedAtOnce: number
 }
 
-export function buildRunTimeline(first: Started, events: readonly JournaledEvent[]): RunTimeline {
-  const titles = getPartLabels(first.plan)
-  const stages = new Map(first.plan.stages.map(({ id, title }) => [id, title]))
+export function buildRunTimeline(startEvent: Started, events: readonly JournaledEvent[]): RunTimeline {
+  const titles = getPartLabels(startEvent.plan)
+  const stages = new Map(startEvent.plan.stages.map(({ id, title }) => [id, title]))
   const tracks = new Map<string, Span[]>()
   const pauses: RunPause[] = []
   const checks: SlowCheck[] = []
   const steps = new Map<PartId, number>()
   const gates = new Map<PartId, { readonly since: number; readonly saw: string }>()
   let passedAtOnce = 0
-  let stopped: { readonly stop: RunStopReason; readonly at: number } | undefined
-  let before = Date.parse(first.at)
+  let lastStop: { readonly stop: RunStopReason; readonly at: number } | undefined
+  let lastEventAt = Date.parse(startEvent.at)
 
-  const named = (part: PartId) => {
+  const getLabel = (part: PartId) => {
     const { title, stage, lane } = titles.get(part) ?? { title: part, stage: '' }
     return { title, where: lane?.node ?? stages.get(stage) ?? stage }
   }
   const add = (part: PartId, is: Span['is'], from: number, to: number) => {
-    const { title, where } = named(part)
+    const { title, where } = getLabel(part)
     tracks.set(where, [...(tracks.get(where) ?? []), { is, title, from, to }])
   }
-  const endStep = (part: PartId, is: Span['is'], at: number) => {
-    const since = steps.get(part)
-    if (since !== undefined) add(part, is, since, at)
+  const endStep = (part: PartId, outcome: Span['is'], endedAt: number) => {
+    const startedAt = steps.get(part)
+    if (startedAt !== undefined) add(part, outcome, startedAt, endedAt)
     steps.delete(part)
   }
-  const endGate = (part: PartId, ending: SlowCheck['ending'], at: number, saw?: string) => {
-    const asked = gates.get(part)
-    if (asked) add(part, ending === 'passed' ? 'waiting' : 'failed', asked.since, at)
-    const tookSeconds = (at - (asked?.since ?? at)) / 1000
-    checks.push({ ...named(part), saw: saw ?? asked?.saw ?? '', tookSeconds, ending })
+  const endGate = (part: PartId, ending: SlowCheck['ending'], endedAt: number, observation?: string) => {
+    const openGate = gates.get(part)
+    if (openGate) add(part, ending === 'passed' ? 'waiting' : 'failed', openGate.since, endedAt)
+    const tookSeconds = (endedAt - (openGate?.since ?? endedAt)) / 1000
+    checks.push({ ...getLabel(part), saw: observation ?? openGate?.saw ?? '', tookSeconds, ending })
     gates.delete(part)
   }
-  const endGates = (at: number) => {
-    for (const part of [...gates.keys()]) endGate(part, 'not passed', at)
+  const endGates = (endedAt: number) => {
+    for (const part of [...gates.keys()]) endGate(part, 'not passed', endedAt)
   }
-  const endPause = (at: number, endedBy: string | undefined) => {
-    pauses.push({ from: stopped?.at ?? before, to: at, stop: stopped?.stop, endedBy })
-    stopped = undefined
+  const endPause = (endedAt: number, endedBy: string | undefined) => {
+    pauses.push({ from: lastStop?.at ?? lastEventAt, to: endedAt, stop: lastStop?.stop, endedBy })
+    lastStop = undefined
   }
 
   for (const event of events) {
@@ -116,28 +116,28 @@ export function buildRunTimeline(first: Started, events: readonly JournaledEvent
       case 'run-paused':
       case 'run-failed':
         endGates(at)
-        stopped = { stop: event.stop, at }
+        lastStop = { stop: event.stop, at }
         break
       case 'run-resumed':
-        endGates(before)
+        endGates(lastEventAt)
         endPause(at, `${event.by.user} on ${event.by.host}`)
         break
       case 'run-abandoned':
-        if (stopped) endPause(at, event.by)
+        if (lastStop) endPause(at, event.by)
         break
     }
-    before = at
+    lastEventAt = at
   }
-  for (const part of [...steps.keys()]) endStep(part, 'working', before)
-  endGates(before)
-  if (stopped) endPause(before, undefined)
+  for (const part of [...steps.keys()]) endStep(part, 'working', lastEventAt)
+  endGates(lastEventAt)
+  if (lastStop) endPause(lastEventAt, undefined)
   return { tracks, pauses, checks, passedAtOnce }
 }
 
 /** Returns a scale that maps a time to a position from 0 to 1, leaving out the pauses. */
 export function createTimeScaleWithoutPauses({ from, to }: Period, pauses: readonly Period[]) {
-  const worked = (at: number): number =>
-    at - from - pauses.reduce((sum, pause) => sum + Math.max(0, Math.min(at, pause.to) - pause.from), 0)
-  const whole = Math.max(1, worked(to))
-  return { seconds: whole / 1000, place: (at: number): number => Math.min(1, Math.max(0, worked(at) / whole)) }
+  const getActiveMs = (time: number): number =>
+    time - from - pauses.reduce((sum, pause) => sum + Math.max(0, Math.min(time, pause.to) - pause.from), 0)
+  const totalMs = Math.max(1, getActiveMs(to))
+  return { seconds: totalMs / 1000, place: (at: number): number => Math.min(1, Math.max(0, getActiveMs(at) / totalMs)) }
 }

@@ -24,14 +24,14 @@ const maxLogEvents = 5000
  * @throws if the first event is not `run-started`
  */
 export function renderRunReportHtml(events: readonly JournaledEvent[], state: RunState, status: string): string {
-  const [first] = events
-  if (first?.event !== 'run-started') throw new Error('a journal begins with run-started')
+  const [firstEvent] = events
+  if (firstEvent?.event !== 'run-started') throw new Error('a journal begins with run-started')
   const { plan, drivers } = state
-  const from = Date.parse(first.at)
-  const to = Date.parse(events.at(-1)?.at ?? first.at)
-  const history = buildRunTimeline(first, events)
+  const from = Date.parse(firstEvent.at)
+  const to = Date.parse(events.at(-1)?.at ?? firstEvent.at)
+  const history = buildRunTimeline(firstEvent, events)
   const { seconds } = createTimeScaleWithoutPauses({ from, to }, history.pauses)
-  const people = [...new Set(drivers.map(({ user, host }) => `${user} on ${host}`))]
+  const operators = [...new Set(drivers.map(({ user, host }) => `${user} on ${host}`))]
   return htmlPage(
     `${plan.title} (${status})`,
     html`<h1>${plan.title}</h1>
@@ -41,7 +41,7 @@ ${stopBox(state)}
 ${htmlDefinitionList([
   ['Cluster', [`${plan.cluster.name} (${plan.cluster.id})`]],
   ['Run', [state.run]],
-  ['Run by', [people.join(', ')]],
+  ['Run by', [operators.join(', ')]],
   ['Started', [formatUtcTime(from)]],
   ['Last event', [formatUtcTime(to)]],
   ['Took', [`${formatRoughDuration(seconds)}${history.pauses.length > 0 ? ', without pauses' : ''}`]],
@@ -59,7 +59,7 @@ ${log(events, state)}`,
   )
 }
 
-const formatUtcTime = (at: number): string => `${new Date(at).toISOString().slice(0, 19).replace('T', ' ')} UTC`
+const formatUtcTime = (time: number): string => `${new Date(time).toISOString().slice(0, 19).replace('T', ' ')} UTC`
 const orNone = (rows: readonly unknown[], table: Html): Html => (rows.length > 0 ? table : html`<p>None.</p>`)
 
 function stopBox({ status }: RunState): Html {
@@ -77,24 +77,24 @@ const notStarted = ({ rollings }: RunState): readonly string[] =>
 function timeline(
   { tracks, pauses }: RunTimeline,
   period: { readonly from: number; readonly to: number },
-  waiting: readonly string[],
+  waitingNodes: readonly string[],
 ): Html {
   const { place, seconds } = createTimeScaleWithoutPauses(period, pauses)
   const percent = (share: number): string => `${(share * 100).toFixed(2)}%`
   // Only numbers that we computed go into the style attribute.
-  const mark = (is: string, from: number, to: number, title: string): Html =>
-    html`<i class="${is}" style="left:${percent(place(from))};width:${percent(place(to) - place(from))}" title="${title}"></i>`
-  const lines = pauses.map(({ from }) => mark('pause', from, from, 'paused'))
+  const renderMark = (className: string, from: number, to: number, title: string): Html =>
+    html`<i class="${className}" style="left:${percent(place(from))};width:${percent(place(to) - place(from))}" title="${title}"></i>`
+  const lines = pauses.map(({ from }) => renderMark('pause', from, from, 'paused'))
   const rows = [...tracks].map(([name, spans]) => {
     const bars = spans.map(({ is, from, to, title }) =>
-      mark(is, from, to, `${title}: ${formatRoughDuration((to - from) / 1000)}, from ${formatUtcTime(from)}`),
+      renderMark(is, from, to, `${title}: ${formatRoughDuration((to - from) / 1000)}, from ${formatUtcTime(from)}`),
     )
     return html`<div class="track"><span>${name}</span><span class="bar">${[...bars, ...lines]}</span></div>`
   })
   const ticks = [0, 0.25, 0.5, 0.75, 1].map(share => html`<span>${formatRoughDuration(share * seconds)}</span>`)
   return html`<p class="key dim"><span><i></i>working</span> <span><i class="waiting"></i>being checked</span> <span><i class="failed"></i>failed</span> <span><i class="pause"></i>paused, see below</span></p>
 ${rows}
-${waiting.map(node => html`<div class="track dim"><span>${node}</span><span>not started</span></div>`)}
+${waitingNodes.map(node => html`<div class="track dim"><span>${node}</span><span>not started</span></div>`)}
 <div class="track dim"><span></span><span class="ticks">${ticks}</span></div>`
 }
 
@@ -122,37 +122,37 @@ const resolutions = {
 function decisionTable(events: readonly JournaledEvent[], { plan }: RunState): Html {
   const titles = getPartLabels(plan)
   const title = (part: string): string => {
-    const named = titles.get(part)
-    return named?.lane ? `${named.lane.node}: ${named.title}` : (named?.title ?? part)
+    const label = titles.get(part)
+    return label?.lane ? `${label.lane.node}: ${label.title}` : (label?.title ?? part)
   }
-  const made = events.flatMap((event): readonly (readonly string[])[] => {
-    const at = formatUtcTime(Date.parse(event.at))
+  const decisionRows = events.flatMap((event): readonly (readonly string[])[] => {
+    const timeText = formatUtcTime(Date.parse(event.at))
     switch (event.event) {
       case 'overridden':
-        return [[at, event.by, `continue although this check fails: ${title(event.part)}`, event.reason]]
+        return [[timeText, event.by, `continue although this check fails: ${title(event.part)}`, event.reason]]
       case 'resolved':
-        return [[at, event.by, `${resolutions[event.as]}: ${title(event.part)}`, event.reason]]
+        return [[timeText, event.by, `${resolutions[event.as]}: ${title(event.part)}`, event.reason]]
       case 'node-dropped':
         return [
           [
-            at,
+            timeText,
             'Mesos',
             `${event.node} left the run`,
             event.inMaintenance ? 'down for maintenance' : `${event.id} is marked gone`,
           ],
         ]
       case 'held':
-        return [[at, event.by, `put ${event.node} on hold`, event.reason]]
+        return [[timeText, event.by, `put ${event.node} on hold`, event.reason]]
       case 'released':
-        return [[at, event.by, `released ${event.node}`, '']]
+        return [[timeText, event.by, `released ${event.node}`, '']]
       case 'run-abandoned':
-        return [[at, event.by, 'gave up the run', event.reason]]
+        return [[timeText, event.by, 'gave up the run', event.reason]]
       default:
         return []
     }
   })
-  const accepted = plan.accepted.map(({ what, by, reason }) => ['before the start', by, `accepted: ${what}`, reason])
-  const rows = [...accepted, ...made]
+  const riskRows = plan.accepted.map(({ what, by, reason }) => ['before the start', by, `accepted: ${what}`, reason])
+  const rows = [...riskRows, ...decisionRows]
   return orNone(rows, htmlTable(['when', 'who', 'what', 'reason'], rows))
 }
 
@@ -164,9 +164,9 @@ function checkTable({ checks, passedAtOnce }: RunTimeline): Html {
     formatRoughDuration(tookSeconds),
     ending,
   ])
-  const atOnce = `${passedAtOnce} passed at once.`
-  if (rows.length === 0) return html`<p>${atOnce}</p>`
-  return html`<p>${atOnce} ${rows.length} had to wait:</p>
+  const passedText = `${passedAtOnce} passed at once.`
+  if (rows.length === 0) return html`<p>${passedText}</p>`
+  return html`<p>${passedText} ${rows.length} had to wait:</p>
 ${htmlTable(['where', 'check', 'last seen', 'waited', 'ending'], rows)}`
 }
 
@@ -178,9 +178,9 @@ function log(events: readonly JournaledEvent[], { run, plan }: RunState): Html {
       ? [`${event.at.slice(0, 19).replace('T', ' ')} ${answer.where.padEnd(16)} ${toPrintableLine(answer.text)}`]
       : []
   })
-  const cut =
+  const caption =
     events.length > maxLogEvents
       ? `The last ${maxLogEvents} events. All of them: dcosctl run log ${run}`
       : 'Times are UTC.'
-  return html`<details open><summary>${events.length} events</summary><p class="dim">${cut}</p><pre>${lines.join('\n')}</pre></details>`
+  return html`<details open><summary>${events.length} events</summary><p class="dim">${caption}</p><pre>${lines.join('\n')}</pre></details>`
 }

@@ -29,54 +29,54 @@ export function createScreenRenderer(
   stream: NodeJS.WriteStream,
   { now, environment }: ScreenEnvironment = realEnvironment,
 ): RunRenderer {
-  let first: Extract<TimestampedRunEvent, { event: 'run-started' }> | undefined
+  let startEvent: Extract<TimestampedRunEvent, { event: 'run-started' }> | undefined
   let tracker: ProgressTracker | undefined
-  let drawing: Promise<void> | undefined
+  let pendingDraw: Promise<void> | undefined
   let state: 'drawn' | 'lines' | 'gone' | 'closed' = 'drawn'
   const write = createWriterIgnoringStreamErrors(stream)
   const lines = createLogRenderer(write)
 
-  const screen = (last: boolean): ProgressScreen =>
+  const screen = (isFinal: boolean): ProgressScreen =>
     new ProgressScreen(
       stream,
       {
         colours: stream.hasColors(16, environment),
         getContent: () =>
           tracker
-            ? buildProgressScreenContent(tracker, last ? unlimitedHeight : stream.rows, now().getTime())
+            ? buildProgressScreenContent(tracker, isFinal ? unlimitedHeight : stream.rows, now().getTime())
             : { head: [], rows: [], foot: [] },
         onError: drawLines,
       },
-      last,
+      isFinal,
     )
-  const live = screen(false)
+  const liveScreen = screen(false)
 
   const showCursor = (): void => write('\u001b[?25h')
   stream.on('error', () => {
     if (state === 'gone') return
     state = 'gone'
-    live.end()
+    liveScreen.end()
   })
 
   function drawLines(error: unknown): void {
     if (state !== 'drawn') return
     state = 'lines'
-    live.end()
+    liveScreen.end()
     write(escapeControlCharacters(`The progress display failed; continuing with plain lines. ${errorMessage(error)}\n`))
-    if (first) lines.replay([first])
+    if (startEvent) lines.replay([startEvent])
   }
 
   function track(event: TimestampedRunEvent): void {
     if (event.event === 'run-started') {
-      first = event
+      startEvent = event
       tracker = createProgressTracker(event)
     } else tracker?.handleEvent(event)
   }
 
   function draw(): void {
-    if (drawing || !tracker) return
+    if (pendingDraw || !tracker) return
     process.once('exit', showCursor)
-    drawing = live.render().catch(drawLines)
+    pendingDraw = liveScreen.render().catch(drawLines)
   }
 
   return {
@@ -91,14 +91,14 @@ export function createScreenRenderer(
       draw()
     },
     async close() {
-      await drawing
+      await pendingDraw
       process.off('exit', showCursor)
-      live.end()
-      if (state !== 'drawn' || !drawing) return
+      liveScreen.end()
+      if (state !== 'drawn' || !pendingDraw) return
       try {
-        const last = screen(true)
-        await last.render()
-        last.end()
+        const finalScreen = screen(true)
+        await finalScreen.render()
+        finalScreen.end()
         state = 'closed'
       } catch (error) {
         drawLines(error)

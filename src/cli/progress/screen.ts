@@ -63,17 +63,17 @@ export class ProgressScreen extends DefaultRenderer {
   #debugLines: ReturnType<typeof bufferDebugLines> | undefined
 
   /**
-   * If `last` is true, the screen is drawn once and left on the terminal. Otherwise it is redrawn, cut to the width,
+   * If `isFinal` is true, the screen is drawn once and left on the terminal. Otherwise it is redrawn, cut to the width,
    * and erased at the end.
    */
-  constructor(stream: NodeJS.WriteStream, options: ProgressScreenOptions, last: boolean) {
+  constructor(stream: NodeJS.WriteStream, options: ProgressScreenOptions, isFinal: boolean) {
     const tasks: ListrDefaultRendererTask[] = []
     super(
       tasks,
       {
-        formatOutput: last ? 'wrap' : 'truncate',
-        lazy: last,
-        clearOutput: !last,
+        formatOutput: isFinal ? 'wrap' : 'truncate',
+        lazy: isFinal,
+        clearOutput: !isFinal,
         spinner: new SlowSpinner(),
         logger: new ListrLogger({ useIcons: true, processOutput: new Terminal(stream, stream) }),
         icon: screenIcons,
@@ -84,7 +84,7 @@ export class ProgressScreen extends DefaultRenderer {
     this.#tasks = tasks
     this.#stream = stream
     this.#options = options
-    this.#isLast = last
+    this.#isLast = isFinal
     this.#columns = stream.columns
   }
 
@@ -151,10 +151,10 @@ const colours: { readonly [I in Icon]?: Colour } = {
   [Icon.WAITING]: 'dim',
 }
 
-const createIconColours = (wanted: boolean): NonNullable<ListrDefaultRendererOptions['color']> =>
+const createIconColours = (hasColours: boolean): NonNullable<ListrDefaultRendererOptions['color']> =>
   Object.fromEntries(
     Object.values(Icon).map(icon => {
-      const colour = wanted ? colours[icon] : undefined
+      const colour = hasColours ? colours[icon] : undefined
       return [icon, (text = '') => (colour ? styleText(colour, text, { validateStream: false }) : text)]
     }),
   )
@@ -174,13 +174,13 @@ function updateListrTasksFromRows(
   columns: number,
 ): void {
   tasks.length = Math.min(tasks.length, rows.length)
-  rows.forEach(({ mark, lines, rows: inner }, index) => {
+  rows.forEach(({ mark, lines, rows: childRows }, index) => {
     const task = tasks[index] ?? newTask()
     tasks[index] = task
     task.title = lines.flatMap(line => wrapText(toPrintableLine(line), columns)).join('\n')
     task.state = taskStateByMark[mark]
     task.subtasks ??= []
-    updateListrTasksFromRows(task.subtasks, inner, columns - 2)
+    updateListrTasksFromRows(task.subtasks, childRows, columns - 2)
   })
 }
 

@@ -40,36 +40,36 @@ export function createTimeLeftEstimator(): TimeLeftEstimator {
 
   let plan: Pick<Plan, 'stages' | 'estimates'> = { stages: [] }
   let titles: ReturnType<typeof getPartLabels> = new Map()
-  const planned = (id: PartId) => plan.estimates?.find(({ of }) => of === id)
+  const findEstimate = (id: PartId) => plan.estimates?.find(({ of }) => of === id)
   const measured = (id: PartId): number | undefined => {
     const times = rollings.get(id)
     return times && times.measured > 0 ? times.tookMs / times.measured / 1000 : undefined
   }
 
-  const left = (rolling: RollingPart, now: number): string | undefined => {
+  const formatTimeLeft = (rolling: RollingPart, now: number): string | undefined => {
     const times = rollings.get(rolling.id)
-    const each = measured(rolling.id) ?? planned(rolling.id)?.each
-    const seconds = times && each !== undefined ? secondsLeft(rolling, times, each, now) : undefined
+    const laneSeconds = measured(rolling.id) ?? findEstimate(rolling.id)?.each
+    const seconds = times && laneSeconds !== undefined ? secondsLeft(rolling, times, laneSeconds, now) : undefined
     if (seconds === undefined) return undefined
-    const later = listRollingParts(plan).reduce((sum, other) => {
-      const estimate = planned(other.id)
-      return estimate && !rollings.has(other.id) ? sum + estimateRollingSeconds(other, estimate) : sum
+    const laterSeconds = listRollingParts(plan).reduce((sum, otherPart) => {
+      const estimate = findEstimate(otherPart.id)
+      return estimate && !rollings.has(otherPart.id) ? sum + estimateRollingSeconds(otherPart, estimate) : sum
     }, 0)
-    const own = formatApproximateDuration(seconds)
-    const all = formatApproximateDuration(seconds + later)
-    return `${own} left${all === own ? '' : `, ${all.replace('about ', '')} in all`}`
+    const partText = formatApproximateDuration(seconds)
+    const totalText = formatApproximateDuration(seconds + laterSeconds)
+    return `${partText} left${totalText === partText ? '' : `, ${totalText.replace('about ', '')} in all`}`
   }
 
   return {
-    formatTimeLeft: left,
+    formatTimeLeft: formatTimeLeft,
     measured,
     formatProgress(rolling, now) {
-      const done = `${rollings.get(rolling.id)?.finished ?? 0} of ${rolling.lanes.length} done`
-      const timeLeft = left(rolling, now)
-      return timeLeft === undefined ? done : `${done}, ${timeLeft}`
+      const doneText = `${rollings.get(rolling.id)?.finished ?? 0} of ${rolling.lanes.length} done`
+      const timeLeft = formatTimeLeft(rolling, now)
+      return timeLeft === undefined ? doneText : `${doneText}, ${timeLeft}`
     },
     handleEvent(event) {
-      const at = Date.parse(event.at)
+      const eventTime = Date.parse(event.at)
       switch (event.event) {
         case 'run-started':
           plan = event.plan
@@ -86,19 +86,19 @@ export function createTimeLeftEstimator(): TimeLeftEstimator {
           return
         case 'lane-started': {
           const times = timesOf(event.rolling)
-          times.started.set(event.node, at)
+          times.started.set(event.node, eventTime)
           times.failed.delete(event.node)
           return
         }
         case 'lane-finished': {
           const times = timesOf(event.rolling)
-          const started = times.started.get(event.node)
+          const startedAt = times.started.get(event.node)
           times.started.delete(event.node)
           times.finished++
-          times.lastFinishedAt = at
-          if (started === undefined || times.onlyChecked.has(event.node)) return
+          times.lastFinishedAt = eventTime
+          if (startedAt === undefined || times.onlyChecked.has(event.node)) return
           times.measured++
-          times.tookMs += at - started
+          times.tookMs += eventTime - startedAt
           return
         }
         case 'lane-stopped': {
@@ -122,16 +122,16 @@ export function createTimeLeftEstimator(): TimeLeftEstimator {
   }
 }
 
-function secondsLeft(rolling: RollingPart, times: RollingTimes, each: number, now: number): number | undefined {
+function secondsLeft(rolling: RollingPart, times: RollingTimes, laneSeconds: number, now: number): number | undefined {
   const { lanes, atMost, canaries, soak } = rolling
-  const inProgress = [...times.started.values()].map(started => Math.max(0, each - (now - started) / 1000))
-  const waiting = lanes.length - times.finished - times.failed.size - inProgress.length
-  if (waiting + inProgress.length <= 0) return undefined
+  const remainingTimes = [...times.started.values()].map(started => Math.max(0, laneSeconds - (now - started) / 1000))
+  const waiting = lanes.length - times.finished - times.failed.size - remainingTimes.length
+  if (waiting + remainingTimes.length <= 0) return undefined
 
   const canariesLeft = Math.max(0, Math.min(canaries, lanes.length) - times.finished)
-  const alone = Math.max(0, canariesLeft - inProgress.length)
+  const alone = Math.max(0, canariesLeft - remainingTimes.length)
   const toSoak = canaries === 0 || times.soaked || lanes.length <= canaries ? 0 : soak
   const soakedFor = canariesLeft > 0 ? 0 : (now - times.lastFinishedAt) / 1000
-  const sideBySide = ((waiting - alone) * each + inProgress.reduce((sum, left) => sum + left, 0)) / atMost
-  return alone * each + Math.max(0, toSoak - soakedFor) + Math.max(sideBySide, ...inProgress)
+  const sideBySide = ((waiting - alone) * laneSeconds + remainingTimes.reduce((sum, left) => sum + left, 0)) / atMost
+  return alone * laneSeconds + Math.max(0, toSoak - soakedFor) + Math.max(sideBySide, ...remainingTimes)
 }

@@ -12,8 +12,8 @@ export interface PlanPartLabel {
 export function getPartLabels(plan: Plan): ReadonlyMap<PartId, PlanPartLabel> {
   const titles = new Map<PartId, PlanPartLabel>()
   const add = (part: LanePart, stage: string, lane?: PlanPartLabel['lane']) => {
-    const inner = part.kind === 'during' ? [part.open, ...part.parts, part.close] : []
-    for (const { id, title } of [part, ...inner])
+    const childParts = part.kind === 'during' ? [part.open, ...part.parts, part.close] : []
+    for (const { id, title } of [part, ...childParts])
       titles.set(id, lane ? { title: stripNodeName(lane.node, title), stage, lane } : { title, stage })
   }
   for (const { id: stage, parts } of plan.stages)
@@ -23,7 +23,7 @@ export function getPartLabels(plan: Plan): ReadonlyMap<PartId, PlanPartLabel> {
         continue
       }
       titles.set(part.id, { title: part.title, stage })
-      for (const { node, parts } of part.lanes) for (const inner of parts) add(inner, stage, { rolling: part.id, node })
+      for (const { node, parts } of part.lanes) for (const child of parts) add(child, stage, { rolling: part.id, node })
     }
   return titles
 }
@@ -39,9 +39,9 @@ export const withoutNodePrefix = (node: NodeName, text: string): string =>
   text.startsWith(`${node}: `) ? text.slice(node.length + 2) : text
 
 /** Appends the observed details to the title, except those that the title already contains. */
-export function appendDetailsToTitle(title: string, saw: string): string {
-  if (saw.toLowerCase().startsWith(title.toLowerCase())) return saw
+export function appendDetailsToTitle(title: string, details: string): string {
+  if (details.toLowerCase().startsWith(title.toLowerCase())) return details
   const isNews = (clause: string) => !clause.includes(' ') || !title.toLowerCase().includes(clause.toLowerCase())
-  const news = saw.split(', ').filter(isNews)
-  return news.length === 0 ? title : `${title} (${news.join(', ')})`
+  const newDetails = details.split(', ').filter(isNews)
+  return newDetails.length === 0 ? title : `${title} (${newDetails.join(', ')})`
 }

@@ -26,8 +26,8 @@ export class OutboundConnectionError extends OperationError {
   /** The error code of the direct attempt. */
   readonly code: string
 
-  constructor(refusal: string, direct: unknown) {
-    const code = errorCode(direct) ?? 'ETIMEDOUT'
+  constructor(refusal: string, directError: unknown) {
+    const code = errorCode(directError) ?? 'ETIMEDOUT'
     super(`${refusal}; without it: ${code}`)
     this.code = code
   }
@@ -64,46 +64,46 @@ const serverKey = ({ host, port, isTls }: OutboundDestination): string => `${hos
  */
 export async function sendOutbound<T extends OutboundAnswer>(
   destination: OutboundDestination,
-  outbound: ProxyEnvironmentOptions,
+  proxyOptions: ProxyEnvironmentOptions,
   signal: AbortSignal,
   send: Send<T>,
 ): Promise<OutboundResult<T>> {
-  const written = findProxy(destination, outbound.environment)
-  if (written === undefined) return { answer: await send(undefined, signal) }
-  const working = workingRoutes.get(outbound) ?? new Map<string, OutboundRoute['kind']>()
-  workingRoutes.set(outbound, working)
-  const proxy = parseProxy(written)
-  const known = working.get(serverKey(destination))
+  const proxySetting = findProxy(destination, proxyOptions.environment)
+  if (proxySetting === undefined) return { answer: await send(undefined, signal) }
+  const routeByServer = workingRoutes.get(proxyOptions) ?? new Map<string, OutboundRoute['kind']>()
+  workingRoutes.set(proxyOptions, routeByServer)
+  const proxy = parseProxy(proxySetting)
+  const knownRoute = routeByServer.get(serverKey(destination))
   let refusal = proxy ? undefined : "the proxy's address is not an http or https URL"
-  let doubtful: T | undefined
+  let doubtfulAnswer: T | undefined
   let directError: unknown
   let isProxySilent = false
-  for (const route of listRoutes(destination, proxy, known)) {
+  for (const route of listRoutes(destination, proxy, knownRoute)) {
     if (isProxySilent && route.kind !== 'direct') continue
-    const isUntried = route.kind !== 'direct' && route.kind !== known
+    const isUntried = route.kind !== 'direct' && route.kind !== knownRoute
     const silence = isUntried && route.kind === 'forward' ? watchForSilence(destination) : undefined
     try {
       const answer = await send(route, silence ? AbortSignal.any([signal, silence.signal]) : signal)
-      const refused = route.kind === 'direct' ? undefined : findRefusal(answer, route, isUntried)
-      if (refused) {
+      const proxyRefusal = route.kind === 'direct' ? undefined : findRefusal(answer, route, isUntried)
+      if (proxyRefusal) {
         // The first route decides: after its 503, a later route's 403 must not prevent a retry.
-        if (refused.mayBeFinal && refusal === undefined) doubtful = answer
+        if (proxyRefusal.mayBeFinal && refusal === undefined) doubtfulAnswer = answer
         else answer.discard()
-        refusal ??= refused.text
+        refusal ??= proxyRefusal.text
         continue
       }
-      doubtful?.discard()
+      doubtfulAnswer?.discard()
       // The same refusal without the proxy was the server's own, and is no reason to avoid the proxy.
       if (route.kind === 'direct' && refusal && !answer.isFromServer && answer.status >= 300) return { answer }
-      working.set(serverKey(destination), route.kind)
+      routeByServer.set(serverKey(destination), route.kind)
       if (route.kind === 'direct' && refusal)
-        outbound.warn(`Add ${destination.host} to NO_PROXY: it was reached directly, because ${refusal}.`)
+        proxyOptions.warn(`Add ${destination.host} to NO_PROXY: it was reached directly, because ${refusal}.`)
       return { answer }
     } catch (error) {
       // A proxy may refuse by hanging up. Once a route has worked, the caller decides about a retry.
       const isHangUp = isUntried && (route.kind === 'forward' || hasErrorCode(error, 'ECONNRESET', 'EPIPE'))
       if (signal.aborted || !(error instanceof RouteClosedError || isHangUp)) {
-        doubtful?.discard()
+        doubtfulAnswer?.discard()
         throw error
       }
       isProxySilent ||= silence?.signal.aborted === true
@@ -116,22 +116,22 @@ export async function sendOutbound<T extends OutboundAnswer>(
     }
   }
   const doubt = new OutboundConnectionError(refusal ?? 'the proxy failed', directError)
-  if (doubtful) return { answer: doubtful, doubt }
+  if (doubtfulAnswer) return { answer: doubtfulAnswer, doubt }
   throw doubt
 }
 
 /** Returns the host and port of the proxy through which requests go, or undefined if they go directly. */
 export function findProxyInUse(
   destination: OutboundDestination,
-  outbound: ProxyEnvironmentOptions,
+  proxyOptions: ProxyEnvironmentOptions,
 ): string | undefined {
-  const written = findProxy(destination, outbound.environment)
-  const isBypassed = workingRoutes.get(outbound)?.get(serverKey(destination)) === 'direct'
-  return written === undefined || isBypassed ? undefined : parseProxy(written)?.host
+  const proxySetting = findProxy(destination, proxyOptions.environment)
+  const isBypassed = workingRoutes.get(proxyOptions)?.get(serverKey(destination)) === 'direct'
+  return proxySetting === undefined || isBypassed ? undefined : parseProxy(proxySetting)?.host
 }
 
-function parseProxy(written: string): URL | undefined {
-  const url = URL.parse(written.includes('://') ? written : `http://${written}`)
+function parseProxy(proxySetting: string): URL | undefined {
+  const url = URL.parse(proxySetting.includes('://') ? proxySetting : `http://${proxySetting}`)
   return url && /^https?:$/.test(url.protocol) ? url : undefined
 }
 
@@ -139,11 +139,11 @@ function parseProxy(written: string): URL | undefined {
 function listRoutes(
   { isTls }: OutboundDestination,
   proxy: URL | undefined,
-  first: OutboundRoute['kind'] | undefined,
+  preferredKind: OutboundRoute['kind'] | undefined,
 ): readonly OutboundRoute[] {
   const kinds = isTls ? (['tunnel'] as const) : (['forward', 'tunnel'] as const)
   const routes = [...(proxy ? kinds.map(kind => ({ kind, proxy })) : []), direct]
-  return routes.toSorted((a, b) => Number(b.kind === first) - Number(a.kind === first))
+  return routes.toSorted((a, b) => Number(b.kind === preferredKind) - Number(a.kind === preferredKind))
 }
 
 /** A login page, a method that is not allowed, and a server that the proxy can't reach. */

@@ -33,18 +33,18 @@ export function findProxy(destination: OutboundDestination, environment: NodeJS.
 
 function covers(exception: string, { host, port }: OutboundDestination): boolean {
   if (exception === '*') return true
-  const [, written = exception, onlyPort = port] = /^([^:]*|\[.*\]):(\d+)$/.exec(exception) ?? []
+  const [, hostPattern = exception, onlyPort = port] = /^([^:]*|\[.*\]):(\d+)$/.exec(exception) ?? []
   if (Number(onlyPort) !== port) return false
-  if (isIP(host)) return isInNetwork(host, withoutBrackets(written))
-  return `.${host}`.endsWith(`.${written.replace(/^\*?\./, '')}`)
+  if (isIP(host)) return isInNetwork(host, withoutBrackets(hostPattern))
+  return `.${host}`.endsWith(`.${hostPattern.replace(/^\*?\./, '')}`)
 }
 
 function isInNetwork(address: string, network: string): boolean {
   const [family, allBits] = isIP(address) === 4 ? (['ipv4', 32] as const) : (['ipv6', 128] as const)
-  const [, first = '', bits = allBits] = /^([\da-f.:]+)(?:\/(\d+))?$/.exec(network) ?? []
-  if (isIP(first) !== isIP(address) || Number(bits) > allBits) return false
+  const [, baseAddress = '', bits = allBits] = /^([\da-f.:]+)(?:\/(\d+))?$/.exec(network) ?? []
+  if (isIP(baseAddress) !== isIP(address) || Number(bits) > allBits) return false
   const list = new BlockList()
-  list.addSubnet(first, Number(bits), family)
+  list.addSubnet(baseAddress, Number(bits), family)
   return list.check(address, family)
 }
 

@@ -20,16 +20,16 @@ export function rejectedRequestError(
 ): UnexpectedResponseError {
   if (status === 401 || status === 403)
     return new UnexpectedResponseError(service, path, status, `${status}: it requires a login`)
-  const parsed = errorBodySchema.safeParse(tryParseJson(body.toString('utf8')))
-  if (!parsed.success) return new UnexpectedResponseError(service, path, status, String(status))
-  const { message, details, deployments } = parsed.data
-  const minded = details.map(({ path: field, errors }) => `${field}: ${errors.join(', ')}`)
+  const parseResult = errorBodySchema.safeParse(tryParseJson(body.toString('utf8')))
+  if (!parseResult.success) return new UnexpectedResponseError(service, path, status, String(status))
+  const { message, details, deployments } = parseResult.data
+  const fieldErrors = details.map(({ path: field, errors }) => `${field}: ${errors.join(', ')}`)
   const locks = deployments.map(({ id }) => `deployment ${id}`)
-  const more = [...minded, ...locks].join('; ')
+  const detailText = [...fieldErrors, ...locks].join('; ')
   return new UnexpectedResponseError(
     service,
     path,
     status,
-    `${status} ${message}${more ? ` (${more})` : ''}`.slice(0, 400),
+    `${status} ${message}${detailText ? ` (${detailText})` : ''}`.slice(0, 400),
   )
 }

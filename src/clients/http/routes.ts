@@ -23,10 +23,10 @@ export function createRouteAgent(protocol: string, route: OutboundRoute | undefi
   const isTls = protocol === 'https:'
   const agent: http.Agent = new (isTls ? https : http).Agent({ keepAlive: true })
   if (route)
-    agent.createConnection = (options, done) => {
+    agent.createConnection = (options, callback) => {
       connectOnRoute({ host: options.host ?? '', port: Number(options.port), isTls }, route).then(
-        socket => done?.(null, socket),
-        error => done?.(error, new net.Socket()),
+        socket => callback?.(null, socket),
+        error => callback?.(error, new net.Socket()),
       )
       return undefined
     }
@@ -71,12 +71,12 @@ async function connectTcp(destination: OutboundDestination, route: OutboundRoute
 }
 
 async function openTunnel(proxy: URL, { host, port }: OutboundDestination): Promise<Socket> {
-  const via = urlToDestination(proxy)
+  const proxyTarget = urlToDestination(proxy)
   const path = `${net.isIPv6(host) ? `[${host}]` : host}:${port}`
-  const request = (via.isTls ? https : http).request({
-    host: via.host,
-    port: via.port,
-    servername: serverName(via.host),
+  const request = (proxyTarget.isTls ? https : http).request({
+    host: proxyTarget.host,
+    port: proxyTarget.port,
+    servername: serverName(proxyTarget.host),
     method: 'CONNECT',
     path,
     headers: { host: path, ...proxyLoginHeader(proxy) },

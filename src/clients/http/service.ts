@@ -29,8 +29,8 @@ export interface HttpService {
 
 export class UnexpectedResponseError extends OperationError {
   readonly status: number
-  constructor(service: HttpService, path: string, status: number, saw: string) {
-    super(`${service.says} answered ${path} with ${saw}`)
+  constructor(service: HttpService, path: string, status: number, responseText: string) {
+    super(`${service.says} answered ${path} with ${responseText}`)
     this.name = 'UnexpectedResponseError'
     this.status = status
   }
@@ -50,25 +50,25 @@ export async function fetchLargeServiceJson<T>(service: HttpService, path: strin
 export function parseJsonResponse<T>(
   service: HttpService,
   path: string,
-  answer: ServiceResponse,
+  response: ServiceResponse,
   schema: z.ZodType<T>,
 ): T {
-  const refuse = (saw: string) => new UnexpectedResponseError(service, path, answer.status, saw)
-  if (answer.status === 401 || answer.status === 403) throw refuse(`${answer.status}: it requires a login`)
-  if (answer.status !== 200) {
-    const text = answer.body.toString('utf8')
-    throw refuse(`${answer.status} ${firstWords(messageOf(tryParseJson(text)) ?? text)}`)
+  const refuse = (responseText: string) => new UnexpectedResponseError(service, path, response.status, responseText)
+  if (response.status === 401 || response.status === 403) throw refuse(`${response.status}: it requires a login`)
+  if (response.status !== 200) {
+    const text = response.body.toString('utf8')
+    throw refuse(`${response.status} ${firstWords(messageOf(tryParseJson(text)) ?? text)}`)
   }
-  let parsed: z.ZodSafeParseResult<T>
+  let parseResult: z.ZodSafeParseResult<T>
   try {
-    parsed = parseJsonSelectively(answer.body, schema)
+    parseResult = parseJsonSelectively(response.body, schema)
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error
-    const text = answer.body.toString('utf8', 0, 1000)
+    const text = response.body.toString('utf8', 0, 1000)
     throw refuse(/^\s*</.test(text) ? 'an HTML page, not JSON' : `something that is not JSON: ${firstWords(text)}`)
   }
-  if (parsed.success) return parsed.data
-  const [issue] = parsed.error.issues
+  if (parseResult.success) return parseResult.data
+  const [issue] = parseResult.error.issues
   throw refuse(`JSON of another shape: ${issue?.path.join('.') ?? ''} ${issue?.message ?? ''}`)
 }
 

@@ -15,80 +15,80 @@ type Shape = Readonly<Record<string, unknown>>
 
 /** Returns the fields of an object schema that strips unknown keys, or undefined for any other schema. */
 function shapeOf(schema: unknown): Shape | undefined {
-  const inner = unwrapped(schema)
-  return inner instanceof z.ZodObject && inner.def.catchall === undefined ? inner.shape : undefined
+  const innerSchema = unwrapped(schema)
+  return innerSchema instanceof z.ZodObject && innerSchema.def.catchall === undefined ? innerSchema.shape : undefined
 }
 
 const unwrapped = (schema: unknown): unknown =>
   schema instanceof z.ZodDefault || schema instanceof z.ZodOptional ? unwrapped(schema.def.innerType) : schema
 
 function elementShape(schema: unknown): Shape | undefined {
-  const inner = unwrapped(schema)
-  return inner instanceof z.ZodArray ? shapeOf(inner.element) : undefined
+  const innerSchema = unwrapped(schema)
+  return innerSchema instanceof z.ZodArray ? shapeOf(innerSchema.element) : undefined
 }
 
 const [quote, backslash, comma, colon] = [0x22, 0x5c, 0x2c, 0x3a]
 const [openList, closeList, openObject, closeObject] = [0x5b, 0x5d, 0x7b, 0x7d]
 
 function objectIn(bytes: Buffer, shape: Shape): unknown {
-  let at = skipWhitespace(bytes, 0)
+  let offset = skipWhitespace(bytes, 0)
   const valueIn = (from: number, to: number): unknown => JSON.parse(bytes.toString('utf8', from, to))
-  if (bytes[at] !== openObject) return valueIn(0, bytes.length)
+  if (bytes[offset] !== openObject) return valueIn(0, bytes.length)
 
   const list = (element: Shape): unknown[] => {
     const items: unknown[] = []
-    at = skipWhitespace(bytes, at + 1)
-    while (bytes[at] !== closeList) {
-      const end = endOfValue(bytes, at)
-      items.push(picked(valueIn(at, end), element))
-      at = skipWhitespace(bytes, end)
-      if (bytes[at] === comma) at = skipWhitespace(bytes, at + 1)
-      else if (bytes[at] !== closeList) throw notJson(at)
+    offset = skipWhitespace(bytes, offset + 1)
+    while (bytes[offset] !== closeList) {
+      const end = endOfValue(bytes, offset)
+      items.push(picked(valueIn(offset, end), element))
+      offset = skipWhitespace(bytes, end)
+      if (bytes[offset] === comma) offset = skipWhitespace(bytes, offset + 1)
+      else if (bytes[offset] !== closeList) throw notJson(offset)
     }
-    at += 1
+    offset += 1
     return items
   }
 
   const fields: [string, unknown][] = []
-  at = skipWhitespace(bytes, at + 1)
-  while (bytes[at] !== closeObject) {
-    const endOfKey = endOfValue(bytes, at)
-    const key = valueIn(at, endOfKey)
-    at = skipWhitespace(bytes, endOfKey)
-    if (typeof key !== 'string' || bytes[at] !== colon) throw notJson(at)
-    at = skipWhitespace(bytes, at + 1)
+  offset = skipWhitespace(bytes, offset + 1)
+  while (bytes[offset] !== closeObject) {
+    const endOfKey = endOfValue(bytes, offset)
+    const key = valueIn(offset, endOfKey)
+    offset = skipWhitespace(bytes, endOfKey)
+    if (typeof key !== 'string' || bytes[offset] !== colon) throw notJson(offset)
+    offset = skipWhitespace(bytes, offset + 1)
     const element = Object.hasOwn(shape, key) ? elementShape(shape[key]) : undefined
-    if (element && bytes[at] === openList) fields.push([key, list(element)])
+    if (element && bytes[offset] === openList) fields.push([key, list(element)])
     else {
-      const end = endOfValue(bytes, at)
-      if (Object.hasOwn(shape, key)) fields.push([key, valueIn(at, end)])
-      at = end
+      const end = endOfValue(bytes, offset)
+      if (Object.hasOwn(shape, key)) fields.push([key, valueIn(offset, end)])
+      offset = end
     }
-    at = skipWhitespace(bytes, at)
-    if (bytes[at] === comma) at = skipWhitespace(bytes, at + 1)
-    else if (bytes[at] !== closeObject) throw notJson(at)
+    offset = skipWhitespace(bytes, offset)
+    if (bytes[offset] === comma) offset = skipWhitespace(bytes, offset + 1)
+    else if (bytes[offset] !== closeObject) throw notJson(offset)
   }
-  if (skipWhitespace(bytes, at + 1) < bytes.length) throw notJson(at)
+  if (skipWhitespace(bytes, offset + 1) < bytes.length) throw notJson(offset)
   return Object.fromEntries(fields)
 }
 
-const notJson = (at: number) => new SyntaxError(`no JSON at byte ${at}`)
+const notJson = (offset: number) => new SyntaxError(`no JSON at byte ${offset}`)
 
 const picked = (value: unknown, shape: Shape): unknown =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
     ? Object.fromEntries(Object.entries(value).filter(([name]) => Object.hasOwn(shape, name)))
     : value
 
-function skipWhitespace(bytes: Buffer, from: number): number {
-  let at = from
-  while (at < bytes.length && (bytes[at] ?? 0) <= 0x20) at++
-  return at
+function skipWhitespace(bytes: Buffer, start: number): number {
+  let offset = start
+  while (offset < bytes.length && (bytes[offset] ?? 0) <= 0x20) offset++
+  return offset
 }
 
 /** Returns the offset at which the JSON value ends, without parsing its content. */
-function endOfValue(bytes: Buffer, from: number): number {
+function endOfValue(bytes: Buffer, start: number): number {
   let depth = 0
-  for (let at = from; at < bytes.length; at++) {
+  for (let at = start; at < bytes.length; at++) {
     const byte = bytes[at]
     if (byte === quote) {
       for (at++; at < bytes.length && bytes[at] !== quote; at++) if (bytes[at] === backslash) at++

@@ -25,7 +25,7 @@ type SmallAnswer = OutboundAnswer & { readonly response: http.IncomingMessage }
 export function sendSmallRequest(
   url: URL,
   { method, json, timeoutMs, answerTimeoutMs, isFromServer }: SmallRequest,
-  outbound: ProxyEnvironmentOptions,
+  proxyOptions: ProxyEnvironmentOptions,
 ): Promise<OutboundResult<SmallAnswer>> {
   const authorization = basicAuthHeader(url)
   const ownHeaders = {
@@ -34,7 +34,7 @@ export function sendSmallRequest(
     ...(authorization && { authorization }),
     ...(json && { 'content-type': 'application/json' }),
   }
-  return sendOutbound(urlToDestination(url), outbound, AbortSignal.timeout(timeoutMs), (route, signal) => {
+  return sendOutbound(urlToDestination(url), proxyOptions, AbortSignal.timeout(timeoutMs), (route, signal) => {
     const { path, headers } = addressRequest(route, { method, host: url.host, path: url.pathname + url.search })
     const agent = createRouteAgent(url.protocol, route)
     return new Promise<SmallAnswer>((resolve, reject) => {
@@ -53,11 +53,11 @@ export function sendSmallRequest(
         )
         .end(json && JSON.stringify(json))
       if (answerTimeoutMs === undefined) return
-      const late = setTimeout(
+      const timer = setTimeout(
         () => request.destroy(new OperationError(`no answer within ${answerTimeoutMs / 1000} s`)),
         answerTimeoutMs,
       )
-      for (const event of ['response', 'close']) request.once(event, () => clearTimeout(late))
+      for (const event of ['response', 'close']) request.once(event, () => clearTimeout(timer))
     })
   })
 }

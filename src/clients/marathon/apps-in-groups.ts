@@ -26,18 +26,18 @@ export interface AppsAndGroups<T extends AppOrPod = AppOrPod> {
  * path.
  */
 export function flattenGroupTree(root: MarathonGroup): AppsAndGroups {
-  const all = flattened(root)
-  const groups = byId(all).map(({ id, enforceRole, dependencies }) => ({
+  const allGroups = flattened(root)
+  const groups = byId(allGroups).map(({ id, enforceRole, dependencies }) => ({
     id,
     enforceRole,
-    dependencies: dependencies.map(other => toAbsoluteAppId(other, id)),
+    dependencies: dependencies.map(dependency => toAbsoluteAppId(dependency, id)),
   }))
   const member = (kind: AppOrPodKind, definition: AppDefinition) => ({
     kind,
     id: toAbsoluteAppId(definition.id),
     definition,
   })
-  const members = all.flatMap(({ apps, pods }) => [
+  const members = allGroups.flatMap(({ apps, pods }) => [
     ...apps.map(app => member('app', app)),
     ...pods.map(({ spec }) => member('pod', spec)),
   ])
@@ -48,8 +48,8 @@ export const listAppsAndPods = (root: MarathonGroup): readonly AppOrPod[] => fla
 
 const flattened = (group: MarathonGroup): readonly MarathonGroup[] => [group, ...group.groups.flatMap(flattened)]
 
-const byId = <T extends { readonly id: string }>(all: readonly T[]): readonly T[] =>
-  [...new Map(all.map(each => [each.id, each])).values()].toSorted((a, b) => (a.id < b.id ? -1 : 1))
+const byId = <T extends { readonly id: string }>(items: readonly T[]): readonly T[] =>
+  [...new Map(items.map(item => [item.id, item])).values()].toSorted((a, b) => (a.id < b.id ? -1 : 1))
 
 /**
  * Adds to each app its own dependencies and those of its parent groups. If two groups have the same id, the later one
@@ -61,22 +61,22 @@ export function addOwnAndInheritedDependencies<T extends { readonly id: string; 
 ): readonly (T & Pick<AppOrPod, 'dependsOn'>)[] {
   const ofGroup = new Map(groups.flatMap(({ id, dependencies }) => (dependencies ? [[id, dependencies] as const] : [])))
   return apps.map(app => {
-    const inherited = getAncestorGroupIds(app.id).flatMap(group => ofGroup.get(group) ?? [])
-    const own = getDeclaredDependencies(new DefinitionValueWithPath(app.definition), getParentGroupId(app.id))
-    return { ...app, dependsOn: [...inherited.map(id => `${id}/`), ...own] }
+    const inheritedIds = getAncestorGroupIds(app.id).flatMap(group => ofGroup.get(group) ?? [])
+    const ownIds = getDeclaredDependencies(new DefinitionValueWithPath(app.definition), getParentGroupId(app.id))
+    return { ...app, dependsOn: [...inheritedIds.map(id => `${id}/`), ...ownIds] }
   })
 }
 
-export const getDeclaredDependencies = (top: DefinitionValueWithPath, base: string | undefined): readonly string[] =>
-  top.at('dependencies').items.flatMap(({ text }) => (text === undefined ? [] : toAbsoluteAppId(text, base)))
+export const getDeclaredDependencies = (root: DefinitionValueWithPath, base: string | undefined): readonly string[] =>
+  root.at('dependencies').items.flatMap(({ text }) => (text === undefined ? [] : toAbsoluteAppId(text, base)))
 
 /** Returns the names of the settings that both groups specify with different values. */
-export function diffGroupSettings(one: GroupSettings, other: GroupSettings): readonly string[] {
+export function diffGroupSettings(group: GroupSettings, otherGroup: GroupSettings): readonly string[] {
   const text = (value: boolean | readonly string[]) =>
     String(typeof value === 'boolean' ? value : [...new Set(value)].toSorted())
   return (['dependencies', 'enforceRole'] as const).filter(name => {
-    const a = one[name]
-    const b = other[name]
+    const a = group[name]
+    const b = otherGroup[name]
     return a !== undefined && b !== undefined && text(a) !== text(b)
   })
 }

@@ -23,11 +23,11 @@ export async function fetchCurrentDefinition(
   id: string,
 ): Promise<AppDefinition | undefined> {
   const path = pathOf(kind, id)
-  const answer = await marathon.request({ path })
-  if (answer.status === 404) return undefined
+  const response = await marathon.request({ path })
+  if (response.status === 404) return undefined
   return kind === 'app'
-    ? parseJsonResponse(marathon, path, answer, appResponseSchema).app
-    : parseJsonResponse(marathon, path, answer, appDefinitionSchema)
+    ? parseJsonResponse(marathon, path, response, appResponseSchema).app
+    : parseJsonResponse(marathon, path, response, appDefinitionSchema)
 }
 
 /**
@@ -38,21 +38,21 @@ export async function fetchCurrentDefinition(
 export function createOrReplaceAppOrPod(
   marathon: HttpService,
   kind: AppOrPodKind,
-  wanted: AppDefinition,
+  wantedApp: AppDefinition,
   current: AppDefinition | undefined,
   settings: MarathonSettings,
 ): Promise<string> {
-  const path = pathOf(kind, wanted.id)
-  if (kind === 'pod') return beginDeployment(marathon, current ? 'PUT' : 'POST', current ? path : folder.pod, wanted)
-  if (wanted.executorResources) {
+  const path = pathOf(kind, wantedApp.id)
+  if (kind === 'pod') return beginDeployment(marathon, current ? 'PUT' : 'POST', current ? path : folder.pod, wantedApp)
+  if (wantedApp.executorResources) {
     // `partialUpdate=false` drops `executorResources`. A partial update that names every field also replaces the app,
     // and keeps them.
-    const whole = { ...emptyFields, ...normalizeDefinition(kind, wanted, settings) }
-    if (!current) return beginDeployment(marathon, 'POST', folder.app, whole)
-    if (Object.keys(normalizeDefinition(kind, current, settings)).every(name => name in whole))
-      return beginDeployment(marathon, 'PUT', path, whole)
+    const fullDefinition = { ...emptyFields, ...normalizeDefinition(kind, wantedApp, settings) }
+    if (!current) return beginDeployment(marathon, 'POST', folder.app, fullDefinition)
+    if (Object.keys(normalizeDefinition(kind, current, settings)).every(name => name in fullDefinition))
+      return beginDeployment(marathon, 'PUT', path, fullDefinition)
   }
-  return beginDeployment(marathon, 'PUT', `${path}?partialUpdate=false`, wanted)
+  return beginDeployment(marathon, 'PUT', `${path}?partialUpdate=false`, wantedApp)
 }
 
 /** Empty values for the fields that a partial update can clear. */
@@ -118,9 +118,9 @@ interface RunningTask {
 /** Returns an app's running tasks, or an empty list if the app does not exist. @throws UnexpectedResponseError */
 export async function fetchRunningTasks(marathon: HttpService, id: string): Promise<readonly RunningTask[]> {
   const path = pathOf('app', id)
-  const answer = await marathon.request({ path })
-  if (answer.status === 404) return []
-  const { tasks } = parseJsonResponse(marathon, path, answer, appWithTasksSchema).app
+  const response = await marathon.request({ path })
+  if (response.status === 404) return []
+  const { tasks } = parseJsonResponse(marathon, path, response, appWithTasksSchema).app
   return tasks
     .filter(({ state }) => state === 'TASK_RUNNING')
     .map(({ host, slaveId, ports }) => ({ host, ports, agent: slaveId ?? '' }))
@@ -148,8 +148,8 @@ export async function rollBackDeployment(marathon: HttpService, id: string): Pro
 /** Cancels a deployment without rolling anything back. @throws UnexpectedResponseError */
 export async function cancelDeploymentWithoutRollback(marathon: HttpService, id: string): Promise<void> {
   const path = `/v2/deployments/${encodeURIComponent(id)}?force=true`
-  const answer = await marathon.request({ method: 'DELETE', path })
-  if (answer.status !== 202 && answer.status !== 404) throw rejectedRequestError(marathon, path, answer)
+  const response = await marathon.request({ method: 'DELETE', path })
+  if (response.status !== 202 && response.status !== 404) throw rejectedRequestError(marathon, path, response)
 }
 
 /** Returns the ids of the active deployments that change this app or pod. */

@@ -21,11 +21,11 @@ export async function beginDeployment(
   path: string,
   body?: object,
 ): Promise<string> {
-  const answer = await marathon.request({ path, method, ...(body && { body: JSON.stringify(body) }) })
-  if (answer.status === 403 && answer.body.includes('of running deployments'))
+  const response = await marathon.request({ path, method, ...(body && { body: JSON.stringify(body) }) })
+  if (response.status === 403 && response.body.includes('of running deployments'))
     throw new TooManyDeploymentsError('Marathon runs as many deployments as it allows')
-  if (answer.status < 200 || answer.status > 202) throw rejectedRequestError(marathon, path, answer)
+  if (response.status < 200 || response.status > 202) throw rejectedRequestError(marathon, path, response)
   // Marathon returns the deployment id only in a header for pods and new apps.
-  const named = answer.headers['marathon-deployment-id'] ?? answer.headers['x-marathon-deployment-id']
-  return named ?? parseJsonResponse(marathon, path, { ...answer, status: 200 }, deploymentResultSchema).deploymentId
+  const named = response.headers['marathon-deployment-id'] ?? response.headers['x-marathon-deployment-id']
+  return named ?? parseJsonResponse(marathon, path, { ...response, status: 200 }, deploymentResultSchema).deploymentId
 }

@@ -23,9 +23,9 @@ export class DefinitionValueWithPath {
   }
 
   at(...keys: readonly Key[]): DefinitionValueWithPath {
-    let spot: DefinitionValueWithPath = this
-    for (const key of keys) spot = new DefinitionValueWithPath(childOf(spot.value, key), spot, key)
-    return spot
+    let node: DefinitionValueWithPath = this
+    for (const key of keys) node = new DefinitionValueWithPath(childOf(node.value, key), node, key)
+    return node
   }
 
   get isThere(): boolean {

@@ -18,11 +18,11 @@ export function toSubmittableDefinition(definition: AppDefinition): AppDefinitio
     if (name === 'uris') return !isNullOrEmpty(definition.fetch)
     if (name === 'ports') return !isNullOrEmpty(definition.portDefinitions)
     if (name === 'residency') return !hasPersistentVolumes(new DefinitionValueWithPath(definition))
-    const of = fieldShapesByKind.app[name]
-    return of !== undefined && isFieldWrittenByMarathon(of)
+    const shape = fieldShapesByKind.app[name]
+    return shape !== undefined && isFieldWrittenByMarathon(shape)
   }
-  const own = Object.entries(definition).filter(([name, value]) => value !== null && !isLeftOut(name))
-  return { ...Object.fromEntries(own), id: toAbsoluteAppId(definition.id) }
+  const ownFields = Object.entries(definition).filter(([name, value]) => value !== null && !isLeftOut(name))
+  return { ...Object.fromEntries(ownFields), id: toAbsoluteAppId(definition.id) }
 }
 
 /** Returns the definition as Marathon will eventually report it. Without `settings`, an omitted role stays unset. */
@@ -57,12 +57,12 @@ export function withoutHaproxyStartedAtLabel(definition: AppDefinition): AppDefi
  */
 export function diffDefinitionFields(
   kind: AppOrPodKind,
-  one: AppDefinition,
-  other: AppDefinition,
+  definition: AppDefinition,
+  otherDefinition: AppDefinition,
   settings?: MarathonSettings,
 ): readonly string[] {
-  const a = normalizeDefinition(kind, withoutHaproxyStartedAtLabel(one), settings)
-  const b = normalizeDefinition(kind, withoutHaproxyStartedAtLabel(other), settings)
+  const a = normalizeDefinition(kind, withoutHaproxyStartedAtLabel(definition), settings)
+  const b = normalizeDefinition(kind, withoutHaproxyStartedAtLabel(otherDefinition), settings)
   keepServicePorts(a, b, settings ?? defaultMarathonSettings)
   keepServicePorts(b, a, settings ?? defaultMarathonSettings)
   const isOpen = (name: string) => name === 'id' || (name === 'role' && !(a.role && b.role))
@@ -77,19 +77,19 @@ export function diffDefinitionFields(
  */
 function keepServicePorts(
   app: AppDefinition,
-  before: AppDefinition,
-  { servicePorts: [from, below] }: MarathonSettings,
+  oldApp: AppDefinition,
+  { servicePorts: [rangeStart, rangeEnd] }: MarathonSettings,
 ): void {
-  const own = getServicePorts(app)
-  const asked = new Set(own.map(({ number }) => number))
-  const free = getServicePorts(before).flatMap(({ number = 0 }) =>
-    number >= from && number < below && !asked.has(number) ? number : [],
+  const appPorts = getServicePorts(app)
+  const requestedPorts = new Set(appPorts.map(({ number }) => number))
+  const freePorts = getServicePorts(oldApp).flatMap(({ number = 0 }) =>
+    number >= rangeStart && number < rangeEnd && !requestedPorts.has(number) ? number : [],
   )
-  for (const { path } of own.filter(({ number }) => number === 0))
+  for (const { path } of appPorts.filter(({ number }) => number === 0))
     Reflect.set(
       Object(new DefinitionValueWithPath(app).at(...path.slice(0, -1)).value),
       path.at(-1) ?? '',
-      free.shift() ?? 0,
+      freePorts.shift() ?? 0,
     )
 }
 
@@ -105,16 +105,16 @@ export function listAppPrerequisites(
   settings: MarathonSettings,
   isNew: boolean,
 ): readonly string[] {
-  const top = new DefinitionValueWithPath(definition)
-  const needs: string[] = []
-  const sources = top.at('secrets').fields.flatMap(([, secret]) => secret.at('source').text ?? [])
-  if (sources.length > 0) needs.push(`the secret ${sources.join(', ')} in the secret store`)
-  if (isNew && hasPersistentVolumes(top))
-    needs.push('its persistent volumes, whose data is in no backup: it starts with empty ones')
-  const accepted = top.at('acceptedResourceRoles').items.flatMap(({ text }) => text ?? [])
-  const { text: role = '*' } = top.at('role')
-  const roles = new Set([...accepted, ...(getAllowedRoles(definition.id, settings).includes(role) ? [] : [role])])
-  const foreign = [...roles].filter(one => one !== '*' && one !== settings.role)
-  if (foreign.length > 0) needs.push(`resources of the role ${foreign.join(', ')}`)
-  return needs
+  const root = new DefinitionValueWithPath(definition)
+  const prerequisites: string[] = []
+  const sources = root.at('secrets').fields.flatMap(([, secret]) => secret.at('source').text ?? [])
+  if (sources.length > 0) prerequisites.push(`the secret ${sources.join(', ')} in the secret store`)
+  if (isNew && hasPersistentVolumes(root))
+    prerequisites.push('its persistent volumes, whose data is in no backup: it starts with empty ones')
+  const acceptedRoles = root.at('acceptedResourceRoles').items.flatMap(({ text }) => text ?? [])
+  const { text: role = '*' } = root.at('role')
+  const roles = new Set([...acceptedRoles, ...(getAllowedRoles(definition.id, settings).includes(role) ? [] : [role])])
+  const foreignRoles = [...roles].filter(candidate => candidate !== '*' && candidate !== settings.role)
+  if (foreignRoles.length > 0) prerequisites.push(`resources of the role ${foreignRoles.join(', ')}`)
+  return prerequisites
 }

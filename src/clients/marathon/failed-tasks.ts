@@ -30,9 +30,9 @@ export interface TaskFailure {
 export async function fetchLastTaskFailures(marathon: HttpService): Promise<readonly TaskFailure[]> {
   const path = '/v2/apps?embed=apps.counts&embed=apps.lastTaskFailure'
   const { apps } = await fetchLargeServiceJson(marathon, path, z.object({ apps: z.array(appSchema) }))
-  return apps.flatMap(({ id, instances, tasksRunning, tasksUnhealthy, lastTaskFailure: last }) =>
-    last && (tasksRunning < instances || tasksUnhealthy > 0)
-      ? [{ app: id, agentId: last.slaveId, host: last.host, at: last.timestamp, message: last.message }]
+  return apps.flatMap(({ id, instances, tasksRunning, tasksUnhealthy, lastTaskFailure: failure }) =>
+    failure && (tasksRunning < instances || tasksUnhealthy > 0)
+      ? [{ app: id, agentId: failure.slaveId, host: failure.host, at: failure.timestamp, message: failure.message }]
       : [],
   )
 }

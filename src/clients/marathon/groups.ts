@@ -52,11 +52,11 @@ const pathOf = (id: string): string => `/v2/groups${encodeURI(id)}`
 export async function fetchGroup(
   marathon: HttpService,
   id: string,
-  how: 'whole' | 'without apps',
+  scope: 'whole' | 'without apps',
 ): Promise<MarathonGroup | undefined> {
-  const path = `${pathOf(id)}?${how === 'whole' ? embedAllQuery : 'embed=group.groups'}`
-  const answer = await marathon.request({ path, big: true })
-  return answer.status === 404 ? undefined : parseJsonResponse(marathon, path, answer, marathonGroupSchema)
+  const path = `${pathOf(id)}?${scope === 'whole' ? embedAllQuery : 'embed=group.groups'}`
+  const response = await marathon.request({ path, big: true })
+  return response.status === 404 ? undefined : parseJsonResponse(marathon, path, response, marathonGroupSchema)
 }
 
 /**

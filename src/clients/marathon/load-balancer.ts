@@ -27,19 +27,19 @@ export async function fetchHaproxyServers(balancer: HttpService): Promise<readon
   const names = head.replace(/^# /, '').split(',')
   // Splitting the CSV at commas is safe: the columns up to the status hold no quotes and no commas.
   const reader = (name: string) => {
-    const at = names.indexOf(name)
-    if (at === -1) throw unexpected(balancer, statsPath, `no column ${name}`)
-    return (row: readonly string[]) => row[at] ?? ''
+    const column = names.indexOf(name)
+    if (column === -1) throw unexpected(balancer, statsPath, `no column ${name}`)
+    return (row: readonly string[]) => row[column] ?? ''
   }
   const server = reader('svname')
-  const queued = reader('qcur')
-  const open = reader('scur')
+  const readQueued = reader('qcur')
+  const readOpen = reader('scur')
   const status = reader('status')
   return rows
     .map(row => row.split(','))
     .filter(row => row.length > 1 && !['FRONTEND', 'BACKEND'].includes(server(row)))
     .map(row => {
-      const connections = Number(queued(row)) + Number(open(row))
+      const connections = Number(readQueued(row)) + Number(readOpen(row))
       if (!Number.isInteger(connections)) throw unexpected(balancer, statsPath, 'something else than numbers')
       return { name: server(row), is: parseServerStatus(status(row)), connections }
     })
@@ -70,8 +70,8 @@ async function textOf(balancer: HttpService, path: string): Promise<string> {
   return body.toString('utf8')
 }
 
-const unexpected = (balancer: HttpService, path: string, saw: string) =>
-  new UnexpectedResponseError(balancer, path, 200, saw)
+const unexpected = (balancer: HttpService, path: string, responseText: string) =>
+  new UnexpectedResponseError(balancer, path, 200, responseText)
 
 /** Whether this server is the task with this host and port (mesosphere/marathon-lb `config`). */
 export function isHaproxyServerForTask({ name }: HaproxyServer, host: string, port: number): boolean {

@@ -65,13 +65,13 @@ export interface MarathonAppStatus extends Omit<z.output<typeof appSchema>, 'con
  * @throws UnexpectedResponseError
  */
 export async function fetchAppStatuses(marathon: HttpService): Promise<readonly MarathonAppStatus[]> {
-  const [found, ofPods] = await Promise.all([
+  const [response, podStatuses] = await Promise.all([
     fetchLargeServiceJson(marathon, '/v2/apps?embed=apps.counts', z.object({ apps: z.array(appSchema) })),
     fetchPodStatuses(marathon),
   ])
   return [
-    ...found.apps.map(({ container, ...rest }) => ({ ...rest, images: [container?.docker?.image ?? []].flat() })),
-    ...ofPods.map(({ id, instances, running, unhealthy, images }) => ({
+    ...response.apps.map(({ container, ...rest }) => ({ ...rest, images: [container?.docker?.image ?? []].flat() })),
+    ...podStatuses.map(({ id, instances, running, unhealthy, images }) => ({
       id,
       instances,
       tasksRunning: running,

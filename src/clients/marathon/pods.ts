@@ -33,10 +33,10 @@ export interface MarathonPodStatus {
  * @throws UnexpectedResponseError
  */
 export async function fetchPodStatuses(marathon: HttpService): Promise<readonly MarathonPodStatus[]> {
-  const answer = await marathon.request({ path, big: true })
-  if (answer.status === 404) return []
-  return parseJsonResponse(marathon, path, answer, z.array(podSchema)).map(({ id, status, spec, instances }) => {
-    const count = (is: string) => instances.filter(instance => instance.status === is).length
+  const response = await marathon.request({ path, big: true })
+  if (response.status === 404) return []
+  return parseJsonResponse(marathon, path, response, z.array(podSchema)).map(({ id, status, spec, instances }) => {
+    const count = (wantedStatus: string) => instances.filter(instance => instance.status === wantedStatus).length
     // A running instance is STABLE unless a container is unhealthy (mesosphere/marathon PodStatusConversion.scala).
     const unhealthy = count('DEGRADED')
     return {

@@ -34,18 +34,18 @@ export interface LaunchQueueEntry {
 
 /** Fetches `/v2/queue` (mesosphere/marathon docs/docs/rest-api). @throws UnexpectedResponseError */
 export async function fetchLaunchQueue(marathon: HttpService): Promise<readonly LaunchQueueEntry[]> {
-  const { queue: all } = await fetchLargeServiceJson(marathon, '/v2/queue', queueSchema)
-  return all.flatMap(({ app, pod, since, delay, processedOffersSummary }) => {
-    const what = app ?? pod
-    if (!what) return []
+  const { queue: entries } = await fetchLargeServiceJson(marathon, '/v2/queue', queueSchema)
+  return entries.flatMap(({ app, pod, since, delay, processedOffersSummary }) => {
+    const appOrPod = app ?? pod
+    if (!appOrPod) return []
     const waits = delay.overdue ? 'for-offers' : 'after-failures'
-    const last = processedOffersSummary?.rejectSummaryLastOffers.findLast(({ declined }) => declined > 0)
+    const lastDecline = processedOffersSummary?.rejectSummaryLastOffers.findLast(({ declined }) => declined > 0)
     return [
       {
-        id: what.id,
+        id: appOrPod.id,
         since: since === undefined ? undefined : new Date(since),
         waits,
-        ...(last && { declinedFor: last.reason }),
+        ...(lastDecline && { declinedFor: lastDecline.reason }),
       },
     ]
   })

@@ -18,17 +18,17 @@ const appsSchema = z.object({ apps: z.array(appSchema) })
 /** Returns a phrase for each of the given apps and pods that is unhealthy. Empty if all are healthy. */
 export async function describeUnhealthyApps(
   marathon: HttpService,
-  wanted: { readonly apps: readonly string[]; readonly pods: readonly string[] },
+  wantedIds: { readonly apps: readonly string[]; readonly pods: readonly string[] },
 ): Promise<readonly string[]> {
-  const all = wanted.apps.length === 0 ? [] : (await fetchLargeServiceJson(marathon, appsPath, appsSchema)).apps
-  const podsNow = wanted.pods.length === 0 ? [] : await fetchPodStatuses(marathon)
+  const allApps = wantedIds.apps.length === 0 ? [] : (await fetchLargeServiceJson(marathon, appsPath, appsSchema)).apps
+  const podsNow = wantedIds.pods.length === 0 ? [] : await fetchPodStatuses(marathon)
   return [
-    ...wanted.apps.flatMap(id => {
-      const status = all.find(each => each.id === id)
+    ...wantedIds.apps.flatMap(id => {
+      const status = allApps.find(app => app.id === id)
       return status ? describeAppProblems(status) : [`${id} is not there`]
     }),
-    ...wanted.pods.flatMap(id => {
-      const podStatus = podsNow.find(each => each.id === id)
+    ...wantedIds.pods.flatMap(id => {
+      const podStatus = podsNow.find(pod => pod.id === id)
       if (podStatus?.status === 'STABLE') return []
       return [`${id} is ${podStatus?.status ?? 'not there'}`]
     }),

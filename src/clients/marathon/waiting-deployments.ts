@@ -28,17 +28,17 @@ const describeQueueEntry = ({ id, waits, declinedFor = '' }: LaunchQueueEntry): 
  */
 export async function findWaitingDeployments(
   marathon: HttpService,
-  running: readonly MarathonDeployment[],
+  deployments: readonly MarathonDeployment[],
 ): Promise<readonly { readonly id: string; readonly reason: string }[]> {
-  const queue = new Map((await fetchLaunchQueue(marathon).catch(() => [])).map(each => [each.id, each]))
-  return running.flatMap(({ id, affectedApps, affectedPods }) => {
-    const [waiting] = [...affectedApps, ...affectedPods].flatMap(app => queue.get(app) ?? [])
-    return waiting ? [{ id, reason: describeQueueEntry(waiting) }] : []
+  const queue = new Map((await fetchLaunchQueue(marathon).catch(() => [])).map(entry => [entry.id, entry]))
+  return deployments.flatMap(({ id, affectedApps, affectedPods }) => {
+    const [queueEntry] = [...affectedApps, ...affectedPods].flatMap(app => queue.get(app) ?? [])
+    return queueEntry ? [{ id, reason: describeQueueEntry(queueEntry) }] : []
   })
 }
 
 /** Formats the reasons as a sentence suffix that starts with a colon. Empty if no deployment is waiting. */
-export function formatDeploymentWaitReasons(waiting: readonly { readonly reason: string }[]): string {
-  const reasons = waiting.map(({ reason }) => reason)
+export function formatDeploymentWaitReasons(deployments: readonly { readonly reason: string }[]): string {
+  const reasons = deployments.map(({ reason }) => reason)
   return reasons.length > 0 ? `: ${formatShortList(reasons, '; ')}` : ''
 }

@@ -32,19 +32,19 @@ export function stripDefinitionDefaults(
 }
 
 function shortFields(shapes: FieldShapes, fields: Readonly<Record<string, Json>>, minor: number): Record<string, Json> {
-  const kept = Object.entries(fields).flatMap(([name, given]) => {
+  const keptFields = Object.entries(fields).flatMap(([name, rawValue]) => {
     const of = Object.hasOwn(shapes, name) ? shapes[name] : undefined
-    if (!of || given === null || isEmptyValueTreatedAsAbsent(of, given) || name === 'ignoreHttp1xx') return []
-    const value = short(of, given, minor)
+    if (!of || rawValue === null || isEmptyValueTreatedAsAbsent(of, rawValue) || name === 'ignoreHttp1xx') return []
+    const value = short(of, rawValue, minor)
     return !alwaysShown.test(name) && toCanonicalJson(value) === toCanonicalJson(getFieldDefault(of, minor))
       ? []
       : [[name, value] as const]
   })
-  return Object.fromEntries(kept.toSorted(([a], [b]) => (a < b ? -1 : 1)))
+  return Object.fromEntries(keptFields.toSorted(([a], [b]) => (a < b ? -1 : 1)))
 }
 
-function short(given: FieldShape, value: Json, minor: number): Json {
-  const of = pickFieldShapeForValue(given, value)
-  if (of.type === 'list' && Array.isArray(value)) return value.map(item => short(of.of, item, minor))
-  return of.type === 'object' && isObject(value) ? shortFields(of.fields, value, minor) : value
+function short(declaredShape: FieldShape, value: Json, minor: number): Json {
+  const shape = pickFieldShapeForValue(declaredShape, value)
+  if (shape.type === 'list' && Array.isArray(value)) return value.map(item => short(shape.of, item, minor))
+  return shape.type === 'object' && isObject(value) ? shortFields(shape.fields, value, minor) : value
 }

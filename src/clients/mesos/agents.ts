@@ -56,12 +56,12 @@ export interface MesosAgent {
  * @throws UnexpectedResponseError on a standby (307), or if no leader is known (503)
  */
 export async function fetchRegisteredAgents(master: HttpService): Promise<readonly MesosAgent[]> {
-  const { slaves, recovered_slaves: awaited } = await fetchLargeServiceJson(master, '/slaves', agentsSchema)
+  const { slaves, recovered_slaves: recoveredAgents } = await fetchLargeServiceJson(master, '/slaves', agentsSchema)
   // `/slaves` has little more than the name of an agent that has not re-registered, so read the registry too.
-  const { agents: kept = [], gone = [] } = awaited.length > 0 ? await fetchRegistry(master) : {}
+  const { agents: registryAgents = [], gone = [] } = recoveredAgents.length > 0 ? await fetchRegistry(master) : {}
   // An agent that is marked gone stays in `recovered_slaves` until the next change of leader (MESOS-9739).
   const goneIds = new Set(gone.map(({ id }) => id))
-  const deactivated = new Set(kept.flatMap(agent => (agent.deactivated ? [agent.id] : [])))
+  const deactivatedIds = new Set(registryAgents.flatMap(agent => (agent.deactivated ? [agent.id] : [])))
   return [
     ...slaves.map(agent => ({
       id: agent.id,
@@ -70,13 +70,13 @@ export async function fetchRegisteredAgents(master: HttpService): Promise<readon
       standing: standingOf(agent),
       used: usedOf(agent),
     })),
-    ...awaited
+    ...recoveredAgents
       .filter(({ id }) => !goneIds.has(id))
       .map(({ id, hostname }) => ({
         id,
         address: hostname,
         used: null,
-        standing: deactivated.has(id) ? ('deactivated' as const) : ('not active' as const),
+        standing: deactivatedIds.has(id) ? ('deactivated' as const) : ('not active' as const),
       })),
   ]
 }
@@ -93,16 +93,16 @@ type Listed = z.output<typeof agentsSchema>['slaves'][number]
  * Returns the agent's status. A drained agent is deactivated and not active, whether it runs or not (seen on Mesos
  * 1.12).
  */
-function standingOf({ active, deactivated, drain_info: drain }: Listed): AgentStatus {
-  if (drain?.state === 'DRAINING') return 'draining'
-  if (drain?.state === 'DRAINED') return 'drained'
+function standingOf({ active, deactivated, drain_info: drainInfo }: Listed): AgentStatus {
+  if (drainInfo?.state === 'DRAINING') return 'draining'
+  if (drainInfo?.state === 'DRAINED') return 'drained'
   if (deactivated) return 'deactivated'
   return active ? 'active' : 'not active'
 }
 
-function usedOf({ resources: all, used_resources: used }: Listed): AgentUtilization {
-  const share = (part: number, whole: number) => (whole > 0 ? part / whole : 0)
-  return { cpus: share(used.cpus, all.cpus), memory: share(used.mem, all.mem), disk: share(used.disk, all.disk) }
+function usedOf({ resources: total, used_resources: used }: Listed): AgentUtilization {
+  const share = (part: number, total: number) => (total > 0 ? part / total : 0)
+  return { cpus: share(used.cpus, total.cpus), memory: share(used.mem, total.mem), disk: share(used.disk, total.disk) }
 }
 
 const machineSchema = z.object({ hostname: z.string().optional(), ip: z.string().optional() })

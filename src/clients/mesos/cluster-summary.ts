@@ -107,6 +107,6 @@ const rolesSchema = z.object({
 
 /** Roles that at least one framework is subscribed to, connected or not. @throws UnexpectedResponseError */
 export async function fetchSubscribedRoles(leader: HttpService): Promise<ReadonlySet<string>> {
-  const { roles: all } = await fetchLargeServiceJson(leader, '/roles', rolesSchema)
-  return new Set(all.flatMap(({ name, frameworks }) => (frameworks.length > 0 ? [name] : [])))
+  const { roles } = await fetchLargeServiceJson(leader, '/roles', rolesSchema)
+  return new Set(roles.flatMap(({ name, frameworks }) => (frameworks.length > 0 ? [name] : [])))
 }

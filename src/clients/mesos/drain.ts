@@ -9,17 +9,17 @@ export const minDrainMesosVersion = '1.9'
 const agent = (id: string) => ({ agent_id: { value: id } })
 
 /**
- * Kills all tasks on the agent, which can't be cancelled. `grace` is in seconds; null gives each task its own grace
+ * Kills all tasks on the agent, which can't be cancelled. `graceSeconds` is in seconds; null gives each task its own grace
  * period.
  * @throws UnexpectedResponseError
  */
-export const drainMesosAgent = (master: HttpService, id: string, grace: number | null): Promise<void> =>
+export const drainMesosAgent = (master: HttpService, id: string, graceSeconds: number | null): Promise<void> =>
   callOperatorApi(
     master,
     {
       type: 'DRAIN_AGENT',
       // Use seconds: Mesos accepts nanoseconds here but treats them as 0 (seen on Mesos 1.12).
-      drain_agent: { ...agent(id), ...(grace === null ? {} : { max_grace_period: { seconds: grace } }) },
+      drain_agent: { ...agent(id), ...(graceSeconds === null ? {} : { max_grace_period: { seconds: graceSeconds } }) },
     },
     200,
   )

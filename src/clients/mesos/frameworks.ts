@@ -38,14 +38,14 @@ export interface MesosFramework {
  * @throws UnexpectedResponseError
  */
 export async function fetchFrameworks(master: HttpService): Promise<readonly MesosFramework[]> {
-  const { frameworks, completed_frameworks: removed } = await fetchLargeServiceJson(
+  const { frameworks, completed_frameworks: removedFrameworks } = await fetchLargeServiceJson(
     master,
     '/frameworks',
     responseSchema,
   )
   return [
-    ...frameworks.map(each => toFramework(each, each.connected && each.active ? 'registered' : 'inactive')),
-    ...removed.map(each => toFramework(each, 'removed')),
+    ...frameworks.map(entry => toFramework(entry, entry.connected && entry.active ? 'registered' : 'inactive')),
+    ...removedFrameworks.map(entry => toFramework(entry, 'removed')),
   ]
 }
 

@@ -42,10 +42,10 @@ export const hasLostReplicatedLogQuorum = (
  */
 export async function fetchMasterLeadershipAndRecovery(master: HttpService): Promise<MasterHealth> {
   const metrics = await fetchMasterMetrics(master)
-  const elected = metrics['master/elected'] === 1
-  const leads = elected && (metrics['registrar/registry_size_bytes'] ?? 0) > 0
+  const isElected = metrics['master/elected'] === 1
+  const isLeading = isElected && (metrics['registrar/registry_size_bytes'] ?? 0) > 0
   return {
-    standing: leads ? 'leading' : elected ? 'elected-not-recovered' : 'standby',
+    standing: isLeading ? 'leading' : isElected ? 'elected-not-recovered' : 'standby',
     recovered: metrics['registrar/log/recovered'] === 1,
     logMembers: metrics['registrar/log/ensemble_size'],
     uptimeSeconds: metrics['master/uptime_secs'] ?? 0,
@@ -68,11 +68,11 @@ export async function fetchMesosClusterName(master: HttpService): Promise<string
  * undefined if it knows none (503). A dead leader is reported until its ZooKeeper session expires.
  */
 export async function fetchReportedLeader(master: HttpService): Promise<string | undefined> {
-  const answer: ServiceResponse = await master.request({ path: '/redirect' })
-  const location = answer.headers.location
-  if (answer.status === 307 && location) return /^(?:https?:)?\/\/([^/:]+)/.exec(location)?.[1]
-  if (answer.status === 503) return undefined
-  parseJsonResponse(master, '/redirect', answer, z.never())
+  const response: ServiceResponse = await master.request({ path: '/redirect' })
+  const location = response.headers.location
+  if (response.status === 307 && location) return /^(?:https?:)?\/\/([^/:]+)/.exec(location)?.[1]
+  if (response.status === 503) return undefined
+  parseJsonResponse(master, '/redirect', response, z.never())
   return undefined
 }
 
@@ -81,5 +81,5 @@ export async function fetchMesosVersion(master: HttpService): Promise<string> {
   return (await fetchServiceJson(master, '/version', z.object({ version: z.string() }))).version
 }
 
-export const isOlderMesosVersion = (version: string, than: string): boolean =>
-  version.localeCompare(than, 'en', { numeric: true }) < 0
+export const isOlderMesosVersion = (version: string, otherVersion: string): boolean =>
+  version.localeCompare(otherVersion, 'en', { numeric: true }) < 0

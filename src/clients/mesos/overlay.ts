@@ -22,15 +22,15 @@ const stateSchema = z.object({ agents: z.array(agentSchema).default([]) })
 /** Returns what the master has given each agent, or undefined if the overlay network is disabled. */
 export async function fetchOverlayAgents(master: HttpService): Promise<readonly OverlayAgent[] | undefined> {
   const path = '/overlay-master/state'
-  const answer = await master.request({ path, big: true })
-  return answer.status === 404 ? undefined : parseJsonResponse(master, path, answer, stateSchema).agents
+  const response = await master.request({ path, big: true })
+  return response.status === 404 ? undefined : parseJsonResponse(master, path, response, stateSchema).agents
 }
 
 /** Returns what an agent has configured, or undefined if it has no overlay module. */
 export async function fetchOverlaysOfAgent(agent: HttpService): Promise<OverlayAgent | undefined> {
   const path = '/overlay-agent/overlay'
-  const answer = await agent.request({ path })
-  return answer.status === 404 ? undefined : parseJsonResponse(agent, path, answer, agentSchema)
+  const response = await agent.request({ path })
+  return response.status === 404 ? undefined : parseJsonResponse(agent, path, response, agentSchema)
 }
 
 export interface AgentSubnets {

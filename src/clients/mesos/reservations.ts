@@ -46,15 +46,15 @@ export interface ClusterReservations {
  * @throws UnexpectedResponseError
  */
 export async function fetchReservations(master: HttpService): Promise<ClusterReservations> {
-  const { slaves, recovered_slaves: awaited } = await fetchLargeServiceJson(master, '/slaves', responseSchema)
-  const agents = slaves.map(({ id, hostname, reserved_resources_full: byRole }) => ({
+  const { slaves, recovered_slaves: recoveredAgents } = await fetchLargeServiceJson(master, '/slaves', responseSchema)
+  const agents = slaves.map(({ id, hostname, reserved_resources_full: resourcesByRole }) => ({
     id,
     hostname,
-    reserved: Object.entries(byRole).flatMap(([role, resources]) =>
-      resources.filter(isDynamic).map(each => ({ role, resource: each })),
+    reserved: Object.entries(resourcesByRole).flatMap(([role, resources]) =>
+      resources.filter(isDynamic).map(resource => ({ role, resource: resource })),
     ),
   }))
-  return { agents, awaited: awaited.length }
+  return { agents, awaited: recoveredAgents.length }
 }
 
 /**

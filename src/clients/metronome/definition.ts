@@ -76,24 +76,24 @@ export const isSameJobSchedule = (a: Fields | undefined, b: Fields | undefined):
  * Returns the names of the fields and schedules that differ between two jobs, never their values. Empty if nothing
  * differs.
  */
-export function diffJobs(wanted: MetronomeJob, living: MetronomeJob): readonly string[] {
-  const a = toSubmittableJob(wanted)
-  const b = toSubmittableJob(living)
+export function diffJobs(wantedJob: MetronomeJob, liveJob: MetronomeJob): readonly string[] {
+  const a = toSubmittableJob(wantedJob)
+  const b = toSubmittableJob(liveJob)
   const runs = [a.run, b.run].map(run => (isObject(run) ? run : {}))
   const [runA = {}, runB = {}] = runs
-  const differing = (one: Fields, other: Fields) =>
-    [...new Set([...Object.keys(one), ...Object.keys(other)])].filter(
-      name => !isSameJsonIgnoringDefaults(one[name], other[name], defaults, name),
+  const diffFields = (fieldsA: Fields, fieldsB: Fields) =>
+    [...new Set([...Object.keys(fieldsA), ...Object.keys(fieldsB)])].filter(
+      name => !isSameJsonIgnoringDefaults(fieldsA[name], fieldsB[name], defaults, name),
     )
-  const outside = differing(a, b).filter(name => name !== 'run')
-  const had = getJobSchedules(wanted)
-  const has = getJobSchedules(living)
-  const schedules = [...new Set([...had.keys(), ...has.keys()])].filter(
-    id => !isSameJobSchedule(had.get(id), has.get(id)),
+  const topLevelFields = diffFields(a, b).filter(name => name !== 'run')
+  const wantedSchedules = getJobSchedules(wantedJob)
+  const liveSchedules = getJobSchedules(liveJob)
+  const changedIds = [...new Set([...wantedSchedules.keys(), ...liveSchedules.keys()])].filter(
+    id => !isSameJobSchedule(wantedSchedules.get(id), liveSchedules.get(id)),
   )
   return [
-    ...[...outside, ...differing(runA, runB).map(name => `run.${name}`)].toSorted(),
-    ...schedules.map(id => `schedule ${id}`),
+    ...[...topLevelFields, ...diffFields(runA, runB).map(name => `run.${name}`)].toSorted(),
+    ...changedIds.map(id => `schedule ${id}`),
   ]
 }
 
@@ -112,13 +112,15 @@ export const hashJobAndSchedules = (job: MetronomeJob): readonly string[] => [
 export function isEachJobPartOldOrRestored(
   living: MetronomeJob,
   wanted: MetronomeJob | undefined,
-  was: readonly string[],
+  oldHashes: readonly string[],
 ): boolean {
-  const isKnown = (piece: Fields) => was.includes(hashJson(piece))
+  const isKnown = (piece: Fields) => oldHashes.includes(hashJson(piece))
   const spec = isKnown(getJobWithoutSchedulesAndRuns(living)) || (wanted !== undefined && isSameJobSpec(living, wanted))
   const wantedSchedules = wanted ? getJobSchedules(wanted) : new Map<string, Fields>()
   return (
     spec &&
-    [...getJobSchedules(living)].every(([id, one]) => isKnown(one) || isSameJobSchedule(one, wantedSchedules.get(id)))
+    [...getJobSchedules(living)].every(
+      ([id, schedule]) => isKnown(schedule) || isSameJobSchedule(schedule, wantedSchedules.get(id)),
+    )
   )
 }

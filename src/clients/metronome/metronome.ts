@@ -39,8 +39,8 @@ export const fetchAllJobs = (metronome: HttpService): Promise<readonly Metronome
 /** Returns a job with its schedules, or undefined if it does not exist. @throws UnexpectedResponseError */
 export async function fetchJob(metronome: HttpService, id: string): Promise<MetronomeJob | undefined> {
   const path = `/v1/jobs/${encodeURIComponent(id)}?embed=schedules`
-  const answer = await metronome.request({ path })
-  return answer.status === 404 ? undefined : parseJsonResponse(metronome, path, answer, jobSchema)
+  const response = await metronome.request({ path })
+  return response.status === 404 ? undefined : parseJsonResponse(metronome, path, response, jobSchema)
 }
 
 /**
@@ -53,10 +53,10 @@ export async function sendJobChange(
   path: string,
   body?: object,
 ): Promise<void> {
-  const answer = await metronome.request({
+  const response = await metronome.request({
     path,
     method,
     ...(body === undefined ? {} : { body: JSON.stringify(body) }),
   })
-  if (answer.status < 200 || answer.status > 204) throw rejectedRequestError(metronome, path, answer)
+  if (response.status < 200 || response.status > 204) throw rejectedRequestError(metronome, path, response)
 }

@@ -10,7 +10,7 @@ const identitiesAnswer = 12
 const maxAnswerBytes = 256 * 1024
 
 /** Takes and returns public keys in SSH wire format, base64. */
-type ChooseKeys = (held: readonly string[]) => readonly string[]
+type ChooseKeys = (agentKeys: readonly string[]) => readonly string[]
 
 export class SelectiveSshAgent extends ssh2.OpenSSHAgent {
   readonly #socketPath: string
@@ -28,7 +28,7 @@ export class SelectiveSshAgent extends ssh2.OpenSSHAgent {
       return key instanceof Error ? [] : [key]
     }
     listAgentKeys(this.#socketPath)
-      .then(held => this.#choose(held).flatMap(parse))
+      .then(agentKeys => this.#choose(agentKeys).flatMap(parse))
       .then(keys => callback(null, keys), callback)
   }
 }
@@ -37,15 +37,15 @@ async function listAgentKeys(socketPath: string): Promise<readonly string[]> {
   // An agent that never answers must not keep the process alive after the login has timed out.
   const socket = connect({ path: socketPath }).unref()
   socket.write(encodeSshString(Uint8Array.of(requestIdentities)))
-  let answer = Buffer.alloc(0)
+  let response = Buffer.alloc(0)
   for await (const chunk of socket) {
-    answer = Buffer.concat([answer, chunk])
-    if (answer.length > maxAnswerBytes + 4) break
-    if (answer.length < 5 || answer.length < 4 + answer.readUInt32BE()) continue
-    if (answer[4] !== identitiesAnswer) break
-    const reader = createSshWireReader(answer.subarray(5))
+    response = Buffer.concat([response, chunk])
+    if (response.length > maxAnswerBytes + 4) break
+    if (response.length < 5 || response.length < 4 + response.readUInt32BE()) continue
+    if (response[4] !== identitiesAnswer) break
+    const reader = createSshWireReader(response.subarray(5))
     const keys: string[] = []
-    for (let left = reader.number(); left > 0; left--) {
+    for (let keysLeft = reader.number(); keysLeft > 0; keysLeft--) {
       keys.push(reader.string().toString('base64'))
       reader.string() // The key's comment.
     }

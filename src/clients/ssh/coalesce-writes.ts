@@ -5,7 +5,7 @@ import type { Duplex } from 'node:stream'
 /** Makes the socket send all that is written in one turn of the event loop, promises included, in one system call. */
 export function coalesceWrites(socket: Duplex): Duplex {
   const write = socket.write.bind(socket)
-  const destroy = socket.destroy.bind(socket)
+  const destroySocket = socket.destroy.bind(socket)
   const flush = () => socket.uncork()
   socket.write = ((...args: Parameters<typeof write>) => {
     if (socket.writableCorked === 0) {
@@ -16,7 +16,7 @@ export function coalesceWrites(socket: Duplex): Duplex {
   }) as Duplex['write']
   socket.destroy = error => {
     flush()
-    return destroy(error)
+    return destroySocket(error)
   }
   return socket
 }

@@ -66,17 +66,17 @@ export class ConnectedHost implements Host {
   async converse(script: string, options: StreamScriptOptions): Promise<Duplex> {
     const stdin = new PassThrough()
     const stdout = await this.#stream(script, options, stdin)
-    const both = new Duplex({
+    const duplex = new Duplex({
       read: () => void stdout.resume(),
-      write: (chunk: Buffer, _, done) => void stdin.write(chunk, done),
-      destroy(error, done) {
+      write: (chunk: Buffer, _, callback) => void stdin.write(chunk, callback),
+      destroy(error, callback) {
         stdout.destroy()
-        done(error)
+        callback(error)
       },
     })
-    stdout.on('data', (chunk: Buffer) => both.push(chunk) || stdout.pause())
-    stdout.on('end', () => both.push(null)).on('error', error => both.destroy(error))
-    return both.on('error', () => {}) // Its user may not listen yet.
+    stdout.on('data', (chunk: Buffer) => duplex.push(chunk) || stdout.pause())
+    stdout.on('end', () => duplex.push(null)).on('error', error => duplex.destroy(error))
+    return duplex.on('error', () => {}) // Its user may not listen yet.
   }
 
   async #stream(script: string, options: StreamScriptOptions, stdin: Readable | undefined): Promise<Readable> {
@@ -93,12 +93,12 @@ export class ConnectedHost implements Host {
     }
     const startedAt = performance.now()
     const log = (result: string) => logOperation({ kind: 'script', node: this.name, purpose }, startedAt, result)
-    const running = startRemoteScript(this.#connection, invocation, { timeoutMs: idleTimeoutMs, signal })
-    running
+    const runningScript = startRemoteScript(this.#connection, invocation, { timeoutMs: idleTimeoutMs, signal })
+    runningScript
       .then(({ ended }) => ended)
       .then(formatScriptExit, formatErrorForLog)
       .then(log)
-    const { stdout, cut } = await running
+    const { stdout, cut } = await runningScript
     const stop = () => cut(this.#connection.abortError('a stream'))
     signal?.addEventListener('abort', stop, { once: true })
     if (signal?.aborted) stop()

@@ -66,12 +66,12 @@ export class SshConnection {
    * Undefined means that a script or service, not SSH, is to blame for any silence.
    */
   async troubleSince(time: number): Promise<NodeError | undefined> {
-    const over = new AbortController()
+    const controller = new AbortController()
     const isLate = await Promise.race([
       this.heartbeat.roundTrip(),
-      pause(maxRoundTripMs, true, { ref: false, signal: over.signal }),
+      pause(maxRoundTripMs, true, { ref: false, signal: controller.signal }),
     ])
-    over.abort()
+    controller.abort()
     if (this.#dropped || !(isLate || this.heartbeat.hasLaggedSince(time))) return this.#dropped
     return new NodeUnreachableError(this.node, {
       what: `the SSH connection to ${this.node} stalls, so that no answer came in time`,
@@ -112,17 +112,17 @@ export class SshConnection {
     command: string,
     limits: SshWaitOptions,
   ): Promise<{ readonly channel: ClientChannel; readonly release: () => void }> {
-    const began = performance.now()
-    const left = (): SshWaitOptions => ({
+    const startedAt = performance.now()
+    const getLimitsLeft = (): SshWaitOptions => ({
       ...limits,
-      timeoutMs: Math.max(1, limits.timeoutMs - (performance.now() - began)),
+      timeoutMs: Math.max(1, limits.timeoutMs - (performance.now() - startedAt)),
     })
     const release = await this.#session(limits)
     try {
       for (;;) {
-        const opened = await this.#open(command, left())
-        if (opened !== 'taken') return { channel: opened, release }
-        await this.wait<void>('waiting for a session (see MaxSessions in sshd_config)', left(), resolve => {
+        const channel = await this.#open(command, getLimitsLeft())
+        if (channel !== 'taken') return { channel: channel, release }
+        await this.wait<void>('waiting for a session (see MaxSessions in sshd_config)', getLimitsLeft(), resolve => {
           setTimeout(resolve, sessionRetryDelayMs)
         })
       }
@@ -141,8 +141,8 @@ export class SshConnection {
     if (this.#sessions >= maxSessions) return undefined
     const release = await this.#session(limits)
     try {
-      const opened = await this.#open(command, limits)
-      if (opened !== 'taken') return { channel: opened, release }
+      const channel = await this.#open(command, limits)
+      if (channel !== 'taken') return { channel: channel, release }
       release()
       return undefined
     } catch (error) {
@@ -156,14 +156,14 @@ export class SshConnection {
    * (its serverloop.c).
    */
   #open(command: string, limits: SshWaitOptions): Promise<ClientChannel | 'taken'> {
-    return this.wait<ClientChannel | 'taken'>('opening a session', limits, (resolve, reject, over) => {
-      this.#client.exec(command, { pty: false }, (error, opened) => {
+    return this.wait<ClientChannel | 'taken'>('opening a session', limits, (resolve, reject, isSettled) => {
+      this.#client.exec(command, { pty: false }, (error, channel) => {
         if (error && 'reason' in error && (error.reason === 2 || error.reason === 1)) resolve('taken')
         else if (error) {
           const what = `${this.node} opened no session: ${error.message}`
           reject(new NodeProtocolError(this.node, { what, cause: error }))
-        } else if (over()) opened.close()
-        else resolve(opened)
+        } else if (isSettled()) channel.close()
+        else resolve(channel)
       })
     })
   }
@@ -173,23 +173,23 @@ export class SshConnection {
    * @throws ForwardingRefusedError, PortClosedError, NodeTimeoutError, NodeUnreachableError, SshConnectionLostError
    */
   async forward(address: string, port: number, limits: SshWaitOptions): Promise<Duplex> {
-    const closed = () => {
+    const onClose = () => {
       this.#forwards -= 1
       this.#usedAt = performance.now()
     }
     this.#forwards += 1
     try {
-      const opened = await this.wait<Duplex>(`connecting to ${address}:${port}`, limits, (resolve, reject, over) => {
-        this.#client.forwardOut('127.0.0.1', 0, address, port, (error, opened) => {
+      const tunnel = await this.wait<Duplex>(`connecting to ${address}:${port}`, limits, (resolve, reject, over) => {
+        this.#client.forwardOut('127.0.0.1', 0, address, port, (error, channel) => {
           if (error) reject(this.#refusal(error, address, port))
-          else if (over()) opened.destroy()
-          else resolve(opened)
+          else if (over()) channel.destroy()
+          else resolve(channel)
         })
       })
-      opened.once('close', closed)
-      return opened
+      tunnel.once('close', onClose)
+      return tunnel
     } catch (error) {
-      closed()
+      onClose()
       throw error
     }
   }
@@ -205,26 +205,26 @@ export class SshConnection {
    * the wait has ended.
    */
   wait<T>(
-    what: string,
+    operation: string,
     { timeoutMs, signal }: SshWaitOptions,
-    start: (resolve: (value: T) => void, reject: (error: unknown) => void, over: () => boolean) => void,
+    start: (resolve: (value: T) => void, reject: (error: unknown) => void, isSettled: () => boolean) => void,
   ): Promise<T> {
     const { promise, resolve, reject } = Promise.withResolvers<T>()
-    let settled = false
+    let hasSettled = false
     const fail = (error: unknown) => {
-      settled = true
+      hasSettled = true
       reject(error)
     }
     const deadline = startExtendableDeadline(this, timeoutMs, error =>
-      fail(error ?? this.timeoutError(what, timeoutMs)),
+      fail(error ?? this.timeoutError(operation, timeoutMs)),
     )
-    const calledOff = () => fail(this.abortError(what))
+    const calledOff = () => fail(this.abortError(operation))
     signal?.addEventListener('abort', calledOff, { once: true })
     const forget = this.onDrop(fail)
     if (signal?.aborted) calledOff()
-    if (!settled) {
+    if (!hasSettled) {
       try {
-        start(resolve, fail, () => settled)
+        start(resolve, fail, () => hasSettled)
       } catch (error) {
         fail(
           this.#dropped ??
@@ -233,22 +233,22 @@ export class SshConnection {
       }
     }
     return promise.finally(() => {
-      settled = true
+      hasSettled = true
       deadline.clear()
       signal?.removeEventListener('abort', calledOff)
       forget()
     })
   }
 
-  timeoutError(what: string, timeoutMs: number): NodeTimeoutError {
+  timeoutError(operation: string, timeoutMs: number): NodeTimeoutError {
     return new NodeTimeoutError(this.node, {
-      what: `${what} on ${this.node} took longer than ${timeoutMs / 1000} s`,
+      what: `${operation} on ${this.node} took longer than ${timeoutMs / 1000} s`,
       state: 'The command may still be running there.',
     })
   }
 
-  abortError(what: string): NodeOperationCancelledError {
-    return new NodeOperationCancelledError(this.node, { what: `${what} on ${this.node} was cancelled` })
+  abortError(operation: string): NodeOperationCancelledError {
+    return new NodeOperationCancelledError(this.node, { what: `${operation} on ${this.node} was cancelled` })
   }
 
   async #session(limits: SshWaitOptions): Promise<() => void> {
@@ -257,14 +257,14 @@ export class SshConnection {
       await this.wait<void>('waiting for other sessions', limits, (resolve, _reject, over) => {
         this.#queue.push({ resolve, over })
       })
-    let released = false
+    let isReleased = false
     return () => {
-      if (released) return
-      released = true
+      if (isReleased) return
+      isReleased = true
       this.#usedAt = performance.now()
-      let next = this.#queue.shift()
-      while (next?.over()) next = this.#queue.shift()
-      if (next) next.resolve()
+      let nextWaiter = this.#queue.shift()
+      while (nextWaiter?.over()) nextWaiter = this.#queue.shift()
+      if (nextWaiter) nextWaiter.resolve()
       else this.#sessions -= 1
     }
   }
@@ -284,14 +284,14 @@ export class SshConnection {
 
   #drop(reason: string): void {
     if (this.#dropped) return
-    const dropped = new SshConnectionLostError(this.node, {
+    const lostError = new SshConnectionLostError(this.node, {
       what: `the connection to ${this.node} was lost: ${reason}`,
       state: 'Commands that were running there may or may not have finished.',
     })
-    this.#dropped = dropped
+    this.#dropped = lostError
     this.heartbeat.stop()
-    const waiting = [...this.#waiting]
+    const callbacks = [...this.#waiting]
     this.#waiting.clear()
-    for (const callback of waiting) callback(dropped)
+    for (const callback of callbacks) callback(lostError)
   }
 }

@@ -22,36 +22,36 @@ export const minBytesToExtendDeadline = 32 * 1024
 const maxExtensions = 2
 
 /**
- * Starts the timer. `expire` receives the connection's error if the connection is to blame, and nothing if the node
+ * Starts the timer. `onExpire` receives the connection's error if the connection is to blame, and nothing if the node
  * itself took too long.
  */
 export function startExtendableDeadline(
   connection: ProbedConnection,
   timeoutMs: number,
-  expire: (error?: NodeError) => void,
+  onExpire: (error?: NodeError) => void,
 ): ExtendableDeadline {
   let startedAt = performance.now()
   let bytesMoved = 0
-  let extensions = 0
+  let extensionCount = 0
   let isCleared = false
-  const restart = () => {
+  const restartTimer = () => {
     startedAt = performance.now()
     timer.refresh()
   }
   const timer = setTimeout(async () => {
-    const since = startedAt
-    const error = await connection.troubleSince(since)
-    if (isCleared || startedAt !== since) return
-    if (error && extensions++ < maxExtensions) restart()
-    else expire(error)
+    const periodStart = startedAt
+    const error = await connection.troubleSince(periodStart)
+    if (isCleared || startedAt !== periodStart) return
+    if (error && extensionCount++ < maxExtensions) restartTimer()
+    else onExpire(error)
   }, timeoutMs)
   return {
     moved(bytes) {
       bytesMoved += bytes
       if (bytesMoved < minBytesToExtendDeadline || isCleared) return
       bytesMoved = 0
-      extensions = 0
-      restart()
+      extensionCount = 0
+      restartTimer()
     },
     clear() {
       isCleared = true

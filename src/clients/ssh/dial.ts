@@ -99,17 +99,17 @@ function tunnelError(target: SshTarget, jump: string, error: unknown): NodeUnrea
 const afterPenalty = 'if logins just failed, wait a minute: OpenSSH 9.8 and newer then blocks your address'
 
 function unreachableError(target: SshTarget, socket: Duplex, reason: string, cause: unknown): NodeUnreachableError {
-  const what = `${describeTarget(target)} can't be reached by SSH`
+  const message = `${describeTarget(target)} can't be reached by SSH`
   const state = describeStateBeforeLogin(target, 'route')
   const next = [
     suggest`see why:  ${buildSshTestCommand(target)}`,
     ...(hasErrorCode(cause, 'ECONNRESET') ? [afterPenalty] : []),
   ]
   if (!(socket instanceof ProxyProcess))
-    return new NodeUnreachableError(target.name, { what: `${what}: ${reason}`, state, next, cause })
-  const how = socket.ending === undefined ? reason : `it ended with ${socket.ending}`
+    return new NodeUnreachableError(target.name, { what: `${message}: ${reason}`, state, next, cause })
+  const causeText = socket.ending === undefined ? reason : `it ended with ${socket.ending}`
   return new ProxyCommandFailedError(target.name, formatOutputTail(redactSecrets(socket.stderr, []).text), {
-    what: `${what} through the ProxyCommand in ${target.proxyCommand?.where}: ${how}`,
+    what: `${message} through the ProxyCommand in ${target.proxyCommand?.where}: ${causeText}`,
     state,
     next:
       socket.ending === 'exit 127'
@@ -128,10 +128,10 @@ function logIn(
   const { promise, resolve, reject } = Promise.withResolvers<SshConnection>()
   const login = new SshLogin(target)
   let refusal: NodeError | undefined
-  let settled = false
+  let isSettled = false
   const fail = (error: NodeError) => {
-    if (settled) return
-    settled = true
+    if (isSettled) return
+    isSettled = true
     clearTimeout(timer)
     client.destroy()
     socket.destroy()
@@ -139,15 +139,15 @@ function logIn(
   }
   const unreachable = (reason: string, cause?: unknown) =>
     fail(refusal ?? unreachableError(target, socket, reason, cause))
-  const refused = () => fail(loginRefusedError(target, login.record))
+  const onRefused = () => fail(loginRefusedError(target, login.record))
   const timer = setTimeout(
     () => unreachable(`no login within ${keepalive.connectTimeoutMs / 1000} s`),
     keepalive.connectTimeoutMs,
   )
 
   client.on('ready', () => {
-    if (settled) return client.destroy()
-    settled = true
+    if (isSettled) return client.destroy()
+    isSettled = true
     clearTimeout(timer)
     resolve(
       new SshConnection(target.name, target.user, client, new Heartbeat(client, socket, keepalive, jump?.heartbeat)),
@@ -155,7 +155,7 @@ function logIn(
   })
   client.on('error', error => {
     if (error.level === 'agent') login.record.tried.push(`the agent failed (${error.message})`)
-    else if (error.level === 'client-authentication') refused()
+    else if (error.level === 'client-authentication') onRefused()
     else if (/too many authentication failures/i.test(error.message))
       fail(loginRefusedError(target, login.record, true))
     else if (/no matching host key/i.test(error.message) && target.known.length) fail(noSuchKeyTypeError(target))
@@ -164,8 +164,8 @@ function logIn(
   const hungUp = () => unreachable('the server closed the connection before the login')
   client.on('end', hungUp).on('close', hungUp)
 
-  const plain = target.known.filter(({ marker }) => marker === 'none').map(({ type }) => type)
-  const algorithms = hostKeyAlgorithms(plain)
+  const keyTypes = target.known.filter(({ marker }) => marker === 'none').map(({ type }) => type)
+  const algorithms = hostKeyAlgorithms(keyTypes)
   const methods = login.methods()
   try {
     client.connect({
@@ -177,13 +177,13 @@ function logIn(
         refusal = findHostKeyError(target, key)
         return refusal === undefined
       },
-      authHandler: (_left, _partial, next) => {
+      authHandler: (_left, _partial, tryMethod) => {
         const method = methods.next()
-        if (method.done) refused()
-        else next(method.value)
+        if (method.done) onRefused()
+        else tryMethod(method.value)
       },
     })
-    login.watchAnswers(client, refused)
+    login.watchAnswers(client, onRefused)
   } catch (error) {
     unreachable(error instanceof Error ? error.message : String(error), error)
   }

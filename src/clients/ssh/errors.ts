@@ -67,9 +67,9 @@ export interface OfferedHostKey {
 /** No key for this host in known_hosts. */
 export class HostKeyUnknownError extends NodeError {
   readonly offered: HostKeyToTrust
-  constructor(node: string, offered: HostKeyToTrust, details: ErrorDetails) {
+  constructor(node: string, offeredKey: HostKeyToTrust, details: ErrorDetails) {
     super(node, details)
-    this.offered = offered
+    this.offered = offeredKey
   }
 }
 
@@ -77,9 +77,9 @@ export class HostKeyUnknownError extends NodeError {
 export class HostKeyChangedError extends NodeError {
   /** The key that the host offered. Undefined if it is revoked, or its type differs from all known keys. */
   readonly offered: HostKeyToTrust | undefined
-  constructor(node: string, details: ErrorDetails, offered?: HostKeyToTrust) {
+  constructor(node: string, details: ErrorDetails, offeredKey?: HostKeyToTrust) {
     super(node, details)
-    this.offered = offered
+    this.offered = offeredKey
   }
 }
 
@@ -120,9 +120,9 @@ export class TooMuchOutputError extends NodeError {}
 export class ScriptFailedError extends NodeError {
   readonly exit: number
   readonly stderr: string
-  constructor(node: string, exit: number, stderr: string, what: string) {
+  constructor(node: string, exit: number, stderr: string, operation: string) {
     super(node, {
-      what: `${what} on ${node} ended with exit ${exit}${stderr.trim() ? `: ${formatOutputTail(stderr)}` : ''}`,
+      what: `${operation} on ${node} ended with exit ${exit}${stderr.trim() ? `: ${formatOutputTail(stderr)}` : ''}`,
       // dash prints "I/O error" when a disk is full.
       ...(/no space left on device|I\/O error/i.test(stderr) && {
         next: [suggest`free space on the disk that is full:  dcosctl node exec ${node} -- df -h`],
@@ -148,25 +148,25 @@ export class StaleFencingTokenError extends NodeError {}
 /** The node runs another step. Only one runs at a time. */
 export class AnotherStepRunningError extends NodeError {
   readonly atWork: RunningStep
-  constructor(node: string, atWork: RunningStep, wanted: string) {
+  constructor(node: string, runningStep: RunningStep, wantedStep: string) {
     super(node, {
-      what: `${describeRunningStep(node, atWork)}: ${wanted} was not started`,
+      what: `${describeRunningStep(node, runningStep)}: ${wantedStep} was not started`,
       state: 'Nothing was started.',
-      next: [`wait until ${atWork.unit}.service has ended on ${node}`],
+      next: [`wait until ${runningStep.unit}.service has ended on ${node}`],
     })
-    this.atWork = atWork
+    this.atWork = runningStep
   }
 }
 
 export function describeRunningStep(node: string, { run, part, since }: RunningStep): string {
-  const when = since === undefined ? '' : ` since ${new Date(since * 1000).toISOString().replace('.000Z', 'Z')}`
-  return `${part} of run ${run} is still running on ${node}${when}`
+  const sinceText = since === undefined ? '' : ` since ${new Date(since * 1000).toISOString().replace('.000Z', 'Z')}`
+  return `${part} of run ${run} is still running on ${node}${sinceText}`
 }
 
 /** Returns the end of a script's error output, short enough for a sentence. */
 export function formatOutputTail(text: string): string {
-  const trimmed = joinLines(text.trim(), '; ')
-  return trimmed.length > 400 ? `…${trimmed.slice(-400)}` : trimmed
+  const line = joinLines(text.trim(), '; ')
+  return line.length > 400 ? `…${line.slice(-400)}` : line
 }
 
 /** Returns the reason why a script failed, as a phrase to embed in a sentence. */

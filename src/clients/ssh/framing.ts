@@ -71,10 +71,10 @@ const exitMarkLength = (token: string): number => token.length + 11
  * dropped.
  */
 export function createScriptOutputParser(token: string, exitMark: boolean): ScriptOutputParser {
-  const ready = Buffer.from(`\n${token} ready\n`)
+  const readyMark = Buffer.from(`\n${token} ready\n`)
   const end = Buffer.from(`\n${token} exit `)
-  let held: Buffer = nothing
-  let begun = false
+  let heldBytes: Buffer = nothing
+  let hasBegun = false
   let exit: number | undefined
 
   const afterStart = (bytes: Buffer): Buffer => {
@@ -88,35 +88,35 @@ export function createScriptOutputParser(token: string, exitMark: boolean): Scri
       }
       // A malicious node that knows the token could make us buffer without end.
       if (bytes.length - at > exitMarkLength(token)) return bytes
-      held = bytes.subarray(at)
+      heldBytes = bytes.subarray(at)
       return bytes.subarray(0, at)
     }
-    const keep = possibleMark(bytes, exitMarkLength(token))
-    held = bytes.subarray(keep)
-    return bytes.subarray(0, keep)
+    const holdOffset = possibleMark(bytes, exitMarkLength(token))
+    heldBytes = bytes.subarray(holdOffset)
+    return bytes.subarray(0, holdOffset)
   }
 
   return {
     take(chunk) {
       if (exit !== undefined) return nothing
-      const bytes = held.length ? Buffer.concat([held, chunk]) : chunk
-      held = nothing
-      if (begun) return afterStart(bytes)
-      const at = bytes.indexOf(ready)
+      const bytes = heldBytes.length ? Buffer.concat([heldBytes, chunk]) : chunk
+      heldBytes = nothing
+      if (hasBegun) return afterStart(bytes)
+      const at = bytes.indexOf(readyMark)
       if (at >= 0) {
-        begun = true
-        return afterStart(bytes.subarray(at + ready.length))
+        hasBegun = true
+        return afterStart(bytes.subarray(at + readyMark.length))
       }
-      held = bytes.subarray(Math.max(0, bytes.length - ready.length + 1))
+      heldBytes = bytes.subarray(Math.max(0, bytes.length - readyMark.length + 1))
       return nothing
     },
     rest() {
-      const left = begun && exit === undefined ? held : nothing
-      held = nothing
-      return left
+      const remainder = hasBegun && exit === undefined ? heldBytes : nothing
+      heldBytes = nothing
+      return remainder
     },
     get begun() {
-      return begun
+      return hasBegun
     },
     get exit() {
       return exit
@@ -126,7 +126,7 @@ export function createScriptOutputParser(token: string, exitMark: boolean): Scri
 
 /** Returns the offset at which an incomplete mark could begin: the first newline near the end, or else the end. */
 function possibleMark(bytes: Buffer, markLength: number): number {
-  const from = Math.max(0, bytes.length - markLength)
-  const newline = bytes.indexOf(0x0a, from)
-  return newline < 0 ? bytes.length : newline
+  const searchStart = Math.max(0, bytes.length - markLength)
+  const newlineOffset = bytes.indexOf(0x0a, searchStart)
+  return newlineOffset < 0 ? bytes.length : newlineOffset
 }

@@ -66,7 +66,7 @@ export class Heartbeat {
   stop(): void {
     this.#isStopped = true
     clearTimeout(this.#timer)
-    for (const answer of this.#unanswered) answer()
+    for (const onAnswer of this.#unanswered) onAnswer()
   }
 
   /** Resolves when the peer has received all that was sent before, or the connection is lost. */
@@ -74,15 +74,15 @@ export class Heartbeat {
     if (this.#isStopped) return Promise.resolve()
     const { promise, resolve } = Promise.withResolvers<void>()
     const sentAt = performance.now()
-    const answer = () => {
-      this.#unanswered.delete(answer)
+    const onAnswer = () => {
+      this.#unanswered.delete(onAnswer)
       if (performance.now() - sentAt > this.#keepalive.keepaliveIntervalMs * lagShare)
         this.#laggedAt = performance.now()
       resolve()
     }
-    this.#unanswered.add(answer)
+    this.#unanswered.add(onAnswer)
     try {
-      this.#client._callbacks?.push(answer)
+      this.#client._callbacks?.push(onAnswer)
       this.#client._protocol?.ping()
     } catch {
       // The socket has ended; its `close` follows.
@@ -110,7 +110,7 @@ export class Heartbeat {
       await Promise.race([answered, new Promise(done => setTimeout(done, this.#keepalive.keepaliveIntervalMs).unref())])
     if (isSilent()) await this.#carrier?.roundTrip()
     // Node runs timers before it reads sockets, so let pending data arrive first.
-    await new Promise(done => setImmediate(done))
+    await new Promise(resolve => setImmediate(resolve))
     return isSilent()
   }
 }

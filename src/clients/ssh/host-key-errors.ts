@@ -15,7 +15,7 @@ import { describeStateBeforeLogin, describeTarget, type SshTarget } from './targ
 
 /** Returns the error for a key that known_hosts does not confirm, or undefined if it does. */
 export function findHostKeyError(target: SshTarget, key: Buffer): NodeError | undefined {
-  const shown = `${getSshKeyType(key.toString('base64'))} ${sshKeyFingerprint(key)}`
+  const keyText = `${getSshKeyType(key.toString('base64'))} ${sshKeyFingerprint(key)}`
   const verdict = verifyHostKey(target.known, key)
   const name = formatKnownHostsName(target.host, target.port)
   const state = describeStateBeforeLogin(target, 'host key')
@@ -23,15 +23,15 @@ export function findHostKeyError(target: SshTarget, key: Buffer): NodeError | un
     case 'known':
       return undefined
     case 'unknown': {
-      const offered = { ...target.knownAs, key, file: target.knownHostsFile, oldIn: [] }
+      const offeredKey = { ...target.knownAs, key, file: target.knownHostsFile, oldIn: [] }
       const authority = target.known.find(({ marker }) => marker === 'cert-authority')
       if (authority)
-        return new HostKeyUnknownError(target.name, offered, {
-          what: `${authority.where} trusts ${describeTarget(target)} by @cert-authority, which dcosctl does not support; it shows ${shown}`,
+        return new HostKeyUnknownError(target.name, offeredKey, {
+          what: `${authority.where} trusts ${describeTarget(target)} by @cert-authority, which dcosctl does not support; it shows ${keyText}`,
           next: trustKey(target, key),
         })
-      return new HostKeyUnknownError(target.name, offered, {
-        what: `no key of ${describeTarget(target)} is in ${target.knownHostsFile}; it shows ${shown}`,
+      return new HostKeyUnknownError(target.name, offeredKey, {
+        what: `no key of ${describeTarget(target)} is in ${target.knownHostsFile}; it shows ${keyText}`,
         state,
         next: trustKey(target, key),
       })
@@ -39,12 +39,12 @@ export function findHostKeyError(target: SshTarget, key: Buffer): NodeError | un
     case 'changed':
       return hostKeyChangedError(
         target,
-        `it shows ${shown}, known ${verdict.expected.length === 1 ? 'is' : 'are'} ${listKeys(verdict.expected)}`,
+        `it shows ${keyText}, known ${verdict.expected.length === 1 ? 'is' : 'are'} ${listKeys(verdict.expected)}`,
         key,
       )
     case 'revoked':
       return new HostKeyChangedError(target.name, {
-        what: `${describeTarget(target)} shows ${shown}, which ${verdict.by.where} revokes`,
+        what: `${describeTarget(target)} shows ${keyText}, which ${verdict.by.where} revokes`,
         state,
         next: [`first find out which machine answers at ${name}`],
       })
@@ -73,8 +73,8 @@ function hostKeyChangedError(target: SshTarget, how: string, key?: Buffer): Host
       // `node trust` needs a node name, which a jump host never has, and no host has before `init`.
       ...(key && name !== target.host
         ? []
-        : suggestRemovingHostKey(name, { host, port, file }).map((suggestion, at) =>
-            key && at === 0 ? prefixSuggestion('or ', suggestion) : suggestion,
+        : suggestRemovingHostKey(name, { host, port, file }).map((suggestion, index) =>
+            key && index === 0 ? prefixSuggestion('or ', suggestion) : suggestion,
           )),
     ],
   }

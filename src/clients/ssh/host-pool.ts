@@ -79,7 +79,7 @@ class SharedHosts implements HostPool {
       this.#reached,
       name,
       () => this.#reach(node, rootScripts),
-      reached => reached.line,
+      reachedHost => reachedHost.line,
     )
     connection.markUsed()
     return host
@@ -102,14 +102,14 @@ class SharedHosts implements HostPool {
 
   /** Logs in, checks that this is the right node, and returns the connection and the sudo password. */
   async #login(node: NodeSshAddress, rootScripts = 0) {
-    const way = await resolveSshRoute(node, this.#options.ssh, this.#files)
-    const connection = await this.#dialAlong(way)
+    const route = await resolveSshRoute(node, this.#options.ssh, this.#files)
+    const connection = await this.#dialAlong(route)
     try {
-      const identified = this.#options.afterLogin(
+      const identityCheck = this.#options.afterLogin(
         new ConnectedHost(node.name, node.address, connection, undefined, { isOff: this.#options.isSudoOff }),
       )
       if (!this.#options.sudoPassword && !this.#options.isSudoOff) openSshSessionsInAdvance(connection, rootScripts)
-      await identified
+      await identityCheck
       return { line: connection, password: await this.#options.sudoPassword?.() }
     } catch (error) {
       connection.close()
@@ -117,32 +117,32 @@ class SharedHosts implements HostPool {
     }
   }
 
-  async #dialAlong(way: readonly SshTarget[]): Promise<SshConnection> {
-    const [last, ...jumps] = way.toReversed()
-    if (!last) throw new Error('a way to a node has at least the node itself')
+  async #dialAlong(route: readonly SshTarget[]): Promise<SshConnection> {
+    const [lastHop, ...jumps] = route.toReversed()
+    if (!lastHop) throw new Error('a way to a node has at least the node itself')
     const [jump] = jumps
-    if (!jump) return this.#dial(last, undefined)
-    const via = jumps.toReversed()
-    const key = via
+    if (!jump) return this.#dial(lastHop, undefined)
+    const jumpRoute = jumps.toReversed()
+    const key = jumpRoute
       .map(
         ({ alias, user, host, port, proxyCommand }) =>
           `${user}@${host}:${port}${proxyCommand ? ` (${proxyCommand.where} for ${alias})` : ''}`,
       )
       .join(',')
-    const through = await this.#shared(
+    const jumpConnection = await this.#shared(
       this.#jumps,
       key,
-      () => this.#dialAlong(via),
+      () => this.#dialAlong(jumpRoute),
       connection => connection,
     )
-    return this.#dial(last, through)
+    return this.#dial(lastHop, jumpConnection)
   }
 
   async #dial(target: SshTarget, jump: SshConnection | undefined): Promise<SshConnection> {
     const { name, user, host, port, proxyCommand, notes } = target
     for (const { concern, text } of notes) if (concern === 'always') warnOnce(text)
-    const via = jump?.node ?? (proxyCommand && `the ProxyCommand in ${proxyCommand.where}`)
-    const purpose = `${user}@${host}:${port}${via ? ` via ${via}` : ''}`
+    const viaText = jump?.node ?? (proxyCommand && `the ProxyCommand in ${proxyCommand.where}`)
+    const purpose = `${user}@${host}:${port}${viaText ? ` via ${viaText}` : ''}`
     return this.#watched(
       await runAndLogOperation({ kind: 'login', node: name, purpose }, () =>
         dialSsh(target, this.#options.pulse, jump),
@@ -158,13 +158,13 @@ class SharedHosts implements HostPool {
       return connection
     }
     const closeIdleAfterMs = this.#options.closeIdleAfterMs ?? 60_000
-    const sweep = () => {
-      for (const one of this.#up) {
-        if (!one.dropped && one.idleMs >= closeIdleAfterMs) one.close()
-        if (one.dropped) this.#up.delete(one)
+    const closeIdle = () => {
+      for (const candidate of this.#up) {
+        if (!candidate.dropped && candidate.idleMs >= closeIdleAfterMs) candidate.close()
+        if (candidate.dropped) this.#up.delete(candidate)
       }
     }
-    this.#sweeping ??= setInterval(sweep, closeIdleAfterMs / 2).unref()
+    this.#sweeping ??= setInterval(closeIdle, closeIdleAfterMs / 2).unref()
     return connection
   }
 
@@ -173,25 +173,25 @@ class SharedHosts implements HostPool {
    * cached is a refused login.
    */
   async #shared<T>(
-    kept: Map<string, Promise<T>>,
+    cache: Map<string, Promise<T>>,
     key: string,
-    make: () => Promise<T>,
+    create: () => Promise<T>,
     lineOf: (value: T) => SshConnection,
   ): Promise<T> {
     if (this.#closed) throw new UnsupportedSshSettingError(key, { what: 'the connections to the nodes were closed' })
-    const existing = kept.get(key)
-    if (existing) {
-      const value = await existing
+    const cachedEntry = cache.get(key)
+    if (cachedEntry) {
+      const value = await cachedEntry
       if (!lineOf(value).dropped) return value
-      if (kept.get(key) === existing) kept.delete(key)
-      return this.#shared(kept, key, make, lineOf)
+      if (cache.get(key) === cachedEntry) cache.delete(key)
+      return this.#shared(cache, key, create, lineOf)
     }
-    const made = make()
-    kept.set(key, made)
+    const newEntry = create()
+    cache.set(key, newEntry)
     try {
-      return await made
+      return await newEntry
     } catch (error) {
-      const forget = () => kept.get(key) === made && kept.delete(key)
+      const forget = () => cache.get(key) === newEntry && cache.delete(key)
       if (error instanceof LoginRefusedError) setTimeout(forget, rememberRefusalMs).unref()
       else forget()
       throw error

@@ -21,59 +21,59 @@ interface Where {
  * @throws NodeTimeoutError, NodeUnreachableError, SshConnectionLostError, NodeProtocolError, TooMuchOutputError
  */
 export function sendHttpOverTunnel(
-  where: Where,
-  asked: HttpRequest,
+  target: Where,
+  options: HttpRequest,
   connection: Duplex,
   line: Pick<SshConnection, 'troubleSince' | 'onDrop'>,
 ): Promise<ServiceResponse> {
   const { promise, resolve, reject } = Promise.withResolvers<ServiceResponse>()
-  const maxBytes = asked.maxBytes ?? defaultMaxBytes
-  const what = describe(where, asked)
-  const late = () =>
-    new NodeTimeoutError(where.node, { what: `${what} was not answered within ${asked.timeoutMs / 1000} s` })
-  const deadline = startExtendableDeadline(line, asked.timeoutMs, error => reject(error ?? late()))
+  const maxBytes = options.maxBytes ?? defaultMaxBytes
+  const requestText = describe(target, options)
+  const timeoutError = () =>
+    new NodeTimeoutError(target.node, { what: `${requestText} was not answered within ${options.timeoutMs / 1000} s` })
+  const deadline = startExtendableDeadline(line, options.timeoutMs, error => reject(error ?? timeoutError()))
   // Fail if SSH drops. Otherwise a response without a length would look complete.
   const forget = line.onDrop(reject)
-  const broken = (error: Error) => {
+  const onError = (error: Error) => {
     // Node's HTTP parser uses codes that begin with HPE_; in all other cases the service went away.
     const Kind = 'code' in error && String(error.code).startsWith('HPE_') ? NodeProtocolError : SshConnectionLostError
-    reject(new Kind(where.node, { what: `${what} broke off`, cause: error }))
+    reject(new Kind(target.node, { what: `${requestText} broke off`, cause: error }))
   }
 
-  const sent = request({
+  const clientRequest = request({
     createConnection: () => connection,
-    host: where.address,
-    port: asked.port,
-    method: asked.method ?? 'GET',
-    path: asked.path,
+    host: target.address,
+    port: options.port,
+    method: options.method ?? 'GET',
+    path: options.path,
     headers: {
-      ...asked.headers,
+      ...options.headers,
       connection: 'close',
-      ...(asked.body === undefined ? {} : { 'content-length': Buffer.byteLength(asked.body) }),
+      ...(options.body === undefined ? {} : { 'content-length': Buffer.byteLength(options.body) }),
     },
   })
-  connection.on('error', broken)
-  sent.on('error', broken)
-  sent.on('response', response => {
+  connection.on('error', onError)
+  clientRequest.on('error', onError)
+  clientRequest.on('response', response => {
     const chunks: Buffer[] = []
     let size = 0
     response.on('data', (chunk: Buffer) => {
       chunks.push(chunk)
       size += chunk.length
       deadline.moved(chunk.length)
-      if (size > maxBytes) reject(tooMuch(where.node, what, maxBytes))
+      if (size > maxBytes) reject(tooMuch(target.node, requestText, maxBytes))
     })
-    response.on('error', broken)
+    response.on('error', onError)
     response.on('end', () => {
-      if (!response.complete) return broken(new OperationError('the body was cut short'))
+      if (!response.complete) return onError(new OperationError('the body was cut short'))
       resolve({ status: response.statusCode ?? 0, headers: joined(response.headers), body: Buffer.concat(chunks) })
     })
   })
-  sent.end(asked.body)
+  clientRequest.end(options.body)
   return promise.finally(() => {
     deadline.clear()
     forget()
-    sent.destroy()
+    clientRequest.destroy()
     connection.destroy()
   })
 }
@@ -87,8 +87,8 @@ function joined(headers: Readonly<Record<string, string | readonly string[] | un
   )
 }
 
-function tooMuch(node: string, what: string, maxBytes: number): TooMuchOutputError {
-  return new TooMuchOutputError(node, { what: `${what} answered with more than ${maxBytes} bytes` })
+function tooMuch(node: string, requestText: string, maxBytes: number): TooMuchOutputError {
+  return new TooMuchOutputError(node, { what: `${requestText} answered with more than ${maxBytes} bytes` })
 }
 
 /** Describes the request for messages. The query is left out, because it may contain credentials. */

@@ -38,12 +38,12 @@ export function expandTilde(path: string): string {
 export async function readSshIdentity(file: string): Promise<SshIdentity> {
   const path = expandTilde(file)
   const certificateFile = existsSync(`${path}-cert.pub`) ? `${file}-cert.pub` : undefined
-  const beside = { file, certificateFile, publicKey: await readPublicKey(`${path}.pub`) }
+  const baseIdentity = { file, certificateFile, publicKey: await readPublicKey(`${path}.pub`) }
   let bytes: Buffer
   try {
     bytes = await readFile(path)
   } catch (error) {
-    return { ...beside, unusable: `${file} cannot be read (${codeOf(error)})` }
+    return { ...baseIdentity, unusable: `${file} cannot be read (${codeOf(error)})` }
   }
   const text = bytes.toString()
   if (isCertificateType(text.split(' ', 1)[0] ?? ''))
@@ -51,11 +51,11 @@ export async function readSshIdentity(file: string): Promise<SshIdentity> {
   const key: ParsedKey | Error = ssh2.utils.parseKey(convertPkcs8(text) ?? bytes)
   if (!(key instanceof Error)) {
     const publicKey = key.getPublicSSH().toString('base64')
-    if (key.isPrivateKey()) return { ...beside, key, publicKey }
-    return { ...beside, publicKey, unusable: `${file} is a public key; its private half must be in the agent` }
+    if (key.isPrivateKey()) return { ...baseIdentity, key, publicKey }
+    return { ...baseIdentity, publicKey, unusable: `${file} is a public key; its private half must be in the agent` }
   }
-  const publicKey = beside.publicKey ?? findPublicKeyInPrivateKeyFile(text)?.toString('base64')
-  const unusable = (reason: string): SshIdentity => ({ ...beside, publicKey, unusable: `${file} ${reason}` })
+  const publicKey = baseIdentity.publicKey ?? findPublicKeyInPrivateKeyFile(text)?.toString('base64')
+  const unusable = (reason: string): SshIdentity => ({ ...baseIdentity, publicKey, unusable: `${file} ${reason}` })
   const quoted = shellQuoteIfNeeded(path)
   if (isSecurityKeyType(getSshKeyType(publicKey ?? '')))
     return unusable('is a FIDO security key, which dcosctl does not support')

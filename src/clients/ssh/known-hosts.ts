@@ -46,14 +46,14 @@ export function findKnownHostKeys(known: readonly KnownHostKey[], host: string, 
   )
 }
 
-/** Compares the key that a host presented (`shown`, in wire format) with its known_hosts entries. */
-export function verifyHostKey(about: readonly KnownHostKey[], shown: Buffer): HostKeyVerdict {
-  const key = shown.toString('base64')
-  const revoked = about.find(line => line.marker === 'revoked' && line.key === key)
-  if (revoked) return { is: 'revoked', by: revoked }
-  const plain = about.filter(({ marker }) => marker === 'none')
-  if (plain.some(line => line.key === key)) return { is: 'known' }
-  return plain.length ? { is: 'changed', expected: plain } : { is: 'unknown' }
+/** Compares the key that a host presented (`offeredKey`, in wire format) with its known_hosts entries. */
+export function verifyHostKey(knownKeys: readonly KnownHostKey[], offeredKey: Buffer): HostKeyVerdict {
+  const key = offeredKey.toString('base64')
+  const revokedEntry = knownKeys.find(line => line.marker === 'revoked' && line.key === key)
+  if (revokedEntry) return { is: 'revoked', by: revokedEntry }
+  const plainEntries = knownKeys.filter(({ marker }) => marker === 'none')
+  if (plainEntries.some(line => line.key === key)) return { is: 'known' }
+  return plainEntries.length ? { is: 'changed', expected: plainEntries } : { is: 'unknown' }
 }
 
 /**

@@ -30,7 +30,7 @@ function explainOtherMethod(target: SshTarget, { isKeyAccepted, wantedMethods }:
     return { why: `accepts your key for ${user}, but also wants a second key`, next }
   }
   // The names come from the server, and the message goes into the debug log.
-  const wanted =
+  const methodsText =
     wantedMethods
       .filter(method => /^[\w@.-]{1,64}$/.test(method))
       .slice(0, 9)
@@ -38,7 +38,7 @@ function explainOtherMethod(target: SshTarget, { isKeyAccepted, wantedMethods }:
   const start = isKeyAccepted ? `accepts your key for ${user}, but also` : `takes no key for ${user}, but`
   const settings = isKeyAccepted ? '' : '`PubkeyAuthentication yes` and '
   return {
-    why: `${start} wants ${wanted}, which dcosctl can't give`,
+    why: `${start} wants ${methodsText}, which dcosctl can't give`,
     next: [
       `have a key alone allowed for one user on ${name}: ${settings}\`AuthenticationMethods publickey\` under \`Match User\` in its sshd_config`,
       ...suggestSharedSsh(target),
@@ -73,8 +73,8 @@ function explainRefusedKeys(target: SshTarget, record: LoginRecord, hasHungUp: b
 
 /** Returns where a certificate is that ssh would have offered. */
 function findCertificate({ identities, certificateFile }: SshTarget, record: LoginRecord): string | undefined {
-  const beside = identities.find(identity => identity.certificateFile)?.certificateFile
-  return certificateFile ?? beside ?? (record.hasAgentCertificate ? 'the agent' : undefined)
+  const identityCert = identities.find(identity => identity.certificateFile)?.certificateFile
+  return certificateFile ?? identityCert ?? (record.hasAgentCertificate ? 'the agent' : undefined)
 }
 
 /** On a jump host, dcosctl needs only tunnels. A connection of the real ssh can carry them, however that logged in. */

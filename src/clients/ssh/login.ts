@@ -43,11 +43,11 @@ export class SshLogin {
   watchAnswers({ _protocol: protocol }: AnsweredClient, giveUp: () => void): void {
     if (!protocol) return
     const { USERAUTH_FAILURE: tryNextKey } = protocol._handlers
-    protocol._handlers.USERAUTH_FAILURE = (from, methods, isPartialSuccess) => {
+    protocol._handlers.USERAUTH_FAILURE = (sender, methods, isPartialSuccess) => {
       this.record.wantedMethods = methods.filter(Boolean)
       if (isPartialSuccess) this.record.isKeyAccepted = true
       else this.record.refusedKeys += 1
-      if (methods.includes('publickey')) tryNextKey(from, methods, isPartialSuccess)
+      if (methods.includes('publickey')) tryNextKey(sender, methods, isPartialSuccess)
       else giveUp()
     }
   }
@@ -70,16 +70,16 @@ export class SshLogin {
   #chooseAgentKeys(held: readonly string[]): readonly string[] {
     const { identities, identitiesOnly } = this.#target
     const configured = identities.flatMap(({ publicKey }) => (publicKey && held.includes(publicKey) ? publicKey : []))
-    const allowed = [...new Set([...configured, ...(identitiesOnly ? [] : held)])]
-    const types = allowed.map(getSshKeyType)
+    const allowedKeys = [...new Set([...configured, ...(identitiesOnly ? [] : held)])]
+    const types = allowedKeys.map(getSshKeyType)
     this.record.hasAgentCertificate = types.some(isCertificateType)
     if (types.some(isSecurityKeyType))
       this.record.tried.push('the agent holds a FIDO security key, which dcosctl does not support')
     this.record.tried.push(
-      identitiesOnly && allowed.length === 0
+      identitiesOnly && allowedKeys.length === 0
         ? 'the agent held none of the configured keys'
         : 'no key of the agent was accepted',
     )
-    return allowed.filter(key => !this.#offered.has(key))
+    return allowedKeys.filter(key => !this.#offered.has(key))
   }
 }

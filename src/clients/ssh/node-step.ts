@@ -95,8 +95,8 @@ export async function getStepStateAndOtherRunningStep(
  * Checks, without changing anything, that steps can be started and followed on the node.
  * @throws ScriptFailedError or NodeProtocolError, saying what would fail
  */
-export async function assertNodeCanRunSteps(host: Host, place: Pick<StepName, 'base'> = {}): Promise<void> {
-  const { base, folder, unit } = getStepFoldersAndUnit({ ...place, run: 'probe', part: 'probe' })
+export async function assertNodeCanRunSteps(host: Host, location: Pick<StepName, 'base'> = {}): Promise<void> {
+  const { base, folder, unit } = getStepFoldersAndUnit({ ...location, run: 'probe', part: 'probe' })
   await runStepScript(host, checkNodeCanRunStepsScript, { base, folder, unit }, 'looking at a step')
 }
 
@@ -185,20 +185,20 @@ export async function startNodeStep(
  * @throws the last error if the node could not be reached for too long
  */
 export async function followNodeStep(
-  reach: () => Promise<Host>,
+  getHost: () => Promise<Host>,
   name: StepName,
-  following: FollowStepOptions,
+  options: FollowStepOptions,
 ): Promise<EndedStep> {
   const { folder, unit } = getStepFoldersAndUnit(name)
-  const { signal, giveUpAfterMs, retryDelayMs = 1_000 } = following
-  const lines = createLineSplitter(following.log)
+  const { signal, giveUpAfterMs, retryDelayMs = 1_000 } = options
+  const lines = createLineSplitter(options.log)
   let offset = 0
-  let touched = performance.now()
-  let heardAt = touched
+  let lastContactAt = performance.now()
+  let heardAt = lastContactAt
   let pause = retryDelayMs
   for (;;) {
     try {
-      const host = await reach()
+      const host = await getHost()
       const variables = { folder, unit, offset, polls: maxPolls }
       const { step, rest } = await runStepScript(
         host,
@@ -208,23 +208,23 @@ export async function followNodeStep(
         undefined,
         signal,
       )
-      touched = performance.now()
+      lastContactAt = performance.now()
       pause = retryDelayMs
       const chunk = Buffer.from(rest, 'base64')
       offset += chunk.length
       lines.take(chunk)
-      if (chunk.length > 0) heardAt = touched
+      if (chunk.length > 0) heardAt = lastContactAt
       else if (step.state === 'running') {
-        const followedSeconds = (touched - heardAt) / 1000
-        following.silent?.(Math.max(followedSeconds, step.silentSeconds ?? 0), followedSeconds)
+        const followedSeconds = (lastContactAt - heardAt) / 1000
+        options.silent?.(Math.max(followedSeconds, step.silentSeconds ?? 0), followedSeconds)
       }
       if (step.state === 'running') continue
       if ('outputBytes' in step && offset < step.outputBytes && chunk.length) continue
       return { ...step, tail: lines.end() }
     } catch (error) {
       signal?.throwIfAborted()
-      if (!isTransient(error) || performance.now() - touched > giveUpAfterMs) throw error
-      following.unreachable?.(errorMessage(error))
+      if (!isTransient(error) || performance.now() - lastContactAt > giveUpAfterMs) throw error
+      options.unreachable?.(errorMessage(error))
       await wait(pause, undefined, signal ? { signal } : {})
       pause = Math.min(pause * 2, retryDelayMs * 16)
     }
@@ -242,27 +242,27 @@ const runStepScript = (
   host: Host,
   script: string,
   variables: ScriptVariables,
-  what: string,
+  purpose: string,
   stdin?: Uint8Array,
   signal?: AbortSignal,
-): Promise<StepScriptOutput> => runAndParse(host, script, variables, what, parseStepScriptOutput, stdin, signal)
+): Promise<StepScriptOutput> => runAndParse(host, script, variables, purpose, parseStepScriptOutput, stdin, signal)
 
 async function runAndParse<T>(
   host: Host,
   script: string,
   variables: ScriptVariables,
-  what: string,
-  read: (printed: string) => T,
+  purpose: string,
+  parse: (stdout: string) => T,
   stdin?: Uint8Array,
   signal?: AbortSignal,
 ): Promise<T> {
   const limits = { timeoutMs: requestTimeoutMs, ...(signal ? { signal } : {}), ...(stdin ? { stdin } : {}) }
-  const printed = await runScriptOrThrow(host, what, script, { as: 'root', variables, ...limits })
+  const printed = await runScriptOrThrow(host, purpose, script, { as: 'root', variables, ...limits })
   try {
-    return read(printed)
+    return parse(printed)
   } catch (cause) {
     throw new NodeProtocolError(host.name, {
-      what: `${what} on ${host.name} gave an answer that makes no sense`,
+      what: `${purpose} on ${host.name} gave an answer that makes no sense`,
       cause,
     })
   }
@@ -279,16 +279,16 @@ function createLineSplitter(log: (line: string) => void): { take(chunk: Buffer):
   }
   return {
     take(chunk) {
-      const [...whole] = (open + decoder.write(chunk)).split('\n')
-      open = whole.pop() ?? ''
-      for (const line of whole) emit(line)
+      const [...fullLines] = (open + decoder.write(chunk)).split('\n')
+      open = fullLines.pop() ?? ''
+      for (const line of fullLines) emit(line)
       if (open.length <= maxLineChars) return
       emit(open)
       open = ''
     },
     end() {
-      const last = open + decoder.end()
-      if (last) emit(last)
+      const lastLine = open + decoder.end()
+      if (lastLine) emit(lastLine)
       return tail
     },
   }

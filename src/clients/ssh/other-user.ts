@@ -20,10 +20,10 @@ const asOtherUserScript = readScript(import.meta, 'scripts/as-other-user.sh')
  * Wraps a script so that root starts it and it runs as the given user. If the named owner is root but others can write
  * to the folders, it runs as one of those users.
  */
-export function wrapScriptAsUser(other: ServiceDataLocation | { readonly user: string }, script: string): string {
-  if ('user' in other)
-    return withVariables(asOtherUserScript, { script, user: other.user, unit: '', root: '', owner: '', logRoot: '' })
-  const { unit, root, owner = '', logRoot = '' } = other
+export function wrapScriptAsUser(runAs: ServiceDataLocation | { readonly user: string }, script: string): string {
+  if ('user' in runAs)
+    return withVariables(asOtherUserScript, { script, user: runAs.user, unit: '', root: '', owner: '', logRoot: '' })
+  const { unit, root, owner = '', logRoot = '' } = runAs
   return withVariables(asOtherUserScript, { script, user: '', unit, root, owner, logRoot })
 }
 

@@ -44,16 +44,16 @@ export class ProxyProcess extends Duplex {
     this.#child.stdout.resume()
   }
 
-  override _writev(chunks: readonly { chunk: Buffer }[], done: () => void): void {
-    this.#child.stdin.write(Buffer.concat(chunks.map(({ chunk }) => chunk)), () => done())
+  override _writev(chunks: readonly { chunk: Buffer }[], callback: () => void): void {
+    this.#child.stdin.write(Buffer.concat(chunks.map(({ chunk }) => chunk)), () => callback())
   }
 
-  override _final(done: () => void): void {
+  override _final(callback: () => void): void {
     this.#child.stdin.end()
-    done()
+    callback()
   }
 
-  override _destroy(error: Error | null, done: (error: Error | null) => void): void {
+  override _destroy(error: Error | null, callback: (error: Error | null) => void): void {
     const { pid, stdin, stdout, stderr } = this.#child
     for (const pipe of [stdin, stdout, stderr]) pipe.destroy()
     this.#child.unref()
@@ -63,7 +63,7 @@ export class ProxyProcess extends Duplex {
     } catch {
       // It runs as another user, and ends when it finds its pipes closed.
     }
-    done(error)
+    callback(error)
   }
 }
 

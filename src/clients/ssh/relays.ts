@@ -45,22 +45,24 @@ export class TcpRelayPool {
    * connection
    */
   async connect(node: string, address: string, port: number, { timeoutMs }: SshWaitOptions): Promise<Duplex> {
-    const began = performance.now()
-    const left = () => ({ timeoutMs: Math.max(1, timeoutMs - (performance.now() - began)) })
+    const startedAt = performance.now()
+    const getLimitsLeft = () => ({ timeoutMs: Math.max(1, timeoutMs - (performance.now() - startedAt)) })
     const token = randomBytes(16).toString('hex')
     const command = `exec env LC_ALL=C bash --norc -c ${shellQuote(relayScript)} dcosctl ${token} ${shellQuote(address)} ${port}`
-    const { line: connection, channel } = await this.#inTurn(() => this.#session(command, left())).catch(
+    const { line: connection, channel } = await this.#inTurn(() => this.#session(command, getLimitsLeft())).catch(
       (error: unknown) => {
         throw convertTimeoutToUnreachableError(error)
       },
     )
-    const ready = waitUntilConnected(channel, token, output => refusal(node, address, port, output))
-    ready.catch(() => {}) // Avoids an unhandled rejection: `wait` never awaits this promise if the connection is already lost.
+    const readyPromise = waitUntilConnected(channel, token, output => refusal(node, address, port, output))
+    readyPromise.catch(() => {}) // Avoids an unhandled rejection: `wait` never awaits this promise if the connection is already lost.
     try {
-      const what = `connecting to ${address}:${port}`
+      const operation = `connecting to ${address}:${port}`
       return rememberTunnelSshConnection(
         connection,
-        await connection.wait<Duplex>(what, left(), (resolve, reject) => ready.then(resolve, reject)),
+        await connection.wait<Duplex>(operation, getLimitsLeft(), (resolve, reject) =>
+          readyPromise.then(resolve, reject),
+        ),
       )
     } catch (error) {
       channel.destroy()
@@ -97,28 +99,28 @@ function held(connection: SshConnection, { channel, release }: Awaited<ReturnTyp
 function waitUntilConnected(
   channel: ClientChannel,
   token: string,
-  refused: (output: string) => Error,
+  toError: (output: string) => Error,
 ): Promise<Duplex> {
   const { promise, resolve, reject } = Promise.withResolvers<Duplex>()
-  const out = createScriptOutputParser(token, false)
+  const parser = createScriptOutputParser(token, false)
   let output = ''
   const onStderr = (chunk: Buffer) => {
     output = (output + chunk.toString()).slice(-4096)
   }
-  const ended = () => reject(refused(output))
-  const look = () => {
+  const onClose = () => reject(toError(output))
+  const onReadable = () => {
     for (let chunk: Buffer | null = channel.read(); chunk !== null; chunk = channel.read()) {
-      const rest = out.take(chunk)
-      if (!out.begun) continue
-      channel.off('readable', look).off('close', ended)
+      const payload = parser.take(chunk)
+      if (!parser.begun) continue
+      channel.off('readable', onReadable).off('close', onClose)
       channel.stderr.off('data', onStderr).resume()
-      if (rest.length > 0) channel.unshift(rest)
+      if (payload.length > 0) channel.unshift(payload)
       return resolve(channel)
     }
   }
   channel.stderr.on('data', onStderr)
-  channel.on('close', ended)
-  channel.on('readable', look)
+  channel.on('close', onClose)
+  channel.on('readable', onReadable)
   return promise
 }
 

@@ -13,29 +13,29 @@ import { findKnownHostKeys, formatKnownHostsLine, formatKnownHostsName, parseKno
  */
 export async function replaceHostKey({ host, port, key, file, oldIn }: HostKeyToTrust): Promise<void> {
   const name = formatKnownHostsName(host, port)
-  const fresh = formatKnownHostsLine(host, port, key)
-  const without = (line: string, path: string): readonly string[] => {
-    const [old] = findKnownHostKeys(parseKnownHosts(line, path), host, port)
-    if (old?.marker !== 'none') return [line]
-    const names = old.hosts.split(',')
-    const others = names.filter(each => each.toLowerCase() !== name && !each.startsWith('|'))
-    if (others.length === 0) return []
+  const newLine = formatKnownHostsLine(host, port, key)
+  const removeHost = (line: string, path: string): readonly string[] => {
+    const [oldEntry] = findKnownHostKeys(parseKnownHosts(line, path), host, port)
+    if (oldEntry?.marker !== 'none') return [line]
+    const names = oldEntry.hosts.split(',')
+    const otherNames = names.filter(pattern => pattern.toLowerCase() !== name && !pattern.startsWith('|'))
+    if (otherNames.length === 0) return []
     // A wildcard pattern must stay for other hosts, so exclude this host with `!`.
-    const rest = others.some(each => /[*?]/.test(each)) ? [...others, `!${name}`] : others
-    return [line.replace(old.hosts, () => rest.join(','))]
+    const keptNames = otherNames.some(pattern => /[*?]/.test(pattern)) ? [...otherNames, `!${name}`] : otherNames
+    return [line.replace(oldEntry.hosts, () => keptNames.join(','))]
   }
   try {
-    for (const each of oldIn) {
-      const path = await realpath(expandTilde(each))
+    for (const oldFile of oldIn) {
+      const path = await realpath(expandTilde(oldFile))
       const lines = (await readFile(path, 'utf8')).split('\n')
       await writeFileAtomically(
         path,
-        lines.flatMap(line => without(line, path)).join('\n'),
+        lines.flatMap(line => removeHost(line, path)).join('\n'),
         (await stat(path)).mode & 0o777,
       )
     }
     const before = await readFile(expandTilde(file), 'utf8').catch(() => '')
-    await appendFile(expandTilde(file), /(^|\n)$/.test(before) ? fresh : `\n${fresh}`, { mode: 0o600, flush: true })
+    await appendFile(expandTilde(file), /(^|\n)$/.test(before) ? newLine : `\n${newLine}`, { mode: 0o600, flush: true })
   } catch (cause) {
     throw new OperationError(`the key can't be saved in ${file}`, { cause })
   }

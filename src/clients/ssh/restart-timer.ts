@@ -34,14 +34,14 @@ export async function armRestartTimer(
  */
 export async function disarmRestartTimer(host: Host, name: StepName): Promise<'disarmed' | 'fired' | 'absent'> {
   const { folder, unit } = timerPlaces(name)
-  const doing = `cancelling the restart timer of ${name.part}`
-  const printed = await runScriptOrThrow(host, doing, disarmScript, {
+  const purpose = `cancelling the restart timer of ${name.part}`
+  const stdout = await runScriptOrThrow(host, purpose, disarmScript, {
     as: 'root',
     variables: { folder, unit },
     timeoutMs: requestTimeoutMs,
   })
-  const output = printed.trim()
-  if (output === 'disarmed' || output === 'fired' || output === 'absent') return output
+  const outcome = stdout.trim()
+  if (outcome === 'disarmed' || outcome === 'fired' || outcome === 'absent') return outcome
   throw new NodeProtocolError(host.name, {
     what: `${host.name} did not say what became of the restart timer of ${name.part}`,
   })

@@ -63,20 +63,20 @@ export async function resolveSshRoute(node: NodeSshAddress, ssh: SshSettings, fi
 async function findHops(node: NodeSshAddress, ssh: SshSettings, files: SshFileCache): Promise<SshHostSettings[]> {
   const hops: SshHostSettings[] = []
   let destination: SshDestination = { host: node.host, user: node.user ?? ssh.user, port: node.port }
-  let given = splitJumpHosts(node.jump ?? ssh.jump)
+  let givenJumps = splitJumpHosts(node.jump ?? ssh.jump)
   let jumpLine: SshHostSettings['proxyJump']
   for (;;) {
-    const hasJumpHosts = Boolean(given?.length)
+    const hasJumpHosts = Boolean(givenJumps?.length)
     const hop = await resolveSshHostSettings(expandTilde(ssh.config), { ...destination, hasJumpHosts }, files)
-    if (given === undefined) jumpLine = hop.proxyJump
-    const jumps = given ?? jumpLine?.hosts ?? []
-    const last = jumps.at(-1)
-    if (last === undefined) return [hop, ...hops]
+    if (givenJumps === undefined) jumpLine = hop.proxyJump
+    const jumps = givenJumps ?? jumpLine?.hosts ?? []
+    const lastJump = jumps.at(-1)
+    if (lastJump === undefined) return [hop, ...hops]
     const loop = `${hop.alias} is reached through itself`
-    if (jumpLine && given === undefined && hops.length >= maxJumpHosts)
+    if (jumpLine && givenJumps === undefined && hops.length >= maxJumpHosts)
       throw new SshConfigLineError(jumpLine, loop, `add !${hop.alias} to the Host line above that ProxyJump`)
-    destination = parseJumpHost(last)
-    given = jumps.length > 1 ? jumps.slice(0, -1) : undefined
+    destination = parseJumpHost(lastJump)
+    givenJumps = jumps.length > 1 ? jumps.slice(0, -1) : undefined
     const { host, port = 22, user = hop.user } = destination
     const isOwnJumpHost = host === hop.host && port === hop.port && user === hop.user
     const note = jumpLine && ({ concern: 'always', text: `${jumpLine.where}: ${loop}, which ssh refuses.` } as const)
@@ -92,7 +92,7 @@ async function createTarget(
   files: SshFileCache,
 ): Promise<SshTarget> {
   const { alias, host, port, user, hostKeyAlias, identityFiles } = settings
-  const configured = [...new Set([...ssh.identities, ...(identityFiles ?? [])])]
+  const identityPaths = [...new Set([...ssh.identities, ...(identityFiles ?? [])])]
   // As with `ssh -i KEY -J HOST`, the nodes' key does not replace the default keys for a jump host.
   const defaultFiles = identityFiles || (node !== undefined && ssh.identities.length > 0) ? [] : defaultIdentityFiles
   const exists = (identity: SshIdentity) => !identity.unusable?.includes('ENOENT') || identity.publicKey !== undefined
@@ -112,7 +112,7 @@ async function createTarget(
     addressFamily: settings.addressFamily,
     proxyCommand: settings.proxyCommand,
     identities: [
-      ...(await Promise.all(configured.map(files.identity))),
+      ...(await Promise.all(identityPaths.map(files.identity))),
       ...(await Promise.all(defaultFiles.map(files.identity))).filter(exists),
     ],
     identitiesOnly: settings.identitiesOnly,
@@ -127,9 +127,9 @@ async function createTarget(
 }
 
 /** Host keys are always checked, so they need a place even with `UserKnownHostsFile /dev/null`. */
-function keepRealFiles(configured: readonly string[] | undefined, defaults: readonly string[]): readonly string[] {
-  const real = configured?.filter(file => file !== '/dev/null' && file.toLowerCase() !== 'none')
-  return real?.length ? real : defaults
+function keepRealFiles(configuredFiles: readonly string[] | undefined, defaults: readonly string[]): readonly string[] {
+  const realFiles = configuredFiles?.filter(file => file !== '/dev/null' && file.toLowerCase() !== 'none')
+  return realFiles?.length ? realFiles : defaults
 }
 
 /** Resolves the value of IdentityAgent (ssh_config(5)) to a socket path. */
@@ -155,5 +155,5 @@ const noRouteError = (node: string, error: unknown): UnsupportedSshSettingError 
 
 function splitJumpHosts(jump: string | undefined): readonly string[] | undefined {
   if (jump === undefined) return undefined
-  return jump === 'none' ? [] : jump.split(',').map(one => one.trim())
+  return jump === 'none' ? [] : jump.split(',').map(host => host.trim())
 }

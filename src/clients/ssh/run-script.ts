@@ -54,61 +54,61 @@ export async function startRemoteScript(
   const sudo = chooseSudoMode(connection, request.as, request.sudo)
   const { channel, release, token } = await acquireSshSession(connection, sudo, limits)
   const { stdin = new Uint8Array() } = request
-  const out = createScriptOutputParser(token, !(stdin instanceof Readable))
-  const err = createScriptOutputParser(token, false)
+  const stdoutParser = createScriptOutputParser(token, !(stdin instanceof Readable))
+  const stderrParser = createScriptOutputParser(token, false)
   let noise = Buffer.alloc(0)
   let stderr: Buffer = Buffer.alloc(0)
-  let over = false
-  let idle: ExtendableDeadline | undefined
+  let isFinished = false
+  let idleDeadline: ExtendableDeadline | undefined
   let sent = (_bytes: number): void => {}
-  const ready = Promise.withResolvers<void>()
-  const ended = Promise.withResolvers<Omit<ScriptResult, 'stdout'>>()
-  ready.promise.catch(() => {}) // Awaited below. A failure after the deadline has already been reported.
-  ended.promise.catch(() => {}) // stdout reports the same error, and callers may read only that.
+  const readiness = Promise.withResolvers<void>()
+  const completion = Promise.withResolvers<Omit<ScriptResult, 'stdout'>>()
+  readiness.promise.catch(() => {}) // Awaited below. A failure after the deadline has already been reported.
+  completion.promise.catch(() => {}) // stdout reports the same error, and callers may read only that.
 
   const stdout = new Readable({
     read() {
       watchIdle()
       channel.resume()
     },
-    destroy(error, done) {
-      if (!over) finish(connection.abortError('reading'))
-      done(error)
+    destroy(error, callback) {
+      if (!isFinished) finish(connection.abortError('reading'))
+      callback(error)
     },
   })
 
   stdout.on('error', () => {}) // Later readers still get the error.
 
   const watchIdle = () => {
-    if (request.idleTimeoutMs === undefined || over) return
-    const late = (error?: NodeError) =>
+    if (request.idleTimeoutMs === undefined || isFinished) return
+    const onTimeout = (error?: NodeError) =>
       finish(error ?? connection.timeoutError('the next output', request.idleTimeoutMs ?? 0))
-    if (idle) idle.moved(minBytesToExtendDeadline)
-    else idle = startExtendableDeadline(connection, request.idleTimeoutMs, late)
+    if (idleDeadline) idleDeadline.moved(minBytesToExtendDeadline)
+    else idleDeadline = startExtendableDeadline(connection, request.idleTimeoutMs, onTimeout)
   }
   const restIdle = () => {
-    idle?.clear()
-    idle = undefined
+    idleDeadline?.clear()
+    idleDeadline = undefined
   }
 
   const finish = (failure?: NodeError) => {
-    if (over) return
-    over = true
+    if (isFinished) return
+    isFinished = true
     restIdle()
     forget()
     channel.close()
     release()
-    const exit = stdin instanceof Readable ? 0 : out.exit
+    const exit = stdin instanceof Readable ? 0 : stdoutParser.exit
     if (failure || exit === undefined) {
       const error =
         failure ??
         new NodeProtocolError(connection.node, { what: `a script on ${connection.node} ended without an exit` })
-      ready.reject(error)
-      ended.reject(error)
+      readiness.reject(error)
+      completion.reject(error)
       stdout.destroy(error)
       return
     }
-    ended.resolve({ exit, stderr: stderr.toString() })
+    completion.resolve({ exit, stderr: stderr.toString() })
     if (request.strict && exit !== 0)
       stdout.destroy(new ScriptFailedError(connection.node, exit, stderr.toString(), request.purpose))
     else stdout.push(null)
@@ -116,9 +116,9 @@ export async function startRemoteScript(
   const forget = connection.onDrop(finish)
 
   channel.on('data', (chunk: Buffer) => {
-    const begun = out.begun
-    const bytes = out.take(chunk)
-    if (!begun && out.begun) {
+    const hadBegun = stdoutParser.begun
+    const bytes = stdoutParser.take(chunk)
+    if (!hadBegun && stdoutParser.begun) {
       const script = typeof request.as === 'string' ? request.script : wrapScriptAsUser(request.as, request.script)
       if (stdin instanceof Readable) {
         channel.write(buildScriptPayload(token, `trap 'kill -9 $$' EXIT\n(\n${script}\n)`, request.args))
@@ -127,36 +127,36 @@ export async function startRemoteScript(
         channel.write(buildScriptPayload(token, script, request.args))
         void sendThrottledStdin(connection, channel, stdin, bytes => sent(bytes))
       }
-      ready.resolve()
+      readiness.resolve()
     }
     watchIdle()
-    if (bytes.length && !over && !stdout.push(bytes)) {
+    if (bytes.length && !isFinished && !stdout.push(bytes)) {
       channel.pause()
       restIdle()
     }
-    if (out.exit !== undefined && !over) setTimeout(() => finish(), closeDelayMs).unref()
+    if (stdoutParser.exit !== undefined && !isFinished) setTimeout(() => finish(), closeDelayMs).unref()
   })
   channel.stderr.on('data', (chunk: Buffer) => {
-    if (!err.begun) noise = Buffer.concat([noise, chunk]).subarray(-maxStderrBytes)
-    stderr = Buffer.concat([stderr, err.take(chunk)]).subarray(-maxStderrBytes)
+    if (!stderrParser.begun) noise = Buffer.concat([noise, chunk]).subarray(-maxStderrBytes)
+    stderr = Buffer.concat([stderr, stderrParser.take(chunk)]).subarray(-maxStderrBytes)
     // Close stdin, or sudo would wait for another password.
-    if (!err.begun && hasSudoPromptedTwice(noise.toString())) channel.end()
+    if (!stderrParser.begun && hasSudoPromptedTwice(noise.toString())) channel.end()
   })
-  let signalled: string | undefined
+  let killSignal: string | undefined
   channel.on('exit', (_code: number | null, signal?: string) => {
-    signalled = signal
+    killSignal = signal
   })
   channel.on('error', (error: Error) =>
     finish(new NodeProtocolError(connection.node, { what: `a channel of ${connection.node} broke`, cause: error })),
   )
   channel.on('close', () => {
     if (connection.dropped) return finish(connection.dropped)
-    if (out.exit !== undefined || (out.begun && stdin instanceof Readable)) return finish()
-    if (out.begun) {
-      const how = signalled ? `it was killed by ${signalled}` : 'its shell was killed, or the output was cut off'
+    if (stdoutParser.exit !== undefined || (stdoutParser.begun && stdin instanceof Readable)) return finish()
+    if (stdoutParser.begun) {
+      const reason = killSignal ? `it was killed by ${killSignal}` : 'its shell was killed, or the output was cut off'
       return finish(
         new NodeProtocolError(connection.node, {
-          what: `a script on ${connection.node} ended without its exit mark: ${how}`,
+          what: `a script on ${connection.node} ended without its exit mark: ${reason}`,
         }),
       )
     }
@@ -171,20 +171,20 @@ export async function startRemoteScript(
   const onSent = (listener: typeof sent) => {
     sent = listener
   }
-  const conversation = { stdout, ended: ended.promise, cut: finish, onSent }
+  const conversation = { stdout, ended: completion.promise, cut: finish, onSent }
   try {
-    await connection.wait<void>('the login shell', limits, (resolve, reject) => ready.promise.then(resolve, reject))
+    await connection.wait<void>('the login shell', limits, (resolve, reject) => readiness.promise.then(resolve, reject))
   } catch (error) {
-    if (!over) finish(connection.timeoutError('the login shell', limits.timeoutMs))
+    if (!isFinished) finish(connection.timeoutError('the login shell', limits.timeoutMs))
     throw error
   }
   return conversation
 }
 
 function noShell(node: string, noise: string): NoShellError {
-  const output = noise.trim() ? `: ${formatOutputTail(noise)}` : ', without a message'
+  const outputText = noise.trim() ? `: ${formatOutputTail(noise)}` : ', without a message'
   return new NoShellError(node, {
-    what: `the login on ${node} ended before dcosctl's script began${output}`,
+    what: `the login on ${node} ended before dcosctl's script began${outputText}`,
     next: [
       /password has expired|change your password|account has expired/i.test(noise)
         ? suggest`renew the password of that user there, or as root let it never expire:  chage -M -1 -E -1 USER`
@@ -210,19 +210,19 @@ async function sendThrottledStdin(
   input: Uint8Array,
   onSent: (bytes: number) => void,
 ): Promise<void> {
-  let rest = input
-  while (rest.length > minBytesToExtendDeadline && channel.writable) {
+  let remainder = input
+  while (remainder.length > minBytesToExtendDeadline && channel.writable) {
     const sliceBytes = sliceBytesOf.get(connection) ?? firstSliceBytes
-    const slice = rest.subarray(0, sliceBytes)
-    const began = performance.now()
+    const slice = remainder.subarray(0, sliceBytes)
+    const startedAt = performance.now()
     await new Promise(resolve => channel.write(slice, resolve))
     await connection.heartbeat.roundTrip()
-    const fitting = Math.round((slice.length * sliceMs) / (performance.now() - began))
+    const fitting = Math.round((slice.length * sliceMs) / (performance.now() - startedAt))
     // A short last slice measures the latency, not the rate.
-    if (slice.length === sliceBytes || fitting > sliceBytes || performance.now() - began > sliceMs)
+    if (slice.length === sliceBytes || fitting > sliceBytes || performance.now() - startedAt > sliceMs)
       sliceBytesOf.set(connection, Math.max(minBytesToExtendDeadline, Math.min(fitting, sliceBytes * 4, maxSliceBytes)))
     onSent(slice.length)
-    rest = rest.subarray(slice.length)
+    remainder = remainder.subarray(slice.length)
   }
-  if (channel.writable) channel.end(rest.length > 0 ? rest : undefined)
+  if (channel.writable) channel.end(remainder.length > 0 ? remainder : undefined)
 }

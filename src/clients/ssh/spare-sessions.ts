@@ -16,20 +16,20 @@ const sudoOfSpares = ({ user }: SshConnection): SudoMode => (user === 'root' ? '
 
 /** Opens sessions in advance for scripts that will run as root. Opens fewer if sshd allows no more. */
 export function openSshSessionsInAdvance(connection: SshConnection, count: number): void {
-  const waiting = spares.get(connection) ?? new Set()
-  spares.set(connection, waiting)
-  const open = async (token: string) => {
-    const opened = await connection.execIfFree(buildRemoteScriptRunnerCommand(token, sudoOfSpares(connection)), {
+  const spareSessions = spares.get(connection) ?? new Set()
+  spares.set(connection, spareSessions)
+  const openSpare = async (token: string) => {
+    const newSession = await connection.execIfFree(buildRemoteScriptRunnerCommand(token, sudoOfSpares(connection)), {
       timeoutMs: openTimeoutMs,
     })
-    if (!opened) return
-    const session = { ...opened, token }
-    const drop = () => waiting.delete(session) && session.release()
-    waiting.add(session)
-    session.channel.on('error', drop).on('exit', drop).on('close', drop)
+    if (!newSession) return
+    const session = { ...newSession, token }
+    const dropSession = () => spareSessions.delete(session) && session.release()
+    spareSessions.add(session)
+    session.channel.on('error', dropSession).on('exit', dropSession).on('close', dropSession)
   }
   // Ignore errors: the script that would have used the session reports the problem.
-  for (let left = count; left > 0; left--) open(newToken()).catch(() => {})
+  for (let sessionsLeft = count; sessionsLeft > 0; sessionsLeft--) openSpare(newToken()).catch(() => {})
 }
 
 /**
@@ -41,9 +41,9 @@ export async function acquireSshSession(
   sudo: SudoMode,
   limits: SshWaitOptions,
 ): Promise<Session> {
-  const waiting = sudo === sudoOfSpares(connection) ? spares.get(connection) : undefined
-  const [spare] = waiting ?? []
-  if (spare && waiting?.delete(spare)) return spare
+  const spareSessions = sudo === sudoOfSpares(connection) ? spares.get(connection) : undefined
+  const [spareSession] = spareSessions ?? []
+  if (spareSession && spareSessions?.delete(spareSession)) return spareSession
   const token = newToken()
   return { ...(await connection.exec(buildRemoteScriptRunnerCommand(token, sudo), limits)), token }
 }

@@ -32,13 +32,13 @@ export function createSshFileCache(): SshFileCache {
 }
 
 function memoize<T>(read: (path: string) => Promise<T>): (path: string) => Promise<T> {
-  const kept = new Map<string, Promise<T>>()
+  const cache = new Map<string, Promise<T>>()
   return path => {
-    const known = kept.get(path)
-    if (known) return known
+    const cachedRead = cache.get(path)
+    if (cachedRead) return cachedRead
     const reading = read(path)
-    kept.set(path, reading)
-    reading.catch(() => kept.delete(path))
+    cache.set(path, reading)
+    reading.catch(() => cache.delete(path))
     return reading
   }
 }

@@ -18,21 +18,21 @@ const maxUnitNameLength = 255
  * digits.
  */
 export function escapeUnitName(name: string): string {
-  const escaped = [...Buffer.from(name)].map((byte, at) => {
+  const escapedChars = [...Buffer.from(name)].map((byte, index) => {
     const char = String.fromCharCode(byte)
-    return /[A-Za-z0-9-]/.test(char) || (char === '.' && at > 0) ? char : `_${byte.toString(16).padStart(2, '0')}`
+    return /[A-Za-z0-9-]/.test(char) || (char === '.' && index > 0) ? char : `_${byte.toString(16).padStart(2, '0')}`
   })
-  return escaped.join('')
+  return escapedChars.join('')
 }
 
 /** Reverses `escapeUnitName`. @throws Error if the text is not a valid result of it */
-export function unescapeUnitName(escaped: string): string {
+export function unescapeUnitName(escapedName: string): string {
   const bytes = Buffer.from(
-    escaped.replaceAll(/_([0-9a-f]{2})/g, (_all, hex: string) => String.fromCharCode(Number.parseInt(hex, 16))),
+    escapedName.replaceAll(/_([0-9a-f]{2})/g, (_all, hex: string) => String.fromCharCode(Number.parseInt(hex, 16))),
     'latin1',
   )
   const name = bytes.toString('utf8')
-  if (escapeUnitName(name) !== escaped) throw new OperationError(`'${escaped}' is no escaped name`)
+  if (escapeUnitName(name) !== escapedName) throw new OperationError(`'${escapedName}' is no escaped name`)
   return name
 }
 

@@ -44,78 +44,78 @@ export interface StepScriptOutput {
 }
 
 /** Parses the output of a step script. @throws Error if it is incomplete or not from our scripts */
-export function parseStepScriptOutput(printed: string): StepScriptOutput {
-  const fenced = /^fenced=(.*)/.exec(printed)?.[1]
+export function parseStepScriptOutput(stdout: string): StepScriptOutput {
+  const fenced = /^fenced=(.*)/.exec(stdout)?.[1]
   if (fenced !== undefined) return { step: { state: 'absent' }, rest: '', fenced }
-  const busy = parseRunningStep(printed)
+  const busy = parseRunningStep(stdout)
   if (busy) return { step: { state: 'absent' }, rest: '', busy }
-  const end = printed.indexOf('end=look\n')
-  if (end < 0) throw new OperationError(`the answer about a step was cut short: ${JSON.stringify(printed.slice(-80))}`)
-  const answer = new Map(
-    printed
+  const end = stdout.indexOf('end=look\n')
+  if (end < 0) throw new OperationError(`the answer about a step was cut short: ${JSON.stringify(stdout.slice(-80))}`)
+  const fields = new Map(
+    stdout
       .slice(0, end)
       .split('\n')
       .map(line => [line.slice(0, line.indexOf('=')), line.slice(line.indexOf('=') + 1)]),
   )
-  const start = answer.get('start')
+  const start = fields.get('start')
   return {
-    step: stateOf(answer),
-    rest: printed.slice(end + 'end=look\n'.length),
+    step: stateOf(fields),
+    rest: stdout.slice(end + 'end=look\n'.length),
     ...(start === 'begun' || start === 'found' ? { start } : {}),
   }
 }
 
 /** Parses a `busy=` line. Returns undefined if there is none. @throws Error if it names a step that is not ours */
-export function parseRunningStep(printed: string): RunningStep | undefined {
-  if (!printed.startsWith('busy=')) return undefined
-  const named =
+export function parseRunningStep(stdout: string): RunningStep | undefined {
+  if (!stdout.startsWith('busy=')) return undefined
+  const match =
     /^busy=(?<unit>dcosctl-[\w.-]+) (?<run>[^\s/]+)\/(?<part>[^\s/]+) (?<since>\d{0,11})(?: (?<now>\d{1,11}) (?<printedAt>\d{0,11}))?\n$/.exec(
-      printed,
+      stdout,
     )?.groups
-  if (!named) throw new OperationError(`the step at work reads ${JSON.stringify(printed)}, which names none`)
-  const { unit = '', run = '', part = '', since = '', now, printedAt } = named
-  const ago = (time: string) => Math.max(0, Number(now) - Number(time))
+  if (!match) throw new OperationError(`the step at work reads ${JSON.stringify(stdout)}, which names none`)
+  const { unit = '', run = '', part = '', since = '', now, printedAt } = match
+  const secondsSince = (time: string) => Math.max(0, Number(now) - Number(time))
   return {
     unit,
     run: unescapeUnitName(run),
     part: unescapeUnitName(part),
     since: since ? Number(since) : undefined,
-    ...(now && since && { ageSeconds: ago(since) }),
-    ...(now && printedAt && { silentSeconds: ago(printedAt) }),
+    ...(now && since && { ageSeconds: secondsSince(since) }),
+    ...(now && printedAt && { silentSeconds: secondsSince(printedAt) }),
   }
 }
 
-function stateOf(answer: ReadonlyMap<string, string>): NodeStepState {
-  const outputBytes = number(answer, 'output') ?? 0
-  const exit = number(answer, 'exit')
+function stateOf(fields: ReadonlyMap<string, string>): NodeStepState {
+  const outputBytes = number(fields, 'output') ?? 0
+  const exit = number(fields, 'exit')
   if (exit !== undefined) return { state: 'ended', exit, outputBytes }
 
-  const active = ['active', 'activating', 'reloading'].includes(answer.get('ActiveState') ?? '')
-  const started = answer.get('started')
-  if (started === undefined) {
+  const active = ['active', 'activating', 'reloading'].includes(fields.get('ActiveState') ?? '')
+  const startRecord = fields.get('started')
+  if (startRecord === undefined) {
     if (active) {
-      if (answer.get('SubState') === 'exited')
+      if (fields.get('SubState') === 'exited')
         return { state: 'lost', why: 'its unit ended without a result', outputBytes }
       return { state: 'running', since: undefined, outputBytes }
     }
-    return { state: answer.has('folder') ? 'claimed' : 'absent' }
+    return { state: fields.has('folder') ? 'claimed' : 'absent' }
   }
 
-  const lost = (why: string): NodeStepState => ({ state: 'lost', why, outputBytes })
-  const [boot, invocation, , since] = started.split(' ')
-  if (boot !== answer.get('boot')) return lost('the node restarted while the step was running')
-  if (!active) return lost(`its unit is ${answer.get('ActiveState') ?? 'unknown'} and left no exit`)
-  if (answer.get('SubState') === 'exited') return lost('its unit ended without leaving an exit')
-  const now = answer.get('InvocationID')
-  if (now && invocation !== 'none' && now !== invocation)
-    return lost('its unit was started a second time by somebody else')
+  const toLostState = (why: string): NodeStepState => ({ state: 'lost', why, outputBytes })
+  const [boot, invocation, , startedAt] = startRecord.split(' ')
+  if (boot !== fields.get('boot')) return toLostState('the node restarted while the step was running')
+  if (!active) return toLostState(`its unit is ${fields.get('ActiveState') ?? 'unknown'} and left no exit`)
+  if (fields.get('SubState') === 'exited') return toLostState('its unit ended without leaving an exit')
+  const liveInvocation = fields.get('InvocationID')
+  if (liveInvocation && invocation !== 'none' && liveInvocation !== invocation)
+    return toLostState('its unit was started a second time by somebody else')
   // The time since the step's last output. It is negative if the node's clock was set back.
-  const silentSeconds = Number(answer.get('silent'))
-  return { state: 'running', since: Number(since), outputBytes, ...(silentSeconds > 0 && { silentSeconds }) }
+  const silentSeconds = Number(fields.get('silent'))
+  return { state: 'running', since: Number(startedAt), outputBytes, ...(silentSeconds > 0 && { silentSeconds }) }
 }
 
-function number(answer: ReadonlyMap<string, string>, key: string): number | undefined {
-  const text = answer.get(key)
+function number(fields: ReadonlyMap<string, string>, key: string): number | undefined {
+  const text = fields.get(key)
   if (text === undefined) return undefined
   if (!/^\s*\d+\s*$/.test(text))
     throw new OperationError(`a step's ${key} reads ${JSON.stringify(text)}, which is no number`)

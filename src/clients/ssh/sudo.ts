@@ -17,13 +17,13 @@ export const useSudoSuggestion = 'log in as a user who may use sudo: change `ssh
 /** @throws SudoRefusedError if the script needs sudo, and that is switched off */
 export function chooseSudoMode(
   { node, user }: { readonly node: string; readonly user: string },
-  as: RunAs,
+  runAs: RunAs,
   { isOff, password }: SudoSettings,
 ): SudoMode {
-  if (as === 'login' || user === 'root') return 'none'
+  if (runAs === 'login' || user === 'root') return 'none'
   if (!isOff) return password ? 'with-password' : 'without-password'
-  const wanted = typeof as === 'string' ? 'root' : 'user' in as ? as.user : as.owner
-  if (as === 'root-if-allowed' || wanted === user) return 'none'
+  const targetUser = typeof runAs === 'string' ? 'root' : 'user' in runAs ? runAs.user : runAs.owner
+  if (runAs === 'root-if-allowed' || targetUser === user) return 'none'
   throw new SudoRefusedError(node, {
     what: `this needs sudo on ${node}, and the cluster file has \`sudo: false\``,
     state: 'Nothing was run there.',
@@ -45,14 +45,15 @@ export function detectSudoError(
   const refuse = (what: string, ...next: Suggestion[]) =>
     new SudoRefusedError(node, { what, state: 'Nothing was run there.', next })
   // sudo reads these files in alphabetical order and the last matching line wins, hence the `zz-` prefix.
-  const put = (line: string) => suggest`on ${node}, as root, allow it:  echo ${line} >>/etc/sudoers.d/zz-dcosctl`
-  const allow = put(`${user} ALL=(ALL) NOPASSWD: ALL`)
+  const suggestSudoers = (line: string) =>
+    suggest`on ${node}, as root, allow it:  echo ${line} >>/etc/sudoers.d/zz-dcosctl`
+  const allow = suggestSudoers(`${user} ALL=(ALL) NOPASSWD: ALL`)
   if (/not in the sudoers file|may not run sudo|is not allowed to (execute|run)/i.test(output))
     return refuse(`${user} may not use sudo on ${node}`, allow)
   if (/must have a tty/i.test(output))
     return refuse(
       `sudo on ${node} requires a terminal for ${user} (requiretty), which dcosctl never opens`,
-      put(`Defaults:${user} !requiretty`),
+      suggestSudoers(`Defaults:${user} !requiretty`),
     )
   if (
     sudo === 'with-password' &&

@@ -17,10 +17,10 @@ export const getTunnelSshConnection = (connection: Duplex): SshConnection | unde
  * @throws SshConnectionLostError or NodeUnreachableError in that case, otherwise whatever `conversation` throws
  */
 export async function withSshFailureDetection<T>(connection: Duplex, conversation: Promise<T>): Promise<T> {
-  const began = performance.now()
+  const startedAt = performance.now()
   try {
     return await conversation
   } catch (error) {
-    throw (await getTunnelSshConnection(connection)?.troubleSince(began)) ?? error
+    throw (await getTunnelSshConnection(connection)?.troubleSince(startedAt)) ?? error
   }
 }

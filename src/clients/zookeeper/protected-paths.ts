@@ -16,9 +16,9 @@ export const mesosLogReplicaZnodePaths: readonly ByteString[] = ['/mesos/log_rep
 /** `path` is relative to `chroot`, where the lock is too. Below a chroot, `/zookeeper` is an ordinary znode. */
 export function isRestorablePath(path: ByteString, chroot = ''): boolean {
   if (isAtOrBelow(path, dcosctlZnodePath)) return false
-  const onServer = chroot + path
-  if (isAtOrBelow(onServer, zookeeperSystemPath)) return onServer.startsWith(quotas)
-  return !mesosLogReplicaZnodePaths.some(top => path !== top && isAtOrBelow(path, top))
+  const serverPath = chroot + path
+  if (isAtOrBelow(serverPath, zookeeperSystemPath)) return serverPath.startsWith(quotas)
+  return !mesosLogReplicaZnodePaths.some(root => path !== root && isAtOrBelow(path, root))
 }
 
 export const belongsToQuota = (path: ByteString, chroot = ''): boolean => (chroot + path).startsWith(quotas)

@@ -39,9 +39,9 @@ export const hasMaskedAclPasswordDigest = (acl: readonly Acl[]): boolean =>
 const text = ({ perms, scheme, id }: Acl): string => `${perms} ${scheme} ${id}`
 
 /** True if both ACLs have the same entries, in any order. */
-export function isSameAcl(one: readonly Acl[], other: readonly Acl[]): boolean {
-  if (one === other) return true
-  const first = new Set(one.map(text))
-  const second = new Set(other.map(text))
-  return first.size === second.size && [...first].every(entry => second.has(entry))
+export function isSameAcl(acl: readonly Acl[], otherAcl: readonly Acl[]): boolean {
+  if (acl === otherAcl) return true
+  const entries = new Set(acl.map(text))
+  const otherEntries = new Set(otherAcl.map(text))
+  return entries.size === otherEntries.size && [...entries].every(entry => otherEntries.has(entry))
 }

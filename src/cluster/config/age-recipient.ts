@@ -13,13 +13,13 @@ const keyBytesByPrefix: ReadonlyMap<string, number> = new Map([
 
 /** Returns why backups can't be encrypted for this recipient, or undefined if they can. */
 export function findRecipientProblem(text: string): string | undefined {
-  const typo = 'has a typo; copy it again from:  age-keygen -y KEY-FILE'
-  const decoded = bech32.decodeUnsafe(text, false)
-  if (!decoded) return typo
-  const wanted = keyBytesByPrefix.get(decoded.prefix)
-  if (wanted === undefined) return "needs a plugin of age, which dcosctl can't run; use a key from age-keygen"
-  const key = bech32.fromWordsUnsafe(decoded.words)
-  return key && key.length === wanted ? undefined : typo
+  const typoMessage = 'has a typo; copy it again from:  age-keygen -y KEY-FILE'
+  const decodedKey = bech32.decodeUnsafe(text, false)
+  if (!decodedKey) return typoMessage
+  const expectedBytes = keyBytesByPrefix.get(decodedKey.prefix)
+  if (expectedBytes === undefined) return "needs a plugin of age, which dcosctl can't run; use a key from age-keygen"
+  const key = bech32.fromWordsUnsafe(decodedKey.words)
+  return key && key.length === expectedBytes ? undefined : typoMessage
 }
 
 /**

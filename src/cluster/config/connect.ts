@@ -16,9 +16,9 @@ interface NamedServer extends ZookeeperAddress {
 }
 
 export const connectionStringSchema = z.string().transform((text, context): ConnectionString => {
-  const parsed = parseConnectionString(text)
-  if ('servers' in parsed) return parsed
-  context.addIssue(parsed.problem)
+  const parseResult = parseConnectionString(text)
+  if ('servers' in parseResult) return parseResult
+  context.addIssue(parseResult.problem)
   return z.NEVER
 })
 
@@ -39,10 +39,10 @@ const namings: readonly ((server: ZookeeperAddress) => string)[] = [
 export function nameServers(servers: readonly ZookeeperAddress[]): NamedServer[] {
   const names = namings
     .map(naming => servers.map(server => toNodeName(naming(server))))
-    .find(all => new Set(all).size === servers.length && !all.includes(''))
-  return servers.map((server, at) => ({
+    .find(candidates => new Set(candidates).size === servers.length && !candidates.includes(''))
+  return servers.map((server, index) => ({
     ...server,
-    name: names?.[at] ?? `server-${at + 1}`,
+    name: names?.[index] ?? `server-${index + 1}`,
     address: formatZookeeperAddress(server),
   }))
 }

@@ -21,14 +21,14 @@ export function parseDuration(text: string): number | undefined {
 
 /** Formats seconds for people: 90 becomes `1 min 30 s`. */
 export function formatDuration(seconds: number): string {
-  const whole = Math.round(seconds)
+  const wholeSeconds = Math.round(seconds)
   const parts = [
-    [Math.floor(whole / 3600), 'h'],
-    [Math.floor((whole % 3600) / 60), 'min'],
-    [whole % 60, 's'],
+    [Math.floor(wholeSeconds / 3600), 'h'],
+    [Math.floor((wholeSeconds % 3600) / 60), 'min'],
+    [wholeSeconds % 60, 's'],
   ] as const
-  const output = parts.filter(([amount]) => amount > 0).map(([amount, unit]) => `${amount} ${unit}`)
-  return output.length > 0 ? output.join(' ') : `${Math.max(0, Math.round(seconds * 10) / 10)} s`
+  const partTexts = parts.filter(([amount]) => amount > 0).map(([amount, unit]) => `${amount} ${unit}`)
+  return partTexts.length > 0 ? partTexts.join(' ') : `${Math.max(0, Math.round(seconds * 10) / 10)} s`
 }
 
 /** Formats the time since `moment` in its largest units: `3 d 2 h`, `1 h 5 min`. */
@@ -36,8 +36,8 @@ export function formatAge(moment: string | Date, now: Date, maxUnits = 2): strin
   const seconds = Math.max(0, (now.getTime() - new Date(moment).getTime()) / 1000)
   const days = Math.floor(seconds / units.d)
   const hours = Math.floor((seconds % units.d) / units.h)
-  const output = days === 0 ? formatDuration(seconds) : `${days} d${hours > 0 ? ` ${hours} h` : ''}`
-  return output
+  const ageText = days === 0 ? formatDuration(seconds) : `${days} d${hours > 0 ? ` ${hours} h` : ''}`
+  return ageText
     .split(' ')
     .slice(0, 2 * maxUnits)
     .join(' ')

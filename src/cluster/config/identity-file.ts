@@ -14,16 +14,16 @@ const maxFileBytes = 1024 * 1024
  */
 export async function loadAgeDecrypter(path: string): Promise<DecryptStream> {
   const { createAgeDecrypter, isValidAgeIdentity } = await import('../../store/age.ts')
-  const refuse = (reason: string, ...next: readonly Suggestion[]) =>
-    usageError(`${path} can't be used as an age identity: ${reason}.`, ...next)
+  const refuse = (reason: string, ...suggestions: readonly Suggestion[]) =>
+    usageError(`${path} can't be used as an age identity: ${reason}.`, ...suggestions)
   const { text } = await readTextFile(path, maxFileBytes).catch((error: unknown) => {
     throw refuse(errorMessage(error))
   })
   const lines = text.split('\n').map(line => line.trim())
   const keys = lines.filter(line => line.startsWith('AGE-SECRET-KEY-')).map(line => new Secret(line))
   // Skip invalid keys, so that one damaged line doesn't keep the others from decrypting a backup.
-  const usable = keys.filter(isValidAgeIdentity)
-  if (usable.length > 0) return createAgeDecrypter(...usable)
+  const validKeys = keys.filter(isValidAgeIdentity)
+  if (validKeys.length > 0) return createAgeDecrypter(...validKeys)
   if (keys.length > 0) throw refuse('its key has a typo or is incomplete')
   if (/^(age-encryption\.org\/|-----BEGIN AGE ENCRYPTED FILE)/.test(text))
     throw refuse('it is encrypted itself', suggest`decrypt it first:  (umask 077; age -d -o plain.key ${path})`)

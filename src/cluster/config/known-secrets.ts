@@ -21,13 +21,13 @@ export async function listKnownSecrets(
   { ssh, zookeeper }: ClusterFile,
   environment: NodeJS.ProcessEnv,
 ): Promise<readonly string[]> {
-  const read = await Promise.all([
+  const secrets = await Promise.all([
     ...(ssh.sudoPassword ? [readSecret('The sudo password', ssh.sudoPassword, environment)] : []),
     ...listZookeeperSecretSources(zookeeper).map(([key, source]) => readSecret(key, source, environment)),
   ])
   const { AWS_SECRET_ACCESS_KEY: key = '', AWS_SESSION_TOKEN: token = '' } = environment
-  const values = [...read.map(secret => secret.reveal()), key, token]
+  const values = [...secrets.map(secret => secret.reveal()), key, token]
   // ZooKeeper credentials are `user:password`, so also redact the password alone.
-  const all = values.flatMap(value => [value, value.slice(value.indexOf(':') + 1)])
-  return [...new Set(all.flatMap(listEncodings))].filter(({ length }) => length >= minSecretLength)
+  const variants = values.flatMap(value => [value, value.slice(value.indexOf(':') + 1)])
+  return [...new Set(variants.flatMap(listEncodings))].filter(({ length }) => length >= minSecretLength)
 }

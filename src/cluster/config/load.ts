@@ -42,31 +42,31 @@ type ParseResult =
 export function parseClusterFile(text: string): ParseResult {
   const tooLarge = findConfigTooLargeProblem(text)
   if (tooLarge !== undefined) return { findings: [{ line: 1, path: '', says: tooLarge }] }
-  const located = parseYamlWithLocations(text)
-  if ('mistakes' in located) {
-    const mistakes = located.mistakes.map(mistake => ({ path: '', ...mistake }))
+  const document = parseYamlWithLocations(text)
+  if ('mistakes' in document) {
+    const mistakes = document.mistakes.map(mistake => ({ path: '', ...mistake }))
     return { findings: truncateProblemList(mistakes, count => ({ line: 1, path: '', says: `and ${count} more` })) }
   }
-  if (located.value === null) return { findings: [{ line: 1, path: '', says: 'the file is empty' }] }
-  const at = (path: ValuePath, says: string): ConfigProblem => ({
-    line: located.lineOf(path),
+  if (document.value === null) return { findings: [{ line: 1, path: '', says: 'the file is empty' }] }
+  const toProblem = (path: ValuePath, says: string): ConfigProblem => ({
+    line: document.lineOf(path),
     path: formatValuePath(path),
     says,
   })
-  const tooMany = findTooManyMastersProblem(located.value)
-  if (tooMany !== undefined) return { findings: [at(['masters'], tooMany)] }
-  const parsed = chooseSchema(located.value).safeParse(located.value)
-  const placed = (mistake: readonly ValueProblem[]) =>
-    byLine(truncateProblemList(mistake, andMore).map(({ path, says }) => at(path, says)))
-  if (!parsed.success) {
-    const mistakes = withUnicodeSpaceErrors(text, placed(parsed.error.issues.flatMap(issueToProblems)))
+  const tooMany = findTooManyMastersProblem(document.value)
+  if (tooMany !== undefined) return { findings: [toProblem(['masters'], tooMany)] }
+  const parseResult = chooseSchema(document.value).safeParse(document.value)
+  const locateProblems = (mistake: readonly ValueProblem[]) =>
+    byLine(truncateProblemList(mistake, andMore).map(({ path, says }) => toProblem(path, says)))
+  if (!parseResult.success) {
+    const mistakes = withUnicodeSpaceErrors(text, locateProblems(parseResult.error.issues.flatMap(issueToProblems)))
     return { findings: mistakes.map(mistake => ({ path: '', ...mistake })) }
   }
-  const broken = findClusterFileRuleViolations(parsed.data)
-  const wrong = broken.filter(({ isWarning }) => !isWarning)
-  if (wrong.length > 0) return { findings: placed(wrong) }
-  const altered = [...findClampedDurations(located.value, parsed.data), ...findGarbledValues(located.value)]
-  return { file: parsed.data, warnings: placed([...broken, ...altered]) }
+  const violations = findClusterFileRuleViolations(parseResult.data)
+  const errors = violations.filter(({ isWarning }) => !isWarning)
+  if (errors.length > 0) return { findings: locateProblems(errors) }
+  const alterations = [...findClampedDurations(document.value, parseResult.data), ...findGarbledValues(document.value)]
+  return { file: parseResult.data, warnings: locateProblems([...violations, ...alterations]) }
 }
 
 function chooseSchema(file: unknown) {
@@ -76,13 +76,13 @@ function chooseSchema(file: unknown) {
 }
 
 /** Returns a warning for each duration that the schema shortened, by comparing the written and parsed values. */
-function findClampedDurations(written: unknown, used: unknown, path: ValuePath = []): ValueProblem[] {
-  if (typeof written === 'string' && typeof used === 'string')
-    return written === used || used !== maxWaitDurationText
+function findClampedDurations(written: unknown, usedValue: unknown, path: ValuePath = []): ValueProblem[] {
+  if (typeof written === 'string' && typeof usedValue === 'string')
+    return written === usedValue || usedValue !== maxWaitDurationText
       ? []
-      : [{ path, says: `is ${written}, which is too long: ${used} is used` }]
-  if (typeof written !== 'object' || written === null || typeof used !== 'object' || used === null) return []
-  const inside = new Map<string, unknown>(Object.entries(used))
+      : [{ path, says: `is ${written}, which is too long: ${usedValue} is used` }]
+  if (typeof written !== 'object' || written === null || typeof usedValue !== 'object' || usedValue === null) return []
+  const inside = new Map<string, unknown>(Object.entries(usedValue))
   return Object.entries(written).flatMap(([key, value]) => findClampedDurations(value, inside.get(key), [...path, key]))
 }
 
@@ -91,8 +91,8 @@ function findGarbledValues(value: unknown, path: ValuePath = []): ValueProblem[]
   if (typeof value === 'string')
     return value.includes('\uFFFD') ? [{ path, says: 'has a character that is not UTF-8, and is read as U+FFFD' }] : []
   if (typeof value !== 'object' || value === null) return []
-  const inside = Array.isArray(value) ? [...value.entries()] : Object.entries(value)
-  return inside.flatMap(([key, inner]) => findGarbledValues(inner, [...path, key]))
+  const entries = Array.isArray(value) ? [...value.entries()] : Object.entries(value)
+  return entries.flatMap(([key, child]) => findGarbledValues(child, [...path, key]))
 }
 
 const andMore = (count: number) => ({ path: [], says: `and ${count} more` })
@@ -111,11 +111,11 @@ export function listConfigLocations(
   environment: NodeJS.ProcessEnv,
   cwd: string,
 ): readonly ConfigLocation[] {
-  const named = flag ?? environment.DCOSCTL_CONFIG
-  if (named) return [{ path: isAbsolute(named) ? named : resolve(cwd, named), isFound: false }]
+  const givenPath = flag ?? environment.DCOSCTL_CONFIG
+  if (givenPath) return [{ path: isAbsolute(givenPath) ? givenPath : resolve(cwd, givenPath), isFound: false }]
   // The XDG specification ignores relative paths; one would lead into the current folder.
-  const { XDG_CONFIG_HOME: set, HOME: own } = environment
-  const home = set?.startsWith('/') ? set : join(own?.startsWith('/') ? own : '/', '.config')
+  const { XDG_CONFIG_HOME: set, HOME: userHome } = environment
+  const home = set?.startsWith('/') ? set : join(userHome?.startsWith('/') ? userHome : '/', '.config')
   return [
     { path: join(cwd, 'dcosctl.yaml'), isFound: true },
     { path: join(home, 'dcosctl', 'config.yaml'), isFound: false },
@@ -135,20 +135,20 @@ export async function loadClusterFile(
   places: readonly ConfigLocation[],
   account: CurrentUser = getCurrentUser(process.env),
 ): Promise<{ readonly path: string; readonly file: ClusterFile; readonly warnings: readonly string[] }> {
-  for (const place of places) {
-    const { path } = place
-    const decoded = await readIfExists(place, account)
-    if (decoded === undefined) continue
-    const { text, problem } = decoded
-    const parsed = parseClusterFile(text)
-    if ('file' in parsed) {
-      texts.set(parsed.file, text)
-      const warnings = parsed.warnings.map(mistake => `Warning: ${path}, ${formatProblem(mistake)}.`)
-      return { path, file: parsed.file, warnings }
+  for (const location of places) {
+    const { path } = location
+    const decodedFile = await readIfExists(location, account)
+    if (decodedFile === undefined) continue
+    const { text, problem } = decodedFile
+    const parseResult = parseClusterFile(text)
+    if ('file' in parseResult) {
+      texts.set(parseResult.file, text)
+      const warnings = parseResult.warnings.map(mistake => `Warning: ${path}, ${formatProblem(mistake)}.`)
+      return { path, file: parseResult.file, warnings }
     }
     // In a file that is no text at all, the parser's findings are noise.
-    const shown = problem && text.includes('\0') ? [] : parsed.findings
-    const list = [...(problem ? [{ path: '', ...problem }] : []), ...shown].map(
+    const shownFindings = problem && text.includes('\0') ? [] : parseResult.findings
+    const list = [...(problem ? [{ path: '', ...problem }] : []), ...shownFindings].map(
       mistake => `  ${formatProblem(mistake)}`,
     )
     throw usageError(
@@ -173,13 +173,13 @@ async function readIfExists({ path, isFound }: ConfigLocation, account: CurrentU
     // Without O_NONBLOCK, opening somebody's named pipe would wait until they write to it.
     const file = await open(path, isFound ? constants.O_RDONLY | constants.O_NONBLOCK : constants.O_RDONLY)
     try {
-      const opened = await file.stat()
-      const link = isFound ? await lstat(path) : opened
+      const fileStats = await file.stat()
+      const linkStats = isFound ? await lstat(path) : fileStats
       const reason = isFound
-        ? (findWhyAutoFoundConfigIsUntrusted(opened, account) ??
-          (hasTrustedOwner(link, account) ? undefined : 'it is a link made by somebody else'))
-        : findWhyNamedConfigIsUntrusted(opened)
-      if (reason !== undefined) throw unsafeFileError(path, reason, isFound, (opened.mode & 0o022) !== 0)
+        ? (findWhyAutoFoundConfigIsUntrusted(fileStats, account) ??
+          (hasTrustedOwner(linkStats, account) ? undefined : 'it is a link made by somebody else'))
+        : findWhyNamedConfigIsUntrusted(fileStats)
+      if (reason !== undefined) throw unsafeFileError(path, reason, isFound, (fileStats.mode & 0o022) !== 0)
       return decodeText(await readWithSizeLimit(file, maxBytes))
     } finally {
       await file.close()
@@ -208,9 +208,9 @@ function issueToProblems(issue: z.core.$ZodIssue): ValueProblem[] {
     return issue.keys.map(key => ({ path: [...issue.path, key], says: 'is not a key that dcosctl knows' }))
   }
   if (issue.code === 'invalid_union') {
-    const closest = issue.errors.toSorted((a, b) => deepest(b) - deepest(a))[0]
-    if (closest && deepest(closest) > 0) {
-      return closest.flatMap(inner => issueToProblems({ ...inner, path: [...issue.path, ...inner.path] }))
+    const closestIssues = issue.errors.toSorted((a, b) => deepest(b) - deepest(a))[0]
+    if (closestIssues && deepest(closestIssues) > 0) {
+      return closestIssues.flatMap(inner => issueToProblems({ ...inner, path: [...issue.path, ...inner.path] }))
     }
   }
   return [
@@ -247,8 +247,8 @@ const maxEntries = 100_000
 /** Returns why the file is so large that checking it would take minutes, or undefined if it is not. */
 function findConfigTooLargeProblem(text: string): string | undefined {
   let entries = 0
-  for (const mark of ['\n', ','])
-    for (let at = text.indexOf(mark); at !== -1; at = text.indexOf(mark, at + 1)) entries++
+  for (const separator of ['\n', ','])
+    for (let offset = text.indexOf(separator); offset !== -1; offset = text.indexOf(separator, offset + 1)) entries++
   if (entries <= maxEntries)
     return hasMoreYamlTokensThan(text, maxTokens)
       ? `the file has more than ${maxTokens} words and brackets. That is too much for a cluster file`
@@ -261,8 +261,10 @@ function findConfigTooLargeProblem(text: string): string | undefined {
 const maxTokens = 5 * maxEntries
 
 /** Keeps the first problems and counts the rest, because finding the line of each one is slow. */
-function truncateProblemList<T>(all: readonly T[], describeRest: (count: number) => T): readonly T[] {
-  return all.length <= maxProblems ? all : [...all.slice(0, maxProblems), describeRest(all.length - maxProblems)]
+function truncateProblemList<T>(problems: readonly T[], describeRest: (count: number) => T): readonly T[] {
+  return problems.length <= maxProblems
+    ? problems
+    : [...problems.slice(0, maxProblems), describeRest(problems.length - maxProblems)]
 }
 
 const maxProblems = 100

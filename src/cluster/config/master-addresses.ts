@@ -30,17 +30,17 @@ export async function changeMasterAddresses(
   { path, file }: { readonly path: string; readonly file: ClusterFile },
   values: readonly string[],
 ): Promise<EditedClusterFile | undefined> {
-  const wanted = parseNewAddresses(values, file)
+  const addressByName = parseNewAddresses(values, file)
   const changes = file.masters.flatMap(({ name, address: from }, index) => {
-    const to = wanted.get(name) ?? from
+    const to = addressByName.get(name) ?? from
     return to === from ? [] : [{ name, index, from, to }]
   })
   if (changes.length === 0) return undefined
-  const before = getClusterFileText(file)
+  const oldText = getClusterFileText(file)
   const findWritable = async () => {
     const target = await realpath(path)
-    await Promise.all([target, dirname(target)].map(each => access(each, constants.W_OK)))
-    if ((await readFile(target, 'utf8')) !== before)
+    await Promise.all([target, dirname(target)].map(checkedPath => access(checkedPath, constants.W_OK)))
+    if ((await readFile(target, 'utf8')) !== oldText)
       throw new OperationError('it has just changed, or is not plain UTF-8')
     return target
   }
@@ -52,25 +52,25 @@ export async function changeMasterAddresses(
   }
   await findWritable().catch(refuse)
 
-  const document = parseDocument(before)
-  const text = changes.reduceRight((edited, { name, index, to }) => {
+  const document = parseDocument(oldText)
+  const text = changes.reduceRight((editedText, { name, index, to }) => {
     const node = document.getIn(['masters', index, 'address'], true)
     if (!isScalar(node) || !node.range) return refuse(new OperationError(`the address of ${name} is an alias`))
-    const quote = /^['"]?/.exec(before.slice(node.range[0]))?.[0]
-    return edited.slice(0, node.range[0]) + quote + to + quote + edited.slice(node.range[1])
-  }, before)
-  const parsed = parseClusterFile(text)
-  if ('findings' in parsed)
+    const quote = /^['"]?/.exec(oldText.slice(node.range[0]))?.[0]
+    return editedText.slice(0, node.range[0]) + quote + to + quote + editedText.slice(node.range[1])
+  }, oldText)
+  const parseResult = parseClusterFile(text)
+  if ('findings' in parseResult)
     throw usageError(
-      `With --new-address, the cluster file is wrong: ${parsed.findings.map(finding => `${finding.path} ${finding.says}`).join('; ')}.`,
+      `With --new-address, the cluster file is wrong: ${parseResult.findings.map(finding => `${finding.path} ${finding.says}`).join('; ')}.`,
     )
   const replaced = changes.map(({ from }) => from)
-  const { masters, ...rest } = parsed.file
-  const words = JSON.stringify([rest, masters.map(({ host, jump }) => [host, jump])]).split(/[^\d.]/)
+  const { masters, ...otherSettings } = parseResult.file
+  const words = JSON.stringify([otherSettings, masters.map(({ host, jump }) => [host, jump])]).split(/[^\d.]/)
   const left = replaced.find(address => words.includes(address))
   if (left) refuse(new OperationError(`it has ${left} in another place too, such as \`host\` or \`jump\``))
   return {
-    file: parsed.file,
+    file: parseResult.file,
     replaced,
     note: `In ${path}, ${formatFullList(changes.map(({ name, from, to }) => `${name} moves from ${from} to ${to}`))}. Change any other copy of that file yourself.`,
     async save() {
@@ -85,16 +85,16 @@ export async function changeMasterAddresses(
 
 function parseNewAddresses(values: readonly string[], { masters }: ClusterFile): ReadonlyMap<NodeName, string> {
   const names = masters.map(({ name }) => name)
-  const wanted = new Map<NodeName, string>()
-  for (const value of values.flatMap(each => each.split(','))) {
-    const [name = '', address = '', ...rest] = value.trim().split('=')
-    if (!names.includes(name) || !isIPv4(address) || rest.length > 0)
+  const addressByName = new Map<NodeName, string>()
+  for (const value of values.flatMap(list => list.split(','))) {
+    const [name = '', address = '', ...extraParts] = value.trim().split('=')
+    if (!names.includes(name) || !isIPv4(address) || extraParts.length > 0)
       throw usageError(
         `--new-address ${value} is not a master's name and an IPv4 address. The masters are ${formatFullList(names)}.`,
         suggest`for example:  --new-address ${names[0] ?? 'MASTER'}=10.0.5.11`,
       )
-    if (wanted.has(name)) throw usageError(`--new-address names ${name} twice.`)
-    wanted.set(name, address)
+    if (addressByName.has(name)) throw usageError(`--new-address names ${name} twice.`)
+    addressByName.set(name, address)
   }
-  return wanted
+  return addressByName
 }

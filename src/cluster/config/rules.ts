@@ -42,28 +42,28 @@ function uniqueNamesAndAddresses(
   { masters, nodes, bootstrap }: ClusterFile,
   list: 'masters' | 'members',
 ): readonly BrokenRule[] {
-  const broken: BrokenRule[] = []
+  const violations: BrokenRule[] = []
   const firstUses = new Map<string, string>()
-  const once = (value: string, path: readonly (string | number)[]) => {
-    const first = firstUses.get(value)
-    if (first) broken.push({ path, says: `${value} is already used at ${first}` })
+  const requireUnique = (value: string, path: readonly (string | number)[]) => {
+    const firstUse = firstUses.get(value)
+    if (firstUse) violations.push({ path, says: `${value} is already used at ${firstUse}` })
     else firstUses.set(value, path.join('.'))
   }
   const name = (value: string, path: readonly (string | number)[]) => {
     if (isIpv4Address(value))
-      broken.push({ path, says: `${value} looks like the address of another node`, isWarning: true })
-    once(value, path)
+      violations.push({ path, says: `${value} looks like the address of another node`, isWarning: true })
+    requireUnique(value, path)
   }
   masters.forEach((master, index) => {
     if (master.name !== master.address) name(master.name, [list, index, 'name'])
-    once(master.address, [list, index, 'address'])
+    requireUnique(master.address, [list, index, 'address'])
   })
-  if (bootstrap) once('bootstrap', ['bootstrap'])
+  if (bootstrap) requireUnique('bootstrap', ['bootstrap'])
   for (const [address, node] of Object.entries(nodes)) {
-    once(address, ['nodes', address])
+    requireUnique(address, ['nodes', address])
     if (node.name && node.name !== address) name(node.name, ['nodes', address, 'name'])
   }
-  return broken
+  return violations
 }
 
 const storeHasEncryptionSetting: Rule = ({ store, encryption }) =>
@@ -91,11 +91,11 @@ const copiesAreElsewhere: Rule = file => {
   if (!file.store) return [{ path: ['copies'], says: 'needs `store:` beside it' }]
   if (mainStoreName in file.copies)
     return [{ path: ['copies', mainStoreName], says: 'is the name of `store`: choose another' }]
-  const byPlace = Map.groupBy(listStores(file), ({ store }) =>
+  const storesByPlace = Map.groupBy(listStores(file), ({ store }) =>
     's3' in store ? `${store.s3.endpoint} ${store.s3.bucket} ${store.s3.prefix}` : resolve(store.directory),
   )
-  return [...byPlace.values()].flatMap(([first, ...others]) =>
-    others.map(({ path }) => ({ path, says: `is the same place as ${first?.path.join('.')}` })),
+  return [...storesByPlace.values()].flatMap(([firstStore, ...duplicates]) =>
+    duplicates.map(({ path }) => ({ path, says: `is the same place as ${firstStore?.path.join('.')}` })),
   )
 }
 
@@ -113,7 +113,7 @@ const storageClassIsReadable: Rule = file =>
     }))
 
 const retentionKeepsSomething: Rule = ({ retention }) =>
-  retention && Object.values(retention.keep).every(wanted => wanted === 0)
+  retention && Object.values(retention.keep).every(count => count === 0)
     ? [{ path: ['retention', 'keep'], says: 'keeps nothing: name last, daily, weekly, monthly or yearly' }]
     : []
 
@@ -125,8 +125,8 @@ const tlsKeyDependencies = [
 
 const tlsKeysAreComplete: Rule = ({ zookeeper: { tls = {} } }) =>
   tlsKeyDependencies
-    .filter(([key, needs]) => tls[key] !== undefined && tls[needs] === undefined)
-    .map(([key, needs]) => ({ path: ['zookeeper', 'tls', key], says: `needs \`${needs}:\` beside it` }))
+    .filter(([key, requiredKey]) => tls[key] !== undefined && tls[requiredKey] === undefined)
+    .map(([key, requiredKey]) => ({ path: ['zookeeper', 'tls', key], says: `needs \`${requiredKey}:\` beside it` }))
 
 const nodeRules: RecordByClusterKind<readonly Rule[]> = {
   dcos: [numberOfMasters, file => uniqueNamesAndAddresses(file, 'masters')],

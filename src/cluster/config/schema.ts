@@ -15,7 +15,7 @@ z.config({ jitless: true })
 const isDuration = (text: string): boolean => parseDuration(text) !== undefined
 const invalidDurationMessage = 'is not a duration such as 90s, 10m or 1h30m'
 
-const ageSchema = (byDefault: string) => z.string().refine(isDuration, invalidDurationMessage).default(byDefault)
+const ageSchema = (defaultValue: string) => z.string().refine(isDuration, invalidDurationMessage).default(defaultValue)
 
 /** A duration to wait. One over the maximum is clamped, not rejected, so that files written for 0.1.0 stay valid. */
 const waitSchema = z
@@ -23,7 +23,7 @@ const waitSchema = z
   .refine(isDuration, invalidDurationMessage)
   .overwrite(text => ((parseDuration(text) ?? 0) > maxWaitSeconds ? maxWaitDurationText : text))
 
-const durationSchema = (byDefault: string) => waitSchema.default(byDefault)
+const durationSchema = (defaultValue: string) => waitSchema.default(defaultValue)
 
 const name = z.string().regex(nodeNamePattern, 'is not a name: letters, digits, dots and dashes')
 const port = z.int().min(1).max(65535)

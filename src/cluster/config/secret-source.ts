@@ -15,13 +15,13 @@ const maxSecretBytes = 1024 * 1024
  * Returns the secret without trailing line breaks.
  * @throws DcosctlError USAGE that names the source, never the value
  */
-export async function readSecret(what: string, source: SecretSource, environment: NodeJS.ProcessEnv): Promise<Secret> {
-  const value = (await readFrom(what, source, environment)).replace(/[\r\n]+$/, '')
+export async function readSecret(label: string, source: SecretSource, environment: NodeJS.ProcessEnv): Promise<Secret> {
+  const value = (await readFrom(label, source, environment)).replace(/[\r\n]+$/, '')
   if (value !== '') return new Secret(value)
-  throw usageError(`${what} is empty in ${describeSource(source)}.`)
+  throw usageError(`${label} is empty in ${describeSource(source)}.`)
 }
 
-async function readFrom(what: string, source: SecretSource, environment: NodeJS.ProcessEnv): Promise<string> {
+async function readFrom(label: string, source: SecretSource, environment: NodeJS.ProcessEnv): Promise<string> {
   try {
     if ('env' in source) return environment[source.env] ?? ''
     if ('file' in source) return await readValidTextFile(source.file, maxSecretBytes)
@@ -31,7 +31,7 @@ async function readFrom(what: string, source: SecretSource, environment: NodeJS.
     return stdout
   } catch (error) {
     const cause = 'command' in source ? 'the command failed' : errorMessage(error)
-    throw usageError(`${what} can't be read from ${describeSource(source)}: ${cause}.`)
+    throw usageError(`${label} can't be read from ${describeSource(source)}: ${cause}.`)
   }
 }
 

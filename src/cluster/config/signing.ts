@@ -32,24 +32,24 @@ export interface SigningKeys {
  * @param signers the `signers` lines of the cluster file, already validated
  */
 export function openSigningKeys(path: string, owner: string, signers: readonly string[]): SigningKeys {
-  let usable: Extract<OwnKey, { is: 'usable' }> | undefined
+  let cachedKey: Extract<OwnKey, { is: 'usable' }> | undefined
   const ownKey = async (): Promise<OwnKey> => {
-    const key = usable ?? (await readKey(path))
-    if (key.is === 'usable') usable = key
+    const key = cachedKey ?? (await readKey(path))
+    if (key.is === 'usable') cachedKey = key
     return key
   }
   return {
     ownKey,
     async ownOrNewKey() {
-      const before = await ownKey()
-      if (before.is !== 'missing') return before
+      const existingKey = await ownKey()
+      if (existingKey.is !== 'missing') return existingKey
       try {
         await createKey(path, owner)
       } catch (error) {
         return { is: 'unusable', path, why: `it can't be made: ${errorMessage(error)}` }
       }
-      const made = await ownKey()
-      return made.is === 'missing' ? { is: 'unusable', path, why: 'it was made, and is gone again' } : made
+      const newKey = await ownKey()
+      return newKey.is === 'missing' ? { is: 'unusable', path, why: 'it was made, and is gone again' } : newKey
     },
     trusted: async () => listTrustedSigners(await ownKey(), signers),
   }
@@ -63,17 +63,17 @@ export function openGivenSigningKey(path: string, signers: readonly string[]): S
   let reading: Promise<OwnKey> | undefined
   const ownKey = async (): Promise<Exclude<OwnKey, { is: 'missing' }>> => {
     reading ??= readKey(path, async () => (await stat(path)).mode & 0o007)
-    const own = await reading
-    return own.is === 'missing'
+    const givenKey = await reading
+    return givenKey.is === 'missing'
       ? { is: 'unusable', path, why: 'DCOSCTL_SIGNING_KEY names it, but it does not exist' }
-      : own
+      : givenKey
   }
   return { ownKey, ownOrNewKey: ownKey, trusted: async () => listTrustedSigners(await ownKey(), signers) }
 }
 
-const listTrustedSigners = (own: OwnKey, signers: readonly string[]): readonly TrustedSigner[] => [
+const listTrustedSigners = (ownKey: OwnKey, signers: readonly string[]): readonly TrustedSigner[] => [
   ...signers.map(parseSigner),
-  ...(own.is === 'usable' ? [{ name: own.key.comment || 'this account', publicKey: own.key.publicKey }] : []),
+  ...(ownKey.is === 'usable' ? [{ name: ownKey.key.comment || 'this account', publicKey: ownKey.key.publicKey }] : []),
 ]
 
 async function readKey(

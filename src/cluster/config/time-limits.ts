@@ -4,9 +4,9 @@ import { parseDuration } from './duration.ts'
 import type { ClusterFile } from './schema.ts'
 
 export function durationToSeconds(duration: string): number {
-  const parsed = parseDuration(duration)
-  if (parsed === undefined) throw new Error(`${duration} is not a duration`)
-  return parsed
+  const seconds = parseDuration(duration)
+  if (seconds === undefined) throw new Error(`${duration} is not a duration`)
+  return seconds
 }
 
 export function getGateTimeouts({

@@ -10,11 +10,11 @@ export function listZookeeperSecretSources({
   sasl,
   tls,
 }: Pick<ClusterFile['zookeeper'], 'auth' | 'sasl' | 'tls'>): readonly (readonly [key: string, source: SecretSource])[] {
-  const all = {
+  const sourceByKey = {
     'zookeeper.auth': auth,
     'zookeeper.sasl.password': sasl?.password,
     'zookeeper.tls.caPassword': tls?.caPassword,
     'zookeeper.tls.keyPassword': tls?.keyPassword,
   }
-  return Object.entries(all).flatMap(([key, source]) => (source ? [[key, source]] : []))
+  return Object.entries(sourceByKey).flatMap(([key, source]) => (source ? [[key, source]] : []))
 }

@@ -78,11 +78,11 @@ async function readTlsFile(key: TlsFile['key'], path: string): Promise<TlsFile> 
   })
   const type = javaStoreTypes.get(bytes.subarray(0, 4).toString('hex'))
   if (type) {
-    const to = `${path.replace(/\.(jks|jceks)$/i, '')}.p12`
+    const targetPath = `${path.replace(/\.(jks|jceks)$/i, '')}.p12`
     throw unusableError(
       { key, path },
       `it is a ${type} file, and dcosctl reads PEM and PKCS #12`,
-      suggest`convert it:  keytool -importkeystore -srckeystore ${path} -srcstoretype ${type} -destkeystore ${to} -deststoretype PKCS12`,
+      suggest`convert it:  keytool -importkeystore -srckeystore ${path} -srcstoretype ${type} -destkeystore ${targetPath} -deststoretype PKCS12`,
     )
   }
   const { text } = decodeText(bytes)
@@ -116,16 +116,16 @@ function listCertificates(file: TlsFile, password: string | undefined): readonly
 
 /** Returns the chain, with the certificate of the key first. OpenSSL itself overlooks a key of another type. */
 function listClientChain(cert: TlsFile, key: TlsFile, passphrase: string): readonly string[] {
-  const all = listCertificates(cert, undefined)
+  const certificates = listCertificates(cert, undefined)
   let privateKey: KeyObject
   try {
     privateKey = createPrivateKey({ key: key.pem ?? '', passphrase })
   } catch (error) {
     throw explainKeyFailure(error, key)
   }
-  const own = all.find(pem => new X509Certificate(pem).checkPrivateKey(privateKey))
-  if (own === undefined) throw unusableError(key, 'its key does not belong to the certificate')
-  return [own, ...all.filter(pem => pem !== own)]
+  const clientCert = certificates.find(pem => new X509Certificate(pem).checkPrivateKey(privateKey))
+  if (clientCert === undefined) throw unusableError(key, 'its key does not belong to the certificate')
+  return [clientCert, ...certificates.filter(pem => pem !== clientCert)]
 }
 
 function explainKeyFailure(error: unknown, file: TlsFile): DcosctlError {

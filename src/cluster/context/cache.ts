@@ -20,10 +20,10 @@ export function oncePerContext<T, C extends ContextWithCache = ContextWithCache>
 }
 
 /** Like `getOrCreate`, but forgets a failure, so that the next caller tries again. */
-export function getOrFetch<K, V>(answers: Map<K, Promise<V>>, key: K, fetch: () => Promise<V>): Promise<V> {
-  return getOrCreate(answers, key, () => {
-    const answer = fetch()
-    answer.catch(() => answers.delete(key))
-    return answer
+export function getOrFetch<K, V>(cache: Map<K, Promise<V>>, key: K, fetch: () => Promise<V>): Promise<V> {
+  return getOrCreate(cache, key, () => {
+    const promise = fetch()
+    promise.catch(() => cache.delete(key))
+    return promise
   })
 }

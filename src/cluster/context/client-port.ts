@@ -41,7 +41,10 @@ async function connectDirectly(node: NodeName, server: ZookeeperAddress, timeout
     // A name with several addresses has an error for each.
     const errors: readonly unknown[] = error instanceof AggregateError ? error.errors : [error]
     const address = formatZookeeperAddress(server)
-    if (errors.some(one => hasErrorCode(one, 'ECONNREFUSED')) && !errors.some(one => hasErrorCode(one, 'ETIMEDOUT')))
+    if (
+      errors.some(failure => hasErrorCode(failure, 'ECONNREFUSED')) &&
+      !errors.some(failure => hasErrorCode(failure, 'ETIMEDOUT'))
+    )
       throw new PortClosedError(node, { what: `nothing listens on ${address}` })
     throw new NodeUnreachableError(node, {
       what: `${address} can't be reached: ${describeConnectError(errors[0], timeoutMs)}`,

@@ -123,25 +123,25 @@ export const serviceNotRunningError = (label: string, node: NodeName, ...ports: 
 export function createNodeServiceHttpClient(
   { hosts }: Pick<ClusterContext, 'hosts'>,
   node: NodeName,
-  which: keyof typeof services | ServiceEndpoint,
+  service: keyof typeof services | ServiceEndpoint,
 ): HttpService {
-  const { ports, says, ...where }: ServiceEndpoint = typeof which === 'string' ? services[which] : which
+  const { ports, says, ...endpoint }: ServiceEndpoint = typeof service === 'string' ? services[service] : service
   return {
     says: `${says} on ${node}`,
-    async request({ big: grows = false, ...request }) {
+    async request({ big: isLarge = false, ...request }) {
       const host = await hosts.host(node)
       const headers =
         request.body === undefined ? {} : { headers: { 'content-type': 'application/json', ...request.headers } }
-      const options = { ...request, ...where, ...headers, ...(grows ? largeRequestLimits : smallRequestLimits) }
+      const options = { ...request, ...endpoint, ...headers, ...(isLarge ? largeRequestLimits : smallRequestLimits) }
       for (const port of ports) {
         try {
           return await withWaitIndicator(`${says} on`, node, host.http({ ...options, port }))
         } catch (error) {
           if (error instanceof PortClosedError) continue
-          const secured = which === 'exhibitor' && isLikelyTlsPortError(error)
-          const answer = secured && (await queryExhibitorOverTls(host, request.path, options.timeoutMs))
-          if (!answer) throw error
-          return answer
+          const needsTls = service === 'exhibitor' && isLikelyTlsPortError(error)
+          const tlsResponse = needsTls && (await queryExhibitorOverTls(host, request.path, options.timeoutMs))
+          if (!tlsResponse) throw error
+          return tlsResponse
         }
       }
       throw serviceNotRunningError(says, node, ...ports)
@@ -169,19 +169,19 @@ async function queryExhibitorOverTls(
   timeoutMs: number,
 ): Promise<ServiceResponse | undefined> {
   const variables = { address: host.address, path, seconds: timeoutMs / 1000 }
-  const ran = await host.run(exhibitorTlsRequestScript, {
+  const result = await host.run(exhibitorTlsRequestScript, {
     purpose: 'asking Exhibitor over TLS',
     as: 'root',
     variables,
     timeoutMs: timeoutMs + 5_000,
   })
-  if (ran.exit === noClientCertificateExitCode) return undefined
-  if (ran.exit !== 0)
+  if (result.exit === noClientCertificateExitCode) return undefined
+  if (result.exit !== 0)
     throw new NodeProtocolError(host.name, {
-      what: `Exhibitor on ${host.name} does not answer over TLS with the certificate that lies there: ${formatScriptFailureReason(ran)}`,
+      what: `Exhibitor on ${host.name} does not answer over TLS with the certificate that lies there: ${formatScriptFailureReason(result)}`,
     })
-  const end = ran.stdout.lastIndexOf('\n')
-  return { status: Number(ran.stdout.slice(end + 1)), headers: {}, body: Buffer.from(ran.stdout.slice(0, end)) }
+  const end = result.stdout.lastIndexOf('\n')
+  return { status: Number(result.stdout.slice(end + 1)), headers: {}, body: Buffer.from(result.stdout.slice(0, end)) }
 }
 
 /** The code that carries out one kind of step. */

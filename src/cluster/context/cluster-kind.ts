@@ -81,7 +81,7 @@ export interface ClusterKindAdapter {
   /** Returns advice for servers that are out of the quorum. It never suggests restarting one that only waits. */
   suggestZookeeperFix(
     ctx: ContextWithSshHosts,
-    out: readonly NodeName[],
+    absentMembers: readonly NodeName[],
     isWaiting: (node: NodeName) => Promise<boolean>,
   ): Promise<Suggestion>
   /** Returns the lines of a report about top-level znodes that DC/OS did not create. */

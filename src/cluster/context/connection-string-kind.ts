@@ -32,15 +32,15 @@ export const connectionStringAdapter: ClusterKindAdapter = {
   isObserver: () => false,
   findZookeeperProcess: async () => undefined,
   buildZookeeperLogsCommand: () => shell`dcosctl status`,
-  async suggestZookeeperFix({ file }, out, isWaiting) {
-    if (out.length === 0)
+  async suggestZookeeperFix({ file }, absentMembers, isWaiting) {
+    if (absentMembers.length === 0)
       return 'name the servers of one ensemble alone in the connection string, and check their zoo.cfg'
-    const waiting = await Promise.all(out.map(isWaiting))
-    const down = out.filter((_, at) => !waiting[at])
-    const mayNeedTls = !file.zookeeper.tls && down.length === file.masters.length
-    return down.length === 0
+    const waitingFlags = await Promise.all(absentMembers.map(isWaiting))
+    const downMembers = absentMembers.filter((_, index) => !waitingFlags[index])
+    const mayNeedTls = !file.zookeeper.tls && downMembers.length === file.masters.length
+    return downMembers.length === 0
       ? 'ZooKeeper runs; make sure that most of its servers do, and that they reach each other'
-      : `read the log of ZooKeeper on ${formatFullList(down)}, and start it if it has stopped${mayNeedTls ? '; if that port takes only TLS, set zookeeper.tls' : ''}`
+      : `read the log of ZooKeeper on ${formatFullList(downMembers)}, and start it if it has stopped${mayNeedTls ? '; if that port takes only TLS, set zookeeper.tls' : ''}`
   },
   describeForeignZnodes: () => [],
 }

@@ -53,16 +53,16 @@ export const dcosClusterAdapter: ClusterKindAdapter = {
   isObserver: () => false,
   findZookeeperProcess: async () => undefined,
   buildZookeeperLogsCommand: (_, nodes) => buildNodeLogsCommand('zookeeper', ...nodes),
-  async suggestZookeeperFix(ctx, out, isWaiting) {
+  async suggestZookeeperFix(ctx, absentMembers, isWaiting) {
     const servers = await Promise.all(
-      out.map(async node => {
+      absentMembers.map(async node => {
         const [hostFix, waits] = await Promise.all([suggestDiskOrClockFix(ctx, node), isWaiting(node)])
         return { node, hostFix, waits }
       }),
     )
-    const down = servers.find(({ waits }) => !waits)
-    if (down) return down.hostFix ?? suggestUnitRestart(down.node, 'zookeeper')
-    const readLogs = suggest`ZooKeeper runs; see why it can't agree on a leader (ports 2888 and 3888):  ${buildNodeLogsCommand('zookeeper', ...out)}`
+    const downServer = servers.find(({ waits }) => !waits)
+    if (downServer) return downServer.hostFix ?? suggestUnitRestart(downServer.node, 'zookeeper')
+    const readLogs = suggest`ZooKeeper runs; see why it can't agree on a leader (ports 2888 and 3888):  ${buildNodeLogsCommand('zookeeper', ...absentMembers)}`
     return servers.find(({ hostFix }) => hostFix)?.hostFix ?? readLogs
   },
   describeForeignZnodes: describeNonDcosZnodes,
@@ -106,10 +106,10 @@ export async function verifyNodeIdentity(
   if (status.detectIpHangs) throw new NodeTimeoutError(node.name, describeHangingDetectIp(node.name))
   const { clusterId = cluster.id } = status
   const expected = { ...node, clusterId: temporaryClusterIds?.has(clusterId) ? clusterId : cluster.id, mayBeEmpty }
-  const wrong = findIdentityProblems(status, expected)
-  if (wrong.length === 0) return exit === 0 && !ssh.sudoPassword ? status : undefined
+  const problems = findIdentityProblems(status, expected)
+  if (problems.length === 0) return exit === 0 && !ssh.sudoPassword ? status : undefined
   const details = {
-    what: `The machine that answers as ${node.name} is not the one in the cluster file: ${wrong.join('; ')}.`,
+    what: `The machine that answers as ${node.name} is not the one in the cluster file: ${problems.join('; ')}.`,
     state: 'Nothing was changed on it.',
     next: [
       status.detectIp === undefined || isIPv4(status.detectIp)
@@ -124,9 +124,9 @@ export async function verifyNodeIdentity(
       ...details,
       next: [...details.next, ...(node.role === 'master' ? [recoverSuggestion] : [])],
     })
-  const reinstall = suggest`if its disk was replaced:  dcosctl node reinstall ${node.name} --accept empty-machine --reason '…'`
-  const next = [reinstall, ...details.next]
+  const reinstallHint = suggest`if its disk was replaced:  dcosctl node reinstall ${node.name} --accept empty-machine --reason '…'`
+  const next = [reinstallHint, ...details.next]
   if (node.role !== 'master') throw new MachineLacksRoleOrClusterIdError(node.name, { ...details, next })
-  const what = `The machine that answers as ${node.name} is empty, or is not the one in the cluster file: ${wrong.join('; ')}`
-  throw new EmptyMasterError(node.name, { ...details, what, next: [reinstall, recoverSuggestion, ...details.next] })
+  const what = `The machine that answers as ${node.name} is empty, or is not the one in the cluster file: ${problems.join('; ')}`
+  throw new EmptyMasterError(node.name, { ...details, what, next: [reinstallHint, recoverSuggestion, ...details.next] })
 }

@@ -24,10 +24,10 @@ export function getEnsembleMember({ file }: ContextWithClusterFile, node: NodeNa
 }
 
 /** @throws DcosctlError REFUSED */
-export function assertSudoIsOn({ file }: ContextWithClusterFile, what: string): void {
+export function assertSudoIsOn({ file }: ContextWithClusterFile, operation: string): void {
   if (file.ssh.sudo === false)
     throw refusedError(
-      `${what} stops ZooKeeper, which needs sudo, and the cluster file has \`sudo: false\`.`,
+      `${operation} stops ZooKeeper, which needs sudo, and the cluster file has \`sudo: false\`.`,
       useSudoSuggestion,
     )
 }
@@ -72,12 +72,12 @@ export const zookeeperEnsembleAdapter: ClusterKindAdapter = {
     const first = nodes[0] ?? listMasterNames(ctx).find(name => !zookeeperEnsembleAdapter.isObserver(ctx, name)) ?? ''
     return shell`dcosctl node logs ${nodes.length > 0 ? nodes : '--members'} --unit ${zookeeperEnsembleAdapter.getZookeeperServer(ctx, first).unit}`
   },
-  async suggestZookeeperFix(ctx, out, isWaiting) {
-    const waiting = await Promise.all(out.map(isWaiting))
-    const down = out.find((_, index) => !waiting[index])
-    return down === undefined
+  async suggestZookeeperFix(ctx, absentMembers, isWaiting) {
+    const waitingFlags = await Promise.all(absentMembers.map(isWaiting))
+    const downMember = absentMembers.find((_, index) => !waitingFlags[index])
+    return downMember === undefined
       ? 'ZooKeeper runs; make sure that the members reach each other on the ports of their server lines'
-      : suggestMemberFix(getEnsembleMember(ctx, down))
+      : suggestMemberFix(getEnsembleMember(ctx, downMember))
   },
   describeForeignZnodes: () => [],
 }

@@ -31,17 +31,17 @@ export class MeasurementHistoryFile<T extends { /** The time of the sample, in I
    * Appends a sample, and drops the oldest ones once the file is full.
    * @throws ZodError if the sample does not match the schema
    */
-  async record(environment: StateFolderEnvironment, cluster: string, current: T): Promise<void> {
+  async record(environment: StateFolderEnvironment, cluster: string, measurement: T): Promise<void> {
     const path = this.#path(environment, cluster)
-    const lines = [...(await this.#lines(path)), JSON.stringify(this.#format.parse(current))]
+    const lines = [...(await this.#lines(path)), JSON.stringify(this.#format.parse(measurement))]
     let size = lines.reduce((sum, line) => sum + Buffer.byteLength(line) + 1, 0)
-    const first = lines.findIndex(line => {
+    const firstKeptIndex = lines.findIndex(line => {
       if (size <= this.#maxBytes) return true
       size -= Buffer.byteLength(line) + 1
       return false
     })
     await mkdir(dirname(path), { recursive: true, mode: 0o700 })
-    await writeFileAtomically(path, `${lines.slice(first).join('\n')}\n`, 0o600)
+    await writeFileAtomically(path, `${lines.slice(firstKeptIndex).join('\n')}\n`, 0o600)
   }
 
   #path(environment: StateFolderEnvironment, cluster: string): string {

@@ -24,9 +24,9 @@ export async function suggestDiskOrClockFix(
     const options = { purpose: 'looking for causes', as: 'root', timeoutMs: 10_000 } as const
     const { stdout } = await host.run(detectFullDiskOrUnsyncedClockScript, options)
     const { value } = parseKeyValues(stdout)
-    const full = value('full')
-    if (full?.startsWith('/'))
-      return suggest`free space on ${node}, since ${shellQuoteIfNeeded(full)} is full; what fills it:  dcosctl disk ${node}`
+    const fullDiskPath = value('full')
+    if (fullDiskPath?.startsWith('/'))
+      return suggest`free space on ${node}, since ${shellQuoteIfNeeded(fullDiskPath)} is full; what fills it:  dcosctl disk ${node}`
     return (
       value('clock') &&
       suggest`synchronize the clock of ${node}, and ZooKeeper starts by itself:  ${buildSudoExecCommand([node], shell`timedatectl set-ntp true`)}`

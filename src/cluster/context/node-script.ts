@@ -81,10 +81,10 @@ export async function runOrReattachNodeScript(
   stepContext: StepContext,
 ): Promise<EndedStep> {
   const { token, signal, log } = stepContext
-  const reach = () => ctx.hosts.host(node)
+  const getHost = () => ctx.hosts.host(node)
   const name = getNodeStepName(ctx, node, stepContext)
   try {
-    const { start, step } = await startNodeStep(await reach(), { ...name, script, token })
+    const { start, step } = await startNodeStep(await getHost(), { ...name, script, token })
     log(
       start === 'begun'
         ? 'the script is running'
@@ -96,16 +96,16 @@ export async function runOrReattachNodeScript(
         'warning',
       )
     const silent = watchSilence(ctx, node, says, name, log)
-    return await followNodeStep(reach, name, { log, signal, unreachable, silent, giveUpAfterMs })
+    return await followNodeStep(getHost, name, { log, signal, unreachable, silent, giveUpAfterMs })
   } catch (error) {
     if (error instanceof StaleFencingTokenError || error instanceof StepStillRunningError || signal.aborted) throw error
     if (error instanceof AnotherStepRunningError) {
       const { unclear, stillRuns } = describeConflictingStep(node, name, error.atWork)
       throw new StepInDoubtError(unclear, { stillRuns, cause: error })
     }
-    if (error instanceof ScriptFailedError && !(await hasStarted(await reach(), name))) throw error
-    const what = `${node} can't be reached, and its ${says} may still be running there: ${errorMessage(error)}`
-    throw new StepInDoubtError(`${what}. \`dcosctl run resume\` checks again`, { cause: error })
+    if (error instanceof ScriptFailedError && !(await hasStarted(await getHost(), name))) throw error
+    const message = `${node} can't be reached, and its ${says} may still be running there: ${errorMessage(error)}`
+    throw new StepInDoubtError(`${message}. \`dcosctl run resume\` checks again`, { cause: error })
   }
 }
 
@@ -130,9 +130,9 @@ export async function runNodeScriptOrThrow(
   script: NodeScript,
   stepContext: StepContext,
 ): Promise<readonly string[]> {
-  const ended = await runOrReattachNodeScript(ctx, script, stepContext)
-  if (ended.state === 'ended' && ended.exit === 0) return ended.tail
-  throw new OperationError(`${describeScriptFailure(script.says, ended)}.${formatLastScriptOutput(ended)}`)
+  const outcome = await runOrReattachNodeScript(ctx, script, stepContext)
+  if (outcome.state === 'ended' && outcome.exit === 0) return outcome.tail
+  throw new OperationError(`${describeScriptFailure(script.says, outcome)}.${formatLastScriptOutput(outcome)}`)
 }
 
 /** Reports each minute how long the script has been silent, and gives up at the limit. A resume restarts the wait. */
@@ -148,8 +148,8 @@ function watchSilence(
   return (totalSeconds: number, followedSeconds: number): void => {
     const silence = `has printed nothing for ${formatRoughDuration(totalSeconds)}`
     if (followedSeconds >= limitSeconds) {
-      const next = suggestForRunningStep({ ...name, node })
-      throw new StepStillRunningError(`the ${label} on ${node} ${silence}. dcosctl has not ended it`, next)
+      const suggestions = suggestForRunningStep({ ...name, node })
+      throw new StepStillRunningError(`the ${label} on ${node} ${silence}. dcosctl has not ended it`, suggestions)
     }
     const minutes = Math.floor(totalSeconds / 60)
     if (minutes > 0 && minutes !== reportedMinutes) log(`the ${label} ${silence}`)
@@ -164,17 +164,18 @@ const hasStarted = async (host: Host, name: StepName): Promise<boolean> =>
  * Describes another script that is still running: an earlier attempt that we lost contact with, or one from an
  * abandoned run.
  */
-const describeConflictingStep = (node: NodeName, own: StepName, other: RunningStep) => ({
+const describeConflictingStep = (node: NodeName, ownStep: StepName, otherStep: RunningStep) => ({
   unclear:
-    `${describeRunningStep(node, other)}. No second script was started. ` +
-    `Wait until ${other.unit}.service has finished on ${node}, then run \`dcosctl run resume\``,
-  stillRuns: suggestForRunningStep({ ...own, ...other, node }),
+    `${describeRunningStep(node, otherStep)}. No second script was started. ` +
+    `Wait until ${otherStep.unit}.service has finished on ${node}, then run \`dcosctl run resume\``,
+  stillRuns: suggestForRunningStep({ ...ownStep, ...otherStep, node }),
 })
 
 /** Describes how a failed script ended. */
-export function describeScriptFailure(label: string, ended: EndedStep): string {
-  const how = ended.state === 'ended' ? `ended with exit ${ended.exit}` : `did not end normally (${ended.state})`
-  return `the ${label} ${how}`
+export function describeScriptFailure(label: string, outcome: EndedStep): string {
+  const endingText =
+    outcome.state === 'ended' ? `ended with exit ${outcome.exit}` : `did not end normally (${outcome.state})`
+  return `the ${label} ${endingText}`
 }
 
 export const formatLastScriptOutput = ({ tail }: EndedStep): string =>

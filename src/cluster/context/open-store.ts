@@ -33,8 +33,8 @@ export async function loadConfigWithPath(
 ): Promise<{ readonly path: string; readonly file: ClusterFile }> {
   const { path, file, warnings } = await loadClusterFile(listConfigLocations(flags.config, process.env, process.cwd()))
   for (const warning of warnings) writeStderr(`${warning}\n`)
-  const running = flags[requiredClusterFeatureKey]
-  if (running) assertClusterHasFeature(file, running.needs, running.command)
+  const requirement = flags[requiredClusterFeatureKey]
+  if (requirement) assertClusterHasFeature(file, requirement.needs, requirement.command)
   return { path, file }
 }
 
@@ -61,11 +61,11 @@ export async function openStore({ store }: Pick<ClusterFile, 'store'>, configKey
   }
   const { createS3Store } = await import('../../store/s3.ts')
   const { serverSide, ...options } = store.s3
-  const opening = createS3Store(
+  const pendingStore = createS3Store(
     { ...options, configKey, ...(serverSide ? { serverSide: toServerSideEncryption(serverSide) } : {}) },
     () => new Date(),
   )
-  return addWaitIndicator(await withWaitIndicator('the bucket', options.bucket, opening))
+  return addWaitIndicator(await withWaitIndicator('the bucket', options.bucket, pendingStore))
 }
 
 /** Shows the wait indicator for reads. Writes need none: only runs write, and they show their own progress. */
@@ -73,18 +73,18 @@ const addWaitIndicator = (store: Store): Store => ({
   ...store,
   get: (key, range) => withWaitIndicator('the store', store.where, store.get(key, range)),
   async *list(prefix) {
-    const listed = Promise.withResolvers<void>()
-    void withWaitIndicator('the store', store.where, listed.promise)
+    const listingDone = Promise.withResolvers<void>()
+    void withWaitIndicator('the store', store.where, listingDone.promise)
     try {
       yield* store.list(prefix)
     } finally {
-      listed.resolve()
+      listingDone.resolve()
     }
   },
 })
 
-const toServerSideEncryption = (requested: 'AES256' | { readonly kmsKey: string }) =>
-  requested === 'AES256' ? ({ kind: 'AES256' } as const) : ({ kind: 'aws:kms', keyId: requested.kmsKey } as const)
+const toServerSideEncryption = (setting: 'AES256' | { readonly kmsKey: string }) =>
+  setting === 'AES256' ? ({ kind: 'AES256' } as const) : ({ kind: 'aws:kms', keyId: setting.kmsKey } as const)
 
 export const storeSetupSuggestions: readonly Suggestion[] = [
   suggest`add to the cluster file where backups go:  store: { directory: /srv/backups } or store: { s3: { bucket: NAME } }`,

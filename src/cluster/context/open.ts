@@ -26,16 +26,16 @@ export function createClusterContext(file: ClusterFile, environment: NodeJS.Proc
   const setupAtLogin = new Map<NodeName, ZookeeperSetup>()
   const mayBeEmpty = new Set<NodeName>()
   const temporaryClusterIds = new Set<string>()
-  const addNodes = (added: readonly ClusterNode[]) => {
-    for (const { name, address } of added) refuseDuplicateName(name, address, nodes.get(name)?.address ?? address)
-    const fresh = added.filter(({ name }) => !nodes.has(name))
-    for (const node of fresh) nodes.set(node.name, node)
-    if (fresh.length === 0) return
+  const addNodes = (nodesToAdd: readonly ClusterNode[]) => {
+    for (const { name, address } of nodesToAdd) refuseDuplicateName(name, address, nodes.get(name)?.address ?? address)
+    const newNodes = nodesToAdd.filter(({ name }) => !nodes.has(name))
+    for (const node of newNodes) nodes.set(node.name, node)
+    if (newNodes.length === 0) return
     const records = { atLogin, setupAtLogin, mayBeEmpty, temporaryClusterIds }
-    const logins = getClusterKindAdapter({ file }).getLogins(file, fresh, records)
+    const logins = getClusterKindAdapter({ file }).getLogins(file, newNodes, records)
     if (!logins) return
     const hosts = createHostPool({ ...logins, ...getLoginOptions(file, environment) })
-    for (const { name } of fresh) poolsByNode.set(name, hosts)
+    for (const { name } of newNodes) poolsByNode.set(name, hosts)
   }
   addNodes(file.masters.map(({ name, address }) => ({ name, address, role: 'master' })))
   if (file.bootstrap) {

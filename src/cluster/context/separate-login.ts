@@ -15,20 +15,20 @@ export async function withSeparateSshConnection<T>(
   name: NodeName,
   work: (host: Host) => Promise<T>,
 ): Promise<T> {
-  const separate = createClusterContext(ctx.file, process.env)
+  const separateCtx = createClusterContext(ctx.file, process.env)
   const node = ctx.nodes.get(name)
-  if (node?.role === 'agent') separate.addAgents([node])
+  if (node?.role === 'agent') separateCtx.addAgents([node])
   try {
-    return await work(await separate.hosts.host(name))
+    return await work(await separateCtx.hosts.host(name))
   } finally {
-    await separate.close()
+    await separateCtx.close()
   }
 }
 
 /** Runs `work` on a host that the operator has named. A master is identified as always, any other by its host key. */
 export async function withAnyHost<T>(ctx: ClusterContext, name: string, work: (host: Host) => Promise<T>): Promise<T> {
   const { file } = ctx
-  const master = file.masters.find(one => one.name === name || one.address === name)
+  const master = file.masters.find(candidate => candidate.name === name || candidate.address === name)
   if (master && listMastersWithShell(ctx).includes(master.name)) return work(await ctx.hosts.host(master.name))
   const address = Object.keys(file.nodes).find(key => file.nodes[key]?.name === name) ?? name
   const { host = address, port, user, jump } = file.nodes[address] ?? {}

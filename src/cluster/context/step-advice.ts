@@ -10,13 +10,13 @@ import { bootstrapHostName } from './cluster-context.ts'
 export function suggestForRunningStep(step: StepName & { readonly node: NodeName }): readonly Suggestion[] {
   const { node } = step
   const { folder, unit } = getStepFoldersAndUnit(step)
-  const onNode = (command: ShellCommand) =>
+  const toNodeCommand = (command: ShellCommand) =>
     node === bootstrapHostName ? shell`sudo ${command}` : buildSudoExecCommand([node], command)
-  const where = node === bootstrapHostName ? ', on the bootstrap host' : ''
+  const hostText = node === bootstrapHostName ? ', on the bootstrap host' : ''
   const damage = describeDamage(step)
   return [
-    suggest`wait until it ends; see what it does${where}:  ${onNode(shell`tail ${`${folder}/output`}`)}`,
-    suggest`or end it${where}; ${damage}:  ${onNode(shell`systemctl stop ${unit}.service`)}`,
+    suggest`wait until it ends; see what it does${hostText}:  ${toNodeCommand(shell`tail ${`${folder}/output`}`)}`,
+    suggest`or end it${hostText}; ${damage}:  ${toNodeCommand(shell`systemctl stop ${unit}.service`)}`,
   ]
 }
 

@@ -20,9 +20,9 @@ export function trackStoreErrors(ctx: ClusterContext): {
   readonly watched: ClusterContext
   failure(): StoreError | undefined
 } {
-  let first: StoreError | undefined
+  let firstError: StoreError | undefined
   const note = (error: unknown): never => {
-    if (error instanceof StoreError && !isObjectNotFoundError(error)) first ??= error
+    if (error instanceof StoreError && !isObjectNotFoundError(error)) firstError ??= error
     throw error
   }
   async function* noting<T>(items: AsyncIterable<T>): AsyncGenerator<T> {
@@ -32,7 +32,7 @@ export function trackStoreErrors(ctx: ClusterContext): {
       note(error)
     }
   }
-  const watch = (store: Store): Store => ({
+  const watchStore = (store: Store): Store => ({
     ...store,
     put: (key, body) => store.put(key, body).catch(note),
     createExclusive: (key, bytes) => store.createExclusive(key, bytes).catch(note),
@@ -41,9 +41,9 @@ export function trackStoreErrors(ctx: ClusterContext): {
     delete: keys => store.delete(keys).catch(note),
     async check() {
       const weaknesses = await store.check().catch(note)
-      first = undefined
+      firstError = undefined
       return weaknesses
     },
   })
-  return { watched: { ...ctx, store: () => ctx.store().then(watch, note) }, failure: () => first }
+  return { watched: { ...ctx, store: () => ctx.store().then(watchStore, note) }, failure: () => firstError }
 }

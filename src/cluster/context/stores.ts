@@ -63,10 +63,10 @@ export function assertStoreExists(ctx: Pick<ClusterContext, 'file'>, name: strin
 const storeTimeoutMs = 30_000
 
 /** Limits the time for a query to one store, so that an unresponsive store does not hold up the others. */
-export const withStoreTimeLimit = <T>(pending: Promise<T>, timeoutMs = storeTimeoutMs): Promise<T> =>
+export const withStoreTimeLimit = <T>(promise: Promise<T>, timeoutMs = storeTimeoutMs): Promise<T> =>
   withTimeLimit(
     timeoutMs,
-    trackPendingStoreCall('network', () => pending),
+    trackPendingStoreCall('network', () => promise),
     () => new OperationError(`no answer within ${timeoutMs / 1000} s`),
   )
 
@@ -74,27 +74,29 @@ type Failure = ReturnType<typeof toErrorJson>
 type WithCopies<Json> = Json & { readonly copies?: readonly ({ readonly name: string } & (Json | Failure))[] }
 
 /**
- * Runs `work` on each store in turn, or just on `only`. A failing store does not stop the others.
+ * Runs `work` on each store in turn, or just on `storeName`. A failing store does not stop the others.
  * @throws DcosctlError at the end if the main store gave no answer at all
  */
 export async function runInEveryStore<Json extends object>(
   ctx: ClusterContext,
-  only: string | undefined,
+  storeName: string | undefined,
   work: (ctx: ClusterContext) => Promise<CommandReport<Json>>,
   { isChanging = false }: { readonly isChanging?: boolean } = {},
 ): Promise<CommandReport<WithCopies<Json>>> {
-  if (listCopyStoreNames(ctx).length === 0) return work(getContextForStore(ctx, only))
-  const first = await attempt(getContextForStore(ctx, only), only ?? mainStoreName, work)
-  const all = [first]
-  for (const name of only === undefined ? listCopyStoreNames(ctx) : []) {
-    if (all.some(({ error }) => error?.code === 'USAGE' || error?.code === 'INTERRUPTED')) break
-    all.push(await attempt(getContextForStore(ctx, name), name, work))
+  if (listCopyStoreNames(ctx).length === 0) return work(getContextForStore(ctx, storeName))
+  const firstAttempt = await attempt(getContextForStore(ctx, storeName), storeName ?? mainStoreName, work)
+  const attempts = [firstAttempt]
+  for (const name of storeName === undefined ? listCopyStoreNames(ctx) : []) {
+    if (attempts.some(({ error }) => error?.code === 'USAGE' || error?.code === 'INTERRUPTED')) break
+    attempts.push(await attempt(getContextForStore(ctx, name), name, work))
   }
-  const failure = combineStoreErrors(all, isChanging)
-  if (!first.report) throw failure
-  const copies = all.slice(1).map(({ name, json }) => ({ name, ...json }))
-  const text = all.flatMap(({ name, report }) => (report?.text ? `Store ${name}\n${report.text}` : [])).join('\n\n')
-  return { text, json: { ...first.report.json, copies }, error: failure }
+  const failure = combineStoreErrors(attempts, isChanging)
+  if (!firstAttempt.report) throw failure
+  const copies = attempts.slice(1).map(({ name, json }) => ({ name, ...json }))
+  const text = attempts
+    .flatMap(({ name, report }) => (report?.text ? `Store ${name}\n${report.text}` : []))
+    .join('\n\n')
+  return { text, json: { ...firstAttempt.report.json, copies }, error: failure }
 }
 
 interface Attempt<Json> {
@@ -119,18 +121,18 @@ async function attempt<Json>(
   }
 }
 
-function combineStoreErrors(all: readonly Attempt<unknown>[], isChanging: boolean): DcosctlError | undefined {
-  const failed = all.flatMap(({ name, error }) => (error ? { name, error } : []))
-  const first = failed[0]?.error
-  if (!first || first.code === 'USAGE') return first
-  const about = (name: string, text: string) => `Store ${name}: ${text}`.split('\n')
+function combineStoreErrors(attempts: readonly Attempt<unknown>[], isChanging: boolean): DcosctlError | undefined {
+  const failures = attempts.flatMap(({ name, error }) => (error ? { name, error } : []))
+  const firstError = failures[0]?.error
+  if (!firstError || firstError.code === 'USAGE') return firstError
+  const toStoreLines = (name: string, text: string) => `Store ${name}: ${text}`.split('\n')
   // REFUSED promises that nothing was changed in any store, so use FAILED once work has begun.
-  const hasBegun = isChanging && all.some(({ error }) => error?.code !== 'REFUSED')
-  return new DcosctlError(first.code === 'REFUSED' && hasBegun ? 'FAILED' : first.code, {
-    what: failed.flatMap(({ name, error }) => about(name, error.message)),
-    state: all.flatMap(({ name, error }) => about(name, error ? (error.state ?? 'Failed.') : 'Succeeded.')),
-    next: uniqueSuggestions(failed.flatMap(({ name, error }) => error.next.map(line => suggestInStore(name, line)))),
-    cause: first.cause,
+  const hasBegun = isChanging && attempts.some(({ error }) => error?.code !== 'REFUSED')
+  return new DcosctlError(firstError.code === 'REFUSED' && hasBegun ? 'FAILED' : firstError.code, {
+    what: failures.flatMap(({ name, error }) => toStoreLines(name, error.message)),
+    state: attempts.flatMap(({ name, error }) => toStoreLines(name, error ? (error.state ?? 'Failed.') : 'Succeeded.')),
+    next: uniqueSuggestions(failures.flatMap(({ name, error }) => error.next.map(line => suggestInStore(name, line)))),
+    cause: firstError.cause,
   })
 }
 
@@ -143,11 +145,11 @@ export const suggestInStore = (store: string | undefined, suggestion: Suggestion
 
 /** Adds suggestions to try the other stores to the error for a backup that one store can't provide. */
 export function addTryOtherStoreSuggestions(ctx: ClusterContext, used: string | undefined, error: unknown): unknown {
-  const others = listStoreNames(ctx).filter(name => name !== (used ?? mainStoreName))
+  const otherStores = listStoreNames(ctx).filter(name => name !== (used ?? mainStoreName))
   const failure = toUserFacingError(error)
-  if (others.length === 0 || !(failure instanceof DcosctlError)) return error
+  if (otherStores.length === 0 || !(failure instanceof DcosctlError)) return error
   return failure.withSuggestions([
-    ...others.map(name => suggest`use another store: add  --store ${name}`),
+    ...otherStores.map(name => suggest`use another store: add  --store ${name}`),
     ...failure.next.map(suggestion => suggestInStore(used, suggestion)),
   ])
 }

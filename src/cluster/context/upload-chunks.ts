@@ -25,18 +25,18 @@ export interface RemoteFile {
  * @throws NodeError if a chunk fails several times
  */
 export async function uploadInChunks(
-  to: readonly RemoteFile[],
+  targets: readonly RemoteFile[],
   source: AsyncIterable<Uint8Array>,
   signal?: AbortSignal | undefined,
 ): Promise<SizeAndDigest> {
   const { stream, soFar } = createMeasuredStream(source)
-  let at = 0
+  let offset = 0
   const send = async (piece: Buffer) => {
-    await Promise.all(to.map(file => uploadChunk(file, piece, at, signal)))
-    at += piece.length
+    await Promise.all(targets.map(file => uploadChunk(file, piece, offset, signal)))
+    offset += piece.length
   }
   for await (const piece of splitIntoChunks(stream, uploadChunkBytes)) await send(piece)
-  if (at === 0) await send(Buffer.alloc(0))
+  if (offset === 0) await send(Buffer.alloc(0))
   return soFar()
 }
 
@@ -45,13 +45,13 @@ const appendChunkScript = readScript(import.meta, 'append-chunk.sh')
 async function uploadChunk(
   { host: hostOf, as, path }: RemoteFile,
   piece: Buffer,
-  at: number,
+  offset: number,
   signal: AbortSignal | undefined,
 ): Promise<void> {
-  for (let left = maxAttempts; ; left--) {
+  for (let attemptsLeft = maxAttempts; ; attemptsLeft--) {
     try {
       const host = await hostOf()
-      const variables = { path, from: at, to: at + piece.length }
+      const variables = { path, from: offset, to: offset + piece.length }
       const options = { as, variables, stdin: piece, timeoutMs: chunkTimeoutMs, ...(signal ? { signal } : {}) }
       await runScriptOrThrow(host, `writing ${path}`, appendChunkScript, options)
       return
@@ -60,7 +60,7 @@ async function uploadChunk(
         error instanceof SshConnectionLostError ||
         error instanceof NodeUnreachableError ||
         error instanceof NodeTimeoutError
-      if (!isTransient || left === 1) throw error
+      if (!isTransient || attemptsLeft === 1) throw error
       await wait(retryDelayMs, undefined, { signal })
     }
   }

@@ -32,18 +32,18 @@ export function parseFailedDcosChecks(output: string): readonly string[] {
 }
 
 function parseFailures(kind: 'node-poststart' | 'cluster', text: string): readonly string[] {
-  let parsed: z.output<typeof runnerOutputSchema>
+  let report: z.output<typeof runnerOutputSchema>
   try {
-    parsed = runnerOutputSchema.parse(JSON.parse(text))
+    report = runnerOutputSchema.parse(JSON.parse(text))
   } catch {
     return [`the ${kind} checks did not answer: ${JSON.stringify(text.slice(0, 80))}`]
   }
-  if (parsed.error !== undefined) return [`the ${kind} checks were not run: ${parsed.error}`]
-  const checks = parsed.checks && !Array.isArray(parsed.checks) ? parsed.checks : {}
-  const failed = Object.entries(checks).filter(([, check]) => check.status !== 0)
-  if (failed.length > 0)
-    return failed.map(([name, check]) => `check ${name} says ${check.status}: ${check.output.trim()}`)
-  if (parsed.status !== 0) return [`the ${kind} checks ended with status ${parsed.status}`]
+  if (report.error !== undefined) return [`the ${kind} checks were not run: ${report.error}`]
+  const checks = report.checks && !Array.isArray(report.checks) ? report.checks : {}
+  const failedChecks = Object.entries(checks).filter(([, check]) => check.status !== 0)
+  if (failedChecks.length > 0)
+    return failedChecks.map(([name, check]) => `check ${name} says ${check.status}: ${check.output.trim()}`)
+  if (report.status !== 0) return [`the ${kind} checks ended with status ${report.status}`]
   // Every runner has built-in node checks: if none ran, something is wrong.
   if (kind === 'node-poststart' && Object.keys(checks).length === 0) return ['no node-poststart check was run']
   return []

@@ -18,21 +18,21 @@ export interface OptionalMasterComponents {
  * @throws OperationError if the output is incomplete
  */
 export function parseMasterComponents(output: string): OptionalMasterComponents {
-  const has = (name: string): boolean => {
+  const isPresent = (name: string): boolean => {
     const value = new RegExp(`^${name}=(yes|no)$`, 'm').exec(output)?.[1]
     if (value === undefined) throw new OperationError(`the script that looks what a master has did not say ${name}`)
     return value === 'yes'
   }
-  const copied = (what: 'iam' | 'etcd', program: string): true | string => {
-    if (has(`${what}-program`)) return true
-    return has(`${what}-data`)
+  const checkCopyable = (component: 'iam' | 'etcd', program: string): true | string => {
+    if (isPresent(`${component}-program`)) return true
+    return isPresent(`${component}-data`)
       ? `its data is on the masters, but there is no ${program} to copy it`
       : `${componentNotInstalledReason} (there is no ${program})`
   }
   return {
-    metronome: has('metronome'),
-    iam: copied('iam', 'iam-database-backup'),
-    etcd: copied('etcd', 'dcos-etcdctl'),
+    metronome: isPresent('metronome'),
+    iam: checkCopyable('iam', 'iam-database-backup'),
+    etcd: checkCopyable('etcd', 'dcos-etcdctl'),
   }
 }
 

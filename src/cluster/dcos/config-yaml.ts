@@ -22,12 +22,12 @@ function getComparableSetting(settings: DcosSettings, key: string): unknown {
 }
 
 /** The names of the settings that were added, removed or changed. */
-export const listChangedSettings = (running: DcosSettings, next: DcosSettings): readonly string[] =>
-  [...new Set([...running.keys(), ...next.keys()])]
+export const listChangedSettings = (oldSettings: DcosSettings, newSettings: DcosSettings): readonly string[] =>
+  [...new Set([...oldSettings.keys(), ...newSettings.keys()])]
     .filter(
       key =>
-        running.get(key) !== '**HIDDEN**' &&
-        !isDeepStrictEqual(getComparableSetting(running, key), getComparableSetting(next, key)),
+        oldSettings.get(key) !== '**HIDDEN**' &&
+        !isDeepStrictEqual(getComparableSetting(oldSettings, key), getComparableSetting(newSettings, key)),
     )
     .toSorted()
 

@@ -42,11 +42,11 @@ export const listDetectScripts = (settings: DcosSettings): readonly GenconfDetec
     const source = String(settings.get(`${key}_filename`) ?? defaultSource)
     if (source === '' || settings.has(`${key}_contents`)) return []
     // The installer runs in `/` of its container, with genconf mounted there.
-    const normalized = posix.resolve('/', source).slice(1)
+    const relativePath = posix.resolve('/', source).slice(1)
     return [
       {
         program: `/opt/mesosphere/bin/${program}`,
-        source: normalized,
+        source: relativePath,
         decides,
         isOptional: key === 'fault_domain_detect',
       },

@@ -6,7 +6,7 @@ import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import type { HostFacts } from './host-facts.ts'
 import { listMissingHostRequirements } from './host-problems.ts'
 
-const isAtLeastVersion = (version: string, first: string): boolean => compareNamesNaturally(version, first) >= 0
+const isAtLeastVersion = (version: string, minimum: string): boolean => compareNamesNaturally(version, minimum) >= 0
 
 /**
  * The free space that an upgrade needs, because the old packages stay beside the new ones. The limit is dcosctl's own.
@@ -16,13 +16,13 @@ const minFreeGb = 5
 /** Returns the problems that would make the upgrade of this node fail. */
 export function findHostUpgradeBlockers(
   host: HostFacts,
-  wants: { readonly version: string; readonly ipv6: boolean; readonly room: boolean },
+  requirements: { readonly version: string; readonly ipv6: boolean; readonly room: boolean },
 ): readonly string[] {
   const isFull = host.disks.some(({ folder, freeKib }) => folder === '/opt/mesosphere' && freeKib < minFreeGb * 2 ** 20)
   return omitFalse(
-    ...listMissingHostRequirements(host, wants.version),
-    wants.ipv6 && host.hasIpv6 === false && 'IPv6 is off in the kernel, but not in config.yaml (enable_ipv6)',
-    wants.room && isFull && `less than ${minFreeGb} GB free in /opt/mesosphere`,
+    ...listMissingHostRequirements(host, requirements.version),
+    requirements.ipv6 && host.hasIpv6 === false && 'IPv6 is off in the kernel, but not in config.yaml (enable_ipv6)',
+    requirements.room && isFull && `less than ${minFreeGb} GB free in /opt/mesosphere`,
     host.dockerAnswers === false && 'Docker does not answer',
   )
 }
@@ -35,7 +35,7 @@ export function findHostUpgradeWarnings(
   { os = 'an unknown Linux', docker, kernel = '' }: HostFacts,
   to: string,
 ): readonly string[] {
-  const tested = [
+  const testedSystems = [
     'centos',
     'rhel',
     ...(isAtLeastVersion(to, '2.1') ? ['flatcar'] : ['ubuntu']),
@@ -45,7 +45,7 @@ export function findHostUpgradeWarnings(
   // These EL7 kernels can leak memory with Docker (Red Hat's bug 1507149, RHSA-2019:3055).
   const leaks = kernel.includes('.el7') && !isAtLeastVersion(kernel.replace(/\.el7.*/, ''), '3.10.0-1062.4.1')
   return omitFalse(
-    !tested.includes(os) && `the support matrix of DC/OS does not list ${os} for this version`,
+    !testedSystems.includes(os) && `the support matrix of DC/OS does not list ${os} for this version`,
     docker === undefined && 'Docker was not found',
     isOtherDocker && `the support matrix of DC/OS lists Docker 18.06 to 19.03, not ${docker}`,
     leaks && isAtLeastVersion(docker ?? '0', '17.06') && `kernel ${kernel} can leak memory with Docker 17.06 and newer`,

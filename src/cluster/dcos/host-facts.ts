@@ -105,33 +105,33 @@ export interface HostFacts {
 
 /** Parses the output of the host facts scripts. */
 export function parseHostFacts(output: string): HostFacts {
-  const answer = parseKeyValues(output)
-  const { said, all, value, words } = answer
-  const is = (key: string, word: string) => (value(key) === undefined ? undefined : value(key) === word)
+  const keyValues = parseKeyValues(output)
+  const { said, all, value, words } = keyValues
+  const hasValue = (key: string, word: string) => (value(key) === undefined ? undefined : value(key) === word)
   const number = (key: string) => parseInteger(all.get(key))
-  const below = (key: string) =>
+  const entriesUnder = (key: string) =>
     said.flatMap(([name, value]) => (name.startsWith(`${key} `) ? [[name.slice(key.length + 1), value] as const] : []))
   const [slowSyncs, tooLarge] = parseCounts(all.get('zookeeper-journal'))
   const [outOfMemory, blocked, kernelMemory] = parseCounts(all.get('kernel-journal'))
   const iam = value('iam')
   return {
     brokenSwap: all.get('swap'),
-    reboots: parseScheduledReboots(answer),
+    reboots: parseScheduledReboots(keyValues),
     version: parseDcosVersionFile(all.get('version')),
     systemd: parseInteger(/\d+/.exec(all.get('systemd') ?? '')?.[0]),
-    clock: getClockStatus(is('clock', 'yes'), parseDcosCheckResult('clock_sync', all.get('clock-check') ?? '')),
+    clock: getClockStatus(hasValue('clock', 'yes'), parseDcosCheckResult('clock_sync', all.get('clock-check') ?? '')),
     os: value('os'),
     kernel: value('kernel'),
     memoryKib: number('memory'),
     swappedKib: number('swapped'),
-    disks: below('disk').flatMap(([folder, value]) => {
-      const [, kib, free, mount] = /^(\d+) (\d+) (.+)$/.exec(value) ?? []
-      return mount === undefined ? [] : [{ folder, kib: Number(kib), freeKib: Number(free), mount }]
+    disks: entriesUnder('disk').flatMap(([folder, value]) => {
+      const [, kib, freeKib, mount] = /^(\d+) (\d+) (.+)$/.exec(value) ?? []
+      return mount === undefined ? [] : [{ folder, kib: Number(kib), freeKib: Number(freeKib), mount }]
     }),
     noexec: words('noexec'),
     hasIpset: value('ipset') !== undefined,
-    hasIpv6: is('ipv6', 'on'),
-    lacksIpv6: is('ipv6', 'missing'),
+    hasIpv6: hasValue('ipv6', 'on'),
+    lacksIpv6: hasValue('ipv6', 'missing'),
     mesosStarts: number('mesos-starts'),
     slowSyncs,
     tooLarge,
@@ -140,19 +140,19 @@ export function parseHostFacts(output: string): HostFacts {
     kernelMemory,
     authorities: parseCertificateBundle(all.get('ca') ?? ''),
     mode: value('mode'),
-    hasUsualPassword: is('password', 'usual'),
+    hasUsualPassword: hasValue('password', 'usual'),
     updates: words('updates'),
     unwanted: words('unwanted'),
     docker: words('docker')[0],
-    isDockerHeld: is('docker-held', 'yes'),
-    dockerAnswers: is('docker-answers', 'yes'),
+    isDockerHeld: hasValue('docker-held', 'yes'),
+    dockerAnswers: hasValue('docker-answers', 'yes'),
     readable: words('readable'),
     iamRanges:
       iam === undefined || iam === 'no-majority' || iam === 'no-copies' ? iam : (parseInteger(iam) ?? 'silent'),
     trips: Object.fromEntries(
-      below('trip').flatMap(([address, value]) => (/^[\d.]+$/.test(value) ? [[address, Number(value)]] : [])),
+      entriesUnder('trip').flatMap(([address, value]) => (/^[\d.]+$/.test(value) ? [[address, Number(value)]] : [])),
     ),
-    starts: Object.fromEntries(below('unit').flatMap(([unit, value]) => parseUnitStarts(unit, value))),
+    starts: Object.fromEntries(entriesUnder('unit').flatMap(([unit, value]) => parseUnitStarts(unit, value))),
   }
 }
 

@@ -58,9 +58,9 @@ function supportsNoexecTmp(version: string): boolean {
  */
 export function listMissingHostRequirements(host: HostFacts, version = host.version): readonly string[] {
   const { hasIpset, systemd } = host
-  const noexec = host.noexec.filter(folder => folder !== '/tmp' || !supportsNoexecTmp(version ?? '1.10'))
+  const noexecFolders = host.noexec.filter(folder => folder !== '/tmp' || !supportsNoexecTmp(version ?? '1.10'))
   return [
-    ...(noexec.length > 0 ? [`nothing can be executed in ${noexec.join(' and ')}`] : []),
+    ...(noexecFolders.length > 0 ? [`nothing can be executed in ${noexecFolders.join(' and ')}`] : []),
     ...(hasIpset ? [] : ['no ipset']),
     ...(systemd !== undefined && systemd < minSystemdVersion ? [`systemd ${systemd}`] : []),
   ]

@@ -62,7 +62,7 @@ export function parseInstalledDcos(facts: ReadonlyMap<string, string>): Installe
       packages: config?.cluster_packages && hashPackageIds(config.cluster_packages),
       bootstrapUrl: config?.bootstrap_url,
       // resolv.conf supports only port 53.
-      resolvers: (config?.resolvers ?? []).map(each => each.replace(/:53$/, '')).filter(isIPv4),
+      resolvers: (config?.resolvers ?? []).map(resolver => resolver.replace(/:53$/, '')).filter(isIPv4),
       masterList: config?.master_discovery === 'static' ? config.master_list : undefined,
       settings: parseInstalledSettings(facts),
     }
@@ -74,8 +74,8 @@ export function parseInstalledDcos(facts: ReadonlyMap<string, string>): Installe
  * keeps each of those as a setting NAME_contents (dcos/dcos gen/calc.py).
  */
 export function parseInstalledSettings(facts: ReadonlyMap<string, string>): DcosSettings | undefined {
-  const expanded = jsonText(z.record(z.string(), z.unknown())).safeParse(facts.get(expandedConfigFile)).data ?? {}
-  const files = Object.entries(expanded).filter(([key]) => key.endsWith('_contents'))
+  const expandedConfig = jsonText(z.record(z.string(), z.unknown())).safeParse(facts.get(expandedConfigFile)).data ?? {}
+  const files = Object.entries(expandedConfig).filter(([key]) => key.endsWith('_contents'))
   try {
     return new Map([...files, ...parseDcosSettings(Buffer.from(facts.get(configYamlFile) ?? ''))])
   } catch {

@@ -19,7 +19,7 @@ export async function fetchInstallerSettings(
   host: ScriptRunner,
   { ids, repository }: InstallerPackages,
 ): Promise<DcosSettings> {
-  const id = ids.find(each => each.startsWith('dcos-config--'))
+  const id = ids.find(packageId => packageId.startsWith('dcos-config--'))
   if (id === undefined) throw new OperationError('it has no package dcos-config')
   const url = `${repository}/packages/dcos-config/${id}.tar.xz`
   const read = async (path: string) => {

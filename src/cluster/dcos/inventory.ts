@@ -22,7 +22,7 @@ export function parseNodeInventory(output: string) {
     bootstrapUrl: value('bootstrap'),
     // resolv.conf supports only port 53, so resolvers on other ports are left out.
     resolvers: words('resolvers')
-      .map(each => each.replace(/:53$/, ''))
+      .map(resolver => resolver.replace(/:53$/, ''))
       .filter(isIPv4),
     ownFiles: operatorFiles.filter(path => words('own').includes(path)),
     hasPrograms: value('programs') !== undefined,

@@ -23,8 +23,8 @@ export const detectIpTimeoutSeconds = 20
  * Describes bad output of detect_ip. Many guides take the last word of `ip route get`, which is `0` since iproute2
  * appends "uid 0".
  */
-export const describeBadDetectIpOutput = (printed: string | undefined): string =>
-  printed === undefined ? 'nothing' : `${JSON.stringify(printed.slice(0, 60))}, not an IPv4 address`
+export const describeBadDetectIpOutput = (output: string | undefined): string =>
+  output === undefined ? 'nothing' : `${JSON.stringify(output.slice(0, 60))}, not an IPv4 address`
 
 export const nodeStatusScript = withVariables(readScript(import.meta, 'scripts/node-status.sh'), {
   base: dcosctlDataDirOnNode,
@@ -68,9 +68,9 @@ const versionFileSchema = z.object({ version: versionSchema })
 
 /** Parses the output of `nodeStatusScript`, and ignores unknown lines. */
 export function parseNodeStatus(output: string): NodeStatus {
-  const answer = parseKeyValues(output)
-  const { value, words } = answer
-  const reboots = parseScheduledReboots(answer)
+  const keyValues = parseKeyValues(output)
+  const { value, words } = keyValues
+  const reboots = parseScheduledReboots(keyValues)
   return {
     detectIp: value('detect_ip'),
     ...(value('detect_ip_hangs') !== undefined && { detectIpHangs: true }),
@@ -121,23 +121,23 @@ export interface ExpectedNodeIdentity {
  * node's own addresses are used. An agent may lack a cluster id, but must not have a different one.
  */
 export function findIdentityProblems(node: NodeStatus, expected: ExpectedNodeIdentity): readonly string[] {
-  const wrong: string[] = []
+  const problems: string[] = []
   const isAddress =
     node.detectIp === undefined ? node.addresses.includes(expected.address) : node.detectIp === expected.address
   if (!isAddress && node.detectIp !== undefined && !isIPv4(node.detectIp))
-    wrong.push(`its ${detectIpFile} prints ${describeBadDetectIpOutput(node.detectIp)}`)
+    problems.push(`its ${detectIpFile} prints ${describeBadDetectIpOutput(node.detectIp)}`)
   else if (!isAddress)
-    wrong.push(`its address is ${node.detectIp ?? (node.addresses.join(' ') || 'unknown')}, not ${expected.address}`)
+    problems.push(`its address is ${node.detectIp ?? (node.addresses.join(' ') || 'unknown')}, not ${expected.address}`)
   const roles = expected.role === 'master' ? ['master'] : ['slave', 'slave_public']
-  const [own, ...others] = node.roles
-  if (own === undefined ? !expected.mayBeEmpty : others.length > 0 || !roles.includes(own)) {
-    wrong.push(`its DC/OS role is ${node.roles.join(' and ') || 'none'}, not ${expected.role}`)
+  const [own, ...otherRoles] = node.roles
+  if (own === undefined ? !expected.mayBeEmpty : otherRoles.length > 0 || !roles.includes(own)) {
+    problems.push(`its DC/OS role is ${node.roles.join(' and ') || 'none'}, not ${expected.role}`)
   }
   const mayLackId = (expected.role === 'agent' || expected.mayBeEmpty) && node.clusterId === undefined
   if (node.clusterId !== expected.clusterId && !mayLackId) {
-    wrong.push(`its cluster id is ${node.clusterId ?? 'missing'}, not ${expected.clusterId}`)
+    problems.push(`its cluster id is ${node.clusterId ?? 'missing'}, not ${expected.clusterId}`)
   }
-  return wrong
+  return problems
 }
 
 /** True if the node has this version of DC/OS and, if they are given, these packages. */

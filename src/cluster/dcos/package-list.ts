@@ -33,8 +33,8 @@ export async function listInstallerPackages(
   // read.
   const repository = webUrlSchema.safeParse(readSetupFlag(script, 'repository-url')).data ?? url.replace(/\/[^/]*$/, '')
   // Up to 1.10.4, the list itself is in the script.
-  const inline = readSetupFlag(script, 'cluster-packages.json')
-  if (inline !== undefined) return { ids: parseList(inline, `the list in ${url}`), repository }
+  const inlineList = readSetupFlag(script, 'cluster-packages.json')
+  if (inlineList !== undefined) return { ids: parseList(inlineList, `the list in ${url}`), repository }
   const id = readSetupFlag(script, 'cluster-package-list')
   if (!id || !/^\w{1,128}$/.test(id)) throw new OperationError(`${url} names no package list`)
   const listUrl = `${repository}/package_lists/${id}.package_list.json`

@@ -46,8 +46,8 @@ export function classifyUpgradePath(from: string, to: string): UpgradePathVerdic
   const a = parse(from)
   const b = parse(to)
   if (!a || !b) return { path: 'refused', why: `${a ? to : from} is not a DC/OS version` }
-  const bad = from === to ? undefined : badReleases[to]
-  if (bad) return { path: 'refused', why: `DC/OS ${to} must not be installed: ${bad}` }
+  const defect = from === to ? undefined : badReleases[to]
+  if (defect) return { path: 'refused', why: `DC/OS ${to} must not be installed: ${defect}` }
   const order = a.major - b.major || a.minor - b.minor || a.patch - b.patch
   if (order > 0) return { path: 'refused', why: `${from} to ${to} is a downgrade, which DC/OS does not support` }
   // Any patch upgrade is allowed, even one that skips releases: 1.13.8 and 2.0.3 must be skipped.
@@ -63,17 +63,17 @@ export function classifyUpgradePath(from: string, to: string): UpgradePathVerdic
  * there is no such path.
  */
 export function findIntermediateReleases(from: string, to: string): readonly string[] {
-  const visited = new Set([from])
+  const seenReleases = new Set([from])
   let ways: readonly (readonly string[])[] = [[]]
   while (ways.length > 0) {
-    const arrived = ways.find(way => classifyUpgradePath(way.at(-1) ?? from, to).path === 'documented')
-    if (arrived) return arrived
+    const foundRoute = ways.find(route => classifyUpgradePath(route.at(-1) ?? from, to).path === 'documented')
+    if (foundRoute) return foundRoute
     ways = ways.flatMap(way => {
-      const next = releases.filter(
-        release => !visited.has(release) && classifyUpgradePath(way.at(-1) ?? from, release).path === 'documented',
+      const nextReleases = releases.filter(
+        release => !seenReleases.has(release) && classifyUpgradePath(way.at(-1) ?? from, release).path === 'documented',
       )
-      for (const release of next) visited.add(release)
-      return next.map(release => [...way, release])
+      for (const release of nextReleases) seenReleases.add(release)
+      return nextReleases.map(release => [...way, release])
     })
   }
   return []
@@ -94,12 +94,12 @@ function parse(text: string): Version | undefined {
 function isInRange(version: Version, range: string): boolean {
   const match = /^(\d+)\.(\d+)\.(\d+)(?:-(\d+))?$/.exec(range)
   if (!match) return false
-  const [, major, minor, first, last = first] = match
+  const [, major, minor, firstPatch, lastPatch = firstPatch] = match
   return (
     version.major === Number(major) &&
     version.minor === Number(minor) &&
-    version.patch >= Number(first) &&
-    version.patch <= Number(last)
+    version.patch >= Number(firstPatch) &&
+    version.patch <= Number(lastPatch)
   )
 }
 

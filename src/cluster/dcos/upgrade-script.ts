@@ -20,8 +20,8 @@ export function parseUpgradeScriptVersions(text: string): UpgradeScriptVersions 
  * undefined if it names none.
  */
 export function hashUpgradeScriptPackageIds(text: string): string | undefined {
-  const [, words] = /^pkgpanda activate (.+)$/m.exec(text) ?? []
-  const ids = words?.split(/\s+/).filter(word => /^[\w.+-]+--[\w.+-]+$/.test(word)) ?? []
+  const [, argsText] = /^pkgpanda activate (.+)$/m.exec(text) ?? []
+  const ids = argsText?.split(/\s+/).filter(word => /^[\w.+-]+--[\w.+-]+$/.test(word)) ?? []
   return ids.length > 0 ? hashPackageIds(ids) : undefined
 }
 
@@ -61,15 +61,15 @@ export async function fetchScriptDigest(host: ScriptRunner, url: string): Promis
 }
 
 async function fetchThrough(host: ScriptRunner, script: string, url: string): Promise<string> {
-  const ran = await host.run(script, {
+  const result = await host.run(script, {
     purpose: 'downloading a script',
     as: 'login',
     args: [url],
     timeoutMs: fetchTimeoutMs,
   })
-  if (ran.exit !== 0)
-    throw new OperationError(`can't fetch ${redactUrl(url)}: ${ran.stderr.trim() || `exit ${ran.exit}`}`)
-  return ran.stdout
+  if (result.exit !== 0)
+    throw new OperationError(`can't fetch ${redactUrl(url)}: ${result.stderr.trim() || `exit ${result.exit}`}`)
+  return result.stdout
 }
 
 /** The folder in which pkgpanda unpacks packages, one subfolder per id. */

@@ -46,8 +46,8 @@ export const getSkewCorrectedBackupTime = async (ctx: ClusterContext): Promise<D
 export async function describeClockSkew(ctx: ClusterContext): Promise<Suggestion | undefined> {
   const offsetMs = await getClockOffsetMs(ctx)
   if (offsetMs === 0) return undefined
-  const how = `${formatAge(new Date(0), new Date(Math.round(Math.abs(offsetMs) / 60_000) * 60_000))} ${offsetMs > 0 ? 'behind' : 'ahead of'}`
-  return suggest`This host's clock is ${how} that of the servers, so the backup is dated by theirs. Set the clock that is wrong; see:  timedatectl`
+  const skewText = `${formatAge(new Date(0), new Date(Math.round(Math.abs(offsetMs) / 60_000) * 60_000))} ${offsetMs > 0 ? 'behind' : 'ahead of'}`
+  return suggest`This host's clock is ${skewText} that of the servers, so the backup is dated by theirs. Set the clock that is wrong; see:  timedatectl`
 }
 
 async function findOffsetMs(ctx: ClusterContext): Promise<number> {
@@ -72,16 +72,16 @@ async function findOffsetMs(ctx: ClusterContext): Promise<number> {
  */
 async function readMastersOffsetMs(ctx: ClusterContext): Promise<number | undefined> {
   const { file, hosts, atLogin, setupAtLogin } = ctx
-  const reached = file.masters.filter(({ name }) => atLogin?.has(name) || setupAtLogin?.has(name))
-  const answers = await Promise.allSettled(
-    reached.map(async ({ name }) => {
+  const reachedMasters = file.masters.filter(({ name }) => atLogin?.has(name) || setupAtLogin?.has(name))
+  const results = await Promise.allSettled(
+    reachedMasters.map(async ({ name }) => {
       const host = await hosts.host(name)
       const { stdout } = await host.run('date +%s', { purpose: 'reading its clock', as: 'login', timeoutMs: 5000 })
       return Number(/^\d{1,11}$/m.exec(stdout)?.[0]) * 1000 - Date.now()
     }),
   )
-  const sorted = answers
-    .flatMap(answer => (answer.status === 'fulfilled' && Number.isFinite(answer.value) ? answer.value : []))
+  const sorted = results
+    .flatMap(result => (result.status === 'fulfilled' && Number.isFinite(result.value) ? result.value : []))
     .toSorted((a, b) => a - b)
   // With two middle values, take the one closer to this host's clock.
   const middle = sorted.slice(Math.floor((sorted.length - 1) / 2), Math.floor(sorted.length / 2) + 1)

@@ -41,26 +41,26 @@ export async function findNodesRunningSteps(
   memory.unanswered ??= await listNodesToQuery(ctx)
   const { steps: known, unanswered } = memory
   for (const node of agents.again) unanswered.set(node, true)
-  const open = [...known.keys()]
-  const queried = [...new Set([...unanswered.keys(), ...open])].filter(
+  const busyNodes = [...known.keys()]
+  const queriedNodes = [...new Set([...unanswered.keys(), ...busyNodes])].filter(
     node => masters.includes(node) || (agents.up.has(node) && ctx.nodes.has(node)),
   )
-  const { steps, unknown } = await findRunningSteps(ctx, queried)
-  for (const node of queried.filter(node => !unknown.some(each => each.node === node))) {
+  const { steps, unknown } = await findRunningSteps(ctx, queriedNodes)
+  for (const node of queriedNodes.filter(node => !unknown.some(entry => entry.node === node))) {
     known.delete(node)
     unanswered.delete(node)
   }
   for (const step of steps) known.set(step.node, step)
-  const add = steps.flatMap(({ node }) => (masters.includes(node) || open.includes(node) ? [] : [node]))
+  const add = steps.flatMap(({ node }) => (masters.includes(node) || busyNodes.includes(node) ? [] : [node]))
   if (add.length > 0) await updateAgentsNeedingAttention(ctx, { add })
-  return { steps: [...known.values()], unknown: queried.filter(node => unanswered.get(node) && !known.has(node)) }
+  return { steps: [...known.values()], unknown: queriedNodes.filter(node => unanswered.get(node) && !known.has(node)) }
 }
 
 async function listNodesToQuery(ctx: ClusterContext): Promise<Map<NodeName, boolean>> {
-  const [{ agents }, watched] = await Promise.all([sampleAgents(ctx), readAgentsNeedingAttention(ctx)])
+  const [{ agents }, watchedAgents] = await Promise.all([sampleAgents(ctx), readAgentsNeedingAttention(ctx)])
   const masters = listMasterNames(ctx)
   return new Map([
     ...[...agents.map(({ name }) => name), ...masters].map(node => [node, false] as const),
-    ...[...watched, ...listNodesWithUnfinishedStep(ctx)].map(node => [node, !masters.includes(node)] as const),
+    ...[...watchedAgents, ...listNodesWithUnfinishedStep(ctx)].map(node => [node, !masters.includes(node)] as const),
   ])
 }

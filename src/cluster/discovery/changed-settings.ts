@@ -15,21 +15,21 @@ export interface ChangedSettings {
 /** Compares the members that were logged in to. Other kinds of clusters have none. */
 export function findChangedSettings(ctx: ClusterContext): ChangedSettings | undefined {
   const { members = [] } = ctx.file
-  const changed = members.flatMap(member => {
+  const changes = members.flatMap(member => {
     const setup = ctx.setupAtLogin?.get(member.name)
     const difference = setup && describeSettingsDifference(setup, members)
     return difference === undefined ? [] : [{ member, difference, setup }]
   })
-  const [first] = changed
-  if (!first) return undefined
-  const saw = [...Map.groupBy(changed, ({ difference }) => difference)]
+  const [firstChange] = changes
+  if (!firstChange) return undefined
+  const saw = [...Map.groupBy(changes, ({ difference }) => difference)]
     .map(([message, group]) => `${formatFullList(group.map(({ member }) => member.name))}: ${message}`)
     .join('; ')
-  const renew = prefixSuggestion(
-    `if the change is meant, ${first.setup?.pendingEdit ? 'finish it by hand, then ' : ''}`,
-    suggestRenewingMembers(first.member),
+  const renewHint = prefixSuggestion(
+    `if the change is meant, ${firstChange.setup?.pendingEdit ? 'finish it by hand, then ' : ''}`,
+    suggestRenewingMembers(firstChange.member),
   )
-  return { saw, next: [renew, `or undo the edit of ${first.setup?.config}`] }
+  return { saw, next: [renewHint, `or undo the edit of ${firstChange.setup?.config}`] }
 }
 
 export const formatChangedSettings = ({ saw }: ChangedSettings): string =>
@@ -44,6 +44,6 @@ export async function refuseIfSettingsChanged(ctx: ClusterContext, plan?: DcosPl
   if (plan?.lock.startsWith('changing') === false) return
   const { members = [] } = ctx.file
   await Promise.allSettled(members.map(async ({ name }) => ctx.hosts.host(name)))
-  const changed = findChangedSettings(ctx)
-  if (changed) throw refusedError(formatChangedSettings(changed), ...changed.next)
+  const change = findChangedSettings(ctx)
+  if (change) throw refusedError(formatChangedSettings(change), ...change.next)
 }

@@ -47,17 +47,17 @@ export async function compareMemberZnodeCounts(
   names: readonly NodeName[],
 ): Promise<MemberComparisonResult> {
   const rounds: ZnodeCountRound[] = []
-  const silent: UncomparedMember[] = []
-  for (let queried = names; ; ) {
-    const answers = await Promise.all(queried.map(name => sampleCount(ctx, name)))
+  const silentMembers: UncomparedMember[] = []
+  for (let queriedNames = names; ; ) {
+    const answers = await Promise.all(queriedNames.map(name => sampleCount(ctx, name)))
     const round = answers.flatMap(answer => ('why' in answer ? [] : [answer]))
-    silent.push(...answers.filter(answer => 'why' in answer))
-    queried = round.map(({ name }) => name)
+    silentMembers.push(...answers.filter(answer => 'why' in answer))
+    queriedNames = round.map(({ name }) => name)
     rounds.push(round)
-    const ofServing = rounds.map(samples => samples.filter(({ name }) => queried.includes(name)))
-    const { isSuspicious, ...comparison } = compareZnodeCounts(ofServing, listZookeeperVoters(ctx))
+    const servingRounds = rounds.map(samples => samples.filter(({ name }) => queriedNames.includes(name)))
+    const { isSuspicious, ...comparison } = compareZnodeCounts(servingRounds, listZookeeperVoters(ctx))
     if (comparison.notCompared.length === 0 || rounds.length >= (isSuspicious ? maxRoundsIfSuspicious : maxRounds)) {
-      const notCompared = [...silent, ...comparison.notCompared]
+      const notCompared = [...silentMembers, ...comparison.notCompared]
       const leader = round.find(({ isLeader }) => isLeader)?.name
       const shell = listMastersWithShell(ctx).length === 0 && ({ isWithoutShell: true } as const)
       return rememberDivergedMembers(ctx, { ...comparison, ...shell, notCompared, leader, serving: round })
@@ -96,7 +96,7 @@ export async function compareMemberCountsAndDigests(
   if (counts.isWithoutShell) return { ...counts, notCompared: [...counts.notCompared, ...doubts] }
   const trees = await addTreeComparison(ctx, counts, AbortSignal.timeout(copyTimeoutMs))
   const notCompared = trees.notCompared.map(({ name, why }) => {
-    const doubt = doubts.find(each => each.name === name)
+    const doubt = doubts.find(entry => entry.name === name)
     return { name, why: doubt ? `${doubt.why}, and ${why}` : why }
   })
   return { ...trees, notCompared }
@@ -132,12 +132,12 @@ async function addTreeComparison(
   const ofFiles = await compareMemberTrees(ctx, names, signal)
   if (hasDivergedMembers(counts) && (!hasDivergedMembers(ofFiles) || ofFiles.notCompared.length > 0))
     return { ...counts, ofFiles }
-  const silent = counts.notCompared.filter(({ name }) => !names.includes(name))
+  const silentMembers = counts.notCompared.filter(({ name }) => !names.includes(name))
   return rememberDivergedMembers(ctx, {
     ...counts,
     ...ofFiles,
     ofFiles,
-    notCompared: [...silent, ...ofFiles.notCompared],
+    notCompared: [...silentMembers, ...ofFiles.notCompared],
   })
 }
 
@@ -146,17 +146,19 @@ async function addTreeComparison(
  * the files need sudo.
  */
 async function findDigestDoubt(ctx: ZookeeperQueryContext, name: NodeName): Promise<readonly UncomparedMember[]> {
-  const inCounters = async () =>
+  const checkCounters = async () =>
     Number((await fetchZookeeperMntrCounters(ctx, name)).get('zk_digest_mismatches_count')) > 0
       ? 'it reports digest mismatches'
       : undefined
-  const inFiles = async () => {
+  const checkFiles = async () => {
     const server = getZookeeperServerSettings(ctx, name)
     const options = { as: server, variables: getDataFolderVariables(server), timeoutMs: 15_000 }
     const host = await ctx.hosts.host(name)
     const output = await runScriptOrThrow(host, 'reading its tree digest', printDataFileHeadsAndTailsScript, options)
     return findSignsOfDivergenceFromLeader(output)
   }
-  const signs = await Promise.allSettled([inCounters(), inFiles()])
-  return signs.flatMap(one => (one.status === 'fulfilled' && one.value !== undefined ? [{ name, why: one.value }] : []))
+  const signs = await Promise.allSettled([checkCounters(), checkFiles()])
+  return signs.flatMap(result =>
+    result.status === 'fulfilled' && result.value !== undefined ? [{ name, why: result.value }] : [],
+  )
 }

@@ -31,12 +31,12 @@ const scriptTimeoutMs = 60_000
  */
 export async function discoverComponentsToBackUp(
   ctx: ClusterContext,
-  leads: ReadonlyMap<NodeName, readonly ServiceWithLeader[]>,
+  leadsByNode: ReadonlyMap<NodeName, readonly ServiceWithLeader[]>,
   noBootstrapReason?: string,
 ): Promise<OptionalComponentSources> {
-  const ranked = sortLeadersLast([...leads].map(([name, services]) => ({ name, leads: services })))
-  const standby = ranked[0]?.name ?? ''
-  const leader = ranked.find(master => master.leads.includes('mesos'))?.name ?? standby
+  const rankedMasters = sortLeadersLast([...leadsByNode].map(([name, services]) => ({ name, leads: services })))
+  const standby = rankedMasters[0]?.name ?? ''
+  const leader = rankedMasters.find(master => master.leads.includes('mesos'))?.name ?? standby
   const from: { [W in OptionalComponent]?: NodeName } = {}
   const absent: ComponentAbsentFromBackup[] = []
   const markAbsent = (what: string, why: string) => absent.push({ what, why })
@@ -94,12 +94,12 @@ async function runScriptAsRoot(
 }
 
 /**
- * Returns the node of Metronome's leader, or `otherwise` if there is none now: every instance forwards requests, and
+ * Returns the node of Metronome's leader, or `fallbackNode` if there is none now: every instance forwards requests, and
  * there may be a leader by the time of the backup.
  */
-async function findMetronomeNode(ctx: ClusterContext, otherwise: NodeName): Promise<NodeName> {
+async function findMetronomeNode(ctx: ClusterContext, fallbackNode: NodeName): Promise<NodeName> {
   const leader = await findMetronomeLeader(ctx).catch(() => undefined)
-  return leader?.node ?? otherwise
+  return leader?.node ?? fallbackNode
 }
 
 async function hasOverlay(ctx: ClusterContext, leader: NodeName): Promise<boolean> {

@@ -42,8 +42,8 @@ export type PackageRelease = z.output<typeof releaseSchema>
 
 /** Returns the versions that the service can upgrade to. They may include the installed version and older ones. */
 export async function fetchPackageUpgradeTargets(cosmos: HttpService, appId: string): Promise<readonly string[]> {
-  const answer = z.object({ upgradesTo: z.array(z.string()) })
-  return (await call(cosmos, 'service/describe', JSON.stringify({ appId }), answer)).upgradesTo
+  const schema = z.object({ upgradesTo: z.array(z.string()) })
+  return (await call(cosmos, 'service/describe', JSON.stringify({ appId }), schema)).upgradesTo
 }
 
 /** Returns each version of the package with its release number, which counts up within a repository. */
@@ -52,8 +52,8 @@ export async function fetchPackageVersions(
   packageName: string,
 ): Promise<ReadonlyMap<string, number>> {
   const request = JSON.stringify({ packageName, includePackageVersions: true })
-  const answer = z.object({ results: z.record(z.string(), z.string()) })
-  const { results } = await call(cosmos, 'package/list-versions', request, answer)
+  const schema = z.object({ results: z.record(z.string(), z.string()) })
+  const { results } = await call(cosmos, 'package/list-versions', request, schema)
   return new Map(Object.entries(results).map(([version, number]) => [version, Number(number)]))
 }
 
@@ -98,11 +98,11 @@ async function call<T>(
     accept: `${type}-response+json;charset=utf-8;version=v${format}`,
   }
   // Allow a long timeout: Cosmos may download all its repositories first.
-  const answer = await cosmos.request({ method: 'POST', path, headers, body, big: true })
-  if ([200, 401, 403].includes(answer.status)) return parseJsonResponse(cosmos, path, answer, schema)
+  const response = await cosmos.request({ method: 'POST', path, headers, body, big: true })
+  if ([200, 401, 403].includes(response.status)) return parseJsonResponse(cosmos, path, response, schema)
   throw cosmosError(
-    failureSchema.parse(tryParseJson(answer.body.toString())),
-    `Cosmos answered ${path} with ${answer.status}`,
+    failureSchema.parse(tryParseJson(response.body.toString())),
+    `Cosmos answered ${path} with ${response.status}`,
   )
 }
 
@@ -135,19 +135,19 @@ const failureSchema = z
  * Turns a Cosmos failure into an error for the operator. Leaves out Cosmos' own messages, because they quote options
  * and URLs with passwords.
  */
-function cosmosError({ type, data }: z.output<typeof failureSchema>, otherwise: string): DcosctlError {
-  const broken = data.repository ?? data.packageRepository
-  if (broken)
+function cosmosError({ type, data }: z.output<typeof failureSchema>, fallbackText: string): DcosctlError {
+  const brokenRepo = data.repository ?? data.packageRepository
+  if (brokenRepo)
     return refusedError(
-      `Cosmos can't read the repository ${broken.name}, and so uses none at all.`,
-      suggest`if it is gone for good:  dcos package repo remove ${broken.name}`,
+      `Cosmos can't read the repository ${brokenRepo.name}, and so uses none at all.`,
+      suggest`if it is gone for good:  dcos package repo remove ${brokenRepo.name}`,
     )
   if (type === 'PackageNotFound' || type === 'VersionNotFound')
     return refusedError(
       `No repository of the cluster has this ${type === 'PackageNotFound' ? 'package' : 'version'}.`,
       suggest`add one that does:  dcos package repo add NAME URL`,
     )
-  if (!data.errors?.length) return refusedError(`${otherwise} (${type}).`)
+  if (!data.errors?.length) return refusedError(`${fallbackText} (${type}).`)
   const fields = data.errors.map(
     ({ instance, keyword, missing, unwanted }) =>
       `${instance.pointer || '/'} (${[keyword, ...missing, ...unwanted].join(' ')})`,

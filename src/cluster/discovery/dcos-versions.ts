@@ -16,7 +16,7 @@ export async function fetchDcosVersionsOfMasters(
   ctx: Pick<ClusterContext, 'file' | 'hosts'>,
 ): Promise<readonly string[]> {
   const versions = new Set<string>()
-  const pending = getClusterKindAdapter(ctx)
+  const requests = getClusterKindAdapter(ctx)
     .listDcosMasters(ctx)
     .map(async name => {
       const host = await ctx.hosts.host(name)
@@ -25,6 +25,6 @@ export async function fetchDcosVersionsOfMasters(
       )
       if (version !== undefined) versions.add(version)
     })
-  await Promise.race([Promise.allSettled(pending), pause(timeoutMs, undefined, { ref: false })])
+  await Promise.race([Promise.allSettled(requests), pause(timeoutMs, undefined, { ref: false })])
   return [...versions].toSorted()
 }

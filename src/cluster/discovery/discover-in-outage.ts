@@ -23,19 +23,19 @@ import { isConnectionFailure, isTransientOutage, NoLeaderError } from './outage.
 import { fetchZookeeperState } from './zookeeper-server.ts'
 
 /** Called with a description of what we are waiting for, and the seconds until we give up. */
-export type WaitingCallback = (what: string, secondsLeft: number) => void
+export type WaitingCallback = (subject: string, secondsLeft: number) => void
 
 /** Retries discovery until all masters are healthy, which they must be before one is stopped. */
 export async function discoverWhenHealthy(
   ctx: ClusterContext,
   timeoutSeconds: number,
-  waiting: WaitingCallback,
+  onWaiting: WaitingCallback,
 ): Promise<ClusterFactsWithoutAgents> {
   const outcome = await pollUntil(
     timeoutSeconds,
     () => catchTransientOutage(discoverCluster(ctx)),
-    answer => 'value' in answer,
-    (_, left) => waiting('all masters to be healthy', left),
+    result => 'value' in result,
+    (_, secondsLeft) => onWaiting('all masters to be healthy', secondsLeft),
   )
   if ('value' in outcome) return outcome.value
   throw new DcosctlError('REFUSED', {
@@ -54,10 +54,10 @@ export async function discoverWhenHealthy(
  * @throws any other error
  */
 export async function catchTransientOutage<T>(
-  pending: Promise<T>,
+  promise: Promise<T>,
 ): Promise<{ readonly value: T } | { readonly outage: unknown }> {
   try {
-    return { value: await pending }
+    return { value: await promise }
   } catch (error) {
     if (isTransientOutage(error)) return { outage: error }
     throw error
@@ -66,13 +66,13 @@ export async function catchTransientOutage<T>(
 
 /**
  * Returns a context without the masters that are down, and the list of those masters.
- * @param needs `zookeeper` keeps masters on which only Mesos is down
+ * @param neededServices `zookeeper` keeps masters on which only Mesos is down
  * @throws errors that are not an outage: a refused login, a changed host key, a host of another cluster
  */
-export async function excludeUnavailableMasters(ctx: ClusterContext, needs: 'both' | 'zookeeper' = 'both') {
-  const outages = await Promise.all(listMasterNames(ctx).map(async name => findMasterOutage(ctx, name, needs)))
+export async function excludeUnavailableMasters(ctx: ClusterContext, neededServices: 'both' | 'zookeeper' = 'both') {
+  const outages = await Promise.all(listMasterNames(ctx).map(async name => findMasterOutage(ctx, name, neededServices)))
   const unavailable = outages.filter(master => master !== undefined)
-  const masters = ctx.file.masters.filter(({ name }) => !unavailable.some(other => other.name === name))
+  const masters = ctx.file.masters.filter(({ name }) => !unavailable.some(outage => outage.name === name))
   return { ctx: { ...ctx, file: { ...ctx.file, masters } }, unavailable }
 }
 
@@ -80,22 +80,22 @@ export async function excludeUnavailableMasters(ctx: ClusterContext, needs: 'bot
 async function findMasterOutage(
   ctx: ClusterContext,
   name: NodeName,
-  needs: 'both' | 'zookeeper',
+  neededServices: 'both' | 'zookeeper',
 ): Promise<UnavailableMaster | undefined> {
-  const unreached = await describeOutage(fetchNodeStatus(ctx, name, maxNodeStatusAgeForPlanningMs))
-  if (unreached) return { name, why: unreached, isReached: false, serves: false }
+  const hostOutage = await describeOutage(fetchNodeStatus(ctx, name, maxNodeStatusAgeForPlanningMs))
+  if (hostOutage) return { name, why: hostOutage, isReached: false, serves: false }
   const state = fetchZookeeperState(ctx, name)
   const [zookeeper, mesos, isCutOff] = await Promise.all([
     describeOutage(state),
-    needs === 'both' ? describeOutage(getMasterHealth(ctx, name)) : undefined,
+    neededServices === 'both' ? describeOutage(getMasterHealth(ctx, name)) : undefined,
     state.then(() => false, isConnectionFailure),
   ])
-  const why = [zookeeper, mesos].filter(each => each !== undefined).join('; ')
+  const why = [zookeeper, mesos].filter(reason => reason !== undefined).join('; ')
   return why === '' ? undefined : { name, why, isReached: !isCutOff, serves: zookeeper === undefined }
 }
 
-async function describeOutage(pending: Promise<unknown>): Promise<string | undefined> {
-  const outcome = await catchTransientOutage(pending)
+async function describeOutage(promise: Promise<unknown>): Promise<string | undefined> {
+  const outcome = await catchTransientOutage(promise)
   return 'outage' in outcome ? errorMessage(outcome.outage) : undefined
 }
 
@@ -109,8 +109,8 @@ export const isLoginRequiredError = (error: unknown): boolean =>
  * working ZooKeeper.
  * @throws DcosctlError REFUSED if one of them can't answer
  */
-export async function discoverDespiteMissingLeaders(whole: ClusterContext) {
-  const { ctx, unavailable } = await excludeUnavailableMasters(whole, 'zookeeper')
+export async function discoverDespiteMissingLeaders(fullCtx: ClusterContext) {
+  const { ctx, unavailable } = await excludeUnavailableMasters(fullCtx, 'zookeeper')
   const behindLogin: ('marathon' | 'metronome')[] = []
   const isUnavailable = (service: (typeof behindLogin)[number]) => (error: unknown) => {
     if (isLoginRequiredError(error)) behindLogin.push(service)
@@ -124,14 +124,14 @@ export async function discoverDespiteMissingLeaders(whole: ClusterContext) {
       return { name, version, leads: listServicesLedByMaster(mode, health?.standing, marathon?.node === name) }
     }),
   )
-  const leads = (what: ServiceWithLeader) => masters.some(master => master.leads.includes(what))
+  const hasLeader = (service: ServiceWithLeader) => masters.some(master => master.leads.includes(service))
   const ranks = new Map(masters.map(master => [master.name, master.leads]))
   const { holds, hasMetronome } =
     listMasterNames(ctx).length === 0
       ? noComponents
-      : await discoverAvailableComponents(ctx, ranks, leads('mesos'), isUnavailable('metronome'))
+      : await discoverAvailableComponents(ctx, ranks, hasLeader('mesos'), isUnavailable('metronome'))
   const leaderless = [
-    ...(['mesos', 'marathon'] as const).filter(what => !leads(what)),
+    ...(['mesos', 'marathon'] as const).filter(service => !hasLeader(service)),
     ...(hasMetronome ? [] : ['metronome' as const]),
   ]
   return { facts: { cluster: ctx.file.cluster, masters, holds, leaderless, behindLogin }, unavailable }
@@ -152,11 +152,11 @@ async function discoverAvailableComponents(
   const noBootstrapReason =
     ctx.file.bootstrap && (await ctx.hosts.host(bootstrapHostName).then(() => undefined, errorMessage))
   const { from, absent } = await discoverComponentsToBackUp(ctx, ranks, noBootstrapReason)
-  const { overlay, metronome, ...others } = from
+  const { overlay, metronome, ...otherSources } = from
   const leader = metronome && (await ignoreMissing(findMetronomeLeader(ctx), isUnavailable))
   const holds: OptionalComponentSources = {
     from: {
-      ...others,
+      ...otherSources,
       ...(overlay !== undefined && mesosLeads ? { overlay } : {}),
       ...(leader && { metronome: leader.node }),
     },

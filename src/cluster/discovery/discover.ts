@@ -27,14 +27,14 @@ import { NoLeaderError } from './outage.ts'
  * @throws DcosctlError REFUSED if a master can't be asked, NoLeaderError if no master leads
  */
 export async function discoverCluster(ctx: ClusterContext): Promise<ClusterFactsWithoutAgents> {
-  const leads = await findLeadersByMaster(ctx)
-  if (![...leads.values()].some(what => what.includes('mesos'))) {
+  const leadsByNode = await findLeadersByMaster(ctx)
+  if (![...leadsByNode.values()].some(services => services.includes('mesos'))) {
     throw new NoLeaderError('No Mesos master leads with a recovered registry.', suggest`find out more:  dcosctl check`)
   }
   const [masters, marathon, holds] = await Promise.all([
-    discoverMasters(ctx, leads),
+    discoverMasters(ctx, leadsByNode),
     discoverMarathon(ctx),
-    discoverComponentsToBackUp(ctx, leads),
+    discoverComponentsToBackUp(ctx, leadsByNode),
   ])
   return { cluster: ctx.file.cluster, masters, marathon, holds }
 }
@@ -47,18 +47,18 @@ export const discoverClusterWithAgents = async (ctx: ClusterContext): Promise<Cl
 
 const discoverMasters = (
   ctx: ClusterContext,
-  leads: ReadonlyMap<NodeName, readonly ServiceWithLeader[]>,
+  leadsByNode: ReadonlyMap<NodeName, readonly ServiceWithLeader[]>,
 ): Promise<readonly MasterFacts[]> =>
   Promise.all(
     listMasterNames(ctx).map(async name => {
       const { version, reboots } = await fetchNodeStatus(ctx, name, maxNodeStatusAgeForPlanningMs)
-      return { name, version, leads: leads.get(name) ?? [], ...(reboots && { reboots }) }
+      return { name, version, leads: leadsByNode.get(name) ?? [], ...(reboots && { reboots }) }
     }),
   )
 
 async function discoverAgentFacts(ctx: ClusterContext): Promise<readonly AgentFacts[]> {
-  const named = await discoverAgents(ctx)
-  const facts = await mapParallel(named, maxParallelNodes, async ({ name, address, id, standing }) => {
+  const namedAgents = await discoverAgents(ctx)
+  const facts = await mapParallel(namedAgents, maxParallelNodes, async ({ name, address, id, standing }) => {
     const version = await fetchNodeVersion(ctx, name) // The check `one-version` reports agents whose version is unknown.
     return { name, address, id, standing, version }
   })

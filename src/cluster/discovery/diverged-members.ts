@@ -12,9 +12,9 @@ export const isKnownDiverged = (ctx: ContextWithCache, name: NodeName): boolean 
  * count. A member stays diverged until it is seen agreeing with a majority.
  */
 export function rememberDivergedMembers<C extends MemberComparison>(ctx: ContextWithCache, comparison: C): C {
-  const diverged = getDivergedMembers(ctx)
-  const [best = [], ...others] = comparison.groups
-  if (comparison.hasMajority) for (const name of best) diverged.delete(name)
-  for (const name of others.flat()) diverged.add(name)
+  const divergedNames = getDivergedMembers(ctx)
+  const [mainGroup = [], ...otherGroups] = comparison.groups
+  if (comparison.hasMajority) for (const name of mainGroup) divergedNames.delete(name)
+  for (const name of otherGroups.flat()) divergedNames.add(name)
   return comparison
 }

@@ -66,25 +66,25 @@ export async function findElectionProblems(
 /** Returns notes on what the survey could not find out about these masters and the agents. */
 export function listSurveyGaps(survey: ElectionSurvey, scope: ElectionScope): readonly string[] {
   const { agents, connections, reports, errors, rest } = survey
-  const note = (words: string, nodes: readonly NodeName[]) =>
-    nodes.length > 0 ? [`${words} ${formatShortList([...new Set(nodes)])}`] : []
-  const untried = connections.filter(each => reports.get(each.from)?.network.getOutcome(each) === undefined)
-  const untriedSources = untried.map(({ from }) => from).filter(node => reports.has(node))
-  const silent = [...scope.masters, ...agents].filter(node => errors.has(node))
-  const queried = scope.masters.filter(node => reports.has(node))
+  const note = (label: string, nodes: readonly NodeName[]) =>
+    nodes.length > 0 ? [`${label} ${formatShortList([...new Set(nodes)])}`] : []
+  const untriedLinks = connections.filter(each => reports.get(each.from)?.network.getOutcome(each) === undefined)
+  const untriedSources = untriedLinks.map(({ from }) => from).filter(node => reports.has(node))
+  const silentNodes = [...scope.masters, ...agents].filter(node => errors.has(node))
+  const queriedNodes = scope.masters.filter(node => reports.has(node))
   const withoutFlags = survey.masters.flatMap(({ name, flagsError }) =>
-    flagsError && queried.includes(name) && isRunning(survey, name, 'mesos') ? [name] : [],
+    flagsError && queriedNodes.includes(name) && isRunning(survey, name, 'mesos') ? [name] : [],
   )
   return [
-    ...note('no answer from', silent),
+    ...note('no answer from', silentNodes),
     ...note('ports not tried from', untriedSources),
     ...scope.services.flatMap(service => {
-      const running = queried.filter(node => isRunning(survey, node, service))
-      const down = queried.filter(node => !running.includes(node))
-      const unknown = running.filter(node => inspectFolders(survey, node, service).includes('unknown'))
+      const runningNodes = queriedNodes.filter(node => isRunning(survey, node, service))
+      const downNodes = queriedNodes.filter(node => !runningNodes.includes(node))
+      const uncheckedNodes = runningNodes.filter(node => inspectFolders(survey, node, service).includes('unknown'))
       return [
-        ...note(`${serviceNames[service]} is down on`, down),
-        ...note(`folders of ${serviceNames[service]} not checked on`, unknown),
+        ...note(`${serviceNames[service]} is down on`, downNodes),
+        ...note(`folders of ${serviceNames[service]} not checked on`, uncheckedNodes),
       ]
     }),
     ...note('flags not read on', withoutFlags),
@@ -98,12 +98,12 @@ const listRunning = (survey: ElectionSurvey, { masters, services }: ElectionScop
 /** A server looks up a name again only when it connects anew. */
 function findWrongNames(survey: ElectionSurvey, scope: ElectionScope): readonly ElectionProblem[] {
   const running = listRunning(survey, scope, 'zookeeper')
-  const wrong = survey.connections.flatMap(connection => {
+  const wrongNames = survey.connections.flatMap(connection => {
     const how =
       [connection.from, connection.to].every(node => running.includes(node)) && describeWrongName(survey, connection)
     return how ? [{ ...connection, how }] : []
   })
-  return groupBy(wrong, ({ host, how }) => [host, how]).map(({ first: { host, how }, all }) => {
+  return groupBy(wrongNames, ({ host, how }) => [host, how]).map(({ first: { host, how }, all }) => {
     const sources = [...new Set(all.map(({ from }) => from))]
     return {
       says: `on ${formatShortList(sources)}, the name ${host} ${how}`,
@@ -118,22 +118,22 @@ function describeWrongName({ reports }: ElectionSurvey, connection: NeededConnec
   const source = reports.get(from)
   if (!source || service !== 'zookeeper' || isIP(host)) return undefined
   const addresses = source.lines.values(`address of ${host}`)
-  const [first] = addresses
-  if (first === undefined)
+  const [firstAddress] = addresses
+  if (firstAddress === undefined)
     return source.network.getOutcome(connection) === 'unknown name or no route' ? 'does not resolve' : undefined
   const owners = [...reports].flatMap(([node, { network, lines }]) =>
-    [network.address, ...lines.words('own')].some(own => addresses.includes(own)) ? [node] : [],
+    [network.address, ...lines.words('own')].some(ownAddress => addresses.includes(ownAddress)) ? [node] : [],
   )
   const isUnused = addresses.every(address => source.lines.values('unused').includes(address))
-  if (owners.includes(to) || !(owners.length > 0 || isUnused || /^(127\.|::1$)/.test(first))) return undefined
-  return `resolves to ${first}, which is not ${to}'s address`
+  if (owners.includes(to) || !(owners.length > 0 || isUnused || /^(127\.|::1$)/.test(firstAddress))) return undefined
+  return `resolves to ${firstAddress}, which is not ${to}'s address`
 }
 
 /** Makes one problem of all connections that fail in the same way. */
 function findBlockedConnections(survey: ElectionSurvey, scope: ElectionScope): readonly ElectionProblem[] {
   const { masters, services, restarting } = scope
   const nodes = new Set([...masters, ...survey.agents])
-  const blocked = survey.connections.flatMap(connection => {
+  const blockedLinks = survey.connections.flatMap(connection => {
     const { from, to, service, host, port } = connection
     if (!nodes.has(from) || !nodes.has(to) || !services.includes(service === 'agent' ? 'mesos' : service)) return []
     const failure = findConnectionFailure(survey, connection)
@@ -142,11 +142,11 @@ function findBlockedConnections(survey: ElectionSurvey, scope: ElectionScope): r
     const isByFlag = isAlias && service === 'mesos'
     return failure && !(isByFlag && to === restarting) ? [{ from, to, isByFlag, what, failure }] : []
   })
-  const byPort = groupBy(blocked, ({ to, what, failure }) => [to, what, failure]).map(({ first, all }) => ({
+  const portGroups = groupBy(blockedLinks, ({ to, what, failure }) => [to, what, failure]).map(({ first, all }) => ({
     ...first,
     sources: all.map(({ from }) => from),
   }))
-  return groupBy(byPort, ({ sources, what, failure }) => [sources, what, failure]).map(({ first, all }) => {
+  return groupBy(portGroups, ({ sources, what, failure }) => [sources, what, failure]).map(({ first, all }) => {
     const { sources, to, isByFlag, what, failure } = first
     const suspects = sources.length === 1 ? [...sources, to] : [to]
     return {
@@ -219,14 +219,14 @@ function findFolderProblems(survey: ElectionSurvey, service: ElectedService, nod
       problem === undefined || problem === 'unknown' ? [] : [{ ...problem, node }],
     ),
   )
-  const listNodes = (those: typeof problems) => [...new Set(those.map(({ node }) => node))]
+  const listNodes = (subset: typeof problems) => [...new Set(subset.map(({ node }) => node))]
   return groupBy(problems, ({ says, fix }) => [says, fix]).map(({ first: { says, fix }, all }) => {
-    const affected = listNodes(all)
+    const affectedNodes = listNodes(all)
     return {
-      says: `${serviceNames[service]} on ${formatShortList(affected)} ${says}`,
+      says: `${serviceNames[service]} on ${formatShortList(affectedNodes)} ${says}`,
       remedy: fix
-        ? suggest`${fix[0]}:  ${buildSudoExecCommand(listNodes(problems.filter(other => String(other.fix?.[1]) === String(fix[1]))), fix[1])}`
-        : suggest`see what fills the disk:  dcosctl ${survey.hasMesos ? shell`disk ${affected}` : shell`node exec ${affected} -- df -h`}`,
+        ? suggest`${fix[0]}:  ${buildSudoExecCommand(listNodes(problems.filter(candidate => String(candidate.fix?.[1]) === String(fix[1]))), fix[1])}`
+        : suggest`see what fills the disk:  dcosctl ${survey.hasMesos ? shell`disk ${affectedNodes}` : shell`node exec ${affectedNodes} -- df -h`}`,
     }
   })
 }
@@ -239,19 +239,19 @@ function findFlagProblems({ masters, reports }: ElectionSurvey, master: Election
     remedy: suggestCorrectingFlags(name, variable),
   })
   const quorum = Number(flags.quorum)
-  const wanted = getQuorumSize(masters.length)
+  const expectedQuorum = getQuorumSize(masters.length)
   const servers = listZookeeperServers(master)
   const only = masters.find(({ address }) => servers.length > 0 && servers.every(({ host }) => host === address))
-  const unresolved = servers
+  const unresolvedHosts = servers
     .filter(each => !isIPv4(each.host) && reports.get(name)?.network.getOutcome(each) === 'unknown name or no route')
     .map(({ host }) => host)
   const problems: ElectionProblem[] = []
-  if (quorum > 0 && quorum !== wanted)
-    problems.push(problem('MESOS_QUORUM', `has a quorum of ${quorum}, not ${wanted}`))
+  if (quorum > 0 && quorum !== expectedQuorum)
+    problems.push(problem('MESOS_QUORUM', `has a quorum of ${quorum}, not ${expectedQuorum}`))
   if (only && only.name !== name) problems.push(problem('MESOS_ZK', `knows only the ZooKeeper of ${only.name}`))
-  if (unresolved.length > 0)
+  if (unresolvedHosts.length > 0)
     problems.push({
-      says: `Mesos on ${name} can't resolve ${formatShortList(unresolved)}, where it looks for ZooKeeper`,
+      says: `Mesos on ${name} can't resolve ${formatShortList(unresolvedHosts)}, where it looks for ZooKeeper`,
       remedy: suggest`see whether DNS works there:  dcosctl node logs ${name} --unit ${dcosUnits.dns} --since 5m`,
     })
   return problems

@@ -96,7 +96,7 @@ export async function surveyElection(
     Promise.all(ctx.file.masters.map(fetchCandidate)),
   ])
   const active = sample.agents.filter(({ standing, address }) => standing === 'active' && isIPv4(address))
-  const agents = active.filter((_, at) => at % Math.max(1, Math.ceil(active.length / maxAgents)) === 0)
+  const agents = active.filter((_, index) => index % Math.max(1, Math.ceil(active.length / maxAgents)) === 0)
   const connections = masters.flatMap(master => [
     ...(hasMesos ? listMesosConnections(master, masters, agents) : []),
     ...listPeerConnections(master, masters),
@@ -104,7 +104,7 @@ export async function surveyElection(
   const reports = new Map<NodeName, NodeReport>()
   await mapParallel([...masters, ...agents], maxParallelNodes, async ({ name, address }) => {
     if (errors.has(name)) return
-    const master = masters.find(each => each.name === name)
+    const master = masters.find(candidate => candidate.name === name)
     const targets = [
       ...connections.filter(({ from }) => from === name),
       ...(master ? listZookeeperServers(master).filter(({ host }) => !isIPv4(host)) : []),
@@ -160,18 +160,18 @@ function listMesosConnections(
   agents: readonly Node[],
 ): readonly NeededConnection[] {
   const { name: to, address, flags, zookeeper } = master
-  const others = masters.filter(({ name }) => name !== to)
+  const otherMasters = masters.filter(({ name }) => name !== to)
   const connect = (sources: readonly Node[], service: NeededConnection['service'], targets: readonly ProbeTarget[]) =>
     sources.flatMap(({ name: from }) => targets.map(target => ({ ...target, from, to, service })))
   // Replicas and agents connect to the advertised address. Clients of the HTTP API are redirected to the host name
   // (apache/mesos master/main.cpp, master/http.cpp).
   const port = flags.advertise_port ?? String(mesosMasterPort)
-  const advertised = flags.advertise_ip ?? address
-  const named = flags.hostname === advertised ? [] : toTarget(flags.hostname, port)
+  const advertisedIp = flags.advertise_ip ?? address
+  const hostnameTargets = flags.hostname === advertisedIp ? [] : toTarget(flags.hostname, port)
   return [
-    ...connect([...others, ...agents], 'mesos', toTarget(advertised, port)),
-    ...connect(others, 'mesos', named),
-    ...connect([...others, ...agents], 'zookeeper', [{ host: address, port: zookeeper.port, greeting }]),
+    ...connect([...otherMasters, ...agents], 'mesos', toTarget(advertisedIp, port)),
+    ...connect(otherMasters, 'mesos', hostnameTargets),
+    ...connect([...otherMasters, ...agents], 'zookeeper', [{ host: address, port: zookeeper.port, greeting }]),
     ...agents.map(({ name, address: host }) => ({
       from: to,
       to: name,

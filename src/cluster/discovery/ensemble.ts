@@ -25,19 +25,19 @@ const preferredSourceModes = ['follower', 'leader', 'standalone', 'observer']
  * @throws NoLeaderError if no member serves; DcosctlError REFUSED if none has files that can be copied
  */
 export async function discoverEnsembleFacts(ctx: ClusterContext, way: 'files' | 'api'): Promise<EnsembleBackupSources> {
-  const answers = await Promise.all(listMasterNames(ctx).map(name => probeMember(ctx, name)))
-  const sources = preferredSourceModes.flatMap(best => answers.filter(({ mode }) => mode === best))
-  const unavailable = answers
-    .filter(answer => !sources.includes(answer))
+  const probes = await Promise.all(listMasterNames(ctx).map(name => probeMember(ctx, name)))
+  const sources = preferredSourceModes.flatMap(preferredMode => probes.filter(({ mode }) => mode === preferredMode))
+  const unavailable = probes
+    .filter(probe => !sources.includes(probe))
     .map(({ name, why, isReached }) => ({ name, why, isReached, serves: false }))
   const privatePathOf = (name: NodeName) => (way === 'files' ? ctx.setupAtLogin?.get(name)?.privatePath : undefined)
   const [from, ...orElse] = sources.flatMap(({ name, takesNoClients }) =>
     takesNoClients || privatePathOf(name) !== undefined ? [] : [name],
   )
-  const [first] = sources
-  if (from === undefined && first)
+  const [firstSource] = sources
+  if (from === undefined && firstSource)
     throw refusedError(
-      `The files of ZooKeeper on ${first.name} can't be copied: ${describePrivatePath(privatePathOf(first.name) ?? '')}.`,
+      `The files of ZooKeeper on ${firstSource.name} can't be copied: ${describePrivatePath(privatePathOf(firstSource.name) ?? '')}.`,
       suggest`until its data is in a folder that is not private, read it through its port:  dcosctl backup --way api`,
     )
   if (from === undefined)

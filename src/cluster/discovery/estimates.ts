@@ -15,12 +15,12 @@ export async function addTimeEstimates(
   onlyChecked: ReadonlySet<NodeName> = new Set(),
   folder = getRunsFolder(process.env, plan.cluster.name),
 ): Promise<DcosPlan> {
-  const measured = await readMeasuredTimes(folder, plan)
+  const timesByPart = await readMeasuredTimes(folder, plan)
   const estimates = listRollingParts(plan).map(
     (rolling): RollingTimeEstimate => ({
       of: rolling.id,
       nodes: rolling.lanes.filter(({ node }) => !onlyChecked.has(node)).length,
-      ...(measured.get(rolling.id) ?? { each: guessSecondsPerNode(rolling, plan) }),
+      ...(timesByPart.get(rolling.id) ?? { each: guessSecondsPerNode(rolling, plan) }),
     }),
   )
   return { ...plan, estimates }
@@ -30,8 +30,8 @@ export async function addTimeEstimates(
  * Guesses the time per node as a fraction of its longest gate timeout, which allows for the worst case. A restart is
  * faster than an upgrade: it downloads and unpacks nothing.
  */
-function guessSecondsPerNode({ lanes: [first] }: RollingPart, plan: DcosPlan): number {
-  const limits = (first?.parts ?? []).map(part => (part.kind === 'gate' ? part.patience.within : 0))
+function guessSecondsPerNode({ lanes: [firstLane] }: RollingPart, plan: DcosPlan): number {
+  const limits = (firstLane?.parts ?? []).map(part => (part.kind === 'gate' ? part.patience.within : 0))
   return Math.round(Math.max(0, ...limits) / (getRunbookTraits(plan).installsDcosVersion ? 3 : 8))
 }
 
@@ -42,20 +42,20 @@ type Measured = Pick<RollingTimeEstimate, 'each' | 'run'>
  * skipped.
  */
 async function readMeasuredTimes(folder: string, plan: DcosPlan): Promise<ReadonlyMap<PartId, Measured>> {
-  const measured = new Map<PartId, Measured>()
+  const timesByPart = new Map<PartId, Measured>()
   const rollings = listRollingParts(plan)
   for (const run of (await readdir(folder).catch(() => [])).toSorted().toReversed()) {
-    if (measured.size === rollings.length) break
+    if (timesByPart.size === rollings.length) break
     const records = await readJournal(join(folder, run)).catch(() => [])
-    const first = records[0]?.event
-    if (first?.event !== 'run-started') continue
-    if (first.plan.runbook !== plan.runbook || first.plan.cluster.id !== plan.cluster.id) continue
+    const firstEvent = records[0]?.event
+    if (firstEvent?.event !== 'run-started') continue
+    if (firstEvent.plan.runbook !== plan.runbook || firstEvent.plan.cluster.id !== plan.cluster.id) continue
     const times = createTimeLeftEstimator()
     for (const { at, event } of records) times.handleEvent({ ...event, at })
     for (const { id } of rollings) {
       const each = times.measured(id)
-      if (each !== undefined && !measured.has(id)) measured.set(id, { each: Math.max(0, Math.round(each)), run })
+      if (each !== undefined && !timesByPart.has(id)) timesByPart.set(id, { each: Math.max(0, Math.round(each)), run })
     }
   }
-  return measured
+  return timesByPart
 }

@@ -13,6 +13,6 @@ import { queryNodesUntilOneAnswers } from './first-that-answers.ts'
 export const findMasterWithUnhealthyEtcd = (ctx: ClusterContext): Promise<NodeName | undefined> =>
   queryNodesUntilOneAnswers(listMasterNames(ctx), async node => {
     const etcd = createNodeServiceHttpClient(ctx, node, { ports: [2379], says: 'etcd', loopback: true })
-    const answer = await ignoreMissing(etcd.request({ path: '/health' }), error => error instanceof PortClosedError)
-    return /"health": ?"false"/.test(answer?.body.toString() ?? '') ? node : undefined
+    const response = await ignoreMissing(etcd.request({ path: '/health' }), error => error instanceof PortClosedError)
+    return /"health": ?"false"/.test(response?.body.toString() ?? '') ? node : undefined
   })

@@ -30,27 +30,27 @@ export async function findLeader<T>(
   ctx: ClusterContext,
   { ask, leads: isLeader, who, how = '', next }: LeaderQuery<T>,
 ): Promise<T> {
-  const known = getLastLeaders(ctx)
+  const lastLeaders = getLastLeaders(ctx)
   const names = listMasterNames(ctx)
-  const last = names.find(name => name === known.get(who))
-  const ofLast = last === undefined ? undefined : ask(last)
+  const lastLeader = names.find(name => name === lastLeaders.get(who))
+  const ofLast = lastLeader === undefined ? undefined : ask(lastLeader)
   const early = ofLast && (await Promise.race([ofLast.catch(() => {}), pause(headStartMs, undefined, { ref: false })]))
   if (early && isLeader(early)) return early
 
-  const pending = names.map(name => ({ name, answer: (name === last && ofLast) || ask(name) }))
-  const leading = pending.map(async ({ name, answer }) => {
-    const one = await answer
-    if (!isLeader(one)) throw new OperationError('it does not lead')
-    known.set(who, name)
-    return one
+  const queries = names.map(name => ({ name, answer: (name === lastLeader && ofLast) || ask(name) }))
+  const leaderChecks = queries.map(async ({ name, answer }) => {
+    const response = await answer
+    if (!isLeader(response)) throw new OperationError('it does not lead')
+    lastLeaders.set(who, name)
+    return response
   })
   try {
-    return await Promise.any(leading)
+    return await Promise.any(leaderChecks)
   } catch {
-    const answers = await Promise.allSettled(pending.map(({ answer }) => answer))
-    const unasked = answers.flatMap(answer => (answer.status === 'rejected' ? [answer.reason] : []))
-    const leads = unasked.every(provesServiceDown) ? 'leads' : 'is known to lead'
-    const reasons = [...new Set(unasked.map(errorMessage))].map(reason => `; ${reason}`)
-    throw new NoLeaderError(`no ${who} ${leads}${how}${reasons.join('')}`, next, unasked)
+    const results = await Promise.allSettled(queries.map(({ answer }) => answer))
+    const queryErrors = results.flatMap(result => (result.status === 'rejected' ? [result.reason] : []))
+    const leadsText = queryErrors.every(provesServiceDown) ? 'leads' : 'is known to lead'
+    const reasons = [...new Set(queryErrors.map(errorMessage))].map(reason => `; ${reason}`)
+    throw new NoLeaderError(`no ${who} ${leadsText}${how}${reasons.join('')}`, next, queryErrors)
   }
 }

@@ -14,18 +14,18 @@ export async function queryNodesUntilOneAnswers<T>(
   nodes: readonly NodeName[],
   query: (node: NodeName) => Promise<T>,
 ): Promise<T> {
-  const pending: Promise<T>[] = []
+  const queries: Promise<T>[] = []
   for (const node of nodes) {
-    pending.push(query(node))
-    const any = Promise.any(pending).then(
+    queries.push(query(node))
+    const anyAnswer = Promise.any(queries).then(
       answer => ({ answer }),
       () => undefined,
     )
-    const first = await Promise.race([any, pause(headStartMs, undefined, { ref: false })])
-    if (first) return first.answer
+    const winner = await Promise.race([anyAnswer, pause(headStartMs, undefined, { ref: false })])
+    if (winner) return winner.answer
   }
   try {
-    return await Promise.any(pending)
+    return await Promise.any(queries)
   } catch (error) {
     const errors: readonly unknown[] = error instanceof AggregateError ? error.errors : [error]
     const reasons = [...new Set(errors.map(errorMessage))]

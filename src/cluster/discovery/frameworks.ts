@@ -17,12 +17,12 @@ const getFrameworkConnections = createCachedRequest(fetchFrameworkConnections, 1
 
 /** @throws DcosctlError REFUSED if Mesos or Marathon has no leader */
 export async function findRegisteredFrameworks(ctx: ClusterContext): Promise<RegisteredFrameworks> {
-  const [{ node, info }, all] = await Promise.all([
+  const [{ node, info }, frameworks] = await Promise.all([
     findMarathonLeader(ctx),
     findLeadingMaster(ctx).then(leader => getFrameworkConnections(ctx, leader)),
   ])
-  const marathon = all.find(({ id }) => id === info.frameworkId)
-  return { marathonLeader: node, marathon, others: all.filter(other => other !== marathon) }
+  const marathon = frameworks.find(({ id }) => id === info.frameworkId)
+  return { marathonLeader: node, marathon, others: frameworks.filter(framework => framework !== marathon) }
 }
 
 /** Returns why Marathon can't launch tasks, or undefined if it can. */

@@ -17,8 +17,8 @@ export async function refuseWhileRecoveryIsUnfinished(ctx: ClusterContext): Prom
   // The answer from the login costs nothing. Only a hold is asked again, because it may have ended since.
   const isHeld = async (name: string) =>
     (await fetchNodeStatus(ctx, name, Number.POSITIVE_INFINITY)).isHeld && (await fetchNodeStatus(ctx, name)).isHeld
-  const answers = await Promise.all(masters.map(name => isHeld(name).catch(() => false)))
-  const held = masters.filter((_, at) => answers[at])
+  const heldFlags = await Promise.all(masters.map(name => isHeld(name).catch(() => false)))
+  const held = masters.filter((_, index) => heldFlags[index])
   if (held.length === 0) return
   throw refusedError(
     `A recovery has not finished on ${formatFullList(held)}, so the cluster's data may not be back yet.`,

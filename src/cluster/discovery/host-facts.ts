@@ -18,8 +18,8 @@ export async function fetchHostFacts(ctx: Pick<ClusterContext, 'hosts' | 'file'>
   const { masters } = ctx.file
   // Measure latency only between masters. An agent's distance from them does not matter.
   const isMaster = masters.some(master => master.name === name)
-  const others = isMaster ? masters.flatMap(master => (master.name === name ? [] : [master.address])) : []
-  return parseHostFacts(await runAsRootOnNode(ctx, name, allHostFactsScript, { ...scriptOptions, args: others }))
+  const peerAddresses = isMaster ? masters.flatMap(master => (master.name === name ? [] : [master.address])) : []
+  return parseHostFacts(await runAsRootOnNode(ctx, name, allHostFactsScript, { ...scriptOptions, args: peerAddresses }))
 }
 
 /**

@@ -44,11 +44,11 @@ export function listServicesLedByMaster(
   mesos: MasterHealth['standing'] | undefined,
   marathonIsHere: boolean,
 ): readonly ServiceWithLeader[] {
-  const leads: ServiceWithLeader[] = []
-  if (isLeaderMode(zookeeper)) leads.push('zookeeper')
-  if (marathonIsHere) leads.push('marathon')
-  if (mesos === 'leading') leads.push('mesos')
-  return leads
+  const ledServices: ServiceWithLeader[] = []
+  if (isLeaderMode(zookeeper)) ledServices.push('zookeeper')
+  if (marathonIsHere) ledServices.push('marathon')
+  if (mesos === 'leading') ledServices.push('mesos')
+  return ledServices
 }
 
 /**

@@ -26,15 +26,15 @@ export async function assessWhetherLostAgentCanReturn(
   host: AgentHost | null,
 ): Promise<LostAgentVerdict> {
   const { agents, unreachable, gone } = await fetchRegistry(await getMesosLeaderClient(ctx))
-  const registered = agents.find(agent => agent.id === id)
+  const registeredAgent = agents.find(agent => agent.id === id)
   // Mesos keeps a disconnected agent registered for minutes, and for ten more after each change of leader.
   const isDisconnected =
-    registered && (await fetchAgents(ctx)).agents.some(agent => agent.id === id && agent.standing === 'not active')
-  if (registered && !isDisconnected) return { is: 'alive', why: `it is registered (${registered.hostname})` }
+    registeredAgent && (await fetchAgents(ctx)).agents.some(agent => agent.id === id && agent.standing === 'not active')
+  if (registeredAgent && !isDisconnected) return { is: 'alive', why: `it is registered (${registeredAgent.hostname})` }
   if (gone.some(agent => agent.id === id)) return { is: 'marked-gone' }
-  if (!registered && !unreachable.some(agent => agent.id === id)) return { is: 'unknown-to-mesos' }
-  const results = await mapParallel(host ? [host] : await listInactiveHosts(ctx), maxParallelNodes, each =>
-    readAgentIdFromDisk(ctx, each),
+  if (!registeredAgent && !unreachable.some(agent => agent.id === id)) return { is: 'unknown-to-mesos' }
+  const results = await mapParallel(host ? [host] : await listInactiveHosts(ctx), maxParallelNodes, candidate =>
+    readAgentIdFromDisk(ctx, candidate),
   )
   const owner = results.find(disk => 'id' in disk && disk.id === id)
   if (owner) return { is: 'alive', why: `${owner.node} still has this id on its disk` }

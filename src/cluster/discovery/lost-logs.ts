@@ -22,18 +22,18 @@ const recoveryTimeoutSeconds = 10
  */
 export async function findMastersWithLostReplicatedLogs(ctx: ClusterContext): Promise<readonly NodeName[]> {
   const masters = listMasterNames(ctx)
-  const empty = await Promise.all(
+  const emptyMasters = await Promise.all(
     masters.map(async name => {
       const health = await getMasterHealth(ctx, name).catch(() => undefined)
       return health && !health.recovered && health.uptimeSeconds >= recoveryTimeoutSeconds ? [name] : []
     }),
   )
-  const lost = empty.flat()
-  return canRecoverEmptyReplicatedLogs(masters.length - lost.length, masters.length) ? [] : lost
+  const lostMasters = emptyMasters.flat()
+  return canRecoverEmptyReplicatedLogs(masters.length - lostMasters.length, masters.length) ? [] : lostMasters
 }
 
-export const describeLostReplicatedLogs = (lost: readonly NodeName[]): string =>
-  `${lost.join(' and ')} ${lost.length === 1 ? 'has' : 'have'} no replicated log to recover from`
+export const describeLostReplicatedLogs = (masters: readonly NodeName[]): string =>
+  `${masters.join(' and ')} ${masters.length === 1 ? 'has' : 'have'} no replicated log to recover from`
 
 const restoreCommand = shell`dcosctl restore latest --only replicated-log`
 export const restoreReplicatedLogsSuggestion = suggest`restore the logs of all masters:  ${restoreCommand}`

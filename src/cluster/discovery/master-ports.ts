@@ -30,8 +30,8 @@ export async function readAdminRouterCertExpiry(
   const secured = connect({ socket, rejectUnauthorized: false })
   try {
     await withSshFailureDetection(socket, once(secured, 'secureConnect', { signal: AbortSignal.timeout(tlsTimeoutMs) }))
-    const { valid_to: until } = secured.getPeerCertificate()
-    return new Date(until)
+    const { valid_to: validTo } = secured.getPeerCertificate()
+    return new Date(validTo)
   } catch (error) {
     if (error instanceof NodeError) throw error
     return `port ${httpsPort} speaks no TLS: ${errorMessage(error)}`

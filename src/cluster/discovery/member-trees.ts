@@ -38,12 +38,12 @@ export async function compareMemberTrees(
   signal?: AbortSignal,
 ): Promise<TreeComparison> {
   let wasDifferent = false
-  for (let tries = 1; ; tries++) {
+  for (let attempt = 1; ; attempt++) {
     const { comparison, isRace, zxid } = await compareOnce(ctx, names, signal)
     // A snapshot that was finished after `zxid` was read may silently include later changes, so retry once.
     const mayBeFuzzy: boolean =
       comparison.groups.length > 1 && !wasDifferent && (await queryServers(ctx, names)).zxid !== zxid
-    if (tries === maxTries || !(isRace || mayBeFuzzy)) return comparison
+    if (attempt === maxTries || !(isRace || mayBeFuzzy)) return comparison
     wasDifferent ||= mayBeFuzzy
   }
 }
@@ -66,34 +66,34 @@ async function compareOnce(ctx: ZookeeperQueryContext, names: readonly NodeName[
   const { serving, silent, zxid } = await queryServers(ctx, names)
   const copies = await Promise.all(
     serving.map(async ({ name, version }) => {
-      const load = async (): Promise<LoadTreeResult> => {
+      const fetchTree = async (): Promise<LoadTreeResult> => {
         const tar = await streamZookeeperHotCopy(ctx, name, signal, version?.startsWith('3.4.'))
         return loadTreeLikeServer(await loadDataFilesInMemory(tar, maxBytes / serving.length), zxid)
       }
-      const tree = await load().catch((error: unknown) => ({ why: errorMessage(error), isRace: false }))
+      const tree = await fetchTree().catch((error: unknown) => ({ why: errorMessage(error), isRace: false }))
       return { name, version, ...tree }
     }),
   )
-  const unread = copies.flatMap(copy => ('why' in copy ? [copy] : []))
+  const unreadCopies = copies.flatMap(copy => ('why' in copy ? [copy] : []))
   const groups: (MembersWithSameTree & { readonly members: NodeName[] })[] = []
   for (const copy of copies) {
     if ('why' in copy) continue
     const { name, state, version } = copy
-    const same = await findSame(groups, state)
-    if (same) same.members.push(name)
+    const matchingGroup = await findSame(groups, state)
+    if (matchingGroup) matchingGroup.members.push(name)
     else groups.push({ members: [name], znodes: state.totals.znodes, state, serverVersion: version })
   }
   const voters = listZookeeperVoters(ctx)
   const trees = sortMemberGroups(groups, voters)
-  const [first, ...others] = trees
+  const [mainGroup, ...otherGroups] = trees
   const comparison: TreeComparison = {
     trees,
     groups: trees.map(({ members }) => members),
-    hasMajority: isMajorityGroup(first, voters),
-    differences: first ? await Promise.all(others.map(other => formatDifferences(other, first))) : [],
-    notCompared: [...silent, ...unread.map(({ name, why }) => ({ name, why }))],
+    hasMajority: isMajorityGroup(mainGroup, voters),
+    differences: mainGroup ? await Promise.all(otherGroups.map(group => formatDifferences(group, mainGroup))) : [],
+    notCompared: [...silent, ...unreadCopies.map(({ name, why }) => ({ name, why }))],
   }
-  return { comparison, zxid, isRace: unread.some(({ isRace }) => isRace) }
+  return { comparison, zxid, isRace: unreadCopies.some(({ isRace }) => isRace) }
 }
 
 async function findSame<G extends MembersWithSameTree>(groups: readonly G[], state: DataTree): Promise<G | undefined> {
@@ -101,8 +101,8 @@ async function findSame<G extends MembersWithSameTree>(groups: readonly G[], sta
   return undefined
 }
 
-async function isSameTree(one: DataTree, other: DataTree): Promise<boolean> {
-  for await (const _ of listDifferences(one, other)) return false
+async function isSameTree(tree: DataTree, otherTree: DataTree): Promise<boolean> {
+  for await (const _ of listDifferences(tree, otherTree)) return false
   return true
 }
 
@@ -111,16 +111,16 @@ async function isSameTree(one: DataTree, other: DataTree): Promise<boolean> {
  * may replay a parent's pzxid and cversion differently on each member (ZOOKEEPER-3249), so only the stat's mzxid is
  * compared.
  */
-async function* listDifferences(one: DataTree, other: DataTree): AsyncGenerator<ZnodeDifference> {
-  for await (const difference of diffDataTrees(one, other, key => !/^\/zookeeper(\/|$)/.test(key))) {
+async function* listDifferences(tree: DataTree, otherTree: DataTree): AsyncGenerator<ZnodeDifference> {
+  for await (const difference of diffDataTrees(tree, otherTree, key => !/^\/zookeeper(\/|$)/.test(key))) {
     const { change, before, after } = difference
     if (change !== 'stat' || before?.mzxid !== after?.mzxid) yield difference
   }
 }
 
-async function formatDifferences(odd: MembersWithSameTree, first: MembersWithSameTree): Promise<string> {
+async function formatDifferences(oddGroup: MembersWithSameTree, mainGroup: MembersWithSameTree): Promise<string> {
   const kinds = new Map<string, { count: number; readonly example: string }>()
-  for await (const { change, path } of listDifferences(first.state, odd.state)) {
+  for await (const { change, path } of listDifferences(mainGroup.state, oddGroup.state)) {
     const kind = change === 'deleted' ? 'missing' : change === 'created' ? 'extra' : 'changed'
     const tally = kinds.get(kind) ?? { count: 0, example: path }
     tally.count++
@@ -129,6 +129,6 @@ async function formatDifferences(odd: MembersWithSameTree, first: MembersWithSam
   const parts = [...kinds].map(
     ([kind, { count, example }]) => `${formatCount(count, `${kind} znode`)} (${example}${count > 1 ? ', …' : ''})`,
   )
-  const verb = odd.members.length === 1 ? 'differs' : 'differ'
-  return `${formatFullList(odd.members)} ${verb} from ${formatFullList(first.members)}: ${parts.join(', ')}`
+  const verb = oddGroup.members.length === 1 ? 'differs' : 'differ'
+  return `${formatFullList(oddGroup.members)} ${verb} from ${formatFullList(mainGroup.members)}: ${parts.join(', ')}`
 }

@@ -59,9 +59,9 @@ export interface NamedAgent extends MesosAgent {
 /** Returns the registered agents with their names, and adds them to the context so that they can be reached. */
 export async function discoverAgents(ctx: ClusterContext): Promise<readonly NamedAgent[]> {
   const { agents } = await fetchAgents(ctx)
-  const named = agents.map(agent => ({ ...agent, name: getAgentName(ctx, agent) }))
-  ctx.addAgents(named.filter(({ address }) => isIpv4Address(address)))
-  return named
+  const namedAgents = agents.map(agent => ({ ...agent, name: getAgentName(ctx, agent) }))
+  ctx.addAgents(namedAgents.filter(({ address }) => isIpv4Address(address)))
+  return namedAgents
 }
 
 /**

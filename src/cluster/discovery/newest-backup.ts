@@ -25,20 +25,20 @@ export function getBackupCatalog(
 
 /**
  * Finds the newest good backup in the store.
- * @param fits selects which good backups to consider
+ * @param isWanted selects which good backups to consider
  * @throws StoreError
  */
 export const findNewestBackup = async (
   ctx: ClusterContext,
-  fits?: (backup: AssessedBackup) => boolean,
-): Promise<NewestGoodBackupResult> => findNewestGoodBackup(await getBackupCatalog(ctx), fits)
+  isWanted?: (backup: AssessedBackup) => boolean,
+): Promise<NewestGoodBackupResult> => findNewestGoodBackup(await getBackupCatalog(ctx), isWanted)
 
 /**
- * Returns the last good backup that finished before `at` (ISO 8601). Used only for hints, so a slow or failing store
+ * Returns the last good backup that finished before `timestamp` (ISO 8601). Used only for hints, so a slow or failing store
  * gives undefined.
  */
-export async function findLastBackupBefore(ctx: ClusterContext, at: string): Promise<string | undefined> {
-  const newest = findNewestBackup(ctx, ({ finished }) => Date.parse(finished) < Date.parse(at))
-  return (await withTimeLimit(10_000, newest, () => new OperationError('no answer')).catch(() => undefined))?.newest
+export async function findLastBackupBefore(ctx: ClusterContext, timestamp: string): Promise<string | undefined> {
+  const search = findNewestBackup(ctx, ({ finished }) => Date.parse(finished) < Date.parse(timestamp))
+  return (await withTimeLimit(10_000, search, () => new OperationError('no answer')).catch(() => undefined))?.newest
     ?.backup
 }

@@ -14,13 +14,13 @@ export interface NodeComparison {
   readonly changes: readonly FactChange[]
 }
 
-const compare = (node: NodeName, current: NodeRecord, before: NodeRecord, peer: NodeName | null): NodeComparison => ({
+const compare = (node: NodeName, current: NodeRecord, baseline: NodeRecord, peer: NodeName | null): NodeComparison => ({
   node,
   peer,
-  at: before.at,
-  changes: compareNodeFacts(before.facts, current.facts, {
+  at: baseline.at,
+  changes: compareNodeFacts(baseline.facts, current.facts, {
     isPeer: peer !== null,
-    hasSameKey: before.keyId === current.keyId,
+    hasSameKey: baseline.keyId === current.keyId,
   }),
 })
 
@@ -37,13 +37,13 @@ const hasUnexpectedChange = (comparison: NodeComparison | undefined): boolean =>
 export async function findNodeChanges(
   ctx: ClusterContext,
   node: NodeName,
-  mayBePeer: (other: NodeName) => boolean = () => true,
+  mayBePeer: (peer: NodeName) => boolean = () => true,
 ): Promise<NodeComparison | undefined> {
-  const [current, records] = await Promise.all([fetchNodeRecord(ctx, node), readNodeRecords(ctx, node)])
-  const [last, earlier] = records.map(record => compare(node, current, record, null))
-  if (hasUnexpectedChange(last)) return last
-  const withPeer = await compareWithHealthyPeer(ctx, node, current, mayBePeer)
-  return [withPeer, earlier].find(hasUnexpectedChange) ?? last ?? withPeer
+  const [currentRecord, records] = await Promise.all([fetchNodeRecord(ctx, node), readNodeRecords(ctx, node)])
+  const [withLatest, withEarlier] = records.map(record => compare(node, currentRecord, record, null))
+  if (hasUnexpectedChange(withLatest)) return withLatest
+  const withPeer = await compareWithHealthyPeer(ctx, node, currentRecord, mayBePeer)
+  return [withPeer, withEarlier].find(hasUnexpectedChange) ?? withLatest ?? withPeer
 }
 
 const maxPeersToQuery = 3
@@ -52,17 +52,17 @@ async function compareWithHealthyPeer(
   ctx: ClusterContext,
   node: NodeName,
   current: NodeRecord,
-  mayBePeer: (other: NodeName) => boolean,
+  mayBePeer: (peer: NodeName) => boolean,
 ): Promise<NodeComparison | undefined> {
   const masters = listMasterNames(ctx)
-  const all = masters.includes(node)
+  const candidates = masters.includes(node)
     ? masters
     : (await discoverAgents(ctx).catch(() => [])).flatMap(({ name, standing }) => (standing === 'active' ? [name] : []))
-  const pending = all
-    .filter(other => other !== node && mayBePeer(other))
+  const peerQueries = candidates
+    .filter(candidate => candidate !== node && mayBePeer(candidate))
     .slice(0, maxPeersToQuery)
     .map(peer => ({ peer, answer: fetchNodeRecord(ctx, peer).catch(() => undefined) }))
-  for (const { peer, answer } of pending) {
+  for (const { peer, answer } of peerQueries) {
     const record = await answer
     if (record?.isHealthy && record.services === current.services) return compare(node, current, record, peer)
   }
@@ -71,6 +71,6 @@ async function compareWithHealthyPeer(
 
 /** @throws if either node can't be asked */
 export async function compareTwoNodes(ctx: ClusterContext, node: NodeName, peer: NodeName): Promise<NodeComparison> {
-  const [current, other] = await Promise.all([fetchNodeRecord(ctx, node), fetchNodeRecord(ctx, peer)])
-  return compare(node, current, other, peer)
+  const [nodeRecord, peerRecord] = await Promise.all([fetchNodeRecord(ctx, node), fetchNodeRecord(ctx, peer)])
+  return compare(node, nodeRecord, peerRecord, peer)
 }

@@ -82,12 +82,12 @@ export async function readNodeRecords(
 export async function recordNodeFacts(ctx: ClusterContext, node: NodeName): Promise<NodeRecord | undefined> {
   const { stateFolder } = ctx
   if (stateFolder !== undefined) await ensureKey(stateFolder).catch(() => {})
-  const late = () => new OperationError(`${node} did not answer`)
-  const record = await withTimeLimit(timeoutMs, fetchNodeRecord(ctx, node), late).catch(() => undefined)
+  const timeoutError = () => new OperationError(`${node} did not answer`)
+  const record = await withTimeLimit(timeoutMs, fetchNodeRecord(ctx, node), timeoutError).catch(() => undefined)
   if (record?.isHealthy && stateFolder !== undefined) {
     const digest = ({ facts }: NodeRecord) => hashJson(facts.map(({ name, value }) => `${name}=${value}`).toSorted())
-    const earlier = (await readNodeRecords(ctx, node)).find(other => digest(other) !== digest(record))
-    const text = JSON.stringify(earlier ? [record, earlier] : [record], undefined, 1)
+    const earlierRecord = (await readNodeRecords(ctx, node)).find(candidate => digest(candidate) !== digest(record))
+    const text = JSON.stringify(earlierRecord ? [record, earlierRecord] : [record], undefined, 1)
     await writeFileAtomically(getRecordFile(stateFolder, node), `${text}\n`, 0o600).catch(() => {})
   }
   return record

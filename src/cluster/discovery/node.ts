@@ -26,9 +26,9 @@ export async function runAsRootOnNode(
   options: Omit<RunScriptOptions, 'as'> & { readonly as?: 'root-if-allowed' },
 ): Promise<string> {
   const host = await hosts.host(node)
-  const ran = await host.run(script, { as: 'root', ...options })
-  if (ran.exit === 0) return ran.stdout
-  throw new OperationError(formatScriptFailureReason(ran))
+  const result = await host.run(script, { as: 'root', ...options })
+  if (result.exit === 0) return result.stdout
+  throw new OperationError(formatScriptFailureReason(result))
 }
 
 /**
@@ -42,8 +42,8 @@ export async function fetchNodeStatus(
   maxAgeMs = isLongerResponseCachingEnabled(ctx) ? maxLoginAnswerAgeMs : 0,
 ): Promise<NodeStatus> {
   const host = await ctx.hosts.host(name)
-  const known = ctx.atLogin?.get(name)
-  if (known && performance.now() - known.at < maxAgeMs) return known.status
+  const loginStatus = ctx.atLogin?.get(name)
+  if (loginStatus && performance.now() - loginStatus.at < maxAgeMs) return loginStatus.status
   const ran = await host.run(nodeStatusScript, { purpose: 'reading its state', as: 'root', timeoutMs: scriptTimeoutMs })
   if (ran.exit !== 0) throw refusedError(`Can't find out the state of ${name}: ${formatScriptFailureReason(ran)}.`)
   const status = parseNodeStatus(ran.stdout)

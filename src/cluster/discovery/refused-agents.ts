@@ -31,32 +31,32 @@ const requestTimeoutMs = 10_000
 
 /**
  * Returns the agents that Mesos refuses, each with the reason and a fix. Hosts that can't be asked are left out.
- * @param missing the agents that are not active
+ * @param missingNames the agents that are not active
  */
 export async function findRefusedAgents(
   ctx: ClusterContext,
-  missing: readonly NodeName[],
+  missingNames: readonly NodeName[],
 ): Promise<readonly RefusedAgent[]> {
-  const known = missing.flatMap(name => {
+  const knownAgents = missingNames.flatMap(name => {
     const address = ctx.nodes.get(name)?.address ?? findAddress(ctx.file, name)
     return address === undefined ? [] : [{ name, address }]
   })
-  if (known.length === 0) return []
-  ctx.addAgents(known)
-  const queried = known.slice(0, maxAgentsToQuery).map(({ name }) => name)
+  if (knownAgents.length === 0) return []
+  ctx.addAgents(knownAgents)
+  const queriedNames = knownAgents.slice(0, maxAgentsToQuery).map(({ name }) => name)
   const { gone } = await fetchRegistry(await getMesosLeaderClient(ctx))
-  const diagnoses = await mapParallel(queried, maxParallelNodes, async node => {
-    const answer = runAsRootOnNode(ctx, node, diagnoseRejectedAgentScript, {
+  const diagnoses = await mapParallel(queriedNames, maxParallelNodes, async node => {
+    const diagnosis = runAsRootOnNode(ctx, node, diagnoseRejectedAgentScript, {
       purpose: 'asking why the agent is refused',
       timeoutMs: requestTimeoutMs,
     }).then(parseRejectedAgentDiagnosis)
-    const late = () => new OperationError(`${node} did not answer`)
-    return { node, disk: await withTimeLimit(requestTimeoutMs, answer, late).catch(() => undefined) }
+    const timeoutError = () => new OperationError(`${node} did not answer`)
+    return { node, disk: await withTimeLimit(requestTimeoutMs, diagnosis, timeoutError).catch(() => undefined) }
   })
   return diagnoses.flatMap(({ node, disk }): readonly RefusedAgent[] => {
-    const marked = gone.find(({ id }) => id === disk?.id)
-    if (disk && marked) {
-      const why = `Mesos refuses ${node}: its id ${sanitizeName(marked.id)} was marked gone at ${marked.since.slice(0, 16)}Z`
+    const goneAgent = gone.find(({ id }) => id === disk?.id)
+    if (disk && goneAgent) {
+      const why = `Mesos refuses ${node}: its id ${sanitizeName(goneAgent.id)} was marked gone at ${goneAgent.since.slice(0, 16)}Z`
       const remedy = suggest`let it join with a new id:  ${buildSudoExecCommand([node], shell`rm ${disk.latest}`)}`
       return [{ node, why, remedy }]
     }

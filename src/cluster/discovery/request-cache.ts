@@ -47,15 +47,15 @@ export function createNodeCache<T>(query: (ctx: NodeQueryContext, node: NodeName
     const { invalidatedAt, reusesLonger } = getCachePolicy(ctx)
     if (last && last.askedAt > invalidatedAt && getCacheAgeMs(last, now, reusesLonger) < maxAgeMs) return last.answer
     // A rollout asks thousands of nodes, each only for a moment.
-    for (const [other, { answeredAt = now }] of known) if (now - answeredAt >= maxAgeMs) known.delete(other)
+    for (const [otherNode, { answeredAt = now }] of known) if (now - answeredAt >= maxAgeMs) known.delete(otherNode)
     const answer = query(ctx, node)
-    const shared: CachedRequest<T> = { askedAt: now, answer }
-    known.set(node, shared)
+    const request: CachedRequest<T> = { askedAt: now, answer }
+    known.set(node, request)
     const end = () => {
-      shared.answeredAt = performance.now()
+      request.answeredAt = performance.now()
     }
     // Don't cache a failure, so that the next caller asks again.
-    answer.then(end, () => known.get(node) === shared && known.delete(node))
+    answer.then(end, () => known.get(node) === request && known.delete(node))
     return answer
   }
 }
@@ -70,8 +70,8 @@ export function sharePendingRequest<C extends NodeQueryContext, T>(
   const getPending = oncePerContext(() => new Map<NodeName, Promise<T>>())
   return (ctx, node) => {
     if (!isLongerResponseCachingEnabled(ctx)) return query(ctx, node)
-    const pending = getPending(ctx)
-    return getOrCreate(pending, node, () => query(ctx, node).finally(() => pending.delete(node)))
+    const pendingByNode = getPending(ctx)
+    return getOrCreate(pendingByNode, node, () => query(ctx, node).finally(() => pendingByNode.delete(node)))
   }
 }
 

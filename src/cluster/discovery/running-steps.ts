@@ -25,7 +25,7 @@ export async function findRunningSteps(
   { hosts }: Pick<ClusterContext, 'hosts'>,
   nodes: readonly NodeName[],
 ): Promise<RunningStepSearchResult> {
-  const answers = await mapParallel(nodes, maxParallelNodes, async node => {
+  const results = await mapParallel(nodes, maxParallelNodes, async node => {
     try {
       const step = await findRunningStep(await hosts.host(node))
       return { steps: step ? [{ ...step, node }] : [], unknown: [] }
@@ -33,7 +33,7 @@ export async function findRunningSteps(
       return { steps: [], unknown: [{ node, reason: errorMessage(error) }] }
     }
   })
-  return { steps: answers.flatMap(({ steps }) => steps), unknown: answers.flatMap(({ unknown }) => unknown) }
+  return { steps: results.flatMap(({ steps }) => steps), unknown: results.flatMap(({ unknown }) => unknown) }
 }
 
 /** Returns the members of an ensemble on which a step can run, and be looked for. Both need a shell and sudo. */

@@ -15,18 +15,18 @@ export const maxSampledAgents = 50
  * be switched off
  */
 export async function sampleAgents(ctx: ClusterContext) {
-  const discovered = await discoverAgents(ctx).catch(() => undefined)
-  if (!discovered) return { agents: [], drained: [], rest: 'agents not checked' }
-  const drained = discovered.filter(isAgentDeactivated).slice(0, maxSampledAgents)
-  const all = discovered.filter(agent => !isAgentDeactivated(agent))
-  if (all.length <= maxSampledAgents) return { agents: all, drained }
+  const allAgents = await discoverAgents(ctx).catch(() => undefined)
+  if (!allAgents) return { agents: [], drained: [], rest: 'agents not checked' }
+  const drained = allAgents.filter(isAgentDeactivated).slice(0, maxSampledAgents)
+  const candidates = allAgents.filter(agent => !isAgentDeactivated(agent))
+  if (candidates.length <= maxSampledAgents) return { agents: candidates, drained }
   const kinds = Map.groupBy(
-    all.filter(({ standing }) => standing === 'active'),
+    candidates.filter(({ standing }) => standing === 'active'),
     ({ version }) => version,
   )
-  const ofEach = Math.ceil(maxSampledAgents / Math.max(1, kinds.size))
-  const agents = [...kinds.values()].flatMap(group => group.slice(0, ofEach))
-  return { agents, drained, rest: `${formatCount(all.length - agents.length, 'more agent')} not checked` }
+  const countPerKind = Math.ceil(maxSampledAgents / Math.max(1, kinds.size))
+  const agents = [...kinds.values()].flatMap(group => group.slice(0, countPerKind))
+  return { agents, drained, rest: `${formatCount(candidates.length - agents.length, 'more agent')} not checked` }
 }
 
 /**

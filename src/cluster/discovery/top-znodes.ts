@@ -14,8 +14,8 @@ export async function listTopLevelZnodes(ctx: ClusterContext): Promise<readonly 
     await session.sync()
     return (await session.exists('/')) && session.children('/')
   })
-  const own = getChroot(ctx.file) === '' ? ['dcosctl', 'zookeeper'] : ['dcosctl']
-  return names?.flatMap(name => (own.includes(name) ? [] : [`/${name}`])).toSorted()
+  const systemNames = getChroot(ctx.file) === '' ? ['dcosctl', 'zookeeper'] : ['dcosctl']
+  return names?.flatMap(name => (systemNames.includes(name) ? [] : [`/${name}`])).toSorted()
 }
 
 const withSessionAtRoot: typeof withZookeeperSession = (ctx, work) => withZookeeperSession(ctx, work, { chroot: '' })

@@ -44,17 +44,17 @@ export async function findUnreachableAgents(
     fetchAgents(ctx),
     lookUpHostsCached(ctx, unreachable, identity),
   ])
-  return unreachable.map(lost => {
-    const address = known.get(lost.id)
+  return unreachable.map(lostAgent => {
+    const address = known.get(lostAgent.id)
     if (address === undefined || !isIpv4Address(address)) {
       const unknown = storeError ?? 'no upgrade from this host and no signed backup names it'
-      return { ...lost, host: { unknown }, newId: undefined }
+      return { ...lostAgent, host: { unknown }, newId: undefined }
     }
-    const node = getAgentName(ctx, { id: lost.id, address })
+    const node = getAgentName(ctx, { id: lostAgent.id, address })
     return {
-      ...lost,
+      ...lostAgent,
       host: { node, address },
-      newId: agents.find(current => current.standing === 'active' && current.address === address)?.id,
+      newId: agents.find(candidate => candidate.standing === 'active' && candidate.address === address)?.id,
     }
   })
 }
@@ -82,20 +82,20 @@ const getHostLookups = oncePerContext(() => new Map<string, Promise<HostLookup>>
 
 function lookUpHostsCached(
   ctx: ClusterContext,
-  lost: readonly UnreachableOrGoneAgent[],
+  lostAgents: readonly UnreachableOrGoneAgent[],
   identity: string | undefined,
 ): Promise<HostLookup> {
-  const key = [identity, ...lost.map(({ id }) => id)].join()
-  return getOrCreate(getHostLookups(ctx), key, () => lookUpHosts(ctx, lost, identity))
+  const key = [identity, ...lostAgents.map(({ id }) => id)].join()
+  return getOrCreate(getHostLookups(ctx), key, () => lookUpHosts(ctx, lostAgents, identity))
 }
 
 async function lookUpHosts(
   ctx: ClusterContext,
-  lost: readonly UnreachableOrGoneAgent[],
+  lostAgents: readonly UnreachableOrGoneAgent[],
   identity: string | undefined,
 ): Promise<HostLookup> {
   const known = await findAgentHostsInJournals(ctx)
-  const others = lost.filter(({ id }) => !known.has(id))
+  const others = lostAgents.filter(({ id }) => !known.has(id))
   if (others.length === 0) return { known }
   try {
     const more = await withTimeLimit(storeTimeoutMs, findAgentHostsInBackups(ctx, others, identity), storeTimeoutError)
@@ -113,19 +113,19 @@ const storeTimeoutError = () => new OperationError(`the backups can't be read wi
 /** Returns text like `a2 has the new id …-S7; its old id …-S2 is unreachable since 2026-11-20T02:11Z`. */
 export function describeUnreachableAgent({ id: itsId, since, host, newId }: UnreachableAgent): string {
   const id = sanitizeName(itsId)
-  const when = `unreachable since ${since.slice(0, 16)}Z`
-  if ('unknown' in host) return `${id} on an unknown host is ${when}`
+  const sinceText = `unreachable since ${since.slice(0, 16)}Z`
+  if ('unknown' in host) return `${id} on an unknown host is ${sinceText}`
   return newId === undefined
-    ? `${host.node} (${id}) is ${when}`
-    : `${host.node} has the new id ${sanitizeName(newId)}; its old id ${id} is ${when}`
+    ? `${host.node} (${id}) is ${sinceText}`
+    : `${host.node} has the new id ${sanitizeName(newId)}; its old id ${id} is ${sinceText}`
 }
 
 /** Returns a hint to run `agent forget`, or undefined if the agents' hosts are expected to come back. */
-export function suggestForgettingAgent(lost: readonly UnreachableAgent[]): Suggestion | undefined {
-  const replaced = lost.find(({ newId }) => newId !== undefined)
-  const stranger = lost.find(({ host }) => 'unknown' in host)
-  if (replaced)
-    return suggest`if its disk was wiped or replaced, remove the old id:  dcosctl agent forget ${replaced.id}`
+export function suggestForgettingAgent(lostAgents: readonly UnreachableAgent[]): Suggestion | undefined {
+  const replacedAgent = lostAgents.find(({ newId }) => newId !== undefined)
+  const stranger = lostAgents.find(({ host }) => 'unknown' in host)
+  if (replacedAgent)
+    return suggest`if its disk was wiped or replaced, remove the old id:  dcosctl agent forget ${replacedAgent.id}`
   return stranger && suggest`if that agent is gone for good, remove its id:  dcosctl agent forget ${stranger.id}`
 }
 
@@ -143,11 +143,11 @@ async function findAgentHostsInJournals({ file }: ClusterContext): Promise<Addre
   const runs = await listRuns(getRunsFolder(process.env, file.cluster.name))
   const parts = runs.flatMap(run => ('state' in run ? run.state.plan.stages.flatMap(stage => stage.parts) : []))
   const gates = parts.flatMap(part => (part.kind === 'rolling' ? part.lanes.flatMap(lane => lane.parts) : [part]))
-  const known = gates.flatMap(part => {
+  const knownAgents = gates.flatMap(part => {
     const plan = part.kind === 'gate' ? plannedAgents.safeParse(part.check).data : undefined
     return plan ? [...plan.baseline.agents, ...plan.baseline.otherAgents] : []
   })
-  return new Map(known.map(({ id, address }) => [id, address]))
+  return new Map(knownAgents.map(({ id, address }) => [id, address]))
 }
 
 /**
@@ -161,15 +161,15 @@ async function findAgentHostsInBackups(
   identity: string | undefined,
 ): Promise<AddressesById> {
   const hosts = new Map<string, string>()
-  let unknown = agents
+  let unknownAgents = agents
   for await (const entry of (await getBackupCatalog(ctx)).newestFirst()) {
-    if (unknown.length === 0) break
+    if (unknownAgents.length === 0) break
     if (entry.is !== 'whole' || entry.signed.by !== 'trusted') continue
     const { manifest } = entry
-    const wanted = unknown.filter(({ since }) => manifest.started < since)
-    if (wanted.length === 0) continue
+    const wantedAgents = unknownAgents.filter(({ since }) => manifest.started < since)
+    if (wantedAgents.length === 0) continue
     for (const { id, hostname } of await readAgentsInBackup(ctx, manifest, identity)) hosts.set(id, hostname)
-    unknown = unknown.filter(agent => !wanted.includes(agent))
+    unknownAgents = unknownAgents.filter(agent => !wantedAgents.includes(agent))
   }
   return hosts
 }
@@ -177,8 +177,8 @@ async function findAgentHostsInBackups(
 async function readAgentsInBackup(ctx: ClusterContext, manifest: Manifest, identity: string | undefined) {
   const object = manifest.objects.find(({ content }) => content.kind === 'mesos-registry')
   if (!object || (object.name.endsWith('.age') && identity === undefined)) return []
-  const place = { store: await ctx.store(), cluster: ctx.file.cluster.name, backup: manifest.backup }
+  const backupRef = { store: await ctx.store(), cluster: ctx.file.cluster.name, backup: manifest.backup }
   const decrypt = identity === undefined ? undefined : await loadAgeDecrypter(identity)
-  const body = await readStreamToBuffer(readBackupObject(place, object, decrypt), maxResponseBytes)
+  const body = await readStreamToBuffer(readBackupObject(backupRef, object, decrypt), maxResponseBytes)
   return parseRegistry(JSON.parse(body.toString('utf8'))).agents
 }

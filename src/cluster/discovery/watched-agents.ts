@@ -30,10 +30,10 @@ export async function updateAgentsNeedingAttention(
   { add, remove = [] }: { readonly add: readonly NodeName[]; readonly remove?: readonly NodeName[] },
 ): Promise<void> {
   try {
-    const before = await readAgentsNeedingAttention(ctx)
-    const removed = new Set(remove)
-    const agents = [...new Set([...before.filter(name => !removed.has(name)), ...add])]
-    if (agents.join() === before.join()) return
+    const oldAgents = await readAgentsNeedingAttention(ctx)
+    const removedNames = new Set(remove)
+    const agents = [...new Set([...oldAgents.filter(name => !removedNames.has(name)), ...add])]
+    if (agents.join() === oldAgents.join()) return
     await watched.record(process.env, ctx.file.cluster.name, { at: new Date().toISOString(), agents })
   } catch (error) {
     process.emitWarning(`\`dcosctl status\` may not name all agents that need attention: ${errorMessage(error)}`)

@@ -18,12 +18,12 @@ const idleTimeoutMs = 60_000
  */
 export async function streamZookeeperHotCopy(
   ctx: Pick<ClusterContext, 'hosts' | 'file'>,
-  from: NodeName,
+  node: NodeName,
   signal?: AbortSignal,
   anyEpoch = false,
 ): Promise<AsyncIterable<Uint8Array>> {
-  const host = await ctx.hosts.host(from)
-  const server = getZookeeperServerSettings(ctx, from)
+  const host = await ctx.hosts.host(node)
+  const server = getZookeeperServerSettings(ctx, node)
   const options = {
     purpose: "copying ZooKeeper's files",
     as: server,

@@ -23,16 +23,16 @@ export async function fetchZookeeperMembers(
 ): Promise<readonly ZookeeperMemberStatus[]> {
   const probes = await Promise.all(names.map(async name => ({ name, state: await probeServer(ctx, name) })))
   const leader = probes.map(({ state }) => state).find(state => 'mode' in state && isLeaderMode(state.mode))
-  const written = leader && 'zxid' in leader ? leader.zxid : 0n
+  const leaderZxid = leader && 'zxid' in leader ? leader.zxid : 0n
   return Promise.all(
     probes.map(async ({ name, state }): Promise<ZookeeperMemberStatus> => {
       if ('mode' in state && isLeaderMode(state.mode)) return { name, stands: 'leads' }
-      const current = 'why' in state ? state : await probeServer(ctx, name)
-      if ('why' in current) return { name, ...current }
-      const mayObserve = current.mode === 'observer' && !getClusterKindAdapter(ctx).knowsAllServers(ctx)
-      if (current.mode !== (isObserver(ctx, name) ? 'observer' : 'follower') && !mayObserve)
-        return { name, stands: 'out', why: current.mode }
-      return { name, stands: hasFollowerCaughtUp(current.zxid, written) ? 'in-sync' : 'behind' }
+      const currentState = 'why' in state ? state : await probeServer(ctx, name)
+      if ('why' in currentState) return { name, ...currentState }
+      const mayObserve = currentState.mode === 'observer' && !getClusterKindAdapter(ctx).knowsAllServers(ctx)
+      if (currentState.mode !== (isObserver(ctx, name) ? 'observer' : 'follower') && !mayObserve)
+        return { name, stands: 'out', why: currentState.mode }
+      return { name, stands: hasFollowerCaughtUp(currentState.zxid, leaderZxid) ? 'in-sync' : 'behind' }
     }),
   )
 }
@@ -63,5 +63,5 @@ export const isWaitingForQuorum = (ctx: ClusterContext, node: NodeName): Promise
  * Suggests a fix for ZooKeeper servers that are out of the quorum. Never suggests restarting one that only lacks a
  * quorum, like the third server when two of three are down.
  */
-export const suggestZookeeperFix = (ctx: ClusterContext, out: readonly NodeName[]): Promise<Suggestion> =>
-  getClusterKindAdapter(ctx).suggestZookeeperFix(ctx, out, node => isWaitingForQuorum(ctx, node))
+export const suggestZookeeperFix = (ctx: ClusterContext, absentMembers: readonly NodeName[]): Promise<Suggestion> =>
+  getClusterKindAdapter(ctx).suggestZookeeperFix(ctx, absentMembers, node => isWaitingForQuorum(ctx, node))

@@ -71,10 +71,10 @@ export async function probeQuorumAndReadOnlyMode(
     return { quorum: 'serves', isReadOnly: false }
   } catch (error) {
     const reasons: readonly unknown[] = error instanceof AggregateError ? error.errors : [error]
-    const unasked = listMasterNames(ctx).filter((_, at) => !provesServiceDown(reasons[at]))
+    const maybeUpNodes = listMasterNames(ctx).filter((_, index) => !provesServiceDown(reasons[index]))
     const unknown = reasons.filter(reason => !provesServiceDown(reason))
     return {
-      quorum: containsQuorum(listZookeeperVoters(ctx), unasked) ? { unknown } : 'none',
+      quorum: containsQuorum(listZookeeperVoters(ctx), maybeUpNodes) ? { unknown } : 'none',
       isReadOnly: reasons.some(reason => reason instanceof ReadOnlyModeError),
     }
   }
@@ -88,23 +88,23 @@ async function readMemberFromDisk(
   host: Host,
   server: ZookeeperServerSettings,
 ): Promise<{ readonly epoch: number; readonly lastZxid: bigint }> {
-  const { stdout, ...ended } = await host.run(listEpochsAndDataFilesScript, {
+  const { stdout, ...result } = await host.run(listEpochsAndDataFilesScript, {
     purpose: "listing ZooKeeper's files",
     as: server,
     variables: getDataFolderVariables(server),
     timeoutMs: scriptTimeoutMs,
   })
   const lines = stdout.split('\n')
-  if (ended.exit !== 0 || !lines.includes('end'))
-    throw new OperationError(`ZooKeeper's files of ${host.name} can't be read: ${formatScriptFailureReason(ended)}`)
-  const answer = (word: string) =>
+  if (result.exit !== 0 || !lines.includes('end'))
+    throw new OperationError(`ZooKeeper's files of ${host.name} can't be read: ${formatScriptFailureReason(result)}`)
+  const getValues = (word: string) =>
     lines.flatMap(line => (line.startsWith(`${word} `) ? [line.slice(word.length + 1)] : []))
-  const { snapshots, logs } = parseDataFileNames([...answer('snapshot'), ...answer('log')])
+  const { snapshots, logs } = parseDataFileNames([...getValues('snapshot'), ...getValues('log')])
   const newest = snapshots.at(-1)
   if (!newest && logs.length === 0) throw new OperationError(`${host.name} has no ZooKeeper data in ${server.root}`)
-  const logged = await findLastLoggedZxid(host, server, logs)
-  const lastZxid = maxZxid(logged ?? 0n, newest?.zxid ?? 0n)
-  return { epoch: Number(answer('currentEpoch')[0] ?? lastZxid >> 32n), lastZxid }
+  const loggedZxid = await findLastLoggedZxid(host, server, logs)
+  const lastZxid = maxZxid(loggedZxid ?? 0n, newest?.zxid ?? 0n)
+  return { epoch: Number(getValues('currentEpoch')[0] ?? lastZxid >> 32n), lastZxid }
 }
 
 /** Returns the last zxid in the logs. The newest log may be empty, and then the one before it is read. */
@@ -120,8 +120,8 @@ async function findLastLoggedZxid(
       variables: { ...getDataFolderVariables(server), logName: file },
       idleTimeoutMs,
     })
-    const last = await findLastZxidInLog(stdout)
-    if (last !== undefined) return last
+    const lastZxid = await findLastZxidInLog(stdout)
+    if (lastZxid !== undefined) return lastZxid
   }
   return undefined
 }
@@ -132,13 +132,13 @@ async function findLastLoggedZxid(
  */
 export async function describeWhetherZxidWasCommitted(ctx: ZookeeperQueryContext, zxid: bigint): Promise<string> {
   const voters = listZookeeperVoters(ctx)
-  const all = voters.length
+  const voterCount = voters.length
   const members = (await readMemberZxidsFromDisk(ctx)).filter(({ name }) => !isObserver(ctx, name))
   const holders = members.filter(
     member => hasReadableMemberDisk(member) && member.lastZxid >> 32n === zxid >> 32n && member.lastZxid >= zxid,
   )
-  const where = `in the logs of ${holders.length} of ${all} ${getMasterOrMemberNoun(ctx)}s`
+  const holdersText = `in the logs of ${holders.length} of ${voterCount} ${getMasterOrMemberNoun(ctx)}s`
   const names = holders.map(({ name }) => name)
-  const needed = isPlainMajority(voters) ? `and ${getQuorumSize(all)} make a majority` : 'which are no quorum'
-  return containsQuorum(voters, names) ? `yes, ${where}` : `not known: ${where}, ${needed}`
+  const needed = isPlainMajority(voters) ? `and ${getQuorumSize(voterCount)} make a majority` : 'which are no quorum'
+  return containsQuorum(voters, names) ? `yes, ${holdersText}` : `not known: ${holdersText}, ${needed}`
 }

@@ -122,8 +122,8 @@ function toNodeError(node: NodeName, error: unknown): NodeError {
 
 /** Returns the oldest version among the servers that answer. Features that it lacks can't be used. */
 export async function findOldestZookeeperVersion(ctx: ClusterContext): Promise<string | undefined> {
-  const answers = await Promise.allSettled(listMasterNames(ctx).map(name => fetchZookeeperState(ctx, name)))
-  const versions = answers.flatMap(answer => (answer.status === 'fulfilled' ? (answer.value.version ?? []) : []))
+  const results = await Promise.allSettled(listMasterNames(ctx).map(name => fetchZookeeperState(ctx, name)))
+  const versions = results.flatMap(result => (result.status === 'fulfilled' ? (result.value.version ?? []) : []))
   return versions.toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }))[0]
 }
 
@@ -143,12 +143,12 @@ async function findHiddenLeaderState(
   if (!setup || port === undefined || getZookeeperProperty(setup, 'leaderServes') !== 'no') return undefined
   const options = { purpose: 'checking whether it leads', as: 'login', variables: { port }, timeoutMs: 10_000 } as const
   if ((await (await ctx.hosts.host(node)).run(listensScript, options)).exit !== 0) return undefined
-  const answers = await Promise.allSettled(
-    listMasterNames(ctx).flatMap(other => (other === node ? [] : [sendSrvr(ctx, other)])),
+  const results = await Promise.allSettled(
+    listMasterNames(ctx).flatMap(peer => (peer === node ? [] : [sendSrvr(ctx, peer)])),
   )
-  const others = answers.flatMap(answer => (answer.status === 'fulfilled' ? [answer.value] : []))
-  const [newest] = others.filter(({ mode }) => mode === 'follower').toSorted((a, b) => Number(b.zxid - a.zxid))
-  if (!newest || others.some(({ mode }) => mode === 'leader')) return undefined
+  const peerStates = results.flatMap(result => (result.status === 'fulfilled' ? [result.value] : []))
+  const [newest] = peerStates.filter(({ mode }) => mode === 'follower').toSorted((a, b) => Number(b.zxid - a.zxid))
+  if (!newest || peerStates.some(({ mode }) => mode === 'leader')) return undefined
   return { mode: 'leader', zxid: newest.zxid, version: undefined, takesNoClients: true }
 }
 

@@ -37,11 +37,11 @@ export async function loginToAnyMaster(ctx: ClusterContext, masters: readonly No
 /** To open a session is a write, even for a command that only reads. @throws DcosctlError REFUSED */
 function refuseIfWriteEndsQuorum(ctx: ClusterContext): void {
   const names = listMasterNames(ctx)
-  const ending = names.filter(name => ctx.setupAtLogin?.get(name)?.endsAtNextWrite)
-  const others = names.filter(name => !ending.includes(name))
-  if (ending.length === 0 || containsQuorum(listZookeeperVoters(ctx), others)) return
+  const endingMembers = names.filter(name => ctx.setupAtLogin?.get(name)?.endsAtNextWrite)
+  const otherMembers = names.filter(name => !endingMembers.includes(name))
+  if (endingMembers.length === 0 || containsQuorum(listZookeeperVoters(ctx), otherMembers)) return
   throw refusedError(
-    `ZooKeeper on ${ending.join(', ')} can't create its log in version-2, and would end at the next write, even at a new session.`,
+    `ZooKeeper on ${endingMembers.join(', ')} can't create its log in version-2, and would end at the next write, even at a new session.`,
     suggest`see how to repair the folders:  dcosctl check members-can-lead`,
   )
 }
@@ -59,9 +59,9 @@ export async function buildZookeeperConnectionOptions(ctx: ClusterContext, maste
   if (tls) await loadZookeeperTlsContext(tls, process.env)
   const login = sasl && { user: sasl.user, password: await readSecret('The SASL password', sasl.password, process.env) }
   // Try diverged members last: they may lack the lock, or the znodes that a restore compares with.
-  const inOrder = masters.toSorted((a, b) => Number(isKnownDiverged(ctx, a)) - Number(isKnownDiverged(ctx, b)))
+  const sortedMasters = masters.toSorted((a, b) => Number(isKnownDiverged(ctx, a)) - Number(isKnownDiverged(ctx, b)))
   return {
-    dial: inOrder.map(name => ({
+    dial: sortedMasters.map(name => ({
       name,
       async connect(timeoutMs: number) {
         const socket = await openZookeeperSocket(ctx, name, timeoutMs)
@@ -94,19 +94,19 @@ const hangUpTimeoutMs = 2000
  */
 export async function openSessionOrReportTunnelFailure<T>(
   ctx: ClusterContext,
-  open: (options: SessionOptions) => Promise<T>,
+  openSession: (options: SessionOptions) => Promise<T>,
 ): Promise<T> {
   const options = await buildZookeeperSessionOptions(ctx)
   try {
-    return await open(options)
+    return await openSession(options)
   } catch (error) {
     if (!(error instanceof NoZookeeperServerError)) throw error
     const ways = await Promise.all(listMasterNames(ctx).map(name => probeZookeeperPort(ctx, name)))
-    const unasked = ways.filter(way => way !== 'works')
-    const broken = unasked.find(way => way !== 'no-login')
-    const names = listMasterNames(ctx).filter((_, at) => ways[at] !== 'works')
-    if (broken && containsQuorum(listZookeeperVoters(ctx), names)) throw broken.error
-    if (unasked.length === ways.length) await loginToAnyMaster(ctx, listMasterNames(ctx))
+    const failures = ways.filter(outcome => outcome !== 'works')
+    const tunnelFailure = failures.find(failure => failure !== 'no-login')
+    const names = listMasterNames(ctx).filter((_, index) => ways[index] !== 'works')
+    if (tunnelFailure && containsQuorum(listZookeeperVoters(ctx), names)) throw tunnelFailure.error
+    if (failures.length === ways.length) await loginToAnyMaster(ctx, listMasterNames(ctx))
     throw error
   }
 }

@@ -34,15 +34,15 @@ export async function openZookeeperSocket(ctx: SocketContext, node: NodeName, ti
   const { port, hostNames, connect, connectOtherWay } = clientPort
   const { tls } = ctx.file.zookeeper
   const hangsUp = () => hangsUpError(node, clientPort)
-  async function open(way: typeof connect, limitMs: number): Promise<Duplex> {
-    const plain = await way(limitMs).catch((error: unknown) =>
+  async function open(dial: typeof connect, limitMs: number): Promise<Duplex> {
+    const plainSocket = await dial(limitMs).catch((error: unknown) =>
       Promise.reject(wasResetAtOnce(error) ? hangsUp() : error),
     )
     try {
       assertPortFitsTlsSetting(ctx, node, port)
-      return tls ? await wrapInTls(plain, tls, hostNames, limitMs) : plain
+      return tls ? await wrapInTls(plainSocket, tls, hostNames, limitMs) : plainSocket
     } catch (error) {
-      plain.on('error', () => {}).destroy()
+      plainSocket.on('error', () => {}).destroy()
       throw error instanceof TlsHangUpError ? hangsUp() : error
     }
   }
@@ -54,12 +54,12 @@ export async function openZookeeperSocket(ctx: SocketContext, node: NodeName, ti
     // Only the usual way proves by a refusal that the server has stopped meanwhile.
     return connectOtherWay && !isBound ? open(connectOtherWay, timeoutMs / 4).catch(openDefault) : openDefault()
   }
-  const first = await openDefault().catch((error: unknown) => {
+  const firstSocket = await openDefault().catch((error: unknown) => {
     if (error instanceof ZookeeperHangsUpError) return reopen()
     throw error
   })
-  const ssh = getTunnelSshConnection(first)
-  const socket = withSecondTry(first, () => (ssh?.dropped ? Promise.reject(ssh.dropped) : reopen()), hangsUp)
+  const ssh = getTunnelSshConnection(firstSocket)
+  const socket = withSecondTry(firstSocket, () => (ssh?.dropped ? Promise.reject(ssh.dropped) : reopen()), hangsUp)
   return ssh ? rememberTunnelSshConnection(ssh, socket) : socket
 }
 
@@ -84,16 +84,16 @@ function hangsUpError(node: NodeName, { port, connectOtherWay: isOnNode }: Zooke
  * @throws ZookeeperTlsError, OperationError, DcosctlError USAGE for files that can't be used
  */
 async function wrapInTls(
-  plain: Duplex,
+  plainSocket: Duplex,
   tls: ZookeeperTlsSettings,
   hostNames: readonly string[],
   timeoutMs: number,
 ): Promise<Duplex> {
-  plain.on('error', () => {})
+  plainSocket.on('error', () => {})
   const context = await loadZookeeperTlsContext(tls, process.env)
   const options = { context, hostNames: tls.serverName === undefined ? hostNames : [tls.serverName], timeoutMs }
-  const socket = await withSshFailureDetection(plain, startTls(plain, options))
-  const ssh = getTunnelSshConnection(plain)
+  const socket = await withSshFailureDetection(plainSocket, startTls(plainSocket, options))
+  const ssh = getTunnelSshConnection(plainSocket)
   return ssh ? rememberTunnelSshConnection(ssh, socket) : socket
 }
 

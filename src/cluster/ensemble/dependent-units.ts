@@ -15,7 +15,7 @@ export async function findBoundUnitsProblem(host: Host, unit: string): Promise<s
     variables: { unit },
     timeoutMs: 15_000,
   })
-  const bound = output.split('\n').filter(Boolean)
-  if (bound.length === 0) return undefined
-  return `${bound.join(', ')} would stop with ${unit}, and stay down; stop that first, or change its BindsTo= to Requires= and run systemctl daemon-reload`
+  const boundUnits = output.split('\n').filter(Boolean)
+  if (boundUnits.length === 0) return undefined
+  return `${boundUnits.join(', ')} would stop with ${unit}, and stay down; stop that first, or change its BindsTo= to Requires= and run systemctl daemon-reload`
 }

@@ -19,22 +19,28 @@ import { findPendingLinkCommand } from './pending-link.ts'
 import { runsAsBeforeEdit } from './running-server.ts'
 
 /** Returns the `server.N` lines that name a member of the cluster file. */
-const listKnownServers = ({ myid, servers }: ZookeeperSetup, all: readonly EnsembleMember[]): readonly ZooCfgServer[] =>
+const listKnownServers = (
+  { myid, servers }: ZookeeperSetup,
+  members: readonly EnsembleMember[],
+): readonly ZooCfgServer[] =>
   servers.filter(
     ({ id, host }) =>
       (id === myid && (isWildcardAddress(host) || isLoopbackHost(host))) ||
-      all.some(
+      members.some(
         member =>
           member.id === id && [member.address, ...(member.knownAs ?? [])].some(name => normalizeHost(name) === host),
       ),
   )
 
 /** Returns how the settings on a member's disk differ from the cluster file, or undefined if they don't. */
-export function describeSettingsDifference(setup: ZookeeperSetup, all: readonly EnsembleMember[]): string | undefined {
+export function describeSettingsDifference(
+  setup: ZookeeperSetup,
+  members: readonly EnsembleMember[],
+): string | undefined {
   const { servers, pendingEdit } = setup
   if (pendingEdit !== undefined) return pendingEdit
-  const listed = all.filter(({ id }) => id !== undefined)
-  if (servers.length === listed.length && listKnownServers(setup, all).length === listed.length) return undefined
+  const listed = members.filter(({ id }) => id !== undefined)
+  if (servers.length === listed.length && listKnownServers(setup, members).length === listed.length) return undefined
   const serverList = servers.map(({ id, host }) => `${id}=${host}`).join(' ') || 'none'
   const ours = listed.map(({ id, address, knownAs = [] }) => `${id}=${knownAs[0] ?? address}`).join(' ') || 'none'
   return `its members are ${serverList}, not ${ours}`
@@ -50,55 +56,56 @@ export const suggestRenewingMembers = ({ host, address }: EnsembleMember): Sugge
  */
 export async function verifyMemberIdentity(
   host: Host,
-  expected: EnsembleMember,
-  all: readonly EnsembleMember[],
-  as: InspectionUser,
+  expectedMember: EnsembleMember,
+  members: readonly EnsembleMember[],
+  inspectAs: InspectionUser,
 ): Promise<InspectedMemberHost> {
-  const refuse = (what: string, ...next: readonly (Suggestion | false)[]) =>
-    new DcosctlError('REFUSED', { what, state: 'Nothing was changed on it.', next: omitFalse(...next) })
-  const compare = prefixSuggestion('if the ensemble has changed, ', suggestRenewingMembers(expected))
+  const refuse = (what: string, ...suggestions: readonly (Suggestion | false)[]) =>
+    new DcosctlError('REFUSED', { what, state: 'Nothing was changed on it.', next: omitFalse(...suggestions) })
+  const compare = prefixSuggestion('if the ensemble has changed, ', suggestRenewingMembers(expectedMember))
   const options: RunScriptOptions = {
     purpose: "following the links to ZooKeeper's files",
-    as: as === 'root' ? { user: expected.runAs } : as,
+    as: inspectAs === 'root' ? { user: expectedMember.runAs } : inspectAs,
     timeoutMs: 30_000,
   }
-  const inspected = await inspectMember(host, expected, as).catch(async (error: unknown) => {
+  const inspected = await inspectMember(host, expectedMember, inspectAs).catch(async (error: unknown) => {
     if (!(error instanceof UnreadableZookeeperSettingsError)) throw error
-    const repair = error.path && (await findPendingLinkCommand(host, error.path, options))
-    if (repair)
+    const repairCommand = error.path && (await findPendingLinkCommand(host, error.path, options))
+    if (repairCommand)
       throw refuse(
-        `A switch of versions was cut off on ${expected.name} while it moved files: ${error.message}.`,
-        suggest`put the link to them in place, as root on ${expected.name}:  ${repair}`,
+        `A switch of versions was cut off on ${expectedMember.name} while it moved files: ${error.message}.`,
+        suggest`put the link to them in place, as root on ${expectedMember.name}:  ${repairCommand}`,
         'then repeat this command',
       )
     throw refuse(
-      `The machine that answers as ${expected.name} can't be identified: ${error.message}.`,
-      as === 'login' && 'let the login user read zoo.cfg and myid: the sudo password is sent only to the right machine',
+      `The machine that answers as ${expectedMember.name} can't be identified: ${error.message}.`,
+      inspectAs === 'login' &&
+        'let the login user read zoo.cfg and myid: the sudo password is sent only to the right machine',
       error instanceof UnreadableDynamicConfigError
-        ? `if that file has moved, as after an upgrade, correct dynamicConfigFile in ${expected.config} there`
-        : expected.id !== undefined &&
-            `if ${expected.name} has lost its disk, write ${expected.id} into ${expected.dataDir}/myid there, as ${expected.runAs}`,
+        ? `if that file has moved, as after an upgrade, correct dynamicConfigFile in ${expectedMember.config} there`
+        : expectedMember.id !== undefined &&
+            `if ${expectedMember.name} has lost its disk, write ${expectedMember.id} into ${expectedMember.dataDir}/myid there, as ${expectedMember.runAs}`,
       compare,
     )
   })
   const { addresses, process, pendingEdit } = inspected
-  const difference = describeSettingsDifference(inspected, all)
+  const difference = describeSettingsDifference(inspected, members)
   const isSameEnsemble = async () =>
     pendingEdit !== undefined ||
-    (addresses.length > 0 && listKnownServers(inspected, all).length > all.length / 2) ||
-    (process !== undefined && runsAsBeforeEdit(host, as, process, expected, inspected))
-  const inUse = pendingEdit ? { ...inspected, clientPort: expected.clientPort } : inspected
+    (addresses.length > 0 && listKnownServers(inspected, members).length > members.length / 2) ||
+    (process !== undefined && runsAsBeforeEdit(host, inspectAs, process, expectedMember, inspected))
+  const activeSetup = pendingEdit ? { ...inspected, clientPort: expectedMember.clientPort } : inspected
   const wrong = omitFalse(
-    ...(await compareWithMember(host, as, expected, inUse)),
+    ...(await compareWithMember(host, inspectAs, expectedMember, activeSetup)),
     difference !== undefined && !(await isSameEnsemble()) && difference,
     // Compare the addresses too: staging and production may both name their members zk1, zk2 and zk3.
     addresses.length > 0 &&
-      !addresses.includes(expected.address) &&
-      `its address is ${addresses.join(' ')}, not ${expected.address}`,
+      !addresses.includes(expectedMember.address) &&
+      `its address is ${addresses.join(' ')}, not ${expectedMember.address}`,
   )
   if (wrong.length === 0) return inspected
   throw refuse(
-    `The machine that answers as ${expected.name} is not the one in the cluster file: ${wrong.join('; ')}.`,
+    `The machine that answers as ${expectedMember.name} is not the one in the cluster file: ${wrong.join('; ')}.`,
     compare,
   )
 }

@@ -83,10 +83,13 @@ export class UnreadableDynamicConfigError extends UnreadableZookeeperSettingsErr
 
 const timeoutMs = 30_000
 
-export const listZookeeperProcesses = async (host: Host, as: InspectionUser): Promise<ZookeeperProcessesOnHost> =>
+export const listZookeeperProcesses = async (
+  host: Host,
+  inspectAs: InspectionUser,
+): Promise<ZookeeperProcessesOnHost> =>
   parseZookeeperProcesses(
     await runScriptOrThrow(host, 'looking for ZooKeeper', zookeeperProcessesScript, {
-      as: as === 'root' ? 'root-if-allowed' : as,
+      as: inspectAs === 'root' ? 'root-if-allowed' : inspectAs,
       timeoutMs,
     }),
   )
@@ -106,10 +109,14 @@ interface Source extends Pick<ZookeeperProcess, 'user' | 'config'> {
  */
 async function readInstallation(
   host: Host,
-  as: InspectionUser,
+  inspectAs: InspectionUser,
   { user, config, process, unit, resolvePath, runsAs }: Source,
 ): Promise<ZookeeperSetup> {
-  const options = { purpose: "reading ZooKeeper's settings", as: as === 'root' ? { user } : as, timeoutMs }
+  const options = {
+    purpose: "reading ZooKeeper's settings",
+    as: inspectAs === 'root' ? { user } : inspectAs,
+    timeoutMs,
+  }
   const read = async (path: string): Promise<string> => {
     const { exit, stdout, stderr } = await host.run('exec timeout 10 head -c 1048576 <"$1"', {
       ...options,
@@ -144,10 +151,10 @@ async function readInstallation(
         ? new UnreadableDynamicConfigError(error.message, path)
         : error
     })
-  const listed = parseZooCfgServers(dynamicConfig === undefined ? settings : await readDynamic(dynamicConfig))
+  const listedServers = parseZooCfgServers(dynamicConfig === undefined ? settings : await readDynamic(dynamicConfig))
   const isStandalone = runsAs
     ? runsAs.id === undefined
-    : listed.length <= 1 && settings.get('standaloneEnabled') !== 'false'
+    : listedServers.length <= 1 && settings.get('standaloneEnabled') !== 'false'
   const myid = isStandalone ? undefined : Number.parseInt(await readMyid(), 10)
   if (Number.isNaN(myid)) throw new UnreadableZookeeperSettingsError(`${dataDir}/myid holds no number`)
   const isLogFolderClosed = async () => {
@@ -155,19 +162,19 @@ async function readInstallation(
     return (await host.run('[ -d "$1" ] && [ ! -w "$1" ] && printf closed', { ...options, args })).stdout === 'closed'
   }
   const endsAtNextWrite =
-    process?.hasNoLog === true && as === 'root' && privatePath === undefined && (await isLogFolderClosed())
-  const own = listed.find(({ id }) => isStandalone || id === myid)
-  const clientHost = own?.clientHost ?? normalizeHost(settings.get('clientPortAddress') ?? '')
+    process?.hasNoLog === true && inspectAs === 'root' && privatePath === undefined && (await isLogFolderClosed())
+  const ownServer = listedServers.find(({ id }) => isStandalone || id === myid)
+  const clientHost = ownServer?.clientHost ?? normalizeHost(settings.get('clientPortAddress') ?? '')
   const secureClientHost = normalizeHost(settings.get('secureClientPortAddress') ?? '')
   return {
     config,
     dynamicConfig,
     settings,
-    servers: isStandalone ? [] : listed,
+    servers: isStandalone ? [] : listedServers,
     myid,
     dataDir,
     dataLogDir: dataLogDir ?? dataDir,
-    clientPort: own?.clientPort ?? (Number(settings.get('clientPort')) || undefined),
+    clientPort: ownServer?.clientPort ?? (Number(settings.get('clientPort')) || undefined),
     clientHost: clientHost && !isWildcardAddress(clientHost) ? clientHost : undefined,
     secureClientPort: Number(settings.get('secureClientPort')) || undefined,
     secureClientHost: secureClientHost && !isWildcardAddress(secureClientHost) ? secureClientHost : undefined,
@@ -185,11 +192,16 @@ async function readInstallation(
  */
 export const readSetupOfProcess = (
   host: Host,
-  as: InspectionUser,
+  inspectAs: InspectionUser,
   process: ZookeeperProcess,
   runsAs?: EnsembleMember,
 ): Promise<ZookeeperSetup> =>
-  readInstallation(host, as, { ...process, process, runsAs, resolvePath: (_, path) => resolve(process.folder, path) })
+  readInstallation(host, inspectAs, {
+    ...process,
+    process,
+    runsAs,
+    resolvePath: (_, path) => resolve(process.folder, path),
+  })
 
 export interface InspectedMemberHost extends ZookeeperSetup {
   readonly addresses: readonly string[]
@@ -207,58 +219,62 @@ export interface InspectedMemberHost extends ZookeeperSetup {
 export async function inspectMember(
   host: Host,
   member: EnsembleMember,
-  as: InspectionUser = 'root',
+  inspectAs: InspectionUser = 'root',
 ): Promise<InspectedMemberHost> {
-  const { addresses, processes } = await listZookeeperProcesses(host, as)
+  const { addresses, processes } = await listZookeeperProcesses(host, inspectAs)
   const { runAs: user, config, dataDir, dataLogDir = dataDir } = member
-  const known = { dataDir, dataLogDir, dynamicConfigFile: undefined }
+  const knownPaths = { dataDir, dataLogDir, dynamicConfigFile: undefined }
   const resolvePath: Source['resolvePath'] = (key, path) =>
-    (!path.startsWith('/') && known[key]) || resolve(config, '..', path)
-  const unlike: { process: ZookeeperProcess; setup: ZookeeperSetup | UnreadableZookeeperSettingsError }[] = []
+    (!path.startsWith('/') && knownPaths[key]) || resolve(config, '..', path)
+  const mismatches: { process: ZookeeperProcess; setup: ZookeeperSetup | UnreadableZookeeperSettingsError }[] = []
   for (const process of processes.filter(server => server.user === user)) {
-    const setup = await readSetupOfProcess(host, as, process).catch(keepUnreadable)
-    if (setup instanceof Error || !hasClientPort(setup, member.clientPort)) unlike.push({ process, setup })
-    else return { ...((await followEdit(host, as, member, process, setup)) ?? setup), addresses, process }
+    const setup = await readSetupOfProcess(host, inspectAs, process).catch(keepUnreadable)
+    if (setup instanceof Error || !hasClientPort(setup, member.clientPort)) mismatches.push({ process, setup })
+    else return { ...((await followEdit(host, inspectAs, member, process, setup)) ?? setup), addresses, process }
   }
-  for (const { process, setup } of unlike) {
-    const running = await followEdit(host, as, member, process, setup)
-    if (running) return { ...running, addresses, process }
+  for (const { process, setup } of mismatches) {
+    const runningSetup = await followEdit(host, inspectAs, member, process, setup)
+    if (runningSetup) return { ...runningSetup, addresses, process }
   }
   const otherUser = processes.find(server => server.user !== user && server.config === config)?.user
-  const onDisk = await readInstallation(host, as, { user, config, unit: member.unit, resolvePath })
-  return { ...onDisk, addresses, process: undefined, otherUser }
+  const diskSetup = await readInstallation(host, inspectAs, { user, config, unit: member.unit, resolvePath })
+  return { ...diskSetup, addresses, process: undefined, otherUser }
 }
 
 /** Returns the setup of a process that runs as this member, although its settings on the disk say otherwise. */
 async function followEdit(
   host: Host,
-  as: InspectionUser,
+  inspectAs: InspectionUser,
   member: EnsembleMember,
   process: ZookeeperProcess,
   setup: ZookeeperSetup | UnreadableZookeeperSettingsError,
 ): Promise<ZookeeperSetup | undefined> {
   const pendingEdit =
-    setup instanceof Error ? setup.message : (await compareWithMember(host, as, member, setup)).join('; ')
-  const onDisk = setup instanceof Error ? { dynamicConfig: setup.path } : setup
-  if (pendingEdit === '' || !(await runsAsBeforeEdit(host, as, process, member, onDisk))) return undefined
-  return { ...(await readSetupOfProcess(host, as, process, member)), pendingEdit }
+    setup instanceof Error ? setup.message : (await compareWithMember(host, inspectAs, member, setup)).join('; ')
+  const diskSetup = setup instanceof Error ? { dynamicConfig: setup.path } : setup
+  if (pendingEdit === '' || !(await runsAsBeforeEdit(host, inspectAs, process, member, diskSetup))) return undefined
+  return { ...(await readSetupOfProcess(host, inspectAs, process, member)), pendingEdit }
 }
 
 /** Returns how the id, folders and port differ from the cluster file. A link may lead to a folder, as after an upgrade. */
 export async function compareWithMember(
   host: Host,
-  as: InspectionUser,
+  inspectAs: InspectionUser,
   { id, runAs: user, clientPort, dataDir, dataLogDir = dataDir }: EnsembleMember,
   setup: ZookeeperSetup,
 ): Promise<readonly string[]> {
-  const options = { purpose: "following the links to ZooKeeper's files", as: as === 'root' ? { user } : as, timeoutMs }
-  const differs = async (key: 'dataDir' | 'dataLogDir', ours: string) =>
+  const options = {
+    purpose: "following the links to ZooKeeper's files",
+    as: inspectAs === 'root' ? { user } : inspectAs,
+    timeoutMs,
+  }
+  const isOtherFolder = async (key: 'dataDir' | 'dataLogDir', ours: string) =>
     setup[key] !== ours &&
     (await host.run('[ "$1" -ef "$2" ] && printf same', { ...options, args: [setup[key], ours] })).stdout !== 'same' &&
     `its ${key} is ${setup[key]}, not ${ours}`
   return omitFalse(
     setup.myid !== id && `its myid is ${setup.myid ?? 'missing'}, not ${id ?? 'none'}`,
-    (await differs('dataDir', dataDir)) || (await differs('dataLogDir', dataLogDir)),
+    (await isOtherFolder('dataDir', dataDir)) || (await isOtherFolder('dataLogDir', dataLogDir)),
     !hasClientPort(setup, clientPort) && `its clientPort is ${setup.clientPort ?? 'missing'}, not ${clientPort}`,
   )
 }

@@ -30,14 +30,14 @@ export async function findPrivatePath(
 export function findPathBelowPrivateMount(output: string): number {
   const { value, values } = parseKeyValues(output)
   const resolveLinks = (path: string) => value(`real ${path}`) ?? path
-  const bound = [...values('BindPaths'), ...values('BindReadOnlyPaths')]
+  const bindMounts = [...values('BindPaths'), ...values('BindReadOnlyPaths')]
     .flatMap(list => list.split(' ').filter(Boolean))
     .map(entry => {
       const [source = '', target = source] = entry.replace(/^-/, '').split(':').map(resolveLinks)
       return { target, isPrivate: source !== target }
     })
   const temporary = values('PrivateTmp').some(setting => setting !== 'no') ? ['/tmp', '/var/tmp'] : []
-  const deepestFirst = [...bound, ...temporary.map(target => ({ target, isPrivate: true }))].toSorted(
+  const deepestFirst = [...bindMounts, ...temporary.map(target => ({ target, isPrivate: true }))].toSorted(
     (a, b) => b.target.length - a.target.length,
   )
   return values('path').findIndex(

@@ -43,7 +43,7 @@ export function listClassPath({
   command,
   classPathVariable,
 }: Pick<ZookeeperProcess, 'command' | 'classPathVariable'>): readonly string[] {
-  const given = command.findLast((_, at) => ['-cp', '-classpath', '--class-path'].includes(command[at - 1] ?? ''))
+  const given = command.findLast((_, index) => ['-cp', '-classpath', '--class-path'].includes(command[index - 1] ?? ''))
   return (given ?? classPathVariable)?.split(':') ?? []
 }
 
@@ -53,16 +53,16 @@ const sharedUnits = /^(rc-local\.|cloud-|user@|dcosctl-)/
 
 function parseProcess(line: string): readonly ZookeeperProcess[] {
   const [pid = '', parent, ...fields] = line.split(' ')
-  const [user, words, cwd, starter = '', unit = '', shown = '', variables = '', traits = ''] = fields.map(field =>
+  const [user, commandLine, cwd, starter = '', unit = '', shown = '', variables = '', traits = ''] = fields.map(field =>
     Buffer.from(field, 'base64').toString().trim(),
   )
-  if (!/^\d+$/.test(pid) || !user || !words || unit.startsWith('dcosctl-drill-')) return []
-  const command = words.replace(/\0$/, '').split('\0')
-  const main = /^MainPID=(\d+)/m.exec(shown)?.[1]
+  if (!/^\d+$/.test(pid) || !user || !commandLine || unit.startsWith('dcosctl-drill-')) return []
+  const command = commandLine.replace(/\0$/, '').split('\0')
+  const mainPid = /^MainPID=(\d+)/m.exec(shown)?.[1]
   const isLaunched = parent === '1' || launchers.test(starter)
   // Match the unit's name too, since systemd knows no main pid for an init script. A transient unit doesn't count: it
   // is gone once stopped.
-  const runsIt = main === pid || (main === parent && isLaunched) || /zookeeper|zk/i.test(unit)
+  const runsIt = mainPid === pid || (mainPid === parent && isLaunched) || /zookeeper|zk/i.test(unit)
   const isOwn = runsIt && !sharedUnits.test(unit) && !shown.includes('Transient=yes')
   const folder = cwd || '/'
   const { CLASSPATH: classPathVariable, ...environment } = Object.fromEntries(

@@ -9,24 +9,24 @@ export const runsAsBeforeScript = readScript(import.meta, 'scripts/runs-as-befor
 /**
  * True if the settings have changed since the process started, it listens on the member's port, and it writes to the
  * member's folders.
- * @param onDisk what the settings say now, as far as they can be read
+ * @param diskSetup what the settings say now, as far as they can be read
  */
 export async function runsAsBeforeEdit(
   host: Host,
-  as: 'root' | 'login',
+  inspectAs: 'root' | 'login',
   { pid, config }: ZookeeperProcess,
   { clientPort, dataDir, dataLogDir = dataDir }: EnsembleMember,
-  onDisk: { readonly dynamicConfig?: string | undefined; readonly dataDir?: string; readonly dataLogDir?: string },
+  diskSetup: { readonly dynamicConfig?: string | undefined; readonly dataDir?: string; readonly dataLogDir?: string },
 ): Promise<boolean> {
-  const inDoubt = [
-    ...(onDisk.dataDir === dataDir ? [] : [dataDir]),
-    ...(onDisk.dataLogDir === dataLogDir ? [] : [dataLogDir]),
+  const doubtfulDirs = [
+    ...(diskSetup.dataDir === dataDir ? [] : [dataDir]),
+    ...(diskSetup.dataLogDir === dataLogDir ? [] : [dataLogDir]),
   ]
   const { stdout } = await host.run(runsAsBeforeScript, {
     purpose: 'looking at what ZooKeeper has open',
-    as: as === 'root' ? 'root-if-allowed' : as,
-    variables: { pid, clientPort, dataLogDir, config, dynamicConfig: onDisk.dynamicConfig ?? config },
-    args: inDoubt,
+    as: inspectAs === 'root' ? 'root-if-allowed' : inspectAs,
+    variables: { pid, clientPort, dataLogDir, config, dynamicConfig: diskSetup.dynamicConfig ?? config },
+    args: doubtfulDirs,
     timeoutMs: 30_000,
   })
   return stdout.trim() === 'yes'

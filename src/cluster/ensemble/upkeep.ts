@@ -43,10 +43,10 @@ export async function measureMemberDiskAndClock(
   const time = Number(/^time (\d+)$/m.exec(output)?.[1])
   const [, snapshots, bytes] = /^snapshots (\d+) (\d+)$/m.exec(output) ?? []
   return {
-    disks: [...output.matchAll(/^disk (\d+) (\d+) (.+)$/gm)].map(([, kib, free, mount = '']) => ({
+    disks: [...output.matchAll(/^disk (\d+) (\d+) (.+)$/gm)].map(([, kib, freeKib, mount = '']) => ({
       mount,
       kib: Number(kib),
-      freeKib: Number(free),
+      freeKib: Number(freeKib),
     })),
     snapshots: Number(snapshots),
     snapshotBytes: Number(bytes),

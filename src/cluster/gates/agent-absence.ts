@@ -29,8 +29,8 @@ export function listAgentsAbsentTooLong(ctx: ClusterContext): readonly NodeName[
  */
 export function describeAgentAbsence(ctx: ClusterContext, node: NodeName): string {
   const limit = Math.round(durationToSeconds(ctx.file.thresholds.agentUnreachableAfter) / 60)
-  const away = secondsUnavailable(ctx, node)
-  return away < 60
+  const awaySeconds = secondsUnavailable(ctx, node)
+  return awaySeconds < 60
     ? 'unavailable'
-    : `unavailable for ${Math.floor(away / 60)} min; Mesos gives up on it after ${limit} min`
+    : `unavailable for ${Math.floor(awaySeconds / 60)} min; Mesos gives up on it after ${limit} min`
 }

@@ -45,14 +45,14 @@ export const reinstalledAgentJoinedCheck: GateCheck<'agent-joined'> = async ({ n
   const id = (
     await runAsRootOnNode(ctx, node, agentIdScript, { purpose: "reading the agent's id", timeoutMs: 15_000 })
   ).trim()
-  const listed = (await fetchAgents(ctx)).agents.filter(agent => getAgentName(ctx, agent) === node)
-  const standing = listed.find(agent => agent.id === id)?.standing ?? 'not registered'
-  if (standing === 'not registered' || standing === 'not active')
-    return { well: false, saw: `${node} is ${standing}`, wanted, remedy: suggest`find the cause:  dcosctl status` }
-  const old = listed.find(agent => agent.id !== id)
-  if (!old) return { well: true, saw: `${standing}, ${id}`, wanted }
+  const nodeAgents = (await fetchAgents(ctx)).agents.filter(agent => getAgentName(ctx, agent) === node)
+  const agentStatus = nodeAgents.find(agent => agent.id === id)?.standing ?? 'not registered'
+  if (agentStatus === 'not registered' || agentStatus === 'not active')
+    return { well: false, saw: `${node} is ${agentStatus}`, wanted, remedy: suggest`find the cause:  dcosctl status` }
+  const oldAgent = nodeAgents.find(agent => agent.id !== id)
+  if (!oldAgent) return { well: true, saw: `${agentStatus}, ${id}`, wanted }
   const remedy = 'wait: Mesos gives up on it within ten minutes'
-  return { well: false, saw: `${node} is back, but Mesos still waits for its old id ${old.id}`, wanted, remedy }
+  return { well: false, saw: `${node} is back, but Mesos still waits for its old id ${oldAgent.id}`, wanted, remedy }
 }
 
 /**
@@ -69,16 +69,16 @@ export const agentNotAwaitingReregistrationCheck: GateCheck<'agent-not-awaited'>
 
 export const agentDrainStateCheck: GateCheck<'agent-standing'> = async ({ node, id, is: wanted }, ctx) => {
   const mesos = await getMesosLeaderClient(ctx)
-  const standing = (await fetchRegisteredAgents(mesos)).find(agent => agent.id === id)?.standing
-  if (standing === wanted) return { well: true, saw: standing, wanted }
-  if (standing === 'draining') {
+  const agentStatus = (await fetchRegisteredAgents(mesos)).find(agent => agent.id === id)?.standing
+  if (agentStatus === wanted) return { well: true, saw: agentStatus, wanted }
+  if (agentStatus === 'draining') {
     const tasks = (await fetchMesosTasks(mesos)).filter(({ agent }) => agent === id)
     return { well: false, wanted, ...describeRemainingDrain(node, tasks) }
   }
-  const saw = `${node} is ${standing ?? 'not registered'}`
-  const isDown = standing === undefined || standing === 'not active'
-  const leave = suggest`if somebody else wanted that, end this run:  dcosctl run abandon --reason '…'`
-  return { well: false, saw, wanted, remedy: isDown ? suggestUnitRestart(node, 'agent') : leave }
+  const saw = `${node} is ${agentStatus ?? 'not registered'}`
+  const isDown = agentStatus === undefined || agentStatus === 'not active'
+  const abandonHint = suggest`if somebody else wanted that, end this run:  dcosctl run abandon --reason '…'`
+  return { well: false, saw, wanted, remedy: isDown ? suggestUnitRestart(node, 'agent') : abandonHint }
 }
 
 /**
@@ -89,17 +89,17 @@ function describeRemainingDrain(
   node: NodeName,
   tasks: readonly MesosTask[],
 ): { readonly saw: string; readonly remedy: Suggestion } {
-  const names = (of: readonly MesosTask[]) =>
-    formatShortList([...new Set(of.map(({ id, framework }) => parseMarathonTaskId(id)?.app ?? framework.name))])
-  const running = tasks.filter(({ hasEnded }) => !hasEnded)
-  if (running.length > 0)
+  const names = (taskList: readonly MesosTask[]) =>
+    formatShortList([...new Set(taskList.map(({ id, framework }) => parseMarathonTaskId(id)?.app ?? framework.name))])
+  const runningTasks = tasks.filter(({ hasEnded }) => !hasEnded)
+  if (runningTasks.length > 0)
     return {
-      saw: `${formatCount(running.length, 'task')} still running on ${node}: ${names(running)}`,
+      saw: `${formatCount(runningTasks.length, 'task')} still running on ${node}: ${names(runningTasks)}`,
       remedy: suggest`see why they don't end:  ${buildNodeLogsCommand('agent', node)} --since 30m`,
     }
-  const silent = tasks.filter(({ framework }) => !framework.connected)
-  if (silent.length > 0) {
-    const schedulers = formatShortList([...new Set(silent.map(({ framework }) => sanitizeName(framework.name)))])
+  const orphanedTasks = tasks.filter(({ framework }) => !framework.connected)
+  if (orphanedTasks.length > 0) {
+    const schedulers = formatShortList([...new Set(orphanedTasks.map(({ framework }) => sanitizeName(framework.name)))])
     return {
       saw: `all tasks on ${node} have ended, but the scheduler of ${schedulers} is not connected and has not acknowledged it`,
       remedy: `start the scheduler of ${schedulers} again`,

@@ -25,59 +25,59 @@ import {
 import type { GateCheck } from './checker.ts'
 
 export const allAgentsRegisteredCheck: GateCheck<'agents-registered'> = async (
-  { wanted: requested },
+  { wanted: wantedAgents },
   ctx,
   _signal,
   _again,
-  excused,
+  runInfo,
 ) => {
   const isExcused = (name: NodeName | undefined) =>
-    name !== undefined && (excused?.dropped.has(name) || excused?.held.has(name))
+    name !== undefined && (runInfo?.dropped.has(name) || runInfo?.held.has(name))
   const { agents, unreachable } = await fetchAgents(ctx)
-  const unseen = unreachable > 0 ? await findUnreachableAgents(ctx) : []
+  const unseenAgents = unreachable > 0 ? await findUnreachableAgents(ctx) : []
   // A drained agent may have been switched off on purpose, and Mesos then lists it as unreachable.
-  const off = unseen.filter(({ deactivated }) => deactivated)
-  const lost = unseen.filter(agent => !agent.deactivated && !isExcused(getNodeName(agent)))
+  const disabledAgents = unseenAgents.filter(({ deactivated }) => deactivated)
+  const lost = unseenAgents.filter(agent => !agent.deactivated && !isExcused(getNodeName(agent)))
   const named = [
     ...agents.map(agent => ({ name: getAgentName(ctx, agent), standing: agent.standing })),
-    ...off.map(agent => ({ name: getNodeName(agent) ?? agent.id, standing: 'deactivated' as const })),
+    ...disabledAgents.map(agent => ({ name: getNodeName(agent) ?? agent.id, standing: 'deactivated' as const })),
   ]
   const active = new Set(named.flatMap(({ name, standing }) => (standing === 'active' ? [name] : [])))
-  const deactivated = new Set(named.filter(isAgentDeactivated).map(({ name }) => name))
-  const all: readonly NodeName[] =
-    requested === 'all-known'
+  const deactivatedNames = new Set(named.filter(isAgentDeactivated).map(({ name }) => name))
+  const allNames: readonly NodeName[] =
+    wantedAgents === 'all-known'
       ? [...new Set([...listConfiguredAgents(ctx), ...named.map(({ name }) => name)])]
-      : requested
-  const expected = all.filter(name => !deactivated.has(name) && !isExcused(name))
-  const machines = expected.every(name => active.has(name)) ? [] : await findAgentsInMaintenance(ctx)
-  const inMaintenance = expected.filter(name => !active.has(name) && machines.some(({ node }) => node === name))
-  const names = expected.filter(name => !inMaintenance.includes(name))
-  const missing = names.filter(name => !active.has(name))
+      : wantedAgents
+  const expectedNames = allNames.filter(name => !deactivatedNames.has(name) && !isExcused(name))
+  const machines = expectedNames.every(name => active.has(name)) ? [] : await findAgentsInMaintenance(ctx)
+  const maintenanceNames = expectedNames.filter(name => !active.has(name) && machines.some(({ node }) => node === name))
+  const names = expectedNames.filter(name => !maintenanceNames.includes(name))
+  const missingNames = names.filter(name => !active.has(name))
   const wanted = `${names.length} active`
-  const noHost = unreachable - unseen.length
-  if (missing.length === 0 && lost.length === 0 && noHost <= 0)
+  const noHost = unreachable - unseenAgents.length
+  if (missingNames.length === 0 && lost.length === 0 && noHost <= 0)
     return {
       well: true,
-      saw: [`${active.size} active`, describeDeactivatedAgents(named), describeMaintenance(inMaintenance)]
+      saw: [`${active.size} active`, describeDeactivatedAgents(named), describeMaintenance(maintenanceNames)]
         .filter(Boolean)
         .join('; '),
       wanted,
     }
-  const [refused, leftDown] = await Promise.all([findRefusedAgents(ctx, missing), suggestLostAgentFix(ctx, lost)])
+  const [refused, leftDown] = await Promise.all([findRefusedAgents(ctx, missingNames), suggestLostAgentFix(ctx, lost)])
   const isExplained = (name: NodeName) =>
     refused.some(({ node }) => node === name) || lost.some(agent => getNodeName(agent) === name)
-  const others = missing.filter(name => !isExplained(name))
+  const others = missingNames.filter(name => !isExplained(name))
   const problems = refused.map(({ why }) => why)
   if (others.length > 0) problems.push(`${formatShortList(others)} not active`)
   if (lost.length > 0) problems.push(formatShortList(lost.map(describeUnreachableAgent), '; '))
   else if (noHost > 0) problems.push(`${noHost} unreachable`)
-  const [first] = [...missing, ...lost.flatMap(agent => getNodeName(agent) ?? [])]
-  const isOnlyInFile = requested === 'all-known' && unreachable === 0 && !named.some(({ name }) => name === first)
+  const [first] = [...missingNames, ...lost.flatMap(agent => getNodeName(agent) ?? [])]
+  const isOnlyInFile = wantedAgents === 'all-known' && unreachable === 0 && !named.some(({ name }) => name === first)
   const ifRetired = isOnlyInFile ? `if ${first} is retired, remove it from \`nodes\` in the cluster file; else ` : ''
   const check = first === undefined ? undefined : prefixSuggestion(ifRetired, suggestUnitRestart(first, 'agent'))
   const remedy = refused[0]?.remedy ?? leftDown ?? (others.length > 0 ? check : (suggestForgettingAgent(lost) ?? check))
-  const none = unreachable > 0 ? `${wanted}, none unreachable` : wanted
-  return { well: false, saw: problems.join('; '), wanted: none, ...(remedy && { remedy }) }
+  const wantedText = unreachable > 0 ? `${wanted}, none unreachable` : wanted
+  return { well: false, saw: problems.join('; '), wanted: wantedText, ...(remedy && { remedy }) }
 }
 
 /** Returns the agent's node, or undefined if its host is unknown. */
@@ -101,9 +101,9 @@ const timeoutMs = 10_000
  */
 async function suggestLostAgentFix(
   ctx: ClusterContext,
-  lost: readonly UnreachableAgent[],
+  lostAgents: readonly UnreachableAgent[],
 ): Promise<Suggestion | undefined> {
-  const hosts = lost.flatMap(({ host, newId }) => ('node' in host && !newId ? [host] : [])).slice(0, maxQueried)
+  const hosts = lostAgents.flatMap(({ host, newId }) => ('node' in host && !newId ? [host] : [])).slice(0, maxQueried)
   const suggestions = await Promise.all(
     hosts.map(host =>
       withTimeLimit(timeoutMs, suggestFix(ctx, host), () => new OperationError('no answer')).catch(() => undefined),

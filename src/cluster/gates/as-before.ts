@@ -17,33 +17,33 @@ export const agentsAndAppsMatchBaselineCheck: GateCheck<'as-before'> = async (
   ctx,
   _signal,
   _again,
-  excused,
+  runInfo,
 ) => {
   const wanted = 'the same agents, apps as healthy as before, the same Marathon framework'
   const [{ agents }, { marathon, info }] = await Promise.all([fetchAgents(ctx), findMarathonLeader(ctx)])
-  const current = await fetchAppStatuses(marathon)
+  const currentApps = await fetchAppStatuses(marathon)
   const worse: string[] = []
   const deleted: string[] = []
   // An agent that was drained in the meantime does not count as lost.
-  const known = agents.filter(({ standing }) => standing !== 'not active')
-  const ids = new Map(known.map(agent => [getAgentName(ctx, agent), agent.id]))
-  const planned = baseline.agents.filter(({ node }) => !excused?.dropped.has(node))
-  for (const { node, id } of planned) {
+  const connectedAgents = agents.filter(({ standing }) => standing !== 'not active')
+  const ids = new Map(connectedAgents.map(agent => [getAgentName(ctx, agent), agent.id]))
+  const plannedAgents = baseline.agents.filter(({ node }) => !runInfo?.dropped.has(node))
+  for (const { node, id } of plannedAgents) {
     if (!ids.has(node)) worse.push(`agent ${node} is gone`)
     else if (ids.get(node) !== id) worse.push(`agent ${node} has a new id`)
   }
   if (baseline.frameworkId !== info.frameworkId) worse.push(`Marathon's framework id is ${info.frameworkId ?? 'none'}`)
-  const appsById = new Map(current.map(app => [app.id, app]))
-  for (const before of baseline.apps) {
-    const app = appsById.get(before.id)
-    if (!app) deleted.push(before.id)
-    else if (app.tasksRunning < before.running)
-      worse.push(`app ${before.id} runs ${app.tasksRunning} of ${before.running}`)
-    else if (app.tasksUnhealthy > before.unhealthy)
-      worse.push(`app ${before.id} has ${app.tasksUnhealthy} unhealthy tasks`)
+  const appsById = new Map(currentApps.map(app => [app.id, app]))
+  for (const baselineApp of baseline.apps) {
+    const app = appsById.get(baselineApp.id)
+    if (!app) deleted.push(baselineApp.id)
+    else if (app.tasksRunning < baselineApp.running)
+      worse.push(`app ${baselineApp.id} runs ${app.tasksRunning} of ${baselineApp.running}`)
+    else if (app.tasksUnhealthy > baselineApp.unhealthy)
+      worse.push(`app ${baselineApp.id} has ${app.tasksUnhealthy} unhealthy tasks`)
   }
   if (worse.length + deleted.length === 0)
-    return { well: true, saw: `agents: ${planned.length}, apps: ${baseline.apps.length}`, wanted }
+    return { well: true, saw: `agents: ${plannedAgents.length}, apps: ${baseline.apps.length}`, wanted }
   // Waiting won't bring back a deleted app, and nobody can restore it while this run holds the lock.
   const remedy = worse.length === 0 ? continueWithoutDeletedSuggestion : suggest`see the whole cluster:  dcosctl status`
   const saw = formatShortList([...worse, ...deleted.map(id => `app ${id} is gone`)], '; ')
@@ -63,12 +63,12 @@ export const appsNoWorseCheck: GateCheck<'apps-no-worse'> = async ({ node, basel
   if (!agent || agent.standing === 'not active')
     return { well: true, saw: `not compared: ${node} is down and has to come back first`, wanted }
   const { node: leader } = await findMarathonLeader(ctx)
-  const current = toAppBaselines(await getCachedApps(ctx, leader))
-  const worse = describeDegradedApps(current, baseline)
-  if (worse.length === 0) return { well: true, saw: 'none lacks more tasks', wanted }
+  const currentApps = toAppBaselines(await getCachedApps(ctx, leader))
+  const regressions = describeDegradedApps(currentApps, baseline)
+  if (regressions.length === 0) return { well: true, saw: 'none lacks more tasks', wanted }
   return {
     well: false,
-    saw: formatShortList(worse),
+    saw: formatShortList(regressions),
     wanted,
     remedy: 'fix or suspend these apps; or accept them as they are: abandon this run and start it again',
   }

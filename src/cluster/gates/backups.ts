@@ -16,8 +16,8 @@ export const storeWritableCheck: GateCheck<'store-writable'> = async (_check, ct
   const store = await ctx.store()
   const wanted = 'a writable store'
   try {
-    const weaker = await store.check()
-    return { well: true, saw: ['wrote, read and deleted a test object', ...weaker].join('; '), wanted }
+    const weaknesses = await store.check()
+    return { well: true, saw: ['wrote, read and deleted a test object', ...weaknesses].join('; '), wanted }
   } catch (error) {
     const verdict = { well: false, saw: errorMessage(error), wanted }
     return error instanceof StoreError && error.remedy !== undefined ? { ...verdict, remedy: error.remedy } : verdict
@@ -34,10 +34,11 @@ async function checkNewestBackup(ctx: ClusterContext, atMostSeconds: number): Pr
   const { newest, passedOver } = await findNewestGoodBackup(await getBackupCatalog(ctx))
   const hasKey = (await ctx.signing.ownKey()).is === 'usable'
   const backups =
-    passedOver.flatMap(({ assessed }) => assessed ?? []).find(one => isUnsignedForLackOfKey(one, hasKey)) ?? newest
-  const [first] = passedOver
-  const none = first ? `no backup that counts; ${first.backup}: ${first.why}` : 'no backup'
-  return checkBackupAge(backups ?? none, atMostSeconds, new Date())
+    passedOver.flatMap(({ assessed }) => assessed ?? []).find(candidate => isUnsignedForLackOfKey(candidate, hasKey)) ??
+    newest
+  const [firstSkipped] = passedOver
+  const noBackupText = firstSkipped ? `no backup that counts; ${firstSkipped.backup}: ${firstSkipped.why}` : 'no backup'
+  return checkBackupAge(backups ?? noBackupText, atMostSeconds, new Date())
 }
 
 /**
@@ -47,12 +48,13 @@ async function checkNewestBackup(ctx: ClusterContext, atMostSeconds: number): Pr
 async function checkOwnBackup(ctx: ClusterContext, backup: string, atMostSeconds: number): Promise<CheckVerdict> {
   const now = await getSkewCorrectedBackupTime(ctx)
   const catalog = await getBackupCatalog(ctx, { now })
-  const own = await findOwnBackup(catalog, backup, (await ctx.signing.ownKey()).is === 'usable')
-  const verdict = checkBackupAge(own, atMostSeconds, now)
+  const ownBackup = await findOwnBackup(catalog, backup, (await ctx.signing.ownKey()).is === 'usable')
+  const verdict = checkBackupAge(ownBackup, atMostSeconds, now)
   if (verdict.well) return verdict
   const { newest } = await findNewestGoodBackup(catalog)
   const isLater =
-    newest && compareBackupsOldestFirst(newest, typeof own === 'string' ? dateBackupByName(backup) : own) > 0
+    newest &&
+    compareBackupsOldestFirst(newest, typeof ownBackup === 'string' ? dateBackupByName(backup) : ownBackup) > 0
   return isLater ? checkBackupAge(newest, atMostSeconds, now) : verdict
 }
 
@@ -89,8 +91,8 @@ function checkBackupAge(candidate: AssessedBackup | string, atMostSeconds: numbe
   const { backup, finished, manifest, signed } = candidate
   const age = (now.getTime() - Date.parse(finished)) / 1000
   if (age < -maxSkewSeconds) {
-    const ahead = `${backup} is from ${formatDuration(-age)} in the future: a clock was wrong, or this host's is`
-    return { well: false, saw: ahead, wanted, remedy: 'compare the clocks of the machines that take backups' }
+    const futureText = `${backup} is from ${formatDuration(-age)} in the future: a clock was wrong, or this host's is`
+    return { well: false, saw: futureText, wanted, remedy: 'compare the clocks of the machines that take backups' }
   }
   if (age > atMostSeconds) return { well: false, saw: `${backup} is ${formatDuration(age)} old`, wanted, remedy }
   const saw = `${backup}, ${manifest.objects.length} objects${signed.by === 'trusted' ? '' : ', NOT SIGNED'}`

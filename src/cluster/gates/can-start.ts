@@ -112,27 +112,27 @@ const admissionFlags = [
 ] as const
 
 async function findLockedOutAgents(ctx: ClusterContext, start: MesosStart): Promise<FoundProblems> {
-  const demands = admissionFlags.filter(([flag]) => start.isChanged(flag) && isFlagOn(start, flag))
-  if (demands.length === 0) return undefined
+  const requirements = admissionFlags.filter(([flag]) => start.isChanged(flag) && isFlagOn(start, flag))
+  if (requirements.length === 0) return undefined
   const active = (await discoverAgents(ctx)).filter(({ standing }) => standing === 'active')
   const agents = await mapParallel(active, maxParallelNodes, async ({ name }) => ({
     name,
     flags: await fetchMesosFlags(createNodeServiceHttpClient(ctx, name, 'agent')).catch(() => undefined),
   }))
-  return demands.flatMap(([flag, needed]) => {
-    const names = agents.flatMap(({ name, flags }) => (flags && !(needed in flags) ? name : []))
-    const cause = `would lock out the agents without MESOS_${needed.toUpperCase()}: ${formatShortList(names)}`
+  return requirements.flatMap(([flag, neededFlag]) => {
+    const names = agents.flatMap(({ name, flags }) => (flags && !(neededFlag in flags) ? name : []))
+    const cause = `would lock out the agents without MESOS_${neededFlag.toUpperCase()}: ${formatShortList(names)}`
     return names.length > 0 ? start.blame(flag, cause) : []
   })
 }
 
 function toVerdict(problemsByNode: ReadonlyMap<NodeName, readonly UnitProblem[]>): CheckVerdict {
-  const all = [...problemsByNode].flatMap(([node, problems]) => problems.map(problem => ({ node, problem })))
-  const [first] = all
+  const nodeProblems = [...problemsByNode].flatMap(([node, problems]) => problems.map(problem => ({ node, problem })))
+  const [first] = nodeProblems
   if (!first) return { well: true, saw: 'nothing speaks against it', wanted }
-  const byUnit = Map.groupBy(all, ({ node, problem }) => `${problem.unit} on ${node}`)
-  const lines = [...byUnit].map(([unit, own]) => {
-    const messages = own.map(({ problem }) => problem.message)
+  const problemsByUnit = Map.groupBy(nodeProblems, ({ node, problem }) => `${problem.unit} on ${node}`)
+  const lines = [...problemsByUnit].map(([unit, unitProblems]) => {
+    const messages = unitProblems.map(({ problem }) => problem.message)
     return `${unit} would not start again: ${formatShortList(messages, '; ')}`
   })
   return { well: false, saw: formatShortList(lines, '; '), wanted, remedy: suggestStartFix(first.node, first.problem) }

@@ -12,7 +12,7 @@ import { checkEveryNode, formatNOfNNodes } from './every-node.ts'
 export const databasesHealthyCheck: GateCheck<'databases-healthy'> = async ({ masters }, ctx) => {
   const members = ctx.file.masters.filter(({ name }) => masters.includes(name))
   // The copies of an excluded master may be missing. But while its CockroachDB works, it may hold one of the last two.
-  const excluded = await Promise.all(
+  const excludedMasters = await Promise.all(
     ctx.file.masters
       .filter(({ name }) => !masters.includes(name))
       .map(async ({ name }) => ({
@@ -20,15 +20,15 @@ export const databasesHealthyCheck: GateCheck<'databases-healthy'> = async ({ ma
         ranges: (await fetchBasicHostFacts(ctx, name).catch(() => undefined))?.iamRanges,
       })),
   )
-  const wantsAllCopies = excluded.every(({ ranges }) => typeof ranges === 'number')
-  const needed = wantsAllCopies ? excluded.find(({ ranges }) => ranges !== 0) : undefined
-  const words = {
+  const wantsAllCopies = excludedMasters.every(({ ranges }) => typeof ranges === 'number')
+  const neededMaster = wantsAllCopies ? excludedMasters.find(({ ranges }) => ranges !== 0) : undefined
+  const messages = {
     well: `on ${formatNOfNNodes(masters, 'master')}`,
     wanted: 'overlay log recovered, CockroachDB and etcd healthy',
     remedy: (node: string) =>
       suggest`see why:  ${buildSudoExecCommand([node], shell`${buildJournalctlCommand('iamDatabase')} -u ${dcosUnits.etcd} -n 30`)}`,
   }
-  return checkEveryNode(masters, words, async node => {
+  return checkEveryNode(masters, messages, async node => {
     if (getOverlayLogRecoveredMetric(await fetchMasterMetrics(createNodeServiceHttpClient(ctx, node, 'mesos'))) === 0)
       return 'has not recovered its overlay log'
     const { iamRanges } = await fetchBasicHostFacts(ctx, node)
@@ -37,8 +37,8 @@ export const databasesHealthyCheck: GateCheck<'databases-healthy'> = async ({ ma
     if (iamRanges === 'no-copies')
       return "has no copies of CockroachDB's data yet (those of a lost disk are replaced after five minutes)"
     if (iamRanges && wantsAllCopies) return `has ${iamRanges} ranges of CockroachDB without enough copies`
-    if (needed)
-      return `still needs ${needed.name}, which has ${needed.ranges} ranges of CockroachDB without enough copies`
+    if (neededMaster)
+      return `still needs ${neededMaster.name}, which has ${neededMaster.ranges} ranges of CockroachDB without enough copies`
     const host = await ctx.hosts.host(node)
     const { exit, stdout } = await host.run(diagnoseEtcdScript, {
       purpose: 'checking etcd',
@@ -48,7 +48,7 @@ export const databasesHealthyCheck: GateCheck<'databases-healthy'> = async ({ ma
     if (exit !== 0) return `has no healthy etcd: ${stdout.trim().split('\n').at(-1) || `exit ${exit}`}`
     if (stdout.trim() === 'none') return undefined
     // A member has no name until it has started (dcos/dcos etcd_discovery.py).
-    const missing = members.find(({ address }) => !stdout.includes(`"etcd-${address}"`))
-    return missing && `does not list ${missing.name} as a member of etcd`
+    const missingMember = members.find(({ address }) => !stdout.includes(`"etcd-${address}"`))
+    return missingMember && `does not list ${missingMember.name} as a member of etcd`
   })
 }

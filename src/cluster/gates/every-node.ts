@@ -16,7 +16,7 @@ type Problem = string | undefined
  */
 export async function checkEveryNode(
   nodes: readonly NodeName[],
-  words: { readonly well: string; readonly wanted: string; readonly remedy?: (first: NodeName) => Suggestion },
+  words: { readonly well: string; readonly wanted: string; readonly remedy?: (firstNode: NodeName) => Suggestion },
   query: (node: NodeName) => Promise<Problem>,
 ): Promise<CheckVerdict> {
   const problems = await mapParallel(nodes, maxParallelNodes, async node => {
@@ -28,13 +28,13 @@ export async function checkEveryNode(
       return { node, message, error, isUnknown: !provesServiceDown(error) }
     }
   })
-  const wrong = problems.filter(problem => problem !== undefined)
-  const [first] = wrong
-  if (!first) return { well: true, saw: words.well, wanted: words.wanted }
-  const messages = wrong.map(({ message }) => message)
+  const failures = problems.filter(problem => problem !== undefined)
+  const [firstFailure] = failures
+  if (!firstFailure) return { well: true, saw: words.well, wanted: words.wanted }
+  const messages = failures.map(({ message }) => message)
   const saw = formatShortList(messages, '; ')
-  const remedy = findErrorSuggestion(first.error) ?? words.remedy?.(first.node)
-  const unknown = wrong.every(({ isUnknown }) => isUnknown)
+  const remedy = findErrorSuggestion(firstFailure.error) ?? words.remedy?.(firstFailure.node)
+  const unknown = failures.every(({ isUnknown }) => isUnknown)
   return { well: false, ...(unknown && { unknown }), saw, wanted: words.wanted, ...(remedy && { remedy }) }
 }
 

@@ -27,28 +27,28 @@ export const hostsReadyForUpgradeCheck: GateCheck<'hosts-ready'> = async ({ mast
   const nodes = [...masters, ...active]
   const warnings: string[] = []
   const suggestions = new Map<NodeName, Suggestion | undefined>()
-  const words = {
+  const messages = {
     well: `on ${formatNOfNNodes(nodes, 'node')}`,
     wanted:
       'hosts that can run steps, clocks in sync, free disk space, complete installations, no scheduled reboot of a master, and databases with all their copies',
     remedy: (first: NodeName) => suggestions.get(first) ?? suggest`see what to do about it:  dcosctl check --all`,
   }
-  const verdict = await checkEveryNode(nodes, words, async node => {
+  const verdict = await checkEveryNode(nodes, messages, async node => {
     const problems = await findHostProblems(ctx, node, masters.includes(node))
     const errors = problems.filter(({ isError }) => isError)
-    const mild = problems.filter(({ isError }) => !isError)
+    const mildProblems = problems.filter(({ isError }) => !isError)
     suggestions.set(node, errors[0]?.remedy)
-    warnings.push(...mild.map(({ message }) => `${node} ${message}`))
+    warnings.push(...mildProblems.map(({ message }) => `${node} ${message}`))
     return errors.length === 0 ? undefined : errors.map(({ message }) => message).join(', ')
   })
   const disagreement = await checkAllMembersHaveSameData(ctx, masters)
   if (disagreement && verdict.well) return disagreement
-  const more = [
+  const extraNotes = [
     ...(disagreement ? [disagreement.saw] : []),
     ...(warnings.length > 0 ? [`warnings: ${formatShortList(warnings, '; ')}`] : []),
     ...(rest ? [rest] : []),
   ]
-  return { ...verdict, saw: [verdict.saw, ...more].join('; ') }
+  return { ...verdict, saw: [verdict.saw, ...extraNotes].join('; ') }
 }
 
 interface HostProblem {
@@ -71,19 +71,19 @@ async function findHostProblems(
     ['IAM database', findIamReplicationProblem(host)],
     ['overlay log', isMaster ? await findOverlayProblem(ctx, node) : undefined],
   ]
-  const problems = results.flatMap(([what, problem]) => {
+  const problems = results.flatMap(([subject, problem]) => {
     if (problem === undefined) return []
     const isError = typeof problem === 'string'
-    return [{ isError, message: `has a problem with its ${what}: ${isError ? problem : problem.says}` }]
+    return [{ isError, message: `has a problem with its ${subject}: ${isError ? problem : problem.says}` }]
   })
   // A scheduled reboot could hit this master while another one is down for its upgrade.
-  const reboots = (isMaster ? host.reboots : []).map(reboot => ({
+  const rebootProblems = (isMaster ? host.reboots : []).map(reboot => ({
     isError: true,
     message: formatScheduledReboot(reboot),
     remedy: suggest`cancel it:  ${formatCancelRebootCommand(node, reboot)}`,
   }))
   const steps = stepProblem === undefined ? [] : [{ isError: true, message: `can't run steps: ${stepProblem}` }]
-  return [...reboots, ...steps, ...problems]
+  return [...rebootProblems, ...steps, ...problems]
 }
 
 /** Reports a master whose overlay log has not recovered, since returning agents would then get no overlay network. */
@@ -93,13 +93,13 @@ const findOverlayProblem = async (ctx: ClusterContext, master: NodeName): Promis
     : undefined
 
 export const upgradeScriptReachableCheck: GateCheck<'script-reachable'> = (
-  { nodes: planned, script },
+  { nodes: plannedNodes, script },
   ctx,
   _signal,
   _again,
-  excused,
+  runInfo,
 ) => {
-  const nodes = planned.filter(node => !excused?.dropped.has(node) && !excused?.held.has(node))
+  const nodes = plannedNodes.filter(node => !runInfo?.dropped.has(node) && !runInfo?.held.has(node))
   return checkEveryNode(
     nodes,
     {

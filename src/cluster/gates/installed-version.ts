@@ -27,18 +27,18 @@ export const nodeHealthyCheck: GateCheck<'node-is-well'> = async ({ node, role, 
   if (status.version !== version) problems.push(`it runs ${status.version ?? 'an unknown version'}`)
   else if (packages !== undefined && status.packages !== packages) problems.push('it lacks the new configuration')
   const unit = role === 'master' ? 'mesosMaster' : 'agent'
-  let passed = 'checks pass'
-  const isDown = ![dcosUnits[unit], dcosUnits.publicAgent].some(each => status.activeUnits.includes(each))
+  let passedText = 'checks pass'
+  const isDown = ![dcosUnits[unit], dcosUnits.publicAgent].some(unitName => status.activeUnits.includes(unitName))
   if (isDown) problems.push(`${dcosUnits[unit]} is not running`)
   if (problems.length === 0) {
     const host = await hosts.host(node)
-    const ran = await host.run(runDcosChecksScript, {
+    const result = await host.run(runDcosChecksScript, {
       purpose: "running DC/OS' checks",
       as: 'root',
       timeoutMs: checksTimeoutMs,
     })
-    problems.push(...parseFailedDcosChecks(ran.stdout))
-    if (!hasDcosCheckRunner(ran.stdout)) passed = 'this release has no checks of its own'
+    problems.push(...parseFailedDcosChecks(result.stdout))
+    if (!hasDcosCheckRunner(result.stdout)) passedText = 'this release has no checks of its own'
   }
   // The script of an abandoned upgrade may have changed the version since the plan was made. Waiting won't fix that.
   const hasOtherVersion = status.version !== undefined && status.version !== version && !status.brokenSwap
@@ -48,12 +48,12 @@ export const nodeHealthyCheck: GateCheck<'node-is-well'> = async ({ node, role, 
       ? suggest`the plan no longer fits ${node}; end this run, and start a new one:  dcosctl run abandon --reason '…'`
       : suggest`look for the reason:  ${buildSudoExecCommand([node], shell`journalctl -n 30 -b -p warning`)}`
   return problems.length === 0
-    ? { well: true, saw: `DC/OS ${version}, ${passed}`, wanted }
+    ? { well: true, saw: `DC/OS ${version}, ${passedText}`, wanted }
     : { well: false, saw: problems.join('; '), wanted, remedy }
 }
 
-export const sameVersionCheck: GateCheck<'one-version'> = async (check, ctx, _signal, _again, excused) => {
-  const nodes = check.nodes.filter(node => !excused?.dropped.has(node))
+export const sameVersionCheck: GateCheck<'one-version'> = async (check, ctx, _signal, _again, runInfo) => {
+  const nodes = check.nodes.filter(node => !runInfo?.dropped.has(node))
   return (await compareNodeVersions({ ...check, nodes }, ctx)).verdict
 }
 
@@ -86,12 +86,13 @@ export async function compareNodeVersions(
   const { wanted } = verdict
   const versions = [...nodesByVersion.keys()]
   if (versions.length === 1 && (version === undefined || versions[0] === version)) {
-    const where = `on ${formatNOfNNodes(nodes, 'node')}`
-    const saw = version === undefined ? `${versions[0]} ${where}` : where
+    const nodesText = `on ${formatNOfNNodes(nodes, 'node')}`
+    const saw = version === undefined ? `${versions[0]} ${nodesText}` : nodesText
     return { verdict: { well: true, saw, wanted }, versions: 1 }
   }
   const descriptions = [...nodesByVersion].map(
-    ([what, where]) => `${what} on ${formatShortList(collapseNameRanges(where.toSorted(compareNamesNaturally)))}`,
+    ([versionText, nodeNames]) =>
+      `${versionText} on ${formatShortList(collapseNameRanges(nodeNames.toSorted(compareNamesNaturally)))}`,
   )
   const remedy =
     version === undefined

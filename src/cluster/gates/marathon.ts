@@ -17,19 +17,19 @@ export const marathonConnectedCheck: GateCheck<'marathon-connected'> = async ({ 
       (error: unknown) => [{ node, error }],
     ),
   )
-  const registered = findRegisteredFrameworks(ctx)
-  await registered.catch(() => {})
-  const failed = (await Promise.all(pings)).flat()
+  const frameworksQuery = findRegisteredFrameworks(ctx)
+  await frameworksQuery.catch(() => {})
+  const failedPings = (await Promise.all(pings)).flat()
   const suggestLog = (...nodes: readonly string[]) => suggest`see why:  ${buildNodeLogsCommand('marathon', ...nodes)}`
-  if (failed.length > 0)
+  if (failedPings.length > 0)
     return {
       well: false,
-      ...(!failed.some(({ error }) => provesServiceDown(error)) && { unknown: true }),
-      saw: failed.map(({ error }) => errorMessage(error)).join('; '),
+      ...(!failedPings.some(({ error }) => provesServiceDown(error)) && { unknown: true }),
+      saw: failedPings.map(({ error }) => errorMessage(error)).join('; '),
       wanted,
-      remedy: suggestLog(...failed.map(({ node }) => node)),
+      remedy: suggestLog(...failedPings.map(({ node }) => node)),
     }
-  const frameworks = await registered
+  const frameworks = await frameworksQuery
   const problem = describeDisconnectedMarathon(frameworks)
   if (problem === undefined) return { well: true, saw: 'it answers, and is connected to Mesos', wanted }
   return { well: false, saw: problem, wanted, remedy: suggestLog(frameworks.marathonLeader) }

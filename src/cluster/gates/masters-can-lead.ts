@@ -28,13 +28,13 @@ const maxAgentsAfterPass = 3
 
 const getMemory = oncePerContext((): { lastPass?: { check: object; at: number; verdict: CheckVerdict } } => ({}))
 
-export const mastersCanLeadCheck: GateCheck<'masters-can-lead'> = async (check, ctx, _signal, again) => {
-  const last = getMemory(ctx).lastPass
-  if (last?.check === check && performance.now() - last.at < maxPassAgeMs) return last.verdict
+export const mastersCanLeadCheck: GateCheck<'masters-can-lead'> = async (check, ctx, _signal, isRetry) => {
+  const lastPass = getMemory(ctx).lastPass
+  if (lastPass?.check === check && performance.now() - lastPass.at < maxPassAgeMs) return lastPass.verdict
   const { masters = listMasterNames(ctx), stopping } = check
   const at = performance.now()
   const [survey, isOutOfQuorum] = await Promise.all([
-    surveyElection(ctx, last && maxAgentsAfterPass),
+    surveyElection(ctx, lastPass && maxAgentsAfterPass),
     stopping !== undefined && fetchZookeeperState(ctx, stopping).then(() => false, provesServiceDown),
   ])
   // A service that is down already causes no election, and the step may be what starts it again.
@@ -46,7 +46,7 @@ export const mastersCanLeadCheck: GateCheck<'masters-can-lead'> = async (check, 
   const { next: _, ...verdict } = await judgeElection(ctx, survey, { masters, services, restarting: stopping })
   if (!verdict.well) return verdict
   for (const node of masters) {
-    const mayHang = again && node === stopping
+    const mayHang = isRetry && node === stopping
     const error = survey.errors.get(node) ?? (mayHang ? undefined : findFlagsOutage(survey, node))
     if (error) return describeSilentMaster(ctx, node, error)
   }
@@ -60,17 +60,17 @@ export async function judgeElection(
   survey: ElectionSurvey,
   scope: ElectionScope,
 ): Promise<CheckVerdict & { readonly next?: readonly Suggestion[] }> {
-  const queried = scope.masters.filter(node => survey.reports.has(node))
-  const [first = ''] = scope.masters
-  if (queried.length === 0) return describeSilentMaster(ctx, first, survey.errors.get(first))
+  const queriedNodes = scope.masters.filter(node => survey.reports.has(node))
+  const [firstMaster = ''] = scope.masters
+  if (queriedNodes.length === 0) return describeSilentMaster(ctx, firstMaster, survey.errors.get(firstMaster))
   const wanted = describeWanted(ctx)
   const problems = await findElectionProblems(ctx, survey, scope)
   const next = uniqueSuggestions(problems.map(({ remedy }) => remedy))
   const [remedy] = next
   if (remedy) return { well: false, saw: problems.map(({ says }) => says).join('; '), wanted, remedy, next }
   const agents = survey.agents.filter(node => survey.reports.has(node))
-  const tried = `tried on ${formatCount(queried.length, getMasterOrMemberNoun(ctx))}${survey.hasMesos ? ` and ${formatCount(agents.length, 'agent')}` : ''}`
-  return { well: true, saw: [tried, ...listSurveyGaps(survey, scope)].join('; '), wanted }
+  const triedText = `tried on ${formatCount(queriedNodes.length, getMasterOrMemberNoun(ctx))}${survey.hasMesos ? ` and ${formatCount(agents.length, 'agent')}` : ''}`
+  return { well: true, saw: [triedText, ...listSurveyGaps(survey, scope)].join('; '), wanted }
 }
 
 /** Returns why a running Mesos master was not reached. One that answers, but wants a login, is only mentioned. */

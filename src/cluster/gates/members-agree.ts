@@ -20,19 +20,22 @@ import { compareMemberCountsAndDigests, type MemberComparisonResult } from '../d
 export async function findDataMismatchBlockingRestart(
   ctx: ClusterContext,
   node: NodeName,
-  others: readonly NodeName[],
+  otherMembers: readonly NodeName[],
   purpose: 'restart' | 'rebuild',
 ): Promise<MemberComparisonResult | undefined> {
   // Compare the others first, and ask `node` only if they disagree: it may be switched off.
-  const ofOthers = others.length < 2 ? undefined : await compareMemberCountsAndDigests(ctx, others)
-  if (!ofOthers || !hasDivergedMembers(ofOthers)) return undefined
-  const all = await compareMemberCountsAndDigests(ctx, [...others, node].toSorted(compareNamesNaturally))
-  if (!all.serving.some(({ name }) => name === node)) return undefined
-  if (!hasDivergedMembers(all)) return ofOthers
-  const odd = findDivergedMembers(all)
+  const peerComparison = otherMembers.length < 2 ? undefined : await compareMemberCountsAndDigests(ctx, otherMembers)
+  if (!peerComparison || !hasDivergedMembers(peerComparison)) return undefined
+  const fullComparison = await compareMemberCountsAndDigests(
+    ctx,
+    [...otherMembers, node].toSorted(compareNamesNaturally),
+  )
+  if (!fullComparison.serving.some(({ name }) => name === node)) return undefined
+  if (!hasDivergedMembers(fullComparison)) return peerComparison
+  const odd = findDivergedMembers(fullComparison)
   const isRepair =
-    purpose === 'rebuild' && odd.includes(node) && !odd.some(name => name !== node && name === all.leader)
-  return isRepair ? undefined : all
+    purpose === 'rebuild' && odd.includes(node) && !odd.some(name => name !== node && name === fullComparison.leader)
+  return isRepair ? undefined : fullComparison
 }
 
 /** Returns a failing gate verdict if `findDataMismatchBlockingRestart` finds a disagreement. */
@@ -52,8 +55,8 @@ export async function checkAllMembersHaveSameData(
   members: readonly NodeName[],
 ): Promise<CheckVerdict | undefined> {
   if (members.length < 2) return undefined
-  const compared = await compareMemberCountsAndDigests(ctx, members.toSorted(compareNamesNaturally))
-  return hasDivergedMembers(compared) ? toFailingVerdict(compared, 'the same data on all members') : undefined
+  const comparison = await compareMemberCountsAndDigests(ctx, members.toSorted(compareNamesNaturally))
+  return hasDivergedMembers(comparison) ? toFailingVerdict(comparison, 'the same data on all members') : undefined
 }
 
 const toFailingVerdict = (comparison: MemberComparisonResult, wanted: string): CheckVerdict => ({

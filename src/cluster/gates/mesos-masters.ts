@@ -25,11 +25,11 @@ export const oneMesosLeaderCheck: GateCheck<'one-mesos-leader'> = async ({ maste
     }),
   )
   const leaders = rows.filter(({ standing }) => standing === 'leading')
-  const unrecovered = rows.filter(({ standing }) => standing === 'elected-not-recovered')
+  const unrecoveredRows = rows.filter(({ standing }) => standing === 'elected-not-recovered')
   const [leader] = leaders
   const remedy = suggest`see why, in the logs of the masters:  ${buildNodeLogsCommand('mesosMaster')}`
-  if (unrecovered.length > 0) {
-    const saw = `${unrecovered.map(({ name }) => name).join(' and ')} is elected but has not recovered its registry`
+  if (unrecoveredRows.length > 0) {
+    const saw = `${unrecoveredRows.map(({ name }) => name).join(' and ')} is elected but has not recovered its registry`
     return { well: false, saw, wanted, remedy }
   }
   if (!leader || leaders.length > 1) {
@@ -40,16 +40,16 @@ export const oneMesosLeaderCheck: GateCheck<'one-mesos-leader'> = async ({ maste
     return { well: false, saw, wanted, remedy: suggest`check the other masters:  dcosctl status` }
   }
   const address = ctx.nodes.get(leader.name)?.address
-  const disagreeing = rows.filter(({ reportedLeader }) => reportedLeader !== address && reportedLeader !== leader.name)
-  if (disagreeing.length > 0) {
-    const saw = disagreeing
+  const dissenters = rows.filter(({ reportedLeader }) => reportedLeader !== address && reportedLeader !== leader.name)
+  if (dissenters.length > 0) {
+    const dissentText = dissenters
       .map(({ name, reportedLeader }) =>
         reportedLeader ? `${name} still names ${reportedLeader}` : `${name} names no leader`,
       )
       .join(', ')
     return {
       well: false,
-      saw: `${leader.name} leads, but ${saw}`,
+      saw: `${leader.name} leads, but ${dissentText}`,
       wanted,
       remedy: 'wait a minute until all masters have noticed the new leader',
     }
@@ -59,9 +59,9 @@ export const oneMesosLeaderCheck: GateCheck<'one-mesos-leader'> = async ({ maste
 
 export const registrarRecoveredCheck: GateCheck<'registrar-recovered'> = async ({ masters }, ctx) => {
   const wanted = 'registrar/log/recovered = 1 on every master'
-  const lost = await findMastersWithLostReplicatedLogs(ctx)
-  if (lost.some(name => masters.includes(name))) {
-    const saw = `${describeLostReplicatedLogs(lost)} (registrar/log/recovered = 0)`
+  const lostMasters = await findMastersWithLostReplicatedLogs(ctx)
+  if (lostMasters.some(name => masters.includes(name))) {
+    const saw = `${describeLostReplicatedLogs(lostMasters)} (registrar/log/recovered = 0)`
     return { well: false, saw, wanted, remedy: restoreReplicatedLogsSuggestion }
   }
   return checkEveryNode(

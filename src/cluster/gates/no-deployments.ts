@@ -21,13 +21,13 @@ export const noDeploymentsCheck: GateCheck<'no-deployments'> = async (_check, ct
       : error
   })
   if (deployments.length === 0) return { well: true, saw: 'none', wanted }
-  const waiting = await findWaitingDeployments(marathon, deployments)
-  const reasons = formatDeploymentWaitReasons(waiting)
+  const waitReasons = await findWaitingDeployments(marathon, deployments)
+  const reasons = formatDeploymentWaitReasons(waitReasons)
   const apps = [...new Set(deployments.flatMap(({ affectedApps, affectedPods }) => [...affectedApps, ...affectedPods]))]
   return {
     well: false,
     saw: `${deployments.length} running${reasons || (apps.length > 0 ? `, for ${formatShortList(apps)}` : '')}`,
     wanted,
-    remedy: suggest`wait for the deployment, or roll it back:  dcosctl apps cancel ${(waiting[0] ?? deployments[0])?.id ?? 'ID'}`,
+    remedy: suggest`wait for the deployment, or roll it back:  dcosctl apps cancel ${(waitReasons[0] ?? deployments[0])?.id ?? 'ID'}`,
   }
 }

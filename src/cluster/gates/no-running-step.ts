@@ -11,13 +11,13 @@ import type { GateCheck } from './checker.ts'
  * may be the next one to be reinstalled.
  */
 export const noRunningStepCheck: GateCheck<'no-running-step'> = async ({ except }, ctx) => {
-  const [{ agents }, watched] = await Promise.all([sampleAgents(ctx), readAgentsNeedingAttention(ctx)])
+  const [{ agents }, watchedAgents] = await Promise.all([sampleAgents(ctx), readAgentsNeedingAttention(ctx)])
   const active = agents.flatMap(({ name, standing }) => (standing === 'active' ? [name] : []))
-  const others = [...new Set([...active, ...watched])].filter(name => name !== except && ctx.nodes.has(name))
-  const [onMasters, onAgents] = await Promise.all([
+  const agentNames = [...new Set([...active, ...watchedAgents])].filter(name => name !== except && ctx.nodes.has(name))
+  const [masterVerdict, agentVerdict] = await Promise.all([
     checkNoRunningSteps(ctx, listMasterNames(ctx), 'fail'),
-    checkNoRunningSteps(ctx, others, 'pass'),
+    checkNoRunningSteps(ctx, agentNames, 'pass'),
   ])
   const saw = 'none on the masters, or on the agents that answer'
-  return onMasters ?? onAgents ?? { well: true, saw, wanted: 'no step that still runs' }
+  return masterVerdict ?? agentVerdict ?? { well: true, saw, wanted: 'no step that still runs' }
 }

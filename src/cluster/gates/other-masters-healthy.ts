@@ -21,7 +21,7 @@ export const otherMastersHealthyCheck: GateCheck<'others-are-well'> = async (
   { node, others },
   ctx,
   signal,
-  again = false,
+  isRetry = false,
 ) => {
   const wanted = 'all other masters healthy'
   const quorum = getQuorumSize(others.length + 1)
@@ -32,20 +32,20 @@ export const otherMastersHealthyCheck: GateCheck<'others-are-well'> = async (
       wanted: `${quorum} masters, for a quorum`,
     }
   }
-  const [ofOthers, steps] = await Promise.all([
+  const [peerProblems, steps] = await Promise.all([
     findProblemsOfOthers(node, others, ctx, signal),
     checkNoRunningSteps(ctx, others, 'fail'),
   ])
   // Report a running step first: it may stop its master at any moment, or be the reason why that master is unhealthy.
   if (steps && !steps.unknown) return steps
-  const all = [node, ...others]
-  const ofAll = again
+  const allMasters = [node, ...others]
+  const clusterVerdicts = isRetry
     ? []
     : await Promise.all([
-        exhibitorAllServingCheck({ ask: 'all-serving', masters: all }, ctx, signal),
-        zookeeperQuorumCheck({ ask: 'zookeeper-quorum', masters: all }, ctx, signal),
+        exhibitorAllServingCheck({ ask: 'all-serving', masters: allMasters }, ctx, signal),
+        zookeeperQuorumCheck({ ask: 'zookeeper-quorum', masters: allMasters }, ctx, signal),
       ])
-  const wrong = [...ofAll.filter(({ well }) => !well), ...ofOthers]
+  const wrong = [...clusterVerdicts.filter(({ well }) => !well), ...peerProblems]
   if (wrong.length === 0) {
     const objection = (await checkMembersHaveSameData(ctx, node, others, 'restart')) ?? steps
     return objection ?? { well: true, saw: describeHealthy(others), wanted }
@@ -53,7 +53,7 @@ export const otherMastersHealthyCheck: GateCheck<'others-are-well'> = async (
   const saw = [...new Set(wrong.map(({ saw }) => saw))].join('; ')
   if (wrong.some(({ remedy }) => remedy === restoreReplicatedLogsSuggestion))
     return { well: false, saw, wanted, remedy: restoreReplicatedLogsSuggestion }
-  if (ofOthers.length > 0)
+  if (peerProblems.length > 0)
     return { well: false, saw, wanted, remedy: suggest`${node} was not changed; fix the others first:  dcosctl check` }
   return {
     well: false,
@@ -63,10 +63,10 @@ export const otherMastersHealthyCheck: GateCheck<'others-are-well'> = async (
   }
 }
 
-const describeHealthy = (others: readonly NodeName[]): string =>
-  others.length === 0
+const describeHealthy = (otherMasters: readonly NodeName[]): string =>
+  otherMasters.length === 0
     ? 'there is no other master'
-    : `${others.join(' and ')} ${others.length === 1 ? 'is' : 'are'} healthy`
+    : `${otherMasters.join(' and ')} ${otherMasters.length === 1 ? 'is' : 'are'} healthy`
 
 /**
  * Returns the failing ZooKeeper and registrar verdicts of the other masters. `node` is not checked: it may be their
@@ -74,14 +74,14 @@ const describeHealthy = (others: readonly NodeName[]): string =>
  */
 async function findProblemsOfOthers(
   node: NodeName,
-  others: readonly NodeName[],
+  otherMasters: readonly NodeName[],
   ctx: ClusterContext,
   signal: AbortSignal,
 ): Promise<readonly CheckVerdict[]> {
-  if (others.length === 0) return []
+  if (otherMasters.length === 0) return []
   const verdicts = await Promise.all([
-    zookeeperQuorumCheck({ ask: 'zookeeper-quorum', masters: others, unreached: [node] }, ctx, signal),
-    registrarRecoveredCheck({ ask: 'registrar-recovered', masters: others }, ctx, signal),
+    zookeeperQuorumCheck({ ask: 'zookeeper-quorum', masters: otherMasters, unreached: [node] }, ctx, signal),
+    registrarRecoveredCheck({ ask: 'registrar-recovered', masters: otherMasters }, ctx, signal),
   ])
   return verdicts.filter(({ well }) => !well)
 }

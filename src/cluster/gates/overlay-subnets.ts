@@ -28,17 +28,17 @@ function isInSubnet(address: string, subnet: string | null | undefined): boolean
  */
 export function findOverlayMismatch(
   agent: OverlayAgent,
-  recorded: OverlayAgent | undefined,
+  masterRecord: OverlayAgent | undefined,
   addresses: readonly string[],
 ): string | undefined {
   // An agent that has just started reports none yet, but its bridges are there.
-  const overlays = agent.overlays.length > 0 ? agent.overlays : (recorded?.overlays ?? [])
+  const overlays = agent.overlays.length > 0 ? agent.overlays : (masterRecord?.overlays ?? [])
   return overlays.flatMap(({ info, subnet, backend }) => {
-    const given = recorded?.overlays.find(overlay => overlay.info.name === info.name)
-    if (!given) return [`uses ${subnet ?? info.name}, of which the master has no record`]
-    if (subnet !== given.subnet) return [`uses ${subnet}, not ${given.subnet}`]
+    const givenOverlay = masterRecord?.overlays.find(overlay => overlay.info.name === info.name)
+    if (!givenOverlay) return [`uses ${subnet ?? info.name}, of which the master has no record`]
+    if (subnet !== givenOverlay.subnet) return [`uses ${subnet}, not ${givenOverlay.subnet}`]
     const vtep = backend?.vxlan?.vtep_ip
-    const givenVtep = given.backend?.vxlan?.vtep_ip
+    const givenVtep = givenOverlay.backend?.vxlan?.vtep_ip
     if (vtep !== givenVtep) return [`has the VTEP ${vtep}, not ${givenVtep}`]
     return addresses
       .filter(address => address !== agent.ip && isInSubnet(address, info.subnet) && !isInSubnet(address, subnet))
@@ -52,42 +52,42 @@ export interface OverlayVerdict extends CheckVerdict {
   readonly isComplete: boolean
 }
 
-/** @param atMost asks only this many agents: those that got their subnets last, as the forgotten ones do */
-export async function compareOverlaySubnets(ctx: ClusterContext, atMost = Infinity): Promise<OverlayVerdict> {
+/** @param maxAgents asks only this many agents: those that got their subnets last, as the forgotten ones do */
+export async function compareOverlaySubnets(ctx: ClusterContext, maxAgents = Infinity): Promise<OverlayVerdict> {
   const wanted = 'the subnets that the master has on record'
-  const recorded = await fetchOverlayAgents(await getMesosLeaderClient(ctx))
-  if (!recorded) return { well: true, saw: 'this cluster has no overlay network', wanted, isComplete: true }
-  const byAddress = new Map(recorded.map((agent, order) => [agent.ip, { ...agent, order }]))
+  const masterRecords = await fetchOverlayAgents(await getMesosLeaderClient(ctx))
+  if (!masterRecords) return { well: true, saw: 'this cluster has no overlay network', wanted, isComplete: true }
+  const recordByAddress = new Map(masterRecords.map((agent, order) => [agent.ip, { ...agent, order }]))
   const compare = async (node: string) => {
     const agent = await fetchOverlaysOfAgent(createNodeServiceHttpClient(ctx, node, 'agent'))
     const { addresses } = await fetchNodeStatus(ctx, node, maxNodeStatusAgeForPlanningMs)
-    return agent && findOverlayMismatch(agent, byAddress.get(agent.ip), addresses)
+    return agent && findOverlayMismatch(agent, recordByAddress.get(agent.ip), addresses)
   }
-  const getOrder = ({ address }: NamedAgent) => byAddress.get(address)?.order ?? recorded.length
+  const getOrder = ({ address }: NamedAgent) => recordByAddress.get(address)?.order ?? masterRecords.length
   const connected = (await discoverAgents(ctx)).filter(({ standing }) => standing !== 'not active')
-  const chosen = connected.toSorted((a, b) => getOrder(a) - getOrder(b)).slice(-atMost)
-  const answers = await mapParallel(chosen, maxParallelNodes, ({ name }) =>
+  const chosen = connected.toSorted((a, b) => getOrder(a) - getOrder(b)).slice(-maxAgents)
+  const results = await mapParallel(chosen, maxParallelNodes, ({ name }) =>
     compare(name).then(
       mismatch => ({ name, mismatch, hasAnswered: true }),
       () => ({ name, mismatch: undefined, hasAnswered: false }),
     ),
   )
-  const wrong = answers.filter(({ mismatch }) => mismatch !== undefined)
-  const silent = answers.flatMap(({ name, hasAnswered }) => (hasAnswered ? [] : [name]))
-  const mismatches = wrong.map(({ name, mismatch }) => `${name} ${mismatch}`)
+  const wrongAgents = results.filter(({ mismatch }) => mismatch !== undefined)
+  const silentAgents = results.flatMap(({ name, hasAnswered }) => (hasAnswered ? [] : [name]))
+  const mismatches = wrongAgents.map(({ name, mismatch }) => `${name} ${mismatch}`)
   const saw = omitFalse(
-    wrong.length > 0
+    wrongAgents.length > 0
       ? formatShortList(mismatches, '; ')
-      : `right on ${formatCount(answers.length - silent.length, 'agent')}`,
-    silent.length > 0 && `${formatShortList(silent)} can't be asked`,
+      : `right on ${formatCount(results.length - silentAgents.length, 'agent')}`,
+    silentAgents.length > 0 && `${formatShortList(silentAgents)} can't be asked`,
     chosen.length < connected.length && `${formatCount(connected.length - chosen.length, 'older agent')} not checked`,
   ).join('; ')
   return {
-    well: wrong.length === 0,
+    well: wrongAgents.length === 0,
     saw,
     wanted,
-    isComplete: silent.length === 0,
-    ...(wrong[0] && { node: wrong[0].name }),
+    isComplete: silentAgents.length === 0,
+    ...(wrongAgents[0] && { node: wrongAgents[0].name }),
   }
 }
 

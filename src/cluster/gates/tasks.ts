@@ -26,29 +26,29 @@ import type { GateCheck } from './checker.ts'
 export const tasksSurviveCheck: GateCheck<'tasks-survive'> = async (check, ctx) => {
   const { node, target, accepted, acceptedFrameworks, isRehearsal } = check
   const wanted = 'no task ends but those that you accepted'
-  const running = (await fetchTasks(ctx, node)).filter(task => getTaskOutcome(task) === 'running')
-  const others = running.filter(
+  const runningTasks = (await fetchTasks(ctx, node)).filter(task => getTaskOutcome(task) === 'running')
+  const tasksToKeep = runningTasks.filter(
     task => !includesTask(accepted, task) && !acceptedFrameworks.includes(task.framework.id),
   )
   // The agent drops a task that it has not handed to its executor yet (Slave::reregisterExecutorTimeout).
-  const staging = others.filter(({ state }) => state === 'TASK_STAGING')
-  const started = others.filter(task => !staging.includes(task))
-  const ending = [
-    ...(await findEndingTasks(ctx, node, started, target !== undefined)),
-    ...(isRehearsal ? [] : staging.map(task => ({ task, node, reason: 'it is still starting' }))),
+  const stagingTasks = tasksToKeep.filter(({ state }) => state === 'TASK_STAGING')
+  const startedTasks = tasksToKeep.filter(task => !stagingTasks.includes(task))
+  const endingTasks = [
+    ...(await findEndingTasks(ctx, node, startedTasks, target !== undefined)),
+    ...(isRehearsal ? [] : stagingTasks.map(task => ({ task, node, reason: 'it is still starting' }))),
   ]
-  if (ending.length === 0) {
-    const acceptedCount = running.length - others.length
-    const rest = acceptedCount > 0 ? `, ${acceptedCount} may end as accepted` : ''
-    return { well: true, saw: `${formatCount(others.length, 'task')} will keep running${rest}`, wanted }
+  if (endingTasks.length === 0) {
+    const acceptedCount = runningTasks.length - tasksToKeep.length
+    const acceptedText = acceptedCount > 0 ? `, ${acceptedCount} may end as accepted` : ''
+    return { well: true, saw: `${formatCount(tasksToKeep.length, 'task')} will keep running${acceptedText}`, wanted }
   }
   if (target && hasInstalled(await fetchNodeStatus(ctx, node), target))
     return { well: true, saw: `${node} is done already, and is not stopped`, wanted }
   return {
     well: false,
-    saw: `${formatCount(ending.length, 'task')} would end: ${formatShortList(describeTasks(ending), '; ')}`,
+    saw: `${formatCount(endingTasks.length, 'task')} would end: ${formatShortList(describeTasks(endingTasks), '; ')}`,
     wanted,
-    affected: listFrameworkIds(ending),
+    affected: listFrameworkIds(endingTasks),
     remedy: isRehearsal
       ? suggest`wait until they have finished, or accept their end:  --accept ${taskLossRisk} --reason '…'`
       : suggest`resume when they have finished, or let them end:  ${gateOverrideCommandTemplate}`,
@@ -57,8 +57,8 @@ export const tasksSurviveCheck: GateCheck<'tasks-survive'> = async (check, ctx) 
 
 /** Asks the agent, whose answer is small. If it hangs or is down, the leader knows its tasks too. */
 async function fetchTasks(ctx: ClusterContext, node: NodeName): Promise<readonly TaskRecord[]> {
-  const own = await fetchTasksFromAgent(createNodeServiceHttpClient(ctx, node, 'agent')).catch(() => undefined)
-  if (own) return own.tasks
+  const agentState = await fetchTasksFromAgent(createNodeServiceHttpClient(ctx, node, 'agent')).catch(() => undefined)
+  if (agentState) return agentState.tasks
   const [{ agents }, tasks] = await Promise.all([
     fetchAgents(ctx),
     getMesosLeaderClient(ctx).then(fetchTasksFromMaster),
@@ -94,14 +94,14 @@ export const tasksKeptCheck: GateCheck<'tasks-kept'> = async (check, ctx, _signa
       .filter(task => includesTask(agent.running, task) || wasLostSince(task, sinceSeconds))
       .map(task => ({ task, agent })),
   )
-  const ended = tasks.filter(({ task }) => getTaskOutcome(task) === 'lost')
-  const overridden = (ended.length > 0 && run?.listOverridden?.()) || []
+  const endedTasks = tasks.filter(({ task }) => getTaskOutcome(task) === 'lost')
+  const overrides = (endedTasks.length > 0 && run?.listOverridden?.()) || []
   const isOverridden = ({ framework }: TaskRecord, node: string): boolean =>
-    overridden.some(
+    overrides.some(
       ({ check, affected }) =>
         listAgentsOfTaskCheck(check).includes(node) && (affected?.includes(framework.id) ?? true),
     )
-  const lost = ended
+  const lost = endedTasks
     .filter(({ task, agent }) => !includesTask(agent.accepted, task) && !isOverridden(task, agent.node))
     .filter(({ task }) => !check.acceptedFrameworks.includes(task.framework.id))
     .map(({ task, agent }) => ({ task, node: agent.node, reason: task.state }))
@@ -117,9 +117,9 @@ export const tasksKeptCheck: GateCheck<'tasks-kept'> = async (check, ctx, _signa
     ...tasks.map(({ task }) => getTaskOutcome(task)),
     ...agents.flatMap(agent => listMissing(agent, records.get(agent.id))).map(() => 'forgotten'),
   ]
-  const counts = Object.entries(outcomeWords).flatMap(([outcome, words]) => {
-    const count = outcomes.filter(each => each === outcome).length
-    return count === 0 ? [] : [`${count} ${words}`]
+  const counts = Object.entries(outcomeWords).flatMap(([outcome, label]) => {
+    const count = outcomes.filter(candidate => candidate === outcome).length
+    return count === 0 ? [] : [`${count} ${label}`]
   })
   return { well: true, saw: counts.join(', ') || 'there were no tasks', wanted }
 }
@@ -138,8 +138,8 @@ function listAgentsOfTaskCheck(check: CheckData | Check): readonly string[] {
 
 type TasksByKey = Map<string, TaskRecord>
 
-const listMissing = ({ running }: PlannedAgent, known: TasksByKey | undefined): readonly string[] =>
-  running.flatMap(({ framework, ids }) => ids.filter(id => !known?.has(`${framework}/${id}`)))
+const listMissing = ({ running }: PlannedAgent, knownTasks: TasksByKey | undefined): readonly string[] =>
+  running.flatMap(({ framework, ids }) => ids.filter(id => !knownTasks?.has(`${framework}/${id}`)))
 
 /**
  * Returns the tasks by the id of their agent. Asks a single agent itself, and the leader about many. Each forgets other
@@ -151,21 +151,21 @@ async function fetchRecords(
 ): Promise<ReadonlyMap<string, TasksByKey>> {
   const records = new Map<string, TasksByKey>()
   const add = (tasks: readonly TaskRecord[]): void => {
-    for (const [agentId, own] of Map.groupBy(tasks, task => task.agentId)) {
-      const added = own.map(task => [`${task.framework.id}/${task.id}`, task] as const)
-      records.set(agentId, new Map([...added, ...(records.get(agentId) ?? [])]))
+    for (const [agentId, agentTasks] of Map.groupBy(tasks, task => task.agentId)) {
+      const newEntries = agentTasks.map(task => [`${task.framework.id}/${task.id}`, task] as const)
+      records.set(agentId, new Map([...newEntries, ...(records.get(agentId) ?? [])]))
     }
   }
   const queryLeader = async (): Promise<void> => add(await fetchTasksFromMaster(await getMesosLeaderClient(ctx)))
   const queryAgent = async ({ node }: PlannedAgent): Promise<boolean> => {
-    const own = await fetchTasksFromAgent(createNodeServiceHttpClient(ctx, node, 'agent')).catch(() => undefined)
-    add(own?.tasks.map(task => markLostInRecovery(task, own.startedAt)) ?? [])
-    return own !== undefined
+    const agentState = await fetchTasksFromAgent(createNodeServiceHttpClient(ctx, node, 'agent')).catch(() => undefined)
+    add(agentState?.tasks.map(task => markLostInRecovery(task, agentState.startedAt)) ?? [])
+    return agentState !== undefined
   }
   const listIncomplete = () => agents.filter(agent => listMissing(agent, records.get(agent.id)).length > 0)
-  const [only, ...more] = agents
-  if (only && more.length === 0) {
-    if (!(await queryAgent(only)) || listIncomplete().length > 0) await queryLeader()
+  const [firstAgent, ...otherAgents] = agents
+  if (firstAgent && otherAgents.length === 0) {
+    if (!(await queryAgent(firstAgent)) || listIncomplete().length > 0) await queryLeader()
   } else {
     await queryLeader()
     await mapParallel(listIncomplete(), maxParallelNodes, queryAgent)

@@ -44,14 +44,14 @@ export const zookeeperQuorumCheck: GateCheck<'zookeeper-quorum'> = async (
   const out = rows.filter(row => ![...leaders, ...followers, ...observers].includes(row))
   const allOfThem = masters.length === 1 ? 'one server, standalone' : `one leader and ${voters - 1} followers`
   const wanted = knowsAllServers ? allOfThem : 'every server in the quorum'
-  const alone = rows.filter(({ mode }) => mode === 'standalone').map(({ name }) => name)
-  if (!knowsAllServers && alone.length > 0 && rows.length > 1) {
-    const saw = `${alone.join(', ')} ${alone.length === 1 ? 'runs' : 'run'} standalone, apart from the others`
+  const standaloneNames = rows.filter(({ mode }) => mode === 'standalone').map(({ name }) => name)
+  if (!knowsAllServers && standaloneNames.length > 0 && rows.length > 1) {
+    const saw = `${standaloneNames.join(', ')} ${standaloneNames.length === 1 ? 'runs' : 'run'} standalone, apart from the others`
     return { well: false, saw, wanted, remedy: await suggestZookeeperFix(ctx, []) }
   }
   if (out.length === 0 && leaders.length === 1) {
-    const observing = observers.map(({ name }) => `, ${name} observes`).join('')
-    return { well: true, saw: `${leaders[0]?.name} leads, ${followers.length} follow${observing}`, wanted }
+    const observersText = observers.map(({ name }) => `, ${name} observes`).join('')
+    return { well: true, saw: `${leaders[0]?.name} leads, ${followers.length} follow${observersText}`, wanted }
   }
   // A server reports `follower` only while it has a leader, so the leader must be one of the masters that we did not
   // ask.
@@ -83,7 +83,7 @@ export const exhibitorAllServingCheck: GateCheck<'all-serving'> = async ({ maste
     const status = await fetchExhibitorStatus(service)
     return [status, await isExhibitorRollInProgress(service)] as const
   })
-  const serving = rows.filter(({ code }) => code === exhibitorServingCode)
+  const servingRows = rows.filter(({ code }) => code === exhibitorServingCode)
   const leaders = rows.filter(({ isLeader }) => isLeader).length
   if (rolling) {
     return {
@@ -93,26 +93,26 @@ export const exhibitorAllServingCheck: GateCheck<'all-serving'> = async ({ maste
       remedy: `wait until ${exhibitorEndpoint.says} is done`,
     }
   }
-  if (serving.length === masters.length && rows.length === masters.length && leaders === 1) {
-    const unseen = rolling === undefined ? ' (password set: status only)' : ''
-    return { well: true, saw: `${serving.length} of ${masters.length} serving${unseen}`, wanted }
+  if (servingRows.length === masters.length && rows.length === masters.length && leaders === 1) {
+    const caveatText = rolling === undefined ? ' (password set: status only)' : ''
+    return { well: true, saw: `${servingRows.length} of ${masters.length} serving${caveatText}`, wanted }
   }
-  const others = await Promise.all(
+  const directResults = await Promise.all(
     rows
       .filter(({ code }) => code !== exhibitorServingCode)
       .map(async row => queryServerDirectly(ctx, findNodeName(ctx, row.hostname), row)),
   )
-  const details = [...others.map(({ summary }) => summary), ...(leaders === 1 ? [] : [`${leaders} leaders`])]
+  const details = [...directResults.map(({ summary }) => summary), ...(leaders === 1 ? [] : [`${leaders} leaders`])]
   if (rows.length !== masters.length) details.push(`${exhibitorEndpoint.says} knows ${rows.length} servers`)
   // Suggest a restart only for servers that are really down: it would start Exhibitor's one-minute delay over.
-  const down = others.filter(({ serves }) => !serves).map(({ node }) => node)
+  const downNodes = directResults.filter(({ serves }) => !serves).map(({ node }) => node)
   const remedy =
-    down.length > 0
-      ? await suggestZookeeperFix(ctx, down)
-      : others[0] && `wait a minute: ${exhibitorEndpoint.says} looks again`
+    downNodes.length > 0
+      ? await suggestZookeeperFix(ctx, downNodes)
+      : directResults[0] && `wait a minute: ${exhibitorEndpoint.says} looks again`
   return {
     well: false,
-    saw: `${serving.length} of ${masters.length} serving: ${details.join(', ')}`,
+    saw: `${servingRows.length} of ${masters.length} serving: ${details.join(', ')}`,
     wanted,
     ...(remedy && { remedy }),
   }
@@ -158,11 +158,11 @@ export const offlineBackupPossibleCheck: GateCheck<'zookeeper-at-rest'> = async 
     return { well: false, unknown: true, saw, wanted, remedy: 'make a master reachable by SSH' }
   }
   const members = (await readMemberZxidsFromDisk(ctx)).filter(({ name }) => masters.includes(name))
-  const [best] = members.filter(hasReadableMemberDisk)
-  if (best)
+  const [bestMember] = members.filter(hasReadableMemberDisk)
+  if (bestMember)
     return {
       well: true,
-      saw: `${isUnaskable ? 'no server can be asked' : 'no server that answers has a quorum'}; ${best.name} has the newest data, up to ${formatHex(best.lastZxid)}`,
+      saw: `${isUnaskable ? 'no server can be asked' : 'no server that answers has a quorum'}; ${bestMember.name} has the newest data, up to ${formatHex(bestMember.lastZxid)}`,
       wanted,
     }
   const saw = members.map(member => ('why' in member ? `${member.name}: ${member.why}` : member.name)).join('; ')

@@ -21,23 +21,23 @@ interface CompareOptions {
 
 /** Returns the differences, the most telling kinds first and the expected ones last. */
 export function compareNodeFacts(
-  before: readonly NodeFact[],
-  after: readonly NodeFact[],
+  factsBefore: readonly NodeFact[],
+  factsAfter: readonly NodeFact[],
   { isPeer, hasSameKey }: CompareOptions,
 ): readonly FactChange[] {
-  const oldFacts = indexByName(before)
-  const newFacts = indexByName(after)
-  const isOtherRelease = findRelease(before) !== findRelease(after)
+  const oldFacts = indexByName(factsBefore)
+  const newFacts = indexByName(factsAfter)
+  const isOtherRelease = findRelease(factsBefore) !== findRelease(factsAfter)
   const changes: FactChange[] = []
-  for (const { kind, name, file } of indexByName([...before, ...after]).values()) {
+  for (const { kind, name, file } of indexByName([...factsBefore, ...factsAfter]).values()) {
     const oldFact = oldFacts.get(name)
     const newFact = newFacts.get(name)
-    const existing = [oldFact, newFact].filter(fact => fact !== undefined)
+    const presentFacts = [oldFact, newFact].filter(fact => fact !== undefined)
     if (oldFact?.value === newFact?.value) continue
-    if (isPeer && existing.some(({ isPerNode }) => isPerNode)) continue
+    if (isPeer && presentFacts.some(({ isPerNode }) => isPerNode)) continue
     if (!hasSameKey && oldFact?.isHidden && newFact?.isHidden) continue
-    const isOfUpgrade = kind === 'release' || (isOtherRelease && existing.every(({ isOfRelease }) => isOfRelease))
-    const isOfStoppedService = (kind === 'limit' && existing.length === 1) || (kind === 'listener' && !newFact)
+    const isOfUpgrade = kind === 'release' || (isOtherRelease && presentFacts.every(({ isOfRelease }) => isOfRelease))
+    const isOfStoppedService = (kind === 'limit' && presentFacts.length === 1) || (kind === 'listener' && !newFact)
     const isExpected = isOfUpgrade || isOfStoppedService
     const values = { before: showValue(oldFact), after: showValue(newFact) }
     changes.push({ kind, name, ...values, ...(file && { file }), ...(isExpected && { isExpected }) })
@@ -57,15 +57,15 @@ const showValue = (fact: NodeFact | undefined): string | null => (fact?.isHidden
 
 /** @param peer the node that `before` is of; undefined for an earlier record of the same node */
 export function describeFactChange({ name, before, after, file }: FactChange, peer: string | undefined): string {
-  const where = file === undefined ? '' : ` (${file})`
+  const fileText = file === undefined ? '' : ` (${file})`
   if (before === '' || after === '') {
     if (peer === undefined) return `${after === '' ? 'new' : 'gone'}: ${name}`
     return `${after === '' ? 'not' : 'only'} on ${peer}: ${name}`
   }
   if (before === hidden && after === hidden)
-    return `${name} ${peer === undefined ? 'has changed' : `differs from ${peer}`}${where}`
-  const show = (value: string | null) => (value === null ? 'none' : value === hidden ? 'set' : value)
-  return `${name}: ${show(after)}, ${peer === undefined ? 'was' : `on ${peer}`} ${show(before)}${where}`
+    return `${name} ${peer === undefined ? 'has changed' : `differs from ${peer}`}${fileText}`
+  const formatValue = (value: string | null) => (value === null ? 'none' : value === hidden ? 'set' : value)
+  return `${name}: ${formatValue(after)}, ${peer === undefined ? 'was' : `on ${peer}`} ${formatValue(before)}${fileText}`
 }
 
 /** Returns the command that deletes a new rule that blocks traffic, if the rule has only words that need no quotes. */

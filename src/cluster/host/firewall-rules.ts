@@ -18,8 +18,8 @@ function parseRule(line: string): readonly Rule[] {
   const [, chain, matches = '', jump, target] =
     /^-A (\S+)(.*?)(?: -([jg]) (\S+).*)?$/.exec(line.slice(0, 2000).replaceAll(/"(\\.|[^"\\])*"/g, 'text')) ?? []
   const conditions = [...matches.matchAll(/(! )?(-\S+)(?: ([^-!\s]\S*(?: [^-!\s]\S*)?))?/g)].map(
-    ([, not, option = '', value = '']) => ({
-      isNegated: not !== undefined,
+    ([, negation, option = '', value = '']) => ({
+      isNegated: negation !== undefined,
       option,
       value,
     }),
@@ -37,10 +37,10 @@ interface Packet {
 
 /** Returns true only if that is certain: a rule with a condition that is not understood may accept, but never rejects. */
 export const isRejectedByFirewall = (rules: FirewallRules, chain: 'INPUT' | 'OUTPUT', packet: Packet): boolean => {
-  const chains = Map.groupBy(rules, rule => rule.chain)
+  const rulesByChain = Map.groupBy(rules, rule => rule.chain)
   const known = new Map<string, Fate>()
   const follow = (name: string): Fate => {
-    if (!known.has(name)) known.set(name, 'may pass').set(name, findFate(chains.get(name) ?? [], packet, follow))
+    if (!known.has(name)) known.set(name, 'may pass').set(name, findFate(rulesByChain.get(name) ?? [], packet, follow))
     return known.get(name) ?? 'may pass'
   }
   return follow(chain) === 'rejected'
@@ -51,12 +51,12 @@ type Fate = 'rejected' | 'may pass' | 'returns'
 function findFate(rules: FirewallRules, packet: Packet, follow: (chain: string) => Fate): Fate {
   let mayHaveReturned = false
   for (const { conditions, target } of rules) {
-    const answers = conditions.map(({ isNegated, option, value }) => {
-      const answer = isConditionMet(option, value, packet)
-      return answer === undefined ? undefined : answer !== isNegated
+    const matches = conditions.map(({ isNegated, option, value }) => {
+      const isMet = isConditionMet(option, value, packet)
+      return isMet === undefined ? undefined : isMet !== isNegated
     })
-    if (target === undefined || answers.includes(false)) continue
-    const isCertain = !answers.includes(undefined)
+    if (target === undefined || matches.includes(false)) continue
+    const isCertain = !matches.includes(undefined)
     if (target === 'RETURN' && isCertain) return 'returns'
     mayHaveReturned ||= target === 'RETURN'
     const fate = target === 'REJECT' ? 'rejected' : /^(ACCEPT|(NF)?QUEUE)$/.test(target) ? 'may pass' : follow(target)
@@ -89,8 +89,8 @@ function isConditionMet(option: string, value: string, { from, to, port }: Packe
     case '--dport':
     case '--dports':
       return value.split(',').some(range => {
-        const [first, last = first] = range.split(':')
-        return Number(first) <= port && port <= Number(last)
+        const [firstPort, lastPort = firstPort] = range.split(':')
+        return Number(firstPort) <= port && port <= Number(lastPort)
       })
     default:
       return undefined

@@ -66,8 +66,8 @@ export interface NodeDiagnostics {
  * @param redact removes secrets from the lines of a log
  */
 export function parseNodeDiagnostics(output: string, redact: (text: string) => string): NodeDiagnostics {
-  const answer = parseKeyValues(output)
-  const { said: lines, value } = answer
+  const keyValues = parseKeyValues(output)
+  const { said: lines, value } = keyValues
   const namesBelow = (key: string) =>
     lines.flatMap(([name]) => (name.startsWith(`${key} /`) ? [name.slice(key.length + 1)] : []))
   return {
@@ -84,11 +84,11 @@ export function parseNodeDiagnostics(output: string, redact: (text: string) => s
         return owner && path ? [{ path, owner, bytes: Number(bytes) }] : []
       }),
     })),
-    units: diagnosedServices.flatMap(service => parseUnitEvidence(service, answer, redact) ?? []),
-    failingUnits: parseFailingUnits(answer, parsePositive(value('uptime')) ?? 0, redact),
+    units: diagnosedServices.flatMap(service => parseUnitEvidence(service, keyValues, redact) ?? []),
+    failingUnits: parseFailingUnits(keyValues, parsePositive(value('uptime')) ?? 0, redact),
     certificates: namesBelow('certificate').flatMap(path => {
       const until = parseCertificateBundle(value(`certificate ${path}`) ?? '')
-        .map(each => each.until.toISOString())
+        .map(certificate => certificate.until.toISOString())
         .toSorted()
         .at(-1)
       return until === undefined ? [] : [{ path, until }]
@@ -106,12 +106,12 @@ function parseUnitEvidence(
   const [, ownPort, unit] = /^(\d{1,5})(?: ([\w.@-]{1,200}))?$/.exec(value(`service ${service}`) ?? '') ?? []
   const property = (name: string) => new RegExp(`\\b${name}=(\\S*)`).exec(value(`unit ${service}`) ?? '')?.[1]
   const uptime = parsePositive(value('uptime'))
-  const since = (name: string): number | undefined => {
+  const secondsSince = (name: string): number | undefined => {
     const timestamp = parsePositive(property(`${name}TimestampMonotonic`))
     return uptime === undefined || timestamp === undefined ? undefined : Math.max(0, uptime - timestamp / 1e6)
   }
-  const listens = value(`listens ${service}`) !== undefined
-  const state = unit === undefined ? (listens ? 'active' : 'inactive') : property('ActiveState')
+  const isListening = value(`listens ${service}`) !== undefined
+  const state = unit === undefined ? (isListening ? 'active' : 'inactive') : property('ActiveState')
   if (ownPort === undefined || state === undefined) return undefined
 
   const { exit, complaint } = parseUnitJournal(values(`journal ${service}`), uptime ?? 0, redact)
@@ -123,10 +123,10 @@ function parseUnitEvidence(
     service,
     unit,
     is: isStopped ? 'stopped' : value(`frozen ${service}`) ? 'frozen' : isRestarting ? 'restarting' : 'running',
-    seconds: since(isStopped ? 'InactiveEnter' : 'ExecMainStart'),
-    log: exit ? exit.quote : listens || isStopped ? undefined : complaint,
+    seconds: secondsSince(isStopped ? 'InactiveEnter' : 'ExecMainStart'),
+    log: exit ? exit.quote : isListening || isStopped ? undefined : complaint,
     exit,
-    closedPort: listens ? undefined : Number(ownPort),
+    closedPort: isListening ? undefined : Number(ownPort),
     takenBy: name ? { port: Number(port), pid: Number(pid), name } : undefined,
     owners: found && wanted ? { found, wanted, folders: [...new Set(values('folder'))] } : undefined,
   }

@@ -60,13 +60,13 @@ export function parseNodeFacts(
   address: string,
   hide: (value: string) => string,
 ): NodeFacts | undefined {
-  const own = new RegExp(`(?<![\\d.])${address.replaceAll('.', '\\.')}(?![\\d.])`, 'g')
+  const addressPattern = new RegExp(`(?<![\\d.])${address.replaceAll('.', '\\.')}(?![\\d.])`, 'g')
   const lines = parseKeyValues(output)
   const { value } = lines
   if (value('complete') === undefined) return undefined
   const services = lines.values('service').map(text => text.split(' '))
   const limits = parseLimits(lines)
-  const found = [
+  const rawFacts = [
     ...parseFirewall(lines),
     ...parseFolders(lines),
     ...limits,
@@ -75,16 +75,16 @@ export function parseNodeFacts(
     ...parseSystem(lines),
     ...[...parseDetectedAddress(lines), ...parseListeners(lines, services)].map(fact => ({
       ...fact,
-      value: fact.value.replace(own, 'its address'),
+      value: fact.value.replace(addressPattern, 'its address'),
     })),
   ]
-  const plain = (text: string) => redactSecrets(text.slice(0, 4 * maxTextLength), []).text.slice(0, maxTextLength)
-  const facts = found.map(({ name, value, ...fact }): NodeFact => {
-    const isPerNode = fact.isPerNode || (!name.startsWith('server.') && value.search(own) >= 0)
+  const sanitize = (text: string) => redactSecrets(text.slice(0, 4 * maxTextLength), []).text.slice(0, maxTextLength)
+  const facts = rawFacts.map(({ name, value, ...fact }): NodeFact => {
+    const isPerNode = fact.isPerNode || (!name.startsWith('server.') && value.search(addressPattern) >= 0)
     return {
       ...fact,
-      name: plain(name),
-      value: fact.isHidden ? hide(value) : plain(value),
+      name: sanitize(name),
+      value: fact.isHidden ? hide(value) : sanitize(value),
       ...(isPerNode && { isPerNode: true }),
     }
   })
@@ -103,11 +103,11 @@ export function parseNodeFacts(
 export const iptablesRulePrefix = 'iptables '
 
 function parseFirewall(lines: KeyValues): readonly NodeFact[] {
-  const iptables = lines.values('iptables').map(text => {
+  const iptablesRules = lines.values('iptables').map(text => {
     const rule = text.replace(/ :(\w+) (\w+) \[.*/, ' -P $1 $2')
     return `${iptablesRulePrefix}${`-t ${rule}`.replace(/^-t filter /, '')}`
   })
-  return [...iptables, ...lines.values('nft').map(rule => `nft ${rule}`)].map(name => ({
+  return [...iptablesRules, ...lines.values('nft').map(rule => `nft ${rule}`)].map(name => ({
     kind: 'firewall',
     name,
     value: '',
@@ -115,12 +115,12 @@ function parseFirewall(lines: KeyValues): readonly NodeFact[] {
 }
 
 function parseFolders(lines: KeyValues): readonly NodeFact[] {
-  const split = (key: string) => lines.values(key).map(text => text.split('/|'))
-  const mounts = split('mount').map(([folder, mount = '']): NodeFact => {
+  const splitValues = (key: string) => lines.values(key).map(text => text.split('/|'))
+  const mounts = splitValues('mount').map(([folder, mount = '']): NodeFact => {
     const isReadOnly = lines.values('read-only').includes(`${folder}/`)
     return { kind: 'mount', name: `mount of ${folder}`, value: isReadOnly ? `${mount}, read-only` : mount }
   })
-  const owners = [...Map.groupBy(split('owner'), ([folder]) => folder)].flatMap(([folder, rows]): NodeFact[] => {
+  const owners = [...Map.groupBy(splitValues('owner'), ([folder]) => folder)].flatMap(([folder, rows]): NodeFact[] => {
     const entries = rows.map(([, text = '']) => text.split(' '))
     const users = [...new Set(entries.map(([user]) => user))].toSorted().join(' and ')
     const [, mode = ''] = entries.find(([, , depth]) => depth === '0') ?? []
@@ -147,12 +147,12 @@ function parseLimits(lines: KeyValues): readonly NodeFact[] {
       const [name = '', , count] = text.split(' ')
       ;[service, openFiles] = [name, Number(count)]
     }
-    const [, what, soft] =
+    const [, resource, softLimit] =
       (key === 'limit' && /^Max (open files|processes|file size|address space) +(\w+)/.exec(text)) || []
-    if (soft === undefined) return []
-    const limit: NodeFact = { kind: 'limit', name: `limit of ${what} for ${service}`, value: soft }
-    if (what !== 'open files') return [limit]
-    const value = openFiles >= 0.95 * Number(soft) ? usedUp : 'available'
+    if (softLimit === undefined) return []
+    const limit: NodeFact = { kind: 'limit', name: `limit of ${resource} for ${service}`, value: softLimit }
+    if (resource !== 'open files') return [limit]
+    const value = openFiles >= 0.95 * Number(softLimit) ? usedUp : 'available'
     return [{ kind: 'limit', name: `file descriptors of ${service}`, value }, limit]
   })
 }
@@ -222,16 +222,16 @@ function parseSystem(lines: KeyValues): readonly NodeFact[] {
   const rows = lines.values('line').map(text => text.split(/:(.*)/s))
   const linesOf = (path: string) =>
     rows.flatMap(([name, text = '']) => (name === path ? [text.replaceAll(/\s+/g, ' ')] : []))
-  const system = linesOf('/etc/os-release')
+  const osName = linesOf('/etc/os-release')
     .flatMap(parseAssignment)
     .find(([name]) => name === 'PRETTY_NAME')?.[1]
   const servers = linesOf('/etc/resolv.conf').flatMap(line => /^nameserver (\S+)/.exec(line)?.[1] ?? [])
   const release = parseDcosVersionFile(linesOf(`/${dcosVersionFile}`).join(''))
-  const watched = lines.values('unit').map(text => text.split(' ')[0])
-  const all: readonly (NodeFact | readonly NodeFact[])[] = [
+  const watchedUnits = lines.values('unit').map(text => text.split(' ')[0])
+  const factGroups: readonly (NodeFact | readonly NodeFact[])[] = [
     { kind: 'network', name: 'name servers', value: servers.toSorted().join(' ') || 'none' },
     { kind: 'network', name: '/etc/hosts', value: linesOf('/etc/hosts').join('\n'), isHidden: true, isPerNode: true },
-    system ? { kind: 'system', name: 'operating system', value: system } : [],
+    osName ? { kind: 'system', name: 'operating system', value: osName } : [],
     release ? { kind: 'release', name: 'DC/OS', value: release } : [],
     ...rows.map(([path = '', text = '']): readonly NodeFact[] => {
       const [, device] = /^\/sys\/class\/net\/(.*)\/mtu$/.exec(path) ?? []
@@ -261,14 +261,14 @@ function parseSystem(lines: KeyValues): readonly NodeFact[] {
     }),
     ...lines
       .values('failed')
-      .filter(unit => !passingServicePattern.test(unit) && !watched.includes(unit))
+      .filter(unit => !passingServicePattern.test(unit) && !watchedUnits.includes(unit))
       .map((unit): NodeFact => ({ kind: 'system', name: `${unit} has failed`, value: '' })),
     ...lines
       .values('running')
-      .filter(unit => unit.endsWith('.service') && !passingServicePattern.test(unit) && !watched.includes(unit))
+      .filter(unit => unit.endsWith('.service') && !passingServicePattern.test(unit) && !watchedUnits.includes(unit))
       .map((unit): NodeFact => ({ kind: 'service', name: `running ${unit}`, value: '' })),
   ]
-  return all.flat()
+  return factGroups.flat()
 }
 
 const parseDetectedAddress = (lines: KeyValues): readonly NodeFact[] =>
@@ -282,7 +282,8 @@ const parseDetectedAddress = (lines: KeyValues): readonly NodeFact[] =>
 function parseListeners(lines: KeyValues, services: readonly (readonly string[])[]): readonly NodeFact[] {
   const hasTasks = services.some(([service = '']) => /agent/i.test(service))
   const isStable = (port: string) =>
-    services.some(([, own]) => own === port) || (Number(port) < (hasTasks ? 1025 : 32768) && port !== '2888')
+    services.some(([, servicePort]) => servicePort === port) ||
+    (Number(port) < (hasTasks ? 1025 : 32768) && port !== '2888')
   const sockets = lines.values('listener').flatMap(text => {
     const [, address, port] = /^(.*):(\d{1,5})$/.exec(text.split(/ +/)[3] ?? '') ?? []
     const program = /\(\("([^"]{1,20})"/.exec(text)?.[1] ?? 'the kernel'

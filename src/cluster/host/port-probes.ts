@@ -47,8 +47,8 @@ export function parseHostNetwork(address: string, output: string): HostNetwork {
     listening: new Set(values('listening').map(port => Number.parseInt(port, 16))),
     firewall: parseFirewallRules(values('rule')),
     getOutcome({ host, port }) {
-      const words = lastWords.get(`${host}/${port}`) ?? ''
-      return words === 'open' ? words : failuresByMessage.get(words)
+      const message = lastWords.get(`${host}/${port}`) ?? ''
+      return message === 'open' ? message : failuresByMessage.get(message)
     },
   }
 }

@@ -37,9 +37,9 @@ export function parseRecentErrors(
   redact: (text: string) => string,
 ): readonly RecentError[] {
   const entries = parseKeyValues(output).said.flatMap(([key, value]) => {
-    const [, first, count, program, text] =
+    const [, firstSecondsAgo, count, program, text] =
       (key === 'error' && /^(-?\d{1,12}) (\d{1,9}) ([^\s[:]{1,40})(?:\[\d{1,9}\])?: (.+)$/s.exec(value)) || []
-    if (program === undefined || text === undefined || Number(first) > healthySecondsAgo) return []
+    if (program === undefined || text === undefined || Number(firstSecondsAgo) > healthySecondsAgo) return []
     const isKnown = knownFaultPatterns.some(pattern => new RegExp(pattern).test(text))
     return [{ program, text, count: Number(count), isKnown }]
   })

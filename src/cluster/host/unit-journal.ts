@@ -56,11 +56,11 @@ export function parseUnitJournal(
   redact: (text: string) => string,
 ): UnitJournal {
   const attempts = splitIntoAttempts(withoutProbes(lines.toReversed().flatMap(parseEntry)))
-  const present = attempts.at(-1)
+  const currentAttempt = attempts.at(-1)
   const toTexts = (entries: readonly Entry[]) => redact(entries.map(({ text }) => text).join('\n')).split('\n')
-  const recent = present && !present.end ? present.lines : []
-  const texts = recent.some(({ at }) => uptimeSeconds - at < errorWindowSeconds)
-    ? toTexts(recent.filter(({ at }) => uptimeSeconds - at < errorWindowSeconds))
+  const recentLines = currentAttempt && !currentAttempt.end ? currentAttempt.lines : []
+  const texts = recentLines.some(({ at }) => uptimeSeconds - at < errorWindowSeconds)
+    ? toTexts(recentLines.filter(({ at }) => uptimeSeconds - at < errorWindowSeconds))
     : []
   const errorLine = findKnownFault(texts) ?? texts.findLast(text => anyErrorPattern.test(text))
   const failed = listRelevantFailures(attempts, uptimeSeconds)
@@ -80,15 +80,15 @@ export function parseUnitJournal(
 }
 
 function parseEntry(line: string): readonly Entry[] {
-  const [, at, source, text] = /^\[ *(\d{1,12}\.\d{1,9})\] \S{1,255} (\S{1,255}): (.*)$/s.exec(line) ?? []
-  return text === undefined ? [] : [{ at: Number(at), isSystemd: source === 'systemd[1]', text }]
+  const [, timestamp, source, text] = /^\[ *(\d{1,12}\.\d{1,9})\] \S{1,255} (\S{1,255}): (.*)$/s.exec(line) ?? []
+  return text === undefined ? [] : [{ at: Number(timestamp), isSystemd: source === 'systemd[1]', text }]
 }
 
 function withoutProbes(entries: readonly Entry[]): readonly Entry[] {
-  const probed = new RegExp(probedPortPattern)
+  const probePattern = new RegExp(probedPortPattern)
   let isAfterProbe = false
   return entries.filter(({ text }) => {
-    isAfterProbe = probed.test(text) || (isAfterProbe && /^java\.io\.EOFException(: null)?$/.test(text))
+    isAfterProbe = probePattern.test(text) || (isAfterProbe && /^java\.io\.EOFException(: null)?$/.test(text))
     return !isAfterProbe
   })
 }
@@ -116,11 +116,11 @@ function splitIntoAttempts(entries: readonly Entry[]): readonly Attempt[] {
 }
 
 function parseEnd(text: string): Omit<NonNullable<Attempt['end']>, 'at'> | undefined {
-  const [, which, code, status, name] =
+  const [, processKind, code, status, name] =
     /: (main|control) process exited, code=(\w{1,9}),? status=(\d{1,3})(?:\/(\w{1,20}))?/i.exec(text) ?? []
-  if (which) {
+  if (processKind) {
     const how = code === 'exited' ? `exit ${status}` : `signal ${name ?? status}`
-    return { how, isBeforeMain: which.toLowerCase() === 'control' }
+    return { how, isBeforeMain: processKind.toLowerCase() === 'control' }
   }
   if (/killed by the OOM killer/.test(text)) return { how: 'out of memory', isBeforeMain: false }
   if (text.startsWith('Dependency failed ')) return { how: 'a unit that it needs has failed', isBeforeMain: true }
@@ -133,18 +133,18 @@ function parseEnd(text: string): Omit<NonNullable<Attempt['end']>, 'at'> | undef
 
 /** Returns the failed attempts that explain the unit's present state, oldest first. */
 function listRelevantFailures(attempts: readonly Attempt[], uptimeSeconds: number): readonly Attempt[] {
-  const since = attempts.slice(attempts.findLastIndex(({ isStoppedOnPurpose }) => isStoppedOnPurpose) + 1)
-  const lastEnd = since.findLast(({ end }) => end)?.end
-  const present = since.at(-1)
-  if (!lastEnd || !present) return []
+  const recentAttempts = attempts.slice(attempts.findLastIndex(({ isStoppedOnPurpose }) => isStoppedOnPurpose) + 1)
+  const lastEnd = recentAttempts.findLast(({ end }) => end)?.end
+  const currentAttempt = recentAttempts.at(-1)
+  if (!lastEnd || !currentAttempt) return []
   // DC/OS' units wait for each other by failing before their main process starts. Those ends count only among themselves.
-  const failed = since.filter(
+  const failures = recentAttempts.filter(
     ({ end }) => end && end.isBeforeMain === lastEnd.isBeforeMain && lastEnd.at - end.at <= exitWindowSeconds,
   )
-  if (present.end) return failed
-  const longestSeconds = Math.max(...failed.map(({ startedAt, end }) => (end?.at ?? startedAt) - startedAt))
+  if (currentAttempt.end) return failures
+  const longestSeconds = Math.max(...failures.map(({ startedAt, end }) => (end?.at ?? startedAt) - startedAt))
   const limitSeconds = lastEnd.isBeforeMain ? longestSeconds + 1 : Math.min(exitWindowSeconds, 2 * longestSeconds + 10)
-  return uptimeSeconds - present.startedAt < limitSeconds ? failed : []
+  return uptimeSeconds - currentAttempt.startedAt < limitSeconds ? failures : []
 }
 
 const findKnownFault = (texts: readonly string[]): string | undefined =>
@@ -156,14 +156,14 @@ const traceLinePattern = /^(\*\*\* |PC: |\.\.\. \d+ more|Node\.js v|\W*$)|Exitin
 /** An error this close to a process's end is taken as its reason. Earlier ones are often harmless. */
 const maxLinesAfterLastError = 5
 
-function quoteLastWords(all: readonly string[]): string | undefined {
-  const texts = all.filter(text => !traceLinePattern.test(text))
-  const last = texts.slice(-maxLinesAfterLastError)
-  const telling =
+function quoteLastWords(lines: readonly string[]): string | undefined {
+  const texts = lines.filter(text => !traceLinePattern.test(text))
+  const lastLines = texts.slice(-maxLinesAfterLastError)
+  const errorLine =
     findKnownFault(texts) ??
-    last.findLast(text => text.startsWith('Caused by: ')) ??
-    last.findLast(text => anyErrorPattern.test(text))
-  return toQuote(telling === undefined ? texts.slice(-3) : withRootException(telling, texts)) || undefined
+    lastLines.findLast(text => text.startsWith('Caused by: ')) ??
+    lastLines.findLast(text => anyErrorPattern.test(text))
+  return toQuote(errorLine === undefined ? texts.slice(-3) : withRootException(errorLine, texts)) || undefined
 }
 
 const exceptionPattern = /^(Caused by: )?(\w{1,40}\.){1,12}\w{1,60}(Exception|Error)\b/
@@ -184,10 +184,10 @@ const logPrefixPattern =
 
 /** Drops the logger's prefix, and shortens long lines in the middle: a chain of errors ends with its root. */
 export function toQuote(texts: readonly string[], maxLength = maxQuoteLength): string {
-  const half = Math.floor(maxLength / texts.length / 2)
+  const halfLength = Math.floor(maxLength / texts.length / 2)
   return texts
     .map(text => text.replace(logPrefixPattern, '').trim())
-    .map(text => (text.length > 2 * half ? `${text.slice(0, half)} … ${text.slice(-half)}` : text))
+    .map(text => (text.length > 2 * halfLength ? `${text.slice(0, halfLength)} … ${text.slice(-halfLength)}` : text))
     .join(' | ')
 }
 

@@ -22,18 +22,18 @@ const minFreeInodes = 10
 
 /**
  * Judges what `inspectFolders` has printed about the folder `name`.
- * @param all the service's folders, which a repair covers at once
+ * @param allNames the service's folders, which a repair covers at once
  */
 export function findFolderProblem(
   { value, values }: KeyValues,
   name: string,
-  all: readonly string[] = [name],
+  allNames: readonly string[] = [name],
 ): FolderProblem | 'unknown' | undefined {
   const path = value(`${name} path`)
   const user = value(`${name} user`)
   if (path === undefined || user === undefined) return 'unknown'
-  const folders = [...new Set(all.flatMap(each => value(`${each} path`) ?? []))]
-  const within = (file = '.') => (file === '.' ? path : `${path}/${file}`)
+  const folders = [...new Set(allNames.flatMap(folderName => value(`${folderName} path`) ?? []))]
+  const toFullPath = (file = '.') => (file === '.' ? path : `${path}/${file}`)
   if (value(`${name} closed`))
     return { says: `can't open ${path} as ${user}`, fix: ['see what is missing or closed', shell`namei -l ${path}`] }
   if (/^ro(,|$)/.test(value(`${name} mount`) ?? ''))
@@ -42,18 +42,18 @@ export function findFolderProblem(
       fix: ['see the mount, and look for disk errors in dmesg', shell`findmnt -T ${path}`],
     }
 
-  const [, attribute, marked] =
+  const [, attribute, markedFile] =
     /(?:^| )[-A-Za-z]{0,30}?([ia])[-A-Za-z]{0,30} \.\/?(\S*)/.exec(value(`${name} attributes`) ?? '') ?? []
   if (attribute)
     return {
-      says: `can't change ${within(marked || '.')}: it is ${attribute === 'i' ? 'immutable' : 'append-only'}`,
+      says: `can't change ${toFullPath(markedFile || '.')}: it is ${attribute === 'i' ? 'immutable' : 'append-only'}`,
       fix: ['remove that attribute', shell`chattr -R -${attribute} ${folders}`],
     }
 
-  const [owner, denied] = values(`${name} denied`)[0]?.split(' ') ?? []
+  const [owner, deniedFile] = values(`${name} denied`)[0]?.split(' ') ?? []
   if (owner !== undefined)
     return {
-      says: `can't ${denied === '.' ? 'write to' : 'use'} ${within(denied)} as ${user}`,
+      says: `can't ${deniedFile === '.' ? 'write to' : 'use'} ${toFullPath(deniedFile)} as ${user}`,
       fix:
         owner === user
           ? ['correct the permissions', shell`chmod -R u+rwX ${folders}`]

@@ -38,7 +38,7 @@ import { acquireZookeeperLock, adoptZookeeperLock, resumeZookeeperLock } from '.
 export interface AcquiredLock {
   readonly hold: LockHandle
   /** Releases the lock. Pass `waits` if the run is only paused, so that it keeps the lock. */
-  release(how: 'ended' | 'waits'): Promise<void>
+  release(outcome: 'ended' | 'waits'): Promise<void>
 }
 
 /** A lock that does nothing, for a run that never contacts the cluster. */
@@ -109,7 +109,7 @@ function listLiveReaders(ctx: ClusterContext, session: ZookeeperSession): Promis
   return pollUntil(
     getSessionExpiryWaitSeconds(ctx),
     () => listReadLocks(session),
-    found => !found.some(isDeadOnThisHost),
+    readLocks => !readLocks.some(isDeadOnThisHost),
   )
 }
 
@@ -145,13 +145,13 @@ function toAcquiredLock(ctx: ClusterContext, session: ZookeeperSession, claim: H
       : new LockLostError(`it could not be released: ${errorMessage(error)}`, run, error)
   return {
     hold: claim.hold,
-    async release(how) {
-      if (lost.aborted && how === 'waits') return // The lock is already lost, and the journal says why.
+    async release(outcome) {
+      if (lost.aborted && outcome === 'waits') return // The lock is already lost, and the journal says why.
       try {
         lost.throwIfAborted()
-        await (how === 'ended' ? claim.release() : claim.leave())
+        await (outcome === 'ended' ? claim.release() : claim.leave())
       } catch (error) {
-        if (how === 'waits') throw asLockLost(error)
+        if (outcome === 'waits') throw asLockLost(error)
         // Close the session first: if ZooKeeper still knows it, the run would look active.
         await session.close()
         if (!(await releaseLockWithNewSession(ctx, run))) throw asLockLost(error)
@@ -221,9 +221,9 @@ export async function takeReadLockOnMasterDisks(
  * @throws LockNotHeldError, or ClusterLockedError while the run is still active
  */
 export async function releaseLockOfLostRun(ctx: ClusterContext, run: string): Promise<void> {
-  const onDisks = await releaseDiskLockOfLostRun(ctx, run)
+  const diskResult = await releaseDiskLockOfLostRun(ctx, run)
   const session = await openLockSession(ctx, undefined).catch(error => {
-    if (!onDisks) throw error
+    if (!diskResult) throw error
     process.emitWarning(`Can't check ZooKeeper for a lock of the run: ${errorMessage(error)}`)
   })
   try {
@@ -231,7 +231,7 @@ export async function releaseLockOfLostRun(ctx: ClusterContext, run: string): Pr
     await waitForSessionOfDeadProcess(ctx, session, run)
     await (await adoptZookeeperLock(buildLockOptions(session, run))).release()
   } catch (error) {
-    if (!(onDisks && (error instanceof LockNotHeldError || isAccessDenied(error)))) throw error
+    if (!(diskResult && (error instanceof LockNotHeldError || isAccessDenied(error)))) throw error
   } finally {
     await session?.close()
   }
@@ -250,7 +250,7 @@ function waitForSessionOfDeadProcess(ctx: ClusterContext, session: ZookeeperSess
 const isDeadOnThisHost = ({ who }: { readonly who: LockOwner }): boolean =>
   who.host === whoami().host && !isProcessAlive(who.pid)
 
-function getRestoreTarget({ madeFrom: from }: DcosPlan): LockRecord['restores'] {
-  if (from?.command !== 'restore' || from.backup === null) return undefined
-  return { backup: from.backup, only: from.into === null ? from.only : `path:${from.into}`, how: from.how }
+function getRestoreTarget({ madeFrom: origin }: DcosPlan): LockRecord['restores'] {
+  if (origin?.command !== 'restore' || origin.backup === null) return undefined
+  return { backup: origin.backup, only: origin.into === null ? origin.only : `path:${origin.into}`, how: origin.how }
 }

@@ -34,68 +34,72 @@ export const isDestructiveRestore = (restores: Run['restores']): restores is Res
 /**
  * Returns suggestions about the run that holds the lock. Pure.
  * @param driver the process that executes the run, as far as the cluster knows
- * @param good the last backup before the run
+ * @param goodBackup the last backup before the run
  */
 export function suggestForLock(
-  held: Run,
+  lockingRun: Run,
   driver: LockOwner | undefined,
-  here: WorkstationInfo,
-  good?: string,
+  workstation: WorkstationInfo,
+  goodBackup?: string,
 ): readonly Suggestion[] {
-  if (!driver) return buildHintsSafestFirst(held, here, good)
+  if (!driver) return buildHintsSafestFirst(lockingRun, workstation, goodBackup)
   const { user, host, pid } = driver
-  if (host !== here.host)
+  if (host !== workstation.host)
     return [
       `wait for it, or ask ${user} on ${host}`,
       suggest`if that process is dead, try again in a minute:  dcosctl status`,
     ]
-  if (here.isAlive(pid))
+  if (workstation.isAlive(pid))
     return [suggest`wait for it:  dcosctl status`, suggest`or stop it at a safe point:  kill ${pid}`]
-  return buildHintsSafestFirst(held, here, good)
+  return buildHintsSafestFirst(lockingRun, workstation, goodBackup)
 }
 
 /** Suggests reviewing a destructive restore before resuming it, because that restore may have been a mistake. */
-function buildHintsSafestFirst(held: Run, here: WorkstationInfo, good: string | undefined): readonly Suggestion[] {
-  const general = suggestForInactiveRun(held, here)
-  if (!isDestructiveRestore(held.restores)) return general
+function buildHintsSafestFirst(
+  held: Run,
+  workstation: WorkstationInfo,
+  goodBackup: string | undefined,
+): readonly Suggestion[] {
+  const generalHints = suggestForInactiveRun(held, workstation)
+  if (!isDestructiveRestore(held.restores)) return generalHints
   const { only, how } = held.restores
   const path = only.startsWith('path:') && only.slice('path:'.length)
-  const isHere = here.hasJournal && held.who.host === here.host
-  const harm = how === 'mirror' ? 'deletes and overwrites' : 'overwrites'
+  const isHere = workstation.hasJournal && held.who.host === workstation.host
+  const harmText = how === 'mirror' ? 'deletes and overwrites' : 'overwrites'
   return [
-    suggest`the ${describeLockPurpose(held)} ${harm}; first see what it did:  dcosctl backup diff ${good ?? 'latest'} ${toFlags({ path })}`,
+    suggest`the ${describeLockPurpose(held)} ${harmText}; first see what it did:  dcosctl backup diff ${goodBackup ?? 'latest'} ${toFlags({ path })}`,
     suggest`unless that was meant, end it:  dcosctl run abandon ${held.run} ${isHere ? [] : '--lost'} --reason '…'`,
-    good === undefined
+    goodBackup === undefined
       ? suggest`then see which backup was the last before it:  dcosctl backup list`
-      : suggest`then restore only what is missing:  dcosctl restore ${good} --only ${only}`,
-    suggest`or let it go on, so that it ${harm} the rest${here.hasJournal ? '' : `, on ${held.who.host}`}:  dcosctl run ${here.hasJournal && !isHere ? 'adopt' : 'resume'} ${held.run}`,
+      : suggest`then restore only what is missing:  dcosctl restore ${goodBackup} --only ${only}`,
+    suggest`or let it go on, so that it ${harmText} the rest${workstation.hasJournal ? '' : `, on ${held.who.host}`}:  dcosctl run ${workstation.hasJournal && !isHere ? 'adopt' : 'resume'} ${held.run}`,
   ]
 }
 
 /** Returns suggestions for a run that no process is executing. */
-function suggestForInactiveRun({ run, runbook, who }: Run, here: WorkstationInfo): readonly Suggestion[] {
+function suggestForInactiveRun({ run, runbook, who }: Run, workstation: WorkstationInfo): readonly Suggestion[] {
   const abandon = shell`dcosctl run abandon ${run} --reason '…'`
-  const lost = shell`dcosctl run abandon ${run} --lost --reason '…'`
+  const releaseCommand = shell`dcosctl run abandon ${run} --lost --reason '…'`
   const { isBackup } = getRunbookTraits({ runbook })
-  const isFromHere = who.host === here.host
-  if (here.hasJournal) {
+  const isFromHere = who.host === workstation.host
+  if (workstation.hasJournal) {
     if (isBackup && isFromHere) return [suggest`end it:  ${abandon}`]
     if (isFromHere) return [suggest`continue it:  dcosctl run resume ${run}`, suggest`or give up:  ${abandon}`]
     return [suggest`if ${who.host} no longer works on it, take it over:  dcosctl run adopt ${run}`]
   }
-  if (isFromHere && who.user === here.user)
-    return [suggest`its journal is not on this host, so release the lock:  ${lost}`]
-  const where = isFromHere ? `as ${who.user}` : `on ${who.host}`
+  if (isFromHere && who.user === workstation.user)
+    return [suggest`its journal is not on this host, so release the lock:  ${releaseCommand}`]
+  const locationText = isFromHere ? `as ${who.user}` : `on ${who.host}`
   return [
     ...(isBackup
-      ? [suggest`${where}:  ${abandon}`]
-      : [suggest`${where}:  dcosctl run resume ${run}`, suggest`or ${where}, give up:  ${abandon}`]),
+      ? [suggest`${locationText}:  ${abandon}`]
+      : [suggest`${locationText}:  dcosctl run resume ${run}`, suggest`or ${locationText}, give up:  ${abandon}`]),
     ...(isFromHere || isBackup
       ? []
       : [
-          suggest`or here, with a copy of its journal:  ${buildCopyJournalCommand(who, here)} && dcosctl run adopt ${run}`,
+          suggest`or here, with a copy of its journal:  ${buildCopyJournalCommand(who, workstation)} && dcosctl run adopt ${run}`,
         ]),
-    suggest`if its journal is lost, release the lock:  ${lost}`,
+    suggest`if its journal is lost, release the lock:  ${releaseCommand}`,
   ]
 }
 
@@ -127,14 +131,14 @@ export const suggestForOtherClusterLock = ({
 
 /** Adds suggestions for this workstation to a lock error. Other errors are returned unchanged. */
 export function addLockSuggestions(error: unknown, cluster: { readonly name: string; readonly id: string }): unknown {
-  const refused = error instanceof ClusterLockedError || error instanceof ClusterBusyError ? error : undefined
-  if (!refused?.claim) return error
-  const { claim, code, message, state } = refused
-  const driver = refused instanceof ClusterBusyError ? claim.who : refused.holder?.who
+  const lockError = error instanceof ClusterLockedError || error instanceof ClusterBusyError ? error : undefined
+  if (!lockError?.claim) return error
+  const { claim, code, message, state } = lockError
+  const driver = lockError instanceof ClusterBusyError ? claim.who : lockError.holder?.who
   const next =
     claim.cluster === cluster.id
       ? suggestForLock(claim, driver, getWorkstationInfo(cluster.name, claim.run))
       : suggestForOtherClusterLock(claim)
-  const output = [state, driver ? undefined : getRunbookTraits(claim).ifAbandoned].filter(each => each !== undefined)
-  return new DcosctlError(code, { what: message, state: output.join('\n'), next, cause: refused })
+  const output = [state, driver ? undefined : getRunbookTraits(claim).ifAbandoned].filter(line => line !== undefined)
+  return new DcosctlError(code, { what: message, state: output.join('\n'), next, cause: lockError })
 }

@@ -29,12 +29,12 @@ export async function explainOutageByActiveRun(
   assertIdle: RefuseWhileBusy = () => refuseWhileRunIsActive(ctx),
 ): Promise<unknown> {
   if (!isFromOutage(error)) return error
-  const busy = await findActiveRun(assertIdle)
-  if (!busy) return error
-  const { run, runbook, who } = busy.claim
-  const output = error instanceof DcosctlError ? error.message : errorMessage(error)
+  const activeRun = await findActiveRun(assertIdle)
+  if (!activeRun) return error
+  const { run, runbook, who } = activeRun.claim
+  const message = error instanceof DcosctlError ? error.message : errorMessage(error)
   return new DcosctlError('REFUSED', {
-    what: `${output.replace(/\.$/, '')}. The reason may be run ${run} (${runbook}) by ${who.user}@${who.host}: it is active and restarts services.`,
+    what: `${message.replace(/\.$/, '')}. The reason may be run ${run} (${runbook}) by ${who.user}@${who.host}: it is active and restarts services.`,
     state: (error instanceof DcosctlError ? error.state : undefined) ?? 'Nothing was changed.',
     next: ['try again when that run is paused or has ended', suggest`see how far it is:  dcosctl status`],
     cause: error,

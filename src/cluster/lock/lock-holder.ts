@@ -23,22 +23,22 @@ export interface LockHolderInfo extends Pick<LockRecord, 'cluster' | 'run' | 'ru
  */
 export async function findLockHolder(
   ctx: ClusterContext,
-  read = readZookeeperLock,
+  readLock = readZookeeperLock,
 ): Promise<LockHolderInfo | undefined> {
-  const [inZookeeper, onDisks] = await Promise.allSettled([read(ctx), readDiskLocks(ctx)])
-  if (inZookeeper.status === 'fulfilled' && inZookeeper.value.claim) {
-    const { claim, holder } = inZookeeper.value
+  const [zookeeperResult, diskResult] = await Promise.allSettled([readLock(ctx), readDiskLocks(ctx)])
+  if (zookeeperResult.status === 'fulfilled' && zookeeperResult.value.claim) {
+    const { claim, holder } = zookeeperResult.value
     return { ...pickLockFields(claim.node), driver: dropIfDead(holder?.node.who), where: 'ZooKeeper' }
   }
-  if (onDisks.status === 'rejected') throw onDisks.reason
-  const held = listConfirmedDiskLocks(onDisks.value)
-  const [newest] = held.toSorted((a, b) => b.node.token - a.node.token)
-  if (newest) {
-    const { node } = newest
-    const driven = held.some(claim => claim.node.run === node.run && isDiskLockActive(claim))
-    return { ...pickLockFields(node), driver: dropIfDead(driven ? node.who : undefined), where: "the masters' disks" }
+  if (diskResult.status === 'rejected') throw diskResult.reason
+  const diskLocks = listConfirmedDiskLocks(diskResult.value)
+  const [newestLock] = diskLocks.toSorted((a, b) => b.node.token - a.node.token)
+  if (newestLock) {
+    const { node } = newestLock
+    const isActive = diskLocks.some(claim => claim.node.run === node.run && isDiskLockActive(claim))
+    return { ...pickLockFields(node), driver: dropIfDead(isActive ? node.who : undefined), where: "the masters' disks" }
   }
-  if (inZookeeper.status === 'rejected') throw inZookeeper.reason
+  if (zookeeperResult.status === 'rejected') throw zookeeperResult.reason
   return undefined
 }
 
@@ -46,8 +46,8 @@ export async function findLockHolder(
  * Returns the lock's owner, or undefined if its process ran on this host and is dead. The cluster treats a killed
  * process as alive for up to a minute.
  */
-const dropIfDead = (who: LockOwner | undefined): LockOwner | undefined =>
-  who && who.host === whoami().host && !isProcessAlive(who.pid) ? undefined : who
+const dropIfDead = (owner: LockOwner | undefined): LockOwner | undefined =>
+  owner && owner.host === whoami().host && !isProcessAlive(owner.pid) ? undefined : owner
 
 const pickLockFields = <S extends string>({
   cluster,
@@ -84,7 +84,7 @@ export function describeLockHolder({
   where,
   restores,
 }: LockHolderInfo): string {
-  const driven = driver ? `active on ${driver.host} (${driver.user})` : 'no process is working on it'
-  const message = `${runbook} ${run} is ${state}, ${driven}; started ${since} by ${who.user}@${who.host}${restores ? `; a ${describeLockPurpose({ runbook, restores })}` : ''}`
+  const activityText = driver ? `active on ${driver.host} (${driver.user})` : 'no process is working on it'
+  const message = `${runbook} ${run} is ${state}, ${activityText}; started ${since} by ${who.user}@${who.host}${restores ? `; a ${describeLockPurpose({ runbook, restores })}` : ''}`
   return where === 'ZooKeeper' ? message : `${message}; its lock is on the masters' disks`
 }

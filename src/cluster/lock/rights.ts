@@ -53,7 +53,7 @@ async function rehearseReadLock(session: ZookeeperSession): Promise<void> {
   const stats = await Promise.all(parents.map(path => session.exists(path)))
   const [path, data] = [`${reading}/${randomBytes(8).toString('hex')}`, Buffer.alloc(0)]
   const steps: readonly MultiOp[] = [
-    ...parents.filter((_, at) => !stats[at]).map((create): MultiOp => ({ create, data, mode: 'persistent' })),
+    ...parents.filter((_, index) => !stats[index]).map((create): MultiOp => ({ create, data, mode: 'persistent' })),
     { create: path, data, mode: 'ephemeral' },
     { remove: path, version: 1 },
   ]

@@ -60,9 +60,9 @@ export async function openLockSession(ctx: ClusterContext, folder: string | unde
 
 /** Continues the session of a run on this workstation, if it is still alive. */
 export async function reopenLockSession(ctx: ClusterContext, folder: string): Promise<ZookeeperSession> {
-  const kept = await readSavedCredentials(folder)
+  const credentials = await readSavedCredentials(folder)
   const session = await openSessionOrReportTunnelFailure(ctx, options =>
-    kept ? resumeOrOpenSession({ ...options, resume: kept }) : openZookeeperSession(options),
+    credentials ? resumeOrOpenSession({ ...options, resume: credentials }) : openZookeeperSession(options),
   )
   try {
     return await verifySessionCluster(ctx, session, folder)
@@ -104,8 +104,8 @@ export const isZookeeperRefusal = (error: unknown): error is ZooKeeperError =>
  */
 export async function isZookeeperStoppedOnMajority(ctx: ClusterContext): Promise<boolean> {
   const results = await Promise.allSettled(ctx.file.masters.map(({ name }) => fetchZookeeperState(ctx, name)))
-  const stopped = results.filter(answer => answer.status === 'rejected' && answer.reason instanceof PortClosedError)
-  return stopped.length > results.length / 2
+  const refusals = results.filter(result => result.status === 'rejected' && result.reason instanceof PortClosedError)
+  return refusals.length > results.length / 2
 }
 
 /**
@@ -114,17 +114,17 @@ export async function isZookeeperStoppedOnMajority(ctx: ClusterContext): Promise
  */
 export async function refuseWhileRunIsActive(ctx: ClusterContext): Promise<void> {
   const [disks, { isReadOnly }] = await Promise.all([readDiskLocks(ctx), probeQuorumAndReadOnlyMode(ctx)])
-  const driven = listConfirmedDiskLocks(disks).find(
+  const activeClaim = listConfirmedDiskLocks(disks).find(
     // A restore of a path may have a read lock here, see visible-on-disks.ts.
     claim => (claim.node.kind === 'changing' || isRestoreRunbook(claim.node.runbook)) && isDiskLockActive(claim),
   )
-  if (driven) throw new ClusterBusyError({ ...driven.node, state: 'running' })
+  if (activeClaim) throw new ClusterBusyError({ ...activeClaim.node, state: 'running' })
   // Ignore a ZooKeeper without a quorum, or one that refuses us: backups then use the lock that was checked above.
-  const pending = withZookeeperSession(ctx, session => assertNoActiveRun(() => readLockStateWithoutSync(session)), {
+  const idleCheck = withZookeeperSession(ctx, session => assertNoActiveRun(() => readLockStateWithoutSync(session)), {
     // Without disks, whatever follows needs a quorum and waits for it, so the wait would be doubled.
     ...((disks.masters === 0 || isReadOnly) && { triesEachServerOnce: true }),
   })
-  await ignoreMissing(pending, isAccessDenied).catch(ignoreDown)
+  await ignoreMissing(idleCheck, isAccessDenied).catch(ignoreDown)
 }
 
 /**
@@ -134,14 +134,14 @@ export async function refuseWhileRunIsActive(ctx: ClusterContext): Promise<void>
 export async function refuseIfRunIsActiveInZookeeper(ctx: ClusterContext): Promise<void> {
   let session: ZookeeperSession | undefined
   try {
-    const opened = await openZookeeperSession({
+    const newSession = await openZookeeperSession({
       ...(await buildZookeeperSessionOptions(ctx)),
       triesEachServerOnce: true,
     })
-    session = opened
+    session = newSession
     // A sync is a write, and may be refused like the lock. The reads must succeed.
-    await ignoreMissing(opened.sync(), error => isZookeeperRefusal(error) && !isAccessDenied(error))
-    await assertNoActiveRun(() => readLockStateWithoutSync(opened))
+    await ignoreMissing(newSession.sync(), error => isZookeeperRefusal(error) && !isAccessDenied(error))
+    await assertNoActiveRun(() => readLockStateWithoutSync(newSession))
   } catch (error) {
     if (!isAccessDenied(error)) ignoreDown(error)
   } finally {
@@ -183,7 +183,7 @@ export const readZookeeperLock = (ctx: ClusterContext): Promise<LockState> =>
  */
 export async function readLockFromFirstServingMember(ctx: ClusterContext): Promise<LockState> {
   const { masters } = ctx.file
-  const serving = await Promise.any(
+  const servingMasters = await Promise.any(
     masters.map(master => fetchZookeeperState(ctx, master.name).then(() => [master])),
   ).catch(({ errors }: AggregateError) => {
     if (errors.every(provesServiceDown)) throw new OperationError('ZooKeeper has no quorum')
@@ -191,7 +191,7 @@ export async function readLockFromFirstServingMember(ctx: ClusterContext): Promi
     if (errors.every(error => error instanceof ZookeeperHangsUpError)) throw errors[0]
     return masters
   })
-  return readZookeeperLock({ ...ctx, file: { ...ctx.file, masters: serving } })
+  return readZookeeperLock({ ...ctx, file: { ...ctx.file, masters: servingMasters } })
 }
 
 async function verifySessionCluster(

@@ -30,10 +30,10 @@ export async function makeLockVisibleOnDisks(
   )
   return {
     hold: lock.hold,
-    async release(how) {
+    async release(outcome) {
       // If this fails, the read lock expires within a minute.
       await disks?.withdraw().catch(() => {})
-      await lock.release(how)
+      await lock.release(outcome)
     },
   }
 }

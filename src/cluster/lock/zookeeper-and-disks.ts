@@ -66,8 +66,8 @@ export async function lockZookeeperAndDisks(
   try {
     first = session && (await ignoreMissing(lockForChanges(ctx, session, plan, run), isLoginOrAclRefusal))
     const above = Math.max(first?.hold.token ?? 0, replacesMasters ? getTokenAboveLostCounter() : 0)
-    const claiming = { ...buildDiskLockOptions(plan, run), kind: 'changing', above } as const
-    const disks = await acquireDiskLock(ctx, claiming)
+    const lockOptions = { ...buildDiskLockOptions(plan, run), kind: 'changing', above } as const
+    const disks = await acquireDiskLock(ctx, lockOptions)
     if (session && !first)
       await ignoreMissing(refuseIfLockedInZookeeper(ctx, session, run), isLoginOrAclRefusal).catch(async error => {
         await disks.release()
@@ -75,7 +75,7 @@ export async function lockZookeeperAndDisks(
       })
     return combineLocks(ctx, run, { session, first }, disks)
   } catch (error) {
-    await first?.release('ended').catch(left => process.emitWarning(errorMessage(left)))
+    await first?.release('ended').catch(releaseError => process.emitWarning(errorMessage(releaseError)))
     await session?.close()
     throw error
   }
@@ -99,11 +99,11 @@ export async function relockZookeeperAndDisks(
   ctx: ClusterContext,
   folder: string,
   run: string,
-  how: ResumeOrAdopt,
+  mode: ResumeOrAdopt,
   hasEnded: boolean,
   plan?: DcosPlan,
 ): Promise<LockWithZookeeperSession> {
-  const { open, take, takeOnDisks } = resumeAndAdoptLockFunctions[how]
+  const { open, take, takeOnDisks } = resumeAndAdoptLockFunctions[mode]
   const session = (await needsNoSession(ctx, plan))
     ? undefined
     : await ignoreMissing(open(ctx, folder), error => isZookeeperDownError(error) || isAccessDenied(error))
@@ -123,14 +123,14 @@ export async function relockZookeeperAndDisks(
 }
 
 /** A run that ended while ZooKeeper was down has left its lock there. It could not be released while ours is on the disks. */
-async function takeAfterEndedRun<T>(ctx: ClusterContext, take: () => Promise<T>): Promise<T> {
+async function takeAfterEndedRun<T>(ctx: ClusterContext, takeLock: () => Promise<T>): Promise<T> {
   try {
-    return await take()
+    return await takeLock()
   } catch (error) {
-    const other = error instanceof ClusterLockedError ? error.claim?.run : undefined
-    if (other === undefined || !(await hasRunReleasedDiskLock(ctx, other))) throw error
-    if (!(await releaseLockWithNewSession(ctx, other))) throw error
-    return take()
+    const otherRun = error instanceof ClusterLockedError ? error.claim?.run : undefined
+    if (otherRun === undefined || !(await hasRunReleasedDiskLock(ctx, otherRun))) throw error
+    if (!(await releaseLockWithNewSession(ctx, otherRun))) throw error
+    return takeLock()
   }
 }
 
@@ -140,7 +140,7 @@ async function takeAfterEndedRun<T>(ctx: ClusterContext, take: () => Promise<T>)
  */
 const getTokenAboveLostCounter = (): number => Math.floor(Date.now() / 1000)
 
-const toTokenFloor = (first: AcquiredLock | undefined) => (first ? { above: first.hold.token } : {})
+const toTokenFloor = (firstLock: AcquiredLock | undefined) => (firstLock ? { above: firstLock.hold.token } : {})
 
 /** Longer than an election. */
 const markPausedTimeoutMs = 10_000
@@ -160,12 +160,12 @@ function combineLocks(
     session,
     lock: {
       hold: disks.hold,
-      async release(how) {
+      async release(outcome) {
         const { lost } = disks.hold
         // The lock is lost; the journal says why.
-        if (lost.aborted && how === 'waits') return
+        if (lost.aborted && outcome === 'waits') return
         if (lost.aborted) throw lost.reason
-        if (how === 'waits') {
+        if (outcome === 'waits') {
           // Mark the ZooKeeper lock as paused. This fails while ZooKeeper is down, which is fine: a resume expects
           // that.
           if (first && !first.hold.lost.aborted)

@@ -57,20 +57,20 @@ export async function findAgentIdentityProblems(
       predictResources(start),
       predictHostname(start),
     ])
-    const next = predictIdentity(start, resources, hostname, info)
+    const nextIdentity = predictIdentity(start, resources, hostname, info)
     const written = start.flags.get('reconfiguration_policy') === 'additive' ? 'additive' : 'equal'
     const isReplaced =
       start.getFile('reconfiguration_policy')?.startsWith(`${dcosInstallDir}/`) ??
       !start.flags.has('reconfiguration_policy')
-    const changes = info ? findRefusedIdentityChanges(info, next, (isReplaced && defaultPolicy) || written) : []
-    const unreserved = [...reserved].flatMap(([name, value]) => {
-      const total = next.resources.get(name)
+    const changes = info ? findRefusedIdentityChanges(info, nextIdentity, (isReplaced && defaultPolicy) || written) : []
+    const lostReservations = [...reserved].flatMap(([name, value]) => {
+      const total = nextIdentity.resources.get(name)
       // Resource providers add disks of their own.
       if (total === undefined || containsMesosValue(total, value)) return []
       return { flag: 'resources', message: `frameworks have reserved ${formatMesosValue(value)} of ${name}` }
     })
     return await collectProblems([
-      (changes.length > 0 ? changes : unreserved).map(({ flag, message }) => ({
+      (changes.length > 0 ? changes : lostReservations).map(({ flag, message }) => ({
         message,
         fix: { edit: findFileToEdit(start, flag) },
       })),
@@ -96,8 +96,8 @@ const relatedFlags: Readonly<Record<string, readonly string[]>> = {
 }
 
 function findFileToEdit({ getFile, isChanged }: MesosStart, flag: string): string {
-  const changed = [flag, ...(relatedFlags[flag] ?? [])].find(isChanged)
-  return getFile(changed ?? flag) ?? agentSettingsFiles.attributes
+  const changedFlag = [flag, ...(relatedFlags[flag] ?? [])].find(isChanged)
+  return getFile(changedFlag ?? flag) ?? agentSettingsFiles.attributes
 }
 
 const nameSchema = z.object({ name: z.string() })
@@ -114,7 +114,7 @@ function predictIdentity(
   start: MesosStart,
   resources: readonly AgentResource[],
   hostname: string | undefined,
-  old: AgentIdentity | undefined,
+  oldIdentity: AgentIdentity | undefined,
 ): AgentIdentity {
   const { flags, unit } = start
   const advertisedPort = flags.get('advertise_port') ?? unit.variables.get('LIBPROCESS_ADVERTISE_PORT')?.value
@@ -125,23 +125,23 @@ function predictIdentity(
   if (!hasGpuIsolator && [...sums].some(isGpus))
     throw new FlagError(start.blame('resources', 'has gpus, which need the isolator gpu/nvidia'))
   if (hasGpuIsolator && !namesGpus)
-    for (const [name, gpus] of [...(old?.resources ?? [])].filter(isGpus)) sums.set(name, gpus)
+    for (const [name, gpus] of [...(oldIdentity?.resources ?? [])].filter(isGpus)) sums.set(name, gpus)
   // A hook may add attributes.
-  const keepsAttributes = old && flags.has('hooks') && !start.isChanged('attributes')
+  const keepsAttributes = oldIdentity && flags.has('hooks') && !start.isChanged('attributes')
   return {
-    hostname: hostname ?? old?.hostname ?? '',
+    hostname: hostname ?? oldIdentity?.hostname ?? '',
     port: Number(advertisedPort ?? flags.get('port') ?? defaultAgentPort),
     domain: flags.has('domain') ? parseFlag(start, 'domain', parseDomain) : undefined,
     resources: sums,
-    attributes: keepsAttributes ? old.attributes : parseFlag(start, 'attributes', parseAttributesFlag),
+    attributes: keepsAttributes ? oldIdentity.attributes : parseFlag(start, 'attributes', parseAttributesFlag),
   }
 }
 
 async function predictHostname(start: MesosStart): Promise<string | undefined> {
   const { address } = await predictAddress(start)
-  const given = start.flags.get('hostname')
-  if (given !== undefined || !address || !isFlagOn(start, 'hostname_lookup', true))
-    return given ?? (address || undefined)
+  const hostnameFlag = start.flags.get('hostname')
+  if (hostnameFlag !== undefined || !address || !isFlagOn(start, 'hostname_lookup', true))
+    return hostnameFlag ?? (address || undefined)
   return (await start.probes.ask('lookUp', 'hosts', address))?.trim().split(/\s+/)[1] ?? address
 }
 
@@ -150,30 +150,30 @@ async function predictResources(start: AgentStart): Promise<readonly AgentResour
   const { flags, probes } = start
   const role = flags.get('default_role') ?? '*'
   const workDir = flags.get('work_dir') ?? '/'
-  const given = [
+  const givenResources = [
     ...parseFlag(start, 'resources', text => parseResourcesFlag(text, role)),
     ...(start.measuresDisks ? await predictMeasuredDisks(start, workDir, role) : []),
   ]
   const measureHost = async (): Promise<readonly number[]> =>
     ((await probes.ask('measureHost')) ?? '').split(' ').map(Number)
-  const leaveFree = (kib: number, fromMib: number, freeMib: number): number =>
-    Math.floor(kib >= fromMib * 1024 ? kib / 1024 - freeMib : kib / 2048)
+  const leaveFree = (kib: number, thresholdMib: number, freeMib: number): number =>
+    Math.floor(kib >= thresholdMib * 1024 ? kib / 1024 - freeMib : kib / 2048)
   const detectors = {
     cpus: async () => toScalar((await measureHost())[0] ?? 0),
     mem: async () => toScalar(leaveFree((await measureHost())[1] ?? 0, 2048, 1024)),
     disk: async () => toScalar(leaveFree((await measureDisk(start, workDir)).sizeKib, 10_240, 5120)),
     ports: async () => toRanges([[31_000, 32_000]]),
   }
-  const missing = Object.entries(detectors).filter(([name]) => !given.some(resource => resource.name === name))
+  const missing = Object.entries(detectors).filter(([name]) => !givenResources.some(resource => resource.name === name))
   return [
-    ...given,
+    ...givenResources,
     ...(await Promise.all(missing.map(async ([name, detect]) => ({ name, role, value: await detect() })))),
   ]
 }
 
 async function measureDisk({ probes }: MesosStart, path: string): Promise<{ sizeKib: number; freeKib: number }> {
-  const [, size, free] = /\n.* (\d+) +\d+ +(\d+) +\d+% /.exec((await probes.ask('measureDisks', path)) ?? '') ?? []
-  return { sizeKib: Number(size ?? 0), freeKib: Number(free ?? 0) }
+  const [, size, freeKib] = /\n.* (\d+) +\d+ +(\d+) +\d+% /.exec((await probes.ask('measureDisks', path)) ?? '') ?? []
+  return { sizeKib: Number(size ?? 0), freeKib: Number(freeKib ?? 0) }
 }
 
 /** Follows dcos/dcos packages/mesos/extra/make_disk_resources.py: each disk is its free space less 100 MB, unless cached. */
@@ -186,7 +186,7 @@ async function predictMeasuredDisks(
     start.probes.ask('readFile', '/proc/mounts'),
     start.probes.ask('readFile', `${agentSettingsFiles.resources}.cache`),
   ])
-  const cached = parseFlag(start, 'resources', () =>
+  const cachedResources = parseFlag(start, 'resources', () =>
     parseResourcesFlag(/^MESOS_RESOURCES='(.*)'$/m.exec(cache ?? '')?.[1] ?? '', role),
   )
   const roots = [...(mounts ?? '').matchAll(/^\S+ (\/dcos\/volume\d+) /gm)].map(([, root = '']) => root)
@@ -194,7 +194,7 @@ async function predictMeasuredDisks(
   return Promise.all([
     measure(workDir).then(value => ({ name: 'disk', role, value })),
     ...roots.map(async root => {
-      const value = cached.find(({ disk }) => disk?.root === root)?.value ?? (await measure(root))
+      const value = cachedResources.find(({ disk }) => disk?.root === root)?.value ?? (await measure(root))
       return { name: 'disk', role, disk: { root, isMount: true }, value }
     }),
   ])

@@ -23,10 +23,10 @@ export const listContainerizers = ({ flags }: MesosStart): readonly string[] =>
 
 const getRuntimeDir = ({ flags }: MesosStart): string => flags.get('runtime_dir') ?? '/var/run/mesos'
 
-/** @param known how the leader knows the agent. It has no id there while it is not registered. */
+/** @param knownAgent how the leader knows the agent. It has no id there while it is not registered. */
 export function findAgentProblems(
   start: AgentStart,
-  known: { readonly address: string; readonly id: string | undefined },
+  knownAgent: { readonly address: string; readonly id: string | undefined },
 ): Promise<readonly StartProblem[]> {
   const { flags, probes, unit } = start
   const containerizers = listContainerizers(start)
@@ -37,13 +37,13 @@ export function findAgentProblems(
     ...(flags.has('image_providers') ? [flags.get('docker_store_dir') ?? '/tmp/mesos/store/docker'] : []),
   ]
   return collectProblems([
-    findMesosProblems(start, known.address),
+    findMesosProblems(start, knownAgent.address),
     ...folders.map(folder => requireWritableFolder(probes, unit.user, folder)),
     ...['resource_provider_config_dir', 'csi_plugin_config_dir'].map(flag => requireFolder(start, flag)),
     containerizers.includes('mesos') && findMesosContainerizerProblems(start),
     containerizers.includes('docker') && findDockerProblem(start),
     findCgroupProblems(start),
-    workDir !== undefined && findRecoveryProblems(start, `${workDir}/meta`, known.id),
+    workDir !== undefined && findRecoveryProblems(start, `${workDir}/meta`, knownAgent.id),
   ])
 }
 
@@ -63,15 +63,15 @@ async function findMesosContainerizerProblems(start: MesosStart): Promise<FoundP
   const isolators = listFlagWords(flags.get('isolation'))
   const hasLinuxLauncher = flags.get('launcher') !== 'posix'
   const launcherDir = flags.get('launcher_dir')
-  const findIsolatorFault = (name: string, at: number, modules: readonly string[]): string | false => {
+  const findIsolatorFault = (name: string, index: number, modules: readonly string[]): string | false => {
     // Another version may have more isolators of its own. A module's name has no slash.
-    const proven = listFlagWords(running?.get('isolation')).filter(each => each.includes('/'))
-    const isKnown = [...builtInIsolators, ...modules, ...proven].includes(name)
+    const runningIsolators = listFlagWords(running?.get('isolation')).filter(isolator => isolator.includes('/'))
+    const isKnown = [...builtInIsolators, ...modules, ...runningIsolators].includes(name)
     const rival = isolators
-      .slice(0, at)
+      .slice(0, index)
       .find(other => [other, name].every(each => /^filesystem\/|^network\/(?!ports)/.test(each) && each[0] === name[0]))
     if (!isKnown) return `names ${name}, which Mesos does not know`
-    if (isolators.indexOf(name) < at) return `names ${name} twice`
+    if (isolators.indexOf(name) < index) return `names ${name} twice`
     if (rival) return `can't have both ${rival} and ${name}`
     if (isolatorsForLinuxFilesystem.test(name) && !isolators.includes('filesystem/linux'))
       return `names ${name}, which needs filesystem/linux`
@@ -85,13 +85,13 @@ async function findMesosContainerizerProblems(start: MesosStart): Promise<FoundP
     readModules(start).then(({ names }) =>
       isChanged('isolation') || isChanged('launcher') || isChanged('modules') || flags.has('modules_dir')
         ? isolators
-            .flatMap((name, at) => findIsolatorFault(name, at, names) || [])
+            .flatMap((name, index) => findIsolatorFault(name, index, names) || [])
             .map(fault => blame('isolation', fault))
         : [],
     ),
     ['filesystem/linux', ...(/docker/i.test(flags.get('image_providers') ?? '') ? ['docker/runtime'] : [])]
-      .filter(needed => flags.has('image_providers') && !isolators.includes(needed))
-      .map(needed => blame('image_providers', `needs the isolator ${needed}`)),
+      .filter(isolator => flags.has('image_providers') && !isolators.includes(isolator))
+      .map(isolator => blame('image_providers', `needs the isolator ${isolator}`)),
     ...programs.map(program => requireProgram(probes, unit.user, program, getSearchPath(unit))),
     findCniProblems(start),
   ])
@@ -100,12 +100,12 @@ async function findMesosContainerizerProblems(start: MesosStart): Promise<FoundP
 /** The isolator `network/cni`, which is on by default, skips a network that it can't read. But it needs its folders. */
 function findCniProblems(start: MesosStart): Promise<FoundProblems> | FoundProblems {
   const config = 'network_cni_config_dir'
-  const plugins = 'network_cni_plugins_dir'
+  const pluginsFlag = 'network_cni_plugins_dir'
   const { flags, blame } = start
-  if (flags.has(config) === flags.has(plugins)) return requireFolder(start, config)
+  if (flags.has(config) === flags.has(pluginsFlag)) return requireFolder(start, config)
   return flags.has(config)
     ? blame(config, 'needs MESOS_NETWORK_CNI_PLUGINS_DIR')
-    : blame(plugins, 'needs MESOS_NETWORK_CNI_CONFIG_DIR')
+    : blame(pluginsFlag, 'needs MESOS_NETWORK_CNI_CONFIG_DIR')
 }
 
 /** Recovery lists Docker's containers, and fails if the daemon does not answer (src/slave/containerizer/docker.cpp). */
@@ -152,10 +152,10 @@ async function findRecoveryProblems(start: AgentStart, meta: string, id: string 
         message: `its checkpoint ${folder}/${path} is damaged`,
         fix: { words: 'look at it', command: shell`ls -l ${`${folder}/${path}`}` },
       }))
-  const unreadable = [...toProblems(meta, damaged), ...toProblems(runtimeDir, findDamagedCheckpoints(containers))]
+  const damageProblems = [...toProblems(meta, damaged), ...toProblems(runtimeDir, findDamagedCheckpoints(containers))]
   const registryDamage = findLevelDbDamage(`${meta}/slaves/latest/resource_provider_registry`, providerRegistry)
-  if (registryDamage !== undefined) return [...unreadable, { message: registryDamage }]
-  if (unreadable.length > 0 || id === undefined || info?.id === id) return unreadable
+  if (registryDamage !== undefined) return [...damageProblems, { message: registryDamage }]
+  if (damageProblems.length > 0 || id === undefined || info?.id === id) return damageProblems
   const loss = 'so it would join as a new agent, without its tasks'
   if (running && running.get('work_dir') !== flags.get('work_dir'))
     return blame('work_dir', `is no longer ${running.get('work_dir')}, ${loss}`)

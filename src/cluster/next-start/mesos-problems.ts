@@ -9,28 +9,28 @@ import { collectProblems, type FoundProblems, requireWritableFolder, type StartP
 /** Returns what is wrong with the flags as such. While there is something, nothing else can be worked out. */
 export function findInvalidFlags(start: MesosStart): readonly StartProblem[] {
   const { role, flags, blame, isChanged } = start
-  const required = role === 'agent' ? ['work_dir', 'master'] : ['work_dir', 'zk', 'quorum']
-  const exclusive = [
+  const requiredFlags = role === 'agent' ? ['work_dir', 'master'] : ['work_dir', 'zk', 'quorum']
+  const exclusivePairs = [
     ['ip', 'ip_discovery_command'],
     ['ip6', 'ip6_discovery_command'],
     ['modules', 'modules_dir'],
     [role === 'agent' ? 'master' : 'zk', 'master_detector'],
   ] as const
-  const invalid = [...flags].flatMap(([flag, value]) => {
+  const valueProblems = [...flags].flatMap(([flag, value]) => {
     const expected = isChanged(flag) ? findExpectedFlagValue(role, flag, value) : undefined
     // Anything longer may be a password, or contain one.
-    const shown = /^[\w .,%#-]{0,40}$/.test(value) ? `is ${JSON.stringify(value)}, and ` : ''
-    return expected === undefined || value.startsWith('file://') ? [] : [blame(flag, `${shown}must be ${expected}`)]
+    const valueText = /^[\w .,%#-]{0,40}$/.test(value) ? `is ${JSON.stringify(value)}, and ` : ''
+    return expected === undefined || value.startsWith('file://') ? [] : [blame(flag, `${valueText}must be ${expected}`)]
   })
   return [
     ...start.problems,
-    ...invalid,
-    ...required
+    ...valueProblems,
+    ...requiredFlags
       .filter(flag => !flags.has(flag) && start.running?.has(flag))
       .map(flag => blame(flag, 'is no longer set')),
-    ...exclusive
+    ...exclusivePairs
       .filter(pair => pair.every(flag => flags.has(flag)))
-      .map(([flag, other]) => blame(flag, `can't be set together with MESOS_${other.toUpperCase()}`)),
+      .map(([flag, otherFlag]) => blame(flag, `can't be set together with MESOS_${otherFlag.toUpperCase()}`)),
   ]
 }
 
@@ -49,15 +49,15 @@ export function findMesosProblems(start: MesosStart, address: string): Promise<r
 }
 
 /** The leader refuses an agent that returns from another address (Master::_reregisterSlave). */
-async function findAddressProblem(start: MesosStart, known: string): Promise<FoundProblems> {
+async function findAddressProblem(start: MesosStart, knownAddress: string): Promise<FoundProblems> {
   const { flags, running, blame } = start
   const { flag, address } = await predictAddress(start)
   if (address === '') return blame(flag, 'fails, or prints nothing')
-  if (address !== undefined && address !== known)
-    return blame(flag, `gives the address ${JSON.stringify(address.slice(0, 60))}, not ${known}`)
-  const bound = running?.get('ip')
-  const isKept = flags.get('ip') === bound || flags.get('ip') === known || flags.has('ip_discovery_command')
-  return bound !== undefined && !isKept && blame('ip', `is no longer ${bound}`)
+  if (address !== undefined && address !== knownAddress)
+    return blame(flag, `gives the address ${JSON.stringify(address.slice(0, 60))}, not ${knownAddress}`)
+  const boundIp = running?.get('ip')
+  const isKept = flags.get('ip') === boundIp || flags.get('ip') === knownAddress || flags.has('ip_discovery_command')
+  return boundIp !== undefined && !isKept && blame('ip', `is no longer ${boundIp}`)
 }
 
 /** Returns the outcome of a new connection to each target; undefined where it could not be tried. */
@@ -85,8 +85,8 @@ async function findZookeeperProblem({ role, flags, running, probes, blame }: Mes
   const outcomes = await probeConnections(probes, targets)
   const unknown = targets.find(({ host }, at) => outcomes[at] === 'unknown name or no route' && /[a-z]/i.test(host))
   if (unknown) return blame(flag, `names ${unknown.host}, which it can't resolve`)
-  const failed = outcomes.every(outcome => outcome !== undefined && outcome !== 'open')
-  return failed && blame(flag, `names no ZooKeeper that it can connect to (${url.servers[0]}: ${outcomes[0]})`)
+  const haveAllFailed = outcomes.every(outcome => outcome !== undefined && outcome !== 'open')
+  return haveAllFailed && blame(flag, `names no ZooKeeper that it can connect to (${url.servers[0]}: ${outcomes[0]})`)
 }
 
 const manifestSchema = z.object({
@@ -149,20 +149,20 @@ async function findAuthenticationProblems(start: MesosStart): Promise<FoundProbl
   const { role, flags, probes, blame } = start
   const credentials = role === 'agent' ? 'http_credentials' : 'credentials'
   const usesPasswords = (flags.get('http_authenticators') ?? 'basic') === 'basic'
-  const needs = [
+  const requirements = [
     ...(usesPasswords ? ['readonly', 'readwrite'] : []).map(
       realm => [`authenticate_http_${realm}`, credentials] as const,
     ),
     ['authenticate_http_executors', 'jwt_secret_key'],
     ['authenticate_http_frameworks', 'http_framework_authenticators'],
     ...(flags.has('authenticators') ? [] : ['agents', 'frameworks']).map(
-      who => [`authenticate_${who}`, 'credentials'] as const,
+      clientKind => [`authenticate_${clientKind}`, 'credentials'] as const,
     ),
   ] as const
   return collectProblems([
-    needs
-      .filter(([flag, needed]) => start.isChanged(flag) && isFlagOn(start, flag) && !flags.has(needed))
-      .map(([flag, needed]) => blame(flag, `needs MESOS_${needed.toUpperCase()}`)),
+    requirements
+      .filter(([flag, neededFlag]) => start.isChanged(flag) && isFlagOn(start, flag) && !flags.has(neededFlag))
+      .map(([flag, neededFlag]) => blame(flag, `needs MESOS_${neededFlag.toUpperCase()}`)),
     ...['credential', credentials, 'jwt_secret_key'].map(async flag => {
       const path = flags.get(flag)?.replace('file://', '')
       if (path === undefined || (await probes.ask('fileMatches', path, '.')) !== undefined) return undefined
@@ -173,12 +173,12 @@ async function findAuthenticationProblems(start: MesosStart): Promise<FoundProbl
 
 /** libprocess reads its key and certificate only when it starts (3rdparty/libprocess/src/openssl.cpp). */
 function findTlsProblems({ unit, probes }: MesosStart): Promise<FoundProblems> | undefined {
-  const enabled = unit.variables.get('LIBPROCESS_SSL_ENABLED')
-  if (!enabled || !isMesosFlagOn(enabled.value)) return undefined
+  const sslSetting = unit.variables.get('LIBPROCESS_SSL_ENABLED')
+  if (!sslSetting || !isMesosFlagOn(sslSetting.value)) return undefined
   return collectProblems(
     ['KEY', 'CERT', 'CA'].map(async kind => {
       const name = `LIBPROCESS_SSL_${kind}_FILE`
-      const { value: path, file } = unit.variables.get(name) ?? { ...enabled, value: undefined }
+      const { value: path, file } = unit.variables.get(name) ?? { ...sslSetting, value: undefined }
       const fix = file === undefined ? undefined : { edit: file }
       if (path === undefined) return kind !== 'CA' && { message: `LIBPROCESS_SSL_ENABLED needs ${name}`, fix }
       const isPem = (await probes.ask('fileMatches', path, '-----BEGIN ')) !== undefined

@@ -32,14 +32,14 @@ function listFlags(
   variables: Iterable<readonly [string, Setting]>,
   args: readonly string[],
 ): readonly [string, Flag][] {
-  const fromVariables = [...variables].flatMap(([label, setting]): [string, Flag][] =>
+  const variableFlags = [...variables].flatMap(([label, setting]): [string, Flag][] =>
     label.startsWith('MESOS_') ? [[label.slice('MESOS_'.length).toLowerCase(), { ...setting, label }]] : [],
   )
-  const fromArguments = args.flatMap((arg): [string, Flag][] => {
-    const [, no, name, value = no ? 'false' : 'true'] = /^--(no-)?(\w+)(?:=(.*))?$/s.exec(arg) ?? []
+  const argumentFlags = args.flatMap((arg): [string, Flag][] => {
+    const [, negation, name, value = negation ? 'false' : 'true'] = /^--(no-)?(\w+)(?:=(.*))?$/s.exec(arg) ?? []
     return name === undefined || value.includes('$') ? [] : [[name, { value, label: `--${name}` }]]
   })
-  return [...new Map([...fromVariables, ...fromArguments])]
+  return [...new Map([...variableFlags, ...argumentFlags])]
 }
 
 /** Mesos reads these files later, if at all. */
@@ -52,18 +52,18 @@ const detectFaultDomain = `${dcosInstallDir}/bin/detect_fault_domain`
 
 export async function resolveMesosStart(role: MesosRole, unit: UnitStart, probes: HostProbes): Promise<MesosStart> {
   const command = unit.commands.at(-1)
-  const written = listFlags(unit.variables, command?.args ?? [])
-  const next = new Map(written.map(([name, flag]) => [getCanonicalFlagName(name), flag]))
+  const rawFlags = listFlags(unit.variables, command?.args ?? [])
+  const nextFlags = new Map(rawFlags.map(([name, flag]) => [getCanonicalFlagName(name), flag]))
   const process = unit.mainProcess
   const environment = [...(process?.environment ?? [])].map(([name, value]) => [name, { value }] as const)
   const running =
     process &&
     new Map(listFlags(environment, process.argv).map(([name, { value }]) => [getCanonicalFlagName(name), value]))
   const blame = (flag: string, message: string): StartProblem => {
-    const { label = `MESOS_${flag.toUpperCase()}`, file = undefined } = next.get(flag) ?? {}
+    const { label = `MESOS_${flag.toUpperCase()}`, file = undefined } = nextFlags.get(flag) ?? {}
     return { message: `${label} ${message}`, fix: file === undefined ? undefined : { edit: file } }
   }
-  const flags = new Map([...next].map(([name, { value }]) => [name, value]))
+  const flags = new Map([...nextFlags].map(([name, { value }]) => [name, value]))
   const readFlagFile = async (flag: string, value: string): Promise<StartProblem | undefined> => {
     const isFile = value.startsWith('file://') || (value.startsWith('/') && isJsonFlag(role, flag))
     if (!isFile || pathFlags.has(flag)) return undefined
@@ -81,22 +81,22 @@ export async function resolveMesosStart(role: MesosRole, unit: UnitStart, probes
     )
     if (output === 'none') return
     flags.set('domain', output)
-    next.set('domain', { value: output, label: `the output of ${detectFaultDomain}`, file: detectFaultDomain })
+    nextFlags.set('domain', { value: output, label: `the output of ${detectFaultDomain}`, file: detectFaultDomain })
   }
   const problems = await collectProblems([
-    written
+    rawFlags
       .map(([name, { label }]) => ({ flag: getCanonicalFlagName(name), label }))
-      .filter(({ flag, label }) => next.get(flag)?.label !== label)
+      .filter(({ flag, label }) => nextFlags.get(flag)?.label !== label)
       .map(({ flag, label }) => blame(flag, `and ${label} are the same flag`)),
     ...[...flags].map(([flag, value]) => readFlagFile(flag, value)),
     posix.basename(command?.program ?? '') === 'start_mesos.sh' && detectDomain(),
   ])
   const isChanged = (flag: string): boolean => running === undefined || running.get(flag) !== flags.get(flag)
-  return { role, unit, probes, flags, running, problems, isChanged, blame, getFile: flag => next.get(flag)?.file }
+  return { role, unit, probes, flags, running, problems, isChanged, blame, getFile: flag => nextFlags.get(flag)?.file }
 }
 
-export const isFlagOn = ({ flags }: MesosStart, flag: string, byDefault = false): boolean =>
-  isMesosFlagOn(flags.get(flag) ?? String(byDefault))
+export const isFlagOn = ({ flags }: MesosStart, flag: string, defaultValue = false): boolean =>
+  isMesosFlagOn(flags.get(flag) ?? String(defaultValue))
 
 /** Returns the words of a flag such as `--isolation`. */
 export const listFlagWords = (value: string | undefined): readonly string[] =>
@@ -111,8 +111,8 @@ export async function predictAddress({
   unit,
   probes,
 }: MesosStart): Promise<{ readonly flag: string; readonly address: string | undefined }> {
-  const advertised = flags.get('advertise_ip') ?? unit.variables.get('LIBPROCESS_ADVERTISE_IP')?.value
-  if (advertised !== undefined) return { flag: 'advertise_ip', address: advertised }
+  const advertisedIp = flags.get('advertise_ip') ?? unit.variables.get('LIBPROCESS_ADVERTISE_IP')?.value
+  if (advertisedIp !== undefined) return { flag: 'advertise_ip', address: advertisedIp }
   const command = flags.get('ip_discovery_command')
   if (command === undefined)
     return { flag: 'ip', address: flags.get('ip') ?? unit.variables.get('LIBPROCESS_IP')?.value }

@@ -29,14 +29,14 @@ export interface NextStart extends NodeUnits {
  * @param reinstalls true if /opt/mesosphere is replaced before that start
  */
 export async function readNextStart(host: Pick<Host, 'run'>, reinstalls: boolean): Promise<NextStart | undefined> {
-  const ran = await host.run(unitStartsScript, {
+  const result = await host.run(unitStartsScript, {
     purpose: 'reading its units',
     as: 'root',
     timeoutMs: 60_000,
     maxBytes: 64 * 1024 * 1024,
   })
-  if (ran.exit !== 0) throw new OperationError(formatScriptFailureReason(ran))
-  const node = parseUnitStarts(ran.stdout, (name, setting) => !(reinstalls && isLostOnReinstall(name, setting)))
+  if (result.exit !== 0) throw new OperationError(formatScriptFailureReason(result))
+  const node = parseUnitStarts(result.stdout, (name, setting) => !(reinstalls && isLostOnReinstall(name, setting)))
   if (!node) throw new OperationError('systemd does not say how it starts the services')
   const unit = node.units.find(({ name }) => mesosUnitNames.includes(name))
   if (!unit) return undefined
@@ -72,18 +72,18 @@ export async function findStartProblems(
   { units, reinstalls, mesos }: NextStart,
   findInMesos: () => Promise<readonly StartProblem[]>,
 ): Promise<readonly UnitProblem[]> {
-  const invalid = findInvalidFlags(mesos)
-  const [ofMesos, ...ofUnits] = await Promise.all([
-    invalid.length > 0 ? invalid : findInMesos(),
+  const flagProblems = findInvalidFlags(mesos)
+  const [mesosProblems, ...unitProblems] = await Promise.all([
+    flagProblems.length > 0 ? flagProblems : findInMesos(),
     ...units.map(unit => findUnitProblems(mesos.probes, unit, reinstalls)),
   ])
   // The flags of a unit that is masked or lacks a file are wrong only for that reason.
   const isUnitBroken = mesos.unit.get('LoadState') !== 'loaded' || mesos.unit.missingFiles.length > 0
-  const all = [
-    ...units.flatMap(({ name }, at) => (ofUnits[at] ?? []).map(problem => ({ ...problem, unit: name }))),
-    ...(isUnitBroken ? [] : ofMesos).map(problem => ({ ...problem, unit: mesos.unit.name })),
+  const allProblems = [
+    ...units.flatMap(({ name }, index) => (unitProblems[index] ?? []).map(problem => ({ ...problem, unit: name }))),
+    ...(isUnitBroken ? [] : mesosProblems).map(problem => ({ ...problem, unit: mesos.unit.name })),
   ]
-  return [...new Map(all.map(problem => [`${problem.unit} ${problem.message}`, problem])).values()]
+  return [...new Map(allProblems.map(problem => [`${problem.unit} ${problem.message}`, problem])).values()]
 }
 
 export function suggestStartFix(node: NodeName, { unit, fix }: UnitProblem): Suggestion {

@@ -61,8 +61,8 @@ export class HostProbes {
 
   askForExit(name: ProbeName, ...args: readonly string[]): Promise<ProbeAnswer> {
     const call = [name, ...args.map(shellQuote)].join(' ')
-    const known = this.#answers.get(call)
-    if (known) return known
+    const cachedAnswer = this.#answers.get(call)
+    if (cachedAnswer) return cachedAnswer
     const answer = Promise.withResolvers<ProbeAnswer>()
     this.#answers.set(call, answer.promise)
     // A tick that a promise schedules comes after all promises that are ready, and so after their questions.
@@ -99,9 +99,9 @@ export class HostProbes {
       })
       const answers = ran.stdout.trimEnd().split('\n')
       if (ran.exit !== 0 || answers.length !== batch.length) throw new OperationError(formatScriptFailureReason(ran))
-      for (const [at, line] of answers.entries()) {
+      for (const [index, line] of answers.entries()) {
         const bytes = Buffer.from(line, 'base64')
-        batch[at]?.answer.resolve({ exit: Number(bytes.subarray(-4).toString()), output: bytes.subarray(0, -4) })
+        batch[index]?.answer.resolve({ exit: Number(bytes.subarray(-4).toString()), output: bytes.subarray(0, -4) })
       }
     } catch (error) {
       for (const { answer } of batch) answer.reject(error)

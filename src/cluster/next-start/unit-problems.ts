@@ -15,21 +15,21 @@ import {
 } from './problem.ts'
 import { mesosUnitNames, type RunningProcess, type UnitStart } from './units.ts'
 
-/** @param reloads true if systemd reads the unit files again before the start, as it does in an upgrade */
+/** @param willReload true if systemd reads the unit files again before the start, as it does in an upgrade */
 export async function findUnitProblems(
   probes: HostProbes,
   unit: UnitStart,
-  reloads: boolean,
+  willReload: boolean,
 ): Promise<readonly StartProblem[]> {
   const { get, user, mainProcess } = unit
   if (get('LoadState') !== 'loaded') return [{ message: `its unit is ${get('LoadState')}` }]
   const directory = get('WorkingDirectory')
   const conditions = [...unit.conditions, ...(directory.startsWith('/') ? [{ path: directory, mustExist: true }] : [])]
   const openFiles = mainProcess?.openFiles ?? 0
-  const [accounts, others] = await Promise.all([
+  const [accountProblems, otherProblems] = await Promise.all([
     collectProblems([requireAccount(probes, 'passwd', user), requireAccount(probes, 'group', get('Group'))]),
     collectProblems([
-      reloads &&
+      willReload &&
         get('NeedDaemonReload') === 'yes' && {
           message: "its unit files have changed, and can't be checked until systemd has read them",
           fix: { words: 'let systemd read them', command: shell`systemctl daemon-reload` },
@@ -49,7 +49,7 @@ export async function findUnitProblems(
     ]),
   ])
   // Nothing can be tried as a user who does not exist.
-  return accounts.length > 0 ? accounts : others
+  return accountProblems.length > 0 ? accountProblems : otherProblems
 }
 
 async function requireAccount(probes: HostProbes, database: 'passwd' | 'group', name: string): Promise<FoundProblems> {
@@ -59,15 +59,15 @@ async function requireAccount(probes: HostProbes, database: 'passwd' | 'group', 
 }
 
 async function findFailedDependencies(probes: HostProbes, { get }: UnitStart): Promise<FoundProblems> {
-  const needed = `${get('Requires')} ${get('Requisite')}`
+  const neededUnits = `${get('Requires')} ${get('Requisite')}`
     .split(' ')
     .filter(name => /^\w.*\.(service|mount)$/.test(name))
-  if (needed.length === 0) return undefined
-  return parseShownUnits((await probes.ask('showUnits', ...needed)) ?? '').flatMap(other => {
-    const state = other.get('LoadState') === 'loaded' ? other.get('ActiveState') : other.get('LoadState')
+  if (neededUnits.length === 0) return undefined
+  return parseShownUnits((await probes.ask('showUnits', ...neededUnits)) ?? '').flatMap(dependency => {
+    const state = dependency.get('LoadState') === 'loaded' ? dependency.get('ActiveState') : dependency.get('LoadState')
     if (state === 'active' || state === 'inactive') return []
-    const command = shell`systemctl status ${other.get('Id')}`
-    return { message: `it requires ${other.get('Id')}, which is ${state}`, fix: { words: 'see why', command } }
+    const command = shell`systemctl status ${dependency.get('Id')}`
+    return { message: `it requires ${dependency.get('Id')}, which is ${state}`, fix: { words: 'see why', command } }
   })
 }
 
@@ -79,14 +79,14 @@ async function findCommandProblem(probes: HostProbes, unit: UnitStart, command: 
   if (mayFail) return undefined
   const isMain = command === unit.commands.at(-1)
   // With PermissionsStartOnly, as in DC/OS, root runs the commands before the main one.
-  const missing = requireProgram(probes, isMain ? unit.user : 'root', program, getSearchPath(unit))
+  const programCheck = requireProgram(probes, isMain ? unit.user : 'root', program, getSearchPath(unit))
   const line = [program, ...args].map(shellQuoteIfNeeded).join(' ')
   const isTried = readOnlyPrograms.test(program) && !line.includes('$')
   // Root gets no variable from a file that the service's user may own, but for the one that check-time reads.
   const variables = new Map([...unit.variables].filter(([name]) => name === 'ENABLE_CHECK_TIME'))
-  const ran = isTried ? runLikeUnit(probes, { ...unit, user: 'root', variables }, line) : undefined
-  const [problem, tried] = await Promise.all([missing, ran])
-  if (problem || tried?.succeeds !== false) return problem
+  const trialRun = isTried ? runLikeUnit(probes, { ...unit, user: 'root', variables }, line) : undefined
+  const [problem, trialResult] = await Promise.all([programCheck, trialRun])
+  if (problem || trialResult?.succeeds !== false) return problem
   return { message: `it waits for \`${line}\`, which fails`, fix: { words: 'see why', command: splitCommand(line) } }
 }
 
@@ -106,7 +106,7 @@ async function findProcessProblems(
   const isJava = process.name === 'java'
   const isMesos = mesosUnitNames.includes(unit.name) && process.argv.join() === unit.mainProcess?.argv.join()
   const jars = isJava ? args.flatMap(arg => arg.split(':')).filter(path => /^\/[^*]+\.jar$/.test(path)) : []
-  const [missing, java, libraries, missingJars] = await Promise.all([
+  const [programProblem, java, libraries, missingJars] = await Promise.all([
     requireProgram(probes, unit.user, program, searchPath),
     isJava ? run(`${shellQuote(program)} -XX:-UsePerfData -version`) : undefined,
     isMesos ? run(`ldd ${shellQuote(program)}`) : undefined,
@@ -114,15 +114,15 @@ async function findProcessProblems(
       jars.map(async jar => (await probes.ask('exists', jar)) === undefined && { message: `${jar} is missing` }),
     ),
   ])
-  if (missing) return missing
+  if (programProblem) return programProblem
   // Java first repeats the options from its variables, which may hold passwords.
   const errorLine = java?.output.split('\n').find(line => !line.includes('Picked up '))
   if (java?.succeeds === false) return { message: `\`${program} -version\` fails: ${errorLine}` }
-  const lost = (libraries?.output ?? '').split('\n').flatMap(line => {
+  const libraryErrors = (libraries?.output ?? '').split('\n').flatMap(line => {
     const [, name] = /^\s*(\S+) => not found$/.exec(line) ?? []
     const [, error] =
       /(?:error while loading shared libraries|^\S+): (\S+: .*(?:too short|ELF|not found).*)/.exec(line) ?? []
     return name ? `the library ${name} is missing` : error ? `a library can't be loaded: ${error}` : []
   })
-  return [...missingJars, ...lost.map(message => ({ message }))]
+  return [...missingJars, ...libraryErrors.map(message => ({ message }))]
 }

@@ -52,29 +52,29 @@ export function parseUnitStarts(
   const sections = Map.groupBy([...output.matchAll(/^(\w+) (\S*) (.*)$/gm)], ([, kind, , key]) =>
     `${kind} ${key}`.trimEnd(),
   )
-  const all = (name: string): readonly string[] =>
+  const getSections = (name: string): readonly string[] =>
     (sections.get(name) ?? []).map(([, , text = '']) => Buffer.from(text, 'base64').toString())
-  const one = (name: string): string => all(name)[0] ?? ''
-  const shown = parseShownUnits(one('units'))
-  if (shown.length === 0) return undefined
-  const version = Number(/\d+/.exec(one('systemd'))?.[0] ?? 219)
-  const members = [...one('members').matchAll(/^\/proc\/(\d+)\/.*?\/(dcos-[^/\n]*)\.service/gm)]
-  const conditions = [...one('conditions').matchAll(/^([^:\n]+):\w+Path(?:Exists|Is\w+)=(!?)(\/.*)$/gm)]
+  const getSection = (name: string): string => getSections(name)[0] ?? ''
+  const shownUnits = parseShownUnits(getSection('units'))
+  if (shownUnits.length === 0) return undefined
+  const version = Number(/\d+/.exec(getSection('systemd'))?.[0] ?? 219)
+  const members = [...getSection('members').matchAll(/^\/proc\/(\d+)\/.*?\/(dcos-[^/\n]*)\.service/gm)]
+  const conditions = [...getSection('conditions').matchAll(/^([^:\n]+):\w+Path(?:Exists|Is\w+)=(!?)(\/.*)$/gm)]
   const toProcess = (pid: number): RunningProcess | undefined => {
-    const [openFiles, name, ...argv] = one(`process ${pid}`).split('\0')
+    const [openFiles, name, ...argv] = getSection(`process ${pid}`).split('\0')
     if (!name || !argv[0]) return undefined
-    const variables = [...one(`environment ${pid}`).matchAll(/([^=\0]+)=([^\0]*)\0/g)]
+    const variables = [...getSection(`environment ${pid}`).matchAll(/([^=\0]+)=([^\0]*)\0/g)]
     const environment = new Map(variables.map(([, variable = '', value = '']) => [variable, value]))
     return { name, argv, environment, openFiles: Number(openFiles) }
   }
   const isPermanent = ({ get }: ShownUnit): boolean => get('Restart') === 'always' || get('LoadState') !== 'loaded'
-  const units = shown
+  const units = shownUnits
     .filter(unit => Number(unit.get('MainPID')) > 0 && (isPermanent(unit) || mesosUnitNames.includes(unit.name)))
     .map((unit): UnitStart => {
       const settings = [
         ...unit.environment.map(([name, value]) => [name, { value }] as const),
         ...unit.environmentFiles.flatMap(({ path: file }) =>
-          all(`file ${file}`)
+          getSections(`file ${file}`)
             .flatMap(text => parseEnvironmentFile(text, version))
             .map(([name, value]) => [name, { value, file }] as const),
         ),
@@ -86,15 +86,19 @@ export function parseUnitStarts(
         user: unit.get('User') || 'root',
         variables: new Map(settings.filter(([name, setting]) => isKept(name, setting))),
         missingFiles: unit.environmentFiles
-          .filter(({ path, isOptional }) => !isOptional && all(`file ${path}`).length === 0)
+          .filter(({ path, isOptional }) => !isOptional && getSections(`file ${path}`).length === 0)
           .map(({ path }) => path),
         conditions: conditions
           .filter(([, file = '']) => unitFiles.includes(file))
-          .map(([, , not, path = '']) => ({ path: path.trim(), mustExist: not === '' })),
+          .map(([, , negation, path = '']) => ({ path: path.trim(), mustExist: negation === '' })),
         mainProcess: toProcess(Number(unit.get('MainPID'))),
         processes: [...pids].flatMap(pid => toProcess(pid) ?? []),
         pids,
       }
     })
-  return { units, bootId: one('boot').trim(), hasEnvironmentFile: path => all(`file ${path}`).length > 0 }
+  return {
+    units,
+    bootId: getSection('boot').trim(),
+    hasEnvironmentFile: path => getSections(`file ${path}`).length > 0,
+  }
 }

@@ -61,10 +61,10 @@ export function* readBoltBuckets(file: Buffer): Generator<BoltBucket> {
 /** Transactions write the two meta pages in turn. If a crash has torn one, the other counts. */
 function readNewestMeta(file: Buffer): Meta {
   const first = readMeta(file)
-  const second = (first ? [first.pageBytes] : pageSizes).map(at => readMeta(file.subarray(at))).find(Boolean)
-  const newest = first && second ? (second.transaction > first.transaction ? second : first) : (first ?? second)
-  if (!newest) throw new EtcdSnapshotDamageError('it has no valid meta page')
-  return newest
+  const second = (first ? [first.pageBytes] : pageSizes).map(offset => readMeta(file.subarray(offset))).find(Boolean)
+  const newestMeta = first && second ? (second.transaction > first.transaction ? second : first) : (first ?? second)
+  if (!newestMeta) throw new EtcdSnapshotDamageError('it has no valid meta page')
+  return newestMeta
 }
 
 function readMeta(page: Buffer): Meta | undefined {
@@ -100,7 +100,7 @@ class PageTree {
     if (depth > maxDepth) throw new EtcdSnapshotDamageError(`its tree is deeper than ${maxDepth} pages`)
     const page = this.#takePage(id)
     if (page.readUInt16LE(8) !== branchFlag) return yield* readLeaf(page)
-    for (const at of listElementOffsets(page)) yield* this.walk(Number(page.readBigUInt64LE(at + 8)), depth + 1)
+    for (const offset of listElementOffsets(page)) yield* this.walk(Number(page.readBigUInt64LE(offset + 8)), depth + 1)
   }
 
   #takePage(id: number): Buffer {
@@ -126,11 +126,11 @@ function* readLeaf(page: Buffer): Generator<BoltEntry> {
   if (page.length < pageHeaderBytes || page.readUInt16LE(8) !== leafFlag)
     throw new EtcdSnapshotDamageError('a page in its tree is neither a branch nor a leaf')
   let end = 0
-  for (const at of listElementOffsets(page)) {
-    const keyAt = at + page.readUInt32LE(at + 4)
-    const valueAt = keyAt + page.readUInt32LE(at + 8)
+  for (const offset of listElementOffsets(page)) {
+    const keyAt = offset + page.readUInt32LE(offset + 4)
+    const valueAt = keyAt + page.readUInt32LE(offset + 8)
     if (keyAt < end) throw new EtcdSnapshotDamageError('two entries overlap')
-    end = valueAt + page.readUInt32LE(at + 12)
+    end = valueAt + page.readUInt32LE(offset + 12)
     if (end > page.length) throw new EtcdSnapshotDamageError('an entry does not fit into its page')
     yield { key: page.subarray(keyAt, valueAt), value: page.subarray(valueAt, end) }
   }

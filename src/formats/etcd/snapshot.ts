@@ -45,9 +45,9 @@ export function summarizeEtcdSnapshot(bytes: Uint8Array): EtcdSnapshotSummary {
         revision = Math.max(revision, readRevision(value))
       if (bucket.name !== 'key') continue
       revision = Math.max(revision, readRevision(key))
-      const changed = readKeyValue(value)
-      if (key.length > revisionBytes) keys.delete(changed.name)
-      else keys.set(changed.name, changed.value)
+      const keyValue = readKeyValue(value)
+      if (key.length > revisionBytes) keys.delete(keyValue.name)
+      else keys.set(keyValue.name, keyValue.value)
       if (keys.size > maxKeys) throw new RangeError(`the snapshot of etcd has more than ${maxKeys} keys`)
     }
   }
@@ -58,7 +58,7 @@ export function summarizeEtcdSnapshot(bytes: Uint8Array): EtcdSnapshotSummary {
 /** Hashes in pieces, because a single update takes less than 2 GiB. */
 function sha256(bytes: Buffer): Buffer {
   const hash = createHash('sha256')
-  for (let at = 0; at < bytes.length; at += 2 ** 30) hash.update(bytes.subarray(at, at + 2 ** 30))
+  for (let offset = 0; offset < bytes.length; offset += 2 ** 30) hash.update(bytes.subarray(offset, offset + 2 ** 30))
   return hash.digest()
 }
 

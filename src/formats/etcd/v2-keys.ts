@@ -32,6 +32,6 @@ export function parseEtcdV2Keys(text: string): readonly EtcdV2Key[] | undefined 
 
 function listKeys({ key, value, ttl, nodes = [] }: z.output<typeof nodeSchema>): readonly EtcdV2Key[] {
   if (ttl !== undefined) return []
-  const below = nodes.flatMap(listKeys)
-  return below.length > 0 || key === '/' ? below : [{ key, value }]
+  const childKeys = nodes.flatMap(listKeys)
+  return childKeys.length > 0 || key === '/' ? childKeys : [{ key, value }]
 }

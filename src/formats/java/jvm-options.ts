@@ -22,16 +22,16 @@ export async function readJvmSystemProperties(
   readFile: (path: string) => Promise<string>,
 ): Promise<ReadonlyMap<string, string>> {
   const { JAVA_TOOL_OPTIONS = '', JDK_JAVA_OPTIONS = '', _JAVA_OPTIONS = '' } = environment
-  const ofLauncher: string[] = []
+  const launcherArgs: string[] = []
   for (const word of [...(isJava8 ? [] : splitOptions(JDK_JAVA_OPTIONS)), ...command.slice(1)]) {
-    const isFile = /^@[^@]/.test(word) && findMainClass(ofLauncher) === -1
-    ofLauncher.push(...(isFile ? splitArgumentFile(await readFile(word.slice(1))) : [word]))
+    const isFile = /^@[^@]/.test(word) && findMainClass(launcherArgs) === -1
+    launcherArgs.push(...(isFile ? splitArgumentFile(await readFile(word.slice(1))) : [word]))
   }
-  const end = findMainClass(ofLauncher)
+  const end = findMainClass(launcherArgs)
   const options: string[] = []
   for (const word of [
     ...splitOptions(JAVA_TOOL_OPTIONS),
-    ...(end === -1 ? ofLauncher : ofLauncher.slice(0, end)),
+    ...(end === -1 ? launcherArgs : launcherArgs.slice(0, end)),
     ...splitOptions(_JAVA_OPTIONS),
   ])
     options.push(
@@ -47,7 +47,7 @@ export async function readJvmSystemProperties(
 
 /** The words after the main class are the program's own. */
 const findMainClass = (words: readonly string[]): number =>
-  words.findIndex((word, at) => !word.startsWith('-') && !flagsWithValue.test(words[at - 1] ?? ''))
+  words.findIndex((word, index) => !word.startsWith('-') && !flagsWithValue.test(words[index - 1] ?? ''))
 
 /** Splits at white space. Quotes group, and nothing is escaped. */
 const splitOptions = (text: string): readonly string[] =>
@@ -60,8 +60,8 @@ const splitArgumentFile = (text: string): readonly string[] =>
   (text.match(/#[^\n\r]*|(?:[^ \t\n\r\f"'#]|(["'])(?:\\[\n\r][ \t\n\r\f]*|\\.|(?!\1)[^\\\n\r])*\1?)+/g) ?? [])
     .filter(word => !word.startsWith('#'))
     .map(word =>
-      word.replaceAll(/(["'])((?:\\.|(?!\1)[^\\])*)\1?/gs, (_, _quote, quoted: string) =>
-        quoted.replaceAll(/\\(?:[\n\r][ \t\n\r\f]*|(.))/gs, (_all, code = '') => javaEscapes[code] ?? code),
+      word.replaceAll(/(["'])((?:\\.|(?!\1)[^\\])*)\1?/gs, (_, _quote, quotedText: string) =>
+        quotedText.replaceAll(/\\(?:[\n\r][ \t\n\r\f]*|(.))/gs, (_all, code = '') => javaEscapes[code] ?? code),
       ),
     )
 

@@ -4,7 +4,7 @@
 export function parseProperties(text: string): ReadonlyMap<string, string> {
   const properties = new Map<string, string>()
   let line = ''
-  for (const part of [...text.split(/\r\n|\r|\n/), ''].map(each => each.replace(/^[ \t\f]+/, ''))) {
+  for (const part of [...text.split(/\r\n|\r|\n/), ''].map(rawLine => rawLine.replace(/^[ \t\f]+/, ''))) {
     if (line === '' && /^([#!]|$)/.test(part)) continue
     const isContinued = part.replaceAll('\\\\', ' ').endsWith('\\')
     line += isContinued ? part.slice(0, -1) : part

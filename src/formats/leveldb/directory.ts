@@ -29,35 +29,35 @@ export interface LevelDbContents {
  */
 export function readLevelDb(files: LevelDbFiles): LevelDbContents {
   const manifest = currentManifest(files)
-  const newest = new Map<string, LevelDbEntry>()
-  const keep = (entry: LevelDbEntry) => {
-    const before = newest.get(entry.key)
-    if (!before || entry.sequence > before.sequence) newest.set(entry.key, entry)
-    else if (entry.sequence === before.sequence && !same(entry, before)) {
+  const newestByKey = new Map<string, LevelDbEntry>()
+  const keepNewest = (entry: LevelDbEntry) => {
+    const oldEntry = newestByKey.get(entry.key)
+    if (!oldEntry || entry.sequence > oldEntry.sequence) newestByKey.set(entry.key, entry)
+    else if (entry.sequence === oldEntry.sequence && !same(entry, oldEntry)) {
       throw new ReplicatedLogDamageError(
         entry.place,
-        `contradicts ${before.place.file}: two values with sequence number ${entry.sequence}`,
+        `contradicts ${oldEntry.place.file}: two values with sequence number ${entry.sequence}`,
       )
     }
   }
 
-  for (const entry of tableEntries(files, manifest)) keep(entry)
+  for (const entry of tableEntries(files, manifest)) keepNewest(entry)
   const logs = readLogs(files, manifest)
-  for (const entry of logs.entries) keep(entry)
+  for (const entry of logs.entries) keepNewest(entry)
 
-  const live = [...newest.values()].sort((a, b) => (a.key < b.key ? -1 : 1))
+  const sortedEntries = [...newestByKey.values()].sort((a, b) => (a.key < b.key ? -1 : 1))
   const tails = [manifest.tornTail, ...logs.tornTails]
   return {
-    values: new Map(live.flatMap(({ key, value, place }) => (value ? [[key, { value, place }]] : []))),
+    values: new Map(sortedEntries.flatMap(({ key, value, place }) => (value ? [[key, { value, place }]] : []))),
     tornTails: tails.filter(tail => tail !== undefined),
   }
 }
 
 function currentManifest(files: LevelDbFiles): LevelDbManifest {
-  const current = files.get('CURRENT')
-  if (!current)
+  const currentFile = files.get('CURRENT')
+  if (!currentFile)
     throw new ReplicatedLogDamageError({ file: 'CURRENT' }, 'is missing; without it no LevelDB can be opened')
-  const name = /^(MANIFEST-\d+)\n$/.exec(decodeLatin1(current))?.[1]
+  const name = /^(MANIFEST-\d+)\n$/.exec(decodeLatin1(currentFile))?.[1]
   if (name === undefined) throw new ReplicatedLogDamageError({ file: 'CURRENT', offset: 0 }, 'does not name a manifest')
   const bytes = files.get(name)
   if (!bytes) throw new ReplicatedLogDamageError({ file: name }, 'is missing, and CURRENT names it')
@@ -106,11 +106,11 @@ function readLogs(
           'the log before this one is live and holds no writes: they are missing',
         )
       }
-      const wanted = end?.next ?? lastSequence + 1n
+      const nextSequence = end?.next ?? lastSequence + 1n
       // The first write may have a lower sequence number than expected, because the manifest may be younger than the
       // first log.
-      if (end === undefined ? batch.sequence > wanted : batch.sequence !== wanted) {
-        const problem = `writes are missing: sequence number ${batch.sequence} follows, ${wanted} should`
+      if (end === undefined ? batch.sequence > nextSequence : batch.sequence !== nextSequence) {
+        const problem = `writes are missing: sequence number ${batch.sequence} follows, ${nextSequence} should`
         throw new ReplicatedLogDamageError(record.place, problem)
       }
       end = { next: batch.sequence + BigInt(batch.entries.length), place: record.place }
@@ -125,20 +125,20 @@ function readLogs(
 }
 
 function liveLogs(files: LevelDbFiles, { file, logNumber, previousLog }: LevelDbManifest): string[] {
-  const numbered = [...files.keys()]
+  const logFiles = [...files.keys()]
     .flatMap(name => (/^\d+\.log$/.test(name) ? [{ name, number: Number.parseInt(name, 10) }] : []))
     .sort((a, b) => a.number - b.number)
   // LevelDB creates a log before the manifest names it, and does not notice if one is gone. Log number 0 means a new
   // database.
-  for (const wanted of [previousLog, logNumber]) {
-    if (wanted !== 0 && !numbered.some(log => log.number === wanted)) {
+  for (const wantedNumber of [previousLog, logNumber]) {
+    if (wantedNumber !== 0 && !logFiles.some(log => log.number === wantedNumber)) {
       throw new ReplicatedLogDamageError(
-        { file: `${String(wanted).padStart(6, '0')}.log` },
+        { file: `${String(wantedNumber).padStart(6, '0')}.log` },
         `is missing, and ${file} says it is live`,
       )
     }
   }
-  return numbered.filter(log => log.number >= logNumber || log.number === previousLog).map(log => log.name)
+  return logFiles.filter(log => log.number >= logNumber || log.number === previousLog).map(log => log.name)
 }
 
 function same(a: LevelDbEntry, b: LevelDbEntry): boolean {

@@ -34,7 +34,7 @@ export function readLevelDbLog(file: string, bytes: Uint8Array): LevelDbLog {
   let start = 0
   let at = 0
 
-  const torn = (offset: number): LevelDbLog => ({ records, tornTail: { file, offset } })
+  const toTornLog = (offset: number): LevelDbLog => ({ records, tornTail: { file, offset } })
 
   while (at < bytes.length) {
     const bytesLeft = logBlockBytes - (at % logBlockBytes)
@@ -43,7 +43,7 @@ export function readLevelDbLog(file: string, bytes: Uint8Array): LevelDbLog {
       continue
     }
     const fragment = readFragment(file, bytes, at, bytesLeft)
-    if (fragment === 'torn') return torn(parts ? start : at)
+    if (fragment === 'torn') return toTornLog(parts ? start : at)
 
     const { kind, data } = fragment
     if (kind === full || kind === first) {
@@ -64,12 +64,12 @@ export function readLevelDbLog(file: string, bytes: Uint8Array): LevelDbLog {
     }
     at += logHeaderBytes + data.length
   }
-  return parts ? torn(start) : { records, tornTail: undefined }
+  return parts ? toTornLog(start) : { records, tornTail: undefined }
 }
 
 function readFragment(file: string, bytes: Uint8Array, at: number, bytesLeft: number) {
-  const left = bytes.length - at
-  if (left < logHeaderBytes) return 'torn'
+  const fileBytesLeft = bytes.length - at
+  if (fileBytesLeft < logHeaderBytes) return 'torn'
 
   const length = (bytes[at + 4] ?? 0) + (bytes[at + 5] ?? 0) * 256
   const kind = bytes[at + 6] ?? 0
@@ -84,12 +84,12 @@ function readFragment(file: string, bytes: Uint8Array, at: number, bytesLeft: nu
   if (logHeaderBytes + length > bytesLeft) {
     throw new ReplicatedLogDamageError({ file, offset: at }, `a record of ${length} bytes does not fit into its block`)
   }
-  if (logHeaderBytes + length > left) {
-    const next = wholeRecordAfter(bytes, at)
-    if (next === undefined) return 'torn'
+  if (logHeaderBytes + length > fileBytesLeft) {
+    const nextOffset = wholeRecordAfter(bytes, at)
+    if (nextOffset === undefined) return 'torn'
     throw new ReplicatedLogDamageError(
       { file, offset: at },
-      `a record claims to run past the end of the file, but a whole one starts at byte ${next}`,
+      `a record claims to run past the end of the file, but a whole one starts at byte ${nextOffset}`,
     )
   }
   const end = at + logHeaderBytes + length
@@ -102,15 +102,15 @@ function readFragment(file: string, bytes: Uint8Array, at: number, bytesLeft: nu
 }
 
 /**
- * Finds an intact record after `at`. This distinguishes a damaged length, after which other records follow, from a
+ * Finds an intact record after `offset`. This distinguishes a damaged length, after which other records follow, from a
  * truncated record.
  */
-function wholeRecordAfter(bytes: Uint8Array, at: number): number | undefined {
-  for (let next = at + logHeaderBytes; next + logHeaderBytes <= bytes.length; next++) {
-    const kind = bytes[next + 6] ?? 0
-    const end = next + logHeaderBytes + (bytes[next + 4] ?? 0) + (bytes[next + 5] ?? 0) * 256
+function wholeRecordAfter(bytes: Uint8Array, offset: number): number | undefined {
+  for (let nextOffset = offset + logHeaderBytes; nextOffset + logHeaderBytes <= bytes.length; nextOffset++) {
+    const kind = bytes[nextOffset + 6] ?? 0
+    const end = nextOffset + logHeaderBytes + (bytes[nextOffset + 4] ?? 0) + (bytes[nextOffset + 5] ?? 0) * 256
     if (kind < full || kind > last || end > bytes.length) continue
-    if (readUint32LE(bytes, next) === maskedCrc32c(bytes.subarray(next + 6, end))) return next
+    if (readUint32LE(bytes, nextOffset) === maskedCrc32c(bytes.subarray(nextOffset + 6, end))) return nextOffset
   }
   return undefined
 }

@@ -37,9 +37,9 @@ export function readLevelDbManifest(file: string, bytes: Uint8Array): LevelDbMan
 
   for (const record of records) {
     const edit = readEdit(record)
-    for (const gone of edit.deleted) {
-      if (!tables.delete(gone))
-        throw new ReplicatedLogDamageError(record.place, `deletes table ${gone}, which was not live`)
+    for (const deletedTable of edit.deleted) {
+      if (!tables.delete(deletedTable))
+        throw new ReplicatedLogDamageError(record.place, `deletes table ${deletedTable}, which was not live`)
     }
     for (const table of edit.added) tables.set(table.number, table)
     logNumber = edit.logNumber ?? logNumber

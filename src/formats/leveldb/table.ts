@@ -19,9 +19,9 @@ const maxBlockBytes = 256 * 1024 * 1024
  * Returns a table's entries in key order, including deletions and overwritten values.
  * @throws ReplicatedLogDamageError if the file is damaged or is not the one that the manifest describes
  */
-export function readLevelDbTable(file: string, bytes: Uint8Array, expected: ManifestTableEntry): LevelDbEntry[] {
-  if (bytes.length !== expected.size) {
-    throw new ReplicatedLogDamageError({ file }, `has ${bytes.length} bytes, its manifest says ${expected.size}`)
+export function readLevelDbTable(file: string, bytes: Uint8Array, manifestEntry: ManifestTableEntry): LevelDbEntry[] {
+  if (bytes.length !== manifestEntry.size) {
+    throw new ReplicatedLogDamageError({ file }, `has ${bytes.length} bytes, its manifest says ${manifestEntry.size}`)
   }
   const footerAt = bytes.length - footerSize
   const footerPlace = { file, offset: Math.max(0, footerAt) }
@@ -31,7 +31,7 @@ export function readLevelDbTable(file: string, bytes: Uint8Array, expected: Mani
   const footer = new ByteCursor(bytes.subarray(footerAt, footerAt + 40), footerPlace)
   readBlock(file, bytes, handle(footer)) // The metaindex is not needed, but it must be intact.
   const entries: LevelDbEntry[] = []
-  for (const { key: bound, value, place } of blockEntries(readBlock(file, bytes, handle(footer)))) {
+  for (const { key: upperBound, value, place } of blockEntries(readBlock(file, bytes, handle(footer)))) {
     const block = readBlock(file, bytes, handle(new ByteCursor(value, place)))
     for (const item of blockEntries(block)) {
       const entry = toEntry(item)
@@ -39,11 +39,11 @@ export function readLevelDbTable(file: string, bytes: Uint8Array, expected: Mani
       if (before && !ascends(before, entry)) throw new ReplicatedLogDamageError(entry.place, 'keys are out of order')
       entries.push(entry)
     }
-    const ending = entries.at(-1)
-    if (ending && ending.key > userKey(bound, place))
+    const lastEntry = entries.at(-1)
+    if (lastEntry && lastEntry.key > userKey(upperBound, place))
       throw new ReplicatedLogDamageError(place, 'the index ends a block before its last key')
   }
-  checkRange(file, entries, expected)
+  checkRange(file, entries, manifestEntry)
   return entries
 }
 
@@ -78,16 +78,16 @@ function readBlock(file: string, bytes: Uint8Array, { offset, size }: Handle): B
   return { data: decompressed(bytes.subarray(offset, offset + size), bytes[offset + size] ?? 0, place), place }
 }
 
-function decompressed(block: Uint8Array, kind: number, place: FilePosition): Uint8Array {
+function decompressed(block: Uint8Array, kind: number, position: FilePosition): Uint8Array {
   if (kind === 0) return block
-  if (kind > 2) throw new ReplicatedLogDamageError(place, `a block is compressed in the unknown way ${kind}`)
+  if (kind > 2) throw new ReplicatedLogDamageError(position, `a block is compressed in the unknown way ${kind}`)
   try {
     return kind === 1
       ? decodeSnappy(block, maxBlockBytes)
       : zstdDecompressSync(block, { maxOutputLength: maxBlockBytes })
   } catch (cause) {
     throw new ReplicatedLogDamageError(
-      place,
+      position,
       `a block does not decompress: ${cause instanceof Error ? cause.message : cause}`,
     )
   }
@@ -115,11 +115,11 @@ function* blockEntries({ data, place }: Block): Generator<Item> {
 }
 
 function toEntry({ key, value, place }: Item): LevelDbEntry {
-  const plain = userKey(key, place)
+  const plainKey = userKey(key, place)
   const trailer = readUint64LE(key, key.length - 8)
   const kind = trailer & 0xffn
   if (kind > 1n) throw new ReplicatedLogDamageError(place, `a write is of the unknown kind ${kind}`)
-  return { key: plain, sequence: trailer >> 8n, value: kind === 1n ? value : undefined, place }
+  return { key: plainKey, sequence: trailer >> 8n, value: kind === 1n ? value : undefined, place }
 }
 
 function userKey(internal: Uint8Array, place: FilePosition): string {
@@ -127,16 +127,16 @@ function userKey(internal: Uint8Array, place: FilePosition): string {
   return decodeLatin1(internal.subarray(0, -8))
 }
 
-function ascends(before: LevelDbEntry, after: LevelDbEntry): boolean {
-  return before.key < after.key || (before.key === after.key && before.sequence > after.sequence)
+function ascends(previousEntry: LevelDbEntry, entry: LevelDbEntry): boolean {
+  return previousEntry.key < entry.key || (previousEntry.key === entry.key && previousEntry.sequence > entry.sequence)
 }
 
 function checkRange(file: string, entries: readonly LevelDbEntry[], { smallest, largest }: ManifestTableEntry): void {
   const low = entries[0]
   const high = entries.at(-1)
   if (!low || !high) throw new ReplicatedLogDamageError({ file }, 'holds no entries')
-  const place = { file, offset: 0 }
-  if (low.key !== userKey(smallest, place) || high.key !== userKey(largest, place)) {
+  const position = { file, offset: 0 }
+  if (low.key !== userKey(smallest, position) || high.key !== userKey(largest, position)) {
     throw new ReplicatedLogDamageError({ file }, 'does not begin and end with the keys its manifest says')
   }
 }

@@ -18,7 +18,7 @@ export interface WriteBatch {
  */
 export function readWriteBatch({ data, place }: LevelDbRecord): WriteBatch {
   if (data.length < headerSize) throw new ReplicatedLogDamageError(place, 'too short for a write batch')
-  const first = readUint64LE(data, 0)
+  const firstSequence = readUint64LE(data, 0)
   const count = readUint32LE(data, 8)
   const cursor = new ByteCursor(data.subarray(headerSize), place)
   const entries: LevelDbEntry[] = []
@@ -27,9 +27,9 @@ export function readWriteBatch({ data, place }: LevelDbRecord): WriteBatch {
     if (kind > 1) throw new ReplicatedLogDamageError(place, `a write is of the unknown kind ${kind}`)
     const key = decodeLatin1(cursor.prefixed())
     const value = kind === 1 ? cursor.prefixed() : undefined
-    entries.push({ key, value, sequence: first + BigInt(entries.length), place })
+    entries.push({ key, value, sequence: firstSequence + BigInt(entries.length), place })
   }
   if (entries.length !== count)
     throw new ReplicatedLogDamageError(place, `announces ${count} writes and holds ${entries.length}`)
-  return { sequence: first, entries }
+  return { sequence: firstSequence, entries }
 }

@@ -12,7 +12,7 @@ const logNumber = 3
 /** Returns the files of a LevelDB with these values. Keys have one character per byte. */
 export function buildLevelDbFiles(values: ReadonlyMap<string, Uint8Array>): ReadonlyMap<string, Buffer> {
   const manifest = `MANIFEST-${String(manifestNumber).padStart(6, '0')}`
-  const batches = [...values].map(([key, value], at) => batch(BigInt(at + 1), key, value))
+  const batches = [...values].map(([key, value], index) => batch(BigInt(index + 1), key, value))
   return new Map([
     ['CURRENT', Buffer.from(`${manifest}\n`)],
     [manifest, logFile([versionEdit()])],
@@ -46,30 +46,30 @@ export const encodeLengthPrefixed = (bytes: Uint8Array): Buffer => Buffer.concat
 
 function varint(value: number): Buffer {
   const bytes: number[] = []
-  let left = value
-  for (; left >= 0x80; left = Math.floor(left / 0x80)) bytes.push((left % 0x80) | 0x80)
-  return Buffer.from([...bytes, left])
+  let remainder = value
+  for (; remainder >= 0x80; remainder = Math.floor(remainder / 0x80)) bytes.push((remainder % 0x80) | 0x80)
+  return Buffer.from([...bytes, remainder])
 }
 
 /** Cuts records into fragments that do not cross blocks. */
 function logFile(records: readonly Buffer[]): Buffer {
   const pieces: Buffer[] = []
-  let at = 0
+  let offset = 0
   const add = (piece: Buffer) => {
     pieces.push(piece)
-    at += piece.length
+    offset += piece.length
   }
   for (const record of records) {
     for (let from = 0, isWhole = false; !isWhole; ) {
-      const bytesLeft = logBlockBytes - (at % logBlockBytes)
+      const bytesLeft = logBlockBytes - (offset % logBlockBytes)
       if (bytesLeft < logHeaderBytes) {
         add(Buffer.alloc(bytesLeft))
         continue
       }
       const to = Math.min(record.length, from + bytesLeft - logHeaderBytes)
-      const begins = from === 0
+      const isFirst = from === 0
       isWhole = to === record.length
-      add(fragment(begins ? (isWhole ? full : first) : isWhole ? last : middle, record.subarray(from, to)))
+      add(fragment(isFirst ? (isWhole ? full : first) : isWhole ? last : middle, record.subarray(from, to)))
       from = to
     }
   }
@@ -77,9 +77,9 @@ function logFile(records: readonly Buffer[]): Buffer {
 }
 
 function fragment(type: number, data: Buffer): Buffer {
-  const typed = Buffer.concat([Buffer.from([type]), data])
+  const typeAndData = Buffer.concat([Buffer.from([type]), data])
   const head = Buffer.alloc(6)
-  head.writeUInt32LE(maskedCrc32c(typed))
+  head.writeUInt32LE(maskedCrc32c(typeAndData))
   head.writeUInt16LE(data.length, 4)
-  return Buffer.concat([head, typed])
+  return Buffer.concat([head, typeAndData])
 }

@@ -46,35 +46,39 @@ export function decodeAgentInfo(info: ProtobufMessage): AgentIdentity & { readon
  * @param policy its `--reconfiguration_policy`. `equal` allows no change, `additive` only additions.
  */
 export function findRefusedIdentityChanges(
-  old: AgentIdentity,
-  next: AgentIdentity,
+  oldIdentity: AgentIdentity,
+  newIdentity: AgentIdentity,
   policy: 'equal' | 'additive',
 ): readonly IdentityChange[] {
   const isAdditive = policy === 'additive'
   const fields = (['hostname', 'port', 'domain'] as const)
-    .filter(flag => old[flag] !== next[flag] && !(isAdditive && old[flag] === undefined))
-    .map(flag => ({ flag, message: describeChange(`its ${flag}`, old[flag], next[flag]) }))
+    .filter(flag => oldIdentity[flag] !== newIdentity[flag] && !(isAdditive && oldIdentity[flag] === undefined))
+    .map(flag => ({ flag, message: describeChange(`its ${flag}`, oldIdentity[flag], newIdentity[flag]) }))
   const values = (['resources', 'attributes'] as const).flatMap(flag => {
     // `additive` looks only at the first attribute of a name, and lets a number grow only in a resource.
-    const allows = (was: MesosValue, becomes: MesosValue): boolean =>
-      isAdditive && (flag === 'resources' || was.type === 'ranges')
-        ? containsMesosValue(becomes, was)
-        : areMesosValuesEqual(was, becomes)
-    const before = [...old[flag]]
-    const after = [...next[flag]]
-    const changed = before.flatMap(([name, was]) => {
-      const candidates = after.filter(([other]) => other === name).slice(0, isAdditive ? 1 : undefined)
-      if (candidates.some(([, becomes]) => allows(was, becomes))) return []
+    const isAllowed = (oldValue: MesosValue, newValue: MesosValue): boolean =>
+      isAdditive && (flag === 'resources' || oldValue.type === 'ranges')
+        ? containsMesosValue(newValue, oldValue)
+        : areMesosValuesEqual(oldValue, newValue)
+    const oldEntries = [...oldIdentity[flag]]
+    const newEntries = [...newIdentity[flag]]
+    const changeTexts = oldEntries.flatMap(([name, oldValue]) => {
+      const candidates = newEntries.filter(([otherName]) => otherName === name).slice(0, isAdditive ? 1 : undefined)
+      if (candidates.some(([, newValue]) => isAllowed(oldValue, newValue))) return []
       const becomes = candidates[0]?.[1]
-      return [describeChange(name, formatMesosValue(was), becomes && formatMesosValue(becomes))]
+      return [describeChange(name, formatMesosValue(oldValue), becomes && formatMesosValue(becomes))]
     })
-    const added = isAdditive ? [] : after.filter(([name]) => !before.some(([other]) => other === name))
-    return [...changed, ...added.map(([name]) => `${name} would be added`)].map(message => ({ flag, message }))
+    const added = isAdditive ? [] : newEntries.filter(([name]) => !oldEntries.some(([otherName]) => otherName === name))
+    return [...changeTexts, ...added.map(([name]) => `${name} would be added`)].map(message => ({ flag, message }))
   })
   return [...fields, ...values]
 }
 
-function describeChange(name: string, was: string | number | undefined, becomes: string | number | undefined): string {
-  if (was === undefined) return `${name} would become ${becomes}`
-  return `${name} is ${was} and would ${becomes === undefined ? 'be gone' : `become ${becomes}`}`
+function describeChange(
+  name: string,
+  oldValue: string | number | undefined,
+  newValue: string | number | undefined,
+): string {
+  if (oldValue === undefined) return `${name} would become ${newValue}`
+  return `${name} is ${oldValue} and would ${newValue === undefined ? 'be gone' : `become ${newValue}`}`
 }

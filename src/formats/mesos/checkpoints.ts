@@ -62,13 +62,13 @@ const filesWithNumber: ReadonlySet<string> = new Set(['forked.pid', 'pid', 'exec
 /** Splits a file into messages, each after its length in four bytes. `isCutOff` is true if the last one is incomplete. */
 function splitMessages(bytes: Buffer): { readonly messages: readonly Buffer[]; readonly isCutOff: boolean } {
   const messages: Buffer[] = []
-  let at = 0
-  while (at + 4 <= bytes.length && at + 4 + bytes.readUInt32LE(at) <= bytes.length) {
-    const end = at + 4 + bytes.readUInt32LE(at)
-    messages.push(bytes.subarray(at + 4, end))
-    at = end
+  let offset = 0
+  while (offset + 4 <= bytes.length && offset + 4 + bytes.readUInt32LE(offset) <= bytes.length) {
+    const end = offset + 4 + bytes.readUInt32LE(offset)
+    messages.push(bytes.subarray(offset + 4, end))
+    offset = end
   }
-  return { messages, isCutOff: at < bytes.length }
+  return { messages, isCutOff: offset < bytes.length }
 }
 
 const toMessage = (bytes: Buffer, file: string): ProtobufMessage =>
@@ -96,13 +96,13 @@ export function findDamagedCheckpoints({ files, links, folders }: FolderContents
   // The old file of resources is read only if the new one is missing.
   const isRead = (path: string): boolean =>
     path !== 'resources/resources.info' || !files.has('resources/resources_and_operations.state')
-  const damaged = [...files].filter(([path, bytes]) => isRead(path) && isDamaged(posix.basename(path), bytes))
-  const dangling = [...links].filter(
+  const damagedFiles = [...files].filter(([path, bytes]) => isRead(path) && isDamaged(posix.basename(path), bytes))
+  const danglingLinks = [...links].filter(
     ([path, target]) => path.endsWith('/runs/latest') && !folders.has(resolveLatestRun(path, target)),
   )
   return [
-    ...damaged.map(([path]) => ({ path, isAlwaysFatal: !/\.(info|updates|state|target)$/.test(path) })),
-    ...dangling.map(([path]) => ({ path, isAlwaysFatal: true })),
+    ...damagedFiles.map(([path]) => ({ path, isAlwaysFatal: !/\.(info|updates|state|target)$/.test(path) })),
+    ...danglingLinks.map(([path]) => ({ path, isAlwaysFatal: true })),
   ]
 }
 
@@ -122,7 +122,7 @@ export function readAgentCheckpoints(meta: FolderContents): AgentCheckpoints {
           .map(message => toMessage(message, path))
       : []
   }
-  const read = (path: string): ProtobufMessage | undefined => readAll(path, 1)[0]
+  const readMessage = (path: string): ProtobufMessage | undefined => readAll(path, 1)[0]
   const executors = new Map<string, CheckpointedExecutor>()
   for (const path of meta.files.keys()) {
     const [, framework, frameworkId, executor, run, taskId] =
@@ -131,12 +131,12 @@ export function readAgentCheckpoints(meta: FolderContents): AgentCheckpoints {
       ) ?? []
     if (taskId === undefined) continue
     const folder = `${framework}/${executor}`
-    const info = read(`${folder}/executor.info`)
+    const info = readMessage(`${folder}/executor.info`)
     const pid = Number(meta.files.get(`${folder}/${run}/pids/forked.pid`) ?? 0)
     const hasText = (file: string): boolean => (meta.files.get(file)?.length ?? 0) > 0
     const isRecovered =
-      read(path) &&
-      read(`${framework}/framework.info`) &&
+      readMessage(path) &&
+      readMessage(`${framework}/framework.info`) &&
       hasText(`${framework}/framework.pid`) &&
       `runs/${posix.basename(meta.links.get(`${folder}/runs/latest`) ?? '')}` === run &&
       !meta.files.has(`${folder}/${run}/executor.sentinel`) &&
@@ -145,13 +145,13 @@ export function readAgentCheckpoints(meta: FolderContents): AgentCheckpoints {
     const isDocker = info.message(11, 'container')?.varint(1) === dockerContainerType
     executors.set(`${frameworkId}/${taskId}`, { pid, containerizer: isDocker ? 'docker' : 'mesos' })
   }
-  const info = read([...meta.files.keys()].find(path => /^slaves\/[^/]+\/slave\.info$/.test(path)) ?? '')
-  const state = read('resources/resources_and_operations.state')
-  const reserved = state?.messages(2, 'resources') ?? readAll('resources/resources.info')
+  const info = readMessage([...meta.files.keys()].find(path => /^slaves\/[^/]+\/slave\.info$/.test(path)) ?? '')
+  const state = readMessage('resources/resources_and_operations.state')
+  const reservations = state?.messages(2, 'resources') ?? readAll('resources/resources.info')
   return {
     bootId: meta.files.get('boot_id')?.toString().trim(),
     info: info && decodeAgentInfo(info),
-    reserved: sumResources(reserved.map(decodeResource)),
+    reserved: sumResources(reservations.map(decodeResource)),
     damaged,
     providerRegistry: new Map(
       [...meta.files]

@@ -36,8 +36,8 @@ export function parseZookeeperUrl(
 /** Returns a JSON object, or undefined for any other text. */
 export function parseJsonObject(text: string): object | undefined {
   try {
-    const parsed: unknown = JSON.parse(text)
-    return typeof parsed === 'object' && parsed !== null && !Array.isArray(parsed) ? parsed : undefined
+    const value: unknown = JSON.parse(text)
+    return typeof value === 'object' && value !== null && !Array.isArray(value) ? value : undefined
   } catch {
     return undefined
   }

@@ -29,8 +29,8 @@ export function sumResources(resources: readonly AgentResource[]): NamedValues {
   for (const { name, role, disk, value } of resources) {
     if (value.type === 'scalar' && value.amount === 0) continue
     const key = [name, role === '*' ? [] : `of ${role}`, disk?.root ?? []].flat().join(' ')
-    const before = sums.get(key)
-    sums.set(key, before ? addMesosValues(before, value) : value)
+    const oldSum = sums.get(key)
+    sums.set(key, oldSum ? addMesosValues(oldSum, value) : value)
   }
   return sums
 }
@@ -99,8 +99,8 @@ export const parseAttributesFlag = (text: string): readonly (readonly [string, M
     .split(/[;\n]/)
     .filter(entry => entry !== '')
     .map(entry => {
-      const [, name, written] = /^([^:]+):(.+)$/s.exec(entry) ?? []
-      const value = written === undefined ? undefined : parseMesosValue(written)
+      const [, name, valueText] = /^([^:]+):(.+)$/s.exec(entry) ?? []
+      const value = valueText === undefined ? undefined : parseMesosValue(valueText)
       if (name === undefined || value === undefined || value.type === 'set')
         throw new InvalidMesosValueError(`${JSON.stringify(entry.slice(0, 60))} is no valid attribute`)
       return [name, value]
@@ -110,7 +110,7 @@ const staticReservation = 1n
 
 /** Reads a `Resource` (mesos.proto) as it was before any framework reserved it. */
 export function decodeResource(message: ProtobufMessage): AgentResource {
-  const reservation = message.messages(13, 'reservations').find(each => each.varint(4) === staticReservation)
+  const reservation = message.messages(13, 'reservations').find(entry => entry.varint(4) === staticReservation)
   // In the format of before Mesos 1.4, field 8 marks a dynamic reservation.
   const oldRole = message.bytes(8) === undefined ? message.text(6) : undefined
   const source = message.message(7, 'disk')?.message(3, 'source')

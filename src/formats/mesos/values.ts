@@ -17,13 +17,13 @@ export const toScalar = (amount: number): MesosValue => ({ type: 'scalar', amoun
 
 /** Sorts ranges and merges adjacent ones: `[11-20, 1-10]` becomes `[1-20]`. */
 export function toRanges(ranges: readonly Range[]): MesosValue {
-  const merged: [number, number][] = []
+  const mergedRanges: [number, number][] = []
   for (const [begin, end] of ranges.toSorted(([a], [b]) => a - b)) {
-    const last = merged.at(-1)
-    if (last && begin <= last[1] + 1) last[1] = Math.max(last[1], end)
-    else merged.push([begin, end])
+    const lastRange = mergedRanges.at(-1)
+    if (lastRange && begin <= lastRange[1] + 1) lastRange[1] = Math.max(lastRange[1], end)
+    else mergedRanges.push([begin, end])
   }
-  return { type: 'ranges', ranges: merged }
+  return { type: 'ranges', ranges: mergedRanges }
 }
 
 export const toSet = (items: readonly string[]): MesosValue => ({ type: 'set', items: [...new Set(items)].toSorted() })
@@ -31,20 +31,20 @@ export const toSet = (items: readonly string[]): MesosValue => ({ type: 'set', i
 export const isDecimal = (text: string): boolean => /^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i.test(text)
 
 /** Parses `4`, `[1-10, 20-30]`, `{a, b}` or any other text. @throws InvalidMesosValueError */
-export function parseMesosValue(written: string): MesosValue {
-  const text = written.replaceAll(' ', '')
-  const words = (separators: RegExp): readonly string[] => text.split(separators).filter(word => word !== '')
-  const invalid = new InvalidMesosValueError(`${JSON.stringify(written.slice(0, 60))} is no valid value`)
-  if (text === '' || ['[]', '{}', '()'].some(pair => !areBracketsMatched(text, pair))) throw invalid
+export function parseMesosValue(rawText: string): MesosValue {
+  const text = rawText.replaceAll(' ', '')
+  const splitWords = (separators: RegExp): readonly string[] => text.split(separators).filter(word => word !== '')
+  const invalidError = new InvalidMesosValueError(`${JSON.stringify(rawText.slice(0, 60))} is no valid value`)
+  if (text === '' || ['[]', '{}', '()'].some(pair => !areBracketsMatched(text, pair))) throw invalidError
   if (text.startsWith('[')) {
-    const bounds = words(/[[\],\n-]/)
-    if (bounds.length % 2 !== 0 || !bounds.every(bound => /^\d+$/.test(bound))) throw invalid
+    const bounds = splitWords(/[[\],\n-]/)
+    if (bounds.length % 2 !== 0 || !bounds.every(bound => /^\d+$/.test(bound))) throw invalidError
     return toRanges(bounds.flatMap((begin, at) => (at % 2 === 0 ? [[Number(begin), Number(bounds[at + 1])]] : [])))
   }
-  if (text.includes('[') || text.indexOf('{') > 0) throw invalid
-  if (text.startsWith('{')) return toSet(words(/[{},\n]/))
+  if (text.includes('[') || text.indexOf('{') > 0) throw invalidError
+  if (text.startsWith('{')) return toSet(splitWords(/[{},\n]/))
   if (!isDecimal(text)) return { type: 'text', text }
-  if (Number(text) < 0) throw invalid
+  if (Number(text) < 0) throw invalidError
   return toScalar(Number(text))
 }
 

@@ -29,9 +29,9 @@ export class Cursor {
   }
 
   get isFirstOnLine(): boolean {
-    let at = this.at
-    while (this.text[at - 1] === ' ') at--
-    return at === this.#lineStart
+    let offset = this.at
+    while (this.text[offset - 1] === ' ') offset--
+    return offset === this.#lineStart
   }
 
   /** True at the end of the text, and at a line that begins with `---` or `...`. */
@@ -47,13 +47,13 @@ export class Cursor {
   /** Moves past what the sticky pattern matches, and returns it. */
   take(pattern: RegExp): string {
     pattern.lastIndex = this.at
-    const found = pattern.exec(this.text)?.[0] ?? ''
-    for (let at = found.indexOf('\n'); at >= 0; at = found.indexOf('\n', at + 1)) {
+    const matchedText = pattern.exec(this.text)?.[0] ?? ''
+    for (let at = matchedText.indexOf('\n'); at >= 0; at = matchedText.indexOf('\n', at + 1)) {
       this.line++
       this.#lineStart = this.at + at + 1
     }
-    this.at += found.length
-    return found
+    this.at += matchedText.length
+    return matchedText
   }
 
   /** Moves past spaces, line breaks and comments. Unlike the standard, PyYAML needs no space before `#`, and takes no tab. */
@@ -62,11 +62,11 @@ export class Cursor {
     while (this.take(/#[^\n]*/y))
   }
 
-  /** Returns the result of `look`, and goes back to where it began. */
-  lookAhead<T>(look: () => T): T {
+  /** Returns the result of `peek`, and goes back to where it began. */
+  lookAhead<T>(peek: () => T): T {
     const { at, line } = this
     const lineStart = this.#lineStart
-    const result = look()
+    const result = peek()
     ;[this.at, this.line, this.#lineStart] = [at, line, lineStart]
     return result
   }

@@ -19,18 +19,18 @@ const unprintable = /[^\t\n\x20-\x7e\xa0-\u2027\u202a-\ud7ff\ue000-\ufffd\u{1000
 /** @throws YamlSyntaxError for what PyYAML refuses, and for tags and directives that are not supported */
 export function loadLikePyYaml(source: string): LoadedYaml {
   const text = source.replaceAll(/\r\n?|\x85/g, '\n')
-  const odd = unprintable.exec(text)
-  if (odd) {
-    const code = odd[0].charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')
-    const line = text.slice(0, odd.index).split('\n').length
+  const badCharMatch = unprintable.exec(text)
+  if (badCharMatch) {
+    const code = badCharMatch[0].charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')
+    const line = text.slice(0, badCharMatch.index).split('\n').length
     throw new YamlSyntaxError(line, `there is the invisible character U+${code}; delete it`)
   }
   try {
     return construct(parseYamlNodes(text), 0, { values: 0 })
   } catch (error) {
     if (!(error instanceof YamlSyntaxError)) throw error
-    const all = withUnicodeSpaceErrors(text, [{ line: error.line, says: error.message }])
-    const { line, says } = all.findLast(mistake => mistake.line <= error.line) ?? { ...error, says: error.message }
+    const mistakes = withUnicodeSpaceErrors(text, [{ line: error.line, says: error.message }])
+    const { line, says } = mistakes.findLast(mistake => mistake.line <= error.line) ?? { ...error, says: error.message }
     throw new YamlSyntaxError(line, says)
   }
 }
@@ -45,7 +45,7 @@ function construct(node: YamlNode, depth: number, counter: Counter): LoadedYaml 
   if (depth > maxNestingDepth) throw new YamlSyntaxError(line, nestedTooDeeplyMessage)
   if (node.kind === 'scalar') return { line, value: constructScalar(node) }
   if (tag && tag !== '!' && tag !== (node.kind === 'map' ? '!!map' : '!!seq')) throw unsupportedTagError(line)
-  const inner = (each: YamlNode) => construct(each, depth + 1, counter)
+  const inner = (child: YamlNode) => construct(child, depth + 1, counter)
   return { line, value: node.kind === 'list' ? node.items.map(inner) : constructMap(node.pairs, inner) }
 }
 
@@ -55,14 +55,14 @@ const isPlainWord = (node: YamlNode, word: string): boolean =>
 /** The last of two equal keys wins, and a map's own keys win over those that `<<` merges into it. */
 function constructMap(pairs: readonly YamlPair[], inner: (node: YamlNode) => LoadedYaml): Map<YamlScalar, LoadedYaml> {
   const map = new Map<YamlScalar, LoadedYaml>()
-  for (const [key, node] of pairs.filter(([each]) => isPlainWord(each, '<<'))) {
-    const merged = inner(node)
-    for (const { value } of Array.isArray(merged.value) ? merged.value.toReversed() : [merged]) {
+  for (const [key, node] of pairs.filter(([keyNode]) => isPlainWord(keyNode, '<<'))) {
+    const mergeSource = inner(node)
+    for (const { value } of Array.isArray(mergeSource.value) ? mergeSource.value.toReversed() : [mergeSource]) {
       if (!(value instanceof Map)) throw new YamlSyntaxError(key.line, '<< needs a map, or a list of maps')
       for (const [name, entry] of value) map.set(name, entry)
     }
   }
-  for (const [key, node] of pairs.filter(([each]) => !isPlainWord(each, '<<'))) {
+  for (const [key, node] of pairs.filter(([keyNode]) => !isPlainWord(keyNode, '<<'))) {
     const name = isPlainWord(key, '=') ? '=' : inner(key).value
     if (typeof name === 'object' && name !== null)
       throw new YamlSyntaxError(key.line, 'a key is a list or a map, as in a {{ placeholder }} that was not filled in')

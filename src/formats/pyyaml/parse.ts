@@ -51,22 +51,22 @@ class Parser {
   }
 
   /** After `-` or `?`, a node is an `item`, in which a list or map may begin on the same line. */
-  #readBlockNode(parentColumn: number, place: 'item' | 'value', mayBeUnindentedList = false): YamlNode {
+  #readBlockNode(parentColumn: number, context: 'item' | 'value', mayBeUnindentedList = false): YamlNode {
     const cursor = this.#cursor
     const readContent = (mayBeCollection: boolean): YamlNode | undefined => {
-      const empty = this.#empty()
+      const emptyNode = this.#empty()
       cursor.skipBlank()
       const { column, line } = cursor
-      if (cursor.isAtDocumentEnd || column < parentColumn) return empty
+      if (cursor.isAtDocumentEnd || column < parentColumn) return emptyNode
       if (cursor.next === '|' || cursor.next === '>')
         return { kind: 'scalar', text: readBlockScalar(cursor, parentColumn), isPlain: false, line }
-      if (column === parentColumn && !(mayBeUnindentedList && cursor.isAt('-'))) return empty
+      if (column === parentColumn && !(mayBeUnindentedList && cursor.isAt('-'))) return emptyNode
       if (!mayBeCollection && !cursor.isFirstOnLine) return undefined
       if (cursor.isAt('-')) return this.#nest(() => this.#readBlockList(column))
       return cursor.isAt('?') || this.#isAtKey() ? this.#nest(() => this.#readBlockMap(column)) : undefined
     }
     const afterProperty = (): YamlNode => readContent(false) ?? this.#readInline(parentColumn, afterProperty)
-    return readContent(place === 'item') ?? this.#readInline(parentColumn, afterProperty)
+    return readContent(context === 'item') ?? this.#readInline(parentColumn, afterProperty)
   }
 
   #readBlockList(column: number): YamlNode {
@@ -198,9 +198,9 @@ class Parser {
     return { kind: 'scalar', text: '', isPlain: true, line: this.#cursor.line }
   }
 
-  #nest(read: () => YamlNode): YamlNode {
+  #nest(readNode: () => YamlNode): YamlNode {
     if (++this.#depth > maxNestingDepth) this.#cursor.fail(nestedTooDeeplyMessage)
-    const node = read()
+    const node = readNode()
     this.#depth--
     return node
   }

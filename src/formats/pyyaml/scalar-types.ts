@@ -27,9 +27,9 @@ export function resolvePlainScalar(text: string): YamlScalar {
   // Colons separate the digits of base 60.
   const digits = () => text.replaceAll(/^[-+]|_/g, '').split(':')
   if (integer.test(text)) {
-    const [first = '', ...rest] = digits()
+    const [firstPart = '', ...rest] = digits()
     return (
-      BigInt(sign) * rest.reduce((sum, digit) => sum * 60n + BigInt(digit), BigInt(first.replace(/^0(?=\d)/, '0o')))
+      BigInt(sign) * rest.reduce((sum, digit) => sum * 60n + BigInt(digit), BigInt(firstPart.replace(/^0(?=\d)/, '0o')))
     )
   }
   if (float.test(text)) return sign * digits().reduce((sum, digit) => sum * 60 + Number(digit), 0)

@@ -2,15 +2,15 @@
 import type { Cursor } from './cursor.ts'
 
 /** One line break becomes a space; of several, the first is dropped. */
-const foldBreaks = (breaks: number): string => (breaks === 1 ? ' ' : '\n'.repeat(breaks - 1))
+const foldBreaks = (breakCount: number): string => (breakCount === 1 ? ' ' : '\n'.repeat(breakCount - 1))
 
 const blockWord = /[^ \t\n]*?(?=:?(?:[ \t\n]|$))/y
 const flowWord = /[^ \t\n]*?(?=[ \t\n,?[\]{}]|:(?:[ \t\n,[\]{}]|$)|$)/y
 
-export function isAtPlainScalar(cursor: Cursor, inFlow: boolean): boolean {
+export function isAtPlainScalar(cursor: Cursor, isInFlow: boolean): boolean {
   const { next } = cursor
   if (next === undefined || cursor.isAtDocumentEnd) return false
-  return (inFlow ? '-' : '-?:').includes(next) ? !cursor.isAt(next) : !' \t\n?:,[]{}#&*!|>\'"%@`'.includes(next)
+  return (isInFlow ? '-' : '-?:').includes(next) ? !cursor.isAt(next) : !' \t\n?:,[]{}#&*!|>\'"%@`'.includes(next)
 }
 
 /** `parentColumn` is that of the enclosing block, or undefined between brackets, where indentation doesn't count. */
@@ -36,10 +36,10 @@ export function readQuotedScalar(cursor: Cursor): string {
   const { line } = cursor
   const quote = cursor.take(/['"]/y)
   const skipBreaks = (): number => {
-    let breaks = 0
-    for (; cursor.take(/\n/y) && !cursor.isAtDocumentEnd; cursor.take(/[ \t]*/y)) breaks++
+    let breakCount = 0
+    for (; cursor.take(/\n/y) && !cursor.isAtDocumentEnd; cursor.take(/[ \t]*/y)) breakCount++
     if (cursor.isAtDocumentEnd) cursor.fail('a closing quote is missing', line)
-    return breaks
+    return breakCount
   }
   let text = ''
   for (;;) {
@@ -83,19 +83,19 @@ export function readBlockScalar(cursor: Cursor, parentColumn: number): string {
   const header = cursor.take(/[|>](?:[+-][1-9]?|[1-9][+-]?)?/y)
   cursor.take(/ +(?:#[^\n]*)?/y)
   if (cursor.next !== undefined && !cursor.take(/\n/y)) cursor.fail('the text after | or > must begin on the next line')
-  const least = Math.max(parentColumn + 1, 1)
-  const given = /\d/.exec(header)?.[0]
-  const indent = given
-    ? least + Number(given) - 1
+  const minIndent = Math.max(parentColumn + 1, 1)
+  const indentDigit = /\d/.exec(header)?.[0]
+  const indent = indentDigit
+    ? minIndent + Number(indentDigit) - 1
     : Math.max(
-        least,
+        minIndent,
         cursor.lookAhead(() => measureIndent(cursor)),
       )
-  const indentation = new RegExp(` {0,${indent}}`, 'y')
+  const indentPattern = new RegExp(` {0,${indent}}`, 'y')
   const skipEmptyLines = (): number => {
-    let breaks = 0
-    for (cursor.take(indentation); cursor.take(/\n/y); cursor.take(indentation)) breaks++
-    return breaks
+    let breakCount = 0
+    for (cursor.take(indentPattern); cursor.take(/\n/y); cursor.take(indentPattern)) breakCount++
+    return breakCount
   }
   const isFoldable = (line: string | undefined) => header[0] === '>' && line !== undefined && !/^[ \t]/.test(line)
   let [text, breaks] = ['', skipEmptyLines()]
@@ -112,8 +112,8 @@ export function readBlockScalar(cursor: Cursor, parentColumn: number): string {
 
 /** Returns the deepest indentation up to the first line with text. */
 function measureIndent(cursor: Cursor): number {
-  let deepest = 0
-  do deepest = Math.max(deepest, cursor.take(/ */y).length)
+  let maxIndent = 0
+  do maxIndent = Math.max(maxIndent, cursor.take(/ */y).length)
   while (cursor.take(/\n/y))
-  return deepest
+  return maxIndent
 }

@@ -80,8 +80,8 @@ export async function readLogArchiveFiles(
   for await (const entry of readTarEntries(tar)) {
     const { name: path, type, size = 0 } = entry.header
     const [, folder = '', file = ''] = /^(?:\.\/)?([^/]+)\/?([^/]*)$/.exec(path) ?? []
-    const plain = type === 'file' && file !== ''
-    if (!isLog(folder) || (!plain && !(type === 'directory' && file === ''))) {
+    const isPlainFile = type === 'file' && file !== ''
+    if (!isLog(folder) || (!isPlainFile && !(type === 'directory' && file === ''))) {
       throw new ReplicatedLogDamageError({ file: path }, `does not belong into an archive of replicated logs (${type})`)
     }
     total += size
@@ -94,7 +94,7 @@ export async function readLogArchiveFiles(
     logs.set(folder, files)
     if (files.has(file)) throw new ReplicatedLogDamageError({ file: path }, 'is twice in the archive')
     const content = await buffer(entry)
-    if (plain) files.set(file, content)
+    if (isPlainFile) files.set(file, content)
   }
   if (logs.size === 0) throw new Error('the archive holds no replicated log')
   return logs

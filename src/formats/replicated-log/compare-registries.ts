@@ -49,10 +49,10 @@ export const registryWithoutAgents = (registry: RegistrySummary): RegistrySummar
 
 /** Returns the entries that only one of the two registries has. */
 export function diffRegistries(copy: RegistrySummary, leader: RegistrySummary): RegistryDiff {
-  const [held, wanted] = [listEntries(copy), listEntries(leader)]
+  const [copyEntries, leaderEntries] = [listEntries(copy), listEntries(leader)]
   return {
-    lacks: [...wanted].filter(thing => !held.has(thing)),
-    keeps: [...held].filter(thing => !wanted.has(thing)),
+    lacks: [...leaderEntries].filter(entry => !copyEntries.has(entry)),
+    keeps: [...copyEntries].filter(entry => !leaderEntries.has(entry)),
   }
 }
 
@@ -60,8 +60,10 @@ export function diffRegistries(copy: RegistrySummary, leader: RegistrySummary): 
 const maxListed = 20
 
 export function formatRegistryDiff({ lacks, keeps }: RegistryDiff): string[] {
-  const all = [...lacks.map(thing => `lacks ${thing}`), ...keeps.map(thing => `still has ${thing}`)]
-  return all.length > maxListed ? [...all.slice(0, maxListed), `and ${all.length - maxListed} more`] : all
+  const differences = [...lacks.map(entry => `lacks ${entry}`), ...keeps.map(entry => `still has ${entry}`)]
+  return differences.length > maxListed
+    ? [...differences.slice(0, maxListed), `and ${differences.length - maxListed} more`]
+    : differences
 }
 
 /**
@@ -70,11 +72,11 @@ export function formatRegistryDiff({ lacks, keeps }: RegistryDiff): string[] {
  */
 export async function findStaleRegistryEntries(
   copy: RegistrySummary,
-  before: RegistrySummary,
-  now: () => Promise<RegistrySummary>,
+  oldRegistry: RegistrySummary,
+  fetchCurrent: () => Promise<RegistrySummary>,
 ): Promise<RegistryDiff> {
-  const { lacks, keeps } = diffRegistries(copy, before)
+  const { lacks, keeps } = diffRegistries(copy, oldRegistry)
   if (lacks.length + keeps.length === 0) return { lacks, keeps }
-  const still = listEntries(await now())
-  return { lacks: lacks.filter(thing => still.has(thing)), keeps: keeps.filter(thing => !still.has(thing)) }
+  const still = listEntries(await fetchCurrent())
+  return { lacks: lacks.filter(entry => still.has(entry)), keeps: keeps.filter(entry => !still.has(entry)) }
 }

@@ -7,9 +7,9 @@ export class ByteCursor {
   readonly #place: FilePosition
   #at = 0
 
-  constructor(bytes: Uint8Array, place: FilePosition) {
+  constructor(bytes: Uint8Array, position: FilePosition) {
     this.#bytes = bytes
-    this.#place = place
+    this.#place = position
   }
 
   get done(): boolean {
@@ -31,9 +31,9 @@ export class ByteCursor {
         `${length} bytes announced, ${this.#bytes.length - this.#at} left`,
       )
     }
-    const taken = this.#bytes.subarray(this.#at, end)
+    const slice = this.#bytes.subarray(this.#at, end)
     this.#at = end
-    return taken
+    return slice
   }
 
   /** Reads a varint of at most 64 bits. */
@@ -60,12 +60,12 @@ export class ByteCursor {
   }
 }
 
-export function readUint32LE(bytes: Uint8Array, at: number): number {
-  return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength).getUint32(at, true)
+export function readUint32LE(bytes: Uint8Array, offset: number): number {
+  return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength).getUint32(offset, true)
 }
 
-export function readUint64LE(bytes: Uint8Array, at: number): bigint {
-  return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength).getBigUint64(at, true)
+export function readUint64LE(bytes: Uint8Array, offset: number): bigint {
+  return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength).getBigUint64(offset, true)
 }
 
 /** Decodes one character per byte, so that comparing the strings compares the bytes. */

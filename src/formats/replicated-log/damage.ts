@@ -12,12 +12,12 @@ export class ReplicatedLogDamageError extends Error {
   readonly offset: number | undefined
   readonly problem: string
 
-  /** `place` without an offset means the whole file. */
-  constructor(place: { readonly file: string; readonly offset?: number }, problem: string) {
-    super(`${place.file}${place.offset === undefined ? '' : `, byte ${place.offset}`}: ${problem}`)
+  /** `position` without an offset means the whole file. */
+  constructor(position: { readonly file: string; readonly offset?: number }, problem: string) {
+    super(`${position.file}${position.offset === undefined ? '' : `, byte ${position.offset}`}: ${problem}`)
     this.name = 'ReplicatedLogDamageError'
-    this.file = place.file
-    this.offset = place.offset
+    this.file = position.file
+    this.offset = position.offset
     this.problem = problem
   }
 }

@@ -37,33 +37,33 @@ export function describeReplica(replica: Replica): ReplicaDescription {
 }
 
 function describeVariable(name: string, variable: LogVariable): VariableDescription {
-  const kept = { uuid: variable.uuid, bytes: variable.value.length }
+  const baseFields = { uuid: variable.uuid, bytes: variable.value.length }
   switch (name) {
     case registryVariableName:
-      return { ...kept, ...summarizeRegistryVariable(variable) }
+      return { ...baseFields, ...summarizeRegistryVariable(variable) }
     case overlayVariableName:
-      return { ...kept, ...summarizeOverlay(variable) }
+      return { ...baseFields, ...summarizeOverlay(variable) }
     default:
-      return kept
+      return baseFields
   }
 }
 
 /** Returns the reasons not to restore an intact replica, or an empty list. Call `markTrailingWritesLearned` first. */
 export function findReasonsNotToRestoreReplica(replica: Replica, variable: string): string[] {
   const { status, holes, unlearned, variables } = replica
-  const found: string[] = []
+  const reasons: string[] = []
   if (status !== 'VOTING')
-    found.push(`its status is ${status}, not VOTING: it has not caught up with the other masters`)
-  if (holes.length > 0) found.push(`it lacks ${positions(holes)}`)
-  if (unlearned.length > 0) found.push(`it does not know what was chosen at ${positions(unlearned)}`)
+    reasons.push(`its status is ${status}, not VOTING: it has not caught up with the other masters`)
+  if (holes.length > 0) reasons.push(`it lacks ${positions(holes)}`)
+  if (unlearned.length > 0) reasons.push(`it does not know what was chosen at ${positions(unlearned)}`)
   // Until the first agent joins an overlay network, its log is empty.
   const isNew = variable === overlayVariableName && variables.size === 0
-  if (!variables.has(variable) && !isNew) found.push(`it holds no ${variable}`)
-  return found
+  if (!variables.has(variable) && !isNew) reasons.push(`it holds no ${variable}`)
+  return reasons
 }
 
 function positions(list: readonly number[]): string {
-  const shown = list.slice(0, 5).join(', ')
-  const more = list.length > 5 ? ` and ${list.length - 5} more` : ''
-  return list.length === 1 ? `position ${shown}` : `positions ${shown}${more}`
+  const listText = list.slice(0, 5).join(', ')
+  const moreText = list.length > 5 ? ` and ${list.length - 5} more` : ''
+  return list.length === 1 ? `position ${listText}` : `positions ${listText}${moreText}`
 }

@@ -14,8 +14,8 @@ export interface LogPreparedForRestore {
 }
 
 /** Prepares a copied log for a restore. @throws Error that says why no cluster may be started from it */
-export function prepareLogForRestore(log: ReplicatedLogName, copied: LevelDbFiles): LogPreparedForRestore {
-  const { files, settled } = markTrailingWritesLearned(copied)
+export function prepareLogForRestore(log: ReplicatedLogName, copiedFiles: LevelDbFiles): LogPreparedForRestore {
+  const { files, settled } = markTrailingWritesLearned(copiedFiles)
   const replica = readReplica(files)
   const [concern] = findReasonsNotToRestoreReplica(replica, getLogVariableName(log))
   if (concern) throw new Error(`the copy of ${log} can't be put under a group of masters: ${concern}`)
@@ -26,9 +26,9 @@ export type PreparedLogs = ReadonlyMap<ReplicatedLogName, LogPreparedForRestore>
 
 /** Prepares each log in a tar for a restore. @throws Error that says why no cluster may be started from them */
 export async function readPreparedLogs(tar: AsyncIterable<unknown>): Promise<PreparedLogs> {
-  const copied = await readLogArchiveFiles(tar)
-  if (!copied.has('replicated_log')) throw new Error('it has no replicated_log')
-  return new Map([...copied].map(([log, files]) => [log, prepareLogForRestore(log, files)]))
+  const filesByLog = await readLogArchiveFiles(tar)
+  if (!filesByLog.has('replicated_log')) throw new Error('it has no replicated_log')
+  return new Map([...filesByLog].map(([log, files]) => [log, prepareLogForRestore(log, files)]))
 }
 
 /** Returns the last position of the registry's log. */

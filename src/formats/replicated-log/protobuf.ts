@@ -18,10 +18,10 @@ export class ProtobufMessage {
    * Splits the bytes into fields.
    * @throws ReplicatedLogDamageError if the bytes are not a sequence of fields
    */
-  constructor(bytes: Uint8Array, name: string, place: FilePosition) {
+  constructor(bytes: Uint8Array, name: string, position: FilePosition) {
     this.name = name
-    this.place = place
-    this.#fields = readFields(bytes, name, place)
+    this.place = position
+    this.#fields = readFields(bytes, name, position)
   }
 
   /** Returns a varint field. If it occurs several times, the last value wins, as in proto2. */
@@ -87,27 +87,27 @@ export class ProtobufMessage {
     return this.#all(number).map(field => (field.kind === 'bytes' ? field.value : this.#wrongKind(field, 'bytes')))
   }
 
-  #wrongKind(field: WireField, wanted: string): never {
+  #wrongKind(field: WireField, expectedKind: string): never {
     throw new ReplicatedLogDamageError(
       this.place,
-      `${this.name}: field ${field.number} is a ${field.kind}, ${wanted} was expected`,
+      `${this.name}: field ${field.number} is a ${field.kind}, ${expectedKind} was expected`,
     )
   }
 }
 
-function readFields(bytes: Uint8Array, name: string, place: FilePosition): WireField[] {
-  const cursor = new ByteCursor(bytes, place)
+function readFields(bytes: Uint8Array, name: string, position: FilePosition): WireField[] {
+  const cursor = new ByteCursor(bytes, position)
   const fields: WireField[] = []
   while (!cursor.done) {
     const tag = cursor.count()
     const number = Math.floor(tag / 8)
-    if (number === 0) throw new ReplicatedLogDamageError(place, `${name}: a field has the number 0`)
-    fields.push(readField(number, tag % 8, cursor, name, place))
+    if (number === 0) throw new ReplicatedLogDamageError(position, `${name}: a field has the number 0`)
+    fields.push(readField(number, tag % 8, cursor, name, position))
   }
   return fields
 }
 
-function readField(number: number, type: number, cursor: ByteCursor, name: string, place: FilePosition): WireField {
+function readField(number: number, type: number, cursor: ByteCursor, name: string, position: FilePosition): WireField {
   switch (type) {
     case 0:
       return { number, kind: 'varint', value: cursor.varint() }
@@ -118,6 +118,6 @@ function readField(number: number, type: number, cursor: ByteCursor, name: strin
     case 5:
       return { number, kind: 'fixed32', bits: cursor.take(4) }
     default:
-      throw new ReplicatedLogDamageError(place, `${name}: field ${number} has the unknown wire type ${type}`)
+      throw new ReplicatedLogDamageError(position, `${name}: field ${number} has the unknown wire type ${type}`)
   }
 }

@@ -47,8 +47,8 @@ const metadataKey = '0000000000'
  * (MESOS-10186).
  */
 function keyOf(position: number): string {
-  const shown = String(position + 1)
-  return shown.length <= 10 ? shown.padStart(10, '0') : `A${shown.padStart(20, '0')}`
+  const digits = String(position + 1)
+  return digits.length <= 10 ? digits.padStart(10, '0') : `A${digits.padStart(20, '0')}`
 }
 
 /** Decodes one record. @throws ReplicatedLogDamageError if it breaks a rule that every Mesos master follows */
@@ -87,7 +87,7 @@ function readAction(message: ProtobufMessage): PaxosActionRecord {
   const performed = message.varint(3)
   const deed = readActionPayload(message)
   const learned = (message.varint(4) ?? 0n) !== 0n
-  const broken =
+  const problem =
     (performed === undefined) !== (deed === undefined)
       ? 'has a type and was not performed, or the other way round'
       : learned && performed === undefined
@@ -95,7 +95,7 @@ function readAction(message: ProtobufMessage): PaxosActionRecord {
         : performed !== undefined && performed > promised
           ? `was performed for proposal ${performed}, above the promised ${promised}`
           : undefined
-  if (broken) throw new ReplicatedLogDamageError(message.place, `${message.name} ${broken}`)
+  if (problem) throw new ReplicatedLogDamageError(message.place, `${message.name} ${problem}`)
   return { kind: 'action', position: readPosition(message, 1, 'position'), learned, deed, place: message.place }
 }
 
@@ -138,8 +138,8 @@ function expectKey(key: string, wanted: string, place: FilePosition): void {
  * src/master/main.cpp: 0 diffs between snapshots).
  * @throws ReplicatedLogDamageError
  */
-export function readVariableOperation(bytes: Uint8Array, name: string, place: FilePosition): VariableOperation {
-  const message = new ProtobufMessage(bytes, name, place)
+export function readVariableOperation(bytes: Uint8Array, name: string, filePosition: FilePosition): VariableOperation {
+  const message = new ProtobufMessage(bytes, name, filePosition)
   const type = message.required(message.varint(1), 'type')
   switch (type) {
     case 1n: {
@@ -158,11 +158,11 @@ export function readVariableOperation(bytes: Uint8Array, name: string, place: Fi
     }
     case 3n:
       throw new ReplicatedLogDamageError(
-        place,
+        filePosition,
         `${name} is a DIFF, which dcosctl does not read (Mesos masters never write one)`,
       )
     default:
-      throw new ReplicatedLogDamageError(place, `${name} is of the unknown type ${type}`)
+      throw new ReplicatedLogDamageError(filePosition, `${name} is of the unknown type ${type}`)
   }
 }
 

@@ -109,8 +109,8 @@ export const readRegistryLeaderId = (variable: LogVariable): string | undefined 
  * and include/mesos/quota/quota.proto.
  */
 function registryIn(variable: LogVariable): MesosRegistry {
-  const whole = decodeVariableMessage(variable, registryVariableName)
-  const agentsIn = (number: number, name: string) => whole.message(number, name)?.messages(1, 'slaves') ?? []
+  const rootMessage = decodeVariableMessage(variable, registryVariableName)
+  const agentsIn = (number: number, name: string) => rootMessage.message(number, name)?.messages(1, 'slaves') ?? []
   return {
     slaves: {
       slaves: agentsIn(2, 'slaves').map(agent => {
@@ -121,16 +121,16 @@ function registryIn(variable: LogVariable): MesosRegistry {
     unreachable: { slaves: agentsIn(7, 'unreachable').map(lostIn) },
     gone: { slaves: agentsIn(8, 'gone').map(lostIn) },
     machines: {
-      machines: (whole.message(3, 'machines')?.messages(1, 'machines') ?? []).map(machine => {
+      machines: (rootMessage.message(3, 'machines')?.messages(1, 'machines') ?? []).map(machine => {
         const info = machine.requiredMessage(1, 'info')
         const mode = machineModes[Number(info.varint(2) ?? 0n) - 1]
         return { info: { id: machineIn(info.requiredMessage(1, 'id')), mode } }
       }),
     },
-    schedules: whole.messages(4, 'schedules').map(schedule => ({
+    schedules: rootMessage.messages(4, 'schedules').map(schedule => ({
       windows: schedule.messages(1, 'windows').map(windowIn),
     })),
-    quotas: whole.messages(5, 'quotas').map(quota => {
+    quotas: rootMessage.messages(5, 'quotas').map(quota => {
       const info = quota.requiredMessage(1, 'info')
       const guarantee = info.messages(3, 'guarantee').map(resource => {
         const scalar = resource.message(3, 'scalar')
@@ -138,18 +138,18 @@ function registryIn(variable: LogVariable): MesosRegistry {
       })
       return { info: { role: info.text(1) ?? '*', guarantee } }
     }),
-    quota_configs: whole.messages(11, 'quota_configs').map(config => ({
+    quota_configs: rootMessage.messages(11, 'quota_configs').map(config => ({
       role: config.requiredText(1, 'role'),
       guarantees: amountsIn(config, 2, 'guarantees'),
       limits: amountsIn(config, 3, 'limits'),
     })),
-    weights: whole.messages(6, 'weights').map(weight => {
+    weights: rootMessage.messages(6, 'weights').map(weight => {
       const info = weight.requiredMessage(1, 'info')
       return { info: { role: info.text(2) ?? '*', weight: info.required(info.double(1), 'weight') } }
     }),
-    minimum_capabilities: whole
+    minimum_capabilities: rootMessage
       .messages(10, 'minimum_capabilities')
-      .map(one => ({ capability: one.requiredText(1, 'capability') })),
+      .map(entry => ({ capability: entry.requiredText(1, 'capability') })),
   }
 }
 
@@ -193,26 +193,26 @@ const amountsIn = (message: ProtobufMessage, number: number, name: string) =>
       .map(entry => [entry.text(1) ?? '', amountIn(entry.requiredMessage(2, 'value'))] as const),
   )
 
-export const toRegistrySummary = (seen: MesosRegistry): RegistrySummary => ({
-  agents: seen.slaves.slaves.map(({ info, ...standing }) => ({
+export const toRegistrySummary = (registry: MesosRegistry): RegistrySummary => ({
+  agents: registry.slaves.slaves.map(({ info, ...statusFields }) => ({
     id: info.id.value,
     hostname: info.hostname,
-    ...toStanding(standing),
+    ...toStanding(statusFields),
   })),
-  unreachable: seen.unreachable.slaves.map(lostAgent),
-  gone: seen.gone.slaves.map(lostAgent),
+  unreachable: registry.unreachable.slaves.map(lostAgent),
+  gone: registry.gone.slaves.map(lostAgent),
   quotas: [
-    ...seen.quotas.map(({ info }) => oldQuota(info.role, info.guarantee)),
-    ...seen.quota_configs.map(({ role, guarantees, limits }) => ({
+    ...registry.quotas.map(({ info }) => oldQuota(info.role, info.guarantee)),
+    ...registry.quota_configs.map(({ role, guarantees, limits }) => ({
       role,
       guarantees: amountsOf(guarantees),
       limits: amountsOf(limits),
     })),
   ],
-  weights: seen.weights.map(({ info }) => info),
-  maintenance: seen.schedules.flatMap(({ windows }) => windows.map(shownWindow)),
-  machines: seen.machines.machines.map(({ info }) => ({ machine: nameOf(info.id), mode: info.mode ?? 'UP' })),
-  minimumCapabilities: seen.minimum_capabilities.map(({ capability }) => capability),
+  weights: registry.weights.map(({ info }) => info),
+  maintenance: registry.schedules.flatMap(({ windows }) => windows.map(shownWindow)),
+  machines: registry.machines.machines.map(({ info }) => ({ machine: nameOf(info.id), mode: info.mode ?? 'UP' })),
+  minimumCapabilities: registry.minimum_capabilities.map(({ capability }) => capability),
 })
 
 const nameOf = ({ hostname, ip }: z.output<typeof machineId>): string => hostname || ip
@@ -226,10 +226,10 @@ const shownWindow = ({ machine_ids, unavailability: { start, duration } }: Maint
 const formatNanoseconds = (time: z.output<typeof nanoseconds>): string =>
   new Date(Number(time.nanoseconds / 1_000_000n)).toISOString()
 
-const lostAgent = ({ id, timestamp, ...standing }: z.output<typeof lost>): UnreachableOrGoneAgent => ({
+const lostAgent = ({ id, timestamp, ...statusFields }: z.output<typeof lost>): UnreachableOrGoneAgent => ({
   id: id.value,
   since: formatNanoseconds(timestamp),
-  ...toStanding(standing),
+  ...toStanding(statusFields),
 })
 
 const amountsOf = (amounts: Readonly<Record<string, { readonly value: number }>> = {}): Quota['limits'] =>

@@ -41,7 +41,7 @@ export function readReplica(files: LevelDbFiles): Replica {
 }
 
 function replicaOf({ values, tornTails }: LevelDbContents): Replica {
-  const records = [...values].map(([key, live]) => readReplicaRecord(key, live))
+  const records = [...values].map(([key, entry]) => readReplicaRecord(key, entry))
   const metadata = records.find(record => record.kind === 'metadata')
   if (!metadata)
     throw new ReplicatedLogDamageError(
@@ -50,8 +50,8 @@ function replicaOf({ values, tornTails }: LevelDbContents): Replica {
     )
   const actions = records.filter(record => record.kind === 'action')
 
-  const begin = actions.reduce((highest, action) => Math.max(highest, truncatesTo(action)), 0)
-  const end = actions.reduce((highest, action) => Math.max(highest, action.position), 0)
+  const begin = actions.reduce((maxPosition, action) => Math.max(maxPosition, truncatesTo(action)), 0)
+  const end = actions.reduce((maxPosition, action) => Math.max(maxPosition, action.position), 0)
   return {
     status: metadata.status,
     begin,
@@ -74,28 +74,28 @@ function truncatesTo({ learned, position, deed }: PaxosActionRecord): number {
 
 function holesIn(actions: readonly PaxosActionRecord[], begin: number, end: number): number[] {
   const holes: number[] = []
-  let next = begin
-  const reach = (position: number, place: { readonly file: string; readonly offset?: number }) => {
-    if (holes.length + position - next > maxHoles) {
+  let nextPosition = begin
+  const advanceTo = (position: number, filePosition: { readonly file: string; readonly offset?: number }) => {
+    if (holes.length + position - nextPosition > maxHoles) {
       throw new ReplicatedLogDamageError(
-        place,
+        filePosition,
         `more than ${maxHoles} positions are unknown before position ${position}`,
       )
     }
-    for (; next < position; next++) holes.push(next)
+    for (; nextPosition < position; nextPosition++) holes.push(nextPosition)
   }
   for (const { position, place } of actions) {
     if (position < begin) continue
-    reach(position, place)
-    next = position + 1
+    advanceTo(position, place)
+    nextPosition = position + 1
   }
-  reach(end + 1, actions.at(-1)?.place ?? { file: 'CURRENT' })
+  advanceTo(end + 1, actions.at(-1)?.place ?? { file: 'CURRENT' })
   return holes
 }
 
-function fold(learned: readonly PaxosActionRecord[]): Map<string, LogVariable> {
+function fold(learnedActions: readonly PaxosActionRecord[]): Map<string, LogVariable> {
   const variables = new Map<string, LogVariable>()
-  for (const { position, deed, place } of learned) {
+  for (const { position, deed, place } of learnedActions) {
     if (deed?.type !== 'APPEND') continue
     const operation = readVariableOperation(deed.bytes, `append at position ${position}`, place)
     if (operation.type === 'EXPUNGE') variables.delete(operation.name)

@@ -27,17 +27,17 @@ export function markTrailingWritesLearned(files: LevelDbFiles): {
   readonly settled: readonly number[]
 } {
   const { end, unlearned } = readReplica(files)
-  const inDoubt = new Set(unlearned)
-  let from = end + 1
-  while (inDoubt.has(from - 1)) from--
-  if (from > end) return { files, settled: [] }
+  const unlearnedSet = new Set(unlearned)
+  let tailStart = end + 1
+  while (unlearnedSet.has(tailStart - 1)) tailStart--
+  if (tailStart > end) return { files, settled: [] }
   const settled: number[] = []
-  const values = [...readLevelDb(files).values].flatMap(([key, live]): (readonly [string, Uint8Array])[] => {
-    const record = readReplicaRecord(key, live)
-    if (record.kind !== 'action' || record.position < from) return [[key, live.value]]
+  const values = [...readLevelDb(files).values].flatMap(([key, entry]): (readonly [string, Uint8Array])[] => {
+    const record = readReplicaRecord(key, entry)
+    if (record.kind !== 'action' || record.position < tailStart) return [[key, entry.value]]
     if (record.deed === undefined) return [] // Drop a position that was only promised and has no value.
     settled.push(record.position)
-    return [[key, learned(live)]]
+    return [[key, learned(entry)]]
   })
   return { files: buildLevelDbFiles(new Map(values)), settled }
 }

@@ -17,18 +17,18 @@ export function resolveCommandLine(
   unitFiles: string,
   variables: ReadonlyMap<string, string>,
 ): CommandLine {
-  const shown = args.join(' ')
-  const written = listUnitFileValues(unitFiles, setting).flatMap(line => {
-    const [first = '', ...words] = splitWords(line)
-    const [, ...found] = new RegExp(`^${words.map(toPattern).join(' ')}$`, 's').exec(shown) ?? []
-    const isSame = first.endsWith(program.replace(/.*\//, '')) && found.length === words.length
-    return isSame && (words.length > 0 || shown === '')
-      ? [{ words: found, prefixes: /^[-@:+!]*/.exec(first)?.[0] ?? '' }]
+  const shownArgs = args.join(' ')
+  const matchingLines = listUnitFileValues(unitFiles, setting).flatMap(line => {
+    const [firstWord = '', ...words] = splitWords(line)
+    const [, ...captures] = new RegExp(`^${words.map(toPattern).join(' ')}$`, 's').exec(shownArgs) ?? []
+    const isSame = firstWord.endsWith(program.replace(/.*\//, '')) && captures.length === words.length
+    return isSame && (words.length > 0 || shownArgs === '')
+      ? [{ words: captures, prefixes: /^[-@:+!]*/.exec(firstWord)?.[0] ?? '' }]
       : []
   })
-  const { words = args, prefixes = '' } = written.at(-1) ?? {}
-  const expanded = prefixes.includes(':') ? words : words.flatMap(word => expandVariables(word, variables))
-  return { argv: [program, ...expanded], isPrivileged: /[+!]/.test(prefixes) }
+  const { words = args, prefixes = '' } = matchingLines.at(-1) ?? {}
+  const expandedArgs = prefixes.includes(':') ? words : words.flatMap(word => expandVariables(word, variables))
+  return { argv: [program, ...expandedArgs], isPrivileged: /[+!]/.test(prefixes) }
 }
 
 /** Returns the values of a setting, from the last empty one on, which resets the list. */
@@ -50,8 +50,8 @@ const resolveEscapes = (text: string): string =>
 
 const splitWords = (text: string): readonly string[] =>
   (text.match(/(?:\\.|[^\s"'\\]|"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*')+/gs) ?? []).map(word =>
-    word.replaceAll(/(\\.)|"((?:\\.|[^"\\])*)"|'((?:\\.|[^'\\])*)'/gs, (_, bare, double, single) =>
-      resolveEscapes(bare ?? double ?? single),
+    word.replaceAll(/(\\.)|"((?:\\.|[^"\\])*)"|'((?:\\.|[^'\\])*)'/gs, (_, bareEscape, doubleQuoted, singleQuoted) =>
+      resolveEscapes(bareEscape ?? doubleQuoted ?? singleQuoted),
     ),
   )
 

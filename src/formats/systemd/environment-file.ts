@@ -12,15 +12,15 @@ const shellQuotingSince = 241
  */
 export function parseEnvironmentFile(text: string, systemdVersion: number): readonly (readonly [string, string])[] {
   const isLikeShell = systemdVersion >= shellQuotingSince
-  const quoted = String.raw`'${isLikeShell ? "[^']*" : String.raw`(?:\\.|[^\\'])*`}'?|"(?:\\.|[^\\"])*"?`
-  const entry = String.raw`${comment}|(\S[^=\r\n]*)(?:=[ \t]*((?:(?:${quoted})[ \t]*)*)(${unquoted}))?`
-  return [...text.matchAll(new RegExp(entry, 'gs'))].flatMap(([, key = '', inQuotes, rest = '']) => {
+  const quotedPattern = String.raw`'${isLikeShell ? "[^']*" : String.raw`(?:\\.|[^\\'])*`}'?|"(?:\\.|[^\\"])*"?`
+  const entry = String.raw`${comment}|(\S[^=\r\n]*)(?:=[ \t]*((?:(?:${quotedPattern})[ \t]*)*)(${unquoted}))?`
+  return [...text.matchAll(new RegExp(entry, 'gs'))].flatMap(([, key = '', quotedText, unquotedText = '']) => {
     const name = key.trimEnd()
-    if (inQuotes === undefined || !/^[A-Za-z_]\w*$/.test(name)) return []
-    const parts = (inQuotes.match(new RegExp(quoted, 'gs')) ?? []).map(part => unquote(part, isLikeShell))
+    if (quotedText === undefined || !/^[A-Za-z_]\w*$/.test(name)) return []
+    const parts = (quotedText.match(new RegExp(quotedPattern, 'gs')) ?? []).map(part => unquote(part, isLikeShell))
     // Spaces at the end are dropped, back to the last backslash and what it escapes.
-    const escapedEnd = [...rest.matchAll(/\\./gs)].at(-1)?.index ?? -2
-    const tail = rest.slice(0, Math.max(rest.trimEnd().length, escapedEnd + 2))
+    const escapedEnd = [...unquotedText.matchAll(/\\./gs)].at(-1)?.index ?? -2
+    const tail = unquotedText.slice(0, Math.max(unquotedText.trimEnd().length, escapedEnd + 2))
     return [[name, parts.join('') + removeBackslashes(tail)] as const]
   })
 }
@@ -30,7 +30,7 @@ const removeBackslashes = (text: string): string => text.replace(/\\\n|\\(.)/gs,
 function unquote(part: string, isLikeShell: boolean): string {
   const isEscaped = isLikeShell && part.startsWith("'") ? false : part.replace(/\\./gs, '__').endsWith('_')
   const isClosed = part.length > 1 && part.at(-1) === part[0] && !isEscaped
-  const inner = part.slice(1, isClosed ? -1 : undefined)
-  if (!isLikeShell) return removeBackslashes(inner)
-  return part.startsWith("'") ? inner : inner.replace(/\\\n|\\(["\\`$])/g, '$1')
+  const content = part.slice(1, isClosed ? -1 : undefined)
+  if (!isLikeShell) return removeBackslashes(content)
+  return part.startsWith("'") ? content : content.replace(/\\\n|\\(["\\`$])/g, '$1')
 }

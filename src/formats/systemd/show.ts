@@ -27,18 +27,18 @@ export const parseShownUnits = (text: string): readonly ShownUnit[] =>
 
 function parseUnit(text: string): ShownUnit {
   const lines = text.split('\n')
-  const all = (property: string): readonly string[] =>
+  const getAll = (property: string): readonly string[] =>
     lines.flatMap(line => (line.startsWith(`${property}=`) ? [line.slice(property.length + 1)] : []))
-  const get = (property: string): string => all(property)[0] ?? ''
+  const get = (property: string): string => getAll(property)[0] ?? ''
   return {
     name: get('Id').replace(/\.service$/, ''),
     get,
     commands: (['ExecStartPre', 'ExecStart'] as const).flatMap(setting =>
-      all(setting).flatMap(text => parseCommand(setting, text)),
+      getAll(setting).flatMap(text => parseCommand(setting, text)),
     ),
     environment: parseEnvironment(get('Environment')),
     // systemd 219 prints this property without its last letter.
-    environmentFiles: [...all('EnvironmentFiles'), ...all('EnvironmentFile')].flatMap(line => {
+    environmentFiles: [...getAll('EnvironmentFiles'), ...getAll('EnvironmentFile')].flatMap(line => {
       const [, path, ignoresErrors] = /^(.+) \(ignore_errors=(yes|no)\)$/.exec(line) ?? []
       return path === undefined ? [] : [{ path, isOptional: ignoresErrors === 'yes' }]
     }),
@@ -53,8 +53,8 @@ function parseCommand(setting: UnitCommand['setting'], text: string): readonly U
 /** Newer versions quote an assignment with a space. In 219, a word without a name belongs to the one before. */
 function parseEnvironment(text: string): readonly (readonly [string, string])[] {
   const assignments: [string, string][] = []
-  for (const [, quoted, plain = ''] of text.matchAll(/"((?:[^"\\]|\\.)*)"(?!\S)|(\S+)/g)) {
-    const word = quoted?.replace(/\\(.)/g, '$1') ?? plain
+  for (const [, quotedWord, plainWord = ''] of text.matchAll(/"((?:[^"\\]|\\.)*)"(?!\S)|(\S+)/g)) {
+    const word = quotedWord?.replace(/\\(.)/g, '$1') ?? plainWord
     const [, name, value = ''] = /^(\w+)=(.*)$/s.exec(word) ?? []
     const previous = assignments.at(-1)
     if (name !== undefined) assignments.push([name, value])

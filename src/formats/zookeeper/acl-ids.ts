@@ -17,8 +17,8 @@ export class AclIdTable {
 
   /** Like `idOf`, but cached by array identity, which is faster for lists that many znodes share. */
   idOfShared(acl: readonly Acl[]): number {
-    const known = this.#shared.get(acl)
-    if (known !== undefined) return known
+    const knownId = this.#shared.get(acl)
+    if (knownId !== undefined) return knownId
     const id = this.idOf(acl)
     this.#shared.set(acl, id)
     return id
@@ -27,8 +27,8 @@ export class AclIdTable {
   idOf(acl: readonly Acl[]): number {
     if (isOpenAcl(acl)) return OPEN_ACL_ID
     const key = JSON.stringify(acl)
-    const known = this.#ids.get(key)
-    if (known !== undefined) return known
+    const knownId = this.#ids.get(key)
+    if (knownId !== undefined) return knownId
     const id = this.#lists.push(acl)
     this.#ids.set(key, id)
     return id

@@ -14,12 +14,12 @@ export const OPEN_ACL: readonly Acl[] = [{ perms: 31, scheme: 'world', id: 'anyo
 
 export const isOpenAcl = (acl: readonly Acl[]): boolean => isIdenticalAcl(acl, OPEN_ACL)
 
-export const isIdenticalAcl = (one: readonly Acl[], other: readonly Acl[]): boolean =>
-  one === other ||
-  (one.length === other.length &&
-    one.every(({ perms, scheme, id }, at) => {
-      const against = other[at]
-      return against?.perms === perms && against.scheme === scheme && against.id === id
+export const isIdenticalAcl = (acl: readonly Acl[], otherAcl: readonly Acl[]): boolean =>
+  acl === otherAcl ||
+  (acl.length === otherAcl.length &&
+    acl.every(({ perms, scheme, id }, index) => {
+      const otherEntry = otherAcl[index]
+      return otherEntry?.perms === perms && otherEntry.scheme === scheme && otherEntry.id === id
     }))
 
 /** The open ACL, serialized as a Jute vector. */

@@ -8,37 +8,37 @@ const MODULUS = 65_521
 const BYTES_AT_ONCE = 80
 
 /**
- * Computes the checksum of a byte range. `before` is the checksum so far, which is 1 at the start of a file or record.
+ * Computes the checksum of a byte range. `seed` is the checksum so far, which is 1 at the start of a file or record.
  */
-export const adler32 = (bytes: Uint8Array, start = 0, end = bytes.length, before = 1): number =>
-  adler32FromView(new DataView(bytes.buffer, bytes.byteOffset, bytes.length), start, end, before)
+export const adler32 = (bytes: Uint8Array, start = 0, end = bytes.length, seed = 1): number =>
+  adler32FromView(new DataView(bytes.buffer, bytes.byteOffset, bytes.length), start, end, seed)
 
 /** Like `adler32`, but takes an existing DataView. Not creating one matters with millions of small records. */
-export function adler32FromView(bytes: DataView, start: number, end: number, before = 1): number {
-  let low = before & 0xffff
-  let high = before >>> 16
-  let at = start
-  for (const last = end - BYTES_AT_ONCE; at <= last; ) {
-    let even = 0 // Sums of bytes 0 and 2 of each group of four.
-    let odd = 0 // Sums of bytes 1 and 3.
-    let evens = 0 // Running sums of those sums, which give how often the high sum contains each byte.
-    let odds = 0
-    for (const stop = at + BYTES_AT_ONCE; at < stop; at += 4) {
-      const four = bytes.getInt32(at, true)
-      even += four & 0x00ff00ff
-      odd += (four >>> 8) & 0x00ff00ff
-      evens = (evens + even) | 0
-      odds = (odds + odd) | 0
+export function adler32FromView(bytes: DataView, start: number, end: number, seed = 1): number {
+  let low = seed & 0xffff
+  let high = seed >>> 16
+  let offset = start
+  for (const lastOffset = end - BYTES_AT_ONCE; offset <= lastOffset; ) {
+    let evenSum = 0 // Sums of bytes 0 and 2 of each group of four.
+    let oddSum = 0 // Sums of bytes 1 and 3.
+    let evenTotal = 0 // Running sums of those sums, which give how often the high sum contains each byte.
+    let oddTotal = 0
+    for (const stop = offset + BYTES_AT_ONCE; offset < stop; offset += 4) {
+      const word = bytes.getInt32(offset, true)
+      evenSum += word & 0x00ff00ff
+      oddSum += (word >>> 8) & 0x00ff00ff
+      evenTotal = (evenTotal + evenSum) | 0
+      oddTotal = (oddTotal + oddSum) | 0
     }
-    const sums = (evens & 0xffff) + (evens >>> 16) + (odds & 0xffff) + (odds >>> 16)
+    const sums = (evenTotal & 0xffff) + (evenTotal >>> 16) + (oddTotal & 0xffff) + (oddTotal >>> 16)
     // `sums` weights each byte like the first of its group of four, so the other three are counted one, two and three
     // times too often.
-    const tooOften = (odd & 0xffff) + 2 * (even >>> 16) + 3 * (odd >>> 16)
+    const tooOften = (oddSum & 0xffff) + 2 * (evenSum >>> 16) + 3 * (oddSum >>> 16)
     high = (high + BYTES_AT_ONCE * low + 4 * sums - tooOften) % MODULUS
-    low = (low + (even & 0xffff) + (even >>> 16) + (odd & 0xffff) + (odd >>> 16)) % MODULUS
+    low = (low + (evenSum & 0xffff) + (evenSum >>> 16) + (oddSum & 0xffff) + (oddSum >>> 16)) % MODULUS
   }
-  for (; at < end; at++) {
-    low += bytes.getUint8(at)
+  for (; offset < end; offset++) {
+    low += bytes.getUint8(offset)
     high += low
   }
   return (((high % MODULUS) << 16) | (low % MODULUS)) >>> 0

@@ -15,11 +15,11 @@ export class AncestorTracker {
   depthFirst = true
 
   /** Returns the parent's snapshot index. Undefined for the root, or if the order does not reveal it. */
-  parentOf(znode: SnapshotZnode, place: number): number | undefined {
+  parentOf(znode: SnapshotZnode, position: number): number | undefined {
     const { bytes, pathStart, pathEnd } = znode
     if (pathStart === pathEnd) {
       if (this.#places.length > 0) throw new DamagedFileError(0, 'one root', 'a second one')
-      this.#remember(0, place)
+      this.#remember(0, position)
       return undefined
     }
     if (this.#places.length === 0) throw new DamagedFileError(0, 'the root as the first znode', znode.key)
@@ -36,18 +36,18 @@ export class AncestorTracker {
     const size = pathEnd - pathStart
     if (size > this.#path.length) this.#path = Buffer.concat([this.#path], 2 * size)
     bytes.copy(this.#path, length, pathStart + length, pathEnd)
-    this.#remember(size, place)
+    this.#remember(size, position)
     return parent
   }
 
-  #remember(length: number, place: number): void {
+  #remember(length: number, position: number): void {
     this.#lengths.push(length)
-    this.#places.push(place)
+    this.#places.push(position)
   }
 
   /** Whether the last path and this one start with the same `length` bytes. */
   #begins(bytes: Buffer, start: number, length: number): boolean {
-    for (let at = length - 1; at >= 0; at--) if (this.#path[at] !== bytes[start + at]) return false
+    for (let index = length - 1; index >= 0; index--) if (this.#path[index] !== bytes[start + index]) return false
     return true
   }
 }

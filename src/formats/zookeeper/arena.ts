@@ -37,48 +37,48 @@ export class ByteArena {
     const size = roundUpToSizeClass(bytes)
     if (size > LARGEST_SHARED) return this.#add(size) * UNITS_PER_BLOCK
     const units = size / UNIT
-    const again = this.#free[units] ?? 0
-    if (again !== 0) {
-      this.#free[units] = this.block(again).view.getUint32(this.start(again))
-      return again
+    const freeAddress = this.#free[units] ?? 0
+    if (freeAddress !== 0) {
+      this.#free[units] = this.block(freeAddress).view.getUint32(this.start(freeAddress))
+      return freeAddress
     }
     if (this.#used + size > BLOCK_BYTES) {
       this.#shared = this.#add(BLOCK_BYTES)
       this.#used = 0
     }
-    const place = this.#shared * UNITS_PER_BLOCK + this.#used / UNIT
+    const address = this.#shared * UNITS_PER_BLOCK + this.#used / UNIT
     this.#used += size
-    return place
+    return address
   }
 
   /** Frees a piece. `bytes` must be the size that was passed to `take`. */
-  release(place: number, bytes: number): void {
+  release(address: number, bytes: number): void {
     const size = roundUpToSizeClass(bytes)
     if (size > LARGEST_SHARED) {
-      const number = Math.floor(place / UNITS_PER_BLOCK)
+      const number = Math.floor(address / UNITS_PER_BLOCK)
       this.#blocks[number] = NOTHING
       this.#freeBlocks.push(number)
       return
     }
-    this.block(place).view.setUint32(this.start(place), this.#free[size / UNIT] ?? 0)
-    this.#free[size / UNIT] = place
+    this.block(address).view.setUint32(this.start(address), this.#free[size / UNIT] ?? 0)
+    this.#free[size / UNIT] = address
   }
 
-  block(place: number): ArenaBlock {
-    return this.#blocks[place >>> 17] ?? NOTHING
+  block(address: number): ArenaBlock {
+    return this.#blocks[address >>> 17] ?? NOTHING
   }
 
   /** Returns the offset of an address within its block. */
-  start(place: number): number {
-    return (place & (UNITS_PER_BLOCK - 1)) * UNIT
+  start(address: number): number {
+    return (address & (UNITS_PER_BLOCK - 1)) * UNIT
   }
 
   #add(size: number): number {
     const block = new ArenaBlock(size)
-    const free = this.#freeBlocks.pop()
-    if (free !== undefined) {
-      this.#blocks[free] = block
-      return free
+    const freeBlock = this.#freeBlocks.pop()
+    if (freeBlock !== undefined) {
+      this.#blocks[freeBlock] = block
+      return freeBlock
     }
     const number = this.#blocks.push(block) - 1
     if (number >= MAX_BLOCKS) throw new RangeError(`more than ${MAX_BLOCKS} blocks of znodes`)

@@ -5,20 +5,20 @@ const eight = new DataView(new ArrayBuffer(8))
 export const readInt32BE = (bytes: Uint8Array, at: number): number =>
   ((bytes[at] ?? 0) << 24) | ((bytes[at + 1] ?? 0) << 16) | ((bytes[at + 2] ?? 0) << 8) | (bytes[at + 3] ?? 0)
 
-export const readUint32BE = (bytes: Uint8Array, at: number): number => readInt32BE(bytes, at) >>> 0
+export const readUint32BE = (bytes: Uint8Array, offset: number): number => readInt32BE(bytes, offset) >>> 0
 
-export function readUint64BE(bytes: Uint8Array, at: number): bigint {
-  eight.setInt32(0, readInt32BE(bytes, at))
-  eight.setInt32(4, readInt32BE(bytes, at + 4))
+export function readUint64BE(bytes: Uint8Array, offset: number): bigint {
+  eight.setInt32(0, readInt32BE(bytes, offset))
+  eight.setInt32(4, readInt32BE(bytes, offset + 4))
   return eight.getBigUint64(0)
 }
 
-export function readInt64BE(bytes: Uint8Array, at: number): bigint {
-  eight.setInt32(0, readInt32BE(bytes, at))
-  eight.setInt32(4, readInt32BE(bytes, at + 4))
+export function readInt64BE(bytes: Uint8Array, offset: number): bigint {
+  eight.setInt32(0, readInt32BE(bytes, offset))
+  eight.setInt32(4, readInt32BE(bytes, offset + 4))
   return eight.getBigInt64(0)
 }
 
 /** Reads a long that is known to fit into a number, such as a time in ms. */
-export const readInt64AsNumber = (bytes: Uint8Array, at: number): number =>
-  readInt32BE(bytes, at) * 0x1_0000_0000 + readUint32BE(bytes, at + 4)
+export const readInt64AsNumber = (bytes: Uint8Array, offset: number): number =>
+  readInt32BE(bytes, offset) * 0x1_0000_0000 + readUint32BE(bytes, offset + 4)

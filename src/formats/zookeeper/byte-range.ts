@@ -21,9 +21,9 @@ export class ByteSpan {
   }
 
   get isAscii(): boolean {
-    let all = 0
-    for (let at = this.start; at < this.end; at++) all |= this.bytes[at] ?? 0
-    return all < 0x80
+    let combinedBits = 0
+    for (let offset = this.start; offset < this.end; offset++) combinedBits |= this.bytes[offset] ?? 0
+    return combinedBits < 0x80
   }
 
   /** The index of the last slash in `bytes`, or a value below `start` if there is none. */
@@ -31,9 +31,9 @@ export class ByteSpan {
     return findLastSlash(this.bytes, this.start, this.end)
   }
 
-  startsWith(first: Uint8Array): boolean {
-    if (first.length > this.length) return false
-    for (let at = 0; at < first.length; at++) if (this.bytes[this.start + at] !== first[at]) return false
+  startsWith(prefix: Uint8Array): boolean {
+    if (prefix.length > this.length) return false
+    for (let at = 0; at < prefix.length; at++) if (this.bytes[this.start + at] !== prefix[at]) return false
     return true
   }
 }
@@ -41,7 +41,7 @@ export class ByteSpan {
 const SLASH = 0x2f
 
 export function findLastSlash(bytes: Uint8Array, start: number, end: number): number {
-  let at = end - 1
-  while (at >= start && bytes[at] !== SLASH) at--
-  return at
+  let offset = end - 1
+  while (offset >= start && bytes[offset] !== SLASH) offset--
+  return offset
 }

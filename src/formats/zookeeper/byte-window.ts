@@ -38,7 +38,7 @@ export class BufferedStreamReader {
   /** Waits until `count` bytes can be read at `at`. False if the stream ends before. */
   async fill(count: number): Promise<boolean> {
     if (this.available >= count) return true
-    const kept: Uint8Array[] = this.available > 0 ? [this.bytes.subarray(this.at)] : []
+    const chunks: Uint8Array[] = this.available > 0 ? [this.bytes.subarray(this.at)] : []
     let length = this.available
     this.#sumTaken()
     this.#takenBefore += this.at
@@ -46,18 +46,18 @@ export class BufferedStreamReader {
     this.at = 0
     while (length < count) {
       // Copy the last chunk, because the source may reuse its buffer for the next one.
-      const last = kept.pop()
-      if (last) kept.push(Buffer.from(last))
+      const lastChunk = chunks.pop()
+      if (lastChunk) chunks.push(Buffer.from(lastChunk))
       const piece = await this.#nextPiece()
       if (!piece) break
       // Copies only a record that spans two pieces; the rest is read in place.
-      const wanted = kept.length === 0 ? piece.length : Math.min(count - length, piece.length)
-      kept.push(piece.subarray(0, wanted))
-      length += wanted
-      if (wanted < piece.length) this.#left = piece.subarray(wanted)
+      const wantedBytes = chunks.length === 0 ? piece.length : Math.min(count - length, piece.length)
+      chunks.push(piece.subarray(0, wantedBytes))
+      length += wantedBytes
+      if (wantedBytes < piece.length) this.#left = piece.subarray(wantedBytes)
     }
-    const [only] = kept
-    this.bytes = only && kept.length === 1 ? asBuffer(only) : Buffer.concat(kept, length)
+    const [firstChunk] = chunks
+    this.bytes = firstChunk && chunks.length === 1 ? asBuffer(firstChunk) : Buffer.concat(chunks, length)
     this.view = viewOf(this.bytes)
     return length >= count
   }
@@ -77,11 +77,11 @@ export class BufferedStreamReader {
   }
 
   async #nextPiece(): Promise<Uint8Array | undefined> {
-    const left = this.#left
+    const leftover = this.#left
     this.#left = undefined
-    if (left) return left
-    const next = await this.#pieces.next()
-    return next.done ? undefined : next.value
+    if (leftover) return leftover
+    const nextPiece = await this.#pieces.next()
+    return nextPiece.done ? undefined : nextPiece.value
   }
 
   #sumTaken(): void {

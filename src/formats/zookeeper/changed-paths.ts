@@ -18,27 +18,27 @@ export interface ChangedPaths {
 export const createChangedPaths = (): ChangedPaths => ({ paths: new HashSet(), ended: new Set() })
 
 export function recordChangedPaths(
-  touched: ChangedPaths,
+  changedPaths: ChangedPaths,
   transaction: Transaction,
   change: TxnBody = transaction.change,
 ): void {
   switch (change.kind) {
     case 'create':
     case 'delete':
-      recordPathAndParent(touched, change.path)
+      recordPathAndParent(changedPaths, change.path)
       return
     case 'setData':
     case 'setAcl': {
       const { bytes, start, end, length } = change.path
-      touched.paths.add(hashPath(bytes, start, length === 1 ? start : end))
+      changedPaths.paths.add(hashPath(bytes, start, length === 1 ? start : end))
       return
     }
     case 'closeSession':
-      touched.ended.add(transaction.session)
-      for (const path of change.paths ?? []) recordPathAndParent(touched, path)
+      changedPaths.ended.add(transaction.session)
+      for (const path of change.paths ?? []) recordPathAndParent(changedPaths, path)
       return
     case 'multi':
-      for (const part of change.changes) recordChangedPaths(touched, transaction, part)
+      for (const part of change.changes) recordChangedPaths(changedPaths, transaction, part)
       return
     case 'createSession':
     case 'check':

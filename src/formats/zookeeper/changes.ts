@@ -41,7 +41,7 @@ export async function* readLoggedChanges(files: ZookeeperDataFiles, upTo?: bigin
   const { snapshots, logs } = parseDataFileNames(files.names)
   const ownedPaths = new OwnedPaths()
   await ownersBefore(logs[0]?.zxid ?? 0n, snapshots, files, ownedPaths)
-  let seen: bigint | undefined
+  let lastZxid: bigint | undefined
   let end: { readonly file: string; readonly end: LogEnd } | undefined
   for (const log of logs) {
     for await (const part of decodeTransactionLog(files.open(log.file))) {
@@ -53,13 +53,13 @@ export async function* readLoggedChanges(files: ZookeeperDataFiles, upTo?: bigin
       }
       for (const { offset, transaction } of part.records) {
         const { zxid } = transaction
-        if (seen !== undefined && zxid <= seen) continue
+        if (lastZxid !== undefined && zxid <= lastZxid) continue
         if (upTo !== undefined && zxid > upTo) return
-        if (seen !== undefined && !isNextZxid(seen, zxid)) {
+        if (lastZxid !== undefined && !isNextZxid(lastZxid, zxid)) {
           if (end?.end.kind === 'torn' || end?.end.kind === 'hole') yield problem(end.file, end.end)
-          yield problem(log.file, { offset, expected: `transaction ${formatHex(seen + 1n)}`, saw: formatHex(zxid) })
+          yield problem(log.file, { offset, expected: `transaction ${formatHex(lastZxid + 1n)}`, saw: formatHex(zxid) })
         }
-        seen = zxid
+        lastZxid = zxid
         end = undefined
         for (const change of effects(transaction, transaction.change, ownedPaths)) yield { kind: 'change', change }
       }
@@ -74,40 +74,40 @@ const problem = (file: string, { offset, expected, saw }: Omit<DamageNote, 'file
 
 function* effects(transaction: Transaction, change: TxnBody, ownedPaths: OwnedPaths): Generator<LoggedChange> {
   const { zxid, time, session } = transaction
-  const made = { zxid, time, session }
+  const baseFields = { zxid, time, session }
   switch (change.kind) {
     case 'create': {
       const path = change.path.latin1()
       const ephemeral = change.lifetime.kind === 'ephemeral'
       if (ephemeral) ownedPaths.add(path, session)
       const bytes = change.data?.length ?? 0
-      yield { ...made, op: 'create', path, bytes, ...(ephemeral ? { ephemeral } : {}) }
+      yield { ...baseFields, op: 'create', path, bytes, ...(ephemeral ? { ephemeral } : {}) }
       return
     }
     case 'delete': {
       const path = change.path.latin1()
       ownedPaths.remove(path)
-      yield { ...made, op: 'delete', path }
+      yield { ...baseFields, op: 'delete', path }
       return
     }
     case 'setData': {
       const { version, data } = change
-      yield { ...made, op: 'setData', path: keyOf(change.path), version, bytes: data?.length ?? 0 }
+      yield { ...baseFields, op: 'setData', path: keyOf(change.path), version, bytes: data?.length ?? 0 }
       return
     }
     case 'setAcl':
-      yield { ...made, op: 'setAcl', path: keyOf(change.path), version: change.version }
+      yield { ...baseFields, op: 'setAcl', path: keyOf(change.path), version: change.version }
       return
     case 'createSession':
-      yield { ...made, op: 'createSession', path: undefined }
+      yield { ...baseFields, op: 'createSession', path: undefined }
       return
     case 'closeSession': {
       const paths = new Set([...(change.paths ?? []).map(path => path.latin1()), ...ownedPaths.of(session)])
       for (const path of paths) {
         ownedPaths.remove(path)
-        yield { ...made, op: 'delete', path, ephemeral: true, sessionEnded: true }
+        yield { ...baseFields, op: 'delete', path, ephemeral: true, sessionEnded: true }
       }
-      yield { ...made, op: 'closeSession', path: undefined }
+      yield { ...baseFields, op: 'closeSession', path: undefined }
       return
     }
     case 'multi':
@@ -125,27 +125,27 @@ const keyOf = (path: ByteSpan): string => (path.length === 1 ? '' : path.latin1(
 
 /** Finds ephemerals that are older than the first log. */
 async function ownersBefore(
-  first: bigint,
+  firstZxid: bigint,
   snapshots: readonly SnapshotFileInfo[],
   files: ZookeeperDataFiles,
   ownedPaths: OwnedPaths,
 ): Promise<void> {
   for (const { file, compression } of snapshots) {
-    const found: [path: string, session: bigint][] = []
+    const ephemerals: [path: string, session: bigint][] = []
     try {
       for await (const part of decodeSnapshot(decompressSnapshot(files.open(file), compression))) {
         if (part.kind !== 'znodes') continue
         for (const znode of part.znodes) {
           if (!znode.isOwned) continue
           const { czxid, ephemeralOwner } = znode.stat
-          if (czxid < first) found.push([znode.key, ephemeralOwner])
+          if (czxid < firstZxid) ephemerals.push([znode.key, ephemeralOwner])
         }
       }
     } catch (error) {
       if (!(error instanceof DamagedFileError)) throw error
       continue
     }
-    for (const [path, session] of found) ownedPaths.add(path, session)
+    for (const [path, session] of ephemerals) ownedPaths.add(path, session)
     return
   }
 }

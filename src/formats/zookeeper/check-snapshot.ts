@@ -44,34 +44,34 @@ export async function* decompressSnapshot(
 ): AsyncGenerator<Uint8Array> {
   if (compression === 'none') return yield* bytes
   if (compression === 'snappy') return yield* decompressSnappyStream(bytes)
-  const plain = createGunzip({ chunkSize: DECOMPRESS_CHUNK_BYTES })
-  const feeding = feed(bytes, plain)
-  feeding.catch(() => {}) // Avoids an unhandled rejection: the promise is awaited below.
+  const gunzip = createGunzip({ chunkSize: DECOMPRESS_CHUNK_BYTES })
+  const feedDone = feed(bytes, gunzip)
+  feedDone.catch(() => {}) // Avoids an unhandled rejection: the promise is awaited below.
   try {
-    yield* plain
+    yield* gunzip
   } catch (error) {
     if (error instanceof Error && 'code' in error && String(error.code).startsWith('Z_')) {
       throw new DamagedFileError(0, 'a gzip stream', error.message)
     }
     throw error
   } finally {
-    plain.destroy()
-    await feeding
+    gunzip.destroy()
+    await feedDone
   }
 }
 
 /**
- * Feeds the decompressor. An error from the source reaches the reader of `plain` or, if that reader has stopped, the
+ * Feeds the decompressor. An error from the source reaches the reader of `gunzip` or, if that reader has stopped, the
  * caller.
  */
-async function feed(bytes: AsyncIterable<Uint8Array>, plain: ReturnType<typeof createGunzip>): Promise<void> {
+async function feed(bytes: AsyncIterable<Uint8Array>, gunzip: ReturnType<typeof createGunzip>): Promise<void> {
   try {
     for await (const piece of bytes) {
-      if (!(await writeAndWait(plain, piece))) return
+      if (!(await writeAndWait(gunzip, piece))) return
     }
-    plain.end()
+    gunzip.end()
   } catch (error) {
-    plain.destroy(error instanceof Error ? error : new Error(String(error)))
+    gunzip.destroy(error instanceof Error ? error : new Error(String(error)))
     throw error
   }
 }

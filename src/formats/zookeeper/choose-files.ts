@@ -28,20 +28,20 @@ export function parseDataFileNames(files: readonly string[]): { snapshots: Snaps
       snapshots.push({ file, zxid, compression: suffix === '.gz' ? 'gzip' : suffix === '.snappy' ? 'snappy' : 'none' })
     }
   }
-  const ascending = (a: LogFileInfo, b: LogFileInfo) =>
+  const compareByZxid = (a: LogFileInfo, b: LogFileInfo) =>
     a.zxid < b.zxid ? -1 : a.zxid > b.zxid ? 1 : a.file < b.file ? -1 : 1
-  return { snapshots: snapshots.sort(ascending), logs: logs.sort(ascending) }
+  return { snapshots: snapshots.sort(compareByZxid), logs: logs.sort(compareByZxid) }
 }
 
 /** Returns the log that holds the record after `base`, and all later ones. Logs do not start where snapshots do. */
 export function selectTransactionLogsAfterZxid(logs: readonly LogFileInfo[], base: bigint): readonly LogFileInfo[] {
-  const first = logs.findLastIndex(log => log.zxid <= base + 1n)
-  return logs.slice(Math.max(first, 0))
+  const firstIndex = logs.findLastIndex(log => log.zxid <= base + 1n)
+  return logs.slice(Math.max(firstIndex, 0))
 }
 
-/** True if `next` is `zxid` + 1, or the first zxid of a later epoch, whose counter starts at 1. */
-export function isNextZxid(zxid: bigint, next: bigint): boolean {
-  return next === zxid + 1n || (next >> 32n > zxid >> 32n && (next & 0xffff_ffffn) === 1n)
+/** True if `nextZxid` is `zxid` + 1, or the first zxid of a later epoch, whose counter starts at 1. */
+export function isNextZxid(zxid: bigint, nextZxid: bigint): boolean {
+  return nextZxid === zxid + 1n || (nextZxid >> 32n > zxid >> 32n && (nextZxid & 0xffff_ffffn) === 1n)
 }
 
 export function minZxid(a: bigint, b: bigint): bigint {

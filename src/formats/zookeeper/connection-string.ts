@@ -21,21 +21,21 @@ const serverPattern = /^(?:\[([\da-f:.]+)\]|(\w(?:[\w.-]{0,251}[\w.])?))(?::(\d{
 /** Returns the servers and the chroot, or what is wrong, worded to follow the name of the flag or key. */
 export function parseConnectionString(text: string): ConnectionString | { readonly problem: string } {
   if (/^\s*[a-z]+:\/\//i.test(text)) return { problem: 'begins like a URL: leave out all up to ://' }
-  const slash = text.includes('/') ? text.indexOf('/') : text.length
-  const words = text
-    .slice(0, slash)
+  const slashIndex = text.includes('/') ? text.indexOf('/') : text.length
+  const serverTexts = text
+    .slice(0, slashIndex)
     .split(',')
     .map(word => word.trim())
     .filter(word => word !== '')
-  if (words.length === 0) return { problem: 'names no server: write HOST:PORT,HOST:PORT' }
-  if (words.length > maxServers) return { problem: `names more than ${maxServers} servers` }
+  if (serverTexts.length === 0) return { problem: 'names no server: write HOST:PORT,HOST:PORT' }
+  if (serverTexts.length > maxServers) return { problem: `names more than ${maxServers} servers` }
   const servers = new Map<string, ZookeeperAddress>()
-  for (const word of words) {
+  for (const word of serverTexts) {
     const server = parseServer(word)
     if (!server) return { problem: `has ${JSON.stringify(word.slice(0, 80))}, which is not HOST:PORT or [IPV6]:PORT` }
     servers.set(formatZookeeperAddress(server).toLowerCase(), server)
   }
-  const chroot = text.slice(slash).trimEnd()
+  const chroot = text.slice(slashIndex).trimEnd()
   if (chroot === '' || chroot === '/') return { servers: [...servers.values()], chroot: '' }
   const problem = findChrootProblem(chroot)
   return problem === undefined ? { servers: [...servers.values()], chroot } : { problem }

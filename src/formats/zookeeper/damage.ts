@@ -13,12 +13,12 @@ export class DamagedFileError extends Error {
   readonly expected: string
   readonly saw: string
 
-  constructor(offset: number, expected: string, saw: string) {
-    super(`at byte ${offset}: expected ${expected}, saw ${saw}`)
+  constructor(offset: number, expected: string, actual: string) {
+    super(`at byte ${offset}: expected ${expected}, saw ${actual}`)
     this.name = 'DamagedFileError'
     this.offset = offset
     this.expected = expected
-    this.saw = saw
+    this.saw = actual
   }
 
   in(file: string): DamageNote {

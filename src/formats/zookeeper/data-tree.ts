@@ -62,12 +62,12 @@ export class DataTree {
   }
 
   get totals(): ZnodeTotals {
-    const held = computeTreeTotals(this.tree, this.rules)
-    const rest = this.#untouched.totals
+    const heldTotals = computeTreeTotals(this.tree, this.rules)
+    const untouchedTotals = this.#untouched.totals
     return {
-      znodes: held.znodes + rest.znodes,
-      dataBytes: held.dataBytes + rest.dataBytes,
-      ephemerals: held.ephemerals + rest.ephemerals,
+      znodes: heldTotals.znodes + untouchedTotals.znodes,
+      dataBytes: heldTotals.dataBytes + untouchedTotals.dataBytes,
+      ephemerals: heldTotals.ephemerals + untouchedTotals.ephemerals,
     }
   }
 
@@ -76,9 +76,9 @@ export class DataTree {
     return this.#base.znodes
   }
 
-  /** Returns the paths at which to split the tree into ranges of about `atMost` bytes. */
-  cuts(atMost: number): string[] {
-    return this.#untouched.cuts(atMost)
+  /** Returns the paths at which to split the tree into ranges of about `limit` bytes. */
+  cuts(limit: number): string[] {
+    return this.#untouched.cuts(limit)
   }
 
   /** Yields every znode. Most data buffers are temporary views, so copy what you keep. */
@@ -92,88 +92,88 @@ export class DataTree {
    */
   async *parentsFirst(): AsyncGenerator<readonly KeyedZnode[]> {
     const { znodes } = this.tree
-    const given = new Uint8Array(znodes.handlesEnd)
+    const yieldedFlags = new Uint8Array(znodes.handlesEnd)
     for await (const batch of this.snapshot()) {
-      const keyed: KeyedZnode[] = []
-      for (const [index, found] of batch.znodes.entries()) {
-        const place = batch.first + index
-        if (!this.isHeld(place)) {
-          keyed.push([found.key, snapshotZnodeToZnode(found, this.childrenAt(place), batch.acls)])
+      const keyedZnodes: KeyedZnode[] = []
+      for (const [index, znode] of batch.znodes.entries()) {
+        const position = batch.first + index
+        if (!this.isHeld(position)) {
+          keyedZnodes.push([znode.key, snapshotZnodeToZnode(znode, this.childrenAt(position), batch.acls)])
           continue
         }
-        const handle = znodes.find(found.bytes, found.pathStart, found.pathEnd)
+        const handle = znodes.find(znode.bytes, znode.pathStart, znode.pathEnd)
         if (handle === 0) continue
-        given[handle] = 1
-        keyed.push([found.key, znodes.znode(handle)])
+        yieldedFlags[handle] = 1
+        keyedZnodes.push([znode.key, znodes.znode(handle)])
       }
-      yield keyed
+      yield keyedZnodes
     }
-    yield* this.#created(given)
+    yield* this.#created(yieldedFlags)
   }
 
   /** True if the logs change this znode. It is then in `tree`, unless they deleted it. */
-  isHeld(place: number): boolean {
-    return this.#held[place] === 1
+  isHeld(position: number): boolean {
+    return this.#held[position] === 1
   }
 
   /** Returns the number of children of a znode that the logs don't change. */
-  childrenAt(place: number): number {
-    return this.#children[place] ?? 0
+  childrenAt(position: number): number {
+    return this.#children[position] ?? 0
   }
 
   /**
-   * Builds the state at `last`. `touched` holds the paths that the logs change.
+   * Builds the state at `lastZxid`. `changedPaths` holds the paths that the logs change.
    * @throws DamagedFileError, including if no server can have had this state
    */
-  async build(touched: ChangedPaths, logs: readonly LogFileInfo[], last: bigint): Promise<void> {
+  async build(changedPaths: ChangedPaths, logs: readonly LogFileInfo[], lastZxid: bigint): Promise<void> {
     let digest: Transaction['digest'] = null
-    await this.buildUnproven(touched, apply =>
+    await this.buildUnproven(changedPaths, apply =>
       readTransactionLogsUntilGap({
         base: this.#base.zxid,
         logs,
         open: this.#files.open,
-        upTo: last,
+        upTo: lastZxid,
         onTransaction: transaction => {
           apply(transaction)
           digest = transaction.digest ?? digest
         },
       }),
     )
-    this.#refuseDoubtful(digest, last)
+    this.#refuseDoubtful(digest, lastZxid)
   }
 
   /** Applies the transactions of `replay` to the snapshot, without verifying the result. @throws DamagedFileError */
   async buildUnproven(
-    touched: ChangedPaths,
+    changedPaths: ChangedPaths,
     replay: (apply: (transaction: Transaction) => void) => Promise<unknown>,
   ): Promise<void> {
-    await this.#load(touched)
+    await this.#load(changedPaths)
     await replay(transaction => applyTransaction(this.tree, transaction, this.rules))
     await this.#settleQuotas()
   }
 
-  async #load(touched: ChangedPaths): Promise<void> {
-    if (touched.ended.size > 0) await this.#touchEphemerals(touched)
+  async #load(changedPaths: ChangedPaths): Promise<void> {
+    if (changedPaths.ended.size > 0) await this.#touchEphemerals(changedPaths)
     const { znodes } = this.tree
-    const lineage = new AncestorTracker()
+    const ancestors = new AncestorTracker()
     /** The snapshot index of each held znode, by handle. */
     const places: number[] = []
     for await (const { first, znodes: batch, acls } of this.snapshot(this.tree.sessions)) {
-      for (const [index, found] of batch.entries()) {
-        const place = first + index
-        const { bytes, pathStart, pathEnd } = found
-        if (touched.paths.has(hashPath(bytes, pathStart, pathEnd)) || isQuotaPath(found.path)) {
-          const handle = znodes.addFound(found, acls)
-          if (found.isOwned) indexEphemeralOwner(this.tree, handle)
-          places[handle] = place
-          this.#held[place] = 1
-        } else this.#untouched.add(found, acls)
-        const parent = lineage.depthFirst ? lineage.parentOf(found, place) : undefined
+      for (const [index, znode] of batch.entries()) {
+        const position = first + index
+        const { bytes, pathStart, pathEnd } = znode
+        if (changedPaths.paths.has(hashPath(bytes, pathStart, pathEnd)) || isQuotaPath(znode.path)) {
+          const handle = znodes.addFound(znode, acls)
+          if (znode.isOwned) indexEphemeralOwner(this.tree, handle)
+          places[handle] = position
+          this.#held[position] = 1
+        } else this.#untouched.add(znode, acls)
+        const parent = ancestors.depthFirst ? ancestors.parentOf(znode, position) : undefined
         if (parent !== undefined) this.#children[parent] = this.childrenAt(parent) + 1
       }
     }
-    touched.paths.clear() // From here on, #held has this information.
-    if (!lineage.depthFirst) await this.#countByName()
+    changedPaths.paths.clear() // From here on, #held has this information.
+    if (!ancestors.depthFirst) await this.#countByName()
     for (const handle of znodes.handles()) znodes.addChildren(handle, this.childrenAt(places[handle] ?? 0))
   }
 
@@ -209,16 +209,16 @@ export class DataTree {
     const { snapshot, znodes } = this.#base
     if (!snapshot) return
     let acls: AclTable = new Map()
-    let next = 0
+    let nextPosition = 0
     for await (const part of decodeSnapshot(
       decompressSnapshot(this.#files.open(snapshot.file), snapshot.compression),
     )) {
       if (part.kind === 'sessions') for (const { id, timeoutMs } of part.sessions) sessions?.set(id, timeoutMs)
       else if (part.kind === 'acls') acls = part.acls
       else if (part.kind === 'znodes') {
-        const first = next
-        next += part.znodes.length
-        if (next > znodes) throw new DamagedFileError(0, `${znodes} znodes, as when it was read before`, 'more')
+        const first = nextPosition
+        nextPosition += part.znodes.length
+        if (nextPosition > znodes) throw new DamagedFileError(0, `${znodes} znodes, as when it was read before`, 'more')
         yield { first, znodes: part.znodes, acls }
       }
     }
@@ -227,19 +227,19 @@ export class DataTree {
   /** Yields the znodes that are not marked in `given`, sorted by path. */
   *#created(given: Uint8Array): Generator<readonly KeyedZnode[]> {
     const { znodes } = this.tree
-    const created: { readonly key: string; readonly handle: ZnodeHandle }[] = []
-    for (const handle of znodes.handles()) if (given[handle] === 0) created.push({ key: znodes.key(handle), handle })
-    created.sort((a, b) => (a.key < b.key ? -1 : 1))
-    for (let at = 0; at < created.length; at += CREATED_AT_ONCE) {
-      yield created.slice(at, at + CREATED_AT_ONCE).map(({ key, handle }): KeyedZnode => [key, znodes.znode(handle)])
+    const newZnodes: { readonly key: string; readonly handle: ZnodeHandle }[] = []
+    for (const handle of znodes.handles()) if (given[handle] === 0) newZnodes.push({ key: znodes.key(handle), handle })
+    newZnodes.sort((a, b) => (a.key < b.key ? -1 : 1))
+    for (let at = 0; at < newZnodes.length; at += CREATED_AT_ONCE) {
+      yield newZnodes.slice(at, at + CREATED_AT_ONCE).map(({ key, handle }): KeyedZnode => [key, znodes.znode(handle)])
     }
   }
 
   /** Marks the ephemerals of ended sessions as changed. They disappear even though no transaction names them. */
-  async #touchEphemerals(touched: ChangedPaths): Promise<void> {
+  async #touchEphemerals(changedPaths: ChangedPaths): Promise<void> {
     for await (const { znodes } of this.snapshot()) {
-      for (const found of znodes) {
-        if (found.isOwned && touched.ended.has(found.ephemeralOwner)) recordPathAndParent(touched, found.path)
+      for (const znode of znodes) {
+        if (znode.isOwned && changedPaths.ended.has(znode.ephemeralOwner)) recordPathAndParent(changedPaths, znode.path)
       }
     }
   }

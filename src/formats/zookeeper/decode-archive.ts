@@ -53,8 +53,8 @@ export async function decodeZookeeperArchive(
   const notes: DamageNote[] = []
   let snapshot: { file: string; zxid: bigint; znodes: number; sizes: LargestZnodeTracker; latest: bigint } | undefined
   let chain: LogChainReader | undefined
-  let trail: DigestTracker | undefined
-  let young: ZnodeTree | undefined
+  let digestTracker: DigestTracker | undefined
+  let youngTree: ZnodeTree | undefined
   let znodesAtFuzzEnd: number | undefined
   for await (const entry of readTarEntries(archive)) {
     const file = entry.header.name
@@ -66,19 +66,21 @@ export async function decodeZookeeperArchive(
       if (snapshot) throw new Error(`the archive has a second snapshot, ${file}`)
       snapshot = { file, zxid: named.zxid, znodes: 0, sizes: new LargestZnodeTracker(), latest: 0n }
       try {
-        const whole = await checkSnapshot(decompressSnapshot(bytes, named.compression))
-        const { seal, latestSeen, sizes } = whole
-        const recorded = seal.digestZxid ?? 0n
-        snapshot = { ...snapshot, znodes: seal.znodes, sizes, latest: maxZxid(recorded, latestSeen) }
-        const settledAfter = estimateSnapshotEndTime(entry.header.mtime?.getTime(), whole)
+        const checkResult = await checkSnapshot(decompressSnapshot(bytes, named.compression))
+        const { seal, latestSeen, sizes } = checkResult
+        const digestZxid = seal.digestZxid ?? 0n
+        snapshot = { ...snapshot, znodes: seal.znodes, sizes, latest: maxZxid(digestZxid, latestSeen) }
+        const settledAfter = estimateSnapshotEndTime(entry.header.mtime?.getTime(), checkResult)
         const tree = named.zxid === 0n && snapshot.latest === 0n ? createInitialZookeeperTree('3.4') : undefined
-        young = tree
-        const own = seal.treeDigest === undefined ? undefined : { zxid: recorded, tree: seal.treeDigest }
-        trail = new DigestTracker(own ?? (latestSeen === 0n ? getEmptyTreeDigest(named.zxid) : undefined))
+        youngTree = tree
+        const snapshotDigest = seal.treeDigest === undefined ? undefined : { zxid: digestZxid, tree: seal.treeDigest }
+        digestTracker = new DigestTracker(
+          snapshotDigest ?? (latestSeen === 0n ? getEmptyTreeDigest(named.zxid) : undefined),
+        )
         chain = new LogChainReader({
           base: named.zxid,
           settledAfter,
-          onRecord: transaction => trail?.see(transaction),
+          onRecord: transaction => digestTracker?.see(transaction),
           onTransaction(transaction) {
             sizes.apply(transaction.change)
             if (tree) applyTransaction(tree, transaction, '3.4')
@@ -99,32 +101,32 @@ export async function decodeZookeeperArchive(
   if (!snapshot) throw new Error('there is no snapshot in the archive')
   const { file, zxid, znodes, sizes, latest } = snapshot
   const end = fuzzEnd === 'at rest' ? latest : maxZxid(fuzzEnd, latest)
-  const followed = chain?.result()
-  const lastZxid = followed?.last ?? zxid
-  notes.push(...(followed?.notes ?? []))
-  if (followed && lastZxid < end) {
+  const chainResult = chain?.result()
+  const lastZxid = chainResult?.last ?? zxid
+  notes.push(...(chainResult?.notes ?? []))
+  if (chainResult && lastZxid < end) {
     const saw = `logs up to ${formatHex(lastZxid)}`
     notes.push({ file, offset: 0, expected: `logs up to ${formatHex(end)}, which may be partly in this snapshot`, saw })
   }
   // Unless padding shows that the log ends here, unreadable transactions may be partly in the
   // snapshot.
-  const open = fuzzEnd === 'at rest' && followed?.end === 'open' && !followed.settled
-  if (open) {
+  const isOpenEnded = fuzzEnd === 'at rest' && chainResult?.end === 'open' && !chainResult.settled
+  if (isOpenEnded) {
     const expected = 'to know which later transactions are partly in this snapshot'
     notes.push({ file, offset: 0, expected, saw: `logs that break off behind ${formatHex(lastZxid)}` })
   }
   return {
     snapshotZxid: zxid,
     znodesInSnapshot: znodes,
-    znodesInLogs: young?.znodes.size,
+    znodesInLogs: youngTree?.znodes.size,
     znodesAtFuzzEnd,
     largest: sizes.largest,
-    firstZxid: followed?.first,
+    firstZxid: chainResult?.first,
     lastZxid,
-    records: followed?.records ?? 0,
-    exactAt: followed && followed.end !== 'broken' && !open && lastZxid >= end ? lastZxid : undefined,
-    broken: followed?.end === 'broken',
-    digest: trail?.verdict ?? 'none',
+    records: chainResult?.records ?? 0,
+    exactAt: chainResult && chainResult.end !== 'broken' && !isOpenEnded && lastZxid >= end ? lastZxid : undefined,
+    broken: chainResult?.end === 'broken',
+    digest: digestTracker?.verdict ?? 'none',
     notes,
   }
 }
@@ -135,15 +137,15 @@ export async function decodeZookeeperArchive(
  */
 async function* drainedAtTheEnd(entry: AsyncIterable<unknown>): AsyncGenerator<Uint8Array> {
   const pieces = entry[Symbol.asyncIterator]()
-  let done = false
+  let isDone = false
   try {
     for (;;) {
-      const next = await pieces.next()
-      done = next.done === true
-      if (next.done) return
-      if (next.value instanceof Uint8Array) yield next.value
+      const nextPiece = await pieces.next()
+      isDone = nextPiece.done === true
+      if (nextPiece.done) return
+      if (nextPiece.value instanceof Uint8Array) yield nextPiece.value
     }
   } finally {
-    while (!done) done = (await pieces.next()).done === true
+    while (!isDone) isDone = (await pieces.next()).done === true
   }
 }

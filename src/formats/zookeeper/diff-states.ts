@@ -28,40 +28,46 @@ interface ZnodeSummaryFields {
   readonly mtime: number
 }
 
-/** Yields the znodes that differ between two trees. `wanted` filters them by tree key. */
+/** Yields the znodes that differ between two trees. `isWanted` filters them by tree key. */
 export async function* diffDataTrees(
-  before: DataTree,
-  after: DataTree,
-  wanted: (key: string) => boolean = () => true,
+  oldTree: DataTree,
+  newTree: DataTree,
+  isWanted: (key: string) => boolean = () => true,
 ): AsyncGenerator<ZnodeDifference> {
-  const { has, bytes } = await findZnodesWithDifferentHashes(before, after, wanted)
+  const { has, bytes } = await findZnodesWithDifferentHashes(oldTree, newTree, isWanted)
   // A small set of differences is loaded at once, and a large one in ranges.
-  const held = bytes < smallDiffBytes ? Number.POSITIVE_INFINITY : rangeBytes
-  const olds = iterateZnodesByPath(before, has, held)
-  const news = iterateZnodesByPath(after, has, held)
+  const maxHeldBytes = bytes < smallDiffBytes ? Number.POSITIVE_INFINITY : rangeBytes
+  const oldZnodes = iterateZnodesByPath(oldTree, has, maxHeldBytes)
+  const newZnodes = iterateZnodesByPath(newTree, has, maxHeldBytes)
   const difference = (
     path: string,
-    old: Znode | undefined,
-    current: Znode | undefined,
+    oldZnode: Znode | undefined,
+    newZnode: Znode | undefined,
     change: ZnodeDifference['change'],
   ): ZnodeDifference => {
-    const [was, is] = [short(old, before.rules), short(current, after.rules)]
-    return { path, change, ephemeral: (was?.isEphemeral || is?.isEphemeral) ?? false, before: was, after: is }
+    const [oldSummary, newSummary] = [short(oldZnode, oldTree.rules), short(newZnode, newTree.rules)]
+    return {
+      path,
+      change,
+      ephemeral: (oldSummary?.isEphemeral || newSummary?.isEphemeral) ?? false,
+      before: oldSummary,
+      after: newSummary,
+    }
   }
-  let old = await next(olds)
-  let live = await next(news)
-  while (old ?? live) {
-    if (old && (!live || old.path < live.path)) {
-      yield difference(old.path, old.znode, undefined, 'deleted')
-      old = await next(olds)
-    } else if (live && (!old || live.path < old.path)) {
-      yield difference(live.path, undefined, live.znode, 'created')
-      live = await next(news)
-    } else if (old && live) {
-      const change = changeOf(old.znode, live.znode)
-      if (change) yield difference(old.path, old.znode, live.znode, change)
-      old = await next(olds)
-      live = await next(news)
+  let oldEntry = await next(oldZnodes)
+  let newEntry = await next(newZnodes)
+  while (oldEntry ?? newEntry) {
+    if (oldEntry && (!newEntry || oldEntry.path < newEntry.path)) {
+      yield difference(oldEntry.path, oldEntry.znode, undefined, 'deleted')
+      oldEntry = await next(oldZnodes)
+    } else if (newEntry && (!oldEntry || newEntry.path < oldEntry.path)) {
+      yield difference(newEntry.path, undefined, newEntry.znode, 'created')
+      newEntry = await next(newZnodes)
+    } else if (oldEntry && newEntry) {
+      const change = changeOf(oldEntry.znode, newEntry.znode)
+      if (change) yield difference(oldEntry.path, oldEntry.znode, newEntry.znode, change)
+      oldEntry = await next(oldZnodes)
+      newEntry = await next(newZnodes)
     }
   }
 }
@@ -72,15 +78,15 @@ async function next(znodes: AsyncGenerator<ZnodeWithPath>): Promise<ZnodeWithPat
 }
 
 /** True if two znodes have the same data. Null and empty data count as different. */
-export const isSameZnodeData = (one: Buffer | null, other: Buffer | null): boolean =>
-  one === null || other === null ? one === other : one.equals(other)
+export const isSameZnodeData = (data: Buffer | null, otherData: Buffer | null): boolean =>
+  data === null || otherData === null ? data === otherData : data.equals(otherData)
 
-function changeOf(before: Znode, after: Znode): ZnodeDifference['change'] | undefined {
-  const data = !isSameZnodeData(before.data, after.data)
-  const acl = !isIdenticalAcl(before.acl ?? [], after.acl ?? [])
+function changeOf(oldZnode: Znode, newZnode: Znode): ZnodeDifference['change'] | undefined {
+  const data = !isSameZnodeData(oldZnode.data, newZnode.data)
+  const acl = !isIdenticalAcl(oldZnode.acl ?? [], newZnode.acl ?? [])
   if (data) return acl ? 'data and acl' : 'data'
   if (acl) return 'acl'
-  return sameStat(before, after) ? undefined : 'stat'
+  return sameStat(oldZnode, newZnode) ? undefined : 'stat'
 }
 
 export const znodeStatFields = [
@@ -96,8 +102,8 @@ export const znodeStatFields = [
   'children',
 ] as const
 
-const sameStat = (before: Znode, after: Znode): boolean =>
-  znodeStatFields.every(field => before[field] === after[field])
+const sameStat = (oldZnode: Znode, newZnode: Znode): boolean =>
+  znodeStatFields.every(field => oldZnode[field] === newZnode[field])
 
 const short = (znode: Znode | undefined, rules: ReplayRulesVersion): ZnodeSummaryFields | undefined =>
   znode && {

@@ -20,12 +20,14 @@ export const getDigestAfterTransaction = ({ zxid, digest }: Transaction): TreeDi
   digest && isSupportedDigestVersion(digest.version) ? { zxid, tree: digest.tree } : undefined
 
 /** True if the transaction shows that the leader had the same tree. Undefined if it shows nothing either way. */
-export function matchesLeaderDigest(own: TreeDigestAtZxid, transaction: Transaction): boolean | undefined {
+export function matchesLeaderDigest(ownDigest: TreeDigestAtZxid, transaction: Transaction): boolean | undefined {
   const { zxid, change } = transaction
   const keepsTree = change.kind === 'createSession' || (change.kind === 'closeSession' && change.paths?.length === 0)
   const leaders =
-    zxid === own.zxid || (keepsTree && isNextZxid(own.zxid, zxid)) ? getDigestAfterTransaction(transaction) : undefined
-  return leaders && leaders.tree === own.tree
+    zxid === ownDigest.zxid || (keepsTree && isNextZxid(ownDigest.zxid, zxid))
+      ? getDigestAfterTransaction(transaction)
+      : undefined
+  return leaders && leaders.tree === ownDigest.tree
 }
 
 /**
@@ -40,24 +42,24 @@ export class DigestTracker {
   verdict: DigestVerdict = 'none'
   #own: TreeDigestAtZxid | undefined
 
-  /** @param own the snapshot's digest, if it has one */
-  constructor(own: TreeDigestAtZxid | undefined) {
-    this.#own = own
+  /** @param ownDigest the snapshot's digest, if it has one */
+  constructor(ownDigest: TreeDigestAtZxid | undefined) {
+    this.#own = ownDigest
   }
 
   see(transaction: Transaction): void {
-    const own = this.#own
+    const ownDigest = this.#own
     const { zxid, change, digest } = transaction
     if (this.verdict === 'none' && digest) this.verdict = 'unknown'
-    if (!own || zxid < own.zxid) return
+    if (!ownDigest || zxid < ownDigest.zxid) return
     // A new leader may have a different tree, and the end of the previous epoch may have been lost unnoticed.
-    if (this.verdict === 'matches' && zxid !== own.zxid + 1n) this.verdict = 'unknown'
+    if (this.verdict === 'matches' && zxid !== ownDigest.zxid + 1n) this.verdict = 'unknown'
     // The record of a failed request has no digest.
-    if (change.kind === 'error' && !digest && (zxid === own.zxid || isNextZxid(own.zxid, zxid))) {
-      this.#own = { zxid, tree: own.tree }
+    if (change.kind === 'error' && !digest && (zxid === ownDigest.zxid || isNextZxid(ownDigest.zxid, zxid))) {
+      this.#own = { zxid, tree: ownDigest.tree }
       return
     }
-    const isSame = this.verdict === 'matches' || matchesLeaderDigest(own, transaction)
+    const isSame = this.verdict === 'matches' || matchesLeaderDigest(ownDigest, transaction)
     this.#own = isSame ? getDigestAfterTransaction(transaction) : undefined
     if (this.verdict !== 'none') this.verdict = this.#own ? 'matches' : isSame === false ? 'differs' : 'unknown'
   }

@@ -14,30 +14,31 @@ export const printDataFileHeadsAndTailsScript = readScript(import.meta, 'scripts
  * to be sure.
  */
 export function findSignsOfDivergenceFromLeader(output: string): string | undefined {
-  const edges = new Map(
+  const edgesByFile = new Map(
     output.split('\n').map(line => {
       const [name = '', ...pieces] = line.split(' ')
       return [name, pieces.map(piece => Buffer.from(piece, 'base64'))] as const
     }),
   )
-  const { snapshots, logs } = parseDataFileNames([...edges.keys()])
+  const { snapshots, logs } = parseDataFileNames([...edgesByFile.keys()])
   const [snapshot] = snapshots
   if (!snapshot) return undefined
-  const own = snapshot.compression === 'none' ? parseSnapshotEnd(edges.get(snapshot.file)?.[0]) : undefined
+  const snapshotDigest =
+    snapshot.compression === 'none' ? parseSnapshotEnd(edgesByFile.get(snapshot.file)?.[0]) : undefined
   /** The last zxid reached so far. Undefined if the end of the previous log could not be read. */
-  let reached: bigint | undefined = snapshot.zxid
+  let reachedZxid: bigint | undefined = snapshot.zxid
   let before: TreeDigestAtZxid | undefined
   for (const { file, zxid } of logs) {
-    const [head = [], tail = []] = (edges.get(file) ?? []).map(findRecords)
-    if (reached !== undefined && zxid > reached && !isNextZxid(reached, zxid))
-      return `its logs lack the transactions between ${formatHex(reached)} and ${formatHex(zxid)}`
-    if (own && [...head, ...tail].some(record => matchesLeaderDigest(own, record) === false))
-      return `its tree digest at ${formatHex(own.zxid)} is not the leader's`
+    const [head = [], tail = []] = (edgesByFile.get(file) ?? []).map(findRecords)
+    if (reachedZxid !== undefined && zxid > reachedZxid && !isNextZxid(reachedZxid, zxid))
+      return `its logs lack the transactions between ${formatHex(reachedZxid)} and ${formatHex(zxid)}`
+    if (snapshotDigest && [...head, ...tail].some(record => matchesLeaderDigest(snapshotDigest, record) === false))
+      return `its tree digest at ${formatHex(snapshotDigest.zxid)} is not the leader's`
     if (before && before.zxid > snapshot.zxid && head[0] && matchesLeaderDigest(before, head[0]) === false)
       return `the tree digest in its logs changes without a write at ${formatHex(zxid)}`
-    const last = tail.at(-1)
-    reached = last && maxZxid(last.zxid, snapshot.zxid)
-    before = last && getDigestAfterTransaction(last)
+    const lastRecord = tail.at(-1)
+    reachedZxid = lastRecord && maxZxid(lastRecord.zxid, snapshot.zxid)
+    before = lastRecord && getDigestAfterTransaction(lastRecord)
   }
   return undefined
 }
@@ -52,12 +53,12 @@ const DIGEST_SECTION_BYTES = 33
 const ZXID_SECTION_BYTES = 21
 
 function parseSnapshotEnd(bytes: Buffer = Buffer.alloc(0)): TreeDigestAtZxid | undefined {
-  for (const behind of [0, ZXID_SECTION_BYTES]) {
-    const at = bytes.length - behind - DIGEST_SECTION_BYTES
-    if (at < SEAL_END.length || !bytes.subarray(at - SEAL_END.length, at).equals(SEAL_END)) continue
-    const zxid = bytes.readBigUInt64BE(at)
-    if (zxid > 0n && isSupportedDigestVersion(bytes.readInt32BE(at + 8)))
-      return { zxid, tree: bytes.readBigUInt64BE(at + 12) }
+  for (const trailingBytes of [0, ZXID_SECTION_BYTES]) {
+    const offset = bytes.length - trailingBytes - DIGEST_SECTION_BYTES
+    if (offset < SEAL_END.length || !bytes.subarray(offset - SEAL_END.length, offset).equals(SEAL_END)) continue
+    const zxid = bytes.readBigUInt64BE(offset)
+    if (zxid > 0n && isSupportedDigestVersion(bytes.readInt32BE(offset + 8)))
+      return { zxid, tree: bytes.readBigUInt64BE(offset + 12) }
   }
   return undefined
 }
@@ -70,14 +71,14 @@ const SMALLEST_BODY = 32
 /** Returns the whole records in a piece of a log that may begin and end anywhere. */
 function findRecords(bytes: Buffer): readonly Transaction[] {
   const records: Transaction[] = []
-  for (let at = 0; at + FRAME_BYTES < bytes.length; at++) {
-    const start = at + FRAME_BYTES
-    const end = start + bytes.readUInt32BE(at + 8)
-    if (end < start + SMALLEST_BODY || bytes[end] !== 0x42 || bytes.readUInt32BE(at) !== 0) continue
-    if (bytes.readUInt32BE(at + 4) !== adler32(bytes, start, end)) continue
+  for (let offset = 0; offset + FRAME_BYTES < bytes.length; offset++) {
+    const start = offset + FRAME_BYTES
+    const end = start + bytes.readUInt32BE(offset + 8)
+    if (end < start + SMALLEST_BODY || bytes[end] !== 0x42 || bytes.readUInt32BE(offset) !== 0) continue
+    if (bytes.readUInt32BE(offset + 4) !== adler32(bytes, start, end)) continue
     try {
       records.push(decodeTransaction(bytes, start, end, 0))
-      at = end
+      offset = end
     } catch (error) {
       if (!(error instanceof DamagedFileError)) throw error
     }

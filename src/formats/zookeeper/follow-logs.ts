@@ -38,13 +38,11 @@ export interface ReadLogsUntilGapOptions {
 }
 
 /** Reads the logs that `selectTransactionLogsAfterZxid` returned, and stops at the first gap. */
-export async function readTransactionLogsUntilGap(
-  following: ReadLogsUntilGapOptions,
-): Promise<TransactionLogContinuity> {
-  const chain = new LogChainReader(following)
-  for (const log of following.logs) {
+export async function readTransactionLogsUntilGap(options: ReadLogsUntilGapOptions): Promise<TransactionLogContinuity> {
+  const chain = new LogChainReader(options)
+  for (const log of options.logs) {
     if (chain.broken || chain.finished) break
-    await chain.read(log, following.open(log.file))
+    await chain.read(log, options.open(log.file))
   }
   return chain.result()
 }
@@ -79,13 +77,13 @@ export class LogChainReader {
 
   async read(log: LogFileInfo, bytes: AsyncIterable<Uint8Array>): Promise<void> {
     // The first log may begin before the base; every later one must continue the one before.
-    const inside = this.#seen === undefined && log.zxid <= this.#base
-    const reached = this.#seen ?? this.#base
-    if (!inside && !isNextZxid(reached, log.zxid) && !this.#recent.has(log.zxid)) {
+    const startsInBase = this.#seen === undefined && log.zxid <= this.#base
+    const reachedZxid = this.#seen ?? this.#base
+    if (!startsInBase && !isNextZxid(reachedZxid, log.zxid) && !this.#recent.has(log.zxid)) {
       this.#break(
         log.file,
         0,
-        `transaction ${formatHex(reached + 1n)}, or the first of a later epoch`,
+        `transaction ${formatHex(reachedZxid + 1n)}, or the first of a later epoch`,
         formatHex(log.zxid),
       )
       return
@@ -107,12 +105,12 @@ export class LogChainReader {
   result(): TransactionLogContinuity {
     const reachesBase = this.#seen !== undefined && this.#seen >= this.#base
     const nothingEver = this.#base === 0n && this.#end === undefined
-    const clean = nothingEver || (this.#end === 'padding' && reachesBase)
+    const isClean = nothingEver || (this.#end === 'padding' && reachesBase)
     return {
       last: this.#last,
       first: this.#first,
       records: this.#records,
-      end: this.broken ? 'broken' : clean ? 'clean' : 'open',
+      end: this.broken ? 'broken' : isClean ? 'clean' : 'open',
       since35: this.#since35,
       settled: this.#settled,
       notes: this.#notes,
@@ -121,14 +119,14 @@ export class LogChainReader {
 
   #take(log: LogFileInfo, { offset, transaction }: LogRecord, firstOfFile: boolean): void {
     const { zxid } = transaction
-    const reached = firstOfFile ? undefined : this.#seen
+    const reachedZxid = firstOfFile ? undefined : this.#seen
     if (firstOfFile && zxid !== log.zxid) {
       this.#break(log.file, offset, `${formatHex(log.zxid)}, as its name says`, formatHex(zxid))
       return
     }
     const behind = this.#seen !== undefined && zxid <= this.#seen
     if (behind && this.#recent.holds(transaction)) return // This duplicate was already applied when it first appeared.
-    if ((reached !== undefined || behind) && !isNextZxid(this.#seen ?? zxid, zxid)) {
+    if ((reachedZxid !== undefined || behind) && !isNextZxid(this.#seen ?? zxid, zxid)) {
       this.#break(log.file, offset, `transaction ${formatHex((this.#seen ?? 0n) + 1n)}`, formatHex(zxid))
       return
     }

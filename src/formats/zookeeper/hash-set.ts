@@ -34,8 +34,8 @@ export class HashSet {
   }
 
   #grow(): void {
-    const before = this.#slots
-    this.#slots = new Uint32Array(2 * before.length)
-    for (const hash of before) if (hash !== 0) this.#slots[this.#slotOf(hash)] = hash
+    const oldSlots = this.#slots
+    this.#slots = new Uint32Array(2 * oldSlots.length)
+    for (const hash of oldSlots) if (hash !== 0) this.#slots[this.#slotOf(hash)] = hash
   }
 }

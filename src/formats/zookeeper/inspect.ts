@@ -48,8 +48,8 @@ export function estimateSnapshotEndTime(
   { latestSeen, latestTime }: Pick<VerifiedSnapshot, 'latestSeen' | 'latestTime'>,
 ): number | undefined {
   if (latestSeen === 0n) return 0 // The snapshot is the empty tree of a new server.
-  const believable = changedAt !== undefined && latestTime > 0 && changedAt > latestTime - MAX_CLOCK_SKEW_MS
-  return believable ? changedAt + MAX_CLOCK_SKEW_MS : undefined
+  const isPlausible = changedAt !== undefined && latestTime > 0 && changedAt > latestTime - MAX_CLOCK_SKEW_MS
+  return isPlausible ? changedAt + MAX_CLOCK_SKEW_MS : undefined
 }
 
 /** Builds the state from the newest snapshot that gives a verifiable one. Throws only if the files can't be read. */
@@ -64,30 +64,30 @@ export async function rebuildAndVerifyZookeeperTree(
     notes,
   })
   if (snapshots.length + logs.length === 0) return refused('there is no snapshot.<zxid> and no log.<zxid> in it', [])
-  const twice = sameName(snapshots) ?? sameName(logs)
-  if (twice) return refused(`${twice.join(' and ')} have the same zxid: give one server's folder`, [])
+  const duplicates = sameName(snapshots) ?? sameName(logs)
+  if (duplicates) return refused(`${duplicates.join(' and ')} have the same zxid: give one server's folder`, [])
 
   const notes: DamageNote[] = []
-  let noted = new Set<string>()
-  const note = (more: readonly DamageNote[]) => {
-    for (const one of more) {
-      const key = `${one.file} ${one.offset} ${one.expected}`
-      if (!noted.has(key)) notes.push(one)
-      noted = noted.add(key)
+  let noteKeys = new Set<string>()
+  const note = (newNotes: readonly DamageNote[]) => {
+    for (const newNote of newNotes) {
+      const key = `${newNote.file} ${newNote.offset} ${newNote.expected}`
+      if (!noteKeys.has(key)) notes.push(newNote)
+      noteKeys = noteKeys.add(key)
     }
   }
   for await (const base of iterateIntactSnapshotsNewestFirst(files, snapshots, logs, options, note)) {
     const upTo = options.upTo
     if (upTo !== undefined && base.zxid > upTo) continue
-    const needed = selectTransactionLogsAfterZxid(logs, base.zxid)
-    const touched = createChangedPaths()
+    const neededLogs = selectTransactionLogsAfterZxid(logs, base.zxid)
+    const changedPaths = createChangedPaths()
     const chain = await readTransactionLogsUntilGap({
       base: base.zxid,
-      logs: needed,
+      logs: neededLogs,
       open: files.open,
       upTo,
       settledAfter: base.settledAfter,
-      ...(base.snapshot ? { onTransaction: transaction => recordChangedPaths(touched, transaction) } : {}),
+      ...(base.snapshot ? { onTransaction: transaction => recordChangedPaths(changedPaths, transaction) } : {}),
     })
     note(chain.notes)
     const doubt = findReasonForDoubt(base, chain)
@@ -98,20 +98,20 @@ export async function rebuildAndVerifyZookeeperTree(
     const rules = options.rules ?? (base.since36 || chain.since35 ? '3.6' : '3.4')
     const state = new DataTree(files, base, rules)
     try {
-      await state.build(touched, needed, chain.last)
+      await state.build(changedPaths, neededLogs, chain.last)
     } catch (error) {
       if (!(error instanceof DamagedFileError)) throw error
       note([error.in(base.snapshot?.file ?? 'the logs')])
       continue
     }
-    const newer = snapshots.findLast(snapshot => snapshot.zxid > chain.last)
-    const lost = newer !== undefined && upTo === undefined
+    const newerSnapshot = snapshots.findLast(snapshot => snapshot.zxid > chain.last)
+    const lost = newerSnapshot !== undefined && upTo === undefined
     if (lost)
       note([
         {
-          file: newer.file,
+          file: newerSnapshot.file,
           offset: 0,
-          expected: `logs up to ${formatHex(newer.zxid)}`,
+          expected: `logs up to ${formatHex(newerSnapshot.zxid)}`,
           saw: `up to ${formatHex(chain.last)}`,
         },
       ])
@@ -143,13 +143,13 @@ export async function checkSnapshotFile(
   files: ZookeeperDataFiles,
   { file, zxid, compression }: SnapshotFileInfo,
 ): Promise<CheckedSnapshot> {
-  const whole = await checkSnapshot(decompressSnapshot(files.open(file), compression))
-  const recorded = whole.seal.digestZxid ?? 0n
+  const checkResult = await checkSnapshot(decompressSnapshot(files.open(file), compression))
+  const digestZxid = checkResult.seal.digestZxid ?? 0n
   return {
-    ...whole,
+    ...checkResult,
     // Like the server, ignore a recorded zxid below the one in the file name. 0 means unknown.
-    recordedEnd: recorded > 0n && recorded >= zxid ? recorded : undefined,
-    settledAfter: estimateSnapshotEndTime(files.changedAt?.(file), whole),
+    recordedEnd: digestZxid > 0n && digestZxid >= zxid ? digestZxid : undefined,
+    settledAfter: estimateSnapshotEndTime(files.changedAt?.(file), checkResult),
   }
 }
 
@@ -161,32 +161,32 @@ export async function* iterateIntactSnapshotsNewestFirst(
   options: RebuildTreeOptions,
   note: (notes: readonly DamageNote[]) => void,
 ): AsyncGenerator<BaseSnapshot, undefined> {
-  let newest = true
+  let isNewest = true
   for (const [index, snapshot] of [...snapshots.entries()].reverse()) {
-    let whole: CheckedSnapshot
+    let checkResult: CheckedSnapshot
     try {
-      whole = await checkSnapshotFile(files, snapshot)
+      checkResult = await checkSnapshotFile(files, snapshot)
     } catch (error) {
       if (!(error instanceof DamagedFileError)) throw error
       note([error.in(snapshot.file)])
       continue
     }
-    const { seal, recordedEnd, ...rest } = whole
+    const { seal, recordedEnd, ...rest } = checkResult
     // A server writes one snapshot at a time, so this one was complete when the next began.
-    const fuzzEnd = (newest ? options.fuzzEnd : undefined) ?? recordedEnd ?? snapshots[index + 1]?.zxid
-    newest = false
+    const fuzzEnd = (isNewest ? options.fuzzEnd : undefined) ?? recordedEnd ?? snapshots[index + 1]?.zxid
+    isNewest = false
     yield { ...rest, snapshot, zxid: snapshot.zxid, znodes: seal.znodes, fuzzEnd, since36: seal.digestZxid !== null }
   }
   // The first transaction is 0x100000001 in an ensemble, 0x1 on a single server. Before it the tree
   // is empty.
-  const first = logs[0]?.zxid
-  if (first === 1n || first === 0x1_0000_0001n) {
+  const firstZxid = logs[0]?.zxid
+  if (firstZxid === 1n || firstZxid === 0x1_0000_0001n) {
     yield {
       snapshot: undefined,
-      zxid: first - 1n,
+      zxid: firstZxid - 1n,
       znodes: 0,
       latestSeen: 0n,
-      fuzzEnd: first - 1n,
+      fuzzEnd: firstZxid - 1n,
       settledAfter: undefined,
       since36: false,
     }
@@ -214,8 +214,8 @@ function findReasonForDoubt(base: BaseSnapshot, chain: TransactionLogContinuity)
 
 function sameName(files: readonly LogFileInfo[]): [string, string] | undefined {
   for (const [index, { file, zxid }] of files.entries()) {
-    const next = files[index + 1]
-    if (next?.zxid === zxid) return [file, next.file]
+    const nextFile = files[index + 1]
+    if (nextFile?.zxid === zxid) return [file, nextFile.file]
   }
   return undefined
 }
@@ -225,9 +225,9 @@ function explainFailure(
   snapshots: readonly SnapshotFileInfo[],
   logs: readonly LogFileInfo[],
 ): string {
-  const foreign = (files: readonly LogFileInfo[], mark: string) =>
-    files.every(({ file }) => notes.some(note => note.file === file && note.expected.includes(mark)))
-  if (snapshots.length > 0 && foreign(snapshots, 'ZKSN')) {
+  const areForeign = (files: readonly LogFileInfo[], magic: string) =>
+    files.every(({ file }) => notes.some(note => note.file === file && note.expected.includes(magic)))
+  if (snapshots.length > 0 && areForeign(snapshots, 'ZKSN')) {
     return 'these files are not of ZooKeeper 3.x: no snapshot begins with ZKSN. ZooKeeper before 3.0 wrote such files; the UpgradeMain of ZooKeeper 3.4 converts them'
   }
   if (snapshots.length === 0)

@@ -100,9 +100,9 @@ export class JuteReader {
 
   /** Reads a list of ACL entries. The open ACL is always returned as the same object. */
   acls(): readonly Acl[] | null {
-    const open = matchOpenAclBytes(this.bytes, this.at, this.end)
-    if (open === 0) return this.vector(() => this.acl())
-    this.at += open
+    const openAclLength = matchOpenAclBytes(this.bytes, this.at, this.end)
+    if (openAclLength === 0) return this.vector(() => this.acl())
+    this.at += openAclLength
     return OPEN_ACL
   }
 
@@ -124,12 +124,12 @@ export class JuteReader {
     return start
   }
 
-  #pass(count: number, what: string): number {
-    const at = this.at
-    if (count > this.end - at)
-      throw new DamagedFileError(this.offset, `${what} of ${count} bytes`, `only ${this.left} more`)
-    this.at = at + count
-    return at
+  #pass(count: number, label: string): number {
+    const start = this.at
+    if (count > this.end - start)
+      throw new DamagedFileError(this.offset, `${label} of ${count} bytes`, `only ${this.left} more`)
+    this.at = start + count
+    return start
   }
 }
 
@@ -139,13 +139,13 @@ export class JuteReader {
  */
 export function decodeZookeeperText(text: ByteString): string {
   if (isAscii(text)) return text
-  const shown = Buffer.from(text, 'latin1')
-  for (let at = shown.indexOf(0xed); at >= 0; at = shown.indexOf(0xed, at + 1)) {
-    const second = shown[at + 1] ?? 0
-    const third = shown[at + 2] ?? 0
-    if (second >= 0xa0 && second <= 0xbf && third >= 0x80 && third <= 0xbf) shown.set([0xef, 0xbf, 0xbd], at)
+  const bytes = Buffer.from(text, 'latin1')
+  for (let offset = bytes.indexOf(0xed); offset >= 0; offset = bytes.indexOf(0xed, offset + 1)) {
+    const second = bytes[offset + 1] ?? 0
+    const third = bytes[offset + 2] ?? 0
+    if (second >= 0xa0 && second <= 0xbf && third >= 0x80 && third <= 0xbf) bytes.set([0xef, 0xbf, 0xbd], offset)
   }
-  return shown.toString('utf8')
+  return bytes.toString('utf8')
 }
 
 /**
@@ -153,6 +153,6 @@ export function decodeZookeeperText(text: ByteString): string {
  * millions.
  */
 function isAscii(text: ByteString): boolean {
-  for (let at = 0; at < text.length; at++) if (text.charCodeAt(at) > 0x7f) return false
+  for (let index = 0; index < text.length; index++) if (text.charCodeAt(index) > 0x7f) return false
   return true
 }

@@ -23,17 +23,17 @@ export async function loadTreeLikeServer(files: ZookeeperDataFiles, zxid: bigint
   if (maxZxid(base.zxid, maxZxid(base.latestSeen, base.fuzzEnd ?? 0n)) > zxid)
     return { why: `its snapshot is newer than ${formatHex(zxid)}`, isRace: true }
   const replay = (apply: (transaction: Transaction) => void) => replayLogs(files, base, zxid, apply)
-  const touched = createChangedPaths()
+  const changedPaths = createChangedPaths()
   let since35 = base.since36
   const last = await replay(transaction => {
-    recordChangedPaths(touched, transaction)
+    recordChangedPaths(changedPaths, transaction)
     since35 ||= transaction.since35
   })
   // If a new leader has written nothing yet, its zxid is in no log.
   if (last !== zxid && (zxid & 0xffff_ffffn) !== 0n) return { why: `its logs end at ${formatHex(last)}`, isRace: true }
   const state = new DataTree(files, base, since35 ? '3.6' : '3.4')
   try {
-    await state.buildUnproven(touched, replay)
+    await state.buildUnproven(changedPaths, replay)
     return { state }
   } catch (error) {
     if (error instanceof DamagedFileError) return { why: error.message, isRace: false }
@@ -48,16 +48,16 @@ async function replayLogs(
   upTo: bigint,
   apply: (transaction: Transaction) => void,
 ): Promise<bigint> {
-  let last = base.zxid
+  let lastZxid = base.zxid
   for (const { file } of selectTransactionLogsAfterZxid(parseDataFileNames(files.names).logs, base.zxid)) {
     for await (const part of decodeTransactionLog(files.open(file))) {
       for (const { transaction } of part.kind === 'records' ? part.records : []) {
-        if (transaction.zxid > upTo) return last
-        if (transaction.zxid <= last) continue
+        if (transaction.zxid > upTo) return lastZxid
+        if (transaction.zxid <= lastZxid) continue
         apply(transaction)
-        last = transaction.zxid
+        lastZxid = transaction.zxid
       }
     }
   }
-  return last
+  return lastZxid
 }

@@ -13,9 +13,9 @@ interface Seen {
  * again, even in part, throws at the end if it changed.
  * @throws any error from reading
  */
-export async function openZookeeperArchive(read: () => AsyncIterable<unknown>): Promise<ZookeeperDataFiles> {
+export async function openZookeeperArchive(openStream: () => AsyncIterable<unknown>): Promise<ZookeeperDataFiles> {
   const files = new Map<string, Seen>()
-  for await (const entry of readTarEntries(read())) {
+  for await (const entry of readTarEntries(openStream())) {
     const { name, type, mtime } = entry.header
     if (type !== 'file' || files.has(name)) {
       entry.resume()
@@ -27,7 +27,7 @@ export async function openZookeeperArchive(read: () => AsyncIterable<unknown>): 
   }
   return {
     names: [...files.keys()],
-    open: name => verifyUnchanged(streamFileFromTar(read(), name), name, files.get(name)?.sha256),
+    open: name => verifyUnchanged(streamFileFromTar(openStream(), name), name, files.get(name)?.sha256),
     changedAt: name => files.get(name)?.changedAt,
   }
 }
@@ -51,7 +51,7 @@ async function* verifyUnchanged(
 ): AsyncGenerator<Uint8Array> {
   const hash = createHash('sha256')
   let isBroken = false
-  const next = async () => {
+  const readChunk = async () => {
     const { done, value } = await bytes.next().catch((error: unknown) => {
       isBroken = true
       throw error
@@ -61,11 +61,11 @@ async function* verifyUnchanged(
     return value
   }
   const seeTheRest = async () => {
-    while (await next());
+    while (await readChunk());
     if (hash.digest('hex') !== sha256) throw new Error(`${name} is no longer what it was when it was read before`)
   }
   try {
-    for (let piece = await next(); piece; piece = await next()) yield piece
+    for (let piece = await readChunk(); piece; piece = await readChunk()) yield piece
   } finally {
     if (!isBroken) await seeTheRest()
   }

@@ -16,30 +16,30 @@ const PIECE_BYTES = 64 * 1024
 export async function openFolderOrArchive(path: string): Promise<ZookeeperDataFiles> {
   if ((await stat(path)).isDirectory()) {
     const names = await filesUnder(path)
-    const changed = new Map<string, number>()
-    for (const name of names) changed.set(name, (await stat(join(path, name))).mtimeMs)
-    return { names, open: name => readFileChunks(join(path, name)), changedAt: name => changed.get(name) }
+    const mtimeByName = new Map<string, number>()
+    for (const name of names) mtimeByName.set(name, (await stat(join(path, name))).mtimeMs)
+    return { names, open: name => readFileChunks(join(path, name)), changedAt: name => mtimeByName.get(name) }
   }
   return openTar(path)
 }
 
 /** Opens a local archive. It is read again for each file, without checksums, because nobody else changes it. */
 async function openTar(path: string): Promise<ZookeeperDataFiles> {
-  const changed = new Map<string, number | undefined>()
+  const mtimeByName = new Map<string, number | undefined>()
   for await (const entry of readTarEntries(plainTar(path))) {
-    if (entry.header.type === 'file') changed.set(entry.header.name, entry.header.mtime?.getTime())
+    if (entry.header.type === 'file') mtimeByName.set(entry.header.name, entry.header.mtime?.getTime())
     entry.resume()
   }
   return {
-    names: [...changed.keys()],
+    names: [...mtimeByName.keys()],
     open: name => streamFileFromTar(plainTar(path), name),
-    changedAt: name => changed.get(name),
+    changedAt: name => mtimeByName.get(name),
   }
 }
 
 async function filesUnder(folder: string): Promise<string[]> {
-  const found = await readdir(folder, { withFileTypes: true, recursive: true })
-  return found.filter(entry => entry.isFile()).map(entry => relative(folder, join(entry.parentPath, entry.name)))
+  const entries = await readdir(folder, { withFileTypes: true, recursive: true })
+  return entries.filter(entry => entry.isFile()).map(entry => relative(folder, join(entry.parentPath, entry.name)))
 }
 
 function plainTar(archive: string): AsyncIterable<unknown> {

@@ -5,21 +5,21 @@ import { readInt32BE } from './big-endian.ts'
 /** Returns an unsigned 32-bit hash. Different paths may have the same hash. */
 export function hashPath(bytes: Uint8Array, start: number, end: number): number {
   let hash = end - start
-  let at = start
-  for (; at + 4 <= end; at += 4) hash = mixed(hash, readInt32BE(bytes, at))
-  let rest = 0
-  for (; at < end; at++) rest = (rest << 8) | (bytes[at] ?? 0)
-  return finished(mixed(hash, rest))
+  let offset = start
+  for (; offset + 4 <= end; offset += 4) hash = mixed(hash, readInt32BE(bytes, offset))
+  let tail = 0
+  for (; offset < end; offset++) tail = (tail << 8) | (bytes[offset] ?? 0)
+  return finished(mixed(hash, tail))
 }
 
-const mixed = (hash: number, four: number): number => {
-  const sum = Math.imul(hash ^ four, 0x9e3779b1)
+const mixed = (hash: number, word: number): number => {
+  const sum = Math.imul(hash ^ word, 0x9e3779b1)
   return sum ^ (sum >>> 15)
 }
 
 /** The last steps of murmur3: every bit of the path affects the lowest bits, which tables use. */
 const finished = (hash: number): number => {
-  const once = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b)
-  const twice = Math.imul(once ^ (once >>> 13), 0xc2b2ae35)
-  return (twice ^ (twice >>> 16)) >>> 0
+  const firstMix = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b)
+  const secondMix = Math.imul(firstMix ^ (firstMix >>> 13), 0xc2b2ae35)
+  return (secondMix ^ (secondMix >>> 16)) >>> 0
 }

@@ -44,8 +44,8 @@ export class PathIndex {
     while (this.number(gap) !== number) gap = this.next(gap)
     for (let slot = this.next(gap); this.number(slot) !== 0; slot = this.next(slot)) {
       // An entry may move into the gap unless its probe sequence starts after the gap.
-      const searched = (slot - this.first(this.hash(slot))) & this.#mask
-      if (searched < ((slot - gap) & this.#mask)) continue
+      const probeDistance = (slot - this.first(this.hash(slot))) & this.#mask
+      if (probeDistance < ((slot - gap) & this.#mask)) continue
       this.#set(gap, this.number(slot), this.hash(slot))
       gap = slot
     }
@@ -65,12 +65,12 @@ export class PathIndex {
   }
 
   #grow(): void {
-    const before = this.#slots
-    this.#slots = new Uint32Array(2 * before.length)
-    this.#mask = before.length - 1
-    for (let at = 0; at < before.length; at += 2) {
-      const number = before[at + 1] ?? 0
-      if (number !== 0) this.#put(number, before[at] ?? 0)
+    const oldSlots = this.#slots
+    this.#slots = new Uint32Array(2 * oldSlots.length)
+    this.#mask = oldSlots.length - 1
+    for (let index = 0; index < oldSlots.length; index += 2) {
+      const number = oldSlots[index + 1] ?? 0
+      if (number !== 0) this.#put(number, oldSlots[index] ?? 0)
     }
   }
 }

@@ -16,8 +16,8 @@ export interface ZnodesWithDifferentHashes {
 }
 
 export async function findZnodesWithDifferentHashes(
-  before: DataTree,
-  after: DataTree,
+  oldTree: DataTree,
+  newTree: DataTree,
   wanted: (key: string) => boolean,
 ): Promise<ZnodesWithDifferentHashes> {
   const keys = new Set<string>()
@@ -28,13 +28,13 @@ export async function findZnodesWithDifferentHashes(
   }
   const fingerprint = fingerprints()
 
-  const olds = new Counterparts(before.totals.znodes)
-  for await (const [key, znode] of before.znodes()) if (wanted(key)) olds.add(fingerprint(key, znode))
-  for await (const [key, znode] of after.znodes())
+  const olds = new Counterparts(oldTree.totals.znodes)
+  for await (const [key, znode] of oldTree.znodes()) if (wanted(key)) olds.add(fingerprint(key, znode))
+  for await (const [key, znode] of newTree.znodes())
     if (wanted(key) && !olds.match(fingerprint(key, znode))) suspect(key, znode)
   if (olds.unmatched > 0) {
     let number = 0 // A tree lists its znodes in the same order each time.
-    for await (const [key, znode] of before.znodes()) if (wanted(key) && !olds.isMatched(number++)) suspect(key, znode)
+    for await (const [key, znode] of oldTree.znodes()) if (wanted(key) && !olds.isMatched(number++)) suspect(key, znode)
   }
   return { has: key => keys.has(key), bytes }
 }
@@ -47,25 +47,25 @@ function fingerprints(): (key: string, znode: Znode) => Buffer {
   return (key, znode) => {
     const size = fixedBytes + key.length + (znode.data?.length ?? 0)
     if (size > memory.length) memory = Buffer.allocUnsafeSlow(2 * size)
-    let at = writeFixed(memory, znode, acls.idOfShared(znode.acl ?? noEntries), key.length)
-    at += memory.write(key, at, 'latin1')
-    if (znode.data) at += znode.data.copy(memory, at)
-    return hash('sha1', memory.subarray(0, at), 'buffer')
+    let offset = writeFixed(memory, znode, acls.idOfShared(znode.acl ?? noEntries), key.length)
+    offset += memory.write(key, offset, 'latin1')
+    if (znode.data) offset += znode.data.copy(memory, offset)
+    return hash('sha1', memory.subarray(0, offset), 'buffer')
   }
 }
 
 const fixedBytes = 4 * 8 + 2 * 8 + 7 * 4
 
 /** Writes the fixed-size fields, including the lengths of key and data, so that no two znodes give the same bytes. */
-function writeFixed(into: Buffer, znode: Znode, aclId: number, keyLength: number): number {
+function writeFixed(target: Buffer, znode: Znode, aclId: number, keyLength: number): number {
   const { version, cversion, aversion, children } = znode
-  let at = 0
+  let offset = 0
   for (const number of [znode.czxid, znode.mzxid, znode.pzxid, znode.ephemeralOwner])
-    at = into.writeBigUInt64LE(number, at)
-  for (const time of [znode.ctime, znode.mtime]) at = into.writeDoubleLE(time, at)
+    offset = target.writeBigUInt64LE(number, offset)
+  for (const time of [znode.ctime, znode.mtime]) offset = target.writeDoubleLE(time, offset)
   for (const number of [version, cversion, aversion, children, aclId, keyLength, znode.data?.length ?? -1])
-    at = into.writeInt32LE(number, at)
-  return at
+    offset = target.writeInt32LE(number, offset)
+  return offset
 }
 
 /** A hash table of digests (open addressing), with a flag for those that the other side has too. */
@@ -77,27 +77,27 @@ class Counterparts {
   #added = 0
   unmatched = 0
 
-  constructor(atMost: number) {
-    const slots = 2 ** Math.ceil(Math.log2(Math.max(2, atMost * 1.34)))
+  constructor(capacity: number) {
+    const slots = 2 ** Math.ceil(Math.log2(Math.max(2, capacity * 1.34)))
     this.#mask = slots - 1
     this.#slots = new BigUint64Array(2 * slots)
     this.#numbers = new Uint32Array(slots)
-    this.#matched = new Uint8Array(atMost)
+    this.#matched = new Uint8Array(capacity)
   }
 
   add(digest: Buffer): void {
-    const at = this.#find(digest)
-    this.#slots[2 * at] = firstOf(digest)
-    this.#slots[2 * at + 1] = digest.readBigUInt64LE(8)
-    this.#numbers[at] = this.#added++
+    const slot = this.#find(digest)
+    this.#slots[2 * slot] = firstOf(digest)
+    this.#slots[2 * slot + 1] = digest.readBigUInt64LE(8)
+    this.#numbers[slot] = this.#added++
     this.unmatched++
   }
 
   /** Returns true if the digest is in the table, and marks it as matched. */
   match(digest: Buffer): boolean {
-    const at = this.#find(digest)
-    if (this.#slots[2 * at] === 0n) return false
-    this.#matched[this.#numbers[at] ?? 0] = 1
+    const slot = this.#find(digest)
+    if (this.#slots[2 * slot] === 0n) return false
+    this.#matched[this.#numbers[slot] ?? 0] = 1
     this.unmatched--
     return true
   }
@@ -109,9 +109,9 @@ class Counterparts {
 
   /** Returns the digest's slot, or the free slot where it belongs. */
   #find(digest: Buffer): number {
-    const [first, second] = [firstOf(digest), digest.readBigUInt64LE(8)]
+    const [firstWord, secondWord] = [firstOf(digest), digest.readBigUInt64LE(8)]
     let at = digest.readUInt32LE(16) & this.#mask
-    while (this.#slots[2 * at] !== 0n && (this.#slots[2 * at] !== first || this.#slots[2 * at + 1] !== second))
+    while (this.#slots[2 * at] !== 0n && (this.#slots[2 * at] !== firstWord || this.#slots[2 * at + 1] !== secondWord))
       at = (at + 1) & this.#mask
     return at
   }

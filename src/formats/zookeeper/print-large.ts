@@ -17,10 +17,10 @@ const LINES_AT_ONCE = 128
 /** Yields batches of JSON lines, one line per znode, starting with `/`. */
 export async function* formatZnodeLineBatches(
   state: DataTree,
-  wanted?: (key: string) => boolean,
+  isWanted?: (key: string) => boolean,
   heldBytes?: number,
 ): AsyncGenerator<readonly string[]> {
-  for await (const range of sortedRanges(state, wanted, heldBytes)) {
+  for await (const range of sortedRanges(state, isWanted, heldBytes)) {
     let lines: string[] = []
     for (const { path, znode } of range) {
       lines.push(formatZnodeJsonLine(path, znode, state.rules))
@@ -33,33 +33,33 @@ export async function* formatZnodeLineBatches(
 }
 
 /** Yields the znodes sorted by displayed path. Most data buffers are views, valid only until the next znode. */
-export async function* iterateZnodesByPath(...asked: Parameters<typeof sortedRanges>): AsyncGenerator<ZnodeWithPath> {
-  for await (const range of sortedRanges(...asked)) yield* range
+export async function* iterateZnodesByPath(...args: Parameters<typeof sortedRanges>): AsyncGenerator<ZnodeWithPath> {
+  for await (const range of sortedRanges(...args)) yield* range
 }
 
 /** Yields sorted ranges of znodes. Consume each range before requesting the next. */
 async function* sortedRanges(
   state: DataTree,
-  wanted: (key: string) => boolean = () => true,
+  isWanted: (key: string) => boolean = () => true,
   heldBytes: number = HELD_BYTES + HELD_BYTES_PER_ZNODE * state.totals.znodes,
 ): AsyncGenerator<Iterable<ZnodeWithPath>> {
-  const held = new ZnodeRangeBuffer()
+  const rangeBuffer = new ZnodeRangeBuffer()
   const cuts = state.cuts(heldBytes)
-  const rangeOf = (path: string) => cuts.findLastIndex(cut => path >= cut) + 1
+  const rangeOf = (path: string) => cuts.findLastIndex(boundary => path >= boundary) + 1
   /** The range of each znode, by snapshot index. It is filled while the first range is read. */
   const ranges = new Uint16Array(state.places)
-  const changed = changedIn(state, rangeOf, wanted)
+  const changedByRange = changedIn(state, rangeOf, isWanted)
   for (let range = 0; range <= cuts.length; range++) {
-    held.clear()
+    rangeBuffer.clear()
     for await (const { first, znodes, acls } of state.snapshot()) {
-      for (const [index, found] of znodes.entries()) {
-        const place = first + index
-        if (state.isHeld(place)) continue
-        if (range === 0) ranges[place] = wanted(found.key) ? rangeOf(znodeKeyToPath(found.key)) : NOT_WANTED
-        if (ranges[place] === range) held.keep(found, state.childrenAt(place), acls)
+      for (const [index, znode] of znodes.entries()) {
+        const position = first + index
+        if (state.isHeld(position)) continue
+        if (range === 0) ranges[position] = isWanted(znode.key) ? rangeOf(znodeKeyToPath(znode.key)) : NOT_WANTED
+        if (ranges[position] === range) rangeBuffer.keep(znode, state.childrenAt(position), acls)
       }
     }
-    yield merged(held.sorted(), inOrder(state, changed[range] ?? []))
+    yield merged(rangeBuffer.sorted(), inOrder(state, changedByRange[range] ?? []))
   }
 }
 
@@ -67,25 +67,25 @@ async function* sortedRanges(
 function changedIn(
   state: DataTree,
   rangeOf: (path: string) => number,
-  wanted: (key: string) => boolean,
+  isWanted: (key: string) => boolean,
 ): ZnodeHandle[][] {
-  const changed: ZnodeHandle[][] = []
+  const handlesByRange: ZnodeHandle[][] = []
   const { znodes } = state.tree
   for (const handle of znodes.handles()) {
     const key = znodes.key(handle)
-    if (!wanted(key)) continue
+    if (!isWanted(key)) continue
     const range = rangeOf(znodeKeyToPath(key))
-    const handles = changed[range] ?? []
-    changed[range] = handles
+    const handles = handlesByRange[range] ?? []
+    handlesByRange[range] = handles
     handles.push(handle)
   }
-  return changed
+  return handlesByRange
 }
 
 function* inOrder({ tree: { znodes } }: DataTree, handles: readonly ZnodeHandle[]): Generator<ZnodeWithPath> {
-  const placed = handles.map(handle => ({ path: znodeKeyToPath(znodes.key(handle)), handle }))
-  placed.sort((a, b) => (a.path < b.path ? -1 : 1))
-  for (const { path, handle } of placed) yield { path, znode: znodes.znode(handle) }
+  const entries = handles.map(handle => ({ path: znodeKeyToPath(znodes.key(handle)), handle }))
+  entries.sort((a, b) => (a.path < b.path ? -1 : 1))
+  for (const { path, handle } of entries) yield { path, znode: znodes.znode(handle) }
 }
 
 export interface ZnodeWithPath {

@@ -27,11 +27,11 @@ export function computeTreeTotals({ znodes }: ZnodeTree, rules: ReplayRulesVersi
 }
 
 export function formatJsonHeaderLine(
-  proven: VerifiedStateAtZxid,
+  verifiedState: VerifiedStateAtZxid,
   totals: ZnodeTotals,
   sessions: ZnodeTree['sessions'],
 ): string {
-  const { claim, notes, zxid, base, transactions, firstTransaction } = proven
+  const { claim, notes, zxid, base, transactions, firstTransaction } = verifiedState
   const { znodes, dataBytes, ephemerals } = totals
   return JSON.stringify({
     zxid: formatHex(zxid),

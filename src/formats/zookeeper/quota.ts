@@ -38,14 +38,14 @@ function readNumber(text: string, name: string): number | undefined {
 }
 
 export function findPathsWithQuota(tree: ZnodeTree): string[] {
-  const limited: string[] = []
+  const paths: string[] = []
   for (const handle of tree.znodes.handles()) {
     if (!isQuotaPath(tree.znodes.path(handle))) continue
     const key = tree.znodes.key(handle)
     if (key.startsWith(`${quotasPath}/`) && key.endsWith(LIMITS))
-      limited.push(key.slice(quotasPath.length, -LIMITS.length))
+      paths.push(key.slice(quotasPath.length, -LIMITS.length))
   }
-  return limited
+  return paths
 }
 
 export const isQuotaPath = (path: ByteSpan): boolean => path.startsWith(QUOTA_BYTES)
@@ -56,9 +56,9 @@ export class QuotaUsage {
   #count = 0
   #bytes = 0
 
-  constructor(limited: string) {
-    this.#key = limited
-    this.#limited = Buffer.from(limited, 'latin1')
+  constructor(key: string) {
+    this.#key = key
+    this.#limited = Buffer.from(key, 'latin1')
   }
 
   add(path: ByteSpan, dataBytes: number): void {

@@ -31,16 +31,16 @@ export class ZnodeRangeBuffer {
     this.#inByteOrder = true
   }
 
-  keep(found: SnapshotZnode, children: number, acls: AclTable): void {
+  keep(znode: SnapshotZnode, children: number, acls: AclTable): void {
     this.#acls = acls
     // Byte order is guaranteed to match text order only for ASCII paths.
-    if (this.#inByteOrder && !found.path.isAscii) this.#inByteOrder = false
-    const size = CHILDREN_BYTES + found.size
+    if (this.#inByteOrder && !znode.path.isAscii) this.#inByteOrder = false
+    const size = CHILDREN_BYTES + znode.size
     if (size > BLOCK_BYTES) {
-      const alone = Buffer.allocUnsafeSlow(size)
-      alone.writeUInt32BE(children)
-      found.copyTo(alone, CHILDREN_BYTES)
-      this.#places.push(-this.#large.push(alone))
+      const ownBuffer = Buffer.allocUnsafeSlow(size)
+      ownBuffer.writeUInt32BE(children)
+      znode.copyTo(ownBuffer, CHILDREN_BYTES)
+      this.#places.push(-this.#large.push(ownBuffer))
       return
     }
     if (this.#at + size > BLOCK_BYTES) {
@@ -50,47 +50,47 @@ export class ZnodeRangeBuffer {
     const block = this.#blocks[this.#block] ?? Buffer.allocUnsafeSlow(BLOCK_BYTES)
     this.#blocks[this.#block] = block
     block.writeUInt32BE(children, this.#at)
-    found.copyTo(block, this.#at + CHILDREN_BYTES)
+    znode.copyTo(block, this.#at + CHILDREN_BYTES)
     this.#places.push(this.#block * BLOCK_BYTES + this.#at)
     this.#at += size
   }
 
   /** Yields the znodes sorted by path. */
   *sorted(): Generator<{ path: string; znode: Znode }> {
-    for (const place of this.#inByteOrder ? this.#byBytes() : this.#byText()) {
-      const found = this.#found(place)
-      const children = this.#bufferOf(place).readUInt32BE(startOf(place))
-      yield { path: znodeKeyToPath(found.key), znode: snapshotZnodeToZnode(found, children, this.#acls) }
+    for (const address of this.#inByteOrder ? this.#byBytes() : this.#byText()) {
+      const znode = this.#found(address)
+      const children = this.#bufferOf(address).readUInt32BE(startOf(address))
+      yield { path: znodeKeyToPath(znode.key), znode: snapshotZnodeToZnode(znode, children, this.#acls) }
     }
   }
 
   #byBytes(): readonly number[] {
     return this.#places.sort((a, b) => {
-      const one = this.#bufferOf(a)
-      const other = this.#bufferOf(b)
+      const buffer = this.#bufferOf(a)
+      const otherBuffer = this.#bufferOf(b)
       const oneAt = startOf(a) + CHILDREN_BYTES
       const otherAt = startOf(b) + CHILDREN_BYTES
-      const oneEnd = oneAt + 4 + one.readInt32BE(oneAt)
-      const otherEnd = otherAt + 4 + other.readInt32BE(otherAt)
-      return one.compare(other, otherAt + 4, otherEnd, oneAt + 4, oneEnd)
+      const oneEnd = oneAt + 4 + buffer.readInt32BE(oneAt)
+      const otherEnd = otherAt + 4 + otherBuffer.readInt32BE(otherAt)
+      return buffer.compare(otherBuffer, otherAt + 4, otherEnd, oneAt + 4, oneEnd)
     })
   }
 
   /** Sorts by the displayed text, which is needed if any path is not ASCII. */
   #byText(): readonly number[] {
-    const named = this.#places.map(place => ({ place, path: znodeKeyToPath(this.#found(place).key) }))
-    return named.sort((a, b) => (a.path < b.path ? -1 : 1)).map(({ place }) => place)
+    const entries = this.#places.map(place => ({ place, path: znodeKeyToPath(this.#found(place).key) }))
+    return entries.sort((a, b) => (a.path < b.path ? -1 : 1)).map(({ place }) => place)
   }
 
-  #found(place: number): SnapshotZnode {
-    return SnapshotZnode.at(this.#bufferOf(place), startOf(place) + CHILDREN_BYTES)
+  #found(address: number): SnapshotZnode {
+    return SnapshotZnode.at(this.#bufferOf(address), startOf(address) + CHILDREN_BYTES)
   }
 
-  #bufferOf(place: number): Buffer {
-    const buffer = place < 0 ? this.#large[-place - 1] : this.#blocks[Math.floor(place / BLOCK_BYTES)]
-    if (!buffer) throw new RangeError(`nothing is held at ${place}`)
+  #bufferOf(address: number): Buffer {
+    const buffer = address < 0 ? this.#large[-address - 1] : this.#blocks[Math.floor(address / BLOCK_BYTES)]
+    if (!buffer) throw new RangeError(`nothing is held at ${address}`)
     return buffer
   }
 }
 
-const startOf = (place: number): number => (place < 0 ? 0 : place % BLOCK_BYTES)
+const startOf = (address: number): number => (address < 0 ? 0 : address % BLOCK_BYTES)

@@ -17,13 +17,13 @@ export class RecentTransactions {
   #next = 0
 
   add({ zxid, session, cxid, time, change }: Transaction): void {
-    const at = this.#next
-    this.#next = (at + 1) % remembered
-    this.#zxids[at] = zxid
-    this.#sessions[at] = session
-    this.#cxids[at] = cxid
-    this.#times[at] = time
-    this.#kinds[at] = change.kind
+    const slot = this.#next
+    this.#next = (slot + 1) % remembered
+    this.#zxids[slot] = zxid
+    this.#sessions[slot] = session
+    this.#cxids[slot] = cxid
+    this.#times[slot] = time
+    this.#kinds[slot] = change.kind
   }
 
   has(zxid: bigint): boolean {
@@ -32,13 +32,13 @@ export class RecentTransactions {
 
   /** True if this exact transaction was seen: same request, session and time. */
   holds({ zxid, session, cxid, time, change }: Transaction): boolean {
-    const at = this.#placeOf(zxid)
+    const slot = this.#placeOf(zxid)
     return (
-      at >= 0 &&
-      this.#sessions[at] === session &&
-      this.#cxids[at] === cxid &&
-      this.#times[at] === time &&
-      this.#kinds[at] === change.kind
+      slot >= 0 &&
+      this.#sessions[slot] === session &&
+      this.#cxids[slot] === cxid &&
+      this.#times[slot] === time &&
+      this.#kinds[slot] === change.kind
     )
   }
 

@@ -75,16 +75,16 @@ function create(
   const { znodes } = tree
   const parent = parentOf(tree, path)
   if (parent === 0 || path.length === 0 || isSlash(path)) return
-  const existing = znodes.find(path.bytes, path.start, path.end)
-  const before = znodes.cversion(parent)
-  const cversion = change.parentCVersion === -1 ? before + 1 : change.parentCVersion
-  if (cversion > before || (rules === '3.4' && existing === 0)) {
+  const existingHandle = znodes.find(path.bytes, path.start, path.end)
+  const oldCversion = znodes.cversion(parent)
+  const cversion = change.parentCVersion === -1 ? oldCversion + 1 : change.parentCVersion
+  if (cversion > oldCversion || (rules === '3.4' && existingHandle === 0)) {
     znodes.setCversion(parent, cversion)
     znodes.setPzxid(parent, zxid)
   }
   const acl = change.acl ?? OPEN_ACL
-  if (existing !== 0) {
-    if (!znodes.acl(existing)) znodes.setAcl(existing, acl, znodes.aversion(existing))
+  if (existingHandle !== 0) {
+    if (!znodes.acl(existingHandle)) znodes.setAcl(existingHandle, acl, znodes.aversion(existingHandle))
     return
   }
   znodes.addChildren(parent, 1)

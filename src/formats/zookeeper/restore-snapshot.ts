@@ -105,8 +105,8 @@ async function* restoreSnapshotZnodes(
     for (const [key, { acl }] of znodes) if (acls.has(key)) acls.set(key, acl ?? OPEN_ACL)
     yield znodes
   }
-  const added = [...acls.keys()].filter(key => !acls.get(key)).sort()
-  yield added.map(key => {
+  const addedKeys = [...acls.keys()].filter(key => !acls.get(key)).sort()
+  yield addedKeys.map(key => {
     const acl = acls.get(getParentKey(key)) ?? OPEN_ACL
     acls.set(key, acl)
     return [key, { ...ownZnode({ data: edited.get(key) ?? null, children: 0 }, options), acl }] as const

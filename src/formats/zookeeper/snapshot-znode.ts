@@ -32,32 +32,32 @@ export interface PersistedStat {
 }
 
 /** Reads a stat with few BigInt allocations: most znodes have the same zxid three times, and no owner. */
-export function readPersistedStat(bytes: Uint8Array, at: number): PersistedStat {
-  const czxid = readUint64BE(bytes, at)
+export function readPersistedStat(bytes: Uint8Array, offset: number): PersistedStat {
+  const czxid = readUint64BE(bytes, offset)
   return {
     czxid,
-    mzxid: zxidAt(bytes, at + STAT_FIELD_OFFSETS.mzxid, at, czxid),
-    ctime: readInt64AsNumber(bytes, at + STAT_FIELD_OFFSETS.ctime),
-    mtime: readInt64AsNumber(bytes, at + STAT_FIELD_OFFSETS.mtime),
-    version: readInt32BE(bytes, at + STAT_FIELD_OFFSETS.version),
-    cversion: readInt32BE(bytes, at + STAT_FIELD_OFFSETS.cversion),
-    aversion: readInt32BE(bytes, at + STAT_FIELD_OFFSETS.aversion),
-    ephemeralOwner: isZero(bytes, at + STAT_FIELD_OFFSETS.ephemeralOwner)
+    mzxid: zxidAt(bytes, offset + STAT_FIELD_OFFSETS.mzxid, offset, czxid),
+    ctime: readInt64AsNumber(bytes, offset + STAT_FIELD_OFFSETS.ctime),
+    mtime: readInt64AsNumber(bytes, offset + STAT_FIELD_OFFSETS.mtime),
+    version: readInt32BE(bytes, offset + STAT_FIELD_OFFSETS.version),
+    cversion: readInt32BE(bytes, offset + STAT_FIELD_OFFSETS.cversion),
+    aversion: readInt32BE(bytes, offset + STAT_FIELD_OFFSETS.aversion),
+    ephemeralOwner: isZero(bytes, offset + STAT_FIELD_OFFSETS.ephemeralOwner)
       ? 0n
-      : readUint64BE(bytes, at + STAT_FIELD_OFFSETS.ephemeralOwner),
-    pzxid: zxidAt(bytes, at + STAT_FIELD_OFFSETS.pzxid, at, czxid),
+      : readUint64BE(bytes, offset + STAT_FIELD_OFFSETS.ephemeralOwner),
+    pzxid: zxidAt(bytes, offset + STAT_FIELD_OFFSETS.pzxid, offset, czxid),
   }
 }
 
-const isZero = (bytes: Uint8Array, at: number): boolean =>
-  readInt32BE(bytes, at) === 0 && readInt32BE(bytes, at + 4) === 0
+const isZero = (bytes: Uint8Array, offset: number): boolean =>
+  readInt32BE(bytes, offset) === 0 && readInt32BE(bytes, offset + 4) === 0
 
-/** Returns `known` if the same bytes are at `knownAt`. */
-function zxidAt(bytes: Uint8Array, at: number, knownAt: number, known: bigint): bigint {
-  const same =
-    readInt32BE(bytes, at + 4) === readInt32BE(bytes, knownAt + 4) &&
-    readInt32BE(bytes, at) === readInt32BE(bytes, knownAt)
-  return same ? known : readUint64BE(bytes, at)
+/** Returns `knownZxid` if the same bytes are at `knownAt`. */
+function zxidAt(bytes: Uint8Array, offset: number, knownAt: number, knownZxid: bigint): bigint {
+  const isSame =
+    readInt32BE(bytes, offset + 4) === readInt32BE(bytes, knownAt + 4) &&
+    readInt32BE(bytes, offset) === readInt32BE(bytes, knownAt)
+  return isSame ? knownZxid : readUint64BE(bytes, offset)
 }
 
 /** A view of one znode in a streamed snapshot. Copy it to keep it. */
@@ -141,9 +141,9 @@ export class SnapshotZnode {
     return this.#dataEnd + 8 + PERSISTED_STAT_BYTES - this.#start
   }
 
-  /** Copies the serialized znode. `into` needs `size` free bytes; read the copy with `SnapshotZnode.at`. */
-  copyTo(into: Buffer, at: number): void {
-    this.bytes.copy(into, at, this.#start, this.#start + this.size)
+  /** Copies the serialized znode. `target` needs `size` free bytes; read the copy with `SnapshotZnode.at`. */
+  copyTo(target: Buffer, offset: number): void {
+    this.bytes.copy(target, offset, this.#start, this.#start + this.size)
   }
 
   get #isNull(): boolean {
@@ -177,10 +177,10 @@ export class MaxZxidTracker {
     return (BigInt(this.#high) << 32n) | BigInt(this.#low)
   }
 
-  #see(bytes: Buffer, at: number): void {
-    const high = readUint32BE(bytes, at)
+  #see(bytes: Buffer, offset: number): void {
+    const high = readUint32BE(bytes, offset)
     if (high < this.#high) return
-    const low = readUint32BE(bytes, at + 4)
+    const low = readUint32BE(bytes, offset + 4)
     if (high === this.#high && low <= this.#low) return
     this.#high = high
     this.#low = low

@@ -72,22 +72,22 @@ async function header(window: BufferedStreamReader): Promise<void> {
 }
 
 async function sessions(window: BufferedStreamReader): Promise<Session[]> {
-  const found: Session[] = []
-  for (let left = await count(window, 'a count of sessions'); left > 0; left--) {
+  const sessionList: Session[] = []
+  for (let remaining = await count(window, 'a count of sessions'); remaining > 0; remaining--) {
     const jute = await reader(window, 12, 'a session')
-    found.push({ id: jute.unsignedLong(), timeoutMs: jute.int() })
+    sessionList.push({ id: jute.unsignedLong(), timeoutMs: jute.int() })
     window.take(12)
   }
-  return found
+  return sessionList
 }
 
 async function aclTable(window: BufferedStreamReader): Promise<Map<bigint, Acl[]>> {
   const table = new Map<bigint, Acl[]>()
-  for (let left = await count(window, 'a count of ACLs'); left > 0; left--) {
+  for (let aclsLeft = await count(window, 'a count of ACLs'); aclsLeft > 0; aclsLeft--) {
     const id = (await reader(window, 8, 'the id of an ACL')).long()
     window.take(8)
     const entries: Acl[] = []
-    for (let more = await count(window, 'a count of ACL entries'); more > 0; more--) {
+    for (let entriesLeft = await count(window, 'a count of ACL entries'); entriesLeft > 0; entriesLeft--) {
       const perms = (await reader(window, 4, 'the permissions of an ACL entry')).int()
       window.take(4)
       entries.push({ perms, scheme: await string(window, 'a scheme'), id: await string(window, 'an ACL id') })
@@ -175,45 +175,46 @@ async function digestSection(window: BufferedStreamReader): Promise<Omit<Snapsho
 }
 
 /** Verifies a seal: the Adler-32 of all preceding bytes as a long, followed by the string "/". */
-async function seal(window: BufferedStreamReader, what: string): Promise<void> {
+async function seal(window: BufferedStreamReader, label: string): Promise<void> {
   const wanted = BigInt(window.checksum())
   const offset = window.position
-  const jute = await reader(window, 13, what)
-  const saw = jute.unsignedLong()
-  if (saw !== wanted) throw new DamagedFileError(offset, `${what}: checksum ${formatHex(wanted)}`, formatHex(saw))
-  const mark = jute.int()
-  if (mark !== 1 || jute.bytes[jute.at] !== 0x2f)
-    throw new DamagedFileError(offset + 8, `${what}: the mark "/"`, 'other bytes')
+  const jute = await reader(window, 13, label)
+  const storedSum = jute.unsignedLong()
+  if (storedSum !== wanted)
+    throw new DamagedFileError(offset, `${label}: checksum ${formatHex(wanted)}`, formatHex(storedSum))
+  const markerLength = jute.int()
+  if (markerLength !== 1 || jute.bytes[jute.at] !== 0x2f)
+    throw new DamagedFileError(offset + 8, `${label}: the mark "/"`, 'other bytes')
   window.take(13)
 }
 
-async function count(window: BufferedStreamReader, what: string): Promise<number> {
-  const jute = await reader(window, 4, what)
+async function count(window: BufferedStreamReader, label: string): Promise<number> {
+  const jute = await reader(window, 4, label)
   const value = jute.int()
-  if (value < -1) throw new DamagedFileError(window.position, what, String(value))
+  if (value < -1) throw new DamagedFileError(window.position, label, String(value))
   window.take(4)
   return value
 }
 
-async function string(window: BufferedStreamReader, what: string): Promise<ByteString> {
-  const length = (await reader(window, 4, what)).int()
-  checkLength(window.position, length, 0, `the length of ${what}`)
-  await want(window, 4 + length, what)
+async function string(window: BufferedStreamReader, label: string): Promise<ByteString> {
+  const length = (await reader(window, 4, label)).int()
+  checkLength(window.position, length, 0, `the length of ${label}`)
+  await want(window, 4 + length, label)
   const text = window.bytes.toString('latin1', window.at + 4, window.at + 4 + length)
   window.take(4 + length)
   return text
 }
 
-async function reader(window: BufferedStreamReader, bytes: number, what: string): Promise<JuteReader> {
-  await want(window, bytes, what)
+async function reader(window: BufferedStreamReader, bytes: number, label: string): Promise<JuteReader> {
+  await want(window, bytes, label)
   return new JuteReader(window.bytes, window.at)
 }
 
-async function want(window: BufferedStreamReader, bytes: number, what: string): Promise<void> {
+async function want(window: BufferedStreamReader, bytes: number, label: string): Promise<void> {
   if (window.available >= bytes || (await window.fill(bytes))) return
-  throw new DamagedFileError(window.position, what, `the end of the file after ${window.available} bytes of it`)
+  throw new DamagedFileError(window.position, label, `the end of the file after ${window.available} bytes of it`)
 }
 
-function checkLength(offset: number, length: number, least: number, what: string): void {
-  if (length < least || length > MAX_FIELD_BYTES) throw new DamagedFileError(offset, what, String(length))
+function checkLength(offset: number, length: number, minLength: number, label: string): void {
+  if (length < minLength || length > MAX_FIELD_BYTES) throw new DamagedFileError(offset, label, String(length))
 }

@@ -37,25 +37,25 @@ export async function readTransactionTimeline(
   const { snapshots, logs } = parseDataFileNames(files.names)
   const snapshot = snapshots.at(-1)
   const base = snapshot?.zxid ?? (logs[0]?.zxid ?? 1n) - 1n
-  const whole = snapshot && (await checkSnapshotFile(files, snapshot))
+  const checkResult = snapshot && (await checkSnapshotFile(files, snapshot))
   /** The last transaction that is surely in the snapshot. */
-  const end = whole ? maxZxid(whole.recordedEnd ?? base, whole.latestSeen) : 0n
-  const settledAfter = whole?.settledAfter ?? Number.POSITIVE_INFINITY
-  let earliest: { zxid: bigint; time: number | undefined } | undefined
-  let last: { zxid: bigint; time: number | undefined } = { zxid: base, time: undefined }
-  let asked = last
+  const end = checkResult ? maxZxid(checkResult.recordedEnd ?? base, checkResult.latestSeen) : 0n
+  const settledAfter = checkResult?.settledAfter ?? Number.POSITIVE_INFINITY
+  let earliestPoint: { zxid: bigint; time: number | undefined } | undefined
+  let lastPoint: { zxid: bigint; time: number | undefined } = { zxid: base, time: undefined }
+  let asked = lastPoint
   let strict = base
-  let loose = base
+  let looseZxid = base
   let isPast = false
   const onTransaction = ({ zxid, time }: { zxid: bigint; time: number }) => {
-    const settled = whole?.recordedEnd === undefined ? time > settledAfter : zxid >= end
-    if (!earliest && (settled || zxid >= fuzzEnd)) earliest = { zxid: maxZxid(zxid, end), time }
-    last = { zxid, time }
-    if (upTo === undefined || zxid <= upTo) asked = last
+    const isSettled = checkResult?.recordedEnd === undefined ? time > settledAfter : zxid >= end
+    if (!earliestPoint && (isSettled || zxid >= fuzzEnd)) earliestPoint = { zxid: maxZxid(zxid, end), time }
+    lastPoint = { zxid, time }
+    if (upTo === undefined || zxid <= upTo) asked = lastPoint
     if (moment === undefined) return
     isPast ||= time > moment
     if (!isPast) strict = zxid
-    if (time <= moment) loose = zxid
+    if (time <= moment) looseZxid = zxid
   }
   await readTransactionLogsUntilGap({
     base,
@@ -64,11 +64,11 @@ export async function readTransactionTimeline(
     onTransaction,
   })
   return {
-    earliest: earliest?.zxid ?? fuzzEnd,
-    earliestTime: earliest?.time,
-    last: last.zxid,
-    lastTime: last.time,
+    earliest: earliestPoint?.zxid ?? fuzzEnd,
+    earliestTime: earliestPoint?.time,
+    last: lastPoint.zxid,
+    lastTime: lastPoint.time,
     asked,
-    before: [strict, loose],
+    before: [strict, looseZxid],
   }
 }

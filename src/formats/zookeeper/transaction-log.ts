@@ -147,23 +147,23 @@ function wholeRecord({ bytes, view, at, position: offset }: BufferedStreamReader
 async function endAt(
   window: BufferedStreamReader,
   error: DamagedFileError,
-  otherwise: 'torn' | 'no-header',
+  fallbackKind: 'torn' | 'no-header',
 ): Promise<LogEnd> {
   const { offset, expected, saw } = error
   // A server writes the 'B' as 0x42, or has not written it yet (0). Anything else was changed
   // later.
-  const mark = error.expected.startsWith('0x42')
-  if (mark && saw === '0x0') return { kind: 'torn', offset, expected, saw }
+  const isMarkerError = error.expected.startsWith('0x42')
+  if (isMarkerError && saw === '0x0') return { kind: 'torn', offset, expected, saw }
   const whole = await nextWholeRecord(window)
-  if (!whole && !mark) return { kind: otherwise, offset, expected, saw }
-  const follows = whole ? `, and whole records behind it: ${formatHex(whole.zxid)} at byte ${whole.offset}` : ''
-  return { kind: 'damaged', offset, expected, saw: saw + follows }
+  if (!whole && !isMarkerError) return { kind: fallbackKind, offset, expected, saw }
+  const suffix = whole ? `, and whole records behind it: ${formatHex(whole.zxid)} at byte ${whole.offset}` : ''
+  return { kind: 'damaged', offset, expected, saw: saw + suffix }
 }
 
 /** Searches for the next record with a right checksum. */
 async function nextWholeRecord(window: BufferedStreamReader): Promise<{ offset: number; zxid: bigint } | undefined> {
-  const least = FRAME_BYTES + SMALLEST_BODY + 2
-  while (window.available >= least || (await window.fill(least))) {
+  const minBytes = FRAME_BYTES + SMALLEST_BODY + 2
+  while (window.available >= minBytes || (await window.fill(minBytes))) {
     window.take(1)
     const { bytes, at } = window
     // The upper half of a checksum is 0, and no record has the checksum 0.
@@ -182,15 +182,15 @@ async function nextWholeRecord(window: BufferedStreamReader): Promise<{ offset: 
 
 async function zerosOrHole(window: BufferedStreamReader): Promise<LogEnd> {
   const offset = window.position
-  let zeros = 0
+  let zeroCount = 0
   while (await window.fill(1)) {
-    const rest = window.bytes.subarray(window.at)
-    if (!rest.equals(Buffer.alloc(rest.length))) {
-      const at = zeros + rest.findIndex(byte => byte !== 0)
+    const chunk = window.bytes.subarray(window.at)
+    if (!chunk.equals(Buffer.alloc(chunk.length))) {
+      const at = zeroCount + chunk.findIndex(byte => byte !== 0)
       return { kind: 'hole', offset, expected: 'a record, or zeros to the end', saw: `${at} zeros, then other bytes` }
     }
-    zeros += rest.length
-    window.take(rest.length)
+    zeroCount += chunk.length
+    window.take(chunk.length)
   }
-  return { kind: zeros < FRAME_BYTES ? 'bare-end' : 'padding', offset }
+  return { kind: zeroCount < FRAME_BYTES ? 'bare-end' : 'padding', offset }
 }

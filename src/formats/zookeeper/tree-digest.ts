@@ -47,12 +47,12 @@ export class TreeDigest {
       stat.start + STAT_FIELD_OFFSETS.ctime,
       stat.start + STAT_FIELD_OFFSETS.pzxid,
     )
-    const named = bytesOf(path)
-    const digest = this.#digestOfTree(named, data)
+    const pathBytes = bytesOf(path)
+    const digest = this.#digestOfTree(pathBytes, data)
     if (!path.isAscii) {
       for (const [at, written] of withoutUtf8.entries())
         this.#otherwise[at] =
-          (this.#otherwise[at] ?? 0n) + BigInt(this.#digestOfTree(written(named.toString('utf8')), data) - digest)
+          (this.#otherwise[at] ?? 0n) + BigInt(this.#digestOfTree(written(pathBytes.toString('utf8')), data) - digest)
     }
     this.#sum += digest
     if (this.#sum < LARGE) return
@@ -61,14 +61,14 @@ export class TreeDigest {
   }
 
   #digestOfTree(path: Buffer, data: ByteSpan | null): number {
-    const named = crc32(path)
-    return crc32(this.#stat, data ? crc32(bytesOf(data), named) : named)
+    const pathCrc = crc32(path)
+    return crc32(this.#stat, data ? crc32(bytesOf(data), pathCrc) : pathCrc)
   }
 
   /** The digest with paths in UTF-8, followed by the digest for each encoding in `withoutUtf8`. */
   get sums(): readonly bigint[] {
     const sum = this.#before + BigInt(this.#sum)
-    return [0n, ...this.#otherwise].map(more => sum + more)
+    return [0n, ...this.#otherwise].map(delta => sum + delta)
   }
 }
 
@@ -84,17 +84,17 @@ export function computeTreeDigest({ znodes }: ZnodeTree): TreeDigest {
  */
 export function assertTreeDigest(server: bigint, zxid: bigint, ...parts: readonly TreeDigest[]): void {
   const sums = parts.map(part => part.sums)
-  const whole = [0, ...withoutUtf8.keys().map(at => at + 1)].map(at =>
+  const digests = [0, ...withoutUtf8.keys().map(index => index + 1)].map(index =>
     BigInt.asUintN(
       64,
-      sums.reduce((sum, part) => sum + (part[at] ?? 0n), 0n),
+      sums.reduce((sum, part) => sum + (part[index] ?? 0n), 0n),
     ),
   )
-  if (!whole.includes(server))
+  if (!digests.includes(server))
     throw new DamagedFileError(
       0,
       `a tree with digest ${formatHex(server)} at ${formatHex(zxid)}`,
-      formatHex(whole[0] ?? 0n),
+      formatHex(digests[0] ?? 0n),
     )
 }
 

@@ -66,15 +66,15 @@ export function removeZnode(tree: ZnodeTree, handle: ZnodeHandle, parent: ZnodeH
 function removeBelow(tree: ZnodeTree, handle: ZnodeHandle): void {
   const { znodes } = tree
   const key = znodes.key(handle)
-  const first = Buffer.from(`${key}/`, 'latin1')
-  let unseen = znodes.children(handle)
-  for (const below of znodes.handles()) {
-    const path = znodes.path(below)
-    if (!path.startsWith(first)) continue
-    if (path.lastSlash === path.start + first.length - 1) unseen--
-    takeOut(tree, below)
+  const prefix = Buffer.from(`${key}/`, 'latin1')
+  let childrenLeft = znodes.children(handle)
+  for (const candidate of znodes.handles()) {
+    const path = znodes.path(candidate)
+    if (!path.startsWith(prefix)) continue
+    if (path.lastSlash === path.start + prefix.length - 1) childrenLeft--
+    takeOut(tree, candidate)
   }
-  if (unseen > 0) tree.orphaned ??= key
+  if (childrenLeft > 0) tree.orphaned ??= key
 }
 
 function takeOut({ znodes, ephemerals }: ZnodeTree, handle: ZnodeHandle): void {

@@ -15,10 +15,10 @@ const HELD_BYTES = 16
 export type AclTable = ReadonlyMap<bigint, readonly Acl[]>
 
 /** Decodes a snapshot's znode. Its data is a view, not a copy. */
-export const snapshotZnodeToZnode = (found: SnapshotZnode, children: number, acls: AclTable): Znode => ({
-  ...found.stat,
-  data: found.data,
-  acl: found.isOpen ? OPEN_ACL : acls.get(found.aclId),
+export const snapshotZnodeToZnode = (znode: SnapshotZnode, children: number, acls: AclTable): Znode => ({
+  ...znode.stat,
+  data: znode.data,
+  acl: znode.isOpen ? OPEN_ACL : acls.get(znode.aclId),
   children,
 })
 
@@ -39,15 +39,15 @@ export class UnchangedZnodeStats {
     this.#rules = rules
   }
 
-  add(found: SnapshotZnode, acls: AclTable): void {
+  add(znode: SnapshotZnode, acls: AclTable): void {
     this.#znodes++
-    this.#dataBytes += found.dataBytes
-    if (found.isOwned && getClientVisibleOwner(found.ephemeralOwner, this.#rules) !== 0n) this.#ephemerals++
-    if (!found.isOpen && !acls.has(found.aclId)) this.withoutAcl ??= found.key
-    if (this.#rules === '3.6') this.digest.add(found.path, found.dataSpan, found.statSpan)
-    this.#bytes += found.size + HELD_BYTES
+    this.#dataBytes += znode.dataBytes
+    if (znode.isOwned && getClientVisibleOwner(znode.ephemeralOwner, this.#rules) !== 0n) this.#ephemerals++
+    if (!znode.isOpen && !acls.has(znode.aclId)) this.withoutAcl ??= znode.key
+    if (this.#rules === '3.6') this.digest.add(znode.path, znode.dataSpan, znode.statSpan)
+    this.#bytes += znode.size + HELD_BYTES
     if (this.#bytes >= this.#sampled) {
-      this.#samples.push(znodeKeyToPath(found.key))
+      this.#samples.push(znodeKeyToPath(znode.key))
       this.#sampled = this.#bytes + SAMPLE_BYTES
     }
   }
@@ -56,12 +56,12 @@ export class UnchangedZnodeStats {
     return { znodes: this.#znodes, dataBytes: this.#dataBytes, ephemerals: this.#ephemerals }
   }
 
-  /** Cuts the paths into ranges that take about `atMost` bytes each to hold. */
-  cuts(atMost: number): string[] {
+  /** Cuts the paths into ranges that take about `maxBytes` bytes each to hold. */
+  cuts(maxBytes: number): string[] {
     const samples = this.#samples.toSorted()
-    const ranges = Math.ceil(this.#bytes / atMost)
-    const cuts = Array.from({ length: Math.max(ranges - 1, 0) }, (_, at) =>
-      samples.at(Math.floor(((at + 1) * samples.length) / ranges)),
+    const ranges = Math.ceil(this.#bytes / maxBytes)
+    const cuts = Array.from({ length: Math.max(ranges - 1, 0) }, (_, index) =>
+      samples.at(Math.floor(((index + 1) * samples.length) / ranges)),
     )
     return [...new Set(cuts.filter(cut => cut !== undefined))]
   }

@@ -25,9 +25,9 @@ const spoolFolders = { snapshot: 'snapshot', log: 'transactions' } as const
 export async function unpackZookeeperFiles(archive: AsyncIterable<Uint8Array>, folder: string): Promise<UnpackedFiles> {
   await createFolders(folder)
   for await (const entry of readTarEntries(archive)) {
-    const place = entry.header.type === 'file' ? placeOf(entry.header.name) : undefined
-    if (place === undefined) entry.resume()
-    else await writeNewFile(join(folder, place), entry)
+    const relativePath = entry.header.type === 'file' ? placeOf(entry.header.name) : undefined
+    if (relativePath === undefined) entry.resume()
+    else await writeNewFile(join(folder, relativePath), entry)
   }
   return listUnpackedFiles(folder)
 }
@@ -36,8 +36,8 @@ export async function unpackZookeeperFiles(archive: AsyncIterable<Uint8Array>, f
 export async function saveZookeeperFiles(files: ZookeeperDataFiles, folder: string): Promise<UnpackedFiles> {
   await createFolders(folder)
   for (const name of files.names) {
-    const place = placeOf(name)
-    if (place !== undefined) await writeNewFile(join(folder, place), files.open(name))
+    const relativePath = placeOf(name)
+    if (relativePath !== undefined) await writeNewFile(join(folder, relativePath), files.open(name))
   }
   return listUnpackedFiles(folder)
 }

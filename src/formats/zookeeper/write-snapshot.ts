@@ -18,14 +18,14 @@ export type ZnodeBatches = AsyncIterable<readonly (readonly [key: string, znode:
 
 /** Encodes a snapshot. `acls` must contain the ACL of every znode, and parents must come before their children. */
 export async function* encodeSnapshot(acls: AclIdTable, batches: ZnodeBatches): AsyncGenerator<Buffer> {
-  const out = new Chunks()
-  yield* out.take(head(acls))
+  const chunks = new Chunks()
+  yield* chunks.take(head(acls))
   for await (const batch of batches) {
-    for (const [key, znode] of batch) yield* out.take(encodeZnode(key, znode, acls))
+    for (const [key, znode] of batch) yield* chunks.take(encodeZnode(key, znode, acls))
   }
-  yield* out.take(END)
-  yield* out.take(sealed(out.checksum()))
-  yield* out.rest()
+  yield* chunks.take(END)
+  yield* chunks.take(sealed(chunks.checksum()))
+  yield* chunks.rest()
 }
 
 /** Any time-out does for a session that is known only as the owner of znodes. */
@@ -44,12 +44,12 @@ export class SnapshotBuilder {
   }
 
   *encode(): Generator<Buffer> {
-    const out = new Chunks()
-    yield* out.take(head(this.#acls, [...this.#sessions]))
-    for (const { bytes } of this.#znodes.sort((a, b) => (a.order < b.order ? -1 : 1))) yield* out.take(bytes)
-    yield* out.take(END)
-    yield* out.take(sealed(out.checksum()))
-    yield* out.rest()
+    const chunks = new Chunks()
+    yield* chunks.take(head(this.#acls, [...this.#sessions]))
+    for (const { bytes } of this.#znodes.sort((a, b) => (a.order < b.order ? -1 : 1))) yield* chunks.take(bytes)
+    yield* chunks.take(END)
+    yield* chunks.take(sealed(chunks.checksum()))
+    yield* chunks.rest()
   }
 }
 
@@ -83,16 +83,16 @@ function sealed(checksum: number): Buffer {
 }
 
 function head(acls: AclIdTable, sessions: readonly bigint[] = []): Buffer {
-  const fixed = Buffer.alloc(FILE_HEADER_BYTES)
-  fixed.writeInt32BE(SNAPSHOT_MAGIC)
-  fixed.writeInt32BE(FORMAT_VERSION, 4)
-  fixed.writeBigInt64BE(-1n, 8)
+  const header = Buffer.alloc(FILE_HEADER_BYTES)
+  header.writeInt32BE(SNAPSHOT_MAGIC)
+  header.writeInt32BE(FORMAT_VERSION, 4)
+  header.writeBigInt64BE(-1n, 8)
   return Buffer.concat([
-    fixed,
+    header,
     int(sessions.length),
     ...sessions.map(encodeSession),
     int(acls.lists.length),
-    ...acls.lists.map((list, at) => encodeAcl(BigInt(at + 1), list)),
+    ...acls.lists.map((list, index) => encodeAcl(BigInt(index + 1), list)),
   ])
 }
 
@@ -104,11 +104,11 @@ function encodeSession(id: bigint): Buffer {
 }
 
 function encodeAcl(id: bigint, list: readonly Acl[]): Buffer {
-  const fixed = Buffer.alloc(12)
-  fixed.writeBigInt64BE(id)
-  fixed.writeInt32BE(list.length, 8)
+  const header = Buffer.alloc(12)
+  header.writeBigInt64BE(id)
+  header.writeInt32BE(list.length, 8)
   return Buffer.concat([
-    fixed,
+    header,
     ...list.flatMap(({ perms, scheme, id }) => [int(perms), ...string(scheme), ...string(id)]),
   ])
 }
@@ -144,9 +144,9 @@ function encodeZnode(key: string, znode: Omit<Znode, 'children'>, acls: AclIdTab
   return bytes
 }
 
-function time(bytes: Buffer, at: number, ms: number): void {
-  bytes.writeInt32BE(Math.floor(ms / 0x1_0000_0000), at)
-  bytes.writeUInt32BE(((ms % 0x1_0000_0000) + 0x1_0000_0000) % 0x1_0000_0000, at + 4)
+function time(bytes: Buffer, offset: number, ms: number): void {
+  bytes.writeInt32BE(Math.floor(ms / 0x1_0000_0000), offset)
+  bytes.writeUInt32BE(((ms % 0x1_0000_0000) + 0x1_0000_0000) % 0x1_0000_0000, offset + 4)
 }
 
 /** Joins small pieces, and computes the checksum. */

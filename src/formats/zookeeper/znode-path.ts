@@ -11,16 +11,16 @@ export const pathToByteString = (path: string): ByteString => Buffer.from(path, 
 /** Returns `/a` and `/a/b` for `/a/b/c`. The root is left out because it always exists. */
 export function listAncestors(path: ByteString): readonly ByteString[] {
   const names = path.split('/').slice(1, -1)
-  return names.map((_, at) => `/${names.slice(0, at + 1).join('/')}`)
+  return names.map((_, index) => `/${names.slice(0, index + 1).join('/')}`)
 }
 
-export const isAtOrBelow = (path: ByteString, top: ByteString): boolean =>
-  path === top || top === '/' || path.startsWith(`${top}/`)
+export const isAtOrBelow = (path: ByteString, root: ByteString): boolean =>
+  path === root || root === '/' || path.startsWith(`${root}/`)
 
 /** True if the path or one of its ancestors below the root is in the set. */
-export function isAtOrBelowAny(path: ByteString, tops: ReadonlySet<ByteString>): boolean {
-  if (tops.size === 0) return false
+export function isAtOrBelowAny(path: ByteString, roots: ReadonlySet<ByteString>): boolean {
+  if (roots.size === 0) return false
   for (let end = path.length; end > 0; end = path.lastIndexOf('/', end - 1))
-    if (tops.has(path.slice(0, end))) return true
+    if (roots.has(path.slice(0, end))) return true
   return false
 }

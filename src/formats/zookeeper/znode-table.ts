@@ -101,16 +101,16 @@ export class ZnodeTable {
    * Adds a znode of a snapshot, without children. If the path is there twice, the second one
    * counts.
    */
-  addFound(found: SnapshotZnode, acls: ReadonlyMap<bigint, readonly Acl[]>): ZnodeHandle {
-    const hash = hashPath(found.bytes, found.pathStart, found.pathEnd)
-    const known = this.#find(found.bytes, found.pathStart, found.pathEnd, hash)
-    if (known !== 0) this.remove(known)
-    const handle = this.#new(found.path, found.dataSpan, hash)
+  addFound(znode: SnapshotZnode, acls: ReadonlyMap<bigint, readonly Acl[]>): ZnodeHandle {
+    const hash = hashPath(znode.bytes, znode.pathStart, znode.pathEnd)
+    const oldHandle = this.#find(znode.bytes, znode.pathStart, znode.pathEnd, hash)
+    if (oldHandle !== 0) this.remove(oldHandle)
+    const handle = this.#new(znode.path, znode.dataSpan, hash)
     const { bytes, start } = this.#at(handle)
-    copy(found.bytes, found.statStart, found.statStart + PERSISTED_STAT_BYTES, bytes, start)
-    if (found.isOpen) this.#set(handle, ACL_ID, OPEN_ACL_ID)
+    copy(znode.bytes, znode.statStart, znode.statStart + PERSISTED_STAT_BYTES, bytes, start)
+    if (znode.isOpen) this.#set(handle, ACL_ID, OPEN_ACL_ID)
     else {
-      const acl = acls.get(found.aclId)
+      const acl = acls.get(znode.aclId)
       this.#set(handle, ACL_ID, acl ? this.#acls.idOfShared(acl) : NO_ACL_ID)
     }
     return handle
@@ -183,10 +183,10 @@ export class ZnodeTable {
   }
 
   ephemeralOwner(handle: ZnodeHandle): bigint {
-    const owned =
+    const hasOwner =
       this.#get(handle, STAT_FIELD_OFFSETS.ephemeralOwner) !== 0 ||
       this.#get(handle, STAT_FIELD_OFFSETS.ephemeralOwner + 4) !== 0
-    return owned ? this.#getLong(handle, STAT_FIELD_OFFSETS.ephemeralOwner) : 0n
+    return hasOwner ? this.#getLong(handle, STAT_FIELD_OFFSETS.ephemeralOwner) : 0n
   }
 
   addChildren(handle: ZnodeHandle, children: number): void {
@@ -212,26 +212,26 @@ export class ZnodeTable {
     if (ephemeralOwner !== 0n) this.#setLong(handle, STAT_FIELD_OFFSETS.ephemeralOwner, ephemeralOwner)
   }
 
-  /** Replaces the data. The stat changes only if `modified` is given. */
-  setData(handle: ZnodeHandle, data: ByteSpan | null, modified?: Modified): void {
+  /** Replaces the data. The stat changes only if `modification` is given. */
+  setData(handle: ZnodeHandle, data: ByteSpan | null, modification?: Modified): void {
     const size = PATH + this.#get(handle, PATH_LENGTH) + (data?.length ?? 0)
     const capacity = this.#get(handle, CAPACITY)
     if (size > capacity || size < capacity / 2) this.#move(handle, size)
     this.#set(handle, DATA_LENGTH, data ? data.length : -1)
     const { bytes, end } = this.path(handle)
     if (data) copy(data.bytes, data.start, data.end, bytes, end)
-    if (!modified) return
-    this.#setLong(handle, STAT_FIELD_OFFSETS.mzxid, modified.mzxid)
-    this.#setTime(handle, STAT_FIELD_OFFSETS.mtime, modified.mtime)
-    this.#set(handle, STAT_FIELD_OFFSETS.version, modified.version)
+    if (!modification) return
+    this.#setLong(handle, STAT_FIELD_OFFSETS.mzxid, modification.mzxid)
+    this.#setTime(handle, STAT_FIELD_OFFSETS.mtime, modification.mtime)
+    this.#set(handle, STAT_FIELD_OFFSETS.version, modification.version)
   }
 
   #new(path: ByteSpan, data: ByteSpan | null, hash: number): ZnodeHandle {
     const handle = this.#free.pop() ?? this.#handles++
     if (handle >= this.#places.length) {
-      const before = this.#places
-      this.#places = new Uint32Array(2 * before.length)
-      this.#places.set(before)
+      const oldPlaces = this.#places
+      this.#places = new Uint32Array(2 * oldPlaces.length)
+      this.#places.set(oldPlaces)
     }
     const size = roundUpToSizeClass(PATH + path.length + (data?.length ?? 0))
     this.#places[handle] = this.#arena.take(size)
@@ -246,18 +246,18 @@ export class ZnodeTable {
     return handle
   }
 
-  /** Moves everything but the data to a piece of at least `least` bytes. */
-  #move(handle: ZnodeHandle, least: number): void {
-    const size = roundUpToSizeClass(least)
-    const before = this.#places[handle] ?? 0
+  /** Moves everything but the data to a piece of at least `minBytes` bytes. */
+  #move(handle: ZnodeHandle, minBytes: number): void {
+    const size = roundUpToSizeClass(minBytes)
+    const oldAddress = this.#places[handle] ?? 0
     const capacity = this.#get(handle, CAPACITY)
     const { bytes, start } = this.#at(handle)
     const end = this.path(handle).end
-    const place = this.#arena.take(size)
-    this.#places[handle] = place
-    bytes.copy(this.#at(handle).bytes, this.#arena.start(place), start, end)
+    const address = this.#arena.take(size)
+    this.#places[handle] = address
+    bytes.copy(this.#at(handle).bytes, this.#arena.start(address), start, end)
     this.#set(handle, CAPACITY, size)
-    this.#arena.release(before, capacity)
+    this.#arena.release(oldAddress, capacity)
   }
 
   #idOf(acl: Znode['acl']): number {
@@ -274,15 +274,15 @@ export class ZnodeTable {
     const path = this.path(handle)
     if (path.length !== end - start) return false
     // Compare from the end, because sibling paths begin with the same bytes.
-    for (let ours = path.end - 1, theirs = end - 1; theirs >= start; ours--, theirs--) {
-      if (path.bytes[ours] !== bytes[theirs]) return false
+    for (let pathIndex = path.end - 1, bytesIndex = end - 1; bytesIndex >= start; pathIndex--, bytesIndex--) {
+      if (path.bytes[pathIndex] !== bytes[bytesIndex]) return false
     }
     return true
   }
 
   #at(handle: ZnodeHandle): { readonly bytes: Buffer; readonly start: number } {
-    const place = this.#places[handle] ?? 0
-    return { bytes: this.#arena.block(place).bytes, start: this.#arena.start(place) }
+    const address = this.#places[handle] ?? 0
+    return { bytes: this.#arena.block(address).bytes, start: this.#arena.start(address) }
   }
 
   #block(handle: ZnodeHandle): ArenaBlock {
@@ -310,10 +310,10 @@ export class ZnodeTable {
   }
 
   #setTime(handle: ZnodeHandle, field: number, ms: number): void {
-    const at = this.#field(handle, field)
+    const offset = this.#field(handle, field)
     const { view } = this.#block(handle)
-    view.setInt32(at, Math.floor(ms / 0x1_0000_0000))
-    view.setInt32(at + 4, ms % 0x1_0000_0000)
+    view.setInt32(offset, Math.floor(ms / 0x1_0000_0000))
+    view.setInt32(offset + 4, ms % 0x1_0000_0000)
   }
 }
 
@@ -322,7 +322,7 @@ type Modified = Pick<Znode, 'mzxid' | 'mtime' | 'version'>
 /** The size up to which a loop copies bytes faster than Buffer's `copy`. */
 const FEW_BYTES = 64
 
-function copy(from: Buffer, start: number, end: number, into: Buffer, at: number): void {
-  if (end - start > FEW_BYTES) from.copy(into, at, start, end)
-  else for (let next = start, to = at; next < end; next++, to++) into[to] = from[next] ?? 0
+function copy(source: Buffer, start: number, end: number, target: Buffer, offset: number): void {
+  if (end - start > FEW_BYTES) source.copy(target, offset, start, end)
+  else for (let readIndex = start, to = offset; readIndex < end; readIndex++, to++) target[to] = source[readIndex] ?? 0
 }

@@ -64,8 +64,8 @@ export function parseZooCfgServers(settings: ZooSettings): readonly ZooCfgServer
 }
 
 /** A server that rewrites its file spells IPv6 addresses out. */
-export function normalizeHost(written: string): string {
-  const host = written
+export function normalizeHost(rawHost: string): string {
+  const host = rawHost
     .trim()
     .toLowerCase()
     .replace(/^\[(.*)\]$/s, '$1')

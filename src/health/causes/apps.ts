@@ -11,13 +11,13 @@ import { findSymptoms } from './symptoms.ts'
 const appsLostRule: DiagnosisRule = {
   id: 'apps-lost',
   find({ masters, apps, backup }) {
-    const now = getQueryValueIfAnswered(apps)?.all
+    const appCount = getQueryValueIfAnswered(apps)?.all
     const backedUp = getQueryValueIfAnswered(backup)?.apps
-    if (!backedUp || now === undefined || now >= backedUp.count) return []
-    const says = `Marathon has ${now} of the ${backedUp.count} apps that it had in backup ${backedUp.backup}.`
+    if (!backedUp || appCount === undefined || appCount >= backedUp.count) return []
+    const says = `Marathon has ${appCount} of the ${backedUp.count} apps that it had in backup ${backedUp.backup}.`
     const restore = shell`dcosctl restore ${backedUp.backup}`
     const { cannotRestore = [] } = backedUp
-    if (now > 0 || cannotRestore.includes('path')) {
+    if (appCount > 0 || cannotRestore.includes('path')) {
       if (!cannotRestore.includes('marathon'))
         return [
           { says, next: [suggest`unless it was meant to go, restore what is missing:  ${restore} --only marathon`] },
@@ -26,11 +26,11 @@ const appsLostRule: DiagnosisRule = {
       return [{ says: `${says} That backup can't restore them.`, next }]
     }
     // Restore Marathon's znodes so that it adopts the old tasks. Recreated apps would run beside them.
-    const all = masters.map(({ name }) => name)
+    const masterNames = masters.map(({ name }) => name)
     const next = [
-      suggest`unless they were meant to go, stop Marathon:  ${buildSudoExecCommand(all, shell`systemctl stop ${dcosUnits.marathon}`)}`,
+      suggest`unless they were meant to go, stop Marathon:  ${buildSudoExecCommand(masterNames, shell`systemctl stop ${dcosUnits.marathon}`)}`,
       suggest`then restore its znodes:  ${restore} --only path:/marathon --how overwrite`,
-      suggest`then start it:  ${buildSudoExecCommand(all, shell`systemctl start ${dcosUnits.marathon}`)}`,
+      suggest`then start it:  ${buildSudoExecCommand(masterNames, shell`systemctl start ${dcosUnits.marathon}`)}`,
     ]
     return [{ says, next }]
   },
@@ -44,16 +44,16 @@ const tasksFailingRule: DiagnosisRule = {
   id: 'tasks-failing',
   find(evidence) {
     const { taskFailures = [], now, backup } = evidence
-    const newest = getQueryValueIfAnswered(backup)?.newest?.backup
+    const newestBackup = getQueryValueIfAnswered(backup)?.newest?.backup
     if (findSymptoms(evidence).size > 0) return []
-    const recent = taskFailures.filter(
+    const recentFailures = taskFailures.filter(
       ({ at, message }) => message !== '' && now.getTime() - Date.parse(at) < maxTaskFailureAgeMs,
     )
-    return [...Map.groupBy(recent, ({ message }) => message)].map(([message, group]) => {
+    return [...Map.groupBy(recentFailures, ({ message }) => message)].map(([message, group]) => {
       const hosts = formatShortList([...new Set(group.map(({ host }) => host))])
       return {
         says: `The last task of ${formatShortList(group.map(({ app }) => app))} failed on ${hosts}: "${message}".`,
-        next: newest ? [suggest`see whether the app was changed:  dcosctl apps diff ${newest}`] : [],
+        next: newestBackup ? [suggest`see whether the app was changed:  dcosctl apps diff ${newestBackup}`] : [],
       }
     })
   },
@@ -65,10 +65,10 @@ const appsUnhealthyRule: DiagnosisRule = {
     const { unhealthy = [], deploying } = getQueryValueIfAnswered(apps) ?? {}
     const ids = unhealthy.filter(id => !deploying?.apps.includes(id))
     if (ids.length === 0) return []
-    const newest = getQueryValueIfAnswered(backup)?.newest?.backup
+    const newestBackup = getQueryValueIfAnswered(backup)?.newest?.backup
     const next = [
       suggest`see what they lack:  dcosctl check apps-healthy`,
-      ...(newest ? [suggest`see what was changed, and when:  dcosctl backup diff ${newest}`] : []),
+      ...(newestBackup ? [suggest`see what was changed, and when:  dcosctl backup diff ${newestBackup}`] : []),
     ]
     return [{ says: `Instances of ${formatShortList(ids)} are missing or fail their health checks.`, next }]
   },
@@ -77,14 +77,14 @@ const appsUnhealthyRule: DiagnosisRule = {
 export const deploymentStuckRule: DiagnosisRule = {
   id: 'deployment-stuck',
   find: ({ apps }) =>
-    (getQueryValueIfAnswered(apps)?.stuck ?? []).map(({ id, since, apps: ids, why, lastGoodBackup: good }) => {
-      const unhealthy = ids.filter(app => getQueryValueIfAnswered(apps)?.unhealthy.includes(app))
+    (getQueryValueIfAnswered(apps)?.stuck ?? []).map(({ id, since, apps: ids, why, lastGoodBackup: goodBackup }) => {
+      const unhealthyIds = ids.filter(app => getQueryValueIfAnswered(apps)?.unhealthy.includes(app))
       const reason =
-        why ?? (unhealthy.length > 0 && `instances of ${formatShortList(unhealthy)} are missing or unhealthy`)
+        why ?? (unhealthyIds.length > 0 && `instances of ${formatShortList(unhealthyIds)} are missing or unhealthy`)
       return {
-        says: `The deployment of ${formatShortList(ids)} has been stuck since ${formatUtcMinute(since)}${reason ? `: ${reason}` : ''}.${good ? ` The last backup before it is ${good}.` : ''}`,
+        says: `The deployment of ${formatShortList(ids)} has been stuck since ${formatUtcMinute(since)}${reason ? `: ${reason}` : ''}.${goodBackup ? ` The last backup before it is ${goodBackup}.` : ''}`,
         next: [
-          ...(good ? [suggest`see what was changed:  dcosctl apps diff ${good}`] : []),
+          ...(goodBackup ? [suggest`see what was changed:  dcosctl apps diff ${goodBackup}`] : []),
           suggest`roll it back:  dcosctl apps cancel ${id}`,
           suggest`then look again:  dcosctl status`,
         ],

@@ -79,8 +79,8 @@ export type CauseFoundByRule = Pick<DiagnosedCause, 'says' | 'next'> &
 
 export interface DiagnosisRule<E = ClusterEvidence> {
   readonly id: string
-  /** Returns the causes that this rule detects. `open` holds the symptoms that no earlier rule has explained. */
-  readonly find: (evidence: E, open: ReadonlySet<Symptom>) => readonly CauseFoundByRule[]
+  /** Returns the causes that this rule detects. `openSymptoms` holds the symptoms that no earlier rule has explained. */
+  readonly find: (evidence: E, openSymptoms: ReadonlySet<Symptom>) => readonly CauseFoundByRule[]
 }
 
 export const listInspectedNodes = ({
@@ -130,13 +130,13 @@ export const hasZookeeperQuorum = ({ masters }: HostEvidence): boolean =>
 
 export const isDcosUnit = ({ unit }: SystemdUnitDiagnostics): boolean => unit?.startsWith(dcosUnitPrefix) ?? false
 
-/** @param what the words before the command */
-export function suggestRestart(what: string, failure: UnhealthyUnit): Suggestion {
+/** @param actionText the words before the command */
+export function suggestRestart(actionText: string, failure: UnhealthyUnit): Suggestion {
   const { node, service, unit } = failure
-  if (unit === undefined) return `${what} on ${node}, the way it was started there`
+  if (unit === undefined) return `${actionText} on ${node}, the way it was started there`
   return isDcosUnit(failure)
-    ? suggest`${what}:  dcosctl node restart ${node} --service ${services[service][0]}`
-    : suggest`${what}:  ${buildSudoExecCommand([node], shell`systemctl restart --no-block ${unit}`)}`
+    ? suggest`${actionText}:  dcosctl node restart ${node} --service ${services[service][0]}`
+    : suggest`${actionText}:  ${buildSudoExecCommand([node], shell`systemctl restart --no-block ${unit}`)}`
 }
 
 export const suggestReadingLog = (

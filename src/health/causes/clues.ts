@@ -34,15 +34,15 @@ const listSickNodes = (causes: readonly DiagnosedCause[]): readonly NodeName[] =
 export async function findChangesOfSickNodes(
   ctx: ClusterContext,
   causes: readonly DiagnosedCause[],
-  answering: readonly NodeName[],
+  liveMasters: readonly NodeName[],
 ): Promise<readonly NodeComparison[]> {
-  const own = listSickNodes(causes).slice(0, maxQueriedNodes)
-  if (own.length === 0) return []
-  const sick = new Set(causes.flatMap(({ nodes }) => nodes))
-  const isSilent = (node: NodeName) => listMasterNames(ctx).includes(node) && !answering.includes(node)
+  const queriedNodes = listSickNodes(causes).slice(0, maxQueriedNodes)
+  if (queriedNodes.length === 0) return []
+  const sickNodes = new Set(causes.flatMap(({ nodes }) => nodes))
+  const isSilent = (node: NodeName) => listMasterNames(ctx).includes(node) && !liveMasters.includes(node)
   const comparisons = await Promise.all(
-    [...new Set([...own, ...answering])].map(node =>
-      findNodeChanges(ctx, node, peer => own.includes(node) && !sick.has(peer) && !isSilent(peer)).catch(
+    [...new Set([...queriedNodes, ...liveMasters])].map(node =>
+      findNodeChanges(ctx, node, peer => queriedNodes.includes(node) && !sickNodes.has(peer) && !isSilent(peer)).catch(
         () => undefined,
       ),
     ),
@@ -59,43 +59,43 @@ export function addChangesToCauses(
   comparisons: readonly NodeComparison[],
 ): readonly DiagnosedCause[] {
   const cause = causes.find(isSickCause)
-  const sick = listSickNodes(causes)
+  const sickNodes = listSickNodes(causes)
   const isOwn = ({ node }: Pick<NodeComparison, 'node'>) =>
-    Number(cause?.nodes.includes(node)) + Number(sick.includes(node))
-  const all = comparisons
+    Number(cause?.nodes.includes(node)) + Number(sickNodes.includes(node))
+  const nodeChanges = comparisons
     .toSorted((a, b) => isOwn(b) - isOwn(a))
-    .flatMap(({ changes, ...from }) => changes.map(change => ({ ...from, change })))
+    .flatMap(({ changes, ...origin }) => changes.map(change => ({ ...origin, change })))
     .filter(
-      ({ change, ...from }) => !change.isExpected && (isOwn(from) || ['firewall', 'network'].includes(change.kind)),
+      ({ change, ...origin }) => !change.isExpected && (isOwn(origin) || ['firewall', 'network'].includes(change.kind)),
     )
-  const groups = [...Map.groupBy(all, ({ change, peer }) => describeFactChange(change, peer ?? undefined))]
-  const described = groups.map(([text, group]) => {
+  const groups = [...Map.groupBy(nodeChanges, ({ change, peer }) => describeFactChange(change, peer ?? undefined))]
+  const entries = groups.map(([text, group]) => {
     const nodes = group.map(({ node }) => node).toSorted(compareNamesNaturally)
-    const [first] = group
-    const since = first?.peer === null ? `, since ${formatUtcMinute(first.at)}` : ''
+    const [firstChange] = group
+    const sinceText = firstChange?.peer === null ? `, since ${formatUtcMinute(firstChange.at)}` : ''
     return {
       nodes,
-      line: `${formatFullList(nodes)}${since}: ${text}`,
-      removal: first && buildFirewallRuleRemoval(first.change),
+      line: `${formatFullList(nodes)}${sinceText}: ${text}`,
+      removal: firstChange && buildFirewallRuleRemoval(firstChange.change),
     }
   })
   let lines = 0
-  const shown = described.filter(({ line }) => {
+  const shown = entries.filter(({ line }) => {
     const height = wrapChange(line).length
     if (lines + height > maxLines) return false
     lines += height
     return true
   })
-  const node = all[0]?.node
+  const node = nodeChanges[0]?.node
   if (!cause || node === undefined) return causes
   const removals = shown.flatMap(({ nodes, removal }) =>
     removal === undefined
       ? []
       : [suggest`if that rule is a mistake, remove it:  ${buildSudoExecCommand(nodes, splitCommand(removal))}`],
   )
-  const more = shown.length < described.length ? [suggest`see all that has changed:  dcosctl node diff ${node}`] : []
-  const extended = { ...cause, changes: shown.map(({ line }) => line), next: [...removals, ...cause.next, ...more] }
-  return causes.map(other => (other === cause ? extended : other))
+  const diffHint = shown.length < entries.length ? [suggest`see all that has changed:  dcosctl node diff ${node}`] : []
+  const extended = { ...cause, changes: shown.map(({ line }) => line), next: [...removals, ...cause.next, ...diffHint] }
+  return causes.map(candidate => (candidate === cause ? extended : candidate))
 }
 
 const vagueCauseIds: readonly string[] = [
@@ -118,18 +118,18 @@ const findVagueCause = (causes: readonly DiagnosedCause[]): DiagnosedCause | und
 export async function findRecentErrors(
   ctx: ClusterContext,
   causes: readonly DiagnosedCause[],
-  answering: readonly NodeName[],
+  liveMasters: readonly NodeName[],
 ): Promise<readonly string[]> {
-  const [sick] = findVagueCause(causes)?.nodes ?? []
-  if (sick === undefined) return []
-  const address = ctx.nodes.get(sick)?.address ?? ''
-  const others = isIpv4Address(address) ? answering.filter(node => node !== sick) : []
-  const [own = [], ...ofOthers] = await Promise.all([
-    fetchRecentErrors(ctx, sick, []),
-    ...others.map(node => fetchRecentErrors(ctx, node, [address])),
+  const [sickNode] = findVagueCause(causes)?.nodes ?? []
+  if (sickNode === undefined) return []
+  const address = ctx.nodes.get(sickNode)?.address ?? ''
+  const peers = isIpv4Address(address) ? liveMasters.filter(node => node !== sickNode) : []
+  const [ownErrors = [], ...peerErrors] = await Promise.all([
+    fetchRecentErrors(ctx, sickNode, []),
+    ...peers.map(node => fetchRecentErrors(ctx, node, [address])),
   ])
-  const about = ofOthers.flatMap(errors => errors.slice(0, 1)).toSorted((a, b) => b.count - a.count)
-  return [...about.slice(0, 1), ...own]
+  const topPeerErrors = peerErrors.flatMap(errors => errors.slice(0, 1)).toSorted((a, b) => b.count - a.count)
+  return [...topPeerErrors.slice(0, 1), ...ownErrors]
     .slice(0, 2)
     .map(({ node, program, count, quote }) => `${node}, ${program}, ${formatCount(count, 'time')}: "${quote}"`)
 }
@@ -155,5 +155,5 @@ export function addRecentErrorsToCauses(
   recentErrors: readonly string[],
 ): readonly DiagnosedCause[] {
   const cause = recentErrors.length > 0 && findVagueCause(causes)
-  return causes.map(other => (other === cause ? { ...other, recentErrors } : other))
+  return causes.map(candidate => (candidate === cause ? { ...candidate, recentErrors } : candidate))
 }

@@ -38,11 +38,11 @@ export async function collectNodeEvidence(
     timeoutMs: 30_000,
     maxBytes: 4 * 1024 * 1024,
   })
-  const answered = Date.now() / 1000
+  const answeredAt = Date.now() / 1000
   const diagnostics = parseNodeDiagnostics(output, /^journal /m.test(output) ? await getRedactor(ctx) : () => '')
   return diagnostics.now === undefined
     ? diagnostics
-    : { ...diagnostics, ahead: [diagnostics.now - answered, diagnostics.now + 1 - queriedAt] }
+    : { ...diagnostics, ahead: [diagnostics.now - answeredAt, diagnostics.now + 1 - queriedAt] }
 }
 
 /** Read once, since a secret may come from a command that asks the operator. */
@@ -93,11 +93,11 @@ export async function collectAgentEvidence(
   if (suspects.length === 0 && !hasAilingApps) return []
 
   ctx.addAgents(lost.map(({ node: name, address }) => ({ name, address })))
-  const listed = (await discoverAgents(ctx)).filter(agent => !isAgentDeactivated(agent))
+  const listedAgents = (await discoverAgents(ctx)).filter(agent => !isAgentDeactivated(agent))
   const failedOn = new Set(failures.map(({ agentId }) => agentId))
-  const others = [...listed.filter(({ id }) => failedOn.has(id)), ...listed].map(({ name }) => name)
-  const inUse = new Set([...others, ...missing, ...lost.map(({ node }) => node)])
-  const chosen = [...new Set([...suspects, ...others])].filter(name => inUse.has(name) && ctx.nodes.has(name))
+  const agentNames = [...listedAgents.filter(({ id }) => failedOn.has(id)), ...listedAgents].map(({ name }) => name)
+  const namesInUse = new Set([...agentNames, ...missing, ...lost.map(({ node }) => node)])
+  const chosen = [...new Set([...suspects, ...agentNames])].filter(name => namesInUse.has(name) && ctx.nodes.has(name))
   return mapParallel(chosen.slice(0, maxNodes - ctx.file.masters.length), maxNodes, async node => {
     return [node, await captureQueryResultOrError(() => collectNodeEvidence(ctx, node))] as const
   })
@@ -107,11 +107,11 @@ const lowSpaceBytes = 1024 ** 3
 
 /** Returns agents whose disk was full when this command logged in, or nearly full in the last recorded usage. */
 async function findAgentsLowOnSpace({ file, atLogin }: ClusterContext): Promise<readonly NodeName[]> {
-  const last = (await freeSpaceHistoryFile.read(process.env, file.cluster.name)).at(-1)
-  const recorded = Object.entries(last?.free ?? {}).flatMap(([disk, free]) => {
+  const lastReading = (await freeSpaceHistoryFile.read(process.env, file.cluster.name)).at(-1)
+  const lowSpaceNodes = Object.entries(lastReading?.free ?? {}).flatMap(([disk, freeBytes]) => {
     const [node = '', mount = ''] = disk.split(' ')
-    return free < lowSpaceBytes && /^\/($|var)/.test(mount) ? [node] : []
+    return freeBytes < lowSpaceBytes && /^\/($|var)/.test(mount) ? [node] : []
   })
-  const full = [...(atLogin ?? [])].flatMap(([node, { status }]) => (status.hasFullDisk ? [node] : []))
-  return [...full, ...recorded].filter(node => !file.masters.some(({ name }) => name === node))
+  const fullNodes = [...(atLogin ?? [])].flatMap(([node, { status }]) => (status.hasFullDisk ? [node] : []))
+  return [...fullNodes, ...lowSpaceNodes].filter(node => !file.masters.some(({ name }) => name === node))
 }

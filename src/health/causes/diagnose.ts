@@ -34,7 +34,7 @@ import { findDependentSymptoms, findSymptoms } from './symptoms.ts'
 import { otherUnitRules } from './units.ts'
 import { backupCauseRules, backupLostRule, mixedMasterVersionsRule } from './upgrades-and-backups.ts'
 
-const isPending = (answer: QueryResult<unknown>): boolean => 'trouble' in answer && answer.isPending === true
+const isPending = (result: QueryResult<unknown>): boolean => 'trouble' in result && result.isPending === true
 
 const noAnswerYetRule: DiagnosisRule = {
   id: 'no-answer-yet',
@@ -43,10 +43,10 @@ const noAnswerYetRule: DiagnosisRule = {
       [version, zookeeper, mesos, marathon].some(isPending) ? [name] : [],
     )
     const others = Object.entries({ ZooKeeper: lock, Mesos: agents, Marathon: apps, 'The store': backup })
-    const late =
+    const pendingNames =
       nodes.length > 0 ? nodes : others.flatMap(([name, answer]) => (isPending(answer) ? [name] : [])).slice(0, 1)
-    const says = `${formatShortList(late)} ${late.length > 1 ? 'have' : 'has'} not answered yet.`
-    return late.length === 0 ? [] : [{ nodes, says, next: [] }]
+    const says = `${formatShortList(pendingNames)} ${pendingNames.length > 1 ? 'have' : 'has'} not answered yet.`
+    return pendingNames.length === 0 ? [] : [{ nodes, says, next: [] }]
   },
 }
 
@@ -55,12 +55,12 @@ const createUnexplainedSymptomsRule = (
   suggestLogs: (evidence: HostEvidence, nodes: readonly NodeName[]) => Suggestion | undefined,
 ): DiagnosisRule<HostEvidence> => ({
   id: unexplainedCauseId,
-  find(evidence, open) {
+  find(evidence, openSymptoms) {
     const suggestions = (evidence.failedChecks ?? []).flatMap(({ remedy }) =>
       remedy && !pointsToOverview(remedy) ? [remedy] : [],
     )
-    const symptoms = [...findSymptoms(evidence)].filter(([symptom, saw]) => open.has(symptom) && saw)
-    return [...Map.groupBy(symptoms, ([, saw = '']) => saw)].map(([says, group]) => {
+    const symptoms = [...findSymptoms(evidence)].filter(([symptom, message]) => openSymptoms.has(symptom) && message)
+    return [...Map.groupBy(symptoms, ([, message = '']) => message)].map(([says, group]) => {
       const explains = group.map(([symptom]) => symptom)
       const nodes = [...new Set(explains.flatMap(symptom => symptom.split(':').slice(1)))].filter(node =>
         evidence.nodes.has(node),
@@ -112,15 +112,18 @@ export const allDiagnosisRuleIds: ReadonlySet<string> = new Set([
 
 /** Applies rules in turn. Each sees only the symptoms that earlier ones have left unexplained. */
 function startDiagnosis<E extends HostEvidence>(evidence: E) {
-  const open = new Set(findSymptoms(evidence).keys())
+  const openSymptoms = new Set(findSymptoms(evidence).keys())
   const explain = (symptoms: readonly Symptom[]): readonly Symptom[] => {
-    const own = symptoms.filter(symptom => open.has(symptom))
-    const all = new Set([...own, ...own.flatMap(symptom => findDependentSymptoms(symptom, evidence))])
-    return [...all].filter(symptom => open.delete(symptom))
+    const directSymptoms = symptoms.filter(symptom => openSymptoms.has(symptom))
+    const allSymptoms = new Set([
+      ...directSymptoms,
+      ...directSymptoms.flatMap(symptom => findDependentSymptoms(symptom, evidence)),
+    ])
+    return [...allSymptoms].filter(symptom => openSymptoms.delete(symptom))
   }
   const apply = (rules: readonly DiagnosisRule<E>[]): readonly DiagnosedCause[] =>
     rules.flatMap(({ id, find }) =>
-      find(evidence, open).map(({ says, next, nodes = [], explains = [] }) => ({
+      find(evidence, openSymptoms).map(({ says, next, nodes = [], explains = [] }) => ({
         id,
         nodes,
         says: toSentence(says),
@@ -130,13 +133,13 @@ function startDiagnosis<E extends HostEvidence>(evidence: E) {
     )
 
   /** Puts the causes of a paused run's trouble before the run, since they have to be fixed before it can continue. */
-  function diagnoseBesideRun(always: readonly DiagnosisRule<E>[], ifPaused: readonly DiagnosisRule<E>[]) {
+  function diagnoseBesideRun(baseRules: readonly DiagnosisRule<E>[], ifPaused: readonly DiagnosisRule<E>[]) {
     const { run } = evidence
-    const ofHosts = apply(always)
+    const ofHosts = apply(baseRules)
     if (!run) return ofHosts
     if (!run.paused) return [...toDiagnosedCauses(activeRunCauseId, [run]), ...ofHosts]
     const isOnPurpose = ({ is, node }: UnhealthyUnit) => is === 'stopped' && mayRunHaveStopped(evidence, node)
-    const stopped = findUnhealthyUnits(evidence, open).filter(isOnPurpose)
+    const stopped = findUnhealthyUnits(evidence, openSymptoms).filter(isOnPurpose)
     explain(stopped.map(({ symptom }) => symptom))
     // What explains no symptom may be just what the run is repairing, such as lost data.
     const causes = [...ofHosts, ...apply(ifPaused).filter(cause => cause.explains.length > 0 || explainsFailure(cause))]
@@ -148,7 +151,7 @@ function startDiagnosis<E extends HostEvidence>(evidence: E) {
     ...causes,
     ...toDiagnosedCauses(failedCheckCauseId, describeUnexplainedChecks(evidence.failedChecks ?? [], causes)),
   ]
-  return { hasSymptoms: open.size > 0, apply, diagnoseBesideRun, addFailedChecks }
+  return { hasSymptoms: openSymptoms.size > 0, apply, diagnoseBesideRun, addFailedChecks }
 }
 
 export function diagnoseCluster(evidence: ClusterEvidence): readonly DiagnosedCause[] {
@@ -166,11 +169,11 @@ type EnsembleEvidence = HostEvidence &
 
 export function diagnoseEnsemble(evidence: EnsembleEvidence): readonly DiagnosedCause[] {
   const { apply, diagnoseBesideRun, addFailedChecks } = startDiagnosis(evidence)
-  const ofHosts = [stepStillRunningRule, ...hostCauseRules]
+  const hostRules = [stepStillRunningRule, ...hostCauseRules]
   // The data is not compared beside a run: a restore changes the tree on purpose.
-  if (evidence.run) return diagnoseBesideRun(ofHosts, zookeeperCauseRules)
-  const ofData = [zookeeperMembersDisagreeRule, znodesLostRule, backupShrunkRule]
-  return addFailedChecks(apply([...ofHosts, ...zookeeperCauseRules, unexplainedOnMembersRule, ...ofData]))
+  if (evidence.run) return diagnoseBesideRun(hostRules, zookeeperCauseRules)
+  const dataRules = [zookeeperMembersDisagreeRule, znodesLostRule, backupShrunkRule]
+  return addFailedChecks(apply([...hostRules, ...zookeeperCauseRules, unexplainedOnMembersRule, ...dataRules]))
 }
 
 /** Converts findings made outside `diagnoseCluster` into causes that explain no symptom. */

@@ -22,10 +22,10 @@ const detectedByCheck: Readonly<Record<string, readonly string[]>> = {
 export const isDiagnosedCheck = (id: string): boolean => Object.hasOwn(detectedByCheck, id)
 
 export function findCauseOfCheck(id: string, causes: readonly DiagnosedCause[]): DiagnosedCause | undefined {
-  const detected = detectedByCheck[id] ?? []
+  const causeIds = detectedByCheck[id] ?? []
   return (
-    causes.find(cause => detected.includes(cause.id)) ??
-    causes.find(({ explains }) => explains.some(symptom => detected.includes(symptom.replace(/:.*/, ''))))
+    causes.find(cause => causeIds.includes(cause.id)) ??
+    causes.find(({ explains }) => explains.some(symptom => causeIds.includes(symptom.replace(/:.*/, ''))))
   )
 }
 
@@ -33,11 +33,11 @@ export const failedCheckCauseId = 'check-failed'
 
 /** Reports the failed checks that no cause accounts for. Beside a broken service, the others fail because of it. */
 export const describeUnexplainedChecks = (
-  failed: readonly FailedCheck[],
+  failedChecks: readonly FailedCheck[],
   causes: readonly DiagnosedCause[],
 ): readonly CauseFoundByRule[] =>
   causes.some(({ explains }) => explains.length > 0)
     ? []
-    : failed
+    : failedChecks
         .filter(({ id }) => !findCauseOfCheck(id, causes))
         .map(({ title, saw, remedy }) => ({ says: `The check "${title}" fails: ${saw}`, next: remedy ? [remedy] : [] }))

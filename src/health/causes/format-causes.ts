@@ -34,17 +34,19 @@ export const formatCauseSentences = (causes: readonly DiagnosedCause[]): readonl
  * a node, it adds the suggestion to run `dcosctl status` again, unless a run is to be resumed, which checks by itself.
  */
 export function listSuggestedCommandsForCauses(causes: readonly DiagnosedCause[]): readonly Suggestion[] {
-  const all = groupByKind(causes).flatMap(group => group.slice(0, maxShownPerKind).flatMap(cause => cause.next))
-  const next = uniqueSuggestions(all).filter(suggestion => !pointsToCheck(suggestion))
-  const leadsOn = pointsToOverview(next.at(-1) ?? '') || causes.at(-1)?.id === activeRunCauseId
+  const allSuggestions = groupByKind(causes).flatMap(group =>
+    group.slice(0, maxShownPerKind).flatMap(cause => cause.next),
+  )
+  const suggestions = uniqueSuggestions(allSuggestions).filter(suggestion => !pointsToCheck(suggestion))
+  const leadsOn = pointsToOverview(suggestions.at(-1) ?? '') || causes.at(-1)?.id === activeRunCauseId
   const isOnNodes = causes.some(({ nodes, next }) => nodes.length > 0 && next.length > 0)
-  return isOnNodes && !leadsOn ? [...next, suggest`then look again:  dcosctl status`] : next
+  return isOnNodes && !leadsOn ? [...suggestions, suggest`then look again:  dcosctl status`] : suggestions
 }
 
 /** Returns the causes and their clues as wrapped lines. */
 export function formatCauseLines(causes: readonly DiagnosedCause[], columns = defaultWrapColumns): readonly string[] {
-  const wrap = (some: readonly DiagnosedCause[]) =>
-    formatCauseSentences(some).flatMap(message => wrapText(message, columns, '  '))
+  const wrapCauses = (subset: readonly DiagnosedCause[]) =>
+    formatCauseSentences(subset).flatMap(message => wrapText(message, columns, '  '))
   const clues = listClues(causes).flatMap(([heading, lines]) => [
     heading,
     ...lines.flatMap(line => wrapChange(line, columns)),
@@ -52,7 +54,7 @@ export function formatCauseLines(causes: readonly DiagnosedCause[], columns = de
   // The clues follow their own cause, so that further causes don't push them off the screen.
   const { id } = causes.findLast(({ changes, recentErrors }) => changes?.length || recentErrors?.length) ?? {}
   const end = causes.findLastIndex(cause => cause.id === id) + 1
-  return [...wrap(causes.slice(0, end)), ...clues, ...wrap(causes.slice(end))]
+  return [...wrapCauses(causes.slice(0, end)), ...clues, ...wrapCauses(causes.slice(end))]
 }
 
 /** Returns the causes as wrapped lines for the top of a page, followed by an empty line. */

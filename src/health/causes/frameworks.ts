@@ -12,13 +12,13 @@ import { findSymptoms } from './symptoms.ts'
 /** Mesos lists removed services for weeks, so a framework without tasks counts only if it is part of DC/OS. */
 const frameworkDisconnected: DiagnosisRule = {
   id: 'framework-disconnected',
-  find({ frameworks }, open): readonly CauseFoundByRule[] {
+  find({ frameworks }, openSymptoms): readonly CauseFoundByRule[] {
     if (!frameworks) return []
     const { marathonLeader, others } = frameworks
     const says = describeDisconnectedMarathon(frameworks)
     if (says !== undefined) {
       const next = [suggest`read its log:  ${buildNodeLogsCommand('marathon', marathonLeader)} --since 5m`]
-      return open.has('frameworks') ? [{ nodes: [marathonLeader], says, next, explains: ['frameworks'] }] : []
+      return openSymptoms.has('frameworks') ? [{ nodes: [marathonLeader], says, next, explains: ['frameworks'] }] : []
     }
     const names = others
       .filter(({ canLaunch, runningTasks, name }) => !canLaunch && (runningTasks > 0 || name === 'metronome'))

@@ -22,22 +22,22 @@ import {
 const zookeeperDiskFull: DiagnosisRule<HostEvidence> = {
   id: 'zookeeper-disk-full',
   find(evidence) {
-    const full = listInspectedNodes(evidence).flatMap(({ node, room, full, units }) =>
+    const fullDisks = listInspectedNodes(evidence).flatMap(({ node, room, full, units }) =>
       full
         .filter(({ hasZookeeper, lacksInodes }) => hasZookeeper && !lacksInodes)
         .map(disk => ({ node, room, units, ...disk })),
     )
-    if (full.length === 0) return []
-    const nodes = [...new Set(full.map(({ node }) => node))]
-    const foreign = full.flatMap(({ node, foreign }) => {
+    if (fullDisks.length === 0) return []
+    const nodes = [...new Set(fullDisks.map(({ node }) => node))]
+    const foreignNotes = fullDisks.flatMap(({ node, foreign }) => {
       const files = foreign.map(({ path, bytes, owner }) => `${basename(path)} (${formatBytes(bytes)}, ${owner})`)
       return files.length > 0 ? [` Not ZooKeeper's on ${node}: ${formatShortList(files)}.`] : []
     })
     return [
       {
         nodes,
-        says: `ZooKeeper's disk is full on ${formatFullList(nodes)}.${foreign.join('')} With room it starts by itself. Delete nothing in version-2: that is its data.`,
-        next: full.map(suggestFreeingSpace),
+        says: `ZooKeeper's disk is full on ${formatFullList(nodes)}.${foreignNotes.join('')} With room it starts by itself. Delete nothing in version-2: that is its data.`,
+        next: fullDisks.map(suggestFreeingSpace),
         explains: nodes.map((node): Symptom => `zookeeper:${node}`),
       },
     ]
@@ -50,8 +50,8 @@ function suggestFreeingSpace(
   const { node, room, mount, foreign, units } = disk
   const bytes = foreign.reduce((sum, file) => sum + file.bytes, 0)
   if (foreign.length === 0) return suggestDiskPrune(node, mount, units)
-  const move = (to: string) =>
-    buildSudoExecCommand([node], shell`mv --backup=numbered -t ${to} ${foreign.map(({ path }) => path)}`)
+  const move = (destination: string) =>
+    buildSudoExecCommand([node], shell`mv --backup=numbered -t ${destination} ${foreign.map(({ path }) => path)}`)
   // Suggest /root only if the files take less than half of its free space, so that it doesn't fill up next.
   return bytes < room / 2
     ? suggest`move those files to /root on ${node}:  ${move('/root')}`
@@ -68,7 +68,7 @@ const suggestCountingFiles = (node: string, mount: string): Suggestion =>
 
 const diskFull: DiagnosisRule<HostEvidence> = {
   id: 'disk-full',
-  find: (evidence, open) =>
+  find: (evidence, openSymptoms) =>
     listInspectedNodes(evidence).flatMap(({ node, full, units }) =>
       full
         .filter(({ hasZookeeper, lacksInodes }) => !hasZookeeper || lacksInodes)
@@ -76,7 +76,7 @@ const diskFull: DiagnosisRule<HostEvidence> = {
           nodes: [node],
           says: `${mount} on ${node} ${lacksInodes ? 'has no inodes left: it holds too many files' : 'is full'}.`,
           next: [lacksInodes ? suggestCountingFiles(node, mount) : suggestDiskPrune(node, mount, units)],
-          explains: findUnhealthyUnits(evidence, open).flatMap(unit =>
+          explains: findUnhealthyUnits(evidence, openSymptoms).flatMap(unit =>
             unit.node === node && unit.log?.includes('No space left') ? [unit.symptom] : [],
           ),
         })),
@@ -89,13 +89,13 @@ const diskFull: DiagnosisRule<HostEvidence> = {
  */
 export const noLoginRule: DiagnosisRule<HostEvidence> = {
   id: 'no-login',
-  find({ nodes }, open) {
-    const refused = [...nodes].flatMap(([node, answer]) =>
-      'value' in answer || !answer.noLogin || !open.has(`login:${node}`) ? [] : [{ node, ...answer }],
+  find({ nodes }, openSymptoms) {
+    const refusals = [...nodes].flatMap(([node, answer]) =>
+      'value' in answer || !answer.noLogin || !openSymptoms.has(`login:${node}`) ? [] : [{ node, ...answer }],
     )
     const withNames = (text: string, node: string, names: string) =>
       text.replaceAll(/[\w.-]*\w/g, word => (word === node ? names : word))
-    const groups = Map.groupBy(refused, ({ node, trouble }) => withNames(trouble, node, ''))
+    const groups = Map.groupBy(refusals, ({ node, trouble }) => withNames(trouble, node, ''))
     return [...groups.values()].map((group): CauseFoundByRule => {
       const names = group.map(({ node }) => node)
       const [{ node = '', trouble = '' } = {}] = group
@@ -113,8 +113,8 @@ export const noLoginRule: DiagnosisRule<HostEvidence> = {
 
 const frozen: DiagnosisRule<HostEvidence> = {
   id: 'frozen',
-  find: (evidence, open) =>
-    findUnhealthyUnits(evidence, open)
+  find: (evidence, openSymptoms) =>
+    findUnhealthyUnits(evidence, openSymptoms)
       .filter(({ is }) => is === 'frozen')
       .map(unit => ({
         nodes: [unit.node],
@@ -145,13 +145,20 @@ const clock: DiagnosisRule<HostEvidence> = {
         ? masterOffsets.toSorted(([a], [b]) => a - b)[masterOffsets.length >> 1]
         : undefined
     return nodes.flatMap(({ node, ahead, units }): CauseFoundByRule[] => {
-      const off = ahead && median ? Math.max(ahead[0] - median[1], median[0] - ahead[1]) : 0
+      const skewSeconds = ahead && median ? Math.max(ahead[0] - median[1], median[0] - ahead[1]) : 0
       const stops = units.some(({ service, log }) => service === 'zookeeper' && logShowsUnsyncedClock(log))
-      if (!stops && off < maxClockOffsetSeconds) return []
-      const how = stops ? 'is not synchronized, so ZooKeeper does not start there' : `is ${Math.round(off)} s off`
+      if (!stops && skewSeconds < maxClockOffsetSeconds) return []
+      const problemText = stops
+        ? 'is not synchronized, so ZooKeeper does not start there'
+        : `is ${Math.round(skewSeconds)} s off`
       const next = [suggest`let it synchronize:  ${buildSudoExecCommand([node], shell`timedatectl set-ntp true`)}`]
       return [
-        { nodes: [node], says: `The clock of ${node} ${how}.`, next, explains: stops ? [`zookeeper:${node}`] : [] },
+        {
+          nodes: [node],
+          says: `The clock of ${node} ${problemText}.`,
+          next,
+          explains: stops ? [`zookeeper:${node}`] : [],
+        },
       ]
     })
   },

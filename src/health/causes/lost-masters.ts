@@ -65,11 +65,11 @@ export const recoveryUnfinishedRule: DiagnosisRule = {
  * minutes, and then can't be asked. If all logs are empty, Mesos starts a new one by itself.
  */
 function findEmptyLogsWithoutMajority(evidence: ClusterEvidence): readonly NodeName[] {
-  const empty = listInspectedNodes(evidence).flatMap(({ node, hasEmptyReplicatedLog }) =>
+  const emptyNodes = listInspectedNodes(evidence).flatMap(({ node, hasEmptyReplicatedLog }) =>
     hasEmptyReplicatedLog ? [node] : [],
   )
-  const others = evidence.masters.length - empty.length
-  return others === 0 || canRecoverEmptyReplicatedLogs(others, evidence.masters.length) ? [] : empty
+  const otherCount = evidence.masters.length - emptyNodes.length
+  return otherCount === 0 || canRecoverEmptyReplicatedLogs(otherCount, evidence.masters.length) ? [] : emptyNodes
 }
 
 export const replicatedLogsLostRule: DiagnosisRule = {

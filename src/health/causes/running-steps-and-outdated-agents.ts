@@ -26,16 +26,16 @@ export const outdatedAgentsRule: DiagnosisRule = {
   find: ({ behind = [] }) =>
     [...Map.groupBy(behind, ({ version }) => version)].map(([version, agents]) => {
       const nodes = agents.map(({ node }) => node)
-      const ofMasters = agents[0]?.ofMasters
-      const has = nodes.length === 1 ? 'has' : 'have'
+      const masterVersion = agents[0]?.ofMasters
+      const hasOrHave = nodes.length === 1 ? 'has' : 'have'
       const runs = nodes.length === 1 ? 'runs' : 'run'
-      const differs =
-        version === ofMasters
-          ? `${has} another configuration than the masters`
-          : `${runs} DC/OS ${version}, and the masters ${ofMasters}`
+      const differenceText =
+        version === masterVersion
+          ? `${hasOrHave} another configuration than the masters`
+          : `${runs} DC/OS ${version}, and the masters ${masterVersion}`
       return {
         nodes,
-        says: `${formatShortList(nodes)} ${differs}`,
+        says: `${formatShortList(nodes)} ${differenceText}`,
         next: [suggest`upgrade the nodes that are behind; all others are skipped:  dcosctl upgrade`],
       }
     }),

@@ -86,19 +86,19 @@ const zookeeperStandalone = ruleForUnits(
 /** Only a refusal of TLS comes with a remedy. Members that are refused alike are one cause. */
 const zookeeperTlsRefused: DiagnosisRule<HostEvidence> = {
   id: 'zookeeper-tls',
-  find({ masters }, open) {
-    const refused = masters.flatMap(({ name, zookeeper }) =>
-      'trouble' in zookeeper && zookeeper.remedy !== undefined && open.has(`zookeeper:${name}`)
+  find({ masters }, openSymptoms) {
+    const refusals = masters.flatMap(({ name, zookeeper }) =>
+      'trouble' in zookeeper && zookeeper.remedy !== undefined && openSymptoms.has(`zookeeper:${name}`)
         ? [{ name, trouble: zookeeper.trouble, remedy: zookeeper.remedy }]
         : [],
     )
-    return [...Map.groupBy(refused, ({ remedy }) => String(remedy)).values()].map(group => {
+    return [...Map.groupBy(refusals, ({ remedy }) => String(remedy)).values()].map(group => {
       const nodes = group.map(({ name }) => name)
-      const others = nodes.length > 1 ? `. The same goes for ${formatShortList(nodes.slice(1))}` : ''
+      const othersText = nodes.length > 1 ? `. The same goes for ${formatShortList(nodes.slice(1))}` : ''
       const explains = nodes.map(node => `zookeeper:${node}` as const)
       return {
         nodes,
-        says: `${group[0]?.trouble}${others}`,
+        says: `${group[0]?.trouble}${othersText}`,
         next: group.slice(0, 1).map(({ remedy }) => remedy),
         explains,
       }
@@ -156,12 +156,12 @@ const agentRefused: DiagnosisRule = {
 const agentReplaced: DiagnosisRule = {
   id: 'agent-replaced',
   find: ({ agents }) =>
-    (getQueryValueIfAnswered(agents)?.unreachable ?? []).flatMap((lost): CauseFoundByRule[] => {
-      const suggestion = lost.deactivated ? undefined : suggestForgettingAgent([lost])
-      const nodes = 'node' in lost.host ? [lost.host.node] : []
+    (getQueryValueIfAnswered(agents)?.unreachable ?? []).flatMap((lostAgent): CauseFoundByRule[] => {
+      const suggestion = lostAgent.deactivated ? undefined : suggestForgettingAgent([lostAgent])
+      const nodes = 'node' in lostAgent.host ? [lostAgent.host.node] : []
       if (!suggestion) return []
-      const says = describeUnreachableAgent(lost)
-      return [{ nodes, says, next: [suggestion], explains: [`agent:${nodes[0] ?? lost.id}`] }]
+      const says = describeUnreachableAgent(lostAgent)
+      return [{ nodes, says, next: [suggestion], explains: [`agent:${nodes[0] ?? lostAgent.id}`] }]
     }),
 }
 

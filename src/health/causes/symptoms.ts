@@ -41,14 +41,14 @@ export function findSymptoms(evidence: Evidence): ReadonlyMap<Symptom, string | 
   }
   note('agents', agents)
   note('apps', apps)
-  const disconnected = frameworks && describeDisconnectedMarathon(frameworks)
-  if (disconnected) symptoms.set('frameworks', disconnected)
+  const disconnectText = frameworks && describeDisconnectedMarathon(frameworks)
+  if (disconnectText) symptoms.set('frameworks', disconnectText)
   const summary = agents && getQueryValueIfAnswered(agents)
   const { inactive = [], unreachable = [], refusals = [], missing = [] } = summary ?? {}
-  const unavailable = unreachable.flatMap(({ deactivated, host, id }) =>
+  const lostAgents = unreachable.flatMap(({ deactivated, host, id }) =>
     deactivated ? [] : ['node' in host ? host.node : id],
   )
-  for (const node of [...inactive, ...unavailable, ...refusals.map(({ node }) => node)])
+  for (const node of [...inactive, ...lostAgents, ...refusals.map(({ node }) => node)])
     symptoms.set(`agent:${node}`, `Mesos has lost its connection to ${node}`)
   for (const node of missing)
     symptoms.set(`agent:${node}`, `${node} is in the cluster file, but Mesos does not list it`)
@@ -69,26 +69,30 @@ export function areMastersHealthy(masters: HostEvidence['masters']): boolean {
 export function findDependentSymptoms(symptom: Symptom, evidence: HostEvidence): readonly Symptom[] {
   const { masters } = evidence
   const [kind, node] = symptom.split(':')
-  const waiting = (service: string, as: 'zookeeper' | 'mesos' | 'marathon', isMeant: (node: string) => boolean) =>
+  const listWaiting = (
+    service: string,
+    symptomKind: 'zookeeper' | 'mesos' | 'marathon',
+    isMeant: (node: string) => boolean,
+  ) =>
     listInspectedNodes(evidence).flatMap(({ node, units }): Symptom[] =>
       isMeant(node) && units.some(unit => unit.service === service && ['running', 'restarting'].includes(unit.is))
-        ? [`${as}:${node}`]
+        ? [`${symptomKind}:${node}`]
         : [],
     )
   if (kind === 'zookeeper') {
     const isOut = !hasZookeeperQuorum(evidence)
-    const isMeant = (other: string) => isOut || other === node
-    const lacksOthers = (other: string) =>
-      masters.some(({ name, zookeeper }) => name === other && 'trouble' in zookeeper && zookeeper.lacksQuorum)
-    const rest: Symptom[] = isOut ? [...waiting('zookeeper', 'zookeeper', lacksOthers), 'agents', 'apps'] : []
-    return [...waiting('mesosMaster', 'mesos', isMeant), ...waiting('marathon', 'marathon', isMeant), ...rest]
+    const isMeant = (otherNode: string) => isOut || otherNode === node
+    const lacksOthers = (otherNode: string) =>
+      masters.some(({ name, zookeeper }) => name === otherNode && 'trouble' in zookeeper && zookeeper.lacksQuorum)
+    const rest: Symptom[] = isOut ? [...listWaiting('zookeeper', 'zookeeper', lacksOthers), 'agents', 'apps'] : []
+    return [...listWaiting('mesosMaster', 'mesos', isMeant), ...listWaiting('marathon', 'marathon', isMeant), ...rest]
   }
   if (kind === 'mesos' && !hasLeader(evidence, 'mesos')) {
-    const awaitsMajority = (other: string) =>
-      masters.some(({ name, mesos }) => name === other && mesos && 'value' in mesos)
+    const awaitsMajority = (otherNode: string) =>
+      masters.some(({ name, mesos }) => name === otherNode && mesos && 'value' in mesos)
     return [
-      ...waiting('mesosMaster', 'mesos', awaitsMajority),
-      ...waiting('marathon', 'marathon', () => true),
+      ...listWaiting('mesosMaster', 'mesos', awaitsMajority),
+      ...listWaiting('marathon', 'marathon', () => true),
       'agents',
       'apps',
     ]

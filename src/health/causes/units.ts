@@ -36,14 +36,14 @@ export const ruleForUnits = (
   getFailureKey: (unit: UnhealthyUnit) => string = ({ node }) => node,
 ): DiagnosisRule<HostEvidence> => ({
   id,
-  find(evidence, open) {
-    const matching = findUnhealthyUnits(evidence, open).filter(
+  find(evidence, openSymptoms) {
+    const matchingUnits = findUnhealthyUnits(evidence, openSymptoms).filter(
       unit => services.includes(unit.service) && find({ ...unit, nodes: [unit.node] }, evidence),
     )
-    return [...Map.groupBy(matching, unit => `${unit.service} ${getFailureKey(unit)}`).values()].flatMap(group => {
+    return [...Map.groupBy(matchingUnits, unit => `${unit.service} ${getFailureKey(unit)}`).values()].flatMap(group => {
       const nodes = group.map(({ node }) => node)
-      const [worst] = group.toSorted((a, b) => (b.exit?.count ?? 0) - (a.exit?.count ?? 0))
-      const cause = worst && find({ ...worst, nodes, who: formatServiceOnNodes(worst, nodes) }, evidence)
+      const [worstUnit] = group.toSorted((a, b) => (b.exit?.count ?? 0) - (a.exit?.count ?? 0))
+      const cause = worstUnit && find({ ...worstUnit, nodes, who: formatServiceOnNodes(worstUnit, nodes) }, evidence)
       return cause ? [{ nodes, explains: group.map(({ symptom }) => symptom), ...cause }] : []
     })
   },
@@ -59,8 +59,8 @@ export function getServiceFailure({ node, service }: UnhealthyUnit, { masters }:
 const quote = (log: string | undefined): string => (log === undefined ? '' : `: "${log}"`)
 
 /** Returns how a process ended and its last words, to follow what its unit does. */
-const describeExit = ({ how, count, quote: words }: ProcessExit): string =>
-  ` (${how}${count > 1 ? `, ${count} restarts` : ''})${quote(words)}`
+const describeExit = ({ how, count, quote: logText }: ProcessExit): string =>
+  ` (${how}${count > 1 ? `, ${count} restarts` : ''})${quote(logText)}`
 
 const stopped: UnitRule = (failure, { now }) => {
   const { is, who, seconds, node, unit, exit, log } = failure
@@ -70,10 +70,10 @@ const stopped: UnitRule = (failure, { now }) => {
       says: `${who} does not run.`,
       next: [suggestReadingLog(failure, [node]), suggestRestart('then start it', failure)],
     }
-  const since =
+  const stateText =
     seconds === undefined ? 'is stopped' : `has been stopped since ${formatUtcMinute(now.getTime() - seconds * 1000)}`
   return {
-    says: `${who} ${since}${exit ? ` (${exit.how})${quote(log)}` : ''}.`,
+    says: `${who} ${stateText}${exit ? ` (${exit.how})${quote(log)}` : ''}.`,
     next: [suggest`start it:  ${buildSudoExecCommand([node], shell`systemctl start --no-block ${unit}`)}`],
   }
 }
@@ -100,13 +100,13 @@ const failing: UnitRule = (unit, evidence) => {
   const { who, is, exit, log, service, nodes } = unit
   if (isWaitingAtBoot(unit)) return false
   if (is !== 'restarting' && !exit && (log === undefined || isStarting(unit))) return false
-  const what = !exit
+  const failureText = !exit
     ? 'fails each time it starts'
     : exit.count > 1
       ? `fails each time it starts (${exit.how}, ${exit.count} restarts)`
       : `ended ${formatRoughDuration(exit.secondsAgo)} ago (${exit.how}), and systemd starts it again`
   const outage = service === 'mesosMaster' && hasNoMesosLeader(evidence) ? ' No Mesos master leads.' : ''
-  return { says: `${who} ${what}${quote(log)}.${outage}`, next: [suggestReadingLog(unit, nodes)] }
+  return { says: `${who} ${failureText}${quote(log)}.${outage}`, next: [suggestReadingLog(unit, nodes)] }
 }
 
 /** True if the service started recently. Exhibitor polls every 30 s, and Marathon takes as long to start. */
@@ -117,13 +117,13 @@ const isWaitingAtBoot = ({ exit, log }: UnhealthyUnit): boolean =>
   exit?.isWaitingAtBoot === true && !logShowsPermanentFault(log)
 
 const starting: UnitRule = (unit, evidence) => {
-  const what = isWaitingAtBoot(unit)
+  const stateText = isWaitingAtBoot(unit)
     ? 'has waited for other services since the boot'
     : isStarting(unit) && `was started ${formatRoughDuration(unit.seconds ?? 0)} ago`
   return (
-    what !== false &&
+    stateText !== false &&
     !getServiceFailure(unit, evidence)?.isPending && {
-      says: `${unit.who} ${what}, and is not ready yet.`,
+      says: `${unit.who} ${stateText}, and is not ready yet.`,
       next: [suggest`wait a minute, then look again:  dcosctl status`],
     }
   )
@@ -159,22 +159,22 @@ const unitFailing: DiagnosisRule = {
   id: unitFailingCauseId,
   find(evidence) {
     const symptoms = findSymptoms(evidence)
-    const all = listInspectedNodes(evidence)
+    const failures = listInspectedNodes(evidence)
       .filter(({ node, isHeld }) => !isHeld && !symptoms.has(`zookeeper:${node}`))
       .flatMap(({ node, failingUnits = [] }) => failingUnits.map(unit => ({ ...unit, node })))
       .filter(({ node, isStopped }) => !(isStopped && mayRunHaveStopped(evidence, node)))
-    const groups = Map.groupBy(all, ({ unit, isStopped, exit }) =>
+    const groups = Map.groupBy(failures, ({ unit, isStopped, exit }) =>
       [unit, isStopped, getLogWithoutNumbers({ log: exit?.quote })].join(' '),
     )
-    return [...groups.values()].flatMap(([first, ...rest]) => {
-      if (!first) return []
-      const { unit, isStopped, exit } = first
-      const nodes = [first, ...rest].map(({ node }) => node)
+    return [...groups.values()].flatMap(([firstFailure, ...otherFailures]) => {
+      if (!firstFailure) return []
+      const { unit, isStopped, exit } = firstFailure
+      const nodes = [firstFailure, ...otherFailures].map(({ node }) => node)
       const start = suggest`start it:  ${buildSudoExecCommand(nodes, shell`systemctl start --no-block ${unit}`)}`
       return {
         nodes,
         says: `${unit} on ${formatShortList(nodes)} ${isStopped ? 'is stopped' : 'fails each time it starts'}${exit ? describeExit(exit) : ''}.`,
-        next: [...(exit ? [suggestReadingLog(first, nodes)] : []), ...(isStopped ? [start] : [])],
+        next: [...(exit ? [suggestReadingLog(firstFailure, nodes)] : []), ...(isStopped ? [start] : [])],
       }
     })
   },

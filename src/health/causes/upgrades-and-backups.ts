@@ -61,10 +61,10 @@ const twoDaysMs = 2 * 24 * 3600 * 1000
 
 /** Returns when the second-to-last backup was due. An upgrade may skip one backup, but two missed are a problem. */
 function getSecondLastDueTime({ here, nightly, now }: ClusterEvidence): number {
-  const installed = getQueryValueIfAnswered(nightly)
-  const cron = installed?.problems.length === 0 ? installed.cron : here.cron
-  const due = cron === undefined ? undefined : getPreviousCronRuns({ text: cron }, 2, now).at(-1)
-  return due?.getTime() ?? now.getTime() - twoDaysMs
+  const schedule = getQueryValueIfAnswered(nightly)
+  const cron = schedule?.problems.length === 0 ? schedule.cron : here.cron
+  const dueAt = cron === undefined ? undefined : getPreviousCronRuns({ text: cron }, 2, now).at(-1)
+  return dueAt?.getTime() ?? now.getTime() - twoDaysMs
 }
 
 /** True if the main store has lost backups or lacks those of another store. A new backup doesn't fix that. */
@@ -81,13 +81,13 @@ const backupMissing: DiagnosisRule = {
       const says = "The newest backup can't restore everything."
       return newest.isOutdated ? [{ says, next: [suggest`take a new backup:  dcosctl backup`] }] : []
     }
-    const where = newest && newest.host !== here.host ? `on ${newest.host}, ` : ''
+    const hostText = newest && newest.host !== here.host ? `on ${newest.host}, ` : ''
     const next = [
       ...(deletedHint ? [deletedHint.next] : []),
       suggest`take a backup:  dcosctl backup`,
-      where === '' && getQueryValueIfAnswered(nightly) === null
+      hostText === '' && getQueryValueIfAnswered(nightly) === null
         ? suggest`then take one every night:  sudo dcosctl backup schedule --cron ${here.cron ?? '0 4 * * *'}`
-        : suggest`then ${where}see why none was taken at night:  dcosctl backup schedule show`,
+        : suggest`then ${hostText}see why none was taken at night:  dcosctl backup schedule show`,
     ]
     return [
       { says: newest ? `No backup since ${formatUtcMinute(newest.finished)}.` : 'There is no good backup.', next },

@@ -28,21 +28,21 @@ export const backupPossibleHealthCheck: HealthCheck = {
     // A lock that can't be read shows in the plan too.
     const holder = await lockHolder().catch(() => undefined)
     if (holder?.state === 'running' && !getRunbookTraits(holder).allowsBackup) return describeHeldLock(holder)
-    let probed: ReturnType<LockProbe> | undefined
-    const probeLock: LockProbe = () => (probed ??= findZookeeperLockProblem(ctx))
+    let probeResult: ReturnType<LockProbe> | undefined
+    const probeLock: LockProbe = () => (probeResult ??= findZookeeperLockProblem(ctx))
     const plan = await planBackup(ctx, probeLock).catch((error: unknown) => {
       if (error instanceof DcosctlError) return error
       throw error
     })
     if (plan instanceof DcosctlError) return describeRefusedBackup(ctx, probeLock, plan)
-    const problem = await probed
+    const problem = await probeResult
     if (plan.lock === 'reading')
       return problem
         ? { well: false, unknown: true, saw: `can't tell: ${problem.message}`, wanted }
         : { well: true, saw: 'under the lock in ZooKeeper', wanted }
     const refusal = isZookeeperRefusal(problem) ? problem : undefined
-    const saw = plan.lock === 'none' ? 'without a lock' : 'under the lock on the disks'
-    const finding = { saw: refusal ? `${saw}; ${refusal.message}` : saw, wanted }
+    const lockText = plan.lock === 'none' ? 'without a lock' : 'under the lock on the disks'
+    const finding = { saw: refusal ? `${lockText}; ${refusal.message}` : lockText, wanted }
     if (refusal instanceof AuthFailedError)
       return { ...finding, well: false, severity: 'warning', wanted: 'a login that works', remedy: refusal.remedy }
     if (plan.lock !== 'none') return { ...finding, well: true }
@@ -96,10 +96,10 @@ export const restoreFinishedHealthCheck: HealthCheck = {
     }
     if (!lock || !isRestoreRunbook(lock.runbook)) return { well: true, saw: 'no restore holds the lock', wanted }
     const { name, id } = ctx.file.cluster
-    const next =
+    const suggestions =
       lock.cluster === id
         ? suggestForLock(lock, lock.driver, getWorkstationInfo(name, lock.run))
         : suggestForOtherClusterLock(lock)
-    return { well: false, saw: describeLockHolder(lock), wanted, ...suggestionsToRemedyFields(next) }
+    return { well: false, saw: describeLockHolder(lock), wanted, ...suggestionsToRemedyFields(suggestions) }
   },
 }

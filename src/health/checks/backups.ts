@@ -64,10 +64,10 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
     async ask({ damagedBackups }) {
       const damaged = await damagedBackups()
       const wanted = 'no damaged backup after the newest good one'
-      const [newest] = damaged
-      if (newest === undefined) return { well: true, saw: 'no new one is damaged', wanted }
-      const remedy = suggest`see what is damaged (dcosctl backup verify ${newest.backup}), then take a new one:  dcosctl backup`
-      const saw = `damaged: ${formatShortList(damaged.map(({ backup }) => backup))} (${newest.why})`
+      const [newestDamaged] = damaged
+      if (newestDamaged === undefined) return { well: true, saw: 'no new one is damaged', wanted }
+      const remedy = suggest`see what is damaged (dcosctl backup verify ${newestDamaged.backup}), then take a new one:  dcosctl backup`
+      const saw = `damaged: ${formatShortList(damaged.map(({ backup }) => backup))} (${newestDamaged.why})`
       return { well: false, saw, wanted, remedy }
     },
   },
@@ -84,17 +84,19 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
       const [newest] = await newestBackups()
       if (!newest) return noBackupFinding(wanted)
       const logs = checkReplicatedLogsRestorable(newest.manifest)
-      const missing = [
-        ...requiredParts.flatMap(([name, what]) => (getRestoreVerdict(newest, what).can === 'absent' ? [name] : [])),
+      const missingParts = [
+        ...requiredParts.flatMap(([name, target]) =>
+          getRestoreVerdict(newest, target).can === 'absent' ? [name] : [],
+        ),
         ...(logs.can === 'no' || logs.but !== undefined ? ['a current registry of Mesos'] : []),
         ...(getRestoreVerdict(newest, 'path').but === undefined ? [] : ['ZooKeeper data that a majority had']),
         ...getFailedAndExcludedComponents(newest.manifest).map(({ what }) => what),
         ...newest.damaged,
       ]
-      if (missing.length === 0) return { well: true, saw: `${newest.backup} has everything`, wanted }
+      if (missingParts.length === 0) return { well: true, saw: `${newest.backup} has everything`, wanted }
       return {
         well: false,
-        saw: `${newest.backup} lacks ${missing.join(', ')}`,
+        saw: `${newest.backup} lacks ${missingParts.join(', ')}`,
         wanted,
         remedy: suggest`see why:  dcosctl backup show ${newest.backup}`,
       }
@@ -110,16 +112,16 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
     source: 'https://mesos.apache.org/documentation/latest/replicated-log-internals/',
     async ask({ newestBackups }) {
       const wanted = 'none in the logs that the newest backup has read'
-      const [newest] = await newestBackups()
-      if (!newest) return noBackupFinding(wanted)
-      const [first, ...others] = getMastersWithIncompleteLogs(newest.manifest)
-      if (!first) return { well: true, saw: 'none was seen', wanted }
-      const saw = [first, ...others].map(({ from, why }) => `${from}: ${why}`).join('; ')
+      const [newestBackup] = await newestBackups()
+      if (!newestBackup) return noBackupFinding(wanted)
+      const [firstMaster, ...otherMasters] = getMastersWithIncompleteLogs(newestBackup.manifest)
+      if (!firstMaster) return { well: true, saw: 'none was seen', wanted }
+      const saw = [firstMaster, ...otherMasters].map(({ from, why }) => `${from}: ${why}`).join('; ')
       return {
         well: false,
         saw,
         wanted,
-        remedy: suggest`repair them, then take a new backup:  ${formatRepairLogsCommand(first.from)}`,
+        remedy: suggest`repair them, then take a new backup:  ${formatRepairLogsCommand(firstMaster.from)}`,
       }
     },
   },
@@ -132,16 +134,16 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
     source: `${documentation} (our own limit)`,
     limit: { usual: backupShrinkCheckIdAndDefault.usual, unit: '% less' },
     async ask({ newestBackups }, limit) {
-      const [newest, ...earlier] = await newestBackups()
-      const [before] = earlier
+      const [newest, ...earlierBackups] = await newestBackups()
+      const [previousBackup] = earlierBackups
       const wanted = `at most ${limit} % fewer znodes and apps than in the backup before`
       if (!newest) return noBackupFinding(wanted)
-      if (!before) return { well: true, saw: 'there is only one backup', wanted }
-      const manifests = earlier.map(({ manifest }) => manifest)
+      if (!previousBackup) return { well: true, saw: 'there is only one backup', wanted }
+      const manifests = earlierBackups.map(({ manifest }) => manifest)
       const losses = findBackupShrinkage(newest.manifest, manifests, limit)
-      const [first] = losses
-      if (!first) return { well: true, saw: `${newest.backup} has as much as ${before.backup}`, wanted }
-      const remedy = suggest`see what is missing:  dcosctl backup diff ${first.before} ${newest.backup}`
+      const [firstLoss] = losses
+      if (!firstLoss) return { well: true, saw: `${newest.backup} has as much as ${previousBackup.backup}`, wanted }
+      const remedy = suggest`see what is missing:  dcosctl backup diff ${firstLoss.before} ${newest.backup}`
       return { well: false, saw: `${newest.backup} has ${losses.map(({ says }) => says).join(', ')}`, wanted, remedy }
     },
   },
@@ -154,18 +156,18 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
     source: `${documentation} (our own limit)`,
     async ask({ newestBackups, servers }) {
       const wanted = 'about as many znodes as in the newest backup, or more'
-      const [[newest], answers] = await Promise.all([newestBackups(), servers()])
-      if (!newest) return noBackupFinding(wanted)
-      const live = getLargestZnodeTreeSize(getSuccessfulAnswerValues(answers))
-      const backedUp = getBackedUpZnodeTreeSize(newest)
-      if (live.znodes === undefined || backedUp.znodes === undefined) {
+      const [[newestBackup], answers] = await Promise.all([newestBackups(), servers()])
+      if (!newestBackup) return noBackupFinding(wanted)
+      const liveSize = getLargestZnodeTreeSize(getSuccessfulAnswerValues(answers))
+      const backedUp = getBackedUpZnodeTreeSize(newestBackup)
+      if (liveSize.znodes === undefined || backedUp.znodes === undefined) {
         const reason =
           backedUp.znodes === undefined ? `${backedUp.backup} has no znodes` : 'no server says how many znodes it has'
         return { well: false, unknown: true, severity: 'note', saw: `can't tell: ${reason}`, wanted }
       }
-      const [loss] = describeZnodeLoss(live, backedUp)
+      const [loss] = describeZnodeLoss(liveSize, backedUp)
       if (loss) return { well: false, saw: loss.says, wanted, ...suggestionsToRemedyFields(loss.next) }
-      return { well: true, saw: `${live.znodes} znodes, ${backedUp.znodes} in ${backedUp.backup}`, wanted }
+      return { well: true, saw: `${liveSize.znodes} znodes, ${backedUp.znodes} in ${backedUp.backup}`, wanted }
     },
   },
   {
@@ -180,8 +182,8 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
       const [newest] = await newestBackups()
       if (!newest) return noBackupFinding(wanted)
       if (newest.manifest.encryption !== 'none') return { well: true, saw: `${newest.backup} is encrypted`, wanted }
-      const how = 'list your age public keys under `encryption` in the cluster file'
-      return { well: false, saw: `${newest.backup} is not encrypted`, wanted, remedy: how }
+      const suggestion = 'list your age public keys under `encryption` in the cluster file'
+      return { well: false, saw: `${newest.backup} is not encrypted`, wanted, remedy: suggestion }
     },
   },
   {

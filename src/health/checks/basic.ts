@@ -92,8 +92,8 @@ export const basicHealthChecks: readonly HealthCheck[] = [
       const query = (nodes: typeof masters) => gate({ ask: 'marathon-connected', masters: nodes })
       const verdict = await query(masters)
       if (verdict.well) return verdict
-      const ofLeader = await query([])
-      return ofLeader.well ? { ...verdict, severity: 'warning' } : ofLeader
+      const leaderVerdict = await query([])
+      return leaderVerdict.well ? { ...verdict, severity: 'warning' } : leaderVerdict
     },
   },
   defineBasicCheck({

@@ -22,9 +22,9 @@ const clientCanReadHealthCheck: HealthCheck = {
     const wanted = `a session that can read ${root}`
     if (!(await servers()).some(answer => 'value' in answer))
       return { well: false, unknown: true, saw: "can't tell: no server serves", wanted }
-    const top = await listTopLevelZnodes(ctx)
-    return top
-      ? { well: true, saw: `${formatCount(top.length, 'znode')} of applications directly below ${root}`, wanted }
+    const topZnodes = await listTopLevelZnodes(ctx)
+    return topZnodes
+      ? { well: true, saw: `${formatCount(topZnodes.length, 'znode')} of applications directly below ${root}`, wanted }
       : { well: false, saw: `${root} does not exist`, wanted, remedy: missingChrootSuggestion }
   },
 }

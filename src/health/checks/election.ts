@@ -54,13 +54,13 @@ const etcdRunsHealthCheck: HealthCheck = {
       return report ? { node, value: report.lines } : { node, trouble: errorMessage(errors.get(node)) }
     })
     const hasEtcd = getSuccessfulAnswerValues(answers).some(({ value }) => value('etcd'))
-    const failing = answers.flatMap(({ node, value }) => (value && findEtcdProblem(value) ? [node] : []))
-    const words = {
+    const failingNodes = answers.flatMap(({ node, value }) => (value && findEtcdProblem(value) ? [node] : []))
+    const messages = {
       saw: hasEtcd ? 'it has not crashed or stopped' : 'this cluster has no etcd',
       wanted: 'running on every master',
-      remedy: suggest`read its log:  ${buildNodeLogsCommand('etcd', ...failing)} --since 5m`,
+      remedy: suggest`read its log:  ${buildNodeLogsCommand('etcd', ...failingNodes)} --since 5m`,
     }
-    return evaluateRespondingNodes(answers, words, runLoginCheckSuggestion, findEtcdProblem)
+    return evaluateRespondingNodes(answers, messages, runLoginCheckSuggestion, findEtcdProblem)
   },
 }
 

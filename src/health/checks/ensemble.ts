@@ -27,8 +27,8 @@ interface PerMemberCheck<T>
   readonly wanted: string
   readonly remedy: Suggestion
   /** Returns the text to report if no member has a problem. */
-  saw(all: readonly T[]): string
-  findProblem(one: T, limit: number, all: readonly T[]): NodeCheckProblem
+  saw(values: readonly T[]): string
+  findProblem(value: T, limit: number, values: readonly T[]): NodeCheckProblem
 }
 
 const perMemberCheck =
@@ -38,10 +38,10 @@ const perMemberCheck =
     ...check,
     async ask(cluster, limit) {
       const answers = await answersOf(cluster)
-      const all = getSuccessfulAnswerValues(answers)
-      const words = { saw: all.length > 0 ? saw(all) : '', wanted, remedy: check.remedy }
-      return evaluateRespondingNodes(answers, words, suggest`see why:  dcosctl check`, one =>
-        findProblem(one, limit, all),
+      const values = getSuccessfulAnswerValues(answers)
+      const messages = { saw: values.length > 0 ? saw(values) : '', wanted, remedy: check.remedy }
+      return evaluateRespondingNodes(answers, messages, suggest`see why:  dcosctl check`, value =>
+        findProblem(value, limit, values),
       )
     },
   })
@@ -72,12 +72,12 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     why: "dcosctl can't back up or restore a member that it can't log in to, or whose myid, port or folders have changed.",
     async ask({ memberHosts, masters }) {
       const saw = `${masters.length} of ${masters.length} are as in the cluster file`
-      const words = {
+      const messages = {
         saw,
         wanted: 'a login on every member, with sudo or as the user of the server',
         remedy: suggest`see the whole error:  dcosctl node exec --members --sudo -- true`,
       }
-      return combineNodeAnswers(await memberHosts(), words, () => undefined)
+      return combineNodeAnswers(await memberHosts(), messages, () => undefined)
     },
   },
   {
@@ -89,10 +89,10 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     why: 'Backups follow the running servers. Restarts, upgrades and restores are refused while zoo.cfg names other members, folders or another port.',
     async ask({ ctx, memberHosts }) {
       await memberHosts()
-      const changed = findChangedSettings(ctx)
+      const changes = findChangedSettings(ctx)
       const wanted = 'the members, folders and port of the cluster file'
-      return changed
-        ? { well: false, saw: changed.saw, wanted, ...suggestionsToRemedyFields(changed.next) }
+      return changes
+        ? { well: false, saw: changes.saw, wanted, ...suggestionsToRemedyFields(changes.next) }
         : { well: true, saw: 'no difference', wanted }
     },
   },
@@ -114,7 +114,7 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
       const members = await pollUntil(
         catchUpTimeoutSeconds,
         () => fetchZookeeperMembers(ctx, serving),
-        all => all.every(({ stands }) => stands !== 'behind'),
+        states => states.every(({ stands }) => stands !== 'behind'),
       )
       const problem = findQuorumProblem(members)
       const wanted = 'every member at the zxid of the leader'
@@ -144,7 +144,7 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     async ask({ ctx, servers }) {
       await servers()
       const voters = listZookeeperVoters(ctx)
-      const needed = voters.map(({ name }) => name).filter(name => !hasQuorumWithout(voters, name))
+      const criticalVoters = voters.map(({ name }) => name).filter(name => !hasQuorumWithout(voters, name))
       const count = formatCount(voters.length, 'voter')
       const verdict = {
         saw: `${count}, ${countTolerableFailures(voters) || 'none'} may fail`,
@@ -155,10 +155,10 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
         return voters.length % 2 === 1
           ? { ...verdict, well: true }
           : { ...verdict, well: false, remedy: 'add a member, or make one an observer' }
-      if (needed.length === 0) return { ...verdict, well: true }
+      if (criticalVoters.length === 0) return { ...verdict, well: true }
       return {
         well: false,
-        saw: `${count}; by their groups and weights, ${formatShortList(needed)} may not fail`,
+        saw: `${count}; by their groups and weights, ${formatShortList(criticalVoters)} may not fail`,
         wanted: 'a quorum without any one member',
         remedy: 'change the lines group.N and weight.N in zoo.cfg',
       }
@@ -170,20 +170,20 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     severity: 'error',
     why: "A server stops when it can't write its log, and may not start again. This is an error below half of the limit, or without room for two snapshots and two logs, else a warning.",
     limit: { usual: 20, unit: '% free' },
-    saw: all =>
-      `at least ${formatBytes(1024 * Math.min(...all.flatMap(({ disks }) => disks.map(({ freeKib }) => freeKib)), Number.MAX_SAFE_INTEGER))} free`,
+    saw: hosts =>
+      `at least ${formatBytes(1024 * Math.min(...hosts.flatMap(({ disks }) => disks.map(({ freeKib }) => freeKib)), Number.MAX_SAFE_INTEGER))} free`,
     wanted: 'more room for snapshots and logs',
     remedy:
       'delete old snapshots and logs with zkCleanup.sh, never by hand; and look for .dcosctl-restore-* in the data folders',
     findProblem({ disks, snapshotBytes }, limit) {
       if (disks.length < 2) return notMeasuredWarning('how full its disks are')
-      const below = (percent: number) =>
+      const findDiskBelow = (percent: number) =>
         disks.find(
           ({ kib, freeKib }) =>
             freeKib * 100 < kib * percent || freeKib * 1024 < 2 * (snapshotBytes + logPreallocBytes),
         )
-      const nearlyFull = below(limit / 2)
-      const disk = nearlyFull ?? below(limit)
+      const nearlyFull = findDiskBelow(limit / 2)
+      const disk = nearlyFull ?? findDiskBelow(limit)
       if (!disk) return undefined
       const says = `${formatBytes(disk.freeKib * 1024)} free on ${disk.mount}`
       return nearlyFull ? says : { says, severity: 'warning' }
@@ -193,7 +193,7 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     id: 'data-not-in-tmp',
     title: 'Members: the data is not in /tmp',
     why: "The samples of ZooKeeper and Kafka, and Debian 12's package, keep it there. A reboot or a cleaning job deletes it.",
-    saw: all => `in ${[...new Set(all.map(({ dataDir }) => dataDir))].join(', ')}`,
+    saw: hosts => `in ${[...new Set(hosts.map(({ dataDir }) => dataDir))].join(', ')}`,
     wanted: 'folders that survive a reboot',
     remedy: 'one member at a time: stop it, move the folder, and change zoo.cfg and the cluster file',
     findProblem: ({ dataDir, dataLogDir }) =>
@@ -219,17 +219,17 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     saw: () => 'none is ahead of the others',
     wanted: 'clocks that NTP keeps in sync',
     remedy: suggest`see which is right:  dcosctl node exec --members -- timedatectl`,
-    findProblem({ ahead }, limit, all) {
-      const by = ahead.least - Math.min(...all.map(other => other.ahead.most))
-      if (Number.isNaN(by)) return notMeasuredWarning('what time it is')
-      return by > limit ? `${(by / 1000).toFixed(1)} s ahead of another member` : undefined
+    findProblem({ ahead }, limit, hosts) {
+      const skew = ahead.least - Math.min(...hosts.map(otherHost => otherHost.ahead.most))
+      if (Number.isNaN(skew)) return notMeasuredWarning('what time it is')
+      return skew > limit ? `${(skew / 1000).toFixed(1)} s ahead of another member` : undefined
     },
   }),
   hostCheck({
     id: 'zookeeper-unit',
     title: 'Members: a restore can stop and start ZooKeeper',
     why: "A server that somebody started by hand can't be stopped through its unit.",
-    saw: all => [...new Set(all.map(({ member }) => member.unit ?? 'without a unit'))].join(', '),
+    saw: hosts => [...new Set(hosts.map(({ member }) => member.unit ?? 'without a unit'))].join(', '),
     wanted: 'servers that run as the cluster file says',
     remedy: 'start it through a systemd unit, and name that in the cluster file',
     findProblem: ({ member, process, otherUser }) =>
@@ -252,7 +252,7 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     title: 'ZooKeeper: there are not too many znodes',
     why: 'All znodes are held in memory, and written into every snapshot.',
     limit: { usual: 1_000_000, unit: 'znodes' },
-    saw: all => `${Math.max(...all.map(({ znodes = 0 }) => znodes))} znodes`,
+    saw: servers => `${Math.max(...servers.map(({ znodes = 0 }) => znodes))} znodes`,
     wanted: 'fewer znodes',
     remedy: findLargeZnodesSuggestion,
     findProblem({ znodes }, limit) {
@@ -265,9 +265,9 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     title: 'ZooKeeper: its snapshots are not too large',
     why: 'A member that starts has initLimit ticks to get and load a whole snapshot. If that is too short, it never joins.',
     limit: { usual: 1024, unit: 'MB' },
-    saw: all =>
-      all.some(({ snapshots }) => snapshots > 0)
-        ? `snapshots of ${formatBytes(Math.max(...all.map(one => one.snapshotBytes)))}`
+    saw: hosts =>
+      hosts.some(({ snapshots }) => snapshots > 0)
+        ? `snapshots of ${formatBytes(Math.max(...hosts.map(host => host.snapshotBytes)))}`
         : 'no snapshot yet',
     wanted: 'less data',
     remedy: findLargeZnodesSuggestion,
@@ -279,7 +279,7 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     title: 'ZooKeeper: its release is not known to lose data',
     why: "Some releases lose committed writes. dcosctl backs them up and restores them all the same. It can't see fixes that a distribution has added.",
     source: 'https://zookeeper.apache.org/releases.html',
-    saw: all => [...new Set(all.map(({ version }) => version))].join(', '),
+    saw: servers => [...new Set(servers.map(({ version }) => version))].join(', '),
     wanted: 'a release with the fix',
     remedy: 'take a backup, then upgrade one member at a time, the leader last',
     findProblem: ({ version }) =>

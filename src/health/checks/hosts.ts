@@ -16,16 +16,16 @@ const bunChecksUrl = 'https://github.com/mesosphere/bun/blob/master/checks/searc
 const zookeeperAdminUrl = 'https://zookeeper.apache.org/doc/current/zookeeperAdmin.html'
 
 /**
- * Reports a problem if the journal has more than `atMost` matching entries.
- * @param actual undefined if the journal could not be read to its end
+ * Reports a problem if the journal has more than `limit` matching entries.
+ * @param count undefined if the journal could not be read to its end
  */
 const checkJournalCount = (
-  actual: number | undefined,
-  atMost: number,
-  describe: (found: number) => string,
+  count: number | undefined,
+  limit: number,
+  describe: (count: number) => string,
 ): NodeCheckProblem => {
-  if (actual === undefined) return notMeasuredWarning('what is in its journal')
-  return actual > atMost ? `${describe(actual)} in 24 hours` : undefined
+  if (count === undefined) return notMeasuredWarning('what is in its journal')
+  return count > limit ? `${describe(count)} in 24 hours` : undefined
 }
 
 export const hostHealthChecks: readonly HealthCheck[] = [
@@ -96,7 +96,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     saw: 'no master had more than the limit',
     wanted: 'a disk that keeps up',
     remedy: suggest`see when, and what else wrote then:  ${buildNodeLogsCommand('zookeeper')} --since 24h | grep fsync-ing`,
-    findProblem: ({ slowSyncs }, limit) => checkJournalCount(slowSyncs, limit, actual => `${actual} slow writes`),
+    findProblem: ({ slowSyncs }, limit) => checkJournalCount(slowSyncs, limit, count => `${count} slow writes`),
   }),
   defineMasterHostCheck({
     id: 'zookeeper-too-large',
@@ -108,7 +108,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     saw: 'none refused in the last 24 hours',
     wanted: 'no request above jute.maxbuffer (1 MB)',
     remedy: suggest`find the large znode:  dcosctl inspect zookeeper FILE --stats`,
-    findProblem: ({ tooLarge }) => checkJournalCount(tooLarge, 0, actual => `${actual} refused`),
+    findProblem: ({ tooLarge }) => checkJournalCount(tooLarge, 0, count => `${count} refused`),
   }),
   defineMasterAndAgentHostCheck({
     id: 'out-of-memory',
@@ -120,7 +120,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     saw: 'none in the last 24 hours',
     wanted: 'enough memory for all',
     remedy: suggest`see what was killed, on that node:  journalctl -k | grep -A 30 'invoked oom-killer'`,
-    findProblem: ({ outOfMemory }) => checkJournalCount(outOfMemory, 0, actual => `${actual} killed`),
+    findProblem: ({ outOfMemory }) => checkJournalCount(outOfMemory, 0, count => `${count} killed`),
   }),
   defineMasterAndAgentHostCheck({
     id: 'kernel-healthy',
@@ -133,8 +133,8 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     wanted: 'no blocked processes, and enough kernel memory',
     remedy: suggest`see which, on that node:  journalctl -k | grep -e 'blocked for more' -e SLUB`,
     findProblem({ blocked, kernelMemory }) {
-      const slub = checkJournalCount(kernelMemory, 0, () => 'out of kernel memory')
-      return checkJournalCount(blocked, 0, actual => `processes blocked for minutes, ${actual} times`) ?? slub
+      const memoryProblem = checkJournalCount(kernelMemory, 0, () => 'out of kernel memory')
+      return checkJournalCount(blocked, 0, count => `processes blocked for minutes, ${count} times`) ?? memoryProblem
     },
   }),
 ]
@@ -150,23 +150,23 @@ export const masterLatencyHealthCheck: HealthCheck = {
   limit: { usual: 10, unit: 'ms there and back' },
   async ask({ masterHosts, ctx }, limit) {
     const answers = await masterHosts()
-    const answering = answers.flatMap(answer => ('value' in answer ? [answer.node] : []))
+    const liveMasters = answers.flatMap(answer => ('value' in answer ? [answer.node] : []))
     const findProblem = ({ trips }: HostFacts, node: NodeName): NodeCheckProblem => {
-      const ways = answering
-        .filter(other => other !== node)
+      const ways = liveMasters
+        .filter(peer => peer !== node)
         .map(other => ({ other, ms: trips[ctx.nodes.get(other)?.address ?? other] }))
-      const far = ways.filter(({ ms }) => ms !== undefined && ms > limit)
-      if (far.length > 0) return far.map(({ other, ms }) => `${ms} ms to ${other}`).join(', ')
-      const unknown = ways.filter(({ ms }) => ms === undefined)
-      return unknown.length > 0
-        ? notMeasuredWarning(`how far ${unknown.map(({ other }) => other).join(' and ')} is`)
+      const slowLinks = ways.filter(({ ms }) => ms !== undefined && ms > limit)
+      if (slowLinks.length > 0) return slowLinks.map(({ other, ms }) => `${ms} ms to ${other}`).join(', ')
+      const unknownLinks = ways.filter(({ ms }) => ms === undefined)
+      return unknownLinks.length > 0
+        ? notMeasuredWarning(`how far ${unknownLinks.map(({ other }) => other).join(' and ')} is`)
         : undefined
     }
-    const words = {
+    const messages = {
       saw: 'all answer each other in time',
       wanted: `at most ${limit} ms between any two masters`,
       remedy: 'look for a slow connection, a firewall or an overloaded host between them',
     }
-    return evaluateRespondingNodes(answers, words, runLoginCheckSuggestion, findProblem)
+    return evaluateRespondingNodes(answers, messages, runLoginCheckSuggestion, findProblem)
   },
 }

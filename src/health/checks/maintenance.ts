@@ -155,13 +155,13 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
       const wanted = 'the same version on all nodes, its package held'
       const versions = [...Map.groupBy(getSuccessfulAnswerValues(hosts), ({ docker }) => docker ?? 'no Docker')]
       const counts = versions.map(([version, group]) => `${version} on ${formatCount(group.length, 'node')}`).toSorted()
-      const loose = hosts.flatMap(host => ('value' in host && isDockerUnpinned(host.value) ? [host.node] : []))
-      const notHeld = loose.length > 0 ? `not held on ${formatShortList(loose)}` : []
+      const unpinnedNodes = hosts.flatMap(host => ('value' in host && isDockerUnpinned(host.value) ? [host.node] : []))
+      const notHeld = unpinnedNodes.length > 0 ? `not held on ${formatShortList(unpinnedNodes)}` : []
       const saw = [formatShortList(counts), notHeld, rest ?? []].flat().join('; ')
       if (versions.length === 0) return { well: false, saw: 'no node answers', wanted, remedy: 'dcosctl check' }
       if (versions.length > 1)
         return { well: false, saw, wanted, remedy: 'install one version everywhere, and hold its package' }
-      if (loose.length === 0) return { well: true, saw, wanted }
+      if (unpinnedNodes.length === 0) return { well: true, saw, wanted }
       return { well: false, saw, wanted, remedy: 'sudo apt-mark hold docker-ce, or sudo yum versionlock docker-ce' }
     },
   },

@@ -19,18 +19,18 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
     why: "Fix unhealthy apps before an upgrade. Afterwards, you can't tell whether the upgrade broke them.",
     source: apiDocsUrl,
     async ask({ apps, deployments }) {
-      const changing = new Set(
+      const deployingIds = new Set(
         (await deployments()).flatMap(({ affectedApps, affectedPods }) => [...affectedApps, ...affectedPods]),
       )
-      const all = await apps()
-      const wrong = all.flatMap(({ id, instances, tasksRunning, tasksUnhealthy }) => {
-        if (changing.has(id)) return []
+      const allApps = await apps()
+      const problems = allApps.flatMap(({ id, instances, tasksRunning, tasksUnhealthy }) => {
+        if (deployingIds.has(id)) return []
         if (tasksRunning < instances) return [`${id} runs ${tasksRunning} of ${instances}`]
         return tasksUnhealthy > 0 ? [`${id} has ${tasksUnhealthy} unhealthy`] : []
       })
       const wanted = 'all instances running, none unhealthy'
-      if (wrong.length === 0) return { well: true, saw: `${all.length} apps and pods, all healthy`, wanted }
-      return { well: false, saw: formatShortList(wrong), wanted, remedy: 'see why in the logs of its tasks' }
+      if (problems.length === 0) return { well: true, saw: `${allApps.length} apps and pods, all healthy`, wanted }
+      return { well: false, saw: formatShortList(problems), wanted, remedy: 'see why in the logs of its tasks' }
     },
   },
   {
@@ -42,8 +42,8 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
     source: `${apiDocsUrl} (our own limit)`,
     limit: { usual: stuckDeploymentLimit.usual, unit: 'min' },
     async ask({ deployments, now }, limit) {
-      const all = await deployments()
-      const stuck = all.flatMap(({ version, affectedApps, affectedPods }) => {
+      const allDeployments = await deployments()
+      const stuck = allDeployments.flatMap(({ version, affectedApps, affectedPods }) => {
         const age = version === undefined ? 0 : (now - Date.parse(version)) / 1000
         return age > limit * 60
           ? [`${formatShortList([...affectedApps, ...affectedPods])} for ${formatDuration(age)}`]
@@ -63,14 +63,14 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
     why: 'If a blue-green or canary deployment is abandoned, both versions of the app keep running. Until you remove one, dcosctl refuses the next such deployment of the app.',
     source: 'https://github.com/mesosphere/marathon-lb#zero-downtime-deployments',
     async ask({ apps }) {
-      const left = (await apps()).flatMap(({ id, labels }) =>
+      const leftoverIds = (await apps()).flatMap(({ id, labels }) =>
         labels?.[blueGreenReplacedVersionLabel] === undefined ? [] : [id],
       )
       const wanted = 'no app runs beside its old version'
-      const [first] = left
-      if (first === undefined) return { well: true, saw: 'none was', wanted }
-      const remedy = suggest`continue (dcosctl run resume), or go back:  dcosctl apps rollback ${first.replace(/-next$/, '')}`
-      return { well: false, saw: `unfinished: ${formatShortList(left)}`, wanted, remedy }
+      const [firstId] = leftoverIds
+      if (firstId === undefined) return { well: true, saw: 'none was', wanted }
+      const remedy = suggest`continue (dcosctl run resume), or go back:  dcosctl apps rollback ${firstId.replace(/-next$/, '')}`
+      return { well: false, saw: `unfinished: ${formatShortList(leftoverIds)}`, wanted, remedy }
     },
   },
   {
@@ -82,13 +82,13 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
     source: `${apiDocsUrl} (our own limit)`,
     limit: { usual: 10, unit: 'min' },
     async ask({ queued, now }, limit) {
-      const waiting = (await queued()).filter(
+      const waitingApps = (await queued()).filter(
         ({ waits, since }) => waits === 'for-offers' && since !== undefined && now - since.getTime() > limit * 60_000,
       )
       const wanted = `no app waits longer than ${limit} min for an offer`
-      if (waiting.length === 0) return { well: true, saw: 'none waits for long', wanted }
+      if (waitingApps.length === 0) return { well: true, saw: 'none waits for long', wanted }
       const remedy = suggest`see what no agent has:  dcosctl apps lint --live`
-      return { well: false, saw: `waiting: ${formatShortList(waiting.map(({ id }) => id))}`, wanted, remedy }
+      return { well: false, saw: `waiting: ${formatShortList(waitingApps.map(({ id }) => id))}`, wanted, remedy }
     },
   },
   {
@@ -99,13 +99,13 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
     why: 'After each failure, Marathon waits longer before it starts the app again. Until you fix the app, it is down most of the time.',
     source: apiDocsUrl,
     async ask({ queued }) {
-      const failing = (await queued()).filter(({ waits }) => waits === 'after-failures')
+      const failingApps = (await queued()).filter(({ waits }) => waits === 'after-failures')
       const wanted = 'no app that Marathon delays after failures'
-      if (failing.length === 0) return { well: true, saw: 'none is delayed', wanted }
+      if (failingApps.length === 0) return { well: true, saw: 'none is delayed', wanted }
       const remedy = 'see why it ended, in the logs of its last task'
       return {
         well: false,
-        saw: `delayed after failures: ${formatShortList(failing.map(({ id }) => id))}`,
+        saw: `delayed after failures: ${formatShortList(failingApps.map(({ id }) => id))}`,
         wanted,
         remedy,
       }
@@ -120,10 +120,10 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
     source: 'https://docs.docker.com/build/building/best-practices/#pin-base-image-versions',
     async ask({ apps }) {
       const wanted = 'no image without a tag, or tagged latest'
-      const moving = (await apps()).filter(({ images }) => images.some(isUnpinnedImage)).map(({ id }) => id)
-      if (moving.length === 0) return { well: true, saw: 'every image has one', wanted }
+      const unpinnedIds = (await apps()).filter(({ images }) => images.some(isUnpinnedImage)).map(({ id }) => id)
+      if (unpinnedIds.length === 0) return { well: true, saw: 'every image has one', wanted }
       const remedy = suggest`see what to change in them:  dcosctl apps lint --live`
-      return { well: false, saw: `can change at any time: ${formatShortList(moving)}`, wanted, remedy }
+      return { well: false, saw: `can change at any time: ${formatShortList(unpinnedIds)}`, wanted, remedy }
     },
   },
 ]

@@ -38,10 +38,10 @@ export const mesosQuorumHealthCheck: HealthCheck = {
   source: 'https://mesos.apache.org/documentation/latest/high-availability/',
   async ask({ masters, mesosFlags }) {
     const quorum = getQuorumSize(masters.length)
-    const actual = (await mesosFlags()).quorum
-    const saw = `quorum ${actual ?? 'not set'}`
+    const actualQuorum = (await mesosFlags()).quorum
+    const saw = `quorum ${actualQuorum ?? 'not set'}`
     const wanted = `quorum ${quorum} of ${masters.length} masters`
-    if (Number(actual) === quorum) return { well: true, saw, wanted }
+    if (Number(actualQuorum) === quorum) return { well: true, saw, wanted }
     return { well: false, saw, wanted, remedy: 'compare the masters in config.yaml and in the cluster file' }
   },
 }
@@ -62,7 +62,7 @@ export const masterRestartsHealthCheck: HealthCheck = {
   limit: { usual: 300, unit: 's' },
   async ask({ mesos, masterHosts }, limit) {
     const remedy = suggest`see why it ended:  ${buildNodeLogsCommand('mesosMaster')}`
-    const words = { saw: `all run for more than ${limit} s`, wanted: `running for at least ${limit} s`, remedy }
+    const messages = { saw: `all run for more than ${limit} s`, wanted: `running for at least ${limit} s`, remedy }
     const [answers, hosts] = await Promise.all([mesos(), masterHosts()])
     const starts = new Map(hosts.map(host => [host.node, 'value' in host ? host.value.mesosStarts : undefined]))
     const findProblem = (metrics: MesosMetrics, node: NodeName): NodeCheckProblem => {
@@ -72,7 +72,7 @@ export const masterRestartsHealthCheck: HealthCheck = {
       if (seconds === undefined) return notMeasuredWarning('how long it has been running')
       return seconds < limit ? { says: `running for only ${Math.round(seconds)} s`, severity: 'warning' } : undefined
     }
-    return evaluateRespondingNodes(answers, words, 'dcosctl check one-mesos-leader', findProblem)
+    return evaluateRespondingNodes(answers, messages, 'dcosctl check one-mesos-leader', findProblem)
   },
 }
 
@@ -109,8 +109,8 @@ export const overlayLogRecoveredHealthCheck: HealthCheck = {
     const hasOverlay = getSuccessfulAnswerValues(answers).some(
       metrics => getOverlayLogRecoveredMetric(metrics) !== undefined,
     )
-    const words = { saw: hasOverlay ? wanted : 'this cluster has no overlay network', wanted, remedy }
-    return evaluateRespondingNodes(answers, words, 'dcosctl check one-mesos-leader', metrics => {
+    const messages = { saw: hasOverlay ? wanted : 'this cluster has no overlay network', wanted, remedy }
+    return evaluateRespondingNodes(answers, messages, 'dcosctl check one-mesos-leader', metrics => {
       if (!hasOverlay || getOverlayLogRecoveredMetric(metrics) === 1) return undefined
       return getOverlayLogRecoveredMetric(metrics) === 0 ? 'not recovered' : notMeasuredWarning('if it has recovered')
     })

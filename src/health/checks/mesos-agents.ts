@@ -26,20 +26,23 @@ export const agentHealthChecks: readonly HealthCheck[] = [
       const wanted = 'no agent disconnected or unreachable'
       const leader = findMesosLeaderMetrics(await mesos())
       if (!leader) return { well: false, saw: 'no master leads', wanted, remedy: 'dcosctl check one-mesos-leader' }
-      const [here, off, lost] = ['connected', 'disconnected', 'unreachable'].map(is => leader[`master/slaves_${is}`])
-      if (here === undefined || off === undefined || lost === undefined)
+      const [connected, disconnected, lost] = ['connected', 'disconnected', 'unreachable'].map(
+        state => leader[`master/slaves_${state}`],
+      )
+      if (connected === undefined || disconnected === undefined || lost === undefined)
         return { well: false, saw: 'the leading master does not count them', wanted, remedy: 'dcosctl node list' }
-      const saw = `${here} connected, ${off} disconnected, ${lost} unreachable`
-      if (off + lost === 0) return { well: true, saw, wanted }
+      const saw = `${connected} connected, ${disconnected} disconnected, ${lost} unreachable`
+      if (disconnected + lost === 0) return { well: true, saw, wanted }
       // Ask the `agents-registered` gate too, because Mesos' counters include agents that were drained and switched off
       // on purpose.
-      const registered = await gate({ ask: 'agents-registered', wanted: 'all-known' })
-      if (registered.well) return { well: true, saw: registered.saw, wanted }
-      const before = past.findLast(({ leader }) => leader?.away !== undefined)?.leader?.away ?? off + lost
-      const isMild = off + lost <= before && (off + lost) * 100 < (here + off + lost) * limit
+      const registration = await gate({ ask: 'agents-registered', wanted: 'all-known' })
+      if (registration.well) return { well: true, saw: registration.saw, wanted }
+      const before = past.findLast(({ leader }) => leader?.away !== undefined)?.leader?.away ?? disconnected + lost
+      const isMild =
+        disconnected + lost <= before && (disconnected + lost) * 100 < (connected + disconnected + lost) * limit
       const remedy = suggest`see which:  dcosctl check agents-registered`
-      const grew = off + lost > before ? `; at the last reading, ${before} were not connected` : ''
-      return { well: false, saw: saw + grew, wanted, remedy, ...(isMild && { severity: 'warning' }) }
+      const growthText = disconnected + lost > before ? `; at the last reading, ${before} were not connected` : ''
+      return { well: false, saw: saw + growthText, wanted, remedy, ...(isMild && { severity: 'warning' }) }
     },
   },
   {
@@ -55,12 +58,12 @@ export const agentHealthChecks: readonly HealthCheck[] = [
         return isComplete
           ? verdict
           : { ...verdict, well: false, unknown: true, severity: 'warning', remedy: runLoginCheckSuggestion }
-      const next = [
+      const suggestions = [
         suggest`move the tasks off each such agent:  dcosctl node drain ${node} --reason '…'`,
         suggest`remove its overlay networks from Docker, and reboot it:  dcosctl node exec ${node} --sudo -- 'docker network rm dcos dcos6; reboot'`,
         suggest`give it work again:  dcosctl node activate ${node}`,
       ]
-      return { ...verdict, ...suggestionsToRemedyFields(next) }
+      return { ...verdict, ...suggestionsToRemedyFields(suggestions) }
     },
   },
   {
@@ -78,16 +81,16 @@ export const agentHealthChecks: readonly HealthCheck[] = [
         const remedy = 'set racks or zones when you install agents: apps can then be spread over them'
         return { well: false, saw: 'no agent has any', wanted, remedy, severity: 'note' }
       }
-      const missing = [...countOccurrences(agents.flatMap(({ attributes }) => attributes))]
+      const problems = [...countOccurrences(agents.flatMap(({ attributes }) => attributes))]
         .filter(([, count]) => count > agents.length / 2 && count < agents.length)
         .map(([name]) => {
-          const without = agents.filter(({ attributes }) => !attributes.includes(name))
-          return `${formatShortList(without.map(({ hostname }) => hostname))} without ${name}`
+          const lackingAgents = agents.filter(({ attributes }) => !attributes.includes(name))
+          return `${formatShortList(lackingAgents.map(({ hostname }) => hostname))} without ${name}`
         })
-      if (missing.length === 0) return { well: true, saw: 'no agent lacks one that most have', wanted }
+      if (problems.length === 0) return { well: true, saw: 'no agent lacks one that most have', wanted }
       return {
         well: false,
-        saw: formatShortList(missing, '; '),
+        saw: formatShortList(problems, '; '),
         wanted,
         remedy: 'set it when you reinstall that agent',
       }
@@ -101,12 +104,12 @@ export const agentHealthChecks: readonly HealthCheck[] = [
     why: 'A service that was removed without being uninstalled leaves reservations and volumes behind. No other service can use them.',
     source: 'https://mesos.apache.org/documentation/latest/reservation/',
     async ask({ mesosSummary, rolesInUse }) {
-      const [{ agents }, inUse] = await Promise.all([mesosSummary(), rolesInUse()])
-      const reserved = countOccurrences(agents.flatMap(({ reserved }) => Object.keys(reserved)))
-      const orphans = [...reserved].filter(([role]) => role !== publicAgentRole && !inUse.has(role))
+      const [{ agents }, usedRoles] = await Promise.all([mesosSummary(), rolesInUse()])
+      const countByRole = countOccurrences(agents.flatMap(({ reserved }) => Object.keys(reserved)))
+      const orphans = [...countByRole].filter(([role]) => role !== publicAgentRole && !usedRoles.has(role))
       const wanted = 'a framework for each role that has reservations'
       if (orphans.length === 0)
-        return { well: true, saw: `${reserved.size} roles with reservations, all in use`, wanted }
+        return { well: true, saw: `${countByRole.size} roles with reservations, all in use`, wanted }
       const counts = orphans.map(([role, count]) => `${role} on ${formatCount(count, 'agent')}`)
       const saw = formatShortList(counts, '; ')
       return {
@@ -158,20 +161,20 @@ export const agentHealthChecks: readonly HealthCheck[] = [
     limit: { usual: 1000, unit: 'MB' },
     async ask({ mesosSummary, nodeHosts, ctx }, limit) {
       const [{ agents }, { hosts, rest }] = await Promise.all([mesosSummary(), nodeHosts()])
-      const offered = new Map(agents.map(({ hostname, has }) => [hostname, has.mem]))
-      const ofAgents = hosts.flatMap(answer => {
-        const mem = offered.get(ctx.nodes.get(answer.node)?.address ?? answer.node)
+      const memByHost = new Map(agents.map(({ hostname, has }) => [hostname, has.mem]))
+      const agentResults = hosts.flatMap(answer => {
+        const mem = memByHost.get(ctx.nodes.get(answer.node)?.address ?? answer.node)
         if (mem === undefined) return []
         return ['value' in answer ? { node: answer.node, value: { mem, kib: answer.value.memoryKib } } : answer]
       })
       const wanted = `at least ${limit} MB that Mesos does not offer`
-      if (ofAgents.length === 0) return { well: agents.length === 0, saw: 'no agent was checked', wanted }
+      if (agentResults.length === 0) return { well: agents.length === 0, saw: 'no agent was checked', wanted }
       const remedy = 'offer less memory in MESOS_RESOURCES of that agent'
-      const words = { saw: ['enough on all of them', rest ?? []].flat().join('; '), wanted, remedy }
-      return evaluateRespondingNodes(ofAgents, words, runLoginCheckSuggestion, ({ mem, kib }) => {
+      const messages = { saw: ['enough on all of them', rest ?? []].flat().join('; '), wanted, remedy }
+      return evaluateRespondingNodes(agentResults, messages, runLoginCheckSuggestion, ({ mem, kib }) => {
         if (kib === undefined) return notMeasuredWarning('how much memory it has')
-        const left = Math.round(kib / 1024 - mem)
-        return left < limit ? `${left} MB left` : undefined
+        const spareMb = Math.round(kib / 1024 - mem)
+        return spareMb < limit ? `${spareMb} MB left` : undefined
       })
     },
   },
@@ -186,9 +189,9 @@ export const agentHealthChecks: readonly HealthCheck[] = [
     async ask({ mesosSummary }, limit) {
       const agents = (await mesosSummary()).agents.filter(({ deactivated }) => !deactivated)
       const wanted = `at most ${limit} % in use, and as much free as the largest agent has`
-      const short = resourceKinds.flatMap(what => describeShortage(agents, what, limit))
-      if (short.length === 0) return { well: true, saw: 'enough free processors, memory and disk', wanted }
-      return { well: false, saw: short.join('; '), wanted, remedy: 'add agents, or scale apps down' }
+      const shortages = resourceKinds.flatMap(resource => describeShortage(agents, resource, limit))
+      if (shortages.length === 0) return { well: true, saw: 'enough free processors, memory and disk', wanted }
+      return { well: false, saw: shortages.join('; '), wanted, remedy: 'add agents, or scale apps down' }
     },
   },
 ]
@@ -202,21 +205,21 @@ const resourceLabels: { readonly [W in keyof ResourceAmounts]: string } = {
 
 function describeShortage(
   agents: readonly MesosAgentSummary[],
-  what: keyof ResourceAmounts,
+  resource: keyof ResourceAmounts,
   limit: number,
 ): readonly string[] {
-  let all = 0
-  let used = 0
-  let largest = 0
+  let total = 0
+  let usedTotal = 0
+  let maxPerAgent = 0
   for (const { has, uses } of agents) {
-    all += has[what]
-    used += uses[what]
-    largest = Math.max(largest, has[what])
+    total += has[resource]
+    usedTotal += uses[resource]
+    maxPerAgent = Math.max(maxPerAgent, has[resource])
   }
-  if (used === 0) return []
-  const usage = `${Math.round((used / all) * 100)} % of the ${resourceLabels[what]} in use`
-  if (used * 100 > all * limit) return [usage]
-  return all - used < largest ? [`${usage}, less free than the largest agent has`] : []
+  if (usedTotal === 0) return []
+  const usage = `${Math.round((usedTotal / total) * 100)} % of the ${resourceLabels[resource]} in use`
+  if (usedTotal * 100 > total * limit) return [usage]
+  return total - usedTotal < maxPerAgent ? [`${usage}, less free than the largest agent has`] : []
 }
 
 function countOccurrences(names: readonly string[]): ReadonlyMap<string, number> {

@@ -31,24 +31,24 @@ export const membersHaveSameDataHealthCheck: HealthCheck = {
   isBasic: true,
   why: `A member that has lost transactions serves other data, and passes it on if it comes to lead. This compares the numbers of znodes at the same zxid and, since ZooKeeper 3.6, the tree digests. ${treeComparisonCheckId} compares every znode.`,
   async ask({ ctx, masters }) {
-    const compared = await compareMemberCountsAndDigests(ctx, masters)
-    const finding = toFinding(compared, 'no difference between')
+    const comparison = await compareMemberCountsAndDigests(ctx, masters)
+    const finding = toFinding(comparison, 'no difference between')
     if (!finding.unknown) return finding
-    const [agreeing = []] = compared.groups
-    const silent = masters.filter(name => !compared.serving.some(member => member.name === name))
-    if (compared.notCompared.length > silent.length)
+    const [agreeingNodes = []] = comparison.groups
+    const silentNodes = masters.filter(name => !comparison.serving.some(member => member.name === name))
+    if (comparison.notCompared.length > silentNodes.length)
       return {
         ...finding,
         severity: 'note',
-        remedy: compared.isWithoutShell
+        remedy: comparison.isWithoutShell
           ? 'check again when there are fewer writes'
           : suggest`compare every znode:  dcosctl check ${treeComparisonCheckId}`,
       }
     // Only name the members that didn't answer; other checks report why.
-    const missing = `no answer from ${formatFullList(silent)}`
-    return agreeing.length > 1
-      ? { well: true, saw: `no difference between ${formatFullList(agreeing)}; ${missing}`, wanted }
-      : { ...finding, severity: 'note', saw: `can't tell: ${missing}` }
+    const noAnswerText = `no answer from ${formatFullList(silentNodes)}`
+    return agreeingNodes.length > 1
+      ? { well: true, saw: `no difference between ${formatFullList(agreeingNodes)}; ${noAnswerText}`, wanted }
+      : { ...finding, severity: 'note', saw: `can't tell: ${noAnswerText}` }
   },
 }
 
@@ -62,7 +62,7 @@ export const compareEveryZnodeHealthCheck: HealthCheck = {
     toFinding(await compareMembersZnodeByZnode(ctx, masters), 'every znode is the same on'),
 }
 
-function toFinding(compared: MemberComparisonResult, agreement: string): HealthFinding {
+function toFinding(compared: MemberComparisonResult, agreementText: string): HealthFinding {
   if (hasDivergedMembers(compared))
     return {
       well: false,
@@ -72,6 +72,10 @@ function toFinding(compared: MemberComparisonResult, agreement: string): HealthF
     }
   if (compared.notCompared.length > 0)
     return { well: false, unknown: true, saw: formatUncomparedMembers(compared), wanted }
-  const [all = []] = compared.groups
-  return { well: true, saw: all.length > 1 ? `${agreement} ${formatFullList(all)}` : 'there is one server', wanted }
+  const [members = []] = compared.groups
+  return {
+    well: true,
+    saw: members.length > 1 ? `${agreementText} ${formatFullList(members)}` : 'there is one server',
+    wanted,
+  }
 }

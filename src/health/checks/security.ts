@@ -32,13 +32,13 @@ export const securityHealthChecks: readonly HealthCheck[] = [
         const remedy = 'restrict teardown_frameworks in the acls of Mesos'
         return { well: false, saw: 'every user with a login can stop frameworks', wanted, remedy }
       }
-      const open = await mastersOpenWithoutLogin('mesos')
-      if (open.length === 0)
+      const openMasters = await mastersOpenWithoutLogin('mesos')
+      if (openMasters.length === 0)
         return { well: true, saw: "Mesos needs no login, but this host can't reach port 5050", wanted }
       const remedy = 'let only the nodes of the cluster reach port 5050 of the masters'
       return {
         well: false,
-        saw: `port 5050 of ${open.join(', ')} needs no login and is open to this host`,
+        saw: `port 5050 of ${openMasters.join(', ')} needs no login and is open to this host`,
         wanted,
         remedy,
       }
@@ -108,12 +108,12 @@ export const securityHealthChecks: readonly HealthCheck[] = [
     source: `${enterpriseDocsUrl}tls-ssl/ (our own limit)`,
     limit: { usual: 30, unit: 'days' },
     async ask({ certificates, now }, limit) {
-      const all = await certificates()
-      const remedy = all.some(answer => 'value' in answer && typeof answer.value === 'string')
+      const expiries = await certificates()
+      const remedy = expiries.some(answer => 'value' in answer && typeof answer.value === 'string')
         ? suggest`see why:  ${buildNodeLogsCommand('adminRouter')}`
         : 'install a new certificate for Admin Router on the masters'
-      const words = { saw: `valid for more than ${limit} days`, wanted: `valid for at least ${limit} days`, remedy }
-      return evaluateRespondingNodes(all, words, runLoginCheckSuggestion, expiry => {
+      const messages = { saw: `valid for more than ${limit} days`, wanted: `valid for at least ${limit} days`, remedy }
+      return evaluateRespondingNodes(expiries, messages, runLoginCheckSuggestion, expiry => {
         if (typeof expiry === 'string') return expiry
         return expiry.getTime() - now < limit * dayMs ? formatExpiry(expiry, now) : undefined
       })

@@ -12,15 +12,15 @@ function findStoreProblem(
   wanted: string,
 ): HealthFinding | undefined {
   const problems = states.flatMap(({ problem }) => (problem && kinds.includes(problem.kind) ? problem : []))
-  const [first] = problems
-  if (!first) return undefined
-  const unknown = problems.every(({ kind }) => kind === 'unreachable') && ({ unknown: true } as const)
+  const [firstProblem] = problems
+  if (!firstProblem) return undefined
+  const unknownFlag = problems.every(({ kind }) => kind === 'unreachable') && ({ unknown: true } as const)
   return {
     well: false,
-    ...unknown,
+    ...unknownFlag,
     saw: problems.map(({ says }) => says).join(' '),
     wanted,
-    ...suggestionsToRemedyFields(first.next),
+    ...suggestionsToRemedyFields(firstProblem.next),
   }
 }
 
@@ -35,11 +35,11 @@ export const backupStoreHealthChecks: readonly HealthCheck[] = [
     async ask({ stores }) {
       const states = await stores()
       const wanted = 'the newest backup that this host wrote, in each store'
-      const unknown = findStoreProblem(states, ['unreachable'], wanted)
+      const accessProblem = findStoreProblem(states, ['unreachable'], wanted)
       const saw = 'none that this host wrote is missing'
       return (
         findStoreProblem(states, ['lost'], wanted) ??
-        (unknown ? { ...unknown, severity: 'warning' } : { well: true, saw, wanted })
+        (accessProblem ? { ...accessProblem, severity: 'warning' } : { well: true, saw, wanted })
       )
     },
   },

@@ -24,11 +24,11 @@ interface TrendCheck extends Omit<HealthCheck, 'ask' | 'overTime'> {
   readonly remedy: Suggestion
   /**
    * Decides whether the metric got worse.
-   * @param since the readings of the period: at least two, ending with the current one
+   * @param readings the readings of the period: at least two, ending with the current one
    * @param earlier the readings before the period
    * @returns undefined if fewer than two readings have the needed metric
    */
-  judge(since: readonly MetricsReading[], limit: number, earlier: readonly MetricsReading[]): TrendResult | undefined
+  judge(readings: readonly MetricsReading[], limit: number, earlier: readonly MetricsReading[]): TrendResult | undefined
 }
 
 const defineTrendCheck = ({ wanted, remedy, judge, ...check }: TrendCheck): HealthCheck => ({
@@ -37,13 +37,13 @@ const defineTrendCheck = ({ wanted, remedy, judge, ...check }: TrendCheck): Heal
   overTime: true,
   async ask(cluster, limit) {
     const { since, earlier } = await splitReadingsByPeriod(cluster)
-    const judged = since.length < 2 ? undefined : judge(since, limit, earlier)
-    if (!judged) {
-      const how = suggest`nightly backups record the numbers; to record them now:  dcosctl check --record`
-      return { well: false, saw: 'nothing to compare with', wanted, remedy: how, severity: 'note' }
+    const verdict = since.length < 2 ? undefined : judge(since, limit, earlier)
+    if (!verdict) {
+      const suggestion = suggest`nightly backups record the numbers; to record them now:  dcosctl check --record`
+      return { well: false, saw: 'nothing to compare with', wanted, remedy: suggestion, severity: 'note' }
     }
-    const saw = `${judged.saw} in ${formatDuration(Math.round(getMinutesBetweenReadings(since)) * 60)}`
-    return judged.isWorse ? { well: false, saw, wanted, remedy } : { well: true, saw, wanted }
+    const saw = `${verdict.saw} in ${formatDuration(Math.round(getMinutesBetweenReadings(since)) * 60)}`
+    return verdict.isWorse ? { well: false, saw, wanted, remedy } : { well: true, saw, wanted }
   },
 })
 
@@ -52,9 +52,9 @@ const defineTrendCheck = ({ wanted, remedy, judge, ...check }: TrendCheck): Heal
  * limit.
  */
 const limitEventCount =
-  (what: Parameters<typeof countTaskOrAgentEvents>[1], describe: (count: number) => string): TrendCheck['judge'] =>
-  (since, limit) => {
-    const count = countTaskOrAgentEvents(since, what)
+  (event: Parameters<typeof countTaskOrAgentEvents>[1], describe: (count: number) => string): TrendCheck['judge'] =>
+  (readings, limit) => {
+    const count = countTaskOrAgentEvents(readings, event)
     return count === undefined ? undefined : { saw: describe(count), isWorse: count > limit }
   }
 
@@ -64,16 +64,16 @@ const monitoringDocsUrl = 'https://mesos.apache.org/documentation/latest/monitor
 const baselineReadings = 14
 
 /** Returns the failed, lost and killed tasks per minute in the requested period, and the earlier median. */
-function measureTaskFailures(since: readonly MetricsReading[], earlier: readonly MetricsReading[]) {
-  const before = earlier.slice(-baselineReadings)
-  const isKilledCounted = [...before, ...since].every(({ leader }) => !leader || leader.killed !== undefined)
+function measureTaskFailures(recentReadings: readonly MetricsReading[], olderReadings: readonly MetricsReading[]) {
+  const baseline = olderReadings.slice(-baselineReadings)
+  const isKilledCounted = [...baseline, ...recentReadings].every(({ leader }) => !leader || leader.killed !== undefined)
   const aMinute = (readings: readonly MetricsReading[]) => {
-    const ended = countFailedTasks(readings, isKilledCounted)
-    return ended === undefined ? [] : [ended / Math.max(1, getMinutesBetweenReadings(readings))]
+    const failedCount = countFailedTasks(readings, isKilledCounted)
+    return failedCount === undefined ? [] : [failedCount / Math.max(1, getMinutesBetweenReadings(readings))]
   }
-  const rates = before.slice(1).flatMap((reading, at) => aMinute([before[at] ?? reading, reading]))
+  const rates = baseline.slice(1).flatMap((reading, index) => aMinute([baseline[index] ?? reading, reading]))
   const usual = rates.toSorted((a, b) => a - b)[Math.floor(rates.length / 2)] ?? 0
-  return { ended: countFailedTasks(since, isKilledCounted), now: aMinute(since)[0] ?? 0, usual }
+  return { ended: countFailedTasks(recentReadings, isKilledCounted), now: aMinute(recentReadings)[0] ?? 0, usual }
 }
 
 export const trendHealthChecks: readonly HealthCheck[] = [
@@ -87,8 +87,8 @@ export const trendHealthChecks: readonly HealthCheck[] = [
     limit: { usual: 5, unit: 'tasks a minute, and three times the recent median' },
     wanted: 'about as many failed, lost and killed tasks as before',
     remedy: suggest`see which apps fail:  dcosctl check apps-stay-up`,
-    judge(since, limit, earlier) {
-      const { ended, now, usual } = measureTaskFailures(since, earlier)
+    judge(readings, limit, olderReadings) {
+      const { ended, now, usual } = measureTaskFailures(readings, olderReadings)
       if (ended === undefined) return undefined
       return { saw: `${ended} tasks failed, lost or killed`, isWorse: now > limit && now > 3 * usual }
     },
@@ -139,11 +139,13 @@ export const trendHealthChecks: readonly HealthCheck[] = [
     limit: { usual: 2, unit: 'restarts of one service' },
     wanted: 'services that keep running',
     remedy: suggest`see why it ended, on that master:  journalctl -u SERVICE`,
-    judge(since, limit) {
-      if (since.filter(({ starts }) => Object.keys(starts).length > 0).length < 2) return undefined
-      const often = [...countServiceRestarts(since)].filter(([, count]) => count > limit)
-      const saw = formatShortList(often.map(([unit, count]) => `${unit.replace(' ', ': ')} restarted ${count} times`))
-      return { saw: saw || 'no service restarted often', isWorse: often.length > 0 }
+    judge(readings, limit) {
+      if (readings.filter(({ starts }) => Object.keys(starts).length > 0).length < 2) return undefined
+      const often = [...countServiceRestarts(readings)].filter(([, count]) => count > limit)
+      const summary = formatShortList(
+        often.map(([unit, count]) => `${unit.replace(' ', ': ')} restarted ${count} times`),
+      )
+      return { saw: summary || 'no service restarted often', isWorse: often.length > 0 }
     },
   }),
   defineTrendCheck({
@@ -156,13 +158,13 @@ export const trendHealthChecks: readonly HealthCheck[] = [
     limit: { usual: 20, unit: '% more znodes a day' },
     wanted: 'about as many znodes as before',
     remedy: suggest`find who makes them:  dcosctl inspect zookeeper FILE --stats`,
-    judge(since, limit) {
-      const [first, last] = getFirstAndLast(since, 'znodes')
-      if (first === undefined || last === undefined) return undefined
-      const more = last - first
-      const days = Math.max(1, getMinutesBetweenReadings(since) / 60 / 24)
-      const isWorse = more >= 1000 && more * 100 > first * limit * days
-      return { saw: `${Math.abs(more).toLocaleString('en')} znodes ${more < 0 ? 'fewer' : 'more'}`, isWorse }
+    judge(readings, limit) {
+      const [firstCount, lastCount] = getFirstAndLast(readings, 'znodes')
+      if (firstCount === undefined || lastCount === undefined) return undefined
+      const growth = lastCount - firstCount
+      const days = Math.max(1, getMinutesBetweenReadings(readings) / 60 / 24)
+      const isWorse = growth >= 1000 && growth * 100 > firstCount * limit * days
+      return { saw: `${Math.abs(growth).toLocaleString('en')} znodes ${growth < 0 ? 'fewer' : 'more'}`, isWorse }
     },
   }),
   defineTrendCheck({
@@ -175,21 +177,21 @@ export const trendHealthChecks: readonly HealthCheck[] = [
     limit: { usual: 2, unit: 'times as many connections or watches' },
     wanted: 'about as many connections and watches as before',
     remedy: suggest`see whose they are:  echo cons | nc MASTER 2181`,
-    judge(since, limit) {
-      const answer = (['clients', 'watches'] as const).map(what => {
-        const [first, last] = getFirstAndLast(since, what)
+    judge(readings, limit) {
+      const trends = (['clients', 'watches'] as const).map(metric => {
+        const [first, last] = getFirstAndLast(readings, metric)
         if (first === undefined || last === undefined) return undefined
-        return { saw: `${first} to ${last} ${what}`, isWorse: last >= first + 100 && last > first * limit }
+        return { saw: `${first} to ${last} ${metric}`, isWorse: last >= first + 100 && last > first * limit }
       })
-      const known = answer.flatMap(each => each ?? [])
-      if (known.length < answer.length) return undefined
+      const known = trends.flatMap(trend => trend ?? [])
+      if (known.length < trends.length) return undefined
       return { saw: `from ${known.map(({ saw }) => saw).join(', ')}`, isWorse: known.some(({ isWorse }) => isWorse) }
     },
   }),
 ]
 
 /** Returns the first and last value of a ZooKeeper metric, or nothing if fewer than two readings have it. */
-function getFirstAndLast(readings: readonly MetricsReading[], what: 'znodes' | 'clients' | 'watches') {
-  const values = readings.flatMap(({ zookeeper }) => zookeeper?.[what] ?? [])
+function getFirstAndLast(readings: readonly MetricsReading[], metric: 'znodes' | 'clients' | 'watches') {
+  const values = readings.flatMap(({ zookeeper }) => zookeeper?.[metric] ?? [])
   return values.length < 2 ? [] : [values[0], values.at(-1)]
 }

@@ -24,13 +24,13 @@ const defineLoadCheck = ({ of, wanted, ...check }: LoadCheck): HealthCheck => ({
   async ask(cluster, limit) {
     const answers = await cluster.zookeeper()
     const format = (value: number) => `${Math.ceil(value).toLocaleString('en')} ${check.limit.unit}`
-    const highest = Math.max(0, ...getSuccessfulAnswerValues(answers).flatMap(state => of(state) ?? []))
-    const words = {
-      saw: `at most ${format(highest)}`,
+    const maxValue = Math.max(0, ...getSuccessfulAnswerValues(answers).flatMap(state => of(state) ?? []))
+    const messages = {
+      saw: `at most ${format(maxValue)}`,
       wanted: `at most ${format(limit)} ${wanted}`.trim(),
       remedy: check.remedy,
     }
-    return evaluateRespondingNodes(answers, words, 'dcosctl check zookeeper-quorum', state => {
+    return evaluateRespondingNodes(answers, messages, 'dcosctl check zookeeper-quorum', state => {
       const value = of(state)
       if (value === undefined) return notMeasuredWarning('this: its ZooKeeper does not report it')
       return value <= limit ? undefined : format(value)
@@ -126,9 +126,9 @@ export const zookeeperLoadHealthChecks: readonly HealthCheck[] = [
     source: `${adminGuideUrl} (our own limit)`,
     limit: { usual: 80, unit: '% of its file descriptors' },
     of: state => {
-      const open = readCounter('zk_open_file_descriptor_count')(state)
+      const openFiles = readCounter('zk_open_file_descriptor_count')(state)
       const max = readCounter('zk_max_file_descriptor_count')(state)
-      return open === undefined || !max ? undefined : Math.round((open / max) * 100)
+      return openFiles === undefined || !max ? undefined : Math.round((openFiles / max) * 100)
     },
     wanted: 'in use',
     remedy: `see who is connected, and raise LimitNOFILE of ${dcosUnits.zookeeper} if all of them should be`,
@@ -145,18 +145,18 @@ export const znodeSizeHealthCheck: HealthCheck = {
   limit: { usual: 512, unit: 'KB' },
   async ask({ newestBackups }, limit) {
     const wanted = `at most ${limit} KB in each znode`
-    const [newest] = await newestBackups()
-    const [largest] = (newest?.manifest.objects ?? [])
+    const [newestBackup] = await newestBackups()
+    const [largestZnode] = (newestBackup?.manifest.objects ?? [])
       .flatMap(({ content }) =>
         content.kind === 'zookeeper-files' || content.kind === 'zookeeper-znodes' ? (content.largestZnode ?? []) : [],
       )
       .toSorted((a, b) => b.bytes - a.bytes)
-    if (!largest) {
+    if (!largestZnode) {
       const saw = "can't tell: there is no backup that says it"
       return { well: false, saw, wanted, remedy: suggest`take a backup:  dcosctl backup`, severity: 'note' }
     }
-    const kib = largest.bytes / 1024
-    const saw = `${Math.floor(kib)} KB in ${largest.path}`
+    const kib = largestZnode.bytes / 1024
+    const saw = `${Math.floor(kib)} KB in ${largestZnode.path}`
     if (kib <= limit) return { well: true, saw, wanted }
     const remedy = suggest`see what else is large there:  dcosctl inspect zookeeper FILE --stats`
     return { well: false, saw, wanted, remedy, ...(kib < 2 * limit && { severity: 'warning' }) }
@@ -175,14 +175,14 @@ export const zookeeperInSyncHealthCheck: HealthCheck = {
     const leader = getSuccessfulAnswerValues(await zookeeper()).find(
       counters => counters.get('zk_server_state') === 'leader',
     )
-    const others = masters.length - 1
-    const wanted = `${others} followers in sync, no pending syncs`
-    if (others === 0) return { well: true, saw: 'there is one server', wanted }
+    const followerCount = masters.length - 1
+    const wanted = `${followerCount} followers in sync, no pending syncs`
+    if (followerCount === 0) return { well: true, saw: 'there is one server', wanted }
     const remedy = suggest`see which master lags behind:  dcosctl check zookeeper-quorum`
     const [synced, waiting] = ['zk_synced_followers', 'zk_pending_syncs'].map(key => leader && readCounter(key)(leader))
     if (synced === undefined || waiting === undefined)
       return { well: false, saw: leader ? 'the leader does not report it' : 'no server leads', wanted, remedy }
-    const saw = `${synced} of ${others} in sync, ${waiting} pending syncs`
-    return synced >= others && waiting === 0 ? { well: true, saw, wanted } : { well: false, saw, wanted, remedy }
+    const saw = `${synced} of ${followerCount} in sync, ${waiting} pending syncs`
+    return synced >= followerCount && waiting === 0 ? { well: true, saw, wanted } : { well: false, saw, wanted, remedy }
   },
 }

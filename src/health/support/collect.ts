@@ -99,8 +99,12 @@ async function describeVersions(ctx: ClusterContext): Promise<string> {
       fetchMarathonInfo(createNodeServiceHttpClient(ctx, node, 'marathon')).then(info => info.version),
     ),
   ])
-  const here = [`dcosctl: ${dcosctlVersion}`, `Node.js: ${process.version}`, `control host: ${type()} ${release()}`]
-  return `${[...here, ...(await Promise.all(masters))].join('\n')}\n`
+  const localVersions = [
+    `dcosctl: ${dcosctlVersion}`,
+    `Node.js: ${process.version}`,
+    `control host: ${type()} ${release()}`,
+  ]
+  return `${[...localVersions, ...(await Promise.all(masters))].join('\n')}\n`
 }
 
 /**
@@ -128,13 +132,13 @@ const masterSources =
   (node: NodeName): readonly Source[] => {
     const run = async (script: string, ...args: readonly string[]): Promise<string> => {
       const host = await ctx.hosts.host(node)
-      const { stdout, ...ended } = await host.run(script, {
+      const { stdout, ...outcome } = await host.run(script, {
         purpose: 'collecting for support',
         as: 'root',
         args,
         timeoutMs: 60_000,
       })
-      if (ended.exit !== 0 && stdout === '') throw new OperationError(formatScriptFailureReason(ended))
+      if (outcome.exit !== 0 && stdout === '') throw new OperationError(formatScriptFailureReason(outcome))
       return stdout
     }
     const times = [since, until].map(time => String(Math.floor(time.getTime() / 1000)))

@@ -72,7 +72,7 @@ export function formatArchiveContents(files: readonly SupportFile[]): string {
     name,
     formatBytes(Buffer.byteLength(text)),
     trouble ??
-      [...removed].map(([what, count]) => `removed: ${what}${count === 1 ? '' : ` (${count} times)`}`).join(', '),
+      [...removed].map(([kind, count]) => `removed: ${kind}${count === 1 ? '' : ` (${count} times)`}`).join(', '),
   ])
   return formatTable(['file', 'size', ''], rows, [32, 9], false)
 }
@@ -92,6 +92,6 @@ async function packSupportArchive(
   tar.finalize()
   const small = compressStream(bytesToStream(await readStreamToBuffer(tar, maxArchiveBytes)))
   if (recipients.length === 0) return { ending: '.tar.zst', bytes: await readStreamToBuffer(small, maxArchiveBytes) }
-  const encrypted = createAgeEncrypter(recipients)(small)
-  return { ending: '.tar.zst.age', bytes: await readStreamToBuffer(encrypted, maxArchiveBytes) }
+  const ageStream = createAgeEncrypter(recipients)(small)
+  return { ending: '.tar.zst.age', bytes: await readStreamToBuffer(ageStream, maxArchiveBytes) }
 }

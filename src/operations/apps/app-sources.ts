@@ -46,11 +46,11 @@ export async function readAppFiles(paths: readonly string[]): Promise<AppFiles> 
     const contents = parseAppsAndGroups(value, file)
     const source = { file: resolve(file), sha256: hashDefinitionFile({ text, encoding }) }
     for (const app of contents.apps) {
-      const other = apps.get(app.id)
+      const duplicate = apps.get(app.id)
       // Marathon's own responses can list an app twice, so allow identical duplicates in one file.
-      if (other && !(other.file === source.file && isDeepStrictEqual(other.definition, app.definition)))
+      if (duplicate && !(duplicate.file === source.file && isDeepStrictEqual(duplicate.definition, app.definition)))
         throw usageError(
-          `${app.id} is defined more than once: ${other.file}, ${source.file}.`,
+          `${app.id} is defined more than once: ${duplicate.file}, ${source.file}.`,
           'remove one of the definitions',
         )
       apps.set(app.id, { ...app, ...source })

@@ -53,30 +53,30 @@ export async function planAppsApply(
     )
   if (contents.apps.length === 0 && prune !== undefined)
     throw usageError(`There is no app or pod in ${paths.join(', ')}, so --prune would delete everything in ${prune}.`)
-  const live = await fetchLiveMarathonState(ctx)
-  const wanted = addOwnAndInheritedDependencies(contents.apps, [...live.groups, ...contents.groups])
-  const current = live.apps
-  const groups = planGroupChanges(contents, live, 'overwrite')
-  const settings = withEnforceRoleOfGroups(live.settings, groups.before)
-  const files = new Map(wanted.map(({ id, file, sha256 }) => [id, { file, sha256 }]))
-  const concerned = current.filter(({ id }) => files.has(id) || (prune !== undefined && isWithinGroup(id, prune)))
-  assertNoUnfinishedDeployment(concerned, current)
-  const compared = compareApps(wanted, concerned, settings)
+  const liveState = await fetchLiveMarathonState(ctx)
+  const desiredApps = addOwnAndInheritedDependencies(contents.apps, [...liveState.groups, ...contents.groups])
+  const liveApps = liveState.apps
+  const groups = planGroupChanges(contents, liveState, 'overwrite')
+  const settings = withEnforceRoleOfGroups(liveState.settings, groups.before)
+  const files = new Map(desiredApps.map(({ id, file, sha256 }) => [id, { file, sha256 }]))
+  const affectedApps = liveApps.filter(({ id }) => files.has(id) || (prune !== undefined && isWithinGroup(id, prune)))
+  assertNoUnfinishedDeployment(affectedApps, liveApps)
+  const comparisons = compareApps(desiredApps, affectedApps, settings)
   const how = prune === undefined ? 'overwrite' : 'mirror'
-  const refusals = predictMarathonRejections(selectAppsToDeploy(wanted, compared, how), current, settings)
-  const replaced = strategy === 'rolling' ? [] : compared.filter(isReplaced)
+  const refusals = predictMarathonRejections(selectAppsToDeploy(desiredApps, comparisons, how), liveApps, settings)
+  const replacedApps = strategy === 'rolling' ? [] : comparisons.filter(isReplaced)
   const { cluster } = ctx.file
-  return buildDeployAppsPlan(compared, {
+  return buildDeployAppsPlan(comparisons, {
     cluster,
     runbook: 'apply-apps',
-    title: `Deploy ${wanted.length} ${wanted.length === 1 ? 'app' : 'apps'} to ${cluster.name} from ${paths.join(', ')}`,
+    title: `Deploy ${desiredApps.length} ${desiredApps.length === 1 ? 'app' : 'apps'} to ${cluster.name} from ${paths.join(', ')}`,
     origin: 'the files',
     sourceOf: id => {
       const source = files.get(id)
       if (!source) throw refusedError(`No file defines ${id}.`)
       return source
     },
-    beside: replaced.length === 0 ? undefined : planBlueGreen(replaced, wanted, current, canaryOf),
+    beside: replacedApps.length === 0 ? undefined : planBlueGreen(replacedApps, desiredApps, liveApps, canaryOf),
     how,
     groups,
     rollBack: true,
@@ -85,7 +85,7 @@ export async function planAppsApply(
     remarks: [
       ...emptyFiles,
       ...refusals,
-      ...replaced.map(formatBlueGreenPlanNote),
+      ...replacedApps.map(formatBlueGreenPlanNote),
       "If a deployment doesn't end in time, Marathon rolls it back.",
     ],
   })
@@ -102,15 +102,15 @@ const isReplaced = ({ is, fields, instancesNow }: ComparedApp): boolean =>
  * Refuses to deploy over an unfinished deployment.
  * @throws DcosctlError REFUSED if an app still has a blue-green or canary deployment in progress
  */
-function assertNoUnfinishedDeployment(concerned: readonly AppOrPod[], current: readonly AppOrPod[]): void {
-  const unfinished = concerned.find(({ id }) =>
-    current.some(
-      ({ id: other, definition }) =>
-        other === getNextVersionAppId(id) && getAppLabel(definition, blueGreenReplacedVersionLabel) !== undefined,
+function assertNoUnfinishedDeployment(affectedApps: readonly AppOrPod[], liveApps: readonly AppOrPod[]): void {
+  const unfinishedApp = affectedApps.find(({ id }) =>
+    liveApps.some(
+      ({ id: otherId, definition }) =>
+        otherId === getNextVersionAppId(id) && getAppLabel(definition, blueGreenReplacedVersionLabel) !== undefined,
     ),
   )
-  if (!unfinished) return
-  const { id } = unfinished
+  if (!unfinishedApp) return
+  const { id } = unfinishedApp
   throw refusedError(
     `The last deployment of ${id} is not finished: ${getNextVersionAppId(id)} still runs beside it.`,
     suggest`finish it, if its run is paused:  dcosctl run resume`,
@@ -123,21 +123,21 @@ function assertNoUnfinishedDeployment(concerned: readonly AppOrPod[], current: r
  * @throws DcosctlError REFUSED with a reason for every app that can't be deployed that way
  */
 function planBlueGreen(
-  replaced: readonly ComparedApp[],
-  wanted: readonly AppOrPod[],
-  current: readonly AppOrPod[],
+  replacedApps: readonly ComparedApp[],
+  desiredApps: readonly AppOrPod[],
+  liveApps: readonly AppOrPod[],
   canaryOf: ((instances: number) => number) | undefined,
 ): ReadonlyMap<string, BlueGreenOptions> {
-  const balancers = findMarathonLbApps(current)
+  const balancers = findMarathonLbApps(liveApps)
   if (balancers.length === 0)
     throw refusedError('There is no Marathon-LB on this cluster to serve two versions.', 'use --strategy rolling')
-  const find = (all: readonly AppOrPod[], id: string) => all.find(app => app.id === id)
-  const reasons = replaced.flatMap(({ id, instancesNow }) => {
-    const desired = find(wanted, id)
-    const live = find(current, id)
+  const find = (apps: readonly AppOrPod[], id: string) => apps.find(app => app.id === id)
+  const reasons = replacedApps.flatMap(({ id, instancesNow }) => {
+    const desiredApp = find(desiredApps, id)
+    const liveApp = find(liveApps, id)
     const reason =
-      (desired && live && findBlueGreenObstacle(desired, live, current)) ??
-      (find(current, getNextVersionAppId(id)) && `another app has the id ${getNextVersionAppId(id)}`) ??
+      (desiredApp && liveApp && findBlueGreenObstacle(desiredApp, liveApp, liveApps)) ??
+      (find(liveApps, getNextVersionAppId(id)) && `another app has the id ${getNextVersionAppId(id)}`) ??
       (canaryOf && canaryOf(instancesNow) >= instancesNow
         ? `a canary of ${canaryOf(instancesNow)} would get all traffic: ${instancesNow} run now`
         : undefined)
@@ -148,8 +148,8 @@ function planBlueGreen(
       `Two versions can't run side by side. ${reasons.join('. ')}.`,
       'use --strategy rolling for these',
     )
-  const one = (instancesNow: number): BlueGreenOptions => ({ canary: canaryOf?.(instancesNow), balancers })
-  return new Map(replaced.map(({ id, instancesNow }) => [id, one(instancesNow)]))
+  const buildOptions = (instancesNow: number): BlueGreenOptions => ({ canary: canaryOf?.(instancesNow), balancers })
+  return new Map(replacedApps.map(({ id, instancesNow }) => [id, buildOptions(instancesNow)]))
 }
 
 /**

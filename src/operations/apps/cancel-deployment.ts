@@ -12,10 +12,10 @@ import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { DeploymentStalledError, waitForAppDeployments } from './deploy/follow-deployment.ts'
 
 /** Finds a deployment by its id, or by an app or pod that it changes. Marathon allows only one per app at a time. */
-async function findDeployment(ctx: ClusterContext, named: string): Promise<MarathonDeployment | undefined> {
-  const all = await fetchDeployments((await findMarathonLeader(ctx)).marathon)
-  const path = named.replace(/^\/?/, '/')
-  return all.find(each => each.id === named || [...each.affectedApps, ...each.affectedPods].includes(path))
+async function findDeployment(ctx: ClusterContext, idOrPath: string): Promise<MarathonDeployment | undefined> {
+  const deployments = await fetchDeployments((await findMarathonLeader(ctx)).marathon)
+  const path = idOrPath.replace(/^\/?/, '/')
+  return deployments.find(each => each.id === idOrPath || [...each.affectedApps, ...each.affectedPods].includes(path))
 }
 
 /**

@@ -17,11 +17,11 @@ export interface AppPodOrGroupDefinition<K = AppOrPodKind> {
 
 export type FoundDefinition = AppPodOrGroupDefinition | AppPodOrGroupDefinition<'group'>
 
-export const findAppDefinitions = (spot: DefinitionValueWithPath): readonly AppPodOrGroupDefinition[] =>
-  findDefinitions(spot).filter(definition => definition.kind !== 'group')
+export const findAppDefinitions = (root: DefinitionValueWithPath): readonly AppPodOrGroupDefinition[] =>
+  findDefinitions(root).filter(definition => definition.kind !== 'group')
 
-export const findGroupDefinitions = (spot: DefinitionValueWithPath): readonly AppPodOrGroupDefinition<'group'>[] =>
-  findDefinitions(spot).filter(definition => definition.kind === 'group')
+export const findGroupDefinitions = (root: DefinitionValueWithPath): readonly AppPodOrGroupDefinition<'group'>[] =>
+  findDefinitions(root).filter(definition => definition.kind === 'group')
 
 const lists = [
   ['apps', 'app'],
@@ -44,25 +44,25 @@ export function findDefinitions(
   if (kind !== 'group') return kind ? [{ kind, id, top, group }] : []
   // An object without an id is no group, but only a list, like the response to GET /v2/apps, or another program's file.
   const isList = !top.at('id').isThere && group === undefined
-  const inner = lists.flatMap(([list, of]) =>
-    top.at(list).items.flatMap(item => (isList ? findDefinitions(item) : findDefinitions(item, id || group, of))),
+  const children = lists.flatMap(([list, itemKind]) =>
+    top.at(list).items.flatMap(item => (isList ? findDefinitions(item) : findDefinitions(item, id || group, itemKind))),
   )
-  return isList ? inner : [{ kind, id, top, group }, ...inner]
+  return isList ? children : [{ kind, id, top, group }, ...children]
 }
 
 /**
  * Detects from its fields whether a definition is an app, a pod or a group. An id alone is not enough: Metronome jobs
  * have ids too.
  */
-function detectKind(top: DefinitionValueWithPath): FoundDefinition['kind'] | undefined {
-  const has = (...names: readonly string[]) => names.some(name => top.at(name).isThere)
-  if (lists.some(([list]) => Array.isArray(top.at(list).value))) return 'group'
-  if (top.at('containers').items.length > 0) return 'pod'
-  if (has('cmd', 'args', 'container', 'cpus', 'mem', 'instances', 'fetch', 'uris')) return 'app'
-  if (!has('id')) return undefined
-  if (has('containers')) return 'pod'
-  if (has('healthChecks', 'portDefinitions', 'upgradeStrategy', 'acceptedResourceRoles')) return 'app'
-  return has('apps', 'groups', 'enforceRole', 'scaleBy') ? 'group' : undefined
+function detectKind(root: DefinitionValueWithPath): FoundDefinition['kind'] | undefined {
+  const hasAnyField = (...names: readonly string[]) => names.some(name => root.at(name).isThere)
+  if (lists.some(([list]) => Array.isArray(root.at(list).value))) return 'group'
+  if (root.at('containers').items.length > 0) return 'pod'
+  if (hasAnyField('cmd', 'args', 'container', 'cpus', 'mem', 'instances', 'fetch', 'uris')) return 'app'
+  if (!hasAnyField('id')) return undefined
+  if (hasAnyField('containers')) return 'pod'
+  if (hasAnyField('healthChecks', 'portDefinitions', 'upgradeStrategy', 'acceptedResourceRoles')) return 'app'
+  return hasAnyField('apps', 'groups', 'enforceRole', 'scaleBy') ? 'group' : undefined
 }
 
 /** Returns the definition with an absolute id and dependencies, so that it is valid outside its group. */

@@ -28,23 +28,23 @@ export interface AppsDiff {
  * @throws DcosctlError
  */
 export async function diffAppSources(
-  before: string,
-  after: string,
+  oldSource: string,
+  newSource: string,
   flags: ConfigFlag & { readonly identity?: string | undefined },
 ): Promise<AppsDiff> {
-  if (isAppFilePath(before) && isAppFilePath(after))
-    return diffApps(await readAppFiles([before]), await readAppFiles([after]))
+  if (isAppFilePath(oldSource) && isAppFilePath(newSource))
+    return diffApps(await readAppFiles([oldSource]), await readAppFiles([newSource]))
   // Detect a mistyped path: no backup has such a name, and a cluster error would hide the typo.
-  const missing = [before, after].find(name => /\/|\.(json|ya?ml)$/.test(name) && !isAppFilePath(name))
+  const missingPath = [oldSource, newSource].find(name => /\/|\.(json|ya?ml)$/.test(name) && !isAppFilePath(name))
   return withCluster(flags, async ctx =>
     diffApps(
-      await loadAppsFromSource(ctx, before, flags.identity),
-      await loadAppsFromSource(ctx, after, flags.identity),
+      await loadAppsFromSource(ctx, oldSource, flags.identity),
+      await loadAppsFromSource(ctx, newSource, flags.identity),
     ),
   ).catch((error: unknown) => {
-    if (missing === undefined || !(error instanceof DcosctlError)) throw error
+    if (missingPath === undefined || !(error instanceof DcosctlError)) throw error
     throw new DcosctlError(error.code, {
-      what: `There is no file or folder ${missing}.`,
+      what: `There is no file or folder ${missingPath}.`,
       next: ['name a file, a folder, a backup, "latest" or "live"'],
     })
   })
@@ -61,67 +61,67 @@ const mayBeApiResponse = ({ kind, definition }: AppOrPod): boolean =>
     name => name in definition,
   ) || definition.version !== undefined
 
-/** Returns the fields in which `after` requests a service port that `before` doesn't have. */
-function findFieldsWithNewPorts(before: AppOrPod, after: AppOrPod): readonly string[] {
-  if (mayBeApiResponse(after)) return []
+/** Returns the fields in which `newApp` requests a service port that `oldApp` doesn't have. */
+function findFieldsWithNewPorts(oldApp: AppOrPod, newApp: AppOrPod): readonly string[] {
+  if (mayBeApiResponse(newApp)) return []
   const portsOf = ({ kind, definition }: AppOrPod) => getServicePorts(normalizeDefinition(kind, definition))
-  const known = new Set([0, ...portsOf(before).map(({ number }) => number)])
-  return portsOf(after).flatMap(({ number, path }) => (known.has(number) ? [] : String(path[0])))
+  const knownPorts = new Set([0, ...portsOf(oldApp).map(({ number }) => number)])
+  return portsOf(newApp).flatMap(({ number, path }) => (knownPorts.has(number) ? [] : String(path[0])))
 }
 
 /** Fills in each app's default role. Group settings that `side` lacks are taken from the other side of the diff. */
-function withResolvedRoles(side: Side, other: Side): readonly AppOrPod[] {
-  const known = side.settings ?? other.settings
-  const settings = withEnforceRoleOfGroups(known ?? defaultMarathonSettings, [...other.groups, ...side.groups])
-  const answers = new Set(other.apps.filter(mayBeApiResponse).map(({ id }) => id))
+function withResolvedRoles(side: Side, otherSide: Side): readonly AppOrPod[] {
+  const known = side.settings ?? otherSide.settings
+  const settings = withEnforceRoleOfGroups(known ?? defaultMarathonSettings, [...otherSide.groups, ...side.groups])
+  const responseIds = new Set(otherSide.apps.filter(mayBeApiResponse).map(({ id }) => id))
   return side.apps.map(app => {
     const isKnown =
       known !== undefined ||
-      !(answers.has(app.id) || mayBeApiResponse(app)) ||
+      !(responseIds.has(app.id) || mayBeApiResponse(app)) ||
       settings.enforceRole.get(getAncestorGroupIds(app.id)[0] ?? '')
     const role = app.definition.role ?? (isKnown ? getAllowedRoles(app.id, settings)[0] : null)
     return { ...app, definition: { ...app.definition, role } }
   })
 }
 
-function changedGroups(before: Side, after: Side): AppsDiff['changed'] {
-  const others = new Map(after.groups.map(group => [group.id, group]))
-  return before.groups
-    .map(group => ({ id: group.id, fields: diffGroupSettings(group, others.get(group.id) ?? group) }))
+function changedGroups(oldSide: Side, newSide: Side): AppsDiff['changed'] {
+  const newGroups = new Map(newSide.groups.map(group => [group.id, group]))
+  return oldSide.groups
+    .map(group => ({ id: group.id, fields: diffGroupSettings(group, newGroups.get(group.id) ?? group) }))
     .filter(({ fields }) => fields.length > 0)
 }
 
-export function diffApps(one: Side, other: Side): AppsDiff {
-  const before = withResolvedRoles(one, other)
-  const after = withResolvedRoles(other, one)
-  const settings = one.settings ?? other.settings
-  const olds = byId(before)
-  const news = byId(after)
-  const changed = before.flatMap(old => {
-    const { id, kind, definition } = old
-    const current = news.get(id)
-    if (!current) return []
-    if (current.kind !== kind) return [{ id, fields: ['kind'] }]
-    const differing = diffDefinitionFields(kind, current.definition, definition, settings)
-    const fields = [...new Set([...differing, ...findFieldsWithNewPorts(old, current)])].toSorted()
+export function diffApps(oldSide: Side, newSide: Side): AppsDiff {
+  const oldApps = withResolvedRoles(oldSide, newSide)
+  const newApps = withResolvedRoles(newSide, oldSide)
+  const settings = oldSide.settings ?? newSide.settings
+  const oldById = byId(oldApps)
+  const newById = byId(newApps)
+  const changedApps = oldApps.flatMap(oldApp => {
+    const { id, kind, definition } = oldApp
+    const newApp = newById.get(id)
+    if (!newApp) return []
+    if (newApp.kind !== kind) return [{ id, fields: ['kind'] }]
+    const changedFields = diffDefinitionFields(kind, newApp.definition, definition, settings)
+    const fields = [...new Set([...changedFields, ...findFieldsWithNewPorts(oldApp, newApp)])].toSorted()
     return fields.length > 0 ? [{ id, fields }] : []
   })
   return {
-    added: after.filter(({ id }) => !olds.has(id)).map(({ id }) => id),
-    removed: before.filter(({ id }) => !news.has(id)).map(({ id }) => id),
-    changed: [...changedGroups(one, other), ...changed],
+    added: newApps.filter(({ id }) => !oldById.has(id)).map(({ id }) => id),
+    removed: oldApps.filter(({ id }) => !newById.has(id)).map(({ id }) => id),
+    changed: [...changedGroups(oldSide, newSide), ...changedApps],
   }
 }
 
-const byId = (held: readonly AppOrPod[]): ReadonlyMap<string, AppOrPod> => new Map(held.map(app => [app.id, app]))
+const byId = (apps: readonly AppOrPod[]): ReadonlyMap<string, AppOrPod> => new Map(apps.map(app => [app.id, app]))
 
 export const isAppsDiffEmpty = ({ added, removed, changed }: AppsDiff): boolean =>
   added.length + removed.length + changed.length === 0
 
-export function formatAppsDiff(diff: AppsDiff, [before, after]: readonly [string, string], colours: boolean): string {
-  if (isAppsDiffEmpty(diff)) return `The apps in ${before} and ${after} are the same.`
+export function formatAppsDiff(diff: AppsDiff, [oldName, after]: readonly [string, string], colours: boolean): string {
+  if (isAppsDiffEmpty(diff)) return `The apps in ${oldName} and ${after} are the same.`
   return [
-    ...diff.removed.map(id => colourize.red(`- ${id}   only in ${before}`, colours)),
+    ...diff.removed.map(id => colourize.red(`- ${id}   only in ${oldName}`, colours)),
     ...diff.added.map(id => colourize.green(`+ ${id}   only in ${after}`, colours)),
     ...diff.changed.map(({ id, fields }) => `~ ${id}   ${fields.join(', ')}`),
   ].join('\n')

@@ -34,9 +34,9 @@ export const buildAppExportFiles = (
 async function assertNoEscapingLinks(folder: string, path: string): Promise<void> {
   const parts = path.split('/')
   for (const length of parts.keys()) {
-    const above = join(folder, ...parts.slice(0, length))
-    if (await resolvesOutsideFolder(folder, above))
-      throw usageError(`${above} is a link that leads out of ${folder}.`, 'remove the link, then try again')
+    const ancestor = join(folder, ...parts.slice(0, length))
+    if (await resolvesOutsideFolder(folder, ancestor))
+      throw usageError(`${ancestor} is a link that leads out of ${folder}.`, 'remove the link, then try again')
   }
 }
 

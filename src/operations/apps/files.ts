@@ -67,9 +67,9 @@ export function parseDefinitionFile(
 ): DefinitionFile | UnparsableFile {
   // Invalid bytes would be deployed as U+FFFD, and `lint --fix` would write that into the file.
   if (problem) return { file, ...problem }
-  const located = parseDefinitions(file, text)
-  if (!('mistakes' in located)) return { file, text, encoding, ...located }
-  return { file, ...(located.mistakes[0] ?? { line: 1, says: 'its structure is not as expected' }) }
+  const document = parseDefinitions(file, text)
+  if (!('mistakes' in document)) return { file, text, encoding, ...document }
+  return { file, ...(document.mistakes[0] ?? { line: 1, says: 'its structure is not as expected' }) }
 }
 
 /**
@@ -82,7 +82,7 @@ export const isEmptyDefinitionFile = ({ value }: DefinitionFile): boolean =>
 const isBlank = (value: unknown): boolean =>
   value === null ||
   value === '' ||
-  (typeof value === 'object' && !Array.isArray(value) && Object.values(value).every(inner => inner === null))
+  (typeof value === 'object' && !Array.isArray(value) && Object.values(value).every(child => child === null))
 
 /** Returns the digest of the file's bytes, by which a plan pins it. */
 export const hashDefinitionFile = ({ text, encoding }: Pick<DecodedText, 'text' | 'encoding'>): string =>

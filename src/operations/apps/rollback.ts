@@ -22,9 +22,9 @@ import { blueGreenReplacedVersionLabel, findMarathonLbApps, getAppLabel } from '
  */
 export async function planAppRollback(ctx: ClusterContext, app: string): Promise<DcosPlan> {
   const { marathon } = await findMarathonLeader(ctx)
-  const beside = await fetchCurrentDefinition(marathon, 'app', getNextVersionAppId(app))
-  const version = beside && getAppLabel(beside, blueGreenReplacedVersionLabel)
-  if (!beside || version === undefined)
+  const nextApp = await fetchCurrentDefinition(marathon, 'app', getNextVersionAppId(app))
+  const version = nextApp && getAppLabel(nextApp, blueGreenReplacedVersionLabel)
+  if (!nextApp || version === undefined)
     throw refusedError(
       `${app} has no unfinished deployment.`,
       suggest`return to its version in a backup:  dcosctl restore BACKUP --only ${`marathon:${app}`} --how overwrite --plan`,
@@ -39,7 +39,7 @@ export async function planAppRollback(ctx: ClusterContext, app: string): Promise
     instances: getInstanceCount('app', await fetchDefinitionAtVersion(marathon, app, version)),
     // True if traffic can be moved back gradually. While the new version is still being deployed, Marathon only allows
     // removing it.
-    hasTraffic: getInstanceCount('app', beside) > 1 && underWay.length === 0 && balancers.length > 0,
+    hasTraffic: getInstanceCount('app', nextApp) > 1 && underWay.length === 0 && balancers.length > 0,
     balancers,
     patience: getGateTimeouts(ctx.file).agent,
   })

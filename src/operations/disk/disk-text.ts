@@ -18,20 +18,20 @@ const usedShare = ({ bytes, free }: ReportedDisk): number =>
 
 /** Formats the report with the fullest disks first, and each disk's biggest consumers. */
 export function formatDiskReport({ disks, deletable, hasHistory }: DiskReport, colours: boolean): string {
-  const fullest = disks.toSorted((a, b) => usedShare(b) - usedShare(a))
-  const rows = fullest.slice(0, maxShown).map(disk => {
-    const used = `${Math.round(usedShare(disk) * 100)}%`
+  const sortedDisks = disks.toSorted((a, b) => usedShare(b) - usedShare(a))
+  const rows = sortedDisks.slice(0, maxShown).map(disk => {
+    const usedText = `${Math.round(usedShare(disk) * 100)}%`
     return [
       disk.node,
       disk.mount,
-      usedShare(disk) >= nearlyFullRatio ? colourize.red(used, colours) : used,
+      usedShare(disk) >= nearlyFullRatio ? colourize.red(usedText, colours) : usedText,
       formatBytes(disk.free),
       formatTimeUntilFull(disk.fullIn),
       formatTopUses(disk),
     ]
   })
   const hidden = disks.length - rows.length
-  const bytes = deletable.reduce((sum, each) => sum + each.bytes, 0)
+  const bytes = deletable.reduce((sum, item) => sum + item.bytes, 0)
   const nodes = new Set(deletable.map(({ node }) => node)).size
   const notes = [
     ...(hidden > 0 ? [`Not shown: ${formatCount(hidden, 'disk')} with more free space. --json lists all.`] : []),

@@ -17,32 +17,32 @@ const timeoutsMs = { look: 60_000, delete: 30 * 60_000 } as const
 
 export const freeDiskHandler: ActionHandler<'free-disk'> = {
   async probe(action, ctx) {
-    const left = await mapParallel(action.nodes, maxParallelNodes, on => runDeleteScript(ctx, action, on, 'look'))
-    return left.every(names => names.length === 0) ? 'in-place' : 'absent'
+    const leftovers = await mapParallel(action.nodes, maxParallelNodes, on => runDeleteScript(ctx, action, on, 'look'))
+    return leftovers.every(names => names.length === 0) ? 'in-place' : 'absent'
   },
 
   /** Deletes the items on all nodes. Continues if one node fails, because the others may be nearly full. */
   async perform(action, ctx, { signal, log }) {
-    let done = 0
-    const results = await mapParallel(action.nodes, maxParallelNodes, async on => {
+    let doneCount = 0
+    const results = await mapParallel(action.nodes, maxParallelNodes, async target => {
       signal.throwIfAborted()
       try {
-        const left = new Set(await runDeleteScript(ctx, action, on, 'delete'))
-        const stays = on.items.filter(({ name }) => left.has(name))
-        const freed = on.items.reduce((sum, { name, bytes }) => sum + (left.has(name) ? 0 : bytes), 0)
+        const keptNames = new Set(await runDeleteScript(ctx, action, target, 'delete'))
+        const keptItems = target.items.filter(({ name }) => keptNames.has(name))
+        const freed = target.items.reduce((sum, { name, bytes }) => sum + (keptNames.has(name) ? 0 : bytes), 0)
         return {
           freed,
-          deleted: on.items.length - stays.length,
-          stays: stays.map(item => `${on.node} ${formatItem(item)}`),
+          deleted: target.items.length - keptItems.length,
+          stays: keptItems.map(item => `${target.node} ${formatItem(item)}`),
         }
       } catch (error) {
-        return { failed: `${on.node}: ${errorMessage(error)}` }
+        return { failed: `${target.node}: ${errorMessage(error)}` }
       } finally {
-        log(`${++done} of ${formatCount(action.nodes.length, 'node')}`)
+        log(`${++doneCount} of ${formatCount(action.nodes.length, 'node')}`)
       }
     })
-    const failed = results.flatMap(result => ('failed' in result ? [result.failed] : []))
-    if (failed.length > 0) throw new OperationError(formatShortList(failed, '; '))
+    const failures = results.flatMap(result => ('failed' in result ? [result.failed] : []))
+    if (failures.length > 0) throw new OperationError(formatShortList(failures, '; '))
     return formatFreed(results.flatMap(result => ('failed' in result ? [] : [result])))
   },
 }
@@ -56,10 +56,10 @@ interface Freed {
 }
 
 function formatFreed(results: readonly Freed[]): string {
-  const stays = results.flatMap(result => result.stays)
-  const deleted = results.reduce((sum, result) => sum + result.deleted, 0)
-  const freed = `deleted ${deleted}, up to ${formatBytes(results.reduce((sum, result) => sum + result.freed, 0))}`
-  return stays.length === 0 ? freed : `${freed}; in use or changed by now, and kept: ${formatShortList(stays)}`
+  const keptNames = results.flatMap(result => result.stays)
+  const deletedCount = results.reduce((sum, result) => sum + result.deleted, 0)
+  const freed = `deleted ${deletedCount}, up to ${formatBytes(results.reduce((sum, result) => sum + result.freed, 0))}`
+  return keptNames.length === 0 ? freed : `${freed}; in use or changed by now, and kept: ${formatShortList(keptNames)}`
 }
 
 /** Returns the names of the items that still exist. After `delete`, these are the ones that had to be kept. */
@@ -69,13 +69,13 @@ async function runDeleteScript(
   { node, items }: NodeItems,
   how: 'look' | 'delete',
 ): Promise<readonly string[]> {
-  const left = await runAsRootOnNode(ctx, node, deleteFromDiskScript, {
+  const output = await runAsRootOnNode(ctx, node, deleteFromDiskScript, {
     purpose: 'deleting unused files',
     variables: { ...getDeletableVariables(limits), kind, how },
     stdin: Buffer.from(items.map(({ identity, name }) => `${identity}\t${name}\n`).join('')),
     timeoutMs: timeoutsMs[how],
   })
-  const lines = left.split('\n').filter(line => line !== '')
+  const lines = output.split('\n').filter(line => line !== '')
   if (lines.at(-1) !== 'end') throw new OperationError('the script that deletes from its disks did not finish')
   return lines.slice(0, -1)
 }

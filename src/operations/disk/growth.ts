@@ -36,10 +36,10 @@ export async function recordFreeSpace(
   now = new Date(),
 ): Promise<void> {
   const deadlineMs = performance.now() + maxQueryMs
-  const free = await mapParallel(nodes, maxParallelNodes, async node =>
+  const freeSpace = await mapParallel(nodes, maxParallelNodes, async node =>
     performance.now() < deadlineMs ? measureFreeSpace(ctx, node).catch(() => []) : [],
   )
-  const reading = { at: now.toISOString(), free: Object.fromEntries(free.flat()) }
+  const reading = { at: now.toISOString(), free: Object.fromEntries(freeSpace.flat()) }
   await freeSpaceHistoryFile.record(environment, ctx.file.cluster.name, reading)
 }
 
@@ -68,20 +68,20 @@ const windowsSeconds = [24 * hourSeconds, 7 * 24 * hourSeconds] as const
  * isn't filling up; undefined without a reading older than an hour.
  */
 export function estimateSecondsUntilFull(
-  past: readonly FreeSpaceReading[],
+  history: readonly FreeSpaceReading[],
   { node, mount, free }: { readonly node: string; readonly mount: string; readonly free: number },
   now: Date,
 ): number | null | undefined {
-  const samples = past.flatMap(({ at, free: all }) => {
-    const earlier = all[diskKey(node, mount)]
+  const samples = history.flatMap(({ at, free: freeByDisk }) => {
+    const pastFree = freeByDisk[diskKey(node, mount)]
     const age = (now.getTime() - Date.parse(at)) / 1000
-    return earlier === undefined || age < hourSeconds || age > windowsSeconds[1] ? [] : [{ age, free: earlier }]
+    return pastFree === undefined || age < hourSeconds || age > windowsSeconds[1] ? [] : [{ age, free: pastFree }]
   })
   if (samples.length === 0) return undefined
   const rates = windowsSeconds.flatMap(window => {
-    const recent = samples.filter(({ age }) => age <= window)
+    const recentSamples = samples.filter(({ age }) => age <= window)
     // Measure from when the disk was emptiest, so that deletions in between don't hide its growth.
-    const emptiest = recent.reduce((a, b) => (b.free >= a.free ? b : a), recent[0] ?? { age: 1, free: 0 })
+    const emptiest = recentSamples.reduce((a, b) => (b.free >= a.free ? b : a), recentSamples[0] ?? { age: 1, free: 0 })
     return emptiest.free > free ? [(emptiest.free - free) / emptiest.age] : []
   })
   return rates.length === 0 ? null : free / Math.max(...rates)

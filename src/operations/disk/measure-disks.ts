@@ -43,19 +43,19 @@ export interface DiskMeasurements {
 export async function measureDisks(ctx: ClusterContext, flags: NodeSelection): Promise<DiskMeasurements> {
   if (flags.names.length > 0 || flags.masters || flags.agents)
     return { nodes: await measureNodes(ctx, await resolveNodeSelection(ctx, flags)) }
-  const all = await resolveNodeSelection(ctx, { names: [], masters: true, agents: true }).catch(errorMessage)
-  if (typeof all !== 'string') return { nodes: await measureNodes(ctx, all) }
-  return { nodes: await measureNodes(ctx, listMasterNames(ctx)), noAgents: all }
+  const nodesOrError = await resolveNodeSelection(ctx, { names: [], masters: true, agents: true }).catch(errorMessage)
+  if (typeof nodesOrError !== 'string') return { nodes: await measureNodes(ctx, nodesOrError) }
+  return { nodes: await measureNodes(ctx, listMasterNames(ctx)), noAgents: nodesOrError }
 }
 
 async function measureNodes(ctx: ClusterContext, nodes: readonly NodeName[]): Promise<readonly MeasuredNode[]> {
   const variables = getMeasureVariables(getDiskPruneLimits(ctx))
   const options = { purpose: 'measuring its disks', variables, timeoutMs }
   const line = createProgressLine(process.stderr)
-  let answered = 0
-  const emit = () => line.show(`Measuring disks: ${answered++} of ${formatCount(nodes.length, 'node')}`)
+  let doneCount = 0
+  const emit = () => line.show(`Measuring disks: ${doneCount++} of ${formatCount(nodes.length, 'node')}`)
   emit()
-  const surveyed = await mapParallel(nodes, maxParallelNodes, async (node): Promise<MeasuredNode> => {
+  const measurements = await mapParallel(nodes, maxParallelNodes, async (node): Promise<MeasuredNode> => {
     const disks = await runAsRootOnNode(ctx, node, measureDisksScript, options)
       .then(parseNodeDisks)
       .catch((error: unknown) => ({ error: errorMessage(error) }))
@@ -63,5 +63,5 @@ async function measureNodes(ctx: ClusterContext, nodes: readonly NodeName[]): Pr
     return { node, ...disks }
   })
   line.close()
-  return surveyed
+  return measurements
 }

@@ -78,23 +78,23 @@ export function parseNodeDisks(output: string): NodeDisksAndDeletableItems {
   for (const [kind, ...fields] of lines) {
     if (kind === 'item') addItem(deletable, fields)
     if (kind !== 'disk' && kind !== 'use' && kind !== 'docker') continue
-    const [kib = '', free = '', mount = '', what = '', size = ''] = fields
-    if (mount === '' || !isCount(kib) || !isCount(free)) continue
+    const [kib = '', freeSpace = '', mount = '', category = '', size = ''] = fields
+    if (mount === '' || !isCount(kib) || !isCount(freeSpace)) continue
     if (!disks.has(mount) && disks.size === maxDisks) continue
-    const disk = disks.get(mount) ?? { mount, bytes: Number(kib) * 1024, free: Number(free) * 1024, uses: [] }
+    const disk = disks.get(mount) ?? { mount, bytes: Number(kib) * 1024, free: Number(freeSpace) * 1024, uses: [] }
     disks.set(mount, disk)
-    if (kind === 'use') addUse(disk.uses, what, isCount(size) ? Number(size) : null)
+    if (kind === 'use') addUse(disk.uses, category, isCount(size) ? Number(size) : null)
     if (kind === 'docker')
-      disk.uses.push({ what: dockerNames.get(what) ?? `Docker ${what}`, bytes: parseDockerSize(size) })
+      disk.uses.push({ what: dockerNames.get(category) ?? `Docker ${category}`, bytes: parseDockerSize(size) })
   }
   for (const { uses } of disks.values()) uses.sort((a, b) => sortSize(b) - sortSize(a))
   return { disks: [...disks.values()], deletable }
 }
 
 function addUse(uses: { what: string; bytes: number | null }[], what: string, bytes: number | null): void {
-  const known = uses.at(-1)
-  if (known?.what !== what) uses.push({ what, bytes })
-  else known.bytes = known.bytes === null || bytes === null ? null : known.bytes + bytes
+  const lastUse = uses.at(-1)
+  if (lastUse?.what !== what) uses.push({ what, bytes })
+  else lastUse.bytes = lastUse.bytes === null || bytes === null ? null : lastUse.bytes + bytes
 }
 
 /** The script's labels for the folders that contain each kind of item. */
@@ -121,16 +121,16 @@ const sortSize = ({ bytes }: MeasuredDisk['uses'][number]): number => bytes ?? N
  * Adds a deletable item from one line of the script's output. An item that the plan's schema rejects is skipped, and so
  * never deleted.
  */
-function addItem(deletable: Map<DeletableDiskItemKind, DeletableDiskItem[]>, fields: readonly string[]): void {
-  const [named, identity = '', name = '', bytes = '', message = ''] = fields
-  const kind = deletableDiskItemKinds.find(each => each === named)
+function addItem(itemsByKind: Map<DeletableDiskItemKind, DeletableDiskItem[]>, fields: readonly string[]): void {
+  const [kindName, identity = '', name = '', bytes = '', message = ''] = fields
+  const kind = deletableDiskItemKinds.find(candidate => candidate === kindName)
   if (!kind || name === '') return
-  const items = deletable.get(kind) ?? []
-  const more = message.trim() === '' ? {} : { says: message.trim() }
-  const { data: item } = deletableSchema.safeParse({ name, identity, bytes: Number(bytes), ...more })
+  const items = itemsByKind.get(kind) ?? []
+  const extraFields = message.trim() === '' ? {} : { says: message.trim() }
+  const { data: item } = deletableSchema.safeParse({ name, identity, bytes: Number(bytes), ...extraFields })
   if (!item) return
   items.push(item)
-  deletable.set(kind, items)
+  itemsByKind.set(kind, items)
 }
 
 const dockerNames: ReadonlyMap<string, string> = new Map([

@@ -28,36 +28,36 @@ export function planFreeDisk(
       `The agents can't be listed: ${noAgents}.`,
       suggest`free the masters only:  dcosctl disk --prune --masters`,
     )
-  const all = nodes.flatMap(measured => {
-    const address = ctx.nodes.get(measured.node)?.address
-    return 'error' in measured || address === undefined ? [] : [{ ...measured, address }]
+  const measuredNodes = nodes.flatMap(result => {
+    const address = ctx.nodes.get(result.node)?.address
+    return 'error' in result || address === undefined ? [] : [{ ...result, address }]
   })
   const { planned, isAll } = pickBiggestItems(
-    mount === undefined ? all : filterByMount(mount.replace(/(.)\/+$/, '$1'), all),
+    mount === undefined ? measuredNodes : filterByMount(mount.replace(/(.)\/+$/, '$1'), measuredNodes),
   )
   const deletions = planned.flatMap(({ deletable }) => [...deletable])
   if (deletions.length === 0) return undefined
-  const has = (kind: string) => deletions.some(([each]) => each === kind)
-  const silent = nodes.flatMap(measured => ('error' in measured ? [measured.node] : []))
+  const hasKind = (kind: string) => deletions.some(([itemKind]) => itemKind === kind)
+  const failedNodes = nodes.flatMap(result => ('error' in result ? [result.node] : []))
   const { disk } = ctx.file
   return buildFreeDiskPlan({
     cluster: ctx.file.cluster,
     limits: getDiskPruneLimits(ctx),
     nodes: planned,
-    mayLackZookeeper: mount !== undefined && has('zookeeper'),
+    mayLackZookeeper: mount !== undefined && hasKind('zookeeper'),
     notes: omitFalse<Note>(
       lossNote('Only what is listed here is deleted, and only if it is still unused and unchanged by then.'),
-      has('images') &&
+      hasKind('images') &&
         'Docker downloads an image again when a task needs it. Layers that images share are counted more than once.',
-      has('sandboxes') && lossNote('Sandboxes contain the output of finished tasks. No backup contains it.'),
-      has('packages') &&
+      hasKind('sandboxes') && lossNote('Sandboxes contain the output of finished tasks. No backup contains it.'),
+      hasKind('packages') &&
         `The active packages, those of the version before, and all from the last ${disk.packagesAfter} are kept.`,
-      has('journal') && `The journal of the last ${disk.journalAfter} is kept.`,
-      has('zookeeper') &&
+      hasKind('journal') && `The journal of the last ${disk.journalAfter} is kept.`,
+      hasKind('zookeeper') &&
         `The newest ${disk.zookeeperSnapshots} snapshots of ZooKeeper and the logs that they need are kept.`,
       (!isAll || deletions.some(([, items]) => items.length >= maxDeletableItemsPerKind)) &&
         'There is more than one run can delete. Run it again for the rest.',
-      silent.length > 0 && `Not included, because they can't be reached: ${formatShortList(silent)}.`,
+      failedNodes.length > 0 && `Not included, because they can't be reached: ${formatShortList(failedNodes)}.`,
     ),
   })
 }
@@ -88,17 +88,17 @@ type NodeDeletables = Pick<NodeDisksAndDeletableItems, 'deletable'>
 function pickBiggestItems<N extends NodeDeletables>(
   nodes: readonly N[],
 ): { readonly planned: readonly N[]; readonly isAll: boolean } {
-  const all = nodes.flatMap(({ deletable }) =>
+  const allItems = nodes.flatMap(({ deletable }) =>
     [...deletable].flatMap(([kind, items]) => (kind === 'zookeeper' ? [] : items)),
   )
-  if (all.length <= maxPlannedItems) return { planned: nodes, isAll: true }
-  const chosen = new Set(all.toSorted((a, b) => b.bytes - a.bytes).slice(0, maxPlannedItems))
+  if (allItems.length <= maxPlannedItems) return { planned: nodes, isAll: true }
+  const biggestItems = new Set(allItems.toSorted((a, b) => b.bytes - a.bytes).slice(0, maxPlannedItems))
   const planned = nodes.map(node => ({
     ...node,
     deletable: new Map(
       [...node.deletable].flatMap(([kind, items]) => {
-        const some = kind === 'zookeeper' ? items : items.filter(item => chosen.has(item))
-        return some.length > 0 ? [[kind, some] as const] : []
+        const pickedItems = kind === 'zookeeper' ? items : items.filter(item => biggestItems.has(item))
+        return pickedItems.length > 0 ? [[kind, pickedItems] as const] : []
       }),
     ),
   }))

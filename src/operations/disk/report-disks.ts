@@ -11,13 +11,13 @@ export type DiskReport = ReturnType<typeof buildDiskReport>
 export type ReportedDisk = DiskReport['disks'][number]
 
 export function buildDiskReport({ nodes, noAgents }: DiskMeasurements, past: readonly FreeSpaceReading[], now: Date) {
-  const answered = nodes.filter(node => 'disks' in node)
-  const disks = answered.flatMap(({ node, disks: measured }) =>
-    measured.map(disk => ({ node, ...disk, fullIn: estimateSecondsUntilFull(past, { node, ...disk }, now) })),
+  const measuredNodes = nodes.filter(node => 'disks' in node)
+  const disks = measuredNodes.flatMap(({ node, disks: nodeDisks }) =>
+    nodeDisks.map(disk => ({ node, ...disk, fullIn: estimateSecondsUntilFull(past, { node, ...disk }, now) })),
   )
   return {
     disks,
-    deletable: answered.flatMap(({ node, deletable }) =>
+    deletable: measuredNodes.flatMap(({ node, deletable }) =>
       [...deletable].map(([kind, items]) => ({
         node,
         kind,
@@ -34,13 +34,13 @@ export function buildDiskReport({ nodes, noAgents }: DiskMeasurements, past: rea
 /** Returns an error if nodes didn't answer or the agents couldn't be listed. */
 export function incompleteDiskReportError({ failed, noAgents }: DiskReport): DcosctlError | undefined {
   const failures = failed.map(({ node, error }) => `${node}: ${error}`)
-  const missing = omitFalse(
+  const gaps = omitFalse(
     noAgents !== undefined && `The agents can't be listed: ${noAgents}.`,
     failures.length > 0 && `No answer from ${formatShortList(failures, '; ')}.`,
   )
-  if (missing.length === 0) return undefined
+  if (gaps.length === 0) return undefined
   return new DcosctlError('CHECK_FAILED', {
-    what: missing.join(' '),
+    what: gaps.join(' '),
     next: [suggest`see what is wrong:  dcosctl check`],
   })
 }

@@ -29,9 +29,9 @@ const mirrorRule = ({ upTo }: ActionOf<'delete-service-znodes'>): SubtreeRestore
 
 export const deleteServiceZnodesHandler: ActionHandler<'delete-service-znodes'> = {
   async probe(action, ctx) {
-    const left = await withBatchClient(ctx, pipe => countRemaining(pipe, action))
-    if (left.znodes === 0) return 'in-place'
-    return left.obstacle === undefined ? 'absent' : { unclear: left.obstacle }
+    const remaining = await withBatchClient(ctx, pipe => countRemaining(pipe, action))
+    if (remaining.znodes === 0) return 'in-place'
+    return remaining.obstacle === undefined ? 'absent' : { unclear: remaining.obstacle }
   },
 
   async perform(action, ctx, { token, signal, log }) {
@@ -48,8 +48,8 @@ export const deleteServiceZnodesHandler: ActionHandler<'delete-service-znodes'> 
         log,
       }
       const { removed } = await reconcileSubtree(pipe, emptySubtree(action), mirrorRule(action), options)
-      const left = await countRemaining(pipe, action)
-      if (left.znodes > 0) throw new OperationError(`${left.znodes} znodes are still in ${action.path}`)
+      const remaining = await countRemaining(pipe, action)
+      if (remaining.znodes > 0) throw new OperationError(`${remaining.znodes} znodes are still in ${action.path}`)
       return `znodes deleted: ${removed}`
     }
     return withBatchClient(ctx, remove, { signal })

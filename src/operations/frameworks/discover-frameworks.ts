@@ -51,14 +51,14 @@ function findUsageReason(
   { framework, roles }: FrameworkResources,
   frameworks: readonly MesosFramework[],
 ): string | undefined {
-  const own = frameworks.filter(({ name }) => normalizeServiceName(name) === framework)
-  const connected = own.find(each => each.connected)
-  if (connected) return `${connected.name} is connected to Mesos (${connected.id})`
-  const tasks = own.reduce((sum, each) => sum + each.tasks, 0)
+  const matches = frameworks.filter(({ name }) => normalizeServiceName(name) === framework)
+  const liveFramework = matches.find(match => match.connected)
+  if (liveFramework) return `${liveFramework.name} is connected to Mesos (${liveFramework.id})`
+  const tasks = matches.reduce((sum, match) => sum + match.tasks, 0)
   if (tasks > 0) return `Mesos still has ${tasks} of its tasks`
   for (const role of roles) {
-    const others = findFrameworksUsingRole(role, frameworks).filter(user => user !== framework)
-    if (others.length > 0) return `the role ${role} is also used by ${others.join(', ')}`
+    const otherUsers = findFrameworksUsingRole(role, frameworks).filter(user => user !== framework)
+    if (otherUsers.length > 0) return `the role ${role} is also used by ${otherUsers.join(', ')}`
   }
   return undefined
 }
@@ -67,9 +67,9 @@ function findUsageReason(
  * Checks that the framework and its roles are unused, and returns a client for the leading Mesos master.
  * @throws Error if the framework has come back
  */
-export async function assertFrameworkNotInUse(ctx: ClusterContext, freed: FrameworkResources) {
+export async function assertFrameworkNotInUse(ctx: ClusterContext, resources: FrameworkResources) {
   const mesos = await getMesosLeaderClient(ctx)
-  const reason = findUsageReason(freed, await fetchFrameworks(mesos))
+  const reason = findUsageReason(resources, await fetchFrameworks(mesos))
   if (reason !== undefined) throw new OperationError(`${reason}. Nothing was freed in this step`)
   return mesos
 }

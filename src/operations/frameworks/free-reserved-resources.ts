@@ -39,31 +39,31 @@ const isPlanned =
 async function probeReserved(
   ctx: ClusterContext,
   action: FreeAction,
-  wanted: ResourceFilter,
+  filter: ResourceFilter,
 ): Promise<StepProbeResult> {
-  const held = await listReserved(await getMesosLeaderClient(ctx), action, wanted)
-  if (held) return held.length > 0 ? 'absent' : 'in-place'
+  const resources = await listReserved(await getMesosLeaderClient(ctx), action, filter)
+  if (resources) return resources.length > 0 ? 'absent' : 'in-place'
   return { unclear: `the agent ${action.agent} is not registered, so dcosctl can't tell what is reserved there` }
 }
 
 type Free = (master: HttpService, agent: string, resources: readonly MesosResource[]) => Promise<void>
 
-async function free(ctx: ClusterContext, action: FreeAction, wanted: ResourceFilter, how: Free): Promise<void> {
+async function free(ctx: ClusterContext, action: FreeAction, filter: ResourceFilter, release: Free): Promise<void> {
   const mesos = await assertFrameworkNotInUse(ctx, action)
-  const held = await listReserved(mesos, action, wanted)
-  if (!held) throw new OperationError(`the agent ${action.agent} is not registered`)
-  if (held.length > 0) await how(mesos, action.agent, held)
+  const resources = await listReserved(mesos, action, filter)
+  if (!resources) throw new OperationError(`the agent ${action.agent} is not registered`)
+  if (resources.length > 0) await release(mesos, action.agent, resources)
   // Verify right away: Mesos updates its own list before it responds.
-  const left = await listReserved(mesos, action, wanted)
-  if (left?.length !== 0)
-    throw new OperationError(`Mesos accepted the request, but still lists ${left?.length ?? 'no agent'}`)
+  const remaining = await listReserved(mesos, action, filter)
+  if (remaining?.length !== 0)
+    throw new OperationError(`Mesos accepted the request, but still lists ${remaining?.length ?? 'no agent'}`)
 }
 
 /** Returns the matching resources that Mesos lists now; undefined if the agent is not registered. */
-async function listReserved(mesos: HttpService, { agent, roles }: FreeAction, wanted: ResourceFilter) {
+async function listReserved(mesos: HttpService, { agent, roles }: FreeAction, filter: ResourceFilter) {
   const { agents } = await fetchReservations(mesos)
   const reservations = agents.find(({ id }) => id === agent)
   return reservations?.reserved
-    .filter(({ role, resource }) => roles.includes(role) && wanted(resource))
+    .filter(({ role, resource }) => roles.includes(role) && filter(resource))
     .map(({ resource }) => resource)
 }

@@ -50,13 +50,13 @@ export async function fetchPackageUpgrades(
   { app, name, version }: InstalledPackage,
 ): Promise<PackageUpgradeCandidates> {
   const cosmos = createCosmosClient(ctx)
-  const direct = fetchPackageUpgradeTargets(cosmos, app).catch(async (error: unknown) => {
+  const targetsPromise = fetchPackageUpgradeTargets(cosmos, app).catch(async (error: unknown) => {
     // Cosmos forwards this request to a managed package's manager, which requires a login.
     assertNotManagedByOtherPackage(app, await fetchPackageRelease(cosmos, name, version).catch(() => undefined))
     throw error
   })
-  const [allowed, releases] = await Promise.all([direct, fetchPackageVersions(cosmos, name)])
-  return findPackageUpgrades(version, releases, allowed)
+  const [directTargets, releases] = await Promise.all([targetsPromise, fetchPackageVersions(cosmos, name)])
+  return findPackageUpgrades(version, releases, directTargets)
 }
 
 /**
@@ -69,52 +69,52 @@ export function assertNotManagedByOtherPackage(app: string, release: PackageRele
 }
 
 /** Lists the packages from Marathon's labels, so that there is a list even if Cosmos fails. */
-export async function listInstalledPackages(ctx: ClusterContext, forDcos?: string): Promise<PackageList> {
-  if (forDcos !== undefined && !/^\d+\.\d+(\.\d+)?$/.test(forDcos))
-    throw usageError(`--dcos ${forDcos} is not a version such as 2.2.1.`)
-  const dcos = forDcos ?? (await fetchDcosVersionsOfMasters(ctx)).at(-1) ?? null
-  const installed = (await fetchAppStatuses((await findMarathonLeader(ctx)).marathon)).flatMap(
+export async function listInstalledPackages(ctx: ClusterContext, dcosVersion?: string): Promise<PackageList> {
+  if (dcosVersion !== undefined && !/^\d+\.\d+(\.\d+)?$/.test(dcosVersion))
+    throw usageError(`--dcos ${dcosVersion} is not a version such as 2.2.1.`)
+  const dcos = dcosVersion ?? (await fetchDcosVersionsOfMasters(ctx)).at(-1) ?? null
+  const installedApps = (await fetchAppStatuses((await findMarathonLeader(ctx)).marathon)).flatMap(
     ({ id: app, labels = {} }) => {
       const { DCOS_PACKAGE_NAME: name, DCOS_PACKAGE_VERSION: version } = labels
       return name && version ? [{ app, name, version }] : []
     },
   )
-  const unknown = (error: unknown): UnknownUpgrades => ({
+  const toUnknown = (error: unknown): UnknownUpgrades => ({
     upgradesTo: null,
     problem: errorMessage(error),
     remedy: findErrorSuggestion(error) ?? null,
   })
-  const packages = await mapParallel(installed, maxConcurrentCosmosRequests, async each => ({
-    ...each,
-    ...getPackageUpgradeNeedForDcos(each.name, each.version, dcos),
-    ...(await fetchPackageUpgrades(ctx, each).catch(unknown)),
+  const packages = await mapParallel(installedApps, maxConcurrentCosmosRequests, async pkg => ({
+    ...pkg,
+    ...getPackageUpgradeNeedForDcos(pkg.name, pkg.version, dcos),
+    ...(await fetchPackageUpgrades(ctx, pkg).catch(toUnknown)),
   }))
   return { dcos, packages: packages.toSorted((a, b) => a.app.localeCompare(b.app)) }
 }
 
 export function formatPackageList({ dcos, packages }: PackageList, colours: boolean): string {
   if (packages.length === 0) return 'No app in Marathon was installed from a package.'
-  const rows = packages.map(each => [
-    each.app,
-    `${each.name} ${each.version}`,
-    each.upgradesTo ? formatUpgrades(each) : 'unknown',
-    each.needsUpgrade === 'yes' ? `yes, to ${each.atLeast}` : each.needsUpgrade,
+  const rows = packages.map(pkg => [
+    pkg.app,
+    `${pkg.name} ${pkg.version}`,
+    pkg.upgradesTo ? formatUpgrades(pkg) : 'unknown',
+    pkg.needsUpgrade === 'yes' ? `yes, to ${pkg.atLeast}` : pkg.needsUpgrade,
   ])
-  const failed = packages.filter(each => each.upgradesTo === null)
-  const problems = [...Map.groupBy(failed, ({ problem }) => problem)].flatMap(([problem, all]) =>
-    wrapText(`${formatShortList(all.map(({ app }) => app))}: ${problem}`, defaultWrapColumns),
+  const failures = packages.filter(pkg => pkg.upgradesTo === null)
+  const problems = [...Map.groupBy(failures, ({ problem }) => problem)].flatMap(([problem, group]) =>
+    wrapText(`${formatShortList(group.map(({ app }) => app))}: ${problem}`, defaultWrapColumns),
   )
-  const next = uniqueSuggestions(failed.flatMap(({ remedy }) => remedy ?? []))
-  if (packages.some(each => each.upgradesTo && each.newer.length > 0))
+  const next = uniqueSuggestions(failures.flatMap(({ remedy }) => remedy ?? []))
+  if (packages.some(pkg => pkg.upgradesTo && pkg.newer.length > 0))
     next.push(suggest`see what an upgrade changes:  dcosctl frameworks upgrade APP --plan`)
   const head = ['app', 'package', 'upgrades to', `needed for DC/OS ${dcos ?? ''}`]
   const suggestions = next.length > 0 ? ['Try this:', ...formatBulletPoints(next)] : []
   return [formatTable(head, rows, [17, 23, 24], colours), '', ...problems, ...suggestions].join('\n').trimEnd()
 }
 
-function formatUpgrades({ upgradesTo: direct, newer: [newest], unclear }: PackageUpgradeCandidates): string {
+function formatUpgrades({ upgradesTo: directTargets, newer: [newest], unclear }: PackageUpgradeCandidates): string {
   if (newest === undefined) return unclear.length > 0 ? 'nothing clearly newer' : 'nothing newer'
-  return direct.includes(newest)
-    ? formatShortList(direct)
-    : `${formatShortList(direct) || 'none'} (not directly: ${newest})`
+  return directTargets.includes(newest)
+    ? formatShortList(directTargets)
+    : `${formatShortList(directTargets) || 'none'} (not directly: ${newest})`
 }

@@ -14,7 +14,7 @@ export function formatFrameworkList(
   colours: boolean,
 ): string {
   const shown = frameworks.filter(framework => framework.state !== 'removed' || hasReservationsOrZnodes(framework))
-  const clean = frameworks.length - shown.length
+  const hiddenCount = frameworks.length - shown.length
   const rows = shown.map(framework => [
     framework.name,
     framework.state,
@@ -22,8 +22,8 @@ export function formatFrameworkList(
     formatReserved(framework.reservations),
     framework.znodes ? formatServiceZnodeSummary(framework.znodes) : '-',
   ])
-  const below = omitFalse<Suggestion>(
-    clean > 0 && `Not shown: ${formatCount(clean, 'removed framework')} that left nothing behind.`,
+  const footer = omitFalse<Suggestion>(
+    hiddenCount > 0 && `Not shown: ${formatCount(hiddenCount, 'removed framework')} that left nothing behind.`,
     agentsAway > 0 && `${formatCount(agentsAway, 'agent')} can't be reached now. Reservations there are not included.`,
     znodes.unreadable.length > 0 &&
       `Not included, because zookeeper.auth in the cluster file gives no access: ${formatShortList(znodes.unreadable)}.`,
@@ -38,8 +38,8 @@ export function formatFrameworkList(
       : 'There are no frameworks.'
   return [
     lines,
-    ...(below.length > 0 ? [''] : []),
-    ...below.flatMap(note => wrapText(String(note), defaultWrapColumns)),
+    ...(footer.length > 0 ? [''] : []),
+    ...footer.flatMap(note => wrapText(String(note), defaultWrapColumns)),
   ].join('\n')
 }
 

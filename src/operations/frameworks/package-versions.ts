@@ -25,25 +25,26 @@ export interface PackageUpgradeCandidates {
  * Finds the newer versions. Neither the version nor the release number alone decides that: packages have changed their
  * numbering (kibana went from 4.5.3 to 2.0.0-5.5.1), and old lines get late fixes (marathon 1.4.12 came after 1.6.490).
  * @param releases release numbers by version
- * @param direct the versions that Cosmos allows in one step
+ * @param directTargets the versions that Cosmos allows in one step
  */
 export function findPackageUpgrades(
-  installed: string,
+  currentVersion: string,
   releases: ReadonlyMap<string, number>,
-  direct: readonly string[],
+  directTargets: readonly string[],
 ): PackageUpgradeCandidates {
-  const own = releases.get(installed)
+  const currentRelease = releases.get(currentVersion)
   // A duplicate release number means several repositories, each with its own numbering.
-  const hasOrder = own !== undefined && new Set(releases.values()).size === releases.size
-  const isHigher = (version: string) => isOlderVersion(installed, version)
-  const isLater = (version: string) => (hasOrder ? (releases.get(version) ?? own) > own : isHigher(version))
-  const isNewer = (version: string) => isHigher(version) && (isLater(version) || direct.includes(version))
-  const all = [...releases.keys()].toSorted((a, b) => compareVersions(b, a))
-  const newer = all.filter(isNewer)
+  const hasOrder = currentRelease !== undefined && new Set(releases.values()).size === releases.size
+  const isHigher = (version: string) => isOlderVersion(currentVersion, version)
+  const isLater = (version: string) =>
+    hasOrder ? (releases.get(version) ?? currentRelease) > currentRelease : isHigher(version)
+  const isNewer = (version: string) => isHigher(version) && (isLater(version) || directTargets.includes(version))
+  const versions = [...releases.keys()].toSorted((a, b) => compareVersions(b, a))
+  const newer = versions.filter(isNewer)
   return {
-    upgradesTo: newer.filter(version => direct.includes(version)),
+    upgradesTo: newer.filter(version => directTargets.includes(version)),
     newer,
-    unclear: all.filter(version => !isNewer(version) && isHigher(version) !== isLater(version)),
+    unclear: versions.filter(version => !isNewer(version) && isHigher(version) !== isLater(version)),
   }
 }
 
@@ -58,10 +59,10 @@ export function findUpgradePath(
 ): readonly string[] {
   const paths = new Map<string, readonly string[]>([[from, []]])
   // Breadth-first search: the loop also visits the entries that it adds.
-  for (const [reached, way] of paths)
+  for (const [reached, path] of paths)
     for (const { version, upgradesFrom } of releases)
       if (!paths.has(version) && isOlderVersion(reached, version) && isVersionListedOrWildcard(upgradesFrom, reached))
-        paths.set(version, [...way, version])
+        paths.set(version, [...path, version])
   return paths.get(to) ?? []
 }
 

@@ -34,14 +34,14 @@ export async function planFrameworkCleanup(
   name: string,
   reason: string | undefined,
 ): Promise<DcosPlan> {
-  const discovered = await discoverFrameworks(ctx)
-  const framework = findRemovableFramework(discovered, name)
+  const discovery = await discoverFrameworks(ctx)
+  const framework = findRemovableFramework(discovery, name)
   await assertNotInMarathon(ctx, framework)
   const { cluster } = ctx.file
-  const plan = buildFrameworkCleanupPlan(await buildCleanupTarget(ctx, framework, discovered), {
+  const plan = buildFrameworkCleanupPlan(await buildCleanupTarget(ctx, framework, discovery), {
     cluster: { name: cluster.name, id: cluster.id },
     masters: listMasterNames(ctx),
-    notes: buildNotes(framework, discovered),
+    notes: buildNotes(framework, discovery),
     accepted: reason === undefined ? [] : [{ what: 'framework-removed', by: whoami().user, reason }],
     patience: getGateTimeouts(ctx.file).cluster,
   })
@@ -74,9 +74,9 @@ export function findRemovableFramework({ frameworks, znodes }: DiscoveredFramewo
     throw refusedError(
       `A client is connected and holds znodes in ${framework.znodes.path}: the scheduler of ${framework.name} probably still runs.`,
     )
-  const hidden = znodes.unreadable.find(path => path.startsWith(`${serviceZnodePrefix}${framework.key}`))
-  if (hidden)
-    throw refusedError(`${hidden} can't be read.`, 'set zookeeper.auth in the cluster file to a user that may')
+  const unreadablePath = znodes.unreadable.find(path => path.startsWith(`${serviceZnodePrefix}${framework.key}`))
+  if (unreadablePath)
+    throw refusedError(`${unreadablePath} can't be read.`, 'set zookeeper.auth in the cluster file to a user that may')
   if (!hasReservationsOrZnodes(framework)) throw refusedError(`${framework.name} left nothing behind.`, listSuggestion)
   return framework
 }
@@ -97,7 +97,7 @@ async function assertNotInMarathon(ctx: ClusterContext, framework: FrameworkSumm
 async function buildCleanupTarget(
   ctx: ClusterContext,
   framework: FrameworkSummary,
-  discovered: DiscoveredFrameworks,
+  discovery: DiscoveredFrameworks,
 ): Promise<FrameworkToCleanUp> {
   const { name, key, reservations, znodes } = framework
   return {
@@ -111,7 +111,7 @@ async function buildCleanupTarget(
     })),
     znodes: znodes && {
       path: znodes.path,
-      upTo: formatHex(discovered.znodes.upTo),
+      upTo: formatHex(discovery.znodes.upTo),
       backup: await planBackupBeforeFrameworkChange(ctx, await discoverCluster(ctx)),
     },
   }

@@ -61,37 +61,37 @@ export async function planPackageUpgrade(
   const timeout = parseDurationFlag('timeout', flags.timeout ?? '1h')
   const reason = flags.reason?.trim()
   const [facts, { apps, settings }] = await Promise.all([discoverCluster(ctx), fetchLiveMarathonState(ctx)])
-  const current = apps.find(each => each.id === id)?.definition
-  if (!current) throw refusedError(`Marathon has no app ${id}.`, listSuggestion)
-  const name = getAppLabel(current, 'DCOS_PACKAGE_NAME')
-  const version = getAppLabel(current, 'DCOS_PACKAGE_VERSION')
+  const liveApp = apps.find(candidate => candidate.id === id)?.definition
+  if (!liveApp) throw refusedError(`Marathon has no app ${id}.`, listSuggestion)
+  const name = getAppLabel(liveApp, 'DCOS_PACKAGE_NAME')
+  const version = getAppLabel(liveApp, 'DCOS_PACKAGE_VERSION')
   if (!name || !version) throw refusedError(`${id} was not installed from a package.`, listSuggestion)
 
   const target = await chooseRelease(ctx, { app: id, name, version }, flags.to, Boolean(reason))
   assertNotManagedByOtherPackage(id, target)
-  const needed = target.minDcosReleaseVersion
-  if (needed && facts.masters.some(master => !master.version || isOlderVersion(master.version, needed)))
+  const minDcos = target.minDcosReleaseVersion
+  if (minDcos && facts.masters.some(master => !master.version || isOlderVersion(master.version, minDcos)))
     throw refusedError(
-      `${formatPackageNameAndVersion(target)} needs DC/OS ${needed} or newer.`,
+      `${formatPackageNameAndVersion(target)} needs DC/OS ${minDcos} or newer.`,
       suggest`upgrade DC/OS first:  dcosctl upgrade --plan`,
     )
 
   const optionsFile = flags.options && resolve(flags.options)
-  const { definition, source, options } = await renderAppFromPackage(ctx, current, target, optionsFile)
-  assertSameFrameworkName(current, definition)
-  const changes = describeDifferences(current, definition, settings)
-  const asInstalled = await renderAppFromPackage(ctx, current, { name, version }).catch(() => undefined)
-  const byHand = asInstalled && describeDifferences(current, asInstalled.definition, settings)
+  const { definition, source, options } = await renderAppFromPackage(ctx, liveApp, target, optionsFile)
+  assertSameFrameworkName(liveApp, definition)
+  const changes = describeDifferences(liveApp, definition, settings)
+  const asInstalled = await renderAppFromPackage(ctx, liveApp, { name, version }).catch(() => undefined)
+  const manualEdits = asInstalled && describeDifferences(liveApp, asInstalled.definition, settings)
   const plan = buildPackageUpgradePlan(facts, {
     id,
     from: version,
-    was: getDefinitionVersion(current),
+    was: getDefinitionVersion(liveApp),
     source,
     changes: [...changes.values()],
-    lost: byHand && [...byHand.keys()].filter(field => changes.has(field)),
+    lost: manualEdits && [...manualEdits.keys()].filter(field => changes.has(field)),
     ignored: findIgnoredOptions(tryParseJson(options.reveal()), target.config),
     canGoBack: isVersionListedOrWildcard(target.downgradesTo, version),
-    hasPlans: { before: hasSdkPlans(current), after: hasSdkPlans(definition) },
+    hasPlans: { before: hasSdkPlans(liveApp), after: hasSdkPlans(definition) },
     remarks: predictMarathonRejections([{ kind: 'app', id, definition, dependsOn: [] }], apps, settings),
     accepted: reason ? [{ what: 'undocumented-path', by: whoami().user, reason }] : [],
     backup: await planBackupBeforeFrameworkChange(ctx, facts),
@@ -103,14 +103,14 @@ export async function planPackageUpgrade(
 
 async function chooseRelease(
   ctx: ClusterContext,
-  installed: InstalledPackage,
-  wanted: string | undefined,
+  pkg: InstalledPackage,
+  wantedVersion: string | undefined,
   anyPath: boolean,
 ): Promise<PackageRelease> {
-  const { app, name, version } = installed
-  const describe = (each: string) => fetchPackageRelease(createCosmosClient(ctx), name, each)
-  const { upgradesTo, newer, unclear } = await fetchPackageUpgrades(ctx, installed)
-  const to = wanted ?? upgradesTo[0] ?? newer[0]
+  const { app, name, version } = pkg
+  const describe = (releaseVersion: string) => fetchPackageRelease(createCosmosClient(ctx), name, releaseVersion)
+  const { upgradesTo, newer, unclear } = await fetchPackageUpgrades(ctx, pkg)
+  const to = wantedVersion ?? upgradesTo[0] ?? newer[0]
   if (to === undefined || ![...newer, ...unclear].includes(to))
     throw refusedError(
       `${app} runs ${name} ${version}. Newer versions in the repositories: ${formatShortList(newer) || 'none'}.`,
@@ -127,7 +127,7 @@ async function chooseRelease(
   if (steps.length > 0)
     throw refusedError(
       `${name} allows no direct step from ${version} to ${to}.`,
-      ...steps.map((step, at) => suggest`${at === 0 ? 'first' : 'then'}:  ${command(step)}`),
+      ...steps.map((step, index) => suggest`${index === 0 ? 'first' : 'then'}:  ${command(step)}`),
     )
   throw refusedError(
     `${name} allows no step from ${version} to ${to}, and the repositories have no way around.`,
@@ -137,11 +137,11 @@ async function chooseRelease(
 }
 
 /** Refuses to rename the framework, because a scheduler finds its state and volumes by that name. */
-function assertSameFrameworkName(current: AppDefinition, wanted: AppDefinition): void {
-  const [before, after] = [current, wanted].map(app => getAppLabel(app, 'DCOS_PACKAGE_FRAMEWORK_NAME'))
-  if (before && after !== undefined && normalizeServiceName(before) !== normalizeServiceName(after))
+function assertSameFrameworkName(liveApp: AppDefinition, desiredApp: AppDefinition): void {
+  const [oldName, newName] = [liveApp, desiredApp].map(app => getAppLabel(app, 'DCOS_PACKAGE_FRAMEWORK_NAME'))
+  if (oldName && newName !== undefined && normalizeServiceName(oldName) !== normalizeServiceName(newName))
     throw refusedError(
-      `The framework ${before} would be renamed to ${after}, and no longer find its data.`,
+      `The framework ${oldName} would be renamed to ${newName}, and no longer find its data.`,
       suggest`set its name, usually service.name, in a file with all your options:  --options FILE`,
     )
 }
@@ -150,14 +150,14 @@ function assertSameFrameworkName(current: AppDefinition, wanted: AppDefinition):
  * Describes each changed field, variable and label. Only numbers are shown with values; anything else may be secret.
  */
 function describeDifferences(
-  one: AppDefinition,
-  other: AppDefinition,
+  oldApp: AppDefinition,
+  newApp: AppDefinition,
   settings: MarathonSettings,
 ): ReadonlyMap<string, string> {
-  const before = normalizeDefinition('app', one, settings)
-  const after = normalizeDefinition('app', other, settings)
-  const entries = diffDefinitionFields('app', one, other, settings).flatMap((field): [string, string][] => {
-    const [a = {}, b = {}] = [before[field], after[field]]
+  const oldFields = normalizeDefinition('app', oldApp, settings)
+  const newFields = normalizeDefinition('app', newApp, settings)
+  const entries = diffDefinitionFields('app', oldApp, newApp, settings).flatMap((field): [string, string][] => {
+    const [a = {}, b = {}] = [oldFields[field], newFields[field]]
     if (typeof a === 'number' && typeof b === 'number') return [[field, `${field} (${a} to ${b})`]]
     if (!isObject(a) || !isObject(b)) return [[field, field]]
     return Object.keys({ ...a, ...b })

@@ -34,11 +34,11 @@ export const sdkPlansCompleteCheck: GateCheck<'plans-complete'> = async ({ app }
   // only run on request.
   for (const name of names.includes('recovery') ? ['deploy', 'recovery'] : ['deploy']) {
     const path = `/v1/plans/${name}`
-    const answer = await scheduler.request({ path })
+    const response = await scheduler.request({ path })
     // Treat these HTTP statuses as success, because they still carry a plan: 202 is incomplete (503 in old versions),
     // and 417 has errors.
-    const status = [202, 417, 503].includes(answer.status) ? 200 : answer.status
-    const obstacle = findObstacle(parseJsonResponse(scheduler, path, { ...answer, status }, servicePlanSchema))
+    const status = [202, 417, 503].includes(response.status) ? 200 : response.status
+    const obstacle = findObstacle(parseJsonResponse(scheduler, path, { ...response, status }, servicePlanSchema))
     if (obstacle)
       return {
         well: false,
@@ -56,11 +56,11 @@ function findObstacle({ status, errors, phases }: z.output<typeof servicePlanSch
   if (errors.length > 0) return `has errors (${formatShortList(fields)})`
   if (status === 'COMPLETE') return undefined
   const steps = phases.flatMap(phase => phase.steps)
-  const open = steps.filter(step => step.status !== 'COMPLETE')
-  if (open.length === 0) return `is ${status}`
-  const awaited = open.filter((step, at) => at === 0 || step.status !== 'PENDING')
-  const tasks = formatShortList(awaited.map(step => `${step.name} (${step.status})`))
-  return `waits for ${tasks}, ${steps.length - open.length} of ${steps.length} done`
+  const openSteps = steps.filter(step => step.status !== 'COMPLETE')
+  if (openSteps.length === 0) return `is ${status}`
+  const awaitedSteps = openSteps.filter((step, index) => index === 0 || step.status !== 'PENDING')
+  const tasks = formatShortList(awaitedSteps.map(step => `${step.name} (${step.status})`))
+  return `waits for ${tasks}, ${steps.length - openSteps.length} of ${steps.length} done`
 }
 
 /** Finds the scheduler the way Admin Router routes `/service/NAME` after a login (dcos/dcos adminrouter, cache.lua). */
@@ -69,13 +69,13 @@ async function findScheduler(
   id: string,
 ): Promise<{ scheduler: HttpService; command: ShellCommand }> {
   const { marathon } = await findMarathonLeader(ctx)
-  const [app, [task, other], agents] = await Promise.all([
+  const [app, [task, extraTask], agents] = await Promise.all([
     fetchCurrentDefinition(marathon, 'app', id),
     fetchRunningTasks(marathon, id),
     discoverAgents(ctx),
   ])
   if (!app || !hasSdkPlans(app)) throw new OperationError(`${id} is not a service with plans`)
-  if (!task || other) throw new OperationError(`${task ? 'more than one' : 'no'} scheduler of ${id} is running`)
+  if (!task || extraTask) throw new OperationError(`${task ? 'more than one' : 'no'} scheduler of ${id} is running`)
   const agent = agents.find(candidate => candidate.id === task.agent)
   if (!agent) throw new OperationError(`the agent of the scheduler of ${id} is not registered`)
   const port = task.ports[Number(getAppLabel(app, 'DCOS_SERVICE_PORT_INDEX'))]

@@ -53,23 +53,25 @@ export function summarizeFrameworks(
   { agents }: ClusterReservations,
   znodes: ReadonlyMap<string, ServiceZnodeSummary>,
 ): readonly FrameworkSummary[] {
-  const known = Map.groupBy(frameworks, ({ name }) => normalizeServiceName(name))
-  const reserved = Map.groupBy(
-    agents.flatMap(({ id, hostname, reserved: all }) => all.map(each => ({ ...each, agent: id, hostname }))),
-    ({ role }) => findRoleOwner(role, frameworks, key => known.has(key) || znodes.has(key)),
+  const frameworksByKey = Map.groupBy(frameworks, ({ name }) => normalizeServiceName(name))
+  const reservedByKey = Map.groupBy(
+    agents.flatMap(({ id, hostname, reserved: items }) => items.map(item => ({ ...item, agent: id, hostname }))),
+    ({ role }) => findRoleOwner(role, frameworks, key => frameworksByKey.has(key) || znodes.has(key)),
   )
-  return [...new Set([...known.keys(), ...reserved.keys(), ...znodes.keys()])].sort().map(key => {
-    const own = (known.get(key) ?? []).toSorted((a, b) => stateOrder.indexOf(a.is) - stateOrder.indexOf(b.is))
-    const [current] = own
-    const held = reserved.get(key) ?? []
+  return [...new Set([...frameworksByKey.keys(), ...reservedByKey.keys(), ...znodes.keys()])].sort().map(key => {
+    const registrations = (frameworksByKey.get(key) ?? []).toSorted(
+      (a, b) => stateOrder.indexOf(a.is) - stateOrder.indexOf(b.is),
+    )
+    const [primary] = registrations
+    const held = reservedByKey.get(key) ?? []
     const users = held.flatMap(({ role }) => findFrameworksUsingRole(role, frameworks)).filter(user => user !== key)
     return {
-      name: current?.name ?? key,
+      name: primary?.name ?? key,
       key,
-      state: current?.is ?? 'unknown',
-      removedAt: current?.removedAt ?? null,
-      isConnected: own.some(({ connected }) => connected),
-      tasks: own.reduce((sum, { tasks }) => sum + tasks, 0),
+      state: primary?.is ?? 'unknown',
+      removedAt: primary?.removedAt ?? null,
+      isConnected: registrations.some(({ connected }) => connected),
+      tasks: registrations.reduce((sum, { tasks }) => sum + tasks, 0),
       reservations: [...Map.groupBy(held, ({ agent }) => agent).values()].map(sumReservations),
       sharedBy: [...new Set(users)].sort(),
       znodes: znodes.get(key) ?? null,
@@ -90,9 +92,9 @@ export const findFrameworksUsingRole = (role: string, frameworks: readonly Mesos
 function findRoleOwner(role: string, frameworks: readonly MesosFramework[], isThere: (key: string) => boolean): string {
   const service = getServiceNameFromRole(role)
   if (service !== undefined && isThere(service)) return service
-  const [only, ...others] = findFrameworksUsingRole(role, frameworks)
-  if (others.length > 0) return role
-  return only ?? service ?? role
+  const [firstUser, ...otherUsers] = findFrameworksUsingRole(role, frameworks)
+  if (otherUsers.length > 0) return role
+  return firstUser ?? service ?? role
 }
 
 type Held = ReservedResource & { readonly agent: string; readonly hostname: string }

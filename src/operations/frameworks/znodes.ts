@@ -41,11 +41,11 @@ export async function scanServiceZnodes(ctx: ClusterContext): Promise<ServiceZno
 
 function add(services: Map<string, ServiceZnodeSummary>, { path, data, stat }: WalkedZnode): void {
   if (path === '/') return
-  const top = znodeKeyToPath(path.split('/', 2).join('/'))
-  const key = top.slice(serviceZnodePrefix.length)
+  const rootPath = znodeKeyToPath(path.split('/', 2).join('/'))
+  const key = rootPath.slice(serviceZnodePrefix.length)
   const changed = new Date(readMtime(stat)).toISOString()
-  const before = services.get(key) ?? {
-    path: top,
+  const totals = services.get(key) ?? {
+    path: rootPath,
     znodes: 0,
     bytes: 0,
     created: new Date(readCtime(stat)).toISOString(),
@@ -53,10 +53,10 @@ function add(services: Map<string, ServiceZnodeSummary>, { path, data, stat }: W
     held: 0,
   }
   services.set(key, {
-    ...before,
-    znodes: before.znodes + 1,
-    bytes: before.bytes + (data?.length ?? 0),
-    changed: [changed, before.changed].sort()[1] ?? changed,
-    held: before.held + (readEphemeralOwner(stat) === 0n ? 0 : 1),
+    ...totals,
+    znodes: totals.znodes + 1,
+    bytes: totals.bytes + (data?.length ?? 0),
+    changed: [changed, totals.changed].sort()[1] ?? changed,
+    held: totals.held + (readEphemeralOwner(stat) === 0n ? 0 : 1),
   })
 }

@@ -55,26 +55,26 @@ export async function readBackedUpClusterFileAndHosts(
   const { cluster, key } = await findSigned(store, name, access.signer)
   const catalog = await openCatalog(store, cluster, { trusted: [parseSigner(key)] })
   const skipped: string[] = []
-  let signed = 0
+  let signedCount = 0
   for await (const entry of catalog.newestFirst()) {
     if (entry.is === 'damaged') skipped.push(`${entry.backup} was skipped: ${entry.why}.`)
     if (entry.is !== 'whole' || entry.signed.by !== 'trusted') continue
-    signed++
+    signedCount++
     const { backup, manifest } = entry
     const clusterFile = manifest.objects.find(object => hasObjectKind(object, 'cluster-file'))
     const hosts = manifest.objects.find(object => hasObjectKind(object, 'known-hosts'))
     if (!clusterFile || (!hosts && clusterFile.content.connect === undefined)) continue
-    const damaged = await findDamagedObjects(store, name, manifest, hosts ? [clusterFile, hosts] : [clusterFile])
-    if (damaged.length > 0) {
-      skipped.push(`${backup} was skipped: ${damaged.map(formatDamagedObject).join(', ')}.`)
+    const damagedObjects = await findDamagedObjects(store, name, manifest, hosts ? [clusterFile, hosts] : [clusterFile])
+    if (damagedObjects.length > 0) {
+      skipped.push(`${backup} was skipped: ${damagedObjects.map(formatDamagedObject).join(', ')}.`)
       continue
     }
     if (entry.problem) skipped.push(`Its cluster file is intact, but ${backup} is not good: ${entry.problem.why}.`)
     const read = (object: BackupObject) => readText(store, entry, object, access.identity)
     return { manifest, key, clusterFile: await read(clusterFile), hosts: hosts && (await read(hosts)), skipped }
   }
-  const none = `${signed} backups of ${name} were signed by ${access.signer}, and none holds a cluster file${skipped.length > 0 ? ' that is intact' : ''}.`
-  throw nothingWrittenError('CHECK_FAILED', [none, ...skipped.slice(0, 5)], askClusterSuggestion)
+  const message = `${signedCount} backups of ${name} were signed by ${access.signer}, and none holds a cluster file${skipped.length > 0 ? ' that is intact' : ''}.`
+  throw nothingWrittenError('CHECK_FAILED', [message, ...skipped.slice(0, 5)], askClusterSuggestion)
 }
 
 /** Finds the signer's full public key and the cluster's id in a signed backup, given only a fingerprint and a name. */
@@ -87,12 +87,12 @@ async function findSigned(
   for (const { backup } of folders.toReversed()) {
     const result = await readManifest(store, name, backup)
     if (!('manifest' in result) || result.manifest.cluster.name !== name) continue
-    const signed = await checkBackupSignature(store, name, result.manifest, [])
-    if (signed.by === 'unknown-signer' && signed.fingerprint === signer)
-      return { cluster: result.manifest.cluster, key: signed.key }
+    const signature = await checkBackupSignature(store, name, result.manifest, [])
+    if (signature.by === 'unknown-signer' && signature.fingerprint === signer)
+      return { cluster: result.manifest.cluster, key: signature.key }
   }
-  const none = `None of the ${folders.length} backups of ${name} in ${store.where} was signed by ${signer}.`
-  throw nothingWrittenError('CHECK_FAILED', none, askClusterSuggestion)
+  const message = `None of the ${folders.length} backups of ${name} in ${store.where} was signed by ${signer}.`
+  throw nothingWrittenError('CHECK_FAILED', message, askClusterSuggestion)
 }
 
 async function readText(
@@ -109,6 +109,6 @@ async function readText(
       suggest`name the file that age-keygen wrote:  --age-identity FILE`,
     )
   const decrypt = isEncrypted && identity !== undefined ? await loadAgeDecrypter(identity) : undefined
-  const plain = readBackupObject({ store, cluster: manifest.cluster.name, backup }, object, decrypt)
-  return (await readStreamToBuffer(plain, maxFileBytes)).toString()
+  const plaintext = readBackupObject({ store, cluster: manifest.cluster.name, backup }, object, decrypt)
+  return (await readStreamToBuffer(plaintext, maxFileBytes)).toString()
 }

@@ -74,8 +74,8 @@ export async function planBackupSetup(flags: BackupSetupFlags, path: string): Pr
   return { store, encryption: isPlain ? 'none' : encryption, newKey }
 }
 
-const isSameFile = async (one: string, other: string): Promise<boolean> =>
-  (await getFileIdentity(one)) === (await getFileIdentity(other))
+const isSameFile = async (path: string, otherPath: string): Promise<boolean> =>
+  (await getFileIdentity(path)) === (await getFileIdentity(otherPath))
 
 /**
  * Validates a recipient. Errors only quote what looks like a public key, because people paste the private one by
@@ -92,22 +92,22 @@ function checkRecipient(text: string): void {
 }
 
 /** Validates the path for a new age key, and returns it as an absolute path. */
-async function checkKeyFile(typed: string, store: StoreSetting, clusterFile: string): Promise<string> {
-  if (typed.trim() === '' || typed === '-' || typed.endsWith('/') || /^[^/]*:/.test(typed))
+async function checkKeyFile(input: string, store: StoreSetting, clusterFile: string): Promise<string> {
+  if (input.trim() === '' || input === '-' || input.endsWith('/') || /^[^/]*:/.test(input))
     throw usageError(
       '--new-age-key takes the name of a new file on this host.',
       suggest`for example:  --new-age-key age.key`,
     )
-  assertNoLeadingTilde('--new-age-key', typed)
-  const path = resolve(typed)
+  assertNoLeadingTilde('--new-age-key', input)
+  const path = resolve(input)
   if ('directory' in store && (await isPathInsideFolder(store.directory, path)))
     throw usageError(
       `${path} is in the store ${store.directory}. Whoever gets the backups would get their key, too.`,
       suggest`choose a file outside the store:  --new-age-key FILE`,
     )
-  for (const own of [clusterFile, `${clusterFile}.known_hosts`])
-    if (await isSameFile(path, own))
-      throw usageError(`init needs ${own} for itself.`, suggest`choose another:  --new-age-key FILE`)
+  for (const reservedPath of [clusterFile, `${clusterFile}.known_hosts`])
+    if (await isSameFile(path, reservedPath))
+      throw usageError(`init needs ${reservedPath} for itself.`, suggest`choose another:  --new-age-key FILE`)
   if (await pathOrLinkExists(path))
     throw usageError(
       `${path} already exists, and init never overwrites a key.`,
@@ -130,13 +130,13 @@ async function generateAgeKey(path: string): Promise<NewAgeKey> {
  * @throws DcosctlError USAGE
  */
 export async function applyBackupSetup({ store, newKey }: BackupSetup, writeFile: () => Promise<void>): Promise<void> {
-  const undo: (() => Promise<void>)[] = []
+  const undoSteps: (() => Promise<void>)[] = []
   try {
     if ('directory' in store && !(await pathOrLinkExists(store.directory))) {
       await mkdir(store.directory, { mode: 0o700 }).catch((error: unknown) => {
         throw usageError(`${store.directory} can't be created: ${errorMessage(error)}.`)
       })
-      undo.push(() => rmdir(store.directory))
+      undoSteps.push(() => rmdir(store.directory))
     }
     if (newKey) {
       const { path, recipient, identity } = newKey
@@ -145,12 +145,12 @@ export async function applyBackupSetup({ store, newKey }: BackupSetup, writeFile
         path,
         `# created: ${new Date().toISOString()}\n# public key: ${recipient}\n${identity.reveal()}\n`,
       )
-      undo.push(() => rm(path))
+      undoSteps.push(() => rm(path))
       await fsyncFolder(dirname(path))
     }
     await writeFile()
   } catch (error) {
-    await Promise.allSettled(undo.map(step => step()))
+    await Promise.allSettled(undoSteps.map(step => step()))
     throw error
   }
 }
@@ -177,8 +177,8 @@ export async function reportBackupSetup({
   encryption,
   newKey,
 }: BackupSetup): Promise<{ readonly text: string; readonly json: BackupSetupJson }> {
-  const own = await openAccountSigningKeys({ signers: [] }, process.env).ownOrNewKey()
-  const signer = own.is === 'usable' ? sshKeyFingerprint(own.key.publicKey) : null
+  const ownKey = await openAccountSigningKeys({ signers: [] }, process.env).ownOrNewKey()
+  const signer = ownKey.is === 'usable' ? sshKeyFingerprint(ownKey.key.publicKey) : null
   const lines = [
     `Backups go to ${formatConfiguredStoreLocation(store)}, ${encryption === 'none' ? 'not encrypted' : 'encrypted'}.`,
   ]
@@ -188,7 +188,7 @@ export async function reportBackupSetup({
       "them, and dcosctl can't make it again:",
       `  ${newKey.path}`,
     )
-  if (own.is === 'unusable') lines.push(`Warning: backups will not be signed: ${own.path}: ${own.why}`)
+  if (ownKey.is === 'unusable') lines.push(`Warning: backups will not be signed: ${ownKey.path}: ${ownKey.why}`)
   else
     lines.push(
       `Keep the signer's fingerprint ${encryption === 'none' ? 'away from this host' : 'together with the key'}. If this host is lost,`,

@@ -65,15 +65,15 @@ function withFlags(error: unknown): never {
 }
 
 async function queryEveryServer(ctx: ClusterContext): Promise<readonly ConnectedServer[]> {
-  const answers = await Promise.allSettled(
+  const results = await Promise.allSettled(
     ctx.file.masters.map(async ({ name, address }) => ({
       name,
       address,
       mode: (await fetchZookeeperState(ctx, name)).mode,
     })),
   )
-  const errors = answers.flatMap((answer): unknown[] => (answer.status === 'rejected' ? [answer.reason] : []))
-  if (errors.length === 0) return answers.flatMap(answer => (answer.status === 'fulfilled' ? [answer.value] : []))
+  const errors = results.flatMap((result): unknown[] => (result.status === 'rejected' ? [result.reason] : []))
+  if (errors.length === 0) return results.flatMap(result => (result.status === 'fulfilled' ? [result.value] : []))
   const suggestions = errors.flatMap(error => findErrorSuggestion(error) ?? [])
   throw refusedError(
     [...new Set(errors.map(error => `${errorMessage(error).replace(/\.$/, '')}.`))],
@@ -98,8 +98,8 @@ async function queryEveryServer(ctx: ClusterContext): Promise<readonly Connected
 
 /** @throws DcosctlError REFUSED */
 function assertOneEnsemble(servers: readonly ConnectedServer[]): void {
-  const heads = servers.filter(({ mode }) => mode === 'leader' || mode === 'standalone')
-  if (servers.length > 1 && (heads.length > 1 || heads.some(({ mode }) => mode === 'standalone')))
+  const leaders = servers.filter(({ mode }) => mode === 'leader' || mode === 'standalone')
+  if (servers.length > 1 && (leaders.length > 1 || leaders.some(({ mode }) => mode === 'standalone')))
     throw refusedError(
       `These servers are not one ensemble: ${servers.map(({ address, mode }) => `${address} is ${mode}`).join(', ')}.`,
       'name the servers of one ensemble, each once',

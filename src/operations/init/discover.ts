@@ -92,36 +92,36 @@ async function discoverDcos(
   as: RunAs,
   log: (text: string) => void,
 ): Promise<DiscoveredCluster> {
-  const first = hosts.first.name
-  const host = await hosts.host(first)
+  const firstNode = hosts.first.name
+  const host = await hosts.host(firstNode)
   const { clusterId, detectIp } = await identifyMaster(host, as)
   if ((await host.run(detectStrictModeScript, { purpose: 'checking for strict mode', as, timeoutMs })).exit === 0)
     throw initRefusal(strictModeUnsupportedMessage)
-  if (detectIp !== first) await hosts.reachFirst(detectIp)
-  const rows = await fetchExhibitorStatus(createNodeServiceHttpClient({ hosts }, first, 'exhibitor'))
+  if (detectIp !== firstNode) await hosts.reachFirst(detectIp)
+  const rows = await fetchExhibitorStatus(createNodeServiceHttpClient({ hosts }, firstNode, 'exhibitor'))
   const addresses = [...new Set([...rows.map(({ hostname }) => hostname), detectIp])]
   log(`Masters: ${addresses.join(', ')}.`)
 
   throwFirstLoginFailure(await hosts.reachOthers(addresses.filter(address => address !== detectIp)))
-  const nameOf = (address: string) => (address === detectIp ? first : address)
+  const nameOf = (address: string) => (address === detectIp ? firstNode : address)
   const masters = await mapParallel(addresses, maxParallelNodes, async address => {
     const master = await hosts.host(nameOf(address))
     const identity = await identifyMaster(master, as)
     if (identity.clusterId !== clusterId)
-      throw initRefusal(`${master.name} belongs to cluster ${identity.clusterId}, ${first} to ${clusterId}.`)
+      throw initRefusal(`${master.name} belongs to cluster ${identity.clusterId}, ${firstNode} to ${clusterId}.`)
     if (identity.detectIp !== address)
       throw wrongAddressError(master.name, `${identity.detectIp}, but the other masters know it as ${address}`)
     return { hostname: await readHostName(master), address, ...(master.name === address ? {} : { host: master.name }) }
   })
-  const leader = await fetchReportedLeader(createNodeServiceHttpClient({ hosts }, first, 'mesos'))
+  const leader = await fetchReportedLeader(createNodeServiceHttpClient({ hosts }, firstNode, 'mesos'))
   const leaderName = nameOf(addresses.find(address => address === leader) ?? detectIp)
   const mesos = createNodeServiceHttpClient({ hosts }, leaderName, 'mesos')
-  const [name, listed] = await Promise.all([fetchMesosClusterName(mesos), fetchRegisteredAgents(mesos)])
-  log(`Agents: ${listed.length}.`)
-  const agentAddresses = listed.map(({ address }) => address)
+  const [name, listedAgents] = await Promise.all([fetchMesosClusterName(mesos), fetchRegisteredAgents(mesos)])
+  log(`Agents: ${listedAgents.length}.`)
+  const agentAddresses = listedAgents.map(({ address }) => address)
   const agents = await discoverAgents(hosts, agentAddresses, log)
   const names = assignNodeNames([...masters, ...agents], [bootstrapHostName])
-  const named = (nodes: readonly SeenNode[]): readonly FoundNode[] =>
+  const withNames = (nodes: readonly SeenNode[]): readonly FoundNode[] =>
     nodes
       .map(({ hostname, ...node }) => ({ name: names.get(node.address) ?? hostname, ...node }))
       .toSorted((a, b) => compareNamesNaturally(a.name, b.name))
@@ -129,8 +129,8 @@ async function discoverDcos(
   return {
     clusterId,
     clusterName: name,
-    masters: named(masters),
-    agents: named(agents),
+    masters: withNames(masters),
+    agents: withNames(agents),
     access: hosts.access,
     jumpMaster,
   }
@@ -139,18 +139,18 @@ async function discoverDcos(
 /** Logs in to the agents to read their names. Unreachable ones are left out; dcosctl finds them later through Mesos. */
 async function discoverAgents(
   hosts: DiscoverySshHostPool,
-  listed: readonly string[],
+  hostnames: readonly string[],
   log: (text: string) => void,
 ): Promise<SeenNode[]> {
   // While Mesos waits for an agent to re-register, it only knows the host name that the agent chose.
-  const addresses = listed.filter(isIpv4Address)
-  if (addresses.length < listed.length)
-    log(`Not added to the file, because Mesos still waits for them: ${listed.length - addresses.length}.`)
+  const addresses = hostnames.filter(isIpv4Address)
+  if (addresses.length < hostnames.length)
+    log(`Not added to the file, because Mesos still waits for them: ${hostnames.length - addresses.length}.`)
   const failures = await hosts.reachOthers(addresses)
   for (const [address, reason] of failures)
     log(`Not added to the file, because it can't be reached: ${address}: ${errorMessage(reason)}`)
-  const reached = addresses.filter(address => !failures.has(address))
-  return mapParallel(reached, maxParallelNodes, async address => ({
+  const reachable = addresses.filter(address => !failures.has(address))
+  return mapParallel(reachable, maxParallelNodes, async address => ({
     hostname: await readHostName(await hosts.host(address)),
     address,
   }))
@@ -183,5 +183,5 @@ async function identifyMaster(
   return { clusterId, detectIp }
 }
 
-const wrongAddressError = (node: string, printed: string): DcosctlError =>
-  initRefusal(`detect_ip on ${node} prints ${printed}.`, `on ${node}, correct ${detectIpFile}`)
+const wrongAddressError = (node: string, output: string): DcosctlError =>
+  initRefusal(`detect_ip on ${node} prints ${output}.`, `on ${node}, correct ${detectIpFile}`)

@@ -52,21 +52,21 @@ export async function discoverEnsemble(
   log: (text: string) => void,
 ): Promise<DiscoveredEnsemble> {
   const host = await logins.host(logins.first.name)
-  const first = await findServer(host, { as, usesTls }, setup => port === undefined || hasClientPort(setup, port))
-  if (first.servers.length > 0) log(`Members: ${first.servers.map(line => line.host).join(', ')}.`)
-  const others = await Promise.all(
-    first.servers
-      .filter(({ id }) => id !== first.myid)
+  const firstServer = await findServer(host, { as, usesTls }, setup => port === undefined || hasClientPort(setup, port))
+  if (firstServer.servers.length > 0) log(`Members: ${firstServer.servers.map(line => line.host).join(', ')}.`)
+  const peers = await Promise.all(
+    firstServer.servers
+      .filter(({ id }) => id !== firstServer.myid)
       .map(async line => ({ ...line, address: await resolveOnHost(host, line.host) })),
   )
-  const addresses = [first.address, ...others.map(({ address }) => address)]
-  if (new Set(addresses).size < addresses.length || others.some(line => isLoopbackHost(line.address)))
+  const addresses = [firstServer.address, ...peers.map(({ address }) => address)]
+  if (new Set(addresses).size < addresses.length || peers.some(line => isLoopbackHost(line.address)))
     throw initRefusal('Several members of this ensemble run on one host. dcosctl needs a host for each.')
-  const dials = await Promise.all(
-    others.map(line => (isIPv4(host.name) ? line.address : preferResolvableName(line.host, line.address))),
+  const dialHosts = await Promise.all(
+    peers.map(line => (isIPv4(host.name) ? line.address : preferResolvableName(line.host, line.address))),
   )
-  logins.first = { ...logins.first, address: first.address }
-  const failures = await logins.reachOthers(dials)
+  logins.first = { ...logins.first, address: firstServer.address }
+  const failures = await logins.reachOthers(dialHosts)
   const ipv6 = [...failures.keys()].find(isIPv6)
   if (ipv6 !== undefined)
     throw initRefusal(
@@ -74,34 +74,38 @@ export async function discoverEnsemble(
       `on ${host.name}, give each member's IPv6 and IPv4 address the same name in /etc/hosts or in DNS`,
     )
   throwFirstLoginFailure(failures)
-  const rest = others.map(async (line, at) =>
+  const peerLookups = peers.map(async (line, index) =>
     findServer(
-      await logins.host(dials[at] ?? ''),
+      await logins.host(dialHosts[index] ?? ''),
       { as, usesTls },
       setup => matchesZooCfgServerLine(line, setup),
-      first.clientPort,
+      firstServer.clientPort,
     ),
   )
-  const all = [first, ...(await Promise.all(rest))].toSorted((a, b) => (a.myid ?? 0) - (b.myid ?? 0))
+  const allServers = [firstServer, ...(await Promise.all(peerLookups))].toSorted(
+    (a, b) => (a.myid ?? 0) - (b.myid ?? 0),
+  )
   const idsOf = ({ servers }: RunningServer) => servers.map(({ id }) => id).join(', ')
-  const odd = all.find(server => idsOf(server) !== idsOf(first))
-  if (odd)
+  const outlier = allServers.find(server => idsOf(server) !== idsOf(firstServer))
+  if (outlier)
     throw initRefusal(
-      `The members disagree: ${host.name} lists the servers ${idsOf(first)}, and ${odd.host.name} lists ${idsOf(odd)}.`,
-      `compare the server lines of ${odd.dynamicConfig ?? odd.config} on both`,
+      `The members disagree: ${host.name} lists the servers ${idsOf(firstServer)}, and ${outlier.host.name} lists ${idsOf(outlier)}.`,
+      `compare the server lines of ${outlier.dynamicConfig ?? outlier.config} on both`,
     )
-  const members = all.map(server => toMember(server, all, server === first ? logins.first.jump : undefined))
-  const isWithoutSudo = as === 'login' && (await ownsAllServers(all))
+  const members = allServers.map(server =>
+    toMember(server, allServers, server === firstServer ? logins.first.jump : undefined),
+  )
+  const isWithoutSudo = as === 'login' && (await ownsAllServers(allServers))
   if (isWithoutSudo) log('The login user runs ZooKeeper, so checks and backups work without sudo. A restore needs it.')
   return { members, access: logins.access, isWithoutSudo }
 }
 
 async function ownsAllServers(servers: readonly RunningServer[]): Promise<boolean> {
-  const pending = servers.map(async ({ host, process }) => {
+  const checks = servers.map(async ({ host, process }) => {
     const { stdout } = await host.run('id -un', { purpose: 'reading the login user', as: 'login', timeoutMs })
     return stdout.trim() === process.user
   })
-  return (await Promise.all(pending)).every(Boolean)
+  return (await Promise.all(checks)).every(Boolean)
 }
 
 /**
@@ -111,7 +115,7 @@ async function ownsAllServers(servers: readonly RunningServer[]): Promise<boolea
 export const matchesZooCfgServerLine = (
   { id, quorumPort }: ZooCfgServer,
   { myid, servers }: Pick<ZookeeperSetup, 'myid' | 'servers'>,
-): boolean => myid === id && servers.some(own => own.id === id && own.quorumPort === quorumPort)
+): boolean => myid === id && servers.some(line => line.id === id && line.quorumPort === quorumPort)
 
 /**
  * Finds the matching ZooKeeper server on a host.
@@ -120,24 +124,27 @@ export const matchesZooCfgServerLine = (
 async function findServer(
   host: Host,
   { as, usesTls }: { readonly as: InspectionUser; readonly usesTls: boolean },
-  fits: (setup: ZookeeperSetup) => boolean,
+  isMatch: (setup: ZookeeperSetup) => boolean,
   defaultPort?: number,
 ): Promise<RunningServer> {
   const { addresses, processes } = await listZookeeperProcesses(host, as)
   const inspections = await Promise.allSettled(
     processes.map(async process => ({ ...(await readSetupOfProcess(host, as, process)), process })),
   )
-  const fitting = inspections.flatMap(one => (one.status === 'fulfilled' && fits(one.value) ? [one.value] : []))
-  const server = fitting.length === 1 ? fitting[0] : fitting.find(one => defaultPort && hasClientPort(one, defaultPort))
-  if (!server) throw noServerError(host, inspections, fitting.length)
+  const matches = inspections.flatMap(result =>
+    result.status === 'fulfilled' && isMatch(result.value) ? [result.value] : [],
+  )
+  const server =
+    matches.length === 1 ? matches[0] : matches.find(match => defaultPort && hasClientPort(match, defaultPort))
+  if (!server) throw noServerError(host, inspections, matches.length)
   const found = { ...server, ...chooseClientPort(host, server, usesTls) }
   if (isIPv6(found.clientHost ?? ''))
     throw initRefusal(
       `ZooKeeper on ${host.name} takes clients only at ${found.clientHost}, and dcosctl connects over IPv4.`,
       'let it listen on all addresses: remove the address before its client port, or clientPortAddress',
     )
-  const own = found.servers.find(({ id }) => id === found.myid)?.host
-  const names = [found.clientHost, own].filter(name => name !== undefined).filter(name => !isWildcardAddress(name))
+  const ownHost = found.servers.find(({ id }) => id === found.myid)?.host
+  const names = [found.clientHost, ownHost].filter(name => name !== undefined).filter(name => !isWildcardAddress(name))
   // Collect the member's possible addresses, and prefer one that the host has itself. Behind NAT, the address that the
   // other members use is not one of the host's own.
   const candidates = [
@@ -174,10 +181,10 @@ function chooseClientPort(
 function noServerError(
   { name }: Host,
   inspections: readonly PromiseSettledResult<ZookeeperSetup>[],
-  fitting: number,
+  matchCount: number,
 ): unknown {
   const failure: unknown = inspections.find(outcome => outcome.status === 'rejected')?.reason
-  if (fitting === 0 && failure)
+  if (matchCount === 0 && failure)
     return failure instanceof UnreadableZookeeperSettingsError
       ? initRefusal(`ZooKeeper runs on ${name}, but ${failure.message}.`)
       : failure
@@ -193,8 +200,8 @@ function noServerError(
       : [],
   )
   return initRefusal(
-    `${fitting === 0 ? 'The server that is meant does not run' : 'Several servers run'} on ${name}. ZooKeeper is on ${servers.join(' and ')} there.`,
-    suggest`${fitting === 0 ? 'start it, or name another' : 'name one'}:  dcosctl init --zookeeper ${`${name}:PORT`}`,
+    `${matchCount === 0 ? 'The server that is meant does not run' : 'Several servers run'} on ${name}. ZooKeeper is on ${servers.join(' and ')} there.`,
+    suggest`${matchCount === 0 ? 'start it, or name another' : 'name one'}:  dcosctl init --zookeeper ${`${name}:PORT`}`,
   )
 }
 
@@ -224,14 +231,18 @@ const preferResolvableName = (name: string, address: string): Promise<string> =>
     () => address,
   )
 
-function toMember(server: RunningServer, all: readonly RunningServer[], jump: string | undefined): EnsembleMember {
+function toMember(
+  server: RunningServer,
+  allServers: readonly RunningServer[],
+  jump: string | undefined,
+): EnsembleMember {
   const { myid, address, host, process, config, dataDir, dataLogDir, clientPort, clientHost = '' } = server
-  const lines = all.flatMap(({ servers }) => servers.filter(({ id }) => id === myid))
+  const lines = allServers.flatMap(({ servers }) => servers.filter(({ id }) => id === myid))
   const knownAs = [...new Set(lines.map(line => line.host))].filter(
     name => name !== address && !isWildcardAddress(name) && !isLoopbackHost(name),
   )
   const member = ensembleMemberSchema.safeParse({
-    name: assignNodeNames(all, []).get(address),
+    name: assignNodeNames(allServers, []).get(address),
     address,
     ...(host.name !== address && { host: host.name }),
     jump,

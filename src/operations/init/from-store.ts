@@ -43,10 +43,10 @@ export interface RecoveredClusterFileAndHosts {
  * @throws DcosctlError, StoreError; then nothing was written
  */
 export async function recoverClusterFileFromStore(
-  lost: InitFromStoreOptions,
+  options: InitFromStoreOptions,
   path: string,
 ): Promise<RecoveredClusterFileAndHosts> {
-  const { text, hosts, knownHosts, backup, file, notes } = await loadControlFiles(lost, path)
+  const { text, hosts, knownHosts, backup, file, notes } = await loadControlFiles(options, path)
   if (hosts === undefined) {
     await writeNewPrivateFile(path, text)
     return { path, backup, cluster: file.cluster.name, notes }
@@ -66,12 +66,12 @@ export async function recoverClusterFileFromStore(
  * @throws the same errors as `recoverClusterFileFromStore`
  */
 export async function writeClusterFileForReplacementEnsemble(
-  lost: InitFromStoreOptions,
+  options: InitFromStoreOptions,
   path: string,
   servers: Readonly<Record<string, unknown>>,
   security: ZookeeperSecuritySettings = {},
 ): Promise<Pick<RecoveredClusterFileAndHosts, 'backup' | 'notes'> & { readonly file: ClusterFile }> {
-  const { text, backup, file, notes } = await loadControlFiles(lost, path)
+  const { text, backup, file, notes } = await loadControlFiles(options, path)
   if (!isEnsemble({ file }))
     throw nothingWrittenError(
       'USAGE',
@@ -89,35 +89,35 @@ export async function writeClusterFileForReplacementEnsemble(
   return { backup, file, notes }
 }
 
-async function loadControlFiles(lost: InitFromStoreOptions, path: string) {
-  if (!/^SHA256:[A-Za-z0-9+/]{43}$/.test(lost.signer))
+async function loadControlFiles(options: InitFromStoreOptions, path: string) {
+  if (!/^SHA256:[A-Za-z0-9+/]{43}$/.test(options.signer))
     throw nothingWrittenError(
       'USAGE',
-      `--signer ${lost.signer} is not a fingerprint.`,
+      `--signer ${options.signer} is not a fingerprint.`,
       'it begins with SHA256:, as init or the first backup printed it',
     )
-  const store = await openSourceStore(lost)
-  const cluster = await findClusterName(store, lost.name)
-  const { manifest, key, clusterFile, hosts, skipped } = await readBackedUpClusterFileAndHosts(store, cluster, lost)
+  const store = await openSourceStore(options)
+  const cluster = await findClusterName(store, options.name)
+  const { manifest, key, clusterFile, hosts, skipped } = await readBackedUpClusterFileAndHosts(store, cluster, options)
   const knownHosts = `${path}.known_hosts`
   const text = withNewAccess(clusterFile, hosts === undefined ? undefined : knownHosts, `${manifest.host} ${key}`)
   const parsed = parseClusterFile(text)
   if ('findings' in parsed) {
-    const [first] = parsed.findings
+    const [finding] = parsed.findings
     throw nothingWrittenError(
       'CHECK_FAILED',
-      `The cluster file in ${manifest.backup} can't be used by this version: line ${first?.line}: ${first?.path} ${first?.says}.`,
+      `The cluster file in ${manifest.backup} can't be used by this version: line ${finding?.line}: ${finding?.path} ${finding?.says}.`,
     )
   }
   const notes = [...skipped, ...(await warnIfOtherMainStore(parsed.file, store))]
   return { text, hosts, knownHosts, backup: manifest.backup, file: parsed.file, notes }
 }
 
-async function warnIfOtherMainStore(file: ClusterFile, used: Store): Promise<readonly string[]> {
-  const main = file.store && (await openStore(file)).where
-  if (main === undefined || main === used.where) return []
+async function warnIfOtherMainStore(file: ClusterFile, usedStore: Store): Promise<readonly string[]> {
+  const mainLocation = file.store && (await openStore(file)).where
+  if (mainLocation === undefined || mainLocation === usedStore.where) return []
   return [
-    `The cluster file still names ${main} as the main store, not ${used.where}. If that is lost, change \`store\` in it.`,
+    `The cluster file still names ${mainLocation} as the main store, not ${usedStore.where}. If that is lost, change \`store\` in it.`,
   ]
 }
 
@@ -137,10 +137,10 @@ async function findClusterName(store: Store, named: string | undefined): Promise
     const [cluster = '', backup = '', object] = key.split('/')
     if (isBackupId(backup) && object === manifestFileName) names.add(cluster)
   }
-  const [only, ...others] = names
-  if (only === undefined)
+  const [firstName, ...otherNames] = names
+  if (firstName === undefined)
     throw nothingWrittenError('CHECK_FAILED', `There is no backup${named ? ` of ${named}` : ''} in ${store.where}.`)
-  if (others.length === 0) return only
+  if (otherNames.length === 0) return firstName
   throw nothingWrittenError(
     'USAGE',
     `${store.where} has backups of ${[...names].join(', ')}.`,
@@ -157,8 +157,8 @@ function withNewAccess(text: string, knownHosts: string | undefined, signer: str
   if (!isMap(document.contents))
     throw nothingWrittenError('CHECK_FAILED', 'The cluster file in the backup is not valid.')
   if (knownHosts !== undefined) document.setIn(['ssh', 'knownHosts'], document.createNode([knownHosts]))
-  const before: unknown = document.toJS().signers ?? []
-  const lines = Array.isArray(before) ? before.map(String) : []
+  const oldSigners: unknown = document.toJS().signers ?? []
+  const lines = Array.isArray(oldSigners) ? oldSigners.map(String) : []
   const { publicKey } = parseSigner(signer)
   if (!lines.some(line => parseSigner(line).publicKey.equals(publicKey)))
     document.setIn(['signers'], document.createNode([...lines, signer]))

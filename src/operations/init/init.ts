@@ -101,18 +101,18 @@ async function createClusterFile(
       '--from takes the store and the encryption from the backup.',
       'leave out --store, --new-age-key, --encrypt-to and --no-encryption',
     )
-  const lost = await parseRecoveryFlags(flags)
+  const recovery = await parseRecoveryFlags(flags)
   const security = await parseZookeeperSecurityFlags(flags)
-  if (master === undefined && lost && security)
+  if (master === undefined && recovery && security)
     throw usageError('--from takes the settings for TLS and logins from the backup.', 'leave out their flags')
-  if (master === undefined) return onNewControlHost(lost, flags, path)
+  if (master === undefined) return onNewControlHost(recovery, flags, path)
   const backups = await planBackupSetup(flags, path)
   const setup =
     connect === undefined
       ? await discoverOverSsh(master, flags, path, security?.tls !== undefined, log)
-      : setUpConnection(path, await queryServersOfConnectionString(connect, security, lost !== undefined))
-  if (lost) {
-    if (setup.serverSettings) return takeOver(lost, path, setup, security)
+      : setUpConnection(path, await queryServersOfConnectionString(connect, security, recovery !== undefined))
+  if (recovery) {
+    if (setup.serverSettings) return takeOver(recovery, path, setup, security)
     throw usageError(`${master} is a DC/OS master, and only an ensemble can take over the id of another.`)
   }
   const { text, json } = setup
@@ -141,11 +141,11 @@ async function discoverOverSsh(
   log: (text: string) => void,
 ) {
   const expected = flags.zookeeper === undefined ? 'dcos' : 'zookeeper'
-  const discovered = await discoverClusterFromHost(
+  const discovery = await discoverClusterFromHost(
     { ...parseLoginTarget(master, flags), expected, usesTls, newKnownHosts: `${path}.known_hosts` },
     log,
   )
-  return 'members' in discovered ? setUpEnsemble(path, discovered) : setUpDcos(path, discovered)
+  return 'members' in discovery ? setUpEnsemble(path, discovery) : setUpDcos(path, discovery)
 }
 
 function setUpConnection(path: string, { connect, servers, notes }: ConnectedEnsemble) {
@@ -204,8 +204,8 @@ async function parseRecoveryFlags(flags: InitFlags): Promise<InitFromStoreOption
   }
   const store = { from, endpoint, region, identity, name }
   if (signer !== undefined) return { ...store, signer }
-  const own = await openAccountSigningKeys({ signers: [] }, process.env).ownKey()
-  if (own.is === 'usable') return { ...store, signer: sshKeyFingerprint(own.key.publicKey) }
+  const ownKey = await openAccountSigningKeys({ signers: [] }, process.env).ownKey()
+  if (ownKey.is === 'usable') return { ...store, signer: sshKeyFingerprint(ownKey.key.publicKey) }
   throw usageError(
     '--from needs to know who signed the backups.',
     suggest`add the fingerprint that init or the first backup printed:  --signer SHA256:…`,
@@ -213,12 +213,12 @@ async function parseRecoveryFlags(flags: InitFlags): Promise<InitFromStoreOption
 }
 
 async function onNewControlHost(
-  lost: InitFromStoreOptions | undefined,
+  recovery: InitFromStoreOptions | undefined,
   flags: InitFlags,
   path: string,
 ): Promise<InitResult> {
-  if (!lost || (flags.user ?? flags.jump ?? flags['known-hosts']) !== undefined) throw missingSourceError()
-  const json = await recoverClusterFileFromStore({ ...lost, identity: lost.identity ?? flags.identity }, path)
+  if (!recovery || (flags.user ?? flags.jump ?? flags['known-hosts']) !== undefined) throw missingSourceError()
+  const json = await recoverClusterFileFromStore({ ...recovery, identity: recovery.identity ?? flags.identity }, path)
   const lines = [
     `Created ${path}${json.knownHosts === undefined ? '' : ` and ${json.knownHosts}`} from backup ${json.backup} of ${json.cluster}.`,
     ...json.notes,
@@ -229,12 +229,12 @@ async function onNewControlHost(
 }
 
 async function takeOver(
-  lost: InitFromStoreOptions,
+  recovery: InitFromStoreOptions,
   path: string,
   { text, json, serverSettings }: ReturnType<typeof setUpEnsemble | typeof setUpConnection>,
   security: ZookeeperSecuritySettings | undefined,
 ): Promise<InitResult> {
-  const { backup, file, notes } = await writeClusterFileForReplacementEnsemble(lost, path, serverSettings, security)
+  const { backup, file, notes } = await writeClusterFileForReplacementEnsemble(recovery, path, serverSettings, security)
   const lines = [
     `They take over the id and the backups of ${file.cluster.name} (${file.masters.map(({ name }) => name).join(', ')}).`,
     ...notes,
@@ -248,13 +248,13 @@ async function takeOver(
  * as `zk1:2181,zk2:2181/solr`.
  */
 function parseLoginTarget(master: string, { zookeeper, user, jump, identity, 'known-hosts': knownHosts }: InitFlags) {
-  const at = master.lastIndexOf('@')
-  const [, host = master.slice(at + 1), port] =
-    (zookeeper && /^([^:,/]+)(?::(\d+))?([,/]|$)/.exec(master.slice(at + 1))) || []
+  const atSignIndex = master.lastIndexOf('@')
+  const [, host = master.slice(atSignIndex + 1), port] =
+    (zookeeper && /^([^:,/]+)(?::(\d+))?([,/]|$)/.exec(master.slice(atSignIndex + 1))) || []
   return {
     master: host,
     clientPort: port === undefined ? undefined : Number(port),
-    user: user ?? (at > 0 ? master.slice(0, at) : undefined),
+    user: user ?? (atSignIndex > 0 ? master.slice(0, atSignIndex) : undefined),
     jump,
     identities: identity ? [resolve(identity)] : [],
     knownHosts: knownHosts ? [resolve(knownHosts)] : [],
@@ -275,11 +275,11 @@ function adaptSuggestionsToInit(thrown: unknown, master: string | undefined): un
   const { code, what, state, next } = describeFailure(error)
   if (!next.some(needsClusterFile)) return thrown
   const usable = next.filter(suggestion => !needsClusterFile(suggestion))
-  const instead =
+  const fallback =
     master === undefined
       ? suggest`to see each step, run the same command with:  --verbose`
       : suggest`see which services of DC/OS run there:  ssh ${master} systemctl list-units --all 'dcos-*'`
-  const details = { what, ...(state && { state }), next: usable.length > 0 ? usable : [instead], cause: error }
+  const details = { what, ...(state && { state }), next: usable.length > 0 ? usable : [fallback], cause: error }
   // An internal error is printed with its stack.
   return Object.assign(new DcosctlError(code, details), { stack: error.stack })
 }

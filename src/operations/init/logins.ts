@@ -63,10 +63,10 @@ export class DiscoverySshHostPool implements HostPool {
   /** Logs in to the other nodes, using their addresses as names, and returns the failures. */
   async reachOthers(addresses: readonly string[]): Promise<Failures> {
     const nodes = addresses.map(address => ({ name: address, host: address, address }))
-    const [other] = addresses
-    if (other === undefined || this.#knowsWayToOthers) return this.#login(nodes)
+    const [firstAddress] = addresses
+    if (firstAddress === undefined || this.#knowsWayToOthers) return this.#login(nodes)
     this.#knowsWayToOthers = true
-    await this.#borrowSettings(other)
+    await this.#borrowSettings(firstAddress)
     const failures = await this.#login(nodes)
     const arePrivate =
       this.first.host !== this.first.address &&
@@ -132,11 +132,11 @@ export class DiscoverySshHostPool implements HostPool {
       this.#byName.set(name, hosts)
       await hosts.host(name).catch((error: unknown) => failures.set(name, error))
     })
-    const offered = [...failures.values()].flatMap(error =>
+    const offeredKeys = [...failures.values()].flatMap(error =>
       error instanceof HostKeyUnknownError ? [error.offered] : [],
     )
-    if (offered.length === 0) return failures
-    const byLine = new Map(offered.map(one => [formatKnownHostsLine(one.host, one.port, one.key), one]))
+    if (offeredKeys.length === 0) return failures
+    const byLine = new Map(offeredKeys.map(offer => [formatKnownHostsLine(offer.host, offer.port, offer.key), offer]))
     await confirmHostKeys([...byLine.values()], this.#log)
     await appendFile(this.#newKnownHosts, [...byLine.keys()].join(''), { mode: 0o600 })
     this.access = { ...this.access, knownHosts: [...new Set([...this.access.knownHosts, this.#newKnownHosts])] }

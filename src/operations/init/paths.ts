@@ -49,8 +49,8 @@ export const pathOrLinkExists = (path: string): Promise<boolean> =>
  * True if `path` is `folder` or inside it, by name, through symlinks or through a bind mount. Both must be absolute.
  */
 export async function isPathInsideFolder(folder: string, path: string): Promise<boolean> {
-  const real = await realpath(dirname(path)).catch(() => undefined)
-  const places = [...listAncestors(path), ...(real === undefined ? [] : listAncestors(real))]
+  const realFolder = await realpath(dirname(path)).catch(() => undefined)
+  const places = [...listAncestors(path), ...(realFolder === undefined ? [] : listAncestors(realFolder))]
   return (await Promise.all(places.map(getFileIdentity))).includes(await getFileIdentity(folder))
 }
 

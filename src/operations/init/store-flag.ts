@@ -85,10 +85,10 @@ async function checkBucket(bucket: Bucket): Promise<void> {
     for await (const _ of store.list('')) break
   } catch (error) {
     if (!(error instanceof StoreError)) throw error
-    const correct = 'check that the bucket exists, and correct --store, --region or --endpoint'
+    const suggestion = 'check that the bucket exists, and correct --store, --region or --endpoint'
     // Pass on the store's suggested fix only for these two errors. The other fixes refer to the cluster file, which
     // doesn't exist yet.
     const hasSuggestion = error.trouble === 'denied' || error.trouble === 'unreachable'
-    throw refusedError(`${errorMessage(error)}.`, ...(hasSuggestion && error.remedy ? [error.remedy] : []), correct)
+    throw refusedError(`${errorMessage(error)}.`, ...(hasSuggestion && error.remedy ? [error.remedy] : []), suggestion)
   }
 }

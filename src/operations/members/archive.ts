@@ -42,8 +42,8 @@ async function readAndCheck(ctx: ContextWithClusterFile, { source, sha512 }: Pin
     ? withWaitIndicator('the download from', new URL(source).host, download(ctx, new URL(source)))
     : readSmallFileBytes(source, maxArchiveBytes)
   const bytes = await reading.catch((error: unknown) => {
-    const instead = isWebUrl(source) ? ['this host downloads it; or get it another way, and name the file'] : []
-    throw refusedError(`${source} can't be read: ${errorMessage(error).replace(/\.$/, '')}.`, ...instead)
+    const suggestions = isWebUrl(source) ? ['this host downloads it; or get it another way, and name the file'] : []
+    throw refusedError(`${source} can't be read: ${errorMessage(error).replace(/\.$/, '')}.`, ...suggestions)
   })
   const digest = createHash('sha512').update(bytes).digest('hex')
   if (digest !== sha512)
@@ -64,7 +64,7 @@ export const getReleaseFolderName = (version: string): string =>
 
 /** Links are refused, because a later entry could be written through one. Apache's archives have none. */
 export async function findArchiveProblem(bytes: Buffer, version: string): Promise<string | undefined> {
-  const tops = new Set<string>()
+  const topFolders = new Set<string>()
   const versions = new Set<string>()
   let unpackedBytes = 0
   for await (const entry of readTarEntries(Readable.from([bytes]).pipe(createGunzip()))) {
@@ -76,20 +76,20 @@ export async function findArchiveProblem(bytes: Buffer, version: string): Promis
     unpackedBytes += 512 + size
     if (unpackedBytes > maxUnpackedBytes) return 'it unpacks to more than 1 GiB'
     // macOS adds files that begin with `._`.
-    if (top !== '' && !top.startsWith('._')) tops.add(top)
+    if (top !== '' && !top.startsWith('._')) topFolders.add(top)
     const [, jarVersion] = /^(?:lib\/)?zookeeper-(\d+\.\d+\.\d+)\.jar$/.exec(below.join('/')) ?? []
     if (jarVersion) versions.add(jarVersion)
   }
-  if (tops.size !== 1) return 'it does not hold exactly one folder'
+  if (topFolders.size !== 1) return 'it does not hold exactly one folder'
   if (versions.size === 0) return 'it has no jar of ZooKeeper, like the archive of its source'
   return versions.size === 1 && versions.has(version)
     ? undefined
     : `it holds ${[...versions].join(' and ')}, not ${version}`
 }
 
-async function download({ file }: ContextWithClusterFile, first: URL): Promise<Buffer> {
+async function download({ file }: ContextWithClusterFile, startUrl: URL): Promise<Buffer> {
   const server = file.upgrade.archiveServer
-  let url = new URL(first)
+  let url = new URL(startUrl)
   for (let redirects = 0; redirects <= maxRedirects; redirects++) {
     const target = new URL(url)
     if (server && url.origin === new URL(server.url).origin) {

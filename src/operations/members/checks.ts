@@ -39,12 +39,12 @@ import { buildEditSettingsScript } from './server-scripts.ts'
 import { findVersionStepNeeds } from './version-steps.ts'
 
 export const memberCanStopCheck: GateCheck<'member-can-stop'> = async ({ node, isOutageAccepted, ifDown }, ctx) => {
-  const all = listMasterNames(ctx)
-  const others = all.filter(name => name !== node)
+  const allMembers = listMasterNames(ctx)
+  const others = allMembers.filter(name => name !== node)
   const wanted = 'all others in sync, and a quorum of them'
   if (ifDown) await waitOutElection(ctx, node)
   const [members, steps] = await Promise.all([
-    fetchZookeeperMembers(ctx, all),
+    fetchZookeeperMembers(ctx, allMembers),
     checkNoRunningSteps(ctx, others, 'pass'),
   ])
   if (steps) return steps
@@ -82,13 +82,13 @@ function explainProblem(
   wanted: string,
   members: readonly ZookeeperMemberStatus[],
 ): CheckVerdict {
-  const named = (...standings: readonly string[]) =>
-    members.flatMap(({ name, stands }) => (standings.includes(stands) ? [name] : []))
-  const down = named('out', 'behind')
-  const unknown = named('unknown')
-  if (down.length === 0 && unknown.length > 0)
+  const namesWith = (...statuses: readonly string[]) =>
+    members.flatMap(({ name, stands }) => (statuses.includes(stands) ? [name] : []))
+  const downNames = namesWith('out', 'behind')
+  const unknown = namesWith('unknown')
+  if (downNames.length === 0 && unknown.length > 0)
     return { well: false, unknown: true, saw, wanted, remedy: `bring ${unknown.join(' and ')} back, or within reach` }
-  return { well: false, saw, wanted, remedy: suggest`see why:  ${buildZookeeperLogsCommand(ctx, ...down)}` }
+  return { well: false, saw, wanted, remedy: suggest`see why:  ${buildZookeeperLogsCommand(ctx, ...downNames)}` }
 }
 
 export const membersServeCheck: GateCheck<'members-serve'> = async (
@@ -96,10 +96,10 @@ export const membersServeCheck: GateCheck<'members-serve'> = async (
   ctx,
 ) => {
   const wanted = `${names.join(', ')} in sync${version === undefined ? '' : `, with ${version}`}`
-  const all = await fetchZookeeperMembers(ctx, listMasterNames(ctx))
-  if (unlessNoneServes && all.every(({ stands }) => stands === 'out'))
+  const allMembers = await fetchZookeeperMembers(ctx, listMasterNames(ctx))
+  if (unlessNoneServes && allMembers.every(({ stands }) => stands === 'out'))
     return { well: true, saw: 'no member serves yet', wanted }
-  const members = all.filter(({ name, stands }) => names.includes(name) || stands === 'leads')
+  const members = allMembers.filter(({ name, stands }) => names.includes(name) || stands === 'leads')
   const problem = findQuorumProblem(members)
   if (problem !== undefined) return explainProblem(ctx, problem, wanted, members)
   const states = await Promise.all(names.map(async name => ({ name, ...(await fetchZookeeperState(ctx, name)) })))
@@ -111,11 +111,11 @@ export const membersServeCheck: GateCheck<'members-serve'> = async (
     const saw = other.map(state => `${state.name} runs ${state.version ?? 'an unknown version'}`).join('; ')
     return { well: false, saw, wanted }
   }
-  const compared = await compareMemberZnodeCounts(ctx, listServing(all))
-  const odd = compared.hasMajority ? findDivergedMembers(compared) : names
-  if (hasDivergedMembers(compared) && odd.some(name => names.includes(name))) {
-    const remedy = afterAbandoningRun(suggestDisagreementFix(compared, compared.leader))
-    return { well: false, saw: formatDisagreement(compared), wanted, remedy }
+  const comparison = await compareMemberZnodeCounts(ctx, listServing(allMembers))
+  const suspects = comparison.hasMajority ? findDivergedMembers(comparison) : names
+  if (hasDivergedMembers(comparison) && suspects.some(name => names.includes(name))) {
+    const remedy = afterAbandoningRun(suggestDisagreementFix(comparison, comparison.leader))
+    return { well: false, saw: formatDisagreement(comparison), wanted, remedy }
   }
   return { well: true, saw: states.map(({ name, mode }) => `${name} ${mode}`).join(', '), wanted }
 }
@@ -129,10 +129,10 @@ export const membersCanUpgradeCheck: GateCheck<'members-can-upgrade'> = async ({
       return problems.map(problem => `${node}: ${problem}`)
     }),
   )
-  const saw = problemsByMember.flat().join('; ')
+  const problemText = problemsByMember.flat().join('; ')
   return {
-    well: saw === '',
-    saw: saw || `${members.length} of ${members.length} members`,
+    well: problemText === '',
+    saw: problemText || `${members.length} of ${members.length} members`,
     wanted: `members that are ready for ${to}`,
   }
 }

@@ -56,7 +56,7 @@ export async function inspectServer(ctx: ClusterContext, node: NodeName): Promis
   const { runAs } = getEnsembleMember(ctx, node)
   if (!process) throw new OperationError(`${runAs} runs no ZooKeeper on ${node}`)
   const classPath = readClassPath(process)
-  const jaas = setup.properties?.get('java.security.auth.login.config')?.replace(/^=?(file:)?/, '') ?? ''
+  const jaasPath = setup.properties?.get('java.security.auth.login.config')?.replace(/^=?(file:)?/, '') ?? ''
   // An empty entry is the working folder.
   const classFolders = listClassPath(process)
     .filter(entry => !/(\.jar|\*)$/.test(entry))
@@ -66,19 +66,19 @@ export async function inspectServer(ctx: ClusterContext, node: NodeName): Promis
     variables: {
       pid: process.pid,
       dataDir: setup.dataDir,
-      jaasFile: jaas,
+      jaasFile: jaasPath,
       home: classPath?.home ?? '',
       configFolder: dirname(setup.config),
     },
     args: classFolders,
     timeoutMs: 60_000,
   })
-  const all = (key: string) =>
+  const valuesOf = (key: string) =>
     output.split('\n').flatMap(line => (line.startsWith(`${key} `) ? [line.slice(key.length + 1)] : []))
   // A leader with leaderServes=no does not tell its version.
-  const version = state.version ?? all('jar')[0]
+  const version = state.version ?? valuesOf('jar')[0]
   if (version === undefined) throw new OperationError(`ZooKeeper on ${node} does not tell its version`)
-  const missesLogback = all('logback').length > 0 && !setup.properties?.has('logback.configurationFile')
+  const missesLogback = valuesOf('logback').length > 0 && !setup.properties?.has('logback.configurationFile')
   return {
     node,
     version,
@@ -89,16 +89,16 @@ export async function inspectServer(ctx: ClusterContext, node: NodeName): Promis
       ),
     getSetting: name => getZookeeperProperty(setup, name),
     portsOfOthers: parseListeningSockets(output).flatMap(({ isOwn, port }) => (isOwn ? [] : [port])),
-    hasSnapshot: all('snapshot').length > 0,
-    snapshotKib: all('snapshot').reduce((most, kib) => Math.max(most, Number(kib) || 0), 0),
-    mayUseDigestMd5: all('digest').length > 0 || setup.properties === undefined,
+    hasSnapshot: valuesOf('snapshot').length > 0,
+    snapshotKib: valuesOf('snapshot').reduce((max, kib) => Math.max(max, Number(kib) || 0), 0),
+    mayUseDigestMd5: valuesOf('digest').length > 0 || setup.properties === undefined,
     hasHeapLimit: process.command.some(word => word.startsWith('-Xmx')),
-    foldersWithoutLogback: missesLogback ? all('searched') : undefined,
+    foldersWithoutLogback: missesLogback ? valuesOf('searched') : undefined,
     installation: classPath && {
       ...classPath,
-      realFolder: all('real')[0] ?? classPath.home,
-      isLink: all('link').length > 0,
-      ownJars: all('own'),
+      realFolder: valuesOf('real')[0] ?? classPath.home,
+      isLink: valuesOf('link').length > 0,
+      ownJars: valuesOf('own'),
     },
   }
 }

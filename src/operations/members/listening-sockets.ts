@@ -10,8 +10,8 @@ export interface ListeningSocket {
 }
 
 export function parseListeningSockets(output: string): readonly ListeningSocket[] {
-  const own = new Set([...output.matchAll(/^own (\d+)$/gm)].map(([, inode]) => inode))
-  const [, lowest, highest] = /^random (\d+)\s+(\d+)/m.exec(output) ?? []
+  const ownInodes = new Set([...output.matchAll(/^own (\d+)$/gm)].map(([, inode]) => inode))
+  const [, minPort, maxPort] = /^random (\d+)\s+(\d+)/m.exec(output) ?? []
   return [...output.matchAll(/^listens (\w+):(\w+) (\d+)$/gm)].map(([, hex = '', portHex = '', inode]) => {
     const port = Number.parseInt(portHex, 16)
     // Java binds an IPv4 address in its IPv6 form.
@@ -19,8 +19,8 @@ export function parseListeningSockets(output: string): readonly ListeningSocket[
     return {
       port,
       address: /^0+$/.test(address) ? undefined : address,
-      isOwn: own.has(inode),
-      mayBeRandom: port >= Number(lowest) && port <= Number(highest),
+      isOwn: ownInodes.has(inode),
+      mayBeRandom: port >= Number(minPort) && port <= Number(maxPort),
     }
   })
 }

@@ -16,7 +16,7 @@ type Open = (file: string) => Promise<AsyncIterable<Uint8Array>>
 export async function findUnreadableData(
   version: string,
   files: readonly string[],
-  open: Open,
+  openFile: Open,
 ): Promise<string | undefined> {
   if (knowsCreate2InMulti(version)) return undefined
   const is34 = isOlder(version, '3.5.0')
@@ -24,7 +24,7 @@ export async function findUnreadableData(
   const snapshot = snapshots.at(-1)
   if (isOlder(version, '3.6.0') && snapshot && snapshot.compression !== 'none') return `${snapshot.file} is compressed`
   for (const { file } of selectTransactionLogsAfterZxid(logs, snapshot?.zxid ?? 0n))
-    for await (const part of decodeTransactionLog(await open(file))) {
+    for await (const part of decodeTransactionLog(await openFile(file))) {
       for (const { transaction } of part.kind === 'records' ? part.records : []) {
         const { zxid, change, since35 } = transaction
         const reason =
@@ -35,7 +35,7 @@ export async function findUnreadableData(
       }
     }
   if (!snapshot || !is34) return undefined
-  for await (const part of decodeSnapshot(await open(snapshot.file))) {
+  for await (const part of decodeSnapshot(await openFile(snapshot.file))) {
     const znode = part.kind === 'znodes' && part.znodes.find(({ ephemeralOwner }) => hasNewKind(ephemeralOwner))
     if (znode) return `${Buffer.from(znode.key, 'latin1')} in ${snapshot.file} is a container or TTL znode`
   }

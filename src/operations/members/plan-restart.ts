@@ -30,7 +30,7 @@ export async function getRolloutOptions(
   accept: RiskAcceptanceChecker,
 ): Promise<MemberRolloutOptions> {
   const [only, ...others] = listMasterNames(ctx)
-  const alone =
+  const soloState =
     only !== undefined && others.length === 0 ? await fetchZookeeperState(ctx, only).catch(() => undefined) : undefined
   const needed = names.filter(node => !hasQuorumWithout(listZookeeperVoters(ctx), node))
   const reason =
@@ -41,7 +41,7 @@ export async function getRolloutOptions(
     cluster: ctx.file.cluster,
     withoutUnit: names.filter(node => getEnsembleMember(ctx, node).unit === undefined),
     // A server that has written nothing reports 0 or -1.
-    standaloneZxid: alone && alone.zxid > 0n ? formatHex(alone.zxid) : undefined,
+    standaloneZxid: soloState && soloState.zxid > 0n ? formatHex(soloState.zxid) : undefined,
     patience: getGateTimeouts(ctx.file),
     accepted: needed.length > 0 ? [accept(outageRisk, reason)] : [],
   }
@@ -53,12 +53,12 @@ export async function getRepairOptions(
   names: readonly NodeName[],
   accept: RiskAcceptanceChecker,
 ): Promise<MemberRolloutOptions> {
-  const all = await sortMembersByRole(ctx, listMasterNames(ctx))
+  const allMembers = await sortMembersByRole(ctx, listMasterNames(ctx))
   return {
     ...(await getRolloutOptions(ctx, names, accept)),
     repairs: {
-      down: all.filter(isDown).map(({ node }) => node),
-      servesNone: all.every(isDown),
+      down: allMembers.filter(isDown).map(({ node }) => node),
+      servesNone: allMembers.every(isDown),
     },
   }
 }
@@ -83,10 +83,10 @@ const defaultRestartSeconds = 10
 /** Only the restarts take a time worth telling. */
 export async function addMemberTimeEstimate(plan: DcosPlan, { patience }: MemberRolloutOptions): Promise<DcosPlan> {
   const { estimates = [] } = await addTimeEstimates(plan)
-  const guess = { each: defaultRestartSeconds + patience.master.steady }
+  const defaults = { each: defaultRestartSeconds + patience.master.steady }
   return {
     ...plan,
-    estimates: estimates.flatMap(each => (each.of === 'members' ? [{ ...each, ...(!each.run && guess) }] : [])),
+    estimates: estimates.flatMap(each => (each.of === 'members' ? [{ ...each, ...(!each.run && defaults) }] : [])),
   }
 }
 
@@ -95,20 +95,20 @@ export async function planMemberRestart(
   ctx: ClusterContext,
   names: readonly NodeName[],
   flags: Pick<EnsembleUpgradeFlags, 'accept' | 'installCommand'> & { readonly reason: string },
-  by: string,
+  userName: string,
 ): Promise<DcosPlan> {
   assertSudoIsOn(ctx, 'A restart')
   const install = flags.installCommand === undefined ? undefined : parseInstallCommand(ctx.file, flags.installCommand)
   if (install) await readInstallSecrets(ctx.file)
   const members = await sortMembersByRole(ctx, names)
-  const serving = members.filter(isServing).map(({ node }) => node)
-  const options = await getRepairOptions(ctx, names, createRiskAcceptanceChecker(flags, by))
-  const ordered = members.map(({ node }) => node)
+  const servingNodes = members.filter(isServing).map(({ node }) => node)
+  const options = await getRepairOptions(ctx, names, createRiskAcceptanceChecker(flags, userName))
+  const orderedNodes = members.map(({ node }) => node)
   const notes = [
     `Reason: ${flags.reason}`,
     describeRoles(members),
-    ...(await describeLeftOutTrials(ctx, serving)),
-    ...(install ? await describeInstallCommand(ctx, serving) : []),
+    ...(await describeLeftOutTrials(ctx, servingNodes)),
+    ...(install ? await describeInstallCommand(ctx, servingNodes) : []),
   ]
-  return addMemberTimeEstimate(buildMemberRestartPlan(ordered, notes, options, install), options)
+  return addMemberTimeEstimate(buildMemberRestartPlan(orderedNodes, notes, options, install), options)
 }

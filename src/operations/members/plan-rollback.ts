@@ -50,7 +50,7 @@ export const canRollBack = ({ plan, steps }: RunState): boolean =>
   [...steps].some(([id, { is }]) => id.startsWith('members/') && is !== 'not-started')
 
 /** @throws DcosctlError REFUSED */
-export async function planEnsembleRollback(ctx: ClusterContext, state: RunState, by: string): Promise<DcosPlan> {
+export async function planEnsembleRollback(ctx: ClusterContext, state: RunState, userName: string): Promise<DcosPlan> {
   assertSudoIsOn(ctx, 'A rollback')
   const { run } = state
   const plan = parsePlan(state.plan)
@@ -61,18 +61,18 @@ export async function planEnsembleRollback(ctx: ClusterContext, state: RunState,
       `Run ${run} has used your install command, so dcosctl has not kept the old programs.`,
       suggest`install them again on one member at a time, and then:  dcosctl node restart MEMBER`,
     )
-  const changed = listChangedMembers(plan, state)
+  const changedMembers = listChangedMembers(plan, state)
   const members: MemberRollback[] = []
-  const unknown: NodeName[] = []
-  const changedNames = changed.map(({ node }) => node)
+  const unknownNodes: NodeName[] = []
+  const changedNames = changedMembers.map(({ node }) => node)
   for (const member of await sortMembersByRole(ctx, changedNames)) {
     const { node, version } = member
-    const { lines = [], switched, planned } = changed.find(each => each.node === node) ?? {}
+    const { lines = [], switched, planned } = changedMembers.find(change => change.node === node) ?? {}
     if (!switched) {
       // If a later run has upgraded it, it needs the settings.
       const isOld = planned && (await hasOldVersion(ctx, member, planned))
       if (isOld) members.push({ node, lines, programs: undefined, isDown: !isServing(member) })
-      if (isOld === undefined) unknown.push(node)
+      if (isOld === undefined) unknownNodes.push(node)
       continue
     }
     const { home, isLink, from, to, isFinished } = switched
@@ -95,31 +95,31 @@ export async function planEnsembleRollback(ctx: ClusterContext, state: RunState,
   const isOpen = state.status.is === 'paused' || state.status.is === 'running'
   if (members.length === 0)
     throw refusedError(
-      `No member ${unknown.length > 0 ? 'that can be asked ' : ''}has anything of run ${run} to roll back.`,
+      `No member ${unknownNodes.length > 0 ? 'that can be asked ' : ''}has anything of run ${run} to roll back.`,
       isOpen
         ? suggest`end that run:  dcosctl run abandon --reason '…'`
         : suggest`to undo an earlier upgrade, name its run; see them:  dcosctl run list`,
     )
   // The upgrade's acceptance of an outage holds for its way back.
-  const accept = createRiskAcceptanceChecker({ accepted: plan.accepted }, by)
+  const accept = createRiskAcceptanceChecker({ accepted: plan.accepted }, userName)
   const limits = members.flatMap(({ programs }) =>
     programs ? [`It is possible ${describeRollbackLimit(programs.to.version, programs.from.version)}.`] : [],
   )
-  const switching = members.flatMap(({ node, programs }) => (programs ? [node] : []))
+  const nodesToSwitch = members.flatMap(({ node, programs }) => (programs ? [node] : []))
   const notes = omitFalse<Note>(
     isOpen && `Run ${run} is abandoned first.`,
     changeNote('Only programs and settings go back. The data stays as it is now.'),
     ...new Set(limits),
-    ...(await describeLeftOutTrials(ctx, switching)),
+    ...(await describeLeftOutTrials(ctx, nodesToSwitch)),
   )
   const { to } = plan.madeFrom
   const untouched = listMasterNames(ctx).filter(
-    name => !changed.some(({ node, switched }) => node === name && switched),
+    name => !changedMembers.some(({ node, switched }) => node === name && switched),
   )
   const ahead = (await sortMembersByRole(ctx, untouched)).flatMap(({ node, version }) => (version === to ? [node] : []))
   const warnings = omitFalse(
-    unknown.length > 0 &&
-      `The added settings stay on ${formatFullList(unknown)}, whose version can't be found out now. Roll back ${run} again later.`,
+    unknownNodes.length > 0 &&
+      `The added settings stay on ${formatFullList(unknownNodes)}, whose version can't be found out now. Roll back ${run} again later.`,
     ahead.length > 0 &&
       `Still on ${to}, from another run: ${formatFullList(ahead)}. Find that run with \`dcosctl run list\`, and roll it back by its name.`,
   )
@@ -137,8 +137,8 @@ async function hasOldVersion(
   if (version !== undefined) return version === from.version
   const variables = { home, version: from.version }
   const options = { purpose: 'finding its version', as: 'root', variables, timeoutMs: 60_000 } as const
-  const pending = ctx.hosts.host(node).then(host => host.run(holdsVersionScript, options))
-  const { exit } = (await ignoreMissing(pending, isTransientOutage)) ?? {}
+  const scriptRun = ctx.hosts.host(node).then(host => host.run(holdsVersionScript, options))
+  const { exit } = (await ignoreMissing(scriptRun, isTransientOutage)) ?? {}
   return exit === 0 || exit === 1 ? exit === 0 : undefined
 }
 

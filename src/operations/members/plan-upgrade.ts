@@ -40,11 +40,11 @@ import { checkVersionStep, describeRollbackLimit, findVersionStepNeeds, knownBug
 export async function planEnsembleUpgrade(
   ctx: ClusterContext,
   flags: EnsembleUpgradeFlags,
-  by: string,
+  userName: string,
 ): Promise<DcosPlan> {
   const request = parseUpgradeRequest(ctx.file, flags)
   const { where: store } = await ctx.store()
-  const options = await gatherOptions(ctx, request, flags, by)
+  const options = await gatherOptions(ctx, request, flags, userName)
   const madeFrom = {
     command: 'upgrade-ensemble',
     to: request.to,
@@ -76,15 +76,15 @@ async function gatherOptions(
   ctx: ClusterContext,
   request: UpgradeRequest,
   flags: EnsembleUpgradeFlags,
-  by: string,
+  userName: string,
 ): Promise<EnsembleUpgradeOptions> {
   assertSudoIsOn(ctx, 'An upgrade')
   const { to } = request
   const allMembers = listMasterNames(ctx)
-  const ordered = await sortMembersByRole(ctx, allMembers)
-  const all = await Promise.all(ordered.map(({ node }) => inspectOrRefuse(ctx, node)))
-  const servers = all.filter(({ version }) => version !== to)
-  const accept = createRiskAcceptanceChecker(flags, by)
+  const sortedMembers = await sortMembersByRole(ctx, allMembers)
+  const allServers = await Promise.all(sortedMembers.map(({ node }) => inspectOrRefuse(ctx, node)))
+  const servers = allServers.filter(({ version }) => version !== to)
+  const accept = createRiskAcceptanceChecker(flags, userName)
   const versions = [...new Set(servers.map(({ version }) => version))]
   const risks = new Map(versions.flatMap(from => checkVersionStep(from, to, accept)).map(risk => [risk.what, risk]))
   const names = servers.map(({ node }) => node)
@@ -105,7 +105,7 @@ async function gatherOptions(
     }
   })
   await ('archive' in request ? loadArchive(ctx, request.archive, to) : readInstallSecrets(ctx.file))
-  const done = all.filter(({ version }) => version === to).map(({ node }) => node)
+  const done = allServers.filter(({ version }) => version === to).map(({ node }) => node)
   return {
     ...rollout,
     // A saved plan compares the order of these steps, and another member may lead by then.
@@ -120,11 +120,11 @@ async function gatherOptions(
         ? mergeByMember(servers, server => warnOfOldFolderInUse(ctx, server, to)).map(getNoteText)
         : omitFalse(
             done.length > 0 &&
-              `Your command is not run on ${formatFullList(done)}, because the version is ${to} already. To run it whatever the version:  dcosctl node restart ${done.length === all.length ? '--members' : done.join(' ')} --install-command '…' --reason '…'`,
+              `Your command is not run on ${formatFullList(done)}, because the version is ${to} already. To run it whatever the version:  dcosctl node restart ${done.length === allServers.length ? '--members' : done.join(' ')} --install-command '…' --reason '…'`,
           ),
-    room: Math.max(...all.map(({ snapshotKib }) => snapshotKib)),
+    room: Math.max(...allServers.map(({ snapshotKib }) => snapshotKib)),
     notes: omitFalse(
-      describeRoles(ordered),
+      describeRoles(sortedMembers),
       'archive' in request && done.length > 0 && `Not touched, because on ${to} already: ${formatFullList(done)}.`,
       ...mergeByMember(servers, server => [
         ...findVersionStepNeeds(server, to).notes,
@@ -156,22 +156,22 @@ function mergeByMember(
   describe: (server: InspectedServer) => readonly Note[],
 ): readonly Note[] {
   const notes = servers.flatMap(server => describe(server).map(note => ({ note, node: server.node })))
-  return [...Map.groupBy(notes, ({ note }) => getNoteText(note))].map(([shared, same]) => {
+  return [...Map.groupBy(notes, ({ note }) => getNoteText(note))].map(([shared, group]) => {
     const text =
-      same.length === servers.length ? shared : `On ${formatFullList(same.map(({ node }) => node))}: ${shared}`
-    const note = same[0]?.note
+      group.length === servers.length ? shared : `On ${formatFullList(group.map(({ node }) => node))}: ${shared}`
+    const note = group[0]?.note
     return typeof note === 'object' ? { ...note, text } : text
   })
 }
 
 function describeCommandUpgrade(ctx: ClusterContext, { node, installation }: InspectedServer): readonly string[] {
   const { dataDir, dataLogDir = dataDir } = getEnsembleMember(ctx, node)
-  const inside = [...new Set([dataDir, dataLogDir])].filter(
+  const foldersInHome = [...new Set([dataDir, dataLogDir])].filter(
     folder => installation && folder.startsWith(`${installation.home}/`),
   )
   return omitFalse(
-    inside.length > 0 &&
-      `The data is inside the installation. Your command must leave it at ${formatFullList(inside)}.`,
+    foldersInHome.length > 0 &&
+      `The data is inside the installation. Your command must leave it at ${formatFullList(foldersInHome)}.`,
   )
 }
 
@@ -228,7 +228,7 @@ export function planProgramSwitch(
   if (madeBy === 'hand') throw refuse(`its class path names single jars in ${home}, and is not made by bin/zkServer.sh`)
   // A link without a version in its target only puts the folder on another disk.
   const isLink = installation.isLink && /\d\.\d/.test(basename(realFolder))
-  const planned = programSwitchSchema.safeParse({
+  const parsed = programSwitchSchema.safeParse({
     home,
     isLink,
     from: { version, folder: isLink ? realFolder : `${home}/.dcosctl/${version}` },
@@ -239,6 +239,6 @@ export function planProgramSwitch(
         : `${home}/.dcosctl/${to}`,
     },
   })
-  if (planned.success) return planned.data
+  if (parsed.success) return parsed.data
   throw refuse(`the path ${isLink ? realFolder : home} has unusual characters`)
 }

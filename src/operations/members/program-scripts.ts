@@ -32,8 +32,8 @@ const withPrograms = (script: string, { home, isLink, from, to }: ProgramSwitch,
     ...more,
   })
 
-const getCheckVariables = (programs: ProgramSwitch, kept: readonly string[]): ScriptVariables => ({
-  kept: kept.join('\n'),
+const getCheckVariables = (programs: ProgramSwitch, keptPaths: readonly string[]): ScriptVariables => ({
+  kept: keptPaths.join('\n'),
   checkMovesScript: withPrograms(ownerScripts.checkMoves, programs),
 })
 
@@ -43,9 +43,9 @@ const getSwitchVariables = (programs: ProgramSwitch): ScriptVariables => ({
   relinkScript: withPrograms(ownerScripts.relink, programs),
 })
 
-/** @param kept the data folders and settings, which must not be among the programs */
-export const buildCheckProgramsScript = (programs: ProgramSwitch, kept: readonly string[]): string =>
-  withPrograms(checkProgramsScript, programs, getCheckVariables(programs, kept))
+/** @param keptPaths the data folders and settings, which must not be among the programs */
+export const buildCheckProgramsScript = (programs: ProgramSwitch, keptPaths: readonly string[]): string =>
+  withPrograms(checkProgramsScript, programs, getCheckVariables(programs, keptPaths))
 
 export interface UnpackOptions {
   /** Its path on the member. */
@@ -57,11 +57,11 @@ export interface UnpackOptions {
 
 export const buildUnpackScript = (
   programs: ProgramSwitch,
-  kept: readonly string[],
+  keptPaths: readonly string[],
   { archive, sha512, isRehearsal = false, removesArchive = false }: UnpackOptions,
 ): string =>
   withPrograms(unpackScript, programs, {
-    ...getCheckVariables(programs, kept),
+    ...getCheckVariables(programs, keptPaths),
     unpackScript: withPrograms(isRehearsal ? ownerScripts.rehearseUnpack : ownerScripts.unpack, programs),
     archive,
     sha512,

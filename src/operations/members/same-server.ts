@@ -36,7 +36,7 @@ export async function noteServerTraits(ctx: ClusterContext, node: NodeName, { ru
 
 export const sameServerCheck: GateCheck<'same-server'> = async ({ node, onlyReports }, ctx, _signal, _again, info) => {
   const wanted = 'the same options, ports, logins and log, and no other unit restarted'
-  const noted = await runScriptOrThrow(
+  const savedRecord = await runScriptOrThrow(
     await ctx.hosts.host(node),
     'reading how its server ran',
     '[ ! -e "$file" ] || cat "$file"',
@@ -46,18 +46,18 @@ export const sameServerCheck: GateCheck<'same-server'> = async ({ node, onlyRepo
       timeoutMs: 30_000,
     },
   )
-  const [run, text] = noted.split('\n')
+  const [run, text] = savedRecord.split('\n')
   if (run !== info?.run || !text) return { well: true, saw: 'not compared, since it could not be asked before', wanted }
-  const before = serverTraitsSchema.parse(JSON.parse(text))
-  const current = await readServerTraits(ctx, node)
-  const differences = current ? listTraitDifferences(before, current) : ['it does not run']
+  const oldTraits = serverTraitsSchema.parse(JSON.parse(text))
+  const newTraits = await readServerTraits(ctx, node)
+  const differences = newTraits ? listTraitDifferences(oldTraits, newTraits) : ['it does not run']
   // What the operator has accepted on one member holds for the others.
-  const accepted = (info?.listOverridden?.() ?? []).flatMap(({ check, affected = [] }) =>
+  const acceptedDiffs = (info?.listOverridden?.() ?? []).flatMap(({ check, affected = [] }) =>
     check.ask === 'same-server' ? affected : [],
   )
   const saw = differences.join('; ') || 'nothing has changed'
   if (onlyReports && differences.length > 0) return { well: true, saw, wanted, warning: saw }
-  if (differences.every(difference => accepted.includes(difference))) return { well: true, saw, wanted }
+  if (differences.every(difference => acceptedDiffs.includes(difference))) return { well: true, saw, wanted }
   const remedy = suggest`repair that and restart ${node} by hand, or accept it for all members:  ${gateOverrideCommandTemplate}`
   return { well: false, saw, wanted, remedy, affected: differences }
 }

@@ -49,14 +49,14 @@ export async function readServerTraits(ctx: ClusterContext, node: NodeName): Pro
   const ports = parseListeningSockets(output)
     .filter(({ isOwn, mayBeRandom, port }) => isOwn && (!mayBeRandom || port === clientPort) && !byRole.includes(port))
     .map(({ port }) => port)
-  const written = [...output.matchAll(/^writes (.*)$/gm)].map(([, path = '']) => path)
+  const writtenPaths = [...output.matchAll(/^writes (.*)$/gm)].map(([, path = '']) => path)
   return {
     options: listJvmOptions(process),
     ports: [...new Set(ports)],
     logins: (await offersDigestMd5(ctx, node, setup)) ? ['DIGEST-MD5'] : [],
-    logFiles: written.filter(path => !/\/version-2\/|\/hsperfdata_|^\/tmp\/| \(deleted\)$/.test(path)),
+    logFiles: writtenPaths.filter(path => !/\/version-2\/|\/hsperfdata_|^\/tmp\/| \(deleted\)$/.test(path)),
     dependents: Object.fromEntries(
-      [...output.matchAll(/^dependent (\S+) (.*)$/gm)].map(([, unit, since]) => [unit, since]),
+      [...output.matchAll(/^dependent (\S+) (.*)$/gm)].map(([, unit, startedAt]) => [unit, startedAt]),
     ),
   }
 }
@@ -100,8 +100,8 @@ const withoutNumbers = (text: string): string =>
     .replace(/\.current$/, '')
 
 export function listTraitDifferences(before: ServerTraits, current: ServerTraits): readonly string[] {
-  const missing = <T>(these: readonly T[], those: readonly T[], key = (item: T): unknown => item) =>
-    [...new Set(these)].filter(item => !those.map(key).includes(key(item)))
+  const missing = <T>(items: readonly T[], otherItems: readonly T[], key = (item: T): unknown => item) =>
+    [...new Set(items)].filter(item => !otherItems.map(key).includes(key(item)))
   return [
     ...missing(before.options, current.options, withoutVersions).map(option => `it has lost the JVM option ${option}`),
     ...missing(current.options, before.options, withoutVersions).map(option => `it has the new JVM option ${option}`),
@@ -109,8 +109,8 @@ export function listTraitDifferences(before: ServerTraits, current: ServerTraits
     ...missing(current.ports, before.ports).map(port => `it now listens on port ${port}`),
     ...missing(before.logins, current.logins).map(login => `it no longer lets clients log in with ${login}`),
     ...missing(before.logFiles, current.logFiles, withoutNumbers).map(file => `it no longer writes to ${file}`),
-    ...Object.entries(before.dependents).flatMap(([unit, since]) =>
-      current.dependents[unit] === since
+    ...Object.entries(before.dependents).flatMap(([unit, startedAt]) =>
+      current.dependents[unit] === startedAt
         ? []
         : [`${unit} ${unit in current.dependents ? 'was restarted' : 'has stopped'}`],
     ),

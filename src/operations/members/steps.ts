@@ -90,10 +90,10 @@ const startSeconds = 60
 export const runInstallCommandHandler: ActionHandler<'run-install-command'> = {
   /** A command that has ended while dcosctl was away is followed once more, which checks the version. */
   async probe(action, ctx, stepContext) {
-    const probed = await probeNodeScript(action, ctx, stepContext)
-    if (probed !== 'in-place') return probed
+    const probeResult = await probeNodeScript(action, ctx, stepContext)
+    if (probeResult !== 'in-place') return probeResult
     const state = await fetchZookeeperState(ctx, action.node).catch(() => undefined)
-    return !action.to || (state && (state.version ?? action.to) === action.to) ? probed : 'under-way'
+    return !action.to || (state && (state.version ?? action.to) === action.to) ? probeResult : 'under-way'
   },
   async perform(action, ctx, stepContext) {
     const { node, to } = action
@@ -102,8 +102,8 @@ export const runInstallCommandHandler: ActionHandler<'run-install-command'> = {
       const exports = secrets.map(({ name, value }) => `export ${name}=${shellQuote(value)}\n`).join('')
       await (await ctx.hosts.host(node)).put(installSecretsFile, Buffer.from(exports), { as: 'root', mode: 0o600 })
     }
-    const hidden = secrets.flatMap(({ value }) => value.split(/\r?\n/)).filter(line => line.trim() !== '')
-    const mask = (line: string) => hidden.reduce((text, secret) => text.replaceAll(secret, '***'), line)
+    const secretLines = secrets.flatMap(({ value }) => value.split(/\r?\n/)).filter(line => line.trim() !== '')
+    const mask = (line: string) => secretLines.reduce((text, secret) => text.replaceAll(secret, '***'), line)
     const script = buildInstallCommandScript(getServer(ctx, node), action)
     await runRestartScript(ctx, { node, script, says: 'installation' }, stepContext, mask)
     // As a failed step, and not at the gate, it is tried again by a resume.
@@ -136,8 +136,8 @@ async function unpackArchive(
     await runScriptOrThrow(await host(), 'making its folder', makeOwnFolderScript, options)
     await uploadInChunks([{ host, as: 'root', path }], Readable.from([bytes]), stepContext.signal)
   }
-  const unpacking = { archive: path, sha512: archive.sha512, isRehearsal, removesArchive: true }
-  const script = buildUnpackScript(programs, listKeptPaths(ctx, node), unpacking)
+  const unpackOptions = { archive: path, sha512: archive.sha512, isRehearsal, removesArchive: true }
+  const script = buildUnpackScript(programs, listKeptPaths(ctx, node), unpackOptions)
   return (await runNodeScriptOrThrow(ctx, { node, script, says: 'unpacking' }, stepContext)).at(-1) ?? ''
 }
 
@@ -163,16 +163,16 @@ export const rehearseMemberHandler: ActionHandler<'rehearse-member'> = {
 async function editSettings(
   ctx: ClusterContext,
   node: NodeName,
-  how: 'add' | 'remove',
+  operation: 'add' | 'remove',
   lines: readonly string[],
   logback = false,
 ): Promise<string> {
   const { config } = getEnsembleMember(ctx, node)
-  const script = buildEditSettingsScript(config, how, lines, logback && (await findLogbackOptions(ctx, node)))
+  const script = buildEditSettingsScript(config, operation, lines, logback && (await findLogbackOptions(ctx, node)))
   await runScriptOrThrow(await ctx.hosts.host(node), `editing ${config}`, script, { as: 'root', timeoutMs: 120_000 })
   return lines.length === 0
     ? 'there is a logback.xml'
-    : `${config} ${how === 'add' ? 'has' : 'no longer has'} ${lines.map(line => line.split('=')[0]).join(', ')}`
+    : `${config} ${operation === 'add' ? 'has' : 'no longer has'} ${lines.map(line => line.split('=')[0]).join(', ')}`
 }
 
 /** Both edits replace the file at once, and change nothing if they are repeated. */

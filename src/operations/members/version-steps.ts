@@ -34,14 +34,16 @@ export function checkVersionStep(from: string, to: string, accept: RiskAcceptanc
   const bug = describeNewDataLossBug(from, to)
   const accepted = bug ? [accept(knownBugRisk, `ZooKeeper ${bug}.`)] : []
   if (isDocumented(from, to)) return accepted
-  const between: string[] = []
-  for (let at: string | undefined = from; at && !isDocumented(at, to); ) {
-    const here: string = at
-    at = stops.findLast(stop => isOlder(here, stop) && isOlder(stop, to) && isDocumented(here, stop))
-    if (at) between.push(at)
+  const viaVersions: string[] = []
+  for (let nextStop: string | undefined = from; nextStop && !isDocumented(nextStop, to); ) {
+    const currentStop: string = nextStop
+    nextStop = stops.findLast(
+      stop => isOlder(currentStop, stop) && isOlder(stop, to) && isDocumented(currentStop, stop),
+    )
+    if (nextStop) viaVersions.push(nextStop)
   }
-  const instead = omitFalse(between.length > 0 && `upgrade to ${between.join(', then to ')} first`)
-  return [...accepted, accept('undocumented-path', `${from} to ${to} is not a documented upgrade.`, ...instead)]
+  const suggestions = omitFalse(viaVersions.length > 0 && `upgrade to ${viaVersions.join(', then to ')} first`)
+  return [...accepted, accept('undocumented-path', `${from} to ${to} is not a documented upgrade.`, ...suggestions)]
 }
 
 /** What decides which settings a running server needs for another version. */
@@ -106,9 +108,9 @@ export function findVersionStepNeeds(facts: ServerFacts, to: string): VersionSte
       losesDigestMd5 ? `${to} would end logins with DIGEST-MD5` : `${to} would not check the others' host names`,
     ],
   ]
-  const needed = settings.filter(([isNeeded]) => isNeeded)
+  const neededSettings = settings.filter(([isNeeded]) => isNeeded)
   return {
-    lines: needed.map(([, line]) => line),
+    lines: neededSettings.map(([, line]) => line),
     problems: omitFalse(
       losesDigestMd5 && isOn('fips-mode') && `with fips-mode=true, ${to} does not use DIGEST-MD5; set it to false`,
       reaches('3.6.0') && isOn('multiAddress.enabled') && 'multiAddress.enabled splits the ensemble; set it afterwards',
@@ -123,7 +125,7 @@ export function findVersionStepNeeds(facts: ServerFacts, to: string): VersionSte
         }`,
     ),
     notes: omitFalse(
-      ...needed.map(([, line, reason]) => `${line.split('=')[0]} is set, because ${reason}.`),
+      ...neededSettings.map(([, line, reason]) => `${line.split('=')[0]} is set, because ${reason}.`),
       reaches('3.5.0') &&
         !facts.hasHeapLimit &&
         `The zkServer.sh of ${to} limits the heap to 1000 MB. For more, set ZK_SERVER_HEAP in zookeeper-env.sh first.`,

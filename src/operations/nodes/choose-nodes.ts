@@ -27,33 +27,37 @@ export async function resolveNodeSelection(
   const kind = getClusterKindAdapter(ctx)
   if (names.length === 0 && !masters && !agents) throw kind.noNodesChosenError()
   // Look in the cluster file first: its masters and agents can be reached without a Mesos leader.
-  const known = indexConfiguredNodes(ctx)
-  const unknown = names.filter(name => !known.has(name))
-  for (const name of unknown) kind.assertDiscoverable(ctx, name)
-  const found = agents || unknown.length > 0 ? await discoverAgents(ctx) : []
-  for (const { name, address } of found) known.set(name, name).set(address, name)
+  const nodeByAlias = indexConfiguredNodes(ctx)
+  const unknownNames = names.filter(name => !nodeByAlias.has(name))
+  for (const name of unknownNames) kind.assertDiscoverable(ctx, name)
+  const found = agents || unknownNames.length > 0 ? await discoverAgents(ctx) : []
+  for (const { name, address } of found) nodeByAlias.set(name, name).set(address, name)
   const named = names.map(name => {
-    const node = known.get(name)
+    const node = nodeByAlias.get(name)
     if (node !== undefined) return node
-    const lost = suggest`if Mesos has lost that agent, add it to the cluster file:  nodes: { ${name}: {} }`
+    const lostAgentHint = suggest`if Mesos has lost that agent, add it to the cluster file:  nodes: { ${name}: {} }`
     throw refusedError(
       `There is no node ${name} in ${ctx.file.cluster.name}.`,
       suggest`see all nodes:  dcosctl node list`,
-      ...(isIpv4Address(name) ? [lost] : []),
+      ...(isIpv4Address(name) ? [lostAgentHint] : []),
     )
   })
-  const all = [...named, ...(masters ? listMasterNames(ctx) : []), ...(agents ? found.map(({ name }) => name) : [])]
-  return [...new Set(all)]
+  const selection = [
+    ...named,
+    ...(masters ? listMasterNames(ctx) : []),
+    ...(agents ? found.map(({ name }) => name) : []),
+  ]
+  return [...new Set(selection)]
 }
 
 /** Maps the name and the address of each node in the cluster file to its name. */
 function indexConfiguredNodes(ctx: ClusterContext): Map<string, NodeName> {
-  const known = new Map<string, NodeName>()
+  const nodeByAlias = new Map<string, NodeName>()
   const agents = Object.keys(ctx.file.nodes)
     .filter(isIpv4Address)
     .map(address => ({ address, name: getAgentName(ctx, { address, id: address }) }))
     .filter(({ address }) => !ctx.file.masters.some(master => master.address === address))
   ctx.addAgents(agents)
-  for (const { name, address } of [...ctx.file.masters, ...agents]) known.set(name, name).set(address, name)
-  return known
+  for (const { name, address } of [...ctx.file.masters, ...agents]) nodeByAlias.set(name, name).set(address, name)
+  return nodeByAlias
 }

@@ -30,10 +30,10 @@ export async function reportNodeChanges(
 }
 
 function formatNodeComparison({ node, peer, at, changes }: NodeComparison): string {
-  const other = peer ?? `its healthy record of ${formatUtcMinute(at)}`
-  if (changes.length === 0) return `${node} has no difference from ${other}.`
+  const baselineText = peer ?? `its healthy record of ${formatUtcMinute(at)}`
+  if (changes.length === 0) return `${node} has no difference from ${baselineText}.`
   return [
-    `${node} has ${formatCount(changes.length, 'difference')} from ${other}:`,
+    `${node} has ${formatCount(changes.length, 'difference')} from ${baselineText}:`,
     ...changes.flatMap(change =>
       wrapText(`  ${describeFactChange(change, peer ?? undefined)}`, defaultWrapColumns, '    '),
     ),

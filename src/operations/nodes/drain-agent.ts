@@ -14,36 +14,36 @@ type Change = ActionOf<'drain-agent' | 'deactivate-agent' | 'activate-agent'>
 
 export const drainAgentHandler = createStateChangeHandler<ActionOf<'drain-agent'>>(
   (mesos, { id, grace }) => drainMesosAgent(mesos, id, grace),
-  standing => standing === 'draining' || standing === 'drained',
+  status => status === 'draining' || status === 'drained',
 )
 
 export const deactivateAgentHandler = createStateChangeHandler(
   (mesos, { id }) => deactivateMesosAgent(mesos, id),
-  standing => standing !== 'active' && standing !== 'not active',
+  status => status !== 'active' && status !== 'not active',
 )
 
 export const activateAgentHandler = createStateChangeHandler(
   (mesos, { id }) => reactivateMesosAgent(mesos, id),
-  standing => standing === 'active' || standing === 'not active',
+  status => status === 'active' || status === 'not active',
 )
 
 function createStateChangeHandler<A extends Change>(
   call: (mesos: HttpService, action: A) => Promise<void>,
-  isDone: (standing: AgentStatus) => boolean,
+  isDone: (status: AgentStatus) => boolean,
 ): EngineActionHandler<A, ClusterContext> {
   return {
     async probe({ node, id }, ctx) {
-      const standing = await getAgentStanding(await getMesosLeaderClient(ctx), id)
-      if (standing === undefined) return { unclear: `${node} is not registered with Mesos (${id})` }
-      return isDone(standing) ? 'in-place' : 'absent'
+      const status = await getAgentStanding(await getMesosLeaderClient(ctx), id)
+      if (status === undefined) return { unclear: `${node} is not registered with Mesos (${id})` }
+      return isDone(status) ? 'in-place' : 'absent'
     },
 
     async perform(action, ctx) {
       const mesos = await getMesosLeaderClient(ctx)
       await call(mesos, action)
-      const standing = await getAgentStanding(mesos, action.id)
-      if (standing !== undefined && isDone(standing)) return `${action.node} is ${standing}`
-      throw new OperationError(`Mesos accepted the request, but ${action.node} is ${standing ?? 'not registered'}`)
+      const status = await getAgentStanding(mesos, action.id)
+      if (status !== undefined && isDone(status)) return `${action.node} is ${status}`
+      throw new OperationError(`Mesos accepted the request, but ${action.node} is ${status ?? 'not registered'}`)
     },
   }
 }

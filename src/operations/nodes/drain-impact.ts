@@ -31,18 +31,18 @@ export function assessDrainImpact(
   agents: readonly { readonly name: NodeName; readonly id: string }[],
   { tasks, apps, marathon }: RunningTasksAndApps,
 ): readonly DrainImpact[] {
-  const byName = Map.groupBy(
+  const tasksByName = Map.groupBy(
     tasks.filter(({ hasEnded }) => !hasEnded),
     ({ id, framework }) => (framework.id === marathon && parseMarathonTaskId(id)?.app) || framework.name,
   )
-  return [...byName]
+  return [...tasksByName]
     .flatMap(([name, group]): readonly DrainImpact[] => {
       const app = apps.find(({ id }) => id === name)
-      const count = (some: readonly MesosTask[]) =>
-        new Set(some.map(({ id }) => parseMarathonTaskId(id)?.instance ?? id)).size
+      const count = (subset: readonly MesosTask[]) =>
+        new Set(subset.map(({ id }) => parseMarathonTaskId(id)?.instance ?? id)).size
       const on = agents
         .map(({ name: node, id }) => ({ node, count: count(group.filter(({ agent }) => agent === id)) }))
-        .filter(each => each.count > 0)
+        .filter(entry => entry.count > 0)
       if (on.length === 0) return []
       return [{ name, kind: app?.kind ?? 'framework', on, all: count(group), ...readAvailabilityRules(app) }]
     })
@@ -81,13 +81,13 @@ const rankRisk = (impact: DrainImpact): number =>
 /** Formats a line such as `/shop/web: 1 of 3 instances; 2 keep running`. */
 export function formatDrainImpact(impact: DrainImpact): string {
   const { name, kind, on, all, isBound, atLeast } = impact
-  const here = on.reduce((sum, { count }) => sum + count, 0)
+  const affectedCount = on.reduce((sum, { count }) => sum + count, 0)
   const noun = kind === 'framework' ? 'task' : 'instance'
   const nodes = formatShortList(on.map(({ node, count }) => `${count} on ${node}`))
-  const many = all === 1 ? `its only ${noun}` : `${here} of ${formatCount(all, noun)}`
-  const output = `${name}: ${many}${on.length > 1 ? ` (${nodes})` : ''}`
-  if (isBound) return `${output}. DOWN until you activate the agent: its data is there`
-  if (countRemaining(impact) === 0) return `${output}. DOWN until ${all === 1 ? 'it runs' : 'they run'} elsewhere`
-  const stays = `${output}; ${countRemaining(impact)} ${countRemaining(impact) === 1 ? 'keeps' : 'keep'} running`
-  return countRemaining(impact) < atLeast ? `${stays}, FEWER than the ${atLeast} it wants` : stays
+  const countText = all === 1 ? `its only ${noun}` : `${affectedCount} of ${formatCount(all, noun)}`
+  const summary = `${name}: ${countText}${on.length > 1 ? ` (${nodes})` : ''}`
+  if (isBound) return `${summary}. DOWN until you activate the agent: its data is there`
+  if (countRemaining(impact) === 0) return `${summary}. DOWN until ${all === 1 ? 'it runs' : 'they run'} elsewhere`
+  const remainingText = `${summary}; ${countRemaining(impact)} ${countRemaining(impact) === 1 ? 'keeps' : 'keep'} running`
+  return countRemaining(impact) < atLeast ? `${remainingText}, FEWER than the ${atLeast} it wants` : remainingText
 }

@@ -13,13 +13,13 @@ export const prefixLinesWithNode = (node: string, output: string): string =>
         .join('')
 
 /** Summarizes the nodes where the command failed; undefined if there are none. */
-export function formatExecFailures(all: readonly NodeExecResult[]): string | undefined {
-  const failed = all.filter(hasExecFailed)
-  if (failed.length === 0) return undefined
-  return `Failed on ${failed.length} of ${all.length} nodes: ${formatShortList(failed.map(formatFailure), '; ')}.`
+export function formatExecFailures(results: readonly NodeExecResult[]): string | undefined {
+  const failures = results.filter(hasExecFailed)
+  if (failures.length === 0) return undefined
+  return `Failed on ${failures.length} of ${results.length} nodes: ${formatShortList(failures.map(formatFailure), '; ')}.`
 }
 
-function formatFailure(executed: NodeExecResult): string {
-  if ('error' in executed) return `${executed.node} (${executed.error})`
-  return `${executed.node} (${executed.timedOut ? 'stopped at the time limit' : `exit ${executed.exit}`})`
+function formatFailure(result: NodeExecResult): string {
+  if ('error' in result) return `${result.node} (${result.error})`
+  return `${result.node} (${result.timedOut ? 'stopped at the time limit' : `exit ${result.exit}`})`
 }

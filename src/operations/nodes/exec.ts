@@ -34,12 +34,12 @@ export async function execOnNodes(
   { hosts }: Pick<ClusterContext, 'hosts'>,
   nodes: readonly NodeName[],
   request: NodeExecRequest,
-  onResult: (executed: NodeExecResult) => void,
+  onResult: (result: NodeExecResult) => void,
 ): Promise<readonly NodeExecResult[]> {
   return mapParallel(nodes, maxParallelNodes, async node => {
-    const executed = await execOn(hosts, node, request)
-    onResult(executed)
-    return executed
+    const result = await execOn(hosts, node, request)
+    onResult(result)
+    return result
   })
 }
 
@@ -51,21 +51,21 @@ async function execOn(
   try {
     const host = await hosts.host(node)
     const startedAtMs = performance.now()
-    const ran = await host.run(execScript, {
+    const result = await host.run(execScript, {
       purpose: 'running your command',
       as,
       variables: { timeoutSeconds },
       args: command,
       timeoutMs: timeoutSeconds * 1000 + graceMs,
     })
-    const timedOut = timeoutExitCodes.includes(ran.exit) && performance.now() - startedAtMs >= timeoutSeconds * 1000
-    return { node, ...ran, timedOut }
+    const timedOut = timeoutExitCodes.includes(result.exit) && performance.now() - startedAtMs >= timeoutSeconds * 1000
+    return { node, ...result, timedOut }
   } catch (error) {
     return { node, error: errorMessage(error) }
   }
 }
 
-export const hasExecFailed = (executed: NodeExecResult): boolean => 'error' in executed || executed.exit !== 0
+export const hasExecFailed = (result: NodeExecResult): boolean => 'error' in result || result.exit !== 0
 
 /**
  * Returns the exit code: 0, or 200 plus the number of failed nodes (at most 254). No other dcosctl error or signal uses

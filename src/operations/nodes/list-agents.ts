@@ -15,16 +15,16 @@ import type { ListedNode } from './listed-node.ts'
  * @throws DcosctlError REFUSED if no master leads with a recovered registry
  */
 export async function listAgents(ctx: ClusterContext): Promise<readonly ListedNode[]> {
-  const [named, down, lost] = await Promise.all([
+  const [knownAgents, downMachines, lostAgents] = await Promise.all([
     discoverAgents(ctx),
     findAgentsInMaintenance(ctx),
     findUnreachableAgents(ctx),
   ])
-  const listed = await mapParallel(named, maxParallelNodes, agent => describeRegisteredAgent(ctx, agent))
-  const names = new Map(listed.map(agent => [agent.name, agent]))
+  const listedAgents = await mapParallel(knownAgents, maxParallelNodes, agent => describeRegisteredAgent(ctx, agent))
+  const names = new Map(listedAgents.map(agent => [agent.name, agent]))
   const add = (agent: ListedNode) => void (names.has(agent.name) || names.set(agent.name, agent))
-  for (const { node, address } of down) add(describeMissingAgent(node, address, 'in maintenance'))
-  for (const { id, host } of lost)
+  for (const { node, address } of downMachines) add(describeMissingAgent(node, address, 'in maintenance'))
+  for (const { id, host } of lostAgents)
     add(
       'node' in host
         ? describeMissingAgent(host.node, host.address, 'unreachable')

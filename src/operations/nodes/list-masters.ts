@@ -31,11 +31,13 @@ async function listMaster(
   const master = { name, address, role: 'master', leads, used: null } as const
   if (node.status === 'rejected')
     return { ...master, version: null, state: 'unreachable', reason: errorMessage(node.reason) }
-  const errors = [zookeeper, mesos].flatMap((one): unknown[] => (one.status === 'rejected' ? [one.reason] : []))
-  const failed = errors.map(errorMessage)
-  if (health?.recovered === false) failed.push('its Mesos master has not recovered its registry')
+  const errors = [zookeeper, mesos].flatMap((result): unknown[] =>
+    result.status === 'rejected' ? [result.reason] : [],
+  )
+  const problems = errors.map(errorMessage)
+  if (health?.recovered === false) problems.push('its Mesos master has not recovered its registry')
   const version = node.value.version ?? null
-  if (failed.length === 0) return { ...master, version, state: 'active' }
+  if (problems.length === 0) return { ...master, version, state: 'active' }
   const isUnknown = errors.every(isConnectionFailure) && health?.recovered !== false
-  return { ...master, version, state: isUnknown ? 'unreachable' : 'not active', reason: failed.join('; ') }
+  return { ...master, version, state: isUnknown ? 'unreachable' : 'not active', reason: problems.join('; ') }
 }

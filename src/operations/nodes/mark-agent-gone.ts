@@ -14,10 +14,10 @@ export const markAgentGoneHandler: ActionHandler<'mark-agent-gone'> = {
   },
 
   async perform({ id, host, mayReturn }, ctx) {
-    const fate = await assessWhetherLostAgentCanReturn(ctx, id, host)
-    if (fate.is === 'alive' || (fate.is === 'unclear' && !mayReturn))
-      throw new OperationError(`${id} was not marked gone: ${fate.why}`)
-    if (fate.is === 'unknown-to-mesos') return `Mesos no longer knows ${id}`
+    const verdict = await assessWhetherLostAgentCanReturn(ctx, id, host)
+    if (verdict.is === 'alive' || (verdict.is === 'unclear' && !mayReturn))
+      throw new OperationError(`${id} was not marked gone: ${verdict.why}`)
+    if (verdict.is === 'unknown-to-mesos') return `Mesos no longer knows ${id}`
     const { agents } = await fetchAgents(ctx)
     if (agents.some(agent => agent.id === id && isAwaitingReregistration(agent)))
       throw new OperationError(

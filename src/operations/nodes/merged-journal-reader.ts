@@ -28,13 +28,13 @@ export function createMergedJournalReader(
   { nodes, unit, since }: { readonly nodes: readonly NodeName[]; readonly unit: string; readonly since: number },
   listener: MergedJournalListener,
 ) {
-  const from = new Map(nodes.map(node => [node, buildJournalctlSinceFlag(since)]))
-  const silent = new Set<NodeName>()
+  const cursorByNode = new Map(nodes.map(node => [node, buildJournalctlSinceFlag(since)]))
+  const failingNodes = new Set<NodeName>()
   let held: readonly NodeJournalEntry[] = []
 
   const query = async (node: NodeName): Promise<Answer> => {
     try {
-      return { node, ...(await readNodeJournal(await hosts.host(node), unit, from.get(node) ?? '')) }
+      return { node, ...(await readNodeJournal(await hosts.host(node), unit, cursorByNode.get(node) ?? '')) }
     } catch (error) {
       return { node, error: errorMessage(error) }
     }
@@ -44,32 +44,32 @@ export function createMergedJournalReader(
   const note = (answer: Answer) => {
     const { node } = answer
     if ('error' in answer) {
-      if (!silent.has(node)) listener.note(`The journal of ${node} can't be read: ${answer.error}`)
-      silent.add(node)
+      if (!failingNodes.has(node)) listener.note(`The journal of ${node} can't be read: ${answer.error}`)
+      failingNodes.add(node)
       return
     }
-    if (silent.delete(node)) listener.note(`The journal of ${node} can be read again.`)
+    if (failingNodes.delete(node)) listener.note(`The journal of ${node} can be read again.`)
     if (answer.cut) listener.note(`${node} has more entries; only the newest ${maxJournalEntriesPerRead} are shown.`)
   }
 
   return {
     /** The nodes that could not be read in the last round. */
     get silent(): readonly NodeName[] {
-      return [...silent]
+      return [...failingNodes]
     },
 
     /**
-     * Reads new entries from all nodes and passes them to the listener. If `more` is true, another call follows soon,
+     * Reads new entries from all nodes and passes them to the listener. If `expectsMore` is true, another call follows soon,
      * so entries newer than the earliest node's answer are held back for one round to keep the order. Never longer, or
      * one wrong clock would hide all other nodes' entries.
      */
-    async read(more: boolean): Promise<void> {
+    async read(expectsMore: boolean): Promise<void> {
       const answers = await mapParallel(nodes, maxParallelNodes, query)
       for (const answer of answers) note(answer)
-      const read = answers.flatMap(answer => ('error' in answer ? [] : [answer]))
-      for (const { node, next } of read) from.set(node, next)
-      const fresh = read.flatMap(({ node, entries }) => entries.map(entry => ({ ...entry, node })))
-      const until = more ? Math.min(...read.map(({ upTo }) => upTo)) : Number.POSITIVE_INFINITY
+      const batches = answers.flatMap(answer => ('error' in answer ? [] : [answer]))
+      for (const { node, next } of batches) cursorByNode.set(node, next)
+      const fresh = batches.flatMap(({ node, entries }) => entries.map(entry => ({ ...entry, node })))
+      const until = expectsMore ? Math.min(...batches.map(({ upTo }) => upTo)) : Number.POSITIVE_INFINITY
       const ready = [...held, ...fresh.filter(({ time }) => time <= until)]
       held = fresh.filter(({ time }) => time > until)
       listener.entries(ready.toSorted((a, b) => a.time - b.time))

@@ -10,18 +10,18 @@ const unknown = '?'
 
 export function formatNodeTables(nodes: readonly ListedNode[], colours: boolean): string {
   const state = ({ state }: ListedNode) => (state === 'active' ? state : colourize.red(state, colours))
-  const first = (node: ListedNode) => [node.name, node.address ?? unknown, node.version ?? unknown, state(node)]
+  const commonCells = (node: ListedNode) => [node.name, node.address ?? unknown, node.version ?? unknown, state(node)]
   const masters = nodes.filter(({ role }) => role === 'master')
   const agents = nodes.filter(({ role }) => role === 'agent')
-  const leads = masters.map(node => [...first(node), formatServiceNames(node.leads)])
-  const used = agents.map(node => [...first(node), ...formatUsageCells(node)])
+  const masterRows = masters.map(node => [...commonCells(node), formatServiceNames(node.leads)])
+  const agentRows = agents.map(node => [...commonCells(node), ...formatUsageCells(node)])
   const reasons = masters.flatMap(({ name, reason }) => (reason ? wrapText(`  ${name}: ${reason}`, 80, '  ') : []))
   return [
-    formatTable(['master', 'address', 'DC/OS', 'state', 'leads'], leads, [11, 15, 8, 12], colours),
+    formatTable(['master', 'address', 'DC/OS', 'state', 'leads'], masterRows, [11, 15, 8, 12], colours),
     ...reasons,
     ...(agents.length === 0
       ? []
-      : ['', formatTable(['agent', 'address', 'DC/OS', 'state', 'CPU', 'memory', 'disk'], used, widths, colours)]),
+      : ['', formatTable(['agent', 'address', 'DC/OS', 'state', 'CPU', 'memory', 'disk'], agentRows, widths, colours)]),
   ].join('\n')
 }
 

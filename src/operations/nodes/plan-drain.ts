@@ -60,7 +60,7 @@ export async function discoverDrainOptions(
   ])
   const details = assessDrainImpact(chosen, { tasks, apps, marathon: frameworkId })
   const movesFrom = (node: string) =>
-    details.filter(({ on, isBound }) => !isBound && on.some(each => each.node === node)).map(({ name }) => name)
+    details.filter(({ on, isBound }) => !isBound && on.some(entry => entry.node === node)).map(({ name }) => name)
   return {
     cluster: ctx.file.cluster,
     masters: listMasterNames(ctx),
@@ -86,18 +86,18 @@ export async function discoverDrainOptions(
  */
 export async function planNodeActivate(ctx: ClusterContext, names: readonly string[]): Promise<DcosPlan> {
   const { chosen } = await selectDrainableAgents(ctx, names)
-  const draining = chosen.find(({ standing }) => standing === 'draining')
-  if (draining)
+  const drainingAgent = chosen.find(({ standing }) => standing === 'draining')
+  if (drainingAgent)
     throw refusedError(
-      `${draining.name} is still draining, and Mesos can't cancel that. Activate it when its tasks have ended.`,
+      `${drainingAgent.name} is still draining, and Mesos can't cancel that. Activate it when its tasks have ended.`,
       suggest`see how far it is:  dcosctl node list`,
     )
   // Find agents that don't answer over SSH, because Mesos takes minutes to notice that a machine is off.
-  const silent = await mapParallel(chosen, maxParallelNodes, async ({ name }) =>
+  const silentNodes = await mapParallel(chosen, maxParallelNodes, async ({ name }) =>
     (await fetchNodeVersion(ctx, name)) === undefined ? [name] : [],
   )
   return buildActivateAgentsPlan({
-    silent: silent.flat(),
+    silent: silentNodes.flat(),
     cluster: ctx.file.cluster,
     masters: listMasterNames(ctx),
     agents: chosen.map(({ name, id, standing }) => ({ name, id, standing })),
@@ -118,21 +118,21 @@ async function selectDrainableAgents(ctx: ClusterContext, names: readonly string
       `${master} is a master. Only agents can be drained and activated.`,
       suggest`restart masters one at a time:  dcosctl node restart --masters --reason '…'`,
     )
-  const listed = await discoverAgents(ctx)
-  const missing = nodes.find(name => !listed.some(agent => agent.name === name))
-  if (missing !== undefined) {
-    await assertNotInMaintenance(ctx, [missing])
-    throw refusedError(`${missing} is not registered with Mesos.`, suggestUnitRestart(missing, 'agent'))
+  const listedAgents = await discoverAgents(ctx)
+  const missingNode = nodes.find(name => !listedAgents.some(agent => agent.name === name))
+  if (missingNode !== undefined) {
+    await assertNotInMaintenance(ctx, [missingNode])
+    throw refusedError(`${missingNode} is not registered with Mesos.`, suggestUnitRestart(missingNode, 'agent'))
   }
-  const chosen = listed.filter(({ name }) => nodes.includes(name))
+  const chosen = listedAgents.filter(({ name }) => nodes.includes(name))
   const leader = await findLeadingMaster(ctx)
   const version = await fetchMesosVersion(createNodeServiceHttpClient(ctx, leader, 'mesos'))
-  const old = [{ name: leader, version }, ...chosen].find(each =>
-    isOlderMesosVersion(each.version ?? minDrainMesosVersion, minDrainMesosVersion),
+  const outdatedNode = [{ name: leader, version }, ...chosen].find(node =>
+    isOlderMesosVersion(node.version ?? minDrainMesosVersion, minDrainMesosVersion),
   )
-  if (old)
+  if (outdatedNode)
     throw refusedError(
-      `${old.name} runs Mesos ${old.version}. To drain an agent, Mesos has to be ${minDrainMesosVersion} or newer, as in DC/OS 2.0.`,
+      `${outdatedNode.name} runs Mesos ${outdatedNode.version}. To drain an agent, Mesos has to be ${minDrainMesosVersion} or newer, as in DC/OS 2.0.`,
     )
-  return { chosen, others: listed.filter(({ name }) => !nodes.includes(name)) }
+  return { chosen, others: listedAgents.filter(({ name }) => !nodes.includes(name)) }
 }

@@ -35,18 +35,18 @@ const mayReturn = 'agent-may-return'
  * @throws DcosctlError REFUSED
  */
 export async function planForgetAgent(ctx: ClusterContext, id: string, flags: ForgetAgentFlags): Promise<DcosPlan> {
-  const lost = await findUnreachableAgents(ctx, flags.identity && resolve(flags.identity))
-  const agent = await findAgent(ctx, id, lost)
+  const lostAgents = await findUnreachableAgents(ctx, flags.identity && resolve(flags.identity))
+  const agent = await findAgent(ctx, id, lostAgents)
   const host = agent && 'node' in agent.host ? agent.host : null
-  const fate = await assessWhetherLostAgentCanReturn(ctx, id, host)
-  if (!agent || fate.is === 'alive' || fate.is === 'marked-gone') throw cannotForgetError(id, fate, lost)
+  const verdict = await assessWhetherLostAgentCanReturn(ctx, id, host)
+  if (!agent || verdict.is === 'alive' || verdict.is === 'marked-gone') throw cannotForgetError(id, verdict, lostAgents)
   const version = await fetchMesosVersion(await getMesosLeaderClient(ctx))
   if (isOlderMesosVersion(version, minMarkGoneMesosVersion))
     throw refusedError(
       `${id} can't be removed: this cluster runs Mesos ${version}, and that needs ${minMarkGoneMesosVersion} or newer, as in DC/OS 1.11.`,
       'you can leave it: Mesos forgets unreachable agents after two weeks',
     )
-  const accepted = fate.is === 'unclear' ? [requireAcceptance(agent, fate.why, flags)] : []
+  const accepted = verdict.is === 'unclear' ? [requireAcceptance(agent, verdict.why, flags)] : []
   return buildForgetAgentPlan({
     cluster: ctx.file.cluster,
     masters: listMasterNames(ctx),
@@ -54,8 +54,8 @@ export async function planForgetAgent(ctx: ClusterContext, id: string, flags: Fo
     isAwaited: agent.isAwaited,
     notes: [
       `${agent.description}.`,
-      fate.is === 'unclear'
-        ? lossNote(`Nobody can tell whether it still runs tasks: ${fate.why}. If it comes back, Mesos kills them.`)
+      verdict.is === 'unclear'
+        ? lossNote(`Nobody can tell whether it still runs tasks: ${verdict.why}. If it comes back, Mesos kills them.`)
         : 'Its host has another id now, so this one never comes back. Tasks that run there are not affected.',
       wayBackNote("You can't undo this."),
     ],
@@ -73,9 +73,9 @@ type AgentToForget = Pick<UnreachableAgent, 'id' | 'host'> & {
 async function findAgent(
   ctx: ClusterContext,
   id: string,
-  lost: readonly UnreachableAgent[],
+  lostAgents: readonly UnreachableAgent[],
 ): Promise<AgentToForget | undefined> {
-  const unreachable = lost.find(agent => agent.id === id)
+  const unreachable = lostAgents.find(agent => agent.id === id)
   if (unreachable) return { ...unreachable, description: describeUnreachableAgent(unreachable), isAwaited: false }
   const listed = (await fetchAgents(ctx)).agents.find(agent => agent.id === id && agent.standing === 'not active')
   if (!listed || !isIpv4Address(listed.address)) return undefined
@@ -88,11 +88,11 @@ async function findAgent(
   }
 }
 
-function cannotForgetError(id: string, fate: LostAgentVerdict, lost: readonly UnreachableAgent[]): DcosctlError {
-  if (fate.is === 'marked-gone') return refusedError(`${id} is already marked gone.`)
-  if (fate.is === 'alive')
+function cannotForgetError(id: string, verdict: LostAgentVerdict, lost: readonly UnreachableAgent[]): DcosctlError {
+  if (verdict.is === 'marked-gone') return refusedError(`${id} is already marked gone.`)
+  if (verdict.is === 'alive')
     return refusedError(
-      `${id} can't be removed: ${fate.why}. Mesos would kill its tasks.`,
+      `${id} can't be removed: ${verdict.why}. Mesos would kill its tasks.`,
       suggest`if it is not active, find the cause:  dcosctl status`,
     )
   return refusedError(
@@ -105,12 +105,16 @@ function cannotForgetError(id: string, fate: LostAgentVerdict, lost: readonly Un
  * Returns the record that the operator accepted that the agent may come back.
  * @throws DcosctlError REFUSED unless the operator passed `--accept agent-may-return` with a reason
  */
-function requireAcceptance(agent: AgentToForget, why: string, { accept, reason }: ForgetAgentFlags): AcceptedRisk {
+function requireAcceptance(
+  agent: AgentToForget,
+  explanation: string,
+  { accept, reason }: ForgetAgentFlags,
+): AcceptedRisk {
   if (accept?.includes(mayReturn) && reason) return { what: mayReturn, by: whoami().user, reason }
-  const unknown = 'unknown' in agent.host ? ` (${agent.host.unknown})` : ''
+  const hostNote = 'unknown' in agent.host ? ` (${agent.host.unknown})` : ''
   throw refusedError(
-    `${agent.description}. It may still run tasks: ${why}${unknown}. If it comes back after this, Mesos kills them.`,
-    ...(unknown ? [suggest`if your backups are encrypted, let dcosctl look there:  --age-identity FILE`] : []),
+    `${agent.description}. It may still run tasks: ${explanation}${hostNote}. If it comes back after this, Mesos kills them.`,
+    ...(hostNote ? [suggest`if your backups are encrypted, let dcosctl look there:  --age-identity FILE`] : []),
     suggest`if the machine is gone for good:  dcosctl agent forget ${agent.id} --accept ${mayReturn} --reason '…'`,
   )
 }

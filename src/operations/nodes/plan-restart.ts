@@ -47,34 +47,38 @@ export function getRestartReason({ reason, plan }: NodeRestartFlags): string {
  * Returns the plan for `node restart`, without changing anything.
  * @throws DcosctlError USAGE or REFUSED
  */
-export async function planNodeRestart(ctx: ClusterContext, flags: NodeRestartFlags, by: string): Promise<DcosPlan> {
-  if (flags.service) return planRestartServiceOnNode(ctx, flags, flags.service, by)
+export async function planNodeRestart(
+  ctx: ClusterContext,
+  flags: NodeRestartFlags,
+  userName: string,
+): Promise<DcosPlan> {
+  if (flags.service) return planRestartServiceOnNode(ctx, flags, flags.service, userName)
   const reason = getRestartReason(flags)
-  const chosen = new Set(await resolveNodeSelection(ctx, flags))
+  const chosenNodes = new Set(await resolveNodeSelection(ctx, flags))
   const { file } = ctx
   const allMasters = listMasterNames(ctx)
-  const masters = allMasters.filter(name => chosen.has(name))
+  const masters = allMasters.filter(name => chosenNodes.has(name))
   const accepted =
-    masters.length > 0 && allMasters.length === 1 ? [requireOutageAcceptance({ ...flags, reason }, by)] : []
-  const [leads, listed, marathon] = await Promise.all([
+    masters.length > 0 && allMasters.length === 1 ? [requireOutageAcceptance({ ...flags, reason }, userName)] : []
+  const [leadsByNode, listedAgents, marathon] = await Promise.all([
     findLeadersByMaster(ctx),
     discoverAgents(ctx),
     discoverMarathon(ctx),
   ])
-  const agents = listed.filter(({ name }) => chosen.has(name))
-  const inactive = [...chosen].filter(
+  const agents = listedAgents.filter(({ name }) => chosenNodes.has(name))
+  const inactive = [...chosenNodes].filter(
     name => !masters.includes(name) && !agents.some(agent => agent.name === name && agent.standing === 'active'),
   )
   await assertNoRejectedAgent(ctx, inactive)
-  assertAllRegistered(chosen, [...masters, ...agents.map(({ name }) => name)])
-  const loss = await planTaskLoss(ctx, { stopped: agents, reinstalls: false }, { ...flags, reason }, by)
-  const mastersWithLeads = masters.map(name => ({ name, leads: leads.get(name) ?? [] }))
+  assertAllRegistered(chosenNodes, [...masters, ...agents.map(({ name }) => name)])
+  const loss = await planTaskLoss(ctx, { stopped: agents, reinstalls: false }, { ...flags, reason }, userName)
+  const mastersWithLeads = masters.map(name => ({ name, leads: leadsByNode.get(name) ?? [] }))
   const plan = buildRollingDcosRestartPlan({
     cluster: file.cluster,
     allMasters,
     masters: await withVersions(ctx, mastersWithLeads),
     agents: await withVersions(ctx, agents),
-    otherAgents: listed.filter(({ name }) => !chosen.has(name)),
+    otherAgents: listedAgents.filter(({ name }) => !chosenNodes.has(name)),
     inMaintenance: flags.agents ? (await findAgentsInMaintenance(ctx)).map(({ node }) => node) : [],
     marathon,
     reason,
@@ -97,12 +101,12 @@ async function assertNoRejectedAgent(ctx: ClusterContext, inactive: readonly Nod
  * Refuses unregistered agents, because the id that they must come back with is unknown.
  * @throws DcosctlError REFUSED
  */
-function assertAllRegistered(chosen: ReadonlySet<NodeName>, found: readonly NodeName[]): void {
-  const missing = [...chosen].find(name => !found.includes(name))
-  if (missing === undefined) return
+function assertAllRegistered(chosenNodes: ReadonlySet<NodeName>, foundNodes: readonly NodeName[]): void {
+  const missingNode = [...chosenNodes].find(name => !foundNodes.includes(name))
+  if (missingNode === undefined) return
   throw refusedError(
-    `${missing} is not registered with Mesos, so dcosctl can't check its return.`,
-    suggest`restart its agent by hand:  dcosctl node exec ${missing} --sudo -- systemctl restart ${dcosUnits.agent}`,
+    `${missingNode} is not registered with Mesos, so dcosctl can't check its return.`,
+    suggest`restart its agent by hand:  dcosctl node exec ${missingNode} --sudo -- systemctl restart ${dcosUnits.agent}`,
   )
 }
 
@@ -143,11 +147,11 @@ async function planRestartServiceOnNode(
   ctx: ClusterContext,
   flags: NodeSelection & TaskLossFlags,
   service: NodeService,
-  by: string,
+  userName: string,
 ): Promise<DcosPlan> {
   const reason = flags.reason ?? 'it hangs'
-  const [node, ...others] = await resolveNodeSelection(ctx, flags)
-  if (node === undefined || others.length > 0) throw usageError('With --service, name one node.')
+  const [node, ...otherNodes] = await resolveNodeSelection(ctx, flags)
+  if (node === undefined || otherNodes.length > 0) throw usageError('With --service, name one node.')
   if (listMasterNames(ctx).includes(node) === (service === 'agent'))
     throw usageError(`${node} runs no ${service}.`, 'masters run zookeeper, mesos and marathon; agents run agent')
   // Ignore errors reading the lock: without a quorum, no run can be working under the lock in ZooKeeper.
@@ -160,7 +164,7 @@ async function planRestartServiceOnNode(
     service,
     reason,
     patience: getGateTimeouts(ctx.file).cluster,
-    loss: service === 'agent' ? await planLossOnHungAgent(ctx, node, { ...flags, reason }, by) : undefined,
+    loss: service === 'agent' ? await planLossOnHungAgent(ctx, node, { ...flags, reason }, userName) : undefined,
   })
 }
 
@@ -169,10 +173,10 @@ async function planLossOnHungAgent(
   ctx: ClusterContext,
   node: NodeName,
   flags: TaskLossFlags,
-  by: string,
+  userName: string,
 ): Promise<RestartServiceOptions['loss']> {
   const agents = await discoverAgents(ctx).catch(() => undefined)
   if (!agents) return 'unknown'
   if ((await explainNoAnswer(ctx, node, 'agent')) === undefined) return undefined
-  return planTaskLoss(ctx, { stopped: agents.filter(({ name }) => name === node), reinstalls: false }, flags, by)
+  return planTaskLoss(ctx, { stopped: agents.filter(({ name }) => name === node), reinstalls: false }, flags, userName)
 }

@@ -60,8 +60,8 @@ export const buildJournalctlSinceFlag = (seconds: number): string => `--since=-$
 export async function readNodeJournal(host: Host, unit: string, from: string): Promise<SystemdJournalBatch> {
   const variables = { unit, prefix: dcosUnitPrefix, from, limit: maxJournalEntriesPerRead }
   const options = { variables, timeoutMs: readTimeoutMs, maxBytes }
-  const read = await runScriptOrThrow(host, 'reading the journal', readJournalScript, { as: 'root', ...options })
-  const [clock = '', ...lines] = read.trimEnd().split('\n', maxJournalEntriesPerRead + 1)
+  const output = await runScriptOrThrow(host, 'reading the journal', readJournalScript, { as: 'root', ...options })
+  const [clock = '', ...lines] = output.trimEnd().split('\n', maxJournalEntriesPerRead + 1)
   const entries = lines.filter(line => line.startsWith('{')).map(line => entrySchema.parse(JSON.parse(line)))
   const last = entries.at(-1)
   return {

@@ -24,7 +24,7 @@ export interface TrustNodeResult {
 export async function trustNodeHostKey(
   ctx: ClusterContext,
   name: string,
-  given: string | undefined,
+  fingerprints: string | undefined,
 ): Promise<TrustNodeResult> {
   const [node = name] = name === bootstrapHostName ? [] : await resolveNodeSelection(ctx, { names: [name] })
   const offered = await ctx.hosts.host(node).then(
@@ -36,18 +36,18 @@ export async function trustNodeHostKey(
     },
   )
   if (!offered) return { node, saved: null }
-  const how = suggest`on the console of ${node}, or by whoever installed it:  ${showHostKeysCommand}`
-  if (given === undefined && !process.stdin.isTTY)
+  const instructions = suggest`on the console of ${node}, or by whoever installed it:  ${showHostKeysCommand}`
+  if (fingerprints === undefined && !process.stdin.isTTY)
     throw refusedError(
       `The new key of ${node} has to be compared first.`,
-      prefixSuggestion('have it read ', how),
+      prefixSuggestion('have it read ', instructions),
       suggest`then add:  --fingerprint SHA256:…`,
     )
   const known =
-    given ??
+    fingerprints ??
     (await promptUser(
       [
-        ...wrapWithoutBreakingCommand(prefixSuggestion('Have its fingerprints read ', how)),
+        ...wrapWithoutBreakingCommand(prefixSuggestion('Have its fingerprints read ', instructions)),
         `Paste its ${formatKeyType(offered.key)} fingerprint: `,
       ].join('\n'),
     ))

@@ -68,8 +68,8 @@ export async function readBackupData(
   const { source, object } = pinFirstBackupObjectOfKind(where, backup, 'zookeeper-files', { identity })
   const { content } = object
   const files = await openZookeeperArchive((await openBackupObjectPinnedByDigest(ctx, source)).plain)
-  const at = { zxid: BigInt(content.exactAt), fuzzEnd: BigInt(content.fuzzEnd) }
-  const tree = await readExactBackupState(files, at, source)
+  const position = { zxid: BigInt(content.exactAt), fuzzEnd: BigInt(content.fuzzEnd) }
+  const tree = await readExactBackupState(files, position, source)
   const data = await describeZookeeper(tree)
   if (data.clusterId !== ctx.file.cluster.id)
     throw refusedError(
@@ -103,9 +103,9 @@ export async function readBackedUpMasters(
   backup: Manifest,
   { identity, damaged }: BackupAccess,
 ): Promise<{ readonly installation: InstalledDcos; readonly masters: readonly BackedUpMaster[] }> {
-  const pinned = pinBackupObjectsOfKind((await ctx.store()).where, backup, 'node-files', { identity })
+  const pinnedObjects = pinBackupObjectsOfKind((await ctx.store()).where, backup, 'node-files', { identity })
   const masters = await Promise.all(
-    pinned
+    pinnedObjects
       .filter(({ object }) => !damaged.has(object.name))
       .map(async ({ source, object }) => {
         const { files, facts, skipped } = await readMasterArchive(
@@ -115,8 +115,8 @@ export async function readBackedUpMasters(
       }),
   )
   const installation = masters[0]?.installation
-  const isSame = (other: InstalledDcos | undefined) =>
-    other?.version === installation?.version && other?.packages === installation?.packages
+  const isSame = (candidate: InstalledDcos | undefined) =>
+    candidate?.version === installation?.version && candidate?.packages === installation?.packages
   if (installation && masters.every(master => isSame(master.installation))) return { installation, masters }
   const versions = masters.map(master => `${master.node} ${master.installation?.version ?? 'an unknown one'}`)
   throw refusedError(

@@ -26,21 +26,21 @@ const readFilesScript = 'for file; do [ ! -f "$file" ] || head -c 1048576 "$file
 export async function requireNewCertificates(
   ctx: ClusterContext,
   backedUp: readonly BackedUpMaster[],
-  former: readonly string[],
+  formerAddresses: readonly string[],
 ): Promise<readonly NodeName[]> {
   // A new machine may also have got the old address of another master.
-  const old = [...former, ...ctx.file.masters.map(({ address }) => address)]
+  const old = [...formerAddresses, ...ctx.file.masters.map(({ address }) => address)]
   const masters = await Promise.all(
     ctx.file.masters.map(async ({ name, address }) => {
       const files = backedUp.find(({ node }) => node === name)?.files ?? []
       // Masters that have only swapped their addresses leave no former one.
-      const mayHaveMoved = former.length > 0 || !files.some(({ bytes }) => hasCertificateFor(bytes, address))
+      const mayHaveMoved = formerAddresses.length > 0 || !files.some(({ bytes }) => hasCertificateFor(bytes, address))
       const paths = (mayHaveMoved ? files : [])
         .filter(({ bytes }) => old.some(each => hasCertificateFor(bytes, each)) && !hasCertificateFor(bytes, address))
         .map(({ path }) => `/${path}`)
       const options = { purpose: 'reading its certificates', args: paths, timeoutMs: 30_000 }
       const lines = paths.length > 0 ? (await runAsRootOnNode(ctx, name, readFilesScript, options)).split('\n') : []
-      const missing = paths.filter((_, at) => !hasCertificateFor(Buffer.from(lines[at] ?? '', 'base64'), address))
+      const missing = paths.filter((_, index) => !hasCertificateFor(Buffer.from(lines[index] ?? '', 'base64'), address))
       return { name, address, paths, missing }
     }),
   )

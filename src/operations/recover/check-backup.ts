@@ -40,20 +40,20 @@ export async function checkBackupForRecovery(
     what: 'zookeeper',
     backup,
     store,
-    formatCommand: other => shell`dcosctl recover ${other} ${toFlags({ 'age-identity': identity })}`,
+    formatCommand: backupId => shell`dcosctl recover ${backupId} ${toFlags({ 'age-identity': identity })}`,
   }
   const used = manifest.objects.filter(({ content }) => [...requiredKinds, ...optionalKinds].includes(content.kind))
   const findings = await findDamagedObjects(await ctx.store(), ctx.file.cluster.name, manifest, used)
   const damaged = new Set(findings.map(({ object }) => object))
-  const lacking = requiredKinds.find(
+  const missingKind = requiredKinds.find(
     kind => !used.some(({ name, content }) => content.kind === kind && !damaged.has(name)),
   )
   const damage = `Backup ${backup} is damaged: ${findings.map(formatDamagedObject).join(', ')}.`
-  if (lacking !== undefined || (findings.length > 0 && !isAccepted(accepted, damagedBackupRisk))) {
+  if (missingKind !== undefined || (findings.length > 0 && !isAccepted(accepted, damagedBackupRisk))) {
     throw refusedError(
-      findings.length > 0 ? damage : `${backup} contains no ${lacking}, which a recovery needs.`,
+      findings.length > 0 ? damage : `${backup} contains no ${missingKind}, which a recovery needs.`,
       ...(await findRestoreAlternatives(ctx, attempt)),
-      ...(lacking === undefined
+      ...(missingKind === undefined
         ? [suggest`or recover without what is damaged:  --accept ${damagedBackupRisk} --reason '…'`]
         : []),
     )

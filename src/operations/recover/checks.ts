@@ -22,17 +22,17 @@ import { listTaskIdsOfInstance } from './describe-data.ts'
 
 export const agentsReturnedCheck: GateCheck<'agents-returned'> = async ({ agents }, ctx) => {
   const listed = (await fetchAgents(ctx)).agents
-  const back = new Set(
+  const returnedIds = new Set(
     listed.filter(agent => !isAwaitingReregistration(agent) && agent.standing !== 'not active').map(({ id }) => id),
   )
-  const missing = agents.filter(({ id }) => !back.has(id)).map(({ node }) => node)
+  const missingNodes = agents.filter(({ id }) => !returnedIds.has(id)).map(({ node }) => node)
   const wanted = `${formatCount(agents.length, 'agent')} with the old ids`
-  if (missing[0] === undefined) return { well: true, saw: wanted, wanted }
+  if (missingNodes[0] === undefined) return { well: true, saw: wanted, wanted }
   return {
     well: false,
-    saw: `not back: ${formatShortList(missing)}`,
+    saw: `not back: ${formatShortList(missingNodes)}`,
     wanted,
-    remedy: suggestUnitRestart(missing[0], 'agent'),
+    remedy: suggestUnitRestart(missingNodes[0], 'agent'),
   }
 }
 
@@ -46,8 +46,8 @@ async function fetchKnownTaskIds(ctx: ClusterContext): Promise<ReadonlySet<strin
     const buckets = (await ignoreMissing(session.children(path), error => error instanceof NoNodeError)) ?? []
     const listChildren = async (parent: string) => (await session.children(parent)).map(name => `${parent}/${name}`)
     const instances = (await Promise.all(buckets.map(bucket => listChildren(`${path}/${bucket}`)))).flat()
-    const ids = await mapParallel(instances, maxOpenRequests, async each =>
-      listTaskIdsOfInstance((await session.get(each)).data),
+    const ids = await mapParallel(instances, maxOpenRequests, async instance =>
+      listTaskIdsOfInstance((await session.get(instance)).data),
     )
     return new Set(ids.flat())
   } finally {
@@ -56,13 +56,13 @@ async function fetchKnownTaskIds(ctx: ClusterContext): Promise<ReadonlySet<strin
 }
 
 export const marathonKnowsTasksCheck: GateCheck<'marathon-knows-tasks'> = async ({ frameworkId }, ctx) => {
-  const [all, known] = await Promise.all([getMesosLeaderClient(ctx).then(fetchMesosTasks), fetchKnownTaskIds(ctx)])
-  const tasks = all.filter(({ framework, hasEnded }) => framework.id === frameworkId && !hasEnded)
-  const unknown = tasks.filter(({ id }) => !known.has(id)).map(({ id }) => id)
+  const [allTasks, known] = await Promise.all([getMesosLeaderClient(ctx).then(fetchMesosTasks), fetchKnownTaskIds(ctx)])
+  const tasks = allTasks.filter(({ framework, hasEnded }) => framework.id === frameworkId && !hasEnded)
+  const unknownIds = tasks.filter(({ id }) => !known.has(id)).map(({ id }) => id)
   const wanted = 'only tasks that the recovered data knows'
-  if (unknown.length === 0) return { well: true, saw: `it knows all ${tasks.length}`, wanted }
+  if (unknownIds.length === 0) return { well: true, saw: `it knows all ${tasks.length}`, wanted }
   const remedy = suggest`let Marathon start and end them:  ${gateOverrideCommandTemplate}`
-  return { well: false, saw: `it would end ${formatShortList(unknown)}`, wanted, remedy }
+  return { well: false, saw: `it would end ${formatShortList(unknownIds)}`, wanted, remedy }
 }
 
 export const marathonRecoveredCheck: GateCheck<'marathon-recovered'> = async ({ frameworkId, instances }, ctx) => {
@@ -71,23 +71,25 @@ export const marathonRecoveredCheck: GateCheck<'marathon-recovered'> = async ({ 
     fetchAppStatuses(marathon),
     getMesosLeaderClient(ctx).then(fetchFrameworks),
   ])
-  const own = frameworks.find(({ id }) => id === info.frameworkId)
-  const twins = frameworks.filter(({ id, name, is }) => name === own?.name && id !== own.id && is !== 'removed')
-  const running = apps.reduce((sum, app) => sum + app.tasksRunning, 0)
+  const ownFramework = frameworks.find(({ id }) => id === info.frameworkId)
+  const duplicates = frameworks.filter(
+    ({ id, name, is }) => name === ownFramework?.name && id !== ownFramework.id && is !== 'removed',
+  )
+  const runningCount = apps.reduce((sum, app) => sum + app.tasksRunning, 0)
   // Instances above an app's number were being replaced or scaled down, and don't stay.
-  const configured = apps.reduce((sum, app) => sum + app.instances, 0)
-  const expected = Math.min(instances, configured)
+  const configuredCount = apps.reduce((sum, app) => sum + app.instances, 0)
+  const expectedCount = Math.min(instances, configuredCount)
   const problems = omitFalse(
     frameworkId !== null &&
       info.frameworkId !== frameworkId &&
       `Marathon's framework id is ${info.frameworkId ?? 'none'}`,
-    own?.is !== 'registered' && 'Marathon has not registered with Mesos',
-    twins.length > 0 && `Mesos has another Marathon: ${formatShortList(twins.map(({ id }) => id))}`,
-    running < expected && `${running} of ${expected} tasks run`,
+    ownFramework?.is !== 'registered' && 'Marathon has not registered with Mesos',
+    duplicates.length > 0 && `Mesos has another Marathon: ${formatShortList(duplicates.map(({ id }) => id))}`,
+    runningCount < expectedCount && `${runningCount} of ${expectedCount} tasks run`,
   )
-  const wanted = `one Marathon${frameworkId === null ? '' : `, framework ${frameworkId}`}, with ${formatCount(expected, 'task')}`
+  const wanted = `one Marathon${frameworkId === null ? '' : `, framework ${frameworkId}`}, with ${formatCount(expectedCount, 'task')}`
   if (problems.length === 0)
-    return { well: true, saw: `${formatCount(apps.length, 'app')}, ${formatCount(running, 'task')}`, wanted }
+    return { well: true, saw: `${formatCount(apps.length, 'app')}, ${formatCount(runningCount, 'task')}`, wanted }
   return {
     well: false,
     saw: problems.join('; '),

@@ -28,16 +28,16 @@ export type DataChoice<D extends Positioned> =
 
 /**
  * @param copies the data of this cluster that masters still have
- * @param inBackup the backup's position, or undefined if it lacks this kind
+ * @param backupPosition the backup's position, or undefined if it lacks this kind
  */
 export function chooseData<D extends Positioned>(
   copies: readonly DataOnMaster<D>[],
-  inBackup: bigint | undefined,
+  backupPosition: bigint | undefined,
 ): DataChoice<D> {
-  const failed = copies.flatMap(copy => ('why' in copy ? [`${copy.node} (${copy.why.replace(/\.$/, '')})`] : []))
-  const unreadable = failed.length > 0 ? formatFullList(failed) : undefined
+  const failures = copies.flatMap(copy => ('why' in copy ? [`${copy.node} (${copy.why.replace(/\.$/, '')})`] : []))
+  const unreadable = failures.length > 0 ? formatFullList(failures) : undefined
   const [newest, ...others] = copies
-    .flatMap(copy => ('data' in copy && copy.data.position >= (inBackup ?? 0n) ? [copy] : []))
+    .flatMap(copy => ('data' in copy && copy.data.position >= (backupPosition ?? 0n) ? [copy] : []))
     .toSorted((a, b) => Number(b.data.position - a.data.position))
   if (!newest) return { from: 'backup', unreadable }
   return { from: 'survivors', nodes: [newest.node, ...others.map(({ node }) => node)], data: newest.data, unreadable }

@@ -54,24 +54,24 @@ export const listMastersOfOtherVersion = (facts: RecoveryFacts): readonly Survey
 /** Takes each kind of data from the survivors where theirs is newer, unless the operator has accepted losing it. */
 export function chooseDataSources(facts: RecoveryFacts): DataSources {
   const { backup, installation, accepted } = facts
-  const own = listOwnMasters(facts)
+  const ownMasters = listOwnMasters(facts)
   // Positions go back in a restore. So on a master that has outlived the backup, a lower one may still be newer.
   const doubtIfBehind = <D extends SizedData>(
     { node, zookeeper }: SurveyedMaster,
     copy: DataOnMaster<D> | undefined,
-    inBackup: SizedData | undefined,
+    backupData: SizedData | undefined,
   ): DataOnMaster<D> | undefined => {
     const hasOutlived = zookeeper && 'data' in zookeeper && zookeeper.data.position >= backup.zookeeper.data.position
-    const isBehind = copy && 'data' in copy && inBackup && copy.data.position < inBackup.position
+    const isBehind = copy && 'data' in copy && backupData && copy.data.position < backupData.position
     return hasOutlived && isBehind ? { node, why: 'it is behind the backup: it lags, or was restored since' } : copy
   }
   const choose = <D extends SizedData>(
-    pick: (master: SurveyedMaster) => DataOnMaster<D> | undefined,
-    inBackup: SizedData | undefined,
+    getCopy: (master: SurveyedMaster) => DataOnMaster<D> | undefined,
+    backupData: SizedData | undefined,
   ) =>
     chooseData(
-      own.flatMap(master => doubtIfBehind(master, pick(master), inBackup) ?? []),
-      inBackup?.position,
+      ownMasters.flatMap(master => doubtIfBehind(master, getCopy(master), backupData) ?? []),
+      backupData?.position,
     )
   const isLagging = (logs: SurveyedMaster['logs']) =>
     logs &&
@@ -83,18 +83,18 @@ export function chooseDataSources(facts: RecoveryFacts): DataSources {
     logs: choose(({ logs }) => (isLagging(logs) ? undefined : logs), backup.logs.data),
     etcd: choose(({ etcd }) => etcd, backup.etcd?.data),
   }
-  const others = listMastersOfOtherVersion(facts).map(({ node, status }) => `${node} (${status.version})`)
-  if (others.length > 0 || (isAccepted(accepted, loseNewerDataRisk) && own.length > 0)) {
+  const mismatches = listMastersOfOtherVersion(facts).map(({ node, status }) => `${node} (${status.version})`)
+  if (mismatches.length > 0 || (isAccepted(accepted, loseNewerDataRisk) && ownMasters.length > 0)) {
     const description = omitFalse(
-      others.length > 0 &&
-        `The backup is of DC/OS ${installation.version}, unlike ${formatFullList(others)}, and data fits only the version that wrote it.`,
+      mismatches.length > 0 &&
+        `The backup is of DC/OS ${installation.version}, unlike ${formatFullList(mismatches)}, and data fits only the version that wrote it.`,
       `With the backup, everything since ${backup.started} is lost.`,
     ).join(' ')
-    const fromBackup = { from: 'backup', unreadable: undefined } as const
+    const backupChoice = { from: 'backup', unreadable: undefined } as const
     return {
-      zookeeper: fromBackup,
-      logs: fromBackup,
-      etcd: fromBackup,
+      zookeeper: backupChoice,
+      logs: backupChoice,
+      etcd: backupChoice,
       goesBack: true,
       risks: [{ name: loseNewerDataRisk, description }],
     }
@@ -118,9 +118,9 @@ export function findUsersRisk(facts: RecoveryFacts): readonly Risk[] {
 /** Returns the masters that lack this version, or these packages. */
 export const listMastersToInstall = (
   masters: readonly SurveyedMaster[],
-  wanted: Pick<InstalledDcos, 'version' | 'packages'>,
+  target: Pick<InstalledDcos, 'version' | 'packages'>,
 ): readonly NodeName[] =>
-  masters.flatMap(({ node, status }) => (hasInstalled(status, wanted) && !status.brokenSwap ? [] : [node]))
+  masters.flatMap(({ node, status }) => (hasInstalled(status, target) && !status.brokenSwap ? [] : [node]))
 
 /**
  * Returns the steps that put the masters' own files back. A master with this cluster's data keeps those that it has. It may
@@ -135,12 +135,12 @@ export function chooseMasterFiles(
 ): RecoveryOptions['files'] {
   const keepsFiles = ({ clusterId, status, zookeeper }: SurveyedMaster) =>
     clusterId === facts.clusterId && status.version !== undefined && zookeeper !== undefined && !sources.goesBack
-  const renamed = facts.backedUpMasters.flatMap(({ node, files }) =>
+  const renamedNodes = facts.backedUpMasters.flatMap(({ node, files }) =>
     files.length > 0 && !facts.masters.some(master => master.node === node) ? [node] : [],
   )
-  if (renamed.length > 0)
+  if (renamedNodes.length > 0)
     throw refusedError(
-      `${facts.backup.name} has the own files of ${formatFullList(renamed)}, and the cluster file has no such master.`,
+      `${facts.backup.name} has the own files of ${formatFullList(renamedNodes)}, and the cluster file has no such master.`,
       'give the masters their old names in the cluster file until they are recovered',
     )
   const usesTls = facts.backedUpMasters.some(({ files }) =>
@@ -148,7 +148,7 @@ export function chooseMasterFiles(
   )
   return facts.masters.flatMap(master => {
     const { node } = master
-    const saved = facts.backedUpMasters.find(each => each.node === node)
+    const saved = facts.backedUpMasters.find(candidate => candidate.node === node)
     if (!saved && usesTls && master.clusterId !== facts.clusterId)
       throw refusedError(
         `Exhibitor uses TLS, and ${facts.backup.name} lacks the certificates of ${node}.`,
@@ -167,7 +167,7 @@ export function buildDataSteps(
   facts: RecoveryFacts,
   sources: DataSources,
   keepsIam: boolean,
-  forApplications?: ZnodeEdits,
+  appEdits?: ZnodeEdits,
 ): DataSteps {
   const { backup } = facts
   const masters = facts.masters.map(({ node }) => node)
@@ -179,9 +179,9 @@ export function buildDataSteps(
     sources.zookeeper.from === 'survivors' ? sources.zookeeper.data : backup.zookeeper.data
   const isKept = (path: string, roots: readonly string[]) => !roots.some(root => `${path}/`.startsWith(`${root}/`))
   const keptLists = memberLists.filter(({ path }) => isKept(path, leaveOut))
-  const edits = withCurrentMembers(forApplications, keptLists, facts.addresses)
+  const edits = withCurrentMembers(appEdits, keptLists, facts.addresses)
   const marks = supportsContainerZnodes(backup.zookeeper.content.serverVersion) ? 'containers' : 'none'
-  const fromSurvivors = (
+  const survivorAction = (
     what: RestoredDataKind,
     choice: DataChoice<SizedData>,
   ): ActionOf<'lay-survivor-data'> | undefined =>
@@ -197,9 +197,9 @@ export function buildDataSteps(
           room: choice.data.roomKib,
           ...(what === 'zookeeper' && { marks, leaveOut, ...(edits && { edits }) }),
         }
-  const zookeeper = fromSurvivors('zookeeper', sources.zookeeper)
-  const logs = fromSurvivors('replicated-log', sources.logs)
-  const etcd = fromSurvivors('etcd', sources.etcd)
+  const zookeeper = survivorAction('zookeeper', sources.zookeeper)
+  const logs = survivorAction('replicated-log', sources.logs)
+  const etcd = survivorAction('etcd', sources.etcd)
   const { source, content, data } = backup.zookeeper
   const at = formatHex(data.position)
   return {
@@ -221,7 +221,7 @@ export function buildDataSteps(
         (backup.etcd && { do: 'lay-etcd-image', masters, source: backup.etcd.source, room: backup.etcd.data.roomKib }),
     },
     saves: masters.flatMap(node => {
-      const kinds = [zookeeper, logs, etcd].flatMap(lay => (lay?.survivors.includes(node) ? [lay.what] : []))
+      const kinds = [zookeeper, logs, etcd].flatMap(action => (action?.survivors.includes(node) ? [action.what] : []))
       return kinds.length > 0 ? [{ do: 'save-master-data', node, kinds } as const] : []
     }),
     startsEmpty,

@@ -36,24 +36,24 @@ export async function trustNewMasterHostKeys(
   ctx: ClusterContext,
   fingerprints: readonly string[],
 ): Promise<readonly TrustNodeResult[]> {
-  const changed = (await listFailedLogins(ctx)).filter(hasNewHostKey).map(({ node }) => node)
-  if (changed.length > 0 && fingerprints.length === 0 && !process.stdin.isTTY)
-    throw newHostKeysError(changed, suggest`then add one flag for each:  --fingerprint SHA256:…`).withMissingFlags(
-      ...changed.map(node => ({ name: 'fingerprint', value: 'SHA256:…', question: `The fingerprint of ${node}` })),
+  const changedNodes = (await listFailedLogins(ctx)).filter(hasNewHostKey).map(({ node }) => node)
+  if (changedNodes.length > 0 && fingerprints.length === 0 && !process.stdin.isTTY)
+    throw newHostKeysError(changedNodes, suggest`then add one flag for each:  --fingerprint SHA256:…`).withMissingFlags(
+      ...changedNodes.map(node => ({ name: 'fingerprint', value: 'SHA256:…', question: `The fingerprint of ${node}` })),
     )
-  const trusted: TrustNodeResult[] = []
-  const given = fingerprints.length > 0 ? fingerprints.join(' ') : undefined
-  for (const node of changed) trusted.push(await trustNodeHostKey(ctx, node, given))
-  return trusted
+  const results: TrustNodeResult[] = []
+  const fingerprintText = fingerprints.length > 0 ? fingerprints.join(' ') : undefined
+  for (const node of changedNodes) results.push(await trustNodeHostKey(ctx, node, fingerprintText))
+  return results
 }
 
 const hasNewHostKey = ({ node, error }: FailedLogin): boolean => getUntrustedHostKey(node, error) !== undefined
 
-const newHostKeysError = (nodes: readonly NodeName[], ...next: readonly Suggestion[]): DcosctlError =>
+const newHostKeysError = (nodes: readonly NodeName[], ...suggestions: readonly Suggestion[]): DcosctlError =>
   refusedError(
     `${formatFullList(nodes)} ${nodes.length === 1 ? 'has a new host key' : 'have new host keys'}.`,
     suggest`have the fingerprints read on the console, or by whoever installed the machines:  ${showHostKeysCommand}`,
-    ...next,
+    ...suggestions,
   )
 
 /**
@@ -61,35 +61,35 @@ const newHostKeysError = (nodes: readonly NodeName[], ...next: readonly Suggesti
  * @throws DcosctlError REFUSED
  */
 export async function requireAllMasters(ctx: ClusterContext, accepted: readonly AcceptedRisk[]): Promise<void> {
-  const failed = await listFailedLogins(ctx)
-  const changed = failed.filter(hasNewHostKey).map(({ node }) => node)
-  if (changed.length > 0)
+  const failedLogins = await listFailedLogins(ctx)
+  const changedNodes = failedLogins.filter(hasNewHostKey).map(({ node }) => node)
+  if (changedNodes.length > 0)
     throw newHostKeysError(
-      changed,
+      changedNodes,
       '--plan saves nothing; leave it out, and you are asked for them before you see the plan',
-      suggest`or write any new addresses into the cluster file, and save each key first:  dcosctl node trust ${changed.slice(0, 1)}`,
+      suggest`or write any new addresses into the cluster file, and save each key first:  dcosctl node trust ${changedNodes.slice(0, 1)}`,
     )
-  const [other] = failed.filter(
+  const [otherFailure] = failedLogins.filter(
     ({ error }) => !(error instanceof EmptyMasterError || error instanceof OtherClusterIdError),
   )
-  if (other && !(other.error instanceof NodeError)) throw other.error
-  if (other)
+  if (otherFailure && !(otherFailure.error instanceof NodeError)) throw otherFailure.error
+  if (otherFailure)
     throw new DcosctlError('REFUSED', {
-      what: `A recovery needs every master, since any may have the newest data: ${errorMessage(other.error).replace(/\.$/, '')}.`,
+      what: `A recovery needs every master, since any may have the newest data: ${errorMessage(otherFailure.error).replace(/\.$/, '')}.`,
       state: 'Nothing was changed.',
       next: [
-        `start ${other.node}, or put a new machine at its address`,
-        suggest`or name the address of its new machine:  --new-address ${other.node}=ADDRESS`,
+        `start ${otherFailure.node}, or put a new machine at its address`,
+        suggest`or name the address of its new machine:  --new-address ${otherFailure.node}=ADDRESS`,
       ],
-      cause: other.error,
+      cause: otherFailure.error,
     })
-  const identities = failed.map(({ node, error }) => ({
+  const identities = failedLogins.map(({ node, error }) => ({
     node,
     isEmpty: error instanceof EmptyMasterError,
     otherId: error instanceof OtherClusterIdError ? error.clusterId : undefined,
   }))
   requireAccepted(listIdentityRisks(identities, ctx.file.cluster.id), accepted)
-  if (failed[0]) throw failed[0].error
+  if (failedLogins[0]) throw failedLogins[0].error
 }
 
 interface MasterIdentity {
@@ -99,17 +99,17 @@ interface MasterIdentity {
 }
 
 export function listIdentityRisks(masters: readonly MasterIdentity[], clusterId: string): readonly Risk[] {
-  const subject = (those: readonly MasterIdentity[]) =>
-    `${formatFullList(those.map(({ node }) => node))} ${those.length === 1 ? 'has' : 'have'}`
-  const empty = masters.filter(({ isEmpty }) => isEmpty)
+  const subject = (group: readonly MasterIdentity[]) =>
+    `${formatFullList(group.map(({ node }) => node))} ${group.length === 1 ? 'has' : 'have'}`
+  const emptyMasters = masters.filter(({ isEmpty }) => isEmpty)
   const risks: Risk[] = []
-  if (empty.length > 0) {
-    const description = `${subject(empty)} no DC/OS role or cluster id: only the host key and the address show that this is the right machine.`
+  if (emptyMasters.length > 0) {
+    const description = `${subject(emptyMasters)} no DC/OS role or cluster id: only the host key and the address show that this is the right machine.`
     risks.push({ name: emptyMachineAcceptFlagValue, description })
   }
-  for (const [id, those] of Map.groupBy(masters, ({ otherId }) => otherId)) {
+  for (const [id, group] of Map.groupBy(masters, ({ otherId }) => otherId)) {
     if (id === undefined) continue
-    const description = `${subject(those)} the cluster id ${id}, not ${clusterId}. Newly installed masters draw a new id, but so has another cluster. A recovery replaces all their data.`
+    const description = `${subject(group)} the cluster id ${id}, not ${clusterId}. Newly installed masters draw a new id, but so has another cluster. A recovery replaces all their data.`
     risks.push({ name: getClusterIdRisk(id), description })
   }
   return risks

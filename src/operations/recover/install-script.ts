@@ -31,30 +31,30 @@ export async function pinInstallScript(
   ctx: ClusterContext,
   backup: Manifest,
   { version, commit, packages, bootstrapUrl, settings }: InstalledDcos,
-  given: string | undefined,
+  givenUrl: string | undefined,
   newMasterList?: readonly string[],
 ): Promise<PinnedInstallScript> {
-  const url = given ?? `${bootstrapUrl}/dcos_install.sh`
-  const next = buildBootstrapSuggestions(backup, version)
+  const url = givenUrl ?? `${bootstrapUrl}/dcos_install.sh`
+  const suggestions = buildBootstrapSuggestions(backup, version)
   if (!webUrlSchema.safeParse(url).success)
-    throw given === undefined
-      ? refusedError(`${backup.backup} does not say from which web server its masters were installed.`, ...next)
+    throw givenUrl === undefined
+      ? refusedError(`${backup.backup} does not say from which web server its masters were installed.`, ...suggestions)
       : usageError(`${redactUrl(url)} is not an http or https URL.`)
   const onAnyMaster = <T>(query: (host: Host) => Promise<T>) =>
     queryNodesUntilOneAnswers(listMasterNames(ctx), async node => query(await ctx.hosts.host(node)))
-  const download = (from: string) => onAnyMaster(host => fetchScriptViaNode(host, from))
+  const download = (fileUrl: string) => onAnyMaster(host => fetchScriptViaNode(host, fileUrl))
   const refuse = (error: unknown): never => {
     throw refusedError(
       `The masters can't get the installer of DC/OS ${version}: ${errorMessage(error).replace(/\.$/, '')}.`,
-      ...next,
+      ...suggestions,
     )
   }
   const text = await download(url).catch(refuse)
   const scriptCommit = parseInstallScriptCommit(text)
   const shown = redactUrl(url)
-  if (scriptCommit === undefined) throw refusedError(`${shown} is not a dcos_install.sh.`, ...next)
+  if (scriptCommit === undefined) throw refusedError(`${shown} is not a dcos_install.sh.`, ...suggestions)
   if (scriptCommit !== commit)
-    throw refusedError(`${shown} does not install DC/OS ${version}, which the backup was taken from.`, ...next)
+    throw refusedError(`${shown} does not install DC/OS ${version}, which the backup was taken from.`, ...suggestions)
   const script = { url, sha256: sha256Hex(text) }
   if (packages === undefined && !newMasterList) return { ...script, packages }
   const served = await listInstallerPackages(text, url, download).catch(refuse)
@@ -70,24 +70,24 @@ export async function pinInstallScript(
       throw refusedError(
         `${shown} must have the new master_list, and otherwise the backup's settings. It has a wrong ${formatShortList(changed)}.`,
         suggest`in genconf/config.yaml, change only this:  master_list: [${splitCommand(newMasterList.join(', '))}]`,
-        ...next,
+        ...suggestions,
       )
   } else if (hashPackageIds(served.ids) !== packages)
     throw refusedError(
       `${shown} installs another configuration than the backup's masters ran: it was generated for another cluster, or from another config.yaml.`,
-      ...next,
+      ...suggestions,
     )
   return { ...script, packages: hashPackageIds(served.ids) }
 }
 
 function buildBootstrapSuggestions({ backup, objects, encryption }: Manifest, version: string): readonly Suggestion[] {
-  const extract = shell`dcosctl backup extract ${backup}`
+  const extractCommand = shell`dcosctl backup extract ${backup}`
   const identity = encryption === 'none' ? [] : shell`--age-identity FILE`
   return [
     suggest`if the right dcos_install.sh is served elsewhere, add:  --script-url URL`,
     objects.some(object => hasObjectKind(object, 'bootstrap-genconf'))
-      ? suggest`if the bootstrap host is lost, get its folder back, and copy it to a new one:  ${extract} genconf --to FOLDER ${identity}`
-      : suggest`if the bootstrap host is lost, write a new genconf/config.yaml from user.config.full.yaml:  ${extract} nodes --to FOLDER ${identity}`,
+      ? suggest`if the bootstrap host is lost, get its folder back, and copy it to a new one:  ${extractCommand} genconf --to FOLDER ${identity}`
+      : suggest`if the bootstrap host is lost, write a new genconf/config.yaml from user.config.full.yaml:  ${extractCommand} nodes --to FOLDER ${identity}`,
     suggest`beside that genconf, run the installer of DC/OS ${version}, and serve genconf/serve:  sudo bash dcos_generate_config.sh`,
   ]
 }

@@ -17,15 +17,15 @@ import type { AgentTask, SurveyedAgent, SurveyedMaster } from './survey.ts'
 
 /** @throws DcosctlError REFUSED if an agent runs a newer DC/OS than the masters will */
 export function refuseUpgradedAgents(agents: readonly SurveyedAgent[], version: string): void {
-  const upgraded = agents.flatMap(({ node, installed }) =>
+  const upgradedAgents = agents.flatMap(({ node, installed }) =>
     installed?.version !== undefined && isOlderMesosVersion(version, installed.version)
       ? [`${node} (${installed.version})`]
       : [],
   )
-  if (upgraded.length === 0) return
+  if (upgradedAgents.length === 0) return
   throw refusedError(
     [
-      `The backup is of DC/OS ${version}, and these agents are upgraded already: ${formatShortList(upgraded)}.`,
+      `The backup is of DC/OS ${version}, and these agents are upgraded already: ${formatShortList(upgradedAgents)}.`,
       'Agents must not be newer than their masters, and they have no way back that keeps their tasks.',
     ],
     suggest`if the masters still work, go forward:  dcosctl upgrade --plan`,
@@ -39,7 +39,7 @@ export function refuseUpgradedAgents(agents: readonly SurveyedAgent[], version: 
  * @throws DcosctlError REFUSED
  */
 export function refuseOtherCluster(
-  others: readonly SurveyedMaster[],
+  otherMasters: readonly SurveyedMaster[],
   agents: readonly SurveyedAgent[],
   ourAddresses: ReadonlySet<string>,
   ourClusterId: string,
@@ -48,7 +48,7 @@ export function refuseOtherCluster(
     agents.flatMap(({ address, installed }) => (installed?.clusterId === ourClusterId ? [address] : [])),
   )
   const check = 'check the addresses of the masters in the cluster file'
-  for (const { node, clusterId = 'unknown', zookeeper, logs } of others) {
+  for (const { node, clusterId = 'unknown', zookeeper, logs } of otherMasters) {
     const subject = `${node}, with the cluster id ${clusterId},`
     if (zookeeper && 'why' in zookeeper)
       throw refusedError(
@@ -63,8 +63,8 @@ export function refuseOtherCluster(
         check,
         'if you deployed them after the loss, delete them in that Marathon first',
       )
-    const registered = logs && 'data' in logs ? logs.data.agents.map(({ hostname }) => hostname) : []
-    const foreign = registered.filter(address => !ourAddresses.has(address) && !withOurId.has(address))
+    const agentHosts = logs && 'data' in logs ? logs.data.agents.map(({ hostname }) => hostname) : []
+    const foreign = agentHosts.filter(address => !ourAddresses.has(address) && !withOurId.has(address))
     if (foreign.length > 0)
       throw refusedError(
         `${subject} holds agents of another cluster: ${formatShortList(foreign)}.`,
@@ -94,39 +94,39 @@ export function judgeTasks(
   agents: readonly SurveyedAgent[],
   { zookeeper, inBackup, outOfService }: TaskKnowledge,
 ): TaskVerdict {
-  const byCause = Map.groupBy(agents, ({ address, mesos }) => {
+  const agentsByCause = Map.groupBy(agents, ({ address, mesos }) => {
     if ('tasks' in mesos && mesos.tasks.length === 0) return undefined
     const agent = { hostname: address, id: 'id' in mesos ? mesos.id : undefined }
     return outOfService.find(other => isSameAgent(agent, other))?.why
   })
-  const losses = [...byCause].flatMap(([cause, those]) => {
-    const names = those.map(({ node }) => node)
+  const losses = [...agentsByCause].flatMap(([cause, group]) => {
+    const names = group.map(({ node }) => node)
     return cause ? [describeAgentsOutOfService(cause, names)] : []
   })
-  const tasks = (byCause.get(undefined) ?? []).flatMap(({ mesos }) => ('tasks' in mesos ? mesos.tasks : []))
+  const tasks = (agentsByCause.get(undefined) ?? []).flatMap(({ mesos }) => ('tasks' in mesos ? mesos.tasks : []))
   const isOfMarathon = ({ framework }: AgentTask) => framework.id === zookeeper.marathonFrameworkId
   const isKnown = (task: AgentTask) =>
     isOfMarathon(task) ? zookeeper.tasks.has(task.id) : (inBackup?.has(task.id) ?? true)
-  const kept = tasks.filter(isKnown)
-  const newer = tasks.filter(task => !isKnown(task))
-  const silent = agents.flatMap(({ node, mesos }) => ('why' in mesos ? [node] : []))
-  const frameworks = formatFullList([...new Set(newer.map(({ framework }) => framework.name))])
-  const endings = omitFalse(
-    newer.length > 0 &&
-      `The recovered data does not know ${formatCount(newer.length, 'task')} of ${frameworks}: ${formatShortList(newer.map(({ id }) => id))}. Marathon ends such tasks, and other schedulers may.`,
-    silent.length > 0 &&
+  const keptTasks = tasks.filter(isKnown)
+  const newerTasks = tasks.filter(task => !isKnown(task))
+  const silentNodes = agents.flatMap(({ node, mesos }) => ('why' in mesos ? [node] : []))
+  const frameworks = formatFullList([...new Set(newerTasks.map(({ framework }) => framework.name))])
+  const lossNotes = omitFalse(
+    newerTasks.length > 0 &&
+      `The recovered data does not know ${formatCount(newerTasks.length, 'task')} of ${frameworks}: ${formatShortList(newerTasks.map(({ id }) => id))}. Marathon ends such tasks, and other schedulers may.`,
+    silentNodes.length > 0 &&
       inBackup !== undefined &&
-      `${formatShortList(silent)} can't be asked. Tasks that have started there since the backup may be ended.`,
+      `${formatShortList(silentNodes)} can't be asked. Tasks that have started there since the backup may be ended.`,
   )
   return {
-    keptInstances: new Set(kept.filter(isOfMarathon).map(({ id }) => getInstanceUuid(id))).size,
+    keptInstances: new Set(keptTasks.filter(isOfMarathon).map(({ id }) => getInstanceUuid(id))).size,
     lines: [
-      `Tasks that keep running: ${kept.length}. Marathon starts those again that have ended meanwhile.`,
-      ...[...losses, ...endings].map(lossNote),
+      `Tasks that keep running: ${keptTasks.length}. Marathon starts those again that have ended meanwhile.`,
+      ...[...losses, ...lossNotes].map(lossNote),
     ],
     risks: [
       ...losses.map(description => ({ name: taskLossRisk, description })),
-      ...endings.map(description => ({ name: endNewerTasksRisk, description })),
+      ...lossNotes.map(description => ({ name: endNewerTasksRisk, description })),
     ],
   }
 }

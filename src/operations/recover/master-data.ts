@@ -29,7 +29,7 @@ const idleTimeoutMs = 60_000
 async function getCopyScript(
   ctx: ClusterContext,
   node: NodeName,
-  what: RestoredDataKind,
+  kind: RestoredDataKind,
 ): Promise<{ readonly location: ServiceDataLocation; readonly script: string }> {
   // With root as the owner, a script runs as whoever can write to the folder. That works for an old disk in a new
   // machine, too, which has neither the unit nor its user.
@@ -37,12 +37,12 @@ async function getCopyScript(
     location: { ...location, owner: 'root' },
     script,
   })
-  if (what === 'zookeeper')
+  if (kind === 'zookeeper')
     return asWriter(
       zookeeperDataLocation,
       withVariables(zookeeperCopyScript, { root: zookeeperDataLocation.root, anyEpoch: 'yes' }),
     )
-  if (what === 'etcd') return asWriter(etcdDataLocation, withVariables('cat "$file"', { file: etcdDatabaseFile }))
+  if (kind === 'etcd') return asWriter(etcdDataLocation, withVariables('cat "$file"', { file: etcdDatabaseFile }))
   const location = await findMesosMasterDataLocation(ctx, node)
   return asWriter(location, buildLogCopyScript({ root: location.root, timeoutSeconds: 600 }))
 }
@@ -51,9 +51,9 @@ async function getCopyScript(
 export async function* streamMasterData(
   ctx: ClusterContext,
   node: NodeName,
-  what: RestoredDataKind,
+  kind: RestoredDataKind,
 ): AsyncGenerator<Uint8Array> {
-  const { location, script } = await getCopyScript(ctx, node, what)
+  const { location, script } = await getCopyScript(ctx, node, kind)
   const host = await ctx.hosts.host(node)
   yield* await host.stream(script, { purpose: 'reading its data', as: location, idleTimeoutMs })
 }
@@ -70,10 +70,10 @@ const savedFileNames: { readonly [W in RestoredDataKind]: string } = {
 export async function* streamSavedData(
   ctx: ClusterContext,
   node: NodeName,
-  what: RestoredDataKind,
+  kind: RestoredDataKind,
   run: string,
 ): AsyncGenerator<Uint8Array> {
-  const args = [`${getSavedDataFolder(run)}/${savedFileNames[what]}`]
+  const args = [`${getSavedDataFolder(run)}/${savedFileNames[kind]}`]
   const host = await ctx.hosts.host(node)
   yield* await host.stream('cat "$1"', { purpose: 'reading its saved data', as: 'root', args, idleTimeoutMs })
 }
@@ -83,9 +83,9 @@ async function buildSaveScript(
   ctx: ClusterContext,
   run: string,
 ): Promise<string> {
-  const buildCopyScript = async (what: RestoredDataKind) => {
-    if (!kinds.includes(what)) return ''
-    const { location, script } = await getCopyScript(ctx, node, what)
+  const buildCopyScript = async (kind: RestoredDataKind) => {
+    if (!kinds.includes(kind)) return ''
+    const { location, script } = await getCopyScript(ctx, node, kind)
     return wrapScriptAsUser(location, script)
   }
   return withVariables(readScript(import.meta, 'scripts/save-data.sh'), {

@@ -27,16 +27,16 @@ export function addKnownNeeds(
   { backup, hasAgeKey, accepted, confirmWith }: KnownNeeds,
 ): DcosctlError {
   const asksFor = (flag: string): boolean => refusal.missingFlags.some(({ name }) => name === flag)
-  const all = [refusal]
+  const refusals = [refusal]
   if (asksFor('fingerprint') && !isAccepted(accepted, newMachineRisk.name))
-    all.push(risksNotAcceptedError([newMachineRisk], accepted))
+    refusals.push(risksNotAcceptedError([newMachineRisk], accepted))
   if (backup && backup.encryption !== 'none' && !hasAgeKey && !asksFor('age-identity'))
-    all.push(missingAgeKeyError(backup.backup))
+    refusals.push(missingAgeKeyError(backup.backup))
   const confirmation: MissingFlag[] = confirmWith === undefined ? [] : [{ name: 'confirm', value: confirmWith }]
   return new DcosctlError(refusal.code, {
-    what: all.flatMap(({ message }) => message.split('\n')),
+    what: refusals.flatMap(({ message }) => message.split('\n')),
     state: 'Nothing was changed.',
-    next: all.flatMap(({ next }) => next),
-    missingFlags: [...all.flatMap(({ missingFlags }) => missingFlags), ...confirmation],
+    next: refusals.flatMap(({ next }) => next),
+    missingFlags: [...refusals.flatMap(({ missingFlags }) => missingFlags), ...confirmation],
   })
 }

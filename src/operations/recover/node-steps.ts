@@ -25,8 +25,8 @@ export const createNodeScriptHandler = <A extends ActionData & { readonly node: 
 
   async perform(action, ctx, stepContext) {
     const script = await buildScript(action, ctx, stepContext.run)
-    const printed = await runNodeScriptOrThrow(ctx, { node: action.node, script, says: 'script' }, stepContext)
-    return printed.at(-1) ?? 'done'
+    const outputLines = await runNodeScriptOrThrow(ctx, { node: action.node, script, says: 'script' }, stepContext)
+    return outputLines.at(-1) ?? 'done'
   },
 })
 

@@ -38,7 +38,7 @@ async function readAddressesInBackup(
   identity: string | undefined,
 ): Promise<readonly string[] | undefined> {
   const store = await ctx.store()
-  const object = backup.objects.find(each => hasObjectKind(each, 'cluster-file'))
+  const object = backup.objects.find(candidate => hasObjectKind(candidate, 'cluster-file'))
   if (!object || (await findDamagedObjects(store, ctx.file.cluster.name, backup, [object])).length > 0) return undefined
   const { source } = pinFirstBackupObjectOfKind(store.where, backup, 'cluster-file', { identity })
   const { plain } = await openBackupObjectPinnedByDigest(ctx, source)
@@ -64,26 +64,26 @@ export async function findFormerAddresses(
       `list ${formatCount(backedUp.length, 'machine')} under \`masters\` in the cluster file`,
     )
   // The databases' lists come last, because they also keep masters that were replaced long ago.
-  const former = [...new Set([...(backedUp ?? lists.flatMap(({ addresses }) => addresses)), ...replaced])].filter(
-    each => !now.includes(each),
+  const oldAddresses = [...new Set([...(backedUp ?? lists.flatMap(({ addresses }) => addresses)), ...replaced])].filter(
+    address => !now.includes(address),
   )
-  await refuseAnsweringMasters(ctx, former)
-  return former
+  await refuseAnsweringMasters(ctx, oldAddresses)
+  return oldAddresses
 }
 
 /**
  * Returns the other addresses at which agents look for masters. Only they know of a move since the backup.
- * @param known the result of `findFormerAddresses`
+ * @param knownAddresses the result of `findFormerAddresses`
  * @throws DcosctlError REFUSED if a master still answers at one
  */
 export async function findAddressesOnAgents(
   ctx: ClusterContext,
   agents: readonly NodeName[],
-  known: readonly string[],
+  knownAddresses: readonly string[],
 ): Promise<readonly string[]> {
   const lists = await mapParallel(agents, maxParallelNodes, agent => fetchMasterList(ctx, agent))
-  const skipped = [...known, ...ctx.file.masters.map(({ address }) => address)]
-  const others = [...new Set(lists.flatMap(list => list ?? []))].filter(each => !skipped.includes(each))
+  const skipped = [...knownAddresses, ...ctx.file.masters.map(({ address }) => address)]
+  const others = [...new Set(lists.flatMap(list => list ?? []))].filter(address => !skipped.includes(address))
   await refuseAnsweringMasters(ctx, others)
   return others
 }
@@ -110,28 +110,28 @@ async function listAnsweringMasters(ctx: ClusterContext, addresses: readonly str
     const network = parseHostNetwork(node, await runAsRootOnNode(ctx, node, probeScript, options))
     return targets.flatMap(target => (network.getOutcome(target) === 'open' ? [target.host] : []))
   }
-  const old = createClusterContext(
+  const oldCtx = createClusterContext(
     { ...ctx.file, masters: addresses.map(address => ({ name: address, address })) },
     process.env,
   )
   // It succeeds only with the old host key, the role of a master, and this cluster's id.
   const logIn = (address: string) =>
-    old.hosts.host(address).then(
+    oldCtx.hosts.host(address).then(
       () => [address],
       () => [],
     )
   try {
-    const found = (await Promise.all([...listMasterNames(ctx).map(probe), ...addresses.map(logIn)])).flat()
-    return addresses.filter(address => found.includes(address))
+    const responders = (await Promise.all([...listMasterNames(ctx).map(probe), ...addresses.map(logIn)])).flat()
+    return addresses.filter(address => responders.includes(address))
   } finally {
-    await old.close()
+    await oldCtx.close()
   }
 }
 
 export const oldMastersSilentCheck: GateCheck<'old-masters-silent'> = async ({ addresses }, ctx) => {
-  const answering = await listAnsweringMasters(ctx, addresses)
+  const liveMasters = await listAnsweringMasters(ctx, addresses)
   const wanted = `no master at ${formatFullList(addresses)}`
-  if (answering.length === 0) return { well: true, saw: 'none answers', wanted }
-  const saw = `a master answers at ${formatFullList(answering)}`
+  if (liveMasters.length === 0) return { well: true, saw: 'none answers', wanted }
+  const saw = `a master answers at ${formatFullList(liveMasters)}`
   return { well: false, saw, wanted, remedy: 'shut that machine down for good' }
 }

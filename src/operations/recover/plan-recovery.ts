@@ -83,12 +83,12 @@ export async function planRecovery(
   const mayWork = !sources.goesBack && hasUntouchedMajority(facts)
   if (mayWork) await refuseWorkingCluster(ctx, manifest.backup, moved.length > 0)
 
-  const own = listOwnMasters(facts)
-  const others = masters.filter(master => !own.includes(master))
-  const inBackup = [...backup.logs.data.agents, ...backup.logs.data.outOfService]
-  const knownHosts = [...inBackup.flatMap(({ hostname }) => hostname ?? []), ...listRegisteredHosts(own)]
-  const agents = await surveyAgents(ctx, [...knownHosts, ...listRegisteredHosts(others)])
-  refuseOtherCluster(others, agents, new Set([...knownHosts, ...Object.keys(ctx.file.nodes)]), cluster.id)
+  const ownMasters = listOwnMasters(facts)
+  const otherMasters = masters.filter(master => !ownMasters.includes(master))
+  const backupAgents = [...backup.logs.data.agents, ...backup.logs.data.outOfService]
+  const knownHosts = [...backupAgents.flatMap(({ hostname }) => hostname ?? []), ...listRegisteredHosts(ownMasters)]
+  const agents = await surveyAgents(ctx, [...knownHosts, ...listRegisteredHosts(otherMasters)])
+  refuseOtherCluster(otherMasters, agents, new Set([...knownHosts, ...Object.keys(ctx.file.nodes)]), cluster.id)
   refuseUpgradedAgents(agents, installation.version)
   const reached = agents.filter(({ installed }) => installed)
   const withList = hasStaticList ? reached.map(({ node }) => node) : []
@@ -117,7 +117,7 @@ export async function planRecovery(
   const unreachableIds = registry.registry?.unreachable.map(({ id }) => id) ?? []
   const move = assessAddressChange({ former, current: addresses, hasStaticList }, agents, unreachableIds)
   const needsNewList = hasStaticList && former.length > 0
-  const keepsIam = mayWork && (await isIamAnswering(ctx, own))
+  const keepsIam = mayWork && (await isIamAnswering(ctx, ownMasters))
   const losses = [...sources.risks, ...(keepsIam || sources.goesBack ? [] : findUsersRisk(facts))]
   // This also counts for agents that the plan can't know of.
   const mayEndTasks = isAccepted(accepted, endNewerTasksRisk)
@@ -130,7 +130,7 @@ export async function planRecovery(
     ...tasks.risks,
     ...(mayEndTasks ? [{ name: endNewerTasksRisk, description: '' }] : []),
   ]
-  const needed = requireAccepted(risks, accepted)
+  const acceptances = requireAccepted(risks, accepted)
   // The survivors' ZooKeeper takes no application back in time.
   const applications =
     sources.zookeeper.from === 'backup'
@@ -141,7 +141,7 @@ export async function planRecovery(
         )
       : undefined
 
-  const hasTemporaryId = needed.some(({ what }) => what.startsWith(getClusterIdRisk('')))
+  const hasTemporaryId = acceptances.some(({ what }) => what.startsWith(getClusterIdRisk('')))
   const plan = buildRecoveryPlan({
     cluster,
     title: `Recover ${cluster.name} from ${manifest.backup}`,
@@ -158,7 +158,7 @@ export async function planRecovery(
       ...(needsNewList ? [] : [describeUnknownAgents(mayEndTasks)]),
       ...(hasCalico(version) && sources.etcd.from === 'backup' ? [calicoForgetsAddressesNote] : []),
     ],
-    accepted: [...needed, ...(applications?.accepted ?? [])],
+    accepted: [...acceptances, ...(applications?.accepted ?? [])],
     version,
     packages,
     holds: masters.map(({ node, status }) => ({ do: 'hold-master', node, hadClusterId: status.clusterId ?? null })),
@@ -234,8 +234,8 @@ const iamTimeoutMs = 20_000
 
 async function isIamAnswering(ctx: ClusterContext, masters: readonly SurveyedMaster[]): Promise<boolean> {
   const signal = AbortSignal.timeout(iamTimeoutMs)
-  const answers = await Promise.allSettled(
+  const results = await Promise.allSettled(
     masters.map(({ node }) => iamAnswersCheck({ ask: 'iam-answers', node }, ctx, signal)),
   )
-  return answers.some(answer => answer.status === 'fulfilled' && answer.value.well)
+  return results.some(result => result.status === 'fulfilled' && result.value.well)
 }

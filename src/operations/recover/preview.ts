@@ -17,13 +17,13 @@ export function describeDataSources(
   sources: DataSources,
   keepsIam: boolean,
 ): readonly string[] {
-  const fromBackup = `from the backup, as of ${backup.started}`
+  const backupText = `from the backup, as of ${backup.started}`
   const describe = (choice: DataChoice<Positioned>) =>
     choice.from === 'backup'
-      ? fromBackup
+      ? backupText
       : `from ${choice.nodes[0]}, which is at least as new as the backup${choice.unreadable === undefined ? '' : `; not usable on ${choice.unreadable}`}`
   const hasEtcd = backup.etcd !== undefined || sources.etcd.from === 'survivors'
-  const iam = backup.iam ? fromBackup : 'not in the backup; if this DC/OS has an IAM database, it starts empty'
+  const iam = backup.iam ? backupText : 'not in the backup; if this DC/OS has an IAM database, it starts empty'
   return [
     `ZooKeeper, with Marathon's apps and Metronome's jobs: ${describe(sources.zookeeper)}.`,
     `Mesos' registry and overlay state: ${describe(sources.logs)}.`,
@@ -32,9 +32,9 @@ export function describeDataSources(
   ]
 }
 
-export function describeMasters(facts: RecoveryFacts, installs: readonly NodeName[]): readonly Note[] {
+export function describeMasters(facts: RecoveryFacts, nodesToInstall: readonly NodeName[]): readonly Note[] {
   const { masters, clusterId, installation, backedUpMasters, backup } = facts
-  const byState = Map.groupBy(masters, master => {
+  const mastersByState = Map.groupBy(masters, master => {
     if (master.clusterId === undefined) return 'empty'
     return master.clusterId === clusterId ? 'of this cluster' : `installed as the new cluster ${master.clusterId}`
   })
@@ -43,29 +43,29 @@ export function describeMasters(facts: RecoveryFacts, installs: readonly NodeNam
       id !== clusterId && zookeeper && 'data' in zookeeper ? (zookeeper.data.marathonFrameworkId ?? []) : [],
     ),
   )
-  const unsaved = masters
-    .filter(({ node }) => !backedUpMasters.some(saved => saved.node === node))
+  const unsavedNodes = masters
+    .filter(({ node }) => !backedUpMasters.some(savedMaster => savedMaster.node === node))
     .map(({ node }) => node)
-  const skipped = backedUpMasters.flatMap(({ node, skipped: paths }) => paths.map(path => `/${path} of ${node}`))
+  const skippedFiles = backedUpMasters.flatMap(({ node, skipped: paths }) => paths.map(path => `/${path} of ${node}`))
   return omitFalse<Note>(
-    `${[...byState].map(([state, those]) => `${formatFullList(those.map(({ node }) => node))}: ${state}`).join('; ')}.`,
+    `${[...mastersByState].map(([state, group]) => `${formatFullList(group.map(({ node }) => node))}: ${state}`).join('; ')}.`,
     listMastersOfOtherVersion(facts).length > 0 &&
       `DC/OS documents no downgrade. This is a reinstallation of ${installation.version} with a restore. It was tested from 2.2.1 back to 2.1.1, with real ZooKeeper, Mesos, etcd and CockroachDB, but a simulated installer and Marathon.`,
     ...[...emptyMarathons].map(
       id =>
         `An empty Marathon has registered as framework ${id}. It is stopped, and the recovered Mesos does not know it.`,
     ),
-    installs.length > 0 &&
+    nodesToInstall.length > 0 &&
       installation.packages === undefined &&
       `The backup does not list its packages, so only the version of the installer is checked, not its configuration.`,
-    unsaved.length > 0 && `The backup has no files of ${formatFullList(unsaved)}.`,
-    skipped.length > 0 &&
-      `Not put back: ${formatShortList(skipped)}. Get them with:  dcosctl backup extract ${backup.name} nodes --to FOLDER`,
+    unsavedNodes.length > 0 && `The backup has no files of ${formatFullList(unsavedNodes)}.`,
+    skippedFiles.length > 0 &&
+      `Not put back: ${formatShortList(skippedFiles)}. Get them with:  dcosctl backup extract ${backup.name} nodes --to FOLDER`,
     stopNote(
       'DC/OS stops on all masters. Its services stay stopped until their data is back, also on a pause or after a reboot. Agents and their tasks are not stopped.',
     ),
     wayBackNote(
-      `Nothing is deleted. Replaced data is kept in .dcosctl-restore-RUN/old beside the new, replaced files as NAME.~1~${installs.length > 0 ? `, and old programs in ${oldInstallDir}` : ''}.`,
+      `Nothing is deleted. Replaced data is kept in .dcosctl-restore-RUN/old beside the new, replaced files as NAME.~1~${nodesToInstall.length > 0 ? `, and old programs in ${oldInstallDir}` : ''}.`,
     ),
   )
 }
@@ -76,21 +76,21 @@ export function describeAgents(
   registry: LogsDescription['agents'],
   clusterId: string,
 ): readonly string[] {
-  const names = (those: readonly SurveyedAgent[]) => formatShortList(those.map(({ node }) => node))
-  const registered = new Set(registry.map(({ id }) => id))
+  const names = (group: readonly SurveyedAgent[]) => formatShortList(group.map(({ node }) => node))
+  const registeredIds = new Set(registry.map(({ id }) => id))
   const deactivated = registry.flatMap(({ hostname, deactivated }) => (deactivated ? [hostname] : []))
-  const newer = agents.filter(({ mesos }) => 'id' in mesos && mesos.id !== undefined && !registered.has(mesos.id))
-  const renamed = agents.filter(({ installed }) => (installed?.clusterId ?? clusterId) !== clusterId)
-  const silent = agents.flatMap(({ node, mesos }) =>
+  const newer = agents.filter(({ mesos }) => 'id' in mesos && mesos.id !== undefined && !registeredIds.has(mesos.id))
+  const otherIdAgents = agents.filter(({ installed }) => (installed?.clusterId ?? clusterId) !== clusterId)
+  const silentAgents = agents.flatMap(({ node, mesos }) =>
     'why' in mesos ? [`${node} (${mesos.why.replace(/\.$/, '')})`] : [],
   )
   return omitFalse(
     newer.length > 0 &&
       `The recovered registry lacks ${names(newer)}. Mesos admits them again, but may give them another overlay subnet than they use. The last check finds that; they then need a drain and a reboot.`,
     deactivated.length > 0 && describeAgentsWithoutOffers(deactivated),
-    renamed.length > 0 &&
-      `The new cluster id has reached ${names(renamed)}. They get the old one back, and their ${dcosUnits.dns} and Telegraf restart.`,
-    silent.length > 0 && `Not waited for: ${formatShortList(silent, '; ')}.`,
+    otherIdAgents.length > 0 &&
+      `The new cluster id has reached ${names(otherIdAgents)}. They get the old one back, and their ${dcosUnits.dns} and Telegraf restart.`,
+    silentAgents.length > 0 && `Not waited for: ${formatShortList(silentAgents, '; ')}.`,
   )
 }
 

@@ -14,10 +14,10 @@ export const putDataInPlaceHandler: ActionHandler<'put-data-in-place'> = {
 
   async perform({ what, masters }, ctx, stepContext) {
     const states = await readSwapStates(ctx, masters, what, stepContext.run)
-    const laid = states[0]?.laid ?? ''
-    if (laid === '' || states.some(state => state.laid !== laid))
+    const stagedInfo = states[0]?.laid ?? ''
+    if (stagedInfo === '' || states.some(state => state.laid !== stagedInfo))
       throw new OperationError('the masters no longer have the same staged data: abandon this run, and plan again')
-    const epoch = /epoch=(\d+)/.exec(laid)?.[1] ?? 'none'
+    const epoch = /epoch=(\d+)/.exec(stagedInfo)?.[1] ?? 'none'
     await runOnEachMaster(masters, async node => {
       await runSwapScript(ctx, node, what, stepContext, swapDataScript, { newEpoch: epoch })
       await runSwapScript(ctx, node, what, stepContext, prepareSwapCommitScript)

@@ -64,9 +64,9 @@ export async function readMasterArchive(tar: AsyncIterable<unknown>): Promise<Ma
     for await (const _ of entry);
   }
   // New folders are open to everybody, so a file that only its folder protected must protect itself.
-  const protect = (file: MasterFile): MasterFile =>
+  const restrictMode = (file: MasterFile): MasterFile =>
     closedFolders.some(folder => file.path.startsWith(folder)) ? { ...file, mode: file.mode & 0o750 } : file
-  return { files: [...files.values()].map(protect), facts, skipped }
+  return { files: [...files.values()].map(restrictMode), facts, skipped }
 }
 
 const writeFileScript = readScript(import.meta, 'scripts/write-file.sh')

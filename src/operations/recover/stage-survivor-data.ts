@@ -26,18 +26,18 @@ async function openSavedCopy(
   ctx: ClusterContext,
   stepContext: StepContext,
 ): Promise<SavedCopy> {
-  const read = () => streamSavedData(ctx, node, action.what, stepContext.run)
+  const openStream = () => streamSavedData(ctx, node, action.what, stepContext.run)
   switch (action.what) {
     case 'zookeeper': {
-      const tree = await readExactTree(await openZookeeperArchive(read))
+      const tree = await readExactTree(await openZookeeperArchive(openStream))
       return { position: tree.zxid, stage: () => stageZookeeperTree(ctx, action, tree, stepContext) }
     }
     case 'replicated-log': {
-      const logs = await readPreparedLogs(read())
+      const logs = await readPreparedLogs(openStream())
       return { ...describeLogs(logs), stage: () => stagePreparedLogs(ctx, action, logs, stepContext) }
     }
     case 'etcd': {
-      const database = await readEtcdDatabase(read())
+      const database = await readEtcdDatabase(openStream())
       return { ...describeEtcd(database), stage: () => stageEtcdSnapshot(ctx, action, database, stepContext) }
     }
   }
@@ -55,9 +55,9 @@ export const stageSurvivorDataHandler: ActionHandler<'lay-survivor-data'> = {
       })
       copies.push({ node, data })
     }
-    const newest = chooseData(copies, BigInt(action.minPosition))
-    if (newest.from === 'backup')
+    const choice = chooseData(copies, BigInt(action.minPosition))
+    if (choice.from === 'backup')
       throw new OperationError('the survivors have older data than the plan saw: abandon this run, and plan again')
-    return `from ${newest.nodes[0]}: ${await newest.data.stage()}`
+    return `from ${choice.nodes[0]}: ${await choice.data.stage()}`
   },
 }

@@ -58,7 +58,7 @@ export async function surveyMasters(ctx: ClusterContext): Promise<readonly Surve
 }
 
 async function surveyMaster(ctx: ClusterContext, node: NodeName): Promise<SurveyedMaster> {
-  const [status, listed] = await Promise.all([
+  const [status, output] = await Promise.all([
     fetchNodeStatus(ctx, node),
     runAsRootOnNode(ctx, node, listDataKindsScript, {
       purpose: 'listing its data',
@@ -66,27 +66,27 @@ async function surveyMaster(ctx: ClusterContext, node: NodeName): Promise<Survey
       timeoutMs: 30_000,
     }),
   ])
-  const { value } = parseKeyValues(listed)
-  const read = async <D extends Positioned>(
-    what: RestoredDataKind,
+  const { value } = parseKeyValues(output)
+  const readData = async <D extends Positioned>(
+    kind: RestoredDataKind,
     describe: (bytes: AsyncIterable<Uint8Array>) => Promise<D>,
   ): Promise<DataOnMaster<D> | undefined> =>
-    value(what) === undefined
+    value(kind) === undefined
       ? undefined
-      : describe(streamMasterData(ctx, node, what)).then(
+      : describe(streamMasterData(ctx, node, kind)).then(
           data => ({ node, data }),
           (error: unknown) => ({ node, why: errorMessage(error) }),
         )
-  const zookeeper = await read('zookeeper', async tar =>
+  const zookeeper = await readData('zookeeper', async tar =>
     describeZookeeper(await readExactTree(await loadDataFilesInMemory(tar, maxZookeeperBytes))),
   )
-  const logs = await read('replicated-log', async tar => describeLogs(await readPreparedLogs(tar)))
-  const etcd = await read('etcd', async bytes => describeEtcd(await readEtcdDatabase(bytes)))
-  const inTree = zookeeper && 'data' in zookeeper ? zookeeper.data.clusterId : undefined
+  const logs = await readData('replicated-log', async tar => describeLogs(await readPreparedLogs(tar)))
+  const etcd = await readData('etcd', async bytes => describeEtcd(await readEtcdDatabase(bytes)))
+  const treeClusterId = zookeeper && 'data' in zookeeper ? zookeeper.data.clusterId : undefined
   return {
     node,
     status,
-    clusterId: inTree ?? status.clusterId,
+    clusterId: treeClusterId ?? status.clusterId,
     zookeeper,
     logs,
     etcd,
@@ -119,8 +119,8 @@ async function surveyAgent(ctx: ClusterContext, address: string): Promise<Survey
     ctx.addAgents([{ name: node, address }])
     const { version, clusterId } = await fetchNodeStatus(ctx, node, maxNodeStatusAgeForPlanningMs)
     installed = { version, clusterId }
-    const { id, tasks: all } = await fetchTasksFromAgent(createNodeServiceHttpClient(ctx, node, 'agent'))
-    const tasks = all.filter(task => getTaskOutcome(task) === 'running')
+    const { id, tasks: allTasks } = await fetchTasksFromAgent(createNodeServiceHttpClient(ctx, node, 'agent'))
+    const tasks = allTasks.filter(task => getTaskOutcome(task) === 'running')
     return { node, address, installed, mesos: { id: mesosIdSchema.safeParse(id).data, tasks } }
   } catch (error) {
     return { node, address, installed, mesos: { why: errorMessage(error) } }

@@ -63,23 +63,23 @@ interface StoreSearchResult {
 /**
  * Returns suggestions of other stores or backups to restore from, best first. Only names backups that were seen in a
  * store.
- * @param damaged the name of the backup that turned out to be damaged
+ * @param damagedBackup the name of the backup that turned out to be damaged
  */
 export async function findRestoreAlternatives(
   ctx: ClusterContext,
-  { what, backup: named, formatCommand }: RestoreAttempt,
-  damaged?: string,
+  { what, backup: namedBackup, formatCommand }: RestoreAttempt,
+  damagedBackup?: string,
 ): Promise<readonly Suggestion[]> {
   const running = await fetchDcosVersionsOfMasters(ctx)
-  const fits = (assessed: AssessedBackup) =>
-    assessed.signed.by === 'trusted' &&
-    !lacksRequiredEncryption(ctx.file, assessed.manifest) &&
-    mayBeRestorable(assessBackup(assessed, { running }), what)
-  const search = { what, failed: damaged ?? named, fits }
-  const used = getStoreName(ctx)
+  const fits = (candidate: AssessedBackup) =>
+    candidate.signed.by === 'trusted' &&
+    !lacksRequiredEncryption(ctx.file, candidate.manifest) &&
+    mayBeRestorable(assessBackup(candidate, { running }), what)
+  const search = { what, failed: damagedBackup ?? namedBackup, fits }
+  const usedStore = getStoreName(ctx)
   const searches = await Promise.all(
-    [used, ...listStoreNames(ctx).filter(name => name !== used)].map(store =>
-      searchStore(getContextForStore(ctx, store), search, store !== used).catch(
+    [usedStore, ...listStoreNames(ctx).filter(name => name !== usedStore)].map(store =>
+      searchStore(getContextForStore(ctx, store), search, store !== usedStore).catch(
         (error: unknown): StoreSearchResult => ({
           store,
           hasCopy: false,
@@ -90,18 +90,20 @@ export async function findRestoreAlternatives(
     ),
   )
   // The sort is stable, so among copies of one backup the current store's comes first.
-  const all = searches.flatMap(one => one.candidates).toSorted((a, b) => compareBackupsOldestFirst(b.backup, a.backup))
-  const good = all.find(({ backup }) => !backup.problem)
-  const flawed = all.find(
-    ({ backup }) => backup.problem && (!good || compareBackupsOldestFirst(backup, good.backup) > 0),
+  const candidates = searches
+    .flatMap(result => result.candidates)
+    .toSorted((a, b) => compareBackupsOldestFirst(b.backup, a.backup))
+  const newestGood = candidates.find(({ backup }) => !backup.problem)
+  const newerFlawed = candidates.find(
+    ({ backup }) => backup.problem && (!newestGood || compareBackupsOldestFirst(backup, newestGood.backup) > 0),
   )
-  const suggestRestoring = (what: string, { store, backup }: Candidate): Suggestion =>
-    suggestInStore(store, suggest`restore ${what}:  ${formatCommand(backup.backup)}`)
+  const suggestRestoring = (label: string, { store, backup }: Candidate): Suggestion =>
+    suggestInStore(store, suggest`restore ${label}:  ${formatCommand(backup.backup)}`)
   const suggestions = [
     ...searches.flatMap(({ store, hasCopy }) => (hasCopy ? `use another store: add  --store ${store}` : [])),
-    ...(good ? [suggestRestoring('the newest good backup instead', good)] : []),
-    ...(flawed
-      ? [suggestRestoring(`a backup that is ${flawed.backup.problem?.brief}, but has what you need`, flawed)]
+    ...(newestGood ? [suggestRestoring('the newest good backup instead', newestGood)] : []),
+    ...(newerFlawed
+      ? [suggestRestoring(`a backup that is ${newerFlawed.backup.problem?.brief}, but has what you need`, newerFlawed)]
       : []),
   ]
   return [
@@ -115,13 +117,13 @@ export async function findRestoreAlternatives(
 async function searchStore(ctx: ClusterContext, search: Search, isOther: boolean): Promise<StoreSearchResult> {
   const store = getStoreName(ctx)
   const catalog = await withStoreTimeLimit(getBackupCatalog(ctx))
-  const isCandidate = (assessed: AssessedBackup) => assessed.backup !== search.failed && search.fits(assessed)
+  const isCandidate = (entry: AssessedBackup) => entry.backup !== search.failed && search.fits(entry)
   const { newest, passedOver } = await findNewestGoodBackup(catalog, isCandidate)
-  const flawed = passedOver.flatMap(({ assessed }) => assessed ?? []).find(isCandidate)
+  const flawedBackup = passedOver.flatMap(({ assessed }) => assessed ?? []).find(isCandidate)
   return {
     store,
     hasCopy: isOther && (await hasIntactCopy(ctx, catalog, search)),
-    candidates: [newest, flawed].flatMap(backup => (backup ? { store, backup } : [])),
+    candidates: [newest, flawedBackup].flatMap(backup => (backup ? { store, backup } : [])),
   }
 }
 
@@ -136,8 +138,8 @@ async function hasIntactCopy(
 ): Promise<boolean> {
   const copy = failed === undefined ? undefined : await catalog.get(failed)
   if (copy?.is !== 'whole' || !fits(copy)) return false
-  const needed = getObjectsForRestore(copy.manifest, what)
-  return (await findDamagedObjects(await ctx.store(), ctx.file.cluster.name, copy.manifest, needed)).length === 0
+  const objects = getObjectsForRestore(copy.manifest, what)
+  return (await findDamagedObjects(await ctx.store(), ctx.file.cluster.name, copy.manifest, objects)).length === 0
 }
 
 /**

@@ -41,9 +41,9 @@ export async function explainRestoreFailure(
     : withRestoreAlternatives(ctx, attempt, damageError(backup, damaged, error), backup.backup)
 }
 
-const damageError = ({ backup }: Manifest, damaged: readonly DamagedObject[], cause?: unknown): DcosctlError =>
+const damageError = ({ backup }: Manifest, objects: readonly DamagedObject[], cause?: unknown): DcosctlError =>
   new DcosctlError('REFUSED', {
-    what: `Backup ${backup} is damaged: ${damaged.map(formatDamagedObject).join(', ')}.`,
+    what: `Backup ${backup} is damaged: ${objects.map(formatDamagedObject).join(', ')}.`,
     state: 'Nothing was changed.',
     next: [suggest`see whether more of it is damaged:  dcosctl backup verify ${backup}`],
     cause,
@@ -69,11 +69,11 @@ export async function checkBackupRestorable(
   const entry = await catalog?.get(backup.backup)
   if (!catalog || entry?.is !== 'whole') return []
   const { what } = attempt
-  const needed = getObjectsForRestore(backup, what).map(({ name }) => name)
-  const lost = entry.lost.filter(({ object }) => needed.includes(object))
+  const neededNames = getObjectsForRestore(backup, what).map(({ name }) => name)
+  const lostObjects = entry.lost.filter(({ object }) => neededNames.includes(object))
   // Refuse only if all needed objects are lost: one copy of the replicated logs is enough.
-  if (lost.length > 0 && lost.length === needed.length)
-    throw await withRestoreAlternatives(ctx, attempt, damageError(backup, lost), backup.backup)
+  if (lostObjects.length > 0 && lostObjects.length === neededNames.length)
+    throw await withRestoreAlternatives(ctx, attempt, damageError(backup, lostObjects), backup.backup)
   // Compare with earlier backups, ignoring store errors: a problem with another backup must not stop the restore of
   // this one.
   const losses = await ignoreMissing(
@@ -104,16 +104,16 @@ function mayBeDamage(error: unknown): boolean {
 
 /**
  * Returns the error with suggestions of other backups to restore.
- * @param damaged the name of the backup that turned out to be damaged
+ * @param damagedBackup the name of the backup that turned out to be damaged
  */
 export async function withRestoreAlternatives(
   ctx: ClusterContext,
   attempt: RestoreAttempt,
   error: DcosctlError,
-  damaged?: string,
+  damagedBackup?: string,
 ): Promise<DcosctlError> {
   return error.withSuggestions([
-    ...(await findRestoreAlternatives(ctx, attempt, damaged)),
+    ...(await findRestoreAlternatives(ctx, attempt, damagedBackup)),
     ...error.next.map(suggestion => suggestInStore(attempt.store, suggestion)),
   ])
 }

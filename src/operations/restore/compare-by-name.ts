@@ -14,18 +14,18 @@ export interface NamedDifferences {
 
 export function compareByName<T>(
   backup: ReadonlyMap<string, T>,
-  current: ReadonlyMap<string, T>,
+  liveByName: ReadonlyMap<string, T>,
   isSame: (a: T, b: T) => boolean = Object.is,
 ): NamedDifferences {
-  const added: string[] = []
-  const changed: string[] = []
+  const addedNames: string[] = []
+  const changedNames: string[] = []
   for (const [name, value] of backup) {
-    const live = current.get(name)
-    if (live === undefined) added.push(name)
-    else if (!isSame(value, live)) changed.push(name)
+    const liveValue = liveByName.get(name)
+    if (liveValue === undefined) addedNames.push(name)
+    else if (!isSame(value, liveValue)) changedNames.push(name)
   }
-  const lost = [...current.keys()].filter(name => !backup.has(name))
-  return { added: added.sort(), lost: lost.sort(), changed: changed.sort() }
+  const lostNames = [...liveByName.keys()].filter(name => !backup.has(name))
+  return { added: addedNames.sort(), lost: lostNames.sort(), changed: changedNames.sort() }
 }
 
 const maxNameChars = 100

@@ -78,12 +78,12 @@ export type RestorePlanner = (ctx: ClusterContext, backup: Manifest, options: Re
 /** Refuses options that do not apply to this kind of restore. @throws DcosctlError USAGE */
 export function rejectInapplicableRestoreOptions(
   options: RestoreOptions,
-  unfit: readonly ('at' | 'into' | 'node')[],
+  inapplicable: readonly ('at' | 'into' | 'node')[],
 ): void {
-  const given = unfit.filter(option => options[option] !== undefined).map(option => `--${option}`)
-  if (given.length === 0) return
+  const givenFlags = inapplicable.filter(option => options[option] !== undefined).map(option => `--${option}`)
+  if (givenFlags.length === 0) return
   throw usageError(
-    `${given.join(' and ')} can't be used with --only ${options.only.what}.`,
+    `${givenFlags.join(' and ')} can't be used with --only ${options.only.what}.`,
     suggest`see:  dcosctl restore --help`,
   )
 }

@@ -17,9 +17,9 @@ import { getRestoreStrategyForClusterKind } from './zookeeper/strategy.ts'
 
 export const otherClusterRisk = 'other-cluster'
 
-export const describeOtherClusterRisk = (other: string, own: string): Risk => ({
+export const describeOtherClusterRisk = (otherCluster: string, ownCluster: string): Risk => ({
   name: otherClusterRisk,
-  description: `${own} gets data of ${other}, with the passwords and addresses in it. Applications that read them may connect to the servers of ${other}.`,
+  description: `${ownCluster} gets data of ${otherCluster}, with the passwords and addresses in it. Applications that read them may connect to the servers of ${otherCluster}.`,
 })
 
 /**
@@ -42,9 +42,9 @@ export async function openBackupsOfOtherCluster(
       suggest`restore a part of ZooKeeper:  --only path:/PATH`,
     )
   if (only.what === 'path' && hasIdentityInTree) refuseIdentityZnodes(into ?? only.path, ctx.file.cluster.name)
-  const other = getContextForOtherCluster(ctx, name)
-  const id = await findClusterId(await other.store(), name, backup)
-  return { ...other, file: { ...other.file, cluster: { ...other.file.cluster, name, id } } }
+  const otherCtx = getContextForOtherCluster(ctx, name)
+  const id = await findClusterId(await otherCtx.store(), name, backup)
+  return { ...otherCtx, file: { ...otherCtx.file, cluster: { ...otherCtx.file.cluster, name, id } } }
 }
 
 /** The znodes that say which cluster of DC/OS this is, which masters it has, and whose tasks run on it. */
@@ -57,24 +57,24 @@ const identityZnodes: readonly string[] = [
 ]
 
 function refuseIdentityZnodes(destination: string, cluster: string): void {
-  const top = destination.replace(/(?<=.)\/$/, '')
-  const touched = identityZnodes.filter(path => isAtOrBelow(path, top) || isAtOrBelow(top, path))
-  if (touched.length === 0) return
+  const root = destination.replace(/(?<=.)\/$/, '')
+  const affectedPaths = identityZnodes.filter(path => isAtOrBelow(path, root) || isAtOrBelow(root, path))
+  if (affectedPaths.length === 0) return
   throw usageError(
-    `--from can't write to ${top}: ${cluster} must keep its own ${formatFullList(touched)}.`,
+    `--from can't write to ${root}: ${cluster} must keep its own ${formatFullList(affectedPaths)}.`,
     suggest`restore only your application's part:  --only path:/PATH`,
     suggest`or make a copy elsewhere:  --into /PATH`,
   )
 }
 
 /** Returns the id in the named backup, else in the newest one that can be read. */
-async function findClusterId(store: Store, cluster: string, named: string): Promise<string> {
+async function findClusterId(store: Store, cluster: string, backupId: string): Promise<string> {
   const backups: string[] = []
   for await (const { key } of store.list(`${cluster}/`)) {
     const [, backup = '', object] = key.split('/')
     if (isBackupId(backup) && object === manifestFileName) backups.push(backup)
   }
-  for (const backup of backups.includes(named) ? [named, ...backups] : backups.toSorted().toReversed()) {
+  for (const backup of backups.includes(backupId) ? [backupId, ...backups] : backups.toSorted().toReversed()) {
     const result = await readManifest(store, cluster, backup)
     if ('manifest' in result) return result.manifest.cluster.id
   }
@@ -89,8 +89,8 @@ async function findClusterId(store: Store, cluster: string, named: string): Prom
 export function adaptSuggestionsToOtherCluster(error: unknown, name: string): unknown {
   const failure = toUserFacingError(error)
   if (!(failure instanceof DcosctlError)) return error
-  const isDcosctl = ([program, command]: readonly string[], wanted: string): boolean =>
-    program === 'dcosctl' && command === wanted
+  const isDcosctl = ([program, command]: readonly string[], subcommand: string): boolean =>
+    program === 'dcosctl' && command === subcommand
   const addFrom = (args: readonly string[]): readonly string[] =>
     isDcosctl(args, 'restore') && args[2]?.startsWith('-') === false
       ? args.toSpliced(3, 0, ...shell`--from ${name}`.args)

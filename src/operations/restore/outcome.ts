@@ -20,19 +20,19 @@ const wholeKinds: readonly RestoreKind[] = ['zookeeper', 'replicated-log', 'etcd
  */
 export function describeWhatIsNotRestored(
   backup: Manifest,
-  restored: RestoreKind,
+  restoredKind: RestoreKind,
   { identity, store }: Pick<Extract<PlanCommandLineOptions, { command: 'restore' }>, 'identity' | 'store'>,
 ): readonly Suggestion[] {
-  const held = wholeKinds.filter(what => getObjectsForRestore(backup, what).length > 0)
-  const others = held.filter(what => what !== restored)
-  if (others.length === 0 || held.every(what => what === 'zookeeper')) return []
-  if (!wholeKinds.includes(restored))
+  const backupKinds = wholeKinds.filter(kind => getObjectsForRestore(backup, kind).length > 0)
+  const otherKinds = backupKinds.filter(kind => kind !== restoredKind)
+  if (otherKinds.length === 0 || backupKinds.every(kind => kind === 'zookeeper')) return []
+  if (!wholeKinds.includes(restoredKind))
     return [suggest`Nothing else was restored. See what else the backup holds:  dcosctl backup show ${backup.backup}`]
   return [
-    `Not restored: ${formatFullList(others.map(what => restoreTargetLabels[what]))}. If you need them too:`,
-    ...others.map(
-      what =>
-        suggest`${capitalize(restoreTargetLabels[what])}:  dcosctl restore ${backup.backup} ${toFlags({ only: what, 'age-identity': identity, store })}`,
+    `Not restored: ${formatFullList(otherKinds.map(kind => restoreTargetLabels[kind]))}. If you need them too:`,
+    ...otherKinds.map(
+      kind =>
+        suggest`${capitalize(restoreTargetLabels[kind])}:  dcosctl restore ${backup.backup} ${toFlags({ only: kind, 'age-identity': identity, store })}`,
     ),
   ]
 }

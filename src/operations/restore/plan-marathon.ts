@@ -19,14 +19,14 @@ export const planMarathonRestore: RestorePlanner = async (ctx, backup, options) 
   const { where: store } = await ctx.store()
   const source = pinBackupObjectByName(store, backup, 'marathon/groups.json', options)
   const backedUp = flattenGroupTree(await readBackedUpRootGroup(ctx, source))
-  const current = await fetchLiveMarathonState(ctx)
+  const liveState = await fetchLiveMarathonState(ctx)
   const wanted = appsInGroup(backedUp, group)
   if (wanted.length === 0) throw emptyGroupError(backup.backup, backedUp, group)
   const { cluster } = ctx.file
-  const groups = planGroupChanges({ ...backedUp, apps: wanted }, current, options.how, group)
-  const settings = withEnforceRoleOfGroups(current.settings, groups.before)
-  const compared = compareApps(wanted, appsInGroup(current, group), settings)
-  return buildDeployAppsPlan(compared, {
+  const groups = planGroupChanges({ ...backedUp, apps: wanted }, liveState, options.how, group)
+  const settings = withEnforceRoleOfGroups(liveState.settings, groups.before)
+  const comparisons = compareApps(wanted, appsInGroup(liveState, group), settings)
+  return buildDeployAppsPlan(comparisons, {
     cluster,
     how: options.how,
     accepted: options.accepted,
@@ -36,7 +36,7 @@ export const planMarathonRestore: RestorePlanner = async (ctx, backup, options) 
     origin: 'the backup',
     sourceOf: () => source,
     groups,
-    remarks: predictMarathonRejections(selectAppsToDeploy(wanted, compared, options.how), current.apps, settings),
+    remarks: predictMarathonRejections(selectAppsToDeploy(wanted, comparisons, options.how), liveState.apps, settings),
   })
 }
 

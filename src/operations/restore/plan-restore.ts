@@ -70,25 +70,25 @@ export interface RestoreFlags extends ApplicationFlags {
  */
 export async function planRestore(
   ctx: ClusterContext,
-  named: string | undefined,
+  backupName: string | undefined,
   flags: RestoreFlags,
 ): Promise<DcosPlan> {
   if (flags.only === undefined) {
     throw usageError(
       'Say what to restore with --only.',
-      suggest`see what the backup contains:  dcosctl backup show ${named ?? 'latest'}`,
-      suggest`then, for example:  dcosctl restore ${named ?? 'latest'} --only ${getRestoreStrategyForClusterKind(ctx).exampleScope} --plan`,
+      suggest`see what the backup contains:  dcosctl backup show ${backupName ?? 'latest'}`,
+      suggest`then, for example:  dcosctl restore ${backupName ?? 'latest'} --only ${getRestoreStrategyForClusterKind(ctx).exampleScope} --plan`,
     )
   }
   const { only, at = null, into = null, how, node = null, identity, accept = [], reason = '' } = flags
-  const unknown = formatUnknownAcceptValueWarning(accept)
-  if (unknown !== undefined) writeStderr(`${unknown}\n`)
+  const warning = formatUnknownAcceptValueWarning(accept)
+  if (warning !== undefined) writeStderr(`${warning}\n`)
   const { user } = whoami()
   return planRestoreFromRequest(
     ctx,
     {
       command: 'restore',
-      backup: named ?? null,
+      backup: backupName ?? null,
       only,
       at,
       into,
@@ -109,11 +109,11 @@ export async function planRestore(
  * @throws the same errors as `planRestore`
  */
 export async function planRestoreFromRequest(
-  opened: ClusterContext,
+  baseCtx: ClusterContext,
   from: RestoreRequest,
-  acceptable: readonly AcceptedRisk[],
+  acceptedRisks: readonly AcceptedRisk[],
 ): Promise<DcosPlan> {
-  const ctx = getContextForStore(opened, from.store)
+  const ctx = getContextForStore(baseCtx, from.store)
   const only = parseOnlyFlag(from.only)
   assertClusterHasFeature(ctx.file, clusterFeatureByRestoreKind[only.what], `--only ${only.what}`)
   const { skipCountersAbove, otherCluster } = from
@@ -133,7 +133,7 @@ export async function planRestoreFromRequest(
     node,
     identity: from.identity ?? undefined,
     otherCluster,
-    accepted: acceptable,
+    accepted: acceptedRisks,
   }
   if ((only.what !== 'zookeeper' && only.what !== 'path') || node !== undefined) rejectApplicationChoices(from)
   const rebuilt = await planRebuildFromOtherMasters(ctx, from.backup, options)
@@ -148,7 +148,7 @@ export async function planRestoreFromRequest(
   const request = { ...from, backup: from.backup }
   if (otherCluster === undefined) return planFromBackup(ctx, ctx, request, options)
   const owner = await openBackupsOfOtherCluster(ctx, otherCluster, from.backup, options)
-  const accepted = requireAccepted([describeOtherClusterRisk(otherCluster, ctx.file.cluster.name)], acceptable)
+  const accepted = requireAccepted([describeOtherClusterRisk(otherCluster, ctx.file.cluster.name)], acceptedRisks)
   const plan = await planFromBackup(getContextForOtherCluster(ctx, otherCluster), owner, request, options).catch(
     (error: unknown) => {
       throw adaptSuggestionsToOtherCluster(error, otherCluster)
@@ -161,32 +161,32 @@ export async function planRestoreFromRequest(
 async function planFromBackup(
   ctx: ClusterContext,
   owner: ClusterContext,
-  from: RestoreRequest & { readonly backup: string },
+  request: RestoreRequest & { readonly backup: string },
   options: RestoreOptions,
 ): Promise<DcosPlan> {
   const { only, accepted: acceptable } = options
-  const attempt = toRestoreAttempt(from)
-  const { manifest: backup, accepted } = await loadTrustedBackup(owner, from.backup, acceptable).catch(
+  const attempt = toRestoreAttempt(request)
+  const { manifest: backup, accepted } = await loadTrustedBackup(owner, request.backup, acceptable).catch(
     async (error: unknown) => {
       const failure = listCopyStoreNames(ctx).length > 0 ? toUserFacingError(error) : error
       throw failure instanceof DcosctlError ? await withRestoreAlternatives(owner, attempt, failure) : error
     },
   )
   const doubts = await checkBackupRestorable(owner, attempt, backup)
-  const forPlanner = acceptable.filter(({ what }) => only.what === 'iam' && what === unsavedIamAcceptFlagValue)
+  const plannerRisks = acceptable.filter(({ what }) => only.what === 'iam' && what === unsavedIamAcceptFlagValue)
   const planner = getRestoreStrategyForClusterKind(ctx).planners?.[only.what] ?? restorePlanners[only.what]
-  const planned = await planner(ctx, backup, {
+  const basePlan = await planner(ctx, backup, {
     ...options,
-    accepted: [...accepted, ...forPlanner],
+    accepted: [...accepted, ...plannerRisks],
     acceptable,
-    forApplications: from,
+    forApplications: request,
   }).catch(async (error: unknown) => {
     throw await explainRestoreFailure(owner, attempt, backup, error)
   })
-  const notRestored = owner === ctx ? describeWhatIsNotRestored(backup, only.what, from) : []
-  const reportNotes = [...(planned.reportNotes ?? []), ...notRestored.map(toStoredSuggestion)]
-  const plan = { ...planned, notes: [...doubts, ...planned.notes], ...(reportNotes.length > 0 && { reportNotes }) }
-  return { ...withDifferentEnsembleWarning(plan, backup, ctx.file), madeFrom: { ...from, backup: backup.backup } }
+  const notRestored = owner === ctx ? describeWhatIsNotRestored(backup, only.what, request) : []
+  const reportNotes = [...(basePlan.reportNotes ?? []), ...notRestored.map(toStoredSuggestion)]
+  const plan = { ...basePlan, notes: [...doubts, ...basePlan.notes], ...(reportNotes.length > 0 && { reportNotes }) }
+  return { ...withDifferentEnsembleWarning(plan, backup, ctx.file), madeFrom: { ...request, backup: backup.backup } }
 }
 
 type Rebuild = (ctx: ClusterContext, node: string, accepted: RestoreOptions['accepted']) => Promise<DcosPlan>
@@ -202,7 +202,7 @@ const rebuilds: { readonly [W in RestoreScope['what']]?: Rebuild } = {
  */
 async function planRebuildFromOtherMasters(
   ctx: ClusterContext,
-  named: string | null,
+  backupName: string | null,
   options: RestoreOptions,
 ): Promise<DcosPlan | undefined> {
   const { node, only, accepted } = options
@@ -222,7 +222,7 @@ async function planRebuildFromOtherMasters(
       `one of these:  ${masters.join(', ')}`,
     )
   const plan = await rebuild(ctx, node, accepted)
-  if (named === null) return plan
-  const unused = `The backup you named (${named}) is not used: ${node} gets its data from the other ${getMasterOrMemberNoun(ctx)}s.`
-  return { ...plan, notes: [unused, ...plan.notes] }
+  if (backupName === null) return plan
+  const unusedNote = `The backup you named (${backupName}) is not used: ${node} gets its data from the other ${getMasterOrMemberNoun(ctx)}s.`
+  return { ...plan, notes: [unusedNote, ...plan.notes] }
 }

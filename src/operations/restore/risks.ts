@@ -16,16 +16,16 @@ export interface Risk {
  * @throws DcosctlError REFUSED with all risks that are not accepted yet
  */
 export function requireAccepted(risks: readonly Risk[], accepted: readonly AcceptedRisk[]): readonly AcceptedRisk[] {
-  const open = risks.filter(({ name }) => !isAccepted(accepted, name))
-  if (open.length === 0) return accepted.filter(({ what }) => risks.some(({ name }) => name === what))
-  throw risksNotAcceptedError(open, accepted)
+  const openRisks = risks.filter(({ name }) => !isAccepted(accepted, name))
+  if (openRisks.length === 0) return accepted.filter(({ what }) => risks.some(({ name }) => name === what))
+  throw risksNotAcceptedError(openRisks, accepted)
 }
 
-export function risksNotAcceptedError(open: readonly Risk[], accepted: readonly AcceptedRisk[]): DcosctlError {
-  const names = [...new Set(open.map(({ name }) => name))]
+export function risksNotAcceptedError(openRisks: readonly Risk[], accepted: readonly AcceptedRisk[]): DcosctlError {
+  const names = [...new Set(openRisks.map(({ name }) => name))]
   const flags = names.map(name => shell`--accept ${name}`)
   return refusedError(
-    open.map(({ description }) => description),
+    openRisks.map(({ description }) => description),
     suggest`if you accept that, add:  ${flags} ${accepted.length === 0 ? shell`--reason '…'` : []}`,
   ).withMissingFlags(...names.map(value => ({ name: 'accept', value })))
 }

@@ -14,17 +14,17 @@ import { getBackupChroot } from '../../store/restorable.ts'
 import { type RestorePlanner, rejectInapplicableRestoreOptions } from './options.ts'
 import { planSubtreeRestore } from './subtree/plan-subtree.ts'
 
-/** @param top what `listTopLevelZnodes` returns */
-type PlannerWithTop = (top: readonly string[] | undefined) => RestorePlanner
+/** @param topZnodes what `listTopLevelZnodes` returns */
+type PlannerWithTop = (topZnodes: readonly string[] | undefined) => RestorePlanner
 
 /** Makes a plan begin with the servers and what they hold. Nothing else tells the operator that they are the right ones. */
 const withServersShown =
   (planner: PlannerWithTop): RestorePlanner =>
   async (ctx, backup, options) => {
-    const top = await listTopLevelZnodes(ctx)
-    const plan = await planner(top)(ctx, backup, options)
+    const topZnodes = await listTopLevelZnodes(ctx)
+    const plan = await planner(topZnodes)(ctx, backup, options)
     const servers = await Promise.all(ctx.file.masters.map(server => describeServer(ctx, server)))
-    const lines = [...servers, describeTop(formatChroot(getChroot(ctx.file)), top)]
+    const lines = [...servers, describeTop(formatChroot(getChroot(ctx.file)), topZnodes)]
     return {
       ...plan,
       summary: { title: "Make sure that these are the right servers: dcosctl can't identify them", lines },
@@ -33,8 +33,8 @@ const withServersShown =
 
 /** Plans `--only path:…`. The run creates a missing chroot for its lock, and a merge would then leave it open and empty. */
 export const planPathRestoreBelowChroot: RestorePlanner = withServersShown(
-  top => (ctx, backup, options) =>
-    planSubtreeRestore(ctx, backup, options.how === 'merge' && !top ? { ...options, how: 'overwrite' } : options),
+  topZnodes => (ctx, backup, options) =>
+    planSubtreeRestore(ctx, backup, options.how === 'merge' && !topZnodes ? { ...options, how: 'overwrite' } : options),
 )
 
 /** Plans `--only zookeeper` as a restore of the path `/`. Running servers can't be given other files this way. */
@@ -42,20 +42,20 @@ export const planRestoreIntoEmptyEnsemble: RestorePlanner = withServersShown(
   (top = []) =>
     async (ctx, backup, options) => {
       rejectInapplicableRestoreOptions(options, ['into', 'node'])
-      const byPath = shell`dcosctl restore ${backup.backup} --only path:`
+      const pathCommand = shell`dcosctl restore ${backup.backup} --only path:`
       const backedUp = getBackupChroot(backup)
-      const current = getChroot(ctx.file)
-      if (backedUp !== current)
+      const currentChroot = getChroot(ctx.file)
+      if (backedUp !== currentChroot)
         throw refusedError(
-          `${backup.backup} holds what was below ${formatChroot(backedUp)}, and ${ctx.file.cluster.name} now begins at ${formatChroot(current)}.`,
-          ...suggestRestoresBetweenChroots(byPath, backedUp, current, options.otherCluster !== undefined),
+          `${backup.backup} holds what was below ${formatChroot(backedUp)}, and ${ctx.file.cluster.name} now begins at ${formatChroot(currentChroot)}.`,
+          ...suggestRestoresBetweenChroots(pathCommand, backedUp, currentChroot, options.otherCluster !== undefined),
         )
       if (top.length > 0)
         throw refusedError(
           `Through the client port, all of ZooKeeper is restored only into an empty ensemble, and this one has ${formatShortList(top.map(toPrintableLine))}.`,
           suggest`if a restore was interrupted, see how to go on:  dcosctl status`,
-          suggest`create what is missing:  ${byPath}/ --plan`,
-          suggest`or also undo what has changed since:  ${byPath}/ --how mirror --plan`,
+          suggest`create what is missing:  ${pathCommand}/ --plan`,
+          suggest`or also undo what has changed since:  ${pathCommand}/ --how mirror --plan`,
         )
       return planSubtreeRestore(ctx, backup, { ...options, only: { what: 'path', path: '/' }, how: 'overwrite' })
     },
@@ -63,22 +63,22 @@ export const planRestoreIntoEmptyEnsemble: RestorePlanner = withServersShown(
 
 /** First suggests what leaves each znode at its path on the server, if one chroot is below the other. */
 function suggestRestoresBetweenChroots(
-  byPath: ShellCommand,
+  pathCommand: ShellCommand,
   backedUp: string,
-  current: string,
+  currentChroot: string,
   isOfOtherCluster: boolean,
 ): readonly Suggestion[] {
-  const move = suggest`put all of it below ${formatChroot(current)}:  ${byPath}/ --plan`
+  const move = suggest`put all of it below ${formatChroot(currentChroot)}:  ${pathCommand}/ --plan`
   // Where it was may be where production still runs.
   if (isOfOtherCluster) return [move]
-  if (current.startsWith(`${backedUp}/`))
+  if (currentChroot.startsWith(`${backedUp}/`))
     return [
-      suggest`if it has ${current}, restore only that:  ${byPath}${current.slice(backedUp.length)} --into / --plan`,
+      suggest`if it has ${currentChroot}, restore only that:  ${pathCommand}${currentChroot.slice(backedUp.length)} --into / --plan`,
       prefixSuggestion('or ', move),
     ]
-  if (backedUp.startsWith(`${current}/`))
+  if (backedUp.startsWith(`${currentChroot}/`))
     return [
-      suggest`put it where it was:  ${byPath}/ --into ${backedUp.slice(current.length)} --plan`,
+      suggest`put it where it was:  ${pathCommand}/ --into ${backedUp.slice(currentChroot.length)} --plan`,
       prefixSuggestion('or ', move),
     ]
   return [`to put it where it was, end the connection string with ${backedUp}`, prefixSuggestion('or ', move)]

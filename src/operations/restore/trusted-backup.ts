@@ -33,9 +33,9 @@ const acceptableRisks = [
  * Returns a warning about unknown `--accept` values, or undefined. They have no effect; 0.1.0 accepted them silently.
  */
 export function formatUnknownAcceptValueWarning(accept: readonly string[]): string | undefined {
-  const unknown = accept.filter(name => !acceptableRisks.includes(name))
-  if (unknown.length === 0) return undefined
-  return `There is no risk called ${unknown.join(' or ')}: this --accept has no effect. Risks are ${acceptableRisks.join(', ')}.`
+  const unknownNames = accept.filter(name => !acceptableRisks.includes(name))
+  if (unknownNames.length === 0) return undefined
+  return `There is no risk called ${unknownNames.join(' or ')}: this --accept has no effect. Risks are ${acceptableRisks.join(', ')}.`
 }
 
 interface TrustedBackup {
@@ -50,23 +50,23 @@ interface TrustedBackup {
  */
 export async function loadTrustedBackup(
   ctx: ClusterContext,
-  named: string,
+  backupName: string,
   accepted: readonly AcceptedRisk[],
 ): Promise<TrustedBackup> {
   const { cluster } = ctx.file
   const store = await ctx.store()
-  const manifest = await loadBackupManifest(ctx, await passOverEmptyBackups(ctx, named))
+  const manifest = await loadBackupManifest(ctx, await passOverEmptyBackups(ctx, backupName))
   const signed = await checkBackupSignature(store, cluster.name, manifest, await ctx.signing.trusted())
-  const lacks = [
+  const risks = [
     ...getSignatureRisks(signed),
     ...(lacksRequiredEncryption(ctx.file, manifest) ? [unencryptedRisk] : []),
   ]
-  const refused = lacks.filter(({ name }) => !isAccepted(accepted, name))
-  if (refused.length === 0)
-    return { manifest, accepted: accepted.filter(({ what }) => lacks.some(({ name }) => name === what)) }
-  const flags = refused.map(({ name }) => shell`--accept ${name}`)
+  const openRisks = risks.filter(({ name }) => !isAccepted(accepted, name))
+  if (openRisks.length === 0)
+    return { manifest, accepted: accepted.filter(({ what }) => risks.some(({ name }) => name === what)) }
+  const flags = openRisks.map(({ name }) => shell`--accept ${name}`)
   throw new DcosctlError('REFUSED', {
-    what: `${manifest.backup} can't be trusted: ${refused.map(({ description }) => description).join('; ')}.`,
+    what: `${manifest.backup} can't be trusted: ${openRisks.map(({ description }) => description).join('; ')}.`,
     state: `Nothing was changed. Anybody who can write to ${store.where} can make or change backups there.`,
     next: [
       ...(signed.by === 'trusted'
@@ -77,10 +77,10 @@ export async function loadTrustedBackup(
   })
 }
 
-function getSignatureRisks(signed: SignatureStatus): readonly Risk[] {
-  if (signed.by === 'trusted') return []
-  const name = signed.by === 'nobody' ? 'unsigned-backup' : signed.by
-  return [{ name, description: `it is ${formatSignatureStatus(signed)}` }]
+function getSignatureRisks(signature: SignatureStatus): readonly Risk[] {
+  if (signature.by === 'trusted') return []
+  const name = signature.by === 'nobody' ? 'unsigned-backup' : signature.by
+  return [{ name, description: `it is ${formatSignatureStatus(signature)}` }]
 }
 
 const unencryptedRisk: Risk = {

@@ -38,13 +38,13 @@ export async function requireMatchingDcosVersion(
  * @throws DcosctlError REFUSED if one can't be queried, or they differ
  */
 export async function getMastersDcosVersion(ctx: ClusterContext): Promise<string> {
-  const answer = await Promise.all(
+  const versions = await Promise.all(
     listMasterNames(ctx).map(async node => ({ node, version: (await fetchNodeStatus(ctx, node)).version })),
   )
-  const [first] = answer
-  if (first?.version !== undefined && answer.every(({ version }) => version === first.version)) return first.version
+  const [first] = versions
+  if (first?.version !== undefined && versions.every(({ version }) => version === first.version)) return first.version
   throw refusedError(
-    `The masters run different versions of DC/OS: ${answer.map(({ node, version }) => `${node} ${version ?? 'an unknown one'}`).join(', ')}.`,
+    `The masters run different versions of DC/OS: ${versions.map(({ node, version }) => `${node} ${version ?? 'an unknown one'}`).join(', ')}.`,
     suggest`finish the upgrade first; see how:  dcosctl status`,
     suggest`apps, jobs and single paths of ZooKeeper can be restored now:  dcosctl restore --help`,
   )

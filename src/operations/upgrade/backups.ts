@@ -46,23 +46,23 @@ export const backUpAfterMastersUpgradedHandler: ActionHandler<'take-second-backu
     const earlier = getRecordedName(stepContext, stepContext.part)
     if (earlier !== undefined) {
       const lookups = await findBackupInStores(places, earlier)
-      const kept = lookups.find(isCommitted)
-      if (kept) return checkBackup(ctx, await kept.place.store(), earlier)
+      const existingCopy = lookups.find(isCommitted)
+      if (existingCopy) return checkBackup(ctx, await existingCopy.place.store(), earlier)
       // Delete what the earlier attempt wrote. Ignore failures, because prune deletes incomplete backups later.
       for (const { place } of lookups.filter(({ found }) => found))
         await deleteIncompleteBackup(await place.store(), getBackupFolder(ctx.file.cluster, earlier)).catch(() => {})
     }
     const failures: string[] = []
-    for (const place of places) {
-      const { watched, failure } = trackStoreErrors(place)
+    for (const storeCtx of places) {
+      const { watched, failure } = trackStoreErrors(storeCtx)
       try {
-        const unusable = places.length > 1 && (await probeStore(watched))
-        if (unusable) throw unusable
+        const storeError = places.length > 1 && (await probeStore(watched))
+        if (storeError) throw storeError
         return await takeBackupIn(watched, action, stepContext)
       } catch (error) {
         if (places.length === 1 || !failure() || error instanceof StepInDoubtError || stepContext.signal.aborted)
           throw error
-        const reason = `store ${getStoreName(place)} can't be used: ${errorMessage(error)}`
+        const reason = `store ${getStoreName(storeCtx)} can't be used: ${errorMessage(error)}`
         failures.push(reason)
         stepContext.log(reason)
       }
@@ -99,11 +99,11 @@ async function takeBackupIn(
   stepContext: StepContext,
 ): Promise<string> {
   const store = await ctx.store()
-  const planned = await planFreshBackup(ctx, { ...action, store: store.where })
+  const backupAction = await planFreshBackup(ctx, { ...action, store: store.where })
   const name = createRunName(await getSkewCorrectedBackupTime(ctx), randomBytes(2).toString('hex'))
   await stepContext.recordName?.(name)
   if (ctx.copy) await recordPendingCopyToMainStore(ctx, name)
-  await withRecordingOfWrittenBackup(takeBackupHandler).perform(planned, ctx, { ...stepContext, run: name })
+  await withRecordingOfWrittenBackup(takeBackupHandler).perform(backupAction, ctx, { ...stepContext, run: name })
   return checkBackup(ctx, store, name)
 }
 

@@ -45,16 +45,16 @@ export interface UpgradeFlags extends TaskLossFlags {
  * Returns the plan for `dcosctl upgrade`.
  * @throws DcosctlError USAGE or REFUSED
  */
-export async function planUpgrade(ctx: ClusterContext, flags: UpgradeFlags, by: string): Promise<DcosPlan> {
+export async function planUpgrade(ctx: ClusterContext, flags: UpgradeFlags, userName: string): Promise<DcosPlan> {
   const { file } = ctx
   const url = getScriptUrl(ctx, flags)
   const facts = await discoverClusterWithAgents(ctx)
   const store = await ctx.store()
   const script = await fetchUpgradeScript(ctx, facts.masters[0]?.name ?? '', url, flags.to)
-  const accepted = checkScript(facts, script, flags, by)
+  const accepted = checkScript(facts, script, flags, userName)
   const isUpgraded = (version: string | undefined): boolean => version === script.to && script.from !== script.to
   const stopped = facts.agents.filter(({ version }) => !isUpgraded(version))
-  const loss = await planTaskLoss(ctx, { stopped, reinstalls: true }, flags, by)
+  const loss = await planTaskLoss(ctx, { stopped, reinstalls: true }, flags, userName)
   const plan = buildUpgradePlan(facts, {
     script,
     backup: planBackupBeforeChange(facts, { store: store.where, encryption: file.encryption ?? 'none' }),
@@ -67,9 +67,9 @@ export async function planUpgrade(ctx: ClusterContext, flags: UpgradeFlags, by: 
     unreachable: await findUnreachableIds(ctx),
     ...(!flags.withoutBundle && (await findBundleToServe(ctx, facts, script))),
   })
-  const done = [...facts.masters, ...facts.agents].filter(({ version }) => version !== script.from)
-  const estimated = await addTimeEstimates(plan, new Set(done.map(({ name }) => name)))
-  return addSigningKeyNoteToPlan(ctx, { ...estimated, madeFrom: { command: 'upgrade', scriptUrl: url } })
+  const upgradedNodes = [...facts.masters, ...facts.agents].filter(({ version }) => version !== script.from)
+  const estimatedPlan = await addTimeEstimates(plan, new Set(upgradedNodes.map(({ name }) => name)))
+  return addSigningKeyNoteToPlan(ctx, { ...estimatedPlan, madeFrom: { command: 'upgrade', scriptUrl: url } })
 }
 
 async function findUnreachableIds(ctx: ClusterContext): Promise<ClusterBaseline['unreachable']> {
@@ -163,19 +163,19 @@ function checkScript(
   { masters, agents }: ClusterFacts,
   script: PinnedUpgradeScript,
   flags: UpgradeFlags,
-  by: string,
+  userName: string,
 ): readonly AcceptedRisk[] {
   const otherVersions = [...masters, ...agents].filter(
     ({ version }) => version !== script.from && version !== script.to,
   )
   if (otherVersions.length > 0) {
-    const output = otherVersions.map(({ name, version }) => `${name} runs ${version ?? 'an unknown version'}`)
+    const mismatches = otherVersions.map(({ name, version }) => `${name} runs ${version ?? 'an unknown version'}`)
     throw refusedError(
-      `The script upgrades from ${script.from}, but ${formatShortList(output)}.`,
+      `The script upgrades from ${script.from}, but ${formatShortList(mismatches)}.`,
       'generate a script for the version that is running now',
     )
   }
-  const accept = createRiskAcceptanceChecker(flags, by)
+  const accept = createRiskAcceptanceChecker(flags, userName)
   const outage =
     'There is only one master: while it is upgraded, the cluster has no ZooKeeper, no Mesos leader and no Marathon.'
   return [

@@ -13,19 +13,27 @@ export interface AcceptRiskFlagValues {
 }
 
 /**
- * Returns the operator's acceptance of the risk `what`.
- * @throws DcosctlError REFUSED with `refusal` and the alternatives in `instead`, if it was not accepted
+ * Returns the operator's acceptance of the risk `riskName`.
+ * @throws DcosctlError REFUSED with `refusal` and the alternatives in `suggestions`, if it was not accepted
  */
-export type RiskAcceptanceChecker = (what: string, refusal: string, ...instead: readonly Suggestion[]) => AcceptedRisk
+export type RiskAcceptanceChecker = (
+  riskName: string,
+  refusal: string,
+  ...suggestions: readonly Suggestion[]
+) => AcceptedRisk
 
 export const createRiskAcceptanceChecker =
   (flags: AcceptRiskFlagValues, by: string): RiskAcceptanceChecker =>
-  (what, refusal, ...instead) => {
-    const before = flags.accepted?.find(acceptance => acceptance.what === what)
-    if (before) return before
+  (what, refusal, ...suggestions) => {
+    const priorAcceptance = flags.accepted?.find(acceptance => acceptance.what === what)
+    if (priorAcceptance) return priorAcceptance
     if (flags.accept?.includes(what) && flags.reason) return { what, by, reason: flags.reason }
-    const how = what.endsWith('outage') ? 'accept the outage' : 'or accept the risk'
-    throw refusedError(refusal, ...instead, suggest`${how}:  --accept ${what} --reason '…'`).withMissingFlags({
+    const acceptText = what.endsWith('outage') ? 'accept the outage' : 'or accept the risk'
+    throw refusedError(
+      refusal,
+      ...suggestions,
+      suggest`${acceptText}:  --accept ${what} --reason '…'`,
+    ).withMissingFlags({
       name: 'accept',
       value: what,
     })
@@ -39,7 +47,7 @@ export function checkUpgradePath(from: string, to: string, accept: RiskAcceptanc
   const path = classifyUpgradePath(from, to)
   if (path.path === 'documented') return []
   if (path.path === 'refused') throw refusedError(`${from} to ${to}: ${path.why}.`)
-  const between = findIntermediateReleases(from, to)
-  const instead = between.length > 0 ? [`upgrade to ${between.join(', then to ')} first`] : []
-  return [accept('undocumented-path', `${from} to ${to} is not a documented upgrade: ${path.why}.`, ...instead)]
+  const viaVersions = findIntermediateReleases(from, to)
+  const suggestions = viaVersions.length > 0 ? [`upgrade to ${viaVersions.join(', then to ')} first`] : []
+  return [accept('undocumented-path', `${from} to ${to} is not a documented upgrade: ${path.why}.`, ...suggestions)]
 }

@@ -40,52 +40,52 @@ export async function planTaskLoss(
   ctx: ClusterContext,
   { stopped, reinstalls }: Restarts,
   flags: TaskLossFlags,
-  by: string,
+  userName: string,
 ): Promise<{ readonly tasks: TaskFacts; readonly accepted: readonly AcceptedRisk[] }> {
-  const all = await fetchTasksFromMaster(await getMesosLeaderClient(ctx))
-  const byAgent = Map.groupBy(
-    all.filter(task => getTaskOutcome(task) === 'running'),
+  const allTasks = await fetchTasksFromMaster(await getMesosLeaderClient(ctx))
+  const tasksByAgent = Map.groupBy(
+    allTasks.filter(task => getTaskOutcome(task) === 'running'),
     ({ agentId }) => agentId,
   )
   const tasksByNode = await mapParallel(stopped, maxParallelNodes, async ({ name, id, standing }) => {
     // The gate waits for tasks that are starting. It also asks again a host that does not answer now.
-    const tasks = (byAgent.get(id) ?? []).filter(
+    const tasks = (tasksByAgent.get(id) ?? []).filter(
       ({ state, framework }) => state !== 'TASK_STAGING' || !framework.checkpoints,
     )
     if (standing === 'not active') return []
     return findEndingTasks(ctx, name, tasks, reinstalls).catch(() => listEndingTasks(name, tasks, undefined))
   })
   const ending = tasksByNode.flat()
-  const running = new Map([...byAgent].map(([id, tasks]) => [id, toTaskIds(tasks)]))
-  const { risks, ...accepted } = flags.saved ? readAcceptance(flags.saved) : accept(ending, flags, by)
-  return { tasks: { running, ending, ...accepted }, accepted: risks }
+  const running = new Map([...tasksByAgent].map(([id, tasks]) => [id, toTaskIds(tasks)]))
+  const { risks, ...acceptance } = flags.saved ? readAcceptance(flags.saved) : accept(ending, flags, userName)
+  return { tasks: { running, ending, ...acceptance }, accepted: risks }
 }
 
 type Acceptance = Pick<TaskFacts, 'accepted' | 'acceptedFrameworks'> & { readonly risks: readonly AcceptedRisk[] }
 
 const riskNames: readonly string[] = [taskLossRisk, laterTaskLossRisk]
 
-function accept(ending: readonly EndingTask[], flags: TaskLossFlags, by: string): Acceptance {
+function accept(endingTasks: readonly EndingTask[], flags: TaskLossFlags, by: string): Acceptance {
   const given = riskNames.filter(name => flags.accept?.includes(name))
-  if (ending.length === 0 || (given.length === 0 && flags.plan && flags.out === undefined))
+  if (endingTasks.length === 0 || (given.length === 0 && flags.plan && flags.out === undefined))
     return { risks: [], accepted: new Map(), acceptedFrameworks: [] }
   if (given.length === 0)
     throw refusedError(
-      `${formatCount(ending.length, 'task')} would end: ${describeTasks(ending).join('; ')}.`,
+      `${formatCount(endingTasks.length, 'task')} would end: ${describeTasks(endingTasks).join('; ')}.`,
       suggest`wait until they have finished, or accept their end:  --accept ${taskLossRisk} --reason '…'`,
       suggest`or also that of later tasks of these frameworks:  --accept ${laterTaskLossRisk} --reason '…'`,
     )
-  const byNode = Map.groupBy(ending, ({ node }) => node)
+  const tasksByNode = Map.groupBy(endingTasks, ({ node }) => node)
   return {
     risks: given.map(what => ({ what, by, reason: flags.reason ?? '' })),
-    accepted: new Map([...byNode].map(([node, own]) => [node, toTaskIds(own.map(({ task }) => task))])),
-    acceptedFrameworks: given.includes(laterTaskLossRisk) ? listFrameworkIds(ending) : [],
+    accepted: new Map([...tasksByNode].map(([node, group]) => [node, toTaskIds(group.map(({ task }) => task))])),
+    acceptedFrameworks: given.includes(laterTaskLossRisk) ? listFrameworkIds(endingTasks) : [],
   }
 }
 
-function readAcceptance(saved: DcosPlan): Acceptance {
-  const risks = saved.accepted.filter(({ what }) => riskNames.includes(what))
-  const checks = (risks.length > 0 ? saved.stages : [])
+function readAcceptance(savedPlan: DcosPlan): Acceptance {
+  const risks = savedPlan.accepted.filter(({ what }) => riskNames.includes(what))
+  const checks = (risks.length > 0 ? savedPlan.stages : [])
     .flatMap(({ parts }) => parts.flatMap(part => (part.kind === 'rolling' ? part.lanes : [])))
     .flatMap(({ parts }) => parts)
     .flatMap(part => (part.kind === 'gate' && part.check.ask === 'tasks-survive' ? [part.check] : []))

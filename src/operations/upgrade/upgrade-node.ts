@@ -67,9 +67,9 @@ export const upgradeNodeHandler: ActionHandler<'upgrade-node'> = {
     const isThere = isInstalled(status, script)
     if (ended.state === 'ended' && ended.exit === 0 && isThere) return runs
     if (wasCutOff && isThere) return `${runs}; its script was interrupted: ${ended.why}`
-    const lacks = status.version === script.to && !isThere ? ' without the new configuration' : ''
+    const configNote = status.version === script.to && !isThere ? ' without the new configuration' : ''
     throw new OperationError(
-      `${describeScriptFailure(says, ended)}, and ${runs}${lacks}.${formatLastScriptOutput(ended)}`,
+      `${describeScriptFailure(says, ended)}, and ${runs}${configNote}.${formatLastScriptOutput(ended)}`,
     )
   },
 }

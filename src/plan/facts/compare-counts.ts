@@ -40,56 +40,58 @@ export function compareZnodeCounts(rounds: readonly ZnodeCountRound[], voters: r
 
   let sets: (readonly NodeName[])[] = []
   for (const name of latest.keys()) {
-    const joined = sets.filter(set => set.some(other => isSame(name, other)))
-    sets = [...sets.filter(set => !joined.includes(set)), [...joined.flat(), name]]
+    const matchingSets = sets.filter(set => set.some(peer => isSame(name, peer)))
+    sets = [...sets.filter(set => !matchingSets.includes(set)), [...matchingSets.flat(), name]]
   }
-  const all = sortMemberGroups(
+  const allGroups = sortMemberGroups(
     sets.map(members => ({ members, znodes: Math.max(...members.map(name => latest.get(name)?.znodes ?? 0)) })),
     voters,
   )
-  const between = (a: MembersWithSameData, b: MembersWithSameData) =>
-    a === b ? [] : a.members.flatMap(member => b.members.map(other => gaps(member, other)))
+  const gapsBetween = (a: MembersWithSameData, b: MembersWithSameData) =>
+    a === b ? [] : a.members.flatMap(member => b.members.map(peer => gaps(member, peer)))
   const confirmedGap = (a: MembersWithSameData, b: MembersWithSameData) =>
-    between(a, b)
+    gapsBetween(a, b)
       .find(({ length }) => length >= minSightings)
       ?.at(-1)
 
-  const first = all.find(group => all.some(other => confirmedGap(group, other) !== undefined)) ?? all[0]
-  const differing = all.flatMap(group => {
-    const gap = first && confirmedGap(group, first)
-    return first && gap !== undefined ? [{ members: group.members, text: formatGap(group, first, gap) }] : []
+  const baseline =
+    allGroups.find(group => allGroups.some(otherGroup => confirmedGap(group, otherGroup) !== undefined)) ?? allGroups[0]
+  const outliers = allGroups.flatMap(group => {
+    const gap = baseline && confirmedGap(group, baseline)
+    return baseline && gap !== undefined ? [{ members: group.members, text: formatGap(group, baseline, gap) }] : []
   })
-  const isCompared = first && (differing.length > 0 || first.members.length > 1 || latest.size === 1)
-  const groups = isCompared ? [first, ...differing].map(({ members }) => members) : []
+  const isCompared = baseline && (outliers.length > 0 || baseline.members.length > 1 || latest.size === 1)
+  const groups = isCompared ? [baseline, ...outliers].map(({ members }) => members) : []
   return {
     groups,
-    hasMajority: groups.length > 0 && isMajorityGroup(first, voters),
-    differences: differing.map(({ text }) => text),
+    hasMajority: groups.length > 0 && isMajorityGroup(baseline, voters),
+    differences: outliers.map(({ text }) => text),
     notCompared: [...latest.keys()]
       .filter(name => !groups.flat().includes(name))
       .map(name => ({ name, why: 'too many writes to find them at the same zxid' })),
-    isSuspicious: all.some(group => all.some(other => between(group, other).flat().length > 0)),
+    isSuspicious: allGroups.some(group => allGroups.some(other => gapsBetween(group, other).flat().length > 0)),
   }
 }
 
 /** Returns how many more znodes `a` had than `b`, in each round that found them in the same state. */
 function listGaps(rounds: readonly ZnodeCountRound[], a: NodeName, b: NodeName): readonly number[] {
-  return rounds.flatMap((round, at) => {
-    const one = round.find(({ name }) => name === a)
-    const other = round.find(({ name }) => name === b)
-    if (!one || !other) return []
-    const gap = one.znodes - other.znodes
-    if (one.zxid === other.zxid) return [gap]
+  return rounds.flatMap((round, index) => {
+    const sampleA = round.find(({ name }) => name === a)
+    const sampleB = round.find(({ name }) => name === b)
+    if (!sampleA || !sampleB) return []
+    const gap = sampleA.znodes - sampleB.znodes
+    if (sampleA.zxid === sampleB.zxid) return [gap]
     // Until its first write, a new leader reports a zxid that its followers need not have.
     const leader = round.find(({ isLeader }) => isLeader)
-    const isIdle = leader && (leader.zxid & 0xffff_ffffn) === 0n && one.zxid <= leader.zxid && other.zxid <= leader.zxid
+    const isIdle =
+      leader && (leader.zxid & 0xffff_ffffn) === 0n && sampleA.zxid <= leader.zxid && sampleB.zxid <= leader.zxid
     const isSettled = ({ name, zxid }: ZnodeCountSample) =>
-      rounds[at - 1]?.some(was => was.name === name && was.zxid === zxid)
-    return isIdle && (gap === 0 || (isSettled(one) && isSettled(other))) ? [gap] : []
+      rounds[index - 1]?.some(oldSample => oldSample.name === name && oldSample.zxid === zxid)
+    return isIdle && (gap === 0 || (isSettled(sampleA) && isSettled(sampleB))) ? [gap] : []
   })
 }
 
-function formatGap({ members }: MembersWithSameData, other: MembersWithSameData, gap: number): string {
+function formatGap({ members }: MembersWithSameData, otherGroup: MembersWithSameData, gap: number): string {
   const amount = `${formatCount(Math.abs(gap), 'znode')} ${gap < 0 ? 'fewer' : 'more'}`
-  return `${formatFullList(members)} ${members.length === 1 ? 'has' : 'have'} ${amount} than ${formatFullList(other.members)} at the same zxid`
+  return `${formatFullList(members)} ${members.length === 1 ? 'has' : 'have'} ${amount} than ${formatFullList(otherGroup.members)} at the same zxid`
 }

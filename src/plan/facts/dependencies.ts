@@ -11,19 +11,23 @@ export interface ItemWithDependencies {
 
 /**
  * Sorts items so that each follows its dependencies, and otherwise keeps their order. A cycle is broken where it is
- * first met, since Marathon applies its own order. `all` may add items that only link dependencies.
+ * first met, since Marathon applies its own order. `allItems` may add items that only link dependencies.
  */
-export function sortByDependencies<T extends ItemWithDependencies>(things: readonly T[], all = things): readonly T[] {
-  const done: T[] = []
+export function sortByDependencies<T extends ItemWithDependencies>(
+  items: readonly T[],
+  allItems = items,
+): readonly T[] {
+  const sortedItems: T[] = []
   const visited = new Set<string>()
-  const take = (thing: T) => {
-    if (visited.has(thing.id)) return
-    visited.add(thing.id)
-    for (const id of thing.dependsOn)
-      for (const other of all) if (other.id === id || other.id.startsWith(id.endsWith('/') ? id : `${id}/`)) take(other)
-    done.push(thing)
+  const visit = (item: T) => {
+    if (visited.has(item.id)) return
+    visited.add(item.id)
+    for (const id of item.dependsOn)
+      for (const candidate of allItems)
+        if (candidate.id === id || candidate.id.startsWith(id.endsWith('/') ? id : `${id}/`)) visit(candidate)
+    sortedItems.push(item)
   }
-  for (const thing of things) take(thing)
-  const wanted = new Set(things)
-  return done.filter(thing => wanted.has(thing))
+  for (const item of items) visit(item)
+  const wantedItems = new Set(items)
+  return sortedItems.filter(item => wantedItems.has(item))
 }

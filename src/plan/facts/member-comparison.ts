@@ -59,8 +59,8 @@ export const findDivergedMembers = ({ groups, hasMajority }: MemberComparison): 
 export function sortMembersByAgreement(names: readonly NodeName[], { groups }: MemberComparison): readonly NodeName[] {
   if (groups.length < 2) return names
   const rank = (name: NodeName) => {
-    const at = groups.findIndex(group => group.includes(name))
-    return at === -1 ? 0.5 : at
+    const index = groups.findIndex(group => group.includes(name))
+    return index === -1 ? 0.5 : index
   }
   return names.toSorted((a, b) => rank(a) - rank(b))
 }
@@ -80,15 +80,15 @@ export const treeComparisonCheckId = 'zookeeper-same-trees'
  * @param leader if diverged, it is rebuilt first, because the other members copy their data from the leader
  */
 export function suggestDisagreementFix(comparison: MemberComparison, leader?: NodeName): Suggestion {
-  const odd = findDivergedMembers(comparison)
-  const first = odd.find(name => name === leader) ?? odd[0]
+  const divergedNames = findDivergedMembers(comparison)
+  const firstToFix = divergedNames.find(name => name === leader) ?? divergedNames[0]
   if (comparison.isWithoutShell)
-    return first === undefined
+    return firstToFix === undefined
       ? 'find out which server has the right data, and name only that one in the connection string for a backup'
-      : formatManualRebuild(first)
-  return first === undefined
+      : formatManualRebuild(firstToFix)
+  return firstToFix === undefined
     ? suggest`see what each would lose in a restore of all:  dcosctl restore latest --only zookeeper --plan`
-    : suggest`rebuild ${first} from the others:  dcosctl restore --only zookeeper --node ${first}`
+    : suggest`rebuild ${firstToFix} from the others:  dcosctl restore --only zookeeper --node ${firstToFix}`
 }
 
 export const formatManualRebuild = (member: NodeName): string =>

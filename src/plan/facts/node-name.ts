@@ -17,11 +17,11 @@ export interface NodeToName {
  */
 export function assignNodeNames(
   nodes: readonly NodeToName[],
-  reserved: readonly string[],
+  reservedNames: readonly string[],
 ): ReadonlyMap<string, string> {
-  const wanted = new Map<string, number>()
-  for (const { hostname } of nodes) wanted.set(hostname, (wanted.get(hostname) ?? 0) + 1)
+  const countByName = new Map<string, number>()
+  for (const { hostname } of nodes) countByName.set(hostname, (countByName.get(hostname) ?? 0) + 1)
   const isFree = (name: string) =>
-    wanted.get(name) === 1 && nodeNamePattern.test(name) && !isIpv4Address(name) && !reserved.includes(name)
+    countByName.get(name) === 1 && nodeNamePattern.test(name) && !isIpv4Address(name) && !reservedNames.includes(name)
   return new Map(nodes.map(({ address, hostname }) => [address, isFree(hostname) ? hostname : address]))
 }

@@ -16,10 +16,10 @@ const listGroups = (voters: readonly Voter[]): readonly (readonly Voter[])[] =>
 /** True if these servers have more than half of the weight in more than half of the groups. */
 export function containsQuorum(voters: readonly Voter[], names: readonly NodeName[]): boolean {
   const groups = listGroups(voters)
-  const won = groups.filter(
+  const wonGroups = groups.filter(
     group => 2 * sumWeights(group.filter(({ name }) => names.includes(name))) > sumWeights(group),
   )
-  return 2 * won.length > groups.length
+  return 2 * wonGroups.length > groups.length
 }
 
 export const hasQuorumWithout = (voters: readonly Voter[], node: NodeName): boolean =>
@@ -34,8 +34,8 @@ export function countTolerableFailures(voters: readonly Voter[]): number {
     const heaviestFirst = group.toSorted((a, b) => b.weight - a.weight)
     return heaviestFirst.findIndex((_, at) => 2 * sumWeights(heaviestFirst.slice(0, at + 1)) >= sumWeights(group)) + 1
   })
-  const cheapest = toLoseEach.toSorted((a, b) => a - b).slice(0, Math.ceil(toLoseEach.length / 2))
-  return Math.max(0, cheapest.reduce((sum, count) => sum + count, 0) - 1)
+  const lowestCounts = toLoseEach.toSorted((a, b) => a - b).slice(0, Math.ceil(toLoseEach.length / 2))
+  return Math.max(0, lowestCounts.reduce((sum, count) => sum + count, 0) - 1)
 }
 
 export const isPlainMajority = (voters: readonly Voter[]): boolean =>

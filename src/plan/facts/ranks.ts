@@ -6,7 +6,8 @@ import type { ServiceWithLeader } from './facts.ts'
 
 const weight: { readonly [L in ServiceWithLeader]: number } = { zookeeper: 1, marathon: 2, mesos: 4 }
 
-const rank = (leads: readonly ServiceWithLeader[]): number => leads.reduce((sum, what) => sum + weight[what], 0)
+const rank = (services: readonly ServiceWithLeader[]): number =>
+  services.reduce((sum, service) => sum + weight[service], 0)
 
 export interface MasterWithLeaderRoles {
   readonly name: NodeName
@@ -19,12 +20,12 @@ export const sortLeadersLast = <M extends MasterWithLeaderRoles>(masters: readon
 const names = { zookeeper: 'ZooKeeper', marathon: 'Marathon', mesos: 'Mesos' } as const
 
 /** Returns text like `ZooKeeper and Mesos`. */
-export const formatServiceNames = (leads: readonly ServiceWithLeader[]): string =>
-  formatFullList(leads.map(what => names[what]))
+export const formatServiceNames = (services: readonly ServiceWithLeader[]): string =>
+  formatFullList(services.map(service => names[service]))
 
 /** Returns text like `leads nothing` or `leads ZooKeeper and Mesos`. */
-export const describeLeaderRoles = (leads: readonly ServiceWithLeader[]): string =>
-  `leads ${formatServiceNames(leads) || 'nothing'}`
+export const describeLeaderRoles = (services: readonly ServiceWithLeader[]): string =>
+  `leads ${formatServiceNames(services) || 'nothing'}`
 
 /** Compares names in natural order, so that a2 sorts before a10. */
 export const compareNamesNaturally = (a: string, b: string): number => a.localeCompare(b, 'en', { numeric: true })

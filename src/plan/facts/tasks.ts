@@ -91,9 +91,9 @@ export interface TaskFacts {
 }
 
 export const toTaskIds = (tasks: readonly TaskRecord[]): TaskIds =>
-  [...Map.groupBy(tasks, ({ framework }) => framework.id)].map(([framework, own]) => ({
+  [...Map.groupBy(tasks, ({ framework }) => framework.id)].map(([framework, group]) => ({
     framework,
-    ids: own.map(({ id }) => id),
+    ids: group.map(({ id }) => id),
   }))
 
 export const includesTask = (list: TaskIds, { id, framework }: TaskRecord): boolean =>

@@ -21,10 +21,10 @@ export const hasFollowerCaughtUp = (follower: bigint, leader: bigint): boolean =
 /** Describes what is wrong, or returns undefined if one member leads and all others are in sync. */
 export function findQuorumProblem(members: readonly ZookeeperMemberStatus[]): string | undefined {
   const leaders = members.filter(({ stands }) => stands === 'leads').length
-  const output = members.flatMap(describeProblem)
-  if (output.length === 0 && leaders !== 1)
-    output.push(`${leaders === 0 ? 'no server leads' : `${leaders} servers lead`}`)
-  return output.length === 0 ? undefined : output.join('; ')
+  const problems = members.flatMap(describeProblem)
+  if (problems.length === 0 && leaders !== 1)
+    problems.push(`${leaders === 0 ? 'no server leads' : `${leaders} servers lead`}`)
+  return problems.length === 0 ? undefined : problems.join('; ')
 }
 
 /** Like `findQuorumProblem`, but ignores `node` unless it is the leader, which it may be until it is stopped. */
@@ -44,7 +44,7 @@ function describeProblem({ name, stands, why }: ZookeeperMemberStatus): readonly
 export function findOnlyMemberOutOfQuorum(
   members: readonly { readonly name: NodeName; readonly mode: string | undefined }[],
 ): NodeName | undefined {
-  const [out, ...more] = members.filter(({ mode }) => mode !== 'leader' && mode !== 'follower')
+  const [outMember, ...otherOutMembers] = members.filter(({ mode }) => mode !== 'leader' && mode !== 'follower')
   const leaders = members.filter(({ mode }) => mode === 'leader').length
-  return more.length === 0 && leaders === 1 && members.length > 2 ? out?.name : undefined
+  return otherOutMembers.length === 0 && leaders === 1 && members.length > 2 ? outMember?.name : undefined
 }

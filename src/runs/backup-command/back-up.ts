@@ -76,10 +76,10 @@ export async function runBackupCommand(
       warn(`The numbers for dcosctl check --since could not be saved: ${errorMessage(error)}.`),
     )
   const { text, json } = buildRunReport(result)
-  const copied = result.stores.others.map(name => `Copied to ${name}.`)
+  const copyLines = result.stores.others.map(name => `Copied to ${name}.`)
   const disagreement = backup && findZookeeperDisagreementInManifest(backup.manifest)
   return {
-    text: quiet ? '' : [text, ...copied].join('\n'),
+    text: quiet ? '' : [text, ...copyLines].join('\n'),
     json: { ...json, store: result.stores.used, ...(disagreement && { disagreement }) },
     error,
   }
@@ -110,8 +110,8 @@ async function backUp(
           notifier.sendStart()
           return backUpToFirstWorkingStore(ctx, flags.store, storeCtx => planAndStartBackup(storeCtx, flags, warn))
         })
-      const first = await attempt()
-      return hasLostReadLock(first) ? attempt() : first
+      const firstResult = await attempt()
+      return hasLostReadLock(firstResult) ? attempt() : firstResult
     })
 
     const outcome = await assessAndCopyBackup(file, environment, result, warn)

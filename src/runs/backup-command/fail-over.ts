@@ -29,38 +29,38 @@ export interface BackupRunResult extends RunResult {
 /**
  * Takes the backup in the first store that works. Skips a store that fails its test or fails during the backup, for
  * example because it is full. If all fail the test, the run waits for the first one, as it would for a single store.
- * @param only use this store and no other
+ * @param storeName use this store and no other
  */
 export async function backUpToFirstWorkingStore(
   ctx: ClusterContext,
-  only: string | undefined,
-  take: (ctx: ClusterContext) => Promise<RunResult>,
+  storeName: string | undefined,
+  takeBackup: (ctx: ClusterContext) => Promise<RunResult>,
 ): Promise<BackupRunResult> {
-  const names = only === undefined ? listStoreNames(ctx) : [only]
-  const failed: FailedStore[] = []
+  const names = storeName === undefined ? listStoreNames(ctx) : [storeName]
+  const failedStores: FailedStore[] = []
   const choice = (used: string): StoreFailoverResult => ({
     used,
-    failed: failed.filter(({ name }) => name !== used),
-    others: names.filter(name => name !== used && !failed.some(failure => failure.name === name)),
+    failed: failedStores.filter(({ name }) => name !== used),
+    others: names.filter(name => name !== used && !failedStores.some(failure => failure.name === name)),
   })
-  let last: { readonly result: RunResult; readonly name: string } | undefined
+  let lastAttempt: { readonly result: RunResult; readonly name: string } | undefined
   for (const name of names.length > 1 ? names : []) {
     const { watched, failure } = trackStoreErrors(getContextForStore(ctx, name))
     let error = await probeStore(watched)
     if (!error) {
-      const result = await take(watched)
+      const result = await takeBackup(watched)
       error = failure()
       if (!error || !hasFailedByItself(result)) return { ...result, stores: choice(name) }
-      last = { result, name }
+      lastAttempt = { result, name }
     }
-    failed.push({ name, why: errorMessage(error), remedy: findErrorSuggestion(error) })
+    failedStores.push({ name, why: errorMessage(error), remedy: findErrorSuggestion(error) })
   }
-  if (last) return { ...last.result, stores: choice(last.name) }
-  const [first = ''] = names
-  const result = await take(getContextForStore(ctx, first))
+  if (lastAttempt) return { ...lastAttempt.result, stores: choice(lastAttempt.name) }
+  const [firstStore = ''] = names
+  const result = await takeBackup(getContextForStore(ctx, firstStore))
   // If the first store has recovered, the others may have too.
-  if (result.outcome.run === 'finished') failed.length = 0
-  return { ...result, stores: choice(first) }
+  if (result.outcome.run === 'finished') failedStores.length = 0
+  return { ...result, stores: choice(firstStore) }
 }
 
 const hasFailedByItself = ({ outcome }: RunResult): boolean =>

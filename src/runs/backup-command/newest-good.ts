@@ -46,17 +46,17 @@ export const toGoodBackupSummary = ({
 
 /** Returns a sentence about the newest good backup, for the message about a failed one. Pure. */
 export function describeNewestBackup(
-  newest: NewestBackupLookup,
+  lookup: NewestBackupLookup,
   lastHere: GoodBackupSummary | undefined,
   now: Date,
 ): string {
   const age = ({ finished }: GoodBackupSummary) => formatAge(finished, now)
-  if ('unknown' in newest) {
-    const here = lastHere ? `; the last backup from this host is ${lastHere.backup}, ${age(lastHere)} old` : ''
-    return `The age of the newest good backup is unknown (${newest.unknown})${here}.`
+  if ('unknown' in lookup) {
+    const localText = lastHere ? `; the last backup from this host is ${lastHere.backup}, ${age(lastHere)} old` : ''
+    return `The age of the newest good backup is unknown (${lookup.unknown})${localText}.`
   }
-  if (!newest.good) return `${explainNoGoodBackup(newest).replace(/^t/, 'T')}.`
-  return `The newest good backup is ${newest.good.backup}, ${age(newest.good)} old.`
+  if (!lookup.good) return `${explainNoGoodBackup(lookup).replace(/^t/, 'T')}.`
+  return `The newest good backup is ${lookup.good.backup}, ${age(lookup.good)} old.`
 }
 
 /**
@@ -64,8 +64,8 @@ export function describeNewestBackup(
  * left, and the operator could sign them.
  */
 export function explainNoGoodBackup({ where, passedOver }: Extract<NewestBackupLookup, { where: string }>): string {
-  const [first] = passedOver
-  if (!first) return `there is no good backup in ${where}`
-  const more = passedOver.length > 1 ? `, and ${passedOver.length - 1} more` : ''
-  return `there is no backup in ${where} that can be trusted, but ${first.backup} is there (${first.why})${more}`
+  const [firstSkipped] = passedOver
+  if (!firstSkipped) return `there is no good backup in ${where}`
+  const moreText = passedOver.length > 1 ? `, and ${passedOver.length - 1} more` : ''
+  return `there is no backup in ${where} that can be trusted, but ${firstSkipped.backup} is there (${firstSkipped.why})${moreText}`
 }

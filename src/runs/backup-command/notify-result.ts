@@ -126,18 +126,18 @@ export async function openBackupNotifier(options: BackupNotifyOptions): Promise<
   async function sendResult(outcome: BackupOutcome): Promise<DcosctlError | undefined> {
     const { result, runError, shortfall, warnings } = outcome
     const stores = await inspectStores(options, outcome)
-    const newest = getGoodBackup(stores.newest)
-    const stored = newest?.backup === result.run ? newest : undefined
+    const newestBackup = getGoodBackup(stores.newest)
+    const storedBackup = newestBackup?.backup === result.run ? newestBackup : undefined
     let error = shortfall && addContextToError(shortfall, options)
     if (runError) {
       // After a second Ctrl-C the last bytes may still arrive, unknown to the journal: the backup is there after all.
       const cause =
-        stored && result.outcome.run === 'failed'
+        storedBackup && result.outcome.run === 'failed'
           ? runStoppedAfterBackupError(result.run, result.outcome.stop)
           : runError
       error = addContextToError(cause, options, ...describeFailedStores(result.stores), describeNewest(stores))
     }
-    await recordAndSendEnd(error, stores, warnings, stored ?? lastSuccess)
+    await recordAndSendEnd(error, stores, warnings, storedBackup ?? lastSuccess)
     return error
   }
 
@@ -171,8 +171,8 @@ export async function openBackupNotifier(options: BackupNotifyOptions): Promise<
 
 type InspectedStores = Awaited<ReturnType<typeof findNewestGoodBackupInAllStores>>
 
-const getGoodBackup = (newest: NewestBackupLookup): GoodBackupSummary | null | undefined =>
-  'good' in newest ? newest.good : undefined
+const getGoodBackup = (lookup: NewestBackupLookup): GoodBackupSummary | null | undefined =>
+  'good' in lookup ? lookup.good : undefined
 
 /**
  * Returns the newest good backup and each store's state. Queries the stores only if this backup's result does not
@@ -185,11 +185,11 @@ async function inspectStores(
   // Accept an unsigned backup: without a usable key it can't be signed, and the run has warned about that.
   if (!backup || (backup.problem && backup.problem.kind !== 'untrusted'))
     return findNewestGoodBackupInAllStores(file, environment)
-  const taken = toGoodBackupSummary(backup)
+  const summary = toGoodBackupSummary(backup)
   const isEverywhere = !shortfall && result.stores.others.length === listCopyStoreNames({ file }).length
-  const newest: NewestBackupLookup = { good: taken, where: '', passedOver: [] }
+  const newest: NewestBackupLookup = { good: summary, where: '', passedOver: [] }
   if (isEverywhere)
-    return { newest, states: listStoreNames({ file }).map(name => ({ name, newest: taken, problem: null })) }
+    return { newest, states: listStoreNames({ file }).map(name => ({ name, newest: summary, problem: null })) }
   return {
     newest,
     states: file.notify.textfile === undefined ? [] : (await findNewestGoodBackupInAllStores(file, environment)).states,
@@ -200,61 +200,61 @@ async function inspectStores(
 function addContextToError(
   error: DcosctlError,
   { configPath, file }: BackupNotifyOptions,
-  ...newest: readonly string[]
+  ...backupLines: readonly string[]
 ): DcosctlError {
   const { code, message, state, next } = error
-  const where = `Host: ${hostname()}. Cluster: ${file.cluster.name}. Cluster file: ${configPath}.`
-  const told = [...(state?.split('\n') ?? []), ...newest, where]
-  return new DcosctlError(code, { what: message.split('\n'), state: told, next, cause: error.cause })
+  const contextLine = `Host: ${hostname()}. Cluster: ${file.cluster.name}. Cluster file: ${configPath}.`
+  const stateLines = [...(state?.split('\n') ?? []), ...backupLines, contextLine]
+  return new DcosctlError(code, { what: message.split('\n'), state: stateLines, next, cause: error.cause })
 }
 
 function buildEndNotification(
-  begun: BackupStartedNotice,
+  startNotice: BackupStartedNotice,
   failure: Error | undefined,
   newest: GoodBackupSummary | null | undefined,
   warnings: readonly string[],
 ): BackupEndedNotice {
-  const over = { ...begun, ended: new Date().toISOString(), newest }
+  const endNotice = { ...startNotice, ended: new Date().toISOString(), newest }
   if (!failure) {
-    const what = newest
-      ? `New backup of ${begun.cluster.name}: ${newest.backup}, ${newest.objects} objects, ${formatBytes(newest.bytes)}.`
-      : `New backup of ${begun.cluster.name}.`
-    return { ...over, exit: 0, code: 'DONE', what: [what, ...warnings].join(' '), next: [] }
+    const message = newest
+      ? `New backup of ${startNotice.cluster.name}: ${newest.backup}, ${newest.objects} objects, ${formatBytes(newest.bytes)}.`
+      : `New backup of ${startNotice.cluster.name}.`
+    return { ...endNotice, exit: 0, code: 'DONE', what: [message, ...warnings].join(' '), next: [] }
   }
   if (!(failure instanceof DcosctlError))
     return {
-      ...over,
+      ...endNotice,
       exit: exitCodes.BUG.exit,
       code: 'BUG',
       what: `Internal error: ${errorMessage(failure)}`,
       next: [],
     }
   const { code, exitCode: exit, message: what, state, next } = failure
-  return { ...over, exit, code, what, ...(state === undefined ? {} : { state }), next }
+  return { ...endNotice, exit, code, what, ...(state === undefined ? {} : { state }), next }
 }
 
 /** Returns the values that this host has saved, for use during a backup and for a store that does not answer. */
 function readCachedStoreMetrics(file: ClusterFile, environment: NodeJS.ProcessEnv): Promise<readonly StoreMetrics[]> {
-  const remember = async (ctx: ClusterContext, name: string): Promise<StoreMetrics> => {
-    const written = (await readWrittenBackupsStateFile(ctx)).stores[(await getContextForStore(ctx, name).store()).where]
+  const readCached = async (ctx: ClusterContext, name: string): Promise<StoreMetrics> => {
+    const record = (await readWrittenBackupsStateFile(ctx)).stores[(await getContextForStore(ctx, name).store()).where]
     return {
       name,
-      newestAt: written && parseBackupIdTime(written.newest).toISOString(),
-      hasLost: written?.lost !== undefined,
+      newestAt: record && parseBackupIdTime(record.newest).toISOString(),
+      hasLost: record?.lost !== undefined,
     }
   }
   const rememberAll = (ctx: ClusterContext) =>
-    Promise.all(listStoreNames(ctx).map(name => remember(ctx, name).catch(() => ({ name }))))
+    Promise.all(listStoreNames(ctx).map(name => readCached(ctx, name).catch(() => ({ name }))))
   return file.notify.textfile === undefined ? Promise.resolve([]) : withClusterFromFile(file, rememberAll, environment)
 }
 
 const buildStoreMetrics = (
   states: readonly StoreHealthStatus[],
-  remembered: readonly StoreMetrics[],
+  cachedMetrics: readonly StoreMetrics[],
 ): readonly StoreMetrics[] =>
   states.map(({ name, newest, problem }) => {
     if (newest !== undefined)
       return { name, isUp: true, newestAt: newest?.finished ?? null, hasLost: problem?.kind === 'lost' }
-    const before = remembered.find(one => one.name === name)
-    return { ...before, name, isUp: false, newestAt: before?.newestAt ?? null }
+    const cachedEntry = cachedMetrics.find(entry => entry.name === name)
+    return { ...cachedEntry, name, isUp: false, newestAt: cachedEntry?.newestAt ?? null }
   })

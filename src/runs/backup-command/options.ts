@@ -27,10 +27,10 @@ export function parseBusyPolicy(flags: ScheduledBackupFlags): BusyPolicy {
  * @throws DcosctlError USAGE
  */
 export function getStartDelaySeconds(flags: ScheduledBackupFlags, clusterId: string): number {
-  const within = flags['start-within']
-  return within === undefined
+  const startWindow = flags['start-within']
+  return startWindow === undefined
     ? 0
-    : computeStaggerSeconds(clusterId, hostname(), parseDurationFlag('start-within', within))
+    : computeStaggerSeconds(clusterId, hostname(), parseDurationFlag('start-within', startWindow))
 }
 
 /** Returns true if only failures are printed: with `--quiet`, or by default without a terminal, as in cron. */

@@ -15,8 +15,8 @@ export async function getProcessFingerprint(pid: number): Promise<string | undef
     const boot = (await readFile('/proc/sys/kernel/random/boot_id', 'utf8')).trim()
     const stat = await readFile(`/proc/${pid}/stat`, 'utf8')
     // The name, in parentheses, may itself contain blanks and parentheses.
-    const started = stat.slice(stat.lastIndexOf(')') + 2).split(' ')[22 - 3]
-    return started === undefined ? undefined : `${boot} ${started}`
+    const startTicks = stat.slice(stat.lastIndexOf(')') + 2).split(' ')[22 - 3]
+    return startTicks === undefined ? undefined : `${boot} ${startTicks}`
   } catch {
     return undefined
   }
@@ -45,18 +45,18 @@ export async function getPreviousBackupState(
  * @throws DcosctlError SKIPPED while the previous backup is running
  */
 export async function checkPreviousBackupEnded(
-  last: LastBackupRecord | undefined,
+  lastRecord: LastBackupRecord | undefined,
   now: Date,
 ): Promise<DcosctlError | undefined> {
-  if (!last) return undefined
-  const stands = await getPreviousBackupState(last, now)
-  if (stands.is !== 'at work' && stands.is !== 'hangs') return undefined
-  const { pid } = stands
-  const what = `The backup that started at ${last.started} on this host (process ${pid}) is still running`
+  if (!lastRecord) return undefined
+  const status = await getPreviousBackupState(lastRecord, now)
+  if (status.is !== 'at work' && status.is !== 'hangs') return undefined
+  const { pid } = status
+  const message = `The backup that started at ${lastRecord.started} on this host (process ${pid}) is still running`
   const state = 'No other backup was started.'
-  if (stands.is === 'at work') throw new DcosctlError('SKIPPED', { what: `${what}.`, state })
+  if (status.is === 'at work') throw new DcosctlError('SKIPPED', { what: `${message}.`, state })
   return new DcosctlError('REFUSED', {
-    what: `${what} after ${formatAge(last.started, now)}. It seems to hang, and no other backup can start.`,
+    what: `${message} after ${formatAge(lastRecord.started, now)}. It seems to hang, and no other backup can start.`,
     state,
     next: [
       suggest`see what it waits for:  ps -o pid,etime,stat,wchan:32,args -p ${pid}`,

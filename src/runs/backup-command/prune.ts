@@ -27,15 +27,15 @@ interface Planned extends Pick<PrunePlan, 'decisions'> {
 type Pruned = RunOutcomeJson & Pick<PrunePlan, 'decisions'>
 
 export const pruneStores = (ctx: ClusterContext, flags: PruneFlags) =>
-  runInEveryStore(ctx, flags.store, one => pruneStore(one, flags), { isChanging: !flags.plan })
+  runInEveryStore(ctx, flags.store, storeCtx => pruneStore(storeCtx, flags), { isChanging: !flags.plan })
 
 async function pruneStore(ctx: ClusterContext, flags: PruneFlags): Promise<CommandReport<Planned | Pruned>> {
   const now = new Date()
-  const planned = await planPrune(ctx, now)
-  const { plan, decisions } = planned
+  const pruning = await planPrune(ctx, now)
+  const { plan, decisions } = pruning
   const quiet = isQuietRun(flags)
   if (flags.plan || plan.stages.length === 0) {
-    const text = flags.plan || !quiet ? formatPruneTable(planned, now) : ''
+    const text = flags.plan || !quiet ? formatPruneTable(pruning, now) : ''
     return { text, json: { plan: toPlanJson(plan), decisions, fates: decisions }, error: undefined }
   }
   const { startRun } = await import('../../runs/start.ts')
@@ -46,10 +46,10 @@ async function pruneStore(ctx: ClusterContext, flags: PruneFlags): Promise<Comma
 }
 
 function readBackError(ctx: ClusterContext): DcosctlError | undefined {
-  const failed = getBackupsThatFailedReadBack(ctx)
-  if (failed.length === 0) return undefined
+  const failedBackups = getBackupsThatFailedReadBack(ctx)
+  if (failedBackups.length === 0) return undefined
   return new DcosctlError('CHECK_FAILED', {
-    what: failed.map(({ backup, says }) => `Backup ${backup} ${says}.`),
+    what: failedBackups.map(({ backup, says }) => `Backup ${backup} ${says}.`),
     state: 'Older backups were kept in its place. The rest was pruned.',
     next: [
       suggest`take a new backup:  dcosctl backup`,

@@ -49,7 +49,7 @@ export async function readLastBackupRecord(path: string, clusterId: string): Pro
   }
 }
 
-export async function writeLastBackupRecord(path: string, last: LastBackupRecord): Promise<void> {
+export async function writeLastBackupRecord(path: string, record: LastBackupRecord): Promise<void> {
   await mkdir(dirname(path), { recursive: true, mode: 0o700 })
-  await writeFileAtomically(path, `${JSON.stringify(lastBackupSchema.parse(last), undefined, 2)}\n`, 0o600)
+  await writeFileAtomically(path, `${JSON.stringify(lastBackupSchema.parse(record), undefined, 2)}\n`, 0o600)
 }

@@ -88,9 +88,9 @@ export async function copyBackupAndReportGaps(
   stores: StoreFailoverResult,
 ): Promise<DcosctlError | undefined> {
   if (!backup) {
-    const what =
+    const message =
       'The backup was taken, but the store no longer answers. Whether it lacks something is unknown, and it is in no other store.'
-    return incompleteBackupError(file, [what], [suggest`look at it:  dcosctl backup list`])
+    return incompleteBackupError(file, [message], [suggest`look at it:  dcosctl backup list`])
   }
   const { manifest, problem } = backup
   const gaps = [
@@ -106,7 +106,7 @@ export async function copyBackupAndReportGaps(
     environment,
   )
   const copies = describeFailedCopies(results)
-  const what = [
+  const problems = [
     ...gaps.map(line => `Backup ${line}`),
     ...describeFailedStores(stores),
     ...(stores.failed.length > 0 ? [`Backup ${manifest.backup} went to ${stores.used} instead.`] : []),
@@ -114,8 +114,8 @@ export async function copyBackupAndReportGaps(
     ...losses.map(({ says }) => says),
   ]
   const suggestions = uniqueSuggestions([...stores.failed.flatMap(({ remedy }) => remedy ?? []), ...copies.next])
-  if (what.length === 0) return undefined
-  return incompleteBackupError(file, what, [
+  if (problems.length === 0) return undefined
+  return incompleteBackupError(file, problems, [
     ...(gaps.length > 0
       ? [suggest`see what is wrong:  dcosctl check`, suggest`then take another backup:  dcosctl backup`]
       : []),
@@ -136,15 +136,15 @@ async function copyToOtherStores(
 ): Promise<{ readonly results: readonly BackupCopyResult[]; readonly losses: readonly StoreProblem[] }> {
   const { backup } = manifest
   if (used !== mainStoreName) await recordPendingCopyToMainStore(ctx, backup)
-  const copied = await copyNewBackup(getContextForStore(ctx, used), manifest, others)
-  const working = copied.flatMap(({ to, status }) => (status === 'copied' ? to : []))
+  const copyResults = await copyNewBackup(getContextForStore(ctx, used), manifest, others)
+  const working = copyResults.flatMap(({ to, status }) => (status === 'copied' ? to : []))
   const caughtUp =
     used === mainStoreName
       ? await copyMissedBackupsToMainStore(ctx, working, { newBackup: backup }).catch(error => [
           toFailedCopyResult(mainStoreName, error),
         ])
       : []
-  return { results: [...copied, ...caughtUp], losses: await findAndDescribeLostBackups(ctx, [used, ...working]) }
+  return { results: [...copyResults, ...caughtUp], losses: await findAndDescribeLostBackups(ctx, [used, ...working]) }
 }
 
 /**
@@ -154,13 +154,13 @@ async function copyToOtherStores(
 const incompleteBackupError = (
   { retention }: ClusterFile,
   what: readonly string[],
-  next: readonly Suggestion[],
+  suggestions: readonly Suggestion[],
 ): DcosctlError =>
   new DcosctlError('CHECK_FAILED', {
     what,
     state: `The backup is kept.${retention ? ' If your cron line prunes after &&, nothing is pruned now.' : ''}`,
     next: [
-      ...next,
+      ...suggestions,
       ...(retention ? [suggest`in cron, write:  dcosctl backup --quiet ; dcosctl backup prune --quiet`] : []),
     ],
   })

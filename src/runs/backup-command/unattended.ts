@@ -63,12 +63,14 @@ function explainNoUsableKey({ identities }: SshTarget): string | undefined {
 }
 
 function secretsOf({ ssh, zookeeper, notify }: ClusterFile): readonly (readonly [key: string, source: SecretSource])[] {
-  const all = {
+  const sourceByKey = {
     'ssh.sudoPassword': ssh.sudoPassword,
     ...Object.fromEntries(listZookeeperSecretSources(zookeeper)),
     ...getNotificationUrlSources(notify),
   }
-  return Object.entries(all).flatMap(([key, source]) => (source && isSecretSource(source) ? [[key, source]] : []))
+  return Object.entries(sourceByKey).flatMap(([key, source]) =>
+    source && isSecretSource(source) ? [[key, source]] : [],
+  )
 }
 
 async function findSecretProblem(

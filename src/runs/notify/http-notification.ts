@@ -32,25 +32,25 @@ export const defaultRetryPolicy: RetryPolicy = { timeoutMs: 10_000, pauses: [1_0
 export async function sendHttpNotification(
   notification: HttpNotification,
   { timeoutMs, pauses }: RetryPolicy,
-  outbound: ProxyEnvironmentOptions = defaultProxyEnvironmentOptions,
+  proxyOptions: ProxyEnvironmentOptions = defaultProxyEnvironmentOptions,
 ): Promise<string | undefined> {
   const url = URL.parse(notification.url.reveal())
   if (!url || !/^https?:$/.test(url.protocol)) return 'its address is not an http or https URL'
-  for (const before of [...pauses, undefined]) {
+  for (const delay of [...pauses, undefined]) {
     // Don't log the host name, since even that may be secret.
     const operation = {
       kind: 'http',
       node: '-',
       purpose: `${notification.method} to a notification's address`,
     } as const
-    const send = () => requestOnce(url, notification, timeoutMs, outbound)
+    const send = () => requestOnce(url, notification, timeoutMs, proxyOptions)
     const answer = runAndLogOperation(operation, send, ({ status }) => String(status))
     const { trouble, retryAfterMs } = await answer.then(classifyAnswer, error => ({
-      trouble: describeFailure(error, timeoutMs, findProxyInUse(urlToDestination(url), outbound)),
+      trouble: describeFailure(error, timeoutMs, findProxyInUse(urlToDestination(url), proxyOptions)),
       retryAfterMs: 0,
     }))
-    if (retryAfterMs === undefined || before === undefined) return trouble
-    await pause(Math.max(before, retryAfterMs))
+    if (retryAfterMs === undefined || delay === undefined) return trouble
+    await pause(Math.max(delay, retryAfterMs))
   }
   return undefined
 }
@@ -59,10 +59,10 @@ async function requestOnce(
   url: URL,
   notification: HttpNotification,
   timeoutMs: number,
-  outbound: ProxyEnvironmentOptions,
+  proxyOptions: ProxyEnvironmentOptions,
 ): Promise<NotificationAnswer> {
   const isFromServer = (headers: object) => 'retry-after' in headers
-  const { answer, doubt } = await sendSmallRequest(url, { ...notification, timeoutMs, isFromServer }, outbound)
+  const { answer, doubt } = await sendSmallRequest(url, { ...notification, timeoutMs, isFromServer }, proxyOptions)
   if (!doubt) return readAnswer(answer.response)
   answer.discard()
   throw doubt
@@ -93,13 +93,13 @@ const maxRetryAfterMs = 60_000
 
 async function readAnswer(response: IncomingMessage): Promise<NotificationAnswer> {
   const timer = setTimeout(() => response.destroy(), bodyTimeoutMs)
-  const [first = ''] = await response
+  const [firstChunk = ''] = await response
     .take(1)
     .toArray()
     .catch(() => [])
   clearTimeout(timer)
   response.destroy()
-  return { status: response.statusCode ?? 0, retryAfter: response.headers['retry-after'], body: String(first) }
+  return { status: response.statusCode ?? 0, retryAfter: response.headers['retry-after'], body: String(firstChunk) }
 }
 
 interface Verdict {

@@ -10,16 +10,16 @@ import {
 
 export function buildWebhookMessage(notice: BackupStartedNotice | BackupEndedNotice) {
   const { cluster, host, started } = notice
-  const about = { cluster, host, started }
+  const commonFields = { cluster, host, started }
   const event = getNotificationEvent(notice)
   if (!('code' in notice))
-    return { format: 1, event, text: `The backup of ${cluster.name} has started on ${host}.`, ...about }
+    return { format: 1, event, text: `The backup of ${cluster.name} has started on ${host}.`, ...commonFields }
   const { ended, exit, code, what, state, next, newest } = notice
   return {
     format: 1,
     event,
     text: escapeForChat(describeResult(notice, event)),
-    ...about,
+    ...commonFields,
     ended,
     seconds: getElapsedSeconds(notice),
     exit,
@@ -33,11 +33,11 @@ export function buildWebhookMessage(notice: BackupStartedNotice | BackupEndedNot
   }
 }
 
-export const buildTestMessage = (about: BackupStartedNotice) => ({
+export const buildTestMessage = (notice: BackupStartedNotice) => ({
   format: 1,
   event: 'test',
-  text: `This is a test from dcosctl on ${about.host}. You will be notified here about backups of ${about.cluster.name}.`,
-  ...about,
+  text: `This is a test from dcosctl on ${notice.host}. You will be notified here about backups of ${notice.cluster.name}.`,
+  ...notice,
 })
 
 const entities: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;' }

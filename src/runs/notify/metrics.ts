@@ -21,9 +21,9 @@ export function formatBackupMetrics(
   const over = 'code' in notice ? notice : notice.previous
   // Null means that the store has no good backup. Undefined means that the store did not answer, and this host
   // remembers none.
-  const newest = 'code' in notice && notice.newest !== undefined ? notice.newest : lastSuccess
+  const newestBackup = 'code' in notice && notice.newest !== undefined ? notice.newest : lastSuccess
   // Report 0 rather than no value, because an alert on the age would stay silent without one.
-  const newestAt = newest === null ? 0 : toEpochSeconds(newest?.finished)
+  const newestAt = newestBackup === null ? 0 : toEpochSeconds(newestBackup?.finished)
   const metrics: readonly (readonly [
     name: string,
     help: string,
@@ -47,22 +47,22 @@ export function formatBackupMetrics(
     ],
     ['last_success_duration_seconds', 'How long it took.', lastSuccess && getDurationSeconds(lastSuccess)],
     ['newest_good_timestamp_seconds', 'When the newest good backup of all stores ended; 0 if there is none.', newestAt],
-    ['newest_good_bytes', 'Its size in the store.', newest?.bytes],
-    ['newest_good_objects', 'How many objects it has.', newest?.objects],
+    ['newest_good_bytes', 'Its size in the store.', newestBackup?.bytes],
+    ['newest_good_objects', 'How many objects it has.', newestBackup?.objects],
     [
       'newest_good_level',
       'How it was verified: stored if it was also read back from the store, else decoded.',
-      newest ? 1 : undefined,
-      newest ? { level: newest.level } : undefined,
+      newestBackup ? 1 : undefined,
+      newestBackup ? { level: newestBackup.level } : undefined,
     ],
   ]
-  const ofCluster = { cluster: cluster.name, cluster_id: cluster.id }
-  const ofStores = storeMetrics.map(([name, help, read]) => ({
+  const clusterLabels = { cluster: cluster.name, cluster_id: cluster.id }
+  const storeGauges = storeMetrics.map(([name, help, readValue]) => ({
     name: `dcosctl_backup_store_${name}`,
     help,
     samples: (notice.stores ?? []).flatMap(store => {
-      const value = read(store)
-      return value === undefined ? [] : { value: Number(value), labels: { ...ofCluster, store: store.name } }
+      const value = readValue(store)
+      return value === undefined ? [] : { value: Number(value), labels: { ...clusterLabels, store: store.name } }
     }),
   }))
   return formatPrometheusMetrics([
@@ -72,10 +72,10 @@ export function formatBackupMetrics(
         : {
             name: `dcosctl_backup_${name}`,
             help,
-            samples: [{ value, labels: { ...ofCluster, ...labels } }],
+            samples: [{ value, labels: { ...clusterLabels, ...labels } }],
           },
     ),
-    ...ofStores.filter(({ samples }) => samples.length > 0),
+    ...storeGauges.filter(({ samples }) => samples.length > 0),
   ])
 }
 

@@ -51,11 +51,11 @@ export async function sendNotifications(
 /** Sends a test to the webhook and to the ping URL, and checks that the textfile is writable. */
 export function sendTestNotifications(
   { webhook, ping, textfile }: Notify,
-  about: BackupStartedNotice,
+  notice: BackupStartedNotice,
   post: NotificationOptions,
 ): Promise<readonly NotificationDeliveryResult[]> {
   return Promise.all([
-    ...(webhook ? [sendWebhook(webhook, buildTestMessage(about), post)] : []),
+    ...(webhook ? [sendWebhook(webhook, buildTestMessage(notice), post)] : []),
     ...(ping ? [sendTestPing(ping, post)] : []),
     ...(textfile === undefined ? [] : [testTextfile(textfile)]),
   ])
@@ -94,10 +94,10 @@ function sendPing(
   moment: keyof typeof suffixes,
   post: NotificationOptions,
 ): Promise<NotificationDeliveryResult> {
-  const own = moment === 'log' ? undefined : ping[moment]
-  const key = own === undefined ? 'notify.ping.url' : `notify.ping.${moment}`
-  return deliver(`the ping (${moment})`, key, own ?? ping.url, post, address => ({
-    url: own === undefined ? appendToPath(address, suffixes[moment]) : address,
+  const momentUrl = moment === 'log' ? undefined : ping[moment]
+  const key = momentUrl === undefined ? 'notify.ping.url' : `notify.ping.${moment}`
+  return deliver(`the ping (${moment})`, key, momentUrl ?? ping.url, post, address => ({
+    url: momentUrl === undefined ? appendToPath(address, suffixes[moment]) : address,
     method: 'GET',
   }))
 }
@@ -110,11 +110,11 @@ async function sendTestPing(
   ping: NonNullable<Notify['ping']>,
   post: NotificationOptions,
 ): Promise<NotificationDeliveryResult> {
-  const logged = ping.start === undefined ? await sendPing(ping, 'log', post) : undefined
-  if (logged && logged.trouble === undefined) return logged
-  const started = await sendPing(ping, 'start', post)
+  const logDelivery = ping.start === undefined ? await sendPing(ping, 'log', post) : undefined
+  if (logDelivery && logDelivery.trouble === undefined) return logDelivery
+  const startDelivery = await sendPing(ping, 'start', post)
   const note = suggest`Your monitoring has seen a start, and may raise an alarm if no success follows.\nTake a backup now:  dcosctl backup`
-  return started.trouble === undefined ? { ...started, note } : started
+  return startDelivery.trouble === undefined ? { ...startDelivery, note } : startDelivery
 }
 
 function appendToPath(address: Secret, suffix: string): Secret {
@@ -150,9 +150,9 @@ async function writeTextfile(path: string, text: string): Promise<NotificationDe
 }
 
 async function testTextfile(path: string): Promise<NotificationDeliveryResult> {
-  const beside = path.replace(/\.prom$/, '.test')
-  const { trouble } = await writeTextfile(beside, '')
-  if (trouble === undefined) await rm(beside, { force: true })
+  const testPath = path.replace(/\.prom$/, '.test')
+  const { trouble } = await writeTextfile(testPath, '')
+  if (trouble === undefined) await rm(testPath, { force: true })
   return { to: `the textfile ${path}`, trouble }
 }
 

@@ -36,7 +36,7 @@ interface CompareOptions {
   readonly state: DataTree
   /** The last transaction in `state`. */
   readonly zxid: bigint
-  readonly progress?: (done: number) => void
+  readonly progress?: (doneCount: number) => void
 }
 
 const maxReportedDifferences = 20
@@ -57,16 +57,16 @@ export async function compareScratchZookeeperWithBackup(
   const server = { name: 'the scratch ZooKeeper', connect: async () => connection }
   const client = await openBatchClient({ dial: [server], timeoutMs: sessionMs, auth: scratchSuperUserAuth })
   const differences: Difference[] = []
-  const excluded = new Set<string>()
+  const exclusions = new Set<string>()
   let differing = 0
   let znodes = 0
-  const compareOne = (key: string, znode: Znode, served: Znode | undefined): void => {
+  const compareOne = (key: string, znode: Znode, servedZnode: Znode | undefined): void => {
     znodes++
     progress?.(znodes)
-    for (const { field, saw, wanted } of differingFields(znode, served, state.rules)) {
+    for (const { field, saw, wanted } of differingFields(znode, servedZnode, state.rules)) {
       const exclusion = exclusionFor(key, field)
       if (exclusion !== undefined) {
-        excluded.add(exclusion)
+        exclusions.add(exclusion)
         continue
       }
       differing++
@@ -86,23 +86,23 @@ export async function compareScratchZookeeperWithBackup(
   } finally {
     await client.close()
   }
-  return { znodes, differences, differing, excluded: [...excluded].sort() }
+  return { znodes, differences, differing, excluded: [...exclusions].sort() }
 }
 
 /** Asks the server for each znode of `state`, many at once. `served` is undefined if the server lacks it. */
 export async function readEachServedZnode(
   client: BatchClient,
   state: DataTree,
-  visit: (key: string, znode: Znode, served: Znode | undefined) => void,
+  visit: (key: string, znode: Znode, servedZnode: Znode | undefined) => void,
 ): Promise<void> {
   const limiter = new InFlightRequestLimiter(inFlightLimits)
   for await (const [key, znode] of state.znodes()) {
-    const held = { ...znode, data: znode.data && Buffer.from(znode.data) }
-    const bytes = held.data?.length ?? 0
+    const znodeCopy = { ...znode, data: znode.data && Buffer.from(znode.data) }
+    const bytes = znodeCopy.data?.length ?? 0
     await limiter.waitForCapacity(bytes)
     limiter.add(
       bytes,
-      readZnode(client, key || '/').then(served => visit(key, held, served)),
+      readZnode(client, key || '/').then(servedZnode => visit(key, znodeCopy, servedZnode)),
     )
   }
   await limiter.drain()
@@ -141,10 +141,10 @@ export function* differingFields(znode: Znode, served: Znode | undefined, rules:
   const acl = formatAcl(served.acl)
   const wantedAcl = formatAcl(znode.acl)
   if (acl !== wantedAcl) yield { field: 'ACL', saw: acl, wanted: wantedAcl }
-  const wanted = { ...znode, ephemeralOwner: getClientVisibleOwner(znode.ephemeralOwner, rules) }
+  const wantedZnode = { ...znode, ephemeralOwner: getClientVisibleOwner(znode.ephemeralOwner, rules) }
   for (const field of znodeStatFields)
-    if (served[field] !== wanted[field])
-      yield { field, saw: formatStatValue(served[field]), wanted: formatStatValue(wanted[field]) }
+    if (served[field] !== wantedZnode[field])
+      yield { field, saw: formatStatValue(served[field]), wanted: formatStatValue(wantedZnode[field]) }
 }
 
 const formatStatValue = (value: bigint | number): string =>

@@ -51,8 +51,8 @@ async function startLocalScratchServer(
     stdio: ['pipe', 'ignore', 'ignore'],
     detached: true, // Ctrl-C goes to dcosctl, which stops the server.
   })
-  const gone = once(supervisor, 'exit')
-  gone.catch(() => {}) // If the process fails to start, `hasEnded` reports it.
+  const exitPromise = once(supervisor, 'exit')
+  exitPromise.catch(() => {}) // If the process fails to start, `hasEnded` reports it.
   return {
     async dial() {
       const socket = connect(port, '127.0.0.1')
@@ -65,7 +65,7 @@ async function startLocalScratchServer(
     },
     async stop() {
       supervisor.stdin.end()
-      await gone
+      await exitPromise
     },
   }
 }
@@ -83,18 +83,18 @@ export async function prepareLocalTrialRestore(
   files: UnpackedFiles,
   home: string | undefined,
 ): Promise<TrialRestoreHost> {
-  const refuse = (what: string) =>
+  const refuse = (reason: string) =>
     refusedError(
-      `No scratch ZooKeeper can be started on this host: ${what}.`,
+      `No scratch ZooKeeper can be started on this host: ${reason}.`,
       suggest`say where it is:  --zookeeper-home DIR`,
       suggest`use a master's own:  dcosctl backup verify --drill-on MASTER`,
     )
   const install = await findLocalZookeeperInstall(home).catch(error => {
     throw refuse(errorMessage(error))
   })
-  const wanted = estimateScratchHeapMb(files.snapshotBytes) * mebibyte
-  if (process.availableMemory() < wanted)
-    throw refuse(`${formatBytes(process.availableMemory())} of memory available, wanted ${formatBytes(wanted)}`)
+  const neededBytes = estimateScratchHeapMb(files.snapshotBytes) * mebibyte
+  if (process.availableMemory() < neededBytes)
+    throw refuse(`${formatBytes(process.availableMemory())} of memory available, wanted ${formatBytes(neededBytes)}`)
   return {
     label: 'on this host',
     start: options => startLocalScratchServer(install, { ...options, folder: files.folder }),

@@ -103,13 +103,13 @@ export async function waitUntilScratchServerServes(
   server: ScratchServer,
   bytes: number,
 ): Promise<RunningScratchServer> {
-  const until = performance.now() + startupTimeoutMs(bytes)
+  const deadline = performance.now() + startupTimeoutMs(bytes)
   for (;;) {
-    const answer = await srvrOf(server)
-    if (answer) return { server, version: answer.version ?? 'unknown', zxid: answer.zxid }
-    const ended = await server.hasEnded()
-    if (ended !== undefined) throw new ScratchServerExitedError(ended)
-    if (performance.now() > until)
+    const status = await srvrOf(server)
+    if (status) return { server, version: status.version ?? 'unknown', zxid: status.zxid }
+    const exitText = await server.hasEnded()
+    if (exitText !== undefined) throw new ScratchServerExitedError(exitText)
+    if (performance.now() > deadline)
       throw new OperationError(
         `the scratch ZooKeeper did not serve within ${Math.round(startupTimeoutMs(bytes) / 1000)} s`,
       )

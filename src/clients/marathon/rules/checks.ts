@@ -97,8 +97,8 @@ export function validateAppChecks(draft: DefinitionUnderValidation): void {
   }
   const checks = draft.at('healthChecks')
   for (const check of checks.items) healthCheck(draft, check)
-  const byMesos = checks.items.filter(check => check.at('protocol').text?.startsWith('MESOS'))
-  if (new Set(byMesos.map(({ value }) => JSON.stringify(value))).size > 1)
+  const mesosChecks = checks.items.filter(check => check.at('protocol').text?.startsWith('MESOS'))
+  if (new Set(mesosChecks.map(({ value }) => JSON.stringify(value))).size > 1)
     draft.refuse(
       checks,
       'AppDefinition can contain at most one Mesos health check',
@@ -134,7 +134,7 @@ function checkPort(
 function healthCheck(draft: DefinitionUnderValidation, check: DefinitionValueWithPath): void {
   const { text: protocol = '' } = check.at('protocol')
   const hasCommand = check.at('command').isThere
-  const where = `in a check by ${protocol}`
+  const contextText = `in a check by ${protocol}`
   if (
     check.at('ipProtocol').text === 'IPv6' &&
     !(protocol.startsWith('MESOS') && draft.at('container', 'type').text === 'DOCKER')
@@ -160,28 +160,28 @@ function healthCheck(draft: DefinitionUnderValidation, check: DefinitionValueWit
       'add "command": {"value": …}',
       issueCausesHttp500,
     )
-  else if (hasCommand) draft.ignore(check.at('portIndex'), where)
+  else if (hasCommand) draft.ignore(check.at('portIndex'), contextText)
   else checkPort(draft, check, 'Health check port indices')
-  if (protocol.endsWith('TCP')) draft.ignore(check.at('path'), where)
-  if (/^(HTTPS?|TCP)$/.test(protocol)) draft.ignore(check.at('delaySeconds'), where, `use MESOS_${protocol}`, 15)
-  draft.ignore(check.at('ignoreHttp1xx'), where, 'remove it', protocol.startsWith('HTTP') ? false : undefined)
+  if (protocol.endsWith('TCP')) draft.ignore(check.at('path'), contextText)
+  if (/^(HTTPS?|TCP)$/.test(protocol)) draft.ignore(check.at('delaySeconds'), contextText, `use MESOS_${protocol}`, 15)
+  draft.ignore(check.at('ignoreHttp1xx'), contextText, 'remove it', protocol.startsWith('HTTP') ? false : undefined)
 }
 
 const getCheckMethods = (check: DefinitionValueWithPath): readonly DefinitionValueWithPath[] =>
-  ['http', 'tcp', 'exec'].flatMap(way => pluckFieldFromEachItem([check], way))
+  ['http', 'tcp', 'exec'].flatMap(method => pluckFieldFromEachItem([check], method))
 const oneMethodSuggestion = 'write exactly one of "http", "tcp" and "exec"'
 
 function generalCheck(draft: DefinitionUnderValidation, check: DefinitionValueWithPath): void {
   const argv = check.at('exec', 'command', 'argv')
-  const [way, ...more] = getCheckMethods(check)
-  if (!way || more.length > 0)
+  const [method, ...otherMethods] = getCheckMethods(check)
+  if (!method || otherMethods.length > 0)
     draft.refuse(
       check,
       'illegal RAML Check: expected one of http, tcp or exec checks',
       oneMethodSuggestion,
       issueCausesHttp500,
     )
-  else if (!check.at('exec').isThere) checkPort(draft, way, 'check port index')
+  else if (!check.at('exec').isThere) checkPort(draft, method, 'check port index')
   if (draft.at('container', 'type').text === 'DOCKER')
     draft.refuse(
       check,
@@ -238,10 +238,10 @@ export function validatePodChecks(draft: DefinitionUnderValidation): void {
     checkTimeout(draft, check)
     if (getCheckMethods(check).length !== 1)
       draft.refuse(check, 'Only one of http, tcp, or command may be specified', oneMethodSuggestion)
-    for (const at of pluckFieldFromEachItem(getCheckMethods(check), 'endpoint'))
-      if (!container.at('endpoints').items.some(item => item.at('name').text === at.text))
-        draft.refuse(at, 'contained in the container endpoints', 'add it to "endpoints"', {
-          message: `The container has no endpoint ${at.text}.`,
+    for (const endpoint of pluckFieldFromEachItem(getCheckMethods(check), 'endpoint'))
+      if (!container.at('endpoints').items.some(item => item.at('name').text === endpoint.text))
+        draft.refuse(endpoint, 'contained in the container endpoints', 'add it to "endpoints"', {
+          message: `The container has no endpoint ${endpoint.text}.`,
         })
   }
 }

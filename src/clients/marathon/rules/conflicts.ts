@@ -19,10 +19,10 @@ export interface DefinitionConflict extends DefinitionIssue {
   readonly id: string
 }
 
-export const findDefinitionConflicts = (all: readonly Member[]): readonly DefinitionConflict[] => [
-  ...findIdConflicts(all),
-  ...findVolumeConflicts(all),
-  ...findDependencyCycle(all.filter(({ kind }) => kind === 'app')),
+export const findDefinitionConflicts = (members: readonly Member[]): readonly DefinitionConflict[] => [
+  ...findIdConflicts(members),
+  ...findVolumeConflicts(members),
+  ...findDependencyCycle(members.filter(({ kind }) => kind === 'app')),
 ]
 
 const conflict = (
@@ -33,22 +33,22 @@ const conflict = (
   message = `${reason}.`,
 ): DefinitionConflict => ({ id, is: 'invalid', path, reportedAt: [], reason, advice, message })
 
-function* findIdConflicts(all: readonly Member[]): Iterable<DefinitionConflict> {
-  const kinds = new Map(all.map(({ id, kind }) => [id, kind]))
+function* findIdConflicts(members: readonly Member[]): Iterable<DefinitionConflict> {
+  const kinds = new Map(members.map(({ id, kind }) => [id, kind]))
   const suggestion = 'rename one of them'
-  for (const { id, kind } of all) {
+  for (const { id, kind } of members) {
     if (kinds.get(id) !== kind)
       yield conflict(id, ['id'], 'Applications and Pods may not share the same id', suggestion)
-    const taken = getAncestorGroupIds(id).find(group => kinds.has(group))
-    if (taken === undefined) continue
-    const reason = `Groups and ${kinds.get(taken) === 'app' ? 'Applications' : 'Pods'} may not have the same identifier.`
-    for (const each of [taken, id])
+    const takenId = getAncestorGroupIds(id).find(group => kinds.has(group))
+    if (takenId === undefined) continue
+    const reason = `Groups and ${kinds.get(takenId) === 'app' ? 'Applications' : 'Pods'} may not have the same identifier.`
+    for (const conflictId of [takenId, id])
       yield conflict(
-        each,
+        conflictId,
         ['id'],
         reason,
         suggestion,
-        `${taken} is the id of a group, and of an app or pod in ${getParentGroupId(taken)}.`,
+        `${takenId} is the id of a group, and of an app or pod in ${getParentGroupId(takenId)}.`,
       )
   }
 }
@@ -61,22 +61,22 @@ const isExclusive = (volume: DefinitionValueWithPath): boolean =>
 const onlyReadsBesideWriter = (volume: DefinitionValueWithPath): boolean =>
   getCsiAccessMode(volume) === 'MULTI_NODE_SINGLE_WRITER' && !isSingleWriter(volume)
 
-function* findVolumeConflicts(all: readonly Member[]): Iterable<DefinitionConflict> {
-  const used = all.flatMap(({ id, definition }) =>
+function* findVolumeConflicts(members: readonly Member[]): Iterable<DefinitionConflict> {
+  const volumeUses = members.flatMap(({ id, definition }) =>
     getVolumesOfType(new DefinitionValueWithPath(definition), 'external')
       .filter(volume => !onlyReadsBesideWriter(volume))
       .map(volume => ({ id, volume, name: volume.at('external', 'name') })),
   )
-  const byName = Map.groupBy(used, ({ volume, name }) => `${volume.at('external', 'provider').text} ${name.text}`)
+  const byName = Map.groupBy(volumeUses, ({ volume, name }) => `${volume.at('external', 'provider').text} ${name.text}`)
   for (const users of byName.values()) {
     const owners = users.filter(({ volume }) => isExclusive(volume))
     for (const { id, volume, name } of users) {
-      const other = (isExclusive(volume) ? users : owners).find(user => user.id !== id)
-      if (other)
+      const otherUser = (isExclusive(volume) ? users : owners).find(user => user.id !== id)
+      if (otherUser)
         yield conflict(
           id,
           name.path,
-          `Volume name '${name.text}' in ${id} conflicts with volume(s) of same name in app(s): ${other.id}`,
+          `Volume name '${name.text}' in ${id} conflicts with volume(s) of same name in app(s): ${otherUser.id}`,
           `rename it, or ${getCsiAccessMode(volume) ? 'use an access mode that shares it' : 'write "shared": true'} in both apps`,
         )
     }
@@ -86,40 +86,40 @@ function* findVolumeConflicts(all: readonly Member[]): Iterable<DefinitionConfli
 /** Returns a conflict for each app in the first dependency cycle found. */
 function findDependencyCycle(apps: readonly Member[]): readonly DefinitionConflict[] {
   // A group, written with a trailing slash, depends on all its apps.
-  const needs = new Map<string, string[]>()
+  const dependenciesById = new Map<string, string[]>()
   for (const { id, dependsOn } of apps.filter(app => app.dependsOn.length > 0)) {
-    needs.set(
+    dependenciesById.set(
       id,
-      dependsOn.flatMap(other => [other, `${other}/`]),
+      dependsOn.flatMap(dependency => [dependency, `${dependency}/`]),
     )
     for (const group of ['', ...getAncestorGroupIds(id)]) {
-      const members = needs.get(`${group}/`) ?? []
+      const members = dependenciesById.get(`${group}/`) ?? []
       members.push(id)
-      needs.set(`${group}/`, members)
+      dependenciesById.set(`${group}/`, members)
     }
   }
-  for (const start of needs.keys()) {
-    const way = [start]
-    const onWay = new Set([start])
-    for (let last = way.at(-1); last !== undefined; last = way.at(-1)) {
-      const next = needs.get(last)?.pop()
-      if (next === undefined) {
-        onWay.delete(last)
-        way.pop()
-      } else if (onWay.has(next)) {
-        const ids = way.slice(way.indexOf(next)).filter(id => !id.endsWith('/'))
-        return ids.map((id, at) =>
+  for (const start of dependenciesById.keys()) {
+    const stack = [start]
+    const idsOnStack = new Set([start])
+    for (let currentId = stack.at(-1); currentId !== undefined; currentId = stack.at(-1)) {
+      const nextId = dependenciesById.get(currentId)?.pop()
+      if (nextId === undefined) {
+        idsOnStack.delete(currentId)
+        stack.pop()
+      } else if (idsOnStack.has(nextId)) {
+        const ids = stack.slice(stack.indexOf(nextId)).filter(id => !id.endsWith('/'))
+        return ids.map((id, index) =>
           conflict(
             id,
             ['dependencies'],
             'Dependency graph has cyclic dependencies.',
             'remove a dependency, here or in a group',
-            `${id} depends on itself${ids.length > 1 ? `, through ${ids[at + 1] ?? ids[0]}` : ''}.`,
+            `${id} depends on itself${ids.length > 1 ? `, through ${ids[index + 1] ?? ids[0]}` : ''}.`,
           ),
         )
       } else {
-        onWay.add(next)
-        way.push(next)
+        idsOnStack.add(nextId)
+        stack.push(nextId)
       }
     }
   }

@@ -52,24 +52,24 @@ function mistakeIn(field: string | undefined, operator: string, value: string | 
 
 function refuse(
   draft: DefinitionUnderValidation,
-  at: DefinitionValueWithPath,
+  constraint: DefinitionValueWithPath,
   [reason, suggestion, message]: Mistake,
-  reportedAt = at.path,
+  reportedAt = constraint.path,
 ): void {
-  draft.refuse(at, reason, suggestion, { reportedAt, ...(message ? { message } : {}) })
+  draft.refuse(constraint, reason, suggestion, { reportedAt, ...(message ? { message } : {}) })
 }
 
 export function validateAppConstraints(draft: DefinitionUnderValidation): void {
   const { items, path } = draft.at('constraints')
   for (const at of items) {
     const parts = at.items.map(({ text }) => text)
-    const [field, written = '', value] = parts
-    const operator = written.toUpperCase()
+    const [field, rawOperator = '', value] = parts
+    const operator = rawOperator.toUpperCase()
     const mistake: Mistake | undefined = [2, 3].includes(parts.length)
       ? mistakeIn(field, operator, value)
       : ['Each constraint must have either 2 or 3 fields', 'write [field, operator] or [field, operator, value]']
     if (mistake) refuse(draft, at, mistake, path)
-    else if (operator !== written && Array.isArray(at.value)) {
+    else if (operator !== rawOperator && Array.isArray(at.value)) {
       // The operator is the only keyword that Marathon treats as case-sensitive. The constraint's meaning is still
       // clear, so correct it.
       draft.refuse(at, `illegal constraint specification ${parts.join(',')}`, `write "${operator}"`, issueCausesHttp500)

@@ -159,8 +159,8 @@ function dockerEngine(draft: DefinitionUnderValidation, container: DefinitionVal
 function mesosEngine(draft: DefinitionUnderValidation, container: DefinitionValueWithPath): void {
   const docker = container.at('docker')
   const suggestion = 'remove it, or write "type": "DOCKER" in the container'
-  for (const at of [docker.at('network'), docker.at('portMappings')])
-    if (at.isThere) draft.refuse(at, 'must be empty', 'use "networks" and "container.portMappings"')
+  for (const field of [docker.at('network'), docker.at('portMappings')])
+    if (field.isThere) draft.refuse(field, 'must be empty', 'use "networks" and "container.portMappings"')
   if (!isNullOrEmpty(docker.at('parameters').value)) draft.refuse(docker.at('parameters'), 'must be empty', suggestion)
   validateSecretReference(draft, docker.at('pullConfig'), unknownSecret)
   checkLinuxInfo(draft, container.at('linuxInfo'))
@@ -211,10 +211,10 @@ export const invalidUriReason = 'URI has invalid syntax.'
 function downloads(draft: DefinitionUnderValidation): void {
   const uris = draft.at('uris')
   const fetch = draft.at('fetch')
-  for (const at of [...uris.items, ...pluckFieldFromEachItem(fetch.items, 'uri')])
-    if (!isValidJavaUri(at.text ?? ''))
+  for (const uri of [...uris.items, ...pluckFieldFromEachItem(fetch.items, 'uri')])
+    if (!isValidJavaUri(uri.text ?? ''))
       draft.refuse(
-        at,
+        uri,
         invalidUriReason,
         'write a URL or a path, and escape special characters, such as %20 for a space',
       )

@@ -30,6 +30,6 @@ export const isRejectedByMarathon = ({ is }: DefinitionIssue): boolean => is !==
 
 /** Formats the end of a path, such as `mem` or `ports[0]`. */
 export function formatFieldName(path: DefinitionIssue['path']): string {
-  const last = path.at(-1) ?? 'The definition'
-  return typeof last === 'number' ? `${formatFieldName(path.slice(0, -1))}[${last}]` : last
+  const lastKey = path.at(-1) ?? 'The definition'
+  return typeof lastKey === 'number' ? `${formatFieldName(path.slice(0, -1))}[${lastKey}]` : lastKey
 }

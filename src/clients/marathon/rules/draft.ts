@@ -27,9 +27,9 @@ export class DefinitionUnderValidation {
   readonly settings: MarathonSettings
   readonly group: string | undefined
 
-  constructor(shapes: FieldShapes, written: unknown, { settings, group, before }: DefinitionValidationContext) {
+  constructor(shapes: FieldShapes, rawDefinition: unknown, { settings, group, before }: DefinitionValidationContext) {
     const reader = new DefinitionFieldReader(settings.minor)
-    this.written = new DefinitionValueWithPath(written)
+    this.written = new DefinitionValueWithPath(rawDefinition)
     this.fields = reader.readFields(shapes, this.written)
     this.objections = reader.objections
     this.before = new DefinitionValueWithPath(before)
@@ -49,16 +49,16 @@ export class DefinitionUnderValidation {
     else Reflect.set(parent, name, value)
   }
 
-  fill(at: DefinitionValueWithPath, value: unknown): void {
-    if (!at.isThere) this.set(at, value)
+  fill(field: DefinitionValueWithPath, value: unknown): void {
+    if (!field.isThere) this.set(field, value)
   }
 
-  /** Replaces a field that Marathon ignores with `instead`, and warns if a different value was written. */
-  ignore(at: DefinitionValueWithPath, where: string, suggestion = 'remove it', instead?: Json): void {
-    const { value } = this.written.at(...at.path)
-    if (!isNullOrEmpty(value) && value !== (instead ?? false))
-      this.warn(at, `Marathon ignores ${formatFieldName(at.path)} ${where}.`, suggestion)
-    this.set(at, instead)
+  /** Replaces a field that Marathon ignores with `replacement`, and warns if a different value was written. */
+  ignore(field: DefinitionValueWithPath, contextText: string, suggestion = 'remove it', replacement?: Json): void {
+    const { value } = this.written.at(...field.path)
+    if (!isNullOrEmpty(value) && value !== (replacement ?? false))
+      this.warn(field, `Marathon ignores ${formatFieldName(field.path)} ${contextText}.`, suggestion)
+    this.set(field, replacement)
   }
 
   warn({ path }: DefinitionValueWithPath, message: string, advice: string): void {
@@ -78,21 +78,21 @@ export class DefinitionUnderValidation {
     reportedAt: DefinitionIssue['path'],
     suggestion = 'change one of them',
   ): void {
-    const met = new Set<unknown>()
-    for (const at of values) {
-      if (at.value && met.has(at.value)) this.refuse(at, reason, suggestion, { reportedAt })
-      met.add(at.value)
+    const seenValues = new Set<unknown>()
+    for (const field of values) {
+      if (field.value && seenValues.has(field.value)) this.refuse(field, reason, suggestion, { reportedAt })
+      seenValues.add(field.value)
     }
   }
 
-  needFeature(at: DefinitionValueWithPath, feature: string): void {
+  needFeature(field: DefinitionValueWithPath, feature: string): void {
     if (this.settings.features.includes(feature)) return
     this.refuse(
-      at,
+      field,
       `Feature ${feature} is not enabled. Enable with --enable_features ${feature})`,
       `use a Marathon with --enable_features ${feature}, or remove it`,
       {
-        message: `Marathon refuses ${formatFieldName(at.path)} without the feature ${feature}.`,
+        message: `Marathon refuses ${formatFieldName(field.path)} without the feature ${feature}.`,
         dependsOn: '--enable_features',
       },
     )

@@ -25,9 +25,9 @@ const fields = {
 
 export function validateGroupDefinition(
   body: unknown,
-  around: DefinitionValidationContext,
+  context: DefinitionValidationContext,
 ): readonly DefinitionIssue[] {
-  const draft = new DefinitionUnderValidation(fields, body, around)
+  const draft = new DefinitionUnderValidation(fields, body, context)
   const { written, group } = draft
   const name = written.at('id')
   const id = toAbsoluteAppId(name.text ?? '', group)
@@ -42,15 +42,15 @@ export function validateGroupDefinition(
       `enforceRole can only be set for top-level groups, and ${id} is not top-level`,
       'remove it',
     )
-  for (const at of [written.at('version'), written.at('scaleBy')])
-    if (at.isThere && written.fields.length > 1)
-      draft.refuse(at, 'not allowed in conjunction with other properties.', 'remove it')
-  for (const at of written.at('dependencies').items)
-    if (at.text && !/^(\/|\.\.)/.test(at.text))
+  for (const field of [written.at('version'), written.at('scaleBy')])
+    if (field.isThere && written.fields.length > 1)
+      draft.refuse(field, 'not allowed in conjunction with other properties.', 'remove it')
+  for (const dependency of written.at('dependencies').items)
+    if (dependency.text && !/^(\/|\.\.)/.test(dependency.text))
       draft.warn(
-        at,
-        `Marathon reads this dependency as ${toAbsoluteAppId(at.text, id)}.`,
-        `for the group beside it, write "../${at.text}"`,
+        dependency,
+        `Marathon reads this dependency as ${toAbsoluteAppId(dependency.text, id)}.`,
+        `for the group beside it, write "../${dependency.text}"`,
       )
   draft.ignore(written.at('pods'), 'in a group', 'give each pod a file of its own, or deploy with dcosctl')
   checkApps(draft, id)
@@ -67,17 +67,17 @@ function checkApps(draft: DefinitionUnderValidation, group: string): void {
       .map(item => toAbsoluteAppId(item.at('id').text ?? '', group)),
   )
   for (const app of draft.written.at('apps').items.toReversed()) {
-    const at = app.at('id')
-    if (!at.text) continue
-    const id = toAbsoluteAppId(at.text, group)
+    const idField = app.at('id')
+    if (!idField.text) continue
+    const id = toAbsoluteAppId(idField.text, group)
     if (group !== '/' && getParentGroupId(id) !== group)
-      draft.refuse(at, `Identifier is not child of '${group}'`, `move it into the group ${getParentGroupId(id)}`, {
+      draft.refuse(idField, `Identifier is not child of '${group}'`, `move it into the group ${getParentGroupId(id)}`, {
         message: `${id} is no child of the group ${group}.`,
       })
     if (emptyGroups.has(id))
-      draft.refuse(at, 'Groups and Applications may not have the same identifier.', 'rename one of them')
+      draft.refuse(idField, 'Groups and Applications may not have the same identifier.', 'rename one of them')
     if (ids.has(id))
-      draft.warn(at, 'Marathon ignores this app: a later one has the same id.', 'remove or rename one of them')
+      draft.warn(idField, 'Marathon ignores this app: a later one has the same id.', 'remove or rename one of them')
     ids.add(id)
   }
 }

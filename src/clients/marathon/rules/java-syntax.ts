@@ -18,7 +18,7 @@ function translateAtom(atom: string): string {
  */
 export function isValidJavaRegex(pattern: string): boolean {
   if (pattern.match(javaAtoms)?.some(atom => unknownEscape.test(atom))) return false
-  const common = pattern
+  const jsPattern = pattern
     .replaceAll(javaAtoms, translateAtom)
     .replaceAll(/\(\?(>|[a-zU-]+:)/g, '(')
     .replaceAll(/([*+?}])\+/g, '$1')
@@ -26,11 +26,11 @@ export function isValidJavaRegex(pattern: string): boolean {
     // A `]` at the beginning of a class is a member of it.
     .replaceAll(/\[(\^?)\]/g, '[$1\\d')
   try {
-    new RegExp(common)
+    new RegExp(jsPattern)
   } catch {
     return false
   }
-  return !/\{(?!\d+(,\d*)?\})/.test(common.replaceAll(/\[[^\]]*\]/g, ''))
+  return !/\{(?!\d+(,\d*)?\})/.test(jsPattern.replaceAll(/\[[^\]]*\]/g, ''))
 }
 
 const neverInUri = /[\p{Z}\p{Cc}{}<>"|\\^`]|%(?![\da-fA-F]{2})/u
@@ -46,12 +46,12 @@ function isIpv6Authority(authority: string): boolean {
 export function isValidJavaUri(uri: string): boolean {
   const [target = '', ...fragments] = uri.split('#')
   const [prefix = '', scheme] = /^([^/?:]*):/.exec(target) ?? []
-  const rest = target.slice(prefix.length)
-  const [, authority, path = ''] = /^(?:\/\/([^/?]*))?([^?]*)/.exec(rest) ?? []
+  const afterScheme = target.slice(prefix.length)
+  const [, authority, path = ''] = /^(?:\/\/([^/?]*))?([^?]*)/.exec(afterScheme) ?? []
   const isIpv6 = isIpv6Authority(authority ?? '')
   if (fragments.length > 1 || neverInUri.test(isIpv6 ? uri.replace(/%[\w.]+\]/, ']') : uri)) return false
   if (scheme !== undefined && !/^[a-z][a-z\d+.-]*$/i.test(scheme)) return false
-  if (scheme !== undefined && !rest.startsWith('/')) return rest !== ''
-  if (rest === '//' && fragments.length === 0) return false
+  if (scheme !== undefined && !afterScheme.startsWith('/')) return afterScheme !== ''
+  if (afterScheme === '//' && fragments.length === 0) return false
   return !/[[\]]/.test(isIpv6 ? path : (authority ?? '') + path)
 }

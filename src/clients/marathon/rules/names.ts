@@ -33,18 +33,18 @@ export function rejectReservedIdSuffix(
 }
 
 export function makeDefinitionIdAbsolute(draft: DefinitionUnderValidation): void {
-  const at = draft.at('id')
-  if (!at.text) return
-  const id = toAbsoluteAppId(at.text, draft.group)
-  if (id === '/') draft.refuse(at, 'Path must contain at least one path element', 'for example "/team/web"')
-  rejectReservedIdSuffix(draft, at)
-  draft.set(at, id)
+  const idField = draft.at('id')
+  if (!idField.text) return
+  const id = toAbsoluteAppId(idField.text, draft.group)
+  if (id === '/') draft.refuse(idField, 'Path must contain at least one path element', 'for example "/team/web"')
+  rejectReservedIdSuffix(draft, idField)
+  draft.set(idField, id)
 }
 
 export function validatePodId(draft: DefinitionUnderValidation): void {
-  const at = draft.at('id')
-  if (at.text && !at.text.startsWith('/') && draft.group === undefined)
-    draft.refuse(at, 'Path needs to be absolute', `write "/${at.text}"`)
+  const idField = draft.at('id')
+  if (idField.text && !idField.text.startsWith('/') && draft.group === undefined)
+    draft.refuse(idField, 'Path needs to be absolute', `write "/${idField.text}"`)
   makeDefinitionIdAbsolute(draft)
 }
 
@@ -56,16 +56,16 @@ const partRule = String.raw`'^(([a-z0-9]|[a-z0-9][a-z0-9\-]*[a-z0-9])\.)*([a-z0-
  */
 export function makeAppDependenciesAbsolute(draft: DefinitionUnderValidation): void {
   const dependencies = draft.at('dependencies')
-  const ids = dependencies.items.map(at => {
-    if (at.text === undefined) return at.value
-    const id = toAbsoluteAppId(at.text, draft.group)
+  const ids = dependencies.items.map(dependency => {
+    if (dependency.text === undefined) return dependency.value
+    const id = toAbsoluteAppId(dependency.text, draft.group)
     if (!appIdPattern.test(id))
-      draft.refuse(at, `must fully match regular expression ${partRule}`, appIdPattern.advice, {
+      draft.refuse(dependency, `must fully match regular expression ${partRule}`, appIdPattern.advice, {
         message: `${id} is no id.`,
       })
-    rejectReservedIdSuffix(draft, at)
-    if (draft.group === undefined && id !== toAbsoluteAppId(at.text, `${draft.at('id').text}/..`))
-      draft.warn(at, `Marathon reads this dependency as ${id}.`, 'write the whole id, with a leading slash')
+    rejectReservedIdSuffix(draft, dependency)
+    if (draft.group === undefined && id !== toAbsoluteAppId(dependency.text, `${draft.at('id').text}/..`))
+      draft.warn(dependency, `Marathon reads this dependency as ${id}.`, 'write the whole id, with a leading slash')
     return id
   })
   if (ids.length > 0) draft.set(dependencies, ids)

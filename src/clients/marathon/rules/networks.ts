@@ -99,21 +99,21 @@ export function validateAppNetworks(draft: DefinitionUnderValidation): void {
       issueReportedAtDefinitionRoot,
     )
   const mappings = draft.at('container', 'portMappings')
-  const old = draft.at('container', 'docker', 'portMappings')
-  if (mappings.isThere && old.items.length > 0)
+  const legacyMappings = draft.at('container', 'docker', 'portMappings')
+  if (mappings.isThere && legacyMappings.items.length > 0)
     draft.refuse(
-      old,
+      legacyMappings,
       'cannot specify both portMappings and docker.portMappings',
       'remove those in "docker"',
       issueCausesHttp500,
     )
-  const given = mappings.isThere ? mappings : old
-  const onHost = networksOf(draft, 'host').length > 0
-  if (!onHost || given === old)
+  const given = mappings.isThere ? mappings : legacyMappings
+  const isHostNetwork = networksOf(draft, 'host').length > 0
+  if (!isHostNetwork || given === legacyMappings)
     draft.refuseRepeated(pluckFieldFromEachItem(given.items, 'name'), 'Port names must be unique.', given.path)
-  if (onHost) hostPorts(draft, given)
+  if (isHostNetwork) hostPorts(draft, given)
   else mappedPorts(draft, given)
-  draft.set(old, undefined)
+  draft.set(legacyMappings, undefined)
   nameNetworks(draft)
 }
 
@@ -124,14 +124,14 @@ function translatePorts(draft: DefinitionUnderValidation): void {
   if (!ports.isThere) return
   const numbers = ports.items.map(({ value }) => value)
   draft.refuseRepeated(ports.items, 'ports must be unique', [])
-  for (const [index, at] of ports.items.entries()) {
-    const { number = 0 } = at
+  for (const [index, portField] of ports.items.entries()) {
+    const { number = 0 } = portField
     if (number < 0)
-      draft.refuse(at, `got ${number}, expected 0 or more`, 'write 0 for any port', {
+      draft.refuse(portField, `got ${number}, expected 0 or more`, 'write 0 for any port', {
         reportedAt: ['portDefinitions', index, 'port'],
       })
     if (number > 65_535)
-      draft.warn(at, `Marathon stores port ${number}, but refuses it in a restore.`, 'write 65535 or less')
+      draft.warn(portField, `Marathon stores port ${number}, but refuses it in a restore.`, 'write 65535 or less')
   }
   if (
     definitions.isThere &&
@@ -248,11 +248,11 @@ function mappedPorts(draft: DefinitionUnderValidation, given: DefinitionValueWit
   const isCopy = definitions.items.every(
     (item, index) => item.at('port').value === given.at(index, 'servicePort').value,
   )
-  const where = "outside the host's network"
+  const contextText = "outside the host's network"
   if (!isCopy)
-    for (const at of [definitions, draft.at('ports')]) draft.ignore(at, where, 'use "container.portMappings"')
+    for (const at of [definitions, draft.at('ports')]) draft.ignore(at, contextText, 'use "container.portMappings"')
   draft.set(definitions, undefined)
-  draft.ignore(draft.at('requirePorts'), where, 'set "hostPort" in the port mappings', false)
+  draft.ignore(draft.at('requirePorts'), contextText, 'set "hostPort" in the port mappings', false)
 }
 
 function checkNetworks(draft: DefinitionUnderValidation): void {

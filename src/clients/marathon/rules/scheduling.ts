@@ -70,11 +70,11 @@ const sharedVolumeSuggestion = "write 0: two instances can't share a volume"
 export function validateAppScheduling(draft: DefinitionUnderValidation): void {
   const external = getVolumesOfType(draft, 'external')
   // Marathon validates an app that has `residency` as resident, even though it drops that field afterwards.
-  const stays = hasPersistentVolumes(draft) || draft.written.at('residency').isThere
-  if (stays || external.some(volume => volume.at('external', 'provider').text === 'dvdi'))
+  const isResident = hasPersistentVolumes(draft) || draft.written.at('residency').isThere
+  if (isResident || external.some(volume => volume.at('external', 'provider').text === 'dvdi'))
     needZero(draft, draft.at('upgradeStrategy', 'maximumOverCapacity'), sharedVolumeSuggestion)
   draft.fill(draft.at('upgradeStrategy'), defaultUpgradeStrategy(hasPersistentVolumes(draft) || external.length > 0))
-  whenUnreachable(draft, draft.at('unreachableStrategy'), stays && 'resident tasks')
+  whenUnreachable(draft, draft.at('unreachableStrategy'), isResident && 'resident tasks')
   checkLabels(draft)
 }
 
@@ -90,15 +90,15 @@ function checkLabels(draft: DefinitionUnderValidation): void {
         issueReportedAtDefinitionRoot,
       )
     else
-      for (const [, at] of draft.at('upgradeStrategy').fields)
-        needZero(draft, at, 'set it to 0 in "upgradeStrategy", as MARATHON_SINGLE_INSTANCE_APP requires')
+      for (const [, field] of draft.at('upgradeStrategy').fields)
+        needZero(draft, field, 'set it to 0 in "upgradeStrategy", as MARATHON_SINGLE_INSTANCE_APP requires')
   }
   const version = label('DCOS_MIGRATION_API_VERSION')
-  const needed = ['DCOS_PACKAGE_FRAMEWORK_NAME', 'DCOS_MIGRATION_API_PATH']
-  if (version.text && (version.text !== 'v1' || needed.some(name => !label(name).text)))
+  const requiredLabels = ['DCOS_PACKAGE_FRAMEWORK_NAME', 'DCOS_MIGRATION_API_PATH']
+  if (version.text && (version.text !== 'v1' || requiredLabels.some(name => !label(name).text)))
     draft.refuse(
       version,
-      `${needed.join(' and ')} must be defined when using DCOS_MIGRATION_API_VERSION`,
+      `${requiredLabels.join(' and ')} must be defined when using DCOS_MIGRATION_API_VERSION`,
       'write "v1", and add both labels',
       issueReportedAtDefinitionRoot,
     )

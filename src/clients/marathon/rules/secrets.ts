@@ -24,22 +24,22 @@ export function validateSecretReference(
   reason: string,
   reportedAt = user.path,
 ): void {
-  const at = user.at('secret')
-  if (at.text !== undefined && !draft.at('secrets', at.text).isThere)
-    draft.refuse(at, reason, 'define it: "secrets": {"NAME": {"source": …}}', { reportedAt })
+  const secretField = user.at('secret')
+  if (secretField.text !== undefined && !draft.at('secrets', secretField.text).isThere)
+    draft.refuse(secretField, reason, 'define it: "secrets": {"NAME": {"source": …}}', { reportedAt })
 }
 
 export function validateEnvAndSecrets(draft: DefinitionUnderValidation): void {
   const secrets = draft.at('secrets')
   if (secrets.isThere) draft.needFeature(secrets, 'secrets')
-  const ofContainers = draft.at('containers').items.map(item => item.at('environment'))
-  for (const { fields, path } of [secrets, draft.at('env'), draft.at('environment'), ...ofContainers])
-    for (const [index, [name, at]] of fields.entries()) {
+  const containerEnvs = draft.at('containers').items.map(item => item.at('environment'))
+  for (const { fields, path } of [secrets, draft.at('env'), draft.at('environment'), ...containerEnvs])
+    for (const [index, [name, field]] of fields.entries()) {
       if (name === '')
-        draft.refuse(at, 'must not be empty', 'give it a name', {
+        draft.refuse(field, 'must not be empty', 'give it a name', {
           message: 'A name is empty.',
           reportedAt: [...path, 'keys', index],
         })
-      validateSecretReference(draft, at, 'references an undefined secret', [...at.path, 'secret'])
+      validateSecretReference(draft, field, 'references an undefined secret', [...field.path, 'secret'])
     }
 }

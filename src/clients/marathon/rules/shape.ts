@@ -79,19 +79,19 @@ export const fieldShapeBuilders = {
   }),
 }
 
-export const pickFieldShapeForValue = (of: FieldShape, value: unknown): Plain =>
-  of.type === 'either' ? of.pick(new DefinitionValueWithPath(value)) : of
+export const pickFieldShapeForValue = (shape: FieldShape, value: unknown): Plain =>
+  shape.type === 'either' ? shape.pick(new DefinitionValueWithPath(value)) : shape
 
-export const getFieldDefault = (of: FieldShape, minor: number): Json | undefined =>
-  of.formerly && minor < of.formerly[0] ? of.formerly[1] : of.default
+export const getFieldDefault = (shape: FieldShape, minor: number): Json | undefined =>
+  shape.formerly && minor < shape.formerly[0] ? shape.formerly[1] : shape.default
 
 export const isFieldWrittenByMarathon = ({ type }: FieldShape): boolean => type === 'status' || type === 'date'
 
 export const isNullOrEmpty = (value: unknown): boolean =>
   value === undefined || value === null || (typeof value === 'object' && Object.keys(value).length === 0)
 
-export const isEmptyValueTreatedAsAbsent = (of: FieldShape, value: unknown): boolean =>
-  (of.type === 'list' || of.type === 'map') && !of.keepsEmpty && isNullOrEmpty(value)
+export const isEmptyValueTreatedAsAbsent = (shape: FieldShape, value: unknown): boolean =>
+  (shape.type === 'list' || shape.type === 'map') && !shape.keepsEmpty && isNullOrEmpty(value)
 
 /** For each type: Marathon's name for it, our name for it, and the advice to give. */
 const types = {
@@ -117,8 +117,8 @@ export class DefinitionFieldReader {
     this.#minor = minor
   }
 
-  read(given: FieldShape, at: DefinitionValueWithPath): Json {
-    const of = pickFieldShapeForValue(given, at.value)
+  read(declaredShape: FieldShape, at: DefinitionValueWithPath): Json {
+    const of = pickFieldShapeForValue(declaredShape, at.value)
     const { value } = at
     switch (of.type) {
       case 'status':
@@ -129,7 +129,7 @@ export class DefinitionFieldReader {
         return typeof value === 'boolean' ? value : this.#wrongType(at, 'flag')
       case 'text':
         // If the field may also be an object, Marathon's error asks for an object.
-        if (typeof value !== 'string') return this.#wrongType(at, 'text', given === of ? undefined : 'jsobject')
+        if (typeof value !== 'string') return this.#wrongType(at, 'text', declaredShape === of ? undefined : 'jsobject')
         if (this.#hasLength(of, at, value.length)) this.#match(of, at, value)
         return value
       case 'word':
@@ -148,8 +148,8 @@ export class DefinitionFieldReader {
         return value.map((_, index) => this.read(of.of, at.at(index)))
       case 'map':
         if (!isObject(value)) return this.#wrongType(at, 'map')
-        if (of.pattern) for (const [name, inner] of at.fields) this.#match(of, inner, name)
-        return Object.fromEntries(at.fields.map(([name, inner]) => [name, this.read(of.of, inner)]))
+        if (of.pattern) for (const [name, child] of at.fields) this.#match(of, child, name)
+        return Object.fromEntries(at.fields.map(([name, child]) => [name, this.read(of.of, child)]))
       case 'object':
         if (isObject(value) || !of.strict) return this.readFields(of.fields, at, of.strict)
         return this.#malformed(at, 'error.expected.jsobject', 'is not an object', example(of.fields))
@@ -158,77 +158,83 @@ export class DefinitionFieldReader {
     }
   }
 
-  readFields(fields: FieldShapes, at: DefinitionValueWithPath, strict = false): Record<string, Json> {
+  readFields(fields: FieldShapes, node: DefinitionValueWithPath, strict = false): Record<string, Json> {
     const result: Record<string, Json> = {}
     const known: string[] = []
     for (const [name, of] of Object.entries(fields)) {
       if ((of.since ?? 0) > this.#minor) continue
       known.push(name)
-      const inner = at.at(name)
-      const given = inner.isThere ? inner : new DefinitionValueWithPath(getFieldDefault(of, this.#minor), at, name)
+      const child = node.at(name)
+      const given = child.isThere ? child : new DefinitionValueWithPath(getFieldDefault(of, this.#minor), node, name)
       if (given.isThere) {
         const value = this.read(of, given)
         if (!isFieldWrittenByMarathon(of) && (of.default !== undefined || !isEmptyValueTreatedAsAbsent(of, value)))
           result[name] = value
-      } else if (of.required) this.#missing(at, name, of, strict)
+      } else if (of.required) this.#missing(node, name, of, strict)
     }
-    for (const name of isObject(at.value) ? Object.keys(at.value) : []) {
+    for (const name of isObject(node.value) ? Object.keys(node.value) : []) {
       if (known.includes(name)) continue
-      const { path } = at.at(name)
-      const since = fields[name]?.since
-      const advice = since === undefined ? 'remove it' : `remove it until you run Marathon 1.${since}`
+      const { path } = node.at(name)
+      const sinceMinor = fields[name]?.since
+      const advice = sinceMinor === undefined ? 'remove it' : `remove it until you run Marathon 1.${sinceMinor}`
       this.objections.push({ is: 'unknown', path, message: `Marathon does not know the field ${name}.`, advice, known })
     }
-    if (!isObject(at.value) && !Object.values(fields).some(({ required }) => required)) {
-      const message = `${formatFieldName(at.path)} is not an object, so Marathon takes its defaults instead.`
-      this.objections.push({ is: 'changed', path: at.path, message, advice: example(fields) })
+    if (!isObject(node.value) && !Object.values(fields).some(({ required }) => required)) {
+      const message = `${formatFieldName(node.path)} is not an object, so Marathon takes its defaults instead.`
+      this.objections.push({ is: 'changed', path: node.path, message, advice: example(fields) })
     }
     return result
   }
 
-  #missing(within: DefinitionValueWithPath, name: string, of: FieldShape, strict: boolean): void {
-    const json = JSON.stringify(within.value)
-    const field = `"${name}": ${of.type === 'word' ? `"${of.words.join('" or "')}"` : '…'}`
-    const [reason, suggestion] = isObject(within.value)
+  #missing(parent: DefinitionValueWithPath, name: string, shape: FieldShape, strict: boolean): void {
+    const json = JSON.stringify(parent.value)
+    const field = `"${name}": ${shape.type === 'word' ? `"${shape.words.join('" or "')}"` : '…'}`
+    const [reason, suggestion] = isObject(parent.value)
       ? [`'${name}' is undefined on object: ${json}`, `add ${field}`]
       : [`${json} is not an object`, `write {${field}}`]
-    this.#malformed(within.at(name), strict ? 'error.path.missing' : reason, 'is missing', suggestion)
+    this.#malformed(parent.at(name), strict ? 'error.path.missing' : reason, 'is missing', suggestion)
   }
 
-  #number({ type, min = -Infinity, max = Infinity }: Plain, at: DefinitionValueWithPath): Json {
-    const { number } = at
-    if (number === undefined || !Number.isFinite(number)) return this.#wrongType(at, 'number')
-    if (type === 'int' && (number | 0) !== number) return this.#wrongType(at, type)
-    if (type === 'long' && !Number.isInteger(number)) return this.#wrongType(at, type)
-    if (number < min) return this.#malformed(at, 'error.min', 'is too small', `write ${min} or more`)
-    const less = max === 1 ? 'write a share from 0 to 1, such as 0.5 for 50 %' : `write ${max} or less`
-    return number > max ? this.#malformed(at, 'error.max', 'is too large', less) : number
+  #number({ type, min = -Infinity, max = Infinity }: Plain, node: DefinitionValueWithPath): Json {
+    const { number } = node
+    if (number === undefined || !Number.isFinite(number)) return this.#wrongType(node, 'number')
+    if (type === 'int' && (number | 0) !== number) return this.#wrongType(node, type)
+    if (type === 'long' && !Number.isInteger(number)) return this.#wrongType(node, type)
+    if (number < min) return this.#malformed(node, 'error.min', 'is too small', `write ${min} or more`)
+    const suggestion = max === 1 ? 'write a share from 0 to 1, such as 0.5 for 50 %' : `write ${max} or less`
+    return number > max ? this.#malformed(node, 'error.max', 'is too large', suggestion) : number
   }
 
-  #hasLength({ min = 0, max = Infinity }: Plain, at: DefinitionValueWithPath, length: number): boolean {
-    if (length < min) this.#malformed(at, 'error.minLength', 'is empty', 'fill it in')
-    if (length > max) this.#malformed(at, 'error.maxLength', 'is too long', `use at most ${max} characters`)
+  #hasLength({ min = 0, max = Infinity }: Plain, node: DefinitionValueWithPath, length: number): boolean {
+    if (length < min) this.#malformed(node, 'error.minLength', 'is empty', 'fill it in')
+    if (length > max) this.#malformed(node, 'error.maxLength', 'is too long', `use at most ${max} characters`)
     return length >= min && length <= max
   }
 
-  #match({ pattern }: Plain, at: DefinitionValueWithPath, text: string): void {
+  #match({ pattern }: Plain, node: DefinitionValueWithPath, text: string): void {
     if (pattern && !pattern.test(text))
-      this.#malformed(at, 'error.pattern', 'has a form that Marathon refuses', pattern.advice)
+      this.#malformed(node, 'error.pattern', 'has a form that Marathon refuses', pattern.advice)
   }
 
-  #wrongType(at: DefinitionValueWithPath, expected: keyof typeof types, code: string = types[expected][0]): Json {
+  #wrongType(node: DefinitionValueWithPath, expected: keyof typeof types, code: string = types[expected][0]): Json {
     const [, name, suggestion] = types[expected]
-    return this.#malformed(at, `error.expected.${code}`, `is not ${name}`, suggestion, { expected })
+    return this.#malformed(node, `error.expected.${code}`, `is not ${name}`, suggestion, { expected })
   }
 
-  #malformed({ path, value }: DefinitionValueWithPath, reason: string, what: string, advice: string, more = {}): Json {
+  #malformed(
+    { path, value }: DefinitionValueWithPath,
+    reason: string,
+    problemText: string,
+    advice: string,
+    overrides = {},
+  ): Json {
     this.objections.push({
       is: 'malformed',
       path,
       reason,
-      message: `${formatFieldName(path)} ${what}.`,
+      message: `${formatFieldName(path)} ${problemText}.`,
       advice,
-      ...more,
+      ...overrides,
     })
     return isJson(value) ? structuredClone(value) : String(value)
   }

@@ -120,12 +120,12 @@ export interface NormalizedDefinitionWithIssues {
  */
 export function validateAndNormalizeDefinition(
   kind: AppOrPodKind,
-  written: unknown,
-  around: DefinitionValidationContext & { readonly lasting?: true },
+  rawDefinition: unknown,
+  context: DefinitionValidationContext & { readonly lasting?: true },
 ): NormalizedDefinitionWithIssues {
-  const draft = new DefinitionUnderValidation(fieldShapesByKind[kind], written, around)
+  const draft = new DefinitionUnderValidation(fieldShapesByKind[kind], rawDefinition, context)
   for (const rule of [...rules[kind], validateEnvAndSecrets, validateRoles]) rule(draft)
-  if (around.lasting) {
+  if (context.lasting) {
     for (const check of findHealthChecksWithoutPort(draft)) draft.set(check.at('portIndex'), 0)
     if (draft.at('tty').value === false) draft.set(draft.at('tty'), undefined)
   }
@@ -137,18 +137,18 @@ export function validateAndNormalizeDefinition(
 
 function sortSets(shapes: FieldShapes, fields: Record<string, Json>): void {
   for (const name of Object.keys(fields)) {
-    const of = shapes[name]
+    const shape = shapes[name]
     const value = fields[name]
-    if (of && typeof value === 'object') fields[name] = sorted(of, value)
+    if (shape && typeof value === 'object') fields[name] = sorted(shape, value)
   }
 }
 
-function sorted(given: FieldShape, value: Json): Json {
-  const of = pickFieldShapeForValue(given, value)
-  if (of.type === 'object' && isObject(value)) sortSets(of.fields, value)
-  if (of.type !== 'list' || !Array.isArray(value)) return value
-  const items = value.map(item => sorted(of.of, item))
-  if (!of.isSet || items.length < 2) return items
+function sorted(declaredShape: FieldShape, value: Json): Json {
+  const shape = pickFieldShapeForValue(declaredShape, value)
+  if (shape.type === 'object' && isObject(value)) sortSets(shape.fields, value)
+  if (shape.type !== 'list' || !Array.isArray(value)) return value
+  const items = value.map(item => sorted(shape.of, item))
+  if (!shape.isSet || items.length < 2) return items
   return [...new Map(items.map(item => [toCanonicalJson(item), item]))]
     .toSorted(([a], [b]) => (a < b ? -1 : 1))
     .map(([, item]) => item)

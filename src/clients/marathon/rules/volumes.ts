@@ -52,12 +52,12 @@ const csi = object({
 
 export const appVolumesFieldShape = list(
   either(volume => {
-    const mounted = { containerPath: requiredText(), mode: word(['RW', 'RO'], required) }
-    if (volume.at('persistent').isThere) return object({ ...mounted, persistent })
+    const mountFields = { containerPath: requiredText(), mode: word(['RW', 'RO'], required) }
+    if (volume.at('persistent').isThere) return object({ ...mountFields, persistent })
     if (volume.at('external').isThere)
-      return object({ ...mounted, external: volume.at('external', 'provider').text === 'csi' ? csi : dvdi })
+      return object({ ...mountFields, external: volume.at('external', 'provider').text === 'csi' ? csi : dvdi })
     if (volume.at('secret').isThere) return object({ containerPath: requiredText(), secret: requiredText() })
-    return object({ ...mounted, hostPath: requiredText() })
+    return object({ ...mountFields, hostPath: requiredText() })
   }),
   { default: [] },
 )
@@ -81,13 +81,13 @@ export const volumeMountsFieldShape = list(
 
 /** Returns the persistent or external volumes of an app or a pod. */
 export const getVolumesOfType = (
-  top: Pick<DefinitionValueWithPath, 'at'>,
+  root: Pick<DefinitionValueWithPath, 'at'>,
   type: 'persistent' | 'external',
 ): readonly DefinitionValueWithPath[] =>
-  [...top.at('container', 'volumes').items, ...top.at('volumes').items].filter(volume => volume.at(type).isThere)
+  [...root.at('container', 'volumes').items, ...root.at('volumes').items].filter(volume => volume.at(type).isThere)
 
-export const hasPersistentVolumes = (top: Pick<DefinitionValueWithPath, 'at'>): boolean =>
-  getVolumesOfType(top, 'persistent').length > 0
+export const hasPersistentVolumes = (root: Pick<DefinitionValueWithPath, 'at'>): boolean =>
+  getVolumesOfType(root, 'persistent').length > 0
 
 const unknownSecret = 'volume.secret must refer to an existing secret'
 
@@ -143,15 +143,15 @@ const fillType = (draft: DefinitionUnderValidation, info: DefinitionValueWithPat
 
 function persistentVolume(draft: DefinitionUnderValidation, info: DefinitionValueWithPath): void {
   const size = info.at('size')
-  const most = info.at('maxSize')
+  const maxSize = info.at('maxSize')
   const constraints = info.at('constraints')
   const type = info.at('type').text ?? 'root'
   if (size.number === 0) draft.refuse(size, 'got 0, expected more than 0', 'write its size in MB')
   if (type === 'root' && constraints.items.length > 0)
     draft.refuse(info, 'Constraints on root volumes are not supported', 'set "type" to "path" or "mount"')
-  if (most.isThere && type !== 'mount')
+  if (maxSize.isThere && type !== 'mount')
     draft.refuse(info, 'Only mount volumes can have maxSize', 'set "type" to "mount"')
-  if ((most.number ?? Infinity) <= (size.number ?? 0))
+  if ((maxSize.number ?? Infinity) <= (size.number ?? 0))
     draft.refuse(info, 'Max size must be larger than size', 'raise "maxSize"')
   for (const at of constraints.items) {
     const [field, operator, value] = at.items.map(({ text }) => text)
@@ -168,10 +168,10 @@ function persistentVolume(draft: DefinitionUnderValidation, info: DefinitionValu
 const constraintSuggestion = 'write ["path", "LIKE", a regular expression]'
 
 /** Marathon's validation allows UNLIKE and skips pods, but it can store only LIKE. */
-function checkConstraintIsStorable(draft: DefinitionUnderValidation, at: DefinitionValueWithPath): void {
-  const parts = at.items.map(({ text }) => text)
+function checkConstraintIsStorable(draft: DefinitionUnderValidation, constraint: DefinitionValueWithPath): void {
+  const parts = constraint.items.map(({ text }) => text)
   if (parts[0] !== 'path' || parts[1] !== 'LIKE' || parts.length < 3)
-    draft.refuse(at, `illegal volume constraint ${parts.join(',')}`, constraintSuggestion, issueCausesHttp500)
+    draft.refuse(constraint, `illegal volume constraint ${parts.join(',')}`, constraintSuggestion, issueCausesHttp500)
 }
 
 const label = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/
@@ -198,13 +198,13 @@ function dvdiVolume(draft: DefinitionUnderValidation, volume: DefinitionValueWit
       'for example "options": {"dvdi/driver": "rexray"}',
       { reportedAt: [...volume.path, 'external', 'options("dvdi/driver")'] },
     )
-  for (const [key, at] of options.fields) {
+  for (const [key, optionField] of options.fields) {
     const pattern = driver.text === 'rexray' ? rexrayOptions.get(key) : undefined
-    if (!optionName.test(key)) draft.refuse(at, 'is no name of an option', 'begin it with "dvdi/"')
+    if (!optionName.test(key)) draft.refuse(optionField, 'is no name of an option', 'begin it with "dvdi/"')
     else if (isDocker && key !== 'dvdi/driver')
-      draft.refuse(at, 'must only contain dvdi/driver', 'remove it, or use "type": "MESOS"')
-    else if (pattern?.test(at.text ?? '') === false)
-      draft.refuse(at, `must match ${pattern.source}`, 'correct or remove it')
+      draft.refuse(optionField, 'must only contain dvdi/driver', 'remove it, or use "type": "MESOS"')
+    else if (pattern?.test(optionField.text ?? '') === false)
+      draft.refuse(optionField, `must match ${pattern.source}`, 'correct or remove it')
   }
   if (isDocker && size.isThere) draft.refuse(size, 'must be undefined for Docker containers', 'remove it')
   else if (size.number === 0) draft.refuse(size, 'got 0, expected more than 0', 'write its size in GiB, or remove it')
@@ -242,7 +242,7 @@ function csiVolume(
   const type = capability.at('accessType')
   const instances = draft.at('instances')
   const { text: mode = '' } = access
-  const writes = volume.at('mode').text === 'RW'
+  const isWritable = volume.at('mode').text === 'RW'
   if (!accessModes.includes(mode))
     draft.refuse(
       access,
@@ -259,7 +259,7 @@ function csiVolume(
       'add "fsType"',
       issueCausesHttp500,
     )
-  else if (writes && mode.endsWith('READER_ONLY'))
+  else if (isWritable && mode.endsWith('READER_ONLY'))
     draft.refuse(volume, 'CSI volume must be mounted readonly with a read-only access mode', 'write "mode": "RO"')
   else if ((instances.number ?? 1) > 1 && (mode.startsWith('SINGLE') || isAllSingleWriter))
     draft.refuse(
@@ -287,7 +287,7 @@ export function validatePodVolumes(draft: DefinitionUnderValidation): void {
         'add it to "volumeMounts", or remove it',
       )
     validateSecretReference(draft, volume, unknownSecret)
-    for (const at of volume.at('persistent', 'constraints').items) checkConstraintIsStorable(draft, at)
+    for (const constraint of volume.at('persistent', 'constraints').items) checkConstraintIsStorable(draft, constraint)
     fillType(draft, volume.at('persistent'))
   }
 }

@@ -90,14 +90,14 @@ export class ApplicableLines {
   async #readFile(path: string, outer: BlockApplies, depth: number): Promise<void> {
     const { lines, untrusted } = await this.#files.config(path)
     if (outer !== false) this.untrusted ??= untrusted
-    let applies = outer
+    let blockApplies = outer
     for (const line of lines) {
       this.#wantsFinalPass ||= requestsFinalPass(line)
       if (line.keyword === 'host' || line.keyword === 'match') {
-        const inner = outer !== false && this.#evaluateBlock(line)
-        applies = inner === true ? outer : inner
-      } else if (line.keyword === 'include') await this.#include(line, applies, depth + 1)
-      else if (applies !== false) this.#apply(line, applies)
+        const innerApplies = outer !== false && this.#evaluateBlock(line)
+        blockApplies = innerApplies === true ? outer : innerApplies
+      } else if (line.keyword === 'include') await this.#include(line, blockApplies, depth + 1)
+      else if (blockApplies !== false) this.#apply(line, blockApplies)
     }
   }
 
@@ -115,17 +115,17 @@ export class ApplicableLines {
     })
   }
 
-  async #include(line: SshConfigLine, applies: BlockApplies, depth: number): Promise<void> {
-    if (applies !== false && !this.#isUsable(line)) return
-    if (applies !== false && depth > maxIncludeDepth)
+  async #include(line: SshConfigLine, blockApplies: BlockApplies, depth: number): Promise<void> {
+    if (blockApplies !== false && !this.#isUsable(line)) return
+    if (blockApplies !== false && depth > maxIncludeDepth)
       throw new SshConfigLineError(
         line,
         `this file includes itself, or nests deeper than ${maxIncludeDepth} files`,
         'remove that Include',
       )
     for (const pattern of line.args) {
-      for (const path of await this.#findIncluded(pattern, text => applies !== false && this.note(line, text))) {
-        if (applies !== false) await this.#readFile(path, applies, depth)
+      for (const path of await this.#findIncluded(pattern, text => blockApplies !== false && this.note(line, text))) {
+        if (blockApplies !== false) await this.#readFile(path, blockApplies, depth)
         else if (!this.#skippedFiles.has(path)) {
           // Only its `Match final` matters: ssh obeys that even in a file that does not apply.
           this.#skippedFiles.add(path)
@@ -135,28 +135,28 @@ export class ApplicableLines {
     }
   }
 
-  async #findIncluded(written: string, note: (text: string) => void): Promise<readonly string[]> {
+  async #findIncluded(rawPattern: string, note: (text: string) => void): Promise<readonly string[]> {
     const { host: alias, port = Number(this.valueOf('port') ?? 22) } = this.#destination
     const values = { alias, host: this.#finalHostName ?? this.#writtenHostName, port, user: this.user }
-    const pattern = expandTilde(expandPathTokens(written, values, token => note(`dcosctl can't expand ${token}`)))
+    const pattern = expandTilde(expandPathTokens(rawPattern, values, token => note(`dcosctl can't expand ${token}`)))
     if (isAbsolute(pattern)) return this.#files.glob(pattern)
     // Releases up to 0.4 looked only beside the configuration, so that place stays first.
     const defaultFolder = expandTilde('~/.ssh')
     const ownFolder = resolve(dirname(this.#path))
-    const beside = ownFolder === defaultFolder ? [] : await this.#files.glob(`${ownFolder}/${pattern}`)
-    if (beside.length === 0) return this.#files.glob(`${defaultFolder}/${pattern}`)
-    note(`dcosctl takes ${written} from ${ownFolder}, and ssh from ~/.ssh; write the whole path`)
-    return beside
+    const siblingFiles = ownFolder === defaultFolder ? [] : await this.#files.glob(`${ownFolder}/${pattern}`)
+    if (siblingFiles.length === 0) return this.#files.glob(`${defaultFolder}/${pattern}`)
+    note(`dcosctl takes ${rawPattern} from ${ownFolder}, and ssh from ~/.ssh; write the whole path`)
+    return siblingFiles
   }
 
-  #apply(line: SshConfigLine, applies: true | UndecidedBlock): void {
+  #apply(line: SshConfigLine, blockApplies: true | UndecidedBlock): void {
     const keyword = line.keyword === 'identityfile2' ? 'identityfile' : line.keyword
     if (irrelevantKeywords.has(keyword)) return
     if (!followedKeywords.has(keyword) && !unsupportedKeywords.has(keyword)) {
       if (!matchesSshPatterns(this.valueOf('ignoreunknown')?.toLowerCase().split(',') ?? [], keyword))
         this.note(line, `dcosctl does not know ${line.name}; correct it, or name it in IgnoreUnknown`)
     } else if (this.#isUsable(line) && !this.#isSettled(keyword)) {
-      if (applies !== true) this.#skipUndecided({ ...line, keyword }, applies)
+      if (blockApplies !== true) this.#skipUndecided({ ...line, keyword }, blockApplies)
       else if (keyword === 'identityfile') this.identityFiles.add(line)
       else this.first.set(keyword, line)
     } else if (keyword === 'proxycommand') this.#noteVersionDifference()
@@ -178,14 +178,14 @@ export class ApplicableLines {
 
   /** @throws SshConfigLineError if the line would decide where the connection goes */
   #skipUndecided(line: SshConfigLine, block: UndecidedBlock): void {
-    const what = `dcosctl does not evaluate ${block.condition}, on which ${line.name} in ${line.where} depends`
-    const unsupported = unsupportedKeywords.get(line.keyword)
+    const message = `dcosctl does not evaluate ${block.condition}, on which ${line.name} in ${line.where} depends`
+    const keywordRule = unsupportedKeywords.get(line.keyword)
     if (line.keyword === 'tag') this.#isTagUndecided = true
-    else if (line.keyword === 'identityfile' && this.identityFiles.size > 0) this.note(block, what, 'login')
+    else if (line.keyword === 'identityfile' && this.identityFiles.size > 0) this.note(block, message, 'login')
     else if (decisiveKeywords.has(line.keyword)) {
       const suggestion = `limit that block to other hosts, or set ${line.name} for ${this.#destination.host} above it`
-      throw new SshConfigLineError(block, what, suggestion)
-    } else if (!unsupported?.agreesWith?.test(line.args[0] ?? '')) this.note(block, what, unsupported?.concern)
+      throw new SshConfigLineError(block, message, suggestion)
+    } else if (!keywordRule?.agreesWith?.test(line.args[0] ?? '')) this.note(block, message, keywordRule?.concern)
   }
 
   /** Notes any mistake in the line, and returns false if that leaves nothing to use. */

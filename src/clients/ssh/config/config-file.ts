@@ -62,8 +62,8 @@ export class SshConfigLineError extends OperationError {
   override name = 'SshConfigLineError'
   readonly remedy: Suggestion
 
-  constructor({ where }: Pick<SshConfigLine, 'where'>, what: string, suggestion: Suggestion) {
-    super(`${where}: ${what}`)
+  constructor({ where }: Pick<SshConfigLine, 'where'>, message: string, suggestion: Suggestion) {
+    super(`${where}: ${message}`)
     this.remedy = suggestion
   }
 }

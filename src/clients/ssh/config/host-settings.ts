@@ -84,9 +84,9 @@ function checkLine(line: SshConfigLine, lines: ApplicableLines, hasProxyCommand:
   const suggestion = keyword === 'proxyusefdpass' && !hasProxyCommand ? undefined : refusedKeywords[keyword]
   if (suggestion && !offValue.test(value))
     throw new SshConfigLineError(line, `dcosctl does not support ${name}`, suggestion)
-  const unsupported = unsupportedKeywords.get(keyword)
-  if (unsupported && !unsupported.agreesWith?.test(value))
-    lines.note(line, `dcosctl does not follow ${name}`, unsupported.concern)
+  const keywordRule = unsupportedKeywords.get(keyword)
+  if (keywordRule && !keywordRule.agreesWith?.test(value))
+    lines.note(line, `dcosctl does not follow ${name}`, keywordRule.concern)
   // Whether ssh expands them depends on its version, and some gateways need `%` in the user name.
   if (keyword === 'user' && /%|\$\{/.test(value)) lines.note(line, 'dcosctl expands no tokens in User', 'login')
 }
@@ -94,8 +94,8 @@ function checkLine(line: SshConfigLine, lines: ApplicableLines, hasProxyCommand:
 function readJumpHosts(line: SshConfigLine, values: SshTokenValues): readonly string[] {
   if (isNone(line.args)) return []
   const expand = (jump: string) => jump.replaceAll(/%([%hnpr])/g, (_, token) => getTokenValue(token, values) ?? '')
-  const written = line.args.join('').replace(/#.*/, '').split(',')
-  const hosts = written.filter(jump => jump !== '').map(jump => (jump.startsWith('ssh://') ? jump : expand(jump)))
+  const rawJumps = line.args.join('').replace(/#.*/, '').split(',')
+  const hosts = rawJumps.filter(jump => jump !== '').map(jump => (jump.startsWith('ssh://') ? jump : expand(jump)))
   parseAt(line, () => hosts.map(parseJumpHost))
   return hosts
 }

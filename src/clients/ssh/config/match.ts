@@ -32,8 +32,8 @@ interface Criterion {
 export function evaluateMatch(line: SshConfigLine, facts: MatchFacts): BlockApplies {
   const results = parseCriteria(line).map(criterion => ({ ...criterion, isMet: evaluateCriterion(criterion, facts) }))
   if (results.some(({ isMet, isNegated }) => isMet === isNegated)) return false
-  const undecided = results.find(({ isMet }) => isMet === undefined)
-  return undecided ? { where: line.where, condition: `Match ${undecided.name}` } : true
+  const openCriterion = results.find(({ isMet }) => isMet === undefined)
+  return openCriterion ? { where: line.where, condition: `Match ${openCriterion.name}` } : true
 }
 
 /** True if the line makes ssh read the configuration a second time. */
@@ -41,12 +41,12 @@ export const requestsFinalPass = (line: SshConfigLine): boolean =>
   line.keyword === 'match' && parseCriteria(line).some(({ name, isNegated }) => name === 'final' && !isNegated)
 
 function parseCriteria({ args }: SshConfigLine): readonly Criterion[] {
-  const remaining = args.filter(word => word !== '=')
+  const remainingArgs = args.filter(word => word !== '=')
   const criteria: Criterion[] = []
-  for (let word = remaining.shift(); word !== undefined; word = remaining.shift()) {
-    const [, negation, written = '', attached] = /^(!?)([^=]*)(?:=(.*))?$/s.exec(word) ?? []
-    const name = written.toLowerCase()
-    const patterns = /^(all|canonical|final)$/.test(name) ? '' : attached || remaining.shift()?.replace(/^=/, '')
+  for (let word = remainingArgs.shift(); word !== undefined; word = remainingArgs.shift()) {
+    const [, negation, rawName = '', inlineValue] = /^(!?)([^=]*)(?:=(.*))?$/s.exec(word) ?? []
+    const name = rawName.toLowerCase()
+    const patterns = /^(all|canonical|final)$/.test(name) ? '' : inlineValue || remainingArgs.shift()?.replace(/^=/, '')
     criteria.push({ name, isNegated: negation === '!', patterns })
   }
   return criteria

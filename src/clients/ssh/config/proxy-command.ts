@@ -27,15 +27,15 @@ export function buildProxyCommand(
   untrusted: UntrustedSshFile | undefined,
 ): ProxyCommand {
   if (untrusted) throw new SshConfigLineError(line, `ProxyCommand is not run: ${untrusted.why}`, untrusted.remedy)
-  const command = line.rest.replaceAll(/%(.?)/g, (written, token: string) => {
+  const command = line.rest.replaceAll(/%(.?)/g, (match, token: string) => {
     const value = /[%hknpr]/.test(token) ? getTokenValue(token, values) : undefined
     if (value === undefined)
-      throw new SshConfigLineError(line, `ProxyCommand has no token ${written}`, 'write %% for a percent sign')
+      throw new SshConfigLineError(line, `ProxyCommand has no token ${match}`, 'write %% for a percent sign')
     if (token === '%' || (token === 'r' ? plainUser : plainHost).test(value)) return value
     throw new SshConfigLineError(
       line,
-      `ProxyCommand is not run: ${written} would be ${JSON.stringify(value)}, which is not a plain name`,
-      `if that name is right, give it a Host block whose ProxyCommand has no ${written}`,
+      `ProxyCommand is not run: ${match} would be ${JSON.stringify(value)}, which is not a plain name`,
+      `if that name is right, give it a Host block whose ProxyCommand has no ${match}`,
     )
   })
   return { command, where: line.where }

@@ -37,12 +37,12 @@ export function getTokenValue(token: string, values: SshTokenValues): string | u
 }
 
 /** Expands a path, except for a leading `~/`. What can't be expanded stays in place, and is passed to `onUnknown`. */
-export function expandPathTokens(path: string, values: SshTokenValues, onUnknown: (written: string) => void): string {
-  return path.replaceAll(/^~[^/]+|%(.?)|\$\{([^}]*)\}/g, (written, token?: string, variable?: string) => {
-    const ownHome = () => (written === `~${userInfo().username}` ? expandTilde('~') : undefined)
+export function expandPathTokens(path: string, values: SshTokenValues, onUnknown: (tokenText: string) => void): string {
+  return path.replaceAll(/^~[^/]+|%(.?)|\$\{([^}]*)\}/g, (match, token?: string, variable?: string) => {
+    const ownHome = () => (match === `~${userInfo().username}` ? expandTilde('~') : undefined)
     const value =
       token !== undefined ? getTokenValue(token, values) : variable !== undefined ? process.env[variable] : ownHome()
-    if (value === undefined) onUnknown(written)
-    return value ?? written
+    if (value === undefined) onUnknown(match)
+    return value ?? match
   })
 }

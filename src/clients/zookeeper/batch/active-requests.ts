@@ -11,10 +11,10 @@ export class InFlightRequestLimiter {
   }
 
   add(bytes: number, end: Promise<void>): void {
-    const noted = end.catch((why: unknown) => {
+    const guardedEnd = end.catch((why: unknown) => {
       this.#failed ??= { why }
     })
-    this.#all.push({ bytes, end: noted })
+    this.#all.push({ bytes, end: guardedEnd })
     this.#bytes += bytes
   }
 
@@ -32,9 +32,9 @@ export class InFlightRequestLimiter {
   }
 
   async #oldest(): Promise<void> {
-    const oldest = this.#all.shift()
-    if (!oldest) return
-    await oldest.end
-    this.#bytes -= oldest.bytes
+    const oldestRequest = this.#all.shift()
+    if (!oldestRequest) return
+    await oldestRequest.end
+    this.#bytes -= oldestRequest.bytes
   }
 }

@@ -29,34 +29,34 @@ const createRequests: ReadonlySet<number> = new Set([
 ])
 
 /** Skips the fields that follow the path in a request. @throws TypeError for an unknown kind of request */
-function skipRequestFields(type: number, from: JuteReader): void {
+function skipRequestFields(type: number, reader: JuteReader): void {
   if (createRequests.has(type)) {
-    from.buffer()
-    from.acls()
-    from.int()
-    if (type === opCodes.createTtl) from.long()
+    reader.buffer()
+    reader.acls()
+    reader.int()
+    if (type === opCodes.createTtl) reader.long()
     return
   }
   switch (type) {
     case opCodes.setData:
-      from.buffer()
-      from.int()
+      reader.buffer()
+      reader.int()
       return
     case opCodes.setAcl:
-      from.acls()
-      from.int()
+      reader.acls()
+      reader.int()
       return
     case opCodes.delete:
     case opCodes.check:
     case opCodes.addWatch:
     case opCodes.removeWatches:
-      from.int()
+      reader.int()
       return
     case opCodes.exists:
     case opCodes.getData:
     case opCodes.getChildren:
     case opCodes.getChildren2:
-      from.boolean()
+      reader.boolean()
       return
     case opCodes.getAcl:
     case opCodes.sync:
@@ -66,19 +66,19 @@ function skipRequestFields(type: number, from: JuteReader): void {
   }
 }
 
-/** Copies the bytes that `skip` passes. */
-function copySkipped(from: JuteReader, to: FrameWriter, skip: () => void): void {
-  const start = from.at
-  skip()
-  to.raw(from.bytes.subarray(start, from.at))
+/** Copies the bytes that `skipFields` passes. */
+function copySkipped(reader: JuteReader, writer: FrameWriter, skipFields: () => void): void {
+  const start = reader.at
+  skipFields()
+  writer.raw(reader.bytes.subarray(start, reader.at))
 }
 
 /** Copies a multi's headers, and calls `copyPart` after each but the last. */
-function copyMulti(from: JuteReader, to: FrameWriter, copyPart: (type: number) => void): void {
+function copyMulti(reader: JuteReader, writer: FrameWriter, copyPart: (type: number) => void): void {
   for (;;) {
-    const type = from.int()
-    const isLast = from.boolean()
-    to.int(type).boolean(isLast).int(from.int())
+    const type = reader.int()
+    const isLast = reader.boolean()
+    writer.int(type).boolean(isLast).int(reader.int())
     if (isLast) return
     copyPart(type)
   }
@@ -93,38 +93,38 @@ export class ChrootTranslator {
   }
 
   /** Returns the request that `body` writes, with the server's paths. */
-  encodeRequest(type: number, body: (to: FrameWriter) => void): Buffer {
+  encodeRequest(type: number, body: (writer: FrameWriter) => void): Buffer {
     const to = this.#scratch
     to.take() // Discards what a request that threw has left.
     body(to)
     if (requestsWithoutPath.has(type)) return to.take()
-    const from = new JuteReader(to.take())
+    const reader = new JuteReader(to.take())
     const copyPart = (partType: number) => {
-      to.string(addChroot(this.#prefix, from.string()))
-      copySkipped(from, to, () => skipRequestFields(partType, from))
+      to.string(addChroot(this.#prefix, reader.string()))
+      copySkipped(reader, to, () => skipRequestFields(partType, reader))
     }
-    if (type === opCodes.multi || type === opCodes.multiRead) copyMulti(from, to, copyPart)
+    if (type === opCodes.multi || type === opCodes.multiRead) copyMulti(reader, to, copyPart)
     else copyPart(type)
     return to.take()
   }
 
   /** Returns a successful response, with the names of created znodes as seen from the chroot. */
-  decodeResponse(type: number, from: JuteReader): JuteReader {
-    if (type !== opCodes.multi && !createRequests.has(type)) return from
-    const to = this.#scratch
-    to.take()
+  decodeResponse(type: number, reader: JuteReader): JuteReader {
+    if (type !== opCodes.multi && !createRequests.has(type)) return reader
+    const writer = this.#scratch
+    writer.take()
     const copyPart = (partType: number) => {
       if (createRequests.has(partType)) {
-        const path = from.string()
-        to.string(stripChroot(this.#prefix, path) ?? path)
+        const path = reader.string()
+        writer.string(stripChroot(this.#prefix, path) ?? path)
       }
-      copySkipped(from, to, () => {
-        from.at += countFixedResponseBytes(partType)
+      copySkipped(reader, writer, () => {
+        reader.at += countFixedResponseBytes(partType)
       })
     }
-    if (type === opCodes.multi) copyMulti(from, to, copyPart)
+    if (type === opCodes.multi) copyMulti(reader, writer, copyPart)
     else copyPart(type)
-    return new JuteReader(to.take())
+    return new JuteReader(writer.take())
   }
 }
 

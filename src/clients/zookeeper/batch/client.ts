@@ -73,8 +73,8 @@ export async function openBatchClient(options: BatchClientOptions): Promise<Batc
     let client: BatchClient | undefined
     try {
       client = new BatchClient(await dialServer(server, timeoutMs / 3), server.name, timeoutMs, auth)
-      const late = () => new OperationError(`no answer to the handshake within ${Math.round(timeoutMs / 3)} ms`)
-      await withTimeLimit(timeoutMs / 3, client.opened, late)
+      const timeoutError = () => new OperationError(`no answer to the handshake within ${Math.round(timeoutMs / 3)} ms`)
+      await withTimeLimit(timeoutMs / 3, client.opened, timeoutError)
       client.enterChroot(options.chroot)
       return client
     } catch (error) {
@@ -119,9 +119,9 @@ export class BatchClient {
   #translator: ChrootTranslator | undefined
   onWatchEvent: WatchEventHandler | undefined
 
-  constructor(socket: Duplex, to: string, timeoutMs: number, auth: Secret | undefined) {
+  constructor(socket: Duplex, serverName: string, timeoutMs: number, auth: Secret | undefined) {
     this.#connection = socket
-    this.to = to
+    this.to = serverName
     this.#timeoutMs = timeoutMs
     this.#auth = auth !== undefined
     this.opened = this.#opening.promise
@@ -165,16 +165,16 @@ export class BatchClient {
   }
 
   /** Queues a request. `reply` is called exactly once, with `connectionLoss` if the connection was lost. */
-  ask(type: number, body: (to: FrameWriter) => void, reply: BatchReplyHandler): void {
+  ask(type: number, body: (writer: FrameWriter) => void, reply: BatchReplyHandler): void {
     if (this.why !== undefined) {
       reply(zookeeperErrorCodes.connectionLoss, nothing, 0n)
       return
     }
-    const translated = this.#translator?.encodeRequest(type, body)
+    const translatedBody = this.#translator?.encodeRequest(type, body)
     this.#xid = (this.#xid % 0x7fff_ffff) + 1
     this.#pending.push({ xid: this.#xid, type, sentAt: performance.now(), reply })
     this.#writer.begin().int(this.#xid).int(type)
-    if (translated) this.#writer.raw(translated)
+    if (translatedBody) this.#writer.raw(translatedBody)
     else body(this.#writer)
     this.#writer.end()
     if (this.#writer.waiting >= flushThresholdBytes) this.send()
@@ -188,24 +188,24 @@ export class BatchClient {
   }
 
   /** Like `ask`, for requests that contain only a path, and a `watch` flag if they have one. */
-  askPath(type: number, path: ByteString, reply: BatchReplyHandler): void {
+  askPath(type: number, path: ByteString, onReply: BatchReplyHandler): void {
     const hasFlag = type === opCodes.getData || type === opCodes.exists || type === opCodes.getChildren2
-    this.ask(type, to => (hasFlag ? to.string(path).boolean(false) : to.string(path)), reply)
+    this.ask(type, writer => (hasFlag ? writer.string(path).boolean(false) : writer.string(path)), onReply)
   }
 
   /** Sends a request and returns a copy of the response body. @throws ZooKeeperError */
-  call(type: number, what: string, body: (to: FrameWriter) => void): Promise<JuteReader> {
+  call(type: number, operation: string, body: (writer: FrameWriter) => void): Promise<JuteReader> {
     return new Promise((resolve, reject) => {
-      this.ask(type, body, (error, from) => {
-        if (error !== 0) return reject(toZookeeperError(error, what, this.why ?? ''))
-        resolve(new JuteReader(Buffer.from(from.bytes.subarray(from.at, from.end))))
+      this.ask(type, body, (error, reader) => {
+        if (error !== 0) return reject(toZookeeperError(error, operation, this.why ?? ''))
+        resolve(new JuteReader(Buffer.from(reader.bytes.subarray(reader.at, reader.end))))
       })
     })
   }
 
   /** Makes later reads see everything committed so far. It does not consume a zxid. */
   async sync(): Promise<void> {
-    await this.call(opCodes.sync, 'sync', to => to.string('/'))
+    await this.call(opCodes.sync, 'sync', writer => writer.string('/'))
   }
 
   send(): void {
@@ -217,10 +217,10 @@ export class BatchClient {
   async close(): Promise<void> {
     this.#isClosing = true
     if (this.why === undefined) {
-      const late = () => new OperationError('no answer to the end of the session')
-      const closed = this.call(opCodes.closeSession, 'close', () => {})
+      const timeoutError = () => new OperationError('no answer to the end of the session')
+      const closeRequest = this.call(opCodes.closeSession, 'close', () => {})
       // If the server does not answer, the session will expire anyway.
-      await withTimeLimit(this.#timeoutMs / 6, closed, late).catch(() => {})
+      await withTimeLimit(this.#timeoutMs / 6, closeRequest, timeoutError).catch(() => {})
     }
     this.drop('closed here')
   }
@@ -235,8 +235,8 @@ export class BatchClient {
     clearInterval(this.#ticker)
     this.#connection.destroy()
     this.#opening.reject(new ZookeeperConnectionLostError(`the connection was lost (${reason})`, false))
-    for (const asked of this.#pending.slice(this.#answered))
-      asked?.reply(zookeeperErrorCodes.connectionLoss, nothing, 0n)
+    for (const request of this.#pending.slice(this.#answered))
+      request?.reply(zookeeperErrorCodes.connectionLoss, nothing, 0n)
     this.#whenDropped(new ZookeeperConnectionLostError(`the connection to ${this.to} was lost (${reason})`, true))
   }
 
@@ -256,15 +256,15 @@ export class BatchClient {
     if (this.why === undefined) this.#onData()
   }
 
-  /** Calls `askMore` now and after each chunk of responses, until `done` settles. @throws if `done` rejects */
-  async pumpRequests(askMore: () => void, done: Promise<void>): Promise<void> {
+  /** Calls `askMore` now and after each chunk of responses, until `completion` settles. @throws if `completion` rejects */
+  async pumpRequests(askMore: () => void, completion: Promise<void>): Promise<void> {
     // If the last reply's handler throws, no other request is left to report the dropped connection.
-    const dropped = Promise.withResolvers<never>()
-    this.#whenDropped = dropped.reject
+    const connectionLoss = Promise.withResolvers<never>()
+    this.#whenDropped = connectionLoss.reject
     this.#onData = askMore
     try {
       askMore()
-      await Promise.race([done, dropped.promise])
+      await Promise.race([completion, connectionLoss.promise])
     } finally {
       this.#whenDropped = () => {}
       this.#onData = () => {}
@@ -274,9 +274,9 @@ export class BatchClient {
   #grant(frame: Buffer): void {
     if (!isHandshakeResponse(frame))
       throw new ZookeeperProtocolError('it did not answer the handshake as ZooKeeper does')
-    const granted = frame.readInt32BE(8)
-    if (granted <= 0) throw new ZookeeperProtocolError('it granted no session')
-    this.#timeoutMs = granted
+    const grantedMs = frame.readInt32BE(8)
+    if (grantedMs <= 0) throw new ZookeeperProtocolError('it granted no session')
+    this.#timeoutMs = grantedMs
     this.#granted = true
     if (!this.#auth) this.#opening.resolve()
   }
@@ -302,8 +302,8 @@ export class BatchClient {
     const request = this.#pending[this.#answered]
     if (request?.xid !== xid)
       throw new ZookeeperProtocolError(`an answer to request ${xid}, wanted ${request?.xid ?? 'none'}`)
-    const received = new JuteReader(frame, 20)
-    const body = error === 0 && this.#translator ? this.#translator.decodeResponse(request.type, received) : received
+    const reader = new JuteReader(frame, 20)
+    const body = error === 0 && this.#translator ? this.#translator.decodeResponse(request.type, reader) : reader
     this.#pending[this.#answered++] = undefined
     if (this.#answered > 4096 && this.#answered * 2 > this.#pending.length) {
       this.#pending.splice(0, this.#answered)
@@ -324,8 +324,8 @@ export class BatchClient {
   /** Keeps a quiet connection alive, and drops a silent one. */
   #look(): void {
     const now = performance.now()
-    const oldest = this.#pending[this.#answered]
-    if (oldest && now - Math.max(this.#heardAt, oldest.sentAt) > (this.#timeoutMs * 2) / 3) {
+    const oldestRequest = this.#pending[this.#answered]
+    if (oldestRequest && now - Math.max(this.#heardAt, oldestRequest.sentAt) > (this.#timeoutMs * 2) / 3) {
       this.drop(`silent for ${Math.round(now - this.#heardAt)} ms`)
     } else if (now - this.#sentAt > this.#timeoutMs / 3) {
       this.#writer.begin().int(reservedXids.ping).int(opCodes.ping).end()

@@ -24,11 +24,11 @@ export class FrameWriter {
 
   /** Returns what was written, and starts again with new memory. */
   take(): Buffer {
-    const taken = this.#bytes.subarray(0, this.#at)
-    const left = this.#bytes.subarray(this.#at)
-    this.#bytes = left.length < 4096 ? Buffer.allocUnsafe(firstBytes) : left
+    const writtenBytes = this.#bytes.subarray(0, this.#at)
+    const freeSpace = this.#bytes.subarray(this.#at)
+    this.#bytes = freeSpace.length < 4096 ? Buffer.allocUnsafe(firstBytes) : freeSpace
     this.#at = 0
-    return taken
+    return writtenBytes
   }
 
   int(value: number): this {
@@ -73,10 +73,10 @@ export class FrameWriter {
     return this
   }
 
-  #reserve(more: number): void {
-    if (this.#at + more <= this.#bytes.length) return
-    const larger = Buffer.allocUnsafe(Math.max(this.#bytes.length * 2, this.#at + more, firstBytes))
-    this.#bytes.copy(larger, 0, 0, this.#at)
-    this.#bytes = larger
+  #reserve(extraBytes: number): void {
+    if (this.#at + extraBytes <= this.#bytes.length) return
+    const largerBuffer = Buffer.allocUnsafe(Math.max(this.#bytes.length * 2, this.#at + extraBytes, firstBytes))
+    this.#bytes.copy(largerBuffer, 0, 0, this.#at)
+    this.#bytes = largerBuffer
   }
 }

@@ -60,21 +60,21 @@ export function sendMultiRead(client: BatchClient, reads: readonly QueuedRead[])
   })
 }
 
-const encodeRequest = (paths: readonly ByteString[]) => (to: FrameWriter) => {
-  for (const path of paths) to.int(opCodes.getData).boolean(false).int(-1).string(path).boolean(false)
-  to.int(-1).boolean(true).int(-1)
+const encodeRequest = (paths: readonly ByteString[]) => (writer: FrameWriter) => {
+  for (const path of paths) writer.int(opCodes.getData).boolean(false).int(-1).string(path).boolean(false)
+  writer.int(-1).boolean(true).int(-1)
 }
 
 const toFailedRead = (path: ByteString, error: number): ReadZnode => ({ path, error, data: null, stat: Buffer.of() })
 
-function readPart(from: JuteReader, path: ByteString): ReadZnode {
-  const type = from.int()
-  const isEnd = from.boolean()
-  const error = from.int()
-  if (!isEnd && type === opCodes.error && error !== 0) return toFailedRead(path, from.int())
-  const data = type === opCodes.getData ? from.buffer() : undefined
-  if (isEnd || data === undefined || from.left < statBytes)
+function readPart(reader: JuteReader, path: ByteString): ReadZnode {
+  const type = reader.int()
+  const isEnd = reader.boolean()
+  const error = reader.int()
+  if (!isEnd && type === opCodes.error && error !== 0) return toFailedRead(path, reader.int())
+  const data = type === opCodes.getData ? reader.buffer() : undefined
+  if (isEnd || data === undefined || reader.left < statBytes)
     throw new ZookeeperProtocolError(`the answer to a multiRead lacks ${path}`)
-  from.at += statBytes
-  return { path, error: 0, data, stat: from.bytes.subarray(from.at - statBytes, from.at) }
+  reader.at += statBytes
+  return { path, error: 0, data, stat: reader.bytes.subarray(reader.at - statBytes, reader.at) }
 }

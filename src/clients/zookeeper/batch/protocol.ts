@@ -32,12 +32,12 @@ export const opCodes = {
 /** The request ids (xids) that ZooKeeper reserves for special messages. */
 export const reservedXids = { watch: -1, ping: -2, auth: -4 } as const
 
-export const readAcl = (from: JuteReader): readonly Acl[] => from.acls() ?? []
+export const readAcl = (reader: JuteReader): readonly Acl[] => reader.acls() ?? []
 
-export function writeAcl(to: FrameWriter, acl: readonly Acl[]): FrameWriter {
-  to.int(acl.length)
-  for (const { perms, scheme, id } of acl) to.int(perms).string(scheme).string(id)
-  return to
+export function writeAcl(writer: FrameWriter, acl: readonly Acl[]): FrameWriter {
+  writer.int(acl.length)
+  for (const { perms, scheme, id } of acl) writer.int(perms).string(scheme).string(id)
+  return writer
 }
 
 /**
@@ -45,14 +45,14 @@ export function writeAcl(to: FrameWriter, acl: readonly Acl[]): FrameWriter {
  * code 0 or -2.
  */
 export function findFirstFailedOpInMulti(
-  from: JuteReader,
+  reader: JuteReader,
 ): { readonly index: number; readonly code: number } | undefined {
   for (let index = 0; ; index++) {
-    const type = from.int()
-    const done = from.boolean()
-    const error = from.int()
-    if (done || type !== -1) return undefined
-    const code = from.int()
+    const type = reader.int()
+    const isLast = reader.boolean()
+    const error = reader.int()
+    if (isLast || type !== -1) return undefined
+    const code = reader.int()
     if (code !== 0 && code !== runtimeInconsistency) return { index, code: code || error }
   }
 }

@@ -28,8 +28,8 @@ export class ZnodeReadQueue {
   /** `dataBytes` is the size that the znode's data had when it was last seen. */
   add(path: ByteString, dataBytes: number, onRead: QueuedRead['onRead']): void {
     const requestBytes = requestBytesPerZnode + this.#client.chroot.length + path.length
-    const fits = this.#requestBytes + requestBytes <= maxRequestBytes && this.#dataBytes + dataBytes <= maxDataBytes
-    if (!fits || this.size === maxZnodes) this.flush()
+    const hasRoom = this.#requestBytes + requestBytes <= maxRequestBytes && this.#dataBytes + dataBytes <= maxDataBytes
+    if (!hasRoom || this.size === maxZnodes) this.flush()
     this.#reads.push({ path, onRead })
     this.#requestBytes += requestBytes
     this.#dataBytes += dataBytes

@@ -15,12 +15,12 @@ export class AdaptiveRequestWindow {
   #halvedAt = Number.NEGATIVE_INFINITY
 
   /** Adjusts the window after a response. Both arguments are in milliseconds. */
-  answered(took: number, now: number): void {
-    if (took < this.#quickest) this.#quickest = took
-    if (took > this.#quickest * 4 + maxQueueingMs) {
+  answered(latencyMs: number, now: number): void {
+    if (latencyMs < this.#quickest) this.#quickest = latencyMs
+    if (latencyMs > this.#quickest * 4 + maxQueueingMs) {
       // Halve the window at most once per round trip: the requests now being answered were sent before the last
       // halving.
-      if (now - this.#halvedAt < took) return
+      if (now - this.#halvedAt < latencyMs) return
       this.#halvedAt = now
       this.size = Math.max(minSize, this.size >> 1)
     } else if (this.size < maxSize) this.size++

@@ -48,7 +48,7 @@ export interface SessionOptions extends SocketClientOptions {
 interface PendingRequest {
   readonly sentAt: number
   /** The library forgets a request whose response it could not read, so we keep this callback to fail it. */
-  fail(answer: { readonly code: number }): void
+  fail(response: { readonly code: number }): void
 }
 
 /**
@@ -156,7 +156,7 @@ export class SessionConnection {
   /** Waits for a connection and sends the request. @throws ZookeeperConnectionLostError, which says whether the request was sent */
   async ask<T>(request: SessionRequest<T>, timeLimitMs: number): Promise<T> {
     const { what, commits } = request
-    const until = this.clock.monotonic() + timeLimitMs
+    const deadline = this.clock.monotonic() + timeLimitMs
     try {
       await this.connected(timeLimitMs)
     } catch (error) {
@@ -165,39 +165,39 @@ export class SessionConnection {
     }
     const sentAt = this.clock.monotonic()
     const { promise, resolve, reject } = Promise.withResolvers<T>()
-    const settled = () => {
-      this.#pending.delete(pending)
+    const onSettled = () => {
+      this.#pending.delete(pendingRequest)
       this.#wake()
     }
-    const pending: PendingRequest = {
+    const pendingRequest: PendingRequest = {
       sentAt,
-      fail: answer => {
-        settled()
-        const error = this.#end ?? toZookeeperError(answer.code, what, this.lines.why)
+      fail: response => {
+        onSettled()
+        const error = this.#end ?? toZookeeperError(response.code, what, this.lines.why)
         reject(error)
         // The server closes the session after this answer.
         if (error instanceof ZookeeperRefusedError) this.end({ is: 'closed' }, error)
       },
     }
-    this.#pending.add(pending)
+    this.#pending.add(pendingRequest)
     this.#requests += 1
     this.#sentAt = sentAt
     try {
       request.send(this.lines.client, {
         done: value => {
-          settled()
+          onSettled()
           const answeredAt = this.clock.monotonic()
           this.#proof = renewLeaseOnResponse(this.#proof, { sentAt, answeredAt, committed: commits }, this.#timeoutMs)
           resolve(value)
         },
-        failed: pending.fail,
+        failed: pendingRequest.fail,
       })
     } catch (error) {
-      settled()
+      onSettled()
       throw error
     }
     return withTimeLimit(
-      until - sentAt,
+      deadline - sentAt,
       promise,
       () => new ZookeeperConnectionLostError(`${what}: no answer within ${timeLimitMs} ms`, true),
     )
@@ -205,24 +205,24 @@ export class SessionConnection {
 
   /** Closes the session and waits for the server to confirm. No requests are possible afterwards. */
   async closeSession(timeLimitMs: number): Promise<void> {
-    const until = this.clock.monotonic() + timeLimitMs
+    const deadline = this.clock.monotonic() + timeLimitMs
     await this.#until(() => this.#pending.size === 0 || this.#state.is !== 'connected', timeLimitMs)
     if (this.#state.is !== 'connected' || this.#pending.size > 0) return
-    const before = this.#chunksHeard
+    const chunksBefore = this.#chunksHeard
     this.#isClosing = true
     this.lines.client.close()
-    const isOver = () => this.#chunksHeard > before || this.#state.is !== 'connected'
-    await this.#until(isOver, until - this.clock.monotonic())
+    const isOver = () => this.#chunksHeard > chunksBefore || this.#state.is !== 'connected'
+    await this.#until(isOver, deadline - this.clock.monotonic())
   }
 
   /** Ends the connection for good. Later calls do nothing. */
-  end(state: SessionState & { is: 'expired' | 'closed' }, why: ZooKeeperError): void {
+  end(state: SessionState & { is: 'expired' | 'closed' }, reason: ZooKeeperError): void {
     if (this.#end) return
-    this.#end = why
+    this.#end = reason
     this.#logDisconnect(state.is)
     clearInterval(this.#ticker)
-    this.lines.drop(why.message)
-    this.#shaking?.over(why)
+    this.lines.drop(reason.message)
+    this.#shaking?.over(reason)
     this.#setState(state)
   }
 
@@ -275,7 +275,7 @@ export class SessionConnection {
   /** Tries one server. Returns undefined once the session is open, otherwise the reason for the failure. */
   async #try(server: ZookeeperEndpoint): Promise<Error | undefined> {
     const timeLimitMs = this.#timeoutMs * handshakeFraction
-    const until = this.clock.monotonic() + timeLimitMs
+    const deadline = this.clock.monotonic() + timeLimitMs
     const socket = await dialServer(server, timeLimitMs)
     if (this.#end) {
       socket.destroy()
@@ -285,9 +285,9 @@ export class SessionConnection {
     const sentAt = this.clock.monotonic()
     this.#shaking = { server, sentAt, over: resolve }
     this.lines.attach(socket)
-    const late = () => new OperationError(`no answer to the handshake within ${Math.round(timeLimitMs)} ms`)
+    const timeoutError = () => new OperationError(`no answer to the handshake within ${Math.round(timeLimitMs)} ms`)
     try {
-      return await withTimeLimit(until - sentAt, promise, late)
+      return await withTimeLimit(deadline - sentAt, promise, timeoutError)
     } catch (error) {
       this.lines.drop(errorMessage(error))
       throw error
@@ -297,17 +297,17 @@ export class SessionConnection {
   }
 
   #granted(timeoutMs: number): void {
-    const shaking = this.#shaking
-    if (!shaking) return
+    const handshake = this.#shaking
+    if (!handshake) return
     this.#timeoutMs = timeoutMs
-    this.#proof = renewLeaseOnHandshake(this.#proof, shaking.sentAt)
+    this.#proof = renewLeaseOnHandshake(this.#proof, handshake.sentAt)
     this.#sentAt = this.clock.monotonic()
-    this.#to = shaking.server
+    this.#to = handshake.server
     this.#connectedAt = performance.now()
     this.#requests = 0
     this.#candidates.granted()
-    this.#setState({ is: 'connected', to: shaking.server.name })
-    shaking.over(undefined)
+    this.#setState({ is: 'connected', to: handshake.server.name })
+    handshake.over(undefined)
   }
 
   #gone(reason: string, refusal: ZookeeperRefusedError | undefined): void {
@@ -330,11 +330,11 @@ export class SessionConnection {
   #look(): void {
     if (this.#state.is !== 'connected') return
     const now = this.clock.monotonic()
-    const [oldest] = this.#pending
-    const quiet = now - Math.max(this.#heardAt, oldest?.sentAt ?? now)
-    if (oldest && quiet > this.#timeoutMs * silenceFraction) {
+    const [oldestRequest] = this.#pending
+    const silenceMs = now - Math.max(this.#heardAt, oldestRequest?.sentAt ?? now)
+    if (oldestRequest && silenceMs > this.#timeoutMs * silenceFraction) {
       this.lines.drop(`silent for ${Math.round(now - this.#heardAt)} ms`)
-    } else if (!oldest && now - this.#sentAt > this.#timeoutMs * pingAfterFraction) {
+    } else if (!oldestRequest && now - this.#sentAt > this.#timeoutMs * pingAfterFraction) {
       // Ignore the result: `gone` reports a lost connection, and nobody waits for the ping itself.
       this.ask(pingRequest, this.#timeoutMs).catch(() => {})
     }

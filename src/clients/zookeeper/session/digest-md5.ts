@@ -17,17 +17,17 @@ export function parseDirectives(message: Buffer): ReadonlyMap<string, string> {
   const matches = [...text.matchAll(/[\s,]*([\w-]+)\s*=\s*(?:"((?:[^"\\]|\\.)*)"|([^\s",]*))/gy)]
   return new Map(
     matches
-      .map(([, key = '', quoted, plain = '']): [string, string] => [
+      .map(([, key = '', quotedValue, plainValue = '']): [string, string] => [
         key.toLowerCase(),
-        quoted?.replaceAll(/\\(.)/g, '$1') ?? plain,
+        quotedValue?.replaceAll(/\\(.)/g, '$1') ?? plainValue,
       ])
       .reverse(),
   )
 }
 
 /** In this file, a string holds one byte in each character. */
-const md5 = (bytes: string, as: 'hex' | 'binary' = 'hex'): string =>
-  createHash('md5').update(bytes, 'latin1').digest(as)
+const md5 = (bytes: string, encoding: 'hex' | 'binary' = 'hex'): string =>
+  createHash('md5').update(bytes, 'latin1').digest(encoding)
 const toUtf8 = (text: string): string => Buffer.from(text).toString('latin1')
 /** Names and passwords are hashed in ISO 8859-1 if they fit (RFC 2831, 2.1.2.1). */
 const toHashed = (text: string): string => (/[\u0100-\uffff]/.test(text) ? toUtf8(text) : text)

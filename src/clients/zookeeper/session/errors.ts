@@ -56,9 +56,9 @@ export class NoZookeeperServerError extends ZooKeeperError {}
 /** The connection was lost. If `sent` is false, the request had no effect. Otherwise its outcome is unknown. */
 export class ZookeeperConnectionLostError extends ZooKeeperError {
   readonly sent: boolean
-  constructor(message: string, sent: boolean, cause?: unknown) {
+  constructor(message: string, wasSent: boolean, cause?: unknown) {
     super(message, cause)
-    this.sent = sent
+    this.sent = wasSent
   }
 }
 
@@ -177,17 +177,17 @@ const answers = new Map<number, readonly [words: string, create: ErrorFactory]>(
   [-127, ['that it is overloaded, and did not run the request (ThrottledOp)', tryAgain]],
 ])
 
-/** Converts an error code to an error. `what` names the request, for example `create /a`. */
-export function toZookeeperError(error: number, what: string, lossReason: string): ZooKeeperError {
+/** Converts an error code to an error. `operation` names the request, for example `create /a`. */
+export function toZookeeperError(error: number, operation: string, lossReason: string): ZooKeeperError {
   if (error === zookeeperErrorCodes.connectionLoss)
-    return new ZookeeperConnectionLostError(`${what}: the connection was lost (${lossReason})`, true)
-  const [words, create] = answers.get(error) ?? [`error ${error}, which is newer than this dcosctl`, readLog]
-  if (error === zookeeperErrorCodes.noAuth && what.startsWith('setAcl '))
+    return new ZookeeperConnectionLostError(`${operation}: the connection was lost (${lossReason})`, true)
+  const [errorText, create] = answers.get(error) ?? [`error ${error}, which is newer than this dcosctl`, readLog]
+  if (error === zookeeperErrorCodes.noAuth && operation.startsWith('setAcl '))
     return new NoAuthError(
-      `${what}: ZooKeeper answered ${words}; only the admin right lets a user change an ACL`,
+      `${operation}: ZooKeeper answered ${errorText}; only the admin right lets a user change an ACL`,
       adminSuggestion,
     )
-  return create(`${what}: ZooKeeper answered ${words}`)
+  return create(`${operation}: ZooKeeper answered ${errorText}`)
 }
 
 /** A TLS alert does not say what the server dislikes. The connection adds what it knows of its own certificate. */

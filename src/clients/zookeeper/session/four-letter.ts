@@ -96,12 +96,12 @@ export const parseMntr = (text: string): MntrCounters =>
  */
 export function parseSrvr(text: string): ZookeeperServerState {
   const field = (name: string) => new RegExp(`^${name}:(.*)$`, 'mi').exec(text)?.[1]?.trim()
-  const strange = (what: string) =>
-    new OperationError(`srvr: no ${what} in the answer, which begins ${JSON.stringify(text.slice(0, 80))}`)
+  const missingError = (fieldName: string) =>
+    new OperationError(`srvr: no ${fieldName} in the answer, which begins ${JSON.stringify(text.slice(0, 80))}`)
   const zxid = field('Zxid')
-  if (zxid === undefined || !/^(0x[0-9a-f]+|-1)$/i.test(zxid)) throw strange('zxid')
+  if (zxid === undefined || !/^(0x[0-9a-f]+|-1)$/i.test(zxid)) throw missingError('zxid')
   const mode = modes.find(name => name === field('Mode'))
-  if (mode === undefined) throw strange('mode')
+  if (mode === undefined) throw missingError('mode')
   const znodes = Number(field('Node count'))
   // Keep only the numbers of the version: Debian's 3.8.0 answers `3.8.0-${mvngit.commit.id}, built on …`.
   return {

@@ -21,9 +21,9 @@ export class FrameSplitter {
     this.#length += chunk.length
     const frames: Buffer[] = []
     for (let wanted = this.#wanted(); wanted !== undefined && this.#length >= wanted; wanted = this.#wanted()) {
-      const all = this.#joined()
-      frames.push(all.subarray(0, wanted))
-      this.#chunks = [all.subarray(wanted)]
+      const buffer = this.#joined()
+      frames.push(buffer.subarray(0, wanted))
+      this.#chunks = [buffer.subarray(wanted)]
       this.#length -= wanted
     }
     return frames
@@ -32,8 +32,8 @@ export class FrameSplitter {
   /** Length of the next frame, once it is known. */
   #wanted(): number | undefined {
     if (this.#length < 4) return undefined
-    const first = this.#chunks[0]
-    const head = first !== undefined && first.length >= 4 ? first : this.#joined()
+    const firstChunk = this.#chunks[0]
+    const head = firstChunk !== undefined && firstChunk.length >= 4 ? firstChunk : this.#joined()
     const length = head.readInt32BE(0)
     if (length < 0 || length > maxFrameBytes) {
       const start = head.subarray(0, 16).toString('latin1')
@@ -45,11 +45,11 @@ export class FrameSplitter {
   }
 
   #joined(): Buffer {
-    const [first] = this.#chunks
-    if (this.#chunks.length === 1 && first !== undefined) return first
-    const all = Buffer.concat(this.#chunks, this.#length)
-    this.#chunks = [all]
-    return all
+    const [firstChunk] = this.#chunks
+    if (this.#chunks.length === 1 && firstChunk !== undefined) return firstChunk
+    const buffer = Buffer.concat(this.#chunks, this.#length)
+    this.#chunks = [buffer]
+    return buffer
   }
 }
 

@@ -38,17 +38,17 @@ export function renewLeaseOnHandshake(proof: SessionLease | undefined, sentAt: n
 /** Returns the lease after a response. `committed` is true if the request was a change and succeeded. */
 export function renewLeaseOnResponse(
   proof: SessionLease,
-  answer: Answered & { readonly committed: boolean },
+  response: Answered & { readonly committed: boolean },
   timeoutMs: number,
 ): SessionLease {
-  const { sentAt, answeredAt, committed } = answer
+  const { sentAt, answeredAt, committed } = response
   const { heardSince, fresh } = proof
-  const due = fresh !== undefined && sentAt - fresh.answeredAt >= timeoutMs * reportFraction
-  const reported = due ? fresh : proof.reported
+  const isReportDue = fresh !== undefined && sentAt - fresh.answeredAt >= timeoutMs * reportFraction
+  const reported = isReportDue ? fresh : proof.reported
   return {
     heardSince: committed && reported ? Math.max(heardSince, reported.sentAt) : heardSince,
     reported,
-    fresh: due || !fresh ? { sentAt, answeredAt } : fresh,
+    fresh: isReportDue || !fresh ? { sentAt, answeredAt } : fresh,
   }
 }
 

@@ -11,12 +11,12 @@ export interface SessionRequest<T> {
   readonly what: string
   /** Whether an answer means that a quorum has committed a change. */
   readonly commits: boolean
-  send(client: Client, answer: RequestCallback<T>): void
+  send(client: Client, callback: RequestCallback<T>): void
 }
 
 /** A cheap read that keeps the session alive. */
 export const pingRequest: SessionRequest<void> = {
   what: 'ask /',
   commits: false,
-  send: (client, answer) => client.exists('/', error => (error ? answer.failed(error) : answer.done())),
+  send: (client, callback) => client.exists('/', error => (error ? callback.failed(error) : callback.done())),
 }

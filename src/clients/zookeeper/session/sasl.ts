@@ -78,60 +78,60 @@ export async function isDigestMd5Offered(socket: Duplex, timeoutMs: number): Pro
   socket.write(handshake)
   const noSession = () => new OperationError('ZooKeeper opened no session')
   await withTimeLimit(timeoutMs, promise, noSession).finally(() => socket.destroy())
-  const [granted, answer] = frames
-  if (!granted) throw noSession()
-  const challenge = answer && decodeToken(answer)
+  const [sessionFrame, saslFrame] = frames
+  if (!sessionFrame) throw noSession()
+  const challenge = saslFrame && decodeToken(saslFrame)
   return challenge !== undefined && parseDirectives(challenge).get('algorithm') === 'md5-sess'
 }
 
 /** Wraps a new connection. If the login fails, the result is destroyed with an AuthFailedError. */
 export function withSaslLogin(socket: Duplex, credentials: SaslCredentials): Duplex {
   const login = logIn(credentials)
-  const sent = new FrameSplitter()
-  const received = new FrameSplitter()
+  const sendSplitter = new FrameSplitter()
+  const receiveSplitter = new FrameSplitter()
   /** What the client wrote after its handshake. */
-  const held: Buffer[] = []
+  const heldFrames: Buffer[] = []
   let hasSentHandshake = false
   let handshakeResponse: Buffer | undefined
   let isDone = false
 
-  const outer = new Duplex({
+  const wrapper = new Duplex({
     read() {},
-    write(chunk: Buffer, _, done) {
-      if (isDone) return socket.write(chunk) ? done() : void socket.once('drain', done)
+    write(chunk: Buffer, _, callback) {
+      if (isDone) return socket.write(chunk) ? callback() : void socket.once('drain', callback)
       // Both clients write whole frames.
-      held.push(...sent.push(chunk))
-      if (!hasSentHandshake) socket.write(held.shift())
+      heldFrames.push(...sendSplitter.push(chunk))
+      if (!hasSentHandshake) socket.write(heldFrames.shift())
       hasSentHandshake = true
-      done()
+      callback()
     },
-    destroy(error, done) {
+    destroy(error, callback) {
       socket.destroy()
-      done(error)
+      callback(error)
     },
   })
 
   function receive(frame: Buffer): void {
-    if (isDone) return void outer.push(frame)
+    if (isDone) return void wrapper.push(frame)
     handshakeResponse ??= frame
     // The client itself reports an expired session, or an answer that is not ZooKeeper's.
     const isGranted = isHandshakeResponse(handshakeResponse) && handshakeResponse.readInt32BE(8) > 0
     const request = isGranted ? login.next(frame).value : undefined
     if (request) return void socket.write(request)
     isDone = true
-    if (isGranted) for (const waiting of held) socket.write(waiting)
-    outer.push(handshakeResponse)
+    if (isGranted) for (const heldFrame of heldFrames) socket.write(heldFrame)
+    wrapper.push(handshakeResponse)
   }
 
   socket.on('data', (chunk: Buffer) => {
     try {
-      if (isDone) outer.push(chunk)
-      else if (!outer.destroyed) for (const frame of received.push(chunk)) receive(frame)
+      if (isDone) wrapper.push(chunk)
+      else if (!wrapper.destroyed) for (const frame of receiveSplitter.push(chunk)) receive(frame)
     } catch (error) {
-      outer.destroy(error instanceof Error ? error : undefined)
+      wrapper.destroy(error instanceof Error ? error : undefined)
     }
   })
-  socket.on('error', error => outer.destroy(error))
-  for (const event of ['end', 'close']) socket.on(event, () => outer.push(null))
-  return outer
+  socket.on('error', error => wrapper.destroy(error))
+  for (const event of ['end', 'close']) socket.on(event, () => wrapper.push(null))
+  return wrapper
 }

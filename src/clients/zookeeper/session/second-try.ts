@@ -8,48 +8,48 @@ import { findRefusal } from './errors.ts'
  * Wraps a new connection. If it ends before the server has sent a byte, `reconnect` takes its place.
  * @param unanswered the error with which the result is destroyed if the second one ends so too
  */
-export function withSecondTry(first: Duplex, reconnect: () => Promise<Duplex>, unanswered: () => Error): Duplex {
+export function withSecondTry(firstSocket: Duplex, reconnect: () => Promise<Duplex>, unanswered: () => Error): Duplex {
   /** Undefined between the two. */
   let socket: Duplex | undefined
   /** What the client has written. Undefined once the server has answered. */
-  let sent: Buffer[] | undefined = []
+  let sentChunks: Buffer[] | undefined = []
 
-  const outer = new Duplex({
+  const wrapper = new Duplex({
     read: () => void socket?.resume(),
-    write(chunk: Buffer, _, done) {
-      sent?.push(chunk)
-      if (socket?.write(chunk) === false && !sent) socket.once('drain', done)
-      else done()
+    write(chunk: Buffer, _, callback) {
+      sentChunks?.push(chunk)
+      if (socket?.write(chunk) === false && !sentChunks) socket.once('drain', callback)
+      else callback()
     },
-    final(done) {
+    final(callback) {
       socket?.end()
-      done()
+      callback()
     },
-    destroy(error, done) {
+    destroy(error, callback) {
       socket?.destroy()
-      done(error)
+      callback(error)
     },
   })
 
-  function use(next: Duplex): void {
+  function use(newSocket: Duplex): void {
     function end(error?: Error): void {
-      if (socket !== next || outer.destroyed) return
-      if (!sent || findRefusal(error)) return void (error ? outer.destroy(error) : outer.push(null))
+      if (socket !== newSocket || wrapper.destroyed) return
+      if (!sentChunks || findRefusal(error)) return void (error ? wrapper.destroy(error) : wrapper.push(null))
       socket = undefined
-      next.destroy()
-      if (next === first) reconnect().then(use, (failure: Error) => outer.destroy(failure))
-      else outer.destroy(unanswered())
+      newSocket.destroy()
+      if (newSocket === firstSocket) reconnect().then(use, (failure: Error) => wrapper.destroy(failure))
+      else wrapper.destroy(unanswered())
     }
-    socket = next.on('error', end)
-    if (outer.destroyed) return void next.destroy()
-    for (const event of ['end', 'close']) next.on(event, () => end())
-    next.on('data', (chunk: Buffer) => {
-      sent = undefined
-      if (!outer.push(chunk)) next.pause()
+    socket = newSocket.on('error', end)
+    if (wrapper.destroyed) return void newSocket.destroy()
+    for (const event of ['end', 'close']) newSocket.on(event, () => end())
+    newSocket.on('data', (chunk: Buffer) => {
+      sentChunks = undefined
+      if (!wrapper.push(chunk)) newSocket.pause()
     })
-    for (const chunk of sent ?? []) next.write(chunk)
+    for (const chunk of sentChunks ?? []) newSocket.write(chunk)
   }
 
-  use(first)
-  return outer
+  use(firstSocket)
+  return wrapper
 }

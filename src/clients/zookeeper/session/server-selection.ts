@@ -23,15 +23,15 @@ export class ServerRotation {
   }
 
   get first(): ZookeeperEndpoint {
-    const [first] = this.#order
-    if (!first) throw new RangeError('no servers')
-    return first
+    const [firstServer] = this.#order
+    if (!firstServer) throw new RangeError('no servers')
+    return firstServer
   }
 
   /** Moves a server that failed or fell silent to the end. Returns true if the reason is new. */
   putLast(server: ZookeeperEndpoint, reason: string): boolean {
     const isNews = this.#triedSinceGrant < this.#order.length || this.#failures.get(server.name) !== reason
-    this.#order = [...this.#order.filter(other => other !== server), server]
+    this.#order = [...this.#order.filter(candidate => candidate !== server), server]
     this.#failures.set(server.name, reason)
     this.#triedSinceGrant += 1
     return isNews
@@ -54,8 +54,8 @@ export class ServerRotation {
 
 /** Connects to a server within the time limit. A connection that arrives too late is destroyed. */
 export async function dialServer(server: ZookeeperEndpoint, timeoutMs: number): Promise<Duplex> {
-  const late = () => new OperationError(`no connection within ${Math.round(timeoutMs)} ms`)
-  return withTimeLimit(timeoutMs, server.connect(timeoutMs), late, line => {
+  const timeoutError = () => new OperationError(`no connection within ${Math.round(timeoutMs)} ms`)
+  return withTimeLimit(timeoutMs, server.connect(timeoutMs), timeoutError, line => {
     line.on('error', () => {})
     line.destroy()
   })

@@ -43,22 +43,22 @@ export async function resumeOrOpenSession(
     return await openZookeeperSession(options)
   } catch (error) {
     if (!(error instanceof SessionExpiredError)) throw error
-    const { resume: _gone, ...fresh } = options
-    return openZookeeperSession(fresh)
+    const { resume: _gone, ...freshOptions } = options
+    return openZookeeperSession(freshOptions)
   }
 }
 
 const into =
-  <T>(answer: RequestCallback<T>) =>
+  <T>(callback: RequestCallback<T>) =>
   (error: { readonly code: number } | null | undefined, value: T): void =>
-    error ? answer.failed(error) : answer.done(value)
+    error ? callback.failed(error) : callback.done(value)
 
 const commit =
   (changes: readonly MultiOp[]): SessionRequest<void>['send'] =>
-  (client, answer) => {
+  (client, callback) => {
     const transaction = client.transaction()
     transaction.ops.push(...changes.map(toNodeZookeeperClientOp))
-    transaction.commit(error => (error ? answer.failed(error) : answer.done()))
+    transaction.commit(error => (error ? callback.failed(error) : callback.done()))
   }
 
 /**
@@ -110,30 +110,30 @@ export class ZookeeperSession {
    * @throws NoNodeError, NoAuthError
    */
   get(path: string): Promise<{ readonly data: Buffer; readonly stat: ZnodeStat }> {
-    return this.#read(`get ${path}`, (client, answer) =>
+    return this.#read(`get ${path}`, (client, callback) =>
       client.getData(path, (error, data, stat) =>
-        error ? answer.failed(error) : answer.done({ data: data ?? Buffer.alloc(0), stat: toZnodeStat(stat) }),
+        error ? callback.failed(error) : callback.done({ data: data ?? Buffer.alloc(0), stat: toZnodeStat(stat) }),
       ),
     )
   }
 
   exists(path: string): Promise<ZnodeStat | undefined> {
-    return this.#read(`exists ${path}`, (client, answer) =>
+    return this.#read(`exists ${path}`, (client, callback) =>
       client.exists(path, (error, stat) =>
-        error ? answer.failed(error) : answer.done(stat ? toZnodeStat(stat) : undefined),
+        error ? callback.failed(error) : callback.done(stat ? toZnodeStat(stat) : undefined),
       ),
     )
   }
 
   /** Returns the children's names, not their paths. @throws NoNodeError, NoAuthError */
   children(path: string): Promise<readonly string[]> {
-    return this.#read(`children ${path}`, (client, answer) => client.getChildren(path, into(answer)))
+    return this.#read(`children ${path}`, (client, callback) => client.getChildren(path, into(callback)))
   }
 
   /** Creates a znode that anybody may read and change. @throws NodeExistsError, NoNodeError (for the parent), NoAuthError */
   create(path: string, data: Buffer, mode: CreateMode): Promise<string> {
-    return this.#change(`create ${path}`, (client, answer) =>
-      client.create(path, data, worldAnyoneAcl, getCreateModeFlag(mode), into(answer)),
+    return this.#change(`create ${path}`, (client, callback) =>
+      client.create(path, data, worldAnyoneAcl, getCreateModeFlag(mode), into(callback)),
     )
   }
 
@@ -142,13 +142,13 @@ export class ZookeeperSession {
    * @throws BadVersionError, NotEmptyError, NoNodeError, NoAuthError
    */
   delete(path: string, version: number): Promise<void> {
-    return this.#change(`delete ${path}`, (client, answer) => client.remove(path, version, into(answer)))
+    return this.#change(`delete ${path}`, (client, callback) => client.remove(path, version, into(callback)))
   }
 
   /** Applies all changes atomically. @throws the error of the first change that failed */
-  multi(changes: readonly MultiOp[], timeoutMs?: number, what?: string): Promise<void> {
-    const each = `multi (${changes.map(change => `${Object.keys(change)[0]} ${getMultiOpPath(change)}`).join(', ')})`
-    return this.#change(what ?? each, commit(changes), timeoutMs)
+  multi(changes: readonly MultiOp[], timeoutMs?: number, label?: string): Promise<void> {
+    const defaultLabel = `multi (${changes.map(change => `${Object.keys(change)[0]} ${getMultiOpPath(change)}`).join(', ')})`
+    return this.#change(label ?? defaultLabel, commit(changes), timeoutMs)
   }
 
   /**
@@ -187,14 +187,14 @@ export class ZookeeperSession {
   /** Sends a read, and retries it on the next connection within the same time limit. */
   async #read<T>(what: string, send: SessionRequest<T>['send']): Promise<T> {
     const { clock } = this.#connection
-    const until = clock.monotonic() + this.#patience
+    const deadline = clock.monotonic() + this.#patience
     for (;;) {
       try {
-        return await this.#connection.ask({ what, commits: false, send }, until - clock.monotonic())
+        return await this.#connection.ask({ what, commits: false, send }, deadline - clock.monotonic())
       } catch (error) {
         if (
           !(error instanceof ZookeeperConnectionLostError) ||
-          clock.monotonic() >= until ||
+          clock.monotonic() >= deadline ||
           this.state.is === 'closed'
         )
           throw error

@@ -94,8 +94,8 @@ export class ZookeeperSocketClient {
   attach(socket: Duplex): void {
     const manager = this.client.connectionManager
     const frames = new FrameSplitter()
-    let shaken = false
-    const is = () => this.#connection === socket
+    let hasHandshake = false
+    const isCurrent = () => this.#connection === socket
 
     this.#connection = socket
     manager.pendingBuffer = null
@@ -105,24 +105,24 @@ export class ZookeeperSocketClient {
       setTimeout: () => {},
     }
     socket.on('data', (chunk: Buffer) => {
-      if (!is()) return
+      if (!isCurrent()) return
       this.#events.heard()
       try {
         for (const frame of frames.push(chunk)) {
-          if (!shaken && !isHandshakeResponse(frame))
+          if (!hasHandshake && !isHandshakeResponse(frame))
             throw new ZookeeperProtocolError('it did not answer the handshake as ZooKeeper does')
-          shaken = true
+          hasHandshake = true
           manager.onSocketData(frame)
-          if (!is()) return
+          if (!isCurrent()) return
         }
       } catch (error) {
-        if (is()) this.drop(`an answer could not be read: ${errorMessage(error)}`)
+        if (isCurrent()) this.drop(`an answer could not be read: ${errorMessage(error)}`)
       }
     })
-    socket.on('drain', () => is() && manager.onSocketDrain())
-    socket.on('error', error => is() && this.drop(errorMessage(error), findRefusal(error)))
-    socket.on('end', () => is() && this.drop('closed by the server'))
-    socket.on('close', () => is() && this.drop('closed'))
+    socket.on('drain', () => isCurrent() && manager.onSocketDrain())
+    socket.on('error', error => isCurrent() && this.drop(errorMessage(error), findRefusal(error)))
+    socket.on('end', () => isCurrent() && this.drop('closed by the server'))
+    socket.on('close', () => isCurrent() && this.drop('closed'))
     manager.setState(connecting)
     manager.onSocketConnected()
   }

@@ -20,17 +20,17 @@ export interface TlsOptions {
 }
 
 /**
- * Returns the encrypted connection, which owns `plain`. With TLS 1.3, a server refuses the client's certificate only
+ * Returns the encrypted connection, which owns `plainSocket`. With TLS 1.3, a server refuses the client's certificate only
  * afterwards: `findRefusal` recognizes that error.
  * @throws ZookeeperTlsError if one side refuses the other, TlsHangUpError, OperationError if the server stays silent
  */
-export async function startTls(plain: Duplex, { context, hostNames, timeoutMs }: TlsOptions): Promise<Duplex> {
-  plain.on('error', () => {})
+export async function startTls(plainSocket: Duplex, { context, hostNames, timeoutMs }: TlsOptions): Promise<Duplex> {
+  plainSocket.on('error', () => {})
   const { checkServerIdentity, connect } = await import('node:tls')
-  if (!plain.readable) throw new TlsHangUpError('the server closed the connection before the TLS handshake')
+  if (!plainSocket.readable) throw new TlsHangUpError('the server closed the connection before the TLS handshake')
   const servername = hostNames.find(name => !isIP(name))
   const socket = connect({
-    socket: plain,
+    socket: plainSocket,
     secureContext: context,
     // Set explicitly, so that NODE_TLS_REJECT_UNAUTHORIZED can't turn it off.
     rejectUnauthorized: true,
@@ -40,17 +40,17 @@ export async function startTls(plain: Duplex, { context, hostNames, timeoutMs }:
         ? undefined
         : wrongNameError(certificate, hostNames),
   })
-  const own = socket.getX509Certificate()
-  if (own) socket.on('error', error => clientCertificateFaults.set(error, findLikelyFault(own)))
+  const clientCert = socket.getX509Certificate()
+  if (clientCert) socket.on('error', error => clientCertificateFaults.set(error, findLikelyFault(clientCert)))
   const { promise, resolve, reject } = Promise.withResolvers<void>()
   socket.once('secureConnect', resolve).on('error', reject)
   socket.once('close', () => {
-    plain.destroy()
+    plainSocket.destroy()
     reject(new TlsHangUpError('closed'))
   })
-  const late = new OperationError(`no answer within ${Math.round(timeoutMs)} ms`)
+  const timeoutError = new OperationError(`no answer within ${Math.round(timeoutMs)} ms`)
   try {
-    await withTimeLimit(timeoutMs, promise, () => late)
+    await withTimeLimit(timeoutMs, promise, () => timeoutError)
     return socket
   } catch (error) {
     socket.destroy()
@@ -59,7 +59,7 @@ export async function startTls(plain: Duplex, { context, hostNames, timeoutMs }:
       findRefusal(error) ??
       (socket.authorizationError
         ? untrustedError(error)
-        : new (error === late ? OperationError : TlsHangUpError)(
+        : new (error === timeoutError ? OperationError : TlsHangUpError)(
             `the TLS handshake did not finish, as on a port without TLS: ${errorMessage(error)}`,
           ))
     )
@@ -71,7 +71,7 @@ const formatName = (name: string | undefined): string => (name ?? '').replaceAll
 
 function findLikelyFault({ subject, issuer, validFromDate, validToDate, keyUsage }: X509Certificate) {
   const name = `the client certificate ${formatName(subject)}`
-  const replace = (words: string) => suggest`${words}, and name it in the cluster file:  zookeeper.tls.cert`
+  const replace = (actionText: string) => suggest`${actionText}, and name it in the cluster file:  zookeeper.tls.cert`
   if (validToDate.getTime() < Date.now())
     return { what: `${name} expired at ${validToDate.toISOString()}`, remedy: replace('get a new one') }
   if (validFromDate.getTime() > Date.now())

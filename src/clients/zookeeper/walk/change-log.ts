@@ -34,9 +34,9 @@ export class ZnodeChangeLog {
 
   /** Returns the changes so far, and begins a new log. */
   take(): ChangesByPath {
-    const taken = this.#changes
+    const changes = this.#changes
     this.#changes = new Map()
-    return taken
+    return changes
   }
 
   record(type: number, path: ByteString): void {
@@ -56,8 +56,8 @@ export class ZnodeChangeLog {
   }
 
   #entryOf(path: ByteString, isNew: boolean): ZnodeChanges {
-    const known = this.#changes.get(path)
-    if (known) return known
+    const knownChanges = this.#changes.get(path)
+    if (knownChanges) return knownChanges
     const entry = { dataChanges: 0, childChanges: 0, isNew, wasDeleted: false, isGone: false }
     this.#changes.set(path, entry)
     return entry

@@ -52,15 +52,15 @@ export class CompressedLineBuffer {
       this.#flush()
       let index = 0
       for (let piece = this.#pieces.shift(); piece; piece = this.#pieces.shift()) {
-        const stored = Buffer.isBuffer(piece) ? piece : this.#file.read(piece)
-        const text = await decompress(stored, { chunkSize: 2 * pieceBytes })
-        let kept = 0
+        const storedBytes = Buffer.isBuffer(piece) ? piece : this.#file.read(piece)
+        const text = await decompress(storedBytes, { chunkSize: 2 * pieceBytes })
+        let keptBytes = 0
         for (let start = 0; start < text.length; ) {
           const end = text.indexOf(newline, start) + 1
-          if (isWanted(index++)) kept += kept === start ? end - start : text.copy(text, kept, start, end)
+          if (isWanted(index++)) keptBytes += keptBytes === start ? end - start : text.copy(text, keptBytes, start, end)
           start = end
         }
-        if (kept > 0) yield text.subarray(0, kept)
+        if (keptBytes > 0) yield text.subarray(0, keptBytes)
       }
     } finally {
       this.discard()

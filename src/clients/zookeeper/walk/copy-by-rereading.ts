@@ -15,11 +15,11 @@ export async function copyByRereading(client: BatchClient, copy: ZnodeCopy, sign
   let zxid = last
   for (let pass = 1; ; pass++) {
     signal.throwIfAborted()
-    const look = await findChangedZnodes(client, copy)
-    const unproven = [...look.changed, ...look.gone]
+    const scan = await findChangedZnodes(client, copy)
+    const unproven = [...scan.changed, ...scan.gone]
     if (unproven.length === 0 || pass === maxRecheckPasses) return { first, zxid, unproven, unchecked: 0 }
-    for (const path of look.gone) copy.remove(path)
-    await copy.read(client, look.changed)
+    for (const path of scan.gone) copy.remove(path)
+    await copy.read(client, scan.changed)
     zxid = client.zxid
   }
 }

@@ -44,7 +44,7 @@ export function addRecursiveWatch(client: BatchClient): Promise<bigint | undefin
   const { promise, resolve, reject } = Promise.withResolvers<bigint | undefined>()
   client.ask(
     opCodes.addWatch,
-    to => to.string('/').int(persistentRecursiveMode),
+    writer => writer.string('/').int(persistentRecursiveMode),
     (error, _body, zxid) => {
       if (error === zookeeperErrorCodes.connectionLoss) reject(toZookeeperError(error, 'watch /', client.why ?? ''))
       else resolve(error === 0 ? zxid : undefined)
@@ -90,11 +90,11 @@ export class WatchedCopier {
     this.#client.onWatchEvent = (type, path) => this.#log.record(type, path)
     try {
       await this.#copy.read(this.#client, ['/'], { hasMultiRead: true })
-      for (let audits = 1; ; audits++) {
+      for (let auditCount = 1; ; auditCount++) {
         const cut = await this.#findCut()
         if (cut.zxid === first) return { first, zxid: first, unproven: [...cut.missed], unchecked: 0 }
         const { suspects, unchecked } = await this.#audit(cut)
-        if (suspects.length === 0 || audits === maxAudits)
+        if (suspects.length === 0 || auditCount === maxAudits)
           return { first, zxid: cut.zxid, unproven: [...cut.missed, ...suspects], unchecked }
         // This lists their children too, and so fails if one of them is hidden from us.
         await this.#copy.read(this.#client, suspects)
@@ -136,23 +136,23 @@ export class WatchedCopier {
 
   /** Removes the znodes that are gone, and returns the others that the copy does not have as they are now. */
   #applyDeletions(changes: ChangesByPath): Set<ByteString> {
-    const unread = this.#stale
+    const unreadPaths = this.#stale
     this.#stale = new Set()
     for (const [path, { isGone, dataChanges, childChanges }] of changes) {
       if (isGone) {
         this.#copy.remove(path)
         if (!this.#elusive.has(path)) this.#heat.delete(path)
-        unread.delete(path)
+        unreadPaths.delete(path)
         continue
       }
-      unread.add(path)
+      unreadPaths.add(path)
       if (dataChanges + childChanges > 1) this.#warm(path, dataChanges + childChanges)
     }
-    return unread
+    return unreadPaths
   }
 
-  #warm(path: ByteString, by: number): void {
-    this.#heat.set(path, (this.#heat.get(path) ?? 0) + by)
+  #warm(path: ByteString, amount: number): void {
+    this.#heat.set(path, (this.#heat.get(path) ?? 0) + amount)
   }
 
   /** Reads the busy znodes in one request, whose answer is the cut. Then reads what else had changed before it. */
@@ -166,9 +166,9 @@ export class WatchedCopier {
     )
     const [{ zxid, znodes, atAnswer }, [, ...acls]] = await Promise.all([reading, Promise.all(aclsOfElusive)])
     const missed = this.#applyDeletions(atAnswer)
-    const [dcosctl, ...busy] = znodes
-    for (const [at, znode] of busy.entries()) {
-      if (znode.error === 0 && this.#putWithKnownAcl(znode, acls[at])) missed.delete(znode.path)
+    const [dcosctlZnode, ...busyZnodes] = znodes
+    for (const [index, znode] of busyZnodes.entries()) {
+      if (znode.error === 0 && this.#putWithKnownAcl(znode, acls[index])) missed.delete(znode.path)
       else if (this.#copy.has(znode.path)) missed.add(znode.path)
     }
     await this.#copy.read(this.#client, [...missed], {
@@ -179,34 +179,34 @@ export class WatchedCopier {
         if (isAclOld && !this.#log.changes.has(path)) missed.delete(path)
       },
     })
-    return { zxid, missed, hasDcosctlZnode: dcosctl?.error !== zookeeperErrorCodes.noNode }
+    return { zxid, missed, hasDcosctlZnode: dcosctlZnode?.error !== zookeeperErrorCodes.noNode }
   }
 
   /** Returns false if neither the copy nor `justRead` has the ACL that belongs to this stat. */
   #putWithKnownAcl({ path, data, stat }: ReadZnode, justRead: VersionedAcl | undefined): boolean {
-    const copied = this.#copy.get(path)
-    const acl = [copied, justRead].find(known => hasSameAcl(known, stat))?.acl
+    const copiedZnode = this.#copy.get(path)
+    const acl = [copiedZnode, justRead].find(candidate => hasSameAcl(candidate, stat))?.acl
     if (!acl) return false
-    if (!copied || !isStatAsExpected(copied, stat)) this.#copy.put({ path, data, acl, stat })
+    if (!copiedZnode || !isStatAsExpected(copiedZnode, stat)) this.#copy.put({ path, data, acl, stat })
     return true
   }
 
   /** Returns as many znodes as one request may read: the hottest first, then those that have just changed. */
   #chooseBusyZnodes(): readonly ByteString[] {
-    const hottest = [...this.#heat].sort(([, a], [, b]) => b - a).map(([path]) => path)
-    for (const path of hottest.splice(this.#limits.maxZnodesAtOnce)) this.#heat.delete(path)
-    const chosen: ByteString[] = []
+    const hottestPaths = [...this.#heat].sort(([, a], [, b]) => b - a).map(([path]) => path)
+    for (const path of hottestPaths.splice(this.#limits.maxZnodesAtOnce)) this.#heat.delete(path)
+    const chosenPaths: ByteString[] = []
     let requestRoom = maxRequestBytes
     let responseRoom = maxResponseBytes
-    for (const path of new Set([...hottest, ...this.#log.changes.keys()])) {
-      if (chosen.length === this.#limits.maxZnodesAtOnce || responseRoom <= 0) break
+    for (const path of new Set([...hottestPaths, ...this.#log.changes.keys()])) {
+      if (chosenPaths.length === this.#limits.maxZnodesAtOnce || responseRoom <= 0) break
       const requestBytes = requestBytesPerZnode + this.#client.chroot.length + path.length
       if (!(this.#copy.has(path) || this.#elusive.has(path)) || requestBytes > requestRoom) continue
-      chosen.push(path)
+      chosenPaths.push(path)
       requestRoom -= requestBytes
       responseRoom -= this.#copy.getDataBytes(path)
     }
-    return chosen
+    return chosenPaths
   }
 
   /** Finds the znodes whose stat the events do not explain: their ACL was set, or they have children hidden from us. */
@@ -224,12 +224,12 @@ export class WatchedCopier {
 
 type VersionedAcl = Pick<CopiedZnode, 'acl' | 'czxid' | 'aversion'>
 
-const hasSameAcl = (known: VersionedAcl | undefined, stat: Buffer): boolean =>
-  known?.czxid === readCzxid(stat) && known.aversion === readAclVersion(stat)
+const hasSameAcl = (knownAcl: VersionedAcl | undefined, stat: Buffer): boolean =>
+  knownAcl?.czxid === readCzxid(stat) && knownAcl.aversion === readAclVersion(stat)
 
 /** Returns undefined for any error and for a masked ACL. The znode is then read again, which reports them. */
 async function readAclIfVisible(client: BatchClient, path: ByteString): Promise<VersionedAcl | undefined> {
-  const body = await client.call(opCodes.getAcl, 'getAcl', to => to.string(path)).catch(() => undefined)
+  const body = await client.call(opCodes.getAcl, 'getAcl', writer => writer.string(path)).catch(() => undefined)
   if (!body) return undefined
   const acl = readAcl(body)
   const stat = body.bytes.subarray(body.at, body.end)

@@ -24,13 +24,13 @@ export interface ZnodeRecheckResult {
 export function isStatAsExpected(copied: CopiedZnode, stat: Buffer, changes?: Readonly<ZnodeChanges>): boolean {
   const now = apiResponseToZnode({ data: null, acl: [], stat })
   const { dataChanges = 0, childChanges = 0 } = changes ?? {}
-  const created = now.cversion - copied.cversion
-  const deleted = created - (now.children - copied.children)
+  const createdCount = now.cversion - copied.cversion
+  const deletedCount = createdCount - (now.children - copied.children)
   return (
     now.czxid === copied.czxid &&
     now.aversion === copied.aversion &&
     ((now.version - copied.version) | 0) === dataChanges &&
-    ((created + deleted) | 0) === childChanges &&
+    ((createdCount + deletedCount) | 0) === childChanges &&
     (dataChanges > 0 || now.mzxid === copied.mzxid) &&
     (childChanges > 0 || now.pzxid === copied.pzxid)
   )
@@ -62,24 +62,24 @@ export async function findChangedZnodes(
   const gone: ByteString[] = []
   let unchecked = 0
   let last = 0n
-  let pending = 0
+  let pendingCount = 0
   const paths = copy.paths()
   const queue = new ZnodeReadQueue(client)
   let hasMore = true
   const { promise, resolve, reject } = Promise.withResolvers<void>()
   const compare = ({ path, error, stat }: Omit<ReadZnode, 'data'>, zxid: bigint) => {
-    pending--
+    pendingCount--
     if (zxid > last) last = zxid
     const changes = expected.get(path)
     if (error !== 0 && error !== zookeeperErrorCodes.noNode && error !== zookeeperErrorCodes.noAuth)
       return reject(toZookeeperError(error, `exists ${path} on ${client.to}`, client.why ?? ''))
-    const copied = copy.get(path)
+    const copiedZnode = copy.get(path)
     if (changes?.wasDeleted) unchecked++
     else if (error === zookeeperErrorCodes.noNode) gone.push(path)
-    else if (error !== 0 || !copied || !isStatAsExpected(copied, stat, changes)) changed.push(path)
+    else if (error !== 0 || !copiedZnode || !isStatAsExpected(copiedZnode, stat, changes)) changed.push(path)
   }
-  const look = (path: ByteString) => {
-    pending++
+  const checkZnode = (path: ByteString) => {
+    pendingCount++
     const dataBytes = copy.getDataBytes(path)
     if (hasMultiRead && dataBytes <= maxRereadBytes) return queue.add(path, dataBytes, compare)
     client.askPath(opCodes.exists, path, (error, body, zxid) =>
@@ -87,10 +87,10 @@ export async function findChangedZnodes(
     )
   }
   const goOn = () => {
-    while (hasMore && client.room > 0 && pending < maxPendingZnodes) {
-      const next = paths.next()
-      if (next.done) hasMore = false
-      else look(next.value)
+    while (hasMore && client.room > 0 && pendingCount < maxPendingZnodes) {
+      const nextPath = paths.next()
+      if (nextPath.done) hasMore = false
+      else checkZnode(nextPath.value)
     }
     if (!hasMore) queue.flush()
     client.send()

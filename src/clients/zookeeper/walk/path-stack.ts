@@ -18,10 +18,10 @@ export class PathStack {
   readonly #entries: (ByteString | ChildList)[]
   readonly #wanted: ((path: ByteString) => boolean) | undefined
 
-  /** `wanted` filters children, but not the paths that are given or pushed. */
-  constructor(paths: readonly ByteString[], wanted: ((path: ByteString) => boolean) | undefined) {
+  /** `isWanted` filters children, but not the paths that are given or pushed. */
+  constructor(paths: readonly ByteString[], isWanted: ((path: ByteString) => boolean) | undefined) {
     this.#entries = [...paths]
-    this.#wanted = wanted
+    this.#wanted = isWanted
   }
 
   get isEmpty(): boolean {
@@ -32,15 +32,15 @@ export class PathStack {
     this.#entries.push(path)
   }
 
-  /** Reads a vector of names from `from`. */
-  pushChildren(parent: ByteString, from: JuteReader): void {
-    const count = from.int()
+  /** Reads a vector of names from `reader`. */
+  pushChildren(parent: ByteString, reader: JuteReader): void {
+    const count = reader.int()
     if (count <= 0) return
-    if (count > from.left) throw new ZookeeperProtocolError(`${count} children of ${parent} in ${from.left} bytes`)
-    const start = from.at
+    if (count > reader.left) throw new ZookeeperProtocolError(`${count} children of ${parent} in ${reader.left} bytes`)
+    const start = reader.at
     const offsets = new Uint32Array(count + 1)
-    for (let index = 1; index <= count; index++) offsets[index] = from.text().end - start
-    const bytes = Buffer.from(from.bytes.subarray(start, from.at))
+    for (let index = 1; index <= count; index++) offsets[index] = reader.text().end - start
+    const bytes = Buffer.from(reader.bytes.subarray(start, reader.at))
     this.#entries.push({ prefix: parent === '/' ? '/' : `${parent}/`, bytes, offsets, left: count })
   }
 

@@ -59,13 +59,13 @@ export async function parseZnodeApiDump(
   bytes: AsyncIterable<Uint8Array>,
   onZnode: (znode: BackedUpZnode, stat: ZnodeApiDumpStat) => void,
 ): Promise<ZnodeApiDumpHeader> {
-  let first: ZnodeApiDumpHeader | undefined
+  let header: ZnodeApiDumpHeader | undefined
   let number = 0
   const paths = new Set<ByteString>()
   for await (const text of linesOf(bytes)) {
     number++
     if (number === 1) {
-      first = parsed(headerSchema, text, number)
+      header = parsed(headerSchema, text, number)
       continue
     }
     const { path, dataBase64, acl, stat, persisted } = parsed(znodeLineSchema, text, number)
@@ -83,14 +83,14 @@ export async function parseZnodeApiDump(
       stat,
     )
   }
-  if (!first) throw new DamagedZnodeDumpError('it has no first line')
-  if (paths.size !== first.znodes)
-    throw new DamagedZnodeDumpError(`${paths.size} znodes, the first line says ${first.znodes}: it was cut off`)
+  if (!header) throw new DamagedZnodeDumpError('it has no first line')
+  if (paths.size !== header.znodes)
+    throw new DamagedZnodeDumpError(`${paths.size} znodes, the first line says ${header.znodes}: it was cut off`)
   for (const path of paths) {
     const parent = path.slice(0, path.lastIndexOf('/')) || '/'
     if (!paths.has(parent)) throw new DamagedZnodeDumpError(`${path} without ${parent}`)
   }
-  return first
+  return header
 }
 
 function parsed<T>(shape: z.ZodType<T>, text: string, number: number): T {
@@ -113,19 +113,19 @@ const maxLineBytes = 128 * 1024 * 1024
  * @throws DamagedZnodeDumpError if the last line is incomplete
  */
 async function* linesOf(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
-  let rest: Uint8Array[] = []
+  let heldChunks: Uint8Array[] = []
   let held = 0
   for await (const piece of bytes) {
-    let from = 0
-    for (let at = piece.indexOf(10); at >= 0; at = piece.indexOf(10, from)) {
-      yield Buffer.concat([...rest, piece.subarray(from, at)]).toString('utf8')
-      rest = []
+    let lineStart = 0
+    for (let lineEnd = piece.indexOf(10); lineEnd >= 0; lineEnd = piece.indexOf(10, lineStart)) {
+      yield Buffer.concat([...heldChunks, piece.subarray(lineStart, lineEnd)]).toString('utf8')
+      heldChunks = []
       held = 0
-      from = at + 1
+      lineStart = lineEnd + 1
     }
-    if (from < piece.length) rest.push(piece.subarray(from))
-    held += piece.length - from
+    if (lineStart < piece.length) heldChunks.push(piece.subarray(lineStart))
+    held += piece.length - lineStart
     if (held > maxLineBytes) throw new DamagedZnodeDumpError(`a line is longer than ${maxLineBytes} bytes`)
   }
-  if (rest.length > 0) throw new DamagedZnodeDumpError('its last line has no end: it was cut off')
+  if (heldChunks.length > 0) throw new DamagedZnodeDumpError('its last line has no end: it was cut off')
 }

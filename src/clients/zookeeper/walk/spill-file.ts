@@ -23,11 +23,11 @@ export class SpillFile {
   write(bytes: Buffer): SpilledBytes | undefined {
     const nonce = randomBytes(12)
     const cipher = createCipheriv(algorithm, this.#key, nonce)
-    const encrypted = Buffer.concat([cipher.update(bytes), cipher.final()])
+    const ciphertext = Buffer.concat([cipher.update(bytes), cipher.final()])
     const offset = this.#size
-    const length = encrypted.length
+    const length = ciphertext.length
     try {
-      if (writeSync(this.#open(), encrypted, 0, length, offset) < length) return undefined
+      if (writeSync(this.#open(), ciphertext, 0, length, offset) < length) return undefined
     } catch {
       return undefined
     }
@@ -37,10 +37,10 @@ export class SpillFile {
 
   /** @throws Error if the file does not hold what was written */
   read({ offset, length, nonce, authTag }: SpilledBytes): Buffer {
-    const encrypted = Buffer.allocUnsafe(length)
-    readSync(this.#open(), encrypted, 0, length, offset)
+    const ciphertext = Buffer.allocUnsafe(length)
+    readSync(this.#open(), ciphertext, 0, length, offset)
     const decipher = createDecipheriv(algorithm, this.#key, nonce).setAuthTag(authTag)
-    return Buffer.concat([decipher.update(encrypted), decipher.final()])
+    return Buffer.concat([decipher.update(ciphertext), decipher.final()])
   }
 
   close(): void {

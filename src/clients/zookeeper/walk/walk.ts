@@ -52,29 +52,29 @@ export interface ZnodeWalkResult {
 const refillDivisor = 4
 
 /**
- * Reads every znode under `from`, as it was at the start or later; `bounds` in the result says which.
+ * Reads every znode under `roots`, as it was at the start or later; `bounds` in the result says which.
  * @throws ZookeeperConnectionLostError, ZooKeeperError
  */
 export async function walkZnodes(
   client: BatchClient,
-  from: ByteString | readonly ByteString[],
+  roots: ByteString | readonly ByteString[],
   { wanted, isShallow = false, hasMultiRead = false, onZnode }: WalkOptions,
 ): Promise<ZnodeWalkResult> {
   if (!isShallow) await client.sync()
   const bounds = new ConsistencyTracker()
   const unreadable: ByteString[] = []
-  const waiting = new PathStack(typeof from === 'string' ? [from] : from, wanted)
+  const pendingPaths = new PathStack(typeof roots === 'string' ? [roots] : roots, wanted)
   const queue = new ZnodeReadQueue(client)
   const { promise, resolve, reject } = Promise.withResolvers<void>()
 
-  const refused = (what: string, path: ByteString, error: number): void => {
+  const handleError = (operation: string, path: ByteString, error: number): void => {
     if (error === zookeeperErrorCodes.noNode) bounds.changed(path)
     else if (error === zookeeperErrorCodes.noAuth) unreadable.push(path)
     else if (error === zookeeperErrorCodes.connectionLoss) {
       reject(
         new ZookeeperConnectionLostError(`the connection to ${client.to} was lost at ${path} (${client.why})`, true),
       )
-    } else reject(toZookeeperError(error, `${what} ${path}`, client.why ?? ''))
+    } else reject(toZookeeperError(error, `${operation} ${path}`, client.why ?? ''))
   }
 
   function gotData(path: ByteString, stat: Buffer): void {
@@ -87,7 +87,7 @@ export async function walkZnodes(
     let stat: Buffer | undefined
     client.askPath(opCodes.getData, path, (error, body, zxid) => {
       bounds.heard(zxid)
-      if (error !== 0) return refused('get', path, error)
+      if (error !== 0) return handleError('get', path, error)
       data = body.buffer()
       stat = body.bytes.subarray(body.at, body.at + statBytes)
       gotData(path, stat)
@@ -95,12 +95,12 @@ export async function walkZnodes(
     client.askPath(opCodes.getAcl, path, (error, body, zxid) => {
       bounds.heard(zxid)
       if (stat === undefined) return // The request for its data already failed.
-      if (error !== 0) return refused('getAcl', path, error)
+      if (error !== 0) return handleError('getAcl', path, error)
       const acl = readAcl(body)
       const later = body.bytes.subarray(body.end - statBytes, body.end)
       if (!haveSameAcl(stat, later)) {
         bounds.changed(path)
-        waiting.push(path)
+        pendingPaths.push(path)
         return
       }
       onZnode({ path, data, acl, stat })
@@ -111,12 +111,12 @@ export async function walkZnodes(
   function readAclAndQueue(path: ByteString): void {
     client.askPath(opCodes.getAcl, path, (error, body, zxid) => {
       bounds.heard(zxid)
-      if (error !== 0) return refused('getAcl', path, error)
+      if (error !== 0) return handleError('getAcl', path, error)
       const stat = body.bytes.subarray(body.end - statBytes, body.end)
       const acl = readAcl(body)
       queue.add(path, readDataLength(stat), ({ error, data, stat: later }, zxid) => {
         bounds.heard(zxid)
-        if (error !== 0) return refused('get', path, error)
+        if (error !== 0) return handleError('get', path, error)
         if (!haveSameAcl(stat, later)) {
           bounds.changed(path)
           // Two requests in one packet leave a busy znode less time to change again.
@@ -128,14 +128,14 @@ export async function walkZnodes(
     })
   }
 
-  const read = hasMultiRead ? readAclAndQueue : readInTwoRequests
+  const readZnode = hasMultiRead ? readAclAndQueue : readInTwoRequests
 
   const children =
     (path: ByteString): BatchReplyHandler =>
     (error, body, zxid) => {
       bounds.heard(zxid)
-      if (error !== 0) return refused('children', path, error)
-      waiting.pushChildren(path, body)
+      if (error !== 0) return handleError('children', path, error)
+      pendingPaths.pushChildren(path, body)
       if (hasZnodeChangedAfterZxid(body.bytes.subarray(body.at, body.at + statBytes), bounds.first))
         bounds.changed(path)
     }
@@ -143,19 +143,19 @@ export async function walkZnodes(
   const goOn = (): void => {
     if (client.room >= client.window.size / refillDivisor || client.outstanding === 0) {
       while (client.room >= 2) {
-        const next = waiting.pop()
-        if (next === undefined) break
-        read(next)
+        const nextPath = pendingPaths.pop()
+        if (nextPath === undefined) break
+        readZnode(nextPath)
       }
       client.send()
     }
     if (queue.size >= client.outstanding) queue.flush()
-    if (client.outstanding === 0 && waiting.isEmpty) resolve()
+    if (client.outstanding === 0 && pendingPaths.isEmpty) resolve()
   }
   await client.pumpRequests(goOn, promise)
   return { bounds, unreadable }
 }
 
 /** False if the znode was deleted and created again between the two stats, or got another ACL. */
-const haveSameAcl = (earlier: Buffer, later: Buffer): boolean =>
-  readCzxid(later) === readCzxid(earlier) && readAclVersion(later) === readAclVersion(earlier)
+const haveSameAcl = (earlierStat: Buffer, laterStat: Buffer): boolean =>
+  readCzxid(laterStat) === readCzxid(earlierStat) && readAclVersion(laterStat) === readAclVersion(earlierStat)

@@ -30,8 +30,8 @@ export class UnreadableZnodesError extends OperationError {
   }
 }
 
-const formatPaths = ([first = '', ...others]: readonly ByteString[]): string =>
-  znodeKeyToPath(first) + (others.length > 0 ? ` and ${others.length} more` : '')
+const formatPaths = ([firstPath = '', ...otherPaths]: readonly ByteString[]): string =>
+  znodeKeyToPath(firstPath) + (otherPaths.length > 0 ? ` and ${otherPaths.length} more` : '')
 
 /** What is known of a copied znode without unpacking its line. */
 export type CopiedZnode = Omit<Znode, 'data'>
@@ -91,21 +91,21 @@ export class ZnodeCopy {
     paths: readonly ByteString[],
     { onZnode, ...options }: Partial<Omit<WalkOptions, 'wanted'>> = {},
   ): Promise<ConsistencyTracker> {
-    const masked: ByteString[] = []
+    const maskedPaths: ByteString[] = []
     const { bounds, unreadable } = await walkZnodes(client, paths, {
       ...options,
       wanted: path => path !== dcosctlZnodePath && !this.has(path),
       onZnode: znode => {
-        if (hasMaskedAclPasswordDigest(znode.acl)) masked.push(znode.path)
+        if (hasMaskedAclPasswordDigest(znode.acl)) maskedPaths.push(znode.path)
         onZnode?.(znode)
         this.put(znode)
       },
     })
     if (unreadable.length > 0)
       throw new UnreadableZnodesError(`${formatPaths(unreadable)} can't be read (NoAuth)`, logInSuggestion)
-    if (masked.length > 0)
+    if (maskedPaths.length > 0)
       throw new UnreadableZnodesError(
-        `the ACL of ${formatPaths(masked)} can't be read whole: ZooKeeper shows its digests only to a user with the admin right`,
+        `the ACL of ${formatPaths(maskedPaths)} can't be read whole: ZooKeeper shows its digests only to a user with the admin right`,
         adminSuggestion,
       )
     return bounds
@@ -120,8 +120,8 @@ export class ZnodeCopy {
       const parent = path === '/' ? 0 : table.findKey(getParentZnodePath(path))
       counts[parent] = (counts[parent] ?? 0) + 1
     }
-    const wrong = table.handles().filter(handle => counts[handle] !== table.children(handle))
-    return wrong.map(handle => table.key(handle)).toArray()
+    const wrongHandles = table.handles().filter(handle => counts[handle] !== table.children(handle))
+    return wrongHandles.map(handle => table.key(handle)).toArray()
   }
 
   /** Removes the znodes whose parent was gone when it was to be read, and returns them. Readers refuse such a copy. */

@@ -74,9 +74,9 @@ export const changeDiskLocks = (
   ctx: DiskLockContext,
   changes: readonly DiskLockChange[],
 ): Promise<DiskLockStateOfAllMasters> => {
-  const of = new Map(changes.map(change => [change.master, change]))
-  return queryDisks(ctx, [...of.keys()], async master => {
-    const { from = '', to = '', token, released = '' } = of.get(master) ?? {}
+  const changeByMaster = new Map(changes.map(change => [change.master, change]))
+  return queryDisks(ctx, [...changeByMaster.keys()], async master => {
+    const { from = '', to = '', token, released = '' } = changeByMaster.get(master) ?? {}
     return runLockScript(ctx, master, changeDiskLockScript, {
       expected: from,
       next: to,
@@ -91,7 +91,7 @@ async function queryDisks(
   names: readonly NodeName[],
   askOne: (master: NodeName) => Promise<string>,
 ): Promise<DiskLockStateOfAllMasters> {
-  const answers = await Promise.all(
+  const results = await Promise.all(
     names.map(async master => {
       try {
         return { master, said: await askOne(master) }
@@ -102,10 +102,10 @@ async function queryDisks(
   )
   return {
     masters: listMastersWithShell(ctx).length,
-    asked: answers.flatMap(({ master, said: output }) =>
+    asked: results.flatMap(({ master, said: output }) =>
       output === undefined ? [] : [parseDiskState(master, output)],
     ),
-    unasked: answers.flatMap(({ master, why }) => (why === undefined ? [] : [{ master, why }])),
+    unasked: results.flatMap(({ master, why }) => (why === undefined ? [] : [{ master, why }])),
   }
 }
 

@@ -55,22 +55,22 @@ const maxBackoffMs = 600
  * @throws ClusterLockedError, LockRaceError if a race has no winner, NoMajorityError, or REFUSED if an existing lock
  * can't be read
  */
-export async function acquireDiskLock(ctx: DiskLockContext, taking: NewDiskLockOptions): Promise<HeldDiskLock> {
-  const { run, kind, runbook, cluster, who, now, above = 0, enough = 'majority' } = taking
+export async function acquireDiskLock(ctx: DiskLockContext, options: NewDiskLockOptions): Promise<HeldDiskLock> {
+  const { run, kind, runbook, cluster, who, now, above = 0, enough = 'majority' } = options
   const since = now().toISOString()
-  for (let look = 1; ; look++) {
+  for (let attempt = 1; ; attempt++) {
     const disks = await readDiskLocks(ctx)
-    const needed = countRequiredDisks(disks, enough)
-    const others = listValidDiskLocks(disks).filter(({ node }) => node.run !== run)
-    if (others.some(({ node }) => node.state !== 'taking')) throw lockedOnDisksError(others)
-    if (look > maxAttempts) throw new LockRaceError(others, disks)
-    const highest = Math.max(getHighestFencingTokenOnDisks(disks), above)
+    const neededCount = countRequiredDisks(disks, enough)
+    const otherLocks = listValidDiskLocks(disks).filter(({ node }) => node.run !== run)
+    if (otherLocks.some(({ node }) => node.state !== 'taking')) throw lockedOnDisksError(otherLocks)
+    if (attempt > maxAttempts) throw new LockRaceError(otherLocks, disks)
+    const highestToken = Math.max(getHighestFencingTokenOnDisks(disks), above)
     // A read-only run does not lock out others, so it needs no new token.
-    const token = kind === 'changing' ? highest + 1 : Math.max(highest, 1)
+    const token = kind === 'changing' ? highestToken + 1 : Math.max(highestToken, 1)
     const node = { format: 1, cluster, run, runbook, kind, who, since, state: 'taking', token } as const
-    const free = disks.asked.filter(({ master }) => !others.some(other => other.master === master))
-    const taken = free.length >= needed ? await writeLock(ctx, free, node, needed) : undefined
-    if (taken) return taken
+    const freeDisks = disks.asked.filter(({ master }) => !otherLocks.some(otherLock => otherLock.master === master))
+    const heldLock = freeDisks.length >= neededCount ? await writeLock(ctx, freeDisks, node, neededCount) : undefined
+    if (heldLock) return heldLock
     await pause(Math.random() * maxBackoffMs)
   }
 }
@@ -89,29 +89,29 @@ function countRequiredDisks(disks: DiskLockStateOfAllMasters, enough: NewDiskLoc
 /** Writes the lock to these disks and confirms it. If too few accept it, removes it again and returns undefined. */
 async function writeLock(
   ctx: DiskLockContext,
-  free: DiskLockStateOfAllMasters['asked'],
-  taking: DiskLockRecord,
-  needed: number,
+  freeDisks: DiskLockStateOfAllMasters['asked'],
+  record: DiskLockRecord,
+  neededCount: number,
 ): Promise<HeldDiskLock | undefined> {
-  const { run, token, kind } = taking
-  const [first, second] = [serializeDiskLock(taking), serializeDiskLock({ ...taking, state: 'running' })]
-  const laid = await changeDiskLocks(
+  const { run, token, kind } = record
+  const [takingText, runningText] = [serializeDiskLock(record), serializeDiskLock({ ...record, state: 'running' })]
+  const afterClaim = await changeDiskLocks(
     ctx,
-    free.map(({ master, claim }) => ({ master, from: claim?.text ?? '', to: first })),
+    freeDisks.map(({ master, claim }) => ({ master, from: claim?.text ?? '', to: takingText })),
   )
-  const mine = filterDisksWithLock(laid, first)
-  if (mine.length >= needed) {
-    const remembered = kind === 'changing' ? { token: { token, run } } : {}
-    const confirmed = await changeDiskLocks(
+  const claimedDisks = filterDisksWithLock(afterClaim, takingText)
+  if (claimedDisks.length >= neededCount) {
+    const tokenField = kind === 'changing' ? { token: { token, run } } : {}
+    const afterConfirm = await changeDiskLocks(
       ctx,
-      mine.map(({ master }) => ({ master, from: first, to: second, ...remembered })),
+      claimedDisks.map(({ master }) => ({ master, from: takingText, to: runningText, ...tokenField })),
     )
-    if (filterDisksWithLock(confirmed, second).length >= needed)
-      return createHeldLock(ctx, { ...taking, state: 'running' }, needed)
+    if (filterDisksWithLock(afterConfirm, runningText).length >= neededCount)
+      return createHeldLock(ctx, { ...record, state: 'running' }, neededCount)
   }
   await removeLocks(
     ctx,
-    free.flatMap(({ master }) => [first, second].map(from => ({ master, from, to: '' }))),
+    freeDisks.flatMap(({ master }) => [takingText, runningText].map(from => ({ master, from, to: '' }))),
   )
   return undefined
 }
@@ -129,11 +129,11 @@ async function removeLocks(ctx: DiskLockContext, changes: readonly DiskLockChang
  * Takes the lock again for a run of this workstation, after a pause or a crash.
  * @throws LockNotHeldError, NoMajorityError, or ClusterLockedError if another run, workstation or live process has it
  */
-export const resumeDiskLock = (ctx: DiskLockContext, driving: DiskLockOptions): Promise<HeldLock> =>
-  takeOver(ctx, driving, claims => {
-    const { who } = driving
-    const elsewhere = claims.filter(({ node }) => node.who.host !== who.host)
-    if (elsewhere.length > 0) throw lockedOnDisksError(elsewhere, 'It was started on another host.')
+export const resumeDiskLock = (ctx: DiskLockContext, options: DiskLockOptions): Promise<HeldLock> =>
+  takeOver(ctx, options, claims => {
+    const { who } = options
+    const remoteClaims = claims.filter(({ node }) => node.who.host !== who.host)
+    if (remoteClaims.length > 0) throw lockedOnDisksError(remoteClaims, 'It was started on another host.')
     const driven = claims.find(
       claim => isDiskLockActive(claim) && claim.node.who.pid !== who.pid && isProcessAlive(claim.node.who.pid),
     )
@@ -141,8 +141,8 @@ export const resumeDiskLock = (ctx: DiskLockContext, driving: DiskLockOptions): 
   })
 
 /** Takes over an inactive run of another workstation. @throws LockNotHeldError, NoMajorityError, ClusterLockedError */
-export const adoptDiskLock = (ctx: DiskLockContext, driving: DiskLockOptions): Promise<HeldLock> =>
-  takeOver(ctx, driving, assertNotActive)
+export const adoptDiskLock = (ctx: DiskLockContext, options: DiskLockOptions): Promise<HeldLock> =>
+  takeOver(ctx, options, assertNotActive)
 
 function assertNotActive(claims: ReturnType<typeof listValidDiskLocks>): void {
   if (claims.some(isDiskLockActive))
@@ -152,37 +152,37 @@ function assertNotActive(claims: ReturnType<typeof listValidDiskLocks>): void {
 async function takeOver(
   ctx: DiskLockContext,
   { run, who, above = 0 }: DiskLockOptions,
-  judge: (ownLocks: ReturnType<typeof listValidDiskLocks>) => void,
+  checkLocks: (ownLocks: ReturnType<typeof listValidDiskLocks>) => void,
 ): Promise<HeldLock> {
   const disks = await readDiskLocks(ctx)
   const claims = listValidDiskLocks(disks)
-  const others = claims.filter(({ node }) => node.run !== run)
-  if (others.length > 0) throw lockedOnDisksError(others)
-  const its = claims.filter(({ node }) => node.run === run)
-  judge(its)
-  const newest = its.toSorted((a, b) => b.node.token - a.node.token)[0]
-  if (!newest)
+  const otherClaims = claims.filter(({ node }) => node.run !== run)
+  if (otherClaims.length > 0) throw lockedOnDisksError(otherClaims)
+  const ownClaims = claims.filter(({ node }) => node.run === run)
+  checkLocks(ownClaims)
+  const newestClaim = ownClaims.toSorted((a, b) => b.node.token - a.node.token)[0]
+  if (!newestClaim)
     throw disks.unasked.length > 0 && disks.asked.length < getQuorumSize(disks.masters)
       ? new NoMajorityError(disks)
       : new LockNotHeldError(run)
-  const needed = countRequiredDisks(disks, 'majority')
+  const neededCount = countRequiredDisks(disks, 'majority')
   const token = Math.max(getHighestFencingTokenOnDisks(disks), above) + 1
-  const node: DiskLockRecord = { ...newest.node, who, state: 'running', token }
+  const node: DiskLockRecord = { ...newestClaim.node, who, state: 'running', token }
   const text = serializeDiskLock(node)
-  const changed = await changeDiskLocks(
+  const disksAfter = await changeDiskLocks(
     ctx,
     disks.asked.map(({ master, claim }) => ({ master, from: claim?.text ?? '', to: text, token: { token, run } })),
   )
-  const ours = filterDisksWithLock(changed, text)
-  if (ours.length >= needed) return createHeldLock(ctx, node, needed)
+  const claimedDisks = filterDisksWithLock(disksAfter, text)
+  if (claimedDisks.length >= neededCount) return createHeldLock(ctx, node, neededCount)
   // Someone else resumed the run at the same moment, so undo our change on the disks that we reached first.
-  const before = new Map(disks.asked.map(({ master, claim }) => [master, claim?.text ?? '']))
+  const oldTextByMaster = new Map(disks.asked.map(({ master, claim }) => [master, claim?.text ?? '']))
   await changeDiskLocks(
     ctx,
-    ours.map(({ master }) => ({ master, from: text, to: before.get(master) ?? '' })),
+    claimedDisks.map(({ master }) => ({ master, from: text, to: oldTextByMaster.get(master) ?? '' })),
   )
-  const winners = listValidDiskLocks(changed).filter(({ text: lockText }) => lockText !== text)
-  throw winners.length > 0 ? lockedOnDisksError(winners) : new NoMajorityError(changed)
+  const winners = listValidDiskLocks(disksAfter).filter(({ text: lockText }) => lockText !== text)
+  throw winners.length > 0 ? lockedOnDisksError(winners) : new NoMajorityError(disksAfter)
 }
 
 /**
@@ -195,14 +195,14 @@ export async function releaseDiskLockOfLostRun(ctx: DiskLockContext, run: string
   if (ownLocks.length === 0) return false
   assertNotActive(listValidDiskLocks(disks).filter(({ node }) => node.run === run))
   countRequiredDisks(disks, 'majority')
-  const changed = await changeDiskLocks(
+  const disksAfter = await changeDiskLocks(
     ctx,
     disks.asked
       .filter(({ claim }) => claim === undefined || claim.node.run === run)
       .map(({ master, claim }) => ({ master, from: claim?.text ?? '', to: '', released: run })),
   )
-  const left = listValidDiskLocks(changed).filter(({ node }) => node.run === run)
-  if (left.length > 0) throw lockedOnDisksError(left, 'Its process was active a moment ago.')
+  const remainingLocks = listValidDiskLocks(disksAfter).filter(({ node }) => node.run === run)
+  if (remainingLocks.length > 0) throw lockedOnDisksError(remainingLocks, 'Its process was active a moment ago.')
   return true
 }
 
@@ -220,15 +220,15 @@ export async function refuseIfLockedOnDisks(
   return { token: getHighestFencingTokenOnDisks(disks) }
 }
 
-function createHeldLock(ctx: DiskLockContext, first: DiskLockRecord, needed: number): HeldDiskLock {
-  const { run, token } = first
-  let node = first
-  const { hold, stop } = keepDiskLockAlive({ ctx, run, token, text: serializeDiskLock(first), enough: needed })
+function createHeldLock(ctx: DiskLockContext, initialRecord: DiskLockRecord, needed: number): HeldDiskLock {
+  const { run, token } = initialRecord
+  let node = initialRecord
+  const { hold, stop } = keepDiskLockAlive({ ctx, run, token, text: serializeDiskLock(initialRecord), enough: needed })
 
-  const turn = async (to: string, released?: string): Promise<void> => {
+  const rewriteLock = async (to: string, released?: string): Promise<void> => {
     if (hold.lost.aborted) throw hold.lost.reason
     const from = serializeDiskLock(node)
-    const changed = await changeDiskLocks(
+    const disksAfter = await changeDiskLocks(
       ctx,
       ctx.file.masters.map(({ name: master }) => ({
         master,
@@ -237,13 +237,13 @@ function createHeldLock(ctx: DiskLockContext, first: DiskLockRecord, needed: num
         ...(released === undefined ? {} : { released }),
       })),
     )
-    const done = changed.asked.filter(({ claim }) => (claim?.text ?? '') === to).length
-    if (done >= needed) return
-    const reasons = changed.unasked.map(({ master, why }) => `${master}: ${why}`)
-    const other = listValidDiskLocks(changed).find(({ node }) => node.run !== run)
+    const writtenCount = disksAfter.asked.filter(({ claim }) => (claim?.text ?? '') === to).length
+    if (writtenCount >= needed) return
+    const reasons = disksAfter.unasked.map(({ master, why }) => `${master}: ${why}`)
+    const otherLock = listValidDiskLocks(disksAfter).find(({ node }) => node.run !== run)
     throw new LockLostError(
-      other
-        ? `run ${other.node.run} has it`
+      otherLock
+        ? `run ${otherLock.node.run} has it`
         : `too few masters could be reached: ${reasons.join('; ') || 'it is no longer there'}`,
       run,
     )
@@ -252,19 +252,19 @@ function createHeldLock(ctx: DiskLockContext, first: DiskLockRecord, needed: num
   return {
     hold,
     async leave() {
-      const next: DiskLockRecord = { ...node, state: 'paused' }
+      const pausedRecord: DiskLockRecord = { ...node, state: 'paused' }
       stop()
-      await turn(serializeDiskLock(next))
-      node = next
+      await rewriteLock(serializeDiskLock(pausedRecord))
+      node = pausedRecord
     },
     async withdraw() {
       stop()
-      await turn('')
+      await rewriteLock('')
     },
     /** Releases the lock. That takes effect even if an unreachable master keeps a copy of it. */
     async release() {
       stop()
-      await turn('', run)
+      await rewriteLock('', run)
     },
   }
 }

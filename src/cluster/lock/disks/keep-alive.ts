@@ -30,49 +30,49 @@ export function keepDiskLockAlive({ ctx, run, token, text, enough }: DiskLockKee
   readonly hold: LockHandle
   stop(): void
 } {
-  const lost = new AbortController()
-  let refreshing = false
+  const lossController = new AbortController()
+  let isRefreshing = false
 
   /**
    * Returns true if the lock is still ours, or undefined if too few masters answered to know.
    * @throws LockLostError if it is certainly lost
    */
   const isOurs = (disks: DiskLockStateOfAllMasters): true | undefined => {
-    if (lost.signal.aborted) throw lost.signal.reason
-    const ours = filterDisksWithLock(disks, text).length
-    if (ours >= enough) return true
-    const others = disks.asked.filter(({ claim }) => claim?.text !== text)
-    if (ours + disks.unasked.length >= enough) return undefined
-    const other = others.find(({ claim }) => claim !== undefined)?.claim?.node
+    if (lossController.signal.aborted) throw lossController.signal.reason
+    const heldCount = filterDisksWithLock(disks, text).length
+    if (heldCount >= enough) return true
+    const otherDisks = disks.asked.filter(({ claim }) => claim?.text !== text)
+    if (heldCount + disks.unasked.length >= enough) return undefined
+    const otherLock = otherDisks.find(({ claim }) => claim !== undefined)?.claim?.node
     const error = new LockLostError(
-      other
-        ? `run ${other.run} holds it on the masters' disks now, by ${other.who.user}@${other.who.host}`
-        : `it is gone from the disks of ${others.map(({ master }) => master).join(' and ')}`,
+      otherLock
+        ? `run ${otherLock.run} holds it on the masters' disks now, by ${otherLock.who.user}@${otherLock.who.host}`
+        : `it is gone from the disks of ${otherDisks.map(({ master }) => master).join(' and ')}`,
       run,
     )
     stop()
-    lost.abort(error)
+    lossController.abort(error)
     throw error
   }
 
   /** Copies the lock to masters that were down, so that it survives the loss of a minority. */
   const copyToOthers = async ({ asked }: DiskLockStateOfAllMasters): Promise<void> => {
-    const bare = asked.filter(({ claim }) => claim === undefined)
-    if (bare.length > 0)
+    const unlockedDisks = asked.filter(({ claim }) => claim === undefined)
+    if (unlockedDisks.length > 0)
       await changeDiskLocks(
         ctx,
-        bare.map(({ master }) => ({ master, from: '', to: text })),
+        unlockedDisks.map(({ master }) => ({ master, from: '', to: text })),
       )
   }
 
   const ticker = setInterval(() => {
-    if (refreshing) return
-    refreshing = true
+    if (isRefreshing) return
+    isRefreshing = true
     refreshDiskLocks(ctx, text)
       .then(isOurs)
       .catch(() => {}) // `isOurs` has already aborted `lost` if the lock is gone.
       .finally(() => {
-        refreshing = false
+        isRefreshing = false
       })
   }, refreshIntervalMs)
   ticker.unref()
@@ -84,13 +84,13 @@ export function keepDiskLockAlive({ ctx, run, token, text, enough }: DiskLockKee
     stop,
     hold: {
       token,
-      lost: lost.signal,
+      lost: lossController.signal,
       async assertHeld() {
-        const until = performance.now() + requestTimeoutMs
+        const deadline = performance.now() + requestTimeoutMs
         for (;;) {
           const disks = await refreshDiskLocks(ctx, text)
           if (isOurs(disks)) return copyToOthers(disks)
-          if (performance.now() > until) {
+          if (performance.now() > deadline) {
             const reason = disks.unasked.map(({ master, why }) => `${master}: ${why}`).join('; ')
             throw new LockLostError(`a majority of the masters can't be reached to check it: ${reason}`, run)
           }

@@ -13,12 +13,12 @@ export interface DiskLockOnMaster extends DiskLockWithAge {
  * lock or holding a read lock.
  */
 export function listValidDiskLocks({ asked }: DiskLockStateOfAllMasters): readonly DiskLockOnMaster[] {
-  const released = new Set(asked.flatMap(disk => disk.released))
-  return asked.flatMap(({ master, claim }) => (claim && !isDead(claim, released) ? [{ master, ...claim }] : []))
+  const releasedRuns = new Set(asked.flatMap(disk => disk.released))
+  return asked.flatMap(({ master, claim }) => (claim && !isDead(claim, releasedRuns) ? [{ master, ...claim }] : []))
 }
 
-function isDead({ node, ageSeconds }: DiskLockWithAge, released: ReadonlySet<string>): boolean {
-  if (released.has(node.run)) return true
+function isDead({ node, ageSeconds }: DiskLockWithAge, releasedRuns: ReadonlySet<string>): boolean {
+  if (releasedRuns.has(node.run)) return true
   return ageSeconds > deadAfterSeconds && (node.kind === 'reading' || node.state === 'taking')
 }
 

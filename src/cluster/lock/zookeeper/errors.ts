@@ -76,8 +76,8 @@ export class ClusterBusyError extends DcosctlError {
 
 /** This run already holds a read lock. */
 export class ReadLockAlreadyHeldError extends DcosctlError {
-  constructor(run: string, by: ReadLockRecord | undefined) {
-    super('LOCKED', { what: `Run ${run} is already active${by ? `, by ${formatProcess(by.who)}` : ''}.` })
+  constructor(run: string, holder: ReadLockRecord | undefined) {
+    super('LOCKED', { what: `Run ${run} is already active${holder ? `, by ${formatProcess(holder.who)}` : ''}.` })
     this.name = 'ReadLockAlreadyHeldError'
   }
 }

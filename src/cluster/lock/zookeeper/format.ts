@@ -110,13 +110,13 @@ function read<T>(path: string, schema: z.ZodType<T>, bytes: Buffer): T {
   if (format.success && format.data.format !== 1) {
     throw unreadableZnodeError(path, `has format ${format.data.format}, this dcosctl knows format 1`)
   }
-  const parsed = schema.safeParse(value)
-  if (!parsed.success)
+  const parseResult = schema.safeParse(value)
+  if (!parseResult.success)
     throw unreadableZnodeError(
       path,
-      `is not what dcosctl writes (${z.prettifyError(parsed.error).replaceAll('\n', ' ')})`,
+      `is not what dcosctl writes (${z.prettifyError(parseResult.error).replaceAll('\n', ' ')})`,
     )
-  return parsed.data
+  return parseResult.data
 }
 
 function unreadableZnodeError(path: string, finding: string): DcosctlError {

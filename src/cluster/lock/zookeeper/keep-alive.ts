@@ -39,7 +39,7 @@ export function keepZookeeperLockAlive({ session, clock, run, token, guard }: Lo
 } {
   const lost = new AbortController()
   let provedAt = clock.monotonic()
-  let proving = false
+  let isVerifying = false
 
   const lose = (reason: string, cause?: unknown): LockLostError => {
     stop()
@@ -56,7 +56,7 @@ export function keepZookeeperLockAlive({ session, clock, run, token, guard }: Lo
    * Verifies with ZooKeeper that the lock is still ours.
    * @throws LockLostError, or ZookeeperConnectionLostError if it can be tried again
    */
-  const prove = async (): Promise<void> => {
+  const verifyLock = async (): Promise<void> => {
     throwIfLost()
     try {
       await session.multi(guard, Math.max(1, session.aliveUntil - clock.monotonic()))
@@ -71,18 +71,18 @@ export function keepZookeeperLockAlive({ session, clock, run, token, guard }: Lo
     throwIfLost()
   }
 
-  const look = () => {
+  const onTick = () => {
     if (clock.monotonic() >= session.aliveUntil) lose('no quorum has confirmed it for nearly a session time-out')
-    if (lost.signal.aborted || proving || clock.monotonic() - provedAt < session.timeoutMs * verifyIntervalFraction)
+    if (lost.signal.aborted || isVerifying || clock.monotonic() - provedAt < session.timeoutMs * verifyIntervalFraction)
       return
-    proving = true
-    prove()
+    isVerifying = true
+    verifyLock()
       .catch(() => {}) // a lost connection is retried at the next tick; any other error has aborted `lost`
       .finally(() => {
-        proving = false
+        isVerifying = false
       })
   }
-  const ticker = setInterval(look, Math.max(10, session.timeoutMs * tickIntervalFraction))
+  const ticker = setInterval(onTick, Math.max(10, session.timeoutMs * tickIntervalFraction))
   ticker.unref()
   const unlisten = session.listen(({ is }) => {
     if (is === 'expired') lose('the ZooKeeper session has expired')
@@ -101,7 +101,7 @@ export function keepZookeeperLockAlive({ session, clock, run, token, guard }: Lo
       async assertHeld() {
         for (;;) {
           try {
-            return await prove()
+            return await verifyLock()
           } catch (error) {
             if (!(error instanceof ZookeeperConnectionLostError)) throw error
           }

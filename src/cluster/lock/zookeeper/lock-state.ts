@@ -48,5 +48,5 @@ export async function listReadLocks(session: ZookeeperSession): Promise<readonly
   return nodes.flatMap(node => (node ? [parseReadLockRecord(node.data)] : []))
 }
 
-export const ignoreNoNode = <T>(pending: Promise<T>): Promise<T | undefined> =>
-  ignoreMissing(pending, error => error instanceof NoNodeError)
+export const ignoreNoNode = <T>(promise: Promise<T>): Promise<T | undefined> =>
+  ignoreMissing(promise, error => error instanceof NoNodeError)

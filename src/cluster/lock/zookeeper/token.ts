@@ -41,23 +41,23 @@ export async function incrementFencingToken(
   { token, version }: FencingTokenCounter,
   changes: readonly MultiOp[],
 ): Promise<FencingTokenCounter> {
-  const raised = { token: token + 1, version: version + 1 }
+  const nextCounter = { token: token + 1, version: version + 1 }
   await session.multi([
-    { set: lockZnodePaths.token, data: encodeFencingTokenCounter(raised.token), version },
+    { set: lockZnodePaths.token, data: encodeFencingTokenCounter(nextCounter.token), version },
     ...changes,
   ])
-  return raised
+  return nextCounter
 }
 
-/** Raises the token to at least `least`. After a restore, nodes may remember a higher token than ZooKeeper. */
-export async function raiseFencingTokenTo(session: ZookeeperSession, least: number): Promise<void> {
-  if (least === 0) return
+/** Raises the token to at least `minToken`. After a restore, nodes may remember a higher token than ZooKeeper. */
+export async function raiseFencingTokenTo(session: ZookeeperSession, minToken: number): Promise<void> {
+  if (minToken === 0) return
   await createLockZnodes(session)
   for (;;) {
     const { token, version } = await readFencingToken(session)
-    if (token >= least) return
+    if (token >= minToken) return
     try {
-      return await session.multi([{ set: lockZnodePaths.token, data: encodeFencingTokenCounter(least), version }])
+      return await session.multi([{ set: lockZnodePaths.token, data: encodeFencingTokenCounter(minToken), version }])
     } catch (error) {
       if (!(error instanceof BadVersionError)) throw error
     }

@@ -33,12 +33,12 @@ export interface ZookeeperLockOptions {
  * @throws ClusterLockedError, or DcosctlError REFUSED if an existing lock can't be read
  */
 export async function acquireZookeeperLock(
-  driving: ZookeeperLockOptions & Pick<LockRecord, 'runbook' | 'cluster' | 'restores'>,
+  options: ZookeeperLockOptions & Pick<LockRecord, 'runbook' | 'cluster' | 'restores'>,
 ): Promise<HeldLock> {
-  await createLockZnodes(driving.session)
-  return becomeDriver(driving, ({ claim, holder }) => {
+  await createLockZnodes(options.session)
+  return becomeDriver(options, ({ claim, holder }) => {
     if (claim || holder) throw new ClusterLockedError(claim?.node, holder?.node)
-    const { run, runbook, cluster, restores, who, now } = driving
+    const { run, runbook, cluster, restores, who, now } = options
     return { format: 1, cluster, run, runbook, restores, who, since: now().toISOString(), state: 'running', token: 0 }
   })
 }
@@ -50,12 +50,12 @@ export async function acquireZookeeperLock(
  * @throws LockNotHeldError, or ClusterLockedError if another run, workstation or process has it
  */
 export async function resumeZookeeperLock(
-  driving: ZookeeperLockOptions & { readonly oldSessionTimeoutMs: number },
+  options: ZookeeperLockOptions & { readonly oldSessionTimeoutMs: number },
 ): Promise<HeldLock> {
-  const { session, clock, run, who, oldSessionTimeoutMs } = driving
-  const until = clock.monotonic() + oldSessionTimeoutMs
+  const { session, clock, run, who, oldSessionTimeoutMs } = options
+  const deadline = clock.monotonic() + oldSessionTimeoutMs
   await createLockZnodes(session)
-  return becomeDriver(driving, ({ claim, holder }) => {
+  return becomeDriver(options, ({ claim, holder }) => {
     if (!claim) throw new LockNotHeldError(run)
     if (claim.node.run !== run) throw new ClusterLockedError(claim.node, holder?.node)
     if (claim.node.who.host !== who.host) {
@@ -69,16 +69,16 @@ export async function resumeZookeeperLock(
       session.detach()
       throw new ClusterLockedError(claim.node, holder.node, `Process ${pid} on this host is still working on it.`)
     }
-    if (clock.monotonic() >= until) throw new ClusterLockedError(claim.node, holder.node)
+    if (clock.monotonic() >= deadline) throw new ClusterLockedError(claim.node, holder.node)
     return 'wait'
   })
 }
 
 /** Takes over an inactive run of another workstation. @throws LockNotHeldError, ClusterLockedError */
-export async function adoptZookeeperLock(driving: ZookeeperLockOptions): Promise<HeldLock> {
-  const { session, run } = driving
+export async function adoptZookeeperLock(options: ZookeeperLockOptions): Promise<HeldLock> {
+  const { session, run } = options
   await createLockZnodes(session)
-  return becomeDriver(driving, ({ claim, holder }) => {
+  return becomeDriver(options, ({ claim, holder }) => {
     if (!claim) throw new LockNotHeldError(run)
     if (claim.node.run !== run) throw new ClusterLockedError(claim.node, holder?.node)
     if (holder && holder.stat.ephemeralOwner !== session.id) {
@@ -97,28 +97,28 @@ const retryIntervalMs = 100
 
 /** Makes this process the holder of the lock that `admit` returns. Retries if another process was faster. */
 async function becomeDriver(
-  driving: ZookeeperLockOptions,
+  options: ZookeeperLockOptions,
   admit: (state: LockState) => LockRecord | 'wait',
 ): Promise<HeldLock> {
-  const { session } = driving
+  const { session } = options
   for (;;) {
     const counter = await readFencingToken(session)
     const state = await readLockState(session)
-    const admitted = admit(state)
-    if (admitted === 'wait') {
+    const admission = admit(state)
+    if (admission === 'wait') {
       await pause(retryIntervalMs)
       continue
     }
-    const node: LockRecord = { ...admitted, who: driving.who, state: 'running', token: counter.token + 1 }
+    const node: LockRecord = { ...admission, who: options.who, state: 'running', token: counter.token + 1 }
     try {
       return createHeldLock(
-        driving,
+        options,
         node,
-        await incrementFencingToken(session, counter, buildDriverChanges(driving, node, state)),
+        await incrementFencingToken(session, counter, buildDriverChanges(options, node, state)),
       )
     } catch (error) {
-      if (await isOurs(driving, node, error)) {
-        return createHeldLock(driving, node, { token: counter.token + 1, version: counter.version + 1 })
+      if (await isOurs(options, node, error)) {
+        return createHeldLock(options, node, { token: counter.token + 1, version: counter.version + 1 })
       }
     }
   }
@@ -184,9 +184,9 @@ function createHeldLock(
       }
     }
   }
-  const write = (next: LockRecord): MultiOp => ({
+  const write = (record: LockRecord): MultiOp => ({
     set: lockZnodePaths.claim,
-    data: encodeLockRecord(next),
+    data: encodeLockRecord(record),
     version: anyVersion,
   })
   const removeHolder: MultiOp = { remove: lockZnodePaths.holder, version: anyVersion }

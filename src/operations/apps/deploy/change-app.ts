@@ -21,24 +21,24 @@ import { blueGreenReplacedVersionLabel, getAppLabel } from './side-by-side.ts'
 export const scaleAppHandler: ActionHandler<'scale-app'> = {
   async probe({ id, instances, was }, ctx) {
     const { marathon } = await findMarathonLeader(ctx)
-    const current = await fetchCurrentDefinition(marathon, 'app', id)
+    const liveApp = await fetchCurrentDefinition(marathon, 'app', id)
     const underWay = await findDeploymentsAffecting(marathon, 'app', id)
-    if (!current) return { unclear: `${id} is not there any more` }
-    if (getInstanceCount('app', current) === instances) return underWay.length > 0 ? 'under-way' : 'in-place'
-    if (was !== null && getDefinitionVersion(current) !== was)
-      return { unclear: formatAppChangedSincePlanMessage(id, was, getDefinitionVersion(current)) }
+    if (!liveApp) return { unclear: `${id} is not there any more` }
+    if (getInstanceCount('app', liveApp) === instances) return underWay.length > 0 ? 'under-way' : 'in-place'
+    if (was !== null && getDefinitionVersion(liveApp) !== was)
+      return { unclear: formatAppChangedSincePlanMessage(id, was, getDefinitionVersion(liveApp)) }
     return 'absent'
   },
 
   async perform(action, ctx, stepContext) {
     const { id, instances } = action
     const { marathon } = await findMarathonLeader(ctx)
-    const current = await fetchCurrentDefinition(marathon, 'app', id)
-    if (current && getInstanceCount('app', current) !== instances)
-      stepContext.log(`deployment ${await setAppInstanceCount(marathon, current, instances)}`)
+    const liveApp = await fetchCurrentDefinition(marathon, 'app', id)
+    if (liveApp && getInstanceCount('app', liveApp) !== instances)
+      stepContext.log(`deployment ${await setAppInstanceCount(marathon, liveApp, instances)}`)
     await waitForAppDeployments(ctx, action, stepContext)
-    const live = await fetchCurrentDefinition(marathon, 'app', id)
-    if (!live || getInstanceCount('app', live) !== instances)
+    const scaledApp = await fetchCurrentDefinition(marathon, 'app', id)
+    if (!scaledApp || getInstanceCount('app', scaledApp) !== instances)
       throw new OperationError(`${id} was not scaled to ${instances}`)
     return `${id} has ${instances} instances`
   },
@@ -69,27 +69,27 @@ export const rollBackAppVersionHandler: ActionHandler<'return-to-version'> = {
 
 async function readState({ id, version }: ActionOf<'return-to-version'>, ctx: ClusterContext) {
   const { marathon } = await findMarathonLeader(ctx)
-  const current = await fetchCurrentDefinition(marathon, 'app', id)
+  const liveApp = await fetchCurrentDefinition(marathon, 'app', id)
   const underWay = await findDeploymentsAffecting(marathon, 'app', id)
-  if (!current) throw new OperationError(`${id} is not there any more`)
+  if (!liveApp) throw new OperationError(`${id} is not there any more`)
   const isThere =
-    getDefinitionVersion(current) === version ||
-    diffDefinitionFields('app', await fetchDefinitionAtVersion(marathon, id, version), current).length === 0
+    getDefinitionVersion(liveApp) === version ||
+    diffDefinitionFields('app', await fetchDefinitionAtVersion(marathon, id, version), liveApp).length === 0
   return { marathon, isThere, underWay }
 }
 
 export const removeAppHandler: ActionHandler<'remove-app'> = {
   async probe({ kind, id, was }, ctx) {
     const { marathon } = await findMarathonLeader(ctx)
-    const current = await fetchCurrentDefinition(marathon, kind, id)
+    const liveApp = await fetchCurrentDefinition(marathon, kind, id)
     const underWay = await findDeploymentsAffecting(marathon, kind, id)
-    if (!current) return underWay.length > 0 ? 'under-way' : 'in-place'
+    if (!liveApp) return underWay.length > 0 ? 'under-way' : 'in-place'
     const isExpected =
       was === null
-        ? getAppLabel(current, blueGreenReplacedVersionLabel) !== undefined
-        : getDefinitionVersion(current) === was
+        ? getAppLabel(liveApp, blueGreenReplacedVersionLabel) !== undefined
+        : getDefinitionVersion(liveApp) === was
     if (isExpected) return 'absent'
-    return { unclear: formatAppChangedSincePlanMessage(id, was, getDefinitionVersion(current)) }
+    return { unclear: formatAppChangedSincePlanMessage(id, was, getDefinitionVersion(liveApp)) }
   },
 
   async perform(action, ctx, stepContext) {

@@ -8,43 +8,43 @@ import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
 export const putGroupHandler: ActionHandler<'put-group'> = {
   async probe(action, ctx) {
     const { marathon } = await findMarathonLeader(ctx)
-    const current = await fetchGroup(marathon, action.id, 'without apps')
-    return current && diffGroupSettings(action, current).length === 0 ? 'in-place' : 'absent'
+    const liveGroup = await fetchGroup(marathon, action.id, 'without apps')
+    return liveGroup && diffGroupSettings(action, liveGroup).length === 0 ? 'in-place' : 'absent'
   },
 
   async perform(action, ctx, stepContext) {
     const { id, enforceRole, dependencies } = action
     const { marathon } = await findMarathonLeader(ctx)
-    const current = await fetchGroup(marathon, id, 'without apps')
-    await putGroupSettings(marathon, { id, enforceRole: enforceRole ?? current?.enforceRole, dependencies })
+    const liveGroup = await fetchGroup(marathon, id, 'without apps')
+    await putGroupSettings(marathon, { id, enforceRole: enforceRole ?? liveGroup?.enforceRole, dependencies })
     if ((await putGroupHandler.probe(action, ctx, stepContext)) !== 'in-place')
       throw new OperationError(`Marathon did not keep the settings of ${id}`)
-    return `the group ${id} is ${current ? 'updated' : 'created'}`
+    return `the group ${id} is ${liveGroup ? 'updated' : 'created'}`
   },
 }
 
 function describeIfNotEmpty(group: MarathonGroup): string | undefined {
-  const [first] = listAppsAndPods(group)
-  return first && `the group ${group.id} is not empty: it has ${first.id}. Make a new plan`
+  const [firstApp] = listAppsAndPods(group)
+  return firstApp && `the group ${group.id} is not empty: it has ${firstApp.id}. Make a new plan`
 }
 
 export const removeGroupHandler: ActionHandler<'remove-group'> = {
   async probe({ id }, ctx) {
     const { marathon } = await findMarathonLeader(ctx)
-    const current = await fetchGroup(marathon, id, 'whole')
-    if (!current) return 'in-place'
-    const unclear = describeIfNotEmpty(current)
+    const liveGroup = await fetchGroup(marathon, id, 'whole')
+    if (!liveGroup) return 'in-place'
+    const unclear = describeIfNotEmpty(liveGroup)
     return unclear ? { unclear } : 'absent'
   },
 
   async perform({ id }, ctx) {
     const { marathon } = await findMarathonLeader(ctx)
-    const current = await fetchGroup(marathon, id, 'whole')
+    const liveGroup = await fetchGroup(marathon, id, 'whole')
     // Check again that the group is empty, even if the operator resolved the step: Marathon would delete the apps with
     // their group.
-    const reason = current && describeIfNotEmpty(current)
+    const reason = liveGroup && describeIfNotEmpty(liveGroup)
     if (reason) throw new OperationError(reason)
-    if (current) await deleteGroup(marathon, id)
+    if (liveGroup) await deleteGroup(marathon, id)
     return `the group ${id} is deleted`
   },
 }

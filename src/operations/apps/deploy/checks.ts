@@ -37,18 +37,18 @@ export const appGetsMarathonLbTrafficCheck: GateCheck<'gets-traffic'> = async (
   ctx,
 ) => {
   const { marathon } = await findMarathonLeader(ctx)
-  const [to, from, ...running] = await Promise.all([
+  const [newTasks, oldTasks, ...balancerTasks] = await Promise.all([
     fetchRunningTasks(marathon, app),
     drained === null ? [] : fetchRunningTasks(marathon, drained),
     ...balancers.map(id => fetchRunningTasks(marathon, id)),
   ])
   const results = await Promise.all(
-    (await findBalancerServices(ctx, running.flat())).map(balancer => readTraffic(balancer, to, from)),
+    (await findBalancerServices(ctx, balancerTasks.flat())).map(balancer => readTraffic(balancer, newTasks, oldTasks)),
   )
-  const serving = results.filter(({ knows }) => knows)
+  const servingResults = results.filter(({ knows }) => knows)
   const wanted = `${instances} of ${app} get traffic${drained === null ? '' : `, nothing is left on ${drained}`}`
-  if (serving.length === 0) return { well: false, saw: `no Marathon-LB sends traffic to ${app}`, wanted }
-  const problems = serving.flatMap(({ says, up, inUse, connections, hasOld }) => [
+  if (servingResults.length === 0) return { well: false, saw: `no Marathon-LB sends traffic to ${app}`, wanted }
+  const problems = servingResults.flatMap(({ says, up, inUse, connections, hasOld }) => [
     ...(up < instances ? [`${says} sends traffic to ${up} of ${app}`] : []),
     ...(inUse > 0 ? [`${says} still sends traffic to ${inUse} of ${drained}`] : []),
     ...(inUse === 0 && connections > 0 ? [`${says} has ${connections} connections to ${drained}`] : []),
@@ -71,18 +71,19 @@ async function findBalancerServices(ctx: ClusterContext, tasks: Tasks): Promise<
   })
 }
 
-async function readTraffic(balancer: HttpService, to: Tasks, from: Tasks) {
+async function readTraffic(balancer: HttpService, newTasks: Tasks, oldTasks: Tasks) {
   const [servers, hasOld] = await Promise.all([fetchHaproxyServers(balancer), hasOldHaproxyProcess(balancer)])
-  const of = (tasks: Tasks) => tasks.map(task => findTaskServers(servers, task)).filter(own => own.length > 0)
-  const old = of(from).flat()
+  const serversOf = (tasks: Tasks) =>
+    tasks.map(task => findTaskServers(servers, task)).filter(taskServers => taskServers.length > 0)
+  const oldServers = serversOf(oldTasks).flat()
   return {
     says: balancer.says,
     hasOld,
     /** True if this Marathon-LB serves either app. Each one serves only the app groups that it was started for. */
-    knows: of(to).length + old.length > 0,
-    up: of(to).filter(own => own.every(({ is }) => is === 'up')).length,
-    inUse: old.filter(({ is }) => is !== 'out').length,
-    connections: old.reduce((sum, { connections }) => sum + connections, 0),
+    knows: serversOf(newTasks).length + oldServers.length > 0,
+    up: serversOf(newTasks).filter(taskServers => taskServers.every(({ is }) => is === 'up')).length,
+    inUse: oldServers.filter(({ is }) => is !== 'out').length,
+    connections: oldServers.reduce((sum, { connections }) => sum + connections, 0),
   }
 }
 

@@ -32,21 +32,21 @@ import { getDefinitionVersion } from './put-app.ts'
  * @throws DcosctlError REFUSED if an id is an app on one side and a pod on the other
  */
 export function compareApps(
-  wanted: readonly AppOrPod[],
-  current: readonly AppOrPod[],
+  desiredApps: readonly AppOrPod[],
+  liveApps: readonly AppOrPod[],
   settings: MarathonSettings,
 ): readonly ComparedApp[] {
-  const live = new Map(current.map(app => [app.id, app]))
-  const wantedIds = new Set(wanted.map(({ id }) => id))
+  const liveById = new Map(liveApps.map(app => [app.id, app]))
+  const wantedIds = new Set(desiredApps.map(({ id }) => id))
   return [
-    ...wanted.map(app => compare(app, live.get(app.id), settings)),
-    ...current.filter(({ id }) => !wantedIds.has(id)).map(toSurplus),
+    ...desiredApps.map(app => compare(app, liveById.get(app.id), settings)),
+    ...liveApps.filter(({ id }) => !wantedIds.has(id)).map(toSurplus),
   ]
 }
 
 function compare(
   { kind, id, definition, dependsOn }: AppOrPod,
-  current: AppOrPod | undefined,
+  liveApp: AppOrPod | undefined,
   settings: MarathonSettings,
 ): ComparedApp {
   const app = {
@@ -54,22 +54,22 @@ function compare(
     id,
     dependsOn,
     instancesThen: getInstanceCount(kind, definition),
-    needs: listAppPrerequisites(definition, settings, !current),
+    needs: listAppPrerequisites(definition, settings, !liveApp),
   }
-  if (!current) return { ...app, is: 'missing', fields: [], version: null, instancesNow: 0 }
-  if (current.kind !== kind)
+  if (!liveApp) return { ...app, is: 'missing', fields: [], version: null, instancesNow: 0 }
+  if (liveApp.kind !== kind)
     throw refusedError(
-      `${id} should be ${kind === 'app' ? 'an app' : 'a pod'}, but Marathon has ${current.kind === 'app' ? 'an app' : 'a pod'} with this id.`,
-      `remove or rename the ${current.kind}, then make a new plan`,
+      `${id} should be ${kind === 'app' ? 'an app' : 'a pod'}, but Marathon has ${liveApp.kind === 'app' ? 'an app' : 'a pod'} with this id.`,
+      `remove or rename the ${liveApp.kind}, then make a new plan`,
     )
-  const fields = diffDefinitionFields(kind, definition, current.definition, settings)
+  const fields = diffDefinitionFields(kind, definition, liveApp.definition, settings)
   const is = fields.length === 0 ? 'same' : 'differs'
   return {
     ...app,
     is,
     fields,
-    version: getDefinitionVersion(current.definition),
-    instancesNow: getInstanceCount(kind, current.definition),
+    version: getDefinitionVersion(liveApp.definition),
+    instancesNow: getInstanceCount(kind, liveApp.definition),
   }
 }
 
@@ -87,32 +87,32 @@ const toSurplus = ({ kind, id, definition, dependsOn }: AppOrPod): ComparedApp =
 
 /** Returns the group changes. Existing groups change only within `scope`, and never in merge mode. */
 export function planGroupChanges(
-  wanted: AppsAndGroups,
+  desiredState: AppsAndGroups,
   live: MarathonAppsGroupsAndSettings,
-  how: RestoreMode,
+  mode: RestoreMode,
   scope = '/',
 ): GroupChangesAroundDeployment {
   const current = new Map(live.groups.map(group => [group.id, group]))
-  const needed = new Set(wanted.apps.flatMap(({ id }) => getAncestorGroupIds(id)))
-  const stated = new Map(wanted.groups.filter(({ id }) => id !== '/').map(group => [group.id, group]))
+  const neededIds = new Set(desiredState.apps.flatMap(({ id }) => getAncestorGroupIds(id)))
+  const statedGroups = new Map(desiredState.groups.filter(({ id }) => id !== '/').map(group => [group.id, group]))
   const mayChange = (id: string) =>
-    current.has(id) ? how !== 'merge' && isWithinGroup(id, scope) : needed.has(id) || isWithinGroup(id, scope)
-  const withOtherRoles = findGroupsGettingDefaultRole(wanted, live)
+    current.has(id) ? mode !== 'merge' && isWithinGroup(id, scope) : neededIds.has(id) || isWithinGroup(id, scope)
+  const withOtherRoles = findGroupsGettingDefaultRole(desiredState, live)
   const before: MarathonGroupChange[] = []
   const after: MarathonGroupChange[] = []
-  for (const id of [...new Set([...needed, ...stated.keys()])].filter(mayChange).toSorted()) {
+  for (const id of [...new Set([...neededIds, ...statedGroups.keys()])].filter(mayChange).toSorted()) {
     const hasRole = isTopLevelId(id) && supportsAppRoles(live.settings)
-    const goal: GroupSettings = { ...stated.get(id), id, ...(hasRole ? {} : { enforceRole: undefined }) }
+    const goal: GroupSettings = { ...statedGroups.get(id), id, ...(hasRole ? {} : { enforceRole: undefined }) }
     const isNew = !current.has(id)
     const now = current.get(id) ?? { id, dependencies: [], enforceRole: hasRole && live.settings.newGroupsEnforceRole }
     // Turn `enforceRole` off while the apps are deployed, if one needs another role: apps that predate the setting keep
     // their role, but can only be created with it while the setting is off.
-    const opens = hasRole && withOtherRoles.has(id) && (isNew || goal.enforceRole !== undefined)
-    const meanwhile = opens ? false : (goal.enforceRole ?? now.enforceRole)
-    if (meanwhile !== now.enforceRole || (isNew && !needed.has(id)))
-      before.push({ id, isNew, ...(hasRole ? { enforceRole: meanwhile === true } : {}) })
+    const relaxesRole = hasRole && withOtherRoles.has(id) && (isNew || goal.enforceRole !== undefined)
+    const interimEnforce = relaxesRole ? false : (goal.enforceRole ?? now.enforceRole)
+    if (interimEnforce !== now.enforceRole || (isNew && !neededIds.has(id)))
+      before.push({ id, isNew, ...(hasRole ? { enforceRole: interimEnforce === true } : {}) })
     // Set dependencies last: combined with those of the old apps, they could form a cycle.
-    const fields = diffGroupSettings(goal, { ...now, enforceRole: meanwhile })
+    const fields = diffGroupSettings(goal, { ...now, enforceRole: interimEnforce })
     if (fields.length > 0)
       after.push({
         id,
@@ -122,17 +122,17 @@ export function planGroupChanges(
       })
   }
   const isSurplus = (id: string) =>
-    how === 'mirror' && id !== '/' && isWithinGroup(id, scope) && !stated.has(id) && !needed.has(id)
+    mode === 'mirror' && id !== '/' && isWithinGroup(id, scope) && !statedGroups.has(id) && !neededIds.has(id)
   return { before, after, removed: [...current.keys()].filter(id => isSurplus(id) && !isSurplus(getParentGroupId(id))) }
 }
 
 /** Returns the top-level groups in which an app newly gets Marathon's default role instead of the group's. */
 function findGroupsGettingDefaultRole(
   { apps }: AppsAndGroups,
-  live: MarathonAppsGroupsAndSettings,
+  liveState: MarathonAppsGroupsAndSettings,
 ): ReadonlySet<string> {
-  const { role } = live.settings
-  const haveIt = new Set(live.apps.filter(({ definition }) => definition.role === role).map(({ id }) => id))
+  const { role } = liveState.settings
+  const haveIt = new Set(liveState.apps.filter(({ definition }) => definition.role === role).map(({ id }) => id))
   const getIt = apps.filter(({ id, definition }) => definition.role === role && !haveIt.has(id))
   return new Set(getIt.flatMap(({ id }) => getAncestorGroupIds(id).slice(0, 1)).filter(top => top !== `/${role}`))
 }
@@ -145,24 +145,24 @@ const maxRejectionsShown = 10
  * @throws DcosctlError REFUSED for a definition that Marathon would accept but that would break it
  */
 export function predictMarathonRejections(
-  deployed: readonly AppOrPod[],
-  running: readonly AppOrPod[],
+  appsToDeploy: readonly AppOrPod[],
+  liveApps: readonly AppOrPod[],
   settings: MarathonSettings,
 ): readonly string[] {
-  const before = new Map(running.map(({ id, definition }) => [id, definition]))
-  const ids = new Set(deployed.map(({ id }) => id))
+  const liveById = new Map(liveApps.map(({ id, definition }) => [id, definition]))
+  const ids = new Set(appsToDeploy.map(({ id }) => id))
   const refusals = [
-    ...deployed.flatMap(({ kind, id, definition }) =>
-      validateAndNormalizeDefinition(kind, toSubmittableDefinition(definition), { settings, before: before.get(id) })
+    ...appsToDeploy.flatMap(({ kind, id, definition }) =>
+      validateAndNormalizeDefinition(kind, toSubmittableDefinition(definition), { settings, before: liveById.get(id) })
         .objections.filter(objection => isRejectedByMarathon(objection) && (objection.since ?? 0) <= settings.minor)
         .map(issue => ({ ...issue, id })),
     ),
-    ...findDefinitionConflicts([...running.filter(({ id }) => !ids.has(id)), ...deployed]).filter(({ id }) =>
+    ...findDefinitionConflicts([...liveApps.filter(({ id }) => !ids.has(id)), ...appsToDeploy]).filter(({ id }) =>
       ids.has(id),
     ),
   ]
-  const harmful = refusals.find(({ is }) => is === 'breaks')
-  if (harmful) throw refusedError(`${harmful.id}: ${harmful.message}`, harmful.advice)
+  const breakingIssue = refusals.find(({ is }) => is === 'breaks')
+  if (breakingIssue) throw refusedError(`${breakingIssue.id}: ${breakingIssue.message}`, breakingIssue.advice)
   const notes = refusals.slice(0, maxRejectionsShown).map(({ id, message }) => `Expect ${id} to fail. ${message}`)
   return refusals.length > maxRejectionsShown
     ? [...notes, `Expect ${formatCount(refusals.length - maxRejectionsShown, 'more refusal')}.`]

@@ -23,7 +23,7 @@ export const retryOnDeploymentLimit = <A extends { readonly do: string; readonly
   ...handler,
   async perform(action, ctx, stepContext) {
     const startedAtMs = performance.now()
-    let last = ''
+    let lastState = ''
     for (;;) {
       try {
         return await handler.perform(action, ctx, stepContext)
@@ -32,22 +32,22 @@ export const retryOnDeploymentLimit = <A extends { readonly do: string; readonly
       }
       const { state, suggestion } = await describeDeploymentLimit((await findMarathonLeader(ctx)).marathon)
       if (performance.now() - startedAtMs > action.within * 1000) throw new OperationError(`${state}. ${suggestion}`)
-      if (state !== last) stepContext.log(state)
-      last = state
+      if (state !== lastState) stepContext.log(state)
+      lastState = state
       await wait(pollIntervalMs, undefined, { signal: stepContext.signal })
-      const probed = await handler.probe(action, ctx, stepContext)
-      if (typeof probed === 'object') throw new OperationError(probed.unclear)
+      const probeResult = await handler.probe(action, ctx, stepContext)
+      if (typeof probeResult === 'object') throw new OperationError(probeResult.unclear)
     }
   },
 })
 
 async function describeDeploymentLimit(marathon: HttpService) {
-  const running = await fetchDeployments(marathon)
-  const waiting = await findWaitingDeployments(marathon, running)
+  const deployments = await fetchDeployments(marathon)
+  const waiting = await findWaitingDeployments(marathon, deployments)
   const reasons = formatDeploymentWaitReasons(waiting)
   return {
-    state: `Marathon runs ${running.length} deployments and allows no more${reasons}`,
+    state: `Marathon runs ${deployments.length} deployments and allows no more${reasons}`,
     // Suggest --stop, because at its limit Marathon refuses rollbacks too.
-    suggestion: `Give them what they need, or stop one: \`dcosctl apps cancel --stop ${shellQuoteIfNeeded((waiting[0] ?? running[0])?.id ?? 'ID')}\``,
+    suggestion: `Give them what they need, or stop one: \`dcosctl apps cancel --stop ${shellQuoteIfNeeded((waiting[0] ?? deployments[0])?.id ?? 'ID')}\``,
   }
 }

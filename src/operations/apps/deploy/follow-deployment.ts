@@ -22,9 +22,9 @@ export class DeploymentStalledError extends OperationError {
   readonly saw: string
   readonly deployments: readonly string[]
 
-  constructor(saw: string, deployments: readonly string[]) {
-    super(`${saw}. It continues, and \`dcosctl run resume\` waits for it`)
-    this.saw = saw
+  constructor(message: string, deployments: readonly string[]) {
+    super(`${message}. It continues, and \`dcosctl run resume\` waits for it`)
+    this.saw = message
     this.deployments = deployments
   }
 }
@@ -68,14 +68,14 @@ export async function waitForAppDeployments(
 
 async function getWaitReasons(ctx: ClusterContext, ids: readonly string[]): Promise<readonly string[]> {
   const { marathon } = await findMarathonLeader(ctx)
-  const running = (await fetchDeployments(marathon)).filter(({ id }) => ids.includes(id))
-  return (await findWaitingDeployments(marathon, running)).map(({ reason }) => reason)
+  const deployments = (await fetchDeployments(marathon)).filter(({ id }) => ids.includes(id))
+  return (await findWaitingDeployments(marathon, deployments)).map(({ reason }) => reason)
 }
 
-const timeoutError = ({ id, within }: OneApp, underWay: readonly string[], last: string): Error =>
+const timeoutError = ({ id, within }: OneApp, underWay: readonly string[], lastState: string): Error =>
   underWay.length > 0
     ? new DeploymentStalledError(
-        `the deployment ${underWay.join(', ')} of ${id} has not ended within ${formatTimeLimit(within)} (${last})`,
+        `the deployment ${underWay.join(', ')} of ${id} has not ended within ${formatTimeLimit(within)} (${lastState})`,
         underWay,
       )
-    : new OperationError(`can't find out how the deployment of ${id} ended: ${last}`)
+    : new OperationError(`can't find out how the deployment of ${id} ended: ${lastState}`)

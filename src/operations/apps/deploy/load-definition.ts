@@ -44,9 +44,9 @@ export async function loadDesiredApp(
 ): Promise<AppOrPod> {
   if ('package' in source)
     return { kind, id, definition: await renderAppFromPlannedPackage(ctx, source, id), dependsOn: [] }
-  const all =
+  const apps =
     'file' in source ? await readAppsFromFile(source) : listAppsAndPods(await readBackedUpRootGroup(ctx, source))
-  const app = all.find(held => held.kind === kind && held.id === id)
+  const app = apps.find(candidate => candidate.kind === kind && candidate.id === id)
   if (app) return app
   throw new OperationError(`${describeSource(source)} has no ${kind} ${id}`)
 }
@@ -57,13 +57,13 @@ export const readBackedUpRootGroup = async (ctx: ClusterContext, source: PinnedB
 const describeSource = (source: Exclude<AppDefinitionSource, CosmosPackageSource>): string =>
   'file' in source ? source.file : `${source.object} of ${source.backup}`
 
-async function readAppsFromFile({ file, sha256: wanted }: Extract<AppDefinitionSource, { file: string }>) {
-  const decoded = await readTextFile(file, maxDefinitionFileBytes)
-  if (hashDefinitionFile(decoded) !== wanted)
+async function readAppsFromFile({ file, sha256: expectedHash }: Extract<AppDefinitionSource, { file: string }>) {
+  const content = await readTextFile(file, maxDefinitionFileBytes)
+  if (hashDefinitionFile(content) !== expectedHash)
     throw new OperationError(`${file} was changed after the plan was made. Make a new plan`)
-  const located = parseDefinitionFile(file, decoded)
-  if ('says' in located) throw new OperationError(`${file} can't be used, line ${located.line}: ${located.says}`)
-  return parseAppsAndGroups(located.value, file).apps
+  const document = parseDefinitionFile(file, content)
+  if ('says' in document) throw new OperationError(`${file} can't be used, line ${document.line}: ${document.says}`)
+  return parseAppsAndGroups(document.value, file).apps
 }
 
 /**
@@ -73,13 +73,13 @@ async function readAppsFromFile({ file, sha256: wanted }: Extract<AppDefinitionS
 export function parseAppsAndGroups(value: unknown, file: string): AppsAndGroups {
   const definitions = findAppDefinitions(new DefinitionValueWithPath(value))
   const groupDefinitions = findGroupDefinitions(new DefinitionValueWithPath(value))
-  const wrong = [...definitions, ...groupDefinitions].find(
+  const invalidEntry = [...definitions, ...groupDefinitions].find(
     ({ kind, id }) => !appIdSchema.safeParse(id).success || (id === '/' && kind !== 'group'),
   )
   const suggestion = suggest`see all mistakes:  dcosctl apps lint ${file}`
-  if (wrong)
+  if (invalidEntry)
     throw usageError(
-      `The id of ${wrong.kind === 'app' ? 'an' : 'a'} ${wrong.kind} in ${file} is ${JSON.stringify(wrong.top.at('id').value) ?? 'missing'}.`,
+      `The id of ${invalidEntry.kind === 'app' ? 'an' : 'a'} ${invalidEntry.kind} in ${file} is ${JSON.stringify(invalidEntry.top.at('id').value) ?? 'missing'}.`,
       suggestion,
     )
   const groups = groupDefinitions.map(readGroupSettings)
@@ -153,10 +153,10 @@ async function renderAppFromPlannedPackage(
   const app = await fetchCurrentDefinition((await findMarathonLeader(ctx)).marathon, 'app', id)
   if (!app) throw new OperationError(`${id} is not there any more`)
   const { definition, source } = await renderAppFromPackage(ctx, app, planned.package, planned.options?.file)
-  const changed = 'was changed after the plan was made. Make a new plan'
+  const changedText = 'was changed after the plan was made. Make a new plan'
   if (source.sha256 !== planned.sha256)
-    throw new OperationError(`the package ${formatPackageNameAndVersion(planned.package)} ${changed}`)
+    throw new OperationError(`the package ${formatPackageNameAndVersion(planned.package)} ${changedText}`)
   if (source.options?.sha256 !== planned.options?.sha256)
-    throw new OperationError(`${planned.options?.file} ${changed}`)
+    throw new OperationError(`${planned.options?.file} ${changedText}`)
   return definition
 }

@@ -50,20 +50,20 @@ export const putAppHandler: ActionHandler<'put-app'> = {
 }
 
 /** True if an update dropped `executorResources`, as some do. A second update sets them. */
-const isHalfDone = (current: AppDefinition | undefined, differs: readonly string[]): boolean =>
-  differs.join() === 'executorResources' && !current?.executorResources
+const isHalfDone = (liveApp: AppDefinition | undefined, changedFields: readonly string[]): boolean =>
+  changedFields.join() === 'executorResources' && !liveApp?.executorResources
 
 /** Deploys the definition if it differs, and returns the state afterwards. */
 async function deploy(action: PutApp, ctx: ClusterContext, stepContext: StepContext): ReturnType<typeof readState> {
   const { marathon, settings, wanted, current, differs } = await readState(action, ctx)
-  let own: string | undefined
+  let deploymentId: string | undefined
   if (differs.length > 0) {
     const definition = await buildDefinitionToSend(action, marathon, wanted)
-    own = await createOrReplaceAppOrPod(marathon, action.kind, definition, current, settings)
+    deploymentId = await createOrReplaceAppOrPod(marathon, action.kind, definition, current, settings)
   }
-  if (own) stepContext.log(`deployment ${own}`)
+  if (deploymentId) stepContext.log(`deployment ${deploymentId}`)
   await waitForAppDeployments(ctx, action, stepContext).catch(error =>
-    rollBackStalledDeploymentAndThrow(action.rollBack && own, ctx, error),
+    rollBackStalledDeploymentAndThrow(action.rollBack && deploymentId, ctx, error),
   )
   return readState(action, ctx)
 }
@@ -71,12 +71,12 @@ async function deploy(action: PutApp, ctx: ClusterContext, stepContext: StepCont
 async function buildDefinitionToSend(
   { after }: PutApp,
   marathon: HttpService,
-  wanted: AppDefinition,
+  desiredApp: AppDefinition,
 ): Promise<AppDefinition> {
-  const plain = toSubmittableDefinition(wanted)
+  const submittable = toSubmittableDefinition(desiredApp)
   return after === undefined
-    ? plain
-    : labelAsNewerForMarathonLb(plain, await fetchCurrentDefinition(marathon, 'app', after), new Date())
+    ? submittable
+    : labelAsNewerForMarathonLb(submittable, await fetchCurrentDefinition(marathon, 'app', after), new Date())
 }
 
 const describeSource = ({ source }: PutApp): string =>
@@ -87,13 +87,18 @@ const describeSource = ({ source }: PutApp): string =>
  * @throws Error that says what was done
  */
 export async function rollBackStalledDeploymentAndThrow(
-  own: string | undefined,
+  deploymentId: string | undefined,
   ctx: ClusterContext,
   error: unknown,
 ): Promise<never> {
-  if (!(error instanceof DeploymentStalledError) || own === undefined || !error.deployments.includes(own)) throw error
+  if (
+    !(error instanceof DeploymentStalledError) ||
+    deploymentId === undefined ||
+    !error.deployments.includes(deploymentId)
+  )
+    throw error
   const { marathon } = await findMarathonLeader(ctx)
-  await rollBackDeployment(marathon, own)
+  await rollBackDeployment(marathon, deploymentId)
   throw new OperationError(`${error.saw}. Marathon rolls it back`)
 }
 
@@ -110,11 +115,11 @@ async function readState({ kind, id, source }: PutApp, ctx: ClusterContext) {
 }
 
 /** Returns Marathon's version of a definition, which changes with every update. */
-export const getDefinitionVersion = (current: AppDefinition | undefined): string | null =>
-  typeof current?.version === 'string' ? current.version : null
+export const getDefinitionVersion = (definition: AppDefinition | undefined): string | null =>
+  typeof definition?.version === 'string' ? definition.version : null
 
-export const formatAppChangedSincePlanMessage = (id: string, was: string | null, now: string | null): string =>
-  `${id} was changed after the plan was made: ${formatVersion(was)} then, ${formatVersion(now)} now. ` +
+export const formatAppChangedSincePlanMessage = (id: string, oldVersion: string | null, now: string | null): string =>
+  `${id} was changed after the plan was made: ${formatVersion(oldVersion)} then, ${formatVersion(now)} now. ` +
   'Make a new plan to see the difference'
 
 const formatVersion = (version: string | null): string => (version === null ? 'not there' : `version ${version}`)

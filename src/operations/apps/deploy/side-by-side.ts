@@ -19,21 +19,21 @@ export function getAppLabel({ labels }: AppDefinition, name: string): string | u
 }
 
 /**
- * Labels `wanted` as started after `older`. Marathon-LB treats the earlier of two apps in a group as the old one: it
+ * Labels `desiredApp` as started after `olderApp`. Marathon-LB treats the earlier of two apps in a group as the old one: it
  * uses that app's ports and labels, and drains as many of its tasks as the other app has healthy ones
  * (mesosphere/marathon-lb `get_apps`).
  */
 export function labelAsNewerForMarathonLb(
-  wanted: AppDefinition,
-  older: AppDefinition | undefined,
+  desiredApp: AppDefinition,
+  olderApp: AppDefinition | undefined,
   now: Date,
 ): AppDefinition {
   // Read the start time label as UTC. It is written without a time zone, because otherwise Marathon-LB can't compare it
   // with a missing date.
-  const before = Date.parse(`${(older && getAppLabel(older, haproxyDeploymentStartedAtLabel)) ?? ''}Z`)
-  const date = new Date(Math.max(now.getTime(), Number.isNaN(before) ? 0 : before + 1000))
-  const labels = isObject(wanted.labels) ? wanted.labels : {}
-  return { ...wanted, labels: { ...labels, [haproxyDeploymentStartedAtLabel]: date.toISOString().slice(0, -1) } }
+  const olderStartMs = Date.parse(`${(olderApp && getAppLabel(olderApp, haproxyDeploymentStartedAtLabel)) ?? ''}Z`)
+  const date = new Date(Math.max(now.getTime(), Number.isNaN(olderStartMs) ? 0 : olderStartMs + 1000))
+  const labels = isObject(desiredApp.labels) ? desiredApp.labels : {}
+  return { ...desiredApp, labels: { ...labels, [haproxyDeploymentStartedAtLabel]: date.toISOString().slice(0, -1) } }
 }
 
 export interface TemporaryBlueGreenApp {
@@ -48,27 +48,27 @@ export interface TemporaryBlueGreenApp {
  * served on those of the running app.
  */
 export function buildTemporaryBlueGreenDefinition(
-  wanted: AppDefinition,
-  running: AppDefinition,
+  desiredApp: AppDefinition,
+  liveApp: AppDefinition,
   { id, instances, was }: TemporaryBlueGreenApp,
 ): AppDefinition {
-  const { portDefinitions, container, ...rest } = wanted
-  const served = getServicePorts(normalizeDefinition('app', running)).map(({ number: port }, index) => [
+  const { portDefinitions, container, ...otherFields } = desiredApp
+  const portLabels = getServicePorts(normalizeDefinition('app', liveApp)).map(({ number: port }, index) => [
     `HAPROXY_${index}_PORT`,
     String(port),
   ])
   const labels = {
-    ...Object.fromEntries(served),
-    ...(isObject(rest.labels) ? rest.labels : {}),
+    ...Object.fromEntries(portLabels),
+    ...(isObject(otherFields.labels) ? otherFields.labels : {}),
     [blueGreenReplacedVersionLabel]: was,
   }
   return {
-    ...rest,
+    ...otherFields,
     id,
     instances,
     labels,
     ...(Array.isArray(portDefinitions)
-      ? { portDefinitions: portDefinitions.map(each => withAutoPort(each, 'port')) }
+      ? { portDefinitions: portDefinitions.map(entry => withAutoPort(entry, 'port')) }
       : {}),
     ...(container === undefined ? {} : { container: withFreePorts(container) }),
   }
@@ -76,7 +76,7 @@ export function buildTemporaryBlueGreenDefinition(
 
 const withFreePorts = (container: Json): Json =>
   isObject(container) && Array.isArray(container.portMappings)
-    ? { ...container, portMappings: container.portMappings.map(each => withAutoPort(each, 'servicePort')) }
+    ? { ...container, portMappings: container.portMappings.map(mapping => withAutoPort(mapping, 'servicePort')) }
     : container
 
 /** Sets the port to 0, which lets Marathon choose one. */
@@ -85,23 +85,23 @@ const withAutoPort = (definition: Json, field: 'port' | 'servicePort'): Json =>
 
 const groupLabel = 'HAPROXY_DEPLOYMENT_GROUP'
 
-/** Returns why two versions can't run side by side, or undefined if they can. `all` lists every running app and pod. */
+/** Returns why two versions can't run side by side, or undefined if they can. `allApps` lists every running app and pod. */
 export function findBlueGreenObstacle(
-  wanted: AppOrPod,
-  living: AppOrPod,
-  all: readonly AppOrPod[],
+  desiredApp: AppOrPod,
+  liveApp: AppOrPod,
+  allApps: readonly AppOrPod[],
 ): string | undefined {
-  const desired = normalizeDefinition('app', wanted.definition)
-  const current = normalizeDefinition('app', living.definition)
-  const { labels, healthChecks, requirePorts, portDefinitions, container, residency, networks } = desired
-  const group = getAppLabel(current, groupLabel)
-  const other = all.find(({ id, definition }) => id !== living.id && getAppLabel(definition, groupLabel) === group)
+  const desiredSpec = normalizeDefinition('app', desiredApp.definition)
+  const liveSpec = normalizeDefinition('app', liveApp.definition)
+  const { labels, healthChecks, requirePorts, portDefinitions, container, residency, networks } = desiredSpec
+  const group = getAppLabel(liveSpec, groupLabel)
+  const other = allApps.find(({ id, definition }) => id !== liveApp.id && getAppLabel(definition, groupLabel) === group)
   const mapped = isObject(container) ? asObjectList(container.portMappings) : []
-  const before = getInstanceCount('app', current)
-  const after = getInstanceCount('app', desired)
-  if (wanted.kind === 'pod') return 'Marathon-LB does not serve pods'
-  if (![desired, current].every(isServed)) return 'Marathon-LB does not serve it: it has no label HAPROXY_GROUP'
-  if (group === undefined || getAppLabel(desired, groupLabel) !== group)
+  const liveCount = getInstanceCount('app', liveSpec)
+  const after = getInstanceCount('app', desiredSpec)
+  if (desiredApp.kind === 'pod') return 'Marathon-LB does not serve pods'
+  if (![desiredSpec, liveSpec].every(isServed)) return 'Marathon-LB does not serve it: it has no label HAPROXY_GROUP'
+  if (group === undefined || getAppLabel(desiredSpec, groupLabel) !== group)
     return `the version that runs and the file need the same label ${groupLabel}. Add it to the file, and deploy that once with --strategy rolling`
   if (other) return `${other.id} has the same ${groupLabel}`
   if (isObject(labels) && labels.HAPROXY_DEPLOYMENT_NEW_INSTANCES !== undefined)
@@ -115,7 +115,7 @@ export function findBlueGreenObstacle(
     return "its instances have their own IP addresses, so dcosctl can't find them in Marathon-LB"
   if (mapped.some(({ hostPort }) => isFixed(hostPort)) || (requirePorts === true && hasFixedPort(portDefinitions)))
     return "it uses a fixed port on the agent, so the new version can't run beside the old one"
-  if (after < before) return `the file has fewer instances (${after}) than run now (${before}). Scale it first`
+  if (after < liveCount) return `the file has fewer instances (${after}) than run now (${liveCount}). Scale it first`
   return undefined
 }
 
@@ -132,8 +132,8 @@ const hasFixedPort = (definitions: Json | undefined): boolean =>
   asObjectList(definitions).some(({ port }) => isFixed(port))
 
 /** Returns the ids of Marathon-LB apps, recognized by their package label or their image. */
-export const findMarathonLbApps = (all: readonly AppOrPod[]): readonly string[] =>
-  all.filter(({ kind, definition }) => kind === 'app' && isBalancer(definition)).map(({ id }) => id)
+export const findMarathonLbApps = (apps: readonly AppOrPod[]): readonly string[] =>
+  apps.filter(({ kind, definition }) => kind === 'app' && isBalancer(definition)).map(({ id }) => id)
 
 function isBalancer(definition: AppDefinition): boolean {
   if (getAppLabel(definition, 'DCOS_PACKAGE_NAME') === 'marathon-lb') return true

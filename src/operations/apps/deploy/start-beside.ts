@@ -23,26 +23,26 @@ export const startNewVersionBesideOldHandler: ActionHandler<'start-beside'> = {
     if (getDefinitionVersion(old) !== was)
       return { unclear: formatAppChangedSincePlanMessage(beside, was, getDefinitionVersion(old)) }
     if (!current) return underWay.length > 0 ? 'under-way' : 'absent'
-    const differs = diffDefinitionFields('app', wanted, current, settings)
-    if (differs.length > 0)
-      return { unclear: `${id} is there already, and differs from the file: ${differs.join(', ')}` }
+    const changedFields = diffDefinitionFields('app', wanted, current, settings)
+    if (changedFields.length > 0)
+      return { unclear: `${id} is there already, and differs from the file: ${changedFields.join(', ')}` }
     return underWay.length > 0 ? 'under-way' : 'in-place'
   },
 
   async perform(action, ctx, stepContext) {
     const { id, beside } = action
     const { marathon, settings, old, current, wanted, underWay } = await readState(action, ctx)
-    let own: string | undefined
+    let deploymentId: string | undefined
     if (!current && underWay.length === 0) {
       const definition = labelAsNewerForMarathonLb(wanted, old, new Date())
-      own = await createOrReplaceAppOrPod(marathon, 'app', definition, undefined, settings)
+      deploymentId = await createOrReplaceAppOrPod(marathon, 'app', definition, undefined, settings)
     }
-    if (own) stepContext.log(`deployment ${own}`)
+    if (deploymentId) stepContext.log(`deployment ${deploymentId}`)
     await waitForAppDeployments(ctx, action, stepContext).catch(error =>
-      rollBackStalledDeploymentAndThrow(own, ctx, error),
+      rollBackStalledDeploymentAndThrow(deploymentId, ctx, error),
     )
-    const { current: live } = await readState(action, ctx)
-    if (!live) throw new OperationError(`${id} is not there: its deployment was rolled back`)
+    const { current: liveApp } = await readState(action, ctx)
+    if (!liveApp) throw new OperationError(`${id} is not there: its deployment was rolled back`)
     return `${id} runs beside ${beside}`
   },
 }

@@ -42,9 +42,9 @@ import { marathonValidationRules } from './rules/marathon.ts'
 
 type Result = Pick<LintResult, 'findings' | 'workloads'>
 
-const merge = (all: readonly Result[]): Result => ({
-  findings: all.flatMap(({ findings }) => findings),
-  workloads: all.reduce((sum, { workloads }) => sum + workloads, 0),
+const merge = (results: readonly Result[]): Result => ({
+  findings: results.flatMap(({ findings }) => findings),
+  workloads: results.reduce((sum, { workloads }) => sum + workloads, 0),
 })
 
 interface Options {
@@ -86,13 +86,13 @@ export async function lintAppFiles(
  */
 async function fixFile(source: LintSourceFile): Promise<LintSourceFile> {
   const { fixes } = lintDefinitions(source, source.exceptions)
-  const fixed = fixes.length > 0 ? applyLintFixes(source, fixes) : undefined
-  if (!fixed) return source
+  const fixedSource = fixes.length > 0 ? applyLintFixes(source, fixes) : undefined
+  if (!fixedSource) return source
   const file = await realpath(source.file)
   const stats = await stat(file)
   if (!stats.isFile()) throw usageError(`${source.file} is not a file, so --fix can't correct it.`)
-  await writeFileAtomically(file, encodeText(fixed.text, fixed.encoding), stats.mode & 0o777)
-  return { ...source, ...fixed }
+  await writeFileAtomically(file, encodeText(fixedSource.text, fixedSource.encoding), stats.mode & 0o777)
+  return { ...source, ...fixedSource }
 }
 
 /** Lints the files against the cluster's agents, or all running apps if no files are given. */
@@ -106,38 +106,38 @@ export async function lintAgainstCluster(
   paths: readonly string[],
   { exceptions }: Pick<Options, 'exceptions'> = {},
 ): Promise<Result> {
-  const allowed = await readLintExceptions(exceptions)
+  const lintExceptions = await readLintExceptions(exceptions)
   const cluster = await fetchLiveMarathonAndAgents(ctx)
   if (paths.length > 0) return lintAppFiles(paths, { exceptions, cluster })
   // Apps that already run together can't conflict, so lint each one alone.
   return merge(
     cluster.apps.map(app =>
-      lintDefinitions(runningAppToLintSource(app), allowed, { ...cluster, apps: [app], groups: [] }),
+      lintDefinitions(runningAppToLintSource(app), lintExceptions, { ...cluster, apps: [app], groups: [] }),
     ),
   )
 }
 
-export function lintFindingsError(findings: readonly LintFinding[], least: Severity): DcosctlError | undefined {
+export function lintFindingsError(findings: readonly LintFinding[], minSeverity: Severity): DcosctlError | undefined {
   // Treat `depends-on-cluster` as a note: a valid definition must not fail in a CI that can't reach its cluster.
-  const grave = findings.filter(({ rule, severity }) =>
-    isSeverityAtLeast(rule === marathonValidationRules.cluster.id ? 'note' : severity, least),
+  const failures = findings.filter(({ rule, severity }) =>
+    isSeverityAtLeast(rule === marathonValidationRules.cluster.id ? 'note' : severity, minSeverity),
   )
-  if (grave.length === 0) return undefined
-  const count = grave.length === 1 ? 'is 1 finding' : `are ${grave.length} findings`
+  if (failures.length === 0) return undefined
+  const count = failures.length === 1 ? 'is 1 finding' : `are ${failures.length} findings`
   return new DcosctlError('CHECK_FAILED', {
-    what: `There ${count} of severity ${least}${least === 'error' ? '' : ' or worse'}.`,
+    what: `There ${count} of severity ${minSeverity}${minSeverity === 'error' ? '' : ' or worse'}.`,
   })
 }
 
 /** Returns a lint rule's id, severity and explanation. @throws DcosctlError USAGE if there is no such rule */
 export function explainLintRule(id: string): LintRuleInfo {
-  const found = allLintRules.find(rule => rule.id === id)
-  if (found) return { id: found.id, severity: found.severity, why: found.why }
+  const matchingRule = allLintRules.find(rule => rule.id === id)
+  if (matchingRule) return { id: matchingRule.id, severity: matchingRule.severity, why: matchingRule.why }
   const ids = allLintRules.map(rule => rule.id)
-  const meant = findClosestWord(id, ids)
+  const closestId = findClosestWord(id, ids)
   throw usageError(
     `There is no rule ${id}.`,
-    ...(meant === undefined ? [] : [suggest`did you mean this?  dcosctl apps lint --explain ${meant}`]),
+    ...(closestId === undefined ? [] : [suggest`did you mean this?  dcosctl apps lint --explain ${closestId}`]),
     `one of: ${ids.join(', ')}`,
   )
 }
@@ -147,17 +147,17 @@ interface LintSourceFile extends DefinitionFile {
 }
 
 /**
- * Yields each file with its exceptions. Those in `given` apply to all files.
+ * Yields each file with its exceptions. Those in `baseExceptions` apply to all files.
  * @throws DcosctlError USAGE if a file can't be read
  */
 async function* readLintSources(
   paths: readonly string[],
-  given: LintExceptions,
+  baseExceptions: LintExceptions,
 ): AsyncGenerator<LintSourceFile | UnparsableFile> {
   for (const path of paths) {
     const exceptionsFor = createExceptionsLookup(path)
     for await (const file of iterateDefinitionFiles([path])) {
-      const exceptions = mergeLintExceptions(given, await exceptionsFor(dirname(file.file)))
+      const exceptions = mergeLintExceptions(baseExceptions, await exceptionsFor(dirname(file.file)))
       yield 'says' in file ? file : { ...file, exceptions }
     }
   }
@@ -168,15 +168,15 @@ async function* readLintSources(
  * A file that somebody else put higher up must not hide findings.
  */
 function createExceptionsLookup(named: string): (folder: string) => Promise<LintExceptions> {
-  const known = new Map<string, LintExceptions>()
+  const cache = new Map<string, LintExceptions>()
   const find = async (folder: string): Promise<LintExceptions> => {
-    const before = known.get(folder)
-    if (before) return before
-    const own = await readFolderExceptions(folder)
+    const cached = cache.get(folder)
+    if (cached) return cached
+    const ownExceptions = await readFolderExceptions(folder)
     // Stop at the path that the user named. The relative path is `..` if `named` is a file in this folder.
     const isTop = ['', '..'].includes(relative(named, folder))
-    const exceptions = isTop ? own : mergeLintExceptions(own, await find(dirname(folder)))
-    known.set(folder, exceptions)
+    const exceptions = isTop ? ownExceptions : mergeLintExceptions(ownExceptions, await find(dirname(folder)))
+    cache.set(folder, exceptions)
     return exceptions
   }
   return find

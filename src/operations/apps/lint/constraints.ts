@@ -19,22 +19,23 @@ export function createConstraintFilter(
 ): (agent: AgentCapacity) => boolean {
   const { field, operator, value } = constraint
   if (!isKnownField(field) || [field, operator, value ?? ''].some(hasTemplatePlaceholder)) return () => true
-  const has = (agent: AgentCapacity) => getAgentHostnameOrAttribute(agent, field)
+  const getValue = (agent: AgentCapacity) => getAgentHostnameOrAttribute(agent, field)
   switch (operator.toUpperCase()) {
     case 'LIKE':
     case 'UNLIKE': {
       const matches = findMatchingValues(constraint, agents)
       const isPossible = !hasConstraintRegexTimedOut(constraint, agents)
       if (matches === undefined) return () => isPossible
-      const like = operator.toUpperCase() === 'LIKE'
-      return agent => matches.has(has(agent)) === like
+      const isLike = operator.toUpperCase() === 'LIKE'
+      return agent => matches.has(getValue(agent)) === isLike
     }
     case 'IS':
-      return agent => has(agent) === value
+      return agent => getValue(agent) === value
     case 'CLUSTER':
-      return agent => has(agent) !== undefined && (value === undefined || value === '' || has(agent) === value)
+      return agent =>
+        getValue(agent) !== undefined && (value === undefined || value === '' || getValue(agent) === value)
     default:
-      return agent => has(agent) !== undefined
+      return agent => getValue(agent) !== undefined
   }
 }
 

@@ -37,13 +37,13 @@ export function parseLintExceptions(text: string, path: string): LintExceptions 
     usageError(`${path} can't be used, line ${line}: ${message}`, `edit ${path}, then try again`)
   const tooLarge = findYamlTooLargeProblem(text)
   if (tooLarge !== undefined) throw refuse(1, tooLarge)
-  const located = parseYamlWithLocations(text)
-  if ('mistakes' in located) throw refuse(located.mistakes[0]?.line ?? 1, located.mistakes[0]?.says ?? 'it is empty')
-  if (located.value === null) throw refuse(1, 'it is empty')
-  const parsed = exceptionsSchema.safeParse(located.value)
+  const document = parseYamlWithLocations(text)
+  if ('mistakes' in document) throw refuse(document.mistakes[0]?.line ?? 1, document.mistakes[0]?.says ?? 'it is empty')
+  if (document.value === null) throw refuse(1, 'it is empty')
+  const parsed = exceptionsSchema.safeParse(document.value)
   if (!parsed.success) {
     const [issue] = parsed.error.issues
-    throw refuse(located.lineOf(issue?.path ?? []), issue?.message ?? 'its structure is not as expected')
+    throw refuse(document.lineOf(issue?.path ?? []), issue?.message ?? 'its structure is not as expected')
   }
   const { exceptions } = parsed.data
   return {

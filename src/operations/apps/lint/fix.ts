@@ -15,48 +15,48 @@ export interface LintFix {
 /** Returns the fixed file, or undefined if a fix would change anything else, as happens with YAML anchors. */
 export function applyLintFixes(source: DefinitionFile, fixes: readonly LintFix[]): DefinitionFile | undefined {
   const { file, text, encoding } = source
-  const known = fixes.map(fix => (fix.quoted ? { ...fix, value: getLiteralAt(source, fix.path) } : fix))
-  const edits = known.flatMap(({ path, name, value }) => {
-    const named = source.nameRangeOf(path)
-    const valued = source.rangeOf(path)
+  const resolvedFixes = fixes.map(fix => (fix.quoted ? { ...fix, value: getLiteralAt(source, fix.path) } : fix))
+  const edits = resolvedFixes.flatMap(({ path, name, value }) => {
+    const nameRange = source.nameRangeOf(path)
+    const valueRange = source.rangeOf(path)
     return [
-      ...(name !== undefined && named ? [{ range: named, by: name }] : []),
-      ...(value !== undefined && valued ? [{ range: valued, by: value }] : []),
+      ...(name !== undefined && nameRange ? [{ range: nameRange, by: name }] : []),
+      ...(value !== undefined && valueRange ? [{ range: valueRange, by: value }] : []),
     ]
   })
   const parts: string[] = []
-  let at = 0
+  let offset = 0
   for (const { range, by } of edits.toSorted((a, b) => a.range[0] - b.range[0])) {
-    parts.push(text.slice(at, range[0]), JSON.stringify(by))
-    at = range[1]
+    parts.push(text.slice(offset, range[0]), JSON.stringify(by))
+    offset = range[1]
   }
-  const corrected = [...parts, text.slice(at)].join('')
-  const located = parseDefinitions(file, corrected)
-  if ('mistakes' in located || !isDeepStrictEqual(deepCopy(located.value), withFixes(source.value, known)))
+  const fixedText = [...parts, text.slice(offset)].join('')
+  const document = parseDefinitions(file, fixedText)
+  if ('mistakes' in document || !isDeepStrictEqual(deepCopy(document.value), withFixes(source.value, resolvedFixes)))
     return undefined
-  return { file, text: corrected, encoding, ...located }
+  return { file, text: fixedText, encoding, ...document }
 }
 
 /** Returns the source text of a number or boolean; undefined for anything else, such as an anchor. */
 function getLiteralAt({ text, rangeOf }: DefinitionFile, path: ValuePath): string | undefined {
-  const written = text.slice(...(rangeOf(path) ?? [0, 0]))
-  return /^[\w.+-]+$/.test(written) ? written : undefined
+  const literal = text.slice(...(rangeOf(path) ?? [0, 0]))
+  return /^[\w.+-]+$/.test(literal) ? literal : undefined
 }
 
 /** Copies a value so that no parts are shared, as they are with YAML anchors. */
 const deepCopy = (value: unknown): unknown => JSON.parse(JSON.stringify(value))
 
 function withFixes(value: unknown, fixes: readonly LintFix[]): unknown {
-  const all = deepCopy(value)
+  const copy = deepCopy(value)
   const above = (path: ValuePath) =>
-    Object(path.slice(0, -1).reduce<unknown>((spot, key) => Reflect.get(Object(spot), key), all))
+    Object(path.slice(0, -1).reduce<unknown>((node, key) => Reflect.get(Object(node), key), copy))
   for (const fix of fixes) if (fix.value !== undefined) Reflect.set(above(fix.path), fix.path.at(-1) ?? '', fix.value)
   // Rename fields last, because the paths of the values use the old names.
   for (const { path, name } of fixes) {
-    const [parent, old = ''] = [above(path), path.at(-1)]
+    const [parent, oldName = ''] = [above(path), path.at(-1)]
     if (name === undefined) continue
-    Reflect.set(parent, name, Reflect.get(parent, old))
-    Reflect.deleteProperty(parent, old)
+    Reflect.set(parent, name, Reflect.get(parent, oldName))
+    Reflect.deleteProperty(parent, oldName)
   }
-  return all
+  return copy
 }

@@ -101,8 +101,8 @@ export function lintDefinitions(
       throw usageError(`${source.file} has more than a million findings.`, 'check fewer apps at a time')
   }
   for (const objection of findMarathonValidationIssues(definitions, cluster)) {
-    const converted = validationIssueToLintProblem(objection, cluster)
-    if (converted) add(objection.of.id, ...converted)
+    const lintProblem = validationIssueToLintProblem(objection, cluster)
+    if (lintProblem) add(objection.of.id, ...lintProblem)
   }
   // One at a time: together they would take more memory than the file.
   for (const workload of workloads.values().map(normalizeAppOrPod))

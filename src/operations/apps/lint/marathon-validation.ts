@@ -21,37 +21,37 @@ export function* findMarathonValidationIssues(
   definitions: readonly FoundDefinition[],
   cluster: LiveMarathonAndAgents | undefined,
 ): Iterable<LocatedValidationIssue> {
-  const matching = definitions.filter(definition => definition.kind !== 'group')
-  const bodies = definitions.filter(definition => definition.kind === 'group')
-  const groups = bodies.map(readGroupSettings)
+  const appDefinitions = definitions.filter(definition => definition.kind !== 'group')
+  const groupBodies = definitions.filter(definition => definition.kind === 'group')
+  const groups = groupBodies.map(readGroupSettings)
   const settings = withEnforceRoleOfGroups(cluster?.settings ?? defaultMarathonSettings, groups)
   // Skip group validation for a GET /v2/groups response: dcosctl only extracts its apps, and nobody sends it as is.
-  const isAnswer = bodies.some(({ top }) => top.at('version').isThere && top.at('pods').isThere)
+  const isAnswer = groupBodies.some(({ top }) => top.at('version').isThere && top.at('pods').isThere)
   if (!isAnswer)
-    for (const body of bodies)
+    for (const body of groupBodies)
       yield* locateObjections(body, validateGroupDefinition(body.top.value, { settings, group: body.group }))
 
-  const running = indexRunningApps(cluster)
-  const own = matching
+  const runningById = indexRunningApps(cluster)
+  const fileApps = appDefinitions
     .filter(({ id }) => id !== '')
     .map(definition => ({ ...definition, definition: toDefinitionWithAbsoluteIds(definition) }))
-  const members = addOwnAndInheritedDependencies(own, [...(cluster?.groups ?? []), ...groups])
-  const kinds = new Map(own.map(({ id, kind }) => [id, kind]))
+  const members = addOwnAndInheritedDependencies(fileApps, [...(cluster?.groups ?? []), ...groups])
+  const kinds = new Map(fileApps.map(({ id, kind }) => [id, kind]))
   // Skip the conflict search when possible: most files can't conflict, and there may be thousands.
   const mayConflict = members.some(
     ({ id, kind, top, dependsOn }) =>
-      running.get(id)?.kind !== kind || dependsOn.length > 0 || getVolumesOfType(top, 'external').length > 0,
+      runningById.get(id)?.kind !== kind || dependsOn.length > 0 || getVolumesOfType(top, 'external').length > 0,
   )
-  const others = mayConflict ? [...running.values()].filter(({ id, kind }) => kinds.get(id) !== kind) : []
-  const conflicts = Map.groupBy(findDefinitionConflicts([...others, ...members]), ({ id }) => id)
-  for (const definition of matching) {
+  const otherApps = mayConflict ? [...runningById.values()].filter(({ id, kind }) => kinds.get(id) !== kind) : []
+  const conflicts = Map.groupBy(findDefinitionConflicts([...otherApps, ...members]), ({ id }) => id)
+  for (const definition of appDefinitions) {
     const { id, top } = definition
     const group = isAnswer ? undefined : definition.group
     const kind = group !== undefined && top.path.at(-2) === 'apps' ? 'app' : definition.kind
     const { objections } = validateAndNormalizeDefinition(kind, top.value, {
       settings,
       group,
-      before: running.get(id)?.definition,
+      before: runningById.get(id)?.definition,
     })
     // A top-level group's name is also a role, so a placeholder there leaves role checks undecided.
     const isOpen = ({ dependsOn }: DefinitionIssue) =>
@@ -89,7 +89,7 @@ function undecidedFields({ top, group }: FoundDefinition, objections: readonly D
     .filter(({ path }) => hasTemplatePlaceholder(top.at(...path).text ?? ''))
     .map(({ path }) => path.join('.'))
   return new Set([
-    ...fieldsByPlaceholder.flatMap(([place, fields]) => (places.some(one => place.test(one)) ? fields : [])),
+    ...fieldsByPlaceholder.flatMap(([pattern, fields]) => (places.some(place => pattern.test(place)) ? fields : [])),
     ...(hasTemplatePlaceholder(group ?? '') ? ['dependencies'] : []),
   ])
 }
@@ -103,11 +103,11 @@ function locateObjections(
   objections: readonly DefinitionIssue[],
 ): readonly LocatedValidationIssue[] {
   const fieldOf = ({ path }: DefinitionIssue) => path.slice(0, path[0] === 'containers' ? 3 : 2).join('/')
-  const malformed = new Set(objections.filter(({ is }) => is === 'malformed').map(fieldOf))
-  const undecided = undecidedFields(of, objections)
-  const follows = (issue: DefinitionIssue) =>
+  const badFields = new Set(objections.filter(({ is }) => is === 'malformed').map(fieldOf))
+  const openFields = undecidedFields(of, objections)
+  const isConsequence = (issue: DefinitionIssue) =>
     !['malformed', 'unknown', 'breaks'].includes(issue.is) &&
-    (malformed.has(fieldOf(issue)) || undecided.has(String(issue.path[0] ?? '')))
+    (badFields.has(fieldOf(issue)) || openFields.has(String(issue.path[0] ?? '')))
   const isFilledIn = ({ is, at, path, reason }: LocatedValidationIssue) => {
     // This one has a rule of its own: people expect Mesos to fill in a URI, as the shell does a command.
     if (reason === invalidUriReason) return false
@@ -120,5 +120,5 @@ function locateObjections(
   }
   return objections
     .map(objection => ({ ...objection, of, at: of.top.at(...objection.path) }))
-    .filter(each => !follows(each) && !isFilledIn(each))
+    .filter(issue => !isConsequence(issue) && !isFilledIn(issue))
 }

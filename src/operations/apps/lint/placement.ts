@@ -49,13 +49,13 @@ const maxCachedCapacities = 300_000
 
 const largeEnough = memoizePerAgentList(
   maxCachedCandidates,
-  ({ needs, ...wanted }: Requirements & { readonly needs: AgentResourceAmounts }, agents) =>
-    allowed(wanted, agents).filter(({ room }) => hasEnoughResources(room, needs)),
+  ({ needs, ...requirements }: Requirements & { readonly needs: AgentResourceAmounts }, agents) =>
+    allowed(requirements, agents).filter(({ room }) => hasEnoughResources(room, needs)),
 )
 
 const allowed = memoizePerAgentList(maxCachedCandidates, ({ constraints, roles }: Requirements, agents) => {
-  const tests = constraints.map(constraint => createConstraintFilter(constraint, agents))
-  return offering(roles, agents).filter(({ agent }) => tests.every(allows => allows(agent)))
+  const filters = constraints.map(constraint => createConstraintFilter(constraint, agents))
+  return offering(roles, agents).filter(({ agent }) => filters.every(allows => allows(agent)))
 })
 
 const offering = memoizePerAgentList(maxCachedCapacities, (roles: readonly string[], agents) =>
@@ -67,10 +67,10 @@ const offering = memoizePerAgentList(maxCachedCapacities, (roles: readonly strin
  * ResourceMatcher.consumeResources).
  */
 function sumResourcesForRoles({ resources }: AgentCapacity, roles: readonly string[]): AgentResourceAmounts {
-  const available = { cpus: 0, mem: 0, disk: 0, gpus: 0 }
+  const totals = { cpus: 0, mem: 0, disk: 0, gpus: 0 }
   for (const [role, size] of resources)
-    if (roles.includes(role)) for (const name of resourceNames) available[name] += size[name]
-  return available
+    if (roles.includes(role)) for (const name of resourceNames) totals[name] += size[name]
+  return totals
 }
 
 /** Returns every request for this resource in the definition. One instance needs their sum. */
@@ -84,7 +84,7 @@ export const listResourceRequests = (
 
 export function sumResourceRequests(workload: NormalizedAppOrPod): AgentResourceAmounts {
   const sum = (name: keyof AgentResourceAmounts) =>
-    listResourceRequests(workload, name).reduce((all, { number = 0 }) => all + number, 0)
+    listResourceRequests(workload, name).reduce((sum, { number = 0 }) => sum + number, 0)
   return { cpus: sum('cpus'), mem: sum('mem'), disk: sum('disk'), gpus: sum('gpus') }
 }
 
@@ -111,13 +111,13 @@ function memoizePerAgentList<Question, Item>(
   maxItems: number,
   find: (question: Question, agents: Agents) => readonly Item[],
 ) {
-  const known = new WeakMap<Agents, { lists: Map<string, readonly Item[]>; items: number }>()
+  const cacheByAgents = new WeakMap<Agents, { lists: Map<string, readonly Item[]>; items: number }>()
   return (question: Question, agents: Agents): readonly Item[] => {
-    const cache = known.get(agents) ?? { lists: new Map(), items: 0 }
-    known.set(agents, cache)
+    const cache = cacheByAgents.get(agents) ?? { lists: new Map(), items: 0 }
+    cacheByAgents.set(agents, cache)
     const key = JSON.stringify(question)
-    const before = cache.lists.get(key)
-    if (before) return before
+    const cachedList = cache.lists.get(key)
+    if (cachedList) return cachedList
     const items = find(question, agents)
     cache.items += items.length
     if (cache.items > maxItems) {
@@ -142,12 +142,12 @@ export function getUsableResourceRoles(
   cluster: LiveMarathonAndAgents,
 ): readonly string[] {
   const { acceptedRoles, persistentVolumes } = workload
-  const own = ownRoles(workload, cluster)
-  const accepted = acceptedRoles.items.flatMap(({ text }) =>
-    text === '*' || (text !== undefined && own?.includes(text) !== false) ? text : [],
+  const workloadRoles = ownRoles(workload, cluster)
+  const validRoles = acceptedRoles.items.flatMap(({ text }) =>
+    text === '*' || (text !== undefined && workloadRoles?.includes(text) !== false) ? text : [],
   )
   // Fall back to the role `*`, the default in DC/OS (dcos/dcos packages/marathon/extra/marathon.sh).
-  const usable = accepted.length > 0 ? accepted : ['*']
+  const usableRoles = validRoles.length > 0 ? validRoles : ['*']
   // Persistent volumes are reserved for the app's own role, along with its other resources.
-  return persistentVolumes.length > 0 ? [...new Set([...usable, ...(own ?? [])])] : usable
+  return persistentVolumes.length > 0 ? [...new Set([...usableRoles, ...(workloadRoles ?? [])])] : usableRoles
 }

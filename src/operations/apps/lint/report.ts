@@ -17,22 +17,22 @@ const isLive = (file: string): boolean => file === 'live'
 const maxShown = 1000
 
 export function formatLintReport(findings: readonly LintFinding[], workloads: number, colours: boolean): string {
-  const byPlace = Map.groupBy(findings.slice(0, maxShown), ({ file, app }) =>
+  const groups = Map.groupBy(findings.slice(0, maxShown), ({ file, app }) =>
     isLive(file) ? app : `${file}  ${app}`.trimEnd(),
   )
-  const parts = [...byPlace].map(
-    ([place, found]) => `${colourize.bold(place, colours)}\n${findingsTable(found, colours)}\n`,
+  const parts = [...groups].map(
+    ([heading, group]) => `${colourize.bold(heading, colours)}\n${findingsTable(group, colours)}\n`,
   )
-  const rest = findings.length - maxShown
-  const more = rest > 0 ? [`${rest} more findings are only shown by --json.\n`] : []
-  return [...parts, ...more, formatSummary(findings, workloads)].join('\n')
+  const hiddenCount = findings.length - maxShown
+  const hiddenNote = hiddenCount > 0 ? [`${hiddenCount} more findings are only shown by --json.\n`] : []
+  return [...parts, ...hiddenNote, formatSummary(findings, workloads)].join('\n')
 }
 
 function findingsTable(findings: readonly LintFinding[], colours: boolean): string {
   // The line number locates a finding. Add the path if several findings share a line.
-  const onLine = Map.groupBy(findings, ({ line }) => line)
+  const findingsByLine = Map.groupBy(findings, ({ line }) => line)
   const rows = findings.flatMap(({ file, line, path, severity, message, suggestion, rule }) => {
-    const needsPath = path !== '' && (isLive(file) || (onLine.get(line)?.length ?? 0) > 1)
+    const needsPath = path !== '' && (isLive(file) || (findingsByLine.get(line)?.length ?? 0) > 1)
     return [
       [String(line), severity === 'error' ? colourize.red(severity, colours) : severity, `${message} (${rule})`],
       ...(needsPath ? [['', '', `at ${path}`]] : []),
@@ -40,18 +40,18 @@ function findingsTable(findings: readonly LintFinding[], colours: boolean): stri
     ]
   })
   const head = ['line', 'severity', 'what is wrong, and what to do']
-  const from = findings.some(({ file }) => isLive(file)) ? 1 : 0
-  const shown = rows.map(row => row.slice(from))
-  return formatTable(head.slice(from), shown, [4, 8].slice(from), colours)
+  const firstColumn = findings.some(({ file }) => isLive(file)) ? 1 : 0
+  const shownRows = rows.map(row => row.slice(firstColumn))
+  return formatTable(head.slice(firstColumn), shownRows, [4, 8].slice(firstColumn), colours)
 }
 
 function formatSummary(findings: readonly LintFinding[], workloads: number): string {
   const count = (severity: Severity) => findings.filter(finding => finding.severity === severity).length
-  const found = (['error', 'warning', 'note'] as const)
+  const countsText = (['error', 'warning', 'note'] as const)
     .map(severity => formatCount(count(severity), severity))
     .join(', ')
   const reason = findings.length === 0 ? '' : suggest`\nWhy a rule matters:  dcosctl apps lint --explain RULE`
-  return `${formatCount(workloads, 'definition')} checked: ${found}${reason}`
+  return `${formatCount(workloads, 'definition')} checked: ${countsText}${reason}`
 }
 
 const toUri = (file: string): string =>

@@ -50,14 +50,14 @@ async function tryMember(
   // Nothing may keep a member down, unless other programs would serve less than its files hold.
   const downAnyway = { is: 'left-out', why: 'it does not serve anyway' } as const
   if (isDown && !programs) return downAnyway
-  const late = AbortSignal.timeout(maxTrialMinutes * 60_000)
+  const timeoutSignal = AbortSignal.timeout(maxTrialMinutes * 60_000)
   const listChanges = (host: Host, folder: string) => prepareChanges(ctx, member, host, folder, signal)
   try {
     const order = { node, live, listChanges, hasOtherPrograms: programs !== undefined, maxBytes }
-    const result = await tryStart(ctx, order, AbortSignal.any([signal, late]))
+    const result = await tryStart(ctx, order, AbortSignal.any([signal, timeoutSignal]))
     return isDown && result.is === 'failed' && !result.losesData ? downAnyway : result
   } catch (error) {
-    if (late.aborted) return { is: 'left-out', why: `it took more than ${maxTrialMinutes} min` }
+    if (timeoutSignal.aborted) return { is: 'left-out', why: `it took more than ${maxTrialMinutes} min` }
     throw error
   }
 }
@@ -71,8 +71,8 @@ async function prepareChanges(
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   const { config } = getEnsembleMember(ctx, node)
-  const logging = logback && (await findLogbackOptions(ctx, node))
-  const changes = lines.length > 0 || logging ? [buildEditSettingsScript(config, 'add', lines, logging)] : []
+  const logOptions = logback && (await findLogbackOptions(ctx, node))
+  const changes = lines.length > 0 || logOptions ? [buildEditSettingsScript(config, 'add', lines, logOptions)] : []
   if (!programs) return changes
   if (archive) {
     const bytes = await loadArchive(ctx, archive, programs.to.version)
@@ -81,22 +81,22 @@ async function prepareChanges(
       Readable.from([bytes]),
       signal,
     )
-    const unpacking = { archive: `${folderInTrial}/archive`, sha512: archive.sha512 }
-    changes.push(buildUnpackScript(programs, listKeptPaths(ctx, node), unpacking))
+    const unpackOptions = { archive: `${folderInTrial}/archive`, sha512: archive.sha512 }
+    changes.push(buildUnpackScript(programs, listKeptPaths(ctx, node), unpackOptions))
   }
   return [...changes, buildSwitchScript(programs)]
 }
 
 /** Members with the same text share it. */
-const mergeTexts = (texts: readonly (readonly [NodeName, string])[], join: (nodes: string, text: string) => string) =>
-  [...Map.groupBy(texts, ([, text]) => text)].map(([text, same]) =>
-    join(formatFullList(same.map(([node]) => node)), text),
+const mergeTexts = (texts: readonly (readonly [NodeName, string])[], format: (nodes: string, text: string) => string) =>
+  [...Map.groupBy(texts, ([, text]) => text)].map(([text, group]) =>
+    format(formatFullList(group.map(([node]) => node)), text),
   )
 
 export function judgeTrials(results: readonly (TrialResult & { readonly node: NodeName })[]): CheckVerdict {
   const wanted = 'servers that come back'
-  const listWithReasons = (is: 'failed' | 'left-out') =>
-    results.flatMap(result => (result.is === is ? [[result.node, result.why] as const] : []))
+  const listWithReasons = (status: 'failed' | 'left-out') =>
+    results.flatMap(result => (result.is === status ? [[result.node, result.why] as const] : []))
   const failed = listWithReasons('failed')
   if (failed.length > 0)
     return {
@@ -106,16 +106,16 @@ export function judgeTrials(results: readonly (TrialResult & { readonly node: No
       remedy: 'repair that while the servers still run; a resume tries again',
       affected: failed.map(([node]) => node),
     }
-  const passed = results.filter(result => result.is === 'passed')
-  const notTried = passed.flatMap(({ node, notTried }) => notTried.map(what => [node, what] as const))
-  const tried = passed.length > 0 ? [`tried on ${formatFullList(passed.map(({ node }) => node))}`] : []
+  const passedTrials = results.filter(result => result.is === 'passed')
+  const notTried = passedTrials.flatMap(({ node, notTried }) => notTried.map(item => [node, item] as const))
+  const triedNote = passedTrials.length > 0 ? [`tried on ${formatFullList(passedTrials.map(({ node }) => node))}`] : []
   const gaps = [
-    ...mergeTexts(notTried, (nodes, what) => `not tried on ${nodes}: ${what}`),
+    ...mergeTexts(notTried, (nodes, item) => `not tried on ${nodes}: ${item}`),
     ...mergeTexts(listWithReasons('left-out'), (nodes, reason) => `not tried on ${nodes}: ${reason}`),
   ]
   return {
     well: true,
-    saw: [...tried, ...gaps].join('; '),
+    saw: [...triedNote, ...gaps].join('; '),
     wanted,
     ...(gaps.length > 0 && { warning: gaps.join('; ') }),
   }

@@ -58,42 +58,46 @@ export async function inspectHostForTrial(ctx: ClusterContext, node: NodeName): 
   const sections = Map.groupBy([...output.matchAll(/^(\w+) (\S*) (.*)$/gm)], ([, kind, , key]) =>
     `${kind} ${key}`.trim(),
   )
-  const all = (name: string) =>
+  const readAll = (name: string) =>
     (sections.get(name) ?? []).map(([, , text = '']) => Buffer.from(text, 'base64').toString())
-  const one = (name: string) => all(name)[0]?.trim() ?? ''
+  const readFirst = (name: string) => readAll(name)[0]?.trim() ?? ''
 
-  const [user, , , , , home = '', shell = ''] = one('account').split(':')
+  const [user, , , , , home = '', shell = ''] = readFirst('account').split(':')
   const defaults = [
-    ...parseAssignments(one('defaults'), '\n'),
+    ...parseAssignments(readFirst('defaults'), '\n'),
     ...(user ? Object.entries({ USER: user, LOGNAME: user, HOME: home, SHELL: shell }) : []),
   ]
-  const systemdVersion = Number(/\d+/.exec(one('systemd'))?.[0] ?? 219)
+  const systemdVersion = Number(/\d+/.exec(readFirst('systemd'))?.[0] ?? 219)
   const readUnit = (name: string): readonly UnitFacts[] =>
-    parseShownUnits(one(`unit ${name}`)).map(unit => ({
-      ...{ unit, defaults, systemdVersion, files: one(`files ${name}`) },
-      readEnvironmentFiles: pattern => all(`file ${pattern}`),
+    parseShownUnits(readFirst(`unit ${name}`)).map(unit => ({
+      ...{ unit, defaults, systemdVersion, files: readFirst(`files ${name}`) },
+      readEnvironmentFiles: pattern => readAll(`file ${pattern}`),
     }))
   const [facts] = readUnit(unitName)
-  const needed = all('needed').flatMap(name => readUnit(name))
+  const neededUnits = readAll('needed').flatMap(name => readUnit(name))
   const start = facts
-    ? describeStartByUnit(facts, needed)
+    ? describeStartByUnit(facts, neededUnits)
     : startCommand === undefined && process
-      ? describeStartByHand(runAs, process.folder, parseAssignments(one('environment'), '\0'), process.command)
+      ? describeStartByHand(runAs, process.folder, parseAssignments(readFirst('environment'), '\0'), process.command)
       : describeStartByHand(runAs, '/', defaults, ['/bin/sh', '-c', startCommand ?? ''])
   const notImitated = facts && findSettingNotImitated(facts)
   const isAllTouched = process?.command.includes('-XX:+AlwaysPreTouch') ?? false
-  const { memoryLimitBytes, shortage } = measureSpace(one('sizes'), one('scratch') === 'tmpfs', isAllTouched)
+  const { memoryLimitBytes, shortage } = measureSpace(
+    readFirst('sizes'),
+    readFirst('scratch') === 'tmpfs',
+    isAllTouched,
+  )
   return {
     setup,
     leftOut:
-      (one('lacks').split('\n')[0] || undefined) ??
+      (readFirst('lacks').split('\n')[0] || undefined) ??
       (notImitated && `its unit has ${notImitated}=, which a trial can't imitate`) ??
       (facts || process || startCommand !== undefined ? shortage : 'it is stopped, and has no unit'),
-    failure: facts && [facts, ...needed].map(findWhyUnitDoesNotStart).find(reason => reason !== undefined),
+    failure: facts && [facts, ...neededUnits].map(findWhyUnitDoesNotStart).find(reason => reason !== undefined),
     start,
     memoryLimitBytes,
     systemdVersion,
-    liveSockets: parseListeningSockets(one('sockets')),
+    liveSockets: parseListeningSockets(readFirst('sockets')),
   }
 }
 
@@ -117,12 +121,14 @@ export function measureSpace(
   const disk = 2 * files + snapshot + newLogsBytes
   const heap = Math.max(estimateScratchHeapMb(snapshot) * mebibyte, isAllTouched ? live : 0)
   const memory = heap + overheadBytes + (isScratchInMemory ? disk : 0)
-  const lacks = (what: string, has: number, needs: number) =>
-    has >= needs ? undefined : `it has ${formatBytes(has)} ${what}, and a trial needs ${formatBytes(needs)}`
+  const findShortage = (label: string, actualBytes: number, neededBytes: number) =>
+    actualBytes >= neededBytes
+      ? undefined
+      : `it has ${formatBytes(actualBytes)} ${label}, and a trial needs ${formatBytes(neededBytes)}`
   return {
     memoryLimitBytes: Math.min(available - reservedMemoryBytes, 2 * Math.max(memory, live + overheadBytes)),
     shortage:
-      lacks('of memory available', available, memory + reservedMemoryBytes) ??
-      lacks('free in /var/tmp', free, disk + reservedDiskBytes),
+      findShortage('of memory available', available, memory + reservedMemoryBytes) ??
+      findShortage('free in /var/tmp', free, disk + reservedDiskBytes),
   }
 }

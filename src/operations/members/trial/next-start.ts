@@ -106,16 +106,16 @@ function listCommands(facts: UnitFacts): readonly StartCommand[] {
 const isRootsTask = ({ unit, files }: UnitFacts): boolean =>
   unit.get('Type') === 'oneshot' && ['', 'root'].includes(unit.get('User')) && !/^\s*(Exec)?Condition/m.test(files)
 
-/** @param needed the units that it requires, and that are not active */
-export function describeStartByUnit(facts: UnitFacts, needed: readonly UnitFacts[] = []): ServerStart {
+/** @param neededUnits the units that it requires, and that are not active */
+export function describeStartByUnit(facts: UnitFacts, neededUnits: readonly UnitFacts[] = []): ServerStart {
   const { unit, files } = facts
   const paths = (...settings: readonly string[]) =>
     settings.flatMap(setting => unit.get(setting).split(' ')).flatMap(path => path.replace(/^[-+]+/, '') || [])
-  const ownFolders = Object.entries(folderSettings).flatMap(([name, below]) =>
-    paths(`${name}Directory`).map(path => `${below}/${path}`),
+  const ownFolders = Object.entries(folderSettings).flatMap(([name, baseFolder]) =>
+    paths(`${name}Directory`).map(path => `${baseFolder}/${path}`),
   )
   const commands = listCommands(facts)
-  const tasks = needed.filter(isRootsTask).flatMap(listCommands)
+  const tasks = neededUnits.filter(isRootsTask).flatMap(listCommands)
   const protectsHome = unit.get('ProtectHome')
   const isDaemon = ['forking', 'oneshot'].includes(unit.get('Type'))
   return {
@@ -144,7 +144,7 @@ export function describeStartByUnit(facts: UnitFacts, needed: readonly UnitFacts
       ...listOutputFiles(files),
       ...commands.slice(0, -1),
     ],
-    unitsNotTried: needed.filter(other => !isRootsTask(other)).map(({ unit }) => unit.get('Id')),
+    unitsNotTried: neededUnits.filter(dependency => !isRootsTask(dependency)).map(({ unit }) => unit.get('Id')),
     start: commands.at(-1) ?? { script: 'echo the unit has no ExecStart; exit 1', isPrivileged: false },
     kind: unit.get('RemainAfterExit') === 'yes' && !isDaemon ? 'either' : isDaemon ? 'daemon' : 'foreground',
   }
@@ -154,8 +154,8 @@ const listConditions = (files: string): readonly StartCommand[] =>
   Object.entries(conditionTests).flatMap(([name, test]) =>
     [`ConditionPath${name}`, `AssertPath${name}`].flatMap(setting =>
       listUnitFileValues(files, setting).flatMap(value => {
-        const [, not, path] = /^(!?)(\/[^%]*)$/.exec(value) ?? []
-        return path ? [requirePath(`${not} ${test}`, path, `${setting}=${value} of the unit is not met`)] : []
+        const [, negation, path] = /^(!?)(\/[^%]*)$/.exec(value) ?? []
+        return path ? [requirePath(`${negation} ${test}`, path, `${setting}=${value} of the unit is not met`)] : []
       }),
     ),
   )
@@ -192,10 +192,10 @@ const buildCommandScript = (
   variables: ReadonlyMap<string, string>,
   folder: string,
   argv: readonly string[],
-  how = asServer,
+  runOptions = asServer,
 ): string =>
   withVariables(runCommandScript, {
-    ...how,
+    ...runOptions,
     trialVariables: [...variables]
       .flatMap(([name, value]) => (/^[A-Za-z_]\w*$/.test(name) ? [shellQuote(`${name}=${value}`)] : []))
       .join(' '),

@@ -84,7 +84,7 @@ export class Sandbox {
       memoryKib: String(Math.floor((memoryLimitBytes * 0.9) / 1024)),
       diskKib: String(reservedDiskBytes / 2 / 1024),
     }
-    const numbered = (at: number) => String(at).padStart(3, '0')
+    const padIndex = (index: number) => String(index).padStart(3, '0')
     const fileOf = (name: string, { script, isPrivileged }: StartCommand) => [
       isPrivileged ? `${name}.root` : name,
       script,
@@ -95,8 +95,8 @@ export class Sandbox {
       ['isolate', scripts.isolate],
       ['init-trial', scripts.init],
       ['launch', scripts.launch],
-      ...changes.map((script, at) => [`prepare-${numbered(at)}`, script]),
-      ...start.before.map((command, at) => fileOf(`before-${numbered(at)}`, command)),
+      ...changes.map((script, index) => [`prepare-${padIndex(index)}`, script]),
+      ...start.before.map((command, index) => fileOf(`before-${padIndex(index)}`, command)),
       fileOf('start', start.start),
     ]
     const unitOptions =
@@ -136,21 +136,21 @@ export class Sandbox {
   }
 
   /** Calls `query` until it has an answer, while the server is alive and working. */
-  async until<T>(what: string, query: () => Promise<T | undefined>): Promise<T> {
+  async until<T>(failureText: string, query: () => Promise<T | undefined>): Promise<T> {
     const isStalled = createStallDetector()
     for (let tries = 0; ; tries++) {
       const answer = await query()
       if (answer !== undefined) return answer
       // No server listens on port 0, so this waits.
       const { activity } = await this.#look([0], false, Math.min(50, tries))
-      if (isStalled(activity)) await this.fail(what)
+      if (isStalled(activity)) await this.fail(failureText)
     }
   }
 
   /** Stops the server, and throws with its last error. */
-  async fail(what: string): Promise<never> {
+  async fail(failureText: string): Promise<never> {
     await this.#run('stopping the server of a trial', scripts.order, { order: 'stop' })
-    for (;;) await this.#look([0], false, 50, what)
+    for (;;) await this.#look([0], false, 50, failureText)
   }
 
   async #wait(ports: readonly number[], mustReturn: boolean): Promise<readonly ListeningSocket[]> {
@@ -159,7 +159,7 @@ export class Sandbox {
       const { state, sockets, activity } = await this.#look(ports, mustReturn)
       if (state === 'ready' || state === 'listening') return sockets
       if (!isStalled(activity)) continue
-      const missing = ports.find(wanted => !sockets.some(({ port }) => port === wanted))
+      const missing = ports.find(wantedPort => !sockets.some(({ port }) => port === wantedPort))
       await this.fail(
         missing ? `does not listen on port ${missing}` : 'has a start command that never returns, as its unit expects',
       )
@@ -167,9 +167,9 @@ export class Sandbox {
   }
 
   async #look(ports: readonly number[], mustReturn: boolean, maxTenths = 50, failure = 'ends at its start') {
-    const inHex = ports.map(port => port.toString(16).toUpperCase().padStart(4, '0')).join(' ')
+    const hexPorts = ports.map(port => port.toString(16).toUpperCase().padStart(4, '0')).join(' ')
     const output = await this.#run('watching a trial', scripts.wait, {
-      ports: inHex,
+      ports: hexPorts,
       mustReturn: String(mustReturn),
       maxTenths,
     })

@@ -14,19 +14,19 @@ const endOfAllLogs = 0x7fff_ffffn << 32n
 
 /** @throws OperationError */
 export async function readTreeOfCopy(tar: AsyncIterable<Uint8Array>, maxBytes: number): Promise<DataTree> {
-  const loaded = await loadTreeLikeServer(await loadDataFilesInMemory(tar, maxBytes), endOfAllLogs)
-  if ('why' in loaded) throw new OperationError(loaded.why)
-  return loaded.state
+  const loadResult = await loadTreeLikeServer(await loadDataFilesInMemory(tar, maxBytes), endOfAllLogs)
+  if ('why' in loadResult) throw new OperationError(loadResult.why)
+  return loadResult.state
 }
 
 /**
  * Returns how the served znode differs. The server may by now have removed ephemeral, container and TTL znodes, and
  * versions differ in how they count a parent's changes.
  */
-export function describeZnodeDifference(znode: Znode, served: Znode | undefined): string | undefined {
-  if (!served) return znode.ephemeralOwner === 0n ? 'is missing' : undefined
-  if (served.children > znode.children) return 'has a child that was deleted'
-  const field = [...differingFields(znode, served, '3.6')].find(
+export function describeZnodeDifference(znode: Znode, servedZnode: Znode | undefined): string | undefined {
+  if (!servedZnode) return znode.ephemeralOwner === 0n ? 'is missing' : undefined
+  if (servedZnode.children > znode.children) return 'has a child that was deleted'
+  const field = [...differingFields(znode, servedZnode, '3.6')].find(
     ({ field }) => field === 'data' || field === 'ACL',
   )?.field
   return field && (field === 'data' ? 'has other data' : 'has another ACL')
@@ -38,15 +38,15 @@ export async function compareServedTree(
   tree: DataTree,
 ): Promise<{ readonly znodes: number; readonly difference: string | undefined }> {
   let znodes = 0
-  let differing = 0
-  let first: string | undefined
-  await readEachServedZnode(client, tree, (key, znode, served) => {
+  let diffCount = 0
+  let firstDiff: string | undefined
+  await readEachServedZnode(client, tree, (key, znode, servedZnode) => {
     znodes++
-    const difference = /^\/zookeeper(\/|$)/.test(key) ? undefined : describeZnodeDifference(znode, served)
+    const difference = /^\/zookeeper(\/|$)/.test(key) ? undefined : describeZnodeDifference(znode, servedZnode)
     if (difference === undefined) return
-    differing++
-    first ??= `${znodeKeyToPath(key)} ${difference}`
+    diffCount++
+    firstDiff ??= `${znodeKeyToPath(key)} ${difference}`
   })
-  const more = differing > 1 ? `, with ${formatCount(differing - 1, 'more difference')}` : ''
-  return { znodes, difference: first && `${first}${more}` }
+  const moreText = diffCount > 1 ? `, with ${formatCount(diffCount - 1, 'more difference')}` : ''
+  return { znodes, difference: firstDiff && `${firstDiff}${moreText}` }
 }

@@ -26,8 +26,8 @@ export function quoteServerError(log: readonly string[]): string {
     /^(Caused by: |Exception in thread \S+ )?[\w.$]+(Exception|Error)\b/.test(line),
   )
   const error = exceptions.findLast(line => !line.startsWith('Caused by'))
-  const best = error ? [error, exceptions.at(-1) ?? error] : errors.length > 0 ? errors : lines
-  return [...new Set(best.map(shorten))].slice(-2).join(': ')
+  const bestLines = error ? [error, exceptions.at(-1) ?? error] : errors.length > 0 ? errors : lines
+  return [...new Set(bestLines.map(shorten))].slice(-2).join(': ')
 }
 
 const shorten = (line: string): string =>

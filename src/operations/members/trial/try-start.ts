@@ -41,10 +41,10 @@ class OtherTreeError extends TrialFailedError {}
 
 /** A failure counts if it repeats, since the files of a running server can be copied at a bad moment. */
 export async function tryStart(ctx: ClusterContext, order: TrialOrder, signal: AbortSignal): Promise<TrialResult> {
-  const first = await tryOnce(ctx, order, signal)
-  if (first.is !== 'failed') return first
-  const second = await tryOnce(ctx, order, signal)
-  return second.is === 'left-out' ? first : second
+  const firstTry = await tryOnce(ctx, order, signal)
+  if (firstTry.is !== 'failed') return firstTry
+  const secondTry = await tryOnce(ctx, order, signal)
+  return secondTry.is === 'left-out' ? firstTry : secondTry
 }
 
 async function tryOnce(ctx: ClusterContext, order: TrialOrder, signal: AbortSignal): Promise<TrialResult> {
@@ -80,7 +80,7 @@ async function runTrial(
 ): Promise<readonly string[]> {
   const { setup, start } = preconditions
   const { clientPort } = getEnsembleMember(ctx, node)
-  const own = setup.servers.find(({ id }) => id === setup.myid)
+  const ownLine = setup.servers.find(({ id }) => id === setup.myid)
   const isDaemon = start.kind === 'daemon'
 
   // A server that looks for a leader writes no data, so the files can be read meanwhile.
@@ -89,18 +89,20 @@ async function runTrial(
       .streamData()
       .then(tar => readTreeOfCopy(tar, maxBytes))
       .catch(errorMessage),
-    own?.electionPort ? sandbox.start([clientPort, own.electionPort], isDaemon) : [],
+    ownLine?.electionPort ? sandbox.start([clientPort, ownLine.electionPort], isDaemon) : [],
   ])
-  if (own && hasRetreatedToLoopback(own.electionPort, socketsWhileLooking, preconditions.liveSockets))
-    throw new TrialFailedError(`listens for the other members on loopback only, to which ${own.host} resolves there`)
-  await sandbox.start([clientPort], isDaemon && !own, listOnlyVoterLines(own?.written))
+  if (ownLine && hasRetreatedToLoopback(ownLine.electionPort, socketsWhileLooking, preconditions.liveSockets))
+    throw new TrialFailedError(
+      `listens for the other members on loopback only, to which ${ownLine.host} resolves there`,
+    )
+  await sandbox.start([clientPort], isDaemon && !ownLine, listOnlyVoterLines(ownLine?.written))
   const trial = throughSandbox(ctx, host, sandbox)
-  const served = await waitUntilServing(trial, node, sandbox)
-  const taken = findTakenPort([...socketsWhileLooking, ...(await sandbox.listSockets())], preconditions, live)
-  if (taken) throw new TrialFailedError(`needs port ${taken}, which another program has`)
-  if (served.mode === 'standalone' && live?.mode === 'standalone' && served.zxid < live.zxid)
+  const trialState = await waitUntilServing(trial, node, sandbox)
+  const takenPort = findTakenPort([...socketsWhileLooking, ...(await sandbox.listSockets())], preconditions, live)
+  if (takenPort) throw new TrialFailedError(`needs port ${takenPort}, which another program has`)
+  if (trialState.mode === 'standalone' && live?.mode === 'standalone' && trialState.zxid < live.zxid)
     throw new OtherTreeError(
-      `has files that end at zxid ${formatHex(served.zxid)}, and serves ${formatHex(live.zxid)} now`,
+      `has files that end at zxid ${formatHex(trialState.zxid)}, and serves ${formatHex(live.zxid)} now`,
     )
 
   const hasDigestMd5 = await offersDigestMd5(trial, node, setup)
@@ -185,33 +187,33 @@ const acceptsLogin = (ctx: ClusterContext, node: NodeName): Promise<boolean> =>
 /** Behind a tunnel, the live server listens on loopback too. */
 export function hasRetreatedToLoopback(
   port: number | undefined,
-  next: readonly ListeningSocket[],
-  live: readonly ListeningSocket[],
+  trialSockets: readonly ListeningSocket[],
+  liveSockets: readonly ListeningSocket[],
 ): boolean {
   const isReachable = (socket: ListeningSocket) => socket.port === port && !isLoopback(socket)
   return (
-    live.some(socket => socket.isOwn && isReachable(socket)) &&
-    next.some(socket => socket.port === port) &&
-    !next.some(isReachable)
+    liveSockets.some(socket => socket.isOwn && isReachable(socket)) &&
+    trialSockets.some(socket => socket.port === port) &&
+    !trialSockets.some(isReachable)
   )
 }
 
 function findTakenPort(
   sockets: readonly ListeningSocket[],
   { setup, liveSockets }: TrialPreconditions,
-  live: ZookeeperServerState | undefined,
+  liveState: ZookeeperServerState | undefined,
 ): number | undefined {
-  const harmless = mayRunWithoutAdminServer(setup, live)
+  const optionalPort = mayRunWithoutAdminServer(setup, liveState)
     ? Number(getZookeeperProperty(setup, 'admin.serverPort') ?? 8080)
     : 0
   return sockets.find(
     socket =>
       !socket.mayBeRandom &&
-      socket.port !== harmless &&
-      liveSockets.some(other => !other.isOwn && isSameEndpoint(socket, other)),
+      socket.port !== optionalPort &&
+      liveSockets.some(liveSocket => !liveSocket.isOwn && isSameEndpoint(socket, liveSocket)),
   )?.port
 }
 
 /** A member of a quorum only warns if its AdminServer's port is taken. If it has one today, it may do so already. */
-const mayRunWithoutAdminServer = ({ servers }: ZookeeperSetup, live: ZookeeperServerState | undefined): boolean =>
-  servers.length > 0 && !isOlder(live?.version ?? '3.5.0', '3.5.0')
+const mayRunWithoutAdminServer = ({ servers }: ZookeeperSetup, liveState: ZookeeperServerState | undefined): boolean =>
+  servers.length > 0 && !isOlder(liveState?.version ?? '3.5.0', '3.5.0')

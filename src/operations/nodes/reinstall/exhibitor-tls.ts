@@ -51,7 +51,7 @@ export async function extractTlsFiles(tar: AsyncIterable<unknown>): Promise<Read
   const files = new Map<string, Buffer>()
   for await (const entry of readTarEntries(tar)) {
     const name = tlsFileNames.find(
-      each => entry.header.name.replace(/^(\.\/)?/, '/') === `${exhibitorTlsFolder}/${each}`,
+      fileName => entry.header.name.replace(/^(\.\/)?/, '/') === `${exhibitorTlsFolder}/${fileName}`,
     )
     if (name && entry.header.type === 'file') files.set(name, await readStreamToBuffer(entry, maxFileBytes))
     else for await (const _ of entry);

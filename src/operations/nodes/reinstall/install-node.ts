@@ -27,8 +27,8 @@ export const installNodeHandler: ActionHandler<'install-node'> = {
   // Checks whether this run has installed DC/OS on the node. The version alone proves nothing, because broken packages
   // may have the right one.
   async probe(action, ctx, stepContext) {
-    const probed = await probeNodeScript(action, ctx, stepContext)
-    return probed === 'in-place' && !(await isInstalled(ctx, action)) ? 'absent' : probed
+    const probeResult = await probeNodeScript(action, ctx, stepContext)
+    return probeResult === 'in-place' && !(await isInstalled(ctx, action)) ? 'absent' : probeResult
   },
 
   /** Runs the install script on the node. A retry is safe: it moves aside whatever the previous attempt left. */
@@ -39,12 +39,12 @@ export const installNodeHandler: ActionHandler<'install-node'> = {
     if (!action.inRecovery && (state === 'absent' || state === 'claimed'))
       await recheckInstallerMatchesMasters(ctx, action)
     const script = buildInstallScript(action, `${oldInstallDir}/${stepContext.run}.${stepContext.attempt}`)
-    const ended = await runOrReattachNodeScript(ctx, { node, script, says }, stepContext)
-    if (ended.state !== 'ended' || ended.exit !== 0)
-      throw new OperationError(`${describeScriptFailure(says, ended)}.${formatLastScriptOutput(ended)}`)
+    const outcome = await runOrReattachNodeScript(ctx, { node, script, says }, stepContext)
+    if (outcome.state !== 'ended' || outcome.exit !== 0)
+      throw new OperationError(`${describeScriptFailure(says, outcome)}.${formatLastScriptOutput(outcome)}`)
     if (await isInstalled(ctx, action)) return `${node} runs ${version}`
     throw new OperationError(
-      `${describeScriptFailure(says, ended)}, but ${node} does not have all of DC/OS ${version}.${formatLastScriptOutput(ended)}`,
+      `${describeScriptFailure(says, outcome)}, but ${node} does not have all of DC/OS ${version}.${formatLastScriptOutput(outcome)}`,
     )
   },
 }
@@ -119,10 +119,10 @@ async function recheckInstallerMatchesMasters(ctx: ClusterContext, action: Actio
   const { node, url } = action
   const others = listMasterNames(ctx).filter(name => name !== node)
   const results = await Promise.allSettled(others.map(async name => ({ name, ...(await fetchNodeStatus(ctx, name)) })))
-  const masters = results.flatMap(answer => (answer.status === 'fulfilled' ? [answer.value] : []))
+  const masters = results.flatMap(result => (result.status === 'fulfilled' ? [result.value] : []))
   const via = masters[0]?.name
   if (via === undefined || !isEnough(masters.length, others.length))
-    throw results.find(answer => answer.status === 'rejected')?.reason ?? new OperationError('there is no other master')
+    throw results.find(result => result.status === 'rejected')?.reason ?? new OperationError('there is no other master')
   const text = await fetchScriptViaNode(await ctx.hosts.host(via), url)
   if (sha256Hex(text) !== action.sha256)
     throw refusedError(`${url} is not the script that the plan pinned.`, 'serve that script again')

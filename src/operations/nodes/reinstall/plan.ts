@@ -62,12 +62,12 @@ export async function planNodeReinstall(
     accept?.includes(emptyMachineAcceptFlagValue) && reason ? [{ what: emptyMachineAcceptFlagValue, by, reason }] : []
   if (accepted.length > 0) ctx.mayBeEmpty?.add(node)
   const masters = listMasterNames(ctx)
-  const others = masters.filter(master => master !== node)
+  const otherMasters = masters.filter(master => master !== node)
   const isMaster = masters.includes(node)
-  if (isMaster) await assertOthersHealthy(ctx, node, others)
-  const own = await fetchNodeDcosInventory(ctx, node)
-  const role = determineRole(own, isMaster, flags.agent)
-  const peers = await Promise.all(others.map(master => fetchNodeDcosInventory(ctx, master)))
+  if (isMaster) await assertOthersHealthy(ctx, node, otherMasters)
+  const inventory = await fetchNodeDcosInventory(ctx, node)
+  const role = determineRole(inventory, isMaster, flags.agent)
+  const peers = await Promise.all(otherMasters.map(master => fetchNodeDcosInventory(ctx, master)))
   const { script, packages, differing } = await pinScript(ctx, peers, flags['script-url'])
   const options: ReinstallOptions = {
     cluster: ctx.file.cluster,
@@ -75,10 +75,10 @@ export async function planNodeReinstall(
     install: { do: 'install-node', node, address: ctx.nodes.get(node)?.address ?? '', role, ...script },
     packages,
     losses: omitFalse(
-      own.hasPrograms && `What you changed in ${dcosInstallDir}. It is kept in ${oldInstallDir}.`,
-      own.version !== undefined &&
-        own.version !== script.version &&
-        `DC/OS ${own.version}, which it has now. Data of a newer version may not open.`,
+      inventory.hasPrograms && `What you changed in ${dcosInstallDir}. It is kept in ${oldInstallDir}.`,
+      inventory.version !== undefined &&
+        inventory.version !== script.version &&
+        `DC/OS ${inventory.version}, which it has now. Data of a newer version may not open.`,
     ),
     notes: omitFalse<Note>(
       reason !== undefined && accepted.length === 0 && `Reason: ${reason}`,
@@ -90,15 +90,15 @@ export async function planNodeReinstall(
     accepted,
     patience: getGateTimeouts(ctx.file),
   }
-  if (!isMaster) return planAgentReinstall(ctx, own, options, identity)
-  const lacking = [...new Set(peers.flatMap(peer => peer.ownFiles))].filter(path => !own.ownFiles.includes(path))
+  if (!isMaster) return planAgentReinstall(ctx, inventory, options, identity)
+  const lacking = [...new Set(peers.flatMap(peer => peer.ownFiles))].filter(path => !inventory.ownFiles.includes(path))
   const losses = omitFalse(
     ...options.losses,
-    !own.hasZookeeper &&
-      `Its own copy of the cluster's data, unless you first mount its disk. It gets a new one from ${formatFullList(others)}.`,
+    !inventory.hasZookeeper &&
+      `Its own copy of the cluster's data, unless you first mount its disk. It gets a new one from ${formatFullList(otherMasters)}.`,
     ...lacking.map(path => `What you put into ${path}. Other masters have it; see nodes/${node}.tar in a backup.`),
   )
-  const needsTls = !own.hasTls && peers.some(peer => peer.hasTls)
+  const needsTls = !inventory.hasTls && peers.some(peer => peer.hasTls)
   return buildReinstallMasterPlan(
     { ...options, losses },
     {
@@ -125,25 +125,25 @@ async function assertOthersHealthy(ctx: ClusterContext, node: NodeName, others: 
 function determineRole(
   { name, roles }: NodeDcosInventory,
   isMaster: boolean,
-  given: ReinstallFlags['agent'],
+  agentFlag: ReinstallFlags['agent'],
 ): ActionOf<'install-node'>['role'] {
-  if (isMaster && given) throw usageError(`${name} is a master. Leave out --agent.`)
+  if (isMaster && agentFlag) throw usageError(`${name} is a master. Leave out --agent.`)
   if (isMaster) return 'master'
-  const kind = roles.length === 0 ? given : roles.includes('slave_public') ? 'public' : 'private'
+  const kind = roles.length === 0 ? agentFlag : roles.includes('slave_public') ? 'public' : 'private'
   if (!kind)
     throw usageError(
       `${name} no longer says which kind of agent it was.`,
       suggest`add:  --agent private`,
       suggest`or:  --agent public`,
     )
-  if (given && given !== kind)
-    throw refusedError(`${name} is a ${kind} agent. Mesos would not accept it as a ${given} one.`)
+  if (agentFlag && agentFlag !== kind)
+    throw refusedError(`${name} is a ${kind} agent. Mesos would not accept it as a ${agentFlag} one.`)
   return kind === 'public' ? 'slave_public' : 'slave'
 }
 
-async function pinScript(ctx: ClusterContext, masters: readonly NodeDcosInventory[], given: string | undefined) {
-  const [first] = masters
-  if (!first?.version || !first.commit || masters.some(({ commit }) => commit !== first.commit)) {
+async function pinScript(ctx: ClusterContext, masters: readonly NodeDcosInventory[], givenUrl: string | undefined) {
+  const [firstMaster] = masters
+  if (!firstMaster?.version || !firstMaster.commit || masters.some(({ commit }) => commit !== firstMaster.commit)) {
     const versions = masters.map(
       ({ name, version, commit }) => `${name} runs ${(commit && version) ?? 'an unknown one'}`,
     )
@@ -153,65 +153,65 @@ async function pinScript(ctx: ClusterContext, masters: readonly NodeDcosInventor
       `or ${manualReinstallSuggestion}`,
     )
   }
-  const { name, version, commit, bootstrapUrl = '', resolvers } = first
+  const { name, version, commit, bootstrapUrl = '', resolvers } = firstMaster
   if (isOlderMesosVersion(version, '1.10'))
     throw refusedError(`The masters run DC/OS ${version}, and this needs 1.10 or newer.`, manualReinstallSuggestion)
-  const url = given ?? `${bootstrapUrl}/dcos_install.sh`
-  const another = suggest`say where the dcos_install.sh of ${version} is served:  --script-url URL`
-  if (!webUrlSchema.safeParse(url).success) throw usageError(`${url} is not an http or https URL.`, another)
+  const url = givenUrl ?? `${bootstrapUrl}/dcos_install.sh`
+  const suggestion = suggest`say where the dcos_install.sh of ${version} is served:  --script-url URL`
+  if (!webUrlSchema.safeParse(url).success) throw usageError(`${url} is not an http or https URL.`, suggestion)
   // The script runs as root, so a single master must not be able to choose its URL.
-  if (!given && masters.some(master => master.bootstrapUrl !== bootstrapUrl))
-    throw refusedError('The masters name different bootstrap hosts.', another)
+  if (!givenUrl && masters.some(master => master.bootstrapUrl !== bootstrapUrl))
+    throw refusedError('The masters name different bootstrap hosts.', suggestion)
   const text = await fetchScriptViaNode(await ctx.hosts.host(name), url).catch((error: unknown) => {
     throw refusedError(
       `${name} ${errorMessage(error)}.`,
       'start the web server on the bootstrap host',
-      prefixSuggestion('or ', another),
+      prefixSuggestion('or ', suggestion),
     )
   })
   const scriptCommit = parseInstallScriptCommit(text)
-  if (!scriptCommit) throw refusedError(`${url} is not a dcos_install.sh.`, another)
+  if (!scriptCommit) throw refusedError(`${url} is not a dcos_install.sh.`, suggestion)
   if (scriptCommit !== commit)
     throw refusedError(
       `${url} does not install ${version}, which the masters run: its commit is ${scriptCommit.slice(0, 12)}, theirs is ${commit.slice(0, 12)}.`,
       suggest`if you have just upgraded the masters:  dcosctl upgrade finish`,
-      prefixSuggestion('or ', another),
+      prefixSuggestion('or ', suggestion),
     )
-  const compared = await requireInstallerMatchesMasters(ctx, { url, text, via: name }, masters)
-  return { script: { version, url, sha256: sha256Hex(text), resolvers }, ...compared }
+  const comparison = await requireInstallerMatchesMasters(ctx, { url, text, via: name }, masters)
+  return { script: { version, url, sha256: sha256Hex(text), resolvers }, ...comparison }
 }
 
 /** Plans an agent's reinstallation, and what happens to its tasks, data and id. */
 async function planAgentReinstall(
   ctx: ClusterContext,
-  own: NodeDcosInventory,
+  inventory: NodeDcosInventory,
   options: ReinstallOptions,
   identity: string | undefined,
 ): Promise<DcosPlan> {
   const { node, address } = options.install
   const mesos = await getMesosLeaderClient(ctx)
-  const [{ agents }, lost, version, reservations] = await Promise.all([
+  const [{ agents }, lostAgents, version, reservations] = await Promise.all([
     fetchAgents(ctx),
     findUnreachableAgents(ctx, identity && resolve(identity)),
     fetchMesosVersion(mesos),
     fetchReservations(mesos),
   ])
-  const listed = agents.filter(agent => agent.address === address)
-  const oldIds = [...listed, ...lost.filter(({ host }) => 'address' in host && host.address === address)]
+  const listedAgents = agents.filter(agent => agent.address === address)
+  const oldIds = [...listedAgents, ...lostAgents.filter(({ host }) => 'address' in host && host.address === address)]
     .map(({ id }) => id)
-    .filter(id => id !== own.agentId)
+    .filter(id => id !== inventory.agentId)
   const volumes = reservations.agents
     .filter(({ id }) => oldIds.includes(id))
     .flatMap(({ reserved }) => reserved.flatMap(({ resource }) => getPersistentVolumeId(resource) ?? []))
-  const current = listed.find(({ id }) => id === own.agentId)
-  const runs = current !== undefined && current.standing !== 'not active' && own.activeUnits.length > 0
-  const drains =
-    runs && [version, current.version ?? version].every(each => !isOlderMesosVersion(each, minDrainMesosVersion))
-  const drain = drains ? await discoverDrainOptions(ctx, { names: [node] }) : undefined
-  const activeAs = runs && current.standing === 'active' ? current.id : undefined
-  const isNew = own.agentId === undefined
-  const forgets = !isOlderMesosVersion(version, minMarkGoneMesosVersion)
-  const unknown = lost.filter(({ host }) => 'unknown' in host).length
+  const liveAgent = listedAgents.find(({ id }) => id === inventory.agentId)
+  const runs = liveAgent !== undefined && liveAgent.standing !== 'not active' && inventory.activeUnits.length > 0
+  const canDrain =
+    runs && [version, liveAgent.version ?? version].every(each => !isOlderMesosVersion(each, minDrainMesosVersion))
+  const drain = canDrain ? await discoverDrainOptions(ctx, { names: [node] }) : undefined
+  const activeAs = runs && liveAgent.standing === 'active' ? liveAgent.id : undefined
+  const isNew = inventory.agentId === undefined
+  const canMarkGone = !isOlderMesosVersion(version, minMarkGoneMesosVersion)
+  const unknownCount = lostAgents.filter(({ host }) => 'unknown' in host).length
   return buildReinstallAgentPlan(
     {
       ...options,
@@ -219,8 +219,8 @@ async function planAgentReinstall(
         isNew &&
           'Its id, tasks, reservations and persistent volumes. If they are on a disk that is not mounted, mount it first.',
         ...volumes.map(id => `The volume ${sanitizeName(id)}.`),
-        (isNew || !own.hasPrograms) &&
-          !own.ownFiles.includes(agentSettingsFiles.attributes) &&
+        (isNew || !inventory.hasPrograms) &&
+          !inventory.ownFiles.includes(agentSettingsFiles.attributes) &&
           `Its attributes, unless you first write them to ${agentSettingsFiles.attributes}.`,
         ...(drain?.ending ?? []).map(line => `Tasks of ${line}.`),
         drain?.hasOthers === false && 'NO OTHER AGENT is active: nothing can start elsewhere.',
@@ -235,13 +235,13 @@ async function planAgentReinstall(
           ? changeNote(`${node} gets a new id, and takes tasks at once.`)
           : changeNote(`${node} keeps its id and its persistent volumes.`),
         !isNew && !activeAs && `If it was drained, it stays drained until you run \`dcosctl node activate ${node}\`.`,
-        isNew && !forgets && `Mesos ${version} forgets the old id only after two weeks.`,
+        isNew && !canMarkGone && `Mesos ${version} forgets the old id only after two weeks.`,
         isNew &&
-          forgets &&
-          unknown > 0 &&
-          `Mesos has lost ${formatCount(unknown, 'agent')} whose host is not known. If ${node} is among them, use \`dcosctl agent forget\` afterwards.`,
+          canMarkGone &&
+          unknownCount > 0 &&
+          `Mesos has lost ${formatCount(unknownCount, 'agent')} whose host is not known. If ${node} is among them, use \`dcosctl agent forget\` afterwards.`,
       ),
     },
-    { drain, activeAs, oldIds: forgets ? oldIds : [] },
+    { drain, activeAs, oldIds: canMarkGone ? oldIds : [] },
   )
 }

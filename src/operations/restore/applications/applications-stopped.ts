@@ -27,7 +27,7 @@ export const applicationsStoppedCheck: GateCheck<'applications-stopped'> = async
   const wanted = `${names} stopped`
   try {
     const trees = await readLiveTrees(ctx, applications, signal)
-    const [problem] = trees.flatMap(live => applications.flatMap(stopped => findProblem(live, stopped) ?? []))
+    const [problem] = trees.flatMap(tree => applications.flatMap(application => findProblem(tree, application) ?? []))
     return problem ? { well: false, wanted, ...problem } : { well: true, wanted, saw: `no server of ${names} runs` }
   } catch (error) {
     if (error instanceof ZookeeperRefusedError) {
@@ -48,11 +48,11 @@ export const applicationsStoppedCheck: GateCheck<'applications-stopped'> = async
  */
 async function readLiveTrees(
   ctx: ClusterContext,
-  all: readonly StoppedApplication[],
+  applications: readonly StoppedApplication[],
   signal: AbortSignal,
 ): Promise<readonly ApplicationZnodeCollector[]> {
   try {
-    return [await queryZookeeper(ctx, all, signal)]
+    return [await queryZookeeper(ctx, applications, signal)]
   } catch (error) {
     if (!(error instanceof ZookeeperRefusedError) || listMastersWithShell(ctx).length === 0) throw error
     const { trees } = await readCurrentMemberZnodeTrees(ctx)
@@ -63,30 +63,32 @@ async function readLiveTrees(
 
 function queryZookeeper(
   ctx: ClusterContext,
-  all: readonly StoppedApplication[],
+  applications: readonly StoppedApplication[],
   signal: AbortSignal,
 ): Promise<ApplicationZnodeCollector> {
-  const read = async (pipe: BatchClient) => {
-    const live = new ApplicationZnodeCollector(knownApplications)
+  const readTree = async (pipe: BatchClient) => {
+    const collector = new ApplicationZnodeCollector(knownApplications)
     // A client can serve only one walk at a time.
-    for (const { id, roots } of all) {
+    for (const { id, roots } of applications) {
       const application = findApplication(id)
-      const patterns = [application?.serverZnodes, application?.mustBeStopped?.startCounter].flatMap(one => one ?? [])
-      await readZnodesByPatterns(pipe, roots, patterns, live)
+      const patterns = [application?.serverZnodes, application?.mustBeStopped?.startCounter].flatMap(
+        pattern => pattern ?? [],
+      )
+      await readZnodesByPatterns(pipe, roots, patterns, collector)
     }
-    return live
+    return collector
   }
-  return withBatchClient(ctx, read, { signal })
+  return withBatchClient(ctx, readTree, { signal })
 }
 
 const findApplication = (id: string): Application | undefined => knownApplications.find(known => known.id === id)
 
-function findProblem(live: ApplicationZnodeCollector, stopped: StoppedApplication): Problem | undefined {
-  const { id, name, roots, startCounters } = stopped
+function findProblem(liveTree: ApplicationZnodeCollector, stoppedApp: StoppedApplication): Problem | undefined {
+  const { id, name, roots, startCounters } = stoppedApp
   const application = findApplication(id)
   if (!application) return { saw: `this version of dcosctl does not know ${name}`, remedy: planAgain }
   const counter = application.mustBeStopped?.startCounter
-  const servers = [...new Set(roots.flatMap(root => listServers(application, live.get(application, root))))]
+  const servers = [...new Set(roots.flatMap(root => listServers(application, liveTree.get(application, root))))]
   if (servers.length > 0)
     return {
       saw: `${name} runs: ${formatShortList(servers)}`,
@@ -95,7 +97,7 @@ function findProblem(live: ApplicationZnodeCollector, stopped: StoppedApplicatio
         : suggest`stop ${name}, then:  dcosctl run resume`,
     }
   for (const root of counter === undefined ? [] : roots) {
-    const value = parseZnodeCounter(live.get(application, root).get(counter ?? '')?.text)
+    const value = parseZnodeCounter(liveTree.get(application, root).get(counter ?? '')?.text)
     const planned = startCounters.find(({ path }) => path === joinZnodePath(root, counter ?? ''))
     if (planned && value !== undefined && !planned.values.includes(value))
       return { saw: `${name} has run since the plan was made: ${planned.path} is ${value} now`, remedy: planAgain }

@@ -61,45 +61,45 @@ export interface ApplicationsAssessment {
 export function assessApplications(
   facts: ZookeeperRestoreFacts,
   options: ApplicationOptions,
-  acceptable: readonly AcceptedRisk[],
+  acceptedRisks: readonly AcceptedRisk[],
 ): ApplicationsAssessment {
-  const detected = knownApplications.map(application => ({
+  const detectedApps = knownApplications.map(application => ({
     application,
     ...findInstallations(application, facts, options),
   }))
-  const touched = detected.filter(({ installations }) => installations.length > 0)
-  const running = touched.flatMap(({ application, installations }) =>
+  const affectedApps = detectedApps.filter(({ installations }) => installations.length > 0)
+  const runningRisks = affectedApps.flatMap(({ application, installations }) =>
     findRunningRisk(application, installations, facts),
   )
   // All else may look different once the servers have stopped.
-  refuseOpenRisks(running, acceptable)
-  const mayRun = ({ id }: Application) => isAccepted(acceptable, getRunningRiskName(id))
-  const findings = touched.flatMap(({ application, installations }): readonly ApplicationFindings[] => [
+  refuseOpenRisks(runningRisks, acceptedRisks)
+  const mayRun = ({ id }: Application) => isAccepted(acceptedRisks, getRunningRiskName(id))
+  const findings = affectedApps.flatMap(({ application, installations }): readonly ApplicationFindings[] => [
     { risks: askWhetherStopped(application, installations, mayRun(application), options) },
     ...application.assess(installations, options),
   ])
-  const risks = [...running, ...findings.flatMap(({ risks = [] }) => risks)]
-  refuseOpenRisks(risks, acceptable)
+  const risks = [...runningRisks, ...findings.flatMap(({ risks = [] }) => risks)]
+  refuseOpenRisks(risks, acceptedRisks)
   const edits = mergeZnodeEdits(
     findings.flatMap(({ edits }) => edits ?? []),
-    facts.how === 'whole' ? touched.flatMap(({ installations }) => installations) : undefined,
+    facts.how === 'whole' ? affectedApps.flatMap(({ installations }) => installations) : undefined,
   )
-  const guarded = touched.filter(({ application }) => application.mustBeStopped)
+  const appsToStop = affectedApps.filter(({ application }) => application.mustBeStopped)
   return {
     ...toNoteFields([
-      ...running.map(({ description }) => description),
+      ...runningRisks.map(({ description }) => description),
       ...findings.flatMap(({ notes = [] }) => notes),
-      ...detected.flatMap(({ application, copies }) => describeCopies(application, copies)),
+      ...detectedApps.flatMap(({ application, copies }) => describeCopies(application, copies)),
     ]),
     afterwards: findings.flatMap(({ afterwards = [] }) => afterwards),
     edits,
-    stopped: guarded
+    stopped: appsToStop
       .filter(({ application }) => !mayRun(application))
       .map(({ application, installations }) => toStoppedApplication(application, installations, facts, edits)),
-    accepted: acceptable.filter(
+    accepted: acceptedRisks.filter(
       ({ what }) =>
         risks.some(({ name }) => name === what) ||
-        guarded.some(({ application }) => what === getRunningRiskName(application.id)),
+        appsToStop.some(({ application }) => what === getRunningRiskName(application.id)),
     ),
   }
 }
@@ -122,8 +122,8 @@ function findInstallations(
 ): { readonly installations: readonly RestoredInstallation[]; readonly copies: readonly string[] } {
   const { backup, live, top, how, changedPaths, isCopy } = facts
   const liveRoots = new Set(live.flatMap(tree => tree.listRoots(application)))
-  const known = facts.known?.get(application.id)
-  const onDcos = known ? [known.root] : []
+  const knownInstall = facts.known?.get(application.id)
+  const dcosRoots = knownInstall ? [knownInstall.root] : []
   const ownedNames = listOwnedNames(application)
   const changedRoots = changedPaths && listRootsOfPaths(changedPaths, ownedNames)
   const hasReplicaList = application.id === 'kafka' && kafkaReplicas.length > 0
@@ -134,22 +134,22 @@ function findInstallations(
     if (changedRoots && (changedRoots.size > 0 || !hasReplicaList)) return changedRoots.has(root)
     return isAtOrBelow(root, top) || ownedNames.some(name => isAtOrBelow(top, joinZnodePath(root, name)))
   }
-  const roots = [...new Set([...backup.listRoots(application), ...liveRoots, ...onDcos])].filter(isTouched).sort()
+  const roots = [...new Set([...backup.listRoots(application), ...liveRoots, ...dcosRoots])].filter(isTouched).sort()
   // Nobody runs on a new copy, unless the operator lists its brokers.
-  const isUnusedCopy = (root: string) => isCopy && !liveRoots.has(root) && !onDcos.includes(root) && !hasReplicaList
+  const isUnusedCopy = (root: string) => isCopy && !liveRoots.has(root) && !dcosRoots.includes(root) && !hasReplicaList
   const isReplacing = how === 'mirror' || how === 'whole'
   const installations = roots
     .filter(root => !isUnusedCopy(root))
     // Only a mirror or a whole restore changes an installation that the backup lacks.
-    .filter(root => isReplacing || isCopy || onDcos.includes(root) || backup.get(application, root).size > 0)
+    .filter(root => isReplacing || isCopy || dcosRoots.includes(root) || backup.get(application, root).size > 0)
     .map((root): RestoredInstallation => {
-      const [first = new Map(), ...others] = live.map(tree => tree.get(application, root))
+      const [firstTree = new Map(), ...otherTrees] = live.map(tree => tree.get(application, root))
       return {
         root,
-        stop: root === known?.root ? known.stop : undefined,
+        stop: root === knownInstall?.root ? knownInstall.stop : undefined,
         backup: backup.get(application, root),
-        live: first,
-        isLiveDisputed: others.some(other => !isSameZnodes(first, other)),
+        live: firstTree,
+        isLiveDisputed: otherTrees.some(tree => !isSameZnodes(firstTree, tree)),
         how,
         covers: path => isAtOrBelow(joinZnodePath(root, path), top),
         beginsAt: isAtOrBelow(root, top) ? '' : top.slice(root === '/' ? 1 : root.length + 1),
@@ -164,8 +164,8 @@ function listRootsOfPaths(paths: readonly string[], ownedNames: readonly string[
   return new Set(paths.flatMap(path => [...path.matchAll(names)].map(({ index }) => path.slice(0, index) || '/')))
 }
 
-const isSameZnodes = (one: ApplicationZnodes, other: ApplicationZnodes): boolean =>
-  one.size === other.size && [...one].every(([path, { text }]) => other.has(path) && other.get(path)?.text === text)
+const isSameZnodes = (a: ApplicationZnodes, b: ApplicationZnodes): boolean =>
+  a.size === b.size && [...a].every(([path, { text }]) => b.has(path) && b.get(path)?.text === text)
 
 const describeCopies = ({ name, mustBeStopped }: Application, roots: readonly string[]): readonly string[] =>
   omitFalse(
@@ -209,7 +209,9 @@ function askWhetherStopped(
   const { id, name, mustBeStopped } = application
   const unseen =
     mustBeStopped && !mayRun
-      ? installations.filter(one => !mustBeStopped.showsServers(one) && !mustBeStopped.wasSeenStopped?.(one, options))
+      ? installations.filter(
+          install => !mustBeStopped.showsServers(install) && !mustBeStopped.wasSeenStopped?.(install, options),
+        )
       : []
   if (unseen.length === 0) return []
   const servers = [...new Set(unseen.flatMap(({ backup }) => listServers(application, backup)))]
@@ -223,13 +225,13 @@ function askWhetherStopped(
   ]
 }
 
-function refuseOpenRisks(risks: readonly ApplicationRisk[], acceptable: readonly AcceptedRisk[]): void {
-  const open = risks.filter(({ name }) => !isAccepted(acceptable, name))
-  if (open.length === 0) return
+function refuseOpenRisks(risks: readonly ApplicationRisk[], acceptedRisks: readonly AcceptedRisk[]): void {
+  const openRisks = risks.filter(({ name }) => !isAccepted(acceptedRisks, name))
+  if (openRisks.length === 0) return
   throw refusedError(
-    open.map(({ description }) => description),
-    ...uniqueSuggestions(open.flatMap(({ next }) => next)),
-    ...omitFalse(acceptable.length === 0 && suggest`with --accept, also add:  --reason '…'`),
+    openRisks.map(({ description }) => description),
+    ...uniqueSuggestions(openRisks.flatMap(({ next }) => next)),
+    ...omitFalse(acceptedRisks.length === 0 && suggest`with --accept, also add:  --reason '…'`),
   )
 }
 
@@ -249,10 +251,10 @@ function toStoppedApplication(
     startCounters: installations.flatMap(installation => {
       if (counter === undefined) return []
       const path = joinZnodePath(installation.root, counter)
-      const restored =
+      const restoredText =
         edits?.set.find(edit => edit.path === path)?.data ?? getRestoredZnode(installation, counter)?.text
       const current = live.map(tree => tree.get(application, installation.root).get(counter)?.text)
-      return [{ path, values: [...new Set([...current, restored].flatMap(text => parseZnodeCounter(text) ?? []))] }]
+      return [{ path, values: [...new Set([...current, restoredText].flatMap(text => parseZnodeCounter(text) ?? []))] }]
     }),
   }
 }

@@ -62,14 +62,14 @@ export const clickhouseApplication: Application = {
 function describeNewerParts(tables: readonly RestoredInstallation[]): string {
   if (!tables.every(({ live }) => hasMarkers(clickhouseApplication, live)))
     return 'It lacks all parts that were written since the backup.'
-  const forgotten = tables.flatMap(table => [
+  const lostParts = tables.flatMap(table => [
     ...new Set(
       listMatchingPaths(table.live, parts)
         .filter(path => !getRestoredZnode(table, path))
         .map(getZnodeName),
     ),
   ])
-  return forgotten.length > 0
-    ? `It lacks ${formatCount(forgotten.length, 'newer part')} (${formatShortList(forgotten)}).`
+  return lostParts.length > 0
+    ? `It lacks ${formatCount(lostParts.length, 'newer part')} (${formatShortList(lostParts)}).`
     : 'It may not fit parts that were written or merged since the backup.'
 }

@@ -8,17 +8,17 @@ import { joinZnodePath } from './znodes.ts'
 
 /**
  * Returns all edits in one, or undefined if there are none.
- * @param replaced given for a whole restore, which can keep a live znode only by writing its data again
+ * @param installations given for a whole restore, which can keep a live znode only by writing its data again
  */
 export function mergeZnodeEdits(
-  all: readonly Partial<ZnodeEdits>[],
-  replaced: readonly RestoredInstallation[] | undefined,
+  editSets: readonly Partial<ZnodeEdits>[],
+  installations: readonly RestoredInstallation[] | undefined,
 ): ZnodeEdits | undefined {
-  const set = all.flatMap(edits => edits.set ?? [])
-  const leaveOut = all.flatMap(edits => edits.leaveOut ?? [])
-  const keep = new Set(all.flatMap(edits => edits.keep ?? []))
-  for (const { root, backup, live } of replaced ?? []) {
-    const isKept = (path: string) => isAtOrBelowAny(joinZnodePath(root, path), keep)
+  const set = editSets.flatMap(edits => edits.set ?? [])
+  const leaveOut = editSets.flatMap(edits => edits.leaveOut ?? [])
+  const keptPaths = new Set(editSets.flatMap(edits => edits.keep ?? []))
+  for (const { root, backup, live } of installations ?? []) {
+    const isKept = (path: string) => isAtOrBelowAny(joinZnodePath(root, path), keptPaths)
     for (const [path, { text }] of live)
       if (text !== undefined && text !== backup.get(path)?.text && isKept(path))
         set.push({ path: joinZnodePath(root, path), data: text })
@@ -27,7 +27,7 @@ export function mergeZnodeEdits(
   const edits = {
     set: set.toSorted((a, b) => (a.path < b.path ? -1 : 1)),
     leaveOut: leaveOut.toSorted(),
-    keep: replaced ? [] : [...keep].sort(),
+    keep: installations ? [] : [...keptPaths].sort(),
   }
   return Object.values(edits).some(list => list.length > 0) ? edits : undefined
 }

@@ -21,8 +21,8 @@ export const dcosInstallations: ReadonlyMap<string, KnownInstallation> = new Map
   knownApplications.flatMap(({ id, onDcos }) => (onDcos ? [[id, onDcos]] : [])),
 )
 
-/** Returns warnings for the services that have no file here, and that write at, above or below `top`. */
-export const warnOfDcosServices = (top: ByteString, below: Iterable<ByteString>): readonly string[] =>
-  findZnodeInUseWarnings(top, below).map(({ path, whose, first }) =>
+/** Returns warnings for the services that have no file here, and that write at, above or below `root`. */
+export const warnOfDcosServices = (root: ByteString, descendants: Iterable<ByteString>): readonly string[] =>
+  findZnodeInUseWarnings(root, descendants).map(({ path, whose, first }) =>
     formatStopFirstNote(znodeKeyToPath(path), whose, first),
   )

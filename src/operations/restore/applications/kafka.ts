@@ -83,9 +83,9 @@ function refuseListOfOtherCluster(
 
 function describeNewClusterId(kafka: RestoredInstallation): ApplicationFindings {
   const backedUp = readKafkaClusterId(kafka.backup)
-  const current = readKafkaClusterId(kafka.live)
-  if (current === undefined || isSameKafkaCluster(kafka) || !kafka.covers('cluster/id')) return {}
-  const note = `Kafka in ${kafka.root} gets the cluster id ${backedUp} in place of ${current}. Only brokers with that id in their meta.properties start.`
+  const liveId = readKafkaClusterId(kafka.live)
+  if (liveId === undefined || isSameKafkaCluster(kafka) || !kafka.covers('cluster/id')) return {}
+  const note = `Kafka in ${kafka.root} gets the cluster id ${backedUp} in place of ${liveId}. Only brokers with that id in their meta.properties start.`
   return { notes: [note] }
 }
 
@@ -114,9 +114,9 @@ function listOwnReports(kafka: RestoredInstallation, options: ApplicationOptions
 }
 
 const describeListedFolders = (reports: readonly KafkaLogDirReport[]): ApplicationFindings => ({
-  notes: [...Map.groupBy(reports, ({ broker }) => broker)].flatMap(([broker, own]) => {
-    const host = own[0]?.source?.host
-    const paths = own.map(({ source }) => source?.path)
+  notes: [...Map.groupBy(reports, ({ broker }) => broker)].flatMap(([broker, brokerReports]) => {
+    const host = brokerReports[0]?.source?.host
+    const paths = brokerReports.map(({ source }) => source?.path)
     return host === undefined ? [] : `Broker ${broker} on ${host} is stopped. Its log.dirs are ${paths.join(',')}.`
   }),
 })
@@ -126,7 +126,7 @@ function selectKafkaReplicas(kafka: RestoredInstallation, options: ApplicationOp
   const reports = listOwnReports(kafka, options)
   const lastRanMs = [...(isSameKafkaCluster(kafka) ? kafka.live : [])]
     .filter(([path]) => path === 'controller_epoch' || path.startsWith('brokers/'))
-    .reduce((latest, [, { mtimeMs }]) => Math.max(latest, mtimeMs), options.backupTimeMs)
+    .reduce((latestMs, [, { mtimeMs }]) => Math.max(latestMs, mtimeMs), options.backupTimeMs)
   refuseOldReplicaReport(reports, lastRanMs, options.nowMs)
   return reports
 }
@@ -134,24 +134,24 @@ function selectKafkaReplicas(kafka: RestoredInstallation, options: ApplicationOp
 /** Refuses a restore by path that would leave out what must fit the restored part. */
 function refuseUnsafeScope(kafka: RestoredInstallation): void {
   const { root, backup, live, how, beginsAt } = kafka
-  const use = (path: string) => shell`--only ${`path:${joinZnodePath(root, path)}`}`
+  const onlyFlag = (path: string) => shell`--only ${`path:${joinZnodePath(root, path)}`}`
   const [, topic] = /^(brokers\/topics\/[^/]+)\/./.exec(beginsAt) ?? []
   if (topic !== undefined)
     throw refusedError(
       `${joinZnodePath(root, beginsAt)} is a part of a Kafka topic, and must fit the rest of it.`,
-      suggest`restore the topic:  ${use(topic)}`,
+      suggest`restore the topic:  ${onlyFlag(topic)}`,
     )
   const isOtherCluster = readKafkaClusterId(live) !== undefined && !isSameKafkaCluster(kafka)
   if (how === 'merge' && isOtherCluster)
     throw refusedError(
       `Kafka in ${root} has the cluster id ${readKafkaClusterId(live)} now, and ${readKafkaClusterId(backup)} in the backup. A broker makes a new id when it finds none.`,
-      suggest`to replace it, use:  ${use('')} --how overwrite`,
+      suggest`to replace it, use:  ${onlyFlag('')} --how overwrite`,
     )
   const hasOldProducerIds = (readLastProducerId(live) ?? -1n) < (readLastProducerId(backup) ?? -1n)
   if (beginsAt.startsWith('brokers') && (!isLiveKafkaCurrent(kafka) || hasOldProducerIds))
     throw refusedError(
       `Kafka in ${root} has lost more than its topics: its cluster id, its controller's epoch or its last producer id is missing or old.`,
-      suggest`restore all of it:  ${use('')}`,
+      suggest`restore all of it:  ${onlyFlag('')}`,
     )
 }
 

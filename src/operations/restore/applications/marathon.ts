@@ -36,18 +36,18 @@ const askToStop = ({ root, stop, live }: RestoredInstallation): string =>
 const listInstances = (znodes: ApplicationZnodes): ReadonlySet<string> =>
   new Set(listMatchingPaths(znodes, instances).filter(path => znodes.get(path)?.text))
 
-const countMissing = (paths: ReadonlySet<string>, from: ReadonlySet<string>): number =>
-  [...paths].filter(path => !from.has(path)).length
+const countMissing = (paths: ReadonlySet<string>, otherPaths: ReadonlySet<string>): number =>
+  [...paths].filter(path => !otherPaths.has(path)).length
 
 function describeInstances({ backup, live }: RestoredInstallation): readonly Note[] {
   if (live.size === 0) return []
   const backedUp = listInstances(backup)
-  const current = listInstances(live)
-  const started = countMissing(current, backedUp)
-  const ended = countMissing(backedUp, current)
+  const liveInstances = listInstances(live)
+  const started = countMissing(liveInstances, backedUp)
+  const endedCount = countMissing(backedUp, liveInstances)
   return omitFalse<Note>(
     started > 0 &&
       lossNote(`${started} instances were started since then. Marathon will not know them and will kill their tasks.`),
-    ended > 0 && `${ended} instances have ended since then. Marathon will start them again.`,
+    endedCount > 0 && `${endedCount} instances have ended since then. Marathon will start them again.`,
   )
 }

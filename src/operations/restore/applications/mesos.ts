@@ -39,7 +39,7 @@ export const mesosApplication: Application = {
  * @throws DcosctlError REFUSED for a path in a list of members
  */
 export function refuseMesosLogMembers(path: string): void {
-  if (mesosLogReplicaZnodePaths.some(top => isAtOrBelow(path, top)))
+  if (mesosLogReplicaZnodePaths.some(root => isAtOrBelow(path, root)))
     throw refusedError(
       `${path} lists the members of Mesos' replicated log. The masters write it themselves, so it can't be restored.`,
       suggest`restore the log itself:  dcosctl restore BACKUP --only replicated-log`,

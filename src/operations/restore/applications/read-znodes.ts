@@ -36,8 +36,8 @@ export async function collectApplicationZnodes(
   return collector
 }
 
-export const addWalkedZnode = (to: ApplicationZnodeCollector, { path, data, stat }: WalkedZnode): void =>
-  to.add(znodeKeyToPath(path), () => ({
+export const addWalkedZnode = (collector: ApplicationZnodeCollector, { path, data, stat }: WalkedZnode): void =>
+  collector.add(znodeKeyToPath(path), () => ({
     text: data?.toString() ?? '',
     isEphemeral: readEphemeralOwner(stat) !== 0n,
     mtimeMs: readMtime(stat),
@@ -52,7 +52,7 @@ export async function readZnodesByPatterns(
   pipe: BatchClient,
   roots: readonly string[],
   patterns: readonly string[],
-  to: ApplicationZnodeCollector,
+  collector: ApplicationZnodeCollector,
 ): Promise<void> {
   const prefixes = new Set(roots.map(root => (root === '/' ? '' : pathToByteString(root))))
   const names = [...new Set(patterns.map(pattern => pattern.split('/')[0] ?? ''))]
@@ -62,24 +62,24 @@ export async function readZnodesByPatterns(
         prefixes.has(path.slice(0, index)) && patterns.some(pattern => leadsToPattern(path.slice(index + 1), pattern)),
     )
   const from = roots.flatMap(root => names.map(name => pathToByteString(joinZnodePath(root, name))))
-  const { unreadable } = await walkZnodes(pipe, from, { wanted, onZnode: znode => addWalkedZnode(to, znode) })
-  addUnreadableZnodes(to, unreadable)
+  const { unreadable } = await walkZnodes(pipe, from, { wanted, onZnode: znode => addWalkedZnode(collector, znode) })
+  addUnreadableZnodes(collector, unreadable)
 }
 
-/** Reads the live znodes of the installations that `top` is a part of. */
+/** Reads the live znodes of the installations that `path` is a part of. */
 export async function readEnclosingInstallations(
   pipe: BatchClient,
-  top: string,
-  to: ApplicationZnodeCollector,
+  path: string,
+  collector: ApplicationZnodeCollector,
 ): Promise<void> {
-  const names = top.split('/')
+  const names = path.split('/')
   const listRoots = (application: Application) =>
-    names.flatMap((name, at) =>
-      listOwnedNames(application).includes(name) ? [names.slice(0, at).join('/') || '/'] : [],
+    names.flatMap((name, index) =>
+      listOwnedNames(application).includes(name) ? [names.slice(0, index).join('/') || '/'] : [],
     )
   for (const application of knownApplications) {
     const roots = listRoots(application)
-    if (roots.length > 0) await readZnodesByPatterns(pipe, roots, application.znodes, to)
+    if (roots.length > 0) await readZnodesByPatterns(pipe, roots, application.znodes, collector)
   }
 }
 
@@ -91,12 +91,12 @@ export async function readLiveInstallations(
   ctx: ClusterContext,
   backup: ApplicationZnodeCollector,
 ): Promise<readonly ApplicationZnodeCollector[]> {
-  const applications = knownApplications.filter(one => one.mustBeStopped && backup.listRoots(one).length > 0)
+  const applications = knownApplications.filter(app => app.mustBeStopped && backup.listRoots(app).length > 0)
   if (applications.length === 0) return []
-  const live = new ApplicationZnodeCollector(knownApplications)
-  const read = withBatchClient(ctx, async pipe => {
-    for (const one of applications) await readZnodesByPatterns(pipe, backup.listRoots(one), one.znodes, live)
-    return [live]
+  const collector = new ApplicationZnodeCollector(knownApplications)
+  const readPromise = withBatchClient(ctx, async pipe => {
+    for (const app of applications) await readZnodesByPatterns(pipe, backup.listRoots(app), app.znodes, collector)
+    return [collector]
   })
-  return (await ignoreMissing(read, error => error instanceof NoZookeeperServerError)) ?? []
+  return (await ignoreMissing(readPromise, error => error instanceof NoZookeeperServerError)) ?? []
 }

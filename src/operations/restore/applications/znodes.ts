@@ -6,14 +6,14 @@ import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import { znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
 import type { Application, ApplicationZnode, ApplicationZnodes, RestoredInstallation } from './application.ts'
 
-export const joinZnodePath = (root: string, below: string): string =>
-  below === '' ? root : `${root === '/' ? '' : root}/${below}`
+export const joinZnodePath = (root: string, subpath: string): string =>
+  subpath === '' ? root : `${root === '/' ? '' : root}/${subpath}`
 
 /** True if the path matches the pattern, or leads to paths that do. */
 export function leadsToPattern(path: string, pattern: string): boolean {
   const names = path.split('/')
-  const wanted = pattern.split('/')
-  return names.length <= wanted.length && names.every((name, at) => wanted[at] === '*' || wanted[at] === name)
+  const segments = pattern.split('/')
+  return names.length <= segments.length && names.every((name, at) => segments[at] === '*' || segments[at] === name)
 }
 
 /** Returns the paths that match a pattern, in which `*` is any name. */
@@ -53,18 +53,18 @@ export function getRestoredZnode(
 /** The most names in a note. Unlike an error, a plan need not fit on the screen. */
 const maxNamesInNote = 200
 
-export const formatNamesForNote = (names: readonly string[], between = ', '): string =>
-  formatShortList(names, between, maxNamesInNote)
+export const formatNamesForNote = (names: readonly string[], separator = ', '): string =>
+  formatShortList(names, separator, maxNamesInNote)
 
 /** Returns the warning for an application that would write its memory over the restored znodes. */
 export function formatStopFirstNote(
   root: string,
-  whose: string,
+  ownerText: string,
   stop: string,
   servers: readonly string[] = [],
 ): string {
-  const running = servers.length > 0 ? ` It runs on ${formatShortList(servers)}.` : ''
-  return `${root} is ${whose}. Stop this first, or it will overwrite the restored data: ${stop}.${running}`
+  const runningText = servers.length > 0 ? ` It runs on ${formatShortList(servers)}.` : ''
+  return `${root} is ${ownerText}. Stop this first, or it will overwrite the restored data: ${stop}.${runningText}`
 }
 
 const noZnodes: ApplicationZnodes = new Map()
@@ -86,19 +86,19 @@ export class ApplicationZnodeCollector {
     this.#wantsRoot = wantsRoot
   }
 
-  /** @param read called only if the znode is kept */
-  add(path: string, read: () => ApplicationZnode): void {
+  /** @param readZnode called only if the znode is kept */
+  add(path: string, readZnode: () => ApplicationZnode): void {
     for (const { 1: name = '', index } of path.matchAll(this.#ownedNames)) {
       const root = path.slice(0, index) || '/'
-      const below = path.slice(index + 1)
+      const subpath = path.slice(index + 1)
       if (!this.#wantsRoot(root)) continue
       for (const application of this.#byOwnedName.get(name) ?? []) {
         const roots = this.#found.get(application)
-        if (!roots || !application.znodes.some(pattern => leadsToPattern(below, pattern))) continue
-        const znode = read()
+        if (!roots || !application.znodes.some(pattern => leadsToPattern(subpath, pattern))) continue
+        const znode = readZnode()
         // The children of an unreadable marker are unknown, and must not look like none.
-        if (znode.text === undefined && application.markers.includes(below)) continue
-        roots.set(root, (roots.get(root) ?? new Map<string, ApplicationZnode>()).set(below, znode))
+        if (znode.text === undefined && application.markers.includes(subpath)) continue
+        roots.set(root, (roots.get(root) ?? new Map<string, ApplicationZnode>()).set(subpath, znode))
       }
     }
   }
@@ -118,7 +118,7 @@ export class ApplicationZnodeCollector {
 export const formatSessions = (ephemerals: ReadonlyMap<ByteString, bigint>): string =>
   formatShortList(
     [...Map.groupBy([...ephemerals.keys()].sort(), path => ephemerals.get(path) ?? 0n)].map(
-      ([session, [first = '', ...more]]) =>
-        `${formatHex(BigInt.asUintN(64, session))} (${znodeKeyToPath(first)}${more.length > 0 ? ` and ${more.length} more` : ''})`,
+      ([session, [firstKey = '', ...otherKeys]]) =>
+        `${formatHex(BigInt.asUintN(64, session))} (${znodeKeyToPath(firstKey)}${otherKeys.length > 0 ? ` and ${otherKeys.length} more` : ''})`,
     ),
   )

@@ -36,9 +36,9 @@ async function findDockerNetwork(
     variables: { address: host.address, key: dockerNetworksEtcdKey, calicoEnabledFile },
     timeoutMs: 30_000,
   } as const
-  const answer = await runScriptOrThrow(host, "asking etcd for Docker's networks", networksScript, options)
-  if (answer.trim() === 'off') return 'calico-is-off'
-  const networks = notFound.test(answer) ? [] : parseEtcdV2Keys(answer)
+  const output = await runScriptOrThrow(host, "asking etcd for Docker's networks", networksScript, options)
+  if (output.trim() === 'off') return 'calico-is-off'
+  const networks = notFound.test(output) ? [] : parseEtcdV2Keys(output)
   if (!networks) throw new OperationError(`etcd on ${master} does not list Docker's networks`)
   return networks.some(({ value }) => value?.includes('"name":"calico"')) ? 'found' : 'missing'
 }
@@ -71,10 +71,10 @@ export const restartCalicoHandler: ActionHandler<'restart-calico'> = {
         () => [],
         () => [name],
       ),
-    ).then(each => each.flat())
+    ).then(lists => lists.flat())
     signal.throwIfAborted()
-    const restarted = `on ${formatCount(nodes.length - failed.length, 'node')}`
-    return failed.length === 0 ? restarted : `${restarted}; NOT on ${formatShortList(failed)}: restart it there`
+    const summary = `on ${formatCount(nodes.length - failed.length, 'node')}`
+    return failed.length === 0 ? summary : `${summary}; NOT on ${formatShortList(failed)}: restart it there`
   },
 }
 

@@ -14,12 +14,12 @@ import { parseStagedEtcd } from './stage-etcd-data.ts'
 export const etcdRestoredCheck: GateCheck<'etcd-restored'> = ({ masters }, ctx, _signal, _again, info) => {
   const run = info?.run
   if (run === undefined) throw new Error('etcd-restored can only be asked in a run')
-  const words = {
+  const messages = {
     well: `on ${formatNOfNNodes(masters, 'master')}`,
     wanted: 'one healthy etcd cluster with the restored keys',
     remedy: (node: NodeName) => suggest`see why:  ${buildNodeLogsCommand('etcd', node)}`,
   }
-  return checkEveryNode(masters, words, node => findProblem(ctx, node, run))
+  return checkEveryNode(masters, messages, node => findProblem(ctx, node, run))
 }
 
 async function findProblem(ctx: ClusterContext, node: NodeName, run: string): Promise<string | undefined> {
@@ -27,10 +27,10 @@ async function findProblem(ctx: ClusterContext, node: NodeName, run: string): Pr
   const staged = state?.mark ? parseStagedEtcd(state.laid) : undefined
   if (!staged) return 'lacks the restored data'
   // A read goes through the leader, so it succeeds only on a member that is part of a quorum.
-  const current = await readEtcdRange(ctx, node, ...countOnlyFlags)
-  if (current.clusterId !== staged.clusterId) return 'is a member of another etcd cluster than the restored one'
-  if (current.revision < staged.revision)
-    return `is at revision ${current.revision}, before the restored ${staged.revision}`
+  const liveRange = await readEtcdRange(ctx, node, ...countOnlyFlags)
+  if (liveRange.clusterId !== staged.clusterId) return 'is a member of another etcd cluster than the restored one'
+  if (liveRange.revision < staged.revision)
+    return `is at revision ${liveRange.revision}, before the restored ${staged.revision}`
   // Clients may have written since, so count the keys as they were at the restored revision.
   const then = await readEtcdRange(ctx, node, ...countOnlyFlags, `--rev=${staged.revision}`).catch((error: unknown) => {
     if (errorMessage(error).includes('has been compacted')) return undefined

@@ -34,7 +34,7 @@ export async function readEtcdRange(
   ...flags: readonly string[]
 ): Promise<LiveEtcdRange> {
   const host = await ctx.hosts.host(node)
-  const printed = await runScriptOrThrow(host, 'asking etcd', etcdctlScript, {
+  const output = await runScriptOrThrow(host, 'asking etcd', etcdctlScript, {
     as: 'root',
     variables: { address: host.address },
     args: ['get', '', '--from-key', ...flags],
@@ -42,14 +42,14 @@ export async function readEtcdRange(
     maxBytes: maxAnswerBytes,
   })
   // The id has 64 bits, which JSON.parse would round.
-  const clusterId = /"cluster_id":(\d+)/.exec(printed)?.[1]
+  const clusterId = /"cluster_id":(\d+)/.exec(output)?.[1]
   // The message of a SyntaxError would quote its input, which may be a secret value.
-  const answer = rangeAnswer.safeParse(tryParseJson(printed)).data
-  if (!answer || !clusterId) throw new OperationError(`etcdctl on ${node} printed something other than keys`)
+  const response = rangeAnswer.safeParse(tryParseJson(output)).data
+  if (!response || !clusterId) throw new OperationError(`etcdctl on ${node} printed something other than keys`)
   const keys = new Map(
-    answer.kvs.map(({ key, value }) => [Buffer.from(key, 'base64').toString('latin1'), Buffer.from(value, 'base64')]),
+    response.kvs.map(({ key, value }) => [Buffer.from(key, 'base64').toString('latin1'), Buffer.from(value, 'base64')]),
   )
-  return { clusterId, revision: answer.header.revision, count: answer.count, keys }
+  return { clusterId, revision: response.header.revision, count: response.count, keys }
 }
 
 /** The flags with which `readEtcdRange` only counts the keys. */

@@ -22,7 +22,7 @@ export const planEtcdRestore: RestorePlanner = async (ctx, backup, options) => {
   rejectInapplicableRestoreOptions(options, ['at', 'into', 'node'])
   const { source } = pinFirstBackupObjectOfKind((await ctx.store()).where, backup, 'etcd', options)
   const versions = await requireMatchingDcosVersion(ctx, backup, options.identity)
-  const [snapshot, current] = await Promise.all([readEtcdSource(ctx, source), readCurrentEtcd(ctx)])
+  const [snapshot, liveEtcd] = await Promise.all([readEtcdSource(ctx, source), readCurrentEtcd(ctx)])
   const masters = listMasterNames(ctx)
   const patience = getGateTimeouts(ctx.file)
   const room = getEtcdRequiredKib(snapshot.length)
@@ -35,7 +35,7 @@ export const planEtcdRestore: RestorePlanner = async (ctx, backup, options) => {
     patience,
     lay: { do: 'lay-etcd-image', masters, source, room },
     notes: [
-      ...previewEtcdRestore(backup.started, summarizeEtcdSnapshot(snapshot), current),
+      ...previewEtcdRestore(backup.started, summarizeEtcdSnapshot(snapshot), liveEtcd),
       formatRestoreVersionNote(versions),
       stopNote(
         `etcd is stopped on all masters for a short time. Tasks keep running, but none can join a Calico network. If dcosctl dies meanwhile, each master starts etcd again after ${formatDuration(patience.master.within)}.`,
@@ -63,8 +63,8 @@ async function readCurrentEtcd(ctx: ClusterContext): Promise<CurrentEtcd> {
     .flatMap(outcome => (outcome.status === 'fulfilled' ? [outcome.value] : []))
     .toSorted((a, b) => b.revision - a.revision)
   if (!newest) return { why: errorMessage(results.find(outcome => outcome.status === 'rejected')?.reason) }
-  const counted = { revision: newest.revision, count: newest.count }
-  return newest.count > maxComparedKeys ? counted : readEtcdRange(ctx, newest.node, local).catch(() => counted)
+  const countOnly = { revision: newest.revision, count: newest.count }
+  return newest.count > maxComparedKeys ? countOnly : readEtcdRange(ctx, newest.node, local).catch(() => countOnly)
 }
 
 /** The running etcd. `keys` is missing if there are too many to compare. */
@@ -74,21 +74,21 @@ type CurrentEtcd =
 
 /** Describes what a restore of etcd would change. Values are compared, but never shown. Pure. */
 function previewEtcdRestore(
-  taken: string,
+  takenAt: string,
   backup: Pick<EtcdSnapshotSummary, 'revision' | 'keys'>,
-  current: CurrentEtcd,
+  liveEtcd: CurrentEtcd,
 ): readonly Note[] {
-  const restored = lossNote(
-    `The snapshot is from ${taken}: ${formatCount(backup.keys.size, 'key')} at revision ${backup.revision}. Everything written to etcd since then is lost.`,
+  const summary = lossNote(
+    `The snapshot is from ${takenAt}: ${formatCount(backup.keys.size, 'key')} at revision ${backup.revision}. Everything written to etcd since then is lost.`,
   )
-  if ('why' in current)
-    return [restored, `The current etcd can't be read (${current.why}), so the differences are unknown.`]
+  if ('why' in liveEtcd)
+    return [summary, `The current etcd can't be read (${liveEtcd.why}), so the differences are unknown.`]
   const isSame = (a: Uint8Array, b: Uint8Array) => Buffer.compare(a, b) === 0
   return [
-    restored,
-    `etcd now has ${formatCount(current.count, 'key')} at revision ${current.revision}.`,
-    ...(current.keys
-      ? describeNamedDifferences(compareByName(backup.keys, current.keys, isSame), 'key')
+    summary,
+    `etcd now has ${formatCount(liveEtcd.count, 'key')} at revision ${liveEtcd.revision}.`,
+    ...(liveEtcd.keys
+      ? describeNamedDifferences(compareByName(backup.keys, liveEtcd.keys, isSame), 'key')
       : ['They could not be read at once, so the differences are unknown.']),
   ]
 }

@@ -63,29 +63,32 @@ export async function stageEtcdSnapshot(
   const path = `${folder}/snapshot.db`
   const as = getDefaultSwappedServiceAndFolders('etcd')
   const targets = masters.map(node => ({ host: () => ctx.hosts.host(node), as, path }))
-  const sent = await uploadInChunks(targets, bytesToStream(snapshot), stepContext.signal)
-  const laid = `image=${image} epoch=none bytes=${sent.bytes} cluster=${clusterId} revision=${revision} keys=${keys.size}`
+  const upload = await uploadInChunks(targets, bytesToStream(snapshot), stepContext.signal)
+  const description = `image=${image} epoch=none bytes=${upload.bytes} cluster=${clusterId} revision=${revision} keys=${keys.size}`
   await runOnEachMaster(masters, node => {
     const { name, url } = describeMember(ctx, node)
     const buildScript = withVariables(buildMemberScript, {
       folder,
       etcdctl: etcdctlPath,
-      sha256: sent.sha256,
+      sha256: upload.sha256,
       members: initialCluster,
       name,
       peerUrl: url,
       clusterToken: token,
       lacksOwnDigest: String(!hasDigest),
     })
-    return runSwapScript(ctx, node, 'etcd', stepContext, buildStagedDataScript, { buildScript, description: laid })
+    return runSwapScript(ctx, node, 'etcd', stepContext, buildStagedDataScript, {
+      buildScript,
+      description: description,
+    })
   })
   return `${formatCount(keys.size, 'key')} at revision ${revision}, on ${masters.join(', ')}`
 }
 
 /** Returns what the restored etcd must serve, from the description that staging left on a master. */
 export function parseStagedEtcd(
-  laid: string,
+  description: string,
 ): { readonly clusterId: string; readonly revision: number; readonly keys: number } | undefined {
-  const [, clusterId, revision, keys] = / cluster=(\d+) revision=(\d+) keys=(\d+)$/.exec(laid) ?? []
+  const [, clusterId, revision, keys] = / cluster=(\d+) revision=(\d+) keys=(\d+)$/.exec(description) ?? []
   return clusterId === undefined ? undefined : { clusterId, revision: Number(revision), keys: Number(keys) }
 }

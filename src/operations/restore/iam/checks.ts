@@ -10,26 +10,26 @@ import { formatNames } from '../compare-by-name.ts'
 import { listDifferentTables, summarizeBackedUpIam, summarizeCurrentIam } from './dumps.ts'
 
 export const iamAnswersCheck: GateCheck<'iam-answers'> = ({ node }, ctx, signal) => {
-  const words = {
+  const messages = {
     well: `on ${node}`,
     wanted: 'a dump of the IAM database',
     remedy: () => suggest`see why:  ${buildNodeLogsCommand('iamDatabase', node)}`,
   }
-  return checkEveryNode([node], words, () => summarizeCurrentIam(ctx, node, signal).then(() => undefined))
+  return checkEveryNode([node], messages, () => summarizeCurrentIam(ctx, node, signal).then(() => undefined))
 }
 
 export const iamRestoredCheck: GateCheck<'iam-restored'> = async ({ node, source }, ctx, signal) => {
-  const [backup, current] = await Promise.all([
+  const [backup, liveDump] = await Promise.all([
     summarizeBackedUpIam(ctx, source),
     summarizeCurrentIam(ctx, node, signal),
   ])
   const wanted = `the ${formatCount(backup.users.size, 'user')} and all other rows of the backup`
-  const different = listDifferentTables(backup, current)
-  const users = formatCount(current.users.size, 'user')
-  if (different.length === 0) return { well: true, saw: `${users}; every table is as in the backup`, wanted }
+  const changedTables = listDifferentTables(backup, liveDump)
+  const users = formatCount(liveDump.users.size, 'user')
+  if (changedTables.length === 0) return { well: true, saw: `${users}; every table is as in the backup`, wanted }
   return {
     well: false,
-    saw: `${users}; these tables differ from the backup: ${formatNames(different)}`,
+    saw: `${users}; these tables differ from the backup: ${formatNames(changedTables)}`,
     wanted,
     remedy: suggest`if somebody has changed them since the restore, continue:  ${gateOverrideCommandTemplate}`,
   }

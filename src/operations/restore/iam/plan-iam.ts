@@ -22,7 +22,7 @@ export const planIamRestore: RestorePlanner = async (ctx, backup, options) => {
   rejectInapplicableRestoreOptions(options, ['at', 'into', 'node'])
   const { source } = pinFirstBackupObjectOfKind((await ctx.store()).where, backup, 'iam-database', options)
   const versions = await requireMatchingDcosVersion(ctx, backup, options.identity)
-  const restored = await summarizeBackedUpIam(ctx, source)
+  const backupDump = await summarizeBackedUpIam(ctx, source)
   const { node, current } = await findMasterWithDatabase(ctx)
   const unsaved = 'why' in current
   if (unsaved && !isAccepted(options.accepted, unsavedIamAcceptFlagValue))
@@ -40,7 +40,7 @@ export const planIamRestore: RestorePlanner = async (ctx, backup, options) => {
     patience: getGateTimeouts(ctx.file),
     accepted: options.accepted.filter(({ what }) => unsaved || what !== unsavedIamAcceptFlagValue),
     notes: omitFalse<Note>(
-      ...previewIamRestore(backup.started, restored, current),
+      ...previewIamRestore(backup.started, backupDump, current),
       formatRestoreVersionNote(versions),
       stopNote(
         'Bouncer and Admin Router are restarted on one master at a time. Requests through that master fail meanwhile. Tasks keep running.',
@@ -54,39 +54,39 @@ export const planIamRestore: RestorePlanner = async (ctx, backup, options) => {
 async function findMasterWithDatabase(
   ctx: ClusterContext,
 ): Promise<{ readonly node: NodeName; readonly current: IamDumpSummary | { readonly why: string } }> {
-  let failed: { readonly node: NodeName; readonly current: { readonly why: string } } | undefined
+  let firstFailure: { readonly node: NodeName; readonly current: { readonly why: string } } | undefined
   for (const node of listMasterNames(ctx)) {
     try {
       return { node, current: await summarizeCurrentIam(ctx, node) }
     } catch (error) {
-      failed ??= { node, current: { why: errorMessage(error).replace(/\.$/, '') } }
+      firstFailure ??= { node, current: { why: errorMessage(error).replace(/\.$/, '') } }
     }
   }
-  if (!failed) throw new Error('a cluster has at least one master')
-  return failed
+  if (!firstFailure) throw new Error('a cluster has at least one master')
+  return firstFailure
 }
 
 /** Describes what the restore would change. It names users and tables, and shows no values. */
 function previewIamRestore(
-  taken: string,
+  takenAt: string,
   backup: IamDumpSummary,
-  current: IamDumpSummary | { readonly why: string },
+  liveDump: IamDumpSummary | { readonly why: string },
 ): readonly Note[] {
-  const restored = lossNote(
-    `The dump is from ${taken}: ${formatCount(backup.users.size, 'user')}, counting service accounts. Every change to users, passwords and permissions since then is lost.`,
+  const summary = lossNote(
+    `The dump is from ${takenAt}: ${formatCount(backup.users.size, 'user')}, counting service accounts. Every change to users, passwords and permissions since then is lost.`,
   )
-  if ('why' in current)
+  if ('why' in liveDump)
     return [
-      restored,
-      wayBackNote(`The current database can't be read (${current.why}). It is replaced WITHOUT being saved.`),
+      summary,
+      wayBackNote(`The current database can't be read (${liveDump.why}). It is replaced WITHOUT being saved.`),
     ]
-  const others = listDifferentTables(backup, current).filter(table => table !== 'users')
+  const otherTables = listDifferentTables(backup, liveDump).filter(table => table !== 'users')
   return omitFalse<Note>(
-    restored,
-    `The database now has ${formatCount(current.users.size, 'user')}.`,
-    ...describeNamedDifferences(compareByName(backup.users, current.users), 'user'),
-    others.length > 0 && changeNote(`Other tables that change: ${formatNames(others)}.`),
-    backup.signingKey !== current.signingKey &&
+    summary,
+    `The database now has ${formatCount(liveDump.users.size, 'user')}.`,
+    ...describeNamedDifferences(compareByName(backup.users, liveDump.users), 'user'),
+    otherTables.length > 0 && changeNote(`Other tables that change: ${formatNames(otherTables)}.`),
+    backup.signingKey !== liveDump.signingKey &&
       changeNote('The backup has another key for signing login tokens, so everybody must log in again.'),
   )
 }

@@ -70,12 +70,12 @@ export const reloadIamHandler: ActionHandler<'reload-iam'> = {
   probe: probeNodeScript,
   async perform({ node }, ctx, stepContext) {
     const script = buildReloadIamScript(stepContext.run)
-    const printed = await runNodeScriptOrThrow(
+    const outputLines = await runNodeScriptOrThrow(
       ctx,
       { node, script, says: 'restart of Bouncer and Admin Router' },
       stepContext,
     )
-    const units = printed.flatMap(line => /^restarting (\S+)$/.exec(line)?.[1] ?? [])
+    const units = outputLines.flatMap(line => /^restarting (\S+)$/.exec(line)?.[1] ?? [])
     return units.length > 0 ? `restarted ${units.join(' and ')}` : 'neither runs, so nothing was restarted'
   },
 }

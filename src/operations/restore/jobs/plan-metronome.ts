@@ -13,18 +13,18 @@ export const planMetronomeRestore: RestorePlanner = async (ctx, backup, options)
   const source = pinBackupObjectByName(store, backup, 'metronome/jobs.json', options)
   const backedUp = await readBackedUpJobs(ctx, source)
   const { metronome } = await findMetronomeLeader(ctx)
-  const current = await fetchAllJobs(metronome)
+  const liveJobs = await fetchAllJobs(metronome)
   const { how, accepted } = options
-  return buildRestoreJobsPlan(compareJobs(backedUp, current), { cluster: ctx.file.cluster, source, how, accepted })
+  return buildRestoreJobsPlan(compareJobs(backedUp, liveJobs), { cluster: ctx.file.cluster, source, how, accepted })
 }
 
-function compareJobs(backedUp: readonly MetronomeJob[], live: readonly MetronomeJob[]): readonly ComparedJob[] {
-  const current = new Map(live.map(job => [job.id, job]))
-  const wanted = new Set(backedUp.map(({ id }) => id))
-  const surplus = live.filter(({ id }) => !wanted.has(id))
+function compareJobs(backedUp: readonly MetronomeJob[], liveJobs: readonly MetronomeJob[]): readonly ComparedJob[] {
+  const liveById = new Map(liveJobs.map(job => [job.id, job]))
+  const backedUpIds = new Set(backedUp.map(({ id }) => id))
+  const extraJobs = liveJobs.filter(({ id }) => !backedUpIds.has(id))
   return [
-    ...backedUp.map(job => compareJob(job, current.get(job.id))),
-    ...surplus.map(job => ({
+    ...backedUp.map(job => compareJob(job, liveById.get(job.id))),
+    ...extraJobs.map(job => ({
       id: job.id,
       is: 'surplus' as const,
       fields: [],
@@ -35,12 +35,12 @@ function compareJobs(backedUp: readonly MetronomeJob[], live: readonly Metronome
   ].toSorted((a, b) => (a.id < b.id ? -1 : 1))
 }
 
-function compareJob(job: MetronomeJob, current: MetronomeJob | undefined): ComparedJob {
-  const enabled = [...getJobSchedules(job)].filter(([, schedule]) => schedule.enabled !== false).map(([id]) => id)
-  const planned = { id: job.id, runsBy: enabled, dependsOn: getDependencyIds(job) }
-  if (!current) return { ...planned, is: 'missing', fields: [], was: [] }
-  const fields = diffJobs(job, current)
-  return { ...planned, is: fields.length === 0 ? 'same' : 'differs', fields, was: hashJobAndSchedules(current) }
+function compareJob(job: MetronomeJob, liveJob: MetronomeJob | undefined): ComparedJob {
+  const enabledIds = [...getJobSchedules(job)].filter(([, schedule]) => schedule.enabled !== false).map(([id]) => id)
+  const baseFields = { id: job.id, runsBy: enabledIds, dependsOn: getDependencyIds(job) }
+  if (!liveJob) return { ...baseFields, is: 'missing', fields: [], was: [] }
+  const fields = diffJobs(job, liveJob)
+  return { ...baseFields, is: fields.length === 0 ? 'same' : 'differs', fields, was: hashJobAndSchedules(liveJob) }
 }
 
 const getDependencyIds = ({ dependencies }: MetronomeJob): readonly string[] => dependencies?.map(({ id }) => id) ?? []

@@ -23,40 +23,40 @@ import type { PinnedBackupObject } from '../../../plan/actions.ts'
 export const putJobHandler: ActionHandler<'put-job'> = {
   async probe({ id, source, was }, ctx) {
     const { metronome } = await findMetronomeLeader(ctx)
-    const wanted = await readBackedUpJob(ctx, source, id)
-    const current = await fetchJob(metronome, id)
-    if (!current)
+    const desiredJob = await readBackedUpJob(ctx, source, id)
+    const liveJob = await fetchJob(metronome, id)
+    if (!liveJob)
       return was.length === 0 ? 'absent' : { unclear: `${id} was there when the plan was made, and is gone` }
-    if (diffJobs(wanted, current).length === 0) return 'in-place'
-    return isEachJobPartOldOrRestored(current, wanted, was) ? 'absent' : { unclear: formatJobChanged(id) }
+    if (diffJobs(desiredJob, liveJob).length === 0) return 'in-place'
+    return isEachJobPartOldOrRestored(liveJob, desiredJob, was) ? 'absent' : { unclear: formatJobChanged(id) }
   },
 
   async perform({ id, source }, ctx, { signal }) {
     const { metronome } = await findMetronomeLeader(ctx)
-    const wanted = await readBackedUpJob(ctx, source, id)
-    const current = await fetchJob(metronome, id)
+    const desiredJob = await readBackedUpJob(ctx, source, id)
+    const liveJob = await fetchJob(metronome, id)
     signal.throwIfAborted()
-    if (!current) await sendJobChange(metronome, 'POST', '/v1/jobs', toSubmittableJob(wanted))
-    else if (!isSameJobSpec(wanted, current))
-      await sendJobChange(metronome, 'PUT', jobPath(id), toSubmittableJob(wanted))
-    await putSchedules(wanted, current, (method, schedule, body) => {
+    if (!liveJob) await sendJobChange(metronome, 'POST', '/v1/jobs', toSubmittableJob(desiredJob))
+    else if (!isSameJobSpec(desiredJob, liveJob))
+      await sendJobChange(metronome, 'PUT', jobPath(id), toSubmittableJob(desiredJob))
+    await putSchedules(desiredJob, liveJob, (method, schedule, body) => {
       signal.throwIfAborted()
       return sendJobChange(metronome, method, `${jobPath(id)}/schedules${schedule}`, body)
     })
-    const live = await fetchJob(metronome, id)
-    const differs = live ? diffJobs(wanted, live) : ['it is not there']
-    if (differs.length > 0)
-      throw new OperationError(`${id} in Metronome differs from the backup: ${differs.join(', ')}`)
-    return `${id} matches the backup, schedules: ${wanted.schedules.length}`
+    const updatedJob = await fetchJob(metronome, id)
+    const differences = updatedJob ? diffJobs(desiredJob, updatedJob) : ['it is not there']
+    if (differences.length > 0)
+      throw new OperationError(`${id} in Metronome differs from the backup: ${differences.join(', ')}`)
+    return `${id} matches the backup, schedules: ${desiredJob.schedules.length}`
   },
 }
 
 export const removeJobHandler: ActionHandler<'remove-job'> = {
   async probe({ id, was }, ctx) {
     const { metronome } = await findMetronomeLeader(ctx)
-    const current = await fetchJob(metronome, id)
-    if (!current) return 'in-place'
-    return isEachJobPartOldOrRestored(current, undefined, was) ? 'absent' : { unclear: formatJobChanged(id) }
+    const liveJob = await fetchJob(metronome, id)
+    if (!liveJob) return 'in-place'
+    return isEachJobPartOldOrRestored(liveJob, undefined, was) ? 'absent' : { unclear: formatJobChanged(id) }
   },
 
   async perform({ id }, ctx) {
@@ -78,14 +78,14 @@ type Send = (method: 'POST' | 'PUT' | 'DELETE', schedule: string, body?: object)
  * Makes a job's schedules match the backup. Deletes extra schedules first, because Metronome allows only one per job
  * (dcos/metronome JobScheduleController).
  */
-async function putSchedules(wanted: MetronomeJob, current: MetronomeJob | undefined, send: Send): Promise<void> {
-  const before: ReturnType<typeof getJobSchedules> = current ? getJobSchedules(current) : new Map()
-  const after = getJobSchedules(wanted)
-  const named = (id: string) => `/${encodeURIComponent(id)}`
-  for (const id of before.keys()) if (!after.has(id)) await send('DELETE', named(id))
-  for (const [id, schedule] of after) {
-    if (!before.has(id)) await send('POST', '', schedule)
-    else if (!isSameJobSchedule(schedule, before.get(id))) await send('PUT', named(id), schedule)
+async function putSchedules(desiredJob: MetronomeJob, liveJob: MetronomeJob | undefined, send: Send): Promise<void> {
+  const oldSchedules: ReturnType<typeof getJobSchedules> = liveJob ? getJobSchedules(liveJob) : new Map()
+  const newSchedules = getJobSchedules(desiredJob)
+  const pathOf = (id: string) => `/${encodeURIComponent(id)}`
+  for (const id of oldSchedules.keys()) if (!newSchedules.has(id)) await send('DELETE', pathOf(id))
+  for (const [id, schedule] of newSchedules) {
+    if (!oldSchedules.has(id)) await send('POST', '', schedule)
+    else if (!isSameJobSchedule(schedule, oldSchedules.get(id))) await send('PUT', pathOf(id), schedule)
   }
 }
 
@@ -94,8 +94,8 @@ async function putSchedules(wanted: MetronomeJob, current: MetronomeJob | undefi
  * @throws Error if it is not the planned backup, or has no such job
  */
 async function readBackedUpJob(ctx: ClusterContext, source: PinnedBackupObject, id: string): Promise<MetronomeJob> {
-  const wanted = (await readBackedUpJobs(ctx, source)).find(job => job.id === id)
-  if (wanted) return wanted
+  const backedUpJob = (await readBackedUpJobs(ctx, source)).find(job => job.id === id)
+  if (backedUpJob) return backedUpJob
   throw new OperationError(`${source.object} of ${source.backup} has no job ${id}`)
 }
 

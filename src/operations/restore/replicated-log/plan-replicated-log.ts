@@ -105,14 +105,14 @@ export async function planReplicatedLogRebuild(
  * Checks that enough other masters have their replicated logs: Mesos fills an empty log only from a majority.
  * @throws DcosctlError REFUSED if emptying one more log would lose the registry
  */
-async function requireFullLogs(ctx: ClusterContext, node: string, others: readonly string[]): Promise<void> {
+async function requireFullLogs(ctx: ClusterContext, node: string, otherMasters: readonly string[]): Promise<void> {
   const states = await Promise.all(
-    others.map(async name => ({ name, recovered: (await getMasterHealth(ctx, name)).recovered })),
+    otherMasters.map(async name => ({ name, recovered: (await getMasterHealth(ctx, name)).recovered })),
   )
-  const without = states.filter(({ recovered }) => !recovered).map(({ name }) => name)
-  if (canRecoverEmptyReplicatedLogs(others.length - without.length, others.length + 1)) return
+  const unrecovered = states.filter(({ recovered }) => !recovered).map(({ name }) => name)
+  if (canRecoverEmptyReplicatedLogs(otherMasters.length - unrecovered.length, otherMasters.length + 1)) return
   throw refusedError(
-    `${without.join(' and ')} ${without.length === 1 ? 'has' : 'have'} no log to fill ${node} from.`,
+    `${unrecovered.join(' and ')} ${unrecovered.length === 1 ? 'has' : 'have'} no log to fill ${node} from.`,
     restoreReplicatedLogsSuggestion,
   )
 }
@@ -134,22 +134,22 @@ export async function findBestLogCopy(
 ): Promise<Copy> {
   const store = await ctx.store()
   const copies: Copy[] = []
-  const refused: { readonly object: string; readonly error: unknown }[] = []
+  const failures: { readonly object: string; readonly error: unknown }[] = []
   for (const { source, object } of pinBackupObjectsOfKind(store.where, backup, 'replicated-logs', options)) {
     try {
       const { plain } = await openBackupObjectPinnedByDigest(ctx, source)
       const images = await readPreparedLogs(plain())
       copies.push({ source, images, bytes: object.plainBytes })
     } catch (error) {
-      refused.push({ object: source.object, error })
+      failures.push({ object: source.object, error })
     }
   }
-  const [best] = copies.toSorted((a, b) => getRegistryLogEnd(b.images) - getRegistryLogEnd(a.images))
-  if (best) return best
+  const [bestCopy] = copies.toSorted((a, b) => getRegistryLogEnd(b.images) - getRegistryLogEnd(a.images))
+  if (bestCopy) return bestCopy
   throw new DcosctlError('REFUSED', {
-    what: `No copy of the replicated logs in ${backup.backup} can be restored: ${refused.map(({ object, error }) => `${object}: ${errorMessage(error)}`).join('; ')}.`,
+    what: `No copy of the replicated logs in ${backup.backup} can be restored: ${failures.map(({ object, error }) => `${object}: ${errorMessage(error)}`).join('; ')}.`,
     state: 'Nothing was changed.',
     next: [suggest`see from which backups they can be restored:  dcosctl backup list`],
-    cause: refused[0]?.error,
+    cause: failures[0]?.error,
   })
 }

@@ -28,11 +28,11 @@ export function summarizeRegistryInLogs(images: PreparedLogs): RegistrySummary |
 
 /** Names the agents that the restore takes out of service. One that is idle now may have tasks by then. */
 export function describeTaskLoss(backup: RegistrySummary, current: CurrentRegistry): readonly string[] {
-  const [agents, already] = 'why' in current ? [[], []] : [current.agents, listAgentsOutOfService(current)]
-  const again = listAgentsOutOfService(backup)
+  const [agents, alreadyOut] = 'why' in current ? [[], []] : [current.agents, listAgentsOutOfService(current)]
+  const affectedAgents = listAgentsOutOfService(backup)
     .map(agent => ({ ...agent, hostname: agent.hostname ?? agents.find(({ id }) => id === agent.id)?.hostname }))
-    .filter(agent => !already.some(other => isSameAgent(agent, other)))
-  return [...Map.groupBy(again, ({ why }) => why)].map(([reason, group]) =>
+    .filter(agent => !alreadyOut.some(otherAgent => isSameAgent(agent, otherAgent)))
+  return [...Map.groupBy(affectedAgents, ({ why }) => why)].map(([reason, group]) =>
     describeAgentsOutOfService(
       reason,
       group.map(({ hostname, id = '' }) => hostname ?? id),
@@ -58,57 +58,57 @@ export function previewLogRestore({ taken, images, current }: LogRestorePreviewI
   )
 }
 
-function describeRegistry(taken: string, backup: RegistrySummary, current: CurrentRegistry): readonly Note[] {
+function describeRegistry(takenAt: string, backup: RegistrySummary, liveRegistry: CurrentRegistry): readonly Note[] {
   const { agents, gone, quotas, weights, minimumCapabilities } = backup
   return omitFalse<Note>(
     lossNote(
-      `The registry is from ${taken}: ${agents.length} agents, ${gone.length} marked gone, ${quotas.length} quotas, ${weights.length} weights. Everything Mesos recorded since then is lost.`,
+      `The registry is from ${takenAt}: ${agents.length} agents, ${gone.length} marked gone, ${quotas.length} quotas, ${weights.length} weights. Everything Mesos recorded since then is lost.`,
     ),
-    ...('why' in current
-      ? [`The current registry can't be read (${current.why}), so the differences are unknown.`]
-      : [...describeAgentChanges(backup, current), ...describeSettingChanges(backup, current)]),
+    ...('why' in liveRegistry
+      ? [`The current registry can't be read (${liveRegistry.why}), so the differences are unknown.`]
+      : [...describeAgentChanges(backup, liveRegistry), ...describeSettingChanges(backup, liveRegistry)]),
     minimumCapabilities.length > 0 &&
       `It requires these capabilities, and a master without them will not start: ${minimumCapabilities.join(', ')}.`,
   )
 }
 
-function describeAgentChanges({ agents, gone }: RegistrySummary, current: RegistrySummary): readonly string[] {
+function describeAgentChanges({ agents, gone }: RegistrySummary, liveRegistry: RegistrySummary): readonly string[] {
   const idsOf = (list: readonly { readonly id: string }[]) => new Set(list.map(({ id }) => id))
   const backedUp = idsOf(agents)
-  const live = idsOf(current.agents)
-  const missing = [...live].filter(id => !backedUp.has(id))
-  const returning = agents.filter(({ id }) => !live.has(id))
-  const pardoned = [...idsOf(current.gone)].filter(id => !idsOf(gone).has(id))
-  const listSetAside = (list: typeof agents, other: typeof agents) => {
-    const working = idsOf(other.filter(({ deactivated }) => !deactivated))
-    return list.flatMap(({ id, hostname, deactivated }) => (deactivated && working.has(id) ? [hostname] : []))
+  const liveIds = idsOf(liveRegistry.agents)
+  const missingIds = [...liveIds].filter(id => !backedUp.has(id))
+  const returningAgents = agents.filter(({ id }) => !liveIds.has(id))
+  const noLongerGone = [...idsOf(liveRegistry.gone)].filter(id => !idsOf(gone).has(id))
+  const listSetAside = (list: typeof agents, otherList: typeof agents) => {
+    const activeIds = idsOf(otherList.filter(({ deactivated }) => !deactivated))
+    return list.flatMap(({ id, hostname, deactivated }) => (deactivated && activeIds.has(id) ? [hostname] : []))
   }
-  const deactivated = listSetAside(agents, current.agents)
-  const activated = listSetAside(current.agents, agents)
+  const deactivated = listSetAside(agents, liveRegistry.agents)
+  const activated = listSetAside(liveRegistry.agents, agents)
   return omitFalse(
-    missing.length + returning.length === 0
-      ? `The registry has the same ${live.size} agents as now.`
-      : `${missing.length} current agents are not in it and will register again. ${returning.length} agents in it are not registered now (${formatShortList(returning.map(({ hostname }) => hostname)) || 'none'}): Mesos will wait for them, then mark them unreachable.`,
-    missing.length > 0 &&
+    missingIds.length + returningAgents.length === 0
+      ? `The registry has the same ${liveIds.size} agents as now.`
+      : `${missingIds.length} current agents are not in it and will register again. ${returningAgents.length} agents in it are not registered now (${formatShortList(returningAgents.map(({ hostname }) => hostname)) || 'none'}): Mesos will wait for them, then mark them unreachable.`,
+    missingIds.length > 0 &&
       'Agents that register again may get another overlay subnet than they use. The last check finds them; they then need a drain and a reboot.',
     deactivated.length > 0 && describeAgentsWithoutOffers(deactivated),
     activated.length > 0 && `Deactivated or drained since then, and given tasks again: ${formatShortList(activated)}.`,
-    pardoned.length > 0 &&
-      `${pardoned.length} agents have been marked gone since then, and can register again: ${formatShortList(pardoned)}.`,
+    noLongerGone.length > 0 &&
+      `${noLongerGone.length} agents have been marked gone since then, and can register again: ${formatShortList(noLongerGone)}.`,
   )
 }
 
-function describeSettingChanges(backup: RegistrySummary, current: RegistrySummary): readonly Note[] {
-  const { lacks, keeps } = diffRegistries(registryWithoutAgents(backup), registryWithoutAgents(current))
+function describeSettingChanges(backup: RegistrySummary, liveRegistry: RegistrySummary): readonly Note[] {
+  const { lacks, keeps } = diffRegistries(registryWithoutAgents(backup), registryWithoutAgents(liveRegistry))
   return omitFalse<Note>(
     lacks.length > 0 && lossNote(`Lost by this restore: ${formatShortList(lacks)}.`),
     keeps.length > 0 && changeNote(`Back after it: ${formatShortList(keeps)}.`),
   )
 }
 
-export const previewLogRebuild = (node: string, others: readonly string[]): readonly Note[] => [
+export const previewLogRebuild = (node: string, otherMasters: readonly string[]): readonly Note[] => [
   changeNote(
-    `${node} starts with empty logs and copies them from ${others.join(' and ')}. No backup is used: old logs on a single master could damage the others.`,
+    `${node} starts with empty logs and copies them from ${otherMasters.join(' and ')}. No backup is used: old logs on a single master could damage the others.`,
   ),
   `Until ${node} has caught up, no other master may go down.`,
   wayBackNote(

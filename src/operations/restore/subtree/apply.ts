@@ -46,7 +46,7 @@ export interface ApplySubtreeOptions {
   readonly hasContainers: boolean
   readonly size?: MultiBatchLimits
   readonly signal?: AbortSignal
-  readonly onProgress?: (done: number, of: number) => void
+  readonly onProgress?: (doneCount: number, total: number) => void
 }
 
 /** Thrown if another client changed a znode after it was compared. The caller should compare again, then retry. */
@@ -63,8 +63,8 @@ export class WriteAfterLostLockError extends OperationError {
 }
 
 const conflictErrors = [NoNodeError, BadVersionError, NodeExistsError, NotEmptyError]
-const wrapIfConflict = (path: ByteString, refused: Error): Error =>
-  conflictErrors.some(Conflict => refused instanceof Conflict) ? new ConcurrentZnodeChangeError(path, refused) : refused
+const wrapIfConflict = (path: ByteString, error: Error): Error =>
+  conflictErrors.some(Conflict => error instanceof Conflict) ? new ConcurrentZnodeChangeError(path, error) : error
 
 /** The most multi requests in flight at a time: enough to keep the server busy without flooding it. */
 const maxMultisInFlight = { requests: 8, bytes: 4 * 1024 * 1024 }
@@ -87,37 +87,37 @@ export async function applySubtreeDiff(
   const { fence, size = defaultMultiBatchLimits, signal, onProgress, onApplied } = options
   const { acls } = difference
   const total = countChanges(difference)
-  let done = 0
+  let doneCount = 0
   const progress = (changes: readonly AppliedChange[]) => {
     for (const change of changes) onApplied?.(change)
-    done += changes.length
-    onProgress?.(done, total)
+    doneCount += changes.length
+    onProgress?.(doneCount, total)
   }
-  const multis = new InFlightRequestLimiter(maxMultisInFlight)
+  const limiter = new InFlightRequestLimiter(maxMultisInFlight)
   for (const batch of batchZnodeChanges(listChanges(difference, options), size)) {
     signal?.throwIfAborted()
-    await multis.waitForCapacity(batch.bytes)
-    multis.add(
+    await limiter.waitForCapacity(batch.bytes)
+    limiter.add(
       batch.bytes,
       commit(pipe, batch.changes, fence).then(() => progress(batch.changes)),
     )
   }
-  await multis.drain()
+  await limiter.drain()
   if (acls.length > 0 && fence) await commit(pipe, [], fence)
   const setting = new InFlightRequestLimiter(maxAclsInFlight)
   for (const { path, acl, version } of acls) {
     signal?.throwIfAborted()
     await setting.waitForCapacity(0)
-    const set = pipe.call(opCodes.setAcl, `setAcl ${path}`, to => {
-      to.string(path)
-      writeAcl(to, acl)
-      to.int(version)
+    const set = pipe.call(opCodes.setAcl, `setAcl ${path}`, writer => {
+      writer.string(path)
+      writeAcl(writer, acl)
+      writer.int(version)
     })
     setting.add(
       0,
       set.then(
         () => progress([{ kind: 'acl' }]),
-        (refused: Error) => Promise.reject(wrapIfConflict(path, refused)),
+        (error: Error) => Promise.reject(wrapIfConflict(path, error)),
       ),
     )
   }
@@ -146,51 +146,51 @@ async function commit(
   changes: readonly ZnodeChange[],
   fence: LockFenceZnode | undefined,
 ): Promise<void> {
-  const [only] = changes
+  const [firstChange] = changes
   const check: readonly ZnodeChange[] = fence ? [{ kind: 'check', ...fence }] : []
-  const all = [...check, ...changes]
-  const what = `multi of ${changes.length} changes from ${only ? getZnodeChangePath(only) : 'a check'} on`
+  const operations = [...check, ...changes]
+  const label = `multi of ${changes.length} changes from ${firstChange ? getZnodeChangePath(firstChange) : 'a check'} on`
   const { promise, resolve, reject } = Promise.withResolvers<void>()
-  const write = (to: Parameters<Parameters<BatchClient['ask']>[1]>[0]) => {
-    const before = to.waiting
-    for (const change of all) encodeZnodeChangeAsMultiOp(to, change)
-    writeMultiRequestTerminator(to)
-    const bytes = to.waiting - before
-    if (bytes > maxRequestBytes && only)
-      largest = new OperationError(
-        `${getZnodeChangePath(only)} makes a request of ${bytes} bytes; servers take ${maxRequestBytes}, unless their jute.maxbuffer is raised`,
+  const write = (writer: Parameters<Parameters<BatchClient['ask']>[1]>[0]) => {
+    const bytesBefore = writer.waiting
+    for (const change of operations) encodeZnodeChangeAsMultiOp(writer, change)
+    writeMultiRequestTerminator(writer)
+    const bytes = writer.waiting - bytesBefore
+    if (bytes > maxRequestBytes && firstChange)
+      sizeError = new OperationError(
+        `${getZnodeChangePath(firstChange)} makes a request of ${bytes} bytes; servers take ${maxRequestBytes}, unless their jute.maxbuffer is raised`,
       )
   }
-  let largest: Error | undefined
+  let sizeError: Error | undefined
   pipe.ask(opCodes.multi, write, (error, body) => {
     if (error === zookeeperErrorCodes.connectionLoss) {
-      const cause = largest ? { cause: largest } : undefined
+      const cause = sizeError ? { cause: sizeError } : undefined
       return reject(
-        Object.assign(new ZookeeperConnectionLostError(`${what}: the connection was lost (${pipe.why})`, true), cause),
+        Object.assign(new ZookeeperConnectionLostError(`${label}: the connection was lost (${pipe.why})`, true), cause),
       )
     }
-    if (error !== 0) return reject(toZookeeperError(error, what, ''))
-    const refused = findFirstFailedOpInMulti(body)
-    if (!refused) return resolve()
-    reject(toMultiError(all, refused, fence))
+    if (error !== 0) return reject(toZookeeperError(error, label, ''))
+    const failedOp = findFirstFailedOpInMulti(body)
+    if (!failedOp) return resolve()
+    reject(toMultiError(operations, failedOp, fence))
   })
   await promise
 }
 
 function toMultiError(
-  all: readonly ZnodeChange[],
+  changes: readonly ZnodeChange[],
   { index, code: error }: { readonly index: number; readonly code: number },
   fence: LockFenceZnode | undefined,
 ): Error {
-  let at = 0
-  const change = all.find(each => {
-    at += countMultiOps(each)
-    return index < at
+  let opCount = 0
+  const change = changes.find(candidate => {
+    opCount += countMultiOps(candidate)
+    return index < opCount
   })
   if (!change) return toZookeeperError(error, 'multi', '')
   const path = getZnodeChangePath(change)
-  const refused = toZookeeperError(error, `${change.kind} ${path}`, '')
+  const cause = toZookeeperError(error, `${change.kind} ${path}`, '')
   if (change.kind === 'check' && path === fence?.path)
-    return new WriteAfterLostLockError('another run has the lock, so this one stopped writing', { cause: refused })
-  return wrapIfConflict(path, refused)
+    return new WriteAfterLostLockError('another run has the lock, so this one stopped writing', { cause: cause })
+  return wrapIfConflict(path, cause)
 }

@@ -32,44 +32,44 @@ const containerFlag = 4
 
 export const countMultiOps = ({ kind }: ZnodeChange): number => (kind === 'count' ? 2 : 1)
 
-export function encodeZnodeChangeAsMultiOp(to: FrameWriter, change: ZnodeChange): void {
+export function encodeZnodeChangeAsMultiOp(writer: FrameWriter, change: ZnodeChange): void {
   switch (change.kind) {
     case 'create': {
       const { path, data, kind } = change.znode
       const isContainer = kind === 'container'
-      writeMultiHeader(to, isContainer ? opCodes.createContainer : opCodes.create)
-      to.string(path).buffer(data)
-      writeAcl(to, change.acl)
-      to.int(isContainer ? containerFlag : 0)
+      writeMultiHeader(writer, isContainer ? opCodes.createContainer : opCodes.create)
+      writer.string(path).buffer(data)
+      writeAcl(writer, change.acl)
+      writer.int(isContainer ? containerFlag : 0)
       return
     }
     case 'set':
-      writeMultiHeader(to, opCodes.setData)
-      to.string(change.path).buffer(change.data).int(change.version)
+      writeMultiHeader(writer, opCodes.setData)
+      writer.string(change.path).buffer(change.data).int(change.version)
       return
     case 'remove':
-      writeMultiHeader(to, opCodes.delete)
-      to.string(change.path).int(change.version)
+      writeMultiHeader(writer, opCodes.delete)
+      writer.string(change.path).int(change.version)
       return
     case 'check':
-      writeMultiHeader(to, opCodes.check)
-      to.string(change.path).int(change.version)
+      writeMultiHeader(writer, opCodes.check)
+      writer.string(change.path).int(change.version)
       return
     case 'count': {
       const child = change.parent === '/' ? `/${tempChildName}` : `${change.parent}/${tempChildName}`
-      writeMultiHeader(to, opCodes.create)
-      to.string(child).buffer(null)
-      writeAcl(to, OPEN_ACL)
-      to.int(0)
-      writeMultiHeader(to, opCodes.delete)
-      to.string(child).int(-1)
+      writeMultiHeader(writer, opCodes.create)
+      writer.string(child).buffer(null)
+      writeAcl(writer, OPEN_ACL)
+      writer.int(0)
+      writeMultiHeader(writer, opCodes.delete)
+      writer.string(child).int(-1)
     }
   }
 }
 
 /** Writes a MultiHeader: type, done, err. */
-const writeMultiHeader = (to: FrameWriter, type: number): void => void to.int(type).boolean(false).int(-1)
-export const writeMultiRequestTerminator = (to: FrameWriter): void => void to.int(-1).boolean(true).int(-1)
+const writeMultiHeader = (writer: FrameWriter, type: number): void => void writer.int(type).boolean(false).int(-1)
+export const writeMultiRequestTerminator = (writer: FrameWriter): void => void writer.int(-1).boolean(true).int(-1)
 
 function estimateBytes(change: ZnodeChange): number {
   const head = 40
@@ -109,19 +109,19 @@ export function* batchZnodeChanges(
   { parts, bytes }: MultiBatchLimits,
 ): Generator<ZnodeChangeBatch> {
   let batch: ZnodeChange[] = []
-  let filled = 0
+  let opCount = 0
   let size = 0
   for (const change of changes) {
-    const more = estimateBytes(change)
-    if (batch.length > 0 && (filled + countMultiOps(change) > parts || size + more > bytes)) {
+    const changeBytes = estimateBytes(change)
+    if (batch.length > 0 && (opCount + countMultiOps(change) > parts || size + changeBytes > bytes)) {
       yield { changes: batch, bytes: size }
       batch = []
-      filled = 0
+      opCount = 0
       size = 0
     }
     batch.push(change)
-    filled += countMultiOps(change)
-    size += more
+    opCount += countMultiOps(change)
+    size += changeBytes
   }
   if (batch.length > 0) yield { changes: batch, bytes: size }
 }

@@ -28,11 +28,11 @@ export class SubtreePlanComparer {
   }
 
   /** Takes every znode of the backup, since an application's rules may need those beside the subtree. */
-  readonly seeBackedUpZnode = (key: string, read: () => BackedUpZnode): void => {
+  readonly seeBackedUpZnode = (key: string, readZnode: () => BackedUpZnode): void => {
     const path = this.#toTargetPath(znodeKeyToPath(key))
     if (path === undefined) return
     this.#backup.add(path, () => {
-      const { data, lifetime } = read()
+      const { data, lifetime } = readZnode()
       return { text: data?.toString() ?? '', isEphemeral: lifetime === 'ephemeral', mtimeMs: 0 }
     })
   }
@@ -40,22 +40,22 @@ export class SubtreePlanComparer {
   /** @throws DcosctlError REFUSED */
   async compare(
     pipe: BatchClient,
-    wanted: DesiredSubtree,
+    subtree: DesiredSubtree,
     rule: SubtreeRestoreModeAndCutoff,
     options: ApplicationOptions,
-    acceptable: readonly AcceptedRisk[],
+    acceptedRisks: readonly AcceptedRisk[],
     dcos?: { readonly known: ReadonlyMap<string, KnownInstallation>; readonly masterAddresses: readonly string[] },
   ): Promise<SubtreeComparison & { readonly applications: ApplicationsAssessment }> {
-    const live = this.#createCollector()
-    const unedited = await compareSubtree(pipe, wanted, rule, znode => addWalkedZnode(live, znode))
-    addUnreadableZnodes(live, unedited.unreadable)
-    await readEnclosingInstallations(pipe, this.#into, live)
+    const liveZnodes = this.#createCollector()
+    const unedited = await compareSubtree(pipe, subtree, rule, znode => addWalkedZnode(liveZnodes, znode))
+    addUnreadableZnodes(liveZnodes, unedited.unreadable)
+    await readEnclosingInstallations(pipe, this.#into, liveZnodes)
     const { creates, acls, counters } = unedited.difference
     const changedPaths = [...creates, ...acls, ...counters].map(entry => znodeKeyToPath(getDiffEntryPath(entry)))
     const assessment = assessApplications(
       {
         backup: this.#backup,
-        live: [live],
+        live: [liveZnodes],
         known: dcos?.known ?? new Map(),
         top: this.#into,
         how: rule.how,
@@ -63,14 +63,14 @@ export class SubtreePlanComparer {
         changedPaths: rule.how === 'merge' ? changedPaths : undefined,
       },
       options,
-      acceptable,
+      acceptedRisks,
     )
     const edits = dcos
-      ? withCurrentMembers(assessment.edits, findMemberLists(wanted.znodes), dcos.masterAddresses)
+      ? withCurrentMembers(assessment.edits, findMemberLists(subtree.znodes), dcos.masterAddresses)
       : assessment.edits
     const applications = { ...assessment, edits }
     if (!edits) return { ...unedited, applications }
-    const { difference } = await compareSubtree(pipe, editDesiredSubtree(wanted, edits), rule)
+    const { difference } = await compareSubtree(pipe, editDesiredSubtree(subtree, edits), rule)
     // The notes name what the first look saw, so a mirror may delete nothing newer.
     return { ...unedited, difference: { ...difference, current: unedited.difference.current }, applications }
   }

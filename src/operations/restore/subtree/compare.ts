@@ -116,13 +116,13 @@ export class SubtreeComparer {
     const owner = readEphemeralOwner(stat)
     if (owner !== 0n) this.#ephemerals.set(path, owner)
     const wanted = this.#wanted.znodes.get(path)
-    const before = { version: readDataVersion(stat), bytesBefore: data?.length ?? 0 }
+    const priorState = { version: readDataVersion(stat), bytesBefore: data?.length ?? 0 }
     if (isTokenOfOtherLock(path, data)) this.#otherLocks.add(getParentZnodePath(path))
     if (!wanted) {
       // A quota is the server's setting, so only a mirror that names it deletes it.
       if (this.#wanted.top === '/' && belongsToQuota(path, this.#wanted.chroot)) return
       if (!this.#wanted.ephemerals.has(path))
-        this.#unknown.push({ path, ...before, czxid: readCzxid(stat), isEphemeral: owner !== 0n })
+        this.#unknown.push({ path, ...priorState, czxid: readCzxid(stat), isEphemeral: owner !== 0n })
       return
     }
     this.#created.set(path, readCreatedChildCount(stat))
@@ -137,35 +137,35 @@ export class SubtreeComparer {
     else if (!isAcl && hasMaskedAclPasswordDigest(acl)) this.#unseen.push(path)
     else if (!isAcl && this.#rule.how !== 'merge')
       this.#acls.push({ path, acl: wanted.acl, version: readAclVersion(stat) })
-    if (!isSet && (this.#rule.how !== 'merge' || wanted.isEdited)) this.#sets.push({ znode: wanted, ...before })
+    if (!isSet && (this.#rule.how !== 'merge' || wanted.isEdited)) this.#sets.push({ znode: wanted, ...priorState })
     if (this.#rule.how === 'merge' && ((!isSet && !wanted.isEdited) || !(isAcl || isAclOfUnfinishedRestore(acl))))
       this.#differing++
   }
 
   /** Returns the diff. `unreadable` lists the paths that the walk could not read. */
-  result(unreadable: readonly ByteString[], above: readonly AncestorZnodeState[]): SubtreeDiff {
-    const hidden = new Set(unreadable)
-    const blocked = new Set([...hidden, ...this.#inTheWay])
-    const missing = [...this.#wanted.znodes.values()]
-      .filter(({ path }) => !this.#created.has(path) && !isUnder(blocked, path, this.#wanted.top))
+  result(unreadable: readonly ByteString[], ancestors: readonly AncestorZnodeState[]): SubtreeDiff {
+    const hiddenPaths = new Set(unreadable)
+    const blockedPaths = new Set([...hiddenPaths, ...this.#inTheWay])
+    const missingZnodes = [...this.#wanted.znodes.values()]
+      .filter(({ path }) => !this.#created.has(path) && !isUnder(blockedPaths, path, this.#wanted.top))
       .sort((a, b) => (a.path < b.path ? -1 : 1))
-    const all = [...above.filter(({ is }) => is === 'missing').map(({ znode }) => znode), ...missing]
+    const newZnodes = [...ancestors.filter(({ is }) => is === 'missing').map(({ znode }) => znode), ...missingZnodes]
     const made = new Map<ByteString, number>()
-    for (const { path } of all) made.set(getParentZnodePath(path), (made.get(getParentZnodePath(path)) ?? 0) + 1)
+    for (const { path } of newZnodes) made.set(getParentZnodePath(path), (made.get(getParentZnodePath(path)) ?? 0) + 1)
     const gaps: CounterGap[] = []
     for (const { path, created } of this.#wanted.znodes.values()) {
-      if (isUnder(blocked, path, this.#wanted.top)) continue
+      if (isUnder(blockedPaths, path, this.#wanted.top)) continue
       const by = created - (this.#created.get(path) ?? 0) - (made.get(path) ?? 0)
       if (Number.isSafeInteger(by) && by > 0) gaps.push({ path, by })
     }
     const { counters, skippedCounters } = planCounters(gaps, this.#wanted, this.#rule.skipCountersAbove)
-    const raised = new Set(counters.map(({ path }) => path))
-    const creates = all.map(znode => ({
+    const counterPaths = new Set(counters.map(({ path }) => path))
+    const creates = newZnodes.map(znode => ({
       znode,
-      temporarily: (made.has(znode.path) || raised.has(znode.path)) && !canAnyoneChangeChildren(znode.acl),
+      temporarily: (made.has(znode.path) || counterPaths.has(znode.path)) && !canAnyoneChangeChildren(znode.acl),
     }))
     const later = creates.filter(({ temporarily }) => temporarily)
-    const waiting = above.flatMap(({ znode: { path, acl }, is }) =>
+    const waiting = ancestors.flatMap(({ znode: { path, acl }, is }) =>
       typeof is === 'object' ? [{ path, acl, version: is.waiting }] : [],
     )
     const acls = [...this.#acls, ...waiting, ...later.map(({ znode: { path, acl } }) => ({ path, acl, version: 0 }))]
@@ -178,42 +178,42 @@ export class SubtreeComparer {
       skippedCounters,
       ...this.#removals(),
       inTheWay: this.#inTheWay,
-      unseen: [...this.#unseen, ...hidden],
+      unseen: [...this.#unseen, ...hiddenPaths],
       current: { znodes: this.#current, ephemerals: this.#ephemerals },
     }
   }
 
   #removals(): Pick<SubtreeDiff, 'removes' | 'stays'> {
     const differing = this.#differing
-    const unknown = this.#unknown.filter(({ path }) => !isAtOrBelowAny(path, this.#otherLocks))
+    const extraZnodes = this.#unknown.filter(({ path }) => !isAtOrBelowAny(path, this.#otherLocks))
     if (this.#rule.how !== 'mirror')
-      return { removes: [], stays: { differing, unknown: unknown.length, later: [], ephemeral: 0 } }
+      return { removes: [], stays: { differing, unknown: extraZnodes.length, later: [], ephemeral: 0 } }
     const isLater = ({ czxid, isEphemeral }: ExtraZnode) => !isEphemeral && czxid > this.#rule.removesUpTo
-    const staying = new Set<ByteString>()
+    const keptPaths = new Set<ByteString>()
     const keepWithParents = (kept: ByteString) => {
-      for (let path = kept; path !== '/' && !staying.has(path); path = getParentZnodePath(path)) staying.add(path)
+      for (let path = kept; path !== '/' && !keptPaths.has(path); path = getParentZnodePath(path)) keptPaths.add(path)
     }
-    for (const znode of unknown) if (znode.isEphemeral || isLater(znode)) keepWithParents(znode.path)
+    for (const znode of extraZnodes) if (znode.isEphemeral || isLater(znode)) keepWithParents(znode.path)
     for (const lock of this.#otherLocks) keepWithParents(lock)
     // Ephemeral znodes of the backup stay if they exist, and so do their parents.
     for (const ephemeral of this.#wanted.ephemerals) if (this.#ephemerals.has(ephemeral)) keepWithParents(ephemeral)
-    const removes = unknown.filter(({ path }) => !staying.has(path)).reverse()
+    const removals = extraZnodes.filter(({ path }) => !keptPaths.has(path)).reverse()
     return {
-      removes: removes.map(({ path, version, bytesBefore }) => ({ path, version, bytesBefore })),
+      removes: removals.map(({ path, version, bytesBefore }) => ({ path, version, bytesBefore })),
       stays: {
         differing,
-        unknown: unknown.length - removes.length,
-        later: unknown.filter(isLater).map(({ path }) => path),
-        ephemeral: unknown.filter(({ isEphemeral }) => isEphemeral).length,
+        unknown: extraZnodes.length - removals.length,
+        later: extraZnodes.filter(isLater).map(({ path }) => path),
+        ephemeral: extraZnodes.filter(({ isEphemeral }) => isEphemeral).length,
       },
     }
   }
 }
 
-function isUnder(tops: ReadonlySet<ByteString>, path: ByteString, upTo: ByteString): boolean {
-  if (tops.size === 0) return false
-  for (let at = path; ; at = getParentZnodePath(at)) {
-    if (tops.has(at)) return true
-    if (at === upTo || at === '/') return false
+function isUnder(roots: ReadonlySet<ByteString>, path: ByteString, upTo: ByteString): boolean {
+  if (roots.size === 0) return false
+  for (let ancestor = path; ; ancestor = getParentZnodePath(ancestor)) {
+    if (roots.has(ancestor)) return true
+    if (ancestor === upTo || ancestor === '/') return false
   }
 }

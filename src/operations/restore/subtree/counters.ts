@@ -29,15 +29,15 @@ export function planCounters(
 ): PlannedCounters {
   const hasContainers = gaps.some(({ path }) => znodes.get(path)?.kind === 'container')
   const parents = new Set(hasContainers ? znodes.keys().map(getParentZnodePath) : [])
-  const needed = gaps.flatMap(({ path, by }) => {
+  const increments = gaps.flatMap(({ path, by }) => {
     const znode = znodes.get(path)
     if (znode?.kind !== 'container' || parents.has(path)) return [{ path, by }]
     // Within a minute of its first step, the server deletes an empty container and its counter (ContainerManager.java).
     return by === znode.created ? [{ path, by: 1 }] : []
   })
   return {
-    counters: needed.filter(({ by }) => by <= maxSteps),
-    skippedCounters: needed.filter(({ by }) => by > maxSteps),
+    counters: increments.filter(({ by }) => by <= maxSteps),
+    skippedCounters: increments.filter(({ by }) => by > maxSteps),
   }
 }
 
@@ -61,10 +61,10 @@ export function describeCounters({ counters, skippedCounters }: PlannedCounters)
     )
   if (steps > quickSteps) {
     const logBytes = counters.reduce((sum, { path, by }) => sum + by * (logBytesPerStep + 2 * path.length), 0)
-    const highest = counters.reduce((most, { by }) => Math.max(most, by), 0)
+    const maxIncrement = counters.reduce((max, { by }) => Math.max(max, by), 0)
     notes.push(
       `THAT TAKES ${formatRoughDuration(steps / stepsPerSecond.fast)} TO ${formatRoughDuration(steps / stepsPerSecond.slow)}, and writes about ${formatBytes(logBytes)} of log on each server. Keep the clients stopped until it ends. Steps: ${formatGaps(counters)}.`,
-      `If their clients don't mind numbers that start again, leave out the high counters:  --skip-counters-above ${highest > quickSteps ? quickSteps : 0}`,
+      `If their clients don't mind numbers that start again, leave out the high counters:  --skip-counters-above ${maxIncrement > quickSteps ? quickSteps : 0}`,
     )
   }
   if (skippedCounters.length > 0)
@@ -80,7 +80,7 @@ const progressIntervalMs = { least: 3_000, most: 60_000 }
 export function createProgressReporter(
   log: (text: string) => void,
   now: () => number = () => performance.now(),
-): (done: number, of: number) => void {
+): (doneCount: number, total: number) => void {
   let start: { readonly atMs: number; readonly done: number; readonly of: number } | undefined
   let loggedAtMs = now()
   return (done, of) => {

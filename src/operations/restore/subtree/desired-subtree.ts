@@ -84,7 +84,7 @@ export class DesiredSubtreeBuilder {
         this.#above.set(path, { path, data, acl, kind, created: 0 })
       return
     }
-    if (mesosLogReplicaZnodePaths.some(top => path !== top && isAtOrBelow(path, top))) {
+    if (mesosLogReplicaZnodePaths.some(root => path !== root && isAtOrBelow(path, root))) {
       this.#members++
       return
     }
@@ -126,25 +126,25 @@ const emptyZnode = (path: ByteString): DesiredZnode => ({
 })
 
 export function rebasePath(path: ByteString, from: ByteString, to: ByteString): ByteString {
-  const rest = from === '/' ? (path === '/' ? '' : path) : path.slice(from.length)
-  return to === '/' ? rest || '/' : `${to}${rest}`
+  const suffix = from === '/' ? (path === '/' ? '' : path) : path.slice(from.length)
+  return to === '/' ? suffix || '/' : `${to}${suffix}`
 }
 
-export function editDesiredSubtree(wanted: DesiredSubtree, edits: ZnodeEdits | undefined): DesiredSubtree {
-  if (!edits) return wanted
+export function editDesiredSubtree(subtree: DesiredSubtree, edits: ZnodeEdits | undefined): DesiredSubtree {
+  if (!edits) return subtree
   const kept = new Set(edits.keep.map(pathToByteString))
-  const dropped = new Set([...kept, ...edits.leaveOut.map(pathToByteString)])
-  const znodes = new Map([...wanted.znodes].filter(([path]) => !isAtOrBelowAny(path, dropped)))
+  const droppedPaths = new Set([...kept, ...edits.leaveOut.map(pathToByteString)])
+  const znodes = new Map([...subtree.znodes].filter(([path]) => !isAtOrBelowAny(path, droppedPaths)))
   /** A znode that the backup lacks gets the ACL of its parent. */
   function getOrAdd(path: ByteString): DesiredZnode {
     const znode = znodes.get(path)
     if (znode) return znode
-    const acl = path === wanted.top ? OPEN_ACL : getOrAdd(getParentKey(path) || '/').acl
-    const added = { path, data: null, acl, kind: 'persistent', created: 0 } as const
-    znodes.set(path, added)
-    return added
+    const acl = path === subtree.top ? OPEN_ACL : getOrAdd(getParentKey(path) || '/').acl
+    const newZnode = { path, data: null, acl, kind: 'persistent', created: 0 } as const
+    znodes.set(path, newZnode)
+    return newZnode
   }
   for (const [path, data] of toEditedZnodeData(edits))
-    if (isAtOrBelow(path, wanted.top)) znodes.set(path, { ...getOrAdd(path), data, isEdited: true })
-  return { ...wanted, znodes, kept }
+    if (isAtOrBelow(path, subtree.top)) znodes.set(path, { ...getOrAdd(path), data, isEdited: true })
+  return { ...subtree, znodes, kept }
 }

@@ -53,12 +53,12 @@ export async function planSubtreeRestore(
   const chroot = getChroot(ctx.file)
   refuseProtectedPaths(path, to, backupChroot, chroot)
   const { source, object } = await findZookeeperObject(ctx, backup, options)
-  const skipping = options.skipCountersAbove === undefined ? {} : { skipCountersAbove: options.skipCountersAbove }
-  const unread = { source, at: null, path, into: to, how, removesUpTo: '0x0', ...skipping } as const
+  const skipOptions = options.skipCountersAbove === undefined ? {} : { skipCountersAbove: options.skipCountersAbove }
+  const baseAction = { source, at: null, path, into: to, how, removesUpTo: '0x0', ...skipOptions } as const
   const at = await resolveTargetZxid(ctx, source, object, options)
-  const forApplications = await loadApplicationOptions(ctx, backup.started, options.forApplications)
-  const comparer = new SubtreePlanComparer(unread)
-  const { wanted, of } = await readBackedUpSubtree(ctx, { ...unread, at }, comparer.seeBackedUpZnode).catch(
+  const appOptions = await loadApplicationOptions(ctx, backup.started, options.forApplications)
+  const comparer = new SubtreePlanComparer(baseAction)
+  const { wanted, of } = await readBackedUpSubtree(ctx, { ...baseAction, at }, comparer.seeBackedUpZnode).catch(
     (error: unknown) => {
       if (!(error instanceof StateNotInBackupError)) throw error
       throw refusedError(
@@ -77,7 +77,7 @@ export async function planSubtreeRestore(
   }
   // Compare every znode across the ZooKeeper members, because counts would miss a lost data change. Later connections
   // then avoid a member that disagrees.
-  const [version, compared] = await Promise.all([
+  const [version, comparison] = await Promise.all([
     findOldestZookeeperVersion(ctx),
     compareMembersAsFarAsPossible(ctx, listMasterNames(ctx)),
   ])
@@ -88,16 +88,16 @@ export async function planSubtreeRestore(
         masterAddresses: ctx.file.masters.map(({ address }) => address),
         warnings: warnOfDcosServices(wanted.top, wanted.znodes.keys()),
       }
-  const everything = toRestoreModeAndCutoff({ ...unread, removesUpTo: formatHex((1n << 63n) - 1n) })
+  const noCutoffRule = toRestoreModeAndCutoff({ ...baseAction, removesUpTo: formatHex((1n << 63n) - 1n) })
   const hasCredentials = hasZookeeperUser(ctx.file.zookeeper)
   const [{ difference, upTo, applications }, quotas] = await Promise.all([
     withBatchClient(ctx, pipe =>
-      comparer.compare(pipe, wanted, everything, forApplications, options.acceptable ?? [], dcos),
+      comparer.compare(pipe, wanted, noCutoffRule, appOptions, options.acceptable ?? [], dcos),
     ),
     withBatchClient(ctx, readQuotas, { chroot: '' }),
   ])
   const { edits } = applications
-  const subtree: SubtreeRestore = { ...unread, at, removesUpTo: formatHex(upTo), ...(edits && { edits }) }
+  const subtree: SubtreeRestore = { ...baseAction, at, removesUpTo: formatHex(upTo), ...(edits && { edits }) }
   const limits = [...(ctx.setupAtLogin?.values() ?? [])].flatMap(setup => getMaxBufferBytes(setup) ?? [])
   const preview = previewSubtreeRestore({
     subtree,
@@ -117,7 +117,7 @@ export async function planSubtreeRestore(
   const plan = buildRestoreSubtreePlan(
     { cluster: { name: cluster.name, id: cluster.id }, masters: listMasterNames(ctx) },
     subtree,
-    hasDivergedMembers(compared) ? [formatDisagreementNote(compared), ...preview] : preview,
+    hasDivergedMembers(comparison) ? [formatDisagreementNote(comparison), ...preview] : preview,
     [...accepted, ...applications.accepted],
     getGateTimeouts(ctx.file).cluster,
     applications.stopped,
@@ -125,8 +125,8 @@ export async function planSubtreeRestore(
   return addApplicationNotes(plan, applications)
 }
 
-const formatDisagreementNote = (compared: MemberComparison): string =>
-  `ZooKeeper's members disagree: ${formatDisagreement(compared)}. This plan compares with ${compared.hasMajority ? 'the majority' : 'one of them'}, and a restore by path does not make them agree.`
+const formatDisagreementNote = (comparison: MemberComparison): string =>
+  `ZooKeeper's members disagree: ${formatDisagreement(comparison)}. This plan compares with ${comparison.hasMajority ? 'the majority' : 'one of them'}, and a restore by path does not make them agree.`
 
 /**
  * Validates a znode path, and returns it without a trailing slash. Rejects the common mistakes among those that
@@ -141,13 +141,13 @@ function validateZnodePath(flag: string, path: string): string {
   throw usageError(`${flag}${path} is not the path of a znode.`, suggest`for example:  --only path:/marathon/state`)
 }
 
-function refuseProtectedPaths(path: string, to: string, ...chroots: readonly string[]): void {
-  for (const [at, each] of [path, to].entries()) {
-    const key = pathToByteString(each)
-    refuseMesosLogMembers(each)
-    if (each !== '/' && !isRestorablePath(key, chroots[at]))
+function refuseProtectedPaths(path: string, targetPath: string, ...chroots: readonly string[]): void {
+  for (const [index, candidate] of [path, targetPath].entries()) {
+    const key = pathToByteString(candidate)
+    refuseMesosLogMembers(candidate)
+    if (candidate !== '/' && !isRestorablePath(key, chroots[index]))
       throw refusedError(
-        `${each} is ${each.startsWith('/dcosctl') ? "dcosctl's own" : "the ZooKeeper server's own"}, and is never restored.`,
+        `${candidate} is ${candidate.startsWith('/dcosctl') ? "dcosctl's own" : "the ZooKeeper server's own"}, and is never restored.`,
       )
   }
 }
@@ -159,7 +159,7 @@ async function findZookeeperObject(
 ): Promise<DigestPinnedBackupObject<'zookeeper-files' | 'zookeeper-znodes'>> {
   const { where } = await ctx.store()
   const kinds = ['zookeeper-files', 'zookeeper-znodes'] as const
-  const kind = kinds.find(one => backup.objects.some(({ content }) => content.kind === one))
+  const kind = kinds.find(candidate => backup.objects.some(({ content }) => content.kind === candidate))
   if (kind !== undefined) return pinFirstBackupObjectOfKind(where, backup, kind, options)
   throw refusedError(`${backup.backup} contains no ZooKeeper data.`, suggest`look at another one:  dcosctl backup list`)
 }

@@ -35,8 +35,8 @@ export interface SubtreePreviewInput {
 /** What a request needs besides the data of its znode. */
 const requestOverheadBytes = 4096
 
-export function previewSubtreeRestore(planned: SubtreePreviewInput): readonly Note[] {
-  return [...describeChanges(planned), ...describeKept(planned), ...clientWarnings(planned), ...describeLosses(planned)]
+export function previewSubtreeRestore(input: SubtreePreviewInput): readonly Note[] {
+  return [...describeChanges(input), ...describeKept(input), ...clientWarnings(input), ...describeLosses(input)]
 }
 
 const formatPaths = (paths: readonly ByteString[]): string =>
@@ -44,10 +44,10 @@ const formatPaths = (paths: readonly ByteString[]): string =>
 
 function describeChanges({ subtree, wanted, of, difference }: SubtreePreviewInput): readonly Note[] {
   const { creates, sets, acls, removes, current } = difference
-  const line = (what: string, changes: readonly SubtreeDiffEntry[], mark = changeNote) =>
-    changes.length > 0 && mark(`${what} ${changes.length}: ${formatPaths(changes.map(getDiffEntryPath))}`)
-  const made = new Set(creates.map(getDiffEntryPath))
-  const changedAcls = acls.filter(({ path }) => !made.has(path))
+  const line = (label: string, changes: readonly SubtreeDiffEntry[], mark = changeNote) =>
+    changes.length > 0 && mark(`${label} ${changes.length}: ${formatPaths(changes.map(getDiffEntryPath))}`)
+  const createdPaths = new Set(creates.map(getDiffEntryPath))
+  const changedAcls = acls.filter(({ path }) => !createdPaths.has(path))
   return omitFalse<Note>(
     `${subtree.path} in the backup: ${formatCount(wanted.znodes.size, 'znode')}, ${of}. ${subtree.into} now: ${formatCount(current.znodes, 'znode')}.`,
     isSubtreeDiffEmpty(difference) && changeNote('Nothing to do: it already matches the backup.'),
@@ -93,8 +93,8 @@ function clientWarnings({ difference, warnings }: SubtreePreviewInput): readonly
   )
 }
 
-function describeLosses(planned: SubtreePreviewInput): readonly string[] {
-  const { wanted, difference, hasCredentials, version, maxBufferBytes } = planned
+function describeLosses(input: SubtreePreviewInput): readonly string[] {
+  const { wanted, difference, hasCredentials, version, maxBufferBytes } = input
   const temporary = difference.creates.filter(({ temporarily }) => temporarily).length
   const containers = difference.creates.filter(({ znode }) => znode.kind === 'container').length
   const large = difference.creates
@@ -127,13 +127,13 @@ export async function readQuotas(pipe: BatchClient): Promise<readonly Quota[]> {
 export function describeExceededQuotas(quotas: readonly Quota[], difference: SubtreeDiff, chroot: string): string[] {
   const prefix = pathToByteString(chroot)
   return quotas.flatMap(({ path, hardLimit, usage }) => {
-    const growth = measureGrowth(difference, changed => isAtOrBelow(prefix + changed, path))
-    const shown = znodeKeyToPath(path)
+    const growth = measureGrowth(difference, changedPath => isAtOrBelow(prefix + changedPath, path))
+    const shownPath = znodeKeyToPath(path)
     return units.flatMap(([unit, flag]) => {
       const limit = hardLimit[unit]
-      const after = usage[unit] + growth[unit]
-      if (limit === undefined || growth[unit] <= 0 || after <= limit) return []
-      return `${shown} will have ${after} ${unit}, and its hard quota allows ${limit}. Servers with enforceQuota then refuse writes there, maybe those of this restore too. Raise it first, in zkCli.sh:  setquota ${flag} LIMIT ${shellQuoteIfNeeded(shown)}`
+      const newUsage = usage[unit] + growth[unit]
+      if (limit === undefined || growth[unit] <= 0 || newUsage <= limit) return []
+      return `${shownPath} will have ${newUsage} ${unit}, and its hard quota allows ${limit}. Servers with enforceQuota then refuse writes there, maybe those of this restore too. Raise it first, in zkCli.sh:  setquota ${flag} LIMIT ${shellQuoteIfNeeded(shownPath)}`
     })
   })
 }

@@ -28,8 +28,8 @@ export class StateNotInBackupError extends OperationError {
   override readonly name = 'StateNotInBackupError'
 }
 
-/** Is shown every znode of the backup. `read` may be called only during the call. */
-type ZnodeObserver = (path: ByteString, read: () => BackedUpZnode) => void
+/** Is shown every znode of the backup. `readZnode` may be called only during the call. */
+type ZnodeObserver = (path: ByteString, readZnode: () => BackedUpZnode) => void
 
 /**
  * Reads the znodes to restore.
@@ -41,29 +41,29 @@ export async function readBackedUpSubtree(
   observe?: ZnodeObserver,
 ): Promise<SubtreeRead> {
   const opened = await openBackupObjectPinnedByDigest(ctx, source)
-  const wanted = new DesiredSubtreeBuilder(
+  const builder = new DesiredSubtreeBuilder(
     pathToByteString(path),
     pathToByteString(into),
     getChroot(ctx.file),
     getBackupChroot(opened.manifest),
   )
-  const see: ZnodeObserver = (key, read) => {
-    observe?.(key, read)
-    if (wanted.wants(key)) wanted.add(read())
+  const see: ZnodeObserver = (key, readZnode) => {
+    observe?.(key, readZnode)
+    if (builder.wants(key)) builder.add(readZnode())
   }
   const { content } = opened.object
   const of =
     content.kind === 'zookeeper-files'
       ? await fromFiles(opened, { fuzzEnd: BigInt(content.fuzzEnd), upTo: at === null ? undefined : BigInt(at) }, see)
       : await fromZnodes(opened, see)
-  return { wanted: editDesiredSubtree(wanted.result(), edits), of }
+  return { wanted: editDesiredSubtree(builder.result(), edits), of }
 }
 
-async function fromZnodes({ plain }: OpenedBackupObject, see: ZnodeObserver): Promise<string> {
-  const { zxid, claim } = await parseZnodeApiDump(plain(), znode => see(znode.path, () => znode))
+async function fromZnodes({ plain }: OpenedBackupObject, visitZnode: ZnodeObserver): Promise<string> {
+  const { zxid, claim } = await parseZnodeApiDump(plain(), znode => visitZnode(znode.path, () => znode))
   if (claim === 'exact') return `the state at ${zxid}, copied through the API`
-  const how = claim === 'except' ? `the state at ${zxid}, some znodes somewhat later or earlier` : 'no one state'
-  return `${how}: it was copied through the API while it changed`
+  const stateText = claim === 'except' ? `the state at ${zxid}, some znodes somewhat later or earlier` : 'no one state'
+  return `${stateText}: it was copied through the API while it changed`
 }
 
 /**
@@ -74,17 +74,17 @@ const maxCachedBytes = 64 * 1024 * 1024
 
 export async function openBackedUpZookeeperFiles({ object, plain }: OpenedBackupObject): Promise<ZookeeperDataFiles> {
   if (object.plainBytes > maxCachedBytes) return openZookeeperArchive(plain)
-  const kept = await readStreamToBuffer(plain(), maxCachedBytes)
-  return openZookeeperArchive(() => bytesToStream(kept))
+  const buffer = await readStreamToBuffer(plain(), maxCachedBytes)
+  return openZookeeperArchive(() => bytesToStream(buffer))
 }
 
 async function fromFiles(
-  opened: OpenedBackupObject,
+  object: OpenedBackupObject,
   range: { readonly fuzzEnd: bigint; readonly upTo: bigint | undefined },
-  see: ZnodeObserver,
+  visitZnode: ZnodeObserver,
 ): Promise<string> {
   const { upTo } = range
-  const tree = await rebuildAndVerifyZookeeperTree(await openBackedUpZookeeperFiles(opened), range)
+  const tree = await rebuildAndVerifyZookeeperTree(await openBackedUpZookeeperFiles(object), range)
   if (tree.claim === 'none') {
     const [note] = tree.notes
     const reason = note ? `${tree.reason} (${note.file}: expected ${note.expected}, saw ${note.saw})` : tree.reason
@@ -98,7 +98,7 @@ async function fromFiles(
     )
   for await (const [key, znode] of tree.state.znodes()) {
     const path = key === '' ? '/' : key
-    see(path, () => toBackedUpZnode(path, znode, tree.state.rules))
+    visitZnode(path, () => toBackedUpZnode(path, znode, tree.state.rules))
   }
   return `the state at ${formatHex(tree.zxid)}`
 }

@@ -28,21 +28,21 @@ export interface SubtreeComparison {
 /** Compares the wanted znodes with ZooKeeper, without changing anything. */
 export async function compareSubtree(
   pipe: BatchClient,
-  wanted: DesiredSubtree,
+  subtree: DesiredSubtree,
   rule: SubtreeRestoreModeAndCutoff,
   onZnode?: (znode: WalkedZnode) => void,
 ): Promise<SubtreeComparison> {
   await pipe.sync()
-  const above = await Promise.all(wanted.above.map(async znode => inspectAncestor(pipe, znode)))
-  const comparison = new SubtreeComparer(wanted, rule)
-  const { bounds, unreadable } = await walkZnodes(pipe, wanted.top, {
-    wanted: path => comparison.wants(path) || isAboveQuotas(path, wanted.chroot),
+  const ancestors = await Promise.all(subtree.above.map(async znode => inspectAncestor(pipe, znode)))
+  const comparison = new SubtreeComparer(subtree, rule)
+  const { bounds, unreadable } = await walkZnodes(pipe, subtree.top, {
+    wanted: path => comparison.wants(path) || isAboveQuotas(path, subtree.chroot),
     onZnode: znode => {
       comparison.see(znode)
       onZnode?.(znode)
     },
   })
-  return { difference: comparison.result(unreadable, above), upTo: bounds.last, unreadable }
+  return { difference: comparison.result(unreadable, ancestors), upTo: bounds.last, unreadable }
 }
 
 /**
@@ -52,7 +52,7 @@ export async function compareSubtree(
 async function inspectAncestor(pipe: BatchClient, znode: DesiredZnode): Promise<AncestorZnodeState> {
   const { path } = znode
   try {
-    const body = await pipe.call(opCodes.getAcl, 'getAcl', to => to.string(path))
+    const body = await pipe.call(opCodes.getAcl, 'getAcl', writer => writer.string(path))
     const acl = readAcl(body)
     return {
       znode,
@@ -81,25 +81,25 @@ export type SubtreeRestoreCounts = Readonly<Record<'created' | 'set' | 'acls' | 
  */
 export async function reconcileSubtree(
   pipe: BatchClient,
-  wanted: DesiredSubtree,
+  subtree: DesiredSubtree,
   rule: SubtreeRestoreModeAndCutoff,
   options: ApplySubtreeOptions & { readonly log: (text: string) => void },
 ): Promise<SubtreeRestoreCounts> {
-  const applied = { create: 0, set: 0, acl: 0, remove: 0, check: 0 }
+  const appliedCounts = { create: 0, set: 0, acl: 0, remove: 0, check: 0 }
   const counters = new Set<string>()
   const onApplied: ApplySubtreeOptions['onApplied'] = change => {
     if (change.kind === 'count') counters.add(change.parent)
-    else applied[change.kind] += 1
+    else appliedCounts[change.kind] += 1
   }
-  for (let tries = 1; ; tries++) {
-    const { difference } = await compareSubtree(pipe, wanted, rule)
+  for (let attempt = 1; ; attempt++) {
+    const { difference } = await compareSubtree(pipe, subtree, rule)
     if (isSubtreeDiffEmpty(difference)) break
     try {
       await applySubtreeDiff(pipe, difference, { ...options, onApplied })
       break
     } catch (error) {
       if (!(error instanceof ConcurrentZnodeChangeError)) throw error
-      if (tries === maxAttempts)
+      if (attempt === maxAttempts)
         throw new TooManyConflictsError(
           `${errorMessage(error)}, in each of ${maxAttempts} tries. Stop the client that writes there`,
           {
@@ -110,10 +110,10 @@ export async function reconcileSubtree(
     }
   }
   return {
-    created: applied.create,
-    set: applied.set,
-    acls: applied.acl,
-    removed: applied.remove,
+    created: appliedCounts.create,
+    set: appliedCounts.set,
+    acls: appliedCounts.acl,
+    removed: appliedCounts.remove,
     counted: counters.size,
   }
 }

@@ -63,7 +63,7 @@ export const restoreSubtreeHandler: ActionHandler<'restore-subtree'> = {
  * @throws WriteAfterLostLockError
  */
 export async function readLockFenceZnode(pipe: BatchClient, token: number): Promise<LockFenceZnode> {
-  const body = await pipe.call(opCodes.getData, 'get', to => to.string(lockZnodePaths.token).boolean(false))
+  const body = await pipe.call(opCodes.getData, 'get', writer => writer.string(lockZnodePaths.token).boolean(false))
   const currentToken = parseFencingTokenCounter(body.buffer() ?? Buffer.alloc(0))
   if (currentToken !== token)
     throw new WriteAfterLostLockError(`another run has the lock (token ${currentToken}, ours is ${token})`)

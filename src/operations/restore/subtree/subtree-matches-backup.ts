@@ -17,26 +17,26 @@ export const subtreeMatchesBackupCheck: GateCheck<'subtree-as-backup'> = async (
   const saw = describeDiff(difference)
   if (saw === undefined) {
     const { unseen } = difference
-    const hidden = unseen.length > 0 ? `; ${unseen.length} can't be seen with these credentials` : ''
-    return { well: true, saw: `${wanted.znodes.size} znodes compared${hidden}`, wanted: wantedText }
+    const hiddenText = unseen.length > 0 ? `; ${unseen.length} can't be seen with these credentials` : ''
+    return { well: true, saw: `${wanted.znodes.size} znodes compared${hiddenText}`, wanted: wantedText }
   }
   const remedy = suggest`if a service writes there, stop it, then:  dcosctl run resume`
   return { well: false, saw, wanted: wantedText, remedy }
 }
 
 function describeDiff({ creates, sets, acls, removes, counters, stays }: SubtreeDiff): string | undefined {
-  const named = (what: string, changes: readonly SubtreeDiffEntry[]) =>
+  const formatGroup = (label: string, changes: readonly SubtreeDiffEntry[]) =>
     changes.length === 0
       ? []
-      : [`${changes.length} ${what} (${formatShortList(changes.map(getDiffEntryPath).map(znodeKeyToPath))})`]
-  const later = stays.later.map(path => ({ path }))
-  const all = [
-    ...named('missing', creates),
-    ...named('with different data', sets),
-    ...named('with a different ACL', acls),
-    ...named('not in the backup', removes),
-    ...named('created since the plan was made', later),
-    ...named('that would reuse a sequence number', counters),
+      : [`${changes.length} ${label} (${formatShortList(changes.map(getDiffEntryPath).map(znodeKeyToPath))})`]
+  const newerZnodes = stays.later.map(path => ({ path }))
+  const parts = [
+    ...formatGroup('missing', creates),
+    ...formatGroup('with different data', sets),
+    ...formatGroup('with a different ACL', acls),
+    ...formatGroup('not in the backup', removes),
+    ...formatGroup('created since the plan was made', newerZnodes),
+    ...formatGroup('that would reuse a sequence number', counters),
   ]
-  return all.length === 0 ? undefined : all.join(', ')
+  return parts.length === 0 ? undefined : parts.join(', ')
 }

@@ -36,16 +36,16 @@ export interface MasterDataSwapState {
 async function getTargetVariables(
   ctx: ClusterContext,
   node: NodeName,
-  what: RestoredDataKind,
+  kind: RestoredDataKind,
   run: string,
 ): Promise<ScriptVariables> {
-  const target = await resolveSwappedServiceAndFolders(ctx, node, what)
+  const target = await resolveSwappedServiceAndFolders(ctx, node, kind)
   const { root, unit, port, waits, folders, owner = '' } = target
-  const places = folders.map(place => [place.at, place.name, place.root ?? []].flat().join(' ')).join('\n')
+  const places = folders.map(folder => [folder.at, folder.name, folder.root ?? []].flat().join(' ')).join('\n')
   return {
     root,
-    beside: getSwapDataFolder(what, run, target),
-    folder: getSwapStateFolder(what, run),
+    beside: getSwapDataFolder(kind, run, target),
+    folder: getSwapStateFolder(kind, run),
     unit,
     port,
     waits: waits ? 'yes' : 'no',
@@ -62,18 +62,18 @@ async function getTargetVariables(
 export async function runSwapScript(
   ctx: ClusterContext,
   node: NodeName,
-  what: RestoredDataKind,
+  kind: RestoredDataKind,
   { run, token }: Pick<StepContext, 'run' | 'token'>,
   script: string,
-  own: ScriptVariables = {},
+  extraVariables: ScriptVariables = {},
 ): Promise<string> {
   const host = await ctx.hosts.host(node)
-  const target = await getTargetVariables(ctx, node, what, run)
+  const target = await getTargetVariables(ctx, node, kind, run)
   const settle = withVariables(ensureAllOldOrNewDataScript, target)
   const { exit, stdout, stderr } = await host.run(script, {
     purpose: 'restoring its data',
     as: 'root',
-    variables: { ...target, base: dcosctlDataDirOnNode, token, run, settle, ...own },
+    variables: { ...target, base: dcosctlDataDirOnNode, token, run, settle, ...extraVariables },
     timeoutMs,
   })
   if (exit === 0) return stdout
@@ -90,8 +90,8 @@ export async function runOnEachMaster(
   masters: readonly NodeName[],
   work: (node: NodeName) => Promise<unknown>,
 ): Promise<void> {
-  const failed = await runOnMastersAndCollectFailures(masters, work)
-  if (failed.length > 0) throw new OperationError(failed.join('; '))
+  const failures = await runOnMastersAndCollectFailures(masters, work)
+  if (failures.length > 0) throw new OperationError(failures.join('; '))
 }
 
 /** Runs `work` on all masters, and returns a message for each one that failed. */
@@ -100,18 +100,20 @@ export async function runOnMastersAndCollectFailures(
   work: (node: NodeName) => Promise<unknown>,
 ): Promise<readonly string[]> {
   const ended = await Promise.allSettled(masters.map(work))
-  return ended.flatMap((one, at) => (one.status === 'rejected' ? [`${masters[at]}: ${errorMessage(one.reason)}`] : []))
+  return ended.flatMap((result, index) =>
+    result.status === 'rejected' ? [`${masters[index]}: ${errorMessage(result.reason)}`] : [],
+  )
 }
 
 /** Reads one master's swap state without changing anything. */
 async function readSwapState(
   ctx: ClusterContext,
   node: NodeName,
-  what: RestoredDataKind,
+  kind: RestoredDataKind,
   run: string,
 ): Promise<MasterDataSwapState> {
   const host = await ctx.hosts.host(node)
-  const variables = { ...(await getTargetVariables(ctx, node, what, run)), fence: '' }
+  const variables = { ...(await getTargetVariables(ctx, node, kind, run)), fence: '' }
   return parseState(
     await runScriptOrThrow(host, 'looking at its data', readSwapStateScript, {
       as: 'root',
@@ -129,25 +131,25 @@ async function readSwapState(
 export const fenceAndReadSwapState = async (
   ctx: ClusterContext,
   node: NodeName,
-  what: RestoredDataKind,
+  kind: RestoredDataKind,
   stepContext: Pick<StepContext, 'run' | 'token'>,
 ): Promise<MasterDataSwapState> =>
-  parseState(await runSwapScript(ctx, node, what, stepContext, readSwapStateScript, { fence: 'yes' }))
+  parseState(await runSwapScript(ctx, node, kind, stepContext, readSwapStateScript, { fence: 'yes' }))
 
 function parseState(stdout: string): MasterDataSwapState {
-  const answer = new Map(stdout.split('\n').map(line => [line.replace(/=.*/, ''), line.replace(/^[^=]*=/, '')]))
+  const fields = new Map(stdout.split('\n').map(line => [line.replace(/=.*/, ''), line.replace(/^[^=]*=/, '')]))
   return {
-    laid: answer.get('laid') ?? '',
-    mark: answer.get('mark') === 'yes',
-    ready: answer.get('ready') === 'yes',
-    guard: answer.get('guard') === 'yes',
-    active: answer.get('active') === 'active',
+    laid: fields.get('laid') ?? '',
+    mark: fields.get('mark') === 'yes',
+    ready: fields.get('ready') === 'yes',
+    guard: fields.get('guard') === 'yes',
+    active: fields.get('active') === 'active',
   }
 }
 
 export const readSwapStates = (
   ctx: ClusterContext,
   masters: readonly NodeName[],
-  what: RestoredDataKind,
+  kind: RestoredDataKind,
   run: string,
-): Promise<readonly MasterDataSwapState[]> => Promise.all(masters.map(node => readSwapState(ctx, node, what, run)))
+): Promise<readonly MasterDataSwapState[]> => Promise.all(masters.map(node => readSwapState(ctx, node, kind, run)))

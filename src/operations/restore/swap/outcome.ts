@@ -15,43 +15,43 @@ import {
 /** Returns the explanation, or undefined if the run swaps no data. */
 export function describeSwapOutcome(state: RunState): string | undefined {
   const { plan, durings, run } = state
-  const during = plan.stages.flatMap(({ parts }) => parts).find(part => part.kind === 'during')
-  const swap = during?.kind === 'during' ? during.parts.find(part => part.kind === 'step') : undefined
-  const what = swap?.kind === 'step' && 'what' in swap.action ? asReplacedData(swap.action.what) : undefined
-  if (during?.kind !== 'during' || !swap || !what) return undefined
-  if (durings.get(during.id) === 'open') return 'Services that were stopped for the restore may still be stopped.'
-  if (!isRestored(state, during, swap.id)) return 'The old data is in use, unchanged.'
+  const duringPart = plan.stages.flatMap(({ parts }) => parts).find(part => part.kind === 'during')
+  const swap = duringPart?.kind === 'during' ? duringPart.parts.find(part => part.kind === 'step') : undefined
+  const dataKind = swap?.kind === 'step' && 'what' in swap.action ? asReplacedData(swap.action.what) : undefined
+  if (duringPart?.kind !== 'during' || !swap || !dataKind) return undefined
+  if (durings.get(duringPart.id) === 'open') return 'Services that were stopped for the restore may still be stopped.'
+  if (!isRestored(state, duringPart, swap.id)) return 'The old data is in use, unchanged.'
   const { swap: purpose } = getRunbookTraits(plan)
   if (purpose === 'restores-members')
     return [
-      `The restored data is in use. Each member keeps the old data in ${basename(getSwapDataFolder(what, run))}/old, in its dataDir and dataLogDir.`,
+      `The restored data is in use. Each member keeps the old data in ${basename(getSwapDataFolder(dataKind, run))}/old, in its dataDir and dataLogDir.`,
       'To go back and lose everything written since, stop ZooKeeper on all members, replace each version-2 with the folder in old, and start it again.',
     ].join('\n')
-  const place = what === 'replicated-log' ? ' (or below mesos_master_work_dir, if config.yaml has one)' : ''
-  const kept = `${getSwapDataFolder(what, run)}/old${place}`
+  const locationNote = dataKind === 'replicated-log' ? ' (or below mesos_master_work_dir, if config.yaml has one)' : ''
+  const oldDataFolder = `${getSwapDataFolder(dataKind, run)}/old${locationNote}`
   if (purpose === 'empties-log') {
-    return `The old logs are in ${kept}. Never put them back: the master has learned from the others since. Delete them once \`dcosctl check\` is healthy.`
+    return `The old logs are in ${oldDataFolder}. Never put them back: the master has learned from the others since. Delete them once \`dcosctl check\` is healthy.`
   }
   if (purpose === 'rebuilds-master' || purpose === 'rebuilds-member') {
-    const [others, folder] =
+    const [peersNoun, folder] =
       purpose === 'rebuilds-member'
-        ? ['members', `${basename(getSwapDataFolder(what, run))}/old, in dataDir and dataLogDir`]
-        : ['masters', kept]
+        ? ['members', `${basename(getSwapDataFolder(dataKind, run))}/old, in dataDir and dataLogDir`]
+        : ['masters', oldDataFolder]
     const node = swap.kind === 'step' && 'masters' in swap.action ? String(swap.action.masters) : ''
     const copies = state.status.is === 'finished' ? 'has copied its data' : 'started with no data, and copies it'
     return [
-      `ZooKeeper on ${node} ${copies} from the other ${others}. The old data is in ${folder} on ${node}.`,
+      `ZooKeeper on ${node} ${copies} from the other ${peersNoun}. The old data is in ${folder} on ${node}.`,
       'Delete that folder once `dcosctl check` is healthy. Never put the old data back: writes that ZooKeeper has confirmed since could be lost.',
     ].join('\n')
   }
-  const { unit, folders, root } = getDefaultSwappedServiceAndFolders(what)
-  const back =
-    what === 'etcd'
+  const { unit, folders, root } = getDefaultSwappedServiceAndFolders(dataKind)
+  const movesText =
+    dataKind === 'etcd'
       ? `all that is in old to ${root}`
       : folders.map(({ at, name }) => `old/${name} to ${root}/${at}`).join(', ')
   return [
-    `The restored data is in use. The old data is kept on each master, in ${kept}.`,
-    `To go back and lose everything written since, stop ${unit} on all masters, move the restored data away, and move ${back}. Then start ${unit} again.`,
+    `The restored data is in use. The old data is kept on each master, in ${oldDataFolder}.`,
+    `To go back and lose everything written since, stop ${unit} on all masters, move the restored data away, and move ${movesText}. Then start ${unit} again.`,
   ].join('\n')
 }
 
@@ -64,9 +64,9 @@ function isRestored(
   { close }: DuringBlock<{ do: string }, { ask: string }>,
   swap: string,
 ): boolean {
-  const started = steps.get(close.id)
-  const output = started?.is === 'finished' ? started.evidence : ''
+  const startStep = steps.get(close.id)
+  const output = startStep?.is === 'finished' ? startStep.evidence : ''
   return wasStartedWithNewData(output) || (!wasStartedWithOldData(output) && steps.get(swap)?.is === 'finished')
 }
 
-const asReplacedData = (what: unknown): RestoredDataKind | undefined => restoredDataKindSchema.safeParse(what).data
+const asReplacedData = (value: unknown): RestoredDataKind | undefined => restoredDataKindSchema.safeParse(value).data

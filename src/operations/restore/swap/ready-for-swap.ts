@@ -21,7 +21,7 @@ export const mastersReadyForDataSwapCheck: GateCheck<'ready-for-swap'> = async (
     ...masters.map(node => findProblem(ctx, node, what, version, room)),
   ])
   if (steps) return steps
-  const problems = obstacles.flatMap((one, at) => (one === undefined ? [] : [`${masters[at]}: ${one}`]))
+  const problems = obstacles.flatMap((obstacle, at) => (obstacle === undefined ? [] : [`${masters[at]}: ${obstacle}`]))
   const wanted = `DC/OS ${version} and ${room} KiB free on each`
   if (problems.length === 0) return { well: true, saw: `${masters.length} of ${masters.length} masters`, wanted }
   return { well: false, saw: problems.join('; '), wanted }
@@ -30,22 +30,22 @@ export const mastersReadyForDataSwapCheck: GateCheck<'ready-for-swap'> = async (
 async function findProblem(
   ctx: ClusterContext,
   node: string,
-  what: RestoredDataKind,
+  kind: RestoredDataKind,
   version: string,
   requiredKib: number,
 ): Promise<string | undefined> {
   try {
-    const { root, unit } = await resolveSwappedServiceAndFolders(ctx, node, what)
+    const { root, unit } = await resolveSwappedServiceAndFolders(ctx, node, kind)
     const runs = (await fetchNodeStatus(ctx, node)).version
     if (runs !== version) return `runs DC/OS ${runs ?? 'of an unknown version'}`
     const host = await ctx.hosts.host(node)
-    const { stdout, ...ended } = await host.run(freeSpaceScript, {
+    const { stdout, ...outcome } = await host.run(freeSpaceScript, {
       purpose: 'checking it for a restore',
       as: 'root',
       variables: { root, unit },
       timeoutMs: 15_000,
     })
-    if (ended.exit !== 0) return formatScriptFailureReason(ended)
+    if (outcome.exit !== 0) return formatScriptFailureReason(outcome)
     return Number(stdout) >= requiredKib ? undefined : `only ${Number(stdout)} KiB free in ${root}`
   } catch (error) {
     return errorMessage(error)

@@ -16,16 +16,16 @@ type StageAction = ActionOf<'lay-zookeeper-image' | 'lay-empty-zookeeper' | 'lay
  * the data.
  */
 export async function restageIncompleteData(ctx: ClusterContext, stepContext: StepContext): Promise<void> {
-  const complete = async <D extends StageAction['do']>(action: ActionOf<D>, does: ActionHandler<D>) => {
-    if ((await does.probe(action, ctx, stepContext)) === 'in-place') return
+  const ensureStaged = async <D extends StageAction['do']>(action: ActionOf<D>, handler: ActionHandler<D>) => {
+    if ((await handler.probe(action, ctx, stepContext)) === 'in-place') return
     stepContext.log('the image is no longer complete on every master: copying it again')
-    await does.perform(action, ctx, stepContext)
+    await handler.perform(action, ctx, stepContext)
   }
   for (const action of (stepContext.finished?.() ?? []).filter(isStageAction)) {
-    if (action.do === 'lay-zookeeper-image') await complete(action, stageRestoredZookeeperDataHandler)
-    else if (action.do === 'lay-log-image') await complete(action, stageReplicatedLogsHandler)
-    else if (action.do === 'lay-etcd-image') await complete(action, stageEtcdDataHandler)
-    else await complete(action, stageEmptyZookeeperHandler)
+    if (action.do === 'lay-zookeeper-image') await ensureStaged(action, stageRestoredZookeeperDataHandler)
+    else if (action.do === 'lay-log-image') await ensureStaged(action, stageReplicatedLogsHandler)
+    else if (action.do === 'lay-etcd-image') await ensureStaged(action, stageEtcdDataHandler)
+    else await ensureStaged(action, stageEmptyZookeeperHandler)
   }
 }
 

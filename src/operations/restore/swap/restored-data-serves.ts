@@ -20,13 +20,13 @@ const restoredEpochScript = readScript(import.meta, 'scripts/restored-epoch.sh')
 export const restoredDataServedCheck: GateCheck<'restored-data-serves'> = async (check, ctx) => {
   const { what, masters, image } = check
   const epochs = await Promise.all(masters.map(node => readRestoredEpoch(ctx, node, what, image)))
-  const without = masters.filter((_, at) => epochs[at] === undefined)
+  const without = masters.filter((_, index) => epochs[index] === undefined)
   const wanted = `the restored data on all ${masters.length} ${getMasterOrMemberNoun(ctx)}s`
   if (without.length > 0) return { well: false, saw: `the restored data is missing on ${without.join(', ')}`, wanted }
   if (what !== 'zookeeper')
     return { well: true, saw: `on all ${masters.length} ${getMasterOrMemberNoun(ctx)}s`, wanted }
   const states = await Promise.all(masters.map(node => fetchZookeeperState(ctx, node)))
-  const older = masters.filter((_, at) => (states[at]?.zxid ?? 0n) >> 32n < BigInt(epochs[at] ?? 0))
+  const older = masters.filter((_, index) => (states[index]?.zxid ?? 0n) >> 32n < BigInt(epochs[index] ?? 0))
   if (older.length > 0)
     return { well: false, saw: `${older.join(', ')} ${older.length === 1 ? 'serves' : 'serve'} older data`, wanted }
   return compareSample(check, ctx).catch((error: unknown) => {
@@ -38,14 +38,14 @@ export const restoredDataServedCheck: GateCheck<'restored-data-serves'> = async 
 async function readRestoredEpoch(
   ctx: ClusterContext,
   node: string,
-  what: RestoredDataKind,
+  kind: RestoredDataKind,
   image: string,
 ): Promise<string | undefined> {
   const host = await ctx.hosts.host(node)
   const { stdout } = await host.run(restoredEpochScript, {
     purpose: 'reading the restored epoch',
     as: 'root',
-    variables: { base: dcosctlDataDirOnNode, kind: what, image },
+    variables: { base: dcosctlDataDirOnNode, kind: kind, image },
     timeoutMs: 15_000,
   })
   return stdout.trim().split('\n').at(-1) || undefined
@@ -70,11 +70,11 @@ async function compareSample({ sample, masters }: RestoredDataServes, ctx: Clust
         }
       }),
     )
-    const count = (word: string) => verdicts.filter(one => one === word).length
+    const count = (word: string) => verdicts.filter(verdict => verdict === word).length
     const well = count('another') === 0 && count('gone') * 2 <= sample.length
-    const saw = `${count('same')} of ${sample.length} sampled znodes match the backup, ${count('gone')} deleted since`
+    const summary = `${count('same')} of ${sample.length} sampled znodes match the backup, ${count('gone')} deleted since`
     const wanted = `the znodes of the backup, on ${masters.length} ${getMasterOrMemberNoun(ctx)}s`
-    return { well, saw: well ? saw : `${saw}, ${count('another')} different`, wanted }
+    return { well, saw: well ? summary : `${summary}, ${count('another')} different`, wanted }
   } finally {
     await session.close()
   }

@@ -31,8 +31,8 @@ export async function probeStagedDataOnMasters(
   { run }: Pick<StepContext, 'run'>,
 ): Promise<StepProbeResult> {
   const states = await readSwapStates(ctx, masters, what, run)
-  const [first] = states
-  return first?.laid.startsWith(`image=${image} `) && states.every(({ laid }) => laid === first.laid)
+  const [firstState] = states
+  return firstState?.laid.startsWith(`image=${image} `) && states.every(({ laid }) => laid === firstState.laid)
     ? 'in-place'
     : 'absent'
 }
@@ -56,19 +56,19 @@ export async function stageDataOnMasters(
     })),
   )
   for await (const file of files) {
-    const to = targets.map(target => ({
+    const destinations = targets.map(target => ({
       ...target,
       path: `${getSwapDataFolder(what, stepContext.run, target.as)}/new/${file.path}`,
     }))
-    const sent = await uploadInChunks(to, file.bytes, stepContext.signal)
-    sums.push(`${sent.sha256}  ${file.path}`)
-    bytes += sent.bytes
+    const upload = await uploadInChunks(destinations, file.bytes, stepContext.signal)
+    sums.push(`${upload.sha256}  ${file.path}`)
+    bytes += upload.bytes
   }
-  const laid = `image=${image} epoch=${epoch ?? 'none'} bytes=${bytes}`
+  const description = `image=${image} epoch=${epoch ?? 'none'} bytes=${bytes}`
   await runOnEachMaster(masters, node =>
     runSwapScript(ctx, node, what, stepContext, verifyStagedDataScript, {
       checksums: sums.join('\n'),
-      description: laid,
+      description: description,
     }),
   )
   return bytes

@@ -14,8 +14,8 @@ import { formatSwapStartResult, getDefaultSwappedServiceAndFolders, getSwappedSe
 export const startServiceAfterSwapHandler: ActionHandler<'start-after-swap'> = {
   async probe({ what, masters }, ctx, { run }) {
     const states = await readSwapStates(ctx, masters, what, run)
-    const settled = states.every(({ active, guard }) => active && !guard)
-    return settled && new Set(states.map(({ mark }) => mark)).size === 1 ? 'in-place' : 'absent'
+    const isSettled = states.every(({ active, guard }) => active && !guard)
+    return isSettled && new Set(states.map(({ mark }) => mark)).size === 1 ? 'in-place' : 'absent'
   },
 
   async perform(action, ctx, stepContext) {
@@ -47,16 +47,16 @@ async function chooseData(
   const results = await Promise.allSettled(masters.map(node => fenceAndReadSwapState(ctx, node, what, stepContext)))
   const states = results.flatMap(outcome => (outcome.status === 'fulfilled' ? [outcome.value] : []))
   if (states.some(({ mark }) => mark)) return 'new'
-  const silent = results.flatMap((outcome, at) =>
-    outcome.status === 'rejected' ? [formatUnreachable(masters[at] ?? '', outcome.reason)] : [],
+  const failures = results.flatMap((outcome, index) =>
+    outcome.status === 'rejected' ? [formatUnreachable(masters[index] ?? '', outcome.reason)] : [],
   )
   // If the swap has begun, two steps are unfinished: the swap step and this start step. Without a swap, no master has a
   // commit mark.
   const swapBegun = mustEndFirst.length > 1
   // Commit marks are only written once every master is ready, so a master that isn't ready proves that there are none.
-  if (silent.length === 0 || !swapBegun || states.some(({ ready }) => !ready)) return 'old'
+  if (failures.length === 0 || !swapBegun || states.some(({ ready }) => !ready)) return 'old'
   throw new OperationError(
-    `it is not known which data is the right one: ${silent.join('; ')}, and no other master has the mark`,
+    `it is not known which data is the right one: ${failures.join('; ')}, and no other master has the mark`,
   )
 }
 

@@ -34,21 +34,21 @@ export const swapDataHandler: ActionHandler<'swap-data'> = {
 
   async perform(action, ctx, stepContext) {
     const { what, masters } = action
-    for (let left = maxAttempts; ; left--) {
+    for (let attemptsLeft = maxAttempts; ; attemptsLeft--) {
       const states = await readSwapStates(ctx, masters, what, stepContext.run)
-      const unmarked = masters.filter((_, at) => !states[at]?.mark)
-      if (unmarked.length === 0) return `the new data is in place on ${masters.join(', ')}`
+      const unmarkedNodes = masters.filter((_, index) => !states[index]?.mark)
+      if (unmarkedNodes.length === 0) return `the new data is in place on ${masters.join(', ')}`
       try {
-        await swapAndPrepare(action, unmarked, states, ctx, stepContext)
+        await swapAndPrepare(action, unmarkedNodes, states, ctx, stepContext)
       } catch (error) {
-        if (unmarked.length === masters.length || left === 1) throw error
+        if (unmarkedNodes.length === masters.length || attemptsLeft === 1) throw error
         continue
       }
       stepContext.signal.throwIfAborted() // This is the last chance to abort before committing.
-      const failed = await runOnMastersAndCollectFailures(unmarked, node =>
+      const failures = await runOnMastersAndCollectFailures(unmarkedNodes, node =>
         runSwapScript(ctx, node, what, stepContext, commitSwapScript, { maxSeconds: getPreparedLimitSeconds(action) }),
       )
-      if (failed.length > 0 && left === 1) throw new OperationError(failed.join('; '))
+      if (failures.length > 0 && attemptsLeft === 1) throw new OperationError(failures.join('; '))
     }
   },
 }
@@ -57,14 +57,14 @@ const getPreparedLimitSeconds = ({ backAfter }: ActionOf<'swap-data'>): number =
   Math.min(maxPreparedSeconds, Math.floor(backAfter / 2))
 
 async function swapAndPrepare(
-  { what, backAfter, masters: all }: ActionOf<'swap-data'>,
+  { what, backAfter, masters: allMasters }: ActionOf<'swap-data'>,
   masters: readonly NodeName[],
   states: readonly MasterDataSwapState[],
   ctx: ClusterContext,
   stepContext: StepContext,
 ): Promise<void> {
   await runOnEachMaster(masters, async node => {
-    const epoch = /epoch=(\d+)/.exec(states[all.indexOf(node)]?.laid ?? '')?.[1] ?? 'none'
+    const epoch = /epoch=(\d+)/.exec(states[allMasters.indexOf(node)]?.laid ?? '')?.[1] ?? 'none'
     await runSwapScript(ctx, node, what, stepContext, swapDataScript, { newEpoch: epoch })
   })
   stepContext.log(`switched on ${masters.join(', ')}`)

@@ -61,37 +61,37 @@ const swapTargets: { readonly [R in RestoredDataKind]: SwappedServiceAndFolders 
   },
 }
 
-export const getDefaultSwappedServiceAndFolders = (what: RestoredDataKind): SwappedServiceAndFolders =>
-  swapTargets[what]
+export const getDefaultSwappedServiceAndFolders = (kind: RestoredDataKind): SwappedServiceAndFolders =>
+  swapTargets[kind]
 
 /** Returns the swap target with the actual paths on that master. */
 export const resolveSwappedServiceAndFolders = async (
   ctx: ClusterContext,
   node: NodeName,
-  what: RestoredDataKind,
+  kind: RestoredDataKind,
 ): Promise<SwappedServiceAndFolders> =>
-  what === 'zookeeper'
+  kind === 'zookeeper'
     ? zookeeperTarget(getZookeeperServerSettings(ctx, node))
-    : { ...swapTargets[what], ...(what === 'replicated-log' && (await findMesosMasterDataLocation(ctx, node))) }
+    : { ...swapTargets[kind], ...(kind === 'replicated-log' && (await findMesosMasterDataLocation(ctx, node))) }
 
 /** Returns the service's unit on a node. With several nodes, different names are joined with "or" for messages. */
 export const getSwappedServiceUnitName = (
   ctx: ClusterContext,
-  what: RestoredDataKind,
+  kind: RestoredDataKind,
   ...nodes: readonly NodeName[]
 ): string =>
   [
     ...new Set(
-      nodes.map(node => (what === 'zookeeper' ? getZookeeperServerSettings(ctx, node) : swapTargets[what]).unit),
+      nodes.map(node => (kind === 'zookeeper' ? getZookeeperServerSettings(ctx, node) : swapTargets[kind]).unit),
     ),
   ].join(' or ')
 
 /** Returns the root-owned folder that holds the swap's state files. */
-export const getSwapStateFolder = (what: RestoredDataKind, run: string): string =>
-  `${dcosctlDataDirOnNode}/${escapeUnitName(run)}/restore-${what}`
+export const getSwapStateFolder = (kind: RestoredDataKind, run: string): string =>
+  `${dcosctlDataDirOnNode}/${escapeUnitName(run)}/restore-${kind}`
 
 /** Returns the folder for the new and old data. It is on the data's file system, and owned by the service's user. */
-export const getSwapDataFolder = (what: RestoredDataKind, run: string, { root } = swapTargets[what]): string =>
+export const getSwapDataFolder = (kind: RestoredDataKind, run: string, { root } = swapTargets[kind]): string =>
   `${root}/.dcosctl-restore-${escapeUnitName(run)}`
 
 /**

@@ -21,13 +21,13 @@ export interface CurrentMemberZnodeTrees {
 export async function readCurrentMemberZnodeTrees(ctx: ClusterContext): Promise<CurrentMemberZnodeTrees> {
   const names = listMasterNames(ctx)
   const compared = await compareMembersZnodeByZnode(ctx, names)
-  const [best, ...others] = sortMembersByAgreement(
+  const [bestMember, ...otherMembers] = sortMembersByAgreement(
     compared.serving.map(({ name }) => name),
     compared,
   )
   // Fall back to one member: its files may fit into memory when those of all members don't.
-  const triesOne = compared.ofFiles.trees.length === 0 && best !== undefined && others.length > 0
-  const { trees } = triesOne ? await compareMemberTrees(ctx, [best]) : compared.ofFiles
+  const triesOne = compared.ofFiles.trees.length === 0 && bestMember !== undefined && otherMembers.length > 0
+  const { trees } = triesOne ? await compareMemberTrees(ctx, [bestMember]) : compared.ofFiles
   const members = names.filter(name => !trees.some(({ members }) => members.includes(name)))
   const reason = [...compared.ofFiles.notCompared, ...compared.notCompared].find(({ name }) => members.includes(name))
   return {

@@ -27,8 +27,8 @@ export const dcosZookeeperRestoreStrategy: ClusterKindRestoreStrategy = {
   createTarget: createDcosRestoreTarget,
   async estimateSnapshotBytes(ctx, leader) {
     const counters = await fetchZookeeperMntrCounters(ctx, leader)
-    const counted = (name: string) => Number(counters.get(name) ?? 0)
-    return counted('zk_approximate_data_size') + counted('zk_znode_count') * znodeOverheadBytes
+    const readCounter = (name: string) => Number(counters.get(name) ?? 0)
+    return readCounter('zk_approximate_data_size') + readCounter('zk_znode_count') * znodeOverheadBytes
   },
   describeRestart: () => [],
   planRebuild: async (ctx, options) =>
@@ -36,8 +36,8 @@ export const dcosZookeeperRestoreStrategy: ClusterKindRestoreStrategy = {
       ...options,
       version: await checkSpaceAndGetVersion(ctx, options.node, options.room),
     }),
-  findRejoinProblem: async (ctx, node, others, leader) =>
-    (await findIdProblem(ctx, node, others)) ?? findMissingFollowers(ctx, leader, others),
+  findRejoinProblem: async (ctx, node, peers, leader) =>
+    (await findIdProblem(ctx, node, peers)) ?? findMissingFollowers(ctx, leader, peers),
 }
 
 async function createDcosRestoreTarget(
@@ -51,7 +51,7 @@ async function createDcosRestoreTarget(
   return {
     // Restore containers if the servers support them, but never TTL znodes: those need a setting that DC/OS never
     // enables.
-    marks: running => (supportsContainerZnodes(running ?? serverVersion) ? 'containers' : 'none'),
+    marks: liveVersion => (supportsContainerZnodes(liveVersion ?? serverVersion) ? 'containers' : 'none'),
     notes: [
       stopNote(
         'All clients need a new session: Mesos masters, Marathon and others restart and elect new leaders. Tasks that are older than the backup keep running; their schedulers end newer ones.',
@@ -92,19 +92,15 @@ async function findMissingFollowers(
   { length }: readonly string[],
 ): Promise<string | undefined> {
   const counters = leader === undefined ? undefined : await fetchZookeeperMntrCounters(ctx, leader)
-  const synced = Number(counters?.get('zk_synced_followers') ?? length)
-  return synced >= length ? undefined : `${leader} has ${synced} synced followers, not ${length}`
+  const syncedCount = Number(counters?.get('zk_synced_followers') ?? length)
+  return syncedCount >= length ? undefined : `${leader} has ${syncedCount} synced followers, not ${length}`
 }
 
-async function findIdProblem(
-  ctx: ClusterContext,
-  node: string,
-  others: readonly string[],
-): Promise<string | undefined> {
-  const [id, ...taken] = await Promise.all([node, ...others].map(name => readServerId(ctx, name)))
+async function findIdProblem(ctx: ClusterContext, node: string, peers: readonly string[]): Promise<string | undefined> {
+  const [id, ...peerIds] = await Promise.all([node, ...peers].map(name => readServerId(ctx, name)))
   if (!id) return `${node} has no id in ${zookeeperIdFile}`
-  const twin = others[taken.indexOf(id)]
-  return twin === undefined ? undefined : `${node} and ${twin} have the same id, ${id}`
+  const duplicate = peers[peerIds.indexOf(id)]
+  return duplicate === undefined ? undefined : `${node} and ${duplicate} have the same id, ${id}`
 }
 
 async function readServerId({ hosts }: ClusterContext, node: string): Promise<string> {

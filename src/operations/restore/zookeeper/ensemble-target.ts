@@ -41,13 +41,13 @@ export const ensembleRestoreStrategy: ClusterKindRestoreStrategy = {
   async planRebuild(ctx, options) {
     assertSudoIsOn(ctx, 'A rebuild')
     const { node, room } = options
-    const ready = await membersReadyForRestoreCheck(
+    const readiness = await membersReadyForRestoreCheck(
       { ask: 'members-ready', members: [node], room },
       ctx,
       AbortSignal.timeout(60_000),
     )
-    if (ready.well) return buildEnsembleMemberRebuildPlan({ ...options, hasNoUnit: hasNoUnit(ctx, node) })
-    throw refusedError(`ZooKeeper on ${node} can't be rebuilt: ${ready.saw}.`, suggest`see more:  dcosctl check`)
+    if (readiness.well) return buildEnsembleMemberRebuildPlan({ ...options, hasNoUnit: hasNoUnit(ctx, node) })
+    throw refusedError(`ZooKeeper on ${node} can't be rebuilt: ${readiness.saw}.`, suggest`see more:  dcosctl check`)
   },
   // There is nothing more to check after a rebuild: the members' ids are verified at login, and members may refuse
   // `mntr`.
@@ -107,8 +107,8 @@ async function createEnsembleRestoreTarget(
  * suffix.
  */
 function buildConfigZnode(hosts: readonly InspectedMemberHost[]): readonly string[] {
-  const named = hosts.flatMap(({ servers }) => servers.filter(({ host }) => !isWildcardAddress(host)))
-  const lines = new Map(named.toSorted((a, b) => a.id - b.id).map(({ id, written }) => [id, written]))
+  const serverLines = hosts.flatMap(({ servers }) => servers.filter(({ host }) => !isWildcardAddress(host)))
+  const lines = new Map(serverLines.toSorted((a, b) => a.id - b.id).map(({ id, written }) => [id, written]))
   const version = /\.([0-9a-f]+)$/.exec(hosts[0]?.dynamicConfig ?? '')?.[1] ?? '0'
   return lines.size === 0 ? [] : [...lines.values(), `version=${version}`]
 }
@@ -128,15 +128,15 @@ type Inspected = InspectedMemberHost & { readonly name: NodeName }
 /** @throws DcosctlError REFUSED if some hosts can't be reached; NodeError */
 export async function inspectAllMembers(ctx: ClusterContext): Promise<readonly Inspected[]> {
   const names = listMasterNames(ctx)
-  const answers = await Promise.allSettled(names.map(async name => ({ name, ...(await inspectMemberHost(ctx, name)) })))
-  const reached = answers.flatMap(answer => (answer.status === 'fulfilled' ? [answer.value] : []))
-  const errors: unknown[] = answers.flatMap(answer => (answer.status === 'rejected' ? [answer.reason] : []))
-  if (errors.length === 0) return reached
+  const results = await Promise.allSettled(names.map(async name => ({ name, ...(await inspectMemberHost(ctx, name)) })))
+  const reachedMembers = results.flatMap(result => (result.status === 'fulfilled' ? [result.value] : []))
+  const errors: unknown[] = results.flatMap(result => (result.status === 'rejected' ? [result.reason] : []))
+  if (errors.length === 0) return reachedMembers
   // If none answers, the trouble is more likely on this side.
-  const other = reached.length === 0 ? errors[0] : errors.find(error => !(error instanceof NodeUnreachableError))
+  const other = reachedMembers.length === 0 ? errors[0] : errors.find(error => !(error instanceof NodeUnreachableError))
   if (other !== undefined) throw other
-  const off = names.filter(name => !reached.some(member => member.name === name))
-  const list = formatFullList(off)
+  const offlineNames = names.filter(name => !reachedMembers.some(member => member.name === name))
+  const list = formatFullList(offlineNames)
   throw new DcosctlError('REFUSED', {
     what: [
       `${errorMessage(errors[0]).replace(/\.$/, '')}.`,
@@ -145,7 +145,7 @@ export async function inspectAllMembers(ctx: ClusterContext): Promise<readonly I
     state: 'Nothing was changed.',
     next: [
       `switch ${list} on, and run the restore again; ZooKeeper need not run there`,
-      ...(suggestRemoval(ctx, reached, off) ?? [
+      ...(suggestRemoval(ctx, reachedMembers, offlineNames) ?? [
         suggest`or set up a new ensemble, and restore into that:  dcosctl init --zookeeper HOST --from STORE --config new.yaml`,
       ]),
     ],
@@ -157,17 +157,17 @@ export async function inspectAllMembers(ctx: ClusterContext): Promise<readonly I
 function suggestRemoval(
   ctx: ClusterContext,
   reached: readonly Inspected[],
-  off: readonly NodeName[],
+  offlineNames: readonly NodeName[],
 ): readonly Suggestion[] | undefined {
   const voters = reached.filter(({ name }) => !getEnsembleMember(ctx, name).observer)
   if (voters.length < 2 || reached.some(({ servers }) => servers.some(({ group }) => group !== 0))) return undefined
-  const list = formatFullList(off)
-  const lines = `/^ *server[.](${off.map(name => getEnsembleMember(ctx, name).id).join('|')})[ =:]/d`
-  const byFile = Map.groupBy(reached, ({ config, dynamicConfig }) => dynamicConfig ?? config)
+  const list = formatFullList(offlineNames)
+  const lines = `/^ *server[.](${offlineNames.map(name => getEnsembleMember(ctx, name).id).join('|')})[ =:]/d`
+  const membersByFile = Map.groupBy(reached, ({ config, dynamicConfig }) => dynamicConfig ?? config)
   return [
-    ...[...byFile].map(([file, same]) => {
+    ...[...membersByFile].map(([file, group]) => {
       const command = `sed -i.before -E "${lines}" ${shell`${file}`}`
-      return suggest`or go on without ${list}. First take it out of ${file}:  dcosctl node exec ${same.map(({ name }) => name)} --sudo -- ${command}`
+      return suggest`or go on without ${list}. First take it out of ${file}:  dcosctl node exec ${group.map(({ name }) => name)} --sudo -- ${command}`
     }),
     `then delete ${list} from \`members\` in the cluster file, and run the restore again`,
     `before ${list} ever joins again, empty its version-2 folders`,

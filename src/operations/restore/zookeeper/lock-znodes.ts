@@ -21,9 +21,9 @@ export async function buildLockZnodesForRestoredData(
   ctx: ClusterContext,
   { run }: Pick<StepContext, 'run'>,
 ): Promise<readonly ZnodeAddedByRestore[]> {
-  const held = listValidDiskLocks(await readDiskLocks(ctx)).find(({ node }) => node.run === run)
-  if (!held) throw new OperationError(`no master has the lock of run ${run} on its disk`)
-  const { format, cluster, runbook, who, since, token } = held.node
+  const diskLock = listValidDiskLocks(await readDiskLocks(ctx)).find(({ node }) => node.run === run)
+  if (!diskLock) throw new OperationError(`no master has the lock of run ${run} on its disk`)
+  const { format, cluster, runbook, who, since, token } = diskLock.node
   const claim: LockRecord = { format, cluster, run, runbook, who, since, state: 'running', token }
   return [
     { path: lockZnodePaths.root, data: Buffer.alloc(0), children: 3 },

@@ -27,8 +27,8 @@ export const rebuiltMemberSyncedCheck: GateCheck<'member-is-filled'> = async ({ 
 async function findDataMismatch(
   ctx: ClusterContext,
   node: string,
-  others: readonly string[],
+  peers: readonly string[],
 ): Promise<string | undefined> {
-  const compared = await compareMemberZnodeCounts(ctx, [node, ...others])
-  return findDivergedMembers(compared).includes(node) ? formatDisagreement(compared) : undefined
+  const comparison = await compareMemberZnodeCounts(ctx, [node, ...peers])
+  return findDivergedMembers(comparison).includes(node) ? formatDisagreement(comparison) : undefined
 }

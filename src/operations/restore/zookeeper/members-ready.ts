@@ -18,8 +18,8 @@ import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import type { NodeName } from '../../../plan/types.ts'
 
 export const membersReadyForRestoreCheck: GateCheck<'members-ready'> = async ({ members, room }, ctx) => {
-  const found = await Promise.all(members.map(node => findObstacle(ctx, node, room).catch(errorMessage)))
-  const obstacles = found.flatMap((one, at) => (one === undefined ? [] : [`${members[at]}: ${one}`]))
+  const results = await Promise.all(members.map(node => findObstacle(ctx, node, room).catch(errorMessage)))
+  const obstacles = results.flatMap((obstacle, at) => (obstacle === undefined ? [] : [`${members[at]}: ${obstacle}`]))
   const wanted = `a way to stop and start ZooKeeper, and ${room} KiB free on each`
   return {
     well: obstacles.length === 0,
@@ -35,7 +35,7 @@ async function findObstacle(ctx: ClusterContext, node: NodeName, requiredKib: nu
   if (unit === undefined && /zkServer\.sh\b.* (re)?start( |$)| -daemon\b/.test(start ?? ''))
     return 'its `start` in the cluster file must stay in the foreground: use start-foreground, and no -daemon'
   const host = await ctx.hosts.host(node)
-  const passes = async (script: string, argument = '') =>
+  const scriptPasses = async (script: string, argument = '') =>
     (await host.run(script, { purpose: 'checking it for a restore', as: 'root', args: [argument], timeoutMs: 15_000 }))
       .exit === 0
   const [inspection, { disks, badFolder }] = await Promise.all([
@@ -48,9 +48,9 @@ async function findObstacle(ctx: ClusterContext, node: NodeName, requiredKib: nu
   if (difference !== undefined) return `${difference}, so undo that edit or renew the cluster file`
   if (privatePath !== undefined) return describePrivatePath(privatePath)
   if (badFolder !== undefined) return badFolder
-  const free = disks[0]?.freeKib ?? 0
-  if (free < requiredKib) return `only ${free} KiB free in ${dataDir}`
-  if (!(await passes('command -v systemd-run'))) return 'it has no systemd'
+  const freeKib = disks[0]?.freeKib ?? 0
+  if (freeKib < requiredKib) return `only ${freeKib} KiB free in ${dataDir}`
+  if (!(await scriptPasses('command -v systemd-run'))) return 'it has no systemd'
   if (process)
     return (
       findWhyZookeeperCannotBeStopped(member, process) ??
@@ -64,8 +64,8 @@ async function findObstacle(ctx: ClusterContext, node: NodeName, requiredKib: nu
     },
   )
   if (!isClosed) return `port ${clientPort} is in use, but not by a ZooKeeper of the user ${runAs}`
-  if (unit !== undefined) return (await passes('systemctl cat "$1"', unit)) ? undefined : `it has no ${unit}`
-  if (start !== undefined || (await passes('test -s "$1"', getMemberStartScriptPath(member)))) return undefined
+  if (unit !== undefined) return (await scriptPasses('systemctl cat "$1"', unit)) ? undefined : `it has no ${unit}`
+  if (start !== undefined || (await scriptPasses('test -s "$1"', getMemberStartScriptPath(member)))) return undefined
   return 'ZooKeeper is stopped and has no unit; add to this member in the cluster file:  start: /PATH/zkServer.sh start-foreground'
 }
 

@@ -85,16 +85,16 @@ function assertQuorumWithout(ctx: ClusterContext, node: NodeName): void {
 async function describeDifference(
   ctx: ClusterContext,
   node: NodeName,
-  others: readonly NodeName[],
+  peers: readonly NodeName[],
 ): Promise<string | undefined> {
-  const obstacle = await findDataMismatchBlockingRestart(ctx, node, others, 'rebuild')
+  const obstacle = await findDataMismatchBlockingRestart(ctx, node, peers, 'rebuild')
   if (obstacle)
     throw refusedError(
       `ZooKeeper on ${node} can't be rebuilt while the others disagree: ${formatDisagreement(obstacle)}.`,
       suggestDisagreementFix(obstacle, obstacle.leader),
     )
-  const compared = await compareMemberCountsAndDigests(ctx, [...others, node].toSorted(compareNamesNaturally))
-  return hasDivergedMembers(compared) ? formatDisagreement(compared) : undefined
+  const comparison = await compareMemberCountsAndDigests(ctx, [...peers, node].toSorted(compareNamesNaturally))
+  return hasDivergedMembers(comparison) ? formatDisagreement(comparison) : undefined
 }
 
 /** Seconds that a follower has to catch up before it counts as behind. */
@@ -140,22 +140,22 @@ export function findRebuildSources(
   const voters = listZookeeperVoters(ctx)
   const seeLogs = suggest`see why it is down:  ${buildZookeeperLogsCommand(ctx)}`
   const reason = findQuorumProblemWithout(node, members)
-  const others = members.filter(({ name }) => name !== node)
-  const healthy = others.filter(({ stands }) => stands === 'leads' || stands === 'in-sync').map(({ name }) => name)
-  if (reason === undefined) return healthy
+  const peers = members.filter(({ name }) => name !== node)
+  const healthyPeers = peers.filter(({ stands }) => stands === 'leads' || stands === 'in-sync').map(({ name }) => name)
+  if (reason === undefined) return healthyPeers
   const isDown = members.some(({ name, stands }) => name === node && stands === 'out')
-  if (!isDown) throw serverNeededError(node, others, reason, seeLogs)
-  const hasLeader = others.some(({ stands }) => stands === 'leads')
-  const serving = others.filter(({ stands }) => stands !== 'out').map(({ name }) => name)
-  if (!hasLeader || !containsQuorum(voters, serving))
+  if (!isDown) throw serverNeededError(node, peers, reason, seeLogs)
+  const hasLeader = peers.some(({ stands }) => stands === 'leads')
+  const servingPeers = peers.filter(({ stands }) => stands !== 'out').map(({ name }) => name)
+  if (!hasLeader || !containsQuorum(voters, servingPeers))
     throw refusedError(
       `ZooKeeper on ${node} can't be rebuilt, because the other ${noun}s have no quorum: ${reason}.`,
       prefixSuggestion(`start ZooKeeper on another ${noun} first; `, seeLogs),
       suggest`if its data is lost there, too, restore a backup on all ${noun}s:  ${fullZookeeperRestoreCommand}`,
     )
-  if (serving.length > healthy.length)
+  if (servingPeers.length > healthyPeers.length)
     throw refusedError(`ZooKeeper on ${node} can't be rebuilt yet: ${reason}.`, 'wait until it has, then try again')
-  if (isAccepted) return healthy
+  if (isAccepted) return healthyPeers
   throw refusedError(
     `ZooKeeper is unhealthy on another ${noun}, too: ${reason}.`,
     prefixSuggestion('start it there first; ', seeLogs),
@@ -166,15 +166,15 @@ export function findRebuildSources(
 /** Refuses to stop a working server while another one is down: the operator may have named the wrong one. */
 function serverNeededError(
   node: NodeName,
-  others: readonly ZookeeperMemberStatus[],
+  peers: readonly ZookeeperMemberStatus[],
   reason: string,
   seeLogs: Suggestion,
 ) {
-  const [down, ...more] = others.filter(({ stands }) => stands === 'out')
+  const [downPeer, ...otherDownPeers] = peers.filter(({ stands }) => stands === 'out')
   return refusedError(
     `ZooKeeper on ${node} is needed now: ${reason}.`,
-    down && more.length === 0
-      ? suggest`did you mean this?  dcosctl restore --only zookeeper --node ${down.name}`
+    downPeer && otherDownPeers.length === 0
+      ? suggest`did you mean this?  dcosctl restore --only zookeeper --node ${downPeer.name}`
       : seeLogs,
   )
 }

@@ -37,20 +37,20 @@ export const planZookeeperRestore: RestorePlanner = async (ctx, backup, options)
   const { plain } = await openBackupObjectPinnedByDigest(ctx, source)
   const files = await openZookeeperArchive(plain)
   const at = await readRestorePointFromLogs(files, options.at, object.content)
-  const proven = await readExactBackupState(files, at, source)
+  const verifiedState = await readExactBackupState(files, at, source)
   const masters = listMasterNames(ctx)
-  const { trees, ...ofMembers } = await readCurrentMemberZnodeTrees(ctx)
-  const { leftOut, kib: room } = await measureRestoreSnapshot(proven.state)
+  const { trees, ...memberFacts } = await readCurrentMemberZnodeTrees(ctx)
+  const { leftOut, kib: room } = await measureRestoreSnapshot(verifiedState.state)
   const marks = target.marks(trees[0]?.serverVersion)
   const changes = await mapParallel(trees, 1, async ({ members, state }) => ({
     members,
-    differences: await countTreeRestoreChanges(proven.state, state),
+    differences: await countTreeRestoreChanges(verifiedState.state, state),
   }))
   const ephemerals = new Map<string, bigint>()
   const addEphemeral = (path: string, session: bigint) => {
     if (!isAtOrBelow(path, dcosctlZnodePath)) ephemerals.set(path, session)
   }
-  const backedUp = await collectApplicationZnodes(proven.state)
+  const backedUp = await collectApplicationZnodes(verifiedState.state)
   const live =
     trees.length > 0
       ? await mapParallel(trees, 1, ({ state }) => collectApplicationZnodes(state, addEphemeral))
@@ -60,7 +60,7 @@ export const planZookeeperRestore: RestorePlanner = async (ctx, backup, options)
     await loadApplicationOptions(ctx, backup.started, options.forApplications),
     options.acceptable ?? [],
   )
-  const edits = (await target.editTree?.(proven.state, applications.edits)) ?? applications.edits
+  const edits = (await target.editTree?.(verifiedState.state, applications.edits)) ?? applications.edits
   const patience = getGateTimeouts(ctx.file)
   const plan = target.runbook({
     cluster: ctx.file.cluster,
@@ -69,7 +69,7 @@ export const planZookeeperRestore: RestorePlanner = async (ctx, backup, options)
     accepted: [...options.accepted, ...applications.accepted],
     stopped: applications.stopped,
     patience,
-    sample: await pickZnodeSample(proven.state, new Set(edits?.leaveOut)),
+    sample: await pickZnodeSample(verifiedState.state, new Set(edits?.leaveOut)),
     lay: {
       do: 'lay-zookeeper-image',
       masters,
@@ -88,7 +88,7 @@ export const planZookeeperRestore: RestorePlanner = async (ctx, backup, options)
       sessions: formatSessions(ephemerals),
       consequences: target.notes,
       changes,
-      ...ofMembers,
+      ...memberFacts,
       backAfterSeconds: patience.master.within,
     }),
   })
@@ -101,11 +101,11 @@ export const planZookeeperRestore: RestorePlanner = async (ctx, backup, options)
  */
 export async function readExactBackupState(
   files: ZookeeperDataFiles,
-  at: Pick<RestorePoint, 'zxid' | 'fuzzEnd'>,
+  point: Pick<RestorePoint, 'zxid' | 'fuzzEnd'>,
   { backup, object }: PinnedBackupObject,
 ): Promise<InspectedZookeeperState> {
-  const tree = await rebuildAndVerifyZookeeperTree(files, { upTo: at.zxid, fuzzEnd: at.fuzzEnd })
+  const tree = await rebuildAndVerifyZookeeperTree(files, { upTo: point.zxid, fuzzEnd: point.fuzzEnd })
   if (tree.claim === 'exact') return tree
   const reason = tree.claim === 'none' ? tree.reason : `it can be proven only up to ${formatHex(tree.zxid)}`
-  throw refusedError(`The state at ${formatHex(at.zxid)} can't be restored from ${object} of ${backup}: ${reason}.`)
+  throw refusedError(`The state at ${formatHex(point.zxid)} can't be restored from ${object} of ${backup}: ${reason}.`)
 }

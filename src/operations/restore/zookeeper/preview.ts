@@ -37,10 +37,10 @@ export function previewZookeeperRestore(preview: ZookeeperRestorePreviewInput): 
   const { zxid, time } = preview.at
   const age =
     time === undefined ? '' : `, ${formatRoughDuration(Math.max(0, Math.round((Date.now() - time) / 1000)))} old`
-  const when = time === undefined ? '' : ` of ${new Date(time).toISOString()}`
+  const timeText = time === undefined ? '' : ` of ${new Date(time).toISOString()}`
   return omitFalse<Note>(
     lossNote(
-      `This restores the state at ${formatHex(zxid)}${when}${age}. Everything written to ZooKeeper since then is lost.`,
+      `This restores the state at ${formatHex(zxid)}${timeText}${age}. Everything written to ZooKeeper since then is lost.`,
     ),
     changeNote(
       `Restored: ${leftOut.kept} znodes with data, ACLs, versions and sequence counters. Not restored: ${leftOut.ephemerals} ephemeral znodes, because their sessions are gone.`,
@@ -70,39 +70,39 @@ export function previewZookeeperRestore(preview: ZookeeperRestorePreviewInput): 
 
 /**
  * Describes what the restore changes.
- * @param where names the members; empty if all have the same data
+ * @param locationText names the members; empty if all have the same data
  */
-function describeChanges({ created, set, deleted }: TreeRestoreChanges, where: string): readonly Note[] {
+function describeChanges({ created, set, deleted }: TreeRestoreChanges, locationText: string): readonly Note[] {
   if (created.count + set.count + deleted.count === 0)
     return [
-      where
-        ? changeNote(`Compared with now${where}: the data and ACLs are the same.`)
+      locationText
+        ? changeNote(`Compared with now${locationText}: the data and ACLs are the same.`)
         : changeNote('The data and ACLs are the same as now: nothing would change.'),
     ]
   const mark = set.count + deleted.count > 0 ? lossNote : changeNote
   return [
     mark(
-      `Compared with now${where}: ${formatCountedPaths(created, 'created')}; ${formatCountedPaths(set, 'changed')}; ${formatCountedPaths(deleted, 'deleted')}.`,
+      `Compared with now${locationText}: ${formatCountedPaths(created, 'created')}; ${formatCountedPaths(set, 'changed')}; ${formatCountedPaths(deleted, 'deleted')}.`,
     ),
   ]
 }
 
-const formatCountedPaths = ({ count, first }: PathCountWithExamples, done: string): string => {
-  if (count === 0) return `none ${done}`
-  return `${count} ${done} (${formatShortList(first)}${count > first.length ? ', …' : ''})`
+const formatCountedPaths = ({ count, first }: PathCountWithExamples, verb: string): string => {
+  if (count === 0) return `none ${verb}`
+  return `${count} ${verb} (${formatShortList(first)}${count > first.length ? ', …' : ''})`
 }
 
 function describeLostZnodeTypes({
   leftOut: { containers, ttl },
   marks,
 }: ZookeeperRestorePreviewInput): readonly string[] {
-  const lost = omitFalse(
+  const lostTypes = omitFalse(
     containers > 0 && marks === 'none' && `${containers} containers`,
     ttl > 0 && marks !== 'containers-and-ttl' && `${ttl} TTL znodes`,
   )
-  return lost.length === 0
+  return lostTypes.length === 0
     ? []
-    : [`${lost.join(' and ')} will become persistent znodes, because these servers don't support them.`]
+    : [`${lostTypes.join(' and ')} will become persistent znodes, because these servers don't support them.`]
 }
 
 /** A number of paths, with the first few as examples. */
@@ -120,17 +120,17 @@ interface TreeRestoreChanges {
 const emptyCount = (): PathCountWithExamples => ({ count: 0, first: [] })
 const maxExamplePaths = 3
 
-function add(to: PathCountWithExamples, path: string): void {
-  to.count++
-  if (to.first.length < maxExamplePaths) to.first.push(path)
+function add(tally: PathCountWithExamples, path: string): void {
+  tally.count++
+  if (tally.first.length < maxExamplePaths) tally.first.push(path)
 }
 
 const isRestored = (key: string): boolean => !/^\/(zookeeper|dcosctl)(\/|$)/.test(key)
 
-export async function countTreeRestoreChanges(backup: DataTree, current: DataTree): Promise<TreeRestoreChanges> {
+export async function countTreeRestoreChanges(backup: DataTree, liveTree: DataTree): Promise<TreeRestoreChanges> {
   const changes = { created: emptyCount(), set: emptyCount(), deleted: emptyCount() }
   // Pass the backup as the second tree: that one is read in fewer passes, and the store may be remote.
-  for await (const { path, change, before, after } of diffDataTrees(current, backup, isRestored)) {
+  for await (const { path, change, before, after } of diffDataTrees(liveTree, backup, isRestored)) {
     const isNow = before?.isEphemeral === false
     const isThen = after?.isEphemeral === false
     if (isNow && isThen) {

@@ -25,15 +25,15 @@ export interface RestorePoint {
  */
 export async function readRestorePointFromLogs(
   files: ZookeeperDataFiles,
-  requested: RestoreOptions['at'],
+  target: RestoreOptions['at'],
   content: ObjectContentOfKind<'zookeeper-files'>,
 ): Promise<RestorePoint> {
   const moments = await readTransactionTimeline(files, {
     fuzzEnd: BigInt(content.fuzzEnd),
-    upTo: requested && 'zxid' in requested ? requested.zxid : undefined,
-    moment: requested && 'time' in requested ? requested.time.getTime() : undefined,
+    upTo: target && 'zxid' in target ? target.zxid : undefined,
+    moment: target && 'time' in target ? target.time.getTime() : undefined,
   })
-  return chooseRestorePointInTimeline(requested, content, moments)
+  return chooseRestorePointInTimeline(target, content, moments)
 }
 
 /**
@@ -41,22 +41,22 @@ export async function readRestorePointFromLogs(
  * @throws DcosctlError REFUSED naming the possible range, or both states if a clock was set back
  */
 export function chooseRestorePointInTimeline(
-  requested: RestoreOptions['at'],
+  target: RestoreOptions['at'],
   { exactAt, fuzzEnd }: Pick<ObjectContentOfKind<'zookeeper-files'>, 'exactAt' | 'fuzzEnd'>,
   moments: TransactionTimeline,
 ): RestorePoint {
   const end = BigInt(exactAt)
-  const reported = BigInt(fuzzEnd)
-  if (requested === undefined) return { zxid: end, time: moments.lastTime, fuzzEnd: reported }
-  const zxid = 'zxid' in requested ? moments.asked.zxid : findZxidAtTime(requested.time, moments)
-  const wanted = 'zxid' in requested ? requested.zxid : zxid
-  if (zxid < moments.earliest || wanted > end)
-    throw refusedError(`${formatRequestedPoint(requested)} is not in this backup: ${describeRange(end, moments)}.`)
-  const isAsked = 'zxid' in requested
+  const fuzzEndZxid = BigInt(fuzzEnd)
+  if (target === undefined) return { zxid: end, time: moments.lastTime, fuzzEnd: fuzzEndZxid }
+  const zxid = 'zxid' in target ? moments.asked.zxid : findZxidAtTime(target.time, moments)
+  const wantedZxid = 'zxid' in target ? target.zxid : zxid
+  if (zxid < moments.earliest || wantedZxid > end)
+    throw refusedError(`${formatRequestedPoint(target)} is not in this backup: ${describeRange(end, moments)}.`)
+  const isAsked = 'zxid' in target
   return {
     zxid,
-    time: isAsked ? moments.asked.time : requested.time.getTime(),
-    fuzzEnd: zxid >= reported ? reported : undefined,
+    time: isAsked ? moments.asked.time : target.time.getTime(),
+    fuzzEnd: zxid >= fuzzEndZxid ? fuzzEndZxid : undefined,
   }
 }
 
@@ -71,11 +71,11 @@ function findZxidAtTime(time: Date, { before: [strict, loose], lastTime }: Trans
   )
 }
 
-const formatRequestedPoint = (requested: NonNullable<RestoreOptions['at']>): string =>
-  'zxid' in requested ? formatHex(requested.zxid) : requested.time.toISOString()
+const formatRequestedPoint = (point: NonNullable<RestoreOptions['at']>): string =>
+  'zxid' in point ? formatHex(point.zxid) : point.time.toISOString()
 
 function describeRange(end: bigint, { earliest, earliestTime, lastTime }: TransactionTimeline): string {
-  const at = (zxid: bigint, time: number | undefined) =>
+  const formatPoint = (zxid: bigint, time: number | undefined) =>
     `${formatHex(zxid)}${time === undefined ? '' : ` (${new Date(time).toISOString()})`}`
-  return `its states go from ${at(earliest, earliestTime)} to ${at(end, lastTime)}`
+  return `its states go from ${formatPoint(earliest, earliestTime)} to ${formatPoint(end, lastTime)}`
 }

@@ -68,8 +68,8 @@ export async function stageZookeeperTree(
   stepContext: StepContext,
 ): Promise<string> {
   const { masters, room, image, marks = 'none', config, leaveOut = [], edits } = options
-  const known = await Promise.all(masters.map(node => readHighestEpoch(ctx, node)))
-  const epoch = [zxid >> 32n, ...known].reduce(maxZxid) + spareEpochs
+  const knownEpochs = await Promise.all(masters.map(node => readHighestEpoch(ctx, node)))
+  const epoch = [zxid >> 32n, ...knownEpochs].reduce(maxZxid) + spareEpochs
   const own = await buildLockZnodesForRestoredData(ctx, stepContext)
   const files = imageFiles(state, {
     epoch,

@@ -16,9 +16,9 @@ import type { RestorePlanner, RestoreScope } from '../options.ts'
 export interface RestoreNotesAndPlanBuilder {
   /**
    * Returns which special znode types (containers, TTL) the servers support.
-   * @param running the servers' version, if one is serving
+   * @param liveVersion the servers' version, if one is serving
    */
-  marks(running: string | undefined): SupportedZnodeKinds
+  marks(liveVersion: string | undefined): SupportedZnodeKinds
   /** Notes on how the restore affects the cluster and its clients. */
   readonly notes: readonly Note[]
   /** Adds the edits that the cluster itself needs in the restored tree. */
@@ -52,7 +52,7 @@ export interface ClusterKindRestoreStrategy {
   findRejoinProblem(
     ctx: ClusterContext,
     node: NodeName,
-    others: readonly NodeName[],
+    peers: readonly NodeName[],
     leader: NodeName | undefined,
   ): Promise<string | undefined>
 }

@@ -27,35 +27,35 @@ interface ComparedSettings {
 
 /** @throws DcosctlError REFUSED for a dangerous change or an unreadable file, unless the operator has accepted it */
 export function compareSettings(
-  next: { readonly path: string; readonly bytes: Buffer },
-  running: { readonly master: NodeName; readonly text: string },
+  newConfig: { readonly path: string; readonly bytes: Buffer },
+  liveConfig: { readonly master: NodeName; readonly text: string },
   accept: RiskAcceptanceChecker,
 ): ComparedSettings {
-  const unreadable: string[] = []
+  const parseErrors: string[] = []
   const tryParse = (bytes: Buffer, name: string) => {
     try {
       return parseDcosSettings(bytes)
     } catch (error) {
       if (!(error instanceof OperationError)) throw error
-      unreadable.push(`${name} can't be read: ${error.message}.`)
+      parseErrors.push(`${name} can't be read: ${error.message}.`)
       return undefined
     }
   }
-  const settings = tryParse(next.bytes, next.path)
-  const before = tryParse(Buffer.from(running.text), `The configuration on ${running.master}`)
+  const settings = tryParse(newConfig.bytes, newConfig.path)
+  const liveSettings = tryParse(Buffer.from(liveConfig.text), `The configuration on ${liveConfig.master}`)
   if (settings && !webUrlSchema.safeParse(settings.get('bootstrap_url')).success)
-    throw refusedError(`bootstrap_url in ${next.path} must be an http or https URL: nodes download from it.`)
-  const showRunning = shell`dcosctl node exec ${running.master} -- cat ${installedConfigYamlPath}`
-  if (!settings || !before) {
-    const doubt = [...unreadable, 'So dcosctl has not checked which settings change.'].join(' ')
+    throw refusedError(`bootstrap_url in ${newConfig.path} must be an http or https URL: nodes download from it.`)
+  const showRunning = shell`dcosctl node exec ${liveConfig.master} -- cat ${installedConfigYamlPath}`
+  if (!settings || !liveSettings) {
+    const doubt = [...parseErrors, 'So dcosctl has not checked which settings change.'].join(' ')
     const instead = [
       ...(settings ? [] : ['correct the file, then try again']),
       suggest`compare by hand:  ${showRunning}`,
     ]
     const risk = accept('uncompared-config', doubt, ...instead)
-    return { settings: settings ?? before ?? new Map(), changed: [], doubts: [doubt], risks: [risk] }
+    return { settings: settings ?? liveSettings ?? new Map(), changed: [], doubts: [doubt], risks: [risk] }
   }
-  const changed = listChangedSettings(before, settings)
+  const changed = listChangedSettings(liveSettings, settings)
   const risks = changed.flatMap(key => {
     const danger = explainUnsafeSettingChange(key)
     if (danger === undefined) return []
@@ -80,37 +80,37 @@ export async function compareNodeDetectScriptsWithGenconf(
   genconf: string,
   settings: DcosSettings,
 ): Promise<ComparedScripts> {
-  const all = listDetectScripts(settings).map(script => ({
+  const allScripts = listDetectScripts(settings).map(script => ({
     ...script,
     file: `${genconf}${script.source.slice('genconf'.length)}`,
   }))
-  const scripts = all.filter(
+  const scripts = allScripts.filter(
     ({ source, file }) => source.startsWith('genconf/') && bootstrapHostPathSchema.safeParse(file).success,
   )
   const hashOn = async (node: NodeName, args: readonly string[]) => {
     const options = { purpose: 'comparing ip-detect and its like', args, timeoutMs: 30_000 }
     const { value } = parseKeyValues(await runAsRootOnNode(ctx, node, printScriptHashesScript, options))
-    return args.map((_, at) => value(String(at)))
+    return args.map((_, index) => value(String(index)))
   }
   const programs = scripts.map(({ program }) => program)
   const files = scripts.map(({ file }) => file)
-  const [next, running] = await Promise.all([hashOn(bootstrapHostName, files), hashOn(master, programs)])
-  const changes = scripts.flatMap((script, at) => {
-    const isUnused = script.isOptional && !running[at] && settings.get('fault_domain_enabled') !== true
-    if (next[at] === running[at] || isUnused) return []
-    const change = next[at] ? `differs from ${script.program} on ${master}` : 'is missing'
+  const [newHashes, liveHashes] = await Promise.all([hashOn(bootstrapHostName, files), hashOn(master, programs)])
+  const changes = scripts.flatMap((script, index) => {
+    const isUnused = script.isOptional && !liveHashes[index] && settings.get('fault_domain_enabled') !== true
+    if (newHashes[index] === liveHashes[index] || isUnused) return []
+    const change = newHashes[index] ? `differs from ${script.program} on ${master}` : 'is missing'
     return [`${script.source} ${change}. It decides ${script.decides} of every node.`]
   })
-  const uncompared = all
+  const skippedNotes = allScripts
     .filter(script => !scripts.includes(script))
     .map(
       ({ program }) =>
         `The file that config.yaml names for ${program} was not compared: it is not a plain path in genconf.`,
     )
   return {
-    changes: [...changes, ...uncompared],
-    pinned: files.flatMap((file, at) => {
-      const sha256 = next[at]
+    changes: [...changes, ...skippedNotes],
+    pinned: files.flatMap((file, index) => {
+      const sha256 = newHashes[index]
       return sha256 ? [{ file, sha256 }] : []
     }),
   }

@@ -34,7 +34,7 @@ export async function findBundleToServe(
   { masters, agents }: ClusterFacts,
   { url, from }: PinnedUpgradeScript,
 ): Promise<Pick<UpgradeOptions, 'bundle'>> {
-  const bundle = (await listPreparedBundles(ctx)).find(each => scriptPath(each.url) === scriptPath(url))
+  const bundle = (await listPreparedBundles(ctx)).find(candidate => scriptPath(candidate.url) === scriptPath(url))
   const hasWork = [...masters, ...agents].some(({ version }) => version === from)
   // Serve the bundle only if nodes still need the upgrade, or the masters run it: rerunning the script of a finished
   // upgrade must not replace a later configuration.

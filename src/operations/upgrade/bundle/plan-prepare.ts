@@ -43,19 +43,19 @@ export interface UpgradePrepareFlags extends AcceptRiskFlagValues {
 export async function planUpgradePrepare(
   ctx: ClusterContext,
   flags: UpgradePrepareFlags,
-  by: string,
+  userName: string,
 ): Promise<DcosPlan> {
   const { to } = flags
   const genconf = getGenconfPath(ctx)
   const installer = validateBootstrapPath(flags.installer)
-  const accept = createRiskAcceptanceChecker(flags, by)
+  const accept = createRiskAcceptanceChecker(flags, userName)
   const { cluster, masters, agents } = await discoverClusterWithAgents(ctx)
   const versions = [...masters, ...agents].flatMap(({ version }) => version ?? [])
-  const [from = to, ...others] = new Set(versions.filter(version => version !== to))
+  const [from = to, ...otherVersions] = new Set(versions.filter(version => version !== to))
   const master = masters.find(({ version }) => version === from) ?? masters.find(({ version }) => version === to)
-  if (!master || others.length > 0)
+  if (!master || otherVersions.length > 0)
     throw refusedError(
-      `The nodes don't run one version: ${formatShortList([from, ...others])}.`,
+      `The nodes don't run one version: ${formatShortList([from, ...otherVersions])}.`,
       suggest`see which:  dcosctl check`,
     )
   const pathRisks = checkUpgradePath(from, to, accept)
@@ -63,17 +63,17 @@ export async function planUpgradePrepare(
   const { variant, installerSha256, config } = await inspectBootstrapHost(ctx, genconf, installer)
   const queryMaster = (script: string) =>
     runAsRootOnNode(ctx, master.name, script, { purpose: 'reading its installation', timeoutMs: 30_000 })
-  const installed = parseDcosVariant(await queryMaster(`cat /${dcosVersionFile}`))
-  if (installed && variant && installed !== variant)
-    throw refusedError(`${installer} installs ${variant} DC/OS, but ${cluster.name} runs ${installed} DC/OS.`)
+  const liveVariant = parseDcosVariant(await queryMaster(`cat /${dcosVersionFile}`))
+  if (liveVariant && variant && liveVariant !== variant)
+    throw refusedError(`${installer} installs ${variant} DC/OS, but ${cluster.name} runs ${liveVariant} DC/OS.`)
 
-  const running = await queryMaster(readInstalledConfigYamlScript)
-  const compared = compareSettings(
+  const liveConfig = await queryMaster(readInstalledConfigYamlScript)
+  const comparison = compareSettings(
     { path: `${genconf}/config.yaml`, bytes: config },
-    { master: master.name, text: running },
+    { master: master.name, text: liveConfig },
     accept,
   )
-  const { settings, changed } = compared
+  const { settings, changed } = comparison
   const scripts = await compareNodeDetectScriptsWithGenconf(ctx, master.name, genconf, settings)
   const hosts = await checkHosts(ctx, to, settings, accept)
 
@@ -89,10 +89,10 @@ export async function planUpgradePrepare(
       from,
       to,
     },
-    keepAs: `config-${master.version}-${sha256Hex(running).slice(0, 8)}.yaml`,
+    keepAs: `config-${master.version}-${sha256Hex(liveConfig).slice(0, 8)}.yaml`,
     changed,
-    doubts: [...compared.doubts, ...scripts.changes, ...hosts.doubts],
-    accepted: [...pathRisks, ...compared.risks, ...hosts.risks],
+    doubts: [...comparison.doubts, ...scripts.changes, ...hosts.doubts],
+    accepted: [...pathRisks, ...comparison.risks, ...hosts.risks],
   })
 }
 
@@ -103,14 +103,14 @@ const variants = new Map([
 ])
 
 async function inspectBootstrapHost(ctx: ClusterContext, genconf: string, installer: string) {
-  const answer = await runOnBootstrapHost(ctx, inspectBootstrapHostScript, { genconf, installer }).catch(
+  const output = await runOnBootstrapHost(ctx, inspectBootstrapHostScript, { genconf, installer }).catch(
     (error: unknown) => {
       throw error instanceof OperationError
         ? refusedError(`The bootstrap host is not ready: ${errorMessage(error)}.`)
         : error
     },
   )
-  const { value } = parseKeyValues(answer)
+  const { value } = parseKeyValues(output)
   return {
     variant: variants.get(value('variant') ?? ''),
     installerSha256: value('installer') ?? '',
@@ -135,7 +135,7 @@ async function checkHosts(ctx: ClusterContext, to: string, settings: DcosSetting
   const sentences = (kind: 'obstacles' | 'doubts') => {
     const findings = results.flatMap(result => result[kind].map(text => ({ text, node: result.node })))
     return [...Map.groupBy(findings, ({ text }) => text)].map(
-      ([text, same]) => `${formatShortList(same.map(({ node }) => node))}: ${text}.`,
+      ([text, group]) => `${formatShortList(group.map(({ node }) => node))}: ${text}.`,
     )
   }
   const obstacles = sentences('obstacles')

@@ -71,17 +71,17 @@ export const generateBundleHandler: ActionHandler<'generate-bundle'> = {
       run: stepContext.run,
       caProgram: bootstrapCaProgram,
     })
-    const ended = await runOrReattachNodeScript(
+    const outcome = await runOrReattachNodeScript(
       ctx,
       { node: bootstrapHostName, script, says: 'installer' },
       stepContext,
     )
-    const problems = ended.tail.flatMap(line => /^problem: (.*?)\.?$/.exec(line)?.[1] ?? [])
+    const problems = outcome.tail.flatMap(line => /^problem: (.*?)\.?$/.exec(line)?.[1] ?? [])
     if (problems.length > 0) throw refusedError(problems.join('; '), 'correct that on the bootstrap host')
     const url = (await listPreparedBundles(ctx)).find(({ name }) => name === stepContext.run)?.url
     if (!url)
       throw new OperationError(
-        `${describeScriptFailure('script', ended)}, and left no bundle.${formatLastScriptOutput(ended)}`,
+        `${describeScriptFailure('script', outcome)}, and left no bundle.${formatLastScriptOutput(outcome)}`,
       )
 
     const suggestion = `Make sure that bootstrap_url in config.yaml leads to ${genconf}/serve`

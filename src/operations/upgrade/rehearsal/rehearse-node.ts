@@ -73,11 +73,11 @@ async function runAcrossReconnect(
   })
 
   const says = 'rehearsal script'
-  const ended = await runOrReattachNodeScript(ctx, { node, script, says }, { ...stepContext, log: () => {} })
+  const outcome = await runOrReattachNodeScript(ctx, { node, script, says }, { ...stepContext, log: () => {} })
   // Remove duplicate output lines, because each retry of curl prints the same one.
-  const output = [...new Set(ended.tail)].join('; ')
-  if (ended.state === 'ended' && ended.exit === 0) return output
-  throw new OperationError(ended.state === 'ended' && output ? output : describeScriptFailure(says, ended))
+  const output = [...new Set(outcome.tail)].join('; ')
+  if (outcome.state === 'ended' && outcome.exit === 0) return output
+  throw new OperationError(outcome.state === 'ended' && output ? output : describeScriptFailure(says, outcome))
 }
 
 /**

@@ -60,9 +60,9 @@ function collectProblems(
 function formatProblems(problems: readonly Problem[]): readonly string[] {
   const withoutNode = ({ node, says }: Problem) =>
     node ? says.replaceAll(/[\w-]+(?:\.[\w-]+)*/g, word => (word === node ? 'NODE' : word)) : says
-  return [...Map.groupBy(problems, withoutNode)].map(([general, same]) => {
-    const nodes = same.flatMap(({ node }) => node ?? [])
-    const message = same.length === 1 ? (same[0]?.says ?? general) : general
+  return [...Map.groupBy(problems, withoutNode)].map(([genericText, group]) => {
+    const nodes = group.flatMap(({ node }) => node ?? [])
+    const message = group.length === 1 ? (group[0]?.says ?? genericText) : genericText
     return nodes.length === 0 ? message : `${formatShortList(collapseNameRanges(nodes))}: ${message}`
   })
 }

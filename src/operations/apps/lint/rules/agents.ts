@@ -20,8 +20,8 @@ export const noAgentFitsRule: LintRule = {
   find: (workload, cluster) => {
     if (!cluster || cluster.agents.length === 0 || workload.instances.number === 0) return []
     if (findAgentsThatFitOneInstance(workload, cluster).length > 0) return tooManyInstances(workload, cluster)
-    const unsatisfied = unsatisfiedConstraints(workload, cluster)
-    return unsatisfied.length > 0 ? unsatisfied : findResourceShortage(workload, cluster)
+    const problems = unsatisfiedConstraints(workload, cluster)
+    return problems.length > 0 ? problems : findResourceShortage(workload, cluster)
   },
 }
 
@@ -45,9 +45,9 @@ function unsatisfiedConstraints(workload: NormalizedAppOrPod, cluster: LiveMarat
         'compare it with the attributes of your agents',
       )
     })
-  const [first] = constraints
-  return first && findAgentsMatchingConstraints(workload, cluster).length === 0
-    ? singleLintProblem(first.at, 'No agent satisfies all constraints together.', 'remove one of them')
+  const [firstConstraint] = constraints
+  return firstConstraint && findAgentsMatchingConstraints(workload, cluster).length === 0
+    ? singleLintProblem(firstConstraint.at, 'No agent satisfies all constraints together.', 'remove one of them')
     : []
 }
 
@@ -63,25 +63,25 @@ function findResourceShortage(workload: NormalizedAppOrPod, cluster: LiveMaratho
   const { top, acceptedRoles, constraints } = workload
   const places = findAgentsMatchingConstraints(workload, cluster)
   if (places.every(({ room }) => room.cpus === 0)) {
-    const which = constraints.length > 0 ? 'agent that satisfies its constraints' : 'agent'
+    const agentText = constraints.length > 0 ? 'agent that satisfies its constraints' : 'agent'
     return singleLintProblem(
       acceptedRoles.isThere ? acceptedRoles : top,
-      `No ${which} has resources of the role ${getUsableResourceRoles(workload, cluster).join(' or ')}.`,
+      `No ${agentText} has resources of the role ${getUsableResourceRoles(workload, cluster).join(' or ')}.`,
       'compare "acceptedResourceRoles" with the roles of your agents',
     )
   }
   const needs = sumResourceRequests(workload)
   const describe = (name: keyof AgentResourceAmounts) => `${Number(needs[name].toFixed(3))} ${units[name]}`
   const tooMuch = resourceNames.flatMap(name => {
-    const most = places.reduce((largest, { room }) => Math.max(largest, room[name]), 0)
-    if (isEnoughResource(most, needs[name])) return []
+    const maxAvailable = places.reduce((max, { room }) => Math.max(max, room[name]), 0)
+    if (isEnoughResource(maxAvailable, needs[name])) return []
     const at = listResourceRequests(workload, name).find(({ isThere }) => isThere) ?? top
-    const has = most === 0 ? 'any' : `more than ${most}`
-    return [{ at, message: `It needs ${describe(name)}, and no agent that it can use has ${has}.` }]
+    const amountText = maxAvailable === 0 ? 'any' : `more than ${maxAvailable}`
+    return [{ at, message: `It needs ${describe(name)}, and no agent that it can use has ${amountText}.` }]
   })
-  const all = resourceNames.filter(name => needs[name] > 0).map(describe)
-  const together = { at: top, message: `No agent that it can use has ${all.join(' and ')} at once.` }
-  return (tooMuch.length > 0 ? tooMuch : [together]).map(problem => ({
+  const needTexts = resourceNames.filter(name => needs[name] > 0).map(describe)
+  const jointProblem = { at: top, message: `No agent that it can use has ${needTexts.join(' and ')} at once.` }
+  return (tooMuch.length > 0 ? tooMuch : [jointProblem]).map(problem => ({
     ...problem,
     suggestion: 'ask for less, or add a larger agent',
   }))
@@ -89,11 +89,11 @@ function findResourceShortage(workload: NormalizedAppOrPod, cluster: LiveMaratho
 
 /** Checks constraints such as UNIQUE, which limit how many instances may share a value. */
 function tooManyInstances(workload: NormalizedAppOrPod, cluster: LiveMarathonAndAgents): readonly LintProblem[] {
-  const wanted = workload.instances.number ?? 1
+  const instanceCount = workload.instances.number ?? 1
   const limits = workload.constraints
     .map(constraint => ({
       constraint,
-      needed: countDistinctValuesNeeded(constraint, wanted),
+      needed: countDistinctValuesNeeded(constraint, instanceCount),
       values: new Set<string | undefined>(),
     }))
     .filter(({ needed }) => needed > 1)
@@ -106,7 +106,7 @@ function tooManyInstances(workload: NormalizedAppOrPod, cluster: LiveMarathonAnd
     .filter(limit => !isMet(limit))
     .map(({ constraint: { at, field }, needed, values }) => ({
       at,
-      message: `${wanted} instances need ${needed} different values of ${field}. The agents that they can use have ${values.size}.`,
+      message: `${instanceCount} instances need ${needed} different values of ${field}. The agents that they can use have ${values.size}.`,
       suggestion: 'run fewer instances, or change the constraint',
     }))
 }

@@ -41,17 +41,17 @@ export const deploymentStopsAllInstancesRule: LintRule = {
   why: 'With minimumHealthCapacity 0, Marathon kills all instances at once, before new ones are ready.',
   find: workload => {
     const { upgradeStrategy, instances } = workload
-    const least = upgradeStrategy.at('minimumHealthCapacity')
-    if (least.number !== 0 || instances.number === 0) return []
+    const minCapacity = upgradeStrategy.at('minimumHealthCapacity')
+    if (minCapacity.number !== 0 || instances.number === 0) return []
     if (instances.number !== 1)
       return singleLintProblem(
-        least,
+        minCapacity,
         'Every deployment stops all instances at once.',
         'keep at least half: set it to 0.5',
       )
     if (isPlacementRestricted(workload) || mustNotRunTwice(workload)) return []
     return singleLintProblem(
-      least,
+      minCapacity,
       'Every deployment stops the app before its new version is ready.',
       'set it to 1: Marathon then starts the new version first',
     )
@@ -69,16 +69,16 @@ export const noSpareAgentForDeploymentRule: LintRule = {
   why: 'Marathon starts a new instance before it stops an old one. If no agent can take it, the deployment waits forever.',
   find: (workload, cluster) => {
     const { persistentVolumes, instances, upgradeStrategy, constraints } = workload
-    const wanted = instances.number ?? 1
-    const keepsAll = Math.ceil(wanted * (upgradeStrategy.at('minimumHealthCapacity').number ?? 1)) >= wanted
-    const alone = constraints.find(({ field, operator }) => field === 'hostname' && operator === 'UNIQUE')
-    if (!cluster || !keepsAll || !alone || persistentVolumes.length > 0 || wanted === 0) return []
+    const count = instances.number ?? 1
+    const keepsAll = Math.ceil(count * (upgradeStrategy.at('minimumHealthCapacity').number ?? 1)) >= count
+    const uniqueHost = constraints.find(({ field, operator }) => field === 'hostname' && operator === 'UNIQUE')
+    if (!cluster || !keepsAll || !uniqueHost || persistentVolumes.length > 0 || count === 0) return []
     // Report only if exactly as many agents fit as there are instances. If fewer fit, the rule `no-agent-fits` reports
     // it.
-    if (findAgentsThatFitOneInstance(workload, cluster).length !== wanted) return []
+    if (findAgentsThatFitOneInstance(workload, cluster).length !== count) return []
     return singleLintProblem(
-      alone.at,
-      `Each of ${wanted} instances needs an agent of its own, and only ${wanted} fit. None is left for a new version.`,
+      uniqueHost.at,
+      `Each of ${count} instances needs an agent of its own, and only ${count} fit. None is left for a new version.`,
       'lower upgradeStrategy.minimumHealthCapacity, for example to 0.5, or run fewer instances than agents',
     )
   },

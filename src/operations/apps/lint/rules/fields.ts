@@ -7,10 +7,10 @@ export const relativeIdRule: LintRule = {
   severity: 'note',
   why: 'Without a leading slash, the id depends on where the definition is used: alone, or in a group.',
   find: ({ top }) => {
-    const at = top.at('id')
-    const isInGroup = at.path.some(key => key === 'apps' || key === 'pods')
-    if (!at.text || at.text.startsWith('/') || isInGroup) return []
-    return singleLintProblem(at, `The id ${at.text} has no leading slash.`, `write "/${at.text}"`)
+    const idField = top.at('id')
+    const isInGroup = idField.path.some(key => key === 'apps' || key === 'pods')
+    if (!idField.text || idField.text.startsWith('/') || isInGroup) return []
+    return singleLintProblem(idField, `The id ${idField.text} has no leading slash.`, `write "/${idField.text}"`)
   },
 }
 

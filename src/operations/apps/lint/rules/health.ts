@@ -22,8 +22,8 @@ export const noHealthCheckRule: LintRule = {
 const alwaysTrue = /^(true|:|exit 0|echo\b[^|&;]*|\/bin\/true)$/
 
 const getCheckCommand = (check: DefinitionValueWithPath): DefinitionValueWithPath => {
-  const ofPod = check.at('exec', 'command', 'shell')
-  return ofPod.isThere ? ofPod : check.at('command', 'value')
+  const podCommand = check.at('exec', 'command', 'shell')
+  return podCommand.isThere ? podCommand : check.at('command', 'value')
 }
 
 export const uselessHealthCheckRule: LintRule = {

@@ -10,13 +10,13 @@ interface Image {
 
 /** Parses a Docker image reference. Its first part is a registry if it has a dot or a port (distribution/reference). */
 function parseImage(text: string): Image {
-  const [tagged = '', digest] = text.split('@')
-  const [first = '', ...rest] = tagged.split('/')
-  const hasRegistry = rest.length > 0 && (/[.:]/.test(first) || first === 'localhost')
-  const path = hasRegistry ? rest.join('/') : tagged
+  const [nameAndTag = '', digest] = text.split('@')
+  const [firstPart = '', ...otherParts] = nameAndTag.split('/')
+  const hasRegistry = otherParts.length > 0 && (/[.:]/.test(firstPart) || firstPart === 'localhost')
+  const path = hasRegistry ? otherParts.join('/') : nameAndTag
   const [, name = path, tag] = /^(.*?)(?::([^/:]+))?$/.exec(path) ?? []
-  const moves = tag === undefined ? 'without-tag' : tag === 'latest' ? tag : undefined
-  return { registry: hasRegistry ? first : undefined, name, moves: digest === undefined ? moves : undefined }
+  const floatingTag = tag === undefined ? 'without-tag' : tag === 'latest' ? tag : undefined
+  return { registry: hasRegistry ? firstPart : undefined, name, moves: digest === undefined ? floatingTag : undefined }
 }
 
 /** True if agents that pull this image on different days may get different versions. */
@@ -29,8 +29,8 @@ const isOnHub = ({ registry }: Image): boolean => registry === undefined || dock
 const forEachImage = (judge: (image: Image, text: string) => readonly [string, string] | undefined): LintRule['find'] =>
   lintEachContainer(({ image }) => {
     if (!image.text || hasTemplatePlaceholder(image.text)) return []
-    const judged = judge(parseImage(image.text), image.text)
-    return judged ? [{ at: image, message: judged[0], suggestion: judged[1] }] : []
+    const verdict = judge(parseImage(image.text), image.text)
+    return verdict ? [{ at: image, message: verdict[0], suggestion: verdict[1] }] : []
   })
 
 export const imageWithoutTagRule: LintRule = {
@@ -80,10 +80,10 @@ export const needlessDockerContainerizerRule: LintRule = {
     const type = top.at('container', 'type')
     const docker = top.at('container', 'docker')
     if (kind !== 'app' || type.text !== 'DOCKER') return []
-    const uses =
+    const needsDocker =
       dockerOnlySettings.some(name => docker.at(name).value === true || docker.at(name).items.length > 0) ||
       top.at('container', 'volumes').items.some(volume => volume.at('hostPath').text?.endsWith('/docker.sock'))
-    if (uses) return []
+    if (needsDocker) return []
     return singleLintProblem(
       type,
       'Docker runs this app, but the app uses nothing that only Docker can do.',

@@ -82,12 +82,12 @@ export function validationIssueToLintProblem(
       marathonValidationRules.cluster,
       { ...problem, message: `${message} Your Marathon accepts it, but 1.${since} refuses it.` },
     ]
-  const corrected = { ...problem, ...suggestCorrection(objection) }
+  const problemWithFix = { ...problem, ...suggestCorrection(objection) }
   if (path.at(-1) === 'id' && (path.length === 1 || objection.of.kind === 'group'))
-    return [marathonValidationRules.id, corrected]
-  if (path.includes('constraints')) return [marathonValidationRules.constraint, corrected]
-  if (path.includes('acceptedResourceRoles')) return [marathonValidationRules.roles, corrected]
-  return [is === 'malformed' ? marathonValidationRules.value : marathonValidationRules.definition, corrected]
+    return [marathonValidationRules.id, problemWithFix]
+  if (path.includes('constraints')) return [marathonValidationRules.constraint, problemWithFix]
+  if (path.includes('acceptedResourceRoles')) return [marathonValidationRules.roles, problemWithFix]
+  return [is === 'malformed' ? marathonValidationRules.value : marathonValidationRules.definition, problemWithFix]
 }
 
 /** Field names that people use for comments, or to hold YAML anchors. */
@@ -116,8 +116,8 @@ function suggestProperField({ of: { kind }, path, at, known = [] }: LocatedValid
         ([, names]) => path.length === 1 && names.includes(name),
       )?.[0]
   if (home) return { message: `Marathon ignores ${name} here.`, suggestion: `move it into "${home}"` }
-  const meant = findClosestWord(name, known)
-  return meant === undefined ? {} : { suggestion: `did you mean ${meant}?` }
+  const closestName = findClosestWord(name, known)
+  return closestName === undefined ? {} : { suggestion: `did you mean ${closestName}?` }
 }
 
 function suggestCorrection({ is, of, path, at, expected }: LocatedValidationIssue): Partial<LintProblem> {
@@ -135,11 +135,11 @@ function suggestCorrection({ is, of, path, at, expected }: LocatedValidationIssu
       suggestion: `write ${Number(text)} without quotes, or let --fix do it`,
       fixes: [{ path: at.path, value: Number(text) }],
     }
-  const wrong = is === 'malformed' && path[0] === 'id' && text.split('/').find(part => !appIdPattern.test(part))
-  if (!wrong) return {}
-  const lower = wrong.toLowerCase()
+  const badSegment = is === 'malformed' && path[0] === 'id' && text.split('/').find(part => !appIdPattern.test(part))
+  if (!badSegment) return {}
+  const lowercase = badSegment.toLowerCase()
   return {
-    message: `"${wrong}" can't be part of an id.`,
-    ...(appIdPattern.test(lower) ? { suggestion: `write "${lower}"` } : {}),
+    message: `"${badSegment}" can't be part of an id.`,
+    ...(appIdPattern.test(lowercase) ? { suggestion: `write "${lowercase}"` } : {}),
   }
 }

@@ -23,8 +23,8 @@ export const tooLittleMemoryRule: LintRule = {
     const { memory, image } = container
     if (memory.number === undefined) return []
     const heap = findMaxHeap(container)
-    const answer = describeShortage(memory.number, heap?.megabytes, usesJava(container, image))
-    return answer ? [{ at: memory, ...answer }] : []
+    const shortage = describeShortage(memory.number, heap?.megabytes, usesJava(container, image))
+    return shortage ? [{ at: memory, ...shortage }] : []
   }),
 }
 

@@ -22,11 +22,11 @@ export const secretInEnvironmentRule: LintRule = {
   severity: 'warning',
   why: 'Everybody who can see the app in Marathon or Mesos can read it, and it is in every backup of their state.',
   find: lintEachContainer(({ variables }) =>
-    variables.flatMap(([name, at]) =>
-      isSecret(name, at)
+    variables.flatMap(([name, field]) =>
+      isSecret(name, field)
         ? singleLintProblem(
-            at,
-            urlWithPassword.test(at.text ?? '')
+            field,
+            urlWithPassword.test(field.text ?? '')
               ? `${name} contains a password.`
               : `${name} looks like a secret in plain text.`,
             `put it into the secret store, and refer to it: "${name}": {"secret": "NAME"}`,
@@ -39,12 +39,12 @@ export const secretInEnvironmentRule: LintRule = {
 const secretParameter = /[?&](access_?key|secret|password|token|sig|signature|x-amz-signature|api_?key)=[^&]+/i
 
 const artifactProblems = (
-  judge: (uri: string, container: AppOrPodContainer) => Omit<LintProblem, 'at'> | undefined,
+  checkUri: (uri: string, container: AppOrPodContainer) => Omit<LintProblem, 'at'> | undefined,
 ): LintRule['find'] =>
   lintEachContainer(container =>
     container.artifacts.flatMap(at => {
-      const judged = at.text === undefined ? undefined : judge(at.text, container)
-      return judged ? [{ at, ...judged }] : []
+      const problem = at.text === undefined ? undefined : checkUri(at.text, container)
+      return problem ? [{ at, ...problem }] : []
     }),
   )
 

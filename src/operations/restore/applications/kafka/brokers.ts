@@ -49,14 +49,14 @@ export async function listReplicasOfBrokers(ctx: ClusterContext, value: string):
 
 const processScript = readScript(import.meta, 'scripts/processes.sh')
 
-async function listReplicas(host: BrokerShell, named: readonly string[]): Promise<readonly KafkaLogDirReport[]> {
+async function listReplicas(host: BrokerShell, namedFolders: readonly string[]): Promise<readonly KafkaLogDirReport[]> {
   const stop = `stop Kafka on ${host.name}, so that nothing starts it again`
   // A broker locks its folders only after it has reached ZooKeeper. The script finds one that has, so that a broker of
   // another cluster may run beside named folders.
-  const running = await runScriptOrThrow(host, "looking for Kafka's processes", processScript, brokerScriptOptions)
-  const [, pid] = (named.length === 0 ? /^(\d+)/m : /^(\d+)$/m).exec(running) ?? []
+  const processList = await runScriptOrThrow(host, "looking for Kafka's processes", processScript, brokerScriptOptions)
+  const [, pid] = (namedFolders.length === 0 ? /^(\d+)/m : /^(\d+)$/m).exec(processList) ?? []
   if (pid !== undefined) throw refusedError(`a broker runs, as process ${pid}`, stop)
-  const folders = await (named.length === 0 ? findKafkaLogDirs(host) : checkKafkaLogDirs(host, named))
+  const folders = await (namedFolders.length === 0 ? findKafkaLogDirs(host) : checkKafkaLogDirs(host, namedFolders))
   const result = await host.run(kafkaReplicaScript, {
     ...brokerScriptOptions,
     purpose: "listing Kafka's replicas",
@@ -65,8 +65,8 @@ async function listReplicas(host: BrokerShell, named: readonly string[]): Promis
   })
   if (result.exit !== 0) throw refusedError(formatScriptFailureReason(result))
   const reports = parseKafkaReplicaReport(result.stdout)
-  return folders.map(({ path, changedMs, omitted = [] }, at) => {
-    const report = reports[at]
+  return folders.map(({ path, changedMs, omitted = [] }, index) => {
+    const report = reports[index]
     if (!report) throw new OperationError(`the list lacks ${path}`)
     return { ...report, source: { host: host.name, path, changedMs, ...(omitted.length > 0 && { omitted }) } }
   })
@@ -74,11 +74,11 @@ async function listReplicas(host: BrokerShell, named: readonly string[]): Promis
 
 /** One of the two would be an old copy, or the same machine under another name. */
 function refuseRepeatedBroker(reports: readonly KafkaLogDirReport[]): void {
-  for (const same of Map.groupBy(reports, ({ clusterId, broker }) => `${clusterId} ${broker}`).values()) {
-    const hosts = [...new Set(same.map(({ source }) => source?.host))]
+  for (const group of Map.groupBy(reports, ({ clusterId, broker }) => `${clusterId} ${broker}`).values()) {
+    const hosts = [...new Set(group.map(({ source }) => source?.host))]
     if (hosts.length > 1)
       throw refusedError(
-        `The data of broker ${same[0]?.broker} is on ${hosts.join(' and ')}.`,
+        `The data of broker ${group[0]?.broker} is on ${hosts.join(' and ')}.`,
         'give --kafka-brokers only the host on which it runs',
       )
   }

@@ -52,12 +52,12 @@ function advanceControllerEpoch(kafka: RestoredInstallation): Counter | undefine
   const current = readControllerEpoch(kafka.live)
   const isCurrent = isLiveKafkaCurrent(kafka)
   if (!kafka.covers(path) || !kafka.backup.has(path) || (isCurrent && kafka.how === 'merge')) return undefined
-  const next = Math.max(backedUp ?? 0, current ?? 0) + kafkaEpochMargin
+  const nextEpoch = Math.max(backedUp ?? 0, current ?? 0) + kafkaEpochMargin
   const past = isCurrent ? `past the live ${current}` : `a margin of ${kafkaEpochMargin}, since the last one is unknown`
   return {
     path,
-    data: String(next),
-    note: `the controller's epoch moves from the backup's ${backedUp} to ${next}, ${past}`,
+    data: String(nextEpoch),
+    note: `the controller's epoch moves from the backup's ${backedUp} to ${nextEpoch}, ${past}`,
   }
 }
 
@@ -67,8 +67,8 @@ function advanceProducerIds(
   { backupTimeMs }: ApplicationOptions,
 ): Counter | undefined {
   const path = 'latest_producer_id_block'
-  const [backedUp = -1n, current] = [readLastProducerId(kafka.backup), readLastProducerId(kafka.live)]
-  const isKnown = isLiveKafkaCurrent(kafka) && current !== undefined && current >= backedUp
+  const [backedUp = -1n, liveId] = [readLastProducerId(kafka.backup), readLastProducerId(kafka.live)]
+  const isKnown = isLiveKafkaCurrent(kafka) && liveId !== undefined && liveId >= backedUp
   if (!kafka.covers(path) || !kafka.backup.has(path) || (isKnown && kafka.how === 'merge')) return undefined
   // Unlike the clock, these times are the same when a saved plan is made again. A folder's is later after each run of
   // its broker, so a saved plan is refused rather than giving out the same ids twice.
@@ -76,12 +76,12 @@ function advanceProducerIds(
   const margin = isKnown
     ? producerIdsPastLive
     : producerIdsPastBackup + producerIdsPerSecond * BigInt(Math.ceil(elapsedMs / 1000))
-  const last = (current !== undefined && current > backedUp ? current : backedUp) + margin
+  const last = (liveId !== undefined && liveId > backedUp ? liveId : backedUp) + margin
   const block = { version: 1, broker: -1, block_start: `${last - producerIdBlockSize + 1n}`, block_end: `${last}` }
-  const past = isKnown ? `past the live ${current + 1n}` : `a margin of ${margin}, since the last one is unknown`
+  const marginText = isKnown ? `past the live ${liveId + 1n}` : `a margin of ${margin}, since the last one is unknown`
   return {
     path,
     data: JSON.stringify(block),
-    note: `the next producer id moves from the backup's ${backedUp + 1n} to ${last + 1n}, ${past}`,
+    note: `the next producer id moves from the backup's ${backedUp + 1n} to ${last + 1n}, ${marginText}`,
   }
 }

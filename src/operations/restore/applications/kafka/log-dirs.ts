@@ -39,8 +39,8 @@ async function statLogDirs(host: BrokerShell, paths: readonly string[]): Promise
   })
   const lines = output.split('\n')
   return new Map(
-    args.flatMap((path, at) => {
-      const [, inode, seconds] = /^(\d+:\d+) (\d{1,11})$/.exec(lines[at] ?? '') ?? []
+    args.flatMap((path, index) => {
+      const [, inode, seconds] = /^(\d+:\d+) (\d{1,11})$/.exec(lines[index] ?? '') ?? []
       return inode === undefined ? [] : [[path, { path, inode, changedMs: Number(seconds) * 1000 }]]
     }),
   )
@@ -68,11 +68,11 @@ async function compareWithSettings(host: BrokerShell, named: readonly KafkaLogDi
     throw error
   })
   const lists = settings.map(file => file.folders.filter(path => path.startsWith('/')))
-  const found = await statLogDirs(host, lists.flat())
-  const isSame = (path: string, { inode }: KafkaLogDir) => found.get(path)?.inode === inode
+  const dirByPath = await statLogDirs(host, lists.flat())
+  const isSame = (path: string, { inode }: KafkaLogDir) => dirByPath.get(path)?.inode === inode
   return named.map(folder => {
-    const together = new Set(lists.filter(paths => paths.some(path => isSame(path, folder))).flat())
-    return { ...folder, omitted: [...together].filter(path => !named.some(other => isSame(path, other))) }
+    const siblingPaths = new Set(lists.filter(paths => paths.some(path => isSame(path, folder))).flat())
+    return { ...folder, omitted: [...siblingPaths].filter(path => !named.some(dir => isSame(path, dir))) }
   })
 }
 
@@ -102,18 +102,19 @@ async function searchDisks(host: BrokerShell) {
 export async function findKafkaLogDirs(host: BrokerShell): Promise<readonly KafkaLogDir[]> {
   const { settings, data } = await searchDisks(host)
   const folders = await statLogDirs(host, [...data.map(({ path }) => path), ...settings.flatMap(file => file.folders)])
-  const all = withoutAliases([...folders.values()])
-  if (all.length === 0) throw refusedError("no folder with Kafka's data was found", suggestNaming(host))
+  const logDirs = withoutAliases([...folders.values()])
+  if (logDirs.length === 0) throw refusedError("no folder with Kafka's data was found", suggestNaming(host))
   const used = settings.filter(file => file.folders.some(path => folders.has(path)))
   const namesAll = (paths: readonly string[]) =>
-    paths.every(path => folders.has(path)) && new Set(paths.map(path => folders.get(path)?.inode)).size === all.length
-  if (used.length > 0 && used.every(file => namesAll(file.folders))) return all
+    paths.every(path => folders.has(path)) &&
+    new Set(paths.map(path => folders.get(path)?.inode)).size === logDirs.length
+  if (used.length > 0 && used.every(file => namesAll(file.folders))) return logDirs
   const findOwner = ({ inode }: KafkaLogDir) => data.find(({ path }) => folders.get(path)?.inode === inode)?.owner
-  const descriptions = all.map(folder => `${folder.path} (${findOwner(folder) ?? 'not on a local disk'})`)
-  const named = used.map(file => `${file.path} names ${file.folders.join(',')}`)
-  const value = `${host.name}:${all.map(({ path }) => path).join(',')}`
+  const descriptions = logDirs.map(folder => `${folder.path} (${findOwner(folder) ?? 'not on a local disk'})`)
+  const settingNotes = used.map(file => `${file.path} names ${file.folders.join(',')}`)
+  const value = `${host.name}:${logDirs.map(({ path }) => path).join(',')}`
   throw refusedError(
-    `its log.dirs are not certain. Kafka's data is in ${formatShortList(descriptions)}, and ${formatShortList(named, '; ') || 'no settings name it'}`,
+    `its log.dirs are not certain. Kafka's data is in ${formatShortList(descriptions)}, and ${formatShortList(settingNotes, '; ') || 'no settings name it'}`,
     suggest`if no disk is missing on ${host.name}, give --kafka-brokers those of these folders that are in use:  ${value}`,
   )
 }

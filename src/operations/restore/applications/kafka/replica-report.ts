@@ -48,9 +48,9 @@ const unlessDash = (word: string | undefined): string | undefined => (word === '
 /** @throws OperationError with the number of the line */
 export function parseKafkaReplicaReport(text: string): readonly KafkaLogDirReport[] {
   const reports: KafkaLogDirReport[] = []
-  const visited = new Set<string>()
+  const seenKeys = new Set<string>()
   let open: (KafkaLogDirReport & { readonly replicas: KafkaReplica[] }) | undefined
-  for (const [at, line] of text.split(/\r?\n/).entries()) {
+  for (const [index, line] of text.split(/\r?\n/).entries()) {
     if (line === '') continue
     const head = brokerLine.exec(line)
     const replica = replicaLine.exec(line)
@@ -60,9 +60,9 @@ export function parseKafkaReplicaReport(text: string): readonly KafkaLogDirRepor
       const [, topic = '', partition, id, epoch, end = ''] = replica
       const { broker, clusterId } = open
       const key = `${clusterId} ${broker} ${topic}-${partition}`
-      if (visited.has(key))
-        throw new OperationError(`line ${at + 1} lists ${topic}-${partition} of broker ${broker} again`)
-      visited.add(key)
+      if (seenKeys.has(key))
+        throw new OperationError(`line ${index + 1} lists ${topic}-${partition} of broker ${broker} again`)
+      seenKeys.add(key)
       open.replicas.push({
         broker,
         topic,
@@ -75,7 +75,7 @@ export function parseKafkaReplicaReport(text: string): readonly KafkaLogDirRepor
       reports.push(open)
       open = undefined
     } else if (head && open) break
-    else throw new OperationError(`line ${at + 1} is not from the script`)
+    else throw new OperationError(`line ${index + 1} is not from the script`)
   }
   if (open) throw new OperationError(`the list of broker ${open.broker} was cut off`)
   if (reports.length === 0) throw new OperationError('it is empty')

@@ -26,8 +26,8 @@ const hasLimit = (config: KafkaConfig): boolean =>
   listPolicies(config['cleanup.policy']).includes('delete') &&
   (config['retention.ms'] !== unlimited || (config['retention.bytes'] ?? unlimited) !== unlimited)
 
-const formatChange = (key: string, current: KafkaConfig, restored: KafkaConfig): string =>
-  `${key} from ${current[key] ?? 'the default'} to ${restored[key] ?? 'the default'}`
+const formatChange = (key: string, liveConfig: KafkaConfig, restoredConfig: KafkaConfig): string =>
+  `${key} from ${liveConfig[key] ?? 'the default'} to ${restoredConfig[key] ?? 'the default'}`
 
 interface TopicSettings {
   readonly topic: string
@@ -46,24 +46,26 @@ export function compareKafkaSettings(
   const { root } = kafka
   const isCurrent = isLiveKafkaCurrent(kafka)
   const bare = new Set(topics.filter(topic => comesWithoutSettings(kafka, topic)))
-  const all = topics.flatMap(topic =>
+  const topicSettings = topics.flatMap(topic =>
     bare.has(topic) ? [] : (readTopicSettings(kafka, topic, isCurrent, keepsKafkaMessages) ?? []),
   )
   const listChanges = (isListed: typeof mayDeleteMore, keys?: readonly string[]) =>
-    all.flatMap(({ topic, now, restored }) => {
+    topicSettings.flatMap(({ topic, now, restored }) => {
       if (!now) return []
-      const changed = (keys ?? Object.keys({ ...now, ...restored })).filter(key =>
+      const changedKeys = (keys ?? Object.keys({ ...now, ...restored })).filter(key =>
         isListed(key, now[key], restored[key]),
       )
-      return changed.map(key => `${topic}: ${formatChange(key, now, restored)}`)
+      return changedKeys.map(key => `${topic}: ${formatChange(key, now, restored)}`)
     })
-  const changes = listChanges((_, now, restored) => now !== restored)
+  const changes = listChanges((_, liveValue, restoredValue) => liveValue !== restoredValue)
   const shorter = [...listChanges(mayDeleteMore, retentionKeys), ...(isCurrent ? listShorterDefaults(kafka) : [])]
-  const unknown = all.filter(({ now, restored }) => !now && hasLimit(restored)).map(({ topic }) => topic)
-  const edited = all.filter(({ isEdited }) => isEdited)
-  const madeUnlimited = edited.filter(({ now }) => !now).map(({ topic }) => topic)
-  const keptLive = edited.filter(({ now }) => now).map(({ topic }) => topic)
-  const stillLost = all.map(({ topic }) => topic).filter(topic => !getRestoredZnode(kafka, `brokers/topics/${topic}`))
+  const unknown = topicSettings.filter(({ now, restored }) => !now && hasLimit(restored)).map(({ topic }) => topic)
+  const editedTopics = topicSettings.filter(({ isEdited }) => isEdited)
+  const madeUnlimited = editedTopics.filter(({ now }) => !now).map(({ topic }) => topic)
+  const keptLive = editedTopics.filter(({ now }) => now).map(({ topic }) => topic)
+  const stillLost = topicSettings
+    .map(({ topic }) => topic)
+    .filter(topic => !getRestoredZnode(kafka, `brokers/topics/${topic}`))
   const others = isCurrent ? listOtherChanges(kafka) : []
   const dangers = omitFalse(
     shorter.length > 0 &&
@@ -72,7 +74,7 @@ export function compareKafkaSettings(
       `Kafka in ${root} has lost the retention of ${formatCount(unknown.length, 'topic')} (${formatShortList(unknown)}). If it was raised since the backup, the brokers delete messages at once.`,
   )
   const name = applicationRisks.shorterKafkaRetention
-  const canKeep = !keepsKafkaMessages && all.some(({ topic }) => kafka.covers(`config/topics/${topic}`))
+  const canKeep = !keepsKafkaMessages && topicSettings.some(({ topic }) => kafka.covers(`config/topics/${topic}`))
   const next = omitFalse(
     canKeep && suggest`to keep the live retention, or set none where it is lost, add:  --keep-kafka-messages`,
     suggest`${canKeep ? 'or' : 'if that does no harm,'} add:  --accept ${name}`,
@@ -80,7 +82,7 @@ export function compareKafkaSettings(
   const risks = [...dangers.map(description => ({ name, description, next })), ...findBareTopicRisks(kafka, [...bare])]
   return {
     edits: {
-      set: edited.map(({ topic, restored }) => ({
+      set: editedTopics.map(({ topic, restored }) => ({
         path: joinZnodePath(root, `config/topics/${topic}`),
         data: encodeKafkaConfig(restored),
       })),
@@ -99,7 +101,7 @@ export function compareKafkaSettings(
         `${formatCount(stillLost.length, 'topic')} (${formatShortList(stillLost)}) will have only settings. Unless that is meant, restore ${formatOnlyFlag(root, 'brokers/topics', stillLost)} before you start the brokers.`,
       madeUnlimited.length > 0 &&
         `Set retention.ms and retention.bytes of ${formatShortList(madeUnlimited)} again with kafka-configs.sh, before the disks fill up. Both are unlimited now.`,
-      all.some(({ restored }) => restored['unclean.leader.election.enable'] === 'true') &&
+      topicSettings.some(({ restored }) => restored['unclean.leader.election.enable'] === 'true') &&
         'Some topics allow unclean elections. Start the brokers that lead them first, or one that lags takes over.',
     ),
   }
@@ -148,15 +150,15 @@ function readTopicSettings(
   const unedited = { topic, now, restored, isEdited: false }
   if (!keepsMessages || !covers(path)) return unedited
   if (!now) {
-    const endless = { ...restored, 'retention.ms': unlimited, 'retention.bytes': unlimited }
-    return hasLimit(restored) ? { ...unedited, restored: endless, isEdited: true } : unedited
+    const noLimitConfig = { ...restored, 'retention.ms': unlimited, 'retention.bytes': unlimited }
+    return hasLimit(restored) ? { ...unedited, restored: noLimitConfig, isEdited: true } : unedited
   }
-  const kept: readonly string[] = retentionKeys.filter(key => mayDeleteMore(key, now[key], restored[key]))
+  const keptKeys: readonly string[] = retentionKeys.filter(key => mayDeleteMore(key, now[key], restored[key]))
   const entries = [
-    ...Object.entries(restored).filter(([key]) => !kept.includes(key)),
-    ...Object.entries(now).filter(([key]) => kept.includes(key)),
+    ...Object.entries(restored).filter(([key]) => !keptKeys.includes(key)),
+    ...Object.entries(now).filter(([key]) => keptKeys.includes(key)),
   ]
-  return { ...unedited, restored: Object.fromEntries(entries), isEdited: kept.length > 0 }
+  return { ...unedited, restored: Object.fromEntries(entries), isEdited: keptKeys.length > 0 }
 }
 
 const listPathsThenOrNow = ({ backup, live }: RestoredInstallation, pattern: string): readonly string[] => [
@@ -165,11 +167,11 @@ const listPathsThenOrNow = ({ backup, live }: RestoredInstallation, pattern: str
 
 const listShorterDefaults = (kafka: RestoredInstallation): readonly string[] =>
   listPathsThenOrNow(kafka, 'config/brokers/*').flatMap(path => {
-    const [current = {}, restored = {}] = [kafka.live.get(path), getRestoredZnode(kafka, path)].map(readKafkaConfig)
+    const [liveConfig = {}, restored = {}] = [kafka.live.get(path), getRestoredZnode(kafka, path)].map(readKafkaConfig)
     return retentionKeys
       .map(key => `log.${key}`)
-      .filter(key => mayDeleteMore(key, current[key], restored[key]))
-      .map(key => `${path}: ${formatChange(key, current, restored)}`)
+      .filter(key => mayDeleteMore(key, liveConfig[key], restored[key]))
+      .map(key => `${path}: ${formatChange(key, liveConfig, restored)}`)
   })
 
 /** Returns only paths, because the values hold passwords. */

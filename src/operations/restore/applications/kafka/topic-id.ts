@@ -12,15 +12,15 @@ const listIds = (replicas: readonly KafkaReplica[]): readonly string[] => [
 ]
 
 /** Topics have no ids before Kafka 2.8. */
-export const isOtherTopicId = (one: string | undefined, other: string | undefined): boolean =>
-  one !== undefined && other !== undefined && one !== other
+export const isOtherTopicId = (id: string | undefined, otherId: string | undefined): boolean =>
+  id !== undefined && otherId !== undefined && id !== otherId
 
 /** Such as `orders-0, orders-1 on broker 1; orders-0 on broker 2`. */
 export const formatReplicaFolders = (replicas: readonly KafkaReplica[]): string =>
   [...Map.groupBy(replicas, ({ broker }) => broker)]
     .map(
-      ([broker, own]) =>
-        `${formatNamesForNote(own.map(({ topic, partition }) => `${topic}-${partition}`))} on broker ${broker}`,
+      ([broker, group]) =>
+        `${formatNamesForNote(group.map(({ topic, partition }) => `${topic}-${partition}`))} on broker ${broker}`,
     )
     .join('; ')
 
@@ -33,14 +33,14 @@ function listCandidateIds(
   const ids = listIds(replicas)
   const backedUp = readKafkaTopic(kafka.backup, name)?.topic_id
   // What an earlier restore has written proves nothing: its list may have lacked a disk.
-  const used =
+  const liveTopic =
     isLiveKafkaCurrent(kafka) && !isUnusedSinceRestore(kafka.live) ? readKafkaTopic(kafka.live, name) : undefined
-  if (used?.topic_id !== undefined && (kafka.how === 'merge' || !isOtherTopicId(backedUp, used.topic_id))) {
+  if (liveTopic?.topic_id !== undefined && (kafka.how === 'merge' || !isOtherTopicId(backedUp, liveTopic.topic_id))) {
     // A client may have created the topic again after only its znodes were lost.
     const isRefusedByBrokers =
-      !ids.includes(used.topic_id) &&
-      replicas.some(({ partition, broker }) => used.partitions[partition]?.includes(broker))
-    if (!isRefusedByBrokers) return [used.topic_id]
+      !ids.includes(liveTopic.topic_id) &&
+      replicas.some(({ partition, broker }) => liveTopic.partitions[partition]?.includes(broker))
+    if (!isRefusedByBrokers) return [liveTopic.topic_id]
   }
   // An id is newer than the backup's if it has replaced a replica that was in sync. Elsewhere it may be a leftover.
   const wasReplaced = replicas.some(
@@ -57,10 +57,10 @@ function listCandidateIds(
 export function chooseKafkaTopicIds(
   kafka: RestoredInstallation,
   names: readonly string[],
-  onDisks: ReadonlyMap<string, readonly KafkaReplica[]>,
+  replicasByTopic: ReadonlyMap<string, readonly KafkaReplica[]>,
 ): ReadonlyMap<string, string | undefined> {
   const topics = names.flatMap(name => {
-    const replicas = onDisks.get(name)
+    const replicas = replicasByTopic.get(name)
     return replicas ? [{ name, replicas, ids: listCandidateIds(kafka, name, replicas) }] : []
   })
   const uncertain = topics.filter(({ ids }) => ids.length > 1)

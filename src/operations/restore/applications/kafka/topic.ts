@@ -59,31 +59,31 @@ export function planKafkaTopic(name: string, onDisks: readonly KafkaReplica[], f
     const copies = replicas.get(number) ?? []
     const holders = copies.map(({ broker }) => broker)
     // A partition that was added since the backup has as many replicas as the first.
-    const assigned = base.partitions[number] ?? fitAssignmentToDisks(base.partitions[0] ?? [], holders)
-    const brokers = fitAssignmentToDisks(assigned, holders)
-    const missingBrokers = [...new Set([...assigned, ...brokers])].filter(
+    const assignedIds = base.partitions[number] ?? fitAssignmentToDisks(base.partitions[0] ?? [], holders)
+    const brokers = fitAssignmentToDisks(assignedIds, holders)
+    const missingBrokers = [...new Set([...assignedIds, ...brokers])].filter(
       broker => !holders.includes(broker) && (brokers.includes(broker) || !listedBrokers.has(broker)),
     )
     const liveState = readPartitionState(kafka.live.get(statePath))
-    const current = liveState?.leader_epoch ?? -1
+    const liveEpoch = liveState?.leader_epoch ?? -1
     const backedUp = readPartitionState(kafka.backup.get(statePath))?.leader_epoch ?? -1
-    const hasLiveState = isLive && current >= 0 && (current >= backedUp || !isSameTopic)
+    const hasLiveState = isLive && liveEpoch >= 0 && (liveEpoch >= backedUp || !isSameTopic)
     const plan = { name: `${name}-${number}`, missingBrokers: [] }
-    const complete = findMostCompleteReplicas(copies).map(({ broker }) => broker)
+    const bestBrokers = findMostCompleteReplicas(copies).map(({ broker }) => broker)
     // An earlier restore may have chosen it from a shorter list.
-    const isLeaderBehind = holders.some(broker => broker === liveState?.leader && !complete.includes(broker))
+    const isLeaderBehind = holders.some(broker => broker === liveState?.leader && !bestBrokers.includes(broker))
     if (
       copies.length === 0 ||
       (hasLiveState && !isLeaderBehind && (kafka.how === 'merge' || missingBrokers.length > 0))
     ) {
-      assignment[number] = assigned
+      assignment[number] = assignedIds
       const state = (hasLiveState ? kafka.live : kafka.backup).get(statePath)?.text
       if (state !== undefined) setState(state)
       return { ...plan, leaderFrom: hasLiveState ? 'live' : 'backup' }
     }
-    const isr = brokers.filter(broker => complete.includes(broker))
+    const isr = brokers.filter(broker => bestBrokers.includes(broker))
     const [leader = -1] = isr
-    const epoch = Math.max(backedUp, current, 0, ...copies.map(copy => copy.epoch)) + kafkaEpochMargin
+    const epoch = Math.max(backedUp, liveEpoch, 0, ...copies.map(copy => copy.epoch)) + kafkaEpochMargin
     assignment[number] = brokers
     setState(JSON.stringify({ controller_epoch: controllerEpoch, leader, version: 1, leader_epoch: epoch, isr }))
     return { ...plan, leaderFrom: 'disks', missingBrokers, leader }
@@ -93,10 +93,10 @@ export function planKafkaTopic(name: string, onDisks: readonly KafkaReplica[], f
     return { partitions, znodes: 'live', followsDisks: false }
   const followsDisks = id !== base.topic_id || JSON.stringify(assignment) !== JSON.stringify(base.partitions)
   // A reassignment of the backup's time has ended since, and would remove replicas if it went on.
-  const settled = { adding_replicas: {}, removing_replicas: {} }
+  const noReassignment = { adding_replicas: {}, removing_replicas: {} }
   const isMoving = !isLive && replicas.size > 0 && /"(adding|removing)_replicas":\{"/.test(source.get(path)?.text ?? '')
-  const rewritten = JSON.stringify({ ...base, ...settled, partitions: assignment, topic_id: id })
-  znodes.set(path, followsDisks || isMoving ? rewritten : (source.get(path)?.text ?? rewritten))
+  const topicJson = JSON.stringify({ ...base, ...noReassignment, partitions: assignment, topic_id: id })
+  znodes.set(path, followsDisks || isMoving ? topicJson : (source.get(path)?.text ?? topicJson))
   return { partitions, znodes, followsDisks }
 }
 
@@ -110,20 +110,20 @@ function chooseTopic(
   { kafka, isLiveCurrent, ids }: KafkaTopicFacts,
 ): { readonly base: KafkaTopic; readonly isLive: boolean; readonly id: string | undefined } {
   const backedUp = readKafkaTopic(kafka.backup, name)
-  const current = isLiveCurrent ? readKafkaTopic(kafka.live, name) : undefined
-  const isSame = backedUp?.topic_id === undefined || backedUp.topic_id === current?.topic_id
-  const id = ids.get(name) ?? (current && (isSame || kafka.how === 'merge') ? current : backedUp)?.topic_id
-  if (current && id === current.topic_id) return { base: current, isLive: true, id }
+  const liveTopic = isLiveCurrent ? readKafkaTopic(kafka.live, name) : undefined
+  const isSame = backedUp?.topic_id === undefined || backedUp.topic_id === liveTopic?.topic_id
+  const id = ids.get(name) ?? (liveTopic && (isSame || kafka.how === 'merge') ? liveTopic : backedUp)?.topic_id
+  if (liveTopic && id === liveTopic.topic_id) return { base: liveTopic, isLive: true, id }
   if (backedUp && id === backedUp.topic_id) return { base: backedUp, isLive: false, id }
   // A topic that was created again may have fewer partitions, and is not expected on a broker that has the old one.
-  const former = backedUp ?? current
+  const formerTopic = backedUp ?? liveTopic
   const { own = [], old = [] } = Object.groupBy(onDisks, ({ topicId }) => (isOtherTopicId(topicId, id) ? 'old' : 'own'))
-  const expected = (former?.partitions[0] ?? []).filter(broker => !old.some(replica => replica.broker === broker))
+  const expected = (formerTopic?.partitions[0] ?? []).filter(broker => !old.some(replica => replica.broker === broker))
   // No partition may be left without brokers, even if the list lacks it.
-  const lowest = own.reduce((least, { partition }) => Math.min(least, partition), maxPartitions)
-  const holders = own.flatMap(({ partition, broker }) => (partition === lowest ? [broker] : []))
+  const firstPartition = own.reduce((min, { partition }) => Math.min(min, partition), maxPartitions)
+  const holders = own.flatMap(({ partition, broker }) => (partition === firstPartition ? [broker] : []))
   const partitions = { 0: expected.length > 0 ? expected : holders.toSorted((a, b) => a - b) }
-  return { base: { ...(former ?? { version: 3 }), partitions }, isLive: false, id }
+  return { base: { ...(formerTopic ?? { version: 3 }), partitions }, isLive: false, id }
 }
 
 const compareEnds = (a: KafkaReplica, b: KafkaReplica): number => Number(a.endOffset - b.endOffset)
@@ -134,17 +134,17 @@ const compareEnds = (a: KafkaReplica, b: KafkaReplica): number => Number(a.endOf
  * have no epoch, and then counts by its end alone.
  */
 export function findMostCompleteReplicas(replicas: readonly KafkaReplica[]): readonly KafkaReplica[] {
-  const latest = replicas.toSorted((a, b) => a.epoch - b.epoch || compareEnds(a, b)).at(-1)
-  if (!latest) return []
-  const best = replicas
-    .filter(replica => replica.epoch < 0 && compareEnds(replica, latest) > 0)
-    .reduce((a, b) => (compareEnds(b, a) > 0 ? b : a), latest)
-  return replicas.filter(({ epoch, endOffset }) => epoch === best.epoch && endOffset === best.endOffset)
+  const latestReplica = replicas.toSorted((a, b) => a.epoch - b.epoch || compareEnds(a, b)).at(-1)
+  if (!latestReplica) return []
+  const bestReplica = replicas
+    .filter(replica => replica.epoch < 0 && compareEnds(replica, latestReplica) > 0)
+    .reduce((a, b) => (compareEnds(b, a) > 0 ? b : a), latestReplica)
+  return replicas.filter(({ epoch, endOffset }) => epoch === bestReplica.epoch && endOffset === bestReplica.endOffset)
 }
 
-/** Returns the brokers of a partition. They differ from `assigned` if it was moved since. */
-function fitAssignmentToDisks(assigned: readonly number[], holders: readonly number[]): readonly number[] {
-  const added = holders.filter(broker => !assigned.includes(broker)).sort((a, b) => a - b)
-  const replaced = assigned.filter(broker => !holders.includes(broker)).slice(0, added.length)
-  return [...assigned.filter(broker => !replaced.includes(broker)), ...added]
+/** Returns the brokers of a partition. They differ from `assignment` if it was moved since. */
+function fitAssignmentToDisks(assignment: readonly number[], holders: readonly number[]): readonly number[] {
+  const addedIds = holders.filter(broker => !assignment.includes(broker)).sort((a, b) => a - b)
+  const replacedIds = assignment.filter(broker => !holders.includes(broker)).slice(0, addedIds.length)
+  return [...assignment.filter(broker => !replacedIds.includes(broker)), ...addedIds]
 }

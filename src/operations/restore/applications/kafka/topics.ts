@@ -40,16 +40,16 @@ const listTopics = (znodes: ApplicationZnodes): readonly string[] =>
 const keepAllMessages = { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'retention.bytes': '-1' }
 
 /** Returns the topics that the backup lacks, and that a restore with a list of replicas keeps or rebuilds. */
-function listAddedTopics(kafka: RestoredInstallation, onDisks: Iterable<string>): readonly string[] {
+function listAddedTopics(kafka: RestoredInstallation, diskTopics: Iterable<string>): readonly string[] {
   const { backup, covers } = kafka
   if (!backup.has('brokers/topics')) return []
-  const live: ApplicationZnodes = isLiveKafkaCurrent(kafka) ? kafka.live : new Map()
+  const liveZnodes: ApplicationZnodes = isLiveKafkaCurrent(kafka) ? kafka.live : new Map()
   // Without its settings, a rebuilt topic would lose messages by the brokers' default retention.
   const canRebuild = (name: string) =>
-    covers(`brokers/topics/${name}`) && (covers(`config/topics/${name}`) || live.has(`config/topics/${name}`))
-  return [...new Set([...listTopics(live), ...[...onDisks].filter(canRebuild)])]
+    covers(`brokers/topics/${name}`) && (covers(`config/topics/${name}`) || liveZnodes.has(`config/topics/${name}`))
+  return [...new Set([...listTopics(liveZnodes), ...[...diskTopics].filter(canRebuild)])]
     .filter(name => !reservedTopics.includes(name) && !backup.has(`brokers/topics/${name}`))
-    .filter(name => !live.has(`admin/delete_topics/${name}`))
+    .filter(name => !liveZnodes.has(`admin/delete_topics/${name}`))
     .sort()
 }
 
@@ -76,33 +76,33 @@ export function planKafkaTopics(
 ): ApplicationFindings & { readonly withMessages: readonly string[] } {
   const { root, backup, live, covers } = kafka
   const isLiveCurrent = isLiveKafkaCurrent(kafka)
-  const onDisks = Map.groupBy(
+  const replicasByTopic = Map.groupBy(
     reports.flatMap(({ replicas }) => replicas),
     ({ topic }) => topic,
   )
-  const existing = new Set([...listTopics(live), ...onDisks.keys()])
+  const existingTopics = new Set([...listTopics(live), ...replicasByTopic.keys()])
   const keptInternal = internalTopics.filter(
     name =>
       !isExact &&
       backup.has('brokers/topics') &&
-      (onDisks.has(name) || (isLiveCurrent && live.has(`brokers/topics/${name}`))),
+      (replicasByTopic.has(name) || (isLiveCurrent && live.has(`brokers/topics/${name}`))),
   )
   const usesList = !isExact && reports.length > 0
-  const added = new Set([...keptInternal, ...(usesList ? listAddedTopics(kafka, onDisks.keys()) : [])])
-  const all = [...new Set([...listTopics(backup), ...added])]
-  const names = all.filter(name => covers(`brokers/topics/${name}`))
-  const configured = all.filter(name => covers(`config/topics/${name}`) && !internalTopics.includes(name))
-  const ids = chooseKafkaTopicIds(kafka, usesList ? [...new Set([...names, ...configured])] : [], onDisks)
-  const { kept = [], rebuilt = [] } = Object.groupBy(configured, name => chooseSettings(kafka, name, ids.get(name)))
+  const addedTopics = new Set([...keptInternal, ...(usesList ? listAddedTopics(kafka, replicasByTopic.keys()) : [])])
+  const allTopics = [...new Set([...listTopics(backup), ...addedTopics])]
+  const names = allTopics.filter(name => covers(`brokers/topics/${name}`))
+  const configTopics = allTopics.filter(name => covers(`config/topics/${name}`) && !internalTopics.includes(name))
+  const ids = chooseKafkaTopicIds(kafka, usesList ? [...new Set([...names, ...configTopics])] : [], replicasByTopic)
+  const { kept = [], rebuilt = [] } = Object.groupBy(configTopics, name => chooseSettings(kafka, name, ids.get(name)))
   const leftovers = [...ids].flatMap(([name, id]) =>
-    (onDisks.get(name) ?? []).filter(({ topicId }) => isOtherTopicId(topicId, id)),
+    (replicasByTopic.get(name) ?? []).filter(({ topicId }) => isOtherTopicId(topicId, id)),
   )
-  const remains = (name: string) => added.has(name) || getRestoredZnode(kafka, `brokers/topics/${name}`)
-  const vanishing = [...existing].filter(name => covers(`brokers/topics/${name}`) && !remains(name)).sort()
+  const willRemain = (name: string) => addedTopics.has(name) || getRestoredZnode(kafka, `brokers/topics/${name}`)
+  const lostTopics = [...existingTopics].filter(name => covers(`brokers/topics/${name}`) && !willRemain(name)).sort()
   const listedBrokers = new Set(reports.map(({ broker }) => broker))
   const facts = { kafka, isLiveCurrent, listedBrokers, ids, controllerEpoch }
   const plans = new Map(
-    (isExact ? [] : names).map(name => [name, planKafkaTopic(name, onDisks.get(name) ?? [], facts)]),
+    (isExact ? [] : names).map(name => [name, planKafkaTopic(name, replicasByTopic.get(name) ?? [], facts)]),
   )
   const partitions = [...plans.values()].flatMap(plan => plan.partitions)
   const followDisks = [...plans].flatMap(([name, { followsDisks }]) =>
@@ -115,8 +115,8 @@ export function planKafkaTopics(
       // A lost topic that this restore or its list leaves out may come back with the next one, which takes its
       // settings for live ones.
       name =>
-        (remains(name) || !covers(`brokers/topics/${name}`)) &&
-        (reports.length === 0 || existing.has(name) || (keepsKafkaMessages && covers(`config/topics/${name}`))) &&
+        (willRemain(name) || !covers(`brokers/topics/${name}`)) &&
+        (reports.length === 0 || existingTopics.has(name) || (keepsKafkaMessages && covers(`config/topics/${name}`))) &&
         !kept.includes(name) &&
         !rebuilt.includes(name),
     ),
@@ -135,9 +135,9 @@ export function planKafkaTopics(
         usesList &&
           names.length > 0 &&
           'Topics and partitions that are only on unlisted brokers or folders are not rebuilt.',
-        vanishing.length > 0 &&
+        lostTopics.length > 0 &&
           lossNote(
-            `Kafka in ${root} loses ${formatCount(vanishing.length, 'topic')} that the backup lacks: ${formatNamesForNote(vanishing)}. The files stay on the brokers.`,
+            `Kafka in ${root} loses ${formatCount(lostTopics.length, 'topic')} that the backup lacks: ${formatNamesForNote(lostTopics)}. The files stay on the brokers.`,
           ),
         mayHideTopics && lossNote(`Kafka in ${root} loses all topics that were created since the backup.`),
       ),
@@ -147,8 +147,8 @@ export function planKafkaTopics(
         `Give ${formatShortList(rebuilt)} the right settings and ACLs again, before the disks fill up. Nothing there is deleted or compacted now.`,
       leftovers.length > 0 &&
         `Before you start the brokers, move these folders out of log.dirs: ${formatReplicaFolders(leftovers)}. Their topics have other ids now.`,
-      (vanishing.length > 0 || mayHideTopics) &&
-        `Before you start the brokers, move the folders of lost topics${vanishing.length > 0 ? ` (${formatShortList(vanishing)})` : ''} out of log.dirs. A client may create such a topic again, and the brokers refuse its new id.`,
+      (lostTopics.length > 0 || mayHideTopics) &&
+        `Before you start the brokers, move the folders of lost topics${lostTopics.length > 0 ? ` (${formatShortList(lostTopics)})` : ''} out of log.dirs. A client may create such a topic again, and the brokers refuse its new id.`,
     ),
   }
 }
@@ -156,7 +156,7 @@ export function planKafkaTopics(
 function toEdits(
   kafka: RestoredInstallation,
   plans: ReadonlyMap<string, KafkaTopicPlan>,
-  kept: readonly string[],
+  keptTopics: readonly string[],
   rebuilt: readonly string[],
 ): ZnodeEdits {
   const { root, backup, live, how, covers } = kafka
@@ -172,7 +172,7 @@ function toEdits(
     if (live.has(config)) keep.push(config)
     else set.push([config, encodeKafkaConfig({ 'cleanup.policy': 'compact' })])
   }
-  for (const name of kept) keep.push(`config/topics/${name}`)
+  for (const name of keptTopics) keep.push(`config/topics/${name}`)
   for (const name of rebuilt) set.push([`config/topics/${name}`, encodeKafkaConfig(keepAllMessages)])
   const leaveOut = listMatchingPaths(backup, 'brokers/topics/*/partitions/*').filter(path => {
     const znodes = plans.get(path.split('/')[2] ?? '')?.znodes
@@ -192,14 +192,14 @@ function describeLeaders(
 ): readonly string[] {
   const { live = [], disks = [] } = Object.groupBy(partitions, ({ leaderFrom }) => leaderFrom)
   const leaders = [...Map.groupBy(disks, ({ leader }) => leader)].map(
-    ([leader, led]) => `broker ${leader} leads ${formatShortList(led.map(({ name }) => name))}`,
+    ([leader, group]) => `broker ${leader} leads ${formatShortList(group.map(({ name }) => name))}`,
   )
-  const listed = () => new Date(Math.min(...reports.map(({ timeMs }) => timeMs))).toISOString()
+  const formatListTime = () => new Date(Math.min(...reports.map(({ timeMs }) => timeMs))).toISOString()
   return omitFalse(
     live.length > 0 &&
       `Kafka in ${root} keeps the live leaders, in-sync replicas and epochs of ${formatCount(live.length, 'partition')}.`,
     disks.length > 0 &&
-      `Kafka in ${root} gets new leader epochs for ${formatCount(disks.length, 'partition')}, and as leaders the most complete replicas of ${listed()}: ${formatNamesForNote(leaders, '; ')}.`,
+      `Kafka in ${root} gets new leader epochs for ${formatCount(disks.length, 'partition')}, and as leaders the most complete replicas of ${formatListTime()}: ${formatNamesForNote(leaders, '; ')}.`,
   )
 }
 
@@ -210,23 +210,23 @@ function findLeaderRisks(
 ): readonly ApplicationRisk[] {
   const hasReports = reports.length > 0
   const { unknownKafkaLeaders, missingKafkaReplicas } = applicationRisks
-  const list = (some: readonly KafkaPartitionPlan[]) =>
-    `${formatCount(some.length, 'partition')} of Kafka in ${root} (${formatShortList(some.map(({ name }) => name))})`
+  const list = (subset: readonly KafkaPartitionPlan[]) =>
+    `${formatCount(subset.length, 'partition')} of Kafka in ${root} (${formatShortList(subset.map(({ name }) => name))})`
   const completeList = reports.some(({ source }) => source)
     ? ['add the brokers and folders that are missing to --kafka-brokers']
     : [
         prefixSuggestion('in place of the list, ', kafkaBrokersSuggestion),
         suggest`or, for each broker or folder that the list lacks:  ${listKafkaReplicasCommand}`,
       ]
-  const unknown = partitions.filter(({ leaderFrom }) => leaderFrom === 'backup')
+  const guessedLeaders = partitions.filter(({ leaderFrom }) => leaderFrom === 'backup')
   const partial = partitions.filter(({ missingBrokers }) => missingBrokers.length > 0)
   const brokers = [...new Set(partial.flatMap(({ missingBrokers }) => missingBrokers))].map(id => `broker ${id}`)
   const ifDisksAreLost = suggest`or, if those disks are lost, add:  --accept ${missingKafkaReplicas}`
   const omitted = new Map(reports.flatMap(({ source }) => (source?.omitted ? [[source.host, source.omitted]] : [])))
   const risks: readonly (ApplicationRisk | false)[] = [
-    unknown.length > 0 && {
+    guessedLeaders.length > 0 && {
       name: unknownKafkaLeaders,
-      description: `${hasReports ? 'No listed broker has' : 'Only the brokers know which of them has all messages of'} ${list(unknown)}. The backup's leaders and epochs may be stale: followers would drop messages, or stay out of sync.`,
+      description: `${hasReports ? 'No listed broker has' : 'Only the brokers know which of them has all messages of'} ${list(guessedLeaders)}. The backup's leaders and epochs may be stale: followers would drop messages, or stay out of sync.`,
       next: [
         ...(hasReports ? completeList : listKafkaReplicasSuggestions),
         suggest`or, if no broker has these messages, add:  --accept ${unknownKafkaLeaders}`,
