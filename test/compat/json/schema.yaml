@@ -1107,6 +1107,7 @@
   .verdict.saw: string
   .verdict.unknown: boolean
   .verdict.wanted: string
+  .verdict.warning: string
   .verdict.well: boolean
 <event gate-passed>:
   .: object
@@ -1123,6 +1124,7 @@
   .verdict.saw: string
   .verdict.unknown: boolean
   .verdict.wanted: string
+  .verdict.warning: string
   .verdict.well: boolean
 <event gate-unwell>:
   .: object
@@ -1139,6 +1141,7 @@
   .verdict.saw: string
   .verdict.unknown: boolean
   .verdict.wanted: string
+  .verdict.warning: string
   .verdict.well: boolean
 <event held>:
   .: object
@@ -1257,6 +1260,7 @@
   .: object
   .at: string
   .event: '"said"'
+  .isWarning: boolean
   .part: string
   .text: string
 <event soaked>:
@@ -1471,6 +1475,10 @@
   .estimates[].run: string
   .format: number
   .keepGoing: boolean
+  .keyNotes: array
+  .keyNotes[]: object
+  .keyNotes[].text: string
+  .keyNotes[].topic: '"change" | "loss" | "stop" | "way-back"'
   .kind: '"changing" | "reading"'
   .lock: '"changing" | "changing-without-zookeeper" | "none" | "reading" | "reading-without-zookeeper"'
   .madeFrom: object
@@ -2414,6 +2422,7 @@ check:
   .checks[].title: string
   .checks[].unknown: boolean
   .checks[].wanted: string
+  .checks[].warning: string
   .checks[].well: boolean
   .cluster: object
   .cluster.id: string
@@ -3291,6 +3300,7 @@ run show:
   .gates.*.verdict.saw: string
   .gates.*.verdict.unknown: boolean
   .gates.*.verdict.wanted: string
+  .gates.*.verdict.warning: string
   .gates.*.verdict.well: boolean
   .lastAt: string
   .next: array
