@@ -38,7 +38,7 @@ export default class DcosctlHelp extends Help {
     const sections = Object.entries(commandsByJob).map(([job, commands]) =>
       [job, ...Object.entries(commands).map(([name, summary]) => `  ${name.padEnd(12)}${summary}`)].join('\n'),
     )
-    const footer = 'Flags, examples and subcommands:  dcosctl COMMAND --help'
+    const footer = 'For flags, examples and subcommands, add --help to a command.'
     this.log([this.config.pjson.description, ...sections, footer].join('\n\n'))
   }
 

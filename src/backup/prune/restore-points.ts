@@ -110,9 +110,9 @@ export function findUpgradeRestorePoints(
   const signed = backups.filter(({ signed: { by }, misdated }) => by === 'trusted' && misdated !== 'too-late')
   return [...new Set([...signed.filter(isMarked), ...lastOfTheirVersion(signed)])].flatMap(preUpgrade => {
     // An ensemble's backups don't record the version of each member.
-    const isEnsemble = versionsOf(preUpgrade) === ''
-    const showsEnd = isEnsemble ? isComplete : showsOneVersion
-    const event = isEnsemble ? 'the next complete backup' : 'all masters run one version'
+    const lacksVersions = versionsOf(preUpgrade) === ''
+    const showsEnd = lacksVersions ? isComplete : showsOneVersion
+    const event = lacksVersions ? 'the next complete backup' : 'all masters run one version'
     const postUpgrade = signed.find(backup => compareBackupsOldestFirst(backup, preUpgrade) > 0 && showsEnd(backup))
     const until = postUpgrade && new Date(postUpgrade.takenAt.getTime() + daysKeptAfterUpgrade * 86_400_000)
     if (until && until <= now) return []

@@ -4,6 +4,7 @@ import { buildOnlineBackupPlan } from '../../../runbooks/backup.ts'
 import { buildStopAndCopyBackupPlan } from '../../../runbooks/backup-stopped.ts'
 import { buildUpgradePlan } from '../../../runbooks/upgrade.ts'
 import type { DcosctlError } from '../../../src/base/errors.ts'
+import { suggest } from '../../../src/base/text/suggestion.ts'
 import type { RunEvent, RunOutcome, RunStopReason } from '../../../src/engine/events.ts'
 import { createInitialRunState, replayRunEvents } from '../../../src/engine/state.ts'
 import { getRunError } from '../../../src/runs/outcome.ts'
@@ -244,10 +245,10 @@ test('a diagnosis stands first, and its remedy replaces that of a check that onl
 })
 
 test('`dcosctl check` is suggested once', () => {
-  const stop = { part: gate, why: 'gate', reason: 'm1 is down', remedy: 'fix it first:  dcosctl check' } as const
+  const stop = { part: gate, why: 'gate', reason: 'm1 is down', remedy: suggest`fix it first:  dcosctl check` } as const
 
   const { next = [] } =
     getRunError({ run, outcome: { run: 'paused', stop }, state: createInitialRunState(started) }) ?? {}
 
-  expect(next.map(String).filter(hint => hint.endsWith('dcosctl check'))).toEqual([stop.remedy])
+  expect(next.map(String).filter(hint => hint.endsWith('dcosctl check'))).toEqual(['fix it first:  dcosctl check'])
 })

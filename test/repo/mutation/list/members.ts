@@ -88,8 +88,8 @@ export const memberMutations: readonly Mutation[] = [
     name: 'rollout/same-server',
     rule: 'A server that has changed pauses an upgrade.',
     file: 'src/operations/members/same-server.ts',
-    find: 'if (onlyReports ||',
-    replace: 'if (true ||',
+    find: 'if (onlyReports &&',
+    replace: 'if (true &&',
     tests: [`${folder}/same-server.test.ts`],
   },
   {
