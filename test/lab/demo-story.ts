@@ -22,10 +22,12 @@ export async function tellStory(lab: Lab): Promise<void> {
   const isHealthy = async () => (await lab.exec(['dcosctl', 'check'], { cwd, env })).exit === 0
   // If it never is, the next command shows why.
   await until('the cluster is healthy', healthySeconds, isHealthy, 500).catch(() => undefined)
+  await type('dcosctl check')
   await type('dcosctl backup && dcosctl backup verify')
 
-  log(`We have added the new version's script and short time limits to ${basename(clusterFile)}.`)
-  await type('dcosctl upgrade --plan --out plan.json')
+  log(`We have added the new version's script and short time limits to ${basename(clusterFile)}.
+The plan of the upgrade begins with a summary:`)
+  await type('dcosctl upgrade --plan --out plan.json >plan.txt && sed /^Takes/q plan.txt')
   const broken = await firstToGo(join(cwd, 'plan.json'))
   const fault = 'registrar-does-not-recover'
   log(`Now something goes wrong: after its upgrade, ${broken} will not recover its registry.`)

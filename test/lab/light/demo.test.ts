@@ -42,7 +42,7 @@ test(
 
     expect({ exit, stderr: exit === 0 ? '' : stderr + stdout }).toEqual({ exit: 0, stderr: '' })
     const told = [...stdout.matchAll(/\$ dcosctl ([a-z]+)/g)].map(([, verb]) => verb)
-    expect(told).toEqual(['init', 'backup', 'upgrade', 'upgrade', 'node', 'run', 'restore', 'status'])
+    expect(told).toEqual(['init', 'check', 'backup', 'upgrade', 'upgrade', 'node', 'run', 'restore', 'status'])
     expect(`${stdout}${stderr}`.split('\n').length, stdout + stderr).toBeLessThan(150)
     expect(stdout).not.toContain('export ')
     const input = 'set -e; dcosctl check; ssh -n m2 hostname; curl -fsS m1:8080/v2/apps; lab down'
