@@ -1,5 +1,6 @@
 // Helps with a refusal that only asks for more flags: prints the whole command, or asks for them on a terminal.
 
+import { homedir } from 'node:os'
 import type { MissingFlag } from '../base/errors.ts'
 import { redactUrl } from '../base/redact-url.ts'
 import { type ShellCommand, shell } from '../base/text/suggestion.ts'
@@ -33,7 +34,8 @@ export async function askForMissingFlags(
   for (const { name, value, question } of withReason(argv, missingFlags)) {
     const answer = await prompt(question === undefined ? `Type \`${value}\` to ${name} that: ` : `${question}: `)
     if (!answer || (question === undefined && answer !== value)) return undefined
-    addedArgs.push(`--${name}=${answer}`)
+    // No shell has expanded the path.
+    addedArgs.push(`--${name}=${answer.replace(/^~(?=\/)/, homedir)}`)
   }
   return addedArgs
 }

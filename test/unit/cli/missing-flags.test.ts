@@ -1,8 +1,10 @@
 // @module-tag slow
 // A refusal that only asks for more flags.
+import { homedir } from 'node:os'
 import { Flags } from '@oclif/core'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { BaseCommand } from '../../../src/cli/base-command.ts'
+import { askForMissingFlags } from '../../../src/cli/missing-flags.ts'
 import { promptUser } from '../../../src/cli/prompt-user.ts'
 import { buildAcceptRiskFlags, planAndRunFlags } from '../../../src/cli/run-flags.ts'
 import { requireAccepted } from '../../../src/operations/restore/risks.ts'
@@ -74,6 +76,14 @@ test('asks on a terminal, and goes on with the answers', async () => {
 
 test.each([[['outage', 'yes', 'a fire']], [['outage', 'task-loss', '']]])('accepts nothing after %j', async answers => {
   expect(await type([], answers)).toMatchObject({ exit: 10, reasons: [] })
+})
+
+test('takes ~ in an answer for the home folder', async () => {
+  const ageKey = { name: 'age-identity', value: 'FILE', question: 'The file' }
+
+  expect(await askForMissingFlags([], [ageKey], async () => '~/age.key')).toEqual([
+    `--age-identity=${homedir()}/age.key`,
+  ])
 })
 
 test.each(['--json', '--plan', '--confirm=lab'])('never asks with %s', async flag => {
