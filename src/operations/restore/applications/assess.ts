@@ -8,7 +8,7 @@ import type { ZnodeEdits } from '../../../plan/actions.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import type { StoppedApplication } from '../../../plan/checks.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
-import { type KeyNote, toNoteFields } from '../../../plan/notes.ts'
+import { type KeyNote, lossNote, toNoteFields } from '../../../plan/notes.ts'
 import { type AcceptedRisk, isAccepted } from '../../../plan/types.ts'
 import type {
   Application,
@@ -21,6 +21,7 @@ import type {
 } from './application.ts'
 import { mergeZnodeEdits } from './edits.ts'
 import { knownApplications } from './index.ts'
+import { readKafkaClusterId } from './kafka/znodes.ts'
 import { getIsStoppedRiskName, getRunningRiskName } from './risk-names.ts'
 import {
   type ApplicationZnodeCollector,
@@ -87,7 +88,7 @@ export function assessApplications(
   const appsToStop = affectedApps.filter(({ application }) => application.mustBeStopped)
   return {
     ...toNoteFields([
-      ...runningRisks.map(({ description }) => description),
+      ...runningRisks.map(({ description }) => lossNote(description)),
       ...findings.flatMap(({ notes = [] }) => notes),
       ...detectedApps.flatMap(({ application, copies }) => describeCopies(application, copies)),
     ]),
@@ -127,11 +128,16 @@ function findInstallations(
   const ownedNames = listOwnedNames(application)
   const changedRoots = changedPaths && listRootsOfPaths(changedPaths, ownedNames)
   const hasReplicaList = application.id === 'kafka' && kafkaReplicas.length > 0
+  const isListed = (root: string) =>
+    hasReplicaList &&
+    kafkaReplicas.some(
+      ({ clusterId }) => clusterId === undefined || clusterId === readKafkaClusterId(backup.get(application, root)),
+    )
   const isTouched = (root: string) => {
     const overlaps = isAtOrBelow(root, top) || isAtOrBelow(top, root)
     if (!overlaps || (!application.mustBeStopped && root !== '/')) return overlaps
     // A merge that has nothing left to take from the backup may still have topics to take from the disks.
-    if (changedRoots && (changedRoots.size > 0 || !hasReplicaList)) return changedRoots.has(root)
+    if (changedRoots && !isListed(root)) return changedRoots.has(root)
     return isAtOrBelow(root, top) || ownedNames.some(name => isAtOrBelow(top, joinZnodePath(root, name)))
   }
   const roots = [...new Set([...backup.listRoots(application), ...liveRoots, ...dcosRoots])].filter(isTouched).sort()

@@ -3,6 +3,7 @@
 import { refusedError } from '../../../base/errors.ts'
 import { formatShortList } from '../../../base/text/format.ts'
 import { shell, suggest } from '../../../base/text/suggestion.ts'
+import { lossNote } from '../../../plan/notes.ts'
 import type { Application, ApplicationFindings, ApplicationOptions, RestoredInstallation } from './application.ts'
 import { advanceKafkaCounters } from './kafka/counters.ts'
 import { type KafkaLogDirReport, refuseOldReplicaReport } from './kafka/replica-report.ts'
@@ -101,7 +102,7 @@ function assessKafka(kafka: RestoredInstallation, options: ApplicationOptions): 
     findMigration(kafka),
     describeNewClusterId(kafka),
     describeListedFolders(replicas),
-    ...(options.isExact ? [{ notes: [exactNote] }] : [counters, leaveOutPendingRequests(kafka)]),
+    ...(options.isExact ? [{ notes: [lossNote(exactNote)] }] : [counters, leaveOutPendingRequests(kafka)]),
     topics,
     settings,
     { afterwards: [`Start the brokers of Kafka in ${root}. Restart any that were running.`] },

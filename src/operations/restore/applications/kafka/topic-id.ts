@@ -11,6 +11,9 @@ const listIds = (replicas: readonly KafkaReplica[]): readonly string[] => [
   ...new Set(replicas.flatMap(({ topicId }) => topicId ?? [])),
 ]
 
+const listIdsWithMessages = (replicas: readonly KafkaReplica[]): readonly string[] =>
+  listIds(replicas.filter(({ endOffset }) => endOffset > 0))
+
 /** Topics have no ids before Kafka 2.8. */
 export const isOtherTopicId = (id: string | undefined, otherId: string | undefined): boolean =>
   id !== undefined && otherId !== undefined && id !== otherId
@@ -29,6 +32,7 @@ function listCandidateIds(
   kafka: RestoredInstallation,
   name: string,
   replicas: readonly KafkaReplica[],
+  listedBrokers: ReadonlySet<number>,
 ): readonly string[] {
   const ids = listIds(replicas)
   const backedUp = readKafkaTopic(kafka.backup, name)?.topic_id
@@ -40,7 +44,12 @@ function listCandidateIds(
     const isRefusedByBrokers =
       !ids.includes(liveTopic.topic_id) &&
       replicas.some(({ partition, broker }) => liveTopic.partitions[partition]?.includes(broker))
-    if (!isRefusedByBrokers) return [liveTopic.topic_id]
+    const idsWithMessages = listIdsWithMessages(replicas)
+    const isOnlyEmptyOne =
+      idsWithMessages.length > 0 &&
+      !idsWithMessages.includes(liveTopic.topic_id) &&
+      Object.values(liveTopic.partitions).every(brokers => brokers.every(broker => listedBrokers.has(broker)))
+    if (!isRefusedByBrokers && !isOnlyEmptyOne) return [liveTopic.topic_id]
   }
   // An id is newer than the backup's if it has replaced a replica that was in sync. Elsewhere it may be a leftover.
   const wasReplaced = replicas.some(
@@ -58,18 +67,22 @@ export function chooseKafkaTopicIds(
   kafka: RestoredInstallation,
   names: readonly string[],
   replicasByTopic: ReadonlyMap<string, readonly KafkaReplica[]>,
+  listedBrokers: ReadonlySet<number>,
 ): ReadonlyMap<string, string | undefined> {
   const topics = names.flatMap(name => {
     const replicas = replicasByTopic.get(name)
-    return replicas ? [{ name, replicas, ids: listCandidateIds(kafka, name, replicas) }] : []
+    return replicas ? [{ name, replicas, ids: listCandidateIds(kafka, name, replicas, listedBrokers) }] : []
   })
   const uncertain = topics.filter(({ ids }) => ids.length > 1)
   if (uncertain.length === 0) return new Map(topics.map(({ name, ids }) => [name, ids[0]]))
   throw refusedError(
     uncertain.flatMap(({ name, replicas, ids }) => [
-      `The topic ${name} of Kafka in ${kafka.root} has ${ids.length} ids on the disks, and it is not known which is the latest.`,
-      ...ids.map(id => `With the id ${id}: ${formatReplicaFolders(replicas.filter(({ topicId }) => topicId === id))}.`),
+      `The topic ${name} of Kafka in ${kafka.root} has ${ids.length} ids on the disks, and it is not known which one to keep.`,
+      ...ids.map(
+        id =>
+          `With the id ${id}: ${formatReplicaFolders(replicas.filter(({ topicId }) => topicId === id))}${listIdsWithMessages(replicas).includes(id) ? '' : ' (no messages)'}.`,
+      ),
     ]),
-    'move the folders with the older id out of log.dirs, and list the replicas again. The times of their *.log files show which are older',
+    'keep one id: move the other folders out of log.dirs, and list the replicas again. The times of their *.log files show which are older',
   )
 }

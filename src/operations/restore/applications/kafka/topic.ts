@@ -6,7 +6,7 @@ import type { RestoredInstallation } from '../application.ts'
 import { kafkaEpochMargin } from './counters.ts'
 import type { KafkaReplica } from './replica-report.ts'
 import { isOtherTopicId } from './topic-id.ts'
-import { type KafkaTopic, readKafkaTopic, readPartitionState } from './znodes.ts'
+import { isUnusedSinceRestore, type KafkaTopic, readKafkaTopic, readPartitionState } from './znodes.ts'
 
 export interface KafkaTopicFacts {
   readonly kafka: RestoredInstallation
@@ -50,6 +50,8 @@ export function planKafkaTopic(name: string, onDisks: readonly KafkaReplica[], f
   )
   const numbers = [...Object.keys(base.partitions).map(Number), ...replicas.keys()]
   const count = Math.min(maxPartitions, 1 + numbers.reduce((a, b) => Math.max(a, b), -1))
+  // An earlier restore may have chosen its leaders from a shorter list.
+  const isFromRestore = isUnusedSinceRestore(kafka.live)
   const znodes = new Map([[`${path}/partitions`, '']])
   const assignment: Record<string, readonly number[]> = {}
 
@@ -70,11 +72,10 @@ export function planKafkaTopic(name: string, onDisks: readonly KafkaReplica[], f
     const hasLiveState = isLive && liveEpoch >= 0 && (liveEpoch >= backedUp || !isSameTopic)
     const plan = { name: `${name}-${number}`, missingBrokers: [] }
     const bestBrokers = findMostCompleteReplicas(copies).map(({ broker }) => broker)
-    // An earlier restore may have chosen it from a shorter list.
     const isLeaderBehind = holders.some(broker => broker === liveState?.leader && !bestBrokers.includes(broker))
     if (
       copies.length === 0 ||
-      (hasLiveState && !isLeaderBehind && (kafka.how === 'merge' || missingBrokers.length > 0))
+      (hasLiveState && !isFromRestore && !isLeaderBehind && (kafka.how === 'merge' || missingBrokers.length > 0))
     ) {
       assignment[number] = assignedIds
       const state = (hasLiveState ? kafka.live : kafka.backup).get(statePath)?.text

@@ -92,14 +92,19 @@ export function planKafkaTopics(
   const allTopics = [...new Set([...listTopics(backup), ...addedTopics])]
   const names = allTopics.filter(name => covers(`brokers/topics/${name}`))
   const configTopics = allTopics.filter(name => covers(`config/topics/${name}`) && !internalTopics.includes(name))
-  const ids = chooseKafkaTopicIds(kafka, usesList ? [...new Set([...names, ...configTopics])] : [], replicasByTopic)
+  const listedBrokers = new Set(reports.map(({ broker }) => broker))
+  const ids = chooseKafkaTopicIds(
+    kafka,
+    usesList ? [...new Set([...names, ...configTopics])] : [],
+    replicasByTopic,
+    listedBrokers,
+  )
   const { kept = [], rebuilt = [] } = Object.groupBy(configTopics, name => chooseSettings(kafka, name, ids.get(name)))
   const leftovers = [...ids].flatMap(([name, id]) =>
     (replicasByTopic.get(name) ?? []).filter(({ topicId }) => isOtherTopicId(topicId, id)),
   )
   const willRemain = (name: string) => addedTopics.has(name) || getRestoredZnode(kafka, `brokers/topics/${name}`)
   const lostTopics = [...existingTopics].filter(name => covers(`brokers/topics/${name}`) && !willRemain(name)).sort()
-  const listedBrokers = new Set(reports.map(({ broker }) => broker))
   const facts = { kafka, isLiveCurrent, listedBrokers, ids, controllerEpoch }
   const plans = new Map(
     (isExact ? [] : names).map(name => [name, planKafkaTopic(name, replicasByTopic.get(name) ?? [], facts)]),
@@ -229,6 +234,9 @@ function findLeaderRisks(
       description: `${hasReports ? 'No listed broker has' : 'Only the brokers know which of them has all messages of'} ${list(guessedLeaders)}. The backup's leaders and epochs may be stale: followers would drop messages, or stay out of sync.`,
       next: [
         ...(hasReports ? completeList : listKafkaReplicasSuggestions),
+        ...omitFalse(
+          hasReports && 'or, if the topic was deleted before the backup, move what is left of it out of log.dirs',
+        ),
         suggest`or, if no broker has these messages, add:  --accept ${unknownKafkaLeaders}`,
       ],
     },

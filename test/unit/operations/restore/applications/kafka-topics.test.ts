@@ -28,6 +28,14 @@ const withBroker3 = (replica: string) =>
 const without = (topic: string) => replicaList.replaceAll(new RegExp(`^${topic}-.*\n`, 'gm'), '')
 const read = (tree: Tree, path: string): unknown => JSON.parse(tree.get(path)?.text ?? 'null')
 
+test('a merge of / takes topics from the list, whatever else it changes', () => {
+  const replicas = withBroker3('third-0 id third epoch 0 end 9')
+
+  const { text } = assess({ from, top: '/', how: 'merge', changedPaths: ['/app/config'], live: [current], replicas })
+
+  expect(text).toMatch(/are rebuilt.*: third/)
+})
+
 describe.for(['mirror', 'whole', 'overwrite', 'merge'] as const)('%s', how => {
   const request = (live: Tree, replicas: string, ...accept: readonly string[]): Restore => ({
     from,
@@ -70,6 +78,27 @@ describe.for(['mirror', 'whole', 'overwrite', 'merge'] as const)('%s', how => {
     expect(read(tree, `${configs}/audit`)).toMatchObject({ config: { 'retention.ms': '-1' } })
   })
 
+  test("a second restore does not trust the first one's leader beside a better replica on another broker", () => {
+    const [later] = /later-0 id \S+/.exec(replicaList) ?? []
+    const onlyBroker3 = withBroker3(`${later} epoch 2 end 99`).replace(replicaList, '')
+    const live = restore(empty, replicaList)
+
+    expect(refusalOf(request(live, onlyBroker3))).toContain('--accept missing-kafka-replicas')
+    const tree = restore(live, without('later') + onlyBroker3, 'missing-kafka-replicas')
+    expect(read(tree, `${topics}/later/partitions/0/state`)).toMatchObject({ leader: 3, isr: [3] })
+  })
+
+  test('an empty topic that a client has created again does not win over the one with the messages', () => {
+    const live = change(change(current, { [`${topics}/orders`]: null }), {
+      [`${topics}/orders`]: '{"version":3,"topic_id":"new","partitions":{"0":[3]}}',
+    })
+    const list = withBroker3('orders-0 id new epoch 0 end 0')
+
+    expect(refusalOf(request(live, list))).toContain('With the id new: orders-0 on broker 3 (no messages)')
+    const afterMoving = restore(live, list.replace(/orders-0 id new.*\n/, ''))
+    expect(read(afterMoving, `${topics}/orders`)).toMatchObject({ topic_id: ordersId })
+  })
+
   test('a newer live topic keeps its settings', () => {
     const tree = restore(change(current, { [`${configs}/later`]: compacts }), replicaList)
 
@@ -105,7 +134,7 @@ describe.for(['mirror', 'whole', 'overwrite', 'merge'] as const)('%s', how => {
   })
 
   test.for(['orders', 'later'])('the id of %s that Kafka has used stays, and the other folder is named', topic => {
-    const list = withBroker3(`${topic}-0 id other epoch 9 end 9`)
+    const list = withBroker3(`${topic}-0 id other epoch 9 end 9`).replaceAll(/(later-0 .* end) 0/g, '$1 5')
 
     expect(read(restore(current, list), `${topics}/${topic}`)).toEqual(read(current, `${topics}/${topic}`))
     expect(assess(request(current, list)).text).toMatch(new RegExp(`out of log.dirs: ${topic}-0 on broker 3`))
