@@ -16,13 +16,16 @@ const withReason = (argv: readonly string[], missingFlags: readonly MissingFlag[
 
 /** @param typedArgs the command's name and arguments */
 export function buildWholeCommand(typedArgs: readonly string[], missingFlags: readonly MissingFlag[]): ShellCommand {
-  const withoutSecrets = typedArgs.map(word => word.replace(/\w+:\/\/\S*/g, redactUrl))
+  // A value that is only cut short would run, and do something else. The placeholder is refused.
+  const withoutSecrets = typedArgs.map(word =>
+    word.replace(/\w+:\/\/\S*/g, redactUrl) === word ? word : word.replace(/^(--[\w-]+=)?.*/s, '$1…'),
+  )
   return shell`dcosctl ${withoutSecrets} ${withReason(typedArgs, missingFlags).map(({ name, value }) => [`--${name}`, value])}`
 }
 
-/** With these flags, the operator has said that nobody is to be asked. */
+/** With these flags, the operator has said that nobody is to be asked. An empty value can't be mended by adding flags. */
 export const forbidsQuestions = (argv: readonly string[]): boolean =>
-  ['json', 'confirm', 'plan'].some(name => hasFlag(argv, name))
+  ['json', 'confirm', 'plan'].some(name => hasFlag(argv, name)) || argv.some(word => /^(--[\w-]+=)?$/.test(word))
 
 /** Returns the arguments to add, or undefined as soon as the operator declines one. */
 export async function askForMissingFlags(

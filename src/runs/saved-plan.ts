@@ -1,7 +1,7 @@
 // Saves plans, and runs saved ones by making them again from the same options and comparing the result.
 
 import { writeFile } from 'node:fs/promises'
-import { errorMessage, hasErrorCode, OperationError, refusedError, usageError } from '../base/errors.ts'
+import { DcosctlError, errorMessage, hasErrorCode, OperationError, refusedError, usageError } from '../base/errors.ts'
 import { readValidTextFile } from '../base/files/text-file.ts'
 import { shell, suggest } from '../base/text/suggestion.ts'
 import { writeStderr } from '../base/text/terminal.ts'
@@ -164,7 +164,13 @@ export async function replanAndCompare(
   if (madeFrom.length === 0) return { ...saved, lock: 'none', stages: [] }
   let differences: readonly string[] = []
   for (const options of madeFrom) {
-    const freshPlan = omitStepsNewerThanSavedPlan(saved, await planFrom(ctx, options, saved, installCommand))
+    const planned = await planFrom(ctx, options, saved, installCommand).catch((error: unknown) => {
+      // No flag can be added to a saved plan.
+      throw error instanceof DcosctlError && error.missingFlags.length > 0
+        ? error.withSuggestions([replanHint, ...error.next], [])
+        : error
+    })
+    const freshPlan = omitStepsNewerThanSavedPlan(saved, planned)
     const found = listPlanDifferences(saved, freshPlan)
     if (found.length === 0) return limitZnodeDeletionsToSavedPlan(saved, freshPlan)
     if (differences.length === 0 || found.length < differences.length) differences = found

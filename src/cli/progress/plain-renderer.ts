@@ -5,7 +5,7 @@ import { toPrintableLine } from '../../base/text/one-line.ts'
 import { wrapText } from '../../base/text/wrap.ts'
 import type { TimestampedRunEvent } from '../../engine/events.ts'
 import { listRollingParts } from '../../plan/estimate.ts'
-import type { NodeName, Stage } from '../../plan/types.ts'
+import type { NodeName, PartId, Stage } from '../../plan/types.ts'
 import { describeDroppedNode } from './describe-event.ts'
 import { formatRoughDuration } from './durations.ts'
 import { createLongWaitWatcher } from './long-waits.ts'
@@ -57,6 +57,7 @@ function createOutline(tracker: ProgressTracker, startedAt: number): (event: Tim
   const { stages } = state.plan
   const isOver = ({ parts }: Stage): boolean => parts.every(part => isPartOver(part, tracker))
   const openStages = new Set(stages.filter(stage => !isOver(stage)))
+  const findRolling = (part: PartId) => listRollingParts(state.plan).find(({ id }) => id === part)
   const nodeStarts = new Map<NodeName, number>()
   const shownWarnings = new Set<string>()
   let stageStart = startedAt
@@ -73,11 +74,12 @@ function createOutline(tracker: ProgressTracker, startedAt: number): (event: Tim
     })
   }
 
-  /** A check that is asked for several nodes may have the same warning each time. */
+  /** A check may be asked several times, with the same warning. */
   function warnOnce(text: string, node: NodeName | undefined): readonly string[] {
-    if (shownWarnings.has(text)) return []
-    shownWarnings.add(text)
-    return [formatWarning(text, node)]
+    const line = formatWarning(text, node)
+    if (shownWarnings.has(line)) return []
+    shownWarnings.add(line)
+    return [line]
   }
 
   return event => {
@@ -89,16 +91,18 @@ function createOutline(tracker: ProgressTracker, startedAt: number): (event: Tim
         nodeStarts.set(event.node, now)
         return []
       case 'lane-finished': {
-        const rolling = listRollingParts(state.plan).find(({ id }) => id === event.rolling)
+        const rolling = findRolling(event.rolling)
         // Nodes that go all at once share the line of their stage.
         if (!rolling || rolling.order === 'any') return describeEndedStages(now)
         const progress = `${rolling.title}: ${timeLeft.formatProgress(rolling, now)}`
         return [`+ ${event.node} (${since(nodeStarts.get(event.node))}). ${progress}`, ...describeEndedStages(now)]
       }
-      case 'lane-stopped':
-        // The error at the end of the run gives the reason of the first one only.
-        if (++failedNodes > 1) return [formatWarning(event.stop.reason, event.node)]
+      case 'lane-stopped': {
+        // If the run stops because of it, its error gives the reason.
+        const endsRun = ++failedNodes === 1 && findRolling(event.rolling)?.budget.failures === 0 && !tracker.stopping
+        if (!endsRun) return [formatWarning(event.stop.reason, event.node)]
         return [`! ${event.node} has failed at "${titles.get(event.stop.part)?.title}"`]
+      }
       case 'node-dropped':
         return [`! ${event.node} ${describeDroppedNode(event)}`, ...describeEndedStages(now)]
       case 'gate-passed': {

@@ -17,7 +17,8 @@ export const storeWritableCheck: GateCheck<'store-writable'> = async (_check, ct
   const wanted = 'a writable store'
   try {
     const weaknesses = await store.check()
-    return { well: true, saw: ['wrote, read and deleted a test object', ...weaknesses].join('; '), wanted }
+    const saw = ['wrote, read and deleted a test object', ...weaknesses].join('; ')
+    return { well: true, saw, wanted, ...(weaknesses.length > 0 && { warning: weaknesses.join('; ') }) }
   } catch (error) {
     const verdict = { well: false, saw: errorMessage(error), wanted }
     return error instanceof StoreError && error.remedy !== undefined ? { ...verdict, remedy: error.remedy } : verdict

@@ -64,7 +64,7 @@ export const backUpAfterMastersUpgradedHandler: ActionHandler<'take-second-backu
           throw error
         const reason = `store ${getStoreName(storeCtx)} can't be used: ${errorMessage(error)}`
         failures.push(reason)
-        stepContext.log(reason)
+        stepContext.log(reason, 'warning')
       }
     }
     throw new OperationError(failures.join('; '))

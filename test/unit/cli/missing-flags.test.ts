@@ -49,9 +49,7 @@ test('ends with the whole command, without the secrets of a URL', async () => {
   const { exit, text } = await type(['--url', 'http://ann:secret@files.example/a'])
 
   expect(exit).toBe(10)
-  expect(text.split('\n').at(-2)).toBe(
-    "  dcosctl node risky --url http://files.example/a --accept outage --accept task-loss --reason '…'",
-  )
+  expect(text.split('\n').at(-2)).toBe("  dcosctl node risky --url '…' --accept outage --accept task-loss --reason '…'")
 })
 
 test('keeps the reason that was given', async () => {
@@ -86,6 +84,6 @@ test('takes ~ in an answer for the home folder', async () => {
   ])
 })
 
-test.each(['--json', '--plan', '--confirm=lab'])('never asks with %s', async flag => {
+test.each(['--json', '--plan', '--confirm=lab', '--url='])('never asks with %s', async flag => {
   expect(await type([flag], ['outage', 'task-loss', 'a fire'])).toMatchObject({ exit: 10, reasons: [] })
 })

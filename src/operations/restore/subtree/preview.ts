@@ -59,10 +59,10 @@ function describeChanges({ subtree, wanted, of, difference }: SubtreePreviewInpu
   )
 }
 
-function describeKept({ subtree, wanted, difference }: SubtreePreviewInput): readonly string[] {
+function describeKept({ subtree, wanted, difference }: SubtreePreviewInput): readonly Note[] {
   const { stays, inTheWay, unseen } = difference
   const { how } = subtree
-  return omitFalse(
+  return omitFalse<Note>(
     stays.differing > 0 &&
       `Changed since the backup, and kept: ${formatCount(stays.differing, 'znode')}. --how overwrite would undo that.`,
     stays.unknown > 0 &&
@@ -73,7 +73,9 @@ function describeKept({ subtree, wanted, difference }: SubtreePreviewInput): rea
       `Not in the backup, not deleted: ${formatCount(stays.unknown, 'znode')}, because clients have ephemeral znodes or a lock of dcosctl there.`,
     how === 'mirror' && 'Znodes that are created after this plan was made are not deleted.',
     inTheWay.length > 0 &&
-      `NOT restored, with everything below: ${formatPaths(inTheWay)}. A client has an ephemeral znode there; stop that client first.`,
+      lossNote(
+        `NOT restored, with everything below: ${formatPaths(inTheWay)}. A client has an ephemeral znode there; stop that client first.`,
+      ),
     unseen.length > 0 &&
       `Not readable, not changed: ${formatPaths(unseen)}. Set zookeeper.auth or sasl in the cluster file to get access.`,
     wanted.ephemerals.size > 0 &&
@@ -93,14 +95,14 @@ function clientWarnings({ difference, warnings }: SubtreePreviewInput): readonly
   )
 }
 
-function describeLosses(input: SubtreePreviewInput): readonly string[] {
+function describeLosses(input: SubtreePreviewInput): readonly Note[] {
   const { wanted, difference, hasCredentials, version, maxBufferBytes } = input
   const temporary = difference.creates.filter(({ temporarily }) => temporarily).length
   const containers = difference.creates.filter(({ znode }) => znode.kind === 'container').length
   const large = difference.creates
     .filter(({ znode }) => (znode.data?.length ?? 0) > maxBufferBytes - requestOverheadBytes)
     .map(({ znode }) => znode.path)
-  return omitFalse(
+  return omitFalse<Note>(
     temporary > 0 &&
       !hasCredentials &&
       `${formatCount(temporary, 'znode')} can be written by anyone until everything below is restored, because the cluster file has no zookeeper.auth or sasl.`,
@@ -108,7 +110,7 @@ function describeLosses(input: SubtreePreviewInput): readonly string[] {
       !supportsContainerZnodes(version) &&
       `${formatCount(containers, 'container')} will become persistent znodes: ZooKeeper ${version ?? 'of an unknown version'} has no containers.`,
     wanted.ttls > 0 && `${formatCount(wanted.ttls, 'TTL znode')} will become persistent znodes.`,
-    large.length > 0 && `Too large for the servers unless you raise jute.maxbuffer: ${formatPaths(large)}.`,
+    large.length > 0 && lossNote(`Too large for the servers unless you raise jute.maxbuffer: ${formatPaths(large)}.`),
     'Restored znodes get new versions, zxids and times.',
   )
 }
