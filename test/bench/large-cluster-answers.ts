@@ -12,10 +12,10 @@ interface ScriptAnswer {
   readonly stdout?: string
 }
 
-/** By the name under which a script is exported or, if a function builds it, by a text that only it has. */
+/** By the name under which a script is exported or, if it is not, by a text that only it has. */
 const scripts: Readonly<Record<string, (node: FakeNode, args: readonly string[]) => ScriptAnswer>> = {
   detectStrictModeScript: () => ({ exit: 1 }),
-  readDiskLockScript: () => ({ stdout: 'token=0\n' }),
+  '# Prints the lock without changing anything.': () => ({ stdout: 'token=0\n' }),
   'say empty_log': () => ({ stdout: `now=${Math.floor(Date.now() / 1000)}\nuptime=86400.00\n` }),
 }
 
