@@ -121,7 +121,8 @@ export const tasksKeptCheck: GateCheck<'tasks-kept'> = async (check, ctx, _signa
     const count = outcomes.filter(candidate => candidate === outcome).length
     return count === 0 ? [] : [`${count} ${label}`]
   })
-  return { well: true, saw: counts.join(', ') || 'there were no tasks', wanted }
+  const saw = counts.join(', ') || 'there were no tasks'
+  return { well: true, saw, wanted, ...(outcomes.includes('lost') && { warning: `tasks: ${saw}` }) }
 }
 
 /** A task that was launched while its agent was away has never run, and has lost nothing. */

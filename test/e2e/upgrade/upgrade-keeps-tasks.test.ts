@@ -59,7 +59,7 @@ describe('with real Mesos', unless(labUnavailable({ s3: false }) ?? realMesosMis
 
     expect(await type('backup')).toMatchObject({ exit: 0 })
     expect(await type('upgrade', '--rehearse')).toMatchObject({ exit: 0 })
-    expect(await type('upgrade', '--confirm', 'lab')).toEqual(
+    expect(await type('upgrade', '--confirm', 'lab', '--verbose')).toEqual(
       exits(0, 'No framework has lost a task (6 still running)'),
     )
 
