@@ -1,10 +1,10 @@
 // Builds what is installed: one folder with a chunk per command, so that a start loads only what it needs.
 // Usage: node bin/build.ts [FOLDER]     (dist)
 import { copyFileSync, cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { dirname, join, resolve } from 'node:path'
+import { join, resolve } from 'node:path'
 import { Plugin as Commands } from '@oclif/core'
 import { type Plugin, type RolldownOutput, rolldown } from 'rolldown'
-import { readScript } from '../src/base/shell/script.ts'
+import { embedScripts } from './embed-scripts.ts'
 import { licencesOf } from './licences.ts'
 
 const root = resolve(import.meta.dirname, '..')
@@ -45,21 +45,6 @@ const lightHttp: Plugin = {
   name: 'light-http',
   resolveId: id => (/^(node:)?http$/.test(id) ? '\0http' : null),
   load: id => (id === '\0http' ? "module.exports = process.getBuiltinModule('node:http')" : null),
-}
-
-/** Replaces each call of `readScript` with the script, since the bundle has no .sh files. */
-const embedScripts: Plugin = {
-  name: 'embed-scripts',
-  transform: {
-    filter: { id: /\/src\/(?!base\/shell\/)/, code: 'readScript(' },
-    handler(code, id) {
-      const embedded = code.replaceAll(/readScript\(\s*import\.meta,\s*'([^']+)',?\s*\)/g, (_, name: string) =>
-        JSON.stringify(readScript({ dirname: dirname(id) }, name)),
-      )
-      if (/\breadScript\(/.test(embedded)) throw new Error(`${id} calls readScript with a name that is no literal`)
-      return embedded
-    },
-  },
 }
 
 async function bundle(): Promise<RolldownOutput> {

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { rolldown } from 'rolldown'
+import { embedScripts } from '../../bin/embed-scripts.ts'
 import { repository } from '../lab/paths.ts'
 
 /** Node takes a second and 45 MB to strip the types of all sources as it loads them. */
@@ -9,6 +10,7 @@ export async function asInstalled(script: string, folder: string): Promise<reado
   const build = await rolldown({
     input: { main: join(import.meta.dirname, script) },
     platform: 'node',
+    plugins: [embedScripts],
     resolve: { mainFields: ['module', 'main'] },
     external: [/\.node$/, 'cpu-features'],
     transform: { define: { __dirname: 'import.meta.dirname', __filename: 'import.meta.filename' } },
