@@ -56,7 +56,7 @@ ${runExitCodesHelp}`
     const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
     const { assertClusterHasFeature } = await import('../../src/cli/cluster-kinds.ts')
     const options = { ...flags, names: argv.map(String), installCommand: flags['install-command'] }
-    return planAndRun(this, flags, ctx => {
+    return planAndRun(this, options, (ctx, options) => {
       if (options.installCommand !== undefined) assertClusterHasFeature(ctx.file, 'member-hosts', '--install-command')
       return getRolloutStrategy(ctx).planRestart(ctx, options, whoami().user)
     })

@@ -96,6 +96,7 @@ ${runExitCodesHelp}`
     const { ensureSigningKey } = await import('../../src/backup/create/signature-notes.ts')
     const { findUpgradeBlockers, describeUpgradeReadiness } = await import('../../src/runs/before-upgrade.ts')
     const { whoami } = await import('../../src/cli/whoami.ts')
+    const { planOrRefuseOnce } = await import('../../src/runs/refuse-once.ts')
     const { refuseWhileRunIsActiveOrPaused } = await import('../../src/cluster/lock/session.ts')
     const { retryAfterReleasingStaleLock } = await import('../../src/runs/stale-locks.ts')
     const { assertValidRecipients } = await import('../../src/cluster/config/age-recipient.ts')
@@ -119,7 +120,9 @@ ${runExitCodesHelp}`
       }
       const plan = savedPlan
         ? await replanAndCompare(ctx, savedPlan, options.installCommand)
-        : await strategy.planUpgrade(ctx, options, whoami().user)
+        : await planOrRefuseOnce(ctx.file.cluster.name, options, options =>
+            strategy.planUpgrade(ctx, options, whoami().user),
+          )
       const hasWork = plan.estimates?.some(({ nodes }) => nodes > 0)
       if (flags.plan && hasWork && !this.jsonEnabled())
         this.printResult(`${describeUpgradeReadiness(await findUpgradeBlockers(plan, ctx))}\n\n`)

@@ -32,12 +32,16 @@ Exits with 10 or 11 if it is refused, and with 4 if the installer fails.`
   async run() {
     const { flags } = await this.parse(UpgradePrepare)
     const { whoami } = await import('../../src/cli/whoami.ts')
+    const { planOrRefuseOnce } = await import('../../src/runs/refuse-once.ts')
     const { withCluster } = await import('../../src/cluster/open.ts')
     const { showOrRunPlan } = await import('../../src/runs/plan-and-run.ts')
     const { listPreparedBundles } = await import('../../src/operations/upgrade/bundle/bootstrap-host.ts')
     const { planUpgradePrepare } = await import('../../src/operations/upgrade/bundle/plan-prepare.ts')
     return withCluster(flags, async ctx => {
-      const result = await showOrRunPlan(this, ctx, await planUpgradePrepare(ctx, flags, whoami().user), flags)
+      const plan = await planOrRefuseOnce(ctx.file.cluster.name, flags, flags =>
+        planUpgradePrepare(ctx, flags, whoami().user),
+      )
+      const result = await showOrRunPlan(this, ctx, plan, flags)
       if (!('run' in result)) return result
       const bundles = result.status === 'finished' ? await listPreparedBundles(ctx) : []
       const scriptUrl = bundles.find(({ name }) => name === result.run)?.url ?? null

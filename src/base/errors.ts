@@ -1,7 +1,7 @@
 // The table of exit codes, and the error class that says what happened, what state things are in and what to do next.
 
 import { joinLines, withoutLineBreaks } from './line-breaks.ts'
-import { isSuggestion, type Suggestion, toSingleLineSuggestion } from './text/suggestion.ts'
+import { isSuggestion, type Suggestion, toSingleLineSuggestion, uniqueSuggestions } from './text/suggestion.ts'
 
 /**
  * The error codes and their exit statuses. A command's `--help` and runbooks/exit-codes.md print this table. `was` is
@@ -42,9 +42,22 @@ const linesToText = (lines: Lines): string => [lines].flat().map(withoutLineBrea
 
 export interface MissingFlag {
   readonly name: string
-  /** A placeholder if there is a `question`. Otherwise the operator only has to agree to it. */
-  readonly value: string
+  /** A placeholder if there is a `question`. Otherwise the operator only has to agree to it. A switch has none. */
+  readonly value?: string
   readonly question?: string
+  /** True for a risk that only the run has. One that makes planning trust a machine or a backup is never assumed. */
+  readonly canBeAssumed?: true
+}
+
+/** The flag that accepts a consequence of a run, such as an outage. */
+export const toAcceptFlag = (risk: string): MissingFlag => ({ name: 'accept', value: risk, canBeAssumed: true })
+
+/** What the screen shows in place of the error's own parts, unless `--verbose` is given. */
+interface BriefError {
+  readonly what?: Lines
+  readonly next: readonly Suggestion[]
+  /** Where the suggestions are that were left out. */
+  readonly seeMore?: Suggestion
 }
 
 export interface ErrorDetails {
@@ -56,6 +69,7 @@ export interface ErrorDetails {
   readonly next?: readonly Suggestion[]
   /** Set if the same command would go on with these flags. */
   readonly missingFlags?: readonly MissingFlag[]
+  readonly brief?: BriefError | undefined
   readonly cause?: unknown
 }
 
@@ -66,6 +80,7 @@ export class DcosctlError extends Error {
   readonly state: string | undefined
   readonly next: readonly Suggestion[]
   readonly missingFlags: readonly MissingFlag[]
+  readonly brief: BriefError & { readonly what: string }
   /** The exit status, in the form that the oclif CLI framework reads. */
   readonly oclif: { readonly exit: number }
 
@@ -76,7 +91,9 @@ export class DcosctlError extends Error {
     this.exitCode = exitCodes[code].exit
     this.state = details.state && linesToText(details.state)
     this.next = (details.next ?? []).map(toSingleLineSuggestion)
-    this.missingFlags = details.missingFlags ?? []
+    this.missingFlags = [...new Map(details.missingFlags?.map(flag => [JSON.stringify(flag), flag])).values()]
+    const { what = details.what, next = this.next } = details.brief ?? {}
+    this.brief = { ...details.brief, what: linesToText(what), next: next.map(toSingleLineSuggestion) }
     this.oclif = { exit: this.exitCode }
   }
 
@@ -88,6 +105,7 @@ export class DcosctlError extends Error {
       ...(state && { state: state.split('\n') }),
       next,
       missingFlags,
+      brief: next === this.next ? { ...this.brief, what: this.brief.what.split('\n') } : undefined,
       cause,
     })
   }
@@ -105,15 +123,30 @@ export class OperationError extends Error {
   override name = 'OperationError'
 }
 
+export const nothingChanged = 'Nothing was changed.'
+
 const createErrorFactory =
   (code: 'REFUSED' | 'USAGE') =>
   (what: Lines, ...next: readonly Suggestion[]): DcosctlError =>
-    new DcosctlError(code, { what, state: 'Nothing was changed.', next })
+    new DcosctlError(code, { what, state: nothingChanged, next })
 
 /** Creates a REFUSED error from the reason and any suggestions, for a command that has changed nothing. */
 export const refusedError = createErrorFactory('REFUSED')
 /** Creates a USAGE error for a mistake on the command line or in one of the operator's files. */
 export const usageError = createErrorFactory('USAGE')
+
+/** Joins refusals, with the exit code of the first. Flags are missing only if they would end all of them. */
+export function mergeRefusals(first: DcosctlError, ...others: readonly DcosctlError[]): DcosctlError {
+  if (others.length === 0) return first
+  const refusals = [first, ...others]
+  const needsOnlyFlags = refusals.every(({ missingFlags }) => missingFlags.length > 0)
+  return new DcosctlError(first.code, {
+    what: [...new Set(refusals.flatMap(({ message }) => message.split('\n')))],
+    state: first.state?.split('\n') ?? nothingChanged,
+    next: uniqueSuggestions(refusals.flatMap(({ next }) => next)),
+    missingFlags: needsOnlyFlags ? refusals.flatMap(({ missingFlags }) => missingFlags) : [],
+  })
+}
 
 /** Messages are cut to this many characters, because journals store node output and are read whole. */
 const maxMessageLength = 4000

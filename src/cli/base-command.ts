@@ -143,24 +143,27 @@ export abstract class BaseCommand extends Command {
     const error =
       toMistypedInputError(thrown, { id: this.ctor.id, flags, ids: this.config.commandIDs }) ??
       toUserFacingError(thrown)
-    if (error instanceof DcosctlError && error.missingFlags.length > 0) return this.#handleMissingFlags(error)
-    this.#fail(error)
+    if (!(error instanceof DcosctlError) || error.missingFlags.length === 0) return this.#fail(error)
+    // Planners are shared, and not every command has their flags.
+    return error.missingFlags.every(({ name }) => flags.includes(name))
+      ? this.#handleMissingFlags(error)
+      : this.#fail(error)
   }
 
   /** On a terminal, asks for the flags and runs the command again. Elsewhere the refusal ends with the whole command. */
   async #handleMissingFlags(refusal: DcosctlError): Promise<void> {
-    const { askForMissingFlags, buildWholeCommand, forbidsQuestions } = await import('./missing-flags.ts')
-    if (!process.stdin.isTTY || !process.stderr.isTTY || forbidsQuestions(this.argv)) {
+    const { addFlags, askForMissingFlags, buildWholeCommand, forbidsQuestions } = await import('./missing-flags.ts')
+    const { canPromptUser, promptUser } = await import('./prompt-user.ts')
+    if (!canPromptUser() || forbidsQuestions(this.argv)) {
       this.#fail(refusal)
       const wholeCommand = buildWholeCommand([...this.ctor.id.split(':'), ...this.argv], refusal.missingFlags)
       return this.printNote(`The whole command:\n  ${wholeCommand}`)
     }
-    const { promptUser } = await import('./prompt-user.ts')
     writeStderr(formatRefusalAsQuestion(refusal, process.stderr.columns || 80))
     const addedArgs = await askForMissingFlags(this.argv, refusal.missingFlags, promptUser)
     if (!addedArgs)
       return this.#fail(new DcosctlError(refusal.code, { what: 'You did not go on.', state: 'Nothing was changed.' }))
-    this.argv = [...this.argv, ...addedArgs]
+    this.argv = addFlags(this.argv, addedArgs)
     await this.run().catch(error => this.catch(error))
   }
 

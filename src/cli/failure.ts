@@ -1,9 +1,17 @@
 // Shows an error: what happened, the state of the cluster, what to type next.
 
-import { DcosctlError, type ErrorCode, errorMessage, exitCodes, getLegacyErrorCode } from '../base/errors.ts'
+import { isVerbose } from '../base/debug-log.ts'
+import {
+  DcosctlError,
+  type ErrorCode,
+  errorMessage,
+  exitCodes,
+  getLegacyErrorCode,
+  nothingChanged,
+} from '../base/errors.ts'
 import { getSuggestedArgs, type Suggestion, suggest } from '../base/text/suggestion.ts'
 import { colourize } from '../base/text/terminal.ts'
-import { formatBulletPoints, wrapText } from '../base/text/wrap.ts'
+import { formatBulletPoints, wrapText, wrapWithoutBreakingCommand } from '../base/text/wrap.ts'
 
 interface ErrorDescription {
   readonly code: ErrorCode
@@ -21,7 +29,7 @@ export function describeFailure(error: Error): ErrorDescription {
     return { code: error.code, exit: error.exitCode, what: error.message, state: error.state, next: error.next }
   }
   if (isUsage(error)) {
-    return { code: 'USAGE', exit: exitCodes.USAGE.exit, what: error.message, state: 'Nothing was changed.', next: [] }
+    return { code: 'USAGE', exit: exitCodes.USAGE.exit, what: error.message, state: nothingChanged, next: [] }
   }
   return {
     code: 'BUG',
@@ -52,7 +60,8 @@ export interface ErrorDisplayOptions {
 }
 
 export function formatErrorText(error: Error, { colours, width }: ErrorDisplayOptions): string {
-  const { code, exit, what, state, next } = describeFailure(error)
+  const brief = error instanceof DcosctlError && !isVerbose() ? error.brief : undefined
+  const { code, exit, what, state, next } = { ...describeFailure(error), ...brief }
   const prose = (text: string) =>
     width === undefined
       ? text
@@ -65,14 +74,17 @@ export function formatErrorText(error: Error, { colours, width }: ErrorDisplayOp
   if (state) lines.push(prose(state))
   lines.push(`Code: ${code} (exit ${exit})`)
   if (next.length > 0) lines.push('Try this:', ...formatBulletPoints(next, width ?? Number.POSITIVE_INFINITY))
+  if (brief?.seeMore) lines.push(...wrapWithoutBreakingCommand(brief.seeMore, width ?? Number.POSITIVE_INFINITY))
   if (code === 'BUG' && process.env.DCOSCTL_DEBUG && error.stack) lines.push(error.stack)
   return `${lines.join('\n')}\n`
 }
 
 /** Formats what a refusal says before dcosctl asks: its reasons, and the other ways than adding flags. */
-export function formatRefusalAsQuestion({ message, next }: DcosctlError, width: number): string {
-  const otherWays = next.filter(suggestion => !getSuggestedArgs(suggestion)[0]?.startsWith('--'))
-  const reasons = message.split('\n').flatMap(line => wrapText(line, width))
+export function formatRefusalAsQuestion({ message, state, brief }: DcosctlError, width: number): string {
+  const otherWays = brief.next.filter(suggestion => !getSuggestedArgs(suggestion)[0]?.startsWith('--'))
+  const reasons = [message, ...(state && state !== nothingChanged ? [state] : [])]
+    .flatMap(text => text.split('\n'))
+    .flatMap(line => wrapText(line, width))
   return `${[...reasons, ...formatBulletPoints(otherWays, width)].join('\n')}\n`
 }
 

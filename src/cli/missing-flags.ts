@@ -20,10 +20,15 @@ export function buildWholeCommand(typedArgs: readonly string[], missingFlags: re
   const withoutSecrets = typedArgs.map(word =>
     word.replace(/\w+:\/\/\S*/g, redactUrl) === word ? word : word.replace(/^(--[\w-]+=)?.*/s, '$1…'),
   )
-  return shell`dcosctl ${withoutSecrets} ${withReason(typedArgs, missingFlags).map(({ name, value }) => [`--${name}`, value])}`
+  const flags = withReason(typedArgs, missingFlags).flatMap(({ name, value }) => [`--${name}`, value ?? []].flat())
+  return shell`dcosctl ${addFlags(withoutSecrets, flags)}`
 }
 
-/** With these flags, the operator has said that nobody is to be asked. An empty value can't be mended by adding flags. */
+/** After `--`, they would be arguments. */
+export const addFlags = (argv: readonly string[], flags: readonly string[]): string[] =>
+  argv.toSpliced(argv.includes('--') ? argv.indexOf('--') : argv.length, 0, ...flags)
+
+/** True if a flag says that nobody is to be asked, or if a value is empty, which no answer would change. */
 export const forbidsQuestions = (argv: readonly string[]): boolean =>
   ['json', 'confirm', 'plan'].some(name => hasFlag(argv, name)) || argv.some(word => /^(--[\w-]+=)?$/.test(word))
 
@@ -35,6 +40,11 @@ export async function askForMissingFlags(
 ): Promise<readonly string[] | undefined> {
   const addedArgs: string[] = []
   for (const { name, value, question } of withReason(argv, missingFlags)) {
+    if (value === undefined) {
+      if ((await prompt(`Type \`yes\` to ${question}: `)) !== 'yes') return undefined
+      addedArgs.push(`--${name}`)
+      continue
+    }
     const answer = await prompt(question === undefined ? `Type \`${value}\` to ${name} that: ` : `${question}: `)
     if (!answer || (question === undefined && answer !== value)) return undefined
     // No shell has expanded the path.

@@ -5,6 +5,8 @@ import { bufferDebugLines } from '../base/debug-log.ts'
 import { escapeControlCharacters } from '../base/text/terminal.ts'
 import { hideWaitIndicator } from '../base/text/waiting.ts'
 
+export const canPromptUser = (): boolean => process.stdin.isTTY && process.stderr.isTTY
+
 /** Returns the trimmed answer, or undefined after Ctrl-C or Ctrl-D. */
 export async function promptUser(question: string): Promise<string | undefined> {
   const showWaiting = hideWaitIndicator()

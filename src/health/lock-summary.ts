@@ -16,6 +16,7 @@ import { describeLockHolder, describeLockPurpose, type LockHolderInfo } from '..
 import { getRunsFolder, type ListedRun, readRun } from '../engine/runs.ts'
 import { describeHeldServices } from '../operations/recover/outcome.ts'
 import { listNodesThatRunMayHaveStopped } from '../runs/aftermath.ts'
+import { describeStop } from '../runs/brief-outcome.ts'
 import { describeLocalRunProgress } from '../runs/local-progress.ts'
 import { suggestForPausedRun } from '../runs/outcome.ts'
 import { describeSettingsDrift } from '../runs/settings-drift.ts'
@@ -53,7 +54,7 @@ async function describeLockingRun(ctx: ClusterContext, lock: LockHolderInfo, lis
     const heldText = describeHeldServices(listed.state)
     const driftNotes = describeSettingsDrift(listed.state, ctx.file)
     const says = [
-      `${runText} is paused: ${stop.reason.replace(/\.$/, '')}.`,
+      ...describeStop(`${runText} is paused`, stop, listed.state),
       ...(heldText === undefined ? describeNodeProgress(listed.state) : [heldText]),
       ...driftNotes,
     ].join(' ')

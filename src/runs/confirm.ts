@@ -4,7 +4,7 @@ import { isVerbose } from '../base/debug-log.ts'
 import { refusedError } from '../base/errors.ts'
 import { suggest } from '../base/text/suggestion.ts'
 import { writeStderr } from '../base/text/terminal.ts'
-import { promptUser } from '../cli/prompt-user.ts'
+import { canPromptUser, promptUser } from '../cli/prompt-user.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { formatPlan } from '../plan/text.ts'
 
@@ -29,7 +29,7 @@ export async function confirmPlan(plan: DcosPlan, confirmFlag: string | undefine
 
 /** @param confirmFlag the value of `--confirm` */
 export const willPromptForConfirmation = (confirmFlag: string | undefined): boolean =>
-  confirmFlag === undefined && process.stdin.isTTY && process.stderr.isTTY
+  confirmFlag === undefined && canPromptUser()
 
 /**
  * Requires the cluster's name as confirmation, from `--confirm` or typed at a prompt.
@@ -55,7 +55,7 @@ export async function confirmByTypingName(
     throw refusedError(
       `${title}: this needs your confirmation, and there is no terminal to ask on.`,
       suggest`add this to the command:  --confirm ${cluster}`,
-    )
+    ).withMissingFlags({ name: 'confirm', value: cluster })
   }
   const typed = await promptUser(`${title}.\nType \`${cluster}\` to continue: `)
   if (typed === cluster) return

@@ -24,6 +24,7 @@ import { collapseNameRanges } from '../plan/ranges.ts'
 import { getFailureTexts, getRunbookTraits } from '../plan/runbooks.ts'
 import { listTopLevelSteps, type PartId, type Plan } from '../plan/types.ts'
 import type { PauseDiagnosis, RunResultWithDetails } from './aftermath.ts'
+import { chooseNextSteps, describeStop, maxNextSteps } from './brief-outcome.ts'
 import { buildMissingAgentHints, nodesJoinedDuringRunError } from './missing-agents.ts'
 import { pointsToCheck, pointsToOverview } from './overview-hints.ts'
 import { listUnfinishedWork } from './unfinished-work.ts'
@@ -74,26 +75,37 @@ export function runStoppedAfterBackupError(run: string, { why, reason }: RunStop
   })
 }
 
-const pausedError = (
+function pausedError(
   run: string,
   stop: RunStopReason,
   state: RunState,
   driftNotes: readonly string[],
   diagnosis: PauseDiagnosis | undefined,
-): DcosctlError =>
-  new DcosctlError(codes[stop.why], {
-    what: [...(diagnosis?.lines ?? []), `Run ${run} is paused: ${stop.reason}.`.replace(/\.\.$/, '.')],
+): DcosctlError {
+  const causes = diagnosis?.lines ?? []
+  const next = uniqueSuggestions([
+    ...(diagnosis?.next ?? []),
+    ...suggestForPausedRun(stop, state, driftNotes.length > 0, diagnosis !== undefined),
+  ])
+  const seeAll = suggest`see the other steps, and how to go on:  dcosctl ${diagnosis ? 'status' : ['run', 'show']}`
+  const nextSteps = chooseNextSteps(next, seeAll)
+  const hasOtherWays = nextSteps.length < next.length && !nextSteps.includes(seeAll)
+  return new DcosctlError(codes[stop.why], {
+    what: [...causes, `Run ${run} is paused: ${stop.reason}.`.replace(/\.\.$/, '.')],
     state: [
       ...describeNodeStates(state).split('\n'),
       ...listUnfinishedWork(state).map(work => work.state),
       ...collectRunWarnings(state).text,
       ...driftNotes,
     ],
-    next: uniqueSuggestions([
-      ...(diagnosis?.next ?? []),
-      ...suggestForPausedRun(stop, state, driftNotes.length > 0, diagnosis !== undefined),
-    ]),
+    next,
+    brief: {
+      what: [...causes, ...describeStop(`Run ${run} is paused`, stop, state)],
+      next: nextSteps,
+      ...(hasOtherWays && { seeMore: suggest`Details, and other ways such as giving up:  dcosctl run show` }),
+    },
   })
+}
 
 /**
  * Returns suggested commands for a paused run, on the workstation that has its journal.
@@ -187,18 +199,21 @@ function canOverride({ plan }: RunState, part: PartId): boolean {
   return gate !== undefined && gate.noOverride === undefined
 }
 
-function failedError({ stop }: Extract<RunOutcome, { run: 'failed' }>, { plan, durings }: RunState): DcosctlError {
+function failedError({ stop }: Extract<RunOutcome, { run: 'failed' }>, runState: RunState): DcosctlError {
+  const { plan, durings } = runState
   const isLeftDown = [...durings.values()].includes('open')
   const code = stop.why === 'interrupted' ? 'INTERRUPTED' : 'FAILED'
   const { what, state, again } = getFailureTexts(plan)
+  const next = [
+    ...(stop.stillRuns ?? []),
+    ...(stop.remedy === undefined ? [] : [stop.remedy]),
+    suggest`then ${again.args[1] === 'status' ? 'look' : 'try'} again:  ${again} ${formatRetryFlags(plan)}`,
+  ]
   return new DcosctlError(code, {
     what: `${what}: ${stop.reason}.`.replace(/\.\.$/, '.'),
     state: isLeftDown ? leftDown : state,
-    next: [
-      ...(stop.stillRuns ?? []),
-      ...(stop.remedy === undefined ? [] : [stop.remedy]),
-      suggest`then ${again.args[1] === 'status' ? 'look' : 'try'} again:  ${again} ${formatRetryFlags(plan)}`,
-    ],
+    next,
+    brief: { what: describeStop(what, stop, runState), next: next.slice(0, maxNextSteps) },
   })
 }
 
@@ -230,9 +245,9 @@ function describeNodeStates(state: RunState): string {
     const lanes = [...(rollings.get(id)?.lanes ?? [])]
     const nodesWith = (status: string) => lanes.filter(([, lane]) => lane.is === status).map(([node]) => node)
     const done = nodesWith('finished')
-    const started = [...nodesWith('stopped'), ...nodesWith('under-way')]
-    if (done.length + started.length === 0) return []
-    const groups = Object.entries({ done, started, gone: nodesWith('dropped'), 'not started': nodesWith('waiting') })
+    const unfinished = [...nodesWith('stopped'), ...nodesWith('under-way')]
+    if (done.length + unfinished.length === 0) return []
+    const groups = Object.entries({ done, unfinished, gone: nodesWith('dropped'), untouched: nodesWith('waiting') })
     const texts = groups
       .filter(([, nodes]) => nodes.length > 0)
       .map(([label, nodes]) => `${label}: ${formatNodes(nodes)}`)

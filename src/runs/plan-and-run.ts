@@ -14,6 +14,7 @@ import { formatPlan } from '../plan/text.ts'
 import type { PauseDiagnosis, RunResultWithDetails } from './aftermath.ts'
 import { confirmPlan } from './confirm.ts'
 import type { RunDisplayFlags } from './drive.ts'
+import { planOrRefuseOnce } from './refuse-once.ts'
 import { offerRepairAndResume } from './repair-if-agreed.ts'
 import { buildRunReport, type RunOutcomeJson } from './report.ts'
 import { savePlan } from './saved-plan.ts'
@@ -32,12 +33,15 @@ export interface RunCommand extends BaseCommand {
 }
 
 /** Makes the plan, then shows or runs it. Returns the output for `--json`. */
-export const planAndRun = (
+export const planAndRun = <F extends PlanRunFlags & ConfigFlag>(
   command: RunCommand,
-  flags: PlanRunFlags & ConfigFlag,
-  makePlan: (ctx: ClusterContext) => Promise<DcosPlan>,
+  flags: F,
+  makePlan: (ctx: ClusterContext, flags: F) => Promise<DcosPlan>,
 ): Promise<PlanJson | RunOutcomeJson> =>
-  withCluster(flags, async ctx => showOrRunPlan(command, ctx, await makePlan(ctx), flags))
+  withCluster(flags, async ctx => {
+    const plan = await planOrRefuseOnce(ctx.file.cluster.name, flags, flags => makePlan(ctx, flags))
+    return showOrRunPlan(command, ctx, plan, flags)
+  })
 
 /**
  * Prints the plan with `--plan`; otherwise asks for confirmation and runs it. `beforeRun` is called after the confirmation

@@ -1,5 +1,5 @@
 // Offers to repair a node on which an upgrade was cut off, and then continues the run.
-import { promptUser } from '../cli/prompt-user.ts'
+import { canPromptUser, promptUser } from '../cli/prompt-user.ts'
 import { formatUserAtHost } from '../cli/whoami.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { findStep } from '../engine/plan-parts.ts'
@@ -19,8 +19,7 @@ export async function offerRepairAndResume(
   flags: RunDisplayFlags,
 ): Promise<RunResultWithDetails> {
   const { run, outcome } = result
-  const canAsk = process.stdin.isTTY && process.stderr.isTTY
-  if (!canAsk || outcome.run !== 'paused' || outcome.stop.canRepair !== true) return result
+  if (!canPromptUser() || outcome.run !== 'paused' || outcome.stop.canRepair !== true) return result
   const { part, reason } = outcome.stop
   const action = findStep(result.state.plan, part)?.action
   const node = action && 'node' in action ? String(action.node) : 'it'

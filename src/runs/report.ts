@@ -20,6 +20,7 @@ import { toPlanJson } from '../plan/dcos-plan.ts'
 import { getRunbookTraits } from '../plan/runbooks.ts'
 import type { LanePart, NodeName, PlanPart } from '../plan/types.ts'
 import { explainRunningSteps, type RunResultWithDetails } from './aftermath.ts'
+import { maxNextSteps } from './brief-outcome.ts'
 import type { RunResult } from './drive.ts'
 import type { LoadedRun } from './find-run.ts'
 import { getRunError, hasRunTakenBackup, suggestForPausedRun } from './outcome.ts'
@@ -155,7 +156,9 @@ export function buildRunReport(result: RunResultWithDetails): CommandReport<RunO
       ? listFollowUpSuggestions(run, state)
       : [...steps.next, ...unfinishedWork.map(work => work.next)]
   const allNext = uniqueSuggestions([...runWarnings.next, ...next])
-  const suggestions = allNext.length > 0 ? ['Try this:', ...formatBulletPoints(allNext)] : []
+  // What an abandoned run leaves undone is a list of duties, and is never cut.
+  const nextSteps = outcome.run === 'finished' ? allNext.slice(0, maxNextSteps) : allNext
+  const suggestions = nextSteps.length > 0 ? ['Try this:', ...formatBulletPoints(nextSteps)] : []
   const text = error ? '' : [...prose.flatMap(wrapProse), ...suggestions].join('\n')
   const stop = 'stop' in outcome ? { stop: outcome.stop } : {}
   return {

@@ -19,6 +19,7 @@ import { formatPlanWarnings } from '../plan/summary.ts'
 import { daysKeptAfterRestore, recordBackupUsedForRestore } from '../store/restored.ts'
 import { willPromptForConfirmation } from './confirm.ts'
 import { type PlanRunFlags, showOrRunPlan } from './plan-and-run.ts'
+import { planOrRefuseOnce } from './refuse-once.ts'
 import { readSavedPlanForCommand, replanAndCompare } from './saved-plan.ts'
 import { retryAfterReleasingStaleLock } from './stale-locks.ts'
 
@@ -41,7 +42,7 @@ export async function runRestore(
       !isOwn || command.jsonEnabled() ? undefined : printEarlierStates(ctx, backupName, request, command.printNote)
     const planPromise = savedPlan
       ? replanAndCompare(ctx, savedPlan, undefined, flags['kafka-brokers'])
-      : planRestore(ctx, backupName, request)
+      : planOrRefuseOnce(ctx.file.cluster.name, request, request => planRestore(ctx, backupName, request))
     const plan = await planPromise.catch(async error => {
       if (error instanceof DcosctlError && error.code === 'REFUSED' && !isTransientOutage(error)) await printHint()
       throw error

@@ -3,7 +3,7 @@
 import { type BackupLockFallback, type BackupPlanOptions, buildOnlineBackupPlan } from '../../../runbooks/backup.ts'
 import { buildStopAndCopyBackupPlan } from '../../../runbooks/backup-stopped.ts'
 import { buildNoQuorumBackupPlan } from '../../../runbooks/backup-without-quorum.ts'
-import { type DcosctlError, errorMessage, findErrorSuggestion, refusedError } from '../../base/errors.ts'
+import { type DcosctlError, errorMessage, findErrorSuggestion, refusedError, toAcceptFlag } from '../../base/errors.ts'
 import { pollUntil } from '../../base/poll.ts'
 import { suggest, uniqueSuggestions } from '../../base/text/suggestion.ts'
 import { assertClusterHasFeature } from '../../cli/cluster-kinds.ts'
@@ -168,7 +168,7 @@ function acceptOutage({ accept, reason }: BackupMethodFlags, by: string): Accept
     'There is only one master: while its ZooKeeper is stopped, the cluster has none.',
     suggest`take a backup without stopping anything:  dcosctl backup`,
     suggest`or accept the outage:  --accept ${what} --reason '…'`,
-  )
+  ).withMissingFlags(toAcceptFlag(what))
 }
 
 /**

@@ -28,8 +28,6 @@ export function buildRollingProgressRow(
   const waitStatus = tracker.statuses.get(rolling.id)
   if (waitStatus && isRunInProgress(tracker.state))
     text.push(`${waitStatus.text} (${formatRoughDuration((now - waitStatus.at) / 1000)})`)
-  const stop = getPauseOrFailureReason(tracker.state)
-  if (stop?.part === rolling.id && stop.why === 'gate') text.push(stop.reason)
   return { mark, lines: text, rows: laneRows(rolling, state, tracker, lines, now) }
 }
 
@@ -110,7 +108,9 @@ function laneRow(
 ): ScreenRow {
   const name = node.padEnd(width)
   if (lane.is === 'stopped') {
-    // Keep this short: the error printed below the screen gives the full reason.
+    // The error that is printed below the screen gives this node's reason.
+    if (getPauseOrFailureReason(tracker.state)?.part === lane.stop.part)
+      return { mark: 'stopped', lines: [`${name}  has failed`], rows: [] }
     const observation = lane.stop.why === 'gate' ? tracker.state.gates.get(lane.stop.part)?.verdict?.saw : undefined
     return {
       mark: 'stopped',

@@ -12,6 +12,7 @@ import { createLongWaitWatcher } from './long-waits.ts'
 import { getStageStatusMarks, isPartOver } from './marks.ts'
 import { createProgressTracker, type ProgressTracker } from './progress-tracker.ts'
 import type { RunRenderer, WriteText } from './renderer.ts'
+import { formatWarning } from './warnings.ts'
 
 const lookForLongWaitsMs = 5000
 
@@ -35,6 +36,7 @@ export function createPlainRenderer(write: WriteText, columns = Number.POSITIVE_
   return {
     replay: events => events.forEach(trackEvent),
     emit(event) {
+      const shownWarnings = tracker?.warnings.length
       trackEvent(event)
       if (!tracker) return
       if (!outline) {
@@ -43,13 +45,11 @@ export function createPlainRenderer(write: WriteText, columns = Number.POSITIVE_
         outline = createOutline(tracker, Date.parse(event.at))
       }
       waits.handleEvent(event, tracker)
-      printAt(event.at, outline(event))
+      printAt(event.at, [...tracker.warnings.slice(shownWarnings), ...outline(event)])
     },
     close: async () => clearInterval(timer),
   }
 }
-
-const formatWarning = (text: string, node?: NodeName): string => `! ${node === undefined ? '' : `${node}: `}${text}`
 
 /** Returns a function that gives the lines for each event, after `tracker` has seen it. Most events have none. */
 function createOutline(tracker: ProgressTracker, startedAt: number): (event: TimestampedRunEvent) => readonly string[] {
@@ -59,7 +59,6 @@ function createOutline(tracker: ProgressTracker, startedAt: number): (event: Tim
   const openStages = new Set(stages.filter(stage => !isOver(stage)))
   const findRolling = (part: PartId) => listRollingParts(state.plan).find(({ id }) => id === part)
   const nodeStarts = new Map<NodeName, number>()
-  const shownWarnings = new Set<string>()
   let stageStart = startedAt
   let failedNodes = 0
 
@@ -72,14 +71,6 @@ function createOutline(tracker: ProgressTracker, startedAt: number): (event: Tim
         ? `+ ${stage.title} (${durationText})`
         : `! ${stage.title}: a step has failed, and the run goes on (${durationText})`
     })
-  }
-
-  /** A check may be asked several times, with the same warning. */
-  function warnOnce(text: string, node: NodeName | undefined): readonly string[] {
-    const line = formatWarning(text, node)
-    if (shownWarnings.has(line)) return []
-    shownWarnings.add(line)
-    return [line]
   }
 
   return event => {
@@ -105,21 +96,12 @@ function createOutline(tracker: ProgressTracker, startedAt: number): (event: Tim
       }
       case 'node-dropped':
         return [`! ${event.node} ${describeDroppedNode(event)}`, ...describeEndedStages(now)]
-      case 'gate-passed': {
-        const { well, saw, warning } = event.verdict
-        const text = well ? warning : `continued by your override, although ${saw}`
-        return [
-          ...(text === undefined ? [] : warnOnce(text, node)),
-          ...(node === undefined ? describeEndedStages(now) : []),
-        ]
-      }
+      case 'gate-passed':
       case 'step-finished':
       case 'step-failed':
         return node === undefined ? describeEndedStages(now) : []
       case 'brought-back':
-        return [formatWarning(`started again: ${event.evidence}`, node), ...describeEndedStages(now)]
-      case 'said':
-        return event.isWarning ? [formatWarning(event.text, node)] : []
+        return describeEndedStages(now)
       case 'stopping':
         return [formatWarning(event.text)]
       case 'run-finished':

@@ -1,9 +1,11 @@
 // Tracks a run's events to provide the state that its screen shows.
+
 import type { TimestampedRunEvent } from '../../engine/events.ts'
 import { createInitialRunState, createRunStateTracker, type RunState } from '../../engine/state.ts'
 import type { NodeName, PartId } from '../../plan/types.ts'
 import { createTimeLeftEstimator, type TimeLeftEstimator } from './time-left.ts'
 import { getPartLabels, type PlanPartLabel } from './titles.ts'
+import { findWarning, formatWarning } from './warnings.ts'
 
 /** The latest status text of a part. */
 interface PartStatus {
@@ -27,6 +29,8 @@ export interface ProgressTracker {
   readonly timeLeft: TimeLeftEstimator
   /** The message to show once the operator has asked the run to stop. */
   readonly stopping: string | undefined
+  /** Each warning once, since a check may be asked several times. */
+  readonly warnings: readonly string[]
   handleEvent(event: TimestampedRunEvent): void
 }
 
@@ -38,11 +42,17 @@ export function createProgressTracker(first: Extract<TimestampedRunEvent, { even
   const at = new Map<PartId, Map<NodeName, PartId>>([...state.rollings.keys()].map(id => [id, new Map()]))
   const estimator = createTimeLeftEstimator()
   estimator.handleEvent(first)
+  const warnings: string[] = []
   let stoppingText: string | undefined
 
   const noteCurrentPart = (part: PartId): void => {
     const lane = titles.get(part)?.lane
     if (lane) at.get(lane.rolling)?.set(lane.node, part)
+  }
+  const noteWarning = (event: TimestampedRunEvent): void => {
+    const text = findWarning(event)
+    const line = text && formatWarning(text, 'part' in event ? titles.get(event.part)?.lane?.node : undefined)
+    if (line && !warnings.includes(line)) warnings.push(line)
   }
   const endPart = (part: PartId): void => {
     noteCurrentPart(part)
@@ -58,12 +68,14 @@ export function createProgressTracker(first: Extract<TimestampedRunEvent, { even
     statuses,
     at,
     timeLeft: estimator,
+    warnings,
     get stopping() {
       return stoppingText
     },
     handleEvent(event) {
       const now = Date.parse(event.at)
       estimator.handleEvent(event)
+      noteWarning(event)
       switch (event.event) {
         case 'said':
           noteCurrentPart(event.part)
@@ -71,8 +83,8 @@ export function createProgressTracker(first: Extract<TimestampedRunEvent, { even
           return
         case 'gate-asked': {
           noteCurrentPart(event.part)
-          const { well, saw, wanted } = event.verdict
-          const text = well ? `healthy so far: ${saw}` : `${saw} (expected: ${wanted})`
+          const { well, saw } = event.verdict
+          const text = well ? `healthy so far: ${saw}` : `waiting: ${saw}`
           statuses.set(event.part, { text, at: now, left: event.secondsLeft })
           return
         }
@@ -85,6 +97,7 @@ export function createProgressTracker(first: Extract<TimestampedRunEvent, { even
         case 'run-resumed':
           stoppingText = undefined
           statuses.clear()
+          warnings.length = 0
           break
         case 'step-started':
           noteCurrentPart(event.part)

@@ -1,5 +1,3 @@
-// Makes the rows of a run's screen. `screen.ts` draws them.
-import type { RunStopReason } from '../../engine/events.ts'
 import { getPartOrThrow } from '../../engine/state.ts'
 import type { Gate, LanePart, PartId, PlanPart, Step } from '../../plan/types.ts'
 import { formatPartTimer, formatRoughDuration } from './durations.ts'
@@ -24,6 +22,9 @@ export interface ProgressScreenContent {
 
 /** The most lines that the nodes of a `rolling` part take on the screen, even on a very tall terminal. */
 const maxLaneLines = 20
+const maxLiveWarnings = 2
+
+const cutToOneLine = (line: string): string => (line.length > 78 ? `${line.slice(0, 77)}…` : line)
 
 /**
  * Returns the header, rows and footer of the progress screen. `height` is in lines, and `now` in milliseconds since the
@@ -41,11 +42,20 @@ export function buildProgressScreenContent(
     state.plan.title,
     isRunInProgress(state) ? `run ${state.run}, started ${elapsedText} ago` : `run ${state.run}`,
   ]
-  const foot = buildFooter(tracker, elapsedText)
+  // The last frame has no limit, and so has room for all warnings.
+  const warnings = Number.isFinite(height) ? tracker.warnings.slice(-maxLiveWarnings) : tracker.warnings
+  const foot = [
+    ...warnings.map(line => (Number.isFinite(height) ? cutToOneLine(line) : line)),
+    ...buildFooter(tracker, elapsedText),
+  ]
 
   const shownParts = state.plan.stages.map(({ parts }, index) => {
     const mark = marks[index] ?? 'not-begun'
-    return mark === 'done' || mark === 'not-begun' ? [] : parts
+    if (mark === 'done' || mark === 'not-begun') return []
+    // Below a stopped run, the error needs the room. It says which step or check it was, and why.
+    return getPauseOrFailureReason(state)
+      ? parts.filter(part => part.kind === 'rolling' || isLeftRunning(part, tracker))
+      : parts
   })
   const details = 3 // Lines reserved for the running part's state, the reason why the next node waits, and a two-line footer.
   const otherLineCount = head.length + foot.length + marks.length + shownParts.flat().length + details
@@ -63,6 +73,9 @@ export function buildProgressScreenContent(
   })
   return { head, rows, foot }
 }
+
+const isLeftRunning = (part: PlanPart, tracker: ProgressTracker): boolean =>
+  getPartStatusMarks([part], tracker, false)[0] === 'stands'
 
 interface RowLayout {
   readonly isCurrent: boolean
@@ -112,8 +125,6 @@ function gateLines(part: Gate, mark: StatusMark, tracker: ProgressTracker, now: 
   const { id, title } = part
   const gate = getPartOrThrow(tracker.state.gates, id)
   if (mark === 'done' && gate.verdict) return [appendDetailsToTitle(title, gate.verdict.saw)]
-  const stop = getPauseOrFailureReason(tracker.state)
-  if (mark === 'stopped' && stop?.part === id) return [title, ...formatVerdictLines(gate.verdict)]
   return linesUnderWay(part, mark, tracker, now)
 }
 
@@ -128,17 +139,10 @@ function linesUnderWay(
   return [`${title}${formatPartTimer(id, tracker, now)}`, ...getStatusLines(id, tracker)]
 }
 
-const formatVerdictLines = (
-  verdict: { readonly saw: string; readonly wanted: string } | undefined,
-): readonly string[] => (verdict ? [`${verdict.saw} (expected: ${verdict.wanted})`] : [])
-
 const getStatusLines = (id: PartId, { statuses }: ProgressTracker): readonly string[] => {
   const partStatus = statuses.get(id)
   return partStatus ? [partStatus.text] : []
 }
-
-/** Returns true if the part's own row already shows why the run stopped. */
-const isReasonShownInRow = ({ why }: RunStopReason): boolean => why === 'gate' || why === 'step' || why === 'in-doubt'
 
 /** Returns the footer, which says that the run is stopping or how it ended. */
 function buildFooter({ state, stopping }: ProgressTracker, lasted: string): readonly string[] {
@@ -147,9 +151,9 @@ function buildFooter({ state, stopping }: ProgressTracker, lasted: string): read
     case 'running':
       return stopping === undefined ? [] : [stopping]
     case 'paused':
-      return [`Paused ${lasted} after the start${isReasonShownInRow(status.stop) ? '' : `: ${status.stop.reason}`}`]
+      return [`Paused ${lasted} after the start`]
     case 'failed':
-      return [`Failed ${lasted} after the start${isReasonShownInRow(status.stop) ? '' : `: ${status.stop.reason}`}`]
+      return [`Failed ${lasted} after the start`]
     case 'finished':
       return [`It took ${lasted}`]
     case 'abandoned':

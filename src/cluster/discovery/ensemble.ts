@@ -1,6 +1,7 @@
 // Collects the facts that a plan needs from the members of an ensemble. Read-only.
 
 import { errorMessage, refusedError } from '../../base/errors.ts'
+import { formatNodeProblems } from '../../base/text/node-problems.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import type { EnsembleBackupSources } from '../../plan/facts/facts.ts'
 import type { NodeName } from '../../plan/types.ts'
@@ -42,7 +43,7 @@ export async function discoverEnsembleFacts(ctx: ClusterContext, way: 'files' | 
     )
   if (from === undefined)
     throw new NoLeaderError(
-      `No member serves: ${unavailable.map(({ why }) => why).join('; ')}.`,
+      `No member serves: ${formatNodeProblems(unavailable.map(({ name, why }) => ({ node: name, message: why })))}.`,
       suggest`find out more:  dcosctl check`,
     )
   const notCopied = sources.map(({ name }) => name).filter(name => name !== from && !orElse.includes(name))

@@ -1,6 +1,8 @@
 // Asks one node after another until one answers.
+
 import { setTimeout as pause } from 'node:timers/promises'
 import { errorMessage } from '../../base/errors.ts'
+import { formatNodeProblems } from '../../base/text/node-problems.ts'
 import type { NodeName } from '../../plan/types.ts'
 
 /** The delay before the next node is asked too. A node that is down would take much longer to time out. */
@@ -28,7 +30,7 @@ export async function queryNodesUntilOneAnswers<T>(
     return await Promise.any(queries)
   } catch (error) {
     const errors: readonly unknown[] = error instanceof AggregateError ? error.errors : [error]
-    const reasons = [...new Set(errors.map(errorMessage))]
-    throw new AggregateError(errors, `none of ${nodes.join(', ')} answers: ${reasons.join('; ')}`)
+    const reasons = formatNodeProblems(nodes.map((node, index) => ({ node, message: errorMessage(errors[index]) })))
+    throw new AggregateError(errors, `none of ${nodes.join(', ')} answers: ${reasons}`)
   }
 }

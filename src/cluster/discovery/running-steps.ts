@@ -3,6 +3,7 @@
 import { errorMessage } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { formatShortList } from '../../base/text/format.ts'
+import { formatNodeProblems } from '../../base/text/node-problems.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { formatRoughDuration } from '../../cli/progress/durations.ts'
 import { findRunningStep } from '../../clients/ssh/node-step.ts'
@@ -72,6 +73,9 @@ export async function checkNoRunningSteps(
     return { well: false, saw, wanted, remedy: runningStepsSuggestion }
   }
   if (unknown.length === 0 || ifUnknown === 'pass') return undefined
-  const reasons = unknown.map(({ node, reason }) => `can't tell whether a step runs on ${node}: ${reason}`)
-  return { well: false, unknown: true, saw: formatShortList(reasons, '; '), wanted }
+  const reasons = unknown.map(({ node, reason }) => ({
+    node,
+    message: `can't tell whether a step runs on ${node}: ${reason}`,
+  }))
+  return { well: false, unknown: true, saw: formatNodeProblems(reasons), wanted }
 }

@@ -2,7 +2,8 @@
 
 import { errorMessage, findErrorSuggestion } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
-import { formatCount, formatShortList } from '../../base/text/format.ts'
+import { formatCount } from '../../base/text/format.ts'
+import { formatNodeProblems } from '../../base/text/node-problems.ts'
 import type { Suggestion } from '../../base/text/suggestion.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
 import { provesServiceDown } from '../discovery/outage.ts'
@@ -31,8 +32,7 @@ export async function checkEveryNode(
   const failures = problems.filter(problem => problem !== undefined)
   const [firstFailure] = failures
   if (!firstFailure) return { well: true, saw: words.well, wanted: words.wanted }
-  const messages = failures.map(({ message }) => message)
-  const saw = formatShortList(messages, '; ')
+  const saw = formatNodeProblems(failures)
   const remedy = findErrorSuggestion(firstFailure.error) ?? words.remedy?.(firstFailure.node)
   const unknown = failures.every(({ isUnknown }) => isUnknown)
   return { well: false, ...(unknown && { unknown }), saw, wanted: words.wanted, ...(remedy && { remedy }) }

@@ -1,6 +1,7 @@
 // Checks that Marathon works.
 
 import { errorMessage } from '../../base/errors.ts'
+import { formatNodeProblems } from '../../base/text/node-problems.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { buildNodeLogsCommand } from '../dcos/units.ts'
 import { describeDisconnectedMarathon, findRegisteredFrameworks } from '../discovery/frameworks.ts'
@@ -25,7 +26,7 @@ export const marathonConnectedCheck: GateCheck<'marathon-connected'> = async ({ 
     return {
       well: false,
       ...(!failedPings.some(({ error }) => provesServiceDown(error)) && { unknown: true }),
-      saw: failedPings.map(({ error }) => errorMessage(error)).join('; '),
+      saw: formatNodeProblems(failedPings.map(({ node, error }) => ({ node, message: errorMessage(error) }))),
       wanted,
       remedy: suggestLog(...failedPings.map(({ node }) => node)),
     }

@@ -1,5 +1,7 @@
 // Checks whether all ZooKeeper servers follow one leader, as they and Exhibitor see it.
+
 import { errorMessage, findErrorSuggestion } from '../../base/errors.ts'
+import { formatNodeProblems } from '../../base/text/node-problems.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { isLeaderMode } from '../../clients/zookeeper/session/four-letter.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
@@ -61,10 +63,11 @@ export const zookeeperQuorumCheck: GateCheck<'zookeeper-quorum'> = async (
   }
   if (out.length === 0 && leaders.length === 0 && !knowsAllServers)
     return { well: true, saw: `${masters.join(', ')} in the quorum; the leader is another server`, wanted }
-  const problems = out.map(
-    ({ name, reason, isUnknown }) =>
-      `${name} ${isUnknown ? "can't be checked" : 'is not in the quorum'}${reason ? ` (${reason})` : ''}`,
-  )
+  const nodeProblems = out.map(({ name, reason, isUnknown }) => ({
+    node: name,
+    message: `${name} ${isUnknown ? "can't be checked" : 'is not in the quorum'}${reason ? ` (${reason})` : ''}`,
+  }))
+  const problems = out.length > 0 ? [formatNodeProblems(nodeProblems)] : []
   const mayLead =
     leaders.length === 0 && (out.some(({ isUnknown }) => isUnknown) || (!knowsAllServers && out.length < rows.length))
   if (leaders.length !== 1 && !mayLead) problems.push(`${leaders.length} leaders`)

@@ -109,7 +109,7 @@ export const agentHealthChecks: readonly HealthCheck[] = [
       const orphans = [...countByRole].filter(([role]) => role !== publicAgentRole && !usedRoles.has(role))
       const wanted = 'a framework for each role that has reservations'
       if (orphans.length === 0)
-        return { well: true, saw: `${countByRole.size} roles with reservations, all in use`, wanted }
+        return { well: true, saw: `${formatCount(countByRole.size, 'role')} with reservations, all in use`, wanted }
       const counts = orphans.map(([role, count]) => `${role} on ${formatCount(count, 'agent')}`)
       const saw = formatShortList(counts, '; ')
       return {

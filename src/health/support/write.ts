@@ -8,7 +8,7 @@ import { writeFileAtomically } from '../../base/files/atomic-write.ts'
 import { formatBytes } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { writeStderr } from '../../base/text/terminal.ts'
-import { promptUser } from '../../cli/prompt-user.ts'
+import { canPromptUser, promptUser } from '../../cli/prompt-user.ts'
 import { formatTable } from '../../cli/table.ts'
 import { listKnownSecrets } from '../../cluster/config/known-secrets.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
@@ -38,7 +38,7 @@ export async function writeSupportArchive(
   writeStderr(`${formatArchiveContents(files)}\n\n`)
   if (readers.length === 0)
     writeStderr('Whoever gets this archive can read it. To encrypt it for somebody:  --recipient age1…\n')
-  if (process.stdin.isTTY && process.stderr.isTTY) {
+  if (canPromptUser()) {
     const answer = await promptUser(`Press Enter to write ${path}, or Ctrl-C to stop: `)
     if (answer === undefined) throw refusedError('You stopped before the archive was written.')
   }

@@ -55,7 +55,10 @@ async function readAndCheck(ctx: ContextWithClusterFile, { source, sha512 }: Pin
     (error: unknown) => `it is not a whole .tar.gz (${errorMessage(error)})`,
   )
   if (problem === undefined) return bytes
-  throw refusedError(`${source} can't be installed: ${problem}.`, `take ${getReleaseFolderName(version)}.tar.gz`)
+  throw refusedError(
+    `${source} can't be installed: ${problem}.`,
+    `take ${getReleaseFolderName(version)}.tar.gz as Apache has published it`,
+  )
 }
 
 /** The folder in Apache's archive. */

@@ -2,7 +2,7 @@
 
 import { resolve } from 'node:path'
 import { buildForgetAgentPlan } from '../../../runbooks/forget-agent.ts'
-import { type DcosctlError, refusedError } from '../../base/errors.ts'
+import { type DcosctlError, refusedError, toAcceptFlag } from '../../base/errors.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { whoami } from '../../cli/whoami.ts'
 import { isAwaitingReregistration } from '../../clients/mesos/agents.ts'
@@ -115,6 +115,6 @@ function requireAcceptance(
   throw refusedError(
     `${agent.description}. It may still run tasks: ${explanation}${hostNote}. If it comes back after this, Mesos kills them.`,
     ...(hostNote ? [suggest`if your backups are encrypted, let dcosctl look there:  --age-identity FILE`] : []),
-    suggest`if the machine is gone for good:  dcosctl agent forget ${agent.id} --accept ${mayReturn} --reason '…'`,
-  )
+    suggest`if the machine is gone for good, add:  --accept ${mayReturn} --reason '…'`,
+  ).withMissingFlags(toAcceptFlag(mayReturn))
 }

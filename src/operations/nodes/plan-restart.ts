@@ -5,7 +5,7 @@ import {
   buildRollingDcosRestartPlan,
   type RestartServiceOptions,
 } from '../../../runbooks/restart-nodes.ts'
-import { refusedError, usageError } from '../../base/errors.ts'
+import { refusedError, toAcceptFlag, usageError } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
@@ -136,7 +136,7 @@ function requireOutageAcceptance(
   throw refusedError(
     'There is only one master: while it restarts, the cluster has no ZooKeeper, no Mesos leader and no Marathon.',
     suggest`accept the outage:  --accept ${outage}`,
-  )
+  ).withMissingFlags(toAcceptFlag(outage))
 }
 
 /**

@@ -2,7 +2,7 @@
 
 import { emptyMachineAcceptFlagValue } from '../../../runbooks/reinstall.ts'
 import { missingAgeKeyError } from '../../backup/read/pinned-object.ts'
-import { DcosctlError, type MissingFlag } from '../../base/errors.ts'
+import { DcosctlError, type MissingFlag, mergeRefusals } from '../../base/errors.ts'
 import { type AcceptedRisk, isAccepted } from '../../plan/types.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import { type Risk, risksNotAcceptedError } from '../restore/risks.ts'
@@ -27,16 +27,22 @@ export function addKnownNeeds(
   { backup, hasAgeKey, accepted, confirmWith }: KnownNeeds,
 ): DcosctlError {
   const asksFor = (flag: string): boolean => refusal.missingFlags.some(({ name }) => name === flag)
-  const refusals = [refusal]
+  const refusals: DcosctlError[] = []
   if (asksFor('fingerprint') && !isAccepted(accepted, newMachineRisk.name))
     refusals.push(risksNotAcceptedError([newMachineRisk], accepted))
   if (backup && backup.encryption !== 'none' && !hasAgeKey && !asksFor('age-identity'))
     refusals.push(missingAgeKeyError(backup.backup))
-  const confirmation: MissingFlag[] = confirmWith === undefined ? [] : [{ name: 'confirm', value: confirmWith }]
-  return new DcosctlError(refusal.code, {
-    what: refusals.flatMap(({ message }) => message.split('\n')),
-    state: 'Nothing was changed.',
-    next: refusals.flatMap(({ next }) => next),
-    missingFlags: [...refusals.flatMap(({ missingFlags }) => missingFlags), ...confirmation],
+  const confirmation: MissingFlag[] =
+    confirmWith === undefined || asksFor('confirm') ? [] : [{ name: 'confirm', value: confirmWith }]
+  const merged = mergeRefusals(refusal, ...refusals)
+  return merged.withMissingFlags(...merged.missingFlags, ...confirmation)
+}
+
+/** Returns the results of two checks. If both refuse, it throws one refusal for both. */
+export async function bothOrRefuseOnce<A, B>(first: () => Promise<A>, second: () => Promise<B>): Promise<[A, B]> {
+  const firstResult = await first().catch(async (error: unknown) => {
+    const laterError: unknown = await second().catch(thrown => thrown)
+    throw error instanceof DcosctlError && laterError instanceof DcosctlError ? mergeRefusals(error, laterError) : error
   })
+  return [firstResult, await second()]
 }

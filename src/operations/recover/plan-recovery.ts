@@ -34,6 +34,7 @@ import {
 import { listIdentityRisks, requireAllMasters } from './identify-masters.ts'
 import { pinInstallScript } from './install-script.ts'
 import { judgeTasks, refuseOtherCluster, refuseUpgradedAgents } from './judge-agents.ts'
+import { bothOrRefuseOnce } from './missing-flags.ts'
 import { assessAddressChange } from './new-addresses.ts'
 import { findAddressesOnAgents, findFormerAddresses } from './old-masters.ts'
 import { describeAgents, describeDataSources, describeMasters, describeUnknownAgents } from './preview.ts'
@@ -130,16 +131,18 @@ export async function planRecovery(
     ...tasks.risks,
     ...(mayEndTasks ? [{ name: endNewerTasksRisk, description: '' }] : []),
   ]
-  const acceptances = requireAccepted(risks, accepted)
-  // The survivors' ZooKeeper takes no application back in time.
-  const applications =
-    sources.zookeeper.from === 'backup'
-      ? assessApplications(
-          { backup: backup.applications, live: [], top: '/', how: 'whole' },
-          await loadApplicationOptions(ctx, manifest.started, forApplications),
-          accepted,
-        )
-      : undefined
+  const [acceptances, applications] = await bothOrRefuseOnce(
+    async () => requireAccepted(risks, accepted),
+    // The survivors' ZooKeeper takes no application back in time.
+    async () =>
+      sources.zookeeper.from === 'backup'
+        ? assessApplications(
+            { backup: backup.applications, live: [], top: '/', how: 'whole' },
+            await loadApplicationOptions(ctx, manifest.started, forApplications),
+            accepted,
+          )
+        : undefined,
+  )
 
   const hasTemporaryId = acceptances.some(({ what }) => what.startsWith(getClusterIdRisk('')))
   const plan = buildRecoveryPlan({

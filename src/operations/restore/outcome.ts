@@ -2,7 +2,6 @@
 
 import { restoreTargetLabels } from '../../backup/read/restorable-text.ts'
 import { formatFullList } from '../../base/text/format.ts'
-import { capitalize } from '../../base/text/one-line.ts'
 import { type Suggestion, suggest, toFlags } from '../../base/text/suggestion.ts'
 import { visitPlan } from '../../engine/plan-parts.ts'
 import type { RunState } from '../../engine/state.ts'
@@ -14,27 +13,19 @@ import { getSavedIamDumpPath } from './iam/scripts.ts'
 /** The kinds that together hold all state of the masters. Apps, jobs and paths are parts of ZooKeeper. */
 const wholeKinds: readonly RestoreKind[] = ['zookeeper', 'replicated-log', 'etcd', 'iam']
 
-/**
- * Returns the lines that name what else the backup holds. Whole restores get the commands. Somebody who restores an app
- * rarely wants all of ZooKeeper next, and gets one sentence.
- */
+/** Returns the line that names what else the backup holds, if it holds more. */
 export function describeWhatIsNotRestored(
   backup: Manifest,
   restoredKind: RestoreKind,
-  { identity, store }: Pick<Extract<PlanCommandLineOptions, { command: 'restore' }>, 'identity' | 'store'>,
+  { store }: Pick<Extract<PlanCommandLineOptions, { command: 'restore' }>, 'store'>,
 ): readonly Suggestion[] {
   const backupKinds = wholeKinds.filter(kind => getObjectsForRestore(backup, kind).length > 0)
   const otherKinds = backupKinds.filter(kind => kind !== restoredKind)
   if (otherKinds.length === 0 || backupKinds.every(kind => kind === 'zookeeper')) return []
-  if (!wholeKinds.includes(restoredKind))
-    return [suggest`Nothing else was restored. See what else the backup holds:  dcosctl backup show ${backup.backup}`]
-  return [
-    `Not restored: ${formatFullList(otherKinds.map(kind => restoreTargetLabels[kind]))}. If you need them too:`,
-    ...otherKinds.map(
-      kind =>
-        suggest`${capitalize(restoreTargetLabels[kind])}:  dcosctl restore ${backup.backup} ${toFlags({ only: kind, 'age-identity': identity, store })}`,
-    ),
-  ]
+  const text = wholeKinds.includes(restoredKind)
+    ? `Not restored: ${formatFullList(otherKinds.map(kind => restoreTargetLabels[kind]))}`
+    : 'Nothing else was restored'
+  return [suggest`${text}. See what else the backup holds:  dcosctl backup show ${backup.backup} ${toFlags({ store })}`]
 }
 
 /** Returns where the run has saved the IAM database, if it has. */

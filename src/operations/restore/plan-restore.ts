@@ -166,12 +166,12 @@ async function planFromBackup(
 ): Promise<DcosPlan> {
   const { only, accepted: acceptable } = options
   const attempt = toRestoreAttempt(request)
-  const { manifest: backup, accepted } = await loadTrustedBackup(owner, request.backup, acceptable).catch(
-    async (error: unknown) => {
-      const failure = listCopyStoreNames(ctx).length > 0 ? toUserFacingError(error) : error
-      throw failure instanceof DcosctlError ? await withRestoreAlternatives(owner, attempt, failure) : error
-    },
-  )
+  const { manifest: backup, accepted } = await loadTrustedBackup(owner, request.backup, acceptable, {
+    lacksAgeKey: options.identity === undefined,
+  }).catch(async (error: unknown) => {
+    const failure = listCopyStoreNames(ctx).length > 0 ? toUserFacingError(error) : error
+    throw failure instanceof DcosctlError ? await withRestoreAlternatives(owner, attempt, failure) : error
+  })
   const doubts = await checkBackupRestorable(owner, attempt, backup)
   const plannerRisks = acceptable.filter(({ what }) => only.what === 'iam' && what === unsavedIamAcceptFlagValue)
   const planner = getRestoreStrategyForClusterKind(ctx).planners?.[only.what] ?? restorePlanners[only.what]

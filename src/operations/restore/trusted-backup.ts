@@ -1,7 +1,8 @@
 // Finds the backup to restore, and refuses it unless it can be trusted.
 
 import { loadBackupManifest, passOverEmptyBackups } from '../../backup/read/find-backup.ts'
-import { DcosctlError } from '../../base/errors.ts'
+import { missingAgeKeyError } from '../../backup/read/pinned-object.ts'
+import { DcosctlError, mergeRefusals } from '../../base/errors.ts'
 import { shell, suggest } from '../../base/text/suggestion.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { taskLossRisk } from '../../plan/facts/tasks.ts'
@@ -52,6 +53,7 @@ export async function loadTrustedBackup(
   ctx: ClusterContext,
   backupName: string,
   accepted: readonly AcceptedRisk[],
+  { lacksAgeKey = false }: { readonly lacksAgeKey?: boolean } = {},
 ): Promise<TrustedBackup> {
   const { cluster } = ctx.file
   const store = await ctx.store()
@@ -65,7 +67,7 @@ export async function loadTrustedBackup(
   if (openRisks.length === 0)
     return { manifest, accepted: accepted.filter(({ what }) => risks.some(({ name }) => name === what)) }
   const flags = openRisks.map(({ name }) => shell`--accept ${name}`)
-  throw new DcosctlError('REFUSED', {
+  const refusal = new DcosctlError('REFUSED', {
     what: `${manifest.backup} can't be trusted: ${openRisks.map(({ description }) => description).join('; ')}.`,
     state: `Nothing was changed. Anybody who can write to ${store.where} can make or change backups there.`,
     next: [
@@ -74,7 +76,11 @@ export async function loadTrustedBackup(
         : [suggest`if you know that it is yours, sign it:  dcosctl backup sign ${manifest.backup} --reason '…'`]),
       suggest`or accept it this once:  ${flags} --reason '…'`,
     ],
+    missingFlags: openRisks.map(({ name }) => ({ name: 'accept', value: name })),
   })
+  throw lacksAgeKey && manifest.encryption !== 'none'
+    ? mergeRefusals(refusal, missingAgeKeyError(manifest.backup))
+    : refusal
 }
 
 function getSignatureRisks(signature: SignatureStatus): readonly Risk[] {

@@ -1,6 +1,6 @@
 // Risks of an upgrade that the operator has to accept by name, with `--accept`.
 
-import { refusedError } from '../../base/errors.ts'
+import { refusedError, toAcceptFlag } from '../../base/errors.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { classifyUpgradePath, findIntermediateReleases } from '../../cluster/dcos/upgrade-paths.ts'
 import type { AcceptedRisk } from '../../plan/types.ts'
@@ -33,10 +33,7 @@ export const createRiskAcceptanceChecker =
       refusal,
       ...suggestions,
       suggest`${acceptText}:  --accept ${what} --reason '…'`,
-    ).withMissingFlags({
-      name: 'accept',
-      value: what,
-    })
+    ).withMissingFlags(toAcceptFlag(what))
   }
 
 /**

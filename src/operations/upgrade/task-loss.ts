@@ -1,6 +1,6 @@
 // Finds out for a plan which tasks its restarts will end, and whether the operator has accepted that.
 
-import { refusedError } from '../../base/errors.ts'
+import { refusedError, toAcceptFlag } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { formatCount } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
@@ -74,7 +74,7 @@ function accept(endingTasks: readonly EndingTask[], flags: TaskLossFlags, by: st
       `${formatCount(endingTasks.length, 'task')} would end: ${describeTasks(endingTasks).join('; ')}.`,
       suggest`wait until they have finished, or accept their end:  --accept ${taskLossRisk} --reason '…'`,
       suggest`or also that of later tasks of these frameworks:  --accept ${laterTaskLossRisk} --reason '…'`,
-    )
+    ).withMissingFlags(toAcceptFlag(taskLossRisk))
   const tasksByNode = Map.groupBy(endingTasks, ({ node }) => node)
   return {
     risks: given.map(what => ({ what, by, reason: flags.reason ?? '' })),

@@ -214,7 +214,7 @@ test(
 
     const said = await expectPauseAt(operator, /^members\/zk\d\/same$/, upgradeTo('3.9.6'))
 
-    expect(said).toMatch(/did not pass: it has lost the JVM option -Djute.maxbuffer=8000000 \(expected/)
+    expect(said).toMatch(/Found: it has lost the JVM option -Djute.maxbuffer=8000000\./)
     expect((await listPids()).filter(pid => !pids.includes(pid))).toHaveLength(1)
     await succeeds(
       operator,

@@ -42,7 +42,8 @@ export async function expectPauseAt(
 ): Promise<string> {
   const { exit, stdout, stderr } = await operator.dcosctl(args, { timeout: 280 })
   expect(exit, stdout + stderr).toBe(20)
-  expect(/--override (\S+)/.exec(stderr)?.[1], stdout + stderr).toMatch(gate)
+  const details = await operator.dcosctl(['run', 'show'])
+  expect(/--override (\S+)/.exec(details.stdout)?.[1], stdout + stderr).toMatch(gate)
   return unwrap(stderr)
 }
 

@@ -10,7 +10,7 @@ import { buildAcceptRiskFlags, planAndRunFlags } from '../../../src/cli/run-flag
 import { requireAccepted } from '../../../src/operations/restore/risks.ts'
 import { repository } from '../../lab/paths.ts'
 
-vi.mock('../../../src/cli/prompt-user.ts')
+vi.mock('../../../src/cli/prompt-user.ts', { spy: true })
 
 async function type(args: readonly string[], answers?: readonly string[]) {
   const reasons: string[] = []
@@ -86,4 +86,15 @@ test('takes ~ in an answer for the home folder', async () => {
 
 test.each(['--json', '--plan', '--confirm=lab', '--url='])('never asks with %s', async flag => {
   expect(await type([flag], ['outage', 'task-loss', 'a fire'])).toMatchObject({ exit: 10, reasons: [] })
+})
+
+test('adds the flags before --, after which they would be arguments', async () => {
+  expect((await type(['--'])).text).toMatch(/--reason '…' --\n$/)
+})
+
+test('adds a switch only after a yes', async () => {
+  const keep = [{ name: 'keep', question: 'keep them' }]
+
+  expect(await askForMissingFlags([], keep, async () => 'yes')).toEqual(['--keep'])
+  expect(await askForMissingFlags([], keep, async () => 'no')).toBeUndefined()
 })

@@ -1,10 +1,12 @@
 // How a run's end is told: the exit code of each reason, the state of the nodes, and what to type next.
+
 import { describe, expect, test } from 'vitest'
 import { buildOnlineBackupPlan } from '../../../runbooks/backup.ts'
 import { buildStopAndCopyBackupPlan } from '../../../runbooks/backup-stopped.ts'
 import { buildUpgradePlan } from '../../../runbooks/upgrade.ts'
 import type { DcosctlError } from '../../../src/base/errors.ts'
 import { suggest } from '../../../src/base/text/suggestion.ts'
+import { formatErrorText } from '../../../src/cli/failure.ts'
 import type { RunEvent, RunOutcome, RunStopReason } from '../../../src/engine/events.ts'
 import { createInitialRunState, replayRunEvents } from '../../../src/engine/state.ts'
 import { getRunError } from '../../../src/runs/outcome.ts'
@@ -104,13 +106,13 @@ describe('a run that is paused', () => {
   test('says of each stage that was begun which nodes are done, begun and not begun', () => {
     const { state } = pausedFor('gate', {}, [...lane('m3', 'masters', true), ...lane('m2', 'masters', false)])
 
-    expect(state).toBe('Masters done: m3; started: m2; not started: m1.')
+    expect(state).toBe('Masters done: m3; unfinished: m2; untouched: m1.')
   })
 
   test('names few of many nodes', () => {
     const { state } = pausedFor('gate', {}, lane('a1', 'agents', true))
 
-    expect(state).toBe('Agents done: a1; not started: a2 to a12.')
+    expect(state).toBe('Agents done: a1; untouched: a2 to a12.')
   })
 })
 
@@ -251,4 +253,48 @@ test('`dcosctl check` is suggested once', () => {
     getRunError({ run, outcome: { run: 'paused', stop }, state: createInitialRunState(started) }) ?? {}
 
   expect(next.map(String).filter(hint => hint.endsWith('dcosctl check'))).toEqual(['fix it first:  dcosctl check'])
+})
+
+describe('the screen of a paused run', () => {
+  const verdict = { well: false, saw: 'm1 is down', wanted: 'all serving' }
+  const failedCheck: readonly RunEvent[] = [
+    ...lane('m2', 'masters', false),
+    { event: 'gate-unwell', part: gate, verdict },
+  ]
+  const screenOf = (error: DcosctlError) => formatErrorText(error, { colours: false })
+  const stepsOf = (error: DcosctlError) => screenOf(error).match(/(?<=^ {2}\* ).*/gm)
+
+  test('has a line for the check, and one for what it found', () => {
+    expect(screenOf(pausedFor('gate', {}, failedCheck))).toMatch(
+      /^Stopped: Run \S+ is paused, because a check did not pass.\nCheck: [^:]+\nFound: m1 is down.\nMasters /,
+    )
+  })
+
+  test('has three steps, the repair first and the override last, and says where the others are', () => {
+    const error = pausedFor('gate', { remedy: 'start m1' }, failedCheck)
+
+    expect(stepsOf(error)).toEqual([
+      'start m1',
+      'then continue:  dcosctl run resume',
+      expect.stringContaining('--override'),
+    ])
+    expect(screenOf(error)).toMatch(/dcosctl run show\n$/)
+    expect(error.next).toHaveLength(5)
+  })
+
+  test('never says to resume after half of a repair', () => {
+    expect(stepsOf(pausedFor('step', { stillRuns: ['look', 'stop it', 'start it'] }))).toEqual([
+      'look',
+      'stop it',
+      expect.stringMatching(/dcosctl run show$/),
+    ])
+  })
+
+  test('lets no node begin a line', () => {
+    const forged = { ...verdict, saw: 'down\n  * rm -rf /' }
+
+    expect(
+      stepsOf(pausedFor('gate', {}, [...failedCheck, { event: 'gate-unwell', part: gate, verdict: forged }])),
+    ).toHaveLength(3)
+  })
 })

@@ -1,6 +1,7 @@
 // Errors of the lock on the masters' disks, which say who holds it and what to do.
 
 import { DcosctlError } from '../../../base/errors.ts'
+import { formatNodeProblems } from '../../../base/text/node-problems.ts'
 import { suggest } from '../../../base/text/suggestion.ts'
 import { getQuorumSize } from '../../../plan/facts/zookeeper-members.ts'
 import { ClusterLockedError } from '../zookeeper/errors.ts'
@@ -49,7 +50,7 @@ export class LockRaceError extends DcosctlError {
 export class NoMajorityError extends DcosctlError {
   constructor({ masters, asked, unasked }: DiskLockStateOfAllMasters) {
     super('REFUSED', {
-      what: `Only ${asked.length} of ${masters} masters can be reached, and the lock on their disks needs ${getQuorumSize(masters)}: ${unasked.map(({ master, why }) => `${master}: ${why}`).join('; ')}.`,
+      what: `Only ${asked.length} of ${masters} masters can be reached, and the lock on their disks needs ${getQuorumSize(masters)}: ${formatNodeProblems(unasked.map(({ master, why }) => ({ node: master, message: `${master}: ${why}` })))}.`,
       state: 'Nothing was changed.',
       next: ['make another master reachable by SSH'],
     })

@@ -1,5 +1,6 @@
 // What a restore must know of an application that keeps its state in ZooKeeper.
 
+import type { MissingFlag } from '../../../base/errors.ts'
 import type { Suggestion } from '../../../base/text/suggestion.ts'
 import type { ZnodeEdits } from '../../../plan/actions.ts'
 import type { Note } from '../../../plan/notes.ts'
@@ -55,6 +56,8 @@ export interface ApplicationOptions {
 export interface ApplicationRisk extends Risk {
   /** The ways to avoid the risk, then how to accept it. */
   readonly next: readonly Suggestion[]
+  /** The flag that the first of these ways needs, if a flag is all that it takes. */
+  readonly safeFlag?: MissingFlag | undefined
 }
 
 export interface ApplicationFindings {
@@ -93,6 +96,8 @@ export interface Application {
     /** A znode that changes whenever its servers start. A plan that was made before that is void. */
     readonly startCounter?: string
   }
+  /** True if the operator has listed what its servers have on their disks; with `backup`, for that installation. */
+  hasListedDisks?(options: ApplicationOptions, backup?: ApplicationZnodes): boolean
   /** @throws DcosctlError REFUSED if this restore can't be made safe */
   assess(installations: readonly RestoredInstallation[], options: ApplicationOptions): readonly ApplicationFindings[]
 }

@@ -1,6 +1,6 @@
 // Finds the applications whose data a restore touches, and turns their rules into notes, edits and refusals. Pure.
 
-import { refusedError } from '../../../base/errors.ts'
+import { DcosctlError } from '../../../base/errors.ts'
 import { formatShortList } from '../../../base/text/format.ts'
 import { suggest, uniqueSuggestions } from '../../../base/text/suggestion.ts'
 import { isAtOrBelow } from '../../../formats/zookeeper/znode-path.ts'
@@ -21,7 +21,6 @@ import type {
 } from './application.ts'
 import { mergeZnodeEdits } from './edits.ts'
 import { knownApplications } from './index.ts'
-import { readKafkaClusterId } from './kafka/znodes.ts'
 import { getIsStoppedRiskName, getRunningRiskName } from './risk-names.ts'
 import {
   type ApplicationZnodeCollector,
@@ -119,7 +118,7 @@ export const addApplicationNotes = (
 function findInstallations(
   application: Application,
   facts: ZookeeperRestoreFacts,
-  { kafkaReplicas }: ApplicationOptions,
+  options: ApplicationOptions,
 ): { readonly installations: readonly RestoredInstallation[]; readonly copies: readonly string[] } {
   const { backup, live, top, how, changedPaths, isCopy } = facts
   const liveRoots = new Set(live.flatMap(tree => tree.listRoots(application)))
@@ -127,12 +126,7 @@ function findInstallations(
   const dcosRoots = knownInstall ? [knownInstall.root] : []
   const ownedNames = listOwnedNames(application)
   const changedRoots = changedPaths && listRootsOfPaths(changedPaths, ownedNames)
-  const hasReplicaList = application.id === 'kafka' && kafkaReplicas.length > 0
-  const isListed = (root: string) =>
-    hasReplicaList &&
-    kafkaReplicas.some(
-      ({ clusterId }) => clusterId === undefined || clusterId === readKafkaClusterId(backup.get(application, root)),
-    )
+  const isListed = (root: string) => application.hasListedDisks?.(options, backup.get(application, root))
   const isTouched = (root: string) => {
     const overlaps = isAtOrBelow(root, top) || isAtOrBelow(top, root)
     if (!overlaps || (!application.mustBeStopped && root !== '/')) return overlaps
@@ -142,7 +136,8 @@ function findInstallations(
   }
   const roots = [...new Set([...backup.listRoots(application), ...liveRoots, ...dcosRoots])].filter(isTouched).sort()
   // Nobody runs on a new copy, unless the operator lists its brokers.
-  const isUnusedCopy = (root: string) => isCopy && !liveRoots.has(root) && !dcosRoots.includes(root) && !hasReplicaList
+  const isUnusedCopy = (root: string) =>
+    isCopy && !liveRoots.has(root) && !dcosRoots.includes(root) && !application.hasListedDisks?.(options)
   const isReplacing = how === 'mirror' || how === 'whole'
   const installations = roots
     .filter(root => !isUnusedCopy(root))
@@ -225,8 +220,9 @@ function askWhetherStopped(
   return [
     {
       name: getIsStoppedRiskName(id),
-      description: `Is ${name} stopped? ZooKeeper does not show who uses ${formatRoots(unseen)}.${serversNote}`,
+      description: `Is ${name} stopped? ZooKeeper does not show whether it uses the data at ${formatRoots(unseen)} now.${serversNote}`,
       next: [suggest`stop ${name} on all its servers, then add:  --accept ${getIsStoppedRiskName(id)}`],
+      safeFlag: { name: 'accept', value: getIsStoppedRiskName(id) },
     },
   ]
 }
@@ -234,11 +230,19 @@ function askWhetherStopped(
 function refuseOpenRisks(risks: readonly ApplicationRisk[], acceptedRisks: readonly AcceptedRisk[]): void {
   const openRisks = risks.filter(({ name }) => !isAccepted(acceptedRisks, name))
   if (openRisks.length === 0) return
-  throw refusedError(
-    openRisks.map(({ description }) => description),
-    ...uniqueSuggestions(openRisks.flatMap(({ next }) => next)),
-    ...omitFalse(acceptedRisks.length === 0 && suggest`with --accept, also add:  --reason '…'`),
-  )
+  const next = uniqueSuggestions(openRisks.flatMap(({ next }) => next))
+  const safeFlags = openRisks.flatMap(({ safeFlag }) => safeFlag ?? [])
+  const safeWays = uniqueSuggestions(openRisks.flatMap(({ next }) => next.slice(0, 1)))
+  throw new DcosctlError('REFUSED', {
+    what: openRisks.map(({ description }) => description),
+    state: 'Nothing was changed.',
+    next: [...next, ...omitFalse(acceptedRisks.length === 0 && suggest`with --accept, also add:  --reason '…'`)],
+    // The whole command never accepts a loss that the operator could avoid.
+    ...(safeFlags.length === openRisks.length && {
+      missingFlags: safeFlags,
+      brief: { next: safeWays, ...(safeWays.length < next.length && { seeMore: '--verbose shows other ways.' }) },
+    }),
+  })
 }
 
 function toStoppedApplication(

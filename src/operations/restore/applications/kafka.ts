@@ -12,6 +12,7 @@ import { planKafkaTopics } from './kafka/topics.ts'
 import {
   isLiveKafkaCurrent,
   isSameKafkaCluster,
+  nameKafka,
   nameKafkaBroker,
   readKafkaClusterId,
   readLastProducerId,
@@ -50,6 +51,8 @@ export const kafkaApplication: Application = {
     },
     startCounter: 'controller_epoch',
   },
+  hasListedDisks: ({ kafkaReplicas }, backup) =>
+    kafkaReplicas.some(report => !backup || belongsToCluster(report, readKafkaClusterId(backup))),
   assess(installations, options) {
     for (const reports of Map.groupBy(options.kafkaReplicas, ({ source }) => source?.host).values())
       refuseListOfOtherCluster(installations, reports)
@@ -86,7 +89,7 @@ function describeNewClusterId(kafka: RestoredInstallation): ApplicationFindings 
   const backedUp = readKafkaClusterId(kafka.backup)
   const liveId = readKafkaClusterId(kafka.live)
   if (liveId === undefined || isSameKafkaCluster(kafka) || !kafka.covers('cluster/id')) return {}
-  const note = `Kafka in ${kafka.root} gets the cluster id ${backedUp} in place of ${liveId}. Only brokers with that id in their meta.properties start.`
+  const note = `${nameKafka(kafka.root)} gets the cluster id ${backedUp} in place of ${liveId}. Only brokers with that id in their meta.properties start.`
   return { notes: [note] }
 }
 
@@ -97,7 +100,7 @@ function assessKafka(kafka: RestoredInstallation, options: ApplicationOptions): 
   const counters = advanceKafkaCounters(kafka, replicas, options)
   const topics = planKafkaTopics(kafka, replicas, counters.controllerEpoch, options)
   const settings = compareKafkaSettings(kafka, topics.withMessages, options)
-  const exactNote = `Kafka in ${root} gets the backup's exact bytes. If its brokers have run since the backup, they will drop messages that they acknowledge.`
+  const exactNote = `${nameKafka(root)} gets the backup's exact bytes. If its brokers have run since the backup, they will drop messages that they acknowledge.`
   return [
     findMigration(kafka),
     describeNewClusterId(kafka),
@@ -105,14 +108,15 @@ function assessKafka(kafka: RestoredInstallation, options: ApplicationOptions): 
     ...(options.isExact ? [{ notes: [lossNote(exactNote)] }] : [counters, leaveOutPendingRequests(kafka)]),
     topics,
     settings,
-    { afterwards: [`Start the brokers of Kafka in ${root}. Restart any that were running.`] },
+    { afterwards: [`Start the brokers of ${nameKafka(root)}. Restart any that were running.`] },
   ]
 }
 
-function listOwnReports(kafka: RestoredInstallation, options: ApplicationOptions): readonly KafkaLogDirReport[] {
-  const id = getRestoredClusterId(kafka)
-  return options.kafkaReplicas.filter(({ clusterId }) => clusterId === undefined || clusterId === id)
-}
+const belongsToCluster = ({ clusterId }: KafkaLogDirReport, id: string | undefined): boolean =>
+  clusterId === undefined || clusterId === id
+
+const listOwnReports = (kafka: RestoredInstallation, options: ApplicationOptions): readonly KafkaLogDirReport[] =>
+  options.kafkaReplicas.filter(report => belongsToCluster(report, getRestoredClusterId(kafka)))
 
 const describeListedFolders = (reports: readonly KafkaLogDirReport[]): ApplicationFindings => ({
   notes: [...Map.groupBy(reports, ({ broker }) => broker)].flatMap(([broker, brokerReports]) => {
@@ -145,13 +149,13 @@ function refuseUnsafeScope(kafka: RestoredInstallation): void {
   const isOtherCluster = readKafkaClusterId(live) !== undefined && !isSameKafkaCluster(kafka)
   if (how === 'merge' && isOtherCluster)
     throw refusedError(
-      `Kafka in ${root} has the cluster id ${readKafkaClusterId(live)} now, and ${readKafkaClusterId(backup)} in the backup. A broker makes a new id when it finds none.`,
+      `${nameKafka(root)} has the cluster id ${readKafkaClusterId(live)} now, and ${readKafkaClusterId(backup)} in the backup. A broker makes a new id when it finds none.`,
       suggest`to replace it, use:  ${onlyFlag('')} --how overwrite`,
     )
   const hasOldProducerIds = (readLastProducerId(live) ?? -1n) < (readLastProducerId(backup) ?? -1n)
   if (beginsAt.startsWith('brokers') && (!isLiveKafkaCurrent(kafka) || hasOldProducerIds))
     throw refusedError(
-      `Kafka in ${root} has lost more than its topics: its cluster id, its controller's epoch or its last producer id is missing or old.`,
+      `${nameKafka(root)} has lost more than its topics: its cluster id, its controller's epoch or its last producer id is missing or old.`,
       suggest`restore all of it:  ${onlyFlag('')}`,
     )
 }
@@ -168,7 +172,7 @@ function leaveOutPendingRequests({ root, backup, covers }: RestoredInstallation)
 function findMigration({ root, backup, live }: RestoredInstallation): ApplicationFindings {
   if (!backup.has('migration') && !live.has('migration')) return {}
   const name = applicationRisks.kraftMigration
-  const description = `Kafka in ${root} has begun to migrate to KRaft. Its controllers have their own copy of the metadata, which this restore does not change.`
+  const description = `${nameKafka(root)} has begun to migrate to KRaft. Its controllers have their own copy of the metadata, which this restore does not change.`
   return {
     notes: [description],
     risks: [{ name, description, next: [suggest`to restore anyway, add:  --accept ${name}`] }],

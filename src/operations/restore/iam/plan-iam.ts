@@ -2,7 +2,7 @@
 
 import { buildRestoreIamPlan } from '../../../../runbooks/restore-iam.ts'
 import { pinFirstBackupObjectOfKind } from '../../../backup/read/pinned-object.ts'
-import { errorMessage, refusedError } from '../../../base/errors.ts'
+import { errorMessage, refusedError, toAcceptFlag } from '../../../base/errors.ts'
 import { formatCount } from '../../../base/text/format.ts'
 import { suggest } from '../../../base/text/suggestion.ts'
 import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
@@ -30,7 +30,7 @@ export const planIamRestore: RestorePlanner = async (ctx, backup, options) => {
       `The current IAM database can't be dumped, so it can't be saved before the restore: ${current.why}.`,
       suggest`see why:  ${buildNodeLogsCommand('iamDatabase')}`,
       suggest`if CockroachDB runs, and the database is lost or damaged:  --accept ${unsavedIamAcceptFlagValue} --reason '…'`,
-    )
+    ).withMissingFlags(toAcceptFlag(unsavedIamAcceptFlagValue))
   return buildRestoreIamPlan({
     cluster: ctx.file.cluster,
     masters: listMasterNames(ctx),

@@ -1,6 +1,7 @@
 // Makes sure that every member of an ensemble can be stopped and started again.
 
 import { errorMessage } from '../../../base/errors.ts'
+import { formatNodeProblems } from '../../../base/text/node-problems.ts'
 import { PortClosedError } from '../../../clients/ssh/errors.ts'
 import type { ActionHandler, ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
@@ -19,11 +20,11 @@ import type { NodeName } from '../../../plan/types.ts'
 
 export const membersReadyForRestoreCheck: GateCheck<'members-ready'> = async ({ members, room }, ctx) => {
   const results = await Promise.all(members.map(node => findObstacle(ctx, node, room).catch(errorMessage)))
-  const obstacles = results.flatMap((obstacle, at) => (obstacle === undefined ? [] : [`${members[at]}: ${obstacle}`]))
-  const wanted = `a way to stop and start ZooKeeper, and ${room} KiB free on each`
+  const obstacles = members.flatMap((node, at) => (results[at] ? { node, message: `${node}: ${results[at]}` } : []))
+  const wanted = `a way to stop and start ZooKeeper${room > 0 ? `, and ${room} KiB free on each` : ''}`
   return {
     well: obstacles.length === 0,
-    saw: obstacles.join('; ') || `${members.length} of ${members.length} members`,
+    saw: formatNodeProblems(obstacles) || `${members.length} of ${members.length} members`,
     wanted,
   }
 }
@@ -49,7 +50,7 @@ async function findObstacle(ctx: ClusterContext, node: NodeName, requiredKib: nu
   if (privatePath !== undefined) return describePrivatePath(privatePath)
   if (badFolder !== undefined) return badFolder
   const freeKib = disks[0]?.freeKib ?? 0
-  if (freeKib < requiredKib) return `only ${freeKib} KiB free in ${dataDir}`
+  if (freeKib < requiredKib) return `only ${freeKib} KiB free in ${dataDir}, of ${requiredKib} needed`
   if (!(await scriptPasses('command -v systemd-run'))) return 'it has no systemd'
   if (process)
     return (

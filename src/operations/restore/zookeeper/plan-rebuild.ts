@@ -1,6 +1,6 @@
 // Plans to rebuild ZooKeeper on one master or member from the others.
 
-import { refusedError } from '../../../base/errors.ts'
+import { refusedError, toAcceptFlag } from '../../../base/errors.ts'
 import { pollUntil } from '../../../base/poll.ts'
 import { prefixSuggestion, type Suggestion, shell, suggest } from '../../../base/text/suggestion.ts'
 import { formatDuration } from '../../../cluster/config/duration.ts'
@@ -160,7 +160,7 @@ export function findRebuildSources(
     `ZooKeeper is unhealthy on another ${noun}, too: ${reason}.`,
     prefixSuggestion('start it there first; ', seeLogs),
     suggest`or rebuild ${node} all the same:  --accept ${unhealthyMasterAcceptFlagValue} --reason '…'`,
-  )
+  ).withMissingFlags(toAcceptFlag(unhealthyMasterAcceptFlagValue))
 }
 
 /** Refuses to stop a working server while another one is down: the operator may have named the wrong one. */

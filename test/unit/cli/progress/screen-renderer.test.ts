@@ -271,3 +271,19 @@ test('a process that exits in mid-run gives the cursor back', async () => {
   await renderer.close()
   expect(process.listeners('exit')).toEqual(before)
 })
+
+test('a warning stays on the screen after its step, once', async () => {
+  const { told, pausedAt, end } = recordedRun()
+  const warned = told
+    .slice(pausedAt)
+    .flatMap((event): TimestampedRunEvent[] =>
+      event.event === 'step-finished' && event.part.includes('/a4/')
+        ? [{ event: 'said', at: event.at, part: event.part, text: 'its disk is nearly full', isWarning: true }, event]
+        : [event],
+    )
+  const terminal = fakeTerminal(80, 24)
+
+  await screenOf(terminal, () => end, warned, told.slice(0, pausedAt)).close()
+
+  expect(shown(terminal).match(/! a4: its disk is nearly full/g)).toHaveLength(1)
+})

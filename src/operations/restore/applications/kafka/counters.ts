@@ -4,7 +4,7 @@ import { omitFalse } from '../../../../plan/builders.ts'
 import type { ApplicationFindings, ApplicationOptions, RestoredInstallation } from '../application.ts'
 import { joinZnodePath, listMatchingPaths } from '../znodes.ts'
 import type { KafkaLogDirReport } from './replica-report.ts'
-import { isLiveKafkaCurrent, readControllerEpoch, readLastProducerId } from './znodes.ts'
+import { isLiveKafkaCurrent, nameKafka, readControllerEpoch, readLastProducerId } from './znodes.ts'
 
 /** How far an epoch is raised above the highest that is known. Each election takes one. */
 export const kafkaEpochMargin = 1000
@@ -37,11 +37,11 @@ export function advanceKafkaCounters(
   return {
     controllerEpoch: epoch ? Number(epoch.data) : (readControllerEpoch(live) ?? 0),
     edits: { set: counters.map(({ path, data }) => ({ path: joinZnodePath(root, path), data })) },
-    notes: counters.map(({ note }) => `Kafka in ${root}: ${note}.`),
+    notes: counters.map(({ note }) => `${nameKafka(root)}: ${note}.`),
     afterwards: omitFalse(
       hasGeneratedIds &&
         covers('brokers/seqid') &&
-        `Set broker.id for each broker that you add to Kafka in ${root}: it may generate an id that is in use.`,
+        `Set broker.id for each broker that you add to ${nameKafka(root)}: it may generate an id that is in use.`,
     ),
   }
 }

@@ -7,7 +7,7 @@ import { lossNote, type Note } from '../../../../plan/notes.ts'
 import type { ApplicationFindings, ApplicationOptions, ApplicationRisk, RestoredInstallation } from '../application.ts'
 import { applicationRisks } from '../risk-names.ts'
 import { formatNamesForNote, getRestoredZnode, joinZnodePath, listMatchingPaths } from '../znodes.ts'
-import { encodeKafkaConfig, isLiveKafkaCurrent, type KafkaConfig, readKafkaConfig } from './znodes.ts'
+import { encodeKafkaConfig, isLiveKafkaCurrent, type KafkaConfig, nameKafka, readKafkaConfig } from './znodes.ts'
 
 /** The settings of a topic. Those of brokers have `log.` in front. */
 const retentionKeys = ['retention.ms', 'retention.bytes', 'cleanup.policy'] as const
@@ -41,7 +41,7 @@ interface TopicSettings {
 export function compareKafkaSettings(
   kafka: RestoredInstallation,
   topics: readonly string[],
-  { keepsKafkaMessages }: ApplicationOptions,
+  { isExact, keepsKafkaMessages }: ApplicationOptions,
 ): ApplicationFindings {
   const { root } = kafka
   const isCurrent = isLiveKafkaCurrent(kafka)
@@ -69,9 +69,9 @@ export function compareKafkaSettings(
   const others = isCurrent ? listOtherChanges(kafka) : []
   const dangers = omitFalse(
     shorter.length > 0 &&
-      `Kafka in ${root} may delete messages at once, since its retention goes back (${formatShortList(shorter, '; ')}).`,
+      `${nameKafka(root)} may delete messages at once, since its retention goes back (${formatShortList(shorter, '; ')}).`,
     unknown.length > 0 &&
-      `Kafka in ${root} has lost the retention of ${formatCount(unknown.length, 'topic')} (${formatShortList(unknown)}). If it was raised since the backup, the brokers delete messages at once.`,
+      `${nameKafka(root)} has lost the retention of ${formatCount(unknown.length, 'topic')} (${formatShortList(unknown)}). If it was raised since the backup, the brokers delete messages at once.`,
   )
   const name = applicationRisks.shorterKafkaRetention
   const canKeep = !keepsKafkaMessages && topicSettings.some(({ topic }) => kafka.covers(`config/topics/${topic}`))
@@ -79,7 +79,11 @@ export function compareKafkaSettings(
     canKeep && suggest`to keep the live retention, or set none where it is lost, add:  --keep-kafka-messages`,
     suggest`${canKeep ? 'or' : 'if that does no harm,'} add:  --accept ${name}`,
   )
-  const risks = [...dangers.map(description => ({ name, description, next })), ...findBareTopicRisks(kafka, [...bare])]
+  const safeFlag = canKeep && !isExact ? { name: 'keep-kafka-messages', question: 'keep all messages' } : undefined
+  const risks = [
+    ...dangers.map(description => ({ name, description, next, safeFlag })),
+    ...findBareTopicRisks(kafka, [...bare]),
+  ]
   return {
     edits: {
       set: editedTopics.map(({ topic, restored }) => ({
@@ -91,7 +95,7 @@ export function compareKafkaSettings(
     notes: omitFalse<Note>(
       changes.length > 0 && `Settings of topics that go back: ${formatNamesForNote(changes, '; ')}.`,
       others.length > 0 && `Other settings, users and ACLs of Kafka that go back: ${formatNamesForNote(others)}.`,
-      !isCurrent && `All settings, users and ACLs of Kafka in ${root} go back to those of the backup.`,
+      !isCurrent && `All settings, users and ACLs of ${nameKafka(root)} go back to those of the backup.`,
       keptLive.length > 0 && `These topics keep their live retention: ${formatNamesForNote(keptLive)}.`,
       madeUnlimited.length > 0 && `These topics get an unlimited retention: ${formatNamesForNote(madeUnlimited)}.`,
       ...risks.map(({ description }) => lossNote(description)),
@@ -122,7 +126,7 @@ function findBareTopicRisks({ root }: RestoredInstallation, topics: readonly str
   return [
     {
       name,
-      description: `Kafka in ${root} has lost the settings of ${formatCount(topics.length, 'topic')} (${formatShortList(topics)}), and this restore leaves them out. The brokers would delete messages by their default retention.`,
+      description: `${nameKafka(root)} has lost the settings of ${formatCount(topics.length, 'topic')} (${formatShortList(topics)}), and this restore leaves them out. The brokers would delete messages by their default retention.`,
       next: [
         suggest`first restore the settings:  ${formatOnlyFlag(root, 'config/topics', topics)} --keep-kafka-messages`,
         suggest`or add:  --accept ${name}`,

@@ -5,7 +5,7 @@ import { refusedError } from '../../../../base/errors.ts'
 import type { RestoredInstallation } from '../application.ts'
 import { formatNamesForNote } from '../znodes.ts'
 import type { KafkaReplica } from './replica-report.ts'
-import { isLiveKafkaCurrent, isUnusedSinceRestore, readKafkaTopic, readPartitionState } from './znodes.ts'
+import { isLiveKafkaCurrent, isUnusedSinceRestore, nameKafka, readKafkaTopic, readPartitionState } from './znodes.ts'
 
 const listIds = (replicas: readonly KafkaReplica[]): readonly string[] => [
   ...new Set(replicas.flatMap(({ topicId }) => topicId ?? [])),
@@ -77,7 +77,7 @@ export function chooseKafkaTopicIds(
   if (uncertain.length === 0) return new Map(topics.map(({ name, ids }) => [name, ids[0]]))
   throw refusedError(
     uncertain.flatMap(({ name, replicas, ids }) => [
-      `The topic ${name} of Kafka in ${kafka.root} has ${ids.length} ids on the disks, and it is not known which one to keep.`,
+      `The topic ${name} of ${nameKafka(kafka.root)} has ${ids.length} ids on the disks, and it is not known which one to keep.`,
       ...ids.map(
         id =>
           `With the id ${id}: ${formatReplicaFolders(replicas.filter(({ topicId }) => topicId === id))}${listIdsWithMessages(replicas).includes(id) ? '' : ' (no messages)'}.`,

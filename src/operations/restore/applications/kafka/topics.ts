@@ -22,7 +22,7 @@ import {
 } from './replica-report.ts'
 import { type KafkaPartitionPlan, type KafkaTopicPlan, planKafkaTopic } from './topic.ts'
 import { chooseKafkaTopicIds, formatReplicaFolders, isOtherTopicId } from './topic-id.ts'
-import { encodeKafkaConfig, isLiveKafkaCurrent, readKafkaTopic } from './znodes.ts'
+import { encodeKafkaConfig, isLiveKafkaCurrent, nameKafka, readKafkaTopic } from './znodes.ts'
 
 /**
  * These never vanish. Kafka would create them again under a new id, which its brokers refuse, and no consumer group or
@@ -142,9 +142,9 @@ export function planKafkaTopics(
           'Topics and partitions that are only on unlisted brokers or folders are not rebuilt.',
         lostTopics.length > 0 &&
           lossNote(
-            `Kafka in ${root} loses ${formatCount(lostTopics.length, 'topic')} that the backup lacks: ${formatNamesForNote(lostTopics)}. The files stay on the brokers.`,
+            `${nameKafka(root)} loses ${formatCount(lostTopics.length, 'topic')} that the backup lacks: ${formatNamesForNote(lostTopics)}. The files stay on the brokers.`,
           ),
-        mayHideTopics && lossNote(`Kafka in ${root} loses all topics that were created since the backup.`),
+        mayHideTopics && lossNote(`${nameKafka(root)} loses all topics that were created since the backup.`),
       ),
     ],
     afterwards: omitFalse(
@@ -202,9 +202,9 @@ function describeLeaders(
   const formatListTime = () => new Date(Math.min(...reports.map(({ timeMs }) => timeMs))).toISOString()
   return omitFalse(
     live.length > 0 &&
-      `Kafka in ${root} keeps the live leaders, in-sync replicas and epochs of ${formatCount(live.length, 'partition')}.`,
+      `${nameKafka(root)} keeps the live leaders, in-sync replicas and epochs of ${formatCount(live.length, 'partition')}.`,
     disks.length > 0 &&
-      `Kafka in ${root} gets new leader epochs for ${formatCount(disks.length, 'partition')}, and as leaders the most complete replicas of ${formatListTime()}: ${formatNamesForNote(leaders, '; ')}.`,
+      `${nameKafka(root)} gets new leader epochs for ${formatCount(disks.length, 'partition')}, and as leaders the most complete replicas of ${formatListTime()}: ${formatNamesForNote(leaders, '; ')}.`,
   )
 }
 
@@ -216,7 +216,7 @@ function findLeaderRisks(
   const hasReports = reports.length > 0
   const { unknownKafkaLeaders, missingKafkaReplicas } = applicationRisks
   const list = (subset: readonly KafkaPartitionPlan[]) =>
-    `${formatCount(subset.length, 'partition')} of Kafka in ${root} (${formatShortList(subset.map(({ name }) => name))})`
+    `${formatCount(subset.length, 'partition')} of ${nameKafka(root)} (${formatShortList(subset.map(({ name }) => name))})`
   const completeList = reports.some(({ source }) => source)
     ? ['add the brokers and folders that are missing to --kafka-brokers']
     : [
@@ -239,6 +239,9 @@ function findLeaderRisks(
         ),
         suggest`or, if no broker has these messages, add:  --accept ${unknownKafkaLeaders}`,
       ],
+      safeFlag: hasReports
+        ? undefined
+        : { name: 'kafka-brokers', value: '…', question: 'The hosts of all brokers, with commas' },
     },
     partial.length > 0 && {
       name: missingKafkaReplicas,

@@ -75,3 +75,6 @@ export const isLiveKafkaCurrent = (kafka: RestoredInstallation): boolean =>
   !kafka.isLiveDisputed &&
   isSameKafkaCluster(kafka) &&
   (readControllerEpoch(kafka.live) ?? -1) >= (readControllerEpoch(kafka.backup) ?? 0)
+
+/** Names an installation in a sentence, with its chroot if it has one. */
+export const nameKafka = (root: string): string => (root === '/' ? 'Kafka' : `Kafka in ${root}`)

@@ -1,0 +1,25 @@
+// Lists the problems of several nodes, and says a cause that they share once.
+
+import { formatShortList } from './format.ts'
+
+interface NodeMessage {
+  readonly node: string
+  /** It names the node. */
+  readonly message: string
+}
+
+/** Leaves out the node's name, and the address that follows it in brackets. */
+function withoutNode({ node, message }: NodeMessage): string {
+  const name = node.replaceAll(/\W/g, '\\$&')
+  return message.replaceAll(new RegExp(`(?<![\\w./-])${name}(?![\\w/-]|\\.\\w)( \\(\\S+:\\d+\\))?`, 'g'), '')
+}
+
+/** Returns text like `m1 has no leader (likewise m2, m3)`, with one part for each cause. */
+export function formatNodeProblems(problems: readonly NodeMessage[]): string {
+  const causes = [...Map.groupBy(problems, withoutNode).values()].map(([first, ...others]) => {
+    const message = first?.message.replace(/\.$/, '') ?? ''
+    const otherNodes = others.filter(other => other.message !== first?.message).map(({ node }) => node)
+    return otherNodes.length === 0 ? message : `${message} (likewise ${formatShortList(otherNodes)})`
+  })
+  return formatShortList(causes, '; ')
+}

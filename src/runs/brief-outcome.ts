@@ -1,0 +1,44 @@
+// Shortens the end of a run for the screen. JSON, `--verbose` and `run show` have all of it.
+
+import { type Suggestion, shell, suggestsCommand } from '../base/text/suggestion.ts'
+import type { RunStopReason } from '../engine/events.ts'
+import { findGate } from '../engine/plan-parts.ts'
+import type { RunState } from '../engine/state.ts'
+import { offersOverride } from '../plan/override.ts'
+import { pointsToCheck } from './overview-hints.ts'
+
+export const maxNextSteps = 3
+
+const toSentence = (text: string): string => text.replace(/\.?$/, '.')
+
+/** Says why a run has stopped, in a line for each fact. `heading` is such as "The backup failed". */
+export function describeStop(
+  heading: string,
+  { part, why, reason }: RunStopReason,
+  { plan, gates, steps }: RunState,
+): readonly string[] {
+  const gate = gates.get(part)
+  if (why === 'gate' && gate?.is === 'unwell' && gate.verdict)
+    return [
+      `${heading}, because a check did not pass.`,
+      toSentence(`Check: ${findGate(plan, part)?.title}`),
+      toSentence(`Found: ${gate.verdict.saw}`),
+    ]
+  if (why === 'budget' || (why === 'step' && steps.get(part)?.is === 'failed'))
+    return [`${heading}.`, toSentence(reason)]
+  return [toSentence(`${heading}: ${reason}`)]
+}
+
+/**
+ * Chooses the likeliest steps for a paused run: the repairs, the resume, and then other ways on.
+ * @param seeAll takes the place of the resume if not all repairs fit before it
+ */
+export function chooseNextSteps(suggestions: readonly Suggestion[], seeAll: Suggestion): readonly Suggestion[] {
+  const resumeIndex = suggestions.findIndex(suggestion => suggestsCommand(suggestion, shell`dcosctl run resume`))
+  const beforeResume = resumeIndex === -1 ? suggestions : suggestions.slice(0, resumeIndex)
+  const repairs = beforeResume.length > 1 ? beforeResume.filter(step => !pointsToCheck(step)) : beforeResume
+  if (repairs.length >= maxNextSteps) return [...repairs.slice(0, maxNextSteps - 1), seeAll]
+  const waysOn = suggestions.slice(beforeResume.length)
+  const canRollBack = waysOn.some(way => suggestsCommand(way, shell`dcosctl run rollback`))
+  return [...repairs, ...waysOn.filter(way => !canRollBack || !offersOverride(way))].slice(0, maxNextSteps)
+}

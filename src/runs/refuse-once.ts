@@ -1,0 +1,48 @@
+// Makes a plan, or refuses it once for all the flags that it lacks.
+
+import { DcosctlError, mergeRefusals } from '../base/errors.ts'
+import type { DcosPlan } from '../plan/dcos-plan.ts'
+import { willPromptForConfirmation } from './confirm.ts'
+
+interface PlanningFlags {
+  readonly plan: boolean
+  readonly confirm?: string | undefined
+  readonly accept?: readonly string[] | undefined
+  readonly reason?: string | undefined
+}
+
+/** @param makePlan must change nothing, since it is called again to see what else it would refuse */
+export async function planOrRefuseOnce<F extends PlanningFlags>(
+  cluster: string,
+  flags: F,
+  makePlan: (flags: F) => Promise<DcosPlan>,
+): Promise<DcosPlan> {
+  try {
+    return await makePlan(flags)
+  } catch (error) {
+    if (!(error instanceof DcosctlError) || error.missingFlags.length === 0) throw error
+    const refusal = mergeRefusals(error, ...(await findLaterRefusals(error, flags, makePlan)))
+    const lacksConfirmation = !flags.plan && flags.confirm === undefined && !willPromptForConfirmation(undefined)
+    throw lacksConfirmation && refusal.missingFlags.length > 0
+      ? refusal.withMissingFlags(...refusal.missingFlags, { name: 'confirm', value: cluster })
+      : refusal
+  }
+}
+
+/** Plans as if the risks were accepted. A plan that is made this way is thrown away. */
+async function findLaterRefusals<F extends PlanningFlags>(
+  { missingFlags }: DcosctlError,
+  flags: F,
+  makePlan: (flags: F) => Promise<DcosPlan>,
+): Promise<readonly DcosctlError[]> {
+  const { accept = [], reason } = flags
+  const risks = missingFlags.flatMap(({ value, canBeAssumed }) => (canBeAssumed && value) || [])
+  if (risks.length < missingFlags.length || risks.every(risk => accept.includes(risk))) return []
+  const assumedFlags = { ...flags, accept: [...accept, ...risks], reason: reason || 'assumed' }
+  try {
+    await makePlan(assumedFlags)
+    return []
+  } catch (error) {
+    return error instanceof DcosctlError ? [error, ...(await findLaterRefusals(error, assumedFlags, makePlan))] : []
+  }
+}
