@@ -70,7 +70,7 @@ describe('applications on an ensemble', { ...unless(labUnavailable({ s3: false }
     await typeInShell('rm -f replicas.txt')
     for (let tries = 0; tries < 12; tries++) {
       const added = [...flags].flatMap(flag => flag.replace("'…'", 'advised').split(' '))
-      const { exit, stdout, stderr } = await operator.dcosctl(['restore', ...args, ...added, '--plan'])
+      const { exit, stdout, stderr } = await operator.dcosctl(['restore', ...args, ...added, '--plan', '--verbose'])
       if (exit === 0) {
         const report = await succeeds(operator, 'restore', ...args, ...added, '--confirm', 'lab')
         return { refusals: unwrap(refusals.join('')), plan: unwrap(stdout), report: unwrap(report) }
