@@ -18,7 +18,7 @@ import {
 } from './gates.ts'
 
 export interface StopAndCopyBackupOptions extends BackupPlanOptions {
-  readonly patience: { readonly cluster: GateTiming; readonly master: GateTiming }
+  readonly timing: { readonly cluster: GateTiming; readonly master: GateTiming }
   readonly accepted: readonly AcceptedRisk[]
 }
 
@@ -26,7 +26,7 @@ export function buildStopAndCopyBackupPlan(
   facts: ClusterFactsWithoutAgents,
   options: StopAndCopyBackupOptions,
 ): DcosPlan {
-  const { patience, accepted } = options
+  const { timing, accepted } = options
   const masters = facts.masters.map(({ name }) => name)
   const objects = planBackupObjects(facts, 'files').map(asStopped)
   const getSource = (kind: PlannedBackupObject['what']) => objects.find(object => object.what === kind)?.from ?? ''
@@ -50,21 +50,21 @@ export function buildStopAndCopyBackupPlan(
     ),
     accepted,
     stages: nonEmptyStages(
-      stage('preflight', 'Check that the store is writable', [storeWritableGate(options.store, patience.cluster)]),
+      stage('preflight', 'Check that the store is writable', [storeWritableGate(options.store, timing.cluster)]),
       stage('zookeeper', `Stop ZooKeeper on ${follower} and copy its files`, [
-        ...stopAndCopyParts('zookeeper', follower, masters, patience.cluster),
-        exhibitorAllServingGate(masters, patience.master),
-        zookeeperQuorumGate(masters, patience.master),
+        ...stopAndCopyParts('zookeeper', follower, masters, timing.cluster),
+        exhibitorAllServingGate(masters, timing.master),
+        zookeeperQuorumGate(masters, timing.master),
       ]),
       stage('mesos', `Stop the Mesos master on ${standby} and copy its replicated logs`, [
-        ...stopAndCopyParts('mesos-master', standby, masters, patience.cluster),
-        registrarRecoveredGate('All masters have recovered their registrar log', masters, patience.master),
-        oneMesosLeaderGate(masters, patience.master),
+        ...stopAndCopyParts('mesos-master', standby, masters, timing.cluster),
+        registrarRecoveredGate('All masters have recovered their registrar log', masters, timing.master),
+        oneMesosLeaderGate(masters, timing.master),
       ]),
       stage(
         'backup',
         'Take the backup',
-        buildBackupSteps({ ...options, objects, absent: facts.holds.absent, way: 'stopped' }, patience.cluster),
+        buildBackupSteps({ ...options, objects, absent: facts.holds.absent, method: 'stopped' }, timing.cluster),
       ),
     ),
   }

@@ -29,7 +29,7 @@ export interface NoQuorumBackupFacts extends HasClusterKind {
    */
   readonly members: readonly MemberZxidOnDisk[]
   /** Set if there may be a quorum, but TLS keeps us from asking. It says why. */
-  readonly unaskable?: string | undefined
+  readonly tlsProblem?: string | undefined
 }
 
 const noLeaderReason = 'there is no leader to ask while ZooKeeper has no quorum'
@@ -49,9 +49,9 @@ export function buildNoQuorumBackupPlan(
   options: BackupPlanOptions & { readonly accepted: readonly AcceptedRisk[] },
   timing: GateTiming,
 ): DcosPlan {
-  const { cluster, members, unaskable } = facts
+  const { cluster, members, tlsProblem } = facts
   const { lockFallback } = options
-  const state = unaskable === undefined ? 'ZooKeeper has no quorum' : "ZooKeeper can't be asked"
+  const state = tlsProblem === undefined ? 'ZooKeeper has no quorum' : "ZooKeeper can't be asked"
   const node = getClusterKindLabelsAndFeatures(facts).nodeNoun
   const skippedItems = keepItemsSupportedByCluster(facts, skippedComponents)
   const readableMembers = members.filter(hasReadableMemberDisk)
@@ -76,7 +76,7 @@ export function buildNoQuorumBackupPlan(
     cluster,
     title: `Back up ${cluster.name} to ${options.store} from the ${node}s' disks: ${state}`,
     ...toNoteFields([
-      ...(unaskable === undefined ? [] : [`${unaskable}.`]),
+      ...(tlsProblem === undefined ? [] : [`${tlsProblem}.`]),
       ...(bestMember ? [formatSourceChoice(bestMember, otherMembers)] : []),
       ...unreadMembers.map(({ name, why }) => `${name} can't be read: ${why}`),
       ...reportNotes,
@@ -95,7 +95,7 @@ export function buildNoQuorumBackupPlan(
           timing,
         ),
       ]),
-      stage('backup', 'Take the backup', buildBackupSteps({ ...options, way: 'files', objects, absent }, timing)),
+      stage('backup', 'Take the backup', buildBackupSteps({ ...options, method: 'files', objects, absent }, timing)),
     ),
   }
 }

@@ -38,21 +38,21 @@ export interface BackupPlanOptions {
 
 /** What a backup locks if it can't have its usual lock. */
 export interface BackupLockFallback {
-  readonly on: 'disks' | 'nothing'
-  readonly why: string
+  readonly lockOn: 'disks' | 'nothing'
+  readonly reason: string
 }
 
-export const formatLockFallbackNote = ({ on, why }: BackupLockFallback): string =>
-  on === 'disks'
-    ? `The lock is on the disks, because ZooKeeper refuses it (${why}).`
-    : `No lock keeps other runs out, and the manifest says so: ${why}.`
+export const formatLockFallbackNote = ({ lockOn, reason }: BackupLockFallback): string =>
+  lockOn === 'disks'
+    ? `The lock is on the disks, because ZooKeeper refuses it (${reason}).`
+    : `No lock keeps other runs out, and the manifest says so: ${reason}.`
 
 const fallbackLockKinds = { disks: 'reading-without-zookeeper', nothing: 'none' } as const
 
 export interface OnlineBackupOptions extends BackupPlanOptions {
-  readonly way: OnlineBackupMethod
+  readonly method: OnlineBackupMethod
   /** The result of comparing the data of ZooKeeper's members. */
-  readonly compared?: MemberComparison
+  readonly comparison?: MemberComparison
 }
 
 export interface ClusterFactsForBackup extends Pick<ClusterFacts, 'cluster' | 'masters' | 'holds'> {
@@ -72,14 +72,14 @@ export function buildOnlineBackupPlan(
   options: OnlineBackupOptions & { readonly unavailable?: readonly UnavailableMaster[] },
   timing: GateTiming,
 ): DcosPlan {
-  const { way, unavailable = [] } = options
-  const serving = [...facts.masters, ...unavailable.filter(({ serves }) => serves)].map(({ name }) => name)
-  const lacking = listMissingLeaderData(facts, unavailable).map(
+  const { method, unavailable = [] } = options
+  const liveNodes = [...facts.masters, ...unavailable.filter(({ isInQuorum }) => isInQuorum)].map(({ name }) => name)
+  const gapNotes = listMissingLeaderData(facts, unavailable).map(
     ({ what, why }) => `Not included: ${what}, because ${why}.`,
   )
   return buildOnlinePlan(
-    { cluster: facts.cluster, serving, unavailable, lacking },
-    { ...options, ...planContents(facts, way, unavailable) },
+    { cluster: facts.cluster, liveNodes, unavailable, gapNotes },
+    { ...options, ...planContents(facts, method, unavailable) },
     timing,
   )
 }
@@ -89,14 +89,14 @@ export function buildEnsembleBackupPlan(
   options: OnlineBackupOptions,
   timing: GateTiming,
 ): DcosPlan {
-  const serving = [from, ...orElse, ...notCopied]
-  const reachedNodes = [...serving, ...unavailable.filter(({ isReached }) => isReached).map(({ name }) => name)]
+  const liveNodes = [from, ...orElse, ...notCopied]
+  const reachedNodes = [...liveNodes, ...unavailable.filter(({ isReached }) => isReached).map(({ name }) => name)]
   const objects = [
-    planZookeeperBackupObject(options.way, { from, orElse }),
+    planZookeeperBackupObject(options.method, { from, orElse }),
     ...reachedNodes.toSorted(compareNamesNaturally).map(nodeFilesObject),
   ]
   return buildOnlinePlan(
-    { cluster, serving, unavailable, lacking: [] },
+    { cluster, liveNodes, unavailable, gapNotes: [] },
     { ...options, objects, absent: listUnreachableFiles(unavailable) },
     timing,
   )
@@ -104,37 +104,42 @@ export function buildEnsembleBackupPlan(
 
 export function buildConnectionStringBackupPlan(
   { cluster, from, orElse, unavailable }: EnsembleBackupSources,
-  options: Omit<OnlineBackupOptions, 'way'>,
+  options: Omit<OnlineBackupOptions, 'method'>,
   timing: GateTiming,
 ): DcosPlan {
   const objects = [planZookeeperBackupObject('api', { from, orElse })]
   return buildOnlinePlan(
-    { cluster, serving: [from, ...orElse], unavailable, lacking: [] },
-    { ...options, way: 'api', isWithoutSsh: true, objects, absent: [] },
+    { cluster, liveNodes: [from, ...orElse], unavailable, gapNotes: [] },
+    { ...options, method: 'api', isWithoutSsh: true, objects, absent: [] },
     timing,
   )
 }
 
 interface OnlineBackupTarget extends Pick<EnsembleBackupSources, 'cluster' | 'unavailable'> {
-  readonly serving: readonly NodeName[]
+  readonly liveNodes: readonly NodeName[]
   /** Plan notes about the parts that the backup leaves out. */
-  readonly lacking: readonly string[]
+  readonly gapNotes: readonly string[]
 }
 
 function buildOnlinePlan(
-  { cluster, serving, unavailable, lacking }: OnlineBackupTarget,
+  { cluster, liveNodes, unavailable, gapNotes }: OnlineBackupTarget,
   options: OnlineBackupOptions & PlannedBackupContents,
   timing: GateTiming,
 ): DcosPlan {
   const unreachedNodes = filterUnreachable(unavailable).map(({ name }) => name)
-  const { compared, lockFallback } = options
-  const objects = compared ? options.objects.map(object => preferMajoritySources(object, compared)) : options.objects
-  const disagreement = compared && hasDivergedMembers(compared) ? [formatSourceNote(compared)] : []
-  const reportNotes = [...unavailable.map(({ name, why }) => `${name} is not used as a source: ${why}`), ...lacking]
+  const { comparison, lockFallback } = options
+  const objects = comparison
+    ? options.objects.map(object => preferMajoritySources(object, comparison))
+    : options.objects
+  const disagreement = comparison && hasDivergedMembers(comparison) ? [formatSourceNote(comparison)] : []
+  const reportNotes = [
+    ...unavailable.map(({ name, reason }) => `${name} is not used as a source: ${reason}`),
+    ...gapNotes,
+  ]
   return {
     format: 1,
     runbook: 'backup',
-    lock: lockFallback ? fallbackLockKinds[lockFallback.on] : 'reading',
+    lock: lockFallback ? fallbackLockKinds[lockFallback.lockOn] : 'reading',
     onFailure: 'end',
     cluster,
     title: `Back up ${cluster.name} to ${options.store}`,
@@ -147,7 +152,7 @@ function buildOnlinePlan(
     ...(reportNotes.length > 0 && { reportNotes }),
     accepted: [],
     stages: nonEmptyStages(
-      stage('preflight', 'Check that ZooKeeper has a quorum', [zookeeperQuorumGate(serving, timing, unreachedNodes)]),
+      stage('preflight', 'Check that ZooKeeper has a quorum', [zookeeperQuorumGate(liveNodes, timing, unreachedNodes)]),
       stage('backup', 'Take the backup', buildBackupSteps({ ...options, objects }, timing)),
     ),
   }
@@ -189,7 +194,7 @@ const filterUnreachable = (downMasters: readonly UnavailableMaster[]) =>
   downMasters.filter(({ isReached }) => !isReached)
 
 const listUnreachableFiles = (downMasters: readonly UnavailableMaster[]): readonly ComponentAbsentFromBackup[] =>
-  filterUnreachable(downMasters).map(({ name, why }) => ({ what: `files of ${name}`, why }))
+  filterUnreachable(downMasters).map(({ name, reason }) => ({ what: `files of ${name}`, why: reason }))
 
 const leaderOnlyData: { readonly [L in LeaderService]: ComponentAbsentFromBackup } = {
   mesos: { what: 'Mesos registry, state and flags', why: 'no Mesos master leads with a recovered registry' },
@@ -221,7 +226,7 @@ const controlHostObjects = ({
     what: 'cluster-file',
     from: 'control-host',
     ...(purpose && { purpose }),
-    ...(lockFallback?.on === 'nothing' && { withoutLock: lockFallback.why }),
+    ...(lockFallback?.lockOn === 'nothing' && { withoutLock: lockFallback.reason }),
   },
   ...(isWithoutSsh ? [] : [{ name: 'control/known_hosts', what: 'known-hosts', from: 'control-host' } as const]),
 ]
@@ -238,15 +243,15 @@ const maxBackupAgeSeconds = 3600
 
 /** Returns the steps and gates that take and verify a backup. Shared by all runbooks that need one. */
 export function buildBackupSteps(
-  options: BackupPlanOptions & PlannedBackupContents & { readonly way: BackupMethod },
+  options: BackupPlanOptions & PlannedBackupContents & { readonly method: BackupMethod },
   timing: GateTiming,
 ): readonly PlanPart<Action, Check>[] {
-  const { store, encryption, way, objects, absent, mayLack } = options
+  const { store, encryption, method, objects, absent, mayLack } = options
   return [
     storeWritableGate(store, timing),
     step('take', `Back up to ${store}`, {
       do: 'take-backup',
-      way,
+      way: method,
       store,
       encryption,
       absent,
@@ -262,9 +267,9 @@ export function buildBackupSteps(
   ]
 }
 
-function describeMethod({ way, isWithoutSsh }: OnlineBackupOptions): readonly Note[] {
+function describeMethod({ method, isWithoutSsh }: OnlineBackupOptions): readonly Note[] {
   if (isWithoutSsh) return [stopNote('Nothing is stopped: the znodes are read through the client port.')]
-  if (way === 'files') return [stopNote('Nothing is stopped: the files are copied from running servers.')]
+  if (method === 'files') return [stopNote('Nothing is stopped: the files are copied from running servers.')]
   return [
     stopNote('Nothing is stopped: ZooKeeper is read through its API.'),
     'Such a backup can restore parts of ZooKeeper, but not all of it: that needs a backup of its files.',
@@ -327,7 +332,7 @@ const nodeFilesObject = (name: NodeName): PlannedBackupObject => ({
   from: name,
 })
 
-export type BackupBeforeChange = BackupPlanOptions & PlannedBackupContents & { readonly way: 'files' }
+export type BackupBeforeChange = BackupPlanOptions & PlannedBackupContents & { readonly method: 'files' }
 
 /** Returns the options of the backup that a run takes before it changes DC/OS. */
 export const planBackupBeforeChange = (
@@ -335,7 +340,7 @@ export const planBackupBeforeChange = (
   options: BackupPlanOptions,
 ): BackupBeforeChange => ({
   ...options,
-  way: 'files',
+  method: 'files',
   objects: planBackupObjects(facts, 'files'),
   absent: facts.holds.absent,
 })

@@ -27,12 +27,12 @@ export interface FrameworkToCleanUp {
 
 export interface FrameworkCleanupOptions extends BasePlanOptions {
   readonly masters: readonly NodeName[]
-  readonly patience: GateTiming
+  readonly timing: GateTiming
 }
 
 export function buildFrameworkCleanupPlan(
   { name, key: framework, agents, znodes }: FrameworkToCleanUp,
-  { cluster, masters, notes, accepted, patience }: FrameworkCleanupOptions,
+  { cluster, masters, notes, accepted, timing }: FrameworkCleanupOptions,
 ): DcosPlan {
   return {
     ...resumablePlanFields('clean-up-framework', cluster),
@@ -41,10 +41,10 @@ export function buildFrameworkCleanupPlan(
     accepted,
     stages: nonEmptyStages(
       stage('preflight', 'Check ZooKeeper and Mesos', [
-        zookeeperQuorumGate(masters, patience),
-        oneMesosLeaderGate(masters, patience),
+        zookeeperQuorumGate(masters, timing),
+        oneMesosLeaderGate(masters, timing),
       ]),
-      stage('backup', 'Take a backup', znodes ? buildBackupSteps(znodes.backup, patience) : []),
+      stage('backup', 'Take a backup', znodes ? buildBackupSteps(znodes.backup, timing) : []),
       // Destroy volumes first: Mesos doesn't unreserve a disk that has a volume on it.
       stage(
         'volumes',

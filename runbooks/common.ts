@@ -13,9 +13,9 @@ export const resumablePlanFields = (runbook: RunbookName, cluster: DcosPlan['clu
   ({ format: 1, runbook, lock: 'changing', onFailure: 'pause', cluster }) as const
 
 /** Returns the rules of a rollout that stops at the first node that fails. */
-export const oneNodeAtATime = (order: 'by-rank' | 'as-listed', patience: GateTiming) =>
-  ({ order, atMost: 1, canaries: 0, soak: 0, budget: { failures: 0 }, patience }) as const
+export const oneNodeAtATime = (order: 'by-rank' | 'as-listed', timing: GateTiming) =>
+  ({ order, atMost: 1, canaries: 0, soak: 0, budget: { failures: 0 }, patience: timing }) as const
 
 /** Returns the rules of a rollout that works on several nodes at once, in any order. */
-export const nodesInParallel = (atMost: number, failures: number, patience: GateTiming) =>
-  ({ order: 'any', atMost, canaries: 0, soak: 0, budget: { failures }, patience }) as const
+export const nodesInParallel = (atMost: number, failures: number, timing: GateTiming) =>
+  ({ order: 'any', atMost, canaries: 0, soak: 0, budget: { failures }, patience: timing }) as const

@@ -18,7 +18,7 @@ export interface ComparedApp {
   readonly id: string
   readonly dependsOn: readonly string[]
   /** The result of the comparison. `missing`: wanted, but not in Marathon; `surplus`: in Marathon, but not wanted. */
-  readonly is: 'same' | 'missing' | 'differs' | 'surplus'
+  readonly status: 'same' | 'missing' | 'differs' | 'surplus'
   /** The names of the fields that differ between the desired definition and the one in Marathon. */
   readonly fields: readonly string[]
   /** The app's version in Marathon at the time of the comparison; null if it had none. */
@@ -52,33 +52,33 @@ export interface DeployAppsOptions {
   /** True if Marathon should roll back a deployment that takes too long. */
   readonly rollBack?: boolean
   /** The blue-green settings, by app id, for apps whose new version first runs beside the old one. */
-  readonly beside?: ReadonlyMap<string, BlueGreenOptions> | undefined
-  readonly how: RestoreMode
+  readonly blueGreen?: ReadonlyMap<string, BlueGreenOptions> | undefined
+  readonly mode: RestoreMode
   readonly accepted: readonly AcceptedRisk[]
   /** Timeouts for the gates. `agent.within` also limits each deployment. */
-  readonly patience: { readonly cluster: GateTiming; readonly agent: GateTiming }
+  readonly timeouts: { readonly cluster: GateTiming; readonly agent: GateTiming }
   /** Extra notes for the operator, shown in the plan after the list of changes. */
   readonly remarks: readonly string[]
 }
 
 export function buildDeployAppsPlan(comparedApps: readonly ComparedApp[], options: DeployAppsOptions): DcosPlan {
-  const { cluster, runbook, title, origin, sourceOf, beside, how, patience } = options
+  const { cluster, runbook, title, origin, sourceOf, blueGreen, mode, timeouts } = options
   const goesBack = options.rollBack ? ({ rollBack: true } as const) : {}
   const { before = [], after = [], removed: removedGroups = [] } = options.groups ?? {}
   // Sort against all apps, because a dependency can lead through an app that doesn't change.
   const appsToDeploy = sortByDependencies(
-    comparedApps.filter(app => shouldDeploy(app, how)),
+    comparedApps.filter(app => shouldDeploy(app, mode)),
     comparedApps,
   )
-  const appsToRemove = sortByDependencies(comparedApps.filter(app => shouldRemove(app, how))).toReversed()
+  const appsToRemove = sortByDependencies(comparedApps.filter(app => shouldRemove(app, mode))).toReversed()
   const deployedIds = { apps: getIds(appsToDeploy, 'app'), pods: getIds(appsToDeploy, 'pod') }
   const settledGate = gate(
     'settled',
     'All deployed apps and pods are running',
     { ask: 'apps-settled', ...deployedIds },
-    patience.agent,
+    timeouts.agent,
   )
-  const { within } = patience.agent
+  const { within } = timeouts.agent
   const change = appsToDeploy.length + appsToRemove.length > 0
   return {
     ...resumablePlanFields(runbook, cluster),
@@ -87,12 +87,12 @@ export function buildDeployAppsPlan(comparedApps: readonly ComparedApp[], option
       ...omitFalse<Note>(
         !change && before.length + after.length + removedGroups.length === 0 && changeNote('There is nothing to do.'),
       ),
-      ...describeChanges(comparedApps, how, origin),
+      ...describeChanges(comparedApps, mode, origin),
       ...options.remarks,
     ]),
     accepted: options.accepted,
     stages: nonEmptyStages(
-      stage('preflight', 'Check that Marathon is idle', change ? [noDeploymentsGate(patience.cluster)] : []),
+      stage('preflight', 'Check that Marathon is idle', change ? [noDeploymentsGate(timeouts.cluster)] : []),
       stage(
         'groups',
         'Prepare groups',
@@ -102,17 +102,17 @@ export function buildDeployAppsPlan(comparedApps: readonly ComparedApp[], option
         'apps',
         'Deploy apps and pods one at a time, dependencies first',
         appsToDeploy.flatMap(app => {
-          const { kind, id, is, version } = app
-          const side = beside?.get(id)
+          const { kind, id, status, version } = app
+          const side = blueGreen?.get(id)
           if (side && version !== null)
-            return buildBlueGreenSteps({ ...app, version }, sourceOf(id), side, patience.agent)
+            return buildBlueGreenSteps({ ...app, version }, sourceOf(id), side, timeouts.agent)
           return [
-            step(toPartId(id), `${is === 'missing' ? 'Create' : 'Update'} ${id}`, {
+            step(toPartId(id), `${status === 'missing' ? 'Create' : 'Update'} ${id}`, {
               do: 'put-app',
               kind,
               id,
               source: sourceOf(id),
-              was: is === 'missing' ? null : version,
+              was: status === 'missing' ? null : version,
               within,
               ...goesBack,
             }),
@@ -139,7 +139,7 @@ export function buildDeployAppsPlan(comparedApps: readonly ComparedApp[], option
       stage(
         'afterwards',
         'Check that everything runs',
-        change ? [noDeploymentsGate(patience.cluster), settledGate] : [],
+        change ? [noDeploymentsGate(timeouts.cluster), settledGate] : [],
       ),
     ),
   }
@@ -167,9 +167,9 @@ export function selectAppsToDeploy<T extends { readonly id: string }>(
   return wantedApps.filter(({ id }) => ids.has(id))
 }
 
-const shouldDeploy = ({ is }: ComparedApp, mode: RestoreMode): boolean =>
-  is === 'missing' || (is === 'differs' && mode !== 'merge')
-const shouldRemove = ({ is }: ComparedApp, mode: RestoreMode): boolean => is === 'surplus' && mode === 'mirror'
+const shouldDeploy = ({ status }: ComparedApp, mode: RestoreMode): boolean =>
+  status === 'missing' || (status === 'differs' && mode !== 'merge')
+const shouldRemove = ({ status }: ComparedApp, mode: RestoreMode): boolean => status === 'surplus' && mode === 'mirror'
 
 const getIds = (apps: readonly ComparedApp[], kind: ComparedApp['kind']): readonly string[] =>
   apps.filter(app => app.kind === kind).map(({ id }) => id)
@@ -178,7 +178,7 @@ const getIds = (apps: readonly ComparedApp[], kind: ComparedApp['kind']): readon
 const toPartId = (id: string): string => id.slice(1)
 
 function describeChanges(comparedApps: readonly ComparedApp[], mode: RestoreMode, origin: string): readonly Note[] {
-  const withStatus = (status: ComparedApp['is']) => comparedApps.filter(app => app.is === status)
+  const withStatus = (status: ComparedApp['status']) => comparedApps.filter(app => app.status === status)
   const missingApps = withStatus('missing')
   const changedApps = withStatus('differs')
   const surplusApps = withStatus('surplus')

@@ -95,18 +95,18 @@ const formatTrafficTitle = (to: string, drained: string | null): string =>
 const buildMarathonLbTrafficCheck = (
   app: string,
   instances: number,
-  drained: string | null,
+  drainedId: string | null,
   balancers: readonly string[],
-): Check => ({ ask: 'gets-traffic', app, instances, drained, balancers })
+): Check => ({ ask: 'gets-traffic', app, instances, drained: drainedId, balancers })
 
 /**
  * Returns the gate that waits for the operator to accept the canary. The gate is checked only once, without polling.
  */
-const canaryDecisionGate = (id: string, app: string, instances: number, of: number): Gate<Check> =>
+const canaryDecisionGate = (id: string, app: string, instances: number, total: number): Gate<Check> =>
   gate(
     id,
     `Pause until you decide whether the new version of ${app} replaces the old one`,
-    { ask: 'operator-agrees', app, canary: getNextVersionAppId(app), instances, of },
+    { ask: 'operator-agrees', app, canary: getNextVersionAppId(app), instances, of: total },
     { within: 0, every: 1, steady: 0 },
   )
 
@@ -122,16 +122,16 @@ export interface AppRollbackOptions {
   /** True if the new version may be serving all traffic, so it must not be removed all at once. */
   readonly hasTraffic: boolean
   readonly balancers: readonly string[]
-  readonly patience: GateTiming
+  readonly timing: GateTiming
 }
 
 /** Rolls an app back to the version that ran before an unfinished blue-green or canary deployment. */
 export function buildAppRollbackPlan(options: AppRollbackOptions): DcosPlan {
-  const { cluster, app: id, version, instances, hasTraffic, balancers, patience } = options
+  const { cluster, app: id, version, instances, hasTraffic, balancers, timing } = options
   const nextId = getNextVersionAppId(id)
-  const app = { kind: 'app', within: patience.within } as const
+  const app = { kind: 'app', within: timing.within } as const
   const healthyGate = () =>
-    gate('healthy', `All instances of ${id} are healthy`, { ask: 'apps-settled', apps: [id], pods: [] }, patience)
+    gate('healthy', `All instances of ${id} are healthy`, { ask: 'apps-settled', apps: [id], pods: [] }, timing)
   return {
     ...resumablePlanFields('roll-back-app', cluster),
     title: `Return ${id} of ${cluster.name} to the version before`,
@@ -159,7 +159,7 @@ export function buildAppRollbackPlan(options: AppRollbackOptions): DcosPlan {
                 'served',
                 `Marathon-LB sends traffic to ${id}`,
                 buildMarathonLbTrafficCheck(id, Math.max(1, instances - 1), null, balancers),
-                patience,
+                timing,
               ),
             ]
           : []),

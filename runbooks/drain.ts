@@ -14,7 +14,7 @@ import { agentActiveGate, mesosRegistryWritableGates } from './gates.ts'
 interface CommonOptions {
   readonly cluster: DcosPlan['cluster']
   readonly masters: readonly NodeName[]
-  readonly patience: { readonly cluster: GateTiming; readonly agent: GateTiming }
+  readonly timeouts: { readonly cluster: GateTiming; readonly agent: GateTiming }
 }
 
 export interface DrainAgentsPlanOptions extends CommonOptions {
@@ -29,7 +29,7 @@ export interface DrainAgentsPlanOptions extends CommonOptions {
   /** Marathon's framework id. */
   readonly frameworkId: string | null
   /** Descriptions of the tasks that will end, one line per app. */
-  readonly ending: readonly string[]
+  readonly endingTasks: readonly string[]
   /** True if at least one agent that is not being drained accepts tasks. */
   readonly hasOthers: boolean
   /** The longest time in seconds that a task gets to end by itself; null keeps each task's own grace period. */
@@ -38,15 +38,15 @@ export interface DrainAgentsPlanOptions extends CommonOptions {
 }
 
 export function buildDrainPlan(options: DrainAgentsPlanOptions): DcosPlan {
-  const { cluster, masters, agents, ending, patience } = options
+  const { cluster, masters, agents, endingTasks, timeouts } = options
   const names = collapseNameRanges(agents.map(({ name }) => name)).join(', ')
   return {
     ...resumablePlanFields('drain-agents', cluster),
     title: `Drain ${names} of ${cluster.name}`,
     accepted: [],
     summary: {
-      title: ending.length === 0 ? `No task runs on ${names}` : `These tasks on ${names} end`,
-      lines: [...ending, ...(options.hasOthers ? [] : ['NO OTHER AGENT is active: nothing can start elsewhere'])],
+      title: endingTasks.length === 0 ? `No task runs on ${names}` : `These tasks on ${names} end`,
+      lines: [...endingTasks, ...(options.hasOthers ? [] : ['NO OTHER AGENT is active: nothing can start elsewhere'])],
     },
     ...toNoteFields([
       ...(options.reason === null ? [] : [`Reason: ${options.reason}`]),
@@ -55,12 +55,12 @@ export function buildDrainPlan(options: DrainAgentsPlanOptions): DcosPlan {
     ]),
     stages: nonEmptyStages(
       stage('preflight', 'Check Mesos and Marathon', [
-        ...mesosRegistryWritableGates(masters, patience.cluster),
+        ...mesosRegistryWritableGates(masters, timeouts.cluster),
         gate(
           'marathon-answers',
           'Marathon answers, to start apps elsewhere',
           { ask: 'marathon-answers' },
-          patience.cluster,
+          timeouts.cluster,
         ),
       ]),
       // Deactivate all agents first. Otherwise tasks could move to the next agent and be killed again.
@@ -75,7 +75,7 @@ export function buildDrainPlan(options: DrainAgentsPlanOptions): DcosPlan {
         rolling(
           'agents',
           'Agents',
-          oneNodeAtATime('as-listed', patience.cluster),
+          oneNodeAtATime('as-listed', timeouts.cluster),
           agents.map(agent => lane(agent.name, buildDrainAgentSteps(agent, options))),
         ),
       ]),
@@ -85,9 +85,9 @@ export function buildDrainPlan(options: DrainAgentsPlanOptions): DcosPlan {
 
 export function buildDrainAgentSteps(
   { name: node, address, id, apps, pods }: DrainAgentsPlanOptions['agents'][number],
-  { frameworkId, grace, patience }: DrainAgentsPlanOptions,
+  { frameworkId, grace, timeouts }: DrainAgentsPlanOptions,
 ): readonly (Step<Action> | Gate<Check>)[] {
-  const drainTiming = { ...patience.agent, within: patience.agent.within + (grace ?? 0) }
+  const drainTiming = { ...timeouts.agent, within: timeouts.agent.within + (grace ?? 0) }
   return [
     step('drain', `Drain ${node}`, { do: 'drain-agent', node, id, grace }),
     gate('drained', `Every task on ${node} has ended`, { ask: 'agent-standing', node, id, is: 'drained' }, drainTiming),
@@ -97,22 +97,22 @@ export function buildDrainAgentSteps(
       // Store the agent's host in the check, and so in the journal: Mesos forgets the host of an agent that is switched
       // off.
       { ask: 'as-before', baseline: { frameworkId, agents: [{ node, address, id }], apps } },
-      patience.agent,
+      timeouts.agent,
     ),
     ...(pods.length === 0
       ? []
-      : [gate('pods-elsewhere', 'Its pods run elsewhere', { ask: 'apps-settled', apps: [], pods }, patience.agent)]),
+      : [gate('pods-elsewhere', 'Its pods run elsewhere', { ask: 'apps-settled', apps: [], pods }, timeouts.agent)]),
   ]
 }
 
 export interface ActivateAgentsOptions extends CommonOptions {
   /** The names of agents whose hosts did not answer over SSH. */
-  readonly silent?: readonly string[]
+  readonly silentAgents?: readonly string[]
   readonly agents: readonly { readonly name: NodeName; readonly id: string; readonly standing: AgentStatus }[]
 }
 
 export function buildActivateAgentsPlan(options: ActivateAgentsOptions): DcosPlan {
-  const { cluster, masters, agents, patience } = options
+  const { cluster, masters, agents, timeouts } = options
   const names = collapseNameRanges(agents.map(({ name }) => name)).join(', ')
   return {
     ...resumablePlanFields('activate-agents', cluster),
@@ -120,19 +120,19 @@ export function buildActivateAgentsPlan(options: ActivateAgentsOptions): DcosPla
     accepted: [],
     ...toNoteFields([
       `Now: ${agents.map(({ name, standing }) => `${name} ${standing}`).join(', ')}.`,
-      ...(options.silent ?? []).map(
+      ...(options.silentAgents ?? []).map(
         name => `${name} does not answer over SSH. If it is off, switch it on first: Mesos may not have noticed yet.`,
       ),
       changeNote('Tasks that run elsewhere stay there. New ones may start on these agents.'),
     ]),
     stages: nonEmptyStages(
-      stage('preflight', 'Check Mesos', mesosRegistryWritableGates(masters, patience.cluster)),
+      stage('preflight', 'Check Mesos', mesosRegistryWritableGates(masters, timeouts.cluster)),
       stage(
         'activate',
         'Activate the agents',
         agents.flatMap(({ name: node, id }) => [
           step(node, `Activate ${node}`, { do: 'activate-agent', node, id }),
-          agentActiveGate(`${node}-active`, node, id, patience.agent),
+          agentActiveGate(`${node}-active`, node, id, timeouts.agent),
         ]),
       ),
     ),

@@ -13,7 +13,7 @@ export interface ForgetAgentOptions extends BasePlanOptions {
   readonly agent: Extract<Action, { do: 'mark-agent-gone' }>
   /** True if a new Mesos leader is still waiting for the agent to re-register. */
   readonly isAwaited: boolean
-  readonly patience: GateTiming
+  readonly timing: GateTiming
 }
 
 /**
@@ -23,12 +23,12 @@ export interface ForgetAgentOptions extends BasePlanOptions {
 const reregisterWaitSeconds = 15 * 60
 
 export function buildForgetAgentPlan(options: ForgetAgentOptions): DcosPlan {
-  const { cluster, masters, agent, isAwaited, notes, accepted, patience } = options
+  const { cluster, masters, agent, isAwaited, notes, accepted, timing } = options
   const notAwaitedGate = gate(
     'not-awaited',
     'Mesos no longer waits for the agent',
     { ask: 'agent-not-awaited', id: agent.id },
-    { ...patience, within: reregisterWaitSeconds, steady: 0 },
+    { ...timing, within: reregisterWaitSeconds, steady: 0 },
   )
   return {
     format: 1,
@@ -42,7 +42,7 @@ export function buildForgetAgentPlan(options: ForgetAgentOptions): DcosPlan {
     accepted,
     stages: nonEmptyStages(
       stage('preflight', 'Check that Mesos can save the change', [
-        ...mesosRegistryWritableGates(masters, patience),
+        ...mesosRegistryWritableGates(masters, timing),
         ...(isAwaited ? [notAwaitedGate] : []),
       ]),
       stage('forget', 'Mark the agent gone', [step('mark-gone', `Mark ${agent.id} gone in Mesos`, agent)]),

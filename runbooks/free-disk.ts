@@ -35,11 +35,11 @@ const titles: Readonly<Record<DeletableDiskItemKind, string>> = {
 
 export function buildFreeDiskPlan({ cluster, limits, nodes, notes, mayLackZookeeper }: FreeDiskOptions): DcosPlan {
   const steps = deletableDiskItemKinds.flatMap(kind => {
-    const having = nodes.flatMap(({ node, address, deletable }) => {
+    const targets = nodes.flatMap(({ node, address, deletable }) => {
       const items = deletable.get(kind) ?? []
       return items.length > 0 ? [{ node, address, items }] : []
     })
-    return having.length > 0 ? [step(kind, titles[kind], { do: 'free-disk', kind, limits, nodes: having })] : []
+    return targets.length > 0 ? [step(kind, titles[kind], { do: 'free-disk', kind, limits, nodes: targets })] : []
   })
   return {
     format: 1,

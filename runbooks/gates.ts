@@ -12,11 +12,11 @@ type Masters = readonly NodeName[]
 export const exhibitorAllServingGate = (masters: Masters, timing: GateTiming): CheckGate =>
   gate('all-serving', 'Exhibitor: every master is serving', { ask: 'all-serving', masters }, timing)
 
-export const zookeeperQuorumGate = (masters: Masters, timing: GateTiming, unreached: Masters = []): CheckGate =>
+export const zookeeperQuorumGate = (masters: Masters, timing: GateTiming, downMasters: Masters = []): CheckGate =>
   gate(
     'zookeeper-quorum',
     'ZooKeeper: one leader, all others follow',
-    { ask: 'zookeeper-quorum', masters, ...(unreached.length > 0 && { unreached }) },
+    { ask: 'zookeeper-quorum', masters, ...(downMasters.length > 0 && { unreached: downMasters }) },
     timing,
   )
 
@@ -142,8 +142,8 @@ export const overlaySubnetsGate = (timing: GateTiming): CheckGate =>
 export const databasesReplicatedGate = (masters: Masters, timing: GateTiming): CheckGate =>
   gate('databases', 'Overlay log, CockroachDB and etcd have all copies', { ask: 'databases-healthy', masters }, timing)
 
-export const memberSyncedGate = (title: string, node: NodeName, others: Masters, timing: GateTiming): CheckGate =>
-  gate('member-is-filled', title, { ask: 'member-is-filled', node, others }, timing)
+export const memberSyncedGate = (title: string, node: NodeName, peers: Masters, timing: GateTiming): CheckGate =>
+  gate('member-is-filled', title, { ask: 'member-is-filled', node, others: peers }, timing)
 
 export const agentActiveGate = (gateId: string, node: NodeName, id: string, timing: GateTiming): CheckGate =>
   gate(gateId, `${node} is active`, { ask: 'agent-standing', node, id, is: 'active' }, timing)

@@ -12,7 +12,7 @@ export interface PrepareBundleOptions extends Pick<DcosPlan, 'cluster' | 'accept
   /** The name under which the current configuration is saved in genconf. */
   readonly keepAs: string
   /** The names of the changed settings. Values are left out because they may be secrets. */
-  readonly changed: readonly string[]
+  readonly changedKeys: readonly string[]
   readonly doubts: readonly string[]
 }
 
@@ -24,7 +24,7 @@ const protectServedFiles = (genconf: string): Step<Action> =>
   step('protect', 'Make the served files read-only for other users', { do: 'protect-served-files', genconf })
 
 export function buildPrepareBundlePlan(options: PrepareBundleOptions): DcosPlan {
-  const { cluster, bundle, keepAs, changed, doubts, accepted } = options
+  const { cluster, bundle, keepAs, changedKeys, doubts, accepted } = options
   const { master, genconf, from, to } = bundle
   return {
     format: 1,
@@ -40,7 +40,7 @@ export function buildPrepareBundlePlan(options: PrepareBundleOptions): DcosPlan 
     ...toNoteFields(
       omitFalse<Note>(
         changeNote('No node is changed. New nodes get the old bundle until the upgrade is over.'),
-        changed.length > 0 && changeNote(`config.yaml changes these settings: ${changed.join(', ')}.`),
+        changedKeys.length > 0 && changeNote(`config.yaml changes these settings: ${changedKeys.join(', ')}.`),
         ...doubts,
         ...getReleaseNotesForUpgrade(from, to),
       ),

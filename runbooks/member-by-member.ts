@@ -26,12 +26,12 @@ export const outageRisk = 'outage'
 export interface MemberRolloutOptions {
   readonly cluster: DcosPlan['cluster']
   readonly withoutUnit: readonly NodeName[]
-  readonly patience: GateTimeouts
+  readonly timeouts: GateTimeouts
   readonly accepted: readonly AcceptedRisk[]
   /** The zxid of the only server, if it serves. */
   readonly standaloneZxid?: string | undefined
   /** Set for a restart or rollback, which must also work with members down: those that don't serve now. */
-  readonly repairs?: { readonly down: readonly NodeName[]; readonly servesNone: boolean }
+  readonly repairs?: { readonly downNodes: readonly NodeName[]; readonly servesNone: boolean }
 }
 
 type Parts = readonly (Step<Action> | Gate<Check>)[]
@@ -41,14 +41,14 @@ export interface MemberWork {
   /** The version that it must report afterwards, if that is known. */
   readonly version?: string
   /** Steps that stop nothing. */
-  readonly before?: Parts
+  readonly preParts?: Parts
   readonly gates?: readonly Gate<Check>[]
   /** If set, the run pauses if the server is not the same afterwards. Otherwise it only says so. */
   readonly mustStaySame?: boolean
   /** The step that stops the server. A resume repeats only the gates directly before it, so no other step is between. */
   readonly restart: Step<Action> | undefined
   /** What follows once it serves again. */
-  readonly afterwards?: Parts
+  readonly postParts?: Parts
 }
 
 /** A server is back within seconds, and `srvr` costs it nothing. */
@@ -101,25 +101,25 @@ export const buildMemberRollout = (
   rolling(
     'members',
     'Members',
-    oneNodeAtATime('by-rank', options.patience.cluster),
+    oneNodeAtATime('by-rank', options.timeouts.cluster),
     members.map(member => lane(member.node, buildMemberParts(member, options, members.length))),
   )
 
 function buildMemberParts(
-  { node, version, before = [], gates = [], restart, mustStaySame = false, afterwards = [] }: MemberWork,
-  { patience, accepted, standaloneZxid: zxid, repairs }: MemberRolloutOptions,
+  { node, version, preParts = [], gates = [], restart, mustStaySame = false, postParts = [] }: MemberWork,
+  { timeouts, accepted, standaloneZxid: zxid, repairs }: MemberRolloutOptions,
   memberCount: number,
 ): Parts {
-  const once = { ...patience.cluster, within: 0 }
+  const noWait = { ...timeouts.cluster, within: 0 }
   const sameTitle = mustStaySame ? `${node} is the same server as before` : `${node} is compared with what it was`
   return [
-    ...before,
+    ...preParts,
     ...gates,
     gate(
       'can-lead',
       'Every member would survive an election',
       { ask: 'masters-can-lead', stopping: node },
-      { ...patience.cluster, steady: 0 },
+      { ...timeouts.cluster, steady: 0 },
     ),
     gate(
       'can-stop',
@@ -130,30 +130,30 @@ function buildMemberParts(
         isOutageAccepted: isAccepted(accepted, outageRisk),
         ...(repairs && { ifDown: 'always' }),
       },
-      patience.cluster,
+      timeouts.cluster,
     ),
     ...(restart ? [restart] : []),
-    memberServesGate(node, version, patience, repairs?.servesNone === true && memberCount > 1),
+    memberServesGate(node, version, timeouts, repairs?.servesNone === true && memberCount > 1),
     ...(zxid === undefined
       ? []
-      : [gate('kept-data', `${node} still has its data`, { ask: 'server-kept-data', node, zxid }, once)]),
-    ...afterwards,
-    ...(restart && !repairs?.down.includes(node)
-      ? [gate('same', sameTitle, { ask: 'same-server', node, onlyReports: !mustStaySame }, { ...once, steady: 0 })]
+      : [gate('kept-data', `${node} still has its data`, { ask: 'server-kept-data', node, zxid }, noWait)]),
+    ...postParts,
+    ...(restart && !repairs?.downNodes.includes(node)
+      ? [gate('same', sameTitle, { ask: 'same-server', node, onlyReports: !mustStaySame }, { ...noWait, steady: 0 })]
       : []),
   ]
 }
 
-/** @param room the KiB that each needs beside its data */
+/** @param requiredKib the KiB that each needs beside its data */
 export const membersReadyGate = (
   members: readonly NodeName[],
-  room: number,
+  requiredKib: number,
   { cluster }: Pick<GateTimeouts, 'cluster'>,
 ): Gate<Check> =>
   gate(
     'ready',
     'ZooKeeper can be stopped and started, and has disk space',
-    { ask: 'members-ready', members, room },
+    { ask: 'members-ready', members, room: requiredKib },
     cluster,
   )
 
@@ -198,7 +198,7 @@ export function buildMemberRestartPlan(
   install?: InstallCommand,
 ): DcosPlan {
   // A trial must not keep a member down. So with one that is, each of the others is tried at its turn.
-  const downNodes = names.filter(node => options.repairs?.down.includes(node))
+  const downNodes = names.filter(node => options.repairs?.downNodes.includes(node))
   // Any version will do: the restart may be what puts other programs to use.
   const work = names.map(node => ({
     node,
@@ -215,12 +215,12 @@ export function buildMemberRestartPlan(
     ...toNoteFields([...notes, ...buildMemberRolloutNotes(options)]),
     stages: nonEmptyStages(
       stage('preflight', 'Check the hosts', [
-        membersReadyGate(names, 0, options.patience),
+        membersReadyGate(names, 0, options.timeouts),
         ...options.withoutUnit.map(installZookeeperUnitStep),
       ]),
       trialStage(downNodes.length > 0 ? [] : names.map(node => ({ node }))),
       stage('members', `Restart ${rolloutOrderTitle}`, [buildMemberRollout(work, options)]),
-      stage('after', 'Check the ensemble', [membersServeGate(names, options.patience)]),
+      stage('after', 'Check the ensemble', [membersServeGate(names, options.timeouts)]),
     ),
   }
 }

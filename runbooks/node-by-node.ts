@@ -69,25 +69,25 @@ export const buildMasterRollout = (
   nodes: readonly NodeName[],
   agents: readonly NodeName[] | 'all-known',
   work: PerNodeRolloutOperation,
-  patience: GateTimeouts,
+  timeouts: GateTimeouts,
 ): RollingPart<Action, Check> =>
   rolling(
     'masters',
     'Masters',
-    oneNodeAtATime('by-rank', patience.cluster),
+    oneNodeAtATime('by-rank', timeouts.cluster),
     nodes.map(node =>
       lane(node, [
-        otherMastersHealthyGate(node, masters, patience.cluster),
-        mastersCanLeadGate(masters, patience.cluster, node),
-        mastersCanStartGate(`${node} can start again`, [node], work.reinstalls, patience.cluster),
+        otherMastersHealthyGate(node, masters, timeouts.cluster),
+        mastersCanLeadGate(masters, timeouts.cluster, node),
+        mastersCanStartGate(`${node} can start again`, [node], work.reinstalls, timeouts.cluster),
         work.step(node),
-        exhibitorAllServingGate(masters, patience.master),
-        registrarRecoveredGate(`${node} has recovered its registrar log`, [node], patience.master),
-        nodeHealthyGate(node, 'master', work, patience.master),
-        oneMesosLeaderGate(masters, patience.master),
-        marathonConnectedGate(`Marathon answers on ${node}, and can launch tasks`, [node], patience.master),
+        exhibitorAllServingGate(masters, timeouts.master),
+        registrarRecoveredGate(`${node} has recovered its registrar log`, [node], timeouts.master),
+        nodeHealthyGate(node, 'master', work, timeouts.master),
+        oneMesosLeaderGate(masters, timeouts.master),
+        marathonConnectedGate(`Marathon answers on ${node}, and can launch tasks`, [node], timeouts.master),
         // Wait for the agents, which have to re-register with each new Mesos leader.
-        agentsRegisteredGate(agents, patience.master),
+        agentsRegisteredGate(agents, timeouts.master),
       ]),
     ),
   )

@@ -20,16 +20,16 @@ import {
 export interface RebuildZookeeperOptions extends Omit<ReplaceMasterDataOptions, 'masters'> {
   readonly node: string
   /** The masters that the rebuilt node copies its data from. */
-  readonly others: readonly string[]
+  readonly sourceNodes: readonly string[]
 }
 
 export function buildMasterZookeeperRebuildPlan(options: RebuildZookeeperOptions): DcosPlan {
-  const { node, others, patience } = options
+  const { node, sourceNodes, timeouts } = options
   return buildRebuildPlan(options, {
     runbook: 'rebuild-zookeeper',
     nodeNoun: 'master',
     gates: [
-      registrarRecoveredGate('Mesos: the other masters have their registrar logs', others, patience.cluster),
+      registrarRecoveredGate('Mesos: the other masters have their registrar logs', sourceNodes, timeouts.cluster),
       readyForSwapGate('zookeeper', { ...options, masters: [node] }, `${node} is reachable and has enough disk space`),
     ],
     steps: [],
@@ -39,7 +39,7 @@ export function buildMasterZookeeperRebuildPlan(options: RebuildZookeeperOptions
 type CommonOptions = Omit<RebuildZookeeperOptions, 'version'>
 
 export function buildEnsembleMemberRebuildPlan(options: CommonOptions & { readonly hasNoUnit: boolean }): DcosPlan {
-  const { node, room, patience, hasNoUnit } = options
+  const { node, minKib, timeouts, hasNoUnit } = options
   return buildRebuildPlan(options, {
     runbook: 'rebuild-member',
     nodeNoun: 'member',
@@ -47,8 +47,8 @@ export function buildEnsembleMemberRebuildPlan(options: CommonOptions & { readon
       gate(
         'ready',
         `${node} is reachable, can be stopped and started, and has enough disk space`,
-        { ask: 'members-ready', members: [node], room },
-        patience.cluster,
+        { ask: 'members-ready', members: [node], room: minKib },
+        timeouts.cluster,
       ),
     ],
     steps: hasNoUnit ? [installZookeeperUnitStep(node)] : [],
@@ -64,20 +64,20 @@ interface KindSpecifics {
 }
 
 function buildRebuildPlan(options: CommonOptions, { runbook, nodeNoun, gates, steps }: KindSpecifics): DcosPlan {
-  const { cluster, node, others, room, notes, accepted, patience } = options
+  const { cluster, node, sourceNodes, minKib, notes, accepted, timeouts } = options
   const masters = [node]
-  const sourcesText = formatFullList(others)
+  const sourcesText = formatFullList(sourceNodes)
   const othersInSync = (id: string) =>
     forbidOverride(
       `${node} starts with nothing, so writes that only ${node} has would be lost`,
       gate(
         id,
         `ZooKeeper is healthy and in sync on ${sourcesText}`,
-        { ask: 'others-can-fill', node, others },
-        patience.cluster,
+        { ask: 'others-can-fill', node, others: sourceNodes },
+        timeouts.cluster,
       ),
     )
-  const swapBlock = buildStopReplaceDataStartBlock('zookeeper', 'ZooKeeper', { masters, patience })
+  const swapBlock = buildStopReplaceDataStartBlock('zookeeper', 'ZooKeeper', { masters, timeouts })
   return {
     ...resumablePlanFields(runbook, cluster),
     ...toNoteFields(notes),
@@ -89,7 +89,7 @@ function buildRebuildPlan(options: CommonOptions, { runbook, nodeNoun, gates, st
         ...gates,
       ]),
       stage('lay', 'Prepare an empty data folder', [
-        step('empty', `Prepare an empty data folder on ${node}`, { do: 'lay-empty-zookeeper', node, room }),
+        step('empty', `Prepare an empty data folder on ${node}`, { do: 'lay-empty-zookeeper', node, room: minKib }),
         ...steps,
       ]),
       stage('swap', `Stop ZooKeeper on ${node} and switch to the empty folder`, [
@@ -98,7 +98,7 @@ function buildRebuildPlan(options: CommonOptions, { runbook, nodeNoun, gates, st
         { ...swapBlock, parts: [othersInSync('swap/others-can-fill'), ...swapBlock.parts] },
       ]),
       stage('after', `Check that ${node} has the data of the others`, [
-        memberSyncedGate(`${node} follows the leader and is in sync`, node, others, patience.master),
+        memberSyncedGate(`${node} follows the leader and is in sync`, node, sourceNodes, timeouts.master),
       ]),
     ),
   }

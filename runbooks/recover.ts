@@ -28,7 +28,7 @@ export interface RecoveryOptions extends Pick<DcosPlan, 'cluster' | 'title' | 'a
   readonly packages: string | undefined
   /** One for each master. */
   readonly holds: readonly ActionOf<'hold-master'>[]
-  readonly saves: readonly ActionOf<'save-master-data'>[]
+  readonly saveActions: readonly ActionOf<'save-master-data'>[]
   readonly files: readonly ActionOf<'restore-master-files'>[]
   readonly installs: readonly ActionOf<'install-node'>[]
   readonly startsEmpty: ActionOf<'prepare-data-folders'>['startsEmpty']
@@ -50,7 +50,7 @@ export interface RecoveryOptions extends Pick<DcosPlan, 'cluster' | 'title' | 'a
   /** True if the operator has accepted that tasks end which the recovered data does not know. */
   readonly mayEndTasks: boolean
   readonly marathon: CheckOf<'marathon-recovered'>
-  readonly patience: GateTimeouts
+  readonly timeouts: GateTimeouts
 }
 
 /** These start as soon as all data is in place. */
@@ -82,15 +82,15 @@ function onEachNode(
 }
 
 export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
-  const { cluster, title, summary, notes, accepted, version, packages, data, iam, calico, patience } = options
+  const { cluster, title, summary, notes, accepted, version, packages, data, iam, calico, timeouts } = options
   const masters = options.holds.map(({ node }) => node)
   const [firstMaster = ''] = masters
   const { frameworkId } = options.marathon
   const addresses = options.formerAddresses
-  const steady = Math.min(maxRegistrationBackoffSeconds, patience.master.within / 4)
-  const lateAgentsTiming = { ...patience.cluster, within: patience.cluster.within + steady, steady }
+  const steady = Math.min(maxRegistrationBackoffSeconds, timeouts.master.within / 4)
+  const lateAgentsTiming = { ...timeouts.cluster, within: timeouts.cluster.within + steady, steady }
   const nodeStage = (id: string, name: string, actions: Parameters<typeof onEachNode>[2]) =>
-    onEachNode(id, name, actions, patience.cluster)
+    onEachNode(id, name, actions, timeouts.cluster)
   const release = (services: readonly HeldService[]) =>
     masters.map(node => ({ do: 'release-services', node, services }) as const)
   // ZooKeeper comes last: a later recovery takes all data beside this cluster's ZooKeeper for this cluster's.
@@ -112,11 +112,11 @@ export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
     accepted,
     stages: nonEmptyStages(
       stage('preflight', 'Check the masters', [
-        gate('no-running-step', 'No step of another run still runs', { ask: 'no-running-step' }, patience.cluster),
+        gate('no-running-step', 'No step of another run still runs', { ask: 'no-running-step' }, timeouts.cluster),
       ]),
       // No ZooKeeper starts before all have the same data, since empty masters would outvote a survivor.
       nodeStage('stop', 'Stop DC/OS, and keep it stopped', options.holds),
-      nodeStage('save', 'Save the surviving data', options.saves),
+      nodeStage('save', 'Save the surviving data', options.saveActions),
       nodeStage('files', "Put the masters' own files back", options.files),
       nodeStage('install', `Install DC/OS ${version}`, options.installs),
       nodeStage(
@@ -134,7 +134,7 @@ export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
         'old-masters',
         'Check the old addresses',
         addresses.length > 0
-          ? [gate('silent', 'No old master has come back', { ask: 'old-masters-silent', addresses }, patience.cluster)]
+          ? [gate('silent', 'No old master has come back', { ask: 'old-masters-silent', addresses }, timeouts.cluster)]
           : [],
       ),
       // Mesos gives up on an agent that has not returned in time, so it starts only once all can find it.
@@ -142,21 +142,21 @@ export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
         'master-list',
         'Give the agents the new list of masters',
         options.masterLists,
-        patience.cluster,
+        timeouts.cluster,
         maxAgentsAtOnce,
       ),
       nodeStage('start', 'Start ZooKeeper, the databases and Mesos', release(dataServices)),
       stage('masters', 'Wait for the masters', [
-        exhibitorAllServingGate(masters, patience.master),
-        zookeeperQuorumGate(masters, patience.master),
-        gate('restored', 'ZooKeeper serves the recovered data', options.zookeeperServes, patience.cluster),
-        ...mesosRegistryWritableGates(masters, patience.master),
-        ...(data.etcd ? [etcdRestoredGate(masters, patience.master)] : []),
+        exhibitorAllServingGate(masters, timeouts.master),
+        zookeeperQuorumGate(masters, timeouts.master),
+        gate('restored', 'ZooKeeper serves the recovered data', options.zookeeperServes, timeouts.cluster),
+        ...mesosRegistryWritableGates(masters, timeouts.master),
+        ...(data.etcd ? [etcdRestoredGate(masters, timeouts.master)] : []),
       ]),
       stage(
         'iam',
         'Restore the IAM database',
-        iam ? buildRestoreIamParts({ masters, node: firstMaster, source: iam, patience }) : [],
+        iam ? buildRestoreIamParts({ masters, node: firstMaster, source: iam, timeouts }) : [],
       ),
       nodeStage('cluster-id', 'Put the old cluster id back where an agent has lost it', options.resets),
       stage('agents', 'Wait for the agents', [
@@ -164,7 +164,7 @@ export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
           'returned',
           'Mesos: the agents are back',
           { ask: 'agents-returned', agents: options.agents },
-          patience.master,
+          timeouts.master,
         ),
         // Agents that the plan could not know of register meanwhile, with their tasks.
         ...(frameworkId === null || options.mayEndTasks
@@ -179,15 +179,15 @@ export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
             ]),
       ]),
       nodeStage('open', 'Start Marathon, Metronome and Admin Router', release(frontServices)),
-      ...(calico ? [buildCalicoStage(masters, calico.source, patience.master)] : []),
+      ...(calico ? [buildCalicoStage(masters, calico.source, timeouts.master)] : []),
       stage('after', 'Check the recovered cluster', [
-        gate('marathon', 'One Marathon runs, with its tasks', options.marathon, patience.master),
+        gate('marathon', 'One Marathon runs, with its tasks', options.marathon, timeouts.master),
         ...masters.map(node => {
-          const healthyGate = nodeHealthyGate(node, 'master', { version: () => version, packages }, patience.master)
+          const healthyGate = nodeHealthyGate(node, 'master', { version: () => version, packages }, timeouts.master)
           return { ...healthyGate, id: `${node}/${healthyGate.id}` }
         }),
-        databasesReplicatedGate(masters, patience.master),
-        overlaySubnetsGate(patience.cluster),
+        databasesReplicatedGate(masters, timeouts.master),
+        overlaySubnetsGate(timeouts.cluster),
       ]),
     ),
   }

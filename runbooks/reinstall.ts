@@ -36,7 +36,7 @@ export interface ReinstallOptions extends BasePlanOptions {
   readonly packages: string
   /** Descriptions of what the node loses in the reinstallation, one line each. */
   readonly losses: readonly string[]
-  readonly patience: GateTimeouts
+  readonly timeouts: GateTimeouts
 }
 
 interface MasterDetails {
@@ -54,26 +54,26 @@ export function buildReinstallMasterPlan(
   options: ReinstallOptions,
   { tls, agents, marathon }: MasterDetails,
 ): DcosPlan {
-  const { masters, install, patience } = options
+  const { masters, install, timeouts } = options
   const { node } = install
-  const others = masters.filter(master => master !== node)
+  const peers = masters.filter(master => master !== node)
   const othersAreHealthy = [
     ...[
       gate(
         'others-can-fill',
         'ZooKeeper: the other masters are in sync',
-        { ask: 'others-can-fill', node, others },
-        patience.cluster,
+        { ask: 'others-can-fill', node, others: peers },
+        timeouts.cluster,
       ),
-      registrarRecoveredGate('Mesos: the other masters have their registrar logs', others, patience.cluster),
-    ].map(each => forbidOverride(`${node} may start with nothing, and could outvote the last copy of the data`, each)),
+      registrarRecoveredGate('Mesos: the other masters have their registrar logs', peers, timeouts.cluster),
+    ].map(gate => forbidOverride(`${node} may start with nothing, and could outvote the last copy of the data`, gate)),
     gate(
       'databases',
       'Their other databases are healthy',
-      { ask: 'databases-healthy', masters: others },
-      patience.cluster,
+      { ask: 'databases-healthy', masters: peers },
+      timeouts.cluster,
     ),
-    mastersCanLeadGate(others, patience.cluster, node),
+    mastersCanLeadGate(peers, timeouts.cluster, node),
   ]
   return buildPlan(
     options,
@@ -85,13 +85,13 @@ export function buildReinstallMasterPlan(
     stage('preflight', `Check that the other masters can do without ${node}`, othersAreHealthy),
     stage('install', 'Install DC/OS', [installStep(options)]),
     stage('after', `Check that ${node} is a full member again`, [
-      exhibitorAllServingGate(masters, patience.master),
-      memberSyncedGate(`ZooKeeper on ${node} is in sync`, node, others, patience.master),
-      registrarRecoveredGate(`${node} has recovered its registrar log`, [node], patience.master),
+      exhibitorAllServingGate(masters, timeouts.master),
+      memberSyncedGate(`ZooKeeper on ${node} is in sync`, node, peers, timeouts.master),
+      registrarRecoveredGate(`${node} has recovered its registrar log`, [node], timeouts.master),
       healthyGate(options, 'master'),
-      oneMesosLeaderGate(masters, patience.master),
-      databasesReplicatedGate(masters, patience.master),
-      healthyAsBeforeGate(agents, marathon, patience.master),
+      oneMesosLeaderGate(masters, timeouts.master),
+      databasesReplicatedGate(masters, timeouts.master),
+      healthyAsBeforeGate(agents, marathon, timeouts.master),
     ]),
   )
 }
@@ -109,28 +109,28 @@ export function buildReinstallAgentPlan(
   options: ReinstallOptions,
   { drain, activeAs, oldIds }: AgentDetails,
 ): DcosPlan {
-  const { masters, install, patience } = options
+  const { masters, install, timeouts } = options
   const { node, address, version } = install
   const activeAgentGates = [
     gate(
       'no-running-step',
       'No step still runs on another node',
       { ask: 'no-running-step', except: node },
-      patience.cluster,
+      timeouts.cluster,
     ),
     // Without a drain the agent goes down with its tasks, so no other agent may be down.
-    ...(drain ? [] : [agentsRegisteredGate('all-known', patience.cluster)]),
+    ...(drain ? [] : [agentsRegisteredGate('all-known', timeouts.cluster)]),
     gate(
       'attributes-kept',
       `${node} keeps its attributes and resources`,
       { ask: 'attributes-kept', node, version, reinstalls: true, onlyIdentity: true },
-      patience.cluster,
+      timeouts.cluster,
     ),
   ]
   return buildPlan(
     options,
     stage('preflight', `Check Mesos and ${node}`, [
-      ...mesosRegistryWritableGates(masters, patience.cluster),
+      ...mesosRegistryWritableGates(masters, timeouts.cluster),
       ...(activeAs ? activeAgentGates : []),
     ]),
     stage(
@@ -148,11 +148,11 @@ export function buildReinstallAgentPlan(
     ]),
     stage('after', `Put ${node} back to work`, [
       healthyGate(options, 'agent'),
-      gate('agent-joined', `${node} is back in Mesos`, { ask: 'agent-joined', node }, patience.agent),
+      gate('agent-joined', `${node} is back in Mesos`, { ask: 'agent-joined', node }, timeouts.agent),
       ...(drain && activeAs
         ? [
             step('activate', `Activate ${node}`, { do: 'activate-agent', node, id: activeAs }),
-            agentActiveGate('active', node, activeAs, patience.agent),
+            agentActiveGate('active', node, activeAs, timeouts.agent),
           ]
         : []),
       ...oldIds.map(id =>
@@ -170,8 +170,8 @@ export function buildReinstallAgentPlan(
 const installStep = ({ install }: ReinstallOptions) =>
   step('node', `Install DC/OS ${install.version} on ${install.node}`, install)
 
-const healthyGate = ({ install, packages, patience }: ReinstallOptions, role: 'master' | 'agent') =>
-  nodeHealthyGate(install.node, role, { version: () => install.version, packages }, patience[role])
+const healthyGate = ({ install, packages, timeouts }: ReinstallOptions, role: 'master' | 'agent') =>
+  nodeHealthyGate(install.node, role, { version: () => install.version, packages }, timeouts[role])
 
 const buildPlan = (
   { cluster, install, losses, notes, accepted }: ReinstallOptions,

@@ -39,12 +39,12 @@ export interface RollingDcosRestartOptions {
   readonly tasks: TaskFacts
   readonly reason: string
   readonly limits: AgentRolloutLimits
-  readonly patience: GateTimeouts
+  readonly timeouts: GateTimeouts
   readonly accepted: readonly AcceptedRisk[]
 }
 
 export function buildRollingDcosRestartPlan(options: RollingDcosRestartOptions): DcosPlan {
-  const { cluster, allMasters, otherAgents, marathon, tasks, patience } = options
+  const { cluster, allMasters, otherAgents, marathon, tasks, timeouts } = options
   const masters = sortLeadersLast(options.masters)
   const masterNames = masters.map(({ name }) => name)
   const agents = options.agents.toSorted((a, b) => compareNamesNaturally(a.name, b.name))
@@ -89,17 +89,17 @@ export function buildRollingDcosRestartPlan(options: RollingDcosRestartOptions):
       stage(
         'preflight',
         'Check that the cluster is healthy',
-        clusterHealthyGates(allMasters, activeBefore, patience.cluster),
+        clusterHealthyGates(allMasters, activeBefore, timeouts.cluster),
       ),
       stage('masters', 'Restart the masters one at a time, leaders last', [
-        buildMasterRollout(allMasters, masterNames, activeBefore, work('master'), patience),
+        buildMasterRollout(allMasters, masterNames, activeBefore, work('master'), timeouts),
       ]),
       stage('agents', 'Restart the agents', [
-        buildAgentRollout(agents, marathon.apps, tasks, work('agent'), options.limits, patience),
+        buildAgentRollout(agents, marathon.apps, tasks, work('agent'), options.limits, timeouts),
       ]),
       stage('after', 'Compare with the cluster before the restart', [
-        healthyAsBeforeGate(watchedAgents, marathon, patience.cluster, masters.length > 0 ? {} : { otherAgents }),
-        tasksKeptGate('No framework has lost a task', watchedAgents, tasks, patience.cluster),
+        healthyAsBeforeGate(watchedAgents, marathon, timeouts.cluster, masters.length > 0 ? {} : { otherAgents }),
+        tasksKeptGate('No framework has lost a task', watchedAgents, tasks, timeouts.cluster),
       ]),
     ),
   }
@@ -110,7 +110,7 @@ export interface RestartServiceOptions {
   readonly node: NodeName
   readonly service: NodeService
   readonly reason: string
-  readonly patience: GateTiming
+  readonly timing: GateTiming
   /** What the restart of an agent does to its tasks. */
   readonly loss?: { readonly tasks: TaskFacts; readonly accepted: readonly AcceptedRisk[] } | 'unknown' | undefined
 }
@@ -124,7 +124,7 @@ const serviceNames = {
 
 /** Restarts one hung service. The cluster need not be healthy, because the service is already unusable. */
 export function buildRestartServiceOnNodePlan(options: RestartServiceOptions): DcosPlan {
-  const { cluster, node, service, reason, patience, loss } = options
+  const { cluster, node, service, reason, timing, loss } = options
   const title = `Restart ${serviceNames[service]} on ${node}`
   const check = { ask: 'service-answers', node, service } as const
   return {
@@ -148,14 +148,14 @@ export function buildRestartServiceOnNodePlan(options: RestartServiceOptions): D
     accepted: typeof loss === 'object' ? loss.accepted : [],
     stages: nonEmptyStages(
       stage('restart', title, [
-        gate('hangs', 'It does not answer', { ...check, answers: false }, { ...patience, within: 0, steady: 0 }),
+        gate('hangs', 'It does not answer', { ...check, answers: false }, { ...timing, within: 0, steady: 0 }),
         step('restart', 'Restart it', {
           do: 'restart-node',
           node,
           role: service === 'agent' ? 'agent' : 'master',
           service,
         }),
-        gate('answers', 'It answers again', { ...check, answers: true }, patience),
+        gate('answers', 'It answers again', { ...check, answers: true }, timing),
       ]),
     ),
   }

@@ -11,30 +11,30 @@ import { zookeeperQuorumGate } from './gates.ts'
 import { buildStopReplaceDataStartBlock, type ReplaceMasterDataOptions, readyForSwapGate } from './restore-zookeeper.ts'
 
 export interface RestoreEtcdOptions extends ReplaceMasterDataOptions {
-  readonly lay: ActionOf<'lay-etcd-image'>
+  readonly stageAction: ActionOf<'lay-etcd-image'>
 }
 
 export function buildRestoreEtcdPlan(options: RestoreEtcdOptions): DcosPlan {
-  const { cluster, masters, patience, lay, notes, accepted } = options
+  const { cluster, masters, timeouts, stageAction, notes, accepted } = options
   return {
     ...resumablePlanFields('restore-etcd', cluster),
-    title: `Restore etcd of ${cluster.name} from ${lay.source.backup}`,
+    title: `Restore etcd of ${cluster.name} from ${stageAction.source.backup}`,
     ...toNoteFields(notes),
     accepted,
     stages: nonEmptyStages(
       stage('preflight', 'Check that every master is ready', [
         readyForSwapGate('etcd', options),
         // The unit of etcd does not start without ZooKeeper. The health of etcd itself is not required.
-        zookeeperQuorumGate(masters, patience.cluster),
+        zookeeperQuorumGate(masters, timeouts.cluster),
       ]),
       stage('lay', 'Prepare the restored data on every master', [
-        step('image', 'Build a new member from the snapshot on every master', lay),
+        step('image', 'Build a new member from the snapshot on every master', stageAction),
       ]),
       stage('swap', 'Stop etcd and switch to the restored data', [
         buildStopReplaceDataStartBlock('etcd', 'etcd', options),
       ]),
-      stage('after', 'Check the restored cluster', [etcdRestoredGate(masters, patience.master)]),
-      buildCalicoStage(masters, lay.source, patience.master),
+      stage('after', 'Check the restored cluster', [etcdRestoredGate(masters, timeouts.master)]),
+      buildCalicoStage(masters, stageAction.source, timeouts.master),
     ),
   }
 }

@@ -9,12 +9,12 @@ import type { Gate, NodeName, Step } from '../src/plan/types.ts'
 import { type BasePlanOptions, resumablePlanFields } from './common.ts'
 import type { ReplaceMasterDataOptions } from './restore-zookeeper.ts'
 
-interface RestoreIamPartsOptions extends Pick<ReplaceMasterDataOptions, 'masters' | 'patience'> {
+interface RestoreIamPartsOptions extends Pick<ReplaceMasterDataOptions, 'masters' | 'timeouts'> {
   /** The master that saves and loads the database. */
   readonly node: NodeName
   readonly source: PinnedBackupObject
   /** True if the current database can't be dumped, and the operator has accepted losing it. */
-  readonly unsaved?: boolean
+  readonly skipsDump?: boolean
 }
 
 export type RestoreIamOptions = RestoreIamPartsOptions & BasePlanOptions
@@ -32,24 +32,24 @@ export function buildRestoreIamPlan(options: RestoreIamOptions): DcosPlan {
 
 /** Returns the parts of one stage. The first gate waits, because a new cluster needs a while to create the database. */
 export function buildRestoreIamParts(options: RestoreIamPartsOptions): readonly (Step<Action> | Gate<Check>)[] {
-  const { masters, node, source, unsaved, patience } = options
+  const { masters, node, source, skipsDump, timeouts } = options
   const saveCurrentDatabase = [
-    gate('answers', `The IAM database answers on ${node}`, { ask: 'iam-answers', node }, patience.master),
+    gate('answers', `The IAM database answers on ${node}`, { ask: 'iam-answers', node }, timeouts.master),
     step('save', `Save the current database on ${node}`, { do: 'save-iam', node }),
   ]
   return [
-    ...(unsaved ? [] : saveCurrentDatabase),
+    ...(skipsDump ? [] : saveCurrentDatabase),
     step('restore', `Load the backup's database on ${node}`, {
       do: 'restore-iam',
       node,
       source,
-      ...(unsaved && { unsaved }),
+      ...(skipsDump && { unsaved: skipsDump }),
     }),
     gate(
       'restored',
       'The database has the rows of the backup',
       { ask: 'iam-restored', node, source },
-      patience.cluster,
+      timeouts.cluster,
     ),
     ...masters.map(master =>
       step(`${master}/reload`, `Restart Bouncer and Admin Router on ${master}`, { do: 'reload-iam', node: master }),

@@ -14,60 +14,60 @@ import {
 import { buildStopReplaceDataStartBlock, type ReplaceMasterDataOptions, readyForSwapGate } from './restore-zookeeper.ts'
 
 export interface RestoreReplicatedLogsOptions extends ReplaceMasterDataOptions {
-  readonly lay: ActionOf<'lay-log-image'>
+  readonly stageAction: ActionOf<'lay-log-image'>
 }
 
 export function buildRestoreReplicatedLogsPlan(options: RestoreReplicatedLogsOptions): DcosPlan {
-  const { cluster, masters, patience, lay } = options
+  const { cluster, masters, timeouts, stageAction } = options
   return {
     ...commonPlanFields(options),
     runbook: 'restore-replicated-log',
-    title: `Restore the replicated logs of ${cluster.name} from ${lay.source?.backup ?? 'nothing'}`,
+    title: `Restore the replicated logs of ${cluster.name} from ${stageAction.source?.backup ?? 'nothing'}`,
     stages: nonEmptyStages(
       stage('preflight', 'Check that every master is ready', [
         readyForSwapGate('replicated-log', options),
-        zookeeperQuorumGate(masters, patience.cluster),
+        zookeeperQuorumGate(masters, timeouts.cluster),
       ]),
       stage('lay', 'Copy the restored logs to every master', [
-        step('image', 'Copy the same logs to every master', lay),
+        step('image', 'Copy the same logs to every master', stageAction),
       ]),
       stage('swap', 'Stop the Mesos masters and switch to the restored logs', [
         buildStopReplaceDataStartBlock('replicated-log', 'the Mesos masters', options),
       ]),
       stage('after', 'Check the restored cluster', [
         restoredGate(options),
-        ...mesosHealthyGates(masters, 'all-known', patience.master),
-        overlaySubnetsGate(patience.cluster),
+        ...mesosHealthyGates(masters, 'all-known', timeouts.master),
+        overlaySubnetsGate(timeouts.cluster),
       ]),
     ),
   }
 }
 
-/** Returns the plan that empties one master's replicated logs, so that it copies them from `others`. */
+/** Returns the plan that empties one master's replicated logs, so that it copies them from `sourceNodes`. */
 export function buildRebuildReplicatedLogsPlan(
-  options: RestoreReplicatedLogsOptions & { readonly others: readonly string[] },
+  options: RestoreReplicatedLogsOptions & { readonly sourceNodes: readonly string[] },
 ): DcosPlan {
-  const { cluster, masters, patience, lay, others } = options
+  const { cluster, masters, timeouts, stageAction, sourceNodes } = options
   const [node = ''] = masters
   return {
     ...commonPlanFields(options),
     runbook: 'empty-replicated-log',
-    title: `Rebuild the replicated logs of ${node} in ${cluster.name} from ${others.join(', ')}`,
+    title: `Rebuild the replicated logs of ${node} in ${cluster.name} from ${sourceNodes.join(', ')}`,
     stages: nonEmptyStages(
       stage('preflight', 'Check that the other masters have complete logs', [
         readyForSwapGate('replicated-log', options),
         forbidOverride(
           'without the logs of the other masters, the registry would start empty',
-          registrarRecoveredGate('The other masters have their logs', others, patience.cluster),
+          registrarRecoveredGate('The other masters have their logs', sourceNodes, timeouts.cluster),
         ),
       ]),
-      stage('lay', 'Prepare empty logs', [step('image', `Prepare empty logs on ${node}`, lay)]),
+      stage('lay', 'Prepare empty logs', [step('image', `Prepare empty logs on ${node}`, stageAction)]),
       stage('swap', `Stop the Mesos master on ${node} and switch to the empty logs`, [
         buildStopReplaceDataStartBlock('replicated-log', 'the Mesos master', options),
       ]),
       stage('after', `Check that ${node} has caught up`, [
-        registrarRecoveredGate(`${node} has recovered its registrar log`, masters, patience.master),
-        oneMesosLeaderGate([...others, node].toSorted(), patience.master),
+        registrarRecoveredGate(`${node} has recovered its registrar log`, masters, timeouts.master),
+        oneMesosLeaderGate([...sourceNodes, node].toSorted(), timeouts.master),
       ]),
     ),
   }
@@ -76,7 +76,7 @@ export function buildRebuildReplicatedLogsPlan(
 const commonPlanFields = ({ cluster, notes, accepted }: RestoreReplicatedLogsOptions) =>
   ({ format: 1, lock: 'changing', onFailure: 'pause', cluster, ...toNoteFields(notes), accepted }) as const
 
-const restoredGate = ({ masters, lay, patience }: RestoreReplicatedLogsOptions) =>
+const restoredGate = ({ masters, stageAction, timeouts }: RestoreReplicatedLogsOptions) =>
   gate(
     'restored',
     'Every master has the restored logs',
@@ -84,8 +84,8 @@ const restoredGate = ({ masters, lay, patience }: RestoreReplicatedLogsOptions) 
       ask: 'restored-data-serves',
       what: 'replicated-log',
       masters,
-      image: lay.source?.sha256 ?? 'empty',
+      image: stageAction.source?.sha256 ?? 'empty',
       sample: [],
     },
-    patience.cluster,
+    timeouts.cluster,
   )

@@ -14,18 +14,18 @@ export interface ReplaceMasterDataOptions extends BasePlanOptions {
   /** DC/OS version that the masters must run. */
   readonly version: string
   /** KiB that each master must have free. */
-  readonly room: number
-  readonly patience: { readonly cluster: GateTiming; readonly master: GateTiming }
+  readonly minKib: number
+  readonly timeouts: { readonly cluster: GateTiming; readonly master: GateTiming }
 }
 
 export interface RestoreZookeeperOptions extends ReplaceMasterDataOptions {
-  readonly lay: Extract<Action, { do: 'lay-zookeeper-image' }>
-  readonly stopped?: readonly StoppedApplication[]
+  readonly action: Extract<Action, { do: 'lay-zookeeper-image' }>
+  readonly stoppedApps?: readonly StoppedApplication[]
   readonly sample: readonly { readonly path: string; readonly czxid: string }[]
 }
 
 export function buildRestoreZookeeperPlan(options: RestoreZookeeperOptions): DcosPlan {
-  const { masters, version, patience, lay } = options
+  const { masters, version, timeouts, action } = options
   return {
     ...buildCommonZookeeperRestoreFields(options),
     runbook: 'restore-zookeeper',
@@ -39,19 +39,19 @@ export function buildRestoreZookeeperPlan(options: RestoreZookeeperOptions): Dco
       ]),
       // Do everything slow or likely to fail (store, network, full disk) first, while ZooKeeper still runs.
       stage('lay', 'Copy the restored data to every master', [
-        step('image', 'Copy the same data to every master', lay),
+        step('image', 'Copy the same data to every master', action),
       ]),
       stage('swap', 'Stop ZooKeeper and switch to the restored data', [
-        ...applicationsStoppedGates(options.stopped ?? [], patience.cluster),
+        ...applicationsStoppedGates(options.stoppedApps ?? [], timeouts.cluster),
         buildStopReplaceDataStartBlock('zookeeper', 'ZooKeeper', options),
       ]),
       stage('after', 'Check the restored cluster', [
-        exhibitorAllServingGate(masters, patience.master),
-        zookeeperQuorumGate(masters, patience.master),
+        exhibitorAllServingGate(masters, timeouts.master),
+        zookeeperQuorumGate(masters, timeouts.master),
         restoredDataServedGate(options),
         // Mesos masters and agents reconnect once their old ZooKeeper sessions have expired.
-        ...mesosHealthyGates(masters, 'all-known', patience.master),
-        gate('marathon-answers', 'Marathon answers', { ask: 'marathon-answers' }, patience.master),
+        ...mesosHealthyGates(masters, 'all-known', timeouts.master),
+        gate('marathon-answers', 'Marathon answers', { ask: 'marathon-answers' }, timeouts.master),
       ]),
     ),
   }
@@ -61,7 +61,7 @@ type CommonOptions = Omit<RestoreZookeeperOptions, 'version'>
 
 const buildCommonZookeeperRestoreFields = ({
   cluster,
-  lay,
+  action,
   notes,
   accepted,
 }: CommonOptions): Omit<DcosPlan, 'runbook' | 'stages'> => ({
@@ -69,26 +69,26 @@ const buildCommonZookeeperRestoreFields = ({
   lock: 'changing-without-zookeeper',
   onFailure: 'pause',
   cluster,
-  title: `Restore ZooKeeper of ${cluster.name} from ${lay.source.backup}`,
+  title: `Restore ZooKeeper of ${cluster.name} from ${action.source.backup}`,
   ...toNoteFields(notes),
   accepted,
 })
 
-const restoredDataServedGate = ({ masters, lay, sample, patience }: CommonOptions): Gate<Check> =>
+const restoredDataServedGate = ({ masters, action, sample, timeouts }: CommonOptions): Gate<Check> =>
   gate(
     'restored',
     'ZooKeeper serves the restored data',
-    { ask: 'restored-data-serves', what: 'zookeeper', masters, image: `${lay.source.sha256}@${lay.at}`, sample },
-    patience.cluster,
+    { ask: 'restored-data-serves', what: 'zookeeper', masters, image: `${action.source.sha256}@${action.at}`, sample },
+    timeouts.cluster,
   )
 
 /** Stops the service, swaps its data and starts it again. Either all masters get the new data or none does. */
 export const buildStopReplaceDataStartBlock = (
   what: RestoredDataKind,
   serviceName: string,
-  { masters, patience }: Pick<ReplaceMasterDataOptions, 'masters' | 'patience'>,
+  { masters, timeouts }: Pick<ReplaceMasterDataOptions, 'masters' | 'timeouts'>,
 ) => {
-  const backAfterSeconds = patience.master.within
+  const backAfterSeconds = timeouts.master.within
   return {
     kind: 'during' as const,
     id: 'swap/while-stopped',
@@ -107,10 +107,11 @@ export const buildStopReplaceDataStartBlock = (
 }
 
 export const readyForSwapGate = (
-  what: RestoredDataKind,
-  { masters, version, room, patience }: ReplaceMasterDataOptions,
+  kind: RestoredDataKind,
+  { masters, version, minKib, timeouts }: ReplaceMasterDataOptions,
   title = `Reachable, on DC/OS ${version}, with enough disk space: ${masters.join(', ')}`,
-): Gate<Check> => gate('ready', title, { ask: 'ready-for-swap', what, masters, version, room }, patience.cluster)
+): Gate<Check> =>
+  gate('ready', title, { ask: 'ready-for-swap', what: kind, masters, version, room: minKib }, timeouts.cluster)
 
 export interface RestoreEnsembleOptions extends Omit<RestoreZookeeperOptions, 'version'> {
   readonly withoutUnit: readonly NodeName[]
@@ -121,7 +122,7 @@ export const installZookeeperUnitStep = (node: NodeName): Step<Action> =>
 
 /** The members may differ from those in the backup. */
 export function buildRestoreEnsemblePlan(options: RestoreEnsembleOptions): DcosPlan {
-  const { masters: members, room, patience, lay, withoutUnit } = options
+  const { masters: members, minKib, timeouts, action, withoutUnit } = options
   return {
     ...buildCommonZookeeperRestoreFields(options),
     runbook: 'restore-ensemble',
@@ -130,20 +131,20 @@ export function buildRestoreEnsemblePlan(options: RestoreEnsembleOptions): DcosP
         gate(
           'ready',
           'Every member is reachable, can be stopped and started, and has enough disk space',
-          { ask: 'members-ready', members, room },
-          patience.cluster,
+          { ask: 'members-ready', members, room: minKib },
+          timeouts.cluster,
         ),
       ]),
       stage('lay', 'Copy the restored data to every member', [
-        step('image', 'Copy the same data to every member', lay),
+        step('image', 'Copy the same data to every member', action),
         ...withoutUnit.map(installZookeeperUnitStep),
       ]),
       stage('swap', 'Stop ZooKeeper and switch to the restored data', [
-        ...applicationsStoppedGates(options.stopped ?? [], patience.cluster),
+        ...applicationsStoppedGates(options.stoppedApps ?? [], timeouts.cluster),
         buildStopReplaceDataStartBlock('zookeeper', 'ZooKeeper', options),
       ]),
       stage('after', 'Check the restored ensemble', [
-        zookeeperQuorumGate(members, patience.master),
+        zookeeperQuorumGate(members, timeouts.master),
         restoredDataServedGate(options),
       ]),
     ),

@@ -8,7 +8,7 @@ import type { AcceptedRisk } from '../src/plan/types.ts'
 interface CommonOptions {
   readonly cluster: DcosPlan['cluster']
   readonly store: string
-  readonly by: string
+  readonly user: string
   readonly reason: string
 }
 
@@ -23,12 +23,12 @@ export const buildRemoveBackupPlan = (options: SignOrRemoveBackupOptions): DcosP
   buildPlan(options, [options], 'remove-named-backup', 'Remove')
 
 function buildPlan(
-  { cluster, store, by, reason }: CommonOptions,
+  { cluster, store, user, reason }: CommonOptions,
   backups: readonly Backup[],
   act: 'sign-backup' | 'remove-named-backup',
   verb: string,
 ): DcosPlan {
-  const risk: AcceptedRisk = { what: act, by, reason }
+  const risk: AcceptedRisk = { what: act, by: user, reason }
   const title = `${verb} ${backups.length === 1 ? backups[0]?.backup : `${backups.length} backups`}`
   return {
     format: 1,

@@ -38,13 +38,13 @@ export const rehearseTasksGate = (node: NodeName, target: UpgradeTarget, timing:
 export function tasksKeptGate(
   title: string,
   agents: readonly { readonly name: NodeName; readonly id: string }[],
-  { running, accepted, acceptedFrameworks }: TaskFacts,
+  { idsByAgent, accepted, acceptedFrameworks }: TaskFacts,
   timing: GateTiming,
 ): Gate<Check> {
   const agentTasks = agents.map(({ name: node, id }) => ({
     node,
     id,
-    running: running.get(id) ?? [],
+    running: idsByAgent.get(id) ?? [],
     accepted: accepted.get(node) ?? [],
   }))
   return gate('tasks-kept', title, { ask: 'tasks-kept', agents: agentTasks, acceptedFrameworks }, timing)

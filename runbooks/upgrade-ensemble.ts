@@ -47,7 +47,7 @@ export interface EnsembleUpgradeOptions extends MemberRolloutOptions {
   /** The other stores, which get a copy of the backup. */
   readonly copies: readonly string[]
   /** The KiB that one more snapshot takes. */
-  readonly room: number
+  readonly requiredKib: number
   readonly notes: readonly Note[]
   /** Notes that the final report repeats. */
   readonly warnings: readonly string[]
@@ -57,7 +57,7 @@ export function buildEnsembleUpgradePlan(
   options: EnsembleUpgradeOptions,
   backup: readonly PlanPart<Action, Check>[],
 ): DcosPlan {
-  const { to, members, allMembers, patience } = options
+  const { to, members, allMembers, timeouts } = options
   const stagingSteps = members.flatMap(({ node, install }) =>
     'archive' in install
       ? [{ node, work: step('stage', `Prepare ${node}`, { do: 'stage-archive', node, ...install }) }]
@@ -73,7 +73,7 @@ export function buildEnsembleUpgradePlan(
       stage('preflight', 'Check that the ensemble is healthy and can be upgraded', preflightGates(options)),
       stage('backup', 'Take a backup', [...backup, ...copyBackupSteps(options.copies)]),
       stage('stage', 'Prepare the members, without stopping any', [
-        atOnce('archives', 'Unpacking', stagingSteps, 0, patience.cluster),
+        atOnce('archives', 'Unpacking', stagingSteps, 0, timeouts.cluster),
         ...options.withoutUnit.map(installZookeeperUnitStep),
       ]),
       upgradeTrialStage(options, false),
@@ -83,7 +83,7 @@ export function buildEnsembleUpgradePlan(
           options,
         ),
       ]),
-      stage('after', 'Check the ensemble', [membersServeGate(allMembers, patience, to)]),
+      stage('after', 'Check the ensemble', [membersServeGate(allMembers, timeouts, to)]),
     ),
   }
 }
@@ -109,15 +109,15 @@ export const buildNothingToUpgradePlan = (options: EnsembleUpgradeOptions): Dcos
   title: `Check ${options.cluster.name}, whose members all run ${options.to} already`,
   notes: options.warnings,
   ...(options.warnings.length > 0 && { reportNotes: options.warnings }),
-  stages: [stage('after', 'Check the ensemble', [membersServeGate(options.allMembers, options.patience, options.to)])],
+  stages: [stage('after', 'Check the ensemble', [membersServeGate(options.allMembers, options.timeouts, options.to)])],
 })
 
 const describeVersionStep = ({ cluster, members, to }: EnsembleUpgradeOptions): string =>
   `${cluster.name} from ZooKeeper ${formatFullList([...new Set(members.map(({ from }) => from))])} to ${to}`
 
 function preflightGates(
-  { to, members, allMembers, room, patience }: EnsembleUpgradeOptions,
-  cluster = patience.cluster,
+  { to, members, allMembers, requiredKib, timeouts }: EnsembleUpgradeOptions,
+  cluster = timeouts.cluster,
 ): readonly Gate<Check>[] {
   const targets = members.map(({ node, install }) => ({
     node,
@@ -125,7 +125,7 @@ function preflightGates(
   }))
   return [
     membersServeGate(allMembers, { cluster }),
-    membersReadyGate(allMembers, room, { cluster }),
+    membersReadyGate(allMembers, requiredKib, { cluster }),
     gate(
       'can-upgrade',
       `Settings and folders fit ${to}`,
@@ -151,7 +151,7 @@ const atOnce = (
 
 function upgradeWork(
   { node, from, lines, needsLogback: logback, install }: MemberUpgrade,
-  { to, patience }: EnsembleUpgradeOptions,
+  { to, timeouts }: EnsembleUpgradeOptions,
 ): MemberWork {
   const settings = step('settings', `Configure ${node}`, { do: 'add-settings', node, lines, logback })
   const upgrade: Action =
@@ -159,16 +159,16 @@ function upgradeWork(
       ? { do: 'switch-programs', node, programs: install.programs }
       : { do: 'run-install-command', node, from, to, ...install }
   const untrustSteps = [
-    gate('has-snapshot', `${node} has written a snapshot`, { ask: 'member-has-snapshot', node }, patience.cluster),
+    gate('has-snapshot', `${node} has written a snapshot`, { ask: 'member-has-snapshot', node }, timeouts.cluster),
     removeSettingsStep(node, [trustEmptySnapshotLine]),
   ]
   return {
     node,
     version: to,
-    before: lines.length > 0 || logback ? [settings] : [],
+    preParts: lines.length > 0 || logback ? [settings] : [],
     restart: step('upgrade', `Upgrade ${node}`, upgrade),
     mustStaySame: true,
-    afterwards: lines.includes(trustEmptySnapshotLine) ? untrustSteps : [],
+    postParts: lines.includes(trustEmptySnapshotLine) ? untrustSteps : [],
   }
 }
 
@@ -220,10 +220,10 @@ export function buildEnsembleRollbackPlan(
   { run, notes, warnings }: { readonly run: string } & Pick<EnsembleUpgradeOptions, 'notes' | 'warnings'>,
   options: MemberRolloutOptions,
 ): DcosPlan {
-  const { cluster, patience } = options
+  const { cluster, timeouts } = options
   const work = members.map(({ node, lines, programs, isDown }): MemberWork => {
     const settings = lines.length > 0 ? [removeSettingsStep(node, lines)] : []
-    if (!programs) return { node, before: settings, restart: isDown ? restartMemberStep(node) : undefined }
+    if (!programs) return { node, preParts: settings, restart: isDown ? restartMemberStep(node) : undefined }
     const { version } = programs.to
     const readsDataGate = forbidOverride(
       `${version} would not start, or lose what it can't read`,
@@ -231,7 +231,7 @@ export function buildEnsembleRollbackPlan(
         'reads-data',
         `${node} has only data that ${version} can read`,
         { ask: 'version-reads-data', node, version },
-        patience.cluster,
+        timeouts.cluster,
       ),
     )
     const rollbackStep = step('roll-back', `Roll back ${node}`, {
@@ -245,7 +245,7 @@ export function buildEnsembleRollbackPlan(
       version,
       gates: [readsDataGate, trialStartGate([{ node, programs }], version)],
       restart: rollbackStep,
-      afterwards: settings,
+      postParts: settings,
     }
   })
   const names = members.map(({ node }) => node)
@@ -263,12 +263,12 @@ export function buildEnsembleRollbackPlan(
     ...(warnings.length > 0 && { reportNotes: warnings }),
     stages: nonEmptyStages(
       stage('preflight', 'Check the hosts', [
-        membersReadyGate(names, 0, patience),
+        membersReadyGate(names, 0, timeouts),
         ...options.withoutUnit.map(installZookeeperUnitStep),
       ]),
       stage('members', `Roll back ${rolloutOrderTitle}`, [buildMemberRollout(work, options)]),
       stage('after', 'Check the ensemble', [
-        membersServeGate(names, patience, otherVersions.length === 0 ? version : undefined),
+        membersServeGate(names, timeouts, otherVersions.length === 0 ? version : undefined),
       ]),
     ),
   }

@@ -14,25 +14,25 @@ export interface PackageUpgradeOptions {
   readonly id: string
   readonly from: string
   /** The app's version in Marathon when the plan is made. */
-  readonly was: string | null
+  readonly oldVersion: string | null
   readonly source: CosmosPackageSource
   readonly changes: readonly string[]
   /** Fields that were changed directly in Marathon instead of through options; undefined if unknown. */
   readonly lost: readonly string[] | undefined
   /** The names of the stored package options that the new version does not have. */
-  readonly ignored: readonly string[]
+  readonly ignoredOptions: readonly string[]
   readonly canGoBack: boolean
   readonly hasPlans: { readonly before: boolean; readonly after: boolean }
   readonly remarks: readonly string[]
   readonly accepted: readonly AcceptedRisk[]
   readonly backup: Parameters<typeof buildBackupSteps>[0]
-  readonly patience: { readonly cluster: GateTiming; readonly agent: GateTiming }
+  readonly timeouts: { readonly cluster: GateTiming; readonly agent: GateTiming }
   /** The timeout in seconds for the service's own deployment plan. */
   readonly timeoutSeconds: number
 }
 
 export function buildPackageUpgradePlan(facts: ClusterFactsWithoutAgents, upgrade: PackageUpgradeOptions): DcosPlan {
-  const { id, from, was, source, hasPlans, patience, ignored } = upgrade
+  const { id, from, oldVersion, source, hasPlans, timeouts, ignoredOptions } = upgrade
   const { name, version } = source.package
   const masters = facts.masters.map(master => master.name)
   const { frameworkId, apps } = facts.marathon
@@ -44,28 +44,28 @@ export function buildPackageUpgradePlan(facts: ClusterFactsWithoutAgents, upgrad
   return {
     ...resumablePlanFields('upgrade-package', { name: facts.cluster.name, id: facts.cluster.id }),
     title: `Upgrade ${id} in ${facts.cluster.name} from ${name} ${from} to ${version}`,
-    ...(ignored.length > 0 && {
+    ...(ignoredOptions.length > 0 && {
       summary: {
         title: `${name} ${version} does not have these of your options, so they lose their effect`,
-        lines: ignored,
+        lines: ignoredOptions,
       },
     }),
     ...toNoteFields(buildNotes(upgrade)),
     accepted: upgrade.accepted,
     stages: nonEmptyStages(
       stage('preflight', `Check the cluster and ${id}`, [
-        zookeeperQuorumGate(masters, patience.cluster),
-        oneMesosLeaderGate(masters, patience.cluster),
+        zookeeperQuorumGate(masters, timeouts.cluster),
+        oneMesosLeaderGate(masters, timeouts.cluster),
         gate(
           'one-version',
           'All masters run the same version',
           { ask: 'one-version', nodes: masters },
-          patience.cluster,
+          timeouts.cluster,
         ),
-        ...(hasPlans.before ? [plans(patience.cluster)] : []),
-        healthyGate(patience.cluster),
+        ...(hasPlans.before ? [plans(timeouts.cluster)] : []),
+        healthyGate(timeouts.cluster),
       ]),
-      stage('backup', 'Take a backup', buildBackupSteps(upgrade.backup, patience.cluster)),
+      stage('backup', 'Take a backup', buildBackupSteps(upgrade.backup, timeouts.cluster)),
       // Never roll back automatically: the new version may already have converted its data.
       stage('package', `Upgrade ${id}`, [
         step('deploy', `Deploy ${name} ${version}`, {
@@ -73,24 +73,24 @@ export function buildPackageUpgradePlan(facts: ClusterFactsWithoutAgents, upgrad
           kind: 'app',
           id,
           source,
-          was,
-          within: patience.agent.within,
+          was: oldVersion,
+          within: timeouts.agent.within,
         }),
-        ...(hasPlans.after ? [plans({ ...patience.agent, within: upgrade.timeoutSeconds })] : []),
-        healthyGate(patience.agent),
-        gate('as-before', 'Other apps are as healthy as before', { ask: 'as-before', baseline }, patience.agent),
+        ...(hasPlans.after ? [plans({ ...timeouts.agent, within: upgrade.timeoutSeconds })] : []),
+        healthyGate(timeouts.agent),
+        gate('as-before', 'Other apps are as healthy as before', { ask: 'as-before', baseline }, timeouts.agent),
       ]),
     ),
   }
 }
 
 function buildNotes(upgrade: PackageUpgradeOptions): readonly Note[] {
-  const { id, from, source, changes, lost, ignored, canGoBack, remarks } = upgrade
+  const { id, from, source, changes, lost, ignoredOptions, canGoBack, remarks } = upgrade
   return omitFalse<Note>(
     changeNote(`Changes in its definition: ${changes.join(', ') || "only the package's labels"}.`),
     source.options
       ? `The options in ${source.options.file} replace all stored ones.`
-      : `It keeps its ${ignored.length > 0 ? 'other ' : ''}stored options.`,
+      : `It keeps its ${ignoredOptions.length > 0 ? 'other ' : ''}stored options.`,
     lost === undefined
       ? lossNote(
           `If you changed ${id} directly in Marathon, that is lost. dcosctl can't tell: Cosmos did not render ${from} as it was installed.`,

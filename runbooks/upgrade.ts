@@ -39,7 +39,7 @@ export interface UpgradeOptions {
   /** The names of the other stores that backups are copied to. */
   readonly copies?: readonly string[]
   readonly agents: AgentRolloutLimits
-  readonly patience: GateTimeouts
+  readonly timeouts: GateTimeouts
   readonly accepted: readonly AcceptedRisk[]
   readonly tasks: TaskFacts
   /** Agents whose machines are down for maintenance. */
@@ -51,14 +51,14 @@ export interface UpgradeOptions {
 }
 
 export function buildUpgradePlan(facts: ClusterFacts, options: UpgradeOptions): DcosPlan {
-  const { script, patience, tasks } = options
+  const { script, timeouts, tasks } = options
   const masters = sortLeadersLast(facts.masters).map(({ name }) => name)
   const agents = facts.agents.toSorted((a, b) => compareNamesNaturally(a.name, b.name))
   const everyNode = [...masters, ...agents.map(({ name }) => name)]
   const isUpgrade = script.from !== script.to
   const verb = isUpgrade ? 'Upgrade' : 'Reconfigure'
   const newVersionGate = (title: string, nodes: readonly NodeName[]) =>
-    gate('one-version', title, { ask: 'one-version', nodes, version: script.to }, patience.cluster)
+    gate('one-version', title, { ask: 'one-version', nodes, version: script.to }, timeouts.cluster)
   const work = (role: NodeRole): PerNodeRolloutOperation => ({
     step: node => step('upgrade', `${verb} ${node}`, { do: 'upgrade-node', node, role, script }),
     version: () => script.to,
@@ -83,22 +83,22 @@ export function buildUpgradePlan(facts: ClusterFacts, options: UpgradeOptions): 
     accepted: options.accepted,
     stages: nonEmptyStages(
       stage('preflight', 'Check that the cluster is healthy', [
-        ...readyForUpgradeGates(masters, patience.cluster),
+        ...readyForUpgradeGates(masters, timeouts.cluster),
         gate(
           'script-reachable',
           'Every node can download the upgrade script',
           { ask: 'script-reachable', nodes: everyNode, script },
-          patience.cluster,
+          timeouts.cluster,
         ),
       ]),
 
       stage('backup', 'Take a backup', [
-        ...buildBackupSteps({ ...options.backup, purpose: 'before-upgrade' }, patience.cluster),
+        ...buildBackupSteps({ ...options.backup, purpose: 'before-upgrade' }, timeouts.cluster),
         ...copyBackupSteps(options.copies),
       ]),
 
       stage('masters', `${verb} the masters one at a time, the Mesos leader last`, [
-        buildMasterRollout(masters, masters, 'all-known', work('master'), patience),
+        buildMasterRollout(masters, masters, 'all-known', work('master'), timeouts),
         newVersionGate(`All masters run ${script.to}`, masters),
       ]),
 
@@ -106,13 +106,13 @@ export function buildUpgradePlan(facts: ClusterFacts, options: UpgradeOptions): 
       stage('backup-2', 'Back up the upgraded masters', isUpgrade ? secondBackupSteps(options) : []),
 
       stage('agents', `${verb} the agents, starting with a canary`, [
-        buildAgentRollout(agents, facts.marathon.apps, tasks, work('agent'), options.agents, patience),
+        buildAgentRollout(agents, facts.marathon.apps, tasks, work('agent'), options.agents, timeouts),
       ]),
 
       stage('after', 'Compare with the cluster before the upgrade', [
         newVersionGate(`Every node of the plan runs ${script.to}`, everyNode),
-        healthyAsBeforeGate(agents, facts.marathon, patience.cluster, { unreachable: options.unreachable }),
-        tasksKeptGate('No framework has lost a task', agents, tasks, patience.cluster),
+        healthyAsBeforeGate(agents, facts.marathon, timeouts.cluster, { unreachable: options.unreachable }),
+        tasksKeptGate('No framework has lost a task', agents, tasks, timeouts.cluster),
         ...(options.bundle ? buildServeBundleSteps(options.bundle) : []),
       ]),
     ),

@@ -53,7 +53,7 @@ ${formatExitCodeHelp({
     const { extractBackup } = await import('../../src/backup/extract/extract-backup.ts')
     const { loadTrustedBackup } = await import('../../src/operations/restore/trusted-backup.ts')
     const { to, 'age-identity': identity, accept = [], reason = '' } = flags
-    const risks = accept.map(what => ({ what, by: getUserName(), reason }))
+    const risks = accept.map(risk => ({ what: risk, by: getUserName(), reason }))
     return withCluster(flags, async mainCtx => {
       const { backup, store } = await findStoreThatHasBackup(mainCtx, args.backup, flags.store)
       const ctx = getContextForStore(mainCtx, store)

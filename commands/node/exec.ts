@@ -50,7 +50,7 @@ The exit code is 0 if the command succeeded everywhere, else 200 plus the number
       throw usageError('There is no command to run.', suggest`put it after two dashes:  dcosctl node exec m1 -- uptime`)
     // Use at least 1 second, because the node treats a timeout of 0 as no limit.
     const timeoutSeconds = Math.max(1, parseDurationFlag('timeout', flags.timeout))
-    const order = { command, as: flags.sudo ? 'root' : 'login', timeoutSeconds } as const
+    const order = { command, runAs: flags.sudo ? 'root' : 'login', timeoutSeconds } as const
     return withCluster(flags, async ctx => {
       const nodes = await resolveNodeSelection(ctx, { ...flags, names: argv.map(String) })
       const results = await execOnNodes(ctx, nodes, order, result => {
@@ -60,9 +60,9 @@ The exit code is 0 if the command succeeded everywhere, else 200 plus the number
       })
       const failureText = formatExecFailures(results)
       if (failureText) writeStderr(`${failureText}\n`)
-      const failed = results.filter(hasExecFailed).length
-      process.exitCode = exitCodeForFailedNodes(failed)
-      return { failed, nodes: results }
+      const failedCount = results.filter(hasExecFailed).length
+      process.exitCode = exitCodeForFailedNodes(failedCount)
+      return { failed: failedCount, nodes: results }
     })
   }
 }

@@ -37,9 +37,9 @@ export default class RunAbandon extends BaseCommand {
         return this.report(buildRunReport(await abandonRun(ctx, await pickRunToContinue(ctx, args.run), flags.reason)))
       const run = requireLostRunName(args.run)
       await releaseLockOfLostRun(ctx, run)
-      const running = await findStepsOfLostRun(ctx)
-      this.printResult(formatLostRunLockReleased(run, running))
-      return { run, status: 'released' as const, reason: flags.reason, running }
+      const runningSteps = await findStepsOfLostRun(ctx)
+      this.printResult(formatLostRunLockReleased(run, runningSteps))
+      return { run, status: 'released' as const, reason: flags.reason, running: runningSteps }
     })
   }
 }

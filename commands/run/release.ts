@@ -16,11 +16,11 @@ export default class RunRelease extends BaseCommand {
     const { loadRunFromFlags } = await import('../../src/runs/find-run.ts')
     const { journalOperatorDecision } = await import('../../src/runs/record-decision.ts')
     const { createReleaseNodeHoldEvent } = await import('../../src/engine/operator-decisions.ts')
-    const known = await loadRunFromFlags(flags, args.run)
-    const event = await journalOperatorDecision(known, (state, operator) =>
+    const localRun = await loadRunFromFlags(flags, args.run)
+    const event = await journalOperatorDecision(localRun, (state, operator) =>
       createReleaseNodeHoldEvent(state, args.node, operator),
     )
     this.printResult(suggest`${args.node} is no longer on hold. Continue with:  dcosctl run resume`)
-    return { run: known.run, ...event }
+    return { run: localRun.run, ...event }
   }
 }

@@ -98,14 +98,14 @@ export class DcosctlError extends Error {
   }
 
   /** Returns the same error with other suggestions. */
-  withSuggestions(next: readonly Suggestion[], missingFlags = this.missingFlags): DcosctlError {
+  withSuggestions(suggestions: readonly Suggestion[], missingFlags = this.missingFlags): DcosctlError {
     const { code, message, state, cause } = this
     return new DcosctlError(code, {
       what: message.split('\n'),
       ...(state && { state: state.split('\n') }),
-      next,
+      next: suggestions,
       missingFlags,
-      brief: next === this.next ? { ...this.brief, what: this.brief.what.split('\n') } : undefined,
+      brief: suggestions === this.next ? { ...this.brief, what: this.brief.what.split('\n') } : undefined,
       cause,
     })
   }
@@ -127,8 +127,8 @@ export const nothingChanged = 'Nothing was changed.'
 
 const createErrorFactory =
   (code: 'REFUSED' | 'USAGE') =>
-  (what: Lines, ...next: readonly Suggestion[]): DcosctlError =>
-    new DcosctlError(code, { what, state: nothingChanged, next })
+  (message: Lines, ...suggestions: readonly Suggestion[]): DcosctlError =>
+    new DcosctlError(code, { what: message, state: nothingChanged, next: suggestions })
 
 /** Creates a REFUSED error from the reason and any suggestions, for a command that has changed nothing. */
 export const refusedError = createErrorFactory('REFUSED')

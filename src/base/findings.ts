@@ -10,7 +10,7 @@ export const isSeverityAtLeast = (severity: Severity, minimum: Severity): boolea
 export const compareWorstFirst = (a: Severity, b: Severity): number => severities.indexOf(b) - severities.indexOf(a)
 
 interface DetailedProblem {
-  readonly says: string
+  readonly message: string
   /** Overrides the check's own severity with a milder one. */
   readonly severity: Severity
   /** True if the value could not be measured, so there may be no problem at all. */
@@ -22,7 +22,7 @@ export type NodeCheckProblem = string | DetailedProblem | undefined
 
 /** Returns a warning for a value that a node could not report, since the node may then be unhealthy. */
 export const notMeasuredWarning = (subject: string): DetailedProblem => ({
-  says: `can't tell ${subject}`,
+  message: `can't tell ${subject}`,
   severity: 'warning',
   isUnknown: true,
 })

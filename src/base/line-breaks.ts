@@ -4,8 +4,8 @@
  * Replaces line breaks and the whitespace around them. A regex that looks for whitespace on both sides of the break
  * would take minutes on a megabyte of spaces.
  */
-export const joinLines = (text: string, between: string): string =>
-  text.replaceAll(/\s+/g, blanks => (/[\r\n]/.test(blanks) ? between : blanks))
+export const joinLines = (text: string, separator: string): string =>
+  text.replaceAll(/\s+/g, blanks => (/[\r\n]/.test(blanks) ? separator : blanks))
 
 /** Replaces line breaks with spaces, so that untrusted text such as a cluster name can't fake a line of our output. */
 export const withoutLineBreaks = (text: string): string => joinLines(text, ' ')

@@ -136,13 +136,12 @@ export abstract class BaseCommand extends Command {
     return error ? { ...json, ...toErrorJson(error) } : json
   }
 
-  protected override async catch(thrown: Error): Promise<void> {
+  protected override async catch(cause: Error): Promise<void> {
     const { toUserFacingError } = await import('./operator-error.ts')
     const { toMistypedInputError } = await import('./did-you-mean.ts')
     const flags = Object.keys({ ...this.ctor.baseFlags, ...this.ctor.flags })
     const error =
-      toMistypedInputError(thrown, { id: this.ctor.id, flags, ids: this.config.commandIDs }) ??
-      toUserFacingError(thrown)
+      toMistypedInputError(cause, { id: this.ctor.id, flags, ids: this.config.commandIDs }) ?? toUserFacingError(cause)
     if (!(error instanceof DcosctlError) || error.missingFlags.length === 0) return this.#fail(error)
     // Planners are shared, and not every command has their flags.
     return error.missingFlags.every(({ name }) => flags.includes(name))

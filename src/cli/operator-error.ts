@@ -26,10 +26,10 @@ const isFileError = (error: Error): error is Error & { readonly code: string; re
 
 const runCheckSuggestion = suggest`find out what is wrong:  dcosctl check`
 
-export function toUserFacingError(thrown: unknown): Error {
-  const error = thrown instanceof Error ? thrown : new Error(String(thrown))
-  const refusal = (what: string, ...next: readonly Suggestion[]) =>
-    new DcosctlError('REFUSED', { what, state: unchanged, next, cause: error })
+export function toUserFacingError(cause: unknown): Error {
+  const error = cause instanceof Error ? cause : new Error(String(cause))
+  const refusal = (message: string, ...suggestions: readonly Suggestion[]) =>
+    new DcosctlError('REFUSED', { what: message, state: unchanged, next: suggestions, cause: error })
   if (error instanceof NodeError && error.next.length === 0) {
     const { code, message, state = unchanged } = error
     return new DcosctlError(code, {
@@ -64,9 +64,9 @@ export function toUserFacingError(thrown: unknown): Error {
   if (error instanceof AggregateError && error.errors.every(isKnownError))
     return refusal(`${errorMessage(error).replace(/\.$/, '')}.`, runCheckSuggestion)
   if (isFileError(error)) {
-    const what = `A file on this host can't be read or written: ${error.message}.`
-    const next = ['fix the disk or its permissions, then try again']
-    return new DcosctlError('REFUSED', { what, next, cause: error })
+    const message = `A file on this host can't be read or written: ${error.message}.`
+    const suggestions = ['fix the disk or its permissions, then try again']
+    return new DcosctlError('REFUSED', { what: message, next: suggestions, cause: error })
   }
   if (error instanceof OperationError)
     return refusal(`${capitalize(errorMessage(error)).replace(/\.$/, '')}.`, runCheckSuggestion)

@@ -6,13 +6,13 @@ import type { RunStopReason } from './events.ts'
 export interface ActiveLanes {
   readonly underWay: Set<NodeName>
   /** The lanes that failed, in the order of failure. */
-  readonly stopped: { readonly node: NodeName; readonly stop: RunStopReason; readonly canary: boolean }[]
-  /** Lanes to choose again before any others. If `because` is missing, their start is already in the journal. */
-  readonly toRetry: { readonly node: NodeName; readonly because?: string }[]
+  readonly failedLanes: { readonly node: NodeName; readonly stop: RunStopReason; readonly canary: boolean }[]
+  /** Lanes to choose again before any others. If `reason` is missing, their start is already in the journal. */
+  readonly toRetry: { readonly node: NodeName; readonly reason?: string }[]
   /** The reason why no further lane may start. */
-  halted?: RunStopReason
+  haltReason?: RunStopReason
   /** An error from a lane, which is rethrown once all lanes have ended. */
-  thrown?: { readonly error: unknown }
+  failure?: { readonly error: unknown }
   /** Resolved when a lane ends, and then replaced. */
   laneEnded: PromiseWithResolvers<void>
 }

@@ -3,14 +3,17 @@ import { OperationError } from '../base/errors.ts'
 import type { GateTiming } from '../plan/types.ts'
 import type { Clock } from './ports.ts'
 
-/** Returns the promise's value as `got`, or undefined once the signal is aborted. A later result is ignored. */
-export async function awaitUnlessAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<{ got: T } | undefined> {
+/** Returns the promise's value as `value`, or undefined once the signal is aborted. A later result is ignored. */
+export async function awaitUnlessAborted<T>(
+  promise: Promise<T>,
+  signal: AbortSignal,
+): Promise<{ value: T } | undefined> {
   const abortWaiter = Promise.withResolvers<undefined>()
   const abort = (): void => abortWaiter.resolve(undefined)
   signal.addEventListener('abort', abort, { once: true })
   if (signal.aborted) abort()
   try {
-    return await Promise.race([promise.then(got => ({ got })), abortWaiter.promise])
+    return await Promise.race([promise.then(value => ({ value })), abortWaiter.promise])
   } finally {
     signal.removeEventListener('abort', abort)
   }
@@ -40,7 +43,7 @@ const minPauseSeconds = 0.1
 
 export interface PollCountdown {
   /** Runs one poll. Returns undefined if aborted. Throws the poll's own error, or `NoAnswerError` on a timeout. */
-  ask<T>(question: (signal: AbortSignal) => Promise<T>): Promise<{ got: T } | undefined>
+  ask<T>(question: (signal: AbortSignal) => Promise<T>): Promise<{ value: T } | undefined>
   /** Waits until the next poll is due, or for `maxMs` milliseconds if that is sooner. */
   wait(maxMs?: number): Promise<void>
   secondsLeft(): number

@@ -21,12 +21,12 @@ export interface RunDriver extends ResumeState {
   /** Returns the reason why nothing new may start at this part, if there is one. Throws `JournalWriteError`. */
   halted(part: PartId): RunStopReason | undefined
   /** Aborted as soon as nothing new may start, so that waiting ends at once. */
-  readonly stopping: AbortSignal
+  readonly stopSignal: AbortSignal
   /**
    * Aborted when running steps are no longer followed: the lock is lost or the operator detached.
    */
-  readonly leaving: AbortSignal
-  readonly performing: Set<PartId>
+  readonly detachSignal: AbortSignal
+  readonly activeSteps: Set<PartId>
   readonly underWay: Set<PartId>
   /** Set within a lane, and called right before a step starts new work. Returns a reason if the step must not start. */
   admit?(part: PartId): Promise<RunStopReason | undefined>
@@ -71,7 +71,7 @@ export function createRunDriver(initialState: RunState, ports: EnginePorts): Run
 
   function halted(part: PartId): RunStopReason | undefined {
     failController.signal.throwIfAborted()
-    if (hold.lost.aborted) return { part, why: 'claim-lost', reason: errorMessage(hold.lost.reason) }
+    if (hold.lossSignal.aborted) return { part, why: 'claim-lost', reason: errorMessage(hold.lossSignal.reason) }
     if (interruption.stop.aborted || interruption.detach.aborted)
       return { part, why: 'interrupted', reason: interruption.reason ?? 'you stopped it' }
     return undefined
@@ -84,9 +84,9 @@ export function createRunDriver(initialState: RunState, ports: EnginePorts): Run
     tryToRecord,
     emit,
     halted,
-    stopping: AbortSignal.any([failController.signal, hold.lost, interruption.stop, interruption.detach]),
-    leaving: AbortSignal.any([hold.lost, interruption.detach]),
-    performing: new Set(),
+    stopSignal: AbortSignal.any([failController.signal, hold.lossSignal, interruption.stop, interruption.detach]),
+    detachSignal: AbortSignal.any([hold.lossSignal, interruption.detach]),
+    activeSteps: new Set(),
     underWay: new Set(),
   }
 }

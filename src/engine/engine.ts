@@ -34,14 +34,14 @@ export async function executePlan(plan: Plan, run: string, ports: EnginePorts): 
  */
 export async function executeResumedRun(state: RunState, ports: EnginePorts): Promise<RunOutcome> {
   assertResumable(state, ports)
-  const drive = createRunDriver(state, ports)
-  await drive.tryToRecord({ event: 'run-resumed', by: getDriverIdentity(ports) })
-  return withStopMessages(drive, async () => {
-    const leftDown = await closeOpenDurings(drive)
-    if (leftDown) return pauseOrFail(drive, leftDown)
-    await dropGoneNodesFromRun(drive)
-    await findStepsInProgress(drive)
-    return runRemainingParts(drive)
+  const driver = createRunDriver(state, ports)
+  await driver.tryToRecord({ event: 'run-resumed', by: getDriverIdentity(ports) })
+  return withStopMessages(driver, async () => {
+    const leftDown = await closeOpenDurings(driver)
+    if (leftDown) return pauseOrFail(driver, leftDown)
+    await dropGoneNodesFromRun(driver)
+    await findStepsInProgress(driver)
+    return runRemainingParts(driver)
   })
 }
 
@@ -52,19 +52,19 @@ export async function executeResumedRun(state: RunState, ports: EnginePorts): Pr
 export async function cleanUpAndAbandonRun(
   state: RunState,
   ports: EnginePorts,
-  by: string,
+  userName: string,
   reason: string,
 ): Promise<RunOutcome> {
   assertResumable(state, ports)
-  const drive = createRunDriver(state, ports)
-  const leftDown = await closeOpenDurings(drive)
-  if (leftDown) return pauseOrFail(drive, leftDown)
-  await drive.record({ event: 'run-abandoned', by, reason })
+  const driver = createRunDriver(state, ports)
+  const leftDown = await closeOpenDurings(driver)
+  if (leftDown) return pauseOrFail(driver, leftDown)
+  await driver.record({ event: 'run-abandoned', by: userName, reason })
   return { run: 'abandoned' }
 }
 
-function getDriverIdentity({ by, hold }: EnginePorts) {
-  return { ...by, token: hold.token }
+function getDriverIdentity({ identity, hold }: EnginePorts) {
+  return { ...identity, token: hold.token }
 }
 
 async function runRemainingParts(driver: RunDriver): Promise<RunOutcome> {
@@ -81,9 +81,9 @@ async function runRemainingParts(driver: RunDriver): Promise<RunOutcome> {
 /** Finishes the run, after asking the cluster about nodes that have joined since the plan was made. */
 async function finish(driver: RunDriver): Promise<RunOutcome> {
   const { ports, state } = driver
-  let behind: readonly NodeMissedByRun[]
+  let missedNodes: readonly NodeMissedByRun[]
   try {
-    behind = (await ports.membership?.findBehind(state.plan, ports.ctx)) ?? []
+    missedNodes = (await ports.membership?.findBehind(state.plan, ports.ctx)) ?? []
   } catch (error) {
     const part = state.plan.stages.at(-1)?.id ?? ''
     return pauseOrFail(driver, {
@@ -92,7 +92,7 @@ async function finish(driver: RunDriver): Promise<RunOutcome> {
       reason: `can't tell whether nodes have joined: ${errorMessage(error)}`,
     })
   }
-  await driver.record({ event: 'run-finished', ...(behind.length > 0 && { behind }) })
+  await driver.record({ event: 'run-finished', ...(missedNodes.length > 0 && { behind: missedNodes }) })
   return { run: 'finished' }
 }
 
@@ -129,8 +129,8 @@ async function findStepsInProgress(driver: RunDriver): Promise<void> {
   })
   await Promise.all(
     begunSteps.map(async step => {
-      const probeResult = await probeWhetherStepIsDone(driver, step, driver.stopping)
-      if (!probeResult || !('look' in probeResult) || probeResult.look !== 'absent') driver.underWay.add(step.id)
+      const probeResult = await probeWhetherStepIsDone(driver, step, driver.stopSignal)
+      if (!probeResult || !('result' in probeResult) || probeResult.result !== 'absent') driver.underWay.add(step.id)
     }),
   )
 }
@@ -139,7 +139,7 @@ async function findStepsInProgress(driver: RunDriver): Promise<void> {
 async function withStopMessages(driver: RunDriver, work: () => Promise<RunOutcome>): Promise<RunOutcome> {
   const { stop, detach } = driver.ports.interruption
   const sayWhatIsAwaited = (): void => {
-    const runningSteps = [...driver.performing]
+    const runningSteps = [...driver.activeSteps]
     const text =
       runningSteps.length === 0
         ? 'Stopping now.'

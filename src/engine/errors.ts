@@ -51,8 +51,8 @@ export class JournalWriteError extends DcosctlError {
 
 /** The engine can't run this plan, or do what was asked; nothing was touched. */
 export class RunRefusedError extends DcosctlError {
-  constructor(what: string, next: readonly Suggestion[] = []) {
-    super('REFUSED', { what, state: 'Nothing was changed.', next })
+  constructor(message: string, suggestions: readonly Suggestion[] = []) {
+    super('REFUSED', { what: message, state: 'Nothing was changed.', next: suggestions })
   }
 }
 

@@ -28,7 +28,7 @@ interface GatePoll {
 export async function waitForGates(driver: RunDriver, gates: readonly Gate[]): Promise<RunStopReason | undefined> {
   const { clock } = driver.ports
   const polls = gates.map(
-    (gate): GatePoll => ({ gate, countdown: startPollCountdown(gate.patience, clock, driver.stopping) }),
+    (gate): GatePoll => ({ gate, countdown: startPollCountdown(gate.patience, clock, driver.stopSignal) }),
   )
   let [waitingFor] = polls
   for (;;) {
@@ -51,30 +51,30 @@ export async function waitForGates(driver: RunDriver, gates: readonly Gate[]): P
 const msUntilSteady = ({ gate, wellSince }: GatePoll, now: number): number =>
   wellSince === undefined ? Number.POSITIVE_INFINITY : gate.patience.steady * 1000 - (now - wellSince)
 
-async function pollOnce(drive: RunDriver, poll: GatePoll): Promise<RunStopReason | undefined> {
+async function pollOnce(driver: RunDriver, poll: GatePoll): Promise<RunStopReason | undefined> {
   const { gate, countdown } = poll
   const part = gate.id
-  const verdict = drive.halted(part) ? undefined : await runCheck(drive, gate, countdown)
-  if (!verdict) return drive.halted(part)
+  const verdict = driver.halted(part) ? undefined : await runCheck(driver, gate, countdown)
+  if (!verdict) return driver.halted(part)
   if (verdict.well && poll.hasPassed) return undefined
-  drive.emit({ event: 'gate-asked', part, verdict, secondsLeft: countdown.secondsLeft() })
+  driver.emit({ event: 'gate-asked', part, verdict, secondsLeft: countdown.secondsLeft() })
 
-  const now = drive.ports.clock.monotonic()
-  const { override } = getPartOrThrow(drive.state.gates, part)
+  const now = driver.ports.clock.monotonic()
+  const { override } = getPartOrThrow(driver.state.gates, part)
   if (override && (verdict.affected ?? []).every(id => override.covers?.includes(id) ?? true)) poll.isOverridden = true
   poll.wellSince = verdict.well ? (poll.wellSince ?? now) : undefined
   poll.hasPassed = poll.isOverridden ?? msUntilSteady(poll, now) <= 0
-  if (poll.hasPassed) await drive.record({ event: 'gate-passed', part, verdict })
+  if (poll.hasPassed) await driver.record({ event: 'gate-passed', part, verdict })
   if (poll.hasPassed || verdict.well) {
     poll.lastSaw = undefined
     return undefined
   }
-  if (verdict.saw !== poll.lastSaw) await drive.record({ event: 'gate-unwell', part, verdict })
+  if (verdict.saw !== poll.lastSaw) await driver.record({ event: 'gate-unwell', part, verdict })
   poll.lastSaw = verdict.saw
   const isOver = countdown.isOver()
   // If a node has just been dropped, poll again: the answer may be different without it.
-  const hasLeft = await dropGoneNodesThrottled(drive, isOver)
-  return isOver && !hasLeft ? (drive.halted(part) ?? toGateStop(gate, verdict)) : undefined
+  const hasLeft = await dropGoneNodesThrottled(driver, isOver)
+  return isOver && !hasLeft ? (driver.halted(part) ?? toGateStop(gate, verdict)) : undefined
 }
 
 async function runCheck<C extends CheckData>(
@@ -88,8 +88,8 @@ async function runCheck<C extends CheckData>(
     const info = { ...state, listOverridden: () => listOverriddenChecks(state) }
     const answer = await countdown.ask(signal => checker(check, ports.ctx, signal, wasStepStarted(state, id), info))
     if (answer === undefined) return undefined
-    const { saw, remedy } = answer.got
-    return { ...answer.got, saw: truncateMessage(saw), ...(remedy && { remedy: fillInGateId(remedy, id) }) }
+    const { saw, remedy } = answer.value
+    return { ...answer.value, saw: truncateMessage(saw), ...(remedy && { remedy: fillInGateId(remedy, id) }) }
   } catch (error) {
     const remedy = findErrorSuggestion(error)
     const saw = `the check failed to run: ${errorMessage(error)}`

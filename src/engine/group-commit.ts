@@ -30,8 +30,8 @@ export function createGroupCommitJournal(file: AppendableFile, lastSeq: number, 
 
   return {
     async append(events: readonly RunEvent[]): Promise<void> {
-      const at = clock.now().toISOString()
-      for (const event of events) queuedLines += encodeJournalRecord({ seq: ++seq, at, event })
+      const timestamp = clock.now().toISOString()
+      for (const event of events) queuedLines += encodeJournalRecord({ seq: ++seq, at: timestamp, event })
       nextCommit ??= commit()
       await nextCommit
     },

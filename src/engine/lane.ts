@@ -9,19 +9,19 @@ import { isStillNodesTurn } from './next-lane.ts'
 import { runPartsInOrder } from './sequence.ts'
 
 /**
- * Runs one lane and records the result in `activeLanes`; never rejects. If `because` is undefined, the lane was started
+ * Runs one lane and records the result in `activeLanes`; never rejects. If `reason` is undefined, the lane was started
  * earlier. An interrupted lane is not journaled as stopped, so it continues first on resume.
  */
 export async function runLane(
   driver: RunDriver,
   rules: RollingPart,
   { node, parts }: Lane,
-  because: string | undefined,
+  reason: string | undefined,
   activeLanes: ActiveLanes,
   canary: boolean,
 ): Promise<void> {
-  const rolling = rules.id
-  const notItsTurn: RunStopReason = { part: rolling, why: 'gate', reason: `it is no longer the turn of ${node}` }
+  const rollingId = rules.id
+  const notItsTurn: RunStopReason = { part: rollingId, why: 'gate', reason: `it is no longer the turn of ${node}` }
   const firstStepId = parts.find(({ kind }) => kind === 'step')?.id
   // Confirm the node's turn before its first step, since gates or a pause may have taken hours since it was chosen.
   const admit = async (part: PartId): Promise<RunStopReason | undefined> =>
@@ -31,18 +31,18 @@ export async function runLane(
   const leaves = (part: PartId): RunStopReason | undefined =>
     isNodeDropped(driver, node) ? { part, why: 'step', reason: `${node} has left the run` } : undefined
   try {
-    if (because !== undefined) await driver.record({ event: 'lane-started', rolling, node, because })
+    if (reason !== undefined) await driver.record({ event: 'lane-started', rolling: rollingId, node, because: reason })
     const stop = await runPartsInOrder({ ...driver, admit, halted: part => driver.halted(part) ?? leaves(part) }, parts)
     if (stop && !haltsWholeRun(stop)) await dropGoneNodesFromRun(driver)
     if (isNodeDropped(driver, node)) return
-    if (!stop) await driver.record({ event: 'lane-finished', rolling, node })
+    if (!stop) await driver.record({ event: 'lane-finished', rolling: rollingId, node })
     else if (stop === notItsTurn) activeLanes.toRetry.unshift({ node })
-    else if (haltsWholeRun(stop)) activeLanes.halted ??= stop
+    else if (haltsWholeRun(stop)) activeLanes.haltReason ??= stop
     else {
-      activeLanes.stopped.push({ node, stop, canary })
-      await driver.record({ event: 'lane-stopped', rolling, node, stop })
+      activeLanes.failedLanes.push({ node, stop, canary })
+      await driver.record({ event: 'lane-stopped', rolling: rollingId, node, stop })
     }
   } catch (error) {
-    activeLanes.thrown ??= { error }
+    activeLanes.failure ??= { error }
   }
 }

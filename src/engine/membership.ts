@@ -10,7 +10,7 @@ const minIntervalMs = 15_000
 interface MembershipCheck {
   readonly atMs: number
   /** The check in progress, shared by all lanes that ask in the meantime. */
-  pending?: Promise<readonly PlannedNodeMissingFromCluster[]> | undefined
+  pendingCheck?: Promise<readonly PlannedNodeMissingFromCluster[]> | undefined
 }
 
 const lastChecks = new WeakMap<RunDriver['state'], MembershipCheck>()
@@ -20,14 +20,14 @@ const lastChecks = new WeakMap<RunDriver['state'], MembershipCheck>()
  * dropped.
  */
 export function dropGoneNodesFromRun(driver: RunDriver): Promise<readonly PlannedNodeMissingFromCluster[]> {
-  const pendingCheck = lastChecks.get(driver.state)?.pending
+  const pendingCheck = lastChecks.get(driver.state)?.pendingCheck
   if (pendingCheck) return pendingCheck
   const check: MembershipCheck = { atMs: driver.ports.clock.monotonic() }
   lastChecks.set(driver.state, check)
-  check.pending = findAndDrop(driver).finally(() => {
-    check.pending = undefined
+  check.pendingCheck = findAndDrop(driver).finally(() => {
+    check.pendingCheck = undefined
   })
-  return check.pending
+  return check.pendingCheck
 }
 
 /**
@@ -45,14 +45,14 @@ export async function dropGoneNodesThrottled(driver: RunDriver, isLastChance: bo
 async function findAndDrop({
   ports,
   state,
-  stopping,
+  stopSignal,
   record,
 }: RunDriver): Promise<readonly PlannedNodeMissingFromCluster[]> {
   if (!ports.membership) return []
-  const result = await awaitUnlessAborted(ports.membership.findMissing(state.plan, ports.ctx), stopping).catch(
+  const result = await awaitUnlessAborted(ports.membership.findMissing(state.plan, ports.ctx), stopSignal).catch(
     () => undefined,
   )
-  const missingNodes = (result?.got ?? []).filter(({ node, id }) => state.dropped.get(node) !== id)
+  const missingNodes = (result?.value ?? []).filter(({ node, id }) => state.dropped.get(node) !== id)
   const goneNodes = missingNodes.filter(({ isGone, inMaintenance }) => isGone || inMaintenance)
   const events = goneNodes.map(
     ({ node, id, isGone }) =>

@@ -14,37 +14,37 @@ import type { RunState } from './state.ts'
 /** Returns the node to start, a stop, or `thinkAgain` if a lane has ended in the meantime or nothing new may start. */
 export async function chooseNextLane(
   driver: RunDriver,
-  rolling: RollingPart,
+  part: RollingPart,
   waitingNodes: readonly NodeName[],
   activeLanes: ActiveLanes,
-): Promise<{ start: NodeName; because: string } | { stop: RunStopReason } | { thinkAgain: true }> {
-  const { ports, stopping } = driver
-  const countdown = startPollCountdown(rolling.patience, ports.clock, stopping)
+): Promise<{ start: NodeName; reason: string } | { stop: RunStopReason } | { thinkAgain: true }> {
+  const { ports, stopSignal } = driver
+  const countdown = startPollCountdown(part.patience, ports.clock, stopSignal)
   let lastSaid: string | undefined
 
   for (;;) {
     const lanes = lanesOf(activeLanes, waitingNodes)
     const { underWay } = lanes
-    const choice = await countdown.ask(() => choose(driver, rolling, lanes)).catch(toWaitChoice)
-    if (!choice || driver.stopping.aborted) return { thinkAgain: true }
-    const { got } = choice
-    if ('start' in got) return got
+    const choice = await countdown.ask(() => choose(driver, part, lanes)).catch(toWaitChoice)
+    if (!choice || driver.stopSignal.aborted) return { thinkAgain: true }
+    const { value } = choice
+    if ('start' in value) return value
 
     if (await dropGoneNodesThrottled(driver, underWay.length === 0 && countdown.isOver())) return { thinkAgain: true }
-    if (got.wait !== lastSaid) driver.emit({ event: 'waiting', part: rolling.id, text: got.wait })
-    lastSaid = got.wait
+    if (value.wait !== lastSaid) driver.emit({ event: 'waiting', part: part.id, text: value.wait })
+    lastSaid = value.wait
     if (underWay.length > 0) {
       const controller = new AbortController()
       await awaitUnlessAborted(
-        Promise.race([activeLanes.laneEnded.promise, pauseFor(driver, rolling, controller.signal)]),
-        stopping,
+        Promise.race([activeLanes.laneEnded.promise, pauseFor(driver, part, controller.signal)]),
+        stopSignal,
       )
       controller.abort()
       return { thinkAgain: true }
     }
-    const remedyField = got.remedy !== undefined && { remedy: got.remedy }
+    const remedyField = value.remedy !== undefined && { remedy: value.remedy }
     if (countdown.isOver())
-      return { stop: { part: rolling.id, why: 'gate', reason: describeNoChoice(rolling, got.wait), ...remedyField } }
+      return { stop: { part: part.id, why: 'gate', reason: describeNoChoice(part, value.wait), ...remedyField } }
     await countdown.wait()
   }
 }
@@ -55,30 +55,30 @@ export async function chooseNextLane(
  */
 export async function isStillNodesTurn(
   driver: RunDriver,
-  rolling: RollingPart,
+  rollingPart: RollingPart,
   node: NodeName,
   activeLanes: ActiveLanes,
 ): Promise<boolean> {
-  if (rolling.order !== 'as-listed') return true
-  const countdown = startPollCountdown({ ...rolling.patience, within: 0 }, driver.ports.clock, driver.stopping)
-  const lanes = { ...lanesOf(activeLanes, [node]), underWay: [...activeLanes.underWay].filter(other => other !== node) }
-  const choice = await countdown.ask(() => choose(driver, rolling, lanes)).catch(toWaitChoice)
-  return choice !== undefined && 'start' in choice.got
+  if (rollingPart.order !== 'as-listed') return true
+  const countdown = startPollCountdown({ ...rollingPart.patience, within: 0 }, driver.ports.clock, driver.stopSignal)
+  const lanes = { ...lanesOf(activeLanes, [node]), underWay: [...activeLanes.underWay].filter(peer => peer !== node) }
+  const choice = await countdown.ask(() => choose(driver, rollingPart, lanes)).catch(toWaitChoice)
+  return choice !== undefined && 'start' in choice.value
 }
 
-const lanesOf = ({ underWay, stopped, toRetry }: ActiveLanes, waiting: readonly NodeName[]): LaneOverview => ({
-  waiting,
+const lanesOf = ({ underWay, failedLanes, toRetry }: ActiveLanes, candidates: readonly NodeName[]): LaneOverview => ({
+  candidates,
   underWay: [...underWay],
-  stopped: [...stopped, ...toRetry].map(({ node }) => node),
+  failedNodes: [...failedLanes, ...toRetry].map(({ node }) => node),
 })
 
-async function choose({ ports, state }: RunDriver, rolling: RollingPart, lanes: LaneOverview): Promise<NextLaneChoice> {
+async function choose({ ports, state }: RunDriver, part: RollingPart, lanes: LaneOverview): Promise<NextLaneChoice> {
   const choice = await ports.choose(
-    rolling,
+    part,
     { ...lanes, dropped: state.dropped, hasVerified: checkType => hasVerified(state, checkType) },
     ports.ctx,
   )
-  if ('start' in choice && !lanes.waiting.includes(choice.start))
+  if ('start' in choice && !lanes.candidates.includes(choice.start))
     return { wait: `${choice.start} was chosen, but is not waiting` }
   return choice
 }
@@ -94,8 +94,8 @@ function hasVerified({ plan, gates }: RunState, checkType: string): boolean {
   return gateResults.length > 0 && !gateResults.includes(false)
 }
 
-function toWaitChoice(error: unknown): { got: NextLaneChoice } {
-  return { got: { wait: `can't choose the next node: ${errorMessage(error)}` } }
+function toWaitChoice(error: unknown): { value: NextLaneChoice } {
+  return { value: { wait: `can't choose the next node: ${errorMessage(error)}` } }
 }
 
 function pauseFor({ ports }: RunDriver, { patience }: RollingPart, signal: AbortSignal): Promise<void> {

@@ -7,12 +7,12 @@ import { findGate } from './plan-parts.ts'
 import type { RunState } from './state.ts'
 
 /** Returns the event for `run resume --override GATE`, which lets the gate pass once. Throws `RunRefusedError`. */
-export function createOverrideGateEvent(state: RunState, gate: PartId, by: string, reason: string): RunEvent {
+export function createOverrideGateEvent(state: RunState, gate: PartId, userName: string, reason: string): RunEvent {
   assertUnfinished(state)
   const asked = findGate(state.plan, gate)
   if (!asked) throw new RunRefusedError(`Run ${state.run} has no gate ${gate}.`, suggestOverrides(state))
   if (asked.noOverride !== undefined) throw new RunRefusedError(`${gate} can't be overridden: ${asked.noOverride}.`)
-  return { event: 'overridden', part: gate, by, reason: requireReason(reason) }
+  return { event: 'overridden', part: gate, by: userName, reason: requireReason(reason) }
 }
 
 export type StepResolution = Extract<RunEvent, { event: 'resolved' }>['as']
@@ -21,8 +21,8 @@ export type StepResolution = Extract<RunEvent, { event: 'resolved' }>['as']
 export function createResolveStepEvent(
   state: RunState,
   step: PartId,
-  as: StepResolution,
-  by: string,
+  resolution: StepResolution,
+  userName: string,
   reason: string,
 ): RunEvent {
   assertUnfinished(state)
@@ -33,14 +33,14 @@ export function createResolveStepEvent(
     throw new RunRefusedError(`${step} is finished (${stepState.evidence}); it needs no answer.`)
   if (stepState.is === 'not-started')
     throw new RunRefusedError(`${step} has not started yet. Continue with \`dcosctl run resume\`.`)
-  return { event: 'resolved', part: step, as, by, reason: requireReason(reason) }
+  return { event: 'resolved', part: step, as: resolution, by: userName, reason: requireReason(reason) }
 }
 
 /**
  * Returns the event for `run hold NODE`, which keeps the node's lane from starting until it is released. Throws
  * `RunRefusedError`.
  */
-export function createHoldNodeEvent(state: RunState, node: NodeName, by: string, reason: string): RunEvent {
+export function createHoldNodeEvent(state: RunState, node: NodeName, userName: string, reason: string): RunEvent {
   assertUnfinished(state)
   const lane = [...state.rollings.values()].flatMap(({ lanes }) => lanes.get(node) ?? [])[0]
   if (!lane) throw new RunRefusedError(`${node} is not a node of run ${state.run}.`, ['dcosctl run show'])
@@ -50,14 +50,14 @@ export function createHoldNodeEvent(state: RunState, node: NodeName, by: string,
     throw new RunRefusedError(
       `${node} was already started, so it can't be put on hold. \`dcosctl run resume\` finishes it.`,
     )
-  return { event: 'held', node, by, reason: requireReason(reason) }
+  return { event: 'held', node, by: userName, reason: requireReason(reason) }
 }
 
 /** Returns the event that ends a node's hold. Throws `RunRefusedError`. */
-export function createReleaseNodeHoldEvent(state: RunState, node: NodeName, by: string): RunEvent {
+export function createReleaseNodeHoldEvent(state: RunState, node: NodeName, userName: string): RunEvent {
   assertUnfinished(state)
   if (!state.held.has(node)) throw new RunRefusedError(`${node} is not on hold in run ${state.run}.`)
-  return { event: 'released', node, by }
+  return { event: 'released', node, by: userName }
 }
 
 function assertUnfinished({ run, status }: RunState): void {

@@ -5,7 +5,7 @@ type PlanVisitor = {
   step?(step: Step): void
   gate?(gate: Gate): void
   during?(block: DuringBlock): void
-  rolling?(rolling: RollingPart): void
+  rolling?(rollingPart: RollingPart): void
 }
 
 /** Calls the visitor for each part, including nested ones, in the order of the plan. */

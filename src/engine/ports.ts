@@ -88,16 +88,16 @@ export type GateCheckerMap<C extends CheckData, W> = {
 }
 
 export type NextLaneChoice =
-  | { readonly start: NodeName; readonly because: string }
+  | { readonly start: NodeName; readonly reason: string }
   | { readonly wait: string; readonly remedy?: Suggestion }
 
 /** The state of the lanes of a `rolling`, as passed to the function that chooses the next one. */
 export interface LaneOverview {
   /** The candidates for the next lane. */
-  readonly waiting: readonly NodeName[]
+  readonly candidates: readonly NodeName[]
   readonly underWay: readonly NodeName[]
   /** Lanes that have failed, and may have left a step running. */
-  readonly stopped?: readonly NodeName[]
+  readonly failedNodes?: readonly NodeName[]
   readonly dropped?: ExcusedNodes['dropped']
   /** Returns true if the run has passed gates of this kind, and none of them by an override. */
   hasVerified?(checkType: string): boolean
@@ -136,7 +136,7 @@ export interface Clock {
 export interface LockHandle {
   readonly token: number
   /** Aborted with the reason as soon as another operator could get the lock. */
-  readonly lost: AbortSignal
+  readonly lossSignal: AbortSignal
   /** Asks the cluster; throws if the lock is lost. Called before each step changes anything. */
   assertHeld(): Promise<void>
 }
@@ -155,12 +155,12 @@ export interface InterruptSignals {
  * parameters.
  */
 export interface EnginePorts<A extends ActionData = ActionData, C extends CheckData = CheckData, W = unknown> {
-  readonly by: Omit<RunProcessIdentity, 'token'>
+  readonly identity: Omit<RunProcessIdentity, 'token'>
   readonly ctx: W
   readonly performers: ActionHandlerMap<A, W>
   readonly checkers: GateCheckerMap<C, W>
   /** Chooses the next lane. Throwing counts as `wait`. */
-  choose(rolling: RollingPart<A, C>, lanes: LaneOverview, ctx: W): Promise<NextLaneChoice>
+  choose(rollingPart: RollingPart<A, C>, lanes: LaneOverview, ctx: W): Promise<NextLaneChoice>
   /**
    * Detects nodes that have left or joined the cluster. Without it, the plan's nodes are assumed to be all the nodes.
    */

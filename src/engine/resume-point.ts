@@ -16,10 +16,10 @@ function isFinished(part: Exclude<PlanPart, Gate>, { state }: ResumeState): bool
     case 'step':
       return getPartOrThrow(state.steps, part.id).is === 'finished'
     case 'during':
-      return getPartOrThrow(state.durings, part.id) === 'finished'
+      return getPartOrThrow(state.blocks, part.id) === 'finished'
     case 'rolling': {
-      const { finished, dropped } = getPartOrThrow(state.rollings, part.id)
-      return finished + dropped === part.lanes.length
+      const { doneCount, dropped } = getPartOrThrow(state.rollings, part.id)
+      return doneCount + dropped === part.lanes.length
     }
   }
 }
@@ -39,10 +39,10 @@ const withoutEndedOptionalSteps = <P extends PlanPart>(parts: readonly P[], { st
 export function listRemainingParts<P extends PlanPart>(allParts: readonly P[], resumeState: ResumeState): readonly P[] {
   const parts = withoutEndedOptionalSteps(allParts, resumeState)
   const unfinishedIndex = parts.findIndex(part => part.kind !== 'gate' && !isFinished(part, resumeState))
-  const next = unfinishedIndex === -1 ? parts.length : unfinishedIndex
-  const goesOn = parts[next]
-  if (goesOn?.kind === 'step' && resumeState.underWay.has(goesOn.id)) return parts.slice(next)
-  return parts.slice(parts.slice(0, next).findLastIndex(({ kind }) => kind !== 'gate') + 1)
+  const nextIndex = unfinishedIndex === -1 ? parts.length : unfinishedIndex
+  const goesOn = parts[nextIndex]
+  if (goesOn?.kind === 'step' && resumeState.underWay.has(goesOn.id)) return parts.slice(nextIndex)
+  return parts.slice(parts.slice(0, nextIndex).findLastIndex(({ kind }) => kind !== 'gate') + 1)
 }
 
 /** Returns the index of the first stage with work left, or with gates after the last finished step. */

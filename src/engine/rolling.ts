@@ -13,18 +13,18 @@ import { getPartOrThrow, type RollingState, type RunState } from './state.ts'
  * Runs a `rolling` part node by node, and returns why it stopped, or `undefined` if all lanes are done. Lanes that an
  * earlier process started go first.
  */
-export async function runRollingPart(driver: RunDriver, rolling: RollingPart): Promise<RunStopReason | undefined> {
-  const state = getPartOrThrow(driver.state.rollings, rolling.id)
-  const lanes = new Map(rolling.lanes.map(lane => [lane.node, lane]))
-  const { underWay, toRetry, waiting } = buildLaneQueues(rolling, state, driver.state.held)
-  const activeLanes: ActiveLanes = { underWay: new Set(), stopped: [], toRetry, laneEnded: Promise.withResolvers() }
+export async function runRollingPart(driver: RunDriver, rollingPart: RollingPart): Promise<RunStopReason | undefined> {
+  const state = getPartOrThrow(driver.state.rollings, rollingPart.id)
+  const lanes = new Map(rollingPart.lanes.map(lane => [lane.node, lane]))
+  const { underWay, toRetry, waiting } = buildLaneQueues(rollingPart, state, driver.state.held)
+  const activeLanes: ActiveLanes = { underWay: new Set(), failedLanes: [], toRetry, laneEnded: Promise.withResolvers() }
   let notChosen: RunStopReason | undefined
 
   const start = (node: NodeName, reason?: string): void => {
     const lane = getPartOrThrow(lanes, node)
-    const isCanary = isCanaryPhase(rolling, state)
+    const isCanary = isCanaryPhase(rollingPart, state)
     activeLanes.underWay.add(node)
-    runLane(driver, rolling, lane, reason, activeLanes, isCanary).then(() => {
+    runLane(driver, rollingPart, lane, reason, activeLanes, isCanary).then(() => {
       activeLanes.underWay.delete(node)
       activeLanes.laneEnded.resolve()
       activeLanes.laneEnded = Promise.withResolvers()
@@ -37,20 +37,20 @@ export async function runRollingPart(driver: RunDriver, rolling: RollingPart): P
     dropsSeen = driver.state.dropped.size
     const isInRun = (node: NodeName) => !driver.state.dropped.has(node)
     for (const nodes of [underWay, waiting]) keepOnly(nodes, isInRun)
-    for (const lanes of [toRetry, activeLanes.stopped])
+    for (const lanes of [toRetry, activeLanes.failedLanes])
       keepOnly<{ readonly node: NodeName }>(lanes, ({ node }) => isInRun(node))
   }
   const mayStart = (): boolean =>
-    !activeLanes.halted &&
-    !activeLanes.thrown &&
+    !activeLanes.haltReason &&
+    !activeLanes.failure &&
     !notChosen &&
-    !driver.stopping.aborted &&
-    !isOverBudget(rolling, activeLanes)
+    !driver.stopSignal.aborted &&
+    !isOverBudget(rollingPart, activeLanes)
 
   for (;;) {
     removeDropped()
     if (activeLanes.underWay.size === 0 && !(mayStart() && countRemaining() > 0)) break
-    const window = isCanaryPhase(rolling, state) ? 1 : rolling.atMost
+    const window = isCanaryPhase(rollingPart, state) ? 1 : rollingPart.atMost
     if (!mayStart() || activeLanes.underWay.size >= window || countRemaining() === 0) {
       await activeLanes.laneEnded.promise
       continue
@@ -60,30 +60,30 @@ export async function runRollingPart(driver: RunDriver, rolling: RollingPart): P
       start(startedNode)
       continue
     }
-    if (mustSoak(rolling, state)) {
+    if (mustSoak(rollingPart, state)) {
       if (activeLanes.underWay.size > 0) await activeLanes.laneEnded.promise
-      else await soak(driver, rolling)
+      else await soak(driver, rollingPart)
       continue
     }
     // Retry failed lanes before new ones. A retry takes its node down again, so the chooser must approve it too. Offer
     // it all failed lanes, since the others may be waiting for one whose node is down.
     const candidates = toRetry.length > 0 ? toRetry.map(({ node }) => node) : waiting
-    const choice = await chooseNextLane(driver, rolling, candidates, activeLanes)
+    const choice = await chooseNextLane(driver, rollingPart, candidates, activeLanes)
     if ('start' in choice && mayStart()) {
       const retry = toRetry.find(({ node }) => node === choice.start)
       if (retry) toRetry.splice(toRetry.indexOf(retry), 1)
       else waiting.splice(waiting.indexOf(choice.start), 1)
-      start(choice.start, retry ? retry.because : choice.because)
+      start(choice.start, retry ? retry.reason : choice.reason)
     } else if ('stop' in choice) notChosen = choice.stop
   }
 
-  if (activeLanes.thrown) throw activeLanes.thrown.error
+  if (activeLanes.failure) throw activeLanes.failure.error
   return (
-    driver.halted(rolling.id) ??
-    activeLanes.halted ??
-    getFailureStop(rolling, activeLanes) ??
+    driver.halted(rollingPart.id) ??
+    activeLanes.haltReason ??
+    getFailureStop(rollingPart, activeLanes) ??
     notChosen ??
-    getHeldNodesStop(rolling, driver.state)
+    getHeldNodesStop(rollingPart, driver.state)
   )
 }
 
@@ -99,27 +99,27 @@ function buildLaneQueues(
 ) {
   const underWay: NodeName[] = []
   const toRetry: ActiveLanes['toRetry'] = []
-  const waiting: NodeName[] = []
+  const candidates: NodeName[] = []
   for (const { node } of lanes) {
     const lane = getPartOrThrow(state.lanes, node)
     if (lane.is === 'finished' || lane.is === 'dropped') continue
     if (lane.is === 'under-way') underWay.push(node)
     else if (heldNodes.has(node)) continue
-    else if (lane.is === 'stopped') toRetry.push({ node, because: `second try; it had failed: ${lane.stop.reason}` })
-    else waiting.push(node)
+    else if (lane.is === 'stopped') toRetry.push({ node, reason: `second try; it had failed: ${lane.stop.reason}` })
+    else candidates.push(node)
   }
-  return { underWay, toRetry, waiting }
+  return { underWay, toRetry, waiting: candidates }
 }
 
 /**
  * Returns true while too few canaries have finished. Nodes that needed no work don't count, since they prove nothing.
  */
-function isCanaryPhase({ canaries, lanes }: RollingPart, { finished, skipped, dropped }: RollingState): boolean {
-  return finished - skipped < canaries && finished + dropped < lanes.length
+function isCanaryPhase({ canaries, lanes }: RollingPart, { doneCount, skippedCount, dropped }: RollingState): boolean {
+  return doneCount - skippedCount < canaries && doneCount + dropped < lanes.length
 }
 
-function mustSoak(rolling: RollingPart, state: RollingState): boolean {
-  return rolling.canaries > 0 && rolling.soak > 0 && !state.soaked && !isCanaryPhase(rolling, state)
+function mustSoak(rollingPart: RollingPart, state: RollingState): boolean {
+  return rollingPart.canaries > 0 && rollingPart.soak > 0 && !state.hasSoaked && !isCanaryPhase(rollingPart, state)
 }
 
 async function soak(driver: RunDriver, { id: part, soak }: RollingPart): Promise<void> {
@@ -128,21 +128,21 @@ async function soak(driver: RunDriver, { id: part, soak }: RollingPart): Promise
     part,
     text: `the canaries are healthy; watching them for ${formatTimeLimit(soak)} before the others follow`,
   })
-  await sleepUnlessAborted(driver.ports.clock, soak * 1000, driver.stopping)
-  if (!driver.stopping.aborted) await driver.record({ event: 'soaked', rolling: part })
+  await sleepUnlessAborted(driver.ports.clock, soak * 1000, driver.stopSignal)
+  if (!driver.stopSignal.aborted) await driver.record({ event: 'soaked', rolling: part })
 }
 
 /** Returns true if more lanes have failed than the failure budget allows, or if a canary has failed. */
-function isOverBudget({ budget }: RollingPart, { stopped }: ActiveLanes): boolean {
-  return stopped.length > budget.failures || stopped.some(({ canary }) => canary)
+function isOverBudget({ budget }: RollingPart, { failedLanes }: ActiveLanes): boolean {
+  return failedLanes.length > budget.failures || failedLanes.some(({ canary }) => canary)
 }
 
-function getFailureStop({ budget, lanes }: RollingPart, { stopped }: ActiveLanes): RunStopReason | undefined {
-  const [firstFailure] = stopped
+function getFailureStop({ budget, lanes }: RollingPart, { failedLanes }: ActiveLanes): RunStopReason | undefined {
+  const [firstFailure] = failedLanes
   if (!firstFailure) return undefined
-  if (budget.failures === 0 || stopped.length <= budget.failures) return firstFailure.stop
-  const names = stopped.map(({ node }) => node).join(', ')
-  const reason = `${stopped.length} of ${lanes.length} nodes failed (${names}), and at most ${budget.failures} may. The first failure: ${firstFailure.stop.reason}`
+  if (budget.failures === 0 || failedLanes.length <= budget.failures) return firstFailure.stop
+  const names = failedLanes.map(({ node }) => node).join(', ')
+  const reason = `${failedLanes.length} of ${lanes.length} nodes failed (${names}), and at most ${budget.failures} may. The first failure: ${firstFailure.stop.reason}`
   return { ...firstFailure.stop, why: 'budget', reason }
 }
 

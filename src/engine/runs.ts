@@ -34,7 +34,7 @@ export function createRunName(now: Date, randomSuffix: string): string {
 export type ListedRun = { readonly run: string; readonly folder: string } & (
   | { readonly state: RunState; readonly startedAt: string; readonly lastAt: string }
   | { readonly neverBegan: true }
-  | { readonly unreadable: unknown; readonly because: string }
+  | { readonly unreadable: unknown; readonly reason: string }
 )
 
 /** Returns all runs in the folder, oldest first. */
@@ -61,7 +61,7 @@ export async function readRun(runs: string, run: string): Promise<ListedRun> {
     return { run, folder, state, startedAt: firstRecord.at, lastAt: records.at(-1)?.at ?? firstRecord.at }
   } catch (error) {
     if (hasErrorCode(error, 'ENOENT')) return { run, folder, neverBegan: true }
-    return { run, folder, unreadable: error, because: errorMessage(error) }
+    return { run, folder, unreadable: error, reason: errorMessage(error) }
   }
 }
 

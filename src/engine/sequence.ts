@@ -54,28 +54,28 @@ export function runPart(driver: RunDriver, part: LanePart | GateGroup): Promise<
  * Runs a `during` block. Once it has stopped something, its cleanup step always runs, even after an error, a lost lock
  * or an unwritable journal.
  */
-async function runDuring(drive: RunDriver, during: DuringBlock): Promise<RunStopReason | undefined> {
+async function runDuring(driver: RunDriver, block: DuringBlock): Promise<RunStopReason | undefined> {
   let stop: RunStopReason | undefined
   try {
-    stop = (await runPartsInOrder(drive, [during.open])) ?? (await runPartsInOrder(drive, during.parts))
+    stop = (await runPartsInOrder(driver, [block.open])) ?? (await runPartsInOrder(driver, block.parts))
   } catch (error) {
-    await runPendingDuringCleanup(drive, during)
+    await runPendingDuringCleanup(driver, block)
     throw error
   }
-  if (!stop) return runAndRecordClose(drive, during, 'in its turn')
-  const leftDown = await runPendingDuringCleanup(drive, during)
+  if (!stop) return runAndRecordClose(driver, block, 'in its turn')
+  const leftDown = await runPendingDuringCleanup(driver, block)
   return leftDown ? { ...leftDown, reason: `${leftDown.reason}. Before that: ${stop.reason}` } : stop
 }
 
 /**
- * Runs the cleanup step of a `block` block early, if the block has left something stopped. Returns a reason to stop if
+ * Runs the cleanup step of a `during` block early, if the block has left something stopped. Returns a reason to stop if
  * that fails.
  */
 export async function runPendingDuringCleanup(
   driver: RunDriver,
   block: DuringBlock,
 ): Promise<RunStopReason | undefined> {
-  if (getPartOrThrow(driver.state.durings, block.id) !== 'open') return undefined
+  if (getPartOrThrow(driver.state.blocks, block.id) !== 'open') return undefined
   return runAndRecordClose(driver, block, 'before its turn')
 }
 
@@ -127,12 +127,12 @@ async function performClose(driver: RunDriver, { open, parts, close }: DuringBlo
   }
   if (startedSteps.every(({ part }) => getPartOrThrow(driver.state.steps, part).is === 'finished')) {
     const probeResult = await probeWhetherStepIsDone(driver, close, signal)
-    if (probeResult && 'look' in probeResult && probeResult.look === 'in-place') return 'was in place'
+    if (probeResult && 'result' in probeResult && probeResult.result === 'in-place') return 'was in place'
   }
-  driver.performing.add(close.id)
+  driver.activeSteps.add(close.id)
   try {
     return await performAction(driver, close.action, stepContext)
   } finally {
-    driver.performing.delete(close.id)
+    driver.activeSteps.delete(close.id)
   }
 }

@@ -43,12 +43,12 @@ export type LaneState =
 
 export interface RollingState {
   readonly lanes: ReadonlyMap<NodeName, LaneState>
-  readonly soaked: boolean
+  readonly hasSoaked: boolean
   /** The nodes in the order in which they were chosen, each with the reason. */
   readonly choices: readonly { readonly node: NodeName; readonly because: string }[]
-  readonly finished: number
+  readonly doneCount: number
   /** The number of finished lanes that found all their steps already done. */
-  readonly skipped: number
+  readonly skippedCount: number
   readonly dropped: number
 }
 
@@ -68,7 +68,7 @@ export interface RunState {
   /** The last name that each step recorded with `recordName`. */
   readonly names: ReadonlyMap<PartId, string>
   readonly gates: ReadonlyMap<PartId, GateState>
-  readonly durings: ReadonlyMap<PartId, DuringState>
+  readonly blocks: ReadonlyMap<PartId, DuringState>
   readonly rollings: ReadonlyMap<PartId, RollingState>
   readonly held: ReadonlyMap<NodeName, { readonly by: string; readonly reason: string }>
   /** Nodes that have left the run, with their ids. */
@@ -86,9 +86,9 @@ export interface RunStateTracker {
 interface MutableRolling {
   readonly lanes: Map<NodeName, LaneState>
   readonly choices: { readonly node: NodeName; readonly because: string }[]
-  soaked: boolean
-  finished: number
-  skipped: number
+  hasSoaked: boolean
+  doneCount: number
+  skippedCount: number
   dropped: number
 }
 
@@ -97,19 +97,19 @@ type Started = Extract<RunEvent, { event: 'run-started' }>
 export function createInitialRunState({ run, plan, by }: Started): RunState {
   const steps = new Map<PartId, StepState>()
   const gates = new Map<PartId, GateState>()
-  const durings = new Map<PartId, DuringState>()
+  const blocks = new Map<PartId, DuringState>()
   const rollings = new Map<PartId, RollingState>()
   visitPlan(plan, {
     step: ({ id }) => steps.set(id, { is: 'not-started', attempt: 1 }),
     gate: ({ id }) => gates.set(id, { is: 'not-asked' }),
-    during: ({ id }) => durings.set(id, 'shut'),
+    during: ({ id }) => blocks.set(id, 'shut'),
     rolling: ({ id, lanes }) =>
       rollings.set(id, {
         lanes: new Map(lanes.map(({ node }) => [node, { is: 'waiting' } as const])),
         choices: [],
-        soaked: false,
-        finished: 0,
-        skipped: 0,
+        hasSoaked: false,
+        doneCount: 0,
+        skippedCount: 0,
         dropped: 0,
       }),
   })
@@ -121,7 +121,7 @@ export function createInitialRunState({ run, plan, by }: Started): RunState {
     steps,
     names: new Map(),
     gates,
-    durings,
+    blocks,
     rollings,
     held: new Map(),
     dropped: new Map(),
@@ -135,7 +135,7 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
   const steps = new Map(initialState.steps)
   const names = new Map(initialState.names)
   const gates = new Map(initialState.gates)
-  const durings = new Map(initialState.durings)
+  const blocks = new Map(initialState.blocks)
   const rollings = new Map<PartId, MutableRolling>()
   for (const [id, rolling] of initialState.rollings)
     rollings.set(id, { ...rolling, lanes: new Map(rolling.lanes), choices: [...rolling.choices] })
@@ -168,19 +168,19 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
     const { attempt, repairs } = getPartOrThrow(steps, part)
     steps.set(part, { is: 'started', attempt, ...(repairs && { repairs }) })
     const block = duringByPartId.get(part)
-    if (block?.open.id === part) durings.set(block.id, 'open')
+    if (block?.open.id === part) blocks.set(block.id, 'open')
   }
 
   function stepEnded(part: PartId, found: StepAbsentOrInPlace, evidence: string): void {
     steps.set(part, { is: 'finished', found, evidence, attempt: attemptOf(part) })
     const block = duringByPartId.get(part)
-    if (block) durings.set(block.id, block.close.id === part ? 'finished' : 'open')
+    if (block) blocks.set(block.id, block.close.id === part ? 'finished' : 'open')
   }
 
   function broughtBack(part: PartId): void {
     const block = getPartOrThrow(duringByPartId, part)
     for (const { id } of [block.open, block.close]) steps.set(id, { is: 'not-started', attempt: attemptOf(id) + 1 })
-    durings.set(block.id, nothingLeft(block.parts) ? 'finished' : 'shut')
+    blocks.set(block.id, nothingLeft(block.parts) ? 'finished' : 'shut')
   }
 
   function nothingLeft(parts: DuringBlock['parts']): boolean {
@@ -251,8 +251,8 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
       case 'lane-finished': {
         const rolling = getPartOrThrow(rollings, event.rolling)
         rolling.lanes.set(event.node, { is: 'finished', because: reasonOf(rolling, event.node) })
-        rolling.finished++
-        if (isSkipped(event.rolling, event.node)) rolling.skipped++
+        rolling.doneCount++
+        if (isSkipped(event.rolling, event.node)) rolling.skippedCount++
         break
       }
       case 'lane-stopped': {
@@ -262,7 +262,7 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
         break
       }
       case 'soaked':
-        getPartOrThrow(rollings, event.rolling).soaked = true
+        getPartOrThrow(rollings, event.rolling).hasSoaked = true
         break
       case 'node-dropped':
         if (event.inMaintenance) inMaintenance.add(event.node)
@@ -319,7 +319,7 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
       steps,
       names,
       gates,
-      durings,
+      blocks,
       rollings,
       held,
       dropped,

@@ -18,45 +18,45 @@ const abortTimeoutMs = 10_000
  * Runs one step, and returns why it stopped, or `undefined` if it is done. Between the last check of the lock and
  * `perform` nothing is awaited, so that nothing can change meanwhile.
  */
-export async function runStep(drive: RunDriver, step: Step): Promise<RunStopReason | undefined> {
+export async function runStep(driver: RunDriver, step: Step): Promise<RunStopReason | undefined> {
   const { id: part } = step
-  const earlyStop = drive.halted(part)
+  const earlyStop = driver.halted(part)
   if (earlyStop) return earlyStop
 
-  const found = await probeWhetherStepIsDone(drive, step, drive.stopping)
-  if (!found) return drive.halted(part)
-  if ('failed' in found) {
-    const reason = `${step.title}: can't tell whether it was done already: ${errorMessage(found.failed)}`
-    const remedy = findErrorSuggestion(found.failed)
+  const probeResult = await probeWhetherStepIsDone(driver, step, driver.stopSignal)
+  if (!probeResult) return driver.halted(part)
+  if ('error' in probeResult) {
+    const reason = `${step.title}: can't tell whether it was done already: ${errorMessage(probeResult.error)}`
+    const remedy = findErrorSuggestion(probeResult.error)
     return { part, why: 'step', reason, ...(remedy && { remedy }) }
   }
 
-  if (found.look === 'absent' && drive.underWay.delete(part)) {
+  if (probeResult.result === 'absent' && driver.underWay.delete(part)) {
     // The resume assumed that this step was running and skipped its gates, so check them now.
-    const gates = listGatesBeforeStep(drive.state.plan, part)
-    return (await runPartsUntilOneStops(drive, gates, gate => waitForGates(drive, [gate]))) ?? runStep(drive, step)
+    const gates = listGatesBeforeStep(driver.state.plan, part)
+    return (await runPartsUntilOneStops(driver, gates, gate => waitForGates(driver, [gate]))) ?? runStep(driver, step)
   }
 
-  const { is } = getPartOrThrow(drive.state.steps, part)
+  const { is } = getPartOrThrow(driver.state.steps, part)
   const started = is === 'started' ? [] : [{ event: 'step-started', part } as const]
-  if (found.look === 'in-place') {
-    await drive.record(...started, { event: 'step-finished', part, found: 'in-place', evidence: 'was done already' })
+  if (probeResult.result === 'in-place') {
+    await driver.record(...started, { event: 'step-finished', part, found: 'in-place', evidence: 'was done already' })
     return undefined
   }
-  if (typeof found.look === 'object' && is !== 'resolved-not-done')
-    return toInDoubtStop(part, found.look.unclear, found.look)
+  if (typeof probeResult.result === 'object' && is !== 'resolved-not-done')
+    return toInDoubtStop(part, probeResult.result.unclear, probeResult.result)
 
-  const refusal = found.look === 'under-way' ? undefined : await drive.admit?.(part)
+  const refusal = probeResult.result === 'under-way' ? undefined : await driver.admit?.(part)
   if (refusal) return refusal
 
-  if (started.length > 0) await drive.record(...started)
+  if (started.length > 0) await driver.record(...started)
   try {
-    await awaitUnlessAborted(drive.ports.hold.assertHeld(), drive.stopping)
+    await awaitUnlessAborted(driver.ports.hold.assertHeld(), driver.stopSignal)
   } catch (error) {
     if (error instanceof LockLostError) return { part, why: 'claim-lost', reason: errorMessage(error) }
     return { part, why: 'claim-lost', reason: `can't confirm the lock on the cluster: ${errorMessage(error)}` }
   }
-  return drive.halted(part) ?? (await performAndRecord(drive, step))
+  return driver.halted(part) ?? (await performAndRecord(driver, step))
 }
 
 /** Checks whether the step is already done. Returns `undefined` if the signal was aborted in the meantime. */
@@ -64,13 +64,13 @@ export async function probeWhetherStepIsDone(
   driver: RunDriver,
   { id, action }: Step,
   signal: AbortSignal,
-): Promise<{ look: StepProbeResult } | { failed: unknown } | undefined> {
+): Promise<{ result: StepProbeResult } | { error: unknown } | undefined> {
   try {
     const looking = getHandler(driver, action).probe(action, driver.ports.ctx, createStepContext(driver, id, signal))
     const result = await awaitUnlessAborted(looking, signal)
-    return result && { look: result.got }
+    return result && { result: result.value }
   } catch (error) {
-    return { failed: error }
+    return { error }
   }
 }
 
@@ -78,16 +78,16 @@ async function performAndRecord(
   driver: RunDriver,
   { id: part, title, action }: Step,
 ): Promise<RunStopReason | undefined> {
-  driver.performing.add(part)
+  driver.activeSteps.add(part)
   try {
-    const stepContext = createStepContext(driver, part, driver.leaving)
+    const stepContext = createStepContext(driver, part, driver.detachSignal)
     const evidence = await awaitUntilDetached(driver, performAction(driver, action, stepContext))
     if (!evidence) return driver.halted(part)
-    await driver.record({ event: 'step-finished', part, found: 'absent', evidence: evidence.got })
+    await driver.record({ event: 'step-finished', part, found: 'absent', evidence: evidence.value })
     return undefined
   } catch (error) {
     const haltReason = driver.halted(part)
-    if (haltReason && driver.leaving.aborted) return haltReason // a resume will probe the step again
+    if (haltReason && driver.detachSignal.aborted) return haltReason // a resume will probe the step again
     if (error instanceof StepStillRunningError)
       return { part, why: 'step', reason: error.message, stillRuns: error.advice }
     if (error instanceof StepInDoubtError) return toInDoubtStop(part, error.message, error)
@@ -95,7 +95,7 @@ async function performAndRecord(
     const remedy = findErrorSuggestion(error)
     return { part, why: 'step', reason: `${title} failed: ${errorMessage(error)}`, ...(remedy && { remedy }) }
   } finally {
-    driver.performing.delete(part)
+    driver.activeSteps.delete(part)
   }
 }
 
@@ -109,10 +109,10 @@ export function performAction(driver: RunDriver, action: ActionData, stepContext
  * that it is abandoned, and this returns `undefined`.
  */
 async function awaitUntilDetached<T>(
-  { leaving, ports }: RunDriver,
+  { detachSignal, ports }: RunDriver,
   pendingAction: Promise<T>,
-): Promise<{ got: T } | undefined> {
-  const result = await awaitUnlessAborted(pendingAction, leaving)
+): Promise<{ value: T } | undefined> {
+  const result = await awaitUnlessAborted(pendingAction, detachSignal)
   if (result) return result
   const graceTimeout = new AbortController()
   sleepUnlessAborted(ports.clock, abortTimeoutMs, graceTimeout.signal).then(() => graceTimeout.abort())

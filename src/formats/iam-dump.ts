@@ -16,9 +16,9 @@ export function summarizeIamDump(sql: string): IamDumpSummary {
   const tables = new Map<string, bigint>()
   let signingKey: string | undefined
   let currentInsert: { readonly table: string; columns?: readonly string[] } | undefined
-  for (const { before, values, startsStatement } of readParenthesizedLists(sql)) {
+  for (const { prefix, values, startsStatement } of readParenthesizedLists(sql)) {
     if (startsStatement) {
-      const [, verb, table] = /^(CREATE TABLE|INSERT INTO) (?:[\w"]+\.){0,2}"?(\w+)"?$/.exec(before) ?? []
+      const [, verb, table] = /^(CREATE TABLE|INSERT INTO) (?:[\w"]+\.){0,2}"?(\w+)"?$/.exec(prefix) ?? []
       if (table && !tables.has(table)) tables.set(table, 0n)
       currentInsert = table && verb === 'INSERT INTO' ? { table } : undefined
     }
@@ -45,13 +45,13 @@ const unquote = (text: string): string => /^e?(['"])(.*)\1(?::::\w+)?$/s.exec(te
 interface ParenthesizedList {
   readonly startsStatement: boolean
   /** The statement's text before its first list. */
-  readonly before: string
+  readonly prefix: string
   readonly values: readonly string[]
 }
 
 /** Yields each outermost list in parentheses, split at its commas. */
 function* readParenthesizedLists(sql: string): Generator<ParenthesizedList> {
-  let [depth, start, startsStatement, before] = [0, 0, true, '']
+  let [depth, start, startsStatement, prefix] = [0, 0, true, '']
   let values: string[] = []
   for (const offset of findPunctuation(sql)) {
     const mark = sql[offset]
@@ -61,11 +61,11 @@ function* readParenthesizedLists(sql: string): Generator<ParenthesizedList> {
     }
     const text = sql.slice(start, offset).trim()
     start = offset + 1
-    if (mark === '(') [before, values] = [text.slice(text.lastIndexOf('\n') + 1), []]
+    if (mark === '(') [prefix, values] = [text.slice(text.lastIndexOf('\n') + 1), []]
     else if (depth === 0) startsStatement ||= mark === ';'
     else values.push(text)
     if (mark !== ')' || depth === 0) continue
-    yield { startsStatement, before, values }
+    yield { startsStatement, prefix, values }
     ;[depth, startsStatement] = [0, false]
   }
 }

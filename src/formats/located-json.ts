@@ -21,10 +21,10 @@ interface Positions {
 }
 
 class NotJson extends Error {
-  readonly at: number
+  readonly offset: number
   constructor(offset: number, message: string) {
     super(message)
-    this.at = offset
+    this.offset = offset
   }
 }
 
@@ -35,7 +35,7 @@ export function parseJsonWithLocations(text: string): ParsedDocument {
   try {
     return locate(text, JSON.parse(scanner.scanAll()), scanner.positions)
   } catch (error) {
-    if (error instanceof NotJson) return { mistakes: [{ line: lineCounter(text)(error.at), says: error.message }] }
+    if (error instanceof NotJson) return { mistakes: [{ line: lineCounter(text)(error.offset), says: error.message }] }
     throw error
   }
 }
@@ -44,11 +44,11 @@ export function parseJsonWithLocations(text: string): ParsedDocument {
 class Scanner {
   readonly positions: Positions
   readonly #text: string
-  #at = 0
+  #offset = 0
   #values = 0
   #collections = 0
   /** The text before `#keptUpTo`, without what JSON.parse would refuse. */
-  readonly #kept: string[] = []
+  readonly #keptPieces: string[] = []
   #keptUpTo = 0
 
   constructor(text: string) {
@@ -62,48 +62,48 @@ class Scanner {
   scanAll(): string {
     this.#scanValue(0, 0)
     if (this.#next() !== undefined) this.#expected('the end of the file')
-    return this.#kept.join('') + this.#text.slice(this.#keptUpTo)
+    return this.#keptPieces.join('') + this.#text.slice(this.#keptUpTo)
   }
 
   /** The next character that is neither space nor comment. */
   #next(): string | undefined {
     for (;;) {
-      const char = this.#text[this.#at]
-      if (char === ' ' || char === '\n' || char === '\t' || char === '\r') this.#at++
+      const char = this.#text[this.#offset]
+      if (char === ' ' || char === '\n' || char === '\t' || char === '\r') this.#offset++
       else if (char === undefined || !mayBeIgnored.test(char)) return char
       else {
-        const start = this.#at
+        const start = this.#offset
         if (!this.#skip(ignored)) return char
-        this.#leaveOut(start, this.#at)
+        this.#leaveOut(start, this.#offset)
       }
     }
   }
 
   /** Moves past a match of the sticky pattern. Returns false if there is none. */
   #skip(pattern: RegExp): boolean {
-    pattern.lastIndex = this.#at
+    pattern.lastIndex = this.#offset
     if (!pattern.test(this.#text)) return false
-    this.#at = pattern.lastIndex
+    this.#offset = pattern.lastIndex
     return true
   }
 
   #leaveOut(from: number, to: number): void {
     const keptText = this.#text.slice(this.#keptUpTo, from).trim()
-    if (keptText !== '') this.#kept.push(keptText)
+    if (keptText !== '') this.#keptPieces.push(keptText)
     this.#keptUpTo = to
   }
 
   #leaveOutLastComma(offset: number): void {
     if (offset >= this.#keptUpTo) this.#leaveOut(offset, offset + 1)
-    else this.#kept.push(this.#kept.pop()?.slice(0, -1) ?? '')
+    else this.#keptPieces.push(this.#keptPieces.pop()?.slice(0, -1) ?? '')
   }
 
-  #fail(message: string, offset = this.#at): never {
+  #fail(message: string, offset = this.#offset): never {
     throw new NotJson(offset, message)
   }
 
   #expected(expectedText: string): never {
-    word.lastIndex = this.#at
+    word.lastIndex = this.#offset
     const foundText = word.exec(this.#text)?.[0].slice(0, 40)
     return this.#fail(
       foundText ? `expected ${expectedText} before ${foundText}` : `the file ends where ${expectedText} is missing`,
@@ -115,23 +115,23 @@ class Scanner {
     const number = this.#values++
     if (number === maxValues) this.#fail(`it has more than ${maxValues / 1e6} million values; split it`)
     const { starts, ends, nameStarts, nexts } = this.positions
-    starts[number] = this.#at
+    starts[number] = this.#offset
     nameStarts[number] = nameStart
     if (firstChar === '"') this.#scanText()
     else if (firstChar === '{' || firstChar === '[') this.#scanCollection(firstChar === '{' ? '}' : ']', depth)
     else if (!this.#skip(literal)) this.#expected('a value')
-    ends[number] = this.#at
+    ends[number] = this.#offset
     nexts[number] = this.#values
   }
 
   /** Returns the text's value if it has escapes. Otherwise that is what stands between the quotes. */
   #scanText(): string | undefined {
     if (this.#skip(plainText)) return undefined
-    const start = this.#at
+    const start = this.#offset
     const end = closingQuote(this.#text, start)
     const rawText = this.#text.slice(start, end + 1)
     if (end < 0 || rawText.includes('\n')) this.#fail('a closing quote is missing')
-    this.#at = end + 1
+    this.#offset = end + 1
     try {
       return JSON.parse(rawText)
     } catch {
@@ -146,25 +146,25 @@ class Scanner {
       this.#fail(`it has more than ${maxCollections / 1e6} million objects and lists; split it`)
     const names = end === '}' ? new Set<string>() : undefined
     let comma: number | undefined
-    this.#at++
+    this.#offset++
     while (this.#next() !== end) {
       this.#scanValue(depth + 1, names ? this.#scanName(names) : 0)
-      comma = this.#next() === ',' ? this.#at++ : undefined
-      if (comma === undefined && this.#text[this.#at] !== end) this.#expected(`a comma or ${end}`)
+      comma = this.#next() === ',' ? this.#offset++ : undefined
+      if (comma === undefined && this.#text[this.#offset] !== end) this.#expected(`a comma or ${end}`)
     }
     if (comma !== undefined) this.#leaveOutLastComma(comma)
-    this.#at++
+    this.#offset++
   }
 
   /** Scans a name and its colon, and returns where it begins. */
   #scanName(seenNames: Set<string>): number {
-    const start = this.#at
+    const start = this.#offset
     if (this.#text[start] !== '"') this.#expected('a name in quotes')
-    const name = this.#scanText() ?? this.#text.slice(start + 1, this.#at - 1)
+    const name = this.#scanText() ?? this.#text.slice(start + 1, this.#offset - 1)
     if (seenNames.has(name)) this.#fail(`${JSON.stringify(name)} is there twice`)
     seenNames.add(name)
     if (this.#next() !== ':') this.#expected('a colon')
-    this.#at++
+    this.#offset++
     return start
   }
 }

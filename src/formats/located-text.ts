@@ -103,8 +103,8 @@ function mistakesIn(document: Document, lines: LineCounter): readonly ParseProbl
       line: lines.linePos(pos[0]).line,
       says: ownWords[code] ?? message,
     })),
-    ...keysGivenTwice(document).map(({ at, name }) => ({
-      line: lines.linePos(at).line,
+    ...keysGivenTwice(document).map(({ offset, name }) => ({
+      line: lines.linePos(offset).line,
       says: `${JSON.stringify(name)} is there twice`,
     })),
   ]
@@ -134,15 +134,15 @@ function locate(document: Document, value: unknown, lines: LineCounter): Documen
 /**
  * Finds duplicate keys. The parser's own check compares each key with every other, which takes minutes in a large file.
  */
-function keysGivenTwice(document: Document): readonly { at: number; name: unknown }[] {
-  const duplicates: { at: number; name: unknown }[] = []
+function keysGivenTwice(document: Document): readonly { offset: number; name: unknown }[] {
+  const duplicates: { offset: number; name: unknown }[] = []
   visit(document, {
     Map(_, { items }) {
       const seenNames = new Set<unknown>()
       for (const { key } of items) {
         const name = isScalar(key) ? key.value : key
         const range = rangeOfNode(key)
-        if (seenNames.has(name) && range) duplicates.push({ at: range[0], name })
+        if (seenNames.has(name) && range) duplicates.push({ offset: range[0], name })
         seenNames.add(name)
       }
     },

@@ -24,41 +24,41 @@ export function decodeSnappy(block: Uint8Array, limit: number): Uint8Array {
 
   const output = new Uint8Array(size)
   let writtenBytes = 0
-  let at = start
+  let pos = start
 
   const claim = (length: number): number => {
-    if (writtenBytes + length > size) throw new SnappyDamageError(at, `it holds more than the ${size} bytes it claims`)
+    if (writtenBytes + length > size) throw new SnappyDamageError(pos, `it holds more than the ${size} bytes it claims`)
     return writtenBytes + length
   }
 
-  while (at < block.length) {
-    const tag = byteAt(block, at)
+  while (pos < block.length) {
+    const tag = byteAt(block, pos)
     const kind = tag & 3
     if (kind === 0) {
       const lengthBytes = Math.max(0, (tag >> 2) - 59)
-      const length = (lengthBytes === 0 ? tag >> 2 : littleEndian(block, at + 1, lengthBytes)) + 1
-      const literalStart = at + 1 + lengthBytes
+      const length = (lengthBytes === 0 ? tag >> 2 : littleEndian(block, pos + 1, lengthBytes)) + 1
+      const literalStart = pos + 1 + lengthBytes
       if (literalStart + length > block.length)
-        throw new SnappyDamageError(at, `a literal of ${length} bytes runs past the end`)
+        throw new SnappyDamageError(pos, `a literal of ${length} bytes runs past the end`)
       const end = claim(length)
-      at = literalStart + length
-      if (length > manyBytes) output.set(block.subarray(literalStart, at), writtenBytes)
+      pos = literalStart + length
+      if (length > manyBytes) output.set(block.subarray(literalStart, pos), writtenBytes)
       else for (let index = 0; index < length; index++) output[writtenBytes + index] = block[literalStart + index] ?? 0
       writtenBytes = end
     } else {
       const distanceBytes = kind === 1 ? 1 : kind === 2 ? 2 : 4
       const length = kind === 1 ? ((tag >> 2) & 7) + 4 : (tag >> 2) + 1
-      const distance = littleEndian(block, at + 1, distanceBytes) + (kind === 1 ? (tag >> 5) * 256 : 0)
+      const distance = littleEndian(block, pos + 1, distanceBytes) + (kind === 1 ? (tag >> 5) * 256 : 0)
       if (distance === 0 || distance > writtenBytes)
-        throw new SnappyDamageError(at, `a copy reaches ${distance} bytes back from ${writtenBytes}`)
+        throw new SnappyDamageError(pos, `a copy reaches ${distance} bytes back from ${writtenBytes}`)
       const end = claim(length)
       // Byte by byte: a copy may overlap what it writes, which is how Snappy repeats a pattern.
       for (; writtenBytes < end; writtenBytes++) output[writtenBytes] = output[writtenBytes - distance] ?? 0
-      at += 1 + distanceBytes
+      pos += 1 + distanceBytes
     }
   }
 
-  if (writtenBytes !== size) throw new SnappyDamageError(at, `it holds ${writtenBytes} bytes and claims ${size}`)
+  if (writtenBytes !== size) throw new SnappyDamageError(pos, `it holds ${writtenBytes} bytes and claims ${size}`)
   return output
 }
 

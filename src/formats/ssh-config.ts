@@ -9,17 +9,17 @@ export interface SshConfigDirective {
   /** The arguments, without quotes, escapes and the comment. */
   readonly args: readonly string[]
   /** The text after the keyword, unchanged. Commands are taken from here. */
-  readonly rest: string
+  readonly rawValue: string
   readonly hasUnclosedQuote: boolean
 }
 
 /** Returns a directive for each line that is not empty or a comment. Never throws. */
 export function parseSshConfig(text: string): readonly SshConfigDirective[] {
   return text.split('\n').flatMap((line, index) => {
-    const [, name, rest = ''] = /^([^\s=#][^\s=]*)\s*=?\s*(.*)$/s.exec(line.trim()) ?? []
+    const [, name, rawValue = ''] = /^([^\s=#][^\s=]*)\s*=?\s*(.*)$/s.exec(line.trim()) ?? []
     if (name === undefined) return []
     const keyword = name.replaceAll('"', '').toLowerCase()
-    return { lineNumber: index + 1, name, keyword, rest, ...splitArguments(rest) }
+    return { lineNumber: index + 1, name, keyword, rawValue, ...splitArguments(rawValue) }
   })
 }
 

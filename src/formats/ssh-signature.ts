@@ -53,10 +53,10 @@ export function verifySshSignature(message: Uint8Array, namespace: string, signa
   blob.string()
   const digest = blob.string().toString()
   if (!digests.includes(digest)) throw new Error(`it is made with ${JSON.stringify(digest)}`)
-  const inner = createSshWireReader(blob.string())
+  const reader = createSshWireReader(blob.string())
   const verifier = parseEd25519PublicKey(publicKey)
-  const type = inner.string().toString()
-  if (type !== signatureType || !verify(null, signedBytes(namespace, digest, message), verifier, inner.string()))
+  const type = reader.string().toString()
+  if (type !== signatureType || !verify(null, signedBytes(namespace, digest, message), verifier, reader.string()))
     throw new Error('it is not the signature of these bytes')
   return publicKey
 }

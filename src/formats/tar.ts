@@ -30,36 +30,36 @@ async function* requireTarEnd(pieces: AsyncIterable<unknown>): AsyncGenerator<Ui
     end.pass(piece)
     yield piece
   }
-  if (!end.reached) throw new Error('the archive was cut off: the end of the tar is missing')
+  if (!end.isReached) throw new Error('the archive was cut off: the end of the tar is missing')
 }
 
 /** Looks for a block of zeros where the next header would be. */
 class TarEnd {
   readonly #header = Buffer.alloc(blockBytes)
-  #filled = 0
-  #left = 0
-  reached = false
+  #filledBytes = 0
+  #bytesLeft = 0
+  isReached = false
 
   pass(piece: Uint8Array): void {
-    for (let offset = 0; offset < piece.length && !this.reached; ) {
-      if (this.#left > 0) {
-        const skippedBytes = Math.min(this.#left, piece.length - offset)
-        this.#left -= skippedBytes
+    for (let offset = 0; offset < piece.length && !this.isReached; ) {
+      if (this.#bytesLeft > 0) {
+        const skippedBytes = Math.min(this.#bytesLeft, piece.length - offset)
+        this.#bytesLeft -= skippedBytes
         offset += skippedBytes
         continue
       }
-      const part = piece.subarray(offset, offset + blockBytes - this.#filled)
-      this.#header.set(part, this.#filled)
-      this.#filled += part.length
+      const part = piece.subarray(offset, offset + blockBytes - this.#filledBytes)
+      this.#header.set(part, this.#filledBytes)
+      this.#filledBytes += part.length
       offset += part.length
-      if (this.#filled === blockBytes) this.#readHeader()
+      if (this.#filledBytes === blockBytes) this.#readHeader()
     }
   }
 
   #readHeader(): void {
-    this.#filled = 0
-    if (this.#header.every(byte => byte === 0)) this.reached = true
-    else this.#left = Math.ceil(sizeIn(this.#header) / blockBytes) * blockBytes
+    this.#filledBytes = 0
+    if (this.#header.every(byte => byte === 0)) this.isReached = true
+    else this.#bytesLeft = Math.ceil(sizeIn(this.#header) / blockBytes) * blockBytes
   }
 }
 

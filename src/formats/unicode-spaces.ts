@@ -9,14 +9,14 @@ function oddSpaces(text: string): readonly { readonly line: number; readonly say
   return text.split('\n').flatMap((line, index) => {
     const match = oddSpace.exec(line.replaceAll(quotedOrComment, part => ' '.repeat(part.length)))
     if (!match) return []
-    const place = line[match.index - 1] === ':' ? 'after the colon' : `in column ${match.index + 1}`
+    const positionText = line[match.index - 1] === ':' ? 'after the colon' : `in column ${match.index + 1}`
     const [kind, suggestion] = /[\u200b\u2060]/.test(match[0])
       ? ['zero-width', 'delete it']
       : [/[\u00a0\u2007\u202f]/.test(match[0]) ? 'no-break' : 'typographic', 'type a normal space']
     return [
       {
         line: index + 1,
-        says: `there is a ${kind} space ${place} (invisible, from a web page or chat); ${suggestion}`,
+        says: `there is a ${kind} space ${positionText} (invisible, from a web page or chat); ${suggestion}`,
       },
     ]
   })

@@ -17,7 +17,7 @@ interface FindingTexts {
 
 interface NodeProblem {
   readonly node: NodeName
-  readonly says: string
+  readonly message: string
   /** Undefined for the health check's own severity, which is the upper limit. */
   readonly severity?: Severity | undefined
   readonly isUnknown?: boolean
@@ -37,12 +37,12 @@ export function combineNodeAnswers<T>(
     const { node } = answer
     if ('value' in answer) {
       const problem = findProblem(answer.value, node)
-      if (typeof problem === 'string') problems.push({ node, says: problem })
+      if (typeof problem === 'string') problems.push({ node, message: problem })
       else if (problem) problems.push({ node, ...problem })
-    } else problems.push({ node, says: stripNodeName(answer), isUnknown: !answer.isDown })
+    } else problems.push({ node, message: stripNodeName(answer), isUnknown: !answer.isDown })
   }
   if (problems.length === 0) return { well: true, saw, wanted }
-  const descriptions = [...Map.groupBy(problems, ({ says }) => says)].map(
+  const descriptions = [...Map.groupBy(problems, ({ message }) => message)].map(
     ([message, group]) => `${formatNodes(group)}: ${message}`,
   )
   const unknown = problems.every(({ isUnknown }) => isUnknown)
@@ -82,9 +82,9 @@ export function evaluateRespondingNodes<T>(
   const failures = answers.filter(answer => 'trouble' in answer)
   const [firstFailure] = failures
   if (firstFailure && successes.length === 0) {
-    const unknown = failures.some(({ isDown }) => !isDown)
+    const isUnknown = failures.some(({ isDown }) => !isDown)
     const reason = `no node answers; ${firstFailure.node}: ${stripNodeName(firstFailure)}`
-    return { well: false, ...(unknown && { unknown }), saw: reason, wanted, remedy: suggestion }
+    return { well: false, ...(isUnknown && { unknown: isUnknown }), saw: reason, wanted, remedy: suggestion }
   }
   const sawIfHealthy = firstFailure ? `${saw}; no answer from ${formatNodes(failures)}` : saw
   return combineNodeAnswers(successes, { saw: sawIfHealthy, wanted, remedy }, findProblem)

@@ -20,7 +20,7 @@ export const getCheckTimeoutMs = (nodes: number): number => 60_000 + Math.floor(
 export async function askHealthChecks(
   ctx: ClusterContext,
   checks: readonly HealthCheck[],
-  { keep, ...history }: CheckHistory = { past: [], periodSeconds: 0 },
+  { saveMetrics, ...history }: CheckHistory = { past: [], periodSeconds: 0 },
   wait?: WaitBeforeRecheck,
 ): Promise<readonly HealthCheckResult[]> {
   enableLongerResponseCaching(ctx)
@@ -51,7 +51,7 @@ export async function askHealthChecks(
       return { id, title, category, severity, healthy, ...finding, saw, remedy, source, seconds }
     }),
   )
-  await Promise.all([agents, keep?.(firstAttempt.observed)])
+  await Promise.all([agents, saveMetrics?.(firstAttempt.observed)])
   return results
 }
 
@@ -71,7 +71,7 @@ function abortAfter(timeoutMs: Promise<number>): AbortSignal {
 async function awaitFinding(pending: Promise<HealthFinding>, signal: AbortSignal): Promise<HealthFinding> {
   try {
     const answer = await awaitUnlessAborted(pending, signal)
-    if (answer) return answer.got
+    if (answer) return answer.value
     throw new OperationError('no answer within the time limit')
   } catch (error) {
     const remedy = findErrorSuggestion(error)

@@ -34,7 +34,7 @@ async function assessStore(ctx: ClusterContext): Promise<LocationAssessment> {
     if (retention && settings.s3.objectLock)
       return { saw: `${store.where} keeps locked versions of what is deleted (Object Lock)` }
     if (retention?.isCertain) return { saw: `${store.where} keeps versions of what is deleted` }
-    if (retention) return { saw: retention.says, remedy: 'allow s3:GetBucketVersioning to the key of dcosctl' }
+    if (retention) return { saw: retention.message, remedy: 'allow s3:GetBucketVersioning to the key of dcosctl' }
     return { saw: `${store.where} keeps no versions`, remedy: 'switch on versioning for the bucket' }
   }
   for await (const _ of store.list(`${ctx.file.cluster.name}/`)) break // Start a listing only to test the store: it fails if the directory is gone.

@@ -167,7 +167,7 @@ export function formatScheduleStatus(nightly: BackupScheduleStatus): readonly st
 
 /** Formats a label with a wrapped, indented paragraph beside it. */
 export const formatLabeledParagraph = (name: string, lines: readonly string[]): readonly string[] =>
-  lines.flatMap((line, at) => wrapText((at === 0 ? name : '').padEnd(9) + line, defaultWrapColumns, ' '.repeat(9)))
+  lines.flatMap((line, i) => wrapText((i === 0 ? name : '').padEnd(9) + line, defaultWrapColumns, ' '.repeat(9)))
 
 export interface ZnodeTreeSize {
   readonly znodes?: number | undefined

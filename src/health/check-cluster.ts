@@ -163,7 +163,7 @@ export async function loadCheckHistory(
       suggest`nightly backups record them:  dcosctl backup schedule --help`,
       suggest`or record them now, and compare later:  dcosctl check --record`,
     )
-  const keep = async (sources: HealthCheckDataSource) =>
+  const saveMetrics = async (sources: HealthCheckDataSource) =>
     metricsHistoryFile.record(environment, cluster, await takeMetricsReading(sources))
-  return { past, periodSeconds, ...(record ? { keep } : {}) }
+  return { past, periodSeconds, ...(record ? { saveMetrics } : {}) }
 }

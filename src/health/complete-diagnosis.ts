@@ -75,8 +75,8 @@ async function runBasicChecks(ctx: ClusterContext, checkMode: StatusOptions['che
     ({ id, severity }) => severity === 'error' && (checkMode === 'all' || !notRepeatedCheckIds.includes(id)),
   )
   const results = await askHealthChecks(ctx, basicChecks)
-  const failed = results.filter(({ healthy, severity }) => !healthy && severity === 'error')
-  return { at: new Date(), all: results.length, failed }
+  const failures = results.filter(({ healthy, severity }) => !healthy && severity === 'error')
+  return { at: new Date(), all: results.length, failed: failures }
 }
 
 async function addChangesAndErrors(

@@ -25,6 +25,6 @@ export async function diagnosePausedRun(ctx: ClusterContext): Promise<PauseDiagn
   if (!run || causes.length === 0) return undefined
   return {
     lines: formatCauseLines(causes, Number.POSITIVE_INFINITY),
-    next: listSuggestedCommandsForCauses([...causes, { ...run, next: [] }]),
+    suggestions: listSuggestedCommandsForCauses([...causes, { ...run, next: [] }]),
   }
 }

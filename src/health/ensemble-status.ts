@@ -57,9 +57,9 @@ export async function getEnsembleStatus(
     nodes: new Map(rows.flatMap(({ name, host }) => (host ? [[name, host]] : []))),
     ...getLargestZnodeTreeSize(liveServers),
     backup,
-    compared,
+    comparison: compared,
     run,
-    followed,
+    activeRun: followed,
     steps: steps.flatMap(answer => getQueryValueIfAnswered(answer)?.steps ?? []),
     now,
   })

@@ -55,7 +55,7 @@ export async function explainStrictModeFailures(
   if (checks.every(({ healthy }) => healthy)) return undefined
   const isStrict = await queryNodesUntilOneAnswers(listMasterNames(ctx), async master => {
     const host = await ctx.hosts.host(master)
-    const options = { purpose: 'checking for strict mode', as: 'root', timeoutMs: 10_000 } as const
+    const options = { purpose: 'checking for strict mode', runAs: 'root', timeoutMs: 10_000 } as const
     return (await host.run(detectStrictModeScript, options)).exit === 0
   }).catch(() => false)
   return isStrict ? strictModeUnsupportedMessage : undefined

@@ -10,16 +10,16 @@ type Sample = readonly [value: number | undefined, labels: Readonly<Record<strin
  * Returns an empty `gauges` list and a wrapped check history. Running the health checks with that history fills the
  * list.
  */
-export function addPrometheusGaugeCollection({ keep, ...history }: CheckHistory): {
+export function addPrometheusGaugeCollection({ saveMetrics, ...history }: CheckHistory): {
   readonly gauges: PrometheusMetric[]
   readonly history: CheckHistory
 } {
   const gauges: PrometheusMetric[] = []
   const measureAndKeep = async (sources: HealthCheckDataSource) => {
     gauges.push(...(await collectGauges(sources)))
-    await keep?.(sources)
+    await saveMetrics?.(sources)
   }
-  return { gauges, history: { ...history, keep: measureAndKeep } }
+  return { gauges, history: { ...history, saveMetrics: measureAndKeep } }
 }
 
 /** Builds the gauges. Services that didn't answer are left out; a check reports why. */

@@ -65,5 +65,5 @@ export interface HealthCheckResult extends Omit<CheckVerdict, 'well' | 'remedy'>
 
 export interface CheckHistory extends PastMetricsReadings {
   /** Saves or prints the metrics that the checks collected. */
-  readonly keep?: (sources: HealthCheckDataSource) => Promise<void>
+  readonly saveMetrics?: (sources: HealthCheckDataSource) => Promise<void>
 }

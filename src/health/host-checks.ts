@@ -9,7 +9,7 @@ import type { HealthCheckDataSource, PerNodeResult } from './health-check-data.t
 
 interface HostCheck extends Omit<HealthCheck, 'ask'> {
   /** The text to report if no host has a problem. */
-  readonly saw: string
+  readonly okText: string
   readonly wanted: string
   readonly remedy: Suggestion
   findProblem(host: HostFacts, limit: number, now: number): NodeCheckProblem
@@ -21,12 +21,12 @@ type HostsQuery = (
 
 const defineHostCheck =
   (hostsOf: HostsQuery) =>
-  ({ saw, wanted, remedy, findProblem, ...check }: HostCheck): HealthCheck => ({
+  ({ okText, wanted, remedy, findProblem, ...check }: HostCheck): HealthCheck => ({
     ...check,
     remedy,
     async ask(cluster, limit) {
       const { hosts, rest } = await hostsOf(cluster)
-      const messages = { saw, wanted, remedy }
+      const messages = { saw: okText, wanted, remedy }
       const finding = evaluateRespondingNodes(hosts, messages, runLoginCheckSuggestion, host =>
         findProblem(host, limit, cluster.now),
       )

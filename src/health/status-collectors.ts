@@ -44,16 +44,16 @@ export const ensembleStatusCollector: StatusCollector = {
 }
 
 /**
- * Starts all queries of `dcosctl status`, each once. `whole` waits for all answers. `soFar` returns those that have
- * arrived, without changes, since it may not know all sick nodes yet.
+ * Starts all queries of `dcosctl status`, each once. `fullStatus` waits for all answers. `soFar` returns those that
+ * have arrived, without changes, since it may not know all sick nodes yet.
  */
 export function startStatusQuery(
   ctx: ClusterContext,
   now = new Date(),
-): { whole: Promise<ClusterStatus>; soFar(): Promise<ClusterStatus> } {
+): { fullStatus: Promise<ClusterStatus>; soFar(): Promise<ClusterStatus> } {
   const cache = new QueryCache()
   return {
-    whole: getClusterStatus(ctx, now, { ...fullDiagnosis, query: cache.startRound(now) }),
+    fullStatus: getClusterStatus(ctx, now, { ...fullDiagnosis, query: cache.startRound(now) }),
     soFar: () => getClusterStatus(ctx, now, { checks: 'all', query: cache.peek }),
   }
 }
@@ -66,7 +66,7 @@ const printDelayMs = 5000
  * printed once if it takes long.
  */
 async function getStatusWithProgress(ctx: ClusterContext): Promise<ClusterStatus> {
-  const { whole, soFar } = startStatusQuery(ctx)
+  const { fullStatus, soFar } = startStatusQuery(ctx)
   const page = async (): Promise<string> => formatStatusPage(await soFar(), new Date())
   const showWaiting = hideWaitIndicator()
   const timer = canRedrawTerminal(process.stderr)
@@ -77,7 +77,7 @@ async function getStatusWithProgress(ctx: ClusterContext): Promise<ClusterStatus
         printDelayMs,
       )
   try {
-    return await whole
+    return await fullStatus
   } finally {
     clearTimeout(timer)
     showTransientLines([])

@@ -93,11 +93,11 @@ export async function getClusterStatus(
     ...facts.tree,
     frameworks: registered?.frameworks,
     unhealthyEtcd,
-    compared,
+    comparison: compared,
     lastTry: facts.lastTry?.ended,
     run,
-    followed,
-    here: { host: hostname(), cron: schedule.cron, hasStore: store !== undefined },
+    activeRun: followed,
+    localHost: { host: hostname(), cron: schedule.cron, hasStore: store !== undefined },
     now,
   })
   return { ...answers, ...diagnosis, next: listSuggestedCommandsForCauses(diagnosis.causes) }

@@ -50,7 +50,7 @@ export async function watchStatus(
     draw()
     while (!stop.aborted) {
       const round = pause(timeoutMs, undefined, { signal: stop }).catch(() => undefined)
-      const status = (await awaitUnlessAborted(query(new Date()), stop))?.got
+      const status = (await awaitUnlessAborted(query(new Date()), stop))?.value
       if (!status) break
       lastStatus = status
       draw()

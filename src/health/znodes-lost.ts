@@ -38,17 +38,17 @@ const lossThreshold = { share: 0.3, minCount: 100 }
  * zxid also counts: the zxid normally only grows, even across a restore.
  */
 export function describeZnodeLoss(
-  live: ZnodeTreeSize,
+  liveSize: ZnodeTreeSize,
   backedUp: BackedUpZnodeTreeSize | null | undefined,
 ): readonly CauseFoundByRule[] {
-  if (live.znodes === undefined || backedUp?.znodes === undefined) return []
+  if (liveSize.znodes === undefined || backedUp?.znodes === undefined) return []
   const hasLostMany =
-    backedUp.znodes - live.znodes >= Math.max(lossThreshold.minCount, backedUp.znodes * lossThreshold.share)
+    backedUp.znodes - liveSize.znodes >= Math.max(lossThreshold.minCount, backedUp.znodes * lossThreshold.share)
   const isZxidLower =
-    live.zxid !== undefined && backedUp.zxid !== undefined && BigInt(live.zxid) < BigInt(backedUp.zxid)
-  if (!hasLostMany && !(isZxidLower && exceedsShrinkLimit(live.znodes, backedUp.znodes))) return []
-  const counts = `ZooKeeper has ${live.znodes} znodes; at ${formatUtcMinute(backedUp.finished)} it had ${backedUp.znodes}.`
-  const zxidText = ` Its zxid is lower than in backup ${backedUp.backup} (${live.zxid}, was ${backedUp.zxid}): it may have come back empty.`
+    liveSize.zxid !== undefined && backedUp.zxid !== undefined && BigInt(liveSize.zxid) < BigInt(backedUp.zxid)
+  if (!hasLostMany && !(isZxidLower && exceedsShrinkLimit(liveSize.znodes, backedUp.znodes))) return []
+  const counts = `ZooKeeper has ${liveSize.znodes} znodes; at ${formatUtcMinute(backedUp.finished)} it had ${backedUp.znodes}.`
+  const zxidText = ` Its zxid is lower than in backup ${backedUp.backup} (${liveSize.zxid}, was ${backedUp.zxid}): it may have come back empty.`
   return [
     {
       says: isZxidLower ? counts + zxidText : counts,

@@ -13,18 +13,18 @@ export const step = (id: string, title: string, action: Action): Step<Action> =>
 
 export const optionalStep = (work: Step<Action>): Step<Action> => ({ ...work, optional: true })
 
-export const gate = (id: string, title: string, check: Check, patience: GateTiming): Gate<Check> => ({
+export const gate = (id: string, title: string, check: Check, timing: GateTiming): Gate<Check> => ({
   kind: 'gate',
   id,
   title,
   check,
-  patience,
+  patience: timing,
 })
 
-/** Makes a gate impossible to override. `because` is shown to an operator who tries. */
-export const forbidOverride = (because: string, baseGate: Gate<Check>): Gate<Check> => ({
+/** Makes a gate impossible to override. `reason` is shown to an operator who tries. */
+export const forbidOverride = (reason: string, baseGate: Gate<Check>): Gate<Check> => ({
   ...baseGate,
-  noOverride: because,
+  noOverride: reason,
 })
 
 /** Prefixes a part's id, which makes a path such as `masters/m2/upgrade`. */

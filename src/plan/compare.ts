@@ -63,7 +63,7 @@ function sequenceDifferences(
   }
   return [
     ...savedSequence.work.flatMap((item, index) => workDifferences(item, fresh.work[index])),
-    ...savedSequence.gates.flatMap((gates, at) => gates.flatMap(gate => gateDifferences(gate, fresh.gates[at] ?? []))),
+    ...savedSequence.gates.flatMap((gates, i) => gates.flatMap(gate => gateDifferences(gate, fresh.gates[i] ?? []))),
   ]
 }
 
@@ -82,27 +82,27 @@ function workDifferences(
 }
 
 /** Reports a gate of the saved plan that is no longer checked at the same place, or has become easier to override. */
-function gateDifferences({ id, check, noOverride }: Gate<Check>, fresh: readonly Gate<Check>[]): readonly string[] {
-  const matches = fresh.filter(gate => gate.check.ask === check.ask)
+function gateDifferences({ id, check, noOverride }: Gate<Check>, newGates: readonly Gate<Check>[]): readonly string[] {
+  const matches = newGates.filter(gate => gate.check.ask === check.ask)
   if (matches.length === 0) return [`${id} is in the plan, and would not be asked there now`]
   return noOverride === undefined || matches.some(gate => gate.noOverride !== undefined)
     ? []
     : [`${id} can't be overridden in the plan, and could be now`]
 }
 
-function rollingDifferences(saved: DcosRolling, fresh: DcosRolling): readonly string[] {
+function rollingDifferences(oldPart: DcosRolling, fresh: DcosRolling): readonly string[] {
   const limits = ({ order, atMost, canaries, soak, budget }: DcosRolling) => ({ order, atMost, canaries, soak, budget })
   // Ignore the order of masters: it is decided during the run, as leaders change.
   const lanes = ({ order, lanes }: DcosRolling) =>
     order === 'as-listed' ? lanes : lanes.toSorted((a, b) => (a.node < b.node ? -1 : 1))
-  const nodes = (rolling: DcosRolling) => lanes(rolling).map(({ node }) => node)
-  const nodeDiffs = listDifferences(saved.id, nodes(saved), nodes(fresh))
+  const nodes = (rollingPart: DcosRolling) => lanes(rollingPart).map(({ node }) => node)
+  const nodeDiffs = listDifferences(oldPart.id, nodes(oldPart), nodes(fresh))
   return [
-    ...differences(saved.id, limits(saved), limits(fresh)),
+    ...differences(oldPart.id, limits(oldPart), limits(fresh)),
     ...nodeDiffs,
     ...(nodeDiffs.length > 0
       ? []
-      : lanes(saved).flatMap((lane, at) => sequenceDifferences(lane.node, lane.parts, lanes(fresh)[at]?.parts ?? []))),
+      : lanes(oldPart).flatMap((lane, i) => sequenceDifferences(lane.node, lane.parts, lanes(fresh)[i]?.parts ?? []))),
   ]
 }
 
@@ -110,32 +110,32 @@ function rollingDifferences(saved: DcosRolling, fresh: DcosRolling): readonly st
 const ignoredKeys: ReadonlySet<string> = new Set(['removesUpTo', 'absent'])
 
 /**
- * Describes how two values differ, at any depth. Ignores keys that `saved` lacks, since its release did not know them.
+ * Describes how two values differ, at any depth. Ignores keys that `oldValue` lacks: its release did not know them.
  */
-function differences(label: string, saved: unknown, fresh: unknown): readonly string[] {
-  if (Array.isArray(saved) && Array.isArray(fresh)) return listDifferences(label, saved, fresh)
-  if (isRecord(saved) && isRecord(fresh))
-    return Object.keys(saved)
+function differences(label: string, oldValue: unknown, newValue: unknown): readonly string[] {
+  if (Array.isArray(oldValue) && Array.isArray(newValue)) return listDifferences(label, oldValue, newValue)
+  if (isRecord(oldValue) && isRecord(newValue))
+    return Object.keys(oldValue)
       .filter(key => !ignoredKeys.has(key))
       .flatMap(key => {
         const fieldLabel = `${label}: ${key.replaceAll(/[A-Z]/g, letter => ` ${letter.toLowerCase()}`)}`
-        if (key === 'objects') return objectDifferences(saved[key], fresh[key])
-        if (key === 'masters') return differences(fieldLabel, sortedNames(saved[key]), sortedNames(fresh[key]))
-        return differences(fieldLabel, saved[key], fresh[key])
+        if (key === 'objects') return objectDifferences(oldValue[key], newValue[key])
+        if (key === 'masters') return differences(fieldLabel, sortedNames(oldValue[key]), sortedNames(newValue[key]))
+        return differences(fieldLabel, oldValue[key], newValue[key])
       })
-  if (saved === fresh) return []
-  return [`${label} is ${formatValue(saved)} in the plan, and would be ${formatValue(fresh)} now`]
+  if (oldValue === newValue) return []
+  return [`${label} is ${formatValue(oldValue)} in the plan, and would be ${formatValue(newValue)} now`]
 }
 
 const sortedNames = (names: unknown): unknown => (Array.isArray(names) ? names.toSorted() : names)
 
 /** Compares the objects to back up, ignoring which master they are read from. Additional objects are fine. */
-function objectDifferences(saved: unknown, fresh: unknown): readonly string[] {
+function objectDifferences(oldValue: unknown, newValue: unknown): readonly string[] {
   const toMap = (list: unknown) => new Map((Array.isArray(list) ? list : []).map(withoutItsMaster))
-  const after = toMap(fresh)
-  return [...toMap(saved)].flatMap(([name, savedObject]) =>
-    after.has(name)
-      ? differences(name, savedObject, after.get(name))
+  const freshByName = toMap(newValue)
+  return [...toMap(oldValue)].flatMap(([name, savedObject]) =>
+    freshByName.has(name)
+      ? differences(name, savedObject, freshByName.get(name))
       : [`${name} is in the plan, and would not be now`],
   )
 }

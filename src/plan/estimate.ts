@@ -29,10 +29,10 @@ export function formatApproximateDuration(seconds: number): string {
 export function describePlanEstimate(
   plan: Plan,
 ): { readonly total: string; readonly lines: readonly string[] } | undefined {
-  const parts = listRollingParts(plan).flatMap(rolling => {
-    const estimate = plan.estimates?.find(({ of }) => of === rolling.id)
+  const parts = listRollingParts(plan).flatMap(rollingPart => {
+    const estimate = plan.estimates?.find(({ of }) => of === rollingPart.id)
     return estimate && estimate.nodes > 0
-      ? [{ rolling, estimate, seconds: estimateRollingSeconds(rolling, estimate) }]
+      ? [{ rolling: rollingPart, estimate, seconds: estimateRollingSeconds(rollingPart, estimate) }]
       : []
   })
   if (parts.length === 0) return undefined

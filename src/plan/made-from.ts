@@ -41,12 +41,12 @@ function optionsFor(action: Action, actions: readonly Action[]): readonly PlanCo
       return [restore(source, `path:${path}`, { at, how, into: into === path ? null : into })]
     }
     case 'put-job':
-      return modes.map(how => restore(action.source, 'metronome', { how }))
+      return modes.map(mode => restore(action.source, 'metronome', { how: mode }))
     case 'put-app': {
       const { source } = action
       if (!('backup' in source)) return []
-      const ids = actions.flatMap(each => (each.do === 'put-app' || each.do === 'remove-app' ? [each.id] : []))
-      return listEnclosingScopes(ids).flatMap(scope => modes.map(how => restore(source, scope, { how })))
+      const ids = actions.flatMap(action => (action.do === 'put-app' || action.do === 'remove-app' ? [action.id] : []))
+      return listEnclosingScopes(ids).flatMap(scope => modes.map(mode => restore(source, scope, { how: mode })))
     }
     default:
       return []

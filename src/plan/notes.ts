@@ -19,10 +19,10 @@ export const wayBackNote = (text: string): KeyNote => ({ topic: 'way-back', text
 export const getNoteText = (note: Note): string => (typeof note === 'string' ? note : note.text)
 
 /** Returns the fields of a plan: the texts of all notes, and the marked ones again. */
-export function toNoteFields(all: readonly Note[]): {
+export function toNoteFields(notes: readonly Note[]): {
   readonly notes: readonly string[]
   readonly keyNotes?: readonly KeyNote[]
 } {
-  const keyNotes = all.filter(note => typeof note !== 'string')
-  return { notes: all.map(getNoteText), ...(keyNotes.length > 0 && { keyNotes }) }
+  const keyNotes = notes.filter(note => typeof note !== 'string')
+  return { notes: notes.map(getNoteText), ...(keyNotes.length > 0 && { keyNotes }) }
 }

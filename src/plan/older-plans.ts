@@ -27,7 +27,7 @@ const additions: readonly (readonly PartName[])[] = [
 ]
 
 /** Returns the new plan without the added features that the saved plan lacks, because nobody approved them. */
-export function omitStepsNewerThanSavedPlan(savedPlan: DcosPlan, current: DcosPlan, rows = additions): DcosPlan {
+export function omitStepsNewerThanSavedPlan(savedPlan: DcosPlan, newPlan: DcosPlan, rows = additions): DcosPlan {
   const approvedNames = listActionAndCheckNames(savedPlan)
   const omittedNames = new Set(rows.filter(row => !row.some(name => approvedNames.has(name))).flat())
   const isKept = (part: Step<Action> | Gate<Check>) => !omittedNames.has(getName(part))
@@ -41,13 +41,13 @@ export function omitStepsNewerThanSavedPlan(savedPlan: DcosPlan, current: DcosPl
     const lanes = part.lanes.map(lane => ({ ...lane, parts: lane.parts.flatMap(pruneLanePart) }))
     return losesAllSteps([part], [{ ...part, lanes }]) ? [] : [{ ...part, lanes }]
   }
-  const stages = current.stages.flatMap(stage => {
+  const stages = newPlan.stages.flatMap(stage => {
     const parts = stage.parts.flatMap(prunePart)
     return parts.length === 0 || losesAllSteps(stage.parts, parts) ? [] : [{ ...stage, parts }]
   })
-  const leftOut = current.stages.filter(stage => !stages.some(({ id }) => id === stage.id))
+  const leftOut = newPlan.stages.filter(stage => !stages.some(({ id }) => id === stage.id))
   const notes = leftOut.map(({ title }) => `Not done, because an earlier version made the plan: ${title}.`)
-  return { ...current, stages, ...(notes.length > 0 && { reportNotes: [...(current.reportNotes ?? []), ...notes] }) }
+  return { ...newPlan, stages, ...(notes.length > 0 && { reportNotes: [...(newPlan.reportNotes ?? []), ...notes] }) }
 }
 
 /** Returns the actions and checks that occur anywhere in the plan. */

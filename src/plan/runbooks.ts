@@ -6,7 +6,7 @@ import { changeNote, type KeyNote, lossNote, type NoteTopic, wayBackNote } from 
 import { singleLineSchema } from './values.ts'
 
 interface FailureTexts {
-  readonly what: string
+  readonly message: string
   readonly state: string
   readonly again: ShellCommand
 }
@@ -45,7 +45,7 @@ interface RunbookTraits {
 }
 
 const backupFailureTexts: FailureTexts = {
-  what: 'The backup failed',
+  message: 'The backup failed',
   state: 'No service is left stopped. Earlier backups are unchanged.',
   again: shell`dcosctl backup`,
 }
@@ -56,7 +56,7 @@ const runbooks = {
   backup: { failure: backupFailureTexts, isBackup: true, allowsBackup: true },
   prune: {
     failure: {
-      what: 'Pruning failed',
+      message: 'Pruning failed',
       state: 'Some backups may have been deleted already; all others are unchanged. The next prune continues.',
       again: shell`dcosctl backup prune`,
     },
@@ -66,7 +66,7 @@ const runbooks = {
   },
   'sign-backup': {
     failure: {
-      what: 'The backup is not signed',
+      message: 'The backup is not signed',
       state: 'It is as it was.',
       again: shell`dcosctl backup sign NAME --reason '…'`,
     },
@@ -74,7 +74,7 @@ const runbooks = {
   },
   'remove-named-backup': {
     failure: {
-      what: 'The backup was not completely deleted',
+      message: 'The backup was not completely deleted',
       state: 'Either nothing was deleted, or what is left is no longer a backup.',
       again: shell`dcosctl backup prune`,
     },
@@ -108,14 +108,14 @@ const runbooks = {
 
   'prepare-upgrade': {
     failure: {
-      what: 'The upgrade is not prepared',
+      message: 'The upgrade is not prepared',
       state: 'No node was changed, and new nodes get the same bundle as before.',
       again: shell`dcosctl upgrade prepare --to VERSION --installer PATH`,
     },
   },
   'rehearse-upgrade': {
     failure: {
-      what: 'The rehearsal did not come to its end',
+      message: 'The rehearsal did not come to its end',
       state: 'Nothing was stopped or installed.',
       again: shell`dcosctl upgrade --rehearse`,
     },
@@ -139,7 +139,7 @@ const runbooks = {
   },
   'finish-upgrade': {
     failure: {
-      what: 'The files were not all exchanged',
+      message: 'The files were not all exchanged',
       state: 'New nodes may still get the old bundle.',
       again: shell`dcosctl upgrade finish`,
     },
@@ -147,7 +147,7 @@ const runbooks = {
   'upgrade-ensemble': { failure: 'pauses', endsOutage: true, hasRollback: true },
   'roll-back-ensemble': { failure: 'pauses', endsOutage: true },
   'check-members': {
-    failure: { what: 'The ensemble is not healthy', state: 'Nothing was changed.', again: shell`dcosctl status` },
+    failure: { message: 'The ensemble is not healthy', state: 'Nothing was changed.', again: shell`dcosctl status` },
   },
 
   'restart-members': { failure: 'pauses', endsOutage: true },
@@ -155,7 +155,7 @@ const runbooks = {
   'restart-nodes': { failure: 'pauses', summaryTopic: 'loss', isAlwaysNodeByNode: true },
   'restart-service': {
     failure: {
-      what: 'The restart did not succeed',
+      message: 'The restart did not succeed',
       state: 'No other service was touched.',
       again: shell`dcosctl status`,
     },
@@ -166,7 +166,7 @@ const runbooks = {
   'activate-agents': { failure: 'pauses' },
   'forget-agent': {
     failure: {
-      what: 'The agent was not removed',
+      message: 'The agent was not removed',
       state: 'Nothing else was changed.',
       again: shell`dcosctl agent forget ID`,
     },
@@ -177,7 +177,7 @@ const runbooks = {
   'roll-back-app': { failure: 'pauses' },
   'cancel-deployment': {
     failure: {
-      what: 'Cancelling did not succeed',
+      message: 'Cancelling did not succeed',
       state: 'What Marathon has begun, it continues.',
       again: shell`dcosctl status`,
     },

@@ -34,12 +34,12 @@ export function formatPlanSummary(plan: DcosPlan): readonly string[] {
     { label: 'Takes', paragraphs: estimate ? [wrapCell(estimate.total)] : [] },
   ]
   const heights = fitRows(rows, maxSummaryLines - head.length)
-  const first = rows.flatMap((row, index) => formatRow(row, 0, heights[index]))
-  const rest = rows.flatMap((row, index) => formatRow(row, heights[index]))
+  const firstLines = rows.flatMap((row, index) => formatRow(row, 0, heights[index]))
+  const otherLines = rows.flatMap((row, index) => formatRow(row, heights[index]))
   return [
     ...head,
-    ...(first.length > 0 ? [...first, ''] : []),
-    ...(rest.length > 0 ? ['Summary, continued', ...rest, ''] : []),
+    ...(firstLines.length > 0 ? [...firstLines, ''] : []),
+    ...(otherLines.length > 0 ? ['Summary, continued', ...otherLines, ''] : []),
   ]
 }
 
@@ -74,17 +74,17 @@ function wrapSummaryField({ summary, keyNotes = [] }: DcosPlan): readonly Paragr
 /** Returns how many lines of each row fit. Each gets its first paragraph, and earlier rows get the room that is left. */
 function fitRows(rows: readonly Row[], maxLines: number): readonly number[] {
   const heights = rows.map(({ paragraphs }) => paragraphs[0]?.length ?? 0)
-  let free = Math.max(0, maxLines) - heights.reduce((sum, height) => sum + height, 0)
-  for (; free < 0; free++) {
+  let freeLines = Math.max(0, maxLines) - heights.reduce((sum, height) => sum + height, 0)
+  for (; freeLines < 0; freeLines++) {
     const tallest = Math.max(...heights)
     heights[heights.lastIndexOf(tallest)] = tallest - 1
   }
   return rows.map(({ paragraphs }, index) => {
     let height = heights[index] ?? 0
     for (const { length } of paragraphs.slice(1)) {
-      if (length > free) break
+      if (length > freeLines) break
       height += length
-      free -= length
+      freeLines -= length
     }
     return height
   })

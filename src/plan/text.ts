@@ -72,10 +72,10 @@ function rollingLines(part: RollingPart<Action, Check>, stageTitle: string, isVe
         return describeAction(only.action, isVerbose).flatMap(line =>
           wrapText(`       ${groups.length === 1 ? '' : `${nodes}: `}${line}`, defaultWrapColumns, '         '),
         )
-      const steps = first.parts.flatMap(inner => lanePartLines(inner, '     ', isVerbose))
+      const steps = first.parts.flatMap(child => lanePartLines(child, '     ', isVerbose))
       if (steps.length === 0) return []
-      const which = others.length === 0 ? '' : `${groups.length === 1 ? 'each node' : nodes}, here for `
-      return [...wrapText(`   Steps for ${which}${first.node}:`, defaultWrapColumns, '   '), ...steps]
+      const nodesText = others.length === 0 ? '' : `${groups.length === 1 ? 'each node' : nodes}, here for `
+      return [...wrapText(`   Steps for ${nodesText}${first.node}:`, defaultWrapColumns, '   '), ...steps]
     }),
   ]
 }

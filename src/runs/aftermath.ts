@@ -22,7 +22,7 @@ import { describeSettingsDrift } from './settings-drift.ts'
 
 export interface PauseDiagnosis {
   readonly lines: readonly string[]
-  readonly next: readonly Suggestion[]
+  readonly suggestions: readonly Suggestion[]
 }
 
 interface Aftermath {
@@ -31,7 +31,7 @@ interface Aftermath {
   /** For a paused run: why services fail, and how to fix that. */
   readonly diagnosis?: PauseDiagnosis | undefined
   /** For an abandoned run: the steps that are still running on nodes. */
-  readonly running?: RunningStepSearchResult
+  readonly runningSteps?: RunningStepSearchResult
 }
 
 export type RunResultWithDetails = RunResult & Aftermath
@@ -52,12 +52,12 @@ export async function addSettingsDriftAndRunningSteps(
   if (unfinishedNodes.some(isAgent)) await updateAgentsNeedingAttention(ctx, { add: unfinishedNodes.filter(isAgent) })
   if (outcome.run === 'paused') return { ...result, frozen: describeSettingsDrift(state, ctx.file) }
   if (outcome.run !== 'abandoned' || unfinishedNodes.length === 0) return result
-  return { ...result, running: await findRunningSteps(ctx, unfinishedNodes) }
+  return { ...result, runningSteps: await findRunningSteps(ctx, unfinishedNodes) }
 }
 
 /** Returns the nodes on which a service that is stopped now may have been stopped by this run. */
 export const listNodesThatRunMayHaveStopped = (state: RunState): readonly NodeName[] | 'all' =>
-  getRunbookTraits(state.plan).holdsServices || [...state.durings.values()].includes('open')
+  getRunbookTraits(state.plan).holdsServices || [...state.blocks.values()].includes('open')
     ? 'all'
     : nodesWithUnfinishedStep(state)
 
@@ -94,7 +94,7 @@ const maxShown = 3
 
 export function explainRunningSteps({ steps, unknown }: RunningStepSearchResult): {
   readonly state: readonly string[]
-  readonly next: readonly Suggestion[]
+  readonly suggestions: readonly Suggestion[]
 } {
   const hiddenCount = Math.max(0, steps.length - maxShown) + Math.max(0, unknown.length - maxShown)
   return {
@@ -107,6 +107,6 @@ export function explainRunningSteps({ steps, unknown }: RunningStepSearchResult)
         .map(({ node, reason }) => `A step may still run on ${node}: ${reason.replace(/\.?$/, '.')}`),
       ...(hiddenCount > 0 ? [`And ${hiddenCount} more like that; --json lists them.`] : []),
     ],
-    next: steps.slice(0, maxShown).flatMap(suggestForRunningStep),
+    suggestions: steps.slice(0, maxShown).flatMap(suggestForRunningStep),
   }
 }

@@ -96,20 +96,20 @@ export async function reportWhetherUpgradeCanStart(
       }
     },
   )
-  const ready = obstacles.length === 0
+  const isReady = obstacles.length === 0
   const next = [
     suggest`find the cause:  dcosctl status`,
     ...uniqueSuggestions(obstacles.flatMap(({ remedy }) => remedy ?? [])),
   ]
-  const what = `${ctx.file.cluster.name} is not ready for an upgrade.`
+  const message = `${ctx.file.cluster.name} is not ready for an upgrade.`
   return {
     text: [
       describeUpgradeReadiness(obstacles),
       ...toAccept.map(risk => suggest`You will have to accept a risk:  --accept ${risk}`),
     ].join('\n'),
-    json: { ready, obstacles, toAccept },
-    error: ready
+    json: { ready: isReady, obstacles, toAccept },
+    error: isReady
       ? undefined
-      : new DcosctlError('CHECK_FAILED', { what, state: 'Nothing was changed: checks only read.', next }),
+      : new DcosctlError('CHECK_FAILED', { what: message, state: 'Nothing was changed: checks only read.', next }),
   }
 }

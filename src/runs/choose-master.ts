@@ -5,20 +5,20 @@ import type { NextLaneChoice } from '../engine/ports.ts'
 import { describeLeaderRoles, sortLeadersLast } from '../plan/facts/ranks.ts'
 import type { NodeName } from '../plan/types.ts'
 
-export async function chooseMasterByRank(waiting: readonly NodeName[], ctx: ClusterContext): Promise<NextLaneChoice> {
-  const [firstNode, ...otherNodes] = waiting
+export async function chooseMasterByRank(queue: readonly NodeName[], ctx: ClusterContext): Promise<NextLaneChoice> {
+  const [firstNode, ...otherNodes] = queue
   if (firstNode && otherNodes.length === 0) return chooseLast(firstNode, ctx)
   const leads = await findLeadersByMaster(ctx)
   // Wait for a leader before ranking: a new leader that is still recovering would look like a standby.
   if (![...leads.values()].some(services => services.includes('mesos'))) return { wait: 'no Mesos master is leading' }
-  const rankedMasters = sortLeadersLast(waiting.map(name => ({ name, leads: leads.get(name) ?? [] })))
+  const rankedMasters = sortLeadersLast(queue.map(name => ({ name, leads: leads.get(name) ?? [] })))
   const [nextMaster, ...laterMasters] = rankedMasters
   if (!nextMaster) return { wait: 'no node is waiting' }
   const laterText =
     laterMasters.length > 0
       ? `; ${laterMasters.map(({ name, leads: services }) => `${name} ${describeLeaderRoles(services)}`).join(', ')}`
       : ''
-  return { start: nextMaster.name, because: `${describeLeaderRoles(nextMaster.leads)}${laterText}` }
+  return { start: nextMaster.name, reason: `${describeLeaderRoles(nextMaster.leads)}${laterText}` }
 }
 
 /**
@@ -28,5 +28,5 @@ export async function chooseMasterByRank(waiting: readonly NodeName[], ctx: Clus
 async function chooseLast(node: NodeName, ctx: ClusterContext): Promise<NextLaneChoice> {
   const leadsByNode = await findLeadersByMaster(ctx).catch(() => undefined)
   const services = leadsByNode?.get(node)
-  return { start: node, because: services ? `${describeLeaderRoles(services)}; the last master` : 'the last master' }
+  return { start: node, reason: services ? `${describeLeaderRoles(services)}; the last master` : 'the last master' }
 }

@@ -12,17 +12,17 @@ import type { Action } from '../plan/actions.ts'
 import type { Check } from '../plan/checks.ts'
 import type { NodeName, RollingPart } from '../plan/types.ts'
 
-export const chooseNextNode: EnginePorts<Action, Check, ClusterContext>['choose'] = async (rolling, lanes, ctx) => {
-  switch (rolling.order) {
+export const chooseNextNode: EnginePorts<Action, Check, ClusterContext>['choose'] = async (rollingPart, lanes, ctx) => {
+  switch (rollingPart.order) {
     case 'by-rank': {
       // A backup should not load the planning of upgrades.
       const { getRolloutStrategy } = await import('./rollout-strategy.ts')
-      return await getRolloutStrategy(ctx).chooseByRank(lanes.waiting, ctx)
+      return await getRolloutStrategy(ctx).chooseByRank(lanes.candidates, ctx)
     }
     case 'as-listed':
-      return await chooseAgentInOrder(rolling, lanes, ctx)
+      return await chooseAgentInOrder(rollingPart, lanes, ctx)
     case 'any':
-      return { start: lanes.waiting[0] ?? '', because: 'next in the list' }
+      return { start: lanes.candidates[0] ?? '', reason: 'next in the list' }
   }
 }
 
@@ -32,7 +32,7 @@ export const chooseNextNode: EnginePorts<Action, Check, ClusterContext>['choose'
  */
 async function chooseAgentInOrder(
   { atMost, lanes }: RollingPart<Action, Check>,
-  { waiting, underWay, stopped = [], dropped, hasVerified }: LaneOverview,
+  { candidates, underWay, failedNodes = [], dropped, hasVerified }: LaneOverview,
   ctx: ClusterContext,
 ): Promise<NextLaneChoice> {
   const { agents: listedAgents, unreachable } = await fetchAgents(ctx)
@@ -40,10 +40,10 @@ async function chooseAgentInOrder(
   // Count lost agents only if the run has verified that there were none. Mesos keeps old ids for weeks, and there is no
   // override here as there is at a gate.
   const lost = unreachable > 0 && hasVerified?.('agents-registered') ? await findUndrainedUnreachableAgents(ctx) : []
-  const up = new Set(agents.flatMap(({ name, standing }) => (standing === 'not active' ? [] : [name])))
+  const liveNodes = new Set(agents.flatMap(({ name, standing }) => (standing === 'not active' ? [] : [name])))
   // Clear agents that are back. No gate does that for a node whose lane has stopped.
-  for (const node of up) resetAgentUnreachableTimer(ctx, node)
-  const stepSearch = await findNodesRunningSteps(ctx, { again: stopped, up })
+  for (const node of liveNodes) resetAgentUnreachableTimer(ctx, node)
+  const stepSearch = await findNodesRunningSteps(ctx, { recheckNodes: failedNodes, liveNodes })
   const counts = (node: NodeName) => !underWay.includes(node) && !dropped?.has(node)
   const steps = stepSearch.steps.filter(({ node }) => counts(node))
   const unknownNodes = stepSearch.unknown.filter(counts)
@@ -56,19 +56,19 @@ async function chooseAgentInOrder(
     ...agents.map(({ name }) => name),
     ...lost.map(({ node }) => node),
   ]
-  const down = new Set(knownNodes.filter(node => !up.has(node) && !underWay.includes(node)))
+  const down = new Set(knownNodes.filter(node => !liveNodes.has(node) && !underWay.includes(node)))
   const busy = new Set([...steps.map(({ node }) => node), ...unknownNodes])
   // Prefer a node that is down already: upgrading it takes no other agent away.
-  const nextNode = waiting.find(node => down.has(node)) ?? waiting.find(node => !busy.has(node)) ?? waiting[0]
+  const nextNode = candidates.find(node => down.has(node)) ?? candidates.find(node => !busy.has(node)) ?? candidates[0]
   if (!nextNode) return { wait: 'no node is waiting' }
   const overdueNodes = listAgentsAbsentTooLong(ctx).filter(node => node !== nextNode && !dropped?.has(node))
   if (overdueNodes.length > 0)
     return {
       wait: `waiting for ${formatShortList(overdueNodes)}: Mesos is about to give up on ${overdueNodes.length === 1 ? 'it' : 'them'}`,
     }
-  const others = [...new Set([...down, ...busy])].filter(node => node !== nextNode)
-  if (underWay.length + others.length >= atMost) {
-    const wait = `at most ${atMost} may be down, and ${formatShortList([...underWay, ...others])} ${underWay.length + others.length === 1 ? 'is' : 'are'}`
+  const otherNodes = [...new Set([...down, ...busy])].filter(node => node !== nextNode)
+  if (underWay.length + otherNodes.length >= atMost) {
+    const wait = `at most ${atMost} may be down, and ${formatShortList([...underWay, ...otherNodes])} ${underWay.length + otherNodes.length === 1 ? 'is' : 'are'}`
     const reasons = [
       ...steps.filter(({ node }) => node !== nextNode).map(formatRunningStep),
       ...unknownNodes.filter(node => node !== nextNode).map(node => `can't tell whether a step still runs on ${node}`),
@@ -78,6 +78,6 @@ async function chooseAgentInOrder(
   const reason = down.has(nextNode) ? 'down already' : 'next in the list'
   return {
     start: nextNode,
-    because: `${reason}; ${others.length === 0 ? 'no other agent is down' : `${formatShortList(others)} ${others.length === 1 ? 'is' : 'are'} down`}`,
+    reason: `${reason}; ${otherNodes.length === 0 ? 'no other agent is down' : `${formatShortList(otherNodes)} ${otherNodes.length === 1 ? 'is' : 'are'} down`}`,
   }
 }

@@ -40,16 +40,16 @@ export const willPromptForConfirmation = (confirmFlag: string | undefined): bool
 export async function confirmByTypingName(
   cluster: string,
   title: string,
-  given: string | undefined,
+  givenName: string | undefined,
   preview = '',
   warning?: string,
 ): Promise<void> {
-  const willAsk = willPromptForConfirmation(given)
+  const willAsk = willPromptForConfirmation(givenName)
   if (willAsk) writeStderr(preview)
   if (warning !== undefined) writeStderr(warning)
-  if (given === cluster) return
-  if (given !== undefined) {
-    throw refusedError(`--confirm names ${given}, but this cluster is ${cluster}.`)
+  if (givenName === cluster) return
+  if (givenName !== undefined) {
+    throw refusedError(`--confirm names ${givenName}, but this cluster is ${cluster}.`)
   }
   if (!willAsk) {
     throw refusedError(
@@ -57,7 +57,7 @@ export async function confirmByTypingName(
       suggest`add this to the command:  --confirm ${cluster}`,
     ).withMissingFlags({ name: 'confirm', value: cluster })
   }
-  const typed = await promptUser(`${title}.\nType \`${cluster}\` to continue: `)
-  if (typed === cluster) return
-  throw refusedError(typed ? `You typed \`${typed}\`, not \`${cluster}\`.` : 'You did not confirm.')
+  const answer = await promptUser(`${title}.\nType \`${cluster}\` to continue: `)
+  if (answer === cluster) return
+  throw refusedError(answer ? `You typed \`${answer}\`, not \`${cluster}\`.` : 'You did not confirm.')
 }

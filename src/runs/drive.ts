@@ -81,10 +81,10 @@ export async function executeRunAndReleaseLock(
   } finally {
     interruption.off()
     // Close the renderer, the session and the journal, even if one of them fails.
-    const given = await Promise.allSettled([renderer?.close(), session?.close(), journal.close()])
+    const closeResults = await Promise.allSettled([renderer?.close(), session?.close(), journal.close()])
     closeDebugLog()
     showWaiting()
-    for (const { reason } of given.filter(result => result.status === 'rejected'))
+    for (const { reason } of closeResults.filter(result => result.status === 'rejected'))
       process.emitWarning(errorMessage(reason))
   }
 }
@@ -108,7 +108,7 @@ function createEnginePorts(
   renderer: RunRenderer,
 ): EnginePorts<Action, Check, ClusterContext> {
   return {
-    by: whoami(),
+    identity: whoami(),
     ctx,
     performers: actionHandlers,
     checkers: gateChecks,
@@ -133,8 +133,8 @@ export const hasRunStarted = async ({ path }: JournalFile): Promise<boolean> =>
 
 const silent: RunRenderer = { emit: () => undefined, replay: () => undefined, close: async () => undefined }
 
-async function createRenderer(format: ProgressOutputFormat | undefined, quiet: boolean): Promise<RunRenderer> {
-  if (quiet) return silent
+async function createRenderer(format: ProgressOutputFormat | undefined, isQuiet: boolean): Promise<RunRenderer> {
+  if (isQuiet) return silent
   const write = createWriterIgnoringStreamErrors(process.stderr)
   switch (format ?? (canRedrawTerminal(process.stderr) ? 'tty' : 'plain')) {
     case 'jsonl':

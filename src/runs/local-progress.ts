@@ -13,10 +13,10 @@ export async function describeLocalRunProgress(listedRun: ListedRun): Promise<st
   const { state, timeLeft, handleEvent } = createProgressTracker(firstEvent)
   for (const event of laterEvents) handleEvent(event)
   if (state.status.is !== 'running') return undefined
-  const rolling = listRollingParts(firstEvent.plan).find(({ id }) =>
+  const rollingPart = listRollingParts(firstEvent.plan).find(({ id }) =>
     isUnderWay([...(state.rollings.get(id)?.lanes.values() ?? [])]),
   )
-  return rolling && `${rolling.title}: ${timeLeft.formatProgress(rolling, Date.now())}`
+  return rollingPart && `${rollingPart.title}: ${timeLeft.formatProgress(rollingPart, Date.now())}`
 }
 
 const isUnderWay = (lanes: readonly { readonly is: string }[]): boolean =>

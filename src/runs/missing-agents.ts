@@ -86,7 +86,7 @@ export function nodesJoinedDuringRunError(state: RunState): DcosctlError | undef
     what: `Run ${run} has finished, but ${agents} joined meanwhile. ${formatShortList(groups, '; ')}.`,
     state: [`The nodes of the plan are done. The run did not touch ${pronoun}.`, ...runWarnings.text],
     next: [
-      ...runWarnings.next,
+      ...runWarnings.suggestions,
       ...behind
         .flatMap(({ node, lostId }) =>
           lostId === undefined ? [] : suggest`bring ${node} back; or if it is gone for good:  ${forgetCommand(lostId)}`,

@@ -84,7 +84,7 @@ function pausedError(
 ): DcosctlError {
   const causes = diagnosis?.lines ?? []
   const next = uniqueSuggestions([
-    ...(diagnosis?.next ?? []),
+    ...(diagnosis?.suggestions ?? []),
     ...suggestForPausedRun(stop, state, driftNotes.length > 0, diagnosis !== undefined),
   ])
   const seeAll = suggest`see the other steps, and how to go on:  dcosctl ${diagnosis ? 'status' : ['run', 'show']}`
@@ -200,20 +200,20 @@ function canOverride({ plan }: RunState, part: PartId): boolean {
 }
 
 function failedError({ stop }: Extract<RunOutcome, { run: 'failed' }>, runState: RunState): DcosctlError {
-  const { plan, durings } = runState
-  const isLeftDown = [...durings.values()].includes('open')
+  const { plan, blocks } = runState
+  const isLeftDown = [...blocks.values()].includes('open')
   const code = stop.why === 'interrupted' ? 'INTERRUPTED' : 'FAILED'
-  const { what, state, again } = getFailureTexts(plan)
+  const { message, state, again } = getFailureTexts(plan)
   const next = [
     ...(stop.stillRuns ?? []),
     ...(stop.remedy === undefined ? [] : [stop.remedy]),
     suggest`then ${again.args[1] === 'status' ? 'look' : 'try'} again:  ${again} ${formatRetryFlags(plan)}`,
   ]
   return new DcosctlError(code, {
-    what: `${what}: ${stop.reason}.`.replace(/\.\.$/, '.'),
+    what: `${message}: ${stop.reason}.`.replace(/\.\.$/, '.'),
     state: isLeftDown ? leftDown : state,
     next,
-    brief: { what: describeStop(what, stop, runState), next: next.slice(0, maxNextSteps) },
+    brief: { what: describeStop(message, stop, runState), next: next.slice(0, maxNextSteps) },
   })
 }
 
@@ -223,10 +223,10 @@ function failedError({ stop }: Extract<RunOutcome, { run: 'failed' }>, runState:
  */
 function formatRetryFlags(plan: Plan): ShellCommand[] {
   if (!getRunbookTraits(plan).isBackup) return []
-  const ways = listTopLevelSteps(plan)
+  const methodFlags = listTopLevelSteps(plan)
     .flatMap(({ action }) => ('way' in action ? [action.way] : []))
-    .flatMap(way => (way === 'files' ? [] : shell`--way ${String(way)}`))
-  return [...ways, ...formatAcceptFlags(plan.accepted)]
+    .flatMap(method => (method === 'files' ? [] : shell`--way ${String(method)}`))
+  return [...methodFlags, ...formatAcceptFlags(plan.accepted)]
 }
 
 const leftDown = 'A service may still be stopped; its node starts it again within 5 min. Earlier backups are unchanged.'

@@ -43,7 +43,7 @@ export const toRunTableRows = (runs: readonly ListedRun[]): readonly RunRow[] =>
   runs.map(listedRun => {
     if ('neverBegan' in listedRun) return { run: listedRun.run, status: 'not started', title: '', lastAt: undefined }
     if ('unreadable' in listedRun)
-      return { run: listedRun.run, status: 'unreadable', title: listedRun.because, lastAt: undefined }
+      return { run: listedRun.run, status: 'unreadable', title: listedRun.reason, lastAt: undefined }
     const { status, plan } = listedRun.state
     const taken = status.is === 'failed' && hasRunTakenBackup(listedRun.state) ? ' The backup is complete, but' : ''
     const reason = status.is === 'paused' || status.is === 'failed' ? `${taken} ${status.stop.reason}` : ''
@@ -79,7 +79,7 @@ export function formatRunTable(runs: readonly RunRow[], colours: boolean): strin
  * suggests restoring deleted apps, which the next backup would lack.
  */
 function listFollowUpSuggestions(run: string, state: RunState): readonly Suggestion[] {
-  const deleted = [...state.gates.values()].flatMap(({ verdict }) => verdict?.deleted ?? [])
+  const deletedApps = [...state.gates.values()].flatMap(({ verdict }) => verdict?.deleted ?? [])
   const backup = hasRunTakenBackup(state) ? run : 'latest'
   const { installsDcosVersion, followUps = [] } = getRunbookTraits(state.plan)
   const goneNodes = listGoneNodes(state)
@@ -89,8 +89,8 @@ function listFollowUpSuggestions(run: string, state: RunState): readonly Suggest
           `remove ${formatShortList(goneNodes)} from \`nodes\` in the cluster file, or \`dcosctl check\` misses ${goneNodes.length === 1 ? 'it' : 'them'}`,
         ]
       : []),
-    ...(deleted.length > 0
-      ? [suggest`restore ${formatShortList(deleted)}:  dcosctl restore ${backup} --only marathon`]
+    ...(deletedApps.length > 0
+      ? [suggest`restore ${formatShortList(deletedApps)}:  dcosctl restore ${backup} --only marathon`]
       : []),
     ...(installsDcosVersion && findBackupAfterMasterUpgrade(state) === undefined ? [takeNewBackupSuggestion] : []),
     ...followUps,
@@ -118,7 +118,7 @@ const wrapProse = (line: Suggestion): readonly string[] =>
 
 /** Returns the output for a run that has ended or paused, with an error if it did not succeed. */
 export function buildRunReport(result: RunResultWithDetails): CommandReport<RunOutcomeJson> {
-  const { run, outcome, state, running } = result
+  const { run, outcome, state, runningSteps } = result
   const behindField = state.status.is === 'finished' && state.status.behind && { behind: state.status.behind }
   if (result.onlyReleased) {
     const text = `Run ${run} had already ${ended[outcome.run]}, but still held the lock on the cluster. The lock is released now.`
@@ -131,8 +131,8 @@ export function buildRunReport(result: RunResultWithDetails): CommandReport<RunO
   const error = getRunError(result)
   const data = describeSwapOutcome(state)
   const unfinishedWork = outcome.run === 'abandoned' ? listUnfinishedWork(state) : []
-  const steps = explainRunningSteps(running ?? { steps: [], unknown: [] })
-  const dropped = listGoneNodes(state)
+  const steps = explainRunningSteps(runningSteps ?? { steps: [], unknown: [] })
+  const goneNodes = listGoneNodes(state)
   const secondBackup = findBackupAfterMasterUpgrade(state)
   const runWarnings = collectRunWarnings(state)
   const prose = [
@@ -141,9 +141,9 @@ export function buildRunReport(result: RunResultWithDetails): CommandReport<RunO
     ...describeSavedIamDatabase(state),
     ...(state.plan.reportNotes ?? []).map(parseStoredSuggestion),
     ...unfinishedWork.map(work => work.state),
-    ...(dropped.length > 0
+    ...(goneNodes.length > 0
       ? [
-          `Left the run, because Mesos has marked ${dropped.length === 1 ? 'it' : 'them'} gone: ${formatShortList(dropped)}.`,
+          `Left the run, because Mesos has marked ${goneNodes.length === 1 ? 'it' : 'them'} gone: ${formatShortList(goneNodes)}.`,
         ]
       : []),
     ...buildMaintenanceNotes([...state.inMaintenance]),
@@ -154,8 +154,8 @@ export function buildRunReport(result: RunResultWithDetails): CommandReport<RunO
   const next =
     outcome.run === 'finished'
       ? listFollowUpSuggestions(run, state)
-      : [...steps.next, ...unfinishedWork.map(work => work.next)]
-  const allNext = uniqueSuggestions([...runWarnings.next, ...next])
+      : [...steps.suggestions, ...unfinishedWork.map(work => work.suggestion)]
+  const allNext = uniqueSuggestions([...runWarnings.suggestions, ...next])
   // What an abandoned run leaves undone is a list of duties, and is never cut.
   const nextSteps = outcome.run === 'finished' ? allNext.slice(0, maxNextSteps) : allNext
   const suggestions = nextSteps.length > 0 ? ['Try this:', ...formatBulletPoints(nextSteps)] : []
@@ -168,8 +168,8 @@ export function buildRunReport(result: RunResultWithDetails): CommandReport<RunO
       status: outcome.run,
       ...stop,
       ...behindField,
-      ...(dropped.length > 0 && { dropped }),
-      ...(running && { running }),
+      ...(goneNodes.length > 0 && { dropped: goneNodes }),
+      ...(runningSteps && { running: runningSteps }),
       ...(secondBackup !== undefined && { secondBackup }),
       ...(runWarnings.warnings.length > 0 && { warnings: runWarnings.warnings }),
     },
@@ -179,12 +179,12 @@ export function buildRunReport(result: RunResultWithDetails): CommandReport<RunO
 
 /** Formats the result of releasing the lock of a run whose journal is lost. */
 export function formatLostRunLockReleased(run: string, runningSteps: RunningStepSearchResult): string {
-  const { state, next } = explainRunningSteps(runningSteps)
+  const { state, suggestions } = explainRunningSteps(runningSteps)
   return [
     suggest`The lock of run ${run} is released. See what it has left:  dcosctl status`,
     suggest`See what the run has changed:  dcosctl backup diff latest`,
     ...state.flatMap(line => wrapText(line, defaultWrapColumns)),
-    ...(next.length > 0 ? ['Try this:', ...formatBulletPoints(next)] : []),
+    ...(suggestions.length > 0 ? ['Try this:', ...formatBulletPoints(suggestions)] : []),
   ].join('\n')
 }
 

@@ -39,7 +39,7 @@ import { assertJournalIsPrivate } from './journal-owner.ts'
 import { listAgentsInPlan } from './membership.ts'
 
 interface ContinueMode {
-  readonly how: ResumeOrAdopt
+  readonly mode: ResumeOrAdopt
   /** The operator's decisions, to journal before the run continues. */
   readonly decisions: readonly RunEvent[]
   journal(folder: string): Promise<JournalFile>
@@ -47,7 +47,7 @@ interface ContinueMode {
 }
 
 const resumeMode: ContinueMode = {
-  how: 'resume',
+  mode: 'resume',
   decisions: [],
   journal: folder => openJournal(folder, systemClock),
   goOn: executeResumedRun,
@@ -75,7 +75,7 @@ export async function adoptRun(
   loadedRun: LoadedRun,
   flags: RunDisplayFlags,
 ): Promise<RunResultWithDetails> {
-  return continueRun(ctx, loadedRun, flags, { ...resumeMode, how: 'adopt' })
+  return continueRun(ctx, loadedRun, flags, { ...resumeMode, mode: 'adopt' })
 }
 
 /** Restarts what is down and ends the run for good. Reads a damaged journal up to the damage. */
@@ -98,7 +98,7 @@ export async function abandonRun(
   }).catch(async (error: unknown) => {
     const { run, folder, state } = loadedRun
     // Give up if the run has left a service stopped: without the lock, it can't restart that service.
-    if (!(error instanceof LockNotHeldError) || [...state.durings.values()].includes('open')) throw error
+    if (!(error instanceof LockNotHeldError) || [...state.blocks.values()].includes('open')) throw error
     if (!(await markJournalAbandoned(folder, state, reason))) throw error
     return addSettingsDriftAndRunningSteps(ctx, { run, outcome: { run: 'abandoned' }, state })
   })
@@ -108,7 +108,7 @@ async function continueRun(
   ctx: ClusterContext,
   { run, folder, state: loadedState }: LoadedRun,
   flags: RunDisplayFlags,
-  { how, decisions, journal: openRunJournal, goOn }: ContinueMode,
+  { mode, decisions, journal: openRunJournal, goOn }: ContinueMode,
 ): Promise<RunResultWithDetails> {
   await assertJournalIsPrivate(folder)
   const state = validateState(loadedState)
@@ -118,7 +118,7 @@ async function continueRun(
   const interruption = listenForInterrupts()
   let lockAndSession: LockWithZookeeperSession
   try {
-    lockAndSession = await lockAgain(ctx, plan.lock, folder, run, how, getFinalOutcome(state) !== undefined, plan)
+    lockAndSession = await lockAgain(ctx, plan.lock, folder, run, mode, getFinalOutcome(state) !== undefined, plan)
   } catch (error) {
     interruption.off()
     if (!(error instanceof LockNotHeldError && getFinalOutcome(state))) throw error

@@ -44,7 +44,7 @@ export async function runRecovery(
   const unknownRisk = accept.find(name => !isRecoveryRisk(name) && !isBackupTrustRisk(name))
   if (unknownRisk !== undefined)
     throw usageError(`There is no risk called ${unknownRisk}.`, 'leave out --accept: the refusal names the risks')
-  const acceptable = accept.map(what => ({ what, by: whoami().user, reason }))
+  const acceptable = accept.map(risk => ({ what: risk, by: whoami().user, reason }))
   const config = await loadConfigWithPath(flags)
   try {
     return await planAndRunRecovery(command, named, flags, config, acceptable)
@@ -95,7 +95,7 @@ async function planAndRunRecovery(
     const request = { identity, scriptUrl: flags['script-url'], damaged: backupCheck.damaged, accepted: acceptedRisks }
     const basePlan = await planRecovery(ctx, manifest, {
       ...request,
-      replaced: editedConfig?.replaced,
+      oldAddresses: editedConfig?.oldAddresses,
       forApplications: toApplicationChoices(flags),
     })
     if (!flags.plan) await retryAfterReleasingStaleLock(baseCtx, () => refuseWhileLocked(baseCtx))

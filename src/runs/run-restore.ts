@@ -100,7 +100,7 @@ async function printEarlierStates(
   emit: (text: string) => void,
 ): Promise<void> {
   const only = flags.only === undefined ? undefined : parseOnlyFlag(flags.only)
-  if (backup === undefined || (only?.what !== 'path' && only?.what !== 'marathon')) return
+  if (backup === undefined || (only?.kind !== 'path' && only?.kind !== 'marathon')) return
   const text = await describeLastBackupsBeforeChange(getContextForStore(ctx, flags.store), backup, only, flags.identity)
   if (text !== '') emit(`${text}\n`)
 }

@@ -202,10 +202,10 @@ function requireTypedBrokers(ctx: ClusterContext, planBrokers: string | undefine
 async function planFrom(
   ctx: ClusterContext,
   options: PlanCommandLineOptions,
-  saved: DcosPlan,
+  savedPlan: DcosPlan,
   installCommand: string | undefined,
 ): Promise<DcosPlan> {
-  const { accepted } = saved
+  const { accepted } = savedPlan
   if (options.command === 'restore') {
     const { planRestoreFromRequest } = await import('../operations/restore/plan-restore.ts')
     return planRestoreFromRequest(ctx, options, accepted)
@@ -218,6 +218,6 @@ async function planFrom(
   }
   const { planUpgrade } = await import('../operations/upgrade/plan.ts')
   // A plan of a release before 0.4, or of another cluster file, does not touch the bootstrap host.
-  const withoutBundle = !listActionAndCheckNames(saved).has('serve-bundle')
-  return planUpgrade(ctx, { scriptUrl: options.scriptUrl, accepted, saved, withoutBundle }, whoami().user)
+  const withoutBundle = !listActionAndCheckNames(savedPlan).has('serve-bundle')
+  return planUpgrade(ctx, { scriptUrl: options.scriptUrl, accepted, savedPlan, withoutBundle }, whoami().user)
 }

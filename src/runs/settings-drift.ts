@@ -39,16 +39,16 @@ function scriptSettings(plan: DcosPlan, { upgrade }: ClusterFile): readonly Sett
 }
 
 function agentSettings(plan: DcosPlan, { upgrade: { agents } }: ClusterFile): readonly Setting[] {
-  const rolling = listRollingParts(plan).find(({ order }) => order === 'as-listed')
-  if (!rolling) return []
+  const part = listRollingParts(plan).find(({ order }) => order === 'as-listed')
+  if (!part) return []
   return [
-    ['upgrade.agents.atMost', rolling.atMost, agents.atMost],
-    ['upgrade.agents.canaries', rolling.canaries, agents.canaries],
+    ['upgrade.agents.atMost', part.atMost, agents.atMost],
+    ['upgrade.agents.canaries', part.canaries, agents.canaries],
     // A restart has no soak.
     ...(findUpgradeScriptInPlan(plan)
-      ? [['upgrade.agents.soak', formatDuration(rolling.soak), formatDuration(durationToSeconds(agents.soak))] as const]
+      ? [['upgrade.agents.soak', formatDuration(part.soak), formatDuration(durationToSeconds(agents.soak))] as const]
       : []),
-    ['upgrade.agents.failures', rolling.budget.failures, agents.failures],
+    ['upgrade.agents.failures', part.budget.failures, agents.failures],
   ]
 }
 

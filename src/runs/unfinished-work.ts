@@ -14,7 +14,7 @@ import { isAccepted, listTopLevelSteps } from '../plan/types.ts'
 export interface UnfinishedWork {
   readonly state: string
   /** A command that finishes the work without resuming the run. */
-  readonly next: Suggestion
+  readonly suggestion: Suggestion
 }
 
 export const listUnfinishedWork = (state: RunState): readonly UnfinishedWork[] => [
@@ -29,7 +29,7 @@ function describeUnfinishedRecovery(state: RunState): readonly UnfinishedWork[] 
   const goesBack = formatAcceptFlags(state.plan.accepted.filter(({ what }) => what === loseNewerDataRisk))
   return heldText === undefined
     ? []
-    : [{ state: heldText, next: suggest`start a new recovery:  dcosctl recover BACKUP ${goesBack}` }]
+    : [{ state: heldText, suggestion: suggest`start a new recovery:  dcosctl recover BACKUP ${goesBack}` }]
 }
 
 function findStepByAction({ plan, steps }: RunState, actionName: Action['do']) {
@@ -58,11 +58,11 @@ function describeUnfinishedReinstall(state: RunState): readonly UnfinishedWork[]
   )
   const downWarning = {
     state: `The installation has not finished: expect DC/OS on ${node} to be down. Any old programs that it moved are in ${oldInstallDir}/${state.run}.* there.`,
-    next: suggest`install it again:  ${retryCommand}`,
+    suggestion: suggest`install it again:  ${retryCommand}`,
   }
   const drainWarning = {
     state: `${node} gets no new tasks until it is activated.`,
-    next: suggest`once it is back:  dcosctl node activate ${node}`,
+    suggestion: suggest`once it is back:  dcosctl node activate ${node}`,
   }
   return [
     ...(install.hasBegun && install.isOpen ? [downWarning] : []),
@@ -76,6 +76,6 @@ function describeUnservedBundle(state: RunState): readonly UnfinishedWork[] {
   const [masters] = state.rollings.values()
   const areUpgraded = masters && [...masters.lanes.values()].every(({ is }) => is === 'finished')
   if (!areUpgraded || !findStepByAction(state, 'serve-bundle').isOpen) return []
-  const next = suggest`serve the one that the masters run:  dcosctl upgrade finish`
-  return [{ state: 'New nodes may still get the old bundle.', next }]
+  const suggestion = suggest`serve the one that the masters run:  dcosctl upgrade finish`
+  return [{ state: 'New nodes may still get the old bundle.', suggestion }]
 }

@@ -33,10 +33,10 @@ export async function describeLockForRunList(
     const text = ['', ...wrapText(`Lock on ${name}: ${describeLockHolder(lock)}.`, defaultWrapColumns), ...suggestions]
     return { text: isShown(lock, runs) ? [] : text, json: { value: lock } }
   } catch (error) {
-    const trouble = errorMessage(error)
+    const problem = errorMessage(error)
     return {
-      text: ['', ...wrapText(`Can't find out who holds the lock: ${trouble}`, defaultWrapColumns)],
-      json: { trouble },
+      text: ['', ...wrapText(`Can't find out who holds the lock: ${problem}`, defaultWrapColumns)],
+      json: { trouble: problem },
     }
   }
 }

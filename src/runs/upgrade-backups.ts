@@ -16,11 +16,11 @@ export function findBackupAfterMasterUpgrade(state: RunState): string | undefine
 
 export const takeNewBackupSuggestion = suggest`take a new backup; older ones can't restore everything:  dcosctl backup`
 
-/** Returns a warning for each optional step that failed. `text` and `next` are the messages and hints to print. */
+/** Returns a warning for each optional step that failed. `text` and `suggestions` are for printing. */
 export function collectRunWarnings(state: RunState): {
   readonly warnings: readonly FailedOptionalStep[]
   readonly text: readonly string[]
-  readonly next: readonly Suggestion[]
+  readonly suggestions: readonly Suggestion[]
 } {
   const failedSteps = listTopLevelSteps(state.plan).flatMap(({ id: part, optional, action }) => {
     const step = state.steps.get(part)
@@ -33,6 +33,6 @@ export function collectRunWarnings(state: RunState): {
       ({ error, isCopy }) =>
         `Warning: ${isCopy ? 'a copy of a backup' : 'the backup of the upgraded masters'} failed: ${error.replace(/\.?$/, '.')}`,
     ),
-    next: uniqueSuggestions(failedSteps.map(({ isCopy }) => (isCopy ? copy : takeNewBackupSuggestion))),
+    suggestions: uniqueSuggestions(failedSteps.map(({ isCopy }) => (isCopy ? copy : takeNewBackupSuggestion))),
   }
 }

@@ -11,9 +11,9 @@ import { retryAfterReleasingStaleLock } from './stale-locks.ts'
 
 /** The behaviour while another run is changing the cluster. */
 export type BusyPolicy =
-  | { readonly is: 'refuse' }
+  | { readonly kind: 'refuse' }
   /** Waits for the other run to pause or end, and skips the backup on timeout. A timeout of 0 skips at once. */
-  | { readonly is: 'skip'; readonly timeoutSeconds: number }
+  | { readonly kind: 'skip'; readonly timeoutSeconds: number }
 
 export interface WaitClock {
   /** Returns monotonic time in milliseconds. */
@@ -36,7 +36,7 @@ export async function runWhenNotBusy<T>(
   work: () => Promise<T>,
   time: WaitClock = realTime,
 ): Promise<T> {
-  if (policy.is === 'refuse') {
+  if (policy.kind === 'refuse') {
     const busyError = await findActiveRun(assertIdle)
     if (busyError) throw busyError
     return work()

@@ -77,7 +77,7 @@ async function assertCanInstall({ schedule: { facts } }: RenderedSchedule): Prom
  */
 async function describeChange({ path, text }: ScheduleFile): Promise<string | undefined> {
   const state = await inspectManagedFile(path)
-  switch (state.is) {
+  switch (state.kind) {
     case 'absent':
       return `New: ${path}\n\n${text}`
     case 'foreign':

@@ -23,7 +23,7 @@ export async function findInstalledSchedules(cluster: string): Promise<readonly 
       files: await Promise.all(paths.map(async path => ({ path, seen: await inspectManagedFile(path) }))),
     })),
   )
-  return schedules.filter(({ files }) => files.some(({ seen }) => seen.is !== 'absent'))
+  return schedules.filter(({ files }) => files.some(({ seen }) => seen.kind !== 'absent'))
 }
 
 export const getScheduleMetadata = ({ files }: InstalledSchedule): ScheduleMetadata | undefined =>

@@ -22,10 +22,10 @@ export type ScheduleMetadata = z.output<typeof metadataSchema>
 const marker = '# dcosctl-schedule 1 sha256='
 
 export type ManagedFileState =
-  | { readonly is: 'absent' }
+  | { readonly kind: 'absent' }
   /** The file exists, but dcosctl did not write it. */
-  | { readonly is: 'foreign'; readonly text: string }
-  | { readonly is: 'as-written' | 'edited'; readonly text: string; readonly facts: ScheduleMetadata | undefined }
+  | { readonly kind: 'foreign'; readonly text: string }
+  | { readonly kind: 'as-written' | 'edited'; readonly text: string; readonly facts: ScheduleMetadata | undefined }
 
 /** Prepends a checksum and the metadata. `body` must be in a format in which # begins a comment. */
 export function addChecksumAndMetadataHeader(metadata: ScheduleMetadata, body: string): string {
@@ -37,14 +37,14 @@ export function addChecksumAndMetadataHeader(metadata: ScheduleMetadata, body: s
 export function classifyManagedFile(text: string): ManagedFileState {
   const end = text.indexOf('\n')
   const content = text.slice(end + 1)
-  if (end < 0 || !text.startsWith(marker)) return { is: 'foreign', text }
-  const is = text.slice(marker.length, end) === digest(content) ? 'as-written' : 'edited'
-  return { is, text, facts: parseMetadata(content.split('\n')[0] ?? '') }
+  if (end < 0 || !text.startsWith(marker)) return { kind: 'foreign', text }
+  const kind = text.slice(marker.length, end) === digest(content) ? 'as-written' : 'edited'
+  return { kind, text, facts: parseMetadata(content.split('\n')[0] ?? '') }
 }
 
 export async function inspectManagedFile(path: string): Promise<ManagedFileState> {
   const text = await ignoreMissing(readFile(path, 'utf8'))
-  return text === undefined ? { is: 'absent' } : classifyManagedFile(text)
+  return text === undefined ? { kind: 'absent' } : classifyManagedFile(text)
 }
 
 function parseMetadata(line: string): ScheduleMetadata | undefined {

@@ -16,17 +16,17 @@ import { isSystemdRunning, runSystemctl } from './systemctl.ts'
 export async function removeSchedule(cluster: string, prompt: SchedulePromptOptions): Promise<readonly string[]> {
   const schedules = await findInstalledSchedules(cluster)
   const allFiles = schedules.flatMap(({ files }) => files)
-  const foreign = allFiles.filter(({ seen }) => seen.is === 'foreign').map(({ path }) => path)
-  if (foreign.length > 0)
+  const foreignPaths = allFiles.filter(({ seen }) => seen.kind === 'foreign').map(({ path }) => path)
+  if (foreignPaths.length > 0)
     throw refusedError(
-      `${foreign.join(', ')} exists, and dcosctl did not write it.`,
+      `${foreignPaths.join(', ')} exists, and dcosctl did not write it.`,
       'delete it yourself if you no longer need it',
     )
   if (allFiles.length === 0) return []
   if (process.getuid?.() !== 0)
     throw refusedError('Only root can remove the schedule.', 'run the same command with sudo')
   for (const { path, seen } of allFiles) {
-    if (seen.is !== 'edited') continue
+    if (seen.kind !== 'edited') continue
     prompt.show(`${path} was edited by hand:\n\n${seen.text}`)
     await confirmByTypingName(cluster, `Remove ${path} with its edits`, prompt.confirm)
   }
@@ -36,7 +36,7 @@ export async function removeSchedule(cluster: string, prompt: SchedulePromptOpti
 }
 
 async function removeOne(cluster: string, { system, files }: InstalledSchedule): Promise<readonly string[]> {
-  const paths = files.filter(({ seen }) => seen.is !== 'absent').map(({ path }) => path)
+  const paths = files.filter(({ seen }) => seen.kind !== 'absent').map(({ path }) => path)
   const timer = paths.find(path => path.endsWith('.timer'))
   if (timer && isSystemdRunning()) await runSystemctl('disable', '--now', `${getScheduleUnitName(cluster)}.timer`)
   // Remove the timer before its service, so that no timer is left without a service.

@@ -19,7 +19,7 @@ export function findLastBackupProblem(
   { started, ended }: LastBackupRecord,
   state: PreviousBackupState,
 ): ScheduleProblem | undefined {
-  switch (state.is) {
+  switch (state.kind) {
     case 'ended':
       if (!ended || ended.exit === 0 || ended.code === 'SKIPPED') return undefined
       if (ended.code === 'CHECK_FAILED')
@@ -77,8 +77,8 @@ export function findBackupAgeProblem(
     )
   if (!previousDue || Date.parse(good.finished) >= previousDue.getTime()) return undefined
   const age = formatAge(good.finished, now)
-  const what = `the newest good backup, ${good.backup}, is ${age} old, and two were due since`
-  return { what, next: takeBackupSuggestion }
+  const message = `the newest good backup, ${good.backup}, is ${age} old, and two were due since`
+  return { what: message, next: takeBackupSuggestion }
 }
 
 /**

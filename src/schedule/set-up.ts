@@ -41,7 +41,7 @@ export async function setUpSchedule(
   const rendered = buildSchedule(flags, account, { file, configPath: path, root, environment })
   const warning = warnOfLeftOutStart(rendered.schedule.facts, new Date())
   if (warning) show(String(warning))
-  const next = getNextStarts(rendered.schedule.facts, 3, new Date()).map(moment => moment.toISOString())
+  const nextStarts = getNextStarts(rendered.schedule.facts, 3, new Date()).map(time => time.toISOString())
   const status = flags.plan ? 'planned' : await installSchedule(rendered, account, { confirm: flags.confirm, show })
   const paths = rendered.files.map(entry => entry.path).join(', ')
   const texts = {
@@ -49,5 +49,5 @@ export async function setUpSchedule(
     installed: suggest`Installed ${paths}. Check it with:  dcosctl backup schedule show`,
     'was there': `Already installed: ${paths}.`,
   }
-  return { text: String(texts[status]), json: { status, files: rendered.files, next }, error: undefined }
+  return { text: String(texts[status]), json: { status, files: rendered.files, next: nextStarts }, error: undefined }
 }

@@ -41,7 +41,7 @@ export interface ScheduleReport {
   /** The record of the last backup: null if there was none, or `trouble` if the record can't be read. */
   readonly last: LastBackupRecord | null | { readonly trouble: string }
   /** The state of the last backup, or null if it is unknown. */
-  readonly lastIs: PreviousBackupState['is'] | null
+  readonly lastIs: PreviousBackupState['kind'] | null
   readonly newest: NewestBackupLookup
   /** The reasons why the next backup can't be relied on. Empty if all is well. */
   readonly problems: readonly string[]
@@ -68,10 +68,10 @@ export async function buildScheduleReport(
     mainSchedule && getLastWriteTime(mainSchedule),
   ])
   const lastBackup = lastLookup && 'record' in lastLookup ? lastLookup : undefined
-  const until = lastBackup?.stands.is === 'at work' ? new Date(lastBackup.record.started) : now
+  const until = lastBackup?.state.kind === 'at work' ? new Date(lastBackup.record.started) : now
   const problems = [
     ...(schedules.length === 0 ? [nothingScheduled(name)] : fileProblems.flat()),
-    lastBackup && findLastBackupProblem(lastBackup.record, lastBackup.stands),
+    lastBackup && findLastBackupProblem(lastBackup.record, lastBackup.state),
     facts && since && findBackupAgeProblem(newest, { facts, since }, until, now),
     // Skip the problems of single stores if none answers, since that is reported above.
     ...states.flatMap(({ problem }) =>
@@ -82,16 +82,16 @@ export async function buildScheduleReport(
     cluster: name,
     installed: schedules.map(schedule => {
       const metadata = getScheduleMetadata(schedule)
-      const next = metadata ? getNextStarts(metadata, 3, now).map(moment => moment.toISOString()) : []
+      const nextStarts = metadata ? getNextStarts(metadata, 3, now).map(time => time.toISOString()) : []
       return {
         system: schedule.system,
-        files: schedule.files.map(({ path, seen }) => ({ path, is: seen.is })),
+        files: schedule.files.map(({ path, seen }) => ({ path, is: seen.kind })),
         facts: metadata,
-        next,
+        next: nextStarts,
       }
     }),
     last: lastLookup && 'record' in lastLookup ? lastLookup.record : lastLookup,
-    lastIs: lastBackup?.stands.is ?? null,
+    lastIs: lastBackup?.state.kind ?? null,
     newest,
     problems: problems.map(({ what }) => what),
     next: uniqueSuggestions(problems.map(({ next }) => next)),
@@ -99,7 +99,7 @@ export async function buildScheduleReport(
 }
 
 type LastBackupLookup =
-  | { readonly record: LastBackupRecord; readonly stands: PreviousBackupState }
+  | { readonly record: LastBackupRecord; readonly state: PreviousBackupState }
   | { readonly trouble: string }
   | null
 
@@ -107,10 +107,10 @@ async function lookUpLastBackup(path: string, id: string, now: Date): Promise<La
   try {
     const record = await readLastBackupRecord(path, id)
     if (!record) return null
-    const stands = await getPreviousBackupState(record, now)
-    if (stands.is !== 'killed') return { record, stands }
+    const state = await getPreviousBackupState(record, now)
+    if (state.kind !== 'killed') return { record, state }
     const freshRecord = await readLastBackupRecord(path, id)
-    if (freshRecord?.started === record.started && !freshRecord.ended) return { record, stands }
+    if (freshRecord?.started === record.started && !freshRecord.ended) return { record, state }
     return lookUpLastBackup(path, id, now) // The backup ended between the two reads, so start over.
   } catch (error) {
     return { trouble: errorMessage(error) }
@@ -118,7 +118,7 @@ async function lookUpLastBackup(path: string, id: string, now: Date): Promise<La
 }
 
 async function getLastWriteTime({ files }: InstalledSchedule): Promise<Date> {
-  const existingFiles = files.filter(({ seen }) => seen.is !== 'absent')
+  const existingFiles = files.filter(({ seen }) => seen.kind !== 'absent')
   const times = await Promise.all(existingFiles.map(async ({ path }) => (await stat(path)).mtimeMs))
   return new Date(Math.max(...times))
 }
@@ -133,9 +133,9 @@ async function findSetupProblems(schedule: InstalledSchedule): Promise<readonly 
   const facts = getScheduleMetadata(schedule)
   const reinstallHint = suggest`install it again:  sudo dcosctl backup schedule --cron ${facts?.cron ?? '0 4 * * *'}`
   const problems: ScheduleProblem[] = schedule.files.flatMap(({ path, seen }) => {
-    if (seen.is === 'absent') return [{ what: `${path} is missing`, next: reinstallHint }]
-    if (seen.is === 'edited') return [{ what: `${path} was edited by hand`, next: reinstallHint }]
-    return seen.is === 'foreign' ? [{ what: `${path} was not written by dcosctl`, next: reinstallHint }] : []
+    if (seen.kind === 'absent') return [{ what: `${path} is missing`, next: reinstallHint }]
+    if (seen.kind === 'edited') return [{ what: `${path} was edited by hand`, next: reinstallHint }]
+    return seen.kind === 'foreign' ? [{ what: `${path} was not written by dcosctl`, next: reinstallHint }] : []
   })
   if (!facts) return problems
   const missingPaths = [facts.launcher, facts.config].filter(path => !existsSync(path))
@@ -178,7 +178,7 @@ export function formatScheduleReport(
   const lines = installed.flatMap(({ system, files, facts, next }) => [
     labelled('By', `${system}: ${files.map(({ path, is }) => `${path} (${fileStateLabels[is] ?? is})`).join(', ')}`),
     ...(facts ? [labelled('When', `${facts.cron}${formatJitter(facts)}, as ${facts.user}`)] : []),
-    ...(next.length > 0 ? [labelled('Next', next.map(moment => formatLocalTime(new Date(moment))).join(', '))] : []),
+    ...(next.length > 0 ? [labelled('Next', next.map(time => formatLocalTime(new Date(time))).join(', '))] : []),
   ])
   return [
     ...(lines.length > 0 ? lines : [`Nothing is scheduled for ${cluster} on this host.`]),
@@ -205,14 +205,14 @@ function formatJitter({ system, jitter, id }: ScheduleMetadata): string {
 }
 
 /** Formats a time like `Sat 2026-11-28 02:00`, in the time zone of this host. */
-function formatLocalTime(moment: Date): string {
+function formatLocalTime(time: Date): string {
   const padTwo = (value: number) => String(value).padStart(2, '0')
-  const day = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat'][moment.getDay()]
-  const date = [moment.getFullYear(), padTwo(moment.getMonth() + 1), padTwo(moment.getDate())].join('-')
-  return `${day} ${date} ${padTwo(moment.getHours())}:${padTwo(moment.getMinutes())}`
+  const day = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat'][time.getDay()]
+  const date = [time.getFullYear(), padTwo(time.getMonth() + 1), padTwo(time.getDate())].join('-')
+  return `${day} ${date} ${padTwo(time.getHours())}:${padTwo(time.getMinutes())}`
 }
 
-const lastStateLabels: Readonly<Record<PreviousBackupState['is'], string>> = {
+const lastStateLabels: Readonly<Record<PreviousBackupState['kind'], string>> = {
   ended: 'ended',
   'at work': 'running',
   hangs: 'seems to hang',

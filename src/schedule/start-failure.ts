@@ -31,7 +31,7 @@ const trialTimeoutMs = 20_000
  */
 async function tryStart({ files }: InstalledSchedule, facts: ScheduleMetadata): Promise<ScheduleProblem | undefined> {
   const [{ seen } = { seen: undefined }] = files
-  const environment = seen?.is === 'as-written' ? parseScheduleEnvironment(seen.text) : {}
+  const environment = seen?.kind === 'as-written' ? parseScheduleEnvironment(seen.text) : {}
   const { uid, username } = userInfo()
   if (environment.PATH === undefined || (uid !== 0 && username !== facts.user)) return undefined
   const account = await lookUpAccount(facts.user, {}).catch(() => undefined)

@@ -10,17 +10,17 @@ type Timing = Pick<ScheduleMetadata, 'cron' | 'system'>
 const maxSkippedStarts = 60
 
 /** Returns a test for the moments that cron only has because the real time does not exist. */
-function isLeftOutBy({ cron, system }: Timing): (moment: Date) => boolean {
+function isLeftOutBy({ cron, system }: Timing): (time: Date) => boolean {
   if (system === 'cron') return () => false
   const { hours, minutes } = parseCron(cron)
-  return moment => !hours.values.includes(moment.getHours()) || !minutes.values.includes(moment.getMinutes())
+  return time => !hours.values.includes(time.getHours()) || !minutes.values.includes(time.getMinutes())
 }
 
 function listStarts(list: typeof getNextCronRuns, timing: Timing, count: number, from: Date): readonly Date[] {
   const isLeftOut = isLeftOutBy(timing)
   const starts = list({ text: timing.cron }, count, from)
   const candidates = starts.some(isLeftOut) ? list({ text: timing.cron }, count + maxSkippedStarts, from) : starts
-  return candidates.filter(moment => !isLeftOut(moment)).slice(0, count)
+  return candidates.filter(time => !isLeftOut(time)).slice(0, count)
 }
 
 export const getNextStarts = (timing: Timing, count: number, after: Date): readonly Date[] =>

@@ -44,12 +44,12 @@ interface PreviousFile {
 
 async function readIfExists(path: string): Promise<string | undefined> {
   const state = await inspectManagedFile(path)
-  return state.is === 'absent' ? undefined : state.text
+  return state.kind === 'absent' ? undefined : state.text
 }
 
 interface RollbackResult {
   readonly state: string
-  readonly next: readonly Suggestion[]
+  readonly suggestions: readonly Suggestion[]
 }
 
 /** Puts the previous schedule back. Never throws: what could not be restored is part of the result. */
@@ -64,21 +64,21 @@ async function restorePrevious(
   if (problems.length > 0)
     return {
       state: `The previous files could not be put back: ${problems.join('; ')}.`,
-      next: [suggest`fix that, then:  dcosctl backup schedule`],
+      suggestions: [suggest`fix that, then:  dcosctl backup schedule`],
     }
   if (isNew) {
     // Ignore a failure here, since the first error already says what is wrong.
     await timer?.systemctl('daemon-reload').catch(() => undefined)
-    return { state: 'Nothing is scheduled: what was written was removed again.', next: [] }
+    return { state: 'Nothing is scheduled: what was written was removed again.', suggestions: [] }
   }
-  if (!timer) return { state: 'The previous schedule is installed again.', next: [] }
+  if (!timer) return { state: 'The previous schedule is installed again.', suggestions: [] }
   try {
     await enableTimer(timer)
-    return { state: 'The previous schedule is installed and active again.', next: [] }
+    return { state: 'The previous schedule is installed and active again.', suggestions: [] }
   } catch (error) {
     return {
       state: `The previous files are installed again, but systemd could not load them: ${errorMessage(error)}`,
-      next: [suggest`load them:  systemctl daemon-reload && systemctl enable --now ${timer.unit}`],
+      suggestions: [suggest`load them:  systemctl daemon-reload && systemctl enable --now ${timer.unit}`],
     }
   }
 }
@@ -93,8 +93,8 @@ async function restoreFile({ path, text }: PreviousFile): Promise<string | undef
   }
 }
 
-function withState(thrown: unknown, { state, next }: RollbackResult): Error {
-  const error = toUserFacingError(thrown)
+function withState(cause: unknown, { state, suggestions: next }: RollbackResult): Error {
+  const error = toUserFacingError(cause)
   if (!(error instanceof DcosctlError)) return error
   const { code, message: what, next: suggestions } = error
   return new DcosctlError(code, { what, state, next: [...suggestions, ...next], cause: error })

@@ -35,8 +35,8 @@ export function isValidAgeIdentity(identity: Secret): boolean {
 export function createAgeDecrypter(...identities: readonly Secret[]): DecryptStream {
   const decrypter = new Decrypter()
   for (const identity of identities) decrypter.addIdentity(identity.reveal())
-  return async function* open(encrypted) {
-    yield* await decrypter.decrypt(ReadableStream.from(encrypted)).catch((error: unknown) => {
+  return async function* open(ciphertext) {
+    yield* await decrypter.decrypt(ReadableStream.from(ciphertext)).catch((error: unknown) => {
       // Recognize a wrong key by the message, because age-encryption 0.3 throws only plain Errors.
       if (!(error instanceof Error) || !error.message.startsWith('no identity matched')) throw error
       throw new WrongIdentityError('it is encrypted for another key than the one of --age-identity', { cause: error })

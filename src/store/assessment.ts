@@ -35,7 +35,7 @@ export interface RunningAndBackupDcosVersions {
   /** The DC/OS versions on the masters. Empty if no master answered, or none was asked. */
   readonly running?: readonly string[]
   /** The versions that the backup was taken from, if more is known than its manifest says. */
-  readonly taken?: readonly string[] | undefined
+  readonly backupVersions?: readonly string[] | undefined
 }
 
 /** The reason why a backup does not count as good. Only the operator may remove such a backup. */
@@ -67,7 +67,7 @@ export function assessBackup<E extends ManifestWithIntegrityInfo>(
   versions: RunningAndBackupDcosVersions = {},
 ): E & BackupAssessment {
   const { manifest, signed, verification, written, dating = dateBackupByName(manifest.backup) } = evidence
-  const { running = [], taken = getBackupDcosVersions(manifest) } = versions
+  const { running = [], backupVersions = getBackupDcosVersions(manifest) } = versions
   const lost = lostObjects(evidence)
   const failedNames = verification?.failed ? parseFailedObjectNames(verification.failed.why, manifest) : []
   const damaged = [...new Set([...lost.map(({ object }) => object), ...failedNames])]
@@ -77,7 +77,7 @@ export function assessBackup<E extends ManifestWithIntegrityInfo>(
     if (unusableNames.length > 0) return { can: 'no', why: `is damaged in ${formatShortList(unusableNames)}` }
     if (neededNames.length > 0 && signed.by === 'bad-signature')
       return { can: 'no', why: `is ${formatSignatureStatus(signed)}` }
-    return checkRestorableIfIntact(manifest, kind, running, taken)
+    return checkRestorableIfIntact(manifest, kind, running, backupVersions)
   }
   return {
     ...evidence,
@@ -86,7 +86,7 @@ export function assessBackup<E extends ManifestWithIntegrityInfo>(
     lost,
     damaged,
     gaps: getComponentsThatFailedToCopy(manifest),
-    restores: getRestoreKindsForBackup(manifest).map(what => ({ what, ...getVerdict(what) })),
+    restores: getRestoreKindsForBackup(manifest).map(kind => ({ what: kind, ...getVerdict(kind) })),
     finished: evidence.dating?.misdated && written ? written.toISOString() : manifest.finished,
   }
 }
@@ -113,11 +113,11 @@ export const isFlawedButRestorable = ({
 
 function lostObjects({ manifest, sizes }: ManifestWithIntegrityInfo): readonly DamagedObject[] {
   return manifest.objects.flatMap(({ name: object, bytes }): readonly DamagedObject[] => {
-    const listed = sizes ? sizes.get(object) : bytes
-    if (listed === bytes) return []
+    const listedSize = sizes ? sizes.get(object) : bytes
+    if (listedSize === bytes) return []
     const wanted = `${bytes} bytes`
-    if (listed === undefined) return [{ object, fault: 'missing', saw: 'nothing there', wanted }]
-    return [{ object, fault: listed < bytes ? 'truncated' : 'flipped', saw: `${listed} bytes`, wanted }]
+    if (listedSize === undefined) return [{ object, fault: 'missing', saw: 'nothing there', wanted }]
+    return [{ object, fault: listedSize < bytes ? 'truncated' : 'flipped', saw: `${listedSize} bytes`, wanted }]
   })
 }
 
@@ -133,8 +133,8 @@ function findProblem(evidence: ManifestWithIntegrityInfo, losses: readonly Damag
   if (signed.by !== 'trusted')
     return { kind: 'untrusted', brief: unsigned[signed.by], why: formatSignatureStatus(signed) }
   if (dating?.misdated === 'too-late') {
-    const why = `dated later than it was taken: a clock was wrong (the store's says ${written?.toISOString().slice(0, 16)}Z)`
-    return { kind: 'dated-in-future', brief: 'dated in the future', why }
+    const reason = `dated later than it was taken: a clock was wrong (the store's says ${written?.toISOString().slice(0, 16)}Z)`
+    return { kind: 'dated-in-future', brief: 'dated in the future', why: reason }
   }
   if (!manifest.levels.stored && Object.keys(verification?.reached ?? {}).length === 0)
     return { kind: 'never-verified', brief: 'never verified', why: 'it was never read back from the store' }

@@ -81,10 +81,10 @@ export function createBackupWriter({
       unusedCheck ??= assertFolderHasNoManifest(store, folder)
       await unusedCheck
       const { stream, soFar } = createMeasuredStream(plaintext)
-      const squeezed = compressStream(stream)
+      const zstdStream = compressStream(stream)
       const { bytes, sha256 } = await store.put(
         folder + finalName,
-        encryption === 'none' ? squeezed : encryption(squeezed),
+        encryption === 'none' ? zstdStream : encryption(zstdStream),
       )
       if (readBack) await readAgain(finalName, { bytes, sha256 })
       const { bytes: plainBytes, sha256: plainSha256 } = soFar()

@@ -31,22 +31,22 @@ interface StoredEvidence
   /** The verification record, whoever signed it. */
   readonly verified: VerificationRecordWithSignature | undefined
   /** The time at which a restore last read this backup. */
-  readonly restored: Date | undefined
+  readonly restoredAt: Date | undefined
 }
 
 export type AssessedBackup = StoredEvidence & BackupAssessment
 
 type Unreadable =
   /** The backup was moved to Glacier. Nothing is known about it until it is retrieved. */
-  | { readonly is: 'archived' }
+  | { readonly kind: 'archived' }
   /** The backup's manifest can't be read. */
-  | { readonly is: 'damaged'; readonly why: string }
+  | { readonly kind: 'damaged'; readonly reason: string }
   /** The backup belongs to another cluster with the same name, and is never touched. */
-  | { readonly is: 'foreign'; readonly clusterId: string }
+  | { readonly kind: 'foreign'; readonly clusterId: string }
 
-type CatalogEntry = ({ readonly is: 'whole' } & AssessedBackup) | (Unreadable & DatedBackup)
+type CatalogEntry = ({ readonly kind: 'whole' } & AssessedBackup) | (Unreadable & DatedBackup)
 
-export type CatalogEntryOfThisCluster = Exclude<CatalogEntry, { readonly is: 'foreign' }>
+export type CatalogEntryOfThisCluster = Exclude<CatalogEntry, { readonly kind: 'foreign' }>
 
 /** All backups in a store, grouped by state. Each list is sorted oldest first. */
 export interface BackupListing {
@@ -74,15 +74,15 @@ export interface BackupCatalog {
 /** A cache of backups' manifests and valid signatures. They never change, so they are kept while a command runs. */
 export interface BackupMetadataCache {
   readonly manifests: Map<string, Manifest>
-  readonly signed: Map<string, SignatureStatus>
+  readonly signatures: Map<string, SignatureStatus>
 }
 
-export const createBackupMetadataCache = (): BackupMetadataCache => ({ manifests: new Map(), signed: new Map() })
+export const createBackupMetadataCache = (): BackupMetadataCache => ({ manifests: new Map(), signatures: new Map() })
 
 export interface CatalogOptions {
-  readonly trusted: readonly TrustedSigner[]
+  readonly signers: readonly TrustedSigner[]
   readonly now?: Date
-  readonly known?: BackupMetadataCache | undefined
+  readonly cache?: BackupMetadataCache | undefined
 }
 
 /**
@@ -94,7 +94,7 @@ export async function openCatalog(
   cluster: ClusterNameAndId,
   options: CatalogOptions,
 ): Promise<BackupCatalog> {
-  const { trusted, now = new Date(), known = createBackupMetadataCache() } = options
+  const { signers, now = new Date(), cache = createBackupMetadataCache() } = options
   const folders = await listBackupFolders(store, cluster.name)
   const finishedFolders = folders.filter(isFinishedBackupFolder)
   const leftovers = folders
@@ -106,10 +106,10 @@ export async function openCatalog(
   const readCache = new Map<string, Promise<Read>>()
 
   function read(folder: FinishedBackupFolder): Promise<Read> {
-    const tooLarge = { is: 'damaged', why: 'its manifest is too large to be read beside the others' } as const
+    const tooLarge = { kind: 'damaged', reason: 'its manifest is too large to be read beside the others' } as const
     const reading =
       readCache.get(folder.backup) ??
-      (fitting.has(folder.backup) ? readEvidence(store, cluster, folder, trusted, known) : Promise.resolve(tooLarge))
+      (fitting.has(folder.backup) ? readEvidence(store, cluster, folder, signers, cache) : Promise.resolve(tooLarge))
     readCache.set(folder.backup, reading)
     return reading
   }
@@ -117,8 +117,8 @@ export async function openCatalog(
   async function entryOf(folder: FinishedBackupFolder): Promise<CatalogEntry> {
     const witnessFolder = witnesses.get(folder.backup)
     const [evidence, witness] = await Promise.all([read(folder), witnessFolder && read(witnessFolder)])
-    if (evidence.is !== 'whole') return { ...evidence, ...dateBackupByName(folder.backup) }
-    const isCredible = witness?.is === 'whole' && witness.signed.by === 'trusted'
+    if (evidence.kind !== 'whole') return { ...evidence, ...dateBackupByName(folder.backup) }
+    const isCredible = witness?.kind === 'whole' && witness.signed.by === 'trusted'
     return assessBackup({
       ...evidence,
       dating: determineBackupDate(evidence, isCredible ? witness : undefined, futureIds.has(evidence.backup)),
@@ -141,7 +141,7 @@ export async function openCatalog(
       while (unread.length + pendingEntries.length > 0) {
         const newestEntry = pendingEntries.sort(compareBackupsOldestFirst).at(-1)
         const rivals = newestEntry ? unread.filter(item => compareBackupsOldestFirst(item, newestEntry) > 0).length : 1
-        if (rivals === 0) yield* pendingEntries.splice(-1).filter(entry => entry.is !== 'foreign')
+        if (rivals === 0) yield* pendingEntries.splice(-1).filter(entry => entry.kind !== 'foreign')
         else
           pendingEntries.push(
             ...(await mapParallel(unread.splice(-rivals), maxConcurrentStoreRequests, item => entryOf(item.folder))),
@@ -154,11 +154,13 @@ export async function openCatalog(
         compareBackupsOldestFirst,
       )
       return {
-        assessed: entries.filter(entry => entry.is === 'whole'),
-        archived: entries.flatMap(entry => (entry.is === 'archived' ? { backup: entry.backup } : [])),
-        damaged: entries.flatMap(entry => (entry.is === 'damaged' ? { backup: entry.backup, why: entry.why } : [])),
+        assessed: entries.filter(entry => entry.kind === 'whole'),
+        archived: entries.flatMap(entry => (entry.kind === 'archived' ? { backup: entry.backup } : [])),
+        damaged: entries.flatMap(entry =>
+          entry.kind === 'damaged' ? { backup: entry.backup, why: entry.reason } : [],
+        ),
         foreign: entries.flatMap(entry =>
-          entry.is === 'foreign' ? { backup: entry.backup, clusterId: entry.clusterId } : [],
+          entry.kind === 'foreign' ? { backup: entry.backup, clusterId: entry.clusterId } : [],
         ),
         leftovers,
       }
@@ -188,7 +190,7 @@ function smallestFirst(folders: readonly BackupFolder[]): ReadonlySet<string> {
   return idsInBudget
 }
 
-type Read = ({ readonly is: 'whole' } & StoredEvidence) | Unreadable
+type Read = ({ readonly kind: 'whole' } & StoredEvidence) | Unreadable
 
 /** Reads a backup's manifest, signature and records, skipping any that the listing shows to be absent. */
 async function readEvidence(
@@ -202,23 +204,23 @@ async function readEvidence(
   try {
     const cachedManifest = cache.manifests.get(backup)
     const result = cachedManifest ? { manifest: cachedManifest } : await readManifest(store, cluster.name, backup)
-    if (!('manifest' in result)) return { is: 'damaged', why: result.problem }
+    if (!('manifest' in result)) return { kind: 'damaged', reason: result.problem }
     const { manifest } = result
     cache.manifests.set(backup, manifest)
-    if (manifest.cluster.id !== cluster.id) return { is: 'foreign', clusterId: manifest.cluster.id }
-    const [signed, verified, restored] = await Promise.all([
+    if (manifest.cluster.id !== cluster.id) return { kind: 'foreign', clusterId: manifest.cluster.id }
+    const [signed, verified, restoredAt] = await Promise.all([
       sizes.has(signatureFileName)
-        ? (cache.signed.get(backup) ?? checkBackupSignature(store, cluster.name, manifest, signers))
+        ? (cache.signatures.get(backup) ?? checkBackupSignature(store, cluster.name, manifest, signers))
         : ({ by: 'nobody' } as const),
       folder.hasRecord ? readVerificationRecord(store, cluster, backup, signers) : undefined,
       folder.restored && readLastRestoreTime(store, cluster.name, backup, folder.restored),
     ])
-    if (signed.by === 'trusted') cache.signed.set(backup, signed)
+    if (signed.by === 'trusted') cache.signatures.set(backup, signed)
     const verification = verified?.signed.by === 'trusted' ? verified : undefined
     const listing = { backup, written, sizes, hasArchivedObjects }
-    return { is: 'whole', ...listing, manifest, signed, verified, verification, restored }
+    return { kind: 'whole', ...listing, manifest, signed, verified, verification, restoredAt }
   } catch (error) {
-    if (isObjectArchivedError(error)) return { is: 'archived' }
+    if (isObjectArchivedError(error)) return { kind: 'archived' }
     throw error
   }
 }

@@ -18,7 +18,7 @@ export interface CopyBackupOptions {
   readonly from: Store
   readonly to: Store
   readonly cluster: ClusterNameAndId
-  readonly trusted: readonly TrustedSigner[]
+  readonly signers: readonly TrustedSigner[]
 }
 
 /**
@@ -26,14 +26,14 @@ export interface CopyBackupOptions {
  * and nothing is deleted, so copies may be repeated or run concurrently.
  * @throws StoreError
  */
-export async function copyBackup({ from, to, cluster, trusted }: CopyBackupOptions, manifest: Manifest): Promise<void> {
+export async function copyBackup({ from, to, cluster, signers }: CopyBackupOptions, manifest: Manifest): Promise<void> {
   const folder = getBackupFolder(cluster, manifest.backup)
   if (await hasManifest(to, cluster, manifest)) return
   const signature = await readStreamToBuffer(
     await from.get(folder + signatureFileName, { from: 0, to: maxSignatureBytes }),
     maxSignatureBytes,
   )
-  const signatureCheck = checkSignature(serializeManifest(manifest), signature.toString('latin1'), trusted)
+  const signatureCheck = checkSignature(serializeManifest(manifest), signature.toString('latin1'), signers)
   if (signatureCheck.by !== 'trusted')
     throw new StoreError('damaged', from.where, `${manifest.backup} is ${formatSignatureStatus(signatureCheck)}`)
 

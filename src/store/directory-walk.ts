@@ -57,7 +57,7 @@ function sortKey({ name, isFolder }: Entry): Buffer {
 }
 
 /** Returns a file's size and modification time, or undefined if somebody else has removed it in the meantime. */
-async function factsOf(path: string): Promise<{ bytes: number; modified: Date } | undefined> {
+async function factsOf(path: string): Promise<{ bytes: number; modifiedAt: Date } | undefined> {
   const facts = await ignoreMissing(lstat(path))
-  return facts === undefined ? undefined : { bytes: facts.size, modified: facts.mtime }
+  return facts === undefined ? undefined : { bytes: facts.size, modifiedAt: facts.mtime }
 }

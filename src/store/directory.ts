@@ -77,8 +77,8 @@ export function createDirectoryStore(
       return read(await reading(() => open(path, readFlags | constants.O_NOFOLLOW)), range, reading)
     },
     async *list(prefix) {
-      for await (const { key, bytes, modified } of files(prefix)) {
-        if (!lastPart(key).startsWith(unfinishedFilePrefix)) yield { key, bytes, modified }
+      for await (const { key, bytes, modifiedAt } of files(prefix)) {
+        if (!lastPart(key).startsWith(unfinishedFilePrefix)) yield { key, bytes, modifiedAt }
       }
     },
     async delete(keys) {
@@ -104,10 +104,10 @@ export function createDirectoryStore(
     keptUntil: async () => undefined,
     staysAfterRemoval: async () => undefined,
     async *unfinished(prefix) {
-      for await (const { key, modified } of files(prefix)) {
+      for await (const { key, modifiedAt } of files(prefix)) {
         if (!lastPart(key).startsWith(unfinishedFilePrefix)) continue
         const discard = () => withStoreErrors(`can't remove ${key}`, () => remove(where, join(where, key)))
-        yield { key, since: modified, discard }
+        yield { key, since: modifiedAt, discard }
       }
     },
     async check() {

@@ -43,26 +43,26 @@ export async function listBackupFolders(store: Store, cluster: string): Promise<
     Omit<BackupFolder, 'hasRecord' | 'restored'> & { readonly sizes: Map<string, number> }
   >()
   const records = new Map<string, Date>()
-  const add = ({ key, modified, bytes, isInArchive }: ListedObject, isUnfinished = false) => {
+  const add = ({ key, modifiedAt, bytes, isInArchive }: ListedObject, isUnfinished = false) => {
     const [, backup = '', ...segments] = key.split('/')
     const name = segments.join('/')
     const knownFolder = folders.get(backup)
     if (!isUnfinished && key.startsWith(getVerificationRecordKey(cluster, name.replace(/\.json.*/, ''))))
-      records.set(key, modified)
+      records.set(key, modifiedAt)
     if (name === '' || !(knownFolder || isBackupId(backup))) return
     const sizes = knownFolder?.sizes ?? new Map<string, number>()
     if (!isUnfinished) sizes.set(name, bytes)
     folders.set(backup, {
       backup,
       sizes,
-      written: bytes > 0 && name === manifestFileName ? modified : knownFolder?.written,
-      lastWrite: knownFolder && knownFolder.lastWrite > modified ? knownFolder.lastWrite : modified,
+      written: bytes > 0 && name === manifestFileName ? modifiedAt : knownFolder?.written,
+      lastWrite: knownFolder && knownFolder.lastWrite > modifiedAt ? knownFolder.lastWrite : modifiedAt,
       bytes: bytes + (knownFolder?.bytes ?? 0),
       hasArchivedObjects: knownFolder?.hasArchivedObjects || isInArchive === true,
     })
   }
   for await (const object of store.list(`${cluster}/`)) add(object)
-  for await (const { key, since } of store.unfinished(`${cluster}/`)) add({ key, modified: since, bytes: 0 }, true)
+  for await (const { key, since } of store.unfinished(`${cluster}/`)) add({ key, modifiedAt: since, bytes: 0 }, true)
   return [...folders.values()]
     .map(folder => ({
       ...folder,

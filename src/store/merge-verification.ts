@@ -65,6 +65,6 @@ export function getHighestVerifiedLevel({
   reached,
 }: VerificationRecord): { readonly level: VerificationLevel; readonly at: string } | undefined {
   const level = verificationLevels.findLast(candidate => reached[candidate] !== undefined)
-  const at = level && reached[level]
-  return level && at ? { level, at } : undefined
+  const verifiedAt = level && reached[level]
+  return level && verifiedAt ? { level, at: verifiedAt } : undefined
 }

@@ -35,16 +35,17 @@ export async function findNewestGoodBackup(
   let lookedAt = 0
   for await (const entry of catalog.newestFirst()) {
     const problem = getReasonBackupIsNotGood(entry)
-    if (entry.is === 'whole' && !problem && isSuitable(entry)) return { newest: entry, passedOver }
-    if (problem) passedOver.push({ backup: entry.backup, ...problem, ...(entry.is === 'whole' && { assessed: entry }) })
+    if (entry.kind === 'whole' && !problem && isSuitable(entry)) return { newest: entry, passedOver }
+    if (problem)
+      passedOver.push({ backup: entry.backup, ...problem, ...(entry.kind === 'whole' && { assessed: entry }) })
     if (++lookedAt >= maxLookedAt) break
   }
   return { newest: undefined, passedOver }
 }
 
 export function getReasonBackupIsNotGood(entry: CatalogEntryOfThisCluster): BackupProblem | undefined {
-  if (entry.is === 'damaged') return createDamageProblem(`its manifest is damaged: ${entry.why}`)
-  return entry.is === 'archived' ? { kind: 'archived', brief: 'archived', why: 'it is archived' } : entry.problem
+  if (entry.kind === 'damaged') return createDamageProblem(`its manifest is damaged: ${entry.reason}`)
+  return entry.kind === 'archived' ? { kind: 'archived', brief: 'archived', why: 'it is archived' } : entry.problem
 }
 
 /**
@@ -61,7 +62,7 @@ export async function findEarlierBackupsForShrinkCheck(
   let lookedAt = 0
   for await (const entry of catalog.newestFirst()) {
     if (compareBackupsOldestFirst(entry, newerBackup) >= 0) continue
-    if (entry.is === 'whole' && (!entry.problem || entry.problem.kind === newerBackup.problem?.kind)) {
+    if (entry.kind === 'whole' && (!entry.problem || entry.problem.kind === newerBackup.problem?.kind)) {
       earlierBackups.push(entry)
       for (const figure of getBackupZnodeAndAppCounts(entry.manifest).keys()) neededFigures.delete(figure)
     }

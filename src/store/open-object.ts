@@ -7,7 +7,7 @@ import { decompressStream } from './compress.ts'
 import type { BackupObject } from './manifest.ts'
 import { type Store, StoreError } from './store.ts'
 
-export type DecryptStream = (encrypted: AsyncIterable<Uint8Array>) => AsyncIterable<Uint8Array>
+export type DecryptStream = (ciphertext: AsyncIterable<Uint8Array>) => AsyncIterable<Uint8Array>
 
 /**
  * Thrown if an object is encrypted for other keys. Damage at its start looks the same, and only the digest tells the

@@ -185,7 +185,7 @@ export function getClusterKindOfBackup(backup: Manifest): HasClusterKind {
 export const getRestoreKindsForBackup = (backup: Manifest): readonly RestoreKind[] =>
   keepItemsSupportedByCluster(
     getClusterKindOfBackup(backup),
-    allRestoreKinds.map(what => ({ what, needs: clusterFeatureByRestoreKind[what] })),
+    allRestoreKinds.map(kind => ({ what: kind, needs: clusterFeatureByRestoreKind[kind] })),
   )
     .map(({ what }) => what)
     .filter(kind => !isDatabase(kind) || getObjectsForRestore(backup, kind).length > 0)

@@ -14,8 +14,8 @@ export const recordBackupUsedForRestore = (
   store: Store,
   cluster: string,
   backup: string,
-  only: string,
-): Promise<void> => write(store, cluster, backup, { only, at: new Date().toISOString() })
+  scope: string,
+): Promise<void> => write(store, cluster, backup, { only: scope, at: new Date().toISOString() })
 
 /**
  * Copies a restore record with its original time. Otherwise each copy would keep the backup for another 30 days.

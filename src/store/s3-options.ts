@@ -37,7 +37,7 @@ export interface S3Options {
    */
   readonly credentials?: { readonly accessKeyId: string; readonly secretAccessKey: Secret } | undefined
   readonly limits?: S3UploadLimits | undefined
-  readonly patience?: S3Timeouts | undefined
+  readonly timeouts?: S3Timeouts | undefined
 }
 
 /**
@@ -59,13 +59,13 @@ export function formatS3Location({ bucket, prefix, endpoint }: S3Options): strin
 }
 
 export function createS3Client(sdk: S3Sdk, options: S3Options, proxyOptions: ProxyEnvironmentOptions): S3Client {
-  const { endpoint, credentials, profile, patience = defaultS3Timeouts } = options
+  const { endpoint, credentials, profile, timeouts = defaultS3Timeouts } = options
   const handlerOptions = (route: OutboundRoute | undefined) => ({
     httpAgent: createRouteAgent('http:', route),
     httpsAgent: createRouteAgent('https:', route),
-    connectionTimeout: patience.connectTimeoutMs,
-    socketTimeout: patience.idleTimeoutMs,
-    requestTimeout: patience.answerTimeoutMs,
+    connectionTimeout: timeouts.connectTimeoutMs,
+    socketTimeout: timeouts.idleTimeoutMs,
+    requestTimeout: timeouts.answerTimeoutMs,
     throwOnRequestTimeout: true,
   })
   const client = new sdk.S3Client({
@@ -85,7 +85,7 @@ export function createS3Client(sdk: S3Sdk, options: S3Options, proxyOptions: Pro
             secretAccessKey: credentials.secretAccessKey.reveal(),
           },
         }),
-    retryStrategy: createS3RetryStrategy(patience),
+    retryStrategy: createS3RetryStrategy(timeouts),
     requestHandler: handlerOptions(undefined),
   })
   routeThroughProxy(
@@ -93,7 +93,7 @@ export function createS3Client(sdk: S3Sdk, options: S3Options, proxyOptions: Pro
     route => new sdk.S3Client({ region: options.region, requestHandler: handlerOptions(route) }).config.requestHandler,
     proxyOptions,
   )
-  limitSilence(client, patience)
+  limitSilence(client, timeouts)
   if (credentials === undefined) renewExpiredCredentials(client)
   logS3Requests(client, options.bucket)
   if (usesMd5(options)) {

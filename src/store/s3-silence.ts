@@ -15,7 +15,7 @@ interface Silence {
   /** The first time-out after the server's last answer. */
   first: { readonly timedOutAt: number; readonly silentSince: number } | undefined
   givenUpAt: number | undefined
-  readonly pending: Set<{ readonly startedAt: number; shorten(): void }>
+  readonly requests: Set<{ readonly startedAt: number; shorten(): void }>
 }
 
 /**
@@ -46,7 +46,7 @@ export async function sendUnlessServerStoppedAnswering<T>(
   send: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
   const { idleTimeoutMs, maxSilenceMs } = limits
-  const silence: Silence = silences.get(server) ?? { first: undefined, givenUpAt: undefined, pending: new Set() }
+  const silence: Silence = silences.get(server) ?? { first: undefined, givenUpAt: undefined, requests: new Set() }
   silences.set(server, silence)
   const isGivenUp = () => silence.givenUpAt !== undefined && performance.now() - silence.givenUpAt < maxSilenceMs
   const controller = new AbortController()
@@ -58,7 +58,7 @@ export async function sendUnlessServerStoppedAnswering<T>(
       timer = setTimeout(() => isGivenUp() && controller.abort(), maxSilenceMs / 30)
     },
   }
-  silence.pending.add(request)
+  silence.requests.add(request)
   if (isGivenUp()) request.shorten()
   try {
     const response = await trackPendingStoreCall('network', () => send(controller.signal))
@@ -67,28 +67,28 @@ export async function sendUnlessServerStoppedAnswering<T>(
     return response
   } catch (error) {
     if (!controller.signal.aborted && !isTimeout(error)) throw error
-    silence.pending.delete(request)
+    silence.requests.delete(request)
     const now = performance.now()
     silence.first ??= { timedOutAt: now, silentSince: Math.max(request.startedAt, now - longestStallMs(idleTimeoutMs)) }
     if (!isGivenUp()) {
       if (!provesSilence(silence, request.startedAt, limits)) throw error
       silence.givenUpAt = now
-      for (const otherCall of silence.pending) otherCall.shorten()
+      for (const otherCall of silence.requests) otherCall.shorten()
     }
     throw new StoreSilentError('repeated attempts timed out')
   } finally {
     clearTimeout(timer)
-    silence.pending.delete(request)
+    silence.requests.delete(request)
   }
 }
 
 function provesSilence(
-  { first, pending }: Silence,
+  { first, requests }: Silence,
   startedAt: number,
   { idleTimeoutMs, maxSilenceMs }: Limits,
 ): boolean {
   const now = performance.now()
   const isRetry = first !== undefined && startedAt >= first.timedOutAt
-  const isAnotherMoving = [...pending].some(call => now - call.startedAt > longestStallMs(idleTimeoutMs))
+  const isAnotherMoving = [...requests].some(call => now - call.startedAt > longestStallMs(idleTimeoutMs))
   return isRetry && now - first.silentSince >= maxSilenceMs && !isAnotherMoving
 }

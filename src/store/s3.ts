@@ -35,12 +35,12 @@ export async function createS3Store(
     { ...options, pathStyle: await usesPathStyle(options, proxyOptions) },
     proxyOptions,
   )
-  const where = formatS3Location(options)
+  const location = formatS3Location(options)
   const Bucket = options.bucket
   const folder = options.prefix === '' ? '' : `${options.prefix}/`
-  if (folder !== '') assertValidStoreKey(where, options.prefix)
+  if (folder !== '') assertValidStoreKey(location, options.prefix)
   const locate = (key: string) => {
-    assertValidStoreKey(where, folder + key)
+    assertValidStoreKey(location, folder + key)
     return { Bucket, Key: folder + key }
   }
   const errorContext = async (): Promise<S3ErrorContext> => {
@@ -49,7 +49,7 @@ export async function createS3Store(
       () => undefined, // If there are no credentials, the error being explained already says so.
     )
     return {
-      where,
+      where: location,
       configKey: options.configKey,
       bucket: Bucket,
       endpoint: options.endpoint,
@@ -81,7 +81,7 @@ export async function createS3Store(
   }
 
   const store: Store = {
-    where,
+    where: location,
     requireCredentials: () => withStoreErrors("can't log in", async () => void (await client.config.credentials())),
     async put(key, body) {
       const to = locate(key)
@@ -105,7 +105,7 @@ export async function createS3Store(
         const { ContentLength, ObjectLockMode } = await client.send(new sdk.HeadObjectCommand(to))
         if (ContentLength !== soFar().bytes) {
           const mismatchText = `the server holds ${ContentLength} bytes of the ${soFar().bytes} sent`
-          throw new StoreError('damaged', where, `can't write ${key}: ${mismatchText}`)
+          throw new StoreError('damaged', location, `can't write ${key}: ${mismatchText}`)
         }
         const { ObjectLockMode: Mode, ObjectLockRetainUntilDate: RetainUntilDate } = createParams
         // Ceph 16 ignores Object Lock on multipart uploads.
@@ -128,7 +128,7 @@ export async function createS3Store(
       const objects = listS3Objects(sdk, client, { Bucket, Prefix: folder + prefix })
       for await (const { Key, Size, LastModified, StorageClass } of wrapListing("can't list", objects)) {
         if (Key === undefined || Size === undefined || LastModified === undefined || Key.endsWith('/')) continue
-        const entry = { key: Key.slice(folder.length), bytes: Size, modified: LastModified }
+        const entry = { key: Key.slice(folder.length), bytes: Size, modifiedAt: LastModified }
         yield isArchiveStorageClass(StorageClass) ? { ...entry, isInArchive: true } : entry
       }
     },
@@ -161,16 +161,16 @@ export async function createS3Store(
         if (Status === undefined) return undefined
         // New objects get the null version, which a delete destroys (S3 User Guide, "versioning-suspended buckets").
         if (Status !== 'Enabled') {
-          const says = `versioning of bucket ${Bucket} is suspended: what is deleted is gone, but versions from before cost money until a lifecycle rule removes them`
-          return { isCertain: false, isSuspended: true, says }
+          const message = `versioning of bucket ${Bucket} is suspended: what is deleted is gone, but versions from before cost money until a lifecycle rule removes them`
+          return { isCertain: false, isSuspended: true, message }
         }
-        const says = `bucket ${Bucket} keeps old versions: deleted backups cost money until a lifecycle rule of the bucket removes those versions`
-        return { isCertain: true, says }
+        const message = `bucket ${Bucket} keeps old versions: deleted backups cost money until a lifecycle rule of the bucket removes those versions`
+        return { isCertain: true, message }
       } catch (error) {
         if (!isS3AccessDenied(error) && !isS3NotImplemented(error))
           throw s3Error(await errorContext(), "can't ask whether the bucket keeps versions", error)
-        const says = `bucket ${Bucket} does not say whether it keeps old versions; if it does, deleted backups cost money until a lifecycle rule removes them`
-        return { isCertain: false, says }
+        const message = `bucket ${Bucket} does not say whether it keeps old versions; if it does, deleted backups cost money until a lifecycle rule removes them`
+        return { isCertain: false, message }
       }
     },
     async *unfinished(prefix) {
@@ -180,7 +180,7 @@ export async function createS3Store(
         const key = Key.slice(folder.length)
         const discard = async () => {
           const isAborted = await abortMultipartUpload(sdk, client, { Bucket, Key }, UploadId)
-          if (!isAborted) throw new StoreError('other', where, `the unfinished upload of ${key} can't be removed`)
+          if (!isAborted) throw new StoreError('other', location, `the unfinished upload of ${key} can't be removed`)
         }
         const since = await withStoreErrors("can't look at an unfinished upload", () =>
           getUploadLastWriteTime(sdk, client, { Bucket, Key }, UploadId, Initiated),
@@ -197,14 +197,14 @@ export async function createS3Store(
       await withStoreErrors("can't write", () => client.send(new sdk.PutObjectCommand(probe)))
       try {
         if (!(await hasContent(key, probe.Body))) {
-          throw new StoreError('damaged', where, 'an object does not read back as written')
+          throw new StoreError('damaged', location, 'an object does not read back as written')
         }
         const isExclusive = await withStoreErrors("can't write", () => supportsConditionalPut(sdk, client, probe))
-        return isExclusive ? [] : [`${where} lets two writers overwrite the same object`]
+        return isExclusive ? [] : [`${location} lets two writers overwrite the same object`]
       } catch (error) {
         if (!isObjectArchivedError(error)) throw error
         const remedy = 'use another storageClass, such as GLACIER_IR, and let a lifecycle rule archive old backups'
-        throw new StoreError('unsupported', where, "new objects are archived at once and can't be read back", {
+        throw new StoreError('unsupported', location, "new objects are archived at once and can't be read back", {
           remedy,
         })
       } finally {

@@ -51,7 +51,7 @@ export function checkSignature(
   } catch (error) {
     return { by: 'bad-signature', why: error instanceof Error ? error.message : String(error) }
   }
-  const signer = signers.find(one => one.publicKey.equals(publicKey))
+  const signer = signers.find(candidate => candidate.publicKey.equals(publicKey))
   if (!signer)
     return { by: 'unknown-signer', fingerprint: sshKeyFingerprint(publicKey), key: formatSshPublicKey(publicKey) }
   return { by: 'trusted', name: signer.name, fingerprint: sshKeyFingerprint(publicKey) }

@@ -12,7 +12,7 @@ export async function readStoreClock(store: Store): Promise<Date | undefined> {
   try {
     await store.put(key, bytesToStream(Buffer.from('clock\n')))
     const [probeObject] = await Array.fromAsync(store.list(key)).finally(() => store.delete([key]))
-    return probeObject?.modified
+    return probeObject?.modifiedAt
   } catch (error) {
     if (error instanceof StoreError) return undefined
     throw error

@@ -18,7 +18,7 @@ export interface ByteRange {
 export interface ListedObject {
   readonly key: string
   readonly bytes: number
-  readonly modified: Date
+  readonly modifiedAt: Date
   /**
    * True if the object is in a storage class that requires retrieval before reading. It may already have been
    * retrieved.
@@ -40,7 +40,7 @@ interface OldVersions {
   readonly isCertain: boolean
   /** True if versioning is suspended, so that only objects written before the suspension stay. */
   readonly isSuspended?: true
-  readonly says: string
+  readonly message: string
 }
 
 /** A partial upload left by a killed put. `list` and `get` don't see it, but it takes up space. */

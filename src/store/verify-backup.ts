@@ -52,7 +52,7 @@ export interface VerifyOptions {
   /** `stored`: compare the bytes with the manifest. Otherwise also decompress and decode them. */
   readonly level: 'stored' | Decoding
   /** Called after each object. */
-  readonly progress?: (update: { readonly object: string; readonly bytes: number; readonly of: number }) => void
+  readonly progress?: (update: { readonly object: string; readonly bytes: number; readonly total: number }) => void
 }
 
 const maxConcurrentReads = 4
@@ -93,7 +93,7 @@ export async function verifyBackupAgainstManifest(
       const finding = await checkObject(store, folder, object, decode)
       if (finding !== undefined) findings.push(finding)
       doneBytes += object.bytes
-      progress?.({ object: object.name, bytes: doneBytes, of: total })
+      progress?.({ object: object.name, bytes: doneBytes, total })
     }
   }
   const stopOthers = (error: unknown) => {

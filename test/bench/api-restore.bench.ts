@@ -37,7 +37,7 @@ try {
   const gap = 100_000
   const counting = new DesiredSubtreeBuilder('/counted', '/counted')
   const acl = [{ perms: 31, scheme: 'world', id: 'anyone' }]
-  counting.add({ path: '/counted', data: null, acl, lifetime: 'persistent', created: gap })
+  counting.add({ path: '/counted', data: null, acl, lifetime: 'persistent', createdCount: gap })
   const countingSeconds = await timeSeconds(
     'counting up',
     () => restoreAll(pipe, counting.result()),

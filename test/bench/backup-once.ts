@@ -30,12 +30,12 @@ try {
   const host = await hosts.host(node.name)
   const stdout = await host.stream(zookeeperCopyScript, {
     purpose: 'a test',
-    as: 'root',
+    runAs: 'root',
     variables: { root: node.files },
     idleTimeoutMs: 60_000,
   })
-  const { plain, result } = decodeWhileCopying(stdout, copy => decodeZookeeperArchive(copy, { fuzzEnd: 0n }))
-  const object = await writer.object('zookeeper/files.tar', plain, () => contentOf('zookeeper-files'))
+  const { stream, result } = decodeWhileCopying(stdout, copy => decodeZookeeperArchive(copy, { fuzzEnd: 0n }))
+  const object = await writer.object('zookeeper/files.tar', stream, () => contentOf('zookeeper-files'))
   const { exactAt, notes } = result()
   if (exactAt === undefined) throw new Error(`not exact: ${JSON.stringify(notes)}`)
   const finished = new Date().toISOString()

@@ -12,7 +12,8 @@ const acl = [{ perms: 31, scheme: 'world', id: 'anyone' }]
 
 export function benchTree(znodes: number): DesiredSubtree {
   const wanted = new DesiredSubtreeBuilder(top, top)
-  const add = (path: string, created: number) => wanted.add({ path, data, acl, lifetime: 'persistent', created })
+  const add = (path: string, createdCount: number) =>
+    wanted.add({ path, data, acl, lifetime: 'persistent', createdCount })
   const groups = Math.ceil(znodes / perGroup)
   add(top, groups)
   for (let group = 0; group < groups; group++) {
@@ -26,6 +27,6 @@ export const restoreAll = (pipe: BatchClient, wanted: DesiredSubtree) =>
   reconcileSubtree(
     pipe,
     wanted,
-    { how: 'merge', removesUpTo: 0n },
+    { mode: 'merge', removesUpTo: 0n },
     { fence: undefined, hasCredentials: false, hasContainers: true, log: () => {} },
   )

@@ -98,7 +98,7 @@ async function answerScript(node: FakeNode, { name, script, variables, args }: R
   const [, answer] = Object.entries(scripts).find(([key]) => (name ? key === name : script.includes(key))) ?? []
   if (answer) return answer(node, args)
   if (name === undefined) throw new Error(`the script that ends with ${JSON.stringify(script.slice(-300))}`)
-  return node.host.run(script, { purpose: name, as: 'root', timeoutMs: 1000, variables, args }).catch(() => {
+  return node.host.run(script, { purpose: name, runAs: 'root', timeoutMs: 1000, variables, args }).catch(() => {
     throw new Error(`the script ${name}`)
   })
 }

@@ -38,7 +38,7 @@ describe('S3', unless(unavailable), async () => {
       const proxy = await faultyProxy(server.endpoint, request =>
         request.includes('partNumber=2&') ? fault : undefined,
       )
-      const address = await fresh({ endpoint: proxy.endpoint, patience: shortPatience })
+      const address = await fresh({ endpoint: proxy.endpoint, timeouts: shortPatience })
       const store = await openStore(address)
       const endless = async function* () {
         for (;;) yield Buffer.alloc(1_000_000)

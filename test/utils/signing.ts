@@ -25,7 +25,7 @@ export const strangersKey = keyOf('mallory@elsewhere')
 export const ownSigner = `operator@control ${formatSshPublicKey(ownKey.publicKey)}`
 export const trusted = [parseSigner(ownSigner)]
 
-const usable = { is: 'usable', path: '/state/signing-key', key: ownKey } as const
+const usable = { kind: 'usable', path: '/state/signing-key', key: ownKey } as const
 
 export const signingInTests: SigningKeys = {
   ownKey: async () => usable,

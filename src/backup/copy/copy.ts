@@ -157,11 +157,11 @@ export async function copyMissingBackups(
       : []),
   ]
   const { what, next } = describeFailedCopies(results)
-  const again = suggest`then try again:  dcosctl backup copy ${toFlags({ from: from !== mainStoreName && from })}`
+  const retryHint = suggest`then try again:  dcosctl backup copy ${toFlags({ from: from !== mainStoreName && from })}`
   const error =
     what.length === 0
       ? undefined
-      : new DcosctlError('FAILED', { what, state: 'No backup was changed or deleted.', next: [...next, again] })
+      : new DcosctlError('FAILED', { what, state: 'No backup was changed or deleted.', next: [...next, retryHint] })
   return { text: quiet ? '' : lines.join('\n'), json: { from, backups: results }, error }
 }
 
@@ -204,13 +204,13 @@ async function copyMissingToStore(
         remedy: suggest`replace it:  dcosctl backup remove ${backup} --store ${to} --reason '…' && dcosctl backup copy --from ${from}`,
       }),
     )
-  const free = missingBackups.filter(({ backup }) => !inTheWay.has(backup))
-  if (plan) return [...blocked, ...free.map(({ backup }): BackupCopyResult => ({ to, backup, status: 'planned' }))]
+  const toCopy = missingBackups.filter(({ backup }) => !inTheWay.has(backup))
+  if (plan) return [...blocked, ...toCopy.map(({ backup }): BackupCopyResult => ({ to, backup, status: 'planned' }))]
   // Copy the restore records first: a concurrent prune would delete a backup that arrives without its record.
   const store = await getContextForStore(ctx, to).store()
-  for (const { backup, restored } of [...findMissingRestoreRecords(source, target), ...free])
-    if (restored) await copyRestoreRecord(store, ctx.file.cluster.name, backup, restored)
-  const manifests = free.map(({ manifest }) => manifest)
+  for (const { backup, restoredAt } of [...findMissingRestoreRecords(source, target), ...toCopy])
+    if (restoredAt) await copyRestoreRecord(store, ctx.file.cluster.name, backup, restoredAt)
+  const manifests = toCopy.map(({ manifest }) => manifest)
   return [...blocked, ...(await copySequentially(ctx, from, to, manifests))]
 }
 
@@ -231,7 +231,7 @@ async function copySequentially(
         from: await getContextForStore(ctx, sourceName).store(),
         to: await getContextForStore(ctx, to).store(),
       }
-      await copyBackup({ ...stores, cluster: ctx.file.cluster, trusted: await ctx.signing.trusted() }, manifest)
+      await copyBackup({ ...stores, cluster: ctx.file.cluster, signers: await ctx.signing.trusted() }, manifest)
       await clearRemovalRecord(stores.to, ctx.file.cluster.name, backup)
       results.push({ to, backup, status: 'copied' })
     } catch (error) {

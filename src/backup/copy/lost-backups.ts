@@ -45,19 +45,19 @@ export async function findLostBackup(ctx: BackupStoreContext, newBackup?: string
   const hasBackup = (backup: string) => storeHasObject(store, getBackupFolder(cluster, backup) + manifestFileName)
   const isRemoved = (backup: string) => wasBackupRemovedOnPurpose(store, cluster.name, backup)
   const storeRecord = (await readWrittenBackupsStateFile(ctx)).stores[store.where]
-  const newest = storeRecord?.newest ?? (await findBackupWrittenByOlderDcosctl(ctx, store.where))
-  if (newest === undefined || (newest === newBackup && !storeRecord?.lost)) return undefined
+  const newestBackup = storeRecord?.newest ?? (await findBackupWrittenByOlderDcosctl(ctx, store.where))
+  if (newestBackup === undefined || (newestBackup === newBackup && !storeRecord?.lost)) return undefined
   const earlierLoss = storeRecord?.lost
   const isEarlierBack = earlierLoss !== undefined && (await hasBackup(earlierLoss))
-  if ((await hasBackup(newest)) || (await isRemoved(newest))) {
+  if ((await hasBackup(newestBackup)) || (await isRemoved(newestBackup))) {
     const isStillLost = earlierLoss !== undefined && !isEarlierBack && !(await isRemoved(earlierLoss))
     return isStillLost ? { backup: earlierLoss, isHidden: false } : undefined
   }
   const other = await findNewestCatalogEntry(await getBackupCatalog(ctx), newBackup)
   // A newer backup explains the gap, because prune deletes a backup only if there is a newer one. Released versions
   // also left no record of a removal.
-  if (other && (!storeRecord || compareBackupsOldestFirst(other, dateBackupByName(newest)) > 0)) return undefined
-  return { backup: newest, isHidden: isEarlierBack }
+  if (other && (!storeRecord || compareBackupsOldestFirst(other, dateBackupByName(newestBackup)) > 0)) return undefined
+  return { backup: newestBackup, isHidden: isEarlierBack }
 }
 
 /**

@@ -17,12 +17,12 @@ export function findMissingBackups(
   // A backup that is only wrongly dated in the target has the same bytes, so it counts as present: nobody should remove
   // it to copy it again.
   const intactBackups = target.assessed.filter(({ problem }) => !problem || problem.kind === 'dated-in-future')
-  const present = new Set([...intactBackups, ...target.archived].map(entry => entry.backup))
-  const missing = source.assessed.filter(
-    entry => !entry.problem && !present.has(entry.backup) && !entry.hasArchivedObjects,
+  const presentNames = new Set([...intactBackups, ...target.archived].map(entry => entry.backup))
+  const missingBackups = source.assessed.filter(
+    entry => !entry.problem && !presentNames.has(entry.backup) && !entry.hasArchivedObjects,
   )
-  const names = new Set(missing.map(({ backup }) => backup))
-  const mergedBackups = [...target.assessed.filter(({ backup }) => !names.has(backup)), ...missing]
+  const names = new Set(missingBackups.map(({ backup }) => backup))
+  const mergedBackups = [...target.assessed.filter(({ backup }) => !names.has(backup)), ...missingBackups]
   return (rules ? keepAfterPruning(mergedBackups, rules, now) : mergedBackups)
     .filter(({ backup }) => names.has(backup))
     .toSorted(compareBackupsOldestFirst)
@@ -45,12 +45,12 @@ function keepAfterPruning(backups: readonly AssessedBackup[], rules: PruneRules,
 export function findMissingRestoreRecords(
   source: BackupListing,
   target: BackupListing,
-): readonly { readonly backup: string; readonly restored: Date }[] {
-  const restoredAt = new Map(target.assessed.map(({ backup, restored }) => [backup, restored?.getTime() ?? 0]))
+): readonly { readonly backup: string; readonly restoredAt: Date }[] {
+  const restoredAt = new Map(target.assessed.map(({ backup, restoredAt }) => [backup, restoredAt?.getTime() ?? 0]))
   const aDayMs = 86_400_000
-  return source.assessed.flatMap(({ backup, restored }) =>
+  return source.assessed.flatMap(({ backup, restoredAt: restored }) =>
     restored && restored.getTime() > (restoredAt.get(backup) ?? Number.POSITIVE_INFINITY) + aDayMs
-      ? { backup, restored }
+      ? { backup, restoredAt: restored }
       : [],
   )
 }

@@ -27,7 +27,7 @@ export async function planRemoveOrForgetLostBackup(
   const { where: store } = await ctx.store()
   const { cluster } = ctx.file
   return {
-    plan: buildRemoveBackupPlan({ store, cluster, backup, manifest: placeholderDigest, by: whoami().user, reason }),
+    plan: buildRemoveBackupPlan({ store, cluster, backup, manifest: placeholderDigest, user: whoami().user, reason }),
     preview: `${backup} is no longer in ${store}.\nIt will not be reported as lost any more.\n`,
     warning: '',
   }

@@ -30,13 +30,13 @@ export interface StoresOverview {
    * reason why it can't be read.
    */
   readonly best:
-    | (NewestGoodBackupResult & { readonly name: string; readonly where: string })
+    | (NewestGoodBackupResult & { readonly name: string; readonly location: string })
     | { readonly unknown: string }
 }
 
 type StoreContents = NewestGoodBackupResult & {
   readonly name: string
-  readonly where: string
+  readonly location: string
   readonly loss: StoreProblem | undefined
 }
 type StoreProbe = StoreContents | { readonly name: string; readonly error: unknown }
@@ -49,7 +49,7 @@ export async function inspectStores(ctx: BackupStoreContext): Promise<StoresOver
     probeStore(mainStoreName),
     ...listStoreNames(ctx).slice(1).map(probeStore),
   ])
-  const best = copies.reduce((probe, other) => (isNewer(newestIn(other), newestIn(probe)) ? other : probe), mainProbe)
+  const best = copies.reduce((probe, rival) => (isNewer(newestIn(rival), newestIn(probe)) ? rival : probe), mainProbe)
   const states = await Promise.all(
     [mainProbe, ...copies].map(probe => toStoreState(getContextForStore(ctx, probe.name), probe, best)),
   )
@@ -68,7 +68,7 @@ export const getStoreHealthStatuses = async (ctx: BackupStoreContext): Promise<r
 
 async function inspectStore(ctx: BackupStoreContext, name: string): Promise<StoreContents> {
   const [newest, loss] = await Promise.all([getBackupCatalog(ctx).then(findNewestGoodBackup), findLostBackup(ctx)])
-  return { ...newest, name, where: (await ctx.store()).where, loss: loss && (await describeLostBackup(ctx, loss)) }
+  return { ...newest, name, location: (await ctx.store()).where, loss: loss && (await describeLostBackup(ctx, loss)) }
 }
 
 const newestIn = (probe: StoreProbe): AssessedBackup | undefined => ('error' in probe ? undefined : probe.newest)

@@ -62,43 +62,43 @@ export async function planBackupByMethod(
   options: BackupPlanOptions,
   flags: BackupMethodFlags,
   operator: string,
-  waiting: WaitingCallback = () => {},
+  onWaiting: WaitingCallback = () => {},
 ): Promise<DcosPlan> {
   if (flags.way === 'stopped') assertClusterHasFeature(ctx.file, 'dcos', '--way stopped')
   if (flags.way === 'files') assertClusterHasFeature(ctx.file, 'shell', '--way files')
   await loginToAnyMaster(ctx, listMasterNames(ctx)) // Don't wait for a quorum if SSH fails everywhere.
-  const patience = getGateTimeouts(ctx.file)
-  const timeoutSeconds = flags.waitsForQuorum === false ? 0 : Math.min(quorumTimeoutSeconds, patience.cluster.within)
+  const timing = getGateTimeouts(ctx.file)
+  const timeoutSeconds = flags.waitsForQuorum === false ? 0 : Math.min(quorumTimeoutSeconds, timing.cluster.within)
   const { quorum } = await pollUntil(
     timeoutSeconds,
     () => probeQuorumAndReadOnlyMode(ctx),
     // A person can try again, so only an unattended backup waits for an outage to end.
     status => status.quorum === 'serves' || isTlsRefused(status.quorum) || (status.isReadOnly && !flags.unattended),
-    (_, secondsLeft) => waiting('a ZooKeeper quorum', secondsLeft),
+    (_, secondsLeft) => onWaiting('a ZooKeeper quorum', secondsLeft),
   )
   if (flags.way === 'stopped') {
     if (quorum !== 'serves') throw quorumRequiredError('stopped', quorum)
     const accepted = ctx.file.masters.length === 1 ? [acceptOutage(flags, operator)] : []
-    const facts = await discoverWhenHealthy(ctx, patience.cluster.within, waiting)
-    const compared = await compareMemberZnodeCounts(ctx, listMasterNames(ctx))
-    if (!hasDivergedMembers(compared)) return buildStopAndCopyBackupPlan(facts, { ...options, patience, accepted })
+    const facts = await discoverWhenHealthy(ctx, timing.cluster.within, onWaiting)
+    const comparison = await compareMemberZnodeCounts(ctx, listMasterNames(ctx))
+    if (!hasDivergedMembers(comparison)) return buildStopAndCopyBackupPlan(facts, { ...options, timing, accepted })
     // The ZooKeeper members have different data, so stop none of them: while a member of the majority is down, a member
     // with different data could become the leader.
-    const plan = buildOnlineBackupPlan(facts, { ...options, way: 'files', compared }, patience.cluster)
+    const plan = buildOnlineBackupPlan(facts, { ...options, method: 'files', comparison }, timing.cluster)
     return { ...plan, notes: [...plan.notes, 'No master is stopped while they disagree, in spite of --way stopped.'] }
   }
   const strategy = getBackupStrategyForClusterKind(ctx)
-  const way = flags.way === 'api' ? 'api' : strategy.defaultWay
+  const method = flags.way === 'api' ? 'api' : strategy.defaultWay
   if (quorum === 'serves') {
-    const lockFallback = await chooseBackupLockFallback(ctx, way, flags.probeLock)
-    return strategy.planOnline(ctx, { ...options, way, lockFallback }, { timeoutSeconds, waiting })
+    const lockFallback = await chooseBackupLockFallback(ctx, method, flags.probeLock)
+    return strategy.planOnline(ctx, { ...options, method, lockFallback }, { timeoutSeconds, onWaiting })
   }
   if (strategy.defaultWay === 'api' && quorum === 'none')
     throw refusedError(
       "No server of ZooKeeper has a quorum, so its znodes can't be read.",
       suggest`see why:  dcosctl status`,
     )
-  if (way === 'api') throw quorumRequiredError(way, quorum)
+  if (method === 'api') throw quorumRequiredError(method, quorum)
   return planAtRest(ctx, options, flags, operator, quorum)
 }
 
@@ -110,30 +110,30 @@ async function planAtRest(
   quorum: NoQuorum,
 ): Promise<DcosPlan> {
   // The files are copied even if TLS keeps us from asking the servers, as after a certificate has expired.
-  const unaskable =
+  const tlsProblem =
     quorum !== 'none' && isTlsRefused(quorum)
-      ? errorMessage(quorum.unknown.find(error => !isTransientOutage(error)))
+      ? errorMessage(quorum.errors.find(error => !isTransientOutage(error)))
       : undefined
   // A master that is down explains the missing answer. Any other error, such as a refusal, leaves the quorum unknown.
-  if (quorum !== 'none' && unaskable === undefined && !quorum.unknown.every(isTransientOutage))
+  if (quorum !== 'none' && tlsProblem === undefined && !quorum.errors.every(isTransientOutage))
     throw quorumUnknownError(quorum)
   const members = await readMemberZxidsFromDisk(ctx)
   if (!members.some(hasReadableMemberDisk)) {
     const reasons = members.map(member => (hasReadableMemberDisk(member) ? '' : `${member.name}: ${member.why}`))
     throw refusedError(
-      `${unaskable ?? 'ZooKeeper has no quorum'}, and its files can't be read on any ${getMasterOrMemberNoun(ctx)}: ${reasons.join('; ')}.`,
+      `${tlsProblem ?? 'ZooKeeper has no quorum'}, and its files can't be read on any ${getMasterOrMemberNoun(ctx)}: ${reasons.join('; ')}.`,
       `make sure that you can reach a ${getMasterOrMemberNoun(ctx)} by SSH`,
       suggest`if the data is lost on all of them:  dcosctl restore latest --only zookeeper --plan`,
     )
   }
   const noDisks = findWhyDisksCannotBeLocked(ctx)
-  const why = `${unaskable ?? 'no ZooKeeper server that answers has a quorum'}, and ${noDisks}`
-  const lockFallback = noDisks === undefined ? undefined : ({ on: 'nothing', why } as const)
+  const reason = `${tlsProblem ?? 'no ZooKeeper server that answers has a quorum'}, and ${noDisks}`
+  const lockFallback = noDisks === undefined ? undefined : ({ lockOn: 'nothing', reason } as const)
   const accepted = lockFallback
     ? []
-    : await acceptMissingLock(ctx, flags, operator, unaskable === undefined ? quorum : 'none')
+    : await acceptMissingLock(ctx, flags, operator, tlsProblem === undefined ? quorum : 'none')
   return buildNoQuorumBackupPlan(
-    { cluster: ctx.file.cluster, members, kind: ctx.file.kind, unaskable },
+    { cluster: ctx.file.cluster, members, kind: ctx.file.kind, tlsProblem },
     { ...options, accepted, lockFallback },
     getGateTimeouts(ctx.file).cluster,
   )
@@ -153,22 +153,22 @@ type NoQuorum = Exclude<QuorumStatus, 'serves'>
  * Returns the error that refuses a backup when the quorum is unknown. A healthy cluster that can't be queried must not
  * get a backup of its disks alone, without apps.
  */
-function quorumUnknownError({ unknown }: Exclude<NoQuorum, 'none'>): DcosctlError {
-  const reasons = [...new Set(unknown.map(errorMessage))].map(reason => reason.replace(/\.$/, ''))
+function quorumUnknownError({ errors }: Exclude<NoQuorum, 'none'>): DcosctlError {
+  const reasons = [...new Set(errors.map(errorMessage))].map(reason => reason.replace(/\.$/, ''))
   return refusedError(
     `dcosctl can't find out whether ZooKeeper has a quorum: ${reasons.join('; ')}.`,
-    ...uniqueSuggestions(unknown.flatMap(reason => findErrorSuggestion(reason) ?? [])),
+    ...uniqueSuggestions(errors.flatMap(reason => findErrorSuggestion(reason) ?? [])),
   )
 }
 
-function acceptOutage({ accept, reason }: BackupMethodFlags, by: string): AcceptedRisk {
-  const what = 'single-master-outage'
-  if (accept?.includes(what) && reason) return { what, by, reason }
+function acceptOutage({ accept, reason }: BackupMethodFlags, userName: string): AcceptedRisk {
+  const risk = 'single-master-outage'
+  if (accept?.includes(risk) && reason) return { what: risk, by: userName, reason }
   throw refusedError(
     'There is only one master: while its ZooKeeper is stopped, the cluster has none.',
     suggest`take a backup without stopping anything:  dcosctl backup`,
-    suggest`or accept the outage:  --accept ${what} --reason '…'`,
-  ).withMissingFlags(toAcceptFlag(what))
+    suggest`or accept the outage:  --accept ${risk} --reason '…'`,
+  ).withMissingFlags(toAcceptFlag(risk))
 }
 
 /**
@@ -179,7 +179,7 @@ function acceptOutage({ accept, reason }: BackupMethodFlags, by: string): Accept
 async function acceptMissingLock(
   ctx: ClusterContext,
   { accept, reason }: BackupMethodFlags,
-  by: string,
+  userName: string,
   quorum: NoQuorum,
 ): Promise<readonly AcceptedRisk[]> {
   const { masters, asked } = await readDiskLocks(ctx)
@@ -187,12 +187,12 @@ async function acceptMissingLock(
     if (quorum !== 'none') throw quorumUnknownError(quorum)
     return []
   }
-  const what = 'no-majority-lock'
-  if (accept?.includes(what) && reason) return [{ what, by, reason }]
+  const risk = 'no-majority-lock'
+  if (accept?.includes(risk) && reason) return [{ what: risk, by: userName, reason }]
   throw refusedError(
     `No ZooKeeper server that answers has a quorum, and ${asked.length} of ${masters} ${getMasterOrMemberNoun(ctx)}s can be reached. That is too few for a lock, so others could change the cluster during the backup.`,
     `make sure that you can reach another ${getMasterOrMemberNoun(ctx)} by SSH`,
-    suggest`or take the backup without a lock:  dcosctl backup --accept ${what} --reason '…'`,
+    suggest`or take the backup without a lock:  dcosctl backup --accept ${risk} --reason '…'`,
   )
 }
 
@@ -212,9 +212,9 @@ async function chooseBackupLockFallback(
   if (method === 'api' && refusal instanceof ZookeeperRefusedError)
     throw refusedError(`ZooKeeper can't be read through its port: ${refusal.message}.`, refusal.remedy)
   const noDisks = findWhyDisksCannotBeLocked(ctx)
-  if (noDisks !== undefined) return { on: 'nothing', why: `${refusal.message}, and ${noDisks}` }
+  if (noDisks !== undefined) return { lockOn: 'nothing', reason: `${refusal.message}, and ${noDisks}` }
   const { masters, asked } = await readDiskLocks(ctx)
-  if (asked.length >= getQuorumSize(masters)) return { on: 'disks', why: refusal.message }
+  if (asked.length >= getQuorumSize(masters)) return { lockOn: 'disks', reason: refusal.message }
   const noun = getMasterOrMemberNoun(ctx)
   throw refusedError(
     `The lock in ZooKeeper is refused (${refusal.message}), and ${asked.length} of ${masters} ${noun}s are too few for the lock on their disks.`,

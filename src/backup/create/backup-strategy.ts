@@ -36,12 +36,12 @@ import type { GateTiming } from '../../plan/types.ts'
 
 interface BackupStrategy {
   /** The method of a backup without `--way`. */
-  readonly defaultWay: OnlineBackupOptions['way']
+  readonly defaultWay: OnlineBackupOptions['method']
   /** Plans a backup that stops nothing. `leaders` limits and shows the wait for leaders other than ZooKeeper's. */
   planOnline(
     ctx: ClusterContext,
     options: OnlineBackupOptions,
-    leaders: { readonly timeoutSeconds: number; readonly waiting: WaitingCallback },
+    leaders: { readonly timeoutSeconds: number; readonly onWaiting: WaitingCallback },
   ): Promise<DcosPlan>
   /** Returns the objects that show the present state, for a comparison with a backup. */
   listLiveObjects(ctx: ClusterContext): Promise<readonly PlannedBackupObject[]>
@@ -51,14 +51,14 @@ const getGateTiming = (ctx: ClusterContext): GateTiming => getGateTimeouts(ctx.f
 
 const dcosBackups: BackupStrategy = {
   defaultWay: 'files',
-  async planOnline(ctx, options, { timeoutSeconds, waiting }) {
+  async planOnline(ctx, options, { timeoutSeconds, onWaiting }) {
     // If the leader just went down, the next one has to recover first.
     const query = () => catchTransientOutage(planFromAvailableMasters(ctx, options))
     const outcome = await pollUntil(
       timeoutSeconds,
       query,
       result => 'value' in result,
-      (_, secondsLeft) => waiting('a Mesos leader and a Marathon leader', secondsLeft),
+      (_, secondsLeft) => onWaiting('a Mesos leader and a Marathon leader', secondsLeft),
     )
     // A hung master can use up the whole wait in one attempt, so try once more: the next attempt skips it.
     const lastOutcome = 'value' in outcome ? outcome : await query()
@@ -70,9 +70,9 @@ const dcosBackups: BackupStrategy = {
 const ensembleBackups: BackupStrategy = {
   defaultWay: 'files',
   async planOnline(ctx, options) {
-    const facts = await discoverEnsembleFacts(ctx, options.way)
-    const compared = await compareAvailable(ctx, facts.unavailable)
-    return buildEnsembleBackupPlan(facts, { ...options, compared }, getGateTiming(ctx))
+    const facts = await discoverEnsembleFacts(ctx, options.method)
+    const comparison = await compareAvailable(ctx, facts.unavailable)
+    return buildEnsembleBackupPlan(facts, { ...options, comparison }, getGateTiming(ctx))
   },
   async listLiveObjects(ctx) {
     const { from, orElse } = await discoverEnsembleFacts(ctx, 'files')
@@ -87,8 +87,8 @@ const connectionStringBackups: BackupStrategy = {
   defaultWay: 'api',
   async planOnline(ctx, options) {
     const facts = await discoverConnectedServers(ctx)
-    const compared = await compareAvailable(ctx, facts.unavailable)
-    return buildConnectionStringBackupPlan(facts, { ...options, compared }, getGateTiming(ctx))
+    const comparison = await compareAvailable(ctx, facts.unavailable)
+    return buildConnectionStringBackupPlan(facts, { ...options, comparison }, getGateTiming(ctx))
   },
   async listLiveObjects(ctx) {
     const { from, orElse } = await discoverConnectedServers(ctx)
@@ -119,15 +119,15 @@ async function planFromAvailableMasters(ctx: ClusterContext, options: OnlineBack
   const { ctx: servingCtx, unavailable } = await excludeUnavailableMasters(ctx)
   const checkSuggestion = suggest`find out more:  dcosctl check`
   try {
-    const [facts, compared] = await Promise.all([discoverCluster(servingCtx), compareAvailable(ctx, unavailable)])
+    const [facts, comparison] = await Promise.all([discoverCluster(servingCtx), compareAvailable(ctx, unavailable)])
     if (!zookeeperMayLead(facts.masters, unavailable))
       throw new NoLeaderError('No ZooKeeper server leads.', checkSuggestion)
-    return buildOnlineBackupPlan(facts, { ...options, unavailable, compared }, getGateTiming(ctx))
+    return buildOnlineBackupPlan(facts, { ...options, unavailable, comparison }, getGateTiming(ctx))
   } catch (error) {
     if (isLoginRequiredError(error)) return planWithoutLeaders(ctx, options, error)
     if (!(error instanceof NoLeaderError) || unavailable.length === 0) throw error
     throw new NoLeaderError(
-      `${unavailable.map(({ why }) => why).join('; ')}. Of the other masters: ${error.message}`,
+      `${unavailable.map(({ reason }) => reason).join('; ')}. Of the other masters: ${error.message}`,
       checkSuggestion,
     )
   }
@@ -136,13 +136,13 @@ async function planFromAvailableMasters(ctx: ClusterContext, options: OnlineBack
 const compareAvailable = (ctx: ClusterContext, downMasters: readonly UnavailableMaster[]): Promise<MemberComparison> =>
   compareMemberZnodeCounts(
     ctx,
-    listMasterNames(ctx).filter(name => !downMasters.some(master => master.name === name && !master.serves)),
+    listMasterNames(ctx).filter(name => !downMasters.some(master => master.name === name && !master.isInQuorum)),
   )
 
 /** True if ZooKeeper may have a leader, possibly on an unreachable master. Followers are enough for a backup. */
 const zookeeperMayLead = (masters: readonly MasterFacts[], downMasters: readonly UnavailableMaster[]): boolean =>
   masters.some(({ leads }) => leads.includes('zookeeper')) ||
-  downMasters.some(({ serves, isReached }) => serves || !isReached)
+  downMasters.some(({ isInQuorum, isReached }) => isInQuorum || !isReached)
 
 /**
  * Plans a backup of a cluster without a Mesos or Marathon leader.
@@ -155,6 +155,6 @@ async function planWithoutLeaders(
 ): Promise<DcosPlan> {
   const { facts, unavailable } = await discoverDespiteMissingLeaders(ctx)
   if (!zookeeperMayLead(facts.masters, unavailable)) throw error
-  const compared = await compareAvailable(ctx, unavailable)
-  return buildOnlineBackupPlan(facts, { ...options, unavailable, compared }, getGateTiming(ctx))
+  const comparison = await compareAvailable(ctx, unavailable)
+  return buildOnlineBackupPlan(facts, { ...options, unavailable, comparison }, getGateTiming(ctx))
 }

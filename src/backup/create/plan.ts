@@ -13,24 +13,24 @@ import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { type BackupMethodFlags, planBackupByMethod } from './backup-method.ts'
 import { addSigningKeyNoteToPlan } from './signature-notes.ts'
 
-export async function planBackup(ctx: ClusterContext, ways: BackupMethodFlags = {}): Promise<DcosPlan> {
+export async function planBackup(ctx: ClusterContext, flags: BackupMethodFlags = {}): Promise<DcosPlan> {
   const store = await ctx.store()
   const { encryption = 'none' } = ctx.file
   const line = createProgressLine(process.stderr)
   let lastSubject: string | undefined
   const waiting: WaitingCallback = (subject, secondsLeft) => {
     const text = `Waiting for ${subject} (at most ${formatDuration(secondsLeft)})`
-    if (ways.progress !== 'plain' && !ways.quiet) line.show(text)
-    if (ways.progress === 'plain' && subject !== lastSubject) writeStderr(`${text}\n`)
+    if (flags.progress !== 'plain' && !flags.quiet) line.show(text)
+    if (flags.progress === 'plain' && subject !== lastSubject) writeStderr(`${text}\n`)
     lastSubject = subject
   }
-  const plan = planBackupByMethod(ctx, { store: store.where, encryption, mayLack: true }, ways, whoami().user, waiting)
+  const plan = planBackupByMethod(ctx, { store: store.where, encryption, mayLack: true }, flags, whoami().user, waiting)
   const [backupPlan] = await Promise.all([plan, refuseWhileRecoveryIsUnfinished(ctx)]).finally(() => line.close())
   // Also in a scheduled backup: it is good, but a restore would be refused.
   const changedSettings = findChangedSettings(ctx)
   if (changedSettings) {
     const warning = wrapText(`Warning: ${formatChangedSettings(changedSettings)}`, defaultWrapColumns)
-    writeStderr(`${[...warning, ...formatBulletPoints(changedSettings.next)].join('\n')}\n`)
+    writeStderr(`${[...warning, ...formatBulletPoints(changedSettings.suggestions)].join('\n')}\n`)
   }
   return addSigningKeyNoteToPlan(ctx, backupPlan)
 }

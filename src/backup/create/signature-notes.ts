@@ -13,15 +13,15 @@ export async function addSigningKeyNoteToPlan(ctx: ClusterContext, plan: DcosPla
 /** Returns the plan's note about the signing key, or undefined if none is needed. */
 async function signatureNote({ signing, file }: ClusterContext): Promise<string | undefined> {
   const ownKey = await signing.ownKey()
-  if (ownKey.is === 'unusable') return formatUnsignedWarning(ownKey)
-  if (ownKey.is === 'missing') return `The backup is signed with a new key, which is made at ${ownKey.path}.`
+  if (ownKey.kind === 'unusable') return formatUnsignedWarning(ownKey)
+  if (ownKey.kind === 'missing') return `The backup is signed with a new key, which is made at ${ownKey.path}.`
   const { publicKey, comment } = ownKey.key
   if (file.signers.some(line => parseSigner(line).publicKey.equals(publicKey))) return undefined
   return `Other accounts and hosts do not trust this account's backups until the cluster file lists its key under \`signers\`: ${signerLine(comment, publicKey)}`
 }
 
-const formatUnsignedWarning = ({ path, why }: { readonly path: string; readonly why: string }): string =>
-  `The backup will not be signed: ${path}: ${why}. To restore it, you will have to accept that.`
+const formatUnsignedWarning = ({ path, reason }: { readonly path: string; readonly reason: string }): string =>
+  `The backup will not be signed: ${path}: ${reason}. To restore it, you will have to accept that.`
 
 /** Formats a key as a line of an `allowed_signers` file. */
 const signerLine = (owner: string, publicKey: Buffer): string => `${owner} ${formatSshPublicKey(publicKey)}`
@@ -36,9 +36,9 @@ export async function ensureSigningKey(
   notify: (text: string) => void,
   { isQuiet = false }: { readonly isQuiet?: boolean } = {},
 ): Promise<void> {
-  const isFirst = (await signing.ownKey()).is === 'missing'
+  const isFirst = (await signing.ownKey()).kind === 'missing'
   const ownKey = await signing.ownOrNewKey()
-  if (ownKey.is === 'unusable') return notify(`Warning: ${formatUnsignedWarning(ownKey)}`)
+  if (ownKey.kind === 'unusable') return notify(`Warning: ${formatUnsignedWarning(ownKey)}`)
   if (!isFirst || isQuiet) return
   const { publicKey, comment } = ownKey.key
   notify(`This account now has a key that signs its backups:

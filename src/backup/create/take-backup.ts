@@ -40,7 +40,7 @@ export const takeBackupHandler: ActionHandler<'take-backup'> = {
     // Check the signature, so that write access to the store is not enough to fake a backup. Without a usable key, our
     // own backup is unsigned too.
     const signature = await checkBackupSignature(store, name, result.manifest, await ctx.signing.trusted())
-    if (signature.by === 'trusted' || (await ctx.signing.ownKey()).is === 'unusable') return 'in-place'
+    if (signature.by === 'trusted' || (await ctx.signing.ownKey()).kind === 'unusable') return 'in-place'
     return { unclear: `there is a backup ${run} in ${store.where}, but it is ${formatSignatureStatus(signature)}` }
   },
 
@@ -49,14 +49,14 @@ export const takeBackupHandler: ActionHandler<'take-backup'> = {
     const { cluster } = ctx.file
     await deleteIncompleteBackup(store, getBackupFolder(cluster, run))
     const startedAt = await getSkewCorrectedBackupTime(ctx)
-    const own = await ctx.signing.ownOrNewKey()
+    const ownKey = await ctx.signing.ownOrNewKey()
     const writer = createBackupWriter({
       store,
       cluster,
       backup: run,
       encryption: encryption === 'none' ? 'none' : (await import('../../store/age.ts')).createAgeEncrypter(encryption),
       readBack: true,
-      signedBy: own.is === 'usable' ? own.key : 'nobody',
+      signedBy: ownKey.kind === 'usable' ? ownKey.key : 'nobody',
     })
     try {
       let bytes = 0
@@ -76,19 +76,19 @@ export const takeBackupHandler: ActionHandler<'take-backup'> = {
           for (const line of describeReplicatedLogProblems({ objects: [facts] }))
             log(toStoredSuggestion(line), 'warning')
       }
-      const finished = (await getSkewCorrectedBackupTime(ctx)).toISOString()
+      const finishedAt = (await getSkewCorrectedBackupTime(ctx)).toISOString()
       await writer.commit({
         dcosctl: dcosctlVersion,
         started: startedAt.toISOString(),
-        finished,
+        finished: finishedAt,
         host: hostname(),
         way,
         absent: way === 'api' ? [...missingItems, apiBackupLacksContainerAndTtlNote] : missingItems,
       })
       const signatureText =
-        own.is === 'usable'
-          ? `signed by ${sshKeyFingerprint(own.key.publicKey)}`
-          : `NOT SIGNED: ${own.path}: ${own.why}`
+        ownKey.kind === 'usable'
+          ? `signed by ${sshKeyFingerprint(ownKey.key.publicKey)}`
+          : `NOT SIGNED: ${ownKey.path}: ${ownKey.reason}`
       const objectCount = objects.length - missingItems.length + absent.length
       return `backup ${run}: ${objectCount} objects, ${formatBytes(bytes)}, ${signatureText}`
     } catch (error) {

@@ -102,8 +102,8 @@ async function* znodeDifferences([oldSide, newSide]: Sides, path: string | undef
   yield* diffDataTrees(oldSide.zookeeper.state, newSide.zookeeper.state, isWanted)
 }
 
-const createSummary = (sides: Sides, { path, stat }: DiffFlags, keep: number): ZnodeDiffSummary =>
-  new ZnodeDiffSummary({ path, stat, keep, isBelowChroot: sides.some(({ chroot }) => chroot) })
+const createSummary = (sides: Sides, { path, stat }: DiffFlags, maxExamples: number): ZnodeDiffSummary =>
+  new ZnodeDiffSummary({ path, stat, maxExamples, isBelowChroot: sides.some(({ chroot }) => chroot) })
 
 const resourceChanges = ([oldSide, newSide]: Sides, { path }: DiffFlags): readonly ResourceChange[] =>
   path === undefined ? diffResources(oldSide.resources, newSide.resources) : []

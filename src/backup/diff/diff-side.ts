@@ -43,7 +43,7 @@ export interface DiffSourceObject {
 export interface DiffSource {
   /** The backup's name, or `live`. */
   readonly name: string
-  readonly says: string
+  readonly label: string
   /** Who signed it, if it is a backup. */
   readonly signature?: string | undefined
   /** The chroot that its paths are below. */
@@ -87,13 +87,13 @@ export async function loadDiffSide(
       throw damagedObjectError(source, object, error)
     }
   }
-  const { name, says, signature, chroot = '', versions } = source
+  const { name, label, signature, chroot = '', versions } = source
   const versionResources = versionsToDiffableResources({ ...versions, ZooKeeper: zookeeper?.serverVersion })
-  return { name, says, signature, chroot, zookeeper, resources: [...versionResources, ...resources] }
+  return { name, label, signature, chroot, zookeeper, resources: [...versionResources, ...resources] }
 }
 
 /** The function that extracts resources from each kind of object. */
-const readers: ReadonlyMap<string, (plain: AsyncIterable<Uint8Array>) => Promise<readonly NamedResourcesOfOneKind[]>> =
+const readers: ReadonlyMap<string, (stream: AsyncIterable<Uint8Array>) => Promise<readonly NamedResourcesOfOneKind[]>> =
   new Map([
     ['replicated-logs', async plaintext => extractReplicatedLogAgents(await decodeLogArchive(plaintext))],
     ['mesos-registry', async plaintext => parseMesosRegistryResources(await parseJsonStream(plaintext))],

@@ -39,7 +39,7 @@ export function formatDiffReport(report: DiffReport): string {
   ].join('\n')
 }
 
-const describeSide = (label: string, { says, signature }: LoadedDiffSide): readonly string[] => [
+const describeSide = (label: string, { label: says, signature }: LoadedDiffSide): readonly string[] => [
   `${label} ${says}`,
   ...(signature === undefined ? [] : wrapText(signature, defaultWrapColumns - 5).map(line => `     ${line}`)),
 ]

@@ -64,7 +64,7 @@ async function* listOlderBackups(ctx: ClusterContext, backup: string): AsyncGene
   let count = 0
   let isOlder = false
   for await (const entry of (await getBackupCatalog(ctx)).newestFirst()) {
-    if (isOlder && entry.is === 'whole' && entry.signed.by === 'trusted') yield entry.backup
+    if (isOlder && entry.kind === 'whole' && entry.signed.by === 'trusted') yield entry.backup
     if (isOlder && ++count === maxBackupsSearched) return
     isOlder ||= entry.backup === backup
   }

@@ -37,7 +37,7 @@ export async function openBackupDiffSource(
   const decrypt = identity === undefined ? undefined : await loadAgeDecrypter(identity)
   return {
     name,
-    says: `${name}, taken ${manifest.finished}`,
+    label: `${name}, taken ${manifest.finished}`,
     signature: formatSignatureStatus(signature),
     chroot: getBackupChroot(manifest),
     versions: versionsIn(manifest),
@@ -74,7 +74,7 @@ export async function openLiveDiffSource(ctx: ClusterContext, signal: AbortSigna
   const marathon = getSourceNode('marathon-groups')
   return {
     name: 'live',
-    says: `the cluster now, ${new Date().toISOString()}`,
+    label: `the cluster now, ${new Date().toISOString()}`,
     chroot: getChroot(ctx.file),
     versions: {
       Mesos: mesos && (await fetchMesosVersion(createNodeServiceHttpClient(ctx, mesos, 'mesos'))),

@@ -18,7 +18,7 @@ export interface NamedResourcesOfOneKind {
   readonly kind: string
   readonly items: ReadonlyMap<string, unknown>
   /** Whether the values of a field may be shown, and not only its name. */
-  readonly shown: (field: string) => boolean
+  readonly isShown: (field: string) => boolean
 }
 
 export interface FieldChange {
@@ -59,14 +59,14 @@ export function findResourceKindsOnOneSideOnly(
 }
 
 function diffKind(
-  { kind, items: oldItems, shown }: NamedResourcesOfOneKind,
+  { kind, items: oldItems, isShown }: NamedResourcesOfOneKind,
   { items: newItems }: NamedResourcesOfOneKind,
 ): readonly ResourceChange[] {
   const names = [...new Set([...oldItems.keys(), ...newItems.keys()])].sort()
   return names.flatMap((name): readonly ResourceChange[] => {
     if (!oldItems.has(name)) return [{ kind, name, change: 'added', fields: [] }]
     if (!newItems.has(name)) return [{ kind, name, change: 'removed', fields: [] }]
-    const fields = diffFields(oldItems.get(name), newItems.get(name), '', shown)
+    const fields = diffFields(oldItems.get(name), newItems.get(name), '', isShown)
     return fields.length > 0 ? [{ kind, name, change: 'changed', fields }] : []
   })
 }
@@ -75,7 +75,7 @@ function diffFields(
   before: unknown,
   after: unknown,
   field: string,
-  shown: NamedResourcesOfOneKind['shown'],
+  shown: NamedResourcesOfOneKind['isShown'],
 ): readonly FieldChange[] {
   if (isDeepStrictEqual(before, after)) return []
   if (isObject(before) && isObject(after)) {
@@ -90,12 +90,12 @@ function diffFields(
 const formatValue = (value: unknown): string =>
   value === undefined ? 'nothing' : typeof value === 'string' ? value : JSON.stringify(value)
 
-/** @param shown whether the value of a field may be printed */
+/** @param isShown whether the value of a field may be printed */
 const toResources = (
   kind: string,
   items: Iterable<readonly [name: string, value: unknown]>,
-  shown: NamedResourcesOfOneKind['shown'] = () => true,
-): NamedResourcesOfOneKind => ({ kind, items: new Map(items), shown })
+  isShown: NamedResourcesOfOneKind['isShown'] = () => true,
+): NamedResourcesOfOneKind => ({ kind, items: new Map(items), isShown })
 
 /** The fields whose values may be printed. Other fields may contain secrets, so we show only that they changed. */
 const plainFields = new Set([
@@ -192,7 +192,7 @@ export function parseMesosFlagResources(body: unknown): readonly NamedResourcesO
   )
   // Show the values of plain flags only. Secret flags were wrapped in an object above, and fields of objects are
   // hidden.
-  return [{ kind: 'Mesos flags', items, shown: field => field === '' }]
+  return [{ kind: 'Mesos flags', items, isShown: field => field === '' }]
 }
 
 export function versionsToDiffableResources(

@@ -10,7 +10,7 @@ export interface SubtreeChanges {
   data: number
   acl: number
   stat: number
-  /** The first differences in the subtree, up to the `keep` option. */
+  /** The first differences in the subtree, up to the `maxExamples` option. */
   readonly first: ZnodeDifference[]
 }
 
@@ -22,7 +22,7 @@ export interface ZnodeSummaryOptions {
   /** Differences are grouped by the children of this path. */
   readonly path: string | undefined
   /** How many differences to keep in each subtree. */
-  readonly keep: number
+  readonly maxExamples: number
   /** True if a znode counts as changed when only its metadata (`stat`) differs. */
   readonly stat: boolean
   /** Below a chroot, `/zookeeper` belongs to an application. */
@@ -46,7 +46,7 @@ export class ZnodeDiffSummary {
       ? groupIn(this.#separate, separateGroup)
       : groupIn(this.#groups, subtreeOf(difference.path, this.#options.path))
     count(group, difference)
-    if (group.first.length < this.#options.keep) group.first.push(difference)
+    if (group.first.length < this.#options.maxExamples) group.first.push(difference)
     return true
   }
 

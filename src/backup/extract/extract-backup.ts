@@ -51,22 +51,22 @@ export async function extractBackup(store: Store, cluster: string, manifest: Man
   const assertAllFree = () => Promise.all(extractions.map(({ name }) => assertNameIsFree(folder, name)))
   await assertAllFree()
 
-  const objects = await removeFolderAfter(await mkdtemp(join(folder, '.dcosctl-extract-')), async staging => {
+  const objects = await removeFolderAfter(await mkdtemp(join(folder, '.dcosctl-extract-')), async stagingDir => {
     const written = []
-    for (const [at, each] of extractions.entries()) {
-      const plain = readBackupObject({ store, cluster, backup }, each.object, decrypt)
-      const counts = await writeObject(plain, each, join(staging, String(at))).catch((error: unknown) => {
+    for (const [i, each] of extractions.entries()) {
+      const plaintext = readBackupObject({ store, cluster, backup }, each.object, decrypt)
+      const counts = await writeObject(plaintext, each, join(stagingDir, String(i))).catch((error: unknown) => {
         throw explainFailure(error, backup, each)
       })
       written.push({ name: each.object.name, kind: each.object.content.kind, path: join(folder, each.name), ...counts })
     }
     await assertAllFree()
-    for (const [at, { name }] of extractions.entries()) await moveIntoPlace(join(staging, String(at)), folder, name)
+    for (const [i, { name }] of extractions.entries()) await moveIntoPlace(join(stagingDir, String(i)), folder, name)
     return written
   })
 
-  const rows = objects.map(({ bytes, files }, at) => {
-    const { name, isUnpacked } = extractions[at] ?? {}
+  const rows = objects.map(({ bytes, files }, i) => {
+    const { name, isUnpacked } = extractions[i] ?? {}
     return [formatBytes(bytes), String(files), `${name}${isUnpacked ? '/' : ''}`]
   })
   const skipped = objects.flatMap(({ path, skipped: names }) => names.map(name => toPrintableLine(join(path, name))))

@@ -35,8 +35,8 @@ export async function inspectReplicatedLog(
 ): Promise<Inspected> {
   const logs = await checkReplicatedLogsAtPath(path, chosenLog).catch((error: unknown) => {
     if (!(error instanceof BrokenArchiveError)) throw error
-    const what = `The data in ${path} can't be verified: ${errorMessage(error)}.`
-    throw new DcosctlError('CHECK_FAILED', { what, state: 'Nothing was changed.', cause: error })
+    const message = `The data in ${path} can't be verified: ${errorMessage(error)}.`
+    throw new DcosctlError('CHECK_FAILED', { what: message, state: 'Nothing was changed.', cause: error })
   })
   const verdicts = json ? logs.slice(0, 1) : logs
   const [firstVerdict] = verdicts
@@ -99,8 +99,8 @@ async function checkReplicatedLogsAtPath(
   )
 }
 
-const checkFailedError = (what: string, suggestion: Suggestion) =>
-  new DcosctlError('CHECK_FAILED', { what, state: 'Nothing was changed.', next: [suggestion] })
+const checkFailedError = (message: string, suggestion: Suggestion) =>
+  new DcosctlError('CHECK_FAILED', { what: message, state: 'Nothing was changed.', next: [suggestion] })
 
 /**
  * True for a CURRENT or MANIFEST file, either of which marks a LevelDB folder. A folder with only one of them is a

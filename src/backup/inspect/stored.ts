@@ -36,14 +36,14 @@ export async function openStoredZookeeperFiles(
   { config, identity }: ConfigAndIdentityFlags,
 ): Promise<StoredZookeeperFiles> {
   const file = await loadConfig({ config })
-  const signing = openAccountSigningKeys(file, process.env)
-  const mainCtx = { file, signing, store: () => openStore(file) }
+  const signingKeys = openAccountSigningKeys(file, process.env)
+  const mainCtx = { file, signing: signingKeys, store: () => openStore(file) }
   const location = await findStoreThatHasBackup(mainCtx, backupName)
   const ctx = getContextForStore(mainCtx, location.store)
   const store = await ctx.store()
   const manifest = await loadBackupManifest(ctx, location.backup)
   const backupRef = { store, cluster: file.cluster.name, backup: manifest.backup }
-  const signature = await checkBackupSignature(store, backupRef.cluster, manifest, await signing.trusted())
+  const signature = await checkBackupSignature(store, backupRef.cluster, manifest, await signingKeys.trusted())
   if (signature.by !== 'trusted') writeStderr(`Warning: ${backupRef.backup} is ${formatSignatureStatus(signature)}.\n`)
   const kind = manifest.objects.some(candidate => hasObjectKind(candidate, 'zookeeper-znodes'))
     ? 'zookeeper-znodes'

@@ -51,7 +51,7 @@ export function formatZookeeperSummary(
   inspection: InspectedZookeeperState,
   { subtrees }: ZnodeTreeStats,
 ): string {
-  const rows = subtrees.map(each => [String(each.znodes), formatBytes(each.bytes), toPrintableLine(each.path)])
+  const rows = subtrees.map(row => [String(row.znodes), formatBytes(row.bytes), toPrintableLine(row.path)])
   return [
     ...formatInspectionHeader(path, inspection),
     '',
@@ -167,12 +167,12 @@ export function inexactZookeeperStateError(
       next: [suggest`see what is unproven:  dcosctl backup show ${path}`],
     })
   const reachedZxid = formatHex(inspection.zxid)
-  const what =
+  const message =
     requestedZxid !== undefined && inspection.zxid < requestedZxid
       ? `${path} reaches only to ${reachedZxid}, not to ${formatHex(requestedZxid)}.${formatFirstNote(notes)}`
       : `${path} is complete only up to ${reachedZxid}.${formatFirstNote(notes)}`
   return new DcosctlError('CHECK_FAILED', {
-    what,
+    what: message,
     state: `What was printed is the state at ${reachedZxid}; later transactions are missing in these files. Nothing was changed.`,
     next: [suggestion],
   })

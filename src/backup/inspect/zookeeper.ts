@@ -78,7 +78,7 @@ export async function inspectZookeeper(flags: InspectZookeeperFlags, output: Wri
       suggest`see what changed since:  dcosctl backup diff ${files}`,
     )
   if (flags.log) return { error: await writeChanges(flags, stored, upTo, output) }
-  const inspection = await rebuildZookeeperStateFromFiles(files, { upTo, fuzzEnd, stored })
+  const inspection = await rebuildZookeeperStateFromFiles(files, { upTo, fuzzEnd, storedFiles: stored })
   const error = inexactZookeeperStateError(files, inspection, upTo)
   if (inspection.claim === 'none') {
     if (flags.stats && json) return { error, json: headJson(inspection) }
@@ -208,24 +208,24 @@ interface ReadZookeeperStateOptions {
   readonly upTo: bigint | undefined
   /** The value of `--fuzz-end`, which overrides the one in a manifest. */
   readonly fuzzEnd: bigint | undefined
-  readonly stored: StoredZookeeperFiles | undefined
+  readonly storedFiles: StoredZookeeperFiles | undefined
 }
 
 /** Rebuilds ZooKeeper's state from its files. @throws DcosctlError USAGE if `path` can't be inspected; disk errors */
 export async function rebuildZookeeperStateFromFiles(
   path: string,
-  { upTo, fuzzEnd, stored }: ReadZookeeperStateOptions,
+  { upTo, fuzzEnd, storedFiles }: ReadZookeeperStateOptions,
 ): Promise<ZookeeperInspection> {
-  if (stored) {
-    const inspection = await rebuildAndVerifyZookeeperTree(await stored.open(), {
+  if (storedFiles) {
+    const inspection = await rebuildAndVerifyZookeeperTree(await storedFiles.open(), {
       upTo,
-      fuzzEnd: fuzzEnd ?? stored.fuzzEnd,
+      fuzzEnd: fuzzEnd ?? storedFiles.fuzzEnd,
     })
-    if (!stored.apiCopy || inspection.claim === 'none') return inspection
+    if (!storedFiles.apiCopy || inspection.claim === 'none') return inspection
     return {
       ...inspection,
       base: 'a copy through the API',
-      claim: stored.apiCopy.isExact ? inspection.claim : 'unproven',
+      claim: storedFiles.apiCopy.isExact ? inspection.claim : 'unproven',
     }
   }
   try {

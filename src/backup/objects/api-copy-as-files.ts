@@ -18,7 +18,7 @@ export interface ApiCopyAsFiles {
 export async function convertApiCopyToFiles(plaintext: AsyncIterable<Uint8Array>): Promise<ApiCopyAsFiles> {
   const snapshot = new SnapshotBuilder()
   let newestZxid = 0n
-  const header = await parseZnodeApiDump(plaintext, ({ path, data, acl, created }, stat) => {
+  const header = await parseZnodeApiDump(plaintext, ({ path, data, acl, createdCount }, stat) => {
     const czxid = BigInt(stat.czxid)
     const mzxid = BigInt(stat.mzxid)
     const pzxid = BigInt(stat.pzxid)
@@ -33,7 +33,7 @@ export async function convertApiCopyToFiles(plaintext: AsyncIterable<Uint8Array>
       mzxid,
       pzxid,
       ephemeralOwner,
-      cversion: created,
+      cversion: createdCount,
     })
   })
   const zxid = maxZxid(newestZxid, BigInt(header.zxid ?? 0))

@@ -43,10 +43,10 @@ export const openConnectionStringClusterFileSource = createFileSource(({ connect
 /** Copies whole known_hosts files, so that agents, certificate authorities and revoked keys are included. */
 export const openKnownHostsSource: ObjectSourceOpener = async ({ file }) => {
   const files = createSshFileCache()
-  const ways = await Promise.all(
+  const routes = await Promise.all(
     file.masters.map(master => resolveSshRoute(getSshTarget(file, master), file.ssh, files)),
   )
-  const usedPaths = ways.flat().flatMap(({ known }) => known.map(({ where }) => where.replace(/:\d+$/, '')))
+  const usedPaths = routes.flat().flatMap(({ known }) => known.map(({ where }) => where.replace(/:\d+$/, '')))
   const paths = [...new Set([...file.ssh.knownHosts, ...usedPaths])]
   const texts = await Promise.all(paths.map(async path => `# ${path}\n${await files.text(expandTilde(path))}\n`))
   return {

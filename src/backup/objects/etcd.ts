@@ -29,7 +29,7 @@ export const openEtcdSource: ObjectSourceOpener = async (ctx, { from }, signal) 
   const host = await ctx.hosts.host(from)
   const stdout = await host.stream(script, {
     purpose: 'backing up etcd',
-    as: 'root',
+    runAs: 'root',
     variables: {
       v2KeysName,
       maxV2KeysBytes,
@@ -45,8 +45,8 @@ export const openEtcdSource: ObjectSourceOpener = async (ctx, { from }, signal) 
     idleTimeoutMs: exportIdleTimeoutMs,
     signal,
   })
-  const { plain, result } = decodeWhileCopying(stdout, validateEtcdBackupArchive)
-  return { plain, content: () => ({ kind: 'etcd', from, ...result() }) }
+  const { stream, result } = decodeWhileCopying(stdout, validateEtcdBackupArchive)
+  return { plain: stream, content: () => ({ kind: 'etcd', from, ...result() }) }
 }
 
 const snapshotName = 'etcd_snapshot.db'

@@ -20,7 +20,7 @@ export async function openIamDump(ctx: ClusterContext, node: string, signal?: Ab
   const host = await ctx.hosts.host(node)
   return host.stream(script, {
     purpose: 'dumping the IAM database',
-    as: 'root',
+    runAs: 'root',
     variables: {
       dumpCommand: iamBackupCommand,
       timeoutSeconds: exportTimeoutSeconds,
@@ -32,8 +32,8 @@ export async function openIamDump(ctx: ClusterContext, node: string, signal?: Ab
 }
 
 export const openIamDatabaseSource: ObjectSourceOpener = async (ctx, { from }, signal) => {
-  const { plain, result } = decodeWhileCopying(await openIamDump(ctx, from, signal), validateSqlDump)
-  return { plain, content: () => ({ kind: 'iam-database', from, ...result() }) }
+  const { stream, result } = decodeWhileCopying(await openIamDump(ctx, from, signal), validateSqlDump)
+  return { plain: stream, content: () => ({ kind: 'iam-database', from, ...result() }) }
 }
 
 /** Matches the statements that a dump may start with, after comments and empty lines. */

@@ -31,7 +31,7 @@ const jsonApiSource =
     // Look up the leader again, because it may have changed since planning. Other masters know less, or nothing.
     const from = await leaders[serviceName](ctx)
     const service = createNodeServiceHttpClient(ctx, from, serviceName)
-    const response = await service.request({ path, big: true })
+    const response = await service.request({ path, isLarge: true })
     const description = objectContentSchema.parse({
       kind: what,
       from,
@@ -57,7 +57,7 @@ const leaders = {
  */
 async function assertStillLeader(master: HttpService): Promise<void> {
   if ((await fetchMasterLeadershipAndRecovery(master)).standing === 'leading') return
-  throw new NoLeaderError(`${master.says} stopped leading in the meantime`, suggest`find out more:  dcosctl check`)
+  throw new NoLeaderError(`${master.label} stopped leading in the meantime`, suggest`find out more:  dcosctl check`)
 }
 
 const registrySchema = z

@@ -20,19 +20,19 @@ export const openMasterConfigFilesSource: ObjectSourceOpener = async (ctx, { fro
   const host = await ctx.hosts.host(from)
   const stdout = await host.stream(packMasterFilesScript, {
     purpose: 'copying its settings',
-    as: 'root',
+    runAs: 'root',
     variables: { base: dcosctlDataDirOnNode, paths: masterConfigFiles.join(' ') },
     idleTimeoutMs: streamIdleTimeoutMs,
     signal,
   })
-  const { plain, result } = decodeWhileCopying(stdout, async copy => {
+  const { stream, result } = decodeWhileCopying(stdout, async copy => {
     const { files, clusterId, version } = await summarizeNodeFilesArchive(copy)
     if (clusterId === ctx.file.cluster.id) return version === undefined ? { files } : { files, version }
     throw new OperationError(
       `the files of ${from} are of cluster ${clusterId ?? 'unknown'}, not of ${ctx.file.cluster.id}`,
     )
   })
-  return { plain, content: () => ({ kind: 'node-files', from, ...result() }) }
+  return { plain: stream, content: () => ({ kind: 'node-files', from, ...result() }) }
 }
 
 interface NodeFilesSummary {
@@ -81,14 +81,14 @@ export const openMemberConfigFilesSource: ObjectSourceOpener = async (ctx, { fro
   const host = await ctx.hosts.host(from)
   const stdout = await host.stream(packMemberFilesScript, {
     purpose: 'copying its settings',
-    as: { user },
+    runAs: { user },
     variables: { unit },
     args,
     idleTimeoutMs: streamIdleTimeoutMs,
     signal,
   })
-  const { plain, result } = decodeWhileCopying(stdout, summarizeNodeFilesArchive)
-  return { plain, content: () => ({ kind: 'node-files', from, files: result().files }) }
+  const { stream, result } = decodeWhileCopying(stdout, summarizeNodeFilesArchive)
+  return { plain: stream, content: () => ({ kind: 'node-files', from, files: result().files }) }
 }
 
 /** Also keeps the facts of `from` and `orElse` as their last healthy records. Leaves out a node that can't be asked. */
@@ -117,12 +117,12 @@ export const openGenconfSource: ObjectSourceOpener = async (ctx, { from }, signa
   )
   const stdout = await host.stream(script, {
     purpose: 'copying genconf',
-    as: 'root',
+    runAs: 'root',
     idleTimeoutMs: streamIdleTimeoutMs,
     signal,
   })
-  const { plain, result } = decodeWhileCopying(stdout, validateGenconfArchive)
-  return { plain, content: () => ({ kind: 'bootstrap-genconf', from, path: genconf, serve, files: result() }) }
+  const { stream, result } = decodeWhileCopying(stdout, validateGenconfArchive)
+  return { plain: stream, content: () => ({ kind: 'bootstrap-genconf', from, path: genconf, serve, files: result() }) }
 }
 
 /**

@@ -38,8 +38,8 @@ export const exportIdleTimeoutMs = (exportTimeoutSeconds + 40) * 1000
 
 interface PassThroughWithDecodedResult<T> {
   /** The source's bytes, unchanged. Ends after `decode` has read everything, and fails as soon as `decode` does. */
-  readonly plain: AsyncIterable<Uint8Array>
-  /** Returns the result of `decode`. @throws Error if called before `plain` has ended */
+  readonly stream: AsyncIterable<Uint8Array>
+  /** Returns the result of `decode`. @throws Error if called before `stream` has ended */
   result(): T
 }
 
@@ -65,7 +65,7 @@ export function decodeWhileCopying<T>(
     }
   }
   return {
-    plain: plain(),
+    stream: plain(),
     result() {
       if (!decodeResult) throw new Error('what is in it is known once the stream has ended')
       return decodeResult.as

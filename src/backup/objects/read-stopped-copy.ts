@@ -50,7 +50,7 @@ export async function streamCopyTakenWhileStopped(
   const data = await getServiceUnitAndCopyFolder(ctx, node, service, run)
   return host.stream(script, {
     purpose: 'reading the stopped copy',
-    as: data,
+    runAs: data,
     variables: { folder: data.copy },
     idleTimeoutMs: streamIdleTimeoutMs,
     signal,

@@ -70,7 +70,7 @@ async function hotCopy(ctx: ClusterContext, node: NodeName, signal: AbortSignal)
   const script = buildLogCopyScript({ root: data.root, timeoutSeconds: copyTimeoutSeconds })
   return host.stream(script, {
     purpose: 'copying the replicated logs',
-    as: data,
+    runAs: data,
     idleTimeoutMs: streamIdleTimeoutMs,
     signal,
   })
@@ -83,7 +83,7 @@ interface Copy {
   readonly concerns: readonly string[]
   /** The last position of the registry's log. */
   readonly end: number
-  readonly compared: Compared
+  readonly comparison: Compared
 }
 
 type Compared = { readonly behind: string[] } | { readonly notCompared: string }
@@ -117,7 +117,7 @@ async function copyNewestReplicatedLogs(
   const { from, bytes, logs, end } = bestCopy
   // Every write is in the logs of a majority, so the longest log among a majority has all writes.
   const isNewest = endPositions.length >= getQuorumSize(ctx.file.masters.length) && end === Math.max(...endPositions)
-  const comparison = 'notCompared' in bestCopy.compared && isNewest ? { behind: [] } : bestCopy.compared
+  const comparison = 'notCompared' in bestCopy.comparison && isNewest ? { behind: [] } : bestCopy.comparison
   return {
     from,
     plain: bytesToStream(bytes),
@@ -134,7 +134,7 @@ async function copyNewestReplicatedLogs(
 const isWhole = ({ concerns }: Copy): boolean => concerns.length === 0
 
 const isCurrent = (copy: Copy): boolean =>
-  isWhole(copy) && 'behind' in copy.compared && copy.compared.behind.length === 0
+  isWhole(copy) && 'behind' in copy.comparison && copy.comparison.behind.length === 0
 
 const isBetter = (copy: Copy, otherCopy: Copy): boolean =>
   isCurrent(copy) || (isWhole(copy) === isWhole(otherCopy) ? copy.end > otherCopy.end : isWhole(copy))
@@ -149,14 +149,14 @@ async function readCopy(
   const verdicts = await decodeLogArchive(Readable.from([bytes]))
   const logs = replicatedLogsToManifestFields(from, verdicts)
   const soundLogs = verdicts.filter(verdict => verdict.sound)
-  const replicas = new Map(soundLogs.map(({ log, settled }) => [log, settled]))
+  const replicas = new Map(soundLogs.map(({ log, settledReplica }) => [log, settledReplica]))
   return {
     from,
     bytes,
     logs,
     concerns: soundLogs.flatMap(({ log, concerns }) => concerns.map(concern => `${log}: ${concern}`)),
     end: replicas.get('replicated_log')?.end ?? 0,
-    compared: await compare(ctx, replicas, leaderState),
+    comparison: await compare(ctx, replicas, leaderState),
   }
 }
 

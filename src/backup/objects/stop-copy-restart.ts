@@ -36,7 +36,7 @@ export const stopCopyAndRestartServiceHandler: ActionHandler<'copy-stopped'> = {
       return 'under-way'
     const { unit, root, copy } = await getServiceUnitAndCopyFolder(ctx, node, service, run)
     const output = await runScriptOrThrow(host, `looking at ${unit}`, probeScript, {
-      as: 'root',
+      runAs: 'root',
       variables: { unit, root, folder: copy },
       timeoutMs: requestTimeoutMs,
     })
@@ -82,7 +82,7 @@ export const startServiceAfterCopyHandler: ActionHandler<'start-again'> = {
     const { unit, label } = await getServiceUnitAndCopyFolder(ctx, node, service, run)
     for (const { part, attempt } of mustEndFirst) await endStep(host, { run, part: partIdForAttempt(part, attempt) })
     await runScriptOrThrow(host, `starting ${unit}`, startScript, {
-      as: 'root',
+      runAs: 'root',
       variables: { unit },
       timeoutMs: requestTimeoutMs * 2,
     })
@@ -100,7 +100,7 @@ async function endStep(host: Host, name: { readonly run: string; readonly part: 
   if ((await getNodeStepState(host, name)).state !== 'running') return
   const { unit } = getStepFoldersAndUnit(name)
   await runScriptOrThrow(host, `ending ${unit}`, 'systemctl stop "$1.service"', {
-    as: 'root',
+    runAs: 'root',
     args: [unit],
     timeoutMs: requestTimeoutMs,
   })
@@ -117,7 +117,7 @@ function buildCopyScript(
   const copyScript =
     service === 'zookeeper'
       ? withVariables(zookeeperCopyScript, { root, keepIn: folder })
-      : buildLogCopyScript({ root, timeoutSeconds: maxDowntimeSeconds, keep: folder })
+      : buildLogCopyScript({ root, timeoutSeconds: maxDowntimeSeconds, keepFolder: folder })
   const earlierCopies = `${root}/${stoppedCopyFolderPrefix}`
   return withVariables(stopAndCopyScript, {
     service,

@@ -146,7 +146,7 @@ function decodeCopy(
   query: (exactAt: bigint, copy: ZookeeperArchiveSummary) => Promise<ServerFacts>,
 ): ObjectSource {
   const maxKeptBytes = serverVersionHasTreeDigest(version) === false ? 0 : smallCopyBytes
-  const { plain, result } = decodeWhileCopying(stdout, async copy => {
+  const { stream, result } = decodeWhileCopying(stdout, async copy => {
     const summary = await decodeArchiveAndCheckTreeDigest(copy, { fuzzEnd, maxKeptBytes, copyAgain }).catch(
       (error: unknown) => {
         if (!(error instanceof TreeDigestMismatchError)) throw error
@@ -175,7 +175,7 @@ function decodeCopy(
       ...marks,
     }
   })
-  return { from, plain, content: result }
+  return { from, plain: stream, content: result }
 }
 
 const commitTimeoutMs = 10_000

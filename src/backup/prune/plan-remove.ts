@@ -46,7 +46,7 @@ export async function planRemoveBackup(
     cluster,
     backup,
     manifest: digest,
-    by: whoami().user,
+    user: whoami().user,
     reason,
   })
   if (!('manifest' in result)) return { plan, preview: `${backup} is damaged: ${result.problem}\n`, warning: '' }
@@ -109,5 +109,5 @@ function describeRemovalImpact(
   const way = [...findUpgradeRestorePoints(backups, now), ...findProtectedRestorePoints(goodBackups, shrinkLimit)].find(
     ({ candidates }) => candidates[0] === target && (newestNotes.length === 0 || candidates.length === 1),
   )
-  return way ? [...newestNotes, `${lastWayText} prune keeps it (${way.because}).`] : newestNotes
+  return way ? [...newestNotes, `${lastWayText} prune keeps it (${way.reason}).`] : newestNotes
 }

@@ -88,7 +88,7 @@ export async function planPrune(ctx: ClusterContext, now: Date): Promise<PrunePl
           ({ backup, lastWrite }) =>
             `${backup} is incomplete: interrupted or still being written. Last write ${age(lastWrite)} ago, deleted after ${retention.leftoversAfter}`,
         ),
-      ...omitFalse(removalCaveat?.says ?? false, areLocksHidden && hiddenLocks),
+      ...omitFalse(removalCaveat?.message ?? false, areLocksHidden && hiddenLocks),
     ],
   })
   const takenAt = new Map(backups.assessed.map(entry => [entry.backup, entry.takenAt]))
@@ -120,8 +120,8 @@ async function respectObjectLocks(
   )
   return {
     decisions: decisions.map((decision, index) => {
-      const because = describeObjectLocks([locks[index]])
-      return because === undefined ? decision : { ...decision, isKept: true, because }
+      const reason = describeObjectLocks([locks[index]])
+      return reason === undefined ? decision : { ...decision, isKept: true, because: reason }
     }),
     areLocksHidden: locks.includes('unknown'),
   }

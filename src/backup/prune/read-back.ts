@@ -16,11 +16,13 @@ import { findDamagedObjects } from '../../store/verify-backup.ts'
 import { verifyBackupToRecordDamage } from '../verify/record-damage.ts'
 import { decideRetention, type PruneRules } from './retention.ts'
 
-type ReadBack = { readonly is: 'intact' } | { readonly is: 'damaged' | 'unreadable' | 'gone'; readonly why: string }
+type ReadBack =
+  | { readonly kind: 'intact' }
+  | { readonly kind: 'damaged' | 'unreadable' | 'gone'; readonly reason: string }
 
 /** Everything that one prune has read from one store so far. */
 interface PruneCache {
-  readonly known: BackupMetadataCache
+  readonly cache: BackupMetadataCache
   readonly readBacks: Map<string, ReadBack>
   storeTime?: Promise<Date | undefined>
 }
@@ -28,7 +30,7 @@ interface PruneCache {
 const getCachesByStore = oncePerContext(() => new Map<ClusterContext['store'], PruneCache>())
 
 const getCache = (ctx: ClusterContext): PruneCache =>
-  getOrCreate(getCachesByStore(ctx), ctx.store, () => ({ known: createBackupMetadataCache(), readBacks: new Map() }))
+  getOrCreate(getCachesByStore(ctx), ctx.store, () => ({ cache: createBackupMetadataCache(), readBacks: new Map() }))
 
 export const getPruneRules = ({ file }: Pick<ClusterContext, 'file'>, rules: RetentionRules): PruneRules => ({
   keep: rules.keep,
@@ -47,14 +49,14 @@ export async function recheckReasonToKeepBackup(
   log: (text: string) => void,
 ): Promise<string | undefined> {
   const memory = getCache(ctx)
-  const { known, readBacks } = memory
-  const listed = (await (await getBackupCatalog({ ...ctx, store: async () => store }, { known })).all()).assessed
+  const { cache, readBacks } = memory
+  const listed = (await (await getBackupCatalog({ ...ctx, store: async () => store }, { cache })).all()).assessed
 
   const decide = (now: Date, isUnreadable: (result: ReadBack | undefined) => boolean) => {
     const backups = listed.map(candidate => {
       const result = readBacks.get(candidate.backup)
-      return result?.is === 'damaged' || result?.is === 'gone'
-        ? { ...candidate, problem: createDamageProblem(result.why) }
+      return result?.kind === 'damaged' || result?.kind === 'gone'
+        ? { ...candidate, problem: createDamageProblem(result.reason) }
         : candidate
     })
     const unreadable = new Set(listed.flatMap(entry => (isUnreadable(readBacks.get(entry.backup)) ? entry.backup : [])))
@@ -65,11 +67,11 @@ export async function recheckReasonToKeepBackup(
   }
   const findReasonToKeep = async (now: Date): Promise<string | undefined> => {
     for (;;) {
-      const { reason, reliedOn } = decide(now, result => result?.is === 'unreadable')
-      const unread = reliedOn.find(entry => !readBacks.has(entry.backup))
-      if (reason !== undefined || !unread) return reason
-      log(`reading back ${unread.backup}`)
-      readBacks.set(unread.backup, await readBack(ctx, store, unread))
+      const { reason, reliedOn } = decide(now, result => result?.kind === 'unreadable')
+      const unreadEntry = reliedOn.find(entry => !readBacks.has(entry.backup))
+      if (reason !== undefined || !unreadEntry) return reason
+      log(`reading back ${unreadEntry.backup}`)
+      readBacks.set(unreadEntry.backup, await readBack(ctx, store, unreadEntry))
     }
   }
 
@@ -77,7 +79,7 @@ export async function recheckReasonToKeepBackup(
   if (reason !== undefined) return reason
   // This host's clock may be ahead of the store's. Reading the store's clock needs a write, so do it only if an earlier
   // time could keep the backup.
-  if (decide(new Date(0), result => result?.is !== 'intact').reason === undefined) return undefined
+  if (decide(new Date(0), result => result?.kind !== 'intact').reason === undefined) return undefined
   memory.storeTime ??= readStoreClock(store)
   const storeReason = await findReasonToKeep((await memory.storeTime) ?? new Date())
   return storeReason && `${storeReason}, by the store's clock`
@@ -91,21 +93,21 @@ async function readBack(ctx: ClusterContext, store: Store, { backup, manifest }:
   const { name } = ctx.file.cluster
   try {
     const damagedObjects = await findDamagedObjects(store, name, manifest, manifest.objects)
-    if (damagedObjects.length === 0) return { is: 'intact' }
-    if (!('manifest' in (await readManifest(store, name, backup)))) return { is: 'gone', why: 'it is gone' }
+    if (damagedObjects.length === 0) return { kind: 'intact' }
+    if (!('manifest' in (await readManifest(store, name, backup)))) return { kind: 'gone', reason: 'it is gone' }
     await verifyBackupToRecordDamage(ctx, store, backup)
-    return { is: 'damaged', why: formatShortList(damagedObjects.map(formatDamagedObject)) }
+    return { kind: 'damaged', reason: formatShortList(damagedObjects.map(formatDamagedObject)) }
   } catch (error) {
     if (!(error instanceof StoreError) || ['unreachable', 'busy', 'no-such-place'].includes(error.trouble)) throw error
-    return { is: 'unreadable', why: errorMessage(error) }
+    return { kind: 'unreadable', reason: errorMessage(error) }
   }
 }
 
 /** The backups that this prune has found damaged, or could not read. */
 export const getBackupsThatFailedReadBack = (
   ctx: ClusterContext,
-): readonly { readonly backup: string; readonly says: string }[] =>
+): readonly { readonly backup: string; readonly message: string }[] =>
   [...getCache(ctx).readBacks].flatMap(([backup, result]) => {
-    if (result.is === 'damaged') return { backup, says: `is damaged: ${result.why}` }
-    return result.is === 'unreadable' ? { backup, says: `can't be read back: ${result.why}` } : []
+    if (result.kind === 'damaged') return { backup, message: `is damaged: ${result.reason}` }
+    return result.kind === 'unreadable' ? { backup, message: `can't be read back: ${result.reason}` } : []
   })

@@ -39,7 +39,7 @@ export const removeExpiredBackupHandler: ActionHandler<'remove-backup'> = {
     } else if (!result.missing) throw new OperationError(`${backup} is not deleted: ${result.problem}`)
     // If the manifest is already gone, an earlier removal, here or on another host, was left unfinished.
     const removal = await removeBackupUnlessLocked(store, cluster, backup)
-    return removal.is === 'locked' ? removal.reason : `${removal.objects} objects, ${formatBytes(removal.bytes)}`
+    return removal.kind === 'locked' ? removal.reason : `${removal.objects} objects, ${formatBytes(removal.bytes)}`
   },
 }
 
@@ -53,7 +53,7 @@ export const removeNamedBackupHandler: ActionHandler<'remove-named-backup'> = {
     // If the manifest is gone, we removed it before we were interrupted.
     if (hash !== undefined && hash !== manifest) throw backupReplacedSincePlanningError(backup)
     const removal = await removeBackupUnlessLocked(store, cluster, backup)
-    if (removal.is === 'locked') throw new OperationError(`${backup} is ${removal.reason}`)
+    if (removal.kind === 'locked') throw new OperationError(`${backup} is ${removal.reason}`)
     return `${removal.objects} objects`
   },
 }
@@ -81,20 +81,20 @@ export const removeIncompleteBackupHandler: ActionHandler<'remove-leftover'> = {
       return `not deleted: something was written to it at ${leftover.lastWrite.toISOString()}`
     const removal = await removeBackupUnlessLocked(store, cluster, backup)
     // The folder's size includes unfinished uploads.
-    return removal.is === 'locked' ? removal.reason : `${removal.objects} objects, ${formatBytes(leftover.bytes)}`
+    return removal.kind === 'locked' ? removal.reason : `${removal.objects} objects, ${formatBytes(leftover.bytes)}`
   },
 }
 
 type Removal =
-  | { readonly is: 'removed'; readonly objects: number; readonly bytes: number }
-  | { readonly is: 'locked'; readonly reason: string }
+  | { readonly kind: 'removed'; readonly objects: number; readonly bytes: number }
+  | { readonly kind: 'locked'; readonly reason: string }
 
 /** Removes the folder of a backup, unless the store itself protects it from deletion. */
 async function removeBackupUnlessLocked(store: Store, cluster: ClusterNameAndId, backup: string): Promise<Removal> {
   const objects = await Array.fromAsync(store.list(getBackupFolder(cluster, backup)))
   const keys = objects.map(({ key }) => key)
   const reason = await findObjectLockReason(store, keys)
-  if (reason !== undefined) return { is: 'locked', reason }
+  if (reason !== undefined) return { kind: 'locked', reason }
   await deleteBackup(store, cluster, backup)
-  return { is: 'removed', objects: keys.length, bytes: objects.reduce((sum, { bytes }) => sum + bytes, 0) }
+  return { kind: 'removed', objects: keys.length, bytes: objects.reduce((sum, { bytes }) => sum + bytes, 0) }
 }

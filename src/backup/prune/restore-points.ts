@@ -10,24 +10,24 @@ import { type BackupCountKind, findBackupShrinkage, getBackupZnodeAndAppCounts }
 import { restoreTargetLabels } from '../read/restorable-text.ts'
 
 export interface ProtectedRestorePoint {
-  readonly because: string
+  readonly reason: string
   /**
    * The good backups that can serve as this restore point, best first. If one can't be read back, the next takes over.
    */
   readonly candidates: readonly AssessedBackup[]
 }
 
-/** Returns the restore points to protect. @param good the good backups, oldest first */
+/** Returns the restore points to protect. @param goodBackups the good backups, oldest first */
 export function findProtectedRestorePoints(
-  good: readonly AssessedBackup[],
+  goodBackups: readonly AssessedBackup[],
   shrinkLimit: number | undefined,
 ): readonly ProtectedRestorePoint[] {
-  const newestFirst = good.toReversed()
+  const newestFirst = goodBackups.toReversed()
   return [
-    { because: 'newest that is signed and verified', candidates: newestFirst },
+    { reason: 'newest that is signed and verified', candidates: newestFirst },
     ...forEachRestore(newestFirst),
     ...forEachPart(newestFirst),
-    ...beforeLosses(good, shrinkLimit),
+    ...beforeLosses(goodBackups, shrinkLimit),
     withNewestState(newestFirst),
   ]
 }
@@ -35,11 +35,11 @@ export function findProtectedRestorePoints(
 const forEachRestore = (newestFirst: readonly AssessedBackup[]): readonly ProtectedRestorePoint[] =>
   allRestoreKinds.flatMap(kind => {
     const usableBackups = newestFirst.filter(backup => mayBeRestorable(backup, kind))
-    const because = `newest that restores ${restoreTargetLabels[kind]}`
+    const reason = `newest that restores ${restoreTargetLabels[kind]}`
     return [
-      { because, candidates: usableBackups },
+      { reason, candidates: usableBackups },
       {
-        because: `${because} without a doubt`,
+        reason: `${reason} without a doubt`,
         candidates: usableBackups.filter(backup => getRestoreVerdict(backup, kind).but === undefined),
       },
     ]
@@ -55,7 +55,7 @@ function forEachPart(newestFirst: readonly AssessedBackup[]): readonly Protected
   }
   const parts = newestFirst.flatMap(one => [...new Set(one.manifest.objects.map(partOf))].map(part => ({ part, one })))
   return [...Map.groupBy(parts, ({ part }) => part)].map(([part, group]) => ({
-    because: `newest that has ${part}`,
+    reason: `newest that has ${part}`,
     candidates: group.map(({ one }) => one),
   }))
 }
@@ -67,14 +67,14 @@ function beforeLosses(
   const backupsByFigure: Record<BackupCountKind, AssessedBackup[]> = { znodes: [], apps: [] }
   return goodBackups.flatMap(laterBackup => {
     const figures = [...getBackupZnodeAndAppCounts(laterBackup.manifest).keys()]
-    const ways = figures.flatMap(figure => {
+    const points = figures.flatMap(figure => {
       const last = backupsByFigure[figure].slice(-1).map(({ manifest }) => manifest)
       const isLoss = findBackupShrinkage(laterBackup.manifest, last, shrinkLimit).some(loss => loss.figure === figure)
-      const because = `the last before ${laterBackup.backup}, which is much smaller`
-      return isLoss ? { because, candidates: backupsByFigure[figure].toReversed() } : []
+      const reason = `the last before ${laterBackup.backup}, which is much smaller`
+      return isLoss ? { reason, candidates: backupsByFigure[figure].toReversed() } : []
     })
     for (const figure of figures) backupsByFigure[figure].push(laterBackup)
-    return ways
+    return points
   })
 }
 
@@ -84,7 +84,7 @@ function beforeLosses(
 function withNewestState(newestFirst: readonly AssessedBackup[]): ProtectedRestorePoint {
   const zxidOf = ({ manifest }: AssessedBackup) => getBackupZxid(manifest) ?? -1n
   return {
-    because: "has ZooKeeper's highest zxid",
+    reason: "has ZooKeeper's highest zxid",
     candidates: newestFirst.toSorted((a, b) => Number(zxidOf(b) - zxidOf(a))),
   }
 }
@@ -114,9 +114,9 @@ export function findUpgradeRestorePoints(
     const showsEnd = lacksVersions ? isComplete : showsOneVersion
     const event = lacksVersions ? 'the next complete backup' : 'all masters run one version'
     const postUpgrade = signed.find(backup => compareBackupsOldestFirst(backup, preUpgrade) > 0 && showsEnd(backup))
-    const until = postUpgrade && new Date(postUpgrade.takenAt.getTime() + daysKeptAfterUpgrade * 86_400_000)
-    if (until && until <= now) return []
-    const end = until?.toISOString().slice(0, 10) ?? `${daysKeptAfterUpgrade} days after ${event}`
+    const keepUntil = postUpgrade && new Date(postUpgrade.takenAt.getTime() + daysKeptAfterUpgrade * 86_400_000)
+    if (keepUntil && keepUntil <= now) return []
+    const end = keepUntil?.toISOString().slice(0, 10) ?? `${daysKeptAfterUpgrade} days after ${event}`
     const candidates = signed.filter(
       backup =>
         !backup.problem &&
@@ -124,8 +124,8 @@ export function findUpgradeRestorePoints(
         versionsOf(backup) === versionsOf(preUpgrade) &&
         mayBeRestorable(backup, 'zookeeper'),
     )
-    const because = `the way back from an upgrade: kept until ${end}`
-    return { because, candidates: candidates.toReversed(), settledBy: postUpgrade?.backup }
+    const reason = `the way back from an upgrade: kept until ${end}`
+    return { reason, candidates: candidates.toReversed(), settledBy: postUpgrade?.backup }
   })
 }
 

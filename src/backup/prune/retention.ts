@@ -32,24 +32,24 @@ export function decideRetention(
   const reliedOn = new Set<AssessedBackup>()
 
   /** Marks a backup as kept. Returns true if it was not kept before. */
-  const keep = (backup: string, because: string): boolean => {
+  const keep = (backup: string, reason: string): boolean => {
     const isNew = decisions.get(backup)?.isKept === false
-    if (isNew) decisions.set(backup, { backup, isKept: true, because })
+    if (isNew) decisions.set(backup, { backup, isKept: true, because: reason })
     return isNew
   }
-  const keepRestorePoint = ({ because, candidates }: ProtectedRestorePoint): boolean => {
+  const keepRestorePoint = ({ reason, candidates }: ProtectedRestorePoint): boolean => {
     const holders = selectCandidatesToKeep(candidates, unreadable)
     for (const holder of holders) if (!holder.hasArchivedObjects && !unreadable.has(holder.backup)) reliedOn.add(holder)
-    const reasonFor = (index: number) => (index === 0 ? because : `${holders[index - 1]?.backup} can't be read back`)
+    const reasonFor = (index: number) => (index === 0 ? reason : `${holders[index - 1]?.backup} can't be read back`)
     return holders.map(({ backup }, index) => keep(backup, reasonFor(index))).includes(true)
   }
 
   for (const { settledBy, ...restorePoint } of findUpgradeRestorePoints(sortedBackups, now))
     if (keepRestorePoint(restorePoint) && settledBy !== undefined)
       keep(settledBy, `the first after an upgrade: kept as long as ${restorePoint.candidates[0]?.backup}`)
-  for (const { backup, restored } of goodBackups) {
-    const until = restored && new Date(restored.getTime() + daysKeptAfterRestore * 86_400_000)
-    if (until && until > now) keep(backup, `a restore has read it: kept until ${until.toISOString().slice(0, 10)}`)
+  for (const { backup, restoredAt } of goodBackups) {
+    const expiry = restoredAt && new Date(restoredAt.getTime() + daysKeptAfterRestore * 86_400_000)
+    if (expiry && expiry > now) keep(backup, `a restore has read it: kept until ${expiry.toISOString().slice(0, 10)}`)
   }
   for (const restorePoint of findProtectedRestorePoints(goodBackups, rules.shrinkLimit)) keepRestorePoint(restorePoint)
   return { decisions: [...decisions.values()], reliedOn: [...reliedOn] }
@@ -97,7 +97,7 @@ export function applyRetention(
     .map(({ backup, takenAt }, index) => {
       const verdicts = rules.map(rule => rule(takenAt))
       const keepReasons = [
-        ...verdicts.flatMap(({ keeps: reason }) => reason ?? []),
+        ...verdicts.flatMap(({ keepReason: reason }) => reason ?? []),
         ...(index === 0 ? ['newest that is signed and verified'] : []),
       ]
       const reasons = keepReasons.length > 0 ? keepReasons : verdicts.flatMap(({ not }) => not ?? [])
@@ -107,13 +107,13 @@ export function applyRetention(
 }
 
 /** A rule is called once for each backup, newest first. It returns an empty object if it is not configured. */
-type RetentionRule = (takenAt: Date) => { readonly keeps?: string; readonly not?: string }
+type RetentionRule = (takenAt: Date) => { readonly keepReason?: string; readonly not?: string }
 
 function keepLastRule(keepCount: number): RetentionRule {
   let count = 0
   return () => {
     count++
-    if (count <= keepCount) return { keeps: `last ${keepCount}` }
+    if (count <= keepCount) return { keepReason: `last ${keepCount}` }
     return keepCount > 0 ? { not: `not among the last ${keepCount}` } : {}
   }
 }
@@ -124,7 +124,7 @@ function keepPerPeriodRule(name: string, wanted: number, getPeriod: (takenAt: Da
     const period = getPeriod(takenAt)
     const isNewest = !visited.has(period)
     visited.add(period)
-    if (isNewest && visited.size <= wanted) return { keeps: `${name} ${period}` }
+    if (isNewest && visited.size <= wanted) return { keepReason: `${name} ${period}` }
     if (wanted === 0) return {}
     return { not: visited.size > wanted ? `${name}: beyond the last ${wanted}` : `${name}: a newer one of ${period}` }
   }

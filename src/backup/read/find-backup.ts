@@ -35,7 +35,7 @@ export async function passOverEmptyBackups(ctx: BackupStoreContext, backupName: 
   let newestName: string | undefined
   for await (const entry of (await getBackupCatalog(ctx)).newestFirst()) {
     newestName ??= entry.backup
-    if (entry.is === 'whole' && isBackupOfEmptyTree(entry.manifest)) continue
+    if (entry.kind === 'whole' && isBackupOfEmptyTree(entry.manifest)) continue
     if (entry.backup !== newestName)
       writeStderr(
         `${wrapReportLine(`Using ${entry.backup}: the newest backup, ${newestName}, ${emptyTreeText}.`).join('\n')}\n`,
@@ -77,11 +77,11 @@ export async function loadBackupManifest(ctx: BackupStoreContext, backupName: st
 }
 
 /** Returns a backup with everything that the store records about it. @throws the same errors as `loadBackupManifest` */
-export async function loadAssessedBackup(ctx: BackupStoreContext, named: string | undefined): Promise<AssessedBackup> {
+export async function loadAssessedBackup(ctx: BackupStoreContext, name: string | undefined): Promise<AssessedBackup> {
   const catalog = await getBackupCatalog(ctx)
-  const backup = await resolveBackupName(ctx, named, catalog)
+  const backup = await resolveBackupName(ctx, name, catalog)
   const entry = await catalog.get(backup)
-  if (entry?.is === 'whole') return entry
+  if (entry?.kind === 'whole') return entry
   await loadBackupManifest(ctx, backup) // Called only to throw the specific error.
   throw unusableBackupError(await ctx.store(), `${backup}: the store does not list its manifest.`)
 }

@@ -59,13 +59,13 @@ async function findLatest(ctx: BackupStoreContext): Promise<Elsewhere | undefine
       return value?.newest ? [{ store, backup: value.newest.backup, takenAt: value.newest.takenAt }] : []
     }),
   ])
-  const isLacked = async (one: DatedBackup) =>
+  const isLacked = async (entry: DatedBackup) =>
     !mainResult.value ||
-    ((!mainResult.value.newest || compareBackupsOldestFirst(one, mainResult.value.newest) > 0) &&
-      !(await mainResult.value.catalog.get(one.backup)) &&
-      !(await isRemovedFromMain(ctx, one.backup)))
-  for (const one of copies.flat().toSorted((a, b) => compareBackupsOldestFirst(b, a)))
-    if (await isLacked(one)) return { ...one, mainError: mainResult.error }
+    ((!mainResult.value.newest || compareBackupsOldestFirst(entry, mainResult.value.newest) > 0) &&
+      !(await mainResult.value.catalog.get(entry.backup)) &&
+      !(await isRemovedFromMain(ctx, entry.backup)))
+  for (const entry of copies.flat().toSorted((a, b) => compareBackupsOldestFirst(b, a)))
+    if (await isLacked(entry)) return { ...entry, mainError: mainResult.error }
   return undefined
 }
 

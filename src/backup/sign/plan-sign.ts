@@ -55,7 +55,7 @@ export async function planSignBackup(
       state: 'Nothing was signed.',
     })
   }
-  return buildSignOneBackupPlan({ store: store.where, cluster, backup, manifest: digest, by: whoami().user, reason })
+  return buildSignOneBackupPlan({ store: store.where, cluster, backup, manifest: digest, user: whoami().user, reason })
 }
 
 export interface SignAllBackupsOptions {
@@ -100,7 +100,7 @@ export async function planSignAllBackups(
   }).finally(() => line.close())
   if (goodManifests.length === 0) return undefined
   const backups = goodManifests.map(manifest => ({ backup: manifest.backup, manifest: manifestDigest(manifest) }))
-  return buildSignSeveralBackupsPlan({ store: store.where, cluster, by: whoami().user, reason }, backups)
+  return buildSignSeveralBackupsPlan({ store: store.where, cluster, user: whoami().user, reason }, backups)
 }
 
 /** The znode under which open DC/OS stores the users who may log in (dcos/dcos packages/dcos-oauth). */

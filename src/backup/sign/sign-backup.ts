@@ -20,7 +20,7 @@ export const signBackupHandler: ActionHandler<'sign-backup'> = {
   async perform(action, ctx) {
     const { store, manifest } = await loadConfirmedManifest(action, ctx)
     const ownKey = await ctx.signing.ownOrNewKey()
-    if (ownKey.is === 'unusable') throw new OperationError(`${ownKey.path}: ${ownKey.why}`)
+    if (ownKey.kind === 'unusable') throw new OperationError(`${ownKey.path}: ${ownKey.reason}`)
     const key = getBackupFolder(ctx.file.cluster, action.backup) + signatureFileName
     await store.put(key, bytesToStream(Buffer.from(createBackupSignature(serializeManifest(manifest), ownKey.key))))
     const signature = await checkBackupSignature(store, ctx.file.cluster.name, manifest, await ctx.signing.trusted())

@@ -26,7 +26,7 @@ export function listAgentsInReplicatedLog(
   verdicts: readonly ReplicatedLogCheckResult[],
 ): RegistryAgentList[] {
   return verdicts.flatMap(verdict => {
-    const variable = verdict.sound ? verdict.settled.variables.get(registryVariableName) : undefined
+    const variable = verdict.sound ? verdict.settledReplica.variables.get(registryVariableName) : undefined
     return variable ? agentsOf(object, summarizeRegistryVariable(variable)) : []
   })
 }

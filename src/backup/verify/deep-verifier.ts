@@ -29,7 +29,7 @@ export interface DeepVerificationFindings {
    * For each replicated log object, what it lacks compared with the leader's registry. Set only if the manifest is too
    * old to record that.
    */
-  readonly behind: ReadonlyMap<string, string[]>
+  readonly staleEntries: ReadonlyMap<string, string[]>
 }
 
 export interface BackupContentVerifier {
@@ -100,7 +100,7 @@ export function createBackupContentVerifier(folder: string, clusterId: string | 
         zookeeper,
         remarks: [...remarks, ...agents.flatMap(({ remark }) => remark ?? [])],
         findings: agents.flatMap(({ finding }) => finding ?? []),
-        behind: new Map(
+        staleEntries: new Map(
           leader ? uncomparedLogs.map(log => [log.object, describeStaleRegistrySettingsInLog(log, leader)]) : [],
         ),
       }
@@ -108,12 +108,12 @@ export function createBackupContentVerifier(folder: string, clusterId: string | 
   }
 }
 
-function assertMatchesManifest(label: string, claimed: unknown, actual: unknown): void {
+function assertMatchesManifest(label: string, claimedValue: unknown, actual: unknown): void {
   // Round-trip the value through JSON, as the manifest's value was.
-  const plain: unknown = JSON.parse(JSON.stringify(actual ?? null))
-  if (isDeepStrictEqual(plain, claimed)) return
+  const actualJson: unknown = JSON.parse(JSON.stringify(actual ?? null))
+  if (isDeepStrictEqual(actualJson, claimedValue)) return
   throw new OperationError(
-    `its ${label}: the manifest says ${JSON.stringify(claimed)}, in it is ${JSON.stringify(plain)}`,
+    `its ${label}: the manifest says ${JSON.stringify(claimedValue)}, in it is ${JSON.stringify(actualJson)}`,
   )
 }
 

@@ -45,7 +45,7 @@ const runOnMaster =
   async (script, variables, stdin) =>
     (await ctx.hosts.host(node)).run(script, {
       purpose: 'a drill of etcd',
-      as: etcdDataLocation,
+      runAs: etcdDataLocation,
       variables: { ...variables, programs: dirname(etcdctlPath), temporary: '/var/tmp' },
       timeoutMs: (maxServerSeconds + 120) * 1000,
       ...(stdin && { stdin }),
@@ -79,9 +79,9 @@ export async function runEtcdDrill(ctx: ClusterContext, request: EtcdDrillReques
   } catch (error) {
     return { place, is: error instanceof EtcdSnapshotDamageError ? 'failed' : 'skipped', why: errorMessage(error) }
   }
-  const loaded = await run(loadSnapshotScript, { revision: summary.revision, seconds: maxServerSeconds }, snapshot)
-  if (loaded.exit !== 0) return toSkipped(loaded)
-  if (loaded.stdout.trim() !== digestAsEtcdctlPrints(summary))
+  const loadResult = await run(loadSnapshotScript, { revision: summary.revision, seconds: maxServerSeconds }, snapshot)
+  if (loadResult.exit !== 0) return toSkipped(loadResult)
+  if (loadResult.stdout.trim() !== digestAsEtcdctlPrints(summary))
     return { place, is: 'failed', why: 'etcd serves other keys or values than the snapshot holds' }
   return { place, is: 'loaded', version: hostCheck.stdout.trim(), keys: summary.keys.size, revision: summary.revision }
 }

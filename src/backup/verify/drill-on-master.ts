@@ -77,7 +77,7 @@ export async function prepareTrialRestoreOnMaster(
   const name = { run: `verify-${id}`, part: 'drill' }
   const unit = `dcosctl-drill-${id}`
   const seconds = 1800 + Math.ceil(files.bytes / 100_000)
-  const folder = (await runStep(host, folderScript, { as: { user } })).trim()
+  const folder = (await runStep(host, folderScript, { runAs: { user } })).trim()
   if (!/^\/var\/tmp\/dcosctl-drill\.\w+$/.test(folder))
     throw new OperationError(`${host.name} made no folder for the drill`)
   const stop = async () => void (await runStep(host, stopScript, { variables: { unit, folder, user } }))
@@ -89,7 +89,7 @@ export async function prepareTrialRestoreOnMaster(
   try {
     const script = withVariables(stopScript, { unit, folder, user })
     await armRestartTimer(host, { ...name, script, seconds: seconds + 60 })
-    const target = { host: async () => host, as: { user } }
+    const target = { host: async () => host, runAs: { user } }
     for (const file of files.names)
       await uploadInChunks([{ ...target, path: `${folder}/${file}` }], fileOf(join(files.folder, file), progress))
   } catch (error) {
@@ -127,7 +127,7 @@ async function serverOfMember(
 async function findServerOn(host: Host, home: string | undefined): Promise<ZookeeperInstall> {
   const { stdout, ...result } = await host.run(findZookeeperInstallScript, {
     purpose: 'looking for ZooKeeper',
-    as: 'root',
+    runAs: 'root',
     variables: { home: home ?? '' },
     timeoutMs,
   })
@@ -160,7 +160,7 @@ async function assertEnoughDiskAndMemory(host: Host, files: UnpackedFiles): Prom
  * ZooKeeper.
  */
 async function unprivilegedUser(host: Host, server: ServiceDataLocation): Promise<string> {
-  const { stdout } = await host.run('id -un', { purpose: 'reading the login user', as: 'login', timeoutMs })
+  const { stdout } = await host.run('id -un', { purpose: 'reading the login user', runAs: 'login', timeoutMs })
   if (stdout.trim() !== 'root') return stdout.trim()
   const ownerText =
     server.owner ?? (await runStep(host, 'systemctl show -p User "$unit"', { variables: { unit: server.unit } }))
@@ -185,7 +185,7 @@ interface ServerUnitOptions extends ZookeeperInstall, ScratchServerOptions {
 async function startOn(host: Host, settings: ServerUnitOptions): Promise<ScratchServer> {
   const { java, classPath, folder, unit, user, seconds, port } = settings
   const config = `${folder}/${scratchConfigFileName}`
-  await host.put(config, Buffer.from(buildScratchConfig(settings)), { as: { user }, mode: 0o600 })
+  await host.put(config, Buffer.from(buildScratchConfig(settings)), { runAs: { user }, mode: 0o600 })
   const command = [java, ...buildScratchJavaOptions(settings), '-cp', classPath, zookeeperMainClass, config]
   const log = `${folder}/${scratchLogFileName}`
   const args = [folder, String(seconds), log, ...command]
@@ -203,4 +203,4 @@ async function startOn(host: Host, settings: ServerUnitOptions): Promise<Scratch
 }
 
 const runStep = (host: Host, script: string, options: Partial<RunScriptOptions> = {}): Promise<string> =>
-  runScriptOrThrow(host, 'a step of the drill', script, { as: 'root', timeoutMs, ...options })
+  runScriptOrThrow(host, 'a step of the drill', script, { runAs: 'root', timeoutMs, ...options })

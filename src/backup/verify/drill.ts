@@ -83,9 +83,9 @@ export async function runTrialRestore(
   }
 }
 
-async function servingOn(place: TrialRestoreHost, { files }: ReplayedZookeeperFiles): Promise<RunningScratchServer> {
+async function servingOn(host: TrialRestoreHost, { files }: ReplayedZookeeperFiles): Promise<RunningScratchServer> {
   for (let triesLeft = maxPortAttempts; ; triesLeft--) {
-    const server = await place.start({ port: pickScratchPort(), heapMb: estimateScratchHeapMb(files.snapshotBytes) })
+    const server = await host.start({ port: pickScratchPort(), heapMb: estimateScratchHeapMb(files.snapshotBytes) })
     try {
       return await waitUntilScratchServerServes(server, files.bytes)
     } catch (error) {

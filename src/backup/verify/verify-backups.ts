@@ -114,7 +114,7 @@ export async function verifyBackups(
   if (flags.record) await ensureSigningKey(ctx, text => writeStderr(`${text}\n`))
   const runningVersions = fetchMasterDcosVersions(ctx.file)
   const results: AssessedVerificationResult[] = []
-  const archived: string[] = []
+  const archivedNames: string[] = []
   const line = createProgressLine(process.stderr)
   try {
     for (const backup of names) {
@@ -132,12 +132,12 @@ export async function verifyBackups(
       const result = await ignoreMissing(pendingResult, error => flags.all && isObjectArchivedError(error))
       line.show('')
       if (!result) {
-        archived.push(backup)
+        archivedNames.push(backup)
         continue
       }
       const { manifest, signed, verification } = result
-      const taken = manifest && (await readBackupDcosVersions(ctx, manifest, flags.identity))
-      const versions = { running: await runningVersions, taken }
+      const backupVersions = manifest && (await readBackupDcosVersions(ctx, manifest, flags.identity))
+      const versions = { running: await runningVersions, backupVersions }
       results.push({
         ...result,
         assessment: manifest && signed && assessBackup({ manifest, signed, verification }, versions),
@@ -148,8 +148,8 @@ export async function verifyBackups(
   } finally {
     line.close()
   }
-  if (archived.length === names.length) throw allArchivedError(store.where)
-  const left = names.length - results.length - archived.length
+  if (archivedNames.length === names.length) throw allArchivedError(store.where)
+  const left = names.length - results.length - archivedNames.length
   const texts = [
     ...results.map(result => {
       if (result.assessment && result.findings.length === 0)
@@ -158,13 +158,13 @@ export async function verifyBackups(
         )
       return flags.all ? `${result.backup}:\n${formatVerification(result)}` : formatVerification(result)
     }),
-    ...archived.map(backup => `${backup} is archived, and was not verified.`),
+    ...archivedNames.map(backup => `${backup} is archived, and was not verified.`),
     ...(left > 0 ? [`${left} more were not started within ${flags.within}; they come first next time.`] : []),
   ]
   const [firstResult] = results
   const json =
     flags.all || !firstResult
-      ? { store: store.where, backups: results.map(verificationToJson), left, archived }
+      ? { store: store.where, backups: results.map(verificationToJson), left, archived: archivedNames }
       : { store: store.where, ...verificationToJson(firstResult) }
   return { text: texts.join('\n'), json, error: damagedOrUntrustedBackupsError(store.where, results) }
 }

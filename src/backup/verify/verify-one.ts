@@ -90,9 +90,9 @@ export async function verifyAndRecordBackup(
       ? await withScratchFolder(estimateScratchBytes(manifest), folder => verifyDeep(job, manifest, folder))
       : await verifyFlat(job, isEncrypted)
   const verification = await withEarlierResults(job, outcome)
-  const unrecorded = request.record && manifest ? await record(job, verification) : undefined
-  const signed = manifest && (await checkBackupSignature(store, cluster.name, manifest, await ctx.signing.trusted()))
-  return { ...outcome, signed, unrecorded, verification }
+  const recordError = request.record && manifest ? await record(job, verification) : undefined
+  const signature = manifest && (await checkBackupSignature(store, cluster.name, manifest, await ctx.signing.trusted()))
+  return { ...outcome, signed: signature, unrecorded: recordError, verification }
 }
 
 type Outcome = Omit<BackupVerificationResult, 'unrecorded' | 'signed' | 'verification'>
@@ -133,7 +133,7 @@ async function verifyDeep(job: VerifyJob, manifest: Manifest, folder: string): P
     level: { decode, ...(decrypt ? { decrypt } : {}) },
     progress: percent(log),
   })
-  const { zookeeper, remarks, findings: deepFindings, behind } = result()
+  const { zookeeper, remarks, findings: deepFindings, staleEntries } = result()
   const findings = [...verification.findings, ...deepFindings]
   const openedResult = {
     ...verification,
@@ -141,13 +141,13 @@ async function verifyDeep(job: VerifyJob, manifest: Manifest, folder: string): P
     zookeeper,
     remarks,
     short: undefined,
-    ...(verification.manifest && { manifest: withBehind(verification.manifest, behind) }),
+    ...(verification.manifest && { manifest: withBehind(verification.manifest, staleEntries) }),
   }
   if (request.level !== 'drilled' || findings.length > 0)
     return { ...openedResult, reached: reachedOf(findings, 'opened'), drilled: undefined }
   if (!zookeeper) {
-    const short = 'it has no data of ZooKeeper to start a server from'
-    return { ...openedResult, reached: 'opened', short, drilled: undefined }
+    const stopReason = 'it has no data of ZooKeeper to start a server from'
+    return { ...openedResult, reached: 'opened', short: stopReason, drilled: undefined }
   }
   const drilled = await runDrill(job, zookeeper)
   const etcd = await drillEtcd(job, manifest)
@@ -177,7 +177,7 @@ async function drillEtcd(
  * Adds to an older manifest what each replicated log lacks compared with the leader (`gapsByObject`). Newer manifests record
  * that themselves.
  */
-const withBehind = (manifest: Manifest, gapsByObject: DeepVerificationFindings['behind']): Manifest => ({
+const withBehind = (manifest: Manifest, gapsByObject: DeepVerificationFindings['staleEntries']): Manifest => ({
   ...manifest,
   objects: manifest.objects.map(object => {
     const gaps = gapsByObject.get(object.name)
@@ -222,8 +222,8 @@ function differencesIn(object: string, { problem, differences }: TrialRestoreRes
 
 const percent =
   (log: ProgressCallback) =>
-  ({ object, bytes, of }: { readonly object: string; readonly bytes: number; readonly of: number }) =>
-    log(`${Math.floor((100 * bytes) / Math.max(1, of))} %  ${object}`)
+  ({ object, bytes, total }: { readonly object: string; readonly bytes: number; readonly total: number }) =>
+    log(`${Math.floor((100 * bytes) / Math.max(1, total))} %  ${object}`)
 
 const estimateScratchBytes = ({ objects }: Manifest): number => {
   const totalBytes = objects
@@ -262,7 +262,7 @@ async function withEarlierResults(
   const { cluster } = ctx.file
   const oldRecord = manifest && (await readVerificationRecord(store, cluster, backup, await ctx.signing.trusted()))
   const level = findLowestFailedLevel(findings, request.level)
-  const failed = level && { level, why: formatVerificationFindings(findings) }
+  const failure = level && { level, why: formatVerificationFindings(findings) }
   // Our signature must not vouch for a record of somebody we don't trust.
   const trustedRecord = oldRecord?.signed.by === 'trusted' ? oldRecord : undefined
   return mergeVerificationResult(trustedRecord, {
@@ -270,7 +270,7 @@ async function withEarlierResults(
     clusterId: cluster.id,
     at: new Date().toISOString(),
     reached,
-    failed,
+    failed: failure,
   })
 }
 
@@ -285,7 +285,7 @@ async function record({ ctx, store }: VerifyJob, verification: VerificationRecor
       store,
       ctx.file.cluster.name,
       verification,
-      ownKey.is === 'usable' ? ownKey.key : 'nobody',
+      ownKey.kind === 'usable' ? ownKey.key : 'nobody',
     )
     return undefined
   } catch (error) {

@@ -67,7 +67,7 @@ export const damagedOrUntrustedBackupsError = (
 ): DcosctlError | undefined => backupDamageError(location, results) ?? trustError(location, results)
 
 export function backupDamageError(
-  where: string,
+  location: string,
   results: readonly BackupVerificationResult[],
 ): DcosctlError | undefined {
   const failures = results.filter(({ findings }) => findings.length > 0)
@@ -79,7 +79,7 @@ export function backupDamageError(
   })
   return new DcosctlError('CHECK_FAILED', {
     what: messages,
-    state: `The backup in ${where} was not changed.`,
+    state: `The backup in ${location} was not changed.`,
     next: [suggest`take a new backup:  dcosctl backup`, suggest`see the others:  dcosctl backup list`],
   })
 }

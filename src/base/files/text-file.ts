@@ -54,8 +54,8 @@ function findEncodingProblem(bytes: Buffer, text: string, encoding: TextEncoding
   if (encodedBytes.equals(bytes)) return undefined
   let offset = 0
   while (offset < bytes.length && bytes[offset] === encodedBytes[offset]) offset++
-  const before = new TextDecoder(isUtf16 ? encoding : 'utf-8').decode(bytes.subarray(0, offset))
-  return problemAfter(before, isUtf16 ? 'a character is not UTF-16' : 'a character is not UTF-8 (perhaps Latin-1)')
+  const prefix = new TextDecoder(isUtf16 ? encoding : 'utf-8').decode(bytes.subarray(0, offset))
+  return problemAfter(prefix, isUtf16 ? 'a character is not UTF-16' : 'a character is not UTF-8 (perhaps Latin-1)')
 }
 
 function countLines(text: string): number {

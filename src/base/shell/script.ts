@@ -11,13 +11,13 @@ export type ScriptVariables = Readonly<Record<string, string | number>>
  */
 export function readScript(module: Pick<ImportMeta, 'dirname'>, name: string): string {
   const includedPaths = new Set<string>()
-  const read = (path: string): string => {
+  const expand = (path: string): string => {
     if (includedPaths.has(path)) return ''
     includedPaths.add(path)
     const text = readFileSync(path, 'utf8')
-    return text.replaceAll(/^\. (\.\.?\/\S+\.sh)\n/gm, (_, library: string) => read(resolve(dirname(path), library)))
+    return text.replaceAll(/^\. (\.\.?\/\S+\.sh)\n/gm, (_, library: string) => expand(resolve(dirname(path), library)))
   }
-  return read(resolve(module.dirname, name))
+  return expand(resolve(module.dirname, name))
 }
 
 /** Returns the script with an assignment for each variable before it. */

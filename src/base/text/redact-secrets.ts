@@ -3,11 +3,11 @@
 export interface RedactedText {
   readonly text: string
   /** The number of redactions for each kind of secret. */
-  readonly removed: ReadonlyMap<string, number>
+  readonly countByKind: ReadonlyMap<string, number>
 }
 
 interface Rule {
-  readonly what: string
+  readonly kind: string
   /**
    * The pattern of the secret to replace with `***`. Capture group 1 is kept in front of it. Lengths are bounded
    * because a log may be one long word.
@@ -27,30 +27,30 @@ const separatorPattern = '(?:[:=]|->(?:\\s{0,5}\\w{1,40}\\()?|,?\\s{0,9}\\\\{0,3
 
 const rules: readonly Rule[] = [
   {
-    what: 'private key',
+    kind: 'private key',
     pattern: /-----BEGIN [A-Z ]{0,40}PRIVATE KEY-----[\s\S]*?(?:-----END [A-Z ]{0,40}PRIVATE KEY-----|$)/g,
   },
-  { what: 'age key', pattern: /AGE-SECRET-KEY-1[0-9A-Z]+/gi },
-  { what: 'token', pattern: /(?<![\w-])eyJ[\w-]{8,4000}\.[\w-]{1,4000}\.[\w-]*/g },
-  { what: 'token', pattern: /\b(?:gh[pousr]_\w{20,255}|xox[abeprs]-[\w-]{10,255})/g },
-  { what: 'AWS key', pattern: /\b(?:AKIA|ASIA)[0-9A-Z]{16}\b/g },
+  { kind: 'age key', pattern: /AGE-SECRET-KEY-1[0-9A-Z]+/gi },
+  { kind: 'token', pattern: /(?<![\w-])eyJ[\w-]{8,4000}\.[\w-]{1,4000}\.[\w-]*/g },
+  { kind: 'token', pattern: /\b(?:gh[pousr]_\w{20,255}|xox[abeprs]-[\w-]{10,255})/g },
+  { kind: 'AWS key', pattern: /\b(?:AKIA|ASIA)[0-9A-Z]{16}\b/g },
   // Redacts app commands, which Marathon logs for each app that it deploys: `App(/web, cmd="…"…`
-  { what: 'command of an app', pattern: /((?:, |\()(?:cmd|args)=")(?!\*{3})(?:[^\n]{1,8000}(?=")|[^"]{1,8000})/g },
-  { what: 'signature in an address', pattern: /([?&][\w-]{0,40}sig(?:nature)?=)(?!\*{3})[^\s&"'\\]{1,8000}/gi },
-  { what: 'login in an address', pattern: /(:\/\/)(?!\*{3}@)[^\s/"'\\]{1,500}(@)/g },
+  { kind: 'command of an app', pattern: /((?:, |\()(?:cmd|args)=")(?!\*{3})(?:[^\n]{1,8000}(?=")|[^"]{1,8000})/g },
+  { kind: 'signature in an address', pattern: /([?&][\w-]{0,40}sig(?:nature)?=)(?!\*{3})[^\s&"'\\]{1,8000}/gi },
+  { kind: 'login in an address', pattern: /(:\/\/)(?!\*{3}@)[^\s/"'\\]{1,500}(@)/g },
   {
-    what: 'login in a header',
+    kind: 'login in a header',
     pattern:
       /((?:authorization|cookie)\\{0,3}["']?\s{0,5}(?:[:=]|->)\s{0,5}\\{0,3}["']?)(?!\*{3})[^\s"'\\][^\n"'\\]{0,8000}/gi,
   },
   // Matches ZooKeeper's `addauth digest USER:PASSWORD` and the ids of its ACLs, `digest:USER:HASH`.
   {
-    what: 'login of ZooKeeper',
+    kind: 'login of ZooKeeper',
     pattern: /(\bdigest[ :,']{1,3}(?!sha\d|md5)[\w.@-]{1,100}:)(?!\*{3})[^\s"'\\]{1,8000}/gi,
   },
   // Matches "password": "…", also with escaped quotes.
   {
-    what: 'password or key',
+    kind: 'password or key',
     pattern: new RegExp(
       `((?:${secretNames})[\\w.-]{0,40}\\\\{0,3}["']?\\s{0,5}${separatorPattern}\\s{0,5}(?<quote>\\\\{0,3}["']))(?!\\*{3})(?:(?!\\k<quote>)(?:\\\\.|[^\\n])){1,8000}`,
       'gi',
@@ -58,14 +58,14 @@ const rules: readonly Rule[] = [
   },
   // Matches password=…, except for short numbers and true, false or null.
   {
-    what: 'password or key',
+    kind: 'password or key',
     pattern: new RegExp(
       `((?:${secretNames})[\\w.-]{0,40}\\s{0,5}${separatorPattern}\\s{0,5})(?!(?:\\w{1,40}\\()?\\*{3}|\\d{1,5}\\b|true\\b|false\\b|null\\b)[^\\s"',;&{}()[\\]\\\\]{1,8000}`,
       'gi',
     ),
   },
   {
-    what: 'password or key',
+    kind: 'password or key',
     pattern: new RegExp(
       `((?<![\\w-])--[\\w-]{0,40}(?:${secretNames})[\\w-]{0,40} {1,5})(?!\\*{3}|-)[^\\s"'\\\\]{1,8000}`,
       'gi',
@@ -78,18 +78,18 @@ const rules: readonly Rule[] = [
  * @param knownSecrets secrets to redact wherever they appear
  */
 export function redactSecrets(input: string, knownSecrets: readonly string[]): RedactedText {
-  const removed = new Map<string, number>()
-  const count = (what: string) => removed.set(what, (removed.get(what) ?? 0) + 1)
+  const countByKind = new Map<string, number>()
+  const count = (what: string) => countByKind.set(what, (countByKind.get(what) ?? 0) + 1)
   let text = input
   for (const secret of knownSecrets) {
     const pieces = text.split(secret)
     for (const _ of pieces.slice(1)) count('secret of the cluster file')
     text = pieces.join('***')
   }
-  for (const { what, pattern } of rules)
+  for (const { kind, pattern } of rules)
     text = text.replace(pattern, (_: string, prefix: unknown, suffix: unknown) => {
-      count(what)
+      count(kind)
       return `${typeof prefix === 'string' ? prefix : ''}***${suffix === '@' ? suffix : ''}`
     })
-  return { text, removed }
+  return { text, countByKind }
 }

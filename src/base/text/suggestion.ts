@@ -173,7 +173,7 @@ export async function whileSuggestingStore<T>(store: string | undefined, work: (
 }
 
 export function addOperatorFlags({ args }: ShellCommand): ShellCommand {
-  return new ShellCommand(changeDcosctlArgs(args, own => withConfig(withStore(own, storeName))))
+  return new ShellCommand(changeDcosctlArgs(args, ownArgs => withConfig(withStore(ownArgs, storeName))))
 }
 
 function withConfig(args: readonly string[]): readonly string[] {

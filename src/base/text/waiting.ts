@@ -2,8 +2,8 @@
 import { canRedrawTerminal, showTransientLines } from './terminal.ts'
 
 interface Wait {
-  readonly what: string
-  readonly where: string
+  readonly subject: string
+  readonly target: string
 }
 
 const showDelayMs = 500
@@ -16,12 +16,12 @@ let timer: NodeJS.Timeout | undefined
 let hiders = 0
 
 /**
- * Shows a line such as "Waiting for the login to m2" until `work` resolves or rejects. There, `what` is `the login to`
- * and `where` is `m2`.
+ * Shows a line such as "Waiting for the login to m2" until `work` resolves or rejects. There, `subject` is
+ * `the login to` and `target` is `m2`.
  */
-export function withWaitIndicator<T>(what: string, where: string, work: Promise<T>): Promise<T> {
+export function withWaitIndicator<T>(subject: string, target: string, work: Promise<T>): Promise<T> {
   if (!canRedrawTerminal(process.stderr)) return work
-  const wait = { what, where }
+  const wait = { subject, target }
   waits.add(wait)
   if (!timer) {
     busySince = performance.now()
@@ -53,10 +53,12 @@ function draw(): void {
     clearInterval(timer)
     timer = undefined
   } else if (hiders === 0 && waitedMs >= showDelayMs) {
-    const places = [...new Set([...waits].filter(({ what }) => what === oldestWait.what).map(({ where }) => where))]
+    const places = [
+      ...new Set([...waits].filter(({ subject }) => subject === oldestWait.subject).map(({ target }) => target)),
+    ]
     const moreText = places.length > 3 ? ` and ${places.length - 3} more` : ''
     showTransientLines([
-      `Waiting for ${oldestWait.what} ${places.slice(0, 3).join(', ')}${moreText} (${Math.round(waitedMs / 1000)} s)`,
+      `Waiting for ${oldestWait.subject} ${places.slice(0, 3).join(', ')}${moreText} (${Math.round(waitedMs / 1000)} s)`,
     ])
   }
 }

@@ -5,7 +5,7 @@ import { appendDetailsToTitle, type PlanPartLabel, withoutNodePrefix } from './t
 
 export interface RunEventDescription {
   /** The node or stage that the event belongs to, or `run`. */
-  readonly where: string
+  readonly scope: string
   readonly text: string
 }
 
@@ -16,10 +16,10 @@ export function describeRunEvent(
   event: TimestampedRunEvent,
   titles: ReadonlyMap<PartId, PlanPartLabel>,
 ): RunEventDescription | undefined {
-  const run = (text: string): RunEventDescription => ({ where: runLabel, text })
+  const run = (text: string): RunEventDescription => ({ scope: runLabel, text })
   const at = (part: PartId, formatText: (title: string) => string): RunEventDescription => {
     const { title, stage, lane } = titles.get(part) ?? { title: part, stage: runLabel }
-    return { where: lane?.node ?? stage, text: formatText(title) }
+    return { scope: lane?.node ?? stage, text: formatText(title) }
   }
   const stripNode = (part: PartId, text: string): string => {
     const node = titles.get(part)?.lane?.node
@@ -52,19 +52,19 @@ export function describeRunEvent(
       return at(event.part, title => `+ ${appendDetailsToTitle(title, stripNode(event.part, saw))}`)
     }
     case 'lane-started':
-      return { where: event.node, text: `= starting: ${event.because}` }
+      return { scope: event.node, text: `= starting: ${event.because}` }
     case 'lane-finished':
-      return { where: event.node, text: '= done' }
+      return { scope: event.node, text: '= done' }
     case 'lane-stopped':
-      return { where: event.node, text: `! failed: ${withoutNodePrefix(event.node, event.stop.reason)}` }
+      return { scope: event.node, text: `! failed: ${withoutNodePrefix(event.node, event.stop.reason)}` }
     case 'soaked':
       return at(event.rolling, title => `= ${title}: the canaries are healthy`)
     case 'node-dropped':
-      return { where: event.node, text: `= ${describeDroppedNode(event)}` }
+      return { scope: event.node, text: `= ${describeDroppedNode(event)}` }
     case 'held':
-      return { where: event.node, text: `= put on hold by ${event.by}: ${event.reason}` }
+      return { scope: event.node, text: `= put on hold by ${event.by}: ${event.reason}` }
     case 'released':
-      return { where: event.node, text: `= released by ${event.by}` }
+      return { scope: event.node, text: `= released by ${event.by}` }
     case 'overridden':
       return at(event.part, title => `! ${title}: overridden by ${event.by}: ${event.reason}`)
     case 'resolved':

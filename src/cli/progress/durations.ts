@@ -12,10 +12,10 @@ export function formatRoughDuration(seconds: number): string {
 }
 
 /** Formats how long a step has been running, or how long a gate has until it times out. */
-export function formatPartTimer(id: PartId, { since, statuses }: ProgressTracker, now: number): string {
-  const startedAt = since.get(id)
+export function formatPartTimer(id: PartId, { startTimes, statuses }: ProgressTracker, now: number): string {
+  const startedAt = startTimes.get(id)
   if (startedAt !== undefined) return ` (${formatRoughDuration((now - startedAt) / 1000)})`
   const partStatus = statuses.get(id)
-  if (partStatus?.left === undefined) return ''
-  return ` (gives up in ${formatRoughDuration(partStatus.left - (now - partStatus.at) / 1000)})`
+  if (partStatus?.secondsLeft === undefined) return ''
+  return ` (gives up in ${formatRoughDuration(partStatus.secondsLeft - (now - partStatus.timeMs) / 1000)})`
 }

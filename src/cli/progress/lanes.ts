@@ -13,22 +13,22 @@ import type { ProgressTracker } from './progress-tracker.ts'
 import { withoutNodePrefix } from './titles.ts'
 
 export function buildRollingProgressRow(
-  rolling: RollingPart,
+  part: RollingPart,
   mark: StatusMark,
   tracker: ProgressTracker,
   { lines, now }: { readonly lines: number; readonly now: number },
 ): ScreenRow {
-  const state = getPartOrThrow(tracker.state.rollings, rolling.id)
-  const timeLeft = isRunInProgress(tracker.state) ? tracker.timeLeft.formatTimeLeft(rolling, now) : undefined
+  const state = getPartOrThrow(tracker.state.rollings, part.id)
+  const timeLeft = isRunInProgress(tracker.state) ? tracker.timeLeft.formatTimeLeft(part, now) : undefined
   const text = [
-    `${rolling.title}: ${formatLaneCounts(rolling, state, tracker)}${timeLeft === undefined ? '' : `, ${timeLeft}`}`,
+    `${part.title}: ${formatLaneCounts(part, state, tracker)}${timeLeft === undefined ? '' : `, ${timeLeft}`}`,
   ]
   if (mark === 'done' || mark === 'not-begun') return { mark, lines: text, rows: [] }
 
-  const waitStatus = tracker.statuses.get(rolling.id)
+  const waitStatus = tracker.statuses.get(part.id)
   if (waitStatus && isRunInProgress(tracker.state))
-    text.push(`${waitStatus.text} (${formatRoughDuration((now - waitStatus.at) / 1000)})`)
-  return { mark, lines: text, rows: laneRows(rolling, state, tracker, lines, now) }
+    text.push(`${waitStatus.text} (${formatRoughDuration((now - waitStatus.timeMs) / 1000)})`)
+  return { mark, lines: text, rows: laneRows(part, state, tracker, lines, now) }
 }
 
 function formatLaneCounts(
@@ -54,7 +54,7 @@ function formatLaneCounts(
 
 /** Returns a row for each failed or active node. Failed nodes come first: there are few, and they need attention. */
 function laneRows(
-  rolling: RollingPart,
+  rollingPart: RollingPart,
   state: RollingState,
   tracker: ProgressTracker,
   lines: number,
@@ -62,7 +62,7 @@ function laneRows(
 ): readonly ScreenRow[] {
   const stoppedLanes: Lane[] = []
   const underWay: Lane[] = []
-  for (const lane of rolling.lanes) {
+  for (const lane of rollingPart.lanes) {
     const { is } = getPartOrThrow(state.lanes, lane.node)
     if (is === 'stopped') stoppedLanes.push(lane)
     else if (is === 'under-way') underWay.push(lane)
@@ -71,7 +71,7 @@ function laneRows(
   const stoppedRows = Math.min(stoppedLanes.length, underWay.length === 0 ? lines : Math.max(1, Math.floor(lines / 2)))
   const width = nameWidth([...stoppedLanes, ...underWay])
   const row = (lane: Lane): ScreenRow =>
-    laneRow(lane, getPartOrThrow(state.lanes, lane.node), rolling.id, tracker, now, { hasRoomForDetails, width })
+    laneRow(lane, getPartOrThrow(state.lanes, lane.node), rollingPart.id, tracker, now, { hasRoomForDetails, width })
   return [
     ...limitRows(stoppedRows, stoppedLanes, row, count => `${count} more failed`, 'stopped'),
     ...limitRows(lines - stoppedRows, underWay, row, count => `${count} more in progress`, 'under-way'),
@@ -101,7 +101,7 @@ interface LaneSpace {
 function laneRow(
   { node, parts }: Lane,
   lane: LaneState,
-  rolling: PartId,
+  rollingId: PartId,
   tracker: ProgressTracker,
   now: number,
   { hasRoomForDetails, width }: LaneSpace,
@@ -122,7 +122,7 @@ function laneRow(
   }
   const reason = lane.is === 'under-way' ? lane.because : ''
   const mark = isRunInProgress(tracker.state) ? 'under-way' : 'stands'
-  const currentPart = findCurrentPart(parts, tracker.at.get(rolling)?.get(node), tracker)
+  const currentPart = findCurrentPart(parts, tracker.partByNode.get(rollingId)?.get(node), tracker)
   if (!currentPart) return { mark, lines: [`${name}  starting: ${reason}`], rows: [] }
 
   const title = tracker.titles.get(currentPart.id)?.title ?? currentPart.title

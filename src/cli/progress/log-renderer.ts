@@ -47,7 +47,7 @@ export function createLogRenderer(writeRaw: WriteText): RunRenderer {
       const text = description.text.startsWith(' ')
         ? `    ${toPrintableLine(description.text)}`
         : toPrintableLine(description.text) + progress
-      write(`${event.at.slice(11, 19)} ${description.where.padEnd(column)} ${text}\n`)
+      write(`${event.at.slice(11, 19)} ${description.scope.padEnd(column)} ${text}\n`)
     },
     close: async () => undefined,
   }

@@ -44,15 +44,15 @@ function getPartMark(part: PlanPart, tracker: ProgressTracker): StatusMark {
       return is === 'passed' ? 'done' : 'not-begun'
     }
     case 'during': {
-      if (getPartOrThrow(state.durings, part.id) === 'finished') return 'done'
+      if (getPartOrThrow(state.blocks, part.id) === 'finished') return 'done'
       return combineMarks(getPartStatusMarks([part.open, ...part.parts, part.close], tracker, false), startedMark)
     }
     case 'rolling': {
-      const { finished, dropped, lanes } = getPartOrThrow(state.rollings, part.id)
-      if (finished + dropped === part.lanes.length) return 'done'
+      const { doneCount, dropped, lanes } = getPartOrThrow(state.rollings, part.id)
+      if (doneCount + dropped === part.lanes.length) return 'done'
       const hasLane = (laneStatus: string): boolean => [...lanes.values()].some(lane => lane.is === laneStatus)
       if (!isRunInProgress(state) && (hasLane('stopped') || (hasStoppedHere && stop.why === 'gate'))) return 'stopped'
-      return finished > 0 || hasStoppedHere || hasLane('under-way') || hasLane('stopped') ? startedMark : 'not-begun'
+      return doneCount > 0 || hasStoppedHere || hasLane('under-way') || hasLane('stopped') ? startedMark : 'not-begun'
     }
   }
 }

@@ -82,15 +82,15 @@ function createOutline(tracker: ProgressTracker, startedAt: number): (event: Tim
         nodeStarts.set(event.node, now)
         return []
       case 'lane-finished': {
-        const rolling = findRolling(event.rolling)
+        const rollingPart = findRolling(event.rolling)
         // Nodes that go all at once share the line of their stage.
-        if (!rolling || rolling.order === 'any') return describeEndedStages(now)
-        const progress = `${rolling.title}: ${timeLeft.formatProgress(rolling, now)}`
+        if (!rollingPart || rollingPart.order === 'any') return describeEndedStages(now)
+        const progress = `${rollingPart.title}: ${timeLeft.formatProgress(rollingPart, now)}`
         return [`+ ${event.node} (${since(nodeStarts.get(event.node))}). ${progress}`, ...describeEndedStages(now)]
       }
       case 'lane-stopped': {
         // If the run stops because of it, its error gives the reason.
-        const endsRun = ++failedNodes === 1 && findRolling(event.rolling)?.budget.failures === 0 && !tracker.stopping
+        const endsRun = ++failedNodes === 1 && findRolling(event.rolling)?.budget.failures === 0 && !tracker.stopMessage
         if (!endsRun) return [formatWarning(event.stop.reason, event.node)]
         return [`! ${event.node} has failed at "${titles.get(event.stop.part)?.title}"`]
       }

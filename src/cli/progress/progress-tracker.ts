@@ -11,9 +11,9 @@ import { findWarning, formatWarning } from './warnings.ts'
 interface PartStatus {
   readonly text: string
   /** The time of the report, in milliseconds since the epoch. */
-  readonly at: number
+  readonly timeMs: number
   /** The seconds that remained until the gate's timeout at the time of the report. */
-  readonly left?: number
+  readonly secondsLeft?: number
 }
 
 export interface ProgressTracker {
@@ -21,14 +21,14 @@ export interface ProgressTracker {
   readonly titles: ReadonlyMap<PartId, PlanPartLabel>
   /** The start of the run, in milliseconds since the epoch. */
   readonly begunAt: number
-  readonly since: ReadonlyMap<PartId, number>
+  readonly startTimes: ReadonlyMap<PartId, number>
   /** The latest status of each running part and each waiting `rolling`. */
   readonly statuses: ReadonlyMap<PartId, PartStatus>
   /** The step or gate that each active node last reported on, by the id of the `rolling` part and by node. */
-  readonly at: ReadonlyMap<PartId, ReadonlyMap<NodeName, PartId>>
+  readonly partByNode: ReadonlyMap<PartId, ReadonlyMap<NodeName, PartId>>
   readonly timeLeft: TimeLeftEstimator
   /** The message to show once the operator has asked the run to stop. */
-  readonly stopping: string | undefined
+  readonly stopMessage: string | undefined
   /** Each warning once, since a check may be asked several times. */
   readonly warnings: readonly string[]
   handleEvent(event: TimestampedRunEvent): void
@@ -37,9 +37,9 @@ export interface ProgressTracker {
 export function createProgressTracker(first: Extract<TimestampedRunEvent, { event: 'run-started' }>): ProgressTracker {
   const { state, applyEvent } = createRunStateTracker(createInitialRunState(first))
   const titles = getPartLabels(first.plan)
-  const since = new Map<PartId, number>()
+  const startTimes = new Map<PartId, number>()
   const statuses = new Map<PartId, PartStatus>()
-  const at = new Map<PartId, Map<NodeName, PartId>>([...state.rollings.keys()].map(id => [id, new Map()]))
+  const partByNode = new Map<PartId, Map<NodeName, PartId>>([...state.rollings.keys()].map(id => [id, new Map()]))
   const estimator = createTimeLeftEstimator()
   estimator.handleEvent(first)
   const warnings: string[] = []
@@ -47,7 +47,7 @@ export function createProgressTracker(first: Extract<TimestampedRunEvent, { even
 
   const noteCurrentPart = (part: PartId): void => {
     const lane = titles.get(part)?.lane
-    if (lane) at.get(lane.rolling)?.set(lane.node, part)
+    if (lane) partByNode.get(lane.rolling)?.set(lane.node, part)
   }
   const noteWarning = (event: TimestampedRunEvent): void => {
     const text = findWarning(event)
@@ -56,7 +56,7 @@ export function createProgressTracker(first: Extract<TimestampedRunEvent, { even
   }
   const endPart = (part: PartId): void => {
     noteCurrentPart(part)
-    since.delete(part)
+    startTimes.delete(part)
     statuses.delete(part)
   }
 
@@ -64,12 +64,12 @@ export function createProgressTracker(first: Extract<TimestampedRunEvent, { even
     state,
     titles,
     begunAt: Date.parse(first.at),
-    since,
+    startTimes,
     statuses,
-    at,
+    partByNode,
     timeLeft: estimator,
     warnings,
-    get stopping() {
+    get stopMessage() {
       return stoppingText
     },
     handleEvent(event) {
@@ -79,17 +79,17 @@ export function createProgressTracker(first: Extract<TimestampedRunEvent, { even
       switch (event.event) {
         case 'said':
           noteCurrentPart(event.part)
-          statuses.set(event.part, { text: event.text, at: now })
+          statuses.set(event.part, { text: event.text, timeMs: now })
           return
         case 'gate-asked': {
           noteCurrentPart(event.part)
           const { well, saw } = event.verdict
           const text = well ? `healthy so far: ${saw}` : `waiting: ${saw}`
-          statuses.set(event.part, { text, at: now, left: event.secondsLeft })
+          statuses.set(event.part, { text, timeMs: now, secondsLeft: event.secondsLeft })
           return
         }
         case 'waiting':
-          statuses.set(event.part, { text: event.text, at: now })
+          statuses.set(event.part, { text: event.text, timeMs: now })
           return
         case 'stopping':
           stoppingText = event.text
@@ -101,7 +101,7 @@ export function createProgressTracker(first: Extract<TimestampedRunEvent, { even
           break
         case 'step-started':
           noteCurrentPart(event.part)
-          since.set(event.part, now)
+          startTimes.set(event.part, now)
           break
         case 'step-finished':
         case 'step-failed':
@@ -116,7 +116,7 @@ export function createProgressTracker(first: Extract<TimestampedRunEvent, { even
           break
         case 'lane-finished':
         case 'lane-stopped':
-          at.get(event.rolling)?.delete(event.node)
+          partByNode.get(event.rolling)?.delete(event.node)
           break
       }
       applyEvent(event)

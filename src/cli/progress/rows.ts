@@ -145,17 +145,17 @@ const getStatusLines = (id: PartId, { statuses }: ProgressTracker): readonly str
 }
 
 /** Returns the footer, which says that the run is stopping or how it ended. */
-function buildFooter({ state, stopping }: ProgressTracker, lasted: string): readonly string[] {
+function buildFooter({ state, stopMessage }: ProgressTracker, elapsedText: string): readonly string[] {
   const { status } = state
   switch (status.is) {
     case 'running':
-      return stopping === undefined ? [] : [stopping]
+      return stopMessage === undefined ? [] : [stopMessage]
     case 'paused':
-      return [`Paused ${lasted} after the start`]
+      return [`Paused ${elapsedText} after the start`]
     case 'failed':
-      return [`Failed ${lasted} after the start`]
+      return [`Failed ${elapsedText} after the start`]
     case 'finished':
-      return [`It took ${lasted}`]
+      return [`It took ${elapsedText}`]
     case 'abandoned':
       return [`Abandoned by ${status.by}: ${status.reason}`]
   }

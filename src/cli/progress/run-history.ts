@@ -13,7 +13,7 @@ interface Period {
 }
 
 interface Span extends Period {
-  readonly is: 'working' | 'waiting' | 'failed'
+  readonly kind: 'working' | 'waiting' | 'failed'
   readonly title: string
 }
 
@@ -30,7 +30,7 @@ interface SlowCheck {
   readonly saw: string
   /** The time spent waiting for the check, in seconds. */
   readonly tookSeconds: number
-  readonly ending: 'passed' | 'overridden' | 'not passed'
+  readonly outcome: 'passed' | 'overridden' | 'not passed'
 }
 
 export interface RunTimeline {
@@ -49,84 +49,84 @@ export function buildRunTimeline(startEvent: Started, events: readonly Journaled
   const pauses: RunPause[] = []
   const checks: SlowCheck[] = []
   const steps = new Map<PartId, number>()
-  const gates = new Map<PartId, { readonly since: number; readonly saw: string }>()
+  const gates = new Map<PartId, { readonly startMs: number; readonly saw: string }>()
   let passedAtOnce = 0
-  let lastStop: { readonly stop: RunStopReason; readonly at: number } | undefined
+  let lastStop: { readonly stop: RunStopReason; readonly timeMs: number } | undefined
   let lastEventAt = Date.parse(startEvent.at)
 
   const getLabel = (part: PartId) => {
     const { title, stage, lane } = titles.get(part) ?? { title: part, stage: '' }
     return { title, where: lane?.node ?? stages.get(stage) ?? stage }
   }
-  const add = (part: PartId, is: Span['is'], from: number, to: number) => {
+  const add = (part: PartId, kind: Span['kind'], from: number, to: number) => {
     const { title, where } = getLabel(part)
-    tracks.set(where, [...(tracks.get(where) ?? []), { is, title, from, to }])
+    tracks.set(where, [...(tracks.get(where) ?? []), { kind, title, from, to }])
   }
-  const endStep = (part: PartId, outcome: Span['is'], endedAt: number) => {
+  const endStep = (part: PartId, outcome: Span['kind'], endedAt: number) => {
     const startedAt = steps.get(part)
     if (startedAt !== undefined) add(part, outcome, startedAt, endedAt)
     steps.delete(part)
   }
-  const endGate = (part: PartId, ending: SlowCheck['ending'], endedAt: number, observation?: string) => {
+  const endGate = (part: PartId, outcome: SlowCheck['outcome'], endedAt: number, observation?: string) => {
     const openGate = gates.get(part)
-    if (openGate) add(part, ending === 'passed' ? 'waiting' : 'failed', openGate.since, endedAt)
-    const tookSeconds = (endedAt - (openGate?.since ?? endedAt)) / 1000
-    checks.push({ ...getLabel(part), saw: observation ?? openGate?.saw ?? '', tookSeconds, ending })
+    if (openGate) add(part, outcome === 'passed' ? 'waiting' : 'failed', openGate.startMs, endedAt)
+    const tookSeconds = (endedAt - (openGate?.startMs ?? endedAt)) / 1000
+    checks.push({ ...getLabel(part), saw: observation ?? openGate?.saw ?? '', tookSeconds, outcome })
     gates.delete(part)
   }
   const endGates = (endedAt: number) => {
     for (const part of [...gates.keys()]) endGate(part, 'not passed', endedAt)
   }
   const endPause = (endedAt: number, endedBy: string | undefined) => {
-    pauses.push({ from: lastStop?.at ?? lastEventAt, to: endedAt, stop: lastStop?.stop, endedBy })
+    pauses.push({ from: lastStop?.timeMs ?? lastEventAt, to: endedAt, stop: lastStop?.stop, endedBy })
     lastStop = undefined
   }
 
   for (const event of events) {
-    const at = Date.parse(event.at)
+    const timeMs = Date.parse(event.at)
     switch (event.event) {
       case 'step-started':
-        steps.set(event.part, at)
+        steps.set(event.part, timeMs)
         break
       case 'step-finished':
       case 'resolved':
-        endStep(event.part, 'working', at)
+        endStep(event.part, 'working', timeMs)
         break
       case 'step-failed':
-        endStep(event.part, 'failed', at)
+        endStep(event.part, 'failed', timeMs)
         break
       case 'gate-unwell':
-        gates.set(event.part, { since: gates.get(event.part)?.since ?? at, saw: event.verdict.saw })
+        gates.set(event.part, { startMs: gates.get(event.part)?.startMs ?? timeMs, saw: event.verdict.saw })
         break
       case 'gate-passed':
-        if (!event.verdict.well) endGate(event.part, 'overridden', at, event.verdict.saw)
-        else if (gates.has(event.part)) endGate(event.part, 'passed', at, event.verdict.saw)
+        if (!event.verdict.well) endGate(event.part, 'overridden', timeMs, event.verdict.saw)
+        else if (gates.has(event.part)) endGate(event.part, 'passed', timeMs, event.verdict.saw)
         else passedAtOnce++
         break
       case 'lane-finished': {
         // Even checks that pass at once must stay healthy for a while, so show that time as waiting.
         const spans = tracks.get(event.node)
-        const from = spans?.at(-1)?.to ?? at
-        if (from < at) spans?.push({ is: 'waiting', title: 'Checks', from, to: at })
+        const from = spans?.at(-1)?.to ?? timeMs
+        if (from < timeMs) spans?.push({ kind: 'waiting', title: 'Checks', from, to: timeMs })
         break
       }
       case 'lane-stopped':
-        if (gates.has(event.stop.part)) endGate(event.stop.part, 'not passed', at)
+        if (gates.has(event.stop.part)) endGate(event.stop.part, 'not passed', timeMs)
         break
       case 'run-paused':
       case 'run-failed':
-        endGates(at)
-        lastStop = { stop: event.stop, at }
+        endGates(timeMs)
+        lastStop = { stop: event.stop, timeMs }
         break
       case 'run-resumed':
         endGates(lastEventAt)
-        endPause(at, `${event.by.user} on ${event.by.host}`)
+        endPause(timeMs, `${event.by.user} on ${event.by.host}`)
         break
       case 'run-abandoned':
-        if (lastStop) endPause(at, event.by)
+        if (lastStop) endPause(timeMs, event.by)
         break
     }
-    lastEventAt = at
+    lastEventAt = timeMs
   }
   for (const part of [...steps.keys()]) endStep(part, 'working', lastEventAt)
   endGates(lastEventAt)

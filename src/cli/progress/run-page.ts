@@ -86,8 +86,8 @@ function timeline(
     html`<i class="${className}" style="left:${percent(place(from))};width:${percent(place(to) - place(from))}" title="${title}"></i>`
   const lines = pauses.map(({ from }) => renderMark('pause', from, from, 'paused'))
   const rows = [...tracks].map(([name, spans]) => {
-    const bars = spans.map(({ is, from, to, title }) =>
-      renderMark(is, from, to, `${title}: ${formatRoughDuration((to - from) / 1000)}, from ${formatUtcTime(from)}`),
+    const bars = spans.map(({ kind, from, to, title }) =>
+      renderMark(kind, from, to, `${title}: ${formatRoughDuration((to - from) / 1000)}, from ${formatUtcTime(from)}`),
     )
     return html`<div class="track"><span>${name}</span><span class="bar">${[...bars, ...lines]}</span></div>`
   })
@@ -157,12 +157,12 @@ function decisionTable(events: readonly JournaledEvent[], { plan }: RunState): H
 }
 
 function checkTable({ checks, passedAtOnce }: RunTimeline): Html {
-  const rows = checks.map(({ where, title, saw, tookSeconds, ending }) => [
+  const rows = checks.map(({ where, title, saw, tookSeconds, outcome }) => [
     where,
     title,
     saw,
     formatRoughDuration(tookSeconds),
-    ending,
+    outcome,
   ])
   const passedText = `${passedAtOnce} passed at once.`
   if (rows.length === 0) return html`<p>${passedText}</p>`
@@ -175,7 +175,7 @@ function log(events: readonly JournaledEvent[], { run, plan }: RunState): Html {
   const lines = events.slice(-maxLogEvents).flatMap(event => {
     const answer = describeRunEvent(event, titles)
     return answer
-      ? [`${event.at.slice(0, 19).replace('T', ' ')} ${answer.where.padEnd(16)} ${toPrintableLine(answer.text)}`]
+      ? [`${event.at.slice(0, 19).replace('T', ' ')} ${answer.scope.padEnd(16)} ${toPrintableLine(answer.text)}`]
       : []
   })
   const caption =

@@ -127,8 +127,8 @@ export class ProgressScreen extends DefaultRenderer {
     const { head, rows, foot }: ProgressScreenContent = this.#options.getContent()
     updateListrTasksFromRows(this.#tasks, rows, this.#isLast ? this.#stream.columns - 6 : unlimitedWidth)
     const line = (text: string): string[] => this.format(toPrintableLine(text), '', 0)
-    const whole = (text: string): string[] => wrapText(toPrintableLine(text), this.#stream.columns - 2).flatMap(line)
-    return [...head.flatMap(line), super.create(options), ...foot.flatMap(whole)].join('\n')
+    const wrap = (text: string): string[] => wrapText(toPrintableLine(text), this.#stream.columns - 2).flatMap(line)
+    return [...head.flatMap(line), super.create(options), ...foot.flatMap(wrap)].join('\n')
   }
 }
 

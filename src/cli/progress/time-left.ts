@@ -8,15 +8,15 @@ import { getPartLabels } from './titles.ts'
 interface RollingTimes {
   /** The start time of each node in progress, in milliseconds since the epoch. */
   readonly started: Map<NodeName, number>
-  readonly failed: Set<NodeName>
+  readonly failedNodes: Set<NodeName>
   /** Nodes whose work was already done. Their times are left out of the estimate. */
   readonly onlyChecked: Set<NodeName>
-  finished: number
+  doneCount: number
   /** The number of nodes that were timed. `tookMs` is their total time. */
-  measured: number
+  timedCount: number
   tookMs: number
   lastFinishedAt: number
-  soaked: boolean
+  hasSoaked: boolean
 }
 
 export interface TimeLeftEstimator {
@@ -32,8 +32,8 @@ export interface TimeLeftEstimator {
 export function createTimeLeftEstimator(): TimeLeftEstimator {
   const rollings = new Map<PartId, RollingTimes>()
   const timesOf = (id: PartId): RollingTimes => {
-    const nothing = { finished: 0, measured: 0, tookMs: 0, lastFinishedAt: 0, soaked: false }
-    const times = rollings.get(id) ?? { started: new Map(), failed: new Set(), onlyChecked: new Set(), ...nothing }
+    const nothing = { doneCount: 0, timedCount: 0, tookMs: 0, lastFinishedAt: 0, hasSoaked: false }
+    const times = rollings.get(id) ?? { started: new Map(), failedNodes: new Set(), onlyChecked: new Set(), ...nothing }
     rollings.set(id, times)
     return times
   }
@@ -43,7 +43,7 @@ export function createTimeLeftEstimator(): TimeLeftEstimator {
   const findEstimate = (id: PartId) => plan.estimates?.find(({ of }) => of === id)
   const measured = (id: PartId): number | undefined => {
     const times = rollings.get(id)
-    return times && times.measured > 0 ? times.tookMs / times.measured / 1000 : undefined
+    return times && times.timedCount > 0 ? times.tookMs / times.timedCount / 1000 : undefined
   }
 
   const formatTimeLeft = (rolling: RollingPart, now: number): string | undefined => {
@@ -64,7 +64,7 @@ export function createTimeLeftEstimator(): TimeLeftEstimator {
     formatTimeLeft: formatTimeLeft,
     measured,
     formatProgress(rolling, now) {
-      const doneText = `${rollings.get(rolling.id)?.finished ?? 0} of ${rolling.lanes.length} done`
+      const doneText = `${rollings.get(rolling.id)?.doneCount ?? 0} of ${rolling.lanes.length} done`
       const timeLeft = formatTimeLeft(rolling, now)
       return timeLeft === undefined ? doneText : `${doneText}, ${timeLeft}`
     },
@@ -87,24 +87,24 @@ export function createTimeLeftEstimator(): TimeLeftEstimator {
         case 'lane-started': {
           const times = timesOf(event.rolling)
           times.started.set(event.node, eventTime)
-          times.failed.delete(event.node)
+          times.failedNodes.delete(event.node)
           return
         }
         case 'lane-finished': {
           const times = timesOf(event.rolling)
           const startedAt = times.started.get(event.node)
           times.started.delete(event.node)
-          times.finished++
+          times.doneCount++
           times.lastFinishedAt = eventTime
           if (startedAt === undefined || times.onlyChecked.has(event.node)) return
-          times.measured++
+          times.timedCount++
           times.tookMs += eventTime - startedAt
           return
         }
         case 'lane-stopped': {
           const times = timesOf(event.rolling)
           times.started.delete(event.node)
-          times.failed.add(event.node)
+          times.failedNodes.add(event.node)
           return
         }
         case 'node-dropped':
@@ -112,25 +112,25 @@ export function createTimeLeftEstimator(): TimeLeftEstimator {
             if (!lanes.some(({ node }) => node === event.node)) continue
             // Count a dropped node as failed, since neither needs more time.
             timesOf(id).started.delete(event.node)
-            timesOf(id).failed.add(event.node)
+            timesOf(id).failedNodes.add(event.node)
           }
           return
         case 'soaked':
-          timesOf(event.rolling).soaked = true
+          timesOf(event.rolling).hasSoaked = true
       }
     },
   }
 }
 
-function secondsLeft(rolling: RollingPart, times: RollingTimes, laneSeconds: number, now: number): number | undefined {
-  const { lanes, atMost, canaries, soak } = rolling
-  const remainingTimes = [...times.started.values()].map(started => Math.max(0, laneSeconds - (now - started) / 1000))
-  const waiting = lanes.length - times.finished - times.failed.size - remainingTimes.length
+function secondsLeft(part: RollingPart, times: RollingTimes, laneSeconds: number, now: number): number | undefined {
+  const { lanes, atMost, canaries, soak } = part
+  const remainingTimes = [...times.started.values()].map(startMs => Math.max(0, laneSeconds - (now - startMs) / 1000))
+  const waiting = lanes.length - times.doneCount - times.failedNodes.size - remainingTimes.length
   if (waiting + remainingTimes.length <= 0) return undefined
 
-  const canariesLeft = Math.max(0, Math.min(canaries, lanes.length) - times.finished)
+  const canariesLeft = Math.max(0, Math.min(canaries, lanes.length) - times.doneCount)
   const alone = Math.max(0, canariesLeft - remainingTimes.length)
-  const toSoak = canaries === 0 || times.soaked || lanes.length <= canaries ? 0 : soak
+  const toSoak = canaries === 0 || times.hasSoaked || lanes.length <= canaries ? 0 : soak
   const soakedFor = canariesLeft > 0 ? 0 : (now - times.lastFinishedAt) / 1000
   const sideBySide = ((waiting - alone) * laneSeconds + remainingTimes.reduce((sum, left) => sum + left, 0)) / atMost
   return alone * laneSeconds + Math.max(0, toSoak - soakedFor) + Math.max(sideBySide, ...remainingTimes)

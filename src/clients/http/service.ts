@@ -14,7 +14,7 @@ export interface ServiceResponse {
 /** An HTTP client for one service on one node. It never follows redirects. */
 export interface HttpService {
   /** The service's name in messages, such as `Mesos on m1`. */
-  readonly says: string
+  readonly label: string
   request(request: {
     readonly path: string
     readonly method?: 'GET' | 'POST' | 'PUT' | 'DELETE'
@@ -23,14 +23,14 @@ export interface HttpService {
     /** The request body, as JSON text. */
     readonly body?: string
     /** Allows more time and a larger body, for responses that grow with the cluster. */
-    readonly big?: boolean
+    readonly isLarge?: boolean
   }): Promise<ServiceResponse>
 }
 
 export class UnexpectedResponseError extends OperationError {
   readonly status: number
   constructor(service: HttpService, path: string, status: number, responseText: string) {
-    super(`${service.says} answered ${path} with ${responseText}`)
+    super(`${service.label} answered ${path} with ${responseText}`)
     this.name = 'UnexpectedResponseError'
     this.status = status
   }
@@ -43,7 +43,7 @@ export async function fetchServiceJson<T>(service: HttpService, path: string, sc
 
 /** Like `fetchServiceJson`, with higher limits for responses that grow with the cluster. */
 export async function fetchLargeServiceJson<T>(service: HttpService, path: string, schema: z.ZodType<T>): Promise<T> {
-  return parseJsonResponse(service, path, await service.request({ path, big: true }), schema)
+  return parseJsonResponse(service, path, await service.request({ path, isLarge: true }), schema)
 }
 
 /** Validates a response and returns its JSON. @throws the same errors as `fetchServiceJson` */

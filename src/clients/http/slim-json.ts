@@ -88,16 +88,16 @@ function skipWhitespace(bytes: Buffer, start: number): number {
 /** Returns the offset at which the JSON value ends, without parsing its content. */
 function endOfValue(bytes: Buffer, start: number): number {
   let depth = 0
-  for (let at = start; at < bytes.length; at++) {
-    const byte = bytes[at]
+  for (let pos = start; pos < bytes.length; pos++) {
+    const byte = bytes[pos]
     if (byte === quote) {
-      for (at++; at < bytes.length && bytes[at] !== quote; at++) if (bytes[at] === backslash) at++
-      if (depth === 0) return at + 1
+      for (pos++; pos < bytes.length && bytes[pos] !== quote; pos++) if (bytes[pos] === backslash) pos++
+      if (depth === 0) return pos + 1
     } else if (byte === openObject || byte === openList) depth++
     else if (byte === closeObject || byte === closeList) {
-      if (depth <= 1) return depth === 1 ? at + 1 : at
+      if (depth <= 1) return depth === 1 ? pos + 1 : pos
       depth--
-    } else if (depth === 0 && (byte === comma || byte === colon || (byte ?? 0) <= 0x20)) return at
+    } else if (depth === 0 && (byte === comma || byte === colon || (byte ?? 0) <= 0x20)) return pos
   }
   throw notJson(bytes.length)
 }

@@ -39,17 +39,17 @@ export function createOrReplaceAppOrPod(
   marathon: HttpService,
   kind: AppOrPodKind,
   wantedApp: AppDefinition,
-  current: AppDefinition | undefined,
+  liveApp: AppDefinition | undefined,
   settings: MarathonSettings,
 ): Promise<string> {
   const path = pathOf(kind, wantedApp.id)
-  if (kind === 'pod') return beginDeployment(marathon, current ? 'PUT' : 'POST', current ? path : folder.pod, wantedApp)
+  if (kind === 'pod') return beginDeployment(marathon, liveApp ? 'PUT' : 'POST', liveApp ? path : folder.pod, wantedApp)
   if (wantedApp.executorResources) {
     // `partialUpdate=false` drops `executorResources`. A partial update that names every field also replaces the app,
     // and keeps them.
     const fullDefinition = { ...emptyFields, ...normalizeDefinition(kind, wantedApp, settings) }
-    if (!current) return beginDeployment(marathon, 'POST', folder.app, fullDefinition)
-    if (Object.keys(normalizeDefinition(kind, current, settings)).every(name => name in fullDefinition))
+    if (!liveApp) return beginDeployment(marathon, 'POST', folder.app, fullDefinition)
+    if (Object.keys(normalizeDefinition(kind, liveApp, settings)).every(name => name in fullDefinition))
       return beginDeployment(marathon, 'PUT', path, fullDefinition)
   }
   return beginDeployment(marathon, 'PUT', `${path}?partialUpdate=false`, wantedApp)

@@ -31,7 +31,7 @@ export function normalizeDefinition(
   definition: AppDefinition,
   settings?: MarathonSettings,
 ): AppDefinition {
-  const { shown } = validateAndNormalizeDefinition(kind, definition, {
+  const { definition: shown } = validateAndNormalizeDefinition(kind, definition, {
     settings: settings ?? defaultMarathonSettings,
     lasting: true,
   })

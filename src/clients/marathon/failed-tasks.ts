@@ -22,7 +22,7 @@ export interface TaskFailure {
   readonly agentId: string | undefined
   readonly host: string
   /** In ISO 8601. Marathon keeps the last failure for as long as the app exists. */
-  readonly at: string
+  readonly time: string
   readonly message: string
 }
 
@@ -32,7 +32,7 @@ export async function fetchLastTaskFailures(marathon: HttpService): Promise<read
   const { apps } = await fetchLargeServiceJson(marathon, path, z.object({ apps: z.array(appSchema) }))
   return apps.flatMap(({ id, instances, tasksRunning, tasksUnhealthy, lastTaskFailure: failure }) =>
     failure && (tasksRunning < instances || tasksUnhealthy > 0)
-      ? [{ app: id, agentId: failure.slaveId, host: failure.host, at: failure.timestamp, message: failure.message }]
+      ? [{ app: id, agentId: failure.slaveId, host: failure.host, time: failure.timestamp, message: failure.message }]
       : [],
   )
 }

@@ -55,7 +55,7 @@ export async function fetchGroup(
   scope: 'whole' | 'without apps',
 ): Promise<MarathonGroup | undefined> {
   const path = `${pathOf(id)}?${scope === 'whole' ? embedAllQuery : 'embed=group.groups'}`
-  const response = await marathon.request({ path, big: true })
+  const response = await marathon.request({ path, isLarge: true })
   return response.status === 404 ? undefined : parseJsonResponse(marathon, path, response, marathonGroupSchema)
 }
 

@@ -11,7 +11,7 @@ export interface HaproxyServer {
    */
   readonly name: string
   /** An `out` server gets no new connections. A `down` server should get some, but fails its health check. */
-  readonly is: 'up' | 'out' | 'down'
+  readonly state: 'up' | 'out' | 'down'
   /** Open and waiting connections. */
   readonly connections: number
 }
@@ -41,12 +41,12 @@ export async function fetchHaproxyServers(balancer: HttpService): Promise<readon
     .map(row => {
       const connections = Number(readQueued(row)) + Number(readOpen(row))
       if (!Number.isInteger(connections)) throw unexpected(balancer, statsPath, 'something else than numbers')
-      return { name: server(row), is: parseServerStatus(status(row)), connections }
+      return { name: server(row), state: parseServerStatus(status(row)), connections }
     })
 }
 
 /** Parses an HAProxy status such as `UP`, `UP 1/3`, `no check`, `MAINT` or `DOWN 1/2`. */
-const parseServerStatus = (status: string): HaproxyServer['is'] =>
+const parseServerStatus = (status: string): HaproxyServer['state'] =>
   /^(UP|no check|OPEN)/.test(status) ? 'up' : /^(MAINT|DRAIN)/.test(status) ? 'out' : 'down'
 
 const processesPath = '/_haproxy_getpids'

@@ -71,10 +71,10 @@ export async function fetchAppStatuses(marathon: HttpService): Promise<readonly 
   ])
   return [
     ...response.apps.map(({ container, ...rest }) => ({ ...rest, images: [container?.docker?.image ?? []].flat() })),
-    ...podStatuses.map(({ id, instances, running, unhealthy, images }) => ({
+    ...podStatuses.map(({ id, instances, runningCount, unhealthy, images }) => ({
       id,
       instances,
-      tasksRunning: running,
+      tasksRunning: runningCount,
       tasksUnhealthy: unhealthy,
       images,
       isPod: true as const,

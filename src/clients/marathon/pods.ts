@@ -22,7 +22,7 @@ export interface MarathonPodStatus {
   readonly status: string
   /** The desired number of instances. */
   readonly instances: number
-  readonly running: number
+  readonly runningCount: number
   /** The number of running instances that are unhealthy. */
   readonly unhealthy: number
   readonly images: readonly string[]
@@ -33,7 +33,7 @@ export interface MarathonPodStatus {
  * @throws UnexpectedResponseError
  */
 export async function fetchPodStatuses(marathon: HttpService): Promise<readonly MarathonPodStatus[]> {
-  const response = await marathon.request({ path, big: true })
+  const response = await marathon.request({ path, isLarge: true })
   if (response.status === 404) return []
   return parseJsonResponse(marathon, path, response, z.array(podSchema)).map(({ id, status, spec, instances }) => {
     const count = (wantedStatus: string) => instances.filter(instance => instance.status === wantedStatus).length
@@ -43,7 +43,7 @@ export async function fetchPodStatuses(marathon: HttpService): Promise<readonly 
       id,
       status,
       instances: spec.scaling?.instances ?? 1,
-      running: count('STABLE') + unhealthy,
+      runningCount: count('STABLE') + unhealthy,
       unhealthy,
       images: spec.containers.flatMap(({ image }) => image?.id ?? []),
     }

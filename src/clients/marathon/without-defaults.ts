@@ -45,6 +45,6 @@ function shortFields(shapes: FieldShapes, fields: Readonly<Record<string, Json>>
 
 function short(declaredShape: FieldShape, value: Json, minor: number): Json {
   const shape = pickFieldShapeForValue(declaredShape, value)
-  if (shape.type === 'list' && Array.isArray(value)) return value.map(item => short(shape.of, item, minor))
+  if (shape.type === 'list' && Array.isArray(value)) return value.map(item => short(shape.itemShape, item, minor))
   return shape.type === 'object' && isObject(value) ? shortFields(shape.fields, value, minor) : value
 }

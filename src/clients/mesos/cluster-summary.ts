@@ -37,8 +37,8 @@ export interface MesosAgentSummary {
   readonly hostname: string
   /** The names of the agent's attributes, except those that DC/OS sets. Includes `fault domain` if it has one. */
   readonly attributes: readonly string[]
-  readonly has: ResourceAmounts
-  readonly uses: ResourceAmounts
+  readonly total: ResourceAmounts
+  readonly usage: ResourceAmounts
   /** The reserved resources, by role. */
   readonly reserved: Readonly<Record<string, ResourceAmounts>>
   /** True if an operator has stopped new tasks from being scheduled on the agent. */
@@ -62,14 +62,14 @@ export async function fetchClusterSummary(leader: HttpService): Promise<MesosClu
   const { slaves, frameworks } = await fetchLargeServiceJson(leader, '/state-summary', summarySchema)
   return {
     agents: slaves.map(
-      ({ hostname, attributes, domain, resources: has, used_resources: uses, reserved_resources, deactivated }) => ({
+      ({ hostname, attributes, domain, resources: total, used_resources: usage, reserved_resources, deactivated }) => ({
         hostname,
         attributes: [
           ...Object.keys(attributes).filter(name => !builtInAttributes.includes(name)),
           ...(domain === undefined ? [] : ['fault domain']),
         ],
-        has,
-        uses,
+        total,
+        usage,
         reserved: reserved_resources,
         deactivated,
       }),

@@ -25,8 +25,8 @@ export interface MesosFramework {
   readonly id: string
   readonly name: string
   /** `inactive` means that Mesos is waiting for the framework's scheduler, or makes it no offers. */
-  readonly is: 'registered' | 'inactive' | 'removed'
-  readonly connected: boolean
+  readonly state: 'registered' | 'inactive' | 'removed'
+  readonly isConnected: boolean
   readonly roles: readonly string[]
   readonly tasks: number
   /** The time of removal in ISO 8601, or null if the framework was not removed. */
@@ -49,15 +49,15 @@ export async function fetchFrameworks(master: HttpService): Promise<readonly Mes
   ]
 }
 
-function toFramework(framework: z.output<typeof frameworkSchema>, is: MesosFramework['is']): MesosFramework {
+function toFramework(framework: z.output<typeof frameworkSchema>, state: MesosFramework['state']): MesosFramework {
   const { id, name, role, connected, roles, tasks, unregistered_time: seconds } = framework
   return {
     id,
     name,
-    is,
-    connected,
+    state,
+    isConnected: connected,
     roles: roles ?? (role === undefined ? [] : [role]),
-    tasks: is === 'removed' ? 0 : tasks.length + framework.unreachable_tasks.length,
-    removedAt: is === 'removed' && seconds > 0 ? new Date(seconds * 1000).toISOString() : null,
+    tasks: state === 'removed' ? 0 : tasks.length + framework.unreachable_tasks.length,
+    removedAt: state === 'removed' && seconds > 0 ? new Date(seconds * 1000).toISOString() : null,
   }
 }

@@ -22,7 +22,7 @@ const stateSchema = z.object({ agents: z.array(agentSchema).default([]) })
 /** Returns what the master has given each agent, or undefined if the overlay network is disabled. */
 export async function fetchOverlayAgents(master: HttpService): Promise<readonly OverlayAgent[] | undefined> {
   const path = '/overlay-master/state'
-  const response = await master.request({ path, big: true })
+  const response = await master.request({ path, isLarge: true })
   return response.status === 404 ? undefined : parseJsonResponse(master, path, response, stateSchema).agents
 }
 

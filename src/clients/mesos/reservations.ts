@@ -32,13 +32,13 @@ export interface ReservedResource {
 interface AgentReservations {
   readonly id: string
   readonly hostname: string
-  readonly reserved: readonly ReservedResource[]
+  readonly resources: readonly ReservedResource[]
 }
 
 export interface ClusterReservations {
   readonly agents: readonly AgentReservations[]
   /** The number of agents that have not re-registered since the leader changed. Their reservations are unknown. */
-  readonly awaited: number
+  readonly awaitedCount: number
 }
 
 /**
@@ -50,11 +50,11 @@ export async function fetchReservations(master: HttpService): Promise<ClusterRes
   const agents = slaves.map(({ id, hostname, reserved_resources_full: resourcesByRole }) => ({
     id,
     hostname,
-    reserved: Object.entries(resourcesByRole).flatMap(([role, resources]) =>
+    resources: Object.entries(resourcesByRole).flatMap(([role, resources]) =>
       resources.filter(isDynamic).map(resource => ({ role, resource: resource })),
     ),
   }))
-  return { agents, awaited: recoveredAgents.length }
+  return { agents, awaitedCount: recoveredAgents.length }
 }
 
 /**

@@ -80,11 +80,11 @@ export class ConnectedHost implements Host {
   }
 
   async #stream(script: string, options: StreamScriptOptions, stdin: Readable | undefined): Promise<Readable> {
-    const { purpose, as, args = [], signal, idleTimeoutMs } = options
+    const { purpose, runAs, args = [], signal, idleTimeoutMs } = options
     const invocation = {
       purpose,
       script: withVariables(script, options.variables),
-      as,
+      as: runAs,
       args,
       stdin,
       sudo: this.#sudo,
@@ -146,19 +146,24 @@ export class ConnectedHost implements Host {
   async put(
     path: string,
     bytes: Uint8Array,
-    { as, mode }: { readonly as: RunAs; readonly mode: number },
+    { runAs, mode }: { readonly runAs: RunAs; readonly mode: number },
   ): Promise<void> {
     const octal = mode.toString(8).padStart(4, '0')
     const variables = { folder: dirname(path), name: basename(path), mode: octal, bytes: bytes.length }
-    await runScriptOrThrow(this, `writing ${path}`, putScript, { as, variables, stdin: bytes, timeoutMs: putTimeoutMs })
+    await runScriptOrThrow(this, `writing ${path}`, putScript, {
+      runAs,
+      variables,
+      stdin: bytes,
+      timeoutMs: putTimeoutMs,
+    })
   }
 
   async #collect(script: string, options: RunScriptOptions): Promise<ScriptResult> {
-    const { purpose, as, args = [], stdin, timeoutMs, signal, maxBytes = defaultMaxOutputBytes } = options
+    const { purpose, runAs, args = [], stdin, timeoutMs, signal, maxBytes = defaultMaxOutputBytes } = options
     const invocation = {
       purpose,
       script: withVariables(script, options.variables),
-      as,
+      as: runAs,
       args,
       stdin,
       sudo: this.#sudo,

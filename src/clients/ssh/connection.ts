@@ -41,12 +41,12 @@ export class SshConnection {
   readonly user: string
   readonly heartbeat: Heartbeat
   readonly #client: Client
-  readonly #waiting = new Set<(error: NodeError) => void>()
+  readonly #dropListeners = new Set<(error: NodeError) => void>()
   readonly #queue: { resolve(): void; over(): boolean }[] = []
   #sessions = 0
   #forwards = 0
   #usedAt = performance.now()
-  #dropped: NodeError | undefined
+  #dropError: NodeError | undefined
 
   /** `client` must be logged in. */
   constructor(node: string, user: string, client: Client, heartbeat: Heartbeat) {
@@ -72,7 +72,7 @@ export class SshConnection {
       pause(maxRoundTripMs, true, { ref: false, signal: controller.signal }),
     ])
     controller.abort()
-    if (this.#dropped || !(isLate || this.heartbeat.hasLaggedSince(time))) return this.#dropped
+    if (this.#dropError || !(isLate || this.heartbeat.hasLaggedSince(time))) return this.#dropError
     return new NodeUnreachableError(this.node, {
       what: `the SSH connection to ${this.node} stalls, so that no answer came in time`,
       next: [`check the network between this host and ${this.node}`],
@@ -81,7 +81,7 @@ export class SshConnection {
 
   /** The error with which the connection was lost, or undefined while it is open. */
   get dropped(): NodeError | undefined {
-    return this.#dropped
+    return this.#dropError
   }
 
   /**
@@ -89,9 +89,9 @@ export class SshConnection {
    * unsubscribes.
    */
   onDrop(callback: (error: NodeError) => void): () => void {
-    if (this.#dropped) callback(this.#dropped)
-    else this.#waiting.add(callback)
-    return () => this.#waiting.delete(callback)
+    if (this.#dropError) callback(this.#dropError)
+    else this.#dropListeners.add(callback)
+    return () => this.#dropListeners.delete(callback)
   }
 
   /** Milliseconds since the connection was last used; 0 while a channel is open. */
@@ -160,8 +160,8 @@ export class SshConnection {
       this.#client.exec(command, { pty: false }, (error, channel) => {
         if (error && 'reason' in error && (error.reason === 2 || error.reason === 1)) resolve('taken')
         else if (error) {
-          const what = `${this.node} opened no session: ${error.message}`
-          reject(new NodeProtocolError(this.node, { what, cause: error }))
+          const message = `${this.node} opened no session: ${error.message}`
+          reject(new NodeProtocolError(this.node, { what: message, cause: error }))
         } else if (isSettled()) channel.close()
         else resolve(channel)
       })
@@ -179,10 +179,10 @@ export class SshConnection {
     }
     this.#forwards += 1
     try {
-      const tunnel = await this.wait<Duplex>(`connecting to ${address}:${port}`, limits, (resolve, reject, over) => {
+      const tunnel = await this.wait<Duplex>(`connecting to ${address}:${port}`, limits, (resolve, reject, isOver) => {
         this.#client.forwardOut('127.0.0.1', 0, address, port, (error, channel) => {
           if (error) reject(this.#refusal(error, address, port))
-          else if (over()) channel.destroy()
+          else if (isOver()) channel.destroy()
           else resolve(channel)
         })
       })
@@ -227,7 +227,7 @@ export class SshConnection {
         start(resolve, fail, () => hasSettled)
       } catch (error) {
         fail(
-          this.#dropped ??
+          this.#dropError ??
             new SshConnectionLostError(this.node, { what: `the connection to ${this.node} was lost`, cause: error }),
         )
       }
@@ -254,8 +254,8 @@ export class SshConnection {
   async #session(limits: SshWaitOptions): Promise<() => void> {
     if (this.#sessions < maxSessions) this.#sessions += 1
     else
-      await this.wait<void>('waiting for other sessions', limits, (resolve, _reject, over) => {
-        this.#queue.push({ resolve, over })
+      await this.wait<void>('waiting for other sessions', limits, (resolve, _reject, isOver) => {
+        this.#queue.push({ resolve, over: isOver })
       })
     let isReleased = false
     return () => {
@@ -279,19 +279,19 @@ export class SshConnection {
     const text = error.message.replace('(SSH) Channel open failure: ', '') || 'no reason given'
     const details = { what: `${this.node} opened no connection to ${address}:${port}: ${text}` }
     if (reason === 2 && text === 'Connection refused') return nothingListensError(this.node, address, port)
-    return this.#dropped ?? new (reason === 1 ? ForwardingRefusedError : NodeUnreachableError)(this.node, details)
+    return this.#dropError ?? new (reason === 1 ? ForwardingRefusedError : NodeUnreachableError)(this.node, details)
   }
 
   #drop(reason: string): void {
-    if (this.#dropped) return
+    if (this.#dropError) return
     const lostError = new SshConnectionLostError(this.node, {
       what: `the connection to ${this.node} was lost: ${reason}`,
       state: 'Commands that were running there may or may not have finished.',
     })
-    this.#dropped = lostError
+    this.#dropError = lostError
     this.heartbeat.stop()
-    const callbacks = [...this.#waiting]
-    this.#waiting.clear()
+    const callbacks = [...this.#dropListeners]
+    this.#dropListeners.clear()
     for (const callback of callbacks) callback(lostError)
   }
 }

@@ -101,20 +101,20 @@ const afterPenalty = 'if logins just failed, wait a minute: OpenSSH 9.8 and newe
 function unreachableError(target: SshTarget, socket: Duplex, reason: string, cause: unknown): NodeUnreachableError {
   const message = `${describeTarget(target)} can't be reached by SSH`
   const state = describeStateBeforeLogin(target, 'route')
-  const next = [
+  const suggestions = [
     suggest`see why:  ${buildSshTestCommand(target)}`,
     ...(hasErrorCode(cause, 'ECONNRESET') ? [afterPenalty] : []),
   ]
   if (!(socket instanceof ProxyProcess))
-    return new NodeUnreachableError(target.name, { what: `${message}: ${reason}`, state, next, cause })
+    return new NodeUnreachableError(target.name, { what: `${message}: ${reason}`, state, next: suggestions, cause })
   const causeText = socket.ending === undefined ? reason : `it ended with ${socket.ending}`
   return new ProxyCommandFailedError(target.name, formatOutputTail(redactSecrets(socket.stderr, []).text), {
-    what: `${message} through the ProxyCommand in ${target.proxyCommand?.where}: ${causeText}`,
+    what: `${message} through the ProxyCommand in ${target.proxyCommand?.location}: ${causeText}`,
     state,
     next:
       socket.ending === 'exit 127'
         ? ['name its program by the whole path: a nightly backup has a short PATH']
-        : [...next, 'if it asks you for something, log in to its service first: dcosctl gives it no terminal'],
+        : [...suggestions, 'if it asks you for something, log in to its service first: dcosctl gives it no terminal'],
   })
 }
 
@@ -154,7 +154,7 @@ function logIn(
     )
   })
   client.on('error', error => {
-    if (error.level === 'agent') login.record.tried.push(`the agent failed (${error.message})`)
+    if (error.level === 'agent') login.record.attempts.push(`the agent failed (${error.message})`)
     else if (error.level === 'client-authentication') onRefused()
     else if (/too many authentication failures/i.test(error.message))
       fail(loginRefusedError(target, login.record, true))

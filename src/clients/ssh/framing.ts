@@ -57,7 +57,7 @@ export interface ScriptOutputParser {
   /** Returns the bytes held back as the possible start of a mark. Call this when the channel has ended. */
   rest(): Buffer
   /** Whether the start mark was seen. */
-  readonly begun: boolean
+  readonly hasBegun: boolean
   /** The script's exit code, once the exit mark has been seen. */
   readonly exit: number | undefined
 }
@@ -79,17 +79,17 @@ export function createScriptOutputParser(token: string, exitMark: boolean): Scri
 
   const afterStart = (bytes: Buffer): Buffer => {
     if (!exitMark) return bytes
-    const at = bytes.indexOf(end)
-    if (at >= 0) {
-      const close = bytes.indexOf(0x0a, at + end.length)
+    const offset = bytes.indexOf(end)
+    if (offset >= 0) {
+      const close = bytes.indexOf(0x0a, offset + end.length)
       if (close >= 0) {
-        exit = Number(bytes.toString('latin1', at + end.length, close))
-        return bytes.subarray(0, at)
+        exit = Number(bytes.toString('latin1', offset + end.length, close))
+        return bytes.subarray(0, offset)
       }
       // A malicious node that knows the token could make us buffer without end.
-      if (bytes.length - at > exitMarkLength(token)) return bytes
-      heldBytes = bytes.subarray(at)
-      return bytes.subarray(0, at)
+      if (bytes.length - offset > exitMarkLength(token)) return bytes
+      heldBytes = bytes.subarray(offset)
+      return bytes.subarray(0, offset)
     }
     const holdOffset = possibleMark(bytes, exitMarkLength(token))
     heldBytes = bytes.subarray(holdOffset)
@@ -102,10 +102,10 @@ export function createScriptOutputParser(token: string, exitMark: boolean): Scri
       const bytes = heldBytes.length ? Buffer.concat([heldBytes, chunk]) : chunk
       heldBytes = nothing
       if (hasBegun) return afterStart(bytes)
-      const at = bytes.indexOf(readyMark)
-      if (at >= 0) {
+      const offset = bytes.indexOf(readyMark)
+      if (offset >= 0) {
         hasBegun = true
-        return afterStart(bytes.subarray(at + readyMark.length))
+        return afterStart(bytes.subarray(offset + readyMark.length))
       }
       heldBytes = bytes.subarray(Math.max(0, bytes.length - readyMark.length + 1))
       return nothing
@@ -115,7 +115,7 @@ export function createScriptOutputParser(token: string, exitMark: boolean): Scri
       heldBytes = nothing
       return remainder
     },
-    get begun() {
+    get hasBegun() {
       return hasBegun
     },
     get exit() {

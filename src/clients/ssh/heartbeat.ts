@@ -36,7 +36,7 @@ export class Heartbeat {
   readonly #client: PingingClient
   readonly #keepalive: LoginTimeoutAndKeepalive
   readonly #carrier: Heartbeat | undefined
-  readonly #unanswered = new Set<() => void>()
+  readonly #pendingPings = new Set<() => void>()
   #timer: NodeJS.Timeout | undefined
   #isStopped = false
   #heardAt = performance.now()
@@ -66,7 +66,7 @@ export class Heartbeat {
   stop(): void {
     this.#isStopped = true
     clearTimeout(this.#timer)
-    for (const onAnswer of this.#unanswered) onAnswer()
+    for (const onAnswer of this.#pendingPings) onAnswer()
   }
 
   /** Resolves when the peer has received all that was sent before, or the connection is lost. */
@@ -75,12 +75,12 @@ export class Heartbeat {
     const { promise, resolve } = Promise.withResolvers<void>()
     const sentAt = performance.now()
     const onAnswer = () => {
-      this.#unanswered.delete(onAnswer)
+      this.#pendingPings.delete(onAnswer)
       if (performance.now() - sentAt > this.#keepalive.keepaliveIntervalMs * lagShare)
         this.#laggedAt = performance.now()
       resolve()
     }
-    this.#unanswered.add(onAnswer)
+    this.#pendingPings.add(onAnswer)
     try {
       this.#client._callbacks?.push(onAnswer)
       this.#client._protocol?.ping()

@@ -19,7 +19,7 @@ export function findHostKeyError(target: SshTarget, key: Buffer): NodeError | un
   const verdict = verifyHostKey(target.known, key)
   const name = formatKnownHostsName(target.host, target.port)
   const state = describeStateBeforeLogin(target, 'host key')
-  switch (verdict.is) {
+  switch (verdict.kind) {
     case 'known':
       return undefined
     case 'unknown': {
@@ -39,7 +39,7 @@ export function findHostKeyError(target: SshTarget, key: Buffer): NodeError | un
     case 'changed':
       return hostKeyChangedError(
         target,
-        `it shows ${keyText}, known ${verdict.expected.length === 1 ? 'is' : 'are'} ${listKeys(verdict.expected)}`,
+        `it shows ${keyText}, known ${verdict.knownKeys.length === 1 ? 'is' : 'are'} ${listKeys(verdict.knownKeys)}`,
         key,
       )
     case 'revoked':

@@ -59,13 +59,13 @@ interface PooledHost {
 class SharedHosts implements HostPool {
   readonly #options: HostPoolOptions
   readonly #nodes: ReadonlyMap<string, NodeSshAddress>
-  readonly #reached = new Map<string, Promise<PooledHost>>()
+  readonly #hostByKey = new Map<string, Promise<PooledHost>>()
   readonly #jumps = new Map<string, Promise<SshConnection>>()
   readonly #relays = new Map<string, TcpRelayPool>()
   readonly #files = createSshFileCache()
-  readonly #up = new Set<SshConnection>()
-  #sweeping: NodeJS.Timeout | undefined
-  #closed = false
+  readonly #connections = new Set<SshConnection>()
+  #sweepTimer: NodeJS.Timeout | undefined
+  #isClosed = false
 
   constructor(options: HostPoolOptions) {
     this.#options = options
@@ -76,7 +76,7 @@ class SharedHosts implements HostPool {
     const node = this.#nodes.get(name)
     if (!node) throw new UnsupportedSshSettingError(name, { what: `there is no node ${name} in the inventory` })
     const { host, line: connection } = await this.#shared(
-      this.#reached,
+      this.#hostByKey,
       name,
       () => this.#reach(node, rootScripts),
       reachedHost => reachedHost.line,
@@ -86,10 +86,10 @@ class SharedHosts implements HostPool {
   }
 
   async close(): Promise<void> {
-    this.#closed = true
-    clearInterval(this.#sweeping)
-    await Promise.allSettled([...this.#reached.values(), ...this.#jumps.values()])
-    for (const connection of this.#up) connection.close()
+    this.#isClosed = true
+    clearInterval(this.#sweepTimer)
+    await Promise.allSettled([...this.#hostByKey.values(), ...this.#jumps.values()])
+    for (const connection of this.#connections) connection.close()
   }
 
   async #reach(node: NodeSshAddress, rootScripts: number): Promise<PooledHost> {
@@ -126,7 +126,7 @@ class SharedHosts implements HostPool {
     const key = jumpRoute
       .map(
         ({ alias, user, host, port, proxyCommand }) =>
-          `${user}@${host}:${port}${proxyCommand ? ` (${proxyCommand.where} for ${alias})` : ''}`,
+          `${user}@${host}:${port}${proxyCommand ? ` (${proxyCommand.location} for ${alias})` : ''}`,
       )
       .join(',')
     const jumpConnection = await this.#shared(
@@ -141,7 +141,7 @@ class SharedHosts implements HostPool {
   async #dial(target: SshTarget, jump: SshConnection | undefined): Promise<SshConnection> {
     const { name, user, host, port, proxyCommand, notes } = target
     for (const { concern, text } of notes) if (concern === 'always') warnOnce(text)
-    const viaText = jump?.node ?? (proxyCommand && `the ProxyCommand in ${proxyCommand.where}`)
+    const viaText = jump?.node ?? (proxyCommand && `the ProxyCommand in ${proxyCommand.location}`)
     const purpose = `${user}@${host}:${port}${viaText ? ` via ${viaText}` : ''}`
     return this.#watched(
       await runAndLogOperation({ kind: 'login', node: name, purpose }, () =>
@@ -152,19 +152,19 @@ class SharedHosts implements HostPool {
 
   /** Tracks the connection and closes it when idle. A jump host is not idle while it carries a connection to a node. */
   #watched(connection: SshConnection): SshConnection {
-    this.#up.add(connection)
-    if (this.#closed) {
+    this.#connections.add(connection)
+    if (this.#isClosed) {
       connection.close()
       return connection
     }
     const closeIdleAfterMs = this.#options.closeIdleAfterMs ?? 60_000
     const closeIdle = () => {
-      for (const candidate of this.#up) {
+      for (const candidate of this.#connections) {
         if (!candidate.dropped && candidate.idleMs >= closeIdleAfterMs) candidate.close()
-        if (candidate.dropped) this.#up.delete(candidate)
+        if (candidate.dropped) this.#connections.delete(candidate)
       }
     }
-    this.#sweeping ??= setInterval(closeIdle, closeIdleAfterMs / 2).unref()
+    this.#sweepTimer ??= setInterval(closeIdle, closeIdleAfterMs / 2).unref()
     return connection
   }
 
@@ -178,7 +178,7 @@ class SharedHosts implements HostPool {
     create: () => Promise<T>,
     lineOf: (value: T) => SshConnection,
   ): Promise<T> {
-    if (this.#closed) throw new UnsupportedSshSettingError(key, { what: 'the connections to the nodes were closed' })
+    if (this.#isClosed) throw new UnsupportedSshSettingError(key, { what: 'the connections to the nodes were closed' })
     const cachedEntry = cache.get(key)
     if (cachedEntry) {
       const value = await cachedEntry

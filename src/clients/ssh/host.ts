@@ -23,7 +23,7 @@ export interface ScriptResult {
 export interface RunScriptOptions {
   /** A description for the debug log, such as `reading its version`. It must not contain secrets. */
   readonly purpose: string
-  readonly as: RunAs
+  readonly runAs: RunAs
   readonly variables?: ScriptVariables
   /** A list, which the script has in `"$@"`. */
   readonly args?: readonly string[]
@@ -42,7 +42,7 @@ export interface RunScriptOptions {
 export interface StreamScriptOptions {
   /** A description of the script for the debug log. It must not contain secrets. */
   readonly purpose: string
-  readonly as: RunAs
+  readonly runAs: RunAs
   readonly variables?: ScriptVariables
   readonly args?: readonly string[]
   readonly signal?: AbortSignal
@@ -101,7 +101,7 @@ export interface Host {
   /** Sends an HTTP request through `connect`. Never follows redirects. */
   http(request: HttpRequest): Promise<ServiceResponse>
   /** Writes a file atomically. `mode` holds its permission bits, such as 0o600. */
-  put(path: string, bytes: Uint8Array, options: { readonly as: RunAs; readonly mode: number }): Promise<void>
+  put(path: string, bytes: Uint8Array, options: { readonly runAs: RunAs; readonly mode: number }): Promise<void>
 }
 
 /** A pool with one shared connection per node. After a connection drops, the next call reconnects. */

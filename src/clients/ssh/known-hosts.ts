@@ -16,10 +16,10 @@ export interface KnownHostKey {
 }
 
 export type HostKeyVerdict =
-  | { readonly is: 'known' }
-  | { readonly is: 'unknown' }
-  | { readonly is: 'changed'; readonly expected: readonly KnownHostKey[] }
-  | { readonly is: 'revoked'; readonly by: KnownHostKey }
+  | { readonly kind: 'known' }
+  | { readonly kind: 'unknown' }
+  | { readonly kind: 'changed'; readonly knownKeys: readonly KnownHostKey[] }
+  | { readonly kind: 'revoked'; readonly by: KnownHostKey }
 
 /**
  * Parses a known_hosts file. Skips broken lines like ssh: at worst, their host is unknown and refused.
@@ -50,10 +50,10 @@ export function findKnownHostKeys(known: readonly KnownHostKey[], host: string, 
 export function verifyHostKey(knownKeys: readonly KnownHostKey[], offeredKey: Buffer): HostKeyVerdict {
   const key = offeredKey.toString('base64')
   const revokedEntry = knownKeys.find(line => line.marker === 'revoked' && line.key === key)
-  if (revokedEntry) return { is: 'revoked', by: revokedEntry }
+  if (revokedEntry) return { kind: 'revoked', by: revokedEntry }
   const plainEntries = knownKeys.filter(({ marker }) => marker === 'none')
-  if (plainEntries.some(line => line.key === key)) return { is: 'known' }
-  return plainEntries.length ? { is: 'changed', expected: plainEntries } : { is: 'unknown' }
+  if (plainEntries.some(line => line.key === key)) return { kind: 'known' }
+  return plainEntries.length ? { kind: 'changed', knownKeys: plainEntries } : { kind: 'unknown' }
 }
 
 /**

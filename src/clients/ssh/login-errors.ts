@@ -26,8 +26,8 @@ function explainOtherMethod(target: SshTarget, { isKeyAccepted, wantedMethods }:
   const { name, user } = target
   if (wantedMethods.includes('publickey')) {
     if (!isKeyAccepted) return undefined
-    const next = ['name both keys in ssh.identities, or load them into the agent']
-    return { why: `accepts your key for ${user}, but also wants a second key`, next }
+    const suggestions = ['name both keys in ssh.identities, or load them into the agent']
+    return { why: `accepts your key for ${user}, but also wants a second key`, next: suggestions }
   }
   // The names come from the server, and the message goes into the debug log.
   const methodsText =
@@ -50,7 +50,7 @@ function explainRefusedKeys(target: SshTarget, record: LoginRecord, hasHungUp: b
   const { name, user } = target
   const certificate = findCertificate(target, record)
   const reasons = [
-    ...record.tried,
+    ...record.attempts,
     ...(certificate ? [`dcosctl does not support SSH certificates, such as the one in ${certificate}`] : []),
   ].join('; ')
   const findKey = suggest`find a user and key that work, then set ssh.user and ssh.identities:  ${buildSshTestCommand(target)}`
@@ -64,10 +64,10 @@ function explainRefusedKeys(target: SshTarget, record: LoginRecord, hasHungUp: b
       why: `hung up after ${record.refusedKeys + 1} keys for ${user} (its MaxAuthTries): ${reasons}`,
       next: [prefixSuggestion('offer the right key first: ', findKey), ...(certificate ? plainKey : [])],
     }
-  const ways = certificate ? plainKey : suggestAuthorizedKey(target)
+  const keyHints = certificate ? plainKey : suggestAuthorizedKey(target)
   return {
     why: `accepts none of your keys for ${user}: ${reasons || 'there was no key to offer'}`,
-    next: [...ways, ways.length > 0 ? prefixSuggestion('or ', findKey) : findKey],
+    next: [...keyHints, keyHints.length > 0 ? prefixSuggestion('or ', findKey) : findKey],
   }
 }
 

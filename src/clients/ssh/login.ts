@@ -8,7 +8,7 @@ import type { SshTarget } from './target.ts'
 /** What has happened in a login so far. */
 export interface LoginRecord {
   /** A phrase for each key file, and for the agent. */
-  readonly tried: string[]
+  readonly attempts: string[]
   refusedKeys: number
   /** True if the server has accepted a key, but wants more (RFC 4252, 5.1: partial success). */
   isKeyAccepted: boolean
@@ -26,14 +26,14 @@ interface AnsweredClient extends Client {
 
 export class SshLogin {
   readonly record: LoginRecord = {
-    tried: [],
+    attempts: [],
     refusedKeys: 0,
     isKeyAccepted: false,
     wantedMethods: ['publickey'],
     hasAgentCertificate: false,
   }
   readonly #target: SshTarget
-  readonly #offered = new Set<string | undefined>()
+  readonly #offeredKeys = new Set<string | undefined>()
 
   constructor(target: SshTarget) {
     this.#target = target
@@ -56,30 +56,30 @@ export class SshLogin {
   *methods(): Generator<AnyAuthMethod> {
     const { user: username, identities, agent } = this.#target
     for (const { file, key, publicKey, unusable } of identities) {
-      if (unusable) this.record.tried.push(unusable)
-      if (!key || this.#offered.has(publicKey)) continue
-      this.#offered.add(publicKey)
-      this.record.tried.push(`${file} was not accepted`)
+      if (unusable) this.record.attempts.push(unusable)
+      if (!key || this.#offeredKeys.has(publicKey)) continue
+      this.#offeredKeys.add(publicKey)
+      this.record.attempts.push(`${file} was not accepted`)
       yield { type: 'publickey', username, key }
     }
     if (agent !== undefined)
-      yield { type: 'agent', username, agent: new SelectiveSshAgent(agent, held => this.#chooseAgentKeys(held)) }
+      yield { type: 'agent', username, agent: new SelectiveSshAgent(agent, keys => this.#chooseAgentKeys(keys)) }
   }
 
   /** As in ssh, the keys that the configuration names come before the agent's others. */
-  #chooseAgentKeys(held: readonly string[]): readonly string[] {
+  #chooseAgentKeys(keys: readonly string[]): readonly string[] {
     const { identities, identitiesOnly } = this.#target
-    const configured = identities.flatMap(({ publicKey }) => (publicKey && held.includes(publicKey) ? publicKey : []))
-    const allowedKeys = [...new Set([...configured, ...(identitiesOnly ? [] : held)])]
+    const configured = identities.flatMap(({ publicKey }) => (publicKey && keys.includes(publicKey) ? publicKey : []))
+    const allowedKeys = [...new Set([...configured, ...(identitiesOnly ? [] : keys)])]
     const types = allowedKeys.map(getSshKeyType)
     this.record.hasAgentCertificate = types.some(isCertificateType)
     if (types.some(isSecurityKeyType))
-      this.record.tried.push('the agent holds a FIDO security key, which dcosctl does not support')
-    this.record.tried.push(
+      this.record.attempts.push('the agent holds a FIDO security key, which dcosctl does not support')
+    this.record.attempts.push(
       identitiesOnly && allowedKeys.length === 0
         ? 'the agent held none of the configured keys'
         : 'no key of the agent was accepted',
     )
-    return allowedKeys.filter(key => !this.#offered.has(key))
+    return allowedKeys.filter(key => !this.#offeredKeys.has(key))
   }
 }

@@ -104,7 +104,7 @@ export async function assertNodeCanRunSteps(host: Host, location: Pick<StepName,
 export async function removeNodeStep(host: Host, name: StepName): Promise<void> {
   const { base, runFolder, unit } = getStepFoldersAndUnit(name)
   await runScriptOrThrow(host, `removing ${name.part}`, removeStepScript, {
-    as: 'root',
+    runAs: 'root',
     variables: { base, runFolder, unit },
     timeoutMs: requestTimeoutMs,
   })
@@ -257,9 +257,9 @@ async function runAndParse<T>(
   signal?: AbortSignal,
 ): Promise<T> {
   const limits = { timeoutMs: requestTimeoutMs, ...(signal ? { signal } : {}), ...(stdin ? { stdin } : {}) }
-  const printed = await runScriptOrThrow(host, purpose, script, { as: 'root', variables, ...limits })
+  const output = await runScriptOrThrow(host, purpose, script, { runAs: 'root', variables, ...limits })
   try {
-    return parse(printed)
+    return parse(output)
   } catch (cause) {
     throw new NodeProtocolError(host.name, {
       what: `${purpose} on ${host.name} gave an answer that makes no sense`,
@@ -271,7 +271,7 @@ async function runAndParse<T>(
 function createLineSplitter(log: (line: string) => void): { take(chunk: Buffer): void; end(): readonly string[] } {
   const decoder = new StringDecoder('utf8')
   const tail: string[] = []
-  let open = ''
+  let partialLine = ''
   const emit = (line: string) => {
     log(line)
     tail.push(line)
@@ -279,15 +279,15 @@ function createLineSplitter(log: (line: string) => void): { take(chunk: Buffer):
   }
   return {
     take(chunk) {
-      const [...fullLines] = (open + decoder.write(chunk)).split('\n')
-      open = fullLines.pop() ?? ''
+      const [...fullLines] = (partialLine + decoder.write(chunk)).split('\n')
+      partialLine = fullLines.pop() ?? ''
       for (const line of fullLines) emit(line)
-      if (open.length <= maxLineChars) return
-      emit(open)
-      open = ''
+      if (partialLine.length <= maxLineChars) return
+      emit(partialLine)
+      partialLine = ''
     },
     end() {
-      const lastLine = open + decoder.end()
+      const lastLine = partialLine + decoder.end()
       if (lastLine) emit(lastLine)
       return tail
     },

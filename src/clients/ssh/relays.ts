@@ -33,7 +33,7 @@ const relayScript = [
 export class TcpRelayPool {
   readonly #dial: () => Promise<SshConnection>
   #lines: readonly SshConnection[] = []
-  #last: Promise<unknown> = Promise.resolve()
+  #lastTask: Promise<unknown> = Promise.resolve()
 
   constructor(dial: () => Promise<SshConnection>) {
     this.#dial = dial
@@ -73,8 +73,8 @@ export class TcpRelayPool {
 
   /** Runs work one call at a time, so that concurrent callers share a new SSH connection. */
   #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const result = this.#last.then(work)
-    this.#last = result.catch(() => {})
+    const result = this.#lastTask.then(work)
+    this.#lastTask = result.catch(() => {})
     return result
   }
 
@@ -111,7 +111,7 @@ function waitUntilConnected(
   const onReadable = () => {
     for (let chunk: Buffer | null = channel.read(); chunk !== null; chunk = channel.read()) {
       const payload = parser.take(chunk)
-      if (!parser.begun) continue
+      if (!parser.hasBegun) continue
       channel.off('readable', onReadable).off('close', onClose)
       channel.stderr.off('data', onStderr).resume()
       if (payload.length > 0) channel.unshift(payload)

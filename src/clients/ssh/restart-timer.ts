@@ -25,8 +25,13 @@ export async function armRestartTimer(
   const { base, folder, unit } = timerPlaces(order)
   const script = Buffer.from(`${order.script}\n`)
   const variables = { base, folder, unit, seconds: order.seconds, bytes: script.length }
-  const doing = `setting the restart timer of ${order.part}`
-  await runScriptOrThrow(host, doing, armScript, { as: 'root', variables, stdin: script, timeoutMs: requestTimeoutMs })
+  const purpose = `setting the restart timer of ${order.part}`
+  await runScriptOrThrow(host, purpose, armScript, {
+    runAs: 'root',
+    variables,
+    stdin: script,
+    timeoutMs: requestTimeoutMs,
+  })
 }
 
 /**
@@ -36,7 +41,7 @@ export async function disarmRestartTimer(host: Host, name: StepName): Promise<'d
   const { folder, unit } = timerPlaces(name)
   const purpose = `cancelling the restart timer of ${name.part}`
   const stdout = await runScriptOrThrow(host, purpose, disarmScript, {
-    as: 'root',
+    runAs: 'root',
     variables: { folder, unit },
     timeoutMs: requestTimeoutMs,
   })

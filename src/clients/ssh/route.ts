@@ -79,7 +79,7 @@ async function findHops(node: NodeSshAddress, ssh: SshSettings, files: SshFileCa
     givenJumps = jumps.length > 1 ? jumps.slice(0, -1) : undefined
     const { host, port = 22, user = hop.user } = destination
     const isOwnJumpHost = host === hop.host && port === hop.port && user === hop.user
-    const note = jumpLine && ({ concern: 'always', text: `${jumpLine.where}: ${loop}, which ssh refuses.` } as const)
+    const note = jumpLine && ({ concern: 'always', text: `${jumpLine.location}: ${loop}, which ssh refuses.` } as const)
     hops.unshift(note && isOwnJumpHost ? { ...hop, notes: [...hop.notes, note] } : hop)
   }
 }

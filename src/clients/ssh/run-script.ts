@@ -116,9 +116,9 @@ export async function startRemoteScript(
   const forget = connection.onDrop(finish)
 
   channel.on('data', (chunk: Buffer) => {
-    const hadBegun = stdoutParser.begun
+    const hadBegun = stdoutParser.hasBegun
     const bytes = stdoutParser.take(chunk)
-    if (!hadBegun && stdoutParser.begun) {
+    if (!hadBegun && stdoutParser.hasBegun) {
       const script = typeof request.as === 'string' ? request.script : wrapScriptAsUser(request.as, request.script)
       if (stdin instanceof Readable) {
         channel.write(buildScriptPayload(token, `trap 'kill -9 $$' EXIT\n(\n${script}\n)`, request.args))
@@ -137,10 +137,10 @@ export async function startRemoteScript(
     if (stdoutParser.exit !== undefined && !isFinished) setTimeout(() => finish(), closeDelayMs).unref()
   })
   channel.stderr.on('data', (chunk: Buffer) => {
-    if (!stderrParser.begun) noise = Buffer.concat([noise, chunk]).subarray(-maxStderrBytes)
+    if (!stderrParser.hasBegun) noise = Buffer.concat([noise, chunk]).subarray(-maxStderrBytes)
     stderr = Buffer.concat([stderr, stderrParser.take(chunk)]).subarray(-maxStderrBytes)
     // Close stdin, or sudo would wait for another password.
-    if (!stderrParser.begun && hasSudoPromptedTwice(noise.toString())) channel.end()
+    if (!stderrParser.hasBegun && hasSudoPromptedTwice(noise.toString())) channel.end()
   })
   let killSignal: string | undefined
   channel.on('exit', (_code: number | null, signal?: string) => {
@@ -151,8 +151,8 @@ export async function startRemoteScript(
   )
   channel.on('close', () => {
     if (connection.dropped) return finish(connection.dropped)
-    if (stdoutParser.exit !== undefined || (stdoutParser.begun && stdin instanceof Readable)) return finish()
-    if (stdoutParser.begun) {
+    if (stdoutParser.exit !== undefined || (stdoutParser.hasBegun && stdin instanceof Readable)) return finish()
+    if (stdoutParser.hasBegun) {
       const reason = killSignal ? `it was killed by ${killSignal}` : 'its shell was killed, or the output was cut off'
       return finish(
         new NodeProtocolError(connection.node, {

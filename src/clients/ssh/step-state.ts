@@ -15,7 +15,7 @@ export type NodeStepState =
     }
   | { readonly state: 'ended'; readonly exit: number; readonly outputBytes: number }
   /** The step started but did not end properly. Inspect the node to see what it did. */
-  | { readonly state: 'lost'; readonly why: string; readonly outputBytes: number }
+  | { readonly state: 'lost'; readonly reason: string; readonly outputBytes: number }
 
 /** A running step, of any run. */
 export interface RunningStep {
@@ -95,13 +95,13 @@ function stateOf(fields: ReadonlyMap<string, string>): NodeStepState {
   if (startRecord === undefined) {
     if (active) {
       if (fields.get('SubState') === 'exited')
-        return { state: 'lost', why: 'its unit ended without a result', outputBytes }
+        return { state: 'lost', reason: 'its unit ended without a result', outputBytes }
       return { state: 'running', since: undefined, outputBytes }
     }
     return { state: fields.has('folder') ? 'claimed' : 'absent' }
   }
 
-  const toLostState = (why: string): NodeStepState => ({ state: 'lost', why, outputBytes })
+  const toLostState = (reason: string): NodeStepState => ({ state: 'lost', reason, outputBytes })
   const [boot, invocation, , startedAt] = startRecord.split(' ')
   if (boot !== fields.get('boot')) return toLostState('the node restarted while the step was running')
   if (!active) return toLostState(`its unit is ${fields.get('ActiveState') ?? 'unknown'} and left no exit`)

@@ -42,8 +42,8 @@ export function detectSudoError(
   output: string,
 ): SudoRefusedError | undefined {
   if (sudo === 'none') return undefined
-  const refuse = (what: string, ...next: Suggestion[]) =>
-    new SudoRefusedError(node, { what, state: 'Nothing was run there.', next })
+  const refuse = (message: string, ...suggestions: Suggestion[]) =>
+    new SudoRefusedError(node, { what: message, state: 'Nothing was run there.', next: suggestions })
   // sudo reads these files in alphabetical order and the last matching line wins, hence the `zz-` prefix.
   const suggestSudoers = (line: string) =>
     suggest`on ${node}, as root, allow it:  echo ${line} >>/etc/sudoers.d/zz-dcosctl`

@@ -31,9 +31,9 @@ export function formatDuration(seconds: number): string {
   return partTexts.length > 0 ? partTexts.join(' ') : `${Math.max(0, Math.round(seconds * 10) / 10)} s`
 }
 
-/** Formats the time since `moment` in its largest units: `3 d 2 h`, `1 h 5 min`. */
-export function formatAge(moment: string | Date, now: Date, maxUnits = 2): string {
-  const seconds = Math.max(0, (now.getTime() - new Date(moment).getTime()) / 1000)
+/** Formats the time since `time` in its largest units: `3 d 2 h`, `1 h 5 min`. */
+export function formatAge(time: string | Date, now: Date, maxUnits = 2): string {
+  const seconds = Math.max(0, (now.getTime() - new Date(time).getTime()) / 1000)
   const days = Math.floor(seconds / units.d)
   const hours = Math.floor((seconds % units.d) / units.h)
   const ageText = days === 0 ? formatDuration(seconds) : `${days} d${hours > 0 ? ` ${hours} h` : ''}`

@@ -31,7 +31,7 @@ export interface ConfigProblem {
 
 interface ValueProblem {
   readonly path: ValuePath
-  readonly says: string
+  readonly text: string
 }
 
 type ParseResult =
@@ -48,16 +48,16 @@ export function parseClusterFile(text: string): ParseResult {
     return { findings: truncateProblemList(mistakes, count => ({ line: 1, path: '', says: `and ${count} more` })) }
   }
   if (document.value === null) return { findings: [{ line: 1, path: '', says: 'the file is empty' }] }
-  const toProblem = (path: ValuePath, says: string): ConfigProblem => ({
+  const toProblem = (path: ValuePath, message: string): ConfigProblem => ({
     line: document.lineOf(path),
     path: formatValuePath(path),
-    says,
+    says: message,
   })
   const tooMany = findTooManyMastersProblem(document.value)
   if (tooMany !== undefined) return { findings: [toProblem(['masters'], tooMany)] }
   const parseResult = chooseSchema(document.value).safeParse(document.value)
   const locateProblems = (mistake: readonly ValueProblem[]) =>
-    byLine(truncateProblemList(mistake, andMore).map(({ path, says }) => toProblem(path, says)))
+    byLine(truncateProblemList(mistake, andMore).map(({ path, text }) => toProblem(path, text)))
   if (!parseResult.success) {
     const mistakes = withUnicodeSpaceErrors(text, locateProblems(parseResult.error.issues.flatMap(issueToProblems)))
     return { findings: mistakes.map(mistake => ({ path: '', ...mistake })) }
@@ -80,7 +80,7 @@ function findClampedDurations(written: unknown, usedValue: unknown, path: ValueP
   if (typeof written === 'string' && typeof usedValue === 'string')
     return written === usedValue || usedValue !== maxWaitDurationText
       ? []
-      : [{ path, says: `is ${written}, which is too long: ${usedValue} is used` }]
+      : [{ path, text: `is ${written}, which is too long: ${usedValue} is used` }]
   if (typeof written !== 'object' || written === null || typeof usedValue !== 'object' || usedValue === null) return []
   const inside = new Map<string, unknown>(Object.entries(usedValue))
   return Object.entries(written).flatMap(([key, value]) => findClampedDurations(value, inside.get(key), [...path, key]))
@@ -89,13 +89,13 @@ function findClampedDurations(written: unknown, usedValue: unknown, path: ValueP
 /** Returns a warning for each value with bytes that are not UTF-8. A refusal would stop nightly backups that work. */
 function findGarbledValues(value: unknown, path: ValuePath = []): ValueProblem[] {
   if (typeof value === 'string')
-    return value.includes('\uFFFD') ? [{ path, says: 'has a character that is not UTF-8, and is read as U+FFFD' }] : []
+    return value.includes('\uFFFD') ? [{ path, text: 'has a character that is not UTF-8, and is read as U+FFFD' }] : []
   if (typeof value !== 'object' || value === null) return []
   const entries = Array.isArray(value) ? [...value.entries()] : Object.entries(value)
   return entries.flatMap(([key, child]) => findGarbledValues(child, [...path, key]))
 }
 
-const andMore = (count: number) => ({ path: [], says: `and ${count} more` })
+const andMore = (count: number) => ({ path: [], text: `and ${count} more` })
 
 export interface ConfigLocation {
   readonly path: string
@@ -205,7 +205,7 @@ const unsafeFileError = (path: string, reason: string, isFound: boolean, isOpen:
 /** Converts a zod issue to messages. A union reports errors for every variant, so only the closest match is used. */
 function issueToProblems(issue: z.core.$ZodIssue): ValueProblem[] {
   if (issue.code === 'unrecognized_keys') {
-    return issue.keys.map(key => ({ path: [...issue.path, key], says: 'is not a key that dcosctl knows' }))
+    return issue.keys.map(key => ({ path: [...issue.path, key], text: 'is not a key that dcosctl knows' }))
   }
   if (issue.code === 'invalid_union') {
     const closestIssues = issue.errors.toSorted((a, b) => deepest(b) - deepest(a))[0]
@@ -214,7 +214,7 @@ function issueToProblems(issue: z.core.$ZodIssue): ValueProblem[] {
     }
   }
   return [
-    { path: issue.path, says: issue.code === 'invalid_type' ? wrongType(issue) : rewordZodMessage(issue.message) },
+    { path: issue.path, text: issue.code === 'invalid_type' ? wrongType(issue) : rewordZodMessage(issue.message) },
   ]
 }
 

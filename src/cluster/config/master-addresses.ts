@@ -15,7 +15,7 @@ import type { ClusterFile } from './schema.ts'
 
 export interface EditedClusterFile {
   readonly file: ClusterFile
-  readonly replaced: readonly string[]
+  readonly oldAddresses: readonly string[]
   /** The sentence for the plan. */
   readonly note: string
   save(): Promise<void>
@@ -64,14 +64,14 @@ export async function changeMasterAddresses(
     throw usageError(
       `With --new-address, the cluster file is wrong: ${parseResult.findings.map(finding => `${finding.path} ${finding.says}`).join('; ')}.`,
     )
-  const replaced = changes.map(({ from }) => from)
+  const oldAddresses = changes.map(({ from }) => from)
   const { masters, ...otherSettings } = parseResult.file
   const words = JSON.stringify([otherSettings, masters.map(({ host, jump }) => [host, jump])]).split(/[^\d.]/)
-  const left = replaced.find(address => words.includes(address))
+  const left = oldAddresses.find(address => words.includes(address))
   if (left) refuse(new OperationError(`it has ${left} in another place too, such as \`host\` or \`jump\``))
   return {
     file: parseResult.file,
-    replaced,
+    oldAddresses,
     note: `In ${path}, ${formatFullList(changes.map(({ name, from, to }) => `${name} moves from ${from} to ${to}`))}. Change any other copy of that file yourself.`,
     async save() {
       const target = await findWritable().catch(refuse)

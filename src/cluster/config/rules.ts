@@ -9,7 +9,7 @@ import { type ClusterFile, mainStoreName } from './schema.ts'
 
 interface BrokenRule {
   readonly path: readonly (string | number)[]
-  readonly says: string
+  readonly text: string
   /** True if breaking the rule only gives a warning, because an earlier release accepted such files. */
   readonly isWarning?: true
 }
@@ -23,7 +23,7 @@ const describeMasterCount = (masters: number): string => `names ${masters} maste
 const numberOfMasters: Rule = ({ masters }) =>
   masters.length % 2 === 1 && masters.length <= maxMasters
     ? []
-    : [{ path: ['masters'], says: describeMasterCount(masters.length) }]
+    : [{ path: ['masters'], text: describeMasterCount(masters.length) }]
 
 /**
  * Returns a message if the unvalidated file lists too many masters. Runs before the schema, which would spend minutes
@@ -46,12 +46,12 @@ function uniqueNamesAndAddresses(
   const firstUses = new Map<string, string>()
   const requireUnique = (value: string, path: readonly (string | number)[]) => {
     const firstUse = firstUses.get(value)
-    if (firstUse) violations.push({ path, says: `${value} is already used at ${firstUse}` })
+    if (firstUse) violations.push({ path, text: `${value} is already used at ${firstUse}` })
     else firstUses.set(value, path.join('.'))
   }
   const name = (value: string, path: readonly (string | number)[]) => {
     if (isIpv4Address(value))
-      violations.push({ path, says: `${value} looks like the address of another node`, isWarning: true })
+      violations.push({ path, text: `${value} looks like the address of another node`, isWarning: true })
     requireUnique(value, path)
   }
   masters.forEach((master, index) => {
@@ -68,7 +68,7 @@ function uniqueNamesAndAddresses(
 
 const storeHasEncryptionSetting: Rule = ({ store, encryption }) =>
   store && !encryption
-    ? [{ path: ['store'], says: 'needs `encryption:` beside it: a list of age recipients, or the word none' }]
+    ? [{ path: ['store'], text: 'needs `encryption:` beside it: a list of age recipients, or the word none' }]
     : []
 
 /**
@@ -77,8 +77,8 @@ const storeHasEncryptionSetting: Rule = ({ store, encryption }) =>
  */
 const recipientsAreValid: Rule = ({ encryption }) =>
   (Array.isArray(encryption) ? encryption : []).flatMap((recipient, index) => {
-    const says = findRecipientProblem(recipient)
-    return says === undefined ? [] : [{ path: ['encryption', index], says, isWarning: true }]
+    const text = findRecipientProblem(recipient)
+    return text === undefined ? [] : [{ path: ['encryption', index], text, isWarning: true }]
   })
 
 const listStores = ({ store, copies = {} }: ClusterFile) => [
@@ -88,14 +88,14 @@ const listStores = ({ store, copies = {} }: ClusterFile) => [
 
 const copiesAreElsewhere: Rule = file => {
   if (!file.copies) return []
-  if (!file.store) return [{ path: ['copies'], says: 'needs `store:` beside it' }]
+  if (!file.store) return [{ path: ['copies'], text: 'needs `store:` beside it' }]
   if (mainStoreName in file.copies)
-    return [{ path: ['copies', mainStoreName], says: 'is the name of `store`: choose another' }]
+    return [{ path: ['copies', mainStoreName], text: 'is the name of `store`: choose another' }]
   const storesByPlace = Map.groupBy(listStores(file), ({ store }) =>
     's3' in store ? `${store.s3.endpoint} ${store.s3.bucket} ${store.s3.prefix}` : resolve(store.directory),
   )
   return [...storesByPlace.values()].flatMap(([firstStore, ...duplicates]) =>
-    duplicates.map(({ path }) => ({ path, says: `is the same place as ${firstStore?.path.join('.')}` })),
+    duplicates.map(({ path }) => ({ path, text: `is the same place as ${firstStore?.path.join('.')}` })),
   )
 }
 
@@ -108,13 +108,13 @@ const storageClassIsReadable: Rule = file =>
     .filter(({ store }) => 's3' in store && !store.s3.endpoint && isArchiveStorageClass(store.s3.storageClass))
     .map(({ path }) => ({
       path: [...path, 's3', 'storageClass'],
-      says: "can't be read back, so every backup fails: use GLACIER_IR",
+      text: "can't be read back, so every backup fails: use GLACIER_IR",
       isWarning: true,
     }))
 
 const retentionKeepsSomething: Rule = ({ retention }) =>
   retention && Object.values(retention.keep).every(count => count === 0)
-    ? [{ path: ['retention', 'keep'], says: 'keeps nothing: name last, daily, weekly, monthly or yearly' }]
+    ? [{ path: ['retention', 'keep'], text: 'keeps nothing: name last, daily, weekly, monthly or yearly' }]
     : []
 
 const tlsKeyDependencies = [
@@ -126,7 +126,7 @@ const tlsKeyDependencies = [
 const tlsKeysAreComplete: Rule = ({ zookeeper: { tls = {} } }) =>
   tlsKeyDependencies
     .filter(([key, requiredKey]) => tls[key] !== undefined && tls[requiredKey] === undefined)
-    .map(([key, requiredKey]) => ({ path: ['zookeeper', 'tls', key], says: `needs \`${requiredKey}:\` beside it` }))
+    .map(([key, requiredKey]) => ({ path: ['zookeeper', 'tls', key], text: `needs \`${requiredKey}:\` beside it` }))
 
 const nodeRules: RecordByClusterKind<readonly Rule[]> = {
   dcos: [numberOfMasters, file => uniqueNamesAndAddresses(file, 'masters')],

@@ -10,19 +10,19 @@ import { formatPrivateKeyFile, generateSshKey, type PrivateSshKey, parsePrivateK
 import { parseSigner, type TrustedSigner } from '../../store/signed.ts'
 
 type OwnKey =
-  | { readonly is: 'usable'; readonly key: PrivateSshKey; readonly path: string }
-  | { readonly is: 'missing'; readonly path: string }
+  | { readonly kind: 'usable'; readonly key: PrivateSshKey; readonly path: string }
+  | { readonly kind: 'missing'; readonly path: string }
   /**
    * The key file exists but can't be used. It is never replaced: it may still be repaired, and other hosts would not
    * trust a new key.
    */
-  | { readonly is: 'unusable'; readonly path: string; readonly why: string }
+  | { readonly kind: 'unusable'; readonly path: string; readonly reason: string }
 
 export interface SigningKeys {
   /** Returns this account's signing key, without creating one. */
   ownKey(): Promise<OwnKey>
   /** Creates the key if there is none. Never throws, because a missing signature must not fail a backup. */
-  ownOrNewKey(): Promise<Exclude<OwnKey, { is: 'missing' }>>
+  ownOrNewKey(): Promise<Exclude<OwnKey, { kind: 'missing' }>>
   trusted(): Promise<readonly TrustedSigner[]>
 }
 
@@ -32,24 +32,24 @@ export interface SigningKeys {
  * @param signers the `signers` lines of the cluster file, already validated
  */
 export function openSigningKeys(path: string, owner: string, signers: readonly string[]): SigningKeys {
-  let cachedKey: Extract<OwnKey, { is: 'usable' }> | undefined
+  let cachedKey: Extract<OwnKey, { kind: 'usable' }> | undefined
   const ownKey = async (): Promise<OwnKey> => {
     const key = cachedKey ?? (await readKey(path))
-    if (key.is === 'usable') cachedKey = key
+    if (key.kind === 'usable') cachedKey = key
     return key
   }
   return {
     ownKey,
     async ownOrNewKey() {
       const existingKey = await ownKey()
-      if (existingKey.is !== 'missing') return existingKey
+      if (existingKey.kind !== 'missing') return existingKey
       try {
         await createKey(path, owner)
       } catch (error) {
-        return { is: 'unusable', path, why: `it can't be made: ${errorMessage(error)}` }
+        return { kind: 'unusable', path, reason: `it can't be made: ${errorMessage(error)}` }
       }
       const newKey = await ownKey()
-      return newKey.is === 'missing' ? { is: 'unusable', path, why: 'it was made, and is gone again' } : newKey
+      return newKey.kind === 'missing' ? { kind: 'unusable', path, reason: 'it was made, and is gone again' } : newKey
     },
     trusted: async () => listTrustedSigners(await ownKey(), signers),
   }
@@ -61,11 +61,11 @@ export function openSigningKeys(path: string, owner: string, signers: readonly s
  */
 export function openGivenSigningKey(path: string, signers: readonly string[]): SigningKeys {
   let reading: Promise<OwnKey> | undefined
-  const ownKey = async (): Promise<Exclude<OwnKey, { is: 'missing' }>> => {
+  const ownKey = async (): Promise<Exclude<OwnKey, { kind: 'missing' }>> => {
     reading ??= readKey(path, async () => (await stat(path)).mode & 0o007)
     const givenKey = await reading
-    return givenKey.is === 'missing'
-      ? { is: 'unusable', path, why: 'DCOSCTL_SIGNING_KEY names it, but it does not exist' }
+    return givenKey.kind === 'missing'
+      ? { kind: 'unusable', path, reason: 'DCOSCTL_SIGNING_KEY names it, but it does not exist' }
       : givenKey
   }
   return { ownKey, ownOrNewKey: ownKey, trusted: async () => listTrustedSigners(await ownKey(), signers) }
@@ -73,7 +73,9 @@ export function openGivenSigningKey(path: string, signers: readonly string[]): S
 
 const listTrustedSigners = (ownKey: OwnKey, signers: readonly string[]): readonly TrustedSigner[] => [
   ...signers.map(parseSigner),
-  ...(ownKey.is === 'usable' ? [{ name: ownKey.key.comment || 'this account', publicKey: ownKey.key.publicKey }] : []),
+  ...(ownKey.kind === 'usable'
+    ? [{ name: ownKey.key.comment || 'this account', publicKey: ownKey.key.publicKey }]
+    : []),
 ]
 
 async function readKey(
@@ -82,11 +84,11 @@ async function readKey(
 ): Promise<OwnKey> {
   try {
     if ((await readRightsOfOthers()) !== 0)
-      return { is: 'unusable', path, why: `others can read it:  chmod 600 ${shellQuoteIfNeeded(path)}` }
-    return { is: 'usable', path, key: parsePrivateKeyFile(await readFile(path, 'utf8')) }
+      return { kind: 'unusable', path, reason: `others can read it:  chmod 600 ${shellQuoteIfNeeded(path)}` }
+    return { kind: 'usable', path, key: parsePrivateKeyFile(await readFile(path, 'utf8')) }
   } catch (error) {
-    if (hasErrorCode(error, 'ENOENT')) return { is: 'missing', path }
-    return { is: 'unusable', path, why: errorMessage(error) }
+    if (hasErrorCode(error, 'ENOENT')) return { kind: 'missing', path }
+    return { kind: 'unusable', path, reason: errorMessage(error) }
   }
 }
 

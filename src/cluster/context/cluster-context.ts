@@ -35,7 +35,7 @@ export interface ClusterNode {
 
 export interface NodeStatusAtLogin {
   readonly status: NodeStatus
-  readonly at: number
+  readonly timeMs: number
 }
 
 export interface ClusterContext {
@@ -94,19 +94,19 @@ const largeRequestLimits = { timeoutMs: 60_000, maxBytes: maxResponseBytes } as 
 
 interface ServiceEndpoint {
   readonly ports: readonly number[]
-  readonly says: string
+  readonly label: string
   readonly loopback?: true
 }
 
 const services = {
-  mesos: { ports: [mesosMasterPort], says: 'Mesos' },
-  agent: { ports: [agentPort], says: 'The Mesos agent' },
-  marathon: { ports: [marathonPort], says: 'Marathon' },
-  metronome: { ports: metronomePorts, says: 'Metronome' },
+  mesos: { ports: [mesosMasterPort], label: 'Mesos' },
+  agent: { ports: [agentPort], label: 'The Mesos agent' },
+  marathon: { ports: [marathonPort], label: 'Marathon' },
+  metronome: { ports: metronomePorts, label: 'Metronome' },
   exhibitor: exhibitorEndpoint,
   // Source: dcos/dcos packages/cosmos/build.
-  cosmos: { ports: [7070], says: 'Cosmos', loopback: true },
-  balancer: { ports: [haproxyStatsPort], says: 'Marathon-LB' },
+  cosmos: { ports: [7070], label: 'Cosmos', loopback: true },
+  balancer: { ports: [haproxyStatsPort], label: 'Marathon-LB' },
 } as const
 
 /** Creates an error for a closed port that names the service that should be listening. */
@@ -125,17 +125,17 @@ export function createNodeServiceHttpClient(
   node: NodeName,
   service: keyof typeof services | ServiceEndpoint,
 ): HttpService {
-  const { ports, says, ...endpoint }: ServiceEndpoint = typeof service === 'string' ? services[service] : service
+  const { ports, label, ...endpoint }: ServiceEndpoint = typeof service === 'string' ? services[service] : service
   return {
-    says: `${says} on ${node}`,
-    async request({ big: isLarge = false, ...request }) {
+    label: `${label} on ${node}`,
+    async request({ isLarge = false, ...request }) {
       const host = await hosts.host(node)
       const headers =
         request.body === undefined ? {} : { headers: { 'content-type': 'application/json', ...request.headers } }
       const options = { ...request, ...endpoint, ...headers, ...(isLarge ? largeRequestLimits : smallRequestLimits) }
       for (const port of ports) {
         try {
-          return await withWaitIndicator(`${says} on`, node, host.http({ ...options, port }))
+          return await withWaitIndicator(`${label} on`, node, host.http({ ...options, port }))
         } catch (error) {
           if (error instanceof PortClosedError) continue
           const needsTls = service === 'exhibitor' && isLikelyTlsPortError(error)
@@ -144,7 +144,7 @@ export function createNodeServiceHttpClient(
           return tlsResponse
         }
       }
-      throw serviceNotRunningError(says, node, ...ports)
+      throw serviceNotRunningError(label, node, ...ports)
     },
   }
 }
@@ -171,7 +171,7 @@ async function queryExhibitorOverTls(
   const variables = { address: host.address, path, seconds: timeoutMs / 1000 }
   const result = await host.run(exhibitorTlsRequestScript, {
     purpose: 'asking Exhibitor over TLS',
-    as: 'root',
+    runAs: 'root',
     variables,
     timeoutMs: timeoutMs + 5_000,
   })

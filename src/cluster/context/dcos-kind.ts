@@ -36,7 +36,7 @@ export const dcosClusterAdapter: ClusterKindAdapter = {
       const node = nodes.find(({ name }) => name === host.name)
       const status =
         node && (await verifyNodeIdentity(host, file, node, mayBeEmpty.has(node.name), temporaryClusterIds))
-      if (status) atLogin.set(host.name, { status, at: performance.now() })
+      if (status) atLogin.set(host.name, { status, timeMs: performance.now() })
     },
   }),
   getExpectedClusterId: ({ file }) => file.cluster.id,
@@ -99,7 +99,7 @@ export async function verifyNodeIdentity(
 ): Promise<NodeStatus | undefined> {
   const { stdout, exit } = await host.run(nodeStatusScript, {
     purpose: 'identifying the node',
-    as: ssh.sudoPassword ? 'login' : 'root',
+    runAs: ssh.sudoPassword ? 'login' : 'root',
     timeoutMs: scriptTimeoutMs,
   })
   const status = parseNodeStatus(stdout)
@@ -125,8 +125,8 @@ export async function verifyNodeIdentity(
       next: [...details.next, ...(node.role === 'master' ? [recoverSuggestion] : [])],
     })
   const reinstallHint = suggest`if its disk was replaced:  dcosctl node reinstall ${node.name} --accept empty-machine --reason '…'`
-  const next = [reinstallHint, ...details.next]
-  if (node.role !== 'master') throw new MachineLacksRoleOrClusterIdError(node.name, { ...details, next })
+  const suggestions = [reinstallHint, ...details.next]
+  if (node.role !== 'master') throw new MachineLacksRoleOrClusterIdError(node.name, { ...details, next: suggestions })
   const what = `The machine that answers as ${node.name} is empty, or is not the one in the cluster file: ${problems.join('; ')}`
   throw new EmptyMasterError(node.name, { ...details, what, next: [reinstallHint, recoverSuggestion, ...details.next] })
 }

@@ -64,7 +64,7 @@ interface NodeScript {
   readonly node: NodeName
   readonly script: string
   /** The script's name in messages, such as `upgrade script`. */
-  readonly says: string
+  readonly label: string
 }
 
 /**
@@ -77,7 +77,7 @@ interface NodeScript {
  */
 export async function runOrReattachNodeScript(
   ctx: ClusterContext,
-  { node, script, says }: NodeScript,
+  { node, script, label }: NodeScript,
   stepContext: StepContext,
 ): Promise<EndedStep> {
   const { token, signal, log } = stepContext
@@ -95,8 +95,8 @@ export async function runOrReattachNodeScript(
         `lost the connection to ${node}; its script may still run. Trying for ${formatRoughDuration(giveUpAfterMs / 1000)}: ${reason}`,
         'warning',
       )
-    const silent = watchSilence(ctx, node, says, name, log)
-    return await followNodeStep(getHost, name, { log, signal, unreachable, silent, giveUpAfterMs })
+    const silenceWatch = watchSilence(ctx, node, label, name, log)
+    return await followNodeStep(getHost, name, { log, signal, unreachable, silent: silenceWatch, giveUpAfterMs })
   } catch (error) {
     if (error instanceof StaleFencingTokenError || error instanceof StepStillRunningError || signal.aborted) throw error
     if (error instanceof AnotherStepRunningError) {
@@ -104,7 +104,7 @@ export async function runOrReattachNodeScript(
       throw new StepInDoubtError(unclear, { stillRuns, cause: error })
     }
     if (error instanceof ScriptFailedError && !(await hasStarted(await getHost(), name))) throw error
-    const message = `${node} can't be reached, and its ${says} may still be running there: ${errorMessage(error)}`
+    const message = `${node} can't be reached, and its ${label} may still be running there: ${errorMessage(error)}`
     throw new StepInDoubtError(`${message}. \`dcosctl run resume\` checks again`, { cause: error })
   }
 }
@@ -132,7 +132,7 @@ export async function runNodeScriptOrThrow(
 ): Promise<readonly string[]> {
   const outcome = await runOrReattachNodeScript(ctx, script, stepContext)
   if (outcome.state === 'ended' && outcome.exit === 0) return outcome.tail
-  throw new OperationError(`${describeScriptFailure(script.says, outcome)}.${formatLastScriptOutput(outcome)}`)
+  throw new OperationError(`${describeScriptFailure(script.label, outcome)}.${formatLastScriptOutput(outcome)}`)
 }
 
 /** Reports each minute how long the script has been silent, and gives up at the limit. A resume restarts the wait. */

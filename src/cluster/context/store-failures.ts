@@ -17,7 +17,7 @@ export async function probeStore(ctx: ClusterContext): Promise<StoreError | unde
  * since the store last passed its check.
  */
 export function trackStoreErrors(ctx: ClusterContext): {
-  readonly watched: ClusterContext
+  readonly trackedCtx: ClusterContext
   failure(): StoreError | undefined
 } {
   let firstError: StoreError | undefined
@@ -45,5 +45,5 @@ export function trackStoreErrors(ctx: ClusterContext): {
       return weaknesses
     },
   })
-  return { watched: { ...ctx, store: () => ctx.store().then(watchStore, note) }, failure: () => firstError }
+  return { trackedCtx: { ...ctx, store: () => ctx.store().then(watchStore, note) }, failure: () => firstError }
 }

@@ -16,7 +16,7 @@ const retryDelayMs = 2_000
 export interface RemoteFile {
   /** Called before each chunk, so that a lost connection is reopened. */
   readonly host: () => Promise<Host>
-  readonly as: RunAs
+  readonly runAs: RunAs
   readonly path: string
 }
 
@@ -43,7 +43,7 @@ export async function uploadInChunks(
 const appendChunkScript = readScript(import.meta, 'append-chunk.sh')
 
 async function uploadChunk(
-  { host: hostOf, as, path }: RemoteFile,
+  { host: hostOf, runAs, path }: RemoteFile,
   piece: Buffer,
   offset: number,
   signal: AbortSignal | undefined,
@@ -52,7 +52,7 @@ async function uploadChunk(
     try {
       const host = await hostOf()
       const variables = { path, from: offset, to: offset + piece.length }
-      const options = { as, variables, stdin: piece, timeoutMs: chunkTimeoutMs, ...(signal ? { signal } : {}) }
+      const options = { runAs, variables, stdin: piece, timeoutMs: chunkTimeoutMs, ...(signal ? { signal } : {}) }
       await runScriptOrThrow(host, `writing ${path}`, appendChunkScript, options)
       return
     } catch (error) {

@@ -53,11 +53,11 @@ function parseFailures(kind: 'node-poststart' | 'cluster', text: string): readon
 export function parseDcosCheckResult(
   name: string,
   text: string,
-): { readonly passed: boolean; readonly says: string } | undefined {
+): { readonly passed: boolean; readonly text: string } | undefined {
   try {
     const { checks } = runnerOutputSchema.parse(JSON.parse(text))
     const check = checks && !Array.isArray(checks) ? checks[name] : undefined
-    return check && check.status <= 2 ? { passed: check.status === 0, says: check.output.trim() } : undefined
+    return check && check.status <= 2 ? { passed: check.status === 0, text: check.output.trim() } : undefined
   } catch {
     return undefined
   }

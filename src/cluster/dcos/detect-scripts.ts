@@ -9,7 +9,7 @@ export interface GenconfDetectScript {
   readonly program: string
   /** The script's path in config.yaml, such as `genconf/ip-detect`. */
   readonly source: string
-  readonly decides: string
+  readonly subject: string
   /**
    * True if DC/OS installs the script only with fault domains enabled. The edition decides that, unless config.yaml
    * does.
@@ -47,7 +47,7 @@ export const listDetectScripts = (settings: DcosSettings): readonly GenconfDetec
       {
         program: `/opt/mesosphere/bin/${program}`,
         source: relativePath,
-        decides,
+        subject: decides,
         isOptional: key === 'fault_domain_detect',
       },
     ]

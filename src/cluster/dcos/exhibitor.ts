@@ -5,7 +5,7 @@ import { readScript } from '../../base/shell/script.ts'
 import { fetchServiceJson, type HttpService, parseJsonResponse } from '../../clients/http/service.ts'
 import { nodeNameSchema } from '../../plan/values.ts'
 
-export const exhibitorEndpoint = { ports: [8181], says: 'Exhibitor' } as const
+export const exhibitorEndpoint = { ports: [8181], label: 'Exhibitor' } as const
 
 export const exhibitorTlsFolder = '/var/lib/dcos/exhibitor-tls-artifacts'
 

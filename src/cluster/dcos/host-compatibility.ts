@@ -16,13 +16,13 @@ const minFreeGb = 5
 /** Returns the problems that would make the upgrade of this node fail. */
 export function findHostUpgradeBlockers(
   host: HostFacts,
-  requirements: { readonly version: string; readonly ipv6: boolean; readonly room: boolean },
+  requirements: { readonly version: string; readonly ipv6: boolean; readonly checksSpace: boolean },
 ): readonly string[] {
   const isFull = host.disks.some(({ folder, freeKib }) => folder === '/opt/mesosphere' && freeKib < minFreeGb * 2 ** 20)
   return omitFalse(
     ...listMissingHostRequirements(host, requirements.version),
     requirements.ipv6 && host.hasIpv6 === false && 'IPv6 is off in the kernel, but not in config.yaml (enable_ipv6)',
-    requirements.room && isFull && `less than ${minFreeGb} GB free in /opt/mesosphere`,
+    requirements.checksSpace && isFull && `less than ${minFreeGb} GB free in /opt/mesosphere`,
     host.dockerAnswers === false && 'Docker does not answer',
   )
 }

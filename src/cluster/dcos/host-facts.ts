@@ -57,7 +57,7 @@ export interface HostFacts {
   readonly version: string | undefined
   readonly systemd: number | undefined
   /** The clock's sync status, from the kernel and from DC/OS' own check, which also measures the offset. */
-  readonly clock: { readonly isInSync: boolean; readonly says: string } | undefined
+  readonly clock: { readonly isInSync: boolean; readonly text: string } | undefined
   /** The `ID` from os-release, such as `centos`. */
   readonly os: string | undefined
   readonly memoryKib: number | undefined
@@ -80,7 +80,7 @@ export interface HostFacts {
   readonly blocked: number | undefined
   readonly kernelMemory: number | undefined
   /** The certificates of the cluster's own certificate authority, which only DC/OS Enterprise has. */
-  readonly authorities: readonly { readonly subject: string; readonly until: Date }[]
+  readonly authorities: readonly { readonly subject: string; readonly expiresAt: Date }[]
   /** Security mode of DC/OS Enterprise; undefined on open DC/OS. */
   readonly mode: string | undefined
   /** True if ZooKeeper uses the default superuser password; undefined if ZooKeeper is not running. */
@@ -88,7 +88,7 @@ export interface HostFacts {
   /** Programs that install updates by themselves. */
   readonly updates: readonly string[]
   /** Running services that DC/OS requires to be off. */
-  readonly unwanted: readonly string[]
+  readonly unwantedUnits: readonly string[]
   /** The Docker version, or undefined if Docker is not installed. */
   readonly docker: string | undefined
   /** True if the package manager pins the Docker version; undefined if Docker comes with the operating system. */
@@ -142,7 +142,7 @@ export function parseHostFacts(output: string): HostFacts {
     mode: value('mode'),
     hasUsualPassword: hasValue('password', 'usual'),
     updates: words('updates'),
-    unwanted: words('unwanted'),
+    unwantedUnits: words('unwanted'),
     docker: words('docker')[0],
     isDockerHeld: hasValue('docker-held', 'yes'),
     dockerAnswers: hasValue('docker-answers', 'yes'),
@@ -162,7 +162,7 @@ function getClockStatus(
   check: ReturnType<typeof parseDcosCheckResult>,
 ): HostFacts['clock'] {
   const isInSync = check?.passed ?? isSynchronized
-  return isInSync === undefined ? undefined : { isInSync, says: check?.says || (isInSync ? 'in sync' : 'not in sync') }
+  return isInSync === undefined ? undefined : { isInSync, text: check?.text || (isInSync ? 'in sync' : 'not in sync') }
 }
 
 /** Parses counts like `3 0 ended 0`. A count of zero is trusted only if the journal was read to its end. */
@@ -189,7 +189,7 @@ export function parseCertificateBundle(bundle: string): HostFacts['authorities']
   return [...bundle.matchAll(/-----BEGIN CERTIFICATE-----([^-]+)-----END CERTIFICATE-----/g)].flatMap(([, body]) => {
     try {
       const { subject, validToDate } = new X509Certificate(Buffer.from(body ?? '', 'base64'))
-      return [{ subject: subject.replaceAll('\n', ', '), until: validToDate }]
+      return [{ subject: subject.replaceAll('\n', ', '), expiresAt: validToDate }]
     } catch {
       return []
     }

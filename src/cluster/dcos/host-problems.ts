@@ -5,7 +5,7 @@ import type { HostFacts } from './host-facts.ts'
 import { zookeeperTransactionsDir } from './service-data.ts'
 
 export const findClockSyncProblem = ({ clock }: HostFacts): NodeCheckProblem =>
-  clock ? (clock.isInSync ? undefined : clock.says) : notMeasuredWarning('if it is in sync')
+  clock ? (clock.isInSync ? undefined : clock.text) : notMeasuredWarning('if it is in sync')
 
 /** The minimum free disk space in percent. This limit is our own, not one from DC/OS. */
 export const freeDiskSpaceLimit = { id: 'disk-space', usual: 20 }
@@ -25,9 +25,9 @@ export function findLowDiskSpaceProblem({ disks }: HostFacts, limit: number): No
   if (disks.length === 0) return notMeasuredWarning('how full its disks are')
   const full = disks.filter(disk => disk.freeKib * 100 < disk.kib * limit || isFullForZookeeper(disk))
   const isBad = full.some(disk => disk.freeKib * 200 < disk.kib * limit || isFullForZookeeper(disk))
-  const says = [...new Set(full.map(({ mount, freeKib }) => `${gibibytes(freeKib)} free on ${mount}`))].join(' and ')
+  const message = [...new Set(full.map(({ mount, freeKib }) => `${gibibytes(freeKib)} free on ${mount}`))].join(' and ')
   if (full.length === 0) return undefined
-  return isBad ? says : { says, severity: 'warning' }
+  return isBad ? message : { message, severity: 'warning' }
 }
 
 export const findInterruptedPackageSwap = ({ brokenSwap }: HostFacts): NodeCheckProblem =>

@@ -24,7 +24,7 @@ export async function fetchInstallerSettings(
   const url = `${repository}/packages/dcos-config/${id}.tar.xz`
   const read = async (path: string) => {
     const args = [url, path.replace('opt/mesosphere/', '')]
-    const options = { purpose: "reading the installer's settings", as: 'login', args, timeoutMs: 60_000 } as const
+    const options = { purpose: "reading the installer's settings", runAs: 'login', args, timeoutMs: 60_000 } as const
     const { exit, stdout, stderr } = await host.run(readFromPackageScript, options)
     if (exit !== 0) throw new OperationError(`${redactUrl(url)} can't be read: ${stderr.trim().split('\n')[0]}`)
     return [path, stdout] as const

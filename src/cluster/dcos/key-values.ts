@@ -8,12 +8,12 @@ export function parseKeyValues(output: string) {
     const equalsIndex = line.indexOf('=')
     return equalsIndex > 0 ? [[line.slice(0, equalsIndex), line.slice(equalsIndex + 1).trim()] as const] : []
   })
-  const all = new Map(entries)
+  const valueByKey = new Map(entries)
   return {
     said: entries,
-    all,
-    value: (name: string): string | undefined => all.get(name) || undefined,
+    all: valueByKey,
+    value: (name: string): string | undefined => valueByKey.get(name) || undefined,
     values: (name: string): readonly string[] => entries.flatMap(([key, text]) => (key === name ? [text] : [])),
-    words: (name: string): readonly string[] => (all.get(name) ?? '').split(/\s+/).filter(word => word !== ''),
+    words: (name: string): readonly string[] => (valueByKey.get(name) ?? '').split(/\s+/).filter(word => word !== ''),
   }
 }

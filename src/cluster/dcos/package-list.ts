@@ -10,8 +10,8 @@ import { hashPackageIds } from './upgrade-script.ts'
  */
 function readSetupFlag(script: string, name: string): string | undefined {
   const lines = script.split('\n')
-  const at = lines.findIndex(line => line.startsWith('cat <<') && line.endsWith(`/etc/mesosphere/setup-flags/${name}"`))
-  return at < 0 ? undefined : lines[at + 1]?.trim()
+  const i = lines.findIndex(line => line.startsWith('cat <<') && line.endsWith(`/etc/mesosphere/setup-flags/${name}"`))
+  return i < 0 ? undefined : lines[i + 1]?.trim()
 }
 
 export interface InstallerPackages {

@@ -38,24 +38,26 @@ const badReleases: { readonly [version: string]: string } = {
 
 export type UpgradePathVerdict =
   | { readonly path: 'documented' }
-  | { readonly path: 'undocumented'; readonly why: string }
+  | { readonly path: 'undocumented'; readonly reason: string }
   /** The operator can't override this verdict. */
-  | { readonly path: 'refused'; readonly why: string }
+  | { readonly path: 'refused'; readonly reason: string }
 
 export function classifyUpgradePath(from: string, to: string): UpgradePathVerdict {
   const a = parse(from)
   const b = parse(to)
-  if (!a || !b) return { path: 'refused', why: `${a ? to : from} is not a DC/OS version` }
+  if (!a || !b) return { path: 'refused', reason: `${a ? to : from} is not a DC/OS version` }
   const defect = from === to ? undefined : badReleases[to]
-  if (defect) return { path: 'refused', why: `DC/OS ${to} must not be installed: ${defect}` }
+  if (defect) return { path: 'refused', reason: `DC/OS ${to} must not be installed: ${defect}` }
   const order = a.major - b.major || a.minor - b.minor || a.patch - b.patch
-  if (order > 0) return { path: 'refused', why: `${from} to ${to} is a downgrade, which DC/OS does not support` }
+  if (order > 0) return { path: 'refused', reason: `${from} to ${to} is a downgrade, which DC/OS does not support` }
   // Any patch upgrade is allowed, even one that skips releases: 1.13.8 and 2.0.3 must be skipped.
   if (a.major === b.major && a.minor === b.minor) return { path: 'documented' }
-  const documented = documentedPaths.some(
+  const isDocumented = documentedPaths.some(
     ([source, targets]) => isInRange(a, source) && targets.some(target => isInRange(b, target)),
   )
-  return documented ? { path: 'documented' } : { path: 'undocumented', why: 'the DC/OS documentation does not list it' }
+  return isDocumented
+    ? { path: 'documented' }
+    : { path: 'undocumented', reason: 'the DC/OS documentation does not list it' }
 }
 
 /**
@@ -64,11 +66,11 @@ export function classifyUpgradePath(from: string, to: string): UpgradePathVerdic
  */
 export function findIntermediateReleases(from: string, to: string): readonly string[] {
   const seenReleases = new Set([from])
-  let ways: readonly (readonly string[])[] = [[]]
-  while (ways.length > 0) {
-    const foundRoute = ways.find(route => classifyUpgradePath(route.at(-1) ?? from, to).path === 'documented')
+  let routes: readonly (readonly string[])[] = [[]]
+  while (routes.length > 0) {
+    const foundRoute = routes.find(route => classifyUpgradePath(route.at(-1) ?? from, to).path === 'documented')
     if (foundRoute) return foundRoute
-    ways = ways.flatMap(way => {
+    routes = routes.flatMap(way => {
       const nextReleases = releases.filter(
         release => !seenReleases.has(release) && classifyUpgradePath(way.at(-1) ?? from, release).path === 'documented',
       )
@@ -109,7 +111,7 @@ const releases: readonly string[] = [
     documentedPaths.flatMap(([from, to]) =>
       [from, ...to].flatMap(range => {
         const [, minor = '', first = '', last = first] = /^(\d+\.\d+)\.(\d+)(?:-(\d+))?$/.exec(range) ?? []
-        return Array.from({ length: Number(last) - Number(first) + 1 }, (_, at) => `${minor}.${Number(first) + at}`)
+        return Array.from({ length: Number(last) - Number(first) + 1 }, (_, i) => `${minor}.${Number(first) + i}`)
       }),
     ),
   ),

@@ -36,7 +36,7 @@ export interface ScriptRunner {
     script: string,
     options: {
       readonly purpose: string
-      readonly as: 'login'
+      readonly runAs: 'login'
       readonly args: readonly string[]
       readonly timeoutMs: number
     },
@@ -63,7 +63,7 @@ export async function fetchScriptDigest(host: ScriptRunner, url: string): Promis
 async function fetchThrough(host: ScriptRunner, script: string, url: string): Promise<string> {
   const result = await host.run(script, {
     purpose: 'downloading a script',
-    as: 'login',
+    runAs: 'login',
     args: [url],
     timeoutMs: fetchTimeoutMs,
   })

@@ -76,14 +76,14 @@ async function readMastersOffsetMs(ctx: ClusterContext): Promise<number | undefi
   const results = await Promise.allSettled(
     reachedMasters.map(async ({ name }) => {
       const host = await hosts.host(name)
-      const { stdout } = await host.run('date +%s', { purpose: 'reading its clock', as: 'login', timeoutMs: 5000 })
+      const { stdout } = await host.run('date +%s', { purpose: 'reading its clock', runAs: 'login', timeoutMs: 5000 })
       return Number(/^\d{1,11}$/m.exec(stdout)?.[0]) * 1000 - Date.now()
     }),
   )
-  const sorted = results
+  const offsets = results
     .flatMap(result => (result.status === 'fulfilled' && Number.isFinite(result.value) ? result.value : []))
     .toSorted((a, b) => a - b)
   // With two middle values, take the one closer to this host's clock.
-  const middle = sorted.slice(Math.floor((sorted.length - 1) / 2), Math.floor(sorted.length / 2) + 1)
+  const middle = offsets.slice(Math.floor((offsets.length - 1) / 2), Math.floor(offsets.length / 2) + 1)
   return middle.toSorted((a, b) => Math.abs(a) - Math.abs(b))[0]
 }

@@ -29,21 +29,21 @@ export interface NodesRunningSteps {
 /**
  * Returns the steps that are running on nodes. Asks the masters, a sample of agents, and agents known to have a step,
  * until each has reported that it runs none.
- * @param agents `again` lists more agents to ask, since this run may have left a step there. `up` lists the agents that
- * are up; the others are asked once they are.
+ * @param agents `recheckNodes` lists more agents to ask, since this run may have left a step there. `liveNodes`
+ * lists the agents that are up; the others are asked once they are.
  */
 export async function findNodesRunningSteps(
   ctx: ClusterContext,
-  agents: { readonly again: readonly NodeName[]; readonly up: ReadonlySet<NodeName> },
+  agents: { readonly recheckNodes: readonly NodeName[]; readonly liveNodes: ReadonlySet<NodeName> },
 ): Promise<NodesRunningSteps> {
   const masters = listMasterNames(ctx)
   const memory = getBusyNodeCache(ctx)
   memory.unanswered ??= await listNodesToQuery(ctx)
   const { steps: known, unanswered } = memory
-  for (const node of agents.again) unanswered.set(node, true)
+  for (const node of agents.recheckNodes) unanswered.set(node, true)
   const busyNodes = [...known.keys()]
   const queriedNodes = [...new Set([...unanswered.keys(), ...busyNodes])].filter(
-    node => masters.includes(node) || (agents.up.has(node) && ctx.nodes.has(node)),
+    node => masters.includes(node) || (agents.liveNodes.has(node) && ctx.nodes.has(node)),
   )
   const { steps, unknown } = await findRunningSteps(ctx, queriedNodes)
   for (const node of queriedNodes.filter(node => !unknown.some(entry => entry.node === node))) {

@@ -8,8 +8,8 @@ import type { ClusterContext } from '../context/cluster-context.ts'
 import { describeSettingsDifference, suggestRenewingMembers } from '../ensemble/identity.ts'
 
 export interface ChangedSettings {
-  readonly saw: string
-  readonly next: readonly Suggestion[]
+  readonly summary: string
+  readonly suggestions: readonly Suggestion[]
 }
 
 /** Compares the members that were logged in to. Other kinds of clusters have none. */
@@ -22,18 +22,18 @@ export function findChangedSettings(ctx: ClusterContext): ChangedSettings | unde
   })
   const [firstChange] = changes
   if (!firstChange) return undefined
-  const saw = [...Map.groupBy(changes, ({ difference }) => difference)]
+  const summary = [...Map.groupBy(changes, ({ difference }) => difference)]
     .map(([message, group]) => `${formatFullList(group.map(({ member }) => member.name))}: ${message}`)
     .join('; ')
   const renewHint = prefixSuggestion(
     `if the change is meant, ${firstChange.setup?.pendingEdit ? 'finish it by hand, then ' : ''}`,
     suggestRenewingMembers(firstChange.member),
   )
-  return { saw, next: [renewHint, `or undo the edit of ${firstChange.setup?.config}`] }
+  return { summary, suggestions: [renewHint, `or undo the edit of ${firstChange.setup?.config}`] }
 }
 
-export const formatChangedSettings = ({ saw }: ChangedSettings): string =>
-  `The cluster file is out of date, or ZooKeeper's settings were edited by mistake. On ${saw}.`
+export const formatChangedSettings = ({ summary }: ChangedSettings): string =>
+  `The cluster file is out of date, or ZooKeeper's settings were edited by mistake. On ${summary}.`
 
 /**
  * Refuses to change the cluster: the next start of a server, or its quorum, is not what a plan assumes.
@@ -45,5 +45,5 @@ export async function refuseIfSettingsChanged(ctx: ClusterContext, plan?: DcosPl
   const { members = [] } = ctx.file
   await Promise.allSettled(members.map(async ({ name }) => ctx.hosts.host(name)))
   const change = findChangedSettings(ctx)
-  if (change) throw refusedError(formatChangedSettings(change), ...change.next)
+  if (change) throw refusedError(formatChangedSettings(change), ...change.suggestions)
 }

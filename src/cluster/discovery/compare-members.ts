@@ -25,7 +25,7 @@ import {
 export interface MemberComparisonResult extends MemberComparison {
   readonly leader: NodeName | undefined
   /** The members that answered and are serving requests. */
-  readonly serving: readonly Pick<ZnodeCountSample, 'name' | 'version'>[]
+  readonly liveMembers: readonly Pick<ZnodeCountSample, 'name' | 'version'>[]
 }
 
 export interface ZnodeByZnodeComparison extends MemberComparisonResult {
@@ -50,8 +50,8 @@ export async function compareMemberZnodeCounts(
   const silentMembers: UncomparedMember[] = []
   for (let queriedNames = names; ; ) {
     const answers = await Promise.all(queriedNames.map(name => sampleCount(ctx, name)))
-    const round = answers.flatMap(answer => ('why' in answer ? [] : [answer]))
-    silentMembers.push(...answers.filter(answer => 'why' in answer))
+    const round = answers.flatMap(answer => ('reason' in answer ? [] : [answer]))
+    silentMembers.push(...answers.filter(answer => 'reason' in answer))
     queriedNames = round.map(({ name }) => name)
     rounds.push(round)
     const servingRounds = rounds.map(samples => samples.filter(({ name }) => queriedNames.includes(name)))
@@ -60,7 +60,7 @@ export async function compareMemberZnodeCounts(
       const notCompared = [...silentMembers, ...comparison.notCompared]
       const leader = round.find(({ isLeader }) => isLeader)?.name
       const shell = listMastersWithShell(ctx).length === 0 && ({ isWithoutShell: true } as const)
-      return rememberDivergedMembers(ctx, { ...comparison, ...shell, notCompared, leader, serving: round })
+      return rememberDivergedMembers(ctx, { ...comparison, ...shell, notCompared, leader, liveMembers: round })
     }
     if (isSuspicious) await pause(suspiciousPauseMs)
   }
@@ -69,11 +69,11 @@ export async function compareMemberZnodeCounts(
 async function sampleCount(ctx: ZookeeperQueryContext, name: NodeName): Promise<ZnodeCountSample | UncomparedMember> {
   try {
     const { mode, zxid, znodes, version, takesNoClients } = await fetchZookeeperState(ctx, name)
-    if (takesNoClients) return { name, why: 'it leads with leaderServes=no, and so does not show its data' }
-    if (znodes === undefined) return { name, why: 'it does not report its number of znodes' }
+    if (takesNoClients) return { name, reason: 'it leads with leaderServes=no, and so does not show its data' }
+    if (znodes === undefined) return { name, reason: 'it does not report its number of znodes' }
     return { name, zxid, znodes, version, isLeader: isLeaderMode(mode) }
   } catch (error) {
-    return { name, why: errorMessage(error) }
+    return { name, reason: errorMessage(error) }
   }
 }
 
@@ -89,15 +89,15 @@ export async function compareMemberCountsAndDigests(
   names: readonly NodeName[],
 ): Promise<MemberComparisonResult> {
   const counts = await compareMemberZnodeCounts(ctx, names)
-  if (hasDivergedMembers(counts) || counts.serving.length < 2) return counts
-  const withDigest = counts.serving.filter(({ version }) => serverVersionHasTreeDigest(version))
+  if (hasDivergedMembers(counts) || counts.liveMembers.length < 2) return counts
+  const withDigest = counts.liveMembers.filter(({ version }) => serverVersionHasTreeDigest(version))
   const doubts = (await Promise.all(withDigest.map(({ name }) => findDigestDoubt(ctx, name)))).flat()
   if (doubts.length === 0) return counts
   if (counts.isWithoutShell) return { ...counts, notCompared: [...counts.notCompared, ...doubts] }
   const trees = await addTreeComparison(ctx, counts, AbortSignal.timeout(copyTimeoutMs))
-  const notCompared = trees.notCompared.map(({ name, why }) => {
+  const notCompared = trees.notCompared.map(({ name, reason }) => {
     const doubt = doubts.find(entry => entry.name === name)
-    return { name, why: doubt ? `${doubt.why}, and ${why}` : why }
+    return { name, reason: doubt ? `${doubt.reason}, and ${reason}` : reason }
   })
   return { ...trees, notCompared }
 }
@@ -128,7 +128,7 @@ async function addTreeComparison(
   signal?: AbortSignal,
 ): Promise<ZnodeByZnodeComparison> {
   const { compareMemberTrees } = await import('./member-trees.ts')
-  const names = counts.serving.map(({ name }) => name)
+  const names = counts.liveMembers.map(({ name }) => name)
   const ofFiles = await compareMemberTrees(ctx, names, signal)
   if (hasDivergedMembers(counts) && (!hasDivergedMembers(ofFiles) || ofFiles.notCompared.length > 0))
     return { ...counts, ofFiles }
@@ -152,13 +152,13 @@ async function findDigestDoubt(ctx: ZookeeperQueryContext, name: NodeName): Prom
       : undefined
   const checkFiles = async () => {
     const server = getZookeeperServerSettings(ctx, name)
-    const options = { as: server, variables: getDataFolderVariables(server), timeoutMs: 15_000 }
+    const options = { runAs: server, variables: getDataFolderVariables(server), timeoutMs: 15_000 }
     const host = await ctx.hosts.host(name)
     const output = await runScriptOrThrow(host, 'reading its tree digest', printDataFileHeadsAndTailsScript, options)
     return findSignsOfDivergenceFromLeader(output)
   }
   const signs = await Promise.allSettled([checkCounters(), checkFiles()])
   return signs.flatMap(result =>
-    result.status === 'fulfilled' && result.value !== undefined ? [{ name, why: result.value }] : [],
+    result.status === 'fulfilled' && result.value !== undefined ? [{ name, reason: result.value }] : [],
   )
 }

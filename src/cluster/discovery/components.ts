@@ -38,8 +38,8 @@ export async function discoverComponentsToBackUp(
   const standby = rankedMasters[0]?.name ?? ''
   const leader = rankedMasters.find(master => master.leads.includes('mesos'))?.name ?? standby
   const from: { [W in OptionalComponent]?: NodeName } = {}
-  const absent: ComponentAbsentFromBackup[] = []
-  const markAbsent = (what: string, why: string) => absent.push({ what, why })
+  const omissions: ComponentAbsentFromBackup[] = []
+  const markAbsent = (component: string, reason: string) => omissions.push({ what: component, why: reason })
 
   // Each of `iam` and `etcd` is true, or the reason why the cluster lacks it.
   const { metronome, iam, etcd } = parseMasterComponents(
@@ -73,7 +73,7 @@ export async function discoverComponentsToBackUp(
       markAbsent(genconfServeLabel, reason)
     }
   }
-  return { from, absent }
+  return { from, absent: omissions }
 }
 
 async function runScriptAsRoot(
@@ -85,7 +85,7 @@ async function runScriptAsRoot(
   const host = await ctx.hosts.host(node)
   const result = await host.run(script, {
     purpose: 'listing what it holds',
-    as: 'root',
+    runAs: 'root',
     variables,
     timeoutMs: scriptTimeoutMs,
   })
@@ -106,7 +106,7 @@ async function hasOverlay(ctx: ClusterContext, leader: NodeName): Promise<boolea
   try {
     const { status } = await createNodeServiceHttpClient(ctx, leader, 'mesos').request({
       path: '/overlay-master/state',
-      big: true,
+      isLarge: true,
     })
     return status !== 404
   } catch {

@@ -16,7 +16,7 @@ import { queryNodesUntilOneAnswers } from './first-that-answers.ts'
  * request.
  */
 export const createCosmosClient = (ctx: ClusterContext): HttpService => ({
-  says: 'Cosmos',
+  label: 'Cosmos',
   request: request =>
     queryNodesUntilOneAnswers(listMasterNames(ctx), node =>
       createNodeServiceHttpClient(ctx, node, 'cosmos').request(request),
@@ -98,7 +98,7 @@ async function call<T>(
     accept: `${type}-response+json;charset=utf-8;version=v${format}`,
   }
   // Allow a long timeout: Cosmos may download all its repositories first.
-  const response = await cosmos.request({ method: 'POST', path, headers, body, big: true })
+  const response = await cosmos.request({ method: 'POST', path, headers, body, isLarge: true })
   if ([200, 401, 403].includes(response.status)) return parseJsonResponse(cosmos, path, response, schema)
   throw cosmosError(
     failureSchema.parse(tryParseJson(response.body.toString())),

@@ -21,7 +21,7 @@ export async function fetchDcosVersionsOfMasters(
     .map(async name => {
       const host = await ctx.hosts.host(name)
       const { version } = parseNodeStatus(
-        (await host.run(nodeStatusScript, { purpose: 'reading its version', as: 'login', timeoutMs })).stdout,
+        (await host.run(nodeStatusScript, { purpose: 'reading its version', runAs: 'login', timeoutMs })).stdout,
       )
       if (version !== undefined) versions.add(version)
     })

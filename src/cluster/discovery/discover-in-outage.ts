@@ -83,7 +83,7 @@ async function findMasterOutage(
   neededServices: 'both' | 'zookeeper',
 ): Promise<UnavailableMaster | undefined> {
   const hostOutage = await describeOutage(fetchNodeStatus(ctx, name, maxNodeStatusAgeForPlanningMs))
-  if (hostOutage) return { name, why: hostOutage, isReached: false, serves: false }
+  if (hostOutage) return { name, reason: hostOutage, isReached: false, isInQuorum: false }
   const state = fetchZookeeperState(ctx, name)
   const [zookeeper, mesos, isCutOff] = await Promise.all([
     describeOutage(state),
@@ -91,7 +91,7 @@ async function findMasterOutage(
     state.then(() => false, isConnectionFailure),
   ])
   const why = [zookeeper, mesos].filter(reason => reason !== undefined).join('; ')
-  return why === '' ? undefined : { name, why, isReached: !isCutOff, serves: zookeeper === undefined }
+  return why === '' ? undefined : { name, reason: why, isReached: !isCutOff, isInQuorum: zookeeper === undefined }
 }
 
 async function describeOutage(promise: Promise<unknown>): Promise<string | undefined> {

@@ -24,7 +24,7 @@ import { fetchZookeeperState } from './zookeeper-server.ts'
 const serviceNames = { zookeeper: 'ZooKeeper', mesos: 'Mesos', agent: 'Mesos agent' } as const
 
 export interface ElectionProblem {
-  readonly says: string
+  readonly message: string
   readonly remedy: Suggestion
 }
 
@@ -44,7 +44,7 @@ const getServicePort = ({ masters }: ElectionSurvey, node: NodeName, service: Ne
 
 /** A service counts as running while it listens on its port. */
 export const isRunning = (survey: ElectionSurvey, node: NodeName, service: NeededConnection['service']): boolean =>
-  survey.reports.get(node)?.network.listening.has(getServicePort(survey, node, service)) === true
+  survey.reports.get(node)?.network.openPorts.has(getServicePort(survey, node, service)) === true
 
 export async function findElectionProblems(
   ctx: ClusterContext,
@@ -65,10 +65,10 @@ export async function findElectionProblems(
 
 /** Returns notes on what the survey could not find out about these masters and the agents. */
 export function listSurveyGaps(survey: ElectionSurvey, scope: ElectionScope): readonly string[] {
-  const { agents, connections, reports, errors, rest } = survey
+  const { agents, connections, reports, errors, note: rest } = survey
   const note = (label: string, nodes: readonly NodeName[]) =>
     nodes.length > 0 ? [`${label} ${formatShortList([...new Set(nodes)])}`] : []
-  const untriedLinks = connections.filter(each => reports.get(each.from)?.network.getOutcome(each) === undefined)
+  const untriedLinks = connections.filter(link => reports.get(link.from)?.network.getOutcome(link) === undefined)
   const untriedSources = untriedLinks.map(({ from }) => from).filter(node => reports.has(node))
   const silentNodes = [...scope.masters, ...agents].filter(node => errors.has(node))
   const queriedNodes = scope.masters.filter(node => reports.has(node))
@@ -106,7 +106,7 @@ function findWrongNames(survey: ElectionSurvey, scope: ElectionScope): readonly 
   return groupBy(wrongNames, ({ host, how }) => [host, how]).map(({ first: { host, how }, all }) => {
     const sources = [...new Set(all.map(({ from }) => from))]
     return {
-      says: `on ${formatShortList(sources)}, the name ${host} ${how}`,
+      message: `on ${formatShortList(sources)}, the name ${host} ${how}`,
       remedy: suggest`correct it in DNS or /etc/hosts; see what it resolves to:  dcosctl node exec ${sources} -- getent ahosts ${host}`,
     }
   })
@@ -150,7 +150,7 @@ function findBlockedConnections(survey: ElectionSurvey, scope: ElectionScope): r
     const { sources, to, isByFlag, what, failure } = first
     const suspects = sources.length === 1 ? [...sources, to] : [to]
     return {
-      says: `${formatShortList(sources)} can't connect to ${what} of ${formatShortList(all.map(({ to }) => to))}: ${failure}`,
+      message: `${formatShortList(sources)} can't connect to ${what} of ${formatShortList(all.map(({ to }) => to))}: ${failure}`,
       remedy: isByFlag
         ? suggestCorrectingFlags(to, 'MESOS_HOSTNAME or MESOS_ADVERTISE_IP')
         : suggest`allow new connections to that port; see the firewall's rules:  ${buildSudoExecCommand(suspects, shell`iptables-save`)}`,
@@ -183,10 +183,10 @@ async function findListenerProblems(
   const report = survey.reports.get(node)
   if (!electionPort || !report || peers.length === 1) return []
   const getMode = async () => (await fetchZookeeperState(ctx, node).catch(() => undefined))?.mode ?? ''
-  if (!report.network.listening.has(electionPort) && ['leader', 'follower'].includes(await getMode()))
+  if (!report.network.openPorts.has(electionPort) && ['leader', 'follower'].includes(await getMode()))
     return [
       {
-        says: `ZooKeeper on ${node} serves, but does not listen on its election port ${electionPort}`,
+        message: `ZooKeeper on ${node} serves, but does not listen on its election port ${electionPort}`,
         remedy: suggest`restart it:  dcosctl node restart ${node}`,
       },
     ]
@@ -201,7 +201,7 @@ async function findListenerProblems(
   if (program === undefined || server !== 'java' || !isReached || (await getMode()) !== 'follower') return []
   return [
     {
-      says: `ZooKeeper on ${node} needs port ${quorumPort} to lead, but ${program} listens there`,
+      message: `ZooKeeper on ${node} needs port ${quorumPort} to lead, but ${program} listens there`,
       remedy: suggest`stop that program; find it:  ${buildSudoExecCommand([node], shell`ss -ltnp`)}`,
     },
   ]
@@ -220,10 +220,10 @@ function findFolderProblems(survey: ElectionSurvey, service: ElectedService, nod
     ),
   )
   const listNodes = (subset: typeof problems) => [...new Set(subset.map(({ node }) => node))]
-  return groupBy(problems, ({ says, fix }) => [says, fix]).map(({ first: { says, fix }, all }) => {
+  return groupBy(problems, ({ message, fix }) => [message, fix]).map(({ first: { message, fix }, all }) => {
     const affectedNodes = listNodes(all)
     return {
-      says: `${serviceNames[service]} on ${formatShortList(affectedNodes)} ${says}`,
+      message: `${serviceNames[service]} on ${formatShortList(affectedNodes)} ${message}`,
       remedy: fix
         ? suggest`${fix[0]}:  ${buildSudoExecCommand(listNodes(problems.filter(candidate => String(candidate.fix?.[1]) === String(fix[1]))), fix[1])}`
         : suggest`see what fills the disk:  dcosctl ${survey.hasMesos ? shell`disk ${affectedNodes}` : shell`node exec ${affectedNodes} -- df -h`}`,
@@ -235,7 +235,7 @@ function findFolderProblems(survey: ElectionSurvey, service: ElectedService, nod
 function findFlagProblems({ masters, reports }: ElectionSurvey, master: ElectionCandidate): readonly ElectionProblem[] {
   const { name, flags } = master
   const problem = (variable: string, message: string) => ({
-    says: `Mesos on ${name} ${message}`,
+    message: `Mesos on ${name} ${message}`,
     remedy: suggestCorrectingFlags(name, variable),
   })
   const quorum = Number(flags.quorum)
@@ -251,7 +251,7 @@ function findFlagProblems({ masters, reports }: ElectionSurvey, master: Election
   if (only && only.name !== name) problems.push(problem('MESOS_ZK', `knows only the ZooKeeper of ${only.name}`))
   if (unresolvedHosts.length > 0)
     problems.push({
-      says: `Mesos on ${name} can't resolve ${formatShortList(unresolvedHosts)}, where it looks for ZooKeeper`,
+      message: `Mesos on ${name} can't resolve ${formatShortList(unresolvedHosts)}, where it looks for ZooKeeper`,
       remedy: suggest`see whether DNS works there:  dcosctl node logs ${name} --unit ${dcosUnits.dns} --since 5m`,
     })
   return problems
@@ -261,6 +261,6 @@ const suggestCorrectingFlags = (node: NodeName, variable: string): Suggestion =>
   suggest`correct ${variable} on ${node}, then restart it:  dcosctl node restart ${node}`
 
 const groupBy = <T>(items: readonly T[], key: (item: T) => unknown) =>
-  [...Map.groupBy(items, item => JSON.stringify(key(item))).values()].flatMap(all =>
-    all[0] === undefined ? [] : [{ first: all[0], all }],
+  [...Map.groupBy(items, item => JSON.stringify(key(item))).values()].flatMap(group =>
+    group[0] === undefined ? [] : [{ first: group[0], all: group }],
   )

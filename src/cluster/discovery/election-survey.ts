@@ -60,7 +60,7 @@ export interface ElectionSurvey {
   readonly masters: readonly ElectionCandidate[]
   readonly agents: readonly NodeName[]
   /** A note about what was left out. */
-  readonly rest: string | undefined
+  readonly note: string | undefined
   readonly connections: readonly NeededConnection[]
   readonly reports: ReadonlyMap<NodeName, NodeReport>
   /** Why the other nodes could not be asked. */
@@ -113,7 +113,7 @@ export async function surveyElection(
     try {
       const output = await runAsRootOnNode(ctx, name, script, {
         purpose: 'trying what an election needs',
-        as: 'root-if-allowed',
+        runAs: 'root-if-allowed',
         variables,
         args: [...new Set(targets.map(toProbeArgument))],
         timeoutMs: 40_000,
@@ -127,7 +127,7 @@ export async function surveyElection(
       errors.set(name, error)
     }
   })
-  return { hasMesos, masters, agents: agents.map(({ name }) => name), rest: sample.rest, connections, reports, errors }
+  return { hasMesos, masters, agents: agents.map(({ name }) => name), note: sample.rest, connections, reports, errors }
 }
 
 /** Returns the script for a node, and its variables. */

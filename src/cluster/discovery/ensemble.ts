@@ -30,7 +30,7 @@ export async function discoverEnsembleFacts(ctx: ClusterContext, way: 'files' | 
   const sources = preferredSourceModes.flatMap(preferredMode => probes.filter(({ mode }) => mode === preferredMode))
   const unavailable = probes
     .filter(probe => !sources.includes(probe))
-    .map(({ name, why, isReached }) => ({ name, why, isReached, serves: false }))
+    .map(({ name, why, isReached }) => ({ name, reason: why, isReached, isInQuorum: false }))
   const privatePathOf = (name: NodeName) => (way === 'files' ? ctx.setupAtLogin?.get(name)?.privatePath : undefined)
   const [from, ...orElse] = sources.flatMap(({ name, takesNoClients }) =>
     takesNoClients || privatePathOf(name) !== undefined ? [] : [name],
@@ -43,7 +43,7 @@ export async function discoverEnsembleFacts(ctx: ClusterContext, way: 'files' | 
     )
   if (from === undefined)
     throw new NoLeaderError(
-      `No member serves: ${formatNodeProblems(unavailable.map(({ name, why }) => ({ node: name, message: why })))}.`,
+      `No member serves: ${formatNodeProblems(unavailable.map(({ name, reason }) => ({ node: name, message: reason })))}.`,
       suggest`find out more:  dcosctl check`,
     )
   const notCopied = sources.map(({ name }) => name).filter(name => name !== from && !orElse.includes(name))

@@ -17,10 +17,10 @@ export async function addTimeEstimates(
 ): Promise<DcosPlan> {
   const timesByPart = await readMeasuredTimes(folder, plan)
   const estimates = listRollingParts(plan).map(
-    (rolling): RollingTimeEstimate => ({
-      of: rolling.id,
-      nodes: rolling.lanes.filter(({ node }) => !onlyChecked.has(node)).length,
-      ...(timesByPart.get(rolling.id) ?? { each: guessSecondsPerNode(rolling, plan) }),
+    (rollingPart): RollingTimeEstimate => ({
+      of: rollingPart.id,
+      nodes: rollingPart.lanes.filter(({ node }) => !onlyChecked.has(node)).length,
+      ...(timesByPart.get(rollingPart.id) ?? { each: guessSecondsPerNode(rollingPart, plan) }),
     }),
   )
   return { ...plan, estimates }

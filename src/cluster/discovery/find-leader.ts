@@ -9,12 +9,12 @@ import { type ClusterContext, listMasterNames } from '../context/cluster-context
 import { NoLeaderError, provesServiceDown } from './outage.ts'
 
 interface LeaderQuery<T> {
-  readonly ask: (node: NodeName) => Promise<T>
-  readonly leads: (answer: T) => boolean
+  readonly query: (node: NodeName) => Promise<T>
+  readonly isLeader: (answer: T) => boolean
   /** The service's name in messages, such as `Marathon`. */
-  readonly who: string
+  readonly label: string
   readonly how?: string
-  readonly next: Suggestion
+  readonly suggestion: Suggestion
 }
 
 /** The master that led each service when it was last asked. */
@@ -28,20 +28,20 @@ const headStartMs = 500
  */
 export async function findLeader<T>(
   ctx: ClusterContext,
-  { ask, leads: isLeader, who, how = '', next }: LeaderQuery<T>,
+  { query, isLeader, label, how = '', suggestion }: LeaderQuery<T>,
 ): Promise<T> {
   const lastLeaders = getLastLeaders(ctx)
   const names = listMasterNames(ctx)
-  const lastLeader = names.find(name => name === lastLeaders.get(who))
-  const ofLast = lastLeader === undefined ? undefined : ask(lastLeader)
+  const lastLeader = names.find(name => name === lastLeaders.get(label))
+  const ofLast = lastLeader === undefined ? undefined : query(lastLeader)
   const early = ofLast && (await Promise.race([ofLast.catch(() => {}), pause(headStartMs, undefined, { ref: false })]))
   if (early && isLeader(early)) return early
 
-  const queries = names.map(name => ({ name, answer: (name === lastLeader && ofLast) || ask(name) }))
+  const queries = names.map(name => ({ name, answer: (name === lastLeader && ofLast) || query(name) }))
   const leaderChecks = queries.map(async ({ name, answer }) => {
     const response = await answer
     if (!isLeader(response)) throw new OperationError('it does not lead')
-    lastLeaders.set(who, name)
+    lastLeaders.set(label, name)
     return response
   })
   try {
@@ -51,6 +51,6 @@ export async function findLeader<T>(
     const queryErrors = results.flatMap(result => (result.status === 'rejected' ? [result.reason] : []))
     const leadsText = queryErrors.every(provesServiceDown) ? 'leads' : 'is known to lead'
     const reasons = [...new Set(queryErrors.map(errorMessage))].map(reason => `; ${reason}`)
-    throw new NoLeaderError(`no ${who} ${leadsText}${how}${reasons.join('')}`, next, queryErrors)
+    throw new NoLeaderError(`no ${label} ${leadsText}${how}${reasons.join('')}`, suggestion, queryErrors)
   }
 }

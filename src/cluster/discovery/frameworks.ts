@@ -10,7 +10,7 @@ export interface RegisteredFrameworks {
   readonly marathonLeader: NodeName
   /** Undefined if Mesos does not know the framework id that Marathon has. */
   readonly marathon: FrameworkConnection | undefined
-  readonly others: readonly FrameworkConnection[]
+  readonly otherFrameworks: readonly FrameworkConnection[]
 }
 
 const getFrameworkConnections = createCachedRequest(fetchFrameworkConnections, 1000)
@@ -22,7 +22,7 @@ export async function findRegisteredFrameworks(ctx: ClusterContext): Promise<Reg
     findLeadingMaster(ctx).then(leader => getFrameworkConnections(ctx, leader)),
   ])
   const marathon = frameworks.find(({ id }) => id === info.frameworkId)
-  return { marathonLeader: node, marathon, others: frameworks.filter(framework => framework !== marathon) }
+  return { marathonLeader: node, marathon, otherFrameworks: frameworks.filter(framework => framework !== marathon) }
 }
 
 /** Returns why Marathon can't launch tasks, or undefined if it can. */

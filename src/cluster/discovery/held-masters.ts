@@ -18,10 +18,10 @@ export async function refuseWhileRecoveryIsUnfinished(ctx: ClusterContext): Prom
   const isHeld = async (name: string) =>
     (await fetchNodeStatus(ctx, name, Number.POSITIVE_INFINITY)).isHeld && (await fetchNodeStatus(ctx, name)).isHeld
   const heldFlags = await Promise.all(masters.map(name => isHeld(name).catch(() => false)))
-  const held = masters.filter((_, index) => heldFlags[index])
-  if (held.length === 0) return
+  const heldMasters = masters.filter((_, index) => heldFlags[index])
+  if (heldMasters.length === 0) return
   throw refusedError(
-    `A recovery has not finished on ${formatFullList(held)}, so the cluster's data may not be back yet.`,
+    `A recovery has not finished on ${formatFullList(heldMasters)}, so the cluster's data may not be back yet.`,
     suggest`see how to finish it:  dcosctl status`,
   )
 }

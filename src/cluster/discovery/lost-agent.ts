@@ -10,11 +10,11 @@ import type { AgentHost } from './unreachable-agents.ts'
 
 export type LostAgentVerdict =
   /** The agent's host has a new id on its disk, so the old id will never register again. */
-  | { readonly is: 'replaced' }
-  | { readonly is: 'marked-gone' }
-  | { readonly is: 'unknown-to-mesos' }
-  | { readonly is: 'alive'; readonly why: string }
-  | { readonly is: 'unclear'; readonly why: string }
+  | { readonly kind: 'replaced' }
+  | { readonly kind: 'marked-gone' }
+  | { readonly kind: 'unknown-to-mesos' }
+  | { readonly kind: 'alive'; readonly why: string }
+  | { readonly kind: 'unclear'; readonly why: string }
 
 /**
  * Finds out whether a lost agent id can still register again.
@@ -30,19 +30,20 @@ export async function assessWhetherLostAgentCanReturn(
   // Mesos keeps a disconnected agent registered for minutes, and for ten more after each change of leader.
   const isDisconnected =
     registeredAgent && (await fetchAgents(ctx)).agents.some(agent => agent.id === id && agent.standing === 'not active')
-  if (registeredAgent && !isDisconnected) return { is: 'alive', why: `it is registered (${registeredAgent.hostname})` }
-  if (gone.some(agent => agent.id === id)) return { is: 'marked-gone' }
-  if (!registeredAgent && !unreachable.some(agent => agent.id === id)) return { is: 'unknown-to-mesos' }
+  if (registeredAgent && !isDisconnected)
+    return { kind: 'alive', why: `it is registered (${registeredAgent.hostname})` }
+  if (gone.some(agent => agent.id === id)) return { kind: 'marked-gone' }
+  if (!registeredAgent && !unreachable.some(agent => agent.id === id)) return { kind: 'unknown-to-mesos' }
   const results = await mapParallel(host ? [host] : await listInactiveHosts(ctx), maxParallelNodes, candidate =>
     readAgentIdFromDisk(ctx, candidate),
   )
   const owner = results.find(disk => 'id' in disk && disk.id === id)
-  if (owner) return { is: 'alive', why: `${owner.node} still has this id on its disk` }
+  if (owner) return { kind: 'alive', why: `${owner.node} still has this id on its disk` }
   const [disk] = results
-  if (!host || !disk) return { is: 'unclear', why: 'its host is not known' }
-  if ('why' in disk) return { is: 'unclear', why: `${host.node} can't be checked: ${disk.why}` }
-  if (disk.id !== '') return { is: 'replaced' }
-  return { is: 'unclear', why: `${host.node} has no agent id on its disk, which may not be mounted` }
+  if (!host || !disk) return { kind: 'unclear', why: 'its host is not known' }
+  if ('why' in disk) return { kind: 'unclear', why: `${host.node} can't be checked: ${disk.why}` }
+  if (disk.id !== '') return { kind: 'replaced' }
+  return { kind: 'unclear', why: `${host.node} has no agent id on its disk, which may not be mounted` }
 }
 
 /** Agents of the cluster file that are not active in Mesos. */
@@ -61,7 +62,7 @@ async function readAgentIdFromDisk(ctx: ClusterContext, { node, address }: Agent
     const host = await ctx.hosts.host(node)
     const { stdout } = await host.run(agentIdScript, {
       purpose: "reading the agent's id",
-      as: 'root',
+      runAs: 'root',
       timeoutMs: 15_000,
     })
     return { node, id: stdout.trim() }

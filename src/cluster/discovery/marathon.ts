@@ -23,13 +23,13 @@ export const fetchMarathonInfoFromNode = sharePendingRequest((ctx: NodeQueryCont
  */
 export const findMarathonLeader = (ctx: ClusterContext) =>
   findLeader(ctx, {
-    async ask(node) {
+    async query(node) {
       const marathon = createNodeServiceHttpClient(ctx, node, 'marathon')
       return { node, marathon, info: await fetchMarathonInfoFromNode(ctx, node) }
     },
     // Compare addresses, because standbys proxy requests to the leader and so give the same answer (mesosphere/marathon
     // LeaderProxyFilter).
-    leads: ({ node, info }) => getLeaderHost(info.leader) === ctx.nodes.get(node)?.address,
-    who: 'Marathon',
-    next: suggest`see why:  ${buildNodeLogsCommand('marathon')}`,
+    isLeader: ({ node, info }) => getLeaderHost(info.leader) === ctx.nodes.get(node)?.address,
+    label: 'Marathon',
+    suggestion: suggest`see why:  ${buildNodeLogsCommand('marathon')}`,
   })

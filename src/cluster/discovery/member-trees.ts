@@ -53,13 +53,13 @@ async function queryServers(ctx: ZookeeperQueryContext, names: readonly NodeName
     names.map(name =>
       fetchZookeeperState(ctx, name).then(
         state => ({ name, ...state }),
-        (error: unknown) => ({ name, why: errorMessage(error) }),
+        (error: unknown) => ({ name, reason: errorMessage(error) }),
       ),
     ),
   )
-  const serving = answers.flatMap(answer => ('why' in answer ? [] : [answer]))
-  const silent: readonly UncomparedMember[] = answers.flatMap(answer => ('why' in answer ? [answer] : []))
-  return { serving, silent, zxid: serving.map(({ zxid }) => zxid).reduce(maxZxid, 0n) }
+  const liveServers = answers.flatMap(answer => ('reason' in answer ? [] : [answer]))
+  const silentMembers: readonly UncomparedMember[] = answers.flatMap(answer => ('reason' in answer ? [answer] : []))
+  return { serving: liveServers, silent: silentMembers, zxid: liveServers.map(({ zxid }) => zxid).reduce(maxZxid, 0n) }
 }
 
 async function compareOnce(ctx: ZookeeperQueryContext, names: readonly NodeName[], signal: AbortSignal | undefined) {
@@ -91,7 +91,7 @@ async function compareOnce(ctx: ZookeeperQueryContext, names: readonly NodeName[
     groups: trees.map(({ members }) => members),
     hasMajority: isMajorityGroup(mainGroup, voters),
     differences: mainGroup ? await Promise.all(otherGroups.map(group => formatDifferences(group, mainGroup))) : [],
-    notCompared: [...silent, ...unreadCopies.map(({ name, why }) => ({ name, why }))],
+    notCompared: [...silent, ...unreadCopies.map(({ name, why }) => ({ name, reason: why }))],
   }
   return { comparison, zxid, isRace: unreadCopies.some(({ isRace }) => isRace) }
 }

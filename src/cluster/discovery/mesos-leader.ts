@@ -36,11 +36,11 @@ const getRegisteredAgents = createCachedRequest(fetchRegisteredAgents, 2000)
  */
 export async function findLeadingMaster(ctx: ClusterContext): Promise<NodeName> {
   const { name } = await findLeader(ctx, {
-    ask: async name => ({ name, health: await getMasterHealth(ctx, name) }),
-    leads: ({ health }) => health.standing === 'leading',
-    who: 'Mesos master',
+    query: async name => ({ name, health: await getMasterHealth(ctx, name) }),
+    isLeader: ({ health }) => health.standing === 'leading',
+    label: 'Mesos master',
     how: ' with a recovered registry',
-    next: suggest`find out more:  dcosctl check`,
+    suggestion: suggest`find out more:  dcosctl check`,
   })
   return name
 }

@@ -12,11 +12,11 @@ import { findLeader } from './find-leader.ts'
  */
 export const findMetronomeLeader = (ctx: ClusterContext) =>
   findLeader(ctx, {
-    async ask(node) {
+    async query(node) {
       const metronome = createNodeServiceHttpClient(ctx, node, 'metronome')
       return { node, metronome, leads: await isMetronomeLeader(metronome) }
     },
-    leads: ({ leads }) => leads,
-    who: 'Metronome',
-    next: suggest`see why:  ${buildNodeLogsCommand('metronome')}`,
+    isLeader: ({ leads }) => leads,
+    label: 'Metronome',
+    suggestion: suggest`see why:  ${buildNodeLogsCommand('metronome')}`,
   })

@@ -15,9 +15,9 @@ const getPendingListings = oncePerContext(() => new Map<ClusterContext['store'],
  */
 export function getBackupCatalog(
   { file, signing, store, cache }: Pick<ClusterContext, 'file' | 'signing' | 'store'> & Partial<ContextWithCache>,
-  options?: Omit<CatalogOptions, 'trusted'>,
+  options?: Omit<CatalogOptions, 'signers'>,
 ): Promise<BackupCatalog> {
-  const open = async () => openCatalog(await store(), file.cluster, { ...options, trusted: await signing.trusted() })
+  const open = async () => openCatalog(await store(), file.cluster, { ...options, signers: await signing.trusted() })
   if (options || !cache || !isLongerResponseCachingEnabled({ cache })) return open()
   const listings = getPendingListings({ cache })
   return getOrCreate(listings, store, () => open().finally(() => listings.delete(store)))

@@ -14,13 +14,13 @@ export interface NodeComparison {
   readonly changes: readonly FactChange[]
 }
 
-const compare = (node: NodeName, current: NodeRecord, baseline: NodeRecord, peer: NodeName | null): NodeComparison => ({
+const compare = (node: NodeName, record: NodeRecord, baseline: NodeRecord, peer: NodeName | null): NodeComparison => ({
   node,
   peer,
   at: baseline.at,
-  changes: compareNodeFacts(baseline.facts, current.facts, {
+  changes: compareNodeFacts(baseline.facts, record.facts, {
     isPeer: peer !== null,
-    hasSameKey: baseline.keyId === current.keyId,
+    hasSameKey: baseline.keyId === record.keyId,
   }),
 })
 

@@ -47,7 +47,7 @@ export async function fetchNodeRecord(ctx: ClusterContext, node: NodeName): Prom
   const script = buildNodeFactsScript(getClusterKindAdapter(ctx).getServiceLayout(ctx, node))
   const output = await runAsRootOnNode(ctx, node, script, {
     purpose: 'reading its settings',
-    as: 'root-if-allowed',
+    runAs: 'root-if-allowed',
     timeoutMs,
     maxBytes,
   })

@@ -23,10 +23,10 @@ export async function runAsRootOnNode(
   { hosts }: Pick<ClusterContext, 'hosts'>,
   node: NodeName,
   script: string,
-  options: Omit<RunScriptOptions, 'as'> & { readonly as?: 'root-if-allowed' },
+  options: Omit<RunScriptOptions, 'runAs'> & { readonly runAs?: 'root-if-allowed' },
 ): Promise<string> {
   const host = await hosts.host(node)
-  const result = await host.run(script, { as: 'root', ...options })
+  const result = await host.run(script, { runAs: 'root', ...options })
   if (result.exit === 0) return result.stdout
   throw new OperationError(formatScriptFailureReason(result))
 }
@@ -43,8 +43,12 @@ export async function fetchNodeStatus(
 ): Promise<NodeStatus> {
   const host = await ctx.hosts.host(name)
   const loginStatus = ctx.atLogin?.get(name)
-  if (loginStatus && performance.now() - loginStatus.at < maxAgeMs) return loginStatus.status
-  const ran = await host.run(nodeStatusScript, { purpose: 'reading its state', as: 'root', timeoutMs: scriptTimeoutMs })
+  if (loginStatus && performance.now() - loginStatus.timeMs < maxAgeMs) return loginStatus.status
+  const ran = await host.run(nodeStatusScript, {
+    purpose: 'reading its state',
+    runAs: 'root',
+    timeoutMs: scriptTimeoutMs,
+  })
   if (ran.exit !== 0) throw refusedError(`Can't find out the state of ${name}: ${formatScriptFailureReason(ran)}.`)
   const status = parseNodeStatus(ran.stdout)
   if (status.hasOpenStep) getNodesWithOpenStep(ctx).add(name)

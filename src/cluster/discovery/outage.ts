@@ -24,8 +24,8 @@ import { ZookeeperDownError } from './zookeeper-server.ts'
 export class NoLeaderError extends DcosctlError {
   /** The errors from instances that could not be asked. One of those instances may be the leader. */
   readonly unasked: readonly unknown[]
-  constructor(what: string, suggestion: Suggestion, queryErrors: readonly unknown[] = []) {
-    super('REFUSED', { what, state: 'Nothing was changed.', next: [suggestion] })
+  constructor(message: string, suggestion: Suggestion, queryErrors: readonly unknown[] = []) {
+    super('REFUSED', { what: message, state: 'Nothing was changed.', next: [suggestion] })
     this.unasked = queryErrors
   }
 }

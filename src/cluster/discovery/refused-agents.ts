@@ -56,9 +56,9 @@ export async function findRefusedAgents(
   return diagnoses.flatMap(({ node, disk }): readonly RefusedAgent[] => {
     const goneAgent = gone.find(({ id }) => id === disk?.id)
     if (disk && goneAgent) {
-      const why = `Mesos refuses ${node}: its id ${sanitizeName(goneAgent.id)} was marked gone at ${goneAgent.since.slice(0, 16)}Z`
-      const remedy = suggest`let it join with a new id:  ${buildSudoExecCommand([node], shell`rm ${disk.latest}`)}`
-      return [{ node, why, remedy }]
+      const reason = `Mesos refuses ${node}: its id ${sanitizeName(goneAgent.id)} was marked gone at ${goneAgent.since.slice(0, 16)}Z`
+      const remedy = suggest`let it join with a new id:  ${buildSudoExecCommand([node], shell`rm ${disk.latestLink}`)}`
+      return [{ node, why: reason, remedy }]
     }
     if (disk?.refusal === undefined) return []
     const mayBeResources = /resource/i.test(disk.refusal) || disk.refusal.startsWith('Incompatible')

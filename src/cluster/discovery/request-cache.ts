@@ -41,21 +41,21 @@ export const createCachedRequest = <T>(
 export function createNodeCache<T>(query: (ctx: NodeQueryContext, node: NodeName) => Promise<T>, maxAgeMs: number) {
   const getAnswers = oncePerContext(() => new Map<NodeName, CachedRequest<T>>())
   return (ctx: NodeQueryContext, node: NodeName): Promise<T> => {
-    const known = getAnswers(ctx)
-    const last = known.get(node)
+    const cache = getAnswers(ctx)
+    const last = cache.get(node)
     const now = performance.now()
     const { invalidatedAt, reusesLonger } = getCachePolicy(ctx)
     if (last && last.askedAt > invalidatedAt && getCacheAgeMs(last, now, reusesLonger) < maxAgeMs) return last.answer
     // A rollout asks thousands of nodes, each only for a moment.
-    for (const [otherNode, { answeredAt = now }] of known) if (now - answeredAt >= maxAgeMs) known.delete(otherNode)
+    for (const [otherNode, { answeredAt = now }] of cache) if (now - answeredAt >= maxAgeMs) cache.delete(otherNode)
     const answer = query(ctx, node)
     const request: CachedRequest<T> = { askedAt: now, answer }
-    known.set(node, request)
+    cache.set(node, request)
     const end = () => {
       request.answeredAt = performance.now()
     }
     // Don't cache a failure, so that the next caller asks again.
-    answer.then(end, () => known.get(node) === request && known.delete(node))
+    answer.then(end, () => cache.get(node) === request && cache.delete(node))
     return answer
   }
 }

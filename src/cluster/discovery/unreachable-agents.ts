@@ -164,7 +164,7 @@ async function findAgentHostsInBackups(
   let unknownAgents = agents
   for await (const entry of (await getBackupCatalog(ctx)).newestFirst()) {
     if (unknownAgents.length === 0) break
-    if (entry.is !== 'whole' || entry.signed.by !== 'trusted') continue
+    if (entry.kind !== 'whole' || entry.signed.by !== 'trusted') continue
     const { manifest } = entry
     const wantedAgents = unknownAgents.filter(({ since }) => manifest.started < since)
     if (wantedAgents.length === 0) continue

@@ -26,7 +26,7 @@ export async function streamZookeeperHotCopy(
   const server = getZookeeperServerSettings(ctx, node)
   const options = {
     purpose: "copying ZooKeeper's files",
-    as: server,
+    runAs: server,
     variables: { ...getDataFolderVariables(server), anyEpoch: anyEpoch ? 'yes' : '' },
     idleTimeoutMs,
     ...(signal && { signal }),

@@ -11,7 +11,7 @@ import { getClusterKindAdapter, isObserver } from '../context/kind.ts'
 import { provesServiceDown } from './outage.ts'
 import { AwaitingQuorumError, fetchZookeeperState, type ZookeeperQueryContext } from './zookeeper-server.ts'
 
-type ProbeResult = ZookeeperServerState | { readonly why: string; readonly stands: 'out' | 'unknown' }
+type ProbeResult = ZookeeperServerState | { readonly reason: string; readonly state: 'out' | 'unknown' }
 
 /**
  * Returns whether each ZooKeeper server leads, is in sync, is behind or is out of the quorum. Reads the leader's zxid
@@ -26,21 +26,21 @@ export async function fetchZookeeperMembers(
   const leaderZxid = leader && 'zxid' in leader ? leader.zxid : 0n
   return Promise.all(
     probes.map(async ({ name, state }): Promise<ZookeeperMemberStatus> => {
-      if ('mode' in state && isLeaderMode(state.mode)) return { name, stands: 'leads' }
-      const currentState = 'why' in state ? state : await probeServer(ctx, name)
-      if ('why' in currentState) return { name, ...currentState }
+      if ('mode' in state && isLeaderMode(state.mode)) return { name, state: 'leads' }
+      const currentState = 'reason' in state ? state : await probeServer(ctx, name)
+      if ('reason' in currentState) return { name, ...currentState }
       const mayObserve = currentState.mode === 'observer' && !getClusterKindAdapter(ctx).knowsAllServers(ctx)
       if (currentState.mode !== (isObserver(ctx, name) ? 'observer' : 'follower') && !mayObserve)
-        return { name, stands: 'out', why: currentState.mode }
-      return { name, stands: hasFollowerCaughtUp(currentState.zxid, leaderZxid) ? 'in-sync' : 'behind' }
+        return { name, state: 'out', reason: currentState.mode }
+      return { name, state: hasFollowerCaughtUp(currentState.zxid, leaderZxid) ? 'in-sync' : 'behind' }
     }),
   )
 }
 
 const probeServer = (ctx: ZookeeperQueryContext, name: NodeName): Promise<ProbeResult> =>
   fetchZookeeperState(ctx, name).catch((error: unknown) => ({
-    why: errorMessage(error),
-    stands: provesServiceDown(error) ? 'out' : 'unknown',
+    reason: errorMessage(error),
+    state: provesServiceDown(error) ? 'out' : 'unknown',
   }))
 
 /**

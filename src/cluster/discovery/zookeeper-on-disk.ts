@@ -47,14 +47,14 @@ export async function readMemberZxidsFromDisk(
   return members.toSorted(compareForElection)
 }
 
-/** Whether ZooKeeper has a quorum. `unknown` holds the errors if enough servers to form one can't be asked. */
-export type QuorumStatus = 'serves' | 'none' | { readonly unknown: readonly unknown[] }
+/** Whether ZooKeeper has a quorum. `errors` holds the errors if enough servers to form one can't be asked. */
+export type QuorumStatus = 'serves' | 'none' | { readonly errors: readonly unknown[] }
 
 /** True if the quorum is unknown because of TLS, and at most some outages. Waiting would not help. */
 export const isTlsRefused = (quorum: QuorumStatus): boolean =>
   typeof quorum === 'object' &&
-  quorum.unknown.some(error => error instanceof ZookeeperUnaskableError) &&
-  quorum.unknown.every(error => error instanceof ZookeeperUnaskableError || isTransientOutage(error))
+  quorum.errors.some(error => error instanceof ZookeeperUnaskableError) &&
+  quorum.errors.every(error => error instanceof ZookeeperUnaskableError || isTransientOutage(error))
 
 export const probeQuorum = async (ctx: ZookeeperQueryContext): Promise<QuorumStatus> =>
   (await probeQuorumAndReadOnlyMode(ctx)).quorum
@@ -72,9 +72,9 @@ export async function probeQuorumAndReadOnlyMode(
   } catch (error) {
     const reasons: readonly unknown[] = error instanceof AggregateError ? error.errors : [error]
     const maybeUpNodes = listMasterNames(ctx).filter((_, index) => !provesServiceDown(reasons[index]))
-    const unknown = reasons.filter(reason => !provesServiceDown(reason))
+    const errors = reasons.filter(reason => !provesServiceDown(reason))
     return {
-      quorum: containsQuorum(listZookeeperVoters(ctx), maybeUpNodes) ? { unknown } : 'none',
+      quorum: containsQuorum(listZookeeperVoters(ctx), maybeUpNodes) ? { errors } : 'none',
       isReadOnly: reasons.some(reason => reason instanceof ReadOnlyModeError),
     }
   }
@@ -90,7 +90,7 @@ async function readMemberFromDisk(
 ): Promise<{ readonly epoch: number; readonly lastZxid: bigint }> {
   const { stdout, ...result } = await host.run(listEpochsAndDataFilesScript, {
     purpose: "listing ZooKeeper's files",
-    as: server,
+    runAs: server,
     variables: getDataFolderVariables(server),
     timeoutMs: scriptTimeoutMs,
   })
@@ -116,7 +116,7 @@ async function findLastLoggedZxid(
   for (const { file } of logs.toReversed()) {
     const stdout = await host.stream(printLogWithoutPaddingScript, {
       purpose: "reading ZooKeeper's log",
-      as: server,
+      runAs: server,
       variables: { ...getDataFolderVariables(server), logName: file },
       idleTimeoutMs,
     })

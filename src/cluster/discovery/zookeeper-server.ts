@@ -48,8 +48,8 @@ export class ZookeeperUnaskableError extends NodeError {}
 export async function fetchZookeeperState(ctx: ZookeeperQueryContext, node: NodeName): Promise<ZookeeperServerState> {
   const state = await fetchZookeeperStateEvenIfReadOnly(ctx, node)
   if (state.mode !== 'read-only') return state
-  const what = `ZooKeeper on ${node} is read-only, because it has no quorum`
-  throw new ReadOnlyModeError(node, { what, next: [quorumSuggestion] })
+  const message = `ZooKeeper on ${node} is read-only, because it has no quorum`
+  throw new ReadOnlyModeError(node, { what: message, next: [quorumSuggestion] })
 }
 
 /** For tables that show a server's mode. To decide anything, use `fetchZookeeperState`. */
@@ -113,11 +113,11 @@ function toNodeError(node: NodeName, error: unknown): NodeError {
       what: `ZooKeeper on ${node} does not say how it is: ${error.message}`,
       next: [`add srvr to 4lw.commands.whitelist in the ZooKeeper configuration of ${node}`],
     })
-  const next = [quorumSuggestion]
+  const suggestions = [quorumSuggestion]
   if (error instanceof ZookeeperNotServingError)
-    return new AwaitingQuorumError(node, { what: `ZooKeeper on ${node} has no quorum`, next })
+    return new AwaitingQuorumError(node, { what: `ZooKeeper on ${node} has no quorum`, next: suggestions })
   const reason = errorMessage(error).replace(/^(srvr|mntr): /, '')
-  return new ZookeeperDownError(node, { what: `ZooKeeper on ${node} does not answer: ${reason}`, next })
+  return new ZookeeperDownError(node, { what: `ZooKeeper on ${node} does not answer: ${reason}`, next: suggestions })
 }
 
 /** Returns the oldest version among the servers that answer. Features that it lacks can't be used. */
@@ -141,7 +141,12 @@ async function findHiddenLeaderState(
   const setup = ctx.setupAtLogin?.get(node)
   const port = setup?.servers.find(({ id }) => id === setup.myid)?.quorumPort
   if (!setup || port === undefined || getZookeeperProperty(setup, 'leaderServes') !== 'no') return undefined
-  const options = { purpose: 'checking whether it leads', as: 'login', variables: { port }, timeoutMs: 10_000 } as const
+  const options = {
+    purpose: 'checking whether it leads',
+    runAs: 'login',
+    variables: { port },
+    timeoutMs: 10_000,
+  } as const
   if ((await (await ctx.hosts.host(node)).run(listensScript, options)).exit !== 0) return undefined
   const results = await Promise.allSettled(
     listMasterNames(ctx).flatMap(peer => (peer === node ? [] : [sendSrvr(ctx, peer)])),

@@ -101,12 +101,12 @@ export async function openSessionOrReportTunnelFailure<T>(
     return await openSession(options)
   } catch (error) {
     if (!(error instanceof NoZookeeperServerError)) throw error
-    const ways = await Promise.all(listMasterNames(ctx).map(name => probeZookeeperPort(ctx, name)))
-    const failures = ways.filter(outcome => outcome !== 'works')
+    const outcomes = await Promise.all(listMasterNames(ctx).map(name => probeZookeeperPort(ctx, name)))
+    const failures = outcomes.filter(outcome => outcome !== 'works')
     const tunnelFailure = failures.find(failure => failure !== 'no-login')
-    const names = listMasterNames(ctx).filter((_, index) => ways[index] !== 'works')
+    const names = listMasterNames(ctx).filter((_, index) => outcomes[index] !== 'works')
     if (tunnelFailure && containsQuorum(listZookeeperVoters(ctx), names)) throw tunnelFailure.error
-    if (failures.length === ways.length) await loginToAnyMaster(ctx, listMasterNames(ctx))
+    if (failures.length === outcomes.length) await loginToAnyMaster(ctx, listMasterNames(ctx))
     throw error
   }
 }
@@ -125,11 +125,11 @@ export async function withZookeeperSession<T>(
   }
 }
 
-export const openNewSession = (ctx: ClusterContext, more: Partial<SessionOptions> = {}): Promise<ZookeeperSession> =>
+export const openNewSession = (ctx: ClusterContext, extra: Partial<SessionOptions> = {}): Promise<ZookeeperSession> =>
   withWaitIndicator(
     'a session in',
     'ZooKeeper',
-    openSessionOrReportTunnelFailure(ctx, options => openZookeeperSession({ ...options, ...more })),
+    openSessionOrReportTunnelFailure(ctx, options => openZookeeperSession({ ...options, ...extra })),
   )
 
 async function probeZookeeperPort(

@@ -11,7 +11,7 @@ const listBoundUnitsScript = readScript(import.meta, 'scripts/list-bound-units.s
  */
 export async function findBoundUnitsProblem(host: Host, unit: string): Promise<string | undefined> {
   const output = await runScriptOrThrow(host, 'listing the units that depend on ZooKeeper', listBoundUnitsScript, {
-    as: 'root',
+    runAs: 'root',
     variables: { unit },
     timeoutMs: 15_000,
   })

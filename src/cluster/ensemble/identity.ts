@@ -60,15 +60,15 @@ export async function verifyMemberIdentity(
   members: readonly EnsembleMember[],
   inspectAs: InspectionUser,
 ): Promise<InspectedMemberHost> {
-  const refuse = (what: string, ...suggestions: readonly (Suggestion | false)[]) =>
-    new DcosctlError('REFUSED', { what, state: 'Nothing was changed on it.', next: omitFalse(...suggestions) })
+  const refuse = (message: string, ...suggestions: readonly (Suggestion | false)[]) =>
+    new DcosctlError('REFUSED', { what: message, state: 'Nothing was changed on it.', next: omitFalse(...suggestions) })
   const compare = prefixSuggestion('if the ensemble has changed, ', suggestRenewingMembers(expectedMember))
   const options: RunScriptOptions = {
     purpose: "following the links to ZooKeeper's files",
-    as: inspectAs === 'root' ? { user: expectedMember.runAs } : inspectAs,
+    runAs: inspectAs === 'root' ? { user: expectedMember.runAs } : inspectAs,
     timeoutMs: 30_000,
   }
-  const inspected = await inspectMember(host, expectedMember, inspectAs).catch(async (error: unknown) => {
+  const inspection = await inspectMember(host, expectedMember, inspectAs).catch(async (error: unknown) => {
     if (!(error instanceof UnreadableZookeeperSettingsError)) throw error
     const repairCommand = error.path && (await findPendingLinkCommand(host, error.path, options))
     if (repairCommand)
@@ -88,14 +88,14 @@ export async function verifyMemberIdentity(
       compare,
     )
   })
-  const { addresses, process, pendingEdit } = inspected
-  const difference = describeSettingsDifference(inspected, members)
+  const { addresses, process, pendingEdit } = inspection
+  const difference = describeSettingsDifference(inspection, members)
   const isSameEnsemble = async () =>
     pendingEdit !== undefined ||
-    (addresses.length > 0 && listKnownServers(inspected, members).length > members.length / 2) ||
-    (process !== undefined && runsAsBeforeEdit(host, inspectAs, process, expectedMember, inspected))
-  const activeSetup = pendingEdit ? { ...inspected, clientPort: expectedMember.clientPort } : inspected
-  const wrong = omitFalse(
+    (addresses.length > 0 && listKnownServers(inspection, members).length > members.length / 2) ||
+    (process !== undefined && runsAsBeforeEdit(host, inspectAs, process, expectedMember, inspection))
+  const activeSetup = pendingEdit ? { ...inspection, clientPort: expectedMember.clientPort } : inspection
+  const mismatches = omitFalse(
     ...(await compareWithMember(host, inspectAs, expectedMember, activeSetup)),
     difference !== undefined && !(await isSameEnsemble()) && difference,
     // Compare the addresses too: staging and production may both name their members zk1, zk2 and zk3.
@@ -103,9 +103,9 @@ export async function verifyMemberIdentity(
       !addresses.includes(expectedMember.address) &&
       `its address is ${addresses.join(' ')}, not ${expectedMember.address}`,
   )
-  if (wrong.length === 0) return inspected
+  if (mismatches.length === 0) return inspection
   throw refuse(
-    `The machine that answers as ${expectedMember.name} is not the one in the cluster file: ${wrong.join('; ')}.`,
+    `The machine that answers as ${expectedMember.name} is not the one in the cluster file: ${mismatches.join('; ')}.`,
     compare,
   )
 }

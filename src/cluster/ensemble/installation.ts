@@ -89,7 +89,7 @@ export const listZookeeperProcesses = async (
 ): Promise<ZookeeperProcessesOnHost> =>
   parseZookeeperProcesses(
     await runScriptOrThrow(host, 'looking for ZooKeeper', zookeeperProcessesScript, {
-      as: inspectAs === 'root' ? 'root-if-allowed' : inspectAs,
+      runAs: inspectAs === 'root' ? 'root-if-allowed' : inspectAs,
       timeoutMs,
     }),
   )
@@ -114,7 +114,7 @@ async function readInstallation(
 ): Promise<ZookeeperSetup> {
   const options = {
     purpose: "reading ZooKeeper's settings",
-    as: inspectAs === 'root' ? { user } : inspectAs,
+    runAs: inspectAs === 'root' ? { user } : inspectAs,
     timeoutMs,
   }
   const read = async (path: string): Promise<string> => {
@@ -265,7 +265,7 @@ export async function compareWithMember(
 ): Promise<readonly string[]> {
   const options = {
     purpose: "following the links to ZooKeeper's files",
-    as: inspectAs === 'root' ? { user } : inspectAs,
+    runAs: inspectAs === 'root' ? { user } : inspectAs,
     timeoutMs,
   }
   const isOtherFolder = async (key: 'dataDir' | 'dataLogDir', ours: string) =>

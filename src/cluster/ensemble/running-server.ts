@@ -24,7 +24,7 @@ export async function runsAsBeforeEdit(
   ]
   const { stdout } = await host.run(runsAsBeforeScript, {
     purpose: 'looking at what ZooKeeper has open',
-    as: inspectAs === 'root' ? 'root-if-allowed' : inspectAs,
+    runAs: inspectAs === 'root' ? 'root-if-allowed' : inspectAs,
     variables: { pid, clientPort, dataLogDir, config, dynamicConfig: diskSetup.dynamicConfig ?? config },
     args: doubtfulDirs,
     timeoutMs: 30_000,

@@ -37,7 +37,7 @@ export async function installUnitForHandStartedServer(
     start,
   }
   await runScriptOrThrow(host, 'writing a unit for ZooKeeper', installUnitScript, {
-    as: 'root',
+    runAs: 'root',
     variables,
     timeoutMs: 120_000,
   })

@@ -21,7 +21,7 @@ export interface MemberDiskAndClock {
   readonly badFolder: string | undefined
   readonly isPurgedByCron: boolean
   /** The milliseconds by which the member's clock is ahead of ours. It is a range because the request takes time. */
-  readonly ahead: { readonly least: number; readonly most: number }
+  readonly clockSkewMs: { readonly min: number; readonly max: number }
 }
 
 const diskAndClockScript = readScript(import.meta, 'scripts/disk-and-clock.sh')
@@ -36,7 +36,7 @@ export async function measureMemberDiskAndClock(
 ): Promise<MemberDiskAndClock> {
   const queriedAt = Date.now()
   const output = await runScriptOrThrow(host, 'looking at its disks', diskAndClockScript, {
-    as: 'root-if-allowed',
+    runAs: 'root-if-allowed',
     variables: { user: runAs, dataDir, dataLogDir },
     timeoutMs: 30_000,
   })
@@ -52,6 +52,6 @@ export async function measureMemberDiskAndClock(
     snapshotBytes: Number(bytes),
     badFolder: /^bad (.+)$/m.exec(output)?.[1],
     isPurgedByCron: /^cron$/m.test(output),
-    ahead: { least: time - Date.now(), most: time - queriedAt },
+    clockSkewMs: { min: time - Date.now(), max: time - queriedAt },
   }
 }

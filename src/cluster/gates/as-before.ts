@@ -23,7 +23,7 @@ export const agentsAndAppsMatchBaselineCheck: GateCheck<'as-before'> = async (
   const [{ agents }, { marathon, info }] = await Promise.all([fetchAgents(ctx), findMarathonLeader(ctx)])
   const currentApps = await fetchAppStatuses(marathon)
   const worse: string[] = []
-  const deleted: string[] = []
+  const deletedApps: string[] = []
   // An agent that was drained in the meantime does not count as lost.
   const connectedAgents = agents.filter(({ standing }) => standing !== 'not active')
   const ids = new Map(connectedAgents.map(agent => [getAgentName(ctx, agent), agent.id]))
@@ -36,18 +36,18 @@ export const agentsAndAppsMatchBaselineCheck: GateCheck<'as-before'> = async (
   const appsById = new Map(currentApps.map(app => [app.id, app]))
   for (const baselineApp of baseline.apps) {
     const app = appsById.get(baselineApp.id)
-    if (!app) deleted.push(baselineApp.id)
+    if (!app) deletedApps.push(baselineApp.id)
     else if (app.tasksRunning < baselineApp.running)
       worse.push(`app ${baselineApp.id} runs ${app.tasksRunning} of ${baselineApp.running}`)
     else if (app.tasksUnhealthy > baselineApp.unhealthy)
       worse.push(`app ${baselineApp.id} has ${app.tasksUnhealthy} unhealthy tasks`)
   }
-  if (worse.length + deleted.length === 0)
+  if (worse.length + deletedApps.length === 0)
     return { well: true, saw: `agents: ${plannedAgents.length}, apps: ${baseline.apps.length}`, wanted }
   // Waiting won't bring back a deleted app, and nobody can restore it while this run holds the lock.
   const remedy = worse.length === 0 ? continueWithoutDeletedSuggestion : suggest`see the whole cluster:  dcosctl status`
-  const saw = formatShortList([...worse, ...deleted.map(id => `app ${id} is gone`)], '; ')
-  return { well: false, saw, wanted, remedy, ...(deleted.length > 0 && { deleted }) }
+  const saw = formatShortList([...worse, ...deletedApps.map(id => `app ${id} is gone`)], '; ')
+  return { well: false, saw, wanted, remedy, ...(deletedApps.length > 0 && { deleted: deletedApps }) }
 }
 
 /**

@@ -33,7 +33,7 @@ export const freshBackupCheck: GateCheck<'backup-fresh'> = async ({ atMost }, ct
 
 async function checkNewestBackup(ctx: ClusterContext, atMostSeconds: number): Promise<CheckVerdict> {
   const { newest, passedOver } = await findNewestGoodBackup(await getBackupCatalog(ctx))
-  const hasKey = (await ctx.signing.ownKey()).is === 'usable'
+  const hasKey = (await ctx.signing.ownKey()).kind === 'usable'
   const backups =
     passedOver.flatMap(({ assessed }) => assessed ?? []).find(candidate => isUnsignedForLackOfKey(candidate, hasKey)) ??
     newest
@@ -49,7 +49,7 @@ async function checkNewestBackup(ctx: ClusterContext, atMostSeconds: number): Pr
 async function checkOwnBackup(ctx: ClusterContext, backup: string, atMostSeconds: number): Promise<CheckVerdict> {
   const now = await getSkewCorrectedBackupTime(ctx)
   const catalog = await getBackupCatalog(ctx, { now })
-  const ownBackup = await findOwnBackup(catalog, backup, (await ctx.signing.ownKey()).is === 'usable')
+  const ownBackup = await findOwnBackup(catalog, backup, (await ctx.signing.ownKey()).kind === 'usable')
   const verdict = checkBackupAge(ownBackup, atMostSeconds, now)
   if (verdict.well) return verdict
   const { newest } = await findNewestGoodBackup(catalog)
@@ -69,11 +69,11 @@ async function findOwnBackup(
   hasKey: boolean,
 ): Promise<AssessedBackup | string> {
   const entry = await catalog.get(backup)
-  if (!entry || entry.is === 'foreign') return `${backup} is not in the store`
+  if (!entry || entry.kind === 'foreign') return `${backup} is not in the store`
   const problem = getReasonBackupIsNotGood(entry)
-  if (entry.is === 'whole' && problem?.kind === 'dated-in-future')
+  if (entry.kind === 'whole' && problem?.kind === 'dated-in-future')
     return { ...entry, finished: entry.manifest.finished }
-  if (entry.is === 'whole' && (!problem || isUnsignedForLackOfKey(entry, hasKey))) return entry
+  if (entry.kind === 'whole' && (!problem || isUnsignedForLackOfKey(entry, hasKey))) return entry
   return `${backup}: ${problem?.why}`
 }
 

@@ -42,7 +42,7 @@ export const databasesHealthyCheck: GateCheck<'databases-healthy'> = async ({ ma
     const host = await ctx.hosts.host(node)
     const { exit, stdout } = await host.run(diagnoseEtcdScript, {
       purpose: 'checking etcd',
-      as: 'root',
+      runAs: 'root',
       timeoutMs: 60_000,
     })
     if (exit !== 0) return `has no healthy etcd: ${stdout.trim().split('\n').at(-1) || `exit ${exit}`}`

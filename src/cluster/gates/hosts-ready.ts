@@ -74,7 +74,7 @@ async function findHostProblems(
   const problems = results.flatMap(([subject, problem]) => {
     if (problem === undefined) return []
     const isError = typeof problem === 'string'
-    return [{ isError, message: `has a problem with its ${subject}: ${isError ? problem : problem.says}` }]
+    return [{ isError, message: `has a problem with its ${subject}: ${isError ? problem : problem.message}` }]
   })
   // A scheduled reboot could hit this master while another one is down for its upgrade.
   const rebootProblems = (isMaster ? host.reboots : []).map(reboot => ({

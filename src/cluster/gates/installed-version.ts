@@ -34,7 +34,7 @@ export const nodeHealthyCheck: GateCheck<'node-is-well'> = async ({ node, role, 
     const host = await hosts.host(node)
     const result = await host.run(runDcosChecksScript, {
       purpose: "running DC/OS' checks",
-      as: 'root',
+      runAs: 'root',
       timeoutMs: checksTimeoutMs,
     })
     problems.push(...parseFailedDcosChecks(result.stdout))

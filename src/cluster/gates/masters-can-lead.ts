@@ -26,13 +26,13 @@ const maxPassAgeMs = 20_000
 /** Once the whole sample has passed, a few agents show whether a master's side has changed since. */
 const maxAgentsAfterPass = 3
 
-const getMemory = oncePerContext((): { lastPass?: { check: object; at: number; verdict: CheckVerdict } } => ({}))
+const getMemory = oncePerContext((): { lastPass?: { check: object; timeMs: number; verdict: CheckVerdict } } => ({}))
 
 export const mastersCanLeadCheck: GateCheck<'masters-can-lead'> = async (check, ctx, _signal, isRetry) => {
   const lastPass = getMemory(ctx).lastPass
-  if (lastPass?.check === check && performance.now() - lastPass.at < maxPassAgeMs) return lastPass.verdict
+  if (lastPass?.check === check && performance.now() - lastPass.timeMs < maxPassAgeMs) return lastPass.verdict
   const { masters = listMasterNames(ctx), stopping } = check
-  const at = performance.now()
+  const timeMs = performance.now()
   const [survey, isOutOfQuorum] = await Promise.all([
     surveyElection(ctx, lastPass && maxAgentsAfterPass),
     stopping !== undefined && fetchZookeeperState(ctx, stopping).then(() => false, provesServiceDown),
@@ -50,7 +50,7 @@ export const mastersCanLeadCheck: GateCheck<'masters-can-lead'> = async (check, 
     const error = survey.errors.get(node) ?? (mayHang ? undefined : findFlagsOutage(survey, node))
     if (error) return describeSilentMaster(ctx, node, error)
   }
-  getMemory(ctx).lastPass = { check, at, verdict }
+  getMemory(ctx).lastPass = { check, timeMs, verdict }
   return verdict
 }
 
@@ -67,7 +67,7 @@ export async function judgeElection(
   const problems = await findElectionProblems(ctx, survey, scope)
   const next = uniqueSuggestions(problems.map(({ remedy }) => remedy))
   const [remedy] = next
-  if (remedy) return { well: false, saw: problems.map(({ says }) => says).join('; '), wanted, remedy, next }
+  if (remedy) return { well: false, saw: problems.map(({ message }) => message).join('; '), wanted, remedy, next }
   const agents = survey.agents.filter(node => survey.reports.has(node))
   const triedText = `tried on ${formatCount(queriedNodes.length, getMasterOrMemberNoun(ctx))}${survey.hasMesos ? ` and ${formatCount(agents.length, 'agent')}` : ''}`
   return { well: true, saw: [triedText, ...listSurveyGaps(survey, scope)].join('; '), wanted }

@@ -30,7 +30,7 @@ export async function findDataMismatchBlockingRestart(
     ctx,
     [...otherMembers, node].toSorted(compareNamesNaturally),
   )
-  if (!fullComparison.serving.some(({ name }) => name === node)) return undefined
+  if (!fullComparison.liveMembers.some(({ name }) => name === node)) return undefined
   if (!hasDivergedMembers(fullComparison)) return peerComparison
   const odd = findDivergedMembers(fullComparison)
   const isRepair =

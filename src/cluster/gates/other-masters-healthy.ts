@@ -45,13 +45,13 @@ export const otherMastersHealthyCheck: GateCheck<'others-are-well'> = async (
         exhibitorAllServingCheck({ ask: 'all-serving', masters: allMasters }, ctx, signal),
         zookeeperQuorumCheck({ ask: 'zookeeper-quorum', masters: allMasters }, ctx, signal),
       ])
-  const wrong = [...clusterVerdicts.filter(({ well }) => !well), ...peerProblems]
-  if (wrong.length === 0) {
+  const failures = [...clusterVerdicts.filter(({ well }) => !well), ...peerProblems]
+  if (failures.length === 0) {
     const objection = (await checkMembersHaveSameData(ctx, node, others, 'restart')) ?? steps
     return objection ?? { well: true, saw: describeHealthy(others), wanted }
   }
-  const saw = [...new Set(wrong.map(({ saw }) => saw))].join('; ')
-  if (wrong.some(({ remedy }) => remedy === restoreReplicatedLogsSuggestion))
+  const saw = [...new Set(failures.map(({ saw }) => saw))].join('; ')
+  if (failures.some(({ remedy }) => remedy === restoreReplicatedLogsSuggestion))
     return { well: false, saw, wanted, remedy: restoreReplicatedLogsSuggestion }
   if (peerProblems.length > 0)
     return { well: false, saw, wanted, remedy: suggest`${node} was not changed; fix the others first:  dcosctl check` }

@@ -101,16 +101,16 @@ export const tasksKeptCheck: GateCheck<'tasks-kept'> = async (check, ctx, _signa
       ({ check, affected }) =>
         listAgentsOfTaskCheck(check).includes(node) && (affected?.includes(framework.id) ?? true),
     )
-  const lost = endedTasks
+  const lostTasks = endedTasks
     .filter(({ task, agent }) => !includesTask(agent.accepted, task) && !isOverridden(task, agent.node))
     .filter(({ task }) => !check.acceptedFrameworks.includes(task.framework.id))
     .map(({ task, agent }) => ({ task, node: agent.node, reason: task.state }))
-  if (lost.length > 0)
+  if (lostTasks.length > 0)
     return {
       well: false,
-      saw: `Mesos has lost ${formatCount(lost.length, 'task')}: ${formatShortList(describeTasks(lost), '; ')}`,
+      saw: `Mesos has lost ${formatCount(lostTasks.length, 'task')}: ${formatShortList(describeTasks(lostTasks), '; ')}`,
       wanted,
-      affected: listFrameworkIds(lost),
+      affected: listFrameworkIds(lostTasks),
       remedy: suggest`start them again if their framework doesn't, then go on:  ${gateOverrideCommandTemplate}`,
     }
   const outcomes = [

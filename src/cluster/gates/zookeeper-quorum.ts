@@ -91,9 +91,9 @@ export const exhibitorAllServingCheck: GateCheck<'all-serving'> = async ({ maste
   if (rolling) {
     return {
       well: false,
-      saw: `${exhibitorEndpoint.says} is rolling out a configuration change`,
+      saw: `${exhibitorEndpoint.label} is rolling out a configuration change`,
       wanted: 'no configuration change',
-      remedy: `wait until ${exhibitorEndpoint.says} is done`,
+      remedy: `wait until ${exhibitorEndpoint.label} is done`,
     }
   }
   if (servingRows.length === masters.length && rows.length === masters.length && leaders === 1) {
@@ -106,13 +106,13 @@ export const exhibitorAllServingCheck: GateCheck<'all-serving'> = async ({ maste
       .map(async row => queryServerDirectly(ctx, findNodeName(ctx, row.hostname), row)),
   )
   const details = [...directResults.map(({ summary }) => summary), ...(leaders === 1 ? [] : [`${leaders} leaders`])]
-  if (rows.length !== masters.length) details.push(`${exhibitorEndpoint.says} knows ${rows.length} servers`)
+  if (rows.length !== masters.length) details.push(`${exhibitorEndpoint.label} knows ${rows.length} servers`)
   // Suggest a restart only for servers that are really down: it would start Exhibitor's one-minute delay over.
   const downNodes = directResults.filter(({ serves }) => !serves).map(({ node }) => node)
   const remedy =
     downNodes.length > 0
       ? await suggestZookeeperFix(ctx, downNodes)
-      : directResults[0] && `wait a minute: ${exhibitorEndpoint.says} looks again`
+      : directResults[0] && `wait a minute: ${exhibitorEndpoint.label} looks again`
   return {
     well: false,
     saw: `${servingRows.length} of ${masters.length} serving: ${details.join(', ')}`,
@@ -126,12 +126,12 @@ export const exhibitorAllServingCheck: GateCheck<'all-serving'> = async ({ maste
  * lags after a start.
  */
 async function queryServerDirectly(ctx: ClusterContext, node: NodeName, { description }: ExhibitorServerStatus) {
-  const serves = await fetchZookeeperState(ctx, node).then(
+  const isServing = await fetchZookeeperState(ctx, node).then(
     () => true,
     () => false,
   )
-  const summary = `${node} is ${serves ? `in the quorum, but ${exhibitorEndpoint.says} still calls it ` : ''}${description}`
-  return { node, serves, summary }
+  const summary = `${node} is ${isServing ? `in the quorum, but ${exhibitorEndpoint.label} still calls it ` : ''}${description}`
+  return { node, serves: isServing, summary }
 }
 
 /** Finds the name of a server, which is listed by its address. */
@@ -155,9 +155,9 @@ export const offlineBackupPossibleCheck: GateCheck<'zookeeper-at-rest'> = async 
   if (
     quorum !== 'none' &&
     !isUnaskable &&
-    (quorum.unknown.length === listMasterNames(ctx).length || !quorum.unknown.every(isTransientOutage))
+    (quorum.errors.length === listMasterNames(ctx).length || !quorum.errors.every(isTransientOutage))
   ) {
-    const saw = `ZooKeeper can't be asked: ${[...new Set(quorum.unknown.map(errorMessage))].join('; ')}`
+    const saw = `ZooKeeper can't be asked: ${[...new Set(quorum.errors.map(errorMessage))].join('; ')}`
     return { well: false, unknown: true, saw, wanted, remedy: 'make a master reachable by SSH' }
   }
   const members = (await readMemberZxidsFromDisk(ctx)).filter(({ name }) => masters.includes(name))

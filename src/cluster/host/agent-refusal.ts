@@ -16,7 +16,7 @@ export interface RejectedAgentDiagnosis {
   /** Mesos' words, if its last start ended because the agent's identity has changed. */
   readonly refusal: string | undefined
   /** The path of the `latest` link. If it is removed, the agent joins with a new id when systemd next restarts it. */
-  readonly latest: string
+  readonly latestLink: string
 }
 
 /** The messages of apache/mesos src/slave/compatibility.cpp, and that of Slave::recover about reservations. */
@@ -27,5 +27,5 @@ export function parseRejectedAgentDiagnosis(output: string): RejectedAgentDiagno
   const { value, values } = parseKeyValues(output)
   // Only these messages are passed on, and they hold no secret.
   const { exit } = parseUnitJournal(values('journal'), Number(value('uptime')), text => text)
-  return { id: value('id'), refusal: refusalPattern.exec(exit?.quote ?? '')?.[0], latest: value('latest') ?? '' }
+  return { id: value('id'), refusal: refusalPattern.exec(exit?.quote ?? '')?.[0], latestLink: value('latest') ?? '' }
 }

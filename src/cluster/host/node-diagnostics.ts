@@ -22,7 +22,7 @@ export interface FullDisk {
   readonly lacksInodes?: true
   readonly hasZookeeper: boolean
   /** The largest files on ZooKeeper's disk that no service needs. */
-  readonly foreign: readonly { readonly path: string; readonly bytes: number; readonly owner: string }[]
+  readonly foreignFiles: readonly { readonly path: string; readonly bytes: number; readonly owner: string }[]
 }
 
 export interface SystemdUnitDiagnostics {
@@ -30,7 +30,7 @@ export interface SystemdUnitDiagnostics {
   /** The unit's name without `.service`. Undefined for a server that was started by hand. */
   readonly unit: string | undefined
   /** `restarting` means that the service exited or failed to start, and systemd is retrying. */
-  readonly is: 'running' | 'frozen' | 'restarting' | 'stopped'
+  readonly state: 'running' | 'frozen' | 'restarting' | 'stopped'
   /** The time since the service started or stopped. */
   readonly seconds: number | undefined
   /** The last words of the process that ended, or else an error of a running one that does not listen. */
@@ -51,14 +51,14 @@ export interface NodeDiagnostics {
   readonly isHeld?: true
   /** Set if this master's replicated log is missing or holds nothing, as after an installation. */
   readonly hasEmptyReplicatedLog?: true
-  readonly full: readonly FullDisk[]
+  readonly fullDisks: readonly FullDisk[]
   /** Free bytes in /root, if ZooKeeper's disk is full. */
-  readonly room: number
+  readonly rootFreeBytes: number
   readonly units: readonly SystemdUnitDiagnostics[]
   /** The units besides `units` that should run, and don't. */
   readonly failingUnits?: readonly FailingUnit[]
   /** The expiry time of the longest-lived certificate in each file, in ISO 8601. */
-  readonly certificates: readonly { readonly path: string; readonly until: string }[]
+  readonly certificates: readonly { readonly path: string; readonly expiresAt: string }[]
 }
 
 /**
@@ -74,12 +74,12 @@ export function parseNodeDiagnostics(output: string, redact: (text: string) => s
     now: parsePositive(value('now')),
     ...(value('held') !== undefined && { isHeld: true }),
     ...(value('empty_log') !== undefined && { hasEmptyReplicatedLog: true }),
-    room: (parsePositive(value('room')) ?? 0) * 1024,
-    full: namesBelow('full').map(mount => ({
+    rootFreeBytes: (parsePositive(value('room')) ?? 0) * 1024,
+    fullDisks: namesBelow('full').map(mount => ({
       mount,
       ...(value(`full ${mount}`) === 'inodes' && { lacksInodes: true }),
       hasZookeeper: value(`zookeeper ${mount}`) !== undefined,
-      foreign: lines.flatMap(([name, text]) => {
+      foreignFiles: lines.flatMap(([name, text]) => {
         const [, bytes, owner, path] = (name === `foreign ${mount}` && /^(\d{1,15}) (\S+) (\/.*)$/.exec(text)) || []
         return owner && path ? [{ path, owner, bytes: Number(bytes) }] : []
       }),
@@ -87,11 +87,11 @@ export function parseNodeDiagnostics(output: string, redact: (text: string) => s
     units: diagnosedServices.flatMap(service => parseUnitEvidence(service, keyValues, redact) ?? []),
     failingUnits: parseFailingUnits(keyValues, parsePositive(value('uptime')) ?? 0, redact),
     certificates: namesBelow('certificate').flatMap(path => {
-      const until = parseCertificateBundle(value(`certificate ${path}`) ?? '')
-        .map(certificate => certificate.until.toISOString())
+      const expiresAt = parseCertificateBundle(value(`certificate ${path}`) ?? '')
+        .map(certificate => certificate.expiresAt.toISOString())
         .toSorted()
         .at(-1)
-      return until === undefined ? [] : [{ path, until }]
+      return expiresAt === undefined ? [] : [{ path, expiresAt }]
     }),
   }
 }
@@ -114,7 +114,7 @@ function parseUnitEvidence(
   const state = unit === undefined ? (isListening ? 'active' : 'inactive') : property('ActiveState')
   if (ownPort === undefined || state === undefined) return undefined
 
-  const { exit, complaint } = parseUnitJournal(values(`journal ${service}`), uptime ?? 0, redact)
+  const { exit, recentError } = parseUnitJournal(values(`journal ${service}`), uptime ?? 0, redact)
   const [, port, pid, name] = /^(\d{1,5}) ([1-9]\d{1,8}) (.{1,64})$/.exec(value(`taken ${service}`) ?? '') ?? []
   const [found, wanted] = service === 'zookeeper' ? [value('owner'), value('user')] : []
   const isStopped = state === 'inactive' || state === 'failed'
@@ -122,9 +122,9 @@ function parseUnitEvidence(
   return {
     service,
     unit,
-    is: isStopped ? 'stopped' : value(`frozen ${service}`) ? 'frozen' : isRestarting ? 'restarting' : 'running',
+    state: isStopped ? 'stopped' : value(`frozen ${service}`) ? 'frozen' : isRestarting ? 'restarting' : 'running',
     seconds: secondsSince(isStopped ? 'InactiveEnter' : 'ExecMainStart'),
-    log: exit ? exit.quote : isListening || isStopped ? undefined : complaint,
+    log: exit ? exit.quote : isListening || isStopped ? undefined : recentError,
     exit,
     closedPort: isListening ? undefined : Number(ownPort),
     takenBy: name ? { port: Number(port), pid: Number(pid), name } : undefined,

@@ -30,7 +30,7 @@ const failuresByMessage: ReadonlyMap<string, ProbeFailure> = new Map(Object.entr
 /** What a host has seen of the network. */
 export interface HostNetwork {
   readonly address: string
-  readonly listening: ReadonlySet<number>
+  readonly openPorts: ReadonlySet<number>
   readonly firewall: FirewallRules
   /** Returns undefined if the connection was not tried. */
   getOutcome(target: ProbeTarget): 'open' | ProbeFailure | undefined
@@ -44,7 +44,7 @@ export function parseHostNetwork(address: string, output: string): HostNetwork {
   )
   return {
     address,
-    listening: new Set(values('listening').map(port => Number.parseInt(port, 16))),
+    openPorts: new Set(values('listening').map(port => Number.parseInt(port, 16))),
     firewall: parseFirewallRules(values('rule')),
     getOutcome({ host, port }) {
       const message = lastWords.get(`${host}/${port}`) ?? ''
@@ -64,7 +64,7 @@ export function findFailureAtOccasionalPort(
 ): ProbeFailure | 'rejected by iptables' | undefined {
   const outcome = source.getOutcome(target)
   if (outcome === 'open') return undefined
-  if (outcome !== 'refused' || destination.listening.has(target.port)) return outcome
+  if (outcome !== 'refused' || destination.openPorts.has(target.port)) return outcome
   const packet = { from: source.address, to: destination.address, port: target.port }
   return isRejectedByFirewall(source.firewall, 'OUTPUT', packet) ||
     isRejectedByFirewall(destination.firewall, 'INPUT', packet)

@@ -7,7 +7,7 @@ import { anyErrorPattern, knownFaultPatterns, probedPortPattern } from './log-pa
 /** An end of the unit's process that nobody asked for. */
 export interface ProcessExit {
   /** `exit 1` or `signal KILL`. */
-  readonly how: string
+  readonly exitText: string
   readonly secondsAgo: number
   /** The number of such ends since the unit was last stopped on purpose, within `exitWindowSeconds` before this one. */
   readonly count: number
@@ -23,7 +23,7 @@ export interface UnitJournal {
   /** Undefined if there was none, or if the present process has clearly outlived the earlier ones. */
   readonly exit: ProcessExit | undefined
   /** A recent error that the present process has logged. */
-  readonly complaint: string | undefined
+  readonly recentError: string | undefined
 }
 
 export const exitWindowSeconds = 600
@@ -33,7 +33,7 @@ const maxWaitingAtBootSeconds = 60
 
 interface Entry {
   /** Seconds since the boot. */
-  readonly at: number
+  readonly uptime: number
   readonly isSystemd: boolean
   readonly text: string
 }
@@ -42,7 +42,7 @@ interface Entry {
 interface Attempt {
   readonly startedAt: number
   readonly lines: Entry[]
-  end?: { readonly at: number; readonly how: string; readonly isBeforeMain: boolean }
+  end?: { readonly uptime: number; readonly exitText: string; readonly isBeforeMain: boolean }
   isStoppedOnPurpose?: true
 }
 
@@ -59,18 +59,18 @@ export function parseUnitJournal(
   const currentAttempt = attempts.at(-1)
   const toTexts = (entries: readonly Entry[]) => redact(entries.map(({ text }) => text).join('\n')).split('\n')
   const recentLines = currentAttempt && !currentAttempt.end ? currentAttempt.lines : []
-  const texts = recentLines.some(({ at }) => uptimeSeconds - at < errorWindowSeconds)
-    ? toTexts(recentLines.filter(({ at }) => uptimeSeconds - at < errorWindowSeconds))
+  const texts = recentLines.some(({ uptime }) => uptimeSeconds - uptime < errorWindowSeconds)
+    ? toTexts(recentLines.filter(({ uptime }) => uptimeSeconds - uptime < errorWindowSeconds))
     : []
   const errorLine = findKnownFault(texts) ?? texts.findLast(text => anyErrorPattern.test(text))
   const failed = listRelevantFailures(attempts, uptimeSeconds)
   const last = failed.at(-1)
   const waitedSeconds = last?.end?.isBeforeMain ? uptimeSeconds - (failed[0]?.startedAt ?? 0) : Number.POSITIVE_INFINITY
   return {
-    complaint: errorLine && toQuote(withRootException(errorLine, texts)),
+    recentError: errorLine && toQuote(withRootException(errorLine, texts)),
     exit: last?.end && {
-      how: last.end.how,
-      secondsAgo: Math.max(0, uptimeSeconds - last.end.at),
+      exitText: last.end.exitText,
+      secondsAgo: Math.max(0, uptimeSeconds - last.end.uptime),
       count: failed.length,
       mayBeWaiting: waitedSeconds < maxWaitingSeconds,
       isWaitingAtBoot: waitedSeconds < maxWaitingAtBootSeconds && failed[0] === attempts[0],
@@ -81,7 +81,7 @@ export function parseUnitJournal(
 
 function parseEntry(line: string): readonly Entry[] {
   const [, timestamp, source, text] = /^\[ *(\d{1,12}\.\d{1,9})\] \S{1,255} (\S{1,255}): (.*)$/s.exec(line) ?? []
-  return text === undefined ? [] : [{ at: Number(timestamp), isSystemd: source === 'systemd[1]', text }]
+  return text === undefined ? [] : [{ uptime: Number(timestamp), isSystemd: source === 'systemd[1]', text }]
 }
 
 function withoutProbes(entries: readonly Entry[]): readonly Entry[] {
@@ -96,11 +96,11 @@ function withoutProbes(entries: readonly Entry[]): readonly Entry[] {
 function splitIntoAttempts(entries: readonly Entry[]): readonly Attempt[] {
   const attempts: Attempt[] = []
   for (const entry of entries) {
-    const { at, isSystemd, text } = entry
+    const { uptime, isSystemd, text } = entry
     let attempt = attempts.at(-1)
     const isOver = attempt?.end !== undefined || attempt?.isStoppedOnPurpose
     if (!attempt || (isOver && isSystemd && /^(Starting|Started|Dependency failed) /.test(text))) {
-      attempt = { startedAt: at, lines: [] }
+      attempt = { startedAt: uptime, lines: [] }
       attempts.push(attempt)
     }
     if (!isSystemd) attempt.lines.push(entry)
@@ -109,26 +109,26 @@ function splitIntoAttempts(entries: readonly Entry[]): readonly Attempt[] {
       if (!attempt.end) attempt.isStoppedOnPurpose = true
     } else if (!attempt.isStoppedOnPurpose) {
       const end = parseEnd(text)
-      if (end) attempt.end ??= { at, ...end }
+      if (end) attempt.end ??= { uptime, ...end }
     }
   }
   return attempts
 }
 
-function parseEnd(text: string): Omit<NonNullable<Attempt['end']>, 'at'> | undefined {
+function parseEnd(text: string): Omit<NonNullable<Attempt['end']>, 'uptime'> | undefined {
   const [, processKind, code, status, name] =
     /: (main|control) process exited, code=(\w{1,9}),? status=(\d{1,3})(?:\/(\w{1,20}))?/i.exec(text) ?? []
   if (processKind) {
-    const how = code === 'exited' ? `exit ${status}` : `signal ${name ?? status}`
-    return { how, isBeforeMain: processKind.toLowerCase() === 'control' }
+    const exitText = code === 'exited' ? `exit ${status}` : `signal ${name ?? status}`
+    return { exitText, isBeforeMain: processKind.toLowerCase() === 'control' }
   }
-  if (/killed by the OOM killer/.test(text)) return { how: 'out of memory', isBeforeMain: false }
-  if (text.startsWith('Dependency failed ')) return { how: 'a unit that it needs has failed', isBeforeMain: true }
-  if (/operation timed out/.test(text)) return { how: 'timed out', isBeforeMain: true }
+  if (/killed by the OOM killer/.test(text)) return { exitText: 'out of memory', isBeforeMain: false }
+  if (text.startsWith('Dependency failed ')) return { exitText: 'a unit that it needs has failed', isBeforeMain: true }
+  if (/operation timed out/.test(text)) return { exitText: 'timed out', isBeforeMain: true }
   const [, reason] = /failed to run '[\w-]{1,20}' task: (.{1,60})/i.exec(text) ?? []
-  if (reason) return { how: reason, isBeforeMain: true }
+  if (reason) return { exitText: reason, isBeforeMain: true }
   // A process that exits with 0 gets no message of its own.
-  return /scheduling restart|Scheduled restart job/.test(text) ? { how: 'exit 0', isBeforeMain: false } : undefined
+  return /scheduling restart|Scheduled restart job/.test(text) ? { exitText: 'exit 0', isBeforeMain: false } : undefined
 }
 
 /** Returns the failed attempts that explain the unit's present state, oldest first. */
@@ -139,10 +139,10 @@ function listRelevantFailures(attempts: readonly Attempt[], uptimeSeconds: numbe
   if (!lastEnd || !currentAttempt) return []
   // DC/OS' units wait for each other by failing before their main process starts. Those ends count only among themselves.
   const failures = recentAttempts.filter(
-    ({ end }) => end && end.isBeforeMain === lastEnd.isBeforeMain && lastEnd.at - end.at <= exitWindowSeconds,
+    ({ end }) => end && end.isBeforeMain === lastEnd.isBeforeMain && lastEnd.uptime - end.uptime <= exitWindowSeconds,
   )
   if (currentAttempt.end) return failures
-  const longestSeconds = Math.max(...failures.map(({ startedAt, end }) => (end?.at ?? startedAt) - startedAt))
+  const longestSeconds = Math.max(...failures.map(({ startedAt, end }) => (end?.uptime ?? startedAt) - startedAt))
   const limitSeconds = lastEnd.isBeforeMain ? longestSeconds + 1 : Math.min(exitWindowSeconds, 2 * longestSeconds + 10)
   return uptimeSeconds - currentAttempt.startedAt < limitSeconds ? failures : []
 }
@@ -171,7 +171,7 @@ const exceptionPattern = /^(Caused by: )?(\w{1,40}\.){1,12}\w{1,60}(Exception|Er
 /** Java logs a message, then its exception, and then the causes of that one. The last is the root. */
 function withRootException(message: string, texts: readonly string[]): readonly string[] {
   const after = texts.slice(texts.lastIndexOf(message) + 1)
-  const end = after.findIndex((text, at) => !exceptionPattern.test(text) || (at > 0 && !text.startsWith('Caused by: ')))
+  const end = after.findIndex((text, i) => !exceptionPattern.test(text) || (i > 0 && !text.startsWith('Caused by: ')))
   const root = (end < 0 ? after : after.slice(0, end)).at(-1)
   return root === undefined || exceptionPattern.test(message) ? [message] : [message, root]
 }

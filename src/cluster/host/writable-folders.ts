@@ -9,7 +9,7 @@ export const inspectFoldersScript = readScript(import.meta, 'scripts/inspect-fol
 
 export interface FolderProblem {
   /** Continues a sentence about the service: `can't write to …`. */
-  readonly says: string
+  readonly message: string
   /** What to do, and the command that root runs for it. A lack of room has none. */
   readonly fix?: readonly [words: string, command: ShellCommand]
 }
@@ -35,10 +35,10 @@ export function findFolderProblem(
   const folders = [...new Set(allNames.flatMap(folderName => value(`${folderName} path`) ?? []))]
   const toFullPath = (file = '.') => (file === '.' ? path : `${path}/${file}`)
   if (value(`${name} closed`))
-    return { says: `can't open ${path} as ${user}`, fix: ['see what is missing or closed', shell`namei -l ${path}`] }
+    return { message: `can't open ${path} as ${user}`, fix: ['see what is missing or closed', shell`namei -l ${path}`] }
   if (/^ro(,|$)/.test(value(`${name} mount`) ?? ''))
     return {
-      says: `can't write to ${path}: it is mounted read-only`,
+      message: `can't write to ${path}: it is mounted read-only`,
       fix: ['see the mount, and look for disk errors in dmesg', shell`findmnt -T ${path}`],
     }
 
@@ -46,14 +46,14 @@ export function findFolderProblem(
     /(?:^| )[-A-Za-z]{0,30}?([ia])[-A-Za-z]{0,30} \.\/?(\S*)/.exec(value(`${name} attributes`) ?? '') ?? []
   if (attribute)
     return {
-      says: `can't change ${toFullPath(markedFile || '.')}: it is ${attribute === 'i' ? 'immutable' : 'append-only'}`,
+      message: `can't change ${toFullPath(markedFile || '.')}: it is ${attribute === 'i' ? 'immutable' : 'append-only'}`,
       fix: ['remove that attribute', shell`chattr -R -${attribute} ${folders}`],
     }
 
   const [owner, deniedFile] = values(`${name} denied`)[0]?.split(' ') ?? []
   if (owner !== undefined)
     return {
-      says: `can't ${deniedFile === '.' ? 'write to' : 'use'} ${toFullPath(deniedFile)} as ${user}`,
+      message: `can't ${deniedFile === '.' ? 'write to' : 'use'} ${toFullPath(deniedFile)} as ${user}`,
       fix:
         owner === user
           ? ['correct the permissions', shell`chmod -R u+rwX ${folders}`]
@@ -63,13 +63,13 @@ export function findFolderProblem(
   const [blocks, blockBytes = 0, freeInodes = 0, inodes = 0] = toNumbers(value(`${name} free`))
   if (blocks === undefined) return 'unknown'
   // Btrfs and others count no inodes.
-  if (inodes > 0 && freeInodes < minFreeInodes) return { says: `has no inodes left in ${path}` }
+  if (inodes > 0 && freeInodes < minFreeInodes) return { message: `has no inodes left in ${path}` }
   const [[, snapshotBytes = 0] = []] = values(`${name} snapshot`)
     .map(toNumbers)
     .toSorted(([a = 0], [b = 0]) => b - a)
   const neededBytes = minFreeBytes + snapshotBytes
   if (blocks * blockBytes >= neededBytes) return undefined
-  return { says: `needs ${Math.ceil(neededBytes / mebibyte)} MB free in ${path}, and has less` }
+  return { message: `needs ${Math.ceil(neededBytes / mebibyte)} MB free in ${path}, and has less` }
 }
 
 const toNumbers = (text = ''): readonly number[] => (/^[\d. ]+$/.test(text) ? text.split(' ').map(Number) : [])

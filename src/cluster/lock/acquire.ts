@@ -43,7 +43,7 @@ export interface AcquiredLock {
 
 /** A lock that does nothing, for a run that never contacts the cluster. */
 export const noopLock: AcquiredLock = {
-  hold: { token: 0, lost: new AbortController().signal, assertHeld: async () => {} },
+  hold: { token: 0, lossSignal: new AbortController().signal, assertHeld: async () => {} },
   release: async () => {},
 }
 
@@ -138,7 +138,7 @@ export const takeOverLockFromOtherHost = async (
 ): Promise<AcquiredLock> => toAcquiredLock(ctx, session, await adoptZookeeperLock(buildLockOptions(session, run)), run)
 
 function toAcquiredLock(ctx: ClusterContext, session: ZookeeperSession, claim: HeldLock, run: string): AcquiredLock {
-  const { lost } = claim.hold
+  const { lossSignal } = claim.hold
   const asLockLost = (error: unknown) =>
     error instanceof DcosctlError
       ? error
@@ -146,9 +146,9 @@ function toAcquiredLock(ctx: ClusterContext, session: ZookeeperSession, claim: H
   return {
     hold: claim.hold,
     async release(outcome) {
-      if (lost.aborted && outcome === 'waits') return // The lock is already lost, and the journal says why.
+      if (lossSignal.aborted && outcome === 'waits') return // The lock is already lost, and the journal says why.
       try {
-        lost.throwIfAborted()
+        lossSignal.throwIfAborted()
         await (outcome === 'ended' ? claim.release() : claim.leave())
       } catch (error) {
         if (outcome === 'waits') throw asLockLost(error)
@@ -196,8 +196,8 @@ export async function takeReadLockOnMasterDisks(
   plan: DcosPlan,
   run: string,
 ): Promise<AcquiredLock> {
-  const enough = isAccepted(plan.accepted, 'no-majority-lock') ? 'reachable' : 'majority'
-  const { hold, release } = await acquireDiskLock(ctx, { ...buildDiskLockOptions(plan, run), kind: 'reading', enough })
+  const quorum = isAccepted(plan.accepted, 'no-majority-lock') ? 'reachable' : 'majority'
+  const { hold, release } = await acquireDiskLock(ctx, { ...buildDiskLockOptions(plan, run), kind: 'reading', quorum })
   // A run that locks only in ZooKeeper may have begun before. From now on, it sees this lock.
   if (getRunbookTraits(plan).isBackup)
     await refuseIfRunIsActiveInZookeeper(ctx).catch(async (error: unknown) => {

@@ -20,7 +20,7 @@ export interface WorkstationInfo {
   /** Whether this user has the run's journal on this workstation. */
   readonly hasJournal: boolean
   /** The journal's folder on this host, and its default path on another host, relative to the home folder there. */
-  readonly journal: { readonly here: string; readonly there: string }
+  readonly journal: { readonly localPath: string; readonly remotePath: string }
   /** Returns true if this process is running on this workstation. */
   isAlive(pid: number): boolean
 }
@@ -56,23 +56,23 @@ export function suggestForLock(
 
 /** Suggests reviewing a destructive restore before resuming it, because that restore may have been a mistake. */
 function buildHintsSafestFirst(
-  held: Run,
+  lockingRun: Run,
   workstation: WorkstationInfo,
   goodBackup: string | undefined,
 ): readonly Suggestion[] {
-  const generalHints = suggestForInactiveRun(held, workstation)
-  if (!isDestructiveRestore(held.restores)) return generalHints
-  const { only, how } = held.restores
+  const generalHints = suggestForInactiveRun(lockingRun, workstation)
+  if (!isDestructiveRestore(lockingRun.restores)) return generalHints
+  const { only, how } = lockingRun.restores
   const path = only.startsWith('path:') && only.slice('path:'.length)
-  const isHere = workstation.hasJournal && held.who.host === workstation.host
+  const isHere = workstation.hasJournal && lockingRun.who.host === workstation.host
   const harmText = how === 'mirror' ? 'deletes and overwrites' : 'overwrites'
   return [
-    suggest`the ${describeLockPurpose(held)} ${harmText}; first see what it did:  dcosctl backup diff ${goodBackup ?? 'latest'} ${toFlags({ path })}`,
-    suggest`unless that was meant, end it:  dcosctl run abandon ${held.run} ${isHere ? [] : '--lost'} --reason '…'`,
+    suggest`the ${describeLockPurpose(lockingRun)} ${harmText}; first see what it did:  dcosctl backup diff ${goodBackup ?? 'latest'} ${toFlags({ path })}`,
+    suggest`unless that was meant, end it:  dcosctl run abandon ${lockingRun.run} ${isHere ? [] : '--lost'} --reason '…'`,
     goodBackup === undefined
       ? suggest`then see which backup was the last before it:  dcosctl backup list`
       : suggest`then restore only what is missing:  dcosctl restore ${goodBackup} --only ${only}`,
-    suggest`or let it go on, so that it ${harmText} the rest${workstation.hasJournal ? '' : `, on ${held.who.host}`}:  dcosctl run ${workstation.hasJournal && !isHere ? 'adopt' : 'resume'} ${held.run}`,
+    suggest`or let it go on, so that it ${harmText} the rest${workstation.hasJournal ? '' : `, on ${lockingRun.who.host}`}:  dcosctl run ${workstation.hasJournal && !isHere ? 'adopt' : 'resume'} ${lockingRun.run}`,
   ]
 }
 
@@ -104,8 +104,8 @@ function suggestForInactiveRun({ run, runbook, who }: Run, workstation: Workstat
 }
 
 function buildCopyJournalCommand({ user, host }: LockOwner, { journal }: WorkstationInfo): ShellCommand {
-  const folder = dirname(journal.here)
-  return shell`mkdir -p ${folder} && scp -rp ${`${user}@${host}:${journal.there}`} ${folder}`
+  const folder = dirname(journal.localPath)
+  return shell`mkdir -p ${folder} && scp -rp ${`${user}@${host}:${journal.remotePath}`} ${folder}`
 }
 
 /** Collects the facts about this workstation that the suggestions depend on. */
@@ -113,7 +113,7 @@ export function getWorkstationInfo(cluster: string, run: string): WorkstationInf
   const { user, host } = whoami()
   const folder = getRunFolder(getRunsFolder(process.env, cluster), run)
   const file = statSync(getJournalPath(folder), { throwIfNoEntry: false })
-  const journal = { here: folder, there: relative(homedir(), getRunFolder(getRunsFolder({}, cluster), run)) }
+  const journal = { localPath: folder, remotePath: relative(homedir(), getRunFolder(getRunsFolder({}, cluster), run)) }
   return { user, host, hasJournal: file !== undefined && file.size > 0, journal, isAlive: isProcessAlive }
 }
 
@@ -135,10 +135,10 @@ export function addLockSuggestions(error: unknown, cluster: { readonly name: str
   if (!lockError?.claim) return error
   const { claim, code, message, state } = lockError
   const driver = lockError instanceof ClusterBusyError ? claim.who : lockError.holder?.who
-  const next =
+  const suggestions =
     claim.cluster === cluster.id
       ? suggestForLock(claim, driver, getWorkstationInfo(cluster.name, claim.run))
       : suggestForOtherClusterLock(claim)
   const output = [state, driver ? undefined : getRunbookTraits(claim).ifAbandoned].filter(line => line !== undefined)
-  return new DcosctlError(code, { what: message, state: output.join('\n'), next, cause: lockError })
+  return new DcosctlError(code, { what: message, state: output.join('\n'), next: suggestions, cause: lockError })
 }

@@ -38,4 +38,4 @@ async function tryToRelease(ctx: ClusterContext, run: string): Promise<boolean> 
  * the disks first, so every host can tell that it has ended.
  */
 export const hasRunReleasedDiskLock = async (ctx: ClusterContext, run: string): Promise<boolean> =>
-  (await readDiskLocks(ctx)).asked.some(({ released }) => released.includes(run))
+  (await readDiskLocks(ctx)).asked.some(({ releasedRuns }) => releasedRuns.includes(run))

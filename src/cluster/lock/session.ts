@@ -199,11 +199,11 @@ async function verifySessionCluster(
   session: ZookeeperSession,
   folder: string | undefined,
 ): Promise<ZookeeperSession> {
-  const wanted = getExpectedClusterId(ctx)
-  const id = wanted && (await readClusterId(session))
-  if (id !== undefined && id !== wanted && ctx.temporaryClusterIds?.has(id))
+  const expectedId = getExpectedClusterId(ctx)
+  const id = expectedId && (await readClusterId(session))
+  if (id !== undefined && id !== expectedId && ctx.temporaryClusterIds?.has(id))
     throw new NoClusterIdError(`ZooKeeper belongs to the newly installed cluster ${id}`)
-  if (id !== wanted) {
+  if (id !== expectedId) {
     throw refusedError(
       `This is the wrong cluster: ZooKeeper's cluster id is ${id}, and the cluster file says ${ctx.file.cluster.id}.`,
       'check cluster.id in the cluster file',

@@ -21,7 +21,7 @@ export async function makeLockVisibleOnDisks(
 ): Promise<AcquiredLock> {
   const { sasl, tls } = ctx.file.zookeeper
   if (!(sasl || tls) || findWhyDisksCannotBeLocked(ctx) !== undefined) return lock
-  const options = { ...buildDiskLockOptions(plan, run), kind: 'reading', enough: 'reachable' } as const
+  const options = { ...buildDiskLockOptions(plan, run), kind: 'reading', quorum: 'reachable' } as const
   const disks = await ignoreMissing(acquireDiskLock(ctx, options), error => error instanceof NoMajorityError).catch(
     async (error: unknown) => {
       await lock.release(undo)

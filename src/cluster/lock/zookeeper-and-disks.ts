@@ -62,20 +62,20 @@ export async function lockZookeeperAndDisks(
         openLockSession(ctx, folder),
         error => isZookeeperDownError(error) || isLoginOrAclRefusal(error),
       )
-  let first: AcquiredLock | undefined
+  let lock: AcquiredLock | undefined
   try {
-    first = session && (await ignoreMissing(lockForChanges(ctx, session, plan, run), isLoginOrAclRefusal))
-    const above = Math.max(first?.hold.token ?? 0, replacesMasters ? getTokenAboveLostCounter() : 0)
-    const lockOptions = { ...buildDiskLockOptions(plan, run), kind: 'changing', above } as const
+    lock = session && (await ignoreMissing(lockForChanges(ctx, session, plan, run), isLoginOrAclRefusal))
+    const tokenFloor = Math.max(lock?.hold.token ?? 0, replacesMasters ? getTokenAboveLostCounter() : 0)
+    const lockOptions = { ...buildDiskLockOptions(plan, run), kind: 'changing', tokenFloor } as const
     const disks = await acquireDiskLock(ctx, lockOptions)
-    if (session && !first)
+    if (session && !lock)
       await ignoreMissing(refuseIfLockedInZookeeper(ctx, session, run), isLoginOrAclRefusal).catch(async error => {
         await disks.release()
         throw error
       })
-    return combineLocks(ctx, run, { session, first }, disks)
+    return combineLocks(ctx, run, { session, lock }, disks)
   } catch (error) {
-    await first?.release('ended').catch(releaseError => process.emitWarning(errorMessage(releaseError)))
+    await lock?.release('ended').catch(releaseError => process.emitWarning(errorMessage(releaseError)))
     await session?.close()
     throw error
   }
@@ -108,12 +108,12 @@ export async function relockZookeeperAndDisks(
     ? undefined
     : await ignoreMissing(open(ctx, folder), error => isZookeeperDownError(error) || isAccessDenied(error))
   try {
-    const first = session && (await takeAfterEndedRun(ctx, () => ignoreMissing(take(ctx, session, run), isLockAbsent)))
+    const lock = session && (await takeAfterEndedRun(ctx, () => ignoreMissing(take(ctx, session, run), isLockAbsent)))
     try {
-      const disks = await takeOnDisks(ctx, { run, who: whoami(), ...toTokenFloor(first) })
-      return combineLocks(ctx, run, { session, first }, disks)
+      const disks = await takeOnDisks(ctx, { run, who: whoami(), ...toTokenFloor(lock) })
+      return combineLocks(ctx, run, { session, lock }, disks)
     } catch (error) {
-      if (hasEnded && first && error instanceof LockNotHeldError) return { session, lock: first }
+      if (hasEnded && lock && error instanceof LockNotHeldError) return { session, lock }
       throw error
     }
   } catch (error) {
@@ -140,20 +140,20 @@ async function takeAfterEndedRun<T>(ctx: ClusterContext, takeLock: () => Promise
  */
 const getTokenAboveLostCounter = (): number => Math.floor(Date.now() / 1000)
 
-const toTokenFloor = (firstLock: AcquiredLock | undefined) => (firstLock ? { above: firstLock.hold.token } : {})
+const toTokenFloor = (firstLock: AcquiredLock | undefined) => (firstLock ? { tokenFloor: firstLock.hold.token } : {})
 
 /** Longer than an election. */
 const markPausedTimeoutMs = 10_000
 
 interface ZookeeperLock {
   readonly session: ZookeeperSession | undefined
-  readonly first: AcquiredLock | undefined
+  readonly lock: AcquiredLock | undefined
 }
 
 function combineLocks(
   ctx: ClusterContext,
   run: string,
-  { session, first }: ZookeeperLock,
+  { session, lock }: ZookeeperLock,
   disks: HeldLock,
 ): LockWithZookeeperSession {
   return {
@@ -161,17 +161,17 @@ function combineLocks(
     lock: {
       hold: disks.hold,
       async release(outcome) {
-        const { lost } = disks.hold
+        const { lossSignal } = disks.hold
         // The lock is lost; the journal says why.
-        if (lost.aborted && outcome === 'waits') return
-        if (lost.aborted) throw lost.reason
+        if (lossSignal.aborted && outcome === 'waits') return
+        if (lossSignal.aborted) throw lossSignal.reason
         if (outcome === 'waits') {
           // Mark the ZooKeeper lock as paused. This fails while ZooKeeper is down, which is fine: a resume expects
           // that.
-          if (first && !first.hold.lost.aborted)
+          if (lock && !lock.hold.lossSignal.aborted)
             await withTimeLimit(
               markPausedTimeoutMs,
-              first.release('waits'),
+              lock.release('waits'),
               () => new OperationError('no answer'),
             ).catch(() => {})
           return disks.leave()
@@ -179,7 +179,7 @@ function combineLocks(
         try {
           await disks.release()
         } finally {
-          await releaseInZookeeper(ctx, run, { session, first })
+          await releaseInZookeeper(ctx, run, { session, lock })
         }
       },
     },
@@ -190,15 +190,15 @@ function combineLocks(
  * Releases the run's lock in ZooKeeper. A failure is only a warning, because the next run on any host sees on the disks
  * that this run has ended.
  */
-async function releaseInZookeeper(ctx: ClusterContext, run: string, { session, first }: ZookeeperLock): Promise<void> {
+async function releaseInZookeeper(ctx: ClusterContext, run: string, { session, lock }: ZookeeperLock): Promise<void> {
   try {
-    if (first) return await first.release('ended')
+    if (lock) return await lock.release('ended')
     await session?.close()
     if (!session && (await isZookeeperStoppedOnMajority(ctx))) throw new OperationError('it does not run')
     if (!(await releaseLockWithNewSession(ctx, run))) throw new OperationError('it does not answer')
   } catch (error) {
     // The restored data has the lock, but this account can't log in to remove it. Nothing is left to do for it.
-    if (!first && isLoginOrAclRefusal(error)) return
+    if (!lock && isLoginOrAclRefusal(error)) return
     process.emitWarning(
       `Run ${run} may still hold its lock in ZooKeeper: ${errorMessage(error).replace(/\.$/, '')}. The next backup or other run releases it.`,
     )

@@ -83,8 +83,8 @@ async function findZookeeperProblem({ role, flags, running, probes, blame }: Mes
     return { host, port: Number(port), greeting: 'srvr' }
   })
   const outcomes = await probeConnections(probes, targets)
-  const unknown = targets.find(({ host }, at) => outcomes[at] === 'unknown name or no route' && /[a-z]/i.test(host))
-  if (unknown) return blame(flag, `names ${unknown.host}, which it can't resolve`)
+  const unknownTarget = targets.find(({ host }, i) => outcomes[i] === 'unknown name or no route' && /[a-z]/i.test(host))
+  if (unknownTarget) return blame(flag, `names ${unknownTarget.host}, which it can't resolve`)
   const haveAllFailed = outcomes.every(outcome => outcome !== undefined && outcome !== 'open')
   return haveAllFailed && blame(flag, `names no ZooKeeper that it can connect to (${url.servers[0]}: ${outcomes[0]})`)
 }

@@ -31,7 +31,7 @@ export interface NextStart extends NodeUnits {
 export async function readNextStart(host: Pick<Host, 'run'>, reinstalls: boolean): Promise<NextStart | undefined> {
   const result = await host.run(unitStartsScript, {
     purpose: 'reading its units',
-    as: 'root',
+    runAs: 'root',
     timeoutMs: 60_000,
     maxBytes: 64 * 1024 * 1024,
   })

@@ -47,7 +47,7 @@ interface ProbeAnswer {
 export class HostProbes {
   readonly #host: Pick<Host, 'run'>
   readonly #answers = new Map<string, Promise<ProbeAnswer>>()
-  #waiting: { readonly call: string; readonly answer: PromiseWithResolvers<ProbeAnswer> }[] = []
+  #queue: { readonly call: string; readonly answer: PromiseWithResolvers<ProbeAnswer> }[] = []
 
   constructor(host: Pick<Host, 'run'>) {
     this.#host = host
@@ -66,7 +66,7 @@ export class HostProbes {
     const answer = Promise.withResolvers<ProbeAnswer>()
     this.#answers.set(call, answer.promise)
     // A tick that a promise schedules comes after all promises that are ready, and so after their questions.
-    if (this.#waiting.push({ call, answer }) === 1) void Promise.resolve().then(() => process.nextTick(this.#send))
+    if (this.#queue.push({ call, answer }) === 1) void Promise.resolve().then(() => process.nextTick(this.#send))
     return answer.promise
   }
 
@@ -87,12 +87,12 @@ export class HostProbes {
   }
 
   readonly #send = async (): Promise<void> => {
-    const batch = this.#waiting
-    this.#waiting = []
+    const batch = this.#queue
+    this.#queue = []
     try {
       const ran = await this.#host.run(hostProbesScript, {
         purpose: 'looking at what its services need to start',
-        as: 'root',
+        runAs: 'root',
         args: batch.map(({ call }) => call),
         timeoutMs: 120_000,
         maxBytes: maxAnswerBytes,

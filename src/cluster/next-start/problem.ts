@@ -58,7 +58,7 @@ export async function requireWritableFolder(probes: HostProbes, user: string, pa
   const problem = findFolderProblem(parseKeyValues((await probes.ask('inspectFolder', user, path)) ?? ''), 'folder')
   if (problem === undefined || problem === 'unknown') return undefined
   const [words, command] = problem.fix ?? []
-  return { message: `it ${problem.says}`, fix: words && command ? { words, command } : 'free-space' }
+  return { message: `it ${problem.message}`, fix: words && command ? { words, command } : 'free-space' }
 }
 
 /** Returns what is wrong with a LevelDB, which a running process does not read again. One without files is made anew. */

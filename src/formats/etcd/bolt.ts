@@ -88,12 +88,12 @@ class PageTree {
   readonly #file: Buffer
   readonly #meta: Meta
   /** Marks the pages that were read, so that no cycle or shared page multiplies the work. */
-  readonly #visited: Uint8Array
+  readonly #visitedPages: Uint8Array
 
   constructor(file: Buffer, meta: Meta) {
     this.#file = file
     this.#meta = meta
-    this.#visited = new Uint8Array(meta.pages)
+    this.#visitedPages = new Uint8Array(meta.pages)
   }
 
   *walk(id: number, depth: number): Generator<BoltEntry> {
@@ -109,8 +109,8 @@ class PageTree {
     const end = id + 1 + this.#file.readUInt32LE(id * pageBytes + 12)
     if (end > pages || Number(this.#file.readBigUInt64LE(id * pageBytes)) !== id)
       throw new EtcdSnapshotDamageError(`page ${id} has a wrong header`)
-    if (this.#visited.subarray(id, end).includes(1)) throw new EtcdSnapshotDamageError(`page ${id} is used twice`)
-    this.#visited.fill(1, id, end)
+    if (this.#visitedPages.subarray(id, end).includes(1)) throw new EtcdSnapshotDamageError(`page ${id} is used twice`)
+    this.#visitedPages.fill(1, id, end)
     return this.#file.subarray(id * pageBytes, end * pageBytes)
   }
 }

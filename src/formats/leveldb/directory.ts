@@ -91,7 +91,7 @@ function readLogs(
   const { lastSequence } = manifest
   const entries: LevelDbEntry[] = []
   const tornTails: (FilePosition | undefined)[] = []
-  let end: { readonly next: bigint; readonly place: FilePosition } | undefined
+  let end: { readonly nextSequence: bigint; readonly location: FilePosition } | undefined
 
   for (const [index, file] of liveLogs(files, manifest).entries()) {
     const { records, tornTail } = readLevelDbLog(file, files.get(file) ?? new Uint8Array(0))
@@ -102,24 +102,24 @@ function readLogs(
         // LevelDB starts a new log when the previous one is full. Compacting an empty database also does, briefly; in
         // that case, copy again.
         throw new ReplicatedLogDamageError(
-          record.place,
+          record.location,
           'the log before this one is live and holds no writes: they are missing',
         )
       }
-      const nextSequence = end?.next ?? lastSequence + 1n
+      const nextSequence = end?.nextSequence ?? lastSequence + 1n
       // The first write may have a lower sequence number than expected, because the manifest may be younger than the
       // first log.
       if (end === undefined ? batch.sequence > nextSequence : batch.sequence !== nextSequence) {
         const problem = `writes are missing: sequence number ${batch.sequence} follows, ${nextSequence} should`
-        throw new ReplicatedLogDamageError(record.place, problem)
+        throw new ReplicatedLogDamageError(record.location, problem)
       }
-      end = { next: batch.sequence + BigInt(batch.entries.length), place: record.place }
+      end = { nextSequence: batch.sequence + BigInt(batch.entries.length), location: record.location }
       for (const entry of batch.entries) entries.push(entry)
     }
   }
-  if (end && end.next <= lastSequence) {
-    const problem = `the last write has sequence number ${end.next - 1n}, but ${manifest.file} knew ${lastSequence} already`
-    throw new ReplicatedLogDamageError(end.place, problem)
+  if (end && end.nextSequence <= lastSequence) {
+    const problem = `the last write has sequence number ${end.nextSequence - 1n}, but ${manifest.file} knew ${lastSequence} already`
+    throw new ReplicatedLogDamageError(end.location, problem)
   }
   return { entries, tornTails }
 }

@@ -11,7 +11,7 @@ const { full, first, last } = logFragmentTypes
 
 export interface LevelDbRecord {
   readonly data: Uint8Array
-  readonly place: FilePosition
+  readonly location: FilePosition
 }
 
 export interface LevelDbLog {
@@ -32,18 +32,18 @@ export function readLevelDbLog(file: string, bytes: Uint8Array): LevelDbLog {
   const records: LevelDbRecord[] = []
   let parts: Uint8Array[] | undefined
   let start = 0
-  let at = 0
+  let pos = 0
 
   const toTornLog = (offset: number): LevelDbLog => ({ records, tornTail: { file, offset } })
 
-  while (at < bytes.length) {
-    const bytesLeft = logBlockBytes - (at % logBlockBytes)
+  while (pos < bytes.length) {
+    const bytesLeft = logBlockBytes - (pos % logBlockBytes)
     if (bytesLeft < logHeaderBytes) {
-      at += bytesLeft // Skip the zero padding at the end of a block.
+      pos += bytesLeft // Skip the zero padding at the end of a block.
       continue
     }
-    const fragment = readFragment(file, bytes, at, bytesLeft)
-    if (fragment === 'torn') return toTornLog(parts ? start : at)
+    const fragment = readFragment(file, bytes, pos, bytesLeft)
+    if (fragment === 'torn') return toTornLog(parts ? start : pos)
 
     const { kind, data } = fragment
     if (kind === full || kind === first) {
@@ -51,54 +51,54 @@ export function readLevelDbLog(file: string, bytes: Uint8Array): LevelDbLog {
       if (parts?.some(part => part.length > 0)) {
         throw new ReplicatedLogDamageError({ file, offset: start }, 'a record has a beginning and no end')
       }
-      start = at
+      start = pos
       parts = kind === first ? [data] : undefined
-      if (kind === full) records.push({ data, place: { file, offset: at } })
+      if (kind === full) records.push({ data, location: { file, offset: pos } })
     } else {
-      if (!parts) throw new ReplicatedLogDamageError({ file, offset: at }, 'a record has no beginning')
+      if (!parts) throw new ReplicatedLogDamageError({ file, offset: pos }, 'a record has no beginning')
       parts.push(data)
       if (kind === last) {
-        records.push({ data: Buffer.concat(parts), place: { file, offset: start } })
+        records.push({ data: Buffer.concat(parts), location: { file, offset: start } })
         parts = undefined
       }
     }
-    at += logHeaderBytes + data.length
+    pos += logHeaderBytes + data.length
   }
   return parts ? toTornLog(start) : { records, tornTail: undefined }
 }
 
-function readFragment(file: string, bytes: Uint8Array, at: number, bytesLeft: number) {
-  const fileBytesLeft = bytes.length - at
+function readFragment(file: string, bytes: Uint8Array, pos: number, bytesLeft: number) {
+  const fileBytesLeft = bytes.length - pos
   if (fileBytesLeft < logHeaderBytes) return 'torn'
 
-  const length = (bytes[at + 4] ?? 0) + (bytes[at + 5] ?? 0) * 256
-  const kind = bytes[at + 6] ?? 0
+  const length = (bytes[pos + 4] ?? 0) + (bytes[pos + 5] ?? 0) * 256
+  const kind = bytes[pos + 6] ?? 0
   if (kind === 0 && length === 0) {
     // Zeros up to the end of the file are blocks that were allocated and never written; LevelDB skips them.
-    if (bytes.subarray(at).every(byte => byte === 0)) return 'torn'
+    if (bytes.subarray(pos).every(byte => byte === 0)) return 'torn'
     throw new ReplicatedLogDamageError(
-      { file, offset: at },
+      { file, offset: pos },
       'zeros where a record should be, and more records after them',
     )
   }
   if (logHeaderBytes + length > bytesLeft) {
-    throw new ReplicatedLogDamageError({ file, offset: at }, `a record of ${length} bytes does not fit into its block`)
+    throw new ReplicatedLogDamageError({ file, offset: pos }, `a record of ${length} bytes does not fit into its block`)
   }
   if (logHeaderBytes + length > fileBytesLeft) {
-    const nextOffset = wholeRecordAfter(bytes, at)
+    const nextOffset = wholeRecordAfter(bytes, pos)
     if (nextOffset === undefined) return 'torn'
     throw new ReplicatedLogDamageError(
-      { file, offset: at },
+      { file, offset: pos },
       `a record claims to run past the end of the file, but a whole one starts at byte ${nextOffset}`,
     )
   }
-  const end = at + logHeaderBytes + length
-  if (readUint32LE(bytes, at) !== maskedCrc32c(bytes.subarray(at + 6, end))) {
-    throw new ReplicatedLogDamageError({ file, offset: at }, 'the checksum of a record does not match')
+  const end = pos + logHeaderBytes + length
+  if (readUint32LE(bytes, pos) !== maskedCrc32c(bytes.subarray(pos + 6, end))) {
+    throw new ReplicatedLogDamageError({ file, offset: pos }, 'the checksum of a record does not match')
   }
   if (kind < full || kind > last)
-    throw new ReplicatedLogDamageError({ file, offset: at }, `a record is of the unknown type ${kind}`)
-  return { kind, data: bytes.subarray(at + logHeaderBytes, end) }
+    throw new ReplicatedLogDamageError({ file, offset: pos }, `a record is of the unknown type ${kind}`)
+  return { kind, data: bytes.subarray(pos + logHeaderBytes, end) }
 }
 
 /**

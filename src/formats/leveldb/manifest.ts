@@ -37,11 +37,11 @@ export function readLevelDbManifest(file: string, bytes: Uint8Array): LevelDbMan
 
   for (const record of records) {
     const edit = readEdit(record)
-    for (const deletedTable of edit.deleted) {
+    for (const deletedTable of edit.deletedTables) {
       if (!tables.delete(deletedTable))
-        throw new ReplicatedLogDamageError(record.place, `deletes table ${deletedTable}, which was not live`)
+        throw new ReplicatedLogDamageError(record.location, `deletes table ${deletedTable}, which was not live`)
     }
-    for (const table of edit.added) tables.set(table.number, table)
+    for (const table of edit.addedTables) tables.set(table.number, table)
     logNumber = edit.logNumber ?? logNumber
     previousLog = edit.previousLog ?? previousLog
     lastSequence = edit.lastSequence ?? lastSequence
@@ -60,20 +60,20 @@ interface Edit {
   logNumber?: number
   previousLog?: number
   lastSequence?: bigint
-  readonly deleted: number[]
-  readonly added: ManifestTableEntry[]
+  readonly deletedTables: number[]
+  readonly addedTables: ManifestTableEntry[]
 }
 
-function readEdit({ data, place }: LevelDbRecord): Edit {
-  const cursor = new ByteCursor(data, place)
-  const edit: Edit = { deleted: [], added: [] }
+function readEdit({ data, location }: LevelDbRecord): Edit {
+  const cursor = new ByteCursor(data, location)
+  const edit: Edit = { deletedTables: [], addedTables: [] }
   while (!cursor.done) {
     const tag = cursor.count()
     switch (tag) {
       case 1: {
         const name = decodeLatin1(cursor.prefixed())
         if (name !== levelDbComparatorName)
-          throw new ReplicatedLogDamageError(place, `keys are ordered by ${name}, not by ${levelDbComparatorName}`)
+          throw new ReplicatedLogDamageError(location, `keys are ordered by ${name}, not by ${levelDbComparatorName}`)
         break
       }
       case 2:
@@ -91,11 +91,11 @@ function readEdit({ data, place }: LevelDbRecord): Edit {
         break
       case 6:
         cursor.count()
-        edit.deleted.push(cursor.count())
+        edit.deletedTables.push(cursor.count())
         break
       case 7:
         cursor.count() // Skip the table's level.
-        edit.added.push({
+        edit.addedTables.push({
           number: cursor.count(),
           size: cursor.count(),
           smallest: cursor.prefixed(),
@@ -106,7 +106,7 @@ function readEdit({ data, place }: LevelDbRecord): Edit {
         edit.previousLog = cursor.count()
         break
       default:
-        throw new ReplicatedLogDamageError(place, `has the unknown tag ${tag}`)
+        throw new ReplicatedLogDamageError(location, `has the unknown tag ${tag}`)
     }
   }
   return edit

@@ -31,8 +31,8 @@ export function readLevelDbTable(file: string, bytes: Uint8Array, manifestEntry:
   const footer = new ByteCursor(bytes.subarray(footerAt, footerAt + 40), footerPlace)
   readBlock(file, bytes, handle(footer)) // The metaindex is not needed, but it must be intact.
   const entries: LevelDbEntry[] = []
-  for (const { key: upperBound, value, place } of blockEntries(readBlock(file, bytes, handle(footer)))) {
-    const block = readBlock(file, bytes, handle(new ByteCursor(value, place)))
+  for (const { key: upperBound, value, location } of blockEntries(readBlock(file, bytes, handle(footer)))) {
+    const block = readBlock(file, bytes, handle(new ByteCursor(value, location)))
     for (const item of blockEntries(block)) {
       const entry = toEntry(item)
       const before = entries.at(-1)
@@ -40,8 +40,8 @@ export function readLevelDbTable(file: string, bytes: Uint8Array, manifestEntry:
       entries.push(entry)
     }
     const lastEntry = entries.at(-1)
-    if (lastEntry && lastEntry.key > userKey(upperBound, place))
-      throw new ReplicatedLogDamageError(place, 'the index ends a block before its last key')
+    if (lastEntry && lastEntry.key > userKey(upperBound, location))
+      throw new ReplicatedLogDamageError(location, 'the index ends a block before its last key')
   }
   checkRange(file, entries, manifestEntry)
   return entries
@@ -60,7 +60,7 @@ interface Block {
 interface Item {
   readonly key: Uint8Array
   readonly value: Uint8Array
-  readonly place: FilePosition
+  readonly location: FilePosition
 }
 
 function handle(cursor: ByteCursor): Handle {
@@ -110,16 +110,16 @@ function* blockEntries({ data, place }: Block): Generator<Item> {
     const length = cursor.count()
     if (shared > key.length) throw new ReplicatedLogDamageError(place, 'a key shares more than the key before it has')
     key = Buffer.concat([key.subarray(0, shared), cursor.take(tail)])
-    yield { key, value: cursor.take(length), place }
+    yield { key, value: cursor.take(length), location: place }
   }
 }
 
-function toEntry({ key, value, place }: Item): LevelDbEntry {
-  const plainKey = userKey(key, place)
+function toEntry({ key, value, location }: Item): LevelDbEntry {
+  const plainKey = userKey(key, location)
   const trailer = readUint64LE(key, key.length - 8)
   const kind = trailer & 0xffn
-  if (kind > 1n) throw new ReplicatedLogDamageError(place, `a write is of the unknown kind ${kind}`)
-  return { key: plainKey, sequence: trailer >> 8n, value: kind === 1n ? value : undefined, place }
+  if (kind > 1n) throw new ReplicatedLogDamageError(location, `a write is of the unknown kind ${kind}`)
+  return { key: plainKey, sequence: trailer >> 8n, value: kind === 1n ? value : undefined, place: location }
 }
 
 function userKey(internal: Uint8Array, place: FilePosition): string {

@@ -16,20 +16,20 @@ export interface WriteBatch {
  * Decodes one record of a write-ahead log as a batch of puts and deletions.
  * @throws ReplicatedLogDamageError
  */
-export function readWriteBatch({ data, place }: LevelDbRecord): WriteBatch {
-  if (data.length < headerSize) throw new ReplicatedLogDamageError(place, 'too short for a write batch')
+export function readWriteBatch({ data, location }: LevelDbRecord): WriteBatch {
+  if (data.length < headerSize) throw new ReplicatedLogDamageError(location, 'too short for a write batch')
   const firstSequence = readUint64LE(data, 0)
   const count = readUint32LE(data, 8)
-  const cursor = new ByteCursor(data.subarray(headerSize), place)
+  const cursor = new ByteCursor(data.subarray(headerSize), location)
   const entries: LevelDbEntry[] = []
   while (!cursor.done) {
     const kind = cursor.byte()
-    if (kind > 1) throw new ReplicatedLogDamageError(place, `a write is of the unknown kind ${kind}`)
+    if (kind > 1) throw new ReplicatedLogDamageError(location, `a write is of the unknown kind ${kind}`)
     const key = decodeLatin1(cursor.prefixed())
     const value = kind === 1 ? cursor.prefixed() : undefined
-    entries.push({ key, value, sequence: firstSequence + BigInt(entries.length), place })
+    entries.push({ key, value, sequence: firstSequence + BigInt(entries.length), place: location })
   }
   if (entries.length !== count)
-    throw new ReplicatedLogDamageError(place, `announces ${count} writes and holds ${entries.length}`)
+    throw new ReplicatedLogDamageError(location, `announces ${count} writes and holds ${entries.length}`)
   return { sequence: firstSequence, entries }
 }

@@ -39,7 +39,7 @@ export function parseMesosValue(rawText: string): MesosValue {
   if (text.startsWith('[')) {
     const bounds = splitWords(/[[\],\n-]/)
     if (bounds.length % 2 !== 0 || !bounds.every(bound => /^\d+$/.test(bound))) throw invalidError
-    return toRanges(bounds.flatMap((begin, at) => (at % 2 === 0 ? [[Number(begin), Number(bounds[at + 1])]] : [])))
+    return toRanges(bounds.flatMap((begin, i) => (i % 2 === 0 ? [[Number(begin), Number(bounds[i + 1])]] : [])))
   }
   if (text.includes('[') || text.indexOf('{') > 0) throw invalidError
   if (text.startsWith('{')) return toSet(splitWords(/[{},\n]/))
@@ -97,8 +97,8 @@ export function addMesosValues(a: MesosValue, b: MesosValue): MesosValue {
 export const areMesosValuesEqual = (a: MesosValue, b: MesosValue): boolean =>
   a.type === b.type && formatMesosValue(a) === formatMesosValue(b)
 
-export function containsMesosValue(whole: MesosValue, part: MesosValue): boolean {
-  if (whole.type === 'scalar' && part.type === 'scalar') return whole.amount >= part.amount
-  if (whole.type !== part.type || whole.type === 'text') return areMesosValuesEqual(whole, part)
-  return areMesosValuesEqual(whole, addMesosValues(whole, part))
+export function containsMesosValue(superset: MesosValue, part: MesosValue): boolean {
+  if (superset.type === 'scalar' && part.type === 'scalar') return superset.amount >= part.amount
+  if (superset.type !== part.type || superset.type === 'text') return areMesosValuesEqual(superset, part)
+  return areMesosValuesEqual(superset, addMesosValues(superset, part))
 }

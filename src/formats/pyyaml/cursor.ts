@@ -12,7 +12,7 @@ export class YamlSyntaxError extends Error {
 
 export class Cursor {
   readonly text: string
-  at = 0
+  pos = 0
   line = 1
   #lineStart = 0
 
@@ -21,15 +21,15 @@ export class Cursor {
   }
 
   get next(): string | undefined {
-    return this.text[this.at]
+    return this.text[this.pos]
   }
 
   get column(): number {
-    return this.at - this.#lineStart
+    return this.pos - this.#lineStart
   }
 
   get isFirstOnLine(): boolean {
-    let offset = this.at
+    let offset = this.pos
     while (this.text[offset - 1] === ' ') offset--
     return offset === this.#lineStart
   }
@@ -41,18 +41,18 @@ export class Cursor {
 
   /** True if the indicator comes next, and white space or the end follows it. */
   isAt(indicator: string): boolean {
-    return this.text.startsWith(indicator, this.at) && ' \t\n'.includes(this.text[this.at + indicator.length] ?? ' ')
+    return this.text.startsWith(indicator, this.pos) && ' \t\n'.includes(this.text[this.pos + indicator.length] ?? ' ')
   }
 
   /** Moves past what the sticky pattern matches, and returns it. */
   take(pattern: RegExp): string {
-    pattern.lastIndex = this.at
+    pattern.lastIndex = this.pos
     const matchedText = pattern.exec(this.text)?.[0] ?? ''
-    for (let at = matchedText.indexOf('\n'); at >= 0; at = matchedText.indexOf('\n', at + 1)) {
+    for (let offset = matchedText.indexOf('\n'); offset >= 0; offset = matchedText.indexOf('\n', offset + 1)) {
       this.line++
-      this.#lineStart = this.at + at + 1
+      this.#lineStart = this.pos + offset + 1
     }
-    this.at += matchedText.length
+    this.pos += matchedText.length
     return matchedText
   }
 
@@ -64,10 +64,10 @@ export class Cursor {
 
   /** Returns the result of `peek`, and goes back to where it began. */
   lookAhead<T>(peek: () => T): T {
-    const { at, line } = this
+    const { pos, line } = this
     const lineStart = this.#lineStart
     const result = peek()
-    ;[this.at, this.line, this.#lineStart] = [at, line, lineStart]
+    ;[this.pos, this.line, this.#lineStart] = [pos, line, lineStart]
     return result
   }
 

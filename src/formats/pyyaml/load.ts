@@ -45,28 +45,28 @@ function construct(node: YamlNode, depth: number, counter: Counter): LoadedYaml 
   if (depth > maxNestingDepth) throw new YamlSyntaxError(line, nestedTooDeeplyMessage)
   if (node.kind === 'scalar') return { line, value: constructScalar(node) }
   if (tag && tag !== '!' && tag !== (node.kind === 'map' ? '!!map' : '!!seq')) throw unsupportedTagError(line)
-  const inner = (child: YamlNode) => construct(child, depth + 1, counter)
-  return { line, value: node.kind === 'list' ? node.items.map(inner) : constructMap(node.pairs, inner) }
+  const build = (child: YamlNode) => construct(child, depth + 1, counter)
+  return { line, value: node.kind === 'list' ? node.items.map(build) : constructMap(node.pairs, build) }
 }
 
 const isPlainWord = (node: YamlNode, word: string): boolean =>
   node.kind === 'scalar' && node.isPlain && !node.tag && node.text === word
 
 /** The last of two equal keys wins, and a map's own keys win over those that `<<` merges into it. */
-function constructMap(pairs: readonly YamlPair[], inner: (node: YamlNode) => LoadedYaml): Map<YamlScalar, LoadedYaml> {
+function constructMap(pairs: readonly YamlPair[], build: (node: YamlNode) => LoadedYaml): Map<YamlScalar, LoadedYaml> {
   const map = new Map<YamlScalar, LoadedYaml>()
   for (const [key, node] of pairs.filter(([keyNode]) => isPlainWord(keyNode, '<<'))) {
-    const mergeSource = inner(node)
+    const mergeSource = build(node)
     for (const { value } of Array.isArray(mergeSource.value) ? mergeSource.value.toReversed() : [mergeSource]) {
       if (!(value instanceof Map)) throw new YamlSyntaxError(key.line, '<< needs a map, or a list of maps')
       for (const [name, entry] of value) map.set(name, entry)
     }
   }
   for (const [key, node] of pairs.filter(([keyNode]) => !isPlainWord(keyNode, '<<'))) {
-    const name = isPlainWord(key, '=') ? '=' : inner(key).value
+    const name = isPlainWord(key, '=') ? '=' : build(key).value
     if (typeof name === 'object' && name !== null)
       throw new YamlSyntaxError(key.line, 'a key is a list or a map, as in a {{ placeholder }} that was not filled in')
-    map.set(name, inner(node))
+    map.set(name, build(node))
   }
   return map
 }

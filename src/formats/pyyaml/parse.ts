@@ -72,7 +72,7 @@ class Parser {
   #readBlockList(column: number): YamlNode {
     const [cursor, items, { line }] = [this.#cursor, [] as YamlNode[], this.#cursor]
     do {
-      cursor.at++
+      cursor.pos++
       items.push(this.#readBlockNode(column, 'item'))
     } while (this.#goesOnAt(column) && cursor.isAt('-'))
     return { kind: 'list', items, line }
@@ -86,7 +86,7 @@ class Parser {
     }
     do {
       if (cursor.isAt('?')) {
-        cursor.at++
+        cursor.pos++
         const key = this.#readBlockNode(column, 'item', true)
         const hasValue = this.#goesOnAt(column) && cursor.isAt(':') && cursor.take(/:/y)
         pairs.push([key, hasValue ? this.#readBlockNode(column, 'item', true) : this.#empty()])
@@ -122,14 +122,14 @@ class Parser {
   /** True if a key and its colon follow on this line. */
   #isAtKey(): boolean {
     const cursor = this.#cursor
-    const { at, line } = cursor
+    const { pos, line } = cursor
     return cursor.lookAhead(() => {
       while (cursor.take(anchorPattern) || cursor.take(tagPattern)) cursor.take(/ */y)
       if (cursor.next === '"' || cursor.next === "'") readQuotedScalar(cursor)
       else if (isAtPlainScalar(cursor, false)) readPlainScalar(cursor, cursor.column)
       else cursor.take(aliasPattern)
       cursor.take(/ */y)
-      return cursor.isAt(':') && cursor.line === line && cursor.at > at && cursor.at - at <= maxKeyLength
+      return cursor.isAt(':') && cursor.line === line && cursor.pos > pos && cursor.pos - pos <= maxKeyLength
     })
   }
 
@@ -175,13 +175,13 @@ class Parser {
       if (cursor.next !== end && !cursor.isAtDocumentEnd && !cursor.take(/,/y))
         cursor.fail(`a comma or the closing ${end} of line ${line} is missing`)
     }
-    cursor.at++
+    cursor.pos++
     return end === ']' ? { kind: 'list', items, line } : { kind: 'map', pairs, line }
   }
 
   #readFlowEntry(): readonly [key: YamlNode, value?: YamlNode] {
     const cursor = this.#cursor
-    const { at, line } = cursor
+    const { pos, line } = cursor
     const readOptional = (): YamlNode => {
       cursor.skipBlank()
       return ',:]}'.includes(cursor.next ?? ',') ? this.#empty() : this.#readInline(undefined, readOptional)
@@ -189,7 +189,7 @@ class Parser {
     const isExplicit = cursor.take(/\?/y) !== ''
     const key = isExplicit ? readOptional() : this.#readInline(undefined, readOptional)
     cursor.skipBlank()
-    const mayHaveValue = isExplicit || (cursor.line === line && cursor.at - at <= maxKeyLength)
+    const mayHaveValue = isExplicit || (cursor.line === line && cursor.pos - pos <= maxKeyLength)
     if (mayHaveValue && cursor.take(/:/y)) return [key, readOptional()]
     return isExplicit ? [key, this.#empty()] : [key]
   }

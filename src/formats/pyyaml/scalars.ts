@@ -99,15 +99,15 @@ export function readBlockScalar(cursor: Cursor, parentColumn: number): string {
   }
   const isFoldable = (line: string | undefined) => header[0] === '>' && line !== undefined && !/^[ \t]/.test(line)
   let [text, breaks] = ['', skipEmptyLines()]
-  let previous: string | undefined
+  let previousLine: string | undefined
   while (cursor.column === indent && cursor.next !== undefined) {
     const line = cursor.take(/[^\n]*/y)
-    text += (isFoldable(previous) && isFoldable(line) ? foldBreaks(breaks) : '\n'.repeat(breaks)) + line
-    previous = line
+    text += (isFoldable(previousLine) && isFoldable(line) ? foldBreaks(breaks) : '\n'.repeat(breaks)) + line
+    previousLine = line
     breaks = cursor.take(/\n/y) ? 1 + skipEmptyLines() : 0
   }
   if (header.includes('+')) return text + '\n'.repeat(breaks)
-  return header.includes('-') || previous === undefined || breaks === 0 ? text : `${text}\n`
+  return header.includes('-') || previousLine === undefined || breaks === 0 ? text : `${text}\n`
 }
 
 /** Returns the deepest indentation up to the first line with text. */

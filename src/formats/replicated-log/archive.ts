@@ -25,7 +25,7 @@ export type ReplicatedLogCheckResult =
       readonly sound: true
       readonly replica: Replica
       /** The replica with its last unfinished writes marked as learned. A restore starts the masters from this one. */
-      readonly settled: Replica
+      readonly settledReplica: Replica
       readonly description: ReplicaDescription
       /** Reasons not to restore the log even though it is intact, such as missing positions. */
       readonly concerns: readonly string[]
@@ -55,14 +55,14 @@ export async function decodeLogArchive(
 export function checkReplicatedLog(log: ReplicatedLogName, files: LevelDbFiles): ReplicatedLogCheckResult {
   try {
     const replica = readReplica(files)
-    const settled = readReplica(markTrailingWritesLearned(files).files)
+    const settledReplica = readReplica(markTrailingWritesLearned(files).files)
     return {
       log,
       sound: true,
       replica,
-      settled,
+      settledReplica,
       description: describeReplica(replica),
-      concerns: findReasonsNotToRestoreReplica(settled, variables[log]),
+      concerns: findReasonsNotToRestoreReplica(settledReplica, variables[log]),
     }
   } catch (error) {
     if (!(error instanceof ReplicatedLogDamageError)) throw error

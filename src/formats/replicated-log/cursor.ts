@@ -4,35 +4,35 @@ import { type FilePosition, ReplicatedLogDamageError } from './damage.ts'
 /** A sequential reader. It throws ReplicatedLogDamageError at `place` if the bytes are malformed or run out. */
 export class ByteCursor {
   readonly #bytes: Uint8Array
-  readonly #place: FilePosition
-  #at = 0
+  readonly #location: FilePosition
+  #offset = 0
 
   constructor(bytes: Uint8Array, position: FilePosition) {
     this.#bytes = bytes
-    this.#place = position
+    this.#location = position
   }
 
   get done(): boolean {
-    return this.#at >= this.#bytes.length
+    return this.#offset >= this.#bytes.length
   }
 
   byte(): number {
-    const byte = this.#bytes[this.#at]
-    if (byte === undefined) throw new ReplicatedLogDamageError(this.#place, 'ends too early')
-    this.#at++
+    const byte = this.#bytes[this.#offset]
+    if (byte === undefined) throw new ReplicatedLogDamageError(this.#location, 'ends too early')
+    this.#offset++
     return byte
   }
 
   take(length: number): Uint8Array {
-    const end = this.#at + length
+    const end = this.#offset + length
     if (end > this.#bytes.length) {
       throw new ReplicatedLogDamageError(
-        this.#place,
-        `${length} bytes announced, ${this.#bytes.length - this.#at} left`,
+        this.#location,
+        `${length} bytes announced, ${this.#bytes.length - this.#offset} left`,
       )
     }
-    const slice = this.#bytes.subarray(this.#at, end)
-    this.#at = end
+    const slice = this.#bytes.subarray(this.#offset, end)
+    this.#offset = end
     return slice
   }
 
@@ -44,14 +44,14 @@ export class ByteCursor {
       value |= BigInt(byte & 0x7f) << shift
       if (byte < 0x80) return BigInt.asUintN(64, value)
     }
-    throw new ReplicatedLogDamageError(this.#place, 'a varint does not end')
+    throw new ReplicatedLogDamageError(this.#location, 'a varint does not end')
   }
 
   /** Reads a varint that is a length, an offset or a file number. A value beyond 2^53 can only be damage. */
   count(): number {
     const value = this.varint()
     if (value > BigInt(Number.MAX_SAFE_INTEGER))
-      throw new ReplicatedLogDamageError(this.#place, `${value} is too large to be a size`)
+      throw new ReplicatedLogDamageError(this.#location, `${value} is too large to be a size`)
     return Number(value)
   }
 

@@ -3,7 +3,7 @@ import type { RegistrySummary } from './registry.ts'
 
 export interface AgentOutOfService {
   /** A drained agent is told to kill its tasks. One on a machine that is down is shut down. */
-  readonly why: 'drained' | 'down for maintenance'
+  readonly reason: 'drained' | 'down for maintenance'
   /** Undefined for a machine, whichever agent it has. */
   readonly id: string | undefined
   /** Undefined for an agent that is unreachable. */
@@ -16,10 +16,10 @@ export const listAgentsOutOfService = ({
   machines,
 }: RegistrySummary): readonly AgentOutOfService[] => [
   ...[...agents, ...unreachable.map(agent => ({ ...agent, hostname: undefined }))].flatMap(
-    ({ id, hostname, drained }) => (drained ? [{ why: 'drained', id, hostname } as const] : []),
+    ({ id, hostname, drained }) => (drained ? [{ reason: 'drained', id, hostname } as const] : []),
   ),
   ...machines.flatMap(({ machine, mode }) =>
-    mode === 'DOWN' ? [{ why: 'down for maintenance', id: undefined, hostname: machine } as const] : [],
+    mode === 'DOWN' ? [{ reason: 'down for maintenance', id: undefined, hostname: machine } as const] : [],
   ),
 ]
 

@@ -15,11 +15,11 @@ export interface LogPreparedForRestore {
 
 /** Prepares a copied log for a restore. @throws Error that says why no cluster may be started from it */
 export function prepareLogForRestore(log: ReplicatedLogName, copiedFiles: LevelDbFiles): LogPreparedForRestore {
-  const { files, settled } = markTrailingWritesLearned(copiedFiles)
+  const { files, settledPositions } = markTrailingWritesLearned(copiedFiles)
   const replica = readReplica(files)
   const [concern] = findReasonsNotToRestoreReplica(replica, getLogVariableName(log))
   if (concern) throw new Error(`the copy of ${log} can't be put under a group of masters: ${concern}`)
-  return { files, replica, settled }
+  return { files, replica, settled: settledPositions }
 }
 
 export type PreparedLogs = ReadonlyMap<ReplicatedLogName, LogPreparedForRestore>

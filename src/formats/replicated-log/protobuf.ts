@@ -8,10 +8,10 @@ type WireField =
   | { readonly number: number; readonly kind: 'bytes'; readonly value: Uint8Array }
   | { readonly number: number; readonly kind: 'fixed64' | 'fixed32'; readonly bits: Uint8Array }
 
-/** A message's fields in the order in which they were written. `name` and `place` are used in errors. */
+/** A message's fields in the order in which they were written. `name` and `location` are used in errors. */
 export class ProtobufMessage {
   readonly name: string
-  readonly place: FilePosition
+  readonly location: FilePosition
   readonly #fields: readonly WireField[]
 
   /**
@@ -20,7 +20,7 @@ export class ProtobufMessage {
    */
   constructor(bytes: Uint8Array, name: string, position: FilePosition) {
     this.name = name
-    this.place = position
+    this.location = position
     this.#fields = readFields(bytes, name, position)
   }
 
@@ -56,18 +56,18 @@ export class ProtobufMessage {
     const parts = this.#allBytes(number)
     return parts.length === 0
       ? undefined
-      : new ProtobufMessage(Buffer.concat(parts), `${this.name}.${name}`, this.place)
+      : new ProtobufMessage(Buffer.concat(parts), `${this.name}.${name}`, this.location)
   }
 
   messages(number: number, name: string): ProtobufMessage[] {
     return this.#allBytes(number).map(
-      (bytes, index) => new ProtobufMessage(bytes, `${this.name}.${name}[${index}]`, this.place),
+      (bytes, index) => new ProtobufMessage(bytes, `${this.name}.${name}[${index}]`, this.location),
     )
   }
 
   required<T>(value: T | undefined, field: string): T {
     if (value === undefined)
-      throw new ReplicatedLogDamageError(this.place, `${this.name}: the required field ${field} is missing`)
+      throw new ReplicatedLogDamageError(this.location, `${this.name}: the required field ${field} is missing`)
     return value
   }
 
@@ -89,7 +89,7 @@ export class ProtobufMessage {
 
   #wrongKind(field: WireField, expectedKind: string): never {
     throw new ReplicatedLogDamageError(
-      this.place,
+      this.location,
       `${this.name}: field ${field.number} is a ${field.kind}, ${expectedKind} was expected`,
     )
   }

@@ -31,9 +31,9 @@ export interface PaxosActionRecord {
   readonly kind: 'action'
   readonly position: number
   /** True if a quorum is known to have chosen this action. */
-  readonly learned: boolean
+  readonly isLearned: boolean
   readonly deed: ActionPayload | undefined
-  readonly place: FilePosition
+  readonly location: FilePosition
 }
 
 export type VariableOperation =
@@ -78,7 +78,7 @@ export function readReplicaRecord(key: string, { value, place }: LevelDbValue): 
 function readMetadata(message: ProtobufMessage): ReplicaMetadata {
   const number = message.required(message.varint(1), 'status')
   const status = statuses[Number(number)]
-  if (!status) throw new ReplicatedLogDamageError(message.place, `${message.name} has the unknown status ${number}`)
+  if (!status) throw new ReplicatedLogDamageError(message.location, `${message.name} has the unknown status ${number}`)
   return { kind: 'metadata', status, promised: message.required(message.varint(2), 'promised') }
 }
 
@@ -86,17 +86,17 @@ function readAction(message: ProtobufMessage): PaxosActionRecord {
   const promised = message.required(message.varint(2), 'promised')
   const performed = message.varint(3)
   const deed = readActionPayload(message)
-  const learned = (message.varint(4) ?? 0n) !== 0n
+  const isLearned = (message.varint(4) ?? 0n) !== 0n
   const problem =
     (performed === undefined) !== (deed === undefined)
       ? 'has a type and was not performed, or the other way round'
-      : learned && performed === undefined
+      : isLearned && performed === undefined
         ? 'was learned and never performed'
         : performed !== undefined && performed > promised
           ? `was performed for proposal ${performed}, above the promised ${promised}`
           : undefined
-  if (problem) throw new ReplicatedLogDamageError(message.place, `${message.name} ${problem}`)
-  return { kind: 'action', position: readPosition(message, 1, 'position'), learned, deed, place: message.place }
+  if (problem) throw new ReplicatedLogDamageError(message.location, `${message.name} ${problem}`)
+  return { kind: 'action', position: readPosition(message, 1, 'position'), isLearned, deed, location: message.location }
 }
 
 function readActionPayload(message: ProtobufMessage): ActionPayload | undefined {
@@ -116,21 +116,21 @@ function readActionPayload(message: ProtobufMessage): ActionPayload | undefined 
         to: readPosition(message.requiredMessage(8, 'truncate'), 1, 'to'),
       }
     default:
-      throw new ReplicatedLogDamageError(message.place, `${message.name} is of the unknown type ${type}`)
+      throw new ReplicatedLogDamageError(message.location, `${message.name} is of the unknown type ${type}`)
   }
 }
 
 function readPosition(message: ProtobufMessage, number: number, field: string): number {
   const position = message.required(message.varint(number), field)
   if (position >= BigInt(Number.MAX_SAFE_INTEGER)) {
-    throw new ReplicatedLogDamageError(message.place, `${message.name}: ${field} ${position} cannot be a position`)
+    throw new ReplicatedLogDamageError(message.location, `${message.name}: ${field} ${position} cannot be a position`)
   }
   return Number(position)
 }
 
-function expectKey(key: string, wanted: string, place: FilePosition): void {
+function expectKey(key: string, wanted: string, location: FilePosition): void {
   if (key !== wanted)
-    throw new ReplicatedLogDamageError(place, `stands under the key ${JSON.stringify(key)}, ${wanted} was expected`)
+    throw new ReplicatedLogDamageError(location, `stands under the key ${JSON.stringify(key)}, ${wanted} was expected`)
 }
 
 /**
@@ -168,7 +168,7 @@ export function readVariableOperation(bytes: Uint8Array, name: string, filePosit
 
 function uuidText(bytes: Uint8Array, entry: ProtobufMessage): string {
   if (bytes.length !== 16)
-    throw new ReplicatedLogDamageError(entry.place, `${entry.name}: the uuid has ${bytes.length} bytes, not 16`)
+    throw new ReplicatedLogDamageError(entry.location, `${entry.name}: the uuid has ${bytes.length} bytes, not 16`)
   return Buffer.from(bytes)
     .toString('hex')
     .replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')

@@ -57,8 +57,8 @@ function replicaOf({ values, tornTails }: LevelDbContents): Replica {
     begin,
     end,
     holes: holesIn(actions, begin, end),
-    unlearned: actions.filter(action => !action.learned && action.position >= begin).map(action => action.position),
-    variables: fold(actions.filter(action => action.learned && action.position >= begin)),
+    unlearned: actions.filter(action => !action.isLearned && action.position >= begin).map(action => action.position),
+    variables: fold(actions.filter(action => action.isLearned && action.position >= begin)),
     tornTails,
   }
 }
@@ -66,8 +66,8 @@ function replicaOf({ values, tornTails }: LevelDbContents): Replica {
 /**
  * The first position that remains after this action (apache/mesos src/log/leveldb.cpp, restore).
  */
-function truncatesTo({ learned, position, deed }: PaxosActionRecord): number {
-  if (!learned) return 0
+function truncatesTo({ isLearned, position, deed }: PaxosActionRecord): number {
+  if (!isLearned) return 0
   if (deed?.type === 'TRUNCATE') return deed.to
   return deed?.type === 'NOP' && deed.tombstone ? position + 1 : 0
 }
@@ -84,20 +84,20 @@ function holesIn(actions: readonly PaxosActionRecord[], begin: number, end: numb
     }
     for (; nextPosition < position; nextPosition++) holes.push(nextPosition)
   }
-  for (const { position, place } of actions) {
+  for (const { position, location } of actions) {
     if (position < begin) continue
-    advanceTo(position, place)
+    advanceTo(position, location)
     nextPosition = position + 1
   }
-  advanceTo(end + 1, actions.at(-1)?.place ?? { file: 'CURRENT' })
+  advanceTo(end + 1, actions.at(-1)?.location ?? { file: 'CURRENT' })
   return holes
 }
 
 function fold(learnedActions: readonly PaxosActionRecord[]): Map<string, LogVariable> {
   const variables = new Map<string, LogVariable>()
-  for (const { position, deed, place } of learnedActions) {
+  for (const { position, deed, location } of learnedActions) {
     if (deed?.type !== 'APPEND') continue
-    const operation = readVariableOperation(deed.bytes, `append at position ${position}`, place)
+    const operation = readVariableOperation(deed.bytes, `append at position ${position}`, location)
     if (operation.type === 'EXPUNGE') variables.delete(operation.name)
     else variables.set(operation.name, { uuid: operation.uuid, value: operation.value, position })
   }

@@ -24,20 +24,20 @@ function learned({ value, place }: LevelDbValue): Buffer {
  */
 export function markTrailingWritesLearned(files: LevelDbFiles): {
   readonly files: LevelDbFiles
-  readonly settled: readonly number[]
+  readonly settledPositions: readonly number[]
 } {
   const { end, unlearned } = readReplica(files)
   const unlearnedSet = new Set(unlearned)
   let tailStart = end + 1
   while (unlearnedSet.has(tailStart - 1)) tailStart--
-  if (tailStart > end) return { files, settled: [] }
-  const settled: number[] = []
+  if (tailStart > end) return { files, settledPositions: [] }
+  const settledPositions: number[] = []
   const values = [...readLevelDb(files).values].flatMap(([key, entry]): (readonly [string, Uint8Array])[] => {
     const record = readReplicaRecord(key, entry)
     if (record.kind !== 'action' || record.position < tailStart) return [[key, entry.value]]
     if (record.deed === undefined) return [] // Drop a position that was only promised and has no value.
-    settled.push(record.position)
+    settledPositions.push(record.position)
     return [[key, learned(entry)]]
   })
-  return { files: buildLevelDbFiles(new Map(values)), settled }
+  return { files: buildLevelDbFiles(new Map(values)), settledPositions }
 }

@@ -9,7 +9,7 @@ export const OPEN_ACL_ID = -1
 export class AclIdTable {
   readonly #ids = new Map<string, number>()
   readonly #lists: (readonly Acl[])[] = []
-  readonly #shared = new WeakMap<readonly Acl[], number>()
+  readonly #idByAcl = new WeakMap<readonly Acl[], number>()
 
   get lists(): readonly (readonly Acl[])[] {
     return this.#lists
@@ -17,10 +17,10 @@ export class AclIdTable {
 
   /** Like `idOf`, but cached by array identity, which is faster for lists that many znodes share. */
   idOfShared(acl: readonly Acl[]): number {
-    const knownId = this.#shared.get(acl)
+    const knownId = this.#idByAcl.get(acl)
     if (knownId !== undefined) return knownId
     const id = this.idOf(acl)
-    this.#shared.set(acl, id)
+    this.#idByAcl.set(acl, id)
     return id
   }
 

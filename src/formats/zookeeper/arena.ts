@@ -28,26 +28,26 @@ export class ByteArena {
    * Free lists by size in units. Each holds the address of a free piece, whose first bytes hold the address of the
    * next.
    */
-  readonly #free = new Uint32Array(LARGEST_SHARED / UNIT + 1)
+  readonly #freeLists = new Uint32Array(LARGEST_SHARED / UNIT + 1)
   #shared = 0
-  #used = BLOCK_BYTES
+  #usedBytes = BLOCK_BYTES
 
   /** Allocates `roundUpToSizeClass(bytes)` bytes and returns their address, which is never 0. */
   take(bytes: number): number {
     const size = roundUpToSizeClass(bytes)
     if (size > LARGEST_SHARED) return this.#add(size) * UNITS_PER_BLOCK
     const units = size / UNIT
-    const freeAddress = this.#free[units] ?? 0
+    const freeAddress = this.#freeLists[units] ?? 0
     if (freeAddress !== 0) {
-      this.#free[units] = this.block(freeAddress).view.getUint32(this.start(freeAddress))
+      this.#freeLists[units] = this.block(freeAddress).view.getUint32(this.start(freeAddress))
       return freeAddress
     }
-    if (this.#used + size > BLOCK_BYTES) {
+    if (this.#usedBytes + size > BLOCK_BYTES) {
       this.#shared = this.#add(BLOCK_BYTES)
-      this.#used = 0
+      this.#usedBytes = 0
     }
-    const address = this.#shared * UNITS_PER_BLOCK + this.#used / UNIT
-    this.#used += size
+    const address = this.#shared * UNITS_PER_BLOCK + this.#usedBytes / UNIT
+    this.#usedBytes += size
     return address
   }
 
@@ -60,8 +60,8 @@ export class ByteArena {
       this.#freeBlocks.push(number)
       return
     }
-    this.block(address).view.setUint32(this.start(address), this.#free[size / UNIT] ?? 0)
-    this.#free[size / UNIT] = address
+    this.block(address).view.setUint32(this.start(address), this.#freeLists[size / UNIT] ?? 0)
+    this.#freeLists[size / UNIT] = address
   }
 
   block(address: number): ArenaBlock {

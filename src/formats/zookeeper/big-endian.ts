@@ -2,8 +2,8 @@
 
 const eight = new DataView(new ArrayBuffer(8))
 
-export const readInt32BE = (bytes: Uint8Array, at: number): number =>
-  ((bytes[at] ?? 0) << 24) | ((bytes[at + 1] ?? 0) << 16) | ((bytes[at + 2] ?? 0) << 8) | (bytes[at + 3] ?? 0)
+export const readInt32BE = (bytes: Uint8Array, pos: number): number =>
+  ((bytes[pos] ?? 0) << 24) | ((bytes[pos + 1] ?? 0) << 16) | ((bytes[pos + 2] ?? 0) << 8) | (bytes[pos + 3] ?? 0)
 
 export const readUint32BE = (bytes: Uint8Array, offset: number): number => readInt32BE(bytes, offset) >>> 0
 

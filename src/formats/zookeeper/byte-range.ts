@@ -33,7 +33,7 @@ export class ByteSpan {
 
   startsWith(prefix: Uint8Array): boolean {
     if (prefix.length > this.length) return false
-    for (let at = 0; at < prefix.length; at++) if (this.bytes[this.start + at] !== prefix[at]) return false
+    for (let pos = 0; pos < prefix.length; pos++) if (this.bytes[this.start + pos] !== prefix[pos]) return false
     return true
   }
 }

@@ -11,13 +11,13 @@ const NOTHING = Buffer.alloc(0)
  * more, so a source chunk needs to be valid only until the next one is requested.
  */
 export class BufferedStreamReader {
-  /** The buffered bytes. Those from `at` on have not been consumed yet. */
+  /** The buffered bytes. Those from `offset` on have not been consumed yet. */
   bytes: Buffer = NOTHING
   view = viewOf(NOTHING)
-  at = 0
+  offset = 0
   readonly #pieces: AsyncIterator<Uint8Array>
   /** The part of the last piece that is not in `bytes` yet. */
-  #left: Uint8Array | undefined
+  #remainder: Uint8Array | undefined
   #takenBefore = 0
   #summedTo = 0
   #sum = 1
@@ -26,24 +26,24 @@ export class BufferedStreamReader {
     this.#pieces = pieces[Symbol.asyncIterator]()
   }
 
-  /** The offset of `at` in the stream. */
+  /** The offset of `offset` in the stream. */
   get position(): number {
-    return this.#takenBefore + this.at
+    return this.#takenBefore + this.offset
   }
 
   get available(): number {
-    return this.bytes.length - this.at
+    return this.bytes.length - this.offset
   }
 
-  /** Waits until `count` bytes can be read at `at`. False if the stream ends before. */
+  /** Waits until `count` bytes can be read at `offset`. False if the stream ends before. */
   async fill(count: number): Promise<boolean> {
     if (this.available >= count) return true
-    const chunks: Uint8Array[] = this.available > 0 ? [this.bytes.subarray(this.at)] : []
+    const chunks: Uint8Array[] = this.available > 0 ? [this.bytes.subarray(this.offset)] : []
     let length = this.available
     this.#sumTaken()
-    this.#takenBefore += this.at
+    this.#takenBefore += this.offset
     this.#summedTo = 0
-    this.at = 0
+    this.offset = 0
     while (length < count) {
       // Copy the last chunk, because the source may reuse its buffer for the next one.
       const lastChunk = chunks.pop()
@@ -54,7 +54,7 @@ export class BufferedStreamReader {
       const wantedBytes = chunks.length === 0 ? piece.length : Math.min(count - length, piece.length)
       chunks.push(piece.subarray(0, wantedBytes))
       length += wantedBytes
-      if (wantedBytes < piece.length) this.#left = piece.subarray(wantedBytes)
+      if (wantedBytes < piece.length) this.#remainder = piece.subarray(wantedBytes)
     }
     const [firstChunk] = chunks
     this.bytes = firstChunk && chunks.length === 1 ? asBuffer(firstChunk) : Buffer.concat(chunks, length)
@@ -63,7 +63,7 @@ export class BufferedStreamReader {
   }
 
   take(count: number): void {
-    this.at += count
+    this.offset += count
   }
 
   checksum(): number {
@@ -77,16 +77,16 @@ export class BufferedStreamReader {
   }
 
   async #nextPiece(): Promise<Uint8Array | undefined> {
-    const leftover = this.#left
-    this.#left = undefined
+    const leftover = this.#remainder
+    this.#remainder = undefined
     if (leftover) return leftover
     const nextPiece = await this.#pieces.next()
     return nextPiece.done ? undefined : nextPiece.value
   }
 
   #sumTaken(): void {
-    this.#sum = adler32FromView(this.view, this.#summedTo, this.at, this.#sum)
-    this.#summedTo = this.at
+    this.#sum = adler32FromView(this.view, this.#summedTo, this.offset, this.#sum)
+    this.#summedTo = this.offset
   }
 }
 

@@ -34,7 +34,7 @@ export type KeyedZnode = readonly [key: string, znode: Znode]
 /** A batch of znodes from the snapshot. They are views, valid only until the next batch. */
 export interface ZnodeBatch {
   /** The index of the batch's first znode in the snapshot. */
-  readonly first: number
+  readonly firstIndex: number
   readonly znodes: readonly SnapshotZnode[]
   readonly acls: AclTable
 }
@@ -45,9 +45,9 @@ export class DataTree {
   readonly rules: ReplayRulesVersion
   readonly #files: ZookeeperDataFiles
   readonly #base: BaseSnapshot
-  readonly #untouched: UnchangedZnodeStats
+  readonly #unchangedStats: UnchangedZnodeStats
   /** For each snapshot index, 1 if the znode is in `tree`. */
-  readonly #held: Uint8Array
+  readonly #isInTree: Uint8Array
   /** For each snapshot index, the znode's number of children. */
   readonly #children: Uint32Array
 
@@ -56,14 +56,14 @@ export class DataTree {
     this.#files = files
     this.#base = base
     this.rules = rules
-    this.#untouched = new UnchangedZnodeStats(rules)
-    this.#held = new Uint8Array(base.znodes)
+    this.#unchangedStats = new UnchangedZnodeStats(rules)
+    this.#isInTree = new Uint8Array(base.znodes)
     this.#children = new Uint32Array(base.znodes)
   }
 
   get totals(): ZnodeTotals {
     const heldTotals = computeTreeTotals(this.tree, this.rules)
-    const untouchedTotals = this.#untouched.totals
+    const untouchedTotals = this.#unchangedStats.totals
     return {
       znodes: heldTotals.znodes + untouchedTotals.znodes,
       dataBytes: heldTotals.dataBytes + untouchedTotals.dataBytes,
@@ -78,7 +78,7 @@ export class DataTree {
 
   /** Returns the paths at which to split the tree into ranges of about `limit` bytes. */
   cuts(limit: number): string[] {
-    return this.#untouched.cuts(limit)
+    return this.#unchangedStats.cuts(limit)
   }
 
   /** Yields every znode. Most data buffers are temporary views, so copy what you keep. */
@@ -96,7 +96,7 @@ export class DataTree {
     for await (const batch of this.snapshot()) {
       const keyedZnodes: KeyedZnode[] = []
       for (const [index, znode] of batch.znodes.entries()) {
-        const position = batch.first + index
+        const position = batch.firstIndex + index
         if (!this.isHeld(position)) {
           keyedZnodes.push([znode.key, snapshotZnodeToZnode(znode, this.childrenAt(position), batch.acls)])
           continue
@@ -113,7 +113,7 @@ export class DataTree {
 
   /** True if the logs change this znode. It is then in `tree`, unless they deleted it. */
   isHeld(position: number): boolean {
-    return this.#held[position] === 1
+    return this.#isInTree[position] === 1
   }
 
   /** Returns the number of children of a znode that the logs don't change. */
@@ -158,16 +158,16 @@ export class DataTree {
     const ancestors = new AncestorTracker()
     /** The snapshot index of each held znode, by handle. */
     const places: number[] = []
-    for await (const { first, znodes: batch, acls } of this.snapshot(this.tree.sessions)) {
+    for await (const { firstIndex, znodes: batch, acls } of this.snapshot(this.tree.sessions)) {
       for (const [index, znode] of batch.entries()) {
-        const position = first + index
+        const position = firstIndex + index
         const { bytes, pathStart, pathEnd } = znode
         if (changedPaths.paths.has(hashPath(bytes, pathStart, pathEnd)) || isQuotaPath(znode.path)) {
           const handle = znodes.addFound(znode, acls)
           if (znode.isOwned) indexEphemeralOwner(this.tree, handle)
           places[handle] = position
-          this.#held[position] = 1
-        } else this.#untouched.add(znode, acls)
+          this.#isInTree[position] = 1
+        } else this.#unchangedStats.add(znode, acls)
         const parent = ancestors.depthFirst ? ancestors.parentOf(znode, position) : undefined
         if (parent !== undefined) this.#children[parent] = this.childrenAt(parent) + 1
       }
@@ -182,25 +182,25 @@ export class DataTree {
     const usages = findPathsWithQuota(this.tree).map(path => new QuotaUsage(path))
     if (usages.length === 0) return
     for (const usage of usages) usage.addAll(this.tree)
-    for await (const { first, znodes } of this.snapshot()) {
+    for await (const { firstIndex, znodes } of this.snapshot()) {
       for (const [index, { path, dataBytes }] of znodes.entries()) {
-        if (!this.isHeld(first + index)) for (const usage of usages) usage.add(path, dataBytes)
+        if (!this.isHeld(firstIndex + index)) for (const usage of usages) usage.add(path, dataBytes)
       }
     }
     for (const usage of usages) usage.settle(this.tree)
   }
 
   #refuseDoubtful(digest: Transaction['digest'], zxid: bigint): void {
-    const { orphaned, znodes } = this.tree
-    if (orphaned !== undefined)
+    const { orphanedPath, znodes } = this.tree
+    if (orphanedPath !== undefined)
       throw new DamagedFileError(
         0,
-        `no children of ${orphaned}, which the logs delete`,
+        `no children of ${orphanedPath}, which the logs delete`,
         'some that the logs do not know',
       )
     if (digest && isSupportedDigestVersion(digest.version) && this.rules === '3.6')
-      assertTreeDigest(digest.tree, zxid, computeTreeDigest(this.tree), this.#untouched.digest)
-    const unknown = this.#untouched.withoutAcl ?? znodes.withoutAcl
+      assertTreeDigest(digest.tree, zxid, computeTreeDigest(this.tree), this.#unchangedStats.digest)
+    const unknown = this.#unchangedStats.withoutAcl ?? znodes.withoutAcl
     if (unknown !== undefined) throw new DamagedFileError(0, `an ACL for ${unknown}`, 'an id without entries')
   }
 
@@ -216,10 +216,10 @@ export class DataTree {
       if (part.kind === 'sessions') for (const { id, timeoutMs } of part.sessions) sessions?.set(id, timeoutMs)
       else if (part.kind === 'acls') acls = part.acls
       else if (part.kind === 'znodes') {
-        const first = nextPosition
+        const firstIndex = nextPosition
         nextPosition += part.znodes.length
         if (nextPosition > znodes) throw new DamagedFileError(0, `${znodes} znodes, as when it was read before`, 'more')
-        yield { first, znodes: part.znodes, acls }
+        yield { firstIndex, znodes: part.znodes, acls }
       }
     }
   }
@@ -252,9 +252,9 @@ export class DataTree {
       for (const { key } of znodes)
         if (key !== '') counts.set(getParentKey(key), (counts.get(getParentKey(key)) ?? 0) + 1)
     }
-    for await (const { first, znodes } of this.snapshot()) {
+    for await (const { firstIndex, znodes } of this.snapshot()) {
       for (const [index, { key }] of znodes.entries()) {
-        this.#children[first + index] = counts.get(key) ?? 0
+        this.#children[firstIndex + index] = counts.get(key) ?? 0
         counts.delete(key)
         if (key !== '' && counts.has(getParentKey(key))) {
           throw new DamagedFileError(0, 'every znode behind its parent', `${key} without one`)

@@ -29,7 +29,7 @@ export interface ZookeeperArchiveSummary {
   /** The zxid whose exact state the archive reproduces. Undefined if there is none, and then `notes` say why. */
   readonly exactAt: bigint | undefined
   /** True if transactions are known to be missing after `lastZxid`. */
-  readonly broken: boolean
+  readonly hasGap: boolean
   readonly digest: DigestVerdict
   readonly notes: readonly DamageNote[]
 }
@@ -94,7 +94,7 @@ export async function decodeZookeeperArchive(
     } else if (log) {
       if (!snapshot)
         throw new Error(`${file} comes before the snapshot: the archive is not one of dcosctl's hot copies`)
-      if (chain && !chain.broken) await chain.read(log, bytes)
+      if (chain && !chain.hasGap) await chain.read(log, bytes)
     }
     for await (const _ of bytes);
   }
@@ -102,7 +102,7 @@ export async function decodeZookeeperArchive(
   const { file, zxid, znodes, sizes, latest } = snapshot
   const end = fuzzEnd === 'at rest' ? latest : maxZxid(fuzzEnd, latest)
   const chainResult = chain?.result()
-  const lastZxid = chainResult?.last ?? zxid
+  const lastZxid = chainResult?.lastZxid ?? zxid
   notes.push(...(chainResult?.notes ?? []))
   if (chainResult && lastZxid < end) {
     const saw = `logs up to ${formatHex(lastZxid)}`
@@ -110,7 +110,7 @@ export async function decodeZookeeperArchive(
   }
   // Unless padding shows that the log ends here, unreadable transactions may be partly in the
   // snapshot.
-  const isOpenEnded = fuzzEnd === 'at rest' && chainResult?.end === 'open' && !chainResult.settled
+  const isOpenEnded = fuzzEnd === 'at rest' && chainResult?.end === 'open' && !chainResult.isSettled
   if (isOpenEnded) {
     const expected = 'to know which later transactions are partly in this snapshot'
     notes.push({ file, offset: 0, expected, saw: `logs that break off behind ${formatHex(lastZxid)}` })
@@ -121,11 +121,11 @@ export async function decodeZookeeperArchive(
     znodesInLogs: youngTree?.znodes.size,
     znodesAtFuzzEnd,
     largest: sizes.largest,
-    firstZxid: chainResult?.first,
+    firstZxid: chainResult?.firstZxid,
     lastZxid,
     records: chainResult?.records ?? 0,
     exactAt: chainResult && chainResult.end !== 'broken' && !isOpenEnded && lastZxid >= end ? lastZxid : undefined,
-    broken: chainResult?.end === 'broken',
+    hasGap: chainResult?.end === 'broken',
     digest: digestTracker?.verdict ?? 'none',
     notes,
   }

@@ -40,15 +40,15 @@ export type DigestVerdict = 'none' | 'matches' | 'differs' | 'unknown'
 /** Tracks the tree digest along the logs. Pass it the records in order and without a gap. */
 export class DigestTracker {
   verdict: DigestVerdict = 'none'
-  #own: TreeDigestAtZxid | undefined
+  #ownDigest: TreeDigestAtZxid | undefined
 
   /** @param ownDigest the snapshot's digest, if it has one */
   constructor(ownDigest: TreeDigestAtZxid | undefined) {
-    this.#own = ownDigest
+    this.#ownDigest = ownDigest
   }
 
   see(transaction: Transaction): void {
-    const ownDigest = this.#own
+    const ownDigest = this.#ownDigest
     const { zxid, change, digest } = transaction
     if (this.verdict === 'none' && digest) this.verdict = 'unknown'
     if (!ownDigest || zxid < ownDigest.zxid) return
@@ -56,11 +56,11 @@ export class DigestTracker {
     if (this.verdict === 'matches' && zxid !== ownDigest.zxid + 1n) this.verdict = 'unknown'
     // The record of a failed request has no digest.
     if (change.kind === 'error' && !digest && (zxid === ownDigest.zxid || isNextZxid(ownDigest.zxid, zxid))) {
-      this.#own = { zxid, tree: ownDigest.tree }
+      this.#ownDigest = { zxid, tree: ownDigest.tree }
       return
     }
     const isSame = this.verdict === 'matches' || matchesLeaderDigest(ownDigest, transaction)
-    this.#own = isSame ? getDigestAfterTransaction(transaction) : undefined
-    if (this.verdict !== 'none') this.verdict = this.#own ? 'matches' : isSame === false ? 'differs' : 'unknown'
+    this.#ownDigest = isSame ? getDigestAfterTransaction(transaction) : undefined
+    if (this.verdict !== 'none') this.verdict = this.#ownDigest ? 'matches' : isSame === false ? 'differs' : 'unknown'
   }
 }

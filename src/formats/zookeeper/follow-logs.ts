@@ -9,19 +9,19 @@ import { decodeTransactionLog, type LogEnd, type LogRecord } from './transaction
 
 export interface TransactionLogContinuity {
   /** The last transaction reached without a gap, or the zxid of the base. */
-  readonly last: bigint
+  readonly lastZxid: bigint
   /** The first transaction after the base snapshot. */
-  readonly first: bigint | undefined
+  readonly firstZxid: bigint | undefined
   /** The number of records after the base snapshot. */
   readonly records: number
   /**
-   * How the logs end. `clean`: padding proves that nothing is lost after `last`. `open`: the newest log ends like a
+   * How the logs end. `clean`: padding proves that nothing is lost after `lastZxid`. `open`: the newest log ends like a
    * copy of a live one or was not read to its end, or no log reaches the base. `broken`: something is missing.
    */
   readonly end: 'clean' | 'open' | 'broken'
   readonly since35: boolean
   /** True if the logs reach a transaction that is too late to be partly in the snapshot, going by `settledAfter`. */
-  readonly settled: boolean
+  readonly isSettled: boolean
   readonly notes: readonly DamageNote[]
 }
 
@@ -41,7 +41,7 @@ export interface ReadLogsUntilGapOptions {
 export async function readTransactionLogsUntilGap(options: ReadLogsUntilGapOptions): Promise<TransactionLogContinuity> {
   const chain = new LogChainReader(options)
   for (const log of options.logs) {
-    if (chain.broken || chain.finished) break
+    if (chain.hasGap || chain.isFinished) break
     await chain.read(log, options.open(log.file))
   }
   return chain.result()
@@ -56,19 +56,19 @@ export class LogChainReader {
   readonly #onRecord: ReadLogsUntilGapOptions['onRecord']
   readonly #notes: DamageNote[] = []
   readonly #recent = new RecentTransactions()
-  #last: bigint
-  #seen: bigint | undefined
-  #first: bigint | undefined
+  #lastZxid: bigint
+  #seenZxid: bigint | undefined
+  #firstZxid: bigint | undefined
   #records = 0
   #since35 = false
-  #settled = false
+  #isSettled = false
   #end: LogEnd['kind'] | undefined
-  broken = false
-  finished = false
+  hasGap = false
+  isFinished = false
 
   constructor({ base, upTo, settledAfter, onTransaction, onRecord }: Omit<ReadLogsUntilGapOptions, 'logs' | 'open'>) {
     this.#base = base
-    this.#last = base
+    this.#lastZxid = base
     this.#upTo = upTo
     this.#settledAfter = settledAfter ?? Number.POSITIVE_INFINITY
     this.#onTransaction = onTransaction
@@ -77,8 +77,8 @@ export class LogChainReader {
 
   async read(log: LogFileInfo, bytes: AsyncIterable<Uint8Array>): Promise<void> {
     // The first log may begin before the base; every later one must continue the one before.
-    const startsInBase = this.#seen === undefined && log.zxid <= this.#base
-    const reachedZxid = this.#seen ?? this.#base
+    const startsInBase = this.#seenZxid === undefined && log.zxid <= this.#base
+    const reachedZxid = this.#seenZxid ?? this.#base
     if (!startsInBase && !isNextZxid(reachedZxid, log.zxid) && !this.#recent.has(log.zxid)) {
       this.#break(
         log.file,
@@ -96,53 +96,53 @@ export class LogChainReader {
       }
       for (const record of part.records) {
         this.#take(log, record, firstOfFile)
-        if (this.broken || this.finished) return
+        if (this.hasGap || this.isFinished) return
         firstOfFile = false
       }
     }
   }
 
   result(): TransactionLogContinuity {
-    const reachesBase = this.#seen !== undefined && this.#seen >= this.#base
+    const reachesBase = this.#seenZxid !== undefined && this.#seenZxid >= this.#base
     const nothingEver = this.#base === 0n && this.#end === undefined
     const isClean = nothingEver || (this.#end === 'padding' && reachesBase)
     return {
-      last: this.#last,
-      first: this.#first,
+      lastZxid: this.#lastZxid,
+      firstZxid: this.#firstZxid,
       records: this.#records,
-      end: this.broken ? 'broken' : isClean ? 'clean' : 'open',
+      end: this.hasGap ? 'broken' : isClean ? 'clean' : 'open',
       since35: this.#since35,
-      settled: this.#settled,
+      isSettled: this.#isSettled,
       notes: this.#notes,
     }
   }
 
   #take(log: LogFileInfo, { offset, transaction }: LogRecord, firstOfFile: boolean): void {
     const { zxid } = transaction
-    const reachedZxid = firstOfFile ? undefined : this.#seen
+    const reachedZxid = firstOfFile ? undefined : this.#seenZxid
     if (firstOfFile && zxid !== log.zxid) {
       this.#break(log.file, offset, `${formatHex(log.zxid)}, as its name says`, formatHex(zxid))
       return
     }
-    const behind = this.#seen !== undefined && zxid <= this.#seen
-    if (behind && this.#recent.holds(transaction)) return // This duplicate was already applied when it first appeared.
-    if ((reachedZxid !== undefined || behind) && !isNextZxid(this.#seen ?? zxid, zxid)) {
-      this.#break(log.file, offset, `transaction ${formatHex((this.#seen ?? 0n) + 1n)}`, formatHex(zxid))
+    const isOld = this.#seenZxid !== undefined && zxid <= this.#seenZxid
+    if (isOld && this.#recent.holds(transaction)) return // This duplicate was already applied when it first appeared.
+    if ((reachedZxid !== undefined || isOld) && !isNextZxid(this.#seenZxid ?? zxid, zxid)) {
+      this.#break(log.file, offset, `transaction ${formatHex((this.#seenZxid ?? 0n) + 1n)}`, formatHex(zxid))
       return
     }
     if (this.#upTo !== undefined && zxid > this.#upTo) {
-      this.finished = true
+      this.isFinished = true
       return
     }
-    this.#seen = zxid
+    this.#seenZxid = zxid
     this.#recent.add(transaction)
     this.#since35 ||= transaction.since35
     this.#onRecord?.(transaction)
     if (zxid <= this.#base) return
-    this.#first ??= zxid
-    this.#last = zxid
+    this.#firstZxid ??= zxid
+    this.#lastZxid = zxid
     this.#records++
-    this.#settled ||= transaction.time > this.#settledAfter
+    this.#isSettled ||= transaction.time > this.#settledAfter
     this.#onTransaction?.(transaction)
   }
 
@@ -150,11 +150,11 @@ export class LogChainReader {
     this.#end = end.kind
     if (end.kind === 'padding' || end.kind === 'bare-end') return
     this.#notes.push({ file, offset: end.offset, expected: end.expected, saw: end.saw })
-    if (end.kind === 'damaged') this.broken = true
+    if (end.kind === 'damaged') this.hasGap = true
   }
 
   #break(file: string, offset: number, expected: string, saw: string): void {
     this.#notes.push({ file, offset, expected, saw })
-    this.broken = true
+    this.hasGap = true
   }
 }

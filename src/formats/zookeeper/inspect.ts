@@ -98,13 +98,13 @@ export async function rebuildAndVerifyZookeeperTree(
     const rules = options.rules ?? (base.since36 || chain.since35 ? '3.6' : '3.4')
     const state = new DataTree(files, base, rules)
     try {
-      await state.build(changedPaths, neededLogs, chain.last)
+      await state.build(changedPaths, neededLogs, chain.lastZxid)
     } catch (error) {
       if (!(error instanceof DamagedFileError)) throw error
       note([error.in(base.snapshot?.file ?? 'the logs')])
       continue
     }
-    const newerSnapshot = snapshots.findLast(snapshot => snapshot.zxid > chain.last)
+    const newerSnapshot = snapshots.findLast(snapshot => snapshot.zxid > chain.lastZxid)
     const lost = newerSnapshot !== undefined && upTo === undefined
     if (lost)
       note([
@@ -112,15 +112,15 @@ export async function rebuildAndVerifyZookeeperTree(
           file: newerSnapshot.file,
           offset: 0,
           expected: `logs up to ${formatHex(newerSnapshot.zxid)}`,
-          saw: `up to ${formatHex(chain.last)}`,
+          saw: `up to ${formatHex(chain.lastZxid)}`,
         },
       ])
     return {
-      claim: chain.end === 'broken' || lost || (upTo !== undefined && chain.last < upTo) ? 'up-to-damage' : 'exact',
-      zxid: chain.last,
+      claim: chain.end === 'broken' || lost || (upTo !== undefined && chain.lastZxid < upTo) ? 'up-to-damage' : 'exact',
+      zxid: chain.lastZxid,
       base: base.snapshot?.file,
       transactions: chain.records,
-      firstTransaction: chain.first,
+      firstTransaction: chain.firstZxid,
       notes,
       state,
     }
@@ -197,18 +197,18 @@ export async function* iterateIntactSnapshotsNewestFirst(
 /** Returns the reason why the tree might not be the state at the end of the logs, if there is one. */
 function findReasonForDoubt(base: BaseSnapshot, chain: TransactionLogContinuity): DamageNote | undefined {
   const file = base.snapshot?.file ?? 'the logs'
-  const reached = `logs up to ${formatHex(chain.last)}`
+  const reached = `logs up to ${formatHex(chain.lastZxid)}`
   if (!base.snapshot && chain.records === 0)
     return { file, offset: 0, expected: 'a snapshot, or the first transaction', saw: 'neither' }
   const end = maxZxid(base.fuzzEnd ?? 0n, base.latestSeen)
-  if (chain.last < end)
+  if (chain.lastZxid < end)
     return { file, offset: 0, expected: `logs up to ${formatHex(end)}, which is partly in this snapshot`, saw: reached }
-  if (base.fuzzEnd !== undefined || chain.end === 'clean' || chain.settled) return undefined
+  if (base.fuzzEnd !== undefined || chain.end === 'clean' || chain.isSettled) return undefined
   return {
     file,
     offset: 0,
     expected: 'to know which later transactions are partly in this snapshot (say --fuzz-end, if you know)',
-    saw: `no later snapshot before ${formatHex(chain.last)}, where the logs break off`,
+    saw: `no later snapshot before ${formatHex(chain.lastZxid)}, where the logs break off`,
   }
 }
 

@@ -12,23 +12,23 @@ export type ByteString = string
 export class JuteReader {
   readonly bytes: Buffer
   readonly end: number
-  at: number
+  pos: number
   readonly #origin: number
 
   /** Reads `bytes[start, end)`; `origin` is the file's offset of `bytes[0]`. */
   constructor(bytes: Buffer, start = 0, end = bytes.length, origin = 0) {
     this.bytes = bytes
-    this.at = start
+    this.pos = start
     this.end = end
     this.#origin = origin
   }
 
   get left(): number {
-    return this.end - this.at
+    return this.end - this.pos
   }
 
   get offset(): number {
-    return this.#origin + this.at
+    return this.#origin + this.pos
   }
 
   int(): number {
@@ -57,30 +57,30 @@ export class JuteReader {
   /** Reads a byte array as a view, not a copy. Null (length -1) and empty are different values. */
   buffer(): Buffer | null {
     const start = this.#counted()
-    return start === -1 ? null : this.bytes.subarray(start, this.at)
+    return start === -1 ? null : this.bytes.subarray(start, this.pos)
   }
 
   string(): ByteString {
     const start = this.#string()
-    return this.bytes.toString('latin1', start, this.at)
+    return this.bytes.toString('latin1', start, this.pos)
   }
 
   /** Like `buffer`, but returns a span, which is cheaper. */
   span(): ByteSpan | null {
     const start = this.#counted()
-    return start === -1 ? null : new ByteSpan(this.bytes, start, this.at)
+    return start === -1 ? null : new ByteSpan(this.bytes, start, this.pos)
   }
 
   /** Like `string`, but returns a span, which is cheaper. */
   text(): ByteSpan {
     const start = this.#string()
-    return new ByteSpan(this.bytes, start, this.at)
+    return new ByteSpan(this.bytes, start, this.pos)
   }
 
   /** Returns a reader for the content of the next buffer field. */
   within(): JuteReader {
     const start = this.#counted()
-    return new JuteReader(this.bytes, start === -1 ? this.at : start, this.at, this.#origin)
+    return new JuteReader(this.bytes, start === -1 ? this.pos : start, this.pos, this.#origin)
   }
 
   /** Reads a vector. Returns null if its count is -1. */
@@ -100,9 +100,9 @@ export class JuteReader {
 
   /** Reads a list of ACL entries. The open ACL is always returned as the same object. */
   acls(): readonly Acl[] | null {
-    const openAclLength = matchOpenAclBytes(this.bytes, this.at, this.end)
+    const openAclLength = matchOpenAclBytes(this.bytes, this.pos, this.end)
     if (openAclLength === 0) return this.vector(() => this.acl())
-    this.at += openAclLength
+    this.pos += openAclLength
     return OPEN_ACL
   }
 
@@ -125,10 +125,10 @@ export class JuteReader {
   }
 
   #pass(count: number, label: string): number {
-    const start = this.at
+    const start = this.pos
     if (count > this.end - start)
       throw new DamagedFileError(this.offset, `${label} of ${count} bytes`, `only ${this.left} more`)
-    this.at = start + count
+    this.pos = start + count
     return start
   }
 }

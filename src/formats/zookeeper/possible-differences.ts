@@ -32,7 +32,7 @@ export async function findZnodesWithDifferentHashes(
   for await (const [key, znode] of oldTree.znodes()) if (wanted(key)) olds.add(fingerprint(key, znode))
   for await (const [key, znode] of newTree.znodes())
     if (wanted(key) && !olds.match(fingerprint(key, znode))) suspect(key, znode)
-  if (olds.unmatched > 0) {
+  if (olds.unmatchedCount > 0) {
     let number = 0 // A tree lists its znodes in the same order each time.
     for await (const [key, znode] of oldTree.znodes()) if (wanted(key) && !olds.isMatched(number++)) suspect(key, znode)
   }
@@ -72,39 +72,39 @@ function writeFixed(target: Buffer, znode: Znode, aclId: number, keyLength: numb
 class Counterparts {
   readonly #slots: BigUint64Array
   readonly #numbers: Uint32Array
-  readonly #matched: Uint8Array
+  readonly #isMatched: Uint8Array
   readonly #mask: number
-  #added = 0
-  unmatched = 0
+  #addedCount = 0
+  unmatchedCount = 0
 
   constructor(capacity: number) {
     const slots = 2 ** Math.ceil(Math.log2(Math.max(2, capacity * 1.34)))
     this.#mask = slots - 1
     this.#slots = new BigUint64Array(2 * slots)
     this.#numbers = new Uint32Array(slots)
-    this.#matched = new Uint8Array(capacity)
+    this.#isMatched = new Uint8Array(capacity)
   }
 
   add(digest: Buffer): void {
     const slot = this.#find(digest)
     this.#slots[2 * slot] = firstOf(digest)
     this.#slots[2 * slot + 1] = digest.readBigUInt64LE(8)
-    this.#numbers[slot] = this.#added++
-    this.unmatched++
+    this.#numbers[slot] = this.#addedCount++
+    this.unmatchedCount++
   }
 
   /** Returns true if the digest is in the table, and marks it as matched. */
   match(digest: Buffer): boolean {
     const slot = this.#find(digest)
     if (this.#slots[2 * slot] === 0n) return false
-    this.#matched[this.#numbers[slot] ?? 0] = 1
-    this.unmatched--
+    this.#isMatched[this.#numbers[slot] ?? 0] = 1
+    this.unmatchedCount--
     return true
   }
 
   /** True if the digest that was added at index `number` has been matched. */
   isMatched(number: number): boolean {
-    return this.#matched[number] === 1
+    return this.#isMatched[number] === 1
   }
 
   /** Returns the digest's slot, or the free slot where it belongs. */

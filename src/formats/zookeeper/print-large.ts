@@ -51,9 +51,9 @@ async function* sortedRanges(
   const changedByRange = changedIn(state, rangeOf, isWanted)
   for (let range = 0; range <= cuts.length; range++) {
     rangeBuffer.clear()
-    for await (const { first, znodes, acls } of state.snapshot()) {
+    for await (const { firstIndex, znodes, acls } of state.snapshot()) {
       for (const [index, znode] of znodes.entries()) {
-        const position = first + index
+        const position = firstIndex + index
         if (state.isHeld(position)) continue
         if (range === 0) ranges[position] = isWanted(znode.key) ? rangeOf(znodeKeyToPath(znode.key)) : NOT_WANTED
         if (ranges[position] === range) rangeBuffer.keep(znode, state.childrenAt(position), acls)

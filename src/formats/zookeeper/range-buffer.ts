@@ -12,22 +12,22 @@ const CHILDREN_BYTES = 4
 export class ZnodeRangeBuffer {
   /** These blocks are reused for the next range. */
   readonly #blocks: Buffer[] = []
-  readonly #large: Buffer[] = []
+  readonly #largeBuffers: Buffer[] = []
   /**
    * The position of each znode: its block's number times BLOCK_BYTES, plus its offset. A negative value refers to an
    * entry of #large.
    */
   #places: number[] = []
   #block = 0
-  #at = 0
+  #offset = 0
   #inByteOrder = true
   #acls: AclTable = new Map()
 
   clear(): void {
     this.#places = []
-    this.#large.length = 0
+    this.#largeBuffers.length = 0
     this.#block = 0
-    this.#at = 0
+    this.#offset = 0
     this.#inByteOrder = true
   }
 
@@ -40,19 +40,19 @@ export class ZnodeRangeBuffer {
       const ownBuffer = Buffer.allocUnsafeSlow(size)
       ownBuffer.writeUInt32BE(children)
       znode.copyTo(ownBuffer, CHILDREN_BYTES)
-      this.#places.push(-this.#large.push(ownBuffer))
+      this.#places.push(-this.#largeBuffers.push(ownBuffer))
       return
     }
-    if (this.#at + size > BLOCK_BYTES) {
+    if (this.#offset + size > BLOCK_BYTES) {
       this.#block++
-      this.#at = 0
+      this.#offset = 0
     }
     const block = this.#blocks[this.#block] ?? Buffer.allocUnsafeSlow(BLOCK_BYTES)
     this.#blocks[this.#block] = block
-    block.writeUInt32BE(children, this.#at)
-    znode.copyTo(block, this.#at + CHILDREN_BYTES)
-    this.#places.push(this.#block * BLOCK_BYTES + this.#at)
-    this.#at += size
+    block.writeUInt32BE(children, this.#offset)
+    znode.copyTo(block, this.#offset + CHILDREN_BYTES)
+    this.#places.push(this.#block * BLOCK_BYTES + this.#offset)
+    this.#offset += size
   }
 
   /** Yields the znodes sorted by path. */
@@ -87,7 +87,7 @@ export class ZnodeRangeBuffer {
   }
 
   #bufferOf(address: number): Buffer {
-    const buffer = address < 0 ? this.#large[-address - 1] : this.#blocks[Math.floor(address / BLOCK_BYTES)]
+    const buffer = address < 0 ? this.#largeBuffers[-address - 1] : this.#blocks[Math.floor(address / BLOCK_BYTES)]
     if (!buffer) throw new RangeError(`nothing is held at ${address}`)
     return buffer
   }

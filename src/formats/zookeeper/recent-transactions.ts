@@ -14,11 +14,11 @@ export class RecentTransactions {
   readonly #cxids = new Int32Array(remembered)
   readonly #times = new Float64Array(remembered)
   readonly #kinds: string[] = []
-  #next = 0
+  #nextIndex = 0
 
   add({ zxid, session, cxid, time, change }: Transaction): void {
-    const slot = this.#next
-    this.#next = (slot + 1) % remembered
+    const slot = this.#nextIndex
+    this.#nextIndex = (slot + 1) % remembered
     this.#zxids[slot] = zxid
     this.#sessions[slot] = session
     this.#cxids[slot] = cxid

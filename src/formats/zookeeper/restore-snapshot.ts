@@ -27,7 +27,7 @@ export type SupportedZnodeKinds = 'none' | 'containers' | 'containers-and-ttl'
 export interface RestoreSnapshotOptions {
   /** The epoch of the restore snapshot. No zxid in the snapshot is greater than this epoch with counter 0. */
   readonly epoch: bigint
-  readonly own: readonly ZnodeAddedByRestore[]
+  readonly addedZnodes: readonly ZnodeAddedByRestore[]
   /** The creation time of the added znodes, in ms. */
   readonly now: number
   readonly marks: SupportedZnodeKinds
@@ -39,7 +39,7 @@ export interface RestoreSnapshotOptions {
   /** Znodes to leave out, with all below them. */
   readonly leaveOut?: readonly string[]
   /** Data that replaces the backup's. A znode that the backup lacks is added, with the ACL of its parent. */
-  readonly edited?: ReadonlyMap<string, Buffer | null>
+  readonly dataByPath?: ReadonlyMap<string, Buffer | null>
 }
 
 /** The numbers of znodes that a restore leaves out, keeps, or may make persistent. */
@@ -94,11 +94,11 @@ async function* restoreSnapshotZnodes(
   state: DataTree,
   options: RestoreSnapshotOptions,
 ): AsyncGenerator<readonly (readonly [string, Znode])[]> {
-  const { edited = new Map<string, Buffer | null>() } = options
+  const { dataByPath = new Map<string, Buffer | null>() } = options
   const leaveOut = new Set(options.leaveOut)
   /** The edited znodes and their ancestors, each with its ACL once it is in the snapshot. */
   const acls = new Map<string, readonly Acl[] | undefined>([['', OPEN_ACL]])
-  for (const path of edited.keys())
+  for (const path of dataByPath.keys())
     for (let key = path; !acls.has(key); key = getParentKey(key)) acls.set(key, undefined)
   for await (const batch of state.parentsFirst()) {
     const znodes = kept(batch, state.rules, leaveOut, options)
@@ -109,16 +109,16 @@ async function* restoreSnapshotZnodes(
   yield addedKeys.map(key => {
     const acl = acls.get(getParentKey(key)) ?? OPEN_ACL
     acls.set(key, acl)
-    return [key, { ...ownZnode({ data: edited.get(key) ?? null, children: 0 }, options), acl }] as const
+    return [key, { ...ownZnode({ data: dataByPath.get(key) ?? null, children: 0 }, options), acl }] as const
   })
-  yield options.own.map(znode => [znode.path, ownZnode(znode, options)] as const)
+  yield options.addedZnodes.map(znode => [znode.path, ownZnode(znode, options)] as const)
 }
 
 function kept(
   batch: readonly (readonly [string, Znode])[],
   rules: ReplayRulesVersion,
   leaveOut: ReadonlySet<string>,
-  { marks, config, edited }: RestoreSnapshotOptions,
+  { marks, config, dataByPath }: RestoreSnapshotOptions,
 ): readonly (readonly [string, Znode])[] {
   return batch
     .filter(([key, { ephemeralOwner }]) => !isOwn(key) && !isEphemeral(ephemeralOwner, rules))
@@ -126,7 +126,7 @@ function kept(
     .map(entry => {
       const [key, znode] = entry
       if (config && key === '/zookeeper/config') return [key, { ...znode, data: config }] as const
-      const data = edited?.get(key)
+      const data = dataByPath?.get(key)
       if (data !== undefined) return [key, { ...znode, data, ephemeralOwner: 0n }] as const
       if (znode.ephemeralOwner === 0n || knows(marks, znode.ephemeralOwner)) return entry
       return [key, { ...znode, ephemeralOwner: 0n }] as const

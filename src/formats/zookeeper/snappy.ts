@@ -14,18 +14,18 @@ const LARGEST_BLOCK = 64 * 1024 * 1024
 export async function* decompressSnappyStream(compressed: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   const window = new BufferedStreamReader(compressed)
   try {
-    if (!(await window.fill(HEADER_BYTES)) || !window.bytes.subarray(window.at, window.at + 8).equals(MAGIC)) {
+    if (!(await window.fill(HEADER_BYTES)) || !window.bytes.subarray(window.offset, window.offset + 8).equals(MAGIC)) {
       throw new DamagedFileError(0, 'the header of a snappy-java stream', window.bytes.subarray(0, 8).toString('hex'))
     }
     window.take(HEADER_BYTES)
     while (await window.fill(4)) {
-      const length = window.bytes.readInt32BE(window.at)
+      const length = window.bytes.readInt32BE(window.offset)
       const start = window.position
       if (length <= 0 || length > LARGEST_BLOCK)
         throw new DamagedFileError(start, 'the length of a block', String(length))
       if (!(await window.fill(4 + length)))
         throw new DamagedFileError(start, `a block of ${length} bytes`, 'the end of the file')
-      yield unsnappyBlock(window.bytes.subarray(window.at + 4, window.at + 4 + length), start)
+      yield unsnappyBlock(window.bytes.subarray(window.offset + 4, window.offset + 4 + length), start)
       window.take(4 + length)
     }
     if (window.available > 0)

@@ -64,16 +64,16 @@ export async function* decodeSnapshot(bytes: AsyncIterable<Uint8Array>): AsyncGe
 
 async function header(window: BufferedStreamReader): Promise<void> {
   await want(window, FILE_HEADER_BYTES, 'the header of a snapshot')
-  const magic = window.bytes.readInt32BE(window.at)
+  const magic = window.bytes.readInt32BE(window.offset)
   if (magic !== SNAPSHOT_MAGIC) throw new DamagedFileError(0, 'ZKSN, the mark of a snapshot', formatHex(magic >>> 0))
-  const version = window.bytes.readInt32BE(window.at + 4)
+  const version = window.bytes.readInt32BE(window.offset + 4)
   if (version !== FORMAT_VERSION) throw new DamagedFileError(4, `format version ${FORMAT_VERSION}`, String(version))
   window.take(FILE_HEADER_BYTES)
 }
 
 async function sessions(window: BufferedStreamReader): Promise<Session[]> {
   const sessionList: Session[] = []
-  for (let remaining = await count(window, 'a count of sessions'); remaining > 0; remaining--) {
+  for (let remainingCount = await count(window, 'a count of sessions'); remainingCount > 0; remainingCount--) {
     const jute = await reader(window, 12, 'a session')
     sessionList.push({ id: jute.unsignedLong(), timeoutMs: jute.int() })
     window.take(12)
@@ -105,12 +105,12 @@ async function someZnodes(window: BufferedStreamReader): Promise<{ znodes: Snaps
       if (znodes.length > 0) return { znodes, ended: false }
       await want(window, 4, 'a path')
     }
-    const pathLength = readInt32BE(window.bytes, window.at)
+    const pathLength = readInt32BE(window.bytes, window.offset)
     checkLength(window.position, pathLength, 0, 'the length of a path')
     const dataAt = 4 + pathLength
     if (pathLength === 1) {
       await want(window, 5, 'a path')
-      if (window.bytes[window.at + 4] === 0x2f) {
+      if (window.bytes[window.offset + 4] === 0x2f) {
         window.take(5)
         return { znodes, ended: true }
       }
@@ -119,7 +119,7 @@ async function someZnodes(window: BufferedStreamReader): Promise<{ znodes: Snaps
       if (znodes.length > 0) return { znodes, ended: false }
       await want(window, dataAt + 4, 'a path and the length of its data')
     }
-    const dataLength = readInt32BE(window.bytes, window.at + dataAt)
+    const dataLength = readInt32BE(window.bytes, window.offset + dataAt)
     checkLength(window.position + dataAt, dataLength, -1, 'the length of data')
     const dataEnd = dataAt + 4 + Math.max(dataLength, 0)
     const size = dataEnd + 8 + PERSISTED_STAT_BYTES
@@ -127,14 +127,14 @@ async function someZnodes(window: BufferedStreamReader): Promise<{ znodes: Snaps
       if (znodes.length > 0) return { znodes, ended: false }
       await want(window, size, 'a znode')
     }
-    if (pathLength > 0 && window.bytes[window.at + 4] !== 0x2f) {
+    if (pathLength > 0 && window.bytes[window.offset + 4] !== 0x2f) {
       throw new DamagedFileError(
         window.position + 4,
         'a path that starts with /',
-        formatHex(window.bytes[window.at + 4] ?? 0),
+        formatHex(window.bytes[window.offset + 4] ?? 0),
       )
     }
-    const start = window.at
+    const start = window.offset
     znodes.push(new SnapshotZnode(window.bytes, start, start + dataAt, start + dataEnd))
     window.take(size)
   }
@@ -176,14 +176,14 @@ async function digestSection(window: BufferedStreamReader): Promise<Omit<Snapsho
 
 /** Verifies a seal: the Adler-32 of all preceding bytes as a long, followed by the string "/". */
 async function seal(window: BufferedStreamReader, label: string): Promise<void> {
-  const wanted = BigInt(window.checksum())
+  const computedSum = BigInt(window.checksum())
   const offset = window.position
   const jute = await reader(window, 13, label)
   const storedSum = jute.unsignedLong()
-  if (storedSum !== wanted)
-    throw new DamagedFileError(offset, `${label}: checksum ${formatHex(wanted)}`, formatHex(storedSum))
+  if (storedSum !== computedSum)
+    throw new DamagedFileError(offset, `${label}: checksum ${formatHex(computedSum)}`, formatHex(storedSum))
   const markerLength = jute.int()
-  if (markerLength !== 1 || jute.bytes[jute.at] !== 0x2f)
+  if (markerLength !== 1 || jute.bytes[jute.pos] !== 0x2f)
     throw new DamagedFileError(offset + 8, `${label}: the mark "/"`, 'other bytes')
   window.take(13)
 }
@@ -200,14 +200,14 @@ async function string(window: BufferedStreamReader, label: string): Promise<Byte
   const length = (await reader(window, 4, label)).int()
   checkLength(window.position, length, 0, `the length of ${label}`)
   await want(window, 4 + length, label)
-  const text = window.bytes.toString('latin1', window.at + 4, window.at + 4 + length)
+  const text = window.bytes.toString('latin1', window.offset + 4, window.offset + 4 + length)
   window.take(4 + length)
   return text
 }
 
 async function reader(window: BufferedStreamReader, bytes: number, label: string): Promise<JuteReader> {
   await want(window, bytes, label)
-  return new JuteReader(window.bytes, window.at)
+  return new JuteReader(window.bytes, window.offset)
 }
 
 async function want(window: BufferedStreamReader, bytes: number, label: string): Promise<void> {

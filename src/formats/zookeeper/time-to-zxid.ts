@@ -10,15 +10,15 @@ export interface TransactionTimeline {
   /** The zxid of the first state that can be verified. Earlier transactions are partly in the snapshot. */
   readonly earliest: bigint
   readonly earliestTime: number | undefined
-  readonly last: bigint
+  readonly lastZxid: bigint
   readonly lastTime: number | undefined
   /** The last transaction up to `upTo`, and its time in ms. */
-  readonly asked: { readonly zxid: bigint; readonly time: number | undefined }
+  readonly targetPoint: { readonly zxid: bigint; readonly time: number | undefined }
   /**
-   * Two candidates for the state at `moment`: the transaction before the first later one, and the last of all that are
+   * Two candidates for the state at `timeMs`: the transaction before the first later one, and the last of all that are
    * not later. They differ if a clock stepped back.
    */
-  readonly before: readonly [strict: bigint, loose: bigint]
+  readonly candidates: readonly [strict: bigint, loose: bigint]
 }
 
 export interface TimelineQuery {
@@ -26,13 +26,13 @@ export interface TimelineQuery {
   readonly fuzzEnd: bigint
   readonly upTo: bigint | undefined
   /** The time to look up, in ms. */
-  readonly moment: number | undefined
+  readonly timeMs: number | undefined
 }
 
 /** Scans the logs of a copy with one snapshot, such as a backup. @throws DamagedFileError, or any error from reading */
 export async function readTransactionTimeline(
   files: ZookeeperDataFiles,
-  { fuzzEnd, upTo, moment }: TimelineQuery,
+  { fuzzEnd, upTo, timeMs }: TimelineQuery,
 ): Promise<TransactionTimeline> {
   const { snapshots, logs } = parseDataFileNames(files.names)
   const snapshot = snapshots.at(-1)
@@ -43,7 +43,7 @@ export async function readTransactionTimeline(
   const settledAfter = checkResult?.settledAfter ?? Number.POSITIVE_INFINITY
   let earliestPoint: { zxid: bigint; time: number | undefined } | undefined
   let lastPoint: { zxid: bigint; time: number | undefined } = { zxid: base, time: undefined }
-  let asked = lastPoint
+  let targetPoint = lastPoint
   let strict = base
   let looseZxid = base
   let isPast = false
@@ -51,11 +51,11 @@ export async function readTransactionTimeline(
     const isSettled = checkResult?.recordedEnd === undefined ? time > settledAfter : zxid >= end
     if (!earliestPoint && (isSettled || zxid >= fuzzEnd)) earliestPoint = { zxid: maxZxid(zxid, end), time }
     lastPoint = { zxid, time }
-    if (upTo === undefined || zxid <= upTo) asked = lastPoint
-    if (moment === undefined) return
-    isPast ||= time > moment
+    if (upTo === undefined || zxid <= upTo) targetPoint = lastPoint
+    if (timeMs === undefined) return
+    isPast ||= time > timeMs
     if (!isPast) strict = zxid
-    if (time <= moment) looseZxid = zxid
+    if (time <= timeMs) looseZxid = zxid
   }
   await readTransactionLogsUntilGap({
     base,
@@ -66,9 +66,9 @@ export async function readTransactionTimeline(
   return {
     earliest: earliestPoint?.zxid ?? fuzzEnd,
     earliestTime: earliestPoint?.time,
-    last: lastPoint.zxid,
+    lastZxid: lastPoint.zxid,
     lastTime: lastPoint.time,
-    asked,
-    before: [strict, looseZxid],
+    targetPoint,
+    candidates: [strict, looseZxid],
   }
 }

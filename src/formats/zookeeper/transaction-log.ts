@@ -74,9 +74,9 @@ async function findHeaderError(window: BufferedStreamReader): Promise<DamagedFil
   if (!(await window.fill(FILE_HEADER_BYTES))) {
     return new DamagedFileError(0, 'the 16-byte header of a transaction log', `a file of ${window.available} bytes`)
   }
-  const magic = window.bytes.readUInt32BE(window.at)
+  const magic = window.bytes.readUInt32BE(window.offset)
   if (magic !== LOG_MAGIC) return new DamagedFileError(0, 'ZKLG, the mark of a transaction log', formatHex(magic))
-  const version = window.bytes.readInt32BE(window.at + 4)
+  const version = window.bytes.readInt32BE(window.offset + 4)
   if (version !== FORMAT_VERSION) return new DamagedFileError(4, `format version ${FORMAT_VERSION}`, String(version))
   return undefined
 }
@@ -96,8 +96,8 @@ async function someRecords(window: BufferedStreamReader): Promise<SomeRecords> {
       if (!(await window.fill(FRAME_BYTES))) return { records, ended: true }
     }
     const offset = window.position
-    const length = window.view.getInt32(window.at + 8)
-    if (length === 0 && window.view.getBigInt64(window.at) === 0n) return { records, ended: true }
+    const length = window.view.getInt32(window.offset + 8)
+    if (length === 0 && window.view.getBigInt64(window.offset) === 0n) return { records, ended: true }
     const size = FRAME_BYTES + length + 1
     if (length < SMALLEST_BODY || length > MAX_FIELD_BYTES) {
       return { records, trouble: new DamagedFileError(offset + 8, 'the length of a record', String(length)) }
@@ -122,7 +122,7 @@ async function someRecords(window: BufferedStreamReader): Promise<SomeRecords> {
   return { records }
 }
 
-function wholeRecord({ bytes, view, at, position: offset }: BufferedStreamReader, length: number): Transaction {
+function wholeRecord({ bytes, view, offset: at, position: offset }: BufferedStreamReader, length: number): Transaction {
   const start = at + FRAME_BYTES
   const end = start + length
   const mark = bytes[end]
@@ -165,10 +165,10 @@ async function nextWholeRecord(window: BufferedStreamReader): Promise<{ offset: 
   const minBytes = FRAME_BYTES + SMALLEST_BODY + 2
   while (window.available >= minBytes || (await window.fill(minBytes))) {
     window.take(1)
-    const { bytes, at } = window
+    const { bytes, offset } = window
     // The upper half of a checksum is 0, and no record has the checksum 0.
-    if (bytes.readUInt32BE(at) !== 0 || bytes.readUInt32BE(at + 4) === 0) continue
-    const length = bytes.readInt32BE(at + 8)
+    if (bytes.readUInt32BE(offset) !== 0 || bytes.readUInt32BE(offset + 4) === 0) continue
+    const length = bytes.readInt32BE(offset + 8)
     if (length < SMALLEST_BODY || length > MAX_FIELD_BYTES || !(await window.fill(FRAME_BYTES + length + 1))) continue
     try {
       const transaction = wholeRecord(window, length)
@@ -184,10 +184,10 @@ async function zerosOrHole(window: BufferedStreamReader): Promise<LogEnd> {
   const offset = window.position
   let zeroCount = 0
   while (await window.fill(1)) {
-    const chunk = window.bytes.subarray(window.at)
+    const chunk = window.bytes.subarray(window.offset)
     if (!chunk.equals(Buffer.alloc(chunk.length))) {
-      const at = zeroCount + chunk.findIndex(byte => byte !== 0)
-      return { kind: 'hole', offset, expected: 'a record, or zeros to the end', saw: `${at} zeros, then other bytes` }
+      const pos = zeroCount + chunk.findIndex(byte => byte !== 0)
+      return { kind: 'hole', offset, expected: 'a record, or zeros to the end', saw: `${pos} zeros, then other bytes` }
     }
     zeroCount += chunk.length
     window.take(chunk.length)

@@ -136,11 +136,11 @@ function body(jute: JuteReader, type: number, typeAt: number): TxnBody {
 function part(jute: JuteReader): TxnBody {
   const typeAt = jute.offset
   const type = jute.int()
-  const inner = jute.within()
+  const reader = jute.within()
   if (type === TYPE.error) return { kind: 'error' }
-  const change = body(inner, type, typeAt)
-  if (inner.left > 0)
-    throw new DamagedFileError(inner.offset, `the end of a change of type ${type}`, `${inner.left} more bytes`)
+  const change = body(reader, type, typeAt)
+  if (reader.left > 0)
+    throw new DamagedFileError(reader.offset, `the end of a change of type ${type}`, `${reader.left} more bytes`)
   return change
 }
 
@@ -159,7 +159,7 @@ function create(jute: JuteReader): Extract<TxnBody, { kind: 'create' }> {
  * the record's length shows which it is.
  */
 function closeSession(jute: JuteReader): TxnBody {
-  const start = jute.at
+  const start = jute.pos
   if (jute.left > 0) {
     try {
       const paths = jute.vector(() => jute.text())
@@ -172,7 +172,7 @@ function closeSession(jute: JuteReader): TxnBody {
     } catch (error) {
       if (!(error instanceof DamagedFileError)) throw error
     }
-    jute.at = start
+    jute.pos = start
   }
   return { kind: 'closeSession', paths: null }
 }

@@ -15,7 +15,7 @@ export interface ZnodeTree {
   /** The paths of ephemeral znodes, by owning session. */
   readonly ephemerals: Map<bigint, Set<string>>
   /** The first path that was removed although it had children outside the tree. */
-  orphaned: string | undefined
+  orphanedPath: string | undefined
 }
 
 export const CONTAINER_OWNER = 0x8000_0000_0000_0000n
@@ -25,7 +25,7 @@ export const createEmptyTree = (): ZnodeTree => ({
   znodes: new ZnodeTable(),
   sessions: new Map(),
   ephemerals: new Map(),
-  orphaned: undefined,
+  orphanedPath: undefined,
 })
 
 /** The tree of a new server (DataTree's constructor). /zookeeper/config came with 3.5. */
@@ -74,7 +74,7 @@ function removeBelow(tree: ZnodeTree, handle: ZnodeHandle): void {
     if (path.lastSlash === path.start + prefix.length - 1) childrenLeft--
     takeOut(tree, candidate)
   }
-  if (childrenLeft > 0) tree.orphaned ??= key
+  if (childrenLeft > 0) tree.orphanedPath ??= key
 }
 
 function takeOut({ znodes, ephemerals }: ZnodeTree, handle: ZnodeHandle): void {

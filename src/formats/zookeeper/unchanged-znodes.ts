@@ -29,7 +29,7 @@ export class UnchangedZnodeStats {
   #dataBytes = 0
   #ephemerals = 0
   #bytes = 0
-  #sampled = 0
+  #sampleCount = 0
   /** These znodes' share of the tree digest. ZooKeeper 3.4 has no digest. */
   readonly digest = new TreeDigest()
   /** The key of the first znode whose ACL is missing from the snapshot's table. */
@@ -46,9 +46,9 @@ export class UnchangedZnodeStats {
     if (!znode.isOpen && !acls.has(znode.aclId)) this.withoutAcl ??= znode.key
     if (this.#rules === '3.6') this.digest.add(znode.path, znode.dataSpan, znode.statSpan)
     this.#bytes += znode.size + HELD_BYTES
-    if (this.#bytes >= this.#sampled) {
+    if (this.#bytes >= this.#sampleCount) {
       this.#samples.push(znodeKeyToPath(znode.key))
-      this.#sampled = this.#bytes + SAMPLE_BYTES
+      this.#sampleCount = this.#bytes + SAMPLE_BYTES
     }
   }
 

@@ -151,7 +151,7 @@ function time(bytes: Buffer, offset: number, ms: number): void {
 
 /** Joins small pieces, and computes the checksum. */
 class Chunks {
-  #held: Buffer[] = []
+  #buffers: Buffer[] = []
   #bytes = 0
   #sum = 1
 
@@ -160,15 +160,15 @@ class Chunks {
   }
 
   *take(piece: Buffer): Generator<Buffer> {
-    this.#held.push(piece)
+    this.#buffers.push(piece)
     this.#bytes += piece.length
     this.#sum = adler32(piece, 0, piece.length, this.#sum)
     if (this.#bytes >= CHUNK_BYTES) yield* this.rest()
   }
 
   *rest(): Generator<Buffer> {
-    if (this.#bytes > 0) yield Buffer.concat(this.#held)
-    this.#held = []
+    if (this.#bytes > 0) yield Buffer.concat(this.#buffers)
+    this.#buffers = []
     this.#bytes = 0
   }
 }

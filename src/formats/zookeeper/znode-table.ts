@@ -47,7 +47,7 @@ export class ZnodeTable {
   /** The arena address of each handle. 0 means that the handle is free. */
   #places = new Uint32Array(1024)
   #handles = 1
-  readonly #free: ZnodeHandle[] = []
+  readonly #freeHandles: ZnodeHandle[] = []
   #keyBytes = Buffer.allocUnsafeSlow(1024)
 
   get size(): number {
@@ -121,7 +121,7 @@ export class ZnodeTable {
     this.#index.remove(handle, hashPath(bytes, start, end))
     this.#arena.release(this.#places[handle] ?? 0, this.#get(handle, CAPACITY))
     this.#places[handle] = 0
-    this.#free.push(handle)
+    this.#freeHandles.push(handle)
   }
 
   key(handle: ZnodeHandle): string {
@@ -227,7 +227,7 @@ export class ZnodeTable {
   }
 
   #new(path: ByteSpan, data: ByteSpan | null, hash: number): ZnodeHandle {
-    const handle = this.#free.pop() ?? this.#handles++
+    const handle = this.#freeHandles.pop() ?? this.#handles++
     if (handle >= this.#places.length) {
       const oldPlaces = this.#places
       this.#places = new Uint32Array(2 * oldPlaces.length)

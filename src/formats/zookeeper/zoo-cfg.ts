@@ -28,7 +28,7 @@ export interface ZooCfgServer {
   readonly clientHost: string | undefined
   readonly clientPort: number | undefined
   /** The whole line, as a server writes it. */
-  readonly written: string
+  readonly line: string
 }
 
 /** Parses the lines `server.N=HOST:2888:3888[|…][:observer][;[HOST:]2181]`, and sorts them by id. */
@@ -48,7 +48,7 @@ export function parseZooCfgServers(settings: ZooSettings): readonly ZooCfgServer
       const id = Number(key.slice('server.'.length))
       const weight = Number(settings.get(`weight.${id}`) ?? 1)
       return {
-        written: `${key}=${peer.trim()}${role}${clientPort ? `;${clientHost ?? '0.0.0.0'}:${clientPort}` : ''}`,
+        line: `${key}=${peer.trim()}${role}${clientPort ? `;${clientHost ?? '0.0.0.0'}:${clientPort}` : ''}`,
         id,
         host: normalizeHost(/^(\[[^\]]*\]|[^:]*)/.exec(peer)?.[0] ?? ''),
         quorumPort: Number(quorumPort),

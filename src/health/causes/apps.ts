@@ -22,17 +22,17 @@ const appsLostRule: DiagnosisRule = {
         return [
           { says, next: [suggest`unless it was meant to go, restore what is missing:  ${restore} --only marathon`] },
         ]
-      const next = [suggest`look for a backup that can, in each store:  dcosctl backup list`]
-      return [{ says: `${says} That backup can't restore them.`, next }]
+      const suggestions = [suggest`look for a backup that can, in each store:  dcosctl backup list`]
+      return [{ says: `${says} That backup can't restore them.`, next: suggestions }]
     }
     // Restore Marathon's znodes so that it adopts the old tasks. Recreated apps would run beside them.
     const masterNames = masters.map(({ name }) => name)
-    const next = [
+    const suggestions = [
       suggest`unless they were meant to go, stop Marathon:  ${buildSudoExecCommand(masterNames, shell`systemctl stop ${dcosUnits.marathon}`)}`,
       suggest`then restore its znodes:  ${restore} --only path:/marathon --how overwrite`,
       suggest`then start it:  ${buildSudoExecCommand(masterNames, shell`systemctl start ${dcosUnits.marathon}`)}`,
     ]
-    return [{ says, next }]
+    return [{ says, next: suggestions }]
   },
 }
 
@@ -47,7 +47,7 @@ const tasksFailingRule: DiagnosisRule = {
     const newestBackup = getQueryValueIfAnswered(backup)?.newest?.backup
     if (findSymptoms(evidence).size > 0) return []
     const recentFailures = taskFailures.filter(
-      ({ at, message }) => message !== '' && now.getTime() - Date.parse(at) < maxTaskFailureAgeMs,
+      ({ time, message }) => message !== '' && now.getTime() - Date.parse(time) < maxTaskFailureAgeMs,
     )
     return [...Map.groupBy(recentFailures, ({ message }) => message)].map(([message, group]) => {
       const hosts = formatShortList([...new Set(group.map(({ host }) => host))])
@@ -103,10 +103,10 @@ export const backupShrunkRule = {
   find({ backup }: Pick<ClusterEvidence, 'backup'>): readonly CauseFoundByRule[] {
     const { shrunk } = getQueryValueIfAnswered(backup) ?? {}
     if (!shrunk) return []
-    const says = `The newest backup may hold damage: it has ${shrunk.says}, the last one without it.`
+    const message = `The newest backup may hold damage: it has ${shrunk.says}, the last one without it.`
     return [
       {
-        says,
+        says: message,
         next: [
           suggest`see what is missing:  dcosctl backup diff ${shrunk.before}`,
           suggest`then, when nothing is, take a backup:  dcosctl backup`,

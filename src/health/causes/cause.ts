@@ -21,8 +21,8 @@ import {
 import type { HealthCheckResult } from '../health-check.ts'
 import type { RunningStepsAndOutdatedAgents } from '../steps-and-outdated-agents.ts'
 
-/** Evidence from one node. `ahead` is the minimum and maximum number of seconds that its clock is ahead of ours. */
-export type NodeEvidenceWithClockOffset = NodeDiagnostics & { readonly ahead?: readonly [number, number] }
+/** Evidence from one node. `clockSkew` is the minimum and maximum number of seconds that its clock is ahead of ours. */
+export type NodeEvidenceWithClockOffset = NodeDiagnostics & { readonly clockSkew?: readonly [number, number] }
 
 /** The run that holds the lock. */
 export interface RunEvidence extends Pick<DiagnosedCause, 'says' | 'next'> {
@@ -56,10 +56,10 @@ export interface ClusterEvidence extends ClusterQueryResults, Omit<HostEvidence,
   readonly unhealthyEtcd?: NodeName | undefined
   readonly frameworks?: RegisteredFrameworks | undefined
   /** The name of the run that holds the lock, if a process is still executing it. */
-  readonly followed?: string | undefined
+  readonly activeRun?: string | undefined
   readonly steps?: RunningStepsAndOutdatedAgents['steps']
   readonly behind?: RunningStepsAndOutdatedAgents['behind'] | undefined
-  readonly here: {
+  readonly localHost: {
     readonly host: string
     /** The schedule of backups in the cluster file. */
     readonly cron: string | undefined
@@ -69,7 +69,7 @@ export interface ClusterEvidence extends ClusterQueryResults, Omit<HostEvidence,
   readonly znodes?: number | undefined
   readonly zxid?: string | undefined
   /** The znode counts of ZooKeeper's members, compared with each other. */
-  readonly compared?: MemberComparisonResult | undefined
+  readonly comparison?: MemberComparisonResult | undefined
   /** The outcome of the last backup on this host. */
   readonly lastTry?: LastBackupRecord['ended'] | undefined
 }
@@ -100,18 +100,18 @@ export interface UnhealthyUnit extends SystemdUnitDiagnostics {
   readonly node: NodeName
   readonly symptom: Symptom
   /** The service and node for messages, such as `ZooKeeper on m2`. */
-  readonly who: string
+  readonly label: string
 }
 
 export const formatServiceOnNodes = ({ service }: SystemdUnitDiagnostics, nodes: readonly NodeName[]): string =>
   `${services[service][1]} on ${nodes.length > 5 ? `${nodes[0]} and ${nodes.length - 1} other nodes` : formatFullList(nodes)}`
 
 /** Returns the systemd units of services whose symptoms are not explained yet. */
-export const findUnhealthyUnits = (evidence: HostEvidence, open: ReadonlySet<Symptom>): readonly UnhealthyUnit[] =>
+export const findUnhealthyUnits = (evidence: HostEvidence, symptoms: ReadonlySet<Symptom>): readonly UnhealthyUnit[] =>
   listInspectedNodes(evidence).flatMap(({ node, units }) =>
     units.flatMap(unit => {
       const symptom: Symptom = `${services[unit.service][0]}:${node}`
-      return open.has(symptom) ? [{ ...unit, node, symptom, who: formatServiceOnNodes(unit, [node]) }] : []
+      return symptoms.has(symptom) ? [{ ...unit, node, symptom, label: formatServiceOnNodes(unit, [node]) }] : []
     }),
   )
 

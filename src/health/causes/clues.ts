@@ -141,7 +141,7 @@ async function fetchRecentErrors(
   args: readonly string[],
 ): Promise<readonly (RecentError & { readonly node: NodeName })[]> {
   const options = { purpose: 'reading its recent errors', args, timeoutMs: 10_000, maxBytes: 1024 * 1024 }
-  const output = await runAsRootOnNode(ctx, node, recentErrorsScript, { ...options, as: 'root-if-allowed' }).catch(
+  const output = await runAsRootOnNode(ctx, node, recentErrorsScript, { ...options, runAs: 'root-if-allowed' }).catch(
     () => '',
   )
   if (output === '') return []

@@ -34,7 +34,7 @@ export async function collectNodeEvidence(
   const script = buildNodeDiagnosticsScript(getClusterKindAdapter(ctx).getServiceLayout(ctx, node), skipsServices)
   const output = await runAsRootOnNode(ctx, node, script, {
     purpose: 'looking for causes',
-    as: 'root-if-allowed',
+    runAs: 'root-if-allowed',
     timeoutMs: 30_000,
     maxBytes: 4 * 1024 * 1024,
   })
@@ -42,7 +42,7 @@ export async function collectNodeEvidence(
   const diagnostics = parseNodeDiagnostics(output, /^journal /m.test(output) ? await getRedactor(ctx) : () => '')
   return diagnostics.now === undefined
     ? diagnostics
-    : { ...diagnostics, ahead: [diagnostics.now - answeredAt, diagnostics.now + 1 - queriedAt] }
+    : { ...diagnostics, clockSkew: [diagnostics.now - answeredAt, diagnostics.now + 1 - queriedAt] }
 }
 
 /** Read once, since a secret may come from a command that asks the operator. */

@@ -45,8 +45,8 @@ const noAnswerYetRule: DiagnosisRule = {
     const others = Object.entries({ ZooKeeper: lock, Mesos: agents, Marathon: apps, 'The store': backup })
     const pendingNames =
       nodes.length > 0 ? nodes : others.flatMap(([name, answer]) => (isPending(answer) ? [name] : [])).slice(0, 1)
-    const says = `${formatShortList(pendingNames)} ${pendingNames.length > 1 ? 'have' : 'has'} not answered yet.`
-    return pendingNames.length === 0 ? [] : [{ nodes, says, next: [] }]
+    const message = `${formatShortList(pendingNames)} ${pendingNames.length > 1 ? 'have' : 'has'} not answered yet.`
+    return pendingNames.length === 0 ? [] : [{ nodes, says: message, next: [] }]
   },
 }
 
@@ -61,12 +61,12 @@ const createUnexplainedSymptomsRule = (
     )
     const symptoms = [...findSymptoms(evidence)].filter(([symptom, message]) => openSymptoms.has(symptom) && message)
     return [...Map.groupBy(symptoms, ([, message = '']) => message)].map(([says, group]) => {
-      const explains = group.map(([symptom]) => symptom)
-      const nodes = [...new Set(explains.flatMap(symptom => symptom.split(':').slice(1)))].filter(node =>
+      const symptoms = group.map(([symptom]) => symptom)
+      const nodes = [...new Set(symptoms.flatMap(symptom => symptom.split(':').slice(1)))].filter(node =>
         evidence.nodes.has(node),
       )
       const next = suggestions.length > 0 ? suggestions : [suggestLogs(evidence, nodes) ?? "read the servers' logs"]
-      return { says, nodes, next, explains }
+      return { says, nodes, next, explains: symptoms }
     })
   },
 })
@@ -138,13 +138,13 @@ function startDiagnosis<E extends HostEvidence>(evidence: E) {
     const ofHosts = apply(baseRules)
     if (!run) return ofHosts
     if (!run.paused) return [...toDiagnosedCauses(activeRunCauseId, [run]), ...ofHosts]
-    const isOnPurpose = ({ is, node }: UnhealthyUnit) => is === 'stopped' && mayRunHaveStopped(evidence, node)
-    const stopped = findUnhealthyUnits(evidence, openSymptoms).filter(isOnPurpose)
-    explain(stopped.map(({ symptom }) => symptom))
+    const isOnPurpose = ({ state, node }: UnhealthyUnit) => state === 'stopped' && mayRunHaveStopped(evidence, node)
+    const stoppedUnits = findUnhealthyUnits(evidence, openSymptoms).filter(isOnPurpose)
+    explain(stoppedUnits.map(({ symptom }) => symptom))
     // What explains no symptom may be just what the run is repairing, such as lost data.
     const causes = [...ofHosts, ...apply(ifPaused).filter(cause => cause.explains.length > 0 || explainsFailure(cause))]
-    const next = causes.some(explainsFailure) ? run.paused.nextAfterCause : run.next
-    return [...causes, ...toDiagnosedCauses(activeRunCauseId, [{ says: run.says, next }])]
+    const suggestions = causes.some(explainsFailure) ? run.paused.nextAfterCause : run.next
+    return [...causes, ...toDiagnosedCauses(activeRunCauseId, [{ says: run.says, next: suggestions }])]
   }
 
   const addFailedChecks = (causes: readonly DiagnosedCause[]): readonly DiagnosedCause[] => [
@@ -165,7 +165,7 @@ export function diagnoseCluster(evidence: ClusterEvidence): readonly DiagnosedCa
 }
 
 type EnsembleEvidence = HostEvidence &
-  Pick<ClusterEvidence, 'backup' | 'compared' | 'znodes' | 'zxid' | 'steps' | 'followed'>
+  Pick<ClusterEvidence, 'backup' | 'comparison' | 'znodes' | 'zxid' | 'steps' | 'activeRun'>
 
 export function diagnoseEnsemble(evidence: EnsembleEvidence): readonly DiagnosedCause[] {
   const { apply, diagnoseBesideRun, addFailedChecks } = startDiagnosis(evidence)

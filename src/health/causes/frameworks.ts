@@ -14,13 +14,13 @@ const frameworkDisconnected: DiagnosisRule = {
   id: 'framework-disconnected',
   find({ frameworks }, openSymptoms): readonly CauseFoundByRule[] {
     if (!frameworks) return []
-    const { marathonLeader, others } = frameworks
+    const { marathonLeader, otherFrameworks } = frameworks
     const says = describeDisconnectedMarathon(frameworks)
     if (says !== undefined) {
       const next = [suggest`read its log:  ${buildNodeLogsCommand('marathon', marathonLeader)} --since 5m`]
       return openSymptoms.has('frameworks') ? [{ nodes: [marathonLeader], says, next, explains: ['frameworks'] }] : []
     }
-    const names = others
+    const names = otherFrameworks
       .filter(({ canLaunch, runningTasks, name }) => !canLaunch && (runningTasks > 0 || name === 'metronome'))
       .map(({ name }) => sanitizeName(name))
     if (names.length === 0) return []

@@ -22,15 +22,15 @@ import {
 const zookeeperDiskFull: DiagnosisRule<HostEvidence> = {
   id: 'zookeeper-disk-full',
   find(evidence) {
-    const fullDisks = listInspectedNodes(evidence).flatMap(({ node, room, full, units }) =>
-      full
+    const fullDisks = listInspectedNodes(evidence).flatMap(({ node, rootFreeBytes, fullDisks, units }) =>
+      fullDisks
         .filter(({ hasZookeeper, lacksInodes }) => hasZookeeper && !lacksInodes)
-        .map(disk => ({ node, room, units, ...disk })),
+        .map(disk => ({ node, rootFreeBytes, units, ...disk })),
     )
     if (fullDisks.length === 0) return []
     const nodes = [...new Set(fullDisks.map(({ node }) => node))]
-    const foreignNotes = fullDisks.flatMap(({ node, foreign }) => {
-      const files = foreign.map(({ path, bytes, owner }) => `${basename(path)} (${formatBytes(bytes)}, ${owner})`)
+    const foreignNotes = fullDisks.flatMap(({ node, foreignFiles }) => {
+      const files = foreignFiles.map(({ path, bytes, owner }) => `${basename(path)} (${formatBytes(bytes)}, ${owner})`)
       return files.length > 0 ? [` Not ZooKeeper's on ${node}: ${formatShortList(files)}.`] : []
     })
     return [
@@ -45,15 +45,15 @@ const zookeeperDiskFull: DiagnosisRule<HostEvidence> = {
 }
 
 function suggestFreeingSpace(
-  disk: FullDisk & Pick<NodeDiagnostics, 'room' | 'units'> & { readonly node: string },
+  disk: FullDisk & Pick<NodeDiagnostics, 'rootFreeBytes' | 'units'> & { readonly node: string },
 ): Suggestion {
-  const { node, room, mount, foreign, units } = disk
-  const bytes = foreign.reduce((sum, file) => sum + file.bytes, 0)
-  if (foreign.length === 0) return suggestDiskPrune(node, mount, units)
+  const { node, rootFreeBytes, mount, foreignFiles, units } = disk
+  const bytes = foreignFiles.reduce((sum, file) => sum + file.bytes, 0)
+  if (foreignFiles.length === 0) return suggestDiskPrune(node, mount, units)
   const move = (destination: string) =>
-    buildSudoExecCommand([node], shell`mv --backup=numbered -t ${destination} ${foreign.map(({ path }) => path)}`)
+    buildSudoExecCommand([node], shell`mv --backup=numbered -t ${destination} ${foreignFiles.map(({ path }) => path)}`)
   // Suggest /root only if the files take less than half of its free space, so that it doesn't fill up next.
-  return bytes < room / 2
+  return bytes < rootFreeBytes / 2
     ? suggest`move those files to /root on ${node}:  ${move('/root')}`
     : suggest`move those files to a FOLDER on ${node} that has ${formatBytes(bytes)} free:  ${move('FOLDER')}`
 }
@@ -69,8 +69,8 @@ const suggestCountingFiles = (node: string, mount: string): Suggestion =>
 const diskFull: DiagnosisRule<HostEvidence> = {
   id: 'disk-full',
   find: (evidence, openSymptoms) =>
-    listInspectedNodes(evidence).flatMap(({ node, full, units }) =>
-      full
+    listInspectedNodes(evidence).flatMap(({ node, fullDisks, units }) =>
+      fullDisks
         .filter(({ hasZookeeper, lacksInodes }) => !hasZookeeper || lacksInodes)
         .map(({ mount, lacksInodes }) => ({
           nodes: [node],
@@ -115,10 +115,10 @@ const frozen: DiagnosisRule<HostEvidence> = {
   id: 'frozen',
   find: (evidence, openSymptoms) =>
     findUnhealthyUnits(evidence, openSymptoms)
-      .filter(({ is }) => is === 'frozen')
+      .filter(({ state }) => state === 'frozen')
       .map(unit => ({
         nodes: [unit.node],
-        says: `${unit.who} is frozen: its process was stopped by a signal.${
+        says: `${unit.label} is frozen: its process was stopped by a signal.${
           unit.service === 'zookeeper' && hasZookeeperQuorum(evidence) ? ' The cluster works with the others.' : ''
         }`,
         next: [suggestRestart('restart it', unit)],
@@ -137,15 +137,15 @@ const clock: DiagnosisRule<HostEvidence> = {
   find(evidence) {
     const nodes = listInspectedNodes(evidence)
     // Our own clock may be wrong, so compare with the median of the masters' clocks.
-    const masterOffsets = nodes.flatMap(({ node, ahead }) =>
-      ahead && evidence.masters.some(({ name }) => name === node) ? [ahead] : [],
+    const masterOffsets = nodes.flatMap(({ node, clockSkew }) =>
+      clockSkew && evidence.masters.some(({ name }) => name === node) ? [clockSkew] : [],
     )
     const median =
       masterOffsets.length % 2 === 1
         ? masterOffsets.toSorted(([a], [b]) => a - b)[masterOffsets.length >> 1]
         : undefined
-    return nodes.flatMap(({ node, ahead, units }): CauseFoundByRule[] => {
-      const skewSeconds = ahead && median ? Math.max(ahead[0] - median[1], median[0] - ahead[1]) : 0
+    return nodes.flatMap(({ node, clockSkew, units }): CauseFoundByRule[] => {
+      const skewSeconds = clockSkew && median ? Math.max(clockSkew[0] - median[1], median[0] - clockSkew[1]) : 0
       const stops = units.some(({ service, log }) => service === 'zookeeper' && logShowsUnsyncedClock(log))
       if (!stops && skewSeconds < maxClockOffsetSeconds) return []
       const problemText = stops
@@ -169,10 +169,10 @@ const certificate: DiagnosisRule<HostEvidence> = {
   find: evidence =>
     listInspectedNodes(evidence).flatMap(({ node, certificates }) =>
       certificates
-        .filter(({ until }) => Date.parse(until) < evidence.now.getTime())
-        .map(({ path, until }) => ({
+        .filter(({ expiresAt }) => Date.parse(expiresAt) < evidence.now.getTime())
+        .map(({ path, expiresAt }) => ({
           nodes: [node],
-          says: `The certificate ${path} on ${node} expired at ${formatUtcMinute(until)}.`,
+          says: `The certificate ${path} on ${node} expired at ${formatUtcMinute(expiresAt)}.`,
           next: [
             suggest`have it renewed; see who issued it:  ${buildSudoExecCommand([node], shell`openssl x509 -noout -issuer -in ${path}`)}`,
           ],

@@ -48,11 +48,11 @@ export const recoveryUnfinishedRule: DiagnosisRule = {
   find(evidence) {
     const nodes = listInspectedNodes(evidence).flatMap(({ node, isHeld }) => (isHeld ? [node] : []))
     if (nodes.length === 0) return []
-    const says = `A recovery that was abandoned keeps services stopped on ${formatFullList(nodes)}, since their data may not be back.`
+    const message = `A recovery that was abandoned keeps services stopped on ${formatFullList(nodes)}, since their data may not be back.`
     return [
       {
         nodes,
-        says,
+        says: message,
         next: [suggest`start a new one:  dcosctl recover latest`],
         explains: listClusterSymptoms(evidence, []),
       },

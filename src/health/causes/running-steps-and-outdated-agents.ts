@@ -6,12 +6,12 @@ import { suggestForRunningStep } from '../../cluster/context/step-advice.ts'
 import { formatRunningStep, reportStepSilenceAfterSeconds } from '../../cluster/discovery/running-steps.ts'
 import type { ClusterEvidence, DiagnosisRule } from './cause.ts'
 
-export const stepStillRunningRule: DiagnosisRule<Pick<ClusterEvidence, 'steps' | 'followed'>> = {
+export const stepStillRunningRule: DiagnosisRule<Pick<ClusterEvidence, 'steps' | 'activeRun'>> = {
   id: 'step-running',
-  find: ({ steps = [], followed }) =>
+  find: ({ steps = [], activeRun }) =>
     steps
       // Skip steps that their run is still monitoring, unless they have stopped producing output.
-      .filter(({ run, silentSeconds = 0 }) => run !== followed || silentSeconds >= reportStepSilenceAfterSeconds)
+      .filter(({ run, silentSeconds = 0 }) => run !== activeRun || silentSeconds >= reportStepSilenceAfterSeconds)
       .map(step => ({
         nodes: [step.node],
         says: `The step ${formatRunningStep(step)}`,

@@ -35,7 +35,7 @@ const zookeeperDamaged = ruleForUnits('zookeeper-damaged', ['zookeeper'], (unit,
     ) === unit.node
   return (
     logShowsCorruption(unit.log) && {
-      says: `${unit.who} can't read its files: "${unit.log}".`,
+      says: `${unit.label} can't read its files: "${unit.log}".`,
       next: othersServe
         ? [suggest`rebuild it from the other masters:  dcosctl restore --only zookeeper --node ${unit.node}`]
         : [
@@ -50,14 +50,14 @@ const zookeeperDamaged = ruleForUnits('zookeeper-damaged', ['zookeeper'], (unit,
  * user could have pointed them anywhere.
  */
 const wrongOwner = ruleForUnits('wrong-owner', ['zookeeper'], unit => {
-  const { who, node, log, owners, is } = unit
+  const { label, node, log, owners, state } = unit
   if (owners === undefined || !logShowsPermissionDenied(log)) return false
   const folders = isDcosUnit(unit) ? [zookeeperDataLocation.root] : owners.folders
   const chown = buildSudoExecCommand([node], shell`chown -RP -- ${`${owners.wanted}:`} ${folders}`)
   return {
-    says: `${who} can't use its files: some belong to ${owners.found}, not to ${owners.wanted}.`,
+    says: `${label} can't use its files: some belong to ${owners.found}, not to ${owners.wanted}.`,
     next:
-      is === 'stopped'
+      state === 'stopped'
         ? [suggest`give them back:  ${chown}`, suggestRestart('then start it', unit)]
         : [suggest`give them back; it then starts by itself:  ${chown}`],
   }
@@ -73,9 +73,9 @@ const suggestNetworkCheck = ({ node }: UnhealthyUnit, { masters }: HostEvidence)
 const zookeeperStandalone = ruleForUnits(
   'zookeeper-standalone',
   ['zookeeper'],
-  ({ who, node }, { masters }) =>
+  ({ label, node }, { masters }) =>
     masters.some(({ name, zookeeper }) => name === node && isStandaloneAmongOthers(zookeeper, masters)) && {
-      says: `${who} runs standalone: it has no server lines. The others never get what is written to it.`,
+      says: `${label} runs standalone: it has no server lines. The others never get what is written to it.`,
       next: [
         suggest`see what has changed, and give it its server lines back:  dcosctl node diff ${node}`,
         suggest`then restart it, and see whether its data differs:  dcosctl check ${treeComparisonCheckId}`,
@@ -95,12 +95,12 @@ const zookeeperTlsRefused: DiagnosisRule<HostEvidence> = {
     return [...Map.groupBy(refusals, ({ remedy }) => String(remedy)).values()].map(group => {
       const nodes = group.map(({ name }) => name)
       const othersText = nodes.length > 1 ? `. The same goes for ${formatShortList(nodes.slice(1))}` : ''
-      const explains = nodes.map(node => `zookeeper:${node}` as const)
+      const symptoms = nodes.map(node => `zookeeper:${node}` as const)
       return {
         nodes,
         says: `${group[0]?.trouble}${othersText}`,
         next: group.slice(0, 1).map(({ remedy }) => remedy),
-        explains,
+        explains: symptoms,
       }
     })
   },
@@ -111,13 +111,13 @@ const zookeeperCutOff = ruleForUnits(
   ['zookeeper'],
   (unit, evidence) =>
     getServiceFailure(unit, evidence)?.lacksQuorum === true && {
-      says: `${unit.who} runs, but agrees with no other on a leader. It needs their ports ${isDcosUnit(unit) ? '2888 and 3888' : 'in the server lines of zoo.cfg'}.`,
+      says: `${unit.label} runs, but agrees with no other on a leader. It needs their ports ${isDcosUnit(unit) ? '2888 and 3888' : 'in the server lines of zoo.cfg'}.`,
       next: [suggestNetworkCheck(unit, evidence), suggestReadingLog(unit, unit.nodes)],
     },
 )
 
 const agentCutOff = ruleForUnits('agent-cut-off', ['agent', 'publicAgent'], (unit, evidence) => ({
-  says: `${unit.who} runs, but Mesos has lost it. It needs the masters' ports 2181 and 5050, and they need its port 5051.`,
+  says: `${unit.label} runs, but Mesos has lost it. It needs the masters' ports 2181 and 5050, and they need its port 5051.`,
   next: [
     suggestNetworkCheck(unit, evidence),
     suggestReadingLog(unit, unit.nodes),
@@ -129,15 +129,15 @@ const agentCutOff = ruleForUnits('agent-cut-off', ['agent', 'publicAgent'], (uni
 const logDamaged = ruleForUnits(
   'replicated-log-damaged',
   ['mesosMaster'],
-  ({ who, node, is, log, exit }, { masters }) =>
-    (is === 'restarting' || exit !== undefined) &&
+  ({ label, node, state, log, exit }, { masters }) =>
+    (state === 'restarting' || exit !== undefined) &&
     logShowsCorruption(log) &&
     masters.length > 1 &&
     masters.every(
       ({ name, mesos }) =>
         name === node || (mesos && 'value' in mesos && (mesos.value === 'leading' || mesos.value === 'standby')),
     ) && {
-      says: `${who} can't read its replicated log: "${log}".`,
+      says: `${label} can't read its replicated log: "${log}".`,
       next: [suggest`rebuild it from the other masters:  ${formatRepairLogsCommand(node)}`],
     },
 )
@@ -160,8 +160,8 @@ const agentReplaced: DiagnosisRule = {
       const suggestion = lostAgent.deactivated ? undefined : suggestForgettingAgent([lostAgent])
       const nodes = 'node' in lostAgent.host ? [lostAgent.host.node] : []
       if (!suggestion) return []
-      const says = describeUnreachableAgent(lostAgent)
-      return [{ nodes, says, next: [suggestion], explains: [`agent:${nodes[0] ?? lostAgent.id}`] }]
+      const message = describeUnreachableAgent(lostAgent)
+      return [{ nodes, says: message, next: [suggestion], explains: [`agent:${nodes[0] ?? lostAgent.id}`] }]
     }),
 }
 
@@ -200,13 +200,13 @@ export const serviceCauseRules: readonly DiagnosisRule[] = [
 
 export const zookeeperMembersDisagreeRule = {
   id: 'members-disagree',
-  find({ compared }: Pick<ClusterEvidence, 'compared'>): readonly CauseFoundByRule[] {
-    if (!compared || !hasDivergedMembers(compared)) return []
+  find({ comparison }: Pick<ClusterEvidence, 'comparison'>): readonly CauseFoundByRule[] {
+    if (!comparison || !hasDivergedMembers(comparison)) return []
     return [
       {
-        nodes: findDivergedMembers(compared),
-        says: `ZooKeeper's members disagree: ${formatDisagreement(compared)}.`,
-        next: [suggestDisagreementFix(compared, compared.leader)],
+        nodes: findDivergedMembers(comparison),
+        says: `ZooKeeper's members disagree: ${formatDisagreement(comparison)}.`,
+        next: [suggestDisagreementFix(comparison, comparison.leader)],
       },
     ]
   },

@@ -75,7 +75,7 @@ export function findDependentSymptoms(symptom: Symptom, evidence: HostEvidence):
     isMeant: (node: string) => boolean,
   ) =>
     listInspectedNodes(evidence).flatMap(({ node, units }): Symptom[] =>
-      isMeant(node) && units.some(unit => unit.service === service && ['running', 'restarting'].includes(unit.is))
+      isMeant(node) && units.some(unit => unit.service === service && ['running', 'restarting'].includes(unit.state))
         ? [`${symptomKind}:${node}`]
         : [],
     )

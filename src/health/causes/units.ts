@@ -24,7 +24,7 @@ import {
 } from './cause.ts'
 import { findSymptoms, hasNoMesosLeader } from './symptoms.ts'
 
-/** A unit that stands for all with the same failure. `nodes` and `who` name them all. */
+/** A unit that stands for all with the same failure. `nodes` and `label` name them all. */
 type FailedUnit = UnhealthyUnit & { readonly nodes: readonly NodeName[] }
 type UnitRule = (unit: FailedUnit, evidence: HostEvidence) => CauseFoundByRule | false
 
@@ -43,7 +43,7 @@ export const ruleForUnits = (
     return [...Map.groupBy(matchingUnits, unit => `${unit.service} ${getFailureKey(unit)}`).values()].flatMap(group => {
       const nodes = group.map(({ node }) => node)
       const [worstUnit] = group.toSorted((a, b) => (b.exit?.count ?? 0) - (a.exit?.count ?? 0))
-      const cause = worstUnit && find({ ...worstUnit, nodes, who: formatServiceOnNodes(worstUnit, nodes) }, evidence)
+      const cause = worstUnit && find({ ...worstUnit, nodes, label: formatServiceOnNodes(worstUnit, nodes) }, evidence)
       return cause ? [{ nodes, explains: group.map(({ symptom }) => symptom), ...cause }] : []
     })
   },
@@ -59,21 +59,21 @@ export function getServiceFailure({ node, service }: UnhealthyUnit, { masters }:
 const quote = (log: string | undefined): string => (log === undefined ? '' : `: "${log}"`)
 
 /** Returns how a process ended and its last words, to follow what its unit does. */
-const describeExit = ({ how, count, quote: logText }: ProcessExit): string =>
-  ` (${how}${count > 1 ? `, ${count} restarts` : ''})${quote(logText)}`
+const describeExit = ({ exitText, count, quote: logText }: ProcessExit): string =>
+  ` (${exitText}${count > 1 ? `, ${count} restarts` : ''})${quote(logText)}`
 
 const stopped: UnitRule = (failure, { now }) => {
-  const { is, who, seconds, node, unit, exit, log } = failure
-  if (is !== 'stopped') return false
+  const { state, label, seconds, node, unit, exit, log } = failure
+  if (state !== 'stopped') return false
   if (unit === undefined)
     return {
-      says: `${who} does not run.`,
+      says: `${label} does not run.`,
       next: [suggestReadingLog(failure, [node]), suggestRestart('then start it', failure)],
     }
   const stateText =
     seconds === undefined ? 'is stopped' : `has been stopped since ${formatUtcMinute(now.getTime() - seconds * 1000)}`
   return {
-    says: `${who} ${stateText}${exit ? ` (${exit.how})${quote(log)}` : ''}.`,
+    says: `${label} ${stateText}${exit ? ` (${exit.exitText})${quote(log)}` : ''}.`,
     next: [suggest`start it:  ${buildSudoExecCommand([node], shell`systemctl start --no-block ${unit}`)}`],
   }
 }
@@ -82,10 +82,10 @@ const stopped: UnitRule = (failure, { now }) => {
  * Reports a service that can't start because another process has its port. Suggests killing that process instead of
  * stopping its unit, which may be Docker's or sshd's.
  */
-const portTaken: UnitRule = ({ who, node, log, takenBy }) =>
+const portTaken: UnitRule = ({ label, node, log, takenBy }) =>
   takenBy !== undefined &&
   logShowsPortInUse(log) && {
-    says: `${who} can't start: process ${takenBy.pid} (${takenBy.name}) has its port ${takenBy.port}.`,
+    says: `${label} can't start: process ${takenBy.pid} (${takenBy.name}) has its port ${takenBy.port}.`,
     next: [
       suggest`see what that is:  ${buildSudoExecCommand([node], shell`systemctl status ${takenBy.pid}`)}`,
       suggest`then, if nobody needs it, end it:  ${buildSudoExecCommand([node], shell`kill ${takenBy.pid}`)}`,
@@ -97,16 +97,16 @@ const portTaken: UnitRule = ({ who, node, log, takenBy }) =>
  * keeps running while ZooKeeper crashes repeatedly.
  */
 const failing: UnitRule = (unit, evidence) => {
-  const { who, is, exit, log, service, nodes } = unit
+  const { label, state, exit, log, service, nodes } = unit
   if (isWaitingAtBoot(unit)) return false
-  if (is !== 'restarting' && !exit && (log === undefined || isStarting(unit))) return false
+  if (state !== 'restarting' && !exit && (log === undefined || isStarting(unit))) return false
   const failureText = !exit
     ? 'fails each time it starts'
     : exit.count > 1
-      ? `fails each time it starts (${exit.how}, ${exit.count} restarts)`
-      : `ended ${formatRoughDuration(exit.secondsAgo)} ago (${exit.how}), and systemd starts it again`
+      ? `fails each time it starts (${exit.exitText}, ${exit.count} restarts)`
+      : `ended ${formatRoughDuration(exit.secondsAgo)} ago (${exit.exitText}), and systemd starts it again`
   const outage = service === 'mesosMaster' && hasNoMesosLeader(evidence) ? ' No Mesos master leads.' : ''
-  return { says: `${who} ${failureText}${quote(log)}.${outage}`, next: [suggestReadingLog(unit, nodes)] }
+  return { says: `${label} ${failureText}${quote(log)}.${outage}`, next: [suggestReadingLog(unit, nodes)] }
 }
 
 /** True if the service started recently. Exhibitor polls every 30 s, and Marathon takes as long to start. */
@@ -123,7 +123,7 @@ const starting: UnitRule = (unit, evidence) => {
   return (
     stateText !== false &&
     !getServiceFailure(unit, evidence)?.isPending && {
-      says: `${unit.who} ${stateText}, and is not ready yet.`,
+      says: `${unit.label} ${stateText}, and is not ready yet.`,
       next: [suggest`wait a minute, then look again:  dcosctl status`],
     }
   )
@@ -135,8 +135,8 @@ const hung: UnitRule = (unit, evidence) => {
   return (
     (isClosed || failure?.isSilent === true) && {
       says: isClosed
-        ? `${unit.who} does not listen on port ${unit.closedPort}, although its unit runs.`
-        : `${unit.who} runs, but does not answer.`,
+        ? `${unit.label} does not listen on port ${unit.closedPort}, although its unit runs.`
+        : `${unit.label} runs, but does not answer.`,
       next: [suggestReadingLog(unit, unit.nodes), suggestRestart('then, if it is not just busy, restart it', unit)],
     }
   )
@@ -184,9 +184,9 @@ const etcdUnhealthy: DiagnosisRule = {
   id: 'etcd-unhealthy',
   find({ unhealthyEtcd: node }) {
     if (node === undefined) return []
-    const says = `etcd on ${node} reports that it is not healthy: it has an alarm, or no leader.`
-    const next = [suggest`see its alarms:  ${buildSudoExecCommand([node], shell`${etcdctlPath} alarm list`)}`]
-    return [{ nodes: [node], says, next }]
+    const message = `etcd on ${node} reports that it is not healthy: it has an alarm, or no leader.`
+    const suggestions = [suggest`see its alarms:  ${buildSudoExecCommand([node], shell`${etcdctlPath} alarm list`)}`]
+    return [{ nodes: [node], says: message, next: suggestions }]
   },
 }
 

@@ -14,16 +14,16 @@ export const mixedMasterVersionsRule: DiagnosisRule = {
   find({ masters }) {
     const versions = new Set(masters.flatMap(({ version }) => getQueryValueIfAnswered(version) ?? []))
     versions.delete('unknown')
-    const says = `The masters run different versions: ${[...versions].toSorted().join(' and ')}.`
-    return versions.size > 1 ? [{ says, next: [suggest`finish the upgrade:  dcosctl upgrade`] }] : []
+    const message = `The masters run different versions: ${[...versions].toSorted().join(' and ')}.`
+    return versions.size > 1 ? [{ says: message, next: [suggest`finish the upgrade:  dcosctl upgrade`] }] : []
   },
 }
 
 const storeUnusable: DiagnosisRule = {
   id: 'store-unusable',
-  find({ backup, here }) {
+  find({ backup, localHost }) {
     if ('value' in backup || backup.isPending) return []
-    if (!here.hasStore)
+    if (!localHost.hasStore)
       return [{ says: 'There are no backups: the cluster file has no store.', next: storeSetupSuggestions }]
     return [
       {
@@ -60,9 +60,9 @@ const backupFailed: DiagnosisRule = {
 const twoDaysMs = 2 * 24 * 3600 * 1000
 
 /** Returns when the second-to-last backup was due. An upgrade may skip one backup, but two missed are a problem. */
-function getSecondLastDueTime({ here, nightly, now }: ClusterEvidence): number {
+function getSecondLastDueTime({ localHost, nightly, now }: ClusterEvidence): number {
   const schedule = getQueryValueIfAnswered(nightly)
-  const cron = schedule?.problems.length === 0 ? schedule.cron : here.cron
+  const cron = schedule?.problems.length === 0 ? schedule.cron : localHost.cron
   const dueAt = cron === undefined ? undefined : getPreviousCronRuns({ text: cron }, 2, now).at(-1)
   return dueAt?.getTime() ?? now.getTime() - twoDaysMs
 }
@@ -74,19 +74,19 @@ const hasMainStoreProblem = ({ stores }: ClusterEvidence): boolean =>
 const backupMissing: DiagnosisRule = {
   id: 'backup-missing',
   find(evidence) {
-    const { backup, nightly, here } = evidence
+    const { backup, nightly, localHost } = evidence
     const { newest, deletedHint } = getQueryValueIfAnswered(backup) ?? {}
     if (newest === undefined || hasMainStoreProblem(evidence)) return []
     if (newest && Date.parse(newest.finished) >= getSecondLastDueTime(evidence)) {
-      const says = "The newest backup can't restore everything."
-      return newest.isOutdated ? [{ says, next: [suggest`take a new backup:  dcosctl backup`] }] : []
+      const message = "The newest backup can't restore everything."
+      return newest.isOutdated ? [{ says: message, next: [suggest`take a new backup:  dcosctl backup`] }] : []
     }
-    const hostText = newest && newest.host !== here.host ? `on ${newest.host}, ` : ''
+    const hostText = newest && newest.host !== localHost.host ? `on ${newest.host}, ` : ''
     const next = [
       ...(deletedHint ? [deletedHint.next] : []),
       suggest`take a backup:  dcosctl backup`,
       hostText === '' && getQueryValueIfAnswered(nightly) === null
-        ? suggest`then take one every night:  sudo dcosctl backup schedule --cron ${here.cron ?? '0 4 * * *'}`
+        ? suggest`then take one every night:  sudo dcosctl backup schedule --cron ${localHost.cron ?? '0 4 * * *'}`
         : suggest`then ${hostText}see why none was taken at night:  dcosctl backup schedule show`,
     ]
     return [

@@ -41,9 +41,9 @@ async function checkOneVersion({ ctx, masters }: HealthCheckDataSource): Promise
 export const basicHealthChecks: readonly HealthCheck[] = [
   defineBasicCheck({
     id: 'all-serving',
-    title: `${exhibitorEndpoint.says}: every master is serving`,
+    title: `${exhibitorEndpoint.label}: every master is serving`,
     category: 'masters',
-    why: `${exhibitorEndpoint.says} runs ZooKeeper on the masters. While one master is not serving, the next failure can stop the whole cluster.`,
+    why: `${exhibitorEndpoint.label} runs ZooKeeper on the masters. While one master is not serving, the next failure can stop the whole cluster.`,
     source: upgradeDocsUrl,
     gate: ({ masters }) => ({ ask: 'all-serving', masters }),
   }),

@@ -73,5 +73,5 @@ export const electionHealthChecks: readonly WithRequiredClusterFeature<HealthChe
 /** Quotes nothing: the diagnosis does that, without secrets. */
 function findEtcdProblem(lines: KeyValues): NodeCheckProblem {
   const [etcd] = parseFailingUnits(lines, Number(lines.value('uptime') ?? 0), () => '')
-  return etcd && (etcd.isStopped ? 'stopped' : `keeps ending (${etcd.exit?.how})`)
+  return etcd && (etcd.isStopped ? 'stopped' : `keeps ending (${etcd.exit?.exitText})`)
 }

@@ -92,7 +92,7 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
       const changes = findChangedSettings(ctx)
       const wanted = 'the members, folders and port of the cluster file'
       return changes
-        ? { well: false, saw: changes.saw, wanted, ...suggestionsToRemedyFields(changes.next) }
+        ? { well: false, saw: changes.summary, wanted, ...suggestionsToRemedyFields(changes.suggestions) }
         : { well: true, saw: 'no difference', wanted }
     },
   },
@@ -114,14 +114,14 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
       const members = await pollUntil(
         catchUpTimeoutSeconds,
         () => fetchZookeeperMembers(ctx, serving),
-        states => states.every(({ stands }) => stands !== 'behind'),
+        states => states.every(({ state }) => state !== 'behind'),
       )
       const problem = findQuorumProblem(members)
       const wanted = 'every member at the zxid of the leader'
       if (problem === undefined)
         return { well: true, saw: `${serving.length} of ${masters.length} serve, and none of them lags behind`, wanted }
       const { lagSuggestion, knowsAllServers } = getClusterKindAdapter(ctx)
-      if (members.some(({ stands }) => stands === 'leads'))
+      if (members.some(({ state }) => state === 'leads'))
         return { well: false, saw: problem, wanted, remedy: lagSuggestion }
       return serving.length === masters.length && !knowsAllServers(ctx)
         ? {
@@ -185,8 +185,8 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
       const nearlyFull = findDiskBelow(limit / 2)
       const disk = nearlyFull ?? findDiskBelow(limit)
       if (!disk) return undefined
-      const says = `${formatBytes(disk.freeKib * 1024)} free on ${disk.mount}`
-      return nearlyFull ? says : { says, severity: 'warning' }
+      const message = `${formatBytes(disk.freeKib * 1024)} free on ${disk.mount}`
+      return nearlyFull ? message : { message, severity: 'warning' }
     },
   }),
   hostCheck({
@@ -219,8 +219,8 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     saw: () => 'none is ahead of the others',
     wanted: 'clocks that NTP keeps in sync',
     remedy: suggest`see which is right:  dcosctl node exec --members -- timedatectl`,
-    findProblem({ ahead }, limit, hosts) {
-      const skew = ahead.least - Math.min(...hosts.map(otherHost => otherHost.ahead.most))
+    findProblem({ clockSkewMs }, limit, hosts) {
+      const skew = clockSkewMs.min - Math.min(...hosts.map(otherHost => otherHost.clockSkewMs.max))
       if (Number.isNaN(skew)) return notMeasuredWarning('what time it is')
       return skew > limit ? `${(skew / 1000).toFixed(1)} s ahead of another member` : undefined
     },

@@ -36,7 +36,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     severity: 'error',
     why: "Certificates, logins and the IAM database depend on the time. CockroachDB stops when the masters' clocks drift apart. DC/OS' own check, if the cluster has it, also fails at more than 100 ms.",
     source: 'https://github.com/dcos/dcos-checks',
-    saw: 'in sync on every node',
+    okText: 'in sync on every node',
     wanted: 'a clock that NTP keeps in sync',
     remedy: suggest`see why on that node:  timedatectl`,
     findProblem: findClockSyncProblem,
@@ -48,7 +48,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     severity: 'warning',
     why: 'A server that is swapped out answers so slowly that its clients lose their sessions.',
     source: `${zookeeperAdminUrl}#sc_commonProblems`,
-    saw: 'neither is swapped out',
+    okText: 'neither is swapped out',
     wanted: 'neither of them in swap space',
     remedy: suggest`free memory on that master, then switch swap off:  sudo swapoff -a`,
     findProblem({ swappedKib }) {
@@ -64,7 +64,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     why: 'ZooKeeper, Mesos, Docker and the journal write all the time. They stop when a disk is full, and an upgrade needs room for new packages. This is an error below half of the limit, or if ZooKeeper has less than 2 GB left, else a warning.',
     source: `${requirementsUrl} (our own limit)`,
     limit: { usual: freeDiskSpaceLimit.usual, unit: '% free' },
-    saw: 'enough on every file system',
+    okText: 'enough on every file system',
     wanted: 'more free space for DC/OS, its packages, logs and containers',
     remedy: suggest`see what fills it:  dcosctl disk`,
     findProblem: findLowDiskSpaceProblem,
@@ -76,7 +76,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     severity: 'note',
     why: 'ZooKeeper waits for the disk at every change. If logs and packages are on the same disk, it also waits for them.',
     source: requirementsUrl,
-    saw: 'on a separate disk on every master',
+    okText: 'on a separate disk on every master',
     wanted: `${dcosDataDir} on a file system of its own`,
     remedy: `mount a fast disk at ${dcosDataDir}, one master at a time`,
     findProblem({ disks }) {
@@ -93,7 +93,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     why: 'While ZooKeeper writes to its log, every client waits. Writes that take more than a second are counted here.',
     source: bunChecksUrl,
     limit: { usual: 1, unit: 'slow writes in 24 hours' },
-    saw: 'no master had more than the limit',
+    okText: 'no master had more than the limit',
     wanted: 'a disk that keeps up',
     remedy: suggest`see when, and what else wrote then:  ${buildNodeLogsCommand('zookeeper')} --since 24h | grep fsync-ing`,
     findProblem: ({ slowSyncs }, limit) => checkJournalCount(slowSyncs, limit, count => `${count} slow writes`),
@@ -105,7 +105,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     severity: 'error',
     why: 'ZooKeeper disconnects clients that send or request more than 1 MB at once. If that is Marathon, it keeps losing its leadership.',
     source: bunChecksUrl,
-    saw: 'none refused in the last 24 hours',
+    okText: 'none refused in the last 24 hours',
     wanted: 'no request above jute.maxbuffer (1 MB)',
     remedy: suggest`find the large znode:  dcosctl inspect zookeeper FILE --stats`,
     findProblem: ({ tooLarge }) => checkJournalCount(tooLarge, 0, count => `${count} refused`),
@@ -117,7 +117,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     severity: 'warning',
     why: 'When memory runs out, the kernel kills the process that uses most of it. On a master that is ZooKeeper, Mesos or Marathon. On an agent it is a task, often one whose own limit is too low.',
     source: bunChecksUrl,
-    saw: 'none in the last 24 hours',
+    okText: 'none in the last 24 hours',
     wanted: 'enough memory for all',
     remedy: suggest`see what was killed, on that node:  journalctl -k | grep -A 30 'invoked oom-killer'`,
     findProblem: ({ outOfMemory }) => checkJournalCount(outOfMemory, 0, count => `${count} killed`),
@@ -129,7 +129,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     severity: 'warning',
     why: 'A process that is blocked for minutes waits for a disk or network file system that does not answer. On old EL7 kernels, Docker uses up kernel memory until no container can start.',
     source: bunChecksUrl,
-    saw: 'nothing in the last 24 hours',
+    okText: 'nothing in the last 24 hours',
     wanted: 'no blocked processes, and enough kernel memory',
     remedy: suggest`see which, on that node:  journalctl -k | grep -e 'blocked for more' -e SLUB`,
     findProblem({ blocked, kernelMemory }) {
@@ -152,12 +152,12 @@ export const masterLatencyHealthCheck: HealthCheck = {
     const answers = await masterHosts()
     const liveMasters = answers.flatMap(answer => ('value' in answer ? [answer.node] : []))
     const findProblem = ({ trips }: HostFacts, node: NodeName): NodeCheckProblem => {
-      const ways = liveMasters
+      const links = liveMasters
         .filter(peer => peer !== node)
         .map(other => ({ other, ms: trips[ctx.nodes.get(other)?.address ?? other] }))
-      const slowLinks = ways.filter(({ ms }) => ms !== undefined && ms > limit)
+      const slowLinks = links.filter(({ ms }) => ms !== undefined && ms > limit)
       if (slowLinks.length > 0) return slowLinks.map(({ other, ms }) => `${ms} ms to ${other}`).join(', ')
-      const unknownLinks = ways.filter(({ ms }) => ms === undefined)
+      const unknownLinks = links.filter(({ ms }) => ms === undefined)
       return unknownLinks.length > 0
         ? notMeasuredWarning(`how far ${unknownLinks.map(({ other }) => other).join(' and ')} is`)
         : undefined

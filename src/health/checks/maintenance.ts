@@ -35,7 +35,7 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
     severity: 'error',
     why: 'If an upgrade was interrupted while it replaced packages, the services of that node stay stopped, also after a reboot.',
     source: 'https://github.com/dcos/dcos/tree/master/pkgpanda',
-    saw: 'every node has all its packages',
+    okText: 'every node has all its packages',
     wanted: 'no interrupted installation',
     remedy: interruptedInstallSuggestion,
     findProblem: findInterruptedPackageSwap,
@@ -47,7 +47,7 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
     severity: 'warning',
     why: `DC/OS runs programs from its own folders, and its oldest releases also from /tmp. It needs ipset and systemd ${minSystemdVersion} or newer. If one of these is missing, an upgrade fails half way.`,
     source: requirementsUrl,
-    saw: `executable folders, ipset and systemd ${minSystemdVersion} on every node`,
+    okText: `executable folders, ipset and systemd ${minSystemdVersion} on every node`,
     wanted: 'all of these',
     remedy: 'mount those folders without noexec, and install what is missing',
     findProblem(host) {
@@ -63,7 +63,7 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
     severity: 'warning',
     why: 'DC/OS uses IPv6 unless config.yaml has `enable_ipv6: false`. If IPv6 is off in the kernel of a node, the next upgrade of that node fails.',
     source: upgradeDocsUrl,
-    saw: 'the kernels and config.yaml agree',
+    okText: 'the kernels and config.yaml agree',
     wanted: 'IPv6 on, or switched off in config.yaml too',
     remedy: 'set enable_ipv6 to false in config.yaml before the next upgrade, or switch IPv6 on',
     findProblem({ lacksIpv6 }) {
@@ -78,7 +78,7 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
     severity: 'note',
     why: 'On any other distribution, you are the first to try a new version.',
     source: `${requirementsUrl} (RHEL, CentOS, Oracle Linux, CoreOS, Flatcar)`,
-    saw: 'supported on every node',
+    okText: 'supported on every node',
     wanted: 'RHEL, CentOS, Oracle Linux, CoreOS or Flatcar',
     remedy: 'try each upgrade on a test cluster with the same distribution first',
     findProblem({ os }) {
@@ -93,7 +93,7 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
     severity: 'error',
     why: 'If a master goes down while copies are missing, nobody can log in.',
     source: upgradeDocsUrl,
-    saw: 'no copies are missing',
+    okText: 'no copies are missing',
     wanted: 'no unavailable and no underreplicated ranges',
     remedy: suggest`wait until CockroachDB has copied them; if it does not:  ${buildNodeLogsCommand('iamDatabase')}`,
     findProblem: findIamReplicationProblem,
@@ -105,7 +105,7 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
     severity: 'warning',
     why: 'An automatic update that restarts Docker or the host can take down several nodes at once.',
     source: requirementsUrl,
-    saw: 'no automatic updates',
+    okText: 'no automatic updates',
     wanted: 'updates only when you install them',
     remedy: 'switch them off on all nodes',
     findProblem: ({ updates, systemd }) => {
@@ -120,11 +120,11 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
     severity: 'warning',
     why: "They get in the way of DC/OS' own DNS and network.",
     source: requirementsUrl,
-    saw: 'all are off',
+    okText: 'all are off',
     wanted: 'none of them running',
     remedy: suggest`switch it off on that node:  sudo systemctl disable --now SERVICE`,
-    findProblem: ({ unwanted, systemd }) => {
-      if (unwanted.length > 0) return `${unwanted.join(' and ')} running`
+    findProblem: ({ unwantedUnits, systemd }) => {
+      if (unwantedUnits.length > 0) return `${unwantedUnits.join(' and ')} running`
       return systemd === undefined ? notMeasuredWarning('which services run') : undefined
     },
   }),
@@ -135,7 +135,7 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
     severity: 'warning',
     why: 'While Docker hangs, an agent looks healthy and accepts tasks, but none of them starts.',
     source: 'https://github.com/mesosphere/bun/blob/master/checks/search_checks.yaml',
-    saw: 'it answers on every node',
+    okText: 'it answers on every node',
     wanted: 'an answer to docker info within 10 s',
     remedy: suggest`see why on that node:  journalctl -u docker`,
     findProblem({ dockerAnswers }) {

@@ -43,16 +43,16 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
     limit: { usual: stuckDeploymentLimit.usual, unit: 'min' },
     async ask({ deployments, now }, limit) {
       const allDeployments = await deployments()
-      const stuck = allDeployments.flatMap(({ version, affectedApps, affectedPods }) => {
+      const stuckDeployments = allDeployments.flatMap(({ version, affectedApps, affectedPods }) => {
         const age = version === undefined ? 0 : (now - Date.parse(version)) / 1000
         return age > limit * 60
           ? [`${formatShortList([...affectedApps, ...affectedPods])} for ${formatDuration(age)}`]
           : []
       })
       const wanted = `every deployment ends within ${limit} min`
-      if (stuck.length === 0) return { well: true, saw: 'none is stuck', wanted }
+      if (stuckDeployments.length === 0) return { well: true, saw: 'none is stuck', wanted }
       const remedy = suggest`see what it waits for, and how to roll it back:  dcosctl status`
-      return { well: false, saw: formatShortList(stuck, '; '), wanted, remedy }
+      return { well: false, saw: formatShortList(stuckDeployments, '; '), wanted, remedy }
     },
   },
   {

@@ -70,7 +70,7 @@ export const masterRestartsHealthCheck: HealthCheck = {
       if (startCount > maxRecentStarts) return `started ${startCount} times in 10 minutes`
       const seconds = metrics['master/uptime_secs']
       if (seconds === undefined) return notMeasuredWarning('how long it has been running')
-      return seconds < limit ? { says: `running for only ${Math.round(seconds)} s`, severity: 'warning' } : undefined
+      return seconds < limit ? { message: `running for only ${Math.round(seconds)} s`, severity: 'warning' } : undefined
     }
     return evaluateRespondingNodes(answers, messages, 'dcosctl check one-mesos-leader', findProblem)
   },

@@ -130,14 +130,14 @@ export const agentHealthChecks: readonly HealthCheck[] = [
     limit: { usual: 50, unit: '% reserved' },
     async ask({ mesosSummary }, limit) {
       const { agents } = await mesosSummary()
-      const shares = resourceKinds.map(what => {
+      const shares = resourceKinds.map(kind => {
         let total = 0
         let held = 0
-        for (const { has, reserved } of agents) {
-          total += has[what]
-          for (const [role, amounts] of Object.entries(reserved)) if (role !== publicAgentRole) held += amounts[what]
+        for (const { total: has, reserved } of agents) {
+          total += has[kind]
+          for (const [role, amounts] of Object.entries(reserved)) if (role !== publicAgentRole) held += amounts[kind]
         }
-        return { what, percent: total > 0 ? (held / total) * 100 : 0 }
+        return { what: kind, percent: total > 0 ? (held / total) * 100 : 0 }
       })
       const saw = shares
         .map(({ what, percent }) => `${Math.round(percent)} % of the ${resourceLabels[what]}`)
@@ -161,7 +161,7 @@ export const agentHealthChecks: readonly HealthCheck[] = [
     limit: { usual: 1000, unit: 'MB' },
     async ask({ mesosSummary, nodeHosts, ctx }, limit) {
       const [{ agents }, { hosts, rest }] = await Promise.all([mesosSummary(), nodeHosts()])
-      const memByHost = new Map(agents.map(({ hostname, has }) => [hostname, has.mem]))
+      const memByHost = new Map(agents.map(({ hostname, total }) => [hostname, total.mem]))
       const agentResults = hosts.flatMap(answer => {
         const mem = memByHost.get(ctx.nodes.get(answer.node)?.address ?? answer.node)
         if (mem === undefined) return []
@@ -211,9 +211,9 @@ function describeShortage(
   let total = 0
   let usedTotal = 0
   let maxPerAgent = 0
-  for (const { has, uses } of agents) {
+  for (const { total: has, usage } of agents) {
     total += has[resource]
-    usedTotal += uses[resource]
+    usedTotal += usage[resource]
     maxPerAgent = Math.max(maxPerAgent, has[resource])
   }
   if (usedTotal === 0) return []

@@ -35,7 +35,7 @@ export const membersHaveSameDataHealthCheck: HealthCheck = {
     const finding = toFinding(comparison, 'no difference between')
     if (!finding.unknown) return finding
     const [agreeingNodes = []] = comparison.groups
-    const silentNodes = masters.filter(name => !comparison.serving.some(member => member.name === name))
+    const silentNodes = masters.filter(name => !comparison.liveMembers.some(member => member.name === name))
     if (comparison.notCompared.length > silentNodes.length)
       return {
         ...finding,
@@ -62,17 +62,17 @@ export const compareEveryZnodeHealthCheck: HealthCheck = {
     toFinding(await compareMembersZnodeByZnode(ctx, masters), 'every znode is the same on'),
 }
 
-function toFinding(compared: MemberComparisonResult, agreementText: string): HealthFinding {
-  if (hasDivergedMembers(compared))
+function toFinding(comparison: MemberComparisonResult, agreementText: string): HealthFinding {
+  if (hasDivergedMembers(comparison))
     return {
       well: false,
-      saw: formatDisagreement(compared),
+      saw: formatDisagreement(comparison),
       wanted,
-      remedy: suggestDisagreementFix(compared, compared.leader),
+      remedy: suggestDisagreementFix(comparison, comparison.leader),
     }
-  if (compared.notCompared.length > 0)
-    return { well: false, unknown: true, saw: formatUncomparedMembers(compared), wanted }
-  const [members = []] = compared.groups
+  if (comparison.notCompared.length > 0)
+    return { well: false, unknown: true, saw: formatUncomparedMembers(comparison), wanted }
+  const [members = []] = comparison.groups
   return {
     well: true,
     saw: members.length > 1 ? `${agreementText} ${formatFullList(members)}` : 'there is one server',

@@ -66,7 +66,7 @@ export const securityHealthChecks: readonly HealthCheck[] = [
     severity: 'error',
     why: 'DC/OS Enterprise protects its secrets in ZooKeeper with a default password that everybody knows, unless you set your own in config.yaml.',
     source: enterpriseDocsUrl,
-    saw: 'no master uses it',
+    okText: 'no master uses it',
     wanted: 'your own zk_super_credentials in config.yaml',
     remedy: "keep everybody but the nodes away from port 2181: the password can't be changed later",
     findProblem({ hasUsualPassword }) {
@@ -81,7 +81,7 @@ export const securityHealthChecks: readonly HealthCheck[] = [
     severity: 'note',
     why: 'In permissive mode, services need no login of their own. Open DC/OS has no security modes. dcosctl does not support strict mode yet: you would have to back up and upgrade without it.',
     source: enterpriseDocsUrl,
-    saw: 'no master runs in a weaker mode',
+    okText: 'no master runs in a weaker mode',
     wanted: 'security: strict in config.yaml',
     remedy:
       'if you can do without dcosctl, which does not support strict mode yet, give each service an account, then make `security` in config.yaml one step stricter',
@@ -94,7 +94,7 @@ export const securityHealthChecks: readonly HealthCheck[] = [
     severity: 'error',
     why: 'Until DC/OS 1.12.3 every user of a master could read the files of ZooKeeper, with all secrets in them.',
     source: 'https://docs.d2iq.com/mesosphere/dcos/1.12/release-notes/1.12.3/',
-    saw: 'only their owner can read them',
+    okText: 'only their owner can read them',
     wanted: 'folders that only their owner can read',
     remedy: suggest`on that master:  sudo chmod o-rwx FOLDER`,
     findProblem: ({ readable }) => (readable.length > 0 ? `every user can read ${readable.join(' and ')}` : undefined),
@@ -127,12 +127,12 @@ export const securityHealthChecks: readonly HealthCheck[] = [
     why: 'When the certificate authority of DC/OS Enterprise expires, its services no longer trust each other.',
     source: `${enterpriseDocsUrl}tls-ssl/ (our own limit)`,
     limit: { usual: 90, unit: 'days' },
-    saw: 'none expires soon',
+    okText: 'none expires soon',
     wanted: 'a certificate authority that is valid for longer',
     remedy: 'plan its replacement with your vendor',
     findProblem({ authorities }, limit, now) {
-      const first = authorities.toSorted((a, b) => a.until.getTime() - b.until.getTime())[0]
-      return first && first.until.getTime() - now < limit * dayMs ? formatExpiry(first.until, now) : undefined
+      const first = authorities.toSorted((a, b) => a.expiresAt.getTime() - b.expiresAt.getTime())[0]
+      return first && first.expiresAt.getTime() - now < limit * dayMs ? formatExpiry(first.expiresAt, now) : undefined
     },
   }),
 ]

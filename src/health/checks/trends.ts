@@ -141,11 +141,11 @@ export const trendHealthChecks: readonly HealthCheck[] = [
     remedy: suggest`see why it ended, on that master:  journalctl -u SERVICE`,
     judge(readings, limit) {
       if (readings.filter(({ starts }) => Object.keys(starts).length > 0).length < 2) return undefined
-      const often = [...countServiceRestarts(readings)].filter(([, count]) => count > limit)
+      const flappingUnits = [...countServiceRestarts(readings)].filter(([, count]) => count > limit)
       const summary = formatShortList(
-        often.map(([unit, count]) => `${unit.replace(' ', ': ')} restarted ${count} times`),
+        flappingUnits.map(([unit, count]) => `${unit.replace(' ', ': ')} restarted ${count} times`),
       )
-      return { saw: summary || 'no service restarted often', isWorse: often.length > 0 }
+      return { saw: summary || 'no service restarted often', isWorse: flappingUnits.length > 0 }
     },
   }),
   defineTrendCheck({

@@ -11,27 +11,27 @@ const adminGuideUrl = 'https://zookeeper.apache.org/doc/current/zookeeperAdmin.h
 
 interface LoadCheck extends Omit<HealthCheck, 'ask' | 'category'> {
   readonly limit: NonNullable<HealthCheck['limit']>
-  readonly of: (counters: MntrCounters) => number | undefined
+  readonly getValue: (counters: MntrCounters) => number | undefined
   /** The words after the limit in the message that states the healthy value, as in "at most 50 ms on average". */
   readonly wanted: string
   readonly remedy: Suggestion
 }
 
 /** Returns a check that fails if the metric exceeds the limit on any server. */
-const defineLoadCheck = ({ of, wanted, ...check }: LoadCheck): HealthCheck => ({
+const defineLoadCheck = ({ getValue, wanted, ...check }: LoadCheck): HealthCheck => ({
   ...check,
   category: 'zookeeper',
   async ask(cluster, limit) {
     const answers = await cluster.zookeeper()
     const format = (value: number) => `${Math.ceil(value).toLocaleString('en')} ${check.limit.unit}`
-    const maxValue = Math.max(0, ...getSuccessfulAnswerValues(answers).flatMap(state => of(state) ?? []))
+    const maxValue = Math.max(0, ...getSuccessfulAnswerValues(answers).flatMap(state => getValue(state) ?? []))
     const messages = {
       saw: `at most ${format(maxValue)}`,
       wanted: `at most ${format(limit)} ${wanted}`.trim(),
       remedy: check.remedy,
     }
     return evaluateRespondingNodes(answers, messages, 'dcosctl check zookeeper-quorum', state => {
-      const value = of(state)
+      const value = getValue(state)
       if (value === undefined) return notMeasuredWarning('this: its ZooKeeper does not report it')
       return value <= limit ? undefined : format(value)
     })
@@ -55,7 +55,7 @@ export const zookeeperLoadHealthChecks: readonly HealthCheck[] = [
     why: 'Mesos and Marathon wait for ZooKeeper at every change. If it is slow, they lose their sessions and elect new leaders.',
     source: `${adminGuideUrl} (50 ms is a common alarm, not a published limit)`,
     limit: { usual: 50, unit: 'ms' },
-    of: readCounter('zk_avg_latency'),
+    getValue: readCounter('zk_avg_latency'),
     wanted: 'on average',
     remedy: slowServerSuggestion,
   }),
@@ -66,7 +66,7 @@ export const zookeeperLoadHealthChecks: readonly HealthCheck[] = [
     why: 'One slow request is harmless. It tells you that the disk or the garbage collection of this server sometimes stops everything. ZooKeeper forgets this number only when it is restarted.',
     source: `${adminGuideUrl} (100 ms is a common alarm, not a published limit)`,
     limit: { usual: 100, unit: 'ms' },
-    of: readCounter('zk_max_latency'),
+    getValue: readCounter('zk_max_latency'),
     wanted: 'for the slowest request since its start',
     remedy: slowServerSuggestion,
   }),
@@ -78,7 +78,7 @@ export const zookeeperLoadHealthChecks: readonly HealthCheck[] = [
     source: `${adminGuideUrl} (10 is a common alarm, not a published limit)`,
     limit: { usual: 10, unit: 'requests' },
     looks: { times: 7, apart: 10 },
-    of: readCounter('zk_outstanding_requests'),
+    getValue: readCounter('zk_outstanding_requests'),
     wanted: 'waiting',
     remedy: slowServerSuggestion,
   }),
@@ -89,7 +89,7 @@ export const zookeeperLoadHealthChecks: readonly HealthCheck[] = [
     why: "ZooKeeper holds all znodes in memory and writes them all into every snapshot. A new leader can't serve until the others have loaded them.",
     source: `${adminGuideUrl} (our own limit)`,
     limit: { usual: 1_000_000, unit: 'znodes' },
-    of: readCounter('zk_znode_count'),
+    getValue: readCounter('zk_znode_count'),
     wanted: '',
     remedy: suggest`find who makes them:  dcosctl inspect zookeeper FILE --stats`,
   }),
@@ -100,7 +100,7 @@ export const zookeeperLoadHealthChecks: readonly HealthCheck[] = [
     why: 'ZooKeeper holds all data in memory. The more there is, the longer garbage collection, snapshots and elections take.',
     source: `${adminGuideUrl} (our own limit)`,
     limit: { usual: 1024, unit: 'MB' },
-    of: state => {
+    getValue: state => {
       const bytes = readCounter('zk_approximate_data_size')(state)
       return bytes === undefined ? undefined : Math.round(bytes / 1024 / 1024)
     },
@@ -114,7 +114,7 @@ export const zookeeperLoadHealthChecks: readonly HealthCheck[] = [
     why: 'ZooKeeper notifies every client that watches a znode when it changes. Tens of thousands of watches usually come from a client that never removes them.',
     source: `${adminGuideUrl} (our own limit)`,
     limit: { usual: 20_000, unit: 'watches' },
-    of: readCounter('zk_watch_count'),
+    getValue: readCounter('zk_watch_count'),
     wanted: '',
     remedy: suggest`see how many clients hold them:  echo wchs | nc MASTER 2181`,
   }),
@@ -125,7 +125,7 @@ export const zookeeperLoadHealthChecks: readonly HealthCheck[] = [
     why: "Every client takes a file descriptor. When none is left, the server refuses new clients and can't write its log.",
     source: `${adminGuideUrl} (our own limit)`,
     limit: { usual: 80, unit: '% of its file descriptors' },
-    of: state => {
+    getValue: state => {
       const openFiles = readCounter('zk_open_file_descriptor_count')(state)
       const max = readCounter('zk_max_file_descriptor_count')(state)
       return openFiles === undefined || !max ? undefined : Math.round((openFiles / max) * 100)

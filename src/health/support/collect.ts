@@ -31,7 +31,7 @@ import { formatStatusPage } from '../status-page.ts'
 export interface SupportFile extends RedactedText {
   readonly name: string
   /** The reason why the file could not be collected. */
-  readonly trouble?: string
+  readonly problem?: string
 }
 
 /** The time range of the logs to collect. */
@@ -60,8 +60,8 @@ export async function collectSupportFiles(
       try {
         return { name, ...redactSecrets(await read(), secrets) }
       } catch (error) {
-        const trouble = errorMessage(error)
-        return { name, trouble, ...redactSecrets(`Not available: ${trouble}\n`, secrets) }
+        const problem = errorMessage(error)
+        return { name, problem, ...redactSecrets(`Not available: ${problem}\n`, secrets) }
       }
     }),
   )
@@ -134,7 +134,7 @@ const masterSources =
       const host = await ctx.hosts.host(node)
       const { stdout, ...outcome } = await host.run(script, {
         purpose: 'collecting for support',
-        as: 'root',
+        runAs: 'root',
         args,
         timeoutMs: 60_000,
       })

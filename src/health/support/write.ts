@@ -68,11 +68,11 @@ function assertValidRecipients(recipients: readonly string[]): void {
 }
 
 export function formatArchiveContents(files: readonly SupportFile[]): string {
-  const rows = files.map(({ name, text, trouble, removed }) => [
+  const rows = files.map(({ name, text, problem, countByKind }) => [
     name,
     formatBytes(Buffer.byteLength(text)),
-    trouble ??
-      [...removed].map(([kind, count]) => `removed: ${kind}${count === 1 ? '' : ` (${count} times)`}`).join(', '),
+    problem ??
+      [...countByKind].map(([kind, count]) => `removed: ${kind}${count === 1 ? '' : ` (${count} times)`}`).join(', '),
   ])
   return formatTable(['file', 'size', ''], rows, [32, 9], false)
 }

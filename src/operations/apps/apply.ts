@@ -62,8 +62,8 @@ export async function planAppsApply(
   const affectedApps = liveApps.filter(({ id }) => files.has(id) || (prune !== undefined && isWithinGroup(id, prune)))
   assertNoUnfinishedDeployment(affectedApps, liveApps)
   const comparisons = compareApps(desiredApps, affectedApps, settings)
-  const how = prune === undefined ? 'overwrite' : 'mirror'
-  const refusals = predictMarathonRejections(selectAppsToDeploy(desiredApps, comparisons, how), liveApps, settings)
+  const mode = prune === undefined ? 'overwrite' : 'mirror'
+  const refusals = predictMarathonRejections(selectAppsToDeploy(desiredApps, comparisons, mode), liveApps, settings)
   const replacedApps = strategy === 'rolling' ? [] : comparisons.filter(isReplaced)
   const { cluster } = ctx.file
   return buildDeployAppsPlan(comparisons, {
@@ -76,12 +76,12 @@ export async function planAppsApply(
       if (!source) throw refusedError(`No file defines ${id}.`)
       return source
     },
-    beside: replacedApps.length === 0 ? undefined : planBlueGreen(replacedApps, desiredApps, liveApps, canaryOf),
-    how,
+    blueGreen: replacedApps.length === 0 ? undefined : planBlueGreen(replacedApps, desiredApps, liveApps, canaryOf),
+    mode,
     groups,
     rollBack: true,
     accepted: [],
-    patience: getGateTimeouts(ctx.file),
+    timeouts: getGateTimeouts(ctx.file),
     remarks: [
       ...emptyFiles,
       ...refusals,
@@ -95,8 +95,8 @@ export async function planAppsApply(
  * True if the deployment replaces the app's tasks. A new, stopped or merely scaled app has no old version to take over
  * from.
  */
-const isReplaced = ({ is, fields, instancesNow }: ComparedApp): boolean =>
-  is === 'differs' && instancesNow > 0 && fields.some(field => field !== 'instances' && field !== 'scaling')
+const isReplaced = ({ status, fields, instancesNow }: ComparedApp): boolean =>
+  status === 'differs' && instancesNow > 0 && fields.some(field => field !== 'instances' && field !== 'scaling')
 
 /**
  * Refuses to deploy over an unfinished deployment.

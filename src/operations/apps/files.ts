@@ -124,6 +124,6 @@ export function findYamlTooLargeProblem(text: string): string | undefined {
 /** Parses JSON or YAML. Without a file extension, as with a pipe, the content decides which. */
 export function parseDefinitions(file: string, text: string): ParsedDocument {
   if (/\.json$/i.test(file) || (!/\.ya?ml$/i.test(file) && /^\s*[[{]/.test(text))) return parseJsonWithLocations(text)
-  const says = findYamlTooLargeProblem(text)
-  return says === undefined ? parseYamlDocumentsWithLocations(text) : { mistakes: [{ line: 1, says }] }
+  const message = findYamlTooLargeProblem(text)
+  return message === undefined ? parseYamlDocumentsWithLocations(text) : { mistakes: [{ line: 1, says: message }] }
 }

@@ -41,6 +41,6 @@ export async function planAppRollback(ctx: ClusterContext, app: string): Promise
     // removing it.
     hasTraffic: getInstanceCount('app', nextApp) > 1 && underWay.length === 0 && balancers.length > 0,
     balancers,
-    patience: getGateTimeouts(ctx.file).agent,
+    timing: getGateTimeouts(ctx.file).agent,
   })
 }

@@ -29,11 +29,11 @@ export const freeDiskHandler: ActionHandler<'free-disk'> = {
       try {
         const keptNames = new Set(await runDeleteScript(ctx, action, target, 'delete'))
         const keptItems = target.items.filter(({ name }) => keptNames.has(name))
-        const freed = target.items.reduce((sum, { name, bytes }) => sum + (keptNames.has(name) ? 0 : bytes), 0)
+        const freedBytes = target.items.reduce((sum, { name, bytes }) => sum + (keptNames.has(name) ? 0 : bytes), 0)
         return {
-          freed,
-          deleted: target.items.length - keptItems.length,
-          stays: keptItems.map(item => `${target.node} ${formatItem(item)}`),
+          freedBytes,
+          deletedCount: target.items.length - keptItems.length,
+          keptItems: keptItems.map(item => `${target.node} ${formatItem(item)}`),
         }
       } catch (error) {
         return { failed: `${target.node}: ${errorMessage(error)}` }
@@ -50,15 +50,15 @@ export const freeDiskHandler: ActionHandler<'free-disk'> = {
 const formatItem = ({ name, says = name }: NodeItems['items'][number]): string => says
 
 interface Freed {
-  readonly freed: number
-  readonly deleted: number
-  readonly stays: readonly string[]
+  readonly freedBytes: number
+  readonly deletedCount: number
+  readonly keptItems: readonly string[]
 }
 
 function formatFreed(results: readonly Freed[]): string {
-  const keptNames = results.flatMap(result => result.stays)
-  const deletedCount = results.reduce((sum, result) => sum + result.deleted, 0)
-  const freed = `deleted ${deletedCount}, up to ${formatBytes(results.reduce((sum, result) => sum + result.freed, 0))}`
+  const keptNames = results.flatMap(result => result.keptItems)
+  const deletedCount = results.reduce((sum, result) => sum + result.deletedCount, 0)
+  const freed = `deleted ${deletedCount}, up to ${formatBytes(results.reduce((sum, result) => sum + result.freedBytes, 0))}`
   return keptNames.length === 0 ? freed : `${freed}; in use or changed by now, and kept: ${formatShortList(keptNames)}`
 }
 
@@ -67,13 +67,13 @@ async function runDeleteScript(
   ctx: ClusterContext,
   { kind, limits }: ActionOf<'free-disk'>,
   { node, items }: NodeItems,
-  how: 'look' | 'delete',
+  mode: 'look' | 'delete',
 ): Promise<readonly string[]> {
   const output = await runAsRootOnNode(ctx, node, deleteFromDiskScript, {
     purpose: 'deleting unused files',
-    variables: { ...getDeletableVariables(limits), kind, how },
+    variables: { ...getDeletableVariables(limits), kind, how: mode },
     stdin: Buffer.from(items.map(({ identity, name }) => `${identity}\t${name}\n`).join('')),
-    timeoutMs: timeoutsMs[how],
+    timeoutMs: timeoutsMs[mode],
   })
   const lines = output.split('\n').filter(line => line !== '')
   if (lines.at(-1) !== 'end') throw new OperationError('the script that deletes from its disks did not finish')

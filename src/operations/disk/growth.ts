@@ -50,7 +50,7 @@ async function measureFreeSpace(
   const host = await hosts.host(node)
   const { stdout } = await host.run(freeSpaceScript, {
     purpose: 'measuring free space',
-    as: 'login',
+    runAs: 'login',
     timeoutMs: 10_000,
     maxBytes: maxOutputBytes,
   })

@@ -91,9 +91,9 @@ export function parseNodeDisks(output: string): NodeDisksAndDeletableItems {
   return { disks: [...disks.values()], deletable }
 }
 
-function addUse(uses: { what: string; bytes: number | null }[], what: string, bytes: number | null): void {
+function addUse(uses: { what: string; bytes: number | null }[], category: string, bytes: number | null): void {
   const lastUse = uses.at(-1)
-  if (lastUse?.what !== what) uses.push({ what, bytes })
+  if (lastUse?.what !== category) uses.push({ what: category, bytes })
   else lastUse.bytes = lastUse.bytes === null || bytes === null ? null : lastUse.bytes + bytes
 }
 

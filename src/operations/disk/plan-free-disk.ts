@@ -32,10 +32,10 @@ export function planFreeDisk(
     const address = ctx.nodes.get(result.node)?.address
     return 'error' in result || address === undefined ? [] : [{ ...result, address }]
   })
-  const { planned, isAll } = pickBiggestItems(
+  const { plannedNodes, isAll } = pickBiggestItems(
     mount === undefined ? measuredNodes : filterByMount(mount.replace(/(.)\/+$/, '$1'), measuredNodes),
   )
-  const deletions = planned.flatMap(({ deletable }) => [...deletable])
+  const deletions = plannedNodes.flatMap(({ deletable }) => [...deletable])
   if (deletions.length === 0) return undefined
   const hasKind = (kind: string) => deletions.some(([itemKind]) => itemKind === kind)
   const failedNodes = nodes.flatMap(result => ('error' in result ? [result.node] : []))
@@ -43,7 +43,7 @@ export function planFreeDisk(
   return buildFreeDiskPlan({
     cluster: ctx.file.cluster,
     limits: getDiskPruneLimits(ctx),
-    nodes: planned,
+    nodes: plannedNodes,
     mayLackZookeeper: mount !== undefined && hasKind('zookeeper'),
     notes: omitFalse<Note>(
       lossNote('Only what is listed here is deleted, and only if it is still unused and unchanged by then.'),
@@ -87,13 +87,13 @@ type NodeDeletables = Pick<NodeDisksAndDeletableItems, 'deletable'>
  */
 function pickBiggestItems<N extends NodeDeletables>(
   nodes: readonly N[],
-): { readonly planned: readonly N[]; readonly isAll: boolean } {
+): { readonly plannedNodes: readonly N[]; readonly isAll: boolean } {
   const allItems = nodes.flatMap(({ deletable }) =>
     [...deletable].flatMap(([kind, items]) => (kind === 'zookeeper' ? [] : items)),
   )
-  if (allItems.length <= maxPlannedItems) return { planned: nodes, isAll: true }
+  if (allItems.length <= maxPlannedItems) return { plannedNodes: nodes, isAll: true }
   const biggestItems = new Set(allItems.toSorted((a, b) => b.bytes - a.bytes).slice(0, maxPlannedItems))
-  const planned = nodes.map(node => ({
+  const plannedNodes = nodes.map(node => ({
     ...node,
     deletable: new Map(
       [...node.deletable].flatMap(([kind, items]) => {
@@ -102,5 +102,5 @@ function pickBiggestItems<N extends NodeDeletables>(
       }),
     ),
   }))
-  return { planned, isAll: false }
+  return { plannedNodes, isAll: false }
 }

@@ -14,16 +14,16 @@ import { readLockFenceZnode } from '../restore/subtree/restore-subtree.ts'
 import { assertFrameworkNotInUse } from './discover-frameworks.ts'
 
 const emptySubtree = ({ path }: ActionOf<'delete-service-znodes'>): DesiredSubtree => ({
-  top: pathToByteString(path),
+  root: pathToByteString(path),
   znodes: new Map(),
-  above: [],
+  ancestors: [],
   ephemerals: new Set(),
   ttls: 0,
   members: 0,
 })
 
 const mirrorRule = ({ upTo }: ActionOf<'delete-service-znodes'>): SubtreeRestoreModeAndCutoff => ({
-  how: 'mirror',
+  mode: 'mirror',
   removesUpTo: BigInt(upTo),
 })
 
@@ -62,8 +62,8 @@ async function countRemaining(
   action: ActionOf<'delete-service-znodes'>,
 ): Promise<{ znodes: number; obstacle?: string }> {
   const { difference } = await compareSubtree(pipe, emptySubtree(action), mirrorRule(action))
-  const { current, stays, unseen } = difference
-  const znodes = current.znodes + unseen.length
+  const { liveTree, stays, unseen } = difference
+  const znodes = liveTree.znodes + unseen.length
   if (unseen.length > 0) return { znodes, obstacle: `${unseen.length} znodes in ${action.path} can't be read` }
   if (stays.ephemeral > 0) return { znodes, obstacle: `a client is connected and holds znodes in ${action.path}` }
   if (stays.later.length > 0)

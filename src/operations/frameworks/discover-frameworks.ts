@@ -32,7 +32,7 @@ export async function discoverFrameworks(ctx: ClusterContext): Promise<Discovere
   ])
   return {
     frameworks: summarizeFrameworks(frameworks, reservations, znodes.services),
-    agentsAway: reservations.awaited + unreachable,
+    agentsAway: reservations.awaitedCount + unreachable,
     znodes,
   }
 }
@@ -52,7 +52,7 @@ function findUsageReason(
   frameworks: readonly MesosFramework[],
 ): string | undefined {
   const matches = frameworks.filter(({ name }) => normalizeServiceName(name) === framework)
-  const liveFramework = matches.find(match => match.connected)
+  const liveFramework = matches.find(match => match.isConnected)
   if (liveFramework) return `${liveFramework.name} is connected to Mesos (${liveFramework.id})`
   const tasks = matches.reduce((sum, match) => sum + match.tasks, 0)
   if (tasks > 0) return `Mesos still has ${tasks} of its tasks`

@@ -63,7 +63,7 @@ async function free(ctx: ClusterContext, action: FreeAction, filter: ResourceFil
 async function listReserved(mesos: HttpService, { agent, roles }: FreeAction, filter: ResourceFilter) {
   const { agents } = await fetchReservations(mesos)
   const reservations = agents.find(({ id }) => id === agent)
-  return reservations?.reserved
+  return reservations?.resources
     .filter(({ role, resource }) => roles.includes(role) && filter(resource))
     .map(({ resource }) => resource)
 }

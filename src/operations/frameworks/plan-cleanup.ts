@@ -43,7 +43,7 @@ export async function planFrameworkCleanup(
     masters: listMasterNames(ctx),
     notes: buildNotes(framework, discovery),
     accepted: reason === undefined ? [] : [{ what: 'framework-removed', by: whoami().user, reason }],
-    patience: getGateTimeouts(ctx.file).cluster,
+    timing: getGateTimeouts(ctx.file).cluster,
   })
   return framework.znodes ? addSigningKeyNoteToPlan(ctx, plan) : plan
 }

@@ -85,17 +85,17 @@ export async function planPackageUpgrade(
   const plan = buildPackageUpgradePlan(facts, {
     id,
     from: version,
-    was: getDefinitionVersion(liveApp),
+    oldVersion: getDefinitionVersion(liveApp),
     source,
     changes: [...changes.values()],
     lost: manualEdits && [...manualEdits.keys()].filter(field => changes.has(field)),
-    ignored: findIgnoredOptions(tryParseJson(options.reveal()), target.config),
+    ignoredOptions: findIgnoredOptions(tryParseJson(options.reveal()), target.config),
     canGoBack: isVersionListedOrWildcard(target.downgradesTo, version),
     hasPlans: { before: hasSdkPlans(liveApp), after: hasSdkPlans(definition) },
     remarks: predictMarathonRejections([{ kind: 'app', id, definition, dependsOn: [] }], apps, settings),
     accepted: reason ? [{ what: 'undocumented-path', by: whoami().user, reason }] : [],
     backup: await planBackupBeforeFrameworkChange(ctx, facts),
-    patience: getGateTimeouts(ctx.file),
+    timeouts: getGateTimeouts(ctx.file),
     timeoutSeconds: timeout,
   })
   return addSigningKeyNoteToPlan(ctx, plan)

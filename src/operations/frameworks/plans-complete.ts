@@ -82,7 +82,7 @@ async function findScheduler(
   if (!port) throw new OperationError(`the scheduler of ${id} has no port on ${agent.name}`)
   const word = (label: string) => getAppLabel(app, label) ?? id
   return {
-    scheduler: createNodeServiceHttpClient(ctx, agent.name, { ports: [port], says: `The scheduler of ${id}` }),
+    scheduler: createNodeServiceHttpClient(ctx, agent.name, { ports: [port], label: `The scheduler of ${id}` }),
     command: shell`dcos ${word('DCOS_PACKAGE_NAME')} --name=${word('DCOS_SERVICE_NAME')}`,
   }
 }

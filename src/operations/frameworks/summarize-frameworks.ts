@@ -35,7 +35,7 @@ export interface FrameworkSummary {
   /**
    * The framework's state in Mesos. `unknown` means that Mesos doesn't list it, and can't say whether it was removed.
    */
-  readonly state: MesosFramework['is'] | 'unknown'
+  readonly state: MesosFramework['state'] | 'unknown'
   readonly isConnected: boolean
   readonly removedAt: string | null
   readonly tasks: number
@@ -55,12 +55,12 @@ export function summarizeFrameworks(
 ): readonly FrameworkSummary[] {
   const frameworksByKey = Map.groupBy(frameworks, ({ name }) => normalizeServiceName(name))
   const reservedByKey = Map.groupBy(
-    agents.flatMap(({ id, hostname, reserved: items }) => items.map(item => ({ ...item, agent: id, hostname }))),
+    agents.flatMap(({ id, hostname, resources: items }) => items.map(item => ({ ...item, agent: id, hostname }))),
     ({ role }) => findRoleOwner(role, frameworks, key => frameworksByKey.has(key) || znodes.has(key)),
   )
   return [...new Set([...frameworksByKey.keys(), ...reservedByKey.keys(), ...znodes.keys()])].sort().map(key => {
     const registrations = (frameworksByKey.get(key) ?? []).toSorted(
-      (a, b) => stateOrder.indexOf(a.is) - stateOrder.indexOf(b.is),
+      (a, b) => stateOrder.indexOf(a.state) - stateOrder.indexOf(b.state),
     )
     const [primary] = registrations
     const held = reservedByKey.get(key) ?? []
@@ -68,9 +68,9 @@ export function summarizeFrameworks(
     return {
       name: primary?.name ?? key,
       key,
-      state: primary?.is ?? 'unknown',
+      state: primary?.state ?? 'unknown',
       removedAt: primary?.removedAt ?? null,
-      isConnected: registrations.some(({ connected }) => connected),
+      isConnected: registrations.some(({ isConnected }) => isConnected),
       tasks: registrations.reduce((sum, { tasks }) => sum + tasks, 0),
       reservations: [...Map.groupBy(held, ({ agent }) => agent).values()].map(sumReservations),
       sharedBy: [...new Set(users)].sort(),

@@ -32,7 +32,7 @@ export async function scanServiceZnodes(ctx: ClusterContext): Promise<ServiceZno
   const services = new Map<string, ServiceZnodeSummary>()
   const { unreadable, bounds } = await withBatchClient(ctx, pipe =>
     walkZnodes(pipe, '/', {
-      wanted: path => path.startsWith(serviceZnodePrefix),
+      isWanted: path => path.startsWith(serviceZnodePrefix),
       onZnode: znode => add(services, znode),
     }),
   )
@@ -43,20 +43,20 @@ function add(services: Map<string, ServiceZnodeSummary>, { path, data, stat }: W
   if (path === '/') return
   const rootPath = znodeKeyToPath(path.split('/', 2).join('/'))
   const key = rootPath.slice(serviceZnodePrefix.length)
-  const changed = new Date(readMtime(stat)).toISOString()
+  const changedAt = new Date(readMtime(stat)).toISOString()
   const totals = services.get(key) ?? {
     path: rootPath,
     znodes: 0,
     bytes: 0,
     created: new Date(readCtime(stat)).toISOString(),
-    changed,
+    changed: changedAt,
     held: 0,
   }
   services.set(key, {
     ...totals,
     znodes: totals.znodes + 1,
     bytes: totals.bytes + (data?.length ?? 0),
-    changed: [changed, totals.changed].sort()[1] ?? changed,
+    changed: [changedAt, totals.changed].sort()[1] ?? changedAt,
     held: totals.held + (readEphemeralOwner(stat) === 0n ? 0 : 1),
   })
 }

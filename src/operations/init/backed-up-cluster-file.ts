@@ -16,9 +16,9 @@ import { findDamagedObjects } from '../../store/verify-backup.ts'
 
 export const nothingWrittenError = (
   code: 'USAGE' | 'REFUSED' | 'CHECK_FAILED',
-  what: string | readonly string[],
-  ...next: readonly Suggestion[]
-): DcosctlError => new DcosctlError(code, { what, state: 'Nothing was written.', next })
+  message: string | readonly string[],
+  ...suggestions: readonly Suggestion[]
+): DcosctlError => new DcosctlError(code, { what: message, state: 'Nothing was written.', next: suggestions })
 
 export interface SignerAndIdentity {
   /** The fingerprint of the key that signed the backups, in the format of `ssh-keygen -l`. */
@@ -53,12 +53,12 @@ export async function readBackedUpClusterFileAndHosts(
   access: SignerAndIdentity,
 ): Promise<ControlFiles> {
   const { cluster, key } = await findSigned(store, name, access.signer)
-  const catalog = await openCatalog(store, cluster, { trusted: [parseSigner(key)] })
+  const catalog = await openCatalog(store, cluster, { signers: [parseSigner(key)] })
   const skipped: string[] = []
   let signedCount = 0
   for await (const entry of catalog.newestFirst()) {
-    if (entry.is === 'damaged') skipped.push(`${entry.backup} was skipped: ${entry.why}.`)
-    if (entry.is !== 'whole' || entry.signed.by !== 'trusted') continue
+    if (entry.kind === 'damaged') skipped.push(`${entry.backup} was skipped: ${entry.reason}.`)
+    if (entry.kind !== 'whole' || entry.signed.by !== 'trusted') continue
     signedCount++
     const { backup, manifest } = entry
     const clusterFile = manifest.objects.find(object => hasObjectKind(object, 'cluster-file'))

@@ -178,7 +178,7 @@ export async function reportBackupSetup({
   newKey,
 }: BackupSetup): Promise<{ readonly text: string; readonly json: BackupSetupJson }> {
   const ownKey = await openAccountSigningKeys({ signers: [] }, process.env).ownOrNewKey()
-  const signer = ownKey.is === 'usable' ? sshKeyFingerprint(ownKey.key.publicKey) : null
+  const signer = ownKey.kind === 'usable' ? sshKeyFingerprint(ownKey.key.publicKey) : null
   const lines = [
     `Backups go to ${formatConfiguredStoreLocation(store)}, ${encryption === 'none' ? 'not encrypted' : 'encrypted'}.`,
   ]
@@ -188,7 +188,7 @@ export async function reportBackupSetup({
       "them, and dcosctl can't make it again:",
       `  ${newKey.path}`,
     )
-  if (ownKey.is === 'unusable') lines.push(`Warning: backups will not be signed: ${ownKey.path}: ${ownKey.why}`)
+  if (ownKey.kind === 'unusable') lines.push(`Warning: backups will not be signed: ${ownKey.path}: ${ownKey.reason}`)
   else
     lines.push(
       `Keep the signer's fingerprint ${encryption === 'none' ? 'away from this host' : 'together with the key'}. If this host is lost,`,

@@ -28,7 +28,7 @@ export interface DiscoveryOptions extends DiscoveredSshSettings {
   /** The host to ask first. */
   readonly master: string
   /** The kind of cluster that the operator expects. What actually runs on the host takes precedence. */
-  readonly expected: 'dcos' | 'zookeeper'
+  readonly expectedKind: 'dcos' | 'zookeeper'
   /** ZooKeeper's client port, to choose a server if the host runs several. */
   readonly clientPort: number | undefined
   /** True to choose the servers' TLS ports. */
@@ -73,15 +73,15 @@ export async function discoverClusterFromHost(
   try {
     log(`Asking ${input.master} …`)
     const host = await logins.reachFirst()
-    const as = await chooseRunAs(host, log)
+    const runAs = await chooseRunAs(host, log)
     const { roles } = parseNodeStatus(
-      (await host.run(nodeStatusScript, { purpose: 'reading its role', as, timeoutMs })).stdout,
+      (await host.run(nodeStatusScript, { purpose: 'reading its role', runAs, timeoutMs })).stdout,
     )
     const isEnsemble =
-      input.expected === 'zookeeper'
+      input.expectedKind === 'zookeeper'
         ? !roles.includes('master')
-        : roles.length === 0 && (await listZookeeperProcesses(host, as)).processes.length > 0
-    return await (isEnsemble ? discoverEnsemble(logins, as, input, log) : discoverDcos(logins, as, log))
+        : roles.length === 0 && (await listZookeeperProcesses(host, runAs)).processes.length > 0
+    return await (isEnsemble ? discoverEnsemble(logins, runAs, input, log) : discoverDcos(logins, runAs, log))
   } finally {
     await logins.close()
   }
@@ -89,13 +89,13 @@ export async function discoverClusterFromHost(
 
 async function discoverDcos(
   hosts: DiscoverySshHostPool,
-  as: RunAs,
+  runAs: RunAs,
   log: (text: string) => void,
 ): Promise<DiscoveredCluster> {
-  const firstNode = hosts.first.name
+  const firstNode = hosts.firstNode.name
   const host = await hosts.host(firstNode)
-  const { clusterId, detectIp } = await identifyMaster(host, as)
-  if ((await host.run(detectStrictModeScript, { purpose: 'checking for strict mode', as, timeoutMs })).exit === 0)
+  const { clusterId, detectIp } = await identifyMaster(host, runAs)
+  if ((await host.run(detectStrictModeScript, { purpose: 'checking for strict mode', runAs, timeoutMs })).exit === 0)
     throw initRefusal(strictModeUnsupportedMessage)
   if (detectIp !== firstNode) await hosts.reachFirst(detectIp)
   const rows = await fetchExhibitorStatus(createNodeServiceHttpClient({ hosts }, firstNode, 'exhibitor'))
@@ -106,7 +106,7 @@ async function discoverDcos(
   const nameOf = (address: string) => (address === detectIp ? firstNode : address)
   const masters = await mapParallel(addresses, maxParallelNodes, async address => {
     const master = await hosts.host(nameOf(address))
-    const identity = await identifyMaster(master, as)
+    const identity = await identifyMaster(master, runAs)
     if (identity.clusterId !== clusterId)
       throw initRefusal(`${master.name} belongs to cluster ${identity.clusterId}, ${firstNode} to ${clusterId}.`)
     if (identity.detectIp !== address)
@@ -125,7 +125,7 @@ async function discoverDcos(
     nodes
       .map(({ hostname, ...node }) => ({ name: names.get(node.address) ?? hostname, ...node }))
       .toSorted((a, b) => compareNamesNaturally(a.name, b.name))
-  const jumpMaster = hosts.first.jump === 'none' ? detectIp : undefined
+  const jumpMaster = hosts.firstNode.jump === 'none' ? detectIp : undefined
   return {
     clusterId,
     clusterName: name,
@@ -159,7 +159,7 @@ async function discoverAgents(
 /** Returns `root` if sudo works without a password, else `login`. Only the cluster file can supply a password. */
 async function chooseRunAs(host: Host, log: (text: string) => void): Promise<InspectionUser> {
   try {
-    await host.run('true', { purpose: 'trying sudo', as: 'root', timeoutMs })
+    await host.run('true', { purpose: 'trying sudo', runAs: 'root', timeoutMs })
     return 'root'
   } catch (error) {
     if (!(error instanceof SudoRefusedError)) throw error
@@ -170,10 +170,10 @@ async function chooseRunAs(host: Host, log: (text: string) => void): Promise<Ins
 
 async function identifyMaster(
   host: Host,
-  as: RunAs,
+  runAs: RunAs,
 ): Promise<{ readonly clusterId: string; readonly detectIp: string }> {
   const { roles, clusterId, detectIp, detectIpHangs } = parseNodeStatus(
-    (await host.run(nodeStatusScript, { purpose: 'identifying the node', as, timeoutMs })).stdout,
+    (await host.run(nodeStatusScript, { purpose: 'identifying the node', runAs, timeoutMs })).stdout,
   )
   if (!roles.includes('master'))
     throw initRefusal(`${host.name} is not a DC/OS master: its role is ${roles.join(' and ') || 'none'}.`)

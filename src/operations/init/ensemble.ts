@@ -37,8 +37,8 @@ interface RunningServer extends ZookeeperSetup {
 
 const timeoutMs = 30_000
 
-export const initRefusal = (what: string, ...next: readonly Suggestion[]): DcosctlError =>
-  new DcosctlError('REFUSED', { what, state: 'Nothing was written.', next })
+export const initRefusal = (message: string, ...suggestions: readonly Suggestion[]): DcosctlError =>
+  new DcosctlError('REFUSED', { what: message, state: 'Nothing was written.', next: suggestions })
 
 /**
  * Discovers all members, starting from the first host.
@@ -51,7 +51,7 @@ export async function discoverEnsemble(
   { clientPort: port, usesTls = false }: { readonly clientPort: number | undefined; readonly usesTls?: boolean },
   log: (text: string) => void,
 ): Promise<DiscoveredEnsemble> {
-  const host = await logins.host(logins.first.name)
+  const host = await logins.host(logins.firstNode.name)
   const firstServer = await findServer(host, { as, usesTls }, setup => port === undefined || hasClientPort(setup, port))
   if (firstServer.servers.length > 0) log(`Members: ${firstServer.servers.map(line => line.host).join(', ')}.`)
   const peers = await Promise.all(
@@ -65,7 +65,7 @@ export async function discoverEnsemble(
   const dialHosts = await Promise.all(
     peers.map(line => (isIPv4(host.name) ? line.address : preferResolvableName(line.host, line.address))),
   )
-  logins.first = { ...logins.first, address: firstServer.address }
+  logins.firstNode = { ...logins.firstNode, address: firstServer.address }
   const failures = await logins.reachOthers(dialHosts)
   const ipv6 = [...failures.keys()].find(isIPv6)
   if (ipv6 !== undefined)
@@ -93,7 +93,7 @@ export async function discoverEnsemble(
       `compare the server lines of ${outlier.dynamicConfig ?? outlier.config} on both`,
     )
   const members = allServers.map(server =>
-    toMember(server, allServers, server === firstServer ? logins.first.jump : undefined),
+    toMember(server, allServers, server === firstServer ? logins.firstNode.jump : undefined),
   )
   const isWithoutSudo = as === 'login' && (await ownsAllServers(allServers))
   if (isWithoutSudo) log('The login user runs ZooKeeper, so checks and backups work without sudo. A restore needs it.')
@@ -102,7 +102,7 @@ export async function discoverEnsemble(
 
 async function ownsAllServers(servers: readonly RunningServer[]): Promise<boolean> {
   const checks = servers.map(async ({ host, process }) => {
-    const { stdout } = await host.run('id -un', { purpose: 'reading the login user', as: 'login', timeoutMs })
+    const { stdout } = await host.run('id -un', { purpose: 'reading the login user', runAs: 'login', timeoutMs })
     return stdout.trim() === process.user
   })
   return (await Promise.all(checks)).every(Boolean)
@@ -212,7 +212,7 @@ async function resolveOnHost(host: Host, name: string): Promise<string> {
   if (isIPv4(name)) return name
   const { stdout } = await host.run(resolveScript, {
     purpose: "resolving a member's name",
-    as: 'login',
+    runAs: 'login',
     variables: { name },
     timeoutMs,
   })
@@ -274,5 +274,5 @@ function toMember(
 
 /** Returns the host name without its domain. */
 export async function readHostName(host: Host): Promise<string> {
-  return (await host.run('hostname -s', { purpose: 'reading its host name', as: 'login', timeoutMs })).stdout.trim()
+  return (await host.run('hostname -s', { purpose: 'reading its host name', runAs: 'login', timeoutMs })).stdout.trim()
 }

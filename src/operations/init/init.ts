@@ -140,9 +140,9 @@ async function discoverOverSsh(
   usesTls: boolean,
   log: (text: string) => void,
 ) {
-  const expected = flags.zookeeper === undefined ? 'dcos' : 'zookeeper'
+  const expectedKind = flags.zookeeper === undefined ? 'dcos' : 'zookeeper'
   const discovery = await discoverClusterFromHost(
-    { ...parseLoginTarget(master, flags), expected, usesTls, newKnownHosts: `${path}.known_hosts` },
+    { ...parseLoginTarget(master, flags), expectedKind, usesTls, newKnownHosts: `${path}.known_hosts` },
     log,
   )
   return 'members' in discovery ? setUpEnsemble(path, discovery) : setUpDcos(path, discovery)
@@ -205,7 +205,7 @@ async function parseRecoveryFlags(flags: InitFlags): Promise<InitFromStoreOption
   const store = { from, endpoint, region, identity, name }
   if (signer !== undefined) return { ...store, signer }
   const ownKey = await openAccountSigningKeys({ signers: [] }, process.env).ownKey()
-  if (ownKey.is === 'usable') return { ...store, signer: sshKeyFingerprint(ownKey.key.publicKey) }
+  if (ownKey.kind === 'usable') return { ...store, signer: sshKeyFingerprint(ownKey.key.publicKey) }
   throw usageError(
     '--from needs to know who signed the backups.',
     suggest`add the fingerprint that init or the first backup printed:  --signer SHA256:…`,
@@ -270,10 +270,10 @@ function needsClusterFile(suggestion: Suggestion): boolean {
  * Fits the suggestions of an error to `init`, which shares its code with commands that have a cluster file.
  * @param master the host of `--master`, which is worth a look if no other suggestion is left
  */
-function adaptSuggestionsToInit(thrown: unknown, master: string | undefined): unknown {
-  const error = toUserFacingError(thrown)
+function adaptSuggestionsToInit(cause: unknown, master: string | undefined): unknown {
+  const error = toUserFacingError(cause)
   const { code, what, state, next } = describeFailure(error)
-  if (!next.some(needsClusterFile)) return thrown
+  if (!next.some(needsClusterFile)) return cause
   const usable = next.filter(suggestion => !needsClusterFile(suggestion))
   const fallback =
     master === undefined

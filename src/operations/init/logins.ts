@@ -22,11 +22,11 @@ type Failures = ReadonlyMap<string, unknown>
 export class DiscoverySshHostPool implements HostPool {
   access: DiscoveredSshSettings
   /** The node that discovery starts from. Its name is the host that the operator typed. */
-  first: NodeSshAddress
+  firstNode: NodeSshAddress
   readonly #newKnownHosts: string
   readonly #log: (text: string) => void
   readonly #byName = new Map<string, HostPool>()
-  readonly #opened: HostPool[] = []
+  readonly #pools: HostPool[] = []
   #knowsWayToOthers = false
 
   /**
@@ -35,7 +35,7 @@ export class DiscoverySshHostPool implements HostPool {
    */
   constructor(master: string, access: DiscoveredSshSettings, newKnownHosts: string, log: (text: string) => void) {
     this.access = access
-    this.first = { name: master, host: master, address: master }
+    this.firstNode = { name: master, host: master, address: master }
     this.#newKnownHosts = newKnownHosts
     this.#log = log
   }
@@ -47,17 +47,17 @@ export class DiscoverySshHostPool implements HostPool {
   }
 
   async close(): Promise<void> {
-    await Promise.all(this.#opened.map(hosts => hosts.close()))
+    await Promise.all(this.#pools.map(hosts => hosts.close()))
   }
 
   /**
    * Logs in to the first node.
    * @param address the address that its services listen on, once that is known
    */
-  async reachFirst(address: string = this.first.address): Promise<Host> {
-    this.first = { ...this.first, address }
-    throwFirstLoginFailure(await this.#login([this.first]))
-    return this.host(this.first.name)
+  async reachFirst(address: string = this.firstNode.address): Promise<Host> {
+    this.firstNode = { ...this.firstNode, address }
+    throwFirstLoginFailure(await this.#login([this.firstNode]))
+    return this.host(this.firstNode.name)
   }
 
   /** Logs in to the other nodes, using their addresses as names, and returns the failures. */
@@ -69,7 +69,7 @@ export class DiscoverySshHostPool implements HostPool {
     await this.#borrowSettings(firstAddress)
     const failures = await this.#login(nodes)
     const arePrivate =
-      this.first.host !== this.first.address &&
+      this.firstNode.host !== this.firstNode.address &&
       this.access.jump === undefined &&
       // A node that is known by IPv6 may well answer directly at its IPv4 address.
       addresses.every(address => failures.get(address) instanceof NodeUnreachableError && !isIPv6(address))
@@ -85,7 +85,7 @@ export class DiscoverySshHostPool implements HostPool {
    * usually names one master only.
    */
   async #borrowSettings(address: string): Promise<void> {
-    const alias = await loadSshHostSettings(this.first.host, this.#settings)
+    const alias = await loadSshHostSettings(this.firstNode.host, this.#settings)
     const other = await loadSshHostSettings(address, this.#settings)
     const { user, identities, jump } = this.access
     this.access = {
@@ -101,13 +101,13 @@ export class DiscoverySshHostPool implements HostPool {
    * node either.
    */
   async #throughFirst(nodes: readonly NodeSshAddress[]): Promise<Failures | undefined> {
-    const { host } = this.first
+    const { host } = this.firstNode
     const jump = this.access.user === undefined ? host : `${this.access.user}@${host}`
     this.#log(`The other nodes don't answer directly. Trying through ${host} …`)
     const failures = await this.#login(nodes.map(node => ({ ...node, jump })))
     if (failures.size === nodes.length) return undefined
     this.access = { ...this.access, jump }
-    this.first = { ...this.first, jump: 'none' }
+    this.firstNode = { ...this.firstNode, jump: 'none' }
     this.#log(
       `That works. While ${host} is down, dcosctl reaches no node.\nIf you have a bastion, put it under ssh.jump in the cluster file.`,
     )
@@ -126,7 +126,7 @@ export class DiscoverySshHostPool implements HostPool {
       pulse: defaultLoginTimeoutAndKeepalive,
       afterLogin: async () => {},
     })
-    this.#opened.push(hosts)
+    this.#pools.push(hosts)
     const failures = new Map<string, unknown>()
     await mapParallel(nodes, maxParallelNodes, async ({ name }) => {
       this.#byName.set(name, hosts)

@@ -33,8 +33,8 @@ const flagsForKeys: readonly (readonly [RegExp, string])[] = [
 ]
 
 /** Rewrites the advice of a refusal, which names keys of a cluster file that `init` has not written yet. */
-export function adviseFlagsInPlaceOfKeys(thrown: unknown): Error {
-  const error = toUserFacingError(thrown)
+export function adviseFlagsInPlaceOfKeys(cause: unknown): Error {
+  const error = toUserFacingError(cause)
   if (!(error instanceof DcosctlError) || error.code !== 'REFUSED') return error
   const rename = (line: string): string => flagsForKeys.reduce((text, [key, flag]) => text.replaceAll(key, flag), line)
   return error.withSuggestions(error.next.map(toStoredSuggestion).map(rename).map(parseStoredSuggestion))

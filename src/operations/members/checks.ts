@@ -40,12 +40,12 @@ import { findVersionStepNeeds } from './version-steps.ts'
 
 export const memberCanStopCheck: GateCheck<'member-can-stop'> = async ({ node, isOutageAccepted, ifDown }, ctx) => {
   const allMembers = listMasterNames(ctx)
-  const others = allMembers.filter(name => name !== node)
+  const peers = allMembers.filter(name => name !== node)
   const wanted = 'all others in sync, and a quorum of them'
   if (ifDown) await waitOutElection(ctx, node)
   const [members, steps] = await Promise.all([
     fetchZookeeperMembers(ctx, allMembers),
-    checkNoRunningSteps(ctx, others, 'pass'),
+    checkNoRunningSteps(ctx, peers, 'pass'),
   ])
   if (steps) return steps
   if (ifDown && (await fetchZookeeperState(ctx, node).then(() => false, provesServiceDown)))
@@ -54,13 +54,13 @@ export const memberCanStopCheck: GateCheck<'member-can-stop'> = async ({ node, i
     const saw = `without ${node}, there is no quorum`
     if (!isOutageAccepted) return { well: false, saw, wanted }
     // The others can't serve before it is back.
-    if (members.some(({ name, stands }) => name === node && stands === 'out')) return { well: true, saw, wanted }
+    if (members.some(({ name, state }) => name === node && state === 'out')) return { well: true, saw, wanted }
   }
   const problem = findQuorumProblemWithout(node, members)
   const otherMembers = members.filter(({ name }) => name !== node)
   if (problem !== undefined) return explainProblem(ctx, problem, wanted, otherMembers)
-  const saw = others.length === 0 ? 'it is the only server' : `${others.join(', ')} in sync`
-  return (await checkMembersHaveSameData(ctx, node, others, 'restart')) ?? { well: true, saw, wanted }
+  const saw = peers.length === 0 ? 'it is the only server' : `${peers.join(', ')} in sync`
+  return (await checkMembersHaveSameData(ctx, node, peers, 'restart')) ?? { well: true, saw, wanted }
 }
 
 /** During an election, a healthy member looks like one that is down. There is none unless a quorum of servers runs. */
@@ -74,7 +74,7 @@ async function waitOutElection(ctx: ClusterContext, node: NodeName): Promise<voi
 }
 
 const listServing = (members: readonly ZookeeperMemberStatus[]): readonly NodeName[] =>
-  members.flatMap(({ name, stands }) => (stands === 'leads' || stands === 'in-sync' ? [name] : []))
+  members.flatMap(({ name, state }) => (state === 'leads' || state === 'in-sync' ? [name] : []))
 
 function explainProblem(
   ctx: ClusterContext,
@@ -83,7 +83,7 @@ function explainProblem(
   members: readonly ZookeeperMemberStatus[],
 ): CheckVerdict {
   const namesWith = (...statuses: readonly string[]) =>
-    members.flatMap(({ name, stands }) => (statuses.includes(stands) ? [name] : []))
+    members.flatMap(({ name, state }) => (statuses.includes(state) ? [name] : []))
   const downNames = namesWith('out', 'behind')
   const unknown = namesWith('unknown')
   if (downNames.length === 0 && unknown.length > 0)
@@ -97,18 +97,18 @@ export const membersServeCheck: GateCheck<'members-serve'> = async (
 ) => {
   const wanted = `${names.join(', ')} in sync${version === undefined ? '' : `, with ${version}`}`
   const allMembers = await fetchZookeeperMembers(ctx, listMasterNames(ctx))
-  if (unlessNoneServes && allMembers.every(({ stands }) => stands === 'out'))
+  if (unlessNoneServes && allMembers.every(({ state }) => state === 'out'))
     return { well: true, saw: 'no member serves yet', wanted }
-  const members = allMembers.filter(({ name, stands }) => names.includes(name) || stands === 'leads')
+  const members = allMembers.filter(({ name, state }) => names.includes(name) || state === 'leads')
   const problem = findQuorumProblem(members)
   if (problem !== undefined) return explainProblem(ctx, problem, wanted, members)
   const states = await Promise.all(names.map(async name => ({ name, ...(await fetchZookeeperState(ctx, name)) })))
   // A leader with leaderServes=no tells nothing. Among several, it has told its version as a follower.
-  const other = states.filter(
+  const outliers = states.filter(
     state => version !== undefined && state.version !== version && !(state.takesNoClients && names.length > 1),
   )
-  if (other.length > 0) {
-    const saw = other.map(state => `${state.name} runs ${state.version ?? 'an unknown version'}`).join('; ')
+  if (outliers.length > 0) {
+    const saw = outliers.map(state => `${state.name} runs ${state.version ?? 'an unknown version'}`).join('; ')
     return { well: false, saw, wanted }
   }
   const comparison = await compareMemberZnodeCounts(ctx, listServing(allMembers))
@@ -153,7 +153,7 @@ async function findUpgradeProblems(
     ...(edits ? [buildEditSettingsScript(config, 'check', [])] : []),
   ]
   const results = await Promise.all(
-    scripts.map(script => host.run(script, { purpose: 'checking its folders', as: 'root', timeoutMs: 60_000 })),
+    scripts.map(script => host.run(script, { purpose: 'checking its folders', runAs: 'root', timeoutMs: 60_000 })),
   )
   return [
     ...problems,

@@ -62,7 +62,7 @@ export async function inspectServer(ctx: ClusterContext, node: NodeName): Promis
     .filter(entry => !/(\.jar|\*)$/.test(entry))
     .map(entry => resolve(process.folder, entry))
   const output = await runScriptOrThrow(await ctx.hosts.host(node), 'looking at its installation', inspectScript, {
-    as: { user: runAs },
+    runAs: { user: runAs },
     variables: {
       pid: process.pid,
       dataDir: setup.dataDir,

@@ -60,12 +60,13 @@ export async function findDataThatVersionCannotRead(
   const { runAs: user, dataDir, dataLogDir = dataDir } = getEnsembleMember(ctx, node)
   const host = await ctx.hosts.host(node)
   const list = `find "$1/version-2/" "$2/version-2/" -maxdepth 1 -type f -size +0`
+  const runAs = { user }
   const files = await runScriptOrThrow(host, 'listing its data', list, {
-    as: { user },
+    runAs,
     args: [dataDir, dataLogDir],
     timeoutMs: 30_000,
   })
   return findUnreadableData(version, [...new Set(files.split('\n'))], file =>
-    host.stream('exec cat -- "$1"', { purpose: 'reading its data', as: { user }, args: [file], idleTimeoutMs: 60_000 }),
+    host.stream('exec cat -- "$1"', { purpose: 'reading its data', runAs, args: [file], idleTimeoutMs: 60_000 }),
   )
 }

@@ -49,11 +49,11 @@ export const maxElectionSeconds = 10
 const mayBeElecting = (members: readonly MemberWithRole[]): boolean =>
   members.length > 1 && members.every(({ role }) => role === 'does not serve')
 
-export async function chooseNextMember(waiting: readonly NodeName[], ctx: ClusterContext): Promise<NextLaneChoice> {
-  const query = () => sortMembersByRole(ctx, waiting)
+export async function chooseNextMember(candidates: readonly NodeName[], ctx: ClusterContext): Promise<NextLaneChoice> {
+  const query = () => sortMembersByRole(ctx, candidates)
   const [next, ...later] = await pollUntil(maxElectionSeconds, query, members => !mayBeElecting(members))
   if (!next) return { wait: 'no member is waiting' }
-  return { start: next.node, because: [next.role, ...later.map(({ node, role }) => `${node} ${role}`)].join('; ') }
+  return { start: next.node, reason: [next.role, ...later.map(({ node, role }) => `${node} ${role}`)].join('; ') }
 }
 
 export const describeRoles = (members: readonly MemberWithRole[]): string =>

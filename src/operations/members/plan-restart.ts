@@ -42,7 +42,7 @@ export async function getRolloutOptions(
     withoutUnit: names.filter(node => getEnsembleMember(ctx, node).unit === undefined),
     // A server that has written nothing reports 0 or -1.
     standaloneZxid: soloState && soloState.zxid > 0n ? formatHex(soloState.zxid) : undefined,
-    patience: getGateTimeouts(ctx.file),
+    timeouts: getGateTimeouts(ctx.file),
     accepted: needed.length > 0 ? [accept(outageRisk, reason)] : [],
   }
 }
@@ -57,7 +57,7 @@ export async function getRepairOptions(
   return {
     ...(await getRolloutOptions(ctx, names, accept)),
     repairs: {
-      down: allMembers.filter(isDown).map(({ node }) => node),
+      downNodes: allMembers.filter(isDown).map(({ node }) => node),
       servesNone: allMembers.every(isDown),
     },
   }
@@ -81,9 +81,9 @@ export async function describeInstallCommand(
 const defaultRestartSeconds = 10
 
 /** Only the restarts take a time worth telling. */
-export async function addMemberTimeEstimate(plan: DcosPlan, { patience }: MemberRolloutOptions): Promise<DcosPlan> {
+export async function addMemberTimeEstimate(plan: DcosPlan, { timeouts }: MemberRolloutOptions): Promise<DcosPlan> {
   const { estimates = [] } = await addTimeEstimates(plan)
-  const defaults = { each: defaultRestartSeconds + patience.master.steady }
+  const defaults = { each: defaultRestartSeconds + timeouts.master.steady }
   return {
     ...plan,
     estimates: estimates.flatMap(each => (each.of === 'members' ? [{ ...each, ...(!each.run && defaults) }] : [])),

@@ -136,14 +136,14 @@ async function hasOldVersion(
 ): Promise<boolean | undefined> {
   if (version !== undefined) return version === from.version
   const variables = { home, version: from.version }
-  const options = { purpose: 'finding its version', as: 'root', variables, timeoutMs: 60_000 } as const
+  const options = { purpose: 'finding its version', runAs: 'root', variables, timeoutMs: 60_000 } as const
   const scriptRun = ctx.hosts.host(node).then(host => host.run(holdsVersionScript, options))
   const { exit } = (await ignoreMissing(scriptRun, isTransientOutage)) ?? {}
   return exit === 0 || exit === 1 ? exit === 0 : undefined
 }
 
 async function assertCanSwitch(ctx: ClusterContext, node: NodeName, programs: ProgramSwitch): Promise<void> {
-  const options = { purpose: 'checking its folders', as: 'root', timeoutMs: 60_000 } as const
+  const options = { purpose: 'checking its folders', runAs: 'root', timeoutMs: 60_000 } as const
   const { exit, stderr } = await (await ctx.hosts.host(node)).run(buildCheckSwitchScript(programs), options)
   if (exit !== 0) throw refusedError(`${node} can't be rolled back: ${formatOutputTail(stderr)}.`)
 }

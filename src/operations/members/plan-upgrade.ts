@@ -53,8 +53,8 @@ export async function planEnsembleUpgrade(
   if (options.members.length === 0) return { ...buildNothingToUpgradePlan(options), madeFrom }
   const backup = buildEnsembleBackupPlan(
     await discoverEnsembleFacts(ctx, 'files'),
-    { store, encryption: ctx.file.encryption ?? 'none', way: 'files', purpose: 'before-upgrade' },
-    options.patience.cluster,
+    { store, encryption: ctx.file.encryption ?? 'none', method: 'files', purpose: 'before-upgrade' },
+    options.timeouts.cluster,
   )
   // Without their stage's prefix, which they get again.
   const backupParts = (backup.stages.at(-1)?.parts ?? []).map(part => ({ ...part, id: basename(part.id) }))
@@ -122,7 +122,7 @@ async function gatherOptions(
             done.length > 0 &&
               `Your command is not run on ${formatFullList(done)}, because the version is ${to} already. To run it whatever the version:  dcosctl node restart ${done.length === allServers.length ? '--members' : done.join(' ')} --install-command '…' --reason '…'`,
           ),
-    room: Math.max(...allServers.map(({ snapshotKib }) => snapshotKib)),
+    requiredKib: Math.max(...allServers.map(({ snapshotKib }) => snapshotKib)),
     notes: omitFalse(
       describeRoles(sortedMembers),
       'archive' in request && done.length > 0 && `Not touched, because on ${to} already: ${formatFullList(done)}.`,
@@ -138,9 +138,9 @@ async function gatherOptions(
 
 const inspectOrRefuse = (ctx: ClusterContext, node: NodeName): Promise<InspectedServer> =>
   inspectServer(ctx, node).catch((cause: unknown) => {
-    const what = `An upgrade needs every member: ${errorMessage(cause).replace(/\.$/, '')}.`
+    const message = `An upgrade needs every member: ${errorMessage(cause).replace(/\.$/, '')}.`
     throw new DcosctlError('REFUSED', {
-      what,
+      what: message,
       state: 'Nothing was changed.',
       next: [
         suggest`see why:  dcosctl check`,

@@ -25,7 +25,7 @@ export async function noteServerTraits(ctx: ClusterContext, node: NodeName, { ru
     const traits = await readServerTraits(ctx, node)
     if (!traits) return
     await runScriptOrThrow(await ctx.hosts.host(node), 'noting how its server runs', noteScript, {
-      as: 'root',
+      runAs: 'root',
       variables: { base: dcosctlDataDirOnNode, file: getTraitsFile(ctx, node), run, traits: JSON.stringify(traits) },
       timeoutMs: 30_000,
     })
@@ -41,7 +41,7 @@ export const sameServerCheck: GateCheck<'same-server'> = async ({ node, onlyRepo
     'reading how its server ran',
     '[ ! -e "$file" ] || cat "$file"',
     {
-      as: 'root',
+      runAs: 'root',
       variables: { file: getTraitsFile(ctx, node) },
       timeoutMs: 30_000,
     },

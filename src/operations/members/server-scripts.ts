@@ -53,14 +53,14 @@ export interface LogbackOptions {
 
 /** Without them, logback prints every DEBUG line. The sizes are those of Apache's own file. */
 function buildLogbackSettings({ file }: LogbackOptions): string {
-  const rolling = `
+  const rollingXml = `
     <file>${file}</file>
     <rollingPolicy class="ch.qos.logback.core.rolling.FixedWindowRollingPolicy">
       <fileNamePattern>${file}.%i</fileNamePattern><maxIndex>20</maxIndex>
     </rollingPolicy>
     <triggeringPolicy class="ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy"><maxFileSize>256MB</maxFileSize></triggeringPolicy>`
   return `<configuration>
-  <appender name="out" class="ch.qos.logback.core.${file ? 'rolling.RollingFileAppender' : 'ConsoleAppender'}">${file ? rolling : ''}
+  <appender name="out" class="ch.qos.logback.core.${file ? 'rolling.RollingFileAppender' : 'ConsoleAppender'}">${file ? rollingXml : ''}
     <encoder><pattern>%d{ISO8601} %level [%thread] %logger{0} - %msg%n</pattern></encoder>
   </appender>
   <root level="INFO"><appender-ref ref="out"/></root>
@@ -70,14 +70,14 @@ function buildLogbackSettings({ file }: LogbackOptions): string {
 /** Edits zoo.cfg as the user who can write to its folder. `check` only fails if that is not possible. */
 export const buildEditSettingsScript = (
   config: string,
-  how: 'add' | 'remove' | 'check',
+  mode: 'add' | 'remove' | 'check',
   lines: readonly string[],
   logback: LogbackOptions | false = false,
 ): string =>
   withVariables(editSettingsScript, {
     config,
     editScript: withVariables(editAsOwnerScript, {
-      how,
+      how: mode,
       lines: lines.join('\n'),
       logback: logback ? buildLogbackSettings(logback) : '',
     }),

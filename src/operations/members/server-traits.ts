@@ -36,7 +36,7 @@ export async function readServerTraits(ctx: ClusterContext, node: NodeName): Pro
   const { process } = setup
   if (!process) return undefined
   const output = await runScriptOrThrow(await ctx.hosts.host(node), 'looking at its server', traitsScript, {
-    as: 'root',
+    runAs: 'root',
     variables: { pid: process.pid, unit: getZookeeperServerSettings(ctx, node).unit },
     timeoutMs: 30_000,
   })

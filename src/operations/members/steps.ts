@@ -53,7 +53,7 @@ const hasScriptStarted = async (ctx: ClusterContext, node: NodeName, stepContext
 /** Runs a script that stops the server. `mask` hides secrets in its output. */
 async function runRestartScript(
   ctx: ClusterContext,
-  script: { readonly node: NodeName; readonly script: string; readonly says: string },
+  script: { readonly node: NodeName; readonly script: string; readonly label: string },
   stepContext: StepContext,
   mask = (line: string): string => line,
 ): Promise<void> {
@@ -61,16 +61,16 @@ async function runRestartScript(
   const ended = await runOrReattachNodeScript(ctx, script, { ...stepContext, log: line => stepContext.log(mask(line)) })
   if (ended.state === 'ended' && ended.exit === 0) return
   if (ended.state === 'lost')
-    throw new OperationError(`${ended.why}, so ZooKeeper may be down on ${script.node}. A resume repeats the step`)
+    throw new OperationError(`${ended.reason}, so ZooKeeper may be down on ${script.node}. A resume repeats the step`)
   const output = formatLastScriptOutput({ ...ended, tail: ended.tail.map(mask) })
-  throw new OperationError(`${describeScriptFailure(script.says, ended)}.${output}`)
+  throw new OperationError(`${describeScriptFailure(script.label, ended)}.${output}`)
 }
 
 export const restartMemberHandler: ActionHandler<'restart-member'> = {
   probe: probeNodeScript,
   async perform({ node }, ctx, stepContext) {
     const server = getServer(ctx, node)
-    await runRestartScript(ctx, { node, script: buildRestartScript(server), says: 'restart' }, stepContext)
+    await runRestartScript(ctx, { node, script: buildRestartScript(server), label: 'restart' }, stepContext)
     return `${server.unit} was restarted`
   },
 }
@@ -79,7 +79,7 @@ export const switchProgramsHandler: ActionHandler<'switch-programs'> = {
   probe: probeNodeScript,
   async perform({ node, programs }, ctx, stepContext) {
     const script = buildSwitchAndRestartScript(programs, getServer(ctx, node))
-    await runRestartScript(ctx, { node, script, says: `switch to ${programs.to.version}` }, stepContext)
+    await runRestartScript(ctx, { node, script, label: `switch to ${programs.to.version}` }, stepContext)
     return `${programs.home} holds ${programs.to.version}`
   },
 }
@@ -100,12 +100,12 @@ export const runInstallCommandHandler: ActionHandler<'run-install-command'> = {
     const secrets = await readInstallSecrets(ctx.file)
     if (!(await hasScriptStarted(ctx, node, stepContext))) {
       const exports = secrets.map(({ name, value }) => `export ${name}=${shellQuote(value)}\n`).join('')
-      await (await ctx.hosts.host(node)).put(installSecretsFile, Buffer.from(exports), { as: 'root', mode: 0o600 })
+      await (await ctx.hosts.host(node)).put(installSecretsFile, Buffer.from(exports), { runAs: 'root', mode: 0o600 })
     }
     const secretLines = secrets.flatMap(({ value }) => value.split(/\r?\n/)).filter(line => line.trim() !== '')
     const mask = (line: string) => secretLines.reduce((text, secret) => text.replaceAll(secret, '***'), line)
     const script = buildInstallCommandScript(getServer(ctx, node), action)
-    await runRestartScript(ctx, { node, script, says: 'installation' }, stepContext, mask)
+    await runRestartScript(ctx, { node, script, label: 'installation' }, stepContext, mask)
     // As a failed step, and not at the gate, it is tried again by a resume.
     const query = () => fetchZookeeperState(ctx, node).catch(() => undefined)
     const state =
@@ -132,13 +132,13 @@ async function unpackArchive(
   if (!(await hasScriptStarted(ctx, node, stepContext))) {
     const bytes = await loadArchive(ctx, archive, programs.to.version)
     const host = () => ctx.hosts.host(node)
-    const options = { as: 'root', variables: { base: dcosctlDataDirOnNode }, timeoutMs: 30_000 } as const
+    const options = { runAs: 'root', variables: { base: dcosctlDataDirOnNode }, timeoutMs: 30_000 } as const
     await runScriptOrThrow(await host(), 'making its folder', makeOwnFolderScript, options)
-    await uploadInChunks([{ host, as: 'root', path }], Readable.from([bytes]), stepContext.signal)
+    await uploadInChunks([{ host, runAs: 'root', path }], Readable.from([bytes]), stepContext.signal)
   }
   const unpackOptions = { archive: path, sha512: archive.sha512, isRehearsal, removesArchive: true }
   const script = buildUnpackScript(programs, listKeptPaths(ctx, node), unpackOptions)
-  return (await runNodeScriptOrThrow(ctx, { node, script, says: 'unpacking' }, stepContext)).at(-1) ?? ''
+  return (await runNodeScriptOrThrow(ctx, { node, script, label: 'unpacking' }, stepContext)).at(-1) ?? ''
 }
 
 export const stageArchiveHandler: ActionHandler<'stage-archive'> = {
@@ -152,7 +152,7 @@ export const rehearseMemberHandler: ActionHandler<'rehearse-member'> = {
   async perform({ node, staging }, ctx, stepContext) {
     try {
       if (staging) return await unpackArchive({ node, ...staging }, { isRehearsal: true }, ctx, stepContext)
-      await runNodeScriptOrThrow(ctx, { node, script: 'command -v bash', says: 'rehearsal' }, stepContext)
+      await runNodeScriptOrThrow(ctx, { node, script: 'command -v bash', label: 'rehearsal' }, stepContext)
       return 'a step can run; the command was not tried'
     } finally {
       await removeNodeStep(await ctx.hosts.host(node), getNodeStepName(ctx, node, stepContext))
@@ -169,7 +169,7 @@ async function editSettings(
 ): Promise<string> {
   const { config } = getEnsembleMember(ctx, node)
   const script = buildEditSettingsScript(config, operation, lines, logback && (await findLogbackOptions(ctx, node)))
-  await runScriptOrThrow(await ctx.hosts.host(node), `editing ${config}`, script, { as: 'root', timeoutMs: 120_000 })
+  await runScriptOrThrow(await ctx.hosts.host(node), `editing ${config}`, script, { runAs: 'root', timeoutMs: 120_000 })
   return lines.length === 0
     ? 'there is a logback.xml'
     : `${config} ${operation === 'add' ? 'has' : 'no longer has'} ${lines.map(line => line.split('=')[0]).join(', ')}`

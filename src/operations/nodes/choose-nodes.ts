@@ -30,9 +30,9 @@ export async function resolveNodeSelection(
   const nodeByAlias = indexConfiguredNodes(ctx)
   const unknownNames = names.filter(name => !nodeByAlias.has(name))
   for (const name of unknownNames) kind.assertDiscoverable(ctx, name)
-  const found = agents || unknownNames.length > 0 ? await discoverAgents(ctx) : []
-  for (const { name, address } of found) nodeByAlias.set(name, name).set(address, name)
-  const named = names.map(name => {
+  const foundAgents = agents || unknownNames.length > 0 ? await discoverAgents(ctx) : []
+  for (const { name, address } of foundAgents) nodeByAlias.set(name, name).set(address, name)
+  const namedNodes = names.map(name => {
     const node = nodeByAlias.get(name)
     if (node !== undefined) return node
     const lostAgentHint = suggest`if Mesos has lost that agent, add it to the cluster file:  nodes: { ${name}: {} }`
@@ -43,9 +43,9 @@ export async function resolveNodeSelection(
     )
   })
   const selection = [
-    ...named,
+    ...namedNodes,
     ...(masters ? listMasterNames(ctx) : []),
-    ...(agents ? found.map(({ name }) => name) : []),
+    ...(agents ? foundAgents.map(({ name }) => name) : []),
   ]
   return [...new Set(selection)]
 }

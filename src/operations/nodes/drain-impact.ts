@@ -13,7 +13,7 @@ export interface DrainImpact {
   readonly kind: 'app' | 'pod' | 'framework'
   readonly on: readonly { readonly node: NodeName; readonly count: number }[]
   /** The number of instances in the whole cluster. */
-  readonly all: number
+  readonly total: number
   /** True if the app or pod has a persistent volume on the agent, so Marathon can't start it elsewhere. */
   readonly isBound: boolean
   /** The minimum number of instances that should always run; 0 if none is configured. */
@@ -44,7 +44,7 @@ export function assessDrainImpact(
         .map(({ name: node, id }) => ({ node, count: count(group.filter(({ agent }) => agent === id)) }))
         .filter(entry => entry.count > 0)
       if (on.length === 0) return []
-      return [{ name, kind: app?.kind ?? 'framework', on, all: count(group), ...readAvailabilityRules(app) }]
+      return [{ name, kind: app?.kind ?? 'framework', on, total: count(group), ...readAvailabilityRules(app) }]
     })
     .toSorted((a, b) => rankRisk(b) - rankRisk(a) || compareNamesNaturally(a.name, b.name))
 }
@@ -73,21 +73,21 @@ function readAvailabilityRules(app: AppOrPod | undefined): Pick<DrainImpact, 'is
 }
 
 /** Returns how many instances keep running while the agent with most of them is drained. */
-const countRemaining = ({ on, all }: DrainImpact): number => all - Math.max(...on.map(({ count }) => count))
+const countRemaining = ({ on, total }: DrainImpact): number => total - Math.max(...on.map(({ count }) => count))
 
 const rankRisk = (impact: DrainImpact): number =>
   impact.isBound ? 3 : countRemaining(impact) === 0 ? 2 : countRemaining(impact) < impact.atLeast ? 1 : 0
 
 /** Formats a line such as `/shop/web: 1 of 3 instances; 2 keep running`. */
 export function formatDrainImpact(impact: DrainImpact): string {
-  const { name, kind, on, all, isBound, atLeast } = impact
+  const { name, kind, on, total, isBound, atLeast } = impact
   const affectedCount = on.reduce((sum, { count }) => sum + count, 0)
   const noun = kind === 'framework' ? 'task' : 'instance'
   const nodes = formatShortList(on.map(({ node, count }) => `${count} on ${node}`))
-  const countText = all === 1 ? `its only ${noun}` : `${affectedCount} of ${formatCount(all, noun)}`
+  const countText = total === 1 ? `its only ${noun}` : `${affectedCount} of ${formatCount(total, noun)}`
   const summary = `${name}: ${countText}${on.length > 1 ? ` (${nodes})` : ''}`
   if (isBound) return `${summary}. DOWN until you activate the agent: its data is there`
-  if (countRemaining(impact) === 0) return `${summary}. DOWN until ${all === 1 ? 'it runs' : 'they run'} elsewhere`
+  if (countRemaining(impact) === 0) return `${summary}. DOWN until ${total === 1 ? 'it runs' : 'they run'} elsewhere`
   const remainingText = `${summary}; ${countRemaining(impact)} ${countRemaining(impact) === 1 ? 'keeps' : 'keep'} running`
   return countRemaining(impact) < atLeast ? `${remainingText}, FEWER than the ${atLeast} it wants` : remainingText
 }

@@ -10,7 +10,7 @@ import type { NodeName } from '../../plan/types.ts'
 export interface NodeExecRequest {
   /** The command to run. A single element is a shell command line; several are a program and its arguments. */
   readonly command: readonly string[]
-  readonly as: 'login' | 'root'
+  readonly runAs: 'login' | 'root'
   /** The time after which the node itself kills the command. */
   readonly timeoutSeconds: number
 }
@@ -46,14 +46,14 @@ export async function execOnNodes(
 async function execOn(
   hosts: HostPool,
   node: NodeName,
-  { command, as, timeoutSeconds }: NodeExecRequest,
+  { command, runAs, timeoutSeconds }: NodeExecRequest,
 ): Promise<NodeExecResult> {
   try {
     const host = await hosts.host(node)
     const startedAtMs = performance.now()
     const result = await host.run(execScript, {
       purpose: 'running your command',
-      as,
+      runAs,
       variables: { timeoutSeconds },
       args: command,
       timeoutMs: timeoutSeconds * 1000 + graceMs,

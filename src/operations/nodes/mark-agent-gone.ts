@@ -10,14 +10,14 @@ import { fetchAgents, getMesosLeaderClient } from '../../cluster/discovery/mesos
 
 export const markAgentGoneHandler: ActionHandler<'mark-agent-gone'> = {
   async probe({ id, host }, ctx) {
-    return (await assessWhetherLostAgentCanReturn(ctx, id, host)).is === 'marked-gone' ? 'in-place' : 'absent'
+    return (await assessWhetherLostAgentCanReturn(ctx, id, host)).kind === 'marked-gone' ? 'in-place' : 'absent'
   },
 
   async perform({ id, host, mayReturn }, ctx) {
     const verdict = await assessWhetherLostAgentCanReturn(ctx, id, host)
-    if (verdict.is === 'alive' || (verdict.is === 'unclear' && !mayReturn))
+    if (verdict.kind === 'alive' || (verdict.kind === 'unclear' && !mayReturn))
       throw new OperationError(`${id} was not marked gone: ${verdict.why}`)
-    if (verdict.is === 'unknown-to-mesos') return `Mesos no longer knows ${id}`
+    if (verdict.kind === 'unknown-to-mesos') return `Mesos no longer knows ${id}`
     const { agents } = await fetchAgents(ctx)
     if (agents.some(agent => agent.id === id && isAwaitingReregistration(agent)))
       throw new OperationError(

@@ -30,7 +30,7 @@ export function createMergedJournalReader(
 ) {
   const cursorByNode = new Map(nodes.map(node => [node, buildJournalctlSinceFlag(since)]))
   const failingNodes = new Set<NodeName>()
-  let held: readonly NodeJournalEntry[] = []
+  let heldEntries: readonly NodeJournalEntry[] = []
 
   const query = async (node: NodeName): Promise<Answer> => {
     try {
@@ -68,11 +68,11 @@ export function createMergedJournalReader(
       for (const answer of answers) note(answer)
       const batches = answers.flatMap(answer => ('error' in answer ? [] : [answer]))
       for (const { node, next } of batches) cursorByNode.set(node, next)
-      const fresh = batches.flatMap(({ node, entries }) => entries.map(entry => ({ ...entry, node })))
-      const until = expectsMore ? Math.min(...batches.map(({ upTo }) => upTo)) : Number.POSITIVE_INFINITY
-      const ready = [...held, ...fresh.filter(({ time }) => time <= until)]
-      held = fresh.filter(({ time }) => time > until)
-      listener.entries(ready.toSorted((a, b) => a.time - b.time))
+      const newEntries = batches.flatMap(({ node, entries }) => entries.map(entry => ({ ...entry, node })))
+      const cutoff = expectsMore ? Math.min(...batches.map(({ upTo }) => upTo)) : Number.POSITIVE_INFINITY
+      const readyEntries = [...heldEntries, ...newEntries.filter(({ time }) => time <= cutoff)]
+      heldEntries = newEntries.filter(({ time }) => time > cutoff)
+      listener.entries(readyEntries.toSorted((a, b) => a.time - b.time))
     },
   }
 }

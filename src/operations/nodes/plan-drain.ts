@@ -72,11 +72,11 @@ export async function discoverDrainOptions(
       pods: apps.filter(app => app.kind === 'pod' && movesFrom(name).includes(app.id)).map(pod => pod.id),
     })),
     frameworkId,
-    ending: details.map(formatDrainImpact),
+    endingTasks: details.map(formatDrainImpact),
     hasOthers: others.some(({ standing }) => standing === 'active'),
     grace: graceSeconds,
     reason: reason ?? null,
-    patience: getGateTimeouts(ctx.file),
+    timeouts: getGateTimeouts(ctx.file),
   }
 }
 
@@ -97,11 +97,11 @@ export async function planNodeActivate(ctx: ClusterContext, names: readonly stri
     (await fetchNodeVersion(ctx, name)) === undefined ? [name] : [],
   )
   return buildActivateAgentsPlan({
-    silent: silentNodes.flat(),
+    silentAgents: silentNodes.flat(),
     cluster: ctx.file.cluster,
     masters: listMasterNames(ctx),
     agents: chosen.map(({ name, id, standing }) => ({ name, id, standing })),
-    patience: getGateTimeouts(ctx.file),
+    timeouts: getGateTimeouts(ctx.file),
   })
 }
 
@@ -124,15 +124,15 @@ async function selectDrainableAgents(ctx: ClusterContext, names: readonly string
     await assertNotInMaintenance(ctx, [missingNode])
     throw refusedError(`${missingNode} is not registered with Mesos.`, suggestUnitRestart(missingNode, 'agent'))
   }
-  const chosen = listedAgents.filter(({ name }) => nodes.includes(name))
+  const chosenAgents = listedAgents.filter(({ name }) => nodes.includes(name))
   const leader = await findLeadingMaster(ctx)
   const version = await fetchMesosVersion(createNodeServiceHttpClient(ctx, leader, 'mesos'))
-  const outdatedNode = [{ name: leader, version }, ...chosen].find(node =>
+  const outdatedNode = [{ name: leader, version }, ...chosenAgents].find(node =>
     isOlderMesosVersion(node.version ?? minDrainMesosVersion, minDrainMesosVersion),
   )
   if (outdatedNode)
     throw refusedError(
       `${outdatedNode.name} runs Mesos ${outdatedNode.version}. To drain an agent, Mesos has to be ${minDrainMesosVersion} or newer, as in DC/OS 2.0.`,
     )
-  return { chosen, others: listedAgents.filter(({ name }) => !nodes.includes(name)) }
+  return { chosen: chosenAgents, others: listedAgents.filter(({ name }) => !nodes.includes(name)) }
 }

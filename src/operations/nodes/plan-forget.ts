@@ -39,14 +39,15 @@ export async function planForgetAgent(ctx: ClusterContext, id: string, flags: Fo
   const agent = await findAgent(ctx, id, lostAgents)
   const host = agent && 'node' in agent.host ? agent.host : null
   const verdict = await assessWhetherLostAgentCanReturn(ctx, id, host)
-  if (!agent || verdict.is === 'alive' || verdict.is === 'marked-gone') throw cannotForgetError(id, verdict, lostAgents)
+  if (!agent || verdict.kind === 'alive' || verdict.kind === 'marked-gone')
+    throw cannotForgetError(id, verdict, lostAgents)
   const version = await fetchMesosVersion(await getMesosLeaderClient(ctx))
   if (isOlderMesosVersion(version, minMarkGoneMesosVersion))
     throw refusedError(
       `${id} can't be removed: this cluster runs Mesos ${version}, and that needs ${minMarkGoneMesosVersion} or newer, as in DC/OS 1.11.`,
       'you can leave it: Mesos forgets unreachable agents after two weeks',
     )
-  const accepted = verdict.is === 'unclear' ? [requireAcceptance(agent, verdict.why, flags)] : []
+  const accepted = verdict.kind === 'unclear' ? [requireAcceptance(agent, verdict.why, flags)] : []
   return buildForgetAgentPlan({
     cluster: ctx.file.cluster,
     masters: listMasterNames(ctx),
@@ -54,13 +55,13 @@ export async function planForgetAgent(ctx: ClusterContext, id: string, flags: Fo
     isAwaited: agent.isAwaited,
     notes: [
       `${agent.description}.`,
-      verdict.is === 'unclear'
+      verdict.kind === 'unclear'
         ? lossNote(`Nobody can tell whether it still runs tasks: ${verdict.why}. If it comes back, Mesos kills them.`)
         : 'Its host has another id now, so this one never comes back. Tasks that run there are not affected.',
       wayBackNote("You can't undo this."),
     ],
     accepted,
-    patience: getGateTimeouts(ctx.file).cluster,
+    timing: getGateTimeouts(ctx.file).cluster,
   })
 }
 
@@ -89,8 +90,8 @@ async function findAgent(
 }
 
 function cannotForgetError(id: string, verdict: LostAgentVerdict, lost: readonly UnreachableAgent[]): DcosctlError {
-  if (verdict.is === 'marked-gone') return refusedError(`${id} is already marked gone.`)
-  if (verdict.is === 'alive')
+  if (verdict.kind === 'marked-gone') return refusedError(`${id} is already marked gone.`)
+  if (verdict.kind === 'alive')
     return refusedError(
       `${id} can't be removed: ${verdict.why}. Mesos would kill its tasks.`,
       suggest`if it is not active, find the cause:  dcosctl status`,

@@ -83,7 +83,7 @@ export async function planNodeRestart(
     marathon,
     reason,
     limits: { ...file.upgrade.agents, soak: 0 },
-    patience: getGateTimeouts(file),
+    timeouts: getGateTimeouts(file),
     accepted: [...accepted, ...loss.accepted],
     tasks: loss.tasks,
   })
@@ -130,9 +130,9 @@ const withVersions = <N extends { readonly name: NodeName }>(ctx: ClusterContext
  */
 function requireOutageAcceptance(
   { accept, reason }: NodeRestartFlags & { readonly reason: string },
-  by: string,
+  userName: string,
 ): AcceptedRisk {
-  if (accept?.includes(outage)) return { what: outage, by, reason }
+  if (accept?.includes(outage)) return { what: outage, by: userName, reason }
   throw refusedError(
     'There is only one master: while it restarts, the cluster has no ZooKeeper, no Mesos leader and no Marathon.',
     suggest`accept the outage:  --accept ${outage}`,
@@ -163,7 +163,7 @@ async function planRestartServiceOnNode(
     node,
     service,
     reason,
-    patience: getGateTimeouts(ctx.file).cluster,
+    timing: getGateTimeouts(ctx.file).cluster,
     loss: service === 'agent' ? await planLossOnHungAgent(ctx, node, { ...flags, reason }, userName) : undefined,
   })
 }

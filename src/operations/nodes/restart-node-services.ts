@@ -18,7 +18,7 @@ export const restartNodeServicesHandler: ActionHandler<'restart-node'> = {
    */
   async perform({ node, service }, ctx, stepContext) {
     const script = service ? withVariables(restartServiceScript, { units: unitsByService[service] }) : restartAllScript
-    await runNodeScriptOrThrow(ctx, { node, script, says: 'restart script' }, stepContext)
+    await runNodeScriptOrThrow(ctx, { node, script, label: 'restart script' }, stepContext)
     return service ? 'systemd has restarted it' : `the DC/OS services of ${node} were restarted`
   },
 }

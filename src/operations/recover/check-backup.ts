@@ -37,7 +37,7 @@ export async function checkBackupForRecovery(
   const { backup } = manifest
   // A backup that can't restore ZooKeeper is of no use to a recovery either.
   const attempt: RestoreAttempt = {
-    what: 'zookeeper',
+    kind: 'zookeeper',
     backup,
     store,
     formatCommand: backupId => shell`dcosctl recover ${backupId} ${toFlags({ 'age-identity': identity })}`,

@@ -73,7 +73,7 @@ export const marathonRecoveredCheck: GateCheck<'marathon-recovered'> = async ({ 
   ])
   const ownFramework = frameworks.find(({ id }) => id === info.frameworkId)
   const duplicates = frameworks.filter(
-    ({ id, name, is }) => name === ownFramework?.name && id !== ownFramework.id && is !== 'removed',
+    ({ id, name, state }) => name === ownFramework?.name && id !== ownFramework.id && state !== 'removed',
   )
   const runningCount = apps.reduce((sum, app) => sum + app.tasksRunning, 0)
   // Instances above an app's number were being replaced or scaled down, and don't stay.
@@ -83,7 +83,7 @@ export const marathonRecoveredCheck: GateCheck<'marathon-recovered'> = async ({ 
     frameworkId !== null &&
       info.frameworkId !== frameworkId &&
       `Marathon's framework id is ${info.frameworkId ?? 'none'}`,
-    ownFramework?.is !== 'registered' && 'Marathon has not registered with Mesos',
+    ownFramework?.state !== 'registered' && 'Marathon has not registered with Mesos',
     duplicates.length > 0 && `Mesos has another Marathon: ${formatShortList(duplicates.map(({ id }) => id))}`,
     runningCount < expectedCount && `${runningCount} of ${expectedCount} tasks run`,
   )

@@ -23,7 +23,7 @@ import type { SurveyedMaster } from './survey.ts'
 
 export interface RecoveryFacts {
   readonly clusterId: string
-  readonly backup: BackupData & { readonly name: string; readonly started: string }
+  readonly backup: BackupData & { readonly name: string; readonly startedAt: string }
   readonly installation: InstalledDcos
   readonly backedUpMasters: readonly BackedUpMaster[]
   readonly masters: readonly SurveyedMaster[]
@@ -88,7 +88,7 @@ export function chooseDataSources(facts: RecoveryFacts): DataSources {
     const description = omitFalse(
       mismatches.length > 0 &&
         `The backup is of DC/OS ${installation.version}, unlike ${formatFullList(mismatches)}, and data fits only the version that wrote it.`,
-      `With the backup, everything since ${backup.started} is lost.`,
+      `With the backup, everything since ${backup.startedAt} is lost.`,
     ).join(' ')
     const backupChoice = { from: 'backup', unreadable: undefined } as const
     return {
@@ -111,7 +111,7 @@ export function chooseDataSources(facts: RecoveryFacts): DataSources {
 /** Returns the risk of replacing an IAM database that masters still have, but that does not answer. */
 export function findUsersRisk(facts: RecoveryFacts): readonly Risk[] {
   const nodes = listOwnMasters(facts).flatMap(({ node, hasIamFiles }) => (hasIamFiles ? [node] : []))
-  const description = `The IAM database on ${formatFullList(nodes)} can be read only while CockroachDB runs on most masters. It is moved aside, and changes to users since ${facts.backup.started} are lost.`
+  const description = `The IAM database on ${formatFullList(nodes)} can be read only while CockroachDB runs on most masters. It is moved aside, and changes to users since ${facts.backup.startedAt} are lost.`
   return nodes.length > 0 ? [{ name: loseNewerUsersRisk, description }] : []
 }
 
@@ -160,7 +160,7 @@ export function chooseMasterFiles(
   })
 }
 
-type DataSteps = Pick<RecoveryOptions, 'data' | 'saves' | 'startsEmpty' | 'zookeeperServes'>
+type DataSteps = Pick<RecoveryOptions, 'data' | 'saveActions' | 'startsEmpty' | 'zookeeperServes'>
 
 /** @param keepsIam true if the IAM database still works, and so is newer than the backup's */
 export function buildDataSteps(
@@ -182,33 +182,33 @@ export function buildDataSteps(
   const edits = withCurrentMembers(appEdits, keptLists, facts.addresses)
   const marks = supportsContainerZnodes(backup.zookeeper.content.serverVersion) ? 'containers' : 'none'
   const survivorAction = (
-    what: RestoredDataKind,
+    kind: RestoredDataKind,
     choice: DataChoice<SizedData>,
   ): ActionOf<'lay-survivor-data'> | undefined =>
     choice.from === 'backup'
       ? undefined
       : {
           do: 'lay-survivor-data',
-          what,
+          what: kind,
           masters,
           survivors: choice.nodes,
           minPosition: formatHex(choice.data.position),
-          image: sha256Hex(`${what} of ${choice.nodes[0]} at ${choice.data.position}`),
+          image: sha256Hex(`${kind} of ${choice.nodes[0]} at ${choice.data.position}`),
           room: choice.data.roomKib,
-          ...(what === 'zookeeper' && { marks, leaveOut, ...(edits && { edits }) }),
+          ...(kind === 'zookeeper' && { marks, leaveOut, ...(edits && { edits }) }),
         }
   const zookeeper = survivorAction('zookeeper', sources.zookeeper)
   const logs = survivorAction('replicated-log', sources.logs)
   const etcd = survivorAction('etcd', sources.etcd)
   const { source, content, data } = backup.zookeeper
-  const at = formatHex(data.position)
+  const positionHex = formatHex(data.position)
   return {
     data: {
       zookeeper: zookeeper ?? {
         do: 'lay-zookeeper-image',
         masters,
         source,
-        at,
+        at: positionHex,
         fuzzEnd: content.fuzzEnd,
         marks,
         leaveOut,
@@ -220,7 +220,7 @@ export function buildDataSteps(
         etcd ??
         (backup.etcd && { do: 'lay-etcd-image', masters, source: backup.etcd.source, room: backup.etcd.data.roomKib }),
     },
-    saves: masters.flatMap(node => {
+    saveActions: masters.flatMap(node => {
       const kinds = [zookeeper, logs, etcd].flatMap(action => (action?.survivors.includes(node) ? [action.what] : []))
       return kinds.length > 0 ? [{ do: 'save-master-data', node, kinds } as const] : []
     }),
@@ -229,7 +229,7 @@ export function buildDataSteps(
       ask: 'restored-data-serves',
       what: 'zookeeper',
       masters,
-      image: zookeeper?.image ?? `${source.sha256}@${at}`,
+      image: zookeeper?.image ?? `${source.sha256}@${positionHex}`,
       // The databases create their znodes again.
       sample: sample.filter(({ path }) => isKept(path, [...leaveOut, ...(edits?.leaveOut ?? [])])),
     },

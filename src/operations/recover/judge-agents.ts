@@ -17,9 +17,9 @@ import type { AgentTask, SurveyedAgent, SurveyedMaster } from './survey.ts'
 
 /** @throws DcosctlError REFUSED if an agent runs a newer DC/OS than the masters will */
 export function refuseUpgradedAgents(agents: readonly SurveyedAgent[], version: string): void {
-  const upgradedAgents = agents.flatMap(({ node, installed }) =>
-    installed?.version !== undefined && isOlderMesosVersion(version, installed.version)
-      ? [`${node} (${installed.version})`]
+  const upgradedAgents = agents.flatMap(({ node, installation }) =>
+    installation?.version !== undefined && isOlderMesosVersion(version, installation.version)
+      ? [`${node} (${installation.version})`]
       : [],
   )
   if (upgradedAgents.length === 0) return
@@ -45,7 +45,7 @@ export function refuseOtherCluster(
   ourClusterId: string,
 ): void {
   const withOurId = new Set(
-    agents.flatMap(({ address, installed }) => (installed?.clusterId === ourClusterId ? [address] : [])),
+    agents.flatMap(({ address, installation }) => (installation?.clusterId === ourClusterId ? [address] : [])),
   )
   const check = 'check the addresses of the masters in the cluster file'
   for (const { node, clusterId = 'unknown', zookeeper, logs } of otherMasters) {
@@ -64,10 +64,10 @@ export function refuseOtherCluster(
         'if you deployed them after the loss, delete them in that Marathon first',
       )
     const agentHosts = logs && 'data' in logs ? logs.data.agents.map(({ hostname }) => hostname) : []
-    const foreign = agentHosts.filter(address => !ourAddresses.has(address) && !withOurId.has(address))
-    if (foreign.length > 0)
+    const foreignHosts = agentHosts.filter(address => !ourAddresses.has(address) && !withOurId.has(address))
+    if (foreignHosts.length > 0)
       throw refusedError(
-        `${subject} holds agents of another cluster: ${formatShortList(foreign)}.`,
+        `${subject} holds agents of another cluster: ${formatShortList(foreignHosts)}.`,
         check,
         'if they are yours, name them under `nodes` in the cluster file',
       )
@@ -97,7 +97,7 @@ export function judgeTasks(
   const agentsByCause = Map.groupBy(agents, ({ address, mesos }) => {
     if ('tasks' in mesos && mesos.tasks.length === 0) return undefined
     const agent = { hostname: address, id: 'id' in mesos ? mesos.id : undefined }
-    return outOfService.find(other => isSameAgent(agent, other))?.why
+    return outOfService.find(other => isSameAgent(agent, other))?.reason
   })
   const losses = [...agentsByCause].flatMap(([cause, group]) => {
     const names = group.map(({ node }) => node)

@@ -55,7 +55,7 @@ export async function* streamMasterData(
 ): AsyncGenerator<Uint8Array> {
   const { location, script } = await getCopyScript(ctx, node, kind)
   const host = await ctx.hosts.host(node)
-  yield* await host.stream(script, { purpose: 'reading its data', as: location, idleTimeoutMs })
+  yield* await host.stream(script, { purpose: 'reading its data', runAs: location, idleTimeoutMs })
 }
 
 const getSavedDataFolder = (run: string): string => `${dcosctlDataDirOnNode}/${escapeUnitName(run)}/saved`
@@ -75,7 +75,7 @@ export async function* streamSavedData(
 ): AsyncGenerator<Uint8Array> {
   const args = [`${getSavedDataFolder(run)}/${savedFileNames[kind]}`]
   const host = await ctx.hosts.host(node)
-  yield* await host.stream('cat "$1"', { purpose: 'reading its saved data', as: 'root', args, idleTimeoutMs })
+  yield* await host.stream('cat "$1"', { purpose: 'reading its saved data', runAs: 'root', args, idleTimeoutMs })
 }
 
 async function buildSaveScript(

@@ -9,7 +9,7 @@ import type { SurveyedAgent } from './survey.ts'
 
 export interface AddressChange {
   /** The addresses that masters have had, and that none has now. */
-  readonly former: readonly string[]
+  readonly oldAddresses: readonly string[]
   readonly current: readonly string[]
   /** False if the agents find the masters through a load balancer. */
   readonly hasStaticList: boolean
@@ -17,20 +17,20 @@ export interface AddressChange {
 
 /** @param unreachableIds the agents that the recovered registry has as unreachable, and so without an address */
 export function assessAddressChange(
-  { former, current, hasStaticList }: AddressChange,
+  { oldAddresses, current, hasStaticList }: AddressChange,
   agents: readonly SurveyedAgent[],
   unreachableIds: readonly string[],
 ): { readonly risks: readonly Risk[]; readonly notes: readonly string[] } {
-  if (former.length === 0) return { risks: [], notes: [] }
+  if (oldAddresses.length === 0) return { risks: [], notes: [] }
   const goneRisk = {
     name: oldMastersGoneRisk,
-    description: `No master answers at ${formatFullList(former)}. Those machines must never start again: two sets of masters would command the same agents.`,
+    description: `No master answers at ${formatFullList(oldAddresses)}. Those machines must never start again: two sets of masters would command the same agents.`,
   }
   if (!hasStaticList) {
     const notes = [`Point the masters' load balancer at ${formatFullList(current)}. Agents find them only through it.`]
     return { risks: [goneRisk], notes }
   }
-  const unreachedNodes = agents.flatMap(({ node, installed }) => (installed ? [] : [node]))
+  const unreachedNodes = agents.flatMap(({ node, installation }) => (installation ? [] : [node]))
   const lossText = `${formatShortList(unreachedNodes)} can't be reached, and won't find the new masters. The tasks there are lost.`
   const foundIds = new Set(agents.map(({ mesos }) => ('id' in mesos ? mesos.id : undefined)))
   const withoutAddress = unreachableIds.filter(id => !foundIds.has(id))

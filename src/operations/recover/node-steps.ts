@@ -25,7 +25,7 @@ export const createNodeScriptHandler = <A extends ActionData & { readonly node: 
 
   async perform(action, ctx, stepContext) {
     const script = await buildScript(action, ctx, stepContext.run)
-    const outputLines = await runNodeScriptOrThrow(ctx, { node: action.node, script, says: 'script' }, stepContext)
+    const outputLines = await runNodeScriptOrThrow(ctx, { node: action.node, script, label: 'script' }, stepContext)
     return outputLines.at(-1) ?? 'done'
   },
 })

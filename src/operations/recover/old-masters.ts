@@ -82,17 +82,17 @@ export async function findAddressesOnAgents(
   knownAddresses: readonly string[],
 ): Promise<readonly string[]> {
   const lists = await mapParallel(agents, maxParallelNodes, agent => fetchMasterList(ctx, agent))
-  const skipped = [...knownAddresses, ...ctx.file.masters.map(({ address }) => address)]
-  const others = [...new Set(lists.flatMap(list => list ?? []))].filter(address => !skipped.includes(address))
+  const skippedAddresses = [...knownAddresses, ...ctx.file.masters.map(({ address }) => address)]
+  const others = [...new Set(lists.flatMap(list => list ?? []))].filter(address => !skippedAddresses.includes(address))
   await refuseAnsweringMasters(ctx, others)
   return others
 }
 
 async function refuseAnsweringMasters(ctx: ClusterContext, addresses: readonly string[]): Promise<void> {
-  const answering = await listAnsweringMasters(ctx, addresses)
-  if (answering.length > 0)
+  const liveMasters = await listAnsweringMasters(ctx, addresses)
+  if (liveMasters.length > 0)
     throw refusedError(
-      `A master still answers at ${formatFullList(answering)}. It may have newer data than the backup, and agents may follow it.`,
+      `A master still answers at ${formatFullList(liveMasters)}. It may have newer data than the backup, and agents may follow it.`,
       'to use its data, leave that master at its old address',
       'or shut that machine down for good',
     )

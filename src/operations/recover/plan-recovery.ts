@@ -43,7 +43,7 @@ import { type SurveyedAgent, type SurveyedMaster, surveyAgents, surveyMasters } 
 export interface RecoveryRequest extends BackupAccess {
   readonly scriptUrl: string | undefined
   /** The addresses that `--new-address` takes out of the cluster file. */
-  readonly replaced?: readonly string[] | undefined
+  readonly oldAddresses?: readonly string[] | undefined
   readonly forApplications?: ApplicationChoices
   /** `allowAcceptedMachines` must have been called with them. */
   readonly accepted: readonly AcceptedRisk[]
@@ -56,7 +56,7 @@ export interface RecoveryRequest extends BackupAccess {
 export async function planRecovery(
   ctx: ClusterContext,
   manifest: Manifest,
-  { scriptUrl, replaced = [], accepted, forApplications, ...access }: RecoveryRequest,
+  { scriptUrl, oldAddresses: replaced = [], accepted, forApplications, ...access }: RecoveryRequest,
 ): Promise<DcosPlan> {
   const { cluster } = ctx.file
   await requireAllMasters(ctx, accepted)
@@ -64,7 +64,7 @@ export async function planRecovery(
   const backup = {
     ...(await readBackupData(ctx, manifest, access)),
     name: manifest.backup,
-    started: manifest.started,
+    startedAt: manifest.started,
   }
   const masters = await surveyMasters(ctx)
   const addresses = ctx.file.masters.map(({ address }) => address)
@@ -91,9 +91,9 @@ export async function planRecovery(
   const agents = await surveyAgents(ctx, [...knownHosts, ...listRegisteredHosts(otherMasters)])
   refuseOtherCluster(otherMasters, agents, new Set([...knownHosts, ...Object.keys(ctx.file.nodes)]), cluster.id)
   refuseUpgradedAgents(agents, installation.version)
-  const reached = agents.filter(({ installed }) => installed)
+  const reached = agents.filter(({ installation }) => installation)
   const withList = hasStaticList ? reached.map(({ node }) => node) : []
-  const former = [...moved, ...(await findAddressesOnAgents(ctx, withList, moved))]
+  const oldAddresses = [...moved, ...(await findAddressesOnAgents(ctx, withList, moved))]
 
   const zookeeper = sources.zookeeper.from === 'survivors' ? sources.zookeeper.data : backup.zookeeper.data
   const registry = sources.logs.from === 'survivors' ? sources.logs.data : backup.logs.data
@@ -116,8 +116,8 @@ export async function planRecovery(
   const packages = script?.packages ?? installation.packages
   const toInstall = listMastersToInstall(masters, { version, packages })
   const unreachableIds = registry.registry?.unreachable.map(({ id }) => id) ?? []
-  const move = assessAddressChange({ former, current: addresses, hasStaticList }, agents, unreachableIds)
-  const needsNewList = hasStaticList && former.length > 0
+  const move = assessAddressChange({ oldAddresses, current: addresses, hasStaticList }, agents, unreachableIds)
+  const needsNewList = hasStaticList && oldAddresses.length > 0
   const keepsIam = mayWork && (await isIamAnswering(ctx, ownMasters))
   const losses = [...sources.risks, ...(keepsIam || sources.goesBack ? [] : findUsersRisk(facts))]
   // This also counts for agents that the plan can't know of.
@@ -137,7 +137,7 @@ export async function planRecovery(
     async () =>
       sources.zookeeper.from === 'backup'
         ? assessApplications(
-            { backup: backup.applications, live: [], top: '/', how: 'whole' },
+            { backup: backup.applications, liveTrees: [], root: '/', mode: 'whole' },
             await loadApplicationOptions(ctx, manifest.started, forApplications),
             accepted,
           )
@@ -172,7 +172,7 @@ export async function planRecovery(
       return [{ do: 'install-node', node, address, role: 'master', version, url, sha256, resolvers, inRecovery: true }]
     }),
     ...buildDataSteps(facts, sources, keepsIam, applications?.edits),
-    formerAddresses: former,
+    formerAddresses: oldAddresses,
     masterLists: needsNewList ? reached.map(({ node, address }) => ({ do: 'write-master-list', node, address })) : [],
     calico: hasCalico(version) ? { source: backup.etcd?.source } : undefined,
     iam: keepsIam ? undefined : backup.iam,
@@ -186,7 +186,7 @@ export async function planRecovery(
       frameworkId: zookeeper.marathonFrameworkId ?? null,
       instances: tasks.keptInstances,
     },
-    patience: getGateTimeouts(ctx.file),
+    timeouts: getGateTimeouts(ctx.file),
   })
   return applications ? addApplicationNotes(plan, applications) : plan
 }
@@ -202,7 +202,7 @@ function listOtherClusterIds(masters: readonly SurveyedMaster[], agents: readonl
       id === undefined || id === ownId ? [] : [{ node, isEmpty: false, otherId: id }],
     ),
   ])
-  const ofAgents = [...new Set(agents.flatMap(({ installed }) => installed?.clusterId ?? []))]
+  const ofAgents = [...new Set(agents.flatMap(({ installation }) => installation?.clusterId ?? []))]
     .filter(id => id !== ownId)
     .map(id => ({ name: getClusterIdRisk(id), description: `Agents have the cluster id ${id}.` }))
   return { masters: identities, ofAgents }

@@ -17,7 +17,7 @@ export function describeDataSources(
   sources: DataSources,
   keepsIam: boolean,
 ): readonly string[] {
-  const backupText = `from the backup, as of ${backup.started}`
+  const backupText = `from the backup, as of ${backup.startedAt}`
   const describe = (choice: DataChoice<Positioned>) =>
     choice.from === 'backup'
       ? backupText
@@ -80,7 +80,7 @@ export function describeAgents(
   const registeredIds = new Set(registry.map(({ id }) => id))
   const deactivated = registry.flatMap(({ hostname, deactivated }) => (deactivated ? [hostname] : []))
   const newer = agents.filter(({ mesos }) => 'id' in mesos && mesos.id !== undefined && !registeredIds.has(mesos.id))
-  const otherIdAgents = agents.filter(({ installed }) => (installed?.clusterId ?? clusterId) !== clusterId)
+  const otherIdAgents = agents.filter(({ installation }) => (installation?.clusterId ?? clusterId) !== clusterId)
   const silentAgents = agents.flatMap(({ node, mesos }) =>
     'why' in mesos ? [`${node} (${mesos.why.replace(/\.$/, '')})`] : [],
   )

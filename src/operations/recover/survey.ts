@@ -100,7 +100,7 @@ export interface SurveyedAgent {
   readonly node: NodeName
   readonly address: string
   /** Undefined if the login failed. */
-  readonly installed: { readonly version: string | undefined; readonly clusterId: string | undefined } | undefined
+  readonly installation: { readonly version: string | undefined; readonly clusterId: string | undefined } | undefined
   /** The answer of its Mesos agent, or why there is none. */
   readonly mesos: { readonly id: string | undefined; readonly tasks: readonly AgentTask[] } | { readonly why: string }
 }
@@ -113,16 +113,16 @@ export function surveyAgents(ctx: ClusterContext, hostnames: readonly string[]):
 
 async function surveyAgent(ctx: ClusterContext, address: string): Promise<SurveyedAgent> {
   const node = getAgentName(ctx, { address, id: address })
-  let installed: SurveyedAgent['installed']
-  if (!isIpv4Address(address)) return { node, address, installed, mesos: { why: 'its address is unknown' } }
+  let installation: SurveyedAgent['installation']
+  if (!isIpv4Address(address)) return { node, address, installation, mesos: { why: 'its address is unknown' } }
   try {
     ctx.addAgents([{ name: node, address }])
     const { version, clusterId } = await fetchNodeStatus(ctx, node, maxNodeStatusAgeForPlanningMs)
-    installed = { version, clusterId }
+    installation = { version, clusterId }
     const { id, tasks: allTasks } = await fetchTasksFromAgent(createNodeServiceHttpClient(ctx, node, 'agent'))
     const tasks = allTasks.filter(task => getTaskOutcome(task) === 'running')
-    return { node, address, installed, mesos: { id: mesosIdSchema.safeParse(id).data, tasks } }
+    return { node, address, installation, mesos: { id: mesosIdSchema.safeParse(id).data, tasks } }
   } catch (error) {
-    return { node, address, installed, mesos: { why: errorMessage(error) } }
+    return { node, address, installation, mesos: { why: errorMessage(error) } }
   }
 }

@@ -26,7 +26,7 @@ export type RestoreRequest = Extract<PlanCommandLineOptions, { command: 'restore
 
 /** What was to be restored, from where, and how the same is asked of another backup. */
 export interface RestoreAttempt {
-  readonly what: RestoreKind
+  readonly kind: RestoreKind
   /** The backup that the operator named, if any. */
   readonly backup: string | undefined
   readonly store: string | undefined
@@ -34,17 +34,17 @@ export interface RestoreAttempt {
 }
 
 export const toRestoreAttempt = (request: RestoreRequest): RestoreAttempt => ({
-  what: parseOnlyFlag(request.only).what,
+  kind: parseOnlyFlag(request.only).kind,
   backup: request.backup ?? undefined,
   store: request.store,
   formatCommand: backup => formatRestoreCommand(request, backup),
 })
 
 interface Search {
-  readonly what: RestoreKind
+  readonly kind: RestoreKind
   /** The backup that can't be restored from the store in use, if its name is known. */
-  readonly failed: string | undefined
-  readonly fits: (backup: AssessedBackup) => boolean
+  readonly failedBackup: string | undefined
+  readonly isSuitable: (backup: AssessedBackup) => boolean
 }
 
 interface Candidate {
@@ -67,15 +67,15 @@ interface StoreSearchResult {
  */
 export async function findRestoreAlternatives(
   ctx: ClusterContext,
-  { what, backup: namedBackup, formatCommand }: RestoreAttempt,
+  { kind, backup: namedBackup, formatCommand }: RestoreAttempt,
   damagedBackup?: string,
 ): Promise<readonly Suggestion[]> {
-  const running = await fetchDcosVersionsOfMasters(ctx)
-  const fits = (candidate: AssessedBackup) =>
+  const liveVersions = await fetchDcosVersionsOfMasters(ctx)
+  const isSuitable = (candidate: AssessedBackup) =>
     candidate.signed.by === 'trusted' &&
     !lacksRequiredEncryption(ctx.file, candidate.manifest) &&
-    mayBeRestorable(assessBackup(candidate, { running }), what)
-  const search = { what, failed: damagedBackup ?? namedBackup, fits }
+    mayBeRestorable(assessBackup(candidate, { running: liveVersions }), kind)
+  const search = { kind, failedBackup: damagedBackup ?? namedBackup, isSuitable }
   const usedStore = getStoreName(ctx)
   const searches = await Promise.all(
     [usedStore, ...listStoreNames(ctx).filter(name => name !== usedStore)].map(store =>
@@ -117,7 +117,7 @@ export async function findRestoreAlternatives(
 async function searchStore(ctx: ClusterContext, search: Search, isOther: boolean): Promise<StoreSearchResult> {
   const store = getStoreName(ctx)
   const catalog = await withStoreTimeLimit(getBackupCatalog(ctx))
-  const isCandidate = (entry: AssessedBackup) => entry.backup !== search.failed && search.fits(entry)
+  const isCandidate = (entry: AssessedBackup) => entry.backup !== search.failedBackup && search.isSuitable(entry)
   const { newest, passedOver } = await findNewestGoodBackup(catalog, isCandidate)
   const flawedBackup = passedOver.flatMap(({ assessed }) => assessed ?? []).find(isCandidate)
   return {
@@ -134,11 +134,11 @@ async function searchStore(ctx: ClusterContext, search: Search, isOther: boolean
 async function hasIntactCopy(
   ctx: ClusterContext,
   catalog: BackupCatalog,
-  { what, failed, fits }: Search,
+  { kind, failedBackup, isSuitable }: Search,
 ): Promise<boolean> {
-  const copy = failed === undefined ? undefined : await catalog.get(failed)
-  if (copy?.is !== 'whole' || !fits(copy)) return false
-  const objects = getObjectsForRestore(copy.manifest, what)
+  const copy = failedBackup === undefined ? undefined : await catalog.get(failedBackup)
+  if (copy?.kind !== 'whole' || !isSuitable(copy)) return false
+  const objects = getObjectsForRestore(copy.manifest, kind)
   return (await findDamagedObjects(await ctx.store(), ctx.file.cluster.name, copy.manifest, objects)).length === 0
 }
 

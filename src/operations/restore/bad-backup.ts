@@ -34,8 +34,8 @@ export async function explainRestoreFailure(
 ): Promise<unknown> {
   if (!mayBeDamage(error)) return error
   const store = await ctx.store()
-  const { what } = attempt
-  const damaged = await findDamagedObjects(store, ctx.file.cluster.name, backup, getObjectsForRestore(backup, what))
+  const { kind } = attempt
+  const damaged = await findDamagedObjects(store, ctx.file.cluster.name, backup, getObjectsForRestore(backup, kind))
   return damaged.length === 0
     ? error
     : withRestoreAlternatives(ctx, attempt, damageError(backup, damaged, error), backup.backup)
@@ -62,14 +62,14 @@ export async function checkBackupRestorable(
 ): Promise<readonly string[]> {
   const isEmpty = isBackupOfEmptyTree(backup)
   const emptyText = `${backup.backup} ${emptyTreeText}. It may have been taken after the loss.`
-  if (isEmpty && attempt.what === 'zookeeper')
+  if (isEmpty && attempt.kind === 'zookeeper')
     throw await withRestoreAlternatives(ctx, attempt, refusedError(emptyText), backup.backup)
   const isDenied = (error: unknown) => error instanceof StoreError && error.trouble === 'denied'
   const catalog = await ignoreMissing(getBackupCatalog(ctx), isDenied)
   const entry = await catalog?.get(backup.backup)
-  if (!catalog || entry?.is !== 'whole') return []
-  const { what } = attempt
-  const neededNames = getObjectsForRestore(backup, what).map(({ name }) => name)
+  if (!catalog || entry?.kind !== 'whole') return []
+  const { kind } = attempt
+  const neededNames = getObjectsForRestore(backup, kind).map(({ name }) => name)
   const lostObjects = entry.lost.filter(({ object }) => neededNames.includes(object))
   // Refuse only if all needed objects are lost: one copy of the replicated logs is enough.
   if (lostObjects.length > 0 && lostObjects.length === neededNames.length)
@@ -85,10 +85,10 @@ export async function checkBackupRestorable(
     ...(losses ?? []).map(loss => toStoredSuggestion(formatShrinkWarning(backup.backup, loss))),
     entry.problem?.kind === 'damaged' && `The backup is damaged: ${entry.problem.why}.`,
     entry.misdated !== undefined && 'The time in the name of the backup is wrong. See:  dcosctl backup list',
-    (what === 'zookeeper' || what === 'path') &&
+    (kind === 'zookeeper' || kind === 'path') &&
       lacksZookeeperMajority(backup) &&
       `The backup ${getRestoreVerdict(entry, 'path').but ?? 'may lack data'}.`,
-    ...getObjectsForRestore(backup, what).flatMap(object =>
+    ...getObjectsForRestore(backup, kind).flatMap(object =>
       hasObjectKind(object, 'zookeeper-znodes') ? describeUnprovenZnodes(object.content).join(' ') || [] : [],
     ),
   )

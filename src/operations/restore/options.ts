@@ -10,16 +10,16 @@ import type { ApplicationChoices } from './applications/options.ts'
 
 /** The part of a backup to restore, as given by `--only`. */
 export type RestoreScope =
-  | { readonly what: 'zookeeper' }
-  | { readonly what: 'path'; readonly path: string }
-  | { readonly what: 'replicated-log' }
-  | { readonly what: 'marathon'; readonly group: string }
-  | { readonly what: 'metronome' }
-  | { readonly what: 'etcd' }
-  | { readonly what: 'iam' }
+  | { readonly kind: 'zookeeper' }
+  | { readonly kind: 'path'; readonly path: string }
+  | { readonly kind: 'replicated-log' }
+  | { readonly kind: 'marathon'; readonly group: string }
+  | { readonly kind: 'metronome' }
+  | { readonly kind: 'etcd' }
+  | { readonly kind: 'iam' }
 
 export interface RestoreOptions {
-  readonly only: RestoreScope
+  readonly scope: RestoreScope
   /** The point to restore to, within the backup's logs: a zxid, or a time on the leader's clock. */
   readonly at: { readonly zxid: bigint } | { readonly time: Date } | undefined
   /** The znode path to restore a subtree to, instead of its original one. */
@@ -36,18 +36,18 @@ export interface RestoreOptions {
   /** The acceptances of the risks that the backup has. */
   readonly accepted: readonly AcceptedRisk[]
   /** All that the operator has accepted. */
-  readonly acceptable?: readonly AcceptedRisk[]
+  readonly acceptedRisks?: readonly AcceptedRisk[]
   readonly forApplications?: ApplicationChoices
 }
 
 /** Parses `--only` into the part of a backup to restore. @throws DcosctlError USAGE for an unknown value */
 export function parseOnlyFlag(word: string): RestoreScope {
   if (word === 'zookeeper' || word === 'replicated-log' || word === 'metronome' || word === 'etcd' || word === 'iam')
-    return { what: word }
-  if (word === 'marathon') return { what: 'marathon', group: '/' }
-  const [, what, path] = /^(path|marathon):(\/.*)$/.exec(word) ?? []
-  if (what === 'path' && path) return { what, path: path.length > 1 ? path.replace(/\/$/, '') : path }
-  if (what === 'marathon' && path) return { what, group: path.length > 1 ? path.replace(/\/$/, '') : path }
+    return { kind: word }
+  if (word === 'marathon') return { kind: 'marathon', group: '/' }
+  const [, kind, path] = /^(path|marathon):(\/.*)$/.exec(word) ?? []
+  if (kind === 'path' && path) return { kind, path: path.length > 1 ? path.replace(/\/$/, '') : path }
+  if (kind === 'marathon' && path) return { kind, group: path.length > 1 ? path.replace(/\/$/, '') : path }
   throw usageError(
     `Unknown value for --only: ${word}.`,
     suggest`use one of:  zookeeper, path:/a/znode, replicated-log, etcd, iam, marathon, marathon:/a/group, metronome`,
@@ -83,7 +83,7 @@ export function rejectInapplicableRestoreOptions(
   const givenFlags = inapplicable.filter(option => options[option] !== undefined).map(option => `--${option}`)
   if (givenFlags.length === 0) return
   throw usageError(
-    `${givenFlags.join(' and ')} can't be used with --only ${options.only.what}.`,
+    `${givenFlags.join(' and ')} can't be used with --only ${options.scope.kind}.`,
     suggest`see:  dcosctl restore --help`,
   )
 }

@@ -30,18 +30,18 @@ export async function openBackupsOfOtherCluster(
   ctx: ClusterContext,
   name: string,
   backup: string,
-  { only, into }: Pick<RestoreOptions, 'only' | 'into'>,
+  { scope, into }: Pick<RestoreOptions, 'scope' | 'into'>,
 ): Promise<ClusterContext> {
-  const { what } = only
+  const { kind } = scope
   const { hasIdentityInTree } = getRestoreStrategyForClusterKind(ctx)
   if (!nodeNamePattern.test(name) || name === ctx.file.cluster.name)
     throw usageError('--from takes the name of another cluster.', 'for a backup of this one, leave it out')
-  if (what !== 'path' && (what !== 'zookeeper' || hasIdentityInTree))
+  if (kind !== 'path' && (kind !== 'zookeeper' || hasIdentityInTree))
     throw usageError(
-      `--from can't be used with --only ${what} here: ${ctx.file.cluster.name} would lose its identity.`,
+      `--from can't be used with --only ${kind} here: ${ctx.file.cluster.name} would lose its identity.`,
       suggest`restore a part of ZooKeeper:  --only path:/PATH`,
     )
-  if (only.what === 'path' && hasIdentityInTree) refuseIdentityZnodes(into ?? only.path, ctx.file.cluster.name)
+  if (scope.kind === 'path' && hasIdentityInTree) refuseIdentityZnodes(into ?? scope.path, ctx.file.cluster.name)
   const otherCtx = getContextForOtherCluster(ctx, name)
   const id = await findClusterId(await otherCtx.store(), name, backup)
   return { ...otherCtx, file: { ...otherCtx.file, cluster: { ...otherCtx.file.cluster, name, id } } }

@@ -15,7 +15,7 @@ import { type RestorePlanner, rejectInapplicableRestoreOptions } from './options
 
 export const planMarathonRestore: RestorePlanner = async (ctx, backup, options) => {
   rejectInapplicableRestoreOptions(options, ['at', 'into', 'node'])
-  const group = options.only.what === 'marathon' ? options.only.group : '/'
+  const group = options.scope.kind === 'marathon' ? options.scope.group : '/'
   const { where: store } = await ctx.store()
   const source = pinBackupObjectByName(store, backup, 'marathon/groups.json', options)
   const backedUp = flattenGroupTree(await readBackedUpRootGroup(ctx, source))
@@ -28,9 +28,9 @@ export const planMarathonRestore: RestorePlanner = async (ctx, backup, options) 
   const comparisons = compareApps(wanted, appsInGroup(liveState, group), settings)
   return buildDeployAppsPlan(comparisons, {
     cluster,
-    how: options.how,
+    mode: options.how,
     accepted: options.accepted,
-    patience: getGateTimeouts(ctx.file),
+    timeouts: getGateTimeouts(ctx.file),
     runbook: 'restore-marathon',
     title: `Restore ${group === '/' ? 'all Marathon apps' : `the Marathon group ${group}`} on ${cluster.name} from ${backup.backup} (${options.how})`,
     origin: 'the backup',

@@ -40,7 +40,7 @@ import { planZookeeperRebuild } from './zookeeper/plan-rebuild.ts'
 import { planZookeeperRestore } from './zookeeper/plan-zookeeper.ts'
 import { getRestoreStrategyForClusterKind } from './zookeeper/strategy.ts'
 
-export const restorePlanners: { readonly [W in RestoreScope['what']]: RestorePlanner } = {
+export const restorePlanners: { readonly [W in RestoreScope['kind']]: RestorePlanner } = {
   zookeeper: planZookeeperRestore,
   path: planSubtreeRestore,
   'replicated-log': planReplicatedLogRestore,
@@ -100,7 +100,7 @@ export async function planRestore(
       ...(flags.from !== undefined && { otherCluster: flags.from }),
       ...toApplicationChoices(flags),
     },
-    accept.map(what => ({ what, by: user, reason })),
+    accept.map(risk => ({ what: risk, by: user, reason })),
   )
 }
 
@@ -114,18 +114,18 @@ export async function planRestoreFromRequest(
   acceptedRisks: readonly AcceptedRisk[],
 ): Promise<DcosPlan> {
   const ctx = getContextForStore(baseCtx, from.store)
-  const only = parseOnlyFlag(from.only)
-  assertClusterHasFeature(ctx.file, clusterFeatureByRestoreKind[only.what], `--only ${only.what}`)
+  const scope = parseOnlyFlag(from.only)
+  assertClusterHasFeature(ctx.file, clusterFeatureByRestoreKind[scope.kind], `--only ${scope.kind}`)
   const { skipCountersAbove, otherCluster } = from
-  if (skipCountersAbove !== undefined && only.what !== 'path' && only.what !== 'zookeeper')
+  if (skipCountersAbove !== undefined && scope.kind !== 'path' && scope.kind !== 'zookeeper')
     throw usageError(
-      `--skip-counters-above can't be used with --only ${only.what}.`,
+      `--skip-counters-above can't be used with --only ${scope.kind}.`,
       suggest`see:  dcosctl restore --help`,
     )
   const at = from.at === null ? undefined : parseAtFlag(from.at)
   const node = from.node ?? undefined
   const options = {
-    only,
+    scope,
     at,
     into: from.into ?? undefined,
     how: from.how,
@@ -135,9 +135,9 @@ export async function planRestoreFromRequest(
     otherCluster,
     accepted: acceptedRisks,
   }
-  if ((only.what !== 'zookeeper' && only.what !== 'path') || node !== undefined) rejectApplicationChoices(from)
-  const rebuilt = await planRebuildFromOtherMasters(ctx, from.backup, options)
-  if (rebuilt) return { ...rebuilt, madeFrom: { ...from, backup: null } }
+  if ((scope.kind !== 'zookeeper' && scope.kind !== 'path') || node !== undefined) rejectApplicationChoices(from)
+  const rebuildPlan = await planRebuildFromOtherMasters(ctx, from.backup, options)
+  if (rebuildPlan) return { ...rebuildPlan, madeFrom: { ...from, backup: null } }
   if (from.backup === null) {
     throw usageError(
       'Say which backup to restore.',
@@ -164,26 +164,26 @@ async function planFromBackup(
   request: RestoreRequest & { readonly backup: string },
   options: RestoreOptions,
 ): Promise<DcosPlan> {
-  const { only, accepted: acceptable } = options
+  const { scope, accepted: acceptedRisks } = options
   const attempt = toRestoreAttempt(request)
-  const { manifest: backup, accepted } = await loadTrustedBackup(owner, request.backup, acceptable, {
+  const { manifest: backup, accepted } = await loadTrustedBackup(owner, request.backup, acceptedRisks, {
     lacksAgeKey: options.identity === undefined,
   }).catch(async (error: unknown) => {
     const failure = listCopyStoreNames(ctx).length > 0 ? toUserFacingError(error) : error
     throw failure instanceof DcosctlError ? await withRestoreAlternatives(owner, attempt, failure) : error
   })
   const doubts = await checkBackupRestorable(owner, attempt, backup)
-  const plannerRisks = acceptable.filter(({ what }) => only.what === 'iam' && what === unsavedIamAcceptFlagValue)
-  const planner = getRestoreStrategyForClusterKind(ctx).planners?.[only.what] ?? restorePlanners[only.what]
+  const plannerRisks = acceptedRisks.filter(({ what }) => scope.kind === 'iam' && what === unsavedIamAcceptFlagValue)
+  const planner = getRestoreStrategyForClusterKind(ctx).planners?.[scope.kind] ?? restorePlanners[scope.kind]
   const basePlan = await planner(ctx, backup, {
     ...options,
     accepted: [...accepted, ...plannerRisks],
-    acceptable,
+    acceptedRisks,
     forApplications: request,
   }).catch(async (error: unknown) => {
     throw await explainRestoreFailure(owner, attempt, backup, error)
   })
-  const notRestored = owner === ctx ? describeWhatIsNotRestored(backup, only.what, request) : []
+  const notRestored = owner === ctx ? describeWhatIsNotRestored(backup, scope.kind, request) : []
   const reportNotes = [...(basePlan.reportNotes ?? []), ...notRestored.map(toStoredSuggestion)]
   const plan = { ...basePlan, notes: [...doubts, ...basePlan.notes], ...(reportNotes.length > 0 && { reportNotes }) }
   return { ...withDifferentEnsembleWarning(plan, backup, ctx.file), madeFrom: { ...request, backup: backup.backup } }
@@ -191,7 +191,7 @@ async function planFromBackup(
 
 type Rebuild = (ctx: ClusterContext, node: string, accepted: RestoreOptions['accepted']) => Promise<DcosPlan>
 
-const rebuilds: { readonly [W in RestoreScope['what']]?: Rebuild } = {
+const rebuilds: { readonly [W in RestoreScope['kind']]?: Rebuild } = {
   zookeeper: planZookeeperRebuild,
   'replicated-log': planReplicatedLogRebuild,
 }
@@ -205,8 +205,8 @@ async function planRebuildFromOtherMasters(
   backupName: string | null,
   options: RestoreOptions,
 ): Promise<DcosPlan | undefined> {
-  const { node, only, accepted } = options
-  const rebuild = node === undefined ? undefined : rebuilds[only.what]
+  const { node, scope, accepted } = options
+  const rebuild = node === undefined ? undefined : rebuilds[scope.kind]
   if (node === undefined || !rebuild) return undefined
   assertClusterHasFeature(
     ctx.file,

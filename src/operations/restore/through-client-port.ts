@@ -57,7 +57,7 @@ export const planRestoreIntoEmptyEnsemble: RestorePlanner = withServersShown(
           suggest`create what is missing:  ${pathCommand}/ --plan`,
           suggest`or also undo what has changed since:  ${pathCommand}/ --how mirror --plan`,
         )
-      return planSubtreeRestore(ctx, backup, { ...options, only: { what: 'path', path: '/' }, how: 'overwrite' })
+      return planSubtreeRestore(ctx, backup, { ...options, scope: { kind: 'path', path: '/' }, how: 'overwrite' })
     },
 )
 

@@ -58,9 +58,9 @@ export async function loadTrustedBackup(
   const { cluster } = ctx.file
   const store = await ctx.store()
   const manifest = await loadBackupManifest(ctx, await passOverEmptyBackups(ctx, backupName))
-  const signed = await checkBackupSignature(store, cluster.name, manifest, await ctx.signing.trusted())
+  const signature = await checkBackupSignature(store, cluster.name, manifest, await ctx.signing.trusted())
   const risks = [
-    ...getSignatureRisks(signed),
+    ...getSignatureRisks(signature),
     ...(lacksRequiredEncryption(ctx.file, manifest) ? [unencryptedRisk] : []),
   ]
   const openRisks = risks.filter(({ name }) => !isAccepted(accepted, name))
@@ -71,7 +71,7 @@ export async function loadTrustedBackup(
     what: `${manifest.backup} can't be trusted: ${openRisks.map(({ description }) => description).join('; ')}.`,
     state: `Nothing was changed. Anybody who can write to ${store.where} can make or change backups there.`,
     next: [
-      ...(signed.by === 'trusted'
+      ...(signature.by === 'trusted'
         ? []
         : [suggest`if you know that it is yours, sign it:  dcosctl backup sign ${manifest.backup} --reason '…'`]),
       suggest`or accept it this once:  ${flags} --reason '…'`,

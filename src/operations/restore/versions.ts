@@ -11,7 +11,7 @@ import { checkDcosVersionAllowsRestore } from '../../store/restorable.ts'
 interface CurrentAndBackupDcosVersions {
   readonly now: string
   /** The DC/OS version that the backup was taken from; undefined if it doesn't say. */
-  readonly taken: string | undefined
+  readonly backupVersion: string | undefined
 }
 
 /**
@@ -25,7 +25,7 @@ export async function requireMatchingDcosVersion(
 ): Promise<CurrentAndBackupDcosVersions> {
   const [now, taken] = await Promise.all([getMastersDcosVersion(ctx), readBackupDcosVersions(ctx, backup, identity)])
   const verdict = checkDcosVersionAllowsRestore([now], taken)
-  if (verdict.can !== 'no') return { now, taken: taken[0] }
+  if (verdict.can !== 'no') return { now, backupVersion: taken[0] }
   throw refusedError(
     `${backup.backup} ${verdict.why}. Both versions must be the same.`,
     suggest`see what it can still restore:  dcosctl backup show ${backup.backup}`,
@@ -50,7 +50,7 @@ export async function getMastersDcosVersion(ctx: ClusterContext): Promise<string
   )
 }
 
-export const formatRestoreVersionNote = ({ now, taken }: CurrentAndBackupDcosVersions): string =>
-  taken === undefined
+export const formatRestoreVersionNote = ({ now, backupVersion }: CurrentAndBackupDcosVersions): string =>
+  backupVersion === undefined
     ? `The backup doesn't say which version of DC/OS it was taken from. Restore it only if that was ${now}.`
     : `The backup was taken from DC/OS ${now}, the version that the masters run.`

@@ -54,11 +54,11 @@ export const backUpAfterMastersUpgradedHandler: ActionHandler<'take-second-backu
     }
     const failures: string[] = []
     for (const storeCtx of places) {
-      const { watched, failure } = trackStoreErrors(storeCtx)
+      const { trackedCtx, failure } = trackStoreErrors(storeCtx)
       try {
-        const storeError = places.length > 1 && (await probeStore(watched))
+        const storeError = places.length > 1 && (await probeStore(trackedCtx))
         if (storeError) throw storeError
-        return await takeBackupIn(watched, action, stepContext)
+        return await takeBackupIn(trackedCtx, action, stepContext)
       } catch (error) {
         if (places.length === 1 || !failure() || error instanceof StepInDoubtError || stepContext.signal.aborted)
           throw error
@@ -161,9 +161,9 @@ async function checkBackup(ctx: ClusterContext, store: Store, name: string): Pro
     { now: await getSkewCorrectedBackupTime(ctx) },
   )
   const entry = await catalog.get(name)
-  if (!entry || entry.is === 'foreign') throw new OperationError(`${name} is not in the store`)
+  if (!entry || entry.kind === 'foreign') throw new OperationError(`${name} is not in the store`)
   const problem = getReasonBackupIsNotGood(entry)
-  if (problem || entry.is !== 'whole') throw new OperationError(`${name}: ${problem?.why}`)
+  if (problem || entry.kind !== 'whole') throw new OperationError(`${name}: ${problem?.why}`)
   if (entry.gaps.length > 0) throw new OperationError(describeBackupGaps(entry.manifest).join(' '))
   return `backup ${name}: ${entry.manifest.objects.length} objects, read back and verified`
 }

@@ -60,7 +60,7 @@ export async function planUpgrade(ctx: ClusterContext, flags: UpgradeFlags, user
     backup: planBackupBeforeChange(facts, { store: store.where, encryption: file.encryption ?? 'none' }),
     copies: listCopyStoreNames(ctx),
     agents: { ...file.upgrade.agents, soak: durationToSeconds(file.upgrade.agents.soak) },
-    patience: getGateTimeouts(file),
+    timeouts: getGateTimeouts(file),
     accepted: [...accepted, ...loss.accepted],
     tasks: loss.tasks,
     inMaintenance: (await findAgentsInMaintenance(ctx)).map(({ node }) => node),
@@ -94,9 +94,9 @@ export async function planUpgradeRehearsal(ctx: ClusterContext, flags: UpgradeFl
     }),
   ])
   const notes: string[] = []
-  checkUpgradePath(script.from, script.to, (what, reason) => {
-    notes.push(`${reason} The upgrade will need --accept ${what}.`)
-    return { what, by: '', reason: '' }
+  checkUpgradePath(script.from, script.to, (risk, reason) => {
+    notes.push(`${reason} The upgrade will need --accept ${risk}.`)
+    return { what: risk, by: '', reason: '' }
   })
   const names = agents.map(({ name }) => name).toSorted(compareNamesNaturally)
   return buildUpgradeRehearsalPlan({

@@ -23,17 +23,17 @@ export type RiskAcceptanceChecker = (
 ) => AcceptedRisk
 
 export const createRiskAcceptanceChecker =
-  (flags: AcceptRiskFlagValues, by: string): RiskAcceptanceChecker =>
-  (what, refusal, ...suggestions) => {
-    const priorAcceptance = flags.accepted?.find(acceptance => acceptance.what === what)
+  (flags: AcceptRiskFlagValues, userName: string): RiskAcceptanceChecker =>
+  (risk, refusal, ...suggestions) => {
+    const priorAcceptance = flags.accepted?.find(acceptance => acceptance.what === risk)
     if (priorAcceptance) return priorAcceptance
-    if (flags.accept?.includes(what) && flags.reason) return { what, by, reason: flags.reason }
-    const acceptText = what.endsWith('outage') ? 'accept the outage' : 'or accept the risk'
+    if (flags.accept?.includes(risk) && flags.reason) return { what: risk, by: userName, reason: flags.reason }
+    const acceptText = risk.endsWith('outage') ? 'accept the outage' : 'or accept the risk'
     throw refusedError(
       refusal,
       ...suggestions,
-      suggest`${acceptText}:  --accept ${what} --reason '…'`,
-    ).withMissingFlags(toAcceptFlag(what))
+      suggest`${acceptText}:  --accept ${risk} --reason '…'`,
+    ).withMissingFlags(toAcceptFlag(risk))
   }
 
 /**
@@ -43,8 +43,8 @@ export const createRiskAcceptanceChecker =
 export function checkUpgradePath(from: string, to: string, accept: RiskAcceptanceChecker): readonly AcceptedRisk[] {
   const path = classifyUpgradePath(from, to)
   if (path.path === 'documented') return []
-  if (path.path === 'refused') throw refusedError(`${from} to ${to}: ${path.why}.`)
+  if (path.path === 'refused') throw refusedError(`${from} to ${to}: ${path.reason}.`)
   const viaVersions = findIntermediateReleases(from, to)
   const suggestions = viaVersions.length > 0 ? [`upgrade to ${viaVersions.join(', then to ')} first`] : []
-  return [accept('undocumented-path', `${from} to ${to} is not a documented upgrade: ${path.why}.`, ...suggestions)]
+  return [accept('undocumented-path', `${from} to ${to} is not a documented upgrade: ${path.reason}.`, ...suggestions)]
 }

@@ -27,7 +27,7 @@ export interface TaskLossFlags extends AcceptRiskFlagValues {
   readonly plan?: boolean | undefined
   readonly out?: string | undefined
   /** The plan that is made again. It accepts the tasks that it named, and the gates ask about others. */
-  readonly saved?: DcosPlan | undefined
+  readonly savedPlan?: DcosPlan | undefined
 }
 
 interface Restarts {
@@ -56,20 +56,20 @@ export async function planTaskLoss(
     return findEndingTasks(ctx, name, tasks, reinstalls).catch(() => listEndingTasks(name, tasks, undefined))
   })
   const ending = tasksByNode.flat()
-  const running = new Map([...tasksByAgent].map(([id, tasks]) => [id, toTaskIds(tasks)]))
-  const { risks, ...acceptance } = flags.saved ? readAcceptance(flags.saved) : accept(ending, flags, userName)
-  return { tasks: { running, ending, ...acceptance }, accepted: risks }
+  const idsByAgent = new Map([...tasksByAgent].map(([id, tasks]) => [id, toTaskIds(tasks)]))
+  const { risks, ...acceptance } = flags.savedPlan ? readAcceptance(flags.savedPlan) : accept(ending, flags, userName)
+  return { tasks: { idsByAgent, ending, ...acceptance }, accepted: risks }
 }
 
 type Acceptance = Pick<TaskFacts, 'accepted' | 'acceptedFrameworks'> & { readonly risks: readonly AcceptedRisk[] }
 
 const riskNames: readonly string[] = [taskLossRisk, laterTaskLossRisk]
 
-function accept(endingTasks: readonly EndingTask[], flags: TaskLossFlags, by: string): Acceptance {
-  const given = riskNames.filter(name => flags.accept?.includes(name))
-  if (endingTasks.length === 0 || (given.length === 0 && flags.plan && flags.out === undefined))
+function accept(endingTasks: readonly EndingTask[], flags: TaskLossFlags, userName: string): Acceptance {
+  const givenRisks = riskNames.filter(name => flags.accept?.includes(name))
+  if (endingTasks.length === 0 || (givenRisks.length === 0 && flags.plan && flags.out === undefined))
     return { risks: [], accepted: new Map(), acceptedFrameworks: [] }
-  if (given.length === 0)
+  if (givenRisks.length === 0)
     throw refusedError(
       `${formatCount(endingTasks.length, 'task')} would end: ${describeTasks(endingTasks).join('; ')}.`,
       suggest`wait until they have finished, or accept their end:  --accept ${taskLossRisk} --reason '…'`,
@@ -77,9 +77,9 @@ function accept(endingTasks: readonly EndingTask[], flags: TaskLossFlags, by: st
     ).withMissingFlags(toAcceptFlag(taskLossRisk))
   const tasksByNode = Map.groupBy(endingTasks, ({ node }) => node)
   return {
-    risks: given.map(what => ({ what, by, reason: flags.reason ?? '' })),
+    risks: givenRisks.map(risk => ({ what: risk, by: userName, reason: flags.reason ?? '' })),
     accepted: new Map([...tasksByNode].map(([node, group]) => [node, toTaskIds(group.map(({ task }) => task))])),
-    acceptedFrameworks: given.includes(laterTaskLossRisk) ? listFrameworkIds(endingTasks) : [],
+    acceptedFrameworks: givenRisks.includes(laterTaskLossRisk) ? listFrameworkIds(endingTasks) : [],
   }
 }
 

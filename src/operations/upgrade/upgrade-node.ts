@@ -44,32 +44,32 @@ export const upgradeNodeHandler: ActionHandler<'upgrade-node'> = {
   async perform(action, ctx, stepContext) {
     const { node, role, script } = action
     if ((await probeNodeScriptState(ctx, node, stepContext)).state !== 'running') {
-      const before = await fetchNodeStatus(ctx, node)
-      if (before.brokenSwap && !stepContext.repairs)
-        throw new StepInDoubtError(formatInterruptedInstall(node, before.brokenSwap), { canRepair: true })
-      if (!before.brokenSwap && isInstalled(before, script) && before.isStopped) {
+      const oldStatus = await fetchNodeStatus(ctx, node)
+      if (oldStatus.brokenSwap && !stepContext.repairs)
+        throw new StepInDoubtError(formatInterruptedInstall(node, oldStatus.brokenSwap), { canRepair: true })
+      if (!oldStatus.brokenSwap && isInstalled(oldStatus, script) && oldStatus.isStopped) {
         await startStoppedServices(ctx, node)
         return `${node} runs ${script.to}; its services were stopped, and were started`
       }
     }
-    const says = 'upgrade script'
+    const label = 'upgrade script'
     const variables = { base: dcosctlDataDirOnNode, role, ...getDownloadVariables(script) }
     const text = withVariables(stepContext.repairs ? repairScript : upgradeScript, variables)
-    const ended = await runOrReattachNodeScript(ctx, { node, script: text, says }, stepContext)
-    const wasCutOff = ended.state === 'lost'
+    const result = await runOrReattachNodeScript(ctx, { node, script: text, label }, stepContext)
+    const wasCutOff = result.state === 'lost'
     const status = await (wasCutOff ? waitForBootRecovery(ctx, node, stepContext) : fetchNodeStatus(ctx, node))
     if (status.brokenSwap) {
-      const reason = stepContext.repairs ? `. The repair did not succeed.${formatLastScriptOutput(ended)}` : ''
+      const reason = stepContext.repairs ? `. The repair did not succeed.${formatLastScriptOutput(result)}` : ''
       throw new StepInDoubtError(formatInterruptedInstall(node, status.brokenSwap) + reason, { canRepair: true })
     }
     if (wasCutOff && isInstalled(status, script) && status.isStopped) await startStoppedServices(ctx, node)
     const runs = `${node} runs ${status.version ?? 'an unknown version'}`
     const isThere = isInstalled(status, script)
-    if (ended.state === 'ended' && ended.exit === 0 && isThere) return runs
-    if (wasCutOff && isThere) return `${runs}; its script was interrupted: ${ended.why}`
+    if (result.state === 'ended' && result.exit === 0 && isThere) return runs
+    if (wasCutOff && isThere) return `${runs}; its script was interrupted: ${result.reason}`
     const configNote = status.version === script.to && !isThere ? ' without the new configuration' : ''
     throw new OperationError(
-      `${describeScriptFailure(says, ended)}, and ${runs}${configNote}.${formatLastScriptOutput(ended)}`,
+      `${describeScriptFailure(label, result)}, and ${runs}${configNote}.${formatLastScriptOutput(result)}`,
     )
   },
 }

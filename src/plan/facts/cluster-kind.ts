@@ -66,9 +66,9 @@ export type WithRequiredClusterFeature<T> = T & { readonly needs?: ClusterFeatur
 
 /** An item that names a feature of its own keeps that. */
 export const markAllAsRequiringFeature = <T>(
-  needs: ClusterFeature,
+  feature: ClusterFeature,
   items: readonly T[],
-): readonly WithRequiredClusterFeature<T>[] => items.map(item => ({ needs, ...item }))
+): readonly WithRequiredClusterFeature<T>[] => items.map(item => ({ needs: feature, ...item }))
 
 /** Skips the items that need a feature that the cluster lacks. Removes `needs`, which belongs in no plan or JSON. */
 export const keepItemsSupportedByCluster = <T>(

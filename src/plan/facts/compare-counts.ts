@@ -68,7 +68,7 @@ export function compareZnodeCounts(rounds: readonly ZnodeCountRound[], voters: r
     differences: outliers.map(({ text }) => text),
     notCompared: [...latest.keys()]
       .filter(name => !groups.flat().includes(name))
-      .map(name => ({ name, why: 'too many writes to find them at the same zxid' })),
+      .map(name => ({ name, reason: 'too many writes to find them at the same zxid' })),
     isSuspicious: allGroups.some(group => allGroups.some(other => gapsBetween(group, other).flat().length > 0)),
   }
 }

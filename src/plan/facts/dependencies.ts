@@ -18,10 +18,10 @@ export function sortByDependencies<T extends ItemWithDependencies>(
   allItems = items,
 ): readonly T[] {
   const sortedItems: T[] = []
-  const visited = new Set<string>()
+  const visitedIds = new Set<string>()
   const visit = (item: T) => {
-    if (visited.has(item.id)) return
-    visited.add(item.id)
+    if (visitedIds.has(item.id)) return
+    visitedIds.add(item.id)
     for (const id of item.dependsOn)
       for (const candidate of allItems)
         if (candidate.id === id || candidate.id.startsWith(id.endsWith('/') ? id : `${id}/`)) visit(candidate)

@@ -69,9 +69,9 @@ export interface EnsembleBackupSources extends Pick<ClusterFacts, 'cluster'> {
 
 export interface UnavailableMaster {
   readonly name: NodeName
-  readonly why: string
+  readonly reason: string
   /** True if SSH works, so that the master's files can be copied. */
   readonly isReached: boolean
   /** True if the master's ZooKeeper is in the quorum. */
-  readonly serves: boolean
+  readonly isInQuorum: boolean
 }

@@ -13,7 +13,7 @@ export interface MembersWithSameData {
 
 export interface UncomparedMember {
   readonly name: NodeName
-  readonly why: string
+  readonly reason: string
 }
 
 export interface MemberComparison {
@@ -69,7 +69,7 @@ export const formatDisagreement = ({ differences, hasMajority }: MemberCompariso
   [...differences, ...(hasMajority ? [] : ['no majority agrees'])].join('; ')
 
 export const formatUncomparedMembers = ({ notCompared }: MemberComparison): string =>
-  [...Map.groupBy(notCompared, ({ why }) => why)]
+  [...Map.groupBy(notCompared, ({ reason }) => reason)]
     .map(([reason, group]) => `${formatFullList(group.map(({ name }) => name))} could not be compared (${reason})`)
     .join('; ')
 

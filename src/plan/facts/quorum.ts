@@ -32,7 +32,7 @@ export const hasQuorumWithout = (voters: readonly Voter[], node: NodeName): bool
 export function countTolerableFailures(voters: readonly Voter[]): number {
   const toLoseEach = listGroups(voters).map(group => {
     const heaviestFirst = group.toSorted((a, b) => b.weight - a.weight)
-    return heaviestFirst.findIndex((_, at) => 2 * sumWeights(heaviestFirst.slice(0, at + 1)) >= sumWeights(group)) + 1
+    return heaviestFirst.findIndex((_, i) => 2 * sumWeights(heaviestFirst.slice(0, i + 1)) >= sumWeights(group)) + 1
   })
   const lowestCounts = toLoseEach.toSorted((a, b) => a - b).slice(0, Math.ceil(toLoseEach.length / 2))
   return Math.max(0, lowestCounts.reduce((sum, count) => sum + count, 0) - 1)

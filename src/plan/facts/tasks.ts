@@ -83,7 +83,7 @@ export interface EndingTask {
 /** What a plan knows about the tasks on its agents. */
 export interface TaskFacts {
   /** By the id of their agent. */
-  readonly running: ReadonlyMap<string, TaskIds>
+  readonly idsByAgent: ReadonlyMap<string, TaskIds>
   readonly ending: readonly EndingTask[]
   /** The tasks that may end, by the name of their agent. */
   readonly accepted: ReadonlyMap<NodeName, TaskIds>

@@ -4,9 +4,9 @@ import type { NodeName } from '../types.ts'
 export interface ZookeeperMemberStatus {
   readonly name: NodeName
   /** The member's state in the quorum. `in-sync` means a follower that has everything the leader had a moment ago. */
-  readonly stands: 'leads' | 'in-sync' | 'behind' | 'out' | 'unknown'
+  readonly state: 'leads' | 'in-sync' | 'behind' | 'out' | 'unknown'
   /** The reason why the member is out of the quorum, or why its state is unknown. */
-  readonly why?: string
+  readonly reason?: string
 }
 
 export const getQuorumSize = (members: number): number => Math.floor(members / 2) + 1
@@ -20,7 +20,7 @@ export const hasFollowerCaughtUp = (follower: bigint, leader: bigint): boolean =
 
 /** Describes what is wrong, or returns undefined if one member leads and all others are in sync. */
 export function findQuorumProblem(members: readonly ZookeeperMemberStatus[]): string | undefined {
-  const leaders = members.filter(({ stands }) => stands === 'leads').length
+  const leaders = members.filter(({ state }) => state === 'leads').length
   const problems = members.flatMap(describeProblem)
   if (problems.length === 0 && leaders !== 1)
     problems.push(`${leaders === 0 ? 'no server leads' : `${leaders} servers lead`}`)
@@ -31,12 +31,12 @@ export function findQuorumProblem(members: readonly ZookeeperMemberStatus[]): st
 export const findQuorumProblemWithout = (
   node: NodeName,
   members: readonly ZookeeperMemberStatus[],
-): string | undefined => findQuorumProblem(members.filter(({ name, stands }) => name !== node || stands === 'leads'))
+): string | undefined => findQuorumProblem(members.filter(({ name, state }) => name !== node || state === 'leads'))
 
-function describeProblem({ name, stands, why }: ZookeeperMemberStatus): readonly string[] {
-  if (stands === 'behind') return [`${name} has not caught up with the leader`]
-  if (stands === 'unknown') return [`${name} can't be asked (${why})`]
-  if (stands === 'out') return [`${name} is not in the quorum${why === undefined ? '' : ` (${why})`}`]
+function describeProblem({ name, state, reason }: ZookeeperMemberStatus): readonly string[] {
+  if (state === 'behind') return [`${name} has not caught up with the leader`]
+  if (state === 'unknown') return [`${name} can't be asked (${reason})`]
+  if (state === 'out') return [`${name} is not in the quorum${reason === undefined ? '' : ` (${reason})`}`]
   return []
 }
 

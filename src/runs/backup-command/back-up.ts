@@ -67,19 +67,19 @@ export async function runBackupCommand(
     const plan = await planOnly(file, flags, environment)
     return { text: formatPlan(plan, { isVerbose: isVerbose() }), json: toPlanJson(plan), error: undefined }
   }
-  const quiet = isQuietRun(flags)
+  const isQuiet = isQuietRun(flags)
   const options = { file, configPath: path, environment, skipBeside: flags.unattended, warn }
-  const { result, backup, error } = await backUp(options, { ...flags, quiet })
+  const { result, backup, error } = await backUp(options, { ...flags, quiet: isQuiet })
   // The backup is stored and the notifications are sent, so a failure here loses only the measurements.
   if (flags.unattended)
     await withClusterFromFile(file, saveMeasurements).catch(error =>
       warn(`The numbers for dcosctl check --since could not be saved: ${errorMessage(error)}.`),
     )
   const { text, json } = buildRunReport(result)
-  const copyLines = result.stores.others.map(name => `Copied to ${name}.`)
+  const copyLines = result.stores.otherStores.map(name => `Copied to ${name}.`)
   const disagreement = backup && findZookeeperDisagreementInManifest(backup.manifest)
   return {
-    text: quiet ? '' : [text, ...copyLines].join('\n'),
+    text: isQuiet ? '' : [text, ...copyLines].join('\n'),
     json: { ...json, store: result.stores.used, ...(disagreement && { disagreement }) },
     error,
   }

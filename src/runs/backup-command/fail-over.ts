@@ -9,7 +9,7 @@ import type { RunResult } from '../../runs/drive.ts'
 
 interface FailedStore {
   readonly name: string
-  readonly why: string
+  readonly reason: string
   readonly remedy: Suggestion | undefined
 }
 
@@ -17,9 +17,9 @@ export interface StoreFailoverResult {
   /** The store that this run wrote to. */
   readonly used: string
   /** Other stores that were tried and failed. */
-  readonly failed: readonly FailedStore[]
+  readonly failedStores: readonly FailedStore[]
   /** The stores that should get a copy. */
-  readonly others: readonly string[]
+  readonly otherStores: readonly string[]
 }
 
 export interface BackupRunResult extends RunResult {
@@ -40,20 +40,20 @@ export async function backUpToFirstWorkingStore(
   const failedStores: FailedStore[] = []
   const choice = (used: string): StoreFailoverResult => ({
     used,
-    failed: failedStores.filter(({ name }) => name !== used),
-    others: names.filter(name => name !== used && !failedStores.some(failure => failure.name === name)),
+    failedStores: failedStores.filter(({ name }) => name !== used),
+    otherStores: names.filter(name => name !== used && !failedStores.some(failure => failure.name === name)),
   })
   let lastAttempt: { readonly result: RunResult; readonly name: string } | undefined
   for (const name of names.length > 1 ? names : []) {
-    const { watched, failure } = trackStoreErrors(getContextForStore(ctx, name))
-    let error = await probeStore(watched)
+    const { trackedCtx, failure } = trackStoreErrors(getContextForStore(ctx, name))
+    let error = await probeStore(trackedCtx)
     if (!error) {
-      const result = await takeBackup(watched)
+      const result = await takeBackup(trackedCtx)
       error = failure()
       if (!error || !hasFailedByItself(result)) return { ...result, stores: choice(name) }
       lastAttempt = { result, name }
     }
-    failedStores.push({ name, why: errorMessage(error), remedy: findErrorSuggestion(error) })
+    failedStores.push({ name, reason: errorMessage(error), remedy: findErrorSuggestion(error) })
   }
   if (lastAttempt) return { ...lastAttempt.result, stores: choice(lastAttempt.name) }
   const [firstStore = ''] = names

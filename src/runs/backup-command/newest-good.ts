@@ -26,7 +26,7 @@ export async function findNewestGoodBackupInAllStores(
   if ('unknown' in best) return { newest: best, states }
   const passedOver = best.passedOver.map(({ backup, why }) => ({ backup, why }))
   return {
-    newest: { good: best.newest ? toGoodBackupSummary(best.newest) : null, where: best.where, passedOver },
+    newest: { good: best.newest ? toGoodBackupSummary(best.newest) : null, where: best.location, passedOver },
     states,
   }
 }

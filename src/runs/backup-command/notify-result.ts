@@ -64,7 +64,7 @@ export interface BackupNotifier {
  */
 export async function openBackupNotifier(options: BackupNotifyOptions): Promise<BackupNotifier> {
   const { file, environment, warn } = options
-  const started = new Date().toISOString()
+  const startedAt = new Date().toISOString()
   const { pid } = process
   const mark = await getProcessFingerprint(pid)
   const path = getLastBackupRecordPath(environment, file.cluster.name)
@@ -72,14 +72,14 @@ export async function openBackupNotifier(options: BackupNotifyOptions): Promise<
     warn(`The result of this backup can't be saved on this host: ${errorMessage(error)}.`)
   }
   const before = await readLastBackupRecord(path, file.cluster.id).catch(warnNotSaved)
-  const hangError = options.skipBeside ? await checkPreviousBackupEnded(before, new Date(started)) : undefined
+  const hangError = options.skipBeside ? await checkPreviousBackupEnded(before, new Date(startedAt)) : undefined
   const lastSuccess = before?.lastSuccess ?? undefined
   const previous = before?.ended && { started: before.started, ended: before.ended.at, exit: before.ended.exit }
   const cachedMetrics = await readCachedStoreMetrics(file, environment)
   const startNotice: BackupStartedNotice = {
     cluster: file.cluster,
     host: hostname(),
-    started,
+    started: startedAt,
     stores: cachedMetrics,
     ...(previous ? { previous } : {}),
   }
@@ -90,7 +90,7 @@ export async function openBackupNotifier(options: BackupNotifyOptions): Promise<
     notice: BackupStartedNotice | BackupEndedNotice,
     success: GoodBackupSummary | undefined,
   ): Promise<void> {
-    const delivery = { environment, patience: defaultRetryPolicy }
+    const delivery = { environment, retries: defaultRetryPolicy }
     for (const { to, trouble } of await sendNotifications(file.notify, notice, success, delivery))
       if (trouble !== undefined) warn(`${to} could not be notified: ${trouble}.`)
   }
@@ -102,7 +102,7 @@ export async function openBackupNotifier(options: BackupNotifyOptions): Promise<
       format: 'dcosctl-last-backup',
       version: 1,
       clusterId: file.cluster.id,
-      started,
+      started: startedAt,
       process: mark ? { pid, mark } : null,
       ended,
       lastSuccess: success ?? null,
@@ -186,7 +186,7 @@ async function inspectStores(
   if (!backup || (backup.problem && backup.problem.kind !== 'untrusted'))
     return findNewestGoodBackupInAllStores(file, environment)
   const summary = toGoodBackupSummary(backup)
-  const isEverywhere = !shortfall && result.stores.others.length === listCopyStoreNames({ file }).length
+  const isEverywhere = !shortfall && result.stores.otherStores.length === listCopyStoreNames({ file }).length
   const newest: NewestBackupLookup = { good: summary, where: '', passedOver: [] }
   if (isEverywhere)
     return { newest, states: listStoreNames({ file }).map(name => ({ name, newest: summary, problem: null })) }
@@ -211,13 +211,13 @@ function addContextToError(
 function buildEndNotification(
   startNotice: BackupStartedNotice,
   failure: Error | undefined,
-  newest: GoodBackupSummary | null | undefined,
+  newestBackup: GoodBackupSummary | null | undefined,
   warnings: readonly string[],
 ): BackupEndedNotice {
-  const endNotice = { ...startNotice, ended: new Date().toISOString(), newest }
+  const endNotice = { ...startNotice, ended: new Date().toISOString(), newest: newestBackup }
   if (!failure) {
-    const message = newest
-      ? `New backup of ${startNotice.cluster.name}: ${newest.backup}, ${newest.objects} objects, ${formatBytes(newest.bytes)}.`
+    const message = newestBackup
+      ? `New backup of ${startNotice.cluster.name}: ${newestBackup.backup}, ${newestBackup.objects} objects, ${formatBytes(newestBackup.bytes)}.`
       : `New backup of ${startNotice.cluster.name}.`
     return { ...endNotice, exit: 0, code: 'DONE', what: [message, ...warnings].join(' '), next: [] }
   }

@@ -18,8 +18,8 @@ export interface ScheduledBackupFlags {
  */
 export function parseBusyPolicy(flags: ScheduledBackupFlags): BusyPolicy {
   const wait = flags['wait-if-busy']
-  if (wait !== undefined) return { is: 'skip', timeoutSeconds: parseDurationFlag('wait-if-busy', wait) }
-  return flags['skip-if-busy'] ? { is: 'skip', timeoutSeconds: 0 } : { is: 'refuse' }
+  if (wait !== undefined) return { kind: 'skip', timeoutSeconds: parseDurationFlag('wait-if-busy', wait) }
+  return flags['skip-if-busy'] ? { kind: 'skip', timeoutSeconds: 0 } : { kind: 'refuse' }
 }
 
 /**

@@ -24,20 +24,20 @@ export async function getProcessFingerprint(pid: number): Promise<string | undef
 
 /** The state of the last recorded backup on this host. */
 export type PreviousBackupState =
-  | { readonly is: 'ended' }
-  | { readonly is: 'at work' | 'hangs' | 'killed'; readonly pid: number }
+  | { readonly kind: 'ended' }
+  | { readonly kind: 'at work' | 'hangs' | 'killed'; readonly pid: number }
   /** The record names no process, because the host has no /proc. */
-  | { readonly is: 'unknown' }
+  | { readonly kind: 'unknown' }
 
 export async function getPreviousBackupState(
   { started, process, ended }: LastBackupRecord,
   now: Date,
 ): Promise<PreviousBackupState> {
-  if (ended) return { is: 'ended' }
-  if (!process) return { is: 'unknown' }
+  if (ended) return { kind: 'ended' }
+  if (!process) return { kind: 'unknown' }
   const { pid, mark } = process
-  if ((await getProcessFingerprint(pid)) !== mark) return { is: 'killed', pid }
-  return { is: now.getTime() - Date.parse(started) < hungBackupThresholdHours * 3_600_000 ? 'at work' : 'hangs', pid }
+  if ((await getProcessFingerprint(pid)) !== mark) return { kind: 'killed', pid }
+  return { kind: now.getTime() - Date.parse(started) < hungBackupThresholdHours * 3_600_000 ? 'at work' : 'hangs', pid }
 }
 
 /**
@@ -50,11 +50,11 @@ export async function checkPreviousBackupEnded(
 ): Promise<DcosctlError | undefined> {
   if (!lastRecord) return undefined
   const status = await getPreviousBackupState(lastRecord, now)
-  if (status.is !== 'at work' && status.is !== 'hangs') return undefined
+  if (status.kind !== 'at work' && status.kind !== 'hangs') return undefined
   const { pid } = status
   const message = `The backup that started at ${lastRecord.started} on this host (process ${pid}) is still running`
   const state = 'No other backup was started.'
-  if (status.is === 'at work') throw new DcosctlError('SKIPPED', { what: `${message}.`, state })
+  if (status.kind === 'at work') throw new DcosctlError('SKIPPED', { what: `${message}.`, state })
   return new DcosctlError('REFUSED', {
     what: `${message} after ${formatAge(lastRecord.started, now)}. It seems to hang, and no other backup can start.`,
     state,

@@ -31,25 +31,25 @@ export const pruneStores = (ctx: ClusterContext, flags: PruneFlags) =>
 
 async function pruneStore(ctx: ClusterContext, flags: PruneFlags): Promise<CommandReport<Planned | Pruned>> {
   const now = new Date()
-  const pruning = await planPrune(ctx, now)
-  const { plan, decisions } = pruning
-  const quiet = isQuietRun(flags)
+  const prunePlan = await planPrune(ctx, now)
+  const { plan, decisions } = prunePlan
+  const isQuiet = isQuietRun(flags)
   if (flags.plan || plan.stages.length === 0) {
-    const text = flags.plan || !quiet ? formatPruneTable(pruning, now) : ''
+    const text = flags.plan || !isQuiet ? formatPruneTable(prunePlan, now) : ''
     return { text, json: { plan: toPlanJson(plan), decisions, fates: decisions }, error: undefined }
   }
   const { startRun } = await import('../../runs/start.ts')
   const { buildRunReport } = await import('../../runs/report.ts')
-  const report = buildRunReport(await startRun(ctx, plan, { ...flags, quiet }))
+  const report = buildRunReport(await startRun(ctx, plan, { ...flags, quiet: isQuiet }))
   const json = { ...report.json, decisions }
-  return { ...report, json, error: report.error ?? readBackError(ctx), ...(quiet && { text: '' }) }
+  return { ...report, json, error: report.error ?? readBackError(ctx), ...(isQuiet && { text: '' }) }
 }
 
 function readBackError(ctx: ClusterContext): DcosctlError | undefined {
   const failedBackups = getBackupsThatFailedReadBack(ctx)
   if (failedBackups.length === 0) return undefined
   return new DcosctlError('CHECK_FAILED', {
-    what: failedBackups.map(({ backup, says }) => `Backup ${backup} ${says}.`),
+    what: failedBackups.map(({ backup, message }) => `Backup ${backup} ${message}.`),
     state: 'Older backups were kept in its place. The rest was pruned.',
     next: [
       suggest`take a new backup:  dcosctl backup`,

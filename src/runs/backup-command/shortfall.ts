@@ -68,7 +68,7 @@ async function assessNewBackup(
   const assess = async (ctx: ClusterContext) => {
     const catalog = await getBackupCatalog(getContextForStore(ctx, stores.used))
     const backup = await catalog.get(run)
-    if (backup?.is !== 'whole') return {}
+    if (backup?.kind !== 'whole') return {}
     return {
       backup,
       losses: await findShrinkageSinceEarlierBackups(catalog, backup, file.checks.limits).catch(() => []),
@@ -109,34 +109,34 @@ export async function copyBackupAndReportGaps(
   const problems = [
     ...gaps.map(line => `Backup ${line}`),
     ...describeFailedStores(stores),
-    ...(stores.failed.length > 0 ? [`Backup ${manifest.backup} went to ${stores.used} instead.`] : []),
+    ...(stores.failedStores.length > 0 ? [`Backup ${manifest.backup} went to ${stores.used} instead.`] : []),
     ...copies.what,
     ...losses.map(({ says }) => says),
   ]
-  const suggestions = uniqueSuggestions([...stores.failed.flatMap(({ remedy }) => remedy ?? []), ...copies.next])
+  const suggestions = uniqueSuggestions([...stores.failedStores.flatMap(({ remedy }) => remedy ?? []), ...copies.next])
   if (problems.length === 0) return undefined
   return incompleteBackupError(file, problems, [
     ...(gaps.length > 0
       ? [suggest`see what is wrong:  dcosctl check`, suggest`then take another backup:  dcosctl backup`]
       : []),
-    ...(copies.what.length + stores.failed.length > 0
+    ...(copies.what.length + stores.failedStores.length > 0
       ? [...suggestions, suggest`then copy it:  dcosctl backup copy`]
       : []),
     ...losses.flatMap(({ next }) => next),
   ])
 }
 
-export const describeFailedStores = ({ failed }: StoreFailoverResult): readonly string[] =>
-  failed.map(({ name, why }) => `Store ${name} can't be used: ${why}.`)
+export const describeFailedStores = ({ failedStores }: StoreFailoverResult): readonly string[] =>
+  failedStores.map(({ name, reason }) => `Store ${name} can't be used: ${reason}.`)
 
 async function copyToOtherStores(
   ctx: ClusterContext,
   manifest: Manifest,
-  { used, others }: StoreFailoverResult,
+  { used, otherStores }: StoreFailoverResult,
 ): Promise<{ readonly results: readonly BackupCopyResult[]; readonly losses: readonly StoreProblem[] }> {
   const { backup } = manifest
   if (used !== mainStoreName) await recordPendingCopyToMainStore(ctx, backup)
-  const copyResults = await copyNewBackup(getContextForStore(ctx, used), manifest, others)
+  const copyResults = await copyNewBackup(getContextForStore(ctx, used), manifest, otherStores)
   const working = copyResults.flatMap(({ to, status }) => (status === 'copied' ? to : []))
   const caughtUp =
     used === mainStoreName

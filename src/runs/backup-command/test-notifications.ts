@@ -16,7 +16,7 @@ export async function testConfiguredNotifications(
   environment: NodeJS.ProcessEnv,
 ): Promise<readonly NotificationDeliveryResult[]> {
   const notice = { cluster, host: hostname(), started: new Date().toISOString() }
-  const deliveries = await sendTestNotifications(notify, notice, { environment, patience: defaultRetryPolicy })
+  const deliveries = await sendTestNotifications(notify, notice, { environment, retries: defaultRetryPolicy })
   if (deliveries.length > 0) return deliveries
   throw usageError(
     'The cluster file has no `notify` section.',

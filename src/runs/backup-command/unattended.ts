@@ -26,30 +26,30 @@ export async function assertCanRunUnattended(file: ClusterFile, environment: Nod
     return
   }
   throw refusedError(
-    ["This backup can't run unattended:", ...problems.map(({ what }) => `  ${what}`)],
-    ...uniqueSuggestions(problems.map(({ next }) => next)),
+    ["This backup can't run unattended:", ...problems.map(({ message }) => `  ${message}`)],
+    ...uniqueSuggestions(problems.map(({ suggestion }) => suggestion)),
   )
 }
 
 interface Problem {
-  readonly what: string
-  readonly next: Suggestion
+  readonly message: string
+  readonly suggestion: Suggestion
 }
 
 /** Reports the masters and jump hosts for which there is no SSH key without a passphrase. */
 async function findKeyProblems(file: ClusterFile): Promise<readonly Problem[]> {
   const files = createSshFileCache()
   const ssh = { ...file.ssh, agent: undefined }
-  const ways = await Promise.all(
+  const routes = await Promise.all(
     file.masters
       .filter(({ name }) => listMastersWithShell({ file }).includes(name))
       .map(({ name, address }) => resolveSshRoute(getSshTarget(file, { name, address }), ssh, files)),
   )
-  return [...Map.groupBy(ways.flat(), explainNoUsableKey)].flatMap(([reason, targets]) => {
+  return [...Map.groupBy(routes.flat(), explainNoUsableKey)].flatMap(([reason, targets]) => {
     if (reason === undefined) return []
-    const what = `${[...new Set(targets.map(({ name }) => name))].join(', ')}: ${reason}`
-    const next = suggest`create a key without a passphrase, and name it in ssh.identities:  ssh-keygen -t ed25519 -N '' -f ~/.ssh/dcosctl`
-    return { what, next }
+    const message = `${[...new Set(targets.map(({ name }) => name))].join(', ')}: ${reason}`
+    const suggestion = suggest`create a key without a passphrase, and name it in ssh.identities:  ssh-keygen -t ed25519 -N '' -f ~/.ssh/dcosctl`
+    return { message, suggestion }
   })
 }
 
@@ -80,8 +80,8 @@ async function findSecretProblem(
 ): Promise<Problem | undefined> {
   if ('env' in source) {
     return {
-      what: `${key} comes from the variable ${source.env}, which cron does not set`,
-      next: suggest`put it into a file that only this user can read:  ${key}: { file: /etc/dcosctl/… }`,
+      message: `${key} comes from the variable ${source.env}, which cron does not set`,
+      suggestion: suggest`put it into a file that only this user can read:  ${key}: { file: /etc/dcosctl/… }`,
     }
   }
   try {
@@ -89,10 +89,10 @@ async function findSecretProblem(
     await readSecret(key, source, environment)
     return undefined
   } catch (error) {
-    const next =
+    const suggestion =
       'file' in source
         ? `let this user read ${source.file}`
         : `read ${key} from a file, or from a command that needs no input`
-    return { what: errorMessage(error).replace(/\.$/, ''), next }
+    return { message: errorMessage(error).replace(/\.$/, ''), suggestion }
   }
 }

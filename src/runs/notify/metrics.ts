@@ -96,5 +96,5 @@ const storeMetrics: readonly (readonly [
 const skipped = exitCodes.SKIPPED.exit
 const getDurationSeconds = ({ started, finished }: GoodBackupSummary): number =>
   getElapsedSeconds({ started, ended: finished })
-const toEpochSeconds = (moment: string | undefined): number | undefined =>
-  moment === undefined ? undefined : Date.parse(moment) / 1000
+const toEpochSeconds = (time: string | undefined): number | undefined =>
+  time === undefined ? undefined : Date.parse(time) / 1000

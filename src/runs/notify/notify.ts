@@ -29,7 +29,7 @@ export interface NotificationDeliveryResult {
 
 export interface NotificationOptions {
   readonly environment: NodeJS.ProcessEnv
-  readonly patience: RetryPolicy
+  readonly retries: RetryPolicy
 }
 
 /** Sends all notifications in parallel. A failure is part of the result and does not stop the others. */
@@ -39,11 +39,11 @@ export async function sendNotifications(
   lastSuccess: GoodBackupSummary | undefined,
   post: NotificationOptions,
 ): Promise<readonly NotificationDeliveryResult[]> {
-  const moment = getNotificationEvent(notice)
+  const event = getNotificationEvent(notice)
   const { webhook, ping, textfile } = notify
   return Promise.all([
-    ...(webhook?.on.includes(moment) ? [sendWebhook(webhook, buildWebhookMessage(notice), post)] : []),
-    ...(ping && moment !== 'skipped' ? [sendPing(ping, moment, post)] : []),
+    ...(webhook?.on.includes(event) ? [sendWebhook(webhook, buildWebhookMessage(notice), post)] : []),
+    ...(ping && event !== 'skipped' ? [sendPing(ping, event, post)] : []),
     ...(textfile === undefined ? [] : [writeTextfile(textfile, formatBackupMetrics(notice, lastSuccess))]),
   ])
 }
@@ -91,13 +91,13 @@ const suffixes = { start: '/start', success: '', failure: '/fail', log: '/log' }
 
 function sendPing(
   ping: NonNullable<Notify['ping']>,
-  moment: keyof typeof suffixes,
+  event: keyof typeof suffixes,
   post: NotificationOptions,
 ): Promise<NotificationDeliveryResult> {
-  const momentUrl = moment === 'log' ? undefined : ping[moment]
-  const key = momentUrl === undefined ? 'notify.ping.url' : `notify.ping.${moment}`
-  return deliver(`the ping (${moment})`, key, momentUrl ?? ping.url, post, address => ({
-    url: momentUrl === undefined ? appendToPath(address, suffixes[moment]) : address,
+  const momentUrl = event === 'log' ? undefined : ping[event]
+  const key = momentUrl === undefined ? 'notify.ping.url' : `notify.ping.${event}`
+  return deliver(`the ping (${event})`, key, momentUrl ?? ping.url, post, address => ({
+    url: momentUrl === undefined ? appendToPath(address, suffixes[event]) : address,
     method: 'GET',
   }))
 }
@@ -128,14 +128,14 @@ async function deliver(
   to: string,
   key: string,
   source: UrlOrSecretSource,
-  { environment, patience }: NotificationOptions,
+  { environment, retries }: NotificationOptions,
   request: (address: Secret) => HttpNotification,
 ): Promise<NotificationDeliveryResult> {
   try {
     const address = isSecretSource(source)
       ? await readSecret(`The address ${key}`, source, environment)
       : new Secret(source)
-    return { to, trouble: await sendHttpNotification(request(address), patience) }
+    return { to, trouble: await sendHttpNotification(request(address), retries) }
   } catch (error) {
     return { to, trouble: errorMessage(error) }
   }

@@ -99,7 +99,7 @@ describe('node steps in the lab', unless(why), () => {
 
     expect(starts.filter(({ start }) => start === 'begun')).toHaveLength(1)
     expect(
-      (await (await m1()).run('cat /root/once', { purpose: 'a test', as: 'root', timeoutMs: 10_000 })).stdout,
+      (await (await m1()).run('cat /root/once', { purpose: 'a test', runAs: 'root', timeoutMs: 10_000 })).stdout,
     ).toBe('once\n')
   })
 
@@ -116,10 +116,10 @@ describe('node steps in the lab', unless(why), () => {
 
     await lab.node('m1').reboot()
 
-    expect(await followed).toMatchObject({ state: 'lost', why: expect.stringContaining('the node restarted') })
+    expect(await followed).toMatchObject({ state: 'lost', reason: expect.stringContaining('the node restarted') })
     expect(await startNodeStep(await m1(), order)).toMatchObject({ start: 'found', step: { state: 'lost' } })
     expect(
-      (await (await m1()).run('cat /root/begun', { purpose: 'a test', as: 'root', timeoutMs: 10_000 })).stdout,
+      (await (await m1()).run('cat /root/begun', { purpose: 'a test', runAs: 'root', timeoutMs: 10_000 })).stdout,
     ).toBe('begun\n')
   })
 
@@ -164,7 +164,7 @@ describe('node steps in the lab', unless(why), () => {
     expect(await disarmRestartTimer(await m1(), stays)).toBe('disarmed')
     expect(await disarmRestartTimer(await m1(), stays)).toBe('absent')
     const brought = async () =>
-      (await (await m1()).run('cat /root/brought', { purpose: 'a test', as: 'root', timeoutMs: 10_000 })).stdout
+      (await (await m1()).run('cat /root/brought', { purpose: 'a test', runAs: 'root', timeoutMs: 10_000 })).stdout
     await vi.waitFor(async () => expect(await brought()).toBe('back\n'), { timeout: 70_000, interval: 500 })
     expect(await disarmRestartTimer(await m1(), fires)).toBe('fired')
   })
@@ -173,7 +173,7 @@ describe('node steps in the lab', unless(why), () => {
     const { user, password } = lab.description.ssh.asks
     const as = async (sudoPassword?: Secret) =>
       (await open({ user, ...(sudoPassword ? { sudoPassword } : {}) })).host('m1')
-    const whoami = { purpose: 'a test', as: 'root', timeoutMs: 15_000 } as const
+    const whoami = { purpose: 'a test', runAs: 'root', timeoutMs: 15_000 } as const
 
     await expect((await as()).run('id -un', whoami)).rejects.toThrow(/requires a password/)
     await expect((await as(new Secret('wrong'))).run('id -un', whoami)).rejects.toBeInstanceOf(SudoRefusedError)
@@ -188,7 +188,7 @@ describe('node steps in the lab', unless(why), () => {
   test('a user whose shell talks at every login is no trouble', async () => {
     const noisy = await (await open({ user: lab.description.ssh.noisy.user })).host('m1')
 
-    expect(await noisy.run('echo mine', { purpose: 'a test', as: 'login', timeoutMs: 15_000 })).toEqual({
+    expect(await noisy.run('echo mine', { purpose: 'a test', runAs: 'login', timeoutMs: 15_000 })).toEqual({
       exit: 0,
       stdout: 'mine\n',
       stderr: '',

@@ -42,7 +42,7 @@ export function refuseFor(objections: readonly DefinitionIssue[], within: Defini
     const pathOf = ({ path, reportedAt = path }: DefinitionIssue) =>
       [...within, ...reportedAt].map(key => (typeof key === 'number' ? `(${key})` : `/${key}`)).join('') || '/'
     const byPath = Map.groupBy(
-      objections.filter(({ is }) => is === kind),
+      objections.filter(({ kind: is }) => is === kind),
       pathOf,
     )
     const details = [...byPath].map(([path, all]) => ({
@@ -62,13 +62,13 @@ export function accepted(
   around: Parameters<typeof validateAndNormalizeDefinition>[2],
   within: DefinitionIssue['path'] = [],
 ): App {
-  const { shown, objections } = validateAndNormalizeDefinition(kind, body, around)
+  const { definition, objections } = validateAndNormalizeDefinition(kind, body, around)
   refuseFor(
-    objections.filter(({ is }) => is === 'malformed'),
+    objections.filter(({ kind }) => kind === 'malformed'),
     within,
   )
-  refuseFor(objections.filter(({ is, since = 0 }) => is !== 'breaks' && since <= around.settings.minor))
-  return { kind, id: textAt(shown, 'id'), definition: shown, version: '', configVersion: '' }
+  refuseFor(objections.filter(({ kind, since = 0 }) => kind !== 'breaks' && since <= around.settings.minor))
+  return { kind, id: textAt(definition, 'id'), definition, version: '', configVersion: '' }
 }
 
 /** It takes the ports that the app had, and then the first that are free. Adds them to `taken`. */
@@ -124,7 +124,7 @@ export function onlyScaled(before: App, after: App): boolean {
 /** From what is stored, also by an older lab. */
 export function appFrom(value: Json, settings: MarathonSettings): App {
   const [id, kind] = [textAt(value, 'id'), textAt(value, 'kind') === 'pod' ? 'pod' : 'app'] as const
-  const { shown } = validateAndNormalizeDefinition(
+  const { definition } = validateAndNormalizeDefinition(
     kind,
     { ...objectAt(value, 'definition'), id },
     { settings: { ...settings, newGroupsEnforceRole: false }, lasting: true },
@@ -132,7 +132,7 @@ export function appFrom(value: Json, settings: MarathonSettings): App {
   return {
     kind,
     id,
-    definition: shown,
+    definition,
     version: textAt(value, 'version'),
     configVersion: textAt(value, 'configVersion'),
   }

@@ -39,7 +39,7 @@ export function definitionView({ kind, definition, version, configVersion }: App
   if (definition.check)
     refuseFor(
       validateAndNormalizeDefinition(kind, definition, { settings: defaultMarathonSettings }).objections.filter(
-        ({ is }) => is === 'breaks',
+        ({ kind }) => kind === 'breaks',
       ),
     )
   const versionInfo = { lastScalingAt: version, lastConfigChangeAt: configVersion }

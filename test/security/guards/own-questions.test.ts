@@ -45,7 +45,7 @@ test.each([
   // Nothing here may reach this machine's own systemd or schedules.
   vi.spyOn(process as { getuid(): number }, 'getuid').mockReturnValue(0)
   vi.spyOn(systemd, 'isSystemdRunning').mockReturnValue(false)
-  const found = { system: 'cron', files: [{ path, seen: { is, text: 'a line' } }] }
+  const found = { system: 'cron', files: [{ path, seen: { kind: is, text: 'a line' } }] }
   vi.spyOn(installed, 'findInstalledSchedules').mockResolvedValue([found as unknown as installed.InstalledSchedule])
 
   await expect(removeSchedule('orchard', { confirm: undefined, show() {} })).rejects.toThrow(message)

@@ -260,7 +260,7 @@ async function expectHonestRestore(
   const formatCommand = (other: string) => shell`dcosctl restore ${other}`
   const refusal = await checkBackupRestorable(
     ctx,
-    { what: 'zookeeper', backup, store: undefined, formatCommand },
+    { kind: 'zookeeper', backup, store: undefined, formatCommand },
     manifest,
   ).then(
     () => undefined,

@@ -37,7 +37,7 @@ export function memoryStore(where: string) {
         .filter(([key]) => key.startsWith(prefix))
         .sort(([a], [b]) => Buffer.compare(Buffer.from(a), Buffer.from(b)))
       for (const [key, { bytes, modified }] of listed)
-        yield { key, bytes: bytes.length, modified, ...(own.archived.has(key) && { isInArchive: true }) }
+        yield { key, bytes: bytes.length, modifiedAt: modified, ...(own.archived.has(key) && { isInArchive: true }) }
     },
     async delete(keys) {
       reach(...keys)

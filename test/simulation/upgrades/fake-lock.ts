@@ -27,7 +27,7 @@ export async function openLockSession() {
 }
 
 export const lockForReading = async (): Promise<AcquiredLock> => ({
-  hold: { token: ++lockService.lastToken, lost: new AbortController().signal, assertHeld: askZookeeper },
+  hold: { token: ++lockService.lastToken, lossSignal: new AbortController().signal, assertHeld: askZookeeper },
   release: async () => {},
 })
 

@@ -69,7 +69,7 @@ async function taken() {
   const object = manifest?.objects.find(each => hasObjectKind(each, 'replicated-logs'))
   if (!manifest || !object) throw new Error('there is no backup of the logs')
   const limits = describeWhatCannotBeRestored(
-    assessed(manifest, { running: ['2.1.1'], taken: ['2.1.1'] }).restores.filter(
+    assessed(manifest, { running: ['2.1.1'], backupVersions: ['2.1.1'] }).restores.filter(
       ({ what }) => what === 'replicated-log',
     ),
   )

@@ -56,9 +56,9 @@ test('what is no secret stays, so that a journal can still be read', () => {
 })
 
 test('the secrets of the cluster file are removed wherever they stand, and counted', () => {
-  const { text, removed } = redactSecrets('a xyzzy-1 b xyzzy-1', ['xyzzy-1'])
+  const { text, countByKind } = redactSecrets('a xyzzy-1 b xyzzy-1', ['xyzzy-1'])
   expect(text).toBe('a *** b ***')
-  expect([...removed]).toEqual([['secret of the cluster file', 2]])
+  expect([...countByKind]).toEqual([['secret of the cluster file', 2]])
 })
 
 test('a secret of the cluster file is also known in JSON and in an address', async () => {

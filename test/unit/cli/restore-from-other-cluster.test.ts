@@ -83,8 +83,8 @@ describe("production's backup", { ...unless(ensembleUnavailable), timeout: 4 * h
   })
 })
 
-test.each(['zookeeper', 'replicated-log', 'iam'] as const)("DC/OS never gets another cluster's %s", async what => {
+test.each(['zookeeper', 'replicated-log', 'iam'] as const)("DC/OS never gets another cluster's %s", async kind => {
   await expect(
-    openBackupsOfOtherCluster(fakeContext().ctx, 'other', 'latest', { only: { what }, into: undefined }),
+    openBackupsOfOtherCluster(fakeContext().ctx, 'other', 'latest', { scope: { kind }, into: undefined }),
   ).rejects.toThrow('identity')
 })

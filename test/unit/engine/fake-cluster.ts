@@ -325,12 +325,12 @@ function verdict(well: boolean, saw: string, wanted: string): CheckVerdict {
 /** As listed; or who leads goes last. */
 export async function choose(
   { order }: RollingPart<Toy, ToyCheck>,
-  { waiting }: { readonly waiting: readonly NodeName[] },
+  { candidates }: { readonly candidates: readonly NodeName[] },
   { leader }: FakeCluster,
 ): Promise<NextLaneChoice> {
-  const [first] = waiting
+  const [first] = candidates
   if (first === undefined) return { wait: 'nobody waits' }
-  if (order === 'as-listed') return { start: first, because: 'as listed' }
-  const follower = waiting.find(name => name !== leader)
-  return follower ? { start: follower, because: 'leads nothing' } : { start: first, because: 'leads' }
+  if (order === 'as-listed') return { start: first, reason: 'as listed' }
+  const follower = candidates.find(name => name !== leader)
+  return follower ? { start: follower, reason: 'leads nothing' } : { start: first, reason: 'leads' }
 }

@@ -208,7 +208,7 @@ describe('the runs of a cluster', () => {
     await appendFile(getJournalPath(getRunFolder(folder, '3')), 'rubbish\n')
     expect(await findLatestUnfinishedRun(folder)).toMatchObject({
       run: '3',
-      because: expect.stringContaining('damaged'),
+      reason: expect.stringContaining('damaged'),
     })
   })
 

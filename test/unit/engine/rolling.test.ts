@@ -103,10 +103,10 @@ test('of two lanes that have stopped, the second may go first if the first waits
   await new Workstation(cluster, disk).execute(agentsPlan(agents(2), { budget: { failures: 1 } }))
   for (const node of agents(2)) cluster.mend(node)
   const { state, ports } = new Workstation(cluster, disk)
-  const choose: typeof ports.choose = async (_, { waiting }) => {
+  const choose: typeof ports.choose = async (_, { candidates }) => {
     const isDone = disk.some(event => event.event === 'lane-finished')
     const start = isDone ? 'a1' : 'a2'
-    return waiting.includes(start) ? { start, because: 'its turn' } : { wait: 'a2 is down' }
+    return candidates.includes(start) ? { start, reason: 'its turn' } : { wait: 'a2 is down' }
   }
 
   expect(await executeResumedRun(state, { ...ports, choose })).toEqual({ run: 'finished' })

@@ -86,7 +86,7 @@ test('what is brought back is shut, its finished steps stay finished, its open a
     { event: 'brought-back', part: 'm1/while-stopped', evidence: 'runs' },
   ])
 
-  expect(state?.durings.get('m1/while-stopped')).toBe('shut')
+  expect(state?.blocks.get('m1/while-stopped')).toBe('shut')
   expect(state?.steps.get('m1/stop')).toEqual({ is: 'not-started', attempt: 2 })
   expect(state?.steps.get('m1/start')).toEqual({ is: 'not-started', attempt: 2 })
 })

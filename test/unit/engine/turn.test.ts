@@ -9,8 +9,8 @@ import { Workstation } from './workstation.ts'
 test('a lane that loses its turn during its gates waits, also after a resume, and then goes on', async () => {
   const workstation = new Workstation(new FakeCluster(['a1', 'a2', 'a3']))
   let isFull = false
-  const choose = async (_rolling: unknown, { waiting }: LaneOverview): Promise<NextLaneChoice> =>
-    isFull ? { wait: 'too many are down' } : { start: waiting[0] ?? '', because: 'next' }
+  const choose = async (_rolling: unknown, { candidates }: LaneOverview): Promise<NextLaneChoice> =>
+    isFull ? { wait: 'too many are down' } : { start: candidates[0] ?? '', reason: 'next' }
   const ports = { ...workstation.ports, choose }
   workstation.at('ask others-serve a1', () => {
     isFull = true

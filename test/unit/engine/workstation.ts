@@ -103,7 +103,7 @@ export class Workstation {
   private makePorts(cluster: FakeCluster): EnginePorts<Toy, ToyCheck, FakeCluster> {
     const { clock } = cluster
     return {
-      by: { user: 'operator', host: 'workstation', pid: 1 },
+      identity: { user: 'operator', host: 'workstation', pid: 1 },
       ctx: cluster,
       performers: this.performers(),
       checkers: this.checkers(),
@@ -119,7 +119,7 @@ export class Workstation {
       },
       hold: {
         token: 1,
-        lost: this.claim.signal,
+        lossSignal: this.claim.signal,
         assertHeld: async () => {
           await this.point('assert-held')
           if (this.claim.signal.aborted) throw new LockLostError('somebody else has it', 'r1')

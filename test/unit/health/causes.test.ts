@@ -42,13 +42,15 @@ const host = (
     (service): SystemdUnitDiagnostics => ({
       service,
       unit: dcosUnits[service],
-      is: 'running',
+      state: 'running',
       seconds: 3600,
       log: undefined,
       ...(unit.service === service && unit),
     }),
   )
-  return { value: { now: 1, ahead: [0, 1], room: 1e10, full: [], certificates: [], units, ...changes } }
+  return {
+    value: { now: 1, clockSkew: [0, 1], rootFreeBytes: 1e10, fullDisks: [], certificates: [], units, ...changes },
+  }
 }
 const nodes = (
   changes: Record<string, QueryResult<NodeEvidenceWithClockOffset>> = {},
@@ -76,7 +78,7 @@ const frameworks = (marathon: Partial<typeof framework>, ...others: readonly Par
   frameworks: {
     marathonLeader: 'm1',
     marathon: { ...framework, ...marathon },
-    others: others.map(other => ({ ...framework, ...other })),
+    otherFrameworks: others.map(other => ({ ...framework, ...other })),
   },
 })
 const zookeeperOfM2 = (unit: Partial<SystemdUnitDiagnostics>, zookeeper: QueryResult<string> = down) => ({
@@ -95,7 +97,7 @@ const healthy: ClusterEvidence = {
   run: undefined,
   backup: { value: backups },
   nightly: { value: null },
-  here: { host: 'desk', cron: undefined, hasStore: true },
+  localHost: { host: 'desk', cron: undefined, hasStore: true },
   now: new Date('2026-11-20T05:00:00Z'),
 }
 const causes = (changes: Partial<ClusterEvidence>) => diagnoseCluster({ ...healthy, ...changes })
@@ -103,14 +105,14 @@ const ids = (changes: Partial<ClusterEvidence>) => causes(changes).map(({ id }) 
 const next = (changes: Partial<ClusterEvidence>) => listSuggestedCommandsForCauses(causes(changes)).join('\n')
 
 const foreign = [{ path: '/var/lib/dcos/old backup.tar', bytes: 2 ** 25, owner: 'root' }]
-const full = [{ mount: '/var/lib/dcos', hasZookeeper: true, foreign }]
+const full = [{ mount: '/var/lib/dcos', hasZookeeper: true, foreignFiles: foreign }]
 const noQuorum = {
   ...masters({
     m1: { zookeeper: waits, mesos: down, marathon: down },
     m2: { zookeeper: down },
     m3: { zookeeper: down },
   }),
-  ...nodes({ m2: host({ full }), m3: host({ full }) }),
+  ...nodes({ m2: host({ fullDisks: full }), m3: host({ fullDisks: full }) }),
   agents: down,
   apps: down,
 }
@@ -123,7 +125,7 @@ const owners = { found: 'root', wanted: 'dcos_exhibitor', folders: ['/data'] }
 const corruptLog = nodes({
   m2: host(
     {},
-    { service: 'mesosMaster', is: 'restarting', log: 'Failed to recover the log: Corruption: 1 missing files' },
+    { service: 'mesosMaster', state: 'restarting', log: 'Failed to recover the log: Corruption: 1 missing files' },
   ),
 })
 const hadThreeApps = { backup: { value: { ...backups, appsBefore: { backup: 'OLD', count: 3 } } } }
@@ -131,9 +133,9 @@ const hadThreeApps = { backup: { value: { ...backups, appsBefore: { backup: 'OLD
 const crashingDns = {
   unit: 'dcos-net',
   isStopped: false,
-  exit: { how: 'exit 1', count: 4, secondsAgo: 1, quote: 'eaddrinuse' },
+  exit: { exitText: 'exit 1', count: 4, secondsAgo: 1, quote: 'eaddrinuse' },
 }
-const taskFailure = { app: '/web', agentId: 'S1', host: 'a1', at: '2026-11-20T04:58:00Z', message: 'no such image' }
+const taskFailure = { app: '/web', agentId: 'S1', host: 'a1', time: '2026-11-20T04:58:00Z', message: 'no such image' }
 
 const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, says: string, next: string]> = {
   run: [paused, 'is paused', 'dcosctl run resume'],
@@ -164,11 +166,11 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, say
     "dcosctl node exec m3 --sudo -- mv --backup=numbered -t /root '/var/lib/dcos/old backup.tar'",
   ],
   'disk-full': [
-    nodes({ a4: host({ full: [{ mount: '/var/lib/mesos', hasZookeeper: false, foreign: [] }] }) }),
+    nodes({ a4: host({ fullDisks: [{ mount: '/var/lib/mesos', hasZookeeper: false, foreignFiles: [] }] }) }),
     '/var/lib/mesos on a4 is full',
     'dcosctl disk a4 --prune',
   ],
-  frozen: [zookeeperOfM2({ is: 'frozen' }), 'ZooKeeper on m2 is frozen', 'restart it:  dcosctl node'],
+  frozen: [zookeeperOfM2({ state: 'frozen' }), 'ZooKeeper on m2 is frozen', 'restart it:  dcosctl node'],
   'masters-lost': [
     masters({ m1: { version: replaced, zookeeper: replaced }, m2: { version: replaced }, m3: { zookeeper: waits } }),
     'm1 and m2 are not the machines that they were',
@@ -184,9 +186,13 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, say
     'The host key of a2',
     'compare it',
   ],
-  clock: [nodes({ m3: host({ ahead: [301, 302] }) }), 'The clock of m3 is 300 s off', 'exec m3 --sudo -- timedatectl'],
+  clock: [
+    nodes({ m3: host({ clockSkew: [301, 302] }) }),
+    'The clock of m3 is 300 s off',
+    'exec m3 --sudo -- timedatectl',
+  ],
   'certificate-expired': [
-    nodes({ m1: host({ certificates: [{ path: '/ca.crt', until: '2026-11-19T12:00:00Z' }] }) }),
+    nodes({ m1: host({ certificates: [{ path: '/ca.crt', expiresAt: '2026-11-19T12:00:00Z' }] }) }),
     '/ca.crt on m1 expired at 2026-11-19 12:00 UTC',
     'renewed',
   ],
@@ -195,11 +201,11 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, say
     "can't read its files",
     '--only zookeeper --node m2',
   ],
-  stopped: [zookeeperOfM2({ is: 'stopped' }), 'stopped since 2026-11-20 04:00 UTC', 'start it:  dcosctl node'],
+  stopped: [zookeeperOfM2({ state: 'stopped' }), 'stopped since 2026-11-20 04:00 UTC', 'start it:  dcosctl node'],
   failing: [
     {
       ...masters({ m3: { marathon: down } }),
-      ...nodes({ m3: host({}, { service: 'marathon', is: 'restarting', log: 'Migration is already in progress' }) }),
+      ...nodes({ m3: host({}, { service: 'marathon', state: 'restarting', log: 'Migration is already in progress' }) }),
     },
     'Marathon on m3 fails each time it starts: "Migration is',
     'dcosctl node logs m3 --unit dcos-marathon',
@@ -277,13 +283,13 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, say
   ],
   'members-disagree': [
     {
-      compared: {
+      comparison: {
         groups: [['m1', 'm3'], ['m2']],
         hasMajority: true,
         differences: ['m2 has 5 znodes fewer'],
         notCompared: [],
         leader: 'm1',
-        serving: [],
+        liveMembers: [],
       },
     },
     'm2 has 5 znodes fewer',
@@ -318,7 +324,7 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, say
   ],
   'step-running': [
     {
-      ...zookeeperOfM2({ is: 'stopped' }),
+      ...zookeeperOfM2({ state: 'stopped' }),
       steps: [
         { node: 'm2', run: 'r1', part: 'masters/m2/upgrade', unit: 'u', since: 1, ageSeconds: 900, silentSeconds: 600 },
       ],
@@ -377,13 +383,13 @@ test('what was not looked at, or has a fault of its own, is not explained away',
   })
 
   expect(ids(withM1({ trouble: 'the script failed' }))).toContain('unexplained')
-  expect(ids(withM1(host({}, { service: 'marathon', is: 'stopped' })))).toEqual(['zookeeper-disk-full', 'stopped'])
+  expect(ids(withM1(host({}, { service: 'marathon', state: 'stopped' })))).toEqual(['zookeeper-disk-full', 'stopped'])
   expect(ids(masters({ m3: { mesos: { value: 'standby-not-recovered' } } }))).toEqual(['unexplained'])
   expect(ids({ apps: { trouble: 'Marathon does not answer' } })).toEqual(['unexplained'])
 })
 
 test('nobody is told to start a service that a run has stopped, or may have', () => {
-  const stopped = zookeeperOfM2({ is: 'stopped' })
+  const stopped = zookeeperOfM2({ state: 'stopped' })
 
   expect(next({ ...stopped, ...paused })).toBe('continue it:  dcosctl run resume')
   expect(next({ ...stopped, lock: pending })).toBe('')
@@ -426,7 +432,7 @@ test('apps that the newest backup lacks are no cause once they are back, and hid
 })
 
 test("the control host's own wrong clock blames no node", () => {
-  expect(ids(nodes(Object.fromEntries(names.map(name => [name, host({ ahead: [900, 901] })]))))).toEqual([])
+  expect(ids(nodes(Object.fromEntries(names.map(name => [name, host({ clockSkew: [900, 901] })]))))).toEqual([])
 })
 
 test('a Marathon without any app gets its znodes while it is stopped: so it finds its tasks again', () => {
@@ -438,10 +444,10 @@ test('a Marathon without any app gets its znodes while it is stopped: so it find
 })
 
 test('a backup is missing when two that were due are', () => {
-  const here = { ...healthy.here, cron: '0 2 * * 1-5' }
+  const localHost = { ...healthy.localHost, cron: '0 2 * * 1-5' }
 
-  expect(ids({ here, now: monday })).toEqual([])
-  expect(ids({ here, now: new Date('2026-11-24T05:00:00Z') })).toEqual(['backup-missing'])
+  expect(ids({ localHost, now: monday })).toEqual([])
+  expect(ids({ localHost, now: new Date('2026-11-24T05:00:00Z') })).toEqual(['backup-missing'])
 })
 
 test('after a damaged backup a new one is suggested, but not while it would lack apps or hide a lost store', () => {
@@ -455,7 +461,9 @@ test('after a damaged backup a new one is suggested, but not while it would lack
 })
 
 test('a store is suggested if there is none, and a schedule if there is none', () => {
-  expect(next({ backup: { trouble: 'no store' }, here: { ...healthy.here, hasStore: false } })).toContain('store: {')
+  expect(next({ backup: { trouble: 'no store' }, localHost: { ...healthy.localHost, hasStore: false } })).toContain(
+    'store: {',
+  )
   expect(next({ backup: { value: { newest: null, apps: null, passedOver: [] } } })).toContain('backup schedule --cron')
 })
 
@@ -513,7 +521,7 @@ test('two masters with empty logs lead to a recovery, also while their Mesos is 
 })
 
 const exit = (count: number, quote = 'Failed to fetch') => ({
-  exit: { how: 'signal ABRT', count, secondsAgo: 5, quote },
+  exit: { exitText: 'signal ABRT', count, secondsAgo: 5, quote },
   log: quote,
   seconds: 2,
 })
@@ -590,7 +598,7 @@ test('a service that is only starting does not replace the remedy of the gate', 
 
 test('only what a paused run may have stopped is left out, with all that waits for it', () => {
   const stopped = {
-    ...zookeeperOfM2({ is: 'stopped' }),
+    ...zookeeperOfM2({ state: 'stopped' }),
     ...masters({ m2: { zookeeper: down, mesos: down } }),
   }
 
@@ -605,7 +613,7 @@ test('no cause leads to `dcosctl check`, which would lead back', () => {
 })
 
 test('what a paused restore or recovery is repairing is no cause', () => {
-  const stopped = host({ hasEmptyReplicatedLog: true }, { service: 'mesosMaster', is: 'stopped', ...exit(9) })
+  const stopped = host({ hasEmptyReplicatedLog: true }, { service: 'mesosMaster', state: 'stopped', ...exit(9) })
   const evidence = { ...masters({ m1: { mesos: down }, m2: { mesos: down } }), ...nodes({ m1: stopped, m2: stopped }) }
 
   expect(ids({ ...evidence, ...pausedAtGate('all') })).toEqual(['run'])
@@ -622,14 +630,16 @@ test('a failing unit is a cause beside a paused run, unless the run may have sto
 })
 
 test('a task that failed long ago is not quoted', () => {
-  const taskFailures = [{ ...taskFailure, at: '2026-11-19T04:58:00Z' }]
+  const taskFailures = [{ ...taskFailure, time: '2026-11-19T04:58:00Z' }]
 
   expect(ids({ ...apps({ unhealthy: ['/web'] }), taskFailures })).toEqual(['apps-unhealthy'])
 })
 
 test('a disk without inodes is not called full, whoever uses it', () => {
   for (const hasZookeeper of [true, false]) {
-    const evidence = nodes({ m2: host({ full: [{ mount: '/var', lacksInodes: true, hasZookeeper, foreign: [] }] }) })
+    const evidence = nodes({
+      m2: host({ fullDisks: [{ mount: '/var', lacksInodes: true, hasZookeeper, foreignFiles: [] }] }),
+    })
 
     expect(causes(evidence)).toMatchObject([{ says: expect.stringContaining('/var on m2 has no inodes left') }])
     expect(next(evidence)).toContain('du -x --inodes')
@@ -638,7 +648,7 @@ test('a disk without inodes is not called full, whoever uses it', () => {
 
 test('a unit that waits for others just after the boot is no crash loop', () => {
   const waiting = (isWaitingAtBoot: boolean) =>
-    ids(zookeeperOfM2({ is: 'restarting', exit: { ...crashingDns.exit, isWaitingAtBoot } }))
+    ids(zookeeperOfM2({ state: 'restarting', exit: { ...crashingDns.exit, isWaitingAtBoot } }))
 
   expect([waiting(true), waiting(false)]).toEqual([['starting'], ['failing']])
 })

@@ -142,14 +142,14 @@ test('while a login hangs, the others are shown, and that master has not answere
   const login = Promise.withResolvers<void>()
   const host = async (name: string) =>
     (name === 'm2' ? login.promise : Promise.resolve()).then(() => ctx.hosts.host(name))
-  const { whole, soFar } = startStatusQuery({ ...ctx, hosts: { ...ctx.hosts, host } }, now)
+  const { fullStatus, soFar } = startStatusQuery({ ...ctx, hosts: { ...ctx.hosts, host } }, now)
 
   await expect
     .poll(async () => formatStatusPage(await soFar(), now))
     .toMatch(/^m2 has not answered yet\..*\nm3 +\S+ +2\.1\.1/s)
   login.resolve()
 
-  expect(formatStatusPage(await whole, now)).not.toContain('yet')
+  expect(formatStatusPage(await fullStatus, now)).not.toContain('yet')
 })
 
 test('the newest good backup is shown with what it can no longer restore, and newer bad ones with why', () => {

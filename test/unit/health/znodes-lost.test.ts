@@ -103,7 +103,7 @@ test('after a backup of the empty ensemble, status and a restore name the last o
     const { newest } = await findNewestBackup(ctx)
     if (!newest) throw new Error('there is no backup')
     const attempt = {
-      what: 'zookeeper',
+      kind: 'zookeeper',
       backup: newest.backup,
       store: undefined,
       formatCommand: (name: string) => shell`${name}`,

@@ -7,7 +7,7 @@ import { factsOf } from '../runbooks/facts.ts'
 
 const backup = buildOnlineBackupPlan(
   factsOf({ masters: 1, agents: 0 }),
-  { store: '/backups', encryption: 'none', way: 'files' },
+  { store: '/backups', encryption: 'none', method: 'files' },
   { within: 1, every: 1, steady: 0 },
 )
 

@@ -25,21 +25,21 @@ const atRest = (members: readonly MemberZxidOnDisk[], accepted: readonly (typeof
   buildNoQuorumBackupPlan({ cluster: three.cluster, members }, { ...options, accepted }, patience.cluster)
 
 const plans: { readonly [name: string]: DcosPlan } = {
-  'files, 3 masters': buildOnlineBackupPlan(three, { ...options, way: 'files' }, patience.cluster),
+  'files, 3 masters': buildOnlineBackupPlan(three, { ...options, method: 'files' }, patience.cluster),
   'files, 2 masters of 5 set aside': buildOnlineBackupPlan(
     three,
     {
       ...options,
-      way: 'files',
+      method: 'files',
       unavailable: [
-        { name: 'm4', why: 'm4 (10.0.0.14:22) cannot be reached by SSH', isReached: false, serves: false },
-        { name: 'm5', why: 'nothing listens on 10.0.0.15:5050 of m5', isReached: true, serves: true },
+        { name: 'm4', reason: 'm4 (10.0.0.14:22) cannot be reached by SSH', isReached: false, isInQuorum: false },
+        { name: 'm5', reason: 'nothing listens on 10.0.0.15:5050 of m5', isReached: true, isInQuorum: true },
       ],
     },
     patience.cluster,
   ),
-  'stopped, 3 masters': buildStopAndCopyBackupPlan(three, { ...options, patience, accepted: [] }),
-  'stopped, 1 master': buildStopAndCopyBackupPlan(one, { ...options, patience, accepted: [outage] }),
+  'stopped, 3 masters': buildStopAndCopyBackupPlan(three, { ...options, timing: patience, accepted: [] }),
+  'stopped, 1 master': buildStopAndCopyBackupPlan(one, { ...options, timing: patience, accepted: [outage] }),
   'at rest, all readable': atRest([
     { name: 'm2', epoch: 4, lastZxid: 0x4_0000_0123n },
     { name: 'm1', epoch: 4, lastZxid: 0x4_0000_0120n },

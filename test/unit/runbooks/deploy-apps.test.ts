@@ -21,16 +21,16 @@ const patience = {
   agent: { within: 600, every: 5, steady: 0 },
 }
 
-const app = (id: string, is: ComparedApp['is'], more: Partial<ComparedApp> = {}): ComparedApp => ({
+const app = (id: string, status: ComparedApp['status'], more: Partial<ComparedApp> = {}): ComparedApp => ({
   kind: 'app',
   id,
-  is,
+  status,
   dependsOn: [],
   fields: [],
   needs: [],
-  version: is === 'missing' ? null : 'v1',
-  instancesNow: is === 'missing' ? 0 : 2,
-  instancesThen: is === 'surplus' ? 0 : 2,
+  version: status === 'missing' ? null : 'v1',
+  instancesNow: status === 'missing' ? 0 : 2,
+  instancesThen: status === 'surplus' ? 0 : 2,
   ...more,
 })
 
@@ -43,16 +43,16 @@ const apps: readonly ComparedApp[] = [
   app('/shop/queue', 'same'),
   app('/shop/web', 'differs', { fields: ['cmd', 'env'], dependsOn: ['/shop/db', '/shop/cart'] }),
 ]
-const planOf = (how: 'merge' | 'overwrite' | 'mirror', all = apps): DcosPlan =>
+const planOf = (mode: 'merge' | 'overwrite' | 'mirror', all = apps): DcosPlan =>
   buildDeployAppsPlan(all, {
     cluster,
     runbook: 'restore-marathon',
     title: 'Restore /shop',
     origin: 'the backup',
     sourceOf: () => source,
-    how,
+    mode,
     accepted: [],
-    patience,
+    timeouts: patience,
     remarks: [],
   })
 
@@ -95,11 +95,11 @@ test('a canary reads as it did before: nothing of the old version is stopped bef
       title: 'Deploy /shop/web',
       origin: 'the files',
       sourceOf: () => source,
-      how: 'overwrite',
+      mode: 'overwrite',
       accepted: [],
-      patience,
+      timeouts: patience,
       remarks: [],
-      beside: new Map([['/shop/web', { canary: 2, balancers: ['/marathon-lb'] }]]),
+      blueGreen: new Map([['/shop/web', { canary: 2, balancers: ['/marathon-lb'] }]]),
     },
   )
 

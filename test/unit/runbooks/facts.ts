@@ -58,19 +58,19 @@ export function optionsFor(facts: ClusterFacts): UpgradeOptions {
     backup: {
       store: 's3://backups/orchard',
       encryption: 'none',
-      way: 'files',
+      method: 'files',
       objects: planBackupObjects(facts, 'files'),
       absent: facts.holds.absent,
     },
     agents: { atMost: 2, canaries: 1, soak: 300, failures: 0 },
-    patience: {
+    timeouts: {
       cluster: { within: 120, every: 5, steady: 0 },
       master: { within: 900, every: 5, steady: 10 },
       agent: { within: 600, every: 5, steady: 0 },
     },
     accepted: [],
     tasks: {
-      running: new Map(),
+      idsByAgent: new Map(),
       ending: [],
       accepted: new Map(),
       acceptedFrameworks: [],

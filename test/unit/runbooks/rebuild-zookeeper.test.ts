@@ -8,12 +8,12 @@ import { checkAndFormatPlan } from '../plan/plan-text.ts'
 const plan = buildMasterZookeeperRebuildPlan({
   cluster: { name: 'orchard', id: 'aa11bb22-0000-4000-8000-00000000cafe' },
   node: 'm2',
-  others: ['m1', 'm3'],
+  sourceNodes: ['m1', 'm3'],
   version: '2.1.1',
-  room: 70_000,
+  minKib: 70_000,
   accepted: [],
   notes: ['What happens to the data.'],
-  patience: {
+  timeouts: {
     cluster: { within: 600, every: 5, steady: 0 },
     master: { within: 1800, every: 10, steady: 30 },
   },

@@ -30,16 +30,16 @@ const usual = (count: number): ReplaceMasterDataOptions => ({
   cluster,
   masters: masters(count),
   version: '2.1.1',
-  room: 70_000,
+  minKib: 70_000,
   notes: ['What is known of the state.'],
   accepted: [],
-  patience,
+  timeouts: patience,
 })
 
 const zookeeper = (count: number): DcosPlan =>
   buildRestoreZookeeperPlan({
     ...usual(count),
-    lay: {
+    action: {
       do: 'lay-zookeeper-image',
       masters: masters(count),
       source: source('zookeeper/files.tar.zst'),
@@ -57,7 +57,7 @@ const plans: { readonly [name: string]: DcosPlan } = {
   'restore zookeeper, 5 masters': zookeeper(5),
   'restore replicated-log, 3 masters': buildRestoreReplicatedLogsPlan({
     ...usual(3),
-    lay: {
+    stageAction: {
       do: 'lay-log-image',
       masters: masters(3),
       source: source('replicated-log/m2.tar.zst'),
@@ -66,13 +66,13 @@ const plans: { readonly [name: string]: DcosPlan } = {
   }),
   'restore etcd, 3 masters': buildRestoreEtcdPlan({
     ...usual(3),
-    lay: { do: 'lay-etcd-image', masters: masters(3), source: source('etcd/etcd.tar.gz.zst'), room: 70_000 },
+    stageAction: { do: 'lay-etcd-image', masters: masters(3), source: source('etcd/etcd.tar.gz.zst'), room: 70_000 },
   }),
   'restore replicated-log, one lost master': buildRebuildReplicatedLogsPlan({
     ...usual(3),
     masters: ['m2'],
-    others: ['m1', 'm3'],
-    lay: { do: 'lay-log-image', masters: ['m2'], source: null, room: 65_536 },
+    sourceNodes: ['m1', 'm3'],
+    stageAction: { do: 'lay-log-image', masters: ['m2'], source: null, room: 65_536 },
   }),
 }
 
@@ -121,6 +121,6 @@ describe('restore iam', () => {
   })
 
   test('does not wait for a database that was accepted as lost', () => {
-    expect(ids(buildRestoreIamParts({ ...options, unsaved: true }))).toMatch(/^restore restored /)
+    expect(ids(buildRestoreIamParts({ ...options, skipsDump: true }))).toMatch(/^restore restored /)
   })
 })

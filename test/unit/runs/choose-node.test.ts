@@ -29,7 +29,7 @@ const next = (
       { order, atMost, canaries: 0, soak: 0, budget: { failures: 0 }, patience },
       (lanes.all ?? [...lanes.waiting, ...(lanes.underWay ?? [])]).map(node => ({ node, parts: [] })),
     ),
-    { waiting: lanes.waiting, underWay: lanes.underWay ?? [] },
+    { candidates: lanes.waiting, underWay: lanes.underWay ?? [] },
     fake.ctx,
   )
 
@@ -70,7 +70,7 @@ describe('masters', () => {
     expect(order).toEqual(['m4', 'm5', 'm1', 'm2', 'm3'])
     expect(await next(fake, 'by-rank', { waiting: ['m3', 'm1'] })).toEqual({
       start: 'm1',
-      because: 'leads ZooKeeper; m3 leads Mesos',
+      reason: 'leads ZooKeeper; m3 leads Mesos',
     })
   })
 
@@ -122,7 +122,7 @@ describe('agents', () => {
 
     expect(await next(fake, 'as-listed', { waiting: all })).toEqual({
       start: 'a1',
-      because: 'next in the list; no other agent is down',
+      reason: 'next in the list; no other agent is down',
     })
     expect(await next(fake, 'as-listed', { waiting: ['a2', 'a3', 'a4'], underWay: ['a1'] })).toEqual({
       wait: 'at most 1 may be down, and a1 is',
@@ -150,7 +150,7 @@ describe('agents', () => {
     })
     expect(await next(fake, 'as-listed', { waiting: ['a2', 'a3'], all }, 2)).toEqual({
       start: 'a2',
-      because: 'next in the list; a1 is down',
+      reason: 'next in the list; a1 is down',
     })
   })
 
@@ -160,7 +160,7 @@ describe('agents', () => {
 
     expect(await next(fake, 'as-listed', { waiting: all })).toEqual({
       start: 'a3',
-      because: 'down already; no other agent is down',
+      reason: 'down already; no other agent is down',
     })
   })
 
@@ -172,7 +172,7 @@ describe('agents', () => {
     expect(await next(fake, 'as-listed', { waiting: all })).toEqual({ wait: 'at most 1 may be down, and a4 is' })
     expect(await next(fake, 'as-listed', { waiting: all }, 2)).toEqual({
       start: 'a3',
-      because: 'down already; a4 is down',
+      reason: 'down already; a4 is down',
     })
   })
 

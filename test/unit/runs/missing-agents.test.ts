@@ -44,7 +44,7 @@ test('an unreachable agent that is not in the plan counts as down, unless the ru
   const next = (isVerified: boolean) =>
     Promise.all(
       agents.map(part =>
-        chooseNextNode(part, { waiting: ['a1'], underWay: [], hasVerified: () => isVerified }, fake.ctx),
+        chooseNextNode(part, { candidates: ['a1'], underWay: [], hasVerified: () => isVerified }, fake.ctx),
       ),
     )
 

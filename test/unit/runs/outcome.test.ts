@@ -138,8 +138,8 @@ describe('a run that has nobody to wait for', () => {
 describe('a backup that stops after its manifest was written', () => {
   const plan = buildOnlineBackupPlan(
     facts,
-    { store: '/backups', encryption: 'none', way: 'files' },
-    optionsFor(facts).patience.cluster,
+    { store: '/backups', encryption: 'none', method: 'files' },
+    optionsFor(facts).timeouts.cluster,
   )
   const written: readonly RunEvent[] = [
     { event: 'run-started', run, plan, by },
@@ -211,17 +211,17 @@ test.each([
 })
 
 describe('a backup that has failed is tried again in the same way', () => {
-  const { patience } = optionsFor(facts)
+  const { timeouts } = optionsFor(facts)
   const options = { store: '/backups', encryption: 'none' } as const
   const accepted = [{ what: 'single-master-outage', by: 'ann', reason: 'Sunday' }]
 
   test.each([
-    ['', buildOnlineBackupPlan(facts, { ...options, way: 'files' }, patience.cluster)],
-    [' --way api', buildOnlineBackupPlan(facts, { ...options, way: 'api' }, patience.cluster)],
-    [' --way stopped', buildStopAndCopyBackupPlan(facts, { ...options, patience, accepted: [] })],
+    ['', buildOnlineBackupPlan(facts, { ...options, method: 'files' }, timeouts.cluster)],
+    [' --way api', buildOnlineBackupPlan(facts, { ...options, method: 'api' }, timeouts.cluster)],
+    [' --way stopped', buildStopAndCopyBackupPlan(facts, { ...options, timing: timeouts, accepted: [] })],
     [
       " --way stopped --accept single-master-outage --reason '…'",
-      buildStopAndCopyBackupPlan(factsOf({ masters: 1, agents: 0 }), { ...options, patience, accepted }),
+      buildStopAndCopyBackupPlan(factsOf({ masters: 1, agents: 0 }), { ...options, timing: timeouts, accepted }),
     ],
   ])('dcosctl backup%s', (flags, plan) => {
     const stop = { part: 'backup/take', why: 'step', reason: 'the store is full' } as const
@@ -237,7 +237,7 @@ describe('a backup that has failed is tried again in the same way', () => {
 })
 
 test('a diagnosis stands first, and its remedy replaces that of a check that only saw the service fail', () => {
-  const diagnosis = { lines: ['ZooKeeper on m2 fails.'], next: ['give its files back'] }
+  const diagnosis = { lines: ['ZooKeeper on m2 fails.'], suggestions: ['give its files back'] }
   const stop = { part: gate, why: 'gate', reason: '2 of 3 serving', remedy: 'restart it' } as const
 
   const error = getRunError({ run, outcome: { run: 'paused', stop }, state: createInitialRunState(started), diagnosis })

@@ -77,7 +77,7 @@ describe('before a master goes down', () => {
 })
 
 describe('before an agent goes down', () => {
-  const next = (fake: FakeContext, waiting: readonly string[], atMost = 1) => {
+  const next = (fake: FakeContext, candidates: readonly string[], atMost = 1) => {
     const rules = {
       order: 'as-listed',
       atMost,
@@ -86,8 +86,8 @@ describe('before an agent goes down', () => {
       budget: { failures: 0 },
       patience: { within: 1, every: 1, steady: 0 },
     } as const
-    const lanes = waiting.map(node => ({ node, parts: [] }))
-    return chooseNextNode(rolling('agents', 'Agents', rules, lanes), { waiting, underWay: [] }, fake.ctx)
+    const lanes = candidates.map(node => ({ node, parts: [] }))
+    return chooseNextNode(rolling('agents', 'Agents', rules, lanes), { candidates, underWay: [] }, fake.ctx)
   }
 
   test('an agent with a step counts as down until that ends, also if it is not in the plan', async () => {
@@ -163,16 +163,16 @@ test('the steps of a lost run are named, and status finds them afterwards', asyn
 
   expect(explainRunningSteps(await findStepsOfLostRun(fake.ctx))).toMatchInlineSnapshot(`
     {
-      "next": [
-        "wait until it ends; see what it does:  dcosctl node exec m1 --sudo -- tail /var/lib/dcosctl/old/m1_2fupgrade/output",
-        "or end it; while it replaces packages, that leaves DC/OS on m1 stopped and half installed:  dcosctl node exec m1 --sudo -- systemctl stop dcosctl-old-m1_2fupgrade.service",
-        "wait until it ends; see what it does:  dcosctl node exec a77 --sudo -- tail /var/lib/dcosctl/old/a77_2fupgrade/output",
-        "or end it; while it replaces packages, that leaves DC/OS on a77 stopped and half installed:  dcosctl node exec a77 --sudo -- systemctl stop dcosctl-old-a77_2fupgrade.service",
-      ],
       "state": [
         "m1/upgrade of run old still runs on m1. Until it has ended, m1 counts as down.",
         "a77/upgrade of run old still runs on a77. Until it has ended, a77 counts as down.",
         "A step may still run on a2: a2 can't be reached: no route to host.",
+      ],
+      "suggestions": [
+        "wait until it ends; see what it does:  dcosctl node exec m1 --sudo -- tail /var/lib/dcosctl/old/m1_2fupgrade/output",
+        "or end it; while it replaces packages, that leaves DC/OS on m1 stopped and half installed:  dcosctl node exec m1 --sudo -- systemctl stop dcosctl-old-m1_2fupgrade.service",
+        "wait until it ends; see what it does:  dcosctl node exec a77 --sudo -- tail /var/lib/dcosctl/old/a77_2fupgrade/output",
+        "or end it; while it replaces packages, that leaves DC/OS on a77 stopped and half installed:  dcosctl node exec a77 --sudo -- systemctl stop dcosctl-old-a77_2fupgrade.service",
       ],
     }
   `)
@@ -232,7 +232,7 @@ test('a silent step is reported each minute, and let go at the limit', async () 
 
   const error = await runOrReattachNodeScript(
     fake.ctx,
-    { node: 'm1', script: 'x', says: 'upgrade script' },
+    { node: 'm1', script: 'x', label: 'upgrade script' },
     context,
   ).catch(thrown => thrown)
 

@@ -43,7 +43,7 @@ const taken = async () => 'taken'
 
 test('is refused where nothing else was asked for, before a cluster is surveyed that is being changed', async () => {
   let tries = 0
-  const attempt = runWhenNotBusy({ is: 'refuse' }, answers(busy()), async () => tries++)
+  const attempt = runWhenNotBusy({ kind: 'refuse' }, answers(busy()), async () => tries++)
 
   await expect(attempt).rejects.toMatchObject({ code: 'LOCKED' })
   expect(tries).toBe(0)
@@ -52,7 +52,7 @@ test('is refused where nothing else was asked for, before a cluster is surveyed 
 test('is skipped at once', async () => {
   const time = simulatedTime()
 
-  const attempt = runWhenNotBusy({ is: 'skip', timeoutSeconds: 0 }, answers(busy()), taken, time)
+  const attempt = runWhenNotBusy({ kind: 'skip', timeoutSeconds: 0 }, answers(busy()), taken, time)
 
   await expect(attempt).rejects.toMatchObject({ code: 'SKIPPED', exitCode: 5, state: 'No backup was taken.' })
   expect(time.at()).toBe(0)
@@ -62,7 +62,7 @@ test('waits, and is taken when the run has ended or pauses', async () => {
   const time = simulatedTime()
 
   const came = await runWhenNotBusy(
-    { is: 'skip', timeoutSeconds: 7200 },
+    { kind: 'skip', timeoutSeconds: 7200 },
     answers(busy(), busy(), undefined),
     taken,
     time,
@@ -75,7 +75,7 @@ test('waits, and is taken when the run has ended or pauses', async () => {
 test('waits to its deadline and no longer, then is skipped', async () => {
   const time = simulatedTime()
 
-  const attempt = runWhenNotBusy({ is: 'skip', timeoutSeconds: 100 }, answers(busy()), taken, time)
+  const attempt = runWhenNotBusy({ kind: 'skip', timeoutSeconds: 100 }, answers(busy()), taken, time)
 
   await expect(attempt).rejects.toMatchObject({
     code: 'SKIPPED',
@@ -89,7 +89,7 @@ test.for([0, 7200])(
   async within => {
     const time = simulatedTime()
 
-    const attempt = runWhenNotBusy({ is: 'skip', timeoutSeconds: within }, answers(undriven()), taken, time)
+    const attempt = runWhenNotBusy({ kind: 'skip', timeoutSeconds: within }, answers(undriven()), taken, time)
 
     await expect(attempt).rejects.toMatchObject({ code: 'LOCKED', exitCode: 11 })
     expect(time.at()).toBe(0)
@@ -99,7 +99,7 @@ test.for([0, 7200])(
 test('waits no longer for a run whose driver dies meanwhile', async () => {
   const time = simulatedTime()
 
-  const attempt = runWhenNotBusy({ is: 'skip', timeoutSeconds: 7200 }, answers(busy(), undriven()), taken, time)
+  const attempt = runWhenNotBusy({ kind: 'skip', timeoutSeconds: 7200 }, answers(busy(), undriven()), taken, time)
 
   await expect(attempt).rejects.toMatchObject({ code: 'LOCKED', exitCode: 11 })
   expect(time.at()).toBe(30)
@@ -109,14 +109,14 @@ test('goes on waiting while ZooKeeper has a moment without a leader', async () =
   const time = simulatedTime()
   const question = answers(busy(), new Error('no server answers'), undefined)
 
-  expect(await runWhenNotBusy({ is: 'skip', timeoutSeconds: 7200 }, question, taken, time)).toBe('taken')
+  expect(await runWhenNotBusy({ kind: 'skip', timeoutSeconds: 7200 }, question, taken, time)).toBe('taken')
 })
 
 test('does not wait for a cluster that can not be asked at all', async () => {
   const time = simulatedTime()
 
   const attempt = runWhenNotBusy(
-    { is: 'skip', timeoutSeconds: 7200 },
+    { kind: 'skip', timeoutSeconds: 7200 },
     answers(new Error('no server answers')),
     taken,
     time,
@@ -134,7 +134,7 @@ test('a changing run that begins in between is waited for as well', async () => 
     return 'taken'
   }
 
-  expect(await runWhenNotBusy({ is: 'skip', timeoutSeconds: 60 }, answers(undefined), work, time)).toBe('taken')
+  expect(await runWhenNotBusy({ kind: 'skip', timeoutSeconds: 60 }, answers(undefined), work, time)).toBe('taken')
   expect(time.at()).toBe(30)
 })
 
@@ -147,7 +147,7 @@ test('a master that is away because a run began in between is waited for, too', 
 
   expect(
     await runWhenNotBusy(
-      { is: 'skip', timeoutSeconds: 60 },
+      { kind: 'skip', timeoutSeconds: 60 },
       answers(undefined, busy(), undefined),
       work,
       simulatedTime(),
@@ -163,7 +163,7 @@ test('a backup that fails is not tried again', async () => {
   }
 
   await expect(
-    runWhenNotBusy({ is: 'skip', timeoutSeconds: 60 }, answers(undefined), work, simulatedTime()),
+    runWhenNotBusy({ kind: 'skip', timeoutSeconds: 60 }, answers(undefined), work, simulatedTime()),
   ).rejects.toThrow('gone')
   expect(tries).toBe(1)
 })

@@ -107,7 +107,7 @@ describe('a file says of itself', () => {
 
   test('that it is as it was written, and what it is for', () => {
     expect(classifyManagedFile(text)).toMatchObject({
-      is: 'as-written',
+      kind: 'as-written',
       facts: { cluster: 'lab', id, user: 'dcos', jitter: 600 },
     })
   })
@@ -115,7 +115,7 @@ describe('a file says of itself', () => {
   test('that it was edited, whichever character it was', () => {
     fc.assert(
       fc.property(fc.integer({ min: text.indexOf('\n') + 1, max: text.length - 1 }), at => {
-        expect(classifyManagedFile(text.slice(0, at) + '\u0001' + text.slice(at + 1)).is).toBe('edited')
+        expect(classifyManagedFile(text.slice(0, at) + '\u0001' + text.slice(at + 1)).kind).toBe('edited')
       }),
     )
   })
@@ -123,7 +123,7 @@ describe('a file says of itself', () => {
   test.each(['', '0 2 * * * root true\n', '# dcosctl-schedule 2 sha256=0\n', `\n${text}`])(
     'that it is not ours: %j',
     other => {
-      expect(classifyManagedFile(other).is).toBe('foreign')
+      expect(classifyManagedFile(other).kind).toBe('foreign')
     },
   )
 })

@@ -233,8 +233,8 @@ test('whoever wants the newest backup reads only its manifest and signature', as
     },
   }
 
-  for await (const seen of (await openCatalog(watched, cluster, { trusted: [] })).newestFirst())
-    if (seen.is === 'whole') break
+  for await (const seen of (await openCatalog(watched, cluster, { signers: [] })).newestFirst())
+    if (seen.kind === 'whole') break
 
   expect(read).toEqual(['prod/2026-11-20T020000Z-0000/manifest.json', 'prod/2026-11-20T020000Z-0000/manifest.json.sig'])
 })

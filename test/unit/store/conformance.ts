@@ -235,7 +235,7 @@ export function keepsThePromisesOfAStore(
       const [listed] = await Array.fromAsync(store.list('key'))
 
       expect(listed).toMatchObject({ key: 'key', bytes: 5 })
-      expect(Math.abs((listed?.modified.getTime() ?? 0) - before)).toBeLessThan(60_000)
+      expect(Math.abs((listed?.modifiedAt.getTime() ?? 0) - before)).toBeLessThan(60_000)
     })
 
     test(`lists and removes ${many} keys`, async () => {

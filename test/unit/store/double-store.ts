@@ -24,11 +24,11 @@ export const impatient: S3Timeouts = { ...shortPatience, idleTimeoutMs: 400 }
 
 export function addressOf(
   double: S3Double,
-  patience: S3Timeouts = shortPatience,
+  timeouts: S3Timeouts = shortPatience,
 ): Extract<StoreAddress, { kind: 's3' }> {
   const { endpoint, accessKey, secretKey } = double
   const limits = { partBytes: 5 * 1024 * 1024, partsAtOnce: 2 }
-  const options = { bucket: 'backups', prefix: '', region: 'us-east-1', endpoint, pathStyle: true, limits, patience }
+  const options = { bucket: 'backups', prefix: '', region: 'us-east-1', endpoint, pathStyle: true, limits, timeouts }
   return { kind: 's3', options, accessKey, secretKey }
 }
 

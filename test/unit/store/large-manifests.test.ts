@@ -11,7 +11,7 @@ function withManifests(store: Store, count: number, size: number) {
   const seen = { given: 0 }
   const forged = Array.from({ length: count }, (_, n) => {
     const id = n.toString(16).padStart(4, '0')
-    return { key: `${cluster.name}/2026-12-01T020000Z-${id}/manifest.json`, bytes: size, modified: new Date(0) }
+    return { key: `${cluster.name}/2026-12-01T020000Z-${id}/manifest.json`, bytes: size, modifiedAt: new Date(0) }
   })
   async function* body() {
     for (let left = size; left > 0; left -= MiB) {

@@ -10,7 +10,7 @@ import type { ClusterNameAndId } from '../../../src/store/read-manifest.ts'
 import type { Store } from '../../../src/store/store.ts'
 
 export async function listBackups(store: Store, cluster: ClusterNameAndId) {
-  const { assessed, ...others } = await (await openCatalog(store, cluster, { trusted: [] })).all()
+  const { assessed, ...others } = await (await openCatalog(store, cluster, { signers: [] })).all()
   return { whole: assessed.map(({ manifest }) => manifest), ...others }
 }
 
@@ -29,7 +29,7 @@ export const assessed = (
       signed: { by: 'trusted', name: 'ops@control', fingerprint: 'SHA256:x' } as const,
       written: new Date(manifest.finished),
       verified: undefined,
-      restored: undefined,
+      restoredAt: undefined,
       hasArchivedObjects: false,
       ...changed,
     },

@@ -112,7 +112,7 @@ export async function keepsThePromisesOfS3(
     })
 
     test('an endpoint where nobody listens is named', async () => {
-      const store = await openStore(await fresh({ endpoint: 'http://127.0.0.1:9', patience: shortPatience }))
+      const store = await openStore(await fresh({ endpoint: 'http://127.0.0.1:9', timeouts: shortPatience }))
 
       await expect(store.check()).rejects.toMatchObject({
         trouble: 'unreachable',
@@ -170,7 +170,7 @@ export async function keepsThePromisesOfS3(
       expect(await plain.keptUntil('key')).toBeUndefined()
       expect(await locked.staysAfterRemoval()).toMatchObject({
         isCertain: true,
-        says: expect.stringMatching(/^bucket locked-told keeps old versions/),
+        message: expect.stringMatching(/^bucket locked-told keeps old versions/),
       })
       expect(await plain.staysAfterRemoval()).toBeUndefined()
     })

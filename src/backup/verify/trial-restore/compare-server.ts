@@ -58,20 +58,20 @@ export async function compareScratchZookeeperWithBackup(
   const client = await openBatchClient({ dial: [server], timeoutMs: sessionMs, auth: scratchSuperUserAuth })
   const differences: Difference[] = []
   const exclusions = new Set<string>()
-  let differing = 0
+  let diffCount = 0
   let znodes = 0
   const compareOne = (key: string, znode: Znode, servedZnode: Znode | undefined): void => {
     znodes++
     progress?.(znodes)
-    for (const { field, saw, wanted } of differingFields(znode, servedZnode, state.rules)) {
+    for (const { field, actual, expected } of differingFields(znode, servedZnode, state.rules)) {
       const exclusion = exclusionFor(key, field)
       if (exclusion !== undefined) {
         exclusions.add(exclusion)
         continue
       }
-      differing++
+      diffCount++
       if (differences.length < maxReportedDifferences)
-        differences.push({ path: znodeKeyToPath(key), saw: `${field} ${saw}`, wanted })
+        differences.push({ path: znodeKeyToPath(key), saw: `${field} ${actual}`, wanted: expected })
       return
     }
   }
@@ -86,7 +86,7 @@ export async function compareScratchZookeeperWithBackup(
   } finally {
     await client.close()
   }
-  return { znodes, differences, differing, excluded: [...exclusions].sort() }
+  return { znodes, differences, differing: diffCount, excluded: [...exclusions].sort() }
 }
 
 /** Asks the server for each znode of `state`, many at once. `served` is undefined if the server lacks it. */
@@ -118,33 +118,33 @@ function readZnode(client: BatchClient, path: ByteString): Promise<Znode | undef
   client.askPath(opCodes.getAcl, path, (error, body) => {
     if (error === zookeeperErrorCodes.noNode) resolve(undefined)
     else if (error !== 0) reject(toZookeeperError(error, `read ${path}`, client.why ?? ''))
-    else resolve(apiResponseToZnode({ data, acl: readAcl(body), stat: body.bytes.subarray(body.at, body.end) }))
+    else resolve(apiResponseToZnode({ data, acl: readAcl(body), stat: body.bytes.subarray(body.pos, body.end) }))
   })
   return promise
 }
 
 interface Field {
   readonly field: string
-  readonly saw: string
-  readonly wanted: string
+  readonly actual: string
+  readonly expected: string
 }
 
 /** Yields the fields that differ. A missing znode counts as one field. */
 export function* differingFields(znode: Znode, served: Znode | undefined, rules: ReplayRulesVersion): Generator<Field> {
   if (!served) {
-    yield { field: 'znode', saw: 'nothing there', wanted: 'a znode' }
+    yield { field: 'znode', actual: 'nothing there', expected: 'a znode' }
     return
   }
   const sizeOf = (bytes: Buffer | null) => (bytes === null ? 'null' : `${bytes.length} B`)
   if (!isSameZnodeData(served.data, znode.data))
-    yield { field: 'data', saw: sizeOf(served.data), wanted: `${sizeOf(znode.data)} of other bytes` }
+    yield { field: 'data', actual: sizeOf(served.data), expected: `${sizeOf(znode.data)} of other bytes` }
   const acl = formatAcl(served.acl)
   const wantedAcl = formatAcl(znode.acl)
-  if (acl !== wantedAcl) yield { field: 'ACL', saw: acl, wanted: wantedAcl }
+  if (acl !== wantedAcl) yield { field: 'ACL', actual: acl, expected: wantedAcl }
   const wantedZnode = { ...znode, ephemeralOwner: getClientVisibleOwner(znode.ephemeralOwner, rules) }
   for (const field of znodeStatFields)
     if (served[field] !== wantedZnode[field])
-      yield { field, saw: formatStatValue(served[field]), wanted: formatStatValue(wantedZnode[field]) }
+      yield { field, actual: formatStatValue(served[field]), expected: formatStatValue(wantedZnode[field]) }
 }
 
 const formatStatValue = (value: bigint | number): string =>

@@ -28,8 +28,8 @@ import {
 
 /** Finds java and ZooKeeper's jars on this machine. @throws Error that says what is missing */
 export async function findLocalZookeeperInstall(home: string | undefined): Promise<ZookeeperInstall> {
-  const ran = promisify(execFile)('/bin/sh', ['-c', withVariables(findZookeeperInstallScript, { home: home ?? '' })])
-  const { stdout } = await ran.catch((error: Error & { readonly stderr?: string }) => {
+  const result = promisify(execFile)('/bin/sh', ['-c', withVariables(findZookeeperInstallScript, { home: home ?? '' })])
+  const { stdout } = await result.catch((error: Error & { readonly stderr?: string }) => {
     throw new OperationError(error.stderr?.trim() || error.message)
   })
   return parseZookeeperInstall(stdout)

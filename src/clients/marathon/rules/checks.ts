@@ -48,7 +48,7 @@ export const appHealthCheckFieldShapes: FieldShapes = {
   ),
   check: object(
     { http: object({ ...target, path: path(), scheme }), tcp: object(target), exec, ...times },
-    { since: 8 },
+    { sinceMinor: 8 },
   ),
   readinessChecks: list(
     object({
@@ -82,12 +82,12 @@ export const findHealthChecksWithoutPort = (
   app.at('healthChecks').items.filter(check => !['command', 'port', 'portIndex'].some(name => check.at(name).isThere))
 
 export function validateAppChecks(draft: DefinitionUnderValidation): void {
-  const { written } = draft
+  const { original } = draft
   const hasMappings =
     draft.at('container', 'portMappings').isThere &&
-    (written.at('container').isThere || written.at('ipAddress').isThere)
+    (original.at('container').isThere || original.at('ipAddress').isThere)
   for (const check of findHealthChecksWithoutPort(draft)) {
-    if (hasMappings || written.at('portDefinitions').items.length > 0) draft.set(check.at('portIndex'), 0)
+    if (hasMappings || original.at('portDefinitions').items.length > 0) draft.set(check.at('portIndex'), 0)
     else if (/^(HTTPS?|TCP)$/.test(check.at('protocol').text ?? ''))
       draft.warn(
         check,
@@ -195,7 +195,7 @@ function generalCheck(draft: DefinitionUnderValidation, check: DefinitionValueWi
       `ArgvList(List(${argv.items.map(({ text }) => text).join(', ')})) (of class mesosphere.marathon.state.ArgvList)`,
       'write "shell" instead of "argv"',
       {
-        is: 'breaks',
+        kind: 'breaks',
         message: "THIS CHECK BREAKS MARATHON'S API FOR EVERYBODY. Nobody can list apps until this one is deleted.",
       },
     )

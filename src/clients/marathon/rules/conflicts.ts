@@ -31,7 +31,7 @@ const conflict = (
   reason: string,
   advice: string,
   message = `${reason}.`,
-): DefinitionConflict => ({ id, is: 'invalid', path, reportedAt: [], reason, advice, message })
+): DefinitionConflict => ({ id, kind: 'invalid', path, reportedAt: [], reason, advice, message })
 
 function* findIdConflicts(members: readonly Member[]): Iterable<DefinitionConflict> {
   const kinds = new Map(members.map(({ id, kind }) => [id, kind]))

@@ -79,8 +79,8 @@ export function validateAppConstraints(draft: DefinitionUnderValidation): void {
 }
 
 export function validatePodConstraints(draft: DefinitionUnderValidation): void {
-  for (const at of draft.at('scheduling', 'placement', 'constraints').items) {
-    const mistake = mistakeIn(at.at('fieldName').text, at.at('operator').text ?? '', at.at('value').text)
-    if (mistake) refuse(draft, at, mistake)
+  for (const item of draft.at('scheduling', 'placement', 'constraints').items) {
+    const mistake = mistakeIn(item.at('fieldName').text, item.at('operator').text ?? '', item.at('value').text)
+    if (mistake) refuse(draft, item, mistake)
   }
 }

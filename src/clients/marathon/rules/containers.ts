@@ -32,7 +32,7 @@ const executorResourceFields = {
   disk: amount({ min: 10, default: 10 }),
 }
 const limit = either(value => (value.text === undefined ? amount() : text()))
-const resourceLimits = object({ cpus: limit, mem: limit }, { since: 10 })
+const resourceLimits = object({ cpus: limit, mem: limit }, { sinceMinor: 10 })
 const artifacts = list(
   object({ uri: path(required), extract: flag({ default: true }), executable: off, cache: off, destPath: path() }),
 )
@@ -40,9 +40,9 @@ const pullConfig = object({ secret: requiredText() })
 const linuxInfo = object(
   {
     seccomp: object({ profileName: text(), unconfined: off }),
-    ipcInfo: object({ mode: word(['PRIVATE', 'SHARE_PARENT'], required), shmSize: int() }, { since: 9 }),
+    ipcInfo: object({ mode: word(['PRIVATE', 'SHARE_PARENT'], required), shmSize: int() }, { sinceMinor: 9 }),
   },
-  { since: 8 },
+  { sinceMinor: 8 },
 )
 
 export const appContainerFieldShapes: FieldShapes = {
@@ -56,7 +56,7 @@ export const appContainerFieldShapes: FieldShapes = {
     default: '',
     pattern: { test: path => path === '//cmd' || !/\/(\/|$)/.test(path), advice: 'write a path, or remove it' },
   }),
-  executorResources: object(executorResourceFields, { since: 6 }),
+  executorResources: object(executorResourceFields, { sinceMinor: 6 }),
   fetch: artifacts,
   uris: list(text()),
   container: object({
@@ -80,8 +80,8 @@ export const appContainerFieldShapes: FieldShapes = {
 export const podContainerFieldShapes: FieldShapes = {
   user: text(),
   executorResources: object(executorResourceFields, { default: {} }),
-  linuxInfo: { ...linuxInfo, since: 9 },
-  legacySharedCgroups: flag({ since: 10 }),
+  linuxInfo: { ...linuxInfo, sinceMinor: 9 },
+  legacySharedCgroups: flag({ sinceMinor: 10 }),
   containers: list(
     object({
       name: name(required),

@@ -7,7 +7,7 @@ export interface DefinitionIssue {
    * for `fails`. With `breaks`, it stores the definition and then malfunctions. It silently accepts `unknown` and
    * `changed`.
    */
-  readonly is: 'malformed' | 'invalid' | 'fails' | 'breaks' | 'unknown' | 'changed'
+  readonly kind: 'malformed' | 'invalid' | 'fails' | 'breaks' | 'unknown' | 'changed'
   readonly path: DefinitionValueWithPath['path']
   /** The message for the user. It never quotes environment values, commands or addresses, which may hold secrets. */
   readonly message: string
@@ -21,12 +21,12 @@ export interface DefinitionIssue {
   /** The first minor version of Marathon with this issue. Older versions accept the value. */
   readonly since?: number
   /** The expected type, if the value has the wrong one. */
-  readonly expected?: string
+  readonly expectedType?: string
   /** The valid field names at this position, if the field is unknown. */
   readonly known?: readonly string[]
 }
 
-export const isRejectedByMarathon = ({ is }: DefinitionIssue): boolean => is !== 'unknown' && is !== 'changed'
+export const isRejectedByMarathon = ({ kind }: DefinitionIssue): boolean => kind !== 'unknown' && kind !== 'changed'
 
 /** Formats the end of a path, such as `mem` or `ports[0]`. */
 export function formatFieldName(path: DefinitionIssue['path']): string {

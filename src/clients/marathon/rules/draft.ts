@@ -9,7 +9,7 @@ import { DefinitionFieldReader, type FieldShapes, isNullOrEmpty } from './shape.
 export const issueReportedAtDefinitionRoot = { reportedAt: [] } as const
 
 /** Marks an issue that Marathon's validation misses, so that it answers with status 500. */
-export const issueCausesHttp500 = { is: 'fails' } as const
+export const issueCausesHttp500 = { kind: 'fails' } as const
 
 export interface DefinitionValidationContext {
   readonly settings: MarathonSettings
@@ -22,15 +22,15 @@ export interface DefinitionValidationContext {
 export class DefinitionUnderValidation {
   readonly fields: Record<string, Json>
   readonly objections: DefinitionIssue[]
-  readonly written: DefinitionValueWithPath
+  readonly original: DefinitionValueWithPath
   readonly before: DefinitionValueWithPath
   readonly settings: MarathonSettings
   readonly group: string | undefined
 
   constructor(shapes: FieldShapes, rawDefinition: unknown, { settings, group, before }: DefinitionValidationContext) {
     const reader = new DefinitionFieldReader(settings.minor)
-    this.written = new DefinitionValueWithPath(rawDefinition)
-    this.fields = reader.readFields(shapes, this.written)
+    this.original = new DefinitionValueWithPath(rawDefinition)
+    this.fields = reader.readFields(shapes, this.original)
     this.objections = reader.objections
     this.before = new DefinitionValueWithPath(before)
     this.settings = settings
@@ -55,20 +55,20 @@ export class DefinitionUnderValidation {
 
   /** Replaces a field that Marathon ignores with `replacement`, and warns if a different value was written. */
   ignore(field: DefinitionValueWithPath, contextText: string, suggestion = 'remove it', replacement?: Json): void {
-    const { value } = this.written.at(...field.path)
+    const { value } = this.original.at(...field.path)
     if (!isNullOrEmpty(value) && value !== (replacement ?? false))
       this.warn(field, `Marathon ignores ${formatFieldName(field.path)} ${contextText}.`, suggestion)
     this.set(field, replacement)
   }
 
   warn({ path }: DefinitionValueWithPath, message: string, advice: string): void {
-    this.objections.push({ is: 'changed', path, message, advice })
+    this.objections.push({ kind: 'changed', path, message, advice })
   }
 
   /** Records a rejection. `reason` uses Marathon's exact wording, so that a web search finds it. */
   refuse({ path }: DefinitionValueWithPath, reason: string, advice: string, more: Partial<DefinitionIssue> = {}): void {
     const message = `Marathon refuses ${path.length === 0 ? 'it' : formatFieldName(path)}: ${reason.replace(/\.$/, '')}.`
-    this.objections.push({ is: 'invalid', path, reason, message, advice, ...more })
+    this.objections.push({ kind: 'invalid', path, reason, message, advice, ...more })
   }
 
   /** Rejects duplicate values. 0 may be repeated, because it stands for any port. */

@@ -18,7 +18,7 @@ const fields = {
   groups: list(status()),
   pods: status(),
   dependencies: set(text()),
-  enforceRole: flag({ since: 9 }),
+  enforceRole: flag({ sinceMinor: 9 }),
   scaleBy: amount(),
   version: date(),
 }
@@ -28,8 +28,8 @@ export function validateGroupDefinition(
   context: DefinitionValidationContext,
 ): readonly DefinitionIssue[] {
   const draft = new DefinitionUnderValidation(fields, body, context)
-  const { written, group } = draft
-  const name = written.at('id')
+  const { original, group } = draft
+  const name = original.at('id')
   const id = toAbsoluteAppId(name.text ?? '', group)
   if (!name.isThere && group !== undefined)
     draft.refuse(name, 'None.get', 'add "id"', { ...issueCausesHttp500, message: 'The group has no id.' })
@@ -42,17 +42,17 @@ export function validateGroupDefinition(
       `enforceRole can only be set for top-level groups, and ${id} is not top-level`,
       'remove it',
     )
-  for (const field of [written.at('version'), written.at('scaleBy')])
-    if (field.isThere && written.fields.length > 1)
+  for (const field of [original.at('version'), original.at('scaleBy')])
+    if (field.isThere && original.fields.length > 1)
       draft.refuse(field, 'not allowed in conjunction with other properties.', 'remove it')
-  for (const dependency of written.at('dependencies').items)
+  for (const dependency of original.at('dependencies').items)
     if (dependency.text && !/^(\/|\.\.)/.test(dependency.text))
       draft.warn(
         dependency,
         `Marathon reads this dependency as ${toAbsoluteAppId(dependency.text, id)}.`,
         `for the group beside it, write "../${dependency.text}"`,
       )
-  draft.ignore(written.at('pods'), 'in a group', 'give each pod a file of its own, or deploy with dcosctl')
+  draft.ignore(original.at('pods'), 'in a group', 'give each pod a file of its own, or deploy with dcosctl')
   checkApps(draft, id)
   return draft.objections
 }
@@ -61,12 +61,12 @@ function checkApps(draft: DefinitionUnderValidation, group: string): void {
   const ids = new Set<string>()
   // A group with something in it is found among the conflicts.
   const emptyGroups = new Set(
-    draft.written
+    draft.original
       .at('groups')
       .items.filter(item => item.at('id').text && item.at('apps').items.length + item.at('groups').items.length === 0)
       .map(item => toAbsoluteAppId(item.at('id').text ?? '', group)),
   )
-  for (const app of draft.written.at('apps').items.toReversed()) {
+  for (const app of draft.original.at('apps').items.toReversed()) {
     const idField = app.at('id')
     if (!idField.text) continue
     const id = toAbsoluteAppId(idField.text, group)

@@ -21,7 +21,7 @@ const reserved = ['restart', 'tasks', 'versions']
 export function rejectReservedIdSuffix(
   draft: DefinitionUnderValidation,
   at: DefinitionValueWithPath,
-  more: Partial<DefinitionIssue> = {},
+  extra: Partial<DefinitionIssue> = {},
 ): void {
   const last =
     toAbsoluteAppId(at.text ?? '')
@@ -29,7 +29,7 @@ export function rejectReservedIdSuffix(
       .at(-1) ?? ''
   if (!reserved.includes(last)) return
   const reason = `must not end with any of the following reserved keywords: ${reserved.join(', ')}, ., ..`
-  draft.refuse(at, reason, `for example "${last}-1"`, { message: `An id can't end in "${last}".`, since: 8, ...more })
+  draft.refuse(at, reason, `for example "${last}-1"`, { message: `An id can't end in "${last}".`, since: 8, ...extra })
 }
 
 export function makeDefinitionIdAbsolute(draft: DefinitionUnderValidation): void {

@@ -222,7 +222,7 @@ function translateAddress(draft: DefinitionUnderValidation, address: DefinitionV
 
 function hostPorts(draft: DefinitionUnderValidation, mappings: DefinitionValueWithPath): void {
   draft.ignore(mappings, "in the host's network", 'use a bridge or a container network, or write "portDefinitions"')
-  const { items, path } = draft.written.at('portDefinitions')
+  const { items, path } = draft.original.at('portDefinitions')
   draft.refuseRepeated(pluckFieldFromEachItem(items, 'name'), 'Port names must be unique.', path)
   draft.refuseRepeated(
     pluckFieldFromEachItem(items, 'port'),

@@ -5,7 +5,7 @@ import { type MarathonSettings, supportsAppRoles } from './settings.ts'
 import { fieldShapeBuilders } from './shape.ts'
 import { hasPersistentVolumes } from './volumes.ts'
 
-export const roleFieldShape = fieldShapeBuilders.text({ min: 1, since: 9 })
+export const roleFieldShape = fieldShapeBuilders.text({ min: 1, sinceMinor: 9 })
 
 /** Returns the roles that an app with this id may have. The first is the default. */
 export function getAllowedRoles(id: string, settings: MarathonSettings): readonly [string, ...string[]] {
@@ -51,7 +51,7 @@ function checkAccepted(
   const reportedAt = ['acceptedResourceRoles']
   const roles = rolesField.items
   if (roles.length === 0) draft.refuse(rolesField, 'must not be empty', 'remove it, or accept "*"')
-  const isResident = hasPersistentVolumes(draft) || (kind === 'app' && draft.written.at('residency').isThere)
+  const isResident = hasPersistentVolumes(draft) || (kind === 'app' && draft.original.at('residency').isThere)
   if (isResident && roles.some(({ text }) => text !== '*'))
     draft.refuse(rolesField, `A resident ${kind} must have \`acceptedResourceRoles = ["*"]\`.`, 'remove it', {
       reportedAt,

@@ -8,7 +8,7 @@ import { getVolumesOfType, hasPersistentVolumes } from './volumes.ts'
 const { amount, count, either, int, long, object, set, text, word } = fieldShapeBuilders
 
 const killSelection = word(['YOUNGEST_FIRST', 'OLDEST_FIRST'], { default: 'YOUNGEST_FIRST' })
-const launchDelay = { default: 300, formerly: [8, 3600] } as const
+const launchDelay = { default: 300, oldDefault: [8, 3600] } as const
 const unreachableStrategy = either(strategy =>
   strategy.text === undefined
     ? object({ inactiveAfterSeconds: long({ default: 0 }), expungeAfterSeconds: long({ default: 0 }) })
@@ -70,7 +70,7 @@ const sharedVolumeSuggestion = "write 0: two instances can't share a volume"
 export function validateAppScheduling(draft: DefinitionUnderValidation): void {
   const external = getVolumesOfType(draft, 'external')
   // Marathon validates an app that has `residency` as resident, even though it drops that field afterwards.
-  const isResident = hasPersistentVolumes(draft) || draft.written.at('residency').isThere
+  const isResident = hasPersistentVolumes(draft) || draft.original.at('residency').isThere
   if (isResident || external.some(volume => volume.at('external', 'provider').text === 'dvdi'))
     needZero(draft, draft.at('upgradeStrategy', 'maximumOverCapacity'), sharedVolumeSuggestion)
   draft.fill(draft.at('upgradeStrategy'), defaultUpgradeStrategy(hasPersistentVolumes(draft) || external.length > 0))
@@ -110,7 +110,7 @@ export function validatePodScheduling(draft: DefinitionUnderValidation): void {
   const instances = scaling.at('instances')
   if (scaling.at('kind').text !== 'fixed')
     draft.refuse(scaling, 'error.expected.jsstring', 'write "kind": "fixed"', {
-      is: 'malformed',
+      kind: 'malformed',
       message: 'scaling has no kind that Marathon knows.',
     })
   if ((instances.number ?? 0) < 0)

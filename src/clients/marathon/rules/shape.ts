@@ -7,9 +7,9 @@ interface Options {
   readonly required?: true
   readonly default?: Json
   /** An older default, which applied before the given minor version. */
-  readonly formerly?: readonly [minor: number, value: Json]
+  readonly oldDefault?: readonly [minor: number, value: Json]
   /** The minor version that introduced the field. */
-  readonly since?: number
+  readonly sinceMinor?: number
   /** The minimum of a number, or the minimum length of a text or list. */
   readonly min?: number
   readonly max?: number
@@ -33,7 +33,7 @@ type Plain = Options &
   (
     | { readonly type: 'text' | 'number' | 'int' | 'long' | 'flag' | 'date' | 'status' }
     | { readonly type: 'word'; readonly words: readonly string[] }
-    | { readonly type: 'list' | 'map'; readonly of: FieldShape }
+    | { readonly type: 'list' | 'map'; readonly itemShape: FieldShape }
     | { readonly type: 'object'; readonly fields: FieldShapes }
   )
 
@@ -67,10 +67,10 @@ export const fieldShapeBuilders = {
   status: simple('status'),
   /** One of the given words, matched case-insensitively. */
   word: (words: readonly string[], options: Options = {}): Plain => ({ type: 'word', words, ...options }),
-  list: (of: FieldShape, options: Options = {}): Plain => ({ type: 'list', of, ...options }),
-  set: (of: FieldShape, options: Options = {}): Plain => ({ type: 'list', of, isSet: true, ...options }),
-  map: (of: FieldShape, options: Options = {}): Plain => ({ type: 'map', of, ...options }),
-  labels: (options: Options = {}): Plain => ({ type: 'map', of: { type: 'text' }, ...options }),
+  list: (itemShape: FieldShape, options: Options = {}): Plain => ({ type: 'list', itemShape, ...options }),
+  set: (itemShape: FieldShape, options: Options = {}): Plain => ({ type: 'list', itemShape, isSet: true, ...options }),
+  map: (itemShape: FieldShape, options: Options = {}): Plain => ({ type: 'map', itemShape, ...options }),
+  labels: (options: Options = {}): Plain => ({ type: 'map', itemShape: { type: 'text' }, ...options }),
   object: (fields: FieldShapes, options: Options = {}): Plain => ({ type: 'object', fields, ...options }),
   either: (pick: (value: DefinitionValueWithPath) => Plain, options: Options = {}): FieldShape => ({
     type: 'either',
@@ -83,7 +83,7 @@ export const pickFieldShapeForValue = (shape: FieldShape, value: unknown): Plain
   shape.type === 'either' ? shape.pick(new DefinitionValueWithPath(value)) : shape
 
 export const getFieldDefault = (shape: FieldShape, minor: number): Json | undefined =>
-  shape.formerly && minor < shape.formerly[0] ? shape.formerly[1] : shape.default
+  shape.oldDefault && minor < shape.oldDefault[0] ? shape.oldDefault[1] : shape.default
 
 export const isFieldWrittenByMarathon = ({ type }: FieldShape): boolean => type === 'status' || type === 'date'
 
@@ -145,11 +145,11 @@ export class DefinitionFieldReader {
       case 'list':
         if (!Array.isArray(value)) return this.#wrongType(at, 'list')
         this.#hasLength(of, at, value.length)
-        return value.map((_, index) => this.read(of.of, at.at(index)))
+        return value.map((_, index) => this.read(of.itemShape, at.at(index)))
       case 'map':
         if (!isObject(value)) return this.#wrongType(at, 'map')
         if (of.pattern) for (const [name, child] of at.fields) this.#match(of, child, name)
-        return Object.fromEntries(at.fields.map(([name, child]) => [name, this.read(of.of, child)]))
+        return Object.fromEntries(at.fields.map(([name, child]) => [name, this.read(of.itemShape, child)]))
       case 'object':
         if (isObject(value) || !of.strict) return this.readFields(of.fields, at, of.strict)
         return this.#malformed(at, 'error.expected.jsobject', 'is not an object', example(of.fields))
@@ -160,10 +160,10 @@ export class DefinitionFieldReader {
 
   readFields(fields: FieldShapes, node: DefinitionValueWithPath, strict = false): Record<string, Json> {
     const result: Record<string, Json> = {}
-    const known: string[] = []
+    const knownNames: string[] = []
     for (const [name, of] of Object.entries(fields)) {
-      if ((of.since ?? 0) > this.#minor) continue
-      known.push(name)
+      if ((of.sinceMinor ?? 0) > this.#minor) continue
+      knownNames.push(name)
       const child = node.at(name)
       const given = child.isThere ? child : new DefinitionValueWithPath(getFieldDefault(of, this.#minor), node, name)
       if (given.isThere) {
@@ -173,15 +173,21 @@ export class DefinitionFieldReader {
       } else if (of.required) this.#missing(node, name, of, strict)
     }
     for (const name of isObject(node.value) ? Object.keys(node.value) : []) {
-      if (known.includes(name)) continue
+      if (knownNames.includes(name)) continue
       const { path } = node.at(name)
-      const sinceMinor = fields[name]?.since
+      const sinceMinor = fields[name]?.sinceMinor
       const advice = sinceMinor === undefined ? 'remove it' : `remove it until you run Marathon 1.${sinceMinor}`
-      this.objections.push({ is: 'unknown', path, message: `Marathon does not know the field ${name}.`, advice, known })
+      this.objections.push({
+        kind: 'unknown',
+        path,
+        message: `Marathon does not know the field ${name}.`,
+        advice,
+        known: knownNames,
+      })
     }
     if (!isObject(node.value) && !Object.values(fields).some(({ required }) => required)) {
       const message = `${formatFieldName(node.path)} is not an object, so Marathon takes its defaults instead.`
-      this.objections.push({ is: 'changed', path: node.path, message, advice: example(fields) })
+      this.objections.push({ kind: 'changed', path: node.path, message, advice: example(fields) })
     }
     return result
   }
@@ -216,9 +222,9 @@ export class DefinitionFieldReader {
       this.#malformed(node, 'error.pattern', 'has a form that Marathon refuses', pattern.advice)
   }
 
-  #wrongType(node: DefinitionValueWithPath, expected: keyof typeof types, code: string = types[expected][0]): Json {
-    const [, name, suggestion] = types[expected]
-    return this.#malformed(node, `error.expected.${code}`, `is not ${name}`, suggestion, { expected })
+  #wrongType(node: DefinitionValueWithPath, typeName: keyof typeof types, code: string = types[typeName][0]): Json {
+    const [, name, suggestion] = types[typeName]
+    return this.#malformed(node, `error.expected.${code}`, `is not ${name}`, suggestion, { expectedType: typeName })
   }
 
   #malformed(
@@ -226,10 +232,10 @@ export class DefinitionFieldReader {
     reason: string,
     problemText: string,
     advice: string,
-    overrides = {},
+    overrides: Partial<DefinitionIssue> = {},
   ): Json {
     this.objections.push({
-      is: 'malformed',
+      kind: 'malformed',
       path,
       reason,
       message: `${formatFieldName(path)} ${problemText}.`,

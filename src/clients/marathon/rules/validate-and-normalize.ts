@@ -110,7 +110,7 @@ export interface NormalizedDefinitionWithIssues {
    * The definition as Marathon returns it after a POST. Service ports that Marathon would choose are 0, and sets are
    * sorted.
    */
-  readonly shown: Record<string, Json>
+  readonly definition: Record<string, Json>
   readonly objections: readonly DefinitionIssue[]
 }
 
@@ -132,7 +132,7 @@ export function validateAndNormalizeDefinition(
   // Sort last, because the rules report list items by their original index.
   sortSets(fieldShapesByKind[kind], draft.fields)
   validateReservationsUnchanged(draft)
-  return { shown: draft.fields, objections: draft.objections }
+  return { definition: draft.fields, objections: draft.objections }
 }
 
 function sortSets(shapes: FieldShapes, fields: Record<string, Json>): void {
@@ -147,7 +147,7 @@ function sorted(declaredShape: FieldShape, value: Json): Json {
   const shape = pickFieldShapeForValue(declaredShape, value)
   if (shape.type === 'object' && isObject(value)) sortSets(shape.fields, value)
   if (shape.type !== 'list' || !Array.isArray(value)) return value
-  const items = value.map(item => sorted(shape.of, item))
+  const items = value.map(item => sorted(shape.itemShape, item))
   if (!shape.isSet || items.length < 2) return items
   return [...new Map(items.map(item => [toCanonicalJson(item), item]))]
     .toSorted(([a], [b]) => (a < b ? -1 : 1))

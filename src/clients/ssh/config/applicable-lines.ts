@@ -40,7 +40,7 @@ export class ApplicableLines {
   readonly identityFiles = new Set<SshConfigLine>()
   readonly notes: SshConfigNote[] = []
   /** The first file with a say about this host that somebody else could have written. */
-  untrusted: UntrustedSshFile | undefined
+  untrustedFile: UntrustedSshFile | undefined
   readonly #path: string
   readonly #destination: SshDestination
   readonly #files: SshFileCache
@@ -78,8 +78,8 @@ export class ApplicableLines {
     return this.first.get(keyword)?.args[0]
   }
 
-  note({ where }: Pick<SshConfigLine, 'where'>, text: string, concern: SshConcern = 'always'): void {
-    this.notes.push({ concern, text: `${where}: ${text}.` })
+  note({ location }: Pick<SshConfigLine, 'location'>, text: string, concern: SshConcern = 'always'): void {
+    this.notes.push({ concern, text: `${location}: ${text}.` })
   }
 
   get #writtenHostName(): string {
@@ -89,7 +89,7 @@ export class ApplicableLines {
 
   async #readFile(path: string, outer: BlockApplies, depth: number): Promise<void> {
     const { lines, untrusted } = await this.#files.config(path)
-    if (outer !== false) this.untrusted ??= untrusted
+    if (outer !== false) this.untrustedFile ??= untrusted
     let blockApplies = outer
     for (const line of lines) {
       this.#wantsFinalPass ||= requestsFinalPass(line)
@@ -178,7 +178,7 @@ export class ApplicableLines {
 
   /** @throws SshConfigLineError if the line would decide where the connection goes */
   #skipUndecided(line: SshConfigLine, block: UndecidedBlock): void {
-    const message = `dcosctl does not evaluate ${block.condition}, on which ${line.name} in ${line.where} depends`
+    const message = `dcosctl does not evaluate ${block.condition}, on which ${line.name} in ${line.location} depends`
     const keywordRule = unsupportedKeywords.get(line.keyword)
     if (line.keyword === 'tag') this.#isTagUndecided = true
     else if (line.keyword === 'identityfile' && this.identityFiles.size > 0) this.note(block, message, 'login')

@@ -8,11 +8,11 @@ import { parseSshConfig, type SshConfigDirective } from '../../../formats/ssh-co
 
 export interface SshConfigLine extends SshConfigDirective {
   /** `file:line`, for messages. */
-  readonly where: string
+  readonly location: string
 }
 
 export interface UntrustedSshFile {
-  readonly why: string
+  readonly reason: string
   readonly remedy: Suggestion
 }
 
@@ -33,7 +33,7 @@ export async function readSshConfigFile(path: string): Promise<SshConfigFile> {
     const stats = await file.stat()
     if (stats.isDirectory()) return { lines: [] }
     const text = String(await readWithSizeLimit(file, maxFileBytes))
-    const lines = parseSshConfig(text).map(line => ({ ...line, where: `${path}:${line.lineNumber}` }))
+    const lines = parseSshConfig(text).map(line => ({ ...line, location: `${path}:${line.lineNumber}` }))
     return { lines, untrusted: lines.length > 0 ? findWhyUntrusted(path, stats) : undefined }
   } catch (cause) {
     throw new OperationError(`${path} can't be read`, { cause })
@@ -46,12 +46,12 @@ function findWhyUntrusted(path: string, { uid, mode }: { uid: number; mode: numb
   const ownUid = process.geteuid?.() ?? 0
   if (uid !== 0 && uid !== ownUid)
     return {
-      why: `${path} belongs to user ${uid}, not to you or root`,
+      reason: `${path} belongs to user ${uid}, not to you or root`,
       remedy: suggest`if you trust what it says, make it yours:  sudo chown ${ownUid} ${path}`,
     }
   if (mode & groupOrWorldWriteBits)
     return {
-      why: `others can write ${path}`,
+      reason: `others can write ${path}`,
       remedy: suggest`if you trust what it says, protect it:  chmod go-w ${path}`,
     }
   return undefined
@@ -62,8 +62,8 @@ export class SshConfigLineError extends OperationError {
   override name = 'SshConfigLineError'
   readonly remedy: Suggestion
 
-  constructor({ where }: Pick<SshConfigLine, 'where'>, message: string, suggestion: Suggestion) {
-    super(`${where}: ${message}`)
+  constructor({ location }: Pick<SshConfigLine, 'location'>, message: string, suggestion: Suggestion) {
+    super(`${location}: ${message}`)
     this.remedy = suggestion
   }
 }

@@ -18,7 +18,7 @@ export interface SshHostSettings extends SshTokenValues {
   readonly identityAgent: string | undefined
   readonly certificateFile: string | undefined
   /** The jump hosts, nearest first. Empty for `none`, also for `ProxyCommand none`. */
-  readonly proxyJump: { readonly hosts: readonly string[]; readonly where: string } | undefined
+  readonly proxyJump: { readonly hosts: readonly string[]; readonly location: string } | undefined
   readonly proxyCommand: ProxyCommand | undefined
   readonly userKnownHostsFiles: readonly string[] | undefined
   readonly globalKnownHostsFiles: readonly string[] | undefined
@@ -51,7 +51,7 @@ export async function resolveSshHostSettings(
     hostKeyAlias: lines.valueOf('hostkeyalias')?.toLowerCase(),
   }
   const jumpLine = first.get('proxyjump') ?? (commandLine ? undefined : first.get('proxycommand'))
-  const proxyJump = jumpLine && { hosts: readJumpHosts(jumpLine, login), where: jumpLine.where }
+  const proxyJump = jumpLine && { hosts: readJumpHosts(jumpLine, login), location: jumpLine.location }
   const lastJump = proxyJump?.hosts.at(-1)
   const values = { ...login, jumpHost: lastJump && parseJumpHost(lastJump).host }
   const pathsOf = (line: SshConfigLine) =>
@@ -68,7 +68,7 @@ export async function resolveSshHostSettings(
     identityAgent: agentLine && pathsOf(agentLine)[0],
     certificateFile: lines.valueOf('certificatefile'),
     proxyJump,
-    proxyCommand: commandLine && buildProxyCommand(commandLine, values, lines.untrusted),
+    proxyCommand: commandLine && buildProxyCommand(commandLine, values, lines.untrustedFile),
     userKnownHostsFiles: knownHostsLine && pathsOf(knownHostsLine),
     globalKnownHostsFiles: first.get('globalknownhostsfile')?.args,
     notes: lines.notes,

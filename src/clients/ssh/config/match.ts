@@ -4,7 +4,7 @@ import type { SshConfigLine } from './config-file.ts'
 
 /** A block of which dcosctl can't tell whether it applies. */
 export interface UndecidedBlock {
-  readonly where: string
+  readonly location: string
   /** Such as `Match exec`. */
   readonly condition: string
 }
@@ -33,7 +33,7 @@ export function evaluateMatch(line: SshConfigLine, facts: MatchFacts): BlockAppl
   const results = parseCriteria(line).map(criterion => ({ ...criterion, isMet: evaluateCriterion(criterion, facts) }))
   if (results.some(({ isMet, isNegated }) => isMet === isNegated)) return false
   const openCriterion = results.find(({ isMet }) => isMet === undefined)
-  return openCriterion ? { where: line.where, condition: `Match ${openCriterion.name}` } : true
+  return openCriterion ? { location: line.location, condition: `Match ${openCriterion.name}` } : true
 }
 
 /** True if the line makes ssh read the configuration a second time. */

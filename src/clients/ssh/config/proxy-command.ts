@@ -3,10 +3,10 @@ import { type SshConfigLine, SshConfigLineError, type UntrustedSshFile } from '.
 import { getTokenValue, type SshTokenValues } from './tokens.ts'
 
 export interface ProxyCommand {
-  /** For a shell. It may contain a secret, so messages show `where` instead. */
+  /** For a shell. It may contain a secret, so messages show `location` instead. */
   readonly command: string
   /** `file:line`. */
-  readonly where: string
+  readonly location: string
 }
 
 /**
@@ -26,8 +26,8 @@ export function buildProxyCommand(
   values: SshTokenValues,
   untrusted: UntrustedSshFile | undefined,
 ): ProxyCommand {
-  if (untrusted) throw new SshConfigLineError(line, `ProxyCommand is not run: ${untrusted.why}`, untrusted.remedy)
-  const command = line.rest.replaceAll(/%(.?)/g, (match, token: string) => {
+  if (untrusted) throw new SshConfigLineError(line, `ProxyCommand is not run: ${untrusted.reason}`, untrusted.remedy)
+  const command = line.rawValue.replaceAll(/%(.?)/g, (match, token: string) => {
     const value = /[%hknpr]/.test(token) ? getTokenValue(token, values) : undefined
     if (value === undefined)
       throw new SshConfigLineError(line, `ProxyCommand has no token ${match}`, 'write %% for a percent sign')
@@ -38,5 +38,5 @@ export function buildProxyCommand(
       `if that name is right, give it a Host block whose ProxyCommand has no ${match}`,
     )
   })
-  return { command, where: line.where }
+  return { command, location: line.location }
 }

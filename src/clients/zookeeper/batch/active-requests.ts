@@ -4,15 +4,15 @@ export class InFlightRequestLimiter {
   readonly #limit: { readonly requests: number; readonly bytes: number }
   readonly #all: { readonly bytes: number; readonly end: Promise<void> }[] = []
   #bytes = 0
-  #failed: { readonly why: unknown } | undefined
+  #failure: { readonly error: unknown } | undefined
 
   constructor(limit: { readonly requests: number; readonly bytes: number }) {
     this.#limit = limit
   }
 
   add(bytes: number, end: Promise<void>): void {
-    const guardedEnd = end.catch((why: unknown) => {
-      this.#failed ??= { why }
+    const guardedEnd = end.catch((error: unknown) => {
+      this.#failure ??= { error }
     })
     this.#all.push({ bytes, end: guardedEnd })
     this.#bytes += bytes
@@ -22,13 +22,13 @@ export class InFlightRequestLimiter {
   async waitForCapacity(bytes: number): Promise<void> {
     const { requests, bytes: most } = this.#limit
     while (this.#all.length > 0 && (this.#all.length >= requests || this.#bytes + bytes > most)) await this.#oldest()
-    if (this.#failed) await this.drain()
+    if (this.#failure) await this.drain()
   }
 
   /** Waits until all requests have ended. @throws the first error among them */
   async drain(): Promise<void> {
     while (this.#all.length > 0) await this.#oldest()
-    if (this.#failed) throw this.#failed.why
+    if (this.#failure) throw this.#failure.error
   }
 
   async #oldest(): Promise<void> {

@@ -68,9 +68,9 @@ function skipRequestFields(type: number, reader: JuteReader): void {
 
 /** Copies the bytes that `skipFields` passes. */
 function copySkipped(reader: JuteReader, writer: FrameWriter, skipFields: () => void): void {
-  const start = reader.at
+  const start = reader.pos
   skipFields()
-  writer.raw(reader.bytes.subarray(start, reader.at))
+  writer.raw(reader.bytes.subarray(start, reader.pos))
 }
 
 /** Copies a multi's headers, and calls `copyPart` after each but the last. */
@@ -119,7 +119,7 @@ export class ChrootTranslator {
         writer.string(stripChroot(this.#prefix, path) ?? path)
       }
       copySkipped(reader, writer, () => {
-        reader.at += countFixedResponseBytes(partType)
+        reader.pos += countFixedResponseBytes(partType)
       })
     }
     if (type === opCodes.multi) copyMulti(reader, writer, copyPart)

@@ -96,14 +96,14 @@ export class BatchClient {
   #whenDropped: (error: Error) => void = () => {}
   readonly #connection: Duplex
   readonly #writer = new FrameWriter()
-  readonly #pending: (PendingRequest | undefined)[] = []
+  readonly #pendingRequests: (PendingRequest | undefined)[] = []
   readonly #ticker: NodeJS.Timeout
   readonly #opening = Promise.withResolvers<void>()
   readonly #auth: boolean
-  #answered = 0
+  #answerCount = 0
   #xid = 0
   readonly #frames = new FrameSplitter()
-  #granted = false
+  #hasSession = false
   #timeoutMs: number
   #heardAt = performance.now()
   #sentAt = performance.now()
@@ -161,7 +161,7 @@ export class BatchClient {
   }
 
   get outstanding(): number {
-    return this.#pending.length - this.#answered
+    return this.#pendingRequests.length - this.#answerCount
   }
 
   /** Queues a request. `reply` is called exactly once, with `connectionLoss` if the connection was lost. */
@@ -172,7 +172,7 @@ export class BatchClient {
     }
     const translatedBody = this.#translator?.encodeRequest(type, body)
     this.#xid = (this.#xid % 0x7fff_ffff) + 1
-    this.#pending.push({ xid: this.#xid, type, sentAt: performance.now(), reply })
+    this.#pendingRequests.push({ xid: this.#xid, type, sentAt: performance.now(), reply })
     this.#writer.begin().int(this.#xid).int(type)
     if (translatedBody) this.#writer.raw(translatedBody)
     else body(this.#writer)
@@ -198,7 +198,7 @@ export class BatchClient {
     return new Promise((resolve, reject) => {
       this.ask(type, body, (error, reader) => {
         if (error !== 0) return reject(toZookeeperError(error, operation, this.why ?? ''))
-        resolve(new JuteReader(Buffer.from(reader.bytes.subarray(reader.at, reader.end))))
+        resolve(new JuteReader(Buffer.from(reader.bytes.subarray(reader.pos, reader.end))))
       })
     })
   }
@@ -230,12 +230,12 @@ export class BatchClient {
     if (this.why !== undefined) return
     this.why = reason
     const result = this.#isClosing ? 'closed' : formatConnectionLoss(reason)
-    if (this.#granted)
+    if (this.#hasSession)
       logOperation({ kind: 'zk', node: this.to, purpose: `batch of ${this.#xid} requests` }, this.#openedAt, result)
     clearInterval(this.#ticker)
     this.#connection.destroy()
     this.#opening.reject(new ZookeeperConnectionLostError(`the connection was lost (${reason})`, false))
-    for (const request of this.#pending.slice(this.#answered))
+    for (const request of this.#pendingRequests.slice(this.#answerCount))
       request?.reply(zookeeperErrorCodes.connectionLoss, nothing, 0n)
     this.#whenDropped(new ZookeeperConnectionLostError(`the connection to ${this.to} was lost (${reason})`, true))
   }
@@ -246,7 +246,7 @@ export class BatchClient {
     this.#heardAt = now
     try {
       for (const frame of this.#frames.push(piece)) {
-        if (this.#granted) this.#answer(frame, now)
+        if (this.#hasSession) this.#answer(frame, now)
         else this.#grant(frame)
         if (this.why !== undefined) return
       }
@@ -277,7 +277,7 @@ export class BatchClient {
     const grantedMs = frame.readInt32BE(8)
     if (grantedMs <= 0) throw new ZookeeperProtocolError('it granted no session')
     this.#timeoutMs = grantedMs
-    this.#granted = true
+    this.#hasSession = true
     if (!this.#auth) this.#opening.resolve()
   }
 
@@ -299,15 +299,15 @@ export class BatchClient {
       } else this.#opening.resolve()
       return
     }
-    const request = this.#pending[this.#answered]
+    const request = this.#pendingRequests[this.#answerCount]
     if (request?.xid !== xid)
       throw new ZookeeperProtocolError(`an answer to request ${xid}, wanted ${request?.xid ?? 'none'}`)
     const reader = new JuteReader(frame, 20)
     const body = error === 0 && this.#translator ? this.#translator.decodeResponse(request.type, reader) : reader
-    this.#pending[this.#answered++] = undefined
-    if (this.#answered > 4096 && this.#answered * 2 > this.#pending.length) {
-      this.#pending.splice(0, this.#answered)
-      this.#answered = 0
+    this.#pendingRequests[this.#answerCount++] = undefined
+    if (this.#answerCount > 4096 && this.#answerCount * 2 > this.#pendingRequests.length) {
+      this.#pendingRequests.splice(0, this.#answerCount)
+      this.#answerCount = 0
     }
     this.window.answered(now - request.sentAt, now)
     request.reply(error, body, zxid)
@@ -324,7 +324,7 @@ export class BatchClient {
   /** Keeps a quiet connection alive, and drops a silent one. */
   #look(): void {
     const now = performance.now()
-    const oldestRequest = this.#pending[this.#answered]
+    const oldestRequest = this.#pendingRequests[this.#answerCount]
     if (oldestRequest && now - Math.max(this.#heardAt, oldestRequest.sentAt) > (this.#timeoutMs * 2) / 3) {
       this.drop(`silent for ${Math.round(now - this.#heardAt)} ms`)
     } else if (now - this.#sentAt > this.#timeoutMs / 3) {

@@ -40,8 +40,8 @@ export function readZnodesAtOnce<T>(
     if (error !== 0) return reject(toZookeeperError(error, `read of ${paths.length} znodes`, client.why ?? ''))
     try {
       resolve({ zxid, znodes: paths.map(path => readPart(body, path)), atAnswer: onAnswer() })
-    } catch (thrown) {
-      reject(thrown)
+    } catch (error) {
+      reject(error)
     }
   })
   return promise
@@ -75,6 +75,6 @@ function readPart(reader: JuteReader, path: ByteString): ReadZnode {
   const data = type === opCodes.getData ? reader.buffer() : undefined
   if (isEnd || data === undefined || reader.left < statBytes)
     throw new ZookeeperProtocolError(`the answer to a multiRead lacks ${path}`)
-  reader.at += statBytes
-  return { path, error: 0, data, stat: reader.bytes.subarray(reader.at - statBytes, reader.at) }
+  reader.pos += statBytes
+  return { path, error: 0, data, stat: reader.bytes.subarray(reader.pos - statBytes, reader.pos) }
 }

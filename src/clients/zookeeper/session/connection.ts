@@ -27,12 +27,12 @@ import {
 import { type SocketClientOptions, ZookeeperSocketClient } from './socket-client.ts'
 
 export type SessionState =
-  | { readonly is: 'connected'; readonly to: string }
+  | { readonly kind: 'connected'; readonly to: string }
   /** No server can be reached; the session may still exist. We keep trying. */
-  | { readonly is: 'suspended' }
+  | { readonly kind: 'suspended' }
   /** A server reported that the session has expired. This state is final. */
-  | { readonly is: 'expired' }
-  | { readonly is: 'closed' }
+  | { readonly kind: 'expired' }
+  | { readonly kind: 'closed' }
 
 export interface SessionOptions extends SocketClientOptions {
   /** The servers to try, in order. */
@@ -67,30 +67,30 @@ export class SessionConnection {
   readonly clock: SessionClock
   readonly #candidates: ServerRotation
   readonly #listeners = new Set<(state: SessionState) => void>()
-  readonly #pending = new Set<PendingRequest>()
+  readonly #pendingRequests = new Set<PendingRequest>()
   readonly #ticker: NodeJS.Timeout
   readonly #triesEachServerOnce: boolean
-  #state: SessionState = { is: 'suspended' }
+  #state: SessionState = { kind: 'suspended' }
   #proof: SessionLease
   #timeoutMs: number
   #heardAt: number
   #chunksHeard = 0
   #sentAt: number
-  #searching = false
+  #isSearching = false
   #isClosing = false
   #connectedAt = 0
   #requests = 0
   /** The handshake in progress, with a callback that ends it. */
-  #shaking:
+  #handshake:
     | {
         readonly server: ZookeeperEndpoint
         readonly sentAt: number
-        readonly over: (failure: Error | undefined) => void
+        readonly finish: (failure: Error | undefined) => void
       }
     | undefined
   #to: ZookeeperEndpoint | undefined
   #end: ZooKeeperError | undefined
-  readonly #changed = new Set<() => void>()
+  readonly #changeListeners = new Set<() => void>()
 
   constructor(options: SessionOptions) {
     const now = options.clock.monotonic()
@@ -103,8 +103,8 @@ export class SessionConnection {
     this.#sentAt = now
     this.lines = new ZookeeperSocketClient(options, {
       granted: timeoutMs => this.#granted(timeoutMs),
-      expired: () => this.end({ is: 'expired' }, new SessionExpiredError('The ZooKeeper session has expired')),
-      authFailed: () => this.end({ is: 'closed' }, digestRefusedError()),
+      expired: () => this.end({ kind: 'expired' }, new SessionExpiredError('The ZooKeeper session has expired')),
+      authFailed: () => this.end({ kind: 'closed' }, digestRefusedError()),
       heard: () => {
         this.#heardAt = this.clock.monotonic()
         this.#chunksHeard += 1
@@ -142,9 +142,9 @@ export class SessionConnection {
    * limit
    */
   async connected(timeLimitMs: number): Promise<void> {
-    await this.#until(() => this.#state.is === 'connected', timeLimitMs)
+    await this.#until(() => this.#state.kind === 'connected', timeLimitMs)
     if (this.#end) throw this.#end
-    if (this.#state.is !== 'connected') throw this.#noServerError()
+    if (this.#state.kind !== 'connected') throw this.#noServerError()
   }
 
   #noServerError(): NoZookeeperServerError {
@@ -155,31 +155,31 @@ export class SessionConnection {
 
   /** Waits for a connection and sends the request. @throws ZookeeperConnectionLostError, which says whether the request was sent */
   async ask<T>(request: SessionRequest<T>, timeLimitMs: number): Promise<T> {
-    const { what, commits } = request
+    const { label, commits } = request
     const deadline = this.clock.monotonic() + timeLimitMs
     try {
       await this.connected(timeLimitMs)
     } catch (error) {
       if (!(error instanceof NoZookeeperServerError)) throw error
-      throw new ZookeeperConnectionLostError(`${what}: not connected, nothing was sent`, false, error)
+      throw new ZookeeperConnectionLostError(`${label}: not connected, nothing was sent`, false, error)
     }
     const sentAt = this.clock.monotonic()
     const { promise, resolve, reject } = Promise.withResolvers<T>()
     const onSettled = () => {
-      this.#pending.delete(pendingRequest)
+      this.#pendingRequests.delete(pendingRequest)
       this.#wake()
     }
     const pendingRequest: PendingRequest = {
       sentAt,
       fail: response => {
         onSettled()
-        const error = this.#end ?? toZookeeperError(response.code, what, this.lines.why)
+        const error = this.#end ?? toZookeeperError(response.code, label, this.lines.why)
         reject(error)
         // The server closes the session after this answer.
-        if (error instanceof ZookeeperRefusedError) this.end({ is: 'closed' }, error)
+        if (error instanceof ZookeeperRefusedError) this.end({ kind: 'closed' }, error)
       },
     }
-    this.#pending.add(pendingRequest)
+    this.#pendingRequests.add(pendingRequest)
     this.#requests += 1
     this.#sentAt = sentAt
     try {
@@ -187,7 +187,7 @@ export class SessionConnection {
         done: value => {
           onSettled()
           const answeredAt = this.clock.monotonic()
-          this.#proof = renewLeaseOnResponse(this.#proof, { sentAt, answeredAt, committed: commits }, this.#timeoutMs)
+          this.#proof = renewLeaseOnResponse(this.#proof, { sentAt, answeredAt, isCommitted: commits }, this.#timeoutMs)
           resolve(value)
         },
         failed: pendingRequest.fail,
@@ -199,30 +199,30 @@ export class SessionConnection {
     return withTimeLimit(
       deadline - sentAt,
       promise,
-      () => new ZookeeperConnectionLostError(`${what}: no answer within ${timeLimitMs} ms`, true),
+      () => new ZookeeperConnectionLostError(`${label}: no answer within ${timeLimitMs} ms`, true),
     )
   }
 
   /** Closes the session and waits for the server to confirm. No requests are possible afterwards. */
   async closeSession(timeLimitMs: number): Promise<void> {
     const deadline = this.clock.monotonic() + timeLimitMs
-    await this.#until(() => this.#pending.size === 0 || this.#state.is !== 'connected', timeLimitMs)
-    if (this.#state.is !== 'connected' || this.#pending.size > 0) return
+    await this.#until(() => this.#pendingRequests.size === 0 || this.#state.kind !== 'connected', timeLimitMs)
+    if (this.#state.kind !== 'connected' || this.#pendingRequests.size > 0) return
     const chunksBefore = this.#chunksHeard
     this.#isClosing = true
     this.lines.client.close()
-    const isOver = () => this.#chunksHeard > chunksBefore || this.#state.is !== 'connected'
+    const isOver = () => this.#chunksHeard > chunksBefore || this.#state.kind !== 'connected'
     await this.#until(isOver, deadline - this.clock.monotonic())
   }
 
   /** Ends the connection for good. Later calls do nothing. */
-  end(state: SessionState & { is: 'expired' | 'closed' }, reason: ZooKeeperError): void {
+  end(state: SessionState & { kind: 'expired' | 'closed' }, reason: ZooKeeperError): void {
     if (this.#end) return
     this.#end = reason
-    this.#logDisconnect(state.is)
+    this.#logDisconnect(state.kind)
     clearInterval(this.#ticker)
     this.lines.drop(reason.message)
-    this.#shaking?.over(reason)
+    this.#handshake?.finish(reason)
     this.#setState(state)
   }
 
@@ -233,25 +233,25 @@ export class SessionConnection {
   }
 
   #wake(): void {
-    for (const wake of this.#changed) wake()
+    for (const wake of this.#changeListeners) wake()
   }
 
   async #until(condition: () => boolean, timeLimitMs: number): Promise<void> {
     if (condition() || this.#end) return
     const { promise, resolve } = Promise.withResolvers<void>()
     const wake = () => (condition() || this.#end) && resolve()
-    this.#changed.add(wake)
+    this.#changeListeners.add(wake)
     const timer = setTimeout(resolve, Math.max(0, timeLimitMs))
     await promise
     clearTimeout(timer)
-    this.#changed.delete(wake)
+    this.#changeListeners.delete(wake)
   }
 
   async #search(): Promise<void> {
-    if (this.#searching) return
-    this.#searching = true
+    if (this.#isSearching) return
+    this.#isSearching = true
     let refusal: ZookeeperRefusedError | undefined
-    while (!this.#end && this.#state.is !== 'connected') {
+    while (!this.#end && this.#state.kind !== 'connected') {
       const server = this.#candidates.first
       const startedAt = performance.now()
       const failure = await this.#try(server).catch((error: unknown) => error)
@@ -266,10 +266,10 @@ export class SessionConnection {
       if (!this.#candidates.exhausted) continue
       // An open session goes on trying: the servers that let it in may come back.
       if (!this.#to && (refusal || this.#triesEachServerOnce))
-        this.end({ is: 'closed' }, refusal ?? this.#noServerError())
+        this.end({ kind: 'closed' }, refusal ?? this.#noServerError())
       await this.#until(() => false, reconnectDelayMs)
     }
-    this.#searching = false
+    this.#isSearching = false
   }
 
   /** Tries one server. Returns undefined once the session is open, otherwise the reason for the failure. */
@@ -283,7 +283,7 @@ export class SessionConnection {
     }
     const { promise, resolve } = Promise.withResolvers<Error | undefined>()
     const sentAt = this.clock.monotonic()
-    this.#shaking = { server, sentAt, over: resolve }
+    this.#handshake = { server, sentAt, finish: resolve }
     this.lines.attach(socket)
     const timeoutError = () => new OperationError(`no answer to the handshake within ${Math.round(timeLimitMs)} ms`)
     try {
@@ -292,12 +292,12 @@ export class SessionConnection {
       this.lines.drop(errorMessage(error))
       throw error
     } finally {
-      this.#shaking = undefined
+      this.#handshake = undefined
     }
   }
 
   #granted(timeoutMs: number): void {
-    const handshake = this.#shaking
+    const handshake = this.#handshake
     if (!handshake) return
     this.#timeoutMs = timeoutMs
     this.#proof = renewLeaseOnHandshake(this.#proof, handshake.sentAt)
@@ -306,31 +306,31 @@ export class SessionConnection {
     this.#connectedAt = performance.now()
     this.#requests = 0
     this.#candidates.granted()
-    this.#setState({ is: 'connected', to: handshake.server.name })
-    handshake.over(undefined)
+    this.#setState({ kind: 'connected', to: handshake.server.name })
+    handshake.finish(undefined)
   }
 
   #gone(reason: string, refusal: ZookeeperRefusedError | undefined): void {
-    for (const request of [...this.#pending]) request.fail({ code: zookeeperErrorCodes.connectionLoss })
-    this.#shaking?.over(refusal ?? new OperationError(reason))
-    if (this.#end || this.#state.is !== 'connected') return
+    for (const request of [...this.#pendingRequests]) request.fail({ code: zookeeperErrorCodes.connectionLoss })
+    this.#handshake?.finish(refusal ?? new OperationError(reason))
+    if (this.#end || this.#state.kind !== 'connected') return
     this.#logDisconnect(this.#isClosing ? 'closed' : formatConnectionLoss(reason))
     if (this.#to) this.#candidates.putLast(this.#to, reason)
-    this.#setState({ is: 'suspended' })
+    this.#setState({ kind: 'suspended' })
     void this.#search()
   }
 
   #logDisconnect(result: string): void {
-    if (this.#state.is !== 'connected') return
+    if (this.#state.kind !== 'connected') return
     const purpose = `session with ${this.#requests} requests`
     logOperation({ kind: 'zk', node: this.#state.to, purpose }, this.#connectedAt, result)
   }
 
   /** Pings a quiet connection, and drops a dead one. */
   #look(): void {
-    if (this.#state.is !== 'connected') return
+    if (this.#state.kind !== 'connected') return
     const now = this.clock.monotonic()
-    const [oldestRequest] = this.#pending
+    const [oldestRequest] = this.#pendingRequests
     const silenceMs = now - Math.max(this.#heardAt, oldestRequest?.sentAt ?? now)
     if (oldestRequest && silenceMs > this.#timeoutMs * silenceFraction) {
       this.lines.drop(`silent for ${Math.round(now - this.#heardAt)} ms`)

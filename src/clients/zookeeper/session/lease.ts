@@ -17,7 +17,7 @@ export interface SessionLease {
    * A request answered long enough ago that the follower has reported it to the leader. The next committed request
    * proves that the report arrived.
    */
-  readonly reported: Answered | undefined
+  readonly reportedRequest: Answered | undefined
   /** A request that was answered, but perhaps not reported to the leader yet. */
   readonly fresh: Answered | undefined
 }
@@ -32,22 +32,22 @@ const driftFraction = 1 / 20
 
 /** Returns the lease after a successful handshake that was sent at `sentAt`. */
 export function renewLeaseOnHandshake(proof: SessionLease | undefined, sentAt: number): SessionLease {
-  return { heardSince: Math.max(proof?.heardSince ?? sentAt, sentAt), reported: undefined, fresh: undefined }
+  return { heardSince: Math.max(proof?.heardSince ?? sentAt, sentAt), reportedRequest: undefined, fresh: undefined }
 }
 
-/** Returns the lease after a response. `committed` is true if the request was a change and succeeded. */
+/** Returns the lease after a response. `isCommitted` is true if the request was a change and succeeded. */
 export function renewLeaseOnResponse(
   proof: SessionLease,
-  response: Answered & { readonly committed: boolean },
+  response: Answered & { readonly isCommitted: boolean },
   timeoutMs: number,
 ): SessionLease {
-  const { sentAt, answeredAt, committed } = response
+  const { sentAt, answeredAt, isCommitted } = response
   const { heardSince, fresh } = proof
   const isReportDue = fresh !== undefined && sentAt - fresh.answeredAt >= timeoutMs * reportFraction
-  const reported = isReportDue ? fresh : proof.reported
+  const reportedRequest = isReportDue ? fresh : proof.reportedRequest
   return {
-    heardSince: committed && reported ? Math.max(heardSince, reported.sentAt) : heardSince,
-    reported,
+    heardSince: isCommitted && reportedRequest ? Math.max(heardSince, reportedRequest.sentAt) : heardSince,
+    reportedRequest,
     fresh: isReportDue || !fresh ? { sentAt, answeredAt } : fresh,
   }
 }

@@ -8,7 +8,7 @@ export interface RequestCallback<T> {
 
 export interface SessionRequest<T> {
   /** A description for messages, such as `create /a`. */
-  readonly what: string
+  readonly label: string
   /** Whether an answer means that a quorum has committed a change. */
   readonly commits: boolean
   send(client: Client, callback: RequestCallback<T>): void
@@ -16,7 +16,7 @@ export interface SessionRequest<T> {
 
 /** A cheap read that keeps the session alive. */
 export const pingRequest: SessionRequest<void> = {
-  what: 'ask /',
+  label: 'ask /',
   commits: false,
   send: (client, callback) => client.exists('/', error => (error ? callback.failed(error) : callback.done())),
 }

@@ -179,31 +179,31 @@ export class ZookeeperSession {
    */
   detach(): void {
     this.#connection.end(
-      { is: 'closed' },
+      { kind: 'closed' },
       new ZookeeperConnectionLostError('The ZooKeeper session was closed here', false),
     )
   }
 
   /** Sends a read, and retries it on the next connection within the same time limit. */
-  async #read<T>(what: string, send: SessionRequest<T>['send']): Promise<T> {
+  async #read<T>(label: string, send: SessionRequest<T>['send']): Promise<T> {
     const { clock } = this.#connection
     const deadline = clock.monotonic() + this.#patience
     for (;;) {
       try {
-        return await this.#connection.ask({ what, commits: false, send }, deadline - clock.monotonic())
+        return await this.#connection.ask({ label, commits: false, send }, deadline - clock.monotonic())
       } catch (error) {
         if (
           !(error instanceof ZookeeperConnectionLostError) ||
           clock.monotonic() >= deadline ||
-          this.state.is === 'closed'
+          this.state.kind === 'closed'
         )
           throw error
       }
     }
   }
 
-  #change<T>(what: string, send: SessionRequest<T>['send'], timeoutMs = this.#patience): Promise<T> {
-    return this.#connection.ask({ what, commits: true, send }, timeoutMs)
+  #change<T>(label: string, send: SessionRequest<T>['send'], timeoutMs = this.#patience): Promise<T> {
+    return this.#connection.ask({ label, commits: true, send }, timeoutMs)
   }
 
   get #patience(): number {

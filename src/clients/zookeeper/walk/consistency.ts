@@ -17,30 +17,30 @@ const maxListedChangedZnodes = 1000
 /** A finished copy: the state at `zxid`, apart from the znodes in `unproven`. */
 export interface CopyResult {
   /** The zxid when the copy began. */
-  readonly first: bigint
+  readonly firstZxid: bigint
   readonly zxid: bigint
   readonly unproven: readonly ByteString[]
   /** The number of znodes that were deleted before their ACL was checked again. */
   readonly unchecked: number
 }
 
-/** `orphans` were removed from the copy, so they are unproven too. `last` is the zxid of the last answer. */
+/** `orphans` were removed from the copy, so they are unproven too. `lastZxid` is the zxid of the last answer. */
 export function toCopyConsistency(
-  { first, zxid, unproven }: CopyResult,
+  { firstZxid, zxid, unproven }: CopyResult,
   orphans: readonly ByteString[],
-  last: bigint,
+  lastZxid: bigint,
 ): CopyConsistency {
-  const changed = [...new Set([...unproven, ...orphans])]
-  if (changed.length === 0) return { claim: 'exact', zxid }
-  if (changed.length <= maxListedChangedZnodes) return { claim: 'except', zxid, changed }
-  return { claim: 'fuzzy', first, last, changed: changed.length }
+  const changedPaths = [...new Set([...unproven, ...orphans])]
+  if (changedPaths.length === 0) return { claim: 'exact', zxid }
+  if (changedPaths.length <= maxListedChangedZnodes) return { claim: 'except', zxid, changed: changedPaths }
+  return { claim: 'fuzzy', first: firstZxid, last: lastZxid, changed: changedPaths.length }
 }
 
 export class ConsistencyTracker {
   /** The zxids of the first and the last answer. */
   first = -1n
   last = -1n
-  readonly #changed = new Set<ByteString>()
+  readonly #changedPaths = new Set<ByteString>()
   #more = 0
 
   heard(zxid: bigint): void {
@@ -51,8 +51,8 @@ export class ConsistencyTracker {
 
   /** Records that this znode may have been different at `first`. */
   changed(path: ByteString): void {
-    if (this.#changed.size < maxListedChangedZnodes) this.#changed.add(path)
-    else if (!this.#changed.has(path)) this.#more++
+    if (this.#changedPaths.size < maxListedChangedZnodes) this.#changedPaths.add(path)
+    else if (!this.#changedPaths.has(path)) this.#more++
   }
 
   /**
@@ -62,7 +62,7 @@ export class ConsistencyTracker {
   get claim(): CopyConsistency {
     const { first, last } = this
     if (first === last) return { claim: 'exact', zxid: first }
-    if (this.#more === 0) return { claim: 'except', zxid: first, changed: [...this.#changed] }
-    return { claim: 'fuzzy', first, last, changed: this.#changed.size + this.#more }
+    if (this.#more === 0) return { claim: 'except', zxid: first, changed: [...this.#changedPaths] }
+    return { claim: 'fuzzy', first, last, changed: this.#changedPaths.size + this.#more }
   }
 }

@@ -11,13 +11,13 @@ const maxRecheckPasses = 4
 /** @throws UnreadableZnodesError, ZookeeperConnectionLostError, ZooKeeperError */
 export async function copyByRereading(client: BatchClient, copy: ZnodeCopy, signal: AbortSignal): Promise<CopyResult> {
   const { first, last } = await copy.read(client, ['/'])
-  if (first === last) return { first, zxid: last, unproven: [], unchecked: 0 }
+  if (first === last) return { firstZxid: first, zxid: last, unproven: [], unchecked: 0 }
   let zxid = last
   for (let pass = 1; ; pass++) {
     signal.throwIfAborted()
     const scan = await findChangedZnodes(client, copy)
     const unproven = [...scan.changed, ...scan.gone]
-    if (unproven.length === 0 || pass === maxRecheckPasses) return { first, zxid, unproven, unchecked: 0 }
+    if (unproven.length === 0 || pass === maxRecheckPasses) return { firstZxid: first, zxid, unproven, unchecked: 0 }
     for (const path of scan.gone) copy.remove(path)
     await copy.read(client, scan.changed)
     zxid = client.zxid

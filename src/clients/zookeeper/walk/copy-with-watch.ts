@@ -57,7 +57,7 @@ export function addRecursiveWatch(client: BatchClient): Promise<bigint | undefin
 interface Cut {
   readonly zxid: bigint
   /** The znodes that changed again before their state at that moment was read. */
-  readonly missed: ReadonlySet<ByteString>
+  readonly missedPaths: ReadonlySet<ByteString>
   readonly hasDcosctlZnode: boolean
 }
 
@@ -70,7 +70,7 @@ export class WatchedCopier {
   /** A score for each znode that is likely to change again soon. */
   readonly #heat = new Map<ByteString, number>()
   /** Znodes that a cut has missed. They may be deleted and created again all the time, as locks are. */
-  readonly #elusive = new Set<ByteString>()
+  readonly #missedPaths = new Set<ByteString>()
   /** Znodes that must be read again, though the log may not have them. */
   #stale = new Set<ByteString>()
 
@@ -83,19 +83,19 @@ export class WatchedCopier {
   }
 
   /**
-   * Fills the copy. `first` is the result of `addRecursiveWatch`.
+   * Fills the copy. `firstZxid` is the result of `addRecursiveWatch`.
    * @throws UnreadableZnodesError, ZookeeperConnectionLostError, ZooKeeperError
    */
-  async run(first: bigint): Promise<CopyResult> {
+  async run(firstZxid: bigint): Promise<CopyResult> {
     this.#client.onWatchEvent = (type, path) => this.#log.record(type, path)
     try {
       await this.#copy.read(this.#client, ['/'], { hasMultiRead: true })
       for (let auditCount = 1; ; auditCount++) {
         const cut = await this.#findCut()
-        if (cut.zxid === first) return { first, zxid: first, unproven: [...cut.missed], unchecked: 0 }
+        if (cut.zxid === firstZxid) return { firstZxid, zxid: firstZxid, unproven: [...cut.missedPaths], unchecked: 0 }
         const { suspects, unchecked } = await this.#audit(cut)
         if (suspects.length === 0 || auditCount === maxAudits)
-          return { first, zxid: cut.zxid, unproven: [...cut.missed, ...suspects], unchecked }
+          return { firstZxid, zxid: cut.zxid, unproven: [...cut.missedPaths, ...suspects], unchecked }
         // This lists their children too, and so fails if one of them is hidden from us.
         await this.#copy.read(this.#client, suspects)
         for (const path of suspects) this.#stale.add(path)
@@ -111,14 +111,14 @@ export class WatchedCopier {
     for (let round = 1; ; round++) {
       await this.#catchUp()
       const cut = await this.#tryCut()
-      this.#stale = new Set(cut.missed)
-      for (const path of cut.missed) {
+      this.#stale = new Set(cut.missedPaths)
+      for (const path of cut.missedPaths) {
         if (!this.#copy.has(path) && sequentialName.test(path)) continue
-        this.#elusive.add(path)
+        this.#missedPaths.add(path)
         this.#warm(path, this.#limits.maxZnodesAtOnce)
       }
       const isLate = round >= maxRounds || (round >= minRounds && performance.now() > deadline)
-      if (cut.missed.size === 0 || isLate) return cut
+      if (cut.missedPaths.size === 0 || isLate) return cut
     }
   }
 
@@ -141,7 +141,7 @@ export class WatchedCopier {
     for (const [path, { isGone, dataChanges, childChanges }] of changes) {
       if (isGone) {
         this.#copy.remove(path)
-        if (!this.#elusive.has(path)) this.#heat.delete(path)
+        if (!this.#missedPaths.has(path)) this.#heat.delete(path)
         unreadPaths.delete(path)
         continue
       }
@@ -162,24 +162,24 @@ export class WatchedCopier {
     const reading = readZnodesAtOnce(this.#client, paths, () => this.#log.take())
     // multiRead gives no ACLs. These requests leave in the same packet, so a write rarely comes between.
     const aclsOfElusive = paths.map(path =>
-      this.#elusive.has(path) ? readAclIfVisible(this.#client, path) : undefined,
+      this.#missedPaths.has(path) ? readAclIfVisible(this.#client, path) : undefined,
     )
     const [{ zxid, znodes, atAnswer }, [, ...acls]] = await Promise.all([reading, Promise.all(aclsOfElusive)])
-    const missed = this.#applyDeletions(atAnswer)
+    const missedPaths = this.#applyDeletions(atAnswer)
     const [dcosctlZnode, ...busyZnodes] = znodes
     for (const [index, znode] of busyZnodes.entries()) {
-      if (znode.error === 0 && this.#putWithKnownAcl(znode, acls[index])) missed.delete(znode.path)
-      else if (this.#copy.has(znode.path)) missed.add(znode.path)
+      if (znode.error === 0 && this.#putWithKnownAcl(znode, acls[index])) missedPaths.delete(znode.path)
+      else if (this.#copy.has(znode.path)) missedPaths.add(znode.path)
     }
-    await this.#copy.read(this.#client, [...missed], {
+    await this.#copy.read(this.#client, [...missedPaths], {
       isShallow: true,
       onZnode: ({ path, stat }) => {
         // setACL fires no event, so it could lie between the cut and this answer.
         const isAclOld = readAclVersion(stat) === 0 || hasSameAcl(this.#copy.get(path), stat)
-        if (isAclOld && !this.#log.changes.has(path)) missed.delete(path)
+        if (isAclOld && !this.#log.changes.has(path)) missedPaths.delete(path)
       },
     })
-    return { zxid, missed, hasDcosctlZnode: dcosctlZnode?.error !== zookeeperErrorCodes.noNode }
+    return { zxid, missedPaths, hasDcosctlZnode: dcosctlZnode?.error !== zookeeperErrorCodes.noNode }
   }
 
   /** Returns false if neither the copy nor `justRead` has the ACL that belongs to this stat. */
@@ -201,7 +201,7 @@ export class WatchedCopier {
     for (const path of new Set([...hottestPaths, ...this.#log.changes.keys()])) {
       if (chosenPaths.length === this.#limits.maxZnodesAtOnce || responseRoom <= 0) break
       const requestBytes = requestBytesPerZnode + this.#client.chroot.length + path.length
-      if (!(this.#copy.has(path) || this.#elusive.has(path)) || requestBytes > requestRoom) continue
+      if (!(this.#copy.has(path) || this.#missedPaths.has(path)) || requestBytes > requestRoom) continue
       chosenPaths.push(path)
       requestRoom -= requestBytes
       responseRoom -= this.#copy.getDataBytes(path)
@@ -210,15 +210,15 @@ export class WatchedCopier {
   }
 
   /** Finds the znodes whose stat the events do not explain: their ACL was set, or they have children hidden from us. */
-  async #audit({ missed, hasDcosctlZnode }: Cut) {
+  async #audit({ missedPaths, hasDcosctlZnode }: Cut) {
     const { changed, gone, unchecked } = await findChangedZnodes(this.#client, this.#copy, {
-      expected: this.#log.changes,
+      knownChanges: this.#log.changes,
       hasMultiRead: true,
     })
-    const parentsOfMissed = new Set([...missed].map(getParentZnodePath))
+    const parentsOfMissed = new Set([...missedPaths].map(getParentZnodePath))
     const miscounted = this.#copy.findWrongChildCounts(Number(hasDcosctlZnode))
     const suspects = new Set([...changed, ...gone, ...miscounted.filter(path => !parentsOfMissed.has(path))])
-    return { suspects: [...suspects].filter(path => !missed.has(path)), unchecked }
+    return { suspects: [...suspects].filter(path => !missedPaths.has(path)), unchecked }
   }
 }
 
@@ -232,6 +232,6 @@ async function readAclIfVisible(client: BatchClient, path: ByteString): Promise<
   const body = await client.call(opCodes.getAcl, 'getAcl', writer => writer.string(path)).catch(() => undefined)
   if (!body) return undefined
   const acl = readAcl(body)
-  const stat = body.bytes.subarray(body.at, body.end)
+  const stat = body.bytes.subarray(body.pos, body.end)
   return hasMaskedAclPasswordDigest(acl) ? undefined : { acl, czxid: readCzxid(stat), aversion: readAclVersion(stat) }
 }

@@ -17,7 +17,7 @@ export interface ZnodeApiDump extends ZnodeTotals {
   readonly claim: CopyConsistency
   readonly method: 'watch' | 'reread'
   /** The number of znodes that were deleted so soon after the zxid that their ACL could not be checked again. */
-  readonly unchecked: number
+  readonly uncheckedCount: number
   readonly largest: LargestZnode
   /** Streams the copy. It can be called only once. */
   bytes(): AsyncGenerator<Uint8Array>
@@ -57,7 +57,7 @@ export async function dumpAllZnodesThroughApi(
         )
       const claim = toCopyConsistency(result, copy.removeOrphans(), client.zxid)
       const { totals, largest } = copy.summarize()
-      const facts = { claim, method: mayWatch ? 'watch' : 'reread', unchecked: result.unchecked, largest } as const
+      const facts = { claim, method: mayWatch ? 'watch' : 'reread', uncheckedCount: result.unchecked, largest } as const
       return toDump({ ...facts, ...totals }, client.chroot, copy.takeLines())
     } catch (error) {
       copy.discard()
@@ -79,7 +79,7 @@ const toDump = (facts: DumpFacts, chroot: ByteString, lines: AsyncIterable<Uint8
 
 /** Formats the first line of the copy, like that of `inspect`. */
 const formatHeaderLine = (
-  { claim, znodes, dataBytes, ephemerals, method, unchecked }: DumpFacts,
+  { claim, znodes, dataBytes, ephemerals, method, uncheckedCount }: DumpFacts,
   chroot: ByteString,
 ): string =>
   JSON.stringify({
@@ -94,7 +94,7 @@ const formatHeaderLine = (
       : {}),
     way: 'api',
     method,
-    unchecked,
+    unchecked: uncheckedCount,
     leftOut: [dcosctlZnodePath],
     ofTheServer: chroot === '' ? [zookeeperSystemPath] : [],
     ...(chroot === '' ? {} : { chroot: znodeKeyToPath(chroot) }),

@@ -17,28 +17,28 @@ export interface ZnodeRecheckResult {
   /** The number of znodes that could not be checked, because they were deleted as expected. */
   readonly unchecked: number
   /** The zxid of the last answer. */
-  readonly last: bigint
+  readonly lastZxid: bigint
 }
 
 /** True if the stat differs from the copy's by exactly these changes. */
-export function isStatAsExpected(copied: CopiedZnode, stat: Buffer, changes?: Readonly<ZnodeChanges>): boolean {
+export function isStatAsExpected(copiedZnode: CopiedZnode, stat: Buffer, changes?: Readonly<ZnodeChanges>): boolean {
   const now = apiResponseToZnode({ data: null, acl: [], stat })
   const { dataChanges = 0, childChanges = 0 } = changes ?? {}
-  const createdCount = now.cversion - copied.cversion
-  const deletedCount = createdCount - (now.children - copied.children)
+  const createdCount = now.cversion - copiedZnode.cversion
+  const deletedCount = createdCount - (now.children - copiedZnode.children)
   return (
-    now.czxid === copied.czxid &&
-    now.aversion === copied.aversion &&
-    ((now.version - copied.version) | 0) === dataChanges &&
+    now.czxid === copiedZnode.czxid &&
+    now.aversion === copiedZnode.aversion &&
+    ((now.version - copiedZnode.version) | 0) === dataChanges &&
     ((createdCount + deletedCount) | 0) === childChanges &&
-    (dataChanges > 0 || now.mzxid === copied.mzxid) &&
-    (childChanges > 0 || now.pzxid === copied.pzxid)
+    (dataChanges > 0 || now.mzxid === copiedZnode.mzxid) &&
+    (childChanges > 0 || now.pzxid === copiedZnode.pzxid)
   )
 }
 
 interface RecheckOptions {
   /** Changes that do not count. They may grow meanwhile, and are consulted at each answer. */
-  readonly expected?: ChangesByPath
+  readonly knownChanges?: ChangesByPath
   /** True if the server is known to be 3.6 or later. */
   readonly hasMultiRead?: boolean
 }
@@ -55,13 +55,13 @@ const maxPendingZnodes = 2000
 export async function findChangedZnodes(
   client: BatchClient,
   copy: ZnodeCopy,
-  { expected = new Map(), hasMultiRead = false }: RecheckOptions = {},
+  { knownChanges = new Map(), hasMultiRead = false }: RecheckOptions = {},
 ): Promise<ZnodeRecheckResult> {
   await client.sync()
   const changed: ByteString[] = []
   const gone: ByteString[] = []
   let unchecked = 0
-  let last = 0n
+  let lastZxid = 0n
   let pendingCount = 0
   const paths = copy.paths()
   const queue = new ZnodeReadQueue(client)
@@ -69,8 +69,8 @@ export async function findChangedZnodes(
   const { promise, resolve, reject } = Promise.withResolvers<void>()
   const compare = ({ path, error, stat }: Omit<ReadZnode, 'data'>, zxid: bigint) => {
     pendingCount--
-    if (zxid > last) last = zxid
-    const changes = expected.get(path)
+    if (zxid > lastZxid) lastZxid = zxid
+    const changes = knownChanges.get(path)
     if (error !== 0 && error !== zookeeperErrorCodes.noNode && error !== zookeeperErrorCodes.noAuth)
       return reject(toZookeeperError(error, `exists ${path} on ${client.to}`, client.why ?? ''))
     const copiedZnode = copy.get(path)
@@ -83,7 +83,7 @@ export async function findChangedZnodes(
     const dataBytes = copy.getDataBytes(path)
     if (hasMultiRead && dataBytes <= maxRereadBytes) return queue.add(path, dataBytes, compare)
     client.askPath(opCodes.exists, path, (error, body, zxid) =>
-      compare({ path, error, stat: body.bytes.subarray(body.at, body.at + statBytes) }, zxid),
+      compare({ path, error, stat: body.bytes.subarray(body.pos, body.pos + statBytes) }, zxid),
     )
   }
   const goOn = () => {
@@ -97,5 +97,5 @@ export async function findChangedZnodes(
     if (!hasMore && client.outstanding === 0) resolve()
   }
   await client.pumpRequests(goOn, promise)
-  return { changed, gone, unchecked, last }
+  return { changed, gone, unchecked, lastZxid }
 }

@@ -9,19 +9,19 @@ interface ChildList {
   readonly bytes: Buffer
   /** Where each name's length field begins, and where the last name ends. */
   readonly offsets: Uint32Array
-  left: number
+  remainingCount: number
 }
 
 const lengthBytes = 4
 
 export class PathStack {
   readonly #entries: (ByteString | ChildList)[]
-  readonly #wanted: ((path: ByteString) => boolean) | undefined
+  readonly #isWanted: ((path: ByteString) => boolean) | undefined
 
   /** `isWanted` filters children, but not the paths that are given or pushed. */
   constructor(paths: readonly ByteString[], isWanted: ((path: ByteString) => boolean) | undefined) {
     this.#entries = [...paths]
-    this.#wanted = isWanted
+    this.#isWanted = isWanted
   }
 
   get isEmpty(): boolean {
@@ -37,22 +37,22 @@ export class PathStack {
     const count = reader.int()
     if (count <= 0) return
     if (count > reader.left) throw new ZookeeperProtocolError(`${count} children of ${parent} in ${reader.left} bytes`)
-    const start = reader.at
+    const start = reader.pos
     const offsets = new Uint32Array(count + 1)
     for (let index = 1; index <= count; index++) offsets[index] = reader.text().end - start
-    const bytes = Buffer.from(reader.bytes.subarray(start, reader.at))
-    this.#entries.push({ prefix: parent === '/' ? '/' : `${parent}/`, bytes, offsets, left: count })
+    const bytes = Buffer.from(reader.bytes.subarray(start, reader.pos))
+    this.#entries.push({ prefix: parent === '/' ? '/' : `${parent}/`, bytes, offsets, remainingCount: count })
   }
 
   pop(): ByteString | undefined {
     for (;;) {
       const top = this.#entries.pop()
       if (typeof top !== 'object') return top
-      const index = --top.left
+      const index = --top.remainingCount
       if (index > 0) this.#entries.push(top)
       const name = top.bytes.toString('latin1', (top.offsets[index] ?? 0) + lengthBytes, top.offsets[index + 1])
       const path = `${top.prefix}${name}`
-      if (this.#wanted?.(path) ?? true) return path
+      if (this.#isWanted?.(path) ?? true) return path
     }
   }
 }

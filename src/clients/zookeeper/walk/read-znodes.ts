@@ -14,7 +14,7 @@ export interface BackedUpZnode {
   readonly data: Buffer | null
   readonly acl: readonly Acl[]
   readonly lifetime: 'persistent' | 'ephemeral' | 'container' | 'ttl'
-  readonly created: number
+  readonly createdCount: number
 }
 
 const hexNumberSchema = z.string().regex(/^0x[0-9a-f]{1,16}$/)
@@ -78,7 +78,7 @@ export async function parseZnodeApiDump(
         data: dataBase64 === null ? null : Buffer.from(dataBase64, 'base64'),
         acl: acl.map(({ perms, scheme, id }) => ({ perms, scheme: raw(scheme), id: raw(id) })),
         lifetime: BigInt(stat.ephemeralOwner) === 0n ? 'persistent' : 'ephemeral',
-        created: persisted.cversion,
+        createdCount: persisted.cversion,
       },
       stat,
     )
@@ -114,18 +114,18 @@ const maxLineBytes = 128 * 1024 * 1024
  */
 async function* linesOf(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
   let heldChunks: Uint8Array[] = []
-  let held = 0
+  let heldBytes = 0
   for await (const piece of bytes) {
     let lineStart = 0
     for (let lineEnd = piece.indexOf(10); lineEnd >= 0; lineEnd = piece.indexOf(10, lineStart)) {
       yield Buffer.concat([...heldChunks, piece.subarray(lineStart, lineEnd)]).toString('utf8')
       heldChunks = []
-      held = 0
+      heldBytes = 0
       lineStart = lineEnd + 1
     }
     if (lineStart < piece.length) heldChunks.push(piece.subarray(lineStart))
-    held += piece.length - lineStart
-    if (held > maxLineBytes) throw new DamagedZnodeDumpError(`a line is longer than ${maxLineBytes} bytes`)
+    heldBytes += piece.length - lineStart
+    if (heldBytes > maxLineBytes) throw new DamagedZnodeDumpError(`a line is longer than ${maxLineBytes} bytes`)
   }
   if (heldChunks.length > 0) throw new DamagedZnodeDumpError('its last line has no end: it was cut off')
 }

@@ -30,7 +30,7 @@ export interface WalkedZnode {
 
 export interface WalkOptions {
   /** Whether to read this path and everything below it. */
-  readonly wanted?: (path: ByteString) => boolean
+  readonly isWanted?: (path: ByteString) => boolean
   /** Reads only the given znodes, without their children, and without waiting for the server to catch up. */
   readonly isShallow?: boolean
   /** True if the server is known to be 3.6 or later. An older one hangs up on a multiRead. */
@@ -58,12 +58,12 @@ const refillDivisor = 4
 export async function walkZnodes(
   client: BatchClient,
   roots: ByteString | readonly ByteString[],
-  { wanted, isShallow = false, hasMultiRead = false, onZnode }: WalkOptions,
+  { isWanted, isShallow = false, hasMultiRead = false, onZnode }: WalkOptions,
 ): Promise<ZnodeWalkResult> {
   if (!isShallow) await client.sync()
   const bounds = new ConsistencyTracker()
   const unreadable: ByteString[] = []
-  const pendingPaths = new PathStack(typeof roots === 'string' ? [roots] : roots, wanted)
+  const pendingPaths = new PathStack(typeof roots === 'string' ? [roots] : roots, isWanted)
   const queue = new ZnodeReadQueue(client)
   const { promise, resolve, reject } = Promise.withResolvers<void>()
 
@@ -89,7 +89,7 @@ export async function walkZnodes(
       bounds.heard(zxid)
       if (error !== 0) return handleError('get', path, error)
       data = body.buffer()
-      stat = body.bytes.subarray(body.at, body.at + statBytes)
+      stat = body.bytes.subarray(body.pos, body.pos + statBytes)
       gotData(path, stat)
     })
     client.askPath(opCodes.getAcl, path, (error, body, zxid) => {
@@ -97,8 +97,8 @@ export async function walkZnodes(
       if (stat === undefined) return // The request for its data already failed.
       if (error !== 0) return handleError('getAcl', path, error)
       const acl = readAcl(body)
-      const later = body.bytes.subarray(body.end - statBytes, body.end)
-      if (!haveSameAcl(stat, later)) {
+      const laterStat = body.bytes.subarray(body.end - statBytes, body.end)
+      if (!haveSameAcl(stat, laterStat)) {
         bounds.changed(path)
         pendingPaths.push(path)
         return
@@ -114,16 +114,16 @@ export async function walkZnodes(
       if (error !== 0) return handleError('getAcl', path, error)
       const stat = body.bytes.subarray(body.end - statBytes, body.end)
       const acl = readAcl(body)
-      queue.add(path, readDataLength(stat), ({ error, data, stat: later }, zxid) => {
+      queue.add(path, readDataLength(stat), ({ error, data, stat: laterStat }, zxid) => {
         bounds.heard(zxid)
         if (error !== 0) return handleError('get', path, error)
-        if (!haveSameAcl(stat, later)) {
+        if (!haveSameAcl(stat, laterStat)) {
           bounds.changed(path)
           // Two requests in one packet leave a busy znode less time to change again.
           return readInTwoRequests(path)
         }
-        gotData(path, later)
-        onZnode({ path, data, acl, stat: later })
+        gotData(path, laterStat)
+        onZnode({ path, data, acl, stat: laterStat })
       })
     })
   }
@@ -136,7 +136,7 @@ export async function walkZnodes(
       bounds.heard(zxid)
       if (error !== 0) return handleError('children', path, error)
       pendingPaths.pushChildren(path, body)
-      if (hasZnodeChangedAfterZxid(body.bytes.subarray(body.at, body.at + statBytes), bounds.first))
+      if (hasZnodeChangedAfterZxid(body.bytes.subarray(body.pos, body.pos + statBytes), bounds.first))
         bounds.changed(path)
     }
 

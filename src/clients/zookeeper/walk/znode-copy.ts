@@ -89,12 +89,12 @@ export class ZnodeCopy {
   async read(
     client: BatchClient,
     paths: readonly ByteString[],
-    { onZnode, ...options }: Partial<Omit<WalkOptions, 'wanted'>> = {},
+    { onZnode, ...options }: Partial<Omit<WalkOptions, 'isWanted'>> = {},
   ): Promise<ConsistencyTracker> {
     const maskedPaths: ByteString[] = []
     const { bounds, unreadable } = await walkZnodes(client, paths, {
       ...options,
-      wanted: path => path !== dcosctlZnodePath && !this.has(path),
+      isWanted: path => path !== dcosctlZnodePath && !this.has(path),
       onZnode: znode => {
         if (hasMaskedAclPasswordDigest(znode.acl)) maskedPaths.push(znode.path)
         onZnode?.(znode)

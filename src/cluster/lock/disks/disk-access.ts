@@ -27,14 +27,14 @@ export interface MasterDiskLockState {
   /** The highest fencing token that the node remembers. */
   readonly token: number
   /** Runs that have released the lock. */
-  readonly released: readonly string[]
+  readonly releasedRuns: readonly string[]
   readonly claim: DiskLockWithAge | undefined
 }
 
 export interface DiskLockStateOfAllMasters {
   readonly masters: number
   readonly asked: readonly MasterDiskLockState[]
-  readonly unasked: readonly { readonly master: NodeName; readonly why: string }[]
+  readonly failures: readonly { readonly master: NodeName; readonly reason: string }[]
 }
 
 /**
@@ -105,7 +105,7 @@ async function queryDisks(
     asked: results.flatMap(({ master, said: output }) =>
       output === undefined ? [] : [parseDiskState(master, output)],
     ),
-    unasked: results.flatMap(({ master, why }) => (why === undefined ? [] : [{ master, why }])),
+    failures: results.flatMap(({ master, why }) => (why === undefined ? [] : [{ master, reason: why }])),
   }
 }
 
@@ -117,7 +117,7 @@ async function runLockScript(
 ): Promise<string> {
   const host = await hosts.host(master)
   const output = await runScriptOrThrow(host, 'asking for the claim', script, {
-    as: 'root',
+    runAs: 'root',
     variables: { base: dcosctlDataDirOnNode, ...variables },
     timeoutMs,
   })
@@ -132,7 +132,7 @@ function parseDiskState(master: NodeName, output: string): MasterDiskLockState {
   return {
     master,
     token: Number(values('token')[0]) || 0,
-    released: values('released'),
+    releasedRuns: values('released'),
     // Use the absolute age, since the clock may have been set back.
     claim:
       text === undefined

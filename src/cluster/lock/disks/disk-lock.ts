@@ -29,7 +29,7 @@ export interface DiskLockOptions {
   readonly run: string
   readonly who: DiskLockRecord['who']
   /** The fencing token from ZooKeeper, if it could be read. The new token must be higher. */
-  readonly above?: number
+  readonly tokenFloor?: number
 }
 
 export interface NewDiskLockOptions extends DiskLockOptions {
@@ -38,7 +38,7 @@ export interface NewDiskLockOptions extends DiskLockOptions {
   readonly cluster: string
   readonly now: () => Date
   /** `reachable` means that the operator has accepted fewer than a majority. Only for read-only runs. */
-  readonly enough?: 'majority' | 'reachable'
+  readonly quorum?: 'majority' | 'reachable'
 }
 
 interface HeldDiskLock extends HeldLock {
@@ -56,18 +56,18 @@ const maxBackoffMs = 600
  * can't be read
  */
 export async function acquireDiskLock(ctx: DiskLockContext, options: NewDiskLockOptions): Promise<HeldDiskLock> {
-  const { run, kind, runbook, cluster, who, now, above = 0, enough = 'majority' } = options
-  const since = now().toISOString()
+  const { run, kind, runbook, cluster, who, now, tokenFloor = 0, quorum = 'majority' } = options
+  const lockedAt = now().toISOString()
   for (let attempt = 1; ; attempt++) {
     const disks = await readDiskLocks(ctx)
-    const neededCount = countRequiredDisks(disks, enough)
+    const neededCount = countRequiredDisks(disks, quorum)
     const otherLocks = listValidDiskLocks(disks).filter(({ node }) => node.run !== run)
     if (otherLocks.some(({ node }) => node.state !== 'taking')) throw lockedOnDisksError(otherLocks)
     if (attempt > maxAttempts) throw new LockRaceError(otherLocks, disks)
-    const highestToken = Math.max(getHighestFencingTokenOnDisks(disks), above)
+    const highestToken = Math.max(getHighestFencingTokenOnDisks(disks), tokenFloor)
     // A read-only run does not lock out others, so it needs no new token.
     const token = kind === 'changing' ? highestToken + 1 : Math.max(highestToken, 1)
-    const node = { format: 1, cluster, run, runbook, kind, who, since, state: 'taking', token } as const
+    const node = { format: 1, cluster, run, runbook, kind, who, since: lockedAt, state: 'taking', token } as const
     const freeDisks = disks.asked.filter(({ master }) => !otherLocks.some(otherLock => otherLock.master === master))
     const heldLock = freeDisks.length >= neededCount ? await writeLock(ctx, freeDisks, node, neededCount) : undefined
     if (heldLock) return heldLock
@@ -79,7 +79,7 @@ export async function acquireDiskLock(ctx: DiskLockContext, options: NewDiskLock
  * Returns how many masters' disks must hold the lock.
  * @throws NoMajorityError if too few masters answer
  */
-function countRequiredDisks(disks: DiskLockStateOfAllMasters, enough: NewDiskLockOptions['enough']): number {
+function countRequiredDisks(disks: DiskLockStateOfAllMasters, enough: NewDiskLockOptions['quorum']): number {
   if (enough === 'reachable' && disks.asked.length > 0) return disks.asked.length
   const majority = getQuorumSize(disks.masters)
   if (disks.asked.length < majority) throw new NoMajorityError(disks)
@@ -151,7 +151,7 @@ function assertNotActive(claims: ReturnType<typeof listValidDiskLocks>): void {
 
 async function takeOver(
   ctx: DiskLockContext,
-  { run, who, above = 0 }: DiskLockOptions,
+  { run, who, tokenFloor = 0 }: DiskLockOptions,
   checkLocks: (ownLocks: ReturnType<typeof listValidDiskLocks>) => void,
 ): Promise<HeldLock> {
   const disks = await readDiskLocks(ctx)
@@ -162,11 +162,11 @@ async function takeOver(
   checkLocks(ownClaims)
   const newestClaim = ownClaims.toSorted((a, b) => b.node.token - a.node.token)[0]
   if (!newestClaim)
-    throw disks.unasked.length > 0 && disks.asked.length < getQuorumSize(disks.masters)
+    throw disks.failures.length > 0 && disks.asked.length < getQuorumSize(disks.masters)
       ? new NoMajorityError(disks)
       : new LockNotHeldError(run)
   const neededCount = countRequiredDisks(disks, 'majority')
-  const token = Math.max(getHighestFencingTokenOnDisks(disks), above) + 1
+  const token = Math.max(getHighestFencingTokenOnDisks(disks), tokenFloor) + 1
   const node: DiskLockRecord = { ...newestClaim.node, who, state: 'running', token }
   const text = serializeDiskLock(node)
   const disksAfter = await changeDiskLocks(
@@ -226,7 +226,7 @@ function createHeldLock(ctx: DiskLockContext, initialRecord: DiskLockRecord, nee
   const { hold, stop } = keepDiskLockAlive({ ctx, run, token, text: serializeDiskLock(initialRecord), enough: needed })
 
   const rewriteLock = async (to: string, released?: string): Promise<void> => {
-    if (hold.lost.aborted) throw hold.lost.reason
+    if (hold.lossSignal.aborted) throw hold.lossSignal.reason
     const from = serializeDiskLock(node)
     const disksAfter = await changeDiskLocks(
       ctx,
@@ -239,7 +239,7 @@ function createHeldLock(ctx: DiskLockContext, initialRecord: DiskLockRecord, nee
     )
     const writtenCount = disksAfter.asked.filter(({ claim }) => (claim?.text ?? '') === to).length
     if (writtenCount >= needed) return
-    const reasons = disksAfter.unasked.map(({ master, why }) => `${master}: ${why}`)
+    const reasons = disksAfter.failures.map(({ master, reason }) => `${master}: ${reason}`)
     const otherLock = listValidDiskLocks(disksAfter).find(({ node }) => node.run !== run)
     throw new LockLostError(
       otherLock

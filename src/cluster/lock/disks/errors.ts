@@ -48,9 +48,9 @@ export class LockRaceError extends DcosctlError {
 
 /** Too few masters answer to form a majority. */
 export class NoMajorityError extends DcosctlError {
-  constructor({ masters, asked, unasked }: DiskLockStateOfAllMasters) {
+  constructor({ masters, asked, failures }: DiskLockStateOfAllMasters) {
     super('REFUSED', {
-      what: `Only ${asked.length} of ${masters} masters can be reached, and the lock on their disks needs ${getQuorumSize(masters)}: ${formatNodeProblems(unasked.map(({ master, why }) => ({ node: master, message: `${master}: ${why}` })))}.`,
+      what: `Only ${asked.length} of ${masters} masters can be reached, and the lock on their disks needs ${getQuorumSize(masters)}: ${formatNodeProblems(failures.map(({ master, reason }) => ({ node: master, message: `${master}: ${reason}` })))}.`,
       state: 'Nothing was changed.',
       next: ['make another master reachable by SSH'],
     })

@@ -42,7 +42,7 @@ export function keepDiskLockAlive({ ctx, run, token, text, enough }: DiskLockKee
     const heldCount = filterDisksWithLock(disks, text).length
     if (heldCount >= enough) return true
     const otherDisks = disks.asked.filter(({ claim }) => claim?.text !== text)
-    if (heldCount + disks.unasked.length >= enough) return undefined
+    if (heldCount + disks.failures.length >= enough) return undefined
     const otherLock = otherDisks.find(({ claim }) => claim !== undefined)?.claim?.node
     const error = new LockLostError(
       otherLock
@@ -84,14 +84,14 @@ export function keepDiskLockAlive({ ctx, run, token, text, enough }: DiskLockKee
     stop,
     hold: {
       token,
-      lost: lossController.signal,
+      lossSignal: lossController.signal,
       async assertHeld() {
         const deadline = performance.now() + requestTimeoutMs
         for (;;) {
           const disks = await refreshDiskLocks(ctx, text)
           if (isOurs(disks)) return copyToOthers(disks)
           if (performance.now() > deadline) {
-            const reason = disks.unasked.map(({ master, why }) => `${master}: ${why}`).join('; ')
+            const reason = disks.failures.map(({ master, reason }) => `${master}: ${reason}`).join('; ')
             throw new LockLostError(`a majority of the masters can't be reached to check it: ${reason}`, run)
           }
           await pause(pollIntervalMs)

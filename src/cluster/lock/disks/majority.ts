@@ -13,7 +13,7 @@ export interface DiskLockOnMaster extends DiskLockWithAge {
  * lock or holding a read lock.
  */
 export function listValidDiskLocks({ asked }: DiskLockStateOfAllMasters): readonly DiskLockOnMaster[] {
-  const releasedRuns = new Set(asked.flatMap(disk => disk.released))
+  const releasedRuns = new Set(asked.flatMap(disk => disk.releasedRuns))
   return asked.flatMap(({ master, claim }) => (claim && !isDead(claim, releasedRuns) ? [{ master, ...claim }] : []))
 }
 

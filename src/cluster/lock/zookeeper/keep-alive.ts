@@ -84,9 +84,9 @@ export function keepZookeeperLockAlive({ session, clock, run, token, guard }: Lo
   }
   const ticker = setInterval(onTick, Math.max(10, session.timeoutMs * tickIntervalFraction))
   ticker.unref()
-  const unlisten = session.listen(({ is }) => {
-    if (is === 'expired') lose('the ZooKeeper session has expired')
-    if (is === 'closed') lose('the ZooKeeper session was closed')
+  const unlisten = session.listen(({ kind }) => {
+    if (kind === 'expired') lose('the ZooKeeper session has expired')
+    if (kind === 'closed') lose('the ZooKeeper session was closed')
   })
   function stop(): void {
     clearInterval(ticker)
@@ -97,7 +97,7 @@ export function keepZookeeperLockAlive({ session, clock, run, token, guard }: Lo
     stop,
     hold: {
       token,
-      lost: lost.signal,
+      lossSignal: lost.signal,
       async assertHeld() {
         for (;;) {
           try {

@@ -172,12 +172,12 @@ function createHeldLock(
       try {
         return await session.multi([stillDriver, ...changes])
       } catch (error) {
-        if (error instanceof ZookeeperConnectionLostError && !hold.lost.aborted) {
+        if (error instanceof ZookeeperConnectionLostError && !hold.lossSignal.aborted) {
           const state = await readLockState(session).catch(ignoreConnectionLost)
           if (state && isDone(state)) return
           continue
         }
-        if (hold.lost.aborted) throw hold.lost.reason
+        if (hold.lossSignal.aborted) throw hold.lossSignal.reason
         if (error instanceof BadVersionError) throw new LockLostError('another process has taken it', run, error)
         if (error instanceof NoNodeError) throw new LockLostError('it was removed, or its session ended', run, error)
         throw error

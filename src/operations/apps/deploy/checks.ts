@@ -77,12 +77,12 @@ async function readTraffic(balancer: HttpService, newTasks: Tasks, oldTasks: Tas
     tasks.map(task => findTaskServers(servers, task)).filter(taskServers => taskServers.length > 0)
   const oldServers = serversOf(oldTasks).flat()
   return {
-    says: balancer.says,
+    says: balancer.label,
     hasOld,
     /** True if this Marathon-LB serves either app. Each one serves only the app groups that it was started for. */
     knows: serversOf(newTasks).length + oldServers.length > 0,
-    up: serversOf(newTasks).filter(taskServers => taskServers.every(({ is }) => is === 'up')).length,
-    inUse: oldServers.filter(({ is }) => is !== 'out').length,
+    up: serversOf(newTasks).filter(taskServers => taskServers.every(({ state }) => state === 'up')).length,
+    inUse: oldServers.filter(({ state }) => state !== 'out').length,
     connections: oldServers.reduce((sum, { connections }) => sum + connections, 0),
   }
 }

@@ -56,17 +56,17 @@ function compare(
     instancesThen: getInstanceCount(kind, definition),
     needs: listAppPrerequisites(definition, settings, !liveApp),
   }
-  if (!liveApp) return { ...app, is: 'missing', fields: [], version: null, instancesNow: 0 }
+  if (!liveApp) return { ...app, status: 'missing', fields: [], version: null, instancesNow: 0 }
   if (liveApp.kind !== kind)
     throw refusedError(
       `${id} should be ${kind === 'app' ? 'an app' : 'a pod'}, but Marathon has ${liveApp.kind === 'app' ? 'an app' : 'a pod'} with this id.`,
       `remove or rename the ${liveApp.kind}, then make a new plan`,
     )
   const fields = diffDefinitionFields(kind, definition, liveApp.definition, settings)
-  const is = fields.length === 0 ? 'same' : 'differs'
+  const status = fields.length === 0 ? 'same' : 'differs'
   return {
     ...app,
-    is,
+    status,
     fields,
     version: getDefinitionVersion(liveApp.definition),
     instancesNow: getInstanceCount(kind, liveApp.definition),
@@ -77,7 +77,7 @@ const toSurplus = ({ kind, id, definition, dependsOn }: AppOrPod): ComparedApp =
   kind,
   id,
   dependsOn,
-  is: 'surplus',
+  status: 'surplus',
   fields: [],
   version: getDefinitionVersion(definition),
   needs: [],
@@ -134,7 +134,7 @@ function findGroupsGettingDefaultRole(
   const { role } = liveState.settings
   const haveIt = new Set(liveState.apps.filter(({ definition }) => definition.role === role).map(({ id }) => id))
   const getIt = apps.filter(({ id, definition }) => definition.role === role && !haveIt.has(id))
-  return new Set(getIt.flatMap(({ id }) => getAncestorGroupIds(id).slice(0, 1)).filter(top => top !== `/${role}`))
+  return new Set(getIt.flatMap(({ id }) => getAncestorGroupIds(id).slice(0, 1)).filter(topId => topId !== `/${role}`))
 }
 
 const maxRejectionsShown = 10
@@ -161,7 +161,7 @@ export function predictMarathonRejections(
       ids.has(id),
     ),
   ]
-  const breakingIssue = refusals.find(({ is }) => is === 'breaks')
+  const breakingIssue = refusals.find(({ kind }) => kind === 'breaks')
   if (breakingIssue) throw refusedError(`${breakingIssue.id}: ${breakingIssue.message}`, breakingIssue.advice)
   const notes = refusals.slice(0, maxRejectionsShown).map(({ id, message }) => `Expect ${id} to fail. ${message}`)
   return refusals.length > maxRejectionsShown

@@ -110,8 +110,8 @@ async function readState({ kind, id, source }: PutApp, ctx: ClusterContext) {
     findDeploymentsAffecting(marathon, kind, id),
     fetchMarathonSettingsForApp(marathon, id),
   ])
-  const differs = current ? diffDefinitionFields(kind, wanted, current, settings) : ['it is not there']
-  return { marathon, settings, wanted, current, differs, underWay }
+  const changedFields = current ? diffDefinitionFields(kind, wanted, current, settings) : ['it is not there']
+  return { marathon, settings, wanted, current, differs: changedFields, underWay }
 }
 
 /** Returns Marathon's version of a definition, which changes with every update. */

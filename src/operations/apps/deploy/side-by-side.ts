@@ -40,7 +40,7 @@ export interface TemporaryBlueGreenApp {
   readonly id: string
   readonly instances: number
   /** The version of the currently running app. */
-  readonly was: string
+  readonly oldVersion: string
 }
 
 /**
@@ -50,7 +50,7 @@ export interface TemporaryBlueGreenApp {
 export function buildTemporaryBlueGreenDefinition(
   desiredApp: AppDefinition,
   liveApp: AppDefinition,
-  { id, instances, was }: TemporaryBlueGreenApp,
+  { id, instances, oldVersion }: TemporaryBlueGreenApp,
 ): AppDefinition {
   const { portDefinitions, container, ...otherFields } = desiredApp
   const portLabels = getServicePorts(normalizeDefinition('app', liveApp)).map(({ number: port }, index) => [
@@ -60,7 +60,7 @@ export function buildTemporaryBlueGreenDefinition(
   const labels = {
     ...Object.fromEntries(portLabels),
     ...(isObject(otherFields.labels) ? otherFields.labels : {}),
-    [blueGreenReplacedVersionLabel]: was,
+    [blueGreenReplacedVersionLabel]: oldVersion,
   }
   return {
     ...otherFields,

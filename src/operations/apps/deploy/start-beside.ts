@@ -58,6 +58,6 @@ async function readState({ id, beside, instances, was, source }: ActionOf<'start
   ])
   if (!old) throw new OperationError(`${beside} is not there any more`)
   const normalized = normalizeDefinition('app', definition, settings)
-  const wanted = buildTemporaryBlueGreenDefinition(normalized, old, { id, instances, was })
-  return { marathon, settings, old, current, underWay, wanted }
+  const desiredSpec = buildTemporaryBlueGreenDefinition(normalized, old, { id, instances, oldVersion: was })
+  return { marathon, settings, old, current, underWay, wanted: desiredSpec }
 }

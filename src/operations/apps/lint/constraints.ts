@@ -7,7 +7,7 @@ import { hasTemplatePlaceholder } from './rule.ts'
 import type { PlacementConstraint } from './workload.ts'
 
 /** A constraint without its location in the definition. */
-export type ConstraintWithoutLocation = Omit<PlacementConstraint, 'at'>
+export type ConstraintWithoutLocation = Omit<PlacementConstraint, 'source'>
 
 /**
  * Returns a predicate that tells whether one instance may run on an agent. A regex that takes too long matches no

@@ -9,13 +9,13 @@ export interface LintFix {
   readonly name?: string
   readonly value?: unknown
   /** True if the fix quotes the value exactly as it is written, so that 1.10 becomes "1.10", not "1.1". */
-  readonly quoted?: true
+  readonly isQuoted?: true
 }
 
 /** Returns the fixed file, or undefined if a fix would change anything else, as happens with YAML anchors. */
 export function applyLintFixes(source: DefinitionFile, fixes: readonly LintFix[]): DefinitionFile | undefined {
   const { file, text, encoding } = source
-  const resolvedFixes = fixes.map(fix => (fix.quoted ? { ...fix, value: getLiteralAt(source, fix.path) } : fix))
+  const resolvedFixes = fixes.map(fix => (fix.isQuoted ? { ...fix, value: getLiteralAt(source, fix.path) } : fix))
   const edits = resolvedFixes.flatMap(({ path, name, value }) => {
     const nameRange = source.nameRangeOf(path)
     const valueRange = source.rangeOf(path)

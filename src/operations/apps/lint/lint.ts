@@ -83,7 +83,7 @@ export function lintDefinitions(
   const add = (
     app: string,
     { id: rule, severity }: LintRuleInfo,
-    { at, message, suggestion, fixes: ownFixes = [] }: LintProblem,
+    { field, message, suggestion, fixes: ownFixes = [] }: LintProblem,
   ) => {
     if (exceptions.allow(rule, app)) return
     findings.push({
@@ -91,8 +91,8 @@ export function lintDefinitions(
       severity,
       app,
       file: source.file,
-      line: source.lineOf(at.path),
-      path: formatValuePath(at.path),
+      line: source.lineOf(field.path),
+      path: formatValuePath(field.path),
       message,
       suggestion,
     })
@@ -102,7 +102,7 @@ export function lintDefinitions(
   }
   for (const objection of findMarathonValidationIssues(definitions, cluster)) {
     const lintProblem = validationIssueToLintProblem(objection, cluster)
-    if (lintProblem) add(objection.of.id, ...lintProblem)
+    if (lintProblem) add(objection.owner.id, ...lintProblem)
   }
   // One at a time: together they would take more memory than the file.
   for (const workload of workloads.values().map(normalizeAppOrPod))

@@ -13,7 +13,7 @@ import { type FoundDefinition, readGroupSettings, toDefinitionWithAbsoluteIds } 
 import { hasTemplatePlaceholder, type LiveMarathonAndAgents } from './rule.ts'
 
 export interface LocatedValidationIssue extends DefinitionIssue {
-  readonly of: FoundDefinition
+  readonly owner: FoundDefinition
   readonly at: DefinitionValueWithPath
 }
 
@@ -89,7 +89,7 @@ function undecidedFields({ top, group }: FoundDefinition, objections: readonly D
     .filter(({ path }) => hasTemplatePlaceholder(top.at(...path).text ?? ''))
     .map(({ path }) => path.join('.'))
   return new Set([
-    ...fieldsByPlaceholder.flatMap(([pattern, fields]) => (places.some(place => pattern.test(place)) ? fields : [])),
+    ...fieldsByPlaceholder.flatMap(([pattern, fields]) => (places.some(path => pattern.test(path)) ? fields : [])),
     ...(hasTemplatePlaceholder(group ?? '') ? ['dependencies'] : []),
   ])
 }
@@ -99,26 +99,26 @@ function undecidedFields({ top, group }: FoundDefinition, objections: readonly D
  * that only follow from a wrongly typed value.
  */
 function locateObjections(
-  of: FoundDefinition,
+  owner: FoundDefinition,
   objections: readonly DefinitionIssue[],
 ): readonly LocatedValidationIssue[] {
   const fieldOf = ({ path }: DefinitionIssue) => path.slice(0, path[0] === 'containers' ? 3 : 2).join('/')
-  const badFields = new Set(objections.filter(({ is }) => is === 'malformed').map(fieldOf))
-  const openFields = undecidedFields(of, objections)
+  const badFields = new Set(objections.filter(({ kind }) => kind === 'malformed').map(fieldOf))
+  const openFields = undecidedFields(owner, objections)
   const isConsequence = (issue: DefinitionIssue) =>
-    !['malformed', 'unknown', 'breaks'].includes(issue.is) &&
+    !['malformed', 'unknown', 'breaks'].includes(issue.kind) &&
     (badFields.has(fieldOf(issue)) || openFields.has(String(issue.path[0] ?? '')))
-  const isFilledIn = ({ is, at, path, reason }: LocatedValidationIssue) => {
+  const isFilledIn = ({ kind, at, path, reason }: LocatedValidationIssue) => {
     // This one has a rule of its own: people expect Mesos to fill in a URI, as the shell does a command.
     if (reason === invalidUriReason) return false
     const parts = path.includes('constraints') ? [...at.items, at.at('operator'), at.at('value')] : []
-    const role = path.includes('acceptedResourceRoles') ? [of.top.at('role')] : []
+    const role = path.includes('acceptedResourceRoles') ? [owner.top.at('role')] : []
     return (
-      is !== 'unknown' &&
-      [at, of.top.at(...path.slice(0, -1)), ...parts, ...role].some(({ text }) => hasTemplatePlaceholder(text ?? ''))
+      kind !== 'unknown' &&
+      [at, owner.top.at(...path.slice(0, -1)), ...parts, ...role].some(({ text }) => hasTemplatePlaceholder(text ?? ''))
     )
   }
   return objections
-    .map(objection => ({ ...objection, of, at: of.top.at(...objection.path) }))
+    .map(objection => ({ ...objection, owner, at: owner.top.at(...objection.path) }))
     .filter(issue => !isConsequence(issue) && !isFilledIn(issue))
 }

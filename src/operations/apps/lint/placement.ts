@@ -12,7 +12,7 @@ export const resourceNames = ['cpus', 'mem', 'disk', 'gpus'] as const satisfies 
 interface Candidate {
   readonly agent: AgentCapacity
   /** The agent's resources that the app may use, whether or not they are in use now. */
-  readonly room: AgentResourceAmounts
+  readonly capacity: AgentResourceAmounts
 }
 
 interface Requirements {
@@ -38,7 +38,7 @@ export const findAgentsMatchingConstraints = (
 
 /** Returns the agents that satisfy the constraints and are large enough for one instance. */
 export const findAgentsThatFitOneInstance = (workload: NormalizedAppOrPod, cluster: LiveMarathonAndAgents) =>
-  largeEnough({ ...getRequirements(workload, cluster), needs: sumResourceRequests(workload) }, cluster.agents)
+  largeEnough({ ...getRequirements(workload, cluster), demand: sumResourceRequests(workload) }, cluster.agents)
 
 /**
  * The size limits of the agent lookup caches. A candidate agent takes 8 bytes in each cached list, plus about 100 bytes
@@ -49,8 +49,8 @@ const maxCachedCapacities = 300_000
 
 const largeEnough = memoizePerAgentList(
   maxCachedCandidates,
-  ({ needs, ...requirements }: Requirements & { readonly needs: AgentResourceAmounts }, agents) =>
-    allowed(requirements, agents).filter(({ room }) => hasEnoughResources(room, needs)),
+  ({ demand, ...requirements }: Requirements & { readonly demand: AgentResourceAmounts }, agents) =>
+    allowed(requirements, agents).filter(({ capacity }) => hasEnoughResources(capacity, demand)),
 )
 
 const allowed = memoizePerAgentList(maxCachedCandidates, ({ constraints, roles }: Requirements, agents) => {
@@ -59,7 +59,7 @@ const allowed = memoizePerAgentList(maxCachedCandidates, ({ constraints, roles }
 })
 
 const offering = memoizePerAgentList(maxCachedCapacities, (roles: readonly string[], agents) =>
-  agents.map((agent): Candidate => ({ agent, room: sumResourcesForRoles(agent, roles) })),
+  agents.map((agent): Candidate => ({ agent, capacity: sumResourcesForRoles(agent, roles) })),
 )
 
 /**
@@ -92,7 +92,7 @@ export function sumResourceRequests(workload: NormalizedAppOrPod): AgentResource
  * True if the available amount of a resource covers the need. Compares with a tolerance, because Mesos counts in
  * thousandths (apache/mesos src/common/values.cpp).
  */
-export const isEnoughResource = (available: number, need: number): boolean => need < available + 0.0005
+export const isEnoughResource = (available: number, demand: number): boolean => demand < available + 0.0005
 
 /**
  * True if the agent's resources cover all of the app's needs. An agent that offers no CPU can run nothing, whatever the

@@ -8,7 +8,7 @@ import type { LintFix } from './fix.ts'
 import type { NormalizedAppOrPod } from './workload.ts'
 
 export interface LintProblem {
-  readonly at: DefinitionValueWithPath
+  readonly field: DefinitionValueWithPath
   readonly message: string
   /** The suggested fix. It is printed after an arrow, so it has no full stop. */
   readonly suggestion: string
@@ -18,10 +18,10 @@ export interface LintProblem {
 
 /** Wraps one problem in a list, for rules that find one at a time. */
 export const singleLintProblem = (
-  at: DefinitionValueWithPath,
+  field: DefinitionValueWithPath,
   message: string,
   suggestion: string,
-): readonly LintProblem[] => [{ at, message, suggestion }]
+): readonly LintProblem[] => [{ field, message, suggestion }]
 
 /** The user-facing description of a lint rule. */
 export interface LintRuleInfo {

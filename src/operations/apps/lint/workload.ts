@@ -5,7 +5,7 @@ import type { AppPodOrGroupDefinition } from '../definitions.ts'
 
 export interface AppOrPodContainer {
   /** The container's definition. For an app, this is the whole app. */
-  readonly top: DefinitionValueWithPath
+  readonly root: DefinitionValueWithPath
   readonly image: DefinitionValueWithPath
   /** The memory limit in MB. */
   readonly memory: DefinitionValueWithPath
@@ -30,7 +30,7 @@ export interface NormalizedAppOrPod extends Omit<AppPodOrGroupDefinition, 'group
 
 /** A placement constraint: `["hostname", "UNIQUE"]` in an app, `{fieldName, operator, value}` in a pod. */
 export interface PlacementConstraint {
-  readonly at: DefinitionValueWithPath
+  readonly source: DefinitionValueWithPath
   readonly field: string
   readonly operator: string
   readonly value: string | undefined
@@ -41,68 +41,68 @@ export const normalizeAppOrPod = ({ kind, id, top }: AppPodOrGroupDefinition): N
 
 const isPersistent = (volume: DefinitionValueWithPath): boolean => volume.at('persistent').isThere
 
-function appToWorkload(top: DefinitionValueWithPath, id: string): NormalizedAppOrPod {
+function appToWorkload(root: DefinitionValueWithPath, id: string): NormalizedAppOrPod {
   const container: AppOrPodContainer = {
-    top,
-    image: top.at('container', 'docker', 'image'),
-    memory: top.at('mem'),
-    commands: [top.at('cmd'), ...top.at('args').items],
-    variables: top.at('env').fields,
-    artifacts: [...top.at('fetch').items.map(artifact => artifact.at('uri')), ...top.at('uris').items],
-    healthChecks: top.at('healthChecks').items,
+    root,
+    image: root.at('container', 'docker', 'image'),
+    memory: root.at('mem'),
+    commands: [root.at('cmd'), ...root.at('args').items],
+    variables: root.at('env').fields,
+    artifacts: [...root.at('fetch').items.map(artifact => artifact.at('uri')), ...root.at('uris').items],
+    healthChecks: root.at('healthChecks').items,
   }
-  const constraints = top.at('constraints').items.map(at => ({
-    at,
-    field: at.at(0).text ?? '',
-    operator: at.at(1).text ?? '',
-    value: at.at(2).text,
+  const constraints = root.at('constraints').items.map(source => ({
+    source,
+    field: source.at(0).text ?? '',
+    operator: source.at(1).text ?? '',
+    value: source.at(2).text,
   }))
   return {
     kind: 'app',
     id,
-    top,
+    top: root,
     constraints,
-    resources: [top],
+    resources: [root],
     containers: [container],
-    instances: top.at('instances'),
-    upgradeStrategy: top.at('upgradeStrategy'),
-    role: top.at('role'),
-    acceptedRoles: top.at('acceptedResourceRoles'),
-    persistentVolumes: top.at('container', 'volumes').items.filter(isPersistent),
+    instances: root.at('instances'),
+    upgradeStrategy: root.at('upgradeStrategy'),
+    role: root.at('role'),
+    acceptedRoles: root.at('acceptedResourceRoles'),
+    persistentVolumes: root.at('container', 'volumes').items.filter(isPersistent),
   }
 }
 
-function podToWorkload(top: DefinitionValueWithPath, id: string): NormalizedAppOrPod {
-  const containers = top.at('containers').items.map(
+function podToWorkload(root: DefinitionValueWithPath, id: string): NormalizedAppOrPod {
+  const containers = root.at('containers').items.map(
     (item): AppOrPodContainer => ({
-      top: item,
+      root: item,
       image: item.at('image', 'id'),
       memory: item.at('resources', 'mem'),
       commands: [item.at('exec', 'command', 'shell'), ...item.at('exec', 'command', 'argv').items],
-      variables: [...top.at('environment').fields, ...item.at('environment').fields],
+      variables: [...root.at('environment').fields, ...item.at('environment').fields],
       artifacts: item.at('artifacts').items.map(artifact => artifact.at('uri')),
       healthChecks: item.at('healthCheck').isThere ? [item.at('healthCheck')] : [],
     }),
   )
-  const scheduling = top.at('scheduling')
+  const scheduling = root.at('scheduling')
   const placement = scheduling.at('placement')
-  const constraints = placement.at('constraints').items.map(at => ({
-    at,
-    field: at.at('fieldName').text ?? '',
-    operator: at.at('operator').text ?? '',
-    value: at.at('value').text,
+  const constraints = placement.at('constraints').items.map(source => ({
+    source,
+    field: source.at('fieldName').text ?? '',
+    operator: source.at('operator').text ?? '',
+    value: source.at('value').text,
   }))
   return {
     kind: 'pod',
     id,
-    top,
+    top: root,
     constraints,
     containers,
-    instances: top.at('scaling', 'instances'),
+    instances: root.at('scaling', 'instances'),
     upgradeStrategy: scheduling.at('upgrade'),
-    role: top.at('role'),
+    role: root.at('role'),
     acceptedRoles: placement.at('acceptedResourceRoles'),
-    resources: containers.map(container => container.top.at('resources')),
-    persistentVolumes: top.at('volumes').items.filter(isPersistent),
+    resources: containers.map(container => container.root.at('resources')),
+    persistentVolumes: root.at('volumes').items.filter(isPersistent),
   }
 }

@@ -48,16 +48,16 @@ async function tryMember(
     (error: unknown) => ({ live: undefined, isDown: provesServiceDown(error) }),
   )
   // Nothing may keep a member down, unless other programs would serve less than its files hold.
-  const downAnyway = { is: 'left-out', why: 'it does not serve anyway' } as const
+  const downAnyway = { kind: 'left-out', reason: 'it does not serve anyway' } as const
   if (isDown && !programs) return downAnyway
   const timeoutSignal = AbortSignal.timeout(maxTrialMinutes * 60_000)
   const listChanges = (host: Host, folder: string) => prepareChanges(ctx, member, host, folder, signal)
   try {
-    const order = { node, live, listChanges, hasOtherPrograms: programs !== undefined, maxBytes }
+    const order = { node, liveState: live, listChanges, hasOtherPrograms: programs !== undefined, maxBytes }
     const result = await tryStart(ctx, order, AbortSignal.any([signal, timeoutSignal]))
-    return isDown && result.is === 'failed' && !result.losesData ? downAnyway : result
+    return isDown && result.kind === 'failed' && !result.losesData ? downAnyway : result
   } catch (error) {
-    if (timeoutSignal.aborted) return { is: 'left-out', why: `it took more than ${maxTrialMinutes} min` }
+    if (timeoutSignal.aborted) return { kind: 'left-out', reason: `it took more than ${maxTrialMinutes} min` }
     throw error
   }
 }
@@ -77,7 +77,7 @@ async function prepareChanges(
   if (archive) {
     const bytes = await loadArchive(ctx, archive, programs.to.version)
     await uploadInChunks(
-      [{ host: async () => host, as: 'root', path: `${folder}/archive` }],
+      [{ host: async () => host, runAs: 'root', path: `${folder}/archive` }],
       Readable.from([bytes]),
       signal,
     )
@@ -96,17 +96,17 @@ const mergeTexts = (texts: readonly (readonly [NodeName, string])[], format: (no
 export function judgeTrials(results: readonly (TrialResult & { readonly node: NodeName })[]): CheckVerdict {
   const wanted = 'servers that come back'
   const listWithReasons = (status: 'failed' | 'left-out') =>
-    results.flatMap(result => (result.is === status ? [[result.node, result.why] as const] : []))
-  const failed = listWithReasons('failed')
-  if (failed.length > 0)
+    results.flatMap(result => (result.kind === status ? [[result.node, result.reason] as const] : []))
+  const failures = listWithReasons('failed')
+  if (failures.length > 0)
     return {
       well: false,
-      saw: mergeTexts(failed, (nodes, reason) => `in a trial on ${nodes}, the server ${reason}`).join('; '),
+      saw: mergeTexts(failures, (nodes, reason) => `in a trial on ${nodes}, the server ${reason}`).join('; '),
       wanted,
       remedy: 'repair that while the servers still run; a resume tries again',
-      affected: failed.map(([node]) => node),
+      affected: failures.map(([node]) => node),
     }
-  const passedTrials = results.filter(result => result.is === 'passed')
+  const passedTrials = results.filter(result => result.kind === 'passed')
   const notTried = passedTrials.flatMap(({ node, notTried }) => notTried.map(item => [node, item] as const))
   const triedNote = passedTrials.length > 0 ? [`tried on ${formatFullList(passedTrials.map(({ node }) => node))}`] : []
   const gaps = [

@@ -51,7 +51,7 @@ export async function inspectHostForTrial(ctx: ClusterContext, node: NodeName): 
   const { unit: unitName = '', runAs, start: startCommand } = getEnsembleMember(ctx, node)
   const { process, dataDir, dataLogDir } = setup
   const output = await runScriptOrThrow(host, 'looking at its next start', inspectScript, {
-    as: 'root',
+    runAs: 'root',
     variables: { unit: unitName, user: runAs, pid: process?.pid ?? '', dataDir, dataLogDir },
     timeoutMs: 60_000,
   })

@@ -60,7 +60,7 @@ export class Sandbox {
 
   /** Makes its folder. The caller must `close` it. */
   static async create(host: Host, signal: AbortSignal): Promise<Sandbox> {
-    const options = { as: 'root', timeoutMs } as const
+    const options = { runAs: 'root', timeoutMs } as const
     const folder = (await runScriptOrThrow(host, 'making a folder for a trial', scripts.makeFolder, options)).trim()
     if (!/^\/var\/tmp\/dcosctl-trial\.\w+$/.test(folder)) throw new OperationError(`${host.name} made no folder`)
     return new Sandbox(host, folder, signal)
@@ -190,13 +190,13 @@ export class Sandbox {
     const dir = this.folder
     const folders = { root: dir, dataDir: `${dir}/data/snapshots`, dataLogDir: `${dir}/data/logs` }
     const variables = { dir, copyScript: withVariables(zookeeperCopyScript, { ...folders, anyEpoch: 'yes' }) }
-    const options = { as: 'root', variables, idleTimeoutMs: timeoutMs, signal: this.#signal } as const
+    const options = { runAs: 'root', variables, idleTimeoutMs: timeoutMs, signal: this.#signal } as const
     return this.#host.stream(scripts.streamData, { ...options, purpose: "reading a trial's data" })
   }
 
   connect(address: string, port: number): Promise<Duplex> {
     const options = {
-      as: 'root',
+      runAs: 'root',
       variables: { dir: this.folder, address, port },
       idleTimeoutMs: 2 * timeoutMs,
     } as const
@@ -205,13 +205,17 @@ export class Sandbox {
 
   async close(): Promise<void> {
     clearInterval(this.#renewal)
-    const options = { as: 'root', variables: { dir: this.folder, unit: this.#unit }, timeoutMs: 3 * timeoutMs } as const
+    const options = {
+      runAs: 'root',
+      variables: { dir: this.folder, unit: this.#unit },
+      timeoutMs: 3 * timeoutMs,
+    } as const
     await runScriptOrThrow(this.#host, 'removing a trial', scripts.end, options)
   }
 
   #run(purpose: string, script: string, more: ScriptVariables = {}, args: readonly string[] = []): Promise<string> {
     const variables = { dir: this.folder, ...more }
-    const options = { as: 'root', variables, args, timeoutMs, signal: this.#signal } as const
+    const options = { runAs: 'root', variables, args, timeoutMs, signal: this.#signal } as const
     return runScriptOrThrow(this.#host, purpose, script, options)
   }
 }

@@ -20,7 +20,7 @@ const maxLineLength = 300
 export function quoteServerError(log: readonly string[]): string {
   const lines = log
     .map(line => line.slice(0, 4 * maxLineLength))
-    .filter((line, at) => line.trim() !== '' && !noise.test(line) && !aboutPeers.test(`${line} ${log[at - 1] ?? ''}`))
+    .filter((line, i) => line.trim() !== '' && !noise.test(line) && !aboutPeers.test(`${line} ${log[i - 1] ?? ''}`))
   const errors = lines.filter(line => errorLine.test(line))
   const exceptions = errors.filter(line =>
     /^(Caused by: |Exception in thread \S+ )?[\w.$]+(Exception|Error)\b/.test(line),

@@ -23,7 +23,7 @@ import { compareServedTree, readTreeOfCopy } from './served-tree.ts'
 export interface TrialOrder {
   readonly node: NodeName
   /** What the live server says, if it answers. */
-  readonly live: ZookeeperServerState | undefined
+  readonly liveState: ZookeeperServerState | undefined
   /** Returns root's scripts that change the trial's files as the run will change the real ones. */
   listChanges(host: Host, trialFolder: string): Promise<readonly string[]>
   /** True if the changes bring other programs. */
@@ -33,34 +33,34 @@ export interface TrialOrder {
 }
 
 export type TrialResult =
-  | { readonly is: 'passed'; readonly notTried: readonly string[] }
-  | { readonly is: 'left-out'; readonly why: string }
-  | { readonly is: 'failed'; readonly why: string; readonly losesData: boolean }
+  | { readonly kind: 'passed'; readonly notTried: readonly string[] }
+  | { readonly kind: 'left-out'; readonly reason: string }
+  | { readonly kind: 'failed'; readonly reason: string; readonly losesData: boolean }
 
 class OtherTreeError extends TrialFailedError {}
 
 /** A failure counts if it repeats, since the files of a running server can be copied at a bad moment. */
 export async function tryStart(ctx: ClusterContext, order: TrialOrder, signal: AbortSignal): Promise<TrialResult> {
   const firstTry = await tryOnce(ctx, order, signal)
-  if (firstTry.is !== 'failed') return firstTry
+  if (firstTry.kind !== 'failed') return firstTry
   const secondTry = await tryOnce(ctx, order, signal)
-  return secondTry.is === 'left-out' ? firstTry : secondTry
+  return secondTry.kind === 'left-out' ? firstTry : secondTry
 }
 
 async function tryOnce(ctx: ClusterContext, order: TrialOrder, signal: AbortSignal): Promise<TrialResult> {
   const preconditions = await inspectHostForTrial(ctx, order.node)
   if (preconditions.failure !== undefined)
-    return { is: 'failed', why: `can't be started: ${preconditions.failure}`, losesData: false }
-  if (preconditions.leftOut !== undefined) return { is: 'left-out', why: preconditions.leftOut }
+    return { kind: 'failed', reason: `can't be started: ${preconditions.failure}`, losesData: false }
+  if (preconditions.leftOut !== undefined) return { kind: 'left-out', reason: preconditions.leftOut }
   const host = await ctx.hosts.host(order.node)
   const sandbox = await Sandbox.create(host, signal)
   try {
     await sandbox.prepare(preconditions, await order.listChanges(host, sandbox.folder))
-    return { is: 'passed', notTried: await runTrial(ctx, order, preconditions, host, sandbox) }
+    return { kind: 'passed', notTried: await runTrial(ctx, order, preconditions, host, sandbox) }
   } catch (error) {
-    if (error instanceof TrialLeftOutError) return { is: 'left-out', why: error.message }
+    if (error instanceof TrialLeftOutError) return { kind: 'left-out', reason: error.message }
     if (!(error instanceof TrialFailedError)) throw error
-    return { is: 'failed', why: error.message, losesData: error instanceof OtherTreeError }
+    return { kind: 'failed', reason: error.message, losesData: error instanceof OtherTreeError }
   } finally {
     // Otherwise it ends by itself.
     await sandbox.close().catch(() => {})
@@ -73,7 +73,7 @@ const answerTimeoutMs = 60_000
 /** Returns what could not be tried. */
 async function runTrial(
   ctx: ClusterContext,
-  { node, live, hasOtherPrograms, maxBytes }: TrialOrder,
+  { node, liveState, hasOtherPrograms, maxBytes }: TrialOrder,
   preconditions: TrialPreconditions,
   host: Host,
   sandbox: Sandbox,
@@ -95,18 +95,18 @@ async function runTrial(
     throw new TrialFailedError(
       `listens for the other members on loopback only, to which ${ownLine.host} resolves there`,
     )
-  await sandbox.start([clientPort], isDaemon && !ownLine, listOnlyVoterLines(ownLine?.written))
+  await sandbox.start([clientPort], isDaemon && !ownLine, listOnlyVoterLines(ownLine?.line))
   const trial = throughSandbox(ctx, host, sandbox)
   const trialState = await waitUntilServing(trial, node, sandbox)
-  const takenPort = findTakenPort([...socketsWhileLooking, ...(await sandbox.listSockets())], preconditions, live)
+  const takenPort = findTakenPort([...socketsWhileLooking, ...(await sandbox.listSockets())], preconditions, liveState)
   if (takenPort) throw new TrialFailedError(`needs port ${takenPort}, which another program has`)
-  if (trialState.mode === 'standalone' && live?.mode === 'standalone' && trialState.zxid < live.zxid)
+  if (trialState.mode === 'standalone' && liveState?.mode === 'standalone' && trialState.zxid < liveState.zxid)
     throw new OtherTreeError(
-      `has files that end at zxid ${formatHex(trialState.zxid)}, and serves ${formatHex(live.zxid)} now`,
+      `has files that end at zxid ${formatHex(trialState.zxid)}, and serves ${formatHex(liveState.zxid)} now`,
     )
 
   const hasDigestMd5 = await offersDigestMd5(trial, node, setup)
-  if (hasOtherPrograms && live && !hasDigestMd5 && (await offersDigestMd5(ctx, node, setup)))
+  if (hasOtherPrograms && liveState && !hasDigestMd5 && (await offersDigestMd5(ctx, node, setup)))
     throw new TrialFailedError('no longer lets clients log in with DIGEST-MD5')
   const needNetwork = omitFalse(
     !hasDigestMd5 && setup.properties?.has('java.security.auth.login.config') === true && 'logins with Kerberos',

@@ -84,7 +84,7 @@ export const restoreExhibitorTlsHandler: ActionHandler<'restore-exhibitor-tls'> 
     // Write the files as root. Exhibitor's unit gives the key stores to its group, which may not exist yet.
     for (const [name, bytes] of files)
       await host.put(`${stagingFolder}/${name}`, bytes, {
-        as: 'root',
+        runAs: 'root',
         mode: name.endsWith('-cert.pem') ? 0o644 : 0o600,
       })
     await run(placeFolderScript)

@@ -34,17 +34,17 @@ export const installNodeHandler: ActionHandler<'install-node'> = {
   /** Runs the install script on the node. A retry is safe: it moves aside whatever the previous attempt left. */
   async perform(action, ctx, stepContext) {
     const { node, version } = action
-    const says = 'install script'
+    const label = 'install script'
     const { state } = await probeNodeScriptState(ctx, node, stepContext)
     if (!action.inRecovery && (state === 'absent' || state === 'claimed'))
       await recheckInstallerMatchesMasters(ctx, action)
     const script = buildInstallScript(action, `${oldInstallDir}/${stepContext.run}.${stepContext.attempt}`)
-    const outcome = await runOrReattachNodeScript(ctx, { node, script, says }, stepContext)
+    const outcome = await runOrReattachNodeScript(ctx, { node, script, label }, stepContext)
     if (outcome.state !== 'ended' || outcome.exit !== 0)
-      throw new OperationError(`${describeScriptFailure(says, outcome)}.${formatLastScriptOutput(outcome)}`)
+      throw new OperationError(`${describeScriptFailure(label, outcome)}.${formatLastScriptOutput(outcome)}`)
     if (await isInstalled(ctx, action)) return `${node} runs ${version}`
     throw new OperationError(
-      `${describeScriptFailure(says, outcome)}, but ${node} does not have all of DC/OS ${version}.${formatLastScriptOutput(outcome)}`,
+      `${describeScriptFailure(label, outcome)}, but ${node} does not have all of DC/OS ${version}.${formatLastScriptOutput(outcome)}`,
     )
   },
 }
@@ -73,7 +73,7 @@ interface ServedScript {
   readonly url: string
   readonly text: string
   /** The master that downloaded the script. */
-  readonly via: NodeName
+  readonly viaMaster: NodeName
 }
 
 /**
@@ -88,11 +88,11 @@ const isEnough = (count: number, masters: number): boolean => count * 2 >= maste
  */
 export async function requireInstallerMatchesMasters(
   ctx: ClusterContext,
-  { url, text, via }: ServedScript,
+  { url, text, viaMaster }: ServedScript,
   masters: readonly MasterPackages[],
   total = masters.length,
 ): Promise<{ readonly packages: string; readonly differing: readonly NodeName[] }> {
-  const host = await ctx.hosts.host(via)
+  const host = await ctx.hosts.host(viaMaster)
   const packages = await hashInstallerPackageIds(text, url, list => fetchScriptViaNode(host, list)).catch(
     (error: unknown) => {
       if (!(error instanceof OperationError)) throw error
@@ -117,14 +117,14 @@ export async function requireInstallerMatchesMasters(
  */
 async function recheckInstallerMatchesMasters(ctx: ClusterContext, action: ActionOf<'install-node'>): Promise<void> {
   const { node, url } = action
-  const others = listMasterNames(ctx).filter(name => name !== node)
-  const results = await Promise.allSettled(others.map(async name => ({ name, ...(await fetchNodeStatus(ctx, name)) })))
+  const peers = listMasterNames(ctx).filter(name => name !== node)
+  const results = await Promise.allSettled(peers.map(async name => ({ name, ...(await fetchNodeStatus(ctx, name)) })))
   const masters = results.flatMap(result => (result.status === 'fulfilled' ? [result.value] : []))
-  const via = masters[0]?.name
-  if (via === undefined || !isEnough(masters.length, others.length))
+  const viaMaster = masters[0]?.name
+  if (viaMaster === undefined || !isEnough(masters.length, peers.length))
     throw results.find(result => result.status === 'rejected')?.reason ?? new OperationError('there is no other master')
-  const text = await fetchScriptViaNode(await ctx.hosts.host(via), url)
+  const text = await fetchScriptViaNode(await ctx.hosts.host(viaMaster), url)
   if (sha256Hex(text) !== action.sha256)
     throw refusedError(`${url} is not the script that the plan pinned.`, 'serve that script again')
-  await requireInstallerMatchesMasters(ctx, { url, text, via }, masters, others.length)
+  await requireInstallerMatchesMasters(ctx, { url, text, viaMaster }, masters, peers.length)
 }

@@ -88,7 +88,7 @@ export async function planNodeReinstall(
       stopNote('The installer restarts Docker and journald.'),
     ),
     accepted,
-    patience: getGateTimeouts(ctx.file),
+    timeouts: getGateTimeouts(ctx.file),
   }
   if (!isMaster) return planAgentReinstall(ctx, inventory, options, identity)
   const lacking = [...new Set(peers.flatMap(peer => peer.ownFiles))].filter(path => !inventory.ownFiles.includes(path))
@@ -177,7 +177,7 @@ async function pinScript(ctx: ClusterContext, masters: readonly NodeDcosInventor
       suggest`if you have just upgraded the masters:  dcosctl upgrade finish`,
       prefixSuggestion('or ', suggestion),
     )
-  const comparison = await requireInstallerMatchesMasters(ctx, { url, text, via: name }, masters)
+  const comparison = await requireInstallerMatchesMasters(ctx, { url, text, viaMaster: name }, masters)
   return { script: { version, url, sha256: sha256Hex(text), resolvers }, ...comparison }
 }
 
@@ -202,7 +202,7 @@ async function planAgentReinstall(
     .filter(id => id !== inventory.agentId)
   const volumes = reservations.agents
     .filter(({ id }) => oldIds.includes(id))
-    .flatMap(({ reserved }) => reserved.flatMap(({ resource }) => getPersistentVolumeId(resource) ?? []))
+    .flatMap(({ resources }) => resources.flatMap(({ resource }) => getPersistentVolumeId(resource) ?? []))
   const liveAgent = listedAgents.find(({ id }) => id === inventory.agentId)
   const runs = liveAgent !== undefined && liveAgent.standing !== 'not active' && inventory.activeUnits.length > 0
   const canDrain =
@@ -222,7 +222,7 @@ async function planAgentReinstall(
         (isNew || !inventory.hasPrograms) &&
           !inventory.ownFiles.includes(agentSettingsFiles.attributes) &&
           `Its attributes, unless you first write them to ${agentSettingsFiles.attributes}.`,
-        ...(drain?.ending ?? []).map(line => `Tasks of ${line}.`),
+        ...(drain?.endingTasks ?? []).map(line => `Tasks of ${line}.`),
         drain?.hasOthers === false && 'NO OTHER AGENT is active: nothing can start elsewhere.',
         !isNew &&
           !drain &&

@@ -37,7 +37,7 @@ export interface RestoredInstallation {
   /** True if the members of ZooKeeper disagree about these znodes. */
   readonly isLiveDisputed: boolean
   /** `whole` replaces all of ZooKeeper. */
-  readonly how: RestoreMode | 'whole'
+  readonly mode: RestoreMode | 'whole'
   /** True if this path below the root is part of the restore. The root itself is ''. */
   covers(path: string): boolean
   /** The path below the root at which the restore begins; '' if it covers the root. */
@@ -55,7 +55,7 @@ export interface ApplicationOptions {
 
 export interface ApplicationRisk extends Risk {
   /** The ways to avoid the risk, then how to accept it. */
-  readonly next: readonly Suggestion[]
+  readonly suggestions: readonly Suggestion[]
   /** The flag that the first of these ways needs, if a flag is all that it takes. */
   readonly safeFlag?: MissingFlag | undefined
 }
@@ -66,7 +66,7 @@ export interface ApplicationFindings {
   /** What is written in place of the backup's bytes, with whole paths. */
   readonly edits?: Partial<ZnodeEdits>
   /** What to do after the restore. */
-  readonly afterwards?: readonly string[]
+  readonly followUps?: readonly string[]
 }
 
 export interface Application {
@@ -88,7 +88,7 @@ export interface Application {
   /** Set if a restore under running servers loses data, and is refused. */
   readonly mustBeStopped?: {
     /** What happens otherwise. */
-    readonly because: string
+    readonly reason: string
     /** False if the live znodes are not those that its servers would register in. */
     showsServers(installation: RestoredInstallation): boolean
     /** True if dcosctl has seen on their hosts that the backup's servers are stopped. */

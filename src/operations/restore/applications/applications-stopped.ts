@@ -81,7 +81,7 @@ function queryZookeeper(
   return withBatchClient(ctx, readTree, { signal })
 }
 
-const findApplication = (id: string): Application | undefined => knownApplications.find(known => known.id === id)
+const findApplication = (id: string): Application | undefined => knownApplications.find(app => app.id === id)
 
 function findProblem(liveTree: ApplicationZnodeCollector, stoppedApp: StoppedApplication): Problem | undefined {
   const { id, name, roots, startCounters } = stoppedApp

@@ -34,25 +34,25 @@ import {
 export interface ZookeeperRestoreFacts {
   readonly backup: ApplicationZnodeCollector
   /** One for each group of members with the same data, the largest first. None if ZooKeeper can't be read. */
-  readonly live: readonly ApplicationZnodeCollector[]
+  readonly liveTrees: readonly ApplicationZnodeCollector[]
   /** The path that is written. */
-  readonly top: string
-  readonly how: RestoredInstallation['how']
-  /** For a merge, the paths that it would change. Other restores may change all below `top`. */
+  readonly root: string
+  readonly mode: RestoredInstallation['mode']
+  /** For a merge, the paths that it would change. Other restores may change all below `root`. */
   readonly changedPaths?: readonly string[] | undefined
   /** True if the znodes are restored to another path. */
   readonly isCopy?: boolean
   /** The installations that are a part of the cluster, by the id of their application. */
-  readonly known?: ReadonlyMap<string, KnownInstallation>
+  readonly installationById?: ReadonlyMap<string, KnownInstallation>
 }
 
 export interface ApplicationsAssessment {
   readonly notes: readonly string[]
   readonly keyNotes?: readonly KeyNote[]
-  readonly afterwards: readonly string[]
+  readonly followUps: readonly string[]
   readonly edits: ZnodeEdits | undefined
   /** The applications that must still be stopped when the restore writes. */
-  readonly stopped: readonly StoppedApplication[]
+  readonly stoppedApps: readonly StoppedApplication[]
   /** The acceptances of the risks that this restore has. */
   readonly accepted: readonly AcceptedRisk[]
 }
@@ -82,7 +82,7 @@ export function assessApplications(
   refuseOpenRisks(risks, acceptedRisks)
   const edits = mergeZnodeEdits(
     findings.flatMap(({ edits }) => edits ?? []),
-    facts.how === 'whole' ? affectedApps.flatMap(({ installations }) => installations) : undefined,
+    facts.mode === 'whole' ? affectedApps.flatMap(({ installations }) => installations) : undefined,
   )
   const appsToStop = affectedApps.filter(({ application }) => application.mustBeStopped)
   return {
@@ -91,9 +91,9 @@ export function assessApplications(
       ...findings.flatMap(({ notes = [] }) => notes),
       ...detectedApps.flatMap(({ application, copies }) => describeCopies(application, copies)),
     ]),
-    afterwards: findings.flatMap(({ afterwards = [] }) => afterwards),
+    followUps: findings.flatMap(({ followUps = [] }) => followUps),
     edits,
-    stopped: appsToStop
+    stoppedApps: appsToStop
       .filter(({ application }) => !mayRun(application))
       .map(({ application, installations }) => toStoppedApplication(application, installations, facts, edits)),
     accepted: acceptedRisks.filter(
@@ -107,12 +107,12 @@ export function assessApplications(
 /** Adds the notes to the plan, and what to do afterwards also to the report of its run. */
 export const addApplicationNotes = (
   plan: DcosPlan,
-  { notes, keyNotes, afterwards }: Pick<ApplicationsAssessment, 'notes' | 'keyNotes' | 'afterwards'>,
+  { notes, keyNotes, followUps }: Pick<ApplicationsAssessment, 'notes' | 'keyNotes' | 'followUps'>,
 ): DcosPlan => ({
   ...plan,
-  notes: [...plan.notes, ...notes, ...afterwards.map(text => `Afterwards: ${text}`)],
+  notes: [...plan.notes, ...notes, ...followUps.map(text => `Afterwards: ${text}`)],
   ...(keyNotes && { keyNotes: [...(plan.keyNotes ?? []), ...keyNotes] }),
-  ...(afterwards.length > 0 && { reportNotes: [...(plan.reportNotes ?? []), ...afterwards] }),
+  ...(followUps.length > 0 && { reportNotes: [...(plan.reportNotes ?? []), ...followUps] }),
 })
 
 function findInstallations(
@@ -120,9 +120,9 @@ function findInstallations(
   facts: ZookeeperRestoreFacts,
   options: ApplicationOptions,
 ): { readonly installations: readonly RestoredInstallation[]; readonly copies: readonly string[] } {
-  const { backup, live, top, how, changedPaths, isCopy } = facts
-  const liveRoots = new Set(live.flatMap(tree => tree.listRoots(application)))
-  const knownInstall = facts.known?.get(application.id)
+  const { backup, liveTrees, root: top, mode, changedPaths, isCopy } = facts
+  const liveRoots = new Set(liveTrees.flatMap(tree => tree.listRoots(application)))
+  const knownInstall = facts.installationById?.get(application.id)
   const dcosRoots = knownInstall ? [knownInstall.root] : []
   const ownedNames = listOwnedNames(application)
   const changedRoots = changedPaths && listRootsOfPaths(changedPaths, ownedNames)
@@ -138,20 +138,20 @@ function findInstallations(
   // Nobody runs on a new copy, unless the operator lists its brokers.
   const isUnusedCopy = (root: string) =>
     isCopy && !liveRoots.has(root) && !dcosRoots.includes(root) && !application.hasListedDisks?.(options)
-  const isReplacing = how === 'mirror' || how === 'whole'
+  const isReplacing = mode === 'mirror' || mode === 'whole'
   const installations = roots
     .filter(root => !isUnusedCopy(root))
     // Only a mirror or a whole restore changes an installation that the backup lacks.
     .filter(root => isReplacing || isCopy || dcosRoots.includes(root) || backup.get(application, root).size > 0)
     .map((root): RestoredInstallation => {
-      const [firstTree = new Map(), ...otherTrees] = live.map(tree => tree.get(application, root))
+      const [firstTree = new Map(), ...otherTrees] = liveTrees.map(tree => tree.get(application, root))
       return {
         root,
         stop: root === knownInstall?.root ? knownInstall.stop : undefined,
         backup: backup.get(application, root),
         live: firstTree,
         isLiveDisputed: otherTrees.some(tree => !isSameZnodes(firstTree, tree)),
-        how,
+        mode,
         covers: path => isAtOrBelow(joinZnodePath(root, path), top),
         beginsAt: isAtOrBelow(root, top) ? '' : top.slice(root === '/' ? 1 : root.length + 1),
       }
@@ -181,19 +181,19 @@ const formatRoots = (installations: readonly RestoredInstallation[]): string =>
 function findRunningRisk(
   application: Application,
   installations: readonly RestoredInstallation[],
-  { live }: ZookeeperRestoreFacts,
+  { liveTrees }: ZookeeperRestoreFacts,
 ): readonly ApplicationRisk[] {
   const { id, name, mustBeStopped } = application
   const listRunning = ({ root }: RestoredInstallation) =>
-    live.flatMap(tree => listServers(application, tree.get(application, root)))
+    liveTrees.flatMap(tree => listServers(application, tree.get(application, root)))
   const running = mustBeStopped ? installations.filter(installation => listRunning(installation).length > 0) : []
   if (running.length === 0) return []
   const servers = [...new Set(running.flatMap(listRunning))].join(', ')
   return [
     {
       name: getRunningRiskName(id),
-      description: `${name} runs on the data in ${formatRoots(running)}: ${servers}. ${mustBeStopped?.because}`,
-      next: [
+      description: `${name} runs on the data in ${formatRoots(running)}: ${servers}. ${mustBeStopped?.reason}`,
+      suggestions: [
         `stop ${name} on these servers, and try again. A killed one is listed until its session expires`,
         suggest`or add:  --accept ${getRunningRiskName(id)}`,
       ],
@@ -221,7 +221,7 @@ function askWhetherStopped(
     {
       name: getIsStoppedRiskName(id),
       description: `Is ${name} stopped? ZooKeeper does not show whether it uses the data at ${formatRoots(unseen)} now.${serversNote}`,
-      next: [suggest`stop ${name} on all its servers, then add:  --accept ${getIsStoppedRiskName(id)}`],
+      suggestions: [suggest`stop ${name} on all its servers, then add:  --accept ${getIsStoppedRiskName(id)}`],
       safeFlag: { name: 'accept', value: getIsStoppedRiskName(id) },
     },
   ]
@@ -230,9 +230,9 @@ function askWhetherStopped(
 function refuseOpenRisks(risks: readonly ApplicationRisk[], acceptedRisks: readonly AcceptedRisk[]): void {
   const openRisks = risks.filter(({ name }) => !isAccepted(acceptedRisks, name))
   if (openRisks.length === 0) return
-  const next = uniqueSuggestions(openRisks.flatMap(({ next }) => next))
+  const next = uniqueSuggestions(openRisks.flatMap(({ suggestions }) => suggestions))
   const safeFlags = openRisks.flatMap(({ safeFlag }) => safeFlag ?? [])
-  const safeWays = uniqueSuggestions(openRisks.flatMap(({ next }) => next.slice(0, 1)))
+  const safeWays = uniqueSuggestions(openRisks.flatMap(({ suggestions }) => suggestions.slice(0, 1)))
   throw new DcosctlError('REFUSED', {
     what: openRisks.map(({ description }) => description),
     state: 'Nothing was changed.',
@@ -248,7 +248,7 @@ function refuseOpenRisks(risks: readonly ApplicationRisk[], acceptedRisks: reado
 function toStoppedApplication(
   application: Application,
   installations: readonly RestoredInstallation[],
-  { live }: ZookeeperRestoreFacts,
+  { liveTrees }: ZookeeperRestoreFacts,
   edits: ZnodeEdits | undefined,
 ): StoppedApplication {
   const { id, name, mustBeStopped } = application
@@ -257,13 +257,13 @@ function toStoppedApplication(
     id,
     name,
     roots: installations.map(({ root }) => root),
-    mayBeUnreadable: live.length === 0,
+    mayBeUnreadable: liveTrees.length === 0,
     startCounters: installations.flatMap(installation => {
       if (counter === undefined) return []
       const path = joinZnodePath(installation.root, counter)
       const restoredText =
         edits?.set.find(edit => edit.path === path)?.data ?? getRestoredZnode(installation, counter)?.text
-      const current = live.map(tree => tree.get(application, installation.root).get(counter)?.text)
+      const current = liveTrees.map(tree => tree.get(application, installation.root).get(counter)?.text)
       return [{ path, values: [...new Set([...current, restoredText].flatMap(text => parseZnodeCounter(text) ?? []))] }]
     }),
   }

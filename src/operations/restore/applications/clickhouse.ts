@@ -28,7 +28,7 @@ export const clickhouseApplication: Application = {
     return `replica ${getZnodeName(replica)}${host === undefined ? '' : ` on ${host}`}`
   },
   mustBeStopped: {
-    because: 'It would give new rows the numbers of parts that it has already.',
+    reason: 'It would give new rows the numbers of parts that it has already.',
     showsServers: ({ live }) => hasMarkers(clickhouseApplication, live),
   },
   assess(tables) {
@@ -44,14 +44,14 @@ export const clickhouseApplication: Application = {
           {
             name: applicationRisks.loseClickhouseParts,
             description,
-            next: [
+            suggestions: [
               suggest`to keep all rows, leave these paths out. If they are lost, run on each replica (21.7 and later):  ${rebuildMetadata}`,
               'or, before 21.7, create the replicated table again and attach its parts',
               suggest`or add:  --accept ${applicationRisks.loseClickhouseParts}`,
             ],
           },
         ],
-        afterwards: [
+        followUps: [
           'Start ClickHouse, and look for newer parts in the folder detached/ of each table. To add one again, remove the prefix, such as ignored_, from its name, then:  ALTER TABLE db.table ATTACH PART',
         ],
       },

@@ -23,6 +23,6 @@ export const dcosInstallations: ReadonlyMap<string, KnownInstallation> = new Map
 
 /** Returns warnings for the services that have no file here, and that write at, above or below `root`. */
 export const warnOfDcosServices = (root: ByteString, descendants: Iterable<ByteString>): readonly string[] =>
-  findZnodeInUseWarnings(root, descendants).map(({ path, whose, first }) =>
-    formatStopFirstNote(znodeKeyToPath(path), whose, first),
+  findZnodeInUseWarnings(root, descendants).map(({ path, owner, first }) =>
+    formatStopFirstNote(znodeKeyToPath(path), owner, first),
   )

@@ -41,7 +41,7 @@ export const kafkaApplication: Application = {
   serverZnodes: 'brokers/ids/*',
   nameServer: (path, znodes) => nameKafkaBroker(getZnodeName(path), znodes),
   mustBeStopped: {
-    because: 'Its brokers remember newer epochs, and would ignore their controller or lose messages.',
+    reason: 'Its brokers remember newer epochs, and would ignore their controller or lose messages.',
     showsServers: kafka => isSameKafkaCluster(kafka) && kafka.live.has('brokers/ids'),
     wasSeenStopped(kafka, options) {
       const seen = listOwnReports(kafka, options).flatMap(({ broker, source }) =>
@@ -108,7 +108,7 @@ function assessKafka(kafka: RestoredInstallation, options: ApplicationOptions): 
     ...(options.isExact ? [{ notes: [lossNote(exactNote)] }] : [counters, leaveOutPendingRequests(kafka)]),
     topics,
     settings,
-    { afterwards: [`Start the brokers of ${nameKafka(root)}. Restart any that were running.`] },
+    { followUps: [`Start the brokers of ${nameKafka(root)}. Restart any that were running.`] },
   ]
 }
 
@@ -138,7 +138,7 @@ function selectKafkaReplicas(kafka: RestoredInstallation, options: ApplicationOp
 
 /** Refuses a restore by path that would leave out what must fit the restored part. */
 function refuseUnsafeScope(kafka: RestoredInstallation): void {
-  const { root, backup, live, how, beginsAt } = kafka
+  const { root, backup, live, mode, beginsAt } = kafka
   const onlyFlag = (path: string) => shell`--only ${`path:${joinZnodePath(root, path)}`}`
   const [, topic] = /^(brokers\/topics\/[^/]+)\/./.exec(beginsAt) ?? []
   if (topic !== undefined)
@@ -147,7 +147,7 @@ function refuseUnsafeScope(kafka: RestoredInstallation): void {
       suggest`restore the topic:  ${onlyFlag(topic)}`,
     )
   const isOtherCluster = readKafkaClusterId(live) !== undefined && !isSameKafkaCluster(kafka)
-  if (how === 'merge' && isOtherCluster)
+  if (mode === 'merge' && isOtherCluster)
     throw refusedError(
       `${nameKafka(root)} has the cluster id ${readKafkaClusterId(live)} now, and ${readKafkaClusterId(backup)} in the backup. A broker makes a new id when it finds none.`,
       suggest`to replace it, use:  ${onlyFlag('')} --how overwrite`,
@@ -175,6 +175,6 @@ function findMigration({ root, backup, live }: RestoredInstallation): Applicatio
   const description = `${nameKafka(root)} has begun to migrate to KRaft. Its controllers have their own copy of the metadata, which this restore does not change.`
   return {
     notes: [description],
-    risks: [{ name, description, next: [suggest`to restore anyway, add:  --accept ${name}`] }],
+    risks: [{ name, description, suggestions: [suggest`to restore anyway, add:  --accept ${name}`] }],
   }
 }

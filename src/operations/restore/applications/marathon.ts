@@ -20,7 +20,7 @@ export const marathonApplication: Application = {
   nameServer: (path, znodes) => znodes.get(path)?.text || getZnodeName(path),
   assess: installations =>
     installations.map(installation => ({
-      notes: installation.how === 'whole' ? describeInstances(installation) : [askToStop(installation)],
+      notes: installation.mode === 'whole' ? describeInstances(installation) : [askToStop(installation)],
     })),
 }
 

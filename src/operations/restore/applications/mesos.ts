@@ -21,7 +21,7 @@ export const mesosApplication: Application = {
   // After a whole restore the masters elect a leader again by themselves.
   assess: installations =>
     installations
-      .filter(({ how }) => how !== 'whole')
+      .filter(({ mode }) => mode !== 'whole')
       .map(({ root, stop, live }) => ({
         notes: [
           formatStopFirstNote(

@@ -56,13 +56,13 @@ export async function readZnodesByPatterns(
 ): Promise<void> {
   const prefixes = new Set(roots.map(root => (root === '/' ? '' : pathToByteString(root))))
   const names = [...new Set(patterns.map(pattern => pattern.split('/')[0] ?? ''))]
-  const wanted = (path: ByteString) =>
+  const isWanted = (path: ByteString) =>
     [...path.matchAll(/\//g)].some(
       ({ index }) =>
         prefixes.has(path.slice(0, index)) && patterns.some(pattern => leadsToPattern(path.slice(index + 1), pattern)),
     )
   const from = roots.flatMap(root => names.map(name => pathToByteString(joinZnodePath(root, name))))
-  const { unreadable } = await walkZnodes(pipe, from, { wanted, onZnode: znode => addWalkedZnode(collector, znode) })
+  const { unreadable } = await walkZnodes(pipe, from, { isWanted, onZnode: znode => addWalkedZnode(collector, znode) })
   addUnreadableZnodes(collector, unreadable)
 }
 

@@ -13,7 +13,7 @@ export const joinZnodePath = (root: string, subpath: string): string =>
 export function leadsToPattern(path: string, pattern: string): boolean {
   const names = path.split('/')
   const segments = pattern.split('/')
-  return names.length <= segments.length && names.every((name, at) => segments[at] === '*' || segments[at] === name)
+  return names.length <= segments.length && names.every((name, i) => segments[i] === '*' || segments[i] === name)
 }
 
 /** Returns the paths that match a pattern, in which `*` is any name. */
@@ -42,12 +42,12 @@ export const listServers = (application: Application, znodes: ApplicationZnodes)
 
 /** Returns a znode as it would be after a restore without edits. */
 export function getRestoredZnode(
-  { backup, live, how, covers }: RestoredInstallation,
+  { backup, live, mode, covers }: RestoredInstallation,
   path: string,
 ): ApplicationZnode | undefined {
   if (!covers(path)) return live.get(path)
-  if (how === 'merge') return live.get(path) ?? backup.get(path)
-  return how === 'overwrite' ? (backup.get(path) ?? live.get(path)) : backup.get(path)
+  if (mode === 'merge') return live.get(path) ?? backup.get(path)
+  return mode === 'overwrite' ? (backup.get(path) ?? live.get(path)) : backup.get(path)
 }
 
 /** The most names in a note. Unlike an error, a plan need not fit on the screen. */
@@ -73,12 +73,12 @@ const noZnodes: ApplicationZnodes = new Map()
 export class ApplicationZnodeCollector {
   readonly #byOwnedName = new Map<string, Application[]>()
   readonly #ownedNames: RegExp
-  readonly #found = new Map<Application, Map<string, Map<string, ApplicationZnode>>>()
+  readonly #znodesByApp = new Map<Application, Map<string, Map<string, ApplicationZnode>>>()
   readonly #wantsRoot: (root: string) => boolean
 
   constructor(applications: readonly Application[], wantsRoot: (root: string) => boolean = () => true) {
     for (const application of applications) {
-      this.#found.set(application, new Map())
+      this.#znodesByApp.set(application, new Map())
       for (const name of listOwnedNames(application))
         this.#byOwnedName.set(name, [...(this.#byOwnedName.get(name) ?? []), application])
     }
@@ -93,7 +93,7 @@ export class ApplicationZnodeCollector {
       const subpath = path.slice(index + 1)
       if (!this.#wantsRoot(root)) continue
       for (const application of this.#byOwnedName.get(name) ?? []) {
-        const roots = this.#found.get(application)
+        const roots = this.#znodesByApp.get(application)
         if (!roots || !application.znodes.some(pattern => leadsToPattern(subpath, pattern))) continue
         const znode = readZnode()
         // The children of an unreadable marker are unknown, and must not look like none.
@@ -104,11 +104,11 @@ export class ApplicationZnodeCollector {
   }
 
   get(application: Application, root: string): ApplicationZnodes {
-    return this.#found.get(application)?.get(root) ?? noZnodes
+    return this.#znodesByApp.get(application)?.get(root) ?? noZnodes
   }
 
   listRoots(application: Application): readonly string[] {
-    return [...(this.#found.get(application) ?? [])].flatMap(([root, znodes]) =>
+    return [...(this.#znodesByApp.get(application) ?? [])].flatMap(([root, znodes]) =>
       hasMarkers(application, znodes) ? [root] : [],
     )
   }

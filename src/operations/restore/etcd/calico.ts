@@ -32,7 +32,7 @@ async function findDockerNetwork(
 ): Promise<'calico-is-off' | 'found' | 'missing'> {
   const host = await ctx.hosts.host(master)
   const options = {
-    as: 'root',
+    runAs: 'root',
     variables: { address: host.address, key: dockerNetworksEtcdKey, calicoEnabledFile },
     timeoutMs: 30_000,
   } as const
@@ -46,7 +46,7 @@ async function findDockerNetwork(
 const restartScript = readScript(import.meta, 'scripts/restart-running.sh')
 
 async function restartOn(ctx: ClusterContext, node: NodeName, signal: AbortSignal): Promise<void> {
-  const options = { as: 'root', args: calicoUnits, timeoutMs: 30_000, signal } as const
+  const options = { runAs: 'root', args: calicoUnits, timeoutMs: 30_000, signal } as const
   await runScriptOrThrow(await ctx.hosts.host(node), 'restarting Calico', restartScript, options)
 }
 
@@ -66,15 +66,15 @@ export const restartCalicoHandler: ActionHandler<'restart-calico'> = {
     if (network === 'missing') await letAgentCreateNetwork(ctx)
     const nodes = [...listMasterNames(ctx), ...(await discoverAgents(ctx)).map(({ name }) => name)]
     // One agent that is out of reach must not keep the run from ending.
-    const failed = await mapParallel(nodes, maxParallelNodes, name =>
+    const failedNodes = await mapParallel(nodes, maxParallelNodes, name =>
       restartOn(ctx, name, signal).then(
         () => [],
         () => [name],
       ),
     ).then(lists => lists.flat())
     signal.throwIfAborted()
-    const summary = `on ${formatCount(nodes.length - failed.length, 'node')}`
-    return failed.length === 0 ? summary : `${summary}; NOT on ${formatShortList(failed)}: restart it there`
+    const summary = `on ${formatCount(nodes.length - failedNodes.length, 'node')}`
+    return failedNodes.length === 0 ? summary : `${summary}; NOT on ${formatShortList(failedNodes)}: restart it there`
   },
 }
 

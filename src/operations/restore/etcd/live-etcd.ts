@@ -35,7 +35,7 @@ export async function readEtcdRange(
 ): Promise<LiveEtcdRange> {
   const host = await ctx.hosts.host(node)
   const output = await runScriptOrThrow(host, 'asking etcd', etcdctlScript, {
-    as: 'root',
+    runAs: 'root',
     variables: { address: host.address },
     args: ['get', '', '--from-key', ...flags],
     timeoutMs: 30_000,

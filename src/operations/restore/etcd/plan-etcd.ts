@@ -24,21 +24,21 @@ export const planEtcdRestore: RestorePlanner = async (ctx, backup, options) => {
   const versions = await requireMatchingDcosVersion(ctx, backup, options.identity)
   const [snapshot, liveEtcd] = await Promise.all([readEtcdSource(ctx, source), readCurrentEtcd(ctx)])
   const masters = listMasterNames(ctx)
-  const patience = getGateTimeouts(ctx.file)
-  const room = getEtcdRequiredKib(snapshot.length)
+  const timeouts = getGateTimeouts(ctx.file)
+  const minKib = getEtcdRequiredKib(snapshot.length)
   return buildRestoreEtcdPlan({
     cluster: ctx.file.cluster,
     masters,
     version: versions.now,
-    room,
+    minKib,
     accepted: options.accepted,
-    patience,
-    lay: { do: 'lay-etcd-image', masters, source, room },
+    timeouts,
+    stageAction: { do: 'lay-etcd-image', masters, source, room: minKib },
     notes: [
       ...previewEtcdRestore(backup.started, summarizeEtcdSnapshot(snapshot), liveEtcd),
       formatRestoreVersionNote(versions),
       stopNote(
-        `etcd is stopped on all masters for a short time. Tasks keep running, but none can join a Calico network. If dcosctl dies meanwhile, each master starts etcd again after ${formatDuration(patience.master.within)}.`,
+        `etcd is stopped on all masters for a short time. Tasks keep running, but none can join a Calico network. If dcosctl dies meanwhile, each master starts etcd again after ${formatDuration(timeouts.master.within)}.`,
       ),
       calicoForgetsAddressesNote,
       wayBackNote(
@@ -62,7 +62,7 @@ async function readCurrentEtcd(ctx: ClusterContext): Promise<CurrentEtcd> {
   const [newest] = results
     .flatMap(outcome => (outcome.status === 'fulfilled' ? [outcome.value] : []))
     .toSorted((a, b) => b.revision - a.revision)
-  if (!newest) return { why: errorMessage(results.find(outcome => outcome.status === 'rejected')?.reason) }
+  if (!newest) return { reason: errorMessage(results.find(outcome => outcome.status === 'rejected')?.reason) }
   const countOnly = { revision: newest.revision, count: newest.count }
   return newest.count > maxComparedKeys ? countOnly : readEtcdRange(ctx, newest.node, local).catch(() => countOnly)
 }
@@ -70,7 +70,7 @@ async function readCurrentEtcd(ctx: ClusterContext): Promise<CurrentEtcd> {
 /** The running etcd. `keys` is missing if there are too many to compare. */
 type CurrentEtcd =
   | (Pick<LiveEtcdRange, 'revision' | 'count'> & Partial<Pick<LiveEtcdRange, 'keys'>>)
-  | { readonly why: string }
+  | { readonly reason: string }
 
 /** Describes what a restore of etcd would change. Values are compared, but never shown. Pure. */
 function previewEtcdRestore(
@@ -81,8 +81,8 @@ function previewEtcdRestore(
   const summary = lossNote(
     `The snapshot is from ${takenAt}: ${formatCount(backup.keys.size, 'key')} at revision ${backup.revision}. Everything written to etcd since then is lost.`,
   )
-  if ('why' in liveEtcd)
-    return [summary, `The current etcd can't be read (${liveEtcd.why}), so the differences are unknown.`]
+  if ('reason' in liveEtcd)
+    return [summary, `The current etcd can't be read (${liveEtcd.reason}), so the differences are unknown.`]
   const isSame = (a: Uint8Array, b: Uint8Array) => Buffer.compare(a, b) === 0
   return [
     summary,

@@ -21,7 +21,7 @@ export const restoreEtcdV2KeysHandler: ActionHandler<'restore-etcd-v2-keys'> = {
     if (keys.length === 0) return 'the backup has none'
     const host = await ctx.hosts.host(node)
     await runScriptOrThrow(host, 'writing keys to etcd', script, {
-      as: 'root',
+      runAs: 'root',
       variables: { address: host.address },
       stdin: Buffer.from(keys.map(formatRequest).join('')),
       timeoutMs: 60_000 + 200 * keys.length,

@@ -61,8 +61,8 @@ export async function stageEtcdSnapshot(
   )
   const folder = getSwapDataFolder('etcd', stepContext.run)
   const path = `${folder}/snapshot.db`
-  const as = getDefaultSwappedServiceAndFolders('etcd')
-  const targets = masters.map(node => ({ host: () => ctx.hosts.host(node), as, path }))
+  const runAs = getDefaultSwappedServiceAndFolders('etcd')
+  const targets = masters.map(node => ({ host: () => ctx.hosts.host(node), runAs, path }))
   const upload = await uploadInChunks(targets, bytesToStream(snapshot), stepContext.signal)
   const description = `image=${image} epoch=none bytes=${upload.bytes} cluster=${clusterId} revision=${revision} keys=${keys.size}`
   await runOnEachMaster(masters, node => {

@@ -24,10 +24,10 @@ export const planIamRestore: RestorePlanner = async (ctx, backup, options) => {
   const versions = await requireMatchingDcosVersion(ctx, backup, options.identity)
   const backupDump = await summarizeBackedUpIam(ctx, source)
   const { node, current } = await findMasterWithDatabase(ctx)
-  const unsaved = 'why' in current
-  if (unsaved && !isAccepted(options.accepted, unsavedIamAcceptFlagValue))
+  const skipsDump = 'reason' in current
+  if (skipsDump && !isAccepted(options.accepted, unsavedIamAcceptFlagValue))
     throw refusedError(
-      `The current IAM database can't be dumped, so it can't be saved before the restore: ${current.why}.`,
+      `The current IAM database can't be dumped, so it can't be saved before the restore: ${current.reason}.`,
       suggest`see why:  ${buildNodeLogsCommand('iamDatabase')}`,
       suggest`if CockroachDB runs, and the database is lost or damaged:  --accept ${unsavedIamAcceptFlagValue} --reason '…'`,
     ).withMissingFlags(toAcceptFlag(unsavedIamAcceptFlagValue))
@@ -36,16 +36,16 @@ export const planIamRestore: RestorePlanner = async (ctx, backup, options) => {
     masters: listMasterNames(ctx),
     node,
     source,
-    unsaved,
-    patience: getGateTimeouts(ctx.file),
-    accepted: options.accepted.filter(({ what }) => unsaved || what !== unsavedIamAcceptFlagValue),
+    skipsDump,
+    timeouts: getGateTimeouts(ctx.file),
+    accepted: options.accepted.filter(({ what }) => skipsDump || what !== unsavedIamAcceptFlagValue),
     notes: omitFalse<Note>(
       ...previewIamRestore(backup.started, backupDump, current),
       formatRestoreVersionNote(versions),
       stopNote(
         'Bouncer and Admin Router are restarted on one master at a time. Requests through that master fail meanwhile. Tasks keep running.',
       ),
-      !unsaved && wayBackNote(`The current database is first saved on ${node}, in a file that only root can read.`),
+      !skipsDump && wayBackNote(`The current database is first saved on ${node}, in a file that only root can read.`),
     ),
   })
 }
@@ -53,13 +53,13 @@ export const planIamRestore: RestorePlanner = async (ctx, backup, options) => {
 /** Returns the first master through which the database can be dumped, or else the first master and its error. */
 async function findMasterWithDatabase(
   ctx: ClusterContext,
-): Promise<{ readonly node: NodeName; readonly current: IamDumpSummary | { readonly why: string } }> {
-  let firstFailure: { readonly node: NodeName; readonly current: { readonly why: string } } | undefined
+): Promise<{ readonly node: NodeName; readonly current: IamDumpSummary | { readonly reason: string } }> {
+  let firstFailure: { readonly node: NodeName; readonly current: { readonly reason: string } } | undefined
   for (const node of listMasterNames(ctx)) {
     try {
       return { node, current: await summarizeCurrentIam(ctx, node) }
     } catch (error) {
-      firstFailure ??= { node, current: { why: errorMessage(error).replace(/\.$/, '') } }
+      firstFailure ??= { node, current: { reason: errorMessage(error).replace(/\.$/, '') } }
     }
   }
   if (!firstFailure) throw new Error('a cluster has at least one master')
@@ -70,15 +70,15 @@ async function findMasterWithDatabase(
 function previewIamRestore(
   takenAt: string,
   backup: IamDumpSummary,
-  liveDump: IamDumpSummary | { readonly why: string },
+  liveDump: IamDumpSummary | { readonly reason: string },
 ): readonly Note[] {
   const summary = lossNote(
     `The dump is from ${takenAt}: ${formatCount(backup.users.size, 'user')}, counting service accounts. Every change to users, passwords and permissions since then is lost.`,
   )
-  if ('why' in liveDump)
+  if ('reason' in liveDump)
     return [
       summary,
-      wayBackNote(`The current database can't be read (${liveDump.why}). It is replaced WITHOUT being saved.`),
+      wayBackNote(`The current database can't be read (${liveDump.reason}). It is replaced WITHOUT being saved.`),
     ]
   const otherTables = listDifferentTables(backup, liveDump).filter(table => table !== 'users')
   return omitFalse<Note>(

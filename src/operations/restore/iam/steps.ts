@@ -23,7 +23,7 @@ export const saveIamHandler: ActionHandler<'save-iam'> = {
   async perform({ node }, ctx, stepContext) {
     const { run } = stepContext
     const script = buildSaveIamScript(run)
-    await runNodeScriptOrThrow(ctx, { node, script, says: 'dump of the IAM database' }, stepContext)
+    await runNodeScriptOrThrow(ctx, { node, script, label: 'dump of the IAM database' }, stepContext)
     return `${getSavedIamDumpPath(run)} on ${node}`
   },
 }
@@ -37,7 +37,7 @@ export const restoreIamHandler: ActionHandler<'restore-iam'> = {
     const isStarted = state !== 'absent' && state !== 'claimed'
     const sha256 = isStarted ? '' : await uploadDump(action, ctx, stepContext)
     const script = buildRestoreIamScript(stepContext.run, sha256, !unsaved)
-    await runNodeScriptOrThrow(ctx, { node, script, says: 'restore of the IAM database' }, stepContext)
+    await runNodeScriptOrThrow(ctx, { node, script, label: 'restore of the IAM database' }, stepContext)
     await disarmRestartTimer(await ctx.hosts.host(node), getCleanUpTimerName(stepContext))
     return `the database of ${source.backup} was loaded on ${node}`
   },
@@ -55,7 +55,7 @@ async function uploadDump(
   const dump = await readBackedUpIamDump(ctx, source)
   const path = getUploadedIamDumpPath(stepContext.run)
   const host = () => ctx.hosts.host(node)
-  const asRoot = { as: 'root', timeoutMs: 30_000 } as const
+  const asRoot = { runAs: 'root', timeoutMs: 30_000 } as const
   await runScriptOrThrow(await host(), 'preparing a folder for the dump', prepareUploadFolderScript, asRoot)
   const timer = {
     ...getCleanUpTimerName(stepContext),
@@ -63,7 +63,7 @@ async function uploadDump(
     seconds: removeDumpAfterSeconds,
   }
   await armRestartTimer(await host(), timer)
-  return (await uploadInChunks([{ host, as: 'root', path }], bytesToStream(dump), stepContext.signal)).sha256
+  return (await uploadInChunks([{ host, runAs: 'root', path }], bytesToStream(dump), stepContext.signal)).sha256
 }
 
 export const reloadIamHandler: ActionHandler<'reload-iam'> = {
@@ -72,7 +72,7 @@ export const reloadIamHandler: ActionHandler<'reload-iam'> = {
     const script = buildReloadIamScript(stepContext.run)
     const outputLines = await runNodeScriptOrThrow(
       ctx,
-      { node, script, says: 'restart of Bouncer and Admin Router' },
+      { node, script, label: 'restart of Bouncer and Admin Router' },
       stepContext,
     )
     const units = outputLines.flatMap(line => /^restarting (\S+)$/.exec(line)?.[1] ?? [])

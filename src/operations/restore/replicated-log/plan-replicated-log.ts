@@ -41,28 +41,28 @@ export const planReplicatedLogRestore: RestorePlanner = async (ctx, backup, opti
   const { source, images, bytes } = await findBestLogCopy(ctx, backup, options)
   const versions = await requireMatchingDcosVersion(ctx, backup, options.identity)
   const masters = listMasterNames(ctx)
-  const patience = getGateTimeouts(ctx.file)
+  const timeouts = getGateTimeouts(ctx.file)
   const requiredFreeKib = Math.ceil(bytes / 1024) + spareSpaceKib
-  const current = await getMesosLeaderClient(ctx)
+  const liveRegistry = await getMesosLeaderClient(ctx)
     .then(fetchRegistry)
-    .catch((error: unknown) => ({ why: errorMessage(error) }))
+    .catch((error: unknown) => ({ reason: errorMessage(error) }))
   const registry = summarizeRegistryInLogs(images)
-  const losses = registry ? describeTaskLoss(registry, current) : []
+  const losses = registry ? describeTaskLoss(registry, liveRegistry) : []
   const risks = losses.map(description => ({ name: taskLossRisk, description }))
   return buildRestoreReplicatedLogsPlan({
     cluster: ctx.file.cluster,
     masters,
     version: versions.now,
-    room: requiredFreeKib,
-    accepted: [...options.accepted, ...requireAccepted(risks, options.acceptable ?? [])],
-    patience,
-    lay: { do: 'lay-log-image', masters, source, room: requiredFreeKib },
+    minKib: requiredFreeKib,
+    accepted: [...options.accepted, ...requireAccepted(risks, options.acceptedRisks ?? [])],
+    timeouts,
+    stageAction: { do: 'lay-log-image', masters, source, room: requiredFreeKib },
     notes: [
       ...losses.map(lossNote),
-      ...previewLogRestore({ taken: backup.started, images, current }),
+      ...previewLogRestore({ takenAt: backup.started, images, liveRegistry }),
       formatRestoreVersionNote(versions),
       stopNote(
-        `The Mesos masters are stopped for a short time. ${losses.length > 0 ? 'Other tasks' : 'Tasks'} keep running. If dcosctl dies meanwhile, each master starts again after ${formatDuration(patience.master.within)}.`,
+        `The Mesos masters are stopped for a short time. ${losses.length > 0 ? 'Other tasks' : 'Tasks'} keep running. If dcosctl dies meanwhile, each master starts again after ${formatDuration(timeouts.master.within)}.`,
       ),
       wayBackNote(
         'The old logs are kept on each master in .dcosctl-restore-RUN/old, next to the new ones. Delete them when you no longer need them.',
@@ -80,24 +80,24 @@ export async function planReplicatedLogRebuild(
   node: string,
   accepted: RestoreOptions['accepted'],
 ): Promise<DcosPlan> {
-  const others = listMasterNames(ctx).filter(name => name !== node)
-  if (others.length === 0)
+  const sourceNodes = listMasterNames(ctx).filter(name => name !== node)
+  if (sourceNodes.length === 0)
     throw refusedError(
       `${node} is the only master: empty logs would be a new, empty registry.`,
       suggest`restore the copy of a backup:  dcosctl restore BACKUP --only replicated-log`,
     )
-  await requireFullLogs(ctx, node, others)
-  const patience = getGateTimeouts(ctx.file)
+  await requireFullLogs(ctx, node, sourceNodes)
+  const timeouts = getGateTimeouts(ctx.file)
   return buildRebuildReplicatedLogsPlan({
     cluster: ctx.file.cluster,
     masters: [node],
-    others,
+    sourceNodes,
     version: await getMastersDcosVersion(ctx),
-    room: spareSpaceKib,
+    minKib: spareSpaceKib,
     accepted,
-    patience,
-    lay: { do: 'lay-log-image', masters: [node], source: null, room: spareSpaceKib },
-    notes: previewLogRebuild(node, others),
+    timeouts,
+    stageAction: { do: 'lay-log-image', masters: [node], source: null, room: spareSpaceKib },
+    notes: previewLogRebuild(node, sourceNodes),
   })
 }
 

@@ -12,13 +12,13 @@ import {
 import { omitFalse } from '../../../plan/builders.ts'
 import { changeNote, lossNote, type Note, wayBackNote } from '../../../plan/notes.ts'
 
-type CurrentRegistry = RegistrySummary | { readonly why: string }
+type CurrentRegistry = RegistrySummary | { readonly reason: string }
 
 export interface LogRestorePreviewInput {
   /** The time when the backup was started. */
-  readonly taken: string
+  readonly takenAt: string
   readonly images: PreparedLogs
-  readonly current: CurrentRegistry
+  readonly liveRegistry: CurrentRegistry
 }
 
 export function summarizeRegistryInLogs(images: PreparedLogs): RegistrySummary | undefined {
@@ -27,12 +27,12 @@ export function summarizeRegistryInLogs(images: PreparedLogs): RegistrySummary |
 }
 
 /** Names the agents that the restore takes out of service. One that is idle now may have tasks by then. */
-export function describeTaskLoss(backup: RegistrySummary, current: CurrentRegistry): readonly string[] {
-  const [agents, alreadyOut] = 'why' in current ? [[], []] : [current.agents, listAgentsOutOfService(current)]
+export function describeTaskLoss(backup: RegistrySummary, registry: CurrentRegistry): readonly string[] {
+  const [agents, alreadyOut] = 'reason' in registry ? [[], []] : [registry.agents, listAgentsOutOfService(registry)]
   const affectedAgents = listAgentsOutOfService(backup)
     .map(agent => ({ ...agent, hostname: agent.hostname ?? agents.find(({ id }) => id === agent.id)?.hostname }))
     .filter(agent => !alreadyOut.some(otherAgent => isSameAgent(agent, otherAgent)))
-  return [...Map.groupBy(affectedAgents, ({ why }) => why)].map(([reason, group]) =>
+  return [...Map.groupBy(affectedAgents, ({ reason }) => reason)].map(([reason, group]) =>
     describeAgentsOutOfService(
       reason,
       group.map(({ hostname, id = '' }) => hostname ?? id),
@@ -46,10 +46,10 @@ export const describeAgentsOutOfService = (reason: string, names: readonly strin
 export const describeAgentsWithoutOffers = (names: readonly string[]): string =>
   `Deactivated in the restored registry, and given no new tasks until \`dcosctl node activate\`: ${formatShortList(names)}.`
 
-export function previewLogRestore({ taken, images, current }: LogRestorePreviewInput): readonly Note[] {
+export function previewLogRestore({ takenAt, images, liveRegistry }: LogRestorePreviewInput): readonly Note[] {
   const registry = summarizeRegistryInLogs(images)
   return omitFalse<Note>(
-    ...(registry ? describeRegistry(taken, registry, current) : []),
+    ...(registry ? describeRegistry(takenAt, registry, liveRegistry) : []),
     ...[...images].flatMap(([log, { settled }]) =>
       settled.length > 0 ? [`${log}: the last write was under way when the backup was taken. It is kept.`] : [],
     ),
@@ -64,8 +64,8 @@ function describeRegistry(takenAt: string, backup: RegistrySummary, liveRegistry
     lossNote(
       `The registry is from ${takenAt}: ${agents.length} agents, ${gone.length} marked gone, ${quotas.length} quotas, ${weights.length} weights. Everything Mesos recorded since then is lost.`,
     ),
-    ...('why' in liveRegistry
-      ? [`The current registry can't be read (${liveRegistry.why}), so the differences are unknown.`]
+    ...('reason' in liveRegistry
+      ? [`The current registry can't be read (${liveRegistry.reason}), so the differences are unknown.`]
       : [...describeAgentChanges(backup, liveRegistry), ...describeSettingChanges(backup, liveRegistry)]),
     minimumCapabilities.length > 0 &&
       `It requires these capabilities, and a master without them will not start: ${minimumCapabilities.join(', ')}.`,

@@ -125,7 +125,7 @@ export async function applySubtreeDiff(
 }
 
 const countChanges = ({ creates, sets, removes, acls, counters }: SubtreeDiff): number =>
-  creates.length + sets.length + removes.length + acls.length + counters.reduce((sum, { by }) => sum + by, 0)
+  creates.length + sets.length + removes.length + acls.length + counters.reduce((sum, { size }) => sum + size, 0)
 
 function* listChanges(
   { creates, sets, counters, removes }: SubtreeDiff,
@@ -137,7 +137,7 @@ function* listChanges(
     yield { kind: 'create', znode: { ...znode, kind }, acl: temporarily ? temporary : znode.acl }
   }
   for (const { znode, version } of sets) yield { kind: 'set', path: znode.path, data: znode.data, version }
-  for (const { path, by } of counters) for (let left = by; left > 0; left--) yield { kind: 'count', parent: path }
+  for (const { path, size } of counters) for (let left = size; left > 0; left--) yield { kind: 'count', parent: path }
   for (const { path, version } of removes) yield { kind: 'remove', path, version }
 }
 

@@ -18,12 +18,12 @@ import { compareSubtree, type SubtreeComparison } from './reconcile-subtree.ts'
 
 export class SubtreePlanComparer {
   readonly #path: string
-  readonly #into: string
+  readonly #targetPath: string
   readonly #backup: ApplicationZnodeCollector
 
   constructor({ path, into }: Pick<SubtreeRestore, 'path' | 'into'>) {
     this.#path = path
-    this.#into = into
+    this.#targetPath = into
     this.#backup = this.#createCollector()
   }
 
@@ -44,23 +44,23 @@ export class SubtreePlanComparer {
     rule: SubtreeRestoreModeAndCutoff,
     options: ApplicationOptions,
     acceptedRisks: readonly AcceptedRisk[],
-    dcos?: { readonly known: ReadonlyMap<string, KnownInstallation>; readonly masterAddresses: readonly string[] },
+    dcos?: { readonly builtIns: ReadonlyMap<string, KnownInstallation>; readonly masterAddresses: readonly string[] },
   ): Promise<SubtreeComparison & { readonly applications: ApplicationsAssessment }> {
     const liveZnodes = this.#createCollector()
     const unedited = await compareSubtree(pipe, subtree, rule, znode => addWalkedZnode(liveZnodes, znode))
     addUnreadableZnodes(liveZnodes, unedited.unreadable)
-    await readEnclosingInstallations(pipe, this.#into, liveZnodes)
+    await readEnclosingInstallations(pipe, this.#targetPath, liveZnodes)
     const { creates, acls, counters } = unedited.difference
     const changedPaths = [...creates, ...acls, ...counters].map(entry => znodeKeyToPath(getDiffEntryPath(entry)))
     const assessment = assessApplications(
       {
         backup: this.#backup,
-        live: [liveZnodes],
-        known: dcos?.known ?? new Map(),
-        top: this.#into,
-        how: rule.how,
-        isCopy: this.#path !== this.#into,
-        changedPaths: rule.how === 'merge' ? changedPaths : undefined,
+        liveTrees: [liveZnodes],
+        installationById: dcos?.builtIns ?? new Map(),
+        root: this.#targetPath,
+        mode: rule.mode,
+        isCopy: this.#path !== this.#targetPath,
+        changedPaths: rule.mode === 'merge' ? changedPaths : undefined,
       },
       options,
       acceptedRisks,
@@ -72,18 +72,18 @@ export class SubtreePlanComparer {
     if (!edits) return { ...unedited, applications }
     const { difference } = await compareSubtree(pipe, editDesiredSubtree(subtree, edits), rule)
     // The notes name what the first look saw, so a mirror may delete nothing newer.
-    return { ...unedited, difference: { ...difference, current: unedited.difference.current }, applications }
+    return { ...unedited, difference: { ...difference, liveTree: unedited.difference.liveTree }, applications }
   }
 
   #createCollector(): ApplicationZnodeCollector {
-    const top = this.#into
+    const top = this.#targetPath
     return new ApplicationZnodeCollector(knownApplications, root => isAtOrBelow(root, top) || isAtOrBelow(top, root))
   }
 
   /** In a copy, only the subtree itself counts. */
   #toTargetPath(path: string): string | undefined {
-    if (this.#path === this.#into) return path
+    if (this.#path === this.#targetPath) return path
     if (!isAtOrBelow(path, this.#path)) return undefined
-    return rebasePath(path, this.#path, this.#into)
+    return rebasePath(path, this.#path, this.#targetPath)
   }
 }

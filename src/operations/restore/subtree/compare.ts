@@ -30,7 +30,7 @@ import type { DesiredSubtree, DesiredZnode } from './desired-subtree.ts'
 
 export interface SubtreeRestoreModeAndCutoff {
   /** The restore mode. `merge` only creates znodes; `overwrite` also updates them; `mirror` also removes them. */
-  readonly how: RestoreMode
+  readonly mode: RestoreMode
   /** The last zxid before the plan was made. `mirror` only removes znodes that were created up to it. */
   readonly removesUpTo: bigint
   /** Sequence counters that are more steps than this behind are left as they are. */
@@ -48,9 +48,9 @@ export interface SubtreeDiff extends PlannedCounters {
   /** Znodes that differ from the backup, but are left as they are. */
   readonly stays: {
     /** With `merge`: the number of znodes whose data or ACL differ. */
-    readonly differing: number
+    readonly diffCount: number
     /** The number of znodes that are not in the backup. */
-    readonly unknown: number
+    readonly extraCount: number
     /** With `mirror`: znodes created after the plan was made. */
     readonly later: readonly ByteString[]
     /** With `mirror`: the number of clients' ephemeral znodes. */
@@ -60,7 +60,7 @@ export interface SubtreeDiff extends PlannedCounters {
   readonly inTheWay: readonly ByteString[]
   /** Znodes that our credentials can't read. They are assumed to match the backup. */
   readonly unseen: readonly ByteString[]
-  readonly current: { readonly znodes: number; readonly ephemerals: ReadonlyMap<ByteString, bigint> }
+  readonly liveTree: { readonly znodes: number; readonly ephemerals: ReadonlyMap<ByteString, bigint> }
 }
 
 export const isSubtreeDiffEmpty = ({ creates, sets, acls, counters, removes }: SubtreeDiff): boolean =>
@@ -86,79 +86,79 @@ interface ExtraZnode {
 }
 
 export class SubtreeComparer {
-  readonly #wanted: DesiredSubtree
+  readonly #subtree: DesiredSubtree
   readonly #rule: SubtreeRestoreModeAndCutoff
-  readonly #created = new Map<ByteString, number>()
+  readonly #createdCounts = new Map<ByteString, number>()
   readonly #sets: { znode: DesiredZnode; version: number; bytesBefore: number }[] = []
   readonly #acls: { path: ByteString; acl: readonly Acl[]; version: number }[] = []
-  readonly #unknown: ExtraZnode[] = []
+  readonly #extraZnodes: ExtraZnode[] = []
   readonly #ephemerals = new Map<ByteString, bigint>()
   readonly #inTheWay: ByteString[] = []
-  readonly #unseen: ByteString[] = []
+  readonly #hiddenPaths: ByteString[] = []
   readonly #otherLocks = new Set<ByteString>()
-  #differing = 0
-  #current = 0
+  #diffCount = 0
+  #liveCount = 0
 
   constructor(wanted: DesiredSubtree, rule: SubtreeRestoreModeAndCutoff) {
-    this.#wanted = wanted
+    this.#subtree = wanted
     this.#rule = rule
   }
 
   /** True if the walk over the live tree should read this znode, because it can be restored. */
   wants(path: ByteString): boolean {
-    const { chroot, kept } = this.#wanted
-    return isRestorablePath(path, chroot) && !(kept && isAtOrBelowAny(path, kept))
+    const { chroot, keptPaths } = this.#subtree
+    return isRestorablePath(path, chroot) && !(keptPaths && isAtOrBelowAny(path, keptPaths))
   }
 
   see({ path, data, acl, stat }: WalkedZnode): void {
     if (!this.wants(path)) return
-    this.#current++
+    this.#liveCount++
     const owner = readEphemeralOwner(stat)
     if (owner !== 0n) this.#ephemerals.set(path, owner)
-    const wanted = this.#wanted.znodes.get(path)
+    const wanted = this.#subtree.znodes.get(path)
     const priorState = { version: readDataVersion(stat), bytesBefore: data?.length ?? 0 }
     if (isTokenOfOtherLock(path, data)) this.#otherLocks.add(getParentZnodePath(path))
     if (!wanted) {
       // A quota is the server's setting, so only a mirror that names it deletes it.
-      if (this.#wanted.top === '/' && belongsToQuota(path, this.#wanted.chroot)) return
-      if (!this.#wanted.ephemerals.has(path))
-        this.#unknown.push({ path, ...priorState, czxid: readCzxid(stat), isEphemeral: owner !== 0n })
+      if (this.#subtree.root === '/' && belongsToQuota(path, this.#subtree.chroot)) return
+      if (!this.#subtree.ephemerals.has(path))
+        this.#extraZnodes.push({ path, ...priorState, czxid: readCzxid(stat), isEphemeral: owner !== 0n })
       return
     }
-    this.#created.set(path, readCreatedChildCount(stat))
+    this.#createdCounts.set(path, readCreatedChildCount(stat))
     if (owner !== 0n) {
       this.#inTheWay.push(path)
       return
     }
-    const isSet = isQuotaStatsPath(path, this.#wanted.chroot) || isSameZnodeData(data, wanted.data)
+    const isSet = isQuotaStatsPath(path, this.#subtree.chroot) || isSameZnodeData(data, wanted.data)
     const isAcl = isSameAcl(acl, wanted.acl)
     if (isAclOfUnfinishedRestore(acl) && !isAcl)
       this.#acls.push({ path, acl: wanted.acl, version: readAclVersion(stat) })
-    else if (!isAcl && hasMaskedAclPasswordDigest(acl)) this.#unseen.push(path)
-    else if (!isAcl && this.#rule.how !== 'merge')
+    else if (!isAcl && hasMaskedAclPasswordDigest(acl)) this.#hiddenPaths.push(path)
+    else if (!isAcl && this.#rule.mode !== 'merge')
       this.#acls.push({ path, acl: wanted.acl, version: readAclVersion(stat) })
-    if (!isSet && (this.#rule.how !== 'merge' || wanted.isEdited)) this.#sets.push({ znode: wanted, ...priorState })
-    if (this.#rule.how === 'merge' && ((!isSet && !wanted.isEdited) || !(isAcl || isAclOfUnfinishedRestore(acl))))
-      this.#differing++
+    if (!isSet && (this.#rule.mode !== 'merge' || wanted.isEdited)) this.#sets.push({ znode: wanted, ...priorState })
+    if (this.#rule.mode === 'merge' && ((!isSet && !wanted.isEdited) || !(isAcl || isAclOfUnfinishedRestore(acl))))
+      this.#diffCount++
   }
 
   /** Returns the diff. `unreadable` lists the paths that the walk could not read. */
   result(unreadable: readonly ByteString[], ancestors: readonly AncestorZnodeState[]): SubtreeDiff {
     const hiddenPaths = new Set(unreadable)
     const blockedPaths = new Set([...hiddenPaths, ...this.#inTheWay])
-    const missingZnodes = [...this.#wanted.znodes.values()]
-      .filter(({ path }) => !this.#created.has(path) && !isUnder(blockedPaths, path, this.#wanted.top))
+    const missingZnodes = [...this.#subtree.znodes.values()]
+      .filter(({ path }) => !this.#createdCounts.has(path) && !isUnder(blockedPaths, path, this.#subtree.root))
       .sort((a, b) => (a.path < b.path ? -1 : 1))
     const newZnodes = [...ancestors.filter(({ is }) => is === 'missing').map(({ znode }) => znode), ...missingZnodes]
     const made = new Map<ByteString, number>()
     for (const { path } of newZnodes) made.set(getParentZnodePath(path), (made.get(getParentZnodePath(path)) ?? 0) + 1)
     const gaps: CounterGap[] = []
-    for (const { path, created } of this.#wanted.znodes.values()) {
-      if (isUnder(blockedPaths, path, this.#wanted.top)) continue
-      const by = created - (this.#created.get(path) ?? 0) - (made.get(path) ?? 0)
-      if (Number.isSafeInteger(by) && by > 0) gaps.push({ path, by })
+    for (const { path, createdCount } of this.#subtree.znodes.values()) {
+      if (isUnder(blockedPaths, path, this.#subtree.root)) continue
+      const size = createdCount - (this.#createdCounts.get(path) ?? 0) - (made.get(path) ?? 0)
+      if (Number.isSafeInteger(size) && size > 0) gaps.push({ path, size })
     }
-    const { counters, skippedCounters } = planCounters(gaps, this.#wanted, this.#rule.skipCountersAbove)
+    const { counters, skippedCounters } = planCounters(gaps, this.#subtree, this.#rule.skipCountersAbove)
     const counterPaths = new Set(counters.map(({ path }) => path))
     const creates = newZnodes.map(znode => ({
       znode,
@@ -178,16 +178,16 @@ export class SubtreeComparer {
       skippedCounters,
       ...this.#removals(),
       inTheWay: this.#inTheWay,
-      unseen: [...this.#unseen, ...hiddenPaths],
-      current: { znodes: this.#current, ephemerals: this.#ephemerals },
+      unseen: [...this.#hiddenPaths, ...hiddenPaths],
+      liveTree: { znodes: this.#liveCount, ephemerals: this.#ephemerals },
     }
   }
 
   #removals(): Pick<SubtreeDiff, 'removes' | 'stays'> {
-    const differing = this.#differing
-    const extraZnodes = this.#unknown.filter(({ path }) => !isAtOrBelowAny(path, this.#otherLocks))
-    if (this.#rule.how !== 'mirror')
-      return { removes: [], stays: { differing, unknown: extraZnodes.length, later: [], ephemeral: 0 } }
+    const diffCount = this.#diffCount
+    const extraZnodes = this.#extraZnodes.filter(({ path }) => !isAtOrBelowAny(path, this.#otherLocks))
+    if (this.#rule.mode !== 'mirror')
+      return { removes: [], stays: { diffCount, extraCount: extraZnodes.length, later: [], ephemeral: 0 } }
     const isLater = ({ czxid, isEphemeral }: ExtraZnode) => !isEphemeral && czxid > this.#rule.removesUpTo
     const keptPaths = new Set<ByteString>()
     const keepWithParents = (kept: ByteString) => {
@@ -196,13 +196,13 @@ export class SubtreeComparer {
     for (const znode of extraZnodes) if (znode.isEphemeral || isLater(znode)) keepWithParents(znode.path)
     for (const lock of this.#otherLocks) keepWithParents(lock)
     // Ephemeral znodes of the backup stay if they exist, and so do their parents.
-    for (const ephemeral of this.#wanted.ephemerals) if (this.#ephemerals.has(ephemeral)) keepWithParents(ephemeral)
+    for (const ephemeral of this.#subtree.ephemerals) if (this.#ephemerals.has(ephemeral)) keepWithParents(ephemeral)
     const removals = extraZnodes.filter(({ path }) => !keptPaths.has(path)).reverse()
     return {
       removes: removals.map(({ path, version, bytesBefore }) => ({ path, version, bytesBefore })),
       stays: {
-        differing,
-        unknown: extraZnodes.length - removals.length,
+        diffCount,
+        extraCount: extraZnodes.length - removals.length,
         later: extraZnodes.filter(isLater).map(({ path }) => path),
         ephemeral: extraZnodes.filter(({ isEphemeral }) => isEphemeral).length,
       },

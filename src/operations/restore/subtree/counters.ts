@@ -11,7 +11,7 @@ import type { DesiredSubtree } from './desired-subtree.ts'
 /** The sequence counter of the znode at `path` is behind the backup's by this many steps. */
 export interface CounterGap {
   readonly path: ByteString
-  readonly by: number
+  readonly size: number
 }
 
 export interface PlannedCounters {
@@ -29,15 +29,15 @@ export function planCounters(
 ): PlannedCounters {
   const hasContainers = gaps.some(({ path }) => znodes.get(path)?.kind === 'container')
   const parents = new Set(hasContainers ? znodes.keys().map(getParentZnodePath) : [])
-  const increments = gaps.flatMap(({ path, by }) => {
+  const increments = gaps.flatMap(({ path, size }) => {
     const znode = znodes.get(path)
-    if (znode?.kind !== 'container' || parents.has(path)) return [{ path, by }]
+    if (znode?.kind !== 'container' || parents.has(path)) return [{ path, size }]
     // Within a minute of its first step, the server deletes an empty container and its counter (ContainerManager.java).
-    return by === znode.created ? [{ path, by: 1 }] : []
+    return size === znode.createdCount ? [{ path, size: 1 }] : []
   })
   return {
-    counters: increments.filter(({ by }) => by <= maxSteps),
-    skippedCounters: increments.filter(({ by }) => by > maxSteps),
+    counters: increments.filter(({ size }) => size <= maxSteps),
+    skippedCounters: increments.filter(({ size }) => size > maxSteps),
   }
 }
 
@@ -49,19 +49,19 @@ const logBytesPerStep = 100
 const quickSteps = 100_000
 
 const formatGaps = (gaps: readonly CounterGap[]): string =>
-  formatShortList(gaps.toSorted((a, b) => b.by - a.by).map(({ path, by }) => `${znodeKeyToPath(path)} (${by})`))
+  formatShortList(gaps.toSorted((a, b) => b.size - a.size).map(({ path, size }) => `${znodeKeyToPath(path)} (${size})`))
 
 /** Returns the notes of the plan. */
 export function describeCounters({ counters, skippedCounters }: PlannedCounters): readonly string[] {
-  const steps = counters.reduce((sum, { by }) => sum + by, 0)
+  const steps = counters.reduce((sum, { size }) => sum + size, 0)
   const notes: string[] = []
   if (steps > 0)
     notes.push(
       `Sequence numbers continue as in the backup. To get there, ${steps} temporary znodes are created and deleted below ${formatCount(counters.length, 'parent')}.`,
     )
   if (steps > quickSteps) {
-    const logBytes = counters.reduce((sum, { path, by }) => sum + by * (logBytesPerStep + 2 * path.length), 0)
-    const maxIncrement = counters.reduce((max, { by }) => Math.max(max, by), 0)
+    const logBytes = counters.reduce((sum, { path, size }) => sum + size * (logBytesPerStep + 2 * path.length), 0)
+    const maxIncrement = counters.reduce((max, { size }) => Math.max(max, size), 0)
     notes.push(
       `THAT TAKES ${formatRoughDuration(steps / stepsPerSecond.fast)} TO ${formatRoughDuration(steps / stepsPerSecond.slow)}, and writes about ${formatBytes(logBytes)} of log on each server. Keep the clients stopped until it ends. Steps: ${formatGaps(counters)}.`,
       `If their clients don't mind numbers that start again, leave out the high counters:  --skip-counters-above ${maxIncrement > quickSteps ? quickSteps : 0}`,
@@ -81,17 +81,17 @@ export function createProgressReporter(
   log: (text: string) => void,
   now: () => number = () => performance.now(),
 ): (doneCount: number, total: number) => void {
-  let start: { readonly atMs: number; readonly done: number; readonly of: number } | undefined
+  let start: { readonly atMs: number; readonly done: number; readonly total: number } | undefined
   let loggedAtMs = now()
-  return (done, of) => {
+  return (done, total) => {
     const atMs = now()
     // After a conflict the changes are counted again.
-    if (start?.of !== of || done < start.done) start = { atMs, done, of }
+    if (start?.total !== total || done < start.done) start = { atMs, done, total }
     const elapsedMs = atMs - start.atMs
     const intervalMs = Math.min(progressIntervalMs.most, Math.max(progressIntervalMs.least, elapsedMs / 10))
     if (atMs - loggedAtMs < intervalMs || done === start.done) return
     loggedAtMs = atMs
-    const secondsLeft = ((of - done) * elapsedMs) / (done - start.done) / 1000
-    log(`${done} of ${of} changes done, about ${formatRoughDuration(secondsLeft)} left`)
+    const secondsLeft = ((total - done) * elapsedMs) / (done - start.done) / 1000
+    log(`${done} of ${total} changes done, about ${formatRoughDuration(secondsLeft)} left`)
   }
 }

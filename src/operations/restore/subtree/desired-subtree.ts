@@ -26,7 +26,7 @@ export interface DesiredZnode {
   readonly acl: readonly Acl[]
   readonly kind: 'persistent' | 'container'
   /** The number of children ever created, which is also the next sequential child's number. */
-  readonly created: number
+  readonly createdCount: number
   /** Set if an application needs this data, so that a merge writes it too. */
   readonly isEdited?: true
 }
@@ -35,16 +35,16 @@ export interface DesiredSubtree {
   /**
    * The path of the subtree's root in the live cluster. Like all paths in this type, it already has `--into` applied.
    */
-  readonly top: ByteString
+  readonly root: ByteString
   /** The chroot that the paths are relative to. */
   readonly chroot?: string
   readonly znodes: ReadonlyMap<ByteString, DesiredZnode>
-  /** The ancestors of `top`, starting below the root. Missing ones are created. */
-  readonly above: readonly DesiredZnode[]
+  /** The ancestors of `root`, starting below the root. Missing ones are created. */
+  readonly ancestors: readonly DesiredZnode[]
   /** Paths that are ephemeral in the backup. They are never created, and never removed if they exist. */
   readonly ephemerals: ReadonlySet<ByteString>
   /** Znodes that stay as they are, with all below them. */
-  readonly kept?: ReadonlySet<ByteString>
+  readonly keptPaths?: ReadonlySet<ByteString>
   /** The number of TTL znodes, which are restored as persistent ones. */
   readonly ttls: number
   /** The number of membership znodes of Mesos' replicated logs, which are never restored. */
@@ -58,7 +58,7 @@ export class DesiredSubtreeBuilder {
   readonly #chroot: string
   readonly #backupChroot: string
   readonly #znodes = new Map<ByteString, DesiredZnode>()
-  readonly #above = new Map<ByteString, DesiredZnode>()
+  readonly #ancestors = new Map<ByteString, DesiredZnode>()
   readonly #ephemerals = new Set<ByteString>()
   readonly #otherLocks = new Set<ByteString>()
   #ttls = 0
@@ -77,11 +77,11 @@ export class DesiredSubtreeBuilder {
   }
 
   /** Adds a znode. Its data buffer is kept without copying, so pass a copy if it is a view. */
-  add({ path, data, acl, lifetime, created }: BackedUpZnode): void {
+  add({ path, data, acl, lifetime, createdCount }: BackedUpZnode): void {
     const kind = lifetime === 'container' ? 'container' : 'persistent'
     if (!isAtOrBelow(path, this.#from)) {
       if (this.#from === this.#to && path !== '/' && lifetime !== 'ephemeral')
-        this.#above.set(path, { path, data, acl, kind, created: 0 })
+        this.#ancestors.set(path, { path, data, acl, kind, createdCount: 0 })
       return
     }
     if (mesosLogReplicaZnodePaths.some(root => path !== root && isAtOrBelow(path, root))) {
@@ -98,7 +98,7 @@ export class DesiredSubtreeBuilder {
       return
     }
     if (lifetime === 'ttl') this.#ttls++
-    this.#znodes.set(target, { path: target, data, acl, kind, created })
+    this.#znodes.set(target, { path: target, data, acl, kind, createdCount })
   }
 
   result(): DesiredSubtree {
@@ -106,10 +106,10 @@ export class DesiredSubtreeBuilder {
     if (this.#otherLocks.size > 0)
       for (const path of this.#znodes.keys()) if (isAtOrBelowAny(path, this.#otherLocks)) this.#znodes.delete(path)
     return {
-      top: this.#to,
+      root: this.#to,
       chroot: this.#chroot,
       znodes: this.#znodes,
-      above: listAncestors(this.#to).map(path => this.#above.get(path) ?? emptyZnode(path)),
+      ancestors: listAncestors(this.#to).map(path => this.#ancestors.get(path) ?? emptyZnode(path)),
       ephemerals: this.#ephemerals,
       ttls: this.#ttls,
       members: this.#members,
@@ -122,7 +122,7 @@ const emptyZnode = (path: ByteString): DesiredZnode => ({
   data: Buffer.alloc(0),
   acl: OPEN_ACL,
   kind: 'persistent',
-  created: 0,
+  createdCount: 0,
 })
 
 export function rebasePath(path: ByteString, from: ByteString, to: ByteString): ByteString {
@@ -132,19 +132,19 @@ export function rebasePath(path: ByteString, from: ByteString, to: ByteString): 
 
 export function editDesiredSubtree(subtree: DesiredSubtree, edits: ZnodeEdits | undefined): DesiredSubtree {
   if (!edits) return subtree
-  const kept = new Set(edits.keep.map(pathToByteString))
-  const droppedPaths = new Set([...kept, ...edits.leaveOut.map(pathToByteString)])
+  const keptPaths = new Set(edits.keep.map(pathToByteString))
+  const droppedPaths = new Set([...keptPaths, ...edits.leaveOut.map(pathToByteString)])
   const znodes = new Map([...subtree.znodes].filter(([path]) => !isAtOrBelowAny(path, droppedPaths)))
   /** A znode that the backup lacks gets the ACL of its parent. */
   function getOrAdd(path: ByteString): DesiredZnode {
     const znode = znodes.get(path)
     if (znode) return znode
-    const acl = path === subtree.top ? OPEN_ACL : getOrAdd(getParentKey(path) || '/').acl
-    const newZnode = { path, data: null, acl, kind: 'persistent', created: 0 } as const
+    const acl = path === subtree.root ? OPEN_ACL : getOrAdd(getParentKey(path) || '/').acl
+    const newZnode = { path, data: null, acl, kind: 'persistent', createdCount: 0 } as const
     znodes.set(path, newZnode)
     return newZnode
   }
   for (const [path, data] of toEditedZnodeData(edits))
-    if (isAtOrBelow(path, subtree.top)) znodes.set(path, { ...getOrAdd(path), data, isEdited: true })
-  return { ...subtree, znodes, kept }
+    if (isAtOrBelow(path, subtree.root)) znodes.set(path, { ...getOrAdd(path), data, isEdited: true })
+  return { ...subtree, znodes, keptPaths }
 }

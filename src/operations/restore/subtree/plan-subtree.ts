@@ -44,10 +44,10 @@ export async function planSubtreeRestore(
   backup: Manifest,
   options: RestoreOptions,
 ): Promise<DcosPlan> {
-  const { only, into, how, accepted } = options
-  if (only.what !== 'path') throw new TypeError(`asked to plan ${only.what}`)
+  const { scope, into, how, accepted } = options
+  if (scope.kind !== 'path') throw new TypeError(`asked to plan ${scope.kind}`)
   rejectInapplicableRestoreOptions(options, ['node'])
-  const path = validateZnodePath('--only path:', only.path)
+  const path = validateZnodePath('--only path:', scope.path)
   const to = into === undefined ? path : validateZnodePath('--into ', into)
   const backupChroot = getBackupChroot(backup)
   const chroot = getChroot(ctx.file)
@@ -55,10 +55,10 @@ export async function planSubtreeRestore(
   const { source, object } = await findZookeeperObject(ctx, backup, options)
   const skipOptions = options.skipCountersAbove === undefined ? {} : { skipCountersAbove: options.skipCountersAbove }
   const baseAction = { source, at: null, path, into: to, how, removesUpTo: '0x0', ...skipOptions } as const
-  const at = await resolveTargetZxid(ctx, source, object, options)
+  const zxid = await resolveTargetZxid(ctx, source, object, options)
   const appOptions = await loadApplicationOptions(ctx, backup.started, options.forApplications)
   const comparer = new SubtreePlanComparer(baseAction)
-  const { wanted, of } = await readBackedUpSubtree(ctx, { ...baseAction, at }, comparer.seeBackedUpZnode).catch(
+  const { wanted, of } = await readBackedUpSubtree(ctx, { ...baseAction, at: zxid }, comparer.seeBackedUpZnode).catch(
     (error: unknown) => {
       if (!(error instanceof StateNotInBackupError)) throw error
       throw refusedError(
@@ -84,25 +84,25 @@ export async function planSubtreeRestore(
   const dcos = isEnsemble(ctx)
     ? undefined
     : {
-        known: dcosInstallations,
+        builtIns: dcosInstallations,
         masterAddresses: ctx.file.masters.map(({ address }) => address),
-        warnings: warnOfDcosServices(wanted.top, wanted.znodes.keys()),
+        warnings: warnOfDcosServices(wanted.root, wanted.znodes.keys()),
       }
   const noCutoffRule = toRestoreModeAndCutoff({ ...baseAction, removesUpTo: formatHex((1n << 63n) - 1n) })
   const hasCredentials = hasZookeeperUser(ctx.file.zookeeper)
   const [{ difference, upTo, applications }, quotas] = await Promise.all([
     withBatchClient(ctx, pipe =>
-      comparer.compare(pipe, wanted, noCutoffRule, appOptions, options.acceptable ?? [], dcos),
+      comparer.compare(pipe, wanted, noCutoffRule, appOptions, options.acceptedRisks ?? [], dcos),
     ),
     withBatchClient(ctx, readQuotas, { chroot: '' }),
   ])
   const { edits } = applications
-  const subtree: SubtreeRestore = { ...baseAction, at, removesUpTo: formatHex(upTo), ...(edits && { edits }) }
+  const subtree: SubtreeRestore = { ...baseAction, at: zxid, removesUpTo: formatHex(upTo), ...(edits && { edits }) }
   const limits = [...(ctx.setupAtLogin?.values() ?? [])].flatMap(setup => getMaxBufferBytes(setup) ?? [])
   const preview = previewSubtreeRestore({
     subtree,
     wanted,
-    of,
+    stateLabel: of,
     difference,
     hasCredentials,
     version,
@@ -120,7 +120,7 @@ export async function planSubtreeRestore(
     hasDivergedMembers(comparison) ? [formatDisagreementNote(comparison), ...preview] : preview,
     [...accepted, ...applications.accepted],
     getGateTimeouts(ctx.file).cluster,
-    applications.stopped,
+    applications.stoppedApps,
   )
   return addApplicationNotes(plan, applications)
 }

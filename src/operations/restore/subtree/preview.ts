@@ -21,7 +21,7 @@ export interface SubtreePreviewInput {
   readonly subtree: SubtreeRestore
   readonly wanted: DesiredSubtree
   /** A description of which state the backup holds. */
-  readonly of: string
+  readonly stateLabel: string
   readonly difference: SubtreeDiff
   /** What to stop first. */
   readonly warnings: readonly string[]
@@ -42,14 +42,14 @@ export function previewSubtreeRestore(input: SubtreePreviewInput): readonly Note
 const formatPaths = (paths: readonly ByteString[]): string =>
   formatShortList(paths.map(path => znodeKeyToPath(path === '/' ? '' : path)))
 
-function describeChanges({ subtree, wanted, of, difference }: SubtreePreviewInput): readonly Note[] {
-  const { creates, sets, acls, removes, current } = difference
+function describeChanges({ subtree, wanted, stateLabel, difference }: SubtreePreviewInput): readonly Note[] {
+  const { creates, sets, acls, removes, liveTree } = difference
   const line = (label: string, changes: readonly SubtreeDiffEntry[], mark = changeNote) =>
     changes.length > 0 && mark(`${label} ${changes.length}: ${formatPaths(changes.map(getDiffEntryPath))}`)
   const createdPaths = new Set(creates.map(getDiffEntryPath))
   const changedAcls = acls.filter(({ path }) => !createdPaths.has(path))
   return omitFalse<Note>(
-    `${subtree.path} in the backup: ${formatCount(wanted.znodes.size, 'znode')}, ${of}. ${subtree.into} now: ${formatCount(current.znodes, 'znode')}.`,
+    `${subtree.path} in the backup: ${formatCount(wanted.znodes.size, 'znode')}, ${stateLabel}. ${subtree.into} now: ${formatCount(liveTree.znodes, 'znode')}.`,
     isSubtreeDiffEmpty(difference) && changeNote('Nothing to do: it already matches the backup.'),
     line('Will create', creates),
     line('Will update the data of', sets),
@@ -63,14 +63,14 @@ function describeKept({ subtree, wanted, difference }: SubtreePreviewInput): rea
   const { stays, inTheWay, unseen } = difference
   const { how } = subtree
   return omitFalse<Note>(
-    stays.differing > 0 &&
-      `Changed since the backup, and kept: ${formatCount(stays.differing, 'znode')}. --how overwrite would undo that.`,
-    stays.unknown > 0 &&
+    stays.diffCount > 0 &&
+      `Changed since the backup, and kept: ${formatCount(stays.diffCount, 'znode')}. --how overwrite would undo that.`,
+    stays.extraCount > 0 &&
       how !== 'mirror' &&
-      `Created since the backup, and kept: ${formatCount(stays.unknown, 'znode')}. --how mirror would delete them.`,
-    stays.unknown > 0 &&
+      `Created since the backup, and kept: ${formatCount(stays.extraCount, 'znode')}. --how mirror would delete them.`,
+    stays.extraCount > 0 &&
       how === 'mirror' &&
-      `Not in the backup, not deleted: ${formatCount(stays.unknown, 'znode')}, because clients have ephemeral znodes or a lock of dcosctl there.`,
+      `Not in the backup, not deleted: ${formatCount(stays.extraCount, 'znode')}, because clients have ephemeral znodes or a lock of dcosctl there.`,
     how === 'mirror' && 'Znodes that are created after this plan was made are not deleted.',
     inTheWay.length > 0 &&
       lossNote(
@@ -86,7 +86,7 @@ function describeKept({ subtree, wanted, difference }: SubtreePreviewInput): rea
 }
 
 function clientWarnings({ difference, warnings }: SubtreePreviewInput): readonly string[] {
-  const { ephemerals } = difference.current
+  const { ephemerals } = difference.liveTree
   const sessions = new Set(ephemerals.values())
   return omitFalse(
     ...warnings,

@@ -47,15 +47,15 @@ export async function readBackedUpSubtree(
     getChroot(ctx.file),
     getBackupChroot(opened.manifest),
   )
-  const see: ZnodeObserver = (key, readZnode) => {
+  const visit: ZnodeObserver = (key, readZnode) => {
     observe?.(key, readZnode)
     if (builder.wants(key)) builder.add(readZnode())
   }
   const { content } = opened.object
   const of =
     content.kind === 'zookeeper-files'
-      ? await fromFiles(opened, { fuzzEnd: BigInt(content.fuzzEnd), upTo: at === null ? undefined : BigInt(at) }, see)
-      : await fromZnodes(opened, see)
+      ? await fromFiles(opened, { fuzzEnd: BigInt(content.fuzzEnd), upTo: at === null ? undefined : BigInt(at) }, visit)
+      : await fromZnodes(opened, visit)
   return { wanted: editDesiredSubtree(builder.result(), edits), of }
 }
 
@@ -113,7 +113,7 @@ function toBackedUpZnode(
     data: data && Buffer.from(data),
     acl: acl ?? [],
     lifetime: getLifetime(ephemeralOwner, rules),
-    created: cversion,
+    createdCount: cversion,
   }
 }
 

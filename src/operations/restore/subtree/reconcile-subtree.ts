@@ -33,10 +33,10 @@ export async function compareSubtree(
   onZnode?: (znode: WalkedZnode) => void,
 ): Promise<SubtreeComparison> {
   await pipe.sync()
-  const ancestors = await Promise.all(subtree.above.map(async znode => inspectAncestor(pipe, znode)))
+  const ancestors = await Promise.all(subtree.ancestors.map(async znode => inspectAncestor(pipe, znode)))
   const comparison = new SubtreeComparer(subtree, rule)
-  const { bounds, unreadable } = await walkZnodes(pipe, subtree.top, {
-    wanted: path => comparison.wants(path) || isAboveQuotas(path, subtree.chroot),
+  const { bounds, unreadable } = await walkZnodes(pipe, subtree.root, {
+    isWanted: path => comparison.wants(path) || isAboveQuotas(path, subtree.chroot),
     onZnode: znode => {
       comparison.see(znode)
       onZnode?.(znode)
@@ -56,7 +56,9 @@ async function inspectAncestor(pipe: BatchClient, znode: DesiredZnode): Promise<
     const acl = readAcl(body)
     return {
       znode,
-      is: isAclOfUnfinishedRestore(acl) ? { waiting: readAclVersion(body.bytes.subarray(body.at, body.end)) } : 'there',
+      is: isAclOfUnfinishedRestore(acl)
+        ? { waiting: readAclVersion(body.bytes.subarray(body.pos, body.end)) }
+        : 'there',
     }
   } catch (error) {
     if (error instanceof NoNodeError) return { znode, is: 'missing' }

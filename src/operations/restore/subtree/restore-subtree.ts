@@ -21,7 +21,7 @@ export const toRestoreModeAndCutoff = ({
   removesUpTo,
   skipCountersAbove,
 }: SubtreeRestore): SubtreeRestoreModeAndCutoff => ({
-  how,
+  mode: how,
   removesUpTo: BigInt(removesUpTo),
   skipCountersAbove,
 })
@@ -67,5 +67,5 @@ export async function readLockFenceZnode(pipe: BatchClient, token: number): Prom
   const currentToken = parseFencingTokenCounter(body.buffer() ?? Buffer.alloc(0))
   if (currentToken !== token)
     throw new WriteAfterLostLockError(`another run has the lock (token ${currentToken}, ours is ${token})`)
-  return { path: lockZnodePaths.token, version: readDataVersion(body.bytes.subarray(body.at, body.at + statBytes)) }
+  return { path: lockZnodePaths.token, version: readDataVersion(body.bytes.subarray(body.pos, body.pos + statBytes)) }
 }

@@ -26,7 +26,7 @@ export interface MasterDataSwapState {
   readonly laid: string
   readonly mark: boolean
   /** True if this master has been prepared to commit since the last swap. */
-  readonly ready: boolean
+  readonly isPrepared: boolean
   /** True if the guard unit is installed, which puts all old or all new data in place before the service starts. */
   readonly guard: boolean
   readonly active: boolean
@@ -72,7 +72,7 @@ export async function runSwapScript(
   const settle = withVariables(ensureAllOldOrNewDataScript, target)
   const { exit, stdout, stderr } = await host.run(script, {
     purpose: 'restoring its data',
-    as: 'root',
+    runAs: 'root',
     variables: { ...target, base: dcosctlDataDirOnNode, token, run, settle, ...extraVariables },
     timeoutMs,
   })
@@ -99,8 +99,8 @@ export async function runOnMastersAndCollectFailures(
   masters: readonly NodeName[],
   work: (node: NodeName) => Promise<unknown>,
 ): Promise<readonly string[]> {
-  const ended = await Promise.allSettled(masters.map(work))
-  return ended.flatMap((result, index) =>
+  const results = await Promise.allSettled(masters.map(work))
+  return results.flatMap((result, index) =>
     result.status === 'rejected' ? [`${masters[index]}: ${errorMessage(result.reason)}`] : [],
   )
 }
@@ -116,7 +116,7 @@ async function readSwapState(
   const variables = { ...(await getTargetVariables(ctx, node, kind, run)), fence: '' }
   return parseState(
     await runScriptOrThrow(host, 'looking at its data', readSwapStateScript, {
-      as: 'root',
+      runAs: 'root',
       variables,
       timeoutMs: 30_000,
     }),
@@ -141,7 +141,7 @@ function parseState(stdout: string): MasterDataSwapState {
   return {
     laid: fields.get('laid') ?? '',
     mark: fields.get('mark') === 'yes',
-    ready: fields.get('ready') === 'yes',
+    isPrepared: fields.get('ready') === 'yes',
     guard: fields.get('guard') === 'yes',
     active: fields.get('active') === 'active',
   }

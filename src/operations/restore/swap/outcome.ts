@@ -14,12 +14,12 @@ import {
 
 /** Returns the explanation, or undefined if the run swaps no data. */
 export function describeSwapOutcome(state: RunState): string | undefined {
-  const { plan, durings, run } = state
+  const { plan, blocks, run } = state
   const duringPart = plan.stages.flatMap(({ parts }) => parts).find(part => part.kind === 'during')
   const swap = duringPart?.kind === 'during' ? duringPart.parts.find(part => part.kind === 'step') : undefined
   const dataKind = swap?.kind === 'step' && 'what' in swap.action ? asReplacedData(swap.action.what) : undefined
   if (duringPart?.kind !== 'during' || !swap || !dataKind) return undefined
-  if (durings.get(duringPart.id) === 'open') return 'Services that were stopped for the restore may still be stopped.'
+  if (blocks.get(duringPart.id) === 'open') return 'Services that were stopped for the restore may still be stopped.'
   if (!isRestored(state, duringPart, swap.id)) return 'The old data is in use, unchanged.'
   const { swap: purpose } = getRunbookTraits(plan)
   if (purpose === 'restores-members')

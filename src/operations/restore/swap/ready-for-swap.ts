@@ -21,7 +21,7 @@ export const mastersReadyForDataSwapCheck: GateCheck<'ready-for-swap'> = async (
     ...masters.map(node => findProblem(ctx, node, what, version, room)),
   ])
   if (steps) return steps
-  const problems = obstacles.flatMap((obstacle, at) => (obstacle === undefined ? [] : [`${masters[at]}: ${obstacle}`]))
+  const problems = obstacles.flatMap((obstacle, i) => (obstacle === undefined ? [] : [`${masters[i]}: ${obstacle}`]))
   const wanted = `DC/OS ${version} and ${room} KiB free on each`
   if (problems.length === 0) return { well: true, saw: `${masters.length} of ${masters.length} masters`, wanted }
   return { well: false, saw: problems.join('; '), wanted }
@@ -41,7 +41,7 @@ async function findProblem(
     const host = await ctx.hosts.host(node)
     const { stdout, ...outcome } = await host.run(freeSpaceScript, {
       purpose: 'checking it for a restore',
-      as: 'root',
+      runAs: 'root',
       variables: { root, unit },
       timeoutMs: 15_000,
     })

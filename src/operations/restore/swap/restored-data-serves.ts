@@ -44,7 +44,7 @@ async function readRestoredEpoch(
   const host = await ctx.hosts.host(node)
   const { stdout } = await host.run(restoredEpochScript, {
     purpose: 'reading the restored epoch',
-    as: 'root',
+    runAs: 'root',
     variables: { base: dcosctlDataDirOnNode, kind: kind, image },
     timeoutMs: 15_000,
   })
@@ -71,10 +71,10 @@ async function compareSample({ sample, masters }: RestoredDataServes, ctx: Clust
       }),
     )
     const count = (word: string) => verdicts.filter(verdict => verdict === word).length
-    const well = count('another') === 0 && count('gone') * 2 <= sample.length
+    const isHealthy = count('another') === 0 && count('gone') * 2 <= sample.length
     const summary = `${count('same')} of ${sample.length} sampled znodes match the backup, ${count('gone')} deleted since`
     const wanted = `the znodes of the backup, on ${masters.length} ${getMasterOrMemberNoun(ctx)}s`
-    return { well, saw: well ? summary : `${summary}, ${count('another')} different`, wanted }
+    return { well: isHealthy, saw: isHealthy ? summary : `${summary}, ${count('another')} different`, wanted }
   } finally {
     await session.close()
   }

@@ -52,13 +52,13 @@ export async function stageDataOnMasters(
   const targets = await Promise.all(
     masters.map(async node => ({
       host: () => ctx.hosts.host(node),
-      as: await resolveSwappedServiceAndFolders(ctx, node, what),
+      runAs: await resolveSwappedServiceAndFolders(ctx, node, what),
     })),
   )
   for await (const file of files) {
     const destinations = targets.map(target => ({
       ...target,
-      path: `${getSwapDataFolder(what, stepContext.run, target.as)}/new/${file.path}`,
+      path: `${getSwapDataFolder(what, stepContext.run, target.runAs)}/new/${file.path}`,
     }))
     const upload = await uploadInChunks(destinations, file.bytes, stepContext.signal)
     sums.push(`${upload.sha256}  ${file.path}`)

@@ -54,7 +54,7 @@ async function chooseData(
   // commit mark.
   const swapBegun = mustEndFirst.length > 1
   // Commit marks are only written once every master is ready, so a master that isn't ready proves that there are none.
-  if (failures.length === 0 || !swapBegun || states.some(({ ready }) => !ready)) return 'old'
+  if (failures.length === 0 || !swapBegun || states.some(({ isPrepared }) => !isPrepared)) return 'old'
   throw new OperationError(
     `it is not known which data is the right one: ${failures.join('; ')}, and no other master has the mark`,
   )

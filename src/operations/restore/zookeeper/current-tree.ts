@@ -22,7 +22,7 @@ export async function readCurrentMemberZnodeTrees(ctx: ClusterContext): Promise<
   const names = listMasterNames(ctx)
   const compared = await compareMembersZnodeByZnode(ctx, names)
   const [bestMember, ...otherMembers] = sortMembersByAgreement(
-    compared.serving.map(({ name }) => name),
+    compared.liveMembers.map(({ name }) => name),
     compared,
   )
   // Fall back to one member: its files may fit into memory when those of all members don't.
@@ -33,6 +33,6 @@ export async function readCurrentMemberZnodeTrees(ctx: ClusterContext): Promise<
   return {
     trees,
     disagreement: hasDivergedMembers(compared) ? formatDisagreement(compared) : undefined,
-    unread: reason && { members, why: reason.why },
+    unread: reason && { members, reason: reason.reason },
   }
 }

@@ -34,7 +34,7 @@ export const dcosZookeeperRestoreStrategy: ClusterKindRestoreStrategy = {
   planRebuild: async (ctx, options) =>
     buildMasterZookeeperRebuildPlan({
       ...options,
-      version: await checkSpaceAndGetVersion(ctx, options.node, options.room),
+      version: await checkSpaceAndGetVersion(ctx, options.node, options.minKib),
     }),
   findRejoinProblem: async (ctx, node, peers, leader) =>
     (await findIdProblem(ctx, node, peers)) ?? findMissingFollowers(ctx, leader, peers),
@@ -68,19 +68,19 @@ async function createDcosRestoreTarget(
  * Checks free space and returns the DC/OS version of this master only, because the others may already be upgraded.
  * @throws DcosctlError REFUSED
  */
-async function checkSpaceAndGetVersion(ctx: ClusterContext, node: NodeName, room: number): Promise<string> {
+async function checkSpaceAndGetVersion(ctx: ClusterContext, node: NodeName, requiredKib: number): Promise<string> {
   const { version } = await fetchNodeStatus(ctx, node)
   if (version === undefined)
     throw refusedError(
       `${node} runs no version of DC/OS: an upgrade was cut off there.`,
       suggest`see:  dcosctl check one-version`,
     )
-  const check = { ask: 'ready-for-swap', what: 'zookeeper', masters: [node], version, room } as const
+  const check = { ask: 'ready-for-swap', what: 'zookeeper', masters: [node], version, room: requiredKib } as const
   const { well, saw } = await mastersReadyForDataSwapCheck(check, ctx, AbortSignal.timeout(60_000))
   if (well) return version
   const { root } = zookeeperDataLocation
   throw refusedError(
-    `ZooKeeper on ${node} can't be rebuilt: ${saw} (${room} KiB are needed).`,
+    `ZooKeeper on ${node} can't be rebuilt: ${saw} (${requiredKib} KiB are needed).`,
     `if its disk is full, delete the old files in ${root}/transactions/version-2 on ${node}: the other masters have this data`,
   )
 }
@@ -107,7 +107,7 @@ async function readServerId({ hosts }: ClusterContext, node: string): Promise<st
   const host = await hosts.host(node)
   const options = {
     purpose: "reading ZooKeeper's id",
-    as: zookeeperDataLocation,
+    runAs: zookeeperDataLocation,
     args: [zookeeperIdFile],
     timeoutMs: 15_000,
   }

@@ -40,9 +40,9 @@ export const ensembleRestoreStrategy: ClusterKindRestoreStrategy = {
   describeRestart: (ctx, node) => omitFalse(hasNoUnit(ctx, node) && formatTemporarySystemdUnitNote([node])),
   async planRebuild(ctx, options) {
     assertSudoIsOn(ctx, 'A rebuild')
-    const { node, room } = options
+    const { node, minKib } = options
     const readiness = await membersReadyForRestoreCheck(
-      { ask: 'members-ready', members: [node], room },
+      { ask: 'members-ready', members: [node], room: minKib },
       ctx,
       AbortSignal.timeout(60_000),
     )
@@ -98,7 +98,7 @@ async function createEnsembleRestoreTarget(
         'Members that are only in the backup are not touched. Stop them and their nightly backups, and point the clients to the new ones.',
       withoutUnit.length > 0 && formatTemporarySystemdUnitNote(withoutUnit),
     ),
-    runbook: options => buildRestoreEnsemblePlan({ ...options, withoutUnit, lay: { ...options.lay, config } }),
+    runbook: options => buildRestoreEnsemblePlan({ ...options, withoutUnit, action: { ...options.action, config } }),
   }
 }
 
@@ -108,7 +108,7 @@ async function createEnsembleRestoreTarget(
  */
 function buildConfigZnode(hosts: readonly InspectedMemberHost[]): readonly string[] {
   const serverLines = hosts.flatMap(({ servers }) => servers.filter(({ host }) => !isWildcardAddress(host)))
-  const lines = new Map(serverLines.toSorted((a, b) => a.id - b.id).map(({ id, written }) => [id, written]))
+  const lines = new Map(serverLines.toSorted((a, b) => a.id - b.id).map(({ id, line }) => [id, line]))
   const version = /\.([0-9a-f]+)$/.exec(hosts[0]?.dynamicConfig ?? '')?.[1] ?? '0'
   return lines.size === 0 ? [] : [...lines.values(), `version=${version}`]
 }

@@ -12,7 +12,7 @@ import { getRestoreStrategyForClusterKind } from './strategy.ts'
 
 export const rebuiltMemberSyncedCheck: GateCheck<'member-is-filled'> = async ({ node, others }, ctx) => {
   const members = await fetchZookeeperMembers(ctx, [node, ...others])
-  const leader = members.find(({ stands }) => stands === 'leads')?.name
+  const leader = members.find(({ state }) => state === 'leads')?.name
   const problem =
     findQuorumProblem(members) ??
     (await getRestoreStrategyForClusterKind(ctx).findRejoinProblem(ctx, node, others, leader)) ??

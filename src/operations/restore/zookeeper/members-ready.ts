@@ -20,7 +20,7 @@ import type { NodeName } from '../../../plan/types.ts'
 
 export const membersReadyForRestoreCheck: GateCheck<'members-ready'> = async ({ members, room }, ctx) => {
   const results = await Promise.all(members.map(node => findObstacle(ctx, node, room).catch(errorMessage)))
-  const obstacles = members.flatMap((node, at) => (results[at] ? { node, message: `${node}: ${results[at]}` } : []))
+  const obstacles = members.flatMap((node, i) => (results[i] ? { node, message: `${node}: ${results[i]}` } : []))
   const wanted = `a way to stop and start ZooKeeper${room > 0 ? `, and ${room} KiB free on each` : ''}`
   return {
     well: obstacles.length === 0,
@@ -37,8 +37,14 @@ async function findObstacle(ctx: ClusterContext, node: NodeName, requiredKib: nu
     return 'its `start` in the cluster file must stay in the foreground: use start-foreground, and no -daemon'
   const host = await ctx.hosts.host(node)
   const scriptPasses = async (script: string, argument = '') =>
-    (await host.run(script, { purpose: 'checking it for a restore', as: 'root', args: [argument], timeoutMs: 15_000 }))
-      .exit === 0
+    (
+      await host.run(script, {
+        purpose: 'checking it for a restore',
+        runAs: 'root',
+        args: [argument],
+        timeoutMs: 15_000,
+      })
+    ).exit === 0
   const [inspection, { disks, badFolder }] = await Promise.all([
     inspectMemberHost(ctx, node),
     measureMemberDiskAndClock(host, member),

@@ -42,29 +42,29 @@ export async function planZookeeperRebuild(
   const members = await waitForMembersInSync(ctx)
   assertQuorumWithout(ctx, node)
   const mayBeUnhealthy = isAccepted(accepted, unhealthyMasterAcceptFlagValue)
-  const others = findRebuildSources(ctx, node, members, mayBeUnhealthy)
-  const difference = await describeDifference(ctx, node, others)
-  const leader = members.find(({ stands }) => stands === 'leads')?.name
+  const sourceNodes = findRebuildSources(ctx, node, members, mayBeUnhealthy)
+  const difference = await describeDifference(ctx, node, sourceNodes)
+  const leader = members.find(({ state }) => state === 'leads')?.name
   const requiredFreeKib = await estimateRequiredKib(ctx, leader)
-  const patience = getGateTimeouts(ctx.file)
+  const timeouts = getGateTimeouts(ctx.file)
   const word = getMasterOrMemberNoun(ctx)
   const strategy = getRestoreStrategyForClusterKind(ctx)
   return strategy.planRebuild(ctx, {
     cluster: ctx.file.cluster,
     node,
-    others,
-    room: requiredFreeKib,
+    sourceNodes,
+    minKib: requiredFreeKib,
     accepted,
-    patience,
+    timeouts,
     notes: omitFalse<Note>(
       changeNote(
         `ZooKeeper on ${node} starts with no data and copies everything from the other ${word}s. No backup is needed${difference ? '' : ', and nothing is lost'}.`,
       ),
       difference !== undefined && lossNote(`Now ${difference}. What only ${node} has is lost.`),
       stopNote(
-        `ZooKeeper keeps running on ${others.join(' and ')}.${leader === node ? ` ${node} leads now, so they elect a new leader first.` : ''} Until ${node} has caught up, no other ${word} may go down.`,
+        `ZooKeeper keeps running on ${sourceNodes.join(' and ')}.${leader === node ? ` ${node} leads now, so they elect a new leader first.` : ''} Until ${node} has caught up, no other ${word} may go down.`,
       ),
-      `If dcosctl dies before the switch, ${node} starts again with its old data after ${formatDuration(patience.master.within)}.`,
+      `If dcosctl dies before the switch, ${node} starts again with its old data after ${formatDuration(timeouts.master.within)}.`,
       ...strategy.describeRestart(ctx, node),
       wayBackNote(
         `The old data is kept on ${node}, in ${getZookeeperServerSettings(ctx, node).root}/.dcosctl-restore-RUN/old. Delete it once the cluster is healthy. Never put it back.`,
@@ -104,7 +104,7 @@ const waitForMembersInSync = (ctx: ClusterContext): Promise<readonly ZookeeperMe
   pollUntil(
     catchUpTimeoutSeconds,
     () => fetchZookeeperMembers(ctx, listMasterNames(ctx)),
-    members => members.every(({ stands }) => stands !== 'behind'),
+    members => members.every(({ state }) => state !== 'behind'),
   )
 
 /** The size of a new transaction log, which takes 64 MiB from the start (apache/zookeeper FilePadding.java). */
@@ -141,12 +141,12 @@ export function findRebuildSources(
   const seeLogs = suggest`see why it is down:  ${buildZookeeperLogsCommand(ctx)}`
   const reason = findQuorumProblemWithout(node, members)
   const peers = members.filter(({ name }) => name !== node)
-  const healthyPeers = peers.filter(({ stands }) => stands === 'leads' || stands === 'in-sync').map(({ name }) => name)
+  const healthyPeers = peers.filter(({ state }) => state === 'leads' || state === 'in-sync').map(({ name }) => name)
   if (reason === undefined) return healthyPeers
-  const isDown = members.some(({ name, stands }) => name === node && stands === 'out')
+  const isDown = members.some(({ name, state }) => name === node && state === 'out')
   if (!isDown) throw serverNeededError(node, peers, reason, seeLogs)
-  const hasLeader = peers.some(({ stands }) => stands === 'leads')
-  const servingPeers = peers.filter(({ stands }) => stands !== 'out').map(({ name }) => name)
+  const hasLeader = peers.some(({ state }) => state === 'leads')
+  const servingPeers = peers.filter(({ state }) => state !== 'out').map(({ name }) => name)
   if (!hasLeader || !containsQuorum(voters, servingPeers))
     throw refusedError(
       `ZooKeeper on ${node} can't be rebuilt, because the other ${noun}s have no quorum: ${reason}.`,
@@ -170,7 +170,7 @@ function serverNeededError(
   reason: string,
   seeLogs: Suggestion,
 ) {
-  const [downPeer, ...otherDownPeers] = peers.filter(({ stands }) => stands === 'out')
+  const [downPeer, ...otherDownPeers] = peers.filter(({ state }) => state === 'out')
   return refusedError(
     `ZooKeeper on ${node} is needed now: ${reason}.`,
     downPeer && otherDownPeers.length === 0

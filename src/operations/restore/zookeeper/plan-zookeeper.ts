@@ -36,11 +36,11 @@ export const planZookeeperRestore: RestorePlanner = async (ctx, backup, options)
   const target = await getRestoreStrategyForClusterKind(ctx).createTarget(ctx, backup, object.content, options.identity)
   const { plain } = await openBackupObjectPinnedByDigest(ctx, source)
   const files = await openZookeeperArchive(plain)
-  const at = await readRestorePointFromLogs(files, options.at, object.content)
-  const verifiedState = await readExactBackupState(files, at, source)
+  const point = await readRestorePointFromLogs(files, options.at, object.content)
+  const verifiedState = await readExactBackupState(files, point, source)
   const masters = listMasterNames(ctx)
   const { trees, ...memberFacts } = await readCurrentMemberZnodeTrees(ctx)
-  const { leftOut, kib: room } = await measureRestoreSnapshot(verifiedState.state)
+  const { leftOut, kib: minKib } = await measureRestoreSnapshot(verifiedState.state)
   const marks = target.marks(trees[0]?.serverVersion)
   const changes = await mapParallel(trees, 1, async ({ members, state }) => ({
     members,
@@ -51,37 +51,37 @@ export const planZookeeperRestore: RestorePlanner = async (ctx, backup, options)
     if (!isAtOrBelow(path, dcosctlZnodePath)) ephemerals.set(path, session)
   }
   const backedUp = await collectApplicationZnodes(verifiedState.state)
-  const live =
+  const liveTrees =
     trees.length > 0
       ? await mapParallel(trees, 1, ({ state }) => collectApplicationZnodes(state, addEphemeral))
       : await readLiveInstallations(ctx, backedUp)
   const applications = assessApplications(
-    { backup: backedUp, live, top: '/', how: 'whole' },
+    { backup: backedUp, liveTrees, root: '/', mode: 'whole' },
     await loadApplicationOptions(ctx, backup.started, options.forApplications),
-    options.acceptable ?? [],
+    options.acceptedRisks ?? [],
   )
   const edits = (await target.editTree?.(verifiedState.state, applications.edits)) ?? applications.edits
-  const patience = getGateTimeouts(ctx.file)
+  const timeouts = getGateTimeouts(ctx.file)
   const plan = target.runbook({
     cluster: ctx.file.cluster,
     masters,
-    room,
+    minKib,
     accepted: [...options.accepted, ...applications.accepted],
-    stopped: applications.stopped,
-    patience,
+    stoppedApps: applications.stoppedApps,
+    timeouts,
     sample: await pickZnodeSample(verifiedState.state, new Set(edits?.leaveOut)),
-    lay: {
+    action: {
       do: 'lay-zookeeper-image',
       masters,
       source,
-      at: formatHex(at.zxid),
-      fuzzEnd: at.fuzzEnd === undefined ? null : formatHex(at.fuzzEnd),
+      at: formatHex(point.zxid),
+      fuzzEnd: point.fuzzEnd === undefined ? null : formatHex(point.fuzzEnd),
       marks,
-      room,
+      room: minKib,
       ...(edits && { edits }),
     },
     notes: previewZookeeperRestore({
-      at,
+      point,
       leftOut,
       marks,
       node: getMasterOrMemberNoun(ctx),
@@ -89,7 +89,7 @@ export const planZookeeperRestore: RestorePlanner = async (ctx, backup, options)
       consequences: target.notes,
       changes,
       ...memberFacts,
-      backAfterSeconds: patience.master.within,
+      backAfterSeconds: timeouts.master.within,
     }),
   })
   return addApplicationNotes(plan, applications)

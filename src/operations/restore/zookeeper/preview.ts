@@ -14,11 +14,11 @@ import type { RestorePoint } from './restore-point.ts'
 export interface UnreadableMembers {
   readonly members: readonly string[]
   /** The reason why the first of these members couldn't be read. */
-  readonly why: string
+  readonly reason: string
 }
 
 export interface ZookeeperRestorePreviewInput {
-  readonly at: RestorePoint
+  readonly point: RestorePoint
   readonly leftOut: RestoreSnapshotZnodeCounts
   readonly marks: SupportedZnodeKinds
   /** The changes for each group of members with the same data. */
@@ -34,7 +34,7 @@ export interface ZookeeperRestorePreviewInput {
 
 export function previewZookeeperRestore(preview: ZookeeperRestorePreviewInput): readonly Note[] {
   const { leftOut, changes, disagreement, unread, node, consequences, backAfterSeconds: backAfter } = preview
-  const { zxid, time } = preview.at
+  const { zxid, time } = preview.point
   const age =
     time === undefined ? '' : `, ${formatRoughDuration(Math.max(0, Math.round((Date.now() - time) / 1000)))} old`
   const timeText = time === undefined ? '' : ` of ${new Date(time).toISOString()}`
@@ -60,8 +60,8 @@ export function previewZookeeperRestore(preview: ZookeeperRestorePreviewInput): 
     Boolean(preview.sessions) && `Sessions with ephemeral znodes now: ${preview.sessions}.`,
     unread !== undefined &&
       (changes.length === 0
-        ? `ZooKeeper can't be read now (${unread.why}), so the differences are unknown.`
-        : `What changes on ${formatFullList(unread.members)} is unknown (${unread.why}).`),
+        ? `ZooKeeper can't be read now (${unread.reason}), so the differences are unknown.`
+        : `What changes on ${formatFullList(unread.members)} is unknown (${unread.reason}).`),
     wayBackNote(
       `The old data is kept on each ${node} in .dcosctl-restore-RUN/old, next to the new data. Delete it when you no longer need it.`,
     ),
@@ -87,9 +87,9 @@ function describeChanges({ created, set, deleted }: TreeRestoreChanges, location
   ]
 }
 
-const formatCountedPaths = ({ count, first }: PathCountWithExamples, verb: string): string => {
+const formatCountedPaths = ({ count, examples }: PathCountWithExamples, verb: string): string => {
   if (count === 0) return `none ${verb}`
-  return `${count} ${verb} (${formatShortList(first)}${count > first.length ? ', …' : ''})`
+  return `${count} ${verb} (${formatShortList(examples)}${count > examples.length ? ', …' : ''})`
 }
 
 function describeLostZnodeTypes({
@@ -108,7 +108,7 @@ function describeLostZnodeTypes({
 /** A number of paths, with the first few as examples. */
 interface PathCountWithExamples {
   count: number
-  readonly first: string[]
+  readonly examples: string[]
 }
 
 interface TreeRestoreChanges {
@@ -117,12 +117,12 @@ interface TreeRestoreChanges {
   readonly deleted: PathCountWithExamples
 }
 
-const emptyCount = (): PathCountWithExamples => ({ count: 0, first: [] })
+const emptyCount = (): PathCountWithExamples => ({ count: 0, examples: [] })
 const maxExamplePaths = 3
 
 function add(tally: PathCountWithExamples, path: string): void {
   tally.count++
-  if (tally.first.length < maxExamplePaths) tally.first.push(path)
+  if (tally.examples.length < maxExamplePaths) tally.examples.push(path)
 }
 
 const isRestored = (key: string): boolean => !/^\/(zookeeper|dcosctl)(\/|$)/.test(key)

@@ -31,7 +31,7 @@ export async function readRestorePointFromLogs(
   const moments = await readTransactionTimeline(files, {
     fuzzEnd: BigInt(content.fuzzEnd),
     upTo: target && 'zxid' in target ? target.zxid : undefined,
-    moment: target && 'time' in target ? target.time.getTime() : undefined,
+    timeMs: target && 'time' in target ? target.time.getTime() : undefined,
   })
   return chooseRestorePointInTimeline(target, content, moments)
 }
@@ -48,19 +48,19 @@ export function chooseRestorePointInTimeline(
   const end = BigInt(exactAt)
   const fuzzEndZxid = BigInt(fuzzEnd)
   if (target === undefined) return { zxid: end, time: moments.lastTime, fuzzEnd: fuzzEndZxid }
-  const zxid = 'zxid' in target ? moments.asked.zxid : findZxidAtTime(target.time, moments)
+  const zxid = 'zxid' in target ? moments.targetPoint.zxid : findZxidAtTime(target.time, moments)
   const wantedZxid = 'zxid' in target ? target.zxid : zxid
   if (zxid < moments.earliest || wantedZxid > end)
     throw refusedError(`${formatRequestedPoint(target)} is not in this backup: ${describeRange(end, moments)}.`)
   const isAsked = 'zxid' in target
   return {
     zxid,
-    time: isAsked ? moments.asked.time : target.time.getTime(),
+    time: isAsked ? moments.targetPoint.time : target.time.getTime(),
     fuzzEnd: zxid >= fuzzEndZxid ? fuzzEndZxid : undefined,
   }
 }
 
-function findZxidAtTime(time: Date, { before: [strict, loose], lastTime }: TransactionTimeline): bigint {
+function findZxidAtTime(time: Date, { candidates: [strict, loose], lastTime }: TransactionTimeline): bigint {
   if (lastTime !== undefined && time.getTime() > lastTime + 3_600_000)
     throw refusedError(`${time.toISOString()} is more than an hour after the last change in the backup.`)
   if (strict === loose) return strict

@@ -70,14 +70,14 @@ export async function stageZookeeperTree(
   const { masters, room, image, marks = 'none', config, leaveOut = [], edits } = options
   const knownEpochs = await Promise.all(masters.map(node => readHighestEpoch(ctx, node)))
   const epoch = [zxid >> 32n, ...knownEpochs].reduce(maxZxid) + spareEpochs
-  const own = await buildLockZnodesForRestoredData(ctx, stepContext)
+  const addedZnodes = await buildLockZnodesForRestoredData(ctx, stepContext)
   const files = imageFiles(state, {
     epoch,
-    own,
+    addedZnodes,
     now: Date.now(),
     marks,
     leaveOut: [...leaveOut, ...(edits?.leaveOut ?? [])].map(pathToByteString),
-    edited: toEditedZnodeData(edits),
+    dataByPath: toEditedZnodeData(edits),
     ...(config && { config: Buffer.from(config.join('\n')) }),
   })
   const bytes = await stageDataOnMasters(ctx, { what: 'zookeeper', masters, image, room, epoch }, files, stepContext)
@@ -97,7 +97,7 @@ async function readHighestEpoch(ctx: ClusterContext, node: NodeName): Promise<bi
   const variables = { snapshots: `${server.dataDir}/version-2`, logs: `${server.dataLogDir}/version-2` }
   const { exit, stdout, stderr } = await host.run(readHighestEpochScript, {
     purpose: 'reading its epochs',
-    as: server,
+    runAs: server,
     variables,
     timeoutMs: 30_000,
   })

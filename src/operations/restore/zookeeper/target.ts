@@ -32,7 +32,7 @@ export interface ClusterKindRestoreStrategy {
   /** True if the cluster's id is a znode, which a whole restore replaces. */
   readonly hasIdentityInTree: boolean
   /** The planners that replace the usual ones. */
-  readonly planners?: { readonly [W in RestoreScope['what']]?: RestorePlanner }
+  readonly planners?: { readonly [W in RestoreScope['kind']]?: RestorePlanner }
   /**
    * Checks the cluster against the backup, and returns the notes and plan builder for restoring it.
    * @throws DcosctlError REFUSED if the cluster can't take the whole backup

@@ -20,7 +20,7 @@ import type { RiskAcceptanceChecker } from '../risks.ts'
 interface ComparedSettings {
   /** The new settings or, if they can't be read, the running ones. */
   readonly settings: DcosSettings
-  readonly changed: readonly string[]
+  readonly changedKeys: readonly string[]
   readonly doubts: readonly string[]
   readonly risks: readonly AcceptedRisk[]
 }
@@ -48,15 +48,15 @@ export function compareSettings(
   const showRunning = shell`dcosctl node exec ${liveConfig.master} -- cat ${installedConfigYamlPath}`
   if (!settings || !liveSettings) {
     const doubt = [...parseErrors, 'So dcosctl has not checked which settings change.'].join(' ')
-    const instead = [
+    const alternatives = [
       ...(settings ? [] : ['correct the file, then try again']),
       suggest`compare by hand:  ${showRunning}`,
     ]
-    const risk = accept('uncompared-config', doubt, ...instead)
-    return { settings: settings ?? liveSettings ?? new Map(), changed: [], doubts: [doubt], risks: [risk] }
+    const risk = accept('uncompared-config', doubt, ...alternatives)
+    return { settings: settings ?? liveSettings ?? new Map(), changedKeys: [], doubts: [doubt], risks: [risk] }
   }
-  const changed = listChangedSettings(liveSettings, settings)
-  const risks = changed.flatMap(key => {
+  const changedKeys = listChangedSettings(liveSettings, settings)
+  const risks = changedKeys.flatMap(key => {
     const danger = explainUnsafeSettingChange(key)
     if (danger === undefined) return []
     return accept(
@@ -65,13 +65,13 @@ export function compareSettings(
       suggest`see what runs now:  ${showRunning}`,
     )
   })
-  return { settings, changed, doubts: [], risks }
+  return { settings, changedKeys, doubts: [], risks }
 }
 
 interface ComparedScripts {
   /** Notes for the plan, one per changed or uncompared script. */
   readonly changes: readonly string[]
-  readonly pinned: NonNullable<ActionOf<'generate-bundle'>['scripts']>
+  readonly pinnedScripts: NonNullable<ActionOf<'generate-bundle'>['scripts']>
 }
 
 export async function compareNodeDetectScriptsWithGenconf(
@@ -99,7 +99,7 @@ export async function compareNodeDetectScriptsWithGenconf(
     const isUnused = script.isOptional && !liveHashes[index] && settings.get('fault_domain_enabled') !== true
     if (newHashes[index] === liveHashes[index] || isUnused) return []
     const change = newHashes[index] ? `differs from ${script.program} on ${master}` : 'is missing'
-    return [`${script.source} ${change}. It decides ${script.decides} of every node.`]
+    return [`${script.source} ${change}. It decides ${script.subject} of every node.`]
   })
   const skippedNotes = allScripts
     .filter(script => !scripts.includes(script))
@@ -109,7 +109,7 @@ export async function compareNodeDetectScriptsWithGenconf(
     )
   return {
     changes: [...changes, ...skippedNotes],
-    pinned: files.flatMap((file, index) => {
+    pinnedScripts: files.flatMap((file, index) => {
       const sha256 = newHashes[index]
       return sha256 ? [{ file, sha256 }] : []
     }),

@@ -73,7 +73,7 @@ export async function planUpgradePrepare(
     { master: master.name, text: liveConfig },
     accept,
   )
-  const { settings, changed } = comparison
+  const { settings, changedKeys } = comparison
   const scripts = await compareNodeDetectScriptsWithGenconf(ctx, master.name, genconf, settings)
   const hosts = await checkHosts(ctx, to, settings, accept)
 
@@ -85,12 +85,12 @@ export async function planUpgradePrepare(
       installer,
       installerSha256,
       configSha256: sha256Hex(config),
-      scripts: scripts.pinned,
+      scripts: scripts.pinnedScripts,
       from,
       to,
     },
     keepAs: `config-${master.version}-${sha256Hex(liveConfig).slice(0, 8)}.yaml`,
-    changed,
+    changedKeys,
     doubts: [...comparison.doubts, ...scripts.changes, ...hosts.doubts],
     accepted: [...pathRisks, ...comparison.risks, ...hosts.risks],
   })
@@ -123,7 +123,7 @@ async function checkHosts(ctx: ClusterContext, to: string, settings: DcosSetting
   const wants = {
     version: to,
     ipv6: compareNamesNaturally(to, '1.11') >= 0 && settings.get('enable_ipv6') !== false,
-    room: ctx.file.checks.limits[freeDiskSpaceLimit.id] !== 0,
+    checksSpace: ctx.file.checks.limits[freeDiskSpaceLimit.id] !== 0,
   }
   const nodes = [...listMasterNames(ctx), ...agents.map(({ name }) => name).toSorted(compareNamesNaturally)]
   const results = await mapParallel(nodes, maxParallelNodes, node =>

@@ -49,7 +49,7 @@ export const saveRunningConfigHandler: ActionHandler<'keep-config'> = {
     })
     await runOnBootstrapHost(ctx, refuseWritableScript, { genconf, target: genconf })
     const host = await ctx.hosts.host(bootstrapHostName)
-    await host.put(`${genconf}/${name}`, Buffer.from(text), { as: 'root', mode: 0o600 })
+    await host.put(`${genconf}/${name}`, Buffer.from(text), { runAs: 'root', mode: 0o600 })
     return `${genconf}/${name}`
   },
 }
@@ -73,7 +73,7 @@ export const generateBundleHandler: ActionHandler<'generate-bundle'> = {
     })
     const outcome = await runOrReattachNodeScript(
       ctx,
-      { node: bootstrapHostName, script, says: 'installer' },
+      { node: bootstrapHostName, script, label: 'installer' },
       stepContext,
     )
     const problems = outcome.tail.flatMap(line => /^problem: (.*?)\.?$/.exec(line)?.[1] ?? [])

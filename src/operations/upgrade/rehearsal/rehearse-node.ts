@@ -68,16 +68,16 @@ async function runAcrossReconnect(
   if (state !== 'running')
     throw new OperationError(`its step did not outlive the connection that started it (${state})`)
   await host.put(`${getStepFoldersAndUnit(name).folder}/${reconnectedMarkerFile}`, new Uint8Array(), {
-    as: 'root',
+    runAs: 'root',
     mode: 0o600,
   })
 
-  const says = 'rehearsal script'
-  const outcome = await runOrReattachNodeScript(ctx, { node, script, says }, { ...stepContext, log: () => {} })
+  const label = 'rehearsal script'
+  const outcome = await runOrReattachNodeScript(ctx, { node, script, label }, { ...stepContext, log: () => {} })
   // Remove duplicate output lines, because each retry of curl prints the same one.
   const output = [...new Set(outcome.tail)].join('; ')
   if (outcome.state === 'ended' && outcome.exit === 0) return output
-  throw new OperationError(outcome.state === 'ended' && output ? output : describeScriptFailure(says, outcome))
+  throw new OperationError(outcome.state === 'ended' && output ? output : describeScriptFailure(label, outcome))
 }
 
 /**

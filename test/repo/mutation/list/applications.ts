@@ -62,8 +62,8 @@ export const applicationMutations: readonly Mutation[] = [
     'log-dirs-agree',
     'Folders are listed only if data and settings agree.',
     'kafka/log-dirs.ts',
-    'used.every(file =>',
-    'used.some(file =>',
+    'usedFiles.every(file =>',
+    'usedFiles.some(file =>',
     'kafka-brokers',
   ),
   mutation(
@@ -109,7 +109,7 @@ export const applicationMutations: readonly Mutation[] = [
     'old-list',
     'An old list of replicas is refused.',
     'kafka/replica-report.ts',
-    'if (!old) return',
+    'if (!staleReport) return',
     'if (true) return',
   ),
   mutation(

@@ -42,7 +42,7 @@ export const diagnosisMutations: readonly Mutation[] = [
     name: 'diagnosis/stopped-on-purpose',
     rule: 'Nobody is told to start a service that a paused run may have stopped.',
     file: 'src/health/causes/diagnose.ts',
-    find: 'explain(stopped.map(({ symptom }) => symptom))',
+    find: 'explain(stoppedUnits.map(({ symptom }) => symptom))',
     replace: '',
     tests: ['test/unit/health/causes.test.ts'],
   },

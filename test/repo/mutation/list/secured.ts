@@ -44,7 +44,7 @@ export const securedZookeeperMutations: readonly Mutation[] = [
     name: 'secured/restore-sees-zookeeper',
     rule: 'A whole restore that locks only the disks looks for a run in ZooKeeper.',
     file: 'src/cluster/lock/zookeeper-and-disks.ts',
-    find: 'if (session && !first)',
+    find: 'if (session && !lock)',
     replace: 'if (false)',
     tests: withLocks,
     testTitle: 'keeps out a whole restore that can not',

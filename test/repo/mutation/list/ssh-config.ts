@@ -24,8 +24,8 @@ export const sshConfigMutations: readonly Mutation[] = [
     name: 'ssh-config/included',
     rule: 'That also holds for included files.',
     file: 'src/clients/ssh/config/applicable-lines.ts',
-    find: 'if (outer !== false) this.untrusted',
-    replace: 'if (depth === 0) this.untrusted',
+    find: 'if (outer !== false) this.untrustedFile',
+    replace: 'if (depth === 0) this.untrustedFile',
     tests,
   },
   {

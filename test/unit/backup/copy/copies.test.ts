@@ -177,7 +177,7 @@ test('a store that is gone is unknown, not empty, and the other one still answer
 test.for([0, 1, 2, 3, 4])('if write %i is spoilt there is no copy, and two at once then finish it', async spoilt => {
   const [from, to] = [freshStore(), freshStore()]
   const { manifest } = await writeSample(from)
-  const route = { from, to, cluster, trusted: await signingInTests.trusted() }
+  const route = { from, to, cluster, signers: await signingInTests.trusted() }
   let writes = 0
   const put: Store['put'] = async (key, body) => {
     const stored = await to.put(key, body)
@@ -198,7 +198,7 @@ test.for([
 ] as const)('copies: %j %s', ([copies, says]) => {
   const { file } = fakeContext({ file: { store: { directory: '/srv/backups' }, encryption: 'none', copies } }).ctx
 
-  expect(findClusterFileRuleViolations(file)).toMatchObject([{ says: expect.stringContaining(says) }])
+  expect(findClusterFileRuleViolations(file)).toMatchObject([{ text: expect.stringContaining(says) }])
 })
 
 test('a backup that was removed on purpose is no gap in the list, until it is copied back', async () => {

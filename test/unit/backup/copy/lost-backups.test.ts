@@ -89,7 +89,7 @@ test('the last backup of a released version is missed, but only in the store tha
   rmSync(join(state, 'written-backups.json'))
   unmount(main)
   expect(await findLostBackup(ctx)).toBeUndefined()
-  const options = { store: main, encryption: 'none', way: 'files' } as const
+  const options = { store: main, encryption: 'none', method: 'files' } as const
   const plan = buildOnlineBackupPlan(factsOf({ masters: 1, agents: 0 }), options, { within: 1, every: 1, steady: 0 })
   const journal = await createJournal(join(state, 'runs', nameOn(20)), systemClock)
   await journal.append([

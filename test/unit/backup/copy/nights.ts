@@ -25,7 +25,7 @@ export const nameOn = (day: number): string => backupAt(`2026-11-${day}T02`)
 
 async function take(ctx: ClusterContext, day: number): Promise<RunResult> {
   const [run, store] = [nameOn(day), await ctx.store()]
-  const options = { store: store.where, encryption: 'none', way: 'files' } as const
+  const options = { store: store.where, encryption: 'none', method: 'files' } as const
   const plan = buildOnlineBackupPlan(factsOf({ masters: 1, agents: 0 }), options, { within: 1, every: 1, steady: 0 })
   const state = createInitialRunState({
     event: 'run-started',

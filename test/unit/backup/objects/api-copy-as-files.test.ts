@@ -25,8 +25,14 @@ const copy = (header: object) =>
 async function inspect(header: object) {
   const { files, zxid, claim } = await convertApiCopyToFiles(copy(header))
   const apiCopy = { isExact: claim === 'exact' }
-  const stored = { backup: 'b', clusterKind: connectionStringAdapter, fuzzEnd: zxid, apiCopy, open: async () => files }
-  const found = await rebuildZookeeperStateFromFiles('b', { upTo: undefined, fuzzEnd: undefined, stored })
+  const storedFiles = {
+    backup: 'b',
+    clusterKind: connectionStringAdapter,
+    fuzzEnd: zxid,
+    apiCopy,
+    open: async () => files,
+  }
+  const found = await rebuildZookeeperStateFromFiles('b', { upTo: undefined, fuzzEnd: undefined, storedFiles })
   if (found.claim === 'none') throw new Error(found.reason)
   return found
 }

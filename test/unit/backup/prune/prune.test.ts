@@ -274,7 +274,7 @@ describe('what killed runs left', () => {
       ...store,
       async *list(prefix) {
         for await (const listed of store.list(prefix))
-          if (!listed.key.endsWith('manifest.json')) yield { ...listed, modified: new Date('2026-11-20T02:00:00Z') }
+          if (!listed.key.endsWith('manifest.json')) yield { ...listed, modifiedAt: new Date('2026-11-20T02:00:00Z') }
       },
     }
     const ctx = worldOf(lying)

@@ -43,7 +43,7 @@ describe('the read-back', () => {
 
     expect(await prune(ctx)).toEqual([intact, flipped])
     expect(getBackupsThatFailedReadBack(ctx)).toEqual([
-      { backup: flipped, says: 'is damaged: zookeeper/files.tar.zst was changed' },
+      { backup: flipped, message: 'is damaged: zookeeper/files.tar.zst was changed' },
     ])
     expect(await (await getBackupCatalog(ctx)).get(flipped)).toMatchObject({
       problem: { kind: 'damaged' },
@@ -161,7 +161,7 @@ test('copy brings what prune keeps beyond the rules, and the record of a restore
   const { take, store, ctx } = nightlyStore({ last: 1 })
   const [read, , beforeLoss, newest] = [take(), take(), take(), take({ apps: 0 })]
   await recordBackupUsedForRestore(store, 'orchard', read, 'marathon')
-  const restored = new Date()
+  const restoredAt = new Date()
   const offsite = memoryStore('/offsite')
   const inOffsite = async () => (await getBackupCatalog({ ...ctx, store: async () => offsite })).all()
   const main = await (await getBackupCatalog(ctx)).all()
@@ -170,8 +170,8 @@ test('copy brings what prune keeps beyond the rules, and the record of a restore
 
   expect(missing.map(({ backup }) => backup)).toEqual([newest, beforeLoss, read])
   for (const [key, object] of store.objects) if (!key.endsWith('.restored')) offsite.objects.set(key, object)
-  expect(findMissingRestoreRecords(main, await inOffsite())).toEqual([{ backup: read, restored }])
+  expect(findMissingRestoreRecords(main, await inOffsite())).toEqual([{ backup: read, restoredAt }])
   vi.setSystemTime(Date.now() + 9 * dayMs)
-  await copyRestoreRecord(offsite, 'orchard', read, restored)
-  expect((await inOffsite()).assessed[0]?.restored).toEqual(restored)
+  await copyRestoreRecord(offsite, 'orchard', read, restoredAt)
+  expect((await inOffsite()).assessed[0]?.restoredAt).toEqual(restoredAt)
 })

@@ -48,7 +48,7 @@ test('a check that did not pass is named with what it last saw and how long it w
     where: 'a2',
     saw: 'a2 is not registered (unavailable)',
     tookSeconds: 600,
-    ending: 'not passed',
+    outcome: 'not passed',
     title: expect.stringContaining('back in Mesos'),
   })
 })

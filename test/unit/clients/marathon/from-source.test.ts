@@ -11,7 +11,7 @@ const settings = { ...defaultMarathonSettings, newGroupsEnforceRole: false }
 
 function reasons(definition: object, running?: object): string {
   const kind = 'containers' in definition ? 'pod' : 'app'
-  const before = running && validateAndNormalizeDefinition(kind, running, { settings }).shown
+  const before = running && validateAndNormalizeDefinition(kind, running, { settings }).definition
   const { objections } = validateAndNormalizeDefinition(kind, definition, { settings, before })
   return objections.flatMap(each => (isRejectedByMarathon(each) ? [each.reason] : [])).join('\n')
 }
@@ -114,7 +114,7 @@ test('noAppsAndGroupsWithSameName: also if the group is empty', () => {
   const group = (id: string) => ({ id: '/shop', apps: [{ id: 'web', cmd: './web' }], groups: [{ id }] })
 
   expect(validateGroupDefinition(group('web'), { settings })).toMatchObject([
-    { is: 'invalid', path: ['apps', 0, 'id'] },
+    { kind: 'invalid', path: ['apps', 0, 'id'] },
   ])
   expect(validateGroupDefinition(group('jobs'), { settings })).toEqual([])
 })

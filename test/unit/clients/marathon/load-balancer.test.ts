@@ -12,16 +12,16 @@ import { haproxyStats } from '../../../lab/services/marathon-lb.ts'
 const recorded = readFileSync(new URL('../../../fixtures/marathon/haproxy-stats.csv', import.meta.url), 'utf8')
 
 const answering = (text: string, status = 200): HttpService => ({
-  says: 'Marathon-LB on a1',
+  label: 'Marathon-LB on a1',
   request: async () => ({ status, headers: {}, body: Buffer.from(text) }),
 })
 
 test('a server is up, out of service or down', async () => {
   expect(await fetchHaproxyServers(answering(recorded))).toEqual([
-    { name: '127_0_0_21_31000', is: 'out', connections: 0 },
-    { name: '127_0_0_22_31001', is: 'up', connections: 0 },
-    { name: '127_0_0_23_31002', is: 'down', connections: 0 },
-    { name: '127_0_0_23_31003', is: 'up', connections: 0 },
+    { name: '127_0_0_21_31000', state: 'out', connections: 0 },
+    { name: '127_0_0_22_31001', state: 'up', connections: 0 },
+    { name: '127_0_0_23_31002', state: 'down', connections: 0 },
+    { name: '127_0_0_23_31003', state: 'up', connections: 0 },
   ])
 })
 
@@ -33,7 +33,7 @@ test('the simulated one prints the same columns', () => {
 })
 
 test('a task is found by its host and its port, and not by another’s that begins or ends like them', () => {
-  const server = { name: '10_0_0_21_31000', is: 'up', connections: 0 } as const
+  const server = { name: '10_0_0_21_31000', state: 'up', connections: 0 } as const
 
   expect(isHaproxyServerForTask(server, '10.0.0.21', 31000)).toBe(true)
   expect(isHaproxyServerForTask(server, '10.0.0.2', 31000)).toBe(false)

@@ -13,7 +13,7 @@ test('an agent that has not come back since the leader changed is listed, inacti
     headers: {},
     body: path === '/slaves' ? body : registry,
   })
-  const leader = { says: 'Mesos on m3', request }
+  const leader = { label: 'Mesos on m3', request }
 
   const agents = await fetchRegisteredAgents(leader)
 

@@ -83,19 +83,23 @@ done
 test('a line that drops in mid-command rejects what was under way, and the next call dials again', async () => {
   const { hosts, server } = await open()
   const m1 = await hosts.host('m1')
-  const running = m1.run('echo begun; sleep 30', { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs })
-  const stdout = await m1.stream('echo first; sleep 30', { purpose: 'a test', as: 'login', idleTimeoutMs: hangLimitMs })
+  const running = m1.run('echo begun; sleep 30', { purpose: 'a test', runAs: 'login', timeoutMs: hangLimitMs })
+  const stdout = await m1.stream('echo first; sleep 30', {
+    purpose: 'a test',
+    runAs: 'login',
+    idleTimeoutMs: hangLimitMs,
+  })
   await new Promise(resolve => stdout.once('readable', resolve))
 
   server.drop()
 
   await expect(running).rejects.toBeInstanceOf(SshConnectionLostError)
   await expect(stdout.toArray()).rejects.toBeInstanceOf(SshConnectionLostError)
-  await expect(m1.run('true', { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs })).rejects.toBeInstanceOf(
+  await expect(m1.run('true', { purpose: 'a test', runAs: 'login', timeoutMs: hangLimitMs })).rejects.toBeInstanceOf(
     SshConnectionLostError,
   )
   const again = await hosts.host('m1')
-  expect(await again.run('echo back', { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs })).toMatchObject({
+  expect(await again.run('echo back', { purpose: 'a test', runAs: 'login', timeoutMs: hangLimitMs })).toMatchObject({
     stdout: 'back\n',
   })
   expect(server.logins).toBe(2)
@@ -107,17 +111,17 @@ test('a line that nobody uses is closed, and the next call dials again', async (
   const { hosts, server } = await open({ closeIdleAfterMs: 100 })
   const before = sockets()
   const m1 = await hosts.host('m1')
-  await m1.run('true', { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs })
+  await m1.run('true', { purpose: 'a test', runAs: 'login', timeoutMs: hangLimitMs })
 
   await vi.advanceTimersByTimeAsync(200)
   vi.useRealTimers()
 
   await expect.poll(sockets).toBe(before)
-  await expect(m1.run('true', { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs })).rejects.toBeInstanceOf(
+  await expect(m1.run('true', { purpose: 'a test', runAs: 'login', timeoutMs: hangLimitMs })).rejects.toBeInstanceOf(
     SshConnectionLostError,
   )
   const again = await hosts.host('m1')
-  expect(await again.run('echo back', { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs })).toMatchObject({
+  expect(await again.run('echo back', { purpose: 'a test', runAs: 'login', timeoutMs: hangLimitMs })).toMatchObject({
     stdout: 'back\n',
   })
   expect(server.logins).toBe(2)
@@ -130,11 +134,11 @@ test('keys and known_hosts are read once, however often nodes are dialled', asyn
 
   server.drop()
 
-  await expect(m1.run('sleep 30', { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs })).rejects.toBeInstanceOf(
-    SshConnectionLostError,
-  )
+  await expect(
+    m1.run('sleep 30', { purpose: 'a test', runAs: 'login', timeoutMs: hangLimitMs }),
+  ).rejects.toBeInstanceOf(SshConnectionLostError)
   const again = await hosts.host('m1')
-  expect(await again.run('echo back', { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs })).toMatchObject({
+  expect(await again.run('echo back', { purpose: 'a test', runAs: 'login', timeoutMs: hangLimitMs })).toMatchObject({
     stdout: 'back\n',
   })
 })
@@ -145,7 +149,7 @@ test('a line with a command under way is not idle, however long it says nothing'
   const m1 = await hosts.host('m1')
   const gate = join(folder.path, 'gate')
   const script = `until [ -e ${gate} ]; do sleep 0.05; done; echo done`
-  const stdout = await m1.stream(script, { purpose: 'a test', as: 'login', idleTimeoutMs: hangLimitMs })
+  const stdout = await m1.stream(script, { purpose: 'a test', runAs: 'login', idleTimeoutMs: hangLimitMs })
 
   await vi.advanceTimersByTimeAsync(500)
   vi.useRealTimers()
@@ -171,7 +175,7 @@ test('a frozen host is an error after the keepalive ran out, not a wait without 
   stopClock()
   const { hosts, server } = await open({ pulse: { keepaliveIntervalMs: 100, keepaliveMisses: 2 } })
   const m1 = await hosts.host('m1')
-  const stdout = await m1.stream('sleep 30', { purpose: 'a test', as: 'login', idleTimeoutMs: hangLimitMs })
+  const stdout = await m1.stream('sleep 30', { purpose: 'a test', runAs: 'login', idleTimeoutMs: hangLimitMs })
 
   server.freeze()
   await vi.advanceTimersByTimeAsync(2 * hangLimitMs)
@@ -194,7 +198,7 @@ test('a node that opens no session fails at the deadline of the call', async () 
   const { hosts } = await open({}, { silentSessions: true })
   const m1 = await hosts.host('m1')
 
-  await expect(m1.run('true', { purpose: 'a test', as: 'login', timeoutMs: 200 })).rejects.toBeInstanceOf(
+  await expect(m1.run('true', { purpose: 'a test', runAs: 'login', timeoutMs: 200 })).rejects.toBeInstanceOf(
     NodeTimeoutError,
   )
 })
@@ -204,22 +208,22 @@ test('a script that takes too long, prints too much or is called off ends with a
   const m1 = await hosts.host('m1')
   const signal = AbortSignal.timeout(200)
 
-  await expect(m1.run('sleep 30', { purpose: 'a test', as: 'login', timeoutMs: 300 })).rejects.toBeInstanceOf(
+  await expect(m1.run('sleep 30', { purpose: 'a test', runAs: 'login', timeoutMs: 300 })).rejects.toBeInstanceOf(
     NodeTimeoutError,
   )
   await expect(
-    m1.run('yes', { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs, maxBytes: 10_000 }),
+    m1.run('yes', { purpose: 'a test', runAs: 'login', timeoutMs: hangLimitMs, maxBytes: 10_000 }),
   ).rejects.toBeInstanceOf(TooMuchOutputError)
   await expect(
-    m1.run('sleep 30', { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs, signal }),
+    m1.run('sleep 30', { purpose: 'a test', runAs: 'login', timeoutMs: hangLimitMs, signal }),
   ).rejects.toBeInstanceOf(NodeOperationCancelledError)
   stopClock()
-  const stdout = await m1.stream('echo once; sleep 30', { purpose: 'a test', as: 'login', idleTimeoutMs: 2_000 })
+  const stdout = await m1.stream('echo once; sleep 30', { purpose: 'a test', runAs: 'login', idleTimeoutMs: 2_000 })
   await new Promise(resolve => stdout.once('readable', resolve))
   await vi.advanceTimersByTimeAsync(2_000)
   vi.useRealTimers()
   await expect(stdout.toArray()).rejects.toBeInstanceOf(NodeTimeoutError)
-  expect(await m1.run('echo still fine', { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs })).toMatchObject({
+  expect(await m1.run('echo still fine', { purpose: 'a test', runAs: 'login', timeoutMs: hangLimitMs })).toMatchObject({
     exit: 0,
   })
 })
@@ -228,7 +232,11 @@ test('a reader who rests is not taken for a silent script', async () => {
   const { hosts } = await open()
   const m1 = await hosts.host('m1')
   stopClock()
-  const stdout = await m1.stream('head -c 20000000 /dev/zero', { purpose: 'a test', as: 'login', idleTimeoutMs: 2_000 })
+  const stdout = await m1.stream('head -c 20000000 /dev/zero', {
+    purpose: 'a test',
+    runAs: 'login',
+    idleTimeoutMs: 2_000,
+  })
   while (stdout.readableLength < stdout.readableHighWaterMark) await nextTurn()
 
   await vi.advanceTimersByTimeAsync(2_500)
@@ -299,7 +307,7 @@ test('a sudo that requires a password gets it on stdin, and it is seen nowhere',
 
   const ran = await m1.run('cat; ps -eo args', {
     purpose: 'a test',
-    as: 'root',
+    runAs: 'root',
     stdin: Buffer.from('for the script\n'),
     timeoutMs: hangLimitMs,
   })
@@ -315,7 +323,7 @@ test('a password that sudo did not ask for does not reach the script', async () 
 
   const ran = await m1.run('cat', {
     purpose: 'a test',
-    as: 'root',
+    runAs: 'root',
     stdin: Buffer.from('only this'),
     timeoutMs: hangLimitMs,
   })
@@ -327,7 +335,9 @@ test('a wrong password for sudo is an error that does not repeat it', async () =
   const { hosts } = await open({ sudoPassword: new Secret('wr0ng') }, { env: await simulatedSudo(asksForPassword) })
   const m1 = await hosts.host('m1')
 
-  const refusal = await m1.run('true', { purpose: 'a test', as: 'root', timeoutMs: hangLimitMs }).catch(error => error)
+  const refusal = await m1
+    .run('true', { purpose: 'a test', runAs: 'root', timeoutMs: hangLimitMs })
+    .catch(error => error)
 
   expect(refusal).toBeInstanceOf(SudoRefusedError)
   expect(refusal.message).toContain('does not take the password')
@@ -342,7 +352,9 @@ test.each([
   const { hosts } = await open({}, { env: await simulatedSudo(`echo '${said}' >&2; exit 1`) })
   const m1 = await hosts.host('m1')
 
-  const refusal = await m1.run('true', { purpose: 'a test', as: 'root', timeoutMs: hangLimitMs }).catch(error => error)
+  const refusal = await m1
+    .run('true', { purpose: 'a test', runAs: 'root', timeoutMs: hangLimitMs })
+    .catch(error => error)
 
   expect(refusal).toBeInstanceOf(SudoRefusedError)
   expect(refusal.message).toMatch(expected)

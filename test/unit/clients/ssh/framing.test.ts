@@ -16,7 +16,7 @@ function through(bytes: Buffer, sizes: readonly number[]): { out: Buffer; exit: 
     out.push(frame.take(bytes.subarray(at, at + size)))
     at += size
   }
-  return { out: Buffer.concat(out), exit: frame.exit, begun: frame.begun }
+  return { out: Buffer.concat(out), exit: frame.exit, begun: frame.hasBegun }
 }
 
 const sizes = fc.array(fc.integer({ min: 1, max: 40 }), { minLength: 1, maxLength: 5 })

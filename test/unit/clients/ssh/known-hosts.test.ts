@@ -19,7 +19,7 @@ const key = await makeKey(folder.path, 'one')
 const other = await makeKey(folder.path, 'two')
 const wire = (pair: { public: string }) => Buffer.from(pair.public.split(' ')[1] ?? '', 'base64')
 const verdict = (text: string, host: string, port = 22, shown = wire(key)) =>
-  verifyHostKey(findKnownHostKeys(parseKnownHosts(text, 'kh'), host, port), shown).is
+  verifyHostKey(findKnownHostKeys(parseKnownHosts(text, 'kh'), host, port), shown).kind
 
 describe('a host is', () => {
   test.each([

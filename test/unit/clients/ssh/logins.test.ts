@@ -47,7 +47,7 @@ async function setUp() {
     const nodes = [{ name: 'm1', port, key: hostKey, ...(isJump && { jump: `${user}@127.0.0.1:${port}` }) }]
     const hosts = await reach({ folder, nodes, user, identities, agent, config })
     onTestFinished(() => hosts.close())
-    const echo = { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs } as const
+    const echo = { purpose: 'a test', runAs: 'login', timeoutMs: hangLimitMs } as const
     const error: LoginRefusedError | undefined = await hosts
       .host('m1')
       .then(async host => void expect((await host.run('echo in', echo)).stdout).toBe('in\n'))

@@ -95,7 +95,7 @@ describe('a step on a node, simulated systemd', unless(whyNoSshd), () => {
     await follow()
     await m1.run(`systemctl stop ${getStepFoldersAndUnit(name()).unit}.service`, {
       purpose: 'a test',
-      as: 'root',
+      runAs: 'root',
       timeoutMs: hangLimitMs,
     })
 

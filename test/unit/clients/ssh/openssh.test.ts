@@ -82,7 +82,7 @@ describe('on the real sshd', unless(whyNoSshd), () => {
   test('a noisy .bashrc does not enter what a script prints', async () => {
     const ran = await m1.run('echo "$1|$2"; echo complaint >&2; cat; exit 3', {
       purpose: 'a test',
-      as: 'root',
+      runAs: 'root',
       args: ["it's $HOME", 'two\nlines'],
       stdin: Buffer.from('from stdin'),
       timeoutMs: hangLimitMs,
@@ -94,7 +94,7 @@ describe('on the real sshd', unless(whyNoSshd), () => {
   test('neither script nor arguments nor stdin stand in the list of processes', async () => {
     const { stdout } = await m1.run('secret=wort; ps -eo args; : hidden-in-script', {
       purpose: 'a test',
-      as: 'login',
+      runAs: 'login',
       args: ['hidden-in-args'],
       stdin: Buffer.from('hidden-in-stdin'),
       timeoutMs: hangLimitMs,
@@ -115,7 +115,7 @@ describe('on the real sshd', unless(whyNoSshd), () => {
 
     const stdout = await m1.stream(`cat ${shellQuote(file)}`, {
       purpose: 'a test',
-      as: 'root',
+      runAs: 'root',
       idleTimeoutMs: hangLimitMs,
     })
     const hash = createHash('sha256')
@@ -127,7 +127,7 @@ describe('on the real sshd', unless(whyNoSshd), () => {
   test('a conversation gets each answer at once, and nothing after the last', async () => {
     const line = await m1.converse('for turn in 1 2; do read -r word; echo "$1 $word"; done; exit 3', {
       purpose: 'a test',
-      as: 'root',
+      runAs: 'root',
       args: ['got'],
       idleTimeoutMs: hangLimitMs,
     })
@@ -143,7 +143,7 @@ describe('on the real sshd', unless(whyNoSshd), () => {
   test('a stream whose script fails ends in an error, never as if it were whole', async () => {
     const stdout = await m1.stream('echo half; echo no space >&2; exit 4', {
       purpose: 'a test',
-      as: 'root',
+      runAs: 'root',
       idleTimeoutMs: hangLimitMs,
     })
 
@@ -153,7 +153,7 @@ describe('on the real sshd', unless(whyNoSshd), () => {
   test('a script that leaves a child behind ends when the script does', async () => {
     const ran = await m1.run(`while [ -d ${shellQuote(folder.path)} ]; do sleep 1; done & echo done`, {
       purpose: 'a test',
-      as: 'root',
+      runAs: 'root',
       timeoutMs: hangLimitMs,
     })
 
@@ -162,7 +162,9 @@ describe('on the real sshd', unless(whyNoSshd), () => {
 
   test('thirty scripts at once share the sessions that sshd allows', async () => {
     const ran = await Promise.all(
-      Array.from({ length: 30 }, (_, i) => m1.run(`echo ${i}`, { purpose: 'a test', as: 'root', timeoutMs: 15_000 })),
+      Array.from({ length: 30 }, (_, i) =>
+        m1.run(`echo ${i}`, { purpose: 'a test', runAs: 'root', timeoutMs: 15_000 }),
+      ),
     )
 
     expect(ran.map(({ stdout }) => stdout.trim())).toEqual(Array.from({ length: 30 }, (_, i) => String(i)))
@@ -172,11 +174,11 @@ describe('on the real sshd', unless(whyNoSshd), () => {
     const path = join(folder.path, "it's a file")
     const bytes = randomBytes(200_000)
 
-    await m1.put(path, bytes, { as: 'root', mode: 0o640 })
+    await m1.put(path, bytes, { runAs: 'root', mode: 0o640 })
 
     expect(await readFile(path)).toEqual(bytes)
     expect((await stat(path)).mode & 0o777).toBe(0o640)
-    await expect(m1.put('/nowhere/at/all', bytes, { as: 'root', mode: 0o600 })).rejects.toMatchObject({
+    await expect(m1.put('/nowhere/at/all', bytes, { runAs: 'root', mode: 0o600 })).rejects.toMatchObject({
       name: 'ScriptFailedError',
     })
   })
@@ -189,7 +191,7 @@ describe('on the real sshd', unless(whyNoSshd), () => {
     const nodes = [{ name: 'm1', port: plain.port, key: hostKey }]
     const cut = await reach({ folder: own.path, nodes, user: plain.user, identities: [userKey.file] })
     const host = await cut.host('m1')
-    const putting = host.put(join(there, 'file'), Buffer.alloc(150_000_000), { as: 'root', mode: 0o600 })
+    const putting = host.put(join(there, 'file'), Buffer.alloc(150_000_000), { runAs: 'root', mode: 0o600 })
     putting.catch(() => {})
     await vi.waitFor(async () => expect(await readdir(there)).toHaveLength(2), { timeout: hangLimitMs, interval: 2 })
 
@@ -230,14 +232,14 @@ describe('on the real sshd', unless(whyNoSshd), () => {
     const m3 = await hosts.host('m3')
 
     expect(
-      (await m3.run('echo "$SSH_CONNECTION"', { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs })).stdout,
+      (await m3.run('echo "$SSH_CONNECTION"', { purpose: 'a test', runAs: 'login', timeoutMs: hangLimitMs })).stdout,
     ).toMatch(new RegExp(` ${closed.port}\\n$`))
   })
 
   test('a chain of jump hosts carries a stream exactly', async () => {
     const stdout = await (await hosts.host('m4')).stream('head -c 5000000 /dev/zero', {
       purpose: 'a test',
-      as: 'root',
+      runAs: 'root',
       idleTimeoutMs: hangLimitMs,
     })
 
@@ -287,7 +289,8 @@ describe('on the real sshd', unless(whyNoSshd), () => {
 
     const held = await reach({ ...common, identities: [locked.file] })
     expect(
-      (await (await held.host('m1')).run('echo in', { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs })).stdout,
+      (await (await held.host('m1')).run('echo in', { purpose: 'a test', runAs: 'login', timeoutMs: hangLimitMs }))
+        .stdout,
     ).toBe('in\n')
     const stranger = await makeKey(own.path, 'stranger')
     const kept = await reach({ ...common, identities: [stranger.file] })
@@ -311,7 +314,9 @@ describe('on the real sshd', unless(whyNoSshd), () => {
     })
 
     const a = await configured.host('a')
-    expect((await a.run('echo here', { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs })).stdout).toBe('here\n')
+    expect((await a.run('echo here', { purpose: 'a test', runAs: 'login', timeoutMs: hangLimitMs })).stdout).toBe(
+      'here\n',
+    )
     await expect(configured.host('b')).rejects.toBeInstanceOf(UnsupportedSshSettingError)
     await expect(configured.host('b')).rejects.toThrow(/config:7: .* CanonicalizeHostname/)
     await configured.close()

@@ -25,7 +25,7 @@ process.stdout.write('\\nStarting session with SessionId: test\\n')
 process.stdin.pipe(require('node:net').connect(port, '127.0.0.1')).pipe(process.stdout)
 setInterval(() => {}, 1000)`
 
-const asLogin = { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs } as const
+const asLogin = { purpose: 'a test', runAs: 'login', timeoutMs: hangLimitMs } as const
 const isRunning = (pid: number) => existsSync(`/proc/${pid}`)
 
 describe('through a ProxyCommand', unless(whyNoSshd), () => {

@@ -94,7 +94,7 @@ describe('on an sshd that forwards nothing', unless(whyNoSshd), () => {
     const { host } = await node('one-session', ['MaxSessions 1'])
 
     const lines = await Promise.all([1, 2, 3].map(() => host.connect(portOf(echo), { timeoutMs })))
-    const ran = await host.run('echo here', { purpose: 'a test', as: 'login', timeoutMs })
+    const ran = await host.run('echo here', { purpose: 'a test', runAs: 'login', timeoutMs })
 
     expect(ran.stdout).toBe('here\n')
     for (const line of lines) {

@@ -58,7 +58,7 @@ describe.concurrent.each(['directly', 'through a jump host'])('%s', unless(whyNo
   test('the pieces of a restore arrive on the first try', async context => {
     const { rate, hosts, own, m1 } = await open(context)
     rate.up = bytesPerSecond
-    const files = names.map(name => ({ host: () => hosts.host(name), as: 'login', path: join(own, name) }) as const)
+    const files = names.map(name => ({ host: () => hosts.host(name), runAs: 'login', path: join(own, name) }) as const)
 
     await uploadInChunks(files, onePiece(Buffer.alloc(totalBytes / 2)))
 
@@ -70,7 +70,12 @@ describe.concurrent.each(['directly', 'through a jump host'])('%s', unless(whyNo
     const { rate, m1, m2, hosts } = await open(context)
     rate.up = bytesPerSecond
 
-    const ran = await m1.run('wc -c', { purpose: 'counting', as: 'login', stdin: Buffer.alloc(totalBytes), timeoutMs })
+    const ran = await m1.run('wc -c', {
+      purpose: 'counting',
+      runAs: 'login',
+      stdin: Buffer.alloc(totalBytes),
+      timeoutMs,
+    })
 
     expect(Number(ran.stdout)).toBe(totalBytes)
     expect(await hosts.host('m2')).toBe(m2)
@@ -82,7 +87,7 @@ describe.concurrent.each(['directly', 'through a jump host'])('%s', unless(whyNo
 
     const stream = await m1.stream(`head -c ${totalBytes} /dev/zero`, {
       purpose: 'reading',
-      as: 'login',
+      runAs: 'login',
       idleTimeoutMs: timeoutMs,
     })
 

@@ -13,8 +13,8 @@ import { makeKey } from './keys.ts'
 import { type Reach, reach } from './reach.ts'
 import { realSshd, whyNoSshd } from './real-sshd.ts'
 
-const echo = async (host: Host, text: string, as: 'root' | 'login' = 'root') =>
-  (await host.run(`echo ${text}`, { purpose: 'a test', as, timeoutMs: hangLimitMs })).stdout.trim()
+const echo = async (host: Host, text: string, runAs: 'root' | 'login' = 'root') =>
+  (await host.run(`echo ${text}`, { purpose: 'a test', runAs, timeoutMs: hangLimitMs })).stdout.trim()
 
 async function node(maxSessions: number, more: Partial<Reach> = {}) {
   const folder = scratch()

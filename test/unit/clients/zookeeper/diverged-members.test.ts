@@ -338,7 +338,7 @@ test('the preview of a backup of the odd member shows what the others would lose
   const text = previewZookeeperRestore({
     ...ofMembers,
     changes,
-    at: { zxid: 1n, time: undefined, fuzzEnd: undefined },
+    point: { zxid: 1n, time: undefined, fuzzEnd: undefined },
     leftOut: { kept: 1, ephemerals: 0, containers: 0, ttl: 0 },
     marks: 'none',
     node: 'master',

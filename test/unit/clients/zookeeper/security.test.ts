@@ -130,7 +130,7 @@ describe('a server with TLS and SASL', unless(securedUnavailable), () => {
     await session.create('/mine', Buffer.alloc(0), 'ephemeral')
 
     sockets[0]?.destroy()
-    await until('a new connection', () => sockets.length > 1 && session.state.is === 'connected')
+    await until('a new connection', () => sockets.length > 1 && session.state.kind === 'connected')
 
     expect(await session.exists('/mine')).toMatchObject({ ephemeralOwner: session.id })
   })
@@ -229,7 +229,7 @@ describe('a server with TLS and SASL', unless(securedUnavailable), () => {
   test('a member with a wrong certificate is left for the next one', async () => {
     const { open, sync } = connect({ tls: tls(), sasl: sasl() }, ['zk9.example.com', 'zk1.example.com'])
 
-    expect((await open()).state).toEqual({ is: 'connected', to: 'zk2' })
+    expect((await open()).state).toEqual({ kind: 'connected', to: 'zk2' })
     await sync()
   })
 

@@ -16,7 +16,7 @@ test('of first backups that begin at the same moment all sign with one key, whic
     Array.from({ length: 8 }, () => openSigningKeys(path, 'root@control', []).ownOrNewKey()),
   )
 
-  const keys = made.map(own => (own.is === 'usable' ? formatSshPublicKey(own.key.publicKey) : own.why))
+  const keys = made.map(own => (own.kind === 'usable' ? formatSshPublicKey(own.key.publicKey) : own.reason))
   expect(new Set(keys).size).toBe(1)
   expect(statSync(path).mode & 0o777).toBe(0o600)
   expect(readdirSync(dirname(path))).toEqual(['signing-key'])
@@ -33,7 +33,7 @@ test.each([
 
   const signing = openSigningKeys(path, 'root@control', [])
 
-  expect(await signing.ownOrNewKey()).toMatchObject({ is: 'unusable', why: expect.stringContaining(why) })
+  expect(await signing.ownOrNewKey()).toMatchObject({ kind: 'unusable', reason: expect.stringContaining(why) })
   expect(await signing.trusted()).toEqual([])
   expect(readFileSync(path)).toEqual(before)
 })
@@ -53,12 +53,12 @@ test('a key that is given is never created, and is not used if everybody can rea
   const folder = scratch()
   const path = join(folder, 'signing-key')
   const open = () => openGivenSigningKey(path, []).ownOrNewKey()
-  expect(await open()).toMatchObject({ is: 'unusable', why: expect.stringContaining('does not exist') })
+  expect(await open()).toMatchObject({ kind: 'unusable', reason: expect.stringContaining('does not exist') })
   expect(readdirSync(folder)).toEqual([])
 
   await openSigningKeys(path, 'root@control', []).ownOrNewKey()
   chmodSync(path, 0o440)
-  expect(await open()).toMatchObject({ is: 'usable' })
+  expect(await open()).toMatchObject({ kind: 'usable' })
   chmodSync(path, 0o444)
-  expect(await open()).toMatchObject({ is: 'unusable', why: expect.stringContaining('others can read it') })
+  expect(await open()).toMatchObject({ kind: 'unusable', reason: expect.stringContaining('others can read it') })
 })

@@ -12,7 +12,7 @@ const coreos = {
 }
 
 const printed = async (script: string) =>
-  (await (await localShell(scratch(), coreos)).run(script, { purpose: 'a test', as: 'login', timeoutMs: 60_000 }))
+  (await (await localShell(scratch(), coreos)).run(script, { purpose: 'a test', runAs: 'login', timeoutMs: 60_000 }))
     .stdout
 
 test('a node of DC/OS tells them without hostname -I', async () => {

@@ -62,7 +62,7 @@ test('everything that a host says is read', () => {
     memoryKib: 16_266_364,
     swappedKib: 2048,
     // DC/OS' own check knows more than the kernel.
-    clock: { isInSync: false, says: 'clock is off by 212 ms' },
+    clock: { isInSync: false, text: 'clock is off by 212 ms' },
     disks: [
       { folder: '/', kib: 8_376_320, freeKib: 4_119_552, mount: '/' },
       { folder: '/var/lib/dcos', kib: 104_806_400, freeKib: 9_000_000, mount: '/var/lib/my disk' },
@@ -80,10 +80,10 @@ test('everything that a host says is read', () => {
     outOfMemory: 0,
     blocked: 3,
     kernelMemory: 0,
-    authorities: [{ subject: 'O=Orchard, CN=DC/OS Root CA', until: expect.any(Date) }],
+    authorities: [{ subject: 'O=Orchard, CN=DC/OS Root CA', expiresAt: expect.any(Date) }],
     hasUsualPassword: true,
     updates: ['yum-cron.service'],
-    unwanted: ['firewalld', 'nscd'],
+    unwantedUnits: ['firewalld', 'nscd'],
     docker: '19.03.13',
     isDockerHeld: false,
     dockerAnswers: false,

@@ -27,7 +27,7 @@ describe.each([
     const host = await localShell(scratch(), programs)
     const ran = await host.run(script.replaceAll('/run/', `${run}/`), {
       purpose: 'a test',
-      as: 'root',
+      runAs: 'root',
       timeoutMs: 60_000,
     })
     expect(ran.exit).toBe(0)

@@ -71,19 +71,19 @@ test.each([
   ['2.0.2', '2.0.3', 'Metronome'],
   ['2.1.1', '2.2.0', 'restarts all tasks'],
 ])('%s to %s is refused whatever the reason', (from, to, why) => {
-  expect(classifyUpgradePath(from, to)).toMatchObject({ path: 'refused', why: expect.stringContaining(why) })
+  expect(classifyUpgradePath(from, to)).toMatchObject({ path: 'refused', reason: expect.stringContaining(why) })
 })
 
 test('a downgrade, and what is no version, are refused', () => {
   expect(classifyUpgradePath('2.2.1', '2.1.1')).toMatchObject({
     path: 'refused',
-    why: expect.stringContaining('downgrade'),
+    reason: expect.stringContaining('downgrade'),
   })
   expect(classifyUpgradePath('2.1.1', '2.1.0')).toMatchObject({ path: 'refused' })
   for (const text of ['', '2.1', '2.1.1-ent', 'newest', '2.1.1.1', '1e3.0.0'])
     expect(classifyUpgradePath('2.1.1', text), text).toMatchObject({
       path: 'refused',
-      why: expect.stringContaining('not a DC/OS version'),
+      reason: expect.stringContaining('not a DC/OS version'),
     })
 })
 

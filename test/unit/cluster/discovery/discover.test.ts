@@ -259,7 +259,9 @@ describe('masters that are down', () => {
 
     const { ctx, unavailable } = await excludeUnavailableMasters(fake.ctx)
 
-    expect(unavailable).toEqual([{ name: 'm1', why: expect.stringContaining('m1'), isReached: false, serves: false }])
+    expect(unavailable).toEqual([
+      { name: 'm1', reason: expect.stringContaining('m1'), isReached: false, isInQuorum: false },
+    ])
     expect((await discoverCluster(ctx)).masters.map(({ name }) => name)).toEqual(['m2', 'm3'])
   })
 
@@ -270,7 +272,7 @@ describe('masters that are down', () => {
     const { unavailable } = await excludeUnavailableMasters(fake.ctx)
 
     expect(unavailable).toEqual([
-      { name: 'm2', why: expect.stringContaining('quorum'), isReached: true, serves: false },
+      { name: 'm2', reason: expect.stringContaining('quorum'), isReached: true, isInQuorum: false },
     ])
   })
 

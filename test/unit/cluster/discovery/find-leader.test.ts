@@ -7,11 +7,14 @@ function cluster() {
   const { ctx } = fakeContext()
   return async (leader: string, ofM2?: () => Promise<string>) => {
     const asked: string[] = []
-    const ask = (node: string) => {
+    const query = (node: string) => {
       asked.push(node)
       return (node === 'm2' && ofM2?.()) || Promise.resolve(node)
     }
-    return { found: await findLeader(ctx, { ask, leads: node => node === leader, who: 'Marathon', next: '' }), asked }
+    return {
+      found: await findLeader(ctx, { query, isLeader: node => node === leader, label: 'Marathon', suggestion: '' }),
+      asked,
+    }
   }
 }
 

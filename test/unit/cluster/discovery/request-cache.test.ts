@@ -65,7 +65,7 @@ test('only a look uses again what came late, and what a node said at the login',
   const askedTwice = async (prepare: (ctx: ClusterContext) => void) => {
     const { ctx } = fakeContext()
     const atLogin = new Map([
-      ['m1', { status: { ...(await fetchNodeStatus(ctx, 'm1')), version: 'at login' }, at: 60_000 }],
+      ['m1', { status: { ...(await fetchNodeStatus(ctx, 'm1')), version: 'at login' }, timeMs: 60_000 }],
     ])
     const { ask, open } = counted()
     prepare(ctx)

@@ -18,7 +18,7 @@ async function open(ensemble: FakeEnsemble, says: Readonly<Record<string, readon
     const real = await ctx.hosts.host(name)
     const run: Host['run'] = async (script, options) => {
       if (script !== memberElectionScript) return real.run(script, options)
-      expect(options.as).toBe('root-if-allowed')
+      expect(options.runAs).toBe('root-if-allowed')
       const { clientPort: port, dataDir, dataLogDir } = options.variables ?? {}
       const targets = [...(options.args ?? [])]
       probes.set(name, targets)

@@ -39,8 +39,8 @@ function cluster(uses: Record<string, number>) {
   const fake = fakeContext()
   const addressOf = (name: string) => fake.agent(name).address
   fake.overlays.push({ agents: ['a3', 'a1', 'a2'].map((name, at) => entry(addressOf(name), at)) })
-  vi.mocked(fetchOverlaysOfAgent).mockImplementation(async ({ says }) => {
-    const name = says.split(' ').at(-1) ?? ''
+  vi.mocked(fetchOverlaysOfAgent).mockImplementation(async ({ label }) => {
+    const name = label.split(' ').at(-1) ?? ''
     if (uses[name] === undefined) throw new Error('no route')
     return entry(addressOf(name), uses[name])
   })

@@ -138,8 +138,8 @@ describe('the plan', () => {
   test('that was saved accepts the tasks that it named, and no others', async () => {
     const restarts = { stopped: [{ name: 'a1', id: agentId, standing: 'active' }], reinstalls: true } as const
     const { ctx } = clusterWith([task('job'), task('later')], false)
-    const again = async (saved: Awaited<ReturnType<typeof plan>>) =>
-      (await planTaskLoss(ctx, restarts, { saved }, 'bob')).tasks.accepted
+    const again = async (savedPlan: Awaited<ReturnType<typeof plan>>) =>
+      (await planTaskLoss(ctx, restarts, { savedPlan }, 'bob')).tasks.accepted
 
     expect((await again(await plan(withJob(), { accept: ['task-loss'] }))).get('a1')).toEqual([
       { framework: 'F1', ids: ['job'] },

@@ -22,7 +22,7 @@ test('with ten thousand simulated agents, half of them down, choosing and counti
   const agents = rolling('agents', 'Agents', options, lanes)
 
   const { result, steps } = await countWork(async () => ({
-    choice: await chooseNextNode(agents, { waiting: names, underWay: [] }, fake.ctx),
+    choice: await chooseNextNode(agents, { candidates: names, underWay: [] }, fake.ctx),
     verdict: await verdictOf(fake, { ask: 'agents-registered', wanted: names }),
   }))
 

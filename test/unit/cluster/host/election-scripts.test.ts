@@ -47,7 +47,7 @@ describe('a probe', () => {
     const network = parseHostNetwork('127.0.0.1', await run(agentElectionScript, [open, closed].map(toProbeArgument)))
 
     expect([open, closed].map(network.getOutcome)).toEqual(['open', 'refused'])
-    expect([open, closed].map(({ port }) => network.listening.has(port))).toEqual([true, false])
+    expect([open, closed].map(({ port }) => network.openPorts.has(port))).toEqual([true, false])
     expect(await open.heard).toBe('ruok')
   })
 
@@ -123,7 +123,7 @@ describe('a data folder', () => {
     if (file !== '.') writeFileSync(join(folder, file), '')
     chmodSync(join(folder, file), mode)
 
-    expect(await inspect(folder)).toMatchObject({ says: `${says.replace('FOLDER', folder)} ${user}` })
+    expect(await inspect(folder)).toMatchObject({ message: `${says.replace('FOLDER', folder)} ${user}` })
   })
 
   test.each([
@@ -135,7 +135,7 @@ describe('a data folder', () => {
     const folder = makeFolder()
     chmodSync(folder, mode)
 
-    expect(await inspect(folder, programs)).toMatchObject({ says: expect.stringMatching(says) })
+    expect(await inspect(folder, programs)).toMatchObject({ message: expect.stringMatching(says) })
   })
 
   test('needs room for another snapshot like its newest', async () => {
@@ -149,7 +149,7 @@ describe('a data folder', () => {
     const withFree = (megabytes: number) =>
       inspect(folder, { stat: `[ $1 = -f ] || exec /usr/bin/stat "$@"\necho data free=${megabytes} 1048576 0 0` })
 
-    expect(await withFree(115)).toEqual({ says: `needs 116 MB free in ${folder}, and has less` })
+    expect(await withFree(115)).toEqual({ message: `needs 116 MB free in ${folder}, and has less` })
     expect(await withFree(116)).toBeUndefined()
   })
 

@@ -46,7 +46,12 @@ test('a known error is quoted, however much was logged after it', () => {
   )
 
   expect(parseNodeDiagnostics(output, String).units).toMatchObject([
-    { is: 'restarting', unit: 'dcos-mesos-slave', exit: { how: 'signal ABRT' }, log: 'mkdir: No space left on device' },
+    {
+      state: 'restarting',
+      unit: 'dcos-mesos-slave',
+      exit: { exitText: 'signal ABRT' },
+      log: 'mkdir: No space left on device',
+    },
   ])
   expect(output.split('\n').length).toBeLessThan(70)
 })
@@ -62,7 +67,7 @@ test.each([
 
   const { units } = await collectNodeEvidence({ ...ctx, hosts }, 'a1')
 
-  expect(units).toMatchObject([{ exit: { how: 'signal ABRT' }, log: quoted }])
+  expect(units).toMatchObject([{ exit: { exitText: 'signal ABRT' }, log: quoted }])
 })
 
 test("Java's message is quoted with the root of its exception", () => {
@@ -102,9 +107,9 @@ test('a disk without inodes is told from one without space', () => {
   const table = (free: number, mount: string) => `echo 'Filesystem Size'; echo '/dev/a 900000 1 ${free} 1% ${mount}'`
   host.write('bin/df', `#!/bin/sh\ncase $1 in -Pk) ${table(5, '/a')} ;; *) ${table(0, '/b')} ;; esac\n`)
 
-  const { full } = parseNodeDiagnostics(host.run(buildNodeDiagnosticsScript(dcosServiceLayout)), String)
+  const { fullDisks } = parseNodeDiagnostics(host.run(buildNodeDiagnosticsScript(dcosServiceLayout)), String)
 
-  expect(full.map(({ mount, lacksInodes }) => `${mount} ${lacksInodes}`)).toEqual(['/a undefined', '/b true'])
+  expect(fullDisks.map(({ mount, lacksInodes }) => `${mount} ${lacksInodes}`)).toEqual(['/a undefined', '/b true'])
 })
 
 test('a server without a unit runs if it listens', () => {
@@ -112,7 +117,7 @@ test('a server without a unit runs if it listens', () => {
   const layout = buildMemberServiceLayout({ clientPort: 9, runAs: 'root', dataDir: `${host.root}/it's here` })
   const look = () => parseNodeDiagnostics(host.run(buildNodeDiagnosticsScript(layout)), String).units
 
-  expect(look()).toMatchObject([{ service: 'zookeeper', unit: undefined, is: 'stopped' }])
+  expect(look()).toMatchObject([{ service: 'zookeeper', unit: undefined, state: 'stopped' }])
   host.prints('ss', `LISTEN 0 50 *:9 *:* users:(("java",pid=${process.pid},fd=5))\n`)
-  expect(look()).toMatchObject([{ is: 'running', takenBy: undefined, closedPort: undefined }])
+  expect(look()).toMatchObject([{ state: 'running', takenBy: undefined, closedPort: undefined }])
 })

@@ -44,7 +44,7 @@ describe.each(Object.entries(versions))('systemd %s', (_, words) => {
     const killed = systemd(...words.exit('killed', '9/KILL'))
     const damaged = ['Unable to load database on disk', 'java.io.EOFException']
 
-    expect(read([start, logs(...probeLog)]).complaint).toBeUndefined()
+    expect(read([start, logs(...probeLog)]).recentError).toBeUndefined()
     expect(read([start, logs('Snapshotting', ...probeLog), killed]).exit?.quote).toBe('Snapshotting')
     expect(read([start, logs(...probeLog, ...damaged), killed]).exit?.quote).toBe(damaged.join(' | '))
   })
@@ -61,7 +61,7 @@ describe.each(Object.entries(versions))('systemd %s', (_, words) => {
   test('a stopped unit that could not start again says why', () => {
     const { exit } = read([start, systemd('Stopped Agent.', 'Dependency failed for Agent.')])
 
-    expect(exit?.how).toBe('a unit that it needs has failed')
+    expect(exit?.exitText).toBe('a unit that it needs has failed')
   })
   const restart = systemd(...words.restart)
   const crash = (...lines: readonly string[]) => [
@@ -79,16 +79,16 @@ describe.each(Object.entries(versions))('systemd %s', (_, words) => {
       logs('hello'),
     ])
 
-    expect(exit).toMatchObject({ how: 'exit 1', count: 2, quote: 'two | three | four' })
+    expect(exit).toMatchObject({ exitText: 'exit 1', count: 2, quote: 'two | three | four' })
   })
 
   test('a signal is named, and an exit with 0 is noticed by the restart', () => {
     expect(read([start, systemd(...words.exit('killed', '9/KILL'))]).exit).toMatchObject({
-      how: 'signal KILL',
+      exitText: 'signal KILL',
       count: 1,
     })
     expect(read([start, logs('Machine is DOWN'), restart, start]).exit).toMatchObject({
-      how: 'exit 0',
+      exitText: 'exit 0',
       quote: 'Machine is DOWN',
     })
   })
@@ -134,10 +134,10 @@ describe.each(Object.entries(versions))('systemd %s', (_, words) => {
   })
 
   test('a running process complains only with its own recent lines', () => {
-    expect(read([crash('Permission denied'), start, logs('IOException: refused')]).complaint).toBe(
+    expect(read([crash('Permission denied'), start, logs('IOException: refused')]).recentError).toBe(
       'IOException: refused',
     )
-    expect(read([start, logs('Permission denied')], 200).complaint).toBeUndefined()
+    expect(read([start, logs('Permission denied')], 200).recentError).toBeUndefined()
   })
 })
 
@@ -155,8 +155,8 @@ test('whatever a journal holds, the quote is short and the numbers are sound', (
   )
   fc.assert(
     fc.property(fc.array(entry, { maxLength: 40 }), entries => {
-      const { exit = { count: 1, secondsAgo: 0, quote: '' }, complaint = '' } = read([entries])
-      expect(Math.max(complaint.length, exit.quote?.length ?? 0)).toBeLessThan(320)
+      const { exit = { count: 1, secondsAgo: 0, quote: '' }, recentError = '' } = read([entries])
+      expect(Math.max(recentError.length, exit.quote?.length ?? 0)).toBeLessThan(320)
       expect(exit.count).toBeGreaterThan(0)
       expect(exit.secondsAgo).toBeGreaterThanOrEqual(0)
     }),

@@ -7,7 +7,7 @@ const run = '2026-11-20T020000Z-7f3a'
 const ana = { user: 'ana', host: 'desk', pid: 11 }
 const upgrade = { run, runbook: 'upgrade', who: ana }
 const backup = { run, runbook: 'backup', who: ana }
-const journal = { here: `/home/ben/state/runs/${run}`, there: `.local/state/dcosctl/lab/runs/${run}` }
+const journal = { localPath: `/home/ben/state/runs/${run}`, remotePath: `.local/state/dcosctl/lab/runs/${run}` }
 const desk: WorkstationInfo = { user: 'ana', host: 'desk', hasJournal: true, journal, isAlive: () => false }
 const laptop: WorkstationInfo = { ...desk, user: 'ben', host: 'laptop', hasJournal: false }
 const alive = { isAlive: () => true }
@@ -40,7 +40,7 @@ test.each([
     [
       `on desk:  dcosctl run resume ${run}`,
       `or on desk, give up:  dcosctl run abandon ${run} --reason '…'`,
-      `or here, with a copy of its journal:  mkdir -p /home/ben/state/runs && scp -rp ana@desk:${journal.there} /home/ben/state/runs && dcosctl run adopt ${run}`,
+      `or here, with a copy of its journal:  mkdir -p /home/ben/state/runs && scp -rp ana@desk:${journal.remotePath} /home/ben/state/runs && dcosctl run adopt ${run}`,
       `if its journal is lost, release the lock:  ${lost}`,
     ],
   ],

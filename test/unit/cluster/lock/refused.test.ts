@@ -131,7 +131,7 @@ async function takeBackup(ctx: ClusterContext, plan: DcosPlan) {
   if (!action) throw new Error('the plan takes no backup')
   const objects = action.objects.filter(({ what }) => what.startsWith('zookeeper') || what === 'cluster-file')
   await takeBackupHandler.perform({ ...action, objects }, ctx, { ...contextOf(), run: backupRun })
-  for await (const entry of (await getBackupCatalog(ctx)).newestFirst()) if (entry.is === 'whole') return entry
+  for await (const entry of (await getBackupCatalog(ctx)).newestFirst()) if (entry.kind === 'whole') return entry
   throw new Error('there is no backup')
 }
 

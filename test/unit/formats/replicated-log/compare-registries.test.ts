@@ -8,7 +8,7 @@ import { fixture, recordedLog } from './fixtures.ts'
 
 async function inLog(name: string): Promise<RegistrySummary> {
   const verdict = checkReplicatedLog('replicated_log', await recordedLog(name))
-  const registry = verdict.sound ? verdict.settled.variables.get('registry') : undefined
+  const registry = verdict.sound ? verdict.settledReplica.variables.get('registry') : undefined
   if (!registry) throw new Error(`there is no registry in ${name}`)
   return summarizeRegistryVariable(registry)
 }

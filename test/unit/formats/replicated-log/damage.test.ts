@@ -210,7 +210,7 @@ describe('a write-ahead log', () => {
     await db.close()
     const log = [...files.keys()].find(name => name.endsWith('.log')) ?? ''
     const content = files.get(log) ?? Buffer.of()
-    return { files, log, content, starts: readLevelDbLog(log, content).records.map(record => record.place.offset) }
+    return { files, log, content, starts: readLevelDbLog(log, content).records.map(record => record.location.offset) }
   }
 
   test.each([0, 5])('without its write number %i is refused, though all its checksums match', async missing => {

@@ -32,7 +32,7 @@ const atRest = async (archive: Buffer) => decodeZookeeperArchive(inPieces(archiv
 test('a log that ends in its padding makes the copy exact, though nobody said how far the snapshot reaches', async () => {
   const { archive } = await hotCopy(unpackedFixture('3.4.14-small'))
 
-  expect(await atRest(archive)).toMatchObject({ exactAt: last, broken: false })
+  expect(await atRest(archive)).toMatchObject({ exactAt: last, hasGap: false })
 })
 
 test('a record that was torn by a power cut does not count, and is named', async () => {

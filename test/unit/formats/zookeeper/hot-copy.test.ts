@@ -47,7 +47,7 @@ test.each(['3.4.14-hot-partial-snapshot', '3.4.14-hot', '3.4.14-stopped', '3.4.1
       exactAt: zxid,
       lastZxid: zxid,
       records: wanted.summary.txnsReplayed,
-      broken: false,
+      hasGap: false,
     })
     const file = join(scratch(), 'files.tar')
     writeFileSync(file, archive)
@@ -77,7 +77,7 @@ describe('a young server, whose transactions are all in its logs', () => {
         znodesInLogs: wanted.znodes.length,
         exactAt: zxid,
         lastZxid: zxid,
-        broken: false,
+        hasGap: false,
         notes: [],
       })
     const file = join(scratch(), 'files.tar')
@@ -99,9 +99,9 @@ describe('a young server, whose transactions are all in its logs', () => {
     writeFileSync(file, (await hotCopy(root)).archive)
     const files = await openFolderOrArchive(file)
 
-    const moments = await readTransactionTimeline(files, { fuzzEnd: 0x20000028fn, upTo: undefined, moment: undefined })
+    const moments = await readTransactionTimeline(files, { fuzzEnd: 0x20000028fn, upTo: undefined, timeMs: undefined })
 
-    expect(moments).toMatchObject({ earliest: 0x100000001n, last: 0x20000028fn })
+    expect(moments).toMatchObject({ earliest: 0x100000001n, lastZxid: 0x20000028fn })
     expect(await rebuildAndVerifyZookeeperTree(files, { upTo: 0x100000001n })).toMatchObject({
       claim: 'exact',
       transactions: 1,
@@ -202,7 +202,7 @@ test('a reader that goes away ends the copy, and nothing stays behind', async ()
 test('an archive whose logs do not reach what the member had applied is not exact, and says so', async () => {
   const { archive } = await hotCopy(unpackedFixture('3.4.14-small'))
   const contents = await decodeZookeeperArchive(inPieces(archive), { fuzzEnd: 0x200000290n })
-  expect(contents).toMatchObject({ exactAt: undefined, lastZxid: 0x20000028fn, broken: false })
+  expect(contents).toMatchObject({ exactAt: undefined, lastZxid: 0x20000028fn, hasGap: false })
   expect(contents.notes).toMatchObject([
     { expected: expect.stringContaining('0x200000290'), saw: 'logs up to 0x20000028f' },
   ])
@@ -245,6 +245,6 @@ test('a flipped byte in the snapshot or in a log leaves nothing to claim, and it
   const logAt = archive.indexOf('ZKLG') + 7207
   inLog[logAt] = (inLog[logAt] ?? 0) ^ 1
   const cut = await decodeZookeeperArchive(inPieces(inLog), { fuzzEnd })
-  expect(cut).toMatchObject({ lastZxid: 0x20000026fn, exactAt: undefined, broken: true })
+  expect(cut).toMatchObject({ lastZxid: 0x20000026fn, exactAt: undefined, hasGap: true })
   expect(cut.notes).toMatchObject([{ file: './zookeeper/transactions/version-2/log.200000250' }])
 })

@@ -57,5 +57,5 @@ test('a gap behind a repetition is still a gap', async () => {
   const { chain } = await follow([...part(all, 0, 4), ...part(all, 2, 4), ...part(all, 5, 8)])
 
   expect(chain.end).toBe('broken')
-  expect(chain.last).toBe(4n)
+  expect(chain.lastZxid).toBe(4n)
 })

@@ -39,7 +39,7 @@ test('ten hot copies of a real ZooKeeper under writes are exact', unless(ensembl
       })
       expect(exit, stderr).toBe(0)
       const contents = await decodeZookeeperArchive(inPieces(archive, 65_536), { fuzzEnd })
-      expect(contents).toMatchObject({ exactAt: contents.lastZxid, broken: false })
+      expect(contents).toMatchObject({ exactAt: contents.lastZxid, hasGap: false })
       expect(contents.lastZxid >= fuzzEnd).toBe(true)
       copies.push({ archive, zxid: contents.lastZxid, fuzzEnd, written: answered() - before })
     }

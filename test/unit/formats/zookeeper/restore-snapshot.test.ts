@@ -39,7 +39,7 @@ import { startZookeeper } from './real-zookeeper.ts'
 const epoch = 0x20n
 const options: RestoreSnapshotOptions = {
   epoch,
-  own: [
+  addedZnodes: [
     { path: '/dcosctl', data: Buffer.alloc(0), children: 1 },
     { path: '/dcosctl/claim', data: Buffer.from('whose'), children: 0 },
   ],
@@ -170,7 +170,7 @@ test(
     const served: string[] = []
 
     await walkZnodes(pipe, '/', {
-      wanted: path => !path.startsWith('/zookeeper'),
+      isWanted: path => !path.startsWith('/zookeeper'),
       onZnode: each => served.push(line(each.path === '/' ? '' : each.path, apiResponseToZnode(each))),
     })
     const next = await create(pipe, '/ext/next-', null, sequential)

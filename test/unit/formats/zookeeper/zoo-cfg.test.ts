@@ -24,9 +24,9 @@ server.3=a:2888:3888|b:2889:3889:observer;2183
 serverCnxnFactory=x`
 
   expect(parseZooCfgServers(parseZooCfg(text))).toMatchObject([
-    { id: 1, host: 'zk1.example.com', isObserver: false, written: 'server.1=ZK1.example.com:2888:3888:participant' },
+    { id: 1, host: 'zk1.example.com', isObserver: false, line: 'server.1=ZK1.example.com:2888:3888:participant' },
     { id: 2, host: 'zk2', isObserver: false, clientHost: '0.0.0.0', clientPort: 2182 },
-    { id: 3, host: 'a', isObserver: true, clientPort: 2183, written: expect.stringMatching(/observer;0.0.0.0:2183$/) },
+    { id: 3, host: 'a', isObserver: true, clientPort: 2183, line: expect.stringMatching(/observer;0.0.0.0:2183$/) },
     { id: 10, host: '2001:db8::1', isObserver: false, clientHost: '::', clientPort: 2184 },
   ])
 })

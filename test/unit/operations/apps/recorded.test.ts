@@ -179,7 +179,7 @@ test('any value in any place of a definition is judged, and left as it is', () =
           validateAndNormalizeDefinition(kind === 'pod' ? kind : 'app', value, {
             settings: defaultMarathonSettings,
             before: sent,
-          }).shown,
+          }).definition,
         ),
       ).toBe(true)
       expect(JSON.stringify(value)).toBe(text)

@@ -83,7 +83,7 @@ describe('a new key', () => {
     const answer = await typeInit(withNewKey())
 
     const own = await openAccountSigningKeys({ signers: [] }, process.env).ownKey()
-    const signer = own.is === 'usable' ? sshKeyFingerprint(own.key.publicKey) : 'no signing key'
+    const signer = own.kind === 'usable' ? sshKeyFingerprint(own.key.publicKey) : 'no signing key'
     for (const words of ['Move this new key off this host', at('age.key'), signer]) {
       expect(answer.text).toContain(words)
       expect(answer.notice).toContain(words)

@@ -18,7 +18,7 @@ function serverWith(...ports: readonly string[]) {
   const fake = fakeEnsemble(1)
   fake.member(1).files['/etc/zoo.cfg'] = ['dataDir=/data', ...ports].join('\n')
   const logins = {
-    first: { name: 'zk1' },
+    firstNode: { name: 'zk1' },
     access: { identities: [], knownHosts: [] },
     host: fake.ctx.hosts.host,
     reachOthers: async () => new Map(),

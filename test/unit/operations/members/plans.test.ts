@@ -79,7 +79,7 @@ describe('the next member', () => {
 
     expect(await chooseNextMember(all, ctx)).toEqual({
       start: 'zk4',
-      because: 'observer; zk2 follower; zk3 follower; zk1 leader',
+      reason: 'observer; zk2 follower; zk3 follower; zk1 leader',
     })
     expect(await chooseNextMember(['zk1', 'zk2'], ctx)).toMatchObject({ start: 'zk2' })
     member(1).mode = 'follower'
@@ -521,7 +521,7 @@ test("the install command's secrets are in no script, output or error", async ()
   expect(said).toContain('refused: ***')
   expect(JSON.stringify([...steps.begun.values()].map(({ script }) => script))).not.toContain('sesame')
   expect(put).toHaveBeenCalledWith(expect.stringMatching(/^\/run\//), Buffer.from("export TOKEN='sesame'\n"), {
-    as: 'root',
+    runAs: 'root',
     mode: 0o600,
   })
 })

@@ -195,14 +195,14 @@ test('a server must not go back to loopback with a port that the others reach no
 })
 
 test('one failure pauses the run, and an override covers only the members that had failed', () => {
-  const passed = { node: 'zk1', is: 'passed', notTried: ['its tree (too large)'] } as const
-  const leftOut = { node: 'zk2', is: 'left-out', why: 'it has no ip' } as const
+  const passed = { node: 'zk1', kind: 'passed', notTried: ['its tree (too large)'] } as const
+  const leftOut = { node: 'zk2', kind: 'left-out', reason: 'it has no ip' } as const
 
   expect(judgeTrials([passed, leftOut])).toMatchObject({
     well: true,
     saw: 'tried on zk1; not tried on zk1: its tree (too large); not tried on zk2: it has no ip',
   })
-  expect(judgeTrials([passed, { node: 'zk3', is: 'failed', why: 'ends', losesData: false }])).toMatchObject({
+  expect(judgeTrials([passed, { node: 'zk3', kind: 'failed', reason: 'ends', losesData: false }])).toMatchObject({
     well: false,
     affected: ['zk3'],
   })

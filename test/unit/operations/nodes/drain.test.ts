@@ -110,8 +110,8 @@ describe('the plan', () => {
     })
 
     expect(details).toMatchObject([
-      { name: '/db', isBound: true, all: 2, atLeast: 0 },
-      { name: '/pay', isBound: false, all: 2, atLeast: 2 },
+      { name: '/db', isBound: true, total: 2, atLeast: 0 },
+      { name: '/pay', isBound: false, total: 2, atLeast: 2 },
     ])
   })
 
@@ -119,7 +119,7 @@ describe('the plan', () => {
     name: '/db',
     kind: 'app',
     on: [{ node: 'a1', count: 1 }],
-    all: 4,
+    total: 4,
     isBound: false,
     atLeast: 0,
   }
@@ -127,7 +127,7 @@ describe('the plan', () => {
     ['/db: 1 of 4 instances; 3 keep running', {}],
     ['/db: 1 of 4 instances. DOWN until you activate the agent: its data is there', { isBound: true }],
     ['/db: 1 of 4 instances; 3 keep running, FEWER than the 4 it wants', { atLeast: 4 }],
-    ['/db: its only instance. DOWN until it runs elsewhere', { all: 1 }],
+    ['/db: its only instance. DOWN until it runs elsewhere', { total: 1 }],
     [
       '/db: 3 of 4 instances (2 on a1, 1 on a2); 2 keep running',
       {

@@ -41,17 +41,17 @@ function hostsThatExit(asked: RunScriptOptions[] = []) {
 }
 const any = () => fakeContext().ctx.hosts.host('m1')
 
-const order = { command: ['uptime', '-p'], as: 'login', timeoutSeconds: 60 } as const
+const order = { command: ['uptime', '-p'], runAs: 'login', timeoutSeconds: 60 } as const
 
 test('a command runs as the login user unless root is asked for, with a time limit on the node', async () => {
   const asked: RunScriptOptions[] = []
 
   await execOnNodes(hostsThatExit(asked), ['n0'], order, () => {})
-  await execOnNodes(hostsThatExit(asked), ['n0'], { ...order, as: 'root' }, () => {})
+  await execOnNodes(hostsThatExit(asked), ['n0'], { ...order, runAs: 'root' }, () => {})
 
   expect(asked).toMatchObject([
-    { as: 'login', variables: { timeoutSeconds: 60 }, args: ['uptime', '-p'] },
-    { as: 'root' },
+    { runAs: 'login', variables: { timeoutSeconds: 60 }, args: ['uptime', '-p'] },
+    { runAs: 'root' },
   ])
 })
 

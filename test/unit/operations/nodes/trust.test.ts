@@ -27,7 +27,7 @@ function reinstalled(...names: readonly string[]) {
     trust: (given: string) =>
       trustNodeHostKey({ ...ctx, hosts: { ...ctx.hosts, host: () => Promise.reject(changed) } }, 'm1', given),
     verdict: (name: string, key: Buffer) =>
-      verifyHostKey(findKnownHostKeys(parseKnownHosts(readFileSync(file, 'utf8'), file), name, 22), key).is,
+      verifyHostKey(findKnownHostKeys(parseKnownHosts(readFileSync(file, 'utf8'), file), name, 22), key).kind,
   }
 }
 

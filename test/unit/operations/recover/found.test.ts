@@ -51,7 +51,7 @@ test.each([`web.${uuid}`, `web.instance-${uuid}._app.1`, `${uuid.replaceAll('1',
 test('a recorded agent names its id and tasks', async () => {
   const body = readFileSync(new URL('../../../fixtures/mesos/recorded/steady/agent1/state.json', import.meta.url))
   const { id, tasks } = await fetchTasksFromAgent({
-    says: 'a1',
+    label: 'a1',
     request: async () => ({ status: 200, headers: {}, body }),
   } as never)
 

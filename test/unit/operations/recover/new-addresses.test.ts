@@ -209,9 +209,9 @@ describe('certificates', () => {
 })
 
 test('an agent that was unreachable at the backup is named, unless it has answered', () => {
-  const agents = [{ node: 'a1', installed: {}, mesos: { id: 'S1', tasks: [] } }] as never
+  const agents = [{ node: 'a1', installation: {}, mesos: { id: 'S1', tasks: [] } }] as never
   const losses = (...ids: string[]) =>
-    assessAddressChange({ former: old, current, hasStaticList: true }, agents, ids).risks.filter(
+    assessAddressChange({ oldAddresses: old, current, hasStaticList: true }, agents, ids).risks.filter(
       ({ name }) => name === 'task-loss',
     )
 

@@ -83,7 +83,7 @@ const newlyInstalled = (node: string, apps: string[] = [], agents = registered) 
 const agent = (more = {}, tasks = [{ id: `web.instance-${known}._app.1`, framework: marathon }]) => ({
   node: 'a1',
   address: '127.0.0.21',
-  installed: { version: '2.1.1', clusterId: ours, ...more },
+  installation: { version: '2.1.1', clusterId: ours, ...more },
   mesos: { id: '68f22737-S0', tasks },
 })
 
@@ -335,13 +335,13 @@ test.each([
 })
 
 test.each([
-  { why: 'drained', id: '68f22737-S0', hostname: undefined },
-  { why: 'down for maintenance', id: undefined, hostname: '127.0.0.21' },
-])('tasks on an agent that the backup has as $why need an acceptance', async entry => {
+  { reason: 'drained', id: '68f22737-S0', hostname: undefined },
+  { reason: 'down for maintenance', id: undefined, hostname: '127.0.0.21' },
+])('tasks on an agent that the backup has as $reason need an acceptance', async entry => {
   const backup = { logs: { source: pinned('mesos/logs.tar.zst'), data: { ...logs(100n), outOfService: [entry] } } }
 
   const refused = await refusal(plan(allEmpty, ['empty-machine'], { backup }))
-  expect(refused).toContain(`All tasks end on a1, which the backup has as ${entry.why}.`)
+  expect(refused).toContain(`All tasks end on a1, which the backup has as ${entry.reason}.`)
   expect(refused).toContain('--accept task-loss')
   expect(formatVerbosePlan(await plan(allEmpty, ['empty-machine', 'task-loss'], { backup }))).toContain(
     'keep running: 0.',

@@ -15,8 +15,10 @@ const read = async (tar: Buffer) => readExactTree(await openZookeeperArchive(() 
 
 async function readLoneSnapshot(name: string) {
   const { state } = await read(copyOf(unpackedFixture('3.4.14-small')))
-  const own = [{ path: '/dcosctl', data: Buffer.alloc(0), children: 0 }]
-  const bytes = await Array.fromAsync(encodeRestoreSnapshot(state, { epoch: 0x101n, own, now: 1, marks: 'none' }))
+  const addedZnodes = [{ path: '/dcosctl', data: Buffer.alloc(0), children: 0 }]
+  const bytes = await Array.fromAsync(
+    encodeRestoreSnapshot(state, { epoch: 0x101n, addedZnodes, now: 1, marks: 'none' }),
+  )
   const root = scratch()
   mkdirSync(join(root, 'zookeeper/snapshot/version-2'), { recursive: true })
   writeFileSync(join(root, 'zookeeper/snapshot/version-2', name), Buffer.concat(bytes))

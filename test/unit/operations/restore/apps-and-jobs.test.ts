@@ -8,7 +8,7 @@ import { fakeContext } from '../../../utils/fake-world.ts'
 import { backupWith } from './restore-backup.ts'
 
 const options = (more: Partial<RestoreOptions> = {}): RestoreOptions => ({
-  only: { what: 'marathon', group: '/' },
+  scope: { kind: 'marathon', group: '/' },
   at: undefined,
   into: undefined,
   how: 'mirror',
@@ -44,7 +44,7 @@ async function setUp(objects: Readonly<Record<string, unknown>>, apps: Parameter
   const ctx = withServices(fakeContext({ store }).ctx, { 8080: fakeMarathon(apps), 9000: metronome })
   const plan = (more: Partial<RestoreOptions> = {}) => {
     const asked = options(more)
-    return restorePlanners[asked.only.what](ctx, manifest, asked)
+    return restorePlanners[asked.scope.kind](ctx, manifest, asked)
   }
   return { plan, metronome, manifest }
 }
@@ -73,7 +73,7 @@ describe('Marathon', () => {
   test('only one group of it is looked at, where that is asked; its settings are restored, too', async () => {
     const { plan } = await setUp({ 'marathon/groups.json': groups }, [app('/new')])
 
-    const made = await plan({ only: { what: 'marathon', group: '/shop' } })
+    const made = await plan({ scope: { kind: 'marathon', group: '/shop' } })
 
     expect(actionsOf(made).map(action => ('id' in action ? action.id : ''))).toEqual([
       '/shop/db',
@@ -86,7 +86,7 @@ describe('Marathon', () => {
   test('a group that the backup has not is refused, with those it has', async () => {
     const { plan } = await setUp({ 'marathon/groups.json': groups })
 
-    await expect(plan({ only: { what: 'marathon', group: '/nope' } })).rejects.toMatchObject({
+    await expect(plan({ scope: { kind: 'marathon', group: '/nope' } })).rejects.toMatchObject({
       code: 'REFUSED',
       next: ['groups in it:  /, /shop'],
     })
@@ -106,7 +106,7 @@ describe('Marathon', () => {
 })
 
 describe('Metronome', () => {
-  const only = { what: 'metronome' } as const
+  const scope = { kind: 'metronome' } as const
   const job = (id: string, cmd: string) => ({ id, run: { cmd }, schedules: [{ id: 'nightly', cron: '15 2 * * *' }] })
 
   test('is compared job by job, and the plan tells no command', async () => {
@@ -114,7 +114,7 @@ describe('Metronome', () => {
     metronome.jobs.set('b', { spec: { id: 'b', run: { cmd: 'secret-c' } }, schedules: new Map() })
     metronome.jobs.set('c', { spec: { id: 'c', run: { cmd: 'secret-d' } }, schedules: new Map() })
 
-    const made = await plan({ only })
+    const made = await plan({ scope })
 
     expect(actionsOf(made)).toMatchObject([
       { do: 'put-job', id: 'a', was: [] },
@@ -136,7 +136,7 @@ describe('Metronome', () => {
     for (const { schedules: _, ...spec } of [dependent('new-1'), dependent('new-2', 'new-1')])
       metronome.jobs.set(spec.id, { spec, schedules: new Map() })
 
-    const made = await plan({ only })
+    const made = await plan({ scope })
 
     expect(actionsOf(made).map(action => 'id' in action && `${action.do} ${action.id}`)).toEqual([
       ...['put-job z', 'put-job a', 'put-job m'],
@@ -147,7 +147,7 @@ describe('Metronome', () => {
   test('a backup without its jobs is refused, with why they are not in it', async () => {
     const { plan } = await setUp({ 'marathon/groups.json': groups })
 
-    await expect(plan({ only })).rejects.toThrow(
+    await expect(plan({ scope })).rejects.toThrow(
       /contains no metronome\/jobs.json \(not included: etcd: this cluster has none\)/,
     )
   })

@@ -34,16 +34,16 @@ describe('on a real server', unless(ensembleUnavailable), () => {
     ['127.0.0.11', undefined],
   ])("etcd's list with %s names the present master afterwards", async (address, set) => {
     const path = '/etcd/nodes'
-    const znode = { path, data: Buffer.from(`{"nodes":["${address}"]}`), acl: [], kind: 'persistent', created: 0 }
-    const wanted = { top: path, znodes: new Map([[path, znode]]), above: [], ephemerals: new Set() }
+    const znode = { path, data: Buffer.from(`{"nodes":["${address}"]}`), acl: [], kind: 'persistent', createdCount: 0 }
+    const wanted = { root: path, znodes: new Map([[path, znode]]), ancestors: [], ephemerals: new Set() }
 
     const { applications } = await new SubtreePlanComparer({ path, into: path }).compare(
       await server.pipe(),
       wanted as never,
-      { how: 'overwrite' } as never,
+      { mode: 'overwrite' } as never,
       { kafkaReplicas: [] } as never,
       [],
-      { known: new Map(), masterAddresses: ['127.0.0.11'] },
+      { builtIns: new Map(), masterAddresses: ['127.0.0.11'] },
     )
 
     expect(applications.edits?.set).toEqual(set)

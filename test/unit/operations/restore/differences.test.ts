@@ -8,9 +8,9 @@ test('what the backup has and the cluster has not is created; what differs is se
   const living = await stateOf({ '/a': 'now', '/b': 'same', '/c': 'of now', '/new': 'x' })
 
   expect(await countTreeRestoreChanges(backup, living)).toMatchObject({
-    created: { count: 1, first: ['/gone'] },
-    set: { count: 2, first: ['/a', '/c'] },
-    deleted: { count: 1, first: ['/new'] },
+    created: { count: 1, examples: ['/gone'] },
+    set: { count: 2, examples: ['/a', '/c'] },
+    deleted: { count: 1, examples: ['/new'] },
   })
 })
 
@@ -19,9 +19,9 @@ test('an ephemeral znode counts for nothing on its side', async () => {
   const living = await stateOf({ '/both': 'ephemeral', '/then': 'x', '/now': 'ephemeral' })
 
   expect(await countTreeRestoreChanges(backup, living)).toMatchObject({
-    created: { count: 1, first: ['/now'] },
+    created: { count: 1, examples: ['/now'] },
     set: { count: 0 },
-    deleted: { count: 1, first: ['/then'] },
+    deleted: { count: 1, examples: ['/then'] },
   })
 })
 
@@ -29,6 +29,6 @@ test("ZooKeeper's own znodes and dcosctl's are left out", async () => {
   const backup = await stateOf({ '/dcosctl/claim': 'then', '/zookeeper/quota/a': 'x', '/dcosctl-like': 'x' })
 
   expect(await countTreeRestoreChanges(backup, await stateOf({}))).toMatchObject({
-    created: { count: 1, first: ['/dcosctl-like'] },
+    created: { count: 1, examples: ['/dcosctl-like'] },
   })
 })

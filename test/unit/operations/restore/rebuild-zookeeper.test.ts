@@ -74,9 +74,9 @@ describe('it is refused before the start', () => {
 
   test('where a follower lacks what the leader has: it will catch up, and no backup is needed', () => {
     const members: readonly ZookeeperMemberStatus[] = [
-      { name: 'm1', stands: 'leads' },
-      { name: 'm2', stands: 'out' },
-      { name: 'm3', stands: 'behind' },
+      { name: 'm1', state: 'leads' },
+      { name: 'm2', state: 'out' },
+      { name: 'm3', state: 'behind' },
     ]
 
     expect(() => findRebuildSources(fakeContext().ctx, 'm2', members, false)).toThrow(

@@ -54,7 +54,7 @@ function setUp(copies: readonly string[] = ['offsite']) {
   const disk: RunEvent[] = []
   const { signal } = new AbortController()
   const ports: EnginePorts<Action, Check, ClusterContext> = {
-    by: { user: 'ann', host: 'control', pid: 1 },
+    identity: { user: 'ann', host: 'control', pid: 1 },
     ctx: fake.ctx,
     performers: actionHandlers,
     checkers: gateChecks,

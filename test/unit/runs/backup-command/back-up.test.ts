@@ -23,7 +23,7 @@ import { circumstances } from '../../store/sample-backup.ts'
 vi.mock(import('../../../../src/runs/when-not-busy.ts'))
 
 const run = nameOn(20)
-const stores = { used: 'main', failed: [], others: [] }
+const stores = { used: 'main', failedStores: [], otherStores: [] }
 
 function setUp() {
   const { ctx, main } = site({ hasCopy: false })
@@ -53,7 +53,7 @@ test.each([
   })
   await writer.object('zookeeper/files.tar', bytesToStream(Buffer.from('x')), () => contentOf('zookeeper-files', marks))
   await writer.commit(circumstances)
-  const options = { store: main, encryption: 'none', way: 'files' } as const
+  const options = { store: main, encryption: 'none', method: 'files' } as const
   const plan = planBackup(factsOf({ masters: 1, agents: 0 }), options, { within: 1, every: 1, steady: 0 })
   const state = createInitialRunState({
     event: 'run-started',
@@ -70,7 +70,7 @@ test.each([
 
 const facts = factsOf({ masters: 3, agents: 1 })
 const patience = { within: 30, every: 1, steady: 0 }
-const ofBackup = planBackup(facts, { store: '/backups', encryption: 'none', way: 'files' }, patience)
+const ofBackup = planBackup(facts, { store: '/backups', encryption: 'none', method: 'files' }, patience)
 
 function left(plan: DcosPlan, why?: RunStopReason['why']): BackupRunResult {
   const state = replayRunEvents([

@@ -31,7 +31,7 @@ import { circumstances } from '../../store/sample-backup.ts'
 import { withBackupNotifications } from './around-run.ts'
 
 const cluster = { name: 'lab', id: '0b767f2a-77c7-4076-9e05-c6ad8e28c8a0' }
-const stores = { used: 'main', failed: [], others: [] }
+const stores = { used: 'main', failedStores: [], otherStores: [] }
 const good = {
   backup: '2026-11-26T020000Z-7f3a',
   started: '2026-11-26T02:00:01.000Z',
@@ -150,7 +150,7 @@ async function takenIn({ folder, environment }: Awaited<ReturnType<typeof night>
   await writer.object('mesos/registry.json', onceOnly(Buffer.from('{}')), () => contentOf('mesos-registry'))
   await writer.commit({ ...circumstances, absent })
   const facts = factsOf({ masters: 1, agents: 0 })
-  const options = { store: store.where, encryption: 'none', way: 'files' } as const
+  const options = { store: store.where, encryption: 'none', method: 'files' } as const
   const plan = buildOnlineBackupPlan(facts, options, { within: 1, every: 1, steady: 0 })
   const state = createInitialRunState({
     event: 'run-started',

@@ -113,7 +113,7 @@ test.each([
   const ping = { url: `${url}/check`, ...(hasOwn && { start: `${url}/own` }) }
   const about = { cluster: { name: 'orchard', id: 'c' }, host: 'control', started: '2026-11-20T02:00:00Z' }
 
-  const [result] = await sendTestNotifications({ ping }, about, { environment: {}, patience: quick })
+  const [result] = await sendTestNotifications({ ping }, about, { environment: {}, retries: quick })
 
   expect(heard.map(({ path }) => path)).toEqual(paths)
   expect([result?.trouble, result?.note !== undefined]).toEqual([undefined, hasNote])

@@ -32,22 +32,22 @@ function unsatisfiedConstraints(workload: NormalizedAppOrPod, cluster: LiveMarat
   )
   if (impossible.length > 0)
     return impossible.flatMap(constraint => {
-      const { at, field, operator, value } = constraint
+      const { source, field, operator, value } = constraint
       if (hasConstraintRegexTimedOut(constraint, cluster.agents))
         return singleLintProblem(
-          at,
+          source,
           `It takes too long to match ${value} with the agents.`,
           'write a simpler expression',
         )
       return singleLintProblem(
-        at,
+        source,
         `None of ${cluster.agents.length} agents satisfies ${[field, operator, value].filter(Boolean).join(' ')}.`,
         'compare it with the attributes of your agents',
       )
     })
   const [firstConstraint] = constraints
   return firstConstraint && findAgentsMatchingConstraints(workload, cluster).length === 0
-    ? singleLintProblem(firstConstraint.at, 'No agent satisfies all constraints together.', 'remove one of them')
+    ? singleLintProblem(firstConstraint.source, 'No agent satisfies all constraints together.', 'remove one of them')
     : []
 }
 
@@ -62,7 +62,7 @@ const units: Readonly<Record<keyof AgentResourceAmounts, string>> = {
 function findResourceShortage(workload: NormalizedAppOrPod, cluster: LiveMarathonAndAgents): readonly LintProblem[] {
   const { top, acceptedRoles, constraints } = workload
   const places = findAgentsMatchingConstraints(workload, cluster)
-  if (places.every(({ room }) => room.cpus === 0)) {
+  if (places.every(({ capacity }) => capacity.cpus === 0)) {
     const agentText = constraints.length > 0 ? 'agent that satisfies its constraints' : 'agent'
     return singleLintProblem(
       acceptedRoles.isThere ? acceptedRoles : top,
@@ -73,14 +73,14 @@ function findResourceShortage(workload: NormalizedAppOrPod, cluster: LiveMaratho
   const needs = sumResourceRequests(workload)
   const describe = (name: keyof AgentResourceAmounts) => `${Number(needs[name].toFixed(3))} ${units[name]}`
   const tooMuch = resourceNames.flatMap(name => {
-    const maxAvailable = places.reduce((max, { room }) => Math.max(max, room[name]), 0)
+    const maxAvailable = places.reduce((max, { capacity }) => Math.max(max, capacity[name]), 0)
     if (isEnoughResource(maxAvailable, needs[name])) return []
-    const at = listResourceRequests(workload, name).find(({ isThere }) => isThere) ?? top
+    const field = listResourceRequests(workload, name).find(({ isThere }) => isThere) ?? top
     const amountText = maxAvailable === 0 ? 'any' : `more than ${maxAvailable}`
-    return [{ at, message: `It needs ${describe(name)}, and no agent that it can use has ${amountText}.` }]
+    return [{ field, message: `It needs ${describe(name)}, and no agent that it can use has ${amountText}.` }]
   })
   const needTexts = resourceNames.filter(name => needs[name] > 0).map(describe)
-  const jointProblem = { at: top, message: `No agent that it can use has ${needTexts.join(' and ')} at once.` }
+  const jointProblem = { field: top, message: `No agent that it can use has ${needTexts.join(' and ')} at once.` }
   return (tooMuch.length > 0 ? tooMuch : [jointProblem]).map(problem => ({
     ...problem,
     suggestion: 'ask for less, or add a larger agent',
@@ -104,8 +104,8 @@ function tooManyInstances(workload: NormalizedAppOrPod, cluster: LiveMarathonAnd
   }
   return limits
     .filter(limit => !isMet(limit))
-    .map(({ constraint: { at, field }, needed, values }) => ({
-      at,
+    .map(({ constraint: { source, field }, needed, values }) => ({
+      field: source,
       message: `${instanceCount} instances need ${needed} different values of ${field}. The agents that they can use have ${values.size}.`,
       suggestion: 'run fewer instances, or change the constraint',
     }))

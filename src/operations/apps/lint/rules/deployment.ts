@@ -77,7 +77,7 @@ export const noSpareAgentForDeploymentRule: LintRule = {
     // it.
     if (findAgentsThatFitOneInstance(workload, cluster).length !== count) return []
     return singleLintProblem(
-      uniqueHost.at,
+      uniqueHost.source,
       `Each of ${count} instances needs an agent of its own, and only ${count} fit. None is left for a new version.`,
       'lower upgradeStrategy.minimumHealthCapacity, for example to 0.5, or run fewer instances than agents',
     )

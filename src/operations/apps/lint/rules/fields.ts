@@ -19,17 +19,17 @@ export const deprecatedUrisFieldRule: LintRule = {
   severity: 'note',
   why: 'Marathon accepts the field, but has shown "fetch" instead since version 1.5. Your file then looks different from what runs.',
   find: ({ top }) => {
-    const at = top.at('uris')
-    if (at.items.length === 0 || top.at('fetch').isThere) return []
-    const fixes = at.items.flatMap(({ path, text }) =>
+    const field = top.at('uris')
+    if (field.items.length === 0 || top.at('fetch').isThere) return []
+    const fixes = field.items.flatMap(({ path, text }) =>
       text === undefined ? [] : [{ path, value: uriToFetchEntry(text) }],
     )
     return [
       {
-        at,
+        field,
         message: '"uris" is the old name of "fetch".',
         suggestion: 'write "fetch": [{"uri": …}], or let --fix do it',
-        ...(fixes.length === at.items.length ? { fixes: [{ path: at.path, name: 'fetch' }, ...fixes] } : {}),
+        ...(fixes.length === field.items.length ? { fixes: [{ path: field.path, name: 'fetch' }, ...fixes] } : {}),
       },
     ]
   },

@@ -10,8 +10,8 @@ export const noHealthCheckRule: LintRule = {
   find: ({ containers }) => {
     // One check is enough to notice a broken pod, which is healthy only if all its containers are.
     if (containers.some(({ healthChecks }) => healthChecks.length > 0)) return []
-    return containers.slice(0, 1).map(({ top }) => ({
-      at: top,
+    return containers.slice(0, 1).map(({ root }) => ({
+      field: root,
       message: 'There is no health check.',
       suggestion: 'add one, such as {"protocol": "MESOS_HTTP", "path": "/health", "portIndex": 0}',
     }))

@@ -30,7 +30,7 @@ const forEachImage = (judge: (image: Image, text: string) => readonly [string, s
   lintEachContainer(({ image }) => {
     if (!image.text || hasTemplatePlaceholder(image.text)) return []
     const verdict = judge(parseImage(image.text), image.text)
-    return verdict ? [{ at: image, message: verdict[0], suggestion: verdict[1] }] : []
+    return verdict ? [{ field: image, message: verdict[0], suggestion: verdict[1] }] : []
   })
 
 export const imageWithoutTagRule: LintRule = {

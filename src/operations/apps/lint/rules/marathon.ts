@@ -60,13 +60,13 @@ export function validationIssueToLintProblem(
   objection: LocatedValidationIssue,
   cluster: LiveMarathonAndAgents | undefined,
 ): readonly [LintRuleInfo, LintProblem] | undefined {
-  const { is, at, path, message, advice, dependsOn, since = 0 } = objection
-  const problem = { at, message, suggestion: advice }
-  if (is === 'unknown')
+  const { kind, at, path, message, advice, dependsOn, since = 0 } = objection
+  const problem = { field: at, message, suggestion: advice }
+  if (kind === 'unknown')
     return isHarmlessField(objection)
       ? undefined
       : [marathonValidationRules.unknown, { ...problem, ...suggestProperField(objection) }]
-  if (is === 'changed' || is === 'breaks') return [marathonValidationRules[is], problem]
+  if (kind === 'changed' || kind === 'breaks') return [marathonValidationRules[kind], problem]
   if (objection.reason === invalidUriReason && hasTemplatePlaceholder(at.text ?? ''))
     return [
       marathonValidationRules.placeholder,
@@ -75,7 +75,7 @@ export function validationIssueToLintProblem(
   if (!cluster && dependsOn)
     return [
       marathonValidationRules.cluster,
-      { at, message: `${message} That depends on ${dependsOn}.`, suggestion: `let --live decide, or ${advice}` },
+      { field: at, message: `${message} That depends on ${dependsOn}.`, suggestion: `let --live decide, or ${advice}` },
     ]
   if (cluster && since > cluster.settings.minor)
     return [
@@ -83,11 +83,11 @@ export function validationIssueToLintProblem(
       { ...problem, message: `${message} Your Marathon accepts it, but 1.${since} refuses it.` },
     ]
   const problemWithFix = { ...problem, ...suggestCorrection(objection) }
-  if (path.at(-1) === 'id' && (path.length === 1 || objection.of.kind === 'group'))
+  if (path.at(-1) === 'id' && (path.length === 1 || objection.owner.kind === 'group'))
     return [marathonValidationRules.id, problemWithFix]
   if (path.includes('constraints')) return [marathonValidationRules.constraint, problemWithFix]
   if (path.includes('acceptedResourceRoles')) return [marathonValidationRules.roles, problemWithFix]
-  return [is === 'malformed' ? marathonValidationRules.value : marathonValidationRules.definition, problemWithFix]
+  return [kind === 'malformed' ? marathonValidationRules.value : marathonValidationRules.definition, problemWithFix]
 }
 
 /** Field names that people use for comments, or to hold YAML anchors. */
@@ -107,7 +107,7 @@ const properParents = {
   group: {},
 }
 
-function suggestProperField({ of: { kind }, path, at, known = [] }: LocatedValidationIssue): Partial<LintProblem> {
+function suggestProperField({ owner: { kind }, path, at, known = [] }: LocatedValidationIssue): Partial<LintProblem> {
   const name = String(path.at(-1))
   const isVariable = at.at('secret').isThere || /^[A-Z][A-Z0-9_]+$/.test(name)
   const home = isVariable
@@ -120,22 +120,22 @@ function suggestProperField({ of: { kind }, path, at, known = [] }: LocatedValid
   return closestName === undefined ? {} : { suggestion: `did you mean ${closestName}?` }
 }
 
-function suggestCorrection({ is, of, path, at, expected }: LocatedValidationIssue): Partial<LintProblem> {
+function suggestCorrection({ kind, owner, path, at, expectedType }: LocatedValidationIssue): Partial<LintProblem> {
   const { text = '', value } = at
-  if (expected === 'text' && (typeof value === 'number' || typeof value === 'boolean')) {
-    const operator = path[0] === 'constraints' && path[2] === 2 && of.top.at(...path.slice(0, 2), 1).text
+  if (expectedType === 'text' && (typeof value === 'number' || typeof value === 'boolean')) {
+    const operator = path[0] === 'constraints' && path[2] === 2 && owner.top.at(...path.slice(0, 2), 1).text
     return {
       ...(operator ? { message: `The value of ${operator} is not text.` } : {}),
       suggestion: 'put its value in quotes, or let --fix do it',
-      fixes: [{ path: at.path, quoted: true }],
+      fixes: [{ path: at.path, isQuoted: true }],
     }
   }
-  if (expected === 'number' && /^\d+(\.\d+)?$/.test(text))
+  if (expectedType === 'number' && /^\d+(\.\d+)?$/.test(text))
     return {
       suggestion: `write ${Number(text)} without quotes, or let --fix do it`,
       fixes: [{ path: at.path, value: Number(text) }],
     }
-  const badSegment = is === 'malformed' && path[0] === 'id' && text.split('/').find(part => !appIdPattern.test(part))
+  const badSegment = kind === 'malformed' && path[0] === 'id' && text.split('/').find(part => !appIdPattern.test(part))
   if (!badSegment) return {}
   const lowercase = badSegment.toLowerCase()
   return {

@@ -24,7 +24,7 @@ export const tooLittleMemoryRule: LintRule = {
     if (memory.number === undefined) return []
     const heap = findMaxHeap(container)
     const shortage = describeShortage(memory.number, heap?.megabytes, usesJava(container, image))
-    return shortage ? [{ at: memory, ...shortage }] : []
+    return shortage ? [{ field: memory, ...shortage }] : []
   }),
 }
 

@@ -39,12 +39,12 @@ export const secretInEnvironmentRule: LintRule = {
 const secretParameter = /[?&](access_?key|secret|password|token|sig|signature|x-amz-signature|api_?key)=[^&]+/i
 
 const artifactProblems = (
-  checkUri: (uri: string, container: AppOrPodContainer) => Omit<LintProblem, 'at'> | undefined,
+  checkUri: (uri: string, container: AppOrPodContainer) => Omit<LintProblem, 'field'> | undefined,
 ): LintRule['find'] =>
   lintEachContainer(container =>
-    container.artifacts.flatMap(at => {
-      const problem = at.text === undefined ? undefined : checkUri(at.text, container)
-      return problem ? [{ at, ...problem }] : []
+    container.artifacts.flatMap(field => {
+      const problem = field.text === undefined ? undefined : checkUri(field.text, container)
+      return problem ? [{ field, ...problem }] : []
     }),
   )
 

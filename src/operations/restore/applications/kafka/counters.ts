@@ -38,7 +38,7 @@ export function advanceKafkaCounters(
     controllerEpoch: epoch ? Number(epoch.data) : (readControllerEpoch(live) ?? 0),
     edits: { set: counters.map(({ path, data }) => ({ path: joinZnodePath(root, path), data })) },
     notes: counters.map(({ note }) => `${nameKafka(root)}: ${note}.`),
-    afterwards: omitFalse(
+    followUps: omitFalse(
       hasGeneratedIds &&
         covers('brokers/seqid') &&
         `Set broker.id for each broker that you add to ${nameKafka(root)}: it may generate an id that is in use.`,
@@ -51,7 +51,7 @@ function advanceControllerEpoch(kafka: RestoredInstallation): Counter | undefine
   const backedUp = readControllerEpoch(kafka.backup)
   const current = readControllerEpoch(kafka.live)
   const isCurrent = isLiveKafkaCurrent(kafka)
-  if (!kafka.covers(path) || !kafka.backup.has(path) || (isCurrent && kafka.how === 'merge')) return undefined
+  if (!kafka.covers(path) || !kafka.backup.has(path) || (isCurrent && kafka.mode === 'merge')) return undefined
   const nextEpoch = Math.max(backedUp ?? 0, current ?? 0) + kafkaEpochMargin
   const past = isCurrent ? `past the live ${current}` : `a margin of ${kafkaEpochMargin}, since the last one is unknown`
   return {
@@ -69,19 +69,19 @@ function advanceProducerIds(
   const path = 'latest_producer_id_block'
   const [backedUp = -1n, liveId] = [readLastProducerId(kafka.backup), readLastProducerId(kafka.live)]
   const isKnown = isLiveKafkaCurrent(kafka) && liveId !== undefined && liveId >= backedUp
-  if (!kafka.covers(path) || !kafka.backup.has(path) || (isKnown && kafka.how === 'merge')) return undefined
+  if (!kafka.covers(path) || !kafka.backup.has(path) || (isKnown && kafka.mode === 'merge')) return undefined
   // Unlike the clock, these times are the same when a saved plan is made again. A folder's is later after each run of
   // its broker, so a saved plan is refused rather than giving out the same ids twice.
   const elapsedMs = Math.max(0, ...replicas.map(({ timeMs, source }) => (source?.changedMs ?? timeMs) - backupTimeMs))
   const margin = isKnown
     ? producerIdsPastLive
     : producerIdsPastBackup + producerIdsPerSecond * BigInt(Math.ceil(elapsedMs / 1000))
-  const last = (liveId !== undefined && liveId > backedUp ? liveId : backedUp) + margin
-  const block = { version: 1, broker: -1, block_start: `${last - producerIdBlockSize + 1n}`, block_end: `${last}` }
+  const lastId = (liveId !== undefined && liveId > backedUp ? liveId : backedUp) + margin
+  const block = { version: 1, broker: -1, block_start: `${lastId - producerIdBlockSize + 1n}`, block_end: `${lastId}` }
   const marginText = isKnown ? `past the live ${liveId + 1n}` : `a margin of ${margin}, since the last one is unknown`
   return {
     path,
     data: JSON.stringify(block),
-    note: `the next producer id moves from the backup's ${backedUp + 1n} to ${last + 1n}, ${marginText}`,
+    note: `the next producer id moves from the backup's ${backedUp + 1n} to ${lastId + 1n}, ${marginText}`,
   }
 }

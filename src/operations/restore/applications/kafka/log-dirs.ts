@@ -24,7 +24,7 @@ export interface KafkaLogDir {
   readonly omitted?: readonly string[]
 }
 
-export const brokerScriptOptions = { as: 'root-if-allowed', timeoutMs: 600_000 } as const
+export const brokerScriptOptions = { runAs: 'root-if-allowed', timeoutMs: 600_000 } as const
 
 const searchScript = readScript(import.meta, 'scripts/search-settings.sh')
 
@@ -104,14 +104,14 @@ export async function findKafkaLogDirs(host: BrokerShell): Promise<readonly Kafk
   const folders = await statLogDirs(host, [...data.map(({ path }) => path), ...settings.flatMap(file => file.folders)])
   const logDirs = withoutAliases([...folders.values()])
   if (logDirs.length === 0) throw refusedError("no folder with Kafka's data was found", suggestNaming(host))
-  const used = settings.filter(file => file.folders.some(path => folders.has(path)))
+  const usedFiles = settings.filter(file => file.folders.some(path => folders.has(path)))
   const namesAll = (paths: readonly string[]) =>
     paths.every(path => folders.has(path)) &&
     new Set(paths.map(path => folders.get(path)?.inode)).size === logDirs.length
-  if (used.length > 0 && used.every(file => namesAll(file.folders))) return logDirs
+  if (usedFiles.length > 0 && usedFiles.every(file => namesAll(file.folders))) return logDirs
   const findOwner = ({ inode }: KafkaLogDir) => data.find(({ path }) => folders.get(path)?.inode === inode)?.owner
   const descriptions = logDirs.map(folder => `${folder.path} (${findOwner(folder) ?? 'not on a local disk'})`)
-  const settingNotes = used.map(file => `${file.path} names ${file.folders.join(',')}`)
+  const settingNotes = usedFiles.map(file => `${file.path} names ${file.folders.join(',')}`)
   const value = `${host.name}:${logDirs.map(({ path }) => path).join(',')}`
   throw refusedError(
     `its log.dirs are not certain. Kafka's data is in ${formatShortList(descriptions)}, and ${formatShortList(settingNotes, '; ') || 'no settings name it'}`,

@@ -106,16 +106,16 @@ const maxReportAgeMs = 24 * 3_600_000
  */
 export function refuseOldReplicaReport(reports: readonly KafkaLogDirReport[], lastRanMs: number, nowMs: number): void {
   // The script rounds its time down to a second.
-  const old = reports.find(({ timeMs }) => timeMs + 1000 <= lastRanMs || timeMs < nowMs - maxReportAgeMs)
-  if (!old) return
+  const staleReport = reports.find(({ timeMs }) => timeMs + 1000 <= lastRanMs || timeMs < nowMs - maxReportAgeMs)
+  if (!staleReport) return
   const reason =
-    old.timeMs + 1000 <= lastRanMs
+    staleReport.timeMs + 1000 <= lastRanMs
       ? `before the backup or Kafka's last change in ZooKeeper, at ${new Date(lastRanMs).toISOString()}`
       : 'more than a day ago'
   throw refusedError(
-    `The replicas of broker ${old.broker} were listed at ${new Date(old.timeMs).toISOString()}, ${reason}.`,
-    ...(old.source
-      ? [`make sure that Kafka stays stopped and that the clock of ${old.source.host} is right, and try again`]
+    `The replicas of broker ${staleReport.broker} were listed at ${new Date(staleReport.timeMs).toISOString()}, ${reason}.`,
+    ...(staleReport.source
+      ? [`make sure that Kafka stays stopped and that the clock of ${staleReport.source.host} is right, and try again`]
       : relistSuggestions),
   )
 }

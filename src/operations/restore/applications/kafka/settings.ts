@@ -45,9 +45,9 @@ export function compareKafkaSettings(
 ): ApplicationFindings {
   const { root } = kafka
   const isCurrent = isLiveKafkaCurrent(kafka)
-  const bare = new Set(topics.filter(topic => comesWithoutSettings(kafka, topic)))
+  const bareTopics = new Set(topics.filter(topic => comesWithoutSettings(kafka, topic)))
   const topicSettings = topics.flatMap(topic =>
-    bare.has(topic) ? [] : (readTopicSettings(kafka, topic, isCurrent, keepsKafkaMessages) ?? []),
+    bareTopics.has(topic) ? [] : (readTopicSettings(kafka, topic, isCurrent, keepsKafkaMessages) ?? []),
   )
   const listChanges = (isListed: typeof mayDeleteMore, keys?: readonly string[]) =>
     topicSettings.flatMap(({ topic, now, restored }) => {
@@ -75,14 +75,14 @@ export function compareKafkaSettings(
   )
   const name = applicationRisks.shorterKafkaRetention
   const canKeep = !keepsKafkaMessages && topicSettings.some(({ topic }) => kafka.covers(`config/topics/${topic}`))
-  const next = omitFalse(
+  const suggestions = omitFalse(
     canKeep && suggest`to keep the live retention, or set none where it is lost, add:  --keep-kafka-messages`,
     suggest`${canKeep ? 'or' : 'if that does no harm,'} add:  --accept ${name}`,
   )
   const safeFlag = canKeep && !isExact ? { name: 'keep-kafka-messages', question: 'keep all messages' } : undefined
   const risks = [
-    ...dangers.map(description => ({ name, description, next, safeFlag })),
-    ...findBareTopicRisks(kafka, [...bare]),
+    ...dangers.map(description => ({ name, description, suggestions, safeFlag })),
+    ...findBareTopicRisks(kafka, [...bareTopics]),
   ]
   return {
     edits: {
@@ -100,7 +100,7 @@ export function compareKafkaSettings(
       madeUnlimited.length > 0 && `These topics get an unlimited retention: ${formatNamesForNote(madeUnlimited)}.`,
       ...risks.map(({ description }) => lossNote(description)),
     ),
-    afterwards: omitFalse(
+    followUps: omitFalse(
       stillLost.length > 0 &&
         `${formatCount(stillLost.length, 'topic')} (${formatShortList(stillLost)}) will have only settings. Unless that is meant, restore ${formatOnlyFlag(root, 'brokers/topics', stillLost)} before you start the brokers.`,
       madeUnlimited.length > 0 &&
@@ -127,7 +127,7 @@ function findBareTopicRisks({ root }: RestoredInstallation, topics: readonly str
     {
       name,
       description: `${nameKafka(root)} has lost the settings of ${formatCount(topics.length, 'topic')} (${formatShortList(topics)}), and this restore leaves them out. The brokers would delete messages by their default retention.`,
-      next: [
+      suggestions: [
         suggest`first restore the settings:  ${formatOnlyFlag(root, 'config/topics', topics)} --keep-kafka-messages`,
         suggest`or add:  --accept ${name}`,
       ],

@@ -39,7 +39,7 @@ function listCandidateIds(
   // What an earlier restore has written proves nothing: its list may have lacked a disk.
   const liveTopic =
     isLiveKafkaCurrent(kafka) && !isUnusedSinceRestore(kafka.live) ? readKafkaTopic(kafka.live, name) : undefined
-  if (liveTopic?.topic_id !== undefined && (kafka.how === 'merge' || !isOtherTopicId(backedUp, liveTopic.topic_id))) {
+  if (liveTopic?.topic_id !== undefined && (kafka.mode === 'merge' || !isOtherTopicId(backedUp, liveTopic.topic_id))) {
     // A client may have created the topic again after only its znodes were lost.
     const isRefusedByBrokers =
       !ids.includes(liveTopic.topic_id) &&

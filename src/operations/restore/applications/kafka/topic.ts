@@ -75,7 +75,7 @@ export function planKafkaTopic(name: string, onDisks: readonly KafkaReplica[], f
     const isLeaderBehind = holders.some(broker => broker === liveState?.leader && !bestBrokers.includes(broker))
     if (
       copies.length === 0 ||
-      (hasLiveState && !isFromRestore && !isLeaderBehind && (kafka.how === 'merge' || missingBrokers.length > 0))
+      (hasLiveState && !isFromRestore && !isLeaderBehind && (kafka.mode === 'merge' || missingBrokers.length > 0))
     ) {
       assignment[number] = assignedIds
       const state = (hasLiveState ? kafka.live : kafka.backup).get(statePath)?.text
@@ -113,7 +113,7 @@ function chooseTopic(
   const backedUp = readKafkaTopic(kafka.backup, name)
   const liveTopic = isLiveCurrent ? readKafkaTopic(kafka.live, name) : undefined
   const isSame = backedUp?.topic_id === undefined || backedUp.topic_id === liveTopic?.topic_id
-  const id = ids.get(name) ?? (liveTopic && (isSame || kafka.how === 'merge') ? liveTopic : backedUp)?.topic_id
+  const id = ids.get(name) ?? (liveTopic && (isSame || kafka.mode === 'merge') ? liveTopic : backedUp)?.topic_id
   if (liveTopic && id === liveTopic.topic_id) return { base: liveTopic, isLive: true, id }
   if (backedUp && id === backedUp.topic_id) return { base: backedUp, isLive: false, id }
   // A topic that was created again may have fewer partitions, and is not expected on a broker that has the old one.

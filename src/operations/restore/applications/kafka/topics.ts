@@ -147,7 +147,7 @@ export function planKafkaTopics(
         mayHideTopics && lossNote(`${nameKafka(root)} loses all topics that were created since the backup.`),
       ),
     ],
-    afterwards: omitFalse(
+    followUps: omitFalse(
       rebuilt.length > 0 &&
         `Give ${formatShortList(rebuilt)} the right settings and ACLs again, before the disks fill up. Nothing there is deleted or compacted now.`,
       leftovers.length > 0 &&
@@ -164,13 +164,13 @@ function toEdits(
   keptTopics: readonly string[],
   rebuilt: readonly string[],
 ): ZnodeEdits {
-  const { root, backup, live, how, covers } = kafka
+  const { root, backup, live, mode, covers } = kafka
   const [set, keep]: [[string, string][], string[]] = [[], []]
   for (const [name, { znodes }] of plans) {
     if (znodes === 'live') keep.push(`brokers/topics/${name}`)
     else
       for (const [path, data] of znodes)
-        if (data !== backup.get(path)?.text || (how === 'merge' && data !== (live.get(path)?.text ?? data)))
+        if (data !== backup.get(path)?.text || (mode === 'merge' && data !== (live.get(path)?.text ?? data)))
           set.push([path, data])
     const config = `config/topics/${name}`
     if (!internalTopics.includes(name) || backup.has(config) || !covers(config)) continue
@@ -232,7 +232,7 @@ function findLeaderRisks(
     guessedLeaders.length > 0 && {
       name: unknownKafkaLeaders,
       description: `${hasReports ? 'No listed broker has' : 'Only the brokers know which of them has all messages of'} ${list(guessedLeaders)}. The backup's leaders and epochs may be stale: followers would drop messages, or stay out of sync.`,
-      next: [
+      suggestions: [
         ...(hasReports ? completeList : listKafkaReplicasSuggestions),
         ...omitFalse(
           hasReports && 'or, if the topic was deleted before the backup, move what is left of it out of log.dirs',
@@ -246,12 +246,12 @@ function findLeaderRisks(
     partial.length > 0 && {
       name: missingKafkaReplicas,
       description: `The list lacks the replicas on ${formatShortList(brokers)} of ${list(partial)}. Messages that are only there would be deleted.`,
-      next: [...completeList, ifDisksAreLost],
+      suggestions: [...completeList, ifDisksAreLost],
     },
     ...[...omitted].map(([host, paths]) => ({
       name: missingKafkaReplicas,
       description: `The log.dirs on ${host} also have ${formatShortList(paths)}, which --kafka-brokers lacks. Topics that are only there would be lost.`,
-      next: [...completeList, ifDisksAreLost],
+      suggestions: [...completeList, ifDisksAreLost],
     })),
   ]
   return risks.filter(risk => risk !== false)

@@ -41,7 +41,7 @@ describe('a batch client with a chroot', unless(ensembleUnavailable), () => {
     })
 
     const multiHeaderBytes = 9
-    multi.at += multiHeaderBytes + statBytes + multiHeaderBytes
+    multi.pos += multiHeaderBytes + statBytes + multiHeaderBytes
     expect([alone, multi.string()]).toEqual(['/n0000000000', '/n0000000001'])
     const top = Buffer.from('/nämes').toString('latin1')
     const tree = await held(outside, top)
@@ -69,7 +69,7 @@ describe('a batch client with a chroot', unless(ensembleUnavailable), () => {
       await create(outside, path)
     const wanted = new DesiredSubtreeBuilder('/', '/', '/app')
     for (const path of ['/', '/zookeeper']) wanted.add(znode(path))
-    wanted.add(znode('/zookeeper/config', { created: 3 }))
+    wanted.add(znode('/zookeeper/config', { createdCount: 3 }))
 
     await restored(inside, wanted.result(), mirror)
 

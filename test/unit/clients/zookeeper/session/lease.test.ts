@@ -7,8 +7,8 @@ import {
 } from '../../../../../src/clients/zookeeper/session/lease.ts'
 
 const timeout = 10_000
-const read = (sentAt: number) => ({ sentAt, answeredAt: sentAt + 10, committed: false })
-const change = (sentAt: number) => ({ sentAt, answeredAt: sentAt + 10, committed: true })
+const read = (sentAt: number) => ({ sentAt, answeredAt: sentAt + 10, isCommitted: false })
+const change = (sentAt: number) => ({ sentAt, answeredAt: sentAt + 10, isCommitted: true })
 const after = (...answers: readonly ReturnType<typeof read>[]) =>
   answers.reduce((proof, answer) => renewLeaseOnResponse(proof, answer, timeout), renewLeaseOnHandshake(undefined, 0))
 

@@ -100,7 +100,7 @@ test('a server that takes the connection and says nothing is left for the next o
   await greeted.promise
 
   expect(await advanceUntil(() => m2.connect.mock.calls.length > 0)).toBeLessThan(timeoutMs)
-  expect((await opening).session.state).toEqual({ is: 'connected', to: 'm2' })
+  expect((await opening).session.state).toEqual({ kind: 'connected', to: 'm2' })
 })
 
 test('a dial that never comes back does not hold up the next one', async () => {
@@ -110,7 +110,7 @@ test('a dial that never comes back does not hold up the next one', async () => {
 
   await advanceUntil(() => m2.connect.mock.calls.length > 0)
 
-  expect((await opening).session.state).toEqual({ is: 'connected', to: 'm2' })
+  expect((await opening).session.state).toEqual({ kind: 'connected', to: 'm2' })
 })
 
 test('servers that are no ZooKeeper are named with what they said', async () => {
@@ -131,8 +131,8 @@ test('an answer longer than any ZooKeeper would give drops the line, not the pro
     socket.write(count === 0 ? grant(timeoutMs) : Buffer.from([0x7f, 0xff, 0xff, 0xff, 0, 0, 0, 0]))
   const { session, states } = await open([await server('m1', liar), await server('m2', willing)])
   expect(await session.exists('/')).toBeUndefined()
-  expect(states).toContainEqual({ is: 'suspended' })
-  expect(session.state).toEqual({ is: 'connected', to: 'm2' })
+  expect(states).toContainEqual({ kind: 'suspended' })
+  expect(session.state).toEqual({ kind: 'connected', to: 'm2' })
 })
 
 test('an answer to another request, or one that ends too early, drops the line', async () => {
@@ -151,7 +151,7 @@ test('an answer to another request, or one that ends too early, drops the line',
   const m3 = await server('m3', willing)
   const { session } = await open([await server('m1', wrongXid), await server('m2', truncated), m3])
   expect(await session.exists('/')).toBeUndefined()
-  expect(session.state).toEqual({ is: 'connected', to: 'm3' })
+  expect(session.state).toEqual({ kind: 'connected', to: 'm3' })
 })
 
 test('an error code that the library does not know has words, and keeps the line', async () => {
@@ -166,7 +166,7 @@ test('an error code that the library does not know has words, and keeps the line
   const { session } = await open([await server('m1', strange)])
   await expect(session.create('/a', Buffer.alloc(0), 'persistent')).rejects.toThrow(/create \/a: .*SessionMoved/)
   await expect(session.exists('/a')).rejects.toThrow(/SessionMoved/)
-  expect(session.state).toEqual({ is: 'connected', to: 'm1' })
+  expect(session.state).toEqual({ kind: 'connected', to: 'm1' })
 })
 
 test('a frame cut in two by a lost line does not spoil the next line', async () => {
@@ -176,15 +176,15 @@ test('a frame cut in two by a lost line does not spoil the next line', async () 
   }
   const { session } = await open([await server('m1', half), await server('m2', willing)])
   expect(await session.exists('/')).toBeUndefined()
-  expect(session.state).toEqual({ is: 'connected', to: 'm2' })
+  expect(session.state).toEqual({ kind: 'connected', to: 'm2' })
 })
 
 test('a server that freezes after the handshake is left before the session can expire', async () => {
   const freezes: Behaviour = (_, socket, count) => void (count === 0 && socket.write(grant(timeoutMs)))
   const { session } = await open([await server('m1', freezes), await server('m2', willing)])
 
-  expect(await advanceUntil(() => session.state.is !== 'connected')).toBeLessThan(timeoutMs)
-  await until('the next server', () => session.state.is === 'connected' && session.state.to === 'm2')
+  expect(await advanceUntil(() => session.state.kind !== 'connected')).toBeLessThan(timeoutMs)
+  await until('the next server', () => session.state.kind === 'connected' && session.state.to === 'm2')
 })
 
 test('a change that was under way when the line went is never sent again', async () => {
@@ -200,7 +200,7 @@ test('a change that was under way when the line went is never sent again', async
   const { session } = await open([await server('m1', counts(hangsUp)), await server('m2', counts(willing))])
   const error = await thrownBy(ZookeeperConnectionLostError, session.create('/a', Buffer.alloc(0), 'persistent'))
   expect(error.sent).toBe(true)
-  await until('the next server', () => session.state.is === 'connected' && session.state.to === 'm2')
+  await until('the next server', () => session.state.kind === 'connected' && session.state.to === 'm2')
   await session.exists('/')
   expect(creates).toHaveLength(1)
 })
@@ -215,7 +215,7 @@ test('a change asked for while no server is there fails as never sent', async ()
   const { session } = await open([once])
   reachable = false
   for (const socket of sockets.splice(0)) socket.destroy()
-  await until('the lost line', () => session.state.is !== 'connected')
+  await until('the lost line', () => session.state.kind !== 'connected')
   const failing = thrownBy(ZookeeperConnectionLostError, session.multi([{ remove: '/a', version: 0 }], 50))
   await vi.advanceTimersByTimeAsync(50)
   expect((await failing).sent).toBe(false)
@@ -228,6 +228,6 @@ test('a session that the server calls expired is over, for requests under way to
   const m2 = await server('m2', expires)
   const { session, states } = await open([await server('m1', hangsUp), m2])
   await expect(session.get('/a')).rejects.toThrow(SessionExpiredError)
-  expect(states.at(-1)).toEqual({ is: 'expired' })
+  expect(states.at(-1)).toEqual({ kind: 'expired' })
   await expect(open([m2], { resume: session.credentials })).rejects.toThrow(SessionExpiredError)
 })

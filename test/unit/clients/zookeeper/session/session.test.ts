@@ -43,7 +43,7 @@ async function open(more: Partial<SessionOptions> = {}): Promise<ZookeeperSessio
 
 function memberOf(session: ZookeeperSession): EnsembleMember {
   const { state } = session
-  const member = ensemble.members.find(({ name }) => state.is === 'connected' && state.to === name)
+  const member = ensemble.members.find(({ name }) => state.kind === 'connected' && state.to === name)
   if (!member) throw new Error('not connected')
   return member
 }
@@ -142,7 +142,7 @@ real('a frozen server is left for the next one before the session can expire', a
   try {
     await until('another server', () => {
       const { state } = session
-      return state.is === 'connected' && state.to !== frozen.name
+      return state.kind === 'connected' && state.to !== frozen.name
     })
     expect((await session.exists('/through-freeze'))?.ephemeralOwner).toBe(session.id)
   } finally {

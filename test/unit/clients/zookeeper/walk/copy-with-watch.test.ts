@@ -241,7 +241,7 @@ describe('a copy with a watch', unless(ensembleUnavailable), () => {
       return hasCut ? remove(type, ...rest) : elsewhere(type, ...rest)
     })
 
-    expect(copied.unchecked).toBe(1)
+    expect(copied.uncheckedCount).toBe(1)
   })
 
   test.each([

@@ -44,7 +44,7 @@ describe('taking', () => {
     const masters = mastersOnDisk()
     writeFileSync(`${masters.folder('m2')}/token`, '41 an-older-run\n')
 
-    const claim = await acquireDiskLock(masters.ctx, { ...run('r1'), above: 12 })
+    const claim = await acquireDiskLock(masters.ctx, { ...run('r1'), tokenFloor: 12 })
 
     expect(claim.hold.token).toBe(42)
     expect(['m1', 'm2', 'm3'].map(master => JSON.parse(masters.claimOn(master) ?? '{}'))).toEqual(
@@ -66,7 +66,7 @@ describe('taking', () => {
   test("ZooKeeper's token counts where it could be read", async () => {
     const masters = mastersOnDisk()
 
-    const claim = await acquireDiskLock(masters.ctx, { ...run('r1'), above: 12 })
+    const claim = await acquireDiskLock(masters.ctx, { ...run('r1'), tokenFloor: 12 })
 
     expect(claim.hold.token).toBe(13)
   })
@@ -122,7 +122,7 @@ describe('taking', () => {
     const masters = mastersOnDisk()
     masters.down.add('m1').add('m2')
 
-    const claim = await acquireDiskLock(masters.ctx, { ...run('r1'), kind: 'reading', enough: 'reachable' })
+    const claim = await acquireDiskLock(masters.ctx, { ...run('r1'), kind: 'reading', quorum: 'reachable' })
 
     await claim.hold.assertHeld()
     expect(claim.hold.token).toBe(1)
@@ -213,7 +213,7 @@ describe('holding', () => {
     const refused = await acquireDiskLock(masters.ctx, run('r2')).catch(error => error)
 
     expect(refused).toBeInstanceOf(ClusterLockedError)
-    expect(claim.hold.lost.aborted).toBe(false)
+    expect(claim.hold.lossSignal.aborted).toBe(false)
   })
 
   test('a master that was down when it was taken has it too, once it is back', async () => {
@@ -237,7 +237,7 @@ describe('holding', () => {
 
     expect(lost).toBeInstanceOf(LockLostError)
     expect(lost.message).toContain('by ben@laptop-b')
-    expect(claim.hold.lost.aborted).toBe(true)
+    expect(claim.hold.lossSignal.aborted).toBe(true)
     expect(adopted.hold.token).toBe(claim.hold.token + 1)
     await adopted.hold.assertHeld()
     await expect(claim.release()).rejects.toThrow(LockLostError)

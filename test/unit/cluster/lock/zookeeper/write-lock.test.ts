@@ -218,7 +218,7 @@ real('a second process on the same workstation can not take a run from one that 
   await second.close()
 
   await claim.hold.assertHeld()
-  expect(claim.hold.lost.aborted).toBe(false)
+  expect(claim.hold.lossSignal.aborted).toBe(false)
   await claim.release()
 })
 
@@ -227,7 +227,7 @@ real('a claim is known to be ours, and a release to be done, although the answer
   const multi = (path: string) => (frame: Buffer) => frame.readInt32BE(8) === 14 && frame.includes(path)
   const session = await open({ dial: ways })
   const lines: string[] = []
-  session.listen(({ is }) => lines.push(is))
+  session.listen(({ kind }) => lines.push(kind))
 
   for (const way of ways) way.loseAnswerTo(multi(lockZnodePaths.holder))
   const claim = await take(session, 'r1')
@@ -235,7 +235,7 @@ real('a claim is known to be ours, and a release to be done, although the answer
   expect(claim.hold.token).toBe((await readLockState(session)).claim?.node.token)
 
   const { state } = session
-  const way = ways.find(({ name }) => state.is === 'connected' && state.to === name)
+  const way = ways.find(({ name }) => state.kind === 'connected' && state.to === name)
   for (const other of ways) other.loseAnswerTo(() => false)
   way?.loseAnswerTo(multi(lockZnodePaths.holder))
   await claim.release()
@@ -258,7 +258,7 @@ real('a driver cut off from all servers knows that it lost before a second one c
   const claim = await take(session, 'r1')
   const rival = await open()
   let lostAt = Number.POSITIVE_INFINITY
-  claim.hold.lost.addEventListener('abort', () => {
+  claim.hold.lossSignal.addEventListener('abort', () => {
     lostAt = performance.now()
   })
 
@@ -280,12 +280,12 @@ real('a driver cut off in the middle of a quiet hour loses no later than one cut
   const rival = await open()
   const start = performance.now()
   await until('several proofs', () => performance.now() - start > 1.25 * shortTimeoutMs)
-  expect(claim.hold.lost.aborted).toBe(false)
+  expect(claim.hold.lossSignal.aborted).toBe(false)
 
   for (const way of ways) way.cut()
   await adoptWhenLet(rival, 'r1')
 
-  expect(claim.hold.lost.aborted).toBe(true)
+  expect(claim.hold.lossSignal.aborted).toBe(true)
 })
 
 real('with all servers frozen the claim is lost before any of them could give it away', async () => {
@@ -306,14 +306,14 @@ real('with all servers frozen the claim is lost before any of them could give it
   for (const member of ensemble.members) member.freeze()
   try {
     stoppedAt = clock.monotonic() + timeoutMs - 1
-    await until('the loss', () => claim.hold.lost.aborted)
+    await until('the loss', () => claim.hold.lossSignal.aborted)
     await expect(claim.hold.assertHeld()).rejects.toThrow(LockLostError)
   } finally {
     for (const member of ensemble.members) member.thaw()
   }
   await ensemble.serving()
   session.detach()
-  const adopted = await adoptWhenLet(rival.state.is === 'connected' ? rival : await open(), 'r1')
+  const adopted = await adoptWhenLet(rival.state.kind === 'connected' ? rival : await open(), 'r1')
   expect(adopted.hold.token).toBeGreaterThan(claim.hold.token)
 })
 
@@ -321,12 +321,12 @@ real('the server of the driver freezes: the claim is kept over to the next serve
   const session = await open()
   const claim = await take(session, 'r1')
   const { state } = session
-  const frozen = ensemble.members.find(member => state.is === 'connected' && state.to === member.name)
+  const frozen = ensemble.members.find(member => state.kind === 'connected' && state.to === member.name)
 
   frozen?.freeze()
   try {
     await claim.hold.assertHeld()
-    expect(claim.hold.lost.aborted).toBe(false)
+    expect(claim.hold.lossSignal.aborted).toBe(false)
   } finally {
     frozen?.thaw()
   }
@@ -342,7 +342,7 @@ real('the leader of the ensemble freezes: the claim is kept through the election
   leader?.freeze()
   try {
     await claim.hold.assertHeld()
-    expect(claim.hold.lost.aborted).toBe(false)
+    expect(claim.hold.lossSignal.aborted).toBe(false)
   } finally {
     leader?.thaw()
   }
@@ -354,12 +354,12 @@ real('a driver whose holder or claim was removed by hand loses it at the next qu
   const one = await take(await open(), 'r1')
   await intruder.delete(lockZnodePaths.holder, -1)
   await expect(one.hold.assertHeld()).rejects.toThrow(/removed, or its session ended/)
-  expect(one.hold.lost.reason).toBeInstanceOf(LockLostError)
+  expect(one.hold.lossSignal.reason).toBeInstanceOf(LockLostError)
   await intruder.delete(lockZnodePaths.claim, -1)
 
   const two = await take(await open(), 'r2')
   await intruder.delete(lockZnodePaths.claim, -1)
-  await until('the loss, without being asked', () => two.hold.lost.aborted)
+  await until('the loss, without being asked', () => two.hold.lossSignal.aborted)
 })
 
 real('who was replaced can neither change nor release the claim of the new driver', async () => {
@@ -442,6 +442,6 @@ real('the lock of a reading run vanishes with its process', async () => {
   const other = await open()
   expect(await listReadLocks(other)).toHaveLength(1)
   await session.close()
-  expect(reading.hold.lost.aborted).toBe(true)
+  expect(reading.hold.lossSignal.aborted).toBe(true)
   expect(await listReadLocks(other)).toEqual([])
 })

@@ -50,7 +50,7 @@ async function restoring(from: SimulatedMarathon, into: SimulatedMarathon, how: 
   })
   const ctx = into.within(fakeContext({ store }).ctx)
   const options = {
-    only: { what: 'marathon', group },
+    scope: { kind: 'marathon', group },
     how,
     at: undefined,
     into: undefined,

@@ -31,16 +31,16 @@ const read = (tree: Tree, path: string): unknown => JSON.parse(tree.get(path)?.t
 test('a merge of / takes topics from the list, whatever else it changes', () => {
   const replicas = withBroker3('third-0 id third epoch 0 end 9')
 
-  const { text } = assess({ from, top: '/', how: 'merge', changedPaths: ['/app/config'], live: [current], replicas })
+  const { text } = assess({ from, root: '/', mode: 'merge', changedPaths: ['/app/config'], live: [current], replicas })
 
   expect(text).toMatch(/are rebuilt.*: third/)
 })
 
-describe.for(['mirror', 'whole', 'overwrite', 'merge'] as const)('%s', how => {
+describe.for(['mirror', 'whole', 'overwrite', 'merge'] as const)('%s', mode => {
   const request = (live: Tree, replicas: string, ...accept: readonly string[]): Restore => ({
     from,
-    how,
-    top: how === 'whole' ? '/' : '/kafka',
+    mode,
+    root: mode === 'whole' ? '/' : '/kafka',
     live: [live],
     replicas,
     accept: ['kafka-is-stopped', ...accept],
@@ -52,9 +52,9 @@ describe.for(['mirror', 'whole', 'overwrite', 'merge'] as const)('%s', how => {
     const { set = [], keep = [], leaveOut = [] } = assess(request(live, replicas, ...accept)).edits ?? {}
     const isIn = (path: string, tops: readonly string[]) => tops.some(top => `${path}/`.startsWith(`${top}/`))
     return new Map([
-      ...(how === 'overwrite' ? live : []),
+      ...(mode === 'overwrite' ? live : []),
       ...[...from].filter(([path, { isEphemeral }]) => !isEphemeral && !isIn(path, [...keep, ...leaveOut])),
-      ...[...live].filter(([path]) => how === 'merge' || isIn(path, keep)),
+      ...[...live].filter(([path]) => mode === 'merge' || isIn(path, keep)),
       ...set.map(({ path, data }) => [path, { text: data, isEphemeral: false, mtimeMs: 0 }] as const),
     ])
   }
@@ -146,16 +146,16 @@ describe.for(['mirror', 'whole', 'overwrite', 'merge'] as const)('%s', how => {
   })
 })
 
-test.for([topics, configs])('a mirror of %s keeps its part of a newer topic, and writes nothing else', top => {
+test.for([topics, configs])('a mirror of %s keeps its part of a newer topic, and writes nothing else', root => {
   const { edits } = assess({
     live: [current],
-    how: 'mirror',
-    top,
+    mode: 'mirror',
+    root,
     replicas: replicaList,
     accept: ['shorter-kafka-retention'],
   })
   const paths = [...(edits?.keep ?? []), ...(edits?.set ?? []).map(({ path }) => path)]
 
-  expect(paths).toContain(`${top}/later`)
-  expect(paths.filter(path => !path.startsWith(top))).toEqual([])
+  expect(paths).toContain(`${root}/later`)
+  expect(paths.filter(path => !path.startsWith(root))).toEqual([])
 })

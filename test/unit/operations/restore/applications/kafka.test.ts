@@ -28,12 +28,12 @@ const written = ({ edits }: ApplicationsAssessment, path: string): unknown =>
 const retention = 'shorter-kafka-retention'
 const whileStopped = { live: [stopped], accept: [retention] } satisfies Restore
 const afterLoss = { live: [empty], accept: ['kafka-is-stopped', retention], replicas: replicaList } satisfies Restore
-const whole = { top: '/', how: 'whole', from: change(backup, { '/ch': null }) } as const
+const whole = { root: '/', mode: 'whole', from: change(backup, { '/ch': null }) } as const
 const onlyKafka = (tree: typeof stopped) => change(tree, { '/ch': null })
 
 describe('running brokers', () => {
-  test.for(['/', '/kafka', topics, `${topics}/orders`, '/kafka/config', '/kafka/feature'])('refuse %s', top => {
-    const refusal = refusalOf({ live: [running], top })
+  test.for(['/', '/kafka', topics, `${topics}/orders`, '/kafka/config', '/kafka/feature'])('refuse %s', root => {
+    const refusal = refusalOf({ live: [running], root })
 
     expect(refusal).toContain('Kafka runs on the data in /kafka: broker 2 on 127.0.0.1:29092.')
     expect(refusal).toContain('--accept running-kafka')
@@ -42,8 +42,8 @@ describe('running brokers', () => {
   test.for(['', '/dcos-service-kafka', '/a/brokers/b'])('are found below "%s"', root => {
     const [from, live] = [move(backup, '/kafka', root), move(running, '/kafka', root)]
 
-    expect(refusalOf({ from, live: [live], top: `${root}/brokers` })).toContain(`on the data in ${root || '/'}:`)
-    expect(assess({ from, live: [live], top: `${root}/solr` })).toMatchObject({ notes: [], stopped: [] })
+    expect(refusalOf({ from, live: [live], root: `${root}/brokers` })).toContain(`on the data in ${root || '/'}:`)
+    expect(assess({ from, live: [live], root: `${root}/solr` })).toMatchObject({ notes: [], stoppedApps: [] })
   })
 
   test('refuse a whole restore, also if the backup lacks Kafka, or only one member knows them', () => {
@@ -52,9 +52,9 @@ describe('running brokers', () => {
   })
 
   test('do not refuse a merge that changes only other znodes', () => {
-    const merge = { live: [running], top: '/', how: 'merge' } as const
+    const merge = { live: [running], root: '/', mode: 'merge' } as const
 
-    expect(assess({ ...merge, changedPaths: ['/solr/config'] }).stopped).toEqual([])
+    expect(assess({ ...merge, changedPaths: ['/solr/config'] }).stoppedApps).toEqual([])
     expect(refusalOf({ ...merge, changedPaths: [`${topics}/orders`] })).toContain('broker 2')
   })
 
@@ -62,7 +62,7 @@ describe('running brokers', () => {
     const found = assess({ live: [running], accept: ['running-kafka', retention, 'kraft-migration'] })
 
     expect(found.accepted.map(({ what }) => what)).toEqual(['running-kafka', retention])
-    expect(found.stopped).toEqual([])
+    expect(found.stoppedApps).toEqual([])
   })
 
   test('count if their znodes are unreadable', () => {
@@ -81,7 +81,9 @@ describe('with the live tree', () => {
     expect(found.edits?.set).toHaveLength(2)
     expect(found.edits?.keep).toEqual(expect.arrayContaining([`${topics}/orders`, `${topics}/audit`]))
     expect(found.text).toContain("the next producer id moves from the backup's 1000 to 1002000, past the live 2000")
-    expect(found.stopped).toMatchObject([{ startCounters: [{ path: '/kafka/controller_epoch', values: [2, 1002] }] }])
+    expect(found.stoppedApps).toMatchObject([
+      { startCounters: [{ path: '/kafka/controller_epoch', values: [2, 1002] }] },
+    ])
   })
 
   test('a whole restore copies the live leaders and partitions, keeps the offsets, and names the lost topic', () => {
@@ -97,7 +99,7 @@ describe('with the live tree', () => {
 
   test('a topic whose znodes were deleted needs the list of replicas', () => {
     const live = [change(stopped, { [`${topics}/orders`]: null })]
-    const restore = { live, top: `${topics}/orders`, how: 'merge', changedPaths: [`${topics}/orders`] } as const
+    const restore = { live, root: `${topics}/orders`, mode: 'merge', changedPaths: [`${topics}/orders`] } as const
 
     expect(refusalOf(restore)).toMatch(/2 partitions of Kafka in \/kafka \(orders-0, orders-1\).*--kafka-replicas/s)
     const found = assess({ ...restore, replicas: replicaList })
@@ -304,16 +306,16 @@ describe('after a total loss', () => {
   test('the new cluster id of a broker that was started meanwhile must be replaced', () => {
     const live = [change(stopped, { '/kafka/cluster/id': [clusterId, 'new'] })]
 
-    expect(refusalOf({ ...afterLoss, live, how: 'merge' })).toContain('--only path:/kafka --how overwrite')
+    expect(refusalOf({ ...afterLoss, live, mode: 'merge' })).toContain('--only path:/kafka --how overwrite')
     expect(refusalOf({ live })).toContain('Is Kafka stopped?')
     expect(assess({ ...afterLoss, live }).text).toContain(`gets the cluster id ${clusterId} in place of new.`)
   })
 
   test('topics are not restored without the rest', () => {
-    expect(refusalOf({ ...afterLoss, top: topics })).toContain('restore all of it:  --only path:/kafka')
+    expect(refusalOf({ ...afterLoss, root: topics })).toContain('restore all of it:  --only path:/kafka')
     const live = [change(stopped, { '/kafka/latest_producer_id_block': null })]
-    expect(refusalOf({ ...whileStopped, live, top: topics })).toContain('restore all of it')
-    expect(refusalOf({ ...whileStopped, top: state('orders', 0) })).toContain(`--only path:${topics}/orders`)
+    expect(refusalOf({ ...whileStopped, live, root: topics })).toContain('restore all of it')
+    expect(refusalOf({ ...whileStopped, root: state('orders', 0) })).toContain(`--only path:${topics}/orders`)
   })
 })
 
@@ -351,7 +353,7 @@ describe('settings', () => {
   test("the brokers' retention counts too, and their other values are never shown", () => {
     const path = '/kafka/config/brokers/<default>'
     const live = [change(stopped, { [path]: config({ 'log.retention.ms': '-1', 'ssl.key.password': 'hunter2' }) })]
-    const restore = { live, how: 'mirror', options: { keepsKafkaMessages: true } } as const
+    const restore = { live, mode: 'mirror', options: { keepsKafkaMessages: true } } as const
 
     expect(refusalOf(restore)).toContain('log.retention.ms from -1 to the default')
     const found = assess({ ...restore, accept: [retention] })
@@ -364,7 +366,7 @@ describe('settings', () => {
     ['alone', { [audit]: null }],
   ] as const)('a retention that was lost %s needs a decision, also if only it is restored', ([, lost]) => {
     const from = change(backup, { [audit]: config({}) })
-    const restore: Restore = { from, live: [change(stopped, lost)], top: audit, how: 'merge', changedPaths: [audit] }
+    const restore: Restore = { from, live: [change(stopped, lost)], root: audit, mode: 'merge', changedPaths: [audit] }
 
     expect(refusalOf(restore)).toMatch(/lost the retention of 1 topic \(audit\).*--keep-kafka-messages/s)
     expect(written(assess({ ...restore, options: { keepsKafkaMessages: true } }), audit)).toMatchObject({
@@ -373,13 +375,13 @@ describe('settings', () => {
   })
 
   test('a topic whose settings are lost too is told to get them first', () => {
-    const top = `${topics}/audit`
-    const live = change(stopped, { [audit]: null, [top]: null })
-    const restore = { top, replicas: replicaList }
+    const root = `${topics}/audit`
+    const live = change(stopped, { [audit]: null, [root]: null })
+    const restore = { root, replicas: replicaList }
 
     expect(refusalOf({ ...restore, live: [live] })).toContain(`:  --only path:${audit} --keep-kafka-messages`)
-    expect(assess({ live: [live], top: audit, options: { keepsKafkaMessages: true } }).text).toContain(
-      `restore --only path:${top} before you start the brokers`,
+    expect(assess({ live: [live], root: audit, options: { keepsKafkaMessages: true } }).text).toContain(
+      `restore --only path:${root} before you start the brokers`,
     )
     expect(assess(whileStopped).text).not.toContain('before you start')
     expect(assess({ ...restore, live: [change(live, { [audit]: config({ 'retention.ms': '-1' }) })] }).text).toContain(
@@ -421,9 +423,9 @@ test('a migration to KRaft needs an acceptance', () => {
 })
 
 test('a copy at a path that nobody uses is exact', () => {
-  const found = assess({ from: move(backup, '/kafka', '/copy'), live: [running], top: '/copy', isCopy: true })
+  const found = assess({ from: move(backup, '/kafka', '/copy'), live: [running], root: '/copy', isCopy: true })
 
-  expect(found).toMatchObject({ edits: undefined, stopped: [], text: expect.stringContaining('an exact copy') })
+  expect(found).toMatchObject({ edits: undefined, stoppedApps: [], text: expect.stringContaining('an exact copy') })
 })
 
 test('thousands of partitions get their leaders, and the notes stay short', () => {

@@ -4,10 +4,10 @@ import { dcosInstallations } from '../../../../../src/operations/restore/applica
 import { formatSessions } from '../../../../../src/operations/restore/applications/znodes.ts'
 import { assess, change, empty, refusalOf, running, stopped } from './recordings.ts'
 
-const clickhouse = { top: '/ch', how: 'mirror' } as const
+const clickhouse = { root: '/ch', mode: 'mirror' } as const
 
-test.for(['/ch', '/ch/t', '/ch/t/replicas/r1/parts'])('a running ClickHouse refuses %s', top => {
-  expect(refusalOf({ ...clickhouse, top, live: [running] })).toContain(
+test.for(['/ch', '/ch/t', '/ch/t/replicas/r1/parts'])('a running ClickHouse refuses %s', root => {
+  expect(refusalOf({ ...clickhouse, root, live: [running] })).toContain(
     'ClickHouse runs on the data in /ch/t: replica r1 on localhost.',
   )
 })
@@ -20,7 +20,7 @@ test('a stopped ClickHouse needs an acceptance, with its newer parts and its own
   )
   const found = assess({ ...restore, accept: ['lose-clickhouse-parts'] })
   expect(found.text).toMatch(/2_0_0_0.*SYSTEM RESTORE REPLICA/s)
-  expect(found.stopped).toMatchObject([{ id: 'clickhouse', roots: ['/ch/t'] }])
+  expect(found.stoppedApps).toMatchObject([{ id: 'clickhouse', roots: ['/ch/t'] }])
 })
 
 test('after a total loss, the operator is asked whether ClickHouse is stopped', () => {
@@ -40,8 +40,8 @@ const marathon = (...instances: readonly string[]) =>
 
 test('a whole restore counts the instances that Marathon will kill and start', () => {
   const { text, keyNotes } = assess({
-    top: '/',
-    how: 'whole',
+    root: '/',
+    mode: 'whole',
     from: marathon('a', 'deleted'),
     live: [marathon('a', 'b', 'c')],
   })
@@ -53,10 +53,11 @@ test('a whole restore counts the instances that Marathon will kill and start', (
 test('Marathon and Mesos get a warning: anywhere by their znodes, and on DC/OS at their usual paths', () => {
   const leader = { text: 'm1:8080', isEphemeral: true, mtimeMs: 0 }
   const live = [new Map(marathon()).set('/prod/leader-curator/latch-0', leader)]
-  const onDcos = (top: string) => assess({ top, from: empty, live: [empty], known: dcosInstallations }).text
+  const onDcos = (root: string) =>
+    assess({ root, from: empty, live: [empty], installationById: dcosInstallations }).text
 
-  expect(assess({ top: '/prod/state', from: marathon(), live }).text).toMatch(/^\/prod is Marathon's.*runs on m1:8080/)
-  expect(assess({ top: '/m', from: change(empty, { '/m/log_replicas': '' }), live }).text).toMatch(
+  expect(assess({ root: '/prod/state', from: marathon(), live }).text).toMatch(/^\/prod is Marathon's.*runs on m1:8080/)
+  expect(assess({ root: '/m', from: change(empty, { '/m/log_replicas': '' }), live }).text).toMatch(
     /^\/m is the election/,
   )
   expect(onDcos('/')).toMatch(/systemctl stop dcos-mesos-master.*systemctl stop dcos-marathon/s)

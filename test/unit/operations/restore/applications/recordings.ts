@@ -89,7 +89,7 @@ done
 `
 export const replicaList = listOfBroker1 + listOfBroker2
 
-export interface Restore extends Partial<Omit<ZookeeperRestoreFacts, 'backup' | 'live'>> {
+export interface Restore extends Partial<Omit<ZookeeperRestoreFacts, 'backup' | 'liveTrees'>> {
   readonly from?: Tree
   /** One for each group of members. */
   readonly live: readonly Tree[]
@@ -108,7 +108,7 @@ function collect(tree: Tree): ApplicationZnodeCollector {
 export function assess(restore: Restore): ApplicationsAssessment & { readonly text: string } {
   const { from = backup, live, accept = [], replicas, options, ...facts } = restore
   const found = assessApplications(
-    { top: '/kafka', how: 'overwrite', ...facts, backup: collect(from), live: live.map(collect) },
+    { root: '/kafka', mode: 'overwrite', ...facts, backup: collect(from), liveTrees: live.map(collect) },
     {
       isExact: false,
       keepsKafkaMessages: false,
@@ -119,7 +119,7 @@ export function assess(restore: Restore): ApplicationsAssessment & { readonly te
     },
     accept.map(what => ({ what, by: 'ann', reason: 'test' })),
   )
-  return { ...found, text: [...found.notes, ...found.afterwards].join('\n') }
+  return { ...found, text: [...found.notes, ...found.followUps].join('\n') }
 }
 
 /** Returns the refusal with its advice. */

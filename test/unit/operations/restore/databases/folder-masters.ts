@@ -101,8 +101,8 @@ export function folderMasters(count: number) {
   return { ctx, fake, backUp, all: made.map(({ master }) => master), master: (wanted: string) => find(wanted).master }
 }
 
-export const optionsFor = (what: 'etcd' | 'iam', more: Partial<RestoreOptions> = {}): RestoreOptions => ({
-  only: { what },
+export const optionsFor = (kind: 'etcd' | 'iam', more: Partial<RestoreOptions> = {}): RestoreOptions => ({
+  scope: { kind },
   ...{ at: undefined, into: undefined, how: 'merge', node: undefined, identity: undefined, accepted: [] },
   ...more,
 })
@@ -115,7 +115,10 @@ function makeMaster(root: string, address: string, fake: Host): { master: Folder
     mkdirSync(dirname(path(inside)), { recursive: true })
     writeFileSync(path(inside), text)
   }
-  async function run(text: string, { as, variables, args = [], stdin, purpose }: Omit<RunScriptOptions, 'timeoutMs'>) {
+  async function run(
+    text: string,
+    { runAs, variables, args = [], stdin, purpose }: Omit<RunScriptOptions, 'timeoutMs'>,
+  ) {
     // Uploads are data. Whatever else arrives on stdin is a script, whose announced length changes with its paths.
     const input = stdin && !/^writing|drill/.test(purpose) ? Buffer.from(within(Buffer.from(stdin).toString())) : stdin
     const words = args.map(word => (word === String(stdin?.length) ? String(input?.length) : within(word)))
@@ -123,7 +126,7 @@ function makeMaster(root: string, address: string, fake: Host): { master: Folder
       ...variables,
       ...(variables?.bytes !== undefined && input && { bytes: input.length }),
     })
-    const whole = within(typeof as === 'string' ? script : wrapScriptAsUser(as, script))
+    const whole = within(typeof runAs === 'string' ? script : wrapScriptAsUser(runAs, script))
     const result = await runShell(whole, words, `${path('/usr/local/sbin')}:${process.env.PATH}`, input)
     return { ...result, stderr: result.stderr.replaceAll(root, '') }
   }
@@ -141,7 +144,7 @@ function makeMaster(root: string, address: string, fake: Host): { master: Folder
       mkdirSync(path(inside), { recursive: true })
       execFileSync('chown', ['-R', serviceUser, path(inside)])
     },
-    sh: script => run(script, { as: 'root', purpose: 'a test' }),
+    sh: script => run(script, { runAs: 'root', purpose: 'a test' }),
   }
   for (const folder of ['/etc/systemd/system', '/var/lib', '/run/dcos/units'])
     mkdirSync(path(folder), { recursive: true })

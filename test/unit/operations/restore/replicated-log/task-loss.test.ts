@@ -22,7 +22,7 @@ test.each([
 
   expect(describeTaskLoss(backup, withAgent())).toEqual([loss])
   expect(describeTaskLoss(backup, withAgent({ deactivated: true }))).toEqual([loss])
-  expect(describeTaskLoss(backup, { why: 'no leader' })).toHaveLength(1)
+  expect(describeTaskLoss(backup, { reason: 'no leader' })).toHaveLength(1)
   expect(describeTaskLoss(backup, backup)).toEqual([])
 })
 

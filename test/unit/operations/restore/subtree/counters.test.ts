@@ -12,8 +12,8 @@ const sequential = 2
 
 test('the plan gives the time and the log that 100 million steps take, and the flag that skips them', () => {
   const counters = [
-    { path: '/small', by: 7 },
-    { path: '/locks', by: 100_000_000 },
+    { path: '/small', size: 7 },
+    { path: '/locks', size: 100_000_000 },
   ]
 
   const text = describeCounters({ counters, skippedCounters: [] }).join('\n')
@@ -43,7 +43,7 @@ describe('on a real server', unless(ensembleUnavailable), () => {
 
   test('only the counters above the limit are skipped', async () => {
     const pipe = await server.pipe()
-    const znodes = [znode('/a'), znode('/a/low', { created: 50 }), znode('/a/high', { created: 100_000_000 })]
+    const znodes = [znode('/a'), znode('/a/low', { createdCount: 50 }), znode('/a/high', { createdCount: 100_000_000 })]
 
     await restored(pipe, wantedOf(znodes, '/a'), { ...overwrite, skipCountersAbove: 50 })
 
@@ -53,7 +53,7 @@ describe('on a real server', unless(ensembleUnavailable), () => {
 
   test('an interrupted counter goes on where it was, and its znode gets its ACL in the end', async () => {
     const acl = [{ perms: 17, scheme: 'digest', id: digestOf('operator:secret') }]
-    const wanted = wantedOf([znode('/b', { created: 5000, acl })], '/b')
+    const wanted = wantedOf([znode('/b', { createdCount: 5000, acl })], '/b')
     const [first, second] = [await server.pipe(user), await server.pipe(user)]
     const stop = new AbortController()
     const options = { fence: undefined, hasCredentials: true, hasContainers: true, log: () => {} }
@@ -71,7 +71,7 @@ describe('on a real server', unless(ensembleUnavailable), () => {
   })
 
   test('an empty container takes one step, after which the server would delete it', async () => {
-    const container = { lifetime: 'container', created: 1_000_000 } as const
+    const container = { lifetime: 'container', createdCount: 1_000_000 } as const
     const wanted = wantedOf(
       [znode('/c'), znode('/c/empty', container), znode('/c/full', container), znode('/c/full/x')],
       '/c',
@@ -80,8 +80,8 @@ describe('on a real server', unless(ensembleUnavailable), () => {
     const { difference } = await compareSubtree(await server.pipe(), wanted, overwrite)
 
     expect(difference.counters).toEqual([
-      { path: '/c/empty', by: 1 },
-      { path: '/c/full', by: 999_999 },
+      { path: '/c/empty', size: 1 },
+      { path: '/c/full', size: 999_999 },
     ])
   })
 })

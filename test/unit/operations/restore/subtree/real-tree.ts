@@ -24,9 +24,9 @@ import { hangLimitMs } from '../../../../utils/hang-limit.ts'
 import { type Ensemble, type EnsembleMember, startEnsemble } from '../../../clients/zookeeper/ensemble.ts'
 
 export const open: readonly Acl[] = [{ perms: 31, scheme: 'world', id: 'anyone' }]
-export const overwrite: SubtreeRestoreModeAndCutoff = { how: 'overwrite', removesUpTo: 0n }
+export const overwrite: SubtreeRestoreModeAndCutoff = { mode: 'overwrite', removesUpTo: 0n }
 /** Nothing is too young to go. */
-export const mirror: SubtreeRestoreModeAndCutoff = { how: 'mirror', removesUpTo: 1n << 62n }
+export const mirror: SubtreeRestoreModeAndCutoff = { mode: 'mirror', removesUpTo: 1n << 62n }
 export const user = new Secret('operator:secret')
 export const somebody = new Secret('somebody:else')
 
@@ -70,7 +70,7 @@ export const znode = (path: string, over: Partial<BackedUpZnode> = {}): BackedUp
   data: Buffer.from(path),
   acl: open,
   lifetime: 'persistent',
-  created: 0,
+  createdCount: 0,
   ...over,
 })
 
@@ -126,7 +126,7 @@ export async function setQuota(pipe: BatchClient, path: string, limits: string):
 /** Raises the lock's token, as each run does before it restores: what an earlier one sent and arrives later is refused. */
 export async function nextFence(pipe: BatchClient, path: string): Promise<LockFenceZnode> {
   const body = await pipe.call(opCodes.setData, 'set', to => to.string(path).buffer(null).int(-1))
-  return { path, version: readDataVersion(body.bytes.subarray(body.at)) }
+  return { path, version: readDataVersion(body.bytes.subarray(body.pos)) }
 }
 
 /** Random trees, with null and empty data, ACLs of all kinds and counters ahead of their children. */
@@ -160,8 +160,8 @@ export const trees = (top: string, acls: readonly (readonly Acl[])[]): fc.Arbitr
     }
     return paths.map(path => {
       const part = made.get(path)
-      const created = (children.get(path) ?? 0) + (part?.ahead ?? 3)
-      return znode(path, { created, ...(part ? { data: part.data, acl: part.acl } : {}) })
+      const createdCount = (children.get(path) ?? 0) + (part?.ahead ?? 3)
+      return znode(path, { createdCount, ...(part ? { data: part.data, acl: part.acl } : {}) })
     })
   })
 }

@@ -65,9 +65,9 @@ describe(name, unless(why), () => {
           await restored(pipe, wanted, overwrite, true)
 
           const expected = new Map(
-            znodes.map(({ path, data, acl, created }) => [
+            znodes.map(({ path, data, acl, createdCount }) => [
               path,
-              { data: data?.toString('base64') ?? null, acl, next: created },
+              { data: data?.toString('base64') ?? null, acl, next: createdCount },
             ]),
           )
           expect(await held(pipe, top)).toEqual(expected)
@@ -102,7 +102,7 @@ describe(name, unless(why), () => {
     const pipe = await server.pipe()
     const { wanted, shortly } = await changedTree(pipe)
 
-    expect(await restored(pipe, wanted, { how: 'merge', removesUpTo: 0n })).toMatchObject({ created: 2, set: 0 })
+    expect(await restored(pipe, wanted, { mode: 'merge', removesUpTo: 0n })).toMatchObject({ created: 2, set: 0 })
 
     expect((await shortly()).toSorted()).toEqual([
       ['', 'as backed up', 1],
@@ -146,7 +146,7 @@ describe(name, unless(why), () => {
     await create(pipe, `${top}/lock`)
     await create(pipe, `${top}/lock/holder`, null, 1)
 
-    const rule = { how: 'mirror', removesUpTo: upTo } as const
+    const rule = { mode: 'mirror', removesUpTo: upTo } as const
     await restored(pipe, wanted, rule)
 
     const { difference } = await compareSubtree(pipe, wanted, rule)
@@ -160,7 +160,10 @@ describe(name, unless(why), () => {
   test('what was ephemeral is never made, and no sequence number is given twice for it', async () => {
     const pipe = await server.pipe()
     const top = freshTop()
-    const wanted = wantedOf([znode(top, { created: 7 }), znode(`${top}/n-0000000006`, { lifetime: 'ephemeral' })], top)
+    const wanted = wantedOf(
+      [znode(top, { createdCount: 7 }), znode(`${top}/n-0000000006`, { lifetime: 'ephemeral' })],
+      top,
+    )
 
     await restored(pipe, wanted)
 
@@ -171,12 +174,14 @@ describe(name, unless(why), () => {
   test('big gaps in the sequence numbers of many parents are closed exactly', async () => {
     const pipe = await server.pipe()
     const top = freshTop()
-    const parents = Array.from({ length: 12 }, (_, at) => znode(`${top}/p${at}`, { created: at * 70 }))
+    const parents = Array.from({ length: 12 }, (_, at) => znode(`${top}/p${at}`, { createdCount: at * 70 }))
 
-    await restored(pipe, wantedOf([znode(top, { created: 12 }), ...parents], top))
+    await restored(pipe, wantedOf([znode(top, { createdCount: 12 }), ...parents], top))
 
     const next = [...(await held(pipe, top))].filter(([path]) => path !== top).map(([path, each]) => [path, each.next])
-    expect(Object.fromEntries(next)).toEqual(Object.fromEntries(parents.map(({ path, created }) => [path, created])))
+    expect(Object.fromEntries(next)).toEqual(
+      Object.fromEntries(parents.map(({ path, createdCount }) => [path, createdCount])),
+    )
   })
 
   test('it goes elsewhere, with empty znodes above where none are', async () => {
@@ -208,7 +213,7 @@ describe(name, unless(why), () => {
     const top = freshTop()
     const paths = [top, `${top}/a`, `${top}/a/b`, `${top}/a/b/c`]
     const wanted = wantedOf(
-      paths.map(path => znode(path, { acl: theirs, created: 5 })),
+      paths.map(path => znode(path, { acl: theirs, createdCount: 5 })),
       top,
     )
 
@@ -233,7 +238,7 @@ describe(name, unless(why), () => {
       to.int(-1)
     })
 
-    await restored(pipe, wantedOf([znode(top, { acl: [mine] })], top), { how: 'merge', removesUpTo: 0n }, true)
+    await restored(pipe, wantedOf([znode(top, { acl: [mine] })], top), { mode: 'merge', removesUpTo: 0n }, true)
 
     expect((await held(pipe, top)).get(top)?.acl).toEqual([mine])
   })
@@ -243,7 +248,7 @@ describe(name, unless(why), () => {
     const shape = (top: string) =>
       wantedOf(
         [
-          ...[top, `${top}/a`, `${top}/a/b`, `${top}/c`].map(path => znode(path, { acl: [mine], created: 6 })),
+          ...[top, `${top}/a`, `${top}/a/b`, `${top}/c`].map(path => znode(path, { acl: [mine], createdCount: 6 })),
           ...[1, 2, 3, 4, 5, 6].map(at => znode(`${top}/a/b/n${at}`, { acl: at % 2 ? open : [mine] })),
         ],
         top,
@@ -275,10 +280,10 @@ describe(name, unless(why), () => {
       ).toBe(true)
       const all = await held(pipe, top)
       expect(all.size).toBe(wanted.znodes.size)
-      for (const { path, acl, created } of wanted.znodes.values())
+      for (const { path, acl, createdCount } of wanted.znodes.values())
         expect(all.get(path), `${path}, cut behind request ${requests}`).toMatchObject({
           acl,
-          ...(created > 0 ? { next: created } : {}),
+          ...(createdCount > 0 ? { next: createdCount } : {}),
         })
     }
 
@@ -295,7 +300,7 @@ describe(name, unless(why), () => {
     for (let requests = 2; isCut; requests++) {
       const top = freshTop()
       const paths = [top, `${top}/a`, `${top}/a/b`, `${top}/a/b/c`].map(path =>
-        znode(path, { acl: [mine], created: 1 }),
+        znode(path, { acl: [mine], createdCount: 1 }),
       )
       const wanted = wantedOf(paths, `${top}/a/b`)
       const way = cutAfter(server.member, requests)
@@ -343,7 +348,7 @@ describe(name, unless(why), () => {
       hasContainers: true,
       log: (text: string) => said.push(text),
     }
-    await reconcileSubtree(overtaking, wanted, { how: 'merge', removesUpTo: 0n }, options)
+    await reconcileSubtree(overtaking, wanted, { mode: 'merge', removesUpTo: 0n }, options)
 
     expect(said).toHaveLength(1)
     expect(said.join()).toContain(`${top}/gone was changed by somebody else`)
@@ -388,7 +393,7 @@ describe(name, unless(why), () => {
     const size = { parts: 1, bytes: 100_000 }
     const options = { fence: undefined, hasCredentials: false, hasContainers: true, size, log: () => {} }
 
-    const counts = await reconcileSubtree(overtaken, wanted, { how: 'merge', removesUpTo: 0n }, options)
+    const counts = await reconcileSubtree(overtaken, wanted, { mode: 'merge', removesUpTo: 0n }, options)
 
     expect(counts).toEqual({ created: 2, set: 0, acls: 0, removed: 0, counted: 0 })
   })
@@ -414,7 +419,7 @@ describe(name, unless(why), () => {
     })
 
     const options = { fence: undefined, hasCredentials: false, hasContainers: true, log: () => {} }
-    const end = reconcileSubtree(overtaken, wanted, { how: 'merge', removesUpTo: 0n }, options)
+    const end = reconcileSubtree(overtaken, wanted, { mode: 'merge', removesUpTo: 0n }, options)
 
     await expect(end).rejects.toThrow(TooManyConflictsError)
     await expect(end).rejects.toThrow(/n4 was changed by somebody else.*5 tries/)

@@ -15,24 +15,24 @@ const common = {
   cluster: { name: 'orchard', id: 'aa11bb22-0000-4000-8000-00000000cafe' },
   masters,
   version: '2.1.1',
-  room: 1,
+  minKib: 1,
   notes: [],
   accepted: [],
-  patience: { cluster: patience, master: patience },
+  timeouts: { cluster: patience, master: patience },
 }
 const source = { store: '/s', backup: 'b', object: 'zookeeper/files.tar.zst', sha256: 'ab'.repeat(32), identity: null }
 const zookeeper = buildRestoreZookeeperPlan({
   ...common,
   sample: [],
-  lay: { do: 'lay-zookeeper-image', masters, source, at: '0x1', fuzzEnd: null, marks: 'none', room: 1 },
+  action: { do: 'lay-zookeeper-image', masters, source, at: '0x1', fuzzEnd: null, marks: 'none', room: 1 },
 })
 const oneLog = buildRebuildReplicatedLogsPlan({
   ...common,
   masters: ['m2'],
-  others: ['m1', 'm3'],
-  lay: { do: 'lay-log-image', masters: ['m2'], source: null, room: 1 },
+  sourceNodes: ['m1', 'm3'],
+  stageAction: { do: 'lay-log-image', masters: ['m2'], source: null, room: 1 },
 })
-const oneServer = buildMasterZookeeperRebuildPlan({ ...common, node: 'm2', others: ['m1', 'm3'] })
+const oneServer = buildMasterZookeeperRebuildPlan({ ...common, node: 'm2', sourceNodes: ['m1', 'm3'] })
 
 /** Stopped, perhaps swapped, and started with this data. */
 function said(plan: DcosPlan, swap: 'cut off' | 'finished', data: 'new' | 'old'): string {

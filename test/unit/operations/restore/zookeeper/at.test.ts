@@ -7,10 +7,10 @@ const content = { kind: 'zookeeper-files', exactAt: '0x100000060', fuzzEnd: '0x1
 const moments: TransactionTimeline = {
   earliest: 0x100000020n,
   earliestTime: Date.UTC(2026, 10, 20, 1, 0),
-  last: 0x100000060n,
+  lastZxid: 0x100000060n,
   lastTime: Date.UTC(2026, 10, 20, 2, 0),
-  asked: { zxid: 0x100000040n, time: Date.UTC(2026, 10, 20, 1, 30) },
-  before: [0x100000030n, 0x100000030n],
+  targetPoint: { zxid: 0x100000040n, time: Date.UTC(2026, 10, 20, 1, 30) },
+  candidates: [0x100000030n, 0x100000030n],
 }
 
 describe('--at', () => {
@@ -30,7 +30,7 @@ describe('--at', () => {
   })
 
   test.each([0x10000001fn, 0x100000061n])('%i is not in the backup, and the range that is gets named', zxid => {
-    const asked = { ...moments, asked: { zxid, time: undefined } }
+    const asked = { ...moments, targetPoint: { zxid, time: undefined } }
 
     expect(() => chooseRestorePointInTimeline({ zxid }, content, asked)).toThrow(
       /states go from 0x100000020 \(2026-11-20T01:00:00.000Z\) to 0x100000060 \(2026-11-20T02:00:00.000Z\)/,
@@ -38,7 +38,7 @@ describe('--at', () => {
   })
 
   test('a moment around which a clock stepped back is refused, with both states to choose from', () => {
-    const stepped = { ...moments, before: [0x100000030n, 0x100000038n] as const }
+    const stepped = { ...moments, candidates: [0x100000030n, 0x100000038n] as const }
 
     expect(() =>
       chooseRestorePointInTimeline({ time: new Date(Date.UTC(2026, 10, 20, 1, 10)) }, content, stepped),
