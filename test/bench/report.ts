@@ -13,8 +13,9 @@ const targetLine = z.object({
 })
 const skipped = z.object({ bench: z.string(), skipped: z.string() })
 
-const line = z.union([targetLine, figureLine, skipped])
-export type Line = z.output<typeof line>
+export const lineSchema = z.union([targetLine, figureLine, skipped])
+export type Line = z.output<typeof lineSchema>
+export type Target = z.output<typeof targetLine>
 
 /** Separates the figures from what programs that the bench started have printed. */
 export function parseBenchOutput(stdout: string): {
@@ -24,7 +25,7 @@ export function parseBenchOutput(stdout: string): {
   const printed = stdout.split('\n').filter(Boolean)
   const isOurs = (text: string) => text.startsWith('{"bench":')
   return {
-    lines: printed.filter(isOurs).map(text => line.parse(JSON.parse(text))),
+    lines: printed.filter(isOurs).map(text => lineSchema.parse(JSON.parse(text))),
     other: printed.filter(text => !isOurs(text)),
   }
 }

@@ -1,9 +1,10 @@
-// `npm run bench [NAME…]`: runs every bench, or those named, one after the other; shows their figures and keeps them in results/.
+// `npm run bench [NAME…]`: runs every bench, or those named, and shows their figures. A full run replaces the saved result.
 import { execFileSync, spawnSync } from 'node:child_process'
-import { mkdirSync, readdirSync, writeFileSync } from 'node:fs'
+import { readdirSync } from 'node:fs'
 import { cpus, loadavg } from 'node:os'
 import { join } from 'node:path'
 import { type Line, parseBenchOutput } from './report.ts'
+import { resultFile, saveResult } from './saved-result.ts'
 
 const ending = '.bench.ts'
 const wanted = process.argv.slice(2)
@@ -47,13 +48,10 @@ for (const file of all) {
   process.stdout.write(`  did not run to its end (exit ${status})\n`)
 }
 
-if (wanted.length === 0 && failed.length === 0) {
-  const results = join(import.meta.dirname, 'results')
-  mkdirSync(results, { recursive: true })
-  const kept = join(results, `${date}-${commit}.json`)
-  writeFileSync(kept, `${JSON.stringify({ commit, date, machine, lines }, undefined, 2)}\n`)
-  process.stdout.write(`\nKept in ${kept}\n`)
-}
+if (wanted.length === 0 && failed.length === 0 && !lines.some(line => 'skipped' in line)) {
+  saveResult({ commit, date, machine, lines })
+  process.stdout.write(`\nSaved in ${resultFile}\nUpdate the tables:  npx vitest run test/bench/tables.test.ts -u\n`)
+} else process.stdout.write('\nThe saved result stays as it is, because not everything was measured.\n')
 if (failed.length > 0) process.exit(1)
 
 function nameOf(file: string): string {

@@ -7,7 +7,7 @@ import { openBatchClient } from '../../src/clients/zookeeper/batch/client.ts'
 import { benchTree, dataBytes, restoreAll, top } from './bench-tree.ts'
 import { dialPort } from './dial-port.ts'
 import { assertDone } from './proof.ts'
-import { figure, target } from './report.ts'
+import { figure, log, target } from './report.ts'
 import { startServer } from './zookeeper-server.ts'
 
 const bench = 'walk'
@@ -17,6 +17,7 @@ const oneByOneZnodes = 2_000
 const here = import.meta.dirname
 const python = '/usr/bin/python3'
 const hasKazoo = existsSync('/usr/lib/python3/dist-packages/kazoo')
+if (!hasKazoo) log({ bench, skipped: 'kazoo, which needs python3-kazoo' })
 
 const result = z.object({
   znodes: z.number(),
@@ -66,7 +67,7 @@ try {
     )
     try {
       const port = await firstLine(proxy)
-      const log = (name: string, { rate, cpu }: Awaited<ReturnType<typeof measured>>) => {
+      const report = (name: string, { rate, cpu }: Awaited<ReturnType<typeof measured>>) => {
         figure(bench, `${name}, ${latency} ms`, rate, 'znodes/s')
         figure(bench, `${name}, ${latency} ms, processor time of the client`, cpu, 'ms')
       }
@@ -74,15 +75,15 @@ try {
         measured(process.execPath, [`${here}/walk-client.ts`, port, top, String(window), String(count)], count)
       const ours = await measured(process.execPath, [`${here}/walk-ours.ts`, port, top])
       figure(bench, `round trip, ${latency} ms`, ours.roundTrip ?? 0, 'ms')
-      log('dcosctl', ours)
+      report('dcosctl', ours)
       const pipelined = await client(512)
-      log('node-zookeeper-client, 512 at a time', pipelined)
+      report('node-zookeeper-client, 512 at a time', pipelined)
       const kazoo = hasKazoo ? await measured(python, [`${here}/walk-kazoo.py`, port, top]) : undefined
-      if (kazoo) log('kazoo, asynchronous', kazoo)
+      if (kazoo) report('kazoo, asynchronous', kazoo)
       const oneByOne = await client(1, oneByOneZnodes)
-      log(`node-zookeeper-client, one at a time (${oneByOneZnodes} znodes)`, oneByOne)
+      report(`node-zookeeper-client, one at a time (${oneByOneZnodes} znodes)`, oneByOne)
       const again = await measured(process.execPath, [`${here}/walk-ours.ts`, port, top])
-      log('dcosctl, again', again)
+      report('dcosctl, again', again)
       const rate = (ours.rate + again.rate) / 2
       if (kazoo) target(bench, `beside kazoo, asynchronous, ${latency} ms`, rate / kazoo.rate, 1.5)
       target(bench, `beside node-zookeeper-client, one at a time, ${latency} ms`, rate / oneByOne.rate, 1.5)

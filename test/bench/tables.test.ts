@@ -1,0 +1,33 @@
+// The published figures are those of the saved result; `npx vitest run test/bench/tables.test.ts -u` writes them.
+import { readdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { page, root } from '../repo/manual/pages.ts'
+import { type Result, readResult } from './saved-result.ts'
+import { insertBlocks, renderBenchBlocks, renderSummary } from './tables.ts'
+
+const result: Result = readResult()
+
+test.each([
+  ['test/bench/README.md', renderBenchBlocks(result)],
+  ['README.md', { figures: renderSummary(result) }],
+])('%s shows the saved result', async (path, blocks) => {
+  await expect(insertBlocks(page(path).text, blocks)).toMatchFileSnapshot(join(root, path))
+})
+
+test('the saved result has the targets of every bench', () => {
+  const benches = readdirSync(import.meta.dirname).filter(file => file.endsWith('.bench.ts'))
+  const saved = result.lines.filter(line => 'target' in line).map(({ bench }) => `${bench}.bench.ts`)
+
+  expect(new Set(saved)).toEqual(new Set(benches))
+})
+
+test('a page that has lost its markers does not pass for current', () => {
+  expect(() => insertBlocks('# Speed\n', { figures: 'a table' })).toThrow('lacks the lines <!-- figures -->')
+})
+
+test('a figure that was not measured is an error, not an empty cell', () => {
+  const lines = result.lines.filter(({ bench }) => bench !== 'upgrade')
+
+  expect(() => renderBenchBlocks({ ...result, lines })).toThrow('The result of upgrade lacks')
+})

@@ -1,0 +1,244 @@
+// Makes the tables of the project's README and of this folder's README from a result.
+import type { Target } from './report.ts'
+import type { Result } from './saved-result.ts'
+
+type Row = readonly string[]
+/** Markdown by the name of its place in a page, which is between `<!-- NAME -->` and `<!-- /NAME -->`. */
+export type Blocks = Readonly<Record<string, string>>
+
+/** Rows and columns map a label to its part of a figure's name. A row's part replaces the `*` in a column's. */
+interface Layout {
+  readonly columns: Readonly<Record<string, string>>
+  readonly rows: Readonly<Record<string, string>>
+}
+
+const layouts: Readonly<Record<string, readonly Layout[]>> = {
+  backup: [
+    {
+      columns: { size: '*' },
+      rows: { 'files on the node': 'data set', "dcosctl's copy in the store": 'bytes in the store' },
+    },
+    {
+      columns: { 'time to copy': '*: wall', 'CPU time': '*: CPU here', memory: '*: largest process' },
+      rows: {
+        dcosctl: 'dcosctl, read back',
+        'dcosctl without reading back': 'dcosctl, not read back',
+        '`ssh tar | zstd -3 | rclone rcat`': 'ssh tar | zstd -3 | rclone',
+        '`ssh tar | restic`': 'ssh tar | restic',
+      },
+    },
+    {
+      columns: { 'time to verify checksums': '*: wall', 'CPU time': '*: CPU here' },
+      rows: { dcosctl: 'verify, manifest and checksums', '`rclone cat | sha256sum`': 'rclone cat | sha256sum' },
+    },
+  ],
+  ensemble: [
+    { columns: { rate: '*' }, rows: { 'the client during the backups': 'load' } },
+    {
+      columns: {
+        'dcosctl over SSH': 'dcosctl: *',
+        'dcosctl through the port': 'dcosctl through the port: *',
+        '`ssh tar | zstd`': 'tar: *',
+        "ZooKeeper's snapshot": 'snapshot: *',
+        '`zk-shell`': 'zk-shell: *',
+      },
+      rows: {
+        backup: 'backup',
+        'restore, until all members serve': 'restore',
+        outage: 'outage',
+        'the backup finishes under load': 'backups that finished under load',
+        'the restored state once existed': 'a state that existed',
+        'no sequence number comes twice': 'no sequence number comes twice',
+        'ACLs are kept': 'ACLs kept',
+        'dead sessions hold no locks right afterwards': 'no locks of dead sessions',
+      },
+    },
+  ],
+  upgrade: [
+    { columns: { dcosctl: 'dcosctl: *', Ansible: 'ansible: *' }, rows: { time: 'wall', 'CPU time': 'CPU here' } },
+  ],
+  'ensemble-upgrade': [
+    {
+      columns: { dcosctl: 'dcosctl: *', Ansible: 'Ansible: *' },
+      rows: {
+        'mean time': 'in all',
+        'mean time without service': 'without service',
+        'longest outage': 'longest outage',
+        'mean number of elections': 'elections',
+        'lost writes and expired sessions': 'lost writes and expired sessions',
+      },
+    },
+  ],
+  'api-restore': [
+    {
+      columns: { measured: '*' },
+      rows: {
+        'restoring into an empty tree': '200001 znodes into nothing',
+        'CPU time for that': 'processor time of the client',
+        'comparing with a tree that needs no change': 'compared, nothing to do',
+        'raising a sequence counter': 'sequence numbers counted up',
+      },
+    },
+  ],
+  walk: [
+    {
+      columns: { 'at 0.1 ms': '*, 0.1 ms', 'at 5 ms': '*, 5 ms' },
+      rows: {
+        'measured round trip': 'round trip',
+        'dcosctl, before the others': 'dcosctl',
+        'dcosctl, after the others': 'dcosctl, again',
+        'kazoo, asynchronous': 'kazoo, asynchronous',
+        '`node-zookeeper-client`, 512 requests at a time': 'node-zookeeper-client, 512 at a time',
+        '`node-zookeeper-client`, one at a time': 'node-zookeeper-client, one at a time (2000 znodes)',
+      },
+    },
+  ],
+  decode: [
+    {
+      columns: { measured: '*' },
+      rows: {
+        'size of the files': 'size of the files',
+        'checking the snapshot, per second': 'snapshot checked, per second of CPU',
+        'replaying the logs, per second': 'logs in a state as inspect reads it, per second they add to CPU',
+        'dcosctl reads the snapshot': 'state without logs as inspect reads it, CPU',
+        'dcosctl reads the snapshot and the logs': 'state with logs as inspect reads it, CPU',
+        'ZooKeeper reads the snapshot and the logs': "the same by ZooKeeper's own FileTxnSnapLog, CPU",
+      },
+    },
+  ],
+  inspect: [
+    {
+      columns: {
+        'CPU time of `--json`': '--json, *: CPU',
+        'memory of `--json`': 'memory of --json, 1 M znodes, *',
+        'CPU time of `--stats`': '--stats, *: CPU',
+        'memory of `--stats`': 'memory of --stats, 1 M znodes, *',
+      },
+      rows: { 'few changes': 'few changes in the logs', '100,000 changes': '100,000 changes in the logs' },
+    },
+  ],
+  waiting: [
+    {
+      columns: { 'this version': '*, today', '0.3.0': '*, 0.3.0' },
+      rows: {
+        '`check` with slow logins': 'check with slow logins',
+        '`status` with slow logins': 'status with slow logins',
+        '`backup list` of 600 backups': 'backup list of 600',
+      },
+    },
+    {
+      columns: { 'this version': '* beside 0.4.0, today', '0.4.0': '* beside 0.4.0, 0.4.0' },
+      rows: { '`backup`': 'backup', '`status`': 'status', '`backup list` of 600 backups': 'backup list of 600' },
+    },
+    {
+      columns: { 'one agent dead': '*, one agent dead', 'all agents alive': '*, all agents alive' },
+      rows: { '`backup`': 'backup' },
+    },
+  ],
+}
+
+/** Returns the method, and for each bench its figures and all of its targets. */
+export function renderBenchBlocks(result: Result): Blocks {
+  const blocks: Record<string, string> = { method: renderMethod(result) }
+  for (const bench of new Set([...Object.keys(layouts), ...result.lines.map(line => line.bench)])) {
+    const figures = (layouts[bench] ?? []).map(layout => renderFigures(result, bench, layout))
+    blocks[bench] = [...figures, renderTargets(result, bench)].join('\n\n')
+  }
+  return blocks
+}
+
+/** Returns the table of the main jobs, for the project's README. */
+export function renderSummary(result: Result): string {
+  const compare = (job: string, bench: string, ourName: string, tool: string, theirName: string): Row => {
+    const ours = findFigure(result, bench, ourName)
+    const theirs = findFigure(result, bench, theirName)
+    const verdict = ['faster', 'as fast', '**slower**'][Math.sign(ours.value - theirs.value) + 1] ?? ''
+    return [job, ours.text, `${tool}: ${theirs.text}`, verdict]
+  }
+  const onLargeCluster = (name: string, unit: string): string => {
+    const target = listTargets(result).find(each => each.bench === 'large-cluster' && each.target === name)
+    if (!target) throw new Error(`The result of large-cluster lacks "${name}".`)
+    return `${formatNumber(target.ratio)} ${unit}${target.met ? '' : ` (**misses** the target of ${target.wanted} ${unit})`}`
+  }
+  const copy = `Backup: copy ${findFigure(result, 'backup', 'data set').text} of ZooKeeper's files to S3`
+  const cpu = onLargeCluster('check --all --json, seconds of processor time', 's of CPU time')
+  const memory = onLargeCluster('check --all --json, MB of memory', 'MB')
+  const table = renderTable(
+    ['job', 'dcosctl', 'compared with', 'dcosctl is'],
+    [
+      compare(copy, 'backup', 'dcosctl, read back: wall', 'tar, zstd and rclone', 'ssh tar | zstd -3 | rclone: wall'),
+      compare('Backup: the same copy', 'backup', 'dcosctl, read back: wall', 'restic', 'ssh tar | restic: wall'),
+      compare('Backup of a busy ZooKeeper with 10,000 znodes', 'ensemble', 'dcosctl: backup', 'tar', 'tar: backup'),
+      compare('Restore of that backup on three servers', 'ensemble', 'dcosctl: restore', 'tar', 'tar: restore'),
+      compare('Upgrade of a simulated DC/OS on 33 hosts', 'upgrade', 'dcosctl: wall', 'Ansible', 'ansible: wall'),
+      compare(
+        'Upgrade of three ZooKeeper servers',
+        'ensemble-upgrade',
+        'dcosctl: in all',
+        'Ansible',
+        'Ansible: in all',
+      ),
+      ['Health check of 10,000 simulated agents', `${cpu}, ${memory}`, '', ''],
+    ],
+  )
+  return `${table}\n\nThese figures were measured on ${result.date}, on ${result.machine.cores} cores (${result.machine.cpu}). In the upgrade of DC/OS, dcosctl was set to wait no longer than the playbook does.`
+}
+
+/** @throws Error if the page has no place for one of the blocks */
+export function insertBlocks(page: string, blocks: Blocks): string {
+  return Object.entries(blocks).reduce((text, [name, block]) => {
+    const place = new RegExp(`^<!-- ${name} -->$.*?^<!-- /${name} -->$`, 'ms')
+    if (!place.test(text)) throw new Error(`The page lacks the lines <!-- ${name} --> and <!-- /${name} -->.`)
+    return text.replace(place, () => `<!-- ${name} -->\n${block}\n<!-- /${name} -->`)
+  }, page)
+}
+
+function renderMethod(result: Result): string {
+  const { commit, date, machine, note } = result
+  const targets = listTargets(result)
+  const missed = targets.filter(({ met }) => !met)
+  const benches = new Intl.ListFormat('en-GB').format(new Set(missed.map(({ bench }) => `\`${bench}\``)))
+  return [
+    `Commit ${commit} was measured on ${date}, on ${machine.cores} cores (${machine.cpu}) with Node ${machine.node}. The load average at the start was ${machine.loadBefore[0]}.`,
+    note,
+    `dcosctl **misses ${missed.length} of its ${targets.length} targets**${benches && `, in ${benches}`}.`,
+  ]
+    .filter(Boolean)
+    .join('\n\n')
+}
+
+function renderFigures(result: Result, bench: string, { columns, rows }: Layout): string {
+  const cells = (row: string): Row =>
+    Object.values(columns).map(column => findFigure(result, bench, column.replace('*', row)).text)
+  return renderTable(
+    ['', ...Object.keys(columns)],
+    Object.entries(rows).map(([label, row]) => [label, ...cells(row)]),
+  )
+}
+
+function renderTargets(result: Result, bench: string): string {
+  const rows = listTargets(result)
+    .filter(target => target.bench === bench)
+    .map(({ target, ratio, wanted, met }) => [
+      target,
+      formatNumber(ratio),
+      wanted.replace('<=', '≤').replace('>=', '≥'),
+      met ? 'met' : '**missed**',
+    ])
+  return renderTable(['target', 'reached', 'wanted', 'result'], rows)
+}
+
+function renderTable(head: Row, rows: readonly Row[]): string {
+  const renderRow = (cells: Row): string => `| ${cells.map(cell => cell.replaceAll('|', '\\|')).join(' | ')} |`
+  return [renderRow(head), `|${'---|'.repeat(head.length)}`, ...rows.map(renderRow)].join('\n')
+}
+
+function findFigure({ lines }: Result, bench: string, name: string): { readonly value: number; readonly text: string } {
+  const figure = lines.filter(line => 'case' in line).find(line => line.bench === bench && line.case === name)
+  if (!figure) throw new Error(`The result of ${bench} lacks "${name}".`)
+  return { value: figure.value, text: `${formatNumber(figure.value)} ${figure.unit}`.trim() }
+}
+
+const listTargets = ({ lines }: Result): readonly Target[] => lines.filter(line => 'target' in line)
+
+const formatNumber = (value: number): string => value.toLocaleString('en-US', { maximumSignificantDigits: 3 })
