@@ -98,7 +98,7 @@ export async function inspectServer(ctx: ClusterContext, node: NodeName): Promis
       ...classPath,
       realFolder: valuesOf('real')[0] ?? classPath.home,
       isLink: valuesOf('link').length > 0,
-      ownJars: valuesOf('own'),
+      ownJars: valuesOf('own-jar'),
     },
   }
 }

@@ -103,7 +103,7 @@ export async function planEnsembleRollback(ctx: ClusterContext, state: RunState,
   // The upgrade's acceptance of an outage holds for its way back.
   const accept = createRiskAcceptanceChecker({ accepted: plan.accepted }, userName)
   const limits = members.flatMap(({ programs }) =>
-    programs ? [`It is possible ${describeRollbackLimit(programs.to.version, programs.from.version)}.`] : [],
+    programs ? [`A rollback is possible ${describeRollbackLimit(programs.to.version, programs.from.version)}.`] : [],
   )
   const nodesToSwitch = members.flatMap(({ node, programs }) => (programs ? [node] : []))
   const notes = omitFalse<Note>(

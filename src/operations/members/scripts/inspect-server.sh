@@ -11,7 +11,7 @@ find "$dataDir/version-2/" -maxdepth 1 -name 'snapshot.*' -size +0 -printf 'snap
 [ -n "$home" ] || exit 0
 echo "real $(readlink -f "$home")"
 [ ! -L "$home" ] || echo link yes
-for path in "$home"/lib/*; do ! isThere "$path" || ! isOwnJar "${path##*/}" || echo "own ${path##*/}"; done
+for path in "$home"/lib/*; do ! isThere "$path" || ! isOwnJar "${path##*/}" || echo "own-jar ${path##*/}"; done
 for path; do
   [ ! "$path" -ef "$configFolder" ] && [ ! -e "$path/logback.xml" ] || exit 0
   [ ! -d "$path" ] || echo "searched $path"

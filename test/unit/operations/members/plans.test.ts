@@ -46,7 +46,7 @@ function ensemble(version = '3.8.6', size = 3, voters = size) {
       },
       answer(script: string) {
         if (script.includes('echo link yes'))
-          return prints(`${host.snapshots}real /opt/zk-${version}\nlink yes\nown agent.jar\n`)
+          return prints(`${host.snapshots}real /opt/zk-${version}\nlink yes\nown 5910760\nown-jar agent.jar\n`)
         return script.includes('-type f -size +0') ? prints(host.files) : undefined
       },
     })
@@ -694,7 +694,7 @@ describe('a rollback', () => {
     const reads = { ask: 'version-reads-data', node: 'zk2', version: '3.5.10' } as const
 
     expect((await plan()).notes).toContainEqual(
-      expect.stringMatching(/^It is possible until you turn on snapshot.compression.method, or .* multi/),
+      expect.stringMatching(/^A rollback is possible until you turn on snapshot.compression.method, or .* multi/),
     )
     expect(await ask(reads)).toMatchObject({ well: true })
     host(2).files += '\n/data/version-2/snapshot.9.snappy'
