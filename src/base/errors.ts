@@ -15,7 +15,7 @@ export const exitCodes = {
     was: 'UNWELL',
     means: 'a check, verify or inspect found a problem, or a backup lacks something',
   },
-  FAILED: { exit: 4, was: 'NO_RESULT', means: 'the backup or prune failed; no half-finished backup is left behind' },
+  FAILED: { exit: 4, was: 'NO_RESULT', means: "a run that can't pause failed; no half-finished backup is left behind" },
   SKIPPED: { exit: 5, means: 'skipped because another run is active' },
   REFUSED: { exit: 10, means: 'refused before it started; nothing was changed' },
   LOCKED: { exit: 11, was: 'CLAIMED', means: 'another run holds the lock on this cluster' },

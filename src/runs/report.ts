@@ -224,7 +224,7 @@ export function formatRunDetails({ run, state, startedAt, lastAt }: LoadedRun, p
   ]
   if (progress !== undefined) lines.push(`${progress}.`)
   if (state.status.is === 'paused' || state.status.is === 'failed')
-    lines.push(`Stopped at ${state.status.stop.part}: ${state.status.stop.reason}`)
+    lines.push(...wrapProse(`Stopped at ${state.status.stop.part}: ${state.status.stop.reason}`))
   if (state.status.is === 'finished')
     lines.push(...(state.status.behind ?? []).map(({ node, saw }) => `Joined meanwhile: ${node} ${saw}.`))
   for (const stage of state.plan.stages) {

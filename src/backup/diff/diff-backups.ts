@@ -6,7 +6,7 @@ import type { Writable } from 'node:stream'
 import { DcosctlError, usageError } from '../../base/errors.ts'
 import { withScratchFolder } from '../../base/files/scratch-folder.ts'
 import { createProgressLine } from '../../base/text/progress-line.ts'
-import { suggest } from '../../base/text/suggestion.ts'
+import { suggest, toFlags } from '../../base/text/suggestion.ts'
 import { writeStderr } from '../../base/text/terminal.ts'
 import { formatBulletPoints, wrapReportLine } from '../../base/text/wrap.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
@@ -202,7 +202,8 @@ async function suggestStepsAfterDiff(
   ]
   if (lostTargets.length === 0) return describeLastBackupsBeforeChange(ctx, backup, { group: '/' }, identity)
   const suggestions = lostTargets.map(
-    target => suggest`unless it was meant to go, restore what is missing:  dcosctl restore ${backup} --only ${target}`,
+    target =>
+      suggest`unless it was meant to go, restore what is missing:  dcosctl restore ${backup} --only ${target} ${toFlags({ 'age-identity': identity })}`,
   )
   return ['Try this:', ...formatBulletPoints(suggestions)].join('\n')
 }

@@ -38,10 +38,7 @@ export function buildProgressScreenContent(
   const { state, begunAt } = tracker
   const marks = getStageStatusMarks(state.plan.stages, tracker)
   const elapsedText = formatRoughDuration((now - begunAt) / 1000)
-  const head = [
-    state.plan.title,
-    isRunInProgress(state) ? `run ${state.run}, started ${elapsedText} ago` : `run ${state.run}`,
-  ]
+  const head = [state.plan.title, `run ${state.run}, started ${elapsedText} ago`]
   // The last frame has no limit, and so has room for all warnings.
   const warnings = Number.isFinite(height) ? tracker.warnings.slice(-maxLiveWarnings) : tracker.warnings
   const foot = [
@@ -53,9 +50,7 @@ export function buildProgressScreenContent(
     const mark = marks[index] ?? 'not-begun'
     if (mark === 'done' || mark === 'not-begun') return []
     // Below a stopped run, the error needs the room. It says which step or check it was, and why.
-    return getPauseOrFailureReason(state)
-      ? parts.filter(part => part.kind === 'rolling' || isLeftRunning(part, tracker))
-      : parts
+    return getPauseOrFailureReason(state) ? parts.filter(part => addsToError(part, tracker)) : parts
   })
   const details = 3 // Lines reserved for the running part's state, the reason why the next node waits, and a two-line footer.
   const otherLineCount = head.length + foot.length + marks.length + shownParts.flat().length + details
@@ -67,15 +62,22 @@ export function buildProgressScreenContent(
     const isCurrent = mark === 'under-way'
     return {
       mark,
-      lines: [mark === 'not-begun' && !isRunInProgress(state) ? `${title} (not started)` : title],
+      lines: [title],
       rows: partRows(parts, tracker, { isCurrent, lines, now }),
     }
   })
-  return { head, rows, foot }
+  if (isRunInProgress(state)) return { head, rows, foot }
+  // The result that follows names the run.
+  const hasStopped = getPauseOrFailureReason(state) !== undefined
+  return { head: [], rows: rows.filter(({ mark }) => !hasStopped || mark === 'stopped' || mark === 'stands'), foot }
 }
 
-const isLeftRunning = (part: PlanPart, tracker: ProgressTracker): boolean =>
-  getPartStatusMarks([part], tracker, false)[0] === 'stands'
+/** True for a part that may still be running, and for one with more unfinished nodes than the one of the error. */
+function addsToError(part: PlanPart, tracker: ProgressTracker): boolean {
+  const lanes = [...(tracker.state.rollings.get(part.id)?.lanes.values() ?? [])]
+  const unfinishedLanes = lanes.filter(({ is }) => is === 'stopped' || is === 'under-way')
+  return unfinishedLanes.length > 1 || getPartStatusMarks([part], tracker, false)[0] === 'stands'
+}
 
 interface RowLayout {
   readonly isCurrent: boolean

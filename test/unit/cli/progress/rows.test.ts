@@ -36,7 +36,7 @@ const linesOf = ({ mark, lines, rows }: ScreenRow, indent: string): readonly str
 const done = (part: string): RunEvent => ({ event: 'step-finished', part, found: 'absent', evidence: 'as wanted' })
 const started = (part: string): RunEvent => ({ event: 'step-started', part })
 
-test('a step that failed says why, and ends the turning', () => {
+test('a step that failed ends the turning, and leaves its reason to the error below', () => {
   const stop = { part: 'note/first', why: 'step', reason: 'note (note/first) failed: no ink' } as const
 
   expect(
@@ -45,22 +45,15 @@ test('a step that failed says why, and ends the turning', () => {
       { event: 'step-failed', part: 'note/first', error: 'no ink' },
       { event: 'run-paused', stop },
     ),
-  ).toEqual([
-    'stopped: copy',
-    '  stopped: note (note/first) failed',
-    '    no ink',
-    '  not-begun: while m1 is stopped',
-    'not-begun: agents (not started)',
-    'Paused 30 s after the start',
-  ])
+  ).toEqual(['stopped: copy', 'Paused 30 s after the start'])
 })
 
-test('a step in doubt says what is unclear', () => {
+test('so does a step in doubt', () => {
   const stop = { part: 'note/first', why: 'in-doubt', reason: 'the ink is half dry' } as const
 
-  expect(screenAfter(started('note/first'), { event: 'run-paused', stop }).slice(1, 3)).toEqual([
-    '  stopped: note (note/first)',
-    '    the ink is half dry',
+  expect(screenAfter(started('note/first'), { event: 'run-paused', stop })).toEqual([
+    'stopped: copy',
+    'Paused 30 s after the start',
   ])
 })
 
@@ -78,7 +71,7 @@ test('what is down on purpose shows what is done meanwhile, and what brings it b
     '  under-way: while m1 is stopped',
     '    done: stop (m1/stop) (as wanted)',
     '    under-way: stopped (m1/stopped) (gives up in 60 s)',
-    '      m1 serves (expected: m1 stopped)',
+    '      waiting: m1 serves',
     '    not-begun: copy (m1/copy)',
     '    not-begun: start (m1/start)',
     'not-begun: agents',
@@ -98,23 +91,17 @@ test('what was brought back before its turn is to do again', () => {
     ),
   ).toEqual([
     'stands: copy',
-    '  done: note (note/first) (as wanted)',
     '  stands: while m1 is stopped',
     '    not-begun: stop (m1/stop)',
     '    not-begun: stopped (m1/stopped)',
     '    stands: next: copy (m1/copy)',
     '    not-begun: start (m1/start)',
-    'not-begun: agents (not started)',
-    'Paused 30 s after the start: you stopped it',
+    '! started again: m1 serves',
+    'Paused 30 s after the start',
   ])
 })
 
-test('held nodes are counted, and why a run waits for them is said', () => {
-  const stop = {
-    part: 'agents',
-    why: 'gate',
-    reason: 'all other nodes are done, but a2 is on hold by bob: disk',
-  } as const
+test('held nodes are counted', () => {
   const lane = (node: string): readonly RunEvent[] => [
     { event: 'lane-started', rolling: 'agents', node, because: 'it is next' },
     done(`${node}/upgrade`),
@@ -129,13 +116,8 @@ test('held nodes are counted, and why a run waits for them is said', () => {
       { event: 'held', node: 'a2', by: 'bob', reason: 'disk' },
       ...lane('a1'),
       ...lane('a3'),
-      { event: 'run-paused', stop },
-    ).slice(1, 4),
-  ).toEqual([
-    'stopped: agents',
-    '  stopped: roll agents: 2 of 3 done, 1 on hold',
-    '    all other nodes are done, but a2 is on hold by bob: disk',
-  ])
+    ).slice(1, 3),
+  ).toEqual(['under-way: agents', expect.stringContaining('roll agents: 2 of 3 done, 1 on hold')])
 })
 
 test('a lane that a detached run left under way says so', () => {
@@ -148,7 +130,7 @@ test('a lane that a detached run left under way says so', () => {
       { event: 'lane-started', rolling: 'agents', node: 'a1', because: 'it is next' },
       started('a1/upgrade'),
       { event: 'run-paused', stop },
-    ).slice(1, 4),
+    ).slice(0, 3),
   ).toEqual([
     'stands: agents',
     '  stands: roll agents: 0 of 3 done, 1 started, 2 not started',

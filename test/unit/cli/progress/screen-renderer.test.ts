@@ -61,7 +61,7 @@ test('a finished run leaves its stages, each done', async () => {
   expect(terminal.isCursorShown()).toBe(true)
 })
 
-test('a paused run leaves nothing that turns: the node that stopped, and what was not begun', async () => {
+test('a paused run leaves nothing that turns: only the stage in which it stopped', async () => {
   const it = upgradeOf4Agents()
   for (const chapter of [preflight, takeBackup, masters, agentsUntilPause, pauseAtA2]) chapter(it)
   const terminal = fakeTerminal(80, 24)

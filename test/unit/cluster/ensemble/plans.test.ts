@@ -58,7 +58,7 @@ test('a restore names every member that it could not stop, or not start again', 
     'zk1: supervisord runs ZooKeeper, and would start it again at once',
     'zk2: port 2181 is in use, but not by a ZooKeeper of the user zookeeper',
     'zk3: ZooKeeper runs in zookeeper.service, and the cluster file names old.service',
-    'zk4: only 5 KiB free in /data',
+    'zk4: only 5 KiB free in /data, of 100 needed',
   ])
 })
 

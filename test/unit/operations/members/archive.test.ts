@@ -44,7 +44,7 @@ test('what is not the binary release of this version is refused with the name of
 
   await expect(load(await archiveOf('3.8.6'))).rejects.toMatchObject({
     message: expect.stringContaining('it holds 3.8.6, not 3.9.5'),
-    next: ['take apache-zookeeper-3.9.5-bin.tar.gz'],
+    next: ['take apache-zookeeper-3.9.5-bin.tar.gz as Apache has published it'],
   })
   await expect(load(await archiveOf('3.9.5', [], ['pom.xml']))).rejects.toThrow('like the archive of its source')
   await expect(load(saved(Buffer.from('<html>')))).rejects.toThrow('is not a whole .tar.gz')

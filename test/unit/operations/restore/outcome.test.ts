@@ -16,17 +16,13 @@ async function backupOf(...kinds: readonly ObjectContent['kind'][]): Promise<Man
   return writer.commit({ ...circumstances, absent: [] })
 }
 const older = ['zookeeper-files', 'replicated-logs', 'marathon-groups', 'metronome-jobs'] as const
-const plain = { identity: null }
+const plain = {}
 
-test('a whole restore names the other parts, with commands that have its key and store', async () => {
+test('a whole restore names the other parts, with one command that has its store', async () => {
   const manifest = await backupOf(...older, 'etcd', 'iam-database')
-  const flags = "--age-identity '/my key' --store far"
 
-  expect(describeWhatIsNotRestored(manifest, 'zookeeper', { identity: '/my key', store: 'far' })).toEqual([
-    'Not restored: the replicated logs, the keys of etcd and the IAM database. If you need them too:',
-    `The replicated logs:  dcosctl restore ${backup} --only replicated-log ${flags}`,
-    `The keys of etcd:  dcosctl restore ${backup} --only etcd ${flags}`,
-    `The IAM database:  dcosctl restore ${backup} --only iam ${flags}`,
+  expect(describeWhatIsNotRestored(manifest, 'zookeeper', { store: 'far' })).toEqual([
+    `Not restored: the replicated logs, the keys of etcd and the IAM database. See what else the backup holds:  dcosctl backup show ${backup} --store far`,
   ])
 })
 
