@@ -28,6 +28,6 @@ It works beside a paused upgrade, which then goes on without that agent. It is r
     const { args, flags } = await this.parse(AgentForget)
     const { planForgetAgent } = await import('../../src/operations/nodes/plan-forget.ts')
     const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
-    return planAndRun(this, flags, ctx => planForgetAgent(ctx, args.id, withIdentity(flags)))
+    return planAndRun(this, flags, (ctx, flags) => planForgetAgent(ctx, args.id, withIdentity(flags)))
   }
 }

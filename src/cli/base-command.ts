@@ -151,12 +151,14 @@ export abstract class BaseCommand extends Command {
 
   /** On a terminal, asks for the flags and runs the command again. Elsewhere the refusal ends with the whole command. */
   async #handleMissingFlags(refusal: DcosctlError): Promise<void> {
-    const { addFlags, askForMissingFlags, buildWholeCommand, forbidsQuestions } = await import('./missing-flags.ts')
+    const { addFlags, askForMissingFlags, buildWholeCommand, forbidsQuestions, formatWholeCommand } = await import(
+      './missing-flags.ts'
+    )
     const { canPromptUser, promptUser } = await import('./prompt-user.ts')
     if (!canPromptUser() || forbidsQuestions(this.argv)) {
       this.#fail(refusal)
       const wholeCommand = buildWholeCommand([...this.ctor.id.split(':'), ...this.argv], refusal.missingFlags)
-      return this.printNote(`The whole command:\n  ${wholeCommand}`)
+      return this.printNote(formatWholeCommand(wholeCommand, this.getDisplayOptions().width))
     }
     writeStderr(formatRefusalAsQuestion(refusal, process.stderr.columns || 80))
     const addedArgs = await askForMissingFlags(this.argv, refusal.missingFlags, promptUser)

@@ -9,7 +9,7 @@ import {
   getLegacyErrorCode,
   nothingChanged,
 } from '../base/errors.ts'
-import { getSuggestedArgs, type Suggestion, suggest } from '../base/text/suggestion.ts'
+import { type Suggestion, suggest } from '../base/text/suggestion.ts'
 import { colourize } from '../base/text/terminal.ts'
 import { formatBulletPoints, wrapText, wrapWithoutBreakingCommand } from '../base/text/wrap.ts'
 
@@ -79,13 +79,12 @@ export function formatErrorText(error: Error, { colours, width }: ErrorDisplayOp
   return `${lines.join('\n')}\n`
 }
 
-/** Formats what a refusal says before dcosctl asks: its reasons, and the other ways than adding flags. */
+/** Formats what a refusal says before dcosctl asks. Its suggestions say when it is right to agree. */
 export function formatRefusalAsQuestion({ message, state, brief }: DcosctlError, width: number): string {
-  const otherWays = brief.next.filter(suggestion => !getSuggestedArgs(suggestion)[0]?.startsWith('--'))
   const reasons = [message, ...(state && state !== nothingChanged ? [state] : [])]
     .flatMap(text => text.split('\n'))
     .flatMap(line => wrapText(line, width))
-  return `${[...reasons, ...formatBulletPoints(otherWays, width)].join('\n')}\n`
+  return `${[...reasons, ...formatBulletPoints([...brief.next, brief.seeMore ?? []].flat(), width)].join('\n')}\n`
 }
 
 export const supportsColours = (stream: { readonly isTTY?: boolean }, environment: NodeJS.ProcessEnv): boolean =>

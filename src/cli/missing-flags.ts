@@ -20,8 +20,22 @@ export function buildWholeCommand(typedArgs: readonly string[], missingFlags: re
   const withoutSecrets = typedArgs.map(word =>
     word.replace(/\w+:\/\/\S*/g, redactUrl) === word ? word : word.replace(/^(--[\w-]+=)?.*/s, '$1…'),
   )
+  const replacesConfirm = missingFlags.some(({ name }) => name === 'confirm')
+  const keptArgs = withoutSecrets.filter(
+    (word, index) => !replacesConfirm || !(hasFlag([word], 'confirm') || typedArgs[index - 1] === '--confirm'),
+  )
   const flags = withReason(typedArgs, missingFlags).flatMap(({ name, value }) => [`--${name}`, value ?? []].flat())
-  return shell`dcosctl ${addFlags(withoutSecrets, flags)}`
+  return shell`dcosctl ${addFlags(keptArgs, flags)}`
+}
+
+/** Continues a long command on further lines, so that a terminal breaks none of its words. */
+export function formatWholeCommand({ args }: ShellCommand, columns = Number.POSITIVE_INFINITY): string {
+  const lines = [' ']
+  for (const arg of args) {
+    const line = lines.pop()
+    lines.push(...(`${line} ${arg} \\`.length > columns ? [`${line} \\`, `    ${arg}`] : [`${line} ${arg}`]))
+  }
+  return ['The whole command:', ...lines].join('\n')
 }
 
 /** After `--`, they would be arguments. */
@@ -30,7 +44,8 @@ export const addFlags = (argv: readonly string[], flags: readonly string[]): str
 
 /** True if a flag says that nobody is to be asked, or if a value is empty, which no answer would change. */
 export const forbidsQuestions = (argv: readonly string[]): boolean =>
-  ['json', 'confirm', 'plan'].some(name => hasFlag(argv, name)) || argv.some(word => /^(--[\w-]+=)?$/.test(word))
+  ['json', 'confirm', 'plan', 'quiet', 'unattended'].some(name => hasFlag(argv, name)) ||
+  argv.some(word => /^(--[\w-]+=)?$/.test(word))
 
 /** Returns the arguments to add, or undefined as soon as the operator declines one. */
 export async function askForMissingFlags(

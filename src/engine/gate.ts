@@ -11,6 +11,11 @@ import { findGate, findStepAfterGate } from './plan-parts.ts'
 import type { EnginePorts, GateChecker, OverriddenCheck } from './ports.ts'
 import { getPartOrThrow, type RunState } from './state.ts'
 
+const noAnswerPrefix = 'the check failed to run: '
+
+/** While a service starts, its silence is no failure, so the screen gives only the reason. */
+export const describeFinding = ({ saw }: CheckVerdict): string => saw.replace(noAnswerPrefix, '')
+
 interface GatePoll {
   readonly gate: Gate
   readonly countdown: PollCountdown
@@ -92,7 +97,7 @@ async function runCheck<C extends CheckData>(
     return { ...answer.value, saw: truncateMessage(saw), ...(remedy && { remedy: fillInGateId(remedy, id) }) }
   } catch (error) {
     const remedy = findErrorSuggestion(error)
-    const saw = `the check failed to run: ${errorMessage(error)}`
+    const saw = `${noAnswerPrefix}${errorMessage(error)}`
     return { well: false, saw, wanted: 'an answer', ...(remedy && { remedy }) }
   }
 }

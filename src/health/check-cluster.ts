@@ -1,8 +1,9 @@
 // Runs `dcosctl check`.
 
 import { setTimeout as pause } from 'node:timers/promises'
+import { isVerbose } from '../base/debug-log.ts'
 import { refusedError, usageError } from '../base/errors.ts'
-import type { Severity } from '../base/findings.ts'
+import { isSeverityAtLeast, type Severity } from '../base/findings.ts'
 import { suggest } from '../base/text/suggestion.ts'
 import { formatBulletPoints } from '../base/text/wrap.ts'
 import type { CommandReport } from '../cli/base-command.ts'
@@ -92,13 +93,24 @@ export async function runCheckCommand(
     // If checks failed, wait only a second for the backup store.
     const silent = await (error ? Promise.race([silentFailures, pause(1000, [], { ref: false })]) : silentFailures)
     const warnings = all || error ? [] : await strategy.formatWarnings(checks, failOn)
+    // The table would only repeat the cause, and push it off a terminal.
+    const isExplained =
+      process.stdout.isTTY &&
+      !isVerbose() &&
+      error !== undefined &&
+      causes.length > 0 &&
+      checks.every(({ healthy, severity, cause }) => healthy || cause || !isSeverityAtLeast(severity, failOn))
     const pages = {
       prometheus: () => formatChecksAsPrometheus(cluster, checks, gauges),
       junit: () => formatChecksAsJunit(cluster.name, checks, failOn),
       text: () =>
         [
           ...formatCauseSection([...causes, ...silent]),
-          all ? formatFailedChecksPage(checks, failOn, colours) : formatCheckTable(checks, colours),
+          all
+            ? formatFailedChecksPage(checks, failOn, colours)
+            : isExplained
+              ? 'To see each check, add --verbose.'
+              : formatCheckTable(checks, colours),
           ...warnings,
           ...(silent.length > 0
             ? ['', 'About backups, try this:', ...formatBulletPoints(listSuggestedCommandsForCauses(silent))]

@@ -2,6 +2,7 @@
 
 import { type Suggestion, shell, suggestsCommand } from '../base/text/suggestion.ts'
 import type { RunStopReason } from '../engine/events.ts'
+import { describeFinding } from '../engine/gate.ts'
 import { findGate } from '../engine/plan-parts.ts'
 import type { RunState } from '../engine/state.ts'
 import { offersOverride } from '../plan/override.ts'
@@ -18,11 +19,13 @@ export function describeStop(
   { plan, gates, steps }: RunState,
 ): readonly string[] {
   const gate = gates.get(part)
+  if (why === 'gate' && findGate(plan, part)?.check.ask === 'operator-agrees')
+    return [`${heading} for your decision.`, toSentence(`Found: ${gate?.verdict?.saw}`)]
   if (why === 'gate' && gate?.is === 'unwell' && gate.verdict)
     return [
       `${heading}, because a check did not pass.`,
       toSentence(`Check: ${findGate(plan, part)?.title}`),
-      toSentence(`Found: ${gate.verdict.saw}`),
+      toSentence(`Found: ${describeFinding(gate.verdict)}`),
     ]
   if (why === 'budget' || (why === 'step' && steps.get(part)?.is === 'failed'))
     return [`${heading}.`, toSentence(reason)]

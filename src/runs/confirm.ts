@@ -18,7 +18,7 @@ export async function confirmPlan(plan: DcosPlan, confirmFlag: string | undefine
     throw refusedError(
       `${summary?.title}: ${summary?.lines.join('; ')}.`,
       suggest`if you mean that:  --confirm ${confirmWith}`,
-    )
+    ).withMissingFlags({ name: 'confirm', value: confirmWith })
   await confirmByTypingName(
     confirmWith ?? cluster.name,
     plan.title,

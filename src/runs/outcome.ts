@@ -102,7 +102,9 @@ function pausedError(
     brief: {
       what: [...causes, ...describeStop(`Run ${run} is paused`, stop, state)],
       next: nextSteps,
-      ...(hasOtherWays && { seeMore: suggest`Details, and other ways such as giving up:  dcosctl run show` }),
+      ...(hasOtherWays && {
+        seeMore: suggest`Details, and other ways such as ${canRollBack(state) ? 'a rollback' : 'giving up'}:  dcosctl run show`,
+      }),
     },
   })
 }

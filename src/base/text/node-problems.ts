@@ -11,7 +11,8 @@ interface NodeMessage {
 /** Leaves out the node's name, and the address that follows it in brackets. */
 function withoutNode({ node, message }: NodeMessage): string {
   const name = node.replaceAll(/\W/g, '\\$&')
-  return message.replaceAll(new RegExp(`(?<![\\w./-])${name}(?![\\w/-]|\\.\\w)( \\(\\S+:\\d+\\))?`, 'g'), '')
+  const address = new RegExp(`${name} \\((\\S+:\\d+)\\)`).exec(message)?.[1] ?? ''
+  return message.replaceAll(address, '').replaceAll(new RegExp(`(?<![\\w./-])${name}(?![\\w/-]|\\.\\w)`, 'g'), '')
 }
 
 /** Returns text like `m1 has no leader (likewise m2, m3)`, with one part for each cause. */

@@ -2,6 +2,7 @@
 
 import { formatShortList } from '../../base/text/format.ts'
 import type { TimestampedRunEvent } from '../../engine/events.ts'
+import { describeFinding } from '../../engine/gate.ts'
 import type { NodeName, PartId } from '../../plan/types.ts'
 import { formatRoughDuration } from './durations.ts'
 import type { ProgressTracker } from './progress-tracker.ts'
@@ -49,7 +50,7 @@ export function createLongWaitWatcher(): LongWaitWatcher {
         case 'said':
           return currentWait && waitFor(currentWait.text, event.text)
         case 'gate-unwell':
-          return waitFor(`waiting for "${label?.title}"`, event.verdict.saw)
+          return waitFor(`waiting for "${label?.title}"`, describeFinding(event.verdict))
         case 'waiting':
           return waitFor('waiting before the next node', event.text)
         case 'gate-passed':

@@ -1,6 +1,7 @@
 // Tracks a run's events to provide the state that its screen shows.
 
 import type { TimestampedRunEvent } from '../../engine/events.ts'
+import { describeFinding } from '../../engine/gate.ts'
 import { createInitialRunState, createRunStateTracker, type RunState } from '../../engine/state.ts'
 import type { NodeName, PartId } from '../../plan/types.ts'
 import { createTimeLeftEstimator, type TimeLeftEstimator } from './time-left.ts'
@@ -31,6 +32,8 @@ export interface ProgressTracker {
   readonly stopMessage: string | undefined
   /** Each warning once, since a check may be asked several times. */
   readonly warnings: readonly string[]
+  /** The time spent in each stage, without pauses. */
+  readonly stageMs: ReadonlyMap<string, number>
   handleEvent(event: TimestampedRunEvent): void
 }
 
@@ -43,6 +46,8 @@ export function createProgressTracker(first: Extract<TimestampedRunEvent, { even
   const estimator = createTimeLeftEstimator()
   estimator.handleEvent(first)
   const warnings: string[] = []
+  const stageMs = new Map<string, number>()
+  let lastEventAt = Date.parse(first.at)
   let stoppingText: string | undefined
 
   const noteCurrentPart = (part: PartId): void => {
@@ -69,6 +74,7 @@ export function createProgressTracker(first: Extract<TimestampedRunEvent, { even
     partByNode,
     timeLeft: estimator,
     warnings,
+    stageMs,
     get stopMessage() {
       return stoppingText
     },
@@ -76,6 +82,10 @@ export function createProgressTracker(first: Extract<TimestampedRunEvent, { even
       const now = Date.parse(event.at)
       estimator.handleEvent(event)
       noteWarning(event)
+      const stage = titles.get('part' in event ? event.part : 'rolling' in event ? event.rolling : '')?.stage
+      // An operator's decision comes after a pause.
+      if (stage && !('by' in event)) stageMs.set(stage, (stageMs.get(stage) ?? 0) + now - lastEventAt)
+      lastEventAt = now
       switch (event.event) {
         case 'said':
           noteCurrentPart(event.part)
@@ -84,7 +94,7 @@ export function createProgressTracker(first: Extract<TimestampedRunEvent, { even
         case 'gate-asked': {
           noteCurrentPart(event.part)
           const { well, saw } = event.verdict
-          const text = well ? `healthy so far: ${saw}` : `waiting: ${saw}`
+          const text = well ? `healthy so far: ${saw}` : `waiting: ${describeFinding(event.verdict)}`
           statuses.set(event.part, { text, timeMs: now, secondsLeft: event.secondsLeft })
           return
         }

@@ -56,13 +56,13 @@ export function buildProgressScreenContent(
   const otherLineCount = head.length + foot.length + marks.length + shownParts.flat().length + details
   const lines = Math.min(maxLaneLines, Math.max(2, height - otherLineCount - 1))
 
-  const rows = state.plan.stages.map(({ title }, index): ScreenRow => {
+  const rows = state.plan.stages.map(({ id, title }, index): ScreenRow => {
     const mark = marks[index] ?? 'not-begun'
     const parts = shownParts[index] ?? []
     const isCurrent = mark === 'under-way'
     return {
       mark,
-      lines: [title],
+      lines: [mark === 'done' ? `${title} (${formatRoughDuration((tracker.stageMs.get(id) ?? 0) / 1000)})` : title],
       rows: partRows(parts, tracker, { isCurrent, lines, now }),
     }
   })
@@ -72,11 +72,15 @@ export function buildProgressScreenContent(
   return { head: [], rows: rows.filter(({ mark }) => !hasStopped || mark === 'stopped' || mark === 'stands'), foot }
 }
 
-/** True for a part that may still be running, and for one with more unfinished nodes than the one of the error. */
+/** True for a part that may still be running, and for one with an unfinished node that the error is not about. */
 function addsToError(part: PlanPart, tracker: ProgressTracker): boolean {
   const lanes = [...(tracker.state.rollings.get(part.id)?.lanes.values() ?? [])]
   const unfinishedLanes = lanes.filter(({ is }) => is === 'stopped' || is === 'under-way')
-  return unfinishedLanes.length > 1 || getPartStatusMarks([part], tracker, false)[0] === 'stands'
+  const errorPart = getPauseOrFailureReason(tracker.state)?.part
+  return (
+    unfinishedLanes.some(lane => lane.is !== 'stopped' || lane.stop.part !== errorPart) ||
+    getPartStatusMarks([part], tracker, false)[0] === 'stands'
+  )
 }
 
 interface RowLayout {

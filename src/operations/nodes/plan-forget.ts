@@ -116,6 +116,6 @@ function requireAcceptance(
   throw refusedError(
     `${agent.description}. It may still run tasks: ${explanation}${hostNote}. If it comes back after this, Mesos kills them.`,
     ...(hostNote ? [suggest`if your backups are encrypted, let dcosctl look there:  --age-identity FILE`] : []),
-    suggest`if the machine is gone for good, add:  --accept ${mayReturn} --reason '…'`,
+    suggest`if the machine is gone for good:  dcosctl agent forget ${agent.id} --accept ${mayReturn} --reason '…'`,
   ).withMissingFlags(toAcceptFlag(mayReturn))
 }

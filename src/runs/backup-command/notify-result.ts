@@ -202,10 +202,18 @@ function addContextToError(
   { configPath, file }: BackupNotifyOptions,
   ...backupLines: readonly string[]
 ): DcosctlError {
-  const { code, message, state, next } = error
+  const { code, message, state, next, missingFlags } = error
+  const brief = { ...error.brief, what: error.brief.what.split('\n') }
   const contextLine = `Host: ${hostname()}. Cluster: ${file.cluster.name}. Cluster file: ${configPath}.`
   const stateLines = [...(state?.split('\n') ?? []), ...backupLines, contextLine]
-  return new DcosctlError(code, { what: message.split('\n'), state: stateLines, next, cause: error.cause })
+  return new DcosctlError(code, {
+    what: message.split('\n'),
+    state: stateLines,
+    next,
+    brief,
+    missingFlags,
+    cause: error.cause,
+  })
 }
 
 function buildEndNotification(

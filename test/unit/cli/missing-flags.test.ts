@@ -4,7 +4,7 @@ import { homedir } from 'node:os'
 import { Flags } from '@oclif/core'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { BaseCommand } from '../../../src/cli/base-command.ts'
-import { askForMissingFlags } from '../../../src/cli/missing-flags.ts'
+import { askForMissingFlags, buildWholeCommand, formatWholeCommand } from '../../../src/cli/missing-flags.ts'
 import { promptUser } from '../../../src/cli/prompt-user.ts'
 import { buildAcceptRiskFlags, planAndRunFlags } from '../../../src/cli/run-flags.ts'
 import { requireAccepted } from '../../../src/operations/restore/risks.ts'
@@ -68,7 +68,7 @@ test('asks on a terminal, and goes on with the answers', async () => {
   expect(await type([], ['outage', 'task-loss', 'a fire'])).toEqual({
     exit: 0,
     reasons: ['a fire'],
-    text: 'Mind the outage.\nMind the task-loss.\n',
+    text: expect.stringMatching(/^Mind the outage.\nMind the task-loss.\n {2}\* if you accept that.*\n$/),
   })
 })
 
@@ -97,4 +97,12 @@ test('adds a switch only after a yes', async () => {
 
   expect(await askForMissingFlags([], keep, async () => 'yes')).toEqual(['--keep'])
   expect(await askForMissingFlags([], keep, async () => 'no')).toBeUndefined()
+})
+
+test.each([[['--confirm', 'solr']], [['--confirm=solr']]])('replaces %j, and continues a long line', typed => {
+  const command = buildWholeCommand(['restore', ...typed, 'latest'], [{ name: 'confirm', value: 'solr@zk4' }])
+
+  expect(formatWholeCommand(command, 30)).toBe(
+    'The whole command:\n  dcosctl restore latest \\\n    --confirm solr@zk4',
+  )
 })

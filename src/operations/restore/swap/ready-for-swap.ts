@@ -2,6 +2,7 @@
 
 import { errorMessage } from '../../../base/errors.ts'
 import { readScript } from '../../../base/shell/script.ts'
+import { formatNodeProblems } from '../../../base/text/node-problems.ts'
 import { formatScriptFailureReason } from '../../../clients/ssh/errors.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import { fetchNodeStatus } from '../../../cluster/discovery/node.ts'
@@ -21,10 +22,12 @@ export const mastersReadyForDataSwapCheck: GateCheck<'ready-for-swap'> = async (
     ...masters.map(node => findProblem(ctx, node, what, version, room)),
   ])
   if (steps) return steps
-  const problems = obstacles.flatMap((obstacle, i) => (obstacle === undefined ? [] : [`${masters[i]}: ${obstacle}`]))
+  const problems = masters.flatMap((node, at) =>
+    obstacles[at] === undefined ? [] : { node, message: `${node}: ${obstacles[at]}` },
+  )
   const wanted = `DC/OS ${version} and ${room} KiB free on each`
   if (problems.length === 0) return { well: true, saw: `${masters.length} of ${masters.length} masters`, wanted }
-  return { well: false, saw: problems.join('; '), wanted }
+  return { well: false, saw: formatNodeProblems(problems), wanted }
 }
 
 async function findProblem(
@@ -46,7 +49,9 @@ async function findProblem(
       timeoutMs: 15_000,
     })
     if (outcome.exit !== 0) return formatScriptFailureReason(outcome)
-    return Number(stdout) >= requiredKib ? undefined : `only ${Number(stdout)} KiB free in ${root}`
+    return Number(stdout) >= requiredKib
+      ? undefined
+      : `only ${Number(stdout)} KiB free in ${root}, of ${requiredKib} needed`
   } catch (error) {
     return errorMessage(error)
   }

@@ -176,3 +176,20 @@ test('after an optional step has failed, the next stage is the one under way', (
     'under-way',
   ])
 })
+
+test('the cause of a failed node stays, if the run stops for another reason', () => {
+  const screen = screenAfter(
+    done('note/first'),
+    done('m1/start'),
+    { event: 'lane-started', rolling: 'agents', node: 'a1', because: 'it is next' },
+    {
+      event: 'lane-stopped',
+      rolling: 'agents',
+      node: 'a1',
+      stop: { part: 'a1/upgrade', why: 'step', reason: 'no ink' },
+    },
+    { event: 'run-paused', stop: { part: 'agents', why: 'interrupted', reason: 'you stopped it' } },
+  )
+
+  expect(screen).toContain('    stopped: a1  no ink')
+})
