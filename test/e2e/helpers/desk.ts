@@ -80,8 +80,10 @@ export function deskOf(lab: Lab, name = 'desk', srv?: string): Desk {
       let answered = ''
       const ended = async () => {
         const over = /^exit (\d+)/.exec(await ask('display-message', '-p', '#{pane_title}'))?.[1]
-        const question = over || !answer ? '' : ((await capture('-J')).at(-1) ?? '')
-        const says = question === answered ? undefined : answer?.(question)
+        const lines = over || !answer ? [] : await capture('-J')
+        // The same words on a later line are a new question.
+        const question = `${lines.length} ${lines.at(-1)}`
+        const says = question === answered ? undefined : answer?.(lines.at(-1) ?? '')
         if (says !== undefined) {
           answered = question
           await ask('send-keys', says, 'Enter')
