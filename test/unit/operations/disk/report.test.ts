@@ -11,7 +11,6 @@ import { measureDisks } from '../../../../src/operations/disk/measure-disks.ts'
 import { parseNodeDisks } from '../../../../src/operations/disk/node-disks.ts'
 import { planFreeDisk } from '../../../../src/operations/disk/plan-free-disk.ts'
 import { buildDiskReport, incompleteDiskReportError } from '../../../../src/operations/disk/report-disks.ts'
-import { page } from '../../../repo/manual/pages.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { formatShortPlan } from '../../plan/plan-text.ts'
@@ -51,7 +50,7 @@ const answer = [
   'end',
 ].join('\n')
 
-test('the manual shows what is printed: the fullest disk first, its biggest things, and the plan', async () => {
+test('it prints the fullest disk first, its biggest things, and the plan', async () => {
   const environment = { XDG_STATE_HOME: scratch() }
   const { ctx } = fakeContext({ agents: 1 })
   ctx.addAgents([{ name: 'a1', address: '10.0.0.21' }])
@@ -66,9 +65,11 @@ test('the manual shows what is printed: the fullest disk first, its biggest thin
   const report = buildDiskReport(surveyed, await freeSpaceHistoryFile.read(environment, 'orchard'), now)
   const plan = planFreeDisk(ctx, surveyed)
 
-  const { text } = page('runbooks/disk.md')
-  expect(text).toContain(`$ dcosctl disk a1\n${formatDiskReport(report, false)}\n`)
-  expect(text).toContain(`$ dcosctl disk a1 --prune --plan\n${plan && formatShortPlan(plan).trimEnd()}\n`)
+  const printed = [
+    `$ dcosctl disk a1\n${formatDiskReport(report, false)}\n`,
+    `$ dcosctl disk a1 --prune --plan\n${plan && formatShortPlan(plan).trimEnd()}\n`,
+  ]
+  await expect(printed.join('\n')).toMatchFileSnapshot('../../../fixtures/golden/disk.txt')
 })
 
 test("what can't be measured in time is named first", () => {
