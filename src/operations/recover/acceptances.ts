@@ -25,19 +25,21 @@ const clusterIdPrefix = 'cluster-id:'
 /** Take over masters that have this other cluster id. */
 export const getClusterIdRisk = (id: string): string => clusterIdPrefix + id
 
+export const recoveryRisks: readonly string[] = [
+  emptyMachineAcceptFlagValue,
+  loseNewerDataRisk,
+  loseDamagedDataRisk,
+  loseNewerUsersRisk,
+  damagedBackupRisk,
+  endNewerTasksRisk,
+  oldMastersGoneRisk,
+  newMasterListRisk,
+  taskLossRisk,
+  ...applicationRiskNames,
+]
+
 export const isRecoveryRisk = (name: string): boolean =>
-  [
-    emptyMachineAcceptFlagValue,
-    loseNewerDataRisk,
-    loseDamagedDataRisk,
-    loseNewerUsersRisk,
-    damagedBackupRisk,
-    endNewerTasksRisk,
-    oldMastersGoneRisk,
-    newMasterListRisk,
-    taskLossRisk,
-    ...applicationRiskNames,
-  ].includes(name) || name.startsWith(clusterIdPrefix)
+  recoveryRisks.includes(name) || name.startsWith(clusterIdPrefix)
 
 /** Lets dcosctl log in to the empty masters and other cluster ids that the operator has accepted. */
 export function allowAcceptedMachines(ctx: ClusterContext, accepted: readonly AcceptedRisk[]): void {

@@ -21,7 +21,7 @@ const trustRisks = ['unsigned-backup', 'unknown-signer', 'bad-signature', 'plain
 
 export const isBackupTrustRisk = (name: string): boolean => trustRisks.includes(name)
 
-const acceptableRisks = [
+export const acceptableRisks = [
   ...trustRisks,
   unhealthyMasterAcceptFlagValue,
   unsavedIamAcceptFlagValue,
