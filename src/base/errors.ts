@@ -4,7 +4,7 @@ import { joinLines, withoutLineBreaks } from './line-breaks.ts'
 import { isSuggestion, type Suggestion, toSingleLineSuggestion, uniqueSuggestions } from './text/suggestion.ts'
 
 /**
- * The error codes and their exit statuses. A command's `--help` and runbooks/exit-codes.md print this table. `was` is
+ * The error codes and their exit statuses. A command's `--help` and the manual print this table. `was` is
  * the code's name in 0.1.0, which older programs still read from the JSON output.
  */
 export const exitCodes = {

@@ -14,6 +14,6 @@ export async function findVersionedBucketUndeleteHint(store: Store): Promise<Ver
   if (!(await store.staysAfterRemoval().catch(() => undefined))) return undefined
   return {
     says: 'Deleted backups may still be in the bucket, as old versions.',
-    next: 'if backups were deleted, undelete them: see runbooks/stores.md, "Undeleting backups"',
+    next: 'if backups were deleted, undelete them: see "Undeleting backups" in runbooks/manual/reference/stores.md',
   }
 }

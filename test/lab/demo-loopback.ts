@@ -109,7 +109,7 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
   })
 try {
   await tellStory()
-  log('Done. The servers are gone.\n\n  For your own ensemble:   runbooks/connection-string.md')
+  log('Done. The servers are gone.\n\n  For your own ensemble:   runbooks/manual/tasks/without-ssh.md')
   await end(0)
 } catch (error) {
   if (!isStopping) process.stderr.write(`\nThe demo stopped: ${errorMessage(error)}.\n`)

@@ -27,13 +27,13 @@ Mesos, Marathon and the rest are simulated.`,
 }
 
 const stories = {
-  dcos: { introduction, hosts: 0, tell: tellStory, command: 'bin/demo', page: 'getting-started' },
+  dcos: { introduction, hosts: 0, tell: tellStory, command: 'bin/demo', page: 'runbooks/manual/tutorials/dcos.md' },
   zookeeper: {
     introduction: ensembleIntroduction,
     hosts: 6,
     tell: tellEnsembleStory,
     command: 'bin/demo --zookeeper',
-    page: 'zookeeper',
+    page: 'runbooks/manual/tutorials/zookeeper.md',
   },
 }
 
@@ -76,7 +76,7 @@ async function demo({ light, zookeeper, keep, dir }: Options): Promise<number> {
     await lab?.down()
     return status
   }
-  log(`${afterwards(story.command)[keep ? 'kept' : 'gone']}\n  For your own cluster:   runbooks/${story.page}.md`)
+  log(`${afterwards(story.command)[keep ? 'kept' : 'gone']}\n  For your own cluster:   ${story.page}`)
   return 0
 }
 

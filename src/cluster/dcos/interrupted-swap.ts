@@ -9,4 +9,4 @@ export const startDcosServicesCommand = readScript(import.meta, 'scripts/start-s
  * The hint for a node that no run is repairing. A reboot does not help: at best it finishes the installation, and
  * starts nothing.
  */
-export const interruptedInstallSuggestion = suggest`see "An installation was interrupted" in runbooks/troubleshooting.md; if the upgrade that did it is only paused, continue it:  dcosctl run resume`
+export const interruptedInstallSuggestion = suggest`see "An installation was interrupted" in runbooks/manual/reference/by-hand.md; if the upgrade that did it is only paused, continue it:  dcosctl run resume`

@@ -1,34 +1,55 @@
 // @module-tag extended
-// Every terminal session in the manual, typed on one cluster from the first look to the upgrade. `npm run manual` updates the pages.
-import { appendFileSync, cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+// Every example in the manual, typed on a lab. `npm run manual` updates the pages.
+// A test needs only the tutorial before it: `npm run manual -- -t 'DC/OS.*(tutorial|upgrade)'`.
+// SHOW_OUTPUT=1 prints the whole outputs.
+import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { basename, dirname, join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { parse, stringify } from 'yaml'
+import { archivesUnavailable, ensureArchive } from '../../lab/archive/archive.ts'
+import { databasesMissing } from '../../lab/cockroach-program.ts'
+import { untilDatabasesServe } from '../../lab/databases.ts'
 import { until } from '../../lab/deadline.ts'
-import { type Lab, labUnavailable, labUp } from '../../lab/lab.ts'
-import { newestVersion, upgradeScriptPath } from '../../lab/services/upgrade-script-path.ts'
-import { commandsOf, withOutput } from '../../repo/manual/console.ts'
-import { page, pages, root } from '../../repo/manual/pages.ts'
+import { type Ensemble, startEnsemble } from '../../lab/ensemble/ensemble.ts'
+import type { LayoutOptions } from '../../lab/ensemble/layout.ts'
+import { type Lab, type LabOptions, labUnavailable, labUp } from '../../lab/lab.ts'
+import { writeTo } from '../../lab/load/load.ts'
+import { create } from '../../lab/load/writer.ts'
+import { commandsOf } from '../../repo/manual/console.ts'
+import { fenced, manualFolder, page } from '../../repo/manual/pages.ts'
 import { recording } from '../../repo/manual/picture.ts'
 import { notInstalled, unless } from '../../utils/needs.ts'
 import { setUpBootstrapHost } from '../helpers/bootstrap-host.ts'
-import { type Desk, deskOf, type Typed } from '../helpers/desk.ts'
-import { deleteApp } from '../helpers/lab-apps.ts'
-import { type Leaders, leadersOf, onNode } from '../helpers/lab-cluster.ts'
+import { cronHost, cronUnavailable } from '../helpers/cron-host.ts'
+import { type Desk, deskOf } from '../helpers/desk.ts'
+import { deleteApp, deleteJob, jobsNow, putApp } from '../helpers/lab-apps.ts'
+import { agentsOf, leadersOf, mastersOf, onNode, swapTakes } from '../helpers/lab-cluster.ts'
+import { type ExampleOptions, listUntypedExamples, recordOutput, typeExample } from '../helpers/manual-examples.ts'
 
-const why = notInstalled(['tmux']) ?? labUnavailable({ s3: false })
-const texts = new Map([...pages, page(recording)].map(({ path, text }) => [path, text]))
-const shown = new Map<string, number>()
-const nameOfBackup = /\d{4}-\d\d-\d\dT\d{6}Z-[0-9a-f]{4}/
+const missing =
+  notInstalled(['tmux']) ?? labUnavailable({ s3: false }) ?? cronUnavailable() ?? archivesUnavailable('3.8.6', '3.9.5')
+const suiteOptions = { timeout: 900_000, ...unless(missing) }
+const fingerprintPattern = /SHA256:[\w+/]{43}/
 
-describe('the terminal sessions in the manual', unless(why), () => {
+/** Short waits, and no limit for the disk that all hosts share with this machine. */
+const labSettings = {
+  checks: { limits: { 'disk-space': 0 } },
+  patience: {
+    cluster: { within: '60s', every: '1s', steady: '0s' },
+    master: { within: '2m', every: '1s', steady: '1s' },
+    agent: { within: '60s', every: '1s', steady: '0s' },
+  },
+}
+
+let lab: Lab
+let desk: Desk
+
+function useLab(options: LabOptions): void {
   let folder = ''
-  let lab: Lab
-  let desk: Desk
-
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'dcosctl-manual-'))
-    lab = await labUp({ dir: join(folder, 'lab'), masters: 3, agents: 3, s3: false })
+    lab = await labUp({ ...options, dir: join(folder, 'lab'), s3: false })
     desk = deskOf(lab)
   })
   afterAll(async () => {
@@ -36,34 +57,48 @@ describe('the terminal sessions in the manual', unless(why), () => {
     await lab?.down()
     rmSync(folder, { recursive: true, force: true })
   })
+}
 
-  const newest = () => readdirSync(join(desk.backups, 'lab')).findLast(name => nameOfBackup.test(name)) ?? ''
+const show = (pageName: string, words: string, options?: ExampleOptions) => typeExample(desk, pageName, words, options)
 
-  /** Types the page's next command. A backup's name in it stands for the newest one. */
-  async function next(path: string, exit = 0): Promise<Typed> {
-    const which = shown.get(path) ?? 0
-    shown.set(path, which + 1)
-    const line = commandsOf(texts.get(path) ?? '')[which]
-    if (line === undefined) throw new Error(`${path} has only ${which} sessions`)
-    const named = nameOfBackup.exec(line)?.[0]
-    const name = named === undefined ? '' : newest()
-    const typed = await desk.type(named === undefined ? line : line.replace(named, name), 280)
-    expect(typed, `${line}\n${typed.text.join('\n')}`).toMatchObject({ exit })
-    update(path, which, named === undefined ? typed.text : typed.text.map(text => text.replaceAll(name, named)))
-    return typed
-  }
-  const update = (path: string, which: number, printed: readonly string[]) =>
-    texts.set(path, withOutput(texts.get(path) ?? '', which, printed))
+async function showAll(pageName: string, ...examples: readonly string[]): Promise<void> {
+  for (const words of examples) await show(pageName, words)
+}
 
-  async function healthy(): Promise<void> {
-    await until('dcosctl check exits 0', 120, async () => (await desk.type('dcosctl check')).exit === 0, 500)
-  }
+/** Types a command that no page shows. */
+async function type(line: string): Promise<string> {
+  const { exit, text } = await desk.type(line)
+  expect(exit, text.join('\n')).toBe(0)
+  return text.join('\n')
+}
+
+/** Replaces keys of the cluster file; undefined removes one. */
+function configure(settings: object): void {
+  const file = join(desk.home, 'dcosctl.yaml')
+  writeFileSync(file, stringify({ ...parse(readFileSync(file, 'utf8')), ...settings }))
+}
+
+const readSettingsOn = (pageName: string): object =>
+  parse(fenced(page(`${manualFolder}/${pageName}.md`), 'yaml')[0] ?? '')
+const confirm = (question: string) => /^Type `(.+)` to continue:$/.exec(question)?.[1]
+const untilHealthy = () =>
+  until('dcosctl check exits 0', 120, async () => (await desk.type('dcosctl check')).exit === 0, 500)
+
+const untilAgentsAreRegistered = () =>
+  until('all agents are registered', 90, async () => {
+    const answer = await onNode(lab, 'm1', 'curl -sL http://10.77.0.11:5050/slaves || true')
+    return answer.match(/"active":true/g)?.length === agentsOf(lab).length
+  })
+
+describe('DC/OS', suiteOptions, () => {
+  useLab({ masters: 3, agents: 2 })
 
   /** Restarts services until the same masters lead as on the pages. */
-  async function leadingAre(wanted: Leaders): Promise<void> {
+  async function electUsualLeaders(): Promise<void> {
+    const wanted = { zookeeper: 'm2', mesos: 'm2', marathon: 'm3' }
     const units = { zookeeper: 'dcos-exhibitor', mesos: 'dcos-mesos-master', marathon: 'dcos-marathon' }
     await until(`these lead: ${JSON.stringify(wanted)}`, 240, async () => {
-      await healthy()
+      await untilHealthy()
       const leaders = await leadersOf(lab)
       const other = (['zookeeper', 'mesos', 'marathon'] as const).find(each => leaders[each] !== wanted[each])
       if (other === undefined) return true
@@ -73,88 +108,227 @@ describe('the terminal sessions in the manual', unless(why), () => {
     })
   }
 
-  const settings = (bootstrapUrl: string) => `
-store: { directory: /srv/backups }
-encryption: none
-retention: { keep: { last: 1 } }
-upgrade:
-  scriptUrl: ${bootstrapUrl}${upgradeScriptPath('2.1.1', newestVersion)}
-  agents: { atMost: 2, soak: 1s }
-patience:
-  cluster: { within: 60s, every: 1s, steady: 0s }
-  master: { within: 20s, every: 1s, steady: 1s }
-  agent: { within: 60s, every: 1s, steady: 0s }
-`
-
-  test('a cluster file, and a first look', async () => {
-    await until('all agents are registered', 60, async () => {
-      const answer = await onNode(lab, 'm1', 'curl -sL http://10.77.0.11:5050/slaves || true')
-      return answer.split('"active":true').length === 4
-    })
-    await next('runbooks/getting-started.md')
-    appendFileSync(join(desk.home, 'dcosctl.yaml'), settings(lab.description.bootstrapUrl))
-    await leadingAre({ zookeeper: 'm2', mesos: 'm2', marathon: 'm3' })
-    await next('runbooks/getting-started.md')
+  beforeAll(async () => {
+    swapTakes(lab, 1, [...mastersOf(lab), ...agentsOf(lab)])
+    await untilAgentsAreRegistered()
   })
 
-  test('a backup', async () => {
-    await next('runbooks/backup.md')
-    await next('runbooks/backup.md')
-    await next('runbooks/verify.md')
-    await next('runbooks/verify.md')
-    await next('runbooks/schedule.md')
-  })
-
-  test('files of a backup', async () => {
-    cpSync(join(desk.backups, 'lab', newest()), desk.home, { recursive: true })
-    await next('runbooks/inspect.md')
-    await next('runbooks/inspect.md')
-  })
-
-  test('a lost app', async () => {
+  test('the tutorial', async () => {
+    await show('tutorials/dcos', 'init')
+    configure(labSettings)
+    await electUsualLeaders()
+    await showAll('tutorials/dcos', 'check', 'backup', 'verify')
     await deleteApp(lab, '/shop/web')
-    await next('runbooks/compare.md')
-    await next('runbooks/restore.md')
-    await next('runbooks/restore.md')
+    await show('tutorials/dcos', 'diff')
+    await show('tutorials/dcos', 'restore', { answer: confirm })
+  })
+
+  test('a first look', async () => {
+    await showAll('concepts', '--plan', 'run list')
+    await show('tasks/connect', 'init')
+    await showAll('tasks/check', 'status', 'quorum', 'prometheus', '--explain')
+    await show('tasks/frameworks', 'list')
+    await show('emergencies/broken-node', 'replicated-log')
+    await show('emergencies/lost-data', 'replicated-log')
+  })
+
+  test('backups', async () => {
+    await showAll('tasks/backup', 'backup', 'list', 'show')
+    await showAll('tasks/verify', 'stored', '--open', '--drill-on')
+    await showAll('tasks/look-inside', 'extract', 'inspect replicated-log')
+    await type('dcosctl backup')
+    configure(readSettingsOn('tasks/prune'))
+    await showAll('tasks/prune', '--plan', 'prune')
+    mkdirSync(join(desk.backups, '../offsite'))
+    configure(readSettingsOn('tasks/second-store'))
+    onTestFinished(() => configure({ copies: undefined }))
+    await showAll('tasks/second-store', 'copy', 'list', 'verify')
+  })
+
+  test('a schedule', async () => {
+    // `schedule show` looks for a running daemon. This one has another /etc/cron.d, so it starts no backup.
+    const cron = await cronHost(lab, 1)
+    onTestFinished(() => cron.end())
+    mkdirSync(join(desk.home, '.cron.d'))
+    writeFileSync(join(desk.home, '.passwd'), 'root:x:0:0:root:/home/ops:/bin/sh\n')
+    // The desk's user is root already, and its mounts are its own.
+    const adapt = (command: string) =>
+      `mount --bind .cron.d /etc/cron.d && mount --bind .passwd /etc/passwd && ${command.replace(/^sudo /, '')}`
+    for (const words of ['--cron', 'show', 'remove']) await show('tasks/schedule', words, { adapt })
+  })
+
+  test('a damaged backup', async () => {
+    const newest = readdirSync(join(desk.backups, 'lab')).findLast(name => /^\d/.test(name)) ?? ''
+    const file = join(desk.backups, 'lab', newest, 'marathon/groups.json.zst.age')
+    writeFileSync(file, readFileSync(file).subarray(0, -1))
+    await show('emergencies/lost-backups', 'verify', { exit: 3 })
+    await show('emergencies/lost-backups', 'restore', { exit: 10 })
+    await type('dcosctl backup')
+    await type(`dcosctl backup remove ${newest} --reason damaged --confirm lab`)
+  })
+
+  test('apps and jobs', async () => {
+    await deleteApp(lab, '/shop/web')
+    await showAll('tasks/restore-apps', '--plan', '--confirm')
+    await putApp(lab, '/shop/web', { cmd: 'sleep 86400' })
+    await show('tasks/restore-apps', 'overwrite')
+    const [job = ''] = (await jobsNow(lab)).keys()
+    await deleteJob(lab, job)
+    await show('tasks/restore-apps', 'metronome')
+
+    await show('tasks/apps', 'export')
+    await show('tasks/apps', 'lint', { exit: 3 })
+    await type(`find apps -name '*web*' -type f -exec sed -i '/instances/s/3/4/' {} +`)
+    await showAll('tasks/apps', 'diff', 'apply')
+  })
+
+  test('nodes and disks', async () => {
+    // Wherever the tasks have started, this moves them all to a1.
+    await type('dcosctl node drain a2 --reason test --confirm lab && dcosctl node activate a2 --confirm lab')
+    await showAll('tasks/nodes', 'list', 'exec', 'restart', '--plan', 'drain', 'activate')
+    await show('emergencies/broken-node', 'reinstall')
+    await lab.fault('leftovers', 'a2')
+    await showAll('tasks/disk', 'disk', '--plan', '--confirm')
+    // The fault's Docker knows too few commands to pass the checks of an upgrade.
+    await onNode(lab, 'a2', 'rm "$(command -v docker)"')
   })
 
   test('a master without ZooKeeper', async () => {
     await onNode(lab, 'm1', 'systemctl stop dcos-exhibitor')
-    await next('runbooks/health-checks.md', 3)
+    await show('emergencies/unhealthy', 'status')
     await onNode(lab, 'm1', 'systemctl start dcos-exhibitor')
-    await healthy()
-    await next('runbooks/health-checks.md')
+    await electUsualLeaders()
+    await onNode(lab, 'm1', 'echo 10.77.0.99 registry >>/etc/hosts')
+    await showAll('emergencies/unhealthy', 'check', 'diff')
   })
 
-  test('the plan of a bundle', async () => {
-    const file = join(desk.home, 'dcosctl.yaml')
-    const before = readFileSync(file)
-    appendFileSync(file, `bootstrap: ${JSON.stringify(await setUpBootstrapHost(lab))}\n`)
-    await next('runbooks/upgrade.md')
-    writeFileSync(file, before)
+  test('a lost control host', async () => {
+    const [signer = ''] = fingerprintPattern.exec(await type('dcosctl backup show')) ?? []
+    const newDesk = deskOf(lab, 'new-desk', dirname(desk.backups))
+    onTestFinished(() => newDesk.close())
+    copyFileSync(join(desk.home, 'age.key'), join(newDesk.home, 'age.key'))
+    const adapt = (command: string) => command.replace('SHA256:…', signer)
+    for (const words of ['init', 'check', 'backup'])
+      await typeExample(newDesk, 'emergencies/lost-control-host', words, { adapt })
   })
 
   test('an upgrade that pauses', async () => {
-    await next('runbooks/upgrade.md')
+    configure({ bootstrap: await setUpBootstrapHost(lab) })
+    await show('tasks/prepare-upgrade', '--plan')
+    const { text } = await show('tasks/prepare-upgrade', '--confirm')
+    const [scriptUrl] = /http\S+dcos_node_upgrade\.sh/.exec(text.join('\n')) ?? []
+    const { patience } = labSettings
+    configure({
+      upgrade: { scriptUrl, agents: { soak: '1s' } },
+      patience: { ...patience, master: { ...patience.master, within: '20s' } },
+    })
+    onTestFinished(() => configure(labSettings))
+    await showAll('tasks/prepare-upgrade', '--rehearse', '--before')
+
+    await show('tasks/upgrade-dcos', '--plan')
     await lab.fault('registrar-does-not-recover', 'm1')
-    const paused = await next('runbooks/upgrade.md', 20)
-    await next('runbooks/troubleshooting.md')
+    recordOutput(recording, 0, (await show('tasks/upgrade-dcos', '--confirm', { exit: 20 })).screen)
+    await show('emergencies/paused-run', 'run show')
+    await show('emergencies/paused-run', 'restart', { exit: 11 })
     await lab.fault('registrar-does-not-recover', 'm1', 'off')
-    const resumed = await next('runbooks/upgrade.md')
-    update(recording, 0, paused.screen)
-    update(recording, 1, resumed.screen)
+    recordOutput(recording, 1, (await show('tasks/upgrade-dcos', 'resume')).screen)
+    await show('tasks/upgrade-dcos', 'report')
+  })
+})
+
+// A recovery needs a real etcd and CockroachDB, which would slow down all other examples.
+describe('a disaster', { ...suiteOptions, ...unless(missing ?? databasesMissing()) }, () => {
+  useLab({ masters: 3, agents: 1, databases: true })
+
+  test('lost masters', async () => {
+    swapTakes(lab, 1, mastersOf(lab))
+    await untilDatabasesServe(lab)
+    await untilAgentsAreRegistered()
+    await type(commandsOf(page(`${manualFolder}/tutorials/dcos.md`).text)[0] ?? '')
+    configure(labSettings)
+    await untilHealthy()
+    await type('dcosctl backup')
+    await Promise.all(mastersOf(lab).map(master => lab.fault('power-cut', master)))
+    const fingerprints: string[] = []
+    for (const master of mastersOf(lab)) {
+      await lab.fault('power-cut', master, 'off')
+      await lab.fault('wipe', master)
+      const key = await onNode(lab, master, 'ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub')
+      fingerprints.push(fingerprintPattern.exec(key)?.[0] ?? '')
+    }
+    const answer = (question: string) => (question.endsWith('fingerprint:') ? fingerprints.shift() : confirm(question))
+    await show('emergencies/lost-masters', 'recover', { answer })
+    await show('emergencies/lost-masters', 'check')
+  })
+})
+
+describe('an ensemble', suiteOptions, () => {
+  useLab({ hosts: 6 })
+  const layout: LayoutOptions = {
+    version: '3.8.6',
+    archive: 'link',
+    start: 'unit',
+    settings: ['admin.enableServer=false', 'autopurge.purgeInterval=1'],
+  }
+  const zkCli = (command: string) => onNode(lab, 'zk1', `zkcli ${command}`, 60)
+  let ensemble: Ensemble
+
+  /** Restarts the leader until it is the one on the pages. */
+  const electUsualLeader = () =>
+    until('zk3 leads', 120, async () => {
+      await ensemble.untilServing()
+      for (const name of ['zk1', 'zk2'])
+        if ((await ensemble.modeOf(name)) === 'leader') {
+          await ensemble.stop([name])
+          await ensemble.start([name])
+          return false
+        }
+      return true
+    })
+
+  test('the tutorial', async () => {
+    ensemble = await startEnsemble(lab, ['zk1', 'zk2', 'zk3'], layout)
+    await electUsualLeader()
+    const collections = ['books', 'films'].map(name => create(`/solr/collections/${name}`, `{"configName":"${name}"}`))
+    await writeTo(ensemble, create('/solr'), create('/solr/collections'), ...collections)
+    await show('tutorials/zookeeper', 'init')
+    configure(labSettings)
+    await showAll('tutorials/zookeeper', 'check', 'backup', 'verify')
+    await zkCli('deleteall /solr/collections')
+    await show('tutorials/zookeeper', 'diff')
+    await show('tutorials/zookeeper', 'restore', { answer: confirm })
   })
 
-  test('old backups, and a damaged one', async () => {
-    await next('runbooks/prune.md')
-    const damaged = join(desk.backups, 'lab', newest(), 'marathon/groups.json.zst')
-    writeFileSync(damaged, readFileSync(damaged).subarray(1))
-    await next('runbooks/verify.md', 3)
+  test('znodes', async () => {
+    await zkCli('deleteall /solr/collections')
+    await showAll('tasks/restore-znodes', '--plan', '--confirm')
+    await zkCli('set /solr/collections/books {}')
+    await showAll('tasks/look-inside', 'inspect zookeeper', '/books', '--log', 'diff')
+    await showAll('tasks/restore-znodes', 'overwrite', '--into')
   })
 
-  test.each([...texts.keys()])('%s shows what dcosctl prints today', async path => {
-    const text = texts.get(path) ?? ''
-    if (path !== recording) expect(shown.get(path) ?? 0).toBe(commandsOf(text).length)
-    await expect(text).toMatchFileSnapshot(join(root, path))
+  test('lost data', async () => {
+    await show('emergencies/broken-node', 'zk1')
+    await showAll('emergencies/lost-data', 'list', '--only zookeeper', '--confirm')
   })
+
+  test('a new version', async () => {
+    const { file, sha512 } = ensureArchive('3.9.5')
+    copyFileSync(file, join(desk.home, basename(file)))
+    writeFileSync(join(desk.home, `${basename(file)}.sha512`), `${sha512}  ${basename(file)}\n`)
+    await electUsualLeader()
+    await showAll('tasks/upgrade-zookeeper', '--plan', '--confirm')
+    await electUsualLeader()
+    await showAll('tasks/upgrade-zookeeper', 'status', 'rollback')
+  })
+
+  test('new servers', async () => {
+    await ensemble.stop()
+    await startEnsemble(lab, ['zk4', 'zk5', 'zk6'], layout)
+    await showAll('emergencies/lost-masters', 'init', 'restore')
+  })
+})
+
+test('no example was left out', unless(missing ?? databasesMissing()), () => {
+  expect(listUntypedExamples()).toEqual([])
 })

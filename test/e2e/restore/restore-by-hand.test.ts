@@ -16,7 +16,7 @@ import { mastersOf, onNode } from '../helpers/lab-cluster.ts'
 import { type Operator, operatorOf, untilWell } from '../helpers/operator.ts'
 
 const why = labUnavailable({ s3: false })
-const [opening = '', , verifying = '', restoring = ''] = fenced(page('runbooks/without-dcosctl.md'), 'sh')
+const [opening = '', , verifying = '', restoring = ''] = fenced(page('runbooks/manual/reference/by-hand.md'), 'sh')
 
 const znode = z.object({
   path: z.string(),

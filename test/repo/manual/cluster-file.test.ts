@@ -6,7 +6,7 @@ import { parseClusterFile } from '../../../src/cluster/config/load.ts'
 import { type ClusterFile, clusterFileSchema } from '../../../src/cluster/config/schema.ts'
 import { fenced, page } from './pages.ts'
 
-const [printed = ''] = fenced(page('runbooks/cluster-file.md'), 'yaml')
+const [printed = ''] = fenced(page('runbooks/manual/reference/cluster-file.md'), 'yaml')
 // The manual prints no valid key: whoever copied it could not open their backups.
 const example = printed.replace(/age1-\S+/, await identityToRecipient(await generateIdentity()))
 

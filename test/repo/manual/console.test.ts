@@ -1,6 +1,6 @@
 // Sessions in the manual are brought up to date without touching what is still true.
 import { expect, test } from 'vitest'
-import { commandsOf, withOutput } from './console.ts'
+import { commandsOf, withFreshOutput, withOutput } from './console.ts'
 
 const page = (...output: readonly string[]) =>
   ['# Backups', '```console', '$ dcosctl backup list', ...output, '```', 'Text.', ''].join('\n')
@@ -20,6 +20,15 @@ test('only the session that was asked for changes', () => {
 test('another time, size or name of a run is no change', () => {
   const before = page('2026-12-17T082604Z-099a  8 min  15.2 KiB  stored')
   expect(withOutput(before, 0, ['2027-01-01T000000Z-ffff  2 h   9 B       stored'])).toBe(before)
+})
+
+test('a new recording takes the new times, and leaves out the same lines', () => {
+  expect(withFreshOutput(page('It took 8 min', '…'), 0, ['It took 2 h', 'x'])).toBe(page('It took 2 h', '…'))
+})
+
+test('nor is a line break that such a value has moved', () => {
+  const before = page('It is 47', 's old.')
+  expect(withOutput(before, 0, ['It is 9 s', 'old.'])).toBe(before)
 })
 
 test('a changed word is a change', () => {

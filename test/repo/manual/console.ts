@@ -9,20 +9,32 @@ export const commandsOf = (text: string): readonly string[] => sessionsOf(text).
  * The page with today's output of one of its sessions. Lines that differ only in times, sizes and the like stay as they were.
  * @param which its place among the page's sessions, from 0
  */
-export function withOutput(text: string, which: number, printed: readonly string[]): string {
+export const withOutput = (text: string, which: number, printed: readonly string[]): string =>
+  replaceOutput(text, which, before => {
+    const lines = excerpt(before, printed)
+    // A longer time or size can move a word to the next line.
+    if (isSame(before.join('\n'), lines.join('\n'))) return before
+    return lines.map(line => before.find(old => isSame(old, line)) ?? line)
+  })
+
+/** Like `withOutput`, but takes today's times and names too, so that the sessions of a page agree with each other. */
+export const withFreshOutput = (text: string, which: number, printed: readonly string[]): string =>
+  replaceOutput(text, which, before => excerpt(before, printed))
+
+function replaceOutput(text: string, which: number, update: (before: readonly string[]) => readonly string[]): string {
   const session = sessionsOf(text)[which]
   if (!session) throw new Error(`the page has no session ${which}`)
   const { start, end, output } = session
   return (
     text.slice(0, start) +
-    updated(output, printed)
+    update(output)
       .map(line => `${line}\n`)
       .join('') +
     text.slice(end)
   )
 }
 
-function sessionsOf(text: string) {
+export function sessionsOf(text: string) {
   return [...text.matchAll(/^```console\n\$ (.*)\n((?:(?!```).*\n)*)```$/gm)].map(
     ({ index, 1: command = '', 2: output = '' }) => {
       const start = index + opening.length + `$ ${command}\n`.length
@@ -31,10 +43,10 @@ function sessionsOf(text: string) {
   )
 }
 
-function updated(before: readonly string[], printed: readonly string[]): readonly string[] {
+/** What was printed, without the lines that the page has left out before. */
+function excerpt(before: readonly string[], printed: readonly string[]): readonly string[] {
   const [first = [], ...others] = splitAtOmissions(before)
-  const keep = (lines: readonly string[]) => lines.map(line => before.find(old => isSame(old, line)) ?? line)
-  if (others.length === 0) return keep(printed)
+  if (others.length === 0) return printed
   let from = first.length
   const found = others.map((part, index) => {
     if (part.length === 0) return []
@@ -42,7 +54,7 @@ function updated(before: readonly string[], printed: readonly string[]): readonl
     from = start + part.length
     return printed.slice(start, index === others.length - 1 ? undefined : from)
   })
-  return [...keep(printed.slice(0, first.length)), ...found.flatMap(lines => ['…', ...keep(lines)])]
+  return [...printed.slice(0, first.length), ...found.flatMap(lines => ['…', ...lines])]
 }
 
 /** At least one part; the first and the last are empty where the session begins or ends with an omission. */
@@ -76,18 +88,21 @@ const varying: readonly (readonly [RegExp, string])[] = [
   [/\u001b\[[\d;]*m/g, ''],
   [/\d{4}-\d\d-\d\dT\d{6}Z-[0-9a-f]{4}/g, 'RUN'],
   [/\d{4}-\d\d-\d\dT[\d:.]+Z/g, 'TIME'],
-  [/\d{4}-(\d\d-\d\d|W\d\d)/g, 'DAY'],
+  [/(\b(Mon|Tue|Wed|Thu|Fri|Sat|Sun) )?\b\d{4}-(\d\d(-\d\d)?|W\d\d)\b/g, 'DAY'],
   [/\b\d\d:\d\d(:\d\d)?\b/g, 'TIME'],
   [/\b0x[0-9a-f]+/g, 'ZXID'],
   [/\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b/g, 'UUID'],
   [/\b[0-9a-f]{32,}\b/g, 'DIGEST'],
   [/SHA256:[\w+/]{43}/g, 'FINGERPRINT'],
   [/\bssh-ed25519 [\w+/=]+/g, 'KEY'],
+  [/\bage1\w{58}/g, 'KEY'],
+  [/\bconfig-([\d.]+)-[0-9a-f]{8}/g, 'config-$1'],
   [/\bpositions \d+ to \d+/g, 'POSITIONS'],
-  [/\b\d+ (ms|s|min|h|d)\b( \d+ (s|min|h)\b)?/g, 'DURATION'],
-  [/\b[\d.]+ [KMG]?i?B\b/g, 'SIZE'],
+  [/\b\d+\s+(ms|s|min|h|d)\b(\s+\d+\s+(s|min|h)\b)?/g, 'DURATION'],
+  [/\b[\d.]+\s+[KMG]?i?B\b/g, 'SIZE'],
+  [/\b\d+% +SIZE/g, 'SHARE SIZE'],
   [/\bsnapshot\.[0-9a-f]+/g, 'SNAPSHOT'],
-  [/^ *\d+ +SIZE/g, 'N SIZE'],
+  [/^ *\d+ +SIZE/gm, 'N SIZE'],
   [/\b\d+ (znodes|transactions|sessions|ephemeral|compared|bytes)\b/g, 'N $1'],
   [/\s+/g, ' '],
 ]

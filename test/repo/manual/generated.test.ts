@@ -1,121 +1,22 @@
-// Two pages of the manual are made from the checks and rules themselves; `npx vitest run test/repo/manual/generated.test.ts -u` writes them.
+// These pages of the reference are made from the code; `npm run manual:reference` writes them.
 import { join } from 'node:path'
+import { Config } from '@oclif/core'
 import { expect, test } from 'vitest'
-import { dcosHealthChecks } from '../../../src/health/checks/index.ts'
-import { validationAndRiskLintRules } from '../../../src/operations/apps/lint/rules/index.ts'
-import { root } from './pages.ts'
+import { manualFolder, root } from './pages.ts'
+import { formatAcceptancesPage } from './reference/acceptances.ts'
+import { formatCommandsPage } from './reference/commands.ts'
+import { formatChecksPage, formatExitCodesPage, formatLintRulesPage } from './reference/lists.ts'
+import { formatSettingsPage } from './reference/settings.ts'
 
-const inTable = (text: string): string => text.replaceAll('|', '\\|')
-
-const checklist = [
-  '# The production checklist',
-  '',
-  '```',
-  'dcosctl check --all              # goes through this list',
-  'dcosctl check --explain CHECK    # prints one entry of it',
-  '```',
-  '',
-  'dcosctl looks at the hosts over SSH: at all masters and, in a large cluster, at 50 of the agents. You can set your own limits in the',
-  '[cluster file](cluster-file.md), under `checks.limits`.',
-  ...dcosHealthChecks.flatMap(({ id, title, severity, why, source, limit, isBasic, onRequest }) => [
-    '',
-    `## ${title}`,
-    '',
-    why,
-    '',
-    `\`${id}\`, ${severity}${isBasic ? ', also checked without `--all`' : ''}${onRequest ? ', not part of `--all`' : ''}${limit ? `. Limit: ${limit.usual} ${limit.unit}` : ''}. Source: ${source}`,
-  ]),
-  '',
-].join('\n')
-
-const lintRules = [
-  '# App definitions',
-  '',
-  '```',
-  'dcosctl apps lint apps/           # finds mistakes and risks in Marathon apps, pods and groups, in JSON or YAML',
-  'dcosctl apps lint apps/ --live    # also checks whether they fit the agents of the cluster, before you deploy them',
-  'dcosctl apps lint --live          # checks all running apps',
-  '```',
-  '',
-  'The command fails if it finds a warning or an error; `--fail-on` changes that. `--fix` corrects what can be corrected without changing how the',
-  'apps run. `--format sarif` is for tools that show findings beside the code.',
-  '',
-  'To allow something, write a file `apps-lint.yaml` next to the definitions or in a folder above them, up to the one that you name. Every exception',
-  'needs a reason:',
-  '',
-  '```yaml',
-  'exceptions:',
-  '  - { rule: single-instance, app: /cron, reason: it must not run twice }',
-  '```',
-  '',
-  'For running apps, name the file: `dcosctl apps lint --live --exceptions apps/apps-lint.yaml`.',
-  '',
-  '## In git',
-  '',
-  '```',
-  'dcosctl apps export apps/           # a file for each app, without defaults',
-  'dcosctl apps diff live apps/        # does the cluster run what is in git?',
-  'dcosctl apps apply apps/ --plan     # what would change?',
-  'dcosctl apps apply apps/',
-  '```',
-  '',
-  'Apps are deployed one at a time, dependencies first. If a deployment does not end in time, Marathon rolls it back.',
-  'Definitions can hold secrets: check them before you commit. dcosctl refuses links that lead out of the folder, because somebody else may have committed',
-  'them. Name the file itself.',
-  '',
-  '`export --group /shop` writes only the apps of one group. `apply --prune /shop` also deletes apps of that group that no file has.',
-  'It refuses to run while a file is empty, as after a failed template step.',
-  '',
-  'Files are JSON or YAML, in UTF-8 or in UTF-16 with a byte-order mark. Any other encoding is refused with file and line.',
-  '',
-  '| one file can have | JSON | YAML |',
-  '|---|---|---|',
-  '| size | 64 MiB | 2 MiB |',
-  '| contents | 5 million values, 1 million of them objects and lists | 100,000 documents, about 200,000 lines |',
-  '',
-  '## Without interruption',
-  '',
-  'By default, Marathon replaces instances as the `upgradeStrategy` of the app says, even if they have open connections. For apps behind',
-  'Marathon-LB there are two other ways:',
-  '',
-  '```',
-  'dcosctl apps apply web.json --strategy blue-green',
-  'dcosctl apps apply web.json --strategy canary --canary 10%',
-  '```',
-  '',
-  '1. The new version of `/shop/web` starts beside the old one, as `/shop/web-next`. Marathon-LB gives each healthy new instance the traffic of an old one.',
-  '2. A canary stops here, with as many new instances as you chose. The run pauses, and keeps the lock on the cluster, until you decide with one of the commands that it prints.',
-  '3. The old version is stopped as soon as no Marathon-LB has connections to it.',
-  '4. The new version starts as `/shop/web` and takes the traffic back. `/shop/web-next` is deleted.',
-  '',
-  'The app keeps its id, unlike with `zdd.py`, so your files still match. In return, each instance starts twice, and the agents need room for both versions.',
-  'Between steps 3 and 4 `/shop/web` has no instances. Clients that find the app through Mesos-DNS instead of Marathon-LB need `--strategy rolling`.',
-  '',
-  'The app needs a health check, the label `HAPROXY_GROUP`, and a label `HAPROXY_DEPLOYMENT_GROUP` that no other app has, such as `shop-web`. Add that and',
-  'deploy once with `--strategy rolling`. Apps with fixed ports on the agent, persistent volumes or addresses of their own are refused, and so are pods.',
-  'Marathon-LB has to be 1.12 or newer.',
-  '',
-  'After each change, the old HAProxy process keeps running until its last connection ends, also for other apps. If that takes longer than',
-  '`patience.agent.within`, the run pauses, and you can override the check.',
-  '',
-  'To go back, from a canary or from any other point before the end:',
-  '',
-  '```',
-  "dcosctl run abandon --reason 'too many errors'",
-  'dcosctl apps rollback /shop/web',
-  '```',
-  '',
-  '## Rules',
-  '',
-  '| rule | severity | why |',
-  '|---|---|---|',
-  ...validationAndRiskLintRules.map(({ id, severity, why }) => `| \`${id}\` | ${severity} | ${inTable(why)} |`),
-  '',
-].join('\n')
+const config = await Config.load({ root })
 
 test.each([
-  ['runbooks/checklist.md', checklist],
-  ['runbooks/apps.md', lintRules],
-])('%s says what the program does', async (path, text) => {
-  await expect(text).toMatchFileSnapshot(join(root, path))
+  ['commands', formatCommandsPage],
+  ['settings', formatSettingsPage],
+  ['checks', formatChecksPage],
+  ['acceptances', formatAcceptancesPage],
+  ['exit-codes', formatExitCodesPage],
+  ['lint-rules', formatLintRulesPage],
+])('the page %s says what the program does', async (name, format) => {
+  await expect(await format(config)).toMatchFileSnapshot(join(root, manualFolder, `reference/${name}.md`))
 })

@@ -1,10 +1,9 @@
-// Keeps the README and the manual true: commands, flags, exit codes, files and links.
+// Keeps the README and the manual true: commands, flags and files.
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { Config, Parser } from '@oclif/core'
 import { describe, expect, test } from 'vitest'
-import { exitCodes } from '../../../src/base/errors.ts'
-import { anchorsOf, codeSpans, commandLines, linksOf, page, pages, root } from './pages.ts'
+import { codeSpans, commandLines, linksOf, manualFolder, page, pages, root } from './pages.ts'
 
 const config = await Config.load({ root })
 
@@ -40,16 +39,11 @@ describe.each(pages.map(each => [each.path, each] as const))('%s', (_, each) => 
     const named = codeSpans(each).filter(code => /^(bin|commands|runbooks|src|test)\/[\w./-]+$/.test(code))
     expect(named.filter(path => !existsSync(join(root, path)))).toEqual([])
   })
-
-  test('its links lead somewhere', () => {
-    const isBroken = ({ path, anchor }: { path: string; anchor: string | undefined }) =>
-      !existsSync(join(root, path)) || (anchor !== undefined && !anchorsOf(page(path)).includes(anchor))
-    expect(linksOf(each).filter(isBroken)).toEqual([])
-  })
 })
 
 test('every command is shown on some page', () => {
-  const shown = new Set(pages.flatMap(commandLines).map(words => commandOf(words)?.command.id))
+  const written = pages.filter(({ path }) => !path.endsWith('reference/commands.md'))
+  const shown = new Set(written.flatMap(commandLines).map(words => commandOf(words)?.command.id))
   expect(config.commandIDs.filter(id => !shown.has(id))).toEqual([])
 })
 
@@ -60,7 +54,7 @@ test('every flag is explained on some page', () => {
 })
 
 test('the index of the manual links to every page', () => {
-  const linked = linksOf(page('runbooks/README.md')).map(({ path }) => path)
+  const linked = linksOf(page(`${manualFolder}/README.md`)).flatMap(({ path, anchor }) => (anchor ? [] : path))
   const manual = pages
     .map(({ path }) => path)
     .filter(path => path.startsWith('runbooks/') && !path.endsWith('README.md'))
@@ -72,17 +66,4 @@ test('the README fits on one page and names the two commands', () => {
   expect(text.split('\n').length).toBeLessThanOrEqual(150)
   expect(text).toMatch(/^bin\/demo /m)
   expect(text).toMatch(/^bin\/test /m)
-})
-
-test('the table of exit codes is the one in the code', () => {
-  const rows = page('runbooks/exit-codes.md')
-    .text.split('\n')
-    .flatMap(line => {
-      const [, exit, name, means] = /^\| (\d+) \| (\w*) \| (.*) \|$/.exec(line) ?? []
-      return exit === undefined ? [] : [{ exit: Number(exit), name, means }]
-    })
-  expect(rows).toEqual([
-    { exit: 0, name: '', means: 'done, or nothing to do' },
-    ...Object.entries(exitCodes).map(([name, { exit, means }]) => ({ exit, name, means })),
-  ])
 })

@@ -14,14 +14,17 @@ export function page(path: string): Page {
   return { path, text: readFileSync(join(root, path), 'utf8') }
 }
 
+export const manualFolder = 'runbooks/manual'
+
+/** The files below a folder that have this ending, from the project's root. */
+export const listFiles = (folder: string, ending: string): readonly string[] =>
+  readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
+    .filter(name => name.endsWith(ending))
+    .map(name => `${folder}/${name}`)
+    .toSorted()
+
 /** The README, CONTRIBUTING and every page of the manual. */
-export const pages: readonly Page[] = [
-  'README.md',
-  'CONTRIBUTING.md',
-  ...readdirSync(join(root, 'runbooks'))
-    .filter(name => name.endsWith('.md'))
-    .map(name => `runbooks/${name}`),
-].map(page)
+export const pages: readonly Page[] = ['README.md', 'CONTRIBUTING.md', ...listFiles(manualFolder, '.md')].map(page)
 
 /** The fenced blocks in this language. */
 export function fenced({ text }: Page, language: string): readonly string[] {
@@ -30,7 +33,7 @@ export function fenced({ text }: Page, language: string): readonly string[] {
   )
 }
 
-const withoutBlocks = ({ text }: Page): string => text.replaceAll(/^```.*?^```$/gms, '')
+export const withoutBlocks = ({ text }: Page): string => text.replaceAll(/^```.*?^```$/gms, '')
 
 /** Everything in backticks outside fenced blocks. */
 export function codeSpans(from: Page): readonly string[] {

@@ -10,6 +10,7 @@ import { promisify } from 'node:util'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { Secret } from '../../../src/base/secret.ts'
 import { createS3Store } from '../../../src/store/s3.ts'
+import { listFiles, manualFolder } from '../../repo/manual/pages.ts'
 import { startS3Double } from '../../utils/s3-double/s3-double.ts'
 import { fixture, truth } from '../formats/zookeeper/fixtures.ts'
 import { backup, cluster, writeSample } from '../store/sample-backup.ts'
@@ -43,6 +44,12 @@ test('it holds what was built and what people read, nothing of the development',
   const top = new Set(packed.map(path => path.split('/')[0]))
   expect([...top].toSorted()).toEqual(['CHANGELOG.md', 'LICENSE', 'README.md', 'dist', 'package.json', 'runbooks'])
   expect(packed.filter(path => /\.(ts|map)$/.test(path))).toEqual([])
+})
+
+test('it holds the whole manual', () => {
+  expect(packed).toEqual(
+    expect.arrayContaining([...listFiles(manualFolder, '.md'), ...listFiles(manualFolder, '.svg')]),
+  )
 })
 
 test('it takes less than 60 MB', async () => {

@@ -44,7 +44,7 @@ export interface ReinstallFlags extends Pick<AcceptRiskFlagValues, 'accept' | 'r
   readonly identity?: string | undefined
 }
 
-const manualReinstallSuggestion = 'see "Reinstalling by hand" in runbooks/nodes.md'
+const manualReinstallSuggestion = 'see "Reinstalling by hand" in runbooks/manual/reference/by-hand.md'
 
 /**
  * Returns the plan for `node reinstall`, without changing anything.

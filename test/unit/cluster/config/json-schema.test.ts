@@ -10,7 +10,7 @@ const schema = clusterFileJsonSchema()
 const ajv = new Ajv2020({ allErrors: true, strict: false })
 formats.default(ajv)
 const validate = ajv.compile(schema)
-const [example = ''] = fenced(page('runbooks/cluster-file.md'), 'yaml')
+const [example = ''] = fenced(page('runbooks/manual/reference/cluster-file.md'), 'yaml')
 
 /** Where the schema minds something. */
 function findings(text: string): readonly string[] {

@@ -80,7 +80,7 @@ test.each([
   ).toMatchObject({ well })
 })
 
-const [example = ''] = fenced(page('runbooks/zookeeper.md'), 'yaml')
+const [example = ''] = fenced(page('runbooks/manual/reference/ensembles.md'), 'yaml')
 
 test('the cluster file in the manual is valid', () => {
   expect(parseClusterFile(example)).toMatchObject({ file: { masters: [{ name: 'zk1' }] }, warnings: [] })

@@ -1,0 +1,87 @@
+// The page of risks. Their names and commands come from the code, and a name without a sentence here is an error.
+import type { Command, Config } from '@oclif/core'
+import { getClusterIdRisk, recoveryRisks } from '../../../../src/operations/recover/acceptances.ts'
+import { acceptableRisks, isBackupTrustRisk } from '../../../../src/operations/restore/trusted-backup.ts'
+import { listFiles, page } from '../pages.ts'
+import { code, formatPage, formatTable } from './markdown.ts'
+
+const meanings: Readonly<Record<string, string>> = {
+  'agent-may-return': "dcosctl can't prove that the agent is gone. If it returns, Mesos kills its tasks.",
+  'bad-signature': 'The signature does not match the backup, so somebody may have changed it.',
+  'changed-SETTING':
+    "`config.yaml` changes a setting that must stay, such as the masters, Exhibitor's storage, Mesos' folders or the overlay networks.",
+  'clickhouse-is-stopped': "You know that all servers of ClickHouse are stopped, although ZooKeeper can't show it.",
+  'cluster-id:ID': 'The masters were installed again and have this new cluster id. Their data is replaced.',
+  'damaged-backup': "The recovery does without the backup's damaged etcd, users, list of tasks or files of a master.",
+  'empty-machine': 'The machine has no role or cluster id, so only its host key and address identify it.',
+  'end-newer-tasks': 'Schedulers may end the tasks that were started after the recovered data was written.',
+  'kafka-is-stopped': "You know that all brokers are stopped, although ZooKeeper can't show it.",
+  'known-bug': 'This release of ZooKeeper is known to lose data.',
+  'kraft-migration': 'ZooKeeper may differ from the KRaft controllers to which Kafka has begun to migrate.',
+  'later-task-loss': 'Tasks that start during the run may end too, in the frameworks that the plan names.',
+  'lose-clickhouse-parts': 'ClickHouse sets aside the parts that are newer than the backup.',
+  'lose-damaged-data':
+    "One kind of data on the surviving masters can't be used, and comes from the backup. The other kinds still come from the survivors.",
+  'lose-newer-data': 'Everything comes from the backup, although masters have newer data.',
+  'lose-newer-users':
+    'The users come from the backup, because CockroachDB does not answer. If most masters still have its data, start it there instead.',
+  'missing-kafka-replicas': 'The brokers or folders that you left out lose the messages that only they have.',
+  'new-master-list': 'dcosctl changes `master_list` on the agents, which the vendor of DC/OS does not support.',
+  'no-majority-lock': 'Too few masters answer to hold the lock, so another run could be at work.',
+  'old-masters-gone': 'You know that the machines at the old addresses will never start again.',
+  'other-cluster': 'The data comes from another cluster, and may hold its passwords and addresses.',
+  outage: 'The ensemble has no quorum while this member restarts.',
+  'plain-backup': 'The backup is not encrypted, although the cluster file asks for encryption.',
+  'running-clickhouse': 'ClickHouse runs during the restore and may lose writes. Restart it right afterwards.',
+  'running-kafka': 'Kafka runs during the restore and may lose writes. Restart all brokers right afterwards.',
+  'shorter-kafka-retention': "Brokers may delete messages by the backup's retention.",
+  'single-master-outage': 'The cluster has no master while its only one is stopped.',
+  'task-loss': 'The tasks that the plan names, or those on the agents that it names, will end.',
+  'uncompared-config': "dcosctl can't compare `config.yaml` with the running configuration.",
+  'undocumented-path': 'The vendor does not document an upgrade between these two versions.',
+  'unfit-hosts': 'A node lacks something that DC/OS needs, such as ipset, IPv6 or 5 GB in `/opt/mesosphere`.',
+  'unhealthy-master': 'A second master is down while this one is rebuilt. The others must still be a quorum.',
+  'unknown-kafka-leaders': "Some partitions get the backup's leaders and epochs, which can lose their messages.",
+  'unknown-signer': 'The backup was signed with a key that you do not trust.',
+  'unsaved-iam': "The current IAM database can't be saved before it is replaced.",
+  'unsigned-backup': 'The backup has no signature, so anybody could have written it.',
+}
+
+export function formatAcceptancesPage({ commands }: Config): string {
+  const uses = commands.flatMap(command => listRisks(command).map(risk => ({ risk, id: command.id })))
+  const usesByRisk = Map.groupBy(uses, ({ risk }) => risk)
+  const unmatched = [...usesByRisk.keys(), ...Object.keys(meanings)].filter(
+    risk => !(usesByRisk.has(risk) && risk in meanings),
+  )
+  if (unmatched.length > 0) throw new Error(`Add or remove the sentence for: ${unmatched.join(', ')}`)
+  const formatCommands = (risk: string) =>
+    (usesByRisk.get(risk) ?? [])
+      .map(({ id }) => code(id.replaceAll(':', ' ')))
+      .toSorted()
+      .join(', ')
+  return formatPage(
+    'Risks that you can accept',
+    'dcosctl has no flag that forces everything. When it refuses a plan because of a risk, it names the risk. Pass `--accept NAME` for each one, and one `--reason`, which is recorded in the journal.',
+    formatTable(
+      ['name', 'what you accept', 'commands'],
+      Object.entries(meanings).map(([risk, meaning]) => [code(risk), meaning, formatCommands(risk)]),
+    ),
+  )
+}
+
+function listRisks({ id, flags: { accept } }: Command.Loadable): readonly string[] {
+  if (accept?.type !== 'option') return []
+  if (accept.options) return accept.options
+  if (id === 'restore') return acceptableRisks
+  if (id === 'recover') return [...recoveryRisks, getClusterIdRisk('ID'), ...acceptableRisks.filter(isBackupTrustRisk)]
+  if (id === 'upgrade:prepare') return listRisksOfBundles()
+  throw new Error(`The risks of ${id} are not known here.`)
+}
+
+/** This planner has no list: it names each risk where it asks for it. */
+function listRisksOfBundles(): readonly string[] {
+  const files = ['src/operations/upgrade/risks.ts', ...listFiles('src/operations/upgrade/bundle', '.ts')]
+  return files
+    .flatMap(path => [...page(path).text.matchAll(/\baccept\(\s*['`](.+?)['`]/g)])
+    .map(([, name = '']) => name.replace(/\$\{.*\}/, 'SETTING'))
+}
