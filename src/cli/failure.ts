@@ -72,9 +72,11 @@ export function formatErrorText(error: Error, { colours, width }: ErrorDisplayOp
   const head = exit >= 20 ? 'Stopped:' : 'Error:'
   const lines = [prose(`${head} ${what}`).replace(head, colourize.red(head, colours))]
   if (state) lines.push(prose(state))
-  lines.push(`Code: ${code} (exit ${exit})`)
+  const codeIndex = lines.length
   if (next.length > 0) lines.push('Try this:', ...formatBulletPoints(next, width ?? Number.POSITIVE_INFINITY))
   if (brief?.seeMore) lines.push(...wrapWithoutBreakingCommand(brief.seeMore, width ?? Number.POSITIVE_INFINITY))
+  // On a terminal, what to type matters more than the code.
+  lines.splice(width === undefined ? codeIndex : lines.length, 0, `Code: ${code} (exit ${exit})`)
   if (code === 'BUG' && process.env.DCOSCTL_DEBUG && error.stack) lines.push(error.stack)
   return `${lines.join('\n')}\n`
 }

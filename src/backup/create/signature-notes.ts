@@ -41,10 +41,8 @@ export async function ensureSigningKey(
   if (ownKey.kind === 'unusable') return notify(`Warning: ${formatUnsignedWarning(ownKey)}`)
   if (!isFirst || isQuiet) return
   const { publicKey, comment } = ownKey.key
-  notify(`This account now has a key that signs its backups:
-  ${ownKey.path}
-Keep its fingerprint with your age key. If this host is lost, it proves which
-backups are yours:
+  notify(`This account now has a key that signs its backups. Keep its fingerprint
+elsewhere. If this host is lost, it proves which backups are yours:
   ${sshKeyFingerprint(publicKey)}
 Other accounts and hosts trust them once the cluster file has this line:
   signers: ['${signerLine(comment, publicKey)}']`)

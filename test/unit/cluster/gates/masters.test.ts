@@ -107,7 +107,7 @@ describe('all-serving', () => {
 
     expect(well).toBe(false)
     expect(saw).toContain('none of m1, m2, m3 answers: Exhibitor on m1 answered /exhibitor/v1/')
-    for (const name of masters) expect(saw).toContain(`Exhibitor on ${name}`)
+    expect(saw).toMatch(/\(likewise m2, m3\)$/)
   })
 })
 
