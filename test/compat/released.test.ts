@@ -1,16 +1,18 @@
 // @module-tag heavy
 // What released versions stored opens, and what they were told to do still works. Nothing here is ever regenerated.
-import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs'
+
+import { cpSync, existsSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { Config } from '@oclif/core'
-import { describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { parse } from 'yaml'
 import { listConfigLocations, loadClusterFile } from '../../src/cluster/config/load.ts'
 import { decodeJournal } from '../../src/engine/journal.ts'
+import { buildIntoNewFolder } from '../e2e/helpers/build-dcosctl.ts'
 import { exceptions, isException } from './exceptions.ts'
 import {
   findAnswerFolders,
-  hostOf,
+  hostOf as hostWithProgram,
   json,
   recordedOf,
   releasedSites,
@@ -28,6 +30,14 @@ const versions: Readonly<Record<string, string>> = {
   '335216ac': '0.4.0',
   '2b2694d2': '0.5.0',
 }
+
+// The bundle, as it is installed, starts in a fraction of the sources' time.
+let program = ''
+beforeAll(() => {
+  program = buildIntoNewFolder()
+})
+afterAll(() => rmSync(program, { recursive: true }))
+const hostOf: typeof hostWithProgram = (release, site) => hostWithProgram(release, site, program)
 
 const foldersIn = (path: string): readonly string[] => readdirSync(path).filter(name => /^\d{4}-/.test(name))
 

@@ -57,7 +57,7 @@ export function recordedOf(release: string, folder: string): readonly Recorded[]
 const toLoopback = (server: string): string => server.replace(/^\d+(.*):\d+$/, '127$1:1')
 
 /** The control host of that release as it was left, in a folder of its own. No node and no bucket is asked. */
-export function hostOf(release: string, site: Site = 'host') {
+export function hostOf(release: string, site: Site = 'host', program = root) {
   const folder = scratch()
   execFileSync('tar', ['-x', '-C', folder, '--no-same-owner'], {
     input: zstdDecompressSync(readFileSync(archiveOf(release, site))),
@@ -84,7 +84,11 @@ export function hostOf(release: string, site: Site = 'host') {
   }
   const dcosctl = async (...args: readonly string[]) => {
     const env = { PATH: process.env.PATH, HOME: home }
-    const ran = promisify(execFile)(join(root, 'bin/dcosctl'), [...args, '--json'], { cwd: home, env, maxBuffer: 1e8 })
+    const ran = promisify(execFile)(join(program, 'bin/dcosctl'), [...args, '--json'], {
+      cwd: home,
+      env,
+      maxBuffer: 1e8,
+    })
     const { stdout, stderr, code } = await ran.then(
       ended => ({ ...ended, code: 0 }),
       (error: { stdout: string; stderr: string; code: number }) => error,
