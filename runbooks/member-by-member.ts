@@ -105,7 +105,7 @@ export const buildMemberRollout = (
     members.map(member => lane(member.node, buildMemberParts(member, options, members.length))),
   )
 
-function buildMemberParts(
+export function buildMemberParts(
   { node, version, preParts = [], gates = [], restart, mustStaySame = false, postParts = [] }: MemberWork,
   { timeouts, accepted, standaloneZxid: zxid, repairs }: MemberRolloutOptions,
   memberCount: number,

@@ -75,22 +75,29 @@ export const buildMasterRollout = (
     'masters',
     'Masters',
     oneNodeAtATime('by-rank', timeouts.cluster),
-    nodes.map(node =>
-      lane(node, [
-        otherMastersHealthyGate(node, masters, timeouts.cluster),
-        mastersCanLeadGate(masters, timeouts.cluster, node),
-        mastersCanStartGate(`${node} can start again`, [node], work.reinstalls, timeouts.cluster),
-        work.step(node),
-        exhibitorAllServingGate(masters, timeouts.master),
-        registrarRecoveredGate(`${node} has recovered its registrar log`, [node], timeouts.master),
-        nodeHealthyGate(node, 'master', work, timeouts.master),
-        oneMesosLeaderGate(masters, timeouts.master),
-        marathonConnectedGate(`Marathon answers on ${node}, and can launch tasks`, [node], timeouts.master),
-        // Wait for the agents, which have to re-register with each new Mesos leader.
-        agentsRegisteredGate(agents, timeouts.master),
-      ]),
-    ),
+    nodes.map(node => lane(node, buildMasterParts(node, masters, agents, work, timeouts))),
   )
+
+/** The step that takes a master down, with the gates before and after it. */
+export const buildMasterParts = (
+  node: NodeName,
+  masters: readonly NodeName[],
+  agents: readonly NodeName[] | 'all-known',
+  work: PerNodeRolloutOperation,
+  timeouts: GateTimeouts,
+): readonly (Step<Action> | Gate<Check>)[] => [
+  otherMastersHealthyGate(node, masters, timeouts.cluster),
+  mastersCanLeadGate(masters, timeouts.cluster, node),
+  mastersCanStartGate(`${node} can start again`, [node], work.reinstalls, timeouts.cluster),
+  work.step(node),
+  exhibitorAllServingGate(masters, timeouts.master),
+  registrarRecoveredGate(`${node} has recovered its registrar log`, [node], timeouts.master),
+  nodeHealthyGate(node, 'master', work, timeouts.master),
+  oneMesosLeaderGate(masters, timeouts.master),
+  marathonConnectedGate(`Marathon answers on ${node}, and can launch tasks`, [node], timeouts.master),
+  // Wait for the agents, which have to re-register with each new Mesos leader.
+  agentsRegisteredGate(agents, timeouts.master),
+]
 
 export const buildAgentRollout = (
   agents: readonly { readonly name: NodeName; readonly id: string }[],

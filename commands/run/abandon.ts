@@ -31,10 +31,11 @@ export default class RunAbandon extends BaseCommand {
     const { releaseLockOfLostRun } = await import('../../src/cluster/lock/acquire.ts')
     const { requireLostRunName } = await import('../../src/runs/find-run.ts')
     const { findStepsOfLostRun } = await import('../../src/runs/aftermath.ts')
-    const { formatLostRunLockReleased, buildRunReport } = await import('../../src/runs/report.ts')
+    const { reportRun } = await import('../../src/runs/plan-and-run.ts')
+    const { formatLostRunLockReleased } = await import('../../src/runs/report.ts')
     return withCluster(flags, async ctx => {
       if (!flags.lost)
-        return this.report(buildRunReport(await abandonRun(ctx, await pickRunToContinue(ctx, args.run), flags.reason)))
+        return reportRun(this, ctx, await abandonRun(ctx, await pickRunToContinue(ctx, args.run), flags.reason))
       const run = requireLostRunName(args.run)
       await releaseLockOfLostRun(ctx, run)
       const runningSteps = await findStepsOfLostRun(ctx)

@@ -1,13 +1,13 @@
 // `dcosctl run resume`: continues a run where it stopped.
 import { Flags } from '@oclif/core'
 import { stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
-import { progressAndConfirmFlags } from '../../src/cli/run-flags.ts'
+import { progressAndConfirmFlags, windowFlag } from '../../src/cli/run-flags.ts'
 import { DiagnosingCommand } from '../../src/health/diagnosing-command.ts'
 
 export default class RunResume extends DiagnosingCommand {
   static override summary = 'Continue a paused or interrupted run.'
   static override description =
-    'First starts everything again that the run had stopped. Completed steps are not repeated, steps still running on a node are followed to their end, and gates are checked again.'
+    'First starts everything again that the run had stopped. Completed steps are not repeated, steps still running on a node are followed to their end, and gates are checked again. A run keeps its --until; `--until none` lifts it.'
   static override examples = [
     '<%= config.bin %> run resume',
     {
@@ -20,6 +20,7 @@ export default class RunResume extends DiagnosingCommand {
     run: stringArgumentWithoutStdin({ description: 'name of the run (default: the latest unfinished one)' }),
   }
   static override flags = {
+    ...windowFlag,
     progress: progressAndConfirmFlags.progress,
     override: Flags.string({
       description: 'let this gate pass once, although its check fails',

@@ -29,9 +29,10 @@ ${runExitCodesHelp}`
     const { planEnsembleRollback } = await import('../../src/operations/members/plan-rollback.ts')
     const { showOrRunPlan } = await import('../../src/runs/plan-and-run.ts')
     const { endUpgradeForRollback, loadUpgradeToRollBack } = await import('../../src/runs/rollback.ts')
+    const { applyRolloutSettings } = await import('../../src/runs/rollout/settings.ts')
     return withCluster(flags, async ctx => {
       const upgrade = await loadUpgradeToRollBack(ctx, args.run)
-      const plan = await planEnsembleRollback(ctx, upgrade.state, whoami().user)
+      const plan = await applyRolloutSettings(ctx, await planEnsembleRollback(ctx, upgrade.state, whoami().user))
       return showOrRunPlan(this, ctx, plan, flags, () => endUpgradeForRollback(ctx, upgrade))
     })
   }

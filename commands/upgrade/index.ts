@@ -8,6 +8,7 @@ import {
   progressAndConfirmFlags,
   runExitCodesHelp,
   showOrSavePlanFlags,
+  windowFlag,
 } from '../../src/cli/run-flags.ts'
 import { DiagnosingCommand } from '../../src/health/diagnosing-command.ts'
 
@@ -50,6 +51,7 @@ ${runExitCodesHelp}`
     'upgrade PLANFILE [--confirm CLUSTER]',
   ]
   static override flags = {
+    ...windowFlag,
     ...progressAndConfirmFlags,
     ...showOrSavePlanFlags,
     rehearse: Flags.boolean({

@@ -24,6 +24,7 @@ export const exitCodes = {
   PAUSED_DOUBT: { exit: 22, means: 'paused because only you can tell whether a step was completed' },
   PAUSED_BUDGET: { exit: 23, means: 'paused because too many nodes failed' },
   PAUSED_LOCK: { exit: 24, was: 'PAUSED_CLAIM', means: 'paused because the lock on the cluster was lost' },
+  PAUSED_WINDOW: { exit: 25, means: 'paused because the next node would not be done by --until' },
   INTERRUPTED: { exit: 130, means: 'interrupted by Ctrl-C or a signal, at a safe point' },
 } as const
 

@@ -16,6 +16,7 @@ import {
   supportsColours,
   toErrorJson,
 } from './failure.ts'
+import { windowFlag } from './run-flags.ts'
 
 /** A command's result as text and as JSON, with the error if it failed. */
 export interface CommandReport<Json> {
@@ -87,7 +88,10 @@ export abstract class BaseCommand extends Command {
       [requiredClusterFeatureKey]: { command: `dcosctl ${id.replaceAll(':', ' ')}`, needs },
     })
     refusePlaceholders(parseResult.flags)
-    const { config } = parseResult.flags as ParsedValues
+    const { config, until } = parseResult.flags as ParsedValues
+    // Not in the flag's own parser, whose errors oclif rewords.
+    if (this.ctor.flags?.until === windowFlag.until && typeof until === 'string')
+      Object.assign(parseResult.flags, { until: (await import('./window.ts')).parseWindowEnd(until, Date.now()) })
     setSuggestedConfig(typeof config === 'string' ? config : undefined)
     return parseResult
   }

@@ -22,7 +22,7 @@ const commandsByJob: Readonly<Record<string, Readonly<Record<string, string>>>> 
     recover: 'Bring DC/OS back after losing most or all masters',
   },
   'LOOK AFTER NODES': {
-    node: 'List, drain, restart and reinstall nodes; read their logs',
+    node: 'Patch, reboot, drain and reinstall nodes; read their logs',
     disk: "Show what fills the nodes' disks, and delete unused files",
     agent: 'Remove agents that no longer exist',
   },

@@ -35,6 +35,14 @@ export const showOrSavePlanFlags = {
   }),
 }
 
+export const windowFlag = {
+  until: Flags.string({
+    description:
+      'start no node that would not be done by this time (UTC unless it has a zone); then pause with exit 25',
+    helpValue: 'TIME',
+  }),
+}
+
 export const runExitCodesHelp =
   'Exits with 10 or 11 if it is refused, and with 20 to 24 if it pauses. See "Exit codes" in the manual.'
 

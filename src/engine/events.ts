@@ -29,6 +29,8 @@ const driver = z.object({
    * saw.
    */
   token: z.number(),
+  /** The end of the operator's window. */
+  until: z.iso.datetime().exactOptional(),
 })
 export type RunProcessIdentity = Immutable<z.infer<typeof driver>>
 
@@ -39,7 +41,7 @@ export type StepAbsentOrInPlace = z.infer<typeof stepPresence>
 const stop = z.object({
   /** The part at which the run stopped. */
   part,
-  why: z.enum(['gate', 'step', 'in-doubt', 'budget', 'claim-lost', 'interrupted']),
+  why: z.enum(['gate', 'step', 'in-doubt', 'budget', 'claim-lost', 'interrupted', 'window']),
   /** The cause of the stop, in one or two sentences. */
   reason: text,
   /** A suggested fix, if the check or action has one. */

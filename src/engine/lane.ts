@@ -1,4 +1,5 @@
 // Runs one lane (the parts for one node) of a `rolling`.
+
 import type { Lane, PartId, RollingPart } from '../plan/types.ts'
 import type { ActiveLanes } from './active-lanes.ts'
 import type { RunDriver } from './driver.ts'
@@ -7,6 +8,7 @@ import { haltsWholeRun } from './keep-going.ts'
 import { dropGoneNodesFromRun, isNodeDropped } from './membership.ts'
 import { isStillNodesTurn } from './next-lane.ts'
 import { runPartsInOrder } from './sequence.ts'
+import { findWindowStop, hasLaneBegun } from './window.ts'
 
 /**
  * Runs one lane and records the result in `activeLanes`; never rejects. If `reason` is undefined, the lane was started
@@ -22,10 +24,13 @@ export async function runLane(
 ): Promise<void> {
   const rollingId = rules.id
   const notItsTurn: RunStopReason = { part: rollingId, why: 'gate', reason: `it is no longer the turn of ${node}` }
-  const firstStepId = parts.find(({ kind }) => kind === 'step')?.id
+  const steps = parts.filter(part => part.kind === 'step')
+  const firstStepIds = [steps[0]?.id, steps.find(({ isHook }) => !isHook)?.id]
+  const isTooLate = (): boolean =>
+    !hasLaneBegun(driver.state, { node, parts }) && findWindowStop(driver, rules) !== undefined
   // Confirm the node's turn before its first step, since gates or a pause may have taken hours since it was chosen.
   const admit = async (part: PartId): Promise<RunStopReason | undefined> =>
-    part !== firstStepId || (await isStillNodesTurn(driver, rules, node, activeLanes))
+    !firstStepIds.includes(part) || ((await isStillNodesTurn(driver, rules, node, activeLanes)) && !isTooLate())
       ? undefined
       : (driver.halted(part) ?? notItsTurn)
   const leaves = (part: PartId): RunStopReason | undefined =>

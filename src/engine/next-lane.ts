@@ -1,4 +1,5 @@
 // Chooses the lane to start next, or waits until one can be chosen.
+
 import { errorMessage } from '../base/errors.ts'
 import { formatTimeLimit } from '../plan/format-time-limit.ts'
 import type { NodeName, RollingPart } from '../plan/types.ts'
@@ -10,6 +11,7 @@ import { dropGoneNodesThrottled } from './membership.ts'
 import { visitPlan } from './plan-parts.ts'
 import type { LaneOverview, NextLaneChoice } from './ports.ts'
 import type { RunState } from './state.ts'
+import { hasLaneBegun } from './window.ts'
 
 /** Returns the node to start, a stop, or `thinkAgain` if a lane has ended in the meantime or nothing new may start. */
 export async function chooseNextLane(
@@ -75,13 +77,24 @@ const lanesOf = ({ underWay, failedLanes, toRetry }: ActiveLanes, candidates: re
 async function choose({ ports, state }: RunDriver, part: RollingPart, lanes: LaneOverview): Promise<NextLaneChoice> {
   const choice = await ports.choose(
     part,
-    { ...lanes, dropped: state.dropped, hasVerified: checkType => hasVerified(state, checkType) },
+    {
+      ...lanes,
+      listBegun: () => listBegunLanes(state, part),
+      dropped: state.dropped,
+      hasVerified: checkType => hasVerified(state, checkType),
+    },
     ports.ctx,
   )
   if ('start' in choice && !lanes.candidates.includes(choice.start))
     return { wait: `${choice.start} was chosen, but is not waiting` }
   return choice
 }
+
+const listBegunLanes = (state: RunState, { id, lanes }: RollingPart): readonly NodeName[] =>
+  lanes
+    .filter(({ node }) => ['under-way', 'stopped'].includes(state.rollings.get(id)?.lanes.get(node)?.is ?? ''))
+    .filter(({ node, parts }) => hasLaneBegun(state, { node, parts: parts.filter(part => !('isHook' in part)) }))
+    .map(({ node }) => node)
 
 function hasVerified({ plan, gates }: RunState, checkType: string): boolean {
   const gateResults: boolean[] = []

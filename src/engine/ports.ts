@@ -98,6 +98,8 @@ export interface LaneOverview {
   readonly underWay: readonly NodeName[]
   /** Lanes that have failed, and may have left a step running. */
   readonly failedNodes?: readonly NodeName[]
+  /** Unfinished lanes in which a step other than a hook has started, also those on hold. */
+  listBegun?(): readonly NodeName[]
   readonly dropped?: ExcusedNodes['dropped']
   /** Returns true if the run has passed gates of this kind, and none of them by an override. */
   hasVerified?(checkType: string): boolean
@@ -165,6 +167,8 @@ export interface EnginePorts<A extends ActionData = ActionData, C extends CheckD
    * Detects nodes that have left or joined the cluster. Without it, the plan's nodes are assumed to be all the nodes.
    */
   readonly membership?: NodeMembershipProvider<A, C, W>
+  /** Returns the time to allow for one lane of this `rolling`, before the window ends. */
+  estimateLaneSeconds?(rolling: PartId): number
   readonly journal: Journal
   readonly clock: Clock
   readonly hold: LockHandle

@@ -1,4 +1,5 @@
 // Runs a `rolling` part: canaries one at a time, a soak, then several lanes at once.
+
 import { formatTimeLimit } from '../plan/format-time-limit.ts'
 import type { NodeName, RollingPart } from '../plan/types.ts'
 import type { ActiveLanes } from './active-lanes.ts'
@@ -8,6 +9,7 @@ import type { RunStopReason } from './events.ts'
 import { runLane } from './lane.ts'
 import { chooseNextLane } from './next-lane.ts'
 import { getPartOrThrow, type RollingState, type RunState } from './state.ts'
+import { findWindowStop, hasLaneBegun } from './window.ts'
 
 /**
  * Runs a `rolling` part node by node, and returns why it stopped, or `undefined` if all lanes are done. Lanes that an
@@ -60,6 +62,16 @@ export async function runRollingPart(driver: RunDriver, rollingPart: RollingPart
       start(startedNode)
       continue
     }
+    const windowStop = findWindowStop(driver, rollingPart)
+    const retries = toRetry
+      .map(({ node }) => node)
+      .filter(node => !windowStop || hasLaneBegun(driver.state, getPartOrThrow(lanes, node)))
+    if (windowStop && retries.length === 0) {
+      // A lane that is under way may yet ask for another turn.
+      if (activeLanes.underWay.size > 0) await activeLanes.laneEnded.promise
+      else notChosen = windowStop
+      continue
+    }
     if (mustSoak(rollingPart, state)) {
       if (activeLanes.underWay.size > 0) await activeLanes.laneEnded.promise
       else await soak(driver, rollingPart)
@@ -67,7 +79,7 @@ export async function runRollingPart(driver: RunDriver, rollingPart: RollingPart
     }
     // Retry failed lanes before new ones. A retry takes its node down again, so the chooser must approve it too. Offer
     // it all failed lanes, since the others may be waiting for one whose node is down.
-    const candidates = toRetry.length > 0 ? toRetry.map(({ node }) => node) : waiting
+    const candidates = retries.length > 0 ? retries : waiting
     const choice = await chooseNextLane(driver, rollingPart, candidates, activeLanes)
     if ('start' in choice && mayStart()) {
       const retry = toRetry.find(({ node }) => node === choice.start)

@@ -157,7 +157,7 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
   function isSkipped(rolling: PartId, node: NodeName): boolean {
     const stepStates: StepState[] = []
     visitParts(lanesOf.get(rolling)?.get(node)?.parts ?? [], {
-      step: ({ id }) => stepStates.push(getPartOrThrow(steps, id)),
+      step: ({ id, isHook }) => isHook ?? stepStates.push(getPartOrThrow(steps, id)),
     })
     return stepStates.length > 0 && stepStates.every(step => step.is === 'finished' && step.found === 'in-place')
   }

@@ -14,7 +14,9 @@ import {
   listMasterNames,
 } from '../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../cluster/context/ensemble-kind.ts'
+import { isEnsemble } from '../cluster/context/kind.ts'
 import { exhibitorEndpoint } from '../cluster/dcos/exhibitor.ts'
+import { fetchBootFacts } from '../cluster/discovery/boot.ts'
 import { surveyElection } from '../cluster/discovery/election-survey.ts'
 import { inspectMemberHost } from '../cluster/discovery/ensemble.ts'
 import { fetchHostFacts, findWhyNodeCannotRunSteps } from '../cluster/discovery/host-facts.ts'
@@ -123,6 +125,11 @@ export function createHealthCheckDataSource(
         problems: await queryEach([...masters, ...active], node => findWhyNodeCannotRunSteps(ctx, node)),
         ...rest,
       }
+    },
+    /** What the masters and the sampled agents would find at their next boot. */
+    async bootFacts() {
+      const { active, ...rest } = isEnsemble(ctx) ? { active: [], rest: undefined } : await sample()
+      return { hosts: await queryEach([...masters, ...active], node => fetchBootFacts(ctx, node)), ...rest }
     },
     /** The expiry date of Admin Router's certificate on each master, or why it has none. */
     certificates: masterQuery(master => readAdminRouterCertExpiry(ctx, master)),

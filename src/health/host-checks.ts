@@ -3,6 +3,7 @@
 import type { NodeCheckProblem } from '../base/findings.ts'
 import { type Suggestion, suggest } from '../base/text/suggestion.ts'
 import type { HostFacts } from '../cluster/dcos/host-facts.ts'
+import { survivesRebootTexts } from '../cluster/discovery/boot.ts'
 import { combineNodeAnswers, evaluateRespondingNodes } from './answers.ts'
 import type { HealthCheck, HealthFinding } from './health-check.ts'
 import type { HealthCheckDataSource, PerNodeResult } from './health-check-data.ts'
@@ -79,6 +80,26 @@ export const canRunStepsOnNodesHealthCheck: HealthCheck = {
       remedy: suggest`fix that on the node, then try a whole step:  dcosctl upgrade --rehearse`,
     }
     const finding = evaluateRespondingNodes(problems, messages, runLoginCheckSuggestion, problem => problem)
+    return appendSkippedNote(finding, rest)
+  },
+}
+
+export const survivesRebootHealthCheck: HealthCheck = {
+  id: 'survives-reboot',
+  title: 'Nodes: they would come back from a boot',
+  category: 'nodes',
+  severity: 'warning',
+  why: 'A service that was started by hand, or a disk that was mounted by hand, works until the next boot.',
+  source: 'https://www.freedesktop.org/software/systemd/man/latest/bootup.html',
+  async ask({ bootFacts }) {
+    const { hosts, rest } = await bootFacts()
+    const messages = { ...survivesRebootTexts, saw: survivesRebootTexts.wanted }
+    const finding = evaluateRespondingNodes(
+      hosts,
+      messages,
+      suggest`see why:  dcosctl status`,
+      ({ problem }) => problem,
+    )
     return appendSkippedNote(finding, rest)
   },
 }

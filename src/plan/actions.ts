@@ -1,6 +1,8 @@
 // Schemas of all actions that a plan can contain.
+
 import { z } from 'zod'
 import { backupObjectKinds, backupPurposeSchema } from './backup-objects.ts'
+import { maintenanceActionSchemas } from './maintenance.ts'
 import { memberActionSchemas } from './member-actions.ts'
 import { type Immutable, restoreModeSchema } from './types.ts'
 import {
@@ -222,6 +224,7 @@ const leaveOut = z.array(znodePathSchema).exactOptional()
 
 export const actionSchema = z.discriminatedUnion('do', [
   ...memberActionSchemas,
+  ...maintenanceActionSchemas,
   /** Takes a backup, which gets the name of the run. */
   z.strictObject({
     do: z.literal('take-backup'),

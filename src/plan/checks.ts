@@ -1,4 +1,5 @@
 // Schemas of all checks that a gate can run.
+
 import { z } from 'zod'
 import {
   nodeRoleSchema,
@@ -8,6 +9,7 @@ import {
   subtreeRestoreFields,
   upgradeScriptSchema,
 } from './actions.ts'
+import { maintenanceCheckSchemas } from './maintenance.ts'
 import { memberTrialSchema, programSwitchSchema } from './member-actions.ts'
 import type { Immutable } from './types.ts'
 import {
@@ -66,6 +68,7 @@ const stoppedApplication = z.strictObject({
 export type StoppedApplication = Immutable<z.infer<typeof stoppedApplication>>
 
 export const checkSchema = z.discriminatedUnion('ask', [
+  ...maintenanceCheckSchemas,
   /**
    * All masters serve, one ZooKeeper server leads, and no rolling configuration change is active.
    */

@@ -91,7 +91,14 @@ function gateDifferences({ id, check, noOverride }: Gate<Check>, newGates: reado
 }
 
 function rollingDifferences(oldPart: DcosRolling, fresh: DcosRolling): readonly string[] {
-  const limits = ({ order, atMost, canaries, soak, budget }: DcosRolling) => ({ order, atMost, canaries, soak, budget })
+  const limits = ({ order, atMost, canaries, soak, budget, zones }: DcosRolling) => ({
+    order,
+    atMost,
+    canaries,
+    soak,
+    budget,
+    zones,
+  })
   // Ignore the order of masters: it is decided during the run, as leaders change.
   const lanes = ({ order, lanes }: DcosRolling) =>
     order === 'as-listed' ? lanes : lanes.toSorted((a, b) => (a.node < b.node ? -1 : 1))

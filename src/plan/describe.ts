@@ -35,14 +35,17 @@ function listLines(action: Action): readonly Line[] {
         `the programs of ${from.version} are kept in ${from.folder}`,
       ]
     }
-    case 'run-install-command':
+    case 'run-command':
+    case 'run-install-command': {
+      const runText = `run this as root${action.timeLimit ? ` for up to ${formatTimeLimit(action.timeLimit)}` : ''}`
       return [
-        `stop ZooKeeper, run this as root${action.timeLimit ? ` for up to ${formatTimeLimit(action.timeLimit)}` : ''}, and start it:`,
+        action.do === 'run-command' ? `${runText}:` : `stop ZooKeeper, ${runText}, and start it:`,
         ...action.command
           .trimEnd()
           .split('\n')
           .map(line => `$ ${line}`),
       ]
+    }
     case 'add-settings':
       return [
         ...action.lines.map(line => `add ${line}`),
@@ -135,6 +138,8 @@ function listLines(action: Action): readonly Line[] {
     case 'start-again':
     case 'cancel-deployment':
     case 'restart-node':
+    case 'reboot-node':
+    case 'run-hook':
     case 'deactivate-agent':
     case 'activate-agent':
     case 'hold-master':

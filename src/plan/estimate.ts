@@ -4,6 +4,10 @@ import { listTopLevelParts, type Plan, type RollingPart, type RollingTimeEstimat
 export const listRollingParts = (plan: Pick<Plan, 'stages'>): readonly RollingPart[] =>
   listTopLevelParts(plan).filter(part => part.kind === 'rolling')
 
+/** Returns the `rolling` parts that take nodes down. */
+export const listRollouts = (plan: Pick<Plan, 'stages'>): readonly RollingPart[] =>
+  listRollingParts(plan).filter(({ order }) => order !== 'any')
+
 /**
  * Estimates the duration of a node-by-node part. Assumes that the canaries run one at a time, then the soak, then the
  * other nodes in parallel.

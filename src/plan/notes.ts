@@ -26,3 +26,8 @@ export function toNoteFields(notes: readonly Note[]): {
   const keyNotes = notes.filter(note => typeof note !== 'string')
   return { notes: notes.map(getNoteText), ...(keyNotes.length > 0 && { keyNotes }) }
 }
+
+export function addNotes<P extends ReturnType<typeof toNoteFields>>(plan: P, added: readonly KeyNote[]): P {
+  if (added.length === 0) return plan
+  return { ...plan, notes: [...plan.notes, ...added.map(getNoteText)], keyNotes: [...(plan.keyNotes ?? []), ...added] }
+}

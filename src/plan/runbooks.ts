@@ -40,6 +40,8 @@ interface RunbookTraits {
   readonly holdsServices?: true
   /** A node takes longer than for a restart, and earlier backups don't fit it afterwards. */
   readonly installsDcosVersion?: true
+  /** A node takes as long as the operator's command and a boot. */
+  readonly patchesHosts?: true
   readonly isAlwaysNodeByNode?: true
   readonly hasRollback?: true
 }
@@ -153,6 +155,7 @@ const runbooks = {
   'restart-members': { failure: 'pauses', endsOutage: true },
   // Its plan has no `rolling` if Mesos had lost all agents.
   'restart-nodes': { failure: 'pauses', summaryTopic: 'loss', isAlwaysNodeByNode: true },
+  'maintain-nodes': { failure: 'pauses', noun: 'maintenance', patchesHosts: true },
   'restart-service': {
     failure: {
       message: 'The restart did not succeed',

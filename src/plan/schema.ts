@@ -38,6 +38,7 @@ export function createPlanSchema<A extends ActionData, C extends CheckData>(
     ...idAndTitle,
     action,
     optional: z.literal(true).exactOptional(),
+    isHook: z.literal(true).exactOptional(),
   } satisfies Fields<Step<A>>)
   const gate = z.strictObject({
     kind: z.literal('gate'),
@@ -67,6 +68,7 @@ export function createPlanSchema<A extends ActionData, C extends CheckData>(
       soak: z.number().min(0),
       budget: z.strictObject({ failures: count }),
       patience,
+      zones: z.array(z.strictObject({ name: singleLineSchema, nodes: z.array(nodeNameSchema) })).exactOptional(),
       lanes: z.array(lane),
     } satisfies Fields<RollingPart<A, C>>)
     .refine(({ order, atMost }) => order !== 'by-rank' || atMost === 1, 'nodes by rank go one at a time, atMost is 1')

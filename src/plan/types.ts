@@ -51,6 +51,8 @@ export interface Step<A extends ActionData = ActionData> {
   readonly action: A
   /** If set, a failure is only a warning and the run continues. Only for a step that changes nothing in the cluster. */
   readonly optional?: true
+  /** If set, it only accompanies the work on a node, and does not count as such work. */
+  readonly isHook?: true
 }
 
 /** Waits until the check is healthy, or pauses the run. */
@@ -106,6 +108,8 @@ export interface RollingPart<A extends ActionData = ActionData, C extends CheckD
   readonly budget: { readonly failures: number }
   /** The time limit for choosing the next node while no lane is running. */
   readonly patience: GateTiming
+  /** The zones of all agents, also of those without a lane. Only the chooser reads them. */
+  readonly zones?: readonly { readonly name: string; readonly nodes: readonly NodeName[] }[]
   readonly lanes: readonly Lane<A, C>[]
 }
 

@@ -24,6 +24,7 @@ import { freeDiskHandler } from '../operations/disk/free-disk.ts'
 import { deleteServiceZnodesHandler } from '../operations/frameworks/delete-service-znodes.ts'
 import { destroyVolumesHandler, unreserveResourcesHandler } from '../operations/frameworks/free-reserved-resources.ts'
 import { addSdkPlanStateToStallErrors } from '../operations/frameworks/plans-complete.ts'
+import { rebootNodeHandler, runCommandHandler } from '../operations/maintain/steps.ts'
 import {
   addSettingsHandler,
   rehearseMemberHandler,
@@ -73,6 +74,7 @@ import { rehearseNodeHandler } from '../operations/upgrade/rehearsal/rehearse-no
 import { upgradeNodeHandler } from '../operations/upgrade/upgrade-node.ts'
 import type { Action, ActionOf } from '../plan/actions.ts'
 import type { NodeName } from '../plan/types.ts'
+import { runHookHandler } from './rollout/hooks.ts'
 
 /** Records the facts of nodes before a step takes their services down, so that a pause can say what has changed. */
 export const withNodeFactsRecorded = <D extends Action['do']>(
@@ -101,6 +103,9 @@ export const actionHandlers: ActionHandlerMap<Action, ClusterContext> = {
   'rehearse-node': rehearseNodeHandler,
   'restart-node': withNodeFactsRecorded(restartNodeServicesHandler, ({ node }) => [node]),
   'restart-member': withNodeFactsRecorded(restartMemberHandler, ({ node }) => [node]),
+  'run-command': withNodeFactsRecorded(runCommandHandler, ({ node }) => [node]),
+  'reboot-node': rebootNodeHandler,
+  'run-hook': runHookHandler,
   'stage-archive': stageArchiveHandler,
   'rehearse-member': rehearseMemberHandler,
   'switch-programs': withNodeFactsRecorded(switchProgramsHandler, ({ node }) => [node]),

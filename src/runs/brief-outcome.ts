@@ -40,7 +40,8 @@ export function chooseNextSteps(suggestions: readonly Suggestion[], seeAll: Sugg
   const resumeIndex = suggestions.findIndex(suggestion => suggestsCommand(suggestion, shell`dcosctl run resume`))
   const beforeResume = resumeIndex === -1 ? suggestions : suggestions.slice(0, resumeIndex)
   const repairs = beforeResume.length > 1 ? beforeResume.filter(step => !pointsToCheck(step)) : beforeResume
-  if (repairs.length >= maxNextSteps) return [...repairs.slice(0, maxNextSteps - 1), seeAll]
+  if (suggestions.length > maxNextSteps && repairs.length >= maxNextSteps)
+    return [...repairs.slice(0, maxNextSteps - 1), seeAll]
   const waysOn = suggestions.slice(beforeResume.length)
   const canRollBack = waysOn.some(way => suggestsCommand(way, shell`dcosctl run rollback`))
   return [...repairs, ...waysOn.filter(way => !canRollBack || !offersOverride(way))].slice(0, maxNextSteps)

@@ -10,6 +10,13 @@ import {
 } from '../operations/apps/deploy/checks.ts'
 import { sdkPlansCompleteCheck } from '../operations/frameworks/plans-complete.ts'
 import {
+  canLoseTasksCheck,
+  dockerSupportedCheck,
+  hostChangesCheck,
+  survivesRebootCheck,
+} from '../operations/maintain/checks.ts'
+import { kafkaInSyncCheck } from '../operations/maintain/kafka.ts'
+import {
   memberCanStopCheck,
   memberHasSnapshotCheck,
   membersCanUpgradeCheck,
@@ -55,6 +62,11 @@ export const gateChecks: GateCheckerMap<Check, ClusterContext> = {
   'server-kept-data': serverKeptDataCheck,
   'member-has-snapshot': memberHasSnapshotCheck,
   'version-reads-data': versionReadsDataCheck,
+  'survives-reboot': survivesRebootCheck,
+  'docker-supported': dockerSupportedCheck,
+  'host-changes': hostChangesCheck,
+  'can-lose-tasks': canLoseTasksCheck,
+  'kafka-in-sync': kafkaInSyncCheck,
   'ready-for-swap': mastersReadyForDataSwapCheck,
   'member-is-filled': rebuiltMemberSyncedCheck,
   'agents-returned': agentsReturnedCheck,

@@ -8,9 +8,11 @@ import { formatRunningStep, runningStepsSuggestion } from '../cluster/discovery/
 import { findUndrainedUnreachableAgents } from '../cluster/discovery/unreachable-agents.ts'
 import { listAgentsAbsentTooLong, resetAgentUnreachableTimer } from '../cluster/gates/agent-absence.ts'
 import type { EnginePorts, LaneOverview, NextLaneChoice } from '../engine/ports.ts'
+import { createConflictFinder } from '../operations/maintain/checks.ts'
 import type { Action } from '../plan/actions.ts'
 import type { Check } from '../plan/checks.ts'
 import type { NodeName, RollingPart } from '../plan/types.ts'
+import { mapNodesToZones } from './rollout/zones.ts'
 
 export const chooseNextNode: EnginePorts<Action, Check, ClusterContext>['choose'] = async (rollingPart, lanes, ctx) => {
   switch (rollingPart.order) {
@@ -31,10 +33,11 @@ export const chooseNextNode: EnginePorts<Action, Check, ClusterContext>['choose'
  * reason, or running a step of any run. Drained agents don't count, since no task depends on them.
  */
 async function chooseAgentInOrder(
-  { atMost, lanes }: RollingPart<Action, Check>,
-  { candidates, underWay, failedNodes = [], dropped, hasVerified }: LaneOverview,
+  rolling: RollingPart<Action, Check>,
+  { candidates, underWay, failedNodes = [], dropped, hasVerified, listBegun }: LaneOverview,
   ctx: ClusterContext,
 ): Promise<NextLaneChoice> {
+  const { atMost, lanes } = rolling
   const { agents: listedAgents, unreachable } = await fetchAgents(ctx)
   const agents = listedAgents.map(agent => ({ ...agent, name: getAgentName(ctx, agent) }))
   // Count lost agents only if the run has verified that there were none. Mesos keeps old ids for weeks, and there is no
@@ -57,9 +60,27 @@ async function chooseAgentInOrder(
     ...lost.map(({ node }) => node),
   ]
   const down = new Set(knownNodes.filter(node => !liveNodes.has(node) && !underWay.includes(node)))
-  const busy = new Set([...steps.map(({ node }) => node), ...unknownNodes])
+  // Mesos lists a drained agent the same way whether it runs or not, and takes minutes to miss any other.
+  const inMaintenance = isMaintenance(rolling) ? (listBegun?.() ?? []).filter(counts) : []
+  const stillDrained = agents.find(
+    ({ name, standing }) => standing.startsWith('drain') && inMaintenance.includes(name) && candidates.includes(name),
+  )
+  if (stillDrained) return { start: stillDrained.name, reason: 'drained already' }
+  const busy = new Set([...steps.map(({ node }) => node), ...unknownNodes, ...inMaintenance])
+  const zoneByNode = mapNodesToZones(rolling)
+  const zone = zoneByNode.get(underWay[0] ?? candidates.find(node => inMaintenance.includes(node)) ?? candidates[0] ?? '')
+  const findConflict = await createConflictFinder(
+    ctx,
+    lanes,
+    underWay.length > 0 ? [...underWay, ...inMaintenance.filter(node => !candidates.includes(node))] : [],
+  )
+  const inZone = candidates.filter(node => zoneByNode.get(node) === zone)
   // Prefer a node that is down already: upgrading it takes no other agent away.
-  const nextNode = candidates.find(node => down.has(node)) ?? candidates.find(node => !busy.has(node)) ?? candidates[0]
+  const nextNode =
+    candidates.find(node => down.has(node)) ??
+    inZone.find(node => !busy.has(node) && !findConflict(node)) ??
+    inZone[0] ??
+    candidates[0]
   if (!nextNode) return { wait: 'no node is waiting' }
   const overdueNodes = listAgentsAbsentTooLong(ctx).filter(node => node !== nextNode && !dropped?.has(node))
   if (overdueNodes.length > 0)
@@ -75,9 +96,18 @@ async function chooseAgentInOrder(
     ]
     return reasons.length === 0 ? { wait } : { wait: `${wait}: ${formatShortList(reasons, '; ')}`, remedy }
   }
+  const elsewhere = [...underWay, ...(down.has(nextNode) ? [] : otherNodes)].filter(
+    node => zoneByNode.get(node) !== zoneByNode.get(nextNode),
+  )
+  if (elsewhere.length > 0) return { wait: `${nextNode} waits for ${formatShortList(elsewhere)} in another zone` }
+  const conflict = findConflict(nextNode)
+  if (conflict !== undefined) return { wait: `${nextNode} waits, since ${conflict}` }
   const reason = down.has(nextNode) ? 'down already' : 'next in the list'
   return {
     start: nextNode,
     reason: `${reason}; ${otherNodes.length === 0 ? 'no other agent is down' : `${formatShortList(otherNodes)} ${otherNodes.length === 1 ? 'is' : 'are'} down`}`,
   }
 }
+
+const isMaintenance = ({ lanes: [lane] }: RollingPart<Action, Check>): boolean =>
+  lane?.parts.some(part => part.kind === 'step' && ['run-command', 'reboot-node'].includes(part.action.do)) ?? false

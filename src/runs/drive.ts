@@ -12,6 +12,7 @@ import { createLogRenderer } from '../cli/progress/log-renderer.ts'
 import { createPlainRenderer } from '../cli/progress/plain-renderer.ts'
 import { createJsonRenderer, type RunRenderer } from '../cli/progress/renderer.ts'
 import { createWriterIgnoringStreamErrors } from '../cli/progress/stream-failure.ts'
+import { createTimeLeftEstimator } from '../cli/progress/time-left.ts'
 import type { ProgressOutputFormat } from '../cli/run-flags.ts'
 import { whoami } from '../cli/whoami.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
@@ -33,6 +34,8 @@ import { mesosAgentMembershipProvider } from './membership.ts'
 export interface RunDisplayFlags {
   readonly progress?: ProgressOutputFormat | undefined
   readonly quiet?: boolean | undefined
+  /** The end of the window in ISO 8601, or `none`. Without it, a run keeps the one that it has. */
+  readonly until?: string | undefined
 }
 
 /** The outcome of a run that has ended or paused, and the state in its journal. */
@@ -59,7 +62,7 @@ export async function executeRunAndReleaseLock(
   const runAndRender = async (): Promise<RunOutcome> => {
     renderer = await createRenderer(flags.progress, flags.quiet === true)
     renderer.replay(journal.records.map(({ at, event }) => ({ ...event, at })))
-    const ports = createEnginePorts(ctx, journal, lock.hold, interruption, renderer)
+    const ports = withWindow(createEnginePorts(ctx, journal, lock.hold, interruption, renderer), journal, flags.until)
     return runAndLogOperation(
       { kind: 'run', node: '-', purpose: `dcosctl ${dcosctlVersion}` },
       () => work(ports),
@@ -121,6 +124,29 @@ function createEnginePorts(
     stepEnded: () => invalidateRequestCache(ctx),
     emit: event => renderer.emit(event),
     rendererFailed: error => process.emitWarning(`The display failed; the run continues: ${errorMessage(error)}`),
+  }
+}
+
+function withWindow(
+  ports: EnginePorts<Action, Check, ClusterContext>,
+  { records }: JournalFile,
+  untilFlag: string | undefined,
+): EnginePorts<Action, Check, ClusterContext> {
+  const lastStart = records
+    .map(({ event }) => event)
+    .findLast(event => event.event === 'run-started' || event.event === 'run-resumed')
+  const until = untilFlag ?? lastStart?.by.until ?? 'none'
+  if (until === 'none') return ports
+  const times = createTimeLeftEstimator()
+  for (const { at, event } of records) times.handleEvent({ ...event, at })
+  return {
+    ...ports,
+    identity: { ...ports.identity, until },
+    estimateLaneSeconds: times.getSlowestSeconds,
+    emit(event) {
+      times.handleEvent(event)
+      ports.emit(event)
+    },
   }
 }
 

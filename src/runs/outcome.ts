@@ -37,6 +37,7 @@ const codes: { readonly [W in RunStopReason['why']]: ErrorCode } = {
   budget: 'PAUSED_BUDGET',
   'claim-lost': 'PAUSED_LOCK',
   interrupted: 'INTERRUPTED',
+  window: 'PAUSED_WINDOW',
 }
 
 /** Returns the error to report for a run, or undefined if it was abandoned, or finished without missing a node. */
@@ -126,6 +127,12 @@ export function suggestForPausedRun(
   const abandon = hasFrozenSettings
     ? suggest`to use the cluster file's values, end this run, and start a new one:  dcosctl run abandon --reason '…'`
     : suggest`or give up:  dcosctl run abandon --reason '…'`
+  if (stop.why === 'window')
+    return [
+      suggest`continue in the next window:  dcosctl run resume --until ${state.drivers.at(-1)?.until?.slice(11, 16) ?? '…'}`,
+      suggest`or continue now, to the end:  dcosctl run resume --until none`,
+      abandon,
+    ]
   if (stop.stillRuns)
     return [
       ...stop.stillRuns,
@@ -145,7 +152,7 @@ export function suggestForPausedRun(
   const overrideText = quorumChecks.includes(check)
     ? 'or continue although the check fails, which endangers the quorum'
     : 'or continue although the check fails'
-  const hintsByReason: { readonly [W in RunStopReason['why']]: readonly Suggestion[] } = {
+  const hintsByReason: { readonly [W in typeof stop.why]: readonly Suggestion[] } = {
     gate: [
       ...findOut,
       resumeHint,

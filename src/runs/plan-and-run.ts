@@ -2,6 +2,7 @@
 
 import { isVerbose } from '../base/debug-log.ts'
 import type { BaseCommand, CommandReport } from '../cli/base-command.ts'
+import { describeWindowEnd } from '../cli/window.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import type { ConfigFlag } from '../cluster/context/open-store.ts'
 import { refuseIfSettingsChanged } from '../cluster/discovery/changed-settings.ts'
@@ -10,10 +11,12 @@ import { withCluster } from '../cluster/open.ts'
 import { haltsWholeRun } from '../engine/keep-going.ts'
 import { type RehearsalResult, reportRehearsal } from '../operations/upgrade/rehearsal/report.ts'
 import { type DcosPlan, type PlanJson, toPlanJson } from '../plan/dcos-plan.ts'
+import { addNotes, stopNote } from '../plan/notes.ts'
 import { formatPlan } from '../plan/text.ts'
 import type { PauseDiagnosis, RunResultWithDetails } from './aftermath.ts'
 import { confirmPlan } from './confirm.ts'
 import type { RunDisplayFlags } from './drive.ts'
+import { notifyOfRun } from './notify/run-notice.ts'
 import { planOrRefuseOnce } from './refuse-once.ts'
 import { offerRepairAndResume } from './repair-if-agreed.ts'
 import { buildRunReport, type RunOutcomeJson } from './report.ts'
@@ -37,10 +40,11 @@ export const planAndRun = <F extends PlanRunFlags & ConfigFlag>(
   command: RunCommand,
   flags: F,
   makePlan: (ctx: ClusterContext, flags: F) => Promise<DcosPlan>,
+  beforeRun?: (ctx: ClusterContext, plan: DcosPlan) => Promise<void>,
 ): Promise<PlanJson | RunOutcomeJson> =>
   withCluster(flags, async ctx => {
     const plan = await planOrRefuseOnce(ctx.file.cluster.name, flags, flags => makePlan(ctx, flags))
-    return showOrRunPlan(command, ctx, plan, flags)
+    return showOrRunPlan(command, ctx, plan, flags, async () => beforeRun?.(ctx, plan))
   })
 
 /**
@@ -55,13 +59,16 @@ export async function showOrRunPlan(
   beforeRun?: () => Promise<void>,
 ): Promise<PlanJson | RunOutcomeJson> {
   await refuseIfSettingsChanged(ctx, plan)
+  // The window is no part of a saved plan, which may run on another night.
+  const { until = 'none' } = flags
+  const shownPlan = addNotes(plan, until === 'none' ? [] : [stopNote(describeWindowEnd(until))])
   if (flags.plan) {
-    command.printResult(formatPlan(plan, { isVerbose: isVerbose() }))
+    command.printResult(formatPlan(shownPlan, { isVerbose: isVerbose() }))
     await warnOfDeployments(ctx, plan, command.printNote)
     if (flags.out) await savePlan(flags.out, plan)
-    return toPlanJson(plan)
+    return toPlanJson(shownPlan)
   }
-  await confirmPlan(plan, flags.confirm)
+  await confirmPlan(shownPlan, flags.confirm)
   await beforeRun?.()
   return reportRun(command, ctx, await offerRepairAndResume(ctx, await startRun(ctx, plan, flags), flags))
 }
@@ -75,7 +82,10 @@ export async function reportRun(
   const { outcome } = result
   const hasFailed = outcome.run === 'paused' && ['gate', 'step', 'budget'].includes(outcome.stop.why)
   const diagnosis = hasFailed ? await command.diagnosePause?.(ctx) : undefined
-  return command.report(buildRunReport({ ...result, diagnosis }))
+  const report = buildRunReport({ ...result, diagnosis })
+  const json = command.report(report)
+  await notifyOfRun(ctx.file, { run: result.run, plan: result.state.plan, status: outcome.run, error: report.error })
+  return json
 }
 
 /** Warns that a plan that looks fine would wait at its first check. An upgrade's plan already says so itself. */

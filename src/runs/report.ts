@@ -24,6 +24,7 @@ import { maxNextSteps } from './brief-outcome.ts'
 import type { RunResult } from './drive.ts'
 import type { LoadedRun } from './find-run.ts'
 import { getRunError, hasRunTakenBackup, suggestForPausedRun } from './outcome.ts'
+import { formatHostChanges, type HostChange, listHostChanges } from './rollout/outcome.ts'
 import { listUnfinishedWork } from './unfinished-work.ts'
 import {
   collectRunWarnings,
@@ -109,6 +110,8 @@ export interface RunOutcomeJson {
   readonly running?: RunningStepSearchResult
   /** The backup that an upgrade took once all masters ran the new version. */
   readonly secondBackup?: string
+  /** What a maintenance has changed on each host that is done. */
+  readonly hosts?: readonly HostChange[]
   /** Steps that have failed without stopping the run. */
   readonly warnings?: readonly FailedOptionalStep[]
 }
@@ -135,9 +138,11 @@ export function buildRunReport(result: RunResultWithDetails): CommandReport<RunO
   const goneNodes = listGoneNodes(state)
   const secondBackup = findBackupAfterMasterUpgrade(state)
   const runWarnings = collectRunWarnings(state)
+  const hosts = listHostChanges(state)
   const prose = [
     `${state.plan.title}: ${outcome.run}. Run ${run}.`,
     ...(data?.split('\n') ?? []),
+    ...formatHostChanges(hosts),
     ...describeSavedIamDatabase(state),
     ...(state.plan.reportNotes ?? []).map(parseStoredSuggestion),
     ...unfinishedWork.map(work => work.state),
@@ -170,6 +175,7 @@ export function buildRunReport(result: RunResultWithDetails): CommandReport<RunO
       ...behindField,
       ...(goneNodes.length > 0 && { dropped: goneNodes }),
       ...(runningSteps && { running: runningSteps }),
+      ...(hosts.length > 0 && { hosts }),
       ...(secondBackup !== undefined && { secondBackup }),
       ...(runWarnings.warnings.length > 0 && { warnings: runWarnings.warnings }),
     },

@@ -1,7 +1,11 @@
-// Restarts and upgrades, for each kind of cluster.
+// Restarts, upgrades and maintenance, for each kind of cluster.
+
 import { assertClusterHasFeature } from '../cli/cluster-kinds.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import type { NextLaneChoice } from '../engine/ports.ts'
+import { planDcosMaintenance } from '../operations/maintain/plan-dcos.ts'
+import { planMemberMaintenance } from '../operations/maintain/plan-members.ts'
+import type { MaintainFlags } from '../operations/maintain/request.ts'
 import { chooseNextMember } from '../operations/members/order.ts'
 import { planMemberRestart } from '../operations/members/plan-restart.ts'
 import { planEnsembleRehearsal, planEnsembleUpgrade } from '../operations/members/plan-upgrade.ts'
@@ -13,6 +17,7 @@ import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { selectByClusterKind } from '../plan/facts/cluster-kind.ts'
 import type { NodeName } from '../plan/types.ts'
 import { chooseMasterByRank } from './choose-master.ts'
+import { applyRolloutSettings } from './rollout/settings.ts'
 
 type AnyUpgradeFlags = UpgradeFlags & EnsembleUpgradeFlags
 
@@ -23,25 +28,35 @@ interface RolloutStrategy {
     userName: string,
   ): Promise<DcosPlan>
   planUpgrade(ctx: ClusterContext, flags: AnyUpgradeFlags, userName: string): Promise<DcosPlan>
+  planMaintenance(ctx: ClusterContext, flags: MaintainFlags, userName: string): Promise<DcosPlan>
   planRehearsal(ctx: ClusterContext, flags: AnyUpgradeFlags): Promise<DcosPlan>
   /** Chooses among the nodes that run ZooKeeper. */
   chooseByRank(waitingNodes: readonly NodeName[], ctx: ClusterContext): Promise<NextLaneChoice>
 }
 
+type Planner<F> = (ctx: ClusterContext, flags: F, userName: string) => Promise<DcosPlan>
+
+const withSettings =
+  <F>(plan: Planner<F>): Planner<F> =>
+  async (ctx, flags, userName) =>
+    applyRolloutSettings(ctx, await plan(ctx, flags, userName))
+
 const dcos: RolloutStrategy = {
-  planRestart: planNodeRestart,
-  planUpgrade,
+  planRestart: withSettings(planNodeRestart),
+  planUpgrade: withSettings(planUpgrade),
+  planMaintenance: withSettings(planDcosMaintenance),
   planRehearsal: planUpgradeRehearsal,
   chooseByRank: chooseMasterByRank,
 }
 
 const ensemble: RolloutStrategy = {
-  async planRestart(ctx, flags, userName) {
+  planRestart: withSettings(async (ctx, flags, userName) => {
     if (flags.service) assertClusterHasFeature(ctx.file, 'dcos', '--service')
     const reason = getRestartReason(flags)
     return planMemberRestart(ctx, await resolveNodeSelection(ctx, flags), { ...flags, reason }, userName)
-  },
-  planUpgrade: planEnsembleUpgrade,
+  }),
+  planUpgrade: withSettings(planEnsembleUpgrade),
+  planMaintenance: withSettings(planMemberMaintenance),
   planRehearsal: planEnsembleRehearsal,
   chooseByRank: chooseNextMember,
 }

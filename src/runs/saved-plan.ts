@@ -11,6 +11,7 @@ import { type DcosPlan, parsePlan } from '../plan/dcos-plan.ts'
 import { inferPlanCommandLineOptions } from '../plan/made-from.ts'
 import { listActionAndCheckNames, omitStepsNewerThanSavedPlan } from '../plan/older-plans.ts'
 import type { PlanCommandLineOptions } from '../plan/types.ts'
+import { applyRolloutSettings } from './rollout/settings.ts'
 
 /**
  * Saves a plan as JSON. Never overwrites a file, since it may belong to a change ticket.
@@ -95,6 +96,7 @@ const flagsAllowedWithPlanFile: ReadonlySet<string> = new Set([
   'out',
   'confirm',
   'progress',
+  'until',
 ])
 
 /**
@@ -170,7 +172,8 @@ export async function replanAndCompare(
         ? error.withSuggestions([replanHint, ...error.next], [])
         : error
     })
-    const freshPlan = omitStepsNewerThanSavedPlan(saved, planned)
+    const approvedPlan = omitStepsNewerThanSavedPlan(saved, planned)
+    const freshPlan = options.command === 'restore' ? approvedPlan : await applyRolloutSettings(ctx, approvedPlan)
     const found = listPlanDifferences(saved, freshPlan)
     if (found.length === 0) return limitZnodeDeletionsToSavedPlan(saved, freshPlan)
     if (differences.length === 0 || found.length < differences.length) differences = found

@@ -10,6 +10,7 @@ import { type Action, actionSchema } from '../plan/actions.ts'
 import { omitFalse } from '../plan/builders.ts'
 import { formatAcceptFlags } from '../plan/format-accepted.ts'
 import { isAccepted, listTopLevelSteps } from '../plan/types.ts'
+import { listNodesOutOfService } from './rollout/outcome.ts'
 
 export interface UnfinishedWork {
   readonly state: string
@@ -21,6 +22,7 @@ export const listUnfinishedWork = (state: RunState): readonly UnfinishedWork[] =
   ...describeUnfinishedReinstall(state),
   ...describeUnservedBundle(state),
   ...describeUnfinishedRecovery(state),
+  ...listNodesOutOfService(state),
 ]
 
 function describeUnfinishedRecovery(state: RunState): readonly UnfinishedWork[] {

@@ -15,6 +15,7 @@ interface RollingTimes {
   /** The number of nodes that were timed. `tookMs` is their total time. */
   timedCount: number
   tookMs: number
+  slowestMs: number
   lastFinishedAt: number
   hasSoaked: boolean
 }
@@ -27,12 +28,14 @@ export interface TimeLeftEstimator {
   formatTimeLeft(rolling: RollingPart, now: number): string | undefined
   /** Returns the average time per node in seconds, or undefined if none was timed. */
   measured(rolling: PartId): number | undefined
+  /** Returns the seconds of the slowest node so far, or else the plan's estimate. */
+  getSlowestSeconds(rolling: PartId): number
 }
 
 export function createTimeLeftEstimator(): TimeLeftEstimator {
   const rollings = new Map<PartId, RollingTimes>()
   const timesOf = (id: PartId): RollingTimes => {
-    const nothing = { doneCount: 0, timedCount: 0, tookMs: 0, lastFinishedAt: 0, hasSoaked: false }
+    const nothing = { doneCount: 0, timedCount: 0, tookMs: 0, slowestMs: 0, lastFinishedAt: 0, hasSoaked: false }
     const times = rollings.get(id) ?? { started: new Map(), failedNodes: new Set(), onlyChecked: new Set(), ...nothing }
     rollings.set(id, times)
     return times
@@ -61,7 +64,8 @@ export function createTimeLeftEstimator(): TimeLeftEstimator {
   }
 
   return {
-    formatTimeLeft: formatTimeLeft,
+    formatTimeLeft,
+    getSlowestSeconds: id => (rollings.get(id)?.slowestMs ?? 0) / 1000 || (findEstimate(id)?.each ?? 0),
     measured,
     formatProgress(rolling, now) {
       const doneText = `${rollings.get(rolling.id)?.doneCount ?? 0} of ${rolling.lanes.length} done`
@@ -99,6 +103,7 @@ export function createTimeLeftEstimator(): TimeLeftEstimator {
           if (startedAt === undefined || times.onlyChecked.has(event.node)) return
           times.timedCount++
           times.tookMs += eventTime - startedAt
+          times.slowestMs = Math.max(times.slowestMs, eventTime - startedAt)
           return
         }
         case 'lane-stopped': {

@@ -46,6 +46,11 @@ const secretSourceSchema = z.union([
   z.strictObject({ command: z.string().min(1) }),
 ])
 
+/** Variables for the operator's command on a node, by name. */
+const commandSecretsSchema = z
+  .record(z.string().regex(/^[A-Za-z_]\w*$/, 'is not the name of a variable'), secretSourceSchema)
+  .optional()
+
 const zookeeperTlsSchema = z.strictObject({
   ca: z.string().min(1).optional(),
   caPassword: secretSourceSchema.optional(),
@@ -211,7 +216,7 @@ export const clusterFileSchema = z.strictObject({
         .strictObject({
           url: address,
           on: z
-            .array(z.enum(['start', 'success', 'failure', 'skipped']))
+            .array(z.enum(['start', 'success', 'failure', 'skipped', 'run-paused', 'run-ended']))
             .min(1)
             .default(['failure']),
         })
@@ -230,8 +235,17 @@ export const clusterFileSchema = z.strictObject({
         .optional(),
     })
     .prefault({}),
+  /** Commands for the control host, around each node of a rollout. */
+  hooks: z
+    .strictObject({
+      beforeNode: z.string().min(1).optional(),
+      afterNode: z.string().min(1).optional(),
+      timeLimit: durationSchema('5m'),
+    })
+    .optional(),
   upgrade: z
     .strictObject({
+      secrets: commandSecretsSchema,
       scriptUrl: z.url().optional(),
       agents: z
         .strictObject({
@@ -239,6 +253,7 @@ export const clusterFileSchema = z.strictObject({
           canaries: z.int().min(0).default(1),
           soak: durationSchema('5m'),
           failures: z.int().min(0).default(0),
+          zoneBy: z.union([z.literal('fault-domain'), z.strictObject({ attribute: z.string().min(1) })]).optional(),
         })
         .prefault({}),
     })
@@ -252,6 +267,8 @@ export const clusterFileSchema = z.strictObject({
       silence: durationSchema('30m'),
       /** The time after which an install command on a member is ended, and its server started. */
       install: durationSchema('1h'),
+      /** The time that a host may take from the order to reboot until it lets dcosctl log in. */
+      reboot: durationSchema('20m'),
     })
     .prefault({}),
   /** The retention limits for `dcosctl disk --prune`. */
@@ -292,8 +309,7 @@ const dcosOnlyKeys = {
 
 const ensembleUpgradeSchema = z.strictObject({
   installCommand: z.string().min(1).optional(),
-  /** Variables for the install command, by name. */
-  secrets: z.record(z.string().regex(/^[A-Za-z_]\w*$/, 'is not the name of a variable'), secretSourceSchema).optional(),
+  secrets: commandSecretsSchema,
   /** `login` is USER:PASSWORD. It goes to this server alone, since a plan file may name any other. */
   archiveServer: z.strictObject({ url: httpUrl, login: secretSourceSchema }).optional(),
 })

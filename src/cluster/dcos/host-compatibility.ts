@@ -41,13 +41,17 @@ export function findHostUpgradeWarnings(
     ...(isAtLeastVersion(to, '2.1') ? ['flatcar'] : ['ubuntu']),
     ...(isAtLeastVersion(to, '2.0') ? [] : ['coreos', 'ol']),
   ]
-  const isOtherDocker = docker !== undefined && isAtLeastVersion(to, '1.13') && !/^(18\.0[69]|19\.03)\./.test(docker)
   // These EL7 kernels can leak memory with Docker (Red Hat's bug 1507149, RHSA-2019:3055).
   const leaks = kernel.includes('.el7') && !isAtLeastVersion(kernel.replace(/\.el7.*/, ''), '3.10.0-1062.4.1')
   return omitFalse(
     !testedSystems.includes(os) && `the support matrix of DC/OS does not list ${os} for this version`,
     docker === undefined && 'Docker was not found',
-    isOtherDocker && `the support matrix of DC/OS lists Docker 18.06 to 19.03, not ${docker}`,
+    (docker && findUnsupportedDocker(docker, to)) || false,
     leaks && isAtLeastVersion(docker ?? '0', '17.06') && `kernel ${kernel} can leak memory with Docker 17.06 and newer`,
   )
 }
+
+export const findUnsupportedDocker = (docker: string, dcosVersion: string): string | undefined =>
+  isAtLeastVersion(dcosVersion, '1.13') && !/^(18\.0[69]|19\.03)\./.test(docker)
+    ? `the support matrix of DC/OS lists Docker 18.06 to 19.03, not ${docker}`
+    : undefined

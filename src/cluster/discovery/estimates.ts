@@ -32,7 +32,8 @@ export async function addTimeEstimates(
  */
 function guessSecondsPerNode({ lanes: [firstLane] }: RollingPart, plan: DcosPlan): number {
   const limits = (firstLane?.parts ?? []).map(part => (part.kind === 'gate' ? part.patience.within : 0))
-  return Math.round(Math.max(0, ...limits) / (getRunbookTraits(plan).installsDcosVersion ? 3 : 8))
+  const { installsDcosVersion, patchesHosts } = getRunbookTraits(plan)
+  return Math.round(Math.max(0, ...limits) / (patchesHosts ? 1 : installsDcosVersion ? 3 : 8))
 }
 
 type Measured = Pick<RollingTimeEstimate, 'each' | 'run'>

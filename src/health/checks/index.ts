@@ -7,7 +7,7 @@ import {
   type WithRequiredClusterFeature,
 } from '../../plan/facts/cluster-kind.ts'
 import type { HealthCheck } from '../health-check.ts'
-import { canLogInToNodesHealthCheck, canRunStepsOnNodesHealthCheck } from '../host-checks.ts'
+import { canLogInToNodesHealthCheck, canRunStepsOnNodesHealthCheck, survivesRebootHealthCheck } from '../host-checks.ts'
 import { backupPossibleHealthCheck, restoreFinishedHealthCheck } from './backup-possible.ts'
 import { backupHealthChecks } from './backups.ts'
 import { quickHealthChecks } from './default-checks.ts'
@@ -44,6 +44,7 @@ const allHealthChecks: readonly WithRequiredClusterFeature<HealthCheck>[] = [
     zookeeperInSyncHealthCheck,
     ...zookeeperLoadHealthChecks,
   ]),
+  { ...survivesRebootHealthCheck, needs: 'shell' },
   znodeSizeHealthCheck,
   ...markAllAsRequiringFeature('mesos', [
     mesosQuorumHealthCheck,

@@ -73,7 +73,7 @@ const formatCounters = (counters: MntrCounters): string =>
 const formatJson = (value: unknown): string => `${JSON.stringify(value, null, 2)}\n`
 
 function clusterSources(ctx: ClusterContext): readonly Source[] {
-  const { notify: _, ...file } = ctx.file
+  const { notify: _, hooks: _hooks, ...file } = ctx.file
   return [
     { name: 'versions.txt', read: () => describeVersions(ctx) },
     { name: 'status.txt', read: async () => `${formatStatusPage(await getClusterStatus(ctx), new Date())}\n` },

@@ -109,7 +109,8 @@ async function loadControlFiles(options: InitFromStoreOptions, path: string) {
       `The cluster file in ${manifest.backup} can't be used by this version: line ${finding?.line}: ${finding?.path} ${finding?.says}.`,
     )
   }
-  const notes = [...skipped, ...(await warnIfOtherMainStore(parsed.file, store))]
+  const hookNotes = parseDocument(clusterFile).has('hooks') ? ['Its hooks are left out, since a backup never brings commands for this host. Add them again.'] : []
+  const notes = [...skipped, ...hookNotes, ...(await warnIfOtherMainStore(parsed.file, store))]
   return { text, hosts, knownHosts, backup: manifest.backup, file: parsed.file, notes }
 }
 
@@ -157,6 +158,7 @@ function withNewAccess(text: string, knownHosts: string | undefined, signer: str
   if (!isMap(document.contents))
     throw nothingWrittenError('CHECK_FAILED', 'The cluster file in the backup is not valid.')
   if (knownHosts !== undefined) document.setIn(['ssh', 'knownHosts'], document.createNode([knownHosts]))
+  document.delete('hooks')
   const oldSigners: unknown = document.toJS().signers ?? []
   const lines = Array.isArray(oldSigners) ? oldSigners.map(String) : []
   const { publicKey } = parseSigner(signer)

@@ -13,6 +13,7 @@ import { addSigningKeyNoteToPlan } from '../../backup/create/signature-notes.ts'
 import { DcosctlError, errorMessage, refusedError } from '../../base/errors.ts'
 import { formatFullList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
+import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { assertSudoIsOn, getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
 import { listCopyStoreNames } from '../../cluster/context/stores.ts'
@@ -43,7 +44,7 @@ export async function planEnsembleUpgrade(
   userName: string,
 ): Promise<DcosPlan> {
   const request = parseUpgradeRequest(ctx.file, flags)
-  const { where: store } = await ctx.store()
+  await ctx.store()
   const options = await gatherOptions(ctx, request, flags, userName)
   const madeFrom = {
     command: 'upgrade-ensemble',
@@ -51,13 +52,7 @@ export async function planEnsembleUpgrade(
     archive: 'archive' in request ? request.archive : null,
   } as const
   if (options.members.length === 0) return { ...buildNothingToUpgradePlan(options), madeFrom }
-  const backup = buildEnsembleBackupPlan(
-    await discoverEnsembleFacts(ctx, 'files'),
-    { store, encryption: ctx.file.encryption ?? 'none', method: 'files', purpose: 'before-upgrade' },
-    options.timeouts.cluster,
-  )
-  // Without their stage's prefix, which they get again.
-  const backupParts = (backup.stages.at(-1)?.parts ?? []).map(part => ({ ...part, id: basename(part.id) }))
+  const backupParts = await planEnsembleBackupParts(ctx, { purpose: 'before-upgrade' })
   const plan = await addMemberTimeEstimate(buildEnsembleUpgradePlan(options, backupParts), options)
   return addSigningKeyNoteToPlan(ctx, { ...plan, madeFrom })
 }
@@ -241,4 +236,17 @@ export function planProgramSwitch(
   })
   if (parsed.success) return parsed.data
   throw refuse(`the path ${isLink ? realFolder : home} has unusual characters`)
+}
+
+/** Returns the parts of a backup for another plan, without their stage's prefix, which they get again. */
+export async function planEnsembleBackupParts(
+  ctx: ClusterContext,
+  marks: { readonly purpose?: 'before-upgrade' } = {},
+) {
+  const backup = buildEnsembleBackupPlan(
+    await discoverEnsembleFacts(ctx, 'files'),
+    { store: (await ctx.store()).where, encryption: ctx.file.encryption ?? 'none', method: 'files', ...marks },
+    getGateTimeouts(ctx.file).cluster,
+  )
+  return (backup.stages.at(-1)?.parts ?? []).map(part => ({ ...part, id: basename(part.id) }))
 }

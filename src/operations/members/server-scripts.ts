@@ -35,16 +35,22 @@ export const buildRestartScript = (server: ServerToRestart): string =>
 /** Root's alone, and gone after a reboot. */
 export const installSecretsFile = '/run/dcosctl-install-variables'
 
-export const buildInstallCommandScript = (
-  server: ServerToRestart,
-  { command, from = '', to = '', timeLimit = 0 }: Omit<ActionOf<'run-install-command'>, 'do' | 'node'>,
-): string =>
-  withVariables(installCommandScript, {
-    ...getServerVariables(server),
-    ...{ command, from, to, timeLimit },
-    shownTimeLimit: formatTimeLimit(timeLimit),
-    secretsFile: installSecretsFile,
-  })
+type OperatorCommand = Omit<ActionOf<'run-install-command'>, 'do' | 'node'>
+
+/** Returns the variables of scripts/operator-command.sh. */
+export const getCommandVariables = ({
+  command,
+  from = '',
+  to = '',
+  timeLimit = 0,
+}: OperatorCommand): ScriptVariables => ({
+  ...{ command, from, to, timeLimit },
+  shownTimeLimit: formatTimeLimit(timeLimit),
+  secretsFile: installSecretsFile,
+})
+
+export const buildInstallCommandScript = (server: ServerToRestart, command: OperatorCommand): string =>
+  withVariables(installCommandScript, { ...getServerVariables(server), ...getCommandVariables(command) })
 
 export interface LogbackOptions {
   /** The file to which the server logs today. Without one, it prints. */

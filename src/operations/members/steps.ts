@@ -84,6 +84,21 @@ export const switchProgramsHandler: ActionHandler<'switch-programs'> = {
   },
 }
 
+/** Gives the node the secrets for the operator's command. Returns a function that hides them in its output. */
+export async function sendCommandSecrets(
+  ctx: ClusterContext,
+  node: NodeName,
+  stepContext: StepContext,
+): Promise<(line: string) => string> {
+  const secrets = await readInstallSecrets(ctx.file)
+  if (!(await hasScriptStarted(ctx, node, stepContext))) {
+    const exports = secrets.map(({ name, value }) => `export ${name}=${shellQuote(value)}\n`).join('')
+    await (await ctx.hosts.host(node)).put(installSecretsFile, Buffer.from(exports), { runAs: 'root', mode: 0o600 })
+  }
+  const secretLines = secrets.flatMap(({ value }) => value.split(/\r?\n/)).filter(line => line.trim() !== '')
+  return line => secretLines.reduce((text, secret) => text.replaceAll(secret, '***'), line)
+}
+
 /** A server that takes longer is left to the gate. */
 const startSeconds = 60
 
@@ -97,13 +112,7 @@ export const runInstallCommandHandler: ActionHandler<'run-install-command'> = {
   },
   async perform(action, ctx, stepContext) {
     const { node, to } = action
-    const secrets = await readInstallSecrets(ctx.file)
-    if (!(await hasScriptStarted(ctx, node, stepContext))) {
-      const exports = secrets.map(({ name, value }) => `export ${name}=${shellQuote(value)}\n`).join('')
-      await (await ctx.hosts.host(node)).put(installSecretsFile, Buffer.from(exports), { runAs: 'root', mode: 0o600 })
-    }
-    const secretLines = secrets.flatMap(({ value }) => value.split(/\r?\n/)).filter(line => line.trim() !== '')
-    const mask = (line: string) => secretLines.reduce((text, secret) => text.replaceAll(secret, '***'), line)
+    const mask = await sendCommandSecrets(ctx, node, stepContext)
     const script = buildInstallCommandScript(getServer(ctx, node), action)
     await runRestartScript(ctx, { node, script, label: 'installation' }, stepContext, mask)
     // As a failed step, and not at the gate, it is tried again by a resume.

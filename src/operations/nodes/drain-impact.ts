@@ -27,15 +27,21 @@ export interface RunningTasksAndApps {
   readonly marathon: string | null
 }
 
+/** Groups Marathon's tasks by their app or pod, and all others by their framework. */
+export const groupRunningTasks = (
+  tasks: readonly MesosTask[],
+  marathon: string | null,
+): ReadonlyMap<string, readonly MesosTask[]> =>
+  Map.groupBy(
+    tasks.filter(({ hasEnded }) => !hasEnded),
+    ({ id, framework }) => (framework.id === marathon && parseMarathonTaskId(id)?.app) || framework.name,
+  )
+
 export function assessDrainImpact(
   agents: readonly { readonly name: NodeName; readonly id: string }[],
   { tasks, apps, marathon }: RunningTasksAndApps,
 ): readonly DrainImpact[] {
-  const tasksByName = Map.groupBy(
-    tasks.filter(({ hasEnded }) => !hasEnded),
-    ({ id, framework }) => (framework.id === marathon && parseMarathonTaskId(id)?.app) || framework.name,
-  )
-  return [...tasksByName]
+  return [...groupRunningTasks(tasks, marathon)]
     .flatMap(([name, group]): readonly DrainImpact[] => {
       const app = apps.find(({ id }) => id === name)
       const count = (subset: readonly MesosTask[]) =>
@@ -44,7 +50,8 @@ export function assessDrainImpact(
         .map(({ name: node, id }) => ({ node, count: count(group.filter(({ agent }) => agent === id)) }))
         .filter(entry => entry.count > 0)
       if (on.length === 0) return []
-      return [{ name, kind: app?.kind ?? 'framework', on, total: count(group), ...readAvailabilityRules(app) }]
+      const { isBound, atLeast = 0 } = readAvailabilityRules(app?.definition)
+      return [{ name, kind: app?.kind ?? 'framework', on, total: count(group), isBound, atLeast }]
     })
     .toSorted((a, b) => rankRisk(b) - rankRisk(a) || compareNamesNaturally(a.name, b.name))
 }
@@ -61,14 +68,17 @@ const availabilitySchema = z.object({
   volumes: volumesSchema,
 })
 
-function readAvailabilityRules(app: AppOrPod | undefined): Pick<DrainImpact, 'isBound' | 'atLeast'> {
-  const parsed = availabilitySchema.safeParse(app?.definition).data
+export function readAvailabilityRules(definition: unknown): {
+  readonly isBound: boolean
+  readonly atLeast: number | undefined
+} {
+  const parsed = availabilitySchema.safeParse(definition).data
   const share = (parsed?.upgradeStrategy ?? parsed?.scheduling?.upgrade)?.minimumHealthCapacity ?? 1
   const instances = parsed?.scaling?.instances ?? parsed?.instances ?? 1
   return {
     isBound: [...(parsed?.container?.volumes ?? []), ...(parsed?.volumes ?? [])].some(({ persistent }) => persistent),
     // A `minimumHealthCapacity` of 1 is Marathon's default and no drain can meet it, so treat it as unset.
-    atLeast: share < 1 ? Math.ceil(share * instances) : 0,
+    atLeast: share < 1 ? Math.ceil(share * instances) : undefined,
   }
 }
 

@@ -101,7 +101,7 @@ async function assertNoRejectedAgent(ctx: ClusterContext, inactive: readonly Nod
  * Refuses unregistered agents, because the id that they must come back with is unknown.
  * @throws DcosctlError REFUSED
  */
-function assertAllRegistered(chosenNodes: ReadonlySet<NodeName>, foundNodes: readonly NodeName[]): void {
+export function assertAllRegistered(chosenNodes: ReadonlySet<NodeName>, foundNodes: readonly NodeName[]): void {
   const missingNode = [...chosenNodes].find(name => !foundNodes.includes(name))
   if (missingNode === undefined) return
   throw refusedError(
@@ -114,7 +114,7 @@ function assertAllRegistered(chosenNodes: ReadonlySet<NodeName>, foundNodes: rea
  * Adds each node's current version, which it must still run after the restart.
  * @throws DcosctlError REFUSED if a node has no version or an interrupted installation
  */
-const withVersions = <N extends { readonly name: NodeName }>(ctx: ClusterContext, nodes: readonly N[]) =>
+export const withVersions = <N extends { readonly name: NodeName }>(ctx: ClusterContext, nodes: readonly N[]) =>
   mapParallel(nodes, maxParallelNodes, async (node): Promise<N & { readonly version: string }> => {
     const { version, brokenSwap } = await fetchNodeStatus(ctx, node.name)
     if (version !== undefined && brokenSwap === undefined) return { ...node, version }

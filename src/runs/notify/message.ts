@@ -46,7 +46,7 @@ const entities: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', 
  * Escapes a chat message, which may include output from a node. Unescaped, it could form links that hide their target,
  * or notify everyone in the channel (docs.slack.dev "Formatting message text", Markdown).
  */
-const escapeForChat = (text: string): string =>
+export const escapeForChat = (text: string): string =>
   text
     .replaceAll(/[&<>]/g, character => entities[character] ?? character)
     .replaceAll('](', '] (')

@@ -75,7 +75,7 @@ export const getNotificationUrlSources = ({
 
 export const isSecretSource = (source: UrlOrSecretSource): source is SecretSource => typeof source !== 'string'
 
-const sendWebhook = (
+export const sendWebhook = (
   { url }: NonNullable<Notify['webhook']>,
   message: { readonly text: string },
   post: NotificationOptions,

@@ -186,6 +186,7 @@ describe('DC/OS', suiteOptions, () => {
     // Wherever the tasks have started, this moves them all to a1.
     await type('dcosctl node drain a2 --reason test --confirm lab && dcosctl node activate a2 --confirm lab')
     await showAll('tasks/nodes', 'list', 'exec', 'restart', '--plan', 'drain', 'activate')
+    await showAll('tasks/maintain', '--plan', '--confirm')
     await show('emergencies/broken-node', 'reinstall')
     await lab.fault('leftovers', 'a2')
     await showAll('tasks/disk', 'disk', '--plan', '--confirm')

@@ -1,5 +1,6 @@
 // The one story that every run of the tests tells on real hosts: from `init` over backup, verify, restore and a restart to an upgrade.
 // The hosts are a mix, they can only be reached through a jump host, and backups are encrypted.
+
 import { execFileSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -22,6 +23,7 @@ import {
   taskProcessesOn,
   versionOn,
 } from '../helpers/lab-cluster.ts'
+import { countBootsFromNow, expectExit, maintain } from '../helpers/maintenance.ts'
 import { clusterFileOf, expectSuccess, type Operator, operatorOf, type Typed, untilWell } from '../helpers/operator.ts'
 
 describe(`on a new cluster with ${bestMesos()} Mesos`, unless(labUnavailable()), () => {
@@ -195,5 +197,15 @@ describe(`on a new cluster with ${bestMesos()} Mesos`, unless(labUnavailable()),
   test('the processes of all tasks outlived the restart and the upgrade', unless(realMesosMissing()), async () => {
     expect(processesBefore).toHaveLength(4)
     expect(await taskProcesses()).toEqual(processesBefore)
+  })
+
+  test('an agent is drained, patched, rebooted once, and takes tasks again', async () => {
+    const countBoots = await countBootsFromNow(lab)
+    const flags = ['--command', 'touch /run/reboot-required', '--reboot', 'if-needed', '--accept', 'app-outage']
+
+    expect(await expectExit(operator, 0, maintain('a1', ...flags))).toContain('a1: rebooted')
+
+    expect(await countBoots()).toEqual({ a1: 1 })
+    expect(await expectExit(operator, 0, ['node', 'list'])).toMatch(/a1 \S+ \S+ active/)
   })
 })

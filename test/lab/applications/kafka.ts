@@ -61,6 +61,8 @@ async function installBroker(host: LabHost, id: number, zookeeper: string, broke
     `StandardError=append:${logFile}`,
     'SuccessExitStatus=143',
     'TimeoutStopSec=30',
+    '[Install]',
+    'WantedBy=multi-user.target',
   ])
   const compile = `${java} -m jdk.compiler/com.sun.tools.javac.Main -cp ${home}/kafka-clients-*.jar ${home}/KafkaClient.java`
   await asRoot(host, `systemctl daemon-reload; ${id === 1 ? compile : ''}`)

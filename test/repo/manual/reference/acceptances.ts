@@ -7,6 +7,8 @@ import { code, formatPage, formatTable } from './markdown.ts'
 
 const meanings: Readonly<Record<string, string>> = {
   'agent-may-return': "dcosctl can't prove that the agent is gone. If it returns, Mesos kills its tasks.",
+  'app-outage':
+    'The apps that the plan names lose their last healthy instance, or fall below their capacity, for a while.',
   'bad-signature': 'The signature does not match the backup, so somebody may have changed it.',
   'changed-SETTING':
     "`config.yaml` changes a setting that must stay, such as the masters, Exhibitor's storage, Mesos' folders or the overlay networks.",

@@ -1,0 +1,59 @@
+// `dcosctl node maintain`: patches and reboots hosts without taking the cluster down.
+import { Flags } from '@oclif/core'
+import { stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
+import { planAndRunFlags, runExitCodesHelp, windowFlag } from '../../src/cli/run-flags.ts'
+import { DiagnosingCommand } from '../../src/health/diagnosing-command.ts'
+
+export default class NodeMaintain extends DiagnosingCommand {
+  static override needs = 'shell' as const
+  static override summary = 'Patch and reboot hosts, without an outage.'
+  static override description =
+    `Goes node by node, in the order and with the checks of an upgrade. It drains an agent, or stops the ZooKeeper of a master or member after a backup. Then it runs your command as root, reboots, and waits until the node serves again.
+A node whose command fails is not rebooted. The run then pauses, and \`dcosctl run resume\` continues it.
+
+${runExitCodesHelp}`
+  static override examples = [
+    "<%= config.bin %> node maintain --agents --command 'yum -y update' --reboot if-needed --plan",
+    "<%= config.bin %> node maintain --masters --reboot always --until 05:00 --reason 'new kernel'",
+  ]
+  static override strict = false
+  static override args = {
+    node: stringArgumentWithoutStdin({ description: 'name or address of a node; any number of them' }),
+  }
+  static override flags = {
+    ...planAndRunFlags,
+    ...windowFlag,
+    masters: Flags.boolean({ description: 'all masters; in an ensemble: --members', aliases: ['members'] }),
+    agents: Flags.boolean({ description: 'all agents that Mesos lists' }),
+    command: Flags.string({ description: 'run this as root on each node', helpValue: 'COMMAND' }),
+    reboot: Flags.option({
+      options: ['always', 'if-needed', 'never'] as const,
+      default: 'never' as const,
+      description: 'when to reboot a node',
+    })(),
+    'keep-tasks': Flags.boolean({ description: "don't drain the agents; only without a reboot" }),
+    reason: Flags.string({ description: 'why; recorded in the plan and the journal (required, except with --plan)' }),
+    accept: Flags.string({
+      description: 'accept a risk; the plan or the error message tells you its name (can be repeated)',
+      options: ['app-outage', 'task-loss', 'single-master-outage', 'outage'],
+      multiple: true,
+      multipleNonGreedy: true,
+    }),
+  }
+
+  async run() {
+    const { argv, flags } = await this.parse(NodeMaintain)
+    const { whoami } = await import('../../src/cli/whoami.ts')
+    const { getRolloutStrategy } = await import('../../src/runs/rollout-strategy.ts')
+    const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
+    const { ensureSigningKey } = await import('../../src/backup/create/signature-notes.ts')
+    return planAndRun(
+      this,
+      { ...flags, names: argv.map(String), keepsTasks: flags['keep-tasks'] },
+      (ctx, options) => getRolloutStrategy(ctx).planMaintenance(ctx, options, whoami().user),
+      async (ctx, { stages }) => {
+        if (stages.some(({ id }) => id === 'backup')) await ensureSigningKey(ctx, this.printNote)
+      },
+    )
+  }
+}

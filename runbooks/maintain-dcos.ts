@@ -1,0 +1,218 @@
+// Patches and reboots masters and agents, with an upgrade's order, checks and limits.
+
+import { formatShortList } from '../src/base/text/format.ts'
+import type { Action } from '../src/plan/actions.ts'
+import { gate, lane, nonEmptyStages, omitFalse, rolling, stage, step } from '../src/plan/builders.ts'
+import type { Check } from '../src/plan/checks.ts'
+import type { DcosPlan } from '../src/plan/dcos-plan.ts'
+import type { AgentFacts } from '../src/plan/facts/facts.ts'
+import { listAppsMissingTasks } from '../src/plan/facts/missing-tasks.ts'
+import { compareNamesNaturally, sortLeadersLast } from '../src/plan/facts/ranks.ts'
+import { type Note, stopNote, toNoteFields, wayBackNote } from '../src/plan/notes.ts'
+import type { Gate, NodeName, PlanPart, Step } from '../src/plan/types.ts'
+import { oneNodeAtATime } from './common.ts'
+import {
+  agentActiveGate,
+  agentCanStartGate,
+  databasesReplicatedGate,
+  healthyAsBeforeGate,
+  mastersCanStartGate,
+} from './gates.ts'
+import {
+  aroundReboot,
+  buildMaintenanceWorkNotes,
+  formatMaintenanceTitle,
+  hostChangesGate,
+  type LaneParts,
+  type MaintenanceWork,
+  rebootStep,
+  survivesRebootGates,
+} from './maintain.ts'
+import type { InstallCommand } from './member-by-member.ts'
+import { buildMasterParts, chooseLockModeByMasterCount, clusterHealthyGates, nodeHealthyGate } from './node-by-node.ts'
+import type { RollingDcosRestartOptions } from './restart-nodes.ts'
+import { tasksKeptGate } from './tasks.ts'
+import { buildMasterOrderNotes } from './upgrade-notes.ts'
+
+interface NodeWithVersion {
+  readonly name: NodeName
+  readonly version: string
+}
+
+export interface AgentToMaintain extends NodeWithVersion, Pick<AgentFacts, 'id' | 'address' | 'standing'> {
+  /** The apps and frameworks that have tasks on it. */
+  readonly workloads: readonly string[]
+  /** The schedulers of the SDK services among them. */
+  readonly services: readonly string[]
+}
+
+interface DcosMaintenanceOptions extends Omit<RollingDcosRestartOptions, 'agents' | 'reason'> {
+  readonly agents: readonly AgentToMaintain[]
+  /** `ended` is by the reboot, where Mesos can't drain. */
+  readonly tasksFate: 'drained' | 'kept' | 'ended'
+  readonly tolerance: Pick<Extract<Check, { ask: 'can-lose-tasks' }>, 'accepted' | 'baseline'>
+  readonly backup: readonly PlanPart<Action, Check>[]
+  readonly notes: readonly Note[]
+}
+
+export function buildDcosMaintenancePlan(work: MaintenanceWork, options: DcosMaintenanceOptions): DcosPlan {
+  const { cluster, allMasters, otherAgents, marathon, timeouts } = options
+  const { atMost, canaries, soak, failures } = options.limits
+  const masters = sortLeadersLast(options.masters)
+  const masterNames = masters.map(({ name }) => name)
+  const agents = options.agents.toSorted((a, b) => compareNamesNaturally(a.name, b.name))
+  const masterLanes = masters.map(master => lane(master.name, buildMasterLane(master, work, options)))
+  const agentLanes = agents.map(agent => lane(agent.name, buildAgentLane(agent, work, options)))
+  const agentRules = {
+    order: 'as-listed',
+    atMost,
+    canaries,
+    soak,
+    budget: { failures },
+    patience: timeouts.cluster,
+  } as const
+  return {
+    format: 1,
+    runbook: 'maintain-nodes',
+    lock: masters.length > 0 ? chooseLockModeByMasterCount(allMasters) : 'changing',
+    onFailure: 'pause',
+    cluster,
+    title: formatMaintenanceTitle(work, cluster.name),
+    ...toNoteFields([
+      ...options.notes,
+      ...buildMaintenanceWorkNotes(work),
+      ...(masters.length > 0 ? buildMasterOrderNotes(masters, allMasters.length === 1, 'restarted') : []),
+      ...(agents.length > 0 ? describeAgents(options) : []),
+      ...(work.command ? [wayBackNote("dcosctl can't undo what your command does.")] : []),
+    ]),
+    accepted: options.accepted,
+    stages: nonEmptyStages(
+      stage('preflight', 'Check that the cluster is healthy', [
+        ...clusterHealthyGates(allMasters, 'all-known', timeouts.cluster),
+        ...(masters.length > 0
+          ? [mastersCanStartGate('Every master can start again', masterNames, false, timeouts.cluster)]
+          : []),
+        ...survivesRebootGates([...work.versionsByNode.keys()], work, timeouts.cluster),
+      ]),
+      stage('backup', 'Take a backup', options.backup),
+      stage('masters', 'Maintain the masters one at a time, leaders last', [
+        rolling('masters', 'Masters', oneNodeAtATime('by-rank', timeouts.cluster), masterLanes),
+      ]),
+      stage('agents', 'Maintain the agents', [rolling('agents', 'Agents', agentRules, agentLanes)]),
+      stage('after', 'Compare with the cluster before', [
+        healthyAsBeforeGate(agents, marathon, timeouts.agent, { otherAgents }),
+      ]),
+    ),
+  }
+}
+
+const commandStep = (node: NodeName, command: InstallCommand): Step<Action> =>
+  step('command', `Patch ${node}`, { do: 'run-command', node, ...command })
+
+function dockerGate({ name: node, version }: NodeWithVersion, work: MaintenanceWork): Gate<Check> {
+  const check = { ask: 'docker-supported', node, version, before: work.versionsByNode.get(node) ?? {} } as const
+  return gate('docker', `DC/OS supports the Docker on ${node}`, check, { within: 0, every: 60, steady: 0 })
+}
+
+function buildMasterLane(master: NodeWithVersion, work: MaintenanceWork, options: DcosMaintenanceOptions): LaneParts {
+  const { name: node, version } = master
+  const { allMasters, timeouts } = options
+  const withGates = (outage: Step<Action>): LaneParts =>
+    buildMasterParts(
+      node,
+      allMasters,
+      'all-known',
+      { step: () => outage, version: () => version, reinstalls: false },
+      timeouts,
+    )
+  const rebootParts = [
+    ...survivesRebootGates([node], work, timeouts.cluster),
+    ...withGates(rebootStep(node, work)),
+    databasesReplicatedGate(allMasters, timeouts.master),
+  ]
+  return [
+    ...(work.command ? [...withGates(commandStep(node, work.command)), dockerGate(master, work)] : []),
+    ...(work.reboot === 'never' ? [] : aroundReboot(rebootParts)),
+    hostChangesGate(node, work, timeouts.cluster),
+  ]
+}
+
+function buildAgentLane(agent: AgentToMaintain, work: MaintenanceWork, options: DcosMaintenanceOptions): LaneParts {
+  const { name: node, id, version } = agent
+  const { tasksFate, marathon, tolerance, tasks, timeouts } = options
+  const canStart = agentCanStartGate(node, version, false, timeouts.cluster)
+  const canLoseTasks = gate(
+    'can-lose-tasks',
+    `Apps and services can do without ${node}`,
+    { ask: 'can-lose-tasks', node, id, ...tolerance },
+    timeouts.agent,
+  )
+  const baseline = listAppsMissingTasks(marathon.apps)
+  const takeOutOfService = {
+    drained: [
+      canLoseTasks,
+      step('drain', `Drain ${node}`, { do: 'drain-agent', node, id, grace: null }),
+      gate(
+        'drained',
+        `Every task on ${node} has ended`,
+        { ask: 'agent-standing', node, id, is: 'drained' },
+        timeouts.agent,
+      ),
+    ],
+    ended: [canLoseTasks],
+    kept: [
+      gate('apps-no-worse', 'Apps are as healthy as before', { ask: 'apps-no-worse', node, baseline }, timeouts.agent),
+    ],
+  }
+  const rebootParts = omitFalse<LaneParts[number]>(
+    ...survivesRebootGates([node], work, timeouts.cluster),
+    work.command !== undefined && canStart,
+    work.command !== undefined && tasksFate === 'ended' && canLoseTasks,
+    rebootStep(node, work),
+  )
+  const activate = [
+    step('activate', `Activate ${node}`, { do: 'activate-agent', node, id }),
+    agentActiveGate('active', node, id, timeouts.agent),
+  ]
+  const ownApps = marathon.apps.filter(app => agent.workloads.includes(app.id))
+  return [
+    canStart,
+    ...takeOutOfService[tasksFate],
+    ...(work.command ? [commandStep(node, work.command), dockerGate(agent, work)] : []),
+    ...(work.reboot === 'never' ? [] : aroundReboot(rebootParts)),
+    nodeHealthyGate(node, 'agent', { version: () => version }, timeouts.agent),
+    gate(
+      'agent-registered',
+      `${node} is in Mesos with its old id`,
+      { ask: 'agent-registered', node, id },
+      timeouts.agent,
+    ),
+    ...(tasksFate === 'drained' && !isDeactivated(agent) ? activate : []),
+    ...(tasksFate === 'kept' ? [tasksKeptGate(`${node} has kept its tasks`, [agent], tasks, timeouts.cluster)] : []),
+    {
+      ...healthyAsBeforeGate([agent], { ...marathon, apps: ownApps }, timeouts.agent),
+      title: 'Its apps are as healthy as before',
+    },
+    ...agent.services.map(app =>
+      gate(`recovered${app}`, `${app} has recovered`, { ask: 'plans-complete', app }, timeouts.agent),
+    ),
+    hostChangesGate(node, work, timeouts.cluster),
+  ]
+}
+
+const isDeactivated = ({ standing }: AgentToMaintain): boolean => standing !== 'active' && standing !== 'not active'
+
+function describeAgents({ agents, tasksFate }: DcosMaintenanceOptions): readonly Note[] {
+  const workloads = formatShortList([...new Set(agents.flatMap(agent => agent.workloads))])
+  const deactivatedNames = agents.filter(isDeactivated).map(({ name }) => name)
+  const fates = {
+    drained: 'Each agent is drained, so its tasks end and start again elsewhere.',
+    kept: 'The agents are not drained. Their tasks keep running, unless your command ends them.',
+    ended: `Before DC/OS 2.0, Mesos can't drain. Each reboot ends the tasks on that agent${workloads && `: ${workloads}`}.`,
+  }
+  return omitFalse<Note>(
+    stopNote(fates[tasksFate]),
+    deactivatedNames.length > 0 &&
+      `Not activated afterwards, because not active now: ${formatShortList(deactivatedNames)}.`,
+  )
+}

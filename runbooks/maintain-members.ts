@@ -1,0 +1,104 @@
+// Patches and reboots the members of an ensemble, one at a time.
+
+import { formatFullList } from '../src/base/text/format.ts'
+import type { Action } from '../src/plan/actions.ts'
+import { gate, lane, nonEmptyStages, rolling, stage, step } from '../src/plan/builders.ts'
+import type { Check } from '../src/plan/checks.ts'
+import type { DcosPlan } from '../src/plan/dcos-plan.ts'
+import { type Note, stopNote, toNoteFields } from '../src/plan/notes.ts'
+import type { Gate, NodeName, PlanPart } from '../src/plan/types.ts'
+import { oneNodeAtATime } from './common.ts'
+import {
+  aroundReboot,
+  buildMaintenanceWorkNotes,
+  formatMaintenanceTitle,
+  hostChangesGate,
+  type LaneParts,
+  type MaintenanceWork,
+  rebootStep,
+  survivesRebootGates,
+} from './maintain.ts'
+import {
+  buildCommonMemberPlanFields,
+  buildMemberParts,
+  buildMemberRolloutNotes,
+  type MemberRolloutOptions,
+  membersReadyGate,
+  membersServeGate,
+  rolloutOrderTitle,
+  trialStage,
+  trialStartGate,
+} from './member-by-member.ts'
+import { installZookeeperUnitStep } from './restore-zookeeper.ts'
+
+interface MemberMaintenanceOptions extends MemberRolloutOptions {
+  readonly members: readonly NodeName[]
+  readonly allMembers: readonly NodeName[]
+  /** The members on whose hosts a Kafka broker runs. */
+  readonly withBroker: readonly NodeName[]
+  readonly kafkaRoots: readonly string[]
+  readonly backup: readonly PlanPart<Action, Check>[]
+  readonly notes: readonly Note[]
+}
+
+export function buildMemberMaintenancePlan(work: MaintenanceWork, options: MemberMaintenanceOptions): DcosPlan {
+  const { members, allMembers, timeouts } = options
+  const lanes = members.map(node => lane(node, buildLane(node, work, options)))
+  return {
+    ...buildCommonMemberPlanFields(options),
+    runbook: 'maintain-nodes',
+    title: formatMaintenanceTitle(work, options.cluster.name),
+    ...toNoteFields([
+      ...buildMaintenanceWorkNotes(work),
+      ...buildMemberRolloutNotes(options),
+      ...describeBrokers(options),
+      ...options.notes,
+    ]),
+    stages: nonEmptyStages(
+      stage('preflight', 'Check the ensemble and its hosts', [
+        membersServeGate(allMembers, timeouts),
+        membersReadyGate(members, 0, timeouts),
+        ...survivesRebootGates(members, work, timeouts.cluster),
+        ...options.withoutUnit.map(installZookeeperUnitStep),
+      ]),
+      trialStage(members.map(node => ({ node }))),
+      stage('backup', 'Take a backup', options.backup),
+      stage('members', `Maintain ${rolloutOrderTitle}`, [
+        rolling('members', 'Members', oneNodeAtATime('by-rank', timeouts.cluster), lanes),
+      ]),
+      stage('after', 'Check the ensemble', members.length > 0 ? [membersServeGate(allMembers, timeouts)] : []),
+    ),
+  }
+}
+
+function buildLane(node: NodeName, work: MaintenanceWork, options: MemberMaintenanceOptions): LaneParts {
+  const { members, timeouts, withBroker, kafkaRoots: roots } = options
+  const kafkaGates = (id: string): readonly Gate<Check>[] =>
+    withBroker.includes(node) && roots.length > 0
+      ? [gate(id, "Kafka's replicas are in sync", { ask: 'kafka-in-sync', roots }, { ...timeouts.master, steady: 0 })]
+      : []
+  const parts: LaneParts[] = []
+  if (work.command) {
+    const restart = step('command', `Patch ${node}`, { do: 'run-install-command', node, ...work.command })
+    parts.push(
+      buildMemberParts({ node, gates: kafkaGates('kafka'), restart, mustStaySame: true }, options, members.length),
+    )
+  }
+  if (work.reboot !== 'never') {
+    const trial = work.command ? [trialStartGate([{ node }])] : []
+    const gates = [...survivesRebootGates([node], work, timeouts.cluster), ...trial, ...kafkaGates('kafka')]
+    const rebootParts = buildMemberParts({ node, gates, restart: rebootStep(node, work) }, options, members.length)
+    // That comparison would report each unit that the boot has restarted.
+    parts.push(aroundReboot(rebootParts.filter(part => part.kind === 'step' || part.check.ask !== 'same-server')))
+  }
+  return [...parts.flat(), ...kafkaGates('kafka-back'), hostChangesGate(node, work, timeouts.cluster)]
+}
+
+function describeBrokers({ withBroker, kafkaRoots }: MemberMaintenanceOptions): readonly Note[] {
+  if (withBroker.length === 0) return []
+  const consequence =
+    kafkaRoots.length > 0
+      ? 'Each waits until all replicas are in sync. A partition with one replica is offline while its broker is down.'
+      : "dcosctl has not found them in this ensemble, so it can't wait for their replicas. Do that in a hook."
+  return [stopNote(`Kafka's brokers run on ${formatFullList(withBroker)}. ${consequence}`)]
+}

@@ -1,0 +1,66 @@
+// What the plans that patch and reboot hosts share, for both kinds of clusters.
+
+import type { Action } from '../src/plan/actions.ts'
+import { gate, omitFalse, step } from '../src/plan/builders.ts'
+import type { Check } from '../src/plan/checks.ts'
+import { compareNamesNaturally } from '../src/plan/facts/ranks.ts'
+import type { HostVersions, RebootMode } from '../src/plan/maintenance.ts'
+import { changeNote, type Note } from '../src/plan/notes.ts'
+import { collapseNameRanges } from '../src/plan/ranges.ts'
+import type { Gate, GateTiming, NodeName, Step } from '../src/plan/types.ts'
+import type { InstallCommand } from './member-by-member.ts'
+
+export interface MaintenanceWork {
+  readonly command: InstallCommand | undefined
+  readonly reboot: RebootMode
+  readonly bootSeconds: number
+  readonly reason: string
+  /** It has every node of the plan. */
+  readonly versionsByNode: ReadonlyMap<NodeName, HostVersions>
+}
+
+export type LaneParts = readonly (Step<Action> | Gate<Check>)[]
+
+/** A node may go down twice, with the same gates. Those around its reboot get ids of their own. */
+export const aroundReboot = (parts: LaneParts): LaneParts =>
+  parts.map(part => (part.kind === 'gate' ? { ...part, id: `reboot-${part.id}` } : part))
+
+export function rebootStep(node: NodeName, { reboot, bootSeconds }: MaintenanceWork): Step<Action> {
+  const onlyIfNeeded = reboot === 'if-needed'
+  const title = `Reboot ${node}${onlyIfNeeded ? ' if it needs that' : ''}`
+  return step('reboot', title, { do: 'reboot-node', node, onlyIfNeeded, timeLimit: bootSeconds })
+}
+
+export function survivesRebootGates(
+  nodes: readonly NodeName[],
+  work: MaintenanceWork,
+  timing: GateTiming,
+): Gate<Check>[] {
+  if (work.reboot === 'never' || nodes.length === 0) return []
+  const title = `${nodes.length === 1 ? nodes[0] : 'Each node'} will come back from a boot`
+  return [gate('comes-back', title, { ask: 'survives-reboot', nodes }, { ...timing, steady: 0 })]
+}
+
+export function hostChangesGate(node: NodeName, work: MaintenanceWork, timing: GateTiming): Gate<Check> {
+  const before = work.versionsByNode.get(node) ?? {}
+  return gate(
+    'changes',
+    `${node} says what has changed`,
+    { ask: 'host-changes', node, before },
+    { ...timing, steady: 0 },
+  )
+}
+
+export function formatMaintenanceTitle({ command, reboot, versionsByNode }: MaintenanceWork, cluster: string): string {
+  const nodes = collapseNameRanges([...versionsByNode.keys()].toSorted(compareNamesNaturally)).join(', ')
+  if (nodes === '') return `Check ${cluster}, where no node needs ${command ? 'the command' : 'a reboot'}`
+  return `${command ? (reboot === 'never' ? 'Patch' : 'Patch and reboot') : 'Reboot'} ${nodes} of ${cluster}`
+}
+
+export const buildMaintenanceWorkNotes = ({ command, reboot, reason }: MaintenanceWork): readonly Note[] =>
+  omitFalse<Note>(
+    `Reason: ${reason}`,
+    command !== undefined && changeNote('Your command runs as root on each node.'),
+    reboot !== 'never' &&
+      changeNote(`Each node is rebooted${reboot === 'if-needed' ? ' if its system asks for that' : ''}.`),
+  )

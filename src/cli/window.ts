@@ -1,0 +1,32 @@
+// Reads and shows the value of `--until`: the time by which a rollout must have every node in service.
+
+import { usageError } from '../base/errors.ts'
+import { formatUtcMinute } from '../base/text/format.ts'
+
+const dayMs = 86_400_000
+
+/**
+ * Returns the time in ISO 8601, or `none`. A time without a zone is UTC, and one without a date is the next such time.
+ * @throws DcosctlError USAGE
+ */
+export function parseWindowEnd(text: string, now: number): string {
+  if (text === 'none') return text
+  const [, date, time = '', zone = 'Z'] =
+    /^(?:(\d{4}-\d\d-\d\d)[T ])?(\d?\d:\d\d(?::\d\d)?)(Z|[+-]\d\d:\d\d)?$/.exec(text) ?? []
+  const day = date ?? '1970-01-01'
+  const parsedMs = Date.parse(`${day}T${time.replace(/^\d:/, '0$&')}${zone}`)
+  // Date.parse takes 30 February for a day in March.
+  if (Number.isNaN(parsedMs) || !new Date(day).toISOString().startsWith(day))
+    throw usageError(`--until takes a time such as 05:00, 05:00+01:00 or 2027-01-31T05:00, not ${text}.`)
+  const endMs = date ? parsedMs : parsedMs + (Math.floor((now - parsedMs) / dayMs) + 1) * dayMs
+  if (endMs <= now) throw usageError(`--until ${text} has passed: it is ${formatUtcMinute(now)}.`)
+  return new Date(endMs).toISOString()
+}
+
+export function describeWindowEnd(until: string): string {
+  const end = new Date(until)
+  const { timeZone = 'local time' } = new Intl.DateTimeFormat().resolvedOptions()
+  const localText = formatUtcMinute(end.getTime() - end.getTimezoneOffset() * 60_000).replace('UTC', timeZone)
+  const hostText = end.getTimezoneOffset() === 0 ? '' : ` (${localText})`
+  return `No node starts that would not be done by ${formatUtcMinute(until)}${hostText}.`
+}

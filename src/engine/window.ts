@@ -1,0 +1,20 @@
+// Keeps a node from starting that would not be done before the operator's window ends.
+import { formatUtcMinute } from '../base/text/format.ts'
+import { formatApproximateDuration } from '../plan/estimate.ts'
+import type { Lane, RollingPart } from '../plan/types.ts'
+import type { RunDriver } from './driver.ts'
+import type { RunStopReason } from './events.ts'
+import type { RunState } from './state.ts'
+
+export const hasLaneBegun = ({ steps }: RunState, { parts }: Lane): boolean =>
+  parts.some(({ kind, id }) => kind === 'step' && steps.get(id)?.is !== 'not-started')
+
+/** A lane that has begun is never held up by this, since its node may be out of service. */
+export function findWindowStop({ ports }: RunDriver, { id: part, order }: RollingPart): RunStopReason | undefined {
+  const { until } = ports.identity
+  if (until === undefined || order === 'any') return undefined
+  const seconds = ports.estimateLaneSeconds?.(part) ?? 0
+  if (ports.clock.now().getTime() + seconds * 1000 <= Date.parse(until)) return undefined
+  const reason = `the next node takes ${formatApproximateDuration(seconds)}, and would not be done by ${formatUtcMinute(until)}`
+  return { part, why: 'window', reason }
+}

@@ -1,0 +1,102 @@
+// The checks around the maintenance of a host.
+
+import { formatShortList } from '../../base/text/format.ts'
+import { suggest } from '../../base/text/suggestion.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { findUnsupportedDocker } from '../../cluster/dcos/host-compatibility.ts'
+import { fetchBootFacts, survivesRebootTexts } from '../../cluster/discovery/boot.ts'
+import type { GateCheck } from '../../cluster/gates/checker.ts'
+import { checkEveryNode, formatNOfNNodes } from '../../cluster/gates/every-node.ts'
+import { listVersionChanges } from '../../cluster/host/boot-facts.ts'
+import type { Action } from '../../plan/actions.ts'
+import type { Check } from '../../plan/checks.ts'
+import { gateOverrideCommandTemplate } from '../../plan/override.ts'
+import type { Lane, NodeName } from '../../plan/types.ts'
+import { sdkPlansCompleteCheck } from '../frameworks/plans-complete.ts'
+import { fetchWorkloads } from './fetch-workloads.ts'
+import { listObstacles } from './workloads.ts'
+
+export const survivesRebootCheck: GateCheck<'survives-reboot'> = ({ nodes }, ctx) =>
+  checkEveryNode(
+    nodes,
+    { ...survivesRebootTexts, well: formatNOfNNodes(nodes, 'node'), remedy: () => survivesRebootTexts.remedy },
+    async node => {
+      const { problem } = await fetchBootFacts(ctx, node)
+      return problem && `would not be back, since ${problem}`
+    },
+  )
+
+export const dockerSupportedCheck: GateCheck<'docker-supported'> = async (check, ctx, _signal, _isRetry, run) => {
+  const { Docker: docker } = (await fetchBootFacts(ctx, check.node)).versions
+  const wanted = 'the same Docker, or a supported one'
+  const saw = `Docker ${docker ?? 'is not installed'}`
+  const isAccepted = run?.listOverridden?.().some(({ affected }) => affected?.includes(saw))
+  const problem = docker === undefined ? 'Docker is gone' : findUnsupportedDocker(docker, check.version)
+  if (docker === check.before.Docker || isAccepted || problem === undefined) return { well: true, saw, wanted }
+  const remedy = suggest`install the old Docker again and pin it on all nodes; or accept this one for all:  ${gateOverrideCommandTemplate}`
+  return { well: false, saw: problem, wanted, remedy, affected: [saw] }
+}
+
+export const hostChangesCheck: GateCheck<'host-changes'> = async ({ node, before }, ctx) => {
+  const { versions, needsReboot } = await fetchBootFacts(ctx, node)
+  const changes = listVersionChanges(before, versions).join(', ') || 'the same kernel, Docker and Java'
+  return { well: true, saw: `${changes}${needsReboot ? '; it still asks for a reboot' : ''}`, wanted: 'an answer' }
+}
+
+export const canLoseTasksCheck: GateCheck<'can-lose-tasks'> = async (check, ctx, signal) => {
+  const wanted = 'every app keeps its capacity'
+  const workloads = await fetchWorkloads(ctx)
+  const obstacles = listObstacles(workloads, check.id, [], check)
+  if (obstacles.length > 0)
+    return {
+      well: false,
+      saw: formatShortList(
+        obstacles.map(({ description }) => description),
+        '; ',
+      ),
+      wanted,
+      affected: obstacles.map(({ name }) => name),
+      remedy: 'let jobs finish, and give apps healthy instances on other agents',
+    }
+  for (const { scheduler: app, countByAgentId } of workloads) {
+    if (app === undefined || !countByAgentId.has(check.id)) continue
+    const verdict = await sdkPlansCompleteCheck({ ask: 'plans-complete', app }, ctx, signal)
+    if (!verdict.well) return { ...verdict, saw: `in ${app}, ${verdict.saw}`, affected: [app] }
+  }
+  return { well: true, saw: wanted, wanted }
+}
+
+type DcosLane = Lane<Action, Check>
+
+const listChecks = ({ parts }: DcosLane): readonly Check[] =>
+  parts.flatMap(part => (part.kind === 'gate' ? part.check : []))
+const findTaskCheck = (lane: DcosLane) => listChecks(lane).find(check => check.ask === 'can-lose-tasks')
+const listServices = (lane: DcosLane): readonly string[] =>
+  listChecks(lane).flatMap(check => (check.ask === 'plans-complete' ? check.app : []))
+
+/**
+ * Returns a function that says why an agent must wait for those that are at work. What would keep it waiting without
+ * them is left to its gate, which can be overridden.
+ */
+export async function createConflictFinder(
+  ctx: ClusterContext,
+  lanes: readonly DcosLane[],
+  busyNodes: readonly NodeName[],
+): Promise<(node: NodeName) => string | undefined> {
+  const busyLanes = lanes.filter(({ node }) => busyNodes.includes(node))
+  const busyIds = busyLanes.flatMap(lane => findTaskCheck(lane)?.id ?? [])
+  if (busyIds.length === 0) return () => undefined
+  const workloads = await fetchWorkloads(ctx)
+  // Mesos no longer lists the tasks of a drained agent, and their scheduler may not have noticed yet.
+  const busyServices = new Set(busyLanes.flatMap(listServices))
+  const laneByNode = new Map(lanes.map(lane => [lane.node, lane]))
+  return node => {
+    const lane = laneByNode.get(node)
+    const check = lane && findTaskCheck(lane)
+    if (!check) return undefined
+    const service = listServices(lane).find(app => busyServices.has(app))
+    return service
+      ? `${service} has to recover first`
+      : listObstacles(workloads, check.id, busyIds, check)[0]?.description
+  }
+}

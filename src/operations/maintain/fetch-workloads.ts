@@ -1,0 +1,76 @@
+// Asks Mesos where the tasks run, and Marathon how many of them are healthy.
+
+import { z } from 'zod'
+import { fetchLargeServiceJson } from '../../clients/http/service.ts'
+import { fetchPodStatuses } from '../../clients/marathon/pods.ts'
+import { parseMarathonTaskId } from '../../clients/marathon/task-id.ts'
+import { fetchMesosTasks, type MesosTask } from '../../clients/mesos/tasks.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
+import { getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
+import { fetchLiveApps } from '../apps/app-sources.ts'
+import { groupRunningTasks, readAvailabilityRules } from '../nodes/drain-impact.ts'
+import type { Workload } from './workloads.ts'
+
+const appsSchema = z.object({
+  apps: z.array(
+    z.looseObject({
+      id: z.string(),
+      instances: z.number(),
+      tasksRunning: z.number().default(0),
+      tasksHealthy: z.number().default(0),
+      healthChecks: z.array(z.unknown()).default([]),
+      labels: z.record(z.string(), z.string()).default({}),
+    }),
+  ),
+})
+
+/** The tasks of a pod's instance count as one. */
+const countInstances = (tasks: readonly MesosTask[]): number =>
+  new Set(tasks.map(({ id }) => parseMarathonTaskId(id)?.instance ?? id)).size
+
+export async function fetchWorkloads(ctx: ClusterContext): Promise<readonly Workload[]> {
+  const { marathon, info } = await findMarathonLeader(ctx)
+  // Mesos first: a task that ends between the two answers then counts as going, and never as staying.
+  const tasks = await fetchMesosTasks(await getMesosLeaderClient(ctx))
+  const [{ apps }, pods] = await Promise.all([
+    fetchLargeServiceJson(marathon, '/v2/apps?embed=apps.counts', appsSchema),
+    fetchPodStatuses(marathon),
+  ])
+  const podDefinitions = new Map((pods.length > 0 ? await fetchLiveApps(ctx) : []).map(pod => [pod.id, pod.definition]))
+  const statuses = new Map<
+    string,
+    { readonly instances: number; readonly healthy: number; readonly definition: unknown }
+  >()
+  const schedulers = new Map<string | undefined, string>()
+  for (const app of apps) {
+    const { id, instances, labels } = app
+    statuses.set(id, {
+      instances,
+      healthy: app.healthChecks.length > 0 ? app.tasksHealthy : app.tasksRunning,
+      definition: app,
+    })
+    if (labels.DCOS_COMMONS_API_VERSION === 'v1')
+      schedulers.set(labels.DCOS_PACKAGE_FRAMEWORK_NAME ?? labels.DCOS_SERVICE_NAME, id)
+  }
+  for (const { id, instances, runningCount, unhealthy } of pods)
+    statuses.set(id, { instances, healthy: runningCount - unhealthy, definition: podDefinitions.get(id) })
+
+  return [...groupRunningTasks(tasks, info.frameworkId)].map(([name, group]): Workload => {
+    const status = group.every(({ framework }) => framework.id === info.frameworkId) ? statuses.get(name) : undefined
+    const { isBound, atLeast } = readAvailabilityRules(status?.definition)
+    const runningCount = countInstances(group)
+    return {
+      name,
+      isApp: status !== undefined,
+      countByAgentId: new Map(
+        [...Map.groupBy(group, ({ agent }) => agent)].map(([id, tasks]) => [id, countInstances(tasks)]),
+      ),
+      wantedCount: status?.instances ?? runningCount,
+      healthyCount: Math.min(status?.healthy ?? runningCount, runningCount),
+      minimumCount: atLeast,
+      hasLocalVolume: isBound,
+      scheduler: status ? undefined : schedulers.get(name),
+    }
+  })
+}

@@ -1,0 +1,60 @@
+// Finds Kafka in an ensemble, and checks that its replicas are in sync, as ZooKeeper has them on record.
+
+import { formatCount, formatShortList } from '../../base/text/format.ts'
+import { walkZnodes } from '../../clients/zookeeper/walk/walk.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { withBatchClient } from '../../cluster/discovery/zookeeper-batch-client.ts'
+import type { GateCheck } from '../../cluster/gates/checker.ts'
+import { znodeKeyToPath } from '../../formats/zookeeper/print-tree.ts'
+import { pathToByteString } from '../../formats/zookeeper/znode-path.ts'
+import type { ApplicationZnodes } from '../restore/applications/application.ts'
+import { readKafkaTopic, readPartitionState } from '../restore/applications/kafka/znodes.ts'
+import { kafkaApplication } from '../restore/applications/kafka.ts'
+import { readZnodesByPatterns } from '../restore/applications/read-znodes.ts'
+import { ApplicationZnodeCollector, getZnodeName, listMatchingPaths } from '../restore/applications/znodes.ts'
+
+/** Matches the paths that lead to a broker, below a chroot of up to two levels. */
+const leadsToBroker = /^(\/[^/]*){0,2}(\/brokers(\/ids(\/\d+)?)?)?$/
+
+/** Returns the chroots in which brokers are registered. */
+export async function findKafkaRoots(ctx: ClusterContext): Promise<readonly string[]> {
+  const roots = new Set<string>()
+  await withBatchClient(ctx, client =>
+    walkZnodes(client, [pathToByteString('/')], {
+      isWanted: path => leadsToBroker.test(path),
+      onZnode({ path }) {
+        const root = /^(.*)\/brokers\/ids\/\d+$/.exec(znodeKeyToPath(path))?.[1]
+        if (root !== undefined) roots.add(root || '/')
+      },
+    }),
+  )
+  return [...roots].toSorted()
+}
+
+/** The last replica of a partition stays in its ISR while its broker is down, so the broker must be registered too. */
+export function listLaggingPartitions(znodes: ApplicationZnodes): readonly string[] {
+  return listMatchingPaths(znodes, 'brokers/topics/*').flatMap(path => {
+    const name = getZnodeName(path)
+    const topic = readKafkaTopic(znodes, name)
+    if (!topic) return `${name} (unreadable)`
+    return Object.entries(topic.partitions).flatMap(([partition, replicas]) => {
+      const state = readPartitionState(znodes.get(`${path}/partitions/${partition}/state`))
+      const lagging = replicas.filter(id => !state?.isr.includes(id) || !znodes.has(`brokers/ids/${id}`))
+      return lagging.length > 0 ? `${name}-${partition} (broker ${lagging.join(', ')})` : []
+    })
+  })
+}
+
+export const kafkaInSyncCheck: GateCheck<'kafka-in-sync'> = async ({ roots }, ctx, signal) => {
+  const wanted = 'every replica in sync'
+  const collector = new ApplicationZnodeCollector([kafkaApplication])
+  const patterns = ['brokers/ids/*', 'brokers/topics/*/partitions/*/state']
+  await withBatchClient(ctx, client => readZnodesByPatterns(client, roots, patterns, collector), { signal })
+  const trees = roots.map(root => collector.get(kafkaApplication, root))
+  if (trees.some(znodes => znodes.get('brokers/topics')?.text === undefined))
+    return { well: false, unknown: true, saw: "Kafka's topics can't be read", wanted }
+  const partitions = trees.flatMap(listLaggingPartitions)
+  if (partitions.length === 0) return { well: true, saw: wanted, wanted }
+  const saw = `${formatCount(partitions.length, 'partition')} not in sync: ${formatShortList(partitions, ', ', 3)}`
+  return { well: false, saw, wanted, remedy: 'see that these brokers run, and let them catch up' }
+}

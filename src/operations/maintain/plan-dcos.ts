@@ -1,0 +1,126 @@
+// Plans `node maintain` for masters and agents. Changes nothing.
+
+import { buildBackupSteps, planBackupBeforeChange } from '../../../runbooks/backup.ts'
+import { type AgentToMaintain, buildDcosMaintenancePlan } from '../../../runbooks/maintain-dcos.ts'
+import { copyBackupSteps } from '../../../runbooks/upgrade.ts'
+import { addSigningKeyNoteToPlan } from '../../backup/create/signature-notes.ts'
+import { formatShortList } from '../../base/text/format.ts'
+import { minDrainMesosVersion } from '../../clients/mesos/drain.ts'
+import { fetchMesosVersion, isOlderMesosVersion } from '../../clients/mesos/master.ts'
+import { durationToSeconds, getGateTimeouts } from '../../cluster/config/time-limits.ts'
+import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
+import { listCopyStoreNames } from '../../cluster/context/stores.ts'
+import { discoverCluster, discoverMarathon } from '../../cluster/discovery/discover.ts'
+import { addTimeEstimates } from '../../cluster/discovery/estimates.ts'
+import { findLeadersByMaster } from '../../cluster/discovery/leaders.ts'
+import { discoverAgents, getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
+import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { taskLossRisk } from '../../plan/facts/tasks.ts'
+import { lossNote } from '../../plan/notes.ts'
+import { assertAllRegistered, withVersions } from '../nodes/plan-restart.ts'
+import { createRiskAcceptanceChecker } from '../upgrade/risks.ts'
+import { planTaskLoss } from '../upgrade/task-loss.ts'
+import { fetchWorkloads } from './fetch-workloads.ts'
+import { checkMaintenanceRequest, type MaintainFlags } from './request.ts'
+import { countMissing, describeOutage, type Workload } from './workloads.ts'
+
+const appOutageRisk = 'app-outage'
+
+/** @throws DcosctlError USAGE or REFUSED */
+export async function planDcosMaintenance(
+  ctx: ClusterContext,
+  flags: MaintainFlags,
+  userName: string,
+): Promise<DcosPlan> {
+  const { file } = ctx
+  const { work, factsByNode } = await checkMaintenanceRequest(ctx, flags)
+  const allMasters = listMasterNames(ctx)
+  const masters = allMasters.filter(name => factsByNode.has(name))
+  const [leadsByNode, listedAgents, marathon, workloads, mesosVersion, { tasks }] = await Promise.all([
+    findLeadersByMaster(ctx),
+    discoverAgents(ctx),
+    discoverMarathon(ctx),
+    fetchWorkloads(ctx),
+    getMesosLeaderClient(ctx).then(fetchMesosVersion),
+    planTaskLoss(ctx, { stopped: [], reinstalls: false }, flags, userName),
+  ])
+  const chosenAgents = listedAgents.filter(({ name }) => factsByNode.has(name))
+  assertAllRegistered(new Set(factsByNode.keys()), [...masters, ...chosenAgents.map(({ name }) => name)])
+  const canDrain = ![mesosVersion, ...chosenAgents.map(({ version }) => version)].some(version =>
+    isOlderMesosVersion(version ?? minDrainMesosVersion, minDrainMesosVersion),
+  )
+  const tasksFate = canDrain && !flags.keepsTasks ? 'drained' : work.reboot === 'never' ? 'kept' : 'ended'
+  const agents = (await withVersions(ctx, chosenAgents)).map((agent): AgentToMaintain => {
+    const ownWorkloads = workloads.filter(({ countByAgentId }) => countByAgentId.has(agent.id))
+    return {
+      ...agent,
+      workloads: ownWorkloads.map(({ name }) => name),
+      services: ownWorkloads.flatMap(({ scheduler }) => scheduler ?? []),
+    }
+  })
+
+  const outages = tasksFate === 'kept' ? [] : listOutages(workloads, agents)
+  const accept = createRiskAcceptanceChecker({ accept: flags.accept, reason: work.reason }, userName)
+  const risks = [...Map.groupBy(outages, ({ risk }) => risk)].map(([name, group]) => ({
+    name,
+    description: `${formatShortList(
+      group.map(({ description }) => description),
+      '. ',
+    )}.`,
+  }))
+  if (masters.length > 0 && allMasters.length === 1)
+    risks.push({
+      name: 'single-master-outage',
+      description: 'There is only one master: meanwhile, the cluster has none.',
+    })
+  // A plan that is only shown names what the run will ask for.
+  const openRisks = flags.plan ? risks.filter(({ name }) => !flags.accept?.includes(name)) : []
+
+  const plan = buildDcosMaintenancePlan(work, {
+    cluster: file.cluster,
+    allMasters,
+    masters: await withVersions(
+      ctx,
+      masters.map(name => ({ name, leads: leadsByNode.get(name) ?? [] })),
+    ),
+    agents,
+    otherAgents: listedAgents.filter(({ name }) => !factsByNode.has(name)),
+    marathon,
+    tasks,
+    tasksFate,
+    tolerance: {
+      accepted: outages.map(({ name }) => name),
+      baseline: workloads
+        .map(workload => ({ id: workload.name, tasks: countMissing(workload) }))
+        .filter(({ tasks }) => tasks > 0),
+    },
+    notes: [
+      ...openRisks.map(({ name }) => lossNote(`This needs --accept ${name}.`)),
+      ...outages.map(({ description }) => lossNote(`${description}.`)),
+    ],
+    accepted: risks.filter(risk => !openRisks.includes(risk)).map(({ name, description }) => accept(name, description)),
+    backup: masters.length > 0 ? await planBackup(ctx) : [],
+    limits: { ...file.upgrade.agents, soak: durationToSeconds(file.upgrade.agents.soak) },
+    timeouts: getGateTimeouts(file),
+  })
+  return addTimeEstimates(masters.length > 0 ? await addSigningKeyNoteToPlan(ctx, plan) : plan)
+}
+
+/** Lists the workloads that suffer even if the agents go one at a time, each with the agent that has most of it. */
+function listOutages(workloads: readonly Workload[], agents: readonly AgentToMaintain[]) {
+  const nameById = new Map(agents.map(({ id, name }) => [id, name]))
+  return workloads.flatMap(workload => {
+    const [[id] = []] = [...workload.countByAgentId]
+      .filter(([id]) => nameById.has(id))
+      .toSorted(([, a], [, b]) => b - a)
+    const outage = id && describeOutage(workload, [id])
+    const risk: string = workload.isApp ? appOutageRisk : taskLossRisk
+    return outage ? { name: workload.name, risk, description: `With ${nameById.get(id)}, ${outage}` } : []
+  })
+}
+
+async function planBackup(ctx: ClusterContext) {
+  const options = { store: (await ctx.store()).where, encryption: ctx.file.encryption ?? 'none' } as const
+  const backup = planBackupBeforeChange(await discoverCluster(ctx), options)
+  return [...buildBackupSteps(backup, getGateTimeouts(ctx.file).cluster), ...copyBackupSteps(listCopyStoreNames(ctx))]
+}

@@ -1,0 +1,48 @@
+// Plans `node maintain` for the members of an ensemble. Changes nothing.
+
+import { buildMemberMaintenancePlan } from '../../../runbooks/maintain-members.ts'
+import { copyBackupSteps } from '../../../runbooks/upgrade.ts'
+import { addSigningKeyNoteToPlan } from '../../backup/create/signature-notes.ts'
+import { assertClusterHasFeature } from '../../cli/cluster-kinds.ts'
+import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
+import { assertSudoIsOn } from '../../cluster/context/ensemble-kind.ts'
+import { listCopyStoreNames } from '../../cluster/context/stores.ts'
+import { addTimeEstimates } from '../../cluster/discovery/estimates.ts'
+import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { describeRoles, sortMembersByRole } from '../members/order.ts'
+import { describeInstallCommand, getRolloutOptions } from '../members/plan-restart.ts'
+import { planEnsembleBackupParts } from '../members/plan-upgrade.ts'
+import { describeLeftOutTrials } from '../members/trial/check.ts'
+import { createRiskAcceptanceChecker } from '../upgrade/risks.ts'
+import { findKafkaRoots } from './kafka.ts'
+import { checkMaintenanceRequest, type MaintainFlags } from './request.ts'
+
+/** @throws DcosctlError USAGE or REFUSED */
+export async function planMemberMaintenance(
+  ctx: ClusterContext,
+  flags: MaintainFlags,
+  userName: string,
+): Promise<DcosPlan> {
+  assertSudoIsOn(ctx, 'A maintenance')
+  if (flags.keepsTasks) assertClusterHasFeature(ctx.file, 'mesos', '--keep-tasks')
+  const { work, factsByNode } = await checkMaintenanceRequest(ctx, flags)
+  const sortedMembers = await sortMembersByRole(ctx, [...factsByNode.keys()])
+  const members = sortedMembers.map(({ node }) => node)
+  const accept = createRiskAcceptanceChecker({ accept: flags.accept, reason: work.reason }, userName)
+  const withBroker = members.filter(node => factsByNode.get(node)?.hasKafkaBroker)
+  const hasWork = members.length > 0
+  const plan = buildMemberMaintenancePlan(work, {
+    ...(await getRolloutOptions(ctx, members, accept)),
+    members,
+    allMembers: listMasterNames(ctx),
+    withBroker,
+    kafkaRoots: withBroker.length > 0 ? await findKafkaRoots(ctx) : [],
+    backup: hasWork ? [...(await planEnsembleBackupParts(ctx)), ...copyBackupSteps(listCopyStoreNames(ctx))] : [],
+    notes: [
+      ...(hasWork ? [describeRoles(sortedMembers)] : []),
+      ...(await describeLeftOutTrials(ctx, members)),
+      ...(work.command ? await describeInstallCommand(ctx, members) : []),
+    ],
+  })
+  return addTimeEstimates(await addSigningKeyNoteToPlan(ctx, plan))
+}

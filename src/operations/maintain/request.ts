@@ -1,0 +1,89 @@
+// Checks the flags of `node maintain`, and whether the chosen hosts can do what they ask.
+
+import type { MaintenanceWork } from '../../../runbooks/maintain.ts'
+import { refusedError, usageError } from '../../base/errors.ts'
+import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
+import { formatShortList } from '../../base/text/format.ts'
+import { suggest } from '../../base/text/suggestion.ts'
+import { durationToSeconds } from '../../cluster/config/time-limits.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { fetchBootFacts } from '../../cluster/discovery/boot.ts'
+import type { BootFacts } from '../../cluster/host/boot-facts.ts'
+import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
+import type { RebootMode } from '../../plan/maintenance.ts'
+import type { NodeName } from '../../plan/types.ts'
+import { parseInstallCommand, readInstallSecrets } from '../members/upgrade-request.ts'
+import { type NodeSelection, resolveNodeSelection } from '../nodes/choose-nodes.ts'
+import { isControlHost } from './steps.ts'
+
+export interface MaintainFlags extends NodeSelection {
+  readonly command?: string | undefined
+  readonly reboot: RebootMode
+  readonly keepsTasks?: boolean | undefined
+  readonly reason: string | undefined
+  readonly plan?: boolean
+  readonly accept?: readonly string[] | undefined
+}
+
+interface MaintenanceRequest {
+  readonly work: MaintenanceWork
+  readonly factsByNode: ReadonlyMap<NodeName, BootFacts>
+}
+
+/** @throws DcosctlError USAGE or REFUSED */
+export async function checkMaintenanceRequest(ctx: ClusterContext, flags: MaintainFlags): Promise<MaintenanceRequest> {
+  const { reboot, reason } = flags
+  if (flags.command === undefined && reboot === 'never')
+    throw usageError(
+      'Say what to do on each node.',
+      suggest`run a command:  --command '…'`,
+      suggest`reboot, or do both:  --reboot always`,
+    )
+  if (flags.keepsTasks && reboot !== 'never')
+    throw usageError("--keep-tasks can't be used with a reboot, which ends all tasks.")
+  if (!reason && !flags.plan)
+    throw usageError('A maintenance needs a reason, for the journal.', suggest`say why:  --reason '…'`)
+  const command = flags.command === undefined ? undefined : parseInstallCommand(ctx.file, flags.command)
+  if (command) await readInstallSecrets(ctx.file)
+
+  const chosenNodes = (await resolveNodeSelection(ctx, flags)).toSorted(compareNamesNaturally)
+  const chosenHosts = await mapParallel(chosenNodes, maxParallelNodes, async node => ({
+    node,
+    ...(await fetchBootFacts(ctx, node)),
+  }))
+  // Without a command, nothing changes the answer, so the others are not even drained.
+  const hosts = chosenHosts.filter(({ needsReboot }) => command || reboot !== 'if-needed' || needsReboot !== false)
+  if (reboot !== 'never') await refuseUnsafeReboots(hosts, reboot)
+  return {
+    factsByNode: new Map(hosts.map(host => [host.node, host])),
+    work: {
+      command,
+      reboot,
+      bootSeconds: Math.max(1, Math.ceil(durationToSeconds(ctx.file.patience.reboot))),
+      reason: reason || 'not given yet',
+      versionsByNode: new Map(hosts.map(({ node, versions }) => [node, versions])),
+    },
+  }
+}
+
+async function refuseUnsafeReboots(
+  hosts: readonly (BootFacts & { readonly node: NodeName })[],
+  mode: RebootMode,
+): Promise<void> {
+  for (const [bootId, group] of Map.groupBy(hosts, ({ bootId }) => bootId)) {
+    const names = formatShortList(group.map(({ node }) => node))
+    if (await isControlHost(bootId))
+      throw refusedError(
+        `dcosctl runs on ${names}, and never reboots its own host.`,
+        'name only the other nodes, or run it on another host',
+      )
+    if (group.length > 1) throw refusedError(`${names} share a host, so a reboot would take them down together.`)
+  }
+  const withoutSign = hosts.flatMap(({ node, needsReboot }) => (needsReboot === undefined ? node : []))
+  if (mode === 'if-needed' && withoutSign.length > 0)
+    throw refusedError(
+      `${formatShortList(withoutSign)} can't tell whether a reboot is needed.`,
+      'on Red Hat and CentOS, install yum-utils, which has needs-restarting',
+      suggest`or reboot in any case:  --reboot always`,
+    )
+}

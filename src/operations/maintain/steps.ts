@@ -1,0 +1,152 @@
+// The steps that run the operator's command on a node of DC/OS, and that reboot any node.
+
+import { readFile } from 'node:fs/promises'
+import { DcosctlError, errorMessage, OperationError } from '../../base/errors.ts'
+import { pollUntil } from '../../base/poll.ts'
+import { readScript, withVariables } from '../../base/shell/script.ts'
+import { getNodeStepState, removeNodeStep, startNodeStep } from '../../clients/ssh/node-step.ts'
+import { type ActionHandler, type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
+import {
+  describeScriptFailure,
+  formatLastScriptOutput,
+  getNodeStepName,
+  probeNodeScript,
+  probeNodeScriptState,
+  runOrReattachNodeScript,
+} from '../../cluster/context/node-script.ts'
+import { dcosUnits } from '../../cluster/dcos/units.ts'
+import { fetchBootFacts } from '../../cluster/discovery/boot.ts'
+import { runAsRootOnNode } from '../../cluster/discovery/node.ts'
+import { isConnectionFailure } from '../../cluster/discovery/outage.ts'
+import type { StepContext } from '../../engine/ports.ts'
+import type { ActionOf } from '../../plan/actions.ts'
+import { formatTimeLimit } from '../../plan/format-time-limit.ts'
+import type { NodeName } from '../../plan/types.ts'
+import { getCommandVariables } from '../members/server-scripts.ts'
+import { sendCommandSecrets } from '../members/steps.ts'
+
+const runCommandScript = readScript(import.meta, 'scripts/run-command.sh')
+const rebootScript = readScript(import.meta, 'scripts/reboot.sh')
+
+export const runCommandHandler: ActionHandler<'run-command'> = {
+  probe: probeNodeScript,
+  async perform(action, ctx, stepContext) {
+    const { node } = action
+    const mask = await sendCommandSecrets(ctx, node, stepContext)
+    const unit = listMasterNames(ctx).includes(node) ? dcosUnits.zookeeper : ''
+    const script = withVariables(runCommandScript, { ...getCommandVariables(action), unit })
+    const log: StepContext['log'] = (line, level) => stepContext.log(mask(line), level)
+    const result = await runOrReattachNodeScript(ctx, { node, script, label: 'command' }, { ...stepContext, log })
+    if (result.state === 'ended' && result.exit === 0) return 'the command has ended with exit 0'
+    // The script's own last line only repeats the exit code.
+    const tail = result.state === 'ended' && result.tail.length > 1 ? result.tail.slice(0, -1) : result.tail
+    const output = formatLastScriptOutput({ ...result, tail: tail.map(mask) })
+    throw new DcosctlError('FAILED', {
+      what: `${describeScriptFailure('command', result)}.${output}`,
+      next: [`make the command work on ${node}, and a resume runs it again; for another command, abandon this run`],
+    })
+  },
+}
+
+const bootIdFile = '/proc/sys/kernel/random/boot_id'
+
+/** Each boot of a kernel has a random id, which a container on that host shares. */
+export const isControlHost = async (bootId: string): Promise<boolean> =>
+  (await readFile(bootIdFile, 'utf8').catch(() => '')).trim() === bootId
+
+async function fetchBootId(ctx: ClusterContext, node: NodeName): Promise<string> {
+  const output = await runAsRootOnNode(ctx, node, `cat ${bootIdFile}`, {
+    purpose: 'reading its boot id',
+    timeoutMs: 15_000,
+  })
+  if (output.trim() === '') throw new OperationError(`${node} did not say its boot id`)
+  return output.trim()
+}
+
+/** The exit of `fail`. Any other end of the script is the shutdown's doing. */
+const refusedExit = 4
+
+/** The id of the old boot is journaled first. So whoever continues the step sees whether the reboot has happened. */
+export const rebootNodeHandler: ActionHandler<'reboot-node'> = {
+  async probe({ node, timeLimit }, ctx, stepContext) {
+    const oldBootId = stepContext.nameOf?.(stepContext.part)
+    const query = async () => {
+      const step = await probeNodeScriptState(ctx, node, stepContext)
+      if (step.state === 'unclear') return step
+      const isOrdered = step.state !== 'absent' && step.state !== 'claimed'
+      return oldBootId && (isOrdered || (await fetchBootId(ctx, node)) !== oldBootId) ? 'under-way' : 'absent'
+    }
+    if (oldBootId === undefined) return query()
+    // It may be booting right now.
+    stepContext.log('looking whether it has booted')
+    const queryIfUp = () => query().catch(() => undefined)
+    return (
+      (await pollUntil(timeLimit, queryIfUp, state => state !== undefined || stepContext.signal.aborted)) ?? query()
+    )
+  },
+
+  async perform(action, ctx, stepContext) {
+    const { node, timeLimit } = action
+    const bootId = stepContext.nameOf?.(stepContext.part) ?? (await recordBootIfDue(action, ctx, stepContext))
+    if (bootId === undefined) return 'it needs no reboot'
+    const name = getNodeStepName(ctx, node, stepContext)
+    const script = withVariables(rebootScript, { bootId, timeLimit })
+    try {
+      await startNodeStep(await ctx.hosts.host(node), { ...name, script, token: stepContext.token })
+    } catch (error) {
+      if (!isConnectionFailure(error)) throw error
+    }
+    stepContext.log('waiting for its boot')
+    await waitForBoot(action, bootId, ctx, stepContext)
+    return 'it has booted anew'
+  },
+}
+
+/** Returns the id of the boot that is to end, or undefined if the node needs no reboot. */
+async function recordBootIfDue(
+  { node, onlyIfNeeded }: ActionOf<'reboot-node'>,
+  ctx: ClusterContext,
+  stepContext: StepContext,
+): Promise<string | undefined> {
+  if (onlyIfNeeded) {
+    const { needsReboot } = await fetchBootFacts(ctx, node)
+    if (needsReboot === undefined) throw new OperationError(`\`needs-restarting -r\` gives no answer on ${node}`)
+    if (!needsReboot) return undefined
+  }
+  const bootId = await fetchBootId(ctx, node)
+  if (await isControlHost(bootId)) throw new OperationError(`dcosctl runs on ${node}, and never reboots its own host`)
+  await stepContext.recordName?.(bootId)
+  return bootId
+}
+
+async function waitForBoot(
+  { node, timeLimit }: ActionOf<'reboot-node'>,
+  oldBootId: string,
+  ctx: ClusterContext,
+  stepContext: StepContext,
+): Promise<void> {
+  const name = getNodeStepName(ctx, node, stepContext)
+  const query = async (): Promise<{ readonly problem?: string; readonly isFinal: boolean }> => {
+    const host = await ctx.hosts.host(node)
+    if ((await fetchBootId(ctx, node)) !== oldBootId) {
+      // The step has no end on the node, and would look like one that was cut off.
+      await removeNodeStep(host, name)
+      return { isFinal: true }
+    }
+    const step = await getNodeStepState(host, name)
+    if (step.state === 'absent') return { problem: `The order did not reach ${node}.`, isFinal: true }
+    if (step.state === 'ended' && step.exit === refusedExit)
+      return { problem: 'systemd has refused it.', isFinal: true }
+    return { problem: 'It has not gone down.', isFinal: false }
+  }
+  const { problem, isFinal } = await pollUntil(
+    timeLimit,
+    () => query().catch(error => ({ problem: errorMessage(error), isFinal: false })),
+    ({ isFinal }) => isFinal || stepContext.signal.aborted,
+  )
+  if (problem === undefined) return
+  throw new DcosctlError('FAILED', {
+    what: isFinal ? problem : `${node} is not back after ${formatTimeLimit(timeLimit)}. ${problem}`,
+    next: [`look at the console of ${node}, and boot it. It is not rebooted a second time`],
+  })
+}

@@ -1,0 +1,72 @@
+// Decides whether the apps and frameworks of a cluster can do without the tasks on an agent. Pure.
+
+import { formatCount } from '../../base/text/format.ts'
+
+/** An app or pod of Marathon, or all tasks of another framework. */
+export interface Workload {
+  readonly name: string
+  readonly isApp: boolean
+  readonly countByAgentId: ReadonlyMap<string, number>
+  readonly wantedCount: number
+  readonly healthyCount: number
+  /** The healthy instances that its `minimumHealthCapacity` asks for. Undefined at Marathon's default of 1. */
+  readonly minimumCount: number | undefined
+  readonly hasLocalVolume: boolean
+  /** For an SDK service, which brings its tasks back by itself: the app of its scheduler. */
+  readonly scheduler?: string | undefined
+}
+
+const countOn = ({ countByAgentId }: Workload, agentIds: readonly string[]): number =>
+  agentIds.reduce((sum, id) => sum + (countByAgentId.get(id) ?? 0), 0)
+
+export const countMissing = ({ wantedCount, healthyCount }: Workload): number => Math.max(0, wantedCount - healthyCount)
+
+/** Returns the harm that needs an acceptance, if these agents are down together. */
+export function describeOutage(workload: Workload, agentIds: readonly string[]): string | undefined {
+  const { name, isApp, healthyCount, minimumCount = 0, hasLocalVolume, scheduler } = workload
+  const endingCount = countOn(workload, agentIds)
+  if (endingCount === 0 || scheduler !== undefined) return undefined
+  if (!isApp) return `${name} loses ${formatCount(endingCount, 'task')}`
+  // Marathon's counts don't say which instances are the healthy ones, so assume that these are.
+  const remainingCount = healthyCount - endingCount
+  if (healthyCount === 0 || remainingCount >= Math.max(1, minimumCount)) return undefined
+  if (remainingCount > 0)
+    return `${name} keeps ${remainingCount} of the ${minimumCount} healthy instances that it needs`
+  return `${name} loses its last healthy instance${hasLocalVolume ? ', and waits for its local volume' : ''}`
+}
+
+interface Tolerance {
+  readonly accepted: readonly string[]
+  readonly baseline: readonly { readonly id: string; readonly tasks: number }[]
+}
+
+export interface Obstacle {
+  readonly name: string
+  readonly description: string
+}
+
+/** Lists why the agent can't go down now, while the agents in `busyIds` are going down or are down. */
+export function listObstacles(
+  workloads: readonly Workload[],
+  agentId: string,
+  busyIds: readonly string[],
+  { accepted, baseline }: Tolerance,
+): readonly Obstacle[] {
+  const describe = (workload: Workload): string | undefined => {
+    const { name, isApp, minimumCount, scheduler, wantedCount } = workload
+    const outage = describeOutage(workload, [agentId, ...busyIds])
+    if (isApp ? minimumCount === undefined || outage !== undefined : scheduler !== undefined) {
+      // It loses the instances of one agent at a time.
+      if (countOn(workload, busyIds) > 0) return `${name} is losing tasks on another agent`
+      if (countMissing(workload) > (baseline.find(({ id }) => id === name)?.tasks ?? 0))
+        return `${name} lacks ${countMissing(workload)} of ${formatCount(wantedCount, 'healthy instance')}`
+    }
+    return accepted.includes(name) ? undefined : outage
+  }
+  return workloads
+    .filter(({ countByAgentId }) => countByAgentId.has(agentId))
+    .flatMap(workload => {
+      const description = describe(workload)
+      return description === undefined ? [] : { name: workload.name, description }
+    })
+}

@@ -1,0 +1,18 @@
+# Library: runs the operator's command in a shell of its own. The secrets are in no script that stays on the disk. A
+# $timeLimit of 0 seconds is none.
+: "${command?}" "${from?}" "${to?}" "${secretsFile?}" "${timeLimit?}" "${shownTimeLimit?}"
+
+takeSecrets() { secrets=$(cat "$secretsFile") && rm "$secretsFile" || exit; }
+
+# Exits if the command fails.
+runCommand() {
+  began=$(date +%s)
+  # A secret may have the name of one of these variables.
+  set -- "$from" "$to" "$timeLimit" "$command"
+  (cd / && umask 022 && eval "$secrets" && export DCOSCTL_FROM="$1" DCOSCTL_TO="$2" && exec timeout -k 30 "$3" bash -c "$4")
+  code=$?
+  systemctl daemon-reload
+  [ $code = 0 ] || [ "$timeLimit" = 0 ] || [ $(($(date +%s) - began)) -lt "$timeLimit" ] ||
+    echo "the command was ended after $shownTimeLimit (patience.install)"
+  [ $code = 0 ] || { echo "the command has ended with exit $code"; exit $code; }
+}

@@ -1,0 +1,43 @@
+// Schemas of the actions and checks that patch and reboot hosts, and of the hooks of every rollout.
+import { z } from 'zod'
+import type { Immutable } from './types.ts'
+import { installCommandSchema, nodeNameSchema, singleLineSchema, znodePathSchema } from './values.ts'
+
+const node = nodeNameSchema
+const seconds = z.int().min(1)
+
+export type RebootMode = 'always' | 'if-needed' | 'never'
+
+/** The versions of a host's kernel, Docker, Java and the like, by their names. */
+const hostVersionsSchema = z.record(singleLineSchema, singleLineSchema)
+export type HostVersions = Immutable<z.infer<typeof hostVersionsSchema>>
+
+export const maintenanceActionSchemas = [
+  /** Runs the operator's command as root on a node of DC/OS. A master's ZooKeeper is stopped meanwhile. */
+  z.strictObject({ do: z.literal('run-command'), node, command: installCommandSchema, timeLimit: seconds }),
+  /** Reboots the host once, and waits until it has booted anew. */
+  z.strictObject({ do: z.literal('reboot-node'), node, onlyIfNeeded: z.boolean(), timeLimit: seconds }),
+  /** Runs a hook on the control host. The command is read from the cluster file, so that no plan can bring one. */
+  z.strictObject({ do: z.literal('run-hook'), node, hook: z.enum(['beforeNode', 'afterNode']) }),
+] as const
+
+export const maintenanceCheckSchemas = [
+  /** Their services start at boot, and their data is on mounts that return. */
+  z.strictObject({ ask: z.literal('survives-reboot'), nodes: z.array(node) }),
+  /** Its Docker is the one from before, or one that this version of DC/OS supports. */
+  z.strictObject({ ask: z.literal('docker-supported'), node, version: singleLineSchema, before: hostVersionsSchema }),
+  /** Always passes if the host answers, and says which versions have changed. */
+  z.strictObject({ ask: z.literal('host-changes'), node, before: hostVersionsSchema }),
+  /** Every app and service can do without the tasks on this agent. */
+  z.strictObject({
+    ask: z.literal('can-lose-tasks'),
+    node,
+    id: singleLineSchema,
+    /** The apps and frameworks whose outage is accepted. */
+    accepted: z.array(z.string()),
+    /** The apps that lacked healthy instances when the plan was made. */
+    baseline: z.array(z.strictObject({ id: z.string(), tasks: z.number() })),
+  }),
+  /** Every replica of the Kafka below these paths is in sync. */
+  z.strictObject({ ask: z.literal('kafka-in-sync'), roots: z.array(znodePathSchema) }),
+] as const

@@ -1,0 +1,45 @@
+// Tells the webhook that a rollout has paused or ended, if the cluster file asks for these events.
+
+import { hostname } from 'node:os'
+import type { DcosctlError } from '../../base/errors.ts'
+import { writeStderr } from '../../base/text/terminal.ts'
+import type { ClusterFile } from '../../cluster/config/schema.ts'
+import type { RunOutcome } from '../../engine/events.ts'
+import { listRollouts } from '../../plan/estimate.ts'
+import type { Plan } from '../../plan/types.ts'
+import { defaultRetryPolicy } from './http-notification.ts'
+import { escapeForChat } from './message.ts'
+import { sendWebhook } from './notify.ts'
+
+interface RunNotice {
+  readonly run: string
+  readonly plan: Plan
+  readonly status: RunOutcome['run']
+  readonly error: DcosctlError | undefined
+}
+
+/** Never throws: a notification that fails is a warning. */
+export async function notifyOfRun(
+  { notify: { webhook } }: ClusterFile,
+  { run, plan, status, error }: RunNotice,
+): Promise<void> {
+  const event = status === 'paused' ? 'run-paused' : 'run-ended'
+  if (!webhook?.on.includes(event) || listRollouts(plan).length === 0) return
+  const host = hostname()
+  const text = escapeForChat(
+    [`${plan.title}: ${status} on ${host}.`, error?.brief.what, error?.state].filter(Boolean).join('\n'),
+  )
+  const message = {
+    format: 1,
+    event,
+    text,
+    cluster: plan.cluster,
+    host,
+    run,
+    status,
+    exit: error?.exitCode ?? 0,
+    next: error?.next ?? [],
+  }
+  const { trouble } = await sendWebhook(webhook, message, { environment: process.env, retries: defaultRetryPolicy })
+  if (trouble !== undefined) writeStderr(`Warning: the webhook was not notified: ${trouble}\n`)
+}

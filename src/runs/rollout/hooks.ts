@@ -1,0 +1,106 @@
+// The operator's commands before and after each node of a rollout, which run on the control host.
+
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { setTimeout as pause } from 'node:timers/promises'
+import { DcosctlError } from '../../base/errors.ts'
+import { toPrintableLine } from '../../base/text/one-line.ts'
+import type { ClusterFile } from '../../cluster/config/schema.ts'
+import { durationToSeconds } from '../../cluster/config/time-limits.ts'
+import type { ActionHandler } from '../../cluster/context/cluster-context.ts'
+import { getMasterOrMemberNoun } from '../../cluster/context/kind.ts'
+import type { Action, ActionOf } from '../../plan/actions.ts'
+import { step } from '../../plan/builders.ts'
+import type { Check } from '../../plan/checks.ts'
+import type { Gate, RollingPart, Step } from '../../plan/types.ts'
+
+type HookName = ActionOf<'run-hook'>['hook']
+
+/** These are also asked before the first hook, so that no node leaves a load balancer while the others are unwell. */
+const checksOfOtherNodes: readonly Check['ask'][] = [
+  'others-are-well',
+  'member-can-stop',
+  'apps-no-worse',
+  'can-lose-tasks',
+]
+
+/** The first hook stands before the lane's gates, since a resume repeats only those directly before a step. */
+export function addHooks(rolling: RollingPart<Action, Check>, { hooks }: ClusterFile): RollingPart<Action, Check> {
+  const lanes = rolling.lanes.map(({ node, parts }) => {
+    const hookStep = (hook: HookName): Step<Action> => ({
+      ...step(`${rolling.id}/${node}/${hook}`, `Run hooks.${hook} for ${node}`, { do: 'run-hook', node, hook }),
+      isHook: true,
+    })
+    const guard = parts.find(
+      (part): part is Gate<Check> => part.kind === 'gate' && checksOfOtherNodes.includes(part.check.ask),
+    )
+    const before = [...(guard ? [{ ...guard, id: `${guard.id}-for-hook` }] : []), hookStep('beforeNode')]
+    return {
+      node,
+      parts: [...(hooks?.beforeNode ? before : []), ...parts, ...(hooks?.afterNode ? [hookStep('afterNode')] : [])],
+    }
+  })
+  return { ...rolling, lanes }
+}
+
+/** Shows only the program, since its arguments may hold a token, and a plan is kept. */
+export const describeHooks = ({ hooks }: ClusterFile): readonly string[] =>
+  (['beforeNode', 'afterNode'] as const).flatMap(hook => {
+    const [program, ...args] = hooks?.[hook]?.trim().split(/\s+/) ?? []
+    const shownText = `${program?.replace(/=.*/, '=')}${args.length > 0 ? ' …' : ''}`
+    return program ? `hooks.${hook} runs \`${shownText}\` on this host, for up to ${hooks?.timeLimit}.` : []
+  })
+
+export const runHookHandler: ActionHandler<'run-hook'> = {
+  /** Nothing shows whether it has run, so it runs again after a crash. */
+  probe: async () => 'absent',
+  async perform({ node, hook }, ctx, { run, signal, log }) {
+    const { hooks, cluster } = ctx.file
+    const command = hooks?.[hook]
+    if (!hooks || command === undefined) {
+      log(`the cluster file no longer has hooks.${hook}`, 'warning')
+      return 'there is no such hook'
+    }
+    const { address, role } = ctx.nodes.get(node) ?? {}
+    const variables = {
+      DCOSCTL_CLUSTER: cluster.name,
+      DCOSCTL_RUN: run,
+      DCOSCTL_NODE: node,
+      DCOSCTL_NODE_ADDRESS: address,
+      DCOSCTL_NODE_ROLE: role === 'agent' ? role : getMasterOrMemberNoun(ctx),
+    }
+    const timeout = AbortSignal.timeout(durationToSeconds(hooks.timeLimit) * 1000)
+    const { exit, lastLine } = await runInShell(command, variables, AbortSignal.any([signal, timeout]))
+    if (exit === 0) return 'the hook has ended with exit 0'
+    const failure = timeout.aborted
+      ? `was ended after ${hooks.timeLimit} (hooks.timeLimit)`
+      : `has ended with exit ${exit}`
+    throw new DcosctlError('FAILED', {
+      what: `it ${failure}.${lastLine && ` Its last output: ${lastLine}`}`,
+      next: [`repair hooks.${hook}; a resume runs it as the cluster file has it then`],
+    })
+  },
+}
+
+const keptOutputLength = 400
+
+/** It gets a process group of its own: Ctrl-C lets it finish, and `signal` ends its children too. */
+async function runInShell(command: string, variables: NodeJS.ProcessEnv, signal: AbortSignal) {
+  const env = { ...process.env, ...variables }
+  const child = spawn('/bin/sh', ['-c', command], { env, stdio: ['ignore', 'pipe', 'pipe'], detached: true })
+  const streams = [child.stdout, child.stderr]
+  let output = ''
+  for (const stream of streams)
+    stream.on('data', chunk => {
+      output = `${output}${chunk}`.slice(-keptOutputLength)
+    })
+  const kill = (): void => void (child.pid && process.kill(-child.pid, 'SIGKILL'))
+  const closed = new Promise(resolve => child.once('close', resolve))
+  signal.addEventListener('abort', kill)
+  const [code, killedBy] = await once(child, 'exit').finally(() => signal.removeEventListener('abort', kill))
+  // What it has left running in the background may keep the pipes open.
+  await Promise.race([closed, pause(200)])
+  for (const stream of streams) stream.destroy()
+  const exit: number | string = code ?? killedBy
+  return { exit, lastLine: toPrintableLine(output.trimEnd().split('\n').at(-1) ?? '') }
+}

@@ -1,0 +1,23 @@
+// Gives the plan of any rollout the zones and hooks of the cluster file.
+
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { listRollouts } from '../../plan/estimate.ts'
+import { addNotes, changeNote, stopNote } from '../../plan/notes.ts'
+import { addHooks, describeHooks } from './hooks.ts'
+import { addZones, describeZones } from './zones.ts'
+
+export async function applyRolloutSettings(ctx: ClusterContext, plan: DcosPlan): Promise<DcosPlan> {
+  const rollouts = listRollouts(plan)
+  if (rollouts.length === 0) return plan
+  const stages = await Promise.all(
+    plan.stages.map(async stage => {
+      const parts = stage.parts.map(async part =>
+        part.kind === 'rolling' && rollouts.includes(part) ? addHooks(await addZones(ctx, part), ctx.file) : part,
+      )
+      return { ...stage, parts: await Promise.all(parts) }
+    }),
+  )
+  const zoneNotes = listRollouts({ stages }).flatMap(describeZones).map(stopNote)
+  return addNotes({ ...plan, stages }, [...zoneNotes, ...describeHooks(ctx.file).map(changeNote)])
+}

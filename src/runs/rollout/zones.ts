@@ -1,0 +1,69 @@
+// Sorts the agents of a rollout by their zones, and keeps two zones from being down together.
+
+import { z } from 'zod'
+import { refusedError } from '../../base/errors.ts'
+import { formatCount, formatShortList } from '../../base/text/format.ts'
+import { toPrintableLine } from '../../base/text/one-line.ts'
+import { fetchLargeServiceJson } from '../../clients/http/service.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { discoverAgents, getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
+import type { Action } from '../../plan/actions.ts'
+import type { Check } from '../../plan/checks.ts'
+import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
+import type { NodeName, RollingPart } from '../../plan/types.ts'
+
+const named = z.object({ name: z.string() })
+const agentsSchema = z.object({
+  slaves: z.array(
+    z.object({
+      id: z.string(),
+      attributes: z.record(z.string(), z.coerce.string()).default({}),
+      domain: z.object({ fault_domain: z.object({ region: named, zone: named }).optional() }).optional(),
+    }),
+  ),
+})
+
+/** @throws DcosctlError REFUSED if an agent of the rollout has no zone, since it could be in any */
+export async function addZones(
+  ctx: ClusterContext,
+  rolling: RollingPart<Action, Check>,
+): Promise<RollingPart<Action, Check>> {
+  const { zoneBy } = ctx.file.upgrade.agents
+  if (zoneBy === undefined || rolling.order !== 'as-listed') return rolling
+  const { slaves } = await fetchLargeServiceJson(await getMesosLeaderClient(ctx), '/slaves', agentsSchema)
+  const zoneById = new Map(
+    slaves.map(({ id, attributes, domain: { fault_domain: domain } = {} }) => {
+      const zone =
+        zoneBy === 'fault-domain'
+          ? domain && `${domain.region.name}/${domain.zone.name}`
+          : new Map(Object.entries(attributes)).get(zoneBy.attribute)
+      return [id, toPrintableLine(zone ?? '')]
+    }),
+  )
+  const zones = [...Map.groupBy(await discoverAgents(ctx), ({ id }) => zoneById.get(id) ?? '')]
+    .filter(([name]) => name !== '')
+    .map(([name, agents]) => ({ name, nodes: agents.map(agent => agent.name).toSorted(compareNamesNaturally) }))
+    .toSorted((a, b) => compareNamesNaturally(a.name, b.name))
+  const zoneByNode = mapNodesToZones({ zones })
+  const withoutZone = rolling.lanes.flatMap(({ node }) => (zoneByNode.has(node) ? [] : node))
+  if (withoutZone.length > 0)
+    throw refusedError(
+      `Mesos shows no ${zoneBy === 'fault-domain' ? 'fault domain' : `attribute ${zoneBy.attribute}`} for ${formatShortList(withoutZone)}.`,
+      'give each agent one, or change upgrade.agents.zoneBy in the cluster file',
+    )
+  const lanesByZone = Map.groupBy(rolling.lanes, ({ node }) => zoneByNode.get(node))
+  return { ...rolling, zones, lanes: zones.flatMap(({ name }) => lanesByZone.get(name) ?? []) }
+}
+
+/** It is empty for a rollout without zones, whose agents are thus all in the same one. */
+export const mapNodesToZones = ({ zones = [] }: Pick<RollingPart, 'zones'>): ReadonlyMap<NodeName, string> =>
+  new Map(zones.flatMap(({ name, nodes }) => nodes.map(node => [node, name] as const)))
+
+export function describeZones(rolling: RollingPart): readonly string[] {
+  if (!rolling.zones) return []
+  const zoneByNode = mapNodesToZones(rolling)
+  const zones = [...Map.groupBy(rolling.lanes, ({ node }) => zoneByNode.get(node))]
+  return [
+    `One zone at a time: ${formatShortList(zones.map(([name, lanes]) => `${name} (${formatCount(lanes.length, 'agent')})`))}.`,
+  ]
+}
