@@ -48,7 +48,7 @@ for folder in ${dataDir:+"$dataDir" "$logDir"} ${workDir:+"$workDir" /opt/mesosp
     *)
       # Docker and Mesos bind their folder onto itself at each start.
       case $(findmnt -rn -o SOURCE -T "$real" | tail -n 1) in *"[$point]") continue ;; esac
-      isInFstab "$point" || systemctl is-enabled "$(systemd-escape -p --suffix=mount "$point")" | grep -qx enabled ||
+      isInFstab "$point" || systemctl is-enabled "$(systemd-escape -p "$point").mount" | grep -qx enabled ||
         say problem "$point is mounted, but is not in /etc/fstab"
       ;;
   esac
