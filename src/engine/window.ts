@@ -1,5 +1,4 @@
 // Keeps a node from starting that would not be done before the operator's window ends.
-import { formatUtcMinute } from '../base/text/format.ts'
 import { formatApproximateDuration } from '../plan/estimate.ts'
 import type { Lane, RollingPart } from '../plan/types.ts'
 import type { RunDriver } from './driver.ts'
@@ -15,6 +14,6 @@ export function findWindowStop({ ports }: RunDriver, { id: part, order }: Rollin
   if (until === undefined || order === 'any') return undefined
   const seconds = ports.estimateLaneSeconds?.(part) ?? 0
   if (ports.clock.now().getTime() + seconds * 1000 <= Date.parse(until)) return undefined
-  const reason = `the next node takes ${formatApproximateDuration(seconds)}, and would not be done by ${formatUtcMinute(until)}`
+  const reason = `the next node takes ${formatApproximateDuration(seconds)}, and would not be done by ${until.slice(0, 16).replace('T', ' ')} UTC`
   return { part, why: 'window', reason }
 }

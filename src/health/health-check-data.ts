@@ -14,7 +14,6 @@ import {
   listMasterNames,
 } from '../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../cluster/context/ensemble-kind.ts'
-import { isEnsemble } from '../cluster/context/kind.ts'
 import { exhibitorEndpoint } from '../cluster/dcos/exhibitor.ts'
 import { fetchBootFacts } from '../cluster/discovery/boot.ts'
 import { surveyElection } from '../cluster/discovery/election-survey.ts'
@@ -32,6 +31,7 @@ import { compareOverlaySubnets } from '../cluster/gates/overlay-subnets.ts'
 import { findLockHolder } from '../cluster/lock/lock-holder.ts'
 import { readLockFromFirstServingMember } from '../cluster/lock/session.ts'
 import type { LockState } from '../cluster/lock/zookeeper/lock-state.ts'
+import { keepItemsSupportedByCluster } from '../plan/facts/cluster-kind.ts'
 import type { NodeName } from '../plan/types.ts'
 import type { AssessedBackup, BackupCatalog } from '../store/catalog.ts'
 import { findVersionedBucketUndeleteHint } from '../store/deleted-backups.ts'
@@ -128,7 +128,8 @@ export function createHealthCheckDataSource(
     },
     /** What the masters and the sampled agents would find at their next boot. */
     async bootFacts() {
-      const { active, ...rest } = isEnsemble(ctx) ? { active: [], rest: undefined } : await sample()
+      const [agents] = keepItemsSupportedByCluster(ctx.file, [{ needs: 'mesos', sample }])
+      const { active, ...rest } = (await agents?.sample()) ?? { active: [], rest: undefined }
       return { hosts: await queryEach([...masters, ...active], node => fetchBootFacts(ctx, node)), ...rest }
     },
     /** The expiry date of Admin Router's certificate on each master, or why it has none. */
