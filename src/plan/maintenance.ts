@@ -1,15 +1,27 @@
 // Schemas of the actions and checks that patch and reboot hosts, and of the hooks of every rollout.
 import { z } from 'zod'
 import type { Immutable } from './types.ts'
-import { installCommandSchema, nodeNameSchema, singleLineSchema, znodePathSchema } from './values.ts'
+import {
+  installCommandSchema,
+  mesosIdSchema,
+  nodeNameSchema,
+  singleLineSchema,
+  versionSchema,
+  znodePathSchema,
+} from './values.ts'
 
 const node = nodeNameSchema
 const seconds = z.int().min(1)
 
 export type RebootMode = 'always' | 'if-needed' | 'never'
 
+export const sanitizeHostVersion = (text: string): string => text.replaceAll(/[^\w .,:+~/()-]/g, '_').slice(0, 80)
+
 /** The versions of a host's kernel, Docker, Java and the like, by their names. */
-const hostVersionsSchema = z.record(singleLineSchema, singleLineSchema)
+const hostVersionsSchema = z.record(
+  singleLineSchema,
+  z.string().refine(text => text === sanitizeHostVersion(text), 'is not a version'),
+)
 export type HostVersions = Immutable<z.infer<typeof hostVersionsSchema>>
 
 export const maintenanceActionSchemas = [
@@ -25,14 +37,14 @@ export const maintenanceCheckSchemas = [
   /** Their services start at boot, and their data is on mounts that return. */
   z.strictObject({ ask: z.literal('survives-reboot'), nodes: z.array(node) }),
   /** Its Docker is the one from before, or one that this version of DC/OS supports. */
-  z.strictObject({ ask: z.literal('docker-supported'), node, version: singleLineSchema, before: hostVersionsSchema }),
+  z.strictObject({ ask: z.literal('docker-supported'), node, version: versionSchema, before: hostVersionsSchema }),
   /** Always passes if the host answers, and says which versions have changed. */
   z.strictObject({ ask: z.literal('host-changes'), node, before: hostVersionsSchema }),
   /** Every app and service can do without the tasks on this agent. */
   z.strictObject({
     ask: z.literal('can-lose-tasks'),
     node,
-    id: singleLineSchema,
+    id: mesosIdSchema,
     /** The apps and frameworks whose outage is accepted. */
     accepted: z.array(z.string()),
     /** The apps that lacked healthy instances when the plan was made. */

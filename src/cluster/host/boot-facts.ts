@@ -2,8 +2,7 @@
 
 import { readScript } from '../../base/shell/script.ts'
 import { formatFullList } from '../../base/text/format.ts'
-import { toPrintableLine } from '../../base/text/one-line.ts'
-import type { HostVersions } from '../../plan/maintenance.ts'
+import { type HostVersions, sanitizeHostVersion } from '../../plan/maintenance.ts'
 import { parseKeyValues } from '../dcos/key-values.ts'
 
 export const inspectBootScript = readScript(import.meta, 'scripts/inspect-boot.sh')
@@ -33,7 +32,7 @@ export function parseBootFacts(output: string): BootFacts | undefined {
     ...(disabledUnits.length > 0 ? [`a boot would not start ${formatFullList(disabledUnits)}`] : []),
     ...listValues('problem'),
   ]
-  const versions = versionNames.map(name => [name, toPrintableLine(all.get(name) ?? '').slice(0, 80)] as const)
+  const versions = versionNames.map(name => [name, sanitizeHostVersion(all.get(name)?.trim() ?? '')] as const)
   return {
     bootId,
     versions: Object.fromEntries(versions.filter(([, version]) => version !== '')),
