@@ -184,7 +184,7 @@ function buildAgentLane(agent: AgentToMaintain, work: MaintenanceWork, options: 
     gate(
       'agent-registered',
       `${node} is in Mesos with its old id`,
-      { ask: 'agent-registered', node, id },
+      { ask: 'agent-registered', node, id, asksAgent: true },
       timeouts.agent,
     ),
     ...(tasksFate === 'drained' && !isDeactivated(agent) ? activate : []),

@@ -173,7 +173,13 @@ export const checkSchema = z.discriminatedUnion('ask', [
   /** The overlay log, CockroachDB and etcd are healthy. If CockroachDB works on all masters, no replica may be missing. */
   z.strictObject({ ask: z.literal('databases-healthy'), masters: names }),
   z.strictObject({ ask: z.literal('agent-not-awaited'), id: mesosIdSchema }),
-  z.strictObject({ ask: z.literal('agent-registered'), node: nodeNameSchema, id: mesosIdSchema }),
+  z.strictObject({
+    ask: z.literal('agent-registered'),
+    node: nodeNameSchema,
+    id: mesosIdSchema,
+    /** The agent must answer too. After a reboot, Mesos may not have noticed that it was away. */
+    asksAgent: z.literal(true).exactOptional(),
+  }),
   z.strictObject({
     ask: z.literal('agent-standing'),
     node: nodeNameSchema,

@@ -8,6 +8,7 @@ import { fetchMesosTasks, type MesosTask } from '../../clients/mesos/tasks.ts'
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { sanitizeName } from '../../plan/values.ts'
+import { createNodeServiceHttpClient } from '../context/cluster-context.ts'
 import { agentIdScript } from '../dcos/agent-id.ts'
 import { buildNodeLogsCommand, dcosUnits, suggestUnitRestart } from '../dcos/units.ts'
 import { fetchAgents, getAgentName, getMesosLeaderClient } from '../discovery/mesos-leader.ts'
@@ -16,7 +17,7 @@ import { describeAgentAbsence, resetAgentUnreachableTimer } from './agent-absenc
 import type { GateCheck } from './checker.ts'
 
 /** Passes once the agent is registered again and has kept its id; a drained one stays drained. */
-export const agentRegisteredCheck: GateCheck<'agent-registered'> = async ({ node, id }, ctx) => {
+export const agentRegisteredCheck: GateCheck<'agent-registered'> = async ({ node, id, asksAgent }, ctx) => {
   const wanted = 'active in Mesos with its old id'
   const { agents } = await fetchAgents(ctx)
   const match = agents.find(agent => getAgentName(ctx, agent) === node)
@@ -27,6 +28,19 @@ export const agentRegisteredCheck: GateCheck<'agent-registered'> = async ({ node
       wanted,
       remedy: suggestUnitRestart(node, 'agent'),
     }
+  }
+  if (asksAgent) {
+    // An agent answers 503 until it has recovered.
+    const response = await createNodeServiceHttpClient(ctx, node, 'agent')
+      .request({ path: '/state' })
+      .catch(() => undefined)
+    if (!response || response.status === 503)
+      return {
+        well: false,
+        saw: `Mesos lists ${node}, but its agent does not answer`,
+        wanted,
+        remedy: suggestUnitRestart(node, 'agent'),
+      }
   }
   resetAgentUnreachableTimer(ctx, node)
   // Mesos doesn't say whether a drained agent is running. The node's own checks cover that.
