@@ -11,6 +11,7 @@ import type { EnginePorts, LaneOverview, NextLaneChoice } from '../engine/ports.
 import { createConflictFinder } from '../operations/maintain/checks.ts'
 import type { Action } from '../plan/actions.ts'
 import type { Check } from '../plan/checks.ts'
+import { isAgentDeactivated } from '../plan/facts/agent-status.ts'
 import type { NodeName, RollingPart } from '../plan/types.ts'
 import { mapNodesToZones } from './rollout/zones.ts'
 
@@ -40,6 +41,13 @@ async function chooseAgentInOrder(
   const { atMost, lanes } = rolling
   const { agents: listedAgents, unreachable } = await fetchAgents(ctx)
   const agents = listedAgents.map(agent => ({ ...agent, name: getAgentName(ctx, agent) }))
+  const counts = (node: NodeName) => !underWay.includes(node) && !dropped?.has(node)
+  // Mesos lists a drained agent the same way whether it runs or not, and takes minutes to miss any other.
+  const inMaintenance = isMaintenance(rolling) ? (listBegun?.() ?? []).filter(counts) : []
+  const stillDrained = agents.find(
+    agent => isAgentDeactivated(agent) && inMaintenance.includes(agent.name) && candidates.includes(agent.name),
+  )
+  if (stillDrained && hasStep(rolling, 'drain-agent')) return { start: stillDrained.name, reason: 'drained already' }
   // Count lost agents only if the run has verified that there were none. Mesos keeps old ids for weeks, and there is no
   // override here as there is at a gate.
   const lost = unreachable > 0 && hasVerified?.('agents-registered') ? await findUndrainedUnreachableAgents(ctx) : []
@@ -47,7 +55,6 @@ async function chooseAgentInOrder(
   // Clear agents that are back. No gate does that for a node whose lane has stopped.
   for (const node of liveNodes) resetAgentUnreachableTimer(ctx, node)
   const stepSearch = await findNodesRunningSteps(ctx, { recheckNodes: failedNodes, liveNodes })
-  const counts = (node: NodeName) => !underWay.includes(node) && !dropped?.has(node)
   const steps = stepSearch.steps.filter(({ node }) => counts(node))
   const unknownNodes = stepSearch.unknown.filter(counts)
   const remedy = runningStepsSuggestion
@@ -60,27 +67,8 @@ async function chooseAgentInOrder(
     ...lost.map(({ node }) => node),
   ]
   const down = new Set(knownNodes.filter(node => !liveNodes.has(node) && !underWay.includes(node)))
-  // Mesos lists a drained agent the same way whether it runs or not, and takes minutes to miss any other.
-  const inMaintenance = isMaintenance(rolling) ? (listBegun?.() ?? []).filter(counts) : []
-  const stillDrained = agents.find(
-    ({ name, standing }) => standing.startsWith('drain') && inMaintenance.includes(name) && candidates.includes(name),
-  )
-  if (stillDrained) return { start: stillDrained.name, reason: 'drained already' }
   const busy = new Set([...steps.map(({ node }) => node), ...unknownNodes, ...inMaintenance])
-  const zoneByNode = mapNodesToZones(rolling)
-  const zone = zoneByNode.get(underWay[0] ?? candidates.find(node => inMaintenance.includes(node)) ?? candidates[0] ?? '')
-  const findConflict = await createConflictFinder(
-    ctx,
-    lanes,
-    underWay.length > 0 ? [...underWay, ...inMaintenance.filter(node => !candidates.includes(node))] : [],
-  )
-  const inZone = candidates.filter(node => zoneByNode.get(node) === zone)
-  // Prefer a node that is down already: upgrading it takes no other agent away.
-  const nextNode =
-    candidates.find(node => down.has(node)) ??
-    inZone.find(node => !busy.has(node) && !findConflict(node)) ??
-    inZone[0] ??
-    candidates[0]
+  const { nextNode, obstacle } = await pickAgent(rolling, { candidates, underWay, inMaintenance, down, busy }, ctx)
   if (!nextNode) return { wait: 'no node is waiting' }
   const overdueNodes = listAgentsAbsentTooLong(ctx).filter(node => node !== nextNode && !dropped?.has(node))
   if (overdueNodes.length > 0)
@@ -96,12 +84,7 @@ async function chooseAgentInOrder(
     ]
     return reasons.length === 0 ? { wait } : { wait: `${wait}: ${formatShortList(reasons, '; ')}`, remedy }
   }
-  const elsewhere = [...underWay, ...(down.has(nextNode) ? [] : otherNodes)].filter(
-    node => zoneByNode.get(node) !== zoneByNode.get(nextNode),
-  )
-  if (elsewhere.length > 0) return { wait: `${nextNode} waits for ${formatShortList(elsewhere)} in another zone` }
-  const conflict = findConflict(nextNode)
-  if (conflict !== undefined) return { wait: `${nextNode} waits, since ${conflict}` }
+  if (obstacle !== undefined) return { wait: obstacle }
   const reason = down.has(nextNode) ? 'down already' : 'next in the list'
   return {
     start: nextNode,
@@ -109,5 +92,45 @@ async function chooseAgentInOrder(
   }
 }
 
-const isMaintenance = ({ lanes: [lane] }: RollingPart<Action, Check>): boolean =>
-  lane?.parts.some(part => part.kind === 'step' && ['run-command', 'reboot-node'].includes(part.action.do)) ?? false
+interface AgentOverview extends Pick<LaneOverview, 'candidates' | 'underWay'> {
+  /** Their maintenance has begun, and is not under way. */
+  readonly inMaintenance: readonly NodeName[]
+  readonly down: ReadonlySet<NodeName>
+  readonly busy: ReadonlySet<NodeName>
+}
+
+/** Returns the best candidate, and why its zone or its tasks make it wait, if they do. */
+async function pickAgent(
+  rolling: RollingPart<Action, Check>,
+  { candidates, underWay, inMaintenance, down, busy }: AgentOverview,
+  ctx: ClusterContext,
+): Promise<{ readonly nextNode?: NodeName; readonly obstacle?: string | undefined }> {
+  const takenNodes = [...underWay, ...inMaintenance]
+  const begunNode = candidates.find(node => inMaintenance.includes(node))
+  // Agents that have failed together would wait for each other for ever, so one goes on and its gates decide.
+  const firstNode = underWay.length === 0 ? begunNode : undefined
+  const findConflict = await createConflictFinder(ctx, rolling.lanes, firstNode ? [] : takenNodes)
+  const zoneByNode = mapNodesToZones(rolling)
+  const zone = zoneByNode.get(underWay[0] ?? begunNode ?? candidates[0] ?? '')
+  const inZone = candidates.filter(node => zoneByNode.get(node) === zone)
+  // Prefer a node that is down already: upgrading it takes no other agent away.
+  const nextNode =
+    candidates.find(node => down.has(node)) ??
+    firstNode ??
+    inZone.find(node => !busy.has(node) && !findConflict(node)) ??
+    inZone[0] ??
+    candidates[0]
+  if (!nextNode) return {}
+  const outNodes = new Set(down.has(nextNode) ? takenNodes : [...underWay, ...busy, ...down])
+  const elsewhere = [...outNodes].filter(node => zoneByNode.get(node) !== zoneByNode.get(nextNode))
+  if (elsewhere.length > 0)
+    return { nextNode, obstacle: `${nextNode} waits for ${formatShortList(elsewhere)} in another zone` }
+  const conflict = findConflict(nextNode)
+  return { nextNode, obstacle: conflict && `${nextNode} waits, since ${conflict}` }
+}
+
+const hasStep = ({ lanes: [lane] }: RollingPart<Action, Check>, action: Action['do']): boolean =>
+  lane?.parts.some(part => part.kind === 'step' && part.action.do === action) ?? false
+
+const isMaintenance = (rolling: RollingPart<Action, Check>): boolean =>
+  hasStep(rolling, 'run-command') || hasStep(rolling, 'reboot-node')

@@ -16,8 +16,9 @@ import { sdkPlansCompleteCheck } from '../frameworks/plans-complete.ts'
 import { fetchWorkloads } from './fetch-workloads.ts'
 import { listObstacles } from './workloads.ts'
 
-export const survivesRebootCheck: GateCheck<'survives-reboot'> = ({ nodes }, ctx) =>
-  checkEveryNode(
+export const survivesRebootCheck: GateCheck<'survives-reboot'> = (check, ctx, _signal, _isRetry, run) => {
+  const nodes = check.nodes.filter(node => !run?.dropped.has(node))
+  return checkEveryNode(
     nodes,
     { ...survivesRebootTexts, well: formatNOfNNodes(nodes, 'node'), remedy: () => survivesRebootTexts.remedy },
     async node => {
@@ -25,6 +26,7 @@ export const survivesRebootCheck: GateCheck<'survives-reboot'> = ({ nodes }, ctx
       return problem && `would not be back, since ${problem}`
     },
   )
+}
 
 export const dockerSupportedCheck: GateCheck<'docker-supported'> = async (check, ctx, _signal, _isRetry, run) => {
   const { Docker: docker } = (await fetchBootFacts(ctx, check.node)).versions
@@ -75,7 +77,7 @@ const listServices = (lane: DcosLane): readonly string[] =>
   listChecks(lane).flatMap(check => (check.ask === 'plans-complete' ? check.app : []))
 
 /**
- * Returns a function that says why an agent must wait for those that are at work. What would keep it waiting without
+ * Returns a function that says why an agent must wait for the other busy ones. What would keep it waiting without
  * them is left to its gate, which can be overridden.
  */
 export async function createConflictFinder(
@@ -84,16 +86,17 @@ export async function createConflictFinder(
   busyNodes: readonly NodeName[],
 ): Promise<(node: NodeName) => string | undefined> {
   const busyLanes = lanes.filter(({ node }) => busyNodes.includes(node))
-  const busyIds = busyLanes.flatMap(lane => findTaskCheck(lane)?.id ?? [])
-  if (busyIds.length === 0) return () => undefined
+  if (!busyLanes.some(findTaskCheck)) return () => undefined
   const workloads = await fetchWorkloads(ctx)
-  // Mesos no longer lists the tasks of a drained agent, and their scheduler may not have noticed yet.
-  const busyServices = new Set(busyLanes.flatMap(listServices))
   const laneByNode = new Map(lanes.map(lane => [lane.node, lane]))
   return node => {
     const lane = laneByNode.get(node)
     const check = lane && findTaskCheck(lane)
-    if (!check) return undefined
+    const otherLanes = busyLanes.filter(other => other !== lane)
+    if (!check || otherLanes.length === 0) return undefined
+    const busyIds = otherLanes.flatMap(other => findTaskCheck(other)?.id ?? [])
+    // Mesos no longer lists the tasks of a drained agent, and their scheduler may not have noticed yet.
+    const busyServices = new Set(otherLanes.flatMap(listServices))
     const service = listServices(lane).find(app => busyServices.has(app))
     return service
       ? `${service} has to recover first`

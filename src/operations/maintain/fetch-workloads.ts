@@ -7,7 +7,7 @@ import { parseMarathonTaskId } from '../../clients/marathon/task-id.ts'
 import { fetchMesosTasks, type MesosTask } from '../../clients/mesos/tasks.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
-import { getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
+import { discoverAgents, getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
 import { fetchLiveApps } from '../apps/app-sources.ts'
 import { groupRunningTasks, readAvailabilityRules } from '../nodes/drain-impact.ts'
 import type { Workload } from './workloads.ts'
@@ -33,10 +33,13 @@ export async function fetchWorkloads(ctx: ClusterContext): Promise<readonly Work
   const { marathon, info } = await findMarathonLeader(ctx)
   // Mesos first: a task that ends between the two answers then counts as going, and never as staying.
   const tasks = await fetchMesosTasks(await getMesosLeaderClient(ctx))
-  const [{ apps }, pods] = await Promise.all([
+  const [{ apps }, pods, agents] = await Promise.all([
     fetchLargeServiceJson(marathon, '/v2/apps?embed=apps.counts', appsSchema),
     fetchPodStatuses(marathon),
+    discoverAgents(ctx),
   ])
+  // For minutes, Mesos and Marathon still count the tasks of an agent that has disconnected.
+  const absentIds = new Set(agents.flatMap(({ id, standing }) => (standing === 'not active' ? id : [])))
   const podDefinitions = new Map((pods.length > 0 ? await fetchLiveApps(ctx) : []).map(pod => [pod.id, pod.definition]))
   const statuses = new Map<
     string,
@@ -60,6 +63,8 @@ export async function fetchWorkloads(ctx: ClusterContext): Promise<readonly Work
     const status = group.every(({ framework }) => framework.id === info.frameworkId) ? statuses.get(name) : undefined
     const { isBound, atLeast } = readAvailabilityRules(status?.definition)
     const runningCount = countInstances(group)
+    // Those may well run, so the app never counts as one that has nothing to lose.
+    const presentCount = Math.max(1, countInstances(group.filter(({ agent }) => !absentIds.has(agent))))
     return {
       name,
       isApp: status !== undefined,
@@ -67,7 +72,7 @@ export async function fetchWorkloads(ctx: ClusterContext): Promise<readonly Work
         [...Map.groupBy(group, ({ agent }) => agent)].map(([id, tasks]) => [id, countInstances(tasks)]),
       ),
       wantedCount: status?.instances ?? runningCount,
-      healthyCount: Math.min(status?.healthy ?? runningCount, runningCount),
+      healthyCount: Math.min(status?.healthy ?? runningCount, presentCount),
       minimumCount: atLeast,
       hasLocalVolume: isBound,
       scheduler: status ? undefined : schedulers.get(name),
