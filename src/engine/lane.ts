@@ -25,12 +25,12 @@ export async function runLane(
   const rollingId = rules.id
   const notItsTurn: RunStopReason = { part: rollingId, why: 'gate', reason: `it is no longer the turn of ${node}` }
   const steps = parts.filter(part => part.kind === 'step')
-  const firstStepIds = [steps[0]?.id, steps.find(({ isHook }) => !isHook)?.id]
+  const guardedIds = steps.filter(({ isHook }, index) => index === 0 || !isHook).map(({ id }) => id)
   const isTooLate = (): boolean =>
     !hasLaneBegun(driver.state, { node, parts }) && findWindowStop(driver, rules) !== undefined
-  // Confirm the node's turn before its first step, since gates or a pause may have taken hours since it was chosen.
+  // Confirm the node's turn before each step, since gates, a pause or the step before may have taken hours.
   const admit = async (part: PartId): Promise<RunStopReason | undefined> =>
-    !firstStepIds.includes(part) || ((await isStillNodesTurn(driver, rules, node, activeLanes)) && !isTooLate())
+    !guardedIds.includes(part) || ((await isStillNodesTurn(driver, rules, node, activeLanes)) && !isTooLate())
       ? undefined
       : (driver.halted(part) ?? notItsTurn)
   const leaves = (part: PartId): RunStopReason | undefined =>
