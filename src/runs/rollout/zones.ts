@@ -13,15 +13,15 @@ import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import type { NodeName, RollingPart } from '../../plan/types.ts'
 
 const named = z.object({ name: z.string() })
-const agentsSchema = z.object({
-  slaves: z.array(
-    z.object({
-      id: z.string(),
-      attributes: z.record(z.string(), z.coerce.string()).default({}),
-      domain: z.object({ fault_domain: z.object({ region: named, zone: named }).optional() }).optional(),
-    }),
-  ),
-})
+const placementsSchema = z.array(
+  z.object({
+    id: z.string(),
+    attributes: z.record(z.string(), z.coerce.string()).default({}),
+    domain: z.object({ fault_domain: z.object({ region: named, zone: named }).optional() }).optional(),
+  }),
+)
+/** `recovered_slaves` are those that a new leader still waits for. */
+const agentsSchema = z.object({ slaves: placementsSchema, recovered_slaves: placementsSchema.default([]) })
 
 /** @throws DcosctlError REFUSED if an agent of the rollout has no zone, since it could be in any */
 export async function addZones(
@@ -30,9 +30,9 @@ export async function addZones(
 ): Promise<RollingPart<Action, Check>> {
   const { zoneBy } = ctx.file.upgrade.agents
   if (zoneBy === undefined || rolling.order !== 'as-listed') return rolling
-  const { slaves } = await fetchLargeServiceJson(await getMesosLeaderClient(ctx), '/slaves', agentsSchema)
+  const listed = await fetchLargeServiceJson(await getMesosLeaderClient(ctx), '/slaves', agentsSchema)
   const zoneById = new Map(
-    slaves.map(({ id, attributes, domain: { fault_domain: domain } = {} }) => {
+    [...listed.slaves, ...listed.recovered_slaves].map(({ id, attributes, domain: { fault_domain: domain } = {} }) => {
       const zone =
         zoneBy === 'fault-domain'
           ? domain && `${domain.region.name}/${domain.zone.name}`
