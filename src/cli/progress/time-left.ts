@@ -11,6 +11,8 @@ interface RollingTimes {
   readonly failedNodes: Set<NodeName>
   /** Nodes whose work was already done. Their times are left out of the estimate. */
   readonly onlyChecked: Set<NodeName>
+  /** Nodes on a second try, which may have had little left to do. */
+  readonly retried: Set<NodeName>
   doneCount: number
   /** The number of nodes that were timed. `tookMs` is their total time. */
   timedCount: number
@@ -36,7 +38,13 @@ export function createTimeLeftEstimator(): TimeLeftEstimator {
   const rollings = new Map<PartId, RollingTimes>()
   const timesOf = (id: PartId): RollingTimes => {
     const nothing = { doneCount: 0, timedCount: 0, tookMs: 0, slowestMs: 0, lastFinishedAt: 0, hasSoaked: false }
-    const times = rollings.get(id) ?? { started: new Map(), failedNodes: new Set(), onlyChecked: new Set(), ...nothing }
+    const times = rollings.get(id) ?? {
+      started: new Map(),
+      failedNodes: new Set(),
+      onlyChecked: new Set(),
+      retried: new Set(),
+      ...nothing,
+    }
     rollings.set(id, times)
     return times
   }
@@ -91,7 +99,7 @@ export function createTimeLeftEstimator(): TimeLeftEstimator {
         case 'lane-started': {
           const times = timesOf(event.rolling)
           times.started.set(event.node, eventTime)
-          times.failedNodes.delete(event.node)
+          if (times.failedNodes.delete(event.node)) times.retried.add(event.node)
           return
         }
         case 'lane-finished': {
@@ -103,7 +111,7 @@ export function createTimeLeftEstimator(): TimeLeftEstimator {
           if (startedAt === undefined || times.onlyChecked.has(event.node)) return
           times.timedCount++
           times.tookMs += eventTime - startedAt
-          times.slowestMs = Math.max(times.slowestMs, eventTime - startedAt)
+          if (!times.retried.has(event.node)) times.slowestMs = Math.max(times.slowestMs, eventTime - startedAt)
           return
         }
         case 'lane-stopped': {
