@@ -42,6 +42,9 @@ const actions: { readonly [D in Action['do']]: Extract<Action, { do: D }> } = {
     objects: [{ name: 'zookeeper/files.tar', what: 'zookeeper-files', from: 'm1', orElse: ['m1'] }],
     absent: [{ what: 'etcd', why: 'there is none' }],
   },
+  'run-command': { do: 'run-command', node: 'a1', command: 'yum -y update', timeLimit: 60 },
+  'reboot-node': { do: 'reboot-node', node: 'a1', onlyIfNeeded: true, timeLimit: 60 },
+  'run-hook': { do: 'run-hook', node: 'a1', hook: 'beforeNode' },
   'restart-member': { do: 'restart-member', node: 'm1' },
   'stage-archive': { do: 'stage-archive', node: 'm1', archive, programs },
   'rehearse-member': { do: 'rehearse-member', node: 'm1', staging: { archive, programs } },
@@ -189,6 +192,17 @@ const actions: { readonly [D in Action['do']]: Extract<Action, { do: D }> } = {
 }
 
 const checks: { readonly [A in Check['ask']]: Extract<Check, { ask: A }> } = {
+  'survives-reboot': { ask: 'survives-reboot', nodes: ['m1'] },
+  'docker-supported': { ask: 'docker-supported', node: 'a1', version: '2.2.1', before: { Docker: '19.03.13' } },
+  'host-changes': { ask: 'host-changes', node: 'a1', before: { kernel: '3.10.0' } },
+  'can-lose-tasks': {
+    ask: 'can-lose-tasks',
+    node: 'a1',
+    id: '68f22737-S0',
+    accepted: ['/web'],
+    baseline: [{ id: '/web', tasks: 1 }],
+  },
+  'kafka-in-sync': { ask: 'kafka-in-sync', roots: ['/kafka'] },
   'all-serving': { ask: 'all-serving', masters },
   'one-mesos-leader': { ask: 'one-mesos-leader', masters },
   'registrar-recovered': { ask: 'registrar-recovered', masters },

@@ -1,5 +1,6 @@
 // A fake node: no machine, no SSH. It answers HTTP, scripts and ZooKeeper's `srvr` from a small description that a test may change at any time.
 // Mesos' answers are those of test/fixtures/mesos/recorded, with the names of agents and leaders put in.
+
 import { readFileSync } from 'node:fs'
 import { Duplex, type Readable } from 'node:stream'
 import { z } from 'zod'
@@ -25,6 +26,7 @@ import { zookeeperTransactionsDir } from '../../src/cluster/dcos/service-data.ts
 import { agentElectionScript, masterElectionScript } from '../../src/cluster/discovery/election-survey.ts'
 import { masterWorkDirScript } from '../../src/cluster/discovery/mesos-data.ts'
 import { diagnoseRejectedAgentScript } from '../../src/cluster/host/agent-refusal.ts'
+import { inspectBootScript } from '../../src/cluster/host/boot-facts.ts'
 import { hostProbesScript } from '../../src/cluster/next-start/probes.ts'
 import { unitStartsScript } from '../../src/cluster/next-start/units.ts'
 import type { NodeRole } from '../../src/plan/actions.ts'
@@ -92,6 +94,9 @@ export interface FakeNode {
   overlayRecovered: number | undefined
   /** What its host says instead of a healthy one, as its script prints it. */
   hostSays: readonly string[]
+  bootId: string
+  /** What its script about boots prints in place of, or beside, the lines of a well kept host. */
+  bootSays: Readonly<Record<string, string>>
   /** What its script about elections prints after the lines of a healthy node. */
   electionSays: readonly string[]
   /** What other nodes get at these ports, in bash's words. dcosctl's tunnels start on the node, and get through. */
@@ -160,6 +165,8 @@ export function fakeNode(
     myid: name.replace(/\D/g, ''),
     overlayRecovered: undefined,
     hostSays: [],
+    bootId: `boot-of-${name}`,
+    bootSays: {},
     electionSays: [],
     blockedPorts: {},
     closedPorts: [],
@@ -194,7 +201,7 @@ export function fakeNode(
       connect: async (port, { timeoutMs }) => zookeeperLine(node, port, timeoutMs),
       http: async request => http(cluster, node, request),
       put: async path => {
-        if (path.endsWith('/reconnected')) return
+        if (path.endsWith('/reconnected') || path === '/run/dcosctl-install-variables') return
         throw new Error(`nothing is put on the fake ${name}, asked for ${path}`)
       },
     },
@@ -241,6 +248,8 @@ function run(cluster: FakeCluster, node: FakeNode, script: string, options: RunS
   }
   if (script === agentIdScript)
     return said(`${node.idOnDisk ?? cluster.agents.find(({ address }) => address === node.address)?.id ?? ''}\n`)
+  if (script === inspectBootScript) return said(printBootFacts(node.bootId, node.bootSays))
+  if (script === 'cat /proc/sys/kernel/random/boot_id') return said(`${node.bootId}\n`)
   if (script === unitStartsScript) return said(printUnits(node))
   if (script === runDcosChecksScript)
     return said(`\nnode-poststart=${node.checks['node-poststart']} \ncluster=${node.checks.cluster} \n`)
@@ -257,6 +266,19 @@ function run(cluster: FakeCluster, node: FakeNode, script: string, options: RunS
   }
   throw new Error(`the fake ${node.name} does not know this script: ${script.slice(0, 60)}`)
 }
+
+/** As `inspectBootScript` prints them on a CentOS without yum-utils. */
+export const printBootFacts = (boot: string, more: FakeNode['bootSays'] = {}): string =>
+  Object.entries({
+    boot,
+    kernel: '3.10.0-1160.el7.x86_64',
+    systemd: '219',
+    Docker: '19.03.13',
+    ...more,
+    complete: 'yes',
+  })
+    .map(([key, value]) => `${key}=${value}\n`)
+    .join('')
 
 const hasOf = ({ holds }: FakeNode): string =>
   (['metronome', 'iam-program', 'iam-data', 'etcd-program', 'etcd-data'] as const)
@@ -526,8 +548,9 @@ function mesos(cluster: FakeCluster, node: FakeNode, path: string): ServiceRespo
 /** The recorded agents' other fields stay as they were; who they are comes from the test. */
 function agentsIn({ agents, unreachableAgents }: FakeCluster) {
   const [model] = withSlaves.parse(recorded('steady/leader/state.json')).slaves
-  const slaves = agents.map(({ id, hostname, address, active, drain, deactivated, reserved = [] }) => ({
+  const slaves = agents.map(({ id, hostname, address, active, drain, deactivated, reserved = [], placement }) => ({
     ...model,
+    ...placement,
     id,
     hostname,
     active: active && !drain && !deactivated,
@@ -564,7 +587,10 @@ function lostIn({ agents, lost, gone }: FakeCluster) {
     slaves: {
       slaves: agents
         .filter(({ id }) => !gone.includes(id))
-        .map(({ id, hostname }) => ({ info: { id: { value: id }, hostname } })),
+        .map(({ id, hostname, drain, deactivated }) => ({
+          info: { id: { value: id }, hostname },
+          ...((drain || deactivated) && { deactivated: true }),
+        })),
     },
     unreachable: { slaves: lost.map(({ id, since, deactivated }) => entry(id, since, deactivated)) },
     gone: { slaves: gone.map(id => entry(id, '2026-11-20T03:00:00Z')) },
@@ -660,7 +686,7 @@ const slavesOf = (cluster: FakeCluster) => ({
   slaves: agentsIn({ ...cluster, agents: cluster.agents.filter(({ awaited }) => !awaited) }).slaves,
   recovered_slaves: cluster.agents
     .filter(({ awaited }) => awaited)
-    .map(({ id, hostname }) => ({ id, hostname, port: 5051, attributes: {} })),
+    .map(({ id, hostname, placement }) => ({ id, hostname, port: 5051, attributes: {}, ...placement })),
 })
 
 /** Of every instance: the others pass questions on to the leader. */

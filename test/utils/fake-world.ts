@@ -17,6 +17,8 @@ interface FakeAgent {
   awaited?: boolean
   drain?: 'DRAINING' | 'DRAINED'
   deactivated?: boolean
+  /** Its `attributes` and `domain`. */
+  placement?: JsonObject
   /** At runtime, as `/slaves` lists it. */
   reserved?: readonly JsonObject[]
 }

@@ -63,3 +63,7 @@ test.each([
 ] as const)('exit %i is %s, and was %s in 0.1.0', (exit, code, was) => {
   expect([exitCodes[code].exit, getLegacyErrorCode(code)]).toEqual([exit, was])
 })
+
+test('exit 25 is PAUSED_WINDOW, and has had no other name', () => {
+  expect([exitCodes.PAUSED_WINDOW.exit, getLegacyErrorCode('PAUSED_WINDOW')]).toEqual([25, 'PAUSED_WINDOW'])
+})

@@ -1,4 +1,5 @@
 // All mutations. The part of a name before its slash is its group.
+
 import { apiCopyMutations } from './list/api-copy.ts'
 import { applicationMutations } from './list/applications.ts'
 import { backupMutations } from './list/backups.ts'
@@ -8,6 +9,7 @@ import { databaseMutations } from './list/databases.ts'
 import { diagnosisMutations } from './list/diagnosis.ts'
 import { extractMutations } from './list/extract.ts'
 import { inputMutations } from './list/input.ts'
+import { maintenanceMutations } from './list/maintain.ts'
 import { memberMutations } from './list/members.ts'
 import { nextStartMutations } from './list/next-start.ts'
 import { nodeMutations } from './list/nodes.ts'
@@ -37,5 +39,6 @@ export const mutations: readonly Mutation[] = [
   ...nodeMutations,
   ...nextStartMutations,
   ...memberMutations,
+  ...maintenanceMutations,
   ...inputMutations,
 ]

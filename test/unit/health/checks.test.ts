@@ -116,6 +116,7 @@ const broken: Readonly<Record<string, Partial<Seen>>> = {
   'zookeeper-slowest': mntr({ zk_max_latency: 101 }),
   'zookeeper-queue': mntr({ zk_outstanding_requests: 11 }),
   'zookeeper-znodes': mntr({ zk_znode_count: 1_000_001 }),
+  'survives-reboot': { bootProblem: 'a boot would not start dcos-exhibitor' },
   'znode-size': { backup: withZnodeOf(600) },
   'zookeeper-size': mntr({ zk_approximate_data_size: 2 ** 31 }),
   'zookeeper-watches': mntr({ zk_watch_count: 20_001 }),

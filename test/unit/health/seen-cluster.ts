@@ -24,6 +24,7 @@ export interface Seen extends Omit<Answers, 'masterHosts'> {
   readonly dockers?: readonly string[]
   readonly agents: readonly MesosAgentSummary[]
   readonly lostFrameworks: readonly string[]
+  readonly bootProblem?: string
   readonly certificate: Date | string
   readonly backup: Manifest | undefined
   readonly backupBefore?: Manifest
@@ -215,6 +216,16 @@ export function observed(seen: Seen): HealthCheckDataSource {
     masterHosts: async () => hostsOf(masters),
     nodeHosts: async () => ({ hosts: hostsOf([...masters, ...agents.map(({ hostname }) => hostname)]) }),
     stepProblems: async () => ({ problems: ofEach(seen.stepProblem) }),
+    bootFacts: async () => ({
+      hosts: ofEach({
+        bootId: 'b',
+        versions: {},
+        needsReboot: false,
+        hasKafkaBroker: false,
+        problem: seen.bootProblem,
+      }),
+      rest: undefined,
+    }),
     certificates: async () => ofEach(certificate),
     apps: async () => seen.apps,
     deployments: async () => seen.deployments,

@@ -1,4 +1,5 @@
 // Fake hosts of an ensemble: files, one process and the answer to `srvr`. The lab has the real ones.
+
 import { Duplex } from 'node:stream'
 import { PortClosedError } from '../../../../src/clients/ssh/errors.ts'
 import type { Host, ScriptResult } from '../../../../src/clients/ssh/host.ts'
@@ -8,6 +9,8 @@ import type { ClusterContext } from '../../../../src/cluster/context/cluster-con
 import { memberElectionScript } from '../../../../src/cluster/discovery/election-survey.ts'
 import { inspectMember, type ZookeeperSetup } from '../../../../src/cluster/ensemble/installation.ts'
 import { zookeeperProcessesScript } from '../../../../src/cluster/ensemble/processes.ts'
+import { inspectBootScript } from '../../../../src/cluster/host/boot-facts.ts'
+import { printBootFacts } from '../../../utils/fake-node.ts'
 import { FakeSteps } from '../../../utils/fake-steps.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 
@@ -136,6 +139,7 @@ function answer(
 ): ScriptResult {
   const prints = (stdout: string) => ({ exit: 0, stdout, stderr: '' })
   if (script === zookeeperProcessesScript) return prints(`${address}\n${process ? processLine(process) : ''}\n`)
+  if (script === inspectBootScript) return prints(printBootFacts(`boot-of-${address}`))
   if (script === memberElectionScript) return prints('')
   if (script.includes('df -Pk'))
     return prints(`time ${Date.now() + clockAhead}\n${`disk 10000000 ${freeKib} /data\n`.repeat(2)}snapshots 3 4096\n`)

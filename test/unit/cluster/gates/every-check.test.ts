@@ -21,6 +21,11 @@ const subtree: SubtreeRestore = {
 }
 
 const every: { readonly [K in Check['ask']]: Extract<Check, { ask: K }> } = {
+  'survives-reboot': { ask: 'survives-reboot', nodes: ['m1'] },
+  'docker-supported': { ask: 'docker-supported', node: 'a1', version: '2.1.1', before: {} },
+  'host-changes': { ask: 'host-changes', node: 'a1', before: {} },
+  'can-lose-tasks': { ask: 'can-lose-tasks', node: 'a1', id: '68f22737-S0', accepted: [], baseline: [] },
+  'kafka-in-sync': { ask: 'kafka-in-sync', roots: ['/'] },
   'all-serving': { ask: 'all-serving', masters },
   'one-mesos-leader': { ask: 'one-mesos-leader', masters },
   'registrar-recovered': { ask: 'registrar-recovered', masters },
@@ -133,7 +138,10 @@ const ofMembers: readonly Check['ask'][] = [
   'member-has-snapshot',
   'version-reads-data',
 ]
+/** test/e2e/ensemble/ensemble-maintain.test.ts */
+const ofKafka: Check['ask'] = 'kafka-in-sync'
 const testedElsewhere = [
+  ofKafka,
   ofMembers,
   ofNoNode,
   ofApplications,

@@ -155,3 +155,14 @@ test('from a second store, it says that the new file names another main store', 
     expect.stringContaining(`still names /srv/lost as the main store, not ${root}`),
   ])
 })
+
+test('a backup brings no hooks to the new host', async () => {
+  const root = scratch()
+  await take(createDirectoryStore(root), monday, '192.0.2.1', ownKey, { hooks: { beforeNode: 'leave-balancer' } })
+  const { config, init } = await newHost({ from: root, endpoint: undefined })
+
+  const result = await init(sshKeyFingerprint(ownKey.publicKey))
+
+  expect(readFileSync(config, 'utf8')).not.toContain('leave-balancer')
+  expect(JSON.stringify(result)).toContain('Its hooks are left out')
+})

@@ -1,0 +1,82 @@
+// `--until`: how it is read, and which nodes still start.
+import { expect, test } from 'vitest'
+import { createTimeLeftEstimator } from '../../../src/cli/progress/time-left.ts'
+import { parseWindowEnd } from '../../../src/cli/window.ts'
+import { executePlan, executeResumedRun } from '../../../src/engine/engine.ts'
+import fc from '../../utils/fast-check.ts'
+import { FakeCluster } from './fake-cluster.ts'
+import { carefulLane, plan, rolling, stage } from './plans.ts'
+import { Workstation } from './workstation.ts'
+
+const now = Date.parse('2027-01-15T22:00Z')
+const dayMs = 86_400_000
+
+test.each([
+  ['5:00', '2027-01-16T05:00'],
+  ['22:01', '2027-01-15T22:01'],
+  ['22:00', '2027-01-16T22:00'],
+  ['00:30+02:00', '2027-01-15T22:30'],
+  ['2027-01-31 05:00-08:00', '2027-01-31T13:00'],
+])('--until %s is %s UTC', (text, end) => {
+  expect(parseWindowEnd(text, now)).toBe(`${end}:00.000Z`)
+})
+
+test.each(['', '5', '5pm', '25:00', '05:60', '05:00+25:00', '2027-02-30T05:00', '2027-01-15T22:00', '2027-01-31'])(
+  '--until %j is refused',
+  text => {
+    expect(() => parseWindowEnd(text, now)).toThrow('--until')
+  },
+)
+
+test('any text is a usage error or a time to come, without a date within a day', () => {
+  const nearlyTime = fc.stringMatching(
+    /^(202[678]-[01]\d-[0-3]\d[T ])?[0-2]?\d:[0-6]\d(:[0-6]\d)?(Z|[+-][0-2]\d:[036]0)?$/,
+  )
+  fc.assert(
+    fc.property(fc.oneof(nearlyTime, fc.string()), text => {
+      let leftMs: number
+      try {
+        leftMs = Date.parse(parseWindowEnd(text, now)) - now
+      } catch (error) {
+        expect(error).toMatchObject({ code: 'USAGE' })
+        return true
+      }
+      return leftMs > 0 && (text.startsWith('202') || leftMs <= dayMs)
+    }),
+    { numRuns: 500 },
+  )
+})
+
+const twoNodes = plan(stage('all', rolling('agents', [carefulLane('a1'), carefulLane('a2')])))
+
+test.each(['begun a1/upgrade', 'ask others-serve a2'])('if time gets short at "%s", only a1 is done', async point => {
+  const workstation = new Workstation(new FakeCluster(['a1', 'a2', 'a3']))
+  const { identity, clock } = workstation.ports
+  const until = new Date(clock.now().getTime() + dayMs).toISOString()
+  let seconds = 60
+  workstation.at(point, () => {
+    seconds = dayMs / 1000 + 1
+  })
+  const ports = { ...workstation.ports, identity: { ...identity, until }, estimateLaneSeconds: () => seconds }
+
+  expect(await executePlan(twoNodes, 'r1', ports)).toMatchObject({ stop: { why: 'window' } })
+  expect(await executeResumedRun(workstation.state, ports)).toMatchObject({ stop: { why: 'window' } })
+  expect(workstation.state.rollings.get('agents')?.doneCount).toBe(1)
+  expect(workstation.points).not.toContain('before a2/upgrade')
+  expect(await workstation.resume()).toEqual({ run: 'finished' })
+})
+
+test('a second try, which may only repeat a gate, does not say how long a node takes', () => {
+  const times = createTimeLeftEstimator()
+  const at = (seconds: number, node = 'a1') => ({ rolling: 'agents', node, at: new Date(seconds * 1000).toISOString() })
+  times.handleEvent({ event: 'lane-started', because: '', ...at(0) })
+  times.handleEvent({ event: 'lane-stopped', stop: { part: 'a1', why: 'gate', reason: '' }, ...at(600) })
+  const estimate = times.getSlowestSeconds('agents')
+  times.handleEvent({ event: 'lane-started', because: '', ...at(700) })
+  times.handleEvent({ event: 'lane-finished', ...at(702) })
+  expect(times.getSlowestSeconds('agents')).toBe(estimate)
+
+  times.handleEvent({ event: 'lane-started', because: '', ...at(800, 'a2') })
+  times.handleEvent({ event: 'lane-finished', ...at(1100, 'a2') })
+  expect(times.getSlowestSeconds('agents')).toBe(300)
+})

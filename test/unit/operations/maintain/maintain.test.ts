@@ -1,0 +1,361 @@
+// The guards of `node maintain`: apps keep their capacity, and a host is rebooted once.
+
+import { readFileSync } from 'node:fs'
+import { afterEach, describe, expect, test, vi } from 'vitest'
+import { invalidateRequestCache } from '../../../../src/cluster/discovery/request-cache.ts'
+import type { StepContext } from '../../../../src/engine/ports.ts'
+import * as sdk from '../../../../src/operations/frameworks/plans-complete.ts'
+import {
+  canLoseTasksCheck,
+  dockerSupportedCheck,
+  survivesRebootCheck,
+} from '../../../../src/operations/maintain/checks.ts'
+import { listLaggingPartitions } from '../../../../src/operations/maintain/kafka.ts'
+import type { MaintainFlags } from '../../../../src/operations/maintain/request.ts'
+import { rebootNodeHandler } from '../../../../src/operations/maintain/steps.ts'
+import { listObstacles, type Workload } from '../../../../src/operations/maintain/workloads.ts'
+import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
+import { gateChecks } from '../../../../src/runs/checks.ts'
+import { chooseNextNode } from '../../../../src/runs/choose-node.ts'
+import { getRolloutStrategy } from '../../../../src/runs/rollout-strategy.ts'
+import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
+
+afterEach(() => void vi.restoreAllMocks())
+
+const { signal } = new AbortController()
+const readOwnBootId = () => readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim()
+
+const tasksOn = (fake: FakeContext, nodes: readonly string[]) =>
+  nodes.map((node, index) => ({
+    id: `web.instance-0000000${index}-0000-4000-8000-000000000000._app.1`,
+    slave_id: fake.agent(node).id,
+    state: 'TASK_RUNNING',
+  }))
+
+/** /web has an instance on each of `webNodes`. a1 and a2 are in one rack, a3 and a4 in another. */
+function cluster(webNodes: readonly string[] = [], limits = {}, app = {}): FakeContext {
+  const fake = fakeContext({ agents: 4, file: { upgrade: { agents: { atMost: 3, ...limits } } } })
+  fake.marathon.apps = [
+    { id: '/web', instances: webNodes.length, tasksRunning: webNodes.length, tasksUnhealthy: 0, ...app },
+  ]
+  fake.frameworks.push({
+    id: '68f22737-0001',
+    name: 'marathon',
+    roles: [],
+    connected: true,
+    tasks: tasksOn(fake, webNodes),
+  })
+  for (const [index, agent] of fake.agents.entries()) agent.placement = { attributes: { rack: index < 2 ? 1 : 2 } }
+  fake.ctx.addAgents(fake.agents)
+  return fake
+}
+
+function clusterWithKafka(): FakeContext {
+  const fake = cluster()
+  const labels = { DCOS_COMMONS_API_VERSION: 'v1', DCOS_SERVICE_NAME: 'kafka' }
+  fake.marathon.apps.push({ id: '/kafka', instances: 1, tasksRunning: 1, tasksUnhealthy: 0, labels })
+  fake.frameworks.push({ id: 'F', name: 'kafka', roles: [], connected: true, tasks: tasksOn(fake, ['a1', 'a2']) })
+  return fake
+}
+
+const plan = ({ ctx }: FakeContext, flags: Partial<MaintainFlags> = {}) =>
+  getRolloutStrategy(ctx).planMaintenance(
+    ctx,
+    { names: [], agents: true, reboot: 'always', reason: 'test', ...flags },
+    'ann',
+  )
+
+function rolloutOf({ stages }: DcosPlan) {
+  const rolling = stages.flatMap(({ parts }) => parts).find(part => part.kind === 'rolling')
+  if (!rolling) throw new Error('the plan has no rollout')
+  return rolling
+}
+
+const firstLane = (planned: DcosPlan): string | undefined =>
+  rolloutOf(planned)
+    .lanes[0]?.parts.map(part => (part.kind === 'step' ? part.action.do : part.check.ask))
+    .join(' ')
+
+describe('what keeps a1 from going down', () => {
+  const web: Workload = {
+    name: '/web',
+    isApp: true,
+    countByAgentId: new Map(['a1', 'a2', 'a3'].map(id => [id, 1])),
+    wantedCount: 3,
+    healthyCount: 3,
+    minimumCount: undefined,
+    hasLocalVolume: false,
+  }
+  const single = { countByAgentId: new Map([['a1', 1]]), wantedCount: 1, healthyCount: 1 }
+  const obstacle = (change: Partial<Workload>, busyIds: readonly string[] = [], tolerance = {}) =>
+    listObstacles([{ ...web, ...change }], 'a1', busyIds, { accepted: [], baseline: [], ...tolerance })[0]?.description
+
+  test("at Marathon's default, an app loses the instances of one agent at a time", () => {
+    expect(obstacle({}, ['a4'])).toBeUndefined()
+    expect(obstacle({}, ['a2'])).toContain('on another agent')
+    expect(obstacle({ healthyCount: 2 })).toContain('lacks 1 of 3')
+    expect(obstacle({ healthyCount: 2 }, [], { baseline: [{ id: '/web', tasks: 1 }] })).toBeUndefined()
+  })
+
+  test('a lower capacity is used, and kept', () => {
+    expect(obstacle({ minimumCount: 1 }, ['a2'])).toBeUndefined()
+    expect(obstacle({ minimumCount: 2 }, ['a2'])).toBeDefined()
+    expect(obstacle({ minimumCount: 3 })).toContain('keeps 2 of the 3')
+  })
+
+  test('the last instance needs an acceptance, also at a capacity of 0', () => {
+    expect(obstacle({ ...single, minimumCount: 0 })).toContain('last healthy instance')
+    expect(obstacle({ ...single, hasLocalVolume: true })).toContain('local volume')
+    expect(obstacle(single, [], { accepted: ['/web'] })).toBeUndefined()
+  })
+
+  test('an acceptance covers one agent at a time', () => {
+    expect(obstacle({ minimumCount: 3 }, ['a2'], { accepted: ['/web'] })).toContain('on another agent')
+  })
+
+  test('of other frameworks, only an SDK service brings its tasks back', () => {
+    expect(obstacle({ isApp: false })).toContain('loses 1 task')
+    expect(obstacle({ isApp: false, scheduler: '/kafka' })).toBeUndefined()
+    expect(obstacle({ isApp: false, scheduler: '/kafka' }, ['a2'])).toContain('on another agent')
+  })
+})
+
+describe('gates', () => {
+  const canLose = ({ ctx, agent }: FakeContext, node = 'a1') =>
+    canLoseTasksCheck({ ask: 'can-lose-tasks', node, id: agent(node).id, accepted: [], baseline: [] }, ctx, signal)
+
+  test('an instance that runs counts only once it is healthy', async () => {
+    const withHealthy = (tasksHealthy: number) => cluster(['a1', 'a2'], {}, { healthChecks: [{}], tasksHealthy })
+    expect(await canLose(withHealthy(2))).toMatchObject({ well: true })
+    expect(await canLose(withHealthy(1))).toMatchObject({ well: false, affected: ['/web'] })
+  })
+
+  test.each([[['a2']], [['a1', 'a2']]])('instances on disconnected agents are no reserve: %s', async nodes => {
+    const fake = cluster(['a1', 'a2'], {}, { upgradeStrategy: { minimumHealthCapacity: 0.5 } })
+    for (const node of nodes) fake.agent(node).active = false
+    expect(await canLose(fake)).toMatchObject({ well: false })
+  })
+
+  test("an agent with a task of an SDK service waits for the service's plans", async () => {
+    vi.spyOn(sdk, 'sdkPlansCompleteCheck').mockResolvedValue({ well: false, saw: 'it recovers', wanted: '' })
+    const fake = clusterWithKafka()
+    expect(await canLose(fake)).toMatchObject({ well: false, saw: 'in /kafka, it recovers' })
+    expect(await canLose(fake, 'a3')).toMatchObject({ well: true })
+    expect(firstLane(await plan(fake))).toMatch(/activate-agent .*plans-complete/)
+  })
+
+  test.each([
+    ['18.09.1', '19.03.13', true],
+    ['20.10.7', '20.10.7', true],
+    ['19.03.13', '20.10.7', false],
+    ['19.03.13', '', false],
+  ])('Docker from %j to %j passes: %s', async (before, after, well) => {
+    const { ctx, node } = cluster()
+    node('a1').bootSays = { Docker: after }
+    const check = { ask: 'docker-supported', node: 'a1', version: '2.1.1', before: { Docker: before } } as const
+    expect(await dockerSupportedCheck(check, ctx, signal)).toMatchObject({ well })
+  })
+
+  test.each(['disabled', 'problem'])('a host that says %s would not come back', async key => {
+    const { ctx, node } = cluster()
+    node('a1').bootSays = { [key]: 'docker' }
+    expect(await survivesRebootCheck({ ask: 'survives-reboot', nodes: ['a1'] }, ctx, signal)).toMatchObject({
+      well: false,
+      saw: expect.stringContaining('docker'),
+    })
+  })
+
+  test('an agent that Mesos has listed all along is back only once it answers', async () => {
+    const { ctx, node, agent } = cluster()
+    const ask = () =>
+      gateChecks['agent-registered'](
+        { ask: 'agent-registered', node: 'a1', id: agent('a1').id, asksAgent: true },
+        ctx,
+        signal,
+      )
+    expect(await ask()).toMatchObject({ well: true })
+    node('a1').flags = undefined
+    expect(await ask()).toMatchObject({ well: false })
+    vi.spyOn(node('a1').host, 'http').mockResolvedValue({ status: 503, headers: {}, body: Buffer.alloc(0) })
+    expect(await ask()).toMatchObject({ well: false })
+  })
+
+  test('a partition lags unless each replica is in sync and its broker is registered', () => {
+    const state = (...isr: number[]) => ({ leader: 1, leader_epoch: 0, isr })
+    const znodes = Object.entries({
+      'brokers/ids/1': {},
+      'brokers/ids/2': {},
+      'brokers/topics/t': { partitions: { 0: [1, 2], 1: [1, 2], 2: [3], 3: [1] } },
+      'brokers/topics/t/partitions/0/state': state(2, 1),
+      'brokers/topics/t/partitions/1/state': state(1),
+      'brokers/topics/t/partitions/2/state': state(3),
+      'brokers/topics/u': 'damaged',
+    }).map(([path, value]) => [path, { text: JSON.stringify(value), isEphemeral: false, mtimeMs: 0 }] as const)
+
+    expect(listLaggingPartitions(new Map(znodes))).toEqual([
+      't-1 (broker 2)',
+      't-2 (broker 3)',
+      't-3 (broker 1)',
+      'u (unreadable)',
+    ])
+  })
+})
+
+describe('the plan', () => {
+  test('drains first, and checks the host between the command and the reboot', async () => {
+    expect(firstLane(await plan(cluster(), { command: 'true' }))).toMatch(
+      /can-lose-tasks drain-agent agent-standing run-command docker-supported .*survives-reboot .*reboot-node node-is-well .*activate-agent/,
+    )
+  })
+
+  test('before Mesos 1.9, drains nothing and says what ends', async () => {
+    const fake = cluster(['a1', 'a2'])
+    fake.node('m1').mesosVersion = '1.8.2'
+    const planned = await plan(fake, { command: 'true' })
+    expect(firstLane(planned)).not.toMatch(/drain|activate/)
+    expect(firstLane(planned)).toContain('can-lose-tasks reboot-node')
+    expect(planned.notes.join()).toContain('ends the tasks on that agent: /web')
+  })
+
+  test('does not activate an agent that somebody had deactivated', async () => {
+    const fake = cluster()
+    fake.agent('a1').deactivated = true
+    expect(firstLane(await plan(fake))).not.toContain('activate-agent')
+  })
+
+  test('needs an acceptance for the outage of an app', async () => {
+    await expect(plan(cluster(['a2']))).rejects.toThrow('With a2, /web loses its last healthy instance')
+    expect((await plan(cluster(['a2']), { accept: ['app-outage'] })).accepted).toMatchObject([{ what: 'app-outage' }])
+  })
+
+  test('refuses the control host, a shared host, and one that has no sign for if-needed', async () => {
+    const fake = cluster()
+    await expect(plan(fake, { reboot: 'if-needed' })).rejects.toThrow("can't tell whether a reboot is needed")
+    fake.node('a2').bootId = fake.node('a1').bootId
+    await expect(plan(fake)).rejects.toThrow('share a host')
+    fake.node('a2').bootId = readOwnBootId()
+    await expect(plan(fake)).rejects.toThrow('never reboots its own host')
+  })
+})
+
+describe('the next agent', () => {
+  const zoneBy = { attribute: 'rack' }
+
+  async function chooserOf(fake: FakeContext) {
+    const rolling = rolloutOf(await plan(fake))
+    return async (
+      candidates: string[],
+      { underWay = [], begun = [] }: { underWay?: string[]; begun?: string[] } = {},
+    ) => {
+      invalidateRequestCache(fake.ctx)
+      const choice = await chooseNextNode(rolling, { candidates, underWay, listBegun: () => begun }, fake.ctx)
+      return 'start' in choice ? choice.start : choice.wait
+    }
+  }
+
+  test('shares no app with one that is at work', async () => {
+    const next = await chooserOf(cluster(['a1', 'a2']))
+    expect(await next(['a2', 'a3'], { underWay: ['a1'] })).toBe('a3')
+    expect(await next(['a2'], { underWay: ['a1'] })).toContain('/web is losing tasks')
+  })
+
+  test('shares no app with one that has failed, whose tasks Mesos may list although it is off', async () => {
+    const next = await chooserOf(cluster(['a1', 'a2']))
+    expect(await next(['a2'], { begun: ['a1'] })).toContain('/web is losing tasks')
+    expect(await next(['a1', 'a2'], { begun: ['a1', 'a2'] })).toBe('a1')
+  })
+
+  test('is not one that would be turned back at its step', async () => {
+    const next = await chooserOf(cluster(['a1', 'a2']))
+    const lanes = { underWay: ['a3'], begun: ['a1', 'a2', 'a3'] }
+    expect(await next(['a1', 'a2'], lanes)).toBe(await next(['a1'], lanes))
+  })
+
+  test('shares no SDK service with one whose tasks have ended', async () => {
+    const fake = clusterWithKafka()
+    const next = await chooserOf(fake)
+    for (const framework of fake.frameworks) framework.tasks = []
+    expect(await next(['a2'], { underWay: ['a1'] })).toContain('/kafka has to recover first')
+  })
+
+  test('waits for one that this run has left drained, which itself may always go on', async () => {
+    const fake = cluster([], { atMost: 1 })
+    const next = await chooserOf(fake)
+    fake.agent('a1').drain = 'DRAINED'
+    expect(await next(['a2'], { begun: ['a1'] })).toContain('at most 1 may be down')
+    fake.agent('a3').active = false
+    expect(await next(['a1'], { begun: ['a1'] })).toBe('a1')
+  })
+
+  test('waits while an agent of another zone is down', async () => {
+    const fake = cluster([], { zoneBy })
+    const next = await chooserOf(fake)
+    expect(await next(['a2', 'a3'], { underWay: ['a1'] })).toBe('a2')
+    expect(await next(['a3'], { underWay: ['a1'] })).toContain('a1 in another zone')
+    expect(await next(['a3'], { begun: ['a1'] })).toContain('a1 in another zone')
+    fake.agent('a4').active = false
+    expect(await next(['a1'])).toContain('a4 in another zone')
+    expect(await next(['a1', 'a4'])).toBe('a4')
+    expect(await next(['a4'], { begun: ['a1'] })).toContain('a1 in another zone')
+  })
+})
+
+describe('a reboot', () => {
+  function host() {
+    const { ctx, node } = cluster()
+    const a1 = node('a1')
+    const events: string[] = []
+    let name: string | undefined
+    a1.steps.onStart = step => {
+      step.state = 'ended'
+      if (!step.script.includes(a1.bootId)) return
+      events.push('rebooted')
+      a1.bootId = `new-boot-${events.length}`
+      step.state = 'lost'
+    }
+    const context: StepContext = {
+      run: 'r1',
+      part: 'agents/a1/reboot',
+      attempt: 1,
+      repairs: false,
+      token: 1,
+      signal,
+      log() {},
+      finished: () => [],
+      planned: () => [],
+      nameOf: () => name,
+      async recordName(bootId) {
+        name = bootId
+        events.push('journaled')
+      },
+    }
+    const reboot = ({ attempt = 1, onlyIfNeeded = false } = {}) =>
+      rebootNodeHandler.perform({ do: 'reboot-node', node: 'a1', onlyIfNeeded, timeLimit: 0 }, ctx, {
+        ...context,
+        attempt,
+      })
+    return { a1, events, reboot }
+  }
+
+  test('happens once, however often its step is taken up again', async () => {
+    const { events, reboot } = host()
+    for (const attempt of [1, 1, 2]) await reboot({ attempt })
+    expect(events).toEqual(['journaled', 'rebooted'])
+  })
+
+  test('fails while the host has its old boot', async () => {
+    const { a1, reboot } = host()
+    a1.steps.onStart = () => {}
+    await expect(reboot()).rejects.toThrow('It has not gone down')
+  })
+
+  test('is left out if it is not needed, and never hits the control host of a resume', async () => {
+    const { a1, events, reboot } = host()
+    await expect(reboot({ onlyIfNeeded: true })).rejects.toThrow('gives no answer')
+    a1.bootSays = { 'needs-reboot': 'no' }
+    await reboot({ onlyIfNeeded: true })
+    a1.bootId = readOwnBootId()
+    await expect(reboot()).rejects.toThrow('never reboots its own host')
+    expect(events).toEqual([])
+  })
+})
