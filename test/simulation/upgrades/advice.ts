@@ -102,4 +102,4 @@ export async function followAdvice(simulation: Simulation, next: Screen['next'],
 
 /** The command that takes the work further, if one is suggested. */
 export const continuationIn = (next: Screen['next']): string | undefined =>
-  next.flatMap(point => /: +dcosctl (run resume|upgrade .*)$/.exec(point)?.[1] ?? [])[0]
+  next.flatMap(point => /: +dcosctl (run resume(?: --until none)?|upgrade .*)$/.exec(point)?.[1] ?? [])[0]

@@ -72,6 +72,7 @@ export class Cluster {
     const number = this.agents.length + 1
     const agent = this.#machineOf(fakeNode(this.fake, { name: `a${number}`, address, role: 'agent' }))
     agent.node.idOnDisk = `68f22737-S${number}`
+    agent.zone = number % this.#scenario.zones
     agent.onChange = () => this.#agentChanged(agent)
     this.agents.push(agent)
     this.#register(agent)
@@ -82,6 +83,27 @@ export class Cluster {
     markGone(this.fake, node.idOnDisk ?? '')
   }
 
+  /** Takes over what an operator's call has changed in Mesos. `before` hears of each change first. */
+  applyDrains(before: (agent: Machine, isDrained: boolean) => void): void {
+    for (const agent of this.agents) {
+      const entry = this.#entryOf(agent)
+      if (!entry || entry.drain === agent.drain) continue
+      this.#trace.note(agent.name, entry.drain ? 'is drained' : 'is activated')
+      before(agent, entry.drain !== undefined)
+      agent.drain = entry.drain
+      this.#finishDrain(agent)
+    }
+  }
+
+  /** Only an agent that runs can end its tasks. */
+  #finishDrain(agent: Machine): void {
+    if (agent.drain !== 'DRAINING') return
+    after(this.#random.between(1, 60), () => {
+      const entry = this.#entryOf(agent)
+      if (entry?.drain === 'DRAINING' && agent.isUp) agent.drain = entry.drain = 'DRAINED'
+    })
+  }
+
   /** As when its session expires. */
   moveLeader(): void {
     this.#depose(this.#random.pick(services))
@@ -90,6 +112,7 @@ export class Cluster {
 
   #machineOf(node: Machine['node']): Machine {
     Object.assign(node, oldRelease, scriptFor(this.#scenario), { hasFewMetrics: true })
+    if (!this.#scenario.canDrain) node.mesosVersion = '1.8.2'
     const machine = new Machine(node, this.#random, this.#trace)
     this.#equip(machine)
     return machine
@@ -187,17 +210,24 @@ export class Cluster {
           this.fake.lost.findIndex(lost => lost.id === id),
           1,
         )
-      this.fake.agents.push({ name, address, id, hostname: address, active: true })
+      const { drain, zone } = agent
+      const placement = this.#scenario.zones > 1 ? { attributes: { zone } } : {}
+      this.fake.agents.push({ name, address, id, hostname: address, active: true, placement, ...(drain && { drain }) })
       this.listedSince.set(id, nowInSeconds())
     }
     agent.knownDownSince = undefined
+    this.#finishDrain(agent)
   }
 
   /** Marathon then starts its task elsewhere. */
   #markUnreachable(agent: Machine): void {
     if (this.isGone(agent)) return
     this.#unlist(agent)
-    this.fake.lost.push({ id: agent.node.idOnDisk ?? '', since: new Date().toISOString() })
+    this.fake.lost.push({
+      id: agent.node.idOnDisk ?? '',
+      since: new Date().toISOString(),
+      deactivated: agent.isDrained,
+    })
     agent.knownDownSince ??= nowInSeconds()
     this.#trace.note(agent.name, 'is unreachable')
     for (const app of this.fake.marathon.apps.filter(({ tasksRunning }) => tasksRunning > 0)) {

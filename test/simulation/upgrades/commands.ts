@@ -1,18 +1,18 @@
 // Does what the files in commands/ do with a command line, without oclif and the terminal.
 import { parseArgs } from 'node:util'
+import { parseWindowEnd } from '../../../src/cli/window.ts'
 import type { ClusterContext } from '../../../src/cluster/context/cluster-context.ts'
 import { createHoldNodeEvent, createReleaseNodeHoldEvent } from '../../../src/engine/operator-decisions.ts'
 import { runHealthChecks, selectHealthChecks } from '../../../src/health/check.ts'
 import { runChecksWithDiagnosis } from '../../../src/health/check-causes.ts'
 import { getClusterStatus } from '../../../src/health/status.ts'
 import { planForgetAgent } from '../../../src/operations/nodes/plan-forget.ts'
-import { planNodeRestart } from '../../../src/operations/nodes/plan-restart.ts'
-import { planUpgrade } from '../../../src/operations/upgrade/plan.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { loadRun } from '../../../src/runs/find-run.ts'
 import { createValidatedResolveStepEvent, journalOperatorDecision } from '../../../src/runs/record-decision.ts'
 import { buildRunReport } from '../../../src/runs/report.ts'
 import { abandonRun, resumeRun } from '../../../src/runs/resume.ts'
+import { getRolloutStrategy } from '../../../src/runs/rollout-strategy.ts'
 import { startRun } from '../../../src/runs/start.ts'
 
 const options = {
@@ -20,11 +20,13 @@ const options = {
   reason: { type: 'string' },
   accept: { type: 'string', multiple: true },
   as: { type: 'string' },
+  command: { type: 'string' },
+  reboot: { type: 'string' },
+  until: { type: 'string' },
+  'keep-tasks': { type: 'boolean' },
   masters: { type: 'boolean' },
   agents: { type: 'boolean' },
 } as const
-
-const quiet = { quiet: true }
 
 export interface Answer {
   readonly report?: ReturnType<typeof buildRunReport>
@@ -37,6 +39,8 @@ export async function dcosctl(ctx: ClusterContext, line: string): Promise<Answer
   const { values: flags, positionals } = parseArgs({ args, options, allowPositionals: true })
   const [, , target = ''] = positionals
   const { reason = '' } = flags
+  const quiet = { quiet: true, until: flags.until && parseWindowEnd(flags.until, Date.now()) }
+  const strategy = getRolloutStrategy(ctx)
   const start = async (plan: DcosPlan) => ({ report: buildRunReport(await startRun(ctx, plan, quiet)) })
   const latest = () => loadRun(ctx.file.cluster.name, undefined)
   const decide = async (decision: Parameters<typeof journalOperatorDecision>[1]) => {
@@ -46,9 +50,20 @@ export async function dcosctl(ctx: ClusterContext, line: string): Promise<Answer
 
   switch (positionals.slice(0, 2).join(' ')) {
     case 'upgrade':
-      return start(await planUpgrade(ctx, { ...flags, scriptUrl: flags['script-url'] }, 'ann'))
+      return start(await strategy.planUpgrade(ctx, { ...flags, scriptUrl: flags['script-url'] }, 'ann'))
     case 'node restart':
-      return start(await planNodeRestart(ctx, { ...flags, reason, names: positionals.slice(2) }, 'ann'))
+      return start(await strategy.planRestart(ctx, { ...flags, reason, names: positionals.slice(2) }, 'ann'))
+    case 'node maintain': {
+      const reboot = (['always', 'if-needed'] as const).find(mode => mode === flags.reboot) ?? 'never'
+      const request = {
+        ...flags,
+        reason,
+        reboot,
+        names: positionals.slice(2),
+        keepsTasks: flags['keep-tasks'],
+      } as const
+      return start(await strategy.planMaintenance(ctx, request, 'ann'))
+    }
     case 'agent forget':
       return start(await planForgetAgent(ctx, target, flags))
     case 'run resume':

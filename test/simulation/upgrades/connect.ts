@@ -1,4 +1,5 @@
 // Opens the simulated cluster for one command of dcosctl. Every question takes time, and its answer may be lost.
+
 import { refusedError } from '../../../src/base/errors.ts'
 import { NodeUnreachableError, SshConnectionLostError } from '../../../src/clients/ssh/errors.ts'
 import type { Host, RunScriptOptions } from '../../../src/clients/ssh/host.ts'
@@ -6,6 +7,7 @@ import { followStepScript } from '../../../src/clients/ssh/step-scripts.ts'
 import type { ClusterContext, ClusterNode } from '../../../src/cluster/context/cluster-context.ts'
 import { startDcosServicesCommand } from '../../../src/cluster/dcos/interrupted-swap.ts'
 import { emptyStore } from './fake-backup.ts'
+import { checkDrain } from './invariants.ts'
 import type { Machine } from './machine.ts'
 import type { Simulation } from './simulation.ts'
 import { sleep } from './virtual-time.ts'
@@ -64,7 +66,14 @@ function hostOf(simulation: Simulation, machine: Machine, name: string): Host {
     ...host,
     name,
     connect: (...args) => send(() => host.connect(...args)),
-    http: request => send(() => host.http(request)),
+    http: request =>
+      send(async () => {
+        const response = await host.http(request)
+        if (request.method === 'POST')
+          simulation.cluster.applyDrains((agent, isDrained) => checkDrain(simulation, agent, isDrained))
+        return response
+      }),
+    put: (...args) => send(() => host.put(...args)),
     async run(script, options) {
       if (script === followStepScript) await waitForNews(options.variables ?? {}, options.signal)
       const result = await send(async () => {

@@ -15,16 +15,28 @@ const countsAsDown = (machine: Machine): boolean =>
 const describe = (machines: readonly Machine[]): string =>
   machines.map(({ name, script }) => `${name} ${script ? 'runs a step' : 'is down'}`).join(', ')
 
-/** When dcosctl starts a script. Working on a machine that is down takes nothing away. */
-export function checkStart({ cluster, scenario, trace }: Simulation, machine: Machine): void {
+export function checkDrain(simulation: Simulation, agent: Machine, isDrained: boolean): void {
+  if (isDrained) {
+    checkStart(simulation, agent)
+    // The plan names those that were drained before, and they stay so.
+    if (!agent.isDrained) simulation.rollout.drained.add(agent)
+  } else simulation.rollout.drained.delete(agent)
+}
+
+/** When dcosctl starts a script or a drain. Working on a machine that is down or drained takes nothing away. */
+export function checkStart({ cluster, scenario, trace, rollout }: Simulation, machine: Machine): void {
   const { name } = machine
   if (machine.script) trace.violate('one script on a node', `${name} still runs ${machine.script.unit}`)
-  if (!machine.isUp) return
+  rollout.onWork(machine)
+  if (!machine.isUp || machine.isDrained) return
   const isMaster = machine.node.role === 'master'
   const peers = isMaster
     ? cluster.masters
     : cluster.agents.filter(agent => !cluster.isGone(agent) && cluster.at(agent.node.address) === agent)
-  const down = peers.filter(peer => peer !== machine && countsAsDown(peer))
+  // No task depends on an agent that an earlier run has left drained.
+  const down = peers.filter(
+    peer => peer !== machine && (peer.isDrained ? rollout.drained.has(peer) : countsAsDown(peer)),
+  )
   if (down.length < (isMaster ? 1 : scenario.limits.atMost)) return
   const invariant = isMaster ? 'one master at a time' : 'no more agents down than allowed'
   trace.violate(invariant, `a script starts on ${name} while ${describe(down)}`)
@@ -54,6 +66,8 @@ export function checkEnd(simulation: Simulation, { run, plan, dropped }: RunStat
   const lanes = plan.stages.flatMap(({ parts }) => parts.flatMap(part => (part.kind === 'rolling' ? part.lanes : [])))
   const planned = lanes.filter(({ node }) => !dropped.has(node)).map(({ node }) => simulation.machineNamed(node))
   const isDone = (machine: Machine): boolean => {
+    if (plan.runbook === 'maintain-nodes')
+      return !planned.includes(machine) || simulation.rollout.hasMaintained(machine)
     if (plan.runbook === 'restart-nodes')
       return !planned.includes(machine) || machine.restartedBy.some(unit => unit.includes(run))
     return plan.runbook === 'forget-agent' || machine.has(scenario.target)

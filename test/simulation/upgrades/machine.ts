@@ -29,6 +29,11 @@ export class Machine {
   halfInstalled: Release | undefined
   /** The units of the scripts that have restarted its services. */
   readonly restartedBy: string[] = []
+  zone = 0
+  /** As Mesos' registry has it, which keeps it while the agent is unreachable. */
+  drain: 'DRAINING' | 'DRAINED' | undefined
+  /** In epoch milliseconds. */
+  bootedAt = 0
   onChange = (): void => {}
   readonly node: FakeNode
   readonly #random: Random
@@ -39,6 +44,7 @@ export class Machine {
     this.node = node
     this.#random = random
     this.#trace = trace
+    this.needsReboot = false
   }
 
   get name(): string {
@@ -47,6 +53,18 @@ export class Machine {
 
   get isUp(): boolean {
     return this.services === 'running'
+  }
+
+  get isDrained(): boolean {
+    return this.drain !== undefined
+  }
+
+  get needsReboot(): boolean {
+    return this.node.bootSays['needs-reboot'] === 'yes'
+  }
+
+  set needsReboot(isNeeded: boolean) {
+    this.node.bootSays = { 'needs-reboot': isNeeded ? 'yes' : 'no' }
   }
 
   has({ version, packages }: Release): boolean {
@@ -88,6 +106,9 @@ export class Machine {
   boot(): void {
     if (this.power !== 'off') return
     this.power = 'on'
+    this.bootedAt = Date.now()
+    this.node.bootId = `boot-${this.bootedAt}-of-${this.name}`
+    this.needsReboot = false
     this.#trace.note(this.name, 'boots')
     if (this.halfInstalled && this.#random.chance(0.3)) this.finishInstallation()
     else this.startServices()

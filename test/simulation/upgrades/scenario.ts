@@ -5,6 +5,7 @@ import type { Release } from './machine.ts'
 import { Random } from './random.ts'
 
 export const scriptUrl = 'http://bootstrap.example/upgrade/0123/dcos_node_upgrade.sh'
+export const patchCommand = 'patch-this-host'
 export const oldRelease: Release = { version: '2.1.1', packages: hashPackageIds(['dcos-config--old']) }
 const newPackage = 'dcos-config--new'
 
@@ -12,6 +13,8 @@ export type Scenario = ReturnType<typeof scenarioOf>
 
 export function scenarioOf(seed: number) {
   const random = new Random(seed, 'scenario')
+  // A third of the seeds has only upgrades and restarts, with none of the settings.
+  const isPlain = seed % 3 === 0
   return {
     seed,
     masters: random.pick([3, 3, 3, 3, 5]),
@@ -30,6 +33,11 @@ export function scenarioOf(seed: number) {
     faults: random.pick([0, 1, 2, 3, 5, 8]),
     /** For each script. */
     hangChance: random.pick([0, 0.1, 0.3]),
+    maintains: !isPlain && random.chance(0.6),
+    canDrain: isPlain || random.chance(0.7),
+    zones: isPlain ? 1 : random.pick([1, 2, 3]),
+    hasHooks: !isPlain && random.chance(0.4),
+    hasWindows: !isPlain && random.chance(0.4),
   }
 }
 

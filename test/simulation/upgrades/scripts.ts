@@ -1,7 +1,9 @@
 // Carries out the scripts that dcosctl starts on a machine, in their own time (dcos/dcos upgrade.py, pkgpanda swap_active).
+
 import { type FakeStep, nowSeconds } from '../../utils/fake-steps.ts'
 import { checkStart, checkStop } from './invariants.ts'
 import type { Machine } from './machine.ts'
+import { patchCommand } from './scenario.ts'
 import type { Simulation } from './simulation.ts'
 import { after } from './virtual-time.ts'
 
@@ -11,17 +13,21 @@ type Script = Generator<number, number>
 export function startScript(simulation: Simulation, machine: Machine, step: FakeStep, unit: string): void {
   const { trace } = simulation
   trace.log(`${machine.name}: starts ${unit}`)
+  // The order to end a boot that has ended does nothing.
+  if (step.script.includes('systemctl reboot') && !step.script.includes(machine.node.bootId)) {
+    step.state = 'ended'
+    return
+  }
   checkStart(simulation, machine)
   const times = { startedAt: nowSeconds(), printedAt: nowSeconds() }
   step.times = times
-  const script = step.script.includes('systemctl restart')
-    ? restart(simulation, machine, unit)
-    : upgrade(simulation, machine, step.script.includes('finishSwap'))
+  const script = interpret(simulation, machine, step.script, unit)
   let cancel = (): void => {}
   const end = (state: FakeStep['state']): void => {
     cancel()
     step.state = state
     machine.script = undefined
+    script.return(0)
     trace.note(machine.name, `script ${state}${machine.node.swap ? ', torn' : ''}`)
   }
   const advance = (): void => {
@@ -35,6 +41,13 @@ export function startScript(simulation: Simulation, machine: Machine, step: Fake
   }
   machine.script = { unit, cutOff: end }
   advance()
+}
+
+function interpret(simulation: Simulation, machine: Machine, text: string, unit: string): Script {
+  if (text.includes('systemctl reboot')) return reboot(simulation, machine)
+  if (text.includes(patchCommand)) return patch(simulation, machine)
+  if (text.includes('systemctl restart')) return restart(simulation, machine, unit)
+  return upgrade(simulation, machine, text.includes('finishSwap'))
 }
 
 function* mayHang({ scenario, random, trace, hasFaults }: Simulation, { name }: Machine): Generator<number> {
@@ -81,5 +94,46 @@ function* restart(simulation: Simulation, machine: Machine, unit: string): Scrip
   machine.restartedBy.push(unit)
   machine.startServices()
   yield simulation.random.between(2, 20)
+  return 0
+}
+
+/** A master is down meanwhile, and a trap starts it again. */
+function* patch(simulation: Simulation, machine: Machine): Script {
+  const { random, rollout, trace } = simulation
+  const isMaster = machine.node.role === 'master'
+  rollout.patched.delete(machine)
+  if (isMaster) stopServices(simulation, machine)
+  try {
+    yield random.between(5, 90)
+    yield* mayHang(simulation, machine)
+    machine.needsReboot ||= random.chance(0.7)
+    if (simulation.hasFaults && random.chance(0.1)) {
+      trace.note(machine.name, 'command fails')
+      return 1
+    }
+    rollout.patched.add(machine)
+    return 0
+  } finally {
+    if (isMaster) machine.startServices()
+  }
+}
+
+/** The host answers for a while after the order, and the script ends only with it. */
+function* reboot(simulation: Simulation, machine: Machine): Script {
+  const { random, rollout, trace, hasFaults } = simulation
+  if (hasFaults && random.chance(0.03)) return 4
+  rollout.onReboot(machine)
+  const { bootId } = machine.node
+  after(random.between(0, 5), () => {
+    if (machine.power !== 'on' || machine.node.bootId !== bootId) return
+    const fate = hasFaults && random.chance(0.2) ? random.pick(['returns late', 'never returns']) : 'reboots'
+    const isLost = fate === 'never returns' && machine.node.role === 'agent'
+    trace.note(machine.name, isLost || fate === 'reboots' ? fate : 'returns late')
+    checkStop(simulation, machine)
+    machine.isDownByDcosctl = true
+    machine.powerOff(isLost ? 'terminated' : 'off')
+    after(fate === 'reboots' ? random.between(15, 90) : random.between(200, 800), () => machine.boot())
+  })
+  yield Number.POSITIVE_INFINITY
   return 0
 }

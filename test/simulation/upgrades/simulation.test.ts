@@ -15,6 +15,8 @@ const toReach = [
   // The operator has ended a hanging step.
   'script stopped',
   ...['kill', 'run abandon', 'run hold', 'run release', 'run resolve', 'agent forget', 'node restart', 'exit 3'],
+  ...['node maintain', 'is drained', 'is activated', 'command fails', 'reboots', 'returns late', 'never returns'],
+  ...['beforeNode', 'afterNode', 'hook fails', 'step in a window', 'exit 25'],
 ]
 
 test('no invariant breaks in 300 seeds', { tags: ['long'] }, async () => {

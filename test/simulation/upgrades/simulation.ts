@@ -1,4 +1,5 @@
 // Plays one seed.
+
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -6,11 +7,13 @@ import { type ClusterFile, clusterFileSchema } from '../../../src/cluster/config
 import { decodedJournals } from './cached-journal.ts'
 import { Cluster } from './cluster.ts'
 import { installFakeBackup } from './fake-backup.ts'
+import { installFakeHooks } from './fake-hooks.ts'
 import { lockService } from './fake-lock.ts'
 import { scheduleFaults } from './faults.ts'
 import type { Machine } from './machine.ts'
 import { finishByAdvice, workThroughFaults } from './operator.ts'
 import { Random } from './random.ts'
+import { Rollout } from './rollout.ts'
 import { type Scenario, scenarioOf } from './scenario.ts'
 import { startScript } from './scripts.ts'
 import { Trace } from './trace.ts'
@@ -24,6 +27,8 @@ export class Simulation {
   readonly random: Random
   readonly network: Random
   hasFaults = true
+  /** The latest one. */
+  rollout: Rollout = new Rollout(this, '')
 
   constructor(seed: number) {
     this.scenario = scenarioOf(seed)
@@ -42,7 +47,7 @@ export class Simulation {
 }
 
 /** Gates ask less often and give up sooner than by default, which makes a seed cheaper. */
-function clusterFileOf({ namesAgents, limits }: Scenario, { fake, agents }: Cluster): ClusterFile {
+function clusterFileOf({ namesAgents, limits, zones, hasHooks }: Scenario, { fake, agents }: Cluster): ClusterFile {
   const { cluster, masters } = fake.ctx.file
   const patience = (within: string, steady: string) => ({ within, every: '20s', steady })
   return clusterFileSchema.parse({
@@ -50,12 +55,14 @@ function clusterFileOf({ namesAgents, limits }: Scenario, { fake, agents }: Clus
     masters,
     nodes: Object.fromEntries(namesAgents ? agents.map(({ name, node }) => [node.address, { name }]) : []),
     ssh: {},
-    upgrade: { agents: limits },
+    upgrade: { agents: { ...limits, ...(zones > 1 && { zoneBy: { attribute: 'zone' } }) } },
+    ...(hasHooks && { hooks: { beforeNode: 'true', afterNode: 'true' } }),
     patience: {
       cluster: patience('1m', '0s'),
       master: patience('3m', '10s'),
       agent: patience('6m', '0s'),
       silence: '5m',
+      reboot: '3m',
     },
   })
 }
@@ -68,6 +75,7 @@ export async function simulate(seed: number): Promise<Trace> {
     decodedJournals.clear()
     installFakeBackup()
     const simulation = new Simulation(seed)
+    installFakeHooks(simulation)
     lockService.hasQuorum = () => simulation.cluster.hasQuorum
     simulation.trace.log(JSON.stringify(simulation.scenario))
     scheduleFaults(simulation)

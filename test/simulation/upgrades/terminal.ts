@@ -1,9 +1,11 @@
 // Runs one process of dcosctl to its end, or until the operator ends it, and returns what the operator sees.
+
 import { DcosctlError, OperationError } from '../../../src/base/errors.ts'
 import { type Answer, dcosctl } from './commands.ts'
 import { connect } from './connect.ts'
 import { checkDropped, checkEnd } from './invariants.ts'
 import { findUnfinishedRun, stateOf } from './journals.ts'
+import { Rollout } from './rollout.ts'
 import type { Simulation } from './simulation.ts'
 import { disk } from './virtual-disk.ts'
 import { advanceUntil, after, dropTimersOfDcosctl } from './virtual-time.ts'
@@ -41,7 +43,9 @@ export async function type(simulation: Simulation, line: string, interruption?: 
   })
   let writes = 0
   let cancelInterruption = (): void => {}
+  const isRollout = /^(upgrade|node (restart|maintain)|run (resume|abandon))/.test(line)
   disk.onAppend = records => {
+    if (isRollout) watchJournal(simulation, line, records)
     if (!interruption || !records.includes(interruption.event) || ++writes !== interruption.afterWrites) return
     cancelInterruption = after(interruption.afterSeconds, () => {
       trace.note('operator', interruption.how)
@@ -69,8 +73,21 @@ export async function type(simulation: Simulation, line: string, interruption?: 
   const { exit, text, next } = screen as Screen
   trace.reached.add(`exit ${exit}`)
   trace.log([`exit ${exit}: ${text}`, ...next].join('\n              - '))
+  if (isRollout && answer?.report)
+    simulation.rollout.onReport(
+      { exit, next, text: `${text} ${answer.report.error?.state}` },
+      answer.report.json.status === 'finished',
+    )
   if (answer?.report || exit === 'killed') await judge(simulation, answer?.report?.json)
   return screen as Screen
+}
+
+function watchJournal(simulation: Simulation, line: string, records: string): void {
+  if (records.includes('"run-started"')) simulation.rollout = new Rollout(simulation, line)
+  const until = /--until (\S+)/.exec(line)?.[1]
+  if (until && /"run-(started|resumed)"/.test(records))
+    simulation.rollout.until = until === 'none' ? Number.POSITIVE_INFINITY : Date.parse(until)
+  simulation.rollout.onJournal(records)
 }
 
 const screenOfError = ({ exitCode, message, next }: DcosctlError): Screen => ({

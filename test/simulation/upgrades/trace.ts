@@ -8,6 +8,14 @@ export type Invariant =
   | 'only gone agents leave a run'
   | 'the end tells the truth'
   | 'the advice finishes the run'
+  | 'one reboot'
+  | 'no reboot after a failed command'
+  | 'drained before a reboot'
+  | 'nobody stays drained unnoticed'
+  | 'one zone at a time'
+  | 'hooks around each node'
+  | 'no node starts after the window'
+  | 'a window ends with all in service'
   | 'no internal error'
 
 export class Trace {
