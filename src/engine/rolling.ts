@@ -69,7 +69,7 @@ export async function runRollingPart(driver: RunDriver, rollingPart: RollingPart
     if (windowStop && retries.length === 0) {
       // A lane that is under way may yet ask for another turn.
       if (activeLanes.underWay.size > 0) await activeLanes.laneEnded.promise
-      else notChosen = windowStop
+      else notChosen = getHalfDoneStop(rollingPart, driver.state) ?? windowStop
       continue
     }
     if (mustSoak(rollingPart, state)) {
@@ -164,4 +164,11 @@ function getHeldNodesStop({ id }: RollingPart, { rollings, held }: RunState): Ru
   if (heldNodes.length === 0) return undefined
   const holdTexts = heldNodes.map(([node, { by, reason }]) => `${node} is on hold by ${by}: ${reason}`)
   return { part: id, why: 'gate', reason: `all other nodes are done, but ${holdTexts.join('; ')}` }
+}
+
+/** A pause for the window promises that every node serves, which one that was put on hold halfway may not. */
+function getHalfDoneStop({ id, lanes }: RollingPart, state: RunState): RunStopReason | undefined {
+  const laneStates = getPartOrThrow(state.rollings, id).lanes
+  const lane = lanes.find(lane => laneStates.get(lane.node)?.is === 'stopped' && hasLaneBegun(state, lane))
+  return lane && { part: id, why: 'gate', reason: `the window is over, and ${lane.node} is on hold, half done` }
 }

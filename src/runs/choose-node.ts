@@ -76,15 +76,15 @@ async function chooseAgentInOrder(
       wait: `waiting for ${formatShortList(overdueNodes)}: Mesos is about to give up on ${overdueNodes.length === 1 ? 'it' : 'them'}`,
     }
   const otherNodes = [...new Set([...down, ...busy])].filter(node => node !== nextNode)
-  if (underWay.length + otherNodes.length >= atMost) {
-    const wait = `at most ${atMost} may be down, and ${formatShortList([...underWay, ...otherNodes])} ${underWay.length + otherNodes.length === 1 ? 'is' : 'are'}`
+  const limitText = `at most ${atMost} may be down, and ${formatShortList([...underWay, ...otherNodes])} ${underWay.length + otherNodes.length === 1 ? 'is' : 'are'}`
+  const wait = underWay.length + otherNodes.length >= atMost ? limitText : obstacle
+  if (wait !== undefined) {
     const reasons = [
       ...steps.filter(({ node }) => node !== nextNode).map(formatRunningStep),
       ...unknownNodes.filter(node => node !== nextNode).map(node => `can't tell whether a step still runs on ${node}`),
     ]
     return reasons.length === 0 ? { wait } : { wait: `${wait}: ${formatShortList(reasons, '; ')}`, remedy }
   }
-  if (obstacle !== undefined) return { wait: obstacle }
   const reason = down.has(nextNode) ? 'down already' : 'next in the list'
   return {
     start: nextNode,

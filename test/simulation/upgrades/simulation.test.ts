@@ -26,7 +26,11 @@ test('no invariant breaks in 300 seeds', { tags: ['long'] }, async () => {
   expect(toReach.filter(kind => !lines.some(line => line.startsWith(`reached ${kind}:`)))).toEqual([])
 })
 
-test.each([['an agent that a partial restart only waits for is forgotten', '7272']])('%s', async (_, seed) => {
+test.each([
+  ['an agent that a partial restart only waits for is forgotten', '7272'],
+  ['a wait for another zone names the step that hangs there', '481'],
+  ['a window does not hide an agent that is on hold and drained', '548'],
+])('%s', async (_, seed) => {
   expect(await play(`${seed}-${seed}`)).toContain('0 of 1 seeds failed')
 })
 

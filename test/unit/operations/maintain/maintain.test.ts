@@ -73,7 +73,7 @@ function rolloutOf({ stages }: DcosPlan) {
 
 const firstLane = (planned: DcosPlan): string | undefined =>
   rolloutOf(planned)
-    .lanes[0]?.parts.map(part => (part.kind === 'step' ? part.action.do : part.check.ask))
+    .lanes[0]?.parts.map(part => (part.kind === 'step' ? part.action.do : part.kind === 'gate' && part.check.ask))
     .join(' ')
 
 describe('what keeps a1 from going down', () => {
