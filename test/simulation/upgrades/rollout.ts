@@ -80,7 +80,9 @@ export class Rollout {
   onReport({ exit, text }: Screen, isFinished: boolean): void {
     const { cluster, trace } = this.#simulation
     for (const machine of cluster.machines.filter(machine => !cluster.isGone(machine))) {
-      const { name, node } = machine
+      const { node } = machine
+      // One that joins at an old address gets the name that the cluster file has for it.
+      const name = this.#simulation.file.nodes[node.address]?.name ?? machine.name
       const isNamedAfter = (words: string): boolean =>
         !isFinished &&
         new RegExp(`${words} ([\\w.]+,? (and )?)*(${name}|${node.address})\\b`).test(text.replaceAll(/\s+/g, ' '))
