@@ -147,29 +147,26 @@ function buildAgentLane(agent: AgentToMaintain, work: MaintenanceWork, options: 
     { ask: 'can-lose-tasks', node, id, ...tolerance },
     timeouts.agent,
   )
+  const isDrained = gate(
+    'drained',
+    `Every task on ${node} has ended`,
+    { ask: 'agent-standing', node, id, is: 'drained' },
+    timeouts.agent,
+  )
   const baseline = listAppsMissingTasks(marathon.apps)
   const takeOutOfService = {
-    drained: [
-      canLoseTasks,
-      step('drain', `Drain ${node}`, { do: 'drain-agent', node, id, grace: null }),
-      gate(
-        'drained',
-        `Every task on ${node} has ended`,
-        { ask: 'agent-standing', node, id, is: 'drained' },
-        timeouts.agent,
-      ),
-    ],
+    drained: [canLoseTasks, step('drain', `Drain ${node}`, { do: 'drain-agent', node, id, grace: null }), isDrained],
     ended: [canLoseTasks],
     kept: [
       gate('apps-no-worse', 'Apps are as healthy as before', { ask: 'apps-no-worse', node, baseline }, timeouts.agent),
     ],
   }
-  const rebootParts = omitFalse<LaneParts[number]>(
+  const rebootParts = [
     ...survivesRebootGates([node], work, timeouts.cluster),
-    work.command !== undefined && canStart,
-    work.command !== undefined && tasksFate === 'ended' && canLoseTasks,
+    // The command, or a pause after it, may have changed the answers.
+    ...(work.command ? [canStart, tasksFate === 'drained' ? isDrained : canLoseTasks] : []),
     rebootStep(node, work),
-  )
+  ]
   const activate = [
     step('activate', `Activate ${node}`, { do: 'activate-agent', node, id }),
     agentActiveGate('active', node, id, timeouts.agent),
