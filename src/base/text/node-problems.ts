@@ -15,12 +15,14 @@ function withoutNode({ node, message }: NodeMessage): string {
   return message.replaceAll(address, '').replaceAll(new RegExp(`(?<![\\w./-])${name}(?![\\w/-]|\\.\\w)`, 'g'), '')
 }
 
-/** Returns text like `m1 has no leader (likewise m2, m3)`, with one part for each cause. */
-export function formatNodeProblems(problems: readonly NodeMessage[]): string {
-  const causes = [...Map.groupBy(problems, withoutNode).values()].map(([first, ...others]) => {
+/** Returns a text for each cause, such as `m1 has no leader (likewise m2, m3)`. */
+export function mergeNodeProblems(problems: readonly NodeMessage[]): readonly string[] {
+  return [...Map.groupBy(problems, withoutNode).values()].map(([first, ...others]) => {
     const message = first?.message.replace(/\.$/, '') ?? ''
     const otherNodes = others.filter(other => other.message !== first?.message).map(({ node }) => node)
     return otherNodes.length === 0 ? message : `${message} (likewise ${formatShortList(otherNodes)})`
   })
-  return formatShortList(causes, '; ')
 }
+
+export const formatNodeProblems = (problems: readonly NodeMessage[]): string =>
+  formatShortList(mergeNodeProblems(problems), '; ')

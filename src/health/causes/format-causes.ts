@@ -1,4 +1,5 @@
 // Formats causes for people: one sentence each, plus suggested commands.
+import { mergeNodeProblems } from '../../base/text/node-problems.ts'
 import { type Suggestion, suggest, uniqueSuggestions } from '../../base/text/suggestion.ts'
 import { defaultWrapColumns, wrapText } from '../../base/text/wrap.ts'
 import { pointsToCheck, pointsToOverview } from '../../runs/overview-hints.ts'
@@ -21,13 +22,21 @@ export const listClues = (causes: readonly DiagnosedCause[]): readonly (readonly
 export const wrapChange = (change: string, columns = defaultWrapColumns): readonly string[] =>
   wrapText(`  ${change}`, columns, '    ')
 
+/** Nodes with the same cause share a sentence. */
+function toSentences(causes: readonly DiagnosedCause[]): readonly string[] {
+  const merged = mergeNodeProblems(causes.map(({ nodes, says }) => ({ node: nodes.join(', '), message: says })))
+  return merged.length === causes.length ? causes.map(({ says }) => says) : merged.map(text => `${text}.`)
+}
+
 export const formatCauseSentences = (causes: readonly DiagnosedCause[]): readonly string[] =>
-  groupByKind(causes).flatMap(group => [
-    ...group.slice(0, maxShownPerKind).map(({ says }) => says),
-    ...(group.length > maxShownPerKind
-      ? [`And ${group.length - maxShownPerKind} more like that; --json lists them.`]
-      : []),
-  ])
+  groupByKind(causes)
+    .map(toSentences)
+    .flatMap(group => [
+      ...group.slice(0, maxShownPerKind),
+      ...(group.length > maxShownPerKind
+        ? [`And ${group.length - maxShownPerKind} more like that; --json lists them.`]
+        : []),
+    ])
 
 /**
  * Returns the suggested commands, without any that lead to `dcosctl check`, which has the same diagnosis. After a fix on
