@@ -289,6 +289,12 @@
   .source.store: string
   .was: array
   .was[]: string
+<action reboot-node>:
+  .: object
+  .do: '"reboot-node"'
+  .node: string
+  .onlyIfNeeded: boolean
+  .timeLimit: number
 <action rehearse-member>:
   .: object
   .do: '"rehearse-member"'
@@ -478,6 +484,17 @@
   .kind: '"app" | "pod"'
   .version: string
   .within: number
+<action run-command>:
+  .: object
+  .command: string
+  .do: '"run-command"'
+  .node: string
+  .timeLimit: number
+<action run-hook>:
+  .: object
+  .do: '"run-hook"'
+  .hook: '"afterNode" | "beforeNode"'
+  .node: string
 <action run-install-command>:
   .: object
   .command: string
@@ -658,6 +675,7 @@
 <check agent-registered>:
   .: object
   .ask: '"agent-registered"'
+  .asksAgent: boolean
   .id: string
   .node: string
 <check agent-standing>:
@@ -754,11 +772,29 @@
   .: object
   .ask: '"calico-network"'
   .node: string
+<check can-lose-tasks>:
+  .: object
+  .accepted: array
+  .accepted[]: string
+  .ask: '"can-lose-tasks"'
+  .baseline: array
+  .baseline[]: object
+  .baseline[].id: string
+  .baseline[].tasks: number
+  .id: string
+  .node: string
 <check databases-healthy>:
   .: object
   .ask: '"databases-healthy"'
   .masters: array
   .masters[]: string
+<check docker-supported>:
+  .: object
+  .ask: '"docker-supported"'
+  .before: object
+  .before.*: string
+  .node: string
+  .version: string
 <check etcd-restored>:
   .: object
   .ask: '"etcd-restored"'
@@ -772,6 +808,12 @@
   .balancers[]: string
   .drained: null | string
   .instances: number
+<check host-changes>:
+  .: object
+  .ask: '"host-changes"'
+  .before: object
+  .before.*: string
+  .node: string
 <check hosts-ready>:
   .: object
   .ask: '"hosts-ready"'
@@ -793,6 +835,11 @@
   .source.object: string
   .source.sha256: string
   .source.store: string
+<check kafka-in-sync>:
+  .: object
+  .ask: '"kafka-in-sync"'
+  .roots: array
+  .roots[]: string
 <check marathon-answers>:
   .: object
   .ask: '"marathon-answers"'
@@ -1025,6 +1072,11 @@
   .source.object: string
   .source.sha256: string
   .source.store: string
+<check survives-reboot>:
+  .: object
+  .ask: '"survives-reboot"'
+  .nodes: array
+  .nodes[]: string
 <check tasks-kept>:
   .: object
   .acceptedFrameworks: array
@@ -1242,6 +1294,7 @@
   .by.host: string
   .by.pid: number
   .by.token: number
+  .by.until: string
   .by.user: string
   .event: '"run-resumed"'
   .run: string
@@ -1252,6 +1305,7 @@
   .by.host: string
   .by.pid: number
   .by.token: number
+  .by.until: string
   .by.user: string
   .event: '"run-started"'
   .plan: <plan>
@@ -1313,8 +1367,9 @@
   .check: <check agent-joined> | <check agent-not-awaited> | <check agent-registered> | <check agent-standing> | <check
     agents-registered> | <check agents-returned> | <check all-serving> | <check applications-stopped> | <check
     apps-no-worse> | <check apps-settled> | <check as-before> | <check attributes-kept> | <check backup-fresh> | <check
-    calico-network> | <check databases-healthy> | <check etcd-restored> | <check gets-traffic> | <check hosts-ready> |
-    <check iam-answers> | <check iam-restored> | <check marathon-answers> | <check marathon-connected> | <check
+    calico-network> | <check can-lose-tasks> | <check databases-healthy> | <check docker-supported> | <check
+    etcd-restored> | <check gets-traffic> | <check host-changes> | <check hosts-ready> | <check iam-answers> | <check
+    iam-restored> | <check kafka-in-sync> | <check marathon-answers> | <check marathon-connected> | <check
     marathon-knows-tasks> | <check marathon-recovered> | <check masters-can-lead> | <check masters-can-start> | <check
     member-can-stop> | <check member-has-snapshot> | <check member-is-filled> | <check members-can-start> | <check
     members-can-upgrade> | <check members-ready> | <check members-serve> | <check no-deployments> | <check
@@ -1322,8 +1377,8 @@
     one-version> | <check operator-agrees> | <check others-are-well> | <check others-can-fill> | <check overlay-subnets>
     | <check plans-complete> | <check ready-for-swap> | <check registrar-recovered> | <check restored-data-serves> |
     <check same-server> | <check script-reachable> | <check server-kept-data> | <check service-answers> | <check
-    store-writable> | <check subtree-as-backup> | <check tasks-kept> | <check tasks-survive> | <check
-    version-reads-data> | <check zookeeper-at-rest> | <check zookeeper-quorum> | object
+    store-writable> | <check subtree-as-backup> | <check survives-reboot> | <check tasks-kept> | <check tasks-survive> |
+    <check version-reads-data> | <check zookeeper-at-rest> | <check zookeeper-quorum> | object
   .check.ask: string
   .id: string
   .kind: '"gate"'
@@ -1539,6 +1594,11 @@
   .patience.within: number
   .soak: number
   .title: string
+  .zones: array
+  .zones[]: object
+  .zones[].name: string
+  .zones[].nodes: array
+  .zones[].nodes[]: string
 <step>:
   .: object
   .action: <action activate-agent> | <action add-settings> | <action cancel-deployment> | <action copy-backup> | <action
@@ -1547,18 +1607,20 @@
     give-zookeeper-unit> | <action hold-master> | <action install-node> | <action keep-config> | <action
     lay-empty-zookeeper> | <action lay-etcd-image> | <action lay-log-image> | <action lay-survivor-data> | <action
     lay-zookeeper-image> | <action mark-agent-gone> | <action prepare-data-folders> | <action protect-served-files> |
-    <action put-app> | <action put-data-in-place> | <action put-group> | <action put-job> | <action rehearse-member> |
-    <action rehearse-node> | <action release-services> | <action reload-iam> | <action remove-app> | <action
-    remove-backup> | <action remove-group> | <action remove-job> | <action remove-leftover> | <action
-    remove-named-backup> | <action remove-settings> | <action reset-cluster-id> | <action restart-calico> | <action
-    restart-member> | <action restart-node> | <action restore-etcd-v2-keys> | <action restore-exhibitor-tls> | <action
-    restore-iam> | <action restore-master-files> | <action restore-subtree> | <action return-to-version> | <action
-    run-install-command> | <action save-iam> | <action save-master-data> | <action scale-app> | <action serve-bundle> |
-    <action sign-backup> | <action stage-archive> | <action start-after-swap> | <action start-again> | <action
-    start-beside> | <action stop-for-swap> | <action swap-data> | <action switch-programs> | <action take-backup> |
-    <action take-second-backup> | <action unreserve> | <action upgrade-node> | <action write-master-list> | object
+    <action put-app> | <action put-data-in-place> | <action put-group> | <action put-job> | <action reboot-node> |
+    <action rehearse-member> | <action rehearse-node> | <action release-services> | <action reload-iam> | <action
+    remove-app> | <action remove-backup> | <action remove-group> | <action remove-job> | <action remove-leftover> |
+    <action remove-named-backup> | <action remove-settings> | <action reset-cluster-id> | <action restart-calico> |
+    <action restart-member> | <action restart-node> | <action restore-etcd-v2-keys> | <action restore-exhibitor-tls> |
+    <action restore-iam> | <action restore-master-files> | <action restore-subtree> | <action return-to-version> |
+    <action run-command> | <action run-hook> | <action run-install-command> | <action save-iam> | <action
+    save-master-data> | <action scale-app> | <action serve-bundle> | <action sign-backup> | <action stage-archive> |
+    <action start-after-swap> | <action start-again> | <action start-beside> | <action stop-for-swap> | <action
+    swap-data> | <action switch-programs> | <action take-backup> | <action take-second-backup> | <action unreserve> |
+    <action upgrade-node> | <action write-master-list> | object
   .action.do: string
   .id: string
+  .isHook: boolean
   .kind: '"step"'
   .optional: boolean
   .title: string
@@ -1574,7 +1636,7 @@
   .remedy: string
   .stillRuns: array
   .stillRuns[]: string
-  .why: '"budget" | "claim-lost" | "gate" | "in-doubt" | "interrupted" | "step"'
+  .why: '"budget" | "claim-lost" | "gate" | "in-doubt" | "interrupted" | "step" | "window"'
 agent forget:
   .: <plan> | object
   .behind: array
@@ -1584,6 +1646,11 @@ agent forget:
   .behind[].saw: string
   .dropped: array
   .dropped[]: string
+  .hosts: array
+  .hosts[]: object
+  .hosts[].changes: string
+  .hosts[].node: string
+  .hosts[].rebooted: boolean
   .run: string
   .running: object
   .running.steps: array
@@ -1615,6 +1682,11 @@ apps apply:
   .behind[].saw: string
   .dropped: array
   .dropped[]: string
+  .hosts: array
+  .hosts[]: object
+  .hosts[].changes: string
+  .hosts[].node: string
+  .hosts[].rebooted: boolean
   .run: string
   .running: object
   .running.steps: array
@@ -1646,6 +1718,11 @@ apps cancel:
   .behind[].saw: string
   .dropped: array
   .dropped[]: string
+  .hosts: array
+  .hosts[]: object
+  .hosts[].changes: string
+  .hosts[].node: string
+  .hosts[].rebooted: boolean
   .run: string
   .running: object
   .running.steps: array
@@ -1707,6 +1784,11 @@ apps rollback:
   .behind[].saw: string
   .dropped: array
   .dropped[]: string
+  .hosts: array
+  .hosts[]: object
+  .hosts[].changes: string
+  .hosts[].node: string
+  .hosts[].rebooted: boolean
   .run: string
   .running: object
   .running.steps: array
@@ -1742,6 +1824,11 @@ backup:
   .disagreement.oddMembers[]: string
   .dropped: array
   .dropped[]: string
+  .hosts: array
+  .hosts[]: object
+  .hosts[].changes: string
+  .hosts[].node: string
+  .hosts[].rebooted: boolean
   .run: string
   .running: object
   .running.steps: array
@@ -1938,7 +2025,7 @@ backup prune:
   .copies[].dropped[]: string
   .copies[].error: object
   .copies[].error.code: '"BUG" | "CHECK_FAILED" | "FAILED" | "INTERRUPTED" | "LOCKED" | "PAUSED_BUDGET" | "PAUSED_DOUBT" |
-    "PAUSED_GATE" | "PAUSED_LOCK" | "PAUSED_STEP" | "REFUSED" | "SKIPPED" | "USAGE"'
+    "PAUSED_GATE" | "PAUSED_LOCK" | "PAUSED_STEP" | "PAUSED_WINDOW" | "REFUSED" | "SKIPPED" | "USAGE"'
   .copies[].error.exit: number
   .copies[].error.next: array
   .copies[].error.next[]: string
@@ -1950,6 +2037,11 @@ backup prune:
   .copies[].fates[].backup: string
   .copies[].fates[].because: string
   .copies[].fates[].isKept: boolean
+  .copies[].hosts: array
+  .copies[].hosts[]: object
+  .copies[].hosts[].changes: string
+  .copies[].hosts[].node: string
+  .copies[].hosts[].rebooted: boolean
   .copies[].name: string
   .copies[].plan: <plan>
   .copies[].run: string
@@ -1986,6 +2078,11 @@ backup prune:
   .fates[].backup: string
   .fates[].because: string
   .fates[].isKept: boolean
+  .hosts: array
+  .hosts[]: object
+  .hosts[].changes: string
+  .hosts[].node: string
+  .hosts[].rebooted: boolean
   .plan: <plan>
   .run: string
   .running: object
@@ -2018,6 +2115,11 @@ backup remove:
   .behind[].saw: string
   .dropped: array
   .dropped[]: string
+  .hosts: array
+  .hosts[]: object
+  .hosts[].changes: string
+  .hosts[].node: string
+  .hosts[].rebooted: boolean
   .run: string
   .running: object
   .running.steps: array
@@ -2128,6 +2230,11 @@ backup sign:
   .behind[].saw: string
   .dropped: array
   .dropped[]: string
+  .hosts: array
+  .hosts[]: object
+  .hosts[].changes: string
+  .hosts[].node: string
+  .hosts[].rebooted: boolean
   .run: string
   .running: object
   .running.steps: array
@@ -2287,7 +2394,7 @@ backup verify:
   .copies[].drilled.zxid: string
   .copies[].error: object
   .copies[].error.code: '"BUG" | "CHECK_FAILED" | "FAILED" | "INTERRUPTED" | "LOCKED" | "PAUSED_BUDGET" | "PAUSED_DOUBT" |
-    "PAUSED_GATE" | "PAUSED_LOCK" | "PAUSED_STEP" | "REFUSED" | "SKIPPED" | "USAGE"'
+    "PAUSED_GATE" | "PAUSED_LOCK" | "PAUSED_STEP" | "PAUSED_WINDOW" | "REFUSED" | "SKIPPED" | "USAGE"'
   .copies[].error.exit: number
   .copies[].error.next: array
   .copies[].error.next[]: string
@@ -2487,7 +2594,7 @@ disk:
   .dropped[]: string
   .error: object
   .error.code: '"BUG" | "CHECK_FAILED" | "FAILED" | "INTERRUPTED" | "LOCKED" | "PAUSED_BUDGET" | "PAUSED_DOUBT" |
-    "PAUSED_GATE" | "PAUSED_LOCK" | "PAUSED_STEP" | "REFUSED" | "SKIPPED" | "USAGE"'
+    "PAUSED_GATE" | "PAUSED_LOCK" | "PAUSED_STEP" | "PAUSED_WINDOW" | "REFUSED" | "SKIPPED" | "USAGE"'
   .error.exit: number
   .error.next: array
   .error.next[]: string
@@ -2499,6 +2606,11 @@ disk:
   .failed[].error: string
   .failed[].node: string
   .hasHistory: boolean
+  .hosts: array
+  .hosts[]: object
+  .hosts[].changes: string
+  .hosts[].node: string
+  .hosts[].rebooted: boolean
   .noAgents: string
   .run: string
   .running: object
@@ -2527,7 +2639,7 @@ error:
   .: object
   .error: object
   .error.code: '"BUG" | "CHECK_FAILED" | "FAILED" | "INTERRUPTED" | "LOCKED" | "PAUSED_BUDGET" | "PAUSED_DOUBT" |
-    "PAUSED_GATE" | "PAUSED_LOCK" | "PAUSED_STEP" | "REFUSED" | "SKIPPED" | "USAGE"'
+    "PAUSED_GATE" | "PAUSED_LOCK" | "PAUSED_STEP" | "PAUSED_WINDOW" | "REFUSED" | "SKIPPED" | "USAGE"'
   .error.exit: number
   .error.next: array
   .error.next[]: string
@@ -2543,6 +2655,11 @@ frameworks cleanup:
   .behind[].saw: string
   .dropped: array
   .dropped[]: string
+  .hosts: array
+  .hosts[]: object
+  .hosts[].changes: string
+  .hosts[].node: string
+  .hosts[].rebooted: boolean
   .run: string
   .running: object
   .running.steps: array
@@ -2611,6 +2728,11 @@ frameworks upgrade:
   .dcos: null | string
   .dropped: array
   .dropped[]: string
+  .hosts: array
+  .hosts[]: object
+  .hosts[].changes: string
+  .hosts[].node: string
+  .hosts[].rebooted: boolean
   .packages: array
   .packages[]: object
   .packages[].app: string
@@ -2839,6 +2961,11 @@ node activate:
   .behind[].saw: string
   .dropped: array
   .dropped[]: string
+  .hosts: array
+  .hosts[]: object
+  .hosts[].changes: string
+  .hosts[].node: string
+  .hosts[].rebooted: boolean
   .run: string
   .running: object
   .running.steps: array
@@ -2884,6 +3011,11 @@ node drain:
   .behind[].saw: string
   .dropped: array
   .dropped[]: string
+  .hosts: array
+  .hosts[]: object
+  .hosts[].changes: string
+  .hosts[].node: string
+  .hosts[].rebooted: boolean
   .run: string
   .running: object
   .running.steps: array
@@ -2924,7 +3056,7 @@ node list:
   .cluster.name: string
   .error: object
   .error.code: '"BUG" | "CHECK_FAILED" | "FAILED" | "INTERRUPTED" | "LOCKED" | "PAUSED_BUDGET" | "PAUSED_DOUBT" |
-    "PAUSED_GATE" | "PAUSED_LOCK" | "PAUSED_STEP" | "REFUSED" | "SKIPPED" | "USAGE"'
+    "PAUSED_GATE" | "PAUSED_LOCK" | "PAUSED_STEP" | "PAUSED_WINDOW" | "REFUSED" | "SKIPPED" | "USAGE"'
   .error.exit: number
   .error.next: array
   .error.next[]: string
@@ -2954,6 +3086,42 @@ node logs:
   .entries[].time: number
   .failed: array
   .failed[]: string
+node maintain:
+  .: <plan> | object
+  .behind: array
+  .behind[]: object
+  .behind[].lostId: string
+  .behind[].node: string
+  .behind[].saw: string
+  .dropped: array
+  .dropped[]: string
+  .hosts: array
+  .hosts[]: object
+  .hosts[].changes: string
+  .hosts[].node: string
+  .hosts[].rebooted: boolean
+  .run: string
+  .running: object
+  .running.steps: array
+  .running.steps[]: object
+  .running.steps[].ageSeconds: number
+  .running.steps[].node: string
+  .running.steps[].part: string
+  .running.steps[].run: string
+  .running.steps[].silentSeconds: number
+  .running.steps[].since: number
+  .running.steps[].unit: string
+  .running.unknown: array
+  .running.unknown[]: object
+  .running.unknown[].node: string
+  .running.unknown[].reason: string
+  .secondBackup: string
+  .status: '"abandoned" | "failed" | "finished" | "paused"'
+  .stop: <stop>
+  .warnings: array
+  .warnings[]: object
+  .warnings[].error: string
+  .warnings[].part: string
 node reinstall:
   .: <plan> | object
   .behind: array
@@ -2963,6 +3131,11 @@ node reinstall:
   .behind[].saw: string
   .dropped: array
   .dropped[]: string
+  .hosts: array
+  .hosts[]: object
+  .hosts[].changes: string
+  .hosts[].node: string
+  .hosts[].rebooted: boolean
   .run: string
   .running: object
   .running.steps: array
@@ -2994,6 +3167,11 @@ node restart:
   .behind[].saw: string
   .dropped: array
   .dropped[]: string
+  .hosts: array
+  .hosts[]: object
+  .hosts[].changes: string
+  .hosts[].node: string
+  .hosts[].rebooted: boolean
   .run: string
   .running: object
   .running.steps: array
@@ -3031,6 +3209,11 @@ recover:
   .behind[].saw: string
   .dropped: array
   .dropped[]: string
+  .hosts: array
+  .hosts[]: object
+  .hosts[].changes: string
+  .hosts[].node: string
+  .hosts[].rebooted: boolean
   .run: string
   .running: object
   .running.steps: array
@@ -3062,6 +3245,11 @@ restore:
   .behind[].saw: string
   .dropped: array
   .dropped[]: string
+  .hosts: array
+  .hosts[]: object
+  .hosts[].changes: string
+  .hosts[].node: string
+  .hosts[].rebooted: boolean
   .run: string
   .running: object
   .running.steps: array
@@ -3093,6 +3281,11 @@ run abandon:
   .behind[].saw: string
   .dropped: array
   .dropped[]: string
+  .hosts: array
+  .hosts[]: object
+  .hosts[].changes: string
+  .hosts[].node: string
+  .hosts[].rebooted: boolean
   .reason: string
   .run: string
   .running: object
@@ -3125,6 +3318,11 @@ run adopt:
   .behind[].saw: string
   .dropped: array
   .dropped[]: string
+  .hosts: array
+  .hosts[]: object
+  .hosts[].changes: string
+  .hosts[].node: string
+  .hosts[].rebooted: boolean
   .run: string
   .running: object
   .running.steps: array
@@ -3222,6 +3420,11 @@ run resume:
   .behind[].saw: string
   .dropped: array
   .dropped[]: string
+  .hosts: array
+  .hosts[]: object
+  .hosts[].changes: string
+  .hosts[].node: string
+  .hosts[].rebooted: boolean
   .run: string
   .running: object
   .running.steps: array
@@ -3253,6 +3456,11 @@ run rollback:
   .behind[].saw: string
   .dropped: array
   .dropped[]: string
+  .hosts: array
+  .hosts[]: object
+  .hosts[].changes: string
+  .hosts[].node: string
+  .hosts[].rebooted: boolean
   .run: string
   .running: object
   .running.steps: array
@@ -3282,6 +3490,7 @@ run show:
   .drivers[].host: string
   .drivers[].pid: number
   .drivers[].token: number
+  .drivers[].until: string
   .drivers[].user: string
   .gates: object
   .gates.*: object
@@ -4012,6 +4221,11 @@ upgrade:
   .behind[].saw: string
   .dropped: array
   .dropped[]: string
+  .hosts: array
+  .hosts[]: object
+  .hosts[].changes: string
+  .hosts[].node: string
+  .hosts[].rebooted: boolean
   .problems: array
   .problems[]: object
   .problems[].node: null | string
@@ -4049,6 +4263,11 @@ upgrade finish:
   .behind[].saw: string
   .dropped: array
   .dropped[]: string
+  .hosts: array
+  .hosts[]: object
+  .hosts[].changes: string
+  .hosts[].node: string
+  .hosts[].rebooted: boolean
   .run: string
   .running: object
   .running.steps: array
@@ -4080,6 +4299,11 @@ upgrade prepare:
   .behind[].saw: string
   .dropped: array
   .dropped[]: string
+  .hosts: array
+  .hosts[]: object
+  .hosts[].changes: string
+  .hosts[].node: string
+  .hosts[].rebooted: boolean
   .run: string
   .running: object
   .running.steps: array
@@ -4109,7 +4333,7 @@ webhook:
   .cluster.id: string
   .cluster.name: string
   .code: '"BUG" | "CHECK_FAILED" | "DONE" | "FAILED" | "INTERRUPTED" | "LOCKED" | "PAUSED_BUDGET" | "PAUSED_DOUBT" |
-    "PAUSED_GATE" | "PAUSED_LOCK" | "PAUSED_STEP" | "REFUSED" | "SKIPPED" | "USAGE"'
+    "PAUSED_GATE" | "PAUSED_LOCK" | "PAUSED_STEP" | "PAUSED_WINDOW" | "REFUSED" | "SKIPPED" | "USAGE"'
   .ended: string
   .event: '"failure" | "skipped" | "start" | "success" | string'
   .exit: number
