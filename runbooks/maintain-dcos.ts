@@ -5,11 +5,12 @@ import type { Action } from '../src/plan/actions.ts'
 import { gate, lane, nonEmptyStages, omitFalse, rolling, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
+import { isAgentDeactivated } from '../src/plan/facts/agent-status.ts'
 import type { AgentFacts } from '../src/plan/facts/facts.ts'
 import { listAppsMissingTasks } from '../src/plan/facts/missing-tasks.ts'
 import { compareNamesNaturally, sortLeadersLast } from '../src/plan/facts/ranks.ts'
 import { type Note, stopNote, toNoteFields, wayBackNote } from '../src/plan/notes.ts'
-import type { Gate, NodeName, PlanPart, Step } from '../src/plan/types.ts'
+import type { Gate, GateTiming, NodeName, PlanPart, Step } from '../src/plan/types.ts'
 import { oneNodeAtATime } from './common.ts'
 import {
   agentActiveGate,
@@ -109,9 +110,9 @@ export function buildDcosMaintenancePlan(work: MaintenanceWork, options: DcosMai
 const commandStep = (node: NodeName, command: InstallCommand): Step<Action> =>
   step('command', `Patch ${node}`, { do: 'run-command', node, ...command })
 
-function dockerGate({ name: node, version }: NodeWithVersion, work: MaintenanceWork): Gate<Check> {
+function dockerGate({ name: node, version }: NodeWithVersion, work: MaintenanceWork, timing: GateTiming): Gate<Check> {
   const check = { ask: 'docker-supported', node, version, before: work.versionsByNode.get(node) ?? {} } as const
-  return gate('docker', `DC/OS supports the Docker on ${node}`, check, { within: 0, every: 60, steady: 0 })
+  return gate('docker', `DC/OS supports the Docker on ${node}`, check, { ...timing, steady: 0 })
 }
 
 function buildMasterLane(master: NodeWithVersion, work: MaintenanceWork, options: DcosMaintenanceOptions): LaneParts {
@@ -131,7 +132,9 @@ function buildMasterLane(master: NodeWithVersion, work: MaintenanceWork, options
     databasesReplicatedGate(allMasters, timeouts.master),
   ]
   return [
-    ...(work.command ? [...withGates(commandStep(node, work.command)), dockerGate(master, work)] : []),
+    ...(work.command
+      ? [...withGates(commandStep(node, work.command)), dockerGate(master, work, timeouts.cluster)]
+      : []),
     ...(work.reboot === 'never' ? [] : aroundReboot(rebootParts)),
     hostChangesGate(node, work, timeouts.cluster),
   ]
@@ -175,7 +178,7 @@ function buildAgentLane(agent: AgentToMaintain, work: MaintenanceWork, options: 
   return [
     canStart,
     ...takeOutOfService[tasksFate],
-    ...(work.command ? [commandStep(node, work.command), dockerGate(agent, work)] : []),
+    ...(work.command ? [commandStep(node, work.command), dockerGate(agent, work, timeouts.cluster)] : []),
     ...(work.reboot === 'never' ? [] : aroundReboot(rebootParts)),
     nodeHealthyGate(node, 'agent', { version: () => version }, timeouts.agent),
     gate(
@@ -184,7 +187,7 @@ function buildAgentLane(agent: AgentToMaintain, work: MaintenanceWork, options: 
       { ask: 'agent-registered', node, id, asksAgent: true },
       timeouts.agent,
     ),
-    ...(tasksFate === 'drained' && !isDeactivated(agent) ? activate : []),
+    ...(tasksFate === 'drained' && !isAgentDeactivated(agent) ? activate : []),
     ...(tasksFate === 'kept' ? [tasksKeptGate(`${node} has kept its tasks`, [agent], tasks, timeouts.cluster)] : []),
     {
       ...healthyAsBeforeGate([agent], { ...marathon, apps: ownApps }, timeouts.agent),
@@ -197,11 +200,9 @@ function buildAgentLane(agent: AgentToMaintain, work: MaintenanceWork, options: 
   ]
 }
 
-const isDeactivated = ({ standing }: AgentToMaintain): boolean => standing !== 'active' && standing !== 'not active'
-
 function describeAgents({ agents, tasksFate }: DcosMaintenanceOptions): readonly Note[] {
   const workloads = formatShortList([...new Set(agents.flatMap(agent => agent.workloads))])
-  const deactivatedNames = agents.filter(isDeactivated).map(({ name }) => name)
+  const deactivatedNames = agents.filter(isAgentDeactivated).map(({ name }) => name)
   const fates = {
     drained: 'Each agent is drained, so its tasks end and start again elsewhere.',
     kept: 'The agents are not drained. Their tasks keep running, unless your command ends them.',

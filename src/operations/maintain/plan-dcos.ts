@@ -16,7 +16,7 @@ import { findLeadersByMaster } from '../../cluster/discovery/leaders.ts'
 import { discoverAgents, getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { taskLossRisk } from '../../plan/facts/tasks.ts'
-import { lossNote } from '../../plan/notes.ts'
+import { changeNote, lossNote } from '../../plan/notes.ts'
 import { assertAllRegistered, withVersions } from '../nodes/plan-restart.ts'
 import { createRiskAcceptanceChecker } from '../upgrade/risks.ts'
 import { planTaskLoss } from '../upgrade/task-loss.ts'
@@ -33,7 +33,7 @@ export async function planDcosMaintenance(
   userName: string,
 ): Promise<DcosPlan> {
   const { file } = ctx
-  const { work, factsByNode } = await checkMaintenanceRequest(ctx, flags)
+  const { work, factsByNode, skippedAgents } = await checkMaintenanceRequest(ctx, flags)
   const allMasters = listMasterNames(ctx)
   const masters = allMasters.filter(name => factsByNode.has(name))
   const [leadsByNode, listedAgents, marathon, workloads, mesosVersion, { tasks }] = await Promise.all([
@@ -97,6 +97,9 @@ export async function planDcosMaintenance(
     notes: [
       ...openRisks.map(({ name }) => lossNote(`This needs --accept ${name}.`)),
       ...outages.map(({ description }) => lossNote(`${description}.`)),
+      ...(skippedAgents.length > 0
+        ? [changeNote(`Skipped, because out of service and unreachable: ${formatShortList(skippedAgents)}.`)]
+        : []),
     ],
     accepted: risks.filter(risk => !openRisks.includes(risk)).map(({ name, description }) => accept(name, description)),
     backup: masters.length > 0 ? await planBackup(ctx) : [],

@@ -5,9 +5,11 @@ import { refusedError, usageError } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
+import { NodeUnreachableError } from '../../clients/ssh/errors.ts'
 import { durationToSeconds } from '../../cluster/config/time-limits.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { fetchBootFacts } from '../../cluster/discovery/boot.ts'
+import { discoverAgents } from '../../cluster/discovery/mesos-leader.ts'
 import type { BootFacts } from '../../cluster/host/boot-facts.ts'
 import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import type { RebootMode } from '../../plan/maintenance.ts'
@@ -28,6 +30,8 @@ export interface MaintainFlags extends NodeSelection {
 interface MaintenanceRequest {
   readonly work: MaintenanceWork
   readonly factsByNode: ReadonlyMap<NodeName, BootFacts>
+  /** Agents that `--agents` would include, but that are out of service and don't answer. */
+  readonly skippedAgents: readonly NodeName[]
 }
 
 /** @throws DcosctlError USAGE or REFUSED */
@@ -47,15 +51,22 @@ export async function checkMaintenanceRequest(ctx: ClusterContext, flags: Mainta
   if (command) await readInstallSecrets(ctx.file)
 
   const chosenNodes = (await resolveNodeSelection(ctx, flags)).toSorted(compareNamesNaturally)
-  const chosenHosts = await mapParallel(chosenNodes, maxParallelNodes, async node => ({
-    node,
-    ...(await fetchBootFacts(ctx, node)),
-  }))
+  const inactiveAgents = (flags.agents ? await discoverAgents(ctx) : []).filter(({ standing }) => standing !== 'active')
+  const answers = await mapParallel(chosenNodes, maxParallelNodes, async node => {
+    try {
+      return { node, ...(await fetchBootFacts(ctx, node)) }
+    } catch (error) {
+      if (error instanceof NodeUnreachableError && inactiveAgents.some(({ name }) => name === node)) return undefined
+      throw error
+    }
+  })
+  const chosenHosts = answers.filter(answer => answer !== undefined)
   // Without a command, nothing changes the answer, so the others are not even drained.
   const hosts = chosenHosts.filter(({ needsReboot }) => command || reboot !== 'if-needed' || needsReboot !== false)
   if (reboot !== 'never') await refuseUnsafeReboots(hosts, reboot)
   return {
     factsByNode: new Map(hosts.map(host => [host.node, host])),
+    skippedAgents: chosenNodes.filter((_, index) => answers[index] === undefined),
     work: {
       command,
       reboot,
