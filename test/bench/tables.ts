@@ -57,6 +57,9 @@ const layouts: Readonly<Record<string, readonly Layout[]>> = {
   upgrade: [
     { columns: { dcosctl: 'dcosctl: *', Ansible: 'ansible: *' }, rows: { time: 'wall', 'CPU time': 'CPU here' } },
   ],
+  maintain: [
+    { columns: { dcosctl: 'dcosctl: *', Ansible: 'ansible: *' }, rows: { time: 'wall', 'CPU time': 'CPU here' } },
+  ],
   'ensemble-upgrade': [
     {
       columns: { dcosctl: 'dcosctl: *', Ansible: 'Ansible: *' },
@@ -178,10 +181,11 @@ export function renderSummary(result: Result): string {
         'Ansible',
         'Ansible: in all',
       ),
+      compare('Patch and reboot of 12 simulated agents', 'maintain', 'dcosctl: wall', 'Ansible', 'ansible: wall'),
       ['Health check of 10,000 simulated agents', `${cpu}, ${memory}`, '', ''],
     ],
   )
-  return `${table}\n\nThese figures were measured on ${result.date}, on ${result.machine.cores} cores (${result.machine.cpu}). In the upgrade of DC/OS, dcosctl was set to wait no longer than the playbook does.`
+  return `${table}\n\nThese figures were measured on ${result.date}, on ${result.machine.cores} cores (${result.machine.cpu}). On DC/OS, dcosctl was set to wait no longer than the playbook does.`
 }
 
 /** @throws Error if the page has no place for one of the blocks */
