@@ -223,6 +223,18 @@ describe('the plan', () => {
     expect(firstLane(await plan(fake))).not.toContain('activate-agent')
   })
 
+  test('skips an unreachable agent only if it is out of service, and says so', async () => {
+    const fake = cluster()
+    fake.node('a1').reachable = false
+    await expect(plan(fake)).rejects.toThrow("a1 can't be reached")
+    fake.agent('a1').deactivated = true
+    invalidateRequestCache(fake.ctx)
+    const planned = await plan(fake)
+    expect(rolloutOf(planned).lanes.map(({ node }) => node)).toEqual(['a2', 'a3', 'a4'])
+    expect(planned.notes).toContain('Skipped, because out of service and unreachable: a1.')
+    await expect(plan(fake, { agents: false, names: ['a1'] })).rejects.toThrow("a1 can't be reached")
+  })
+
   test('needs an acceptance for the outage of an app', async () => {
     await expect(plan(cluster(['a2']))).rejects.toThrow('With a2, /web loses its last healthy instance')
     expect((await plan(cluster(['a2']), { accept: ['app-outage'] })).accepted).toMatchObject([{ what: 'app-outage' }])
