@@ -4,8 +4,8 @@ import type { Suggestion } from '../base/text/suggestion.ts'
 import { defaultWrapColumns, formatBulletPoints, wrapWithoutBreakingCommand } from '../base/text/wrap.ts'
 import { formatTable } from '../cli/table.ts'
 import { formatLabeledParagraph } from './backup-status.ts'
-import { formatCauseLines } from './causes/format-causes.ts'
-import type { ClusterStatus } from './cluster-status.ts'
+import { formatCauseLines, wrapCauses, wrapClues } from './causes/format-causes.ts'
+import { activeRunCauseId, type ClusterStatus } from './cluster-status.ts'
 import { buildClusterStatusLayout, type StatusLayout } from './status-layout.ts'
 
 /** A group of lines on the status page that is shortened as a unit. */
@@ -30,9 +30,12 @@ export function buildStatusBlocks(
   { causes, next, table, failures, sections }: StatusLayout,
   heading: readonly string[] = [],
 ): readonly StatusPageBlock[] {
+  // A paused run takes several lines, and with the clues they would push the suggestions out of sight.
+  const hasRun = causes.some(({ id }) => id === activeRunCauseId)
   const blocks = [
-    shrinkableBlock(formatCauseLines(causes)),
+    shrinkableBlock(hasRun ? wrapCauses(causes) : formatCauseLines(causes)),
     ...suggestionBlocks(next),
+    shrinkableBlock(hasRun ? wrapClues(causes) : []),
     fixedBlock([...(causes.length + next.length > 0 ? [''] : []), ...heading]),
     fixedBlock(formatTable(table.head, table.rows, table.widths, false).split('\n')),
     shrinkableBlock(failures.map(problem => `  ${problem}`)),

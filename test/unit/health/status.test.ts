@@ -129,6 +129,30 @@ test('the cause and what to type stand first, and its symptom is marked below', 
   expect(page).toContain('  m1: no answer (cause: frozen)\n  m1: it answers with 500\n')
 })
 
+test('beside a paused run, what to type stands before the clues', () => {
+  const cause = { nodes: [], next: [], explains: [] }
+  const causes = [
+    { ...cause, id: 'frozen', says: 'm1 is frozen.', recentErrors: ['m1: no space'] },
+    { ...cause, id: 'run', says: 'The upgrade is paused.' },
+  ]
+
+  expect(formatStatusPage({ ...well, causes, next: ['wait'] }, now)).toMatch(
+    /^m1 is frozen.\nThe upgrade is paused.\nTry this:\n {2}\* wait\nRecent errors in the logs:\n {2}m1: no space\n/,
+  )
+})
+
+test('nodes with the same cause share its sentence', () => {
+  const causes = ['m1', 'm2'].map(node => ({
+    id: 'frozen',
+    nodes: [node],
+    says: `${node} is frozen.`,
+    next: [],
+    explains: [],
+  }))
+
+  expect(formatStatusPage({ ...well, causes }, now)).toMatch(/^m1 is frozen \(likewise m2\).\n\n/)
+})
+
 test('a majority without a leader is not called "no quorum"', () => {
   const masters = [{ value: 'standby' }, { value: 'standby' }, { trouble: 'refused', isDown: true }] as const
 

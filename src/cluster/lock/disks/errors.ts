@@ -50,7 +50,7 @@ export class LockRaceError extends DcosctlError {
 export class NoMajorityError extends DcosctlError {
   constructor({ masters, asked, failures }: DiskLockStateOfAllMasters) {
     super('REFUSED', {
-      what: `Only ${asked.length} of ${masters} masters can be reached, and the lock on their disks needs ${getQuorumSize(masters)}: ${formatNodeProblems(failures.map(({ master, reason }) => ({ node: master, message: `${master}: ${reason}` })))}.`,
+      what: `Only ${asked.length} of ${masters} masters can be reached, and the lock on their disks needs ${getQuorumSize(masters)}: ${formatNodeProblems(failures.map(({ master, reason }) => ({ node: master, message: reason.startsWith(`${master} `) ? reason : `${master}: ${reason}` })))}.`,
       state: 'Nothing was changed.',
       next: ['make another master reachable by SSH'],
     })

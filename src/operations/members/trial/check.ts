@@ -103,7 +103,7 @@ export function judgeTrials(results: readonly (TrialResult & { readonly node: No
       well: false,
       saw: mergeTexts(failures, (nodes, reason) => `in a trial on ${nodes}, the server ${reason}`).join('; '),
       wanted,
-      remedy: 'repair that while the servers still run; a resume tries again',
+      remedy: "fix the server's Java, programs or settings, but don't stop it",
       affected: failures.map(([node]) => node),
     }
   const passedTrials = results.filter(result => result.kind === 'passed')

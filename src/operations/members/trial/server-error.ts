@@ -26,7 +26,10 @@ export function quoteServerError(log: readonly string[]): string {
     /^(Caused by: |Exception in thread \S+ )?[\w.$]+(Exception|Error)\b/.test(line),
   )
   const error = exceptions.findLast(line => !line.startsWith('Caused by'))
-  const bestLines = error ? [error, exceptions.at(-1) ?? error] : errors.length > 0 ? errors : lines
+  // The cause of a NoClassDefFoundError only repeats the class.
+  const cause =
+    error?.includes('NoClassDefFound') && exceptions.at(-1)?.includes('ClassNotFound') ? error : exceptions.at(-1)
+  const bestLines = error ? [error, cause ?? error] : errors.length > 0 ? errors : lines
   return [...new Set(bestLines.map(shorten))].slice(-2).join(': ')
 }
 

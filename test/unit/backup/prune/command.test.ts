@@ -72,7 +72,7 @@ test('a store that refuses in the middle: exit 4, what happened, and the next on
   mend()
 
   expect(ended).toMatchObject({ exit: 4, stdout: '' })
-  expect(ended.stderr).toContain('Pruning failed: Delete 2026-11-20T020000Z-7f3a failed: ')
+  expect(ended.stderr).toContain('Pruning failed.\nDelete 2026-11-20T020000Z-7f3a failed: ')
   expect(ended.stderr).toContain('1 of 3 are still there')
   expect(ended.stderr).toContain('then try again:  dcosctl backup prune')
   expect(await dcosctl([], { s3 }, env)).toEqual({ exit: 0, stdout: '', stderr: '' })

@@ -149,6 +149,12 @@ describe("the server's error", () => {
     expect(isCausedByIsolation(quote)).toBe(false)
   })
 
+  test('names a missing class once', () => {
+    const log = ['java.lang.NoClassDefFoundError: a/B', 'Caused by: java.lang.ClassNotFoundException: a.B']
+
+    expect(quoteServerError(log)).toBe('NoClassDefFoundError: a/B')
+  })
+
   test.each([
     ['', true],
     [': kdc.example.org: Temporary failure in name resolution', true],

@@ -114,7 +114,7 @@ describe('taking', () => {
 
     expect(refused).toBeInstanceOf(NoMajorityError)
     expect(refused.message).toBe(
-      'Only 1 of 3 masters can be reached, and the lock on their disks needs 2: m1: m1 does not answer; m3: m3 does not answer.',
+      'Only 1 of 3 masters can be reached, and the lock on their disks needs 2: m1 does not answer (likewise m3).',
     )
   })
 
