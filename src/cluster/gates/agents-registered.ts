@@ -55,7 +55,8 @@ export const allAgentsRegisteredCheck: GateCheck<'agents-registered'> = async (
   const missingNames = names.filter(name => !active.has(name))
   const wanted = `${names.length} active`
   const noHost = unreachable - unseenAgents.length
-  if (missingNames.length === 0 && lost.length === 0 && noHost <= 0)
+  const isNoneLost = lost.length === 0 && noHost <= 0
+  if (missingNames.length === 0 && isNoneLost)
     return {
       well: true,
       saw: [`${active.size} active`, describeDeactivatedAgents(named), describeMaintenance(maintenanceNames)]
@@ -72,7 +73,7 @@ export const allAgentsRegisteredCheck: GateCheck<'agents-registered'> = async (
   if (lost.length > 0) problems.push(formatShortList(lost.map(describeUnreachableAgent), '; '))
   else if (noHost > 0) problems.push(`${noHost} unreachable`)
   const [first] = [...missingNames, ...lost.flatMap(agent => getNodeName(agent) ?? [])]
-  const isOnlyInFile = wantedAgents === 'all-known' && unreachable === 0 && !named.some(({ name }) => name === first)
+  const isOnlyInFile = wantedAgents === 'all-known' && isNoneLost && !named.some(({ name }) => name === first)
   const ifRetired = isOnlyInFile ? `if ${first} is retired, remove it from \`nodes\` in the cluster file; else ` : ''
   const check = first === undefined ? undefined : prefixSuggestion(ifRetired, suggestUnitRestart(first, 'agent'))
   const remedy = refused[0]?.remedy ?? leftDown ?? (others.length > 0 ? check : (suggestForgettingAgent(lost) ?? check))

@@ -30,6 +30,7 @@ test.each([
   ['an agent that a partial restart only waits for is forgotten', '7272'],
   ['a wait for another zone names the step that hangs there', '481'],
   ['a window does not hide an agent that is on hold and drained', '548'],
+  ['a drained agent that is off does not hide the advice for a retired one', '737'],
 ])('%s', async (_, seed) => {
   expect(await play(`${seed}-${seed}`)).toContain('0 of 1 seeds failed')
 })
