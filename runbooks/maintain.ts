@@ -53,7 +53,8 @@ export function hostChangesGate(node: NodeName, work: MaintenanceWork, timing: G
 
 export function formatMaintenanceTitle({ command, reboot, versionsByNode }: MaintenanceWork, cluster: string): string {
   const nodes = collapseNameRanges([...versionsByNode.keys()].toSorted(compareNamesNaturally)).join(', ')
-  if (nodes === '') return `Check ${cluster}, where no node needs ${command ? 'the command' : 'a reboot'}`
+  if (nodes === '')
+    return `Check ${cluster}, where no node ${!command && reboot === 'if-needed' ? 'needs a reboot' : 'can be maintained'}`
   return `${command ? (reboot === 'never' ? 'Patch' : 'Patch and reboot') : 'Reboot'} ${nodes} of ${cluster}`
 }
 

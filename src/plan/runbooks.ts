@@ -153,9 +153,9 @@ const runbooks = {
   },
 
   'restart-members': { failure: 'pauses', endsOutage: true },
-  // Its plan has no `rolling` if Mesos had lost all agents.
+  // These two plans have no `rolling` if Mesos had lost all agents.
   'restart-nodes': { failure: 'pauses', summaryTopic: 'loss', isAlwaysNodeByNode: true },
-  'maintain-nodes': { failure: 'pauses', noun: 'maintenance', patchesHosts: true },
+  'maintain-nodes': { failure: 'pauses', noun: 'maintenance', patchesHosts: true, isAlwaysNodeByNode: true },
   'restart-service': {
     failure: {
       message: 'The restart did not succeed',

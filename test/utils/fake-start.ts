@@ -101,8 +101,8 @@ export const listTasks = ({ frameworks }: FakeCluster, agentId: string | undefin
       .map((task: FakeTask) => ({ task, framework })),
   )
 
-function listFiles(cluster: FakeCluster, { role, address, start }: FakeNode): [string, Entry][] {
-  const id = cluster.agents.find(agent => agent.address === address)?.id ?? 'none'
+function listFiles(cluster: FakeCluster, { role, address, start, idOnDisk }: FakeNode): [string, Entry][] {
+  const id = idOnDisk ?? cluster.agents.find(agent => agent.address === address)?.id ?? 'none'
   const meta = '/var/lib/mesos/slave/meta'
   const ofTasks = listTasks(cluster, id)
     .filter(({ framework }) => framework.checkpoint !== false)

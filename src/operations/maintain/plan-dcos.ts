@@ -16,9 +16,10 @@ import { findLeadersByMaster } from '../../cluster/discovery/leaders.ts'
 import { discoverAgents, getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { taskLossRisk } from '../../plan/facts/tasks.ts'
-import { changeNote, lossNote } from '../../plan/notes.ts'
+import { lossNote } from '../../plan/notes.ts'
 import { assertAllRegistered, withVersions } from '../nodes/plan-restart.ts'
 import { createRiskAcceptanceChecker } from '../upgrade/risks.ts'
+import { addSkippedAgentsNote } from '../upgrade/skipped-agents.ts'
 import { planTaskLoss } from '../upgrade/task-loss.ts'
 import { fetchWorkloads } from './fetch-workloads.ts'
 import { checkMaintenanceRequest, type MaintainFlags } from './request.ts'
@@ -97,16 +98,14 @@ export async function planDcosMaintenance(
     notes: [
       ...openRisks.map(({ name }) => lossNote(`This needs --accept ${name}.`)),
       ...outages.map(({ description }) => lossNote(`${description}.`)),
-      ...(skippedAgents.length > 0
-        ? [changeNote(`Skipped, because out of service and unreachable: ${formatShortList(skippedAgents)}.`)]
-        : []),
     ],
     accepted: risks.filter(risk => !openRisks.includes(risk)).map(({ name, description }) => accept(name, description)),
     backup: masters.length > 0 ? await planBackup(ctx) : [],
     limits: { ...file.upgrade.agents, soak: durationToSeconds(file.upgrade.agents.soak) },
     timeouts: getGateTimeouts(file),
   })
-  return addTimeEstimates(masters.length > 0 ? await addSigningKeyNoteToPlan(ctx, plan) : plan)
+  const fullPlan = flags.agents ? await addSkippedAgentsNote(ctx, plan, skippedAgents) : plan
+  return addTimeEstimates(masters.length > 0 ? await addSigningKeyNoteToPlan(ctx, fullPlan) : fullPlan)
 }
 
 /** Lists the workloads that suffer even if the agents go one at a time, each with the agent that has most of it. */

@@ -32,6 +32,7 @@ import { webUrlSchema } from '../../plan/values.ts'
 import { sha256Hex } from '../../store/bytes.ts'
 import { findBundleToServe } from './bundle/plan-finish.ts'
 import { checkUpgradePath, createRiskAcceptanceChecker } from './risks.ts'
+import { addSkippedAgentsNote } from './skipped-agents.ts'
 import { planTaskLoss, type TaskLossFlags } from './task-loss.ts'
 
 export interface UpgradeFlags extends TaskLossFlags {
@@ -68,7 +69,10 @@ export async function planUpgrade(ctx: ClusterContext, flags: UpgradeFlags, user
     ...(!flags.withoutBundle && (await findBundleToServe(ctx, facts, script))),
   })
   const upgradedNodes = [...facts.masters, ...facts.agents].filter(({ version }) => version !== script.from)
-  const estimatedPlan = await addTimeEstimates(plan, new Set(upgradedNodes.map(({ name }) => name)))
+  const estimatedPlan = await addTimeEstimates(
+    await addSkippedAgentsNote(ctx, plan),
+    new Set(upgradedNodes.map(({ name }) => name)),
+  )
   return addSigningKeyNoteToPlan(ctx, { ...estimatedPlan, madeFrom: { command: 'upgrade', scriptUrl: url } })
 }
 

@@ -31,6 +31,8 @@ test.each([
   ['a wait for another zone names the step that hangs there', '481'],
   ['a window does not hide an agent that is on hold and drained', '548'],
   ['a drained agent that is off does not hide the advice for a retired one', '737'],
+  ['an upgrade names a drained agent that is off', '2002'],
+  ['a maintenance without nodes advises on lost agents', '2486'],
 ])('%s', async (_, seed) => {
   expect(await play(`${seed}-${seed}`)).toContain('0 of 1 seeds failed')
 })

@@ -117,5 +117,10 @@ async function judge(
     ({ node, lostId }) =>
       simulation.cluster.agents.find(agent => agent.node.idOnDisk === lostId) ?? simulation.machineNamed(node) ?? [],
   )
-  checkEnd(simulation, state, named)
+  const skippedNames =
+    /^Skipped, .*?: (.*)\.$/m.exec(state.plan.reportNotes?.join('\n') ?? '')?.[1]?.split(/, | and /) ?? []
+  const skipped = simulation.cluster.agents.filter(({ node }) =>
+    skippedNames.some(name => name === node.idOnDisk || simulation.machineNamed(name)?.node.address === node.address),
+  )
+  checkEnd(simulation, state, [...named, ...skipped])
 }

@@ -1,0 +1,25 @@
+// Names the agents that a rollout of all agents goes without, so that nobody takes them for done.
+
+import { formatShortList } from '../../base/text/format.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { fetchAgents } from '../../cluster/discovery/mesos-leader.ts'
+import { findUnreachableAgents, getLostAgentName } from '../../cluster/discovery/unreachable-agents.ts'
+import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { addNotes, changeNote } from '../../plan/notes.ts'
+import type { NodeName } from '../../plan/types.ts'
+
+/**
+ * No gate waits for an agent that was drained and switched off. The plan and the report name it.
+ * @param stillListed such agents that Mesos does not call unreachable yet
+ */
+export async function addSkippedAgentsNote(
+  ctx: ClusterContext,
+  plan: DcosPlan,
+  stillListed: readonly NodeName[] = [],
+): Promise<DcosPlan> {
+  const lostAgents = (await fetchAgents(ctx)).unreachable > 0 ? await findUnreachableAgents(ctx) : []
+  const names = [...stillListed, ...lostAgents.filter(({ deactivated }) => deactivated).map(getLostAgentName)]
+  if (names.length === 0) return plan
+  const note = `Skipped, because out of service and unreachable: ${formatShortList(names)}.`
+  return { ...addNotes(plan, [changeNote(note)]), reportNotes: [...(plan.reportNotes ?? []), note] }
+}
