@@ -3,7 +3,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { setTimeout as pause } from 'node:timers/promises'
-import { DcosctlError } from '../../base/errors.ts'
+import { DcosctlError, errorMessage, OperationError } from '../../base/errors.ts'
 import { toPrintableLine } from '../../base/text/one-line.ts'
 import type { ClusterFile } from '../../cluster/config/schema.ts'
 import { durationToSeconds } from '../../cluster/config/time-limits.ts'
@@ -69,7 +69,7 @@ export const runHookHandler: ActionHandler<'run-hook'> = {
       DCOSCTL_NODE_ADDRESS: address,
       DCOSCTL_NODE_ROLE: role === 'agent' ? role : getMasterOrMemberNoun(ctx),
     }
-    const timeout = AbortSignal.timeout(durationToSeconds(hooks.timeLimit) * 1000)
+    const timeout = AbortSignal.timeout(Math.ceil(durationToSeconds(hooks.timeLimit) * 1000))
     const { exit, lastLine } = await runInShell(command, variables, AbortSignal.any([signal, timeout]))
     if (exit === 0) return 'the hook has ended with exit 0'
     const failure = timeout.aborted
@@ -94,7 +94,19 @@ async function runInShell(command: string, variables: NodeJS.ProcessEnv, signal:
     stream.on('data', chunk => {
       output = `${output}${chunk}`.slice(-keptOutputLength)
     })
-  const kill = (): void => void (child.pid && process.kill(-child.pid, 'SIGKILL'))
+  const kill = (): void => {
+    try {
+      if (child.pid) process.kill(-child.pid, 'SIGKILL')
+    } catch (error) {
+      // Below sudo, it belongs to root.
+      child.unref()
+      for (const stream of streams) stream.destroy()
+      child.emit(
+        'error',
+        new OperationError(`it still runs as process ${child.pid}, and can't be ended: ${errorMessage(error)}`),
+      )
+    }
+  }
   const closed = new Promise(resolve => child.once('close', resolve))
   signal.addEventListener('abort', kill)
   const [code, killedBy] = await once(child, 'exit').finally(() => signal.removeEventListener('abort', kill))

@@ -73,6 +73,18 @@ describe('a hook', () => {
     await expect(running).rejects.toThrow('SIGKILL')
   })
 
+  test('that may not be ended, as below sudo, fails at its time limit all the same', async () => {
+    const kill = vi.spyOn(process, 'kill').mockImplementation(() => {
+      throw new Error('kill EPERM')
+    })
+    onTestFinished(() => kill.mockRestore())
+    await expect(run('sleep 3', '0.1s')).rejects.toThrow('still runs')
+  })
+
+  test('takes a time limit with a fraction', async () => {
+    await expect(run('true', '1.1h')).resolves.toContain('exit 0')
+  })
+
   test('stands around each node, after a check of the others', async () => {
     const lanes = listRollouts(await planUpgrade(cluster({ hooks }))).flatMap(({ lanes }) => lanes)
     expect(lanes).toHaveLength(6)
