@@ -55,9 +55,9 @@ for folder in ${dataDir:+"$dataDir" "$logDir"} ${workDir:+"$workDir" /opt/mesosp
 done
 
 # Debian's kernels leave no sign unless a package such as unattended-upgrades is installed, so compare them too.
-if command -v dpkg >/dev/null; then
+if command -v dpkg >/dev/null && [ ! -e /etc/redhat-release ]; then
   newest=$(printf '%s\n' /boot/vmlinuz-* | sort -V | tail -n 1)
-  if [ -e /run/reboot-required ] || { [ -e "$newest" ] && [ "$newest" != "/boot/vmlinuz-$(uname -r)" ]; }; then say needs-reboot yes
+  if [ -e /run/reboot-required ] || { [ -e "$newest" ] && [ "${newest%.efi.signed}" != "/boot/vmlinuz-$(uname -r)" ]; }; then say needs-reboot yes
   else say needs-reboot no; fi
 fi
 if command -v needs-restarting >/dev/null; then
