@@ -179,7 +179,8 @@ function buildAgentLane(agent: AgentToMaintain, work: MaintenanceWork, options: 
     canStart,
     ...takeOutOfService[tasksFate],
     ...(work.command ? [commandStep(node, work.command), dockerGate(agent, work, timeouts.cluster)] : []),
-    ...(work.reboot === 'never' ? [] : aroundReboot(rebootParts)),
+    // An update of Docker may leave its daemon stopped, while the agent runs on.
+    ...(work.reboot === 'never' ? [{ ...canStart, id: `patched-${canStart.id}` }] : aroundReboot(rebootParts)),
     nodeHealthyGate(node, 'agent', { version: () => version }, timeouts.agent),
     gate(
       'agent-registered',

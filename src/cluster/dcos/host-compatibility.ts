@@ -46,12 +46,15 @@ export function findHostUpgradeWarnings(
   return omitFalse(
     !testedSystems.includes(os) && `the support matrix of DC/OS does not list ${os} for this version`,
     docker === undefined && 'Docker was not found',
-    (docker && findUnsupportedDocker(docker, to)) || false,
+    (docker && isAtLeastVersion(to, '1.13') && findUnsupportedDocker(docker, to)) || false,
     leaks && isAtLeastVersion(docker ?? '0', '17.06') && `kernel ${kernel} can leak memory with Docker 17.06 and newer`,
   )
 }
 
-export const findUnsupportedDocker = (docker: string, dcosVersion: string): string | undefined =>
-  isAtLeastVersion(dcosVersion, '1.13') && !/^(18\.0[69]|19\.03)\./.test(docker)
+export function findUnsupportedDocker(docker: string, dcosVersion: string): string | undefined {
+  if (!isAtLeastVersion(dcosVersion, '1.13'))
+    return isAtLeastVersion(docker, '20.0') ? `the support matrix of DC/OS ends before Docker ${docker}` : undefined
+  return !/^(18\.0[69]|19\.03)\./.test(docker)
     ? `the support matrix of DC/OS lists Docker 18.06 to 19.03, not ${docker}`
     : undefined
+}

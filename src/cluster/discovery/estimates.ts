@@ -7,7 +7,7 @@ import { getRunsFolder } from '../../engine/runs.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { listRollingParts } from '../../plan/estimate.ts'
 import { getRunbookTraits } from '../../plan/runbooks.ts'
-import type { NodeName, PartId, RollingPart, RollingTimeEstimate } from '../../plan/types.ts'
+import type { NodeName, PartId, Plan, RollingPart, RollingTimeEstimate } from '../../plan/types.ts'
 
 /** Returns the plan with time estimates. `onlyChecked` lists the nodes whose work is already done. */
 export async function addTimeEstimates(
@@ -36,6 +36,13 @@ function guessSecondsPerNode({ lanes: [firstLane] }: RollingPart, plan: DcosPlan
   return Math.round(Math.max(0, ...limits) / (patchesHosts ? 1 : installsDcosVersion ? 3 : 8))
 }
 
+/** One maintenance takes seconds for a node and the next half an hour, so only the same steps compare. */
+function describeWork(plan: Pick<Plan, 'stages'>, rolling: PartId): string {
+  const parts = listRollingParts(plan).find(({ id }) => id === rolling)?.lanes[0]?.parts ?? []
+  const actions = parts.flatMap(part => (part.kind === 'step' ? part.action : []))
+  return JSON.stringify(actions, ['do', 'command', 'onlyIfNeeded'])
+}
+
 type Measured = Pick<RollingTimeEstimate, 'each' | 'run'>
 
 /**
@@ -54,6 +61,7 @@ async function readMeasuredTimes(folder: string, plan: DcosPlan): Promise<Readon
     const times = createTimeLeftEstimator()
     for (const { at, event } of records) times.handleEvent({ ...event, at })
     for (const { id } of rollings) {
+      if (getRunbookTraits(plan).patchesHosts && describeWork(firstEvent.plan, id) !== describeWork(plan, id)) continue
       const each = times.measured(id)
       if (each !== undefined && !timesByPart.has(id)) timesByPart.set(id, { each: Math.max(0, Math.round(each)), run })
     }

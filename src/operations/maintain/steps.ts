@@ -54,6 +54,10 @@ const bootIdFile = '/proc/sys/kernel/random/boot_id'
 export const isControlHost = async (bootId: string): Promise<boolean> =>
   (await readFile(bootIdFile, 'utf8').catch(() => '')).trim() === bootId
 
+async function refuseControlHost(node: NodeName, bootId: string): Promise<void> {
+  if (await isControlHost(bootId)) throw new OperationError(`dcosctl runs on ${node}, and never reboots its own host`)
+}
+
 async function fetchBootId(ctx: ClusterContext, node: NodeName): Promise<string> {
   const output = await runAsRootOnNode(ctx, node, `cat ${bootIdFile}`, {
     purpose: 'reading its boot id',
@@ -89,6 +93,8 @@ export const rebootNodeHandler: ActionHandler<'reboot-node'> = {
     const { node, timeLimit } = action
     const bootId = stepContext.nameOf?.(stepContext.part) ?? (await recordBootIfDue(action, ctx, stepContext))
     if (bootId === undefined) return 'it needs no reboot'
+    // The run may have moved to another host since the id was journaled.
+    await refuseControlHost(node, bootId)
     const name = getNodeStepName(ctx, node, stepContext)
     const script = withVariables(rebootScript, { bootId, timeLimit })
     try {
@@ -114,7 +120,7 @@ async function recordBootIfDue(
     if (!needsReboot) return undefined
   }
   const bootId = await fetchBootId(ctx, node)
-  if (await isControlHost(bootId)) throw new OperationError(`dcosctl runs on ${node}, and never reboots its own host`)
+  await refuseControlHost(node, bootId)
   await stepContext.recordName?.(bootId)
   return bootId
 }

@@ -53,9 +53,11 @@ export function listObstacles(
   { accepted, baseline }: Tolerance,
 ): readonly Obstacle[] {
   const describe = (workload: Workload): string | undefined => {
-    const { name, isApp, minimumCount, scheduler, wantedCount } = workload
+    const { name, isApp, minimumCount, scheduler, wantedCount, healthyCount } = workload
     const outage = describeOutage(workload, [agentId, ...busyIds])
-    if (isApp ? minimumCount === undefined || outage !== undefined : scheduler !== undefined) {
+    // Without a healthy instance there is no outage to name, but its tasks may serve: a new leader has yet to ask them.
+    const hasReserve = minimumCount !== undefined && healthyCount > 0 && outage === undefined
+    if (isApp ? !hasReserve : scheduler !== undefined) {
       // It loses the instances of one agent at a time.
       if (countOn(workload, busyIds) > 0) return `${name} is losing tasks on another agent`
       if (countMissing(workload) > (baseline.find(({ id }) => id === name)?.tasks ?? 0))

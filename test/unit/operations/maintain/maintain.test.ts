@@ -1,8 +1,11 @@
 // The guards of `node maintain`: apps keep their capacity, and a host is rebooted once.
 
-import { readFileSync } from 'node:fs'
+import { mkdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { afterEach, describe, expect, test, vi } from 'vitest'
+import { addTimeEstimates } from '../../../../src/cluster/discovery/estimates.ts'
 import { invalidateRequestCache } from '../../../../src/cluster/discovery/request-cache.ts'
+import * as journalFile from '../../../../src/engine/journal-file.ts'
 import type { StepContext } from '../../../../src/engine/ports.ts'
 import * as sdk from '../../../../src/operations/frameworks/plans-complete.ts'
 import {
@@ -19,6 +22,7 @@ import { gateChecks } from '../../../../src/runs/checks.ts'
 import { chooseNextNode } from '../../../../src/runs/choose-node.ts'
 import { getRolloutStrategy } from '../../../../src/runs/rollout-strategy.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
+import { scratch } from '../../../utils/scratch.ts'
 
 afterEach(() => void vi.restoreAllMocks())
 
@@ -130,6 +134,11 @@ describe('gates', () => {
     expect(await canLose(withHealthy(1))).toMatchObject({ well: false, affected: ['/web'] })
   })
 
+  test('an app that has lost all its health since the plan is waited for, also at a lower capacity', async () => {
+    const app = { healthChecks: [{}], tasksHealthy: 0, upgradeStrategy: { minimumHealthCapacity: 0.5 } }
+    expect(await canLose(cluster(['a1', 'a2'], {}, app))).toMatchObject({ well: false, affected: ['/web'] })
+  })
+
   test.each([[['a2']], [['a1', 'a2']]])('instances on disconnected agents are no reserve: %s', async nodes => {
     const fake = cluster(['a1', 'a2'], {}, { upgradeStrategy: { minimumHealthCapacity: 0.5 } })
     for (const node of nodes) fake.agent(node).active = false
@@ -153,6 +162,16 @@ describe('gates', () => {
     const { ctx, node } = cluster()
     node('a1').bootSays = { Docker: after }
     const check = { ask: 'docker-supported', node: 'a1', version: '2.1.1', before: { Docker: before } } as const
+    expect(await dockerSupportedCheck(check, ctx, signal)).toMatchObject({ well })
+  })
+
+  test.each([
+    ['17.12.1-ce', true],
+    ['26.1.4', false],
+  ])('on DC/OS 1.12, a new Docker %s passes: %s', async (after, well) => {
+    const { ctx, node } = cluster()
+    node('a1').bootSays = { Docker: after }
+    const check = { ask: 'docker-supported', node: 'a1', version: '1.12.5', before: { Docker: '17.06.2-ce' } } as const
     expect(await dockerSupportedCheck(check, ctx, signal)).toMatchObject({ well })
   })
 
@@ -206,6 +225,31 @@ describe('the plan', () => {
     expect(firstLane(await plan(cluster(), { command: 'true' }))).toMatch(
       /can-lose-tasks drain-agent agent-standing run-command docker-supported .*survives-reboot .*reboot-node node-is-well .*activate-agent/,
     )
+  })
+
+  test('without a reboot, too, asks after the command whether the agent can start', async () => {
+    expect(firstLane(await plan(cluster(), { command: 'true', reboot: 'never' }))).toMatch(
+      /run-command .*attributes-kept .*activate-agent/,
+    )
+  })
+
+  test('takes its estimate only from a run that did the same work', async () => {
+    const quickPlan = await plan(cluster(), { command: 'true', reboot: 'never' })
+    const rebootPlan = await plan(cluster())
+    const lane = { rolling: rolloutOf(quickPlan).id, node: 'a1' }
+    const events = [
+      { event: 'run-started', run: 'r1', plan: quickPlan, by: { user: 'ann', host: 'control', pid: 1, token: 1 } },
+      { event: 'lane-started', because: '', ...lane },
+      { event: 'lane-finished', ...lane },
+    ] as const
+    vi.spyOn(journalFile, 'readJournal').mockResolvedValue(
+      events.map((event, seq) => ({ seq, at: new Date(seq * 3000).toISOString(), event })),
+    )
+    const runs = scratch()
+    mkdirSync(join(runs, 'r1'))
+
+    expect((await addTimeEstimates(quickPlan, new Set(), runs)).estimates).toMatchObject([{ each: 3 }])
+    expect((await addTimeEstimates(rebootPlan, new Set(), runs)).estimates).toEqual(rebootPlan.estimates)
   })
 
   test('before Mesos 1.9, drains nothing and says what ends', async () => {
@@ -313,11 +357,11 @@ describe('the next agent', () => {
 })
 
 describe('a reboot', () => {
-  function host() {
+  function host(journaledBootId?: string) {
     const { ctx, node } = cluster()
     const a1 = node('a1')
     const events: string[] = []
-    let name: string | undefined
+    let name = journaledBootId
     a1.steps.onStart = step => {
       step.state = 'ended'
       if (!step.script.includes(a1.bootId)) return
@@ -359,6 +403,13 @@ describe('a reboot', () => {
     const { a1, reboot } = host()
     a1.steps.onStart = () => {}
     await expect(reboot()).rejects.toThrow('It has not gone down')
+  })
+
+  test('that was journaled elsewhere never hits the control host', async () => {
+    const { a1, events, reboot } = host(readOwnBootId())
+    a1.bootId = readOwnBootId()
+    await expect(reboot({ attempt: 2 })).rejects.toThrow('never reboots its own host')
+    expect(events).toEqual([])
   })
 
   test('is left out if it is not needed, and never hits the control host of a resume', async () => {
