@@ -51,7 +51,7 @@ interface DcosMaintenanceOptions extends Omit<RollingDcosRestartOptions, 'agents
   readonly agents: readonly AgentToMaintain[]
   /** `ended` is by the reboot, where Mesos can't drain. */
   readonly tasksFate: 'drained' | 'kept' | 'ended'
-  readonly tolerance: Pick<Extract<Check, { ask: 'can-lose-tasks' }>, 'accepted' | 'baseline'>
+  readonly tolerance: Pick<Extract<Check, { ask: 'can-lose-tasks' }>, 'accepted' | 'mustServe' | 'baseline'>
   readonly backup: readonly PlanPart<Action, Check>[]
   readonly notes: readonly Note[]
 }
@@ -169,6 +169,8 @@ function buildAgentLane(agent: AgentToMaintain, work: MaintenanceWork, options: 
     // The command, or a pause after it, may have changed the answers.
     ...(work.command ? [canStart, tasksFate === 'drained' ? isDrained : canLoseTasks] : []),
     rebootStep(node, work),
+    // CoreOS and Flatcar get their new Docker with the boot.
+    dockerGate(agent, work, timeouts.agent),
   ]
   const activate = [
     step('activate', `Activate ${node}`, { do: 'activate-agent', node, id }),

@@ -5,7 +5,7 @@ import { gate, omitFalse, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
 import { compareNamesNaturally } from '../src/plan/facts/ranks.ts'
 import type { HostVersions, RebootMode } from '../src/plan/maintenance.ts'
-import { changeNote, type Note } from '../src/plan/notes.ts'
+import { changeNote, type Note, stopNote } from '../src/plan/notes.ts'
 import { collapseNameRanges } from '../src/plan/ranges.ts'
 import type { Gate, GateTiming, NodeName, Step } from '../src/plan/types.ts'
 import type { InstallCommand } from './member-by-member.ts'
@@ -15,6 +15,8 @@ export interface MaintenanceWork {
   readonly reboot: RebootMode
   readonly bootSeconds: number
   readonly reason: string
+  /** The nodes of the plan through which dcosctl reaches the others. */
+  readonly jumpHosts: readonly NodeName[]
   /** It has every node of the plan. */
   readonly versionsByNode: ReadonlyMap<NodeName, HostVersions>
 }
@@ -58,10 +60,13 @@ export function formatMaintenanceTitle({ command, reboot, versionsByNode }: Main
   return `${command ? (reboot === 'never' ? 'Patch' : 'Patch and reboot') : 'Reboot'} ${nodes} of ${cluster}`
 }
 
-export const buildMaintenanceWorkNotes = ({ command, reboot, reason }: MaintenanceWork): readonly Note[] =>
+export const buildMaintenanceWorkNotes = ({ command, reboot, reason, jumpHosts }: MaintenanceWork): readonly Note[] =>
   omitFalse<Note>(
     `Reason: ${reason}`,
     command !== undefined && changeNote('Your command runs as root on each node.'),
     reboot !== 'never' &&
       changeNote(`Each node is rebooted${reboot === 'if-needed' ? ' if its system asks for that' : ''}.`),
+    ...(reboot === 'never' ? [] : jumpHosts).map(node =>
+      stopNote(`${node} is your jump host. Until it is back, dcosctl reaches no node, and the run may pause.`),
+    ),
   )

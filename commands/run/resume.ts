@@ -38,7 +38,9 @@ export default class RunResume extends DiagnosingCommand {
     const { offerRepairAndResume } = await import('../../src/runs/repair-if-agreed.ts')
     const { reportRun } = await import('../../src/runs/plan-and-run.ts')
     const { createGateOverrideByCurrentUser } = await import('../../src/runs/record-decision.ts')
+    const { describeWindowEnd } = await import('../../src/cli/window.ts')
     return withCluster(flags, async ctx => {
+      if (flags.until && flags.until !== 'none') this.printNote(describeWindowEnd(flags.until))
       const localRun = await loadRun(ctx.file.cluster.name, await pickRunToContinue(ctx, args.run))
       const answer =
         flags.override && flags.reason

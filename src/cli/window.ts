@@ -12,7 +12,9 @@ const dayMs = 86_400_000
 export function parseWindowEnd(text: string, now: number): string {
   if (text === 'none') return text
   const [, date, time = '', zone = 'Z'] =
-    /^(?:(\d{4}-\d\d-\d\d)[T ])?(\d?\d:\d\d(?::\d\d)?)(Z|[+-]\d\d:\d\d)?$/.exec(text) ?? []
+    /^(?:(\d{4}-\d\d-\d\d)[T ])?(\d?\d:\d\d(?::\d\d(?:\.\d+)?)?) ?(Z|[+-]\d\d:?\d\d)?$/.exec(
+      text.replace(/UTC$/, 'Z'),
+    ) ?? []
   const day = date ?? '1970-01-01'
   const parsedMs = Date.parse(`${day}T${time.replace(/^\d:/, '0$&')}${zone}`)
   // Date.parse takes 30 February for a day in March.

@@ -144,9 +144,13 @@ async function soak(driver: RunDriver, { id: part, soak }: RollingPart): Promise
   if (!driver.stopSignal.aborted) await driver.record({ event: 'soaked', rolling: part })
 }
 
-/** Returns true if more lanes have failed than the failure budget allows, or if a canary has failed. */
-function isOverBudget({ budget }: RollingPart, { failedLanes }: ActiveLanes): boolean {
-  return failedLanes.length > budget.failures || failedLanes.some(({ canary }) => canary)
+/** Returns true if more lanes have failed than the failure budget allows, or if a canary or a hook has failed. */
+function isOverBudget({ budget, lanes }: RollingPart, { failedLanes }: ActiveLanes): boolean {
+  const isAtHook = (node: NodeName, { part: id }: RunStopReason) =>
+    lanes.find(lane => lane.node === node)?.parts.some(part => part.id === id && 'isHook' in part)
+  return (
+    failedLanes.length > budget.failures || failedLanes.some(({ canary, node, stop }) => canary || isAtHook(node, stop))
+  )
 }
 
 function getFailureStop({ budget, lanes }: RollingPart, { failedLanes }: ActiveLanes): RunStopReason | undefined {

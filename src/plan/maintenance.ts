@@ -47,6 +47,8 @@ export const maintenanceCheckSchemas = [
     id: mesosIdSchema,
     /** The apps and frameworks whose outage is accepted. */
     accepted: z.array(z.string()),
+    /** Those of them that may only fall below their capacity, and must keep a healthy instance. */
+    mustServe: z.array(z.string()).exactOptional(),
     /** The apps that lacked healthy instances when the plan was made. */
     baseline: z.array(z.strictObject({ id: z.string(), tasks: z.number() })),
   }),

@@ -23,7 +23,7 @@ import { addSkippedAgentsNote } from '../upgrade/skipped-agents.ts'
 import { planTaskLoss } from '../upgrade/task-loss.ts'
 import { fetchWorkloads } from './fetch-workloads.ts'
 import { checkMaintenanceRequest, type MaintainFlags } from './request.ts'
-import { countMissing, describeOutage, type Workload } from './workloads.ts'
+import { countMissing, describeOutage, keepsServing, type Workload } from './workloads.ts'
 
 const appOutageRisk = 'app-outage'
 
@@ -91,6 +91,7 @@ export async function planDcosMaintenance(
     tasksFate,
     tolerance: {
       accepted: outages.map(({ name }) => name),
+      mustServe: outages.flatMap(({ name, stillServes }) => (stillServes ? name : [])),
       baseline: workloads
         .map(workload => ({ id: workload.name, tasks: countMissing(workload) }))
         .filter(({ tasks }) => tasks > 0),
@@ -117,7 +118,14 @@ function listOutages(workloads: readonly Workload[], agents: readonly AgentToMai
       .toSorted(([, a], [, b]) => b - a)
     const outage = id && describeOutage(workload, [id])
     const risk: string = workload.isApp ? appOutageRisk : taskLossRisk
-    return outage ? { name: workload.name, risk, description: `With ${nameById.get(id)}, ${outage}` } : []
+    return outage
+      ? {
+          name: workload.name,
+          risk,
+          stillServes: keepsServing(workload, id),
+          description: `With ${nameById.get(id)}, ${outage}`,
+        }
+      : []
   })
 }
 

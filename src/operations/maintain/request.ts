@@ -7,7 +7,7 @@ import { formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { NodeUnreachableError } from '../../clients/ssh/errors.ts'
 import { durationToSeconds } from '../../cluster/config/time-limits.ts'
-import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { type ClusterContext, getSshTarget } from '../../cluster/context/cluster-context.ts'
 import { fetchBootFacts } from '../../cluster/discovery/boot.ts'
 import { discoverAgents } from '../../cluster/discovery/mesos-leader.ts'
 import type { BootFacts } from '../../cluster/host/boot-facts.ts'
@@ -72,9 +72,16 @@ export async function checkMaintenanceRequest(ctx: ClusterContext, flags: Mainta
       reboot,
       bootSeconds: Math.max(1, Math.ceil(durationToSeconds(ctx.file.patience.reboot))),
       reason: reason || 'not given yet',
+      jumpHosts: hosts.map(({ node }) => node).filter(node => isJumpHost(ctx, node)),
       versionsByNode: new Map(hosts.map(({ node, versions }) => [node, versions])),
     },
   }
+}
+
+function isJumpHost({ file, nodes }: ClusterContext, name: NodeName): boolean {
+  const { address, host } = getSshTarget(file, { name, address: nodes.get(name)?.address ?? name })
+  const jumpWords = file.ssh.jump?.split(/[,@:]/) ?? []
+  return [name, address, host].some(alias => jumpWords.includes(alias))
 }
 
 async function refuseUnsafeReboots(

@@ -21,6 +21,9 @@ const countOn = ({ countByAgentId }: Workload, agentIds: readonly string[]): num
 
 export const countMissing = ({ wantedCount, healthyCount }: Workload): number => Math.max(0, wantedCount - healthyCount)
 
+export const keepsServing = (workload: Workload, agentId: string): boolean =>
+  workload.isApp && workload.healthyCount > countOn(workload, [agentId])
+
 /** Returns the harm that needs an acceptance, if these agents are down together. */
 export function describeOutage(workload: Workload, agentIds: readonly string[]): string | undefined {
   const { name, isApp, healthyCount, minimumCount = 0, hasLocalVolume, scheduler } = workload
@@ -37,6 +40,7 @@ export function describeOutage(workload: Workload, agentIds: readonly string[]):
 
 interface Tolerance {
   readonly accepted: readonly string[]
+  readonly mustServe?: readonly string[]
   readonly baseline: readonly { readonly id: string; readonly tasks: number }[]
 }
 
@@ -50,7 +54,7 @@ export function listObstacles(
   workloads: readonly Workload[],
   agentId: string,
   busyIds: readonly string[],
-  { accepted, baseline }: Tolerance,
+  { accepted, mustServe = [], baseline }: Tolerance,
 ): readonly Obstacle[] {
   const describe = (workload: Workload): string | undefined => {
     const { name, isApp, minimumCount, scheduler, wantedCount, healthyCount } = workload
@@ -63,7 +67,8 @@ export function listObstacles(
       if (countMissing(workload) > (baseline.find(({ id }) => id === name)?.tasks ?? 0))
         return `${name} lacks ${countMissing(workload)} of ${formatCount(wantedCount, 'healthy instance')}`
     }
-    return accepted.includes(name) ? undefined : outage
+    const isAccepted = accepted.includes(name) && (!mustServe.includes(name) || keepsServing(workload, agentId))
+    return isAccepted ? undefined : outage
   }
   return workloads
     .filter(({ countByAgentId }) => countByAgentId.has(agentId))

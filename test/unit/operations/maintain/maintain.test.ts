@@ -113,6 +113,12 @@ describe('what keeps a1 from going down', () => {
     expect(obstacle(single, [], { accepted: ['/web'] })).toBeUndefined()
   })
 
+  test('an accepted loss of capacity does not cover the last instance', () => {
+    const tolerance = { accepted: ['/web'], mustServe: ['/web'] }
+    expect(obstacle({ minimumCount: 3 }, [], tolerance)).toBeUndefined()
+    expect(obstacle({ minimumCount: 3, countByAgentId: new Map([['a1', 3]]) }, [], tolerance)).toContain('last healthy')
+  })
+
   test('an acceptance covers one agent at a time', () => {
     expect(obstacle({ minimumCount: 3 }, ['a2'], { accepted: ['/web'] })).toContain('on another agent')
   })
@@ -223,7 +229,7 @@ describe('gates', () => {
 describe('the plan', () => {
   test('drains first, and checks the host between the command and the reboot', async () => {
     expect(firstLane(await plan(cluster(), { command: 'true' }))).toMatch(
-      /can-lose-tasks drain-agent agent-standing run-command docker-supported .*survives-reboot .*reboot-node node-is-well .*activate-agent/,
+      /can-lose-tasks drain-agent agent-standing run-command docker-supported .*survives-reboot .*reboot-node docker-supported node-is-well .*activate-agent/,
     )
   })
 
@@ -277,6 +283,13 @@ describe('the plan', () => {
     expect(rolloutOf(planned).lanes.map(({ node }) => node)).toEqual(['a2', 'a3', 'a4'])
     expect(planned.notes).toContain('Skipped, because out of service and unreachable: a1.')
     await expect(plan(fake, { agents: false, names: ['a1'] })).rejects.toThrow("a1 can't be reached")
+  })
+
+  test('says that the reboot of its jump host cuts dcosctl off', async () => {
+    const fake = cluster()
+    Object.assign(fake.ctx.file.ssh, { jump: `core@${fake.node('a2').address}:22` })
+    expect((await plan(fake)).notes.join()).toContain('a2 is your jump host')
+    expect((await plan(fake, { reboot: 'never', command: 'true' })).notes.join()).not.toContain('jump host')
   })
 
   test('needs an acceptance for the outage of an app', async () => {
