@@ -112,6 +112,16 @@ test('of two lanes that have stopped, the second may go first if the first waits
   expect(await executeResumedRun(state, { ...ports, choose })).toEqual({ run: 'finished' })
 })
 
+test('a failed hook pauses the run, whatever the budget', async () => {
+  const cluster = new FakeCluster(agents(2), 2)
+  cluster.fault('a1', 'script-fails')
+  const lanes = agents(2).map(node => ({ node, parts: [{ ...upgrade(node), isHook: true as const }] }))
+
+  await new Workstation(cluster).execute(plan(stage('all', rolling('agents', lanes, { budget: { failures: 3 } }))))
+
+  expect(cluster.upgrades).toEqual(['a1'])
+})
+
 test('a canary that stops opens no window, whatever the budget', async () => {
   const cluster = new FakeCluster(agents(4), 4)
   cluster.fault('a1', 'script-fails')
