@@ -133,3 +133,12 @@ test(
     expect(statSync(join(root, 'marathon/environment')).uid).toBe(4321)
   },
 )
+
+test("only its owner can read ZooKeeper's new folder", () => {
+  const { root, run } = master()
+
+  run(buildPrepareFoldersScript({ do: 'prepare-data-folders', node: 'm1', startsEmpty: [] }, 'run'))
+
+  const modeOf = (path: string) => statSync(join(root, path)).mode & 0o777
+  expect(['var/lib/dcos', 'var/lib/dcos/exhibitor/zookeeper'].map(modeOf)).toEqual([0o755, 0o700])
+})
