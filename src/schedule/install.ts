@@ -52,12 +52,13 @@ export async function installSchedule(
   return 'installed'
 }
 
-async function assertCanInstall({ schedule: { facts } }: RenderedSchedule): Promise<void> {
+async function assertCanInstall({ schedule: { facts, environment } }: RenderedSchedule): Promise<void> {
+  const variables = environment.XDG_STATE_HOME ? [`XDG_STATE_HOME=${environment.XDG_STATE_HOME}`] : []
   if (process.getuid?.() !== 0)
     throw refusedError(
       `Only root can install a schedule.`,
       suggest`to see what would be installed, add:  --plan`,
-      suggest`to install it:  sudo ${facts.launcher} backup schedule --config ${facts.config} …`,
+      suggest`to install it:  sudo ${variables} ${facts.launcher} backup schedule --config ${facts.config} …`,
     )
   if (facts.system === 'cron' && !existsSync('/etc/cron.d'))
     throw refusedError('There is no /etc/cron.d on this host.', suggest`install cron, or use:  --system systemd`)

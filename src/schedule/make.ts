@@ -10,6 +10,7 @@ import { InvalidCronExpressionError, parseCron } from '../formats/cron-expressio
 import type { UserAccount } from './account.ts'
 import { UnwritableScheduleValueError } from './command-line.ts'
 import { renderScheduleFiles, type Schedule, type ScheduleFile } from './files.ts'
+import { getDefaultStateHome } from './state-home.ts'
 
 export interface ScheduleFlags {
   readonly cron?: string | undefined
@@ -40,6 +41,7 @@ export function buildSchedule(
   flags: ScheduleFlags,
   account: UserAccount,
   { file, configPath, root, environment }: DcosctlInstallation,
+  stateHome = getDefaultStateHome(account.home),
 ): RenderedSchedule {
   const text = flags.cron ?? file.schedule.cron
   if (text === undefined)
@@ -81,7 +83,12 @@ export function buildSchedule(
         startWithin: system === 'cron' && seconds > 0 ? jitter : undefined,
         waitIfBusy,
       },
-      environment: { HOME: account.home, PATH: buildPath(root), ...pickInheritedVariables(environment) },
+      environment: {
+        HOME: account.home,
+        PATH: buildPath(root),
+        ...(stateHome !== getDefaultStateHome(account.home) && { XDG_STATE_HOME: stateHome }),
+        ...pickInheritedVariables(environment),
+      },
       mail: validateMailAddress(flags.mail),
     }
     return { schedule, files: renderScheduleFiles(schedule) }

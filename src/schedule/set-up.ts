@@ -6,10 +6,12 @@ import { assertValidRecipients } from '../cluster/config/age-recipient.ts'
 import { listConfigLocations, loadClusterFile } from '../cluster/config/load.ts'
 import type { ConfigFlag } from '../cluster/context/open-store.ts'
 import { lookUpAccount } from './account.ts'
+import { isCronDaemonRunning, noCronDaemon } from './cron-daemon.ts'
 import type { ScheduleFile } from './files.ts'
 import { formatSchedulePreview, installSchedule } from './install.ts'
 import { buildSchedule, type ScheduleFlags } from './make.ts'
 import { getNextStarts, warnOfLeftOutStart } from './start-times.ts'
+import { chooseStateHome, warnOfNewKey, warnOfUntrustedKey } from './state-home.ts'
 
 interface SetUpFlags extends ScheduleFlags, ConfigFlag {
   readonly user?: string | undefined
@@ -38,11 +40,16 @@ export async function setUpSchedule(
   warnings.forEach(show)
   assertValidRecipients(file)
   const account = await lookUpAccount(flags.user, environment)
-  const rendered = buildSchedule(flags, account, { file, configPath: path, root, environment })
+  const stateHome = await chooseStateHome(file.cluster.name, account, environment)
+  const rendered = buildSchedule(flags, account, { file, configPath: path, root, environment }, stateHome)
+  const keyWarning = (await warnOfNewKey(stateHome)) ?? (await warnOfUntrustedKey(file, stateHome, environment))
+  if (keyWarning && !flags.plan) show(keyWarning)
   const warning = warnOfLeftOutStart(rendered.schedule.facts, new Date())
   if (warning) show(String(warning))
   const nextStarts = getNextStarts(rendered.schedule.facts, 3, new Date()).map(time => time.toISOString())
   const status = flags.plan ? 'planned' : await installSchedule(rendered, account, { confirm: flags.confirm, show })
+  if (!flags.plan && rendered.schedule.facts.system === 'cron' && !(await isCronDaemonRunning()))
+    show(`Warning: ${noCronDaemon.what}.\nNo backup is taken until you ${noCronDaemon.next}`)
   const paths = rendered.files.map(entry => entry.path).join(', ')
   const texts = {
     planned: formatSchedulePreview(rendered),

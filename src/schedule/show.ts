@@ -1,9 +1,8 @@
 // Reports a cluster's schedule: whether it works, the next run, and the last.
 
 import { existsSync } from 'node:fs'
-import { readdir, readFile, stat } from 'node:fs/promises'
+import { stat } from 'node:fs/promises'
 import { hostname } from 'node:os'
-import { join } from 'node:path'
 import { DcosctlError, errorMessage } from '../base/errors.ts'
 import { type Suggestion, suggest, uniqueSuggestions } from '../base/text/suggestion.ts'
 import { defaultWrapColumns, wrapText } from '../base/text/wrap.ts'
@@ -17,6 +16,7 @@ import {
 import { computeStaggerSeconds } from '../runs/backup-command/options.ts'
 import { getPreviousBackupState, type PreviousBackupState } from '../runs/backup-command/previous-backup.ts'
 import { getLastBackupRecordPath, type LastBackupRecord, readLastBackupRecord } from '../runs/backup-command/record.ts'
+import { isCronDaemonRunning, noCronDaemon } from './cron-daemon.ts'
 import { getScheduleUnitName } from './files.ts'
 import { findInstalledSchedules, getScheduleMetadata, type InstalledSchedule } from './installed.ts'
 import type { ScheduleMetadata } from './managed-file.ts'
@@ -28,6 +28,7 @@ import {
 } from './schedule-health.ts'
 import { findWhyScheduledBackupCannotStart } from './start-failure.ts'
 import { getNextStarts } from './start-times.ts'
+import { getInstalledStateHome } from './state-home.ts'
 import { isUnitActive } from './systemctl.ts'
 
 export interface ScheduleReport {
@@ -60,7 +61,7 @@ export async function buildScheduleReport(
   const { name, id } = file.cluster
   const mainSchedule = schedules.find(schedule => getScheduleMetadata(schedule))
   const facts = mainSchedule && getScheduleMetadata(mainSchedule)
-  const environment = facts ? getStateEnvironment(facts) : process.env
+  const environment = mainSchedule ? getStateEnvironment(mainSchedule) : process.env
   const [lastLookup, { newest, states }, fileProblems, since] = await Promise.all([
     lookUpLastBackup(getLastBackupRecordPath(environment, name), id, now),
     findNewestGoodBackupInAllStores(file, { ...process.env, ...environment }),
@@ -140,11 +141,7 @@ async function findSetupProblems(schedule: InstalledSchedule): Promise<readonly 
   if (!facts) return problems
   const missingPaths = [facts.launcher, facts.config].filter(path => !existsSync(path))
   for (const path of missingPaths) problems.push({ what: `${path} no longer exists`, next: reinstallHint })
-  if (schedule.system === 'cron' && !(await isCronDaemonRunning()))
-    problems.push({
-      what: 'no cron daemon is running on this host',
-      next: suggest`start it:  sudo systemctl enable --now cron || sudo systemctl enable --now crond`,
-    })
+  if (schedule.system === 'cron' && !(await isCronDaemonRunning())) problems.push(noCronDaemon)
   const timer = `${getScheduleUnitName(facts.cluster)}.timer`
   if (schedule.system === 'systemd' && !(await isUnitActive(timer)))
     problems.push({ what: `${timer} is not active`, next: suggest`start it:  sudo systemctl enable --now ${timer}` })
@@ -162,14 +159,14 @@ export async function findScheduleProblems(
   // Skip the check if TZ is set: it hides the host's time zone, which the schedule follows.
   if (problems.length > 0 || !facts || process.env.TZ !== undefined) return problems
   const last = await readLastBackupRecord(
-    getLastBackupRecordPath(getStateEnvironment(facts), facts.cluster),
+    getLastBackupRecordPath(getStateEnvironment(schedule), facts.cluster),
     facts.id,
   ).catch(() => undefined)
   const missedBackup = last && findMissedScheduledBackup(last, { facts, since: await getLastWriteTime(schedule) }, now)
   return missedBackup ? [missedBackup] : []
 }
 
-const getStateEnvironment = ({ home }: ScheduleMetadata) => ({ XDG_STATE_HOME: join(home, '.local', 'state') })
+const getStateEnvironment = (schedule: InstalledSchedule) => ({ XDG_STATE_HOME: getInstalledStateHome(schedule) })
 
 export function formatScheduleReport(
   { cluster, installed, last, lastIs, newest, problems }: ScheduleReport,
@@ -244,14 +241,4 @@ export function scheduleProblemsError({ problems, next, cluster }: ScheduleRepor
     state: 'Nothing was changed.',
     next,
   })
-}
-
-/** The process names of the cron daemon: cron on Debian, crond on Red Hat. */
-const cronProcessNames = ['cron', 'crond']
-
-async function isCronDaemonRunning(): Promise<boolean> {
-  const pids = (await readdir('/proc')).filter(name => /^\d+$/.test(name))
-  // Processes may end while we look.
-  const commandLines = await Promise.all(pids.map(pid => readFile(`/proc/${pid}/comm`, 'utf8').catch(() => '')))
-  return commandLines.some(name => cronProcessNames.includes(name.trim()))
 }

@@ -21,9 +21,13 @@ ${formatExitCodeHelp({ CHECK_FAILED: "nothing is scheduled, or you can't rely on
     const { scheduleProblemsError, getScheduleReport, formatScheduleReport } = await import(
       '../../../src/schedule/show.ts'
     )
+    const { warnOfInstalledKey } = await import('../../../src/schedule/state-home.ts')
+    const file = await loadConfig(flags)
     const now = new Date()
-    const report = await getScheduleReport(await loadConfig(flags), now)
+    const report = await getScheduleReport(file, now)
     this.printResult(formatScheduleReport(report, now))
+    const warning = await warnOfInstalledKey(file, process.env)
+    if (warning) this.printNote(warning)
     const failure = scheduleProblemsError(report)
     if (failure) this.showFailure(failure)
     return report

@@ -1,0 +1,19 @@
+// Finds out whether a cron daemon runs on this host.
+import { readdir, readFile } from 'node:fs/promises'
+import { suggest } from '../base/text/suggestion.ts'
+import type { ScheduleProblem } from './schedule-health.ts'
+
+export const noCronDaemon: ScheduleProblem = {
+  what: 'no cron daemon is running on this host',
+  next: suggest`start it:  sudo systemctl enable --now cron || sudo systemctl enable --now crond`,
+}
+
+/** The process names of the cron daemon: cron on Debian, crond on Red Hat. */
+const cronProcessNames = ['cron', 'crond']
+
+export async function isCronDaemonRunning(): Promise<boolean> {
+  const pids = (await readdir('/proc')).filter(name => /^\d+$/.test(name))
+  // Processes may end while we look.
+  const commandLines = await Promise.all(pids.map(pid => readFile(`/proc/${pid}/comm`, 'utf8').catch(() => '')))
+  return commandLines.some(name => cronProcessNames.includes(name.trim()))
+}

@@ -1,0 +1,81 @@
+// Gives a schedule the operator's state folder. With another one it would sign with a key that the operator does not trust.
+
+import { stat } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import { toPrintableLine } from '../base/text/one-line.ts'
+import { defaultWrapColumns, wrapText } from '../base/text/wrap.ts'
+import type { ClusterFile } from '../cluster/config/schema.ts'
+import { openAccountSigningKeys } from '../cluster/context/open-store.ts'
+import { getStateFolder } from '../engine/runs.ts'
+import { formatSshPublicKey } from '../formats/ssh-key.ts'
+import type { UserAccount } from './account.ts'
+import { parseScheduleEnvironment } from './files.ts'
+import { findInstalledSchedules, getScheduleMetadata, type InstalledSchedule } from './installed.ts'
+
+export const getDefaultStateHome = (home: string): string => join(home, '.local', 'state')
+
+/** Returns the XDG_STATE_HOME that applies to the backups of a schedule, or undefined if it is not ours. */
+export function getInstalledStateHome(schedule: InstalledSchedule): string | undefined {
+  const facts = getScheduleMetadata(schedule)
+  const seen = schedule.files[0]?.seen
+  const named = seen && 'text' in seen ? parseScheduleEnvironment(seen.text).XDG_STATE_HOME : undefined
+  return facts && (named ?? getDefaultStateHome(facts.home))
+}
+
+/**
+ * Returns the state home of this command, if its folder belongs to the account. Otherwise, as under sudo, it is that of
+ * the account's installed schedule, or the default.
+ */
+export async function chooseStateHome(
+  cluster: string,
+  account: UserAccount,
+  environment: NodeJS.ProcessEnv,
+): Promise<string> {
+  const folder = getStateFolder(environment)
+  if ((await stat(folder).catch(() => undefined))?.uid === account.uid) return dirname(folder)
+  const schedules = await findInstalledSchedules(cluster)
+  const previous = schedules.find(schedule => getScheduleMetadata(schedule)?.user === account.name)
+  return (previous && getInstalledStateHome(previous)) ?? getDefaultStateHome(account.home)
+}
+
+const readScheduleKey = (stateHome: string) =>
+  openAccountSigningKeys({ signers: [] }, { XDG_STATE_HOME: stateHome }).ownKey()
+
+const formatWarning = (text: string, lineToCopy: string): string =>
+  [...wrapText(`Warning: ${text}`, defaultWrapColumns), `  ${toPrintableLine(lineToCopy)}`].join('\n')
+
+export async function warnOfNewKey(stateHome: string): Promise<string | undefined> {
+  const { kind, path } = await readScheduleKey(stateHome)
+  if (kind !== 'missing') return undefined
+  return formatWarning(
+    `the first scheduled backup will make a new signing key, ${path}. Commands with another account or state folder trust it only once it is under \`signers\` in the cluster file. If you have a key in FOLDER/dcosctl, name that folder, because sudo drops your variables:`,
+    'sudo XDG_STATE_HOME=FOLDER dcosctl backup schedule …',
+  )
+}
+
+export async function warnOfUntrustedKey(
+  file: ClusterFile,
+  stateHome: string,
+  environment: NodeJS.ProcessEnv,
+): Promise<string | undefined> {
+  const scheduled = await readScheduleKey(stateHome)
+  // Under sudo, the keys of this command are not those of the operator.
+  if (scheduled.kind !== 'usable' || environment.SUDO_USER !== undefined) return undefined
+  const { publicKey, comment } = scheduled.key
+  const trusted = await openAccountSigningKeys(file, environment).trusted()
+  if (trusted.some(signer => signer.publicKey.equals(publicKey))) return undefined
+  return formatWarning(
+    `scheduled backups are signed with ${scheduled.path}, which you don't trust yet. To verify and restore them, add this entry to the list \`signers\` in the cluster file:`,
+    `'${comment} ${formatSshPublicKey(publicKey)}'`,
+  )
+}
+
+export async function warnOfInstalledKey(
+  file: ClusterFile,
+  environment: NodeJS.ProcessEnv,
+): Promise<string | undefined> {
+  const [stateHome] = (await findInstalledSchedules(file.cluster.name)).flatMap(
+    each => getInstalledStateHome(each) ?? [],
+  )
+  return stateHome && warnOfUntrustedKey(file, stateHome, environment)
+}
