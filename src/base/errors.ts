@@ -111,6 +111,19 @@ export class DcosctlError extends Error {
     })
   }
 
+  withState(state: string): DcosctlError {
+    const { code, message, next, missingFlags, brief, cause } = this
+    const what = message.split('\n')
+    return new DcosctlError(code, {
+      what,
+      state,
+      next,
+      missingFlags,
+      brief: { ...brief, what: brief.what.split('\n') },
+      cause,
+    })
+  }
+
   withMissingFlags(...flags: readonly MissingFlag[]): DcosctlError {
     return this.withSuggestions(this.next, flags)
   }

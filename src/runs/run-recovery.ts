@@ -1,7 +1,7 @@
 // Runs `dcosctl recover`.
 import { resolve } from 'node:path'
 import { findStoreThatHasBackup } from '../backup/read/locate-backup.ts'
-import { DcosctlError, usageError } from '../base/errors.ts'
+import { DcosctlError, nothingChanged, usageError } from '../base/errors.ts'
 import { formatFullList } from '../base/text/format.ts'
 import type { BaseCommand } from '../cli/base-command.ts'
 import { whoami } from '../cli/whoami.ts'
@@ -82,11 +82,11 @@ async function planAndRunRecovery(
   const identity = flags.identity === undefined ? undefined : resolve(flags.identity)
   const editedConfig = await changeMasterAddresses(config, flags['new-address'] ?? [])
   const { file } = editedConfig ?? config
-  if (!flags.plan) {
-    const trustResults = await withClusterFromFile(file, ctx => trustNewMasterHostKeys(ctx, flags.fingerprint ?? []))
-    for (const [path, nodes] of Map.groupBy(trustResults, ({ saved }) => saved?.file))
-      if (path) command.printNote(`${path} now knows ${formatFullList(nodes.map(({ node }) => node))}.`)
-  }
+  const trustResults = flags.plan
+    ? []
+    : await withClusterFromFile(file, ctx => trustNewMasterHostKeys(ctx, flags.fingerprint ?? []))
+  for (const [path, nodes] of Map.groupBy(trustResults, ({ saved }) => saved?.file))
+    if (path) command.printNote(`${path} now knows ${formatFullList(nodes.map(({ node }) => node))}.`)
   return withClusterFromFile(file, async baseCtx => {
     allowAcceptedMachines(baseCtx, acceptedRisks)
     const { ctx, store, manifest, accepted } = await findBackup(baseCtx, backupName, flags, acceptedRisks)
@@ -106,6 +106,11 @@ async function planAndRunRecovery(
     }
     // The file is written before the run starts, because `run resume` finds the masters by it.
     return showOrRunRestorePlan(command, baseCtx, plan, flags, { backup, only: 'recover', store }, editedConfig?.save)
+  }).catch((error: unknown) => {
+    const hasSavedKeys = trustResults.some(({ saved }) => saved)
+    throw hasSavedKeys && error instanceof DcosctlError && error.state === nothingChanged
+      ? error.withState('The new host keys are saved. Nothing else was changed.')
+      : error
   })
 }
 

@@ -32,7 +32,7 @@ const signerLine = (owner: string, publicKey: Buffer): string => `${owner} ${for
  * it
  */
 export async function ensureSigningKey(
-  { signing }: ClusterContext,
+  { signing, file }: ClusterContext,
   notify: (text: string) => void,
   { isQuiet = false }: { readonly isQuiet?: boolean } = {},
 ): Promise<void> {
@@ -41,9 +41,13 @@ export async function ensureSigningKey(
   if (ownKey.kind === 'unusable') return notify(`Warning: ${formatUnsignedWarning(ownKey)}`)
   if (!isFirst || isQuiet) return
   const { publicKey, comment } = ownKey.key
+  const entry = `'${signerLine(comment, publicKey)}'`
+  const advice =
+    file.signers.length > 0
+      ? `add this entry to \`signers\` in the cluster file:\n  ${entry}`
+      : `add this line to the cluster file:\n  signers: [${entry}]`
   notify(`This account now has a key that signs its backups. Keep its fingerprint
 elsewhere. If this host is lost, it proves which backups are yours:
   ${sshKeyFingerprint(publicKey)}
-Other accounts and hosts trust them once the cluster file has this line:
-  signers: ['${signerLine(comment, publicKey)}']`)
+For others to trust them, ${advice}`)
 }

@@ -59,6 +59,8 @@ function limitOf(verdict: RestoreVerdict): readonly string[] {
 export function describeRestorability({ restores, problem }: BackupAssessment): readonly string[] {
   const limits = describeWhatCannotBeRestored(restores)
   if (problem?.kind === 'damaged' || restores.every(({ can }) => can === 'no' || can === 'absent')) return limits
+  if (problem?.kind === 'untrusted')
+    return [...limits, 'A restore refuses it until it has a signature that you trust, or you accept the risk.']
   return limits.length === 0
     ? ['Everything in it can be restored now.']
     : [...limits, 'Everything else in it can be restored.']

@@ -55,5 +55,11 @@ test('a backup of a DC/OS without them restores all', async () => {
   const assessed = assess(await backupOf(...older), '2.2.1')
 
   expect(formatRestoresColumn(assessed)).toBe('all')
-  expect(describeRestorability(assessed)).toEqual(['Everything in it can be restored now.'])
+  expect(describeRestorability({ ...assessed, problem: undefined })).toEqual(['Everything in it can be restored now.'])
+})
+
+test('a backup that is not trusted is not called restorable', async () => {
+  expect(describeRestorability(assess(await backupOf(...older), '2.2.1'))).toEqual([
+    expect.stringMatching(/^A restore refuses it/),
+  ])
 })
