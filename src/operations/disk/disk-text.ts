@@ -32,7 +32,7 @@ export function formatDiskReport({ disks, deletable, hasHistory }: DiskReport, c
   })
   const hidden = disks.length - rows.length
   const bytes = deletable.reduce((sum, item) => sum + item.bytes, 0)
-  const nodes = new Set(deletable.map(({ node }) => node)).size
+  const nodes = [...new Set(deletable.map(({ node }) => node))]
   const notes = [
     ...(hidden > 0 ? [`Not shown: ${formatCount(hidden, 'disk')} with more free space. --json lists all.`] : []),
     ...(hasHistory
@@ -42,7 +42,7 @@ export function formatDiskReport({ disks, deletable, hasHistory }: DiskReport, c
           suggest`Record the free space now, and again from time to time:  dcosctl check --record`,
         ]),
     deletable.length > 0
-      ? suggest`Up to ${formatBytes(bytes)} on ${formatCount(nodes, 'node')} can be deleted:  dcosctl disk --prune --plan`
+      ? suggest`Up to ${formatBytes(bytes)} on ${formatCount(nodes.length, 'node')} can be deleted:  dcosctl disk ${nodes.length === 1 ? nodes : []} --prune --plan`
       : 'Nothing can be deleted. The limits are under `disk` in the cluster file.',
   ]
   const head = ['node', 'disk', 'used', 'free', 'full in', 'filled by']

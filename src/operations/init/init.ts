@@ -238,7 +238,7 @@ async function takeOver(
   const lines = [
     `They take over the id and the backups of ${file.cluster.name} (${file.masters.map(({ name }) => name).join(', ')}).`,
     ...notes,
-    suggest`Next, see what a restore would do:  dcosctl restore ${backup} --only zookeeper --plan --config ${path}`,
+    suggest`Next, see what a restore would do:  dcosctl restore ${backup} --only zookeeper --plan ${toFlags({ 'age-identity': recovery.identity })} --config ${path}`,
   ]
   return { text: [text, ...lines].join('\n'), json: { ...json, clusterId: file.cluster.id } }
 }
