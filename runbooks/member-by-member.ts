@@ -82,11 +82,7 @@ export const trialStartGate = (members: readonly MemberTrial[], version?: string
   )
 
 export const trialStage = (members: readonly MemberTrial[], version?: string): Stage<Action, Check> =>
-  stage(
-    'start',
-    'Try the next start, without stopping any',
-    members.length > 0 ? [trialStartGate(members, version)] : [],
-  )
+  stage('start', 'Start a trial copy of each member', members.length > 0 ? [trialStartGate(members, version)] : [])
 
 /** What the operator's command needs in a step. */
 export interface InstallCommand {

@@ -72,7 +72,7 @@ export function buildEnsembleUpgradePlan(
     stages: nonEmptyStages(
       stage('preflight', 'Check that the ensemble is healthy and can be upgraded', preflightGates(options)),
       stage('backup', 'Take a backup', [...backup, ...copyBackupSteps(options.copies)]),
-      stage('stage', 'Prepare the members, without stopping any', [
+      stage('stage', 'Prepare the members while they keep running', [
         atOnce('archives', 'Unpacking', stagingSteps, 0, timeouts.cluster),
         ...options.withoutUnit.map(installZookeeperUnitStep),
       ]),

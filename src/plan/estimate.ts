@@ -48,10 +48,10 @@ export function describePlanEstimate(
   })
   const stopHint = parts.length > 1 ? ', best when the masters are done' : ''
   const basis = parts.some(({ estimate }) => estimate.run === undefined)
-    ? 'a guess from the time limits'
-    : 'as in earlier runs'
+    ? 'This is a guess until a run is timed'
+    : 'This is based on earlier runs'
   return {
-    total: `The nodes take ${formatApproximateDuration(parts.reduce((sum, { seconds }) => sum + seconds, 0))}, ${basis}.`,
+    total: `${formatApproximateDuration(parts.reduce((sum, { seconds }) => sum + seconds, 0)).replace('about', 'About')} for all nodes. ${basis}.`,
     lines: [
       ...lines,
       `You can stop with Ctrl-C after any node${stopHint}, and continue later with \`dcosctl run resume\`. The run corrects its estimate with each node.`,

@@ -98,7 +98,7 @@ const runbooks = {
   recover: {
     failure: 'pauses',
     noun: 'recovery',
-    fixedNotes: [lossNote('Any change that is newer than the data that comes back.')],
+    fixedNotes: [lossNote('Everything that has changed since the recovered data was saved.')],
     endsOutage: true,
     replacesMasters: true,
     holdsServices: true,

@@ -24,7 +24,7 @@ export function describeStop(
   if (why === 'gate' && gate?.is === 'unwell' && gate.verdict)
     return [
       `${heading}, because a check did not pass.`,
-      toSentence(`Check: ${findGate(plan, part)?.title}`),
+      toSentence(`Expected: ${findGate(plan, part)?.title}`),
       toSentence(`Found: ${describeFinding(gate.verdict)}`),
     ]
   if (why === 'budget' || (why === 'step' && steps.get(part)?.is === 'failed'))

@@ -87,8 +87,10 @@ function zookeeperLines({ before, after, groups, separate, stat }: DiffReport): 
   const oldState = before.zookeeper
   const newState = after.zookeeper
   if (!oldState || !newState) return ['', 'ZooKeeper was not compared: one side has none of its files.']
-  const head = `ZooKeeper: ${formatHex(oldState.zxid)} to ${formatHex(newState.zxid)}, ${oldState.znodes} znodes and ${newState.znodes}`
-  const separateLines = separate.map(group => `Not counted above: ${group.subtree}: ${formatSubtreeCounts(group)}.`)
+  const head = `ZooKeeper: ${formatHex(oldState.zxid)} to ${formatHex(newState.zxid)}, from ${oldState.znodes} to ${newState.znodes} znodes`
+  const separateLines = separate.map(
+    group => `Also ${formatSubtreeCounts(group)} in ${group.subtree}, where changes are normal.`,
+  )
   if (groups.length === 0) return ['', `${head}: no difference.`, ...separateLines]
   const title = ['created', 'deleted', 'data', 'ACL', ...(stat ? ['stat'] : []), 'subtree']
   const rows = groups.map(group => [

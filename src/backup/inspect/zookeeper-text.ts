@@ -1,7 +1,7 @@
 // The texts of `inspect zookeeper`: its summary, the changes of `--log`, and why it exits with 3.
 
 import { DcosctlError } from '../../base/errors.ts'
-import { formatBytes } from '../../base/text/format.ts'
+import { formatBytes, formatCount } from '../../base/text/format.ts'
 import { toPrintableLine } from '../../base/text/one-line.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { describeNonDcosZnodes } from '../../cluster/dcos/znodes.ts'
@@ -40,7 +40,7 @@ export function formatInspectionHeader(path: string, inspection: ZookeeperInspec
       : `${transactions} transactions from ${formatHex(firstTransaction)} on`
   return [
     `${path}: ${claims[claim]}`,
-    `${znodes} znodes (${ephemerals} ephemeral), ${formatBytes(dataBytes)} of data, ${state.tree.sessions.size} sessions`,
+    `${znodes} znodes (${ephemerals} ephemeral), ${formatBytes(dataBytes)} of data, ${formatCount(state.tree.sessions.size, 'session')}`,
     `from ${base ?? 'the first transaction on, without a snapshot'} and ${replayText}`,
     ...noteLines(notes),
   ]

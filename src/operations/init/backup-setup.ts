@@ -184,8 +184,8 @@ export async function reportBackupSetup({
   ]
   if (newKey)
     lines.push(
-      'Move this new key off this host. Backups are taken without it, but it opens',
-      "them, and dcosctl can't make it again:",
+      'Move this new key off this host. You need it to restore a backup, but not to',
+      "take one. If you lose it, you can't open your backups:",
       `  ${newKey.path}`,
     )
   if (ownKey.kind === 'unusable') lines.push(`Warning: backups will not be signed: ${ownKey.path}: ${ownKey.reason}`)

@@ -175,10 +175,11 @@ function describeArchiveUpgrade(server: InspectedServer, to: string): readonly N
   const ownJars = server.installation?.ownJars ?? []
   return omitFalse<Note>(
     changeNote(
-      `In ${home}, bin, lib and docs are replaced; edits to ZooKeeper's own scripts are not carried over. All else is kept.`,
+      `The folders bin, lib and docs in ${home} are replaced, so edits to ZooKeeper's own scripts are not carried over. All else is kept.`,
     ),
     ownJars.length > 0 && `Your jars are kept: ${ownJars.join(', ')}.`,
-    isLink && `All else in ${from.folder}, such as conf, moves to the new folder, and links to it stay behind.`,
+    isLink &&
+      `All else in ${from.folder}, such as conf, moves to the new folder. The old paths keep working as symbolic links.`,
     wayBackNote(`\`dcosctl run rollback\` returns to ${from.version} ${describeRollbackLimit(from.version, to)}.`),
   )
 }

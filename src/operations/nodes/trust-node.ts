@@ -36,18 +36,18 @@ export async function trustNodeHostKey(
     },
   )
   if (!offered) return { node, saved: null }
-  const instructions = suggest`on the console of ${node}, or by whoever installed it:  ${showHostKeysCommand}`
+  const instructions = suggest`this on the console of ${node}, or ask whoever installed it:  ${showHostKeysCommand}`
   if (fingerprints === undefined && !process.stdin.isTTY)
     throw refusedError(
       `The new key of ${node} has to be compared first.`,
-      prefixSuggestion('have it read ', instructions),
+      prefixSuggestion('to see its fingerprints, run ', instructions),
       suggest`then add:  --fingerprint SHA256:…`,
     )
   const known =
     fingerprints ??
     (await promptUser(
       [
-        ...wrapWithoutBreakingCommand(prefixSuggestion('Have its fingerprints read ', instructions)),
+        ...wrapWithoutBreakingCommand(prefixSuggestion('Run ', instructions)),
         `Paste its ${formatKeyType(offered.key)} fingerprint: `,
       ].join('\n'),
     ))

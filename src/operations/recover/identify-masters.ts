@@ -52,7 +52,7 @@ const hasNewHostKey = ({ node, error }: FailedLogin): boolean => getUntrustedHos
 const newHostKeysError = (nodes: readonly NodeName[], ...suggestions: readonly Suggestion[]): DcosctlError =>
   refusedError(
     `${formatFullList(nodes)} ${nodes.length === 1 ? 'has a new host key' : 'have new host keys'}.`,
-    suggest`have the fingerprints read on the console, or by whoever installed the machines:  ${showHostKeysCommand}`,
+    suggest`to see the fingerprints, run this on the console of each machine:  ${showHostKeysCommand}`,
     ...suggestions,
   )
 

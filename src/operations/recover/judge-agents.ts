@@ -121,7 +121,7 @@ export function judgeTasks(
   return {
     keptInstances: new Set(keptTasks.filter(isOfMarathon).map(({ id }) => getInstanceUuid(id))).size,
     lines: [
-      `Tasks that keep running: ${keptTasks.length}. Marathon starts those again that have ended meanwhile.`,
+      `Tasks that keep running: ${keptTasks.length}. Marathon replaces any of its tasks that ended during the outage.`,
       ...[...losses, ...lossNotes].map(lossNote),
     ],
     risks: [

@@ -35,7 +35,7 @@ export function describeSavedIamDatabase({ plan, steps, run }: RunState): readon
     step({ id, action }) {
       if (action.do !== 'save-iam' || !('node' in action) || steps.get(id)?.is !== 'finished') return
       lines.push(
-        `The previous IAM database is in ${getSavedIamDumpPath(run)} on ${action.node}. It holds password hashes and the signing key, so delete it when you no longer need it.`,
+        `The previous IAM database is in ${getSavedIamDumpPath(run)} on ${action.node}. It holds password hashes and the key that signs login tokens, so delete it when you are done.`,
       )
     },
   })

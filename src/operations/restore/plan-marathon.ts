@@ -26,13 +26,14 @@ export const planMarathonRestore: RestorePlanner = async (ctx, backup, options) 
   const groups = planGroupChanges({ ...backedUp, apps: wanted }, liveState, options.how, group)
   const settings = withEnforceRoleOfGroups(liveState.settings, groups.before)
   const comparisons = compareApps(wanted, appsInGroup(liveState, group), settings)
+  const kind = wanted.find(({ id }) => id === group)?.kind ?? 'group'
   return buildDeployAppsPlan(comparisons, {
     cluster,
     mode: options.how,
     accepted: options.accepted,
     timeouts: getGateTimeouts(ctx.file),
     runbook: 'restore-marathon',
-    title: `Restore ${group === '/' ? 'all Marathon apps' : `the Marathon group ${group}`} on ${cluster.name} from ${backup.backup} (${options.how})`,
+    title: `Restore ${group === '/' ? 'all Marathon apps' : `the Marathon ${kind} ${group}`} on ${cluster.name} from ${backup.backup} (${options.how})`,
     origin: 'the backup',
     sourceOf: () => source,
     groups,

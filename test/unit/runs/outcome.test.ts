@@ -266,7 +266,7 @@ describe('the screen of a paused run', () => {
 
   test('has a line for the check, and one for what it found', () => {
     expect(screenOf(pausedFor('gate', {}, failedCheck))).toMatch(
-      /^Stopped: Run \S+ is paused, because a check did not pass.\nCheck: Exhibitor.*\nFound: m1 is down.\nMasters /,
+      /^Stopped: Run \S+ is paused, because a check did not pass.\nExpected: Exhibitor.*\nFound: m1 is down.\nMasters /,
     )
   })
 

@@ -478,7 +478,7 @@ describe('a saved plan', () => {
 
     expect(omitStepsNewerThanSavedPlan(older, plan)).toEqual({
       ...older,
-      reportNotes: [expect.stringMatching(/^Not done.*Try the next start/)],
+      reportNotes: [expect.stringMatching(/^Not done.*Start a trial copy/)],
     })
   })
 
