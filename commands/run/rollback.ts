@@ -1,13 +1,13 @@
-// `dcosctl run rollback`: returns the members of an ensemble to the version from before an upgrade.
+// `dcosctl run rollback`: returns the members of an ensemble to their earlier version or settings.
 import { stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
 import { planAndRunFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
 import { DiagnosingCommand } from '../../src/health/diagnosing-command.ts'
 
 export default class RunRollback extends DiagnosingCommand {
   static override needs = 'member-hosts' as const
-  static override summary = 'Undo an upgrade of ZooKeeper from an archive.'
+  static override summary = 'Undo an upgrade of ZooKeeper, or a change of its settings.'
   static override description =
-    `Returns the upgraded members to their old programs and settings, one at a time, with the same checks. The data stays as it is, so it is refused once the old version can't read that. An upgrade that has not finished is abandoned first.
+    `Undoes an upgrade from an archive, or a run of \`node configure\` that you name. It returns the members to their old programs and settings, one at a time, with the same checks. The data stays as it is, so it is refused once the old version can't read that. A run that has not finished is abandoned first.
 
 ${runExitCodesHelp}`
   static override examples = [

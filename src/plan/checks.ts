@@ -10,7 +10,7 @@ import {
   upgradeScriptSchema,
 } from './actions.ts'
 import { maintenanceCheckSchemas } from './maintenance.ts'
-import { memberTrialSchema, programSwitchSchema } from './member-actions.ts'
+import { memberTrialSchema, programSwitchSchema, settingChangesSchema } from './member-actions.ts'
 import type { Immutable } from './types.ts'
 import {
   appIdSchema,
@@ -264,6 +264,8 @@ export const checkSchema = z.discriminatedUnion('ask', [
   z.strictObject({ ask: z.literal('same-server'), node: nodeNameSchema, onlyReports: z.boolean() }),
   /** A standalone server has reached this zxid, which it had before. It has no leader to be compared with. */
   z.strictObject({ ask: z.literal('server-kept-data'), node: nodeNameSchema, zxid: zxidSchema }),
+  /** In zoo.cfg, each key has its value from before the change, or from after it. */
+  z.strictObject({ ask: z.literal('member-has-settings'), node: nodeNameSchema, changes: settingChangesSchema }),
   z.strictObject({ ask: z.literal('member-has-snapshot'), node: nodeNameSchema }),
   /** This older version can load the member's snapshot, and replay its logs. */
   z.strictObject({ ask: z.literal('version-reads-data'), node: nodeNameSchema, version: zookeeperVersionSchema }),

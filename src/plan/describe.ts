@@ -46,6 +46,8 @@ function listLines(action: Action): readonly Line[] {
           .map(line => `$ ${line}`),
       ]
     }
+    case 'configure-member':
+      return action.changes.map(({ key, to }) => detail(to === null ? `remove ${key}` : `set ${key}=${to}`))
     case 'add-settings':
       return [
         ...action.lines.map(line => `add ${line}`),

@@ -29,10 +29,22 @@ const node = nodeNameSchema
 const staging = { archive: pinnedArchiveSchema, programs: programSwitchSchema }
 const zooCfgLines = z.array(zooCfgLineSchema)
 
-/** A member's next start: with these additions to its settings, and these programs. A rehearsal brings their `archive`. */
+export const settingKeySchema = z.string().regex(/^\w[\w.-]{0,200}$/)
+/** `null` if zoo.cfg does not have the key. */
+export const settingValueSchema = z
+  .string()
+  .regex(/^[ -~]*$/)
+  .nullable()
+export const settingChangesSchema = z.array(
+  z.strictObject({ key: settingKeySchema, from: settingValueSchema, to: settingValueSchema }),
+)
+export type SettingChange = Immutable<z.infer<typeof settingChangesSchema>>[number]
+
+/** A member's next start: with these edits of its settings, and these programs. A rehearsal brings their `archive`. */
 export const memberTrialSchema = z.strictObject({
   node,
   lines: zooCfgLines.exactOptional(),
+  changes: settingChangesSchema.exactOptional(),
   logback: z.boolean().exactOptional(),
   programs: programSwitchSchema.exactOptional(),
   archive: pinnedArchiveSchema.exactOptional(),
@@ -41,6 +53,8 @@ export type MemberTrial = Immutable<z.infer<typeof memberTrialSchema>>
 
 export const memberActionSchemas = [
   z.strictObject({ do: z.literal('restart-member'), node }),
+  /** Edits zoo.cfg, and restarts the server. */
+  z.strictObject({ do: z.literal('configure-member'), node, changes: settingChangesSchema }),
   /** Copies the archive to the member, verifies it there, and unpacks it beside the programs in use. */
   z.strictObject({ do: z.literal('stage-archive'), node, ...staging }),
   /** Runs a step on the member that stops nothing, and leaves nothing behind. */

@@ -44,6 +44,8 @@ interface RunbookTraits {
   readonly patchesHosts?: true
   readonly isAlwaysNodeByNode?: true
   readonly hasRollback?: true
+  /** `run rollback` undoes it only if it is named. */
+  readonly changesSettings?: true
 }
 
 const backupFailureTexts: FailureTexts = {
@@ -153,6 +155,7 @@ const runbooks = {
   },
 
   'restart-members': { failure: 'pauses', endsOutage: true },
+  'configure-members': { failure: 'pauses', noun: 'change of settings', endsOutage: true, changesSettings: true },
   // These two plans have no `rolling` if Mesos had lost all agents.
   'restart-nodes': { failure: 'pauses', summaryTopic: 'loss', isAlwaysNodeByNode: true },
   'maintain-nodes': { failure: 'pauses', noun: 'maintenance', patchesHosts: true, isAlwaysNodeByNode: true },

@@ -27,6 +27,7 @@ import { addSdkPlanStateToStallErrors } from '../operations/frameworks/plans-com
 import { rebootNodeHandler, runCommandHandler } from '../operations/maintain/steps.ts'
 import {
   addSettingsHandler,
+  configureMemberHandler,
   rehearseMemberHandler,
   removeSettingsHandler,
   restartMemberHandler,
@@ -102,6 +103,7 @@ export const actionHandlers: ActionHandlerMap<Action, ClusterContext> = {
   'upgrade-node': withNodeFactsRecorded(upgradeNodeHandler, ({ node }) => [node]),
   'rehearse-node': rehearseNodeHandler,
   'restart-node': withNodeFactsRecorded(restartNodeServicesHandler, ({ node }) => [node]),
+  'configure-member': withNodeFactsRecorded(configureMemberHandler, ({ node }) => [node]),
   'restart-member': withNodeFactsRecorded(restartMemberHandler, ({ node }) => [node]),
   'run-command': withNodeFactsRecorded(runCommandHandler, ({ node }) => [node]),
   'reboot-node': rebootNodeHandler,

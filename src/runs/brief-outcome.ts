@@ -1,6 +1,6 @@
 // Shortens the end of a run for the screen. JSON, `--verbose` and `run show` have all of it.
 
-import { type Suggestion, shell, suggestsCommand } from '../base/text/suggestion.ts'
+import { getSuggestedArgs, type Suggestion, shell, suggestsCommand } from '../base/text/suggestion.ts'
 import type { RunStopReason } from '../engine/events.ts'
 import { describeFinding } from '../engine/gate.ts'
 import { findGate } from '../engine/plan-parts.ts'
@@ -32,6 +32,9 @@ export function describeStop(
   return [toSentence(`${heading}: ${reason}`)]
 }
 
+export const suggestsRollback = (suggestion: Suggestion): boolean =>
+  getSuggestedArgs(suggestion).slice(0, 3).join(' ') === 'dcosctl run rollback'
+
 /**
  * Chooses the likeliest steps for a paused run: the repairs, the resume, and then other ways on.
  * @param seeAll takes the place of the resume if not all repairs fit before it
@@ -43,6 +46,6 @@ export function chooseNextSteps(suggestions: readonly Suggestion[], seeAll: Sugg
   if (suggestions.length > maxNextSteps && repairs.length >= maxNextSteps)
     return [...repairs.slice(0, maxNextSteps - 1), seeAll]
   const waysOn = suggestions.slice(beforeResume.length)
-  const canRollBack = waysOn.some(way => suggestsCommand(way, shell`dcosctl run rollback`))
+  const canRollBack = waysOn.some(suggestsRollback)
   return [...repairs, ...waysOn.filter(way => !canRollBack || !offersOverride(way))].slice(0, maxNextSteps)
 }

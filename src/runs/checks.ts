@@ -24,6 +24,7 @@ import {
   serverKeptDataCheck,
   versionReadsDataCheck,
 } from '../operations/members/checks.ts'
+import { memberHasSettingsCheck } from '../operations/members/configure/settings-on-disk.ts'
 import { sameServerCheck } from '../operations/members/same-server.ts'
 import { membersCanStartCheck } from '../operations/members/trial/check.ts'
 import { agentsReturnedCheck, marathonKnowsTasksCheck, marathonRecoveredCheck } from '../operations/recover/checks.ts'
@@ -60,6 +61,7 @@ export const gateChecks: GateCheckerMap<Check, ClusterContext> = {
   'members-can-start': membersCanStartCheck,
   'same-server': sameServerCheck,
   'server-kept-data': serverKeptDataCheck,
+  'member-has-settings': memberHasSettingsCheck,
   'member-has-snapshot': memberHasSnapshotCheck,
   'version-reads-data': versionReadsDataCheck,
   'survives-reboot': survivesRebootCheck,

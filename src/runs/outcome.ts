@@ -4,6 +4,7 @@ import { DcosctlError, type ErrorCode } from '../base/errors.ts'
 import { formatShortList } from '../base/text/format.ts'
 import {
   abandonsRun,
+  getSuggestedArgs,
   type ShellCommand,
   type Suggestion,
   shell,
@@ -13,7 +14,7 @@ import {
 import type { RunOutcome, RunStopReason } from '../engine/events.ts'
 import { findGate } from '../engine/plan-parts.ts'
 import type { RunState } from '../engine/state.ts'
-import { canRollBack } from '../operations/members/plan-rollback.ts'
+import { suggestRollback } from '../operations/members/plan-rollback.ts'
 import { describeSwapOutcome } from '../operations/restore/swap/outcome.ts'
 import type { Check } from '../plan/checks.ts'
 import { listRollingParts } from '../plan/estimate.ts'
@@ -24,7 +25,7 @@ import { collapseNameRanges } from '../plan/ranges.ts'
 import { getFailureTexts, getRunbookTraits } from '../plan/runbooks.ts'
 import { listTopLevelSteps, type PartId, type Plan } from '../plan/types.ts'
 import type { PauseDiagnosis, RunResultWithDetails } from './aftermath.ts'
-import { chooseNextSteps, describeStop, maxNextSteps } from './brief-outcome.ts'
+import { chooseNextSteps, describeStop, maxNextSteps, suggestsRollback } from './brief-outcome.ts'
 import { buildMissingAgentHints, nodesJoinedDuringRunError } from './missing-agents.ts'
 import { pointsToCheck, pointsToOverview } from './overview-hints.ts'
 import { listUnfinishedWork } from './unfinished-work.ts'
@@ -91,6 +92,10 @@ function pausedError(
   const seeAll = suggest`see the other steps, and how to go on:  dcosctl ${diagnosis ? 'status' : ['run', 'show']}`
   const nextSteps = chooseNextSteps(next, seeAll)
   const hasOtherWays = nextSteps.length < next.length && !nextSteps.includes(seeAll)
+  const hiddenRollback = next.find(step => suggestsRollback(step) && !nextSteps.includes(step))
+  const seeMore = hiddenRollback
+    ? suggest`The way back:  ${getSuggestedArgs(hiddenRollback)}`
+    : hasOtherWays && suggest`Details, and other ways such as giving up:  dcosctl run show`
   return new DcosctlError(codes[stop.why], {
     what: [...causes, `Run ${run} is paused: ${stop.reason}.`.replace(/\.\.$/, '.')],
     state: [
@@ -103,9 +108,7 @@ function pausedError(
     brief: {
       what: [...causes, ...describeStop(`Run ${run} is paused`, stop, state)],
       next: nextSteps,
-      ...(hasOtherWays && {
-        seeMore: suggest`Details, and other ways such as ${canRollBack(state) ? 'a rollback' : 'giving up'}:  dcosctl run show`,
-      }),
+      ...(seeMore && { seeMore }),
     },
   })
 }
@@ -177,8 +180,8 @@ export function suggestForPausedRun(
   const isReplaced =
     hasCause && !abandonsRun(stop.remedy) && (serviceChecks.includes(check) || pointsToOverview(stop.remedy))
   const remedies = stop.remedy === undefined || stop.why === 'in-doubt' || isReplaced ? [] : [stop.remedy]
-  const rollBack = canRollBack(state) ? [suggest`or return to the old version:  dcosctl run rollback`] : []
-  return [...remedies, ...agentHints.next, ...hintsByReason[stop.why], ...rollBack, abandon]
+  const rollback = suggestRollback(state)
+  return [...remedies, ...agentHints.next, ...hintsByReason[stop.why], ...(rollback ? [rollback] : []), abandon]
 }
 
 /** The checks that keep a second master from going down while one is out of ZooKeeper's or Mesos' quorum. */

@@ -122,6 +122,9 @@ export const afterAbandoningRun = (suggestion: Suggestion): Suggestion =>
     ? abandonPrefix + suggestion
     : new CommandSuggestion(abandonPrefix + suggestion.text, suggestion.command, true)
 
+export const suggestAbandoningRun = (text: string): Suggestion =>
+  new CommandSuggestion(text, shell`dcosctl run abandon --reason '…'`, true)
+
 export const abandonsRun = (suggestion: Suggestion | undefined): boolean =>
   typeof suggestion === 'object' && suggestion.abandonsRun
 

@@ -4,7 +4,7 @@ import { buildEnsembleRollbackPlan, type MemberRollback } from '../../../runbook
 import { ignoreMissing, refusedError } from '../../base/errors.ts'
 import { readScript } from '../../base/shell/script.ts'
 import { formatFullList } from '../../base/text/format.ts'
-import { suggest } from '../../base/text/suggestion.ts'
+import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { formatOutputTail } from '../../clients/ssh/errors.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { assertSudoIsOn } from '../../cluster/context/ensemble-kind.ts'
@@ -14,8 +14,10 @@ import { omitFalse } from '../../plan/builders.ts'
 import { type DcosPlan, parsePlan } from '../../plan/dcos-plan.ts'
 import type { ProgramSwitch } from '../../plan/member-actions.ts'
 import { changeNote, type Note } from '../../plan/notes.ts'
+import { getRunbookTraits } from '../../plan/runbooks.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { createRiskAcceptanceChecker } from '../upgrade/risks.ts'
+import { planSettingsRollback } from './configure/plan.ts'
 import { findDataThatVersionCannotRead } from './old-version-reads.ts'
 import { isServing, type MemberWithRole, sortMembersByRole } from './order.ts'
 import { addMemberTimeEstimate, getRepairOptions } from './plan-restart.ts'
@@ -43,15 +45,19 @@ function listChangedMembers(plan: DcosPlan, { steps }: RunState) {
   })
 }
 
-/** True for an upgrade from an archive that has changed a member. */
-export const canRollBack = ({ plan, steps }: RunState): boolean =>
-  plan.madeFrom?.command === 'upgrade-ensemble' &&
-  plan.madeFrom.archive !== null &&
-  [...steps].some(([id, { is }]) => id.startsWith('members/') && is !== 'not-started')
+/** Returns the way back from an upgrade from an archive, or a change of settings, that has touched a member. */
+export function suggestRollback({ run, plan, steps }: RunState): Suggestion | undefined {
+  if (![...steps].some(([id, { is }]) => id.startsWith('members/') && is !== 'not-started')) return undefined
+  if (getRunbookTraits(plan).changesSettings)
+    return suggest`or return to the old settings:  dcosctl run rollback ${run}`
+  const keepsOldPrograms = plan.madeFrom?.command === 'upgrade-ensemble' && plan.madeFrom.archive !== null
+  return keepsOldPrograms ? suggest`or return to the old version:  dcosctl run rollback` : undefined
+}
 
 /** @throws DcosctlError REFUSED */
 export async function planEnsembleRollback(ctx: ClusterContext, state: RunState, userName: string): Promise<DcosPlan> {
   assertSudoIsOn(ctx, 'A rollback')
+  if (getRunbookTraits(state.plan).changesSettings) return planSettingsRollback(ctx, state, userName)
   const { run } = state
   const plan = parsePlan(state.plan)
   if (plan.madeFrom?.command !== 'upgrade-ensemble' || plan.cluster.id !== ctx.file.cluster.id)

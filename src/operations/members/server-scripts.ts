@@ -1,12 +1,15 @@
 // Gives the scripts that restart a member's server, and edit its zoo.cfg, their variables.
+
 import { readScript, type ScriptVariables, withVariables } from '../../base/shell/script.ts'
 import { wrapScriptAsUser } from '../../clients/ssh/other-user.ts'
 import type { ActionOf } from '../../plan/actions.ts'
 import { formatTimeLimit } from '../../plan/format-time-limit.ts'
+import type { SettingChange } from '../../plan/member-actions.ts'
 
 const restartScript = readScript(import.meta, 'scripts/restart.sh')
 const printOutFileScript = readScript(import.meta, 'scripts/print-out-file.sh')
 const installCommandScript = readScript(import.meta, 'scripts/run-install-command.sh')
+const configureScript = readScript(import.meta, 'scripts/configure.sh')
 const editSettingsScript = readScript(import.meta, 'scripts/edit-settings.sh')
 const editAsOwnerScript = readScript(import.meta, 'scripts/as-owner/edit-settings.sh')
 
@@ -76,7 +79,7 @@ function buildLogbackSettings({ file }: LogbackOptions): string {
 /** Edits zoo.cfg as the user who can write to its folder. `check` only fails if that is not possible. */
 export const buildEditSettingsScript = (
   config: string,
-  mode: 'add' | 'remove' | 'check',
+  mode: 'add' | 'remove' | 'set' | 'check',
   lines: readonly string[],
   logback: LogbackOptions | false = false,
 ): string =>
@@ -88,3 +91,11 @@ export const buildEditSettingsScript = (
       logback: logback ? buildLogbackSettings(logback) : '',
     }),
   })
+
+export function buildChangeSettingsScript(config: string, changes: readonly SettingChange[]): string {
+  const lines = changes.map(({ key, to }) => (to === null ? key : `${key}=${to.replaceAll('\\', '\\\\')}`))
+  return buildEditSettingsScript(config, 'set', lines)
+}
+
+export const buildConfigureScript = (server: ServerToRestart, editScript: string): string =>
+  withVariables(configureScript, { ...getServerVariables(server), editScript })

@@ -30,6 +30,8 @@ import { listKeptPaths } from './checks.ts'
 import { buildSwitchAndRestartScript, buildUnpackScript } from './program-scripts.ts'
 import { noteServerTraits } from './same-server.ts'
 import {
+  buildChangeSettingsScript,
+  buildConfigureScript,
   buildEditSettingsScript,
   buildInstallCommandScript,
   buildRestartScript,
@@ -72,6 +74,16 @@ export const restartMemberHandler: ActionHandler<'restart-member'> = {
     const server = getServer(ctx, node)
     await runRestartScript(ctx, { node, script: buildRestartScript(server), label: 'restart' }, stepContext)
     return `${server.unit} was restarted`
+  },
+}
+
+export const configureMemberHandler: ActionHandler<'configure-member'> = {
+  probe: probeNodeScript,
+  async perform({ node, changes }, ctx, stepContext) {
+    const { config } = getEnsembleMember(ctx, node)
+    const script = buildConfigureScript(getServer(ctx, node), buildChangeSettingsScript(config, changes))
+    await runRestartScript(ctx, { node, script, label: 'change' }, stepContext)
+    return `${config} was edited, and the server restarted`
   },
 }
 

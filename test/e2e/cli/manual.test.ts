@@ -323,6 +323,8 @@ describe('an ensemble', suiteOptions, () => {
     await showAll('tasks/upgrade-zookeeper', 'status', 'rollback')
   })
 
+  test('new settings', () => showAll('tasks/configure', '--plan', '--confirm'))
+
   test('new servers', async () => {
     await ensemble.stop()
     await startEnsemble(lab, ['zk4', 'zk5', 'zk6'], layout)

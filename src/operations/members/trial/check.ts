@@ -1,7 +1,9 @@
 // The gate that runs trial starts, and what a plan says about them beforehand.
+
 import { Readable } from 'node:stream'
 import { errorMessage } from '../../../base/errors.ts'
 import { formatFullList } from '../../../base/text/format.ts'
+import { suggestAbandoningRun } from '../../../base/text/suggestion.ts'
 import type { Host } from '../../../clients/ssh/host.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
@@ -14,7 +16,7 @@ import type { CheckVerdict, NodeName } from '../../../plan/types.ts'
 import { loadArchive } from '../archive.ts'
 import { listKeptPaths } from '../checks.ts'
 import { buildSwitchScript, buildUnpackScript } from '../program-scripts.ts'
-import { buildEditSettingsScript } from '../server-scripts.ts'
+import { buildChangeSettingsScript, buildEditSettingsScript } from '../server-scripts.ts'
 import { findLogbackOptions } from '../server-traits.ts'
 import { inspectHostForTrial } from './inspect-host.ts'
 import { folderInTrial } from './sandbox.ts'
@@ -26,15 +28,17 @@ const maxBytes = 2 * 1024 * 1024 * 1024
 /** Trials that take longer, as on a host without an idle processor, are left out. The gate allows more. */
 const maxTrialMinutes = 20
 
-export const membersCanStartCheck: GateCheck<'members-can-start'> = async ({ members }, ctx, signal) =>
-  judgeTrials(
-    await Promise.all(
-      members.map(async member => ({
-        node: member.node,
-        ...(await tryMember(ctx, member, maxBytes / members.length, signal)),
-      })),
-    ),
+export const membersCanStartCheck: GateCheck<'members-can-start'> = async ({ members }, ctx, signal) => {
+  const results = await Promise.all(
+    members.map(async member => ({
+      node: member.node,
+      ...(await tryMember(ctx, member, maxBytes / members.length, signal)),
+    })),
   )
+  const verdict = judgeTrials(results)
+  if (verdict.well || !members.some(({ changes }) => changes)) return verdict
+  return { ...verdict, remedy: suggestAbandoningRun('to try other values, end this run:') }
+}
 
 async function tryMember(
   ctx: ClusterContext,
@@ -65,15 +69,16 @@ async function tryMember(
 /** Returns the scripts of the run's own steps. In a rehearsal, nobody has brought the archive yet. */
 async function prepareChanges(
   ctx: ClusterContext,
-  { node, lines = [], logback = false, programs, archive }: MemberTrial,
+  { node, changes, lines = [], logback = false, programs, archive }: MemberTrial,
   host: Host,
   folder: string,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   const { config } = getEnsembleMember(ctx, node)
   const logOptions = logback && (await findLogbackOptions(ctx, node))
-  const changes = lines.length > 0 || logOptions ? [buildEditSettingsScript(config, 'add', lines, logOptions)] : []
-  if (!programs) return changes
+  const scripts = lines.length > 0 || logOptions ? [buildEditSettingsScript(config, 'add', lines, logOptions)] : []
+  if (changes) scripts.push(buildChangeSettingsScript(config, changes))
+  if (!programs) return scripts
   if (archive) {
     const bytes = await loadArchive(ctx, archive, programs.to.version)
     await uploadInChunks(
@@ -82,9 +87,9 @@ async function prepareChanges(
       signal,
     )
     const unpackOptions = { archive: `${folderInTrial}/archive`, sha512: archive.sha512 }
-    changes.push(buildUnpackScript(programs, listKeptPaths(ctx, node), unpackOptions))
+    scripts.push(buildUnpackScript(programs, listKeptPaths(ctx, node), unpackOptions))
   }
-  return [...changes, buildSwitchScript(programs)]
+  return [...scripts, buildSwitchScript(programs)]
 }
 
 /** Members with the same text share it. */

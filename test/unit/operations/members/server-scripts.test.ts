@@ -11,6 +11,7 @@ import { describe, expect, onTestFinished, test } from 'vitest'
 import { readScript, withVariables } from '../../../../src/base/shell/script.ts'
 import { parseZooCfg } from '../../../../src/formats/zookeeper/zoo-cfg.ts'
 import {
+  buildChangeSettingsScript,
   buildEditSettingsScript,
   buildInstallCommandScript,
   buildRestartScript,
@@ -18,6 +19,7 @@ import {
   installSecretsFile,
   type ServerToRestart,
 } from '../../../../src/operations/members/server-scripts.ts'
+import fc from '../../../utils/fast-check.ts'
 import { unless } from '../../../utils/needs.ts'
 import { openFolder, shellWith, whyNoRoot, writeFiles } from './shell.ts'
 
@@ -142,6 +144,43 @@ describe('zoo.cfg', () => {
       sh(buildEditSettingsScript(path, how, lines, logback && {}))
     return { folder, config, edit, read: () => readFileSync(config, 'utf8') }
   }
+
+  function change(text: string, wanted: Record<string, string | null>) {
+    const { config, read } = settings(text)
+    const changes = Object.entries(wanted).map(([key, to]) => ({ key, from: null, to }))
+    return { ...shellWith()(buildChangeSettingsScript(config, changes)), text: read() }
+  }
+
+  test('a changed key keeps its place, and comments and line ends stay', () => {
+    expect(
+      change('# ü\r\n a : 1\r\n#b=2\r\nb=2\\\r\n  3\r\nab=4\r\na=5\r\n', { a: "$(x) '&\\", b: null, c: '' }).text,
+    ).toBe("# ü\r\na=$(x) '&\\\\\r\n#b=2\r\nab=4\r\nc=\r\n")
+  })
+
+  test('a file whose lines end in carriage returns alone is left as it is', () => {
+    expect(change('a=1\rb=2\r', { a: '2' })).toMatchObject({
+      text: 'a=1\rb=2\r',
+      said: expect.stringContaining('carriage return'),
+    })
+  })
+
+  test('in any file, the server reads the changed keys as wanted, and all others as before', () => {
+    const line = fc.tuple(
+      fc.constantFrom('a=', ' a ', 'a:', 'ab=', 'b = ', 'a\\ b=', 'c=', '#a=', ' !'),
+      fc.constantFrom('', '1', 'a=2'),
+      fc.constantFrom('', '', '\\', '\\\\', '\\\\\\'),
+      fc.constantFrom('\n', '\r\n', '\n\n', ''),
+    )
+    fc.assert(
+      fc.property(fc.array(line, { maxLength: 6 }), lines => {
+        const text = lines.flat().join('')
+        const expected = new Map(parseZooCfg(text)).set('a', 'new')
+        expected.delete('b')
+        expect(parseZooCfg(change(text, { a: 'new', b: null }).text)).toEqual(expected)
+      }),
+      { numRuns: 60 },
+    )
+  })
 
   test.each(['a=1\n', 'a=1', 'a=1\r\n# ü\r\n', 'a=1\\\n', 'a=1\\'])(
     '%j gets each line once, and keeps its own',

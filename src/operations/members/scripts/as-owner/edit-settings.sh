@@ -1,8 +1,9 @@
-# Edits the file $1. $how is add or remove for the $lines, or check, which only fails if it can't be edited. $logback is
-# the text for a missing logback.xml in the folder $2, or empty.
+# Edits the file $1. $how is add, remove or set for the $lines, or check, which only fails if it can't be edited.
+# $logback is the text for a missing logback.xml in the folder $2, or empty.
 : "${how?}" "${lines?}" "${logback?}"
 set -eu
 . ../../../../base/shell/common.sh
+. ./set-keys.sh
 file=$1 folder=$2
 [ -w "${file%/*}" ] && [ -r "$file" ] || refuse "$(id -un) can't edit $file"
 [ "$how" != check ] || exit 0
@@ -18,6 +19,8 @@ if [ "$how" = add ]; then
     ! tail -n 1 "$file.dcosctl" | grep -q '\\.\?$' || echo >>"$file.dcosctl"
     echo "$line" >>"$file.dcosctl"
   done
+elif [ "$how" = set ]; then
+  setKeys <"$file" >"$file.dcosctl" || refuse "$file can't be edited"
 else
   must grep -avxF -- "$lines" "$file" >"$file.dcosctl"
 fi

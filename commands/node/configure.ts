@@ -1,0 +1,58 @@
+// `dcosctl node configure`: changes keys of zoo.cfg without taking the ensemble down.
+import { Flags } from '@oclif/core'
+import { stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
+import { planAndRunFlags, runExitCodesHelp, windowFlag } from '../../src/cli/run-flags.ts'
+import { DiagnosingCommand } from '../../src/health/diagnosing-command.ts'
+
+const repeatable = { multiple: true, multipleNonGreedy: true } as const
+
+export default class NodeConfigure extends DiagnosingCommand {
+  static override needs = 'member-hosts' as const
+  static override summary = 'Change settings of ZooKeeper, without an outage.'
+  static override description =
+    `Tries the new settings on a copy of each server, and takes a backup. Then it edits zoo.cfg and restarts the members one at a time, the leader last. \`dcosctl run rollback RUN\` undoes the change.
+
+${runExitCodesHelp}`
+  static override examples = [
+    '<%= config.bin %> node configure --members --set autopurge.purgeInterval=1 --plan',
+    "<%= config.bin %> node configure zk2 --unset maxClientCnxns --reason 'like the others'",
+  ]
+  static override strict = false
+  static override args = {
+    node: stringArgumentWithoutStdin({ description: 'name or address of a member; any number of them' }),
+  }
+  static override flags = {
+    ...planAndRunFlags,
+    ...windowFlag,
+    members: Flags.boolean({ description: 'all members' }),
+    set: Flags.string({
+      description: 'give a key this value (can be repeated)',
+      helpValue: 'KEY=VALUE',
+      ...repeatable,
+    }),
+    unset: Flags.string({ description: 'remove a key (can be repeated)', helpValue: 'KEY', ...repeatable }),
+    reason: Flags.string({ description: 'why; recorded in the plan and the journal (required, except with --plan)' }),
+    accept: Flags.string({
+      description: 'accept that there is no quorum while a server restarts',
+      options: ['outage'],
+      ...repeatable,
+    }),
+  }
+
+  async run() {
+    const { argv, flags } = await this.parse(NodeConfigure)
+    const { whoami } = await import('../../src/cli/whoami.ts')
+    const { planConfigure } = await import('../../src/operations/members/configure/plan.ts')
+    const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
+    const { applyRolloutSettings } = await import('../../src/runs/rollout/settings.ts')
+    const { ensureSigningKey } = await import('../../src/backup/create/signature-notes.ts')
+    return planAndRun(
+      this,
+      { ...flags, names: argv.map(String), masters: flags.members },
+      async (ctx, options) => applyRolloutSettings(ctx, await planConfigure(ctx, options, whoami().user)),
+      async (ctx, { stages }) => {
+        if (stages.some(({ id }) => id === 'backup')) await ensureSigningKey(ctx, this.printNote)
+      },
+    )
+  }
+}

@@ -1,0 +1,101 @@
+// Changes keys of zoo.cfg, and restarts one member at a time.
+
+import { formatFullList } from '../src/base/text/format.ts'
+import type { Action } from '../src/plan/actions.ts'
+import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
+import type { Check } from '../src/plan/checks.ts'
+import type { DcosPlan } from '../src/plan/dcos-plan.ts'
+import type { SettingChange } from '../src/plan/member-actions.ts'
+import { changeNote, type Note, toNoteFields, wayBackNote } from '../src/plan/notes.ts'
+import type { Gate, NodeName, PlanPart } from '../src/plan/types.ts'
+import {
+  buildCommonMemberPlanFields,
+  buildMemberRollout,
+  buildMemberRolloutNotes,
+  type MemberRolloutOptions,
+  membersReadyGate,
+  membersServeGate,
+  rolloutOrderTitle,
+  trialStage,
+  trialStartGate,
+} from './member-by-member.ts'
+import { installZookeeperUnitStep } from './restore-zookeeper.ts'
+
+export interface MemberChanges {
+  readonly node: NodeName
+  readonly changes: readonly SettingChange[]
+}
+
+interface ConfigureOptions extends MemberRolloutOptions {
+  readonly allMembers: readonly NodeName[]
+  readonly backup: readonly PlanPart<Action, Check>[]
+  readonly notes: readonly Note[]
+}
+
+export function buildConfigurePlan(members: readonly MemberChanges[], options: ConfigureOptions): DcosPlan {
+  const { cluster, timeouts, repairs } = options
+  const names = members.map(({ node }) => node)
+  const commonFields = { ...buildCommonMemberPlanFields(options), runbook: 'configure-members' } as const
+  if (members.length === 0)
+    return {
+      ...commonFields,
+      title: `Check ${cluster.name}, where no setting changes`,
+      ...toNoteFields(options.notes),
+      stages: nonEmptyStages(stage('after', 'Check the ensemble', [membersServeGate(options.allMembers, timeouts)])),
+    }
+  const settingsGate = (id: string, title: string, member: MemberChanges): Gate<Check> =>
+    gate(id, title, { ask: 'member-has-settings', ...member }, { ...timeouts.cluster, steady: 0 })
+  const hasNewSettingsGate = (id: string, { node, changes }: MemberChanges): Gate<Check> =>
+    settingsGate(id, `${node} has the new settings`, {
+      node,
+      changes: changes.map(change => ({ ...change, from: change.to })),
+    })
+  // A trial must not keep a member down. So with one that is, each of the others is tried at its turn.
+  const downNodes = names.filter(node => repairs?.downNodes.includes(node))
+  const work = members.map(member => ({
+    node: member.node,
+    gates: [
+      ...(downNodes.length > 0 && !downNodes.includes(member.node) ? [trialStartGate([member])] : []),
+      settingsGate('as-planned', `Nobody else has changed these keys on ${member.node}`, member),
+    ],
+    restart: step('configure', `Edit zoo.cfg, and restart ${member.node}`, { do: 'configure-member', ...member }),
+    postParts: [hasNewSettingsGate('has-settings', member)],
+  }))
+  return {
+    ...commonFields,
+    title: `Configure ZooKeeper on ${formatFullList(names)} of ${cluster.name}`,
+    ...toNoteFields([
+      ...describeChanges(members).map(changeNote),
+      ...options.notes,
+      changeNote('If Ansible or Puppet writes zoo.cfg, make the change there too.'),
+      ...buildMemberRolloutNotes(options),
+      wayBackNote('`dcosctl run rollback RUN` puts the old values back.'),
+    ]),
+    stages: nonEmptyStages(
+      stage('preflight', 'Check the hosts', [
+        membersReadyGate(names, 0, timeouts),
+        ...options.withoutUnit.map(installZookeeperUnitStep),
+      ]),
+      trialStage(downNodes.length > 0 ? [] : members),
+      stage('backup', 'Take a backup', options.backup),
+      stage('members', `Configure ${rolloutOrderTitle}`, [buildMemberRollout(work, options)]),
+      stage('after', 'Check the ensemble', [
+        membersServeGate(names, timeouts),
+        ...members.map(member => hasNewSettingsGate(`settings-of-${member.node}`, member)),
+      ]),
+    ),
+  }
+}
+
+/** Members with the same change share a line. */
+function describeChanges(members: readonly MemberChanges[]): readonly string[] {
+  const entries = members.flatMap(({ node, changes }) =>
+    changes.map(({ key, from, to }) => ({
+      node,
+      text: `${to === null ? `No ${key}` : `${key}=${to}`} (${from === null ? 'new' : `was ${from}`})`,
+    })),
+  )
+  return [...Map.groupBy(entries, ({ text }) => text)].map(([text, group]) =>
+    group.length === members.length ? text : `${text} on ${formatFullList(group.map(({ node }) => node))}`,
+  )
+}

@@ -1,0 +1,75 @@
+// Says whether members with different settings can work together, which a trial start on one host can't show. Pure.
+
+import type { ZooSettings } from '../../../formats/zookeeper/zoo-cfg.ts'
+import type { SettingChange } from '../../../plan/member-actions.ts'
+
+interface PeerRule {
+  canFollow(follower: ZooSettings, leader: ZooSettings): boolean
+  readonly subject: string
+  readonly suggestion: string
+}
+
+const isOn = (settings: ZooSettings, key: string): boolean => settings.get(key)?.toLowerCase() === 'true'
+const getTickMs = (settings: ZooSettings): number => Number(settings.get('tickTime') ?? 3000)
+
+const peerRules: readonly PeerRule[] = [
+  {
+    subject: 'TLS',
+    canFollow: (follower, leader) =>
+      isOn(leader, 'portUnification') || isOn(follower, 'sslQuorum') === isOn(leader, 'sslQuorum'),
+    suggestion: 'take three runs on all members: set portUnification=true, change sslQuorum, unset portUnification',
+  },
+  {
+    subject: 'SASL',
+    canFollow: (follower, leader) =>
+      isOn(follower, 'quorum.auth.learnerRequireSasl')
+        ? isOn(leader, 'quorum.auth.enableSasl')
+        : !isOn(leader, 'quorum.auth.serverRequireSasl'),
+    suggestion:
+      'take one run on all members for each of quorum.auth.enableSasl, .learnerRequireSasl and .serverRequireSasl, and the reverse order to turn them off',
+  },
+  {
+    subject: 'the election',
+    canFollow: (follower, leader) => (follower.get('electionAlg') ?? '3') === (leader.get('electionAlg') ?? '3'),
+    suggestion: 'to change electionAlg, stop all members and edit their files',
+  },
+  {
+    subject: 'time limits',
+    // A leader pings twice a tick, and a follower gives up after syncLimit of its own ticks.
+    canFollow: (follower, leader) =>
+      getTickMs(leader) <= getTickMs(follower) * Number(follower.get('syncLimit') ?? Number.POSITIVE_INFINITY),
+    suggestion: 'change tickTime in smaller steps, or raise syncLimit first',
+  },
+]
+
+export interface MemberSettings {
+  readonly settings: ZooSettings
+  readonly changes: readonly SettingChange[]
+}
+
+function applyChanges({ settings, changes }: MemberSettings): ZooSettings {
+  const changedSettings = new Map(settings)
+  for (const { key, to } of changes) {
+    if (to === null) changedSettings.delete(key)
+    else changedSettings.set(key, to)
+  }
+  return changedSettings
+}
+
+/**
+ * Returns the rules that two members would break at some point of a rolling restart, in whichever order it goes. Two
+ * that break a rule now may be repaired, so only their end counts.
+ */
+export function listBrokenPeerRules(members: readonly MemberSettings[]): readonly PeerRule[] {
+  const pairs = members
+    .filter(({ changes }) => changes.length > 0)
+    .flatMap(member => members.filter(peer => peer !== member).map(peer => ({ member, peer })))
+  return peerRules.filter(({ canFollow }) => {
+    const agree = (one: ZooSettings, other: ZooSettings) => canFollow(one, other) && canFollow(other, one)
+    return pairs.some(
+      ({ member, peer }) =>
+        !agree(applyChanges(member), applyChanges(peer)) ||
+        (agree(member.settings, peer.settings) && !agree(applyChanges(member), peer.settings)),
+    )
+  })
+}

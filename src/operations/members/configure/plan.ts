@@ -1,0 +1,150 @@
+// Plans `node configure`, and the rollback of such a run. Changes nothing.
+
+import { buildConfigurePlan, type MemberChanges } from '../../../../runbooks/configure-members.ts'
+import { copyBackupSteps } from '../../../../runbooks/upgrade.ts'
+import { addSigningKeyNoteToPlan } from '../../../backup/create/signature-notes.ts'
+import { refusedError, usageError } from '../../../base/errors.ts'
+import { formatFullList } from '../../../base/text/format.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
+import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
+import { assertSudoIsOn, getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
+import { listCopyStoreNames } from '../../../cluster/context/stores.ts'
+import type { RunState } from '../../../engine/state.ts'
+import { omitFalse } from '../../../plan/builders.ts'
+import { type DcosPlan, parsePlan } from '../../../plan/dcos-plan.ts'
+import { settingValueSchema } from '../../../plan/member-actions.ts'
+import { changeNote, type Note } from '../../../plan/notes.ts'
+import type { NodeName } from '../../../plan/types.ts'
+import { type NodeSelection, resolveNodeSelection } from '../../nodes/choose-nodes.ts'
+import { createRiskAcceptanceChecker, type RiskAcceptanceChecker } from '../../upgrade/risks.ts'
+import { describeRoles, isServing, sortMembersByRole } from '../order.ts'
+import { addMemberTimeEstimate, getRepairOptions } from '../plan-restart.ts'
+import { planEnsembleBackupParts } from '../plan-upgrade.ts'
+import { describeLeftOutTrials } from '../trial/check.ts'
+import { listBrokenPeerRules } from './compatibility.ts'
+import { parseWantedSettings, type WantedSettings, warnOfUnknownKeys } from './request.ts'
+import { fetchSettings, listForeignEdits } from './settings-on-disk.ts'
+
+export interface ConfigureFlags extends NodeSelection {
+  readonly set?: readonly string[] | undefined
+  readonly unset?: readonly string[] | undefined
+  readonly reason: string | undefined
+  readonly plan?: boolean
+  readonly accept?: readonly string[] | undefined
+}
+
+/** @throws DcosctlError USAGE or REFUSED */
+export async function planConfigure(ctx: ClusterContext, flags: ConfigureFlags, userName: string): Promise<DcosPlan> {
+  const wanted = parseWantedSettings(flags.set ?? [], flags.unset ?? [])
+  const { reason } = flags
+  if (!reason && !flags.plan)
+    throw usageError('A change of settings needs a reason, for the journal.', suggest`say why:  --reason '…'`)
+  assertSudoIsOn(ctx, 'A change of settings')
+  const nodes = await resolveNodeSelection(ctx, flags)
+  const members = await Promise.all(nodes.map(node => compareWithDisk(ctx, node, wanted)))
+  const unchangedNodes = members.flatMap(({ node, changes }) => (changes.length === 0 ? node : []))
+  const warnings = omitFalse(
+    ...warnOfUnknownKeys(wanted),
+    unchangedNodes.length > 0 &&
+      `Not restarted, since zoo.cfg has these settings already: ${formatFullList(unchangedNodes)}.`,
+  )
+  const plan = await planChanges(ctx, members, {
+    notes: [...warnings.map(changeNote), ...(reason ? [`Reason: ${reason}`] : [])],
+    accept: createRiskAcceptanceChecker(flags, userName),
+    wantsBackup: true,
+  })
+  return { ...plan, reportNotes: warnings }
+}
+
+async function compareWithDisk(ctx: ClusterContext, node: NodeName, wanted: WantedSettings): Promise<MemberChanges> {
+  const settings = await fetchSettings(ctx, node)
+  const changes = [...wanted]
+    .map(([key, to]) => ({ key, from: settings.get(key) ?? null, to }))
+    .filter(({ from, to }) => from !== to)
+  const usesTlsPort = Number(settings.get('secureClientPort')) === getEnsembleMember(ctx, node).clientPort
+  for (const { key, from } of changes) {
+    if (usesTlsPort && key.startsWith('secureClientPort'))
+      throw refusedError(`dcosctl itself uses the ${key} of ${node}, and this command does not edit the cluster file.`)
+    if (!settingValueSchema.safeParse(from).success)
+      throw refusedError(
+        `On ${node}, ${key} has characters that a rollback could not write back.`,
+        suggest`edit it by hand, then:  dcosctl node restart ${node} --reason '…'`,
+      )
+  }
+  return { node, changes }
+}
+
+/** @throws DcosctlError REFUSED */
+export async function planSettingsRollback(ctx: ClusterContext, state: RunState, userName: string): Promise<DcosPlan> {
+  const { run, steps, status } = state
+  const plan = parsePlan(state.plan)
+  if (plan.cluster.id !== ctx.file.cluster.id) throw refusedError(`Run ${run} belongs to another ensemble.`)
+  const begunActions = plan.stages
+    .flatMap(({ parts }) => parts.flatMap(part => (part.kind === 'rolling' ? part.lanes : [])))
+    .flatMap(({ parts }) => parts.filter(part => part.kind === 'step'))
+    .flatMap(({ id, action }) =>
+      action.do === 'configure-member' && steps.get(id)?.is !== 'not-started' ? action : [],
+    )
+  const members = await Promise.all(
+    begunActions.map(async ({ node, changes }) => {
+      const foreignEdits = listForeignEdits(await fetchSettings(ctx, node), changes)
+      if (foreignEdits.length > 0)
+        throw refusedError(
+          `The settings of ${node} have changed since run ${run}: ${formatFullList(foreignEdits)}.`,
+          suggest`roll back the later run first; see:  dcosctl run list`,
+        )
+      return compareWithDisk(ctx, node, new Map(changes.map(({ key, from }) => [key, from])))
+    }),
+  )
+  const isOpen = status.is === 'paused' || status.is === 'running'
+  if (members.every(({ changes }) => changes.length === 0))
+    throw refusedError(
+      `No member has anything of run ${run} to roll back.`,
+      isOpen ? suggest`end that run:  dcosctl run abandon --reason '…'` : suggest`see all runs:  dcosctl run list`,
+    )
+  return planChanges(ctx, members, {
+    notes: [changeNote(`This undoes run ${run}${isOpen ? ', which is abandoned first' : ''}.`)],
+    accept: createRiskAcceptanceChecker({ accepted: plan.accepted }, userName),
+    wantsBackup: false,
+  })
+}
+
+interface ChangeOptions {
+  readonly notes: readonly Note[]
+  readonly accept: RiskAcceptanceChecker
+  readonly wantsBackup: boolean
+}
+
+async function planChanges(
+  ctx: ClusterContext,
+  members: readonly MemberChanges[],
+  { notes, accept, wantsBackup }: ChangeOptions,
+): Promise<DcosPlan> {
+  const getChanges = (node: NodeName) => members.find(member => member.node === node)?.changes ?? []
+  const allMembers = await sortMembersByRole(ctx, listMasterNames(ctx))
+  // While a member can't be reached, the gates let none stop that serves.
+  const brokenRules = listBrokenPeerRules(
+    [...(ctx.setupAtLogin ?? [])].map(([node, { settings }]) => ({ settings, changes: getChanges(node) })),
+  )
+  if (brokenRules.length > 0)
+    throw refusedError(
+      `Changed and unchanged members would disagree on ${formatFullList(brokenRules.map(({ subject }) => subject))}, and could not form a quorum.`,
+      ...brokenRules.map(({ suggestion }) => suggestion),
+    )
+  const changedMembers = allMembers.filter(({ node }) => getChanges(node).length > 0)
+  const nodes = changedMembers.map(({ node }) => node)
+  const servingNodes = changedMembers.filter(isServing).map(({ node }) => node)
+  // A setting may be what brings a member back, and a backup must not delay that.
+  const takesBackup = wantsBackup && nodes.length > 0 && allMembers.every(isServing)
+  const options = await getRepairOptions(ctx, nodes, accept)
+  const plan = buildConfigurePlan(
+    nodes.map(node => ({ node, changes: getChanges(node) })),
+    {
+      ...options,
+      allMembers: listMasterNames(ctx),
+      backup: takesBackup ? [...(await planEnsembleBackupParts(ctx)), ...copyBackupSteps(listCopyStoreNames(ctx))] : [],
+      notes: [...notes, describeRoles(allMembers), ...(await describeLeftOutTrials(ctx, servingNodes))],
+    },
+  )
+  return addMemberTimeEstimate(takesBackup ? await addSigningKeyNoteToPlan(ctx, plan) : plan, options)
+}

@@ -1,0 +1,75 @@
+// Checks the keys and values that `node configure` is given. Pure.
+
+import { DcosctlError, usageError } from '../../../base/errors.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
+import { findClosestWord } from '../../../cli/did-you-mean.ts'
+import {
+  booleanKeys,
+  integerKeys,
+  isKnownKey,
+  knownKeys,
+  yesOrNoKeys,
+} from '../../../formats/zookeeper/setting-keys.ts'
+import { settingKeySchema, settingValueSchema } from '../../../plan/member-actions.ts'
+
+/** The value that each key is to have. `null` removes the key. */
+export type WantedSettings = ReadonlyMap<string, string | null>
+
+const refusedKeys: readonly (readonly [RegExp, string])[] = [
+  [
+    /^(server\.|group|weight|(dynamicConfigFile|peerType|oraclePath|standaloneEnabled)$)/,
+    'decides which servers are a quorum, and a rolling restart with it could split the ensemble',
+  ],
+  [
+    /^(dataDir|dataLogDir|clientPort|clientPortAddress)$/,
+    'is in the cluster file too, which this command does not edit',
+  ],
+  [/(password|secret|superDigest)$/i, 'is a secret, which plans and journals must not hold'],
+  [/^jute\.maxbuffer$/, 'has no effect in zoo.cfg, only as an option of Java'],
+]
+
+const valueRules = [
+  { keys: integerKeys, pattern: /^-?\d+$/, wanted: 'a whole number' },
+  { keys: booleanKeys, pattern: /^(true|false)$/i, wanted: 'true or false' },
+  { keys: yesOrNoKeys, pattern: /^(yes|no)$/, wanted: 'yes or no' },
+]
+
+function findProblem(key: string, value: string | null): string | undefined {
+  const [, refusal] = refusedKeys.find(([pattern]) => pattern.test(key)) ?? []
+  if (refusal || value === null) return refusal
+  if (!settingValueSchema.safeParse(value).success) return 'takes only printable ASCII characters'
+  const brokenRule = valueRules.find(({ keys, pattern }) => keys.includes(key) && !pattern.test(value))
+  return brokenRule && `takes ${brokenRule.wanted}, not "${value}"`
+}
+
+/** @throws DcosctlError USAGE with all that is wrong */
+export function parseWantedSettings(assignments: readonly string[], removedKeys: readonly string[]): WantedSettings {
+  const entries = [
+    ...assignments.map(text => {
+      const [, key = '', value = ''] = /^([^=]*)=(.*)$/s.exec(text) ?? []
+      return [key.trim(), value.trim()] as const
+    }),
+    ...removedKeys.map(key => [key, null] as const),
+  ]
+  // What was typed is not repeated, since it may hold a password.
+  if (entries.length === 0 || entries.some(([key]) => !settingKeySchema.safeParse(key).success))
+    throw usageError(
+      'Name each change as --set KEY=VALUE or --unset KEY.',
+      suggest`for example:  --set autopurge.purgeInterval=1`,
+    )
+  const problems = entries.flatMap(([key, value], index) => {
+    const isRepeated = entries.findIndex(([otherKey]) => otherKey === key) < index
+    const problem = isRepeated ? 'is named twice' : findProblem(key, value)
+    return problem ? `${key} ${problem}.` : []
+  })
+  if (problems.length > 0) throw new DcosctlError('USAGE', { what: problems, state: 'Nothing was changed.', next: [] })
+  return new Map(entries)
+}
+
+export const warnOfUnknownKeys = (wanted: WantedSettings): readonly string[] =>
+  [...wanted].flatMap(([key, value]) => {
+    if (value === null || isKnownKey(key)) return []
+    const closestKey = findClosestWord(key.replace(/^zookeeper\./, ''), knownKeys)
+    const question = closestKey ? ` Did you mean ${closestKey}?` : ''
+    return `Warning: dcosctl does not know ${key}, and ZooKeeper ignores unknown keys.${question}`
+  })

@@ -1,0 +1,36 @@
+// Reads a member's zoo.cfg, and compares it with the changes of a plan.
+
+import { refusedError } from '../../../base/errors.ts'
+import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
+import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
+import { suggestRenewingMembers } from '../../../cluster/ensemble/identity.ts'
+import { inspectMember } from '../../../cluster/ensemble/installation.ts'
+import type { GateCheck } from '../../../cluster/gates/checker.ts'
+import type { ZooSettings } from '../../../formats/zookeeper/zoo-cfg.ts'
+import type { SettingChange } from '../../../plan/member-actions.ts'
+import type { NodeName } from '../../../plan/types.ts'
+
+/** @throws DcosctlError REFUSED if the server reads another file than the one that dcosctl would edit */
+export async function fetchSettings(ctx: ClusterContext, node: NodeName): Promise<ZooSettings> {
+  const member = getEnsembleMember(ctx, node)
+  const { config, settings } = await inspectMember(await ctx.hosts.host(node), member)
+  if (config === member.config) return settings
+  throw refusedError(
+    `${node} reads ${config}, and the cluster file names ${member.config}.`,
+    suggestRenewingMembers(member),
+  )
+}
+
+/** Describes the keys that have neither their old nor their new value. */
+export const listForeignEdits = (settings: ZooSettings, changes: readonly SettingChange[]): readonly string[] =>
+  changes
+    .filter(({ key, from, to }) => ![from, to].includes(settings.get(key) ?? null))
+    .map(({ key }) => `${key} is ${settings.get(key) ?? 'not set'}`)
+
+export const memberHasSettingsCheck: GateCheck<'member-has-settings'> = async ({ node, changes }, ctx) => {
+  const wanted = 'the values of the plan'
+  const foreignEdits = listForeignEdits(await fetchSettings(ctx, node), changes)
+  if (foreignEdits.length === 0) return { well: true, saw: wanted, wanted }
+  const remedy = `see what else writes zoo.cfg on ${node}, such as Ansible or its start script, and make the change there`
+  return { well: false, saw: foreignEdits.join(', '), wanted, remedy }
+}

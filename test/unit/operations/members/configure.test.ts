@@ -1,0 +1,171 @@
+// What `node configure` and its rollback plan and refuse.
+import { describe, expect, test } from 'vitest'
+import { replayRunEvents } from '../../../../src/engine/state.ts'
+import { type ConfigureFlags, planConfigure } from '../../../../src/operations/members/configure/plan.ts'
+import { parseWantedSettings } from '../../../../src/operations/members/configure/request.ts'
+import { planEnsembleRollback, suggestRollback } from '../../../../src/operations/members/plan-rollback.ts'
+import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
+import { listRollingParts } from '../../../../src/plan/estimate.ts'
+import { gateChecks } from '../../../../src/runs/checks.ts'
+import { createDirectoryStore } from '../../../../src/store/directory.ts'
+import { scratch } from '../../../utils/scratch.ts'
+import { fakeEnsemble } from '../../cluster/ensemble/fake-ensemble.ts'
+
+/** zk1 leads. */
+function ensemble(size = 3) {
+  const fake = fakeEnsemble(size)
+  const store = createDirectoryStore(scratch())
+  const ctx = { ...fake.ctx, store: async () => store }
+  const append = (lines: string, ids = [1, 2, 3]) => {
+    for (const id of ids) fake.member(id).files['/etc/zoo.cfg'] += `\n${lines.replaceAll(' ', '\n')}`
+  }
+  async function plan(assignments: string, flags: Partial<ConfigureFlags> = {}) {
+    await fake.logIn()
+    return planConfigure(
+      ctx,
+      { names: [], masters: true, set: assignments.split(' '), reason: 'test', ...flags },
+      'ann',
+    )
+  }
+  return { ...fake, ctx, append, plan }
+}
+
+const lanesOf = (plan: DcosPlan) => listRollingParts(plan).flatMap(({ lanes }) => lanes)
+const stagesOf = ({ stages }: DcosPlan) => stages.map(({ id }) => id).join(' ')
+
+describe('the request', () => {
+  test.each([
+    ['server.4=zk4:2888:3888', 'quorum'],
+    ['group.1=1:2', 'quorum'],
+    ['weight.1=0', 'quorum'],
+    ['dataDir=/new', 'cluster file'],
+    ['jute.maxbuffer=1', 'no effect'],
+    ['snapCount=many', 'a whole number'],
+    ['admin.enableServer=no', 'true or false'],
+    ['forceSync=false', 'yes or no'],
+    ['superUser=a\nserver.9=x', 'printable'],
+    ['a b=1', 'KEY=VALUE'],
+    ['initLimit', 'KEY=VALUE'],
+  ])('refuses %j', (assignment, words) => {
+    expect(() => parseWantedSettings([assignment], [])).toThrow(words)
+  })
+
+  test('names all mistakes at once, and repeats no secret', () => {
+    expect(() => parseWantedSettings(['ssl.keyStore.password=hunter2', 'a=1'], ['a', 'server.1'])).toThrow(
+      /^(?!.*hunter2).*is a secret.*a is named twice.*server.1 decides/s,
+    )
+  })
+})
+
+describe('the plan', () => {
+  test('tries the change and takes a backup before a member stops, and leaves alone one that has the value', async () => {
+    const { plan, append } = ensemble()
+    append('initLimit=20', [3])
+    append('initLimit=5', [2])
+
+    const planned = await plan('initLimit=20')
+
+    expect(parsePlan(planned)).toEqual(planned)
+    expect(stagesOf(planned)).toBe('preflight start backup members after')
+    expect(planned.stages[1]?.parts).toMatchObject([{ check: { members: [{ changes: [{ to: '20' }] }, {}] } }])
+    expect(lanesOf(planned).map(({ node }) => node)).toEqual(['zk2', 'zk1'])
+    expect(
+      lanesOf(planned)[0]
+        ?.parts.map(({ id }) => id.split('/').at(-1))
+        .join(' '),
+    ).toBe('as-planned can-lead can-stop configure serves has-settings same')
+    expect(planned.notes.slice(0, 2)).toEqual(['initLimit=20 (was 5) on zk2', 'initLimit=20 (new) on zk1'])
+    expect(planned.reportNotes?.join()).toContain('already: zk3')
+  })
+
+  test('takes a member that is down first, without a trial or a backup before it', async () => {
+    const { plan, member } = ensemble()
+    member(3).mode = 'looking'
+
+    const planned = await plan('initLimit=20')
+
+    expect([stagesOf(planned), lanesOf(planned)[0]?.node]).toEqual(['preflight members after', 'zk3'])
+  })
+
+  test.each(['snapcount', 'zookeeper.snapCount'])('warns of the unknown key %s', async key => {
+    expect((await ensemble().plan(`${key}=5`)).reportNotes?.join()).toContain('Did you mean snapCount?')
+  })
+
+  test('needs an acceptance where a restart ends the quorum', async () => {
+    await expect(ensemble(2).plan('initLimit=20')).rejects.toThrow('no quorum')
+  })
+
+  test('pauses if somebody else has changed the key since', async () => {
+    const { ctx, append } = ensemble()
+    const changes = [{ key: 'initLimit', from: null, to: '20' }]
+    const ask = () =>
+      gateChecks['member-has-settings'](
+        { ask: 'member-has-settings', node: 'zk1', changes },
+        ctx,
+        new AbortController().signal,
+      )
+
+    expect(await ask()).toMatchObject({ well: true })
+    append('initLimit=7')
+    expect(await ask()).toMatchObject({ well: false, saw: 'initLimit is 7' })
+  })
+})
+
+describe('keys on which members must agree', () => {
+  test.each([
+    ['portUnification=true', 'sslQuorum=true', 'portUnification=false'],
+    ['quorum.auth.enableSasl=true', 'quorum.auth.learnerRequireSasl=true', 'quorum.auth.serverRequireSasl=true'],
+  ])('go in phases: %s, %s, %s', async (...phases) => {
+    const { plan, append } = ensemble()
+    for (const [index, phase] of phases.entries()) {
+      const next = phases[index + 1]
+      if (next) await expect(plan(`${phase} ${next}`)).rejects.toThrow('would disagree')
+      expect(lanesOf(await plan(phase))).toHaveLength(3)
+      append(phase, [1, 2])
+      if (next) await expect(plan(next, { masters: false, names: ['zk1'] })).rejects.toThrow('would disagree')
+      append(phase, [3])
+    }
+  })
+
+  test.each(['electionAlg=1', 'tickTime=200'])('%s is refused', async assignment => {
+    const { plan, append } = ensemble()
+    append('tickTime=2000 syncLimit=5')
+    await expect(plan(assignment)).rejects.toThrow('would disagree')
+  })
+
+  test('can be repaired on the member that differs', async () => {
+    const { plan, append } = ensemble()
+    append('sslQuorum=true', [1, 2])
+    expect(lanesOf(await plan('sslQuorum=true'))).toHaveLength(1)
+  })
+})
+
+describe('a rollback', () => {
+  async function afterFirstMember() {
+    const fake = ensemble()
+    const plan = await fake.plan('initLimit=20')
+    const state =
+      replayRunEvents([
+        { event: 'run-started', run: 'r1', plan, by: { user: 'ann', host: 'h', pid: 1, token: 1 } },
+        { event: 'step-started', part: 'members/zk2/configure' },
+      ]) ?? expect.unreachable()
+    return { ...fake, state, rollBack: () => planEnsembleRollback(fake.ctx, state, 'ann') }
+  }
+
+  test('undoes only what the run has done', async () => {
+    const { append, rollBack, state } = await afterFirstMember()
+    await expect(rollBack()).rejects.toThrow('No member has anything')
+    append('initLimit=20', [2, 3])
+
+    const steps = lanesOf(await rollBack()).flatMap(({ parts }) => parts.filter(part => part.kind === 'step'))
+
+    expect(steps).toMatchObject([{ action: { node: 'zk2', changes: [{ key: 'initLimit', from: '20', to: null }] } }])
+    expect(String(suggestRollback(state))).toContain('dcosctl run rollback r1')
+  })
+
+  test('does not overwrite a later change', async () => {
+    const { append, rollBack } = await afterFirstMember()
+    append('initLimit=30')
+    await expect(rollBack()).rejects.toThrow('initLimit is 30')
+  })
+})
