@@ -58,7 +58,7 @@ export function buildConfigurePlan(members: readonly MemberChanges[], options: C
       ...(downNodes.length > 0 && !downNodes.includes(member.node) ? [trialStartGate([member])] : []),
       settingsGate('as-planned', `Nobody else has changed these keys on ${member.node}`, member),
     ],
-    restart: step('configure', `Edit zoo.cfg, and restart ${member.node}`, { do: 'configure-member', ...member }),
+    restart: step('configure', `Configure ${member.node}`, { do: 'configure-member', ...member }),
     postParts: [hasNewSettingsGate('has-settings', member)],
   }))
   return {

@@ -27,6 +27,15 @@
   .do: '"cancel-deployment"'
   .how: '"roll-back" | "stop"'
   .within: number
+<action configure-member>:
+  .: object
+  .changes: array
+  .changes[]: object
+  .changes[].from: null | string
+  .changes[].key: string
+  .changes[].to: null | string
+  .do: '"configure-member"'
+  .node: string
 <action copy-backup>:
   .: object
   .do: '"copy-backup"'
@@ -782,6 +791,8 @@
   .baseline[].id: string
   .baseline[].tasks: number
   .id: string
+  .mustServe: array
+  .mustServe[]: string
   .node: string
 <check databases-healthy>:
   .: object
@@ -875,6 +886,15 @@
   .ifDown: '"always" | "beside-a-quorum"'
   .isOutageAccepted: boolean
   .node: string
+<check member-has-settings>:
+  .: object
+  .ask: '"member-has-settings"'
+  .changes: array
+  .changes[]: object
+  .changes[].from: null | string
+  .changes[].key: string
+  .changes[].to: null | string
+  .node: string
 <check member-has-snapshot>:
   .: object
   .ask: '"member-has-snapshot"'
@@ -893,6 +913,11 @@
   .members[].archive: object
   .members[].archive.sha512: string
   .members[].archive.source: string
+  .members[].changes: array
+  .members[].changes[]: object
+  .members[].changes[].from: null | string
+  .members[].changes[].key: string
+  .members[].changes[].to: null | string
   .members[].lines: array
   .members[].lines[]: string
   .members[].logback: boolean
@@ -1371,14 +1396,15 @@
     etcd-restored> | <check gets-traffic> | <check host-changes> | <check hosts-ready> | <check iam-answers> | <check
     iam-restored> | <check kafka-in-sync> | <check marathon-answers> | <check marathon-connected> | <check
     marathon-knows-tasks> | <check marathon-recovered> | <check masters-can-lead> | <check masters-can-start> | <check
-    member-can-stop> | <check member-has-snapshot> | <check member-is-filled> | <check members-can-start> | <check
-    members-can-upgrade> | <check members-ready> | <check members-serve> | <check no-deployments> | <check
-    no-running-step> | <check node-is-well> | <check old-masters-silent> | <check one-mesos-leader> | <check
-    one-version> | <check operator-agrees> | <check others-are-well> | <check others-can-fill> | <check overlay-subnets>
-    | <check plans-complete> | <check ready-for-swap> | <check registrar-recovered> | <check restored-data-serves> |
-    <check same-server> | <check script-reachable> | <check server-kept-data> | <check service-answers> | <check
-    store-writable> | <check subtree-as-backup> | <check survives-reboot> | <check tasks-kept> | <check tasks-survive> |
-    <check version-reads-data> | <check zookeeper-at-rest> | <check zookeeper-quorum> | object
+    member-can-stop> | <check member-has-settings> | <check member-has-snapshot> | <check member-is-filled> | <check
+    members-can-start> | <check members-can-upgrade> | <check members-ready> | <check members-serve> | <check
+    no-deployments> | <check no-running-step> | <check node-is-well> | <check old-masters-silent> | <check
+    one-mesos-leader> | <check one-version> | <check operator-agrees> | <check others-are-well> | <check
+    others-can-fill> | <check overlay-subnets> | <check plans-complete> | <check ready-for-swap> | <check
+    registrar-recovered> | <check restored-data-serves> | <check same-server> | <check script-reachable> | <check
+    server-kept-data> | <check service-answers> | <check store-writable> | <check subtree-as-backup> | <check
+    survives-reboot> | <check tasks-kept> | <check tasks-survive> | <check version-reads-data> | <check
+    zookeeper-at-rest> | <check zookeeper-quorum> | object
   .check.ask: string
   .id: string
   .kind: '"gate"'
@@ -1601,10 +1627,10 @@
   .zones[].nodes[]: string
 <step>:
   .: object
-  .action: <action activate-agent> | <action add-settings> | <action cancel-deployment> | <action copy-backup> | <action
-    copy-stopped> | <action deactivate-agent> | <action delete-service-znodes> | <action destroy-volumes> | <action
-    discard-uploads> | <action drain-agent> | <action free-disk> | <action generate-bundle> | <action
-    give-zookeeper-unit> | <action hold-master> | <action install-node> | <action keep-config> | <action
+  .action: <action activate-agent> | <action add-settings> | <action cancel-deployment> | <action configure-member> |
+    <action copy-backup> | <action copy-stopped> | <action deactivate-agent> | <action delete-service-znodes> | <action
+    destroy-volumes> | <action discard-uploads> | <action drain-agent> | <action free-disk> | <action generate-bundle> |
+    <action give-zookeeper-unit> | <action hold-master> | <action install-node> | <action keep-config> | <action
     lay-empty-zookeeper> | <action lay-etcd-image> | <action lay-log-image> | <action lay-survivor-data> | <action
     lay-zookeeper-image> | <action mark-agent-gone> | <action prepare-data-folders> | <action protect-served-files> |
     <action put-app> | <action put-data-in-place> | <action put-group> | <action put-job> | <action reboot-node> |
@@ -2953,6 +2979,42 @@ last-backup.json:
   .started: string
   .version: number
 node activate:
+  .: <plan> | object
+  .behind: array
+  .behind[]: object
+  .behind[].lostId: string
+  .behind[].node: string
+  .behind[].saw: string
+  .dropped: array
+  .dropped[]: string
+  .hosts: array
+  .hosts[]: object
+  .hosts[].changes: string
+  .hosts[].node: string
+  .hosts[].rebooted: boolean
+  .run: string
+  .running: object
+  .running.steps: array
+  .running.steps[]: object
+  .running.steps[].ageSeconds: number
+  .running.steps[].node: string
+  .running.steps[].part: string
+  .running.steps[].run: string
+  .running.steps[].silentSeconds: number
+  .running.steps[].since: number
+  .running.steps[].unit: string
+  .running.unknown: array
+  .running.unknown[]: object
+  .running.unknown[].node: string
+  .running.unknown[].reason: string
+  .secondBackup: string
+  .status: '"abandoned" | "failed" | "finished" | "paused"'
+  .stop: <stop>
+  .warnings: array
+  .warnings[]: object
+  .warnings[].error: string
+  .warnings[].part: string
+node configure:
   .: <plan> | object
   .behind: array
   .behind[]: object
