@@ -200,4 +200,28 @@ export const memberMutations: readonly Mutation[] = [
     replace: 'false',
     tests: [`${folder}/plans.test.ts`],
   },
+  {
+    name: 'configure/refused-keys',
+    rule: 'No secret is planned, and no key that decides the quorum.',
+    file: 'src/operations/members/configure/request.ts',
+    find: 'refusal || value === null',
+    replace: 'value === null',
+    tests: [`${folder}/configure.test.ts`],
+  },
+  {
+    name: 'configure/peers-agree',
+    rule: 'Changed and unchanged members can work together.',
+    file: 'src/operations/members/configure/plan.ts',
+    find: 'brokenRules.length > 0',
+    replace: 'false',
+    tests: [`${folder}/configure.test.ts`],
+  },
+  {
+    name: 'configure/later-change',
+    rule: 'A rollback overwrites no later change.',
+    file: 'src/operations/members/configure/plan.ts',
+    find: 'foreignEdits.length > 0',
+    replace: 'false',
+    tests: [`${folder}/configure.test.ts`],
+  },
 ]
