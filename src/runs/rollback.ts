@@ -21,7 +21,10 @@ export async function loadUpgradeToRollBack({ file }: ClusterContext, runName: s
   const upgrades = runs.filter(run => 'state' in run).filter(({ state }) => getRunbookTraits(state.plan).hasRollback)
   const run = runName ?? upgrades.toSorted((a, b) => a.startedAt.localeCompare(b.startedAt)).at(-1)?.run
   if (run === undefined)
-    throw usageError(`There is no upgrade of ${name} on this host.`, suggest`see all runs:  dcosctl run list`)
+    throw usageError(
+      `There is no upgrade of ${name} on this host.`,
+      suggest`to undo a change of settings, name its run; see them:  dcosctl run list`,
+    )
   const loadedRun = await loadRun(name, run)
   await assertJournalIsPrivate(loadedRun.folder)
   return loadedRun

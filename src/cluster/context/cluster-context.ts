@@ -58,8 +58,8 @@ export interface ClusterContext {
   readonly signing: SigningKeys
   /** The status that each node reported to root at the last login, and when (`performance.now()`). */
   readonly atLogin?: ReadonlyMap<NodeName, NodeStatusAtLogin>
-  /** The ZooKeeper setup that each ensemble member reported at the last login. */
-  readonly setupAtLogin?: ReadonlyMap<NodeName, ZookeeperSetup>
+  /** The ZooKeeper setup that each ensemble member reported at the last login, or after dcosctl changed it. */
+  readonly setupAtLogin?: Map<NodeName, ZookeeperSetup>
   /** Nodes that the operator has accepted for a reinstall or recovery although they have no role and cluster id. */
   readonly mayBeEmpty?: Set<NodeName>
   /** The ids of newly installed clusters that the operator has accepted for a recovery. */

@@ -1,7 +1,12 @@
 // The keys of zoo.cfg that a server of 3.9 reads (apache/zookeeper QuorumPeerConfig, and its system properties).
 // It ignores other keys, and takes most malformed numbers and booleans for their defaults.
 
-const toKeys = (text: string): readonly string[] => text.trim().split(/\s+/)
+/** Each key for TLS with clients has a twin for TLS between members. */
+const toKeys = (text: string): readonly string[] =>
+  text
+    .replaceAll(/\sssl\.(\S+)/g, '$& ssl.quorum.$1')
+    .trim()
+    .split(/\s+/)
 
 export const integerKeys = toKeys(`
   admin.httpVersion admin.idleTimeout admin.rateLimiterIntervalInMS admin.serverPort autopurge.purgeInterval
@@ -28,6 +33,7 @@ export const booleanKeys = toKeys(`
   quorum.auth.enableSasl quorum.auth.learnerRequireSasl quorum.auth.serverRequireSasl quorumListenOnAllIPs
   reconfigEnabled request_stale_connection_check request_stale_latency_check request_throttle_drop_stale
   serializeLastProcessedZxid.enabled sessionRequireClientSASLAuth snapshot.trust.empty sslQuorum
+  ssl.allowReverseDnsLookup ssl.clientHostnameVerification ssl.crl ssl.hostnameVerification ssl.ocsp
   sslQuorumReloadCertFiles syncEnabled tcpKeepAlive`)
 
 export const yesOrNoKeys = toKeys('forceSync leaderServes skipACL')
@@ -36,11 +42,13 @@ const textKeys = toKeys(`
   4lw.commands.whitelist admin.commandURL admin.serverAddress audit.impl.class enforce.auth.schemes ensembleAuthName
   quorum.auth.kerberos.servicePrincipal quorum.auth.learner.saslLoginContext quorum.auth.server.saslLoginContext
   sasl.serverconfig secureClientPortAddress serverCnxnFactory snapshot.compression.method snapshotSizeFactor superUser
-  watchManagerName`)
+  ssl.authProvider ssl.ciphersuites ssl.clientAuth ssl.context.supplier.class ssl.enabledProtocols
+  ssl.handshakeDetectionTimeoutMillis ssl.keyStore.location ssl.keyStore.passwordPath ssl.keyStore.type ssl.protocol
+  ssl.sslProvider ssl.trustStore.location ssl.trustStore.passwordPath ssl.trustStore.type watchManagerName`)
 
 export const knownKeys: readonly string[] = [...integerKeys, ...booleanKeys, ...yesOrNoKeys, ...textKeys]
 
 const knownFamilies =
-  /^(authProvider\.|\w+AuthenticationProvider\.|connection_throttle_|jvm\.pause\.|metricsProvider\.|netty\.|pathStats\.|ssl\.)/
+  /^(authProvider\.|\w+AuthenticationProvider\.|connection_throttle_|jvm\.pause\.|metricsProvider\.|netty\.|pathStats\.)/
 
 export const isKnownKey = (key: string): boolean => knownKeys.includes(key) || knownFamilies.test(key)

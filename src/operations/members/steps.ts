@@ -22,6 +22,7 @@ import {
 } from '../../cluster/context/node-script.ts'
 import { uploadInChunks } from '../../cluster/context/upload-chunks.ts'
 import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts'
+import { inspectMember } from '../../cluster/ensemble/installation.ts'
 import type { StepContext } from '../../engine/ports.ts'
 import type { ActionOf } from '../../plan/actions.ts'
 import type { NodeName } from '../../plan/types.ts'
@@ -83,6 +84,8 @@ export const configureMemberHandler: ActionHandler<'configure-member'> = {
     const { config } = getEnsembleMember(ctx, node)
     const script = buildConfigureScript(getServer(ctx, node), buildChangeSettingsScript(config, changes))
     await runRestartScript(ctx, { node, script, label: 'change' }, stepContext)
+    // The gates go by some settings, such as leaderServes.
+    ctx.setupAtLogin?.set(node, await inspectMember(await ctx.hosts.host(node), getEnsembleMember(ctx, node)))
     return `${config} was edited, and the server restarted`
   },
 }

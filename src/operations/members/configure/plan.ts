@@ -22,6 +22,7 @@ import { addMemberTimeEstimate, getRepairOptions } from '../plan-restart.ts'
 import { planEnsembleBackupParts } from '../plan-upgrade.ts'
 import { describeLeftOutTrials } from '../trial/check.ts'
 import { listBrokenPeerRules } from './compatibility.ts'
+import { listConsequences } from './consequences.ts'
 import { parseWantedSettings, type WantedSettings, warnOfUnknownKeys } from './request.ts'
 import { fetchSettings, listForeignEdits } from './settings-on-disk.ts'
 
@@ -46,7 +47,7 @@ export async function planConfigure(ctx: ClusterContext, flags: ConfigureFlags, 
   const warnings = omitFalse(
     ...warnOfUnknownKeys(wanted),
     unchangedNodes.length > 0 &&
-      `Not restarted, since zoo.cfg has these settings already: ${formatFullList(unchangedNodes)}.`,
+      `Not restarted, since zoo.cfg has these settings already: ${formatFullList(unchangedNodes)}. An edit by hand still needs \`dcosctl node restart\`.`,
   )
   const plan = await planChanges(ctx, members, {
     notes: [...warnings.map(changeNote), ...(reason ? [`Reason: ${reason}`] : [])],
@@ -93,20 +94,22 @@ export async function planSettingsRollback(ctx: ClusterContext, state: RunState,
           `The settings of ${node} have changed since run ${run}: ${formatFullList(foreignEdits)}.`,
           suggest`roll back the later run first; see:  dcosctl run list`,
         )
-      return compareWithDisk(ctx, node, new Map(changes.map(({ key, from }) => [key, from])))
+      // Even if somebody has put the old file back, the server may still run with the new values.
+      return { node, changes: changes.map(({ key, from, to }) => ({ key, from: to, to: from })) }
     }),
   )
   const isOpen = status.is === 'paused' || status.is === 'running'
-  if (members.every(({ changes }) => changes.length === 0))
+  if (members.length === 0)
     throw refusedError(
       `No member has anything of run ${run} to roll back.`,
       isOpen ? suggest`end that run:  dcosctl run abandon --reason '…'` : suggest`see all runs:  dcosctl run list`,
     )
-  return planChanges(ctx, members, {
-    notes: [changeNote(`This undoes run ${run}${isOpen ? ', which is abandoned first' : ''}.`)],
+  const rollbackPlan = await planChanges(ctx, members, {
+    notes: isOpen ? [`Run ${run} is abandoned first.`] : [],
     accept: createRiskAcceptanceChecker({ accepted: plan.accepted }, userName),
     wantsBackup: false,
   })
+  return { ...rollbackPlan, title: `Roll back the settings of run ${run}` }
 }
 
 interface ChangeOptions {
@@ -121,6 +124,7 @@ async function planChanges(
   { notes, accept, wantsBackup }: ChangeOptions,
 ): Promise<DcosPlan> {
   const getChanges = (node: NodeName) => members.find(member => member.node === node)?.changes ?? []
+  const consequences = listConsequences(members.flatMap(({ changes }) => changes))
   const allMembers = await sortMembersByRole(ctx, listMasterNames(ctx))
   // While a member can't be reached, the gates let none stop that serves.
   const brokenRules = listBrokenPeerRules(
@@ -143,7 +147,12 @@ async function planChanges(
       ...options,
       allMembers: listMasterNames(ctx),
       backup: takesBackup ? [...(await planEnsembleBackupParts(ctx)), ...copyBackupSteps(listCopyStoreNames(ctx))] : [],
-      notes: [...notes, describeRoles(allMembers), ...(await describeLeftOutTrials(ctx, servingNodes))],
+      notes: [
+        ...consequences,
+        ...notes,
+        describeRoles(allMembers),
+        ...(await describeLeftOutTrials(ctx, servingNodes)),
+      ],
     },
   )
   return addMemberTimeEstimate(takesBackup ? await addSigningKeyNoteToPlan(ctx, plan) : plan, options)

@@ -24,17 +24,19 @@ const refusedKeys: readonly (readonly [RegExp, string])[] = [
     /^(dataDir|dataLogDir|clientPort|clientPortAddress)$/,
     'is in the cluster file too, which this command does not edit',
   ],
-  [/(password|secret|superDigest)$/i, 'is a secret, which plans and journals must not hold'],
   [/^jute\.maxbuffer$/, 'has no effect in zoo.cfg, only as an option of Java'],
 ]
 
 const valueRules = [
-  { keys: integerKeys, pattern: /^-?\d+$/, wanted: 'a whole number' },
+  { keys: integerKeys, pattern: /^(0|-?[1-9]\d{0,8})$/, wanted: 'a whole number of up to 9 digits' },
   { keys: booleanKeys, pattern: /^(true|false)$/i, wanted: 'true or false' },
   { keys: yesOrNoKeys, pattern: /^(yes|no)$/, wanted: 'yes or no' },
 ]
 
 function findProblem(key: string, value: string | null): string | undefined {
+  // Two assignments may have been typed as one.
+  if (/(passw(or)?d|secret|token|superDigest)\s*=/i.test(`${key}=${value}`))
+    return 'has a secret, which plans and journals must not hold. Write it into zoo.cfg yourself'
   const [, refusal] = refusedKeys.find(([pattern]) => pattern.test(key)) ?? []
   if (refusal || value === null) return refusal
   if (!settingValueSchema.safeParse(value).success) return 'takes only printable ASCII characters'

@@ -202,7 +202,7 @@ export const memberMutations: readonly Mutation[] = [
   },
   {
     name: 'configure/refused-keys',
-    rule: 'No secret is planned, and no key that decides the quorum.',
+    rule: 'No key is changed that decides the quorum.',
     file: 'src/operations/members/configure/request.ts',
     find: 'refusal || value === null',
     replace: 'value === null',

@@ -44,6 +44,9 @@ describe('the request', () => {
     ['admin.enableServer=no', 'true or false'],
     ['forceSync=false', 'yes or no'],
     ['superUser=a\nserver.9=x', 'printable'],
+    ['snapCount=0100', 'a whole number'],
+    ['ssl.quorum.hostnameVerification=yes', 'true or false'],
+    ['superUser=a ssl.keyStore.password=x', 'has a secret'],
     ['a b=1', 'KEY=VALUE'],
     ['initLimit', 'KEY=VALUE'],
   ])('refuses %j', (assignment, words) => {
@@ -52,7 +55,7 @@ describe('the request', () => {
 
   test('names all mistakes at once, and repeats no secret', () => {
     expect(() => parseWantedSettings(['ssl.keyStore.password=hunter2', 'a=1'], ['a', 'server.1'])).toThrow(
-      /^(?!.*hunter2).*is a secret.*a is named twice.*server.1 decides/s,
+      /^(?!.*hunter2).*has a secret.*a is named twice.*server.1 decides/s,
     )
   })
 })
@@ -89,6 +92,16 @@ describe('the plan', () => {
 
   test.each(['snapcount', 'zookeeper.snapCount'])('warns of the unknown key %s', async key => {
     expect((await ensemble().plan(`${key}=5`)).reportNotes?.join()).toContain('Did you mean snapCount?')
+  })
+
+  test('names a loss that no trial shows, and refuses the loss of znodes', async () => {
+    const { plan, append } = ensemble()
+    expect((await plan('forceSync=no')).keyNotes).toContainEqual({
+      topic: 'loss',
+      text: expect.stringContaining('power cut'),
+    })
+    append('extendedTypesEnabled=true')
+    await expect(plan('extendedTypesEnabled=false')).rejects.toThrow('deletes znodes')
   })
 
   test('needs an acceptance where a restart ends the quorum', async () => {
@@ -152,10 +165,9 @@ describe('a rollback', () => {
     return { ...fake, state, rollBack: () => planEnsembleRollback(fake.ctx, state, 'ann') }
   }
 
-  test('undoes only what the run has done', async () => {
+  test('restarts only the members that the run has touched, even one whose old file is back', async () => {
     const { append, rollBack, state } = await afterFirstMember()
-    await expect(rollBack()).rejects.toThrow('No member has anything')
-    append('initLimit=20', [2, 3])
+    append('initLimit=20', [3])
 
     const steps = lanesOf(await rollBack()).flatMap(({ parts }) => parts.filter(part => part.kind === 'step'))
 

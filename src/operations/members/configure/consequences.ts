@@ -1,0 +1,29 @@
+// What a change of settings does that neither a trial start nor a gate can show. Pure.
+
+import { refusedError } from '../../../base/errors.ts'
+import type { SettingChange } from '../../../plan/member-actions.ts'
+import { changeNote, type KeyNote, lossNote } from '../../../plan/notes.ts'
+
+/** Each pattern matches `KEY=NEW_VALUE`. A removed key has no value. */
+const consequences: readonly (readonly [RegExp, KeyNote])[] = [
+  [/^forceSync=no/, lossNote('A power cut can then lose writes that were acknowledged.')],
+  [/^autopurge\.\w+=[1-9]/, lossNote('Purging deletes old snapshots and logs, from the restart on.')],
+  [/^reconfigEnabled=true/i, lossNote('ZooKeeper then writes zoo.cfg anew, without its comments.')],
+  [/^skipACL=yes/, changeNote('Every client may then read and change every znode.')],
+  [/^skipACL=(no)?$/, changeNote("ACLs then apply. The trial can't show which clients they lock out.")],
+  [/^observerMasterPort=./, changeNote('An observer needs that port on the voters, so configure those first.')],
+]
+
+/** @throws DcosctlError REFUSED for a change that deletes znodes */
+export function listConsequences(changes: readonly SettingChange[]): readonly KeyNote[] {
+  const isOn = (value: string | null) => value?.toLowerCase() === 'true'
+  for (const { key, from, to } of changes)
+    if (['extendedTypesEnabled', 'emulate353TTLNodes'].includes(key) && isOn(from) && !isOn(to))
+      throw refusedError(
+        `Without ${key}, ZooKeeper deletes znodes that have a TTL, as if their session had ended.`,
+        'if you have none, edit zoo.cfg yourself, and use `dcosctl node restart --members`',
+      )
+  return consequences.flatMap(([pattern, note]) =>
+    changes.some(({ key, to }) => pattern.test(`${key}=${to ?? ''}`)) ? note : [],
+  )
+}
