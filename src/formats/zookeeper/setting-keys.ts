@@ -44,7 +44,7 @@ const textKeys = toKeys(`
   sasl.serverconfig secureClientPortAddress serverCnxnFactory snapshot.compression.method snapshotSizeFactor superUser
   ssl.authProvider ssl.ciphersuites ssl.clientAuth ssl.context.supplier.class ssl.enabledProtocols
   ssl.handshakeDetectionTimeoutMillis ssl.keyStore.location ssl.keyStore.passwordPath ssl.keyStore.type ssl.protocol
-  ssl.sslProvider ssl.trustStore.location ssl.trustStore.passwordPath ssl.trustStore.type watchManagerName`)
+  ssl.trustStore.location ssl.trustStore.passwordPath ssl.trustStore.type watchManagerName`)
 
 export const knownKeys: readonly string[] = [...integerKeys, ...booleanKeys, ...yesOrNoKeys, ...textKeys]
 
