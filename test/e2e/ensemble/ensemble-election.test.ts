@@ -140,7 +140,7 @@ describe('an ensemble', unless(labUnavailable({ s3: false })), () => {
         expect(await type('check members-can-lead')).toEqual(says(0, /3 members $/))
 
       expect(await readEpoch()).toBe(epoch)
-      expect(await type(restart('--members'))).toEqual(says(0, /\(tried on zk\d, zk\d and zk\d/))
+      expect(await type(restart('--members --verbose'))).toEqual(says(0, /\(tried on zk\d, zk\d and zk\d/))
       await ensemble.untilServing()
     },
   )
