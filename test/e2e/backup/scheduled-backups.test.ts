@@ -117,7 +117,7 @@ describe(name, unless(why), () => {
       throw new Error(`${error.message} Mails: ${JSON.stringify(host.mails())}`, { cause: error })
     })
     const paragraph = mail.slice(mail.indexOf('\n\n') + 2)
-    expect(paragraph).toMatch(/^Error: The backup failed: .*there is no such\s+directory/s)
+    expect(paragraph).toMatch(/^Error: The backup failed, because a check did not pass\.\n.*\nFound: .*there\s+is\s+no\s+such\s+directory/s)
     expect(paragraph).toMatch(/\nNo service is left stopped. Earlier backups are unchanged/)
     expect(paragraph.replaceAll(/\s+/g, ' ')).toMatch(
       /; the last backup from this host is \S+, .*\d+ (s|min) old\. Host: control\. /,
@@ -203,7 +203,7 @@ describe(name, unless(why), () => {
 
     await onNode(lab, 'a1', 'mv /srv/backups /srv/away')
     expect((await lab.node('a1').exec(`systemctl start ${unit}.service`, { timeout: 60 })).exit).not.toBe(0)
-    expect(await said()).toContain('Error: The backup failed:')
+    expect(await said()).toContain('Error: The backup failed, because a check did not pass.')
     expect(await onNode(lab, 'a1', `systemctl show -p ExecMainStatus ${unit}.service`)).toBe('ExecMainStatus=4\n')
 
     await schedule('remove')

@@ -127,6 +127,8 @@ describe('with real Mesos', unless(noLab ?? (bestMesos() === 'real' ? undefined 
       }
 
       expect(await expectPause('upgrade --confirm lab', marathon)).not.toContain('endangers the quorum')
+      // The pause has no room for its override.
+      expect(await succeeds(operator, 'run', 'show')).not.toMatch(/endangers\s+the\s+quorum/)
       // An installation gives ZooKeeper its files back, so this one has to strike between two.
       await onEach(zookeeper.on, `${zookeeper.plant}; systemctl restart --no-block ${zookeeper.unit}`)
       await expectStatus(operator, zookeeper.says)

@@ -165,7 +165,7 @@ describe('an ensemble', unless(labUnavailable({ s3: false })), () => {
     await startLeak(2181)
     expect(await type('check')).toMatchObject({ exit: 0 })
     expect(await type('backup')).toEqual({ exit: 0, text: '' })
-    expect(await type(restart('--members'))).toEqual({ exit: 0, text: expect.not.stringContaining('anyway') })
+    expect(await type(restart('--members --verbose'))).toEqual({ exit: 0, text: expect.not.stringContaining('anyway') })
 
     await onAll('systemd-run -q --unit leak-tls /opt/lab/bin/node /etc/leak.cjs $(hostname) 2281; sleep 2')
     usePort(2281)

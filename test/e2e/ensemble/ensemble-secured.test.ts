@@ -129,7 +129,7 @@ describe('a secured ensemble', unless(labUnavailable({ s3: false })), () => {
     setInClusterFile('zookeeper', parseDocument(readFileSync(newFile, 'utf8')).toJS().zookeeper)
     await loseAndRestore(...restoreAll('latest'))
     const restart = 'node restart zk2 --reason test --confirm lab'
-    expect(await type(restart)).toEqual(says(0, /\(tried on zk2\).*nothing has changed/))
+    expect(await type(`${restart} --verbose`)).toEqual(says(0, /\(tried on zk2\).*nothing has changed/))
     await onNode(lab, 'zk2', 'mv /etc/server.pem /etc/moved.pem')
     expect(await type(restart)).toEqual(says(20, /in a trial on zk2.*server.pem/))
     await onNode(lab, 'zk2', 'mv /etc/moved.pem /etc/server.pem')

@@ -105,7 +105,7 @@ describe(`with ${bestMesos()} Mesos and a load balancer`, needs, () => {
     await on('a1', `systemd-run --unit old /opt/lab/bin/node -e "net.createServer().listen(5050, '10.77.0.11')"`)
     expect(await type(`${moved} --accept old-masters-gone`, 10)).toContain('A master still answers at 10.77.0.11')
     await on('a1', 'systemctl stop old; ip addr del 10.77.0.11/24 dev eth0')
-    expect(await type(moved, 10)).toMatch(/add: --accept old-masters-gone( Nothing|\s*$)/)
+    expect(await type(moved, 10)).toContain('add: --accept old-masters-gone The whole command:')
     await type(`${moved} --accept old-masters-gone`)
 
     expect(await site.readTasks()).toEqual(tasks)

@@ -83,7 +83,8 @@ describe('restores of etcd and IAM', unless(labUnavailable({ s3: false }) ?? dat
     expect(plan).toContain('Lost: 1 key (/newer).')
     expect(await keyOnMasters('/calico/pool')).toEqual(['blue', 'blue', 'blue'])
     expect(await getEtcdKey(lab, '/newer')).toBeUndefined()
-    expect(ending).toContain(`dcosctl restore ${backup} --only iam`)
+    expect(ending).toMatch(new RegExp(`Not restored: [^.]*the IAM database.* dcosctl backup show ${backup}`))
+    expect(await dcosctl('backup', 'show', backup)).toContain(`dcosctl restore ${backup} --only iam`)
   })
 
   test('it also comes back if dcosctl is killed in the swap and resumed', async () => {
