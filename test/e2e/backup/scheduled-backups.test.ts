@@ -117,7 +117,9 @@ describe(name, unless(why), () => {
       throw new Error(`${error.message} Mails: ${JSON.stringify(host.mails())}`, { cause: error })
     })
     const paragraph = mail.slice(mail.indexOf('\n\n') + 2)
-    expect(paragraph).toMatch(/^Error: The backup failed, because a check did not pass\.\n.*\nFound: .*there\s+is\s+no\s+such\s+directory/s)
+    expect(paragraph).toMatch(
+      /^Error: The backup failed, because a check did not pass\.\n.*\nFound: .*there\s+is\s+no\s+such\s+directory/s,
+    )
     expect(paragraph).toMatch(/\nNo service is left stopped. Earlier backups are unchanged/)
     expect(paragraph.replaceAll(/\s+/g, ' ')).toMatch(
       /; the last backup from this host is \S+, .*\d+ (s|min) old\. Host: control\. /,

@@ -29,7 +29,9 @@ describe('node maintain', { ...unless(labUnavailable({ s3: false })), timeout: 1
     await expectExit(operator, 0, maintain('--members', '--reboot', 'always', '--accept', 'outage'))
 
     expect(await countBoots()).toEqual({ zk5: 1 })
-    expect(await expectExit(operator, 0, maintain('--members', '--reboot', 'if-needed'))).toContain('no node needs a reboot')
+    expect(await expectExit(operator, 0, maintain('--members', '--reboot', 'if-needed'))).toContain(
+      'no node needs a reboot',
+    )
   })
 
   test('loses no write and no message', async () => {
@@ -41,7 +43,11 @@ describe('node maintain', { ...unless(labUnavailable({ s3: false })), timeout: 1
     const [producer, counter] = await Promise.all([kafka.startProducer('orders'), startCounter(ensemble, 'zk4')])
     const countBoots = await countBootsFromNow(site.lab)
 
-    await expectExit(operator, 0, maintain('--members', '--command', 'touch /run/reboot-required', '--reboot', 'if-needed'))
+    await expectExit(
+      operator,
+      0,
+      maintain('--members', '--command', 'touch /run/reboot-required', '--reboot', 'if-needed'),
+    )
 
     expect(await countBoots()).toEqual({ zk1: 1, zk2: 1, zk3: 1 })
     expect(await counter.report()).toMatchObject({ lost: [], expiredSessions: 0, maxDown: 1 })

@@ -8,11 +8,21 @@ export async function countBootsFromNow(lab: Lab): Promise<() => Promise<Record<
   const before = new Map((await lab.status()).nodes.map(({ name, boots }) => [name, boots]))
   return async () =>
     Object.fromEntries(
-      (await lab.status()).nodes.map(({ name, boots }) => [name, boots - (before.get(name) ?? 0)]).filter(([, count]) => count),
+      (await lab.status()).nodes
+        .map(({ name, boots }) => [name, boots - (before.get(name) ?? 0)])
+        .filter(([, count]) => count),
     )
 }
 
-export const maintain = (...args: readonly string[]) => ['node', 'maintain', ...args, '--reason', 'a test', '--confirm', 'lab']
+export const maintain = (...args: readonly string[]) => [
+  'node',
+  'maintain',
+  ...args,
+  '--reason',
+  'a test',
+  '--confirm',
+  'lab',
+]
 
 /** Returns all that it printed, on one line. */
 export async function expectExit(operator: Operator, exit: number, args: readonly string[]): Promise<string> {
