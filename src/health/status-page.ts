@@ -4,8 +4,8 @@ import type { Suggestion } from '../base/text/suggestion.ts'
 import { defaultWrapColumns, formatBulletPoints, wrapWithoutBreakingCommand } from '../base/text/wrap.ts'
 import { formatTable } from '../cli/table.ts'
 import { formatLabeledParagraph } from './backup-status.ts'
-import { formatCauseLines, wrapCauses, wrapClues } from './causes/format-causes.ts'
-import { activeRunCauseId, type ClusterStatus } from './cluster-status.ts'
+import { formatCauseLines, listClues } from './causes/format-causes.ts'
+import { activeRunCauseId, type ClusterStatus, type DiagnosedCause } from './cluster-status.ts'
 import { buildClusterStatusLayout, type StatusLayout } from './status-layout.ts'
 
 /** A group of lines on the status page that is shortened as a unit. */
@@ -30,12 +30,12 @@ export function buildStatusBlocks(
   { causes, next, table, failures, sections }: StatusLayout,
   heading: readonly string[] = [],
 ): readonly StatusPageBlock[] {
-  // A paused run takes several lines, and with the clues they would push the suggestions out of sight.
-  const hasRun = causes.some(({ id }) => id === activeRunCauseId)
+  // A paused run takes several lines, and after clues they would push the suggestions out of sight.
+  const isBelow = ({ id }: DiagnosedCause) => id === activeRunCauseId && listClues(causes).length > 0
   const blocks = [
-    shrinkableBlock(hasRun ? wrapCauses(causes) : formatCauseLines(causes)),
+    shrinkableBlock(formatCauseLines(causes.filter(cause => !isBelow(cause)))),
     ...suggestionBlocks(next),
-    shrinkableBlock(hasRun ? wrapClues(causes) : []),
+    shrinkableBlock(formatCauseLines(causes.filter(isBelow))),
     fixedBlock([...(causes.length + next.length > 0 ? [''] : []), ...heading]),
     fixedBlock(formatTable(table.head, table.rows, table.widths, false).split('\n')),
     shrinkableBlock(failures.map(problem => `  ${problem}`)),

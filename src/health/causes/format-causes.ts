@@ -52,22 +52,18 @@ export function listSuggestedCommandsForCauses(causes: readonly DiagnosedCause[]
   return isOnNodes && !leadsOn ? [...suggestions, suggest`then look again:  dcosctl status`] : suggestions
 }
 
-export const wrapCauses = (causes: readonly DiagnosedCause[], columns = defaultWrapColumns): readonly string[] =>
-  formatCauseSentences(causes).flatMap(message => wrapText(message, columns, '  '))
-
-export const wrapClues = (causes: readonly DiagnosedCause[], columns = defaultWrapColumns): readonly string[] =>
-  listClues(causes).flatMap(([heading, lines]) => [heading, ...lines.flatMap(line => wrapChange(line, columns))])
-
 /** Returns the causes and their clues as wrapped lines. */
 export function formatCauseLines(causes: readonly DiagnosedCause[], columns = defaultWrapColumns): readonly string[] {
+  const wrapCauses = (subset: readonly DiagnosedCause[]) =>
+    formatCauseSentences(subset).flatMap(message => wrapText(message, columns, '  '))
+  const clues = listClues(causes).flatMap(([heading, lines]) => [
+    heading,
+    ...lines.flatMap(line => wrapChange(line, columns)),
+  ])
   // The clues follow their own cause, so that further causes don't push them off the screen.
   const { id } = causes.findLast(({ changes, recentErrors }) => changes?.length || recentErrors?.length) ?? {}
   const end = causes.findLastIndex(cause => cause.id === id) + 1
-  return [
-    ...wrapCauses(causes.slice(0, end), columns),
-    ...wrapClues(causes, columns),
-    ...wrapCauses(causes.slice(end), columns),
-  ]
+  return [...wrapCauses(causes.slice(0, end)), ...clues, ...wrapCauses(causes.slice(end))]
 }
 
 /** Returns the causes as wrapped lines for the top of a page, followed by an empty line. */

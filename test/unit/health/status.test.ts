@@ -129,7 +129,7 @@ test('the cause and what to type stand first, and its symptom is marked below', 
   expect(page).toContain('  m1: no answer (cause: frozen)\n  m1: it answers with 500\n')
 })
 
-test('beside a paused run, what to type stands before the clues', () => {
+test('after clues, what to type stands before the paused run', () => {
   const cause = { nodes: [], next: [], explains: [] }
   const causes = [
     { ...cause, id: 'frozen', says: 'm1 is frozen.', recentErrors: ['m1: no space'] },
@@ -137,7 +137,7 @@ test('beside a paused run, what to type stands before the clues', () => {
   ]
 
   expect(formatStatusPage({ ...well, causes, next: ['wait'] }, now)).toMatch(
-    /^m1 is frozen.\nThe upgrade is paused.\nTry this:\n {2}\* wait\nRecent errors in the logs:\n {2}m1: no space\n/,
+    /^m1 is frozen.\nRecent errors in the logs:\n {2}m1: no space\nTry this:\n {2}\* wait\nThe upgrade is paused.\n/,
   )
 })
 
