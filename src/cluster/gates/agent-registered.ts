@@ -5,6 +5,7 @@ import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { parseMarathonTaskId } from '../../clients/marathon/task-id.ts'
 import { fetchRegisteredAgents, isAwaitingReregistration } from '../../clients/mesos/agents.ts'
 import { fetchMesosTasks, type MesosTask } from '../../clients/mesos/tasks.ts'
+import { isAgentDeactivated } from '../../plan/facts/agent-status.ts'
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { sanitizeName } from '../../plan/values.ts'
@@ -29,7 +30,8 @@ export const agentRegisteredCheck: GateCheck<'agent-registered'> = async ({ node
       remedy: suggestUnitRestart(node, 'agent'),
     }
   }
-  if (asksAgent) {
+  // Mesos doesn't say whether a drained agent is running.
+  if (asksAgent || isAgentDeactivated(match)) {
     // An agent answers 503 until it has recovered.
     const response = await createNodeServiceHttpClient(ctx, node, 'agent')
       .request({ path: '/state' })
@@ -43,7 +45,6 @@ export const agentRegisteredCheck: GateCheck<'agent-registered'> = async ({ node
       }
   }
   resetAgentUnreachableTimer(ctx, node)
-  // Mesos doesn't say whether a drained agent is running. The node's own checks cover that.
   if (match.id === id) return { well: true, saw: `${match.standing}, ${id}`, wanted }
   return {
     well: false,
