@@ -12,6 +12,7 @@ import { listFailedAgentsOfRecovery } from '../operations/recover/outcome.ts'
 import { listRollingParts } from '../plan/estimate.ts'
 import { formatAcceptFlags } from '../plan/format-accepted.ts'
 import type { NodeName } from '../plan/types.ts'
+import { listNodesOutOfService } from './rollout/outcome.ts'
 import { collectRunWarnings } from './upgrade-backups.ts'
 
 const maxNamed = 2
@@ -84,7 +85,11 @@ export function nodesJoinedDuringRunError(state: RunState): DcosctlError | undef
   const runWarnings = collectRunWarnings(state)
   return new DcosctlError('CHECK_FAILED', {
     what: `Run ${run} has finished, but ${agents} joined meanwhile. ${formatShortList(groups, '; ')}.`,
-    state: [`The nodes of the plan are done. The run did not touch ${pronoun}.`, ...runWarnings.text],
+    state: [
+      `The nodes of the plan are done. The run did not touch ${pronoun}.`,
+      ...listNodesOutOfService(state).map(work => work.state),
+      ...runWarnings.text,
+    ],
     next: [
       ...runWarnings.suggestions,
       ...behind

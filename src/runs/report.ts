@@ -24,7 +24,7 @@ import { maxNextSteps } from './brief-outcome.ts'
 import type { RunResult } from './drive.ts'
 import type { LoadedRun } from './find-run.ts'
 import { getRunError, hasRunTakenBackup, suggestForPausedRun } from './outcome.ts'
-import { formatHostChanges, type HostChange, listHostChanges } from './rollout/outcome.ts'
+import { formatHostChanges, type HostChange, listHostChanges, listNodesOutOfService } from './rollout/outcome.ts'
 import { listUnfinishedWork } from './unfinished-work.ts'
 import {
   collectRunWarnings,
@@ -133,7 +133,7 @@ export function buildRunReport(result: RunResultWithDetails): CommandReport<RunO
   }
   const error = getRunError(result)
   const data = describeSwapOutcome(state)
-  const unfinishedWork = outcome.run === 'abandoned' ? listUnfinishedWork(state) : []
+  const unfinishedWork = outcome.run === 'abandoned' ? listUnfinishedWork(state) : listNodesOutOfService(state)
   const steps = explainRunningSteps(runningSteps ?? { steps: [], unknown: [] })
   const goneNodes = listGoneNodes(state)
   const secondBackup = findBackupAfterMasterUpgrade(state)

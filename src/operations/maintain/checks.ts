@@ -5,6 +5,7 @@ import { suggest } from '../../base/text/suggestion.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { findUnsupportedDocker } from '../../cluster/dcos/host-compatibility.ts'
 import { fetchBootFacts, survivesRebootTexts } from '../../cluster/discovery/boot.ts'
+import { fetchAgents, getAgentName } from '../../cluster/discovery/mesos-leader.ts'
 import type { GateCheck } from '../../cluster/gates/checker.ts'
 import { checkEveryNode, formatNOfNNodes } from '../../cluster/gates/every-node.ts'
 import { listVersionChanges } from '../../cluster/host/boot-facts.ts'
@@ -47,7 +48,16 @@ export const hostChangesCheck: GateCheck<'host-changes'> = async ({ node, before
 
 export const canLoseTasksCheck: GateCheck<'can-lose-tasks'> = async (check, ctx, signal) => {
   const wanted = 'every app keeps its capacity'
-  const workloads = await fetchWorkloads(ctx)
+  const [workloads, { agents }] = await Promise.all([fetchWorkloads(ctx), fetchAgents(ctx)])
+  const successor = agents.find(
+    agent => agent.standing === 'active' && agent.id !== check.id && getAgentName(ctx, agent) === check.node,
+  )
+  if (successor)
+    return {
+      well: false,
+      saw: `${check.node} has the new id ${successor.id}, whose tasks the plan does not know`,
+      wanted,
+    }
   const obstacles = listObstacles(workloads, check.id, [], check)
   if (obstacles.length > 0)
     return {

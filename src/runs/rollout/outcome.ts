@@ -37,16 +37,23 @@ export const formatHostChanges = (hosts: readonly HostChange[]): readonly string
 /** Lists the agents that are still drained, and the nodes whose second hook has not run. */
 export function listNodesOutOfService(state: RunState) {
   const hasBegun = (step: Step): boolean => state.steps.get(step.id)?.is !== 'not-started'
-  const listNodes = (takesOut: (step: Step) => boolean, putsBack: (step: Step) => boolean): readonly NodeName[] =>
-    listLanes(state)
+  const listNodes = (
+    lanes: readonly Lane[],
+    takesOut: (step: Step) => boolean,
+    putsBack: (step: Step) => boolean,
+  ): readonly NodeName[] =>
+    lanes
       .filter(lane => listSteps(lane).some(step => takesOut(step) && hasBegun(step)))
       .filter(lane => listSteps(lane).some(step => putsBack(step) && state.steps.get(step.id)?.is !== 'finished'))
       .map(({ node }) => node)
   const drained = listNodes(
+    listLanes(state),
     ({ action }) => action.do === 'drain-agent',
     ({ action }) => action.do === 'activate-agent',
   )
+  // Also a node that is gone, since another machine may have its address and its place in a load balancer.
   const withoutHook = listNodes(
+    listRollouts(state.plan).flatMap(({ lanes }) => lanes),
     () => true,
     ({ action }) => 'hook' in action && action.hook === 'afterNode',
   )

@@ -23,10 +23,15 @@ export function checkDrain(simulation: Simulation, agent: Machine, isDrained: bo
   } else simulation.rollout.drained.delete(agent)
 }
 
+export function checkScriptStart(simulation: Simulation, machine: Machine): void {
+  if (machine.script)
+    simulation.trace.violate('one script on a node', `${machine.name} still runs ${machine.script.unit}`)
+  checkStart(simulation, machine)
+}
+
 /** When dcosctl starts a script or a drain. Working on a machine that is down or drained takes nothing away. */
-export function checkStart({ cluster, scenario, trace, rollout }: Simulation, machine: Machine): void {
+function checkStart({ cluster, scenario, trace, rollout }: Simulation, machine: Machine): void {
   const { name } = machine
-  if (machine.script) trace.violate('one script on a node', `${name} still runs ${machine.script.unit}`)
   rollout.onWork(machine)
   if (!machine.isUp || machine.isDrained) return
   const isMaster = machine.node.role === 'master'

@@ -11,7 +11,8 @@ export class Rollout {
   readonly drained = new Set<Machine>()
   readonly #rebooted = new Set<Machine>()
   readonly #touched = new Set<Machine>()
-  readonly #betweenHooks = new Set<Machine>()
+  /** Hooks get an address, whichever machine has it. */
+  readonly #betweenHooks = new Set<string>()
   readonly #begunLanes = new Set<string>()
   readonly #simulation: Simulation
   readonly #startedAt = Date.now()
@@ -48,7 +49,7 @@ export class Rollout {
   onWork(machine: Machine): void {
     const { cluster, scenario, trace } = this.#simulation
     // A restart of an agent that Mesos has lost is no part of a rollout.
-    if (scenario.hasHooks && machine.isUp && !this.#betweenHooks.has(machine))
+    if (scenario.hasHooks && machine.isUp && !this.#betweenHooks.has(machine.node.address))
       trace.violate('hooks around each node', `work on ${machine.name} starts outside of its hooks`)
     this.#touched.add(machine)
     if (machine.node.role === 'master' || !machine.isUp || machine.isDrained) return
@@ -68,9 +69,9 @@ export class Rollout {
 
   /** When a hook has succeeded. */
   onHook(machine: Machine, hook: string): void {
-    if (hook === 'beforeNode') this.#betweenHooks.add(machine)
+    if (hook === 'beforeNode') this.#betweenHooks.add(machine.node.address)
     else {
-      this.#betweenHooks.delete(machine)
+      this.#betweenHooks.delete(machine.node.address)
       if (this.hasOut(machine))
         this.#simulation.trace.violate('hooks around each node', `afterNode runs while ${machine.name} is out`)
     }
@@ -83,14 +84,16 @@ export class Rollout {
       const { node } = machine
       // One that joins at an old address gets the name that the cluster file has for it.
       const name = this.#simulation.file.nodes[node.address]?.name ?? machine.name
+      // The lane of an agent that is gone has left the run, so its successor can only be named.
+      const isSuccessor = cluster.agents.some(agent => agent.node.address === node.address && cluster.isGone(agent))
       const isNamedAfter = (words: string): boolean =>
-        !isFinished &&
+        (!isFinished || isSuccessor) &&
         new RegExp(`${words} ([\\w.]+,? (and )?)*(${name}|${node.address})\\b`).test(text.replaceAll(/\s+/g, ' '))
       if (this.drained.has(machine) && !isNamedAfter('Still drained:'))
         trace.violate('nobody stays drained unnoticed', name)
-      if (this.#betweenHooks.has(machine) && !isNamedAfter('has not run for'))
+      if (this.#betweenHooks.has(machine.node.address) && !isNamedAfter('has not run for'))
         trace.violate('hooks around each node', `no word that afterNode has not run for ${name}`)
-      if (exit === 25 && (this.hasOut(machine) || this.#betweenHooks.has(machine)))
+      if (exit === 25 && (this.hasOut(machine) || (this.#betweenHooks.has(node.address) && !isSuccessor)))
         trace.violate('a window ends with all in service', name)
     }
   }

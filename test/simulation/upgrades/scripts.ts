@@ -1,7 +1,7 @@
 // Carries out the scripts that dcosctl starts on a machine, in their own time (dcos/dcos upgrade.py, pkgpanda swap_active).
 
 import { type FakeStep, nowSeconds } from '../../utils/fake-steps.ts'
-import { checkStart, checkStop } from './invariants.ts'
+import { checkScriptStart, checkStop } from './invariants.ts'
 import type { Machine } from './machine.ts'
 import { patchCommand } from './scenario.ts'
 import type { Simulation } from './simulation.ts'
@@ -18,7 +18,7 @@ export function startScript(simulation: Simulation, machine: Machine, step: Fake
     step.state = 'ended'
     return
   }
-  checkStart(simulation, machine)
+  checkScriptStart(simulation, machine)
   const times = { startedAt: nowSeconds(), printedAt: nowSeconds() }
   step.times = times
   const script = interpret(simulation, machine, step.script, unit)

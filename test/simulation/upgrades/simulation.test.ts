@@ -33,6 +33,8 @@ test.each([
   ['a drained agent that is off does not hide the advice for a retired one', '737'],
   ['an upgrade names a drained agent that is off', '2002'],
   ['a maintenance without nodes advises on lost agents', '2486'],
+  ['a drained agent answers before the next zone begins', '3202'],
+  ['a hook that is missing at the address of a gone agent is named', '5657'],
 ])('%s', async (_, seed) => {
   expect(await play(`${seed}-${seed}`)).toContain('0 of 1 seeds failed')
 })

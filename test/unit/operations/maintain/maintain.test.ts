@@ -145,6 +145,14 @@ describe('gates', () => {
     expect(await canLose(cluster(['a1', 'a2'], {}, app))).toMatchObject({ well: false, affected: ['/web'] })
   })
 
+  test('another agent at the address of a planned one does not go down in its place', async () => {
+    const check = { ask: 'can-lose-tasks', node: 'a1', id: 'old-S9', accepted: [], baseline: [] } as const
+    expect(await canLoseTasksCheck(check, cluster().ctx, signal)).toMatchObject({
+      well: false,
+      saw: expect.stringContaining('new id'),
+    })
+  })
+
   test.each([[['a2']], [['a1', 'a2']]])('instances on disconnected agents are no reserve: %s', async nodes => {
     const fake = cluster(['a1', 'a2'], {}, { upgradeStrategy: { minimumHealthCapacity: 0.5 } })
     for (const node of nodes) fake.agent(node).active = false
