@@ -47,7 +47,10 @@ function listLines(action: Action): readonly Line[] {
       ]
     }
     case 'configure-member':
-      return ['edit zoo.cfg, and restart the server', ...action.changes.map(({ key, to }) => detail(to === null ? `remove ${key}` : `set ${key}=${to}`))]
+      return [
+        'edit zoo.cfg, and restart the server',
+        ...action.changes.map(({ key, to }) => detail(to === null ? `remove ${key}` : `set ${key}=${to}`)),
+      ]
     case 'add-settings':
       return [
         ...action.lines.map(line => `add ${line}`),

@@ -109,7 +109,9 @@ async function loadControlFiles(options: InitFromStoreOptions, path: string) {
       `The cluster file in ${manifest.backup} can't be used by this version: line ${finding?.line}: ${finding?.path} ${finding?.says}.`,
     )
   }
-  const hookNotes = parseDocument(clusterFile).has('hooks') ? ['Its hooks are left out, since a backup never brings commands for this host. Add them again.'] : []
+  const hookNotes = parseDocument(clusterFile).has('hooks')
+    ? ['Its hooks are left out, since a backup never brings commands for this host. Add them again.']
+    : []
   const notes = [...skipped, ...hookNotes, ...(await warnIfOtherMainStore(parsed.file, store))]
   return { text, hosts, knownHosts, backup: manifest.backup, file: parsed.file, notes }
 }
