@@ -72,7 +72,8 @@ export class Cluster {
     const number = this.agents.length + 1
     const agent = this.#machineOf(fakeNode(this.fake, { name: `a${number}`, address, role: 'agent' }))
     agent.node.idOnDisk = `68f22737-S${number}`
-    agent.zone = number % this.#scenario.zones
+    // An address belongs to the subnet of one zone.
+    agent.zone = this.agents.find(({ node }) => node.address === address)?.zone ?? number % this.#scenario.zones
     agent.onChange = () => this.#agentChanged(agent)
     this.agents.push(agent)
     this.#register(agent)
