@@ -128,7 +128,7 @@ describe('a hostile string', () => {
   const hostile = "x'; touch /owned; '"
   /** Read by people and by dcosctl alone; the next test shows that they reach no shell unquoted either. */
   const isProse =
-    /notes|title|reason|because|why|store|runbook|\.id$|\.ids\.|accepted|encryption|identity|keys|zone|\.was|\.(path|into|framework)$|roles|\.roots\.|madeFrom|what$|action\.(backup|command)$|archive\.source$/
+    /notes|title|reason|because|why|store|runbook|\.id$|\.ids\.|accepted|encryption|identity|keys|zone|\.was|\.(path|into|framework)$|roles|\.roots\.|madeFrom|what$|action\.(backup|command)$|archive\.source$|changes\.\d+\.(from|to)$/
 
   test('is refused in every value of a plan but words for people', () => {
     expect(parsePlan(everyPart)).toEqual(everyPart)

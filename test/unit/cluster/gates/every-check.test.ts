@@ -36,6 +36,7 @@ const every: { readonly [K in Check['ask']]: Extract<Check, { ask: K }> } = {
   'server-kept-data': { ask: 'server-kept-data', node: 'm1', zxid: '0x1' },
   'members-can-start': { ask: 'members-can-start', members: [{ node: 'm1' }] },
   'same-server': { ask: 'same-server', node: 'm1', onlyReports: false },
+  'member-has-settings': { ask: 'member-has-settings', node: 'm1', changes: [] },
   'member-has-snapshot': { ask: 'member-has-snapshot', node: 'm1' },
   'version-reads-data': { ask: 'version-reads-data', node: 'm1', version: '3.4.14' },
   'zookeeper-at-rest': { ask: 'zookeeper-at-rest', masters },
@@ -135,6 +136,7 @@ const ofMembers: readonly Check['ask'][] = [
   'members-can-start',
   'same-server',
   'members-can-upgrade',
+  'member-has-settings',
   'member-has-snapshot',
   'version-reads-data',
 ]
