@@ -108,7 +108,7 @@ export function judgeTrials(results: readonly (TrialResult & { readonly node: No
       well: false,
       saw: mergeTexts(failures, (nodes, reason) => `in a trial on ${nodes}, the server ${reason}`).join('; '),
       wanted,
-      remedy: "fix the server's Java, programs or settings, but don't stop it",
+      remedy: 'the live servers still run; fix their Java, programs or settings',
       affected: failures.map(([node]) => node),
     }
   const passedTrials = results.filter(result => result.kind === 'passed')
