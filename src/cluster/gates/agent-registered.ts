@@ -9,13 +9,22 @@ import { isAgentDeactivated } from '../../plan/facts/agent-status.ts'
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { sanitizeName } from '../../plan/values.ts'
-import { createNodeServiceHttpClient } from '../context/cluster-context.ts'
+import { type ClusterContext, createNodeServiceHttpClient } from '../context/cluster-context.ts'
 import { agentIdScript } from '../dcos/agent-id.ts'
 import { buildNodeLogsCommand, dcosUnits, suggestUnitRestart } from '../dcos/units.ts'
 import { fetchAgents, getAgentName, getMesosLeaderClient } from '../discovery/mesos-leader.ts'
 import { runAsRootOnNode } from '../discovery/node.ts'
 import { describeAgentAbsence, resetAgentUnreachableTimer } from './agent-absence.ts'
 import type { GateCheck } from './checker.ts'
+
+/** An agent answers 503 until it has recovered. */
+export const doesAgentAnswer = (ctx: ClusterContext, node: NodeName): Promise<boolean> =>
+  createNodeServiceHttpClient(ctx, node, 'agent')
+    .request({ path: '/state' })
+    .then(
+      ({ status }) => status !== 503,
+      () => false,
+    )
 
 /** Passes once the agent is registered again and has kept its id; a drained one stays drained. */
 export const agentRegisteredCheck: GateCheck<'agent-registered'> = async ({ node, id, asksAgent }, ctx) => {
@@ -31,19 +40,13 @@ export const agentRegisteredCheck: GateCheck<'agent-registered'> = async ({ node
     }
   }
   // Mesos doesn't say whether a drained agent is running.
-  if (asksAgent || isAgentDeactivated(match)) {
-    // An agent answers 503 until it has recovered.
-    const response = await createNodeServiceHttpClient(ctx, node, 'agent')
-      .request({ path: '/state' })
-      .catch(() => undefined)
-    if (!response || response.status === 503)
-      return {
-        well: false,
-        saw: `Mesos lists ${node}, but its agent does not answer`,
-        wanted,
-        remedy: suggestUnitRestart(node, 'agent'),
-      }
-  }
+  if ((asksAgent || isAgentDeactivated(match)) && !(await doesAgentAnswer(ctx, node)))
+    return {
+      well: false,
+      saw: `Mesos lists ${node}, but its agent does not answer`,
+      wanted,
+      remedy: suggestUnitRestart(node, 'agent'),
+    }
   resetAgentUnreachableTimer(ctx, node)
   if (match.id === id) return { well: true, saw: `${match.standing}, ${id}`, wanted }
   return {

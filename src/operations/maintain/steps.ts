@@ -18,6 +18,7 @@ import { dcosUnits } from '../../cluster/dcos/units.ts'
 import { fetchBootFacts } from '../../cluster/discovery/boot.ts'
 import { runAsRootOnNode } from '../../cluster/discovery/node.ts'
 import { isConnectionFailure } from '../../cluster/discovery/outage.ts'
+import { doesAgentAnswer } from '../../cluster/gates/agent-registered.ts'
 import type { StepContext } from '../../engine/ports.ts'
 import type { ActionOf } from '../../plan/actions.ts'
 import { formatTimeLimit } from '../../plan/format-time-limit.ts'
@@ -67,6 +68,9 @@ async function fetchBootId(ctx: ClusterContext, node: NodeName): Promise<string>
   return output.trim()
 }
 
+/** An agent that takes longer is left to the gates. */
+const agentStartSeconds = 120
+
 /** The exit of `fail`. Any other end of the script is the shutdown's doing. */
 const refusedExit = 4
 
@@ -104,6 +108,13 @@ export const rebootNodeHandler: ActionHandler<'reboot-node'> = {
     }
     stepContext.log('waiting for its boot')
     await waitForBoot(action, bootId, ctx, stepContext)
+    // Mesos may not have noticed the boot, so a run that is stopped here would leave an agent down unseen.
+    if (!listMasterNames(ctx).includes(node))
+      await pollUntil(
+        agentStartSeconds,
+        () => doesAgentAnswer(ctx, node),
+        answers => answers || stepContext.signal.aborted,
+      )
     return 'it has booted anew'
   },
 }
