@@ -38,6 +38,9 @@ const askedByScripts: readonly Check['ask'][] = [
   'script-reachable',
   'ready-for-swap',
   'no-running-step',
+  'survives-reboot',
+  'docker-supported',
+  'host-changes',
 ]
 
 const aFact = /not running|nothing listens|no quorum|not in the quorum|is down|does not answer|in use/i

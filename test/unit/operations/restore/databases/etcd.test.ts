@@ -98,7 +98,7 @@ describe('a restore of etcd', unless(etcdMissing()), () => {
 
     // A member that is alone answers, but is not healthy.
     for (const node of ['m1', 'm2']) await cluster.master(node).sh('systemctl stop dcos-etcd')
-    expect((await steps.check()).saw).toContain("m3 can't be checked")
+    expect((await steps.check()).saw).toMatch(/m3 can't be checked|can't be checked[^;]*\(likewise (m2, )?m3\)/)
   })
 
   test("works from a member's own file, on masters where etcd has never run", async () => {
