@@ -2,10 +2,22 @@
 // A unit test file is tagged `slow` if it takes more than a second, and `heavy` instead if it takes more than six.
 // CI leaves out the files tagged `extended` or `endurance`.
 import { defineConfig } from 'vitest/config'
+import { BaseSequencer, type TestSpecification } from 'vitest/node'
 import { hangLimitMs } from './test/utils/hang-limit.ts'
+
+/** A fresh clone has no durations, so vitest starts the largest files first. These are small, and take minutes. */
+const longFiles = /\/(released|simulation)\.test\.ts$/
+
+class LongFilesFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const rank = ({ moduleId }: TestSpecification) => (longFiles.test(moduleId) ? 0 : 1)
+    return (await super.sort(files)).toSorted((a, b) => rank(a) - rank(b))
+  }
+}
 
 export default defineConfig({
   test: {
+    sequence: { sequencer: LongFilesFirst },
     tags: [
       { name: 'slow', description: 'Starts servers or other processes, or tries very many cases.' },
       { name: 'heavy', description: 'Too slow for `bin/test`. Run by `bin/test --all` and by CI.' },
