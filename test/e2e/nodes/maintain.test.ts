@@ -26,11 +26,11 @@ describe('node maintain', {
   let lab: Lab
   let operator: Operator
   const type = (exit: number, args: readonly string[]) => expectExit(operator, exit, args)
-  const configure = ({ cluster = '60s', reboot = '2m' } = {}) =>
+  const configure = ({ cluster = '60s', agent = '2m', reboot = '2m' } = {}) =>
     operator.writeFile({
       upgrade: { agents: { atMost: 2, canaries: 1, soak: '0s', zoneBy: { attribute: 'zone' } } },
       hooks: { beforeNode: `echo "out $DCOSCTL_NODE" >>${hookLog}`, afterNode: `echo "in $DCOSCTL_NODE" >>${hookLog}` },
-      patience: { cluster: limit(cluster), master: limit('3m'), agent: limit('2m'), reboot },
+      patience: { cluster: limit(cluster), master: limit('3m'), agent: limit(agent), reboot },
     })
 
   beforeAll(async () => {
@@ -117,7 +117,8 @@ describe('node maintain', {
   })
 
   test('a window that is too short pauses with every node in service, and backups still run', async () => {
-    configure()
+    // Until a node is timed, the estimate is the longest time limit.
+    configure({ agent: '60s' })
     const countBoots = await countBootsFromNow(lab)
     const timeIn = (seconds: number) => new Date(Date.now() + seconds * 1000).toISOString().slice(0, 19)
 
