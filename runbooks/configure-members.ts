@@ -2,16 +2,17 @@
 
 import { formatFullList } from '../src/base/text/format.ts'
 import type { Action } from '../src/plan/actions.ts'
-import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
+import { gate, nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import type { SettingChange } from '../src/plan/member-actions.ts'
+import { type DataMove, isDataFolderKey, type MemberTrial, type SettingChange } from '../src/plan/member-actions.ts'
 import { changeNote, type Note, toNoteFields, wayBackNote } from '../src/plan/notes.ts'
 import type { Gate, NodeName, PlanPart } from '../src/plan/types.ts'
 import {
   buildCommonMemberPlanFields,
   buildMemberRollout,
   buildMemberRolloutNotes,
+  editClusterFileStep,
   type MemberRolloutOptions,
   membersReadyGate,
   membersServeGate,
@@ -24,6 +25,7 @@ import { installZookeeperUnitStep } from './restore-zookeeper.ts'
 export interface MemberChanges {
   readonly node: NodeName
   readonly changes: readonly SettingChange[]
+  readonly move?: DataMove
 }
 
 interface ConfigureOptions extends MemberRolloutOptions {
@@ -43,8 +45,8 @@ export function buildConfigurePlan(members: readonly MemberChanges[], options: C
       ...toNoteFields(options.notes),
       stages: nonEmptyStages(stage('after', 'Check the ensemble', [membersServeGate(options.allMembers, timeouts)])),
     }
-  const settingsGate = (id: string, title: string, member: MemberChanges): Gate<Check> =>
-    gate(id, title, { ask: 'member-has-settings', ...member }, { ...timeouts.cluster, steady: 0 })
+  const settingsGate = (id: string, title: string, { node, changes }: MemberChanges): Gate<Check> =>
+    gate(id, title, { ask: 'member-has-settings', node, changes }, { ...timeouts.cluster, steady: 0 })
   const hasNewSettingsGate = (id: string, { node, changes }: MemberChanges): Gate<Check> =>
     settingsGate(id, `${node} has the new settings`, {
       node,
@@ -55,17 +57,24 @@ export function buildConfigurePlan(members: readonly MemberChanges[], options: C
   const work = members.map(member => ({
     node: member.node,
     gates: [
-      ...(downNodes.length > 0 && !downNodes.includes(member.node) ? [trialStartGate([member])] : []),
+      ...(downNodes.length > 0 && !downNodes.includes(member.node) ? [trialStartGate([toTrial(member)])] : []),
       settingsGate('as-planned', `Nobody else has changed these keys on ${member.node}`, member),
     ],
     restart: step('configure', `Configure ${member.node}`, { do: 'configure-member', ...member }),
+    afterRestart: member.move ? [editClusterFileStep(member.node, member.move.to)] : [],
     postParts: [hasNewSettingsGate('has-settings', member)],
   }))
+  const reportNotes = omitFalse(
+    members.some(({ move }) => move) &&
+      'The data is copied. The old folders keep theirs as version-2.moved-*, for you to delete.',
+  )
   return {
     ...commonFields,
+    reportNotes,
     title: `Configure ZooKeeper on ${formatFullList(names)} of ${cluster.name}`,
     ...toNoteFields([
       ...describeChanges(members).map(changeNote),
+      ...reportNotes.map(changeNote),
       ...options.notes,
       changeNote('If Ansible or Puppet writes zoo.cfg, make the change there too.'),
       ...buildMemberRolloutNotes(options),
@@ -76,7 +85,7 @@ export function buildConfigurePlan(members: readonly MemberChanges[], options: C
         membersReadyGate(names, 0, timeouts),
         ...options.withoutUnit.map(installZookeeperUnitStep),
       ]),
-      trialStage(downNodes.length > 0 ? [] : members),
+      trialStage(downNodes.length > 0 ? [] : members.map(toTrial)),
       stage('backup', 'Take a backup', options.backup),
       stage('members', `Configure ${rolloutOrderTitle}`, [buildMemberRollout(work, options)]),
       stage('after', 'Check the ensemble', [
@@ -86,6 +95,12 @@ export function buildConfigurePlan(members: readonly MemberChanges[], options: C
     ),
   }
 }
+
+/** A trial has its copy of the data in the old folders. */
+const toTrial = ({ node, changes }: MemberChanges): MemberTrial => ({
+  node,
+  changes: changes.filter(({ key }) => !isDataFolderKey(key)),
+})
 
 /** Members with the same change share a line. */
 function describeChanges(members: readonly MemberChanges[]): readonly string[] {

@@ -6,6 +6,7 @@ import { gate, lane, nonEmptyStages, omitFalse, rolling, stage, step } from '../
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { MemberTrial } from '../src/plan/member-actions.ts'
+import type { MemberEdit } from '../src/plan/membership-actions.ts'
 import { type Note, stopNote, toNoteFields } from '../src/plan/notes.ts'
 import {
   type AcceptedRisk,
@@ -47,6 +48,8 @@ export interface MemberWork {
   readonly mustStaySame?: boolean
   /** The step that stops the server. A resume repeats only the gates directly before it, so no other step is between. */
   readonly restart: Step<Action> | undefined
+  /** What follows even if it does not serve again. */
+  readonly afterRestart?: Parts
   /** What follows once it serves again. */
   readonly postParts?: Parts
 }
@@ -102,7 +105,16 @@ export const buildMemberRollout = (
   )
 
 export function buildMemberParts(
-  { node, version, preParts = [], gates = [], restart, mustStaySame = false, postParts = [] }: MemberWork,
+  {
+    node,
+    version,
+    preParts = [],
+    gates = [],
+    restart,
+    afterRestart = [],
+    mustStaySame = false,
+    postParts = [],
+  }: MemberWork,
   { timeouts, accepted, standaloneZxid: zxid, repairs }: MemberRolloutOptions,
   memberCount: number,
 ): Parts {
@@ -129,6 +141,7 @@ export function buildMemberParts(
       timeouts.cluster,
     ),
     ...(restart ? [restart] : []),
+    ...afterRestart,
     memberServesGate(node, version, timeouts, repairs?.servesNone === true && memberCount > 1),
     ...(zxid === undefined
       ? []
@@ -186,6 +199,9 @@ export const rolloutOrderTitle = 'one at a time: observers, followers, the leade
 
 export const restartMemberStep = (node: NodeName): Step<Action> =>
   step('restart', `Restart ${node}`, { do: 'restart-member', node })
+
+export const editClusterFileStep = (node: NodeName, edit: MemberEdit): Step<Action> =>
+  step(`file-${node}`, `Write ${node} into the cluster file`, { do: 'edit-cluster-file', node, edit })
 
 export function buildMemberRestartPlan(
   names: readonly NodeName[],

@@ -44,7 +44,7 @@ ${runExitCodesHelp}`
     ...showPlanOnlyFlag,
     accept: Flags.string({
       description: 'accept a risk; the plan or the error message tells you its name (can be repeated)',
-      options: ['single-master-outage', 'outage', 'task-loss', 'later-task-loss'],
+      options: ['single-master-outage', 'outage', 'task-loss', 'later-task-loss', 'connected-clients'],
       multiple: true,
       multipleNonGreedy: true,
     }),

@@ -103,3 +103,22 @@ export const buildAgeIdentityFlag = (description = 'age key to decrypt the backu
 export const withIdentity = <F extends { readonly 'age-identity': string | undefined }>(
   flags: F,
 ): F & { readonly identity: string | undefined } => ({ ...flags, identity: flags['age-identity'] })
+
+/** The flags of the commands that change the members of an ensemble. */
+export const membershipFlags = {
+  ...planAndRunFlags,
+  reason: Flags.string({ description: 'why; recorded in the plan and the journal (required, except with --plan)' }),
+  accept: Flags.string({
+    description: 'accept a risk that the plan names (can be repeated)',
+    options: ['outage', 'connected-clients'],
+    multiple: true,
+    multipleNonGreedy: true,
+  }),
+}
+
+export const newMachineFlags = {
+  'install-command': Flags.string({
+    description: "run this as root on a new machine first, to install Java or ZooKeeper's package",
+    helpValue: 'COMMAND',
+  }),
+}

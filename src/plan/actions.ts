@@ -4,6 +4,7 @@ import { z } from 'zod'
 import { backupObjectKinds, backupPurposeSchema } from './backup-objects.ts'
 import { maintenanceActionSchemas } from './maintenance.ts'
 import { memberActionSchemas } from './member-actions.ts'
+import { membershipActionSchemas } from './membership-actions.ts'
 import { type Immutable, restoreModeSchema } from './types.ts'
 import {
   appIdSchema,
@@ -224,6 +225,7 @@ const leaveOut = z.array(znodePathSchema).exactOptional()
 
 export const actionSchema = z.discriminatedUnion('do', [
   ...memberActionSchemas,
+  ...membershipActionSchemas,
   ...maintenanceActionSchemas,
   /** Takes a backup, which gets the name of the run. */
   z.strictObject({

@@ -11,6 +11,7 @@ import {
 } from './actions.ts'
 import { maintenanceCheckSchemas } from './maintenance.ts'
 import { memberTrialSchema, programSwitchSchema, settingChangesSchema } from './member-actions.ts'
+import { membershipCheckSchemas } from './membership-actions.ts'
 import type { Immutable } from './types.ts'
 import {
   appIdSchema,
@@ -235,7 +236,13 @@ export const checkSchema = z.discriminatedUnion('ask', [
     room: z.int().min(0),
   }),
   /** Every member of an ensemble can be reached, stopped and started, and has `room` KiB free. */
-  z.strictObject({ ask: z.literal('members-ready'), members: names, room: z.int().min(0) }),
+  z.strictObject({
+    ask: z.literal('members-ready'),
+    members: names,
+    room: z.int().min(0),
+    listsMayDiffer: z.boolean().exactOptional(),
+  }),
+  ...membershipCheckSchemas,
   /** The other members are in sync, agree on their data, and keep a quorum unless the outage was accepted. */
   z.strictObject({
     ask: z.literal('member-can-stop'),

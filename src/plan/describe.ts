@@ -1,7 +1,9 @@
 // Describes an action in the text of a plan.
 
+import { basename, dirname } from 'node:path/posix'
 import { formatShortList } from '../base/text/format.ts'
 import type { Action, ActionOf, PinnedBackupObject, ZnodeEdits } from './actions.ts'
+import { formatServerList } from './facts/server-list.ts'
 import { formatTimeLimit } from './format-time-limit.ts'
 import type { PinnedArchive } from './member-actions.ts'
 
@@ -36,10 +38,11 @@ function listLines(action: Action): readonly Line[] {
       ]
     }
     case 'run-command':
+    case 'install-zookeeper':
     case 'run-install-command': {
       const runText = `run this as root${action.timeLimit ? ` for up to ${formatTimeLimit(action.timeLimit)}` : ''}`
       return [
-        action.do === 'run-command' ? `${runText}:` : `stop ZooKeeper, ${runText}, and start it:`,
+        action.do === 'run-install-command' ? `stop ZooKeeper, ${runText}, and start it:` : `${runText}:`,
         ...action.command
           .trimEnd()
           .split('\n')
@@ -48,9 +51,19 @@ function listLines(action: Action): readonly Line[] {
     }
     case 'configure-member':
       return [
-        'edit zoo.cfg, and restart the server',
+        action.move
+          ? 'stop the server, copy its data, edit zoo.cfg, and start it'
+          : 'edit zoo.cfg, and restart the server',
         ...action.changes.map(({ key, to }) => detail(to === null ? `remove ${key}` : `set ${key}=${to}`)),
       ]
+    case 'copy-installation':
+      return [...Map.groupBy([...action.copy.files, ...action.copy.unitFiles], path => dirname(path))].map(
+        ([folder, paths]) => `${folder}: ${paths.map(path => basename(path)).join(', ')}`,
+      )
+    case 'set-server-list':
+      return formatServerList(action.list).map(detail)
+    case 'reconfig':
+      return formatServerList(action.to).map(detail)
     case 'add-settings':
       return [
         ...action.lines.map(line => `add ${line}`),
@@ -128,6 +141,8 @@ function listLines(action: Action): readonly Line[] {
     case 'free-disk':
       return action.nodes.map(describeItems)
     // Their titles say it all.
+    case 'retire-server':
+    case 'edit-cluster-file':
     case 'restart-member':
     case 'put-app':
     case 'put-job':

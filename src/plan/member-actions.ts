@@ -5,6 +5,7 @@ import {
   installationPathSchema,
   installCommandSchema,
   nodeNameSchema,
+  nodePathSchema,
   sha512Schema,
   singleLineSchema,
   zooCfgLineSchema,
@@ -40,6 +41,11 @@ export const settingChangesSchema = z.array(
 )
 export type SettingChange = Immutable<z.infer<typeof settingChangesSchema>>[number]
 
+export const isDataFolderKey = (key: string): boolean => key === 'dataDir' || key === 'dataLogDir'
+const dataFoldersSchema = z.strictObject({ dataDir: nodePathSchema, dataLogDir: nodePathSchema })
+const dataMoveSchema = z.strictObject({ from: dataFoldersSchema, to: dataFoldersSchema })
+export type DataMove = Immutable<z.infer<typeof dataMoveSchema>>
+
 /** A member's next start: with these edits of its settings, and these programs. A rehearsal brings their `archive`. */
 export const memberTrialSchema = z.strictObject({
   node,
@@ -53,8 +59,13 @@ export type MemberTrial = Immutable<z.infer<typeof memberTrialSchema>>
 
 export const memberActionSchemas = [
   z.strictObject({ do: z.literal('restart-member'), node }),
-  /** Edits zoo.cfg, and restarts the server. */
-  z.strictObject({ do: z.literal('configure-member'), node, changes: settingChangesSchema }),
+  /** Edits zoo.cfg, and restarts the server. Its data may move meanwhile. */
+  z.strictObject({
+    do: z.literal('configure-member'),
+    node,
+    changes: settingChangesSchema,
+    move: dataMoveSchema.exactOptional(),
+  }),
   /** Copies the archive to the member, verifies it there, and unpacks it beside the programs in use. */
   z.strictObject({ do: z.literal('stage-archive'), node, ...staging }),
   /** Runs a step on the member that stops nothing, and leaves nothing behind. */

@@ -46,6 +46,8 @@ interface RunbookTraits {
   readonly hasRollback?: true
   /** `run rollback` undoes it only if it is named. */
   readonly changesSettings?: true
+  /** While it lasts, the lists on the members' disks differ from the cluster file. Its own gates check them. */
+  readonly changesMembers?: true
 }
 
 const backupFailureTexts: FailureTexts = {
@@ -156,6 +158,7 @@ const runbooks = {
 
   'restart-members': { failure: 'pauses', endsOutage: true },
   'configure-members': { failure: 'pauses', noun: 'change of settings', endsOutage: true, changesSettings: true },
+  'change-membership': { failure: 'pauses', noun: 'change of members', endsOutage: true, changesMembers: true },
   // These two plans have no `rolling` if Mesos had lost all agents.
   'restart-nodes': { failure: 'pauses', summaryTopic: 'loss', isAlwaysNodeByNode: true },
   'maintain-nodes': { failure: 'pauses', noun: 'maintenance', patchesHosts: true, isAlwaysNodeByNode: true },

@@ -55,3 +55,10 @@ export const installationPathSchema = patternSchema(/^(\/(?!\.\.?(\/|$))[\w.@+=,
 export const zooCfgLineSchema = patternSchema(/^[\w.-]+=[\w.,-]+$/, 'a line of zoo.cfg')
 /** A shell script of the operator. It has no character that could hide a part of it in a printed plan. */
 export const installCommandSchema = patternSchema(/^(?=\s*\S)([^\p{C}\p{Zl}\p{Zp}]|[\n\t])+$/u, 'a command')
+export const nodePathSchema = z
+  .string()
+  .regex(
+    /^(\/(?!\.\.?(\/|$))[\w.@+=,:~-]+)+$/,
+    'is not an absolute path of letters, digits and ._-, without a slash at its end',
+  )
+export const hostNameSchema = z.string().regex(/^(\w[\w.-]*|[\da-f:]+)$/, 'is not a host name')

@@ -25,6 +25,10 @@ import { deleteServiceZnodesHandler } from '../operations/frameworks/delete-serv
 import { destroyVolumesHandler, unreserveResourcesHandler } from '../operations/frameworks/free-reserved-resources.ts'
 import { addSdkPlanStateToStallErrors } from '../operations/frameworks/plans-complete.ts'
 import { rebootNodeHandler, runCommandHandler } from '../operations/maintain/steps.ts'
+import { editClusterFileHandler } from '../operations/members/cluster-file.ts'
+import { copyInstallationHandler, installZookeeperHandler } from '../operations/members/membership/install.ts'
+import { reconfigHandler } from '../operations/members/membership/reconfig.ts'
+import { retireServerHandler, setServerListHandler } from '../operations/members/membership/steps.ts'
 import {
   addSettingsHandler,
   configureMemberHandler,
@@ -104,6 +108,12 @@ export const actionHandlers: ActionHandlerMap<Action, ClusterContext> = {
   'rehearse-node': rehearseNodeHandler,
   'restart-node': withNodeFactsRecorded(restartNodeServicesHandler, ({ node }) => [node]),
   'configure-member': withNodeFactsRecorded(configureMemberHandler, ({ node }) => [node]),
+  'install-zookeeper': installZookeeperHandler,
+  'copy-installation': copyInstallationHandler,
+  'set-server-list': setServerListHandler,
+  reconfig: reconfigHandler,
+  'retire-server': retireServerHandler,
+  'edit-cluster-file': editClusterFileHandler,
   'restart-member': withNodeFactsRecorded(restartMemberHandler, ({ node }) => [node]),
   'run-command': withNodeFactsRecorded(runCommandHandler, ({ node }) => [node]),
   'reboot-node': rebootNodeHandler,

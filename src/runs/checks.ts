@@ -25,6 +25,14 @@ import {
   versionReadsDataCheck,
 } from '../operations/members/checks.ts'
 import { memberHasSettingsCheck } from '../operations/members/configure/settings-on-disk.ts'
+import {
+  serverCanStopCheck,
+  serverHasJoinedCheck,
+  serversCanElectCheck,
+  serversHaveListsCheck,
+  serversInSyncCheck,
+} from '../operations/members/membership/checks.ts'
+import { machineHasFilesCheck, machineIsEmptyCheck } from '../operations/members/membership/new-machine.ts'
 import { sameServerCheck } from '../operations/members/same-server.ts'
 import { membersCanStartCheck } from '../operations/members/trial/check.ts'
 import { agentsReturnedCheck, marathonKnowsTasksCheck, marathonRecoveredCheck } from '../operations/recover/checks.ts'
@@ -62,6 +70,13 @@ export const gateChecks: GateCheckerMap<Check, ClusterContext> = {
   'same-server': sameServerCheck,
   'server-kept-data': serverKeptDataCheck,
   'member-has-settings': memberHasSettingsCheck,
+  'machine-is-empty': machineIsEmptyCheck,
+  'machine-has-files': machineHasFilesCheck,
+  'servers-can-elect': serversCanElectCheck,
+  'servers-have-lists': serversHaveListsCheck,
+  'server-can-stop': serverCanStopCheck,
+  'server-has-joined': serverHasJoinedCheck,
+  'servers-in-sync': serversInSyncCheck,
   'member-has-snapshot': memberHasSnapshotCheck,
   'version-reads-data': versionReadsDataCheck,
   'survives-reboot': survivesRebootCheck,

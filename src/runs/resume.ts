@@ -25,6 +25,7 @@ import type { EnginePorts } from '../engine/ports.ts'
 import { findLatestUnfinishedRun, getRunsFolder, readRun } from '../engine/runs.ts'
 import { type RunState, replayRunEvents } from '../engine/state.ts'
 import { systemClock } from '../engine/system-clock.ts'
+import { addChangingMembers } from '../operations/members/cluster-file.ts'
 import { allowAcceptedMachines } from '../operations/recover/acceptances.ts'
 import { listAgentsInRecovery } from '../operations/recover/outcome.ts'
 import { type DcosPlan, parsePlan } from '../plan/dcos-plan.ts'
@@ -242,6 +243,7 @@ function addPlanNodesToContext(ctx: ClusterContext, plan: DcosPlan): void {
       if (isAccepted(plan.accepted, emptyMachineAcceptFlagValue)) ctx.mayBeEmpty?.add(name)
     }
   }
+  addChangingMembers(ctx, plan)
   if (getRunbookTraits(plan).replacesMasters) allowAcceptedMachines(ctx, plan.accepted)
   const agents = [...listAgentsInPlan(plan), ...listAgentsInRecovery(plan)]
   ctx.addAgents(agents.map(({ node, address }) => ({ name: node, address })))

@@ -6,6 +6,7 @@ import type { NextLaneChoice } from '../engine/ports.ts'
 import { planDcosMaintenance } from '../operations/maintain/plan-dcos.ts'
 import { planMemberMaintenance } from '../operations/maintain/plan-members.ts'
 import type { MaintainFlags } from '../operations/maintain/request.ts'
+import { planEditedList } from '../operations/members/membership/plan-edited-list.ts'
 import { chooseNextMember } from '../operations/members/order.ts'
 import { planMemberRestart } from '../operations/members/plan-restart.ts'
 import { planEnsembleRehearsal, planEnsembleUpgrade } from '../operations/members/plan-upgrade.ts'
@@ -53,7 +54,9 @@ const ensemble: RolloutStrategy = {
   planRestart: withSettings(async (ctx, flags, userName) => {
     if (flags.service) assertClusterHasFeature(ctx.file, 'dcos', '--service')
     const reason = getRestartReason(flags)
-    return planMemberRestart(ctx, await resolveNodeSelection(ctx, flags), { ...flags, reason }, userName)
+    const applyPlan =
+      flags.masters && !flags.installCommand && (await planEditedList(ctx, { ...flags, reason }, userName))
+    return applyPlan || planMemberRestart(ctx, await resolveNodeSelection(ctx, flags), { ...flags, reason }, userName)
   }),
   planUpgrade: withSettings(planEnsembleUpgrade),
   planMaintenance: withSettings(planMemberMaintenance),

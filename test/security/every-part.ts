@@ -4,6 +4,19 @@ import { gate, stage, step } from '../../src/plan/builders.ts'
 import type { Check } from '../../src/plan/checks.ts'
 import type { DcosPlan } from '../../src/plan/dcos-plan.ts'
 
+const list = [
+  {
+    name: 'm1',
+    id: 1,
+    host: 'm1',
+    quorumPort: 2888,
+    electionPort: 3888,
+    clientHost: 'm1',
+    isObserver: false,
+    group: 0,
+    weight: 1,
+  },
+]
 const sha256 = 'ab'.repeat(32)
 const source: PinnedBackupObject = {
   store: 's3://backups',
@@ -51,6 +64,27 @@ const actions: { readonly [D in Action['do']]: Extract<Action, { do: D }> } = {
   'switch-programs': { do: 'switch-programs', node: 'm1', programs },
   'run-install-command': { do: 'run-install-command', node: 'm1', from: '3.8.6', to: '3.9.5', command: 'make install' },
   'configure-member': { do: 'configure-member', node: 'm1', changes: [{ key: 'initLimit', from: '5', to: '10' }] },
+  'install-zookeeper': { do: 'install-zookeeper', node: 'm1', command: 'true', timeLimit: 60 },
+  'copy-installation': {
+    do: 'copy-installation',
+    node: 'm1',
+    donor: 'm2',
+    copy: {
+      folders: [{ path: '/data', owner: 'user', mode: '750' }],
+      link: { path: '/opt/zk', target: '/opt/zk-3' },
+      files: ['/opt/zk/lib'],
+      unitFiles: ['/etc/default/zk'],
+      requiredFiles: ['/etc/zk.jks'],
+    },
+  },
+  'set-server-list': { do: 'set-server-list', node: 'm1', list, donor: 'm2' },
+  reconfig: { do: 'reconfig', nodes: ['m1'], from: list, to: list },
+  'retire-server': { do: 'retire-server', node: 'm1' },
+  'edit-cluster-file': {
+    do: 'edit-cluster-file',
+    node: 'm1',
+    edit: { donor: 'm2', address: '192.0.2.1', host: 'm1', knownAs: ['m1'], dataDir: '/data' },
+  },
   'add-settings': { do: 'add-settings', node: 'm1', lines: ['fips-mode=false'], logback: true },
   'remove-settings': { do: 'remove-settings', node: 'm1', lines: ['fips-mode=false'] },
   'take-second-backup': { do: 'take-second-backup', store: 's3://backups', encryption: ['age1qqqq'] },
@@ -219,6 +253,13 @@ const checks: { readonly [A in Check['ask']]: Extract<Check, { ask: A }> } = {
     node: 'm1',
     changes: [{ key: 'initLimit', from: '5', to: '10' }],
   },
+  'machine-is-empty': { ask: 'machine-is-empty', node: 'm1' },
+  'machine-has-files': { ask: 'machine-has-files', node: 'm1', paths: ['/etc/zk.jks'] },
+  'servers-can-elect': { ask: 'servers-can-elect', nodes: ['m1'], list },
+  'servers-have-lists': { ask: 'servers-have-lists', nodes: ['m1'], lists: [list] },
+  'server-can-stop': { ask: 'server-can-stop', node: 'm1', nodes: ['m1'], lists: [list], isOutageAccepted: false },
+  'server-has-joined': { ask: 'server-has-joined', node: 'm1', nodes: ['m1'], list },
+  'servers-in-sync': { ask: 'servers-in-sync', nodes: ['m1'], list },
   'member-has-snapshot': { ask: 'member-has-snapshot', node: 'm1' },
   'version-reads-data': { ask: 'version-reads-data', node: 'm1', version: '3.4.14' },
   'zookeeper-at-rest': { ask: 'zookeeper-at-rest', masters },

@@ -122,10 +122,12 @@ export function listConfigLocations(
   ]
 }
 
-const texts = new WeakMap<ClusterFile, string>()
+const sources = new WeakMap<ClusterFile, { readonly path: string; readonly text: string }>()
+
+export const getClusterFilePath = (file: ClusterFile): string | undefined => sources.get(file)?.path
 
 /** Returns the original text of the cluster file, including comments. */
-export const getClusterFileText = (file: ClusterFile): string => texts.get(file) ?? stringify(file)
+export const getClusterFileText = (file: ClusterFile): string => sources.get(file)?.text ?? stringify(file)
 
 /**
  * Loads and validates the first cluster file that exists at these locations.
@@ -142,7 +144,7 @@ export async function loadClusterFile(
     const { text, problem } = decodedFile
     const parseResult = parseClusterFile(text)
     if ('file' in parseResult) {
-      texts.set(parseResult.file, text)
+      sources.set(parseResult.file, { path, text })
       const warnings = parseResult.warnings.map(mistake => `Warning: ${path}, ${formatProblem(mistake)}.`)
       return { path, file: parseResult.file, warnings }
     }

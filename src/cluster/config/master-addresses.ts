@@ -1,12 +1,9 @@
 // Gives masters new addresses in the cluster file, and changes no other byte of it.
 
-import { constants } from 'node:fs'
-import { access, chown, readFile, realpath, stat } from 'node:fs/promises'
 import { isIPv4 } from 'node:net'
-import { dirname } from 'node:path'
 import { isScalar, parseDocument } from 'yaml'
 import { errorMessage, OperationError, refusedError, usageError } from '../../base/errors.ts'
-import { writeFileAtomically } from '../../base/files/atomic-write.ts'
+import { openForRewrite } from '../../base/files/rewrite.ts'
 import { formatFullList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import type { NodeName } from '../../plan/types.ts'
@@ -38,11 +35,9 @@ export async function changeMasterAddresses(
   if (changes.length === 0) return undefined
   const oldText = getClusterFileText(file)
   const findWritable = async () => {
-    const target = await realpath(path)
-    await Promise.all([target, dirname(target)].map(checkedPath => access(checkedPath, constants.W_OK)))
-    if ((await readFile(target, 'utf8')) !== oldText)
-      throw new OperationError('it has just changed, or is not plain UTF-8')
-    return target
+    const writable = await openForRewrite(path)
+    if (writable.text !== oldText) throw new OperationError('it has just changed, or is not plain UTF-8')
+    return writable
   }
   const refuse = (error: unknown): never => {
     throw refusedError(
@@ -74,11 +69,9 @@ export async function changeMasterAddresses(
     oldAddresses,
     note: `In ${path}, ${formatFullList(changes.map(({ name, from, to }) => `${name} moves from ${from} to ${to}`))}. Change any other copy of that file yourself.`,
     async save() {
-      const target = await findWritable().catch(refuse)
-      const { mode, uid, gid } = await stat(target)
-      await writeFileAtomically(target, text, mode & 0o777).catch(refuse)
-      // Only root can give a file away, and only root needs to.
-      await chown(target, uid, gid).catch(() => {})
+      await findWritable()
+        .then(({ save }) => save(text))
+        .catch(refuse)
     },
   }
 }

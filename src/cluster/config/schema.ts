@@ -5,6 +5,7 @@ import { parseCron } from '../../formats/cron-expression.ts'
 import type { ConnectionString } from '../../formats/zookeeper/connection-string.ts'
 import type { ClusterKindName } from '../../plan/facts/cluster-kind.ts'
 import { nodeNamePattern } from '../../plan/facts/node-name.ts'
+import { hostNameSchema, nodePathSchema } from '../../plan/values.ts'
 import { parseSigner } from '../../store/signed.ts'
 import { connectionStringSchema, nameServers } from './connect.ts'
 import { maxWaitDurationText, maxWaitSeconds, parseDuration } from './duration.ts'
@@ -27,7 +28,6 @@ const durationSchema = (defaultValue: string) => waitSchema.default(defaultValue
 
 const name = z.string().regex(nodeNamePattern, 'is not a name: letters, digits, dots and dashes')
 const port = z.int().min(1).max(65535)
-const hostName = z.string().regex(/^(\w[\w.-]*|[\da-f:]+)$/, 'is not a host name')
 const httpUrl = z.url({ protocol: /^https?$/, error: 'is not an http or https URL' })
 
 const parsableBy = (parse: (text: string) => unknown) =>
@@ -57,7 +57,7 @@ const zookeeperTlsSchema = z.strictObject({
   cert: z.string().min(1).optional(),
   key: z.string().min(1).optional(),
   keyPassword: secretSourceSchema.optional(),
-  serverName: hostName.optional(),
+  serverName: hostNameSchema.optional(),
 })
 export type ZookeeperTlsSettings = z.output<typeof zookeeperTlsSchema>
 
@@ -116,20 +116,13 @@ const store = z.union([
  * An absolute path on a node. Only safe characters are allowed, because these paths end up in systemd units and shell
  * word lists.
  */
-const nodePathSchema = z
-  .string()
-  .regex(
-    /^(\/(?!\.\.?(\/|$))[\w.@+=,:~-]+)+$/,
-    'is not an absolute path of letters, digits and ._-, without a slash at its end',
-  )
-
 /** An ensemble member, as `init` discovered it from the running process. Every login checks it against the machine. */
 export const ensembleMemberSchema = z.strictObject({
   name,
   address: z.ipv4(),
   ...connectionFields,
   id: z.int().min(0).optional(),
-  knownAs: z.array(hostName).optional(),
+  knownAs: z.array(hostNameSchema).optional(),
   observer: z.boolean().optional(),
   unit: z
     .string()

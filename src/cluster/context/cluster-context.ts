@@ -20,7 +20,7 @@ import type { EngineActionHandler } from '../../engine/ports.ts'
 import type { Action, ActionOf, NodeRole } from '../../plan/actions.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { Store } from '../../store/store.ts'
-import type { ClusterFile } from '../config/schema.ts'
+import type { ClusterFile, EnsembleMember } from '../config/schema.ts'
 import type { SigningKeys } from '../config/signing.ts'
 import { exhibitorEndpoint, exhibitorTlsRequestScript, noClientCertificateExitCode } from '../dcos/exhibitor.ts'
 import type { NodeStatus } from '../dcos/node.ts'
@@ -60,6 +60,12 @@ export interface ClusterContext {
   readonly atLogin?: ReadonlyMap<NodeName, NodeStatusAtLogin>
   /** The ZooKeeper setup that each ensemble member reported at the last login, or after dcosctl changed it. */
   readonly setupAtLogin?: Map<NodeName, ZookeeperSetup>
+  /**
+   * The members of an ensemble that a plan adds, removes or moves. They override the cluster file. Since their id and
+   * folders change during the run, a login checks only their address.
+   */
+  readonly changingMembers?: ReadonlyMap<NodeName, EnsembleMember>
+  setChangingMember?(member: EnsembleMember): void
   /** Nodes that the operator has accepted for a reinstall or recovery although they have no role and cluster id. */
   readonly mayBeEmpty?: Set<NodeName>
   /** The ids of newly installed clusters that the operator has accepted for a recovery. */

@@ -13,11 +13,11 @@ import type { ZookeeperSetup } from '../ensemble/installation.ts'
 import type { ZookeeperProcess } from '../ensemble/processes.ts'
 import type { ClusterContext, ClusterNode, NodeStatusAtLogin } from './cluster-context.ts'
 
-export type ContextWithClusterFile = Pick<ClusterContext, 'file'>
+export type ContextWithClusterFile = Pick<ClusterContext, 'file' | 'changingMembers'>
 export type ContextWithSshHosts = Pick<ClusterContext, 'file' | 'hosts'>
 
 /** The parts of the context that logins read and fill. */
-interface LoginRecords {
+interface LoginRecords extends Pick<ClusterContext, 'changingMembers'> {
   readonly atLogin: Map<NodeName, NodeStatusAtLogin>
   readonly setupAtLogin: Map<NodeName, ZookeeperSetup>
   readonly mayBeEmpty: ReadonlySet<NodeName>

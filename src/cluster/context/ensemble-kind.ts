@@ -5,7 +5,11 @@ import { shell, suggest } from '../../base/text/suggestion.ts'
 import { useSudoSuggestion } from '../../clients/ssh/sudo.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { EnsembleMember } from '../config/schema.ts'
-import { describeSettingsDifference, verifyMemberIdentity } from '../ensemble/identity.ts'
+import {
+  describeSettingsDifference,
+  verifyAddressOfChangingMember,
+  verifyMemberIdentity,
+} from '../ensemble/identity.ts'
 import { inspectMember } from '../ensemble/installation.ts'
 import { getMemberServerSettings, suggestMemberFix } from '../ensemble/server.ts'
 import { buildMemberServiceLayout } from '../host/service-layout.ts'
@@ -17,8 +21,8 @@ import type { ClusterKindAdapter, ContextWithClusterFile } from './cluster-kind.
  * Returns the member's entry in the cluster file.
  * @throws DcosctlError REFUSED if there is none
  */
-export function getEnsembleMember({ file }: ContextWithClusterFile, node: NodeName): EnsembleMember {
-  const member = file.members?.find(({ name }) => name === node)
+export function getEnsembleMember({ file, changingMembers }: ContextWithClusterFile, node: NodeName): EnsembleMember {
+  const member = changingMembers?.get(node) ?? file.members?.find(({ name }) => name === node)
   if (member) return member
   throw refusedError(`There is no member ${node} in ${file.cluster.name}.`)
 }
@@ -42,14 +46,17 @@ export const zookeeperEnsembleAdapter: ClusterKindAdapter = {
     const member = getEnsembleMember(ctx, node)
     return createTunnelledClientPort(ctx, node, getMemberServerSettings(member), member.knownAs)
   },
-  getLogins(file, _, { setupAtLogin }) {
+  getLogins(file, nodes, records) {
     const { members = [], ssh } = file
+    const inspectAs = ssh.sudoPassword ? 'login' : 'root'
+    const getMember = ({ name }: { readonly name: NodeName }) => getEnsembleMember({ file, ...records }, name)
     return {
-      nodes: members.map(member => getSshTarget(file, member)),
+      nodes: nodes.map(node => getSshTarget({ ...file, masters: [getMember(node)] }, node)),
       async afterLogin(host) {
-        const member = getEnsembleMember({ file }, host.name)
-        const setup = await verifyMemberIdentity(host, member, members, ssh.sudoPassword ? 'login' : 'root')
-        setupAtLogin.set(host.name, setup)
+        const setup = records.changingMembers?.has(host.name)
+          ? await verifyAddressOfChangingMember(host, getMember(host), inspectAs)
+          : await verifyMemberIdentity(host, getMember(host), members, inspectAs)
+        if (setup) records.setupAtLogin.set(host.name, setup)
       },
     }
   },

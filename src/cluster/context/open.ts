@@ -10,7 +10,7 @@ import { createHostPool, defaultLoginTimeoutAndKeepalive, type HostPoolOptions }
 import type { NodeSshAddress } from '../../clients/ssh/route.ts'
 import { getRunsFolder } from '../../engine/runs.ts'
 import type { NodeName } from '../../plan/types.ts'
-import type { ClusterFile } from '../config/schema.ts'
+import type { ClusterFile, EnsembleMember } from '../config/schema.ts'
 import { readSecret } from '../config/secret-source.ts'
 import { durationToSeconds } from '../config/time-limits.ts'
 import type { ZookeeperSetup } from '../ensemble/installation.ts'
@@ -26,12 +26,13 @@ export function createClusterContext(file: ClusterFile, environment: NodeJS.Proc
   const setupAtLogin = new Map<NodeName, ZookeeperSetup>()
   const mayBeEmpty = new Set<NodeName>()
   const temporaryClusterIds = new Set<string>()
+  const changingMembers = new Map<NodeName, EnsembleMember>()
   const addNodes = (nodesToAdd: readonly ClusterNode[]) => {
     for (const { name, address } of nodesToAdd) refuseDuplicateName(name, address, nodes.get(name)?.address ?? address)
     const newNodes = nodesToAdd.filter(({ name }) => !nodes.has(name))
     for (const node of newNodes) nodes.set(node.name, node)
     if (newNodes.length === 0) return
-    const records = { atLogin, setupAtLogin, mayBeEmpty, temporaryClusterIds }
+    const records = { atLogin, setupAtLogin, mayBeEmpty, temporaryClusterIds, changingMembers }
     const logins = getClusterKindAdapter({ file }).getLogins(file, newNodes, records)
     if (!logins) return
     const hosts = createHostPool({ ...logins, ...getLoginOptions(file, environment) })
@@ -50,6 +51,11 @@ export function createClusterContext(file: ClusterFile, environment: NodeJS.Proc
     setupAtLogin,
     mayBeEmpty,
     temporaryClusterIds,
+    changingMembers,
+    setChangingMember(member) {
+      changingMembers.set(member.name, member)
+      addNodes([{ name: member.name, address: member.address, role: 'master' }])
+    },
     plannedNames: new Map(),
     cache: new Map(),
     hosts: {

@@ -2,8 +2,9 @@
 
 import { refusedError } from '../../base/errors.ts'
 import { formatFullList } from '../../base/text/format.ts'
-import { prefixSuggestion, type Suggestion } from '../../base/text/suggestion.ts'
+import { prefixSuggestion, type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { getRunbookTraits } from '../../plan/runbooks.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { describeSettingsDifference, suggestRenewingMembers } from '../ensemble/identity.ts'
 
@@ -25,11 +26,14 @@ export function findChangedSettings(ctx: ClusterContext): ChangedSettings | unde
   const summary = [...Map.groupBy(changes, ({ difference }) => difference)]
     .map(([message, group]) => `${formatFullList(group.map(({ member }) => member.name))}: ${message}`)
     .join('; ')
+  const applyHint = firstChange.setup?.pendingEdit
+    ? suggest`to move the data, undo the edit, and see:  dcosctl node configure --members --set dataDir=PATH --plan`
+    : suggest`see whether a restart can apply it:  dcosctl node restart --members --plan`
   const renewHint = prefixSuggestion(
     `if the change is meant, ${firstChange.setup?.pendingEdit ? 'finish it by hand, then ' : ''}`,
     suggestRenewingMembers(firstChange.member),
   )
-  return { summary, suggestions: [renewHint, `or undo the edit of ${firstChange.setup?.config}`] }
+  return { summary, suggestions: [applyHint, renewHint, `or undo the edit of ${firstChange.setup?.config}`] }
 }
 
 export const formatChangedSettings = ({ summary }: ChangedSettings): string =>
@@ -41,7 +45,7 @@ export const formatChangedSettings = ({ summary }: ChangedSettings): string =>
  * @throws DcosctlError REFUSED
  */
 export async function refuseIfSettingsChanged(ctx: ClusterContext, plan?: DcosPlan): Promise<void> {
-  if (plan?.lock.startsWith('changing') === false) return
+  if (plan && (!plan.lock.startsWith('changing') || getRunbookTraits(plan).changesMembers)) return
   const { members = [] } = ctx.file
   await Promise.allSettled(members.map(async ({ name }) => ctx.hosts.host(name)))
   const change = findChangedSettings(ctx)

@@ -1,6 +1,6 @@
 // Verifies that a machine is the member named in the cluster file, even while its server is stopped.
 
-import { DcosctlError } from '../../base/errors.ts'
+import { DcosctlError, refusedError } from '../../base/errors.ts'
 import { prefixSuggestion, type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import type { Host, RunScriptOptions } from '../../clients/ssh/host.ts'
 import { isLoopbackHost, isWildcardAddress, normalizeHost, type ZooCfgServer } from '../../formats/zookeeper/zoo-cfg.ts'
@@ -10,7 +10,9 @@ import {
   compareWithMember,
   type InspectedMemberHost,
   type InspectionUser,
+  ignoreUnreadable,
   inspectMember,
+  listZookeeperProcesses,
   UnreadableDynamicConfigError,
   UnreadableZookeeperSettingsError,
   type ZookeeperSetup,
@@ -19,7 +21,7 @@ import { findPendingLinkCommand } from './pending-link.ts'
 import { runsAsBeforeEdit } from './running-server.ts'
 
 /** Returns the `server.N` lines that name a member of the cluster file. */
-const listKnownServers = (
+export const listKnownServers = (
   { myid, servers }: ZookeeperSetup,
   members: readonly EnsembleMember[],
 ): readonly ZooCfgServer[] =>
@@ -108,4 +110,21 @@ export async function verifyMemberIdentity(
     `The machine that answers as ${expectedMember.name} is not the one in the cluster file: ${mismatches.join('; ')}.`,
     compare,
   )
+}
+
+/**
+ * Returns the setup of a member that a run adds, removes or moves, if it has one.
+ * @throws DcosctlError REFUSED
+ */
+export async function verifyAddressOfChangingMember(
+  host: Host,
+  member: EnsembleMember,
+  inspectAs: InspectionUser,
+): Promise<InspectedMemberHost | undefined> {
+  const { addresses } = await listZookeeperProcesses(host, inspectAs)
+  if (addresses.length > 0 && !addresses.includes(member.address))
+    throw refusedError(
+      `The machine that answers as ${member.name} has the address ${addresses.join(' ')}, not ${member.address}.`,
+    )
+  return inspectMember(host, member, inspectAs).catch(ignoreUnreadable)
 }

@@ -284,4 +284,4 @@ function keepUnreadable(error: unknown): UnreadableZookeeperSettingsError {
   throw error
 }
 
-const ignoreUnreadable = (error: unknown): undefined => void keepUnreadable(error)
+export const ignoreUnreadable = (error: unknown): undefined => void keepUnreadable(error)

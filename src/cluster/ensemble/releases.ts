@@ -65,3 +65,10 @@ export function describeNewDataLossBug(from: string, to: string): string | undef
 /** Other releases skip a logged multi with such a create, and say so only at DEBUG (ZOOKEEPER-4026). */
 export const knowsCreate2InMulti = (version: string): boolean =>
   !isOlder(version, '3.8.2') || (!isOlder(version, '3.7.2') && isOlder(version, '3.8.0'))
+
+/** Its leader counts the acknowledgement of a follower that is not in its list (QuorumMaj.containsQuorum). */
+export const countsUnlistedFollowers = (version: string): boolean => isOlder(version, '3.5.0')
+
+/** Early releases of 3.5 and 3.6 end up with a leader that can't commit (ZOOKEEPER-3829). */
+export const canChangeListByRestarts = (version: string): boolean =>
+  ['3.4.14', '3.5.9', '3.5.10'].includes(version) || !isOlder(version, '3.6.2')

@@ -208,7 +208,7 @@ function noServerError(
 const resolveScript = readScript(import.meta, 'resolve-name.sh')
 
 /** Resolves a name on the member itself, because this host may not know the name. It prefers IPv4. */
-async function resolveOnHost(host: Host, name: string): Promise<string> {
+export async function resolveOnHost(host: Host, name: string): Promise<string> {
   if (isIPv4(name)) return name
   const { stdout } = await host.run(resolveScript, {
     purpose: "resolving a member's name",

@@ -76,7 +76,7 @@ async function waitOutElection(ctx: ClusterContext, node: NodeName): Promise<voi
 const listServing = (members: readonly ZookeeperMemberStatus[]): readonly NodeName[] =>
   members.flatMap(({ name, state }) => (state === 'leads' || state === 'in-sync' ? [name] : []))
 
-function explainProblem(
+export function explainProblem(
   ctx: ClusterContext,
   saw: string,
   wanted: string,

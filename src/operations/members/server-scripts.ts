@@ -4,12 +4,14 @@ import { readScript, type ScriptVariables, withVariables } from '../../base/shel
 import { wrapScriptAsUser } from '../../clients/ssh/other-user.ts'
 import type { ActionOf } from '../../plan/actions.ts'
 import { formatTimeLimit } from '../../plan/format-time-limit.ts'
-import type { SettingChange } from '../../plan/member-actions.ts'
+import type { DataMove, SettingChange } from '../../plan/member-actions.ts'
 
 const restartScript = readScript(import.meta, 'scripts/restart.sh')
 const printOutFileScript = readScript(import.meta, 'scripts/print-out-file.sh')
 const installCommandScript = readScript(import.meta, 'scripts/run-install-command.sh')
 const configureScript = readScript(import.meta, 'scripts/configure.sh')
+const moveDataScript = readScript(import.meta, 'scripts/move-data.sh')
+const dataFilesScript = readScript(import.meta, 'scripts/as-owner/data-files.sh')
 const editSettingsScript = readScript(import.meta, 'scripts/edit-settings.sh')
 const editAsOwnerScript = readScript(import.meta, 'scripts/as-owner/edit-settings.sh')
 
@@ -99,3 +101,25 @@ export function buildChangeSettingsScript(config: string, changes: readonly Sett
 
 export const buildConfigureScript = (server: ServerToRestart, editScript: string): string =>
   withVariables(configureScript, { ...getServerVariables(server), editScript })
+
+/** @param isSwitched true if zoo.cfg names the new folders already */
+export const buildDataFilesScript = ({ from, to }: DataMove, isSwitched: boolean): string =>
+  withVariables(dataFilesScript, {
+    oldData: from.dataDir,
+    oldLog: from.dataLogDir,
+    newData: to.dataDir,
+    newLog: to.dataLogDir,
+    isSwitched: String(isSwitched),
+  })
+
+export const buildMoveDataScript = (
+  server: ServerToRestart,
+  editScript: string,
+  move: DataMove,
+  isSwitched: boolean,
+): string =>
+  withVariables(moveDataScript, {
+    ...{ ...getServerVariables(server), user: server.user, editScript },
+    ...{ oldData: move.from.dataDir, newData: move.to.dataDir, newLog: move.to.dataLogDir },
+    filesScript: buildDataFilesScript(move, isSwitched),
+  })

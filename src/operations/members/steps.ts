@@ -25,9 +25,11 @@ import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts
 import { inspectMember } from '../../cluster/ensemble/installation.ts'
 import type { StepContext } from '../../engine/ports.ts'
 import type { ActionOf } from '../../plan/actions.ts'
+import { isDataFolderKey } from '../../plan/member-actions.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { loadArchive } from './archive.ts'
 import { listKeptPaths } from './checks.ts'
+import { readSettingsFile } from './configure/settings-on-disk.ts'
 import { buildSwitchAndRestartScript, buildUnpackScript } from './program-scripts.ts'
 import { noteServerTraits } from './same-server.ts'
 import {
@@ -35,6 +37,7 @@ import {
   buildConfigureScript,
   buildEditSettingsScript,
   buildInstallCommandScript,
+  buildMoveDataScript,
   buildRestartScript,
   installSecretsFile,
   type ServerToRestart,
@@ -44,23 +47,31 @@ import { readInstallSecrets } from './upgrade-request.ts'
 
 const makeOwnFolderScript = readScript(import.meta, 'scripts/make-own-folder.sh')
 
-function getServer(ctx: ClusterContext, node: NodeName): ServerToRestart {
+export function getServer(ctx: ClusterContext, node: NodeName): ServerToRestart {
   const { unit, port } = getZookeeperServerSettings(ctx, node)
   const { config, runAs: user } = getEnsembleMember(ctx, node)
   return { unit, port, user, config: ctx.setupAtLogin?.get(node)?.config ?? config }
 }
 
-const hasScriptStarted = async (ctx: ClusterContext, node: NodeName, stepContext: StepContext): Promise<boolean> =>
-  !['absent', 'claimed'].includes((await probeNodeScriptState(ctx, node, stepContext)).state)
+export const hasScriptStarted = async (
+  ctx: ClusterContext,
+  node: NodeName,
+  stepContext: StepContext,
+): Promise<boolean> => !['absent', 'claimed'].includes((await probeNodeScriptState(ctx, node, stepContext)).state)
 
-/** Runs a script that stops the server. `mask` hides secrets in its output. */
-async function runRestartScript(
+/** Runs a script that stops the server, and notes first how it ran. */
+const runRestartScript: typeof runMaskedScript = async (ctx, script, stepContext, mask) => {
+  if (!(await hasScriptStarted(ctx, script.node, stepContext))) await noteServerTraits(ctx, script.node, stepContext)
+  await runMaskedScript(ctx, script, stepContext, mask)
+}
+
+/** `mask` hides secrets in the script's output. */
+export async function runMaskedScript(
   ctx: ClusterContext,
   script: { readonly node: NodeName; readonly script: string; readonly label: string },
   stepContext: StepContext,
   mask = (line: string): string => line,
 ): Promise<void> {
-  if (!(await hasScriptStarted(ctx, script.node, stepContext))) await noteServerTraits(ctx, script.node, stepContext)
   const ended = await runOrReattachNodeScript(ctx, script, { ...stepContext, log: line => stepContext.log(mask(line)) })
   if (ended.state === 'ended' && ended.exit === 0) return
   if (ended.state === 'lost')
@@ -80,9 +91,14 @@ export const restartMemberHandler: ActionHandler<'restart-member'> = {
 
 export const configureMemberHandler: ActionHandler<'configure-member'> = {
   probe: probeNodeScript,
-  async perform({ node, changes }, ctx, stepContext) {
+  async perform({ node, changes, move }, ctx, stepContext) {
     const { config } = getEnsembleMember(ctx, node)
-    const script = buildConfigureScript(getServer(ctx, node), buildChangeSettingsScript(config, changes))
+    const [server, editScript] = [getServer(ctx, node), buildChangeSettingsScript(config, changes)]
+    const settings = move && (await readSettingsFile(ctx, node, config))
+    const isSwitched = changes.every(({ key, to }) => !isDataFolderKey(key) || (settings?.get(key) ?? null) === to)
+    const script = move
+      ? buildMoveDataScript(server, editScript, move, isSwitched)
+      : buildConfigureScript(server, editScript)
     await runRestartScript(ctx, { node, script, label: 'change' }, stepContext)
     // The gates go by some settings, such as leaderServes.
     ctx.setupAtLogin?.set(node, await inspectMember(await ctx.hosts.host(node), getEnsembleMember(ctx, node)))
@@ -145,6 +161,19 @@ export const runInstallCommandHandler: ActionHandler<'run-install-command'> = {
   },
 }
 
+export async function uploadToOwnFolder(
+  ctx: ClusterContext,
+  node: NodeName,
+  path: string,
+  content: Readable,
+  { signal }: StepContext,
+): Promise<void> {
+  const host = () => ctx.hosts.host(node)
+  const options = { runAs: 'root', variables: { base: dcosctlDataDirOnNode }, timeoutMs: 30_000 } as const
+  await runScriptOrThrow(await host(), 'making its folder', makeOwnFolderScript, options)
+  await uploadInChunks([{ host, runAs: 'root', path }], content, signal)
+}
+
 /** Brings the archive to root's own folder, and unpacks it from there. */
 async function unpackArchive(
   { node, archive, programs }: Omit<ActionOf<'stage-archive'>, 'do'>,
@@ -155,10 +184,7 @@ async function unpackArchive(
   const path = `${dcosctlDataDirOnNode}/zookeeper-${getEnsembleMember(ctx, node).clientPort}.tar.gz`
   if (!(await hasScriptStarted(ctx, node, stepContext))) {
     const bytes = await loadArchive(ctx, archive, programs.to.version)
-    const host = () => ctx.hosts.host(node)
-    const options = { runAs: 'root', variables: { base: dcosctlDataDirOnNode }, timeoutMs: 30_000 } as const
-    await runScriptOrThrow(await host(), 'making its folder', makeOwnFolderScript, options)
-    await uploadInChunks([{ host, runAs: 'root', path }], Readable.from([bytes]), stepContext.signal)
+    await uploadToOwnFolder(ctx, node, path, Readable.from([bytes]), stepContext)
   }
   const unpackOptions = { archive: path, sha512: archive.sha512, isRehearsal, removesArchive: true }
   const script = buildUnpackScript(programs, listKeptPaths(ctx, node), unpackOptions)

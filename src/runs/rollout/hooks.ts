@@ -20,6 +20,7 @@ type HookName = ActionOf<'run-hook'>['hook']
 const checksOfOtherNodes: readonly Check['ask'][] = [
   'others-are-well',
   'member-can-stop',
+  'server-can-stop',
   'apps-no-worse',
   'can-lose-tasks',
 ]

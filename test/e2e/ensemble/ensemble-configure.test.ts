@@ -79,4 +79,24 @@ describe.for([
     expect(await askServers()).toEqual(['70', '70', '70'])
     await expectRounds(ensemble, counter, version)
   })
+
+  test('new folders get the data, also if dcosctl is killed, and a rollback moves it back with all later writes', async () => {
+    const listFolders = () => onAll("find /srv /var/lib/zookeeper -path '*/version-2/log.*' -printf '%h\\n' | sort -u")
+    expect(await type(10, configure('--members --set dataDir=/etc'))).toContain("/etc can't be written by zookeeper")
+    const typed = drive(operator, configure('--members --set dataDir=/srv/zk/data --set dataLogDir=/srv/zk/log'))
+    await expect.poll(() => typed.output, { timeout: 900_000 }).toContain('starting zookeeper')
+    typed.kill('SIGKILL')
+    await typed.ended
+    const run = operator.runs().at(-1) ?? ''
+
+    await type(0, ['run', 'resume'])
+    expect(await listFolders()).toEqual(names.map(() => expect.stringMatching(/^.srv.zk.log.version-2\s*$/)))
+    await expectRounds(ensemble, counter, version)
+    expect(await type(0, ['backup'])).toBe('')
+
+    await type(0, ['run', 'rollback', run, ...confirm])
+    expect(await listFolders()).toEqual(names.map(() => expect.stringMatching(/^.var.lib.zookeeper.version-2\s*$/)))
+    await expectRounds(ensemble, counter, version)
+    expect(await type(0, ['backup'])).toBe('')
+  })
 })

@@ -22,7 +22,11 @@ export interface Counter {
 }
 
 /** Runs on `hostName`, which must keep its power. Ends once it counts. */
-export async function startCounter(ensemble: Ensemble, hostName = ensemble.names[0] ?? ''): Promise<Counter> {
+export async function startCounter(
+  ensemble: Ensemble,
+  hostName = ensemble.names[0] ?? '',
+  firstMembers = ensemble.names,
+): Promise<Counter> {
   const host = ensemble.lab.node(hostName)
   const unit = `lab-counter-${Date.now()}`
   const settings: CounterSettings = {
@@ -47,7 +51,7 @@ export async function startCounter(ensemble: Ensemble, hostName = ensemble.names
     return await until(`the counter writes, and ${serving.join(', ')} serve`, 90, look, 600)
   }
 
-  let reported = (await untilCounting(ensemble.names)).length
+  let reported = (await untilCounting(firstMembers)).length
   return {
     events,
     async report(serving = ensemble.names) {

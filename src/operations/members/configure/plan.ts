@@ -17,12 +17,14 @@ import { changeNote, type Note } from '../../../plan/notes.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { type NodeSelection, resolveNodeSelection } from '../../nodes/choose-nodes.ts'
 import { createRiskAcceptanceChecker, type RiskAcceptanceChecker } from '../../upgrade/risks.ts'
+import { addChangingMembers, prepareClusterFileEdits } from '../cluster-file.ts'
 import { describeRoles, isServing, sortMembersByRole } from '../order.ts'
 import { addMemberTimeEstimate, getRepairOptions } from '../plan-restart.ts'
 import { planEnsembleBackupParts } from '../plan-upgrade.ts'
 import { describeLeftOutTrials } from '../trial/check.ts'
 import { listBrokenPeerRules } from './compatibility.ts'
 import { listConsequences } from './consequences.ts'
+import { planDataMove } from './data-folders.ts'
 import { parseWantedSettings, type WantedSettings, warnOfUnknownKeys } from './request.ts'
 import { fetchSettings, listForeignEdits } from './settings-on-disk.ts'
 
@@ -54,7 +56,7 @@ export async function planConfigure(ctx: ClusterContext, flags: ConfigureFlags, 
     accept: createRiskAcceptanceChecker(flags, userName),
     wantsBackup: true,
   })
-  return { ...plan, reportNotes: warnings }
+  return { ...plan, reportNotes: [...(plan.reportNotes ?? []), ...warnings] }
 }
 
 async function compareWithDisk(ctx: ClusterContext, node: NodeName, wanted: WantedSettings): Promise<MemberChanges> {
@@ -72,7 +74,8 @@ async function compareWithDisk(ctx: ClusterContext, node: NodeName, wanted: Want
         suggest`edit it by hand, then:  dcosctl node restart ${node} --reason '…'`,
       )
   }
-  return { node, changes }
+  const move = await planDataMove(ctx, node, settings, wanted)
+  return { node, changes, ...(move && { move }) }
 }
 
 /** @throws DcosctlError REFUSED */
@@ -80,6 +83,7 @@ export async function planSettingsRollback(ctx: ClusterContext, state: RunState,
   const { run, steps, status } = state
   const plan = parsePlan(state.plan)
   if (plan.cluster.id !== ctx.file.cluster.id) throw refusedError(`Run ${run} belongs to another ensemble.`)
+  addChangingMembers(ctx, plan)
   const begunActions = plan.stages
     .flatMap(({ parts }) => parts.flatMap(part => (part.kind === 'rolling' ? part.lanes : [])))
     .flatMap(({ parts }) => parts.filter(part => part.kind === 'step'))
@@ -87,7 +91,7 @@ export async function planSettingsRollback(ctx: ClusterContext, state: RunState,
       action.do === 'configure-member' && steps.get(id)?.is !== 'not-started' ? action : [],
     )
   const members = await Promise.all(
-    begunActions.map(async ({ node, changes }) => {
+    begunActions.map(async ({ node, changes, move }) => {
       const foreignEdits = listForeignEdits(await fetchSettings(ctx, node), changes)
       if (foreignEdits.length > 0)
         throw refusedError(
@@ -95,7 +99,11 @@ export async function planSettingsRollback(ctx: ClusterContext, state: RunState,
           suggest`roll back the later run first; see:  dcosctl run list`,
         )
       // Even if somebody has put the old file back, the server may still run with the new values.
-      return { node, changes: changes.map(({ key, from, to }) => ({ key, from: to, to: from })) }
+      return {
+        node,
+        changes: changes.map(({ key, from, to }) => ({ key, from: to, to: from })),
+        ...(move && { move: { from: move.to, to: move.from } }),
+      }
     }),
   )
   const isOpen = status.is === 'paused' || status.is === 'running'
@@ -142,7 +150,7 @@ async function planChanges(
   const takesBackup = wantsBackup && nodes.length > 0 && allMembers.every(isServing)
   const options = await getRepairOptions(ctx, nodes, accept)
   const plan = buildConfigurePlan(
-    nodes.map(node => ({ node, changes: getChanges(node) })),
+    nodes.flatMap(node => members.filter(member => member.node === node)),
     {
       ...options,
       allMembers: listMasterNames(ctx),
@@ -155,5 +163,6 @@ async function planChanges(
       ],
     },
   )
-  return addMemberTimeEstimate(takesBackup ? await addSigningKeyNoteToPlan(ctx, plan) : plan, options)
+  const timedPlan = await addMemberTimeEstimate(await prepareClusterFileEdits(ctx, plan), options)
+  return takesBackup ? addSigningKeyNoteToPlan(ctx, timedPlan) : timedPlan
 }

@@ -10,7 +10,8 @@ import {
   knownKeys,
   yesOrNoKeys,
 } from '../../../formats/zookeeper/setting-keys.ts'
-import { settingKeySchema, settingValueSchema } from '../../../plan/member-actions.ts'
+import { isDataFolderKey, settingKeySchema, settingValueSchema } from '../../../plan/member-actions.ts'
+import { nodePathSchema } from '../../../plan/values.ts'
 
 /** The value that each key is to have. `null` removes the key. */
 export type WantedSettings = ReadonlyMap<string, string | null>
@@ -18,12 +19,9 @@ export type WantedSettings = ReadonlyMap<string, string | null>
 const refusedKeys: readonly (readonly [RegExp, string])[] = [
   [
     /^(server\.|group|weight|(dynamicConfigFile|peerType|oraclePath|standaloneEnabled)$)/,
-    'decides which servers are a quorum, and a rolling restart with it could split the ensemble',
+    'decides which servers are a quorum. Use `dcosctl node add`, `remove` or `replace`',
   ],
-  [
-    /^(dataDir|dataLogDir|clientPort|clientPortAddress)$/,
-    'is in the cluster file too, which this command does not edit',
-  ],
+  [/^(clientPort|clientPortAddress)$/, 'is in the cluster file too, which this command does not edit'],
   [/^jute\.maxbuffer$/, 'has no effect in zoo.cfg, only as an option of Java'],
 ]
 
@@ -38,6 +36,13 @@ function findProblem(key: string, value: string | null): string | undefined {
   if (/(passw(or)?d|secret|token|superDigest)\s*=/i.test(`${key}=${value}`))
     return 'has a secret, which plans and journals must not hold. Write it into zoo.cfg yourself'
   const [, refusal] = refusedKeys.find(([pattern]) => pattern.test(key)) ?? []
+  if (key === 'dataDir' && value === null) return "can't be removed"
+  if (
+    isDataFolderKey(key) &&
+    value !== null &&
+    (!nodePathSchema.safeParse(value).success || value.includes('/version-2'))
+  )
+    return 'takes an absolute path of letters, digits and ._-, without version-2 or a slash at its end'
   if (refusal || value === null) return refusal
   if (!settingValueSchema.safeParse(value).success) return 'takes only printable ASCII characters'
   const brokenRule = valueRules.find(({ keys, pattern }) => keys.includes(key) && !pattern.test(value))

@@ -1,12 +1,13 @@
 // Reads a member's zoo.cfg, and compares it with the changes of a plan.
 
 import { refusedError } from '../../../base/errors.ts'
+import { runScriptOrThrow } from '../../../clients/ssh/run-or-throw.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
 import { suggestRenewingMembers } from '../../../cluster/ensemble/identity.ts'
 import { inspectMember } from '../../../cluster/ensemble/installation.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
-import type { ZooSettings } from '../../../formats/zookeeper/zoo-cfg.ts'
+import { parseZooCfg, type ZooSettings } from '../../../formats/zookeeper/zoo-cfg.ts'
 import type { SettingChange } from '../../../plan/member-actions.ts'
 import type { NodeName } from '../../../plan/types.ts'
 
@@ -18,6 +19,13 @@ export async function fetchSettings(ctx: ClusterContext, node: NodeName): Promis
   throw refusedError(
     `${node} reads ${config}, and the cluster file names ${member.config}.`,
     suggestRenewingMembers(member),
+  )
+}
+
+export async function readSettingsFile(ctx: ClusterContext, node: NodeName, path: string): Promise<ZooSettings> {
+  const options = { runAs: { user: getEnsembleMember(ctx, node).runAs }, args: [path], timeoutMs: 30_000 }
+  return parseZooCfg(
+    await runScriptOrThrow(await ctx.hosts.host(node), "reading ZooKeeper's settings", 'cat "$1"', options),
   )
 }
 

@@ -18,8 +18,13 @@ import { measureMemberDiskAndClock } from '../../../cluster/ensemble/upkeep.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import type { NodeName } from '../../../plan/types.ts'
 
-export const membersReadyForRestoreCheck: GateCheck<'members-ready'> = async ({ members, room }, ctx) => {
-  const results = await Promise.all(members.map(node => findObstacle(ctx, node, room).catch(errorMessage)))
+export const membersReadyForRestoreCheck: GateCheck<'members-ready'> = async (
+  { members, room, listsMayDiffer = false },
+  ctx,
+) => {
+  const results = await Promise.all(
+    members.map(node => findObstacle(ctx, node, room, listsMayDiffer).catch(errorMessage)),
+  )
   const obstacles = members.flatMap((node, i) => (results[i] ? { node, message: `${node}: ${results[i]}` } : []))
   const wanted = `a way to stop and start ZooKeeper${room > 0 ? `, and ${room} KiB free on each` : ''}`
   return {
@@ -29,7 +34,12 @@ export const membersReadyForRestoreCheck: GateCheck<'members-ready'> = async ({ 
   }
 }
 
-async function findObstacle(ctx: ClusterContext, node: NodeName, requiredKib: number): Promise<string | undefined> {
+async function findObstacle(
+  ctx: ClusterContext,
+  node: NodeName,
+  requiredKib: number,
+  listsMayDiffer: boolean,
+): Promise<string | undefined> {
   const member = getEnsembleMember(ctx, node)
   const { unit, start, dataDir, runAs, clientPort } = member
   // If the start script daemonizes, the unit ends with it and kills the server.
@@ -51,7 +61,7 @@ async function findObstacle(ctx: ClusterContext, node: NodeName, requiredKib: nu
   ])
   const { process, privatePath } = inspection
   const { members = [] } = ctx.file
-  const difference = describeSettingsDifference(inspection, members)
+  const difference = listsMayDiffer ? undefined : describeSettingsDifference(inspection, members)
   if (difference !== undefined) return `${difference}, so undo that edit or renew the cluster file`
   if (privatePath !== undefined) return describePrivatePath(privatePath)
   if (badFolder !== undefined) return badFolder

@@ -7,6 +7,19 @@ import type { HttpFault } from '../../../utils/fake-node.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 import { verdictOf } from './verdict.ts'
 
+const list = [
+  {
+    name: 'm1',
+    id: 1,
+    host: 'm1',
+    quorumPort: 2888,
+    electionPort: 3888,
+    clientHost: 'm1',
+    isObserver: false,
+    group: 0,
+    weight: 1,
+  },
+]
 const masters = ['m1', 'm2', 'm3']
 const script = { url: 'http://bootstrap/x.sh', sha256: 'ab'.repeat(32), from: '2.1.1', to: '2.2.1' }
 const baseline = { frameworkId: '68f22737-0001', agents: [], apps: [] }
@@ -37,6 +50,13 @@ const every: { readonly [K in Check['ask']]: Extract<Check, { ask: K }> } = {
   'members-can-start': { ask: 'members-can-start', members: [{ node: 'm1' }] },
   'same-server': { ask: 'same-server', node: 'm1', onlyReports: false },
   'member-has-settings': { ask: 'member-has-settings', node: 'm1', changes: [] },
+  'machine-is-empty': { ask: 'machine-is-empty', node: 'm1' },
+  'machine-has-files': { ask: 'machine-has-files', node: 'm1', paths: ['/etc/zk.jks'] },
+  'servers-can-elect': { ask: 'servers-can-elect', nodes: ['m1'], list },
+  'servers-have-lists': { ask: 'servers-have-lists', nodes: ['m1'], lists: [list] },
+  'server-can-stop': { ask: 'server-can-stop', node: 'm1', nodes: ['m1'], lists: [list], isOutageAccepted: false },
+  'server-has-joined': { ask: 'server-has-joined', node: 'm1', nodes: ['m1'], list },
+  'servers-in-sync': { ask: 'servers-in-sync', nodes: ['m1'], list },
   'member-has-snapshot': { ask: 'member-has-snapshot', node: 'm1' },
   'version-reads-data': { ask: 'version-reads-data', node: 'm1', version: '3.4.14' },
   'zookeeper-at-rest': { ask: 'zookeeper-at-rest', masters },
@@ -137,6 +157,13 @@ const ofMembers: readonly Check['ask'][] = [
   'same-server',
   'members-can-upgrade',
   'member-has-settings',
+  'machine-is-empty',
+  'machine-has-files',
+  'servers-can-elect',
+  'servers-have-lists',
+  'server-can-stop',
+  'server-has-joined',
+  'servers-in-sync',
   'member-has-snapshot',
   'version-reads-data',
 ]

@@ -1,0 +1,244 @@
+// Adds servers to an ensemble and removes them: the steps and gates of each move.
+
+import { formatFullList } from '../src/base/text/format.ts'
+import type { Action } from '../src/plan/actions.ts'
+import { forbidOverride, gate, lane, nonEmptyStages, omitFalse, rolling, stage, step } from '../src/plan/builders.ts'
+import type { Check } from '../src/plan/checks.ts'
+import type { DcosPlan } from '../src/plan/dcos-plan.ts'
+import {
+  applyMove,
+  causesOutage,
+  listLeaderLists,
+  listListsDuring,
+  listOutgoingVoters,
+  listRunning,
+  type MembershipMove,
+} from '../src/plan/facts/membership-order.ts'
+import { isVoter, listNames } from '../src/plan/facts/server-list.ts'
+import type { InstallationCopy, MemberEdit, ServerList } from '../src/plan/membership-actions.ts'
+import { type Note, toNoteFields } from '../src/plan/notes.ts'
+import type { Gate, NodeName, PlanPart, Stage, Step } from '../src/plan/types.ts'
+import { oneNodeAtATime } from './common.ts'
+import {
+  buildCommonMemberPlanFields,
+  editClusterFileStep,
+  type InstallCommand,
+  type MemberRolloutOptions,
+  trialStage,
+} from './member-by-member.ts'
+import { installZookeeperUnitStep } from './restore-zookeeper.ts'
+
+export interface NewMachine {
+  readonly node: NodeName
+  readonly copy: InstallationCopy
+  readonly install: InstallCommand | undefined
+}
+
+export interface MembershipOptions extends MemberRolloutOptions {
+  readonly title: string
+  readonly notes: readonly Note[]
+  readonly backup: readonly PlanPart<Action, Check>[]
+  readonly donor: NodeName
+  readonly newMachines: readonly NewMachine[]
+  /** The entries of the cluster file that are new or change. */
+  readonly edits: ReadonlyMap<NodeName, MemberEdit>
+  readonly unreachableNodes: readonly NodeName[]
+  /** The only server, if it has no id yet. */
+  readonly standalone: NodeName | undefined
+}
+
+type Stages = readonly Stage<Action, Check>[]
+
+export function buildMembershipPlan(moves: readonly MembershipMove[], options: MembershipOptions): DcosPlan {
+  const [firstMove, lastMove] = [moves.at(0), moves.at(-1)]
+  if (!firstMove || !lastMove) throw new Error('a change of members has at least one move')
+  const { timeouts, newMachines, edits, standalone } = options
+  const oldNodes = listRunning(firstMove.before)
+  const newNodes = listRunning(applyMove(lastMove.before, lastMove))
+  const isIn = (kind: MembershipMove['kind'], node: NodeName) =>
+    moves.some(move => move.kind === kind && move.nodes.includes(node))
+  const members = oldNodes.filter(node => isIn('restart', node) || isIn('retire', node))
+  const readyCheck = { ask: 'members-ready', members, room: 0, listsMayDiffer: true } as const
+  return {
+    ...buildCommonMemberPlanFields(options),
+    runbook: 'change-membership',
+    title: options.title,
+    ...toNoteFields(options.notes),
+    stages: nonEmptyStages(
+      stage('preflight', 'Check the hosts', [
+        ...(members.length > 0 ? [gate('ready', 'ZooKeeper can be stopped', readyCheck, timeouts.cluster)] : []),
+        ...options.withoutUnit.map(installZookeeperUnitStep),
+      ]),
+      trialStage(oldNodes.filter(node => isIn('restart', node)).map(node => ({ node }))),
+      stage('backup', 'Take a backup', options.backup),
+      ...newMachines.map(machine => buildInstallStage(machine, options)),
+      ...moves.flatMap((move, index) => stageBuilders[move.kind](`${move.kind}-${index + 1}`, move, options)),
+      stage('after', 'Check the ensemble', [
+        ...[...edits.keys()]
+          .filter(node => !isIn('start', node) && node !== standalone)
+          .flatMap(node => editSteps(node, options)),
+        listsGate(newNodes, [lastMove.list], options),
+        inSyncGate(newNodes, lastMove.list, options),
+      ]),
+    ),
+  }
+}
+
+function buildInstallStage({ node, copy, install }: NewMachine, options: MembershipOptions): Stage<Action, Check> {
+  const { donor, timeouts } = options
+  const filesCheck = { ask: 'machine-has-files', node, paths: copy.requiredFiles } as const
+  return stage(`install-${node}`, `Set up ${node}`, [
+    emptyGate(node, options),
+    ...(install ? [step('install', 'Install ZooKeeper', { do: 'install-zookeeper', node, ...install })] : []),
+    step('copy', `Copy the installation of ${donor}`, { do: 'copy-installation', node, donor, copy }),
+    ...omitFalse(
+      copy.requiredFiles.length > 0 &&
+        gate('files', `${node} has the files that are not copied`, filesCheck, timeouts.cluster),
+    ),
+  ])
+}
+
+const stageBuilders: Record<
+  MembershipMove['kind'],
+  (id: string, move: MembershipMove, options: MembershipOptions) => Stages
+> = {
+  start: (id, { nodes: [node = ''], list, before }, options) => {
+    const nodes = [...listRunning(before), node]
+    const title = isVoter(list, node) ? `Start ${node}` : `Let ${node} fetch the data, without a vote`
+    return [
+      stage(id, title, [
+        emptyGate(node, options),
+        step('start', `Start ${node}`, { do: 'set-server-list', node, list, donor: options.donor }),
+        canElectGate(nodes, list, options),
+        ...(isVoter(list, node)
+          ? []
+          : [forbidOverride('An empty voter can elect a leader that lacks writes.', inSyncGate(nodes, list, options))]),
+        ...editSteps(node, options),
+      ]),
+    ]
+  },
+  restart: buildRestartStages,
+  reconfig: (id, move, options) => {
+    const { nodes, list, before } = move
+    // After an abandoned run, `before.list` may have the new server already.
+    const from = listLeaderLists(move).at(-1) ?? before.list
+    return [
+      stage(id, `Change the list to ${describeList(list)}`, [
+        canElectGate(nodes, list, options),
+        step('reconfig', 'Send reconfig', { do: 'reconfig', nodes, from, to: list }),
+        listsGate(nodes, [list], options),
+        inSyncGate(nodes, list, options),
+      ]),
+    ]
+  },
+  retire: (id, { nodes, list, before }, options) =>
+    nodes.map(node => {
+      const stayers = listRunning(before).filter(name => listNames(list).includes(name))
+      const freedId = before.list.find(({ name }) => name === node)?.id ?? 0
+      const lists = before.listsByNode.get(stayers[0] ?? '') ?? []
+      return stage(`${id}-${node}`, `Retire ${node}`, [
+        listsGate(stayers, lists, options),
+        ...omitFalse(
+          !options.unreachableNodes.includes(node) &&
+            step('retire', `Stop and disable ${node}`, { do: 'retire-server', node }),
+        ),
+        step('file', `Remove ${node} from the cluster file`, { do: 'edit-cluster-file', node, edit: null, freedId }),
+        // Up to its stop, it may have been one of the few that have a write.
+        inSyncGate(stayers, list, options),
+      ])
+    }),
+}
+
+/** No gate stands before the rollout, since a resume would ask it again while the lists differ. */
+function buildRestartStages(id: string, move: MembershipMove, options: MembershipOptions): Stages {
+  const { list, before } = move
+  const { timeouts, standalone } = options
+  const nodes = listRunning(before)
+  const restartParts = (node: NodeName, restart: Step<Action>, newList: ServerList) => [
+    listsGate(nodes, listListsDuring(move), options),
+    canElectGate(nodes, list, options),
+    gate(
+      'can-stop',
+      `${node} can stop: it is down, or the others are in sync`,
+      { ask: 'server-can-stop', node, nodes, lists: listLeaderLists(move), isOutageAccepted: causesOutage(move) },
+      timeouts.cluster,
+    ),
+    restart,
+    // With an id, no login takes it for the server of the old entry.
+    ...(node === standalone && list.length === 2 ? editSteps(node, options) : []),
+    gate(
+      'joined',
+      `${node} is in sync, or waits for the others to get its list`,
+      { ask: 'server-has-joined', node, nodes, list: newList },
+      { ...timeouts.master, every: 1 },
+    ),
+  ]
+  const handOverStages = listOutgoingVoters(move).map(node => {
+    const action = { do: 'set-server-list', node, list: before.list, onlyIfLeading: true } as const
+    const restart = step('restart', `Restart ${node} if it leads`, action)
+    return stage(`${id}-${node}`, `Let another server than ${node} lead`, restartParts(node, restart, before.list))
+  })
+  const lanes = move.nodes.map(node =>
+    lane(node, restartParts(node, step('restart', `Restart ${node}`, { do: 'set-server-list', node, list }), list)),
+  )
+  // A new voter goes alone, and may have to wait for the others.
+  const isPromotion = move.nodes.length === 1 && listNames(list).filter(node => nodes.includes(node)).length > 2
+  const syncedNodes = nodes.filter(node => move.nodes.includes(node) || hasSameRole(move, node))
+  return [
+    ...handOverStages,
+    stage(id, isPromotion ? `Give ${move.nodes[0]} its role` : `Change the list to ${describeList(list)}`, [
+      rolling(`members-${id}`, 'Members', oneNodeAtATime('by-rank', timeouts.cluster), lanes),
+      ...(isPromotion ? [] : [inSyncGate(syncedNodes, list, options)]),
+    ]),
+  ]
+}
+
+/** True if a server that the move does not restart has the role already that the new list gives it. */
+const hasSameRole = ({ before, list }: MembershipMove, node: NodeName): boolean =>
+  listNames(list).includes(node) &&
+  (before.listsByNode.get(node) ?? []).every(ownList => isVoter(ownList, node) === isVoter(list, node))
+
+const describeList = (list: ServerList): string =>
+  formatFullList(list.map(({ name, weight, isObserver }) => (weight === 0 || isObserver ? `${name} (no vote)` : name)))
+
+function editSteps(node: NodeName, { edits }: MembershipOptions): readonly Step<Action>[] {
+  const edit = edits.get(node)
+  return edit ? [editClusterFileStep(node, edit)] : []
+}
+
+const emptyGate = (node: NodeName, { timeouts }: MembershipOptions): Gate<Check> =>
+  forbidOverride(
+    'Its data could replace that of the ensemble.',
+    gate('empty', `${node} has no data`, { ask: 'machine-is-empty', node }, { ...timeouts.cluster, steady: 0 }),
+  )
+
+const listsGate = (
+  nodes: readonly NodeName[],
+  lists: readonly ServerList[],
+  { timeouts }: MembershipOptions,
+): Gate<Check> =>
+  forbidOverride(
+    'Servers with other lists could form a second quorum.',
+    gate(
+      'lists',
+      'The servers have the lists of the plan',
+      { ask: 'servers-have-lists', nodes, lists },
+      { ...timeouts.cluster, steady: 0 },
+    ),
+  )
+
+const canElectGate = (nodes: readonly NodeName[], list: ServerList, { timeouts }: MembershipOptions): Gate<Check> =>
+  gate(
+    'can-lead',
+    'Every member would survive an election',
+    { ask: 'servers-can-elect', nodes, list },
+    { ...timeouts.cluster, steady: 0 },
+  )
+
+const inSyncGate = (nodes: readonly NodeName[], list: ServerList, { timeouts }: MembershipOptions): Gate<Check> =>
+  gate(
+    'in-sync',
+    `${formatFullList(nodes)} are in sync, and have the same data`,
+    { ask: 'servers-in-sync', nodes, list },
+    { ...timeouts.master, every: 1 },
+  )

@@ -1,0 +1,30 @@
+// Replaces the text of a file that belongs to the operator, and keeps its mode, its owner and links to it.
+
+import { isUtf8 } from 'node:buffer'
+import { constants } from 'node:fs'
+import { access, chown, readFile, realpath, stat } from 'node:fs/promises'
+import { dirname } from 'node:path'
+import { OperationError } from '../errors.ts'
+import { writeFileAtomically } from './atomic-write.ts'
+
+interface RewritableFile {
+  readonly text: string
+  save(newText: string): Promise<void>
+}
+
+/** @throws if the file could not be replaced, or is not UTF-8 */
+export async function openForRewrite(path: string): Promise<RewritableFile> {
+  const target = await realpath(path)
+  await Promise.all([target, dirname(target)].map(checkedPath => access(checkedPath, constants.W_OK)))
+  const content = await readFile(target)
+  if (!isUtf8(content)) throw new OperationError('it is not plain UTF-8')
+  return {
+    text: content.toString(),
+    async save(newText) {
+      const { mode, uid, gid } = await stat(target)
+      await writeFileAtomically(target, newText, mode & 0o777)
+      // Only root can give a file away, and only root needs to.
+      await chown(target, uid, gid).catch(() => {})
+    },
+  }
+}

@@ -1,0 +1,61 @@
+// Lets the cluster file follow a run that adds, removes or moves members.
+
+import { errorMessage, refusedError } from '../../base/errors.ts'
+import { openForRewrite } from '../../base/files/rewrite.ts'
+import { suggest } from '../../base/text/suggestion.ts'
+import { applyMemberEdit, editMemberInText, parseMembers } from '../../cluster/config/edit-members.ts'
+import { getClusterFilePath } from '../../cluster/config/load.ts'
+import type { ActionHandler, ClusterContext } from '../../cluster/context/cluster-context.ts'
+import type { ActionOf } from '../../plan/actions.ts'
+import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { addNotes, changeNote } from '../../plan/notes.ts'
+
+const listFileEdits = ({ stages }: DcosPlan): readonly ActionOf<'edit-cluster-file'>[] =>
+  stages
+    .flatMap(({ parts }) => parts)
+    .flatMap(part => (part.kind === 'rolling' ? part.lanes.flatMap(({ parts }) => parts) : [part]))
+    .flatMap(part => (part.kind === 'step' && part.action.do === 'edit-cluster-file' ? part.action : []))
+
+/** Makes the members whose entries the plan changes reachable, however far it has come. */
+export function addChangingMembers(ctx: ClusterContext, plan: DcosPlan): void {
+  const { members = [] } = ctx.file
+  for (const { node, edit } of listFileEdits(plan)) {
+    const member = edit?.donor ? applyMemberEdit(members, node, edit) : members.find(({ name }) => name === node)
+    if (member) ctx.setChangingMember?.(member)
+  }
+}
+
+/**
+ * Tries the plan's edits of the cluster file without saving them, and returns the plan with a note on them.
+ * @throws DcosctlError REFUSED
+ */
+export async function prepareClusterFileEdits(ctx: ClusterContext, plan: DcosPlan): Promise<DcosPlan> {
+  const edits = listFileEdits(plan)
+  if (edits.length === 0) return plan
+  const path = getClusterFilePath(ctx.file) ?? ''
+  try {
+    const { text } = await openForRewrite(path)
+    edits.reduce((editedText, { node, edit }) => editMemberInText(editedText, node, edit), text)
+  } catch (error) {
+    throw refusedError(
+      `The cluster file must follow this change, and ${path} can't be edited: ${errorMessage(error)}.`,
+      suggest`work with a copy that can, and put it in place afterwards:  --config FILE`,
+    )
+  }
+  addChangingMembers(ctx, plan)
+  return addNotes(plan, [changeNote(`${path} follows. Renew any copy of it afterwards.`)])
+}
+
+export const editClusterFileHandler: ActionHandler<'edit-cluster-file'> = {
+  /** It changes nothing if it is repeated. */
+  probe: async () => 'absent',
+  async perform({ node, edit }, ctx) {
+    const path = getClusterFilePath(ctx.file) ?? ''
+    const { text, save } = await openForRewrite(path)
+    const newText = editMemberInText(text, node, edit)
+    if (newText !== text) await save(newText)
+    const member = parseMembers(newText).find(({ name }) => name === node)
+    if (member) ctx.setChangingMember?.(member)
+    return `${path} ${member ? 'has' : 'no longer has'} ${node}`
+  },
+}

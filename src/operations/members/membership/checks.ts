@@ -1,0 +1,154 @@
+// The gates of a change of members. They go by the plan's lists, since the cluster file only follows.
+
+import { pollUntil } from '../../../base/poll.ts'
+import { formatFullList } from '../../../base/text/format.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
+import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
+import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
+import { inspectMemberHost } from '../../../cluster/discovery/ensemble.ts'
+import { checkNoRunningSteps } from '../../../cluster/discovery/running-steps.ts'
+import { fetchZookeeperMembers, isWaitingForQuorum } from '../../../cluster/discovery/zookeeper-members.ts'
+import type { GateCheck } from '../../../cluster/gates/checker.ts'
+import { mastersCanLeadCheck } from '../../../cluster/gates/masters-can-lead.ts'
+import { checkMembersHaveSameData } from '../../../cluster/gates/members-agree.ts'
+import { parseZooCfg, parseZooCfgServers } from '../../../formats/zookeeper/zoo-cfg.ts'
+import {
+  describeServerRoles,
+  formatServerList,
+  haveSameRoles,
+  isQuorum,
+  isVoter,
+  keepsQuorumWithout,
+  listNames,
+} from '../../../plan/facts/server-list.ts'
+import { findQuorumProblem, type ZookeeperMemberStatus } from '../../../plan/facts/zookeeper-members.ts'
+import type { ServerList } from '../../../plan/membership-actions.ts'
+import { gateOverrideCommandTemplate } from '../../../plan/override.ts'
+import type { NodeName } from '../../../plan/types.ts'
+import { explainProblem, membersServeCheck } from '../checks.ts'
+import { isServing, maxElectionSeconds, sortMembersByRole } from '../order.ts'
+
+interface MemberRole {
+  readonly name: NodeName
+  readonly id?: number
+  readonly isObserver: boolean
+}
+
+/** Returns the context as if the cluster file had just these members, for the checks that all rollouts share. */
+function withMembers(ctx: ClusterContext, roles: readonly MemberRole[]): ClusterContext {
+  const members = roles.map(({ name, id, isObserver }) => ({
+    ...getEnsembleMember(ctx, name),
+    id,
+    observer: isObserver,
+  }))
+  return { ...ctx, changingMembers: new Map(), file: { ...ctx.file, members, masters: members } }
+}
+
+const pickServers = (list: ServerList, nodes: readonly NodeName[]): ServerList =>
+  list.filter(({ name }) => nodes.includes(name))
+
+export const serversInSyncCheck: GateCheck<'servers-in-sync'> = ({ nodes, list }, ctx, signal) =>
+  membersServeCheck({ ask: 'members-serve', members: nodes }, withList(ctx, pickServers(list, nodes)), signal)
+
+/** Like `withMembers`, and as if each had this list. */
+function withList(ctx: ClusterContext, list: ServerList): ClusterContext {
+  const servers = parseZooCfgServers(parseZooCfg(formatServerList(list).join('\n')))
+  const setups = [...(ctx.setupAtLogin ?? [])].map(
+    ([node, setup]) => [node, { ...setup, servers, pendingEdit: undefined }] as const,
+  )
+  return { ...withMembers(ctx, list), setupAtLogin: new Map(setups) }
+}
+
+export const serversCanElectCheck: GateCheck<'servers-can-elect'> = async (check, ctx, signal) => {
+  // The ports of an observer are tried too, since it may be about to vote.
+  const list = pickServers(check.list, check.nodes).map(server => ({
+    ...server,
+    isObserver: server.isObserver && !ctx.changingMembers?.has(server.name),
+  }))
+  await Promise.all(check.nodes.map(node => ctx.hosts.host(node)))
+  return mastersCanLeadCheck({ ask: 'masters-can-lead' }, withList(ctx, list), signal)
+}
+
+export const serversHaveListsCheck: GateCheck<'servers-have-lists'> = async ({ nodes, lists }, ctx) => {
+  const wanted = lists.map(describeServerRoles).join('; or ')
+  const problems = await Promise.all(
+    nodes.map(async node => {
+      const { servers } = await inspectMemberHost(ctx, node)
+      return lists.some(list => haveSameRoles(list, servers)) ? [] : `${node} has ${describeServerRoles(servers)}`
+    }),
+  )
+  const saw = problems.flat().join('; ')
+  const remedy = 'stop what else writes that file, such as Puppet; then abandon this run, and repeat its command'
+  return saw === '' ? { well: true, saw: 'the lists of the plan', wanted } : { well: false, saw, wanted, remedy }
+}
+
+interface ServerStates {
+  readonly members: readonly ZookeeperMemberStatus[]
+  /** The leader and its followers. */
+  readonly servingVoters: readonly NodeName[]
+  /** Those that run, and find no quorum. */
+  readonly waitingNodes: readonly NodeName[]
+}
+
+async function fetchServerStates(ctx: ClusterContext, nodes: readonly NodeName[]): Promise<ServerStates> {
+  const roles = await pollUntil(
+    maxElectionSeconds,
+    () => sortMembersByRole(ctx, nodes),
+    all => all.some(isServing) || !all.some(({ role }) => role === 'does not serve'),
+  )
+  const currentRoles = roles.map(({ node, role }) => ({ name: node, isObserver: role === 'observer' }))
+  const members = await fetchZookeeperMembers(withMembers(ctx, currentRoles), nodes)
+  const isWaiting = await Promise.all(
+    members.map(({ name, state }) => state === 'out' && isWaitingForQuorum(ctx, name)),
+  )
+  return {
+    members,
+    servingVoters: roles.flatMap(member => (isServing(member) && member.role !== 'observer' ? member.node : [])),
+    waitingNodes: listNames(members.filter((_, index) => isWaiting[index])),
+  }
+}
+
+export const serverCanStopCheck: GateCheck<'server-can-stop'> = async (
+  { node, nodes, lists, isOutageAccepted },
+  ctx,
+) => {
+  const wanted = 'all others in sync, and a quorum of them'
+  const [{ members, servingVoters, waitingNodes }, steps] = await Promise.all([
+    fetchServerStates(ctx, nodes),
+    checkNoRunningSteps(
+      ctx,
+      nodes.filter(name => name !== node),
+      'pass',
+    ),
+  ])
+  if (steps) return steps
+  const isDown = members.some(({ name, state }) => name === node && state === 'out')
+  const expectedMembers = members.filter(({ name }) => !waitingNodes.includes(name) && !(isDown && name === node))
+  // This also finds a leader that the plan takes for dead, since then none of these leads.
+  const problem = expectedMembers.length > 0 ? findQuorumProblem(expectedMembers) : undefined
+  if (problem !== undefined) return explainProblem(ctx, problem, wanted, expectedMembers)
+  if (isDown) return { well: true, saw: `${node} does not serve anyway`, wanted }
+  if (servingVoters.includes(node) && !isOutageAccepted && !keepsQuorumWithout(lists, servingVoters, node))
+    return {
+      well: false,
+      saw: `${formatFullList(waitingNodes)} can't join, and without ${node} there is no quorum`,
+      wanted,
+      remedy: suggest`after an election, they need ${node} to have their list; accept seconds of outage:  ${gateOverrideCommandTemplate}`,
+    }
+  const peers = listNames(expectedMembers).filter(name => name !== node)
+  return (await checkMembersHaveSameData(ctx, node, peers, 'restart')) ?? { well: true, saw: wanted, wanted }
+}
+
+export const serverHasJoinedCheck: GateCheck<'server-has-joined'> = async ({ node, nodes, list }, ctx) => {
+  const wanted = `${node} in sync`
+  const { members, servingVoters, waitingNodes } = await fetchServerStates(ctx, nodes)
+  const leader = members.find(({ state }) => state === 'leads')
+  // A server joins once a quorum of its own list follows a voter of that list.
+  const canJoin = isQuorum(list, servingVoters) && isVoter(list, leader?.name ?? '')
+  if (waitingNodes.includes(node) && !canJoin) return { well: true, saw: `${node} waits for the others`, wanted }
+  const ownAndLeader = members.filter(member => member.name === node || member === leader)
+  const problem = findQuorumProblem(ownAndLeader)
+  return problem === undefined
+    ? { well: true, saw: wanted, wanted }
+    : explainProblem(ctx, problem, wanted, ownAndLeader)
+}

@@ -1,0 +1,29 @@
+// Finds the clients of a server. It asks the kernel, since servers refuse `cons` by default.
+
+import { readScript } from '../../../base/shell/script.ts'
+import { formatShortList } from '../../../base/text/format.ts'
+import { runScriptOrThrow } from '../../../clients/ssh/run-or-throw.ts'
+import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
+import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
+import { normalizeHost } from '../../../formats/zookeeper/zoo-cfg.ts'
+import type { NodeName } from '../../../plan/types.ts'
+
+const listClientsScript = readScript(import.meta, 'scripts/list-clients.sh')
+
+/** The kernel prints each 32 bits with the lowest byte first, and Java has IPv4 addresses in their IPv6 form. */
+function decodeAddress(hex: string): string {
+  const bytes = Buffer.from(hex.replace(/^0{16}FFFF0000/, ''), 'hex').swap32()
+  return bytes.length === 4 ? bytes.join('.') : normalizeHost(bytes.toString('hex').replaceAll(/.{4}\B/g, '$&:'))
+}
+
+/** Returns a sentence, or nothing if it has no clients. */
+export async function describeClients(ctx: ClusterContext, node: NodeName): Promise<readonly string[]> {
+  const { clientPort, secureClientPort } = ctx.setupAtLogin?.get(node) ?? {}
+  const args = [getEnsembleMember(ctx, node).clientPort, clientPort, secureClientPort].flatMap(
+    port => port?.toString() ?? [],
+  )
+  const options = { runAs: 'root', args, timeoutMs: 30_000 } as const
+  const output = await runScriptOrThrow(await ctx.hosts.host(node), 'listing its clients', listClientsScript, options)
+  const addresses = new Set(output.match(/^([\dA-F]{8}|[\dA-F]{32})$/gm)?.map(decodeAddress))
+  return addresses.size > 0 ? [`${node} has clients on ${formatShortList([...addresses].toSorted())}.`] : []
+}

@@ -1,0 +1,142 @@
+// Gives a new machine the programs, user, unit and settings of a member.
+
+import { dirname, resolve } from 'node:path/posix'
+import { refusedError } from '../../../base/errors.ts'
+import { dcosctlDataDirOnNode } from '../../../base/node-data-dir.ts'
+import { readScript, withVariables } from '../../../base/shell/script.ts'
+import type { RunAs } from '../../../clients/ssh/host.ts'
+import { runScriptOrThrow } from '../../../clients/ssh/run-or-throw.ts'
+import type { ActionHandler, ClusterContext } from '../../../cluster/context/cluster-context.ts'
+import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
+import { probeNodeScript, runNodeScriptOrThrow } from '../../../cluster/context/node-script.ts'
+import { parseKeyValues } from '../../../cluster/dcos/key-values.ts'
+import { inspectMemberHost } from '../../../cluster/discovery/ensemble.ts'
+import { listClassPath } from '../../../cluster/ensemble/processes.ts'
+import { getMemberStartScriptPath, installUnitForHandStartedServer } from '../../../cluster/ensemble/stand-in-unit.ts'
+import type { InstallationCopy } from '../../../plan/membership-actions.ts'
+import type { NodeName } from '../../../plan/types.ts'
+import { nodePathSchema } from '../../../plan/values.ts'
+import { readClassPath } from '../inspect-server.ts'
+import { getCommandVariables, getServerVariables } from '../server-scripts.ts'
+import { getServer, hasScriptStarted, runMaskedScript, sendCommandSecrets, uploadToOwnFolder } from '../steps.ts'
+
+const describeScript = readScript(import.meta, 'scripts/describe-installation.sh')
+const installScript = readScript(import.meta, 'scripts/install.sh')
+const packScript = readScript(import.meta, 'scripts/pack.sh')
+const unpackScript = readScript(import.meta, 'scripts/unpack.sh')
+
+export interface DonorInstallation {
+  /** Without the programs. */
+  readonly copy: InstallationCopy
+  /** Empty if a package has installed them. */
+  readonly programs: readonly string[]
+  /** A machine that has this file has the programs. */
+  readonly jar: string
+}
+
+const secretFileKeyPattern = /(Store\.(location|passwordPath)|ssl\.(key|trust)Store|\.auth\.login\.config)$/
+
+/** @throws DcosctlError REFUSED */
+export async function inspectDonor(ctx: ClusterContext, donor: NodeName): Promise<DonorInstallation> {
+  const member = getEnsembleMember(ctx, donor)
+  const { runAs: user, unit = '', config, dataDir, dataLogDir = dataDir } = member
+  const { process, settings, properties = new Map<string, string>() } = await inspectMemberHost(ctx, donor)
+  if (!process) throw refusedError(`${user} runs no ZooKeeper on ${donor}.`)
+  const toPath = (value: string): string => resolve(process.folder, value.replace(/^=?(file:)?/, ''))
+  // Kafka has its jars in libs.
+  const home = readClassPath(process)?.home.replace(/\/libs$/, '') ?? ''
+  const logFolders = [...properties].flatMap(([key, value]) => (/\.logs?\.dir$/.test(key) ? toPath(value) : []))
+  const { value, values } = parseKeyValues(
+    await runScriptOrThrow(await ctx.hosts.host(donor), 'looking at its installation', describeScript, {
+      runAs: 'root',
+      variables: { unit, config, home },
+      args: [dataDir, dataLogDir, process.folder, ...logFolders].filter(path => path !== '/'),
+      timeoutMs: 60_000,
+    }),
+  )
+  const programs = values('program')
+  const agentJars = process.command
+    .flatMap(word => /^-javaagent:([^=]+)/.exec(word)?.[1] ?? [])
+    .filter(jar => !programs.includes(dirname(toPath(jar))))
+  const secretFiles = [...properties, ...settings].flatMap(
+    ([key, path]) => (secretFileKeyPattern.test(key) && path) || [],
+  )
+  const folders = [...new Set(values('folder'))].map(line => {
+    const [mode = '', owner, ...words] = line.split(' ')
+    return { path: words.join(' '), owner: owner === user ? 'user' : 'root', mode: mode.slice(-3) } as const
+  })
+  const target = value('link')
+  const copy = {
+    folders: folders.toSorted((a, b) => a.path.length - b.path.length),
+    ...(target && { link: { path: home, target } }),
+    files: [...values('setting'), ...(unit ? [] : [getMemberStartScriptPath(member)])],
+    unitFiles: [...new Set(values('unit'))].filter(path => !values('setting').includes(path)),
+    requiredFiles: [...new Set([...secretFiles, ...agentJars].map(toPath))],
+  }
+  const paths = [
+    ...programs,
+    ...folders.map(({ path }) => path),
+    ...copy.files,
+    ...copy.unitFiles,
+    ...copy.requiredFiles,
+  ]
+  const oddPath = paths.find(path => !nodePathSchema.safeParse(path).success)
+  if (oddPath) throw refusedError(`ZooKeeper on ${donor} uses ${oddPath}, whose name dcosctl can't put into a plan.`)
+  const jar =
+    value('jar') ??
+    listClassPath(process).find(entry => /(zookeeper(-[\d.]+)?\.jar|(zookeeper|kafka)\/\*)$/.test(entry))
+  return { copy, programs, jar: jar ? toPath(jar.replace(/\*$/, '')) : config }
+}
+
+export const installZookeeperHandler: ActionHandler<'install-zookeeper'> = {
+  probe: probeNodeScript,
+  async perform(action, ctx, stepContext) {
+    const { node } = action
+    const mask = await sendCommandSecrets(ctx, node, stepContext)
+    const script = withVariables(installScript, {
+      ...getServerVariables(getServer(ctx, node)),
+      ...getCommandVariables(action),
+    })
+    await runMaskedScript(ctx, { node, script, label: 'installation' }, stepContext, mask)
+    return 'the command has ended with exit 0'
+  },
+}
+
+export const copyInstallationHandler: ActionHandler<'copy-installation'> = {
+  /** A script that has ended is followed once more, since a server without a unit then gets one. */
+  async probe(action, ctx, stepContext) {
+    const probeResult = await probeNodeScript(action, ctx, stepContext)
+    return probeResult === 'in-place' ? 'under-way' : probeResult
+  },
+  async perform({ node, donor, copy }, ctx, stepContext) {
+    const member = getEnsembleMember(ctx, node)
+    const { runAs: user, dataDir, config } = member
+    const [archive, unitArchive] = [`${dcosctlDataDirOnNode}/installation.tar`, `${dcosctlDataDirOnNode}/unit.tar`]
+    const transfer = async (paths: readonly string[], runAs: RunAs, target: string): Promise<void> => {
+      const variables = { excluded: copy.requiredFiles.join('\n') }
+      const options = { purpose: 'packing its installation', runAs, variables, args: paths, idleTimeoutMs: 120_000 }
+      await uploadToOwnFolder(
+        ctx,
+        node,
+        target,
+        await (await ctx.hosts.host(donor)).stream(packScript, options),
+        stepContext,
+      )
+    }
+    if (!(await hasScriptStarted(ctx, node, stepContext))) {
+      await transfer(copy.files, { user }, archive)
+      await transfer(copy.unitFiles, 'root', unitArchive)
+    }
+    const script = withVariables(unpackScript, {
+      ...{ user, dataDir, archive, unitArchive, unit: getServer(ctx, node).unit },
+      ...{ link: copy.link?.path ?? '', linkTarget: copy.link?.target ?? '' },
+      folders: copy.folders.map(({ path, owner, mode }) => `${path} ${owner} ${mode}`).join('\n'),
+      files: copy.files.join('\n'),
+      unitFiles: copy.unitFiles.join('\n'),
+    })
+    await runNodeScriptOrThrow(ctx, { node, script, label: 'unpacking' }, stepContext)
+    if (member.unit === undefined)
+      await installUnitForHandStartedServer(await ctx.hosts.host(node), member, config, undefined)
+    return `${node} has the installation of ${donor}`
+  },
+}

@@ -1,0 +1,140 @@
+// Finds out what a machine is that shall become a member, and whether it may.
+
+import { isIPv4 } from 'node:net'
+import type { NewMachine } from '../../../../runbooks/change-membership.ts'
+import type { InstallCommand } from '../../../../runbooks/member-by-member.ts'
+import { refusedError, usageError } from '../../../base/errors.ts'
+import { readScript } from '../../../base/shell/script.ts'
+import { formatFullList } from '../../../base/text/format.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
+import { runScriptOrThrow } from '../../../clients/ssh/run-or-throw.ts'
+import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
+import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
+import { openOtherHost } from '../../../cluster/context/open.ts'
+import { type KeyValues, parseKeyValues } from '../../../cluster/dcos/key-values.ts'
+import { listZookeeperProcesses } from '../../../cluster/ensemble/installation.ts'
+import type { GateCheck } from '../../../cluster/gates/checker.ts'
+import { omitFalse } from '../../../plan/builders.ts'
+import { assignNodeNames } from '../../../plan/facts/node-name.ts'
+import type { NodeName } from '../../../plan/types.ts'
+import { hostNameSchema } from '../../../plan/values.ts'
+import { readHostName, resolveOnHost } from '../../init/ensemble.ts'
+import type { DonorInstallation } from './install.ts'
+
+const inspectScript = readScript(import.meta, 'scripts/inspect-machine.sh')
+
+export interface MachineIdentity {
+  readonly name: NodeName
+  readonly address: string
+}
+
+/** Returns the address that a host name has on a member, or undefined if it has none. */
+export const resolveOnMember = async (ctx: ClusterContext, node: NodeName, host: string): Promise<string | undefined> =>
+  resolveOnHost(await ctx.hosts.host(node), host).catch(() => undefined)
+
+/**
+ * Logs in as to the donor, and chooses a name. A machine that is known already keeps the name that it has.
+ * @throws DcosctlError; NodeError
+ */
+export async function identifyMachine(ctx: ClusterContext, host: string, donor: NodeName): Promise<MachineIdentity> {
+  if (!hostNameSchema.safeParse(host).success)
+    throw usageError(`${host} is no host name or address. A new machine gets the SSH user and the ports of ${donor}.`)
+  const { port, user, jump } = getEnsembleMember(ctx, donor)
+  const pool = openOtherHost(ctx.file, { name: host, address: host, host, port, user, jump }, process.env)
+  try {
+    const machine = await pool.host(host)
+    const [{ addresses }, hostname, resolved] = await Promise.all([
+      listZookeeperProcesses(machine, 'login'),
+      readHostName(machine),
+      resolveOnMember(ctx, donor, host),
+    ])
+    const address = [resolved ?? '', ...addresses].find(candidate => isIPv4(candidate) && addresses.includes(candidate))
+    if (address === undefined) throw refusedError(`${host} has no IPv4 address, by which dcosctl knows a member.`)
+    const knownNode = [...ctx.nodes.values()].find(node => node.address === address)
+    return (
+      knownNode ?? {
+        address,
+        name: assignNodeNames([{ address, hostname }], [...ctx.nodes.keys()]).get(address) ?? address,
+      }
+    )
+  } finally {
+    await pool.close()
+  }
+}
+
+async function inspectMachine(ctx: ClusterContext, node: NodeName, jar = ''): Promise<KeyValues> {
+  const { dataDir, dataLogDir = dataDir, clientPort } = getEnsembleMember(ctx, node)
+  const options = { runAs: 'root', variables: { dataDir, dataLogDir, jar, clientPort }, timeoutMs: 30_000 } as const
+  return parseKeyValues(
+    await runScriptOrThrow(await ctx.hosts.host(node), 'looking for ZooKeeper', inspectScript, options),
+  )
+}
+
+const listSignsOfUse = ({ value }: KeyValues): readonly string[] =>
+  omitFalse(
+    value('data') !== undefined && `it has ZooKeeper data in ${value('data')}, perhaps of another ensemble`,
+    value('port') !== undefined && `a server listens on its port ${value('port')}`,
+  )
+
+const emptyingSuggestion = 'if nobody needs it, stop ZooKeeper there, and rename its version-2 folders'
+
+/** @throws DcosctlError REFUSED with all that it lacks */
+export async function planNewMachine(
+  ctx: ClusterContext,
+  node: NodeName,
+  { copy, programs, jar }: DonorInstallation,
+  peerHosts: readonly string[],
+  install: InstallCommand | undefined,
+): Promise<NewMachine> {
+  const machine = await inspectMachine(ctx, node, jar)
+  const addresses = await Promise.all(peerHosts.map(host => resolveOnMember(ctx, node, host)))
+  const unknownHosts = peerHosts.filter((_, index) => addresses[index] === undefined)
+  const missingSoftware = install
+    ? []
+    : omitFalse(
+        !machine.value('java') && 'Java',
+        !machine.value('jar') && programs.length === 0 && "ZooKeeper's package",
+      )
+  const signsOfUse = listSignsOfUse(machine)
+  const problems = omitFalse(
+    ...signsOfUse,
+    missingSoftware.length > 0 && `it lacks ${formatFullList(missingSoftware)}`,
+    !machine.value('systemd') && 'it has no systemd',
+    unknownHosts.length > 0 && `it knows no address of ${formatFullList(unknownHosts)}`,
+  )
+  if (problems.length > 0)
+    throw refusedError(
+      `${node} can't become a member: ${problems.join('; ')}.`,
+      ...omitFalse(
+        signsOfUse.length > 0 && emptyingSuggestion,
+        unknownHosts.length > 0 && 'add those names to DNS, or to /etc/hosts there',
+      ),
+      ...omitFalse(missingSoftware.length > 0 && suggest`say how that is installed:  --install-command COMMAND`),
+    )
+  return { node, install, copy: { ...copy, files: [...(machine.value('jar') ? [] : programs), ...copy.files] } }
+}
+
+/** Once the step after it has begun, what the machine has is ours. */
+export const machineIsEmptyCheck: GateCheck<'machine-is-empty'> = async ({ node }, ctx, _signal, isRetry) => {
+  const wanted = 'no ZooKeeper data, and no server'
+  const saw = listSignsOfUse(await inspectMachine(ctx, node)).join('; ')
+  return saw === '' || isRetry
+    ? { well: true, saw: saw || wanted, wanted }
+    : { well: false, saw, wanted, remedy: emptyingSuggestion }
+}
+
+export const machineHasFilesCheck: GateCheck<'machine-has-files'> = async ({ node, paths }, ctx) => {
+  const { runAs: user } = getEnsembleMember(ctx, node)
+  const script = 'for path; do [ -r "$path" ] || echo "$path"; done'
+  const options = { runAs: { user }, args: paths, timeoutMs: 30_000 }
+  const output = await runScriptOrThrow(await ctx.hosts.host(node), 'looking for key files', script, options)
+  const missingPaths = paths.filter(path => output.split('\n').includes(path))
+  const wanted = `files that ${user} can read`
+  if (missingPaths.length === 0) return { well: true, saw: wanted, wanted }
+  return {
+    well: false,
+    saw: `${user} can't read ${formatFullList(missingPaths)}`,
+    wanted,
+    remedy: `put them on ${node}`,
+  }
+}

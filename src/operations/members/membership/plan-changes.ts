@@ -1,0 +1,168 @@
+// Turns changes of members into a plan, and says what they mean for clients. Changes nothing.
+
+import { buildMembershipPlan, type MembershipOptions } from '../../../../runbooks/change-membership.ts'
+import { buildMemberRolloutNotes, outageRisk } from '../../../../runbooks/member-by-member.ts'
+import { copyBackupSteps } from '../../../../runbooks/upgrade.ts'
+import { addSigningKeyNoteToPlan } from '../../../backup/create/signature-notes.ts'
+import { refusedError } from '../../../base/errors.ts'
+import { formatFullList } from '../../../base/text/format.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
+import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
+import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
+import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
+import { listCopyStoreNames } from '../../../cluster/context/stores.ts'
+import { canChangeListByRestarts, countsUnlistedFollowers } from '../../../cluster/ensemble/releases.ts'
+import { omitFalse } from '../../../plan/builders.ts'
+import type { DcosPlan } from '../../../plan/dcos-plan.ts'
+import {
+  causesOutage,
+  getListAfter,
+  type Membership,
+  type MembershipChange,
+  orderMembershipChanges,
+} from '../../../plan/facts/membership-order.ts'
+import { formatHost, formatServerList, hasGroups, listNames, listVoters } from '../../../plan/facts/server-list.ts'
+import type { ServerList } from '../../../plan/membership-actions.ts'
+import { changeNote, getNoteText, lossNote, type Note, stopNote } from '../../../plan/notes.ts'
+import type { NodeName } from '../../../plan/types.ts'
+import { createRiskAcceptanceChecker } from '../../upgrade/risks.ts'
+import { prepareClusterFileEdits } from '../cluster-file.ts'
+import { describeRoles } from '../order.ts'
+import { planEnsembleBackupParts } from '../plan-upgrade.ts'
+import { describeLeftOutTrials } from '../trial/check.ts'
+import { describeClients } from './clients.ts'
+import type { EnsembleSurvey } from './survey.ts'
+
+export interface MembershipFlags {
+  readonly reason: string | undefined
+  readonly plan?: boolean | undefined
+  readonly accept?: readonly string[] | undefined
+}
+
+interface Changes extends Pick<MembershipOptions, 'title' | 'edits' | 'newMachines'> {
+  readonly start: Omit<Membership, 'countsUnlisted'>
+  readonly changes: readonly MembershipChange[]
+}
+
+/** @throws DcosctlError REFUSED */
+export async function planChanges(
+  ctx: ClusterContext,
+  { roles, setups, donor }: EnsembleSurvey,
+  { start, changes, title, edits, newMachines }: Changes,
+  flags: MembershipFlags,
+  userName: string,
+): Promise<DcosPlan> {
+  const versions = roles.flatMap(({ version }) => version ?? [])
+  const isVersion34 = versions.some(countsUnlistedFollowers)
+  // Files that are edited already have that risk, and the restarts end it.
+  const isByHand = changes.some(({ kind }) => kind === 'apply')
+  const moves = orderMembershipChanges(
+    { ...start, canReconfig: start.canReconfig && !isVersion34, countsUnlisted: isVersion34 && !isByHand },
+    changes,
+  )
+  const restartedNodes = [...setups.keys()].filter(node =>
+    moves.some(({ kind, nodes }) => kind === 'restart' && nodes.includes(node)),
+  )
+  const unfitVersion = restartedNodes.length > 0 && versions.find(version => !canChangeListByRestarts(version))
+  if (unfitVersion)
+    throw refusedError(
+      `ZooKeeper ${unfitVersion} can't safely get another list by restarts. That takes 3.4.14, 3.5.9, 3.6.2 or later.`,
+      suggest`upgrade first; see:  dcosctl upgrade --help`,
+    )
+
+  const list = changes.reduce(getListAfter, start.list)
+  const leavers = listNames(start.list).filter(node => !listNames(list).includes(node))
+  const unreachableNodes = leavers.filter(node => !ctx.setupAtLogin?.has(node))
+  const deadLeavers = leavers.filter(node => !setups.has(node))
+  const clients = (
+    await Promise.all(leavers.filter(node => setups.has(node)).map(node => describeClients(ctx, node)))
+  ).flat()
+  const risks = omitFalse(
+    moves.some(causesOutage) && {
+      name: outageRisk,
+      text: 'Too few servers run to keep a quorum during each restart. Clients have no service for seconds.',
+      suggestions: deadLeavers.map(
+        node => suggest`to avoid that, put an empty machine at the old address, and:  dcosctl node replace ${node}`,
+      ),
+    },
+    clients.length > 0 && {
+      name: 'connected-clients',
+      text: `${clients.join(' ')} A client reads its connection string only once, and is lost if that names no server that stays.`,
+      suggestions: [],
+    },
+  )
+  const accept = createRiskAcceptanceChecker(flags, userName)
+  const standalone = ctx.file.members?.find(({ id }) => id === undefined)?.name
+  const options = {
+    cluster: ctx.file.cluster,
+    timeouts: getGateTimeouts(ctx.file),
+    accepted: flags.plan ? [] : risks.map(({ name, text, suggestions }) => accept(name, text, ...suggestions)),
+    withoutUnit: [...setups.keys()].filter(node => getEnsembleMember(ctx, node).unit === undefined),
+  }
+  const followUps = [
+    ...describeNewList(ctx, start.list, list),
+    ...leavers.map(node => describeLeaver(ctx, node, unreachableNodes.includes(node))),
+  ]
+  const notes = omitFalse<Note>(
+    ...risks.flatMap(({ name, text, suggestions }) => [
+      lossNote(`${text} This needs --accept ${name}.`),
+      ...suggestions.map(String),
+    ]),
+    ...describeListEdits(start.list, list),
+    ...followUps,
+    ...newMachines.map(
+      ({ node, copy }) =>
+        copy.requiredFiles.length > 0 &&
+        changeNote(
+          `The run waits until ${node} has these, which are never copied: ${formatFullList(copy.requiredFiles)}.`,
+        ),
+    ),
+    !isByHand && changeNote('If Ansible or Puppet writes zoo.cfg, pause it, and make the change there too.'),
+    ...(restartedNodes.length === 0 ? [stopNote('No server that stays is restarted.')] : []),
+    ...buildMemberRolloutNotes(options).slice(restartedNodes.length === 0 || moves.some(causesOutage) ? 1 : 0),
+    isVersion34 &&
+      isByHand &&
+      'A leader of 3.4 counts followers that its list lacks, so finish this run without delay.',
+    flags.reason !== undefined && `Reason: ${flags.reason}`,
+    describeRoles(roles),
+    ...(await describeLeftOutTrials(ctx, restartedNodes)),
+  )
+  const plan = buildMembershipPlan(moves, {
+    ...{ ...options, title, notes, donor, newMachines, unreachableNodes, standalone },
+    edits: new Map([...edits, ...(standalone ? [[standalone, { id: 1 }] as const] : [])]),
+    backup: [...(await planEnsembleBackupParts(ctx)), ...copyBackupSteps(listCopyStoreNames(ctx))],
+  })
+  const reportNotes = followUps.map(getNoteText)
+  return addSigningKeyNoteToPlan(ctx, await prepareClusterFileEdits(ctx, { ...plan, reportNotes }))
+}
+
+export function describeListEdits(oldList: ServerList, newList: ServerList): readonly Note[] {
+  const [oldLines, newLines] = [oldList.length > 1 ? formatServerList(oldList) : [], formatServerList(newList)]
+  return [
+    ...oldLines.flatMap(line => (newLines.includes(line) ? [] : `- ${line}`)),
+    ...newLines.flatMap(line => (oldLines.includes(line) ? [] : `+ ${line}`)),
+  ].map(changeNote)
+}
+
+function describeNewList(ctx: ClusterContext, oldList: ServerList, newList: ServerList): readonly Note[] {
+  const [oldString, newString] = [oldList, newList].map(list =>
+    list.map(({ name, host }) => `${formatHost(host)}:${getEnsembleMember(ctx, name).clientPort}`).join(','),
+  )
+  const voterCount = listVoters(newList).length
+  return omitFalse(
+    oldString !== newString && `Old connection string: ${oldString}`,
+    oldString !== newString && `New connection string: ${newString}`,
+    voterCount % 2 === 0 &&
+      !hasGroups(newList) &&
+      `Warning: ${voterCount} voters survive no more failures than ${voterCount - 1}.`,
+  ).map(changeNote)
+}
+
+function describeLeaver(ctx: ClusterContext, node: NodeName, isUnreachable: boolean): Note {
+  const { dataDir, unit = 'ZooKeeper' } = getEnsembleMember(ctx, node)
+  return changeNote(
+    isUnreachable
+      ? `${node} can't be reached. Keep it off: if it comes back, stop and disable ${unit} there at once, and remove ${dataDir}/myid.`
+      : `${node} keeps its data in ${dataDir}. Its myid is renamed, so that it can't start.`,
+  )
+}

@@ -1,0 +1,182 @@
+// Plans `node restart --members` after the operator's own tool has changed the list of servers. Changes nothing.
+
+import { errorMessage, refusedError } from '../../../base/errors.ts'
+import { prefixSuggestion, suggest } from '../../../base/text/suggestion.ts'
+import { applyMemberEdit } from '../../../cluster/config/edit-members.ts'
+import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
+import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
+import { inspectMemberHost } from '../../../cluster/discovery/ensemble.ts'
+import {
+  describeSettingsDifference,
+  listKnownServers,
+  suggestRenewingMembers,
+} from '../../../cluster/ensemble/identity.ts'
+import { compareWithMember, type ZookeeperSetup } from '../../../cluster/ensemble/installation.ts'
+import type { ZooCfgServer } from '../../../formats/zookeeper/zoo-cfg.ts'
+import type { DcosPlan } from '../../../plan/dcos-plan.ts'
+import {
+  describeServerRoles,
+  doQuorumsOverlap,
+  formatServerLine,
+  hasGroups,
+  haveSameRoles,
+  listVoters,
+  maxVoters,
+} from '../../../plan/facts/server-list.ts'
+import type { ListedServer, MemberEdit, ServerList } from '../../../plan/membership-actions.ts'
+import { getNoteText } from '../../../plan/notes.ts'
+import type { NodeName } from '../../../plan/types.ts'
+import { isServing, sortMembersByRole } from '../order.ts'
+import { identifyMachine, resolveOnMember } from './new-machine.ts'
+import { describeListEdits, type MembershipFlags, planChanges } from './plan-changes.ts'
+import { fetchRunningList } from './reconfig.ts'
+import { nameServers, surveyEnsemble, toListedServer } from './survey.ts'
+
+/** Returns undefined if the server does not tell, as before 3.5. */
+const findRunningList = (ctx: ClusterContext, node: NodeName): Promise<readonly ZooCfgServer[] | undefined> =>
+  fetchRunningList(ctx, [node]).then(
+    ({ servers }) => (servers.length > 0 ? servers : undefined),
+    () => undefined,
+  )
+
+async function findEditedSetup(ctx: ClusterContext): Promise<ZookeeperSetup | undefined> {
+  const { members = [] } = ctx.file
+  await Promise.allSettled(members.map(({ name }) => ctx.hosts.host(name)))
+  for (const { name } of members) {
+    const setup = ctx.setupAtLogin?.get(name)
+    if (!setup || setup.pendingEdit !== undefined) continue
+    const { servers } = setup
+    const hasNewRole = servers.some(line =>
+      members.some(({ id, observer = false }) => id === line.id && observer !== line.isObserver),
+    )
+    if (hasNewRole || describeSettingsDifference(setup, members) !== undefined) return setup
+    // The cluster file has no groups.
+    if (hasGroups(servers) && !haveSameRoles(servers, (await findRunningList(ctx, name)) ?? servers)) return setup
+  }
+  return undefined
+}
+
+/**
+ * Returns undefined if no list was edited.
+ * @throws DcosctlError REFUSED, with the steps that would be safe
+ */
+export async function planEditedList(
+  ctx: ClusterContext,
+  flags: MembershipFlags,
+  userName: string,
+): Promise<DcosPlan | undefined> {
+  const { members = [], cluster } = ctx.file
+  const editedSetup = await findEditedSetup(ctx)
+  if (!editedSetup) return undefined
+  const { servers } = editedSetup
+  const keptLines = listKnownServers(editedSetup, members)
+  const leavers = members.filter(({ id }) => !keptLines.some(line => line.id === id)).map(({ name }) => name)
+  const survey = await surveyEnsemble(ctx, leavers)
+  const stayers = [...survey.setups].filter(([node]) => !leavers.includes(node))
+  if (stayers.some(([, setup]) => !haveSameRoles(setup.servers, servers)))
+    throw refusedError(
+      `The files disagree: ${stayers.map(([node, setup]) => `${node} has ${describeServerRoles(setup.servers)}`).join('; ')}.`,
+      'give all members the same list, and repeat this command',
+      'after an abandoned `node add` or `node remove`, repeat that one',
+    )
+  const movedLine = servers.find(line => !keptLines.includes(line) && members.some(({ id }) => id === line.id))
+  if (movedLine)
+    throw refusedError(
+      `The files give server.${movedLine.id} the new host ${movedLine.host}. During the restarts, two machines could use that vote.`,
+      suggest`undo the edit, and:  dcosctl node replace ${leavers.slice(0, 1)} --with ${movedLine.host}`,
+      prefixSuggestion('if it is the same machine, ', suggestRenewingMembers(getEnsembleMember(ctx, survey.donor))),
+    )
+
+  const fileList = survey.list.map(server => ({
+    ...server,
+    isObserver: getEnsembleMember(ctx, server.name).observer === true,
+  }))
+  const runningLists = new Map(
+    await Promise.all([...survey.setups.keys()].map(async node => [node, await findRunningList(ctx, node)] as const)),
+  )
+  const getRunning = (node: NodeName, known: ServerList): ServerList => {
+    const lines = runningLists.get(node)
+    return lines ? nameServers(lines, known) : fileList
+  }
+  for (const [node] of stayers) assertSafeInOneRound(getRunning(node, fileList), nameServers(servers, fileList))
+
+  const joiners = await Promise.all(
+    servers.filter(line => !keptLines.includes(line)).map(line => findStartedServer(ctx, line, servers, survey.donor)),
+  )
+  const known = [...fileList, ...joiners.map(({ server }) => server)]
+  const list = nameServers(servers, known)
+  const listsByNode = new Map<NodeName, readonly ServerList[]>([
+    ...[...survey.setups].map(
+      ([node, setup]) => [node, [getRunning(node, known), nameServers(setup.servers, known)]] as const,
+    ),
+    ...joiners.map(({ server }) => [server.name, [list]] as const),
+  ])
+  const edits = new Map<NodeName, MemberEdit>(joiners.map(({ server, edit }) => [server.name, edit]))
+  for (const { name, isObserver } of list)
+    if (fileList.some(old => old.name === name && old.isObserver !== isObserver))
+      edits.set(name, { observer: isObserver })
+  const runningList = getRunning(survey.donor, known)
+  const oldList = fileList.map(server => runningList.find(({ name }) => name === server.name) ?? server)
+  const change = {
+    start: { list: oldList, listsByNode, canReconfig: false },
+    changes: [{ kind: 'apply', list }] as const,
+  }
+  return planChanges(
+    ctx,
+    survey,
+    { ...change, title: `Apply the edited list of servers of ${cluster.name}`, edits, newMachines: [] },
+    flags,
+    userName,
+  )
+}
+
+function assertSafeInOneRound(runningList: ServerList, newList: ServerList): void {
+  if (listVoters(newList).length <= maxVoters && doQuorumsOverlap([runningList, newList])) return
+  const edits = describeListEdits(runningList, newList).map(getNoteText)
+  throw refusedError(
+    [
+      'The files differ so much from what runs that restarts could form two quorums:',
+      ...edits.map(edit => `  ${edit}`),
+    ].join('\n'),
+    'undo the edit now, before a server restarts, and stop the new servers',
+    'then add one voter at a time, remove one at a time, and change a weight by 1; repeat this command after each edit',
+  )
+}
+
+/** A server that serves has the data, so its vote may count. */
+async function findStartedServer(
+  ctx: ClusterContext,
+  line: ZooCfgServer,
+  servers: readonly ZooCfgServer[],
+  donor: NodeName,
+): Promise<{ readonly server: ListedServer; readonly edit: MemberEdit }> {
+  const { id, host, isObserver: observer } = line
+  const refuse = (problem: string): never => {
+    throw refusedError(
+      `The files have the new line ${formatServerLine(toListedServer(host, line))}, but ${problem.replace(/\.$/, '')}.`,
+      `set up ZooKeeper there like on ${donor}, with myid ${id} and the same list; start it, and repeat this command`,
+      suggest`or undo the edit, and let dcosctl do all that:  dcosctl node add ${host}`,
+    )
+  }
+  // The operator knows the new host's key as those of the others: by name, or by address.
+  const sshHost = getEnsembleMember(ctx, donor).host ? host : ((await resolveOnMember(ctx, donor, host)) ?? host)
+  const { name, address } = await identifyMachine(ctx, sshHost, donor).catch(error => refuse(errorMessage(error)))
+  const { members = [] } = ctx.file
+  if (members.some(member => member.name === name)) refuse(`that machine is ${name}`)
+  const edit = {
+    donor,
+    address,
+    ...(sshHost !== address && { host }),
+    id,
+    ...(host !== address && { knownAs: [host] }),
+    observer,
+  }
+  const member = applyMemberEdit(members, name, edit)
+  ctx.setChangingMember?.(member)
+  if (!(await sortMembersByRole(ctx, [name])).every(isServing)) refuse('ZooKeeper does not serve there')
+  const setup = await inspectMemberHost(ctx, name).catch(error => refuse(errorMessage(error)))
+  const mismatches = await compareWithMember(await ctx.hosts.host(name), 'root', member, setup)
+  if (mismatches.length > 0) refuse(mismatches.join('; '))
+  if (!haveSameRoles(setup.servers, servers)) refuse(`its own file has ${describeServerRoles(setup.servers)}`)
+  return { server: toListedServer(name, line), edit }
+}

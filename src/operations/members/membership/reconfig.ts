@@ -1,0 +1,87 @@
+// Reads the list that a server runs with, and changes it with ZooKeeper's own request. Both exist from 3.5 on.
+
+import { ignoreMissing, OperationError } from '../../../base/errors.ts'
+import { pollUntil } from '../../../base/poll.ts'
+import type { BatchClient } from '../../../clients/zookeeper/batch/client.ts'
+import { opCodes } from '../../../clients/zookeeper/batch/protocol.ts'
+import {
+  BadVersionError,
+  isAccessDenied,
+  ZookeeperConnectionLostError,
+} from '../../../clients/zookeeper/session/errors.ts'
+import type { ActionHandler, ClusterContext } from '../../../cluster/context/cluster-context.ts'
+import { withBatchClient } from '../../../cluster/discovery/zookeeper-batch-client.ts'
+import { parseZooCfg, parseZooCfgServers, type ZooCfgServer } from '../../../formats/zookeeper/zoo-cfg.ts'
+import { describeServerRoles, formatServerList, haveSameRoles } from '../../../plan/facts/server-list.ts'
+import type { NodeName } from '../../../plan/types.ts'
+
+const configPath = '/zookeeper/config'
+
+interface RunningList {
+  readonly servers: readonly ZooCfgServer[]
+  readonly version: bigint
+}
+
+async function readRunningList(client: BatchClient): Promise<RunningList> {
+  await client.sync()
+  const reply = await client.call(opCodes.getData, `getData ${configPath}`, writer =>
+    writer.string(configPath).boolean(false),
+  )
+  const settings = parseZooCfg(reply.buffer()?.toString() ?? '')
+  const [version = '0'] = /^[0-9a-f]{1,16}$/.exec(settings.get('version') ?? '') ?? []
+  return { servers: parseZooCfgServers(settings), version: BigInt(`0x${version}`) }
+}
+
+export const fetchRunningList = (ctx: ClusterContext, nodes: readonly NodeName[]): Promise<RunningList> =>
+  withBatchClient(ctx, readRunningList, { masters: nodes })
+
+/** A reconfig needs the right to write that znode. A server checks the right before the version, which no znode has. */
+export const mayReconfig = (ctx: ClusterContext, nodes: readonly NodeName[]): Promise<boolean> =>
+  withBatchClient(
+    ctx,
+    client =>
+      client.call(opCodes.setData, `setData ${configPath}`, writer =>
+        writer
+          .string(configPath)
+          .buffer(null)
+          .int(2 ** 31 - 1),
+      ),
+    { masters: nodes },
+  ).then(
+    () => true,
+    (error: unknown) => {
+      if (error instanceof BadVersionError || isAccessDenied(error)) return error instanceof BadVersionError
+      throw error
+    },
+  )
+
+/** A leader that leaves hands over, and all clients connect anew. */
+const handOverSeconds = 60
+
+export const reconfigHandler: ActionHandler<'reconfig'> = {
+  /** `perform` looks first, and its request names the version that it has seen. */
+  probe: async () => 'absent',
+  async perform({ nodes, from, to }, ctx, { signal }) {
+    // A new server tells its own list.
+    const oldNodes = nodes.filter(node => from.some(({ name }) => name === node))
+    const send = async (client: BatchClient): Promise<void> => {
+      const { servers, version } = await readRunningList(client)
+      if (haveSameRoles(servers, to)) return
+      if (!haveSameRoles(servers, from))
+        throw new OperationError(`ZooKeeper runs with ${describeServerRoles(servers)}, which the plan does not expect`)
+      // Only a request with the whole list may have groups.
+      const newMembers = formatServerList(to).join(',')
+      await client.call(opCodes.reconfig, 'reconfig', writer =>
+        writer.buffer(null).buffer(null).string(newMembers).long(version),
+      )
+    }
+    await ignoreMissing(
+      withBatchClient(ctx, send, { masters: oldNodes, signal }),
+      error => error instanceof ZookeeperConnectionLostError,
+    )
+    const query = () => fetchRunningList(ctx, oldNodes).catch(() => undefined)
+    const running = await pollUntil(handOverSeconds, query, answer => answer !== undefined || signal.aborted)
+    if (running && haveSameRoles(running.servers, to)) return `ZooKeeper runs with ${describeServerRoles(to)}`
+    throw new OperationError('ZooKeeper has not confirmed the new list. A resume looks again')
+  },
+}

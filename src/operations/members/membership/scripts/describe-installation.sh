@@ -1,0 +1,31 @@
+# Prints what a new machine needs of this member. $home is the folder of its programs, or empty, and so may be $unit.
+# The arguments are further folders that the server uses.
+: "${unit?}" "${config?}" "${home?}"
+. ../../../../base/shell/common.sh
+isPackaged() { { dpkg-query -S "$1" || rpm -qf "$1"; } >/dev/null 2>&1; }
+sayEach() {
+  key=$1
+  shift
+  for path; do [ ! -e "$path" ] || say "$key" "$path"; done
+}
+
+real=$(readlink -e "$home")
+for jar in "$real"/zookeeper-[0-9]*.jar "$real"/lib*/zookeeper-[0-9]*.jar; do
+  [ -n "$real" ] && [ -f "$jar" ] && ! isPackaged "$jar" || continue
+  [ ! -L "$home" ] || say link "$real"
+  say jar "$home${jar#"$real"}"
+  sayEach program "$home/bin" "$home/lib" "$home/libs" "$home"/zookeeper-[0-9]*.jar
+  set -- "$@" "$home" "$home/logs"
+  break
+done
+# These are named one by one, so that no key or password file is among them.
+conf=${config%/*}
+sayEach setting "$config" "$conf"/log4j*.properties "$conf"/logback*.xml "$conf/java.env" "$conf/zookeeper-env.sh" "$conf/environment"
+for folder in "$conf" "$@"; do
+  [ ! -d "$folder" ] || say folder "$(stat -Lc '%a %U' "$folder") $folder"
+done
+[ -n "$unit" ] || exit 0
+for file in $(systemctl show "$unit" | sed -n -E 's/^(FragmentPath|DropInPaths|SourcePath|EnvironmentFiles?)=//p'); do
+  case $file in /run/*) ;; /etc/*) sayEach unit "$file" ;; /*) isPackaged "$file" || sayEach unit "$file" ;; esac
+done
+sayEach unit "/etc/default/${unit%.service}" "/etc/sysconfig/${unit%.service}"

@@ -1,0 +1,9 @@
+# Prints what a machine has of ZooKeeper. $jar is where its main program would be.
+: "${dataDir?}" "${dataLogDir?}" "${jar?}" "${clientPort?}"
+. ../../../../base/shell/common.sh
+# A server that has never had a client leaves only snapshot.0.
+say data "$(find "$dataDir/version-2/" "$dataLogDir/version-2/" -type f ! -name snapshot.0 -printf %h -quit 2>/dev/null)"
+! isListening "$clientPort" || say port "$clientPort"
+say java "$(command -v java)"
+say systemd "$(command -v systemd-run)"
+[ ! -e "$jar" ] || say jar "$jar"

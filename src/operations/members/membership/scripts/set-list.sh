@@ -1,0 +1,16 @@
+# Gives a server a list and an id, and starts it anew. The scripts edit zoo.cfg and its dynamic file. $newFile is a
+# dynamic file to write with $newText. All but $editScript may be empty. It also takes the variables of its libraries.
+: "${dataDir?}" "${myid?}" "${editScript?}" "${editDynamicScript?}" "${newFile?}" "${newText?}" "${enablesUnit?}"
+. ../../scripts/server.sh
+. ../../scripts/user-files.sh
+if [ -n "$newFile" ]; then
+  asWriterOf "$newFile"
+  writeFile "$newFile" "$newText"
+fi
+# Between these two writes, a server's list lacks its id, or it is standalone. So it can't join with a wrong role.
+asOwner "$unit" "$dataDir" "$user"
+[ "$($as cat "$dataDir/myid" 2>/dev/null)" = "$myid" ] || writeFile "$dataDir/myid" "$myid"
+/bin/sh -c "$editScript" && /bin/sh -c "$editDynamicScript" || exit
+! $enablesUnit || must systemctl enable "$unit" || exit
+stopServer
+startServer

@@ -1,0 +1,35 @@
+# Gives a new machine the user, folders and files of a member. $folders has a line "PATH OWNER MODE" for each, parents
+# first. $files are in $archive, and $unitFiles in $unitArchive. $link may be empty. A file that is replaced is kept.
+: "${unit?}" "${dataDir?}" "${folders?}" "${link?}" "${linkTarget?}" "${files?}" "${archive?}" "${unitFiles?}" "${unitArchive?}"
+. ../../scripts/user-files.sh
+trap 'rm -f "$archive" "$unitArchive"' EXIT
+umask 022
+extract() {
+  $as tar -C / -xf - --no-same-owner --no-same-permissions --backup=numbered ".$2" <"$1" || exit
+}
+
+id -- "$user" >/dev/null 2>&1 || useradd --system --user-group --home-dir "$dataDir" --shell /bin/false -- "$user" || exit
+# With the donor's list and an old myid, it would start as an empty voter.
+if systemctl cat "$unit" >/dev/null 2>&1; then must systemctl disable "$unit" && must systemctl stop "$unit" || exit; fi
+asUser "$user"
+asServer=$as
+$asServer rm -f "$dataDir/myid" "$dataDir/version-2/snapshot.0" || exit
+
+if [ -n "$link" ] && [ ! -e "$link" ]; then
+  asWriterOf "$linkTarget"
+  $as mkdir -p "$linkTarget" || exit
+  asWriterOf "$link"
+  $as mkdir -p "${link%/*}/" && $as ln -sfT "$linkTarget" "$link" || exit
+fi
+printf '%s\n' "$folders" | while read -r folder owner mode; do makeFolder "$folder" "$owner" "$mode"; done || exit
+for file in $files; do
+  asWriterOf "$file/."
+  extract "$archive" "$file"
+  [ -n "$as" ] || $asServer test -r "$file" || { chgrp -hR "$(id -g -- "$user")" "$file" && chmod -R g+rX "$file"; } || exit
+done
+for file in $unitFiles; do
+  asWriterOf "$file"
+  extract "$unitArchive" "$file"
+done
+sync
+must systemctl daemon-reload

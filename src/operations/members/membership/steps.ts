@@ -1,0 +1,70 @@
+// The steps that give a server another list, and that retire it.
+
+import { OperationError } from '../../../base/errors.ts'
+import { readScript, withVariables } from '../../../base/shell/script.ts'
+import type { ActionHandler, ClusterContext } from '../../../cluster/context/cluster-context.ts'
+import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
+import { probeNodeScript, runNodeScriptOrThrow } from '../../../cluster/context/node-script.ts'
+import { inspectMemberHost } from '../../../cluster/discovery/ensemble.ts'
+import type { ActionOf } from '../../../plan/actions.ts'
+import { describeServerRoles, formatServerList } from '../../../plan/facts/server-list.ts'
+import { readSettingsFile } from '../configure/settings-on-disk.ts'
+import { sortMembersByRole } from '../order.ts'
+import { buildEditSettingsScript, getServerVariables } from '../server-scripts.ts'
+import { getServer, hasScriptStarted } from '../steps.ts'
+import { getNewDynamicFile, listFirstStartEdits, listMissingQuorumSettings, listServerListEdits } from './list-edits.ts'
+
+const setListScript = readScript(import.meta, 'scripts/set-list.sh')
+const retireScript = readScript(import.meta, 'scripts/retire.sh')
+
+/** The edits are found now, since a server moves its list to a new file with each version. */
+async function buildSetListScript(
+  ctx: ClusterContext,
+  { node, list, donor }: ActionOf<'set-server-list'>,
+): Promise<string> {
+  const { config, dataDir, address, runAs: user, unit } = getEnsembleMember(ctx, node)
+  const myid = list.find(({ name }) => name === node)?.id
+  if (myid === undefined) throw new OperationError(`the list of the plan lacks ${node}`)
+  const [settings, setup] = await Promise.all([
+    readSettingsFile(ctx, node, config),
+    inspectMemberHost(ctx, donor ?? node),
+  ])
+  const dynamicFile = donor ? getNewDynamicFile(config, setup) : setup.dynamicConfig
+  const staticEdits = dynamicFile ? [] : listServerListEdits(settings, list)
+  const edits = donor ? listFirstStartEdits(settings, list, address, dynamicFile) : staticEdits
+  const dynamicEdits =
+    dynamicFile && !donor ? listServerListEdits(await readSettingsFile(ctx, node, dynamicFile), list) : []
+  return withVariables(setListScript, {
+    ...getServerVariables(getServer(ctx, node)),
+    ...{ user, dataDir, myid, enablesUnit: String(donor !== undefined && unit !== undefined) },
+    newFile: (donor && dynamicFile) ?? '',
+    newText: formatServerList(list).join('\n'),
+    editScript: buildEditSettingsScript(config, 'set', [...listMissingQuorumSettings(settings), ...edits]),
+    editDynamicScript:
+      dynamicFile && dynamicEdits.length > 0 ? buildEditSettingsScript(dynamicFile, 'set', dynamicEdits) : '',
+  })
+}
+
+export const setServerListHandler: ActionHandler<'set-server-list'> = {
+  probe: probeNodeScript,
+  async perform(action, ctx, stepContext) {
+    const { node, list, onlyIfLeading } = action
+    const hasStarted = await hasScriptStarted(ctx, node, stepContext)
+    if (onlyIfLeading && !hasStarted && (await sortMembersByRole(ctx, [node]))[0]?.role === 'follower')
+      return 'it follows'
+    const script = hasStarted ? '' : await buildSetListScript(ctx, action)
+    await runNodeScriptOrThrow(ctx, { node, script, label: 'restart' }, stepContext)
+    ctx.setupAtLogin?.set(node, await inspectMemberHost(ctx, node))
+    return `it runs with ${describeServerRoles(list)}`
+  },
+}
+
+export const retireServerHandler: ActionHandler<'retire-server'> = {
+  probe: probeNodeScript,
+  async perform({ node }, ctx, stepContext) {
+    const { dataDir, runAs: user } = getEnsembleMember(ctx, node)
+    const script = withVariables(retireScript, { ...getServerVariables(getServer(ctx, node)), dataDir, user })
+    await runNodeScriptOrThrow(ctx, { node, script, label: 'stop' }, stepContext)
+    return `it is stopped and disabled; its data stays in ${dataDir}`
+  },
+}

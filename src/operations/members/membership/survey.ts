@@ -1,0 +1,95 @@
+// Reads which servers an ensemble has, and which list each of them has. Changes nothing.
+
+import { refusedError } from '../../../base/errors.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
+import type { EnsembleMember } from '../../../cluster/config/schema.ts'
+import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
+import { assertSudoIsOn, getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
+import { refuseIfSettingsChanged } from '../../../cluster/discovery/changed-settings.ts'
+import type { ZookeeperSetup } from '../../../cluster/ensemble/installation.ts'
+import { isLoopbackHost, isWildcardAddress, type ZooCfgServer } from '../../../formats/zookeeper/zoo-cfg.ts'
+import { haveSameRoles } from '../../../plan/facts/server-list.ts'
+import type { ListedServer, ServerList } from '../../../plan/membership-actions.ts'
+import type { NodeName } from '../../../plan/types.ts'
+import { isServing, type MemberWithRole, sortMembersByRole } from '../order.ts'
+
+export interface EnsembleSurvey {
+  readonly roles: readonly MemberWithRole[]
+  /** The members that serve, or that only wait for the leader to get their list. */
+  readonly setups: ReadonlyMap<NodeName, ZookeeperSetup>
+  /** Each member of the cluster file, in the greatest role that a list gives it. */
+  readonly list: ServerList
+  /** A voter that stays, and after which new machines are set up. */
+  readonly donor: NodeName
+}
+
+/** @throws DcosctlError REFUSED */
+export async function surveyEnsemble(ctx: ClusterContext, leavers: readonly NodeName[]): Promise<EnsembleSurvey> {
+  assertSudoIsOn(ctx, 'A change of members')
+  const { members = [] } = ctx.file
+  const roles = await sortMembersByRole(ctx, listMasterNames(ctx))
+  const leader = roles.find(({ role }) => role === 'leader' || role === 'standalone')
+  if (!leader)
+    throw refusedError(
+      'Members can change only while they have a quorum, and a leader that dcosctl reaches.',
+      suggest`see what is wrong:  dcosctl status`,
+    )
+  const leaderList = ctx.setupAtLogin?.get(leader.node)?.servers ?? []
+  const setups = new Map(
+    listMasterNames(ctx).flatMap(node => {
+      const [setup, member] = [ctx.setupAtLogin?.get(node), roles.find(candidate => candidate.node === node)]
+      if (!setup || !member) return []
+      const waitsForList = member.role === 'does not serve' && !haveSameRoles(setup.servers, leaderList)
+      return isServing(member) || waitsForList ? [[node, setup] as const] : []
+    }),
+  )
+  for (const [node, { pendingEdit, servers, settings }] of setups) {
+    if (pendingEdit !== undefined && !leavers.includes(node)) await refuseIfSettingsChanged(ctx)
+    if (settings.has('oraclePath') || servers.some(({ line, electionPort }) => /\||;.*;/.test(line) || !electionPort))
+      throw refusedError(
+        `dcosctl changes only lists with one address for each server and no oracle, unlike that of ${node}.`,
+      )
+  }
+  const voters = roles.filter(
+    member => isServing(member) && member.role !== 'observer' && !leavers.includes(member.node),
+  )
+  const donor = voters.find(({ node }) => getEnsembleMember(ctx, node).unit !== undefined) ?? voters[0]
+  if (!donor)
+    throw refusedError('No voter that serves now would stay.', suggest`add others first:  dcosctl node add HOST`)
+  const lines = [...setups.values()].flatMap(({ servers }) => servers)
+  const list = members.map(member => findListedServer(member, lines)).toSorted((a, b) => a.id - b.id)
+  return { roles, setups, list, donor: donor.node }
+}
+
+const isOwnHost = (host: string): boolean => isWildcardAddress(host) || isLoopbackHost(host)
+
+function findListedServer(member: EnsembleMember, lines: readonly ZooCfgServer[]): ListedServer {
+  const { name, id = 1, address, knownAs: [host = address] = [], observer: isObserver = false } = member
+  const rank = (line: ZooCfgServer): number => (line.isObserver ? -1 : line.weight)
+  const [line] = lines.filter(candidate => candidate.id === id).toSorted((a, b) => rank(b) - rank(a))
+  if (line) return toListedServer(name, isOwnHost(line.host) ? { ...line, host } : line)
+  const [template] = lines
+  const usualLine = { quorumPort: 2888, electionPort: 3888, group: 0, weight: 1 }
+  return moveServer({ ...(template ? toListedServer(name, template) : usualLine), name, id, host, isObserver }, host)
+}
+
+export function toListedServer(
+  name: NodeName,
+  { line: _, clientHost, clientPort, ...server }: ZooCfgServer,
+): ListedServer {
+  return { name, ...server, ...(clientHost && { clientHost }), ...(clientPort && { clientPort }) }
+}
+
+/** Returns the same line for another host. */
+export const moveServer = (server: ListedServer, host: string): ListedServer => ({
+  ...server,
+  host,
+  ...(server.clientHost && !isOwnHost(server.clientHost) && { clientHost: host }),
+})
+
+/** Names the lines of a server's list, and gives them the hosts under which the others know them. */
+export const nameServers = (servers: readonly ZooCfgServer[], knownServers: ServerList): ServerList =>
+  servers.map(line => {
+    const { name = line.host, host = line.host } = knownServers.find(({ id }) => id === line.id) ?? {}
+    return toListedServer(name, { ...line, host })
+  })

@@ -1,0 +1,20 @@
+# Prints why the server can't move from the folder $old to $new. $pattern matches the files that move.
+: "${old?}" "${new?}" "${pattern?}" "${user?}" "${config?}"
+. ../../../base/shell/switch-user.sh
+. ../../../cluster/ensemble/scripts/servers.sh
+[ ! "$old" -ef "$new" ] || exit 0
+existing=$new
+until [ -e "$existing/" ]; do existing=${existing%/*}; done
+[ -z "$(find "$new/version-2/" -name "$pattern" -print -quit 2>/dev/null)" ] || echo 'has ZooKeeper data already'
+asUser "$user"
+# Root makes a missing folder, and gives the user an empty one.
+if [ -n "$(foreign "$existing/")$(find "$new/" -mindepth 1 -maxdepth 1 ! -name lost+found 2>/dev/null)" ]; then test=-w
+elif [ "$existing" = "$new" ]; then test=-e
+else test=-x; fi
+$as test "$test" "$existing/" || echo "can't be written by $user"
+real=$(readlink -f "$existing/")
+if findServer "$config" && ! { [ -w "/proc/$pid/root$real" ] && [ "/proc/$pid/root$real" -ef "$real" ]; }; then
+  echo "is read-only or hidden for the server's unit"
+fi
+neededKib=$(du -sk "$old/version-2/" | cut -f 1)
+[ "$(df -Pk "$real" | awk 'NR == 2 { print $4 }')" -gt "${neededKib:-0}" ] || echo "needs $((neededKib / 1024 + 1)) MiB free"

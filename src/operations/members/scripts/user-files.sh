@@ -1,0 +1,27 @@
+# Library: makes files and folders for the server's $user. Root works only where nobody else can write.
+: "${user?}"
+. ../../../base/shell/switch-user.sh
+
+# asWriterOf PATH: sets $as for making or replacing it.
+asWriterOf() {
+  as='' theirs=$(foreign "${1%/*}/")
+  [ -z "$theirs" ] || asWriter "$theirs"
+}
+
+# makeFolder PATH OWNER MODE: OWNER is root or user. A folder that holds something stays as it is.
+makeFolder() {
+  [ -z "$(find "$1/" -mindepth 1 -maxdepth 1 ! -name lost+found 2>/dev/null)" ] || return 0
+  asWriterOf "$1/."
+  # Everybody may make a folder in /tmp.
+  [ "$2" = root ] || [ ! -k "${theirs:-/}" ] || asUser "$user"
+  (umask 022 && $as mkdir -p "$1") || exit
+  [ -z "$as" ] || return 0
+  chmod "$3" "$1" && chgrp "$(id -g -- "$user")" "$1" || exit
+  [ "$2" = root ] || chown -- "$user" "$1" || exit
+}
+
+# writeFile PATH TEXT: replaces it at once, as $as.
+writeFile() {
+  # shellcheck disable=SC2016 # That user's shell expands it.
+  printf '%s\n' "$2" | $as /bin/sh -c 'umask 022 && cat >"$1.dcosctl" && sync && mv -f "$1.dcosctl" "$1" && sync' dcosctl "$1" || exit
+}

@@ -1,0 +1,191 @@
+// Finds an order in which the servers of an ensemble can change, so that no two quorums exist and no write is lost.
+// The reasons are in src/operations/members/membership/README.md.
+import { refusedError } from '../../base/errors.ts'
+import { formatFullList } from '../../base/text/format.ts'
+import { suggest } from '../../base/text/suggestion.ts'
+import type { ListedServer, ServerList } from '../membership-actions.ts'
+import type { NodeName } from '../types.ts'
+import {
+  doQuorumsOverlap,
+  haveSameRoles,
+  isQuorum,
+  isVoter,
+  keepsQuorumWithout,
+  listNames,
+  listVoters,
+  maxVoters,
+  withoutServer,
+  withServer,
+} from './server-list.ts'
+
+export type MembershipChange =
+  | { readonly kind: 'add'; readonly server: ListedServer }
+  | { readonly kind: 'remove'; readonly node: NodeName }
+  /** An empty machine takes the place of a dead server. */
+  | { readonly kind: 'refill'; readonly server: ListedServer; readonly unusedId: number }
+  /** The operator has edited the files, and started the new servers. */
+  | { readonly kind: 'apply'; readonly list: ServerList }
+
+/**
+ * `start`: empty machines start with the list. `restart`: servers get it one at a time. `reconfig`: ZooKeeper gives it
+ * to all. `retire`: servers leave for good.
+ */
+interface Move {
+  readonly kind: 'start' | 'restart' | 'reconfig' | 'retire'
+  readonly nodes: readonly NodeName[]
+  readonly list: ServerList
+}
+
+export interface MembershipMove extends Move {
+  readonly before: Membership
+}
+
+export interface Membership {
+  /** All members, dead ones too. */
+  readonly list: ServerList
+  /** The servers that run, each with the lists that it may have in memory or on its disk. */
+  readonly listsByNode: ReadonlyMap<NodeName, readonly ServerList[]>
+  readonly canReconfig: boolean
+  /** True if a leader counts followers that its list lacks, as in 3.4. */
+  readonly countsUnlisted: boolean
+}
+
+export const listRunning = ({ listsByNode }: Membership): readonly NodeName[] => [...listsByNode.keys()]
+
+export function applyMove(state: Membership, { kind, nodes, list }: Move): Membership {
+  const listsByNode = new Map(state.listsByNode)
+  for (const node of nodes) {
+    if (kind === 'retire') listsByNode.delete(node)
+    else listsByNode.set(node, [list])
+  }
+  return { ...state, listsByNode }
+}
+
+/** Returns each list that a server may have during the move, once. */
+export function listListsDuring({ before, list }: MembershipMove): readonly ServerList[] {
+  const lists = [list, ...[...before.listsByNode.values()].flat()]
+  return lists.filter((candidate, index) => lists.findIndex(other => haveSameRoles(other, candidate)) === index)
+}
+
+/** Returns the lists with which a server could lead during the move. An observer never does. */
+export function listLeaderLists(move: MembershipMove): readonly ServerList[] {
+  const states = [move.before, applyMove(move.before, move)]
+  const lists = states.flatMap(({ listsByNode }) =>
+    [...listsByNode].flatMap(([node, ownLists]) => ownLists.filter(list => isVoter(list, node))),
+  )
+  return listListsDuring(move).filter(list => lists.some(leaderList => haveSameRoles(leaderList, list)))
+}
+
+function isSafe(move: MembershipMove): boolean {
+  if (move.kind !== 'restart') return true
+  const { before, nodes, list } = move
+  const followers = [...before.listsByNode].flatMap(([node, lists]) =>
+    [...lists, ...(nodes.includes(node) ? [list] : [])].some(ownList => isVoter(ownList, node)) ? node : [],
+  )
+  return doQuorumsOverlap(listLeaderLists(move), before.countsUnlisted ? followers : [])
+}
+
+/** Returns the servers that must not lead when the restarts begin, since nobody follows a leader that its list lacks. */
+export const listOutgoingVoters = ({ before, list }: MembershipMove): readonly NodeName[] =>
+  listRunning(before).filter(node => isVoter(before.list, node) && !isVoter(list, node))
+
+export const causesOutage = (move: MembershipMove): boolean =>
+  move.kind === 'restart' &&
+  [...listOutgoingVoters(move), ...move.nodes].some(
+    node => !keepsQuorumWithout(listLeaderLists(move), listRunning(move.before), node),
+  )
+
+function addStates(start: Membership, moves: readonly Move[]): readonly MembershipMove[] {
+  return moves
+    .map((move, index) => ({ ...move, before: moves.slice(0, index).reduce(applyMove, start) }))
+    .filter(({ nodes }) => nodes.length > 0)
+}
+
+/** @throws DcosctlError REFUSED if there is no safe order */
+export function orderMembershipChanges(
+  start: Membership,
+  changes: readonly MembershipChange[],
+): readonly MembershipMove[] {
+  const leavers = changes.flatMap(change => (change.kind === 'remove' ? change.node : []))
+  const moves: MembershipMove[] = []
+  let state = start
+  for (const change of changes) {
+    const list = getListAfter(state.list, change)
+    const routes = listRoutes(state, change, list, leavers).map(route => addStates(state, route))
+    const route = routes.find(candidate => candidate.every(isSafe))
+    if (!route)
+      throw refusedError(
+        'With these groups, weights and lists, restarts could split the ensemble into two quorums.',
+        'let dcosctl use reconfig: it needs reconfigEnabled=true, and a login that may write /zookeeper/config',
+      )
+    moves.push(...route)
+    state = { ...route.reduce(applyMove, state), list }
+  }
+  return moves
+}
+
+export function getListAfter(list: ServerList, change: MembershipChange): ServerList {
+  if (change.kind === 'apply') return change.list
+  return change.kind === 'remove' ? withoutServer(list, change.node) : withServer(list, change.server)
+}
+
+const asObserver = (server: ListedServer): ListedServer => ({ ...server, isObserver: true })
+
+/** Returns the ways to the new list, the shortest first. */
+function listRoutes(
+  state: Membership,
+  change: MembershipChange,
+  list: ServerList,
+  allLeavers: readonly NodeName[],
+): readonly (readonly Move[])[] {
+  const joiner = change.kind === 'add' || change.kind === 'refill' ? change.server : undefined
+  const joiners = listNames(joiner ? [joiner] : [])
+  const oldList = joiner ? withoutServer(state.list, joiner.name) : state.list
+  const stayers = listRunning(state).filter(node => listNames(list).includes(node) && !joiners.includes(node))
+  const restart = (nodes: readonly NodeName[], newList: ServerList): Move => ({ kind: 'restart', nodes, list: newList })
+  const start = (firstList: ServerList): Move => ({
+    kind: 'start',
+    nodes: joiners.filter(node => !state.listsByNode.has(node)),
+    list: firstList,
+  })
+  assertCanServe(change.kind === 'refill' ? oldList : list, [...stayers, ...joiners])
+  if (change.kind === 'refill')
+    return [[start(withServer(list, { ...asObserver(change.server), id: change.unusedId })), restart(joiners, list)]]
+  // A server that is alone takes no observer. But the new one is no quorum without it.
+  if (oldList.length === 1) return [[start(list), restart(stayers, list)]]
+
+  const leavers = listNames(oldList).filter(node => !listNames(list).includes(node))
+  const fill = joiner ? [start(withServer(oldList, asObserver(joiner)))] : []
+  const retire: Move = { kind: 'retire', nodes: leavers, list }
+  if (state.canReconfig && isQuorum(list, stayers))
+    return [[...fill, { kind: 'reconfig', nodes: [...stayers, ...joiners], list }, retire]]
+
+  const downNodes = listNames(list).filter(node => ![...stayers, ...joiners, ...allLeavers].includes(node))
+  if (downNodes.length > 0)
+    throw refusedError(
+      `Every member must get the new list, and ZooKeeper does not serve on ${formatFullList(downNodes)}.`,
+      suggest`bring it back, or put an empty machine at its address, and then:  dcosctl node replace ${downNodes.slice(0, 1)}`,
+      suggest`or remove it first:  dcosctl node remove ${[...downNodes, ...allLeavers.filter(node => !state.listsByNode.has(node))]}`,
+    )
+  const rollOut = [restart(joiner?.isObserver ? [] : joiners, list), restart(stayers, list)]
+  const weightless = (joiner ? list : oldList).map(server =>
+    [...joiners, ...leavers].includes(server.name) ? { ...server, weight: 0 } : server,
+  )
+  const routes = [
+    [...fill, ...rollOut, retire],
+    [...fill, restart(stayers, weightless), retire, ...rollOut],
+  ]
+  // An abandoned run may have left different lists.
+  return [...routes, ...routes.map(route => [restart(listRunning(state), state.list), ...route])]
+}
+
+function assertCanServe(list: ServerList, runningNodes: readonly NodeName[]): void {
+  const voterCount = listVoters(list).length
+  if (voterCount < 2 || voterCount > maxVoters)
+    throw refusedError(`dcosctl works with 2 to ${maxVoters} voters, and this change would leave ${voterCount}.`)
+  if (!isQuorum(list, runningNodes))
+    throw refusedError(
+      `After this change, ${formatFullList(runningNodes)} would be no quorum.`,
+      suggest`repair or remove the servers that are down first; see them:  dcosctl status`,
+    )
+}

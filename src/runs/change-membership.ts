@@ -1,0 +1,21 @@
+// Runs `node add`, `node remove` and `node replace`.
+
+import { ensureSigningKey } from '../backup/create/signature-notes.ts'
+import { whoami } from '../cli/whoami.ts'
+import type { ConfigFlag } from '../cluster/context/open-store.ts'
+import { type MembershipRequest, planMembershipChange } from '../operations/members/membership/plan.ts'
+import type { PlanJson } from '../plan/dcos-plan.ts'
+import { type PlanRunFlags, planAndRun, type RunCommand } from './plan-and-run.ts'
+import type { RunOutcomeJson } from './report.ts'
+import { applyRolloutSettings } from './rollout/settings.ts'
+
+export const changeMembership = (
+  command: RunCommand,
+  flags: MembershipRequest & PlanRunFlags & ConfigFlag,
+): Promise<PlanJson | RunOutcomeJson> =>
+  planAndRun(
+    command,
+    flags,
+    async (ctx, request) => applyRolloutSettings(ctx, await planMembershipChange(ctx, request, whoami().user)),
+    async ctx => void (await ensureSigningKey(ctx, command.printNote)),
+  )

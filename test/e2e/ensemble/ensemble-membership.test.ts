@@ -1,0 +1,92 @@
+// @module-tag extended
+// `node add`, `remove` and `replace` on real servers, while a client counts its writes.
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { labUnavailable } from '../../lab/lab.ts'
+import { unless } from '../../utils/needs.ts'
+import { onNode } from '../helpers/lab-cluster.ts'
+import { type MembershipScene, openMembershipScene, superUserSetting } from '../helpers/membership.ts'
+
+const options = { ...unless(labUnavailable({ s3: false })), timeout: 1_500_000 }
+const wipe = 'systemctl stop zookeeper; rm -r /var/lib/zookeeper'
+
+describe.for([
+  { title: '3.4 static', version: '3.4.14', settings: [] },
+  { title: '3.9 static', version: '3.9.5', archive: 'link', settings: [] },
+  {
+    title: '3.9 dynamic',
+    version: '3.9.5',
+    archive: 'folder',
+    owner: 'user',
+    settings: ['reconfigEnabled=true', superUserSetting],
+  },
+] as const)('$title', options, ({ title, ...layout }) => {
+  const usesReconfig = title.endsWith('dynamic')
+  describe.for(['undisturbed', 'killed at each step'])('%s', mode => {
+    let scene: MembershipScene
+    let members: string[]
+    const change = async (line: string) => {
+      await scene.type(0, `${line} --plan`)
+      if (mode === 'undisturbed') await scene.type(0, line)
+      else expect((await scene.killAtEachStep(line)).length).toBeGreaterThan(3)
+    }
+    beforeAll(async () => {
+      scene = await openMembershipScene(6, 'zk1', { ...layout, settings: [...layout.settings] })
+    })
+    afterAll(() => scene?.close())
+
+    test('from 1 to 3, with an outage', async () => {
+      expect(await scene.type(10, 'node add @zk2 @zk3')).toContain('--accept outage')
+      await change('node add @zk2 @zk3 --accept outage')
+      await scene.expectMembers('zk1 zk2 zk3')
+    })
+
+    test('from 3 to 5', async () => {
+      await change('node add @zk4 @zk5')
+      const { expiredSessions, stopped } = await scene.expectMembers('zk1 zk2 zk3 zk4 zk5')
+      expect([expiredSessions, stopped.includes('zk1')]).toEqual([0, !usesReconfig])
+    })
+
+    test('from 5 to 3; a removed server keeps its data, and cannot start', async () => {
+      await change('node remove zk1 zk5 --accept connected-clients')
+      expect(await scene.expectMembers('zk2 zk3 zk4')).toMatchObject({ expiredSessions: 0 })
+      const look = 'systemctl is-enabled zookeeper; systemctl is-active zookeeper; ls /var/lib/zookeeper'
+      expect(await onNode(scene.lab, 'zk1', `set +e; ${look}`)).toMatch(/^disabled\ninactive\nmyid.removed\nversion-2/)
+      expect(await scene.type(10, 'node add @zk1')).toContain('it has ZooKeeper data')
+    })
+
+    test('the leader is replaced', async () => {
+      const leader = await scene.findLeader('zk2 zk3 zk4')
+      members = ['zk2', 'zk3', 'zk4', 'zk6'].filter(name => name !== leader)
+      await change(`node replace ${leader} --with @zk6 --accept connected-clients`)
+      expect(await scene.expectMembers(members.join(' '))).toMatchObject({ expiredSessions: 0 })
+    })
+
+    test('a dead member is replaced at its address, and no other one stops', async () => {
+      await onNode(
+        scene.lab,
+        'zk6',
+        `${wipe} /opt/*zookeeper* /etc/systemd/system/zookeeper.service; systemctl daemon-reload`,
+      )
+      await scene.ensemble.untilServing(members.slice(0, 2))
+      await change('node replace zk6')
+      const { stopped } = await scene.expectMembers(members.join(' '))
+      expect(new Set(stopped)).toEqual(new Set(['zk6']))
+    })
+
+    test('a dead member is replaced by another host', async () => {
+      const [dead = '', ...survivors] = members
+      await Promise.all([scene.lab.node(dead).powerCut(), onNode(scene.lab, 'zk1', wipe)])
+      await expect.poll(() => scene.findLeader(survivors.join(' ')), { timeout: 60_000 }).toBeDefined()
+      await scene.ensemble.untilServing(survivors)
+      const line = `node replace ${dead} --with @zk1`
+      if (!usesReconfig) expect(await scene.type(10, line)).toMatch(/at the old address.*--accept outage/)
+      await change(usesReconfig ? line : `${line} --accept outage`)
+      await scene.expectMembers(['zk1', ...survivors].join(' '))
+    })
+
+    test('a backup of the single server still restores', async () => {
+      await scene.type(0, `restore ${scene.operator.runs()[0]} --only zookeeper --confirm lab`)
+      await scene.type(0, 'check zookeeper-quorum')
+    })
+  })
+})

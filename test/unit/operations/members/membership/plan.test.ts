@@ -1,0 +1,221 @@
+// What changes of members plan and refuse, and when their gates pass.
+import { rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, test } from 'vitest'
+import { stringify } from 'yaml'
+import { loadClusterFile } from '../../../../../src/cluster/config/load.ts'
+import { verifyAddressOfChangingMember } from '../../../../../src/cluster/ensemble/identity.ts'
+import { parseZooCfg } from '../../../../../src/formats/zookeeper/zoo-cfg.ts'
+import {
+  listFirstStartEdits,
+  listServerListEdits,
+} from '../../../../../src/operations/members/membership/list-edits.ts'
+import { type MembershipRequest, planMembershipChange } from '../../../../../src/operations/members/membership/plan.ts'
+import { planEditedList } from '../../../../../src/operations/members/membership/plan-edited-list.ts'
+import type { Check } from '../../../../../src/plan/checks.ts'
+import { type DcosPlan, parsePlan } from '../../../../../src/plan/dcos-plan.ts'
+import { gateChecks } from '../../../../../src/runs/checks.ts'
+import { createDirectoryStore } from '../../../../../src/store/directory.ts'
+import { scratch } from '../../../../utils/scratch.ts'
+import { fakeEnsemble } from '../../../cluster/ensemble/fake-ensemble.ts'
+import { server } from './quorum-model.ts'
+
+/** zk1 leads. */
+async function ensemble(size: number) {
+  const fake = fakeEnsemble(size)
+  const { kind, cluster, members = [] } = fake.ctx.file
+  const path = join(scratch(), 'dcosctl.yaml')
+  writeFileSync(path, stringify({ kind, cluster, members, ssh: {} }), { mode: 0o600 })
+  const store = createDirectoryStore(scratch())
+  const nodes = new Map(members.map(({ name, address }) => [name, { name, address, role: 'master' as const }]))
+  const ctx = { ...fake.ctx, ...(await loadClusterFile([{ path, isFound: false }])), nodes, store: async () => store }
+  return {
+    ...fake,
+    ctx,
+    edit(ids: readonly number[], pattern: RegExp, text: string) {
+      for (const { files } of ids.map(fake.member))
+        files['/etc/zoo.cfg'] = files['/etc/zoo.cfg']?.replace(pattern, text) ?? ''
+    },
+    /** Lets the script with these words print this. */
+    prints(id: number, words: string, stdout: string) {
+      fake.member(id).answer = script => (script.includes(words) ? { exit: 0, stdout, stderr: '' } : undefined)
+    },
+    plan: (request: Partial<MembershipRequest>) =>
+      fake.logIn().then(() => planMembershipChange(ctx, { add: [], remove: [], reason: 'test', ...request }, 'ann')),
+    planRestart: () => fake.logIn().then(() => planEditedList(ctx, { reason: 'test' }, 'ann')),
+    ask: (check: Check) => gateChecks[check.ask](check as never, ctx, new AbortController().signal),
+  }
+}
+
+const stagesOf = (plan: DcosPlan | undefined) => plan?.stages.map(({ id }) => id).join(' ')
+const listOf = (...ids: readonly number[]) => ids.map(id => server(id))
+
+describe('a removal', () => {
+  test('takes the lead from the server first, and stops it last', async () => {
+    const planned = await (await ensemble(5)).plan({ remove: ['zk1'] })
+
+    expect(parsePlan(planned)).toEqual(planned)
+    expect(stagesOf(planned)).toBe('preflight start backup restart-1-zk1 restart-1 retire-2-zk1 after')
+    expect(planned.notes.join('\n')).toMatch(
+      /^- server.1=zk1.*string: zk1:2181,.*string: zk2:2181,.*Warning: 4 voters.*Ansible/s,
+    )
+  })
+
+  test('needs an acceptance for clients, which it names', async () => {
+    const { plan, prints } = await ensemble(5)
+    prints(2, 'ESTABLISHED', '0000000000000000FFFF0000090200C0\n090200C0\nB80D0120000000000000000001000000\n')
+    await expect(plan({ remove: ['zk2'] })).rejects.toThrow('zk2 has clients on 192.0.2.9, 2001:db8::1.')
+    expect((await plan({ remove: ['zk2'], accept: ['connected-clients'] })).accepted).toHaveLength(1)
+  })
+
+  test('needs an acceptance for an outage, and offers the old address of a dead server first', async () => {
+    const { plan, member } = await ensemble(3)
+    member(2).process = undefined
+    const { next } = await plan({ remove: ['zk2'] }).catch(error => error)
+    expect(next.map(String)).toEqual([
+      expect.stringMatching(/node replace zk2$/),
+      expect.stringContaining('--accept outage'),
+    ])
+  })
+
+  test.each<[string, (fake: Awaited<ReturnType<typeof ensemble>>) => unknown]>([
+    ['only while they have a quorum', ({ member }) => Object.assign(member(1), { mode: 'looking' })],
+    ["3.5.8 can't safely", ({ member }) => Object.assign(member(3), { version: '3.5.8' })],
+    ['out of date', ({ edit }) => edit([3], /$/, '\nserver.9=zk9:2888:3888')],
+    ['one address for each', ({ edit }) => edit([3], /$/, '|other:2888:3888')],
+    ["can't be edited", ({ ctx }) => rmSync(ctx.path)],
+  ])('is refused: %s', async (words, prepare) => {
+    const fake = await ensemble(5)
+    prepare(fake)
+    await expect(fake.plan({ remove: ['zk2'] })).rejects.toThrow(words)
+  })
+})
+
+describe('a replacement at the old address', () => {
+  const request = { add: ['zk3'], remove: ['zk3'] }
+
+  test('is refused while the member serves', async () => {
+    await expect((await ensemble(3)).plan(request)).rejects.toThrow('zk3 serves')
+  })
+
+  test('names all that is wrong with the machine, and its gate sees data that came later', async () => {
+    const { plan, member, prints, ask } = await ensemble(3)
+    member(3).process = undefined
+    expect(await ask({ ask: 'machine-is-empty', node: 'zk3' })).toMatchObject({ well: true })
+    prints(3, 'snapshot.0', 'data=/data/version-2\n')
+
+    await expect(plan(request)).rejects.toThrow(
+      /data in .data.version-2.*lacks Java and ZooKeeper's package.*no address of zk1/,
+    )
+    expect(await ask({ ask: 'machine-is-empty', node: 'zk3' })).toMatchObject({ well: false })
+  })
+
+  test('logs in to no machine with another address', async () => {
+    const { ctx } = await ensemble(3)
+    const login = verifyAddressOfChangingMember(
+      await ctx.hosts.host('zk2'),
+      ctx.file.members?.[2] ?? expect.unreachable(),
+      'root',
+    )
+    await expect(login).rejects.toThrow('192.0.2.2, not 192.0.2.3')
+  })
+})
+
+test('an addition that was abandoned is finished by the same command', async () => {
+  const { plan, edit } = await ensemble(4)
+  await expect(plan({ add: ['zk4'] })).rejects.toThrow('has zk4 already')
+  edit([1, 2], /server.4.*/, '')
+  expect(stagesOf(await plan({ add: ['zk4'] }))).toBe('preflight start backup restart-1 restart-2 after')
+})
+
+describe('a list that the operator has edited', () => {
+  test('is applied by a restart', async () => {
+    const { planRestart, edit } = await ensemble(5)
+    expect(await planRestart()).toBeUndefined()
+    edit([1, 2, 3, 4], /server.5.*/, '')
+    expect(stagesOf(await planRestart())).toBe('preflight start backup restart-1-zk5 restart-1 retire-2-zk5 after')
+  })
+
+  test.each([
+    ['The files disagree', [1, 2], /server.5.*/, ''],
+    ['two quorums', [1, 2, 3], /server.[45].*/g, ''],
+    ['two quorums', [1, 2, 3, 4, 5], /server.[45].*/g, '$&:observer'],
+    ['two machines could use that vote', [1, 2, 3, 4], /=zk5/, '=zk6'],
+  ])('is refused: %s', async (words, ...change) => {
+    const { planRestart, edit } = await ensemble(5)
+    edit(...change)
+    await expect(planRestart()).rejects.toThrow(words)
+  })
+})
+
+describe('the gates', () => {
+  const nodes = ['zk1', 'zk2', 'zk3', 'zk4']
+  const list = listOf(1, 2, 3, 4)
+  const lists = [list, listOf(1, 2, 3)]
+  const canStop = { ask: 'server-can-stop', node: 'zk2', nodes, lists, isOutageAccepted: false } as const
+  const hasJoined = { ask: 'server-has-joined', node: 'zk3', nodes, list } as const
+
+  test.each<[Check, string, boolean]>([
+    [canStop, 'leader follower follower follower', true],
+    [canStop, 'leader follower looking looking', false],
+    [{ ...canStop, isOutageAccepted: true }, 'leader follower looking looking', true],
+    [{ ...canStop, isOutageAccepted: true }, 'leader follower follower stopped', false],
+    [canStop, 'leader stopped follower follower', true],
+    [canStop, 'follower follower follower follower', false],
+    [hasJoined, 'leader follower follower follower', true],
+    [hasJoined, 'leader follower looking follower', false],
+    [hasJoined, 'leader follower looking looking', true],
+    [hasJoined, 'leader follower stopped looking', false],
+    [{ ask: 'servers-in-sync', nodes, list }, 'leader follower follower follower', true],
+    [{ ask: 'servers-in-sync', nodes, list }, 'leader follower follower observer', false],
+  ])('%#: $ask', async (check, modes, well) => {
+    const { ask, member, logIn } = await ensemble(4)
+    await logIn()
+    for (const [index, mode] of modes.split(' ').entries())
+      Object.assign(member(index + 1), mode === 'stopped' ? { process: undefined } : { mode })
+    expect(await ask(check)).toMatchObject({ well })
+  })
+
+  test('see a list that somebody else has written', async () => {
+    const { ask, edit } = await ensemble(4)
+    edit([2], /server.4.*/, '')
+    expect(await ask({ ask: 'servers-have-lists', nodes, lists })).toMatchObject({ well: true })
+    edit([2], /server.3.*/, '')
+    expect(await ask({ ask: 'servers-have-lists', nodes, lists })).toMatchObject({
+      well: false,
+      saw: 'zk2 has servers 1, 2',
+    })
+  })
+
+  test('wait for a key store', async () => {
+    const { ask, prints } = await ensemble(3)
+    prints(3, '-r "$path"', '/etc/a.jks\n')
+    const verdict = await ask({ ask: 'machine-has-files', node: 'zk3', paths: ['/etc/a.jks', '/etc/b.jks'] })
+    expect(verdict).toMatchObject({ well: false, saw: "zookeeper can't read /etc/a.jks" })
+  })
+})
+
+describe('the edits of zoo.cfg', () => {
+  const settings = parseZooCfg(
+    'server.1=0.0.0.0:2888:3888 server.2=zk2:2888:3888 group.1=1:2 weight.1=1 weight.2=2 clientPortAddress=zk1'.replaceAll(
+      ' ',
+      '\n',
+    ),
+  )
+
+  test('touch only what changes', () => {
+    const list = [server(1, { group: 1 }), server(3, { group: 1, host: '2001:db8::3', clientPort: 2181 })]
+    expect(listServerListEdits(settings, list)).toEqual([
+      'server.2',
+      'weight.2',
+      'server.3=[2001:db8::3]:2888:3888;2181',
+      'group.1=1:3',
+    ])
+  })
+
+  test("give a copy its own address, and the donor's line a host", () => {
+    expect(listFirstStartEdits(settings, listOf(1, 3), '192.0.2.3', undefined)).toEqual(
+      expect.arrayContaining(['clientPortAddress=192.0.2.3', 'server.1=zk1:2888:3888', 'server.2']),
+    )
+  })
+})
