@@ -332,6 +332,21 @@ describe('an ensemble', suiteOptions, () => {
   })
 })
 
+describe('other members', suiteOptions, () => {
+  useLab({ hosts: 6 })
+
+  test('come and go', async () => {
+    const ensemble = await startEnsemble(lab, ['zk1', 'zk2', 'zk3'], { archive: 'link' })
+    await type(commandsOf(page(`${manualFolder}/tutorials/zookeeper.md`).text)[0] ?? '')
+    configure(labSettings)
+    await type('dcosctl backup')
+    await onNode(lab, 'zk2', 'systemctl stop zookeeper; rm -r /var/lib/zookeeper /opt/*zookeeper*')
+    await ensemble.untilServing(['zk1', 'zk3'])
+    await showAll('tasks/replace-server', '--confirm', '--plan')
+    await showAll('tasks/add-remove-servers', 'add', 'remove')
+  })
+})
+
 test('no example was left out', unless(missing ?? databasesMissing()), () => {
   expect(listUntypedExamples()).toEqual([])
 })

@@ -10,6 +10,8 @@ const meanings: Readonly<Record<string, string>> = {
   'app-outage':
     'The apps that the plan names lose their last healthy instance, or fall below their capacity, for a while.',
   'bad-signature': 'The signature does not match the backup, so somebody may have changed it.',
+  'connected-clients':
+    'A server that leaves has clients. They are lost if their connection string names no server that stays.',
   'changed-SETTING':
     "`config.yaml` changes a setting that must stay, such as the masters, Exhibitor's storage, Mesos' folders or the overlay networks.",
   'clickhouse-is-stopped': "You know that all servers of ClickHouse are stopped, although ZooKeeper can't show it.",
@@ -32,7 +34,7 @@ const meanings: Readonly<Record<string, string>> = {
   'no-majority-lock': 'Too few masters answer to hold the lock, so another run could be at work.',
   'old-masters-gone': 'You know that the machines at the old addresses will never start again.',
   'other-cluster': 'The data comes from another cluster, and may hold its passwords and addresses.',
-  outage: 'The ensemble has no quorum while this member restarts.',
+  outage: 'The ensemble has no quorum while a member restarts.',
   'plain-backup': 'The backup is not encrypted, although the cluster file asks for encryption.',
   'running-clickhouse': 'ClickHouse runs during the restore and may lose writes. Restart it right afterwards.',
   'running-kafka': 'Kafka runs during the restore and may lose writes. Restart all brokers right afterwards.',

@@ -143,7 +143,8 @@ function answer(
   if (script === memberElectionScript) return prints('')
   if (script.includes('df -Pk'))
     return prints(`time ${Date.now() + clockAhead}\n${`disk 10000000 ${freeKib} /data\n`.repeat(2)}snapshots 3 4096\n`)
-  if (script.includes('%04X')) return { ...prints(''), exit: ['leader', 'hidden'].includes(mode) ? 0 : 1 }
+  if (script.trimEnd().endsWith('isListening "$port"'))
+    return { ...prints(''), exit: ['leader', 'hidden'].includes(mode) ? 0 : 1 }
   if (script.includes('PrivateTmp')) return prints(`${unitProperties}\npath=/data\n`)
   if (script.includes('readlink -m')) return prints('0\n')
   if (!script.includes('head -c')) return prints('')
